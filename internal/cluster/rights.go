@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"slices"
 	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -87,22 +88,22 @@ func (p Pattern) String() string {
 func (r Rights) Owns(p Pattern) bool { return r.Everything || r.covers(r.owns, p) }
 
 // Reads tells whether the namespace can read topics.
-func (r Rights) Reads(p Pattern) bool { return r.Owns(p) || r.covers(r.reads, p) }
+func (r Rights) Reads(p Pattern) bool { return r.Everything || r.covers(slices.Concat(r.owns, r.reads), p) }
 
 // covers tells whether all names of a pattern begin with one of the prefixes. Prefixes can be nested: what begins with a longer one
-// belongs to those who have that.
+// belongs to those who have that, which can be several.
 func (r Rights) covers(prefixes []string, p Pattern) bool {
 	for _, prefix := range prefixes {
-		if strings.HasPrefix(p.Name, prefix) && !r.concernsOthers(p, len(prefix)) {
+		if strings.HasPrefix(p.Name, prefix) && !r.concernsOthers(p, len(prefix), prefixes) {
 			return true
 		}
 	}
 	return false
 }
 
-func (r Rights) concernsOthers(p Pattern, longerThan int) bool {
+func (r Rights) concernsOthers(p Pattern, longerThan int, own []string) bool {
 	for _, other := range r.others {
-		if len(other) > longerThan && (strings.HasPrefix(p.Name, other) || p.Prefixed && strings.HasPrefix(other, p.Name)) {
+		if len(other) > longerThan && !slices.Contains(own, other) && (strings.HasPrefix(p.Name, other) || p.Prefixed && strings.HasPrefix(other, p.Name)) {
 			return true
 		}
 	}

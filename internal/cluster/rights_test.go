@@ -17,6 +17,8 @@ func TestRights(t *testing.T) {
 			{Selector: of("payments"), Owns: []v1beta1.NamePrefix{"payments.", "pay-"}, Reads: []v1beta1.NamePrefix{"shared."}},
 			{Selector: of("cards"), Owns: []v1beta1.NamePrefix{"payments.cards.", "shared.secret."}},
 			{Selector: of("platform"), Owns: []v1beta1.NamePrefix{"shared."}},
+			{Selector: of("fraud"), Owns: []v1beta1.NamePrefix{"payments.", "payments.cards."}},
+			{Selector: of("risk"), Owns: []v1beta1.NamePrefix{"payments."}, Reads: []v1beta1.NamePrefix{"payments.cards."}},
 			{Selector: of("audit"), Reads: []v1beta1.NamePrefix{"payments."}},
 		},
 	}}
@@ -39,6 +41,8 @@ func TestRights(t *testing.T) {
 		{"payments", "payments.d*", owns},
 		{"cards", "payments.cards.*", owns},
 		{"cards", "payments.orders", nothing},
+		{"fraud", "payments.*", owns}, // it shares the longer prefix
+		{"risk", "payments.*", reads},
 		{"platform", "shared.rates", owns},
 		{"audit", "payments.orders", reads},
 		{"stranger", "payments.orders", nothing},
