@@ -10,6 +10,9 @@ SHELL := bash
 export GOWORK := off
 # Images need static programs. If tests and the linter use the same setting, Go compiles every library only once.
 export CGO_ENABLED := 0
+# Programs and tests are built with a Go that has no known vulnerabilities, whatever is installed. `make test-full PART=security` tells
+# when it is time for the next one.
+export GOTOOLCHAIN := go1.26.10
 GO ?= go
 TOOL := $(GO) tool -modfile=go.tools.mod
 # `make lint` runs go vet, so tests need not. With GOGC=400, they take less time and more memory.
@@ -29,10 +32,7 @@ STAND_IN := cruise-control-stand-in
 MONITORING := prometheus alertmanager jmx-exporter
 # The tag of an image is a hash of its program, so that only a changed program restarts.
 tag_of = $$(sha256sum $(BIN)/$(1) | cut -c1-12)
-# Our programs are built with a Go that has no known vulnerabilities, whatever is installed. `make test-full PART=security` tells when
-# it is time for the next one.
-SAFE_TOOLCHAIN := GOTOOLCHAIN=go1.26.10
-build_program = $(SAFE_TOOLCHAIN) $(GO) build -buildvcs=false -ldflags '-s -w$(if $(VERSION), -X koperator.dev/koperator/cmd/internal/version.Version=$(VERSION))' -o $(BIN)/$(1) $(2)
+build_program = $(GO) build -buildvcs=false -ldflags '-s -w$(if $(VERSION), -X koperator.dev/koperator/cmd/internal/version.Version=$(VERSION))' -o $(BIN)/$(1) $(2)
 build_image = $(BIN)/cluster image program $(1) $(BIN)/$(1) --tag $(call tag_of,$(1)) --output $(BIN)/images/$(1).tar
 # The images on the local clusters, for the demo and the end-to-end tests.
 OUR_IMAGES = BROKER_MANAGER_IMAGE=localhost/broker-manager:$(call tag_of,broker-manager) \
@@ -285,7 +285,7 @@ full-security: $(ASSETS_TOOL) # Known vulnerabilities in Go and the libraries, a
 	$(call step,known vulnerabilities)
 	@database=$$($(GO) mod download -json golang.org/x/vulndb@latest | sed -n 's/.*"Dir": "\(.*\)".*/\1/p'); \
 	$(GO) run golang.org/x/vulndb/cmd/indexdb@latest -vulns "$$database/data/osv" -out $(BIN)/vulndb
-	$(SAFE_TOOLCHAIN) $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.10.0 -db file://$(BIN)/vulndb ./cmd/...
+	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.10.0 -db file://$(BIN)/vulndb ./cmd/...
 	$(call step,manifests)
 	@python3 -m venv $(BIN)/checkov; $(BIN)/checkov/bin/pip install --quiet checkov==3.3.30
 	@$(WITH_KUBECTL); kubectl kustomize config/default > $(BIN)/default.yaml
@@ -335,7 +335,8 @@ full-helm: test-chart images # Install, upgrade, roll back and uninstall, while 
 	$(call test_release,v0.0.2)
 	$(call on_empty_cluster,TestHelm)
 full-upgrade: images # From the last release, or FROM=tag, to what is here, while Kafka runs.
-	@rm -rf $(BIN)/previous; mkdir $(BIN)/previous; from=$(or $(FROM),$$(git describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^)); \
+	@rm -rf $(BIN)/previous; mkdir $(BIN)/previous; from=$(or $(FROM),$$(git describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^)) || \
+	  { echo 'This clone has no tags. Add FROM=commit: CHANGELOG.md names that of each version.'; exit 1; }; \
 	echo "upgrading from $$from"; git archive "$$from" | tar -x -C $(BIN)/previous
 	$(call test_release,v0.0.1) -C $(BIN)/previous
 	@rm -rf $(BIN)/previous
@@ -363,9 +364,9 @@ $(BIN)/kafka-$(KAFKA_VERSION):
 	mv $@.new $@
 
 .PHONY: simulate
-simulate: ## Run Koperator in simulation, with other troubles in each run. FOR=10m sets the time, SEED=number one run.
+simulate: ## Run Koperator in simulation, with other troubles in each run. FOR=10m sets the time, SEED=number one run, ABOUT=topics a subject.
 	@$(GO) build -buildvcs=false -o $(BIN)/simulate ./test/simulation/cmd
-	@$(BIN)/simulate $(if $(SEED),-seed $(SEED) -runs 1,-for $(or $(FOR),10m)) $(SIMULATE_FLAGS)
+	@$(BIN)/simulate $(if $(SEED),-seed $(SEED) -runs 1,-for $(or $(FOR),10m)) $(ABOUT:%=-about %) $(SIMULATE_FLAGS)
 
 .PHONY: bench
 bench: $(ASSETS_TOOL) ## Print how long things take, and how much memory they need.
@@ -420,6 +421,13 @@ push: need-REGISTRY release-images ## Push the images to REGISTRY=registry.examp
 .PHONY: mirror
 mirror: need-REGISTRY ## Copy the official images of Kafka and Envoy, with all their platforms, to REGISTRY. KAFKA_VERSION chooses Kafka's.
 	$(RELEASE_TOOL) -images 'apache/kafka:$(KAFKA_VERSION) envoyproxy/envoy:distroless-v$(ENVOY_VERSION)' mirror
+
+JAVA_IMAGE ?= eclipse-temurin:21-jre
+KAFKA_DOWNLOADS ?= https://archive.apache.org/dist/kafka
+
+.PHONY: push-kafka
+push-kafka: need-REGISTRY ## Make your own image of Kafka from Apache's download and JAVA_IMAGE, and push it to REGISTRY.
+	$(RELEASE_TOOL) -platforms '$(PLATFORMS)' -kafka-version $(KAFKA_VERSION) -java-image $(JAVA_IMAGE) -kafka-downloads $(KAFKA_DOWNLOADS) push-kafka
 
 .PHONY: release
 release: need-VERSION test-chart ## Build everything for VERSION=v1.2.3 into bin/release/. It pushes nothing, and makes no tag.

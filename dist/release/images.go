@@ -44,19 +44,15 @@ func (r release) writeImages() error {
 
 // writeIndex writes an OCI layout with an image of one layer for each platform.
 func (r release) writeIndex(repository string, config v1.Config, layerFor func(platform string) ([]byte, error)) (v1.Hash, error) {
-	var index v1.ImageIndex = empty.Index
-	for _, platform := range r.platforms {
-		layer, err := layerFor(platform)
+	index, err := r.newIndex(func(platform v1.Platform) (v1.Image, error) {
+		layer, err := layerFor(platform.String())
 		if err != nil {
-			return v1.Hash{}, err
+			return nil, err
 		}
-		system, architecture, _ := strings.Cut(platform, "/")
-		file := &v1.ConfigFile{OS: system, Architecture: architecture, Config: config, RootFS: v1.RootFS{Type: "layers"}}
-		image, err := newImage(file, layer)
-		if err != nil {
-			return v1.Hash{}, err
-		}
-		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: file.Platform()}})
+		return newImage(&v1.ConfigFile{OS: platform.OS, Architecture: platform.Architecture, Config: config, RootFS: v1.RootFS{Type: "layers"}}, layer)
+	})
+	if err != nil {
+		return v1.Hash{}, err
 	}
 	if _, err := layout.Write(filepath.Join(r.out, "images", repository), index); err != nil {
 		return v1.Hash{}, err
@@ -64,22 +60,52 @@ func (r release) writeIndex(repository string, config v1.Config, layerFor func(p
 	return index.Digest()
 }
 
+// newIndex has an image for each platform.
+func (r release) newIndex(imageFor func(v1.Platform) (v1.Image, error)) (v1.ImageIndex, error) {
+	var index v1.ImageIndex = empty.Index
+	for _, text := range r.platforms {
+		system, architecture, _ := strings.Cut(text, "/")
+		platform := v1.Platform{OS: system, Architecture: architecture}
+		image, err := imageFor(platform)
+		if err != nil {
+			return nil, err
+		}
+		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: &platform}})
+	}
+	return index, nil
+}
+
 func newImage(config *v1.ConfigFile, archive []byte) (v1.Image, error) {
 	image, err := mutate.ConfigFile(mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON), config)
 	if err != nil {
 		return nil, err
 	}
+	return addLayer(image, archive)
+}
+
+// addLayer gives the layer a type that fits the image: Podman refuses a mix of Docker's types and OCI's.
+func addLayer(image v1.Image, archive []byte) (v1.Image, error) {
+	manifestType, err := image.MediaType()
+	if err != nil {
+		return nil, err
+	}
+	layerType := types.OCILayer
+	if manifestType == types.DockerManifestSchema2 {
+		layerType = types.DockerLayer
+	}
 	open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(archive)), nil }
-	layer, err := tarball.LayerFromOpener(open, tarball.WithMediaType(types.OCILayer))
+	layer, err := tarball.LayerFromOpener(open, tarball.WithMediaType(layerType))
 	if err != nil {
 		return nil, err
 	}
 	return mutate.AppendLayers(image, layer)
 }
 
-// push uses the credentials of Docker or Podman.
+// login uses the credentials of Docker or Podman.
+var login = remote.WithAuthFromKeychain(authn.DefaultKeychain)
+
 func (r release) push(options ...remote.Option) error {
-	options = append(options, remote.WithAuthFromKeychain(authn.DefaultKeychain))
+	options = append(options, login)
 	for _, repository := range append([]string{bundleImage}, programs...) {
 		tag, err := name.NewTag(r.imageName(repository), name.StrictValidation)
 		if err != nil {
@@ -89,10 +115,21 @@ func (r release) push(options ...remote.Option) error {
 		if err != nil {
 			return fmt.Errorf("reading %s: %w", tag, err)
 		}
-		if err := remote.WriteIndex(tag, index, options...); err != nil {
-			return fmt.Errorf("pushing %s: %w", tag, err)
+		if err := pushIndex(tag, index, options); err != nil {
+			return err
 		}
-		log.Println("pushed", tag)
 	}
+	return nil
+}
+
+func pushIndex(tag name.Tag, index v1.ImageIndex, options []remote.Option) error {
+	digest, err := index.Digest()
+	if err == nil {
+		err = remote.WriteIndex(tag, index, options...)
+	}
+	if err != nil {
+		return fmt.Errorf("pushing %s: %w", tag, err)
+	}
+	log.Printf("pushed %s@%s", tag, digest)
 	return nil
 }

@@ -18,6 +18,7 @@ type release struct {
 	root              string   // of the repository
 	binaries          string   // has OS/ARCH/PROGRAM
 	out               string
+	kafka             kafkaImage
 }
 
 func main() {
@@ -27,6 +28,9 @@ func main() {
 	flag.StringVar(&r.root, "root", "../..", "folder of the repository")
 	flag.StringVar(&r.binaries, "binaries", "", "folder with the programs, as OS/ARCH/PROGRAM")
 	flag.StringVar(&r.out, "out", "..", "folder of the release")
+	flag.StringVar(&r.kafka.version, "kafka-version", "", "version of Kafka")
+	flag.StringVar(&r.kafka.base, "java-image", "", "image that Kafka is added to")
+	flag.StringVar(&r.kafka.downloads, "kafka-downloads", "", "URL of Kafka's downloads")
 	platforms := flag.String("platforms", "", "platforms, separated by spaces")
 	images := flag.String("images", "", "images to mirror, separated by spaces")
 	flag.Parse()
@@ -60,10 +64,12 @@ func (r release) run(command string, images ...string) error {
 		return r.writePlugin()
 	case "push":
 		return r.push()
+	case "push-kafka":
+		return r.pushKafka()
 	case "mirror":
 		return r.mirror(images)
 	}
-	return fmt.Errorf("unknown command %q: use manifests, images, sbom, plugin, push or mirror", command)
+	return fmt.Errorf("unknown command %q: use manifests, images, sbom, plugin, push, push-kafka or mirror", command)
 }
 
 // imageName is the name of an image, with its tag.

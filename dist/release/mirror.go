@@ -5,7 +5,6 @@ import (
 	"log"
 	"path"
 
-	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 )
@@ -29,7 +28,6 @@ func copyImage(from, to string) error {
 	if err != nil {
 		return err
 	}
-	login := remote.WithAuthFromKeychain(authn.DefaultKeychain)
 	image, err := remote.Get(source, login)
 	if err != nil {
 		return err

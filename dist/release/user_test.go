@@ -14,12 +14,16 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/name"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/empty"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 )
@@ -109,20 +113,47 @@ func testRelease(version string) release {
 	return release{version: version, registry: publicRegistry, out: filepath.Join(os.Getenv("BIN"), "test-releases", version)}
 }
 
-// publish pushes releases, and the test images of Kafka and Envoy under the names of the official ones.
+// publish pushes releases, and images of Kafka and Envoy under the names of the official ones.
 func publish(t *testing.T, releases ...release) {
 	toRegistry := startRegistry(t)
 	for _, r := range releases {
 		must(t, r.push(toRegistry))
 	}
-	for program, prefix := range map[string]string{"kafka": "apache/kafka:", "envoy": "envoyproxy/envoy:distroless-v"} {
-		version := os.Getenv(strings.ToUpper(program) + "_VERSION")
-		image, err := tarball.ImageFromPath(fmt.Sprintf("%s/images/%s-%s.tar", os.Getenv("BIN"), program, version), nil)
-		must(t, err)
-		tag, err := name.NewTag(prefix + version)
-		must(t, err)
-		must(t, remote.Write(tag, image, toRegistry))
-	}
+	pushImage(t, "envoyproxy/envoy:distroless-v"+os.Getenv("ENVOY_VERSION"), testImage(t, "envoy"), toRegistry)
+	publishKafka(t, toRegistry)
+}
+
+// publishKafka takes the test image apart into Java and a download of Kafka, and lets `make push-kafka` join them again.
+func publishKafka(t *testing.T, toRegistry remote.Option) {
+	image, version := testImage(t, "kafka"), os.Getenv("KAFKA_VERSION")
+	layers, err := image.Layers()
+	must(t, err)
+	config, err := image.ConfigFile()
+	must(t, err)
+	config.RootFS.DiffIDs, config.History = nil, nil
+	java, err := mutate.ConfigFile(empty.Image, config)
+	must(t, err)
+	java, err = mutate.AppendLayers(java, layers[:len(layers)-1]...)
+	must(t, err)
+	pushImage(t, "java", java, toRegistry)
+
+	download, err := exec.Command("tar", "-czC", os.Getenv("KAFKA_CLIENT")+"/opt", "--transform=s/^kafka/kafka_2.13-"+version+"/", "kafka").Output()
+	must(t, err)
+	r := release{registry: "docker.io/apache", platforms: []string{"linux/" + runtime.GOARCH}}
+	r.kafka = kafkaImage{version: version, base: "java", downloads: serveKafka(t, version, download, checksumOf(download))}
+	must(t, r.pushKafka(toRegistry))
+}
+
+func testImage(t *testing.T, program string) v1.Image {
+	image, err := tarball.ImageFromPath(fmt.Sprintf("%s/images/%s-%s.tar", os.Getenv("BIN"), program, os.Getenv(strings.ToUpper(program)+"_VERSION")), nil)
+	must(t, err)
+	return image
+}
+
+func pushImage(t *testing.T, as string, image v1.Image, toRegistry remote.Option) {
+	tag, err := name.NewTag(as)
+	must(t, err)
+	must(t, remote.Write(tag, image, toRegistry))
 }
 
 // startRegistry listens where the nodes pull all images from. The option sends every push there, whatever host it names.
