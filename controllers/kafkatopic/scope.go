@@ -304,7 +304,7 @@ var mostAtOnce = 1000
 // settle says when the next pass comes.
 func (s *scope) settle() {
 	s.forgetRefusals()
-	if pause := s.memory.namespaces.Settle(); pause > 0 {
+	if pause := s.memory.namespaces.Settle(s.now); pause > 0 {
 		s.Again(pause)
 	}
 	for _, t := range s.topics {
@@ -316,5 +316,9 @@ func (s *scope) settle() {
 
 // patch writes what differs from the object that was read, unless somebody else has changed it since.
 func (s *scope) patch(ctx context.Context, changed, read *v1beta1.KafkaTopic) error {
-	return s.Client.Patch(ctx, changed, client.MergeFromWithOptions(read, client.MergeFromWithOptimisticLock{}), client.FieldOwner(v1beta1.OwnerBroker))
+	return s.Client.Patch(ctx, changed, unlessChanged(read), client.FieldOwner(v1beta1.OwnerBroker))
+}
+
+func unlessChanged(read *v1beta1.KafkaTopic) client.Patch {
+	return client.MergeFromWithOptions(read, client.MergeFromWithOptimisticLock{})
 }

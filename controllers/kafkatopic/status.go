@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -48,7 +49,10 @@ func (s *scope) writeStatus(ctx context.Context) error {
 	}
 	changed = s.takeTurns(changed)
 	for i, err := range reconcile.Each(changed, s.Parallel, func(t *topic) error { return s.report(ctx, t) }) {
-		if client.IgnoreNotFound(err) != nil {
+		switch {
+		case apierrors.IsConflict(err):
+			s.Again(whileChanging) // a change of the status starts no pass
+		case client.IgnoreNotFound(err) != nil:
 			changed[i].fail("Failed", fmt.Errorf("writing status: %w", err))
 		}
 	}
@@ -70,7 +74,8 @@ func (t *topic) isChanging() bool {
 func (s *scope) report(ctx context.Context, t *topic) error {
 	changed := t.DeepCopy()
 	changed.Status = s.status(t)
-	if err := s.Client.Status().Patch(ctx, changed, client.MergeFrom(t.KafkaTopic), client.FieldOwner(v1beta1.OwnerBroker)); err != nil {
+	// A former leader that was frozen must not overwrite what its successor has found.
+	if err := s.Client.Status().Patch(ctx, changed, unlessChanged(t.KafkaTopic), client.FieldOwner(v1beta1.OwnerBroker)); err != nil {
 		return err
 	}
 	before := meta.FindStatusCondition(t.Status.Conditions, v1beta1.ConditionReady)

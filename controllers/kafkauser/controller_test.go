@@ -497,6 +497,19 @@ func TestClusterIsNotReady(t *testing.T) {
 	}
 }
 
+// A new broker-manager looks at the users before it has connected to Kafka.
+func TestUsersStayReadyWhileBrokerManagerStarts(t *testing.T) {
+	w := newWorld(t)
+	w.user("billing", "")
+	w.pass()
+	w.restart()
+	w.absent = true
+	w.pass()
+	w.mustBeReady("billing")
+	w.later(time.Minute)
+	w.mustNotBeReady("billing", "KafkaUnreachable", "the cluster is not ready")
+}
+
 // While brokers have no authorizer, users get their credentials, and everybody can see that rights are not checked.
 func TestNoAuthorizer(t *testing.T) {
 	w := newWorld(t)

@@ -1,6 +1,7 @@
 package kafkauser
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +18,7 @@ func (s *scope) askKafka(ctx context.Context) error {
 	if s.cluster == nil {
 		return nil
 	}
-	s.unreachable = "the cluster is not ready"
+	s.unreachable, s.memory.firstAsked = "the cluster is not ready", cmp.Or(s.memory.firstAsked, s.now)
 	if s.admin = s.Clients.Present(s.name.String()); s.admin != nil {
 		var names []string
 		for _, u := range s.users {
@@ -40,7 +41,7 @@ func (s *scope) askKafka(ctx context.Context) error {
 	}
 	for _, u := range s.users {
 		if u.changed && !u.isDeleted() {
-			u.fail("KafkaUnreachable", errors.New("Kafka could not be asked: "+s.unreachable))
+			u.fail(reasonUnreachable, errors.New("Kafka could not be asked: "+s.unreachable))
 		}
 	}
 	return nil
@@ -186,7 +187,7 @@ func (s *scope) blame(err error, users map[string]bool) error {
 			u.fail("RefusedByKafka", fmt.Errorf("kafka refuses a part of the spec: %w", refused[u.name]))
 		case !isPart && users[u.name]:
 			u.changed = true
-			u.fail("KafkaUnreachable", err)
+			u.fail(reasonUnreachable, err)
 		}
 	}
 	if isPart {

@@ -138,6 +138,8 @@ type memory struct {
 	settled map[types.UID]settled
 	// resync is when all users are compared with Kafka again.
 	resync time.Time
+	// firstAsked is when this process first wanted to ask Kafka.
+	firstAsked time.Time
 	// noted are the versions of claims that were replaced by our last note.
 	noted map[types.UID]string
 	// compared are the processes of brokers that were asked which passwords they know.
@@ -170,6 +172,8 @@ const (
 	untilShown = time.Minute
 	// whileUnreachable is how often Kafka is tried if nothing else happens.
 	whileUnreachable = 15 * time.Second
+	// toConnect is how long broker-manager may take to connect to Kafka when it starts.
+	toConnect = 30 * time.Second
 	// cacheLag is after how long a status that is missing was deleted.
 	cacheLag = 5 * time.Second
 )
@@ -398,7 +402,7 @@ func (s *scope) settle() {
 	if s.cluster != nil && s.memory.resync.Before(next) {
 		next = s.memory.resync
 	}
-	if pause := s.memory.namespaces.Settle(); pause > 0 && s.now.Add(pause).Before(next) {
+	if pause := s.memory.namespaces.Settle(s.now); pause > 0 && s.now.Add(pause).Before(next) {
 		next = s.now.Add(pause)
 	}
 	exists := map[types.UID]bool{}

@@ -25,7 +25,7 @@ func (s *scope) event(u *user, kind, reason, format string, args ...any) {
 func (s *scope) writeStatus(ctx context.Context) error {
 	var users []*user
 	for _, u := range s.users {
-		if u.changed && !u.stale && (!u.isDeleted() || u.trouble.reason == "AccessNotEnded") {
+		if u.changed && !u.stale && !s.awaitsConnection(u) && (!u.isDeleted() || u.trouble.reason == "AccessNotEnded") {
 			users = append(users, u)
 		}
 	}
@@ -35,6 +35,13 @@ func (s *scope) writeStatus(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+const reasonUnreachable = "KafkaUnreachable"
+
+// awaitsConnection tells whether a user keeps its status for now: otherwise every start of broker-manager would make all users not ready.
+func (s *scope) awaitsConnection(u *user) bool {
+	return s.admin == nil && u.trouble.reason == reasonUnreachable && u.Status.ObservedGeneration == u.Generation && s.now.Before(s.memory.firstAsked.Add(toConnect))
 }
 
 func (s *scope) report(ctx context.Context, u *user) error {

@@ -31,6 +31,8 @@ func (r Rights) String() string { return fmt.Sprint(r.Rights, r.Former) }
 type Namespaces struct {
 	known map[string]labelled
 	asked map[string]bool
+	// nextLook is the same for all namespaces, so that one pass reads them all.
+	nextLook time.Time
 }
 
 // labelled are the labels of a namespace, and until when they count. former are those of the last look, if they were others: one mistake
@@ -63,6 +65,9 @@ func (n *Namespaces) labelsOf(ctx context.Context, reader client.Reader, name st
 		n.known, n.asked = map[string]labelled{}, map[string]bool{}
 	}
 	n.asked[name] = true
+	if !now.Before(n.nextLook) {
+		n.nextLook = now.Add(LookEvery)
+	}
 	before, isKnown := n.known[name]
 	if isKnown && now.Before(before.until) {
 		return before, true
@@ -71,7 +76,7 @@ func (n *Namespaces) labelsOf(ctx context.Context, reader client.Reader, name st
 	if err := reader.Get(ctx, client.ObjectKey{Name: name}, namespace); err != nil {
 		return before, isKnown
 	}
-	found := labelled{labels: namespace.Labels, until: now.Add(LookEvery)}
+	found := labelled{labels: namespace.Labels, until: n.nextLook}
 	if isKnown && !maps.Equal(before.labels, found.labels) {
 		found.former = before.labels
 	}
@@ -81,11 +86,11 @@ func (n *Namespaces) labelsOf(ctx context.Context, reader client.Reader, name st
 
 // Settle ends a pass: it forgets the namespaces that the pass did not ask for, and returns in how long to look at the others again; zero if
 // there are none.
-func (n *Namespaces) Settle() time.Duration {
+func (n *Namespaces) Settle(now time.Time) time.Duration {
 	maps.DeleteFunc(n.known, func(name string, _ labelled) bool { return !n.asked[name] })
 	clear(n.asked)
 	if len(n.known) == 0 {
 		return 0
 	}
-	return LookEvery
+	return n.nextLook.Sub(now)
 }
