@@ -42,7 +42,7 @@ func (s *scope) deleteTopics(ctx context.Context) error {
 			continue
 		}
 		switch why := s.whyRetained(ctx, t); {
-		case why != "" && t.isOwner && t.noted().isLowered && s.canWait(ctx, t):
+		case why != "" && s.waitsToRestore(ctx, t):
 			if t.plan.lowers {
 				t.refuse("Deleting", "the KafkaTopic goes when the new replicas are in sync, and the topic has its min.insync.replicas back")
 			}
@@ -147,6 +147,17 @@ func (s *scope) whyRetained(ctx context.Context, t *topic) string {
 func (s *scope) canWait(ctx context.Context, t *topic) bool {
 	why, _ := s.whyNothingWaits(ctx, t.Namespace)
 	return why == ""
+}
+
+// waitsToRestore tells whether a deleted KafkaTopic stays until its topic has its min.insync.replicas back.
+func (s *scope) waitsToRestore(ctx context.Context, t *topic) bool {
+	return t.isOwner && t.noted().isLowered && (s.canWait(ctx, t) || s.canWaitAMoment(t))
+}
+
+// canWaitAMoment gives a KafkaTopic that has to go the time to restore min.insync.replicas, also if broker-manager has just started and
+// has not connected to Kafka yet.
+func (s *scope) canWaitAMoment(t *topic) bool {
+	return s.now.Sub(t.DeletionTimestamp.Time).Abs() < patience || s.now.Before(s.memory.away.Add(patience))
 }
 
 // whyNothingWaits asks once for each namespace.

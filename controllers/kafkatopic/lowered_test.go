@@ -2,6 +2,7 @@ package kafkatopic
 
 import (
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -68,6 +69,25 @@ func TestNamespaceIsDeletedWhileReplicasAreCopied(t *testing.T) {
 	w.expectMinInSync("")
 	if w.Exists("a", &v1beta1.KafkaTopic{}) {
 		t.Error("the namespace waits for the KafkaTopic")
+	}
+}
+
+// A broker-manager that has just started gets a moment to connect to Kafka, and no more.
+func TestNamespaceIsDeletedWhileKafkaIsAway(t *testing.T) {
+	for away, want := range map[time.Duration]string{time.Second: "", time.Minute: "1"} {
+		w := newWorld(t)
+		w.beginCopy(nil)
+		w.Must(w.Client.Delete(w, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace}}))
+		w.delete("a")
+		w.absent = true
+		w.pass()
+		w.Clock.Step(away)
+		w.pass()
+		w.absent = false
+		w.expectMinInSync(want)
+		if w.Exists("a", &v1beta1.KafkaTopic{}) {
+			t.Errorf("Kafka was away for %s, and the namespace waits for the KafkaTopic", away)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -24,6 +25,8 @@ type plan struct {
 	keys []string
 	// lowers: min.insync.replicas is 1 for now, whatever the spec says.
 	lowers bool
+	// restores: config takes that back, and does nothing else.
+	restores bool
 	// trouble is why the topic is not as the spec says, and will not be.
 	trouble verdict
 }
@@ -57,7 +60,7 @@ func planFor(name string, spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, kno
 		return p
 	}
 	if spec.ReplicationFactor > brokers {
-		return nothing("TooFewBrokers", fmt.Sprintf("the cluster has %d brokers, so a partition cannot have %d replicas", brokers, spec.ReplicationFactor))
+		return nothing("TooFewBrokers", fmt.Sprintf("%d replicas need as many brokers, and the cluster has %d", spec.ReplicationFactor, brokers))
 	}
 	if why := whyInvalid(wanted); why != "" {
 		return nothing("InvalidConfig", why)
@@ -80,6 +83,9 @@ func planFor(name string, spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, kno
 			p.replicas = 0 // after that
 		}
 		p.lowers = true
+	} else if back := planToLeave(spec, actual, known, false); back.restores {
+		// Other properties follow: if Kafka refused one of them, it would refuse this one too.
+		p.config, p.keys, p.restores = back.config, back.keys, true
 	}
 	return p
 }
@@ -109,15 +115,16 @@ func whyInvalid(config map[string]string) string {
 // that have begun, because the topic would accept no writes until then.
 func planToLeave(spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, known ours, canWait bool) plan {
 	p := plan{isOurs: known.isManaged, keys: known.keys}
-	value, isWanted := configOf(spec)[minInSync]
+	value := configOf(spec)[minInSync]
+	number, err := strconv.ParseInt(value, 10, 32)
 	switch {
 	case !known.isLowered || actual == nil || actual.Config[minInSync] != "1" || value == "1":
 	case actual.IsCopying && canWait:
 		p.lowers = true
-	case isWanted && len(value) <= longestConfig:
-		p.config.Set = map[string]string{minInSync: value}
+	case err == nil && number > 0 && len(value) <= longestConfig:
+		p.config.Set, p.restores = map[string]string{minInSync: value}, true
 	default:
-		p.config.Remove = []string{minInSync}
+		p.config.Remove, p.restores = []string{minInSync}, true
 		p.keys = slices.DeleteFunc(slices.Clone(p.keys), func(key string) bool { return key == minInSync })
 	}
 	return p

@@ -83,7 +83,7 @@ func TestPlan(t *testing.T) {
 			want: plan{isOurs: true, keys: []string{"retention.ms"}}, trouble: "remove it from spec.config",
 		},
 		"more replicas than brokers": {
-			spec: spec{ReplicationFactor: 4}, trouble: "the cluster has 3 brokers, so a partition cannot have 4 replicas",
+			spec: spec{ReplicationFactor: 4}, trouble: "4 replicas need as many brokers, and the cluster has 3",
 		},
 	} {
 		got := planFor("t", &c.spec, c.actual, c.known, 3)

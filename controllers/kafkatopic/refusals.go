@@ -20,9 +20,15 @@ type refusal struct {
 }
 
 // specs are the generations of a KafkaTopic and its KafkaCluster. Another version of Kafka may know a property that this one refuses.
-type specs struct{ topic, cluster int64 }
+type specs struct {
+	topic, cluster int64
+	// restores: taking back a lowered min.insync.replicas does not wait because something else was refused.
+	restores bool
+}
 
-func (s *scope) specsOf(t *topic) specs { return specs{t.Generation, s.cluster.Generation} }
+func (s *scope) specsOf(t *topic) specs {
+	return specs{t.Generation, s.cluster.Generation, t.plan.restores}
+}
 
 const (
 	// A refused change is tried again after the first pause, and each further pause is twice as long.
