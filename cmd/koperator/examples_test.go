@@ -135,7 +135,7 @@ func TestExamples(t *testing.T) {
 	name := s.until(`operation (\S+): RemoveBrokers, AwaitingApproval`)[1]
 	s.types("approve operation " + name + " --yes")
 	s.must(s.c.approve(ctx, "operation", name, &s.out, func() bool { return true }))
-	s.until(`Executing [2-9]\d%`)
+	s.until(`Executing [2-9]\d%.* left`)
 	s.statusAndWhy("103")
 	s.isExample("operation", `why.*node 103: Draining.*operation \S+ RemoveBrokers, Executing`)
 	if shown := screen(s.views(), s.Now(), 100, 5); !regexp.MustCompile(`(?s)█+░+ +\d+% orders > operation.*more lines`).MatchString(shown) || strings.Count(shown, "\n") != 4 {

@@ -80,8 +80,13 @@ func (s *scope) diskTrouble(m *member) verdict {
 			return verdict{old.Reason, old.Message}
 		}
 	}
-	if p := s.failedDisks[m.id]; p != nil {
-		return verdict{reasonDiskFailed, fmt.Sprintf("one of its disks has failed, with %s-%d on it. If the volume is full, make it larger", p.Topic, p.Partition)}
+	p := s.failedDisks[m.id]
+	if p == nil {
+		return verdict{}
 	}
-	return verdict{}
+	message := fmt.Sprintf("one of its disks has failed, with %s-%d on it. If the volume is full, make it larger", p.Topic, p.Partition)
+	if paused := s.whyPaused(m); paused != "" {
+		message += ". Kafka tries the disk again only after a restart, which waits while " + paused
+	}
+	return verdict{reasonDiskFailed, message}
 }

@@ -164,7 +164,7 @@ func (m *machine) stallHints() string {
 			behind++
 		}
 	}
-	return fmt.Sprintf("; %d brokers are down, and %d partitions have replicas that are not in sync", fenced, behind)
+	return fmt.Sprintf("; brokers that are down: %d, partitions with replicas out of sync: %d", fenced, behind)
 }
 
 func describeProgress(p *v1beta1.OperationProgress) string {

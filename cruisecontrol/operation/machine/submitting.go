@@ -131,7 +131,7 @@ func partitionsOf(reassignments []kafka.Reassignment) string {
 func (m *machine) takeGrant() {
 	a, ok := answered[TakeGrant](m)
 	if !ok {
-		m.do(TakeGrant{What: strings.ToLower(string(m.spec().Type))})
+		m.do(TakeGrant{What: string(m.spec().Type)})
 		return
 	}
 	m.waitForHolder(a.Grant)
