@@ -88,7 +88,9 @@ func (p Pattern) String() string {
 func (r Rights) Owns(p Pattern) bool { return r.Everything || r.covers(r.owns, p) }
 
 // Reads tells whether the namespace can read topics.
-func (r Rights) Reads(p Pattern) bool { return r.Everything || r.covers(slices.Concat(r.owns, r.reads), p) }
+func (r Rights) Reads(p Pattern) bool {
+	return r.Everything || r.covers(slices.Concat(r.owns, r.reads), p)
+}
 
 // covers tells whether all names of a pattern begin with one of the prefixes. Prefixes can be nested: what begins with a longer one
 // belongs to those who have that, which can be several.

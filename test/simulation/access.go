@@ -200,6 +200,9 @@ func (r *run) letsIn(broker *world.Node, a *application) {
 	switch {
 	case refusal == "":
 		a.wasLetIn = true
+	case refusal == world.LostPassword && !r.rightsIn(a.user.Namespace).Admitted:
+		r.lasts(false, "login of "+a.login.User, soon) // nothing is done for it any more
+		return
 	case refusal == world.LostPassword || a.losesAtOnce() && refusal != world.NoListener:
 		if r.lasts(true, "login of "+a.login.User, soon) {
 			r.breaks("who gets in once gets in again", "%s is refused by broker %d: %s", a.login.User, broker.ID, refusal)

@@ -1,11 +1,14 @@
 package simulation
 
 import (
+	"crypto/x509"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/test/simulation/world"
 )
 
@@ -38,6 +41,14 @@ func (r *run) lockedOut() string {
 		}
 	}
 	return ""
+}
+
+// missesAuthority tells whether a person has asked for another CA, and a node has started before that one was made.
+func (r *run) missesAuthority(n *world.Node) bool {
+	secret := r.authority()
+	succession, err := pki.ParseSuccession(secret.Data)
+	return err == nil && secret.Annotations[v1beta1.AnnotationRotate] != "" &&
+		slices.ContainsFunc(pki.Certificates(succession.Trusted()), func(ca *x509.Certificate) bool { return !slices.ContainsFunc(n.Begun().Trusted, ca.Equal) })
 }
 
 // outlives tells whether a node runs with a certificate that it has to replace.

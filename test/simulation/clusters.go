@@ -57,6 +57,9 @@ func beginning(seed uint64, brokers int, random *rand.Rand) Story {
 		case 1:
 			s.Begins, s.Brokers = []Change{noCruiseControl}, cmp.Or(brokers, 4+random.IntN(2)) // some share a rack
 		}
+		if random.IntN(2) == 0 {
+			s.Begins = append(s.Begins, changeTo("spec.config", map[string]any{"num.partitions": "3"}))
+		}
 	}
 	if seed%3 == 2 {
 		s.Begins = append(s.Begins, changeTo("spec.diskBrake", map[string]any{}))

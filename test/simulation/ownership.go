@@ -2,20 +2,19 @@ package simulation
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/test/simulation/apiserver"
 	"koperator.dev/koperator/test/simulation/world"
 )
 
@@ -25,12 +24,22 @@ type ownership struct {
 	createdFor map[string]types.UID
 	// wishes are all KafkaTopics that there ever were.
 	wishes map[types.UID]*wish
-	// marked are the topics on which somebody has set byHand.
-	marked map[string]bool
+	// managedBy are the KafkaTopics that have last said that they manage a topic.
+	managedBy map[string]types.UID
+	// marked are the properties that somebody else has set on topics.
+	marked map[string]map[string]string
+	// wantedAt is when the spec of the KafkaCluster, or one of its adjustments, last changed.
+	wantedAt time.Time
 	// relabelled is when namespaces last got other labels. The former ones count for a while, also for new KafkaTopics.
 	relabelled map[string]time.Time
+	// desired are the numbers of replicas that the status of KafkaTopics has asked for, by topic, and when it last did.
+	desired map[string]map[int32]time.Time
+	// needless are the operations with a topic that did not ask for them at some time.
+	needless map[types.UID]bool
 	// unwritable is since when topics have accepted no writes, because they get more replicas.
 	unwritable map[string]time.Time
+	// wrongTopics is since when something is wrong with a KafkaTopic.
+	wrongTopics map[string]time.Time
 }
 
 // wish is the past of a KafkaTopic.
@@ -38,21 +47,34 @@ type wish struct {
 	topic string
 	// mayManage: at some time, its topic was missing, matched the spec, or could be adopted.
 	mayManage bool
+	// mayHaveManaged: its topic existed while it was allowed to manage it.
+	mayHaveManaged bool
 	// entitledAt is when its namespace could last have the topic, refusedAt when it last could not, and activeAt when it was last not paused.
 	entitledAt, refusedAt, activeAt time.Time
+	// returnedAt is when its namespace last got that right back.
+	returnedAt time.Time
+	// disturbedAt is when somebody last did something to its topic in Kafka.
+	disturbedAt time.Time
 	// quota is how many partitions its namespace can have, and quotaAt when that last changed.
 	quota   int32
 	quotaAt time.Time
 	// generation is that of its spec, and changedAt when that last changed.
 	generation int64
 	changedAt  time.Time
-	// had are all properties with which it was ever ready.
+	// had are all properties that its topic has had while it asked for them.
 	had v1beta1.Config
+	// named are all properties that it has ever had in its spec.
+	named    v1beta1.Config
+	refusals refusals
 	// factors are the numbers of replicas that it has asked for, and when it last did.
 	factors map[int]time.Time
 	// hasOwned: the topic was its own at some time. mayLeaveLow: it has lost the topic since, has asked for a min.insync.replicas of 1,
 	// or a former leader has changed the topic.
 	hasOwned, mayLeaveLow bool
+	// leftInHaste: it could not wait for the first copy of its topic, because its namespace, its CRD or its cluster was deleted.
+	leftInHaste bool
+	// wasReplaced: it has lost its annotations at some time.
+	wasReplaced bool
 	// tookDefault: it has named no min.insync.replicas at some time.
 	tookDefault bool
 }
@@ -61,9 +83,59 @@ const (
 	// byHand is a property of topics that no KafkaTopic has.
 	byHand    = "flush.ms"
 	minInSync = "min.insync.replicas"
-	// unused is how long nobody has used a topic that is deleted.
-	unused = 30 * time.Second
 )
+
+// watchTopics lets the rules about topics see everything.
+func (r *run) watchTopics() {
+	r.ownership = ownership{
+		createdFor: map[string]types.UID{}, managedBy: map[string]types.UID{}, wishes: map[types.UID]*wish{},
+		marked: map[string]map[string]string{}, relabelled: map[string]time.Time{},
+		desired: map[string]map[int32]time.Time{}, needless: map[types.UID]bool{},
+	}
+	r.Kafka.Touching, r.Kafka.Refusing, r.Kafka.Assigning = r.touches, r.refuses, r.assigns
+	r.API.Watch(func(c apiserver.Change) {
+		switch obj := c.Latest().(type) {
+		case *v1beta1.KafkaTopic:
+			if c.New == nil {
+				r.goes(obj)
+			}
+			r.noteWishesOf(r.rivalsFor(nameInKafka(obj)))
+			if old, existed := c.Old.(*v1beta1.KafkaTopic); existed {
+				r.noteDesires(old)
+				if c.New != nil && c.Actor == world.BrokerManager {
+					r.reports(old, obj)
+				}
+			}
+		case *v1beta1.CruiseControlOperation:
+			if c.Actor == world.CruiseControlManager && obj.Labels[v1beta1.LabelOrigin] == v1beta1.OriginTopics {
+				r.operates(c, obj)
+			}
+		case *v1beta1.KafkaCluster:
+			if c.Old == nil || c.New == nil || c.Old.GetGeneration() != obj.Generation {
+				r.wantedAt = r.Now()
+			}
+		case *adjustment:
+			r.wantedAt = r.Now()
+		}
+	})
+	r.Every(30*time.Second, r.noteWishes)
+	r.Every(10*time.Second, r.acceptsWrites)
+	r.Every(10*time.Second, r.keepsUp)
+	r.Every(20*time.Second, r.withdraws)
+}
+
+func (r *run) disturb(topic string) {
+	for _, w := range r.wishesFor(topic) {
+		w.disturbedAt = r.Now()
+	}
+}
+
+func (r *run) mark(topic, property, value string) {
+	if r.marked[topic] == nil {
+		r.marked[topic] = map[string]string{}
+	}
+	r.marked[topic][property] = value
+}
 
 // noteWishes looks at all KafkaTopics.
 func (r *run) noteWishes() { r.noteWishesOf(r.topics()) }
@@ -72,7 +144,7 @@ func (r *run) noteWishesOf(topics []*v1beta1.KafkaTopic) {
 	for _, t := range topics {
 		w, quota := r.wishes[t.UID], r.rightsIn(t.Namespace).MaxPartitions
 		if w == nil {
-			w = &wish{topic: nameInKafka(t), entitledAt: r.relabelled[t.Namespace], refusedAt: r.Now(), quota: quota, had: v1beta1.Config{}, factors: map[int]time.Time{}}
+			w = &wish{topic: nameInKafka(t), entitledAt: r.relabelled[t.Namespace], refusedAt: r.Now(), quota: quota, had: v1beta1.Config{}, named: v1beta1.Config{}, factors: map[int]time.Time{}}
 			r.wishes[t.UID] = w
 		}
 		if w.quota != quota {
@@ -83,7 +155,15 @@ func (r *run) noteWishesOf(topics []*v1beta1.KafkaTopic) {
 		}
 		_, _, exists := r.Kafka.Topic(w.topic)
 		w.mayManage = w.mayManage || !exists || t.Spec.Adopt || r.differenceOf(t) == ""
+		w.mayHaveManaged = w.mayHaveManaged || w.mayManage && exists
+		maps.Copy(w.named, t.Spec.Config)
+		if exists && isManaging(t) && r.owns(t) {
+			r.managedBy[w.topic] = t.UID
+		}
 		if r.isEntitled(t) {
+			if w.refusedAt.After(w.entitledAt) && w.hasOwned {
+				w.returnedAt = r.Now()
+			}
 			w.entitledAt = r.Now()
 		} else {
 			w.refusedAt = r.Now()
@@ -93,7 +173,7 @@ func (r *run) noteWishesOf(topics []*v1beta1.KafkaTopic) {
 			continue
 		}
 		w.activeAt = r.Now()
-		if t.Status.ObservedGeneration == t.Generation && meta.IsStatusConditionTrue(t.Status.Conditions, v1beta1.ConditionReady) {
+		if verdictOf(t).Reason == reasonReady {
 			maps.Copy(w.had, t.Spec.Config)
 		}
 	}
@@ -102,22 +182,33 @@ func (r *run) noteWishesOf(topics []*v1beta1.KafkaTopic) {
 // isRecent tells whether broker-manager may not have noticed yet that something has ended.
 func (r *run) isRecent(at time.Time) bool { return r.Now().Sub(at) <= soon }
 
+// recovery is how long a program may take to catch up after a trouble: it has to connect again, and pauses between its attempts.
+const recovery = 75 * time.Second
+
+// hasNoticed tells whether broker-manager must know by now what happened at some time.
+func (r *run) hasNoticed(at time.Time) bool {
+	return r.Now().Sub(at) > 3*time.Second && r.Programs[0].CalmFor() > recovery
+}
+
+// knowsRights tells whether broker-manager must know which namespace may have which topic.
+func (r *run) knowsRights() bool {
+	const formerLabels = 130 * time.Second // it reads them once a minute, and those of the last look still count
+	return r.cluster() != nil && r.hasNoticed(r.wantedAt) && !slices.ContainsFunc(tenants, func(name string) bool { return r.Now().Sub(r.relabelled[name]) < formerLabels })
+}
+
 // touches: broker-manager changes a topic only for a KafkaTopic that may manage it.
 func (r *run) touches(program, name, how string) {
 	if program != world.BrokerManager {
 		return
 	}
 	r.noteWishes()
-	_, config, _ := r.Kafka.Topic(name)
-	_, isCreated := r.createdFor[name]
-	isLowered := config[minInSync] == "1" && isCreated // which is taken back also for one that is paused
-	isWanted := slices.ContainsFunc(r.wishesFor(name), func(w *wish) bool {
-		return w.mayManage && r.isRecent(w.entitledAt) && (r.isRecent(w.activeAt) || isLowered)
-	})
-	if !isWanted {
+	if !r.mayTouch(name, how) {
 		r.breaks("topics are only touched for somebody who may have them", "%s is %s", name, how)
 	}
 	r.noteLateRequest(name)
+	if t := r.onlyWishFor(name); t != nil && (how == world.TopicCreated || how == world.TopicChanged) && r.Programs[0].HeldUp() <= election {
+		r.After(0, func() { r.noteProperties(t) })
+	}
 	if how == world.TopicCreated {
 		r.createdFor[name] = ""
 	}
@@ -133,6 +224,36 @@ func (r *run) touches(program, name, how string) {
 		}
 		r.forgetTopic(name)
 	}
+}
+
+// noteProperties remembers what broker-manager has set for a KafkaTopic, whether or not it lives to report that.
+func (r *run) noteProperties(t *v1beta1.KafkaTopic) {
+	_, config, _ := r.Kafka.Topic(nameInKafka(t))
+	if r.createdFor[nameInKafka(t)] != t.UID || t.Spec.Paused || r.wishes[t.UID].wasReplaced {
+		return
+	}
+	for name, value := range t.Spec.Config {
+		if config[name] == string(value) && name != minInSync {
+			r.wishes[t.UID].had[name] = value
+		}
+	}
+}
+
+// mayTouch asks the KafkaTopics as they are, or as they were lately if broker-manager may not know better.
+func (r *run) mayTouch(name, how string) bool {
+	_, config, _ := r.Kafka.Topic(name)
+	_, isCreated := r.createdFor[name]
+	// min.insync.replicas is restored also for a KafkaTopic that is paused.
+	restores := how == world.TopicChanged && config[minInSync] == "1" && (isCreated || r.managedBy[name] != "")
+	wishes := r.wishesFor(name)
+	if r.knowsRights() && !slices.ContainsFunc(wishes, func(w *wish) bool { return !r.hasNoticed(w.changedAt) }) {
+		return slices.ContainsFunc(r.rivalsFor(name), func(t *v1beta1.KafkaTopic) bool {
+			return r.owns(t) && r.wishes[t.UID].mayManage && (!t.Spec.Paused || restores)
+		})
+	}
+	return slices.ContainsFunc(wishes, func(w *wish) bool {
+		return w.mayManage && r.isRecent(w.entitledAt) && (r.isRecent(w.activeAt) || restores)
+	})
 }
 
 // onlyWishFor is the KafkaTopic that a request about a topic must have been for; nil if it can have been for another one, which may be gone.
@@ -158,39 +279,31 @@ func (r *run) keepsQuota(grown *v1beta1.KafkaTopic) {
 			used += partitions
 		}
 	}
-	if w.quota > 0 && used > int(w.quota) && r.Programs[0].HeldUp() == 0 {
+	isDefaultKnown := grown.Spec.Partitions > 0 || r.cluster() != nil && r.hasNoticed(r.wantedAt) && r.Kafka.DefaultPartitions() == defaultPartitions(r.cluster())
+	if w.quota > 0 && used > int(w.quota) && r.Programs[0].HeldUp() == 0 && isDefaultKnown {
 		r.breaks("namespaces keep to their partitions", "with %s, %s has %d of %d", w.topic, grown.Namespace, used, w.quota)
 	}
 }
 
+func defaultPartitions(kc *v1beta1.KafkaCluster) int {
+	number, _ := strconv.Atoi(string(kc.Spec.Config["num.partitions"]))
+	return max(1, number)
+}
+
 func (r *run) forgetTopic(name string) {
+	delete(r.managedBy, name)
 	delete(r.createdFor, name)
 	delete(r.marked, name)
 }
 
-// whyNeeded says why a topic must not be deleted; empty if it may.
-func (r *run) whyNeeded(name string) string {
-	why := "nobody has asked for that"
-	for _, t := range r.rivalsFor(name) {
-		clients := r.Kafka.Traffic[name]
-		switch {
-		case t.DeletionTimestamp == nil && !r.isRecent(r.wishes[t.UID].refusedAt):
-			return "another KafkaTopic wants it"
-		case t.DeletionTimestamp != nil && r.Now().Sub(r.wishes[t.UID].changedAt) < r.Programs[0].HeldUp():
-			why = "" // the request was on its way already
-		case why == "" || t.DeletionTimestamp == nil || t.Spec.DeletionPolicy != v1beta1.DeleteTopic || t.Spec.Paused:
-		case clients.From.Before(t.DeletionTimestamp.Time) && r.Now().Sub(clients.Until) < unused && t.Annotations[v1beta1.AnnotationConfirmDeletion] != name:
-			why = "clients have just used it"
-		default:
-			why = ""
-		}
-	}
-	return why
-}
-
 // rivalsFor are the KafkaTopics that name a topic, the oldest first.
 func (r *run) rivalsFor(name string) []*v1beta1.KafkaTopic {
-	rivals := slices.DeleteFunc(r.topics(), func(t *v1beta1.KafkaTopic) bool { return nameInKafka(t) != name })
+	var rivals []*v1beta1.KafkaTopic
+	for _, obj := range r.API.KindOf(&v1beta1.KafkaTopic{}).All() {
+		if t := obj.(*v1beta1.KafkaTopic); nameInKafka(t) == name {
+			rivals = append(rivals, t)
+		}
+	}
 	slices.SortFunc(rivals, func(a, b *v1beta1.KafkaTopic) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), strings.Compare(a.Namespace+" "+a.Name, b.Namespace+" "+b.Name))
 	})
@@ -205,95 +318,18 @@ func (r *run) owns(t *v1beta1.KafkaTopic) bool {
 }
 
 func (r *run) isEntitled(t *v1beta1.KafkaTopic) bool {
-	return !strings.HasPrefix(nameInKafka(t), "__") && r.rightsIn(t.Namespace).Owns(cluster.Pattern{Name: nameInKafka(t)})
+	return nameInKafka(t) != "__consumer_offsets" && r.rightsIn(t.Namespace).Owns(cluster.Pattern{Name: nameInKafka(t)})
 }
 
 func (r *run) rightsIn(name string) cluster.Rights {
-	kc, namespace := r.cluster(), &corev1.Namespace{}
-	if kc == nil {
+	if r.cluster() == nil {
 		return cluster.Rights{}
 	}
-	_ = r.As("a person").Get(background, client.ObjectKey{Name: name}, namespace) // that of the cluster needs no labels
-	return cluster.RightsOf(kc, name, namespace.Labels)
+	return cluster.RightsOf(r.cluster(), name, r.namespace(name).Labels)
 }
 
-var (
-	// notOwner are the reasons why a topic does not belong to a KafkaTopic.
-	notOwner = []string{"NameNotAllowed", "NamespaceNotAllowed", "InternalTopic", "TopicTaken"}
-	// final are reasons why a topic is not as its KafkaTopic says, until a person changes something.
-	final = slices.Concat(notOwner, []string{"TopicExists", "PartitionsCannotShrink", "TooManyPartitions", "TooFewBrokers", "InvalidConfig", "RefusedByKafka"})
-)
-
-// notAsWanted: each topic is as its KafkaTopic says, or the KafkaTopic says why not.
-func (r *run) notAsWanted(kc *v1beta1.KafkaCluster) string {
-	for _, t := range r.topics() {
-		if t.DeletionTimestamp != nil {
-			return fmt.Sprintf("KafkaTopic %s/%s is still there", t.Namespace, t.Name)
-		}
-		ready := meta.FindStatusCondition(t.Status.Conditions, v1beta1.ConditionReady)
-		switch {
-		case ready == nil || ready.ObservedGeneration != t.Generation:
-			return fmt.Sprintf("nobody has looked at KafkaTopic %s/%s", t.Namespace, t.Name)
-		case r.owns(t) == slices.Contains(notOwner, ready.Reason):
-			return fmt.Sprintf("KafkaTopic %s/%s is wrong about whose its topic is: %s", t.Namespace, t.Name, ready.Reason)
-		case ready.Status == metav1.ConditionTrue && !t.Spec.Paused:
-			if difference := cmp.Or(r.differenceOf(t), r.leftOver(t)); difference != "" {
-				return fmt.Sprintf("KafkaTopic %s/%s is Ready, and %s", t.Namespace, t.Name, difference)
-			}
-		case ready.Status == metav1.ConditionTrue:
-		case ready.Reason == "TopicExists" && r.createdFor[nameInKafka(t)] == t.UID:
-			return fmt.Sprintf("KafkaTopic %s/%s does not know that its topic was created for it", t.Namespace, t.Name)
-		case !slices.Contains(final, ready.Reason) && !r.hasFailedToReplicate(kc, t):
-			return fmt.Sprintf("KafkaTopic %s/%s is not Ready: %s: %s", t.Namespace, t.Name, ready.Reason, ready.Message)
-		}
-	}
-	return ""
-}
-
-// differenceOf compares a topic in Kafka with its KafkaTopic.
-func (r *run) differenceOf(t *v1beta1.KafkaTopic) string {
-	partitions, config, exists := r.Kafka.Topic(nameInKafka(t))
-	switch {
-	case !exists:
-		return "its topic does not exist"
-	case t.Spec.Partitions > 0 && int(t.Spec.Partitions) != partitions:
-		return fmt.Sprintf("its topic has %d partitions", partitions)
-	}
-	for _, p := range r.Kafka.Partitions {
-		if p.Topic == nameInKafka(t) && t.Spec.ReplicationFactor > 0 && int(t.Spec.ReplicationFactor) != p.Present() {
-			return fmt.Sprintf("partition %d of its topic has %d replicas", p.Partition, p.Present())
-		}
-	}
-	for name, value := range t.Spec.Config {
-		if config[name] != string(value) {
-			return fmt.Sprintf("%s of its topic is %q", name, config[name])
-		}
-	}
-	return ""
-}
-
-// hasFailedToReplicate tells whether the operation has ended that was to give a topic other replicas: only a person can go on from there.
-func (r *run) hasFailedToReplicate(kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) bool {
-	return kc.Spec.CruiseControl != nil && slices.ContainsFunc(r.operations(), func(op *v1beta1.CruiseControlOperation) bool {
-		return op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginTopics && op.Status.Phase.IsFinished() && op.Status.Phase != v1beta1.OperationSucceeded &&
-			slices.Contains(op.Spec.Topics.Names, nameInKafka(t)) && t.Status.DesiredReplicationFactor == op.Spec.Topics.ReplicationFactor
-	})
-}
-
-// leftOver finds a property that a topic should have lost, or should have kept.
-func (r *run) leftOver(t *v1beta1.KafkaTopic) string {
-	name, had := nameInKafka(t), r.wishes[t.UID].had
-	_, config, _ := r.Kafka.Topic(name)
-	for _, key := range slices.Sorted(maps.Keys(had)) {
-		if _, isWanted := t.Spec.Config[key]; !isWanted && config[key] != "" && config[key] == string(had[key]) {
-			return key + " has left its spec, but not its topic"
-		}
-	}
-	switch {
-	case r.marked[name] && config[byHand] == "":
-		return "its topic has lost a property of somebody else"
-	case r.createdFor[name] == t.UID && config[minInSync] == "1" && t.Spec.Config[minInSync] != "1":
-		return "its topic is left with a min.insync.replicas of 1"
-	}
-	return ""
+// namespace is empty for that of the cluster, which needs no labels and is never deleted.
+func (r *run) namespace(name string) *corev1.Namespace {
+	namespace, _ := r.API.KindOf(&corev1.Namespace{}).Get(client.ObjectKey{Name: name}).(*corev1.Namespace)
+	return cmp.Or(namespace, &corev1.Namespace{})
 }

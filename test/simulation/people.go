@@ -18,9 +18,11 @@ import (
 	"koperator.dev/koperator/test/simulation/world"
 )
 
+const isDeleted = "is deleted by a person"
+
 // people are what people do beside editing the KafkaCluster.
 var people = []kind{
-	{"is deleted by a person", anObject, func(r *run, e Event) {
+	{isDeleted, anObject, func(r *run, e Event) {
 		if obj := r.objectOf(e); obj != nil {
 			_ = r.As("a person").Delete(background, obj)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/test/simulation/world"
 )
@@ -44,34 +45,140 @@ func (r *run) wishesFor(topic string) []*wish {
 	return slices.DeleteFunc(slices.Collect(maps.Values(r.wishes)), func(w *wish) bool { return w.topic != topic })
 }
 
+// noteDesires looks at the replicas that KafkaTopics ask for in their status, also those that a change has just ended.
+func (r *run) noteDesires(before ...*v1beta1.KafkaTopic) {
+	for _, t := range append(before, r.topics()...) {
+		if name := nameInKafka(t); t.Status.DesiredReplicationFactor > 0 {
+			if r.desired[name] == nil {
+				r.desired[name] = map[int32]time.Time{}
+			}
+			r.desired[name][t.Status.DesiredReplicationFactor] = r.Now()
+		}
+	}
+	for _, op := range r.operations() {
+		if r.whyNeedless(op) != "" {
+			r.needless[op.UID] = true
+		}
+	}
+}
+
 // keepsFactor: a partition gets another number of replicas only while a KafkaTopic or a person asks for that number.
 func (r *run) keepsFactor(p *world.Partition, target []int32) {
 	wishes := r.wishesFor(p.Topic)
 	isWanted := slices.ContainsFunc(wishes, func(w *wish) bool { return r.isRecent(w.factors[len(target)]) })
 	isAsked := func(op *v1beta1.CruiseControlOperation) bool {
-		return op.Labels[v1beta1.LabelOrigin] == "" && op.Spec.Topics != nil && int(op.Spec.Topics.ReplicationFactor) == len(target)
+		isBeingStopped := isWithdrawn(op) && !op.Status.Phase.IsFinished() // which Cruise Control can ignore before it has begun
+		return (op.Labels[v1beta1.LabelOrigin] == "" || isBeingStopped) && op.Spec.Topics != nil && int(op.Spec.Topics.ReplicationFactor) == len(target)
 	}
-	if len(wishes) > 0 && len(target) != p.Factor() && !isWanted && !slices.ContainsFunc(r.operations(), isAsked) {
+	isMistaken := r.sentBefore(p.Created) != nil // Cruise Control knows topics by their names, and has planned for one that is deleted
+	if len(wishes) > 0 && len(target) != p.Factor() && !isMistaken && !isWanted && !slices.ContainsFunc(r.operations(), isAsked) {
 		r.breaks("topics get the replicas that somebody wants", "%s-%d goes from %v to %v", p.Topic, p.Partition, p.Replicas, target)
 	}
 }
 
-// assigns: without Cruise Control, a new replica shares a rack only if no other rack has a broker for it.
+// assigns: without Cruise Control, broker-manager chooses replicas as a careful person would. It looks at Kafka right before that.
 func (r *run) assigns(p *world.Partition, target []int32) {
 	r.keepsFactor(p, target)
-	kc, inRack := r.wanted(), map[string]int{}
-	for _, id := range target {
-		inRack[r.Kafka.RackOf(id)]++
+	// broker-manager reads the KafkaTopics last, from its cache.
+	if r.noteDesires(); r.Now().Sub(r.desired[p.Topic][int32(len(target))]) > time.Second+r.Programs[0].HeldUp()+r.Programs[0].Lag(&v1beta1.KafkaTopic{}) {
+		r.breaks("topics get the replicas that somebody wants", "%s-%d goes from %v to %v, which was taken back", p.Topic, p.Partition, p.Replicas, target)
 	}
-	shares := slices.ContainsFunc(target, func(id int32) bool { return !slices.Contains(p.Replicas, id) && inRack[r.Kafka.RackOf(id)] > 1 })
-	if kc == nil || kc.Status.ObservedGeneration != kc.Generation || !shares || r.Programs[0].HeldUp() > 0 {
+	kc := r.wanted()
+	if kc == nil || kc.Status.ObservedGeneration != kc.Generation || r.Programs[0].CalmFor() < time.Second || r.Now().Sub(r.wantedAt) < time.Minute {
 		return
 	}
-	for _, id := range cluster.Brokers(kc) {
-		if r.Kafka.Serves(id) && !r.isRecent(r.Kafka.ServesSince(id)) && inRack[r.Kafka.RackOf(id)] == 0 {
-			r.breaks("new replicas spread over racks", "%s-%d goes from %v to %v, and has none in the rack of broker %d", p.Topic, p.Partition, p.Replicas, target, id)
+	g, err := grant.Read(background, r.As("a person"), key)
+	must(err)
+	var why string
+	switch {
+	case g.Holder != grant.BrokerManager:
+		why = "broker-manager does not hold the grant"
+	case kc.Spec.Paused || kc.Spec.CruiseControl != nil:
+		why = "that is not the task of broker-manager"
+	case p.IsMoving():
+		why = "it is moving already"
+	case len(target) > len(p.Replicas):
+		why = r.whyNotAdded(p, target, cluster.Brokers(kc))
+	default:
+		why = r.whyNotRemoved(p, target, cluster.Brokers(kc))
+	}
+	if why != "" {
+		r.breaks("replicas are chosen with care", "%s: %s-%d goes from %v, with %v in sync, to %v", why, p.Topic, p.Partition, p.Replicas, p.ISR, target)
+	}
+}
+
+// mostCopies is how many replicas a broker receives at the same time.
+const mostCopies = 5
+
+// whyNotAdded says what is wrong with the new replicas of a partition; empty if nothing is.
+func (r *run) whyNotAdded(p *world.Partition, target, brokers []int32) string {
+	inRack := r.countRacks(target)
+	isRackLeftOut := slices.ContainsFunc(brokers, func(id int32) bool {
+		return r.Kafka.Serves(id) && !r.isRecent(r.Kafka.ServesSince(id)) && inRack[r.Kafka.RackOf(id)] == 0
+	})
+	for _, id := range target {
+		since, isFenced := r.Kafka.Fenced(id)
+		switch {
+		case slices.Contains(p.Replicas, id):
+		case !slices.Contains(brokers, id):
+			return "a new replica is on a broker that leaves"
+		case isFenced && r.Now().Sub(since) > time.Second:
+			return "a new replica is on a broker that is down"
+		case isRackLeftOut && inRack[r.Kafka.RackOf(id)] > 1:
+			return "a new replica shares a rack, and another rack has none"
+		case r.copiesTo(id) >= mostCopies:
+			return "a broker receives too many replicas at once"
 		}
 	}
+	return ""
+}
+
+// whyNotRemoved says why other replicas of a partition should have gone, or none; empty if the choice is right.
+func (r *run) whyNotRemoved(p *world.Partition, target, brokers []int32) string {
+	inSync := slices.DeleteFunc(slices.Clone(target), func(id int32) bool { return !r.staysInSync(p, id) })
+	if len(inSync) < min(p.MinISR, len(target)) {
+		return "too few stay in sync"
+	}
+	inRack := r.countRacks(target)
+	for _, id := range p.Replicas {
+		switch {
+		case slices.Contains(target, id) || !r.staysInSync(p, id) || r.podOf(id).GetLabels()[v1beta1.LabelReleased] != "":
+		case len(inSync) < len(target):
+			return "a replica in sync goes, and another one stays"
+		case !slices.Contains(brokers, id):
+		case slices.ContainsFunc(target, func(kept int32) bool { return !slices.Contains(brokers, kept) }):
+			return "a replica stays on a broker that leaves"
+		case id == p.Leader:
+			return "the leader goes"
+		case inRack[r.Kafka.RackOf(id)] == 0 && len(inRack) < len(target):
+			return "a rack loses its only replica, and another one keeps two"
+		}
+	}
+	return ""
+}
+
+// staysInSync tells whether a replica is in sync, and nobody has asked its broker to stop.
+func (r *run) staysInSync(p *world.Partition, id int32) bool {
+	pod := r.podOf(id)
+	return slices.Contains(p.ISR, id) && pod != nil && pod.GetDeletionTimestamp() == nil
+}
+
+func (r *run) countRacks(replicas []int32) map[string]int {
+	inRack := map[string]int{}
+	for _, id := range replicas {
+		inRack[r.Kafka.RackOf(id)]++
+	}
+	return inRack
+}
+
+func (r *run) copiesTo(broker int32) int {
+	copies := 0
+	for _, p := range r.Kafka.Partitions {
+		if p.IsMoving() && slices.Contains(p.Adding(), broker) {
+			copies++
+		}
+	}
+	return copies
 }
 
 // acceptsWrites: a topic that Koperator has created stays writable while its only replica is copied. Kafka counts the new replicas from the
@@ -79,17 +186,24 @@ func (r *run) assigns(p *world.Partition, target []int32) {
 func (r *run) acceptsWrites() {
 	before := r.unwritable
 	r.unwritable = map[string]time.Time{}
+	tolerance := 40 * time.Second // Cruise Control can begin to copy when it has just been told to stop
+	if kc := r.cluster(); kc != nil && kc.Spec.CruiseControl == nil && r.hasNoticed(r.wantedAt) && !r.isRecent(r.wantedAt) {
+		tolerance = 0
+	}
 	for _, p := range r.Kafka.Partitions {
 		if _, isCreated := r.createdFor[p.Topic]; !isCreated || !p.GetsFirstCopy() || !r.Programs[0].Runs() {
 			continue
 		}
 		_, config, _ := r.Kafka.Topic(p.Topic)
-		if config[minInSync] != "" && len(r.wishesFor(p.Topic)) > 1 {
-			continue // Koperator leaves alone what an earlier KafkaTopic has set
+		wishes := r.wishesFor(p.Topic)
+		if slices.ContainsFunc(wishes, func(w *wish) bool {
+			return w.leftInHaste || config[minInSync] != "" && (len(wishes) > 1 || w.wasReplaced)
+		}) {
+			continue // Koperator leaves alone what an earlier KafkaTopic has set, and holds up no namespace
 		}
 		if least := cmp.Or(config[minInSync], r.Kafka.DynamicConfig(kafka.ClusterWide)[minInSync], "2"); least != "1" {
 			r.unwritable[p.Topic] = cmp.Or(before[p.Topic], r.Now())
-			if r.Now().Sub(r.unwritable[p.Topic]) > 40*time.Second {
+			if r.Now().Sub(r.unwritable[p.Topic]) > tolerance {
 				r.breaks("a topic accepts writes while it gets more replicas", "%s has one in sync, and needs %s", p.Topic, least)
 			}
 		}

@@ -94,9 +94,8 @@ func (r *run) watch() {
 	r.API.Deleting = r.deletes
 	r.API.Watch(r.changes)
 	r.watchAlerts()
-	r.Kafka.Moving, r.Kafka.Assigning = r.moves, r.assigns
-	r.ownership = ownership{createdFor: map[string]types.UID{}, wishes: map[types.UID]*wish{}, marked: map[string]bool{}, relabelled: map[string]time.Time{}}
-	r.Kafka.Touching = r.touches
+	r.watchTopics()
+	r.Kafka.Moving = r.moves
 	r.Kafka.Stray = func(id int32) {
 		r.breaks("brokers find the controllers", "broker %d knows none of those that run", id)
 	}
@@ -105,8 +104,6 @@ func (r *run) watch() {
 	r.Every(20*time.Second, r.leads)
 	r.Every(20*time.Second, r.identifies)
 	r.Every(30*time.Second, r.serves)
-	r.Every(30*time.Second, r.noteWishes)
-	r.Every(10*time.Second, r.acceptsWrites)
 	r.Every(time.Hour, r.asks)
 }
 
@@ -123,9 +120,6 @@ func (r *run) loses(what string) {
 // changes remembers why Pods are made, and looks for secrets where everybody can read.
 func (r *run) changes(c apiserver.Change) {
 	r.usersChange(c)
-	if topic, isTopic := c.Latest().(*v1beta1.KafkaTopic); isTopic {
-		r.noteWishesOf(r.rivalsFor(nameInKafka(topic)))
-	}
 	if pod, ok := c.New.(*corev1.Pod); ok && c.Old == nil && r.cluster() != nil {
 		seen := &v1beta1.KafkaCluster{}
 		_ = r.Programs[0].Sees(key, seen) // it may not know of the last edit yet
@@ -253,7 +247,7 @@ func (r *run) needsReason(pod *corev1.Pod) {
 	isWanted := slices.ContainsFunc(cluster.Nodes(kc), func(node cluster.Node) bool { // in its role: the id may be used again
 		return node.ID == id && node.IsBroker() == n.IsBroker() && node.IsController() == n.IsController()
 	})
-	if made.generation == kc.Generation && wasAddressed && !r.hasLostAddress(n, made) && isWanted && (r.Kafka.Serves(id) || !n.IsBroker()) && !n.HasFailedDisk() && !outlives(n, r.Now()) {
+	if made.generation == kc.Generation && wasAddressed && !r.hasLostAddress(n, made) && isWanted && (r.Kafka.Serves(id) || !n.IsBroker()) && !n.HasFailedDisk() && !outlives(n, r.Now()) && !r.missesAuthority(n) {
 		r.breaks("nobody is restarted without a reason", "node %d is, since its addresses were %q and are %q", id, made.addresses, r.addressesOf(pod))
 	}
 }
@@ -502,7 +496,7 @@ func (r *run) repairs() {
 		r.starts(obj.(*corev1.Pod))
 	}
 	for _, n := range cluster.Nodes(kc) {
-		if r.API.KindOf(&corev1.Pod{}).Get(world.Key(cluster.PodName(kc.Name, n.ID))) != nil || hasLostTheLastCopy(kc, n.ID) || waitsFor(kc, n.ID, "Paused") {
+		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || waitsFor(kc, n.ID, "Paused") {
 			delete(r.missing, n.ID)
 			continue
 		}
@@ -518,7 +512,7 @@ func (r *run) repairs() {
 // isNeeded tells whether a node that hangs stays all the same: the quorum needs its vote, or its disk would be lost with its Pod. One whose
 // Pod is deleted is being restarted: it takes minutes to end.
 func (r *run) isNeeded(kc *v1beta1.KafkaCluster, id int32) bool {
-	if pod := r.API.KindOf(&corev1.Pod{}).Get(world.Key(cluster.PodName(kc.Name, id))); pod != nil && pod.GetDeletionTimestamp() != nil {
+	if pod := r.podOf(id); pod != nil && pod.GetDeletionTimestamp() != nil {
 		return true
 	}
 	live, voters := r.Kafka.LiveVoters(), len(r.Kafka.Voters)

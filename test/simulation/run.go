@@ -125,8 +125,7 @@ func must(err error) {
 
 // Random runs a story that chance makes up, with so many events. Without a number of brokers, chance decides that too.
 func Random(seed uint64, brokers, events int, o Options) Result {
-	// The story has chances of its own, so that it does not depend on how long things take.
-	random := rand.New(rand.NewPCG(seed, 2))
+	random := chanceOf(seed)
 	r := begin(beginning(seed, brokers, random), o)
 	kinds := taste(random, r.story)
 	at := time.Duration(0)
@@ -139,6 +138,22 @@ func Random(seed uint64, brokers, events int, o Options) Result {
 	}
 	r.Run(at+time.Minute, r.isOver)
 	return r.end()
+}
+
+// chanceOf makes up the story of a seed. It has chances of its own, so that it does not depend on how long things take.
+func chanceOf(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 2)) }
+
+// Subjects are what only some runs are about.
+var Subjects = map[string]func(Story) bool{
+	"topics":  Story.isAboutTopics,
+	"users":   func(s Story) bool { return s.Tenants },
+	"alerts":  func(s Story) bool { return s.Alerted },
+	"outside": func(s Story) bool { return s.Outside },
+}
+
+// IsAbout tells whether the run of a seed is about one of the Subjects. Every run is about the empty subject.
+func IsAbout(subject string, seed uint64, brokers int) bool {
+	return subject == "" || Subjects[subject](beginning(seed, brokers, chanceOf(seed)))
 }
 
 // pause is the time between two events: some come at once, and some after everything has calmed down.
@@ -182,6 +197,9 @@ func Replay(s Story, o Options) Result {
 
 func (r *run) happen(e Event) {
 	r.Log("=== %s", e)
+	if e.Kind == "Topic" {
+		r.disturb(e.Name)
+	}
 	for _, k := range kinds {
 		if k.what == e.What {
 			k.do(r, e)

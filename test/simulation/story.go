@@ -50,6 +50,8 @@ type Event struct {
 	// How a request fails, after so many others; the kind whose changes a program does not see; or the commands of alerts.
 	How   string `json:"how,omitempty"`
 	After int    `json:"after,omitempty"`
+	// Requests are those that fail: a part of their description, or nothing for all.
+	Requests string `json:"requests,omitempty"`
 	// Set is what a person changes in the KafkaCluster.
 	Set []Change `json:"set,omitempty"`
 }
@@ -66,6 +68,9 @@ func (e Event) String() string {
 	fmt.Fprintf(&b, "%s  %s %s", e.At.Round(time.Second), e.subject(), e.What)
 	if e.How != "" {
 		fmt.Fprintf(&b, ": %s", e.How)
+	}
+	if e.Requests != "" {
+		fmt.Fprintf(&b, " %q", e.Requests)
 	}
 	if e.After > 0 {
 		fmt.Fprintf(&b, ", after %d others", e.After)

@@ -1,11 +1,11 @@
 package simulation
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,10 +19,22 @@ import (
 
 // The events in the life of a topic.
 const (
-	topicIsWanted   = "is wanted as a topic"
-	topicIsEdited   = "is edited as a topic"
-	topicHasClients = "has clients"
-	topicIsGivenUp  = "is not wanted as a topic any more"
+	topicIsWanted       = "is wanted as a topic"
+	topicIsEdited       = "is edited as a topic"
+	topicHasClients     = "has clients"
+	topicIsGivenUp      = "is not wanted as a topic any more"
+	topicIsMade         = "is created with Kafka's tools"
+	topicIsKept         = "is to keep its data after all"
+	topicIsConfirmed    = "has its deletion confirmed"
+	topicIsMisconfirmed = "has the deletion of another topic confirmed"
+	topicDrifts         = "gets another retention with Kafka's tools"
+	topicGrows          = "gets another partition with Kafka's tools"
+	topicIsReassigned   = "gets other replicas of one partition with Kafka's tools"
+	topicIsRemoved      = "is deleted with Kafka's tools"
+	topicForgets        = "loses its annotations"
+	topicLosesStatus    = "loses its status as a topic"
+	homeIsDeleted       = "is deleted with its KafkaTopics"
+	topicIsCopied       = "is copied under another name"
 )
 
 // topicKinds are what teams, and people with Kafka's own tools, do to topics.
@@ -37,80 +49,39 @@ var topicKinds = []kind{
 			r.interrupt(e)
 		}
 	}},
-	{"is to keep its data after all", aLeavingTopic, onLeavingTopic(func(t *v1beta1.KafkaTopic) { t.Spec.DeletionPolicy = v1beta1.RetainTopic })},
-	{"has its deletion confirmed", aLeavingTopic, onLeavingTopic(func(t *v1beta1.KafkaTopic) {
+	{topicIsKept, aLeavingTopic, onLeavingTopic(func(t *v1beta1.KafkaTopic) { t.Spec.DeletionPolicy = v1beta1.RetainTopic })},
+	{topicIsConfirmed, aLeavingTopic, onLeavingTopic(func(t *v1beta1.KafkaTopic) {
 		metav1.SetMetaDataAnnotation(&t.ObjectMeta, v1beta1.AnnotationConfirmDeletion, nameInKafka(t))
 	})},
-	{"gets another retention with Kafka's tools", aTopicInKafka, func(r *run, e Event) {
+	{topicIsMisconfirmed, aLeavingTopic, onLeavingTopic(func(t *v1beta1.KafkaTopic) {
+		metav1.SetMetaDataAnnotation(&t.ObjectMeta, v1beta1.AnnotationConfirmDeletion, "another-topic")
+	})},
+	{topicForgets, aWantedTopic, onManagedTopic(func(r *run, t *v1beta1.KafkaTopic, e Event) { // as with kubectl replace
+		t.Annotations = nil
+		must(r.As("a person").Update(background, t))
+		r.editTopic(e)
+		r.wishes[t.UID].wasReplaced = true
+		clear(r.wishes[t.UID].had) // as documented, nobody knows any more which properties were set
+	})},
+	{topicLosesStatus, aWantedTopic, onManagedTopic(func(r *run, t *v1beta1.KafkaTopic, _ Event) {
+		t.Status = v1beta1.KafkaTopicStatus{}
+		must(r.As("a person").Status().Update(background, t))
+	})},
+	{topicIsCopied, aWantedTopic, (*run).copyTopic},
+	{homeIsDeleted, aHomeOfTopics, (*run).deleteHome},
+	{topicIsMade, aTopicToMake, (*run).createByHand},
+	{topicDrifts, aTopicInKafka, func(r *run, e Event) {
 		if _, _, exists := r.Kafka.Topic(e.Name); exists {
 			r.Kafka.ConfigureTopic(e.Name, kafka.ConfigChange{Set: map[string]string{"retention.ms": "7", byHand: "7"}})
-			r.marked[e.Name] = true
+			r.mark(e.Name, byHand, "7")
 		}
 	}},
-	{"is deleted with Kafka's tools", aTopicInKafka, func(r *run, e Event) { r.deleteByHand(e.Name) }},
+	{topicGrows, aTopicInKafka, func(r *run, e Event) { _ = r.Kafka.GrowTopic(e.Name, len(r.Kafka.PartitionsOf(e.Name))+1) }},
+	{topicIsReassigned, aTopicInKafka, (*run).reassignByHand},
+	{topicIsRemoved, aTopicInKafka, func(r *run, e Event) { r.deleteByHand(e.Name) }},
 	{topicHasClients, someClients, func(r *run, e Event) {
 		r.Kafka.Traffic[e.Name] = world.Traffic{From: r.Now(), Until: r.Now().Add(e.For.Duration), Writes: e.How == producers}
 	}},
-}
-
-// workOnTopics lets several things happen to topics in a row, and returns when that ends. A topic needs a past before much can go wrong.
-func (r *run) workOnTopics(at time.Duration, random *rand.Rand) time.Duration {
-	end := at
-	for i := range 2 {
-		next := at
-		for _, e := range aLife(fmt.Sprintf("news-%d-%d", at/time.Second, i), random) {
-			next += aMoment(random)
-			r.After(next, func() { r.record(e) })
-		}
-		end = max(end, next)
-	}
-	for range 8 {
-		at += aMoment(random)
-		r.After(at, func() { r.invent(topicKinds, random) })
-	}
-	return max(at, end)
-}
-
-func aMoment(random *rand.Rand) time.Duration {
-	return time.Duration(random.Int64N(int64(20 * time.Second)))
-}
-
-// aLife is what an impatient team does with one topic: each change comes while the last one may still be in progress. Events that choose
-// among all topics seldom meet like that.
-func aLife(name string, random *rand.Rand) []Event {
-	step := func(what string, set ...Change) Event {
-		return Event{What: what, Kind: "KafkaTopic", Name: key.Namespace + "/" + name, Set: set}
-	}
-	policy, _ := pick(random, []string{"Retain", "Delete"})
-	life := []Event{step(topicIsWanted,
-		changeTo("spec.partitions", 1+random.IntN(3)), changeTo("spec.replicationFactor", 1+random.IntN(2)), changeTo("spec.deletionPolicy", policy))}
-	if random.IntN(3) == 0 {
-		life[0].Set = append(life[0].Set, changeTo("spec.config", map[string]any{minInSync: 2}))
-	}
-	for range 1 + random.IntN(4) {
-		life = append(life, step(topicIsEdited, aUsualChange(random, random.IntN(3) > 0)))
-	}
-	if random.IntN(2) == 0 {
-		life = append(life, clientsOf(name, random))
-	}
-	if random.IntN(3) > 0 {
-		life = append(life, step(topicIsGivenUp))
-	}
-	if random.IntN(4) == 0 { // by another KafkaTopic, which may differ in one thing
-		heir := step(topicIsWanted, changeTo("spec.name", name), aUsualChange(random, false), changeTo("spec.adopt", random.IntN(3) == 0))
-		heir.Name += "-again"
-		life = append(life, heir)
-	}
-	return life
-}
-
-// aUsualChange is what people change most in a KafkaTopic.
-func aUsualChange(random *rand.Rand, paused bool) Change {
-	usual, _ := pick(random, []Change{
-		changeTo("spec.replicationFactor", 1+random.IntN(3)), changeTo("spec.replicationFactor", 3), changeTo("spec.config", nil), changeTo("spec.paused", paused),
-		changeTo("spec.config", map[string]any{"retention.ms": 5000}),
-	})
-	return usual
 }
 
 const producers = "producers"
@@ -175,13 +146,45 @@ func (r *run) wantTopic(e Event) {
 	topic.Spec.ClusterRef = v1beta1.NamespacedClusterReference{Namespace: key.Namespace, Name: key.Name}
 	topic, err := Edit(topic, e.Set)
 	if err == nil {
-		err = r.As("a person").Create(background, topic)
+		err = r.submitTopic(topic)
 	}
 	if err != nil {
 		r.Log("the topic is refused: %v", err)
 		return
 	}
 	r.interrupt(e)
+}
+
+// submitTopic creates a KafkaTopic, unless its namespace or its CRD is gone, or going.
+func (r *run) submitTopic(topic *v1beta1.KafkaTopic) error {
+	if r.homeDeletedAt(topic) != nil || topic.Namespace != key.Namespace && !r.story.Tenants {
+		return errors.New("its namespace or its CRD is gone, or going")
+	}
+	return r.As("a person").Create(background, topic)
+}
+
+// copyTopic is what people do with the output of kubectl get: the copy has the annotations of the original, and names an existing topic.
+func (r *run) copyTopic(e Event) {
+	original := r.topicOf(e)
+	if original == nil {
+		return
+	}
+	topic := &v1beta1.KafkaTopic{Spec: *original.Spec.DeepCopy()}
+	topic.Namespace, topic.Name, topic.Annotations = original.Namespace, original.Name+"-copy", original.Annotations
+	topic.Spec.Name = nameInKafka(original) + "-copy"
+	r.createByHand(Event{Name: topic.Spec.Name})
+	if err := r.submitTopic(topic); err != nil {
+		r.Log("the copy is refused: %v", err)
+	}
+}
+
+// onManagedTopic changes a KafkaTopic that says in both its annotation and its status that it manages its topic. One of them is enough.
+func onManagedTopic(change func(*run, *v1beta1.KafkaTopic, Event)) func(*run, Event) {
+	return func(r *run, e Event) {
+		if t := r.topicOf(e); t != nil && t.Annotations[v1beta1.AnnotationTopicConfig] != "" && isManaging(t) && r.hasNoticed(r.wishes[t.UID].changedAt) {
+			change(r, t.DeepCopy(), e)
+		}
+	}
 }
 
 func aWantedTopic(r *run, random *rand.Rand) (Event, bool) {
@@ -207,7 +210,7 @@ func aLeavingTopic(r *run, random *rand.Rand) (Event, bool) {
 
 func onLeavingTopic(change func(*v1beta1.KafkaTopic)) func(*run, Event) {
 	return func(r *run, e Event) {
-		if topic := (&v1beta1.KafkaTopic{}); r.As("a person").Get(background, keyOf(e.Name), topic) == nil {
+		if topic := (&v1beta1.KafkaTopic{}); r.As("a person").Get(background, keyOf(e.Name), topic) == nil && topic.DeletionTimestamp != nil {
 			r.Programs[0].LagBehind(topic, e.For.Duration)
 			change(topic)
 			must(r.As("a person").Update(background, topic))
@@ -255,6 +258,50 @@ func aTopicInKafka(r *run, random *rand.Rand) (Event, bool) {
 		return Event{}, false
 	}
 	return Event{Kind: "Topic", Name: nameInKafka(topic)}, true
+}
+
+func aTopicToMake(r *run, random *rand.Rand) (Event, bool) {
+	missing := slices.DeleteFunc(r.topics(), func(t *v1beta1.KafkaTopic) bool { return len(r.Kafka.PartitionsOf(nameInKafka(t))) > 0 })
+	topic, ok := pick(random, missing)
+	if !ok {
+		return Event{}, false
+	}
+	return Event{Kind: "Topic", Name: nameInKafka(topic), Set: aShape(random)}, true
+}
+
+// createByHand creates a topic with properties of its own. It does not belong to a KafkaTopic that has failed to create it.
+func (r *run) createByHand(e Event) {
+	shape, err := Edit(&v1beta1.KafkaTopic{}, e.Set)
+	must(err)
+	config := map[string]string{byHand: "7", minInSync: "2"}
+	if r.Kafka.CreateTopic(kafka.NewTopic{Name: e.Name, Partitions: shape.Spec.Partitions, ReplicationFactor: int16(shape.Spec.ReplicationFactor), Config: config}) != nil {
+		return
+	}
+	r.mark(e.Name, byHand, "7")
+	for _, w := range r.wishesFor(e.Name) {
+		w.mayManage = w.mayManage && (w.mayHaveManaged || !r.hasNoticed(w.changedAt))
+	}
+	if !slices.ContainsFunc(r.wishesFor(e.Name), func(w *wish) bool { return w.mayManage }) {
+		r.mark(e.Name, minInSync, "2")
+	}
+	r.noteWishes()
+}
+
+// reassignByHand gives the last partition of a topic two replicas instead of more, or three instead of two.
+func (r *run) reassignByHand(e Event) {
+	partitions := r.Kafka.PartitionsOf(e.Name)
+	if len(partitions) == 0 || r.wanted() == nil {
+		return
+	}
+	p := partitions[len(partitions)-1]
+	free := slices.DeleteFunc(cluster.Brokers(r.wanted()), func(id int32) bool { return slices.Contains(p.Replicas, id) || !r.Kafka.Serves(id) })
+	switch {
+	case p.IsMoving() || len(p.ISR) < len(p.Replicas):
+	case len(p.Replicas) > 2:
+		r.Kafka.Reassign(p, p.Replicas[:2])
+	case len(p.Replicas) == 2 && len(free) > 0:
+		r.Kafka.Reassign(p, append(slices.Clone(p.Replicas), free[0]))
+	}
 }
 
 func (r *run) deleteByHand(topic string) {

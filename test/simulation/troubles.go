@@ -11,7 +11,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/test/cruisecontrol"
 	"koperator.dev/koperator/test/simulation/world"
 )
@@ -116,9 +115,27 @@ func aProgram(r *run, random *rand.Rand) (Event, bool) {
 
 func aRequest(r *run, random *rand.Rand) (Event, bool) {
 	e, ok := aProgram(r, random)
-	how, _ := pick(random, []world.Failure{world.DiesBefore, world.DiesAfter, world.LosesReply, world.IsRefused, world.IsSlow, world.Freezes})
-	e.For, e.How, e.After = nil, string(how), random.IntN(60)
+	e.For, e.How, e.After = nil, string(aFailure(random)), random.IntN(60)
 	return e, ok
+}
+
+func aFailure(random *rand.Rand) world.Failure {
+	how, _ := pick(random, []world.Failure{world.DiesBefore, world.DiesAfter, world.LosesReply, world.IsRefused, world.IsSlow, world.Freezes})
+	return how
+}
+
+const hasBadSpell = "has trouble with requests"
+
+// requestKinds are kinds of requests of broker-manager. Counting requests would seldom hit the rare ones.
+var requestKinds = []string{
+	"get Namespace", "get CustomResourceDefinition", "get KafkaTopic", "patch KafkaTopic", "status of KafkaTopic", "Lease", "list ",
+	"its topics", "its metadata", "new topics", "properties of topics", "more partitions", "who uses topics", "the end of", "other replicas",
+}
+
+func aBadSpell(random *rand.Rand) Event {
+	requests, _ := pick(random, requestKinds)
+	how, _ := pick(random, []world.Failure{world.IsRefused, world.IsSlow, aFailure(random)})
+	return Event{What: hasBadSpell, Name: world.BrokerManager, How: string(how), Requests: requests, For: aCut(random)}
 }
 
 func onProgram(do func(*run, *world.Program, Event)) func(*run, Event) {
@@ -134,8 +151,14 @@ func onProgram(do func(*run, *world.Program, Event)) func(*run, Event) {
 // cached are the kinds whose changes a program can miss for a while.
 var cached = []client.Object{&v1beta1.KafkaCluster{}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &corev1.ConfigMap{}, &v1beta1.CruiseControlOperation{}, &v1beta1.KafkaUser{}, &v1beta1.KafkaTopic{}}
 
+const (
+	isKilled      = "is killed"
+	dies          = "dies"
+	seesNoChanges = "sees no changes"
+)
+
 var processes = []kind{
-	{"is killed", aNode, func(r *run, e Event) {
+	{isKilled, aNode, func(r *run, e Event) {
 		if n := r.Kafka.Nodes[*e.Node]; n.Runs() {
 			n.Crash()
 		}
@@ -150,15 +173,18 @@ var processes = []kind{
 			n.StartForEver()
 		}
 	}},
-	{"dies", aProgram, onProgram(func(_ *run, p *world.Program, _ Event) { p.Kill() })},
+	{dies, aProgram, onProgram(func(_ *run, p *world.Program, _ Event) { p.Kill() })},
 	{"has trouble with a request", aRequest, onProgram(func(_ *run, p *world.Program, e Event) { p.Fail(e.After, world.Failure(e.How)) })},
 	{"has trouble with a request", aRequest, onProgram(func(_ *run, p *world.Program, e Event) { p.Fail(e.After, world.Failure(e.How)) })},
+	{hasBadSpell, func(_ *run, random *rand.Rand) (Event, bool) { return aBadSpell(random), true }, onProgram(func(_ *run, p *world.Program, e Event) {
+		p.FailFor(e.For.Duration, e.Requests, world.Failure(e.How))
+	})},
 	{"has a clock that is fast", aProgram, onProgram(func(_ *run, p *world.Program, e Event) { p.SetClock(e.For.Duration / 4) })},
 	{"has a clock that jumps", func(r *run, random *rand.Rand) (Event, bool) {
 		jump := time.Duration(random.Int64N(int64(3 * 365 * 24 * time.Hour)))
 		return Event{Name: world.BrokerManager, For: &metav1.Duration{Duration: jump}}, true
 	}, onProgram(func(_ *run, p *world.Program, e Event) { p.SetClock(e.For.Duration) })},
-	{"sees no changes", func(r *run, random *rand.Rand) (Event, bool) {
+	{seesNoChanges, func(r *run, random *rand.Rand) (Event, bool) {
 		e, ok := aProgram(r, random)
 		obj, _ := pick(random, cached)
 		e.How, e.For.Duration = r.API.KindOf(obj).Kind, e.For.Duration/100
@@ -176,7 +202,7 @@ func lagBehind(r *run, p *world.Program, e Event) {
 
 var storage = []kind{
 	{"is evicted by its kubelet", aNode, func(r *run, e Event) {
-		if pod, ok := r.API.KindOf(&corev1.Pod{}).Get(world.Key(cluster.PodName(clusterName, *e.Node))).(*corev1.Pod); ok {
+		if pod := r.podOf(*e.Node); pod != nil {
 			r.Kubernetes.Evict(pod)
 		}
 	}},
@@ -211,10 +237,22 @@ func onDisk(do func(*run, *world.Disk, Event)) func(*run, Event) {
 	}
 }
 
+const isCutOff = "does not reach Kafka"
+
+// aCut is shorter than the time that the rules give a program to do something.
+func aCut(random *rand.Rand) *metav1.Duration {
+	return &metav1.Duration{Duration: time.Duration(random.Int64N(int64(2 * time.Minute)))}
+}
+
 var networks = []kind{
 	{"copies nothing", func(_ *run, random *rand.Rand) (Event, bool) { return Event{Name: "Kafka", For: lasting(random)}, true }, func(r *run, e Event) {
 		r.Kafka.CopyNothing(e.For.Duration)
 	}},
+	{isCutOff, func(r *run, random *rand.Rand) (Event, bool) {
+		e, ok := aProgram(r, random)
+		e.For = aCut(random)
+		return e, ok
+	}, onProgram(func(_ *run, p *world.Program, e Event) { p.CutOff(e.For.Duration) })},
 	{"shows no address", aBalancer, hideAddresses(2)},
 	{"shows only one of its addresses", func(r *run, random *rand.Rand) (Event, bool) {
 		e, ok := aBalancer(r, random)

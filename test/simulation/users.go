@@ -103,11 +103,9 @@ func aTenant(r *run, random *rand.Rand) (Event, bool) {
 
 func (r *run) relabel(e Event) {
 	r.relabelled[e.Name] = r.Now()
-	namespace := &corev1.Namespace{}
-	must(r.As("a person").Get(background, client.ObjectKey{Name: e.Name}, namespace))
-	namespace, err := Edit(namespace, e.Set)
+	namespace, err := Edit(r.namespace(e.Name), e.Set)
 	must(err)
-	must(r.As("a person").Update(background, namespace))
+	_ = r.As("a person").Update(background, namespace) // a story that is being shrunk may have no tenants
 }
 
 // keepPassword writes a password of a team's own into its Secret.

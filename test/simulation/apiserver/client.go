@@ -34,8 +34,11 @@ func (c *Client) send(ctx context.Context, verb, kind, name string, request func
 
 // Get implements client.Reader.
 func (c *Client) Get(ctx context.Context, key client.ObjectKey, obj client.Object, _ ...client.GetOption) error {
-	if _, isPartial := obj.(*metav1.PartialObjectMetadata); isPartial {
-		return nil // so CRDs are asked for, which stay
+	if _, isPartial := obj.(*metav1.PartialObjectMetadata); isPartial { // so CRDs are asked for
+		return c.send(ctx, "get", "CustomResourceDefinition", key.Name, func() error {
+			obj.SetDeletionTimestamp(c.Server.DeletedCRDs[key.Name])
+			return nil
+		})
 	}
 	if err := notInstalled(obj); err != nil {
 		return err

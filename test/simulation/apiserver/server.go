@@ -33,6 +33,8 @@ type Server struct {
 	Revision int64
 	// Deleting sees every deletion before it happens.
 	Deleting func(actor string, obj client.Object)
+	// DeletedCRDs are those that wait for their objects to go, and since when.
+	DeletedCRDs map[string]*metav1.Time
 
 	now   func() time.Time
 	kinds map[schema.GroupVersionKind]*Kind
@@ -64,6 +66,7 @@ type Kind struct {
 	schema.GroupVersionKind
 	typ     reflect.Type
 	objects map[client.ObjectKey]*stored
+	sorted  []client.Object // nil after a change
 }
 
 type stored struct {
@@ -76,7 +79,7 @@ type stored struct {
 
 // New returns an empty Server.
 func New(now func() time.Time) *Server {
-	return &Server{now: now, kinds: map[schema.GroupVersionKind]*Kind{}}
+	return &Server{DeletedCRDs: map[string]*metav1.Time{}, now: now, kinds: map[schema.GroupVersionKind]*Kind{}}
 }
 
 // Watch tells watcher of every change.
@@ -113,14 +116,16 @@ func (s *Server) All() []client.Object {
 	return all
 }
 
-// All returns the objects of the kind, sorted by name.
+// All returns the objects of the kind, sorted by name. The list must not be changed.
 func (k *Kind) All() []client.Object {
-	all := make([]client.Object, 0, len(k.objects))
-	for _, s := range k.objects {
-		all = append(all, s.object)
+	if k.sorted == nil {
+		k.sorted = make([]client.Object, 0, len(k.objects))
+		for _, s := range k.objects {
+			k.sorted = append(k.sorted, s.object)
+		}
+		slices.SortFunc(k.sorted, byName)
 	}
-	slices.SortFunc(all, byName)
-	return all
+	return k.sorted
 }
 
 // Get returns an object, nil if there is none.
@@ -253,6 +258,7 @@ func (s *Server) put(actor string, k *Kind, old *stored, obj client.Object) *sto
 		}
 	}
 	s.Revision++
+	k.sorted = nil
 	key := client.ObjectKeyFromObject(obj)
 	if obj.GetDeletionTimestamp() != nil && len(obj.GetFinalizers()) == 0 && graceOf(obj) == 0 {
 		delete(k.objects, key)

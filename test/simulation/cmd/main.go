@@ -29,6 +29,7 @@ type options struct {
 	limit   time.Duration
 	brokers int
 	events  int
+	about   string
 	ignore  string
 	stories string
 	replay  string
@@ -45,6 +46,8 @@ func main() {
 	flag.DurationVar(&o.limit, "for", 10*time.Minute, "Stop after this time.")
 	flag.IntVar(&o.brokers, "brokers", 0, "Brokers in the beginning. 0: chance decides.")
 	flag.IntVar(&o.events, "events", 12, "Events in each run.")
+	subjects := strings.Join(slices.Sorted(maps.Keys(simulation.Subjects)), ", ")
+	flag.StringVar(&o.about, "about", "", "Leave out the seeds whose runs are not about this: one of "+subjects+".")
 	flag.StringVar(&o.ignore, "ignore", "", "Rules that may be broken, separated by semicolons: each is the beginning of `rule: how`.")
 	flag.StringVar(&o.stories, "stories", "", "A folder for the stories that break a rule.")
 	flag.StringVar(&o.replay, "replay", "", "Replay the story in this file; with -runs, under so many seeds.")
@@ -53,6 +56,10 @@ func main() {
 	flag.BoolVar(&o.verbose, "v", false, "Print everything that happens.")
 	flag.StringVar(&o.profile, "profile", "", "Write a CPU profile to this file.")
 	flag.Parse()
+	if o.about != "" && simulation.Subjects[o.about] == nil {
+		fmt.Fprintf(os.Stderr, "no run is about %q: choose one of %s\n", o.about, subjects)
+		os.Exit(2)
+	}
 	debug.SetGCPercent(1600) // a run needs little memory, and makes much garbage
 	log.SetLogger(logr.Discard())
 	stop := startProfile(o.profile)
@@ -162,6 +169,9 @@ func (h *hunt) work() {
 		if !more {
 			return
 		}
+		if !simulation.IsAbout(h.about, seed, h.brokers) {
+			continue
+		}
 		result := simulation.Random(seed, h.brokers, h.events, h.settings)
 		if !h.isInteresting(result) {
 			continue
@@ -170,7 +180,7 @@ func (h *hunt) work() {
 			result = simulation.Shrink(result, h.settings)
 		}
 		if h.isNew(result) {
-			fmt.Printf("\r%s: %s\n%s\n\n", result.Broken.Rule, result.Broken.How, result.Story.Tell())
+			fmt.Printf("\rseed %d: %s: %s\n%s\n\n", seed, result.Broken.Rule, result.Broken.How, result.Story.Tell())
 			keep(h.stories, fmt.Sprintf("%d.yaml", seed), result)
 		}
 	}

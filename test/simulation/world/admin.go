@@ -33,8 +33,15 @@ const patience = 10 * time.Second
 // ask sends a request to Kafka. An answer of Kafka's own is a *kerr.Error, and everything else is kafka.ErrUnreachable.
 func (a admin) ask(ctx context.Context, what string, request func() error) error {
 	err := a.send(ctx, "asks Kafka for "+what, func() error {
+		if a.Now().Before(a.cutOffUntil) {
+			return errNobody
+		}
 		if !a.Kafka.accepts(a.identity) {
+			a.trouble(patience)
 			return errRefused
+		}
+		if a.Kafka.atWork() != nil {
+			a.trouble(patience)
 		}
 		return request()
 	})
@@ -206,10 +213,8 @@ func (k *Kafka) alter(id int32, set map[string]string, remove []string) error {
 	if err := k.answers(id); err != nil {
 		return err
 	}
-	for _, name := range slices.Sorted(maps.Keys(set)) {
-		if strings.Contains(set[name], Missing) {
-			return fmt.Errorf("%w (Invalid value %s for configuration %s)", kerr.InvalidConfig, set[name], name)
-		}
+	if err := checkConfig(set); err != nil {
+		return err
 	}
 	if id != kafka.ClusterWide { // and then Kafka looks at all its files
 		k.Nodes[id].reload()
@@ -223,6 +228,16 @@ func (k *Kafka) alter(id int32, set map[string]string, remove []string) error {
 		}
 	}
 	k.configs[id] = config
+	return nil
+}
+
+// checkConfig refuses the values that name something missing.
+func checkConfig(config map[string]string) error {
+	for _, name := range slices.Sorted(maps.Keys(config)) {
+		if strings.Contains(config[name], Missing) {
+			return fmt.Errorf("%w (Invalid value %s for configuration %s)", kerr.InvalidConfig, config[name], name)
+		}
+	}
 	return nil
 }
 
@@ -355,236 +370,16 @@ func (a admin) Reassign(ctx context.Context, targets map[kafka.TopicPartition][]
 		for _, name := range slices.SortedFunc(maps.Keys(targets), kafka.TopicPartition.Compare) {
 			if p := a.Kafka.partition(name); p != nil {
 				a.Kafka.Assigning(p, targets[name])
-				a.Kafka.reassign(p, targets[name])
+				a.Kafka.Reassign(p, targets[name])
 			}
 		}
 		return nil
 	})
-}
-
-// TopicConfigs and AlterTopicConfigs answer as in TestRealKafka, "config of topics".
-func (a admin) TopicConfigs(ctx context.Context, topics []string) (map[string]map[string]string, error) {
-	configs := map[string]map[string]string{}
-	err := a.ask(ctx, "the properties of topics", func() error {
-		for _, topic := range topics {
-			if config, exists := a.Kafka.topics[topic]; exists {
-				configs[topic] = maps.Clone(config)
-			}
-		}
-		return a.Kafka.atWork()
-	})
-	return configs, err
-}
-
-func (a admin) AlterTopicConfigs(ctx context.Context, changes map[string]kafka.ConfigChange) error {
-	return a.ask(ctx, fmt.Sprintf("other properties of topics: %v", changes), func() error {
-		if err := a.Kafka.atWork(); err != nil {
-			return err
-		}
-		for topic, c := range changes {
-			if _, exists := a.Kafka.topics[topic]; exists {
-				a.Kafka.Touching(a.Name, topic, TopicChanged)
-				a.Kafka.ConfigureTopic(topic, c)
-			}
-		}
-		return nil
-	})
-}
-
-func (a admin) Topics(ctx context.Context, names []string) (map[string]kafka.Topic, error) {
-	topics := map[string]kafka.Topic{}
-	err := a.ask(ctx, "its topics", func() error {
-		for _, p := range a.Kafka.Partitions {
-			if !slices.Contains(names, p.Topic) {
-				continue
-			}
-			topic := topics[p.Topic]
-			replicas := p.Replicas
-			if p.target != nil {
-				replicas = p.before
-			}
-			count := int32(len(replicas))
-			topic.IsCopying = topic.IsCopying || len(p.Replicas) > len(replicas)
-			if topic.Partitions == 0 || count < topic.Replicas {
-				topic.Replicas = count
-			}
-			topic.MostReplicas = max(topic.MostReplicas, count)
-			topic.Partitions++
-			topic.ID, topic.Config = a.Kafka.topicIDs[p.Topic], maps.Clone(a.Kafka.topics[p.Topic])
-			topics[p.Topic] = topic
-		}
-		return a.Kafka.atWork()
-	})
-	return topics, err
-}
-
-func (a admin) CreateTopics(ctx context.Context, topics ...kafka.NewTopic) error {
-	return a.ask(ctx, fmt.Sprintf("%d topics", len(topics)), func() error {
-		refused := kafka.Refusals{}
-		for _, topic := range topics {
-			if err := a.Kafka.create(topic); err != nil {
-				refused[topic.Name] = err
-				continue
-			}
-			a.Kafka.Touching(a.Name, topic.Name, TopicCreated)
-		}
-		if len(refused) > 0 {
-			return refused
-		}
-		return nil
-	})
-}
-
-// create avoids brokers all of whose log directories are cordoned (KIP-1066; measured with Kafka 4.3.1).
-func (k *Kafka) create(topic kafka.NewTopic) error {
-	if err := k.atWork(); err != nil {
-		return err
-	}
-	if k.topics[topic.Name] != nil {
-		return kerr.TopicAlreadyExists
-	}
-	brokers := k.open()
-	factor := max(int(topic.ReplicationFactor), 1)
-	if len(brokers) < factor {
-		return kerr.InvalidReplicationFactor
-	}
-	minISR, _ := strconv.Atoi(topic.Config["min.insync.replicas"])
-	k.AddTopic(topic.Name, max(minISR, 1), spread(brokers, 0, max(int(topic.Partitions), 1), factor)...)
-	k.topics[topic.Name] = maps.Clone(topic.Config)
-	return nil
-}
-
-// spread places the replicas of partitions on brokers, one after the other.
-func spread(brokers []int32, from, to, factor int) [][]int32 {
-	var replicas [][]int32
-	for i := from; i < to; i++ {
-		var ids []int32
-		for j := range factor {
-			ids = append(ids, brokers[(i+j)%len(brokers)])
-		}
-		replicas = append(replicas, ids)
-	}
-	return replicas
-}
-
-// Traffic is a time in which producers write to a topic, or a group reads it.
-type Traffic struct {
-	From, Until time.Time
-	Writes      bool
-}
-
-func (t Traffic) at(now time.Time) kafka.Use {
-	switch {
-	case t.Writes:
-		return kafka.Use{End: min(now.UnixMilli(), t.Until.UnixMilli())}
-	case now.Before(t.Until):
-		return kafka.Use{Group: "readers"}
-	}
-	return kafka.Use{}
-}
-
-func (a admin) Uses(ctx context.Context, topics []string) (map[string]kafka.Use, error) {
-	uses := map[string]kafka.Use{}
-	err := a.ask(ctx, "who uses topics", func() error {
-		for _, topic := range topics {
-			uses[topic] = a.Kafka.Traffic[topic].at(a.Now())
-		}
-		return a.Kafka.atWork()
-	})
-	return uses, err
 }
 
 // Lags finds no consumer groups.
 func (a admin) Lags(ctx context.Context) ([]kafka.Lag, error) {
 	return nil, a.ask(ctx, "the lag of groups", a.Kafka.atWork)
-}
-
-func (a admin) AddPartitions(ctx context.Context, counts map[string]int32) error {
-	return a.ask(ctx, fmt.Sprintf("more partitions: %v", counts), func() error {
-		refused := kafka.Refusals{}
-		for _, topic := range slices.Sorted(maps.Keys(counts)) {
-			if err := a.Kafka.grow(topic, int(counts[topic])); err != nil {
-				refused[topic] = err
-				continue
-			}
-			a.Kafka.Touching(a.Name, topic, TopicGrown)
-		}
-		if len(refused) > 0 {
-			return refused
-		}
-		return nil
-	})
-}
-
-func (k *Kafka) grow(topic string, count int) error {
-	if err := k.atWork(); err != nil {
-		return err
-	}
-	var present []*Partition
-	for _, p := range k.Partitions {
-		if p.Topic == topic {
-			present = append(present, p)
-		}
-	}
-	brokers := k.open()
-	switch {
-	case len(present) == 0:
-		return kerr.UnknownTopicOrPartition
-	case len(present) >= count:
-		return kerr.InvalidPartitions
-	case len(brokers) < len(present[0].Replicas):
-		return kerr.InvalidReplicationFactor
-	}
-	k.addPartitions(topic, len(present), present[0].MinISR, spread(brokers, len(present), count, len(present[0].Replicas)))
-	return nil
-}
-
-// open are the brokers that new replicas can be on.
-func (k *Kafka) open() []int32 {
-	return slices.DeleteFunc(k.Serving(), func(id int32) bool { return k.configs[id]["cordoned.log.dirs"] == "*" })
-}
-
-func (a admin) DeleteTopics(ctx context.Context, topics map[string][16]byte) error {
-	return a.ask(ctx, fmt.Sprintf("the end of %d topics", len(topics)), func() error {
-		if err := a.Kafka.atWork(); err != nil {
-			return err
-		}
-		for name, id := range topics {
-			if a.Kafka.topicIDs[name] == id {
-				a.Kafka.Touching(a.Name, name, TopicDeleted)
-				a.Kafka.DeleteTopic(name)
-			}
-		}
-		return nil
-	})
-}
-
-// ConfigureTopic changes the properties that are set on a topic.
-func (k *Kafka) ConfigureTopic(name string, c kafka.ConfigChange) {
-	k.topics[name] = change(k.topics[name], c.Set, c.Remove)
-	minISR, _ := strconv.Atoi(k.topics[name]["min.insync.replicas"])
-	for _, p := range k.Partitions {
-		if p.Topic == name {
-			p.MinISR = max(minISR, 1)
-		}
-	}
-	k.tell()
-}
-
-// DeleteTopic deletes a topic, and its data.
-func (k *Kafka) DeleteTopic(name string) {
-	for _, p := range k.Partitions {
-		if p.Topic == name {
-			p.target = nil // its copies end
-			for _, id := range p.Replicas {
-				k.drop(id, p.partitionName)
-			}
-		}
-	}
-	k.tell()
-	k.Partitions = slices.DeleteFunc(k.Partitions, func(p *Partition) bool { return p.Topic == name })
-	delete(k.topics, name)
-	delete(k.topicIDs, name)
 }
 
 // Users and what follows answer as in TestRealKafka, "users".

@@ -191,7 +191,7 @@ func (c clusterOf) Reassign(_ context.Context, replicas map[backend.TopicPartiti
 			return fmt.Errorf("%w: no partition %v", backend.ErrRefused, name)
 		case replicas[name] != nil:
 			c.Moving(p, replicas[name])
-			c.reassign(p, replicas[name])
+			c.Kafka.Reassign(p, replicas[name])
 		case p.target != nil && !c.cancel(p):
 			return fmt.Errorf("%w: no replica of before is in sync", backend.ErrRefused)
 		}

@@ -41,6 +41,8 @@ type Kafka struct {
 	Traffic map[string]Traffic
 	// Touching is called when a program changes a topic, and before it deletes one.
 	Touching func(program, topic, how string)
+	// Refusing is called when Kafka refuses a program something about a topic.
+	Refusing func(program, topic string, why error)
 
 	// watchers are told of changes of brokers and partitions, as by the metadata log.
 	watchers []func()
@@ -96,6 +98,8 @@ type Partition struct {
 	// last is who led before nobody did. It leads again if nobody is eligible either.
 	last   int32
 	MinISR int
+	// Created is when Kafka made it.
+	Created time.Time
 	// Lost partitions have no data any more.
 	Lost bool
 	// before and target are of a reassignment; target is nil without one.
@@ -108,6 +112,7 @@ func newKafka(w *World) *Kafka {
 		World:           w, Nodes: map[int32]*Node{}, Leader: -1, brokers: map[int32]*broker{}, configs: map[int32]map[string]string{},
 		topics: map[string]map[string]string{}, topicIDs: map[string][16]byte{}, initial: map[int32]bool{}, Traffic: map[string]Traffic{},
 		Moving: func(*Partition, []int32) {}, Assigning: func(*Partition, []int32) {}, Touching: func(string, string, string) {}, Stray: func(int32) {},
+		Refusing: func(string, string, error) {},
 	}
 }
 
@@ -121,12 +126,18 @@ const (
 
 // Topic is what Kafka has of a topic; false if it does not exist.
 func (k *Kafka) Topic(name string) (partitions int, config map[string]string, exists bool) {
-	for _, p := range k.Partitions {
-		if p.Topic == name {
-			partitions++
-		}
-	}
+	partitions = len(k.PartitionsOf(name))
 	return partitions, k.topics[name], partitions > 0
+}
+
+// PartitionsOf are those of a topic, in their order. The list is part of Partitions, and valid until that changes.
+func (k *Kafka) PartitionsOf(topic string) []*Partition {
+	from, _ := slices.BinarySearchFunc(k.Partitions, topic, func(p *Partition, topic string) int { return strings.Compare(p.Topic, topic) })
+	to := from
+	for to < len(k.Partitions) && k.Partitions[to].Topic == topic {
+		to++
+	}
+	return k.Partitions[from:to]
 }
 
 // AddTopic creates a topic with a partition for each list of replicas.
@@ -139,7 +150,7 @@ func (k *Kafka) AddTopic(name string, minISR int, replicas ...[]int32) {
 
 func (k *Kafka) addPartitions(name string, from, minISR int, replicas [][]int32) {
 	for i, ids := range replicas {
-		p := &Partition{partitionName: partitionName{Topic: name, Partition: int32(from + i)}, Leader: ids[0], Replicas: ids, ISR: slices.Clone(ids), MinISR: minISR}
+		p := &Partition{partitionName: partitionName{Topic: name, Partition: int32(from + i)}, Leader: ids[0], Replicas: ids, ISR: slices.Clone(ids), MinISR: minISR, Created: k.Now()}
 		k.Partitions = append(k.Partitions, p)
 		for _, id := range ids {
 			if n := k.Nodes[id]; n != nil && n.alive {
@@ -358,9 +369,9 @@ func (k *Kafka) offline(p *Partition) []int32 {
 	})
 }
 
-// reassign gives a partition other replicas. It has the old and the new ones until those that it waits for are in sync (KIP-455;
+// Reassign gives a partition other replicas. It has the old and the new ones until those that it waits for are in sync (KIP-455;
 // TestRealKafka in internal/kafka, "a broker that is fenced").
-func (k *Kafka) reassign(p *Partition, target []int32) {
+func (k *Kafka) Reassign(p *Partition, target []int32) {
 	if p.before == nil {
 		p.before = p.Replicas
 	}
@@ -370,6 +381,7 @@ func (k *Kafka) reassign(p *Partition, target []int32) {
 			p.Replicas = append(p.Replicas, id)
 		}
 	}
+	k.tell()
 	goal := p.target
 	var copying func()
 	copying = func() {
@@ -403,6 +415,12 @@ func (p *Partition) Present() int {
 	return len(p.Replicas)
 }
 
+// IsMoving tells whether the partition is being reassigned.
+func (p *Partition) IsMoving() bool { return p.target != nil }
+
+// Adding are the replicas that are being copied.
+func (p *Partition) Adding() []int32 { return without(p.target, p.before) }
+
 // GetsFirstCopy tells whether a partition with one replica is getting more.
 func (p *Partition) GetsFirstCopy() bool { return len(p.before) == 1 && len(p.target) > 1 }
 
@@ -412,7 +430,7 @@ func (p *Partition) awaited() []int32 {
 	if len(p.target) < len(p.before) {
 		return p.target
 	}
-	return without(p.target, p.before)
+	return p.Adding()
 }
 
 // Empty moves the partitions of a broker to others, as people do with Kafka's own tools. What fits nowhere stays.
@@ -426,7 +444,7 @@ func (k *Kafka) Empty(id int32, onto []int32) {
 			if k.Serves(other) && !slices.Contains(p.Replicas, other) {
 				target := slices.Clone(p.Replicas)
 				target[at] = other
-				k.reassign(p, target)
+				k.Reassign(p, target)
 				break
 			}
 		}

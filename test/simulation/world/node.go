@@ -1,6 +1,7 @@
 package world
 
 import (
+	"cmp"
 	"crypto/x509"
 	"fmt"
 	"maps"
@@ -42,6 +43,8 @@ type Node struct {
 	listeners  map[string]string
 	protocols  map[string]string
 	advertised map[string]string
+	// defaultPartitions is its num.partitions.
+	defaultPartitions int
 	// endedAt is when it ended, and since when it lags behind.
 	endedAt time.Time
 	// begun are the certificates that the process has read at its start, and shows are those of its listeners.
@@ -88,6 +91,7 @@ func (k *Kafka) start(p *kubeletPod) *Node {
 	}
 	n.listeners, n.advertised = addressesIn(config["listeners"]), addressesIn(config["advertised.listeners"])
 	n.own, n.keystores = map[string]*x509.Certificate{}, keystoresIn(config, n.listeners)
+	n.defaultPartitions, _ = strconv.Atoi(cmp.Or(config["num.partitions"], "1"))
 	n.protocols = map[string]string{}
 	for listener := range strings.SplitSeq(config["listener.security.protocol.map"], ",") {
 		name, protocol, _ := strings.Cut(listener, ":")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -58,9 +59,24 @@ type Program struct {
 	failAfter int
 	// held are its slow requests. Those of several processes can overlap.
 	held []hold
+	// lags are when its cache last saw no changes of a kind.
+	lags  map[*apiserver.Kind]hold
+	spell spell
+	// cutOffUntil is when it reaches Kafka again.
+	cutOffUntil time.Time
+	// troubledUntil is the end of the last thing that kept it from its work.
+	troubledUntil time.Time
 }
 
-// hold is the time that a slow request is on its way.
+// spell is a time in which some requests go wrong.
+type spell struct {
+	// requests is a part of their description; empty for all.
+	requests string
+	how      Failure
+	until    time.Time
+}
+
+// hold is the time that a slow request, or the news of a change, is on its way.
 type hold struct{ from, until time.Time }
 
 // Failure is how a request goes wrong.
@@ -135,22 +151,39 @@ func (p *Program) Receive(alert policy.Alert, answer func(error)) {
 
 // HeldUp is how long a request was held up that has just arrived; zero if there is none.
 func (p *Program) HeldUp() time.Duration {
+	var longest time.Duration
 	for _, h := range p.held {
 		if p.Now().Sub(h.until).Abs() <= time.Second {
-			return h.until.Sub(h.from)
+			longest = max(longest, h.until.Sub(h.from))
 		}
 	}
-	return 0
+	return longest
+}
+
+// CalmFor is how long the program has run with a cache that keeps up, requests that succeed, and a Kafka that is at work.
+func (p *Program) CalmFor() time.Duration {
+	if !p.Runs() || p.Kafka.atWork() != nil {
+		return 0
+	}
+	return max(0, p.Now().Sub(p.troubledUntil))
+}
+
+// trouble notes that the program is kept from its work, now and for so much longer.
+func (p *Program) trouble(d time.Duration) {
+	if until := p.Now().Add(d); until.After(p.troubledUntil) {
+		p.troubledUntil = until
+	}
 }
 
 func (p *Program) holdUp(ctx context.Context, d time.Duration) {
+	p.trouble(d)
 	p.held = append(p.held, hold{p.Now(), p.Now().Add(d)})
 	p.MostWrong += d
 	engine.Sleep(ctx, d)
 }
 
 func (w *World) add(p *Program) *Program {
-	p.World = w
+	p.World, p.lags = w, map[*apiserver.Kind]hold{}
 	w.Programs = append(w.Programs, p)
 	p.begin()
 	return p
@@ -169,6 +202,28 @@ func (p *Program) Sees(key client.ObjectKey, obj client.Object) error {
 
 // Fail lets one of the next requests go wrong.
 func (p *Program) Fail(after int, how Failure) { p.failAfter, p.failure = after, how }
+
+// FailFor lets all requests go wrong for a while that have some words in their description. A process dies or freezes only once.
+func (p *Program) FailFor(d time.Duration, requests string, how Failure) {
+	p.spell = spell{requests, how, p.Now().Add(d)}
+}
+
+// nextFailure is how a request goes wrong; empty if it does not.
+func (p *Program) nextFailure(what string) Failure {
+	if s := p.spell; p.Now().Before(s.until) && strings.Contains(what, s.requests) {
+		if s.how == DiesBefore || s.how == DiesAfter || s.how == Freezes {
+			p.spell = spell{}
+		}
+		return s.how
+	}
+	if p.failAfter > 0 {
+		p.failAfter--
+		return ""
+	}
+	how := p.failure
+	p.failure = ""
+	return how
+}
 
 // Kill ends the process. Another one begins after a while.
 func (p *Program) Kill() {
@@ -203,13 +258,32 @@ func (p *Program) Start() {
 // LagBehind lets the program see no change of a kind for a while.
 func (p *Program) LagBehind(obj client.Object, d time.Duration) {
 	if p.life != nil {
-		p.life.blind[p.API.KindOf(obj)] = p.Now().Add(d)
+		kind := p.API.KindOf(obj)
+		p.life.blind[kind] = p.Now().Add(d)
+		p.lags[kind] = hold{p.Now().Add(-p.Lag(obj)), p.Now().Add(max(d, p.lags[kind].until.Sub(p.Now())))}
+		p.trouble(d)
 	}
+}
+
+// Lag is how old the facts about a kind can be that the program has just read from its cache.
+func (p *Program) Lag(obj client.Object) time.Duration {
+	lag := p.lags[p.API.KindOf(obj)]
+	if p.Now().Add(-p.HeldUp()).After(lag.until.Add(time.Second)) {
+		return 0
+	}
+	return p.Now().Sub(lag.from)
+}
+
+// CutOff lets no request of the program reach Kafka for a while.
+func (p *Program) CutOff(d time.Duration) {
+	p.cutOffUntil = p.Now().Add(d)
+	p.trouble(d + patience)
 }
 
 func (p *Program) begin() {
 	l := &life{Program: p, cache: apiserver.NewCache(p.API, p.caches), blind: map[*apiserver.Kind]time.Time{}}
 	p.life = l
+	p.trouble(0)
 	p.lives = append(p.lives, l)
 	for _, c := range p.controllers(l) {
 		l.controllers = append(l.controllers, &controller{life: l, Controller: c, work: map[reconcile.Request]*work{}})
@@ -410,15 +484,14 @@ func (l *life) send(ctx context.Context, what string, request func() error) erro
 	if l.dead {
 		return errDead
 	}
-	if l.failure == "" || l.Program.life != l {
+	if l.Program.life != l {
 		return request()
 	}
-	if l.failAfter > 0 {
-		l.failAfter--
+	how := l.nextFailure(what)
+	if how == "" {
 		return request()
 	}
-	how := l.failure
-	l.failure = ""
+	l.trouble(0)
 	l.Log("%s %s %s", l.Name, how, what)
 	return l.fail(ctx, how, request)
 }
@@ -482,6 +555,7 @@ func (clients) Forget(string)                                            {}
 
 func (c clients) Present(string) kafka.Admin {
 	if c.identity == nil {
+		c.trouble(0)
 		return nil
 	}
 	return admin(c)

@@ -1,0 +1,128 @@
+package simulation
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/test/simulation/apiserver"
+)
+
+// With Cruise Control, topics get their replicas from operations.
+
+// operationFor is the last operation that was made for a topic, if it is to give it so many replicas; nil otherwise.
+func (r *run) operationFor(topic string, factor int32, except types.UID) *v1beta1.CruiseControlOperation {
+	var last *v1beta1.CruiseControlOperation
+	for _, op := range r.operations() {
+		if isFor(op, topic) && op.UID != except && (last == nil || last.UID < op.UID) { // here, uids count up
+			last = op
+		}
+	}
+	if last == nil || last.Spec.Topics.ReplicationFactor != factor || isWithdrawn(last) {
+		return nil
+	}
+	return last
+}
+
+// whyNeedless names a topic of an operation for which no status asks any more; empty if there is none.
+func (r *run) whyNeedless(op *v1beta1.CruiseControlOperation) string {
+	if op.Labels[v1beta1.LabelOrigin] != v1beta1.OriginTopics || op.Status.Phase.IsFinished() || op.Spec.Cancel || op.DeletionTimestamp != nil {
+		return ""
+	}
+	for _, name := range op.Spec.Topics.Names {
+		if !slices.ContainsFunc(r.rivalsFor(name), func(t *v1beta1.KafkaTopic) bool {
+			return cmp.Or(t.Status.DesiredReplicationFactor, t.Status.ReplicationFactor) == op.Spec.Topics.ReplicationFactor
+		}) {
+			return name
+		}
+	}
+	return ""
+}
+
+// withdraws: an operation ends soon if one of its topics does not need it any more.
+func (r *run) withdraws() {
+	for _, op := range r.operations() {
+		topic, kc := r.whyNeedless(op), r.cluster()
+		isLate := topic != "" && kc != nil && kc.Spec.CruiseControl != nil && r.Programs[1].CalmFor() > recovery
+		if r.lasts(isLate, fmt.Sprint("operation ", op.UID), time.Minute) {
+			r.breaks(withOperations, "%s goes on, although %s does not need it", op.Name, topic)
+		}
+	}
+}
+
+const withOperations = "topics get their replicas from few operations"
+
+// operates looks at what cruisecontrol-manager does with the operations of topics, while it knows how things are.
+func (r *run) operates(c apiserver.Change, op *v1beta1.CruiseControlOperation) {
+	r.noteDesires()
+	if r.cluster() == nil || r.Programs[1].CalmFor() < recovery || r.isRecent(r.wantedAt) {
+		return
+	}
+	old, _ := c.Old.(*v1beta1.CruiseControlOperation)
+	isDeleted := old != nil && old.DeletionTimestamp == nil && (c.New == nil || op.DeletionTimestamp != nil)
+	var why string
+	switch {
+	case old == nil:
+		why = r.whyNotCreated(op)
+	case old.Status.Phase.IsFinished():
+		why = unless(!isDeleted || !r.isMissed(op), "is deleted, although it tells that a topic cannot get its replicas")
+	case isDeleted || op.Spec.Cancel && !old.Spec.Cancel:
+		why = unless(r.needless[op.UID], "is withdrawn, although all its topics need it")
+	}
+	if why != "" {
+		r.breaks(withOperations, "%s %s", op.Name, why)
+	}
+}
+
+// whyNotCreated: an operation waits a moment for more topics, and does not repeat one that is at work or has failed.
+func (r *run) whyNotCreated(op *v1beta1.CruiseControlOperation) string {
+	hasWaited := r.Programs[0].MostWrong+r.Programs[1].MostWrong > 0 // or nobody can tell
+	for _, name := range op.Spec.Topics.Names {
+		before := r.operationFor(name, op.Spec.Topics.ReplicationFactor, op.UID)
+		if before != nil && before.Status.Phase != v1beta1.OperationSucceeded && before.DeletionTimestamp == nil && !before.CreationTimestamp.Before(&r.cluster().CreationTimestamp) {
+			return "repeats " + before.Name
+		}
+		hasWaited = hasWaited || !slices.ContainsFunc(r.rivalsFor(name), func(t *v1beta1.KafkaTopic) bool {
+			return t.Status.DesiredReplicationFactor > 0 && r.Now().Sub(verdictOf(t).LastTransitionTime.Time) < 5*time.Second
+		})
+	}
+	return unless(hasWaited, "has not waited for more topics")
+}
+
+// isMissed tells whether an operation has failed, and a topic still waits for what it was to do.
+func (r *run) isMissed(op *v1beta1.CruiseControlOperation) bool {
+	if op.Status.Phase == v1beta1.OperationSucceeded || isWithdrawn(op) {
+		return false
+	}
+	return slices.ContainsFunc(r.topics(), func(t *v1beta1.KafkaTopic) bool {
+		isLater := func(other *v1beta1.CruiseControlOperation) bool {
+			return other.UID > op.UID && isFor(other, nameInKafka(t))
+		}
+		return isFor(op, nameInKafka(t)) && t.Status.DesiredReplicationFactor == op.Spec.Topics.ReplicationFactor && !slices.ContainsFunc(r.operations(), isLater)
+	})
+}
+
+func isFor(op *v1beta1.CruiseControlOperation, topic string) bool {
+	return op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginTopics && slices.Contains(op.Spec.Topics.Names, topic)
+}
+
+func isWithdrawn(op *v1beta1.CruiseControlOperation) bool {
+	return metav1.HasAnnotation(op.ObjectMeta, v1beta1.AnnotationWithdrawn)
+}
+
+// lacksOperation tells whether a topic waits for an operation that could exist.
+func (r *run) lacksOperation(kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) bool {
+	factor := t.Status.DesiredReplicationFactor
+	return factor > 0 && kc.Spec.CruiseControl != nil && r.Programs[1].CalmFor() > recovery && r.notReady(kc) == "" && r.operationFor(nameInKafka(t), factor, "") == nil
+}
+
+// hasFailedToReplicate tells whether the operation has ended that was to give a topic other replicas: only a person can go on from there.
+func (r *run) hasFailedToReplicate(kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) bool {
+	op := r.operationFor(nameInKafka(t), t.Status.DesiredReplicationFactor, "")
+	return kc.Spec.CruiseControl != nil && op != nil && op.Status.Phase.IsFinished() && op.Status.Phase != v1beta1.OperationSucceeded
+}

@@ -1,0 +1,249 @@
+package world
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"koperator.dev/koperator/internal/kafka"
+)
+
+// TopicConfigs and AlterTopicConfigs answer as in TestRealKafka, "config of topics".
+func (a admin) TopicConfigs(ctx context.Context, topics []string) (map[string]map[string]string, error) {
+	configs := map[string]map[string]string{}
+	err := a.ask(ctx, "the properties of topics", func() error {
+		for _, topic := range topics {
+			if config, exists := a.Kafka.topics[topic]; exists {
+				configs[topic] = maps.Clone(config)
+			}
+		}
+		return a.Kafka.atWork()
+	})
+	return configs, err
+}
+
+func (a admin) AlterTopicConfigs(ctx context.Context, changes map[string]kafka.ConfigChange) error {
+	return a.askForEach(ctx, fmt.Sprintf("other properties of topics: %v", changes), slices.Collect(maps.Keys(changes)), func(topic string) error {
+		if _, exists := a.Kafka.topics[topic]; !exists {
+			return nil
+		}
+		if err := checkConfig(changes[topic].Set); err != nil {
+			return err
+		}
+		a.Kafka.Touching(a.Name, topic, TopicChanged)
+		a.Kafka.ConfigureTopic(topic, changes[topic])
+		return nil
+	})
+}
+
+// askForEach sends a request about several topics. Kafka refuses each of them alone.
+func (a admin) askForEach(ctx context.Context, what string, topics []string, do func(topic string) error) error {
+	return a.ask(ctx, what, func() error {
+		if err := a.Kafka.atWork(); err != nil {
+			return err
+		}
+		refused := kafka.Refusals{}
+		for _, topic := range slices.Sorted(slices.Values(topics)) {
+			if err := do(topic); err != nil {
+				refused[topic] = err
+				a.Kafka.Refusing(a.Name, topic, err)
+			}
+		}
+		if len(refused) > 0 {
+			return refused
+		}
+		return nil
+	})
+}
+
+func (a admin) Topics(ctx context.Context, names []string) (map[string]kafka.Topic, error) {
+	topics := map[string]kafka.Topic{}
+	err := a.ask(ctx, "its topics", func() error {
+		for _, p := range a.Kafka.Partitions {
+			if !slices.Contains(names, p.Topic) {
+				continue
+			}
+			topic := topics[p.Topic]
+			replicas := p.Replicas
+			if p.target != nil {
+				replicas = p.before
+			}
+			count := int32(len(replicas))
+			topic.IsCopying = topic.IsCopying || len(p.Replicas) > len(replicas)
+			if topic.Partitions == 0 || count < topic.Replicas {
+				topic.Replicas = count
+			}
+			topic.MostReplicas = max(topic.MostReplicas, count)
+			topic.Partitions++
+			topic.ID, topic.Config = a.Kafka.topicIDs[p.Topic], maps.Clone(a.Kafka.topics[p.Topic])
+			topics[p.Topic] = topic
+		}
+		return a.Kafka.atWork()
+	})
+	return topics, err
+}
+
+func (a admin) CreateTopics(ctx context.Context, topics ...kafka.NewTopic) error {
+	byName := map[string]kafka.NewTopic{}
+	for _, topic := range topics {
+		byName[topic.Name] = topic
+	}
+	return a.askForEach(ctx, fmt.Sprintf("%d new topics", len(topics)), slices.Collect(maps.Keys(byName)), func(name string) error {
+		err := a.Kafka.CreateTopic(byName[name])
+		if err == nil {
+			a.Kafka.Touching(a.Name, name, TopicCreated)
+		}
+		return err
+	})
+}
+
+// CreateTopic avoids brokers all of whose log directories are cordoned (KIP-1066; measured with Kafka 4.3.1).
+func (k *Kafka) CreateTopic(topic kafka.NewTopic) error {
+	if err := k.atWork(); err != nil {
+		return err
+	}
+	if k.topics[topic.Name] != nil {
+		return kerr.TopicAlreadyExists
+	}
+	if err := checkConfig(topic.Config); err != nil {
+		return err
+	}
+	brokers := k.open()
+	factor := max(int(topic.ReplicationFactor), 1)
+	if len(brokers) < factor {
+		return kerr.InvalidReplicationFactor
+	}
+	minISR, _ := strconv.Atoi(topic.Config["min.insync.replicas"])
+	k.AddTopic(topic.Name, max(minISR, 1), spread(brokers, 0, cmp.Or(int(topic.Partitions), k.DefaultPartitions()), factor)...)
+	k.topics[topic.Name] = change(nil, topic.Config, nil)
+	k.tell()
+	return nil
+}
+
+// DefaultPartitions is num.partitions of the active controller; zero without one.
+func (k *Kafka) DefaultPartitions() int {
+	if n := k.Nodes[k.Leader]; n != nil {
+		return n.defaultPartitions
+	}
+	return 0
+}
+
+// spread places the replicas of partitions on brokers, one after the other.
+func spread(brokers []int32, from, to, factor int) [][]int32 {
+	var replicas [][]int32
+	for i := from; i < to; i++ {
+		var ids []int32
+		for j := range factor {
+			ids = append(ids, brokers[(i+j)%len(brokers)])
+		}
+		replicas = append(replicas, ids)
+	}
+	return replicas
+}
+
+// Traffic is a time in which producers write to a topic, or a group reads it.
+type Traffic struct {
+	From, Until time.Time
+	Writes      bool
+}
+
+func (t Traffic) at(now time.Time) kafka.Use {
+	switch {
+	case t.Writes:
+		return kafka.Use{End: min(now.UnixMilli(), t.Until.UnixMilli())}
+	case now.Before(t.Until):
+		return kafka.Use{Group: "readers"}
+	}
+	return kafka.Use{}
+}
+
+// Uses cannot say anything about a topic with a partition that waits for a leader (losesLeader in internal/kafka).
+func (a admin) Uses(ctx context.Context, topics []string) (map[string]kafka.Use, error) {
+	uses := map[string]kafka.Use{}
+	err := a.askForEach(ctx, "who uses topics", topics, func(topic string) error {
+		if slices.ContainsFunc(a.Kafka.PartitionsOf(topic), func(p *Partition) bool { return p.Leader < 0 && !p.Lost }) {
+			return kerr.LeaderNotAvailable
+		}
+		uses[topic] = a.Kafka.Traffic[topic].at(a.Now())
+		return nil
+	})
+	return uses, err
+}
+
+func (a admin) AddPartitions(ctx context.Context, counts map[string]int32) error {
+	return a.askForEach(ctx, fmt.Sprintf("more partitions: %v", counts), slices.Collect(maps.Keys(counts)), func(topic string) error {
+		err := a.Kafka.GrowTopic(topic, int(counts[topic]))
+		if err == nil {
+			a.Kafka.Touching(a.Name, topic, TopicGrown)
+		}
+		return err
+	})
+}
+
+// GrowTopic adds partitions until a topic has so many.
+func (k *Kafka) GrowTopic(topic string, count int) error {
+	if err := k.atWork(); err != nil {
+		return err
+	}
+	present, brokers := k.PartitionsOf(topic), k.open()
+	switch {
+	case len(present) == 0:
+		return kerr.UnknownTopicOrPartition
+	case len(present) >= count:
+		return kerr.InvalidPartitions
+	case len(brokers) < present[0].Factor():
+		return kerr.InvalidReplicationFactor
+	}
+	k.addPartitions(topic, len(present), present[0].MinISR, spread(brokers, len(present), count, present[0].Factor()))
+	k.tell()
+	return nil
+}
+
+// open are the brokers that new replicas can be on.
+func (k *Kafka) open() []int32 {
+	return slices.DeleteFunc(k.Serving(), func(id int32) bool { return k.configs[id]["cordoned.log.dirs"] == "*" })
+}
+
+func (a admin) DeleteTopics(ctx context.Context, topics map[string][16]byte) error {
+	return a.askForEach(ctx, fmt.Sprintf("the end of %d topics", len(topics)), slices.Collect(maps.Keys(topics)), func(name string) error {
+		if a.Kafka.topicIDs[name] == topics[name] {
+			a.Kafka.Touching(a.Name, name, TopicDeleted)
+			a.Kafka.DeleteTopic(name)
+		}
+		return nil
+	})
+}
+
+// ConfigureTopic changes the properties that are set on a topic.
+func (k *Kafka) ConfigureTopic(name string, c kafka.ConfigChange) {
+	k.topics[name] = change(k.topics[name], c.Set, c.Remove)
+	minISR, _ := strconv.Atoi(k.topics[name]["min.insync.replicas"])
+	for _, p := range k.Partitions {
+		if p.Topic == name {
+			p.MinISR = max(minISR, 1)
+		}
+	}
+	k.tell()
+}
+
+// DeleteTopic deletes a topic, and its data.
+func (k *Kafka) DeleteTopic(name string) {
+	for _, p := range k.Partitions {
+		if p.Topic == name {
+			p.target = nil // its copies end
+			for _, id := range p.Replicas {
+				k.drop(id, p.partitionName)
+			}
+		}
+	}
+	k.tell()
+	k.Partitions = slices.DeleteFunc(k.Partitions, func(p *Partition) bool { return p.Topic == name })
+	delete(k.topics, name)
+	delete(k.topicIDs, name)
+}
