@@ -17,10 +17,12 @@ import (
 	"koperator.dev/koperator/test/simulation/world"
 )
 
+const isEdited = "is edited"
+
 // edits are what people do to the spec of a KafkaCluster.
 var edits = []kind{
-	{"is edited", anyField, (*run).edit},
-	{"is edited", anyField, (*run).edit},
+	{isEdited, anyField, (*run).edit},
+	{isEdited, anyField, (*run).edit},
 	{"is edited: one node", aNodesConfig, (*run).edit},
 	{"is edited: roles", anotherRole, (*run).edit},
 	{"is edited: Cruise Control", withoutCruiseControl, (*run).edit},

@@ -17,6 +17,8 @@ func (r *run) workOnTopics(at time.Duration, random *rand.Rand) time.Duration {
 	for i := range 2 {
 		end = max(end, r.live(aLife(fmt.Sprintf("news-%d-%d", at/time.Second, i), isStormy, random), at, time.Second, random))
 	}
+	r.live(otherReplicas(random), at, time.Second, random)
+	r.live(aChangeOfCluster(random), at, 2*time.Second, random)
 	r.live(aLife(fmt.Sprintf("news-%d-slow", at/time.Second), false, random), at, 20*time.Second, random) // beside what comes next
 	for range 6 {
 		at += aMoment(random, time.Second)
@@ -97,22 +99,49 @@ func aLife(name string, isStormy bool, random *rand.Rand) []Event {
 	return l.events
 }
 
+// otherReplicas is what happens to one topic all through a run: it gets more or fewer replicas, whatever state the brokers are in.
+func otherReplicas(random *rand.Rand) []Event {
+	l := &life{namespace: key.Namespace, name: "restless"}
+	l.add(topicIsWanted, changeTo("spec.partitions", 6), changeTo("spec.replicationFactor", 3), changeTo("spec.config", map[string]any{minInSync: 2}))
+	if random.IntN(2) == 0 {
+		l.events = append(l.events, aBrokerMishap(random)...)
+	}
+	l.add(topicIsEdited, changeTo("spec.replicationFactor", []int{1, 2, 2, 3, 3, 4}[random.IntN(6)]))
+	return l.events
+}
+
+// aChangeOfCluster is what the owner of the cluster does meanwhile: mostly nothing.
+func aChangeOfCluster(random *rand.Rand) []Event {
+	edit := func(path string, value any) Event { return Event{What: isEdited, Set: []Change{changeTo(path, value)}} }
+	switch random.IntN(24) {
+	case 0:
+		return []Event{edit("spec.nodeGroups.1.ids", []int32{firstBroker, firstBroker + 1, firstBroker + 2, firstBroker + 5})}
+	case 1:
+		return []Event{edit("spec.paused", true), edit("spec.paused", nil)}
+	}
+	return nil
+}
+
+func aBrokerMishap(random *rand.Rand) []Event {
+	broker := firstBroker + random.Int32N(3)
+	killed, deleted := Event{What: isKilled, Node: &broker}, Event{What: isDeleted, Kind: "Pod", Name: cluster.PodName(clusterName, broker+1)}
+	mishap, _ := pick(random, [][]Event{{killed}, {deleted}, {killed, deleted}})
+	return mishap
+}
+
 // aMishap is what goes wrong right before an event in the life of a topic.
 func aMishap(random *rand.Rand) []Event {
-	broker := firstBroker + random.Int32N(3)
-	switch random.IntN(10) {
+	switch random.IntN(9) {
 	case 0:
-		return []Event{{What: isKilled, Node: &broker}}
+		return aBrokerMishap(random)
 	case 1:
-		return []Event{{What: isDeleted, Kind: "Pod", Name: cluster.PodName(clusterName, broker)}}
-	case 2:
 		return []Event{{What: isCutOff, Name: world.BrokerManager, For: aCut(random)}}
-	case 3:
+	case 2:
 		return []Event{{What: seesNoChanges, Name: world.BrokerManager, How: "KafkaTopic", For: aLag(random)}}
-	case 4: // and cannot read again what it has forgotten
+	case 3: // and cannot read again what it has forgotten
 		spell := Event{What: hasBadSpell, Name: world.BrokerManager, How: string(world.IsRefused), Requests: "get Namespace", For: aCut(random)}
 		return []Event{spell, {What: dies, Name: world.BrokerManager}}
-	case 5:
+	case 4:
 		return []Event{aBadSpell(random), {What: dies, Name: world.BrokerManager}}
 	}
 	return []Event{aBadSpell(random)}
@@ -138,7 +167,7 @@ func (l *life) begin(random *rand.Rand) {
 }
 
 func aShape(random *rand.Rand) []Change {
-	return []Change{changeTo("spec.partitions", 1+random.IntN(3)), changeTo("spec.replicationFactor", 1+random.IntN(2))}
+	return []Change{changeTo("spec.partitions", 1+random.IntN(3)), changeTo("spec.replicationFactor", []int{1, 1, 2, 3, 3}[random.IntN(5)])}
 }
 
 func (l *life) change(random *rand.Rand) {

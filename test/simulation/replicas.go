@@ -84,7 +84,7 @@ func (r *run) assigns(p *world.Partition, target []int32) {
 		r.breaks("topics get the replicas that somebody wants", "%s-%d goes from %v to %v, which was taken back", p.Topic, p.Partition, p.Replicas, target)
 	}
 	kc := r.wanted()
-	if kc == nil || kc.Status.ObservedGeneration != kc.Generation || r.Programs[0].CalmFor() < time.Second || r.Now().Sub(r.wantedAt) < time.Minute {
+	if kc == nil || kc.Status.ObservedGeneration != kc.Generation || r.Programs[0].CalmFor() < time.Second || r.Now().Sub(r.wantedAt) < time.Second+r.Programs[0].Lag(kc) {
 		return
 	}
 	g, err := grant.Read(background, r.As("a person"), key)
