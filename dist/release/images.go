@@ -7,7 +7,6 @@ import (
 	"io"
 	"log"
 	"path/filepath"
-	"strings"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
@@ -64,13 +63,15 @@ func (r release) writeIndex(repository string, config v1.Config, layerFor func(p
 func (r release) newIndex(imageFor func(v1.Platform) (v1.Image, error)) (v1.ImageIndex, error) {
 	var index v1.ImageIndex = empty.Index
 	for _, text := range r.platforms {
-		system, architecture, _ := strings.Cut(text, "/")
-		platform := v1.Platform{OS: system, Architecture: architecture}
-		image, err := imageFor(platform)
+		platform, err := v1.ParsePlatform(text)
 		if err != nil {
 			return nil, err
 		}
-		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: &platform}})
+		image, err := imageFor(*platform)
+		if err != nil {
+			return nil, err
+		}
+		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: platform}})
 	}
 	return index, nil
 }

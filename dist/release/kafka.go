@@ -10,10 +10,14 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"maps"
 	"net/http"
 	"path"
 	"strings"
+	"sync"
+	"time"
 
+	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
@@ -32,26 +36,47 @@ type kafkaImage struct {
 // kafkaHome is where the official image has Kafka, and where broker-manager starts it.
 const kafkaHome = "opt/kafka"
 
-// pushKafka makes an image of Kafka for each platform, and pushes them.
-func (r release) pushKafka(options ...remote.Option) error {
-	options = append(options, login)
+// pushKafka makes an image of Kafka for each platform, and pushes them. The tag follows from the content, so it never takes the place of
+// an image that clusters run.
+func (r release) pushKafka(transport http.RoundTripper) (name.Tag, error) {
+	options := []remote.Option{login, remote.WithTransport(transport)}
 	tag, err := name.NewTag(r.registry+"/kafka:"+r.kafka.version, name.StrictValidation)
 	if err != nil {
-		return fmt.Errorf("naming the image: %w", err)
+		return tag, fmt.Errorf("naming the image: %w", err)
 	}
-	download, err := r.kafka.download()
+	// The download takes minutes, so it comes after what can fail at once.
+	if err := remote.CheckPushPermission(tag, authn.DefaultKeychain, transport); err != nil {
+		return tag, fmt.Errorf("pushing to %s: %w", tag.Repository, err)
+	}
+	layer := sync.OnceValues(r.kafka.layer)
+	index, err := r.newIndex(func(platform v1.Platform) (v1.Image, error) {
+		base, err := r.kafka.baseFor(platform, options)
+		if err != nil {
+			return nil, fmt.Errorf("reading %s: %w", r.kafka.base, err)
+		}
+		archive, err := layer()
+		if err != nil {
+			return nil, fmt.Errorf("downloading Kafka %s: %w", r.kafka.version, err)
+		}
+		return addLayer(base, archive)
+	})
 	if err != nil {
-		return fmt.Errorf("downloading Kafka %s: %w", r.kafka.version, err)
+		return tag, err
 	}
-	archive, err := moveToKafkaHome(download)
+	digest, err := index.Digest()
 	if err != nil {
-		return fmt.Errorf("reading Kafka's download: %w", err)
+		return tag, err
 	}
-	index, err := r.newIndex(func(platform v1.Platform) (v1.Image, error) { return r.kafka.imageFor(platform, archive, options) })
+	tag = tag.Tag(r.kafka.version + "-" + digest.Hex[:12])
+	return tag, pushIndex(tag, index, options)
+}
+
+func (k kafkaImage) layer() ([]byte, error) {
+	download, err := k.download()
 	if err != nil {
-		return fmt.Errorf("adding Kafka to %s: %w", r.kafka.base, err)
+		return nil, err
 	}
-	return pushIndex(tag, index, options)
+	return moveToKafkaHome(download)
 }
 
 // download fetches the archive, and compares it with its checksum.
@@ -74,7 +99,7 @@ func (k kafkaImage) download() ([]byte, error) {
 }
 
 func get(url string) ([]byte, error) {
-	response, err := http.Get(url)
+	response, err := (&http.Client{Timeout: time.Hour}).Get(url)
 	if err != nil {
 		return nil, err
 	}
@@ -94,6 +119,10 @@ func moveToKafkaHome(download []byte) ([]byte, error) {
 	var moved bytes.Buffer
 	compressed := gzip.NewWriter(&moved)
 	in, out := tar.NewReader(unpacked), tar.NewWriter(compressed)
+	// This hides a Kafka that the base has already. Its jars would come first on the class path.
+	if err := out.WriteHeader(&tar.Header{Name: kafkaHome + "/.wh..wh..opq", Mode: 0o644}); err != nil {
+		return nil, err
+	}
 	for {
 		header, err := in.Next()
 		if errors.Is(err, io.EOF) {
@@ -125,7 +154,8 @@ func copyEntry(out *tar.Writer, header *tar.Header, content io.Reader) error {
 	return err
 }
 
-func (k kafkaImage) imageFor(platform v1.Platform, archive []byte, options []remote.Option) (v1.Image, error) {
+// baseFor is the image with Java, configured for Kafka.
+func (k kafkaImage) baseFor(platform v1.Platform, options []remote.Option) (v1.Image, error) {
 	reference, err := name.ParseReference(k.base)
 	if err != nil {
 		return nil, err
@@ -144,14 +174,16 @@ func (k kafkaImage) imageFor(platform v1.Platform, archive []byte, options []rem
 	}
 	config := file.Config
 	config.User, config.Entrypoint, config.Cmd = "1000:1000", nil, nil
-	config.Labels = map[string]string{
+	ours := map[string]string{
 		"org.opencontainers.image.title":     "kafka",
 		"org.opencontainers.image.version":   k.version,
 		"org.opencontainers.image.base.name": reference.Name(),
 	}
+	config.Labels = maps.Collect(maps.All(config.Labels))
+	maps.Copy(config.Labels, ours)
 	image, err := mutate.Config(base, config)
 	if err != nil {
 		return nil, err
 	}
-	return addLayer(image, archive)
+	return mutate.Annotations(image, ours).(v1.Image), nil
 }

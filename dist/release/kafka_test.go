@@ -47,9 +47,9 @@ func withKafka(t *testing.T, content files) release {
 	r.kafka = kafkaImage{version: "4.3.1", base: r.registry + "/java:21", downloads: serveKafka(t, "4.3.1", download, checksumOf(download))}
 
 	java, err := r.newIndex(func(platform v1.Platform) (v1.Image, error) {
-		layer, err := files{"java-for-" + platform.Architecture: nil}.archive("")
+		layer, err := files{"java-for-" + platform.Architecture: nil, "opt/kafka/libs/older.jar": nil}.archive("")
 		must(t, err)
-		config := v1.Config{Env: []string{"JAVA_HOME=/java"}, Entrypoint: []string{"/run-as-root"}}
+		config := v1.Config{Env: []string{"JAVA_HOME=/java"}, Entrypoint: []string{"/run-as-root"}, Labels: map[string]string{"approved": "yes"}}
 		return newImage(&v1.ConfigFile{OS: platform.OS, Architecture: platform.Architecture, Config: config, RootFS: v1.RootFS{Type: "layers"}}, layer)
 	})
 	must(t, err)
@@ -65,10 +65,11 @@ func reference(t *testing.T, text string) name.Reference {
 
 func TestKafkaHasTheStockLayoutOnEveryPlatform(t *testing.T) {
 	r := withKafka(t, files{startScript: []byte("start"), "kafka_2.13-4.3.1/libs/kafka.jar": []byte("jar")})
-	must(t, r.run("push-kafka"))
+	tag, err := r.pushKafka(remote.DefaultTransport)
+	must(t, err)
 
 	for _, architecture := range []string{"amd64", "arm64"} {
-		image, err := remote.Image(reference(t, r.registry+"/kafka:4.3.1"), remote.WithPlatform(v1.Platform{OS: "linux", Architecture: architecture}))
+		image, err := remote.Image(tag, remote.WithPlatform(v1.Platform{OS: "linux", Architecture: architecture}))
 		must(t, err)
 		must(t, validate.Image(image))
 		want := []string{"java-for-" + architecture + " 644 ", "opt/kafka/bin/kafka-server-start.sh 755 start", "opt/kafka/libs/kafka.jar 644 jar"}
@@ -77,9 +78,21 @@ func TestKafkaHasTheStockLayoutOnEveryPlatform(t *testing.T) {
 		}
 		file, err := image.ConfigFile()
 		must(t, err)
-		if c := file.Config; c.User != "1000:1000" || len(c.Entrypoint) > 0 || !slices.Contains(c.Env, "JAVA_HOME=/java") {
+		if c := file.Config; c.User != "1000:1000" || len(c.Entrypoint) > 0 || !slices.Contains(c.Env, "JAVA_HOME=/java") || c.Labels["approved"] != "yes" {
 			t.Errorf("the image is configured as %+v", c)
 		}
+	}
+}
+
+// Brokers that run the first image have to find it again when they move to another machine.
+func TestAnotherKafkaImageGetsAnotherTag(t *testing.T) {
+	r := withKafka(t, files{startScript: nil})
+	must(t, r.run("push-kafka"))
+	must(t, r.run("push-kafka"))
+	r.kafka.downloads = withKafka(t, files{startScript: []byte("patched")}).kafka.downloads
+	must(t, r.run("push-kafka"))
+	if tags, err := remote.List(reference(t, r.registry+"/kafka").Context()); len(tags) != 2 || slices.Contains(tags, "4.3.1") {
+		t.Errorf("the tags are %q (%v)", tags, err)
 	}
 }
 
@@ -121,7 +134,7 @@ func TestWrongKafkaIsNotPushed(t *testing.T) {
 		if err := r.run("push-kafka"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
-		if _, err := remote.Head(reference(t, r.registry+"/kafka:"+r.kafka.version)); err == nil {
+		if tags, _ := remote.List(reference(t, r.registry+"/kafka").Context()); len(tags) > 0 {
 			t.Errorf("an image was pushed in spite of %q", want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/blang/semver/v4"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
 )
 
 // release says what to make, and where.
@@ -65,7 +66,8 @@ func (r release) run(command string, images ...string) error {
 	case "push":
 		return r.push()
 	case "push-kafka":
-		return r.pushKafka()
+		_, err := r.pushKafka(remote.DefaultTransport)
+		return err
 	case "mirror":
 		return r.mirror(images)
 	}

@@ -115,16 +115,18 @@ func testRelease(version string) release {
 
 // publish pushes releases, and images of Kafka and Envoy under the names of the official ones.
 func publish(t *testing.T, releases ...release) {
-	toRegistry := startRegistry(t)
+	transport := startRegistry(t)
+	toRegistry := remote.WithTransport(transport)
 	for _, r := range releases {
 		must(t, r.push(toRegistry))
 	}
 	pushImage(t, "envoyproxy/envoy:distroless-v"+os.Getenv("ENVOY_VERSION"), testImage(t, "envoy"), toRegistry)
-	publishKafka(t, toRegistry)
+	publishKafka(t, transport)
 }
 
 // publishKafka takes the test image apart into Java and a download of Kafka, and lets `make push-kafka` join them again.
-func publishKafka(t *testing.T, toRegistry remote.Option) {
+func publishKafka(t *testing.T, transport http.RoundTripper) {
+	toRegistry := remote.WithTransport(transport)
 	image, version := testImage(t, "kafka"), os.Getenv("KAFKA_VERSION")
 	layers, err := image.Layers()
 	must(t, err)
@@ -141,7 +143,11 @@ func publishKafka(t *testing.T, toRegistry remote.Option) {
 	must(t, err)
 	r := release{registry: "docker.io/apache", platforms: []string{"linux/" + runtime.GOARCH}}
 	r.kafka = kafkaImage{version: version, base: "java", downloads: serveKafka(t, version, download, checksumOf(download))}
-	must(t, r.pushKafka(toRegistry))
+	tag, err := r.pushKafka(transport)
+	must(t, err)
+	pushed, err := remote.Get(tag, toRegistry)
+	must(t, err)
+	must(t, remote.Tag(tag.Tag(version), pushed, toRegistry))
 }
 
 func testImage(t *testing.T, program string) v1.Image {
@@ -156,8 +162,8 @@ func pushImage(t *testing.T, as string, image v1.Image, toRegistry remote.Option
 	must(t, remote.Write(tag, image, toRegistry))
 }
 
-// startRegistry listens where the nodes pull all images from. The option sends every push there, whatever host it names.
-func startRegistry(t *testing.T) remote.Option {
+// startRegistry listens where the nodes pull all images from. The transport sends every push there, whatever host it names.
+func startRegistry(t *testing.T) http.RoundTripper {
 	handler := newRegistry()
 	listener, err := net.Listen("tcp", ":5000")
 	must(t, err)
@@ -168,7 +174,7 @@ func startRegistry(t *testing.T) remote.Option {
 	forPushes := httptest.NewTLSServer(handler)
 	t.Cleanup(forPushes.Close)
 	dialer := tls.Dialer{Config: forPushes.Client().Transport.(*http.Transport).TLSClientConfig}
-	return remote.WithTransport(&http.Transport{DialTLSContext: func(ctx context.Context, network, _ string) (net.Conn, error) {
+	return &http.Transport{DialTLSContext: func(ctx context.Context, network, _ string) (net.Conn, error) {
 		return dialer.DialContext(ctx, network, forPushes.Listener.Addr().String())
-	}})
+	}}
 }
