@@ -111,6 +111,8 @@ type memory struct {
 	away time.Time
 	// looked are the topics whose deletion waits for the end of their use, by KafkaTopic.
 	looked map[types.UID]looked
+	// hurried is since when KafkaTopics hold up their namespace to restore min.insync.replicas.
+	hurried map[types.UID]time.Time
 	// refusals are what Kafka has refused, by KafkaTopic.
 	refusals map[types.UID]refusal
 	// settled are the topics that need nothing, by their names in Kafka. That holds for the brokers and rights in settledUnder.

@@ -37,12 +37,14 @@ type looked struct {
 // deleteTopics deletes the topics of deleted KafkaTopics, and lets those go that need not wait.
 func (s *scope) deleteTopics(ctx context.Context) error {
 	var released, leaving []*topic
+	hurried := s.memory.hurried
+	s.memory.hurried = map[types.UID]time.Time{}
 	for _, t := range s.topics {
 		if !t.isLeaving() {
 			continue
 		}
 		switch why := s.whyRetained(ctx, t); {
-		case why != "" && s.waitsToRestore(ctx, t):
+		case why != "" && s.waitsToRestore(ctx, t, hurried):
 			if t.plan.lowers {
 				t.refuse("Deleting", "the KafkaTopic goes when the new replicas are in sync, and the topic has its min.insync.replicas back")
 			}
@@ -55,7 +57,7 @@ func (s *scope) deleteTopics(ctx context.Context) error {
 	released = s.takeTurns(released)
 	for _, t := range released {
 		s.event(t, corev1.EventTypeNormal, "TopicRetained", "Koperator does not delete the topic %s: %s", t.name, s.whyRetained(ctx, t))
-		if t.noted().isLowered && !t.plan.changes() {
+		if t.noted().isLowered {
 			s.event(t, corev1.EventTypeWarning, conditionLowered, "the topic %s may keep a min.insync.replicas of 1: check it with kafka-configs.sh", t.name)
 		}
 	}
@@ -149,15 +151,17 @@ func (s *scope) canWait(ctx context.Context, t *topic) bool {
 	return why == ""
 }
 
-// waitsToRestore tells whether a deleted KafkaTopic stays until its topic has its min.insync.replicas back.
-func (s *scope) waitsToRestore(ctx context.Context, t *topic) bool {
-	return t.isOwner && t.noted().isLowered && (s.canWait(ctx, t) || s.canWaitAMoment(t))
-}
-
-// canWaitAMoment gives a KafkaTopic that has to go the time to restore min.insync.replicas, also if broker-manager has just started and
-// has not connected to Kafka yet.
-func (s *scope) canWaitAMoment(t *topic) bool {
-	return s.now.Sub(t.DeletionTimestamp.Time).Abs() < patience || s.now.Before(s.memory.away.Add(patience))
+// waitsToRestore tells whether a deleted KafkaTopic stays until its topic has its min.insync.replicas back. One that holds up its
+// namespace gets only a moment for that: enough for a broker-manager that has just started to connect to Kafka.
+func (s *scope) waitsToRestore(ctx context.Context, t *topic, hurried map[types.UID]time.Time) bool {
+	if !t.isOwner || !t.noted().isLowered {
+		return false
+	}
+	if s.canWait(ctx, t) {
+		return true
+	}
+	s.memory.hurried[t.UID] = cmp.Or(hurried[t.UID], s.now)
+	return s.now.Before(s.memory.hurried[t.UID].Add(patience))
 }
 
 // whyNothingWaits asks once for each namespace.

@@ -1,11 +1,13 @@
 package kafkatopic
 
 import (
+	"context"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
@@ -77,8 +79,10 @@ func TestNamespaceIsDeletedWhileKafkaIsAway(t *testing.T) {
 	for away, want := range map[time.Duration]string{time.Second: "", time.Minute: "1"} {
 		w := newWorld(t)
 		w.beginCopy(nil)
-		w.Must(w.Client.Delete(w, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace}}))
 		w.delete("a")
+		w.pass()
+		w.Clock.Step(5 * time.Minute) // the moment begins with the deletion of the namespace
+		w.Must(w.Client.Delete(w, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace}}))
 		w.absent = true
 		w.pass()
 		w.Clock.Step(away)
@@ -89,6 +93,32 @@ func TestNamespaceIsDeletedWhileKafkaIsAway(t *testing.T) {
 			t.Errorf("Kafka was away for %s, and the namespace waits for the KafkaTopic", away)
 		}
 	}
+}
+
+// failsOnce loses the first change of properties.
+type failsOnce struct {
+	kafka.Admin
+	hasFailed bool
+}
+
+func (f *failsOnce) AlterTopicConfigs(ctx context.Context, changes map[string]kafka.ConfigChange) error {
+	if !f.hasFailed {
+		f.hasFailed = true
+		return kafka.ErrUnreachable
+	}
+	return f.Admin.AlterTopicConfigs(ctx, changes)
+}
+
+func TestNamespaceIsDeletedAndOneRequestFails(t *testing.T) {
+	w := newWorld(t)
+	w.beginCopy(nil)
+	w.delete("a")
+	w.pass()
+	w.Clock.Step(5 * time.Minute)
+	w.Must(w.Client.Delete(w, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace}}))
+	w.real = &failsOnce{Admin: w.kafka}
+	_, _ = w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("orders")})
+	w.expectMinInSync("")
 }
 
 // The copies that have begun go on, and the topic would accept no writes.

@@ -78,7 +78,7 @@ func (n *Namespaces) labelsOf(ctx context.Context, reader client.Reader, name st
 	}
 	found := labelled{labels: namespace.Labels, until: n.nextLook}
 	if isKnown && !maps.Equal(before.labels, found.labels) {
-		found.former = before.labels
+		found.former, found.until = before.labels, now.Add(LookEvery) // also if this look is late
 	}
 	n.known[name] = found
 	return found, true
@@ -92,5 +92,11 @@ func (n *Namespaces) Settle(now time.Time) time.Duration {
 	if len(n.known) == 0 {
 		return 0
 	}
-	return n.nextLook.Sub(now)
+	next := n.nextLook
+	for _, found := range n.known {
+		if found.until.After(now) && found.until.Before(next) {
+			next = found.until
+		}
+	}
+	return next.Sub(now)
 }
