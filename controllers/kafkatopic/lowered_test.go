@@ -22,12 +22,16 @@ func (w *world) beginCopy(properties v1beta1.Config) {
 	w.pass()
 	w.edit("a", func(k *v1beta1.KafkaTopic) { k.Spec.ReplicationFactor = 3 })
 	w.expectMinInSync("1")
+	w.copyReplicas()
+	w.restart()
+}
+
+func (w *world) copyReplicas() {
 	w.kafka.Edit(func(s *kafkafake.State) {
 		all := []int32{100, 101, 102}
 		s.Partitions[0].Replicas = all
 		s.Reassignments = []kafka.Reassignment{{TopicPartition: kafka.TopicPartition{Topic: "a"}, Replicas: all, Adding: all[1:]}}
 	})
-	w.restart()
 }
 
 func (w *world) expectMinInSync(want string) {
@@ -129,6 +133,15 @@ func TestFactorLeavesTheSpecWhileReplicasAreCopied(t *testing.T) {
 	w.expectMinInSync("1")
 	w.kafka.Edit(func(s *kafkafake.State) { s.Reassignments = nil })
 	w.expectMinInSync("2")
+}
+
+// The factor was taken back, and min.insync.replicas restored, while the request for the copies was on its way.
+func TestCopiesBeginAfterTheFactorWasTakenBack(t *testing.T) {
+	w := newWorld(t)
+	w.create("a", func(k *v1beta1.KafkaTopic) { k.Spec.ReplicationFactor = 1 })
+	w.expectMinInSync("")
+	w.copyReplicas()
+	w.expectMinInSync("1")
 }
 
 // kubectl replace takes away the note and the finalizer.

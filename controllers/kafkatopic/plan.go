@@ -137,7 +137,7 @@ const minInSync = "min.insync.replicas"
 func (p plan) wouldBlockWriters(wanted map[string]string, actual *kafka.Topic, known ours) bool {
 	_, isSet := actual.Config[minInSync]
 	_, isWanted := wanted[minInSync]
-	grows := p.replicas > 1 || known.isLowered && actual.IsCopying // copies go on when the spec changes
+	grows := p.replicas > 1 || known.isManaged && actual.IsCopying // copies go on when the spec changes, or begin just then
 	return grows && actual.Replicas == 1 && (!isSet || isWanted || slices.Contains(known.keys, minInSync))
 }
 
