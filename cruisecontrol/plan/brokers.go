@@ -48,14 +48,30 @@ func WhyTooFewStay(f Facts) (code, message string) { return newPlanner(f).whyToo
 // own as long as RackAwareGoal has to be met.
 func (p *planner) whyTooFewStay() (code, message string) {
 	topic, replicas := p.widest()
-	brokers, racks := len(p.volumes), p.racks()
+	needsRacks := isHard(p.Cluster.Spec.CruiseControl, "RackAwareGoal")
+	brokers, racks := len(p.volumes), p.racks(p.brokerIDs())
+	open, emptier := p.notEmptiedByHand()
 	switch {
 	case replicas > brokers:
 		return CodeTooFewBrokers, fmt.Sprintf("topic %s needs %d brokers for its replicas, and %d would stay: add brokers, put one back, or reduce the replicas first", topic, replicas, brokers)
-	case replicas > racks && isHard(p.Cluster.Spec.CruiseControl, "RackAwareGoal"):
+	case replicas > racks && needsRacks:
 		return CodeTooFewBrokers, fmt.Sprintf("topic %s needs %d racks for its replicas, and %d would stay: keep a broker in each rack, or name RackAwareDistributionGoal in cruiseControl.goals instead of RackAwareGoal", topic, replicas, racks)
+	case replicas > len(open) || replicas > p.racks(open) && needsRacks:
+		return CodeTooFewBrokers, fmt.Sprintf("topic %s needs a broker that operation %s has emptied: delete that operation to use the broker again, or add another one", topic, emptier)
 	}
 	return p.whyTooLittleRoom()
+}
+
+// notEmptiedByHand are the brokers of the spec that Cruise Control gives replicas to, and the operation that has emptied another one.
+func (p *planner) notEmptiedByHand() (ids []int32, emptier string) {
+	for _, id := range p.brokerIDs() {
+		if by := p.emptiedByHand(p.present(id)); by != nil && p.isNearlyEmpty(id) {
+			emptier = by.Name
+			continue
+		}
+		ids = append(ids, id)
+	}
+	return ids, emptier
 }
 
 // widest is a topic with the most replicas of a partition, and how many those are. A partition that is being reassigned has more than it
@@ -75,10 +91,10 @@ func (p *planner) widest() (topic string, replicas int) {
 	return topic, replicas
 }
 
-// racks is the number of racks of the brokers in the spec. A broker without one, or that is down, is a rack of its own.
-func (p *planner) racks() int {
+// racks is the number of racks of some brokers. A broker without one, or that is down, is a rack of its own.
+func (p *planner) racks(brokers []int32) int {
 	racks := map[string]bool{}
-	for id := range p.volumes {
+	for _, id := range brokers {
 		racks[cmp.Or(p.Kafka.Brokers[id].Rack, fmt.Sprint("broker ", id))] = true
 	}
 	return len(racks)

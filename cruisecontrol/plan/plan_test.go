@@ -292,6 +292,16 @@ var told = map[string]func(*story){
 		s.person("mine", v1beta1.RemoveBrokers, 103)
 		s.passes(10)
 	},
+	"removal-needs-a-broker-that-was-emptied-by-hand": func(s *story) {
+		s.tell("When a person moves everything off broker 103, which stays:")
+		s.edit(func(*v1beta1.KafkaClusterSpec) {})
+		s.person("mine", v1beta1.RemoveBrokers, 103)
+		s.passes(10)
+		s.addTopic("wide", 1, 3)
+		s.tell("When broker 102 is removed from the spec, and a topic has three replicas:")
+		s.dropBroker(102)
+		s.passes(2)
+	},
 	"volume-removed": func(s *story) {
 		s.setVolumes(volumeA, volumeB)
 		s.passes(12)

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -248,6 +249,19 @@ func (r *run) removeThrottles() {
 	}
 }
 
+// useEmptiedBrokers deletes an operation that has emptied a broker, if the status says that a removal needs that broker.
+func (r *run) useEmptiedBrokers() {
+	for _, op := range r.operations() {
+		if r.cluster() == nil {
+			return
+		}
+		placed := meta.FindStatusCondition(r.cluster().Status.Conditions, v1beta1.ConditionDataPlaced)
+		if placed != nil && strings.Contains(placed.Message, "operation "+op.Name+" has emptied") {
+			_ = r.As("a person").Delete(background, op)
+		}
+	}
+}
+
 // endStarts deletes the Pods of nodes that never end starting, as the status says.
 func (r *run) endStarts() {
 	for _, id := range slices.Sorted(maps.Keys(r.Kafka.Nodes)) {
@@ -285,6 +299,7 @@ func (r *run) lookAfter() {
 	}
 	r.tryAgain(v1beta1.OperationCancelled) // which can take long after a person has cancelled it
 	r.removeThrottles()
+	r.useEmptiedBrokers()
 	r.saveData()
 	r.killInPlace()
 	r.endStarts()
