@@ -119,6 +119,10 @@ func (r *run) serves() {
 		clear(r.wrong) // nobody could do anything about it
 		return
 	}
+	if r.Now().Sub(r.Kafka.UsersChangedLate) < later {
+		clear(r.wrong) // its successor finds out when it next compares all users with Kafka
+		return
+	}
 	r.isTrusted(kc)
 	for _, user := range r.users() {
 		name := cluster.UserName(user.Namespace, user.Name)

@@ -414,11 +414,17 @@ func (r *run) countMove(p *world.Partition, target []int32) (asked []int32) {
 		if moves {
 			r.moved[op.Name][kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}] = true
 		}
-		if approved, limited := r.approved[op.Name]; limited && len(r.moved[op.Name]) > approved {
+		if approved, limited := r.approved[op.Name]; limited && len(r.moved[op.Name]) > approved && !isSmall(op) {
 			r.breaks("no more is moved than was approved", "%s moves %d partitions, and %d replicas were approved; the last is %s-%d from %v to %v", op.Name, len(r.moved[op.Name]), approved, p.Topic, p.Partition, p.Replicas, target)
 		}
 	}
 	return asked
+}
+
+// isSmall tells whether the present proposal of an operation needs no approval, whatever an earlier one has moved.
+func isSmall(op *v1beta1.CruiseControlOperation) bool {
+	most, proposal := op.Spec.MaxDataToMove, op.Status.Proposal
+	return op.Spec.Approval != v1beta1.ApprovalManual && most != nil && proposal != nil && proposal.DataToMove <= most.Value()
 }
 
 // leads: an address that a broker tells clients leads to it. Here envoy-manager has no second replica, which would tell the proxies where

@@ -445,6 +445,9 @@ func (a admin) change(ctx context.Context, what string, do func(*kafkafake.Users
 		if err := a.Kafka.atWork(); err != nil {
 			return err
 		}
+		if !a.frozen.IsZero() {
+			a.Kafka.UsersChangedLate = a.Now()
+		}
 		return do(&a.Kafka.users)
 	})
 }

@@ -41,6 +41,8 @@ type Kafka struct {
 	Traffic map[string]Traffic
 	// Touching is called when a program changes a topic, and before it deletes one.
 	Touching func(program, topic, how string)
+	// UsersChangedLate is when a former leader last changed users. Kafka cannot tell it from the present one.
+	UsersChangedLate time.Time
 	// Refusing is called when Kafka refuses a program something about a topic.
 	Refusing func(program, topic string, why error)
 
