@@ -86,6 +86,8 @@ type known struct {
 	leaving, unseen bool
 	// leftDirs are the log directories of volumes that are no longer in the spec.
 	leftDirs []string
+	// unsureDirs are those of volumes that may have yet to grow: broker-manager has not seen the spec.
+	unsureDirs []string
 }
 
 // isAs tells whether Cruise Control can plan with another capacity instead. Data is only moved away from what is being removed,
@@ -101,7 +103,19 @@ func (k known) isAs(have capacity) bool {
 			want.Disk[dir] = size
 		}
 	}
+	for _, dir := range k.unsureDirs {
+		if isLess(have.Disk[dir], want.Disk[dir]) {
+			want.Disk[dir] = have.Disk[dir]
+		}
+	}
 	return want.equals(have)
+}
+
+// isLess compares two sizes. It is false if one is missing.
+func isLess(a, b string) bool {
+	first, errFirst := strconv.ParseInt(a, 10, 64)
+	second, errSecond := strconv.ParseInt(b, 10, 64)
+	return errFirst == nil && errSecond == nil && first < second
 }
 
 // commonCapacity describes the brokers of the first group that has any, without the differences in spec.nodes.
@@ -140,6 +154,7 @@ func capacityByBroker(kc *v1beta1.KafkaCluster, common capacity) map[int32]known
 		}
 		all[node.ID] = known{capacity: newCapacity(kc, node.Volumes, cpu)}
 	}
+	isObserved := cluster.IsObserved(kc)
 	for _, status := range kc.Status.Nodes {
 		own, wanted := all[status.ID]
 		if !wanted {
@@ -149,6 +164,7 @@ func capacityByBroker(kc *v1beta1.KafkaCluster, common capacity) map[int32]known
 			own = known{capacity: newCapacity(kc, nil, common.CPU), leaving: true, unseen: status.Phase != v1beta1.NodeDraining}
 		}
 		for _, volume := range status.Volumes {
+			own.limit(volume, isObserved)
 			own.add(volume, common)
 		}
 		if len(own.Disk) > 0 { // it may leave before it had any
@@ -169,8 +185,19 @@ func newCapacity(kc *v1beta1.KafkaCluster, volumes []cluster.Volume, cpu any) ca
 	return c
 }
 
-// add adds a volume that is no longer in the spec. One that is has its size there, even while it grows. Status may not say the
-// capacity of a volume that was in the spec a moment ago.
+// limit gives a volume of the spec the size that it has, as long as it has not grown: Cruise Control would overfill it.
+func (k *known) limit(volume v1beta1.VolumeStatus, isObserved bool) {
+	dir := cluster.LogDir(volume.Name)
+	size, err := resource.ParseQuantity(volume.Capacity)
+	switch {
+	case err == nil && isLess(units(size, mebibyte), k.Disk[dir]):
+		k.Disk[dir] = units(size, mebibyte)
+	case !isObserved:
+		k.unsureDirs = append(k.unsureDirs, dir)
+	}
+}
+
+// add adds a volume that is no longer in the spec. Status may not say the capacity of a volume that was in the spec a moment ago.
 func (k *known) add(volume v1beta1.VolumeStatus, common capacity) {
 	dir := cluster.LogDir(volume.Name)
 	if _, ok := k.Disk[dir]; ok || volume.Phase == v1beta1.VolumePending {

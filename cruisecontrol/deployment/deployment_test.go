@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/properties"
 )
 
@@ -117,6 +118,39 @@ func TestWhatRestartsCruiseControl(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Cruise Control would overfill a volume that is smaller than it thinks, and some volumes never grow.
+func TestVolumeHasYetToGrow(t *testing.T) {
+	kc := readCluster(t, "sample")
+	kc.Status.Nodes = []v1beta1.NodeStatus{{ID: 100, Volumes: []v1beta1.VolumeStatus{{Name: "a"}}}}
+	kc.Spec.NodeGroups[1].Volumes[0].Size = ptr.To(resource.MustParse("100Gi"))
+	kc.Spec.NodeGroups[1].IDs, kc.Spec.Nodes = []int32{100}, nil
+	now := running(t, plan(t, kc, Input{Secrets: "s"}), "s")
+	status := &kc.Status.Nodes[0].Volumes[0]
+	expect := func(when, size string, restarts bool) {
+		t.Helper()
+		next := plan(t, kc, now)
+		now = running(t, next, "s")
+		var loaded capacities
+		if err := json.Unmarshal([]byte(now.ConfigMap.Data[CapacityKey]), &loaded); err != nil {
+			t.Fatal(err)
+		}
+		if got := loaded.of(100).Disk[cluster.LogDir("a")]; got != size || (next.Reason != "") != restarts {
+			t.Errorf("%s: it plans with %s MB, want %s, and restarts because %q", when, got, size, next.Reason)
+		}
+	}
+	kc.Spec.NodeGroups[1].Volumes[0].Size = ptr.To(resource.MustParse("200Gi"))
+	kc.Generation++
+	expect("broker-manager has yet to see the spec", "102400", false)
+	kc.Status.ObservedGeneration, status.Capacity = kc.Generation, "100Gi"
+	expect("the volume has yet to grow", "102400", false)
+	kc.Spec.CruiseControl.Config["num.partition.metrics.windows"] = "9"
+	expect("it restarts for another reason", "102400", true)
+	status.Capacity = ""
+	expect("the volume has grown", "204800", true)
+	status.Capacity = "201Gi"
+	expect("it is larger than the spec says", "204800", false)
 }
 
 // Both objects are written one after the other. A crash between them is made up for.

@@ -61,3 +61,22 @@ func TestWaitsForTheRestartOfCruiseControl(t *testing.T) {
 		c.Capacity = capacity
 	})
 }
+
+// Larger volumes may be what a plan lacks, and nobody would ask again when they have grown.
+func TestNoFailureWhileAVolumeGrows(t *testing.T) {
+	inBubble(t, func(w *world) {
+		setPhase := func(phase v1beta1.VolumePhase) {
+			kc := w.get()
+			kc.Status.Nodes = []v1beta1.NodeStatus{{ID: 2, Volumes: []v1beta1.VolumeStatus{{Name: "a", Phase: phase}}}}
+			w.must(w.api.Status().Update(w, kc))
+		}
+		setPhase(v1beta1.VolumeResizing)
+		w.operation("down", v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{1}})
+		time.Sleep(30 * time.Minute)
+		if w.op("down").Status.Phase.IsFinished() {
+			t.Fatalf("it does not wait: %s", w.describe())
+		}
+		setPhase(v1beta1.VolumeInUse)
+		w.phase("down", v1beta1.OperationFailed, time.Hour)
+	})
+}

@@ -106,6 +106,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	}
 	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), leavingVolumes(kc)
 	s.facts.Cluster.Patience, s.facts.Cluster.KeepsReplicas = outage.Limit(kc, outage.DefaultForBroker), !outage.IsRepaired(kc)
+	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, hasGrowingVolume)
 	return s.readFiles(ctx)
 }
 
@@ -134,6 +135,10 @@ func staying(kc *v1beta1.KafkaCluster) []int32 {
 
 func isLeaving(node *v1beta1.NodeStatus) bool {
 	return node.Phase == v1beta1.NodeDraining || node.Phase == v1beta1.NodeRemoving
+}
+
+func hasGrowingVolume(node v1beta1.NodeStatus) bool {
+	return slices.ContainsFunc(node.Volumes, func(v v1beta1.VolumeStatus) bool { return v.Phase == v1beta1.VolumeResizing })
 }
 
 // leavingVolumes are the volumes that are being emptied, of brokers that stay.

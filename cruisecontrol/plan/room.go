@@ -57,7 +57,7 @@ func (p *planner) bytes() float64 {
 	return float64(sum)
 }
 
-// capacity is the size of all volumes of the brokers in the spec, as Cruise Control knows it.
+// capacity is the size of all volumes of the brokers in the spec, once they have grown.
 func (p *planner) capacity() float64 {
 	var sum int64
 	for _, node := range cluster.Nodes(p.Cluster) {

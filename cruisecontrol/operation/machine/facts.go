@@ -68,6 +68,8 @@ type Cluster struct {
 	KeepsReplicas bool
 	// LeavingVolumes are volumes that are being emptied.
 	LeavingVolumes []string
+	// Grows: a volume is growing, and Cruise Control will have more room to plan with.
+	Grows bool
 	// Outdated says why Cruise Control has to restart before it plans; empty if it does not.
 	Outdated string
 }

@@ -115,11 +115,11 @@ func (m *machine) pauseAfter(failure *client.Error) time.Duration {
 }
 
 // confirm has an unsatisfiable plan made once more, for the cluster may have changed in between. While a broker of the spec is down,
-// has not joined yet or lacks one of its disks, nobody can say that there is no plan.
+// has not joined yet or lacks one of its disks, or while a volume grows, nobody can say that there is no plan.
 func (m *machine) confirm(failure *client.Error, again bool) {
 	m.task().Outcome = outcomeFailed
 	switch {
-	case len(m.Away) > 0, m.lacksDisk():
+	case len(m.Away) > 0, m.lacksDisk(), m.Cluster.Grows:
 		m.again(v1beta1.OperationBackingOff, m.Now.Add(lastRetry))
 	case again:
 		m.end(v1beta1.OperationFailed, string(failure.Class), "%s", failure.Message)
