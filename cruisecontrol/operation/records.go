@@ -57,7 +57,7 @@ func (s *scope) readRecord(ctx context.Context) error {
 	known, now := s.memory, s.Clock.Now()
 	if !known.read || !known.verified.Has("record", "", now) {
 		record, parts, err := s.fetchRecord(ctx)
-		switch isGone := record == nil && err == nil || apierrors.IsNotFound(err); {
+		switch isGone := err == nil && (record == nil || record.MovesLost); {
 		case isGone && known.record != nil:
 			_ = s.keepRecord(ctx, *known.record) // in vain if the namespace is being deleted, too; this process knows the record in any case
 		case err != nil:
@@ -88,7 +88,12 @@ func (s *scope) fetchRecord(ctx context.Context) (*machine.Record, []string, err
 	plan := head.BinaryData[planKey]
 	for _, name := range file.Parts {
 		part := &corev1.ConfigMap{}
-		if err := s.Reader.Get(ctx, s.objectName(name), part); err != nil {
+		err := s.Reader.Get(ctx, s.objectName(name), part)
+		if apierrors.IsNotFound(err) { // the head still says what was sent, and which throttle to remove
+			file.MovesLost = true
+			return &file.Record, file.Parts, nil
+		}
+		if err != nil {
 			return nil, nil, fmt.Errorf("reading a part of the record: %w", err)
 		}
 		plan = append(plan, part.BinaryData[planKey]...)

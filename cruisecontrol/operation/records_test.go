@@ -187,3 +187,51 @@ func TestRecordOfManyTopics(t *testing.T) {
 		}
 	})
 }
+
+// Somebody deletes a part of a large record while data moves, and the program restarts before it has noticed. Cruise Control still
+// knows the plan, and the throttle stays meanwhile.
+func TestPartOfRecordIsDeleted(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.kafka.Bandwidth = 500 << 10
+		w.remove("down", throttled)
+		w.moving("down")
+		w.killManager()
+		before := w.losePart("down")
+		w.startManager()
+		time.Sleep(30 * time.Second)
+		head := w.record("down")
+		w.must(w.api.Get(w, client.ObjectKeyFromObject(head), head))
+		if !reflect.DeepEqual(head.Data, before.Data) || !reflect.DeepEqual(head.BinaryData, before.BinaryData) {
+			t.Fatalf("the record is not as it was: %s", head.Data[recordKey])
+		}
+		w.phase("down", v1beta1.OperationSucceeded, 5*time.Hour)
+		w.clean()
+	})
+}
+
+// Without Cruise Control nobody knows the plan. The operation goes on with a new one, and leaves no throttle.
+func TestPartOfRecordIsDeletedWithCruiseControl(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.kafka.Bandwidth = 500 << 10
+		w.remove("down", throttled)
+		w.moving("down")
+		w.killManager()
+		w.losePart("down")
+		w.killCruiseControl(time.Minute)
+		w.startManager()
+		w.phase("down", v1beta1.OperationSucceeded, 5*time.Hour)
+		w.clean()
+	})
+}
+
+// losePart makes a record lead to a part that does not exist, and returns it as it was.
+func (w *world) losePart(operation string) *corev1.ConfigMap {
+	w.Helper()
+	head := w.record(operation)
+	w.must(w.api.Get(w, client.ObjectKeyFromObject(head), head))
+	before := head.DeepCopy()
+	head.Data[recordKey] = `{"parts": ["deleted"],` + head.Data[recordKey][1:]
+	head.BinaryData[planKey] = head.BinaryData[planKey][:10]
+	w.must(w.api.Update(w, head))
+	return before
+}

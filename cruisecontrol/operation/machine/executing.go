@@ -132,12 +132,15 @@ func (m *machine) fetchesPlan() bool {
 		m.fetched(a)
 		return true
 	}
-	if m.Answer != nil || t.ExecutedProposal != "" || m.Seen.Task == nil || m.Seen.Task.Status == client.TaskActive {
+	if m.Answer != nil || t.ExecutedProposal != "" && !m.lacksMoves() || m.Seen.Task == nil || m.Seen.Task.Status == client.TaskActive {
 		return false
 	}
 	m.do(m.fetch())
 	return true
 }
+
+// lacksMoves tells whether the record has lost its plan.
+func (m *machine) lacksMoves() bool { return m.Record != nil && m.Record.MovesLost }
 
 func (m *machine) fetch() Fetch {
 	t := m.task()
@@ -176,6 +179,11 @@ func (m *machine) executes(plan *client.Plan) {
 	t := m.task()
 	t.ExecutedProposal = plan.Hash()
 	if m.Record != nil && m.Record.Hash == t.ExecutedProposal && m.Record.Attempt == t.Attempt {
+		if m.lacksMoves() {
+			record := *m.Record
+			record.Moves, record.MovesLost = movesOf(plan), false
+			m.do(KeepRecord{record})
+		}
 		return
 	}
 	computedAt := m.Now

@@ -104,6 +104,7 @@ func (m *machine) adjustsThrottle() (acts bool) {
 	var problem string
 	switch {
 	case m.Throttles == nil && m.KafkaError == nil: // seen a short while ago
+	case m.lacksMoves() && m.spec().ReplicationThrottle != nil && !m.Cluster.Ending: // nobody knows which topics move: it stays as it is
 	case wantsThrottle(m.Operation, m.Record) && !m.Cluster.Ending:
 		acts, problem = m.setsThrottle()
 	default:

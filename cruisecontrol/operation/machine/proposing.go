@@ -65,7 +65,7 @@ func (m *machine) newRecord() Record {
 	r := Record{Attempt: m.task().Attempt, Retries: m.status.Retries, Restarts: m.status.Restarts, Concurrency: m.spec().Concurrency}
 	if m.Record != nil {
 		// What was approved, and what may still be set in Kafka, outlives the attempt.
-		r.Hash, r.Moves, r.Throttle = m.Record.Hash, m.Record.Moves, m.Record.Throttle
+		r.Hash, r.Moves, r.MovesLost, r.Throttle = m.Record.Hash, m.Record.Moves, m.Record.MovesLost, m.Record.Throttle
 		r.ApprovedAs, r.ApprovedMoves, r.Drift = m.Record.ApprovedAs, m.Record.ApprovedMoves, m.Record.Drift
 	}
 	return r
@@ -167,7 +167,7 @@ func (m *machine) withPlan(record Record, plan *client.Plan) Record {
 	} else {
 		m.no(v1beta1.ConditionApproved, "AwaitingApproval", "%s", a.why)
 	}
-	record.Hash, record.Moves = plan.Hash(), moves
+	record.Hash, record.Moves, record.MovesLost = plan.Hash(), moves, false
 	record.ApprovedAs, record.ApprovedMoves, record.Drift = a.as, a.moves, a.drift
 	return record
 }

@@ -60,7 +60,7 @@ func (m *machine) standBack() {
 // isFresh tells whether the plan is still good for the cluster as it is.
 func (m *machine) isFresh() bool {
 	p, r := m.status.Proposal, m.Record
-	planned := p != nil && r != nil && r.Attempt == m.task().Attempt && r.Hash == p.Hash
+	planned := p != nil && r != nil && r.Attempt == m.task().Attempt && r.Hash == p.Hash && !r.MovesLost
 	return planned && m.isSettled() && m.Now.Sub(p.ComputedAt.Time) <= planAge && m.status.ChangedAt.Before(microTimeOf(p.ComputedAt.Time))
 }
 
