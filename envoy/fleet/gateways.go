@@ -128,7 +128,8 @@ func (s *scope) readRoutes(ctx context.Context) (liveRoutes, error) {
 	return live, errors.Join(failures...)
 }
 
-// route makes the routes of a listener, and adds their names to wanted. Those for which the Gateway has no listener stay as they are.
+// route makes the routes of a listener, and adds their names to wanted. Those for which the Gateway has no listener stay as they
+// are, or are made for the former Gateways alone.
 func (s *scope) route(ctx context.Context, listener v1beta1.Listener, live liveRoutes, wanted map[string]bool) error {
 	facts := gateway.Facts{Listener: listener, Former: s.former[listener.Name], Oldest: s.oldestRoutes}
 	facts.Served = s.servedThrough(facts)
@@ -147,6 +148,9 @@ func (s *scope) route(ctx context.Context, listener v1beta1.Listener, live liveR
 	for _, route := range routes {
 		name := builder.Name(route)
 		wanted[name], wanted[routeKey(listener.External.Mode, name)] = true, true
+		if len(route.Parents) == 0 && live[listener.External.Mode][name].Object == nil {
+			route.Parents = route.Meanwhile // such as that of a new broker
+		}
 		if canApply && len(route.Parents) > 0 {
 			failures = append(failures, s.applyRoute(ctx, builder, route, live))
 		}

@@ -445,3 +445,35 @@ func TestGatewayIsShared(t *testing.T) {
 	w.playAll()
 	w.requireReady(metav1.ConditionTrue, reasonAsWanted, "")
 }
+
+// Clients use the former Gateway as long as the next one does not exist. They have to reach a new broker, too.
+func TestNewBrokerBehindFormerGateway(t *testing.T) {
+	w := newGatewayWorld(t)
+	w.Must(w.Client.Create(w, w.gateway("shared")))
+	w.playAll()
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Listeners[1].External.Gateway.Name, spec.Listeners[2].External.Gateway.Name = "next", "next"
+	})
+	w.edit(addBroker(103))
+	w.playAll()
+	if told := w.told(sni); !strings.Contains(told, "103=broker-103.orders.example.com:9094") {
+		t.Errorf("clients are told %q", told)
+	}
+	parents := func() (names string) {
+		for _, parent := range append(testenv.Get(w.World, "orders-gateway-public-103", &gatewayv1.TLSRoute{}).Spec.ParentRefs,
+			testenv.Get(w.World, "orders-gateway-ports-103", &gatewayv1.TCPRoute{}).Spec.ParentRefs...) {
+			names += fmt.Sprintf("%s/%s ", parent.Name, *parent.SectionName)
+		}
+		return names
+	}
+	if got := parents(); got != "shared/kafka shared/tcp-9203 " {
+		t.Errorf("the routes have the parents %q, want the former Gateway", got)
+	}
+	w.requireReady(metav1.ConditionFalse, reasonNotRouted, "/next does not exist")
+
+	w.Must(w.Client.Create(w, w.gateway("next")))
+	w.playAll()
+	if got := parents(); got != "next/kafka shared/kafka next/tcp-9203 shared/tcp-9203 " {
+		t.Errorf("the routes have the parents %q, want both Gateways", got)
+	}
+}

@@ -38,6 +38,8 @@ type Route struct {
 	Hosts []string
 	// Parents are the listeners of Gateways, the present one first. It is empty while the present Gateway has no such listener.
 	Parents []gatewayv1.ParentReference
+	// Meanwhile are the listeners of former Gateways while Parents is empty. Clients still use them.
+	Meanwhile []gatewayv1.ParentReference
 }
 
 // NameOf is the name of the Gateway that clients use with these settings.
@@ -61,10 +63,9 @@ func (f Facts) route(r Route) Route {
 		r.Hosts, hosts = nil, []string{""}
 	}
 	present := f.parent(f.Listener.External, r, hosts[0])
-	if present == nil {
-		return r
+	if present != nil {
+		r.Parents = append(r.Parents, *present)
 	}
-	r.Parents = append(r.Parents, *present)
 	for i := range f.Former {
 		for _, host := range hosts {
 			former := f.parent(&f.Former[i], r, host)
@@ -72,6 +73,9 @@ func (f Facts) route(r Route) Route {
 				r.Parents = append(r.Parents, *former)
 			}
 		}
+	}
+	if present == nil {
+		r.Parents, r.Meanwhile = nil, r.Parents
 	}
 	return r
 }
