@@ -19,6 +19,10 @@ const benchBrokers = 500
 // come from a cache, and writes go to a real kube-apiserver.
 func BenchmarkManyBrokers(b *testing.B) {
 	w := newWorld(b)
+	// The client of the World remembers answers, and would miss what the one with the cache writes.
+	direct, err := client.NewWithWatch(testenv.APIServer(b), client.Options{Scheme: testenv.Scheme()})
+	w.Must(err)
+	w.Client = direct
 	kc := w.orders()
 	kc.Spec.NodeGroups = kc.Spec.NodeGroups[:2]
 	kc.Spec.NodeGroups[1].IDs = nil
@@ -30,6 +34,9 @@ func BenchmarkManyBrokers(b *testing.B) {
 	w.first = w.newReplica("first", w.cached())
 	w.Must(w.first.authority.Refresh(w))
 	w.play(orders)
+	if proxies := len(w.proxies()); proxies != 2 {
+		b.Fatalf("%d proxies are ready, want 2", proxies)
+	}
 
 	b.Run("IdlePassOfTheLeader", func(b *testing.B) {
 		for b.Loop() {
