@@ -112,6 +112,9 @@ func (m *member) add(obj client.Object) {
 		m.pod = o
 	case *corev1.ConfigMap:
 		m.config = o
+		if m.pod == nil { // Pods are read first
+			m.formerPod = storedPod(o)
+		}
 	case *corev1.PersistentVolumeClaim:
 		volume := o.Labels[v1beta1.LabelVolume]
 		if m.claims == nil {

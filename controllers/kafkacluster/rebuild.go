@@ -63,31 +63,32 @@ func (s *scope) rebuildNode(ctx context.Context, m *member) error {
 }
 
 // isGivenUp tells whether a broker had a claim for a volume that is gone, according to its ConfigMap, or to the record if that went with an
-// earlier KafkaCluster. A blank one could make it lead partitions that it has lost: so repair does not create it. Whoever leaves gets no
-// other claim, and a note when it may start without.
+// earlier KafkaCluster. A blank one could make it lead partitions that it has lost: so repair does not create it. A volume that leaves gets
+// no other claim, and its node a note when it may start without.
 func (s *scope) isGivenUp(m *member, volume string) bool {
 	switch {
 	case !s.established || !m.broker || m.claims[volume] != nil:
 		return false
 	case m.config == nil:
 		return slices.Contains(s.formerVolumes[m.id], volume)
-	case m.leaving() && m.config.Annotations[v1beta1.AnnotationAttempt] != "":
+	case !m.inSpec(volume) && m.config.Annotations[v1beta1.AnnotationAttempt] != "":
 		return false
 	}
 	return m.lastClaim(volume) != ""
 }
 
-// givenUp are the volumes of a node for which this is so. The spec does not say which volumes a leaving node had.
+// givenUp are the volumes of a node for which this is so. The spec does not name those that leave, alone or with their node.
 func (s *scope) givenUp(m *member) []string {
 	var names []string
 	for _, volume := range m.node.Volumes {
 		names = append(names, volume.Name)
 	}
-	if m.leaving() && m.wantsPod() {
+	switch last := m.lastPod(); {
+	case !m.wantsPod():
+	case last != nil:
+		names = append(names, slices.DeleteFunc(desired.VolumesOf(last), m.inSpec)...)
+	case m.leaving():
 		names = slices.Clone(s.formerVolumes[m.id])
-		if last := m.lastPod(); last != nil {
-			names = desired.VolumesOf(last)
-		}
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return !s.isGivenUp(m, name) })
 }
@@ -136,7 +137,7 @@ func (s *scope) replaceClaim(ctx context.Context, m *member, volume string) erro
 			s.claimName(m, volume), volume, missing, s.howToGiveUp(m))
 		return s.askWithConfig(ctx, m)
 	}
-	if m.leaving() {
+	if !m.inSpec(volume) {
 		return s.startWithout(ctx, m)
 	}
 	s.event(corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume instead of claim %s, which is gone", m.title(), s.claimName(m, volume))
@@ -160,7 +161,7 @@ func (s *scope) askWithConfig(ctx context.Context, m *member) error {
 	return err
 }
 
-// startWithout lets a leaving node start without the volume that it has lost.
+// startWithout lets a node start without a volume that it has lost, and that was leaving anyway.
 func (s *scope) startWithout(ctx context.Context, m *member) error {
 	if m.config == nil && m.wanted != nil {
 		_, err := s.writeConfig(ctx, m)

@@ -371,3 +371,37 @@ func TestPodThatOnlyKeepsADeletedClaim(t *testing.T) {
 		})
 	}
 }
+
+// A volume that has left the spec has data until it is empty. Without its claim, the broker would make its replicas again, blank.
+func TestDrainingVolumeIsNotGivenUp(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.withSecondVolume()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.place(volumeB)
+	w.setVolumes(102)
+	w.pass("orders")
+	w.Must(w.Client.Delete(w, w.claimOf(volumeB)))
+	w.remove(w.pod("orders-102"))
+	w.kafka.Stop(102)
+	w.pass("orders") // Kubernetes has not ended the claim yet
+	w.unschedulable("orders-102")
+	w.finishClaims()
+	for range 3 {
+		w.pass("orders")
+	}
+	if !mounts(w.pod("orders-102"), volumeB) {
+		t.Fatal("the broker starts without a volume that others need")
+	}
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync") {
+		t.Errorf("it is not told what would be lost: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })
+	for range 3 {
+		w.pass("orders")
+	}
+	if mounts(w.pod("orders-102"), volumeB) || w.claimOf(volumeB) != nil {
+		t.Errorf("the broker does not start without the volume: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}

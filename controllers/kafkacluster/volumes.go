@@ -88,6 +88,8 @@ func (s *scope) volumeFacts(m *member, name string, dirs []kafka.LogDir) storage
 		LogDirsKnown: dirs != nil,
 		CanCordon:    m.canCordon(),
 	}
+	// Between two Pods, a claim that the last one had would be missed as one with data.
+	facts.Mounted = facts.Mounted || facts.NeverMade && m.lastClaim(name) != ""
 	if !facts.KafkaKnown || !facts.LogDirsKnown {
 		return facts
 	}
