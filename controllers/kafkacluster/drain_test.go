@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -212,5 +214,33 @@ func TestCrashingBrokerHoldsUpNoDrain(t *testing.T) {
 	w.pass("orders")
 	if got := w.released(); !slices.Equal(got, []string{"orders-102"}) {
 		t.Errorf("%v may be evicted", got)
+	}
+}
+
+// meanwhile is a Kafka that answers so late that something has happened since.
+type meanwhile struct {
+	kafka.Admin
+	happen func()
+}
+
+func (m meanwhile) Quorum(ctx context.Context) (kafka.Quorum, error) {
+	m.happen()
+	return m.Admin.Quorum(ctx)
+}
+
+// To let a broker go is as good as to stop it: not beside one that has begun to stop since the pass has read the Pods.
+func TestNobodyIsLetGoOnOldFacts(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
+	w.moveTo("zone-b", "orders-100")
+	w.cordon("zone-b")
+	w.ask = func(admin kafka.Admin) kafka.Admin {
+		return meanwhile{admin, func() { w.Must(w.Client.Delete(w, w.pod("orders-102"))) }}
+	}
+	w.pass("orders")
+	if got := w.released(); len(got) > 0 {
+		t.Errorf("%v may be evicted while %v stops", got, w.stopping())
 	}
 }

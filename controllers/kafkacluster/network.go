@@ -56,7 +56,8 @@ func (s *scope) openPorts() map[string][]int32 {
 func (s *scope) applyBudgets(ctx context.Context) error {
 	released := s.releasable()
 	if len(released) > 0 {
-		return s.allowEvictions(ctx, released, 0, 0)
+		released, err := s.stillReleasable(ctx, released)
+		return errors.Join(err, s.allowEvictions(ctx, released, 0, 0))
 	}
 	needed := rollout.Needed(s.rolloutFacts())
 	return s.allowEvictions(ctx, nil, s.evictable(isPureBroker, needed), s.evictable(isController, needed))
