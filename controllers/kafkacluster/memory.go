@@ -35,6 +35,8 @@ type memory struct {
 	fencedSince map[int32]time.Time
 	// diskFailedSince is when a broker was first seen to run without one of its disks.
 	diskFailedSince map[int32]time.Time
+	// machineGoneSince is when the machine with the volumes of a node was first seen to be gone.
+	machineGoneSince map[int32]time.Time
 	// reaches are the processes of brokers that have reached the active controller, cutOffSince is since when another one has not, and
 	// cutOffLooked when they were last asked.
 	reaches      map[int32]string
@@ -62,6 +64,7 @@ func newMemory() *memory {
 	return &memory{
 		verified: reconcile.Verified{}, looks: map[string]look{}, fencedSince: map[int32]time.Time{}, diskFailedSince: map[int32]time.Time{},
 		reaches: map[int32]string{}, cutOffSince: map[int32]time.Time{}, claims: map[types.UID]settledClaim{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
+		machineGoneSince: map[int32]time.Time{},
 	}
 }
 

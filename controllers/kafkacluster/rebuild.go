@@ -32,6 +32,7 @@ func (s *scope) rebuildNodes(ctx context.Context) error {
 	var failures []error
 	for _, m := range s.members {
 		if m.foreign != "" || s.whyPaused(m) != "" {
+			delete(s.memory.machineGoneSince, m.id) // nobody sees whether it comes back meanwhile
 			continue
 		}
 		if err := s.rebuildNode(ctx, m); err != nil {
@@ -49,17 +50,19 @@ func (s *scope) rebuildNode(ctx context.Context, m *member) error {
 			}
 		}
 	}
-	switch {
-	case m.onlyKeepsDisk():
+	if m.onlyKeepsDisk() {
 		return s.giveUpDisk(ctx, m)
-	case m.leaving() || m.state.Reason != nodestate.ReasonUnschedulable:
-		return nil
 	}
 	lost, err := s.lostVolumes(ctx, m)
-	if err != nil || len(lost) == 0 {
+	if err != nil {
 		return err
 	}
-	return s.rebuild(ctx, m, lost)
+	// The Pod may have waited for much longer, while its machine was only cordoned.
+	goneFor := s.lasts(s.memory.machineGoneSince, m.id, len(lost) > 0)
+	if len(lost) == 0 {
+		return nil
+	}
+	return s.rebuild(ctx, m, lost, s.now.Add(rebuildAfter-goneFor))
 }
 
 // isGivenUp tells whether a broker had a claim for a volume that is gone, according to its ConfigMap, or to the record if that went with an
@@ -170,8 +173,7 @@ func (s *scope) startWithout(ctx context.Context, m *member) error {
 	return s.markAttempt(ctx, m, m.noteOf(nil))
 }
 
-func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.PersistentVolumeClaim) error {
-	due := m.pod.CreationTimestamp.Add(rebuildAfter)
+func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.PersistentVolumeClaim, due time.Time) error {
 	switch missing := s.whyNotRebuilt(m, 1); {
 	case missing != "":
 		s.wait(m, actionRebuild, codeRebuild, "the machine with its volumes is gone, and %s. Bring it back", missing)
@@ -246,8 +248,11 @@ func (s *scope) serves(id int32) bool {
 	return m == nil || m.state.Serves()
 }
 
-// lostVolumes are the claims of a node whose volumes are on machines that do not exist any more.
+// lostVolumes are the claims that a node waits for in vain, because their volumes are on machines that do not exist any more.
 func (s *scope) lostVolumes(ctx context.Context, m *member) ([]*corev1.PersistentVolumeClaim, error) {
+	if m.leaving() || m.state.Reason != nodestate.ReasonUnschedulable {
+		return nil, nil
+	}
 	var lost []*corev1.PersistentVolumeClaim
 	for _, name := range m.claimed() {
 		claim := m.claims[name]

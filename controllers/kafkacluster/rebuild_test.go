@@ -405,3 +405,26 @@ func TestDrainingVolumeIsNotGivenUp(t *testing.T) {
 		t.Errorf("the broker does not start without the volume: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
+
+// A Pod can wait for hours while its machine is being serviced. If the Node is then deleted, to register again, the time begins only there.
+func TestRebuildCountsFromWhenTheMachineIsGone(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.localVolume(corev1.LabelHostname, w.node("zone-b"))
+	w.cordon("zone-b")
+	w.remove(w.pod("orders-102"))
+	w.kafka.Stop(102)
+	w.pass("orders")
+	w.unschedulable("orders-102")
+	for range 2 {
+		w.Clock.Step(2 * rebuildAfter)
+		w.pass("orders")
+		w.Must(w.Client.Delete(w, testenv.Get(w.World, w.node("zone-b"), &corev1.Node{})))
+		w.pass("orders")
+		if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "unless it comes back") {
+			t.Fatalf("the machine gets no time to come back: %v", testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{}).Annotations)
+		}
+		w.cordon("zone-b") // it is back
+	}
+}
