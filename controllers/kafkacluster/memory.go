@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"cmp"
 	"crypto/x509"
 	"sync"
 	"time"
@@ -153,10 +154,11 @@ func (s *shared) metadataVersion() int16 {
 	return s.level
 }
 
+// runsWith keeps the last level if Kafka does not tell one: only the metadata log does, which cannot always be read.
 func (s *shared) runsWith(metadataVersion int16) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.level = metadataVersion
+	s.level = cmp.Or(metadataVersion, s.level)
 }
 
 // vault is what the Secrets with certificates contain.

@@ -55,3 +55,19 @@ func TestImpossibleDowngradeIsRefused(t *testing.T) {
 		t.Errorf("a broker that lost its Pod is started with Kafka %s", got)
 	}
 }
+
+// Kafka does not tell its metadata.version while the metadata log cannot be read. What it has told before is still true.
+func TestMetadataVersionIsNotForgotten(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.3") })
+	before := w.pods()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Version = "4.2.1" })
+	w.cycle()
+	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = 0 })
+	w.cycles(3)
+	if got := w.replaced(before); len(got) > 0 {
+		t.Errorf("%v were restarted with a version that cannot read the log", got)
+	}
+}
