@@ -125,6 +125,9 @@ func (s *scope) unhealthy() []v1beta1.BlockedBy {
 			all = append(all, blocked(m, actionStart, trouble.reason, trouble.message))
 		}
 		if lost := m.whyDiskIsLost(); lost != "" {
+			if s.cluster.Spec.Stopped && m.holdsUpStop() {
+				lost = "no node stops, because " + lost + ". Unset spec.stopped for that, or delete the Pod to give up its data"
+			}
 			all = append(all, blocked(m, actionClaimVolume, codeClaimTerminating, lost))
 		}
 	}

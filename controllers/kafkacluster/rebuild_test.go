@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -426,5 +427,26 @@ func TestRebuildCountsFromWhenTheMachineIsGone(t *testing.T) {
 			t.Fatalf("the machine gets no time to come back: %v", testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{}).Annotations)
 		}
 		w.cordon("zone-b") // it is back
+	}
+}
+
+func TestClusterDoesNotStopWithADeletedClaim(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("scratch", 1, []int32{102})
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
+	w.pass("orders")
+	if got := w.stopping(); len(got) > 0 {
+		t.Errorf("%v stop", got)
+	}
+	if blocked := w.Cluster("orders").Status.BlockedBy; !slices.ContainsFunc(blocked, func(b v1beta1.BlockedBy) bool { return strings.Contains(b.Message, "no node stops") }) {
+		t.Errorf("it is not told why: %+v", blocked)
+	}
+	w.Must(w.Client.Delete(w, w.pod("orders-102")))
+	w.pass("orders")
+	if got := w.stopping(); len(got) < 2 {
+		t.Errorf("a person has given up the data, and only %v stop", got)
 	}
 }

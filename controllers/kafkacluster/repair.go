@@ -24,8 +24,7 @@ import (
 // repairPods gives every node that should run a Pod. It waits for nothing: no other node, no gate, and not for Kafka.
 func (s *scope) repairPods(ctx context.Context) error {
 	if s.cluster.Spec.Stopped {
-		_, err := s.stopInOrder(ctx)
-		return err
+		return s.stopCluster(ctx)
 	}
 	s.logging = desired.Logging(s.cluster)
 	if slices.ContainsFunc(s.members, func(m *member) bool { return m.state.Kind == nodestate.Broken }) {

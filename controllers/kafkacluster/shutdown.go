@@ -9,6 +9,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/nodestate"
 )
 
 // registerFinalizer makes the deletion of a KafkaCluster wait for an orderly shutdown. Otherwise the garbage collector
@@ -39,6 +40,20 @@ func (s *scope) shutDown(ctx context.Context) (reconcile.Result, error) {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{}, nil
+}
+
+// stopCluster is for spec.stopped. It stops nobody while a disk would be lost with its Pod: if only that node ran on, it would become the
+// last in-sync replica of all its partitions.
+func (s *scope) stopCluster(ctx context.Context) error {
+	if slices.ContainsFunc(s.members, (*member).holdsUpStop) {
+		return nil
+	}
+	_, err := s.stopInOrder(ctx)
+	return err
+}
+
+func (m *member) holdsUpStop() bool {
+	return m.pod != nil && m.pod.DeletionTimestamp.IsZero() && !nodestate.IsOver(m.pod) && m.whyDiskIsLost() != ""
 }
 
 // stopInOrder stops all nodes, brokers before controllers, and returns how many are left of those that stop now.
