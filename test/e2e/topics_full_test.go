@@ -154,7 +154,7 @@ func (c *catalogue) exportedTopicIsTakenOver(t *testing.T) {
 func (c *catalogue) koperatorIsUninstalledFirst(t *testing.T) {
 	topic := c.createTopic(t, "orphan", v1beta1.KafkaTopicSpec{DeletionPolicy: v1beta1.DeleteTopic})
 	withoutManager(t, func() {
-		plugin(t, "release")
+		plugin(t, "release", "--force") // the Deployments are still there
 		deleteKafkaTopic(t, topic)
 	})
 	if topics, err := kadm.NewClient(c.kafka).ListTopics(t.Context(), topic.Name); err != nil || !topics.Has(topic.Name) {
