@@ -408,7 +408,7 @@ func (p *plan) demotes() bool { return len(p.Demote) > 0 || len(p.DemoteDisks) >
 
 func (p *plan) demote() {
 	for i, partition := range p.partitions {
-		if p.SkipURP && len(partition.ISR) < len(partition.Replicas) {
+		if p.skips(partition) {
 			continue
 		}
 		demoted := func(id int32) bool {
@@ -416,6 +416,14 @@ func (p *plan) demote() {
 		}
 		p.replicas[i] = last(p.replicas[i], demoted)
 	}
+}
+
+func (p *plan) skips(partition backend.Partition) bool {
+	return p.SkipURP && len(partition.ISR) < len(partition.Replicas)
+}
+
+func (p *plan) demotesLeaderOf(partition backend.Partition) bool {
+	return !p.skips(partition) && p.isDemoted(partition.TopicPartition, partition.Leader)
 }
 
 func (p *plan) isDemoted(tp backend.TopicPartition, id int32) bool {
@@ -434,7 +442,9 @@ func (p *plan) isDemoted(tp backend.TopicPartition, id int32) bool {
 func (p *plan) proposals() []Proposal {
 	var proposals []Proposal
 	for i, partition := range p.partitions {
-		if slices.Equal(p.replicas[i], partition.Replicas) {
+		// A demoted leader may be last already. Cruise Control compares leaders, too (AnalyzerUtils.getDiff).
+		handsOver := p.demotesLeaderOf(partition) && partition.Leader != p.replicas[i][0]
+		if slices.Equal(p.replicas[i], partition.Replicas) && !handsOver {
 			continue
 		}
 		proposals = append(proposals, Proposal{

@@ -64,6 +64,15 @@ func TestDemote(t *testing.T) {
 	}
 }
 
+func TestDemoteLeaderThatIsNotPreferred(t *testing.T) {
+	c := cluster("ab", []int32{1, 0})
+	c.Partitions[0].Leader = 0
+	got, err := Make(Request{Cluster: c, Demote: []int32{0}})
+	if err != nil || len(got) != 1 || !got[0].MovesLeader() {
+		t.Errorf("got %v, %v", got, err)
+	}
+}
+
 func TestReplicationFactor(t *testing.T) {
 	c := cluster("abc", []int32{0, 1}, []int32{1, 2})
 	for factor, want := range map[int][]int32{3: {0, 1, 2}, 1: {0}} {
