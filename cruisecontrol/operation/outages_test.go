@@ -53,10 +53,38 @@ func TestNothingIsPlannedWhileABrokerIsDown(t *testing.T) {
 // joins adds a broker to the spec and to Kafka.
 func (w *world) joins(id int32) {
 	w.Helper()
+	w.addToSpec(id)
+	w.kafka.AddBroker(w, id, "b", cluster.LogDir("a"), cluster.LogDir("b"))
+}
+
+func (w *world) addToSpec(id int32) {
+	w.Helper()
 	kc := w.get()
 	kc.Spec.NodeGroups[0].IDs = append(kc.Spec.NodeGroups[0].IDs, id)
 	w.must(w.api.Update(w, kc))
-	w.kafka.AddBroker(w, id, "b", cluster.LogDir("a"), cluster.LogDir("b"))
+}
+
+// The only broker of a rack is replaced in one edit. Its removal waits for the new one, and begins as soon as that runs.
+func TestRemovalWaitsForTheReplacement(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.addToSpec(4)
+		w.operation("op", v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{1}})
+		time.Sleep(3 * time.Minute)
+		if s := w.op("op").Status.Summary; w.plans() > 0 || s == nil || !strings.Contains(s.Message, "broker 4") {
+			t.Errorf("%d plans were made, and it says %+v", w.plans(), s)
+		}
+		w.kafka.AddBroker(w, 4, "b", cluster.LogDir("a"), cluster.LogDir("b"))
+		w.phase("op", v1beta1.OperationExecuting, 2*time.Minute)
+	})
+}
+
+// A new broker that never starts does not keep another one from leaving.
+func TestRemovalDoesNotWaitForEver(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.addToSpec(4)
+		w.remove("op")
+		w.phase("op", v1beta1.OperationExecuting, 12*time.Minute)
+	})
 }
 
 // A broker that stays away is given up after a while. One that keeps crashing is away all the time.

@@ -27,6 +27,9 @@ type Model struct {
 	Outcome []string `json:"outcome"`
 }
 
+// LongestModel is how long a story may take.
+const LongestModel = 8 * time.Minute
+
 // ClusterName is the name of the KafkaCluster in all stories: its Pods are orders-0, orders-100 and so on.
 const ClusterName = clusterName
 
@@ -96,7 +99,10 @@ func (m Model) Replay(seed uint64, o Options) []string {
 	}
 	began := r.Now()
 	r.Every(time.Second, func() { w.Look(background, r.Now()) })
-	r.Run(time.Hour, func() bool { return m.IsOver(r.Now().Sub(began), last, &w) })
+	r.Run(LongestModel, func() bool { return m.IsOver(r.Now().Sub(began), last, &w) })
+	if !m.IsOver(r.Now().Sub(began), last, &w) {
+		return append(w.Tell(background, nil), "the story does not end")
+	}
 	var lost []string
 	for _, p := range r.Kafka.Partitions {
 		if p.Lost {

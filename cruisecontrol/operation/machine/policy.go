@@ -17,6 +17,8 @@ const (
 	retryLimit = 6
 	firstRetry = 30 * time.Second
 	lastRetry  = 10 * time.Minute
+	// arrivalTime is how long a removal waits for a new broker, which may first need a machine and its image.
+	arrivalTime = 10 * time.Minute
 	// restartLimit is how many more attempts there are because Cruise Control was lost. They are not counted as retries.
 	restartLimit = 10
 
