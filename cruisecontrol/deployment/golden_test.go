@@ -6,11 +6,13 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/properties"
 	"koperator.dev/koperator/internal/testenv/golden"
 )
 
@@ -71,6 +73,14 @@ func toYAML(t *testing.T, objects ...any) string {
 		documents = append(documents, document)
 	}
 	return string(bytes.Join(documents, []byte("---\n")))
+}
+
+// While no broker can be reached, Kafka's client would write a megabyte of log per second.
+func TestUnreachableBrokersDoNotFloodTheLog(t *testing.T) {
+	logging, err := properties.Parse(plan(t, readCluster(t, "single"), Input{}).ConfigMap.Data[LoggingKey])
+	if err != nil || !strings.HasSuffix(logging["logger.metadata.name"], ".AdminMetadataManager") || logging["logger.metadata.level"] != "WARN" {
+		t.Errorf("got %v, %v", logging, err)
+	}
 }
 
 func TestGoldenWithMetrics(t *testing.T) {

@@ -620,7 +620,7 @@ func TestCruiseControlRunsOutOfMemory(t *testing.T) {
 	}, func(c *cruisecontrol.Config) { c.PlanningTime = 4 * time.Second })
 }
 
-// A broker is down, or hangs. Neither the throttle nor its removal waits for it, and when it is back, nothing is left on it.
+// A broker is down. Neither the throttle nor its removal waits for it, and when it is back, nothing is left on it.
 func TestThrottleOfADeadBroker(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.slow()
@@ -635,6 +635,40 @@ func TestThrottleOfADeadBroker(t *testing.T) {
 		time.Sleep(time.Minute)
 		w.clean()
 	})
+}
+
+// Brokers that Kafka still counts as members, and that answer nothing, do not keep a throttle from being set and removed.
+func TestThrottleOfBrokersThatHang(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.faults.mu.Lock()
+		w.faults.hanging = []int32{0, 1, 2}
+		w.faults.mu.Unlock()
+		w.add("up", throttled)
+		w.phase("up", v1beta1.OperationSucceeded, time.Hour)
+		w.clean()
+	})
+}
+
+// An operation needs no more requests to Kafka in a large cluster than in a small one.
+func TestRequestsDoNotGrowWithBrokers(t *testing.T) {
+	requests := func(brokers int32) (count int) {
+		inBubble(t, func(w *world) {
+			for id := int32(4); id < brokers; id++ {
+				w.joins(id)
+			}
+			w.remove("down", throttled, func(spec *v1beta1.CruiseControlOperationSpec) { spec.DestinationBrokers = []int32{3} })
+			w.phase("down", v1beta1.OperationSucceeded, time.Hour)
+			w.faults.mu.Lock()
+			defer w.faults.mu.Unlock()
+			count = len(w.faults.asked) + len(slices.DeleteFunc(slices.Clone(w.faults.names), func(name string) bool { return !strings.HasPrefix(name, "Kafka ") }))
+		})
+		return count
+	}
+	small, large := requests(4), requests(100)
+	t.Logf("%d requests with 4 brokers, and %d with 100", small, large)
+	if large > small+small/4 { // how often progress is looked at depends on the moment
+		t.Error("there are more requests with more brokers")
+	}
 }
 
 // The rate that somebody has given to one broker stays, and is in nobody's way.
