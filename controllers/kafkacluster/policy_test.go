@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -260,5 +261,55 @@ func TestCertificateDoesNotWaitForMoreReplicas(t *testing.T) {
 	w.cycles(30)
 	if got := w.replaced(before); len(got) != 6 {
 		t.Errorf("%v were restarted before their certificates expire, want all: %+v", got, w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
+// The Pods of a cluster that starts again often wait for their machines for a while. Only a change that may find them one skips the policy.
+func TestHeldChangeStaysHeldWithoutAMachine(t *testing.T) {
+	t.Parallel()
+	onOtherMachines := func(spec *v1beta1.KafkaClusterSpec) {
+		ownEntry(spec, 102).PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec": {"nodeSelector": {"pool": "kafka"}}}`)}
+	}
+	for name, test := range map[string]struct {
+		change      func(*v1beta1.KafkaClusterSpec)
+		isRequested bool
+		want        []string
+	}{
+		"only the version":              {},
+		"CPU, which changes in place":   {change: requests("2", "16Gi", 102)},
+		"less memory, and another heap": {change: requests("1", "4Gi", 102), want: []string{"orders-102"}},
+		"other machines":                {change: onOtherMachines, want: []string{"orders-102"}},
+		"a person asks":                 {isRequested: true, want: []string{"orders-102"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := sizedWorld(t)
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+				spec.Rollout = &v1beta1.Rollout{Policy: v1beta1.RolloutManual}
+				spec.Version, spec.Stopped = "4.3.2", true
+			})
+			w.cycles(4)
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = false })
+			w.pass("orders")
+			for name := range w.pods() {
+				w.unschedulable(name)
+			}
+			if test.change != nil {
+				w.edit("orders", test.change)
+			}
+			if test.isRequested {
+				pod := w.pod("orders-102")
+				pod.Annotations[v1beta1.AnnotationRestart] = "yes"
+				w.Must(w.Client.Update(w, pod))
+			}
+			w.pass("orders")
+			w.pass("orders")
+			changed := slices.DeleteFunc(slices.Sorted(maps.Keys(w.pods())), func(name string) bool {
+				return w.pod(name).Labels[v1beta1.LabelVersion] != "4.3.2"
+			})
+			if !slices.Equal(changed, test.want) {
+				t.Errorf("%v have the new version, want %v", changed, test.want)
+			}
+		})
 	}
 }

@@ -96,7 +96,20 @@ func (s *scope) takesChange(m *member) bool {
 		return true // it may not have run yet
 	}
 	wasEvicted := nodestate.IsOver(m.pod) && nodestate.HasRun(m.pod)
-	return !wasEvicted && s.mayChange(m)
+	return !wasEvicted && !s.onlyAwaitsMachine(m) && s.mayChange(m)
+}
+
+// onlyAwaitsMachine tells whether a change that waits for a person or a window would be of no use to a Pod that cannot be scheduled. When
+// a stopped cluster starts, all of its Pods may wait for machines at once.
+func (s *scope) onlyAwaitsMachine(m *member) bool {
+	isHeld := s.whyClosed(m).Code != "" && !m.isRequested()
+	return m.state.Reason == nodestate.ReasonUnschedulable && isHeld && !m.mayFitElsewhere()
+}
+
+// mayFitElsewhere tells whether the scheduler may find a machine for the Pod of the spec, where it finds none for the present one.
+func (m *member) mayFitElsewhere() bool {
+	needsOtherSize := m.whyNotResized() != "" || !m.isResizable() && !hasResources(desired.KafkaOf(m.pod).Resources, m.wanted.resources)
+	return needsOtherSize || m.difference == unknownReason || slices.ContainsFunc(m.changes, desired.AffectsScheduling)
 }
 
 // mayChange tells whether a node that cannot run as it was may be tried with what the spec says.

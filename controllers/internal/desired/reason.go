@@ -30,7 +30,15 @@ var (
 	// publicPath are fields that have no secret. Variables, JVM options, arguments, headers and annotations can have one.
 	publicPath = regexp.MustCompile(`^(?:metadata\.labels|spec\.nodeSelector)\.|^spec\.\w+$|\]\.(?:resources\.|image|ports\[|\w+Probe\.\w+$)|\.claimName$|` +
 		`\.env\[(?:KAFKA_HEAP_OPTS|` + clusterIDVariable + `)\]`)
+	// schedulingPath are fields that decide where a Pod can run. Labels count, because the affinities of Pods select them.
+	schedulingPath = regexp.MustCompile(`^metadata\.labels\.|\.hostPort$|\]\.(?:resources|persistentVolumeClaim|ephemeral)\.|` +
+		`^spec\.(?:affinity|nodeSelector|tolerations|topologySpreadConstraints|priority|preemptionPolicy|schedul|runtimeClassName|hostNetwork|resource|overhead)`)
 )
+
+// AffectsScheduling tells whether one of the Changes can decide whether a Pod finds a machine.
+func AffectsScheduling(change string) bool {
+	return change != versionPath && schedulingPath.MatchString(change)
+}
 
 // Changes names everything that differs between the intent of a node's Pod and its current intent, without values. Nodes that get the
 // same change have a name in common.
