@@ -164,6 +164,7 @@ func (s *scope) look(ctx context.Context) error {
 	if err := s.readQueue(ctx); err != nil {
 		return err
 	}
+	s.restoreRecord(ctx)
 	needs := machine.NeedsOf(s.op(), s.facts.Record, s.knowsThrottle())
 	if err := s.readGrant(ctx, needs.Grant); err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -69,6 +70,29 @@ func (s *scope) readRecord(ctx context.Context) error {
 	}
 	s.facts.Record = known.record
 	return nil
+}
+
+// restoreRecord makes up for a record that somebody has deleted and that no process remembers, if the operation has a throttle: nobody
+// else would remove it. If Kafka does not answer, the operation cannot get past cleaning, and the next pass tries again.
+func (s *scope) restoreRecord(ctx context.Context) {
+	if s.facts.Record != nil || s.op().Status.Throttle == nil || s.facts.KafkaError != nil || !s.connect(ctx) {
+		return
+	}
+	if s.describeKafka(ctx); s.facts.Kafka == nil {
+		return
+	}
+	topics := map[string]bool{}
+	for i := range s.facts.Kafka.Partitions {
+		topics[s.facts.Kafka.Partitions[i].Topic] = true
+	}
+	configs, err := s.session.Kafka().TopicConfigs(ctx, slices.Sorted(maps.Keys(topics)))
+	if err != nil {
+		s.facts.Kafka, s.facts.KafkaError = nil, err
+		return
+	}
+	record := machine.RestoredRecord(&s.op().Status, configs)
+	s.memory.record, s.facts.Record = &record, &record
+	_ = s.keepRecord(ctx, record) // if that fails, readRecord writes it
 }
 
 func (s *scope) fetchRecord(ctx context.Context) (*machine.Record, []string, error) {

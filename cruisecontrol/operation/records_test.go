@@ -134,6 +134,44 @@ func TestRecordIsDeleted(t *testing.T) {
 	})
 }
 
+// Somebody deletes the record, and the program restarts before it has noticed. The status still tells of the throttle.
+func TestRecordIsDeletedBeforeARestart(t *testing.T) {
+	for name, meanwhile := range map[string]func(*world){
+		"alone":               func(*world) {},
+		"with Cruise Control": func(w *world) { w.killCruiseControl(time.Minute) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(w *world) {
+				w.kafka.Bandwidth = 500 << 10
+				w.remove("down", throttled)
+				w.moving("down")
+				w.killManager()
+				w.must(w.api.Delete(w, w.record("down")))
+				meanwhile(w)
+				w.startManager()
+				w.until("the record is back", time.Minute, func() bool {
+					return w.api.Get(w, client.ObjectKeyFromObject(w.record("down")), &corev1.ConfigMap{}) == nil
+				})
+				if _, topics := w.rates(); !topics {
+					t.Error("data moves without its throttle")
+				}
+				w.phase("down", v1beta1.OperationSucceeded, 5*time.Hour)
+				w.clean()
+			})
+		})
+	}
+}
+
+// Without its record, an operation cannot tell its topics from one that somebody else has throttled alike. It removes only its rate.
+func TestRestoredRecordTakesNoTopicOfOthers(t *testing.T) {
+	all := map[string]string{machine.LeaderReplicas: machine.AllReplicas, machine.FollowerReplicas: machine.AllReplicas}
+	status := &v1beta1.CruiseControlOperationStatus{Throttle: &v1beta1.OperationThrottle{Rate: 5, Topics: 1}}
+	got := machine.RestoredRecord(status, map[string]map[string]string{"ours": all, "theirs": all}).Throttle
+	if !reflect.DeepEqual(got, &machine.Throttle{Rate: 5}) {
+		t.Errorf("it would remove %+v", got)
+	}
+}
+
 func (w *world) record(operation string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: machine.RecordName(w.op(operation).UID)}}
 }

@@ -132,7 +132,9 @@ func (m *machine) fetchesPlan() bool {
 		m.fetched(a)
 		return true
 	}
-	if m.Answer != nil || t.ExecutedProposal != "" && !m.lacksMoves() || m.Seen.Task == nil || m.Seen.Task.Status == client.TaskActive {
+	// Cruise Control answers only to the very request of the task. A restored record has lost that too, and has no hash.
+	asksAgain := m.lacksMoves() && m.Record.Hash != ""
+	if m.Answer != nil || t.ExecutedProposal != "" && !asksAgain || m.Seen.Task == nil || m.Seen.Task.Status == client.TaskActive {
 		return false
 	}
 	m.do(m.fetch())

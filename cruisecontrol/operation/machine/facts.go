@@ -103,7 +103,7 @@ type Record struct {
 	// Hash and Moves are the plan of that attempt.
 	Hash  string `json:"hash,omitempty"`
 	Moves []Move `json:"-"`
-	// MovesLost: somebody has deleted a part of the record, and Moves is empty until Cruise Control has told a plan again.
+	// MovesLost: somebody has deleted the record or a part of it, and Moves is empty until Cruise Control has told a plan again.
 	MovesLost bool `json:"movesLost,omitempty"`
 	// ApprovedAs is the proposal that a person approved, ApprovedMoves how many partitions that one brings to other brokers, and Drift by
 	// how many percent, at most, the plan differs from it.

@@ -3,6 +3,7 @@ package machine
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -68,7 +69,7 @@ func (m *machine) setsThrottle() (acts bool, problem string) {
 	case !wanted.isSet(m.Throttles):
 		m.do(SetThrottle{*wanted})
 	default:
-		m.status.Throttle = wanted.status()
+		m.status.Throttle = m.Record.Throttle.status()
 		return false, ""
 	}
 	return true, ""
@@ -288,6 +289,25 @@ func (t *Throttle) status() *v1beta1.OperationThrottle {
 		return nil
 	}
 	return &v1beta1.OperationThrottle{Rate: t.Rate, Topics: int32(len(t.Topics))}
+}
+
+// RestoredRecord is what a status with a throttle still tells of a record that somebody has deleted: no plan, and only the number of the
+// throttled topics. If Kafka has more of them, some are somebody else's, and none counts as ours. They do nothing without the rate.
+func RestoredRecord(status *v1beta1.CruiseControlOperationStatus, topics map[string]map[string]string) Record {
+	throttle := &Throttle{Rate: status.Throttle.Rate}
+	for _, topic := range slices.Sorted(maps.Keys(topics)) {
+		if topics[topic][LeaderReplicas] == AllReplicas && topics[topic][FollowerReplicas] == AllReplicas {
+			throttle.Topics = append(throttle.Topics, topic)
+		}
+	}
+	if len(throttle.Topics) > int(status.Throttle.Topics) {
+		throttle.Topics = nil
+	}
+	record := Record{Retries: status.Retries, Restarts: status.Restarts, MovesLost: true, Throttle: throttle}
+	if status.Task != nil {
+		record.Attempt, record.IncludeRemoved = status.Task.Attempt, status.Task.IncludeRecentlyRemoved
+	}
+	return record
 }
 
 func union[T cmp.Ordered](a, b []T) []T {
