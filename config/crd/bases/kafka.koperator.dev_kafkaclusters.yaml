@@ -2751,6 +2751,17 @@ spec:
                 has(o.external) && o.external.mode == ''SNI'' && has(o.external.domain)
                 && o.external.domain == l.external.domain))'
             - fieldPath: .listeners
+              message: 'a domain cannot move to another listener in one step, because
+                the first one serves it until clients have left, and DNS would lead
+                to both: change the domain of the first listener, then give it to
+                the other one ten minutes after the last broker has restarted'
+              rule: '!has(self.listeners) || !has(oldSelf.listeners) || oldSelf.listeners.all(o,
+                !has(o.external) || o.external.mode != ''SNI'' || !has(o.external.domain)
+                || !self.listeners.exists(l, l.name == o.name && has(l.external) &&
+                has(l.external.domain) && l.external.domain != o.external.domain)
+                || !self.listeners.exists(l, has(l.external) && l.external.mode ==
+                ''SNI'' && has(l.external.domain) && l.external.domain == o.external.domain))'
+            - fieldPath: .listeners
               message: 'the cluster has more brokers than brokerPorts has ports: make
                 count larger, or use mode SNI, where all brokers share one port'
               rule: '[self.nodeGroups.filter(g, ''broker'' in g.roles).map(g, g.?ids.orValue([]).size()).sum()].all(count,

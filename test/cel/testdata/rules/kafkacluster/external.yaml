@@ -692,6 +692,22 @@
   - name: the same
     create: {listeners/-: {name: more, port: 9196, external: {domain: base.example.com}}}
 
+- rule: a domain cannot move to another listener in one step
+  at: [/spec]
+  accepted:
+  - name: the first step
+    update: {listeners/2/external/domain: new.example.com, listeners/2/external/brokers: null}
+  - name: the first listener goes, and its Service with it
+    update: {listeners/2/name: more}
+  - name: to one with ports, which has other names in DNS
+    update: {listeners/2/external/domain: new.example.com, listeners/2/external/brokers: null, listeners/3/external/domain: base.example.com}
+  refused:
+  - name: to a new listener
+    update: {listeners/2/external/domain: new.example.com, listeners/2/external/brokers: null, listeners/-: {name: more, port: 9196, external: {domain: base.example.com}}}
+  - name: two listeners swap theirs
+    create: {listeners/2/external/brokers: null, listeners/1/external: {domain: more.example.com}}
+    update: {listeners/2/external/domain: more.example.com, listeners/1/external/domain: base.example.com}
+
 - rule: the cluster has more brokers than brokerPorts has ports
   at: [/spec]
   accepted:
