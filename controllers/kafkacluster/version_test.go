@@ -71,3 +71,24 @@ func TestMetadataVersionIsNotForgotten(t *testing.T) {
 		t.Errorf("%v were restarted with a version that cannot read the log", got)
 	}
 }
+
+// Kafka never lowers metadata.version, so one that is held back has to be there when the cluster is formatted.
+func TestNewClusterIsFormattedWithItsMetadataVersion(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.MetadataVersion = "4.2"
+	w.start(kc)
+	script := func() string { return w.pod("orders-0").Spec.Containers[0].Command[2] }
+	if !strings.Contains(script(), `--initial-controllers "$INITIAL_CONTROLLERS" --release-version 4.2`+"\n") {
+		t.Error("the first controllers are formatted with the newest metadata.version")
+	}
+	before := w.pods()
+	for _, release := range []string{"4.2", "4.3", ""} {
+		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersion = release })
+		w.cycles(2)
+		if got := w.replaced(before); len(got) > 0 {
+			t.Errorf("%v were restarted with metadataVersion %q", got, release)
+		}
+	}
+}

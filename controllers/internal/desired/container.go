@@ -3,11 +3,13 @@ package desired
 import (
 	_ "embed"
 	"fmt"
+	"regexp"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/apimachinery/pkg/util/version"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -43,7 +45,7 @@ func container(kc *v1beta1.KafkaCluster, node *Node, in PodInput) *corev1ac.Cont
 	c := corev1ac.Container().
 		WithName(KafkaContainer).
 		WithImage(image(kc)).
-		WithCommand("/bin/sh", "-c", script(kc)).
+		WithCommand("/bin/sh", "-c", withFirstRelease(script(kc), kc, node, in)).
 		WithEnv(environment(kc, node, in)...).
 		WithPorts(containerPorts(kc, node)...).
 		WithReadinessProbe(readiness(node)).
@@ -56,6 +58,28 @@ func container(kc *v1beta1.KafkaCluster, node *Node, in PodInput) *corev1ac.Cont
 	}
 	podtemplate.SetResources(c, &node.Resources)
 	return c
+}
+
+// firstFormat is how the script formats an initial voter.
+const firstFormat = `--initial-controllers "$` + initialControllersVariable + `"`
+
+// firstRelease matches that with what withFirstRelease adds.
+var firstRelease = regexp.MustCompile(regexp.QuoteMeta(firstFormat) + ` --release-version [0-9.]+`)
+
+// withFirstRelease lets the initial voters format a new cluster with a metadata.version that the spec holds back: Kafka cannot lower it
+// later. The option is not in start.sh, where it would restart every existing cluster, and no intent contains it.
+func withFirstRelease(script string, kc *v1beta1.KafkaCluster, node *Node, in PodInput) string {
+	if !in.isInitialVoter(node) || !isHeldBack(kc) {
+		return script
+	}
+	return strings.Replace(script, firstFormat, firstFormat+" --release-version "+kc.Spec.MetadataVersion, 1)
+}
+
+// isHeldBack is false for a release that is newer than the version of Kafka, which could not format with it.
+func isHeldBack(kc *v1beta1.KafkaCluster) bool {
+	release, errRelease := version.ParseGeneric(kc.Spec.MetadataVersion)
+	newest, errNewest := version.ParseGeneric(kc.Spec.Version)
+	return errRelease == nil && errNewest == nil && release.Minor() < newest.Minor()
 }
 
 // environment returns the variables for the start script and for Kafka's own scripts, with the same names as in the official
@@ -78,7 +102,7 @@ func environment(kc *v1beta1.KafkaCluster, node *Node, in PodInput) []*corev1ac.
 	if len(node.JVMOptions) > 0 {
 		env = append(env, variable("KAFKA_JVM_PERFORMANCE_OPTS", strings.Join(node.JVMOptions, " ")))
 	}
-	if in.InitialControllers != "" && node.IsController() {
+	if in.isInitialVoter(node) {
 		env = append(env, variable(initialControllersVariable, in.InitialControllers))
 	}
 	return env

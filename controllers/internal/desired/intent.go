@@ -103,7 +103,7 @@ func (i *Intent) Configuration() string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// forgetFirstStart removes what applies only once: our annotations, and the voters of the cluster's first start.
+// forgetFirstStart removes what applies only once: our annotations, and the voters and the metadata.version of the cluster's first start.
 func forgetFirstStart(pod map[string]any) {
 	if annotations := object(pod, "metadata", "annotations"); annotations != nil {
 		deleteOurs(annotations)
@@ -114,6 +114,12 @@ func forgetFirstStart(pod map[string]any) {
 	eachContainer(pod, func(c map[string]any) {
 		if env, ok := c["env"].([]any); ok {
 			c["env"] = slices.DeleteFunc(env, func(v any) bool { return nameOf(v) == initialControllersVariable })
+		}
+		command, _ := c["command"].([]any)
+		for i := range command {
+			if text, ok := command[i].(string); ok {
+				command[i] = firstRelease.ReplaceAllLiteralString(text, firstFormat)
+			}
 		}
 	})
 }

@@ -220,6 +220,35 @@ func TestEndOfTheFirstStartRestartsNobody(t *testing.T) {
 	}
 }
 
+// Only an initial voter is told a release, and only one that its Kafka knows. Whatever it is told, its intent is the same.
+func TestFirstReleaseIsNoPartOfTheIntent(t *testing.T) {
+	kc := readCluster(t, "sample")
+	kc.Spec.Version = "4.3.1"
+	node := nodeOf(t, kc, 0)
+	intents := map[string]bool{}
+	for _, test := range []struct {
+		release, voters string
+		isTold          bool
+	}{{"", "0@a:9090:x", false}, {"4.2", "0@a:9090:x", true}, {"4.10", "0@a:9090:x", false}, {"4.2", "", false}} {
+		kc.Spec.MetadataVersion = test.release
+		pod, err := Pod(kc, node, PodInput{InitialControllers: test.voters})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if isTold := strings.Contains(pod.Spec.Containers[0].Command[2], "--release-version "+test.release); isTold != test.isTold {
+			t.Errorf("%+v: told %t", test, isTold)
+		}
+		intent, err := NewIntent(pod, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		intents[intent.stored] = true
+	}
+	if len(intents) != 1 {
+		t.Errorf("%d different intents", len(intents))
+	}
+}
+
 // The list of controllers in the file of a running node may be an old one.
 func TestBootstrapServersNeedNoRestart(t *testing.T) {
 	pod, err := Pod(readCluster(t, "sample"), nodeOf(t, readCluster(t, "sample"), 101), PodInput{})

@@ -33,6 +33,10 @@ type PodInput struct {
 	Volumes []ClaimedVolume
 }
 
+func (in PodInput) isInitialVoter(node *Node) bool {
+	return in.InitialControllers != "" && node.IsController()
+}
+
 // ClaimedVolume is a volume and its PersistentVolumeClaim.
 type ClaimedVolume struct {
 	Name  string
