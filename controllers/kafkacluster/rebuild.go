@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -288,36 +289,58 @@ func (s *scope) boundVolume(ctx context.Context, claim *corev1.PersistentVolumeC
 	return volume, nil
 }
 
-// isMachineGone tells whether a volume can be used on certain machines alone, by their names, and none of them exists.
+// isMachineGone tells whether a volume can be used on certain machines alone, and none of them exists.
 func (s *scope) isMachineGone(ctx context.Context, volume *corev1.PersistentVolume) (bool, error) {
 	machines := machinesOf(volume)
-	for _, name := range machines {
+	for _, machine := range machines {
 		for _, node := range s.nodes {
-			if node.Labels[corev1.LabelHostname] == name {
+			if machine.is(node) {
 				return false, nil
 			}
 		}
-		if isGone, err := s.isGone(ctx, name); err != nil || !isGone {
+		// A Node that registers again has its name at once, and the label of a driver only when that runs.
+		if isGone, err := s.isGone(ctx, machine.value); err != nil || !isGone {
 			return false, err
 		}
 	}
 	return len(machines) > 0, nil
 }
 
-// machinesOf are the host names that a volume is bound to; none if it can be used elsewhere.
-func machinesOf(volume *corev1.PersistentVolume) []string {
+// machineKeys are the labels, and the one field, that are known to name a single machine. Any other may name a zone, whose volumes are
+// still there while it has no Node.
+var machineKeys = []string{
+	metav1.ObjectNameField, corev1.LabelHostname,
+	"topology.topolvm.io/node", "topology.topolvm.cybozu.com/node",
+	"openebs.io/nodename", "openebs.io/nodeid",
+}
+
+// machineName is how a volume names a machine.
+type machineName struct{ key, value string }
+
+func (n machineName) is(node *corev1.Node) bool {
+	if n.key == metav1.ObjectNameField {
+		return node.Name == n.value
+	}
+	return node.Labels[n.key] == n.value
+}
+
+// machinesOf are the machines that a volume is bound to; none if it can be used elsewhere.
+func machinesOf(volume *corev1.PersistentVolume) []machineName {
 	if volume.Spec.NodeAffinity == nil || volume.Spec.NodeAffinity.Required == nil {
 		return nil
 	}
-	var machines []string
+	var machines []machineName
 	for _, term := range volume.Spec.NodeAffinity.Required.NodeSelectorTerms {
-		i := slices.IndexFunc(term.MatchExpressions, func(r corev1.NodeSelectorRequirement) bool {
-			return r.Key == corev1.LabelHostname && r.Operator == corev1.NodeSelectorOpIn
+		requirements := slices.Concat(term.MatchExpressions, term.MatchFields)
+		i := slices.IndexFunc(requirements, func(r corev1.NodeSelectorRequirement) bool {
+			return slices.Contains(machineKeys, r.Key) && r.Operator == corev1.NodeSelectorOpIn
 		})
 		if i < 0 {
 			return nil
 		}
-		machines = append(machines, term.MatchExpressions[i].Values...)
+		for _, value := range requirements[i].Values {
+			machines = append(machines, machineName{requirements[i].Key, value})
+		}
 	}
 	return machines
 }

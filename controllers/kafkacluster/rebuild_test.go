@@ -17,13 +17,21 @@ import (
 // localVolume makes the volume of broker 102 one of a machine.
 func (w *world) localVolume(label, machine string) {
 	w.Helper()
+	w.volumeOn(corev1.NodeSelectorTerm{MatchExpressions: oneOf(label, machine)})
+}
+
+func oneOf(key string, values ...string) []corev1.NodeSelectorRequirement {
+	return []corev1.NodeSelectorRequirement{{Key: key, Operator: corev1.NodeSelectorOpIn, Values: values}}
+}
+
+// volumeOn gives broker 102 a volume that only the Nodes can use that match one of these terms.
+func (w *world) volumeOn(terms ...corev1.NodeSelectorTerm) {
+	w.Helper()
 	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace + "-102"}}
 	volume.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
 	volume.Spec.Capacity = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("10Gi")}
 	volume.Spec.Local = &corev1.LocalVolumeSource{Path: "/disk"}
-	volume.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
-		MatchExpressions: []corev1.NodeSelectorRequirement{{Key: label, Operator: corev1.NodeSelectorOpIn, Values: []string{machine}}},
-	}}}}
+	volume.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: terms}}
 	w.Must(w.Client.Create(w, volume))
 	claim := testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})
 	claim.Spec.VolumeName = volume.Name
@@ -34,6 +42,12 @@ func (w *world) localVolume(label, machine string) {
 func (w *world) loseMachine() {
 	w.Helper()
 	w.localVolume(corev1.LabelHostname, w.Namespace+"-gone")
+	w.findNoMachine()
+}
+
+// findNoMachine ends broker 102, and lets its next Pod wait.
+func (w *world) findNoMachine() {
+	w.Helper()
 	w.remove(w.pod("orders-102"))
 	w.kafka.Stop(102)
 	w.pass("orders")
@@ -80,6 +94,44 @@ func TestNodeIsRebuiltWhenItsMachineIsGone(t *testing.T) {
 	w.passUntilIdle("orders")
 	if ready := w.condition("orders", v1beta1.ConditionReady); ready.Status != metav1.ConditionTrue {
 		t.Errorf("the cluster is not Ready: %s", ready.Message)
+	}
+}
+
+// Drivers of local volumes name the machine in ways of their own. A zone is no machine: its volumes outlive all of its Nodes.
+func TestWhichVolumesAreLostWithAMachine(t *testing.T) {
+	t.Parallel()
+	const topoLVM, nodeID = "topology.topolvm.io/node", "openebs.io/nodeid"
+	type terms = []corev1.NodeSelectorTerm
+	w := newWorld(t)
+	existing, itsID := w.Namespace+"-machine", w.Namespace+"-id"
+	w.Must(w.Client.Create(w, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: existing, Labels: map[string]string{nodeID: itsID}}}))
+	for name, test := range map[string]struct {
+		terms  terms
+		isLost bool
+	}{
+		"TopoLVM":                         {terms{{MatchExpressions: oneOf(topoLVM, "gone")}}, true},
+		"OpenEBS by name":                 {terms{{MatchExpressions: oneOf("openebs.io/nodename", "gone")}}, true},
+		"OpenEBS by id":                   {terms{{MatchExpressions: oneOf(nodeID, "gone")}}, true},
+		"the name of the Node":            {terms{{MatchFields: oneOf(metav1.ObjectNameField, "gone")}}, true},
+		"a Node that exists":              {terms{{MatchFields: oneOf(metav1.ObjectNameField, existing)}}, false},
+		"a driver that has yet to start":  {terms{{MatchExpressions: oneOf(topoLVM, existing)}}, false},
+		"an id that is not a Node's name": {terms{{MatchExpressions: oneOf(nodeID, itsID)}}, false},
+		"a zone without Nodes":            {terms{{MatchExpressions: oneOf(corev1.LabelTopologyZone, "gone")}}, false},
+		"a machine or a zone":             {terms{{MatchExpressions: oneOf(topoLVM, "gone")}, {MatchExpressions: oneOf("topology.ebs.csi.aws.com/zone", "gone")}}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.started()
+			w.volumeOn(test.terms...)
+			w.findNoMachine()
+			w.pass("orders")
+			w.Clock.Step(2 * rebuildAfter)
+			w.pass("orders")
+			if isLost := testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{}).Annotations[v1beta1.AnnotationReplaced] != ""; isLost != test.isLost {
+				t.Errorf("replaced: %t, want %t", isLost, test.isLost)
+			}
+		})
 	}
 }
 
