@@ -14,7 +14,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
@@ -29,6 +28,7 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/semantic"
 	"koperator.dev/koperator/internal/servertime"
 )
 
@@ -95,7 +95,7 @@ func clusterMatters(old, obj client.Object) bool {
 	after, _ := obj.(*v1beta1.KafkaCluster)
 	return pass.SpecChanged(old, obj) ||
 		len(ownConditions(after.Status.Conditions)) < len(ownConditions(before.Status.Conditions)) ||
-		!equality.Semantic.DeepEqual(externalStatus(&before.Status), externalStatus(&after.Status))
+		!semantic.Equal(externalStatus(&before.Status), externalStatus(&after.Status))
 }
 
 // nodeMatters ignores the heartbeats of Nodes. What matters is whether a Node exists, and whether it is out of

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -20,6 +19,7 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 // writeStatus reports this pass. It writes once, at the end of the pass, and only if something has changed.
@@ -30,7 +30,7 @@ func (s *scope) writeStatus(ctx context.Context) error {
 	before := ownStatus(&s.cluster.Status)
 	after := s.status()
 	s.setMetrics(after)
-	if equality.Semantic.DeepEqual(before, after) {
+	if semantic.Equal(before, after) {
 		return nil
 	}
 	s.memory.pace.Changed(s.now)

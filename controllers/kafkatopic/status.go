@@ -7,7 +7,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,6 +14,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 const (
@@ -63,7 +63,7 @@ func (s *scope) writeStatus(ctx context.Context) error {
 func isSame(a, b v1beta1.KafkaTopicStatus) bool {
 	same := slices.Equal(a.Conditions, b.Conditions)
 	a.Conditions, b.Conditions = nil, nil
-	return same && equality.Semantic.DeepEqual(a, b)
+	return same && semantic.Equal(a, b)
 }
 
 // isChanging tells whether a topic is about to change or to go. The next pass, a moment later, sees the result.

@@ -7,13 +7,13 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 // event tells people about a decision. The API server refuses an Event that is too long.
@@ -47,7 +47,7 @@ func (s *scope) awaitsConnection(u *user) bool {
 func (s *scope) report(ctx context.Context, u *user) error {
 	changed := u.DeepCopy()
 	changed.Status = s.status(u)
-	if equality.Semantic.DeepEqual(changed.Status, u.Status) {
+	if semantic.Equal(changed.Status, u.Status) {
 		return nil
 	}
 	if err := s.Client.Status().Patch(ctx, changed, client.MergeFrom(u.KafkaUser), client.FieldOwner(v1beta1.OwnerBroker)); err != nil {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/tools/events"
@@ -21,6 +20,7 @@ import (
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 // Receiver stores alerts as KafkaAdjustments. It approves nothing and remembers nothing, so every replica can run one.
@@ -144,7 +144,7 @@ func (r *Receiver) propose(ctx context.Context, alert policy.Alert, kc *v1beta1.
 
 // update writes an adjustment if it differs, unless somebody else has changed it: of an approval and a withdrawal, only one wins.
 func update(ctx context.Context, c client.Client, before, after *v1beta1.KafkaAdjustment) error {
-	if equality.Semantic.DeepEqual(before, after) {
+	if semantic.Equal(before, after) {
 		return nil
 	}
 	if err := c.Patch(ctx, after, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(v1beta1.OwnerAlerts)); err != nil {

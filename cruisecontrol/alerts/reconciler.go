@@ -9,7 +9,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -23,6 +22,7 @@ import (
 	"koperator.dev/koperator/cruisecontrol/alerts/policy"
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 // Reconciler looks at all KafkaAdjustments of one KafkaCluster at a time, because they share its limits.
@@ -86,7 +86,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return s.Result(reconcile.Run(ctx, s, steps))
 }
 
-func isChange(d policy.Decision) bool { return !equality.Semantic.DeepEqual(d.Before, d.After) }
+func isChange(d policy.Decision) bool { return !semantic.Equal(d.Before, d.After) }
 
 func (s *scope) decide(ctx context.Context, reader client.Reader, name types.NamespacedName) (err error) {
 	s.plan = policy.Plan{}
@@ -133,7 +133,7 @@ func notStarted(obj policy.Object, err error) policy.Verdict {
 func (s *scope) report(ctx context.Context, a *v1beta1.KafkaAdjustment, verdict policy.Verdict) error {
 	after := a.DeepCopy()
 	after.Status = statusOf(a, verdict, s.facts.Now)
-	if equality.Semantic.DeepEqual(a.Status, after.Status) {
+	if semantic.Equal(a.Status, after.Status) {
 		return nil
 	}
 	err := s.Client.Status().Patch(ctx, after, client.MergeFromWithOptions(a, client.MergeFromWithOptimisticLock{}), client.FieldOwner(v1beta1.OwnerAlerts))

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
 	ccclient "koperator.dev/koperator/cruisecontrol/client"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 // part is the part of a status that cruisecontrol-manager owns.
@@ -35,7 +35,7 @@ func partOf(status *v1beta1.KafkaClusterStatus) part {
 }
 
 func (p part) equals(other part) bool {
-	return equality.Semantic.DeepEqual(p.cruiseControl, other.cruiseControl) && equality.Semantic.DeepEqual(p.conditions, other.conditions)
+	return semantic.Equal(p.cruiseControl, other.cruiseControl) && semantic.Equal(p.conditions, other.conditions)
 }
 
 // writeStatus writes our part at the end of a pass, if it has changed.
@@ -61,7 +61,7 @@ func (p part) isEmpty() bool { return p.cruiseControl == nil && len(p.conditions
 // isAlone tells whether the status holds nothing but our part. Then our part cannot be removed yet: server-side apply would leave
 // null behind, which the API refuses.
 func (s *scope) isAlone() bool {
-	return equality.Semantic.DeepEqual(withoutOurs(s.kc.Status), v1beta1.KafkaClusterStatus{})
+	return semantic.Equal(withoutOurs(s.kc.Status), v1beta1.KafkaClusterStatus{})
 }
 
 // withoutOurs is what the other programs say in a status.

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 // need says when a status has to be written.
@@ -33,7 +33,7 @@ const progressEvery = 30 * time.Second
 func (s *scope) writeStatus(ctx context.Context, n need) error {
 	before, after := &s.written, &s.op().Status
 	setMetrics(s.op())
-	if equality.Semantic.DeepEqual(before, after) || n == ifNeeded && isMereProgress(before, after) && s.Clock.Now().Sub(s.memory.writtenAt) < progressEvery {
+	if semantic.Equal(before, after) || n == ifNeeded && isMereProgress(before, after) && s.Clock.Now().Sub(s.memory.writtenAt) < progressEvery {
 		return nil
 	}
 	wanted := &kafkaac.CruiseControlOperationStatusApplyConfiguration{}
@@ -63,7 +63,7 @@ func isMereProgress(before, after *v1beta1.CruiseControlOperationStatus) bool {
 	}
 	a, b := before.DeepCopy(), after.DeepCopy()
 	a.Progress, a.Summary, b.Progress, b.Summary = nil, nil, nil, nil
-	return equality.Semantic.DeepEqual(a, b)
+	return semantic.Equal(a, b)
 }
 
 // convert turns an API type into its apply configuration, which has the same JSON.

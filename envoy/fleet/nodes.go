@@ -7,7 +7,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -15,6 +14,7 @@ import (
 	"koperator.dev/koperator/envoy/fleet/addresses"
 	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/ir"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 // +kubebuilder:rbac:groups="",resources=nodes,verbs=get;list;watch
@@ -96,7 +96,7 @@ func nodeMatters(old, obj client.Object) bool {
 	before, _ := old.(*corev1.Node)
 	after, _ := obj.(*corev1.Node)
 	return before == nil || after == nil || readiness(before).Status != readiness(after).Status || before.Spec.Unschedulable != after.Spec.Unschedulable ||
-		!equality.Semantic.DeepEqual(before.Status.Addresses, after.Status.Addresses)
+		!semantic.Equal(before.Status.Addresses, after.Status.Addresses)
 }
 
 // clustersOnNodes starts a pass over each KafkaCluster whose brokers advertise Nodes.

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -20,6 +19,7 @@ import (
 	"koperator.dev/koperator/envoy/fleet/acks"
 	"koperator.dev/koperator/envoy/fleet/addresses"
 	"koperator.dev/koperator/envoy/ir"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 const (
@@ -46,7 +46,7 @@ func ownStatusOf(status *v1beta1.KafkaClusterStatus) ownStatus {
 }
 
 func (o ownStatus) equals(other ownStatus) bool {
-	return equality.Semantic.DeepEqual(o.listeners, other.listeners) && equality.Semantic.DeepEqual(o.conditions, other.conditions)
+	return semantic.Equal(o.listeners, other.listeners) && semantic.Equal(o.conditions, other.conditions)
 }
 
 // writeStatus writes the status once, at the end of the pass, if it has changed.
@@ -109,7 +109,7 @@ func (s *scope) isOnlyOwner() bool {
 	for _, condition := range ownStatusOf(others).conditions {
 		meta.RemoveStatusCondition(&others.Conditions, condition.Type)
 	}
-	return equality.Semantic.DeepEqual(others, &v1beta1.KafkaClusterStatus{})
+	return semantic.Equal(others, &v1beta1.KafkaClusterStatus{})
 }
 
 func (s *scope) applyStatus(ctx context.Context, own ownStatus) error {

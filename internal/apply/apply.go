@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"koperator.dev/koperator/internal/semantic"
 )
 
 // Applier writes the objects of one cluster under the field owner of a program, and only those that need it: what
@@ -98,7 +100,7 @@ func (a *Applier) isCurrent(name key, obj runtime.ApplyConfiguration, live clien
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	known, ok := a.sent[name]
-	if !ok || !reflect.DeepEqual(known.obj, obj) {
+	if !ok || !semantic.Equal(known.obj, obj) {
 		return false
 	}
 	// A cache that lags behind our own write shows an older version: nothing to repair there either.

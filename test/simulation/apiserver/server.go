@@ -15,7 +15,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -25,6 +24,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 // Server stores objects.
@@ -249,7 +249,7 @@ func (s *Server) put(actor string, k *Kind, old *stored, obj client.Object) *sto
 	} else {
 		before = old.object
 		s.openNodePorts(before, obj)
-		if equality.Semantic.DeepEqual(before, obj) {
+		if semantic.Equal(before, obj) {
 			return old
 		}
 		now.managers, now.status = old.managers, old.status
@@ -333,7 +333,7 @@ func hasGeneration(k *Kind) bool {
 
 func sameSpec(a, b client.Object) bool {
 	x, y := reflect.ValueOf(a).Elem().FieldByName("Spec"), reflect.ValueOf(b).Elem().FieldByName("Spec")
-	return (a.GetDeletionTimestamp() == nil) == (b.GetDeletionTimestamp() == nil) && equality.Semantic.DeepEqual(x.Interface(), y.Interface())
+	return (a.GetDeletionTimestamp() == nil) == (b.GetDeletionTimestamp() == nil) && semantic.Equal(x.Interface(), y.Interface())
 }
 
 func (s *Server) delete(actor string, obj client.Object, opts ...client.DeleteOption) error {
