@@ -1,22 +1,24 @@
 package apiserver
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
-	"sync"
 
-	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/managedfields"
-	"k8s.io/apimachinery/pkg/util/strategicpatch"
 	"k8s.io/client-go/applyconfigurations"
+	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
@@ -25,6 +27,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration"
+	"koperator.dev/koperator/internal/semantic"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -34,19 +37,13 @@ var (
 	ours    = kafkaac.NewTypeConverter(scheme)
 	others  = applyconfigurations.NewTypeConverter(scheme)
 	updater = (&merge.UpdaterBuilder{Converter: oneVersion{}}).BuildUpdater()
-	gvks    sync.Map // by reflect.Type
 )
 
 func gvkOf(obj runtime.Object) schema.GroupVersionKind {
-	t := reflect.TypeOf(obj)
-	if gvk, ok := gvks.Load(t); ok {
-		return gvk.(schema.GroupVersionKind)
-	}
 	gvk, err := apiutil.GVKForObject(obj, scheme)
 	if err != nil {
 		panic(err) // a kind that no program has
 	}
-	gvks.Store(t, gvk)
 	return gvk
 }
 
@@ -66,76 +63,76 @@ func converterOf(gvk schema.GroupVersionKind) managedfields.TypeConverter {
 	return others
 }
 
+// application is a server-side apply.
+type application struct {
+	owner string
+	// text is what the owner has said, as JSON.
+	text []byte
+	// alone is the object that the text describes; nil if the text was merged with what others have said.
+	alone client.Object
+	// version is that of the object afterwards.
+	version string
+}
+
 // apply is server-side apply with force, of an object or of its status.
 func (s *Server) apply(actor, owner string, config runtime.ApplyConfiguration, status bool) error {
-	wanted, err := parse(config)
-	if err != nil {
+	if foreign, isUnstructured := config.(client.Object); isUnstructured {
+		return noMatch(foreign)
+	}
+	kind := fieldOf(config, "TypeMetaApplyConfiguration").Interface().(metav1ac.TypeMetaApplyConfiguration)
+	meta := fieldOf(config, "ObjectMetaApplyConfiguration").Interface().(*metav1ac.ObjectMetaApplyConfiguration)
+	k := s.kind(schema.FromAPIVersionAndKind(*kind.APIVersion, *kind.Kind))
+	key := client.ObjectKey{Namespace: ptr.Deref(meta.Namespace, ""), Name: *meta.Name}
+	if err := k.checkApply(key, &metav1.ObjectMeta{UID: ptr.Deref(meta.UID, ""), ResourceVersion: ptr.Deref(meta.ResourceVersion, "")}); err != nil {
 		return err
 	}
-	if err := notInstalled(wanted); err != nil {
-		return err
-	}
-	k := s.kind(wanted.GroupVersionKind())
-	key := client.ObjectKeyFromObject(wanted)
-	live := k.objects[key]
-	if uid := wanted.GetUID(); uid != "" && (live == nil || live.object.GetUID() != uid) {
-		return apierrors.NewConflict(k.resource(), key.Name, fmt.Errorf("there is no object with uid %s", uid))
-	}
-	if live != nil {
-		if err := k.checkVersion(live.object, wanted); err != nil {
-			return err
-		}
-	}
-	var now *stored
-	if status {
-		now, err = s.applyStatus(actor, owner, k, key, wanted)
-	} else {
-		now, err = s.applyObject(actor, owner, k, live, wanted)
-	}
-	if err != nil || now == nil {
-		return err
-	}
-	return answer(now.object, config)
-}
-
-func parse(config runtime.ApplyConfiguration) (*unstructured.Unstructured, error) {
+	meta.UID, meta.ResourceVersion = nil, nil // they are conditions, and nobody's fields
 	text, err := json.Marshal(config)
-	if err != nil {
-		return nil, fmt.Errorf("marshaling: %w", err)
-	}
-	wanted := &unstructured.Unstructured{}
-	return wanted, wanted.UnmarshalJSON(text)
-}
-
-// answer tells what the programs read of an answer: which object it is, and which version.
-func answer(obj client.Object, config runtime.ApplyConfiguration) error {
-	text, err := json.Marshal(map[string]any{"metadata": map[string]any{
-		"uid": obj.GetUID(), "resourceVersion": obj.GetResourceVersion(), "generation": obj.GetGeneration(),
-	}})
 	if err != nil {
 		return fmt.Errorf("marshaling: %w", err)
 	}
-	return json.Unmarshal(text, config)
+	write := s.applyObject
+	if status {
+		write = s.applyStatus
+	}
+	now, err := write(actor, k, key, &application{owner: owner, text: text})
+	if now != nil { // the programs read of an answer only which object it is, and which version
+		meta.WithUID(now.object.GetUID()).WithResourceVersion(now.object.GetResourceVersion()).WithGeneration(now.object.GetGeneration())
+	}
+	return err
 }
 
-func (s *Server) applyObject(actor, owner string, k *Kind, live *stored, wanted *unstructured.Unstructured) (*stored, error) {
-	for _, field := range []string{"uid", "resourceVersion"} {
-		unstructured.RemoveNestedField(wanted.Object, "metadata", field)
+// checkApply refuses to change or to create another object than the one that was meant.
+func (k *Kind) checkApply(key client.ObjectKey, meant metav1.Object) error {
+	live := k.Get(key)
+	if uid := meant.GetUID(); uid != "" && (live == nil || live.GetUID() != uid) {
+		return apierrors.NewConflict(k.resource(), key.Name, fmt.Errorf("there is no object with uid %s", uid))
 	}
-	unstructured.RemoveNestedField(wanted.Object, "status")
-	before, managers := k.empty(), fieldpath.ManagedFields{}
-	before.SetNamespace(wanted.GetNamespace())
-	before.SetName(wanted.GetName())
-	if live != nil {
-		before = copyOf(live.object)
-		managers = live.managers.Copy()
+	if live == nil {
+		return nil
 	}
-	before.GetObjectKind().SetGroupVersionKind(k.GroupVersionKind)
-	after, managers, err := mergeFields(k, before, wanted, managers, owner)
+	return k.checkVersion(live, meant)
+}
+
+// applyObject merges only where there is something to merge, because that is slow.
+func (s *Server) applyObject(actor string, k *Kind, key client.ObjectKey, a *application) (*stored, error) {
+	var (
+		old, after client.Object
+		managers   fieldpath.ManagedFields
+		err        error
+	)
+	live := k.objects[key]
+	switch {
+	case live != nil && live.hasJustGot(a):
+		return live, nil
+	case live == nil || live.isAllFrom(a.owner):
+		after, err = k.takeAsItIs(a)
+	default:
+		after, managers, err = k.merge(live, a)
+	}
 	if err != nil {
 		return nil, err
 	}
-	var old client.Object
 	if live != nil {
 		old = live.object
 		keep(old, after, false)
@@ -145,150 +142,172 @@ func (s *Server) applyObject(actor, owner string, k *Kind, live *stored, wanted 
 	}
 	now := s.put(actor, k, live, after)
 	if now != nil {
-		now.managers = managers
+		now.managers, now.applied, a.version = managers, a, now.object.GetResourceVersion()
 	}
 	return now, nil
 }
 
-// mergeFields merges as the API server does, by the schema of the kind and by who owns which field.
-func mergeFields(k *Kind, before client.Object, wanted *unstructured.Unstructured, managers fieldpath.ManagedFields, owner string) (client.Object, fieldpath.ManagedFields, error) {
-	converter := converterOf(k.GroupVersionKind)
-	live, err := converter.ObjectToTyped(before)
-	if err != nil {
-		return nil, nil, fmt.Errorf("reading the stored %s: %w", k.Kind, err)
+// hasJustGot tells whether the very same was applied, and nothing has happened since.
+func (s *stored) hasJustGot(a *application) bool {
+	last := s.applied
+	return last != nil && last.owner == a.owner && last.version == s.object.GetResourceVersion() && bytes.Equal(last.text, a.text)
+}
+
+// isAllFrom tells whether the object is what one owner has applied, and nothing else but a status.
+func (s *stored) isAllFrom(owner string) bool {
+	if s.applied == nil || s.applied.owner != owner || s.applied.alone == nil {
+		return false
 	}
-	config, err := converter.ObjectToTyped(wanted)
-	if err != nil {
-		return nil, nil, apierrors.NewBadRequest(fmt.Sprintf("%s %s: %v", k.Kind, wanted.GetName(), err))
+	keep(s.object, s.applied.alone, false)
+	return semantic.Equal(s.object, s.applied.alone)
+}
+
+func (k *Kind) decode(text []byte) (client.Object, error) {
+	obj := k.empty()
+	if err := json.Unmarshal(text, obj); err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
 	}
-	merged, managers, err := updater.Apply(live, config, fieldpath.APIVersion(k.GroupVersion().String()), managers, owner, true)
+	return obj, nil
+}
+
+// takeAsItIs is the object that an application describes. It still refuses what could not be merged, such as a list with the same key twice.
+func (k *Kind) takeAsItIs(a *application) (client.Object, error) {
+	obj, err := k.decode(a.text)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := k.typed(obj); err != nil {
+		return nil, err
+	}
+	obj.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
+	a.alone = k.only(not(isStatus), obj)
+	return copyOf(a.alone), nil
+}
+
+func (k *Kind) typed(obj client.Object) (*typed.TypedValue, error) {
+	value, err := converterOf(k.GroupVersionKind).ObjectToTyped(obj)
+	if err != nil {
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("%s %s: %v", k.Kind, obj.GetName(), err))
+	}
+	return value, nil
+}
+
+// fields are those that an application names.
+func (k *Kind) fields(a *application) (*typed.TypedValue, error) {
+	wanted := &unstructured.Unstructured{}
+	if err := utiljson.Unmarshal(a.text, &wanted.Object); err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
+	}
+	delete(wanted.Object, "status")
+	return k.typed(wanted)
+}
+
+func (k *Kind) version() fieldpath.APIVersion { return fieldpath.APIVersion(k.GroupVersion().String()) }
+
+// managersOf says who owns which field.
+func (k *Kind) managersOf(live *stored) (fieldpath.ManagedFields, error) {
+	if live.applied == nil || live.applied.alone == nil {
+		return live.managers.Copy(), nil
+	}
+	fields, err := k.fields(live.applied)
+	if err != nil {
+		return nil, err
+	}
+	set, err := fields.ToFieldSet()
+	return fieldpath.ManagedFields{live.applied.owner: fieldpath.NewVersionedSet(set, k.version(), true)}, err
+}
+
+// merge merges as the API server does, by the schema of the kind and by who owns which field.
+func (k *Kind) merge(live *stored, a *application) (client.Object, fieldpath.ManagedFields, error) {
+	managers, err := k.managersOf(live)
+	if err != nil {
+		return nil, nil, fmt.Errorf("reading the owners of a %s: %w", k.Kind, err)
+	}
+	config, err := k.fields(a)
+	if err != nil {
+		return nil, nil, err
+	}
+	touched := touchedBy(config, managers[a.owner])
+	part := k.only(touched, live.object)
+	part.GetObjectKind().SetGroupVersionKind(k.GroupVersionKind)
+	before, err := k.typed(part)
+	if err != nil {
+		return nil, nil, err
+	}
+	merged, managers, err := updater.Apply(before, config, k.version(), managers, a.owner, true)
 	if err != nil {
 		return nil, nil, fmt.Errorf("merging: %w", err)
 	}
-	if merged == nil {
-		merged = live
-	}
-	object, err := converter.TypedToObject(merged)
-	if err != nil {
-		return nil, nil, fmt.Errorf("reading the merged %s: %w", k.Kind, err)
-	}
-	result, ok := object.(*unstructured.Unstructured)
-	if !ok {
-		return nil, nil, fmt.Errorf("merging gives a %T", object)
-	}
 	after := k.empty()
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(result.Object, after); err != nil {
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(cmp.Or(merged, before).AsValue().Unstructured().(map[string]any), after); err != nil {
 		return nil, nil, fmt.Errorf("reading the merged %s: %w", k.Kind, err)
 	}
+	share(live.object, after, not(touched))
 	after.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
 	return after, managers, nil
 }
 
+// touchedBy are the parts that an owner says something of, or has said before.
+func touchedBy(config *typed.TypedValue, owned fieldpath.VersionedSet) parts {
+	names := maps.Clone(config.AsValue().Unstructured().(map[string]any))
+	if owned != nil {
+		owned.Set().Iterate(func(path fieldpath.Path) { names[*path[0].FieldName] = nil })
+	}
+	return namedIn(names)
+}
+
+// namedIn are the metadata, and the parts that a request names.
+func namedIn[T any](request map[string]T) parts {
+	return func(name string) bool {
+		_, isNamed := request[name]
+		return isNamed || name == "metadata"
+	}
+}
+
 // applyStatus lays what the owners have applied over one another. That is what server-side apply comes to while nobody writes
 // the status in another way, and takes a tenth of the time.
-func (s *Server) applyStatus(actor, owner string, k *Kind, key client.ObjectKey, wanted *unstructured.Unstructured) (*stored, error) {
+func (s *Server) applyStatus(actor string, k *Kind, key client.ObjectKey, a *application) (*stored, error) {
 	live, err := k.find(key)
 	if err != nil {
 		return nil, err
 	}
-	said, _ := wanted.Object["status"].(map[string]any)
-	parts := maps.Clone(live.status)
-	if parts == nil {
-		parts = map[string]map[string]any{}
+	said := map[string]client.Object{}
+	maps.Copy(said, live.status)
+	if said[a.owner], err = k.decode(a.text); err != nil {
+		return nil, err
 	}
-	parts[owner] = said
-	whole := map[string]any{}
-	for _, other := range slices.Sorted(maps.Keys(parts)) {
-		whole = overlay(whole, parts[other])
+	after := k.only(not(isStatus), live.object)
+	for _, owner := range slices.Sorted(maps.Keys(said)) {
+		overlay(fieldOf(after, "Status"), fieldOf(said[owner], "Status"))
 	}
-	holder := k.empty()
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(map[string]any{"status": whole}, holder); err != nil {
-		return nil, apierrors.NewBadRequest(err.Error())
-	}
-	keep(live.object, holder, true)
-	now := s.put(actor, k, live, holder)
+	now := s.put(actor, k, live, after)
 	if now != nil {
-		now.status = parts
+		now.status = said
 	}
 	return now, nil
 }
 
-// overlay merges what two owners say of a status: objects by field, and conditions by type.
-func overlay(a, b map[string]any) map[string]any {
-	merged := maps.Clone(a)
-	for name, value := range b {
-		switch v := value.(type) {
-		case map[string]any:
-			if old, ok := merged[name].(map[string]any); ok {
-				value = overlay(old, v)
-			}
-		case []any:
-			if old, ok := merged[name].([]any); ok && name == "conditions" {
-				value = overlayConditions(old, v)
-			}
+// overlay adds to a status what one owner says. Owners share only the conditions.
+func overlay(status, said reflect.Value) {
+	for i := range said.NumField() {
+		switch has, value := status.Field(i), said.Field(i); {
+		case value.IsZero():
+		case has.IsZero():
+			has.Set(value)
+		default:
+			has.Set(reflect.ValueOf(overlayConditions(has.Interface().([]metav1.Condition), value.Interface().([]metav1.Condition))))
 		}
-		merged[name] = value
 	}
-	return merged
 }
 
-func overlayConditions(a, b []any) []any {
+func overlayConditions(a, b []metav1.Condition) []metav1.Condition {
 	merged := slices.Clone(a)
 	for _, condition := range b {
-		kind := condition.(map[string]any)["type"]
-		i := slices.IndexFunc(merged, func(old any) bool { return old.(map[string]any)["type"] == kind })
-		if i < 0 {
-			merged = append(merged, condition)
-		} else {
+		if i := slices.IndexFunc(merged, func(old metav1.Condition) bool { return old.Type == condition.Type }); i >= 0 {
 			merged[i] = condition
+		} else {
+			merged = append(merged, condition)
 		}
 	}
 	return merged
-}
-
-// patch is a JSON merge patch or a strategic merge patch.
-func (s *Server) patch(actor string, obj client.Object, patch client.Patch, status bool) error {
-	k := s.KindOf(obj)
-	live, err := k.find(client.ObjectKeyFromObject(obj))
-	if err != nil {
-		return err
-	}
-	change, err := patch.Data(obj)
-	if err != nil {
-		return fmt.Errorf("making the patch: %w", err)
-	}
-	before, err := json.Marshal(live.object)
-	if err != nil {
-		return fmt.Errorf("marshaling: %w", err)
-	}
-	merge := jsonpatch.MergePatch
-	if patch.Type() == types.StrategicMergePatchType {
-		merge = func(doc, change []byte) ([]byte, error) {
-			return strategicpatch.StrategicMergePatch(doc, change, k.empty())
-		}
-	}
-	if patch.Type() == types.JSONPatchType {
-		merge = applySteps
-	}
-	after, err := merge(before, change)
-	if err != nil {
-		return apierrors.NewBadRequest(err.Error())
-	}
-	patched := k.empty()
-	if err := json.Unmarshal(after, patched); err != nil {
-		return apierrors.NewBadRequest(err.Error())
-	}
-	if err := s.update(actor, patched, status); err != nil {
-		return err
-	}
-	copyInto(patched, obj)
-	return nil
-}
-
-func applySteps(doc, change []byte) ([]byte, error) {
-	steps, err := jsonpatch.DecodePatch(change)
-	if err != nil {
-		return nil, err
-	}
-	return steps.Apply(doc)
 }

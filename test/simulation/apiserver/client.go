@@ -69,12 +69,17 @@ func (c *Client) List(ctx context.Context, list client.ObjectList, opts ...clien
 	})
 }
 
-// notInstalled is what a client says about a kind of somebody else's program, such as cert-manager: none of them is there.
+// notInstalled fails for a kind of somebody else's program, such as cert-manager: none of them is there.
 func notInstalled(obj client.Object) error {
-	gvk := obj.GetObjectKind().GroupVersionKind()
-	if _, isForeign := obj.(*unstructured.Unstructured); !isForeign || scheme.Recognizes(gvk) {
+	if _, isForeign := obj.(*unstructured.Unstructured); !isForeign || scheme.Recognizes(obj.GetObjectKind().GroupVersionKind()) {
 		return nil
 	}
+	return noMatch(obj)
+}
+
+// noMatch is what a client says about a kind that the API server does not have.
+func noMatch(obj client.Object) error {
+	gvk := obj.GetObjectKind().GroupVersionKind()
 	return &meta.NoKindMatchError{GroupKind: gvk.GroupKind(), SearchedVersions: []string{gvk.Version}}
 }
 

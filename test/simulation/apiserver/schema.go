@@ -75,10 +75,11 @@ func readSchema(file string) (string, *Schema, error) {
 // SchemaOf is the schema of one of our kinds.
 func SchemaOf(kind string) *Schema { return schemas()[kind] }
 
-// admit fills in defaults, and refuses what the CRD refuses. Other kinds are admitted as they are.
+// admit fills in defaults, and refuses what the CRD refuses. Other kinds are admitted as they are, and so is a spec that was admitted
+// before.
 func admit(k *Kind, old, obj client.Object) error {
 	s := SchemaOf(k.Kind)
-	if s == nil {
+	if s == nil || old != nil && sameSpec(old, obj) {
 		return nil
 	}
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)

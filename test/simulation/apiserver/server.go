@@ -38,6 +38,7 @@ type Server struct {
 
 	now   func() time.Time
 	kinds map[schema.GroupVersionKind]*Kind
+	types map[reflect.Type]*Kind
 	order []*Kind
 	// watchers are told of every change.
 	watchers []func(Change)
@@ -71,15 +72,17 @@ type Kind struct {
 
 type stored struct {
 	object client.Object
-	// managers own fields by server-side apply.
+	// managers own fields by server-side apply. They are nil as long as the last application says it all.
 	managers fieldpath.ManagedFields
+	// applied is the last server-side apply; nil if there was none.
+	applied *application
 	// status has what each owner has applied of the status.
-	status map[string]map[string]any
+	status map[string]client.Object
 }
 
 // New returns an empty Server.
 func New(now func() time.Time) *Server {
-	return &Server{DeletedCRDs: map[string]*metav1.Time{}, now: now, kinds: map[schema.GroupVersionKind]*Kind{}}
+	return &Server{DeletedCRDs: map[string]*metav1.Time{}, now: now, kinds: map[schema.GroupVersionKind]*Kind{}, types: map[reflect.Type]*Kind{}}
 }
 
 // Watch tells watcher of every change.
@@ -87,9 +90,13 @@ func (s *Server) Watch(watcher func(Change)) { s.watchers = append(s.watchers, w
 
 // KindOf has the objects of the kind of obj, or of the items of a list.
 func (s *Server) KindOf(obj runtime.Object) *Kind {
-	gvk := gvkOf(obj)
-	gvk.Kind = strings.TrimSuffix(gvk.Kind, "List")
-	return s.kind(gvk)
+	t := reflect.TypeOf(obj)
+	if s.types[t] == nil {
+		gvk := gvkOf(obj)
+		gvk.Kind = strings.TrimSuffix(gvk.Kind, "List")
+		s.types[t] = s.kind(gvk)
+	}
+	return s.types[t]
 }
 
 func (s *Server) kind(gvk schema.GroupVersionKind) *Kind {
@@ -179,17 +186,21 @@ func (s *Server) create(actor string, obj client.Object, isTried bool) error {
 	return nil
 }
 
-// update stores obj, or only its status.
+// update stores a copy of obj, or only its status.
 func (s *Server) update(actor string, obj client.Object, status bool) error {
-	k := s.KindOf(obj)
-	old, err := k.find(client.ObjectKeyFromObject(obj))
+	return s.replace(actor, copyOf(obj), obj, status)
+}
+
+// replace stores updated itself, or only its status, and writes what is stored into answer.
+func (s *Server) replace(actor string, updated, answer client.Object, status bool) error {
+	k := s.KindOf(updated)
+	old, err := k.find(client.ObjectKeyFromObject(updated))
 	if err != nil {
 		return err
 	}
-	if err := k.checkVersion(old.object, obj); err != nil {
+	if err := k.checkVersion(old.object, updated); err != nil {
 		return err
 	}
-	updated := copyOf(obj)
 	keep(old.object, updated, status)
 	if !status {
 		if err := admit(k, old.object, updated); err != nil {
@@ -203,12 +214,12 @@ func (s *Server) update(actor string, obj client.Object, status bool) error {
 	if status {
 		now.status = nil
 	}
-	copyInto(now.object, obj)
+	copyInto(now.object, answer)
 	return nil
 }
 
 // checkVersion refuses a change of an object that is not the one, or not the version, that was meant.
-func (k *Kind) checkVersion(live, meant client.Object) error {
+func (k *Kind) checkVersion(live client.Object, meant metav1.Object) error {
 	if uid := meant.GetUID(); uid != "" && uid != live.GetUID() {
 		return apierrors.NewConflict(k.resource(), live.GetName(), fmt.Errorf("uid %s is not %s", uid, live.GetUID()))
 	}
@@ -220,23 +231,41 @@ func (k *Kind) checkVersion(live, meant client.Object) error {
 
 // keep restores what a request cannot change: everything but the status, or the status and what the API server decides.
 func keep(old, obj client.Object, status bool) {
-	from, to := reflect.ValueOf(copyOf(old)).Elem(), reflect.ValueOf(obj).Elem()
-	wanted := reflect.New(to.Type()).Elem()
-	wanted.Set(to)
 	if status {
-		to.Set(from)
-		to.FieldByName("Status").Set(wanted.FieldByName("Status"))
+		share(old, obj, not(isStatus))
 		return
 	}
-	if field := to.FieldByName("Status"); field.IsValid() {
-		field.Set(from.FieldByName("Status"))
-	}
+	share(old, obj, isStatus)
 	obj.SetUID(old.GetUID())
 	obj.SetCreationTimestamp(old.GetCreationTimestamp())
 	obj.SetDeletionTimestamp(old.GetDeletionTimestamp())
 	obj.SetDeletionGracePeriodSeconds(old.GetDeletionGracePeriodSeconds())
 	obj.SetGeneration(old.GetGeneration())
 	obj.SetResourceVersion(old.GetResourceVersion())
+}
+
+// parts chooses among the parts of an object by their names: metadata, spec, status, data and so on.
+type parts func(name string) bool
+
+func isStatus(name string) bool { return name == "status" }
+
+func not(these parts) parts { return func(name string) bool { return !these(name) } }
+
+// share gives an object some parts of another one, without a copy.
+func share(from, to client.Object, these parts) {
+	source, target := reflect.ValueOf(from).Elem(), reflect.ValueOf(to).Elem()
+	for i := range source.NumField() {
+		if name, _, _ := strings.Cut(source.Type().Field(i).Tag.Get("json"), ","); these(name) {
+			target.Field(i).Set(source.Field(i))
+		}
+	}
+}
+
+// only is an object with some parts of another one.
+func (k *Kind) only(these parts, of client.Object) client.Object {
+	obj := k.empty()
+	share(of, obj, these)
+	return obj
 }
 
 // put stores obj in place of old, and returns what is stored; nil if the object is gone.
@@ -252,7 +281,7 @@ func (s *Server) put(actor string, k *Kind, old *stored, obj client.Object) *sto
 		if semantic.Equal(before, obj) {
 			return old
 		}
-		now.managers, now.status = old.managers, old.status
+		now.managers, now.applied, now.status = old.managers, old.applied, old.status
 		if hasGeneration(k) && !sameSpec(before, obj) {
 			obj.SetGeneration(before.GetGeneration() + 1)
 		}
@@ -332,8 +361,11 @@ func hasGeneration(k *Kind) bool {
 }
 
 func sameSpec(a, b client.Object) bool {
-	x, y := reflect.ValueOf(a).Elem().FieldByName("Spec"), reflect.ValueOf(b).Elem().FieldByName("Spec")
-	return (a.GetDeletionTimestamp() == nil) == (b.GetDeletionTimestamp() == nil) && semantic.Equal(x.Interface(), y.Interface())
+	return (a.GetDeletionTimestamp() == nil) == (b.GetDeletionTimestamp() == nil) && semantic.Equal(fieldOf(a, "Spec").Addr().Interface(), fieldOf(b, "Spec").Addr().Interface())
+}
+
+func fieldOf(obj any, name string) reflect.Value {
+	return reflect.ValueOf(obj).Elem().FieldByName(name)
 }
 
 func (s *Server) delete(actor string, obj client.Object, opts ...client.DeleteOption) error {
