@@ -21,6 +21,7 @@ type Engine struct {
 
 	random    *rand.Rand
 	now       time.Time
+	elapsed   time.Duration
 	events    events
 	scheduled int
 	processes []*process
@@ -40,12 +41,14 @@ func New(seed uint64) *Engine {
 func (e *Engine) Now() time.Time { return e.now }
 
 // Elapsed is the time since the run began.
-func (e *Engine) Elapsed() time.Duration { return e.now.Sub(Epoch) }
+func (e *Engine) Elapsed() time.Duration { return e.elapsed }
+
+func (e *Engine) jumpTo(elapsed time.Duration) { e.elapsed, e.now = elapsed, Epoch.Add(elapsed) }
 
 // After lets something happen later. Two events of the same time happen in the order in which they were scheduled.
 func (e *Engine) After(d time.Duration, what func()) {
 	e.scheduled++
-	heap.Push(&e.events, event{e.now.Add(d), e.scheduled, what})
+	heap.Push(&e.events, event{e.elapsed + d, e.scheduled, what})
 }
 
 // Every lets something happen again and again.
@@ -58,23 +61,24 @@ func (e *Engine) Every(d time.Duration, what func()) {
 
 // Run lets time pass, unless done says that it is enough. Time that is skipped does not count.
 func (e *Engine) Run(d time.Duration, done func() bool) {
-	end := e.now.Add(d - e.skipped)
-	for len(e.events) > 0 && !e.events[0].at.After(end.Add(e.skipped)) {
+	end := e.elapsed + d - e.skipped
+	for len(e.events) > 0 && e.events[0].at <= end+e.skipped {
 		if done() {
 			return
 		}
 		next := heap.Pop(&e.events).(event)
-		e.now = next.at
+		e.jumpTo(next.at)
 		next.what()
 	}
-	e.now = end.Add(e.skipped)
+	e.jumpTo(end + e.skipped)
 }
 
 // Skip leaves out a time in which nothing happens. Everything that is to come comes later.
 func (e *Engine) Skip(d time.Duration) {
-	e.now, e.skipped = e.now.Add(d), e.skipped+d
+	e.jumpTo(e.elapsed + d)
+	e.skipped += d
 	for i := range e.events {
-		e.events[i].at = e.events[i].at.Add(d)
+		e.events[i].at += d
 	}
 }
 
@@ -164,7 +168,7 @@ func (e *Engine) Close() {
 }
 
 type event struct {
-	at   time.Time
+	at   time.Duration // after the Epoch
 	seq  int
 	what func()
 }
@@ -173,10 +177,10 @@ type events []event
 
 func (e events) Len() int { return len(e) }
 func (e events) Less(i, j int) bool {
-	if e[i].at.Equal(e[j].at) {
+	if e[i].at == e[j].at {
 		return e[i].seq < e[j].seq
 	}
-	return e[i].at.Before(e[j].at)
+	return e[i].at < e[j].at
 }
 func (e events) Swap(i, j int) { e[i], e[j] = e[j], e[i] }
 func (e *events) Push(x any)   { *e = append(*e, x.(event)) }

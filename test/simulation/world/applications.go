@@ -29,7 +29,7 @@ func LoginIn(secret *corev1.Secret) Login {
 	address := text("bootstrapServers")
 	l := Login{
 		User: text("username"), protocol: text("securityProtocol"), port: address[strings.LastIndex(address, ":")+1:], password: text("password"),
-		mechanism: kafka.SHA512, identity: identityOf(secret.Data[corev1.TLSCertKey], secret.Data["ca.crt"]),
+		mechanism: kafka.SHA512, identity: readIdentity(secret.Data[corev1.TLSCertKey], secret.Data["ca.crt"]),
 	}
 	if l.identity == nil {
 		l.identity = &Identity{Trusted: pki.Certificates(secret.Data["ca.crt"])}

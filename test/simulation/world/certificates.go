@@ -24,8 +24,17 @@ type Identity struct {
 	Trusted     []*x509.Certificate
 }
 
-// identityOf reads the files in a Secret. Without a certificate it is nil.
-func identityOf(certificate, trusted []byte) *Identity {
+// identityOf is readIdentity for those who read the same files again and again.
+func (w *World) identityOf(certificate, trusted []byte) *Identity {
+	files := [2]string{string(certificate), string(trusted)}
+	if w.identities[files] == nil {
+		w.identities[files] = readIdentity(certificate, trusted)
+	}
+	return w.identities[files]
+}
+
+// readIdentity reads the files in a Secret. Without a certificate it is nil.
+func readIdentity(certificate, trusted []byte) *Identity {
 	own := pki.Certificates(certificate)
 	if len(own) == 0 {
 		return nil
@@ -148,7 +157,7 @@ func (p *kubeletPod) readCertificates() {
 	}
 	node, listeners := &corev1.Secret{}, &corev1.Secret{}
 	if name := p.secretLike("-tls"); name != "" && p.As("kubelet").Get(background, Key(name), node) == nil {
-		p.identity = identityOf(node.Data[corev1.TLSCertKey], node.Data["ca.crt"])
+		p.identity = p.identityOf(node.Data[corev1.TLSCertKey], node.Data["ca.crt"])
 	}
 	if name := p.secretLike("-listeners"); name != "" && p.As("kubelet").Get(background, Key(name), listeners) == nil {
 		p.keystores = listeners.Data

@@ -365,10 +365,13 @@ func (k *Kafka) hasReplica(id int32, p *Partition) bool {
 // offline are the replicas of a partition whose broker is fenced, or whose disk has failed. One that has just died counts as online until
 // it is fenced (KRaftMetadataCache in Kafka).
 func (k *Kafka) offline(p *Partition) []int32 {
-	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool {
-		b := k.brokers[id]
-		return b != nil && !b.fenced && !k.Nodes[id].isOffline(p.partitionName)
-	})
+	offline := []int32{}
+	for _, id := range p.Replicas {
+		if b := k.brokers[id]; b == nil || b.fenced || k.Nodes[id].isOffline(p.partitionName) {
+			offline = append(offline, id)
+		}
+	}
+	return offline
 }
 
 // Reassign gives a partition other replicas. It has the old and the new ones until those that it waits for are in sync (KIP-455;

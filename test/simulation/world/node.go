@@ -386,9 +386,9 @@ func (n *Node) has(name partitionName) bool {
 
 // isOffline tells whether a replica is on one of the disks that have failed.
 func (n *Node) isOffline(name partitionName) bool {
-	for _, d := range n.dirs {
-		if d.replicas[name] {
-			return d.Failed
+	for _, path := range n.paths {
+		if d := n.dirs[path]; d != nil && d.Failed && d.replicas[name] {
+			return true
 		}
 	}
 	return false

@@ -543,7 +543,7 @@ func (r recorder) Eventf(_, _ runtime.Object, kind, reason, _, note string, args
 }
 
 func (l *life) connect(config kafka.Config) (kafka.Admin, error) {
-	l.identity = identityOf(config.Certificate, config.CA)
+	l.identity = l.identityOf(config.Certificate, config.CA)
 	return admin{l}, nil
 }
 

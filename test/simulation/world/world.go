@@ -32,13 +32,15 @@ type World struct {
 	Proxies Proxies
 	// lives are all processes of programs that there ever were.
 	lives []*life
+	// identities are those that were read, by their files.
+	identities map[[2]string]*Identity
 	// Lost is called when something happens that no part of the world can undo, such as the loss of the last copy of a partition.
 	Lost func(what string)
 }
 
 // New makes a World with six machines in three zones, and nothing on them.
 func New(seed uint64) *World {
-	w := &World{Engine: engine.New(seed), Lost: func(string) {}, Proxies: Proxies{}}
+	w := &World{Engine: engine.New(seed), Lost: func(string) {}, Proxies: Proxies{}, identities: map[[2]string]*Identity{}}
 	w.API = apiserver.New(w.Now)
 	w.Kafka = newKafka(w)
 	w.Kubernetes = newKubernetes(w)
