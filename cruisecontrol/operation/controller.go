@@ -54,6 +54,8 @@ type memory struct {
 	writtenAt time.Time
 	// verified remembers that the record and the throttle were seen as they should be.
 	verified reconcile.Verified
+	// outdated is what has changed since Cruise Control read its files.
+	outdated reconcile.Kept[string]
 }
 
 // +kubebuilder:rbac:groups=kafka.koperator.dev,resources=cruisecontroloperations,verbs=get;list;watch;patch

@@ -120,7 +120,11 @@ func (s *scope) readFiles(ctx context.Context) error {
 	if err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	s.facts.Cluster.Outdated = deployment.Outdated(s.cluster, files)
+	var from reconcile.Versions
+	from.AddSpec(s.cluster)
+	from.AddNodes(s.cluster)
+	from.Add(files)
+	s.facts.Cluster.Outdated = s.memory.outdated.Of(from.String(), func() string { return deployment.Outdated(s.cluster, files) })
 	return nil
 }
 

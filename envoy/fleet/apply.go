@@ -25,6 +25,7 @@ import (
 	"koperator.dev/koperator/envoy/fleet/ports"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/apply"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // allocatePorts decides which ports of the proxies each listener and each broker gets. They are kept in the status and on the
@@ -80,14 +81,15 @@ func (s *scope) portsOnServices(listener v1beta1.Listener) map[int32]int32 {
 // applyObjects creates and updates the objects of all fleets, except their Secrets.
 func (s *scope) applyObjects(ctx context.Context) error {
 	var failures []error
-	for _, fleet := range s.fleets {
+	built := s.buildProxies()
+	for i, fleet := range s.fleets {
 		name := fleet.Name()
 		failures = append(failures,
-			s.apply(ctx, fleet.ServiceAccount(), live[*corev1.ServiceAccount](s, name)),
-			s.apply(ctx, fleet.ConfigMap(s.Server), live[*corev1.ConfigMap](s, name)),
-			s.apply(ctx, fleet.Budget(), live[*policyv1.PodDisruptionBudget](s, name)),
+			s.apply(ctx, built[i].account, live[*corev1.ServiceAccount](s, name)),
+			s.apply(ctx, built[i].config, live[*corev1.ConfigMap](s, name)),
+			s.apply(ctx, built[i].budget, live[*policyv1.PodDisruptionBudget](s, name)),
 			s.apply(ctx, fleet.NetworkPolicy(s.Server, s.ports.Ports), live[*networkingv1.NetworkPolicy](s, name)),
-			s.applyDeployment(ctx, fleet),
+			s.applyDeployment(ctx, built[i], live[*appsv1.Deployment](s, name)),
 		)
 		for _, listener := range s.listeners {
 			refused, err := s.applyService(ctx, fleet, listener)
@@ -105,18 +107,42 @@ func (s *scope) apply(ctx context.Context, wanted runtime.ApplyConfiguration, li
 	return err
 }
 
-func (s *scope) applyDeployment(ctx context.Context, fleet objects.Builder) error {
-	running := live[*appsv1.Deployment](s, fleet.Name())
-	wanted, err := fleet.Deployment(objects.DeploymentInput{Server: s.Server, Image: s.Image, Revision: s.revision, Running: running})
-	if err != nil {
-		return reasoned{reasonSpec, err}
+// proxies are those objects of a fleet that do not depend on its brokers.
+type proxies struct {
+	account, config, budget runtime.ApplyConfiguration
+	// deployment is nil if the spec has a problem.
+	deployment *appsv1ac.DeploymentApplyConfiguration
+	problem    error
+}
+
+// buildProxies has an entry for each fleet. Most passes are about a broker, and need not build them again.
+func (s *scope) buildProxies() []proxies {
+	var from reconcile.Versions
+	from.AddSpec(s.kc)
+	for _, fleet := range s.fleets {
+		from.Add(live[*appsv1.Deployment](s, fleet.Name()))
 	}
-	if _, isAutoscaled := wanted.Annotations[objects.AnnotationAutoscaled]; isAutoscaled && running.Annotations[objects.AnnotationAutoscaled] == "" {
+	return s.memory.proxies.Of(fmt.Sprint(from, s.revision, s.Server, s.Image), func() []proxies {
+		var all []proxies
+		for _, fleet := range s.fleets {
+			running := live[*appsv1.Deployment](s, fleet.Name())
+			deployment, problem := fleet.Deployment(objects.DeploymentInput{Server: s.Server, Image: s.Image, Revision: s.revision, Running: running})
+			all = append(all, proxies{fleet.ServiceAccount(), fleet.ConfigMap(s.Server), fleet.Budget(), deployment, problem})
+		}
+		return all
+	})
+}
+
+func (s *scope) applyDeployment(ctx context.Context, built proxies, running *appsv1.Deployment) error {
+	if built.problem != nil {
+		return reasoned{reasonSpec, built.problem}
+	}
+	if _, isAutoscaled := built.deployment.Annotations[objects.AnnotationAutoscaled]; isAutoscaled && running.Annotations[objects.AnnotationAutoscaled] == "" {
 		if err := s.handOver(ctx, running); err != nil {
 			return err
 		}
 	}
-	return s.apply(ctx, wanted, running)
+	return s.apply(ctx, built.deployment, running)
 }
 
 // replicasOwner owns the number of proxies until an autoscaler sets another one.

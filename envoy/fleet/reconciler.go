@@ -53,6 +53,7 @@ type Reconciler struct {
 type memory struct {
 	apply    *apply.Applier
 	verified reconcile.Verified
+	proxies  reconcile.Kept[[]proxies]
 	// statusWritten is when the status was last written.
 	statusWritten time.Time
 	// waitingSince is since when the status waits for answers of proxies.

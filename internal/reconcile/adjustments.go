@@ -19,7 +19,7 @@ func ReadCluster(ctx context.Context, reader client.Reader, name types.Namespace
 	if err := reader.Get(ctx, name, kc); err != nil {
 		return nil, err
 	}
-	adjustments, err := AdjustmentsOf(ctx, reader, name)
+	adjustments, err := AdjustmentsOf(ctx, reader, name, client.UnsafeDisableDeepCopy) // Adjust only reads them
 	if err != nil {
 		return nil, err
 	}
@@ -28,9 +28,9 @@ func ReadCluster(ctx context.Context, reader client.Reader, name types.Namespace
 }
 
 // AdjustmentsOf are the KafkaAdjustments of a KafkaCluster.
-func AdjustmentsOf(ctx context.Context, reader client.Reader, name types.NamespacedName) ([]*v1beta1.KafkaAdjustment, error) {
+func AdjustmentsOf(ctx context.Context, reader client.Reader, name types.NamespacedName, opts ...client.ListOption) ([]*v1beta1.KafkaAdjustment, error) {
 	list := &v1beta1.KafkaAdjustmentList{}
-	if err := reader.List(ctx, list, client.InNamespace(name.Namespace)); err != nil {
+	if err := reader.List(ctx, list, append(opts, client.InNamespace(name.Namespace))...); err != nil {
 		return nil, fmt.Errorf("listing KafkaAdjustments: %v", err) // not wrapped: a missing CRD must not pass for a missing cluster
 	}
 	var adjustments []*v1beta1.KafkaAdjustment

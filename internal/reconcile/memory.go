@@ -2,6 +2,7 @@ package reconcile
 
 import (
 	"hash/maphash"
+	"reflect"
 	"strconv"
 	"sync"
 	"time"
@@ -84,19 +85,47 @@ func (k *Kept[T]) Get(from string, compute func() (T, error)) (T, error) {
 	return result, err
 }
 
+// Of is Get for a result that cannot fail.
+func (k *Kept[T]) Of(from string, compute func() T) T {
+	if k.from != from {
+		k.from, k.result = from, compute()
+	}
+	return k.result
+}
+
 // Versions identifies a set of objects: it differs whenever one of them has changed, comes or goes.
 type Versions uint64
 
 var seed = maphash.MakeSeed()
 
-// Add adds an object to the set. A set does not depend on the order.
-func (v *Versions) Add(obj client.Object) {
-	*v += Versions(maphash.String(seed, string(obj.GetUID())+" "+obj.GetResourceVersion()))
+// Add adds objects to the set, except those that are nil. A set does not depend on the order.
+func (v *Versions) Add(objects ...client.Object) {
+	for _, obj := range objects {
+		if !reflect.ValueOf(obj).IsNil() {
+			*v += Versions(maphash.String(seed, string(obj.GetUID())+" "+obj.GetResourceVersion()))
+		}
+	}
 }
 
 // AddSpec adds a KafkaCluster whose status does not matter.
 func (v *Versions) AddSpec(kc *v1beta1.KafkaCluster) {
 	*v += Versions(maphash.String(seed, string(kc.UID)+" spec "+cluster.Revision(kc)))
+}
+
+// AddNodes adds what the status of a KafkaCluster says of its nodes, as far as NodesChanged looks at it, and whether that is about
+// the present spec.
+func (v *Versions) AddNodes(kc *v1beta1.KafkaCluster) {
+	var h maphash.Hash
+	h.SetSeed(seed)
+	maphash.WriteComparable(&h, cluster.IsObserved(kc))
+	for i := range kc.Status.Nodes {
+		node := &kc.Status.Nodes[i]
+		_, _ = h.WriteString(" " + strconv.Itoa(int(node.ID)) + " " + string(node.Phase) + " " + node.UID)
+		for _, volume := range node.Volumes {
+			maphash.WriteComparable(&h, volume)
+		}
+	}
+	*v += Versions(h.Sum64())
 }
 
 // String identifies the set in this process.
