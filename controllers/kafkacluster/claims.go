@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +14,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 // claimVolumes creates and grows the claims of all volumes. It never deletes one.
@@ -70,9 +70,9 @@ func (s *scope) applyClaim(ctx context.Context, m *member, name string, claim *c
 
 // claimOrigin is everything that a claim follows from.
 type claimOrigin struct {
-	cluster    types.UID
-	generation int64
-	input      desired.ClaimInput
+	Cluster    types.UID
+	Generation int64
+	Input      desired.ClaimInput
 }
 
 // settledClaim is a version of a claim that was found to be as it should be.
@@ -85,7 +85,11 @@ type settledClaim struct {
 func (m *memory) isSettled(claim *corev1.PersistentVolumeClaim, from claimOrigin) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return claim != nil && reflect.DeepEqual(m.claims[claim.UID], settledClaim{claim.ResourceVersion, from})
+	if claim == nil {
+		return false
+	}
+	settled, ok := m.claims[claim.UID]
+	return ok && settled.version == claim.ResourceVersion && semantic.Equal(settled.from, from)
 }
 
 func (m *memory) settle(claim *corev1.PersistentVolumeClaim, from claimOrigin) {

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -53,6 +54,8 @@ type memory struct {
 	braking braking
 	// claims are those that nothing has to be changed on.
 	claims map[types.UID]settledClaim
+	// formerPods are those that the ConfigMaps of nodes without a Pod have described.
+	formerPods map[int32]reconcile.Kept[*corev1.Pod]
 }
 
 // unseen is a generation of the spec, and when a pass first saw it.
@@ -65,7 +68,7 @@ func newMemory() *memory {
 	return &memory{
 		verified: reconcile.Verified{}, looks: map[string]look{}, fencedSince: map[int32]time.Time{}, diskFailedSince: map[int32]time.Time{},
 		reaches: map[int32]string{}, cutOffSince: map[int32]time.Time{}, claims: map[types.UID]settledClaim{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
-		machineGoneSince: map[int32]time.Time{},
+		machineGoneSince: map[int32]time.Time{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
 	}
 }
 

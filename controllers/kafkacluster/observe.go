@@ -81,6 +81,9 @@ func (s *scope) read(ctx context.Context, list client.ObjectList, found map[int3
 			found[id] = m
 		}
 		m.add(obj)
+		if config, isConfig := obj.(*corev1.ConfigMap); isConfig && m.pod == nil { // Pods are read first
+			m.formerPod = s.memory.formerPod(id, config)
+		}
 	})
 }
 
@@ -112,9 +115,6 @@ func (m *member) add(obj client.Object) {
 		m.pod = o
 	case *corev1.ConfigMap:
 		m.config = o
-		if m.pod == nil { // Pods are read first
-			m.formerPod = storedPod(o)
-		}
 	case *corev1.PersistentVolumeClaim:
 		volume := o.Labels[v1beta1.LabelVolume]
 		if m.claims == nil {

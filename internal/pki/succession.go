@@ -74,7 +74,7 @@ func (s Succession) Trusted() []byte {
 // join adds authorities to a file with certificates. One that was replaced can come back, and those who trust it name it once.
 func join(bundle []byte, authorities ...Authority) []byte {
 	for _, a := range authorities {
-		if !slices.Contains(Fingerprints(bundle), a.Fingerprint()) {
+		if len(a.CertificatePEM) > 0 && !slices.Contains(Fingerprints(bundle), a.Fingerprint()) {
 			bundle = slices.Concat(bundle, a.CertificatePEM)
 		}
 	}

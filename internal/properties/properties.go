@@ -45,41 +45,42 @@ func Render(header string, properties []Property) string {
 		if p.Origin != "" {
 			writeComment(&text, "from "+p.Origin)
 		}
-		text.WriteString(escapeKey(p.Key) + "=" + escapeValue(p.Value) + "\n")
+		writeKey(&text, p.Key)
+		text.WriteByte('=')
+		writeValue(&text, p.Value)
+		text.WriteByte('\n')
 	}
 	return text.String()
 }
 
 func writeComment(text *strings.Builder, comment string) {
-	if comment == "" {
-		return
-	}
 	for line := range strings.Lines(strings.ReplaceAll(comment, "\r", "\n")) {
-		text.WriteString("# " + escapeUnprintable(strings.TrimRight(line, "\n")) + "\n")
+		text.WriteString("# ")
+		for _, r := range strings.TrimRight(line, "\n") {
+			writeRune(text, r)
+		}
+		text.WriteByte('\n')
 	}
 }
 
-func escapeKey(key string) string {
-	var text strings.Builder
+func writeKey(text *strings.Builder, key string) {
 	for _, r := range key {
-		if strings.ContainsRune(" :=#!", r) {
+		switch r {
+		case ' ', ':', '=', '#', '!':
 			text.WriteByte('\\')
 		}
-		escapeRune(&text, r)
+		escapeRune(text, r)
 	}
-	return text.String()
 }
 
-// escapeValue escapes a leading space too, which belongs to the separator otherwise.
-func escapeValue(value string) string {
-	var text strings.Builder
+// writeValue escapes a leading space too, which belongs to the separator otherwise.
+func writeValue(text *strings.Builder, value string) {
 	if strings.HasPrefix(value, " ") {
 		text.WriteByte('\\')
 	}
 	for _, r := range value {
-		escapeRune(&text, r)
+		escapeRune(text, r)
 	}
-	return text.String()
 }
 
 func escapeRune(text *strings.Builder, r rune) {
@@ -99,18 +100,10 @@ func escapeRune(text *strings.Builder, r rune) {
 	}
 }
 
-func escapeUnprintable(comment string) string {
-	var text strings.Builder
-	for _, r := range comment {
-		writeRune(&text, r)
-	}
-	return text.String()
-}
-
 // writeRune writes what is not printable ASCII as UTF-16, in Java's notation.
 func writeRune(text *strings.Builder, r rune) {
 	if r >= ' ' && r <= '~' {
-		text.WriteRune(r)
+		text.WriteByte(byte(r))
 		return
 	}
 	for _, unit := range utf16.AppendRune(nil, r) {

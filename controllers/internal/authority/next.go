@@ -202,8 +202,9 @@ func (f Facts) isBehind() bool {
 
 // strangers are the nodes that refuse certificates of a CA. A node of which nothing is known trusts the CA that signs.
 func (f Facts) strangers(a pki.Authority) []int32 {
+	ca := a.Fingerprint()
 	return f.which(func(n Node) bool {
-		isKnown := slices.Contains(n.Trusts, a.Fingerprint()) && slices.Contains(n.Accepts, a.Fingerprint())
+		isKnown := slices.Contains(n.Trusts, ca) && slices.Contains(n.Accepts, ca)
 		return !isKnown && (len(n.Trusts) > 0 || !a.Is(f.Signer))
 	})
 }

@@ -80,9 +80,11 @@ func (i *Intent) Pod() (*corev1ac.PodApplyConfiguration, error) {
 	return i.Mark(pod), nil
 }
 
-// Mark stores on a Pod what it was created from.
+// Mark returns the Pod with annotations that say what it was created from.
 func (i *Intent) Mark(pod *corev1ac.PodApplyConfiguration) *corev1ac.PodApplyConfiguration {
-	return pod.WithAnnotations(map[string]string{
+	marked, metadata := *pod, *pod.ObjectMetaApplyConfiguration
+	marked.ObjectMetaApplyConfiguration, metadata.Annotations = &metadata, maps.Clone(pod.Annotations)
+	return marked.WithAnnotations(map[string]string{
 		v1beta1.AnnotationIntent:              i.Hash(),
 		v1beta1.AnnotationConfiguration:       i.Configuration(),
 		v1beta1.AnnotationListeners:           i.properties["listeners"],
