@@ -54,6 +54,8 @@ type memory struct {
 	braking braking
 	// claims are those that nothing has to be changed on.
 	claims map[types.UID]settledClaim
+	// logging is the configuration of Kafka's log.
+	logging reconcile.Kept[string]
 	// formerPods are those that the ConfigMaps of nodes without a Pod have described.
 	formerPods map[int32]reconcile.Kept[*corev1.Pod]
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -28,7 +29,8 @@ const betweenVolumes = ","
 func (s *scope) readRecord() {
 	text := s.firstRecord()
 	known := record{}
-	if text == "" || json.Unmarshal([]byte(text), &known) != nil || known.Cluster == s.cluster.UID {
+	isOwn := strings.Contains(text, strconv.Quote(string(s.cluster.UID))) // as it nearly always is: no pass should parse it for that
+	if text == "" || isOwn || json.Unmarshal([]byte(text), &known) != nil {
 		return
 	}
 	s.formerVolumes = map[int32][]string{}

@@ -19,6 +19,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/rollout"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // repairPods gives every node that should run a Pod. It waits for nothing: no other node, no gate, and not for Kafka.
@@ -26,7 +27,7 @@ func (s *scope) repairPods(ctx context.Context) error {
 	if s.cluster.Spec.Stopped {
 		return s.stopCluster(ctx)
 	}
-	s.logging = desired.Logging(s.cluster)
+	s.logging = s.memory.logging.Of(cluster.Revision(s.cluster), func() string { return desired.Logging(s.cluster) })
 	if slices.ContainsFunc(s.members, func(m *member) bool { return m.state.Kind == nodestate.Broken }) {
 		s.broken = s.rolloutNodes()
 	}

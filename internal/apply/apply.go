@@ -103,6 +103,8 @@ func (a *Applier) isCurrent(name key, obj runtime.ApplyConfiguration, live clien
 	if !ok || !semantic.Equal(known.obj, obj) {
 		return false
 	}
+	known.obj = obj // whoever keeps it for the next pass has it compared at once
+	a.sent[name] = known
 	// A cache that lags behind our own write shows an older version: nothing to repair there either.
 	order, err := resourceversion.CompareResourceVersion(live.GetResourceVersion(), known.resourceVersion)
 	if err != nil || order <= 0 {

@@ -83,6 +83,7 @@ func Nodes(kc *v1beta1.KafkaCluster) []Node {
 	for i := range kc.Spec.NodeGroups {
 		group := &kc.Spec.NodeGroups[i]
 		common := resolve(kc, group, nil)
+		nodes = slices.Grow(nodes, len(group.IDs))
 		for _, id := range group.IDs {
 			node := common
 			if own[id] != nil {

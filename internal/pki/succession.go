@@ -73,9 +73,10 @@ func (s Succession) Trusted() []byte {
 
 // join adds authorities to a file with certificates. One that was replaced can come back, and those who trust it name it once.
 func join(bundle []byte, authorities ...Authority) []byte {
+	known := Fingerprints(bundle)
 	for _, a := range authorities {
-		if len(a.CertificatePEM) > 0 && !slices.Contains(Fingerprints(bundle), a.Fingerprint()) {
-			bundle = slices.Concat(bundle, a.CertificatePEM)
+		if ca := a.Fingerprint(); !slices.Contains(known, ca) {
+			bundle, known = slices.Concat(bundle, a.CertificatePEM), append(known, ca)
 		}
 	}
 	return bundle

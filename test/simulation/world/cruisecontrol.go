@@ -147,12 +147,12 @@ func (c clusterOf) Cluster(context.Context) (backend.Cluster, error) {
 	if err := c.atWork(); err != nil {
 		return backend.Cluster{}, err
 	}
-	seen := backend.Cluster{Brokers: map[int32]backend.Broker{}}
+	seen := backend.Cluster{Brokers: map[int32]backend.Broker{}, Partitions: make([]backend.Partition, 0, len(c.Partitions))}
 	for _, id := range c.Serving() {
 		n := c.Nodes[id]
 		b := backend.Broker{ID: id, Host: fmt.Sprintf("orders-%d", id), Rack: c.RackOf(id)}
 		for _, path := range slices.Sorted(maps.Keys(n.dirs)) {
-			dir := backend.LogDir{Path: path, Dead: n.dirs[path].Failed, Replicas: map[backend.TopicPartition]int64{}}
+			dir := backend.LogDir{Path: path, Dead: n.dirs[path].Failed, Replicas: make(map[backend.TopicPartition]int64, len(n.dirs[path].replicas))}
 			for name := range n.dirs[path].replicas {
 				dir.Replicas[backend.TopicPartition{Topic: name.Topic, Partition: name.Partition}] = bytesOf
 			}
