@@ -198,13 +198,25 @@ func isConnected(m *member, now time.Time) bool {
 	if m.pod == nil || !nodestate.HasProcess(m.pod) || m.state.Kind == nodestate.Broken || m.state.Kind == nodestate.Lost {
 		return false
 	}
-	return !hasExpired(m.pod, now)
+	return !m.hasExpired(now)
 }
 
 // hasExpired tells whether the certificate has expired that a node was started with.
-func hasExpired(pod metav1.Object, now time.Time) bool {
-	until, err := time.Parse(time.RFC3339, pod.GetAnnotations()[v1beta1.AnnotationCertificate])
-	return err == nil && !now.Before(until)
+func (m *member) hasExpired(now time.Time) bool {
+	until := m.validUntil()
+	return !until.IsZero() && !now.Before(until)
+}
+
+// validUntil is when the certificate expires that a node was started with; zero if it has no Pod, or if that does not say. Most steps ask.
+func (m *member) validUntil() time.Time {
+	if m.pod == nil {
+		return time.Time{}
+	}
+	if m.validity.of != m.pod {
+		m.validity.of = m.pod
+		m.validity.until, _ = time.Parse(time.RFC3339, m.pod.Annotations[v1beta1.AnnotationCertificate])
+	}
+	return m.validity.until
 }
 
 // shown is what a listener shows: its certificate, and the CAs that it trusts; none if that is known from another listener. Both are fingerprints.

@@ -12,12 +12,20 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/jmxexporter"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // usesExporter tells whether a node runs the JMX exporter, or will. After spec.metrics is removed, a node has it until its restart.
 func (s *scope) usesExporter() bool {
-	return s.cluster.Spec.Metrics != nil || slices.ContainsFunc(s.members, func(m *member) bool {
-		return m.config != nil && desired.HasExporter(m.config.Data)
+	if s.cluster.Spec.Metrics != nil {
+		return true
+	}
+	var configs reconcile.Versions
+	for _, m := range s.members {
+		configs.Add(m.config)
+	}
+	return s.memory.exports.Of(configs.String(), func() bool {
+		return slices.ContainsFunc(s.members, func(m *member) bool { return m.config != nil && desired.HasExporter(m.config.Data) })
 	})
 }
 

@@ -56,6 +56,8 @@ type memory struct {
 	claims map[types.UID]settledClaim
 	// logging is the configuration of Kafka's log.
 	logging reconcile.Kept[string]
+	// exports is whether the ConfigMap of any node has the JMX exporter.
+	exports reconcile.Kept[bool]
 	// formerPods are those that the ConfigMaps of nodes without a Pod have described.
 	formerPods map[int32]reconcile.Kept[*corev1.Pod]
 }

@@ -92,11 +92,7 @@ func (s *scope) certificateSeries() gauges.Series {
 	}
 	first := time.Time{}
 	for _, m := range s.members {
-		if m.pod == nil {
-			continue
-		}
-		until, err := time.Parse(time.RFC3339, m.pod.Annotations[v1beta1.AnnotationCertificate])
-		if err == nil && (first.IsZero() || until.Before(first)) {
+		if until := m.validUntil(); !until.IsZero() && (first.IsZero() || until.Before(first)) {
 			first = until
 		}
 	}

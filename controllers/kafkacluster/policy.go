@@ -93,9 +93,9 @@ func (s *scope) whyRenew(m *member) (reason string, isUrgent bool) {
 // startCertificate is until when the certificate is valid that a node was started with, and which part of its life is left: all of it if a
 // restart would bring none that is valid for longer.
 func (s *scope) startCertificate(m *member, now time.Time) (until time.Time, left float64) {
-	until, err := time.Parse(time.RFC3339, m.pod.Annotations[v1beta1.AnnotationCertificate])
+	until = m.validUntil()
 	next := s.shared.in(desired.NodeSecretName(s.cluster.Name, m.id)).certificate
-	if err != nil || next == nil || !next.NotAfter.After(until) {
+	if until.IsZero() || next == nil || !next.NotAfter.After(until) {
 		return until, 1
 	}
 	return until, until.Sub(now).Hours() / next.NotAfter.Sub(next.NotBefore).Hours()

@@ -3,6 +3,7 @@ package kafkacluster
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
@@ -71,6 +72,7 @@ func (s *scope) status() *v1beta1.KafkaClusterStatus {
 		ObservedAdjustments: cluster.Adjustments(s.cluster),
 		ClusterID:           s.clusterID,
 		Quorum:              quorumStatus(s.quorum),
+		Nodes:               make([]v1beta1.NodeStatus, 0, len(s.members)),
 	}
 	for _, m := range s.members {
 		status.Nodes = append(status.Nodes, s.nodeStatus(m))
@@ -161,7 +163,7 @@ func volumePhase(m *member, name string) v1beta1.VolumePhase {
 func shortUID(claim *corev1.PersistentVolumeClaim) string {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(claim.UID))
-	return fmt.Sprintf("%08x", h.Sum32())
+	return hex.EncodeToString(h.Sum(nil))
 }
 
 func isGrowing(claim *corev1.PersistentVolumeClaim) bool {

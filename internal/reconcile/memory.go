@@ -102,7 +102,7 @@ var seed = maphash.MakeSeed()
 func (v *Versions) Add(objects ...client.Object) {
 	for _, obj := range objects {
 		if !reflect.ValueOf(obj).IsNil() {
-			*v += Versions(maphash.String(seed, string(obj.GetUID())+" "+obj.GetResourceVersion()))
+			*v += Versions(maphash.Comparable(seed, [2]string{string(obj.GetUID()), obj.GetResourceVersion()}))
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
@@ -75,11 +76,16 @@ func startedWith(pod *corev1.Pod) (map[string]string, error) {
 	return data, nil
 }
 
+// packers are used again, because each takes almost a megabyte.
+var packers = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
+
 // Compress makes a text of what is in a ConfigMap.
 func Compress(data map[string]string) (string, error) {
 	var text bytes.Buffer
 	encoder := base64.NewEncoder(base64.StdEncoding, &text)
-	packer := gzip.NewWriter(encoder)
+	packer, _ := packers.Get().(*gzip.Writer)
+	defer packers.Put(packer)
+	packer.Reset(encoder)
 	if err := errors.Join(json.NewEncoder(packer).Encode(data), packer.Close(), encoder.Close()); err != nil {
 		return "", fmt.Errorf("compressing: %w", err)
 	}
