@@ -568,6 +568,15 @@ func TestNamespaceGoes(t *testing.T) {
 		}
 		return apierrors.NewForbidden(kind, name, errors.New("unable to create new content in namespace shop because it is being terminated"))
 	}
+	withoutRoleBinding := interceptor.NewClient(w.client, interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+			if _, isSecret := obj.(*corev1.Secret); isSecret {
+				return apierrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, key.Name, errors.New("the RoleBinding is gone"))
+			}
+			return c.Get(ctx, key, obj, opts...)
+		},
+	})
+	w.r.Client, w.r.Reader = withoutRoleBinding, withoutRoleBinding
 	w.must(w.client.Delete(w, w.cluster()))
 	for _, list := range []client.ObjectList{&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.SecretList{}} {
 		w.must(w.client.List(w, list))

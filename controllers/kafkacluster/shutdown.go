@@ -104,5 +104,9 @@ func (s *scope) updateOwners(ctx context.Context) error {
 	if err := s.recordKeys(ctx, s.recordedKeys()); err != nil {
 		return err
 	}
-	return s.keepAuthority(ctx)
+	// The right to Secrets goes with the namespace, and so does the CA.
+	if err := s.keepAuthority(ctx); !apierrors.IsForbidden(err) {
+		return err
+	}
+	return nil
 }
