@@ -78,6 +78,17 @@ func TestRemovalWaitsForTheReplacement(t *testing.T) {
 	})
 }
 
+// Of two brokers that leave, one is empty and has gone already. The other one is emptied all the same.
+func TestOneOfTheRemovedBrokersIsGone(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.remove("op", func(spec *v1beta1.CruiseControlOperationSpec) { spec.Brokers = []int32{0, 4} })
+		w.phase("op", v1beta1.OperationSucceeded, time.Hour)
+		if w.replicas()[0] > 0 || len(w.executions()) != 1 {
+			t.Errorf("replicas %v, executions %v", w.replicas(), w.executions())
+		}
+	})
+}
+
 // A new broker that never starts does not keep another one from leaving.
 func TestRemovalDoesNotWaitForEver(t *testing.T) {
 	inBubble(t, func(w *world) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -181,7 +182,8 @@ func (s *scope) send(ctx context.Context, submission cc.Submission, r machine.Re
 	case v1beta1.AddBrokers:
 		answer, err = cruise.AddBroker(ctx, submission, cc.AddBrokerParameters{BrokerIDs: spec.Brokers, PlanParameters: p})
 	case v1beta1.RemoveBrokers:
-		answer, err = cruise.RemoveBroker(ctx, submission, cc.RemoveBrokerParameters{BrokerIDs: spec.Brokers, DestinationBrokerIDs: r.Destinations, PlanParameters: p})
+		left := slices.DeleteFunc(slices.Clone(spec.Brokers), func(id int32) bool { return slices.Contains(r.Gone, id) })
+		answer, err = cruise.RemoveBroker(ctx, submission, cc.RemoveBrokerParameters{BrokerIDs: left, DestinationBrokerIDs: r.Destinations, PlanParameters: p})
 	case v1beta1.DemoteBrokers:
 		answer, err = cruise.DemoteBroker(ctx, submission, cc.DemoteBrokerParameters{
 			BrokerIDs: spec.Brokers, AllowCapacityEstimation: p.AllowCapacityEstimation, Concurrency: p.Concurrency,

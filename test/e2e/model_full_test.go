@@ -104,7 +104,7 @@ func (m *model) tell(t *testing.T, story simulation.Model) {
 	slices.SortStableFunc(plan, func(a, b happening) int { return int(a.at - b.at) })
 	begin := time.Now()
 	for !story.IsOver(time.Since(begin), last, w) {
-		if time.Since(begin) > simulation.LongestModel {
+		if time.Since(begin) > 8*time.Minute {
 			t.Fatalf("the story does not end: %s", strings.Join(w.Tell(t.Context(), nil), "; "))
 		}
 		for len(plan) > 0 && time.Since(begin) >= plan[0].at {

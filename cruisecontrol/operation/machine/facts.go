@@ -112,8 +112,9 @@ type Record struct {
 	Drift         float64 `json:"drift,omitempty"`
 	// Excess is what Cruise Control does beyond what was approved: it has to be stopped.
 	Excess string `json:"excess,omitempty"`
-	// Destinations, IncludeRemoved and Concurrency are what the requests of the attempt say. Cruise Control answers a request
+	// Gone, Destinations, IncludeRemoved and Concurrency are what the requests of the attempt say. Cruise Control answers a request
 	// for a task only if it is the same to the letter.
+	Gone           []int32                       `json:"gone,omitempty"`
 	Destinations   []int32                       `json:"destinations,omitempty"`
 	IncludeRemoved bool                          `json:"includeRemoved,omitempty"`
 	Concurrency    *v1beta1.OperationConcurrency `json:"concurrency,omitempty"`
@@ -229,6 +230,8 @@ func (CancelReassignments) isAction() {}
 // Request is what Cruise Control is asked to plan.
 type Request struct {
 	Spec *v1beta1.CruiseControlOperationSpec
+	// Gone are brokers of the spec that need no removal any more. Cruise Control refuses a request that names one.
+	Gone []int32
 	// Destinations may get replicas; nil leaves it to Cruise Control.
 	Destinations []int32
 	// IncludeRemoved lets brokers that were removed lately get some.

@@ -42,7 +42,7 @@ func (m *machine) proposing() {
 	case m.Record == nil || m.Record.Attempt < t.Attempt || !m.isRecorded(wanted):
 		t.ProposalTaskID = "" // Cruise Control answers for a task only if the request is the same to the letter
 		record := m.newRecord()
-		record.Destinations, record.IncludeRemoved = wanted.Destinations, wanted.IncludeRemoved
+		record.Gone, record.Destinations, record.IncludeRemoved = wanted.Gone, wanted.Destinations, wanted.IncludeRemoved
 		m.do(KeepRecord{record})
 	case t.ProposalTaskID == "":
 		t.Proposal++
@@ -78,17 +78,29 @@ func (m *machine) planAction() Plan {
 
 // isRecorded tells whether the brokers are still those that the plan was asked for.
 func (m *machine) isRecorded(wanted Request) bool {
-	return slices.Equal(m.Record.Destinations, wanted.Destinations) && m.Record.IncludeRemoved == wanted.IncludeRemoved
+	return slices.Equal(m.Record.Gone, wanted.Gone) && slices.Equal(m.Record.Destinations, wanted.Destinations) && m.Record.IncludeRemoved == wanted.IncludeRemoved
 }
 
 // request is what the operation asks for, with the brokers as they are now.
 func (m *machine) request() Request {
 	r := Request{Spec: m.spec(), IncludeRemoved: m.task().IncludeRecentlyRemoved}
 	switch m.spec().Type {
-	case v1beta1.RemoveBrokers, v1beta1.Rebalance:
+	case v1beta1.RemoveBrokers:
+		r.Gone, r.Destinations = m.gone(), m.destinations()
+	case v1beta1.Rebalance:
 		r.Destinations = m.destinations()
 	}
 	return r
+}
+
+// gone are those of several brokers to be removed that are down and empty: an earlier attempt may have emptied them. If all are, Cruise
+// Control's refusal ends the operation.
+func (m *machine) gone() []int32 {
+	gone := slices.DeleteFunc(slices.Clone(m.spec().Brokers), func(id int32) bool { return m.Kafka.Serves(id) || m.hasReplicas(id) })
+	if len(gone) == 0 || len(gone) == len(m.spec().Brokers) {
+		return nil
+	}
+	return gone
 }
 
 // destinations are the brokers that may get replicas: those in the spec, or else all that are running and stay.
@@ -154,7 +166,7 @@ func (m *machine) planMade(plan *client.Plan) {
 		return
 	}
 	record := m.newRecord()
-	record.Destinations, record.IncludeRemoved = m.Record.Destinations, m.Record.IncludeRemoved
+	record.Gone, record.Destinations, record.IncludeRemoved = m.Record.Gone, m.Record.Destinations, m.Record.IncludeRemoved
 	m.do(KeepRecord{m.withPlan(record, plan)})
 }
 

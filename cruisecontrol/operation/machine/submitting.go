@@ -167,7 +167,7 @@ func (m *machine) submit() {
 func (m *machine) recordedRequest() Request {
 	r := Request{Spec: m.spec(), IncludeRemoved: m.task().IncludeRecentlyRemoved}
 	if m.Record != nil {
-		r.Destinations, r.IncludeRemoved, r.Concurrency = m.Record.Destinations, m.Record.IncludeRemoved, m.Record.Concurrency
+		r.Gone, r.Destinations, r.IncludeRemoved, r.Concurrency = m.Record.Gone, m.Record.Destinations, m.Record.IncludeRemoved, m.Record.Concurrency
 	}
 	return r
 }
