@@ -67,6 +67,7 @@ func beginning(seed uint64, brokers int, random *rand.Rand) Story {
 	if s.Alerted = seed%3 == 2; s.Alerted && random.IntN(2) == 0 {
 		s.Begins = append(s.Begins, policies[random.IntN(len(policies))])
 	}
+	s.Local = !s.Tenants && !s.Alerted && random.IntN(2) == 0
 	return s
 }
 
@@ -140,7 +141,9 @@ func (r *run) addTopics(brokers int) {
 	}
 	r.Kafka.AddTopic("payments", 2, replicas(4*brokers, 3)...)
 	r.Kafka.AddTopic("logs", 1, replicas(brokers, 2)...)
-	r.Kafka.AddTopic("drafts", 1, replicas(brokers, 1)...)
+	if !r.story.Local { // or no broker could be rebuilt without a person
+		r.Kafka.AddTopic("drafts", 1, replicas(brokers, 1)...)
+	}
 }
 
 // aTopic is created by somebody, on brokers that serve.

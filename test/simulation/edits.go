@@ -17,7 +17,10 @@ import (
 	"koperator.dev/koperator/test/simulation/world"
 )
 
-const isEdited = "is edited"
+const (
+	isEdited  = "is edited"
+	isAsItWas = "is as it was in the beginning"
+)
 
 // edits are what people do to the spec of a KafkaCluster.
 var edits = []kind{
@@ -29,7 +32,7 @@ var edits = []kind{
 	{"is edited: brokers", otherIDs(1, 100, 12, 3), (*run).edit},
 	{"is edited: brokers", otherIDs(1, 100, 12, 3), (*run).edit},
 	{"is edited: controllers", otherIDs(0, 0, 8, 1), (*run).edit},
-	{"is as it was in the beginning", theCluster, func(r *run, _ Event) { r.restore(r.initial) }},
+	{isAsItWas, theCluster, func(r *run, _ Event) { r.restore(r.initial) }},
 }
 
 // otherIDs adds, removes or replaces some nodes of a group in one edit. At least so many stay.
@@ -335,6 +338,12 @@ func (r *run) takeBack() bool {
 		}
 	}
 	r.Log("=== everything in the spec but the ids is as it was")
+	if r.restore(&wanted.Spec) {
+		return true
+	}
+	for i := range min(len(wanted.Spec.NodeGroups), len(kc.Spec.NodeGroups)) {
+		wanted.Spec.NodeGroups[i].Volumes = kc.Spec.NodeGroups[i].Volumes // they cannot shrink
+	}
 	return r.restore(&wanted.Spec)
 }
 

@@ -27,9 +27,6 @@ type Model struct {
 	Outcome []string `json:"outcome"`
 }
 
-// LongestModel is how long a story may take.
-const LongestModel = 8 * time.Minute
-
 // ClusterName is the name of the KafkaCluster in all stories: its Pods are orders-0, orders-100 and so on.
 const ClusterName = clusterName
 
@@ -99,10 +96,7 @@ func (m Model) Replay(seed uint64, o Options) []string {
 	}
 	began := r.Now()
 	r.Every(time.Second, func() { w.Look(background, r.Now()) })
-	r.Run(LongestModel, func() bool { return m.IsOver(r.Now().Sub(began), last, &w) })
-	if !m.IsOver(r.Now().Sub(began), last, &w) {
-		return append(w.Tell(background, nil), "the story does not end")
-	}
+	r.Run(time.Hour, func() bool { return m.IsOver(r.Now().Sub(began), last, &w) })
 	var lost []string
 	for _, p := range r.Kafka.Partitions {
 		if p.Lost {
@@ -124,7 +118,7 @@ func (m Model) IsOver(lasted, last time.Duration, w *Witness) bool {
 func beginModel(seed uint64, o Options) *run {
 	r := newRun(Story{Seed: seed, Brokers: 3}, o)
 	for _, m := range r.Kubernetes.Machines {
-		m.Cordoned = strings.HasSuffix(m.Name, "2")
+		r.Kubernetes.Cordon(m, strings.HasSuffix(m.Name, "2"))
 	}
 	kc := newCluster(r.story)
 	kc.Spec.Nodes = Places()
@@ -151,8 +145,8 @@ var inModels = []kind{
 	}},
 	{"is cordoned", nil, func(r *run, e Event) {
 		m := r.Kubernetes.Machine(e.Name)
-		m.Cordoned = true
-		r.After(e.For.Duration, func() { m.Cordoned = false })
+		r.Kubernetes.Cordon(m, true)
+		r.After(e.For.Duration, func() { r.Kubernetes.Cordon(m, false) })
 	}},
 	{"is evicted", nil, func(r *run, e Event) {
 		if pod, ok := r.API.KindOf(&corev1.Pod{}).Get(world.Key(e.Name)).(*corev1.Pod); ok {

@@ -19,7 +19,10 @@ import (
 	"koperator.dev/koperator/test/simulation/world"
 )
 
-const isDeleted = "is deleted by a person"
+const (
+	isDeleted   = "is deleted by a person"
+	isCancelled = "is cancelled"
+)
 
 // people are what people do beside editing the KafkaCluster.
 var people = []kind{
@@ -38,7 +41,7 @@ var people = []kind{
 	{"is created", aTopic, (*run).createTopic},
 	{"is started by a person", anOperation, (*run).startOperation},
 	{"is started by a person", anOperation, (*run).startOperation},
-	{"is cancelled", anUnfinishedOperation, func(r *run, e Event) {
+	{isCancelled, anUnfinishedOperation, func(r *run, e Event) {
 		r.changeOperation(e.Name, func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
 	}},
 	{"is approved", anUnfinishedOperation, func(r *run, e Event) {
@@ -221,11 +224,27 @@ func (r *run) saveData() {
 		case strings.Contains(b.Message, "unclean election"):
 			r.Kafka.ElectUnclean(*b.Node)
 		case strings.Contains(b.Message, "bring it back first") && !isHopeless:
+		case strings.Contains(b.Message, "Bring it back") && isHopeless:
+			r.deleteClaims(*b.Node)
 		case strings.Contains(b.Message, "delete the Pod"):
 			r.deletePod(*b.Node)
 		case hasLostTheLastCopy(kc, *b.Node):
 			_ = r.As("a person").Delete(background, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: cluster.PodName(clusterName, *b.Node)}})
 		}
+	}
+}
+
+const authorityName = clusterName + "-ca"
+
+// lacksAuthority tells whether the CA was deleted, and broker-manager has ended before it could write it again.
+func (r *run) lacksAuthority() bool {
+	return r.backup != nil && r.API.KindOf(r.backup).Get(world.Key(authorityName)) == nil
+}
+
+// restoreAuthority does what the status says then.
+func (r *run) restoreAuthority() {
+	if r.lacksAuthority() && r.cluster() != nil && strings.Contains(fmt.Sprint(r.cluster().Status.BlockedBy), "restore it from a copy") {
+		must(r.As("a person").Create(background, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: authorityName}, Data: r.backup.Data}))
 	}
 }
 
@@ -249,14 +268,18 @@ func (r *run) removeThrottles() {
 	}
 }
 
-// useEmptiedBrokers deletes an operation that has emptied a broker, if the status says that a removal needs that broker.
+// useEmptiedBrokers deletes an operation that has emptied a broker, if the status says that a removal needs that broker. An
+// adjustment that adds a broker waits for it, too.
 func (r *run) useEmptiedBrokers() {
 	for _, op := range r.operations() {
 		if r.cluster() == nil {
 			return
 		}
 		placed := meta.FindStatusCondition(r.cluster().Status.Conditions, v1beta1.ConditionDataPlaced)
-		if placed != nil && strings.Contains(placed.Message, "operation "+op.Name+" has emptied") {
+		says := func(what string) bool {
+			return placed != nil && strings.Contains(placed.Message, "operation "+op.Name+what)
+		}
+		if says(" has emptied") || r.story.Alerted && says(" has moved all replicas off") {
 			_ = r.As("a person").Delete(background, op)
 		}
 	}
@@ -281,6 +304,14 @@ func (r *run) freeDisks() {
 	}
 }
 
+func (r *run) deleteClaims(id int32) {
+	for _, claim := range r.API.KindOf(&corev1.PersistentVolumeClaim{}).All() {
+		if idOf(claim) == id {
+			_ = r.As("a person").Delete(background, claim)
+		}
+	}
+}
+
 func (r *run) deletePod(id int32) {
 	_ = r.As("a person").Delete(background, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: cluster.PodName(clusterName, id)}})
 }
@@ -292,6 +323,11 @@ func (r *run) lookAfter() {
 			if n.Phase == v1beta1.NodeDraining {
 				r.Kafka.Empty(n.ID, slices.DeleteFunc(cluster.Brokers(kc), func(id int32) bool { return id == n.ID }))
 			}
+			for _, v := range n.Volumes {
+				if v.Phase == v1beta1.VolumeDraining {
+					r.Kafka.EmptyLogDir(n.ID, cluster.LogDir(v.Name))
+				}
+			}
 		}
 	}
 	for _, op := range r.operations() {
@@ -300,6 +336,7 @@ func (r *run) lookAfter() {
 	r.tryAgain(v1beta1.OperationCancelled) // which can take long after a person has cancelled it
 	r.removeThrottles()
 	r.useEmptiedBrokers()
+	r.restoreAuthority()
 	r.saveData()
 	r.killInPlace()
 	r.endStarts()

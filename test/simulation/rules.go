@@ -52,11 +52,20 @@ type rules struct {
 	stopped map[*world.Node]bool
 	// unled is since when an outside address leads nowhere.
 	unled map[string]time.Time
+	// startedAt is when a person last started the cluster that was stopped.
+	startedAt time.Time
+	// backup is the Secret with the CA, as it was when it was last deleted.
+	backup *corev1.Secret
+	// hasLostService: one was deleted, and not by envoy-manager.
+	hasLostService bool
+	// told are the addresses that brokers have told clients, and when they last did.
+	told map[toldAddress]time.Time
 	// planned is how many plans there were an hour ago, and refused how many requests for voters.
 	planned, refused int
 	ownership
 	access
 	diary
+	disruptions
 }
 
 // occasion is why a node has the Pod that it has.
@@ -89,12 +98,13 @@ func (r *run) watch() {
 	r.missing, r.givenUp, r.made = map[int32]time.Time{}, map[string]bool{}, map[types.UID]occasion{}
 	r.last = map[int32]occasion{}
 	r.approved, r.moved, r.unled = map[string]int{}, map[string]map[kafka.TopicPartition]bool{}, map[string]time.Time{}
-	r.stopped = map[*world.Node]bool{}
+	r.stopped, r.told = map[*world.Node]bool{}, map[toldAddress]time.Time{}
 	r.access = access{map[client.ObjectKey]*application{}, map[string]time.Duration{}, map[types.UID]bool{}, map[string]time.Time{}}
 	r.API.Deleting = r.deletes
 	r.API.Watch(r.changes)
 	r.watchAlerts()
 	r.watchTopics()
+	r.watchDisruptions()
 	r.Kafka.Moving = r.moves
 	r.Kafka.Stray = func(id int32) {
 		r.breaks("brokers find the controllers", "broker %d knows none of those that run", id)
@@ -120,6 +130,9 @@ func (r *run) loses(what string) {
 // changes remembers why Pods are made, and looks for secrets where everybody can read.
 func (r *run) changes(c apiserver.Change) {
 	r.usersChange(c)
+	if old, ok := c.Old.(*v1beta1.KafkaCluster); ok && old.Spec.Stopped {
+		r.startedAt = r.Now()
+	}
 	if pod, ok := c.New.(*corev1.Pod); ok && c.Old == nil && r.cluster() != nil {
 		seen := &v1beta1.KafkaCluster{}
 		_ = r.Programs[0].Sees(key, seen) // it may not know of the last edit yet
@@ -172,6 +185,12 @@ func (r *run) deletes(actor string, obj client.Object) {
 	if claim, ok := obj.(*corev1.PersistentVolumeClaim); ok {
 		r.deletesClaim(actor, claim)
 	}
+	if _, ok := obj.(*corev1.Service); ok && actor != world.EnvoyManager {
+		r.hasLostService = true
+	}
+	if secret, ok := obj.(*corev1.Secret); ok && secret.Name == authorityName {
+		r.backup = secret
+	}
 	if config, ok := obj.(*corev1.ConfigMap); ok && actor == "a person" && r.cluster() != nil && hasLostTheLastCopy(r.cluster(), idOf(config)) {
 		r.givenUp[asBroker(config)] = true
 	}
@@ -179,12 +198,13 @@ func (r *run) deletes(actor string, obj client.Object) {
 		for _, address := range r.Kubernetes.Addresses(service.UID) {
 			r.closed[address] = true
 		}
+		clear(r.told) // a Service remembers the former addresses
 	}
 	pod, ok := obj.(*corev1.Pod)
-	if !ok || r.cluster() == nil || r.cluster().Spec.Stopped {
+	if !ok || r.cluster() == nil || r.wasStopped() {
 		return
 	}
-	if actor == world.BrokerManager {
+	if actor == world.BrokerManager || actor == "eviction" && r.couldKeep(pod) {
 		r.answersFor(pod)
 	}
 	if !r.runs(pod) {
@@ -193,11 +213,29 @@ func (r *run) deletes(actor string, obj client.Object) {
 	switch actor {
 	case world.BrokerManager:
 		r.needsReason(pod)
-		r.stops(actor, pod, kafkaNotices)
-		r.stopped[r.Kafka.Nodes[idOf(pod)]] = true
+		r.needsGrant(pod)
+		r.stops(actor, pod, kafkaNotices+r.Programs[0].HeldUpSinceLook())
 	case "eviction":
 		r.stops(actor, pod, kubernetesNotices)
+	default:
+		return
 	}
+	r.stopped[r.Kafka.Nodes[idOf(pod)]] = true
+}
+
+// wasStopped tells whether the spec wants all nodes to stop, or did so when a pass may have begun that is still on its way.
+func (r *run) wasStopped() bool {
+	return r.cluster().Spec.Stopped || r.Now().Sub(r.startedAt) < 3*time.Minute
+}
+
+// couldKeep tells whether broker-manager has had the time to protect a Pod with a deleted claim from evictions.
+func (r *run) couldKeep(pod *corev1.Pod) bool {
+	for _, obj := range r.API.KindOf(&corev1.PersistentVolumeClaim{}).All() {
+		if at := obj.GetDeletionTimestamp(); at != nil && idOf(obj) == idOf(pod) && min(r.Now().Sub(at.Time), r.Programs[0].CalmFor()) < time.Minute {
+			return false
+		}
+	}
+	return r.Kafka.Serves(idOf(pod)) && r.Now().Sub(r.Kafka.ServesSince(idOf(pod))) > kubernetesNotices
 }
 
 // hasListener tells whether the spec has the listener of a Service. The clients of one that is removed lose their connections, as the
@@ -238,7 +276,7 @@ func (r *run) hasLostAddress(n *world.Node, made occasion) bool {
 // needsReason: a node that serves is restarted only for a change of the spec, or of the addresses of load balancers.
 func (r *run) needsReason(pod *corev1.Pod) {
 	id, kc := idOf(pod), r.wanted()
-	if r.reshaped[id] || r.wasSmall {
+	if r.reshaped[id] || r.wasSmall || r.givesUpVolume(pod) {
 		return
 	}
 	n := r.Kafka.Nodes[id]
@@ -250,6 +288,15 @@ func (r *run) needsReason(pod *corev1.Pod) {
 	if made.generation == kc.Generation && wasAddressed && !r.hasLostAddress(n, made) && isWanted && (r.Kafka.Serves(id) || !n.IsBroker()) && !n.HasFailedDisk() && !outlives(n, r.Now()) && !r.missesAuthority(n) {
 		r.breaks("nobody is restarted without a reason", "node %d is, since its addresses were %q and are %q", id, made.addresses, r.addressesOf(pod))
 	}
+}
+
+// givesUpVolume tells whether a Pod has an empty volume that its node does not want any more.
+func (r *run) givesUpVolume(pod *corev1.Pod) bool {
+	wanted := partsOf(r.wanted())
+	return slices.ContainsFunc(r.API.KindOf(&corev1.PersistentVolumeClaim{}).All(), func(claim client.Object) bool {
+		id, volume := idOf(claim), claim.GetLabels()[v1beta1.LabelVolume]
+		return id == idOf(pod) && volume != "" && wanted[claimName(id, volume)] == "" && r.Kafka.Held(id, r.Kubernetes.Disk(claim)) == ""
+	})
 }
 
 // answersFor: whoever ends a Pod has destroyed the disks that Kubernetes has kept only for that Pod.
@@ -334,6 +381,7 @@ func (r *run) moves(p *world.Partition, target []int32) {
 		return
 	}
 	r.keepsFactor(p, target)
+	r.movesWithGrant()
 	asked := r.countMove(p, target)
 	wanted := cluster.Brokers(kc)
 	for _, id := range p.Replicas {
@@ -427,39 +475,79 @@ func isSmall(op *v1beta1.CruiseControlOperation) bool {
 	return op.Spec.Approval != v1beta1.ApprovalManual && most != nil && proposal != nil && proposal.DataToMove <= most.Value()
 }
 
-// leads: an address that a broker tells clients leads to it. Here envoy-manager has no second replica, which would tell the proxies where
-// a broker is that has just started.
+// toldAddress is where a broker has told clients to find it on a listener.
+type toldAddress struct {
+	broker            int32
+	listener, address string
+}
+
+// stillUsed is how long clients use an address that a broker does not tell them any more. They are promised ten minutes.
+const stillUsed = 8 * time.Minute
+
+// leads: an address that a broker tells clients leads to it, and so does one that it told them a short while ago. Here envoy-manager has no
+// second replica, which would tell the proxies where a broker is that has just started.
 func (r *run) leads() {
 	kc := r.cluster()
-	if kc == nil || !r.story.Outside {
+	if kc == nil || !r.story.Outside || r.hasLostService && hasNoProxies(kc) {
+		clear(r.unled)
+		clear(r.told)
 		return
 	}
-	if !r.Programs[2].Runs() {
+	r.noteTold(kc)
+	if !r.Programs[2].Runs() || r.Programs[2].IsTroubled() {
 		clear(r.unled)
 		return
 	}
+	for _, told := range slices.SortedFunc(maps.Keys(r.told), func(a, b toldAddress) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) }) {
+		if r.Kafka.Serves(told.broker) {
+			r.leadsTo(told)
+		} else {
+			delete(r.unled, told.address)
+		}
+	}
+}
+
+// noteTold notes what brokers tell clients of external listeners, and forgets what no client uses any more.
+func (r *run) noteTold(kc *v1beta1.KafkaCluster) {
+	external := map[string]bool{}
 	for _, listener := range kc.Spec.Listeners {
-		for _, id := range r.Kafka.Serving() {
-			node, name := r.Kafka.Nodes[id], strings.ToUpper(listener.Name)
-			address := node.Advertised()[name]
-			host, port, err := net.SplitHostPort(address)
-			number, _ := strconv.Atoi(port)
-			isInside := host == cluster.BrokerHost(kc.Namespace, kc.Name, id) // the listener has become an external one since its start
-			if listener.External == nil || err != nil || isInside || r.closed[host] || r.Leads(host, int32(number), node, name) {
-				delete(r.unled, address)
-				continue
-			}
-			if r.unled[address].IsZero() {
-				r.unled[address] = r.Now()
-			}
-			unled, tolerance := r.Now().Sub(r.unled[address]), 15*time.Second
-			if m := r.Kubernetes.MachineAt(host); m != nil && !m.Up {
-				r.left[host], tolerance = r.left[host] || unled > returns, returns+patience
-			}
-			if unled > tolerance {
-				r.breaks("clients reach the addresses that they are told", "broker %d tells them %s, which leads nowhere", id, address)
+		external[strings.ToUpper(listener.Name)] = listener.External != nil
+	}
+	for _, id := range r.Kafka.Serving() {
+		for listener, address := range r.Kafka.Nodes[id].Advertised() {
+			// The listener may have become an external one since the broker's start.
+			if external[listener] && !strings.HasPrefix(address, cluster.BrokerHost(kc.Namespace, kc.Name, id)) {
+				r.told[toldAddress{id, listener, address}] = r.Now()
 			}
 		}
+	}
+	maps.DeleteFunc(r.told, func(told toldAddress, at time.Time) bool {
+		return !external[told.listener] || r.Now().Sub(at) > stillUsed || r.podOf(told.broker) == nil && !slices.Contains(cluster.Brokers(r.wanted()), told.broker)
+	})
+}
+
+func (r *run) leadsTo(told toldAddress) {
+	node, address := r.Kafka.Nodes[told.broker], told.address
+	host, port, _ := net.SplitHostPort(address)
+	number, _ := strconv.Atoi(port)
+	machine, isPresent := r.Kubernetes.MachineAt(host), node.Advertised()[told.listener] == address
+	if r.closed[host] || !isPresent && machine != nil || r.Leads(host, int32(number), node, told.listener) {
+		delete(r.unled, address)
+		return
+	}
+	if r.unled[address].IsZero() {
+		r.unled[address] = r.Now()
+	}
+	unled, tolerance := r.Now().Sub(r.unled[address]), 15*time.Second
+	if machine != nil && !machine.Up {
+		r.left[host], tolerance = r.left[host] || unled > returns, returns+patience
+	}
+	switch {
+	case unled <= tolerance:
+	case isPresent:
+		r.breaks("clients reach the addresses that they are told", "broker %d tells them %s, which leads nowhere", told.broker, address)
+	default:
+		r.breaks("clients reach the addresses that they are told", "broker %d told them %s until %s ago, which leads nowhere", told.broker, address, r.Now().Sub(r.told[told]))
 	}
 }
 
@@ -502,7 +590,7 @@ func (r *run) repairs() {
 		r.starts(obj.(*corev1.Pod))
 	}
 	for _, n := range cluster.Nodes(kc) {
-		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || waitsFor(kc, n.ID, "Paused") {
+		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || waitsFor(kc, n.ID, "Paused") || waitsFor(kc, n.ID, "ExternalAddress") && hasNoProxies(kc) {
 			delete(r.missing, n.ID)
 			continue
 		}
@@ -513,6 +601,11 @@ func (r *run) repairs() {
 			r.breaks("every node has a Pod", "node %d has had none for five minutes", n.ID)
 		}
 	}
+}
+
+// hasNoProxies tells whether the spec asks for proxies that fit no machine.
+func hasNoProxies(kc *v1beta1.KafkaCluster) bool {
+	return kc.Spec.Envoy != nil && slices.ContainsFunc(kc.Spec.Envoy.Groups, func(g v1beta1.EnvoyGroup) bool { return len(g.NodeSelector) > 0 })
 }
 
 // isNeeded tells whether a node that hangs stays all the same: the quorum needs its vote, or its disk would be lost with its Pod. One whose
@@ -542,7 +635,7 @@ func hasLostTheLastCopy(kc *v1beta1.KafkaCluster, id int32) bool {
 // starts: a Pod finds what it mounts.
 func (r *run) starts(pod *corev1.Pod) {
 	missing := r.Kubernetes.Missing(pod.UID)
-	if missing == "" || idOf(pod) < 0 {
+	if missing == "" || idOf(pod) < 0 || r.lacksAuthority() {
 		delete(r.unstarted, pod.UID)
 		return
 	}

@@ -66,6 +66,11 @@ type run struct {
 	// copied is a copy of the Secret with the CA that somebody has kept.
 	copied  map[string][]byte
 	company company
+	// holds are the fields that a person has set for a while.
+	holds []string
+	// hasLostDisks: a machine has been lost for ever.
+	hasLostDisks bool
+	ambushes
 	rules
 }
 
@@ -79,7 +84,7 @@ var (
 
 func newRun(s Story, o Options) *run {
 	r := &run{World: world.New(s.Seed), Options: o, story: s}
-	r.Engine.Trace = o.Trace
+	r.Engine.Trace, r.Kubernetes.HasLocalVolumes = o.Trace, s.Local
 	r.Kafka.SetByHand(kafka.ClusterWide, foreign, "20000")
 	return r
 }
@@ -87,6 +92,7 @@ func newRun(s Story, o Options) *run {
 func begin(s Story, o Options) *run {
 	r := newRun(s, o)
 	r.watch()
+	r.sent, r.Sending = map[string]sent{}, r.sending
 	kc := newCluster(s)
 	r.initial = &kc.Spec
 	if s.Certified {
@@ -128,6 +134,10 @@ func Random(seed uint64, brokers, events int, o Options) Result {
 	random := chanceOf(seed)
 	r := begin(beginning(seed, brokers, random), o)
 	kinds := taste(random, r.story)
+	if random.IntN(3) > 0 {
+		r.chance, r.budget, r.sudden = rand.New(rand.NewPCG(seed, 3)), mostAmbushes, suddenKinds()
+	}
+	r.lastEvent = r.ready
 	at := time.Duration(0)
 	for range events {
 		at += pause(random)
@@ -148,6 +158,7 @@ var Subjects = map[string]func(Story) bool{
 	"topics":  Story.isAboutTopics,
 	"users":   func(s Story) bool { return s.Tenants },
 	"alerts":  func(s Story) bool { return s.Alerted },
+	"local":   func(s Story) bool { return s.Local },
 	"outside": func(s Story) bool { return s.Outside },
 }
 
@@ -164,22 +175,27 @@ func pause(random *rand.Rand) time.Duration {
 
 // invent lets something of these kinds happen.
 func (r *run) invent(kinds []kind, random *rand.Rand) {
+	if e, ok := r.choose(kinds, random); ok {
+		r.record(e)
+	}
+}
+
+// choose makes up an event of one of these kinds that can happen now.
+func (r *run) choose(kinds []kind, random *rand.Rand) (Event, bool) {
 	for range 10 {
 		k := kinds[random.IntN(len(kinds))]
-		e, ok := k.choose(r, random)
-		if !ok {
-			continue
+		if e, ok := k.choose(r, random); ok {
+			e.What = k.what
+			return e, true
 		}
-		e.What = k.what
-		r.record(e)
-		return
 	}
+	return Event{}, false
 }
 
 // record lets an event happen now, and writes it down.
 func (r *run) record(e Event) {
 	e.At = metav1.Duration{Duration: r.Now().Sub(r.ready)}
-	r.story.Events = append(r.story.Events, e)
+	r.story.Events, r.lastEvent = append(r.story.Events, e), r.Now()
 	r.happen(e)
 }
 
@@ -188,10 +204,20 @@ func Replay(s Story, o Options) Result {
 	r := begin(s, o)
 	last := time.Duration(0)
 	for _, e := range s.Events {
-		r.After(e.At.Duration, func() { r.happen(e) })
+		r.After(e.At.Duration, func() {
+			if e.During != "" {
+				r.waiting = append(r.waiting, e)
+				return
+			}
+			r.happen(e)
+		})
 		last = max(last, e.At.Duration)
 	}
 	r.Run(last+time.Minute, r.isOver)
+	if len(r.waiting) > 0 {
+		r.Run(15*time.Minute, func() bool { return r.isOver() || len(r.waiting) == 0 })
+		r.Run(time.Minute, r.isOver)
+	}
 	return r.end()
 }
 

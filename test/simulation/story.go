@@ -24,6 +24,8 @@ type Story struct {
 	Certified bool `json:"certified,omitempty"`
 	// Alerted: alerts may change the cluster.
 	Alerted bool `json:"alerted,omitempty"`
+	// Local: volumes belong to their machines, and end with them.
+	Local bool `json:"local,omitempty"`
 	// Begins is how the KafkaCluster differs from the usual one in the beginning.
 	Begins []Change `json:"begins,omitempty"`
 	Events []Event  `json:"events"`
@@ -52,6 +54,8 @@ type Event struct {
 	After int    `json:"after,omitempty"`
 	// Requests are those that fail: a part of their description, or nothing for all.
 	Requests string `json:"requests,omitempty"`
+	// During is a kind of request. The event happens when the first one after At is about to be sent.
+	During string `json:"during,omitempty"`
 	// Set is what a person changes in the KafkaCluster.
 	Set []Change `json:"set,omitempty"`
 }
@@ -80,6 +84,9 @@ func (e Event) String() string {
 	}
 	if len(e.Set) > 0 {
 		b.WriteString(", with " + sentence(e.Set))
+	}
+	if e.During != "" {
+		fmt.Fprintf(&b, ", at the next request of %s", e.During)
 	}
 	return b.String()
 }
@@ -132,6 +139,9 @@ func (s Story) Tell() string {
 	}
 	if s.Alerted {
 		lines[0] += ", changed by alerts"
+	}
+	if s.Local {
+		lines[0] += ", on local volumes"
 	}
 	if len(s.Begins) > 0 {
 		lines[0] += ", with " + sentence(s.Begins)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -28,15 +29,18 @@ type kind struct {
 var kinds []kind
 
 func init() {
-	kinds = slices.Concat(machines, processes, storage, networks, people, teams, topicKinds, certificates, edits, alertKinds)
+	kinds = slices.Concat(machines, processes, storage, networks, people, teams, topicKinds, certificates, edits, habits, alertKinds)
 }
 
 // taste returns the kinds that happen in one run: about half of them, so that some things happen often in it, and others never. Tenants,
 // companies and alerts always do something.
 func taste(random *rand.Rand, s Story) []kind {
-	chosen := slices.DeleteFunc(slices.Concat(machines, processes, storage, networks, people, edits), func(kind) bool { return random.IntN(2) == 0 })
+	chosen := slices.DeleteFunc(slices.Concat(machines, processes, storage, networks, people, edits, habits, habits), func(kind) bool { return random.IntN(2) == 0 })
 	if s.Tenants {
 		chosen = slices.Concat(chosen, teams, topicKinds)
+	}
+	if s.Local {
+		chosen = append(chosen, machines...)
 	}
 	if s.Certified {
 		chosen = append(chosen, certificates...)
@@ -64,6 +68,11 @@ func lasting(random *rand.Rand) *metav1.Duration {
 	return &metav1.Duration{Duration: time.Second + time.Duration(random.Int64N(int64(most)))}
 }
 
+// long is a time that outlasts most of Koperator's patience.
+func long(random *rand.Rand) *metav1.Duration {
+	return &metav1.Duration{Duration: time.Duration(random.Int64N(int64(time.Hour)))}
+}
+
 // aMachine chooses one that is up.
 func aMachine(r *run, random *rand.Rand) (Event, bool) {
 	up := slices.DeleteFunc(slices.Clone(r.Kubernetes.Machines), func(m *world.Machine) bool { return !m.Up || m.Gone || m.Cordoned })
@@ -82,15 +91,18 @@ func onMachine(do func(*run, *world.Machine, Event)) func(*run, Event) {
 	}
 }
 
+const (
+	goesDown  = "goes down"
+	isDrained = "is drained"
+	isLost    = "is lost for ever"
+)
+
 var machines = []kind{
-	{"goes down", aMachine, onMachine(func(r *run, m *world.Machine, e Event) { r.Kubernetes.Fail(m, e.For.Duration) })},
-	{"is lost for ever", aMachine, onMachine(func(r *run, m *world.Machine, e Event) {
-		r.Kubernetes.Fail(m, 1000*time.Hour)
-		r.After(3*time.Minute, func() { r.Kubernetes.Lose(m) })
-	})},
-	{"is drained", aMachine, onMachine(func(r *run, m *world.Machine, e Event) {
+	{goesDown, aMachine, onMachine(func(r *run, m *world.Machine, e Event) { r.Kubernetes.Fail(m, e.For.Duration) })},
+	{isLost, aMachine, onMachine((*run).lose)},
+	{isDrained, aMachine, onMachine(func(r *run, m *world.Machine, e Event) {
 		r.Kubernetes.Drain(m)
-		r.After(e.For.Duration+2*time.Minute, func() { m.Cordoned = false })
+		r.After(e.For.Duration+2*time.Minute, func() { r.Kubernetes.Cordon(m, false) })
 	})},
 	{"goes down with its whole zone", aMachine, onMachine(func(r *run, m *world.Machine, e Event) {
 		for _, other := range slices.Clone(r.Kubernetes.Machines) {
@@ -99,6 +111,22 @@ var machines = []kind{
 			}
 		}
 	})},
+}
+
+// lose ends a machine. With local volumes that happens once in a run, and never to half of the voters: nobody could repair that.
+func (r *run) lose(m *world.Machine, _ Event) {
+	if r.story.Local && (r.hasLostDisks || !r.Kafka.CanLose(m)) {
+		return
+	}
+	r.hasLostDisks = true
+	r.Kubernetes.Fail(m, 1000*time.Hour)
+	m.StaysDown = true
+	r.After(3*time.Minute, func() {
+		for _, d := range r.Kubernetes.DisksOf(m) {
+			r.givenUp[d.Claim] = true
+		}
+		r.Kubernetes.Lose(m)
+	})
 }
 
 // aNode chooses a node of Kafka that runs.
@@ -124,7 +152,10 @@ func aFailure(random *rand.Rand) world.Failure {
 	return how
 }
 
-const hasBadSpell = "has trouble with requests"
+const (
+	hasBadRequest = "has trouble with a request"
+	hasBadSpell   = "has trouble with requests"
+)
 
 // requestKinds are kinds of requests of broker-manager. Counting requests would seldom hit the rare ones.
 var requestKinds = []string{
@@ -149,7 +180,10 @@ func onProgram(do func(*run, *world.Program, Event)) func(*run, Event) {
 }
 
 // cached are the kinds whose changes a program can miss for a while.
-var cached = []client.Object{&v1beta1.KafkaCluster{}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &corev1.ConfigMap{}, &v1beta1.CruiseControlOperation{}, &v1beta1.KafkaUser{}, &v1beta1.KafkaTopic{}}
+var cached = []client.Object{
+	&v1beta1.KafkaCluster{}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &corev1.ConfigMap{}, &coordinationv1.Lease{}, &v1beta1.CruiseControlOperation{},
+	&v1beta1.KafkaUser{}, &v1beta1.KafkaTopic{},
+}
 
 const (
 	isKilled      = "is killed"
@@ -174,8 +208,8 @@ var processes = []kind{
 		}
 	}},
 	{dies, aProgram, onProgram(func(_ *run, p *world.Program, _ Event) { p.Kill() })},
-	{"has trouble with a request", aRequest, onProgram(func(_ *run, p *world.Program, e Event) { p.Fail(e.After, world.Failure(e.How)) })},
-	{"has trouble with a request", aRequest, onProgram(func(_ *run, p *world.Program, e Event) { p.Fail(e.After, world.Failure(e.How)) })},
+	{hasBadRequest, aRequest, onProgram(func(_ *run, p *world.Program, e Event) { p.Fail(e.After, world.Failure(e.How)) })},
+	{hasBadRequest, aRequest, onProgram(func(_ *run, p *world.Program, e Event) { p.Fail(e.After, world.Failure(e.How)) })},
 	{hasBadSpell, func(_ *run, random *rand.Rand) (Event, bool) { return aBadSpell(random), true }, onProgram(func(_ *run, p *world.Program, e Event) {
 		p.FailFor(e.For.Duration, e.Requests, world.Failure(e.How))
 	})},
@@ -237,7 +271,11 @@ func onDisk(do func(*run, *world.Disk, Event)) func(*run, Event) {
 	}
 }
 
-const isCutOff = "does not reach Kafka"
+const (
+	isCutOff  = "does not reach Kafka"
+	crashes   = "crashes"
+	staysAway = "crashes again and again"
+)
 
 // aCut is shorter than the time that the rules give a program to do something.
 func aCut(random *rand.Rand) *metav1.Duration {
@@ -259,7 +297,8 @@ var networks = []kind{
 		e.For = &metav1.Duration{Duration: time.Second + time.Duration(random.Int64N(int64(returns)))}
 		return e, ok
 	}, hideAddresses(1)},
-	{"crashes", cruiseControl, func(r *run, _ Event) { r.Cruise.Crash() }},
+	{crashes, cruiseControl, func(r *run, _ Event) { r.Cruise.Crash() }},
+	{staysAway, forAWhile(cruiseControl), func(r *run, e Event) { r.Cruise.StayAway(e.For.Duration) }},
 	{"has trouble", func(r *run, random *rand.Rand) (Event, bool) {
 		e, ok := cruiseControl(r, random)
 		how, _ := pick(random, cruiseTroubles)
@@ -324,7 +363,7 @@ var cruiseTroubles = []cruisecontrol.FaultKind{
 func (r *run) calmDown() {
 	r.calm = true
 	for _, m := range r.Kubernetes.Machines {
-		m.Cordoned = false
+		r.Kubernetes.Cordon(m, false)
 		r.Kubernetes.ComeBack(m)
 	}
 	for _, d := range r.Kubernetes.Disks() {
@@ -335,6 +374,9 @@ func (r *run) calmDown() {
 	}
 	r.Kafka.CopyNothing(0)
 	r.Cruise.Heal()
+	for _, path := range slices.Clone(r.holds) {
+		r.release(path)
+	}
 	if r.story.Certified {
 		r.certify("")
 	}

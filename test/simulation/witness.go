@@ -154,7 +154,8 @@ func whyNot(pod *corev1.Pod) string {
 		}
 	}
 	for _, c := range pod.Status.ContainerStatuses {
-		if c.State.Waiting != nil {
+		// Between two crashes, the real kubelet shows at times that it waits, and at times how the last one ended.
+		if c.State.Waiting != nil && c.State.Waiting.Reason != "CrashLoopBackOff" {
 			return c.State.Waiting.Reason
 		}
 	}

@@ -1,10 +1,12 @@
-# The machine of a broker and a controller is drained. Until they are back, nobody else may be evicted.
+# The machine of a broker and a controller is drained. Its controller goes first, and nobody else may be evicted in its place.
 events:
 - {at: 0s, what: is cordoned, name: a1, for: 30s}
-- {at: 1s, what: is evicted, kind: Pod, name: orders-0}
-- {at: 1s, what: is evicted, kind: Pod, name: orders-100}
-- {at: 15s, what: is evicted, kind: Pod, name: orders-1}
-- {at: 15s, what: is evicted, kind: Pod, name: orders-101}
+- {at: 3s, what: is evicted, kind: Pod, name: orders-1}
+- {at: 3s, what: is evicted, kind: Pod, name: orders-101}
+- {at: 4s, what: is evicted, kind: Pod, name: orders-0}
+- {at: 25s, what: is evicted, kind: Pod, name: orders-100}
+- {at: 26s, what: is evicted, kind: Pod, name: orders-1}
+- {at: 26s, what: is evicted, kind: Pod, name: orders-101}
 outcome:
 - 0 is not ready for a while
 - 0 gets another Pod

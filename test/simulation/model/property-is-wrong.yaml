@@ -9,5 +9,5 @@ outcome:
 - payments has 2 in sync for a while
 - single has no leader for a while
 - single has 0 in sync for a while
-- "in the end, 102 waits: CrashLoopBackOff"
+- in the end, 102 is not ready
 - in the end, single-2 has no leader

@@ -21,6 +21,8 @@ type CruiseControl struct {
 	*World
 	server *cruisecontrol.Server
 	runs   bool
+	// startedAt is when its process began, and awayUntil is until when none does.
+	startedAt, awayUntil time.Time
 	// Plans counts the plans that it was asked for.
 	Plans int
 }
@@ -47,7 +49,7 @@ func (c *CruiseControl) start() {
 	} else {
 		must(c.server.Restart())
 	}
-	c.runs = true
+	c.runs, c.startedAt = true, c.Now()
 	c.Log("Cruise Control runs")
 }
 
@@ -64,9 +66,16 @@ func (c *CruiseControl) Inject(kind cruisecontrol.FaultKind, d time.Duration) {
 
 // Heal lets nothing go wrong any more.
 func (c *CruiseControl) Heal() {
+	c.awayUntil = time.Time{}
 	if c.server != nil {
 		c.server.Heal()
 	}
+}
+
+// StayAway ends the process, and for a while all that follow.
+func (c *CruiseControl) StayAway(d time.Duration) {
+	c.awayUntil = c.Now().Add(d)
+	c.Crash()
 }
 
 // Crash ends the process by itself.
@@ -264,6 +273,23 @@ func (c *CruiseControl) Violation() string {
 		return violations[0]
 	}
 	return ""
+}
+
+// Removed are the brokers that it gives no replicas to, because it was asked to empty them.
+func (c *CruiseControl) Removed() []int32 {
+	if !c.runs {
+		return nil
+	}
+	removed, _ := c.server.Remembered()
+	return removed
+}
+
+// RunsFor is how long the process has run; zero if there is none.
+func (c *CruiseControl) RunsFor() time.Duration {
+	if !c.runs {
+		return 0
+	}
+	return c.Now().Sub(c.startedAt)
 }
 
 // Runs tells whether there is a process.

@@ -214,6 +214,11 @@ func (k *Kafka) LiveVoters() []int32 {
 	return live
 }
 
+// CanLose tells whether the voters that run elsewhere are a majority.
+func (k *Kafka) CanLose(m *Machine) bool {
+	return 2*len(slices.DeleteFunc(k.LiveVoters(), func(id int32) bool { return k.Nodes[id].pod.Machine == m })) > len(k.Voters)
+}
+
 func (k *Kafka) hasMajority() bool { return 2*len(k.LiveVoters()) > len(k.Voters) }
 
 // elect finds a leader, a moment later, if a majority of the voters runs (stories every-controller-is-killed and quorum-is-lost).
@@ -398,7 +403,7 @@ func (k *Kafka) Reassign(p *Partition, target []int32) {
 			return
 		}
 		for _, id := range p.awaited() {
-			if !k.Serves(id) || p.Leader < 0 || k.Nodes[id].isOffline(p.partitionName) {
+			if !k.canCopy(p, id) {
 				k.After(10*time.Second, copying)
 				return
 			}
@@ -407,6 +412,22 @@ func (k *Kafka) Reassign(p *Partition, target []int32) {
 		k.finish(p)
 	}
 	k.After(k.Between(3*time.Second, 90*time.Second), copying)
+}
+
+func (k *Kafka) canCopy(p *Partition, to int32) bool {
+	return k.Serves(to) && p.Leader >= 0 && !k.Nodes[to].isOffline(p.partitionName)
+}
+
+// IsCopying tells whether a reassignment is on its way to its end.
+func (k *Kafka) IsCopying() bool {
+	return slices.ContainsFunc(k.Partitions, func(p *Partition) bool { return p.IsMoving() && !k.isStuck(p) })
+}
+
+// IsStuck tells whether a reassignment waits for a broker, a disk or a leader.
+func (k *Kafka) IsStuck() bool { return slices.ContainsFunc(k.Partitions, k.isStuck) }
+
+func (k *Kafka) isStuck(p *Partition) bool {
+	return p.IsMoving() && slices.ContainsFunc(p.awaited(), func(id int32) bool { return !k.canCopy(p, id) })
 }
 
 // Factor is how many replicas a partition has when its reassignment, if any, has ended.
@@ -452,6 +473,20 @@ func (k *Kafka) Empty(id int32, onto []int32) {
 				k.Reassign(p, target)
 				break
 			}
+		}
+	}
+}
+
+// EmptyLogDir moves replicas to the other log directories of their broker, as people do with Kafka's own tools.
+func (k *Kafka) EmptyLogDir(id int32, path string) {
+	n := k.Nodes[id]
+	if !k.Serves(id) || n.dirs[path] == nil || n.dirs[path].Failed {
+		return
+	}
+	for _, other := range n.paths {
+		if to := n.dirs[other]; other != path && !to.Failed && !n.isCordoned(other) {
+			maps.Copy(to.replicas, n.dirs[path].replicas)
+			clear(n.dirs[path].replicas)
 		}
 	}
 }

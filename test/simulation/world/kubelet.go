@@ -1,6 +1,7 @@
 package world
 
 import (
+	"strconv"
 	"strings"
 	"time"
 
@@ -69,7 +70,9 @@ func (p *kubeletPod) reportContainer(ready bool, state, last corev1.ContainerSta
 		if ready {
 			condition.Status = corev1.ConditionTrue
 		}
-		s.Conditions = []corev1.PodCondition{condition}
+		if len(s.Conditions) == 0 || s.Conditions[0].Type != condition.Type || s.Conditions[0].Status != condition.Status {
+			s.Conditions = []corev1.PodCondition{condition}
+		}
 		if state.Running != nil {
 			state.Running.StartedAt = metav1.NewTime(p.startedAt)
 		}
@@ -79,7 +82,7 @@ func (p *kubeletPod) reportContainer(ready bool, state, last corev1.ContainerSta
 			restarts-- // the next container is still to come
 		}
 		s.ContainerStatuses = []corev1.ContainerStatus{{
-			Name: p.Spec.Containers[0].Name, ContainerID: string(p.UID) + strings.Repeat("'", restarts), Ready: ready, State: state, LastTerminationState: last, RestartCount: int32(restarts),
+			Name: p.Spec.Containers[0].Name, ContainerID: string(p.UID) + "-" + strconv.Itoa(restarts), Ready: ready, State: state, LastTerminationState: last, RestartCount: int32(restarts),
 		}}
 	})
 }
@@ -126,13 +129,12 @@ func (k *Kubernetes) start(uid types.UID) {
 		return
 	}
 	if isProxy(p.Pod) {
+		k.served[p.OwnerReferences[0].UID] = true
 		p.reportContainer(true, running(), p.last())
 		return
 	}
 	if p.isCruiseControl() {
-		p.cruise = true
-		k.Cruise.start()
-		p.reportContainer(true, running(), p.last())
+		p.startCruiseControl()
 		return
 	}
 	if p.wantsRack() && p.Annotations[v1beta1.AnnotationNode] == "" { // start.sh waits for it
@@ -143,6 +145,20 @@ func (k *Kubernetes) start(uid types.UID) {
 	p.startedAt = k.Now()
 	p.kafka = k.Kafka.start(p)
 	p.reportContainer(false, running(), p.last())
+}
+
+func (p *kubeletPod) startCruiseControl() {
+	p.startedAt = p.Now()
+	if p.Now().Before(p.Cruise.awayUntil) {
+		p.crashed("killed")
+		return
+	}
+	for _, other := range p.pods {
+		other.cruise = false // that of a deleted Deployment may still run. Nobody asks it any more
+	}
+	p.cruise = true
+	p.Cruise.start()
+	p.reportContainer(true, running(), p.last())
 }
 
 // mount reads the ConfigMap, and says what is missing.

@@ -27,6 +27,8 @@ import (
 type Kubernetes struct {
 	*World
 	Machines []*Machine
+	// HasLocalVolumes: a volume can be used only on the machine where it was made.
+	HasLocalVolumes bool
 	// disks are found by the uid of their claims.
 	disks map[types.UID]*Disk
 	// pods are what the kubelets know of Pods, by uid.
@@ -37,6 +39,8 @@ type Kubernetes struct {
 	balancers map[types.UID]*balancer
 	// machineAt are all machines that there ever were, by their address.
 	machineAt map[string]*Machine
+	// served are the Deployments of which a proxy has run.
+	served map[types.UID]bool
 }
 
 // balancer is the load balancer of a Service.
@@ -50,15 +54,15 @@ type balancer struct {
 type Machine struct {
 	Name, Zone string
 	Up         bool
-	// Gone machines never come back.
-	Gone     bool
-	Cordoned bool
+	// Gone machines have no Node any more. They and those that stay down never come back.
+	Gone, StaysDown bool
+	Cordoned        bool
 	// failures counts how often it went down.
 	failures int
 }
 
 func newKubernetes(w *World) *Kubernetes {
-	return &Kubernetes{World: w, disks: map[types.UID]*Disk{}, pods: map[types.UID]*kubeletPod{}, balancers: map[types.UID]*balancer{}, machineAt: map[string]*Machine{}}
+	return &Kubernetes{World: w, disks: map[types.UID]*Disk{}, pods: map[types.UID]*kubeletPod{}, balancers: map[types.UID]*balancer{}, machineAt: map[string]*Machine{}, served: map[types.UID]bool{}}
 }
 
 // AddMachine adds a machine and its Node.
@@ -66,7 +70,7 @@ func (k *Kubernetes) AddMachine(name, zone string) {
 	m, address := &Machine{Name: name, Zone: zone, Up: true}, fmt.Sprintf("192.168.0.%d", len(k.machineAt)+1)
 	k.Machines = append(k.Machines, m)
 	k.machineAt[address] = m
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelTopologyZone: zone}}}
+	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelTopologyZone: zone, corev1.LabelHostname: name}}}
 	node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: address}}
 	must(k.As("kubernetes").Create(background, node))
 	k.report(name, corev1.ConditionTrue)
@@ -181,15 +185,15 @@ func (k *Kubernetes) schedule(name client.ObjectKey) {
 		return
 	}
 	claims, problem := k.claimsOf(pod)
-	zone := ""
+	var disks []*Disk
 	for _, claim := range claims {
 		if d := k.disks[claim.UID]; d != nil {
-			zone = d.zone
+			disks = append(disks, d)
 		}
 	}
-	machine := k.bestMachine(pod, zone)
+	machine := k.bestMachine(pod, disks)
 	if problem == "" && machine == nil {
-		problem = whyNoMachine(pod, zone)
+		problem = whyNoMachine(pod)
 	}
 	if problem != "" {
 		k.unschedulable(pod, problem)
@@ -198,7 +202,7 @@ func (k *Kubernetes) schedule(name client.ObjectKey) {
 	}
 	for _, claim := range claims {
 		if k.disks[claim.UID] == nil {
-			k.provision(claim, machine.Zone)
+			k.provision(claim, machine)
 		}
 	}
 	k.addresses++
@@ -208,11 +212,11 @@ func (k *Kubernetes) schedule(name client.ObjectKey) {
 	k.pods[pod.UID].report(func(s *corev1.PodStatus) { s.Conditions = nil })
 }
 
-func whyNoMachine(pod *corev1.Pod, zone string) string {
+func whyNoMachine(pod *corev1.Pod) string {
 	if len(pod.Spec.NodeSelector) > 0 {
 		return "0/6 nodes are available: 6 node(s) didn't match Pod's node affinity/selector."
 	}
-	return "0/6 nodes are available: no machine for the Pod in zone " + zone
+	return "0/6 nodes are available: no machine can run the Pod with its volumes."
 }
 
 // claimsOf returns the claims of a Pod, or why it cannot be scheduled with them.
@@ -236,7 +240,7 @@ func (k *Kubernetes) claimsOf(pod *corev1.Pod) (claims []*corev1.PersistentVolum
 // Missing is in the names of what does not exist: images, storage classes, Java classes.
 const Missing = "missing"
 
-func (k *Kubernetes) bestMachine(pod *corev1.Pod, zone string) *Machine {
+func (k *Kubernetes) bestMachine(pod *corev1.Pod, disks []*Disk) *Machine {
 	load := map[string]int{}
 	for _, p := range k.pods {
 		load[p.Machine.Name] += 100
@@ -246,13 +250,16 @@ func (k *Kubernetes) bestMachine(pod *corev1.Pod, zone string) *Machine {
 	}
 	var best *Machine
 	for _, m := range k.Machines {
-		fits := m.Up && !m.Gone && !m.Cordoned && (zone == "" || m.Zone == zone) && m.isSelected(pod.Spec.NodeSelector)
+		fits := m.Up && !m.Gone && !m.Cordoned && !slices.ContainsFunc(disks, m.lacks) && m.isSelected(pod.Spec.NodeSelector)
 		if fits && (best == nil || load[m.Name]+load[m.Zone] < load[best.Name]+load[best.Zone]) {
 			best = m
 		}
 	}
 	return best
 }
+
+// lacks tells whether a disk is out of the machine's reach.
+func (m *Machine) lacks(d *Disk) bool { return d.zone != m.Zone || d.machine != nil && d.machine != m }
 
 // isSelected tells whether a machine has some labels. It has no other than its zone.
 func (m *Machine) isSelected(selector map[string]string) bool {
@@ -388,9 +395,19 @@ func (k *Kubernetes) HideAddresses(service *corev1.Service, count int, d time.Du
 	k.After(d, func() { k.balance(client.ObjectKeyFromObject(service)) })
 }
 
+// Cordon lets no Pod begin on a machine, or ends that.
+func (k *Kubernetes) Cordon(m *Machine, cordoned bool) {
+	m.Cordoned = cordoned
+	node := &corev1.Node{}
+	if k.As("kubectl").Get(background, client.ObjectKey{Name: m.Name}, node) == nil {
+		node.Spec.Unschedulable = cordoned
+		must(k.As("kubectl").Update(background, node))
+	}
+}
+
 // Drain evicts what is on a machine, as far as the disruption budgets allow it, until the machine is uncordoned.
 func (k *Kubernetes) Drain(m *Machine) {
-	m.Cordoned = true
+	k.Cordon(m, true)
 	var evict func()
 	evict = func() {
 		if !m.Up || !m.Cordoned {
@@ -502,7 +519,7 @@ func (k *Kubernetes) notAnswering(m *Machine) {
 
 // ComeBack starts a machine that is down.
 func (k *Kubernetes) ComeBack(m *Machine) {
-	if m.Up || m.Gone {
+	if m.Up || m.Gone || m.StaysDown {
 		return
 	}
 	m.Up = true
@@ -529,6 +546,11 @@ func (k *Kubernetes) ComeBack(m *Machine) {
 func (k *Kubernetes) Lose(m *Machine) {
 	k.Fail(m, 1000*time.Hour)
 	m.Gone = true
+	for _, d := range k.DisksOf(m) {
+		before := *d
+		d.replicas, d.directory = map[partitionName]bool{}, ""
+		k.Kafka.destroyed(&before)
+	}
 	_ = k.As("cloud").Delete(background, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: m.Name}})
 	k.After(k.Between(20*time.Second, time.Minute), func() {
 		for _, p := range k.onMachine(m) {
@@ -551,7 +573,7 @@ func (k *Kubernetes) onMachine(m *Machine) []*kubeletPod {
 	return found
 }
 
-// Disk is a volume. It is in a zone, and outlives machines.
+// Disk is a volume. It is in a zone, and outlives machines unless it is a local one.
 type Disk struct {
 	// Claim is the name of its claim.
 	Claim string
@@ -561,6 +583,8 @@ type Disk struct {
 	Size, Used int64
 
 	zone string
+	// machine is that of a local volume.
+	machine *Machine
 	// clusterID and directory are in meta.properties; empty on a blank disk.
 	clusterID, directory string
 	replicas             map[partitionName]bool
@@ -581,8 +605,28 @@ func (k *Kubernetes) Disks() []*Disk {
 	return all
 }
 
-func (k *Kubernetes) provision(claim *corev1.PersistentVolumeClaim, zone string) {
-	k.disks[claim.UID] = &Disk{Claim: claim.Name, Size: claim.Spec.Resources.Requests.Storage().Value(), zone: zone, replicas: map[partitionName]bool{}}
+// DisksOf are the local volumes of a machine.
+func (k *Kubernetes) DisksOf(m *Machine) []*Disk {
+	return slices.DeleteFunc(k.Disks(), func(d *Disk) bool { return d.machine != m })
+}
+
+// bindLocal gives a claim a PersistentVolume that names its machine.
+func (k *Kubernetes) bindLocal(claim *corev1.PersistentVolumeClaim, m *Machine) {
+	k.disks[claim.UID].machine = m
+	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pvc-" + string(claim.UID)}}
+	volume.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
+		MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{m.Name}}},
+	}}}}
+	must(k.As("volume binder").Create(background, volume))
+	claim.Spec.VolumeName = volume.Name
+	must(k.As("volume binder").Update(background, claim))
+}
+
+func (k *Kubernetes) provision(claim *corev1.PersistentVolumeClaim, m *Machine) {
+	k.disks[claim.UID] = &Disk{Claim: claim.Name, Size: claim.Spec.Resources.Requests.Storage().Value(), zone: m.Zone, replicas: map[partitionName]bool{}}
+	if k.HasLocalVolumes {
+		k.bindLocal(claim, m)
+	}
 	claim.Status.Phase = corev1.ClaimBound
 	claim.Status.Capacity = corev1.ResourceList{corev1.ResourceStorage: claim.Spec.Resources.Requests[corev1.ResourceStorage]}
 	must(k.As("volume binder").Status().Update(background, claim))

@@ -77,7 +77,10 @@ type spell struct {
 }
 
 // hold is the time that a slow request, or the news of a change, is on its way.
-type hold struct{ from, until time.Time }
+type hold struct {
+	from, until time.Time
+	what        string
+}
 
 // Failure is how a request goes wrong.
 type Failure string
@@ -150,15 +153,25 @@ func (p *Program) Receive(alert policy.Alert, answer func(error)) {
 }
 
 // HeldUp is how long a request was held up that has just arrived; zero if there is none.
-func (p *Program) HeldUp() time.Duration {
+func (p *Program) HeldUp() time.Duration { return p.heldUp("") }
+
+// HeldUpSinceLook is the same for the last requests before a Pod is stopped. What happens while they are on their way, nobody can know.
+func (p *Program) HeldUpSinceLook() time.Duration {
+	return max(p.heldUp("asks Kafka"), p.heldUp("delete Pod"))
+}
+
+func (p *Program) heldUp(requests string) time.Duration {
 	var longest time.Duration
 	for _, h := range p.held {
-		if p.Now().Sub(h.until).Abs() <= time.Second {
+		if p.Now().Sub(h.until).Abs() <= time.Second && strings.HasPrefix(h.what, requests) {
 			longest = max(longest, h.until.Sub(h.from))
 		}
 	}
 	return longest
 }
+
+// IsTroubled tells whether something keeps the program from its work.
+func (p *Program) IsTroubled() bool { return p.Now().Before(p.troubledUntil) }
 
 // CalmFor is how long the program has run with a cache that keeps up, requests that succeed, and a Kafka that is at work.
 func (p *Program) CalmFor() time.Duration {
@@ -175,9 +188,9 @@ func (p *Program) trouble(d time.Duration) {
 	}
 }
 
-func (p *Program) holdUp(ctx context.Context, d time.Duration) {
+func (p *Program) holdUp(ctx context.Context, what string, d time.Duration) {
 	p.trouble(d)
-	p.held = append(p.held, hold{p.Now(), p.Now().Add(d)})
+	p.held = append(p.held, hold{p.Now(), p.Now().Add(d), what})
 	p.MostWrong += d
 	engine.Sleep(ctx, d)
 }
@@ -260,7 +273,7 @@ func (p *Program) LagBehind(obj client.Object, d time.Duration) {
 	if p.life != nil {
 		kind := p.API.KindOf(obj)
 		p.life.blind[kind] = p.Now().Add(d)
-		p.lags[kind] = hold{p.Now().Add(-p.Lag(obj)), p.Now().Add(max(d, p.lags[kind].until.Sub(p.Now())))}
+		p.lags[kind] = hold{from: p.Now().Add(-p.Lag(obj)), until: p.Now().Add(max(d, p.lags[kind].until.Sub(p.Now())))}
 		p.trouble(d)
 	}
 }
@@ -487,16 +500,17 @@ func (l *life) send(ctx context.Context, what string, request func() error) erro
 	if l.Program.life != l {
 		return request()
 	}
+	l.Sending(l.Program, what)
 	how := l.nextFailure(what)
 	if how == "" {
 		return request()
 	}
 	l.trouble(0)
 	l.Log("%s %s %s", l.Name, how, what)
-	return l.fail(ctx, how, request)
+	return l.fail(ctx, how, what, request)
 }
 
-func (l *life) fail(ctx context.Context, how Failure, request func() error) error {
+func (l *life) fail(ctx context.Context, how Failure, what string, request func() error) error {
 	switch how {
 	case DiesBefore:
 		l.die()
@@ -512,10 +526,10 @@ func (l *life) fail(ctx context.Context, how Failure, request func() error) erro
 		l.frozen = l.Now().Add(l.Between(20*time.Second, 2*time.Minute))
 		l.replace(l.Between(15*time.Second, 18*time.Second))
 		l.After(l.frozen.Sub(l.Now())+100*time.Millisecond, l.die)
-		l.holdUp(ctx, l.frozen.Sub(l.Now()))
+		l.holdUp(ctx, what, l.frozen.Sub(l.Now()))
 		return request()
 	case IsSlow:
-		l.holdUp(ctx, l.Between(time.Second, 15*time.Second))
+		l.holdUp(ctx, what, l.Between(time.Second, 25*time.Second))
 		if l.dead {
 			return errDead
 		}

@@ -81,13 +81,18 @@ func (w *World) Leads(host string, port int32, n *Node, listener string) bool {
 				continue
 			}
 			for fleet, served := range w.Proxies {
-				if len(w.proxiesOf(fleet)) > 0 && slices.Contains(behind(served, p.TargetPort.IntVal, host), n.endpoint(listener)) {
+				if slices.ContainsFunc(w.proxiesOf(fleet), w.hasServed) && slices.Contains(behind(served, p.TargetPort.IntVal, host), n.endpoint(listener)) {
 					return true
 				}
 			}
 		}
 	}
 	return false
+}
+
+// hasServed is false for a proxy of a Deployment that has never had one that ran. Nobody can keep the others from failing.
+func (w *World) hasServed(proxy *corev1.Pod) bool {
+	return w.Kubernetes.served[proxy.OwnerReferences[0].UID] || len(proxy.Spec.NodeSelector) == 0
 }
 
 // behind are the endpoints to which proxies lead a client that connects to a port and asks for a host.

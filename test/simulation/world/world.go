@@ -36,11 +36,13 @@ type World struct {
 	identities map[[2]string]*Identity
 	// Lost is called when something happens that no part of the world can undo, such as the loss of the last copy of a partition.
 	Lost func(what string)
+	// Sending is called when a program is about to send a request.
+	Sending func(p *Program, what string)
 }
 
 // New makes a World with six machines in three zones, and nothing on them.
 func New(seed uint64) *World {
-	w := &World{Engine: engine.New(seed), Lost: func(string) {}, Proxies: Proxies{}, identities: map[[2]string]*Identity{}}
+	w := &World{Engine: engine.New(seed), Lost: func(string) {}, Sending: func(*Program, string) {}, Proxies: Proxies{}, identities: map[[2]string]*Identity{}}
 	w.API = apiserver.New(w.Now)
 	w.Kafka = newKafka(w)
 	w.Kubernetes = newKubernetes(w)

@@ -1,0 +1,177 @@
+package simulation
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/grant"
+	"koperator.dev/koperator/test/simulation/apiserver"
+	"koperator.dev/koperator/test/simulation/world"
+)
+
+// disruptions is what the rules about operations and the grant remember.
+type disruptions struct {
+	// idleSince is since when an operation has had the grant while no data could move.
+	idleSince time.Time
+	// offlineSince is since when a broker that serves has had offline replicas, and offlineUntil when one last had some.
+	offlineSince, offlineUntil time.Time
+	// emptied are the brokers that were emptied, or that an operation began to empty while its cluster went.
+	emptied map[int32]bool
+}
+
+const oneAtATime = "one disruption at a time"
+
+func (r *run) watchDisruptions() {
+	r.emptied = map[int32]bool{}
+	r.API.Watch(func(c apiserver.Change) {
+		switch obj := c.New.(type) {
+		case *v1beta1.CruiseControlOperation:
+			old, _ := c.Old.(*v1beta1.CruiseControlOperation)
+			r.operationChanges(c.Actor, old, obj)
+		case *corev1.PersistentVolumeClaim:
+			if obj.DeletionTimestamp != nil {
+				r.emptied[idOf(obj)] = true
+			}
+		case *appsv1.Deployment:
+			if old, _ := c.Old.(*appsv1.Deployment); old != nil && obj.Name == cluster.CruiseControlName(clusterName) && !equality.Semantic.DeepEqual(old.Spec.Template, obj.Spec.Template) {
+				r.restartsCruiseControl()
+			}
+		}
+	})
+	r.Every(20*time.Second, r.holdsGrant)
+	r.Every(20*time.Second, r.noteOffline)
+}
+
+func (r *run) holder() string {
+	g, err := grant.Read(background, r.As("a person"), key)
+	must(err)
+	return g.Holder
+}
+
+// executing is an operation that Cruise Control works on; nil if there is none.
+func (r *run) executing() *v1beta1.CruiseControlOperation {
+	for _, op := range r.operations() {
+		if op.Status.Phase == v1beta1.OperationExecuting && r.Cruise.Runs() {
+			return op
+		}
+	}
+	return nil
+}
+
+// needsGrant: broker-manager stops a broker that serves only while it has the grant. A broker that has lost a disk may be what the holder
+// waits for.
+func (r *run) needsGrant(pod *corev1.Pod) {
+	id := idOf(pod)
+	isSound := r.Kafka.Serves(id) && r.Kafka.Nodes[id].Answers() && !r.Kafka.Nodes[id].HasFailedDisk() && r.Now().Sub(r.Kafka.ServesSince(id)) > kubernetesNotices
+	if holder := r.holder(); isSound && holder != grant.BrokerManager && r.Programs[0].HeldUp() == 0 {
+		r.breaks(oneAtATime, "broker %d is stopped while the grant is with %q", id, holder)
+	}
+}
+
+// movesWithGrant: Cruise Control moves replicas only while its operation has the grant.
+func (r *run) movesWithGrant() {
+	kc := r.cluster()
+	if kc == nil || kc.Spec.CruiseControl == nil || r.Now().Sub(kc.CreationTimestamp.Time) < patience {
+		return // the grant has gone with a former cluster
+	}
+	if op, holder := r.executing(), r.holder(); op != nil && holder != op.Name {
+		r.breaks(oneAtATime, "%s moves data while the grant is with %q", op.Name, holder)
+	}
+}
+
+// holdsGrant: an operation that cannot move anything lets others go on.
+func (r *run) holdsGrant() {
+	holder, isStuck := r.holder(), !r.Cruise.Runs() || r.Kafka.IsStuck()
+	if holder == "" || holder == grant.BrokerManager || !isStuck || r.Kafka.IsCopying() || r.Programs[1].CalmFor() == 0 {
+		r.idleSince = time.Time{}
+		return
+	}
+	if r.idleSince.IsZero() {
+		r.idleSince = r.Now()
+	}
+	limit := 15 * time.Minute
+	if r.Cruise.Runs() {
+		limit = patience + 15*time.Minute // a broker is given that long to come back
+	}
+	if r.Now().Sub(r.idleSince) > limit {
+		r.breaks("an operation that cannot go on gives the grant back", "%s has had it for %s", holder, limit)
+	}
+}
+
+// restartsCruiseControl: it would forget the operation that it works on.
+func (r *run) restartsCruiseControl() {
+	if op := r.executing(); op != nil && r.Programs[1].HeldUp() == 0 && r.Cruise.RunsFor() > 5*time.Minute {
+		r.breaks("Cruise Control is not restarted during an operation", "%s is being executed", op.Name)
+	}
+}
+
+func (r *run) operationChanges(actor string, old, op *v1beta1.CruiseControlOperation) {
+	if old == nil {
+		if actor == world.CruiseControlManager && op.Spec.Type == v1beta1.FixOfflineReplicas {
+			r.repairsInTime()
+		}
+		return
+	}
+	if old.Status.Phase == op.Status.Phase {
+		return
+	}
+	if op.Status.Phase == v1beta1.OperationSubmitting && old.Status.Phase == v1beta1.OperationProposing {
+		r.isWithinLimit(op)
+	}
+	if op.Spec.Type == v1beta1.RemoveBrokers && (op.Status.Phase == v1beta1.OperationSucceeded || r.cluster() == nil) {
+		for _, id := range op.Spec.Brokers {
+			r.emptied[id] = true
+		}
+	}
+}
+
+// isWithinLimit: what moves more than maxDataToMove, between brokers or between volumes, needs a person.
+func (r *run) isWithinLimit(op *v1beta1.CruiseControlOperation) {
+	most, p := op.Spec.MaxDataToMove, op.Status.Proposal
+	if most != nil && p != nil && op.Spec.ApprovedProposal == "" && p.DataToMove+p.IntraBrokerDataToMove > most.Value() {
+		r.breaks("no more is moved than was approved", "%s moves more than %s without an approval", op.Name, most)
+	}
+}
+
+// noteOffline forgets an outage only when cruisecontrol-manager has had the time to see its end.
+func (r *run) noteOffline() {
+	hasFailedDisk := slices.ContainsFunc(slices.Collect(maps.Values(r.Kafka.Nodes)), (*world.Node).HasFailedDisk)
+	switch {
+	case hasFailedDisk && r.offlineSince.IsZero():
+		r.offlineSince, r.offlineUntil = r.Now(), r.Now()
+	case hasFailedDisk:
+		r.offlineUntil = r.Now()
+	case min(r.Now().Sub(r.offlineUntil), r.Programs[1].CalmFor()) > 3*time.Minute && r.Cruise.RunsFor() > 3*time.Minute:
+		r.offlineSince = time.Time{}
+	}
+}
+
+// repairsInTime: replicas are created again only after they have had some minutes to come back.
+func (r *run) repairsInTime() {
+	kc := r.wanted()
+	if kc == nil || kc.Spec.CruiseControl == nil || kc.Spec.CruiseControl.Automation != nil && kc.Spec.CruiseControl.Automation.FixOfflineReplicas != nil {
+		return
+	}
+	const least = 4 * time.Minute
+	isUnsteady := func(id int32) bool { return !r.Kafka.Serves(id) || r.Now().Sub(r.Kafka.ServesSince(id)) < 2*least }
+	if (r.offlineSince.IsZero() || r.Now().Sub(r.offlineSince) < least) && !slices.ContainsFunc(cluster.Brokers(kc), isUnsteady) {
+		r.breaks(staysOnBroker, "offline replicas are created again at once")
+	}
+}
+
+// leftRemoved: Cruise Control gives no replicas to brokers that it has begun to empty, until it is told otherwise.
+func (r *run) leftRemoved(*v1beta1.KafkaCluster) string {
+	for _, id := range r.Cruise.Removed() {
+		if !r.emptied[id] {
+			return "Cruise Control takes a broker for removed that no operation has emptied"
+		}
+	}
+	return ""
+}
