@@ -36,12 +36,11 @@ const probesPerBroker = 2
 // watchConnections connects clients to brokers, on both listeners, with a topic whose partitions they lead.
 func (s *shop) watchConnections(t *testing.T, topic string, ids ...int32) *connections {
 	t.Helper()
-	all := []int32{100, 101, 102}
 	var assignments [][]int32
 	for i, id := range ids {
 		replicas := []int32{id}
-		for j := range all {
-			if other := all[(i+j)%len(all)]; other != id && len(replicas) < 3 {
+		for j := range shopBrokers {
+			if other := shopBrokers[(i+j)%len(shopBrokers)]; other != id && len(replicas) < 3 {
 				replicas = append(replicas, other)
 			}
 		}
@@ -59,7 +58,7 @@ func (s *shop) watchConnections(t *testing.T, topic string, ids ...int32) *conne
 	c.traffic = s.startTrafficThrough(t, topic, []string{bootstrap})
 	c.reader = readAlong(ctx, s.dialAt(t, []string{s.external(t, portListener).Bootstrap}, kgo.ConsumeTopics(topic),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchMaxWait(200*time.Millisecond)))
-	for _, listener := range []string{sniListener, portListener} {
+	for _, listener := range externalListeners {
 		for _, id := range ids {
 			b := externalBrokerOf(s.external(t, listener), id)
 			for range probesPerBroker {
@@ -211,7 +210,7 @@ func (p *probe) connect(ctx context.Context, tick <-chan time.Time) error {
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	defer stop()
 	for first := true; ; first = false {
-		if err := roundTrip(conn); err != nil {
+		if _, err := roundTrip(conn, kmsg.NewPtrApiVersionsRequest()); err != nil {
 			return err
 		}
 		p.update(func(s *probeState) {
@@ -230,15 +229,18 @@ func (p *probe) connect(ctx context.Context, tick <-chan time.Time) error {
 }
 
 // roundTrip sends a request and reads the answer, however long that takes: that the peer is dead is for others to find out.
-func roundTrip(conn net.Conn) error {
-	request := kmsg.NewPtrApiVersionsRequest()
+func roundTrip(conn net.Conn, request kmsg.Request) (kmsg.Response, error) {
 	if _, err := conn.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID("probe")).AppendRequest(nil, request, 1)); err != nil {
-		return err
+		return nil, err
 	}
-	var size [4]byte
-	if _, err := io.ReadFull(conn, size[:]); err != nil {
-		return err
+	var header struct{ Size, CorrelationID int32 }
+	if err := binary.Read(conn, binary.BigEndian, &header); err != nil {
+		return nil, err
 	}
-	_, err := io.CopyN(io.Discard, conn, int64(binary.BigEndian.Uint32(size[:])))
-	return err
+	body := make([]byte, header.Size-4)
+	if _, err := io.ReadFull(conn, body); err != nil {
+		return nil, err
+	}
+	answer := request.ResponseKind()
+	return answer, answer.ReadFrom(body)
 }

@@ -100,7 +100,7 @@ func (s *shop) waitAccepted(t *testing.T, patience time.Duration, ids ...int32) 
 		if err != nil {
 			return err.Error(), false
 		}
-		for _, name := range []string{sniListener, portListener} {
+		for _, name := range externalListeners {
 			listener := externalOf(kc, name)
 			for _, id := range ids {
 				pod := &corev1.Pod{}
@@ -237,7 +237,7 @@ func (s *shop) brokersComeAndGo(t *testing.T) {
 			return err.Error(), false
 		}
 		gone := brokerStatus(kc, 104).Phase == ""
-		for _, name := range []string{sniListener, portListener} {
+		for _, name := range externalListeners {
 			gone = gone && externalBrokerOf(externalOf(kc, name), 104).ID < 0
 		}
 		return describe(kc), gone
@@ -344,7 +344,7 @@ func (s *shop) listenerIsBroken(t *testing.T) {
 		}
 		return fmt.Sprintf("%+v, %s", externalOf(kc, broken), degraded.Message), false
 	})
-	for _, name := range []string{sniListener, portListener} {
+	for _, name := range externalListeners {
 		if l := s.external(t, name); l.AcceptedBy != l.Proxies || len(l.Rejected) > 0 {
 			t.Errorf("listener %s, which is well: %+v", name, l)
 		}
@@ -433,7 +433,7 @@ func (s *shop) watchThroughProxies(t *testing.T, id int32) *connections {
 	t.Cleanup(stop)
 	c := &connections{shop: s}
 	for _, proxy := range s.proxies(t) {
-		for _, listener := range []string{sniListener, portListener} {
+		for _, listener := range externalListeners {
 			b := externalBrokerOf(s.external(t, listener), id)
 			port := int32(sniPort)
 			if listener == portListener {
