@@ -105,19 +105,51 @@ func (s *scope) serves(group string, listener v1beta1.Listener) bool {
 		(service.Spec.Type != corev1.ServiceTypeLoadBalancer || len(service.Status.LoadBalancer.Ingress) > 0)
 }
 
-// dnsNames are the host names for the Service of a fleet. A broker that moves to other proxies takes its name along when these serve
-// clients. Clients start from the first group that does.
+// takesOver tells whether a group of proxies has served for long enough that its load balancer knows one of them.
+func (s *scope) takesOver(group string, listener v1beta1.Listener) bool {
+	if !s.serves(group, listener) {
+		return false
+	}
+	left := objects.RegistrationSeconds * time.Second
+	for _, pod := range s.pods {
+		if slices.Contains(s.ready[group], pod.Name) {
+			left = min(left, readySince(pod).Add(objects.RegistrationSeconds*time.Second).Sub(s.now))
+		}
+	}
+	if left > 0 {
+		s.Again(left)
+	}
+	return left <= 0
+}
+
+// firstGroup is the group that clients start from: the first one that takes over. Until one does, a group that has left the spec keeps
+// the name.
+func (s *scope) firstGroup(listener v1beta1.Listener) string {
+	var groups []string
+	for _, fleet := range s.fleets {
+		if s.takesOver(fleet.Group, listener) {
+			return fleet.Group
+		}
+		groups = append(groups, fleet.Group)
+	}
+	all := slices.Concat(retiredGroups(s.kc, s.services()), groups)
+	if i := slices.IndexFunc(all, func(group string) bool { return s.serves(group, listener) }); i >= 0 {
+		return all[i]
+	}
+	return groups[0]
+}
+
+// dnsNames are the host names for the Service of a fleet. A broker that moves to other proxies takes its name along when these take over.
 func (s *scope) dnsNames(fleet ir.Fleet, listener v1beta1.Listener) []string {
 	groups := maps.Clone(s.groups)
 	for _, broker := range s.brokers {
-		for _, former := range broker.FormerProxies {
-			if !s.serves(groups[broker.ID], listener) && s.serves(former, listener) {
+		for _, former := range append([]string{""}, broker.FormerProxies...) { // the proxies without a group lead to all brokers
+			if !s.takesOver(groups[broker.ID], listener) && s.serves(former, listener) {
 				groups[broker.ID] = former
 			}
 		}
 	}
-	first := max(0, slices.IndexFunc(s.fleets, func(f objects.Builder) bool { return s.serves(f.Group, listener) }))
-	fleet.First = fleet.Group == s.fleets[first].Group
+	fleet.First = fleet.Group == s.firstGroup(listener)
 	return addresses.DNSNames(fleet, listener, s.former[listener.Name], groups)
 }
 

@@ -319,6 +319,34 @@ func TestProxiesDoNotStart(t *testing.T) {
 	}
 }
 
+// A load balancer takes a moment to learn of new proxies. Until then all names lead to the former ones, that for bootstrap too.
+func TestNamesWaitForTheLoadBalancer(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	names := func() string {
+		w.Helper()
+		return testenv.Get(w.World, "orders-external-public-a", &corev1.Service{}).Annotations["external-dns.alpha.kubernetes.io/hostname"]
+	}
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a", Replicas: new(int32(1))}}}
+	})
+	w.settle(orders)
+	w.setIngress(testenv.Get(w.World, "orders-external-public-a", &corev1.Service{}), "192.0.2.20")
+	w.playProxies()
+	proxy := testenv.Get(w.World, "orders-envoy-a-0", &corev1.Pod{})
+	proxy.Status.Conditions[0].LastTransitionTime = metav1.NewTime(w.Clock.Now())
+	w.Must(w.Client.Status().Update(w, proxy))
+	w.play(orders)
+	if got := names(); got != "" {
+		t.Errorf("the new proxy has just become ready, and its names are %q", got)
+	}
+	w.Clock.Step(31 * time.Second)
+	w.play(orders)
+	if got := names(); !strings.Contains(got, "bootstrap.") || !strings.Contains(got, "broker-101.") {
+		t.Errorf("half a minute later its names are %q", got)
+	}
+}
+
 // A cluster is made again from its manifest, without its first broker, and takes over the Service. The others keep their ports.
 func TestClusterIsMadeAgain(t *testing.T) {
 	w := newWorld(t)

@@ -21,9 +21,9 @@ import (
 // historyLimit is the number of old ReplicaSets to keep.
 const historyLimit = 2
 
-// registrationSeconds is how long a load balancer may take to send clients to a new proxy. An old proxy stops only after that, or
+// RegistrationSeconds is how long a load balancer may take to send clients to a new proxy. An old proxy stops only after that, or
 // a rollout would replace all proxies before the load balancer knows a new one.
-const registrationSeconds = 30
+const RegistrationSeconds = 30
 
 // DeploymentInput is what a Deployment needs besides the spec.
 type DeploymentInput struct {
@@ -48,7 +48,7 @@ func (b Builder) Deployment(in DeploymentInput) (*appsv1ac.DeploymentApplyConfig
 	}
 	deployment, err := b.mergeDeployment(appsv1ac.Deployment(b.Name(), b.Namespace).WithSpec(appsv1ac.DeploymentSpec().
 		WithRevisionHistoryLimit(historyLimit).
-		WithMinReadySeconds(max(registrationSeconds, *b.envoy.Drain.DeregistrationSeconds)).
+		WithMinReadySeconds(max(RegistrationSeconds, *b.envoy.Drain.DeregistrationSeconds)).
 		WithStrategy(oneMoreAtATime())))
 	if err != nil {
 		return nil, err
