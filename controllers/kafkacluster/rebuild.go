@@ -34,6 +34,7 @@ func (s *scope) rebuildNodes(ctx context.Context) error {
 	for _, m := range s.members {
 		if m.foreign != "" || s.whyPaused(m) != "" {
 			delete(s.memory.machineGoneSince, m.id) // nobody sees whether it comes back meanwhile
+			failures = append(failures, s.reportPausedRebuild(ctx, m))
 			continue
 		}
 		if err := s.rebuildNode(ctx, m); err != nil {
@@ -41,6 +42,15 @@ func (s *scope) rebuildNodes(ctx context.Context) error {
 		}
 	}
 	return errors.Join(failures...)
+}
+
+// reportPausedRebuild says so if only a pause keeps a node from getting blank volumes.
+func (s *scope) reportPausedRebuild(ctx context.Context, m *member) error {
+	lost, err := s.lostVolumes(ctx, m)
+	if paused := s.whyPaused(m); len(lost) > 0 && paused != "" {
+		s.wait(m, actionRebuild, codePaused, "the machine with its volumes is gone, and it is not rebuilt while %s", paused)
+	}
+	return err
 }
 
 func (s *scope) rebuildNode(ctx context.Context, m *member) error {
