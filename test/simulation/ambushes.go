@@ -17,9 +17,11 @@ import (
 
 const (
 	// mostAmbushes is how many there are in one run.
-	mostAmbushes = 10
-	// oneIn is how seldom a request of a new kind meets an ambush. Its second one meets one half as often, and so on.
-	oneIn = 3
+	mostAmbushes = 24
+	// oneIn is how seldom a request of a new kind meets an ambush. The more of them there are, the more seldom.
+	oneIn = 4
+	// common is how many requests of a kind make it one that no ambush waits for.
+	common = 25
 )
 
 // ambushes are the events that wait for a request.
@@ -68,7 +70,7 @@ func (r *run) sending(p *world.Program, what string) {
 	if len(r.waiting) > 0 {
 		r.spring(request)
 	}
-	if r.budget > 0 && r.chance.IntN(oneIn*(before.count+1)*(before.count+1)) == 0 {
+	if r.budget > 0 && before.count < common && r.chance.IntN(oneIn*(1+before.count/4)) == 0 {
 		r.budget--
 		r.ambush(p, request, latest(r.lastEvent, before.last.Add(time.Microsecond)))
 	}
@@ -106,9 +108,11 @@ func (r *run) ambush(p *world.Program, request string, since time.Time) {
 	}
 }
 
-// suddenKinds are what can change the facts under a program's feet within seconds.
-func suddenKinds() []kind {
-	return slices.DeleteFunc(slices.Concat(machines, processes, networks, people, edits), func(k kind) bool {
+// suddenKinds are some of what can change the facts under a program's feet within seconds: few in one run, so that they meet many requests.
+func suddenKinds(random *rand.Rand) []kind {
+	all := slices.DeleteFunc(slices.Concat(machines, processes, networks, people, edits), func(k kind) bool {
 		return !slices.Contains([]string{goesDown, isDrained, isKilled, seesNoChanges, crashes, staysAway, isDeleted, isCancelled, isAsItWas}, k.what)
 	})
+	random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	return all[:3]
 }

@@ -335,7 +335,7 @@ func (r *run) unnoticed(by time.Duration) bool {
 			return true
 		}
 	}
-	return false
+	return r.Now().Sub(r.Kafka.CrashedAt) < by // its next process may be starting already
 }
 
 // stops: nobody is stopped whose partitions or quorum cannot do without. Whoever was asked to stop does not count any more.

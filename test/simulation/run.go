@@ -135,7 +135,7 @@ func Random(seed uint64, brokers, events int, o Options) Result {
 	r := begin(beginning(seed, brokers, random), o)
 	kinds := taste(random, r.story)
 	if random.IntN(3) > 0 {
-		r.chance, r.budget, r.sudden = rand.New(rand.NewPCG(seed, 3)), mostAmbushes, suddenKinds()
+		r.chance, r.budget, r.sudden = rand.New(rand.NewPCG(seed, 3)), mostAmbushes, suddenKinds(random)
 	}
 	r.lastEvent = r.ready
 	at := time.Duration(0)

@@ -1,8 +1,6 @@
-# The machine of a broker and a controller is drained. Its controller goes first, and nobody else may be evicted in its place.
+# The machine of a controller and a broker is drained, one after the other. Until they are back, nobody else may be evicted.
 events:
 - {at: 0s, what: is cordoned, name: a1, for: 30s}
-- {at: 3s, what: is evicted, kind: Pod, name: orders-1}
-- {at: 3s, what: is evicted, kind: Pod, name: orders-101}
 - {at: 4s, what: is evicted, kind: Pod, name: orders-0}
 - {at: 25s, what: is evicted, kind: Pod, name: orders-100}
 - {at: 26s, what: is evicted, kind: Pod, name: orders-1}

@@ -33,6 +33,8 @@ type Kafka struct {
 	RefusedVoters int
 	// Leader is the active controller, -1 without one.
 	Leader int32
+	// CrashedAt is when a process that answered last ended by itself.
+	CrashedAt time.Time
 	// Stray is called for a broker that runs, knows none of the controllers that do, and needs a new leader.
 	Stray func(id int32)
 	// Moving is called before Cruise Control gives a partition other replicas, and Assigning before a program does.
@@ -100,8 +102,8 @@ type Partition struct {
 	// last is who led before nobody did. It leads again if nobody is eligible either.
 	last   int32
 	MinISR int
-	// Created is when Kafka made it.
-	Created time.Time
+	// Created is when Kafka made it, and Reassigned when its last reassignment ended.
+	Created, Reassigned time.Time
 	// Lost partitions have no data any more.
 	Lost bool
 	// before and target are of a reassignment; target is nil without one.
@@ -502,7 +504,7 @@ func (k *Kafka) finish(p *Partition) {
 			k.drop(id, p.partitionName)
 		}
 	}
-	p.Replicas, p.before, p.target = p.target, nil, nil
+	p.Replicas, p.before, p.target, p.Reassigned = p.target, nil, nil, k.Now()
 	p.setISR(isr)
 	k.lead(p)
 }

@@ -476,6 +476,9 @@ func (n *Node) StartForEver() {
 }
 
 func (n *Node) crash(why string) {
+	if n.Runs() {
+		n.CrashedAt = n.Now()
+	}
 	if n.alive {
 		n.end()
 		n.pod.crashed(why)
