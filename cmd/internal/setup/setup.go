@@ -142,6 +142,7 @@ func controllerManager(name string, o Options, byObject map[client.Object]cache.
 		LeaderElectionID:              name + ".koperator.dev",
 		LeaderElectionNamespace:       o.LeaseNamespace,
 		LeaderElectionReleaseOnCancel: true,
+		LeaseDuration:                 ptr.To(leaseDuration),
 		Cache:                         cacheOptions(o.NamespaceList(), byObject),
 		// Secrets are read one by one where they are needed: a list or a watch would need the right to read all of them.
 		Client:     client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
@@ -149,6 +150,11 @@ func controllerManager(name string, o Options, byObject map[client.Object]cache.
 	})
 	if err != nil {
 		return nil, fmt.Errorf("making the manager: %w", err)
+	}
+	if o.LeaderElect {
+		if err := mgr.Add(manager.RunnableFunc(endAfterStandstill)); err != nil {
+			return nil, fmt.Errorf("watching for a standstill: %w", err)
+		}
 	}
 	if err := mgr.AddHealthzCheck("healthz", healthz.Ping); err != nil {
 		return nil, fmt.Errorf("adding the health check: %w", err)
