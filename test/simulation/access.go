@@ -89,7 +89,7 @@ func (r *run) usersChange(c apiserver.Change) {
 
 // secretChanges: Secrets of others stay as they are, and those of users never get a password that Kafka does not know.
 func (r *run) secretChanges(c apiserver.Change, secret *corev1.Secret) {
-	if c.Old == nil && c.Actor == "a person" {
+	if c.Old == nil && c.Actor == "a person" && secret.Name != authorityName {
 		r.foreign[secret.UID] = true
 	}
 	if c.Actor != world.BrokerManager {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -216,11 +217,22 @@ func (r *run) deletes(actor string, obj client.Object) {
 		r.needsGrant(pod)
 		r.stops(actor, pod, kafkaNotices+r.Programs[0].HeldUpSinceLook())
 	case "eviction":
-		r.stops(actor, pod, kubernetesNotices)
+		if r.areBudgetsKept() {
+			r.stops(actor, pod, kubernetesNotices)
+		}
 	default:
 		return
 	}
 	r.stopped[r.Kafka.Nodes[idOf(pod)]] = true
+}
+
+// areBudgetsKept is false while broker-manager could not yet make a deleted budget again, or correct what its predecessor has written late.
+func (r *run) areBudgetsKept() bool {
+	isGone := func(name string) bool {
+		return r.API.KindOf(&policyv1.PodDisruptionBudget{}).Get(world.Key(clusterName+name)) == nil
+	}
+	isOpen := isGone("-brokers") || isGone("-controllers") || r.Now().Sub(r.Programs[0].ThawedAt) < time.Minute
+	return !isOpen || r.Programs[0].CalmFor() > time.Minute
 }
 
 // wasStopped tells whether the spec wants all nodes to stop, or did so when a pass may have begun that is still on its way.

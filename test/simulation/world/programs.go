@@ -47,6 +47,8 @@ type Program struct {
 	Reconciles int
 	// MostWrong is how wrong the times can be that it has written down: clocks are wrong, and requests are held up.
 	MostWrong time.Duration
+	// ThawedAt is when a process of it that stood still last went on.
+	ThawedAt time.Time
 
 	caches      map[client.Object]cache.ByObject
 	controllers func(*life) []pass.Controller
@@ -527,6 +529,7 @@ func (l *life) fail(ctx context.Context, how Failure, what string, request func(
 		l.replace(l.Between(15*time.Second, 18*time.Second))
 		l.After(l.frozen.Sub(l.Now())+100*time.Millisecond, l.die)
 		l.holdUp(ctx, what, l.frozen.Sub(l.Now()))
+		l.ThawedAt = l.Now()
 		return request()
 	case IsSlow:
 		l.holdUp(ctx, what, l.Between(time.Second, 25*time.Second))
