@@ -226,11 +226,23 @@ func (r *run) saveData() {
 		case strings.Contains(b.Message, "bring it back first") && !isHopeless:
 		case strings.Contains(b.Message, "Bring it back") && isHopeless:
 			r.deleteClaims(*b.Node)
+		case strings.Contains(b.Message, "add the node to the spec again"):
+			r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.ids", append(slices.Clone(kc.Spec.NodeGroups[1].IDs), *b.Node))}})
 		case strings.Contains(b.Message, "delete the Pod"):
 			r.deletePod(*b.Node)
 		case hasLostTheLastCopy(kc, *b.Node):
 			_ = r.As("a person").Delete(background, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: cluster.PodName(clusterName, *b.Node)}})
 		}
+	}
+}
+
+// giveUpLostTopics deletes topics with a partition that has ended with its machine, if the status says that a removal waits for it.
+func (r *run) giveUpLostTopics() {
+	if r.cluster() == nil || !strings.Contains(fmt.Sprint(r.cluster().Status.Conditions), "or delete the topic") {
+		return
+	}
+	if i := slices.IndexFunc(r.Kafka.Partitions, func(p *world.Partition) bool { return p.Lost && p.Leader < 0 }); i >= 0 {
+		r.Kafka.DeleteTopic(r.Kafka.Partitions[i].Topic)
 	}
 }
 
@@ -338,6 +350,7 @@ func (r *run) lookAfter() {
 	r.useEmptiedBrokers()
 	r.restoreAuthority()
 	r.saveData()
+	r.giveUpLostTopics()
 	r.killInPlace()
 	r.endStarts()
 	r.freeDisks()

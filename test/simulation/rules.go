@@ -76,6 +76,8 @@ type occasion struct {
 	addresses  string
 	// intent is what the Pod is made from.
 	intent string
+	// isReplaced: its restart has begun while the cluster was not paused.
+	isReplaced bool
 }
 
 // breaks ends the run, unless the fault is known.
@@ -139,7 +141,7 @@ func (r *run) changes(c apiserver.Change) {
 		_ = r.Programs[0].Sees(key, seen) // it may not know of the last edit yet
 		last := r.last[idOf(pod)]
 		r.made[pod.UID] = r.occasionOf(pod, seen)
-		if seen.Spec.Paused && last.cluster == seen.UID && last.intent != r.made[pod.UID].intent {
+		if seen.Spec.Paused && !last.isReplaced && last.cluster == seen.UID && last.intent != r.made[pod.UID].intent {
 			r.breaks("a paused node stays as it is", "the next Pod of node %d is another one", idOf(pod))
 		}
 	}
@@ -178,7 +180,7 @@ func (r *run) occasionOf(pod *corev1.Pod, kc *v1beta1.KafkaCluster) occasion {
 	if last := r.last[id]; last.intent == intent && last.cluster == kc.UID { // the generations of another one say nothing
 		generation = last.generation
 	}
-	r.last[id] = occasion{kc.UID, generation, r.addressesOf(pod), intent}
+	r.last[id] = occasion{kc.UID, generation, r.addressesOf(pod), intent, false}
 	return r.last[id]
 }
 
@@ -213,6 +215,9 @@ func (r *run) deletes(actor string, obj client.Object) {
 	}
 	switch actor {
 	case world.BrokerManager:
+		last := r.last[idOf(pod)]
+		last.isReplaced = !r.cluster().Spec.Paused
+		r.last[idOf(pod)] = last
 		r.needsReason(pod)
 		r.needsGrant(pod)
 		r.stops(actor, pod, kafkaNotices+r.Programs[0].HeldUpSinceLook())
