@@ -267,11 +267,11 @@ else
 endif
 
 # The parts of test-full. Each takes less than an hour and runs alone.
-PARTS := unit race security kafka cert-manager orders topics outside rotation cruise-control monitoring alerts lifecycle brake model fleet migration mishaps chaos quick-start helm upgrade
+PARTS := unit race security kafka cert-manager orders topics outside addresses rotation cruise-control reboots monitoring alerts lifecycle brake model fleet migration mishaps chaos quick-start helm upgrade
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
 
 .PHONY: test-full
-test-full: ## The long tests. PART=unit, race, security, kafka, cert-manager, orders, topics, outside, rotation, cruise-control, monitoring, alerts, lifecycle, brake, model, fleet, migration, mishaps, chaos, quick-start, helm or upgrade runs one part.
+test-full: ## The long tests. PART=unit, race, security, kafka, cert-manager, orders, topics, outside, addresses, rotation, cruise-control, reboots, monitoring, alerts, lifecycle, brake, model, fleet, migration, mishaps, chaos, quick-start, helm or upgrade runs one part.
 	@for part in $(or $(PART),$(PARTS)); do $(MAKE) --no-print-directory full-$$part; done
 
 .PHONY: $(addprefix full-,$(PARTS))
@@ -303,10 +303,14 @@ full-topics: kubectl-koperator # A thousand of them, without Kafka, and without 
 	$(call full_e2e,TestTopicsInFull)
 full-outside:
 	$(call full_e2e,TestExternalAccess)
+full-addresses: # Domains, host names, ports and groups of proxies change, with a client at every broker.
+	$(call full_e2e,TestAddressesChange)
 full-rotation: # All certificates and the CA are replaced, under clients of every kind.
 	$(call full_e2e,TestRotation)
 full-cruise-control:
 	$(call full_e2e,TestCruiseControlIsInterrupted)
+full-reboots: # A machine is rebooted during an operation of each type.
+	$(call full_e2e,TestReboots)
 full-monitoring: # Every panel and every rule has data in a real Prometheus.
 	$(call full_e2e,TestMonitoring)
 full-alerts: # A million payloads that a fuzzer makes up, and alerts of a real Prometheus that change a cluster in Git.

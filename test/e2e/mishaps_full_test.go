@@ -34,12 +34,32 @@ func TestMishaps(t *testing.T) {
 	kc := oldVersion(newCluster("veteran", newNamespace(t), []int32{0}, ordersBrokers))
 	kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "128Mi"), volume(extraVolume, "128Mi")}
 	kc.Spec.NodeGroups[1].MetadataVolume = dataVolume
+	kc.Spec.MetadataVersion = "4.1"
 	v := &veteran{startBusy(t, kc, 12, 1)}
+	if level := metadataVersion(t, v.dial(t)); level != kafka.MetadataVersionOf("4.1") {
+		t.Errorf("metadata.version is %d, and the cluster was created with spec.metadataVersion 4.1", level)
+	}
 	v.tell(t,
 		story{"UpgradeIsInterrupted", v.upgradeIsInterrupted},
 		story{"ClusterIsCreatedAgain", v.clusterIsCreatedAgain},
 		story{"EverythingIsDeletedOnce", v.everythingIsDeletedOnce},
 	)
+	t.Run("NamespaceIsDeleted", v.namespaceIsDeleted)
+}
+
+// Kubernetes stops all Pods at once, and takes Koperator's right to Secrets away. No finalizer keeps the namespace.
+func (v *veteran) namespaceIsDeleted(t *testing.T) {
+	namespace := &corev1.Namespace{}
+	namespace.Name = v.namespace
+	if err := kube.Delete(t.Context(), namespace); err != nil {
+		t.Fatal(err)
+	}
+	// A broker without controllers takes five minutes to stop.
+	took := waitFor(t, 8*time.Minute, "the namespace to be gone", func(ctx context.Context) (string, bool) {
+		err := kube.Get(ctx, client.ObjectKeyFromObject(namespace), namespace)
+		return fmt.Sprint(namespace.Status.Phase, err), apierrors.IsNotFound(err)
+	})
+	t.Logf("the namespace was gone after %s", seconds(took))
 }
 
 // Kafka is upgraded, and broker-manager dies when half of the nodes have the new version. Each node restarts once all the same.
