@@ -367,3 +367,10 @@ func unproven(f Facts, step Step) error {
 	}
 	return nil
 }
+
+// Only a broker that drains gets an operation of Cruise Control.
+func TestBrokerWithoutVolumesStillDrains(t *testing.T) {
+	if step := Next(Facts{ID: 103, Broker: true, KafkaKnown: true, Registered: true, Fenced: true, Replicas: 2}); step.Removing() {
+		t.Errorf("it has replicas, and counts as empty: %+v", step)
+	}
+}

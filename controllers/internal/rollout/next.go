@@ -212,7 +212,7 @@ type check func(*planner, *state) (code, message string)
 var (
 	checks = []check{
 		isStopping, isHeld, isStarting, isKafkaUnreachable, hasNoQuorumLeader, isAddressPending, getsFailedChange, isOtherOnTheWay,
-		isOtherCatchingUp, isOtherUnreached, losesQuorumMajority, comesAfterControllers, harmsPartition, isAnotherChosen,
+		isOtherCatchingUp, isControllerNew, isOtherUnreached, losesQuorumMajority, comesAfterControllers, harmsPartition, isAnotherChosen,
 	}
 	// A broker that hangs serves nobody, so that its restart harms nobody. Others would wait for it.
 	checksOfHanging = []check{isHeld, hasNoQuorumLeader, isAnotherChosen, isRestartTried, takesMajority}
@@ -361,6 +361,13 @@ func isOtherUnreached(p *planner, c *state) (code, message string) {
 		}
 	}
 	return "", ""
+}
+
+func isControllerNew(p *planner, c *state) (code, message string) {
+	if !p.IsControllerNew || c.Controller {
+		return "", ""
+	}
+	return WaitRestartInProgress, "the only controller has just started, and does not know yet which brokers reach it"
 }
 
 func isAnotherChosen(p *planner, _ *state) (code, message string) {

@@ -412,6 +412,15 @@ func TestBrokersOfOneRackStopTogether(t *testing.T) {
 	}
 }
 
+// A broker that does not find a new controller is fenced at the end of its session. If another one had stopped meanwhile, two would be away.
+func TestBrokersWaitForANewController(t *testing.T) {
+	facts := inRacks(9, 3)
+	facts.IsControllerNew = true
+	if plan := Next(facts); len(plan.Restart) > 0 || len(plan.Waits) != 9 {
+		t.Errorf("got %+v", plan)
+	}
+}
+
 func TestFirstBrokerGoesAlone(t *testing.T) {
 	facts := inRacks(9, 3)
 	if plan := Next(facts); len(plan.Restart) != 1 {
