@@ -83,16 +83,18 @@ func (v *veteran) upgradeIsInterrupted(t *testing.T) {
 	if down, _, _, _ := watch.story(); !slices.Equal(slices.Sorted(slices.Values(down)), []int32{0, 100, 101, 102}) {
 		t.Errorf("nodes went down in the order %v; wanted each of them once", down)
 	}
-	if level := metadataVersion(t, cu.kafka); level != kafka.MetadataVersionOf("4.2") {
-		t.Errorf("metadata.version is %d, and spec.metadataVersion holds it at 4.2", level)
+	isAt := func(release string) look {
+		return func(context.Context) (string, bool) {
+			level := metadataVersion(t, cu.kafka)
+			return fmt.Sprint(level), level == kafka.MetadataVersionOf(release)
+		}
 	}
+	waitFor(t, time.Minute, "metadata.version to be that of the spec", isAt("4.2"))
+	holds(t, 10*time.Second, "that the spec holds it back", isAt("4.2"))
 
 	before := v.lives(t)
 	v.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersion = "" })
-	waitFor(t, time.Minute, "metadata.version to be that of Kafka 4.3", func(context.Context) (string, bool) {
-		level := metadataVersion(t, cu.kafka)
-		return fmt.Sprint(level), level == kafka.MetadataVersionOf("4.3")
-	})
+	waitFor(t, time.Minute, "metadata.version to be that of Kafka 4.3", isAt("4.3"))
 	v.requireSameLives(t, before)
 	cu.leave(t)
 }
@@ -121,6 +123,7 @@ func (v *veteran) everythingIsDeletedOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		switch obj.(type) {
+		case *coordinationv1.Lease: // it comes back with the next disruption
 		case *corev1.Secret: // Koperator looks for those of nodes that run every ten minutes
 		case *corev1.Pod:
 			v.waitBack(t, obj, 3*time.Minute)
@@ -133,7 +136,9 @@ func (v *veteran) everythingIsDeletedOnce(t *testing.T) {
 	t.Logf("%d objects were deleted; the longest wait of a record was %s", len(objects), seconds(cu.takeWorst(t)))
 	cu.leave(t)
 	for _, obj := range objects {
-		v.waitBack(t, obj, 12*time.Minute)
+		if _, isLease := obj.(*coordinationv1.Lease); !isLease {
+			v.waitBack(t, obj, 12*time.Minute)
+		}
 	}
 }
 

@@ -369,6 +369,9 @@ func (r *run) stops(actor string, pod *corev1.Pod, notices time.Duration) {
 	if !r.Kafka.Serves(n.ID) {
 		return // whoever is fenced serves nobody
 	}
+	if r.Now().Sub(n.CaughtUpAt) < 100*time.Millisecond+r.Programs[0].HeldUpSinceLook() {
+		return // it was out of sync at the last look
+	}
 	for _, p := range r.Kafka.Partitions {
 		if !slices.Contains(p.ISR, n.ID) || len(p.Replicas) <= p.MinISR || !n.IsBroker() {
 			continue
@@ -411,8 +414,14 @@ func (r *run) moves(p *world.Partition, target []int32) {
 			r.After(45*time.Second, func() { r.hasStopped(op, how) })
 			continue
 		}
-		r.breaks(staysOnBroker, "%s", how)
+		if !slices.ContainsFunc(r.operations(), isStopping) { // which Cruise Control can ignore before it has begun
+			r.breaks(staysOnBroker, "%s", how)
+		}
 	}
+}
+
+func isStopping(op *v1beta1.CruiseControlOperation) bool {
+	return op.Status.Phase == v1beta1.OperationStopping
 }
 
 const staysOnBroker = "nothing moves off a broker that is merely down"

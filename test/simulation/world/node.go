@@ -20,6 +20,9 @@ type Node struct {
 	*Kafka
 	ID int32
 
+	// CaughtUpAt is when a replica of it last got in sync.
+	CaughtUpAt time.Time
+
 	pod                *kubeletPod
 	controller, broker bool
 	// alive until it ends; open while its port answers; stopping during a controlled shutdown.
@@ -367,6 +370,7 @@ func (n *Node) inSync(behind []*Partition) {
 			late = append(late, p)
 		default:
 			p.setISR(append(slices.Clone(p.ISR), n.ID))
+			n.CaughtUpAt = n.Now()
 		}
 	}
 	if len(late) > 0 {
