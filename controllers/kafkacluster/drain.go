@@ -55,13 +55,13 @@ func (s *scope) releasable() []int32 {
 }
 
 // stillReleasable looks at the Pods once more before another node is let go, as a restart does: no budget stands between the label and
-// the eviction. Those whose turn is over lose their labels first, or one of them could be evicted after the look.
+// the eviction. First those whose turn is over lose their labels and the budgets are closed, or somebody else could be evicted after the look.
 func (s *scope) stillReleasable(ctx context.Context, ids []int32) ([]int32, error) {
 	labelled := slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return s.member(id).pod.Labels[v1beta1.LabelReleased] == "" })
 	if len(labelled) == len(ids) {
 		return ids, nil
 	}
-	if err := s.letGo(ctx, labelled); err != nil {
+	if err := s.allowEvictions(ctx, labelled, 0, 0); err != nil {
 		return labelled, err
 	}
 	if fresh, err := s.podsAreAsSeen(ctx); err != nil || !fresh {

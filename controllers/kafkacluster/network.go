@@ -69,6 +69,9 @@ func (s *scope) closeBudgets(ctx context.Context) error { return s.allowEviction
 // allowEvictions takes the nodes that are released out of their budgets, and lets so many of the others go.
 func (s *scope) allowEvictions(ctx context.Context, released []int32, brokers, controllers int) error {
 	failures := []error{s.letGo(ctx, released)}
+	if failures[0] != nil {
+		brokers, controllers = 0, 0 // somebody may still have the label
+	}
 	for _, budget := range []struct {
 		wanted runtime.ApplyConfiguration
 		name   string
