@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
@@ -20,10 +22,27 @@ func (p *planner) removeVolumes() {
 			targets = append(targets, t)
 		}
 	}
+	p.joinRemovals(targets)
 	p.fulfil(wish{
 		kind: v1beta1.RemoveDisks, targets: targets, why: "removed from the spec",
 		automatic: p.automation().RemoveDisks, field: "removeDisks", isRepeated: true,
 	})
+}
+
+// joinRemovals withdraws an operation when another volume of one of its brokers leaves. The next one is for both: each of two would move
+// replicas to the volume that the other one empties.
+func (p *planner) joinRemovals(targets []target) {
+	for _, t := range targets {
+		if p.last(v1beta1.RemoveDisks, t) != nil || p.covering(v1beta1.RemoveDisks, t) != nil {
+			continue
+		}
+		for _, op := range p.operations {
+			isForBroker := slices.ContainsFunc(op.targets, func(other target) bool { return other.broker == t.broker })
+			if op.ours && op.isLive() && op.Spec.Type == v1beta1.RemoveDisks && isForBroker {
+				p.withdraw(op, "removed from the spec, too: "+named([]target{t}))
+			}
+		}
+	}
 }
 
 // dirOf is the log directory of a volume, nil if the broker does not have it; known if the broker has answered.

@@ -115,7 +115,7 @@ func (r *run) secretChanges(c apiserver.Change, secret *corev1.Secret) {
 // serves: whoever has a KafkaUser gets in, and can do what it says, and nothing else.
 func (r *run) serves() {
 	kc, brokers := r.cluster(), r.Kafka.Serving()
-	if kc == nil || len(brokers) == 0 || r.Kafka.Leader < 0 || !r.Programs[0].Runs() {
+	if kc == nil || len(brokers) == 0 || r.Kafka.Leader < 0 || !r.Programs[0].Runs() || r.lacksAuthority() {
 		clear(r.wrong) // nobody could do anything about it
 		return
 	}

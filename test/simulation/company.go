@@ -121,7 +121,7 @@ func (r *run) whyOld(kc *v1beta1.KafkaCluster) string {
 // listener goes on with one that has expired.
 func (r *run) isTrusted(kc *v1beta1.KafkaCluster) {
 	why := r.whyOld(kc)
-	if r.lasts(why != "" && !r.lacksAuthority(), "certificate of the company", later) {
+	if r.lasts(why != "", "certificate of the company", later) {
 		r.breaks("listeners show the certificate that they are given", "%s", why)
 	}
 	l := certified(kc)

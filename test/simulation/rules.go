@@ -237,7 +237,9 @@ func (r *run) areBudgetsKept() bool {
 		return r.API.KindOf(&policyv1.PodDisruptionBudget{}).Get(world.Key(clusterName+name)) == nil
 	}
 	isOpen := isGone("-brokers") || isGone("-controllers") || r.Now().Sub(r.Programs[0].ThawedAt) < time.Minute
-	return !isOpen || r.Programs[0].CalmFor() > time.Minute
+	// Kubernetes counts a broker that catches up as available. Only broker-manager knows better.
+	isBlind := len(r.Kafka.Serving()) == len(cluster.Brokers(r.wanted())) && r.Programs[0].CalmFor() < time.Second
+	return !isBlind && (!isOpen || r.Programs[0].CalmFor() > time.Minute)
 }
 
 // wasStopped tells whether the spec wants all nodes to stop, or did so when a pass may have begun that is still on its way.
@@ -616,7 +618,7 @@ func (r *run) repairs() {
 		r.starts(obj.(*corev1.Pod))
 	}
 	for _, n := range cluster.Nodes(kc) {
-		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || waitsFor(kc, n.ID, "Paused") || waitsFor(kc, n.ID, "ExternalAddress") && hasNoProxies(kc) {
+		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostService && hasNoProxies(kc) {
 			delete(r.missing, n.ID)
 			continue
 		}

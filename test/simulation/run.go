@@ -269,6 +269,8 @@ func (r *run) settle(halfMinutes int) {
 		}
 		good = 0
 		switch {
+		case r.hasLostQuorum():
+			return
 		case r.Now().Sub(began) < time.Hour:
 		case !corrected && r.isExplained() && r.takeBack():
 			began, corrected = r.Now(), true

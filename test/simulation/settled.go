@@ -33,6 +33,17 @@ func (r *run) unsettled() string {
 	return ""
 }
 
+// hasLostQuorum tells whether people and lost machines have destroyed the disks of half of the voters. Nobody can repair that.
+func (r *run) hasLostQuorum() bool {
+	lost := 0
+	for _, voter := range r.Kafka.Voters {
+		if !r.Kubernetes.HasDisk(voter) && len(r.givenUp) > 0 {
+			lost++
+		}
+	}
+	return lost > 0 && 2*lost >= len(r.Kafka.Voters)
+}
+
 func (r *run) notReady(kc *v1beta1.KafkaCluster) string {
 	ready := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionReady)
 	switch {

@@ -605,6 +605,11 @@ func (k *Kubernetes) Disks() []*Disk {
 	return all
 }
 
+// HasDisk tells whether the disk exists that a controller votes with.
+func (k *Kubernetes) HasDisk(voter Voter) bool {
+	return slices.ContainsFunc(k.Disks(), func(d *Disk) bool { return d.directory == voter.Directory })
+}
+
 // DisksOf are the local volumes of a machine.
 func (k *Kubernetes) DisksOf(m *Machine) []*Disk {
 	return slices.DeleteFunc(k.Disks(), func(d *Disk) bool { return d.machine != m })
