@@ -185,28 +185,37 @@ func (r *run) occasionOf(pod *corev1.Pod, kc *v1beta1.KafkaCluster) occasion {
 }
 
 func (r *run) deletes(actor string, obj client.Object) {
-	if claim, ok := obj.(*corev1.PersistentVolumeClaim); ok {
-		r.deletesClaim(actor, claim)
+	switch o := obj.(type) {
+	case *corev1.PersistentVolumeClaim:
+		r.deletesClaim(actor, o)
+	case *corev1.Secret:
+		if o.Name == authorityName {
+			r.backup = o
+		}
+	case *corev1.ConfigMap:
+		if actor == "a person" && r.cluster() != nil && hasLostTheLastCopy(r.cluster(), idOf(o)) {
+			r.givenUp[asBroker(o)] = true
+		}
+	case *corev1.Service:
+		r.deletesService(actor, o)
+	case *corev1.Pod:
+		if r.cluster() != nil && !r.wasStopped() {
+			r.deletesPod(actor, o)
+		}
 	}
-	if _, ok := obj.(*corev1.Service); ok && actor != world.EnvoyManager {
-		r.hasLostService = true
-	}
-	if secret, ok := obj.(*corev1.Secret); ok && secret.Name == authorityName {
-		r.backup = secret
-	}
-	if config, ok := obj.(*corev1.ConfigMap); ok && actor == "a person" && r.cluster() != nil && hasLostTheLastCopy(r.cluster(), idOf(config)) {
-		r.givenUp[asBroker(config)] = true
-	}
-	if service, ok := obj.(*corev1.Service); ok && (actor == "a person" || !r.hasListener(service)) {
+}
+
+func (r *run) deletesService(actor string, service *corev1.Service) {
+	r.hasLostService = r.hasLostService || actor != world.EnvoyManager
+	if actor == "a person" || !r.hasListener(service) {
 		for _, address := range r.Kubernetes.Addresses(service.UID) {
 			r.closed[address] = true
 		}
 		clear(r.told) // a Service remembers the former addresses
 	}
-	pod, ok := obj.(*corev1.Pod)
-	if !ok || r.cluster() == nil || r.wasStopped() {
-		return
-	}
+}
+
+func (r *run) deletesPod(actor string, pod *corev1.Pod) {
 	if actor == world.BrokerManager || actor == "eviction" && r.couldKeep(pod) {
 		r.answersFor(pod)
 	}

@@ -17,7 +17,7 @@ const leaseDuration = 15 * time.Second
 func endAfterStandstill(ctx context.Context) error {
 	if lasted := awaitStandstill(ctx, clock.RealClock{}); lasted > 0 {
 		ctrl.Log.Info("ending at once: this process has stood still, and may not be the leader any more", "for", lasted)
-		os.Exit(1)
+		os.Exit(1) //nolint:forbidigo // an error would let passes end in peace
 	}
 	return nil
 }

@@ -47,6 +47,9 @@ func (m *machine) awaitsBroker() bool {
 	for _, id := range slices.Sorted(maps.Keys(m.Away)) {
 		switch {
 		case !m.isExpected(id):
+		case m.hasReplicas(id) && m.Kafka != nil && m.Kafka.Serves(id):
+			m.wait(whileBusy, "waiting until broker %d has run for some minutes: it has gone down again and again since %s", id, clock(m.Away[id]))
+			return true
 		case m.hasReplicas(id):
 			m.wait(whileBusy, "waiting for broker %d, which has been down since %s: Cruise Control would move all its data to others", id, clock(m.Away[id]))
 			return true
