@@ -1,6 +1,7 @@
 package cruisecontrol
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -66,7 +67,7 @@ func (o *operation) replicationFactors() (map[string]int, error) {
 	}
 	racks := map[string]bool{}
 	for _, b := range o.p.metadata.Brokers {
-		racks[b.Rack] = true
+		racks[cmp.Or(b.Rack, b.Host)] = true // without a rack, the host is one
 	}
 	for _, partition := range o.p.metadata.Partitions {
 		if len(partition.Replicas) == wanted[partition.Topic] {

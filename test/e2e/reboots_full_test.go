@@ -14,6 +14,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -118,7 +119,9 @@ func (d *depot) partitionsOn(t *testing.T, id int32) map[string]bool {
 func (r *reboot) start(t *testing.T, spec v1beta1.CruiseControlOperationSpec) {
 	t.Helper()
 	spec.ClusterRef.Name, spec.Approval = r.name, v1beta1.ApprovalManual
-	spec.OperationPace = r.mustGet(t).Spec.CruiseControl.Automation.OperationPace
+	if !slices.Contains([]v1beta1.OperationType{v1beta1.RemoveDisks, v1beta1.RebalanceDisks, v1beta1.DemoteBrokers}, spec.Type) {
+		spec.ReplicationThrottle = new(resource.MustParse(throttle))
+	}
 	r.op = &v1beta1.CruiseControlOperation{Spec: spec}
 	r.op.GenerateName, r.op.Namespace = "beside-a-reboot-", r.namespace
 	if err := kube.Create(t.Context(), r.op); err != nil {
@@ -160,6 +163,9 @@ func (r *reboot) allow(t *testing.T, report string) {
 	config := &corev1.ConfigMap{}
 	if err := kube.Get(t.Context(), client.ObjectKey{Namespace: r.namespace, Name: report}, config); err != nil {
 		t.Fatal(err)
+	}
+	if len(config.BinaryData) == 0 {
+		return // replicas only move between volumes
 	}
 	var plan map[string][]struct {
 		Partition int32   `json:"p"`
