@@ -22,7 +22,7 @@ func TestTwoBrokersAreStopped(t *testing.T) {
 		"at once":             func(*run) bool { return true },
 		"after the first one": func(r *run) bool { return !r.Kafka.Nodes[firstBroker].Runs() },
 	} {
-		r := begin(Story{Seed: 1, Brokers: 3}, Options{Ignore: []string{"nobody is restarted without a reason"}})
+		r := begin(Story{Seed: 1, Brokers: 3}, Options{Ignore: []string{"nobody is restarted without a reason", oneAtATime}})
 		for id := range int32(2) {
 			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: cluster.PodName(clusterName, firstBroker+id)}}
 			must(r.As(world.BrokerManager).Delete(background, pod))
