@@ -17,6 +17,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/pods"
 )
 
 // patience is how long a rollout waits for envoy-manager to process a new spec, and for the proxies to know the new address
@@ -146,7 +147,7 @@ func (s *scope) whyUnreached(m *member) string {
 		return ""
 	case m.state.Reason == nodestate.ReasonContainer:
 		return m.state.Message // no Service leads to such a Pod, and the others may get the same container
-	case !nodestate.IsReady(m.pod) || s.now.Sub(readySince(m.pod)) > patience:
+	case !nodestate.IsReady(m.pod) || s.now.Sub(pods.ReadySince(m.pod)) > patience:
 		return ""
 	}
 	for _, l := range s.cluster.Spec.Listeners {
@@ -200,16 +201,6 @@ func externalListener(kc *v1beta1.KafkaCluster, name string) *v1beta1.ExternalLi
 		}
 	}
 	return nil
-}
-
-// readySince is when the Pod became ready, according to its condition, which also survives a restart of this program.
-func readySince(pod *corev1.Pod) time.Time {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodReady {
-			return condition.LastTransitionTime.Time
-		}
-	}
-	return time.Time{}
 }
 
 // externalAccess is the condition of envoy-manager, or an unknown one if there is none yet. It is nil if there is no

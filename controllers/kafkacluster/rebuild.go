@@ -46,8 +46,12 @@ func (s *scope) rebuildNodes(ctx context.Context) error {
 
 // reportPausedRebuild says so if only a pause keeps a node from getting blank volumes.
 func (s *scope) reportPausedRebuild(ctx context.Context, m *member) error {
+	paused := s.whyPaused(m)
+	if paused == "" {
+		return nil
+	}
 	lost, err := s.lostVolumes(ctx, m)
-	if paused := s.whyPaused(m); len(lost) > 0 && paused != "" {
+	if len(lost) > 0 {
 		s.wait(m, actionRebuild, codePaused, "the machine with its volumes is gone, and it is not rebuilt while %s", paused)
 	}
 	return err

@@ -19,6 +19,7 @@ import (
 	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/pods"
 )
 
 // Clients learn a new address of a broker only after the broker has restarted. This file decides what they can use until then. All
@@ -113,7 +114,7 @@ func (s *scope) takesOver(group string, listener v1beta1.Listener) bool {
 	left := objects.RegistrationSeconds * time.Second
 	for _, pod := range s.pods {
 		if slices.Contains(s.ready[group], pod.Name) {
-			left = min(left, readySince(pod).Add(objects.RegistrationSeconds*time.Second).Sub(s.now))
+			left = min(left, pods.ReadySince(pod).Add(objects.RegistrationSeconds*time.Second).Sub(s.now))
 		}
 	}
 	if left > 0 {
@@ -144,7 +145,7 @@ func (s *scope) dnsNames(fleet ir.Fleet, listener v1beta1.Listener) []string {
 	groups := maps.Clone(s.groups)
 	for _, broker := range s.brokers {
 		for _, former := range append([]string{""}, broker.FormerProxies...) { // the proxies without a group lead to all brokers
-			if !s.takesOver(groups[broker.ID], listener) && s.serves(former, listener) {
+			if group := groups[broker.ID]; group != former && s.serves(former, listener) && !s.takesOver(group, listener) {
 				groups[broker.ID] = former
 			}
 		}

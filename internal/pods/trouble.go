@@ -1,4 +1,4 @@
-// Package pods tells people why a Pod does not run, which Kubernetes spreads over several places of its status.
+// Package pods reads the status of a Pod: since when it is ready, or why it does not run, which Kubernetes spreads over several places.
 package pods
 
 import (

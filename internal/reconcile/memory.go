@@ -87,10 +87,8 @@ func (k *Kept[T]) Get(from string, compute func() (T, error)) (T, error) {
 
 // Of is Get for a result that cannot fail.
 func (k *Kept[T]) Of(from string, compute func() T) T {
-	if k.from != from {
-		k.from, k.result = from, compute()
-	}
-	return k.result
+	result, _ := k.Get(from, func() (T, error) { return compute(), nil })
+	return result
 }
 
 // Versions identifies a set of objects: it differs whenever one of them has changed, comes or goes.

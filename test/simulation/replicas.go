@@ -88,11 +88,9 @@ func (r *run) assigns(p *world.Partition, target []int32) {
 	if kc == nil || kc.Status.ObservedGeneration != kc.Generation || r.Programs[0].CalmFor() < time.Second || r.Now().Sub(r.wantedAt) < time.Second+r.Programs[0].Lag(kc) {
 		return
 	}
-	g, err := grant.Read(background, r.As("a person"), key)
-	must(err)
 	var why string
 	switch {
-	case g.Holder != grant.BrokerManager:
+	case r.holder() != grant.BrokerManager:
 		why = "broker-manager does not hold the grant"
 	case kc.Spec.Paused || kc.Spec.CruiseControl != nil:
 		why = "that is not the task of broker-manager"

@@ -525,7 +525,7 @@ const stillUsed = 8 * time.Minute
 // second replica, which would tell the proxies where a broker is that has just started.
 func (r *run) leads() {
 	kc := r.cluster()
-	if kc == nil || !r.story.Outside || r.hasLostService && hasNoProxies(kc) {
+	if kc == nil || !r.story.Outside || r.hasLostAddresses(kc) {
 		clear(r.unled)
 		clear(r.told)
 		return
@@ -627,7 +627,7 @@ func (r *run) repairs() {
 		r.starts(obj.(*corev1.Pod))
 	}
 	for _, n := range cluster.Nodes(kc) {
-		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostService && hasNoProxies(kc) {
+		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostAddresses(kc) {
 			delete(r.missing, n.ID)
 			continue
 		}
@@ -640,9 +640,9 @@ func (r *run) repairs() {
 	}
 }
 
-// hasNoProxies tells whether the spec asks for proxies that fit no machine.
-func hasNoProxies(kc *v1beta1.KafkaCluster) bool {
-	return kc.Spec.Envoy != nil && slices.ContainsFunc(kc.Spec.Envoy.Groups, func(g v1beta1.EnvoyGroup) bool { return len(g.NodeSelector) > 0 })
+// hasLostAddresses tells whether a Service was deleted, and the spec asks for proxies that fit no machine.
+func (r *run) hasLostAddresses(kc *v1beta1.KafkaCluster) bool {
+	return r.hasLostService && kc.Spec.Envoy != nil && slices.ContainsFunc(kc.Spec.Envoy.Groups, func(g v1beta1.EnvoyGroup) bool { return len(g.NodeSelector) > 0 })
 }
 
 // isNeeded tells whether a node that hangs stays all the same: the quorum needs its vote, or its disk would be lost with its Pod. One whose

@@ -130,7 +130,7 @@ func (r *run) asksForAuthority() {
 // authority is the Secret with the CAs of the cluster.
 func (r *run) authority() *corev1.Secret {
 	secret := &corev1.Secret{}
-	_ = r.As("a person").Get(background, world.Key(clusterName+"-ca"), secret)
+	_ = r.As("a person").Get(background, world.Key(authorityName), secret)
 	return secret
 }
 
