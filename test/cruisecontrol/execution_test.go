@@ -235,6 +235,17 @@ func TestReplicationFactor(t *testing.T) {
 	}
 }
 
+// An execution that was interrupted has changed only some partitions.
+func TestReplicationFactorOfSomePartitions(t *testing.T) {
+	w := newWorld(t)
+	w.kafka.CreateTopic(t.Context(), "half", 1<<20, []int32{0, 1, 2}, []int32{0, 1})
+	w.settle()
+	p := client.TopicConfigurationParameters{Topics: "half", ReplicationFactor: 3, PlanParameters: goals()}
+	if _, err := w.client.TopicConfiguration(t.Context(), client.DryRun("a"), p); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // What is only wrong with the execution is found after planning, and never in a dry run.
 func TestExecutionParameters(t *testing.T) {
 	w := newWorld(t, func(c *cruisecontrol.Config) { c.MinExecutionProgressCheckInterval = time.Minute })

@@ -69,11 +69,11 @@ func (o *operation) replicationFactors() (map[string]int, error) {
 	for _, b := range o.p.metadata.Brokers {
 		racks[cmp.Or(b.Rack, b.Host)] = true // without a rack, the host is one
 	}
+	differs := map[string]bool{} // one partition is enough
 	for _, partition := range o.p.metadata.Partitions {
-		if len(partition.Replicas) == wanted[partition.Topic] {
-			delete(wanted, partition.Topic)
-		}
+		differs[partition.Topic] = differs[partition.Topic] || len(partition.Replicas) != wanted[partition.Topic]
 	}
+	maps.DeleteFunc(wanted, func(topic string, _ int) bool { return !differs[topic] })
 	for _, factor := range wanted {
 		switch {
 		case factor > len(o.p.metadata.Brokers):
