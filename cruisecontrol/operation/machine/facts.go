@@ -5,6 +5,7 @@ package machine
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -112,12 +113,10 @@ type Record struct {
 	Drift         float64 `json:"drift,omitempty"`
 	// Excess is what Cruise Control does beyond what was approved: it has to be stopped.
 	Excess string `json:"excess,omitempty"`
-	// Gone, Destinations, IncludeRemoved and Concurrency are what the requests of the attempt say. Cruise Control answers a request
-	// for a task only if it is the same to the letter.
-	Gone           []int32                       `json:"gone,omitempty"`
-	Destinations   []int32                       `json:"destinations,omitempty"`
-	IncludeRemoved bool                          `json:"includeRemoved,omitempty"`
-	Concurrency    *v1beta1.OperationConcurrency `json:"concurrency,omitempty"`
+	// Brokers and Concurrency are what the requests of the attempt say. Cruise Control answers a request for a task only if it is the
+	// same to the letter.
+	Brokers
+	Concurrency *v1beta1.OperationConcurrency `json:"concurrency,omitempty"`
 	// Adjusted is the concurrency that Cruise Control was told since; nil if none, and empty if it may have been told any.
 	Adjusted *v1beta1.OperationConcurrency `json:"adjusted,omitempty"`
 	// Throttle is what may be set for the operation in Kafka.
@@ -230,13 +229,22 @@ func (CancelReassignments) isAction() {}
 // Request is what Cruise Control is asked to plan.
 type Request struct {
 	Spec *v1beta1.CruiseControlOperationSpec
+	Brokers
+	Concurrency *v1beta1.OperationConcurrency
+}
+
+// Brokers is what a request says about brokers beyond the spec.
+type Brokers struct {
 	// Gone are brokers of the spec that need no removal any more. Cruise Control refuses a request that names one.
-	Gone []int32
+	Gone []int32 `json:"gone,omitempty"`
 	// Destinations may get replicas; nil leaves it to Cruise Control.
-	Destinations []int32
+	Destinations []int32 `json:"destinations,omitempty"`
 	// IncludeRemoved lets brokers that were removed lately get some.
-	IncludeRemoved bool
-	Concurrency    *v1beta1.OperationConcurrency
+	IncludeRemoved bool `json:"includeRemoved,omitempty"`
+}
+
+func (b Brokers) equal(other Brokers) bool {
+	return slices.Equal(b.Gone, other.Gone) && slices.Equal(b.Destinations, other.Destinations) && b.IncludeRemoved == other.IncludeRemoved
 }
 
 // Tokens are the reasons of requests, by which Cruise Control's tasks are found again. Each begins with the operation's UID, so

@@ -38,11 +38,11 @@ func (m *machine) proposing() {
 		m.planned()
 		return
 	}
-	switch wanted := m.request(); {
-	case m.Record == nil || m.Record.Attempt < t.Attempt || !m.isRecorded(wanted):
+	switch wanted := m.brokers(); {
+	case m.Record == nil || m.Record.Attempt < t.Attempt || !m.Record.equal(wanted):
 		t.ProposalTaskID = "" // Cruise Control answers for a task only if the request is the same to the letter
 		record := m.newRecord()
-		record.Gone, record.Destinations, record.IncludeRemoved = wanted.Gone, wanted.Destinations, wanted.IncludeRemoved
+		record.Brokers = wanted
 		m.do(KeepRecord{record})
 	case t.ProposalTaskID == "":
 		t.Proposal++
@@ -76,21 +76,16 @@ func (m *machine) planAction() Plan {
 	return Plan{Request: m.recordedRequest(), Token: planToken(m.Operation.UID, t.Attempt, t.Proposal), Task: client.TaskID(t.ProposalTaskID)}
 }
 
-// isRecorded tells whether the brokers are still those that the plan was asked for.
-func (m *machine) isRecorded(wanted Request) bool {
-	return slices.Equal(m.Record.Gone, wanted.Gone) && slices.Equal(m.Record.Destinations, wanted.Destinations) && m.Record.IncludeRemoved == wanted.IncludeRemoved
-}
-
-// request is what the operation asks for, with the brokers as they are now.
-func (m *machine) request() Request {
-	r := Request{Spec: m.spec(), IncludeRemoved: m.task().IncludeRecentlyRemoved}
+// brokers are those of a request that is made now.
+func (m *machine) brokers() Brokers {
+	b := Brokers{IncludeRemoved: m.task().IncludeRecentlyRemoved}
 	switch m.spec().Type {
 	case v1beta1.RemoveBrokers:
-		r.Gone, r.Destinations = m.gone(), m.destinations()
+		b.Gone, b.Destinations = m.gone(), m.destinations()
 	case v1beta1.Rebalance:
-		r.Destinations = m.destinations()
+		b.Destinations = m.destinations()
 	}
-	return r
+	return b
 }
 
 // gone are those of several brokers to be removed that are down and empty: an earlier attempt may have emptied them. If all are, Cruise
@@ -166,7 +161,7 @@ func (m *machine) planMade(plan *client.Plan) {
 		return
 	}
 	record := m.newRecord()
-	record.Gone, record.Destinations, record.IncludeRemoved = m.Record.Gone, m.Record.Destinations, m.Record.IncludeRemoved
+	record.Brokers = m.Record.Brokers
 	m.do(KeepRecord{m.withPlan(record, plan)})
 }
 

@@ -165,11 +165,10 @@ func (m *machine) submit() {
 
 // recordedRequest is the request of the present attempt, the same each time.
 func (m *machine) recordedRequest() Request {
-	r := Request{Spec: m.spec(), IncludeRemoved: m.task().IncludeRecentlyRemoved}
-	if m.Record != nil {
-		r.Gone, r.Destinations, r.IncludeRemoved, r.Concurrency = m.Record.Gone, m.Record.Destinations, m.Record.IncludeRemoved, m.Record.Concurrency
+	if m.Record == nil {
+		return Request{Spec: m.spec(), Brokers: Brokers{IncludeRemoved: m.task().IncludeRecentlyRemoved}}
 	}
-	return r
+	return Request{Spec: m.spec(), Brokers: m.Record.Brokers, Concurrency: m.Record.Concurrency}
 }
 
 func (m *machine) submitted(a Answer) {
