@@ -61,7 +61,10 @@ func (p *planner) fulfil(w wish) {
 		p.wait(CodeAutomationOff, "%s; automation.%s is false, so create the operation yourself: %s", why, w.field, p.hint(w.kind, left))
 		return
 	}
-	left = left[:min(len(left), maxTargets)]
+	if len(left) > maxTargets { // the volumes of a broker stay together
+		next := left[maxTargets].broker
+		left = slices.DeleteFunc(left[:maxTargets], func(t target) bool { return t.broker == next })
+	}
 	op := p.operation(p.name(w.kind, left), v1beta1.OriginPlanner, p.spec(w.kind, left))
 	op.Annotations = map[string]string{v1beta1.AnnotationTargets: formatTargets(left)}
 	p.plan.Create = append(p.plan.Create, Creation{Operation: op, Why: w.why + ": " + named(left)})

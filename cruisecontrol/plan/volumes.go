@@ -12,16 +12,19 @@ import (
 // replicas again.
 func (p *planner) removeVolumes() {
 	var targets []target
+	hasWork := map[int32]bool{}
 	for _, t := range p.volumesIn(v1beta1.VolumeDraining) {
 		dir, known := p.dirOf(t)
 		switch {
 		case !known && !p.Kafka.Serves(t.broker):
 			p.wait(CodeNotRunning, "%s cannot be emptied while the broker is down", named([]target{t}))
 		case !known && p.isEmptied(t):
-		case !known, dir != nil && dir.Err == nil && dir.Replicas > 0:
+		case !known, dir != nil && dir.Err == nil:
 			targets = append(targets, t)
+			hasWork[t.broker] = hasWork[t.broker] || !known || dir.Replicas > 0
 		}
 	}
+	targets = slices.DeleteFunc(targets, func(t target) bool { return !hasWork[t.broker] })
 	p.joinRemovals(targets)
 	p.fulfil(wish{
 		kind: v1beta1.RemoveDisks, targets: targets, why: "removed from the spec",
@@ -29,20 +32,34 @@ func (p *planner) removeVolumes() {
 	})
 }
 
-// joinRemovals withdraws an operation when another volume of one of its brokers leaves. The next one is for both: each of two would move
-// replicas to the volume that the other one empties.
+// joinRemovals withdraws operations that do not name exactly the volumes that leave a broker. Cruise Control moves replicas to every
+// volume that is not named, also to one that is empty by now, and refuses a name that the broker does not have.
 func (p *planner) joinRemovals(targets []target) {
 	for _, t := range targets {
-		if p.last(v1beta1.RemoveDisks, t) != nil || p.covering(v1beta1.RemoveDisks, t) != nil {
-			continue
-		}
 		for _, op := range p.operations {
-			isForBroker := slices.ContainsFunc(op.targets, func(other target) bool { return other.broker == t.broker })
-			if op.ours && op.isLive() && op.Spec.Type == v1beta1.RemoveDisks && isForBroker {
-				p.withdraw(op, "removed from the spec, too: "+named([]target{t}))
+			if op.ours && op.isLive() && op.Spec.Type == v1beta1.RemoveDisks {
+				if why := p.misfit(op, t); why != "" {
+					p.withdraw(op, why)
+				}
 			}
 		}
 	}
+}
+
+// misfit says why a removal does not suit the broker of a volume that leaves; empty if it does, or is for other brokers.
+func (p *planner) misfit(op *operation, t target) string {
+	for _, other := range op.targets {
+		if other.broker != t.broker {
+			continue
+		}
+		if dir, known := p.dirOf(other); known && dir == nil {
+			return "gone already: " + named([]target{other})
+		}
+		if last := p.last(v1beta1.RemoveDisks, t); p.covering(v1beta1.RemoveDisks, t) == nil && (last == nil || last.withdrawn || last.Status.Phase == v1beta1.OperationSucceeded) {
+			return "removed from the spec, too: " + named([]target{t})
+		}
+	}
+	return ""
 }
 
 // dirOf is the log directory of a volume, nil if the broker does not have it; known if the broker has answered.
