@@ -114,6 +114,9 @@ const startTooLong = 20 * time.Minute
 // endlessCrashes is after how many crashes in a row nobody waits for a node any more.
 const endlessCrashes = 3
 
+// steadyRun is how long a process runs that ends a row of crashes. Kubernetes counts all restarts in the life of a Pod.
+const steadyRun = 30 * time.Minute
+
 const outOfService = "if it is gone for good, delete it or taint it with node.kubernetes.io/out-of-service"
 
 // Of is the state of a node.

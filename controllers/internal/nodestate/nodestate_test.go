@@ -35,3 +35,31 @@ func TestNodeThatStartsForLong(t *testing.T) {
 		})
 	}
 }
+
+// A node that recovers its logs is waited for, however often its Pod was restarted over the years.
+func TestNodeThatStartsAgain(t *testing.T) {
+	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	for name, test := range map[string]struct {
+		why    string
+		ran    time.Duration
+		kind   Kind
+		reason string
+	}{
+		"it crashes again and again": {"Error", time.Minute, Broken, ReasonCrashing},
+		"it crashes after a month":   {"OOMKilled", 30 * 24 * time.Hour, Starting, ReasonCrashing},
+		"its machine was rebooted":   {"Unknown", time.Minute, Starting, ReasonStarting},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pod := &corev1.Pod{Spec: corev1.PodSpec{NodeName: "a"}}
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+				Name: desired.KafkaContainer, RestartCount: 5, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(now)}},
+				LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
+					Reason: test.why, StartedAt: metav1.NewTime(now.Add(-test.ran)), FinishedAt: metav1.NewTime(now),
+				}},
+			}}
+			if state := Of(Facts{Now: now, Pod: pod, Machine: &corev1.Node{}}); state.Kind != test.kind || state.Reason != test.reason {
+				t.Errorf("got %+v, want %s because of %s", state, test.kind, test.reason)
+			}
+		})
+	}
+}

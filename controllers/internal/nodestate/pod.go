@@ -101,10 +101,10 @@ func notRunning(pod *corev1.Pod) State {
 		return State{}
 	}
 	waits := status.State.Running == nil && status.State.Waiting != nil && isFailure(status.State.Waiting.Reason)
-	if ended := status.LastTerminationState.Terminated; ended != nil && !status.Ready {
+	if ended := status.LastTerminationState.Terminated; ended != nil && !status.Ready && (waits || !endedWithMachine(ended)) {
 		state := State{Starting, ReasonCrashing, fmt.Sprintf("Kafka ended with exit code %d (%s), %d restarts: %s",
 			ended.ExitCode, ended.Reason, status.RestartCount, LastWords(ended.Message)), waits}
-		if waits || status.RestartCount >= endlessCrashes {
+		if waits || status.RestartCount >= endlessCrashes && ended.FinishedAt.Sub(ended.StartedAt.Time) < steadyRun {
 			state.Kind = Broken
 		}
 		return state
@@ -113,6 +113,11 @@ func notRunning(pod *corev1.Pod) State {
 		return State{Broken, status.State.Waiting.Reason, status.State.Waiting.Message, true}
 	}
 	return State{}
+}
+
+// endedWithMachine tells whether nobody saw a process end. That is what containerd and the kubelet report after a reboot.
+func endedWithMachine(ended *corev1.ContainerStateTerminated) bool {
+	return ended.Reason == "Unknown" || ended.Reason == "ContainerStatusUnknown"
 }
 
 // withoutJar is the state of a Pod whose init container could not copy a jar. Kafka does not start without it.
