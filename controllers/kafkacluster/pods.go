@@ -19,9 +19,33 @@ func isOutOfService(node *corev1.Node) bool {
 
 // deletePod asks a Pod to stop; the kubelet gives Kafka its grace period. The precondition keeps a stale cache from
 // stopping a Pod that has meanwhile been made anew.
-func (s *scope) deletePod(ctx context.Context, pod *corev1.Pod) error {
-	if err := s.Client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("deleting pod %s: %w", pod.Name, err)
+func (s *scope) deletePod(ctx context.Context, m *member) error {
+	if err := s.requireClaims(ctx, m); err != nil {
+		return fmt.Errorf("keeping pod %s: %w", m.pod.Name, err)
+	}
+	same := client.Preconditions{UID: &m.pod.UID}
+	if m.state.Stopped {
+		same.ResourceVersion = &m.pod.ResourceVersion // Kafka may have started in it since, and then only the gate can let it go
+	}
+	if err := s.Client.Delete(ctx, m.pod, same); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("deleting pod %s: %w", m.pod.Name, err)
+	}
+	return nil
+}
+
+// requireClaims fails if somebody has deleted a claim of a Pod, and this pass does not know. The disk would go with the Pod.
+func (s *scope) requireClaims(ctx context.Context, m *member) error {
+	for _, name := range m.claimed() {
+		seen, claim := m.claims[name], &corev1.PersistentVolumeClaim{}
+		if !seen.DeletionTimestamp.IsZero() || !isMounted(m.pod, seen.Name) {
+			continue
+		}
+		if err := s.Reader.Get(ctx, client.ObjectKeyFromObject(seen), claim); err != nil {
+			return fmt.Errorf("reading claim %s: %w", seen.Name, err)
+		}
+		if !claim.DeletionTimestamp.IsZero() {
+			return fmt.Errorf("claim %s has just been deleted", seen.Name)
+		}
 	}
 	return nil
 }

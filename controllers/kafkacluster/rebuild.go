@@ -50,6 +50,10 @@ func (s *scope) reportPausedRebuild(ctx context.Context, m *member) error {
 	if paused == "" {
 		return nil
 	}
+	if why := s.whyVolumeLost(m); why != "" && m.foreign == "" {
+		s.wait(m, actionRebuild, codePaused, "%s, and the node is not rebuilt while %s", why, paused)
+		return nil
+	}
 	lost, err := s.lostVolumes(ctx, m)
 	if len(lost) > 0 {
 		s.wait(m, actionRebuild, codePaused, "the machine with its volumes is gone, and it is not rebuilt while %s", paused)
@@ -141,7 +145,7 @@ func (s *scope) giveUpDisk(ctx context.Context, m *member) error {
 	}
 	s.disrupted = true
 	s.event(corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume: somebody has deleted a claim that only its Pod keeps, which does not run", m.title())
-	return s.deletePod(ctx, m.pod)
+	return s.deletePod(ctx, m)
 }
 
 // replaceClaim creates a claim anew, if others have what was on it.

@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
@@ -479,6 +481,49 @@ func TestRebuildCountsFromWhenTheMachineIsGone(t *testing.T) {
 			t.Fatalf("the machine gets no time to come back: %v", testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{}).Annotations)
 		}
 		w.cordon("zone-b") // it is back
+	}
+}
+
+// A claim can be deleted after a pass has begun, or before the cache shows it.
+func TestClaimIsDeletedJustBeforeARestart(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("scratch", 1, []int32{102})
+	w.askFor("orders-102")
+	w.r.Reader = deletesClaim{w.r.Reader, w}
+	for range 3 {
+		_, _ = w.tryPass("orders")
+	}
+	if testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{}).DeletionTimestamp.IsZero() {
+		t.Fatal("no restart was about to begin")
+	}
+	if got := w.stopping(); len(got) > 0 {
+		t.Errorf("%v stop", got)
+	}
+}
+
+// deletesClaim deletes the claim of broker 102 when the Pods are looked at before a restart.
+type deletesClaim struct {
+	client.Reader
+	w *world
+}
+
+func (r deletesClaim) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	if _, isPods := list.(*corev1.PodList); isPods {
+		r.w.Must(r.w.Client.Delete(ctx, testenv.Get(r.w.World, claim102, &corev1.PersistentVolumeClaim{})))
+	}
+	return r.Reader.List(ctx, list, options...)
+}
+
+func TestPauseSaysThatAVolumeIsGone(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+	w.deleteVolume()
+	if b := w.blockedBy("rebuild of broker 102"); b.Reason != codePaused || !strings.Contains(b.Message, claim102) {
+		t.Errorf("it is not told why: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
 

@@ -105,7 +105,7 @@ func (s *scope) stopForGood(ctx context.Context, m *member) error {
 	}
 	s.disrupted = true
 	s.event(corev1.EventTypeNormal, "Removing", "Remove", "stopping %s, which holds no replicas any more", m.title())
-	if err := s.deletePod(ctx, m.pod); err != nil {
+	if err := s.deletePod(ctx, m); err != nil {
 		return err
 	}
 	return s.release(ctx, m, string(m.pod.UID))

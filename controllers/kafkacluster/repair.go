@@ -50,16 +50,24 @@ func (s *scope) repairPod(ctx context.Context, m *member) error {
 		return s.endStuckPod(ctx, m)
 	}
 	if why := s.whyReplace(m); why != "" {
-		restartsMetric.WithLabelValues(s.cluster.Namespace, s.cluster.Name, "Repair").Inc()
-		s.event(corev1.EventTypeWarning, "PodReplaced", "Repair", "replacing the Pod of %s, which does not run: %s", m.title(), why)
-		if s.takesChange(m) {
-			if err := s.markAttempt(ctx, m, m.noteOf(nil)); err != nil {
-				return err
-			}
-		}
-		return s.deletePod(ctx, m.pod)
+		return s.replacePod(ctx, m, why)
 	}
 	return s.setLogLevels(ctx, m)
+}
+
+// replacePod ends a Pod in which nothing runs.
+func (s *scope) replacePod(ctx context.Context, m *member, why string) error {
+	if s.takesChange(m) {
+		if err := s.markAttempt(ctx, m, m.noteOf(nil)); err != nil {
+			return err
+		}
+	}
+	if err := s.deletePod(ctx, m); err != nil {
+		return err
+	}
+	restartsMetric.WithLabelValues(s.cluster.Namespace, s.cluster.Name, "Repair").Inc()
+	s.event(corev1.EventTypeWarning, "PodReplaced", "Repair", "replacing the Pod of %s, which does not run: %s", m.title(), why)
+	return nil
 }
 
 // staysAsItWas tells whether the next Pod of a node is like its last one. Repair restores, and does not change: another configuration

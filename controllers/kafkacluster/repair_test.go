@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
@@ -288,6 +289,37 @@ func TestCrashIsExplained(t *testing.T) {
 	if len(kc.Status.BlockedBy) == 0 || inWords(kc.Status.BlockedBy[0]) != "broker 102" || !strings.HasPrefix(kc.Status.Summary.Message, "broker 102: ") {
 		t.Fatalf("the cluster's first message is not the crash: %+v %+v", kc.Status.BlockedBy, kc.Status.Summary)
 	}
+}
+
+// Repair passes no gate, because nothing runs in the Pods that it replaces. That must still be so when its request arrives.
+func TestPodThatHasStartedMeanwhileIsNotReplaced(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.crashLoop(w.pod("orders-102"))
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Config = map[string]v1beta1.ConfigValue{"queued.max.requests": "400"}
+	})
+	tried := false
+	w.r.Client = startsBeforeDeletion{w.r.Client, func() {
+		pod := w.pod("orders-102")
+		w.ChangeStatus(pod, func() { w.run(pod) })
+		tried = true
+	}}
+	_, _ = w.r.Repair(w, reconcile.Request{NamespacedName: w.Key("orders")})
+	if got := w.stopping(); !tried || len(got) > 0 {
+		t.Errorf("a deletion was tried: %t; %v stop", tried, got)
+	}
+}
+
+type startsBeforeDeletion struct {
+	client.Client
+	start func()
+}
+
+func (c startsBeforeDeletion) Delete(ctx context.Context, obj client.Object, options ...client.DeleteOption) error {
+	c.start()
+	return c.Client.Delete(ctx, obj, options...)
 }
 
 // A node that cannot run because its volume is full starts again as soon as the volume has grown.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -77,7 +78,7 @@ func (s *scope) stopAll(ctx context.Context, which func(*member) bool) (left int
 		}
 		left++
 		if m.pod.DeletionTimestamp.IsZero() {
-			err = s.deletePod(ctx, m.pod)
+			err = s.deletePod(ctx, m)
 		} else {
 			err = s.endStuckPod(ctx, m)
 		}
@@ -104,9 +105,10 @@ func (s *scope) updateOwners(ctx context.Context) error {
 	if err := s.recordKeys(ctx, s.recordedKeys()); err != nil {
 		return err
 	}
-	// The right to Secrets goes with the namespace, and so does the CA.
-	if err := s.keepAuthority(ctx); !apierrors.IsForbidden(err) {
-		return err
+	err := s.keepAuthority(ctx)
+	if apierrors.IsForbidden(err) { // the right to Secrets goes with the namespace, or with the manifest that had the KafkaCluster
+		s.event(corev1.EventTypeWarning, "AuthorityUnchecked", "Delete", "the Secret with the CA follows the volumeDeletionPolicy that it last got: %v", err)
+		return nil
 	}
-	return nil
+	return err
 }

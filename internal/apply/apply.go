@@ -44,12 +44,32 @@ func New(c client.Client, owner string) *Applier {
 // needed. live is the object as the cache has it, nil if it has none. If it was deleted a moment ago, the answer is a conflict, and
 // it is not made again. obj must not change any more.
 func (a *Applier) Apply(ctx context.Context, obj runtime.ApplyConfiguration, live client.Object) (bool, error) {
+	same := map[string]any{}
+	if !isNil(live) && live.GetUID() != "" {
+		same["uid"] = live.GetUID()
+	}
+	return a.apply(ctx, obj, live, same)
+}
+
+// Replace is Apply for an obj that follows from live, which was just read. If that has changed since, the answer is a conflict: a former
+// leader must not undo what its successor has written.
+func (a *Applier) Replace(ctx context.Context, obj runtime.ApplyConfiguration, live client.Object) error {
+	same := map[string]any{}
+	if !isNil(live) {
+		same["uid"], same["resourceVersion"] = live.GetUID(), live.GetResourceVersion()
+	}
+	_, err := a.apply(ctx, obj, live, same)
+	return err
+}
+
+// apply sends obj, if that is needed, on the condition that the object still has the same metadata.
+func (a *Applier) apply(ctx context.Context, obj runtime.ApplyConfiguration, live client.Object, same map[string]any) (bool, error) {
 	name, err := keyOf(obj)
 	if err != nil || a.isCurrent(name, obj, live) {
 		return false, err
 	}
 	// The client writes the answer into what it sends.
-	answer, err := copyFor(live, obj)
+	answer, err := copyWith(obj, same)
 	if err != nil {
 		return false, fmt.Errorf("copying %s: %w", name, err)
 	}
@@ -60,17 +80,17 @@ func (a *Applier) Apply(ctx context.Context, obj runtime.ApplyConfiguration, liv
 	return true, nil
 }
 
-// copyFor copies obj for the very object that exists.
-func copyFor(live client.Object, obj runtime.ApplyConfiguration) (runtime.ApplyConfiguration, error) {
+// copyWith copies obj, with more metadata.
+func copyWith(obj runtime.ApplyConfiguration, metadata map[string]any) (runtime.ApplyConfiguration, error) {
 	body, err := json.Marshal(obj)
 	if err != nil {
 		return nil, fmt.Errorf("marshalling: %w", err)
 	}
 	other, _ := reflect.New(reflect.TypeOf(obj).Elem()).Interface().(runtime.ApplyConfiguration)
-	if err := json.Unmarshal(body, other); err != nil || isNil(live) || live.GetUID() == "" {
+	if err := json.Unmarshal(body, other); err != nil || len(metadata) == 0 {
 		return other, err
 	}
-	identity, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": live.GetUID()}})
+	identity, err := json.Marshal(map[string]any{"metadata": metadata})
 	if err != nil {
 		return nil, fmt.Errorf("marshalling: %w", err)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -68,4 +69,23 @@ func TestApply(t *testing.T) {
 	}
 	check("changed by somebody", w.live(), true)
 	check("in place again", w.live(), false)
+}
+
+// What follows from an old version of an object does not overwrite a newer one.
+func TestReplace(t *testing.T) {
+	w := newWorld(t)
+	with := func(x string) runtime.ApplyConfiguration {
+		return corev1ac.ConfigMap("b", "a").WithData(map[string]string{"x": x})
+	}
+	former, successor := New(w.client, "us"), New(w.client, "us")
+	if err := former.Replace(t.Context(), with("1"), nil); err != nil {
+		t.Fatal(err)
+	}
+	old := w.live()
+	if err := successor.Replace(t.Context(), with("2"), old); err != nil {
+		t.Fatal(err)
+	}
+	if err := former.Replace(t.Context(), with("3"), old); !apierrors.IsConflict(err) || w.live().Data["x"] != "2" {
+		t.Errorf("got %v and %v", err, w.live().Data)
+	}
 }

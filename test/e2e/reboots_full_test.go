@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // TestReboots reboots a machine before an operation is planned, and during one of each type that moves replicas or leaders. Cruise
@@ -43,7 +44,7 @@ func TestReboots(t *testing.T) {
 	} {
 		stories = append(stories, story{"During" + string(spec.Type), func(t *testing.T) { d.rebootsDuring(t, spec) }})
 	}
-	d.tell(t, stories...)
+	d.tell(t, append(stories, story{"DuringFixOfflineReplicas", d.rebootsDuringRepair})...)
 }
 
 // While a broker is down nothing is planned, and the operation says whom it waits for.
@@ -62,10 +63,25 @@ func (d *depot) rebootsDuring(t *testing.T, spec v1beta1.CruiseControlOperationS
 	if spec.Type == v1beta1.Rebalance {
 		d.skewedTopic(t, "skewed-again", 6, 100, 101)
 	}
+	d.prepareReboot(t).during(t, spec)
+}
+
+// The disk of one broker has failed, and another broker is rebooted while the replicas of that disk are created again.
+func (d *depot) rebootsDuringRepair(t *testing.T) {
 	r := d.prepareReboot(t)
+	others := slices.DeleteFunc(d.brokerIDs(t), func(id int32) bool { return id == r.broker })
+	if out, err := kubectl(t.Context(), "exec", d.pod(t, others[0]).Name, "--namespace="+d.namespace, "--", "rm", "-r", cluster.LogDir(extraVolume)); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	d.waitBroker(t, others[0], time.Minute, "without its disk", func(status v1beta1.NodeStatus) bool { return healthOf(status).Reason == "DiskFailed" })
+	r.during(t, v1beta1.CruiseControlOperationSpec{Type: v1beta1.FixOfflineReplicas})
+}
+
+// during cuts the power while an operation is executed.
+func (r *reboot) during(t *testing.T, spec v1beta1.CruiseControlOperationSpec) {
 	r.start(t, spec)
 	// Some operations would be over before the power is off.
-	d.standIn.inject(t, `{"kind": "CompletedBeforeExecution", "duration": "4s"}`)
+	r.standIn.inject(t, `{"kind": "CompletedBeforeExecution", "duration": "4s"}`)
 	r.approveUntil(t, v1beta1.OperationExecuting)
 	r.cutPower(t)
 	r.finish(t)

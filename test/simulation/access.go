@@ -94,7 +94,7 @@ func (r *run) secretChanges(c apiserver.Change, secret *corev1.Secret) {
 	}
 	if c.Actor != world.BrokerManager {
 		if c.New == nil && secret.Name == clusterName+"-listeners" {
-			clear(r.company.shown) // and with it the last copy, if the company has none
+			r.company.isCopyLost = true
 		}
 		return
 	}

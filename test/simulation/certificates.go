@@ -35,12 +35,17 @@ func (r *run) lockedOut() string {
 			}
 		}
 		for name, client := range r.Clients() {
-			if why := world.WhyNotConnected(client, server.Shows(), now); why != "" {
+			if why := world.WhyNotConnected(client, server.Shows(), now); why != "" && !r.hasReplacedAuthority() {
 				return fmt.Sprintf("%s cannot to node %d: %s", name, server.ID, why)
 			}
 		}
 	}
 	return ""
+}
+
+// hasReplacedAuthority tells whether a person has deleted the CA, and the programs may not have read their certificates from the next one.
+func (r *run) hasReplacedAuthority() bool {
+	return r.backup != nil && r.Now().Sub(r.authority().CreationTimestamp.Time) < soon
 }
 
 // missesAuthority tells whether a person has asked for another CA, and a node has started before that one was made.

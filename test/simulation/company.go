@@ -29,6 +29,8 @@ type company struct {
 	given  types.UID
 	// shown is the last certificate of the company that the listener of each broker has shown.
 	shown map[int32]*x509.Certificate
+	// isCopyLost: somebody has deleted Koperator's copy of the latest one.
+	isCopyLost bool
 }
 
 // Certificates that a company gives by mistake.
@@ -89,7 +91,7 @@ func (r *run) certify(mistake string) {
 	}
 	must(person.Create(background, secret))
 	if mistake == "" {
-		r.company.latest, r.company.given = pki.Certificates(leaf.CertificatePEM)[0], secret.UID
+		r.company.latest, r.company.given, r.company.isCopyLost = pki.Certificates(leaf.CertificatePEM)[0], secret.UID, false
 	}
 }
 
@@ -140,7 +142,7 @@ func (r *run) isTrusted(kc *v1beta1.KafkaCluster) {
 		switch {
 		case refusal == "" && shown.Certificate.VerifyHostname(cluster.BrokerHost(key.Namespace, key.Name, id)) == nil:
 			r.company.shown[id] = shown.Certificate
-		case last != nil && now.Before(last.NotAfter.Add(-later)): // brokers need some minutes for the next one
+		case last != nil && !r.company.isCopyLost && now.Before(last.NotAfter.Add(-later)): // brokers need some minutes for the next one
 			r.breaks("who trusts the company gets in", "clients refuse broker %d: %s", id, cmp.Or(refusal, "it has another name"))
 		}
 		if r.lasts(now.After(shown.Certificate.NotAfter), fmt.Sprintf("expiry of listener %d", id), later) {

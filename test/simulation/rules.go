@@ -216,7 +216,7 @@ func (r *run) deletesService(actor string, service *corev1.Service) {
 }
 
 func (r *run) deletesPod(actor string, pod *corev1.Pod) {
-	if actor == world.BrokerManager || actor == "eviction" && r.couldKeep(pod) {
+	if actor == world.BrokerManager && !r.hasLostClaim(pod, time.Second+r.Programs[0].HeldUpSinceClaims()) || actor == "eviction" && r.couldKeep(pod) {
 		r.answersFor(pod)
 	}
 	if !r.runs(pod) {
@@ -258,12 +258,18 @@ func (r *run) wasStopped() bool {
 
 // couldKeep tells whether broker-manager has had the time to protect a Pod with a deleted claim from evictions.
 func (r *run) couldKeep(pod *corev1.Pod) bool {
-	for _, obj := range r.API.KindOf(&corev1.PersistentVolumeClaim{}).All() {
-		if at := obj.GetDeletionTimestamp(); at != nil && idOf(obj) == idOf(pod) && min(r.Now().Sub(at.Time), r.Programs[0].CalmFor()) < time.Minute {
-			return false
-		}
+	if r.hasLostClaim(pod, time.Minute) || r.hasLostClaim(pod, r.Elapsed()) && r.Programs[0].CalmFor() < time.Minute {
+		return false
 	}
 	return r.Kafka.Serves(idOf(pod)) && r.Now().Sub(r.Kafka.ServesSince(idOf(pod))) > kubernetesNotices
+}
+
+// hasLostClaim tells whether a claim of a Pod was deleted within some time.
+func (r *run) hasLostClaim(pod *corev1.Pod, within time.Duration) bool {
+	return slices.ContainsFunc(r.API.KindOf(&corev1.PersistentVolumeClaim{}).All(), func(claim client.Object) bool {
+		at := claim.GetDeletionTimestamp()
+		return at != nil && idOf(claim) == idOf(pod) && r.Now().Sub(at.Time) < within
+	})
 }
 
 // hasListener tells whether the spec has the listener of a Service. The clients of one that is removed lose their connections, as the

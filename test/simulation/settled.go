@@ -55,7 +55,8 @@ func (r *run) notReady(kc *v1beta1.KafkaCluster) string {
 		return "nobody has looked at the spec"
 	}
 	for _, b := range kc.Status.BlockedBy {
-		if b.Reason != "ClaimTerminating" { // only a person can end that
+		isHeld := b.Reason == "ClaimTerminating" || b.Reason == "RestartNeeded" && b.Node != nil && waitsFor(kc, *b.Node, "ClaimTerminating")
+		if !isHeld { // only a person can end that
 			return fmt.Sprintf("%s is blocked: %s: %s", b.Action, b.Reason, b.Message)
 		}
 	}

@@ -378,6 +378,9 @@ func (s *Server) delete(actor string, obj client.Object, opts ...client.DeleteOp
 	if p := o.Preconditions; p != nil && p.UID != nil && *p.UID != live.object.GetUID() {
 		return apierrors.NewConflict(k.resource(), obj.GetName(), fmt.Errorf("the uid is not %s", *p.UID))
 	}
+	if p := o.Preconditions; p != nil && p.ResourceVersion != nil && *p.ResourceVersion != live.object.GetResourceVersion() {
+		return apierrors.NewConflict(k.resource(), obj.GetName(), fmt.Errorf("the version is not %s", *p.ResourceVersion))
+	}
 	grace := gracePeriod(live.object, o.GracePeriodSeconds)
 	if live.object.GetDeletionTimestamp() != nil && (len(live.object.GetFinalizers()) > 0 || grace > 0) {
 		return nil

@@ -219,6 +219,9 @@ func (c clusterOf) MoveReplicas(_ context.Context, id int32, dirs map[backend.To
 		if to == nil || to.Failed || n.isCordoned(dirs[name]) {
 			return fmt.Errorf("%w: %s cannot take a replica", backend.ErrRefused, dirs[name])
 		}
+		if n.isOffline(replica) { // ReplicaManager.alterReplicaLogDirs in Kafka
+			return fmt.Errorf("%w: the disk with %s-%d has failed", backend.ErrRefused, name.Topic, name.Partition)
+		}
 		c.drop(id, replica)
 		to.replicas[replica] = true
 	}

@@ -159,7 +159,12 @@ func (p *Program) HeldUp() time.Duration { return p.heldUp("") }
 
 // HeldUpSinceLook is the same for the last requests before a Pod is stopped. What happens while they are on their way, nobody can know.
 func (p *Program) HeldUpSinceLook() time.Duration {
-	return max(p.heldUp("asks Kafka"), p.heldUp("delete Pod"))
+	return max(p.heldUp("asks Kafka"), p.HeldUpSinceClaims())
+}
+
+// HeldUpSinceClaims is the same for the very last ones, which begin with a look at the claims.
+func (p *Program) HeldUpSinceClaims() time.Duration {
+	return max(p.heldUp("get PersistentVolumeClaim"), p.heldUp("delete Pod"))
 }
 
 func (p *Program) heldUp(requests string) time.Duration {
