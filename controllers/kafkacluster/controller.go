@@ -131,6 +131,7 @@ var (
 	repairSteps = []pass.Step[*scope]{
 		{Name: "registering the finalizer", Run: (*scope).registerFinalizer},
 		{Name: "checking the spec", Run: (*scope).checkSpec},
+		{Name: "restoring disruption budgets", Run: (*scope).restoreBudgets},
 		{Name: "applying services and policies", Run: (*scope).applyNetwork},
 		{Name: "issuing certificates", Run: (*scope).issueCertificates},
 		{Name: "preparing the JMX exporter", Run: (*scope).prepareExporter},

@@ -72,17 +72,37 @@ func (s *scope) allowEvictions(ctx context.Context, released []int32, brokers, c
 	if failures[0] != nil {
 		brokers, controllers = 0, 0 // somebody may still have the label
 	}
-	for _, budget := range []struct {
-		wanted runtime.ApplyConfiguration
-		name   string
-	}{
-		{desired.BrokersBudget(s.cluster, s.held(isPureBroker)-brokers), desired.BrokersName(s.cluster.Name)},
-		{desired.ControllersBudget(s.cluster, s.held(isController)-controllers), desired.ControllersName(s.cluster.Name)},
-	} {
-		_, err := s.shared.apply.Apply(ctx, budget.wanted, live[*policyv1.PodDisruptionBudget](s, budget.name))
+	for _, b := range s.budgets(brokers, controllers) {
+		_, err := s.shared.apply.Apply(ctx, b.wanted, b.live)
 		failures = append(failures, err)
 	}
 	return errors.Join(failures...)
+}
+
+// restoreBudgets makes missing budgets, which let nobody go. Only Kafka can say who may, and a drain does not wait for its answer.
+func (s *scope) restoreBudgets(ctx context.Context) error {
+	var failures []error
+	for _, b := range s.budgets(0, 0) {
+		if b.live == nil {
+			_, err := s.shared.apply.Apply(ctx, b.wanted, nil)
+			failures = append(failures, err)
+		}
+	}
+	return errors.Join(failures...)
+}
+
+type budget struct {
+	wanted runtime.ApplyConfiguration
+	live   client.Object
+}
+
+// budgets let so many brokers and controllers be evicted.
+func (s *scope) budgets(brokers, controllers int) []budget {
+	kc := s.cluster
+	return []budget{
+		{desired.BrokersBudget(kc, s.held(isPureBroker)-brokers), live[*policyv1.PodDisruptionBudget](s, desired.BrokersName(kc.Name))},
+		{desired.ControllersBudget(kc, s.held(isController)-controllers), live[*policyv1.PodDisruptionBudget](s, desired.ControllersName(kc.Name))},
+	}
 }
 
 // A Pod has only one budget: that of combined nodes is the controllers'.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,6 +31,19 @@ func TestRepairWaitsForNothing(t *testing.T) {
 	w.remove(w.pod("orders-100"))
 	w.pass("orders")
 	w.pod("orders-100")
+}
+
+// Without its budget, a drain would evict all brokers of a machine before Kafka has answered.
+func TestRepairRestoresABudget(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-brokers", &policyv1.PodDisruptionBudget{})))
+	_, err := w.r.Repair(w, reconcile.Request{NamespacedName: w.Key("orders")})
+	w.Must(err)
+	if got := testenv.Get(w.World, "orders-brokers", &policyv1.PodDisruptionBudget{}).Spec.MinAvailable.IntValue(); got != 3 {
+		t.Errorf("%d of three brokers have to stay", got)
+	}
 }
 
 // People copy a Pod to look into it. Its labels do not make it that of the broker.

@@ -95,6 +95,7 @@ func (r *run) secretChanges(c apiserver.Change, secret *corev1.Secret) {
 	if c.Actor != world.BrokerManager {
 		if c.New == nil && secret.Name == clusterName+"-listeners" {
 			r.company.isCopyLost = true
+			clear(r.company.shown)
 		}
 		return
 	}

@@ -134,15 +134,15 @@ func (r *run) isTrusted(kc *v1beta1.KafkaCluster) {
 	client, now := &world.Identity{Trusted: pki.Certificates(r.company.ca.CertificatePEM)}, r.Now()
 	for _, id := range r.Kafka.Serving() {
 		shown, isOwn := r.Kafka.Nodes[id].ShowsAt(fmt.Sprint(l.Port))
-		if !isOwn {
-			delete(r.company.shown, id) // it was started without
+		if !isOwn || r.company.isCopyLost { // it was started without, or nobody may have a good one
+			delete(r.company.shown, id)
 			continue
 		}
 		refusal, last := client.WhyRefuses(shown, now), r.company.shown[id]
 		switch {
 		case refusal == "" && shown.Certificate.VerifyHostname(cluster.BrokerHost(key.Namespace, key.Name, id)) == nil:
 			r.company.shown[id] = shown.Certificate
-		case last != nil && !r.company.isCopyLost && now.Before(last.NotAfter.Add(-later)): // brokers need some minutes for the next one
+		case last != nil && now.Before(last.NotAfter.Add(-later)): // brokers need some minutes for the next one
 			r.breaks("who trusts the company gets in", "clients refuse broker %d: %s", id, cmp.Or(refusal, "it has another name"))
 		}
 		if r.lasts(now.After(shown.Certificate.NotAfter), fmt.Sprintf("expiry of listener %d", id), later) {

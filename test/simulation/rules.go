@@ -246,8 +246,9 @@ func (r *run) areBudgetsKept() bool {
 		return r.API.KindOf(&policyv1.PodDisruptionBudget{}).Get(world.Key(clusterName+name)) == nil
 	}
 	isOpen := isGone("-brokers") || isGone("-controllers") || r.Now().Sub(r.Programs[0].ThawedAt) < time.Minute
-	// Kubernetes counts a broker that catches up as available. Only broker-manager knows better.
-	isBlind := len(r.Kafka.Serving()) == len(cluster.Brokers(r.wanted())) && r.Programs[0].CalmFor() < time.Second
+	// Kubernetes counts a broker that catches up or hangs as available. Only broker-manager knows better.
+	isMissed := func(id int32) bool { return !r.Kafka.Serves(id) && (!r.Kafka.Nodes[id].Runs() || r.Kafka.Nodes[id].HangsFor() == 0) }
+	isBlind := !slices.ContainsFunc(cluster.Brokers(r.wanted()), isMissed) && r.Programs[0].CalmFor() < time.Second
 	return !isBlind && (!isOpen || r.Programs[0].CalmFor() > time.Minute)
 }
 
@@ -335,6 +336,9 @@ func (r *run) givesUpVolume(pod *corev1.Pod) bool {
 
 // answersFor: whoever ends a Pod has destroyed the disks that Kubernetes has kept only for that Pod.
 func (r *run) answersFor(pod *corev1.Pod) {
+	if !r.hasLostClaim(pod, r.Elapsed()) {
+		return
+	}
 	delete(r.givenUp, asBroker(pod))
 	for i := range pod.Spec.Volumes {
 		if claim := pod.Spec.Volumes[i].PersistentVolumeClaim; claim != nil {

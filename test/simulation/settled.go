@@ -73,7 +73,7 @@ func (r *run) notRunning(kc *v1beta1.KafkaCluster) string {
 			return fmt.Sprintf("node %d has another role", node.ID)
 		case node.IsBroker() && !r.Kafka.Serves(node.ID):
 			return fmt.Sprintf("broker %d is fenced", node.ID)
-		case r.Kafka.DynamicConfig(node.ID)["cordoned.log.dirs"] != "":
+		case r.Kafka.DynamicConfig(node.ID)["cordoned.log.dirs"] != "" && !waitsFor(kc, node.ID, "ClaimTerminating"):
 			return fmt.Sprintf("broker %d is cordoned", node.ID)
 		}
 	}
