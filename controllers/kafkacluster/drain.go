@@ -54,7 +54,7 @@ func (s *scope) releasable() []int32 {
 	return ids
 }
 
-// stillReleasable looks at the Pods once more before another node is let go, as a restart does: no budget stands between the label and
+// stillReleasable looks at Pods, Kafka and claims once more before another node is let go, as a restart does: no budget stands between the label and
 // the eviction. First those whose turn is over lose their labels and the budgets are closed, or somebody else could be evicted after the look.
 func (s *scope) stillReleasable(ctx context.Context, ids []int32) ([]int32, error) {
 	labelled := slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return s.member(id).pod.Labels[v1beta1.LabelReleased] == "" })
@@ -64,8 +64,13 @@ func (s *scope) stillReleasable(ctx context.Context, ids []int32) ([]int32, erro
 	if err := s.allowEvictions(ctx, labelled, 0, 0); err != nil {
 		return labelled, err
 	}
-	if fresh, err := s.podsAreAsSeen(ctx); err != nil || !fresh {
+	if fresh, err := s.lookAgain(ctx); err != nil || !fresh || !slices.Equal(s.releasable(), ids) {
 		return labelled, err
+	}
+	for _, id := range ids {
+		if err := s.requireClaims(ctx, s.member(id)); err != nil {
+			return nil, err
+		}
 	}
 	return ids, nil
 }

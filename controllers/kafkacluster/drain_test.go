@@ -3,6 +3,7 @@ package kafkacluster
 import (
 	"context"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -242,5 +243,47 @@ func TestNobodyIsLetGoOnOldFacts(t *testing.T) {
 	w.pass("orders")
 	if got := w.released(); len(got) > 0 {
 		t.Errorf("%v may be evicted while %v stops", got, w.stopping())
+	}
+}
+
+// afterFirstLook lets something happen when a pass has asked Kafka for its quorum, which is the end of its first look.
+func (w *world) afterFirstLook(happen func()) {
+	once := sync.OnceFunc(happen)
+	w.ask = func(admin kafka.Admin) kafka.Admin { return afterQuorum{admin, once} }
+}
+
+type afterQuorum struct {
+	kafka.Admin
+	happen func()
+}
+
+func (a afterQuorum) Quorum(ctx context.Context) (kafka.Quorum, error) {
+	defer a.happen()
+	return a.Admin.Quorum(ctx)
+}
+
+// Pods do not show everything that forbids an eviction.
+func TestNobodyIsLetGoOnOldFactsAboutData(t *testing.T) {
+	t.Parallel()
+	for name, happen := range map[string]func(*world){
+		"a follower falls behind": func(w *world) {
+			w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100, 102} })
+		},
+		"a claim is deleted": func(w *world) {
+			w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.started()
+			w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
+			w.moveTo("zone-b", "orders-102")
+			w.cordon("zone-b")
+			w.afterFirstLook(func() { happen(w) })
+			_, _ = w.tryPass("orders")
+			if got := w.released(); slices.Contains(got, "orders-102") {
+				t.Errorf("%v may be evicted", got)
+			}
+		})
 	}
 }

@@ -116,13 +116,13 @@ func (s *scope) held(which func(*member) bool) int {
 }
 
 // evictable is how many of these nodes may be evicted now. The two budgets know nothing of each other: beside combined nodes, other
-// brokers stay.
+// brokers stay. A controller that leaves can lose its vote at any moment.
 func (s *scope) evictable(which func(*member) bool, needed map[int32]bool) int {
 	if s.kafkaCluster == nil {
 		return 0
 	}
 	for _, m := range s.members {
-		isInTheWay := which(m) && (m.state.Kind != nodestate.Running || needed[m.id]) || isCombined(m) && !which(m)
+		isInTheWay := which(m) && (m.state.Kind != nodestate.Running || needed[m.id] || m.controller && m.leaving()) || isCombined(m) && !which(m)
 		if isInTheWay || m.whyDiskIsLost() != "" {
 			return 0
 		}

@@ -17,12 +17,17 @@ func isOutOfService(node *corev1.Node) bool {
 	return slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool { return t.Key == corev1.TaintNodeOutOfService })
 }
 
-// deletePod asks a Pod to stop; the kubelet gives Kafka its grace period. The precondition keeps a stale cache from
-// stopping a Pod that has meanwhile been made anew.
+// deletePod stops a Pod, unless that would destroy a disk that this pass believes to be safe.
 func (s *scope) deletePod(ctx context.Context, m *member) error {
 	if err := s.requireClaims(ctx, m); err != nil {
-		return fmt.Errorf("keeping pod %s: %w", m.pod.Name, err)
+		return err
 	}
+	return s.stopPod(ctx, m)
+}
+
+// stopPod asks a Pod to stop; the kubelet gives Kafka its grace period. The precondition keeps a stale cache from
+// stopping a Pod that has meanwhile been made anew.
+func (s *scope) stopPod(ctx context.Context, m *member) error {
 	same := client.Preconditions{UID: &m.pod.UID}
 	if m.state.Stopped {
 		same.ResourceVersion = &m.pod.ResourceVersion // Kafka may have started in it since, and then only the gate can let it go
@@ -44,7 +49,7 @@ func (s *scope) requireClaims(ctx context.Context, m *member) error {
 			return fmt.Errorf("reading claim %s: %w", seen.Name, err)
 		}
 		if !claim.DeletionTimestamp.IsZero() {
-			return fmt.Errorf("claim %s has just been deleted", seen.Name)
+			return fmt.Errorf("claim %s has just been deleted, and only Pod %s keeps its disk", seen.Name, m.pod.Name)
 		}
 	}
 	return nil

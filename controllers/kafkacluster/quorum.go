@@ -25,13 +25,16 @@ func (s *scope) changeQuorum(ctx context.Context) error {
 	if s.cluster.Spec.Paused {
 		return nil
 	}
-	plan := quorum.Next(quorum.Facts{Established: s.established, Wanted: s.wantedVoters(), Quorum: s.quorum, Unaware: s.stranded()})
+	plan := s.planQuorum()
 	for _, w := range plan.Waits {
 		s.wait(nil, actionChangeQuorum, w.Code, "%s", w.Message)
 	}
 	// A voter that is dead is no loss: its removal repairs the quorum, as adding one does, and waits for nobody.
 	if plan.Remove != nil && !plan.Remove.Dead {
 		if granted, err := s.takeGrant(ctx, nil, actionChangeQuorum); err != nil || !granted {
+			return err
+		}
+		if holds, err := s.stillRemoves(ctx, plan); err != nil || !holds {
 			return err
 		}
 		s.disrupted = true
@@ -49,6 +52,20 @@ func (s *scope) changeQuorum(ctx context.Context) error {
 		s.event(corev1.EventTypeNormal, "VoterRemoved", "Quorum", "removed controller %d from the metadata quorum: %s", plan.Remove.ID, plan.Reason)
 	}
 	return nil
+}
+
+func (s *scope) planQuorum() quorum.Plan {
+	return quorum.Next(quorum.Facts{Established: s.established, Wanted: s.wantedVoters(), Quorum: s.quorum, Unaware: s.stranded()})
+}
+
+// stillRemoves looks again right before a voter that runs is removed. If another one has died meanwhile, the rest may be no majority.
+func (s *scope) stillRemoves(ctx context.Context, plan quorum.Plan) (bool, error) {
+	if fresh, err := s.lookAgain(ctx); err != nil || !fresh || s.quorum == nil {
+		return false, err
+	}
+	s.findStates()
+	again := s.planQuorum()
+	return again.Remove != nil && *again.Remove == *plan.Remove, nil
 }
 
 // establish notes on the claims that the first start of the cluster is over, before anything else can be decided on it. From then on

@@ -491,7 +491,9 @@ func TestClaimIsDeletedJustBeforeARestart(t *testing.T) {
 	w.started()
 	w.kafka.AddTopic("scratch", 1, []int32{102})
 	w.askFor("orders-102")
-	w.r.Reader = deletesClaim{w.r.Reader, w}
+	w.r.Reader = beforeSecondLook{w.r.Reader, func() {
+		w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
+	}}
 	for range 3 {
 		_, _ = w.tryPass("orders")
 	}
@@ -503,17 +505,31 @@ func TestClaimIsDeletedJustBeforeARestart(t *testing.T) {
 	}
 }
 
-// deletesClaim deletes the claim of broker 102 when the Pods are looked at before a restart.
-type deletesClaim struct {
+// beforeSecondLook lets something happen when the Pods are read past the cache, just before a disruptive step.
+type beforeSecondLook struct {
 	client.Reader
-	w *world
+	happen func()
 }
 
-func (r deletesClaim) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+func (r beforeSecondLook) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
 	if _, isPods := list.(*corev1.PodList); isPods {
-		r.w.Must(r.w.Client.Delete(ctx, testenv.Get(r.w.World, claim102, &corev1.PersistentVolumeClaim{})))
+		r.happen()
 	}
 	return r.Reader.List(ctx, list, options...)
+}
+
+// If the others stopped, that broker would be the last one in sync, on a disk that goes with its Pod.
+func TestNobodyStopsIfAClaimHasJustBeenDeleted(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
+	s, err := w.r.begin(w, w.Key("orders"), &w.r.repairs)
+	w.Must(err)
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
+	if err := s.repairPods(w); err == nil || len(w.stopping()) > 0 {
+		t.Errorf("%v stop (%v)", w.stopping(), err)
+	}
 }
 
 func TestPauseSaysThatAVolumeIsGone(t *testing.T) {

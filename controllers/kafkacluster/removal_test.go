@@ -1,9 +1,11 @@
 package kafkacluster
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -138,15 +140,14 @@ func (w *world) finishClaims() {
 	}
 }
 
-// A controller that the spec no longer has stops voting before it stops.
-func TestRemovedControllerStopsVotingFirst(t *testing.T) {
-	w := newWorld(t)
+func (w *world) withFiveVoters() {
+	w.Helper()
 	w.started()
 	w.edit("orders", addNodes(0, 3, 4))
 	w.pass("orders")
 	w.pass("orders")
 	if v := environment(w.pod("orders-3"), initialControllers); v != "" {
-		t.Fatalf("a controller that is added later is formatted as an initial voter: %q", v)
+		w.Fatalf("a controller that is added later is formatted as an initial voter: %q", v)
 	}
 	w.play()
 	w.kafka.Edit(func(s *kafkafake.State) {
@@ -158,9 +159,34 @@ func TestRemovedControllerStopsVotingFirst(t *testing.T) {
 		w.pass("orders")
 	}
 	if got := w.Cluster("orders").Status.Quorum.Voters; !slices.Equal(got, []int32{0, 1, 2, 3, 4}) {
-		t.Fatalf("voters are %v; Kafka was told %v", got, w.kafka.Changes())
+		w.Fatalf("voters are %v; Kafka was told %v", got, w.kafka.Changes())
 	}
+}
 
+// Three of five voters are a majority, and two of four are not.
+func TestVoterStaysIfOthersHaveJustDied(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.withFiveVoters()
+	w.edit("orders", dropNode(4))
+	w.afterFirstLook(func() {
+		w.kafka.Edit(func(s *kafkafake.State) {
+			s.Quorum.Voters[1].CaughtUpAgo, s.Quorum.Voters[2].CaughtUpAgo = time.Minute, time.Minute
+		})
+	})
+	w.pass("orders")
+	if got := w.Cluster("orders").Status.Quorum.Voters; len(got) != 5 || strings.Contains(fmt.Sprint(w.kafka.Changes()), "emove") {
+		t.Errorf("voters are %v; Kafka was told %v", got, w.kafka.Changes())
+	}
+	if left := w.left("orders-controllers"); left != 5 {
+		t.Errorf("%d of five controllers have to stay while one is about to lose its vote", left)
+	}
+}
+
+// A controller that the spec no longer has stops voting before it stops.
+func TestRemovedControllerStopsVotingFirst(t *testing.T) {
+	w := newWorld(t)
+	w.withFiveVoters()
 	uid := w.pod("orders-4").UID
 	w.edit("orders", dropNode(4))
 	w.pass("orders") // the voter goes

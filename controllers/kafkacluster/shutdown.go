@@ -49,6 +49,14 @@ func (s *scope) stopCluster(ctx context.Context) error {
 	if slices.ContainsFunc(s.members, (*member).holdsUpStop) {
 		return nil
 	}
+	for _, m := range s.members {
+		if m.pod == nil || !m.pod.DeletionTimestamp.IsZero() {
+			continue
+		}
+		if err := s.requireClaims(ctx, m); err != nil {
+			return err
+		}
+	}
 	_, err := s.stopInOrder(ctx)
 	return err
 }
@@ -78,7 +86,7 @@ func (s *scope) stopAll(ctx context.Context, which func(*member) bool) (left int
 		}
 		left++
 		if m.pod.DeletionTimestamp.IsZero() {
-			err = s.deletePod(ctx, m)
+			err = s.stopPod(ctx, m)
 		} else {
 			err = s.endStuckPod(ctx, m)
 		}

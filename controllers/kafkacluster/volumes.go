@@ -136,13 +136,19 @@ func (s *scope) stillEmpty(ctx context.Context, m *member) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("looking at the volumes of %s once more: %w", m.title(), err)
 	}
+	m.logDirs = dirs[m.id]
+	return s.isEmpty(m), nil
+}
+
+// isEmpty compares that answer with the partitions of the last look. One that Kafka has made since is in none of the log directories.
+func (s *scope) isEmpty(m *member) bool {
 	for _, name := range m.emptied {
-		if step := storage.Next(s.volumeFacts(m, name, dirs[m.id])); step.Action == storage.Keep {
+		if step := storage.Next(s.volumeFacts(m, name, m.logDirs)); step.Action == storage.Keep {
 			s.wait(m, actionRestart, step.Code, "%s", step.Message)
-			return false, nil
+			return false
 		}
 	}
-	return true, nil
+	return true
 }
 
 // releaseVolumes marks the claims of volumes that were empty when their Pod was stopped.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -319,6 +320,26 @@ func (l late) LogDirs(ctx context.Context, ids []int32) (map[int32][]kafka.LogDi
 		l.arrive()
 	}
 	return l.Admin.LogDirs(ctx, ids)
+}
+
+// Without a cordon, Kafka puts a new partition into the emptiest log directory.
+func TestTopicIsCreatedAfterTheVolumeWasFoundEmpty(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.withSecondVolume()
+	w.place(volumeB)
+	w.setVolumes(102)
+	w.cycles(2)
+	w.place(volumeA)
+	created := false
+	w.r.Reader = beforeSecondLook{w.r.Reader, sync.OnceFunc(func() {
+		w.kafka.AddTopic("new", 2, []int32{102, 100, 101})
+		created = true
+	})}
+	w.pass("orders")
+	if got := w.stopping(); !created || len(got) > 0 {
+		t.Errorf("a restart was about to begin: %t; %v stop", created, got)
+	}
 }
 
 func TestReplicaArrivesJustBeforeTheRestart(t *testing.T) {

@@ -483,6 +483,42 @@ func TestBrokerLosesPasswords(t *testing.T) {
 	}
 }
 
+// A broker is asked once after its start. What it has lost is written again, even if the first attempt fails.
+func TestLostPasswordIsNotForgotten(t *testing.T) {
+	w := newWorld(t)
+	w.user("billing", scram)
+	w.broker(100)
+	w.broker(101)
+	w.pass()
+	w.kafka.Edit(func(s *kafkafake.State) { s.Users.Forget(101) })
+	pod := testenv.Get(w.World, "orders-101", &corev1.Pod{})
+	w.ChangeStatus(pod, func() { pod.Status.ContainerStatuses[0].ContainerID = "containerd://second" })
+	reader := w.r.Reader
+	w.r.Reader = withoutSecrets{reader}
+	w.pass()
+	w.r.Reader = reader
+	knows := func() bool {
+		known, err := w.kafka.Credentials(w, 101)
+		w.Must(err)
+		return len(known) > 0
+	}
+	if knows() {
+		t.Fatal("nothing is lost")
+	}
+	if w.later(time.Minute); !knows() {
+		t.Error("the broker does not know the password")
+	}
+}
+
+type withoutSecrets struct{ client.Reader }
+
+func (r withoutSecrets) Get(ctx context.Context, key client.ObjectKey, obj client.Object, options ...client.GetOption) error {
+	if _, isSecret := obj.(*corev1.Secret); isSecret {
+		return errors.New("the server is busy")
+	}
+	return r.Reader.Get(ctx, key, obj, options...)
+}
+
 func TestClusterIsNotReady(t *testing.T) {
 	w := newWorld(t)
 	w.absent = true

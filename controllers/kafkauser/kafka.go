@@ -74,7 +74,7 @@ func (s *scope) compareBrokers(ctx context.Context) error {
 		s.memory.compared[id] = s.started[id]
 		delete(s.started, id)
 		for _, u := range s.users {
-			if len(missingIn(knows[i][u.name], s.known[u.name].Mechanisms)) > 0 {
+			if name := s.nameOf(u); len(missingIn(knows[i][name], s.known[name].Mechanisms)) > 0 { // u.name may be empty for this pass
 				u.lost, u.changed = true, true
 			}
 		}

@@ -159,6 +159,8 @@ type settled struct {
 	from      string
 	at, until time.Time
 	failures  int
+	// lost: a broker does not know its password, which could not be set again yet. Brokers are asked only once.
+	lost bool
 }
 
 const (
@@ -214,6 +216,7 @@ func (r *Reconciler) observe(ctx context.Context, name types.NamespacedName) (*s
 	for _, u := range s.all {
 		u.from = fmt.Sprint(u.Generation, u.Annotations[v1beta1.AnnotationRotate], inputs, hashes[u.Namespace], u.name)
 		u.changed = s.departed[u.name] || u.hasChanged(s.memory.settled, s.now)
+		u.lost = s.memory.settled[u.UID].lost
 	}
 	s.everybody = s.cluster != nil && (len(s.started) > 0 || s.brakeHasMoved() || !s.now.Before(s.memory.resync))
 	s.users = slices.DeleteFunc(slices.Clone(s.all), func(u *user) bool { return !u.changed && !s.everybody })
@@ -436,8 +439,9 @@ func (u *user) looks(s settled) []time.Time {
 }
 
 func (u *user) settled(failures int, now time.Time) settled {
+	lost := u.lost && (u.locked || len(u.passwords) == 0)
 	if u.fails {
-		return settled{from: u.from, at: now, until: now.Add(min(pass.FirstRetry<<min(failures, 20), pass.LastRetry)), failures: failures + 1}
+		return settled{from: u.from, at: now, until: now.Add(min(pass.FirstRetry<<min(failures, 20), pass.LastRetry)), failures: failures + 1, lost: lost}
 	}
 	// Users that were made together are not looked at together for ever.
 	hash := fnv.New32a()
@@ -446,5 +450,5 @@ func (u *user) settled(failures int, now time.Time) settled {
 	if !u.again.IsZero() && u.again.Before(until) {
 		until = u.again
 	}
-	return settled{from: u.from, at: now, until: until}
+	return settled{from: u.from, at: now, until: until, lost: lost}
 }

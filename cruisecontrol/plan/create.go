@@ -24,7 +24,9 @@ const (
 type wish struct {
 	kind    v1beta1.OperationType
 	targets []target
-	why     string
+	// along need no operation, and are named in one for their broker.
+	along []target
+	why   string
 	// automatic is whether Koperator creates such operations, and field the name of the switch.
 	automatic *bool
 	field     string
@@ -49,6 +51,10 @@ func (p *planner) fulfil(w wish) {
 	}
 	if len(left) == 0 {
 		return
+	}
+	if along := onBrokersOf(left, w.along); len(along) > 0 {
+		left = append(left, along...)
+		sortTargets(left)
 	}
 	why := w.why + ": " + named(left)
 	if w.hold != nil {
@@ -75,7 +81,7 @@ func (p *planner) fulfil(w wish) {
 // of its targets are no longer wanted, another operation may succeed.
 func (p *planner) withoutFailed(w wish, targets []target) []target {
 	wanted, blocks := map[target]bool{}, map[*operation]bool{}
-	for _, t := range w.targets {
+	for _, t := range slices.Concat(w.targets, w.along) {
 		wanted[t.life()] = true
 	}
 	return slices.DeleteFunc(targets, func(t target) bool {

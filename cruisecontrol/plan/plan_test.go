@@ -530,6 +530,29 @@ func FuzzParseTargets(f *testing.F) {
 	})
 }
 
+// Cruise Control would move the replicas of one volume to another one that leaves, too. That one never needs an operation of its own.
+func TestEmptyVolumeLeavesBesideAnother(t *testing.T) {
+	for _, phase := range []v1beta1.VolumePhase{v1beta1.VolumeDraining, v1beta1.VolumeRemoving} {
+		s := running(100)
+		s.setVolumes(volumeA, volumeB)
+		s.manage()
+		s.dirs[100][volumeB] = 4
+		s.setVolumes(volumeA)
+		s.manage()
+		broker := &s.cluster.Status.Nodes[len(s.cluster.Status.Nodes)-1]
+		broker.Volumes, s.dirs[100]["c"] = append(broker.Volumes, v1beta1.VolumeStatus{Name: "c", UID: s.uid("disk"), Phase: phase}), 0
+		for range 3 {
+			if _, err := s.obey(); err != nil {
+				t.Fatal(err)
+			}
+			if len(s.operations) != 1 || fmt.Sprint(s.operations[0].Spec.Volumes) != "[{100 [b c]}]" {
+				t.Fatalf("%s: %d operations, the last one for %v", phase, len(s.operations), s.operations[len(s.operations)-1].Spec.Volumes)
+			}
+			s.operations[0].Status.Phase = v1beta1.OperationFailed
+		}
+	}
+}
+
 // More volumes than an operation can name are emptied by several, one after the other.
 func TestManyVolumes(t *testing.T) {
 	s := newSimulation()

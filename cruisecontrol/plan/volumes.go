@@ -12,24 +12,39 @@ import (
 // replicas again.
 func (p *planner) removeVolumes() {
 	var targets []target
-	hasWork := map[int32]bool{}
 	for _, t := range p.volumesIn(v1beta1.VolumeDraining) {
 		dir, known := p.dirOf(t)
 		switch {
 		case !known && !p.Kafka.Serves(t.broker):
 			p.wait(CodeNotRunning, "%s cannot be emptied while the broker is down", named([]target{t}))
 		case !known && p.isEmptied(t):
-		case !known, dir != nil && dir.Err == nil:
+		case !known, dir != nil && dir.Err == nil && dir.Replicas > 0:
 			targets = append(targets, t)
-			hasWork[t.broker] = hasWork[t.broker] || !known || dir.Replicas > 0
 		}
 	}
-	targets = slices.DeleteFunc(targets, func(t target) bool { return !hasWork[t.broker] })
-	p.joinRemovals(targets)
+	empty := onBrokersOf(targets, p.emptyLeavingVolumes())
+	p.joinRemovals(slices.Concat(targets, empty))
 	p.fulfil(wish{
-		kind: v1beta1.RemoveDisks, targets: targets, why: "removed from the spec",
+		kind: v1beta1.RemoveDisks, targets: targets, along: empty, why: "removed from the spec",
 		automatic: p.automation().RemoveDisks, field: "removeDisks", isRepeated: true,
 	})
+}
+
+// emptyLeavingVolumes have no replicas, and stay with their brokers until these restart.
+func (p *planner) emptyLeavingVolumes() []target {
+	return slices.DeleteFunc(slices.Concat(p.volumesIn(v1beta1.VolumeDraining), p.volumesIn(v1beta1.VolumeRemoving)), func(t target) bool {
+		dir, _ := p.dirOf(t)
+		return dir == nil || dir.Err != nil || dir.Replicas > 0
+	})
+}
+
+// onBrokersOf are those volumes whose brokers have one of the targets.
+func onBrokersOf(targets, volumes []target) []target {
+	brokers := map[int32]bool{}
+	for _, t := range targets {
+		brokers[t.broker] = true
+	}
+	return slices.DeleteFunc(slices.Clone(volumes), func(t target) bool { return !brokers[t.broker] })
 }
 
 // joinRemovals withdraws operations that do not name exactly the volumes that leave a broker. Cruise Control moves replicas to every

@@ -125,7 +125,7 @@ func (s *Server) Violations() []string {
 			continue
 		}
 		if before, seen := byReason[reason]; seen && (before.Endpoint != r.Endpoint || !parameters(before.Parameters).same(r.Parameters)) {
-			found = append(found, fmt.Sprintf("%s %s: its token %s was another request's", r.Method, r.Endpoint, reason))
+			found = append(found, fmt.Sprintf("%s %s: its token %s was another request's: %v, and now %v", r.Method, r.Endpoint, reason, before.Parameters, r.Parameters))
 		}
 		byReason[reason] = r
 		if r.New() && r.Get("dryrun") == "false" {

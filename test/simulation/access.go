@@ -93,6 +93,11 @@ func (r *run) secretChanges(c apiserver.Change, secret *corev1.Secret) {
 		r.foreign[secret.UID] = true
 	}
 	if c.Actor != world.BrokerManager {
+		for _, a := range r.applications {
+			if c.New == nil && a.secret != nil && a.secret.UID == secret.UID { // the next password replaces the one before this
+				a.login = new(world.LoginIn(secret))
+			}
+		}
 		if c.New == nil && secret.Name == clusterName+"-listeners" {
 			r.company.isCopyLost = true
 			clear(r.company.shown)

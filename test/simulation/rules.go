@@ -53,8 +53,8 @@ type rules struct {
 	stopped map[*world.Node]bool
 	// unled is since when an outside address leads nowhere.
 	unled map[string]time.Time
-	// startedAt is when a person last started the cluster that was stopped.
-	startedAt time.Time
+	// startedAt is when a person last started the cluster that was stopped, and specChangedAt when its spec last changed.
+	startedAt, specChangedAt time.Time
 	// backup is the Secret with the CA, as it was when it was last deleted.
 	backup *corev1.Secret
 	// hasLostService: one was deleted, and not by envoy-manager.
@@ -136,6 +136,9 @@ func (r *run) changes(c apiserver.Change) {
 	if old, ok := c.Old.(*v1beta1.KafkaCluster); ok && old.Spec.Stopped {
 		r.startedAt = r.Now()
 	}
+	if kc, ok := c.New.(*v1beta1.KafkaCluster); ok && c.Old != nil && kc.Generation != c.Old.GetGeneration() {
+		r.specChangedAt = r.Now()
+	}
 	if pod, ok := c.New.(*corev1.Pod); ok && c.Old == nil && r.cluster() != nil {
 		seen := &v1beta1.KafkaCluster{}
 		_ = r.Programs[0].Sees(key, seen) // it may not know of the last edit yet
@@ -176,6 +179,9 @@ func (r *run) occasionOf(pod *corev1.Pod, kc *v1beta1.KafkaCluster) occasion {
 	id, intent, generation := idOf(pod), pod.Annotations[v1beta1.AnnotationIntent], kc.Generation
 	if c := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionExternalAccessReady); c != nil {
 		generation = min(generation, c.ObservedGeneration) // its addresses are of the spec that envoy-manager has seen
+	}
+	if r.Now().Sub(r.specChangedAt) < time.Minute && r.Programs[0].CalmFor() < time.Minute {
+		generation-- // a pass that was held up may have begun before the edit
 	}
 	if last := r.last[id]; last.intent == intent && last.cluster == kc.UID { // the generations of another one say nothing
 		generation = last.generation
@@ -247,7 +253,9 @@ func (r *run) areBudgetsKept() bool {
 	}
 	isOpen := isGone("-brokers") || isGone("-controllers") || r.Now().Sub(r.Programs[0].ThawedAt) < time.Minute
 	// Kubernetes counts a broker that catches up or hangs as available. Only broker-manager knows better.
-	isMissed := func(id int32) bool { return !r.Kafka.Serves(id) && (!r.Kafka.Nodes[id].Runs() || r.Kafka.Nodes[id].HangsFor() == 0) }
+	isMissed := func(id int32) bool {
+		return !r.Kafka.Serves(id) && (!r.Kafka.Nodes[id].Runs() || r.Kafka.Nodes[id].HangsFor() == 0)
+	}
 	isBlind := !slices.ContainsFunc(cluster.Brokers(r.wanted()), isMissed) && r.Programs[0].CalmFor() < time.Second
 	return !isBlind && (!isOpen || r.Programs[0].CalmFor() > time.Minute)
 }
@@ -636,7 +644,11 @@ func (r *run) repairs() {
 	for _, obj := range r.API.KindOf(&corev1.Pod{}).All() {
 		r.starts(obj.(*corev1.Pod))
 	}
-	for _, n := range cluster.Nodes(kc) {
+	nodes := cluster.Nodes(kc)
+	maps.DeleteFunc(r.missing, func(id int32, _ time.Time) bool {
+		return !slices.ContainsFunc(nodes, func(n cluster.Node) bool { return n.ID == id })
+	})
+	for _, n := range nodes {
 		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostAddresses(kc) {
 			delete(r.missing, n.ID)
 			continue

@@ -140,7 +140,7 @@ func Of(f Facts) State {
 		return State{Broken, ReasonStillStarting, fmt.Sprintf("Kafka has been starting for more than %s. See kubectl logs %s: if it neither recovers its logs nor waits for the controllers, delete the Pod", startTooLong, f.Pod.Name), false}
 	case state.Kind != "":
 		return state
-	case !IsReady(f.Pod) && !HasProcess(f.Pod) && f.Now.Sub(notReadySince(f.Pod)) > containerTooLong:
+	case !IsReady(f.Pod) && !HasProcess(f.Pod) && f.Now.Sub(awaitsContainerSince(f)) > containerTooLong:
 		return State{Broken, ReasonNoContainer, fmt.Sprintf("its container has not been created for more than %s: see the Events of Pod %s", containerTooLong, f.Pod.Name), true}
 	case !IsReady(f.Pod):
 		return State{Starting, ReasonStarting, "Kafka is starting: it may be recovering its logs, or waiting for the controllers", false}
@@ -150,6 +150,17 @@ func Of(f Facts) State {
 		return State{Running, ReasonContainer, why, false}
 	}
 	return state
+}
+
+// awaitsContainerSince leaves out the time for which the machine was away.
+func awaitsContainerSince(f Facts) time.Time {
+	since := notReadySince(f.Pod)
+	for _, condition := range f.Machine.Status.Conditions {
+		if condition.Type == corev1.NodeReady && condition.LastTransitionTime.After(since) {
+			return condition.LastTransitionTime.Time
+		}
+	}
+	return since
 }
 
 func isStillStarting(f Facts) bool {

@@ -63,3 +63,16 @@ func TestNodeThatStartsAgain(t *testing.T) {
 		})
 	}
 }
+
+// Repair would replace a Pod whose container is overdue, with changes that wait for a person.
+func TestContainerAfterALongOutage(t *testing.T) {
+	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	for back, want := range map[time.Duration]Kind{time.Second: Starting, 16 * time.Minute: Broken} {
+		pod, machine := &corev1.Pod{Spec: corev1.PodSpec{NodeName: "a"}}, &corev1.Node{}
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(now.Add(-time.Hour))}}
+		machine.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(now.Add(-back))}}
+		if state := Of(Facts{Now: now, Pod: pod, Machine: machine}); state.Kind != want {
+			t.Errorf("%s after the machine is back: got %+v, want %s", back, state, want)
+		}
+	}
+}

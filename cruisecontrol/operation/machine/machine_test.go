@@ -228,6 +228,21 @@ func TestClockBehind(t *testing.T) {
 	}
 }
 
+// After a crash in between, the task of the old request would be asked for with the new one, which Cruise Control refuses.
+func TestTaskIsForgottenBeforeItsRequestChanges(t *testing.T) {
+	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	op := &v1beta1.CruiseControlOperation{Spec: v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance, DryRun: true}}
+	op.Status.ChangedAt, op.Status.Task = microTimeOf(now.Add(-time.Hour)), &v1beta1.OperationTask{Attempt: 1, ProposalTaskID: "old"}
+	m := &machine{status: &op.Status, Facts: Facts{
+		Now: now, Operation: op, Cluster: Cluster{Destinations: []int32{1, 2}}, Record: &Record{Attempt: 1, Brokers: Brokers{Destinations: []int32{1}}},
+		Kafka: &kafka.Cluster{Brokers: map[int32]kafka.Broker{1: {}, 2: {}}},
+	}}
+	m.proposing()
+	if _, keeps := m.step.Action.(KeepRecord); !keeps || !m.step.Durable || m.task().ProposalTaskID != "" {
+		t.Errorf("got %+v with the task %q", m.step, m.task().ProposalTaskID)
+	}
+}
+
 // An operation without anything to say has no summary: the API server refuses one without fields where there was one.
 func TestNoEmptySummary(t *testing.T) {
 	op := &v1beta1.CruiseControlOperation{Status: v1beta1.CruiseControlOperationStatus{

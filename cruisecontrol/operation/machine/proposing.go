@@ -40,10 +40,14 @@ func (m *machine) proposing() {
 	}
 	switch wanted := m.brokers(); {
 	case m.Record == nil || m.Record.Attempt < t.Attempt || !m.Record.equal(wanted):
-		t.ProposalTaskID = "" // Cruise Control answers for a task only if the request is the same to the letter
 		record := m.newRecord()
 		record.Brokers = wanted
-		m.do(KeepRecord{record})
+		if t.ProposalTaskID == "" {
+			m.do(KeepRecord{record})
+			return
+		}
+		t.ProposalTaskID = "" // first, because Cruise Control answers for a task only if the request is the same to the letter
+		m.durably(KeepRecord{record})
 	case t.ProposalTaskID == "":
 		t.Proposal++
 		t.ProposingSince = microTimeOf(m.Now)
