@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/test/simulation/world"
@@ -48,12 +50,14 @@ func (r *run) hasReplacedAuthority() bool {
 	return r.backup != nil && r.Now().Sub(r.authority().CreationTimestamp.Time) < soon
 }
 
-// missesAuthority tells whether a person has asked for another CA, and a node has started before that one was made.
-func (r *run) missesAuthority(n *world.Node) bool {
+// missesAuthority tells whether a person has asked for another CA, and a node has started before that one was made. Of a Pod
+// that was made before its Secret, nobody knows.
+func (r *run) missesAuthority(n *world.Node, pod *corev1.Pod) bool {
 	secret := r.authority()
 	succession, err := pki.ParseSuccession(secret.Data)
+	isMissed := func(ca *x509.Certificate) bool { return !slices.ContainsFunc(n.Begun().Trusted, ca.Equal) }
 	return err == nil && secret.Annotations[v1beta1.AnnotationRotate] != "" &&
-		slices.ContainsFunc(pki.Certificates(succession.Trusted()), func(ca *x509.Certificate) bool { return !slices.ContainsFunc(n.Begun().Trusted, ca.Equal) })
+		(pod.Annotations[v1beta1.AnnotationTrusts] == "" || slices.ContainsFunc(pki.Certificates(succession.Trusted()), isMissed))
 }
 
 // outlives tells whether a node runs with a certificate that it has to replace.

@@ -205,6 +205,10 @@ func (r *run) deletes(actor string, obj client.Object) {
 	case *corev1.Service:
 		r.deletesService(actor, o)
 	case *corev1.Pod:
+		if last := r.last[idOf(o)]; r.cluster() != nil && actor == world.BrokerManager && r.runs(o) {
+			last.isReplaced = !r.cluster().Spec.Paused
+			r.last[idOf(o)] = last
+		}
 		if r.cluster() != nil && !r.wasStopped() {
 			r.deletesPod(actor, o)
 		}
@@ -230,9 +234,6 @@ func (r *run) deletesPod(actor string, pod *corev1.Pod) {
 	}
 	switch actor {
 	case world.BrokerManager:
-		last := r.last[idOf(pod)]
-		last.isReplaced = !r.cluster().Spec.Paused
-		r.last[idOf(pod)] = last
 		r.needsReason(pod)
 		r.needsGrant(pod)
 		r.stops(actor, pod, kafkaNotices+r.Programs[0].HeldUpSinceLook())
@@ -328,7 +329,7 @@ func (r *run) needsReason(pod *corev1.Pod) {
 	isWanted := slices.ContainsFunc(cluster.Nodes(kc), func(node cluster.Node) bool { // in its role: the id may be used again
 		return node.ID == id && node.IsBroker() == n.IsBroker() && node.IsController() == n.IsController()
 	})
-	if made.generation == kc.Generation && wasAddressed && !r.hasLostAddress(n, made) && isWanted && (r.Kafka.Serves(id) || !n.IsBroker()) && !n.HasFailedDisk() && !outlives(n, r.Now()) && !r.missesAuthority(n) {
+	if made.generation == kc.Generation && wasAddressed && !r.hasLostAddress(n, made) && isWanted && (r.Kafka.Serves(id) || !n.IsBroker()) && !n.HasFailedDisk() && !outlives(n, r.Now()) && !r.missesAuthority(n, pod) {
 		r.breaks("nobody is restarted without a reason", "node %d is, since its addresses were %q and are %q", id, made.addresses, r.addressesOf(pod))
 	}
 }
