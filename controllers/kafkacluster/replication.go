@@ -47,8 +47,8 @@ func (s *scope) desiredFactors(ctx context.Context) (map[string]int32, error) {
 	}
 	factors := map[string]int32{}
 	for _, t := range topics {
-		if t.Status.DesiredReplicationFactor > 0 {
-			factors[t.Status.TopicName] = t.Status.DesiredReplicationFactor
+		if factor := pass.DesiredFactor(t); factor > 0 {
+			factors[t.Status.TopicName] = factor
 		}
 	}
 	return factors, nil

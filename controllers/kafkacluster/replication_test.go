@@ -36,7 +36,7 @@ func TestReplicationFactorChanges(t *testing.T) {
 		}
 	}
 	desire := func(factor int32) {
-		topic.Status = v1beta1.KafkaTopicStatus{TopicName: "clicks", DesiredReplicationFactor: factor}
+		topic.Status = v1beta1.KafkaTopicStatus{ObservedGeneration: topic.Generation, TopicName: "clicks", DesiredReplicationFactor: factor}
 		w.Must(w.Client.Status().Update(w, topic))
 	}
 	replicas(1)
@@ -88,6 +88,23 @@ func TestReplicationFactorIsTakenBackDuringAPass(t *testing.T) {
 	}
 }
 
+// After a start of broker-manager, the status of a KafkaTopic can still ask for what its spec has taken back.
+func TestReplicationFactorOfAnOldStatus(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("clicks", 1, []int32{100, 101, 102})
+	topic := w.desireReplicas("clicks", 1)
+	topic.Spec.ReplicationFactor = 3
+	w.Must(w.Client.Update(w, topic))
+	w.pass("orders")
+	cluster, err := w.kafka.Describe(w)
+	w.Must(err)
+	if got := cluster.Partitions[0].Replicas; len(got) != 3 {
+		t.Errorf("the partition has the replicas %v", got)
+	}
+}
+
 // desireReplicas creates a KafkaTopic that waits for another number of replicas.
 func (w *world) desireReplicas(name string, factor int32) *v1beta1.KafkaTopic {
 	w.Helper()
@@ -96,7 +113,7 @@ func (w *world) desireReplicas(name string, factor int32) *v1beta1.KafkaTopic {
 		Spec:       v1beta1.KafkaTopicSpec{ClusterRef: v1beta1.NamespacedClusterReference{Name: "orders"}},
 	}
 	w.Must(w.Client.Create(w, topic))
-	topic.Status = v1beta1.KafkaTopicStatus{TopicName: name, DesiredReplicationFactor: factor}
+	topic.Status = v1beta1.KafkaTopicStatus{ObservedGeneration: topic.Generation, TopicName: name, DesiredReplicationFactor: factor}
 	w.Must(w.Client.Status().Update(w, topic))
 	return topic
 }

@@ -582,7 +582,7 @@ func TestReplicationFactorsChange(t *testing.T) {
 			Spec:       v1beta1.KafkaTopicSpec{ClusterRef: v1beta1.NamespacedClusterReference{Name: orders}},
 		}
 		w.Must(w.Client.Create(w, topic))
-		topic.Status = v1beta1.KafkaTopicStatus{TopicName: name, DesiredReplicationFactor: 2}
+		topic.Status = v1beta1.KafkaTopicStatus{ObservedGeneration: topic.Generation, TopicName: name, DesiredReplicationFactor: 2}
 		w.Must(w.Client.Status().Update(w, topic))
 	}
 	for range 2 {

@@ -63,6 +63,9 @@ func ReplicationsOf(f Facts, topics []*v1beta1.KafkaTopic) Replications {
 	byFactor, brokers := map[int32][]*v1beta1.KafkaTopic{}, p.runningBrokers()
 	for _, topic := range p.topics {
 		factor := topic.Status.DesiredReplicationFactor
+		if topic.Status.ObservedGeneration != topic.Generation {
+			continue // the change may have been taken back
+		}
 		if factor == 0 || int(factor) > brokers {
 			continue // Cruise Control refuses more replicas than there are brokers
 		}

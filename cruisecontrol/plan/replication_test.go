@@ -209,3 +209,17 @@ func TestManyReplications(t *testing.T) {
 		t.Error("nothing happens after 81 seconds")
 	}
 }
+
+// While broker-manager is down, the status of a KafkaTopic can ask for what its spec has taken back.
+func TestOldStatusOfATopic(t *testing.T) {
+	r := &replicating{T: t, simulation: running(100, 101, 102)}
+	r.want("clicks", 1)
+	r.topics[0].Generation++
+	if got := r.after(time.Minute); got != "[]" {
+		t.Errorf("got %s", got)
+	}
+	r.topics[0].Status.ObservedGeneration++
+	if got := r.after(time.Minute); got != "[[clicks] 1]" {
+		t.Errorf("got %s", got)
+	}
+}

@@ -17,14 +17,16 @@ func ClusterOfTopic(topic *v1beta1.KafkaTopic) types.NamespacedName {
 
 // ItsReplication starts a pass over the KafkaCluster of a KafkaTopic whose partitions are to have another number of replicas.
 func ItsReplication(_ context.Context, old, obj client.Object) []reconcile.Request {
-	if desiredFactor(old) == desiredFactor(obj) {
+	if DesiredFactor(old) == DesiredFactor(obj) {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: ClusterOfTopic(Latest(old, obj).(*v1beta1.KafkaTopic))}}
 }
 
-func desiredFactor(obj client.Object) int32 {
-	if topic, exists := obj.(*v1beta1.KafkaTopic); exists {
+// DesiredFactor is how many replicas the partitions of a KafkaTopic are to get; zero if none. A status that is older than the spec does
+// not count: the change may have been taken back.
+func DesiredFactor(obj client.Object) int32 {
+	if topic, exists := obj.(*v1beta1.KafkaTopic); exists && topic.Status.ObservedGeneration == topic.Generation {
 		return topic.Status.DesiredReplicationFactor
 	}
 	return 0
