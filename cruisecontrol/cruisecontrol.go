@@ -93,6 +93,7 @@ func stripTopic(obj any) (any, error) {
 	}
 	stripped := &v1beta1.KafkaTopic{Spec: v1beta1.KafkaTopicSpec{ClusterRef: topic.Spec.ClusterRef}}
 	stripped.Name, stripped.Namespace, stripped.UID, stripped.ResourceVersion = topic.Name, topic.Namespace, topic.UID, topic.ResourceVersion
+	stripped.Generation = topic.Generation
 	if stripped.Status = topic.Status; topic.Status.DesiredReplicationFactor == 0 {
 		stripped.Status.Conditions = nil
 	}

@@ -64,8 +64,11 @@ func (s *scope) stillReleasable(ctx context.Context, ids []int32) ([]int32, erro
 	if err := s.allowEvictions(ctx, labelled, 0, 0); err != nil {
 		return labelled, err
 	}
-	if fresh, err := s.lookAgain(ctx); err != nil || !fresh || !slices.Equal(s.releasable(), ids) {
+	if fresh, err := s.lookAgain(ctx); err != nil || !fresh {
 		return labelled, err
+	}
+	if again := s.releasable(); !slices.Equal(again, ids) {
+		return slices.DeleteFunc(labelled, func(id int32) bool { return !slices.Contains(again, id) }), nil
 	}
 	for _, id := range ids {
 		if err := s.requireClaims(ctx, s.member(id)); err != nil {
@@ -88,7 +91,7 @@ func (s *scope) machineToEmpty() string {
 		if name := m.machine(); isDrained(s.nodes[name]) && !slices.Contains(machines, name) {
 			machines = append(machines, name)
 		}
-		isAnyoneAway = isAnyoneAway || m.state.Kind != nodestate.Running
+		isAnyoneAway = isAnyoneAway || m.state.Kind != nodestate.Running || s.losesVote(m)
 		isMixed = isMixed || isCombined(m) && slices.ContainsFunc(s.members, isPureBroker)
 	}
 	if len(machines) == 0 || len(machines) > 1 && !isAnyoneAway && !isMixed {

@@ -122,7 +122,7 @@ func (s *scope) evictable(which func(*member) bool, needed map[int32]bool) int {
 		return 0
 	}
 	for _, m := range s.members {
-		isInTheWay := which(m) && (m.state.Kind != nodestate.Running || needed[m.id] || m.controller && m.leaving()) || isCombined(m) && !which(m)
+		isInTheWay := which(m) && (m.state.Kind != nodestate.Running || needed[m.id] || s.losesVote(m)) || isCombined(m) && !which(m)
 		if isInTheWay || m.whyDiskIsLost() != "" {
 			return 0
 		}

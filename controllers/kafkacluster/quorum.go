@@ -3,6 +3,7 @@ package kafkacluster
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -11,6 +12,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/quorum"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
 )
 
 // changeQuorum makes the controllers of the spec the voters, one change at a time (KIP-853).
@@ -58,14 +60,24 @@ func (s *scope) planQuorum() quorum.Plan {
 	return quorum.Next(quorum.Facts{Established: s.established, Wanted: s.wantedVoters(), Quorum: s.quorum, Unaware: s.stranded()})
 }
 
-// stillRemoves looks again right before a voter that runs is removed. If another one has died meanwhile, the rest may be no majority.
+// stillRemoves looks again right before a voter that runs is removed. If another one has died meanwhile, or is evicted, the rest may be
+// no majority.
 func (s *scope) stillRemoves(ctx context.Context, plan quorum.Plan) (bool, error) {
+	if err := s.closeBudgets(ctx); err != nil {
+		return false, err
+	}
 	if fresh, err := s.lookAgain(ctx); err != nil || !fresh || s.quorum == nil {
 		return false, err
 	}
 	s.findStates()
 	again := s.planQuorum()
 	return again.Remove != nil && *again.Remove == *plan.Remove, nil
+}
+
+// losesVote tells whether a controller that leaves may still be a voter.
+func (s *scope) losesVote(m *member) bool {
+	isVoter := func(voter kafka.QuorumReplica) bool { return voter.ID == m.id }
+	return m.controller && m.leaving() && (s.quorum == nil || slices.ContainsFunc(s.quorum.Voters, isVoter))
 }
 
 // establish notes on the claims that the first start of the cluster is over, before anything else can be decided on it. From then on

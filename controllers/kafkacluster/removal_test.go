@@ -183,6 +183,24 @@ func TestVoterStaysIfOthersHaveJustDied(t *testing.T) {
 	}
 }
 
+// Three of five voters would be left by the eviction, and two of four after the removal.
+func TestNoControllerIsReleasedWhileAVoterIsRemoved(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.withFiveVoters()
+	w.moveTo("zone-b", "orders-1")
+	w.cordon("zone-b")
+	w.pass("orders")
+	if !slices.Contains(w.released(), "orders-1") {
+		t.Fatalf("%v are released", w.released())
+	}
+	w.edit("orders", dropNode(4))
+	w.pass("orders")
+	if voters := fmt.Sprint(w.kafka.Changes()); !strings.Contains(voters, "emove") || len(w.released()) > 0 {
+		t.Errorf("%v are released, and Kafka was told %s", w.released(), voters)
+	}
+}
+
 // A controller that the spec no longer has stops voting before it stops.
 func TestRemovedControllerStopsVotingFirst(t *testing.T) {
 	w := newWorld(t)

@@ -541,7 +541,10 @@ func TestEmptyVolumeLeavesBesideAnother(t *testing.T) {
 		s.manage()
 		broker := &s.cluster.Status.Nodes[len(s.cluster.Status.Nodes)-1]
 		broker.Volumes, s.dirs[100]["c"] = append(broker.Volumes, v1beta1.VolumeStatus{Name: "c", UID: s.uid("disk"), Phase: phase}), 0
-		for range 3 {
+		for pass := range 3 {
+			if pass == 2 {
+				delete(s.dirs, 100) // it does not answer
+			}
 			if _, err := s.obey(); err != nil {
 				t.Fatal(err)
 			}

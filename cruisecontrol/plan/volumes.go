@@ -32,10 +32,16 @@ func (p *planner) removeVolumes() {
 
 // emptyLeavingVolumes have no replicas, and stay with their brokers until these restart.
 func (p *planner) emptyLeavingVolumes() []target {
-	return slices.DeleteFunc(slices.Concat(p.volumesIn(v1beta1.VolumeDraining), p.volumesIn(v1beta1.VolumeRemoving)), func(t target) bool {
+	isNotEmpty := func(t target) bool {
 		dir, _ := p.dirOf(t)
 		return dir == nil || dir.Err != nil || dir.Replicas > 0
+	}
+	// If the broker has not answered, broker-manager's word counts.
+	removing := slices.DeleteFunc(p.volumesIn(v1beta1.VolumeRemoving), func(t target) bool {
+		_, known := p.dirOf(t)
+		return known && isNotEmpty(t)
 	})
+	return append(removing, slices.DeleteFunc(p.volumesIn(v1beta1.VolumeDraining), isNotEmpty)...)
 }
 
 // onBrokersOf are those volumes whose brokers have one of the targets.

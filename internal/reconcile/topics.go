@@ -17,7 +17,7 @@ func ClusterOfTopic(topic *v1beta1.KafkaTopic) types.NamespacedName {
 
 // ItsReplication starts a pass over the KafkaCluster of a KafkaTopic whose partitions are to have another number of replicas.
 func ItsReplication(_ context.Context, old, obj client.Object) []reconcile.Request {
-	if DesiredFactor(old) == DesiredFactor(obj) {
+	if DesiredFactor(old) == DesiredFactor(obj) && reportedFactor(old) == reportedFactor(obj) {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: ClusterOfTopic(Latest(old, obj).(*v1beta1.KafkaTopic))}}
@@ -27,6 +27,13 @@ func ItsReplication(_ context.Context, old, obj client.Object) []reconcile.Reque
 // not count: the change may have been taken back.
 func DesiredFactor(obj client.Object) int32 {
 	if topic, exists := obj.(*v1beta1.KafkaTopic); exists && topic.Status.ObservedGeneration == topic.Generation {
+		return topic.Status.DesiredReplicationFactor
+	}
+	return 0
+}
+
+func reportedFactor(obj client.Object) int32 {
+	if topic, exists := obj.(*v1beta1.KafkaTopic); exists {
 		return topic.Status.DesiredReplicationFactor
 	}
 	return 0
