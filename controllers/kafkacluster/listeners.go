@@ -18,6 +18,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/tokenkeys"
 )
@@ -33,6 +34,15 @@ const (
 // issue tokens. What cannot be used is reported, and the listener keeps what it has.
 func (s *scope) prepareListeners(ctx context.Context) error {
 	return errors.Join(s.prepareCertificates(ctx), s.prepareLogins(ctx), s.prepareTokenKeys(ctx))
+}
+
+// isInPlace tells whether a Secret of the listeners was seen a short while ago. That does not count while a broker may be waiting for it:
+// Secrets are not watched.
+func (s *scope) isInPlace(name, hash string) bool {
+	waits := func(m *member) bool {
+		return m.broker && m.pod != nil && !nodestate.IsReady(m.pod) && !nodestate.HasProcess(m.pod)
+	}
+	return s.memory.verified.Has(name, hash, s.now) && !slices.ContainsFunc(s.members, waits)
 }
 
 // look is what was found somewhere, until it is time to look again.
@@ -122,7 +132,7 @@ func (s *scope) prepareCertificates(ctx context.Context) error {
 		_, _ = io.WriteString(hash, l.Name+given[l.Name])
 	}
 	name, sum := desired.ListenersSecretName(s.cluster.Name), hex.EncodeToString(hash.Sum(nil))
-	if s.memory.verified.Has(name, sum, s.now) {
+	if s.isInPlace(name, sum) {
 		return nil
 	}
 	existing, err := s.secret(ctx, name)

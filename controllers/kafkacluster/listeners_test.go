@@ -246,6 +246,20 @@ func TestCertificateUntilOneIsGiven(t *testing.T) {
 	}
 }
 
+func TestBrokerDoesNotWaitForTheSecretOfItsListener(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.Listeners[0].TLS = &v1beta1.ListenerTLS{Certificate: &v1beta1.ListenerCertificate{SecretName: "given"}}
+	w.start(kc)
+	w.deleteSecret("orders-listeners")
+	w.remove(w.pod("orders-100"))
+	w.pass("orders")
+	if !w.Exists("orders-listeners", &corev1.Secret{}) {
+		t.Error("the new Pod cannot mount it")
+	}
+}
+
 // The keys that tokens are signed with reach the brokers, and stay when their issuer is down.
 func TestKeysForTokens(t *testing.T) {
 	w := newWorld(t)

@@ -30,7 +30,7 @@ func (s *scope) prepareLogins(ctx context.Context) error {
 		_, _ = io.WriteString(hash, l.Name+given[l.Name])
 	}
 	name, sum := desired.LoginsSecretName(s.cluster.Name), hex.EncodeToString(hash.Sum(nil))
-	if s.memory.verified.Has(name, sum, s.now) {
+	if s.isInPlace(name, sum) {
 		return nil
 	}
 	existing, err := s.secret(ctx, name)
