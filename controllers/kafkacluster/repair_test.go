@@ -41,7 +41,7 @@ func TestRepairRestoresABudget(t *testing.T) {
 	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-brokers", &policyv1.PodDisruptionBudget{})))
 	_, err := w.r.Repair(w, reconcile.Request{NamespacedName: w.Key("orders")})
 	w.Must(err)
-	if got := testenv.Get(w.World, "orders-brokers", &policyv1.PodDisruptionBudget{}).Spec.MinAvailable.IntValue(); got != 3 {
+	if got := w.left("orders-brokers"); got != 3 {
 		t.Errorf("%d of three brokers have to stay", got)
 	}
 }

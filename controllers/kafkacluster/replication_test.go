@@ -1,7 +1,6 @@
 package kafkacluster
 
 import (
-	"context"
 	"slices"
 	"testing"
 
@@ -62,24 +61,13 @@ func TestReplicationFactorChanges(t *testing.T) {
 	replicas(2)
 }
 
-// slowLists lets something happen while a list is read.
-type slowLists struct {
-	client.Reader
-	meanwhile func()
-}
-
-func (s slowLists) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
-	s.meanwhile()
-	return s.Reader.List(ctx, list, opts...)
-}
-
 func TestReplicationFactorIsTakenBackDuringAPass(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.kafka.AddTopic("clicks", 1, []int32{100, 101, 102})
 	topic := w.desireReplicas("clicks", 1)
-	w.r.Reader = slowLists{w.r.Reader, func() { w.Must(client.IgnoreNotFound(w.Client.Delete(w, topic))) }}
+	w.r.Reader = beforeSecondLook{w.r.Reader, func() { w.Must(client.IgnoreNotFound(w.Client.Delete(w, topic))) }}
 	w.pass("orders")
 	cluster, err := w.kafka.Describe(w)
 	w.Must(err)

@@ -86,7 +86,7 @@ func (p *planner) withoutFailed(w wish, targets []target) []target {
 	}
 	return slices.DeleteFunc(targets, func(t target) bool {
 		last := p.last(w.kind, t)
-		if last == nil || last.withdrawn || last.Status.Phase == v1beta1.OperationSucceeded {
+		if last.allowsAnother() {
 			return false
 		}
 		if _, known := blocks[last]; !known {

@@ -55,6 +55,11 @@ func (o *operation) hasMissed() bool {
 	return !o.withdrawn && o.isFinished() && o.Status.Phase != v1beta1.OperationSucceeded
 }
 
+// allowsAnother tells whether the next operation for its targets may follow by itself. o is nil if there has been none.
+func (o *operation) allowsAnother() bool {
+	return o == nil || o.withdrawn || o.Status.Phase == v1beta1.OperationSucceeded
+}
+
 // isMissedRemoval tells whether it should have emptied something, and ended without that.
 func (o *operation) isMissedRemoval() bool {
 	return o.hasMissed() && (o.Spec.Type == v1beta1.RemoveBrokers || o.Spec.Type == v1beta1.RemoveDisks)

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Replications are the operations that give topics the replicas that their KafkaTopics want.
@@ -62,10 +63,7 @@ func ReplicationsOf(f Facts, topics []*v1beta1.KafkaTopic) Replications {
 	}
 	byFactor, brokers := map[int32][]*v1beta1.KafkaTopic{}, p.runningBrokers()
 	for _, topic := range p.topics {
-		factor := topic.Status.DesiredReplicationFactor
-		if topic.Status.ObservedGeneration != topic.Generation {
-			continue // the change may have been taken back
-		}
+		factor := reconcile.DesiredFactor(topic)
 		if factor == 0 || int(factor) > brokers {
 			continue // Cruise Control refuses more replicas than there are brokers
 		}

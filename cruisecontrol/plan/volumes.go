@@ -76,7 +76,7 @@ func (p *planner) misfit(op *operation, t target) string {
 		if dir, known := p.dirOf(other); known && dir == nil {
 			return "gone already: " + named([]target{other})
 		}
-		if last := p.last(v1beta1.RemoveDisks, t); p.covering(v1beta1.RemoveDisks, t) == nil && (last == nil || last.withdrawn || last.Status.Phase == v1beta1.OperationSucceeded) {
+		if p.covering(v1beta1.RemoveDisks, t) == nil && p.last(v1beta1.RemoveDisks, t).allowsAnother() {
 			return "removed from the spec, too: " + named([]target{t})
 		}
 	}

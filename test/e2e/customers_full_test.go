@@ -24,7 +24,7 @@ func patient(kc *v1beta1.KafkaCluster) *v1beta1.KafkaCluster {
 	kc.Spec.Config["offsets.topic.num.partitions"] = "3"
 	kc.Spec.Config["offsets.topic.replication.factor"] = "3" // also while a manifest lacks a broker
 	kc.Spec.Config["broker.session.timeout.ms"] = "18000"
-	kc.Spec.Config["initial.broker.registration.timeout.ms"] = "90000" // no longer: only a restart helps one that misses the leader (KAFKA-20514)
+	kc.Spec.Config["initial.broker.registration.timeout.ms"] = "90000" // not more: some have joined only after a restart (maybe KAFKA-20514)
 	kc.Spec.Config["controller.quorum.fetch.timeout.ms"] = "15000"
 	kc.Spec.Config["controller.quorum.request.timeout.ms"] = "10000"
 	return kc
