@@ -19,6 +19,7 @@ import (
 
 	"koperator.dev/koperator/envoy/fleet"
 	"koperator.dev/koperator/envoy/xds"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/serving"
 )
 
@@ -49,7 +50,7 @@ func Add(ctx context.Context, mgr ctrl.Manager, authority *serving.Authority, o 
 	if err != nil {
 		return fmt.Errorf("making the xDS server: %w", err)
 	}
-	bell := &fleet.Bell{}
+	bell := &reconcile.Trigger{}
 	authority.Hosts = slices.Compact(append(authority.Hosts, server.Host))
 	publisher := fleet.NewPublisher(mgr.GetClient(), proxies, bell)
 	publisher.IPv6 = server.IPv6

@@ -23,6 +23,7 @@ import (
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/envoy/xds"
 	"koperator.dev/koperator/internal/apply"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // labelAcks marks the reports of replicas.
@@ -49,7 +50,7 @@ type Exchange struct {
 	apply     *apply.Applier
 	server    Server
 	publisher *Publisher
-	bell      *Bell
+	bell      *reconcile.Trigger
 	clock     clock.Clock
 	self      Self
 
@@ -63,7 +64,7 @@ type readReport struct {
 }
 
 // NewExchange makes an Exchange. It rings the bell when a proxy of this replica has answered.
-func NewExchange(c client.Client, server Server, publisher *Publisher, bell *Bell, clock clock.Clock, self Self) *Exchange {
+func NewExchange(c client.Client, server Server, publisher *Publisher, bell *reconcile.Trigger, clock clock.Clock, self Self) *Exchange {
 	return &Exchange{
 		client: c, apply: apply.New(c, v1beta1.OwnerEnvoy), server: server, publisher: publisher, bell: bell, clock: clock, self: self,
 		read: map[string]readReport{},
@@ -83,7 +84,7 @@ func (e *Exchange) Start(ctx context.Context) error {
 		select {
 		case key := <-e.server.Changed():
 			if fleet, ok := e.publisher.fleets()[key]; ok {
-				e.bell.Ring(clusterOf(fleet))
+				e.bell.Start(clusterOf(fleet).String())
 			}
 			if !isSoon {
 				due, isSoon = e.clock.After(max(reportDelay, notBefore.Sub(e.clock.Now()))), true

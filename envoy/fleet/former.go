@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -167,6 +168,9 @@ func (s *scope) retireProxies(ctx context.Context) error {
 		since, left := addresses.Unused(unusedSince(deployment), isReplaced, s.now)
 		s.retired[group] = left > 0
 		failures = append(failures, s.noteUnused(ctx, deployment, since))
+		for _, listener := range s.listeners {
+			failures = append(failures, s.handOverNames(ctx, ir.Fleet{Cluster: s.kc.Name, Group: group}, listener))
+		}
 	}
 	for _, fleet := range s.fleets { // a group may come back
 		if deployment := live[*appsv1.Deployment](s, fleet.Name()); deployment != nil {
@@ -174,6 +178,34 @@ func (s *scope) retireProxies(ctx context.Context) error {
 		}
 	}
 	return errors.Join(failures...)
+}
+
+// handOverNames takes those host names off a retired Service that lead to other proxies by now. external-dns leaves a name with the
+// Service that has had it first, which would be until its load balancer is deleted.
+func (s *scope) handOverNames(ctx context.Context, fleet ir.Fleet, listener v1beta1.Listener) error {
+	service := live[*corev1.Service](s, fleet.ServiceName(listener.Name))
+	if service == nil {
+		return nil
+	}
+	groups := map[int32]string{}
+	for id := range s.groups {
+		groups[id] = fleet.Group
+	}
+	fleet.First = true
+	ours, kept := addresses.DNSNames(fleet, listener, s.former[listener.Name], groups), s.dnsNames(fleet, listener)
+	names := strings.Split(service.Annotations[objects.AnnotationHostNames], ",")
+	left := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(ours, name) && !slices.Contains(kept, name) })
+	if len(left) == len(names) {
+		return nil
+	}
+	changed := service.DeepCopy()
+	if changed.Annotations[objects.AnnotationHostNames] = strings.Join(left, ","); len(left) == 0 {
+		delete(changed.Annotations, objects.AnnotationHostNames)
+	}
+	if err := s.Client.Patch(ctx, changed, client.MergeFromWithOptions(service, client.MergeFromWithOptimisticLock{})); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("retiring Service %s: %w", service.Name, err)
+	}
+	return nil
 }
 
 func unusedSince(deployment *appsv1.Deployment) *metav1.Time {

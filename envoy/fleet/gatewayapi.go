@@ -6,13 +6,13 @@ import (
 	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // GatewayAPI reads Gateways and their routes in a Kubernetes cluster that may not have them, or not yet. The manager would end
@@ -22,14 +22,14 @@ type GatewayAPI struct {
 	client.Reader
 
 	cache cache.Cache
-	bell  *Bell
+	bell  *reconcile.Trigger
 
 	mu      sync.Mutex
 	watched map[string]bool
 }
 
 // NewGatewayAPI makes a GatewayAPI. It rings the bell when a route has changed.
-func NewGatewayAPI(reader client.Reader, c cache.Cache, bell *Bell) *GatewayAPI {
+func NewGatewayAPI(reader client.Reader, c cache.Cache, bell *reconcile.Trigger) *GatewayAPI {
 	return &GatewayAPI{Reader: reader, cache: c, bell: bell, watched: map[string]bool{}}
 }
 
@@ -78,6 +78,6 @@ func (a *GatewayAPI) watch(ctx context.Context, list client.ObjectList) error {
 func (a *GatewayAPI) changed(obj any) {
 	route, ok := obj.(client.Object)
 	if ok && route.GetLabels()[v1beta1.LabelCluster] != "" {
-		a.bell.Ring(types.NamespacedName{Namespace: route.GetNamespace(), Name: route.GetLabels()[v1beta1.LabelCluster]})
+		a.bell.Start(route.GetNamespace() + "/" + route.GetLabels()[v1beta1.LabelCluster])
 	}
 }

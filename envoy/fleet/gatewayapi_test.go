@@ -14,6 +14,7 @@ import (
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -37,8 +38,8 @@ func TestGatewayAPIArrivesLater(t *testing.T) {
 		}
 		go func() { _ = cached.Start(t.Context()) }()
 		cached.WaitForCacheSync(t.Context())
-		bell, queue := &Bell{}, workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[ctrl.Request]())
-		if err := bell.Start(t.Context(), queue); err != nil {
+		bell, queue := &reconcile.Trigger{}, workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[ctrl.Request]())
+		if err := bell.Source().Start(t.Context(), queue); err != nil {
 			t.Fatal(err)
 		}
 		return NewGatewayAPI(c, cached, bell), queue

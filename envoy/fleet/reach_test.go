@@ -369,3 +369,67 @@ func TestClusterIsMadeAgain(t *testing.T) {
 		t.Errorf("the addresses are %s, want %s", got, want)
 	}
 }
+
+func (w *world) namesOn(service string) string {
+	w.Helper()
+	return testenv.Get(w.World, service, &corev1.Service{}).Annotations[objects.AnnotationHostNames]
+}
+
+// renameGroup runs a cluster with the group a, and then renames the group to b.
+func (w *world) renameGroup() {
+	w.Helper()
+	kc := w.orders()
+	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}}}
+	w.Must(w.Client.Create(w, kc))
+	w.play(orders)
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Envoy.Groups[0].Name = "b" })
+	w.settle(orders)
+}
+
+// external-dns moves a name only when the Service that had it first lets it go. That must be while its load balancer still works.
+func TestRetiredServiceHandsOverItsNames(t *testing.T) {
+	w := newWorld(t)
+	w.renameGroup()
+	names := w.namesOn("orders-external-public-a")
+	if !strings.Contains(names, "bootstrap.") || !strings.Contains(names, "broker-101.") {
+		t.Fatalf("the new proxies do not run, and the former ones have the names %q", names)
+	}
+	w.play(orders)
+	w.Clock.Step(time.Minute)
+	w.play(orders)
+	if a, b := w.namesOn("orders-external-public-a"), w.namesOn("orders-external-public-b"); a != "" || b != names {
+		t.Errorf("the names are %q and %q", a, b)
+	}
+}
+
+// Retired proxies get no new ports and names, so that only the new ones could serve them.
+func TestAddressesWaitForProxies(t *testing.T) {
+	w := newWorld(t)
+	w.renameGroup()
+	want := w.told(sni)
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Listeners[1].External.Port = 443 })
+	w.settle(orders)
+	if got := w.told(sni); got != want {
+		t.Errorf("no proxy serves %s", got)
+	}
+	w.play(orders)
+	if got := w.told(sni); !strings.Contains(got, "101=broker-101.orders.example.com:443") {
+		t.Errorf("the proxies are ready, and the addresses are %s", got)
+	}
+}
+
+// A domain leads to one load balancer.
+func TestBrokerOfAnotherGroupDoesNotAdvertiseTheDomain(t *testing.T) {
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", Brokers: []int32{101, 102}}}}
+	access := kc.Spec.Listeners[2].External
+	access.Domain, access.Brokers = "kafka.example.com", []v1beta1.ExternalBrokerOverride{{ID: 102, Host: "b.example.com"}}
+	w.Must(w.Client.Create(w, kc))
+	w.settle(orders)
+	w.setIngress(testenv.Get(w.World, "orders-external-ports-b", &corev1.Service{}), "192.0.2.20")
+	w.play(orders)
+	if got := w.told(byPort); !strings.Contains(got, "100=kafka.example.com:9200 101=192.0.2.20:9201 102=b.example.com:9202") {
+		t.Errorf("the addresses are %s", got)
+	}
+}

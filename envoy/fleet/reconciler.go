@@ -38,7 +38,7 @@ type Reconciler struct {
 	Exchange  *Exchange
 	Authority *serving.Authority
 	// Bell starts a pass when a proxy has answered, or when new configuration was published.
-	Bell *Bell
+	Bell *reconcile.Trigger
 	// Server is the xDS server that proxies connect to.
 	Server objects.Server
 	// Image of envoy-manager.
@@ -71,7 +71,7 @@ type memory struct {
 // Controller lists everything that starts a pass.
 func (r *Reconciler) Controller() reconcile.Controller {
 	changed := reconcile.Requests(reconcile.ItsCluster).If(reconcile.SpecChanged)
-	return reconcile.Controller{Name: "fleet", Reconciler: r, Sources: []source.Source{r.Bell}, Watches: []reconcile.Watch{
+	return reconcile.Controller{Name: "fleet", Reconciler: r, Sources: []source.Source{r.Bell.Source()}, Watches: []reconcile.Watch{
 		{Object: &v1beta1.KafkaCluster{}, Requests: reconcile.Requests(reconcile.Itself).If(clusterMatters)},
 		reconcile.Adjustments(),
 		{Object: &corev1.Pod{}, Requests: reconcile.ItsCluster},

@@ -24,6 +24,7 @@ import (
 	"koperator.dev/koperator/envoy/translate"
 	"koperator.dev/koperator/envoy/xds"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/serving"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -61,7 +62,7 @@ type replica struct {
 
 func (w *world) newReplica(name string, c client.Client) *replica {
 	r := &replica{name: name, streams: &streams{published: map[string]xds.Resources{}, acks: map[string][]xds.ProxyAcks{}}}
-	bell := &Bell{}
+	bell := &reconcile.Trigger{}
 	server := objects.Server{Host: "envoy-manager." + w.system + ".svc", Port: 18000}
 	r.authority = serving.NewAuthority(c, w.Clock, w.system, "envoy-manager")
 	r.publisher = NewPublisher(c, r.streams, bell)

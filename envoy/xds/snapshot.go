@@ -7,6 +7,7 @@ import (
 	cluster "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/cache/types"
 	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
+	"google.golang.org/protobuf/types/known/emptypb"
 
 	"koperator.dev/koperator/envoy/translate"
 )
@@ -43,12 +44,19 @@ func newSnapshot(resources Resources) (*snapshot, error) {
 			if cache.GetResourceName(resource.Message) != name {
 				return nil, fmt.Errorf("%s %s calls itself %q", t, name, cache.GetResourceName(resource.Message))
 			}
-			of.messages[name] = resource.Message
+			of.messages[name] = encoded(resource)
 			of.hashes[name] = resource.Hash
 		}
 		s.byURL[t.URL()] = of
 	}
 	return s, s.check()
+}
+
+// encoded is a message that has the bytes of a resource, and no fields. The cache encodes a resource again for each proxy.
+func encoded(resource *translate.Resource) types.Resource {
+	message := &emptypb.Empty{}
+	message.ProtoReflect().SetUnknown(resource.Bytes)
+	return message
 }
 
 // check finds clusters without endpoints, because Envoy waits for them and accepts no other change meanwhile. It also finds

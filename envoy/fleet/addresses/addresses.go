@@ -121,7 +121,7 @@ func (p *planner) wait(format string, args ...any) {
 	}
 }
 
-// planHosts gives each broker a host name. It does not wait for the address of the load balancer.
+// planHosts gives each broker a host name. A first one does not wait for the address of the load balancer.
 func (p *planner) planHosts() {
 	access, ids := p.Listener.External, slices.Collect(maps.Keys(p.Groups))
 	hosts := ir.Hosts(access, p.Former, ids)
@@ -131,9 +131,30 @@ func (p *planner) planHosts() {
 			p.plan.Kept[id] = host
 		}
 		port := cmp.Or(overrideOf(access, id).Port, p.portOf(p.Groups[id], objects.BootstrapPortName, access.Port))
-		p.setBroker(id, cluster.Address{Host: host, Port: port})
+		p.setBroker(id, p.onceServed(id, cluster.Address{Host: host, Port: port}))
 	}
 	p.setBootstrap(ir.BootstrapHost(access))
+}
+
+// onceServed is the planned address of a broker, unless it has another one and its proxies cannot take clients yet.
+func (p *planner) onceServed(id int32, planned cluster.Address) cluster.Address {
+	if known := p.advertised(id); known.Host != "" && known != planned && p.waitsFor(p.Groups[id]) {
+		return known
+	}
+	return planned
+}
+
+// waitsFor tells whether no client could use a new address of a group of proxies.
+func (p *planner) waitsFor(group string) bool {
+	service := p.Services[group]
+	switch {
+	case p.Down[group]:
+		p.wait("the addresses stay as they are until a proxy is ready")
+		return true
+	case p.Listener.External.Gateway != nil:
+		return false
+	}
+	return service == nil || p.Listener.External.Service.Type == v1beta1.ExternalLoadBalancer && len(ingress(service)) == 0 // hostOf has said so
 }
 
 // planPorts gives each broker a port.
@@ -145,21 +166,28 @@ func (p *planner) planPorts() {
 			continue
 		}
 		override := overrideOf(access, id)
-		address := cluster.Address{Host: cmp.Or(override.Host, access.Domain, nodes[id], p.hosts[group]), Port: p.portOf(group, objects.BrokerPortName(id), allocated)}
-		if known := p.advertised(id); address.Host == "" || known.Host != "" && p.Down[group] {
-			address = known
+		address := cluster.Address{Host: cmp.Or(override.Host, p.domainOf(group), nodes[id], p.hosts[group]), Port: p.portOf(group, objects.BrokerPortName(id), allocated)}
+		if address.Host == "" {
+			address = p.advertised(id)
 		}
-		p.setBroker(id, cluster.Address{Host: address.Host, Port: cmp.Or(override.Port, address.Port)})
+		p.setBroker(id, p.onceServed(id, cluster.Address{Host: address.Host, Port: cmp.Or(override.Port, address.Port)}))
 	}
-	first := p.Fleets[0].Group
-	switch host := cmp.Or(access.Domain, p.hosts[first]); {
+	switch host := cmp.Or(access.Domain, p.hosts[p.Fleets[0].Group]); {
 	case ir.AdvertisesNodes(p.Listener):
 		p.plan.Bootstrap = p.firstBrokers()
-	case host != "" && (p.Status.Bootstrap == "" || !p.Down[first]):
+	case host != "":
 		p.setBootstrap(host)
 	default:
 		p.plan.Bootstrap = p.Status.Bootstrap
 	}
+}
+
+// domainOf is empty for a group whose load balancer the domain does not lead to.
+func (p *planner) domainOf(group string) string {
+	if access := p.Listener.External; group == p.Fleets[0].Group || access.Gateway != nil || access.Service.Type != v1beta1.ExternalLoadBalancer {
+		return access.Domain
+	}
+	return ""
 }
 
 // advertised is what a broker advertises now. It keeps that until its load balancer has an address.
@@ -183,6 +211,9 @@ func (p *planner) setBootstrap(host string) {
 	port := p.portOf(p.Fleets[0].Group, objects.BootstrapPortName, p.Listener.External.Port)
 	if host != "" && port != 0 {
 		p.plan.Bootstrap = net.JoinHostPort(host, strconv.Itoa(int(port)))
+	}
+	if known := p.Status.Bootstrap; known != "" && known != p.plan.Bootstrap && p.waitsFor(p.Fleets[0].Group) {
+		p.plan.Bootstrap = known
 	}
 }
 

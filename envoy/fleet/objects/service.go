@@ -17,8 +17,8 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 )
 
-// externalDNS is the annotation from which external-dns makes DNS records.
-const externalDNS = "external-dns.alpha.kubernetes.io/hostname"
+// AnnotationHostNames is the annotation from which external-dns makes DNS records.
+const AnnotationHostNames = "external-dns.alpha.kubernetes.io/hostname"
 
 // Names of the ports of a Service.
 const (
@@ -132,7 +132,7 @@ func servicePort(name string, port, target int32) *corev1ac.ServicePortApplyConf
 func listenerAnnotations(in ServiceInput) map[string]string {
 	annotations := map[string]string{}
 	if len(in.Hosts) > 0 {
-		annotations[externalDNS] = strings.Join(in.Hosts, ",")
+		annotations[AnnotationHostNames] = strings.Join(in.Hosts, ",")
 	}
 	maps.Copy(annotations, in.Listener.External.Service.Annotations)
 	return annotations

@@ -35,7 +35,7 @@ const systemNamespace = "koperator-system"
 // AddEnvoyManager starts envoy-manager with one replica. Its proxies are played: they accept everything, after a moment.
 func (w *World) AddEnvoyManager() *Program {
 	return w.add(&Program{Name: EnvoyManager, caches: envoy.CachedObjects(nil, systemNamespace), controllers: func(l *life) []pass.Controller {
-		client, bell, server := l.client(true), &fleet.Bell{}, objects.Server{Host: "envoy-manager." + systemNamespace + ".svc", Port: 18000}
+		client, bell, server := l.client(true), &pass.Trigger{}, objects.Server{Host: "envoy-manager." + systemNamespace + ".svc", Port: 18000}
 		s := &streams{life: l, published: map[string]publication{}}
 		authority := serving.NewAuthority(client, l.clock(), systemNamespace, "envoy-manager")
 		authority.ServerClock = servertime.New(client)
@@ -43,7 +43,7 @@ func (w *World) AddEnvoyManager() *Program {
 		exchange := fleet.NewExchange(client, s, publisher, bell, l.clock(), fleet.Self{Namespace: systemNamespace, Name: EnvoyManager, UID: types.UID(EnvoyManager)})
 		s.changed = func() {
 			l.Go(func(ctx context.Context) {
-				bell.Ring(Key("orders"))
+				bell.Start(Key("orders").String())
 				_ = exchange.Report(ctx) // the next change brings another one
 			})
 		}
