@@ -91,7 +91,7 @@ func stripTopic(obj any) (any, error) {
 	if !ok {
 		return obj, nil
 	}
-	stripped := &v1beta1.KafkaTopic{Spec: v1beta1.KafkaTopicSpec{ClusterRef: topic.Spec.ClusterRef}}
+	stripped := &v1beta1.KafkaTopic{Spec: v1beta1.KafkaTopicSpec{ClusterRef: topic.Spec.ClusterRef, ReplicationFactor: topic.Spec.ReplicationFactor, Paused: topic.Spec.Paused}}
 	stripped.Name, stripped.Namespace, stripped.UID, stripped.ResourceVersion = topic.Name, topic.Namespace, topic.UID, topic.ResourceVersion
 	stripped.Generation = topic.Generation
 	if stripped.Status = topic.Status; topic.Status.DesiredReplicationFactor == 0 {

@@ -1,6 +1,7 @@
 package cruisecontrol
 
 import (
+	"reflect"
 	"testing"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -9,9 +10,9 @@ import (
 
 func TestCachedTopicTellsItsReplicas(t *testing.T) {
 	topic := &v1beta1.KafkaTopic{Status: v1beta1.KafkaTopicStatus{ObservedGeneration: 2, DesiredReplicationFactor: 3}}
-	topic.Generation = 2
+	topic.Generation, topic.Spec = 2, v1beta1.KafkaTopicSpec{ReplicationFactor: 3, Paused: true}
 	cached, err := stripTopic(topic)
-	if err != nil || reconcile.DesiredFactor(cached.(*v1beta1.KafkaTopic)) != 3 {
+	if err != nil || reconcile.DesiredFactor(cached.(*v1beta1.KafkaTopic)) != 3 || !reflect.DeepEqual(cached.(*v1beta1.KafkaTopic).Spec, topic.Spec) {
 		t.Errorf("got %+v, %v", cached, err)
 	}
 }

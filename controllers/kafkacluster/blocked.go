@@ -11,6 +11,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/internal/storage"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // maxBlockedBy is a bound of the schema.
@@ -69,7 +70,7 @@ func (s *scope) blockedBy(old []v1beta1.BlockedBy) []v1beta1.BlockedBy {
 		all[i].Since = metav1.NewTime(s.now.Truncate(time.Second))
 		// A node can have several that differ in nothing but the message, which changes: one for each of its volumes, say.
 		if at := slices.IndexFunc(old, func(o v1beta1.BlockedBy) bool { return isSame(o, all[i]) }); at >= 0 {
-			all[i].Since = old[at].Since
+			all[i].Since = reconcile.NotInTheFuture(old[at].Since, s.now)
 			old = slices.Delete(old, at, at+1)
 		}
 	}
@@ -117,11 +118,12 @@ func (s *scope) failed() []v1beta1.BlockedBy {
 	return all
 }
 
-// unhealthy are the nodes that do not run as they should. Of those that leave, only the broken ones matter: their data cannot leave.
+// unhealthy are the nodes that do not run as they should. Of those that leave, only the broken and the lost ones matter: their data cannot leave,
+// or they cannot stop.
 func (s *scope) unhealthy() []v1beta1.BlockedBy {
 	var all []v1beta1.BlockedBy
 	for _, m := range s.members {
-		if trouble := m.trouble(); trouble.reason != "" && (!m.leaving() || m.state.Kind == nodestate.Broken && m.wantsPod()) {
+		if trouble := m.trouble(); trouble.reason != "" && (!m.leaving() || m.state.Kind == nodestate.Lost || m.state.Kind == nodestate.Broken && m.wantsPod()) {
 			all = append(all, blocked(m, actionStart, trouble.reason, trouble.message))
 		}
 		if lost := m.whyDiskIsLost(); lost != "" {

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,7 +25,7 @@ func (s *scope) claimVolumes(ctx context.Context) error {
 		// Over the volumes of an earlier KafkaCluster, a paused node starts as its spec says, for nothing else is known of it.
 		isKnown := m.pod != nil || m.config != nil || len(m.claims) == 0
 		if m.foreign != "" || m.controller && s.metadataLost || isKnown && s.whyPaused(m) != "" {
-			return nil
+			return s.retainClaims(ctx, m)
 		}
 		var failures []error
 		for _, name := range m.volumes() {
@@ -37,6 +39,37 @@ func (s *scope) claimVolumes(ctx context.Context) error {
 		}
 		return err
 	})
+}
+
+// retainClaims applies the policy Retain, and changes nothing else. It does not wait for the end of a pause.
+func (s *scope) retainClaims(ctx context.Context, m *member) error {
+	var failures []error
+	for _, name := range m.claimed() {
+		if claim := m.claims[name]; s.cluster.Spec.VolumeDeletionPolicy != v1beta1.DeleteVolumes && metav1.IsControlledBy(claim, s.cluster) {
+			others := slices.DeleteFunc(slices.Clone(claim.OwnerReferences), func(o metav1.OwnerReference) bool { return o.UID == s.cluster.UID })
+			failures = append(failures, s.patch(ctx, claim, map[string]any{"metadata": map[string]any{"ownerReferences": others}}))
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// isOrphaned looks past the cache whether a claim has no owner because its KafkaCluster has just been deleted with --cascade=orphan.
+func (s *scope) isOrphaned(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, error) {
+	if claim == nil || s.cluster.Spec.VolumeDeletionPolicy != v1beta1.DeleteVolumes || metav1.IsControlledBy(claim, s.cluster) {
+		return false, nil
+	}
+	kc := &v1beta1.KafkaCluster{}
+	err := s.Reader.Get(ctx, s.name(), kc)
+	return err != nil || kc.UID != s.cluster.UID || !kc.DeletionTimestamp.IsZero(), client.IgnoreNotFound(err)
+}
+
+// setAside keeps a claim, and takes it away from its node for good.
+func (s *scope) setAside(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
+	return s.patch(ctx, claim, map[string]any{"metadata": map[string]any{
+		"labels":          map[string]any{v1beta1.LabelVolume: nil},
+		"annotations":     map[string]any{v1beta1.AnnotationReplaced: s.now.UTC().Format(time.RFC3339)},
+		"ownerReferences": nil,
+	}})
 }
 
 func (s *scope) claimVolume(ctx context.Context, m *member, name string) error {
@@ -60,6 +93,9 @@ func (s *scope) applyClaim(ctx context.Context, m *member, name string, claim *c
 	from := claimOrigin{s.cluster.UID, s.cluster.Generation, input}
 	if s.memory.isSettled(claim, from) {
 		return nil
+	}
+	if isOrphaned, err := s.isOrphaned(ctx, claim); err != nil || isOrphaned {
+		return err
 	}
 	wasSent, err := s.shared.apply.Apply(ctx, desired.Claim(s.cluster, input), claim)
 	if err == nil && !wasSent {

@@ -12,6 +12,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/authority"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // verdict is what is wrong, as one word and as a sentence. It is empty if nothing is.
@@ -69,10 +70,8 @@ func (s *scope) setCondition(conditions *[]metav1.Condition, kind string, value 
 		// The API keeps whole seconds: anything finer would differ from what comes back.
 		LastTransitionTime: metav1.NewTime(s.now.Truncate(time.Second)),
 	})
-	// Others count from this time. If a wrong clock has written it, they could wait for years.
-	if c := meta.FindStatusCondition(*conditions, kind); c.LastTransitionTime.After(s.now.Add(time.Minute)) {
-		c.LastTransitionTime = metav1.NewTime(s.now.Truncate(time.Second))
-	}
+	c := meta.FindStatusCondition(*conditions, kind)
+	c.LastTransitionTime = reconcile.NotInTheFuture(c.LastTransitionTime, s.now)
 }
 
 // whyNotReady is empty if all nodes of the spec run, Kafka answers, and clients reach the brokers, also from outside the

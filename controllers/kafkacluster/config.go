@@ -62,7 +62,9 @@ func (s *scope) changeConfig(ctx context.Context) error {
 		if err != nil || len(s.steps[level]) > 0 {
 			s.unconfigured = append(s.unconfigured, s.levelTitle(level))
 		} else if isKnown {
-			owned[level] = sortedKeys(wanted[level])
+			// A cordon stays ours: the request of a former leader can set it later.
+			cordon := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return key != cordonedLogDirs })
+			owned[level] = union(sortedKeys(wanted[level]), cordon)
 		}
 	}
 	return errors.Join(append(failures, s.updateFiles(ctx, told), s.recordKeys(ctx, owned))...)
@@ -163,8 +165,7 @@ func (s *scope) updateFiles(ctx context.Context, told map[int32]bool) error {
 			s.memory.verified.Set(what, hash, s.now)
 			continue
 		}
-		_, err := s.shared.apply.Apply(ctx, config, m.config)
-		failures = append(failures, err)
+		failures = append(failures, s.shared.apply.Replace(ctx, config, m.config))
 	}
 	return errors.Join(failures...)
 }

@@ -57,7 +57,7 @@ func (s *scope) releasable() []int32 {
 // stillReleasable looks at Pods, Kafka and claims once more before another node is let go, as a restart does: no budget stands between the label and
 // the eviction. First those whose turn is over lose their labels and the budgets are closed, or somebody else could be evicted after the look.
 func (s *scope) stillReleasable(ctx context.Context, ids []int32) ([]int32, error) {
-	labelled := slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return s.member(id).pod.Labels[v1beta1.LabelReleased] == "" })
+	labelled := slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return !mayBeEvicted(s.member(id).pod) })
 	if len(labelled) == len(ids) {
 		return ids, nil
 	}
@@ -82,23 +82,29 @@ func (s *scope) stillReleasable(ctx context.Context, ids []int32) ([]int32, erro
 const turnToEmpty = time.Minute
 
 // machineToEmpty is the machine whose nodes may go now; empty if there is none. A machine can be cordoned for weeks before somebody
-// drains it, and nothing tells when that begins. So none waits for another: while all nodes run, the disruption budgets let one go
+// drains it, and nothing tells when that begins. So none waits for another: while all is well, the disruption budgets let one go
 // wherever it is asked for, and after that each machine has its turn.
 func (s *scope) machineToEmpty() string {
 	var machines []string
-	isAnyoneAway, isMixed := false, false
 	for _, m := range s.members {
 		if name := m.machine(); isDrained(s.nodes[name]) && !slices.Contains(machines, name) {
 			machines = append(machines, name)
 		}
-		isAnyoneAway = isAnyoneAway || m.state.Kind != nodestate.Running || s.losesVote(m)
-		isMixed = isMixed || isCombined(m) && slices.ContainsFunc(s.members, isPureBroker)
 	}
-	if len(machines) == 0 || len(machines) > 1 && !isAnyoneAway && !isMixed {
+	if len(machines) == 0 || len(machines) > 1 && s.mayAnyoneGo() {
 		return ""
 	}
 	slices.Sort(machines)
 	return machines[s.now.Unix()/int64(turnToEmpty.Seconds())%int64(len(machines))]
+}
+
+// mayAnyoneGo tells whether the disruption budgets let one node go, whichever it is.
+func (s *scope) mayAnyoneGo() bool {
+	if slices.ContainsFunc(s.members, func(m *member) bool { return m.state.Reason == nodestate.ReasonContainer }) {
+		return false // for Kubernetes, it is the one that has gone
+	}
+	brokers, controllers := s.evictions()
+	return controllers > 0 && (brokers > 0 || !slices.ContainsFunc(s.members, isPureBroker))
 }
 
 // machine is the Kubernetes Node that a node runs on; empty if it has none or is stopping.
@@ -109,6 +115,9 @@ func (m *member) machine() string {
 	return m.pod.Spec.NodeName
 }
 
+// mayBeEvicted tells whether a Pod is out of its disruption budget.
+func mayBeEvicted(pod *corev1.Pod) bool { return pod != nil && pod.Labels[v1beta1.LabelReleased] != "" }
+
 // letGo labels the Pods of these nodes, and no others. The label takes a Pod out of its disruption budget.
 func (s *scope) letGo(ctx context.Context, ids []int32) error {
 	var failures []error
@@ -116,7 +125,7 @@ func (s *scope) letGo(ctx context.Context, ids []int32) error {
 		if m.pod == nil || !m.pod.DeletionTimestamp.IsZero() {
 			continue
 		}
-		if mayGo := slices.Contains(ids, m.id); mayGo != (m.pod.Labels[v1beta1.LabelReleased] != "") {
+		if mayGo := slices.Contains(ids, m.id); mayGo != mayBeEvicted(m.pod) {
 			failures = append(failures, s.label(ctx, m, mayGo))
 		}
 	}

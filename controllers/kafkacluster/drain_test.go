@@ -2,6 +2,7 @@ package kafkacluster
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"testing"
@@ -9,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
@@ -108,6 +110,37 @@ func TestCordonedMachineHoldsUpNoDrain(t *testing.T) {
 		t.Fatalf("%d brokers must be left and %v are let go, want any one broker to be let go", got, w.released())
 	}
 	w.crashLoop(w.pod("orders-2")) // somebody is away, and cannot come back soon
+	w.mustTakeTurns()
+}
+
+// What closes the budget of all brokers for good does not keep those from being drained that nobody needs.
+func TestClosedBudgetHoldsUpNoDrain(t *testing.T) {
+	t.Parallel()
+	for name, happen := range map[string]func(*world){
+		"a container is not ready": func(w *world) { w.breakAgent("orders-102") },
+		"a partition has one replica": func(w *world) {
+			w.kafka.AddTopic("scratch", 1, []int32{102})
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+				spec.Rollout = &v1beta1.Rollout{UnprotectedPartitions: v1beta1.UnprotectedBlock}
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.started()
+			w.moveTo("zone-b", "orders-100")
+			w.moveTo("zone-c", "orders-101")
+			happen(w)
+			w.cordon("zone-b")
+			w.cordon("zone-c")
+			w.mustTakeTurns()
+		})
+	}
+}
+
+// mustTakeTurns wants the brokers of two machines to be let go, one after the other.
+func (w *world) mustTakeTurns() {
+	w.Helper()
 	turns := map[string]bool{}
 	for range 4 {
 		w.pass("orders")
@@ -117,7 +150,7 @@ func TestCordonedMachineHoldsUpNoDrain(t *testing.T) {
 		w.Clock.Step(turnToEmpty)
 	}
 	if len(turns) != 2 {
-		t.Errorf("only %v have had their turn", turns)
+		w.Errorf("only %v have had their turn", turns)
 	}
 }
 
@@ -285,5 +318,58 @@ func TestNobodyIsLetGoOnOldFactsAboutData(t *testing.T) {
 				t.Errorf("%v may be evicted", got)
 			}
 		})
+	}
+}
+
+// The only controller takes all brokers for alive when it starts. One that is evicted then hands its partitions to those that it may not reach.
+func TestNoBrokerIsEvictedBesideANewController(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", dropNode(1))
+	w.edit("orders", dropNode(2))
+	w.cycles(8)
+	w.Clock.Step(time.Minute)
+	w.replace("orders-0")
+	for _, want := range []int{3, 2} {
+		w.pass("orders")
+		if left := w.left(desired.BrokersName("orders")); left != want {
+			t.Errorf("%d brokers have to stay, want %d", left, want)
+		}
+		w.Clock.Step(2 * defaultSession)
+	}
+}
+
+// losesAnswer writes the first change of a Pod, and says that it has failed.
+type losesAnswer struct {
+	client.Client
+	once *sync.Once
+}
+
+func (c losesAnswer) Patch(ctx context.Context, obj client.Object, patch client.Patch, options ...client.PatchOption) error {
+	err := c.Client.Patch(ctx, obj, patch, options...)
+	if _, isPod := obj.(*corev1.Pod); isPod {
+		c.once.Do(func() { err = errors.New("the answer was lost") })
+	}
+	return err
+}
+
+func TestNobodyIsRestartedBesideAReleaseThatSeemedToFail(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
+	w.moveTo("zone-b", "orders-100")
+	w.cordon("zone-b")
+	w.askFor("orders-102")
+	w.r.Client = losesAnswer{w.r.Client, &sync.Once{}}
+	for range 5 {
+		_, _ = w.tryPass("orders")
+		if len(w.stopping()) > 0 && len(w.released()) > 0 {
+			t.Fatalf("%v stop, and %v may be evicted", w.stopping(), w.released())
+		}
+	}
+	if len(w.stopping()) == 0 {
+		t.Error("nobody is restarted")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/tokenkeys"
 )
@@ -77,7 +79,7 @@ func (s *scope) lookAt(l *v1beta1.Listener, what, from string, find func() (stri
 }
 
 func (s *scope) prepareTokenKeys(ctx context.Context) error {
-	listeners := desired.OAuthListeners(s.cluster)
+	listeners := s.withFormerNames(desired.OAuthListeners(s.cluster), desired.TokenKeysKey)
 	if len(listeners) == 0 {
 		return nil
 	}
@@ -99,6 +101,39 @@ func (s *scope) prepareTokenKeys(ctx context.Context) error {
 	return err
 }
 
+// withFormerNames adds a renamed listener under the name that brokers still run it with. Their restart can be weeks away, and what is in
+// the file that they read expires.
+func (s *scope) withFormerNames(listeners []*v1beta1.Listener, fileOf func(*v1beta1.Listener) string) []*v1beta1.Listener {
+	if len(listeners) == 0 {
+		return nil
+	}
+	all, isKnown := slices.Clone(listeners), map[string]bool{}
+	for _, l := range s.cluster.Spec.Listeners {
+		isKnown[cluster.ListenerName(l)] = true
+	}
+	for _, m := range s.members {
+		if m.pod == nil || m.difference == "" && !m.leaving() {
+			continue
+		}
+		started := cluster.ParseListeners(m.pod.Annotations[v1beta1.AnnotationListeners])
+		for _, name := range slices.Sorted(maps.Keys(started)) {
+			at := slices.IndexFunc(listeners, func(l *v1beta1.Listener) bool { return l.Port == started[name].Port })
+			if at < 0 || isKnown[name] {
+				continue
+			}
+			former := *listeners[at]
+			if former.Name = strings.ToLower(name); m.readsFile(fileOf(&former)) {
+				all, isKnown[name] = append(all, &former), true
+			}
+		}
+	}
+	return all
+}
+
+func (s *scope) givenCertificates() []*v1beta1.Listener {
+	return s.withFormerNames(desired.GivenCertificates(s.cluster), desired.ListenerKeystore)
+}
+
 // keepFiles leaves files where they are that brokers have been started with: without them they would not start again before they get their
 // new configuration.
 func keepFiles[T any](s *scope, wanted, present map[string]T) {
@@ -116,7 +151,7 @@ func (m *member) readsFile(file string) bool {
 }
 
 func (s *scope) prepareCertificates(ctx context.Context) error {
-	listeners := desired.GivenCertificates(s.cluster)
+	listeners := s.givenCertificates()
 	authorities := s.shared.authorities()
 	if len(listeners) == 0 || authorities == nil {
 		return nil

@@ -59,8 +59,14 @@ func (s *scope) applyBudgets(ctx context.Context) error {
 		released, err := s.stillReleasable(ctx, released)
 		return errors.Join(err, s.allowEvictions(ctx, released, 0, 0))
 	}
+	brokers, controllers := s.evictions()
+	return s.allowEvictions(ctx, nil, brokers, controllers)
+}
+
+// evictions is how many Pods of each budget may be evicted now.
+func (s *scope) evictions() (brokers, controllers int) {
 	needed := rollout.Needed(s.rolloutFacts())
-	return s.allowEvictions(ctx, nil, s.evictable(isPureBroker, needed), s.evictable(isController, needed))
+	return s.evictable(isPureBroker, needed), s.evictable(isController, needed)
 }
 
 // closeBudgets keeps everybody from being evicted beside the nodes that are about to be restarted.
@@ -112,7 +118,7 @@ func isCombined(m *member) bool   { return m.broker && m.controller }
 
 // held counts the nodes that a budget is for.
 func (s *scope) held(which func(*member) bool) int {
-	return s.count(func(m *member) bool { return which(m) && (m.pod == nil || m.pod.Labels[v1beta1.LabelReleased] == "") })
+	return s.count(func(m *member) bool { return which(m) && !mayBeEvicted(m.pod) })
 }
 
 // evictable is how many of these nodes may be evicted now. The two budgets know nothing of each other: beside combined nodes, other

@@ -125,8 +125,13 @@ func (m *member) add(obj client.Object) {
 			at, _ := slices.BinarySearch(m.names, volume)
 			m.names = slices.Insert(m.names, at, volume)
 		}
-		if other == nil || m.prefers(o, other) {
+		switch {
+		case other == nil:
 			m.claims[volume] = o
+		case m.prefers(o, other):
+			m.claims[volume], m.copies = o, append(m.copies, other)
+		default:
+			m.copies = append(m.copies, o)
 		}
 	}
 }

@@ -57,7 +57,20 @@ func (s *scope) changeQuorum(ctx context.Context) error {
 }
 
 func (s *scope) planQuorum() quorum.Plan {
-	return quorum.Next(quorum.Facts{Established: s.established, Wanted: s.wantedVoters(), Quorum: s.quorum, Unaware: s.stranded()})
+	facts := quorum.Facts{Established: s.established, Wanted: s.wantedVoters(), Quorum: s.quorum, Unaware: s.stranded()}
+	for _, m := range s.members {
+		if !m.controller || !m.leaving() {
+			continue
+		}
+		// Not its state: a combined node votes although its broker is fenced.
+		if m.pod == nil || !m.pod.DeletionTimestamp.IsZero() || !nodestate.HasProcess(m.pod) {
+			facts.Away = append(facts.Away, m.id)
+		}
+		if m.state.Returns() {
+			facts.Returning = append(facts.Returning, m.id)
+		}
+	}
+	return quorum.Next(facts)
 }
 
 // stillRemoves looks again right before a voter that runs is removed. If another one has died meanwhile, or is evicted, the rest may be

@@ -111,6 +111,8 @@ func (s *scope) givenUp(m *member) []string {
 		names = append(names, slices.DeleteFunc(desired.VolumesOf(last), m.inSpec)...)
 	case m.leaving():
 		names = slices.Clone(s.formerVolumes[m.id])
+	default:
+		names = append(names, slices.DeleteFunc(slices.Clone(s.formerVolumes[m.id]), m.inSpec)...)
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return !s.isGivenUp(m, name) })
 }
@@ -168,15 +170,23 @@ func (s *scope) replaceClaim(ctx context.Context, m *member, volume string) erro
 
 // howToGiveUp is what a person does who does not need the data of a node.
 func (s *scope) howToGiveUp(m *member) string {
-	if m.config == nil && m.leaving() {
+	switch {
+	case m.config == nil && m.leaving():
 		return "add the node to the spec again"
+	case m.config == nil && s.hasLostLeavingVolume(m):
+		return "add the volume to the spec again"
 	}
 	return "delete the ConfigMap " + desired.ConfigMapName(s.cluster.Name, m.id)
 }
 
+// hasLostLeavingVolume tells whether a ConfigMap from the spec would not name all volumes that a node has lost.
+func (s *scope) hasLostLeavingVolume(m *member) bool {
+	return slices.ContainsFunc(s.givenUp(m), func(name string) bool { return !m.inSpec(name) })
+}
+
 // askWithConfig makes the ConfigMap that a person can delete. That of a node whose KafkaCluster was made again went with the former one.
 func (s *scope) askWithConfig(ctx context.Context, m *member) error {
-	if m.config != nil || m.wanted == nil || m.leaving() {
+	if m.config != nil || m.wanted == nil || m.leaving() || s.hasLostLeavingVolume(m) {
 		return nil
 	}
 	_, err := s.writeConfig(ctx, m)
@@ -195,7 +205,7 @@ func (s *scope) startWithout(ctx context.Context, m *member) error {
 func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.PersistentVolumeClaim, due time.Time) error {
 	switch missing := s.whyNotRebuilt(m, 1); {
 	case missing != "":
-		s.wait(m, actionRebuild, codeRebuild, "the machine with its volumes is gone, and %s. Bring it back", missing)
+		s.wait(m, actionRebuild, codeRebuild, "the machine with its volumes is gone, and %s. Bring it back, or delete the claims of the node to start without that data", missing)
 		return nil
 	case s.now.Before(due):
 		s.wait(m, actionRebuild, codeRebuild, "the machine with its volumes is gone: unless it comes back, the node is rebuilt on blank ones at %s", due.UTC().Format(time.RFC3339))
@@ -208,12 +218,7 @@ func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.Persisten
 	}
 	s.disrupted = true
 	for _, claim := range lost {
-		err := s.patch(ctx, claim, map[string]any{"metadata": map[string]any{
-			"labels":          map[string]any{v1beta1.LabelVolume: nil},
-			"annotations":     map[string]any{v1beta1.AnnotationReplaced: s.now.UTC().Format(time.RFC3339)},
-			"ownerReferences": nil,
-		}})
-		if err != nil {
+		if err := s.setAside(ctx, claim); err != nil {
 			return err
 		}
 		s.event(corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume instead of claim %s, which is kept: its machine is gone", m.title(), claim.Name)
@@ -307,12 +312,12 @@ func (s *scope) boundVolume(ctx context.Context, claim *corev1.PersistentVolumeC
 	return volume, nil
 }
 
-// isMachineGone tells whether a volume can be used on certain machines alone, and none of them exists.
+// isMachineGone tells whether a volume can be used on certain machines alone, and each of them is deleted or out of service.
 func (s *scope) isMachineGone(ctx context.Context, volume *corev1.PersistentVolume) (bool, error) {
 	machines := machinesOf(volume)
 	for _, machine := range machines {
 		for _, node := range s.nodes {
-			if machine.is(node) {
+			if machine.is(node) && !isOutOfService(node) {
 				return false, nil
 			}
 		}

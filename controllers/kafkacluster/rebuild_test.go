@@ -150,7 +150,7 @@ func TestOnlyCopyIsNotGivenUp(t *testing.T) {
 	if old := testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{}); old.Annotations[v1beta1.AnnotationReplaced] != "" {
 		t.Error("the only copy of a partition is given up")
 	}
-	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "scratch-0 has no other replica") {
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "scratch-0 has no other replica") || !strings.Contains(b.Message, "delete the claims") {
 		t.Errorf("it is not told what would be lost: %+v", b)
 	}
 }
@@ -561,5 +561,45 @@ func TestClusterDoesNotStopWithADeletedClaim(t *testing.T) {
 	w.pass("orders")
 	if got := w.stopping(); len(got) < 2 {
 		t.Errorf("a person has given up the data, and only %v stop", got)
+	}
+}
+
+// The new manifest does not name a volume that still had data.
+func TestRecreatedBrokerDoesNotStartWithoutALeavingVolume(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc, again := w.orders(), w.orders()
+	brokers := &kc.Spec.NodeGroups[1]
+	brokers.Volumes, brokers.MetadataVolume = append(brokers.Volumes, volumeOf(volumeB, "10Gi")), volumeA
+	w.start(kc)
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.recreateWithout(again, "orders-102-b")
+	if b := w.blockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "add the volume to the spec again") {
+		t.Fatalf("the broker starts without a volume that others need: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })
+	for range 3 {
+		w.pass("orders")
+	}
+	if pod := w.pod("orders-102"); isMounted(pod, "orders-102-b") || !isMounted(pod, "orders-102-a") {
+		t.Errorf("the broker has other volumes: %+v", pod.Spec.Volumes)
+	}
+}
+
+// The status tells people to delete or to taint a machine that is gone for good.
+func TestMachineOutOfServiceIsGone(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	node := testenv.Get(w.World, w.node("zone-b"), &corev1.Node{})
+	node.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService, Effect: corev1.TaintEffectNoExecute}}
+	node.Labels[corev1.LabelHostname] = node.Name
+	w.Must(w.Client.Update(w, node))
+	w.localVolume(corev1.LabelHostname, node.Name)
+	w.findNoMachine()
+	w.pass("orders")
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "the node is rebuilt on blank ones at") {
+		t.Errorf("got %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }

@@ -24,11 +24,12 @@ func (s *scope) reloadCertificates(ctx context.Context) error {
 	if s.admin == nil {
 		return nil
 	}
+	given := s.givenCertificates()
 	err := s.each(func(m *member) error {
 		if m.pod == nil || !m.state.Serves() {
 			return nil
 		}
-		for _, l := range s.listenersOf(m) {
+		for _, l := range s.listenersOf(m, given) {
 			if err := s.lookAtListener(ctx, m, l); err != nil {
 				return err
 			}
@@ -57,11 +58,11 @@ type listener struct {
 func (l listener) isGiven() bool { return l.has.trusted == nil }
 
 // listenersOf are the listener between nodes, which stands for all with the certificate of the node, and those with one of their own.
-func (s *scope) listenersOf(m *member) []listener {
+func (s *scope) listenersOf(m *member, given []*v1beta1.Listener) []listener {
 	id := fmt.Sprint(m.id)
 	all := []listener{{id, desired.InsideAddress(s.cluster, m.node), s.shared.in(desired.NodeSecretName(s.cluster.Name, m.id)), v1beta1.AnnotationServes}}
 	started := cluster.ParseListeners(m.pod.Annotations[v1beta1.AnnotationListeners])
-	for _, l := range desired.GivenCertificates(s.cluster) {
+	for _, l := range given {
 		if m.readsFile(desired.ListenerKeystore(l)) {
 			address := cluster.Address{Host: cluster.BrokerHost(s.cluster.Namespace, s.cluster.Name, m.id), Port: started[cluster.ListenerName(*l)].Port}
 			all = append(all, listener{id + " (listener " + l.Name + ")", address.String(), s.shared.in(s.keystoreName(l)), v1beta1.AnnotationServes + "-" + l.Name})

@@ -189,6 +189,13 @@ func (s *scope) deleteClaims(ctx context.Context, m *member) error {
 // deleteClaim deletes the claim of one volume. Nothing else in this program deletes claims, and this needs the proof that
 // removal.Next or storage.Next asks for.
 func (s *scope) deleteClaim(ctx context.Context, m *member, name string) error {
+	for _, other := range m.copies {
+		if other.Labels[v1beta1.LabelVolume] == name { // it would be the next to go, and Kafka has never seen it
+			if err := s.setAside(ctx, other); err != nil {
+				return err
+			}
+		}
+	}
 	claim := m.claims[name]
 	err := s.Client.Delete(ctx, claim, client.Preconditions{UID: &claim.UID, ResourceVersion: &claim.ResourceVersion})
 	if apierrors.IsConflict(err) {

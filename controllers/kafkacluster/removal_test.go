@@ -163,6 +163,20 @@ func (w *world) withFiveVoters() {
 	}
 }
 
+// Kafka still counts a controller whose Pod stops. Without it, the two voters that are left of three would be no majority.
+func TestVoterThatStopsIsRemovedFirst(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.Must(w.Client.Delete(w, w.pod("orders-2")))
+	w.edit("orders", dropNode(1))
+	w.edit("orders", dropNode(2))
+	w.pass("orders")
+	if told := w.Told("VoterRemoved"); len(told) != 1 || !strings.Contains(told[0], "controller 2") {
+		t.Errorf("told %q", told)
+	}
+}
+
 // Three of five voters are a majority, and two of four are not.
 func TestVoterStaysIfOthersHaveJustDied(t *testing.T) {
 	t.Parallel()
@@ -429,5 +443,90 @@ func TestForeignVolumeIsNotTouched(t *testing.T) {
 	}
 	if broker := w.nodeStatus("orders", 103); !strings.Contains(broker.Conditions[0].Message, "another Kafka cluster") {
 		t.Errorf("status does not say what is wrong: %+v", broker)
+	}
+}
+
+func (w *world) isOwned(name string, obj client.Object) bool {
+	w.Helper()
+	w.Must(w.Client.Get(w, client.ObjectKey{Namespace: w.Namespace, Name: name}, obj))
+	return len(obj.GetOwnerReferences()) > 0
+}
+
+func (w *world) startedWithDelete() *v1beta1.KafkaCluster {
+	w.Helper()
+	kc := w.orders()
+	kc.Spec.VolumeDeletionPolicy = v1beta1.DeleteVolumes
+	return w.start(kc)
+}
+
+// For kubectl delete --cascade=orphan, the garbage collector takes the owner off everything before the KafkaCluster goes.
+func TestOrphanedVolumesStay(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.Must(w.Client.Delete(w, w.startedWithDelete()))
+	orphans := map[string]client.Object{claim102: &corev1.PersistentVolumeClaim{}, "orders-ca": &corev1.Secret{}}
+	for name, obj := range orphans {
+		w.isOwned(name, obj)
+		obj.SetOwnerReferences(nil)
+		w.Must(w.Client.Update(w, obj))
+	}
+	w.cycles(4)
+	for name, obj := range orphans {
+		if w.Exists("orders", &v1beta1.KafkaCluster{}) || w.isOwned(name, obj) {
+			t.Errorf("the KafkaCluster is not gone, or %s goes with it", name)
+		}
+	}
+}
+
+func TestRetainDoesNotWaitForAPause(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.startedWithDelete()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Paused, spec.VolumeDeletionPolicy = true, v1beta1.RetainVolumes
+	})
+	w.pass("orders")
+	if w.isOwned(claim102, &corev1.PersistentVolumeClaim{}) {
+		t.Error("the claim would go with the KafkaCluster")
+	}
+}
+
+func TestCopyOfARemovedVolumeStays(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.withSecondVolume()
+	backup := w.claimNamed("backup", "102", volumeB)
+	backup.Spec.VolumeName = "restored"
+	w.Must(w.Client.Create(w, backup))
+	w.place(volumeA)
+	w.setVolumes(102)
+	w.cycles(12)
+	if w.claimOf(volumeB) != nil || !w.Exists("backup", backup) || w.volume(volumeB).Name != "" {
+		t.Errorf("the volume has not gone, or its copy has: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
+// A Pod on a machine that does not answer never stops. Only a person knows whether it is gone for good.
+func TestDeadMachineHoldsUpAnEnd(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.started()
+	w.moveTo("zone-b", "orders-102")
+	node := testenv.Get(w.World, w.node("zone-b"), &corev1.Node{})
+	w.ChangeStatus(node, func() {
+		node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
+	})
+	w.edit("orders", dropNode(102))
+	for range 3 {
+		w.pass("orders")
+	}
+	if blocked := fmt.Sprint(w.Cluster("orders").Status.BlockedBy); !strings.Contains(blocked, "out-of-service") {
+		t.Errorf("the removal does not say what to do: %s", blocked)
+	}
+	w.Told("")
+	w.Must(w.Client.Delete(w, kc))
+	w.pass("orders")
+	if told := w.Told("DeletionWaits"); len(told) != 1 || !strings.Contains(told[0], "out-of-service") {
+		t.Errorf("the deletion does not say what to do: %q", told)
 	}
 }

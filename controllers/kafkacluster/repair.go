@@ -127,18 +127,33 @@ func (s *scope) mayChange(m *member) bool {
 	return m.hasClaims() && s.whyPaused(m) == "" && s.whyUnreadable() == "" && rollout.FirstFailed(s.broken, &node) == nil
 }
 
-// restoreConfig makes the ConfigMap of a node again that somebody has deleted. Kafka runs on without it until its machine reboots, and
-// the next Pod would get changes that nobody has approved. Who deletes that of a node without its volume wants it to start blank.
+// restoreConfig makes the ConfigMap of a node again that somebody has deleted, or that a former leader has overwritten. Kafka runs on
+// until its machine reboots, and the next Pod would get changes that nobody has approved. Who deletes that of a node without its volume
+// wants it to start blank.
 func (s *scope) restoreConfig(ctx context.Context, m *member) error {
-	if m.config != nil || m.pod == nil || s.isLeft(m.pod) || m.lacksVolume() {
+	if m.pod == nil || s.isLeft(m.pod) || m.lacksVolume() {
 		return nil
+	}
+	if m.config != nil {
+		if m.config.Annotations[v1beta1.AnnotationIntent] == m.runningHash() {
+			return nil
+		}
+		if stays, err := s.podStays(ctx, m); err != nil || !stays {
+			return err // it is that of the next Pod
+		}
 	}
 	lost, err := desired.LostConfigMap(s.cluster, m.node, m.pod)
 	if err != nil {
 		return fmt.Errorf("restoring ConfigMap %s: %w", desired.ConfigMapName(s.cluster.Name, m.id), err)
 	}
-	_, err = s.shared.apply.Apply(ctx, lost, nil)
-	return err
+	return s.shared.apply.Replace(ctx, lost, m.config)
+}
+
+// podStays looks past the cache, which can still show a Pod that has been stopped.
+func (s *scope) podStays(ctx context.Context, m *member) (bool, error) {
+	pod := &corev1.Pod{}
+	err := s.Reader.Get(ctx, client.ObjectKeyFromObject(m.pod), pod)
+	return err == nil && pod.UID == m.pod.UID && pod.DeletionTimestamp.IsZero(), client.IgnoreNotFound(err)
 }
 
 // lacksVolume tells whether a Pod waits for a claim that is gone.
@@ -170,16 +185,7 @@ func (s *scope) makePod(ctx context.Context, m *member) error {
 // writeConfig writes the ConfigMap of a node from the spec.
 func (s *scope) writeConfig(ctx context.Context, m *member) (*corev1ac.ConfigMapApplyConfiguration, error) {
 	config := desired.ConfigMap(s.cluster, m.node, m.wanted.properties, m.wanted.intent)
-	_, err := s.shared.apply.Apply(ctx, config, asObject(m.config))
-	return config, err
-}
-
-// asObject is nil, and no interface that holds a nil pointer, if there is no ConfigMap.
-func asObject(config *corev1.ConfigMap) client.Object {
-	if config == nil {
-		return nil
-	}
-	return config
+	return config, s.shared.apply.Replace(ctx, config, m.config)
 }
 
 // makePodAgain creates the Pod of a node from its ConfigMap, because the group of the node is gone, its spec cannot be used, or a

@@ -532,3 +532,19 @@ func TestRefusedVolumeStopsNobody(t *testing.T) {
 		t.Errorf("%v is stopped, and does not start without the volume", stopping)
 	}
 }
+
+// A request of a former leader can arrive minutes late. Kafka would read that file when it starts again in its Pod.
+func TestOverwrittenConfigMapIsRestored(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+	config := testenv.Get(w.World, "orders-101", &corev1.ConfigMap{})
+	late := config.DeepCopy()
+	late.Annotations[v1beta1.AnnotationIntent], late.Data[desired.PropertiesKey] = "another", "log.dirs=/gone"
+	w.Must(w.Client.Update(w, late))
+	w.pass("orders")
+	if restored := testenv.Get(w.World, "orders-101", &corev1.ConfigMap{}); !maps.Equal(restored.Data, config.Data) {
+		t.Errorf("the ConfigMap has %v", restored.Data[desired.PropertiesKey])
+	}
+}

@@ -2,6 +2,7 @@ package kafkacluster
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -31,8 +32,10 @@ func (s *scope) applyFinalizers(ctx context.Context, finalizers ...string) error
 // shutDown stops brokers before controllers, and then lets the KafkaCluster go. The garbage collector deletes what it
 // owns; retained claims and the CA have no owner.
 func (s *scope) shutDown(ctx context.Context) (reconcile.Result, error) {
+	retained := s.each(func(m *member) error { return s.retainClaims(ctx, m) }) // somebody may not wait for the Pods
 	if left, err := s.stopInOrder(ctx); err != nil || left > 0 {
-		return reconcile.Result{RequeueAfter: whileWorking}, err
+		s.reportLost()
+		return reconcile.Result{RequeueAfter: whileWorking}, errors.Join(retained, err)
 	}
 	if err := s.updateOwners(ctx); err != nil {
 		return reconcile.Result{}, err
@@ -41,6 +44,15 @@ func (s *scope) shutDown(ctx context.Context) (reconcile.Result, error) {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{}, nil
+}
+
+// reportLost says what a deletion waits for that does not come by itself. Nobody writes status any more.
+func (s *scope) reportLost() {
+	for _, m := range s.members {
+		if state := s.stateOf(m); state.Kind == nodestate.Lost {
+			s.event(corev1.EventTypeWarning, "DeletionWaits", "Delete", "%s: %s", m.title(), state.Message)
+		}
+	}
 }
 
 // stopCluster is for spec.stopped. It stops nobody while a disk would be lost with its Pod: if only that node ran on, it would become the
@@ -97,9 +109,12 @@ func (s *scope) stopAll(ctx context.Context, which func(*member) bool) (left int
 	return left, nil
 }
 
-// updateOwners applies the deletion policy to the claims, and to what stays with them: it may have changed a moment ago. It creates
-// nothing, which would be refused in a namespace that is being deleted. The volumes of another Kafka cluster are not ours to delete.
+// updateOwners applies the policy Retain to the claims, and to what stays with them: it may have been set a moment ago. It creates
+// nothing, which would be refused in a namespace that is being deleted. The volumes of another Kafka cluster are not ours.
 func (s *scope) updateOwners(ctx context.Context) error {
+	if s.cluster.Spec.VolumeDeletionPolicy == v1beta1.DeleteVolumes {
+		return nil // if they have no owner, the deletion has been with --cascade=orphan
+	}
 	for _, m := range s.members {
 		if m.foreign != "" {
 			continue

@@ -27,7 +27,13 @@ func (s *scope) removeVolumes(ctx context.Context) error {
 	dirs := s.logDirsOf(ctx, actionRemoveVolume, func(m *member) bool { return !m.leaving() && len(m.removedVolumes()) > 0 })
 	var failures []error
 	for _, m := range s.members {
-		if m.leaving() || m.foreign != "" || s.whyPaused(m) != "" {
+		if m.leaving() || m.foreign != "" {
+			continue
+		}
+		if paused := s.whyPaused(m); paused != "" {
+			for _, name := range m.removedVolumes() {
+				s.wait(m, actionRemoveVolume, codePaused, "volume %s stays while %s", name, paused)
+			}
 			continue
 		}
 		failures = append(failures, s.dropOldMarks(ctx, m))

@@ -195,6 +195,18 @@ func TestVolumeIsRemoved(t *testing.T) {
 	}
 }
 
+func TestPauseSaysThatAVolumeStays(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.withSecondVolume()
+	w.setVolumes(102)
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+	w.cycles(2)
+	if b := w.blockedBy("removal of a volume of broker 102"); b.Message != "volume b stays while spec.paused is true" {
+		t.Errorf("it is not told why: %+v", b)
+	}
+}
+
 // Nothing that an operation of Cruise Control says, or that becomes of it, is a proof.
 func TestOperationsProveNothing(t *testing.T) {
 	t.Parallel()

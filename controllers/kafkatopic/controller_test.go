@@ -281,6 +281,18 @@ func TestTopicIsReplaced(t *testing.T) {
 	}
 }
 
+// The reason why a KafkaTopic is not ready says nothing about whose topic it is.
+func TestTopicIsReplacedWhileItIsNotReady(t *testing.T) {
+	w := newWorld(t)
+	topic := w.create("clicks", func(k *v1beta1.KafkaTopic) { k.Spec.Partitions = 1 })
+	w.pass()
+	w.edit("clicks", func(k *v1beta1.KafkaTopic) { k.Spec.ReplicationFactor = 9 })
+	w.pass()
+	w.edit("clicks", func(k *v1beta1.KafkaTopic) { k.Annotations, k.Spec.ReplicationFactor, k.Spec.Partitions = nil, 0, 3 })
+	w.pass()
+	w.expect(topic, "", "")
+}
+
 // Kafka is away for a while: what was seen last is still shown, without a write for each topic, and everything happens when it is back.
 func TestKafkaIsAway(t *testing.T) {
 	w := newWorld(t)

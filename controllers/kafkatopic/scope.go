@@ -11,6 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -95,8 +96,7 @@ func (t *topic) known() ours {
 	if !known.isManaged && meta.IsStatusConditionTrue(t.Status.Conditions, conditionLowered) {
 		return ours{isManaged: true, isLowered: true, keys: []string{minInSync}}
 	}
-	ready := meta.FindStatusCondition(t.Status.Conditions, v1beta1.ConditionReady)
-	known.isManaged = known.isManaged || ready != nil && (ready.Reason == reasonReady || ready.Reason == reasonChanging)
+	known.isManaged = known.isManaged || ptr.Deref(t.Status.Managed, false)
 	return known
 }
 

@@ -510,6 +510,35 @@ func TestLostPasswordIsNotForgotten(t *testing.T) {
 	}
 }
 
+// The password in the Secret goes on working while the spec cannot be carried out.
+func TestLostPasswordOfAUserThatIsNotReady(t *testing.T) {
+	for name, change := range map[string]func(*v1beta1.KafkaUser){
+		"its own password is missing": func(u *v1beta1.KafkaUser) {
+			u.Spec.Authentication.Password = &v1beta1.PasswordSource{SecretName: "vault"}
+		},
+		"there is no such listener": func(u *v1beta1.KafkaUser) { u.Spec.Authentication.Listener = "typo" },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.user("billing", scram)
+			w.broker(101)
+			w.pass()
+			w.edit("billing", change)
+			w.kafka.Edit(func(s *kafkafake.State) { s.Users.Forget(101) })
+			pod := testenv.Get(w.World, "orders-101", &corev1.Pod{})
+			w.ChangeStatus(pod, func() { pod.Status.ContainerStatuses[0].ContainerID = "containerd://second" })
+			w.pass()
+			if known, err := w.kafka.Credentials(w, 101); err != nil || len(known) == 0 {
+				t.Errorf("the broker does not know the password (%v)", err)
+			}
+			w.kafka.ResetCalls()
+			if w.later(time.Hour); len(w.kafka.Changes()) > 0 {
+				t.Errorf("Kafka is told again: %v", w.kafka.Changes())
+			}
+		})
+	}
+}
+
 type withoutSecrets struct{ client.Reader }
 
 func (r withoutSecrets) Get(ctx context.Context, key client.ObjectKey, obj client.Object, options ...client.GetOption) error {

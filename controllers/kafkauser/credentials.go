@@ -1,6 +1,7 @@
 package kafkauser
 
 import (
+	"cmp"
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
@@ -48,15 +49,31 @@ func credentialsIn(secret *corev1.Secret) credentials {
 		password: string(secret.Data[passwordKey]),
 		madeFor:  secret.Annotations[v1beta1.AnnotationRotate],
 	}
-	for _, mechanism := range allMechanisms {
-		if c.password != "" && string(secret.Data[mechanismKey]) == mechanism.String() {
-			c.mechanism = mechanism
-		}
+	if c.password != "" {
+		c.mechanism = mechanismNamed(string(secret.Data[mechanismKey]))
 	}
 	// Without a valid time, they are as old as can be.
 	c.issued, _ = time.Parse(time.RFC3339, secret.Annotations[v1beta1.AnnotationIssued])
 	c.formerUntil, _ = time.Parse(time.RFC3339, secret.Annotations[v1beta1.AnnotationFormerUntil])
 	return c
+}
+
+// mechanismNamed is zero for any other name.
+func mechanismNamed(name string) kafka.Mechanism {
+	for _, mechanism := range allMechanisms {
+		if mechanism.String() == name {
+			return mechanism
+		}
+	}
+	return 0
+}
+
+// of is the password as Kafka is told it; nil if there is none.
+func (c credentials) of(user string) []kafka.Password {
+	if c.mechanism == 0 {
+		return nil
+	}
+	return []kafka.Password{{User: user, Mechanism: c.mechanism, Password: c.password}}
 }
 
 // renewal is what decides about the credentials of a user.
@@ -98,8 +115,8 @@ func (r renewal) decide() (credentials, []kafka.Password, string, error) {
 	}
 	var passwords []kafka.Password
 	isRecorded := r.user.Status.CredentialsIssuedAt != nil && r.user.Status.CredentialsIssuedAt.Time.Equal(next.issued)
-	if next.mechanism != 0 && (why != "" || !isRecorded || r.lost || !slices.Contains(r.knows, next.mechanism)) {
-		passwords = append(passwords, kafka.Password{User: r.name, Mechanism: next.mechanism, Password: next.password})
+	if why != "" || !isRecorded || r.lost || !slices.Contains(r.knows, next.mechanism) {
+		passwords = next.of(r.name)
 	}
 	former := slices.DeleteFunc(slices.Clone(allMechanisms), func(m kafka.Mechanism) bool { return m == next.mechanism })
 	switch {
@@ -194,14 +211,15 @@ func (r renewal) whyNow() string {
 }
 
 // newMechanism is the one for a new password. Whoever configures a password of their own configures the mechanism, too.
+// Clients may still have the password of a Secret that somebody has deleted. If Kafka knows two, only status tells which one that is.
 func (r renewal) newMechanism() kafka.Mechanism {
-	switch {
+	switch last := cmp.Or(r.has.mechanism, mechanismNamed(r.user.Status.SASLMechanism)); {
 	case r.own != "":
 		return kafka.SHA512
-	case r.has.mechanism != 0:
-		return r.has.mechanism.Other()
+	case last != 0:
+		return last.Other()
 	case slices.Contains(r.knows, kafka.SHA512) && !slices.Contains(r.knows, kafka.SHA256):
-		return kafka.SHA256 // clients may still have the password of a Secret that somebody has deleted
+		return kafka.SHA256
 	}
 	return kafka.SHA512
 }

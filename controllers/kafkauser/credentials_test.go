@@ -211,6 +211,21 @@ func TestSecretIsTamperedWith(t *testing.T) {
 	}
 }
 
+// After a rotation, Kafka knows two passwords. The one in the deleted Secret stays, whichever it is.
+func TestSecretIsDeletedAfterRotations(t *testing.T) {
+	w := newWorld(t)
+	w.user("billing", scram)
+	w.pass()
+	for round := range 3 {
+		last := w.secretOf("billing")
+		w.Must(w.Client.Delete(w, last))
+		w.later(resyncEvery)
+		if !w.logsIn("billing", w.secretOf("billing")) || !w.logsIn("billing", last) {
+			t.Fatalf("round %d: the new password does not work, or the one that clients still have", round)
+		}
+	}
+}
+
 func TestMechanismOfNewPassword(t *testing.T) {
 	for name, test := range map[string]struct {
 		knows []kafka.Mechanism
@@ -222,7 +237,7 @@ func TestMechanismOfNewPassword(t *testing.T) {
 		"as above, after a rotation":       {knows: []kafka.Mechanism{kafka.SHA256}, want: kafka.SHA512},
 		"a password of one's own is fixed": {knows: []kafka.Mechanism{kafka.SHA512}, own: "x", want: kafka.SHA512},
 	} {
-		if got := (renewal{knows: test.knows, own: test.own}).newMechanism(); got != test.want {
+		if got := (renewal{user: &v1beta1.KafkaUser{}, knows: test.knows, own: test.own}).newMechanism(); got != test.want {
 			t.Errorf("%s: %s", name, got)
 		}
 	}

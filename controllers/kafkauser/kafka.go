@@ -137,14 +137,29 @@ func (s *scope) setPasswords(ctx context.Context) error {
 	var passwords []kafka.Password
 	users := map[string]bool{}
 	for _, u := range s.present() {
-		if !u.locked && len(u.passwords) > 0 {
-			passwords, users[u.name] = append(passwords, u.passwords...), true
+		if due := u.duePasswords(); len(due) > 0 {
+			passwords, users[u.name] = append(passwords, due...), true
 		}
 	}
 	if len(passwords) == 0 {
 		return nil
 	}
-	return s.blame(s.admin.SetPasswords(ctx, passwords), users)
+	err := s.admin.SetPasswords(ctx, passwords)
+	for _, u := range s.present() {
+		u.lost = u.lost && (err != nil || !users[u.name])
+	}
+	return s.blame(err, users)
+}
+
+// duePasswords are those that Kafka has to be told. A user whose Secret stays as it is gets no new one, but that in the Secret has to work.
+func (u *user) duePasswords() []kafka.Password {
+	switch {
+	case !u.locked:
+		return u.passwords
+	case u.lost:
+		return credentialsIn(u.secret).of(u.name)
+	}
+	return nil
 }
 
 // awaitBrokers gives the brokers a moment to learn of new users and passwords before applications do. If that is not enough, Secrets are

@@ -96,7 +96,7 @@ type user struct {
 	former    *corev1.Secret // with the name that the spec had before
 	binding   *corev1.Secret
 	passwords []kafka.Password
-	issued    time.Time
+	next      credentials
 	why       string
 	// again is when to look at the Secret again.
 	again time.Time
@@ -439,9 +439,8 @@ func (u *user) looks(s settled) []time.Time {
 }
 
 func (u *user) settled(failures int, now time.Time) settled {
-	lost := u.lost && (u.locked || len(u.passwords) == 0)
 	if u.fails {
-		return settled{from: u.from, at: now, until: now.Add(min(pass.FirstRetry<<min(failures, 20), pass.LastRetry)), failures: failures + 1, lost: lost}
+		return settled{from: u.from, at: now, until: now.Add(min(pass.FirstRetry<<min(failures, 20), pass.LastRetry)), failures: failures + 1, lost: u.lost}
 	}
 	// Users that were made together are not looked at together for ever.
 	hash := fnv.New32a()
@@ -450,5 +449,5 @@ func (u *user) settled(failures int, now time.Time) settled {
 	if !u.again.IsZero() && u.again.Before(until) {
 		until = u.again
 	}
-	return settled{from: u.from, at: now, until: until, lost: lost}
+	return settled{from: u.from, at: now, until: until, lost: u.lost}
 }

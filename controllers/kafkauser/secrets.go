@@ -18,7 +18,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -64,8 +63,11 @@ func (s *scope) each(do func(*user) error) error {
 // readSecrets finds out what is in the Secrets of users, and what should be.
 func (s *scope) readSecrets(ctx context.Context) error {
 	return s.each(func(u *user) error {
-		if u.locked || s.known == nil {
+		if s.known == nil {
 			return nil
+		}
+		if u.locked {
+			return s.findLostPassword(ctx, u)
 		}
 		if !u.isNew { // otherwise the Secret cannot be ours
 			if err := s.findSecret(ctx, u); err != nil || u.locked {
@@ -85,6 +87,18 @@ func (s *scope) readSecrets(ctx context.Context) error {
 	})
 }
 
+// findLostPassword reads the Secret of a user that gets no other one, if a broker has lost the password in it.
+func (s *scope) findLostPassword(ctx context.Context, u *user) error {
+	if !u.lost || u.Status.Binding == nil || !s.rights[u.Namespace].Admitted {
+		return nil
+	}
+	secret, err := s.secret(ctx, u, u.Status.Binding.Name)
+	if err == nil && secret != nil && isOurs(secret, u.KafkaUser) {
+		u.secret = secret
+	}
+	return err
+}
+
 // renew decides what the Secret of a user should hold.
 func (u *user) renew(r renewal) error {
 	next, passwords, why, err := r.decide()
@@ -94,11 +108,11 @@ func (u *user) renew(r renewal) error {
 	if u.binding, err = bindingOf(u.KafkaUser, u.name, next, u.endpoint, u.secret); err != nil {
 		return fmt.Errorf("making the Secret: %w", err)
 	}
-	if r.exists && next.mechanism != 0 && len(passwords) == 0 && !reflect.DeepEqual(u.secret.Data, u.binding.Data) {
+	if r.exists && len(passwords) == 0 && !reflect.DeepEqual(u.secret.Data, u.binding.Data) {
 		// Somebody has changed the Secret, maybe its password.
-		passwords = []kafka.Password{{User: u.name, Mechanism: next.mechanism, Password: next.password}}
+		passwords = next.of(u.name)
 	}
-	u.passwords, u.why, u.issued, u.again = passwords, why, next.issued, r.nextChange(next)
+	u.passwords, u.why, u.next, u.again = passwords, why, next, r.nextChange(next)
 	if r.own != "" {
 		u.again = r.now.Add(ownPasswordEvery)
 	}

@@ -63,12 +63,15 @@ func (s *scope) report(ctx context.Context, u *user) error {
 func (s *scope) status(u *user) v1beta1.KafkaUserStatus {
 	status := v1beta1.KafkaUserStatus{
 		ObservedGeneration: u.Generation, Username: u.name,
-		Binding: u.Status.Binding, CredentialsIssuedAt: u.Status.CredentialsIssuedAt, Conditions: slices.Clone(u.Status.Conditions),
+		Binding: u.Status.Binding, CredentialsIssuedAt: u.Status.CredentialsIssuedAt, SASLMechanism: u.Status.SASLMechanism, Conditions: slices.Clone(u.Status.Conditions),
 	}
 	if !u.locked && u.binding != nil {
-		status.Binding, status.CredentialsIssuedAt = &v1beta1.BindingReference{Name: u.binding.Name}, nil
-		if !u.issued.IsZero() {
-			status.CredentialsIssuedAt = &metav1.Time{Time: u.issued}
+		status.Binding, status.CredentialsIssuedAt, status.SASLMechanism = &v1beta1.BindingReference{Name: u.binding.Name}, nil, ""
+		if !u.next.issued.IsZero() {
+			status.CredentialsIssuedAt = &metav1.Time{Time: u.next.issued}
+		}
+		if u.next.mechanism != 0 {
+			status.SASLMechanism = u.next.mechanism.String()
 		}
 	}
 	ready := metav1.Condition{

@@ -579,7 +579,7 @@ func TestReplicationFactorsChange(t *testing.T) {
 	for _, name := range []string{"clicks", "views"} {
 		topic := &v1beta1.KafkaTopic{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: w.Namespace},
-			Spec:       v1beta1.KafkaTopicSpec{ClusterRef: v1beta1.NamespacedClusterReference{Name: orders}},
+			Spec:       v1beta1.KafkaTopicSpec{ClusterRef: v1beta1.NamespacedClusterReference{Name: orders}, ReplicationFactor: 2},
 		}
 		w.Must(w.Client.Create(w, topic))
 		topic.Status = v1beta1.KafkaTopicStatus{ObservedGeneration: topic.Generation, TopicName: name, DesiredReplicationFactor: 2}

@@ -60,6 +60,20 @@ func (w *world) moving(name string) {
 
 func TestCancel(t *testing.T) {
 	cancel := func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true }
+	t.Run("after the last move", func(t *testing.T) {
+		inBubble(t, func(w *world) {
+			w.remove("down")
+			w.until("the attempt is over", 10*time.Minute, func() bool {
+				status := w.op("down").Status
+				return status.Phase == v1beta1.OperationSettling && status.Task.Outcome != ""
+			})
+			w.edit("down", cancel)
+			w.phase("down", v1beta1.OperationCancelled, 10*time.Minute)
+			if removed, _ := w.cc.Remembered(); len(removed) > 0 {
+				t.Errorf("Cruise Control remembers %v", removed)
+			}
+		})
+	})
 	t.Run("half-way", func(t *testing.T) {
 		inBubble(t, func(w *world) {
 			w.slow()

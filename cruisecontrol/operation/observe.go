@@ -18,6 +18,7 @@ import (
 	"koperator.dev/koperator/cruisecontrol/deployment"
 	"koperator.dev/koperator/cruisecontrol/operation/machine"
 	"koperator.dev/koperator/cruisecontrol/outage"
+	"koperator.dev/koperator/cruisecontrol/plan"
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/cluster"
@@ -185,7 +186,23 @@ func (s *scope) look(ctx context.Context) error {
 	s.facts.Away = s.session.Away()
 	s.noteChanges()
 	s.facts.Now = s.Clock.Now()
-	return nil
+	return s.findEmptied(ctx)
+}
+
+// findEmptied finds the brokers that a proposal gives no replicas. A rebalance leaves out those, too, that are emptied between two attempts.
+func (s *scope) findEmptied(ctx context.Context) error {
+	if s.op().Status.Phase != v1beta1.OperationProposing || s.facts.Kafka == nil {
+		return nil
+	}
+	all, err := reconcile.OperationsOf(ctx, s.Client, s.clusterName())
+	s.facts.Emptied = plan.EmptiedByHand(plan.Facts{Cluster: s.cluster, Operations: all, Kafka: s.facts.Kafka, Now: s.facts.Now})
+	for _, op := range all {
+		isAtWork := op.Spec.Type == v1beta1.RemoveBrokers && !op.Status.Phase.IsFinished() && len(op.Status.History) > 0
+		if isAtWork && s.op().Spec.Type == v1beta1.Rebalance {
+			s.facts.Emptied = append(s.facts.Emptied, op.Spec.Brokers...)
+		}
+	}
+	return err
 }
 
 // forgetSeen has everything read anew for the next phase.

@@ -378,3 +378,34 @@ func TestReplicationFactorWaitsForOfflineReplicas(t *testing.T) {
 		w.phase("factor", v1beta1.OperationProposalOnly, 10*time.Minute)
 	})
 }
+
+func TestEmptiedBrokerStaysEmpty(t *testing.T) {
+	rebalance := v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance}
+	t.Run("after the operation", func(t *testing.T) {
+		inBubble(t, func(w *world) {
+			w.remove("down")
+			w.phase("down", v1beta1.OperationSucceeded, time.Hour)
+			w.operation("even", rebalance)
+			w.phase("even", v1beta1.OperationSucceeded, time.Hour)
+			if n := w.replicas()[0]; n != 0 {
+				t.Errorf("it has %d replicas", n)
+			}
+		})
+	})
+	t.Run("between two attempts", func(t *testing.T) {
+		inBubble(t, func(w *world) {
+			w.slow()
+			w.remove("down")
+			w.moving("down")
+			w.kafka.CreateTopic(w, "new", 1<<20, []int32{0, 1, 2})
+			w.operation("even", rebalance)
+			w.phase("down", v1beta1.OperationBackingOff, 3*time.Hour)
+			w.until("both are done", 5*time.Hour, func() bool {
+				if n := w.replicas()[0]; n > 1 {
+					t.Fatalf("it has %d replicas", n)
+				}
+				return w.op("down").Status.Phase.IsFinished() && w.op("even").Status.Phase.IsFinished()
+			})
+		})
+	})
+}

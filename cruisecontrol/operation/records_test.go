@@ -21,8 +21,8 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 )
 
-// plan has moves of many partitions, to brokers at random.
-func plan(partitions int) []machine.Move {
+// movesOf has moves of many partitions, to brokers at random.
+func movesOf(partitions int) []machine.Move {
 	r := rand.New(rand.NewPCG(1, 1))
 	var moves []machine.Move
 	for i := range int32(partitions) {
@@ -36,11 +36,11 @@ func plan(partitions int) []machine.Move {
 
 func TestPack(t *testing.T) {
 	for _, n := range []int{0, 1, 1000} {
-		packed, err := pack(plan(n))
+		packed, err := pack(movesOf(n))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, err := unpack(packed); err != nil || !reflect.DeepEqual(got, plan(n)) {
+		if got, err := unpack(packed); err != nil || !reflect.DeepEqual(got, movesOf(n)) {
 			t.Errorf("%d moves are not the same: %v", n, err)
 		}
 	}
@@ -63,7 +63,7 @@ func TestLargeRecord(t *testing.T) {
 			w.must(err)
 			return read
 		}
-		large := machine.Record{Attempt: 3, Hash: "h", Moves: plan(150_000), Throttle: &machine.Throttle{Rate: 5, Topics: []string{"t"}}}
+		large := machine.Record{Attempt: 3, Hash: "h", Moves: movesOf(150_000), Throttle: &machine.Throttle{Rate: 5, Topics: []string{"t"}}}
 		if got := keep(large); !reflect.DeepEqual(got, &large) {
 			t.Errorf("attempt %d with %d moves", got.Attempt, len(got.Moves))
 		}
@@ -77,7 +77,7 @@ func TestLargeRecord(t *testing.T) {
 				t.Errorf("a part of %d bytes", n)
 			}
 		}
-		small := machine.Record{Attempt: 4, Hash: "i", Moves: plan(3)}
+		small := machine.Record{Attempt: 4, Hash: "i", Moves: movesOf(3)}
 		if got := keep(small); !reflect.DeepEqual(got, &small) {
 			t.Errorf("got %+v", got)
 		}
@@ -204,7 +204,7 @@ func TestRecordOfManyTopics(t *testing.T) {
 		r := w.manager.r
 		w.killManager()
 		w.add("up")
-		record := machine.Record{Attempt: 1, Hash: "h", Moves: plan(100_000), Throttle: &machine.Throttle{Rate: 5}}
+		record := machine.Record{Attempt: 1, Hash: "h", Moves: movesOf(100_000), Throttle: &machine.Throttle{Rate: 5}}
 		for i := range record.Moves {
 			record.Moves[i].Topic = fmt.Sprintf("a-topic-with-a-rather-long-name-%05d", i/10)
 		}

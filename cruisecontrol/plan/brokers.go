@@ -62,6 +62,13 @@ func (p *planner) whyTooFewStay() (code, message string) {
 	return p.whyTooLittleRoom()
 }
 
+// EmptiedByHand are the brokers of the spec that stay empty as long as the operation exists with which a person has emptied them.
+func EmptiedByHand(f Facts) []int32 {
+	p := newPlanner(f)
+	others, _ := p.notEmptiedByHand()
+	return slices.DeleteFunc(p.brokerIDs(), func(id int32) bool { return slices.Contains(others, id) })
+}
+
 // notEmptiedByHand are the brokers of the spec that Cruise Control gives replicas to, and the operation that has emptied another one.
 func (p *planner) notEmptiedByHand() (ids []int32, emptier string) {
 	for _, id := range p.brokerIDs() {
@@ -243,7 +250,7 @@ func (p *planner) lost() []target {
 	var targets []target
 	for _, id := range p.brokerIDs() {
 		since, away := p.Away[id]
-		if !away || p.replicas[id] == 0 {
+		if !away || p.replicas[id] == 0 || p.Kafka.Serves(id) { // one that keeps crashing is away also while it runs
 			continue
 		}
 		if left := since.Add(outage.Limit(p.Cluster, outage.DefaultForBroker)).Sub(p.Now); left > 0 {

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -72,7 +73,7 @@ func (p *planner) fulfil(w wish) {
 		left = slices.DeleteFunc(left[:maxTargets], func(t target) bool { return t.broker == next })
 	}
 	op := p.operation(p.name(w.kind, left), v1beta1.OriginPlanner, p.spec(w.kind, left))
-	op.Annotations = map[string]string{v1beta1.AnnotationTargets: formatTargets(left)}
+	op.Annotations[v1beta1.AnnotationTargets] = formatTargets(left)
 	p.plan.Create = append(p.plan.Create, Creation{Operation: op, Why: w.why + ": " + named(left)})
 	p.wait(CodeMoving, "operation %s %s (%s)", op.Name, purpose(w.kind, left), v1beta1.OperationPending)
 }
@@ -104,12 +105,16 @@ func (p *planner) withoutFailed(w wish, targets []target) []target {
 }
 
 func (p *planner) operation(name, origin string, spec v1beta1.CruiseControlOperationSpec) *v1beta1.CruiseControlOperation {
-	kc := p.Cluster
+	kc, last := p.Cluster, 0
+	for _, op := range p.Operations {
+		last = max(last, sequenceOf(op))
+	}
 	return &v1beta1.CruiseControlOperation{
 		TypeMeta: metav1.TypeMeta{APIVersion: v1beta1.GroupVersion.String(), Kind: "CruiseControlOperation"},
 		ObjectMeta: metav1.ObjectMeta{
 			Name: name, Namespace: kc.Namespace,
-			Labels: map[string]string{v1beta1.LabelCluster: kc.Name, v1beta1.LabelOrigin: origin, v1beta1.LabelManagedBy: "koperator"},
+			Labels:      map[string]string{v1beta1.LabelCluster: kc.Name, v1beta1.LabelOrigin: origin, v1beta1.LabelManagedBy: "koperator"},
+			Annotations: map[string]string{v1beta1.AnnotationSequence: strconv.Itoa(last + 1)},
 			OwnerReferences: []metav1.OwnerReference{{
 				APIVersion: v1beta1.GroupVersion.String(), Kind: "KafkaCluster", Name: kc.Name, UID: kc.UID, Controller: ptr.To(true),
 			}},

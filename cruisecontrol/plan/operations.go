@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,10 +40,19 @@ func operationsOf(kc *v1beta1.KafkaCluster, all []*v1beta1.CruiseControlOperatio
 		}
 		operations = append(operations, known)
 	}
-	slices.SortFunc(operations, func(a, b *operation) int {
-		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
-	})
+	slices.SortFunc(operations, func(a, b *operation) int { return oldestFirst(a.CruiseControlOperation, b.CruiseControlOperation) })
 	return operations
+}
+
+// oldestFirst needs more than the time of creation, which has whole seconds.
+func oldestFirst(a, b *v1beta1.CruiseControlOperation) int {
+	return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(sequenceOf(a), sequenceOf(b)), cmp.Compare(a.Name, b.Name))
+}
+
+// sequenceOf is zero for the operations of people.
+func sequenceOf(op *v1beta1.CruiseControlOperation) int {
+	number, _ := strconv.Atoi(op.Annotations[v1beta1.AnnotationSequence])
+	return number
 }
 
 func (o *operation) isFinished() bool { return o.Status.Phase.IsFinished() }

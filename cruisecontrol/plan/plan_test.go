@@ -440,6 +440,10 @@ func TestBrokerIsGivenUp(t *testing.T) {
 		f.Away = away
 		return Of(f).Create
 	}
+	if created := create(map[int32]time.Time{101: s.now.Add(-time.Hour)}); len(created) > 0 {
+		t.Errorf("it keeps crashing, but none of its replicas is offline now: %v", created[0].Why)
+	}
+	s.kafka.Brokers[101] = kafka.Broker{Fenced: true}
 	if created := create(map[int32]time.Time{101: s.now.Add(-29 * time.Minute)}); len(created) > 0 {
 		t.Errorf("it has no time to come back: %v", created[0].Why)
 	}
@@ -455,6 +459,7 @@ func TestBrokerIsGivenUp(t *testing.T) {
 		for s.move(101, to) {
 		}
 	}
+	s.kafka.Brokers[101] = kafka.Broker{}
 	if created = create(nil); len(created) != 1 || created[0].Operation.Spec.Type != v1beta1.AddBrokers {
 		t.Errorf("it stays empty: %v", created)
 	}

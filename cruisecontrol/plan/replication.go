@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/reconcile"
@@ -111,9 +112,14 @@ func newTopicPlanner(f Facts, topics []*v1beta1.KafkaTopic) *topicPlanner {
 	return p
 }
 
-// factorOf is the replication factor that a topic is to have; zero if that is not known.
+// factorOf is the replication factor that a topic is about to get, or has got; zero if its replicas are to be left alone. The spec has to
+// agree, since broker-manager may be down. A status shows the partition with the fewest replicas, so that number alone proves nothing.
 func factorOf(topic *v1beta1.KafkaTopic) int32 {
-	return cmp.Or(topic.Status.DesiredReplicationFactor, topic.Status.ReplicationFactor)
+	isManaged := ptr.Deref(topic.Status.Managed, true) // v0.2.0 does not say
+	if topic.Spec.Paused || !isManaged || cmp.Or(topic.Status.DesiredReplicationFactor, topic.Status.ReplicationFactor) != topic.Spec.ReplicationFactor {
+		return 0
+	}
+	return topic.Spec.ReplicationFactor
 }
 
 func isWithdrawn(op *v1beta1.CruiseControlOperation) bool {
@@ -231,8 +237,6 @@ func (p *planner) createdFor(origin string) []*v1beta1.CruiseControlOperation {
 			operations = append(operations, op)
 		}
 	}
-	slices.SortFunc(operations, func(a, b *v1beta1.CruiseControlOperation) int {
-		return a.CreationTimestamp.Compare(b.CreationTimestamp.Time)
-	})
+	slices.SortFunc(operations, oldestFirst)
 	return operations
 }

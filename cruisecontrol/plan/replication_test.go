@@ -2,11 +2,14 @@ package plan
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
@@ -21,7 +24,7 @@ type replicating struct {
 
 func (r *replicating) want(topic string, factor int32) {
 	r.satisfy(topic)
-	r.topics = append(r.topics, &v1beta1.KafkaTopic{Status: v1beta1.KafkaTopicStatus{
+	r.topics = append(r.topics, &v1beta1.KafkaTopic{Spec: v1beta1.KafkaTopicSpec{ReplicationFactor: factor}, Status: v1beta1.KafkaTopicStatus{
 		TopicName: topic, DesiredReplicationFactor: factor,
 		Conditions: []metav1.Condition{{Type: v1beta1.ConditionReady, Status: metav1.ConditionFalse, LastTransitionTime: metav1.NewTime(r.now)}},
 	}})
@@ -120,7 +123,7 @@ func TestReplications(t *testing.T) {
 // have is a topic that is as it should be.
 func (r *replicating) have(topic string, factor int32) {
 	r.satisfy(topic)
-	r.topics = append(r.topics, &v1beta1.KafkaTopic{Status: v1beta1.KafkaTopicStatus{TopicName: topic, ReplicationFactor: factor}})
+	r.topics = append(r.topics, &v1beta1.KafkaTopic{Spec: v1beta1.KafkaTopicSpec{ReplicationFactor: factor}, Status: v1beta1.KafkaTopicStatus{TopicName: topic, ReplicationFactor: factor}})
 }
 
 // Whoever takes a change back does not get it first, and what failed once does not count after something else has succeeded.
@@ -221,5 +224,41 @@ func TestOldStatusOfATopic(t *testing.T) {
 	r.topics[0].Status.ObservedGeneration++
 	if got := r.after(time.Minute); got != "[[clicks] 1]" {
 		t.Errorf("got %s", got)
+	}
+}
+
+// One partition has lost its replicas already, so that status shows the lower number. The others keep theirs.
+func TestReductionEndsHalfWay(t *testing.T) {
+	for name, change := range map[string]func(*v1beta1.KafkaTopic){
+		"paused":     func(t *v1beta1.KafkaTopic) { t.Spec.Paused, t.Status.DesiredReplicationFactor = true, 0 },
+		"left alone": func(t *v1beta1.KafkaTopic) { t.Spec.ReplicationFactor, t.Status.DesiredReplicationFactor = 0, 0 },
+		"not adopted": func(t *v1beta1.KafkaTopic) {
+			t.Status.Managed, t.Status.DesiredReplicationFactor = ptr.To(false), 0
+		},
+		"taken back while broker-manager is down": func(t *v1beta1.KafkaTopic) { t.Spec.ReplicationFactor, t.Generation = 3, 1 },
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := &replicating{T: t, simulation: running(100, 101, 102)}
+			r.want("clicks", 1)
+			r.topics[0].Status.ReplicationFactor = 1
+			r.expect(r.after(time.Minute), "[[clicks] 1]")
+			change(r.topics[0])
+			r.expect(r.after(time.Second), "[]")
+		})
+	}
+}
+
+// Kubernetes notes the time of creation in whole seconds, and lists objects by name.
+func TestReplicationsInTheSameSecond(t *testing.T) {
+	r := &replicating{T: t, simulation: running(100, 101, 102)}
+	for i := range 6 {
+		factor := int32(1 + i%2)
+		r.want("a", factor)
+		r.topics[0].Status.Conditions = nil
+		for range 2 {
+			r.expect(r.after(0), fmt.Sprintf("[[a] %d]", factor))
+			slices.SortFunc(r.operations, func(a, b *v1beta1.CruiseControlOperation) int { return strings.Compare(a.Name, b.Name) })
+		}
+		r.end(v1beta1.OperationCancelled)
 	}
 }

@@ -17,7 +17,7 @@ func ClusterOfTopic(topic *v1beta1.KafkaTopic) types.NamespacedName {
 
 // ItsReplication starts a pass over the KafkaCluster of a KafkaTopic whose partitions are to have another number of replicas.
 func ItsReplication(_ context.Context, old, obj client.Object) []reconcile.Request {
-	if DesiredFactor(old) == DesiredFactor(obj) && reportedFactor(old) == reportedFactor(obj) {
+	if replicationOf(old) == replicationOf(obj) {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: ClusterOfTopic(Latest(old, obj).(*v1beta1.KafkaTopic))}}
@@ -32,11 +32,19 @@ func DesiredFactor(obj client.Object) int32 {
 	return 0
 }
 
-func reportedFactor(obj client.Object) int32 {
-	if topic, exists := obj.(*v1beta1.KafkaTopic); exists {
-		return topic.Status.DesiredReplicationFactor
+// replication is what a KafkaTopic says about a change of its replicas.
+type replication struct {
+	inSpec, inStatus, desired int32
+	isPaused                  bool
+}
+
+// replicationOf is zero for most topics, whose replicas do not change.
+func replicationOf(obj client.Object) replication {
+	topic, exists := obj.(*v1beta1.KafkaTopic)
+	if !exists || topic.Status.DesiredReplicationFactor == 0 {
+		return replication{}
 	}
-	return 0
+	return replication{topic.Spec.ReplicationFactor, topic.Status.DesiredReplicationFactor, DesiredFactor(topic), topic.Spec.Paused}
 }
 
 // TopicsOf are the KafkaTopics of a KafkaCluster. They are shared with the cache: do not write to them.

@@ -95,6 +95,28 @@ func (cu *customers) takeWorst(t *testing.T) time.Duration {
 	return worst
 }
 
+// restartOne asks for the restart of one broker, as a person does, and returns the longest time that a record waited.
+func (cu *customers) restartOne(t *testing.T, id int32) time.Duration {
+	t.Helper()
+	before := cu.lives(t)
+	cu.takeWorst(t)
+	if _, err := kubectl(t.Context(), "annotate", "pod", cu.pod(t, id).Name, "--namespace="+cu.namespace, v1beta1.AnnotationRestart+"=yes"); err != nil {
+		t.Fatal(err)
+	}
+	took := waitFor(t, 5*time.Minute, fmt.Sprintf("broker %d to be restarted", id), func(context.Context) (string, bool) {
+		pod := cu.podList(t)[id]
+		if pod == nil {
+			return "no Pod", false
+		}
+		return describePod(pod), lifeOf(pod).pod != before[id].pod && podIsReady(pod)
+	})
+	cu.waitReady(t, 2*time.Minute)
+	cu.waitInSync(t)
+	cu.requireSameLives(t, before, id)
+	t.Logf("from the request to the restart of one broker: %s", seconds(took))
+	return cu.takeWorst(t)
+}
+
 // waitInSync waits until the customers' topics have all their replicas.
 func (cu *customers) waitInSync(t *testing.T) {
 	t.Helper()

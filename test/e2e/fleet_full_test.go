@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"context"
-	"fmt"
 	"testing"
 	"time"
 
@@ -38,7 +37,7 @@ func TestFleet(t *testing.T) {
 func (f *fleet) rollsInFewSteps(t *testing.T) {
 	f.logZones(t)
 	cu := f.serve(t, "roll")
-	ofOne := f.restartOne(t, cu, 104)
+	ofOne := cu.restartOne(t, 104)
 	before, watch := f.lives(t), f.observe(t)
 
 	f.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Config[restartingProperty] = "400" })
@@ -81,28 +80,6 @@ func (c *testCluster) requireRestarted(t *testing.T, before map[int32]life) {
 			t.Errorf("node %d was not restarted", id)
 		}
 	}
-}
-
-// restartOne asks for the restart of one broker, as a person does, and returns the longest time that a record waited.
-func (f *fleet) restartOne(t *testing.T, cu *customers, id int32) time.Duration {
-	t.Helper()
-	before := f.lives(t)
-	cu.takeWorst(t)
-	if _, err := kubectl(t.Context(), "annotate", "pod", f.pod(t, id).Name, "--namespace="+f.namespace, v1beta1.AnnotationRestart+"=yes"); err != nil {
-		t.Fatal(err)
-	}
-	took := waitFor(t, 5*time.Minute, fmt.Sprintf("broker %d to be restarted", id), func(context.Context) (string, bool) {
-		pod := f.podList(t)[id]
-		if pod == nil {
-			return "no Pod", false
-		}
-		return describePod(pod), lifeOf(pod).pod != before[id].pod && podIsReady(pod)
-	})
-	f.waitReady(t, 2*time.Minute)
-	cu.waitInSync(t)
-	f.requireSameLives(t, before, id)
-	t.Logf("from the request to the restart of one broker: %s", seconds(took))
-	return cu.takeWorst(t)
 }
 
 // One machine after the other is drained by somebody who never looks at Kafka.

@@ -25,7 +25,7 @@ import (
 	"koperator.dev/koperator/internal/kafka"
 )
 
-// veteran is a cluster that begins with the older version of Kafka and goes through a lot. Its ledger has partitions with a single
+// veteran is a cluster that goes through a lot. Its ledger has partitions with a single
 // replica, so that it misses records if any disk is not found again.
 type veteran struct{ *testCluster }
 
@@ -42,8 +42,13 @@ func TestMishaps(t *testing.T) {
 	v.tell(t,
 		story{"UpgradeIsInterrupted", v.upgradeIsInterrupted},
 		story{"ClusterIsCreatedAgain", v.clusterIsCreatedAgain},
-		story{"EverythingIsDeletedOnce", v.everythingIsDeletedOnce},
 	)
+}
+
+// TestDeletions needs three controllers: without the only one, brokers are fenced while they look for the next.
+func TestDeletions(t *testing.T) {
+	v := &veteran{startBusy(t, newCluster("victim", newNamespace(t), []int32{0, 1, 2}, ordersBrokers), 12, 1)}
+	v.tell(t, story{"EverythingIsDeletedOnce", v.everythingIsDeletedOnce})
 	t.Run("NamespaceIsDeleted", v.namespaceIsDeleted)
 }
 
@@ -117,6 +122,7 @@ func metadataVersion(t *testing.T, cl *kgo.Client) int16 {
 // they start with what has come back.
 func (v *veteran) everythingIsDeletedOnce(t *testing.T) {
 	cu := v.serve(t, "deletions")
+	cu.restartOne(t, ordersBrokers[0]) // which needs the Lease
 	objects := v.created(t)
 	for _, obj := range objects {
 		if err := kube.Delete(t.Context(), obj); err != nil {
@@ -134,12 +140,12 @@ func (v *veteran) everythingIsDeletedOnce(t *testing.T) {
 		}
 	}
 	t.Logf("%d objects were deleted; the longest wait of a record was %s", len(objects), seconds(cu.takeWorst(t)))
-	cu.leave(t)
 	for _, obj := range objects {
-		if _, isLease := obj.(*coordinationv1.Lease); !isLease {
+		if _, isSecret := obj.(*corev1.Secret); isSecret {
 			v.waitBack(t, obj, 12*time.Minute)
 		}
 	}
+	cu.leave(t)
 }
 
 // created are the objects that Koperator can make again: all but the claims and the certificate authority.

@@ -46,7 +46,11 @@ var certificates = []kind{
 	{"has another certificate", theCompany(false), func(r *run, _ Event) { r.certify("") }},
 	{"is wrong", theCompany(true), func(r *run, e Event) {
 		r.certify(e.How)
-		r.After(e.For.Duration, func() { r.certify("") })
+		r.After(e.For.Duration, func() {
+			if !r.calm { // otherwise there is a good one already
+				r.certify("")
+			}
+		})
 	}},
 }
 

@@ -30,6 +30,8 @@ type ownership struct {
 	marked map[string]map[string]string
 	// wantedAt is when the spec of the KafkaCluster, or one of its adjustments, last changed.
 	wantedAt time.Time
+	// formerSpecs are the KafkaClusters that there were, and until when. Their rights count for a while, also for new KafkaTopics.
+	formerSpecs map[*v1beta1.KafkaCluster]time.Time
 	// relabelled is when namespaces last got other labels. The former ones count for a while, also for new KafkaTopics.
 	relabelled map[string]time.Time
 	// desired are the numbers of replicas that the status of KafkaTopics has asked for, by topic, and when it last did.
@@ -89,7 +91,7 @@ const (
 func (r *run) watchTopics() {
 	r.ownership = ownership{
 		createdFor: map[string]types.UID{}, managedBy: map[string]types.UID{}, wishes: map[types.UID]*wish{},
-		marked: map[string]map[string]string{}, relabelled: map[string]time.Time{},
+		marked: map[string]map[string]string{}, relabelled: map[string]time.Time{}, formerSpecs: map[*v1beta1.KafkaCluster]time.Time{},
 		desired: map[string]map[int32]time.Time{}, needless: map[types.UID]bool{},
 	}
 	r.Kafka.Touching, r.Kafka.Refusing, r.Kafka.Assigning = r.touches, r.refuses, r.assigns
@@ -113,6 +115,9 @@ func (r *run) watchTopics() {
 		case *v1beta1.KafkaCluster:
 			if c.Old == nil || c.New == nil || c.Old.GetGeneration() != obj.Generation {
 				r.wantedAt = r.Now()
+				if old, existed := c.Old.(*v1beta1.KafkaCluster); existed && old.DeletionTimestamp == nil {
+					r.formerSpecs[old] = r.Now()
+				}
 			}
 		case *adjustment:
 			r.wantedAt = r.Now()
@@ -144,7 +149,7 @@ func (r *run) noteWishesOf(topics []*v1beta1.KafkaTopic) {
 	for _, t := range topics {
 		w, quota := r.wishes[t.UID], r.rightsIn(t.Namespace).MaxPartitions
 		if w == nil {
-			w = &wish{topic: nameInKafka(t), entitledAt: r.relabelled[t.Namespace], refusedAt: r.Now(), quota: quota, had: v1beta1.Config{}, named: v1beta1.Config{}, factors: map[int]time.Time{}}
+			w = &wish{topic: nameInKafka(t), entitledAt: r.wasEntitledAt(t), refusedAt: r.Now(), quota: quota, had: v1beta1.Config{}, named: v1beta1.Config{}, factors: map[int]time.Time{}}
 			r.wishes[t.UID] = w
 		}
 		if w.quota != quota {
@@ -294,6 +299,9 @@ func (r *run) forgetTopic(name string) {
 	delete(r.managedBy, name)
 	delete(r.createdFor, name)
 	delete(r.marked, name)
+	for _, w := range r.wishesFor(name) {
+		clear(w.had)
+	}
 }
 
 // rivalsFor are the KafkaTopics that name a topic, the oldest first.
@@ -319,6 +327,17 @@ func (r *run) owns(t *v1beta1.KafkaTopic) bool {
 
 func (r *run) isEntitled(t *v1beta1.KafkaTopic) bool {
 	return nameInKafka(t) != "__consumer_offsets" && r.rightsIn(t.Namespace).Owns(cluster.Pattern{Name: nameInKafka(t)})
+}
+
+// wasEntitledAt is when the namespace of a new KafkaTopic may last have had the right to its topic.
+func (r *run) wasEntitledAt(t *v1beta1.KafkaTopic) time.Time {
+	last := r.relabelled[t.Namespace]
+	for kc, until := range r.formerSpecs {
+		if until.After(last) && r.isRecent(until) && cluster.RightsOf(kc, t.Namespace, r.namespace(t.Namespace).Labels).Owns(cluster.Pattern{Name: nameInKafka(t)}) {
+			last = until
+		}
+	}
+	return last
 }
 
 func (r *run) rightsIn(name string) cluster.Rights {

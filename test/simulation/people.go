@@ -228,6 +228,12 @@ func (r *run) saveData() {
 			r.deleteClaims(*b.Node)
 		case strings.Contains(b.Message, "add the node to the spec again"):
 			r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.ids", append(slices.Clone(kc.Spec.NodeGroups[1].IDs), *b.Node))}})
+		case strings.Contains(b.Message, "add the volume to the spec again"):
+			_, name, _ := strings.Cut(b.Message, " of volume ")
+			volume := kc.Spec.NodeGroups[1].Volumes[0]
+			volume.Name = strings.Fields(name)[0]
+			r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.volumes", append(slices.Clone(kc.Spec.NodeGroups[1].Volumes), volume))}})
+			return // the others have it, too
 		case strings.Contains(b.Message, "delete the Pod"):
 			r.deletePod(*b.Node)
 		case hasLostTheLastCopy(kc, *b.Node):

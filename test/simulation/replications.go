@@ -8,6 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/test/simulation/apiserver"
@@ -29,14 +30,16 @@ func (r *run) operationFor(topic string, factor int32, except types.UID) *v1beta
 	return last
 }
 
-// whyNeedless names a topic of an operation for which no status asks any more; empty if there is none.
+// whyNeedless names a topic of an operation that does not ask for it any more; empty if there is none.
 func (r *run) whyNeedless(op *v1beta1.CruiseControlOperation) string {
 	if op.Labels[v1beta1.LabelOrigin] != v1beta1.OriginTopics || op.Status.Phase.IsFinished() || op.Spec.Cancel || op.DeletionTimestamp != nil {
 		return ""
 	}
 	for _, name := range op.Spec.Topics.Names {
 		if !slices.ContainsFunc(r.rivalsFor(name), func(t *v1beta1.KafkaTopic) bool {
-			return cmp.Or(t.Status.DesiredReplicationFactor, t.Status.ReplicationFactor) == op.Spec.Topics.ReplicationFactor
+			factor := op.Spec.Topics.ReplicationFactor
+			isManaged := !t.Spec.Paused && t.Spec.ReplicationFactor == factor && ptr.Deref(t.Status.Managed, false)
+			return isManaged && cmp.Or(t.Status.DesiredReplicationFactor, t.Status.ReplicationFactor) == factor
 		}) {
 			return name
 		}

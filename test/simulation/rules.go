@@ -12,10 +12,12 @@ import (
 	"strings"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -59,6 +61,8 @@ type rules struct {
 	backup *corev1.Secret
 	// hasLostService: one was deleted, and not by envoy-manager.
 	hasLostService bool
+	// lostProxies is when a Deployment of proxies was last deleted, and not by envoy-manager.
+	lostProxies time.Time
 	// told are the addresses that brokers have told clients, and when they last did.
 	told map[toldAddress]time.Time
 	// planned is how many plans there were an hour ago, and refused how many requests for voters.
@@ -89,8 +93,24 @@ func (r *run) breaks(rule, format string, args ...any) {
 		}
 	}
 	if r.broken == nil {
+		r.logStatus()
 		r.Log("!!! %s: %s", rule, how)
 		r.broken = &Broken{Rule: rule, How: how, At: r.Elapsed()}
+	}
+}
+
+// logStatus writes into the journal what a person would look at first.
+func (r *run) logStatus() {
+	if kc := r.cluster(); kc != nil {
+		for _, c := range kc.Status.Conditions {
+			r.Log("status: %s is %s (%s) %s", c.Type, c.Status, c.Reason, c.Message)
+		}
+		for _, b := range kc.Status.BlockedBy {
+			r.Log("status: %s of node %d is blocked (%s) %s", b.Action, ptr.Deref(b.Node, -1), b.Reason, b.Message)
+		}
+	}
+	for _, op := range r.operations() {
+		r.Log("status: operation %s is %s: %s", op.Name, op.Status.Phase, ptr.Deref(op.Status.Summary, v1beta1.OperationSummary{}).Message)
 	}
 }
 
@@ -141,7 +161,10 @@ func (r *run) changes(c apiserver.Change) {
 	}
 	if pod, ok := c.New.(*corev1.Pod); ok && c.Old == nil && r.cluster() != nil {
 		seen := &v1beta1.KafkaCluster{}
-		_ = r.Programs[0].Sees(key, seen) // it may not know of the last edit yet
+		if r.Programs[0].Sees(key, seen) != nil { // it may not know of the last edit yet
+			seen = r.cluster().DeepCopy()
+			seen.Spec.Paused = false // a former leader has made the Pod, and nobody can tell what that knows
+		}
 		last := r.last[idOf(pod)]
 		r.made[pod.UID] = r.occasionOf(pod, seen)
 		if seen.Spec.Paused && !last.isReplaced && last.cluster == seen.UID && last.intent != r.made[pod.UID].intent {
@@ -183,11 +206,21 @@ func (r *run) occasionOf(pod *corev1.Pod, kc *v1beta1.KafkaCluster) occasion {
 	if r.Now().Sub(r.specChangedAt) < time.Minute && r.Programs[0].CalmFor() < time.Minute {
 		generation-- // a pass that was held up may have begun before the edit
 	}
+	if r.awaitsBlankVolume(id, kc) {
+		generation--
+	}
 	if last := r.last[id]; last.intent == intent && last.cluster == kc.UID { // the generations of another one say nothing
 		generation = last.generation
 	}
 	r.last[id] = occasion{kc.UID, generation, r.addressesOf(pod), intent, false}
 	return r.last[id]
+}
+
+// awaitsBlankVolume tells whether a volume is back in the spec after its release. The node runs without it once, and then gets a blank one.
+func (r *run) awaitsBlankVolume(id int32, kc *v1beta1.KafkaCluster) bool {
+	return slices.ContainsFunc(r.API.KindOf(&corev1.PersistentVolumeClaim{}).All(), func(claim client.Object) bool {
+		return idOf(claim) == id && claim.GetAnnotations()[v1beta1.AnnotationReleased] != "" && partsOf(kc)[claim.GetName()] != ""
+	})
 }
 
 func (r *run) deletes(actor string, obj client.Object) {
@@ -202,16 +235,37 @@ func (r *run) deletes(actor string, obj client.Object) {
 		if actor == "a person" && r.cluster() != nil && hasLostTheLastCopy(r.cluster(), idOf(o)) {
 			r.givenUp[asBroker(o)] = true
 		}
+	case *appsv1.Deployment:
+		if actor != world.EnvoyManager && o.Labels[v1beta1.LabelComponent] == v1beta1.ComponentEnvoy {
+			r.lostProxies = r.Now()
+		}
 	case *corev1.Service:
 		r.deletesService(actor, o)
 	case *corev1.Pod:
-		if last := r.last[idOf(o)]; r.cluster() != nil && actor == world.BrokerManager && r.runs(o) {
+		if last := r.last[idOf(o)]; r.cluster() != nil && actor == world.BrokerManager && (r.runs(o) || r.noteOn(o, v1beta1.AnnotationAttempt) != "") {
 			last.isReplaced = !r.cluster().Spec.Paused
 			r.last[idOf(o)] = last
 		}
 		if r.cluster() != nil && !r.wasStopped() {
 			r.deletesPod(actor, o)
 		}
+	}
+}
+
+// noteOn is an annotation on the ConfigMap of a node's Pod; empty if there is none.
+func (r *run) noteOn(pod *corev1.Pod, annotation string) string {
+	if config := r.API.KindOf(&corev1.ConfigMap{}).Get(world.Key(pod.Name)); config != nil {
+		return config.GetAnnotations()[annotation]
+	}
+	return ""
+}
+
+// keepsFile: Kafka reads its ConfigMap whenever it starts again in its Pod.
+func (r *run) keepsFile(pod *corev1.Pod) {
+	intent := r.noteOn(pod, v1beta1.AnnotationIntent)
+	isWrong := intent != "" && intent != pod.Annotations[v1beta1.AnnotationIntent] && pod.DeletionTimestamp == nil && r.runs(pod)
+	if r.lasts(isWrong && r.Programs[0].CalmFor() > recovery, "file of "+pod.Name, time.Minute) {
+		r.breaks("a node has the file that its Pod was made with", "%s has another one", pod.Name)
 	}
 }
 
@@ -402,6 +456,11 @@ func (r *run) stops(actor string, pod *corev1.Pod, notices time.Duration) {
 	if r.Now().Sub(n.CaughtUpAt) < 100*time.Millisecond+r.Programs[0].HeldUpSinceLook() {
 		return // it was out of sync at the last look
 	}
+	for id, other := range r.Kafka.Nodes {
+		if since, isFenced := r.Kafka.Fenced(id); isFenced && other.HangsFor() > 0 && r.Now().Sub(since) < time.Second+r.Programs[0].HeldUpSinceLook() {
+			return // Kafka has noticed just now that it hangs
+		}
+	}
 	for _, p := range r.Kafka.Partitions {
 		if !slices.Contains(p.ISR, n.ID) || len(p.Replicas) <= p.MinISR || !n.IsBroker() {
 			continue
@@ -544,7 +603,7 @@ const stillUsed = 8 * time.Minute
 // second replica, which would tell the proxies where a broker is that has just started.
 func (r *run) leads() {
 	kc := r.cluster()
-	if kc == nil || !r.story.Outside || r.hasLostAddresses(kc) {
+	if kc == nil || !r.story.Outside || r.hasLostAddresses(kc) || r.hasLostProxies() {
 		clear(r.unled)
 		clear(r.told)
 		return
@@ -644,6 +703,7 @@ func (r *run) repairs() {
 	r.buries(kc)
 	for _, obj := range r.API.KindOf(&corev1.Pod{}).All() {
 		r.starts(obj.(*corev1.Pod))
+		r.keepsFile(obj.(*corev1.Pod))
 	}
 	nodes := cluster.Nodes(kc)
 	maps.DeleteFunc(r.missing, func(id int32, _ time.Time) bool {
@@ -666,6 +726,15 @@ func (r *run) repairs() {
 // hasLostAddresses tells whether a Service was deleted, and the spec asks for proxies that fit no machine.
 func (r *run) hasLostAddresses(kc *v1beta1.KafkaCluster) bool {
 	return r.hasLostService && kc.Spec.Envoy != nil && slices.ContainsFunc(kc.Spec.Envoy.Groups, func(g v1beta1.EnvoyGroup) bool { return len(g.NodeSelector) > 0 })
+}
+
+// hasLostProxies tells whether the proxies went with their cluster, and the first ones of the next cluster select no machine.
+func (r *run) hasLostProxies() bool {
+	return slices.ContainsFunc(r.API.KindOf(&corev1.Pod{}).All(), func(obj client.Object) bool {
+		pod := obj.(*corev1.Pod)
+		isFirst := pod.CreationTimestamp.Sub(r.lostProxies).Abs() < soon
+		return isFirst && pod.Labels[v1beta1.LabelComponent] == v1beta1.ComponentEnvoy && len(pod.Spec.NodeSelector) > 0 && pod.Spec.NodeName == ""
+	})
 }
 
 // isNeeded tells whether a node that hangs stays all the same: the quorum needs its vote, or its disk would be lost with its Pod. One whose

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
@@ -181,7 +182,7 @@ func (r *run) copyTopic(e Event) {
 // onManagedTopic changes a KafkaTopic that says in both its annotation and its status that it manages its topic. One of them is enough.
 func onManagedTopic(change func(*run, *v1beta1.KafkaTopic, Event)) func(*run, Event) {
 	return func(r *run, e Event) {
-		if t := r.topicOf(e); t != nil && t.Annotations[v1beta1.AnnotationTopicConfig] != "" && isManaging(t) && r.hasNoticed(r.wishes[t.UID].changedAt) {
+		if t := r.topicOf(e); t != nil && t.Annotations[v1beta1.AnnotationTopicConfig] != "" && ptr.Deref(t.Status.Managed, false) && r.hasNoticed(r.wishes[t.UID].changedAt) {
 			change(r, t.DeepCopy(), e)
 		}
 	}

@@ -569,8 +569,8 @@ type OperationTask struct {
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	StopReason string `json:"stopReason,omitempty"`
-	// Result of the attempt: Completed, NothingToDo, Stopped, Failed, TaskLost or
-	// Restarted. Empty until it has ended.
+	// Result of the attempt: Completed, NothingToDo, Incomplete, Stopped, Failed,
+	// TaskLost or Restarted. Empty until it has ended.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Outcome string `json:"outcome,omitempty"`
@@ -667,7 +667,8 @@ type OperationAttempt struct {
 	// When it ended.
 	// +optional
 	End *metav1.Time `json:"end,omitempty"`
-	// Result: Completed, NothingToDo, Stopped, Failed, TaskLost or Restarted.
+	// Result: Completed, NothingToDo, Incomplete, Stopped, Failed, TaskLost or
+	// Restarted.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Outcome string `json:"outcome,omitempty"`

@@ -119,6 +119,10 @@ type KafkaTopicStatus struct {
 	// +optional
 	TopicName string `json:"topicName,omitempty"`
 
+	// Whether this KafkaTopic has created or adopted the topic.
+	// +optional
+	Managed *bool `json:"managed,omitempty"`
+
 	// Number of partitions in Kafka.
 	// +optional
 	Partitions int32 `json:"partitions,omitempty"`

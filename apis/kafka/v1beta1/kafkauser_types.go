@@ -332,6 +332,13 @@ type KafkaUserStatus struct {
 	// +optional
 	CredentialsIssuedAt *metav1.Time `json:"credentialsIssuedAt,omitempty"`
 
+	// SASL mechanism of the present password: SCRAM-SHA-256 or SCRAM-SHA-512.
+	// Each new password takes the other one, so that the former password goes
+	// on working.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	SASLMechanism string `json:"saslMechanism,omitempty"`
+
 	// Ready is True when the credentials work and all rights are in force.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map

@@ -52,6 +52,8 @@ const (
 	// AnnotationTargets are the brokers or volumes that Koperator created an operation for, with their uids, so that it does
 	// not create the same operation again.
 	AnnotationTargets = "kafka.koperator.dev/targets"
+	// AnnotationSequence orders the operations that Koperator has created in the same second.
+	AnnotationSequence = "kafka.koperator.dev/sequence"
 	// AnnotationWithdrawn says why Koperator cancelled an operation that it had created itself. If a person cancels one, the
 	// annotation is missing, and Koperator does not create the operation again.
 	AnnotationWithdrawn = "kafka.koperator.dev/withdrawn"

@@ -483,8 +483,9 @@ spec:
                       maxLength: 1024
                       type: string
                     outcome:
-                      description: 'Result: Completed, NothingToDo, Stopped, Failed,
-                        TaskLost or Restarted.'
+                      description: |-
+                        Result: Completed, NothingToDo, Incomplete, Stopped, Failed, TaskLost or
+                        Restarted.
                       maxLength: 32
                       type: string
                     start:
@@ -755,8 +756,8 @@ spec:
                     type: string
                   outcome:
                     description: |-
-                      Result of the attempt: Completed, NothingToDo, Stopped, Failed, TaskLost or
-                      Restarted. Empty until it has ended.
+                      Result of the attempt: Completed, NothingToDo, Incomplete, Stopped, Failed,
+                      TaskLost or Restarted. Empty until it has ended.
                     maxLength: 32
                     type: string
                   proposal:

@@ -226,6 +226,9 @@ spec:
                   Control adds and removes them, or Koperator itself in a cluster without it.
                 format: int32
                 type: integer
+              managed:
+                description: Whether this KafkaTopic has created or adopted the topic.
+                type: boolean
               observedGeneration:
                 description: Generation of the spec that this status describes.
                 format: int64

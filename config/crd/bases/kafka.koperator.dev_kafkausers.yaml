@@ -484,6 +484,13 @@ spec:
                 description: Generation of the spec that this status describes.
                 format: int64
                 type: integer
+              saslMechanism:
+                description: |-
+                  SASL mechanism of the present password: SCRAM-SHA-256 or SCRAM-SHA-512.
+                  Each new password takes the other one, so that the former password goes
+                  on working.
+                maxLength: 32
+                type: string
               username:
                 description: Name of the user in Kafka. Its principal is User:USERNAME.
                 maxLength: 512

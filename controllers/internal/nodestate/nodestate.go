@@ -152,9 +152,14 @@ func Of(f Facts) State {
 	return state
 }
 
-// awaitsContainerSince leaves out the time for which the machine was away.
+// awaitsContainerSince leaves out the time for which the Pod had no machine, or the machine was away.
 func awaitsContainerSince(f Facts) time.Time {
 	since := notReadySince(f.Pod)
+	for _, condition := range f.Pod.Status.Conditions {
+		if condition.Type == corev1.PodScheduled && condition.LastTransitionTime.After(since) {
+			since = condition.LastTransitionTime.Time
+		}
+	}
 	for _, condition := range f.Machine.Status.Conditions {
 		if condition.Type == corev1.NodeReady && condition.LastTransitionTime.After(since) {
 			return condition.LastTransitionTime.Time

@@ -76,3 +76,15 @@ func TestContainerAfterALongOutage(t *testing.T) {
 		}
 	}
 }
+
+// Until the kubelet reports on a Pod, only the scheduler has written a condition.
+func TestContainerAfterALongWaitForAMachine(t *testing.T) {
+	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	for scheduled, want := range map[time.Duration]Kind{time.Second: Starting, 16 * time.Minute: Broken} {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-time.Hour))}, Spec: corev1.PodSpec{NodeName: "a"}}
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(now.Add(-scheduled))}}
+		if state := Of(Facts{Now: now, Pod: pod, Machine: &corev1.Node{}}); state.Kind != want {
+			t.Errorf("%s after the Pod was scheduled: got %+v, want %s", scheduled, state, want)
+		}
+	}
+}

@@ -113,10 +113,11 @@ func (p *planner) changes() []change {
 // removalRank tells whether a voter should go, and how soon.
 func (p *planner) removalRank(voter *kafka.QuorumReplica) (rank int, due bool) {
 	_, wanted := p.wanted[voter.ID]
+	isAwaited := len(p.facts.Unaware) > 0 && slices.Contains(p.facts.Returning, voter.ID) // some brokers know hardly any other
 	switch {
 	case wanted:
 		return rankDead, p.isReplaced(voter)
-	case voter.ID != p.facts.Quorum.Leader && voter.CaughtUpAgo > deadAfter:
+	case voter.ID != p.facts.Quorum.Leader && voter.CaughtUpAgo > deadAfter && !isAwaited:
 		return rankDead, true
 	case voter.ID == p.facts.Quorum.Leader:
 		return rankLeader, true
@@ -254,7 +255,7 @@ func (p *planner) countCaughtUp(but *kafka.QuorumReplica) int {
 
 // caughtUp tells whether a voter counts. Kafka takes a while to notice that one is gone; its Pod may tell sooner.
 func (p *planner) caughtUp(voter kafka.QuorumReplica) bool {
-	if c, wanted := p.wanted[voter.ID]; wanted && !c.Ready {
+	if c, wanted := p.wanted[voter.ID]; wanted && !c.Ready || slices.Contains(p.facts.Away, voter.ID) {
 		return false
 	}
 	return IsVoterCaughtUp(p.facts.Quorum, voter)

@@ -46,6 +46,8 @@ type Facts struct {
 	Established bool
 	// Wanted are the controllers of the spec.
 	Wanted []Controller
+	// Away are the other controllers that stop or do not run, and Returning those that are on their way back.
+	Away, Returning []int32
 	// Quorum as its leader reports it; nil if it could not be asked.
 	Quorum *kafka.Quorum
 	// Unaware are the brokers that run and are to be restarted, because they know too few of the controllers of the spec.

@@ -583,3 +583,19 @@ func TestNewVoterWaitsUntilBrokersKnowEnough(t *testing.T) {
 		}
 	}
 }
+
+// A combined node that leaves is restarted like other brokers, so that it knows the new controllers. That can take a minute.
+func TestVoterThatRestartsStaysForBrokersThatKnowNoOthers(t *testing.T) {
+	facts := Facts{
+		Established: true, Wanted: []Controller{{ID: 0, Ready: true}, {ID: 3, Ready: true}, {ID: 4, Ready: true}},
+		Quorum:  &kafka.Quorum{Voters: []kafka.QuorumReplica{{ID: 0}, {ID: 1, CaughtUpAgo: time.Minute}, {ID: 3}, {ID: 4}}},
+		Unaware: []Broker{{Title: "broker 100", Knows: []int32{0, 1, 2}}},
+	}
+	if Next(facts).Remove == nil {
+		t.Error("a voter that is dead stays")
+	}
+	facts.Returning = []int32{1}
+	if plan := Next(facts); plan.Remove != nil || len(plan.Waits) != 1 || plan.Waits[0].Code != WaitBrokers {
+		t.Errorf("got %+v", plan)
+	}
+}

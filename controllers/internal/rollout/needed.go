@@ -14,7 +14,8 @@ func Needed(facts Facts) map[int32]bool {
 	needed := map[int32]bool{}
 	for i := range p.states {
 		s := &p.states[i]
-		isNeeded := s.blocked.count > 0
+		isUnknown, _ := isControllerNew(p, s)
+		isNeeded := s.blocked.count > 0 || isUnknown != ""
 		if s.Controller && !isNeeded {
 			code, _ := hasNoQuorumLeader(p, s)
 			if code == "" {

@@ -15,6 +15,7 @@ import (
 const (
 	outcomeCompleted   = "Completed"
 	outcomeNothingToDo = "NothingToDo"
+	outcomeIncomplete  = "Incomplete"
 	outcomeStopped     = "Stopped"
 	outcomeFailed      = "Failed"
 	outcomeTaskLost    = "TaskLost"

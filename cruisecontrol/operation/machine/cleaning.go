@@ -118,11 +118,8 @@ func (m *machine) isStillThrottled() bool {
 // isRemembered makes Cruise Control forget the brokers of an attempt that did not succeed: later plans would exclude them. A Cruise
 // Control that has restarted has forgotten them.
 func (m *machine) isRemembered() bool {
-	t, failed := m.task(), m.task().Outcome != outcomeCompleted && m.task().Outcome != outcomeNothingToDo
-	if !failed || t.SubmittedAt == nil || m.spec().Type != v1beta1.RemoveBrokers && m.spec().Type != v1beta1.DemoteBrokers {
-		return false
-	}
-	if m.Cluster.Instance != t.Instance {
+	t := m.task()
+	if !m.isUncertain() || t.SubmittedAt == nil || !m.excludesBrokers() || m.Cluster.Instance != t.Instance {
 		return false
 	}
 	if m.Seen.Err != nil || m.Seen.Executor == nil {
@@ -148,6 +145,11 @@ func (m *machine) isRemembered() bool {
 	}
 	m.do(forget)
 	return true
+}
+
+// excludesBrokers tells whether Cruise Control remembers the brokers of the operation, and leaves them out of later plans.
+func (m *machine) excludesBrokers() bool {
+	return m.spec().Type == v1beta1.RemoveBrokers || m.spec().Type == v1beta1.DemoteBrokers
 }
 
 func both(a, b []int32) []int32 {

@@ -19,7 +19,7 @@ func (m *machine) executing() {
 	switch {
 	case m.cancelled():
 		m.stop(stopCancelled)
-	case m.Record != nil && m.Record.Excess != "" && m.Record.Attempt == m.task().Attempt:
+	case m.isInExcess():
 		m.task().ErrorMessage = reconcile.Shorten(m.Record.Excess, maxErrorMessage)
 		m.stop(stopExcess)
 		m.say("stopping the execution: %s", m.Record.Excess)
@@ -133,12 +133,17 @@ func (m *machine) fetchesPlan() bool {
 		return true
 	}
 	// Cruise Control answers only to the very request of the task. A restored record has lost that too, and has no hash.
-	asksAgain := m.lacksMoves() && m.Record.Hash != ""
+	asksAgain := m.Record != nil && m.Record.Hash != "" && (m.lacksMoves() || m.Record.Hash != t.ExecutedProposal)
 	if m.Answer != nil || t.ExecutedProposal != "" && !asksAgain || m.Seen.Task == nil || m.Seen.Task.Status == client.TaskActive {
 		return false
 	}
 	m.do(m.fetch())
 	return true
+}
+
+// isInExcess tells whether this attempt does more than was approved.
+func (m *machine) isInExcess() bool {
+	return m.Record != nil && m.Record.Excess != "" && m.Record.Attempt == m.task().Attempt
 }
 
 // lacksMoves tells whether the record has lost its plan.
@@ -264,7 +269,7 @@ func (m *machine) askToStop() {
 // recovering finds out what Cruise Control has left behind, and lets Kafka finish what it was told last.
 func (m *machine) recovering() {
 	switch {
-	case m.cancelled():
+	case m.cancelled(), m.isInExcess():
 		m.to(v1beta1.OperationCleaning)
 		return
 	case m.adjustsThrottle():

@@ -28,6 +28,8 @@ type Facts struct {
 	Cluster Cluster
 	// Ahead is the operation that goes first; empty if this one may go on.
 	Ahead string
+	// Emptied are the brokers of the spec that other operations keep empty.
+	Emptied []int32
 	// Seen is what Cruise Control says.
 	Seen Seen
 	// Kafka is nil if nobody asked, or if it could not answer; KafkaError says why.

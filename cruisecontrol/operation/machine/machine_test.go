@@ -243,6 +243,49 @@ func TestTaskIsForgottenBeforeItsRequestChanges(t *testing.T) {
 	}
 }
 
+// The answer to a request from before a change would pass for a new proposal, and Cruise Control would execute another one.
+func TestProposalFromBeforeAChangeIsNotFetched(t *testing.T) {
+	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	for _, phase := range []v1beta1.OperationPhase{v1beta1.OperationSettling, v1beta1.OperationProposing} {
+		op := &v1beta1.CruiseControlOperation{Spec: v1beta1.CruiseControlOperationSpec{Type: v1beta1.RebalanceDisks}}
+		op.Status.Phase, op.Status.Task = phase, &v1beta1.OperationTask{Attempt: 1, ProposalTaskID: "old", ProposingSince: microTimeOf(now.Add(-time.Hour))}
+		step := Next(Facts{Now: now, ChangedAt: now.Add(-10 * time.Minute), Operation: op, Record: &Record{Attempt: 1}, Kafka: &kafka.Cluster{}})
+		if task := step.Status.Task.ProposalTaskID; task != "" {
+			t.Errorf("%s: the operation is %s, with the task %q", phase, step.Status.Phase, task)
+		}
+	}
+}
+
+// The status can say which plan is executed while the record, with the verdict on it, has not been written.
+func TestExecutedPlanIsComparedAfterACrash(t *testing.T) {
+	op := &v1beta1.CruiseControlOperation{Status: v1beta1.CruiseControlOperationStatus{Task: &v1beta1.OperationTask{Attempt: 1, ExecutedProposal: "more"}}}
+	for recorded, want := range map[string]bool{"approved": true, "more": false} {
+		m := &machine{status: &op.Status, Facts: Facts{
+			Operation: op, Record: &Record{Attempt: 1, Hash: recorded}, Seen: Seen{Task: &client.UserTask{Status: client.TaskInExecution}},
+		}}
+		if fetches := m.fetchesPlan(); fetches != want {
+			t.Errorf("the record has %q, and the plan is fetched: %t", recorded, fetches)
+		}
+	}
+}
+
+// What nobody has approved is cancelled also if Cruise Control ends before it has stopped.
+func TestExcessIsNotFinishedAfterARestart(t *testing.T) {
+	op := &v1beta1.CruiseControlOperation{Status: v1beta1.CruiseControlOperationStatus{Phase: v1beta1.OperationRecovering, Task: &v1beta1.OperationTask{Attempt: 1}}}
+	if step := Next(Facts{Operation: op, Record: &Record{Attempt: 1, Excess: "too much"}}); step.Status.Phase != v1beta1.OperationCleaning {
+		t.Errorf("the operation is %s", step.Status.Phase)
+	}
+}
+
+// A plan of RemoveDisks has only numbers, so that two of them seem to have the same moves.
+func TestPlanWithoutMovesNeedsItsOwnApproval(t *testing.T) {
+	op := &v1beta1.CruiseControlOperation{Spec: v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveDisks, ApprovedProposal: "small"}}
+	m := &machine{status: &op.Status, Facts: Facts{Operation: op, Record: &Record{Hash: "small"}}}
+	if !m.approvedBy("small", nil).ok || m.approvedBy("large", nil).ok {
+		t.Error("the approved plan is not executed, or another one is")
+	}
+}
+
 // An operation without anything to say has no summary: the API server refuses one without fields where there was one.
 func TestNoEmptySummary(t *testing.T) {
 	op := &v1beta1.CruiseControlOperation{Status: v1beta1.CruiseControlOperationStatus{

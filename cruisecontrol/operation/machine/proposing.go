@@ -25,7 +25,7 @@ func (m *machine) proposing() {
 	case m.spec().Type == v1beta1.RemoveBrokers && len(m.destinations()) == 0:
 		m.wait(whileWaiting, "waiting for a broker that is running and can receive the replicas")
 		return
-	case !m.isSettled(), m.awaitsBroker():
+	case !m.isSettled(), m.awaitsBroker(), m.isProposingForThePast():
 		t.ProposalTaskID = ""
 		m.to(v1beta1.OperationSettling)
 		return
@@ -56,6 +56,12 @@ func (m *machine) proposing() {
 	default:
 		m.do(m.planAction())
 	}
+}
+
+// isProposingForThePast tells whether the cluster has changed since Cruise Control was asked. It keeps its answer for hours.
+func (m *machine) isProposingForThePast() bool {
+	t := m.task()
+	return t.ProposalTaskID != "" && t.ProposingSince != nil && t.ProposingSince.Time.Before(m.status.ChangedAt.Add(SettleTime))
 }
 
 // isPlanned tells whether the plan of this attempt is made and kept.
@@ -102,7 +108,8 @@ func (m *machine) gone() []int32 {
 	return gone
 }
 
-// destinations are the brokers that may get replicas: those in the spec, or else all that are running and stay.
+// destinations are the brokers that may get replicas: those in the spec, or else all that are running and stay. Cruise
+// Control itself leaves out none of them, not even those that it has just emptied (GoalUtils.filterOutBrokersExcludedForReplicaMove).
 func (m *machine) destinations() []int32 {
 	if len(m.spec().DestinationBrokers) > 0 {
 		return slices.Sorted(slices.Values(m.spec().DestinationBrokers))
@@ -110,7 +117,8 @@ func (m *machine) destinations() []int32 {
 	var ids []int32
 	for _, id := range m.Cluster.Destinations {
 		removed := m.spec().Type == v1beta1.RemoveBrokers && slices.Contains(m.spec().Brokers, id)
-		if m.Kafka.Serves(id) && !removed {
+		emptied := slices.Contains(m.Emptied, id) && !m.task().IncludeRecentlyRemoved
+		if m.Kafka.Serves(id) && !removed && !emptied {
 			ids = append(ids, id)
 		}
 	}
@@ -232,7 +240,7 @@ func (m *machine) approvedBy(hash string, moves []Move) approval {
 		return approval{}
 	case approved == hash:
 		return approval{ok: true, why: "this proposal was approved", as: approved, moves: countMoves(moves)}
-	case last == nil || last.Hash != approved && last.ApprovedAs != approved:
+	case last == nil || last.Hash != approved && last.ApprovedAs != approved, len(moves) == 0: // a plan of RemoveDisks names no moves
 		return approval{why: "another proposal was approved"}
 	}
 	percent, most := drift(last.Moves, moves), countMoves(last.Moves)

@@ -14,7 +14,9 @@ import (
 // verifying asks Kafka whether the operation has reached its aim. A task that Cruise Control has completed proves nothing.
 func (m *machine) verifying() {
 	if m.cancelled() {
-		m.endCancelled()
+		if !m.cleansAgain() {
+			m.endCancelled()
+		}
 		return
 	}
 	if m.Kafka == nil {
@@ -38,11 +40,23 @@ func (m *machine) verifying() {
 		return
 	}
 	m.no(v1beta1.ConditionVerified, "NotMet", "%s", missing)
-	if m.uncopyable() != nil {
+	switch {
+	case m.cleansAgain():
+	case m.uncopyable() != nil:
 		m.again(v1beta1.OperationQueued, m.Now) // where it waits for a leader
-		return
+	default:
+		m.tryAgain(missing)
 	}
-	m.tryAgain(missing)
+}
+
+// cleansAgain is for an attempt that Cruise Control has completed, and that does not end the operation well. It has to forget the brokers
+// now: there may be no other attempt.
+func (m *machine) cleansAgain() bool {
+	if m.task().Outcome != outcomeCompleted || !m.excludesBrokers() {
+		return false
+	}
+	m.over(outcomeIncomplete, nil)
+	return true
 }
 
 func (m *machine) verified() {

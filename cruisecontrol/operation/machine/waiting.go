@@ -187,6 +187,9 @@ func (m *machine) settling() {
 		m.to(v1beta1.OperationVerifying)
 		return
 	}
+	if t := m.task(); t.ProposingSince != nil && m.Now.Sub(t.ProposingSince.Time) > proposalDeadline {
+		t.ProposalTaskID = "" // from before the operation had to wait again
+	}
 	m.to(v1beta1.OperationProposing)
 }
 

@@ -496,8 +496,9 @@ spec:
                       maxLength: 1024
                       type: string
                     outcome:
-                      description: 'Result: Completed, NothingToDo, Stopped, Failed,
-                        TaskLost or Restarted.'
+                      description: |-
+                        Result: Completed, NothingToDo, Incomplete, Stopped, Failed, TaskLost or
+                        Restarted.
                       maxLength: 32
                       type: string
                     start:
@@ -768,8 +769,8 @@ spec:
                     type: string
                   outcome:
                     description: |-
-                      Result of the attempt: Completed, NothingToDo, Stopped, Failed, TaskLost or
-                      Restarted. Empty until it has ended.
+                      Result of the attempt: Completed, NothingToDo, Incomplete, Stopped, Failed,
+                      TaskLost or Restarted. Empty until it has ended.
                     maxLength: 32
                     type: string
                   proposal:
@@ -4773,6 +4774,9 @@ spec:
                   Control adds and removes them, or Koperator itself in a cluster without it.
                 format: int32
                 type: integer
+              managed:
+                description: Whether this KafkaTopic has created or adopted the topic.
+                type: boolean
               observedGeneration:
                 description: Generation of the spec that this status describes.
                 format: int64
@@ -5293,6 +5297,13 @@ spec:
                 description: Generation of the spec that this status describes.
                 format: int64
                 type: integer
+              saslMechanism:
+                description: |-
+                  SASL mechanism of the present password: SCRAM-SHA-256 or SCRAM-SHA-512.
+                  Each new password takes the other one, so that the former password goes
+                  on working.
+                maxLength: 32
+                type: string
               username:
                 description: Name of the user in Kafka. Its principal is User:USERNAME.
                 maxLength: 512

@@ -140,6 +140,7 @@ func (k *Kubernetes) podChanged(c apiserver.Change) {
 	case pod.DeletionTimestamp != nil:
 		if c.Old.GetDeletionTimestamp() == nil {
 			k.After(k.Between(10*time.Millisecond, 500*time.Millisecond), func() { k.stop(pod.UID) })
+			k.replace(pod)
 		}
 	case c.Old == nil:
 		k.After(k.Between(50*time.Millisecond, time.Second), func() { k.schedule(name) })
@@ -161,6 +162,11 @@ func (k *Kubernetes) podGone(pod *corev1.Pod) {
 	for _, name := range claimNames(pod) {
 		k.After(k.Between(10*time.Millisecond, time.Second), func() { k.syncClaim(Key(name)) })
 	}
+	k.replace(pod)
+}
+
+// replace tells the Deployment of a Pod that stops or is gone, if it has one.
+func (k *Kubernetes) replace(pod *corev1.Pod) {
 	for _, owner := range pod.OwnerReferences {
 		if owner.Kind == "Deployment" {
 			k.After(100*time.Millisecond, func() { k.syncDeployment(Key(owner.Name)) })

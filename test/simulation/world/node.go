@@ -171,6 +171,7 @@ func (n *Node) prepare(config, env map[string]string) string {
 			return "Invalid value " + config[name] + " for configuration " + name
 		}
 	}
+	n.dropStrays()
 	if problem := n.duplicates(); problem != "" {
 		return problem
 	}
@@ -189,6 +190,21 @@ func (n *Node) prepare(config, env map[string]string) string {
 	n.format(metadata, env)
 	n.directory = metadata.directory
 	return ""
+}
+
+// dropStrays: what has moved away while the broker was down is renamed at its start, and no longer counts (LogManager.loadLog; not measured).
+func (n *Node) dropStrays() {
+	assigned := map[partitionName]bool{}
+	for _, p := range n.Partitions {
+		assigned[p.partitionName] = slices.Contains(p.Replicas, n.ID)
+	}
+	for _, d := range n.dirs {
+		for name := range d.replicas {
+			if !assigned[name] && !d.Failed {
+				delete(d.replicas, name)
+			}
+		}
+	}
 }
 
 // duplicates says which replica is in two log directories: in one that was left out for a while, and in the one where it was made

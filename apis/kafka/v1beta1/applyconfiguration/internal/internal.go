@@ -1366,6 +1366,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: desiredReplicationFactor
       type:
         scalar: numeric
+    - name: managed
+      type:
+        scalar: boolean
     - name: observedGeneration
       type:
         scalar: numeric
@@ -1455,6 +1458,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: observedGeneration
       type:
         scalar: numeric
+    - name: saslMechanism
+      type:
+        scalar: string
     - name: username
       type:
         scalar: string

@@ -15,6 +15,8 @@ type KafkaTopicStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// Name of the topic in Kafka.
 	TopicName *string `json:"topicName,omitempty"`
+	// Whether this KafkaTopic has created or adopted the topic.
+	Managed *bool `json:"managed,omitempty"`
 	// Number of partitions in Kafka.
 	Partitions *int32 `json:"partitions,omitempty"`
 	// Replicas of each partition in Kafka. If partitions differ, it is the smallest
@@ -46,6 +48,14 @@ func (b *KafkaTopicStatusApplyConfiguration) WithObservedGeneration(value int64)
 // If called multiple times, the TopicName field is set to the value of the last call.
 func (b *KafkaTopicStatusApplyConfiguration) WithTopicName(value string) *KafkaTopicStatusApplyConfiguration {
 	b.TopicName = &value
+	return b
+}
+
+// WithManaged sets the Managed field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Managed field is set to the value of the last call.
+func (b *KafkaTopicStatusApplyConfiguration) WithManaged(value bool) *KafkaTopicStatusApplyConfiguration {
+	b.Managed = &value
 	return b
 }
 

@@ -20,6 +20,10 @@ type KafkaUserStatusApplyConfiguration struct {
 	Binding *BindingReferenceApplyConfiguration `json:"binding,omitempty"`
 	// When the present credentials were made.
 	CredentialsIssuedAt *v1.Time `json:"credentialsIssuedAt,omitempty"`
+	// SASL mechanism of the present password: SCRAM-SHA-256 or SCRAM-SHA-512.
+	// Each new password takes the other one, so that the former password goes
+	// on working.
+	SASLMechanism *string `json:"saslMechanism,omitempty"`
 	// Ready is True when the credentials work and all rights are in force.
 	Conditions []metav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
@@ -59,6 +63,14 @@ func (b *KafkaUserStatusApplyConfiguration) WithBinding(value *BindingReferenceA
 // If called multiple times, the CredentialsIssuedAt field is set to the value of the last call.
 func (b *KafkaUserStatusApplyConfiguration) WithCredentialsIssuedAt(value v1.Time) *KafkaUserStatusApplyConfiguration {
 	b.CredentialsIssuedAt = &value
+	return b
+}
+
+// WithSASLMechanism sets the SASLMechanism field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SASLMechanism field is set to the value of the last call.
+func (b *KafkaUserStatusApplyConfiguration) WithSASLMechanism(value string) *KafkaUserStatusApplyConfiguration {
+	b.SASLMechanism = &value
 	return b
 }
 

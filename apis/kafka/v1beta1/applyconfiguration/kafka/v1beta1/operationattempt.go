@@ -19,7 +19,8 @@ type OperationAttemptApplyConfiguration struct {
 	Start *v1.Time `json:"start,omitempty"`
 	// When it ended.
 	End *v1.Time `json:"end,omitempty"`
-	// Result: Completed, NothingToDo, Stopped, Failed, TaskLost or Restarted.
+	// Result: Completed, NothingToDo, Incomplete, Stopped, Failed, TaskLost or
+	// Restarted.
 	Outcome *string `json:"outcome,omitempty"`
 	// Kind of the failure.
 	ErrorClass *string `json:"errorClass,omitempty"`

@@ -45,8 +45,8 @@ type OperationTaskApplyConfiguration struct {
 	CompletedSeenAt *v1.MicroTime `json:"completedSeenAt,omitempty"`
 	// Why the attempt was stopped: Cancelled, Stalled, Deadline or Failed.
 	StopReason *string `json:"stopReason,omitempty"`
-	// Result of the attempt: Completed, NothingToDo, Stopped, Failed, TaskLost or
-	// Restarted. Empty until it has ended.
+	// Result of the attempt: Completed, NothingToDo, Incomplete, Stopped, Failed,
+	// TaskLost or Restarted. Empty until it has ended.
 	Outcome *string `json:"outcome,omitempty"`
 	// Kind of the failure.
 	ErrorClass *string `json:"errorClass,omitempty"`

@@ -1,0 +1,15 @@
+package reconcile
+
+import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// NotInTheFuture corrects a time in a status that a wrong clock has written. Others count from it, and could wait for years.
+func NotInTheFuture(since metav1.Time, now time.Time) metav1.Time {
+	if since.After(now.Add(time.Minute)) {
+		return metav1.NewTime(now.Truncate(time.Second))
+	}
+	return since
+}
