@@ -51,7 +51,7 @@ func (s *scope) ensureAuthority(ctx context.Context, now time.Time) error {
 	if s.cluster.Spec.CertificateAuthority != nil && given == nil {
 		facts.Given = &facts.Signer // until the other one can be used, everything stays as it is
 	}
-	if err := s.dismissIssuer(ctx, secret); err != nil {
+	if err := errors.Join(s.mayOwn(ctx, secret), s.dismissIssuer(ctx, secret)); err != nil {
 		return err
 	}
 	if err := s.applySecret(ctx, desired.AuthoritySecret(s.cluster, secret.Data), secret); err != nil {

@@ -28,6 +28,7 @@ const (
 	actionRebuild      action = "Rebuild"
 	actionClaimVolume  action = "ClaimVolume"
 	actionRemoveVolume action = "RemoveVolume"
+	actionConfigure    action = "Configure"
 	actionCordon       action = "Cordon"
 	actionChangeQuorum action = "ChangeQuorum"
 	actionOpenListener action = "OpenListener"
@@ -39,7 +40,7 @@ const (
 func (a action) of(title string) string {
 	words := map[action]string{
 		actionRestart: "restart", actionRemove: "removal", actionRebuild: "rebuild", actionClaimVolume: "new volume", actionRemoveVolume: "removal of a volume",
-		actionCordon: "cordon", actionChangeQuorum: "change of the quorum", actionOpenListener: "new listener", actionReplicate: "change of a replication factor",
+		actionConfigure: "change of a property", actionCordon: "cordon", actionChangeQuorum: "change of the quorum", actionOpenListener: "new listener", actionReplicate: "change of a replication factor",
 	}[a]
 	if words == "" || title == "" {
 		return words + title

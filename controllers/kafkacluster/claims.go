@@ -53,14 +53,19 @@ func (s *scope) retainClaims(ctx context.Context, m *member) error {
 	return errors.Join(failures...)
 }
 
-// isOrphaned looks past the cache whether a claim has no owner because its KafkaCluster has just been deleted with --cascade=orphan.
-func (s *scope) isOrphaned(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, error) {
-	if claim == nil || s.cluster.Spec.VolumeDeletionPolicy != v1beta1.DeleteVolumes || metav1.IsControlledBy(claim, s.cluster) {
-		return false, nil
+// mayOwn fails if an object has no owner because its KafkaCluster has just been deleted with --cascade=orphan. It looks past the cache.
+func (s *scope) mayOwn(ctx context.Context, obj client.Object) error {
+	if s.cluster.Spec.VolumeDeletionPolicy != v1beta1.DeleteVolumes || metav1.IsControlledBy(obj, s.cluster) {
+		return nil
 	}
 	kc := &v1beta1.KafkaCluster{}
-	err := s.Reader.Get(ctx, s.name(), kc)
-	return err != nil || kc.UID != s.cluster.UID || !kc.DeletionTimestamp.IsZero(), client.IgnoreNotFound(err)
+	if err := s.Reader.Get(ctx, s.name(), kc); err != nil {
+		return fmt.Errorf("reading KafkaCluster: %w", err)
+	}
+	if kc.UID != s.cluster.UID || !kc.DeletionTimestamp.IsZero() {
+		return fmt.Errorf("%s gets no owner, because the KafkaCluster has just been deleted", obj.GetName())
+	}
+	return nil
 }
 
 // setAside keeps a claim, and takes it away from its node for good.
@@ -94,8 +99,10 @@ func (s *scope) applyClaim(ctx context.Context, m *member, name string, claim *c
 	if s.memory.isSettled(claim, from) {
 		return nil
 	}
-	if isOrphaned, err := s.isOrphaned(ctx, claim); err != nil || isOrphaned {
-		return err
+	if claim != nil {
+		if err := s.mayOwn(ctx, claim); err != nil {
+			return err
+		}
 	}
 	wasSent, err := s.shared.apply.Apply(ctx, desired.Claim(s.cluster, input), claim)
 	if err == nil && !wasSent {

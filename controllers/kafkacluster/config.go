@@ -187,6 +187,22 @@ func (s *scope) runningConfig(m *member) []properties.Property {
 	return config
 }
 
+// holdMinInSync takes min.insync.replicas out of the changes while a partition waits for an eligible leader replica.
+func (s *scope) holdMinInSync(set map[string]string) (isHeld bool) {
+	if _, changes := set[kafka.MinInSyncReplicas]; !changes {
+		return false
+	}
+	at := slices.IndexFunc(s.kafkaCluster.Partitions, kafka.Partition.AwaitsEligible)
+	if at < 0 {
+		return false
+	}
+	delete(set, kafka.MinInSyncReplicas)
+	p := &s.kafkaCluster.Partitions[at]
+	s.wait(nil, actionConfigure, "NoLeader", "%s stays until %s-%d has a leader: Kafka would forget which replica has all of its records. Bring one of the brokers %v back, or set the property on other topics",
+		kafka.MinInSyncReplicas, p.Topic, p.Partition, p.Eligible)
+	return true
+}
+
 // setConfig makes our keys of one level what they should be, as far as that is possible at once. What was seen in place is
 // not asked for again for a while.
 func (s *scope) setConfig(ctx context.Context, level int32, wanted map[string]string, owned []string) error {
@@ -207,6 +223,7 @@ func (s *scope) setConfig(ctx context.Context, level int32, wanted map[string]st
 	if err != nil {
 		return err
 	}
+	refused = s.holdMinInSync(set) || refused
 	if set, remove, err = s.firstSteps(ctx, level, current, set, remove); err != nil {
 		return err
 	}

@@ -497,3 +497,22 @@ func TestIDUsedAgainHasItsOwnConfig(t *testing.T) {
 		t.Errorf("the new broker runs with %v", got)
 	}
 }
+
+// A change of min.insync.replicas would make Kafka forget which broker a partition waits for.
+func TestMinInSyncWaitsForALeader(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 2, []int32{101})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader, s.Partitions[0].Eligible = -1, []int32{101} })
+	w.edit("orders", setConfig(kafka.MinInSyncReplicas, "1"))
+	w.pass("orders")
+	if b := w.blockedBy("change of a property"); w.dynamic(kafka.ClusterWide)[kafka.MinInSyncReplicas] == "1" || !strings.Contains(b.Message, "payments-0") {
+		t.Errorf("it is changed, or nobody is told why not: %+v", b)
+	}
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader = 101 })
+	w.pass("orders")
+	if w.dynamic(kafka.ClusterWide)[kafka.MinInSyncReplicas] != "1" {
+		t.Error("it stays although there is a leader")
+	}
+}

@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -152,8 +153,7 @@ func (m *member) readsFile(file string) bool {
 
 func (s *scope) prepareCertificates(ctx context.Context) error {
 	listeners := s.givenCertificates()
-	authorities := s.shared.authorities()
-	if len(listeners) == 0 || authorities == nil {
+	if len(listeners) == 0 || s.shared.authorities() == nil {
 		return nil
 	}
 	now, err := s.ServerClock.Read(ctx, s.now, s.cluster.Namespace)
@@ -176,7 +176,7 @@ func (s *scope) prepareCertificates(ctx context.Context) error {
 	}
 	data := map[string][]byte{}
 	for _, l := range listeners {
-		if data[desired.ListenerKeystore(l)], err = s.keystoreOf(l, given[l.Name], existing, authorities.Signer, now); err != nil {
+		if err := s.addKeystore(data, l, given[l.Name], existing, now); err != nil {
 			return err
 		}
 	}
@@ -192,6 +192,25 @@ func (s *scope) prepareCertificates(ctx context.Context) error {
 	}
 	s.memory.verified.Set(name, sum, s.now)
 	return nil
+}
+
+// beforeRoots separates a given key store from its CAs.
+const beforeRoots = "\x00"
+
+// addKeystore adds the key store of a listener, and the CAs of a given one: new users need them also when the given Secret is gone.
+func (s *scope) addKeystore(data map[string][]byte, l *v1beta1.Listener, given string, existing *corev1.Secret, now time.Time) (err error) {
+	file, rootsFile := desired.ListenerKeystore(l), desired.ListenerRoots(l)
+	keystore, roots, isGiven := strings.Cut(given, beforeRoots)
+	data[file], err = s.keystoreOf(l, keystore, existing, s.shared.authorities().Signer, now)
+	switch {
+	case isGiven && string(data[file]) == keystore:
+		data[rootsFile] = []byte(roots)
+	case existing != nil && bytes.Equal(data[file], existing.Data[file]):
+		if kept, isKept := existing.Data[rootsFile]; isKept {
+			data[rootsFile] = append([]byte{}, kept...) // not nil, which would remove the key
+		}
+	}
+	return err
 }
 
 // keystoreName is the name of the key store of a listener among what Secrets contain.
@@ -228,7 +247,7 @@ func (s *scope) givenKeystore(ctx context.Context, name string, hosts []string, 
 	if err != nil {
 		return "", fmt.Errorf("reading Secret %s: %w", name, err)
 	}
-	return string(keystore), nil
+	return string(keystore) + beforeRoots + string(pki.GivenRoots(secret.Data[desired.AuthorityKey], secret.Data[corev1.TLSCertKey])), nil
 }
 
 // keystoreOf is the key store that a listener gets: the given one, else the one that it has. While there is none that clients can accept, it

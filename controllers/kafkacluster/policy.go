@@ -36,6 +36,9 @@ func (m *member) howToSave() string {
 	if nodestate.IsOver(m.pod) {
 		return "and its data is lost with the Pod"
 	}
+	if m.leaving() {
+		return "and its data is lost as soon as the Pod stops: leave the Pod alone until the node has been removed"
+	}
 	return "and its data is lost as soon as the Pod stops: remove the node from the spec, so that its data moves away, and add it again after that"
 }
 

@@ -55,7 +55,7 @@ func (s *scope) reportPausedRebuild(ctx context.Context, m *member) error {
 		return nil
 	}
 	lost, err := s.lostVolumes(ctx, m)
-	if len(lost) > 0 {
+	if len(lost) > 0 && !m.leaving() {
 		s.wait(m, actionRebuild, codePaused, "the machine with its volumes is gone, and it is not rebuilt while %s", paused)
 	}
 	return err
@@ -78,10 +78,27 @@ func (s *scope) rebuildNode(ctx context.Context, m *member) error {
 	}
 	// The Pod may have waited for much longer, while its machine was only cordoned.
 	goneFor := s.lasts(s.memory.machineGoneSince, m.id, len(lost) > 0)
-	if len(lost) == 0 {
+	switch {
+	case len(lost) == 0:
+		return nil
+	case m.leaving():
+		s.reportOlderCopy(m)
 		return nil
 	}
 	return s.rebuild(ctx, m, lost, s.now.Add(rebuildAfter-goneFor))
+}
+
+// reportOlderCopy says what can be saved of a partition that waits for a node which leaves, and whose machine is gone.
+func (s *scope) reportOlderCopy(m *member) {
+	if s.kafkaCluster == nil {
+		return
+	}
+	for i := range s.kafkaCluster.Partitions {
+		if p := &s.kafkaCluster.Partitions[i]; p.Leader < 0 && slices.Contains(p.Replicas, m.id) && s.describeOthers(p, m) != "" {
+			s.wait(m, actionRemove, codeRebuild, "the machine with its volumes is gone, and %s-%d has no leader%s", p.Topic, p.Partition, s.describeOthers(p, m))
+			return
+		}
+	}
 }
 
 // isGivenUp tells whether a broker had a claim for a volume that is gone, according to its ConfigMap, or to the record if that went with an
@@ -204,6 +221,9 @@ func (s *scope) startWithout(ctx context.Context, m *member) error {
 
 func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.PersistentVolumeClaim, due time.Time) error {
 	switch missing := s.whyNotRebuilt(m, 1); {
+	case s.whyQuorumNeeds(m) != "": // controllers that start blank would never vote again
+		s.wait(m, actionRebuild, codeRebuild, "the machine with its volumes is gone, and %s. Bring it back", missing)
+		return nil
 	case missing != "":
 		s.wait(m, actionRebuild, codeRebuild, "the machine with its volumes is gone, and %s. Bring it back, or delete the claims of the node to start without that data", missing)
 		return nil
@@ -226,9 +246,8 @@ func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.Persisten
 	return nil
 }
 
-// whyNotRebuilt says what would be lost with the volumes of a node; empty if others have all of it. It looks at partitions with at least
-// so many replicas.
-func (s *scope) whyNotRebuilt(m *member, leastReplicas int) string {
+// whyQuorumNeeds says why the metadata quorum may not be able to do without a node; empty if it can.
+func (s *scope) whyQuorumNeeds(m *member) string {
 	if s.kafkaCluster == nil || s.quorum == nil || s.quorum.Leader < 0 {
 		return "Kafka cannot be asked what is on them"
 	}
@@ -240,6 +259,15 @@ func (s *scope) whyNotRebuilt(m *member, leastReplicas int) string {
 	}
 	if m.controller && !quorum.IsMajority(caughtUp, len(s.quorum.Voters)) {
 		return "without it the metadata quorum has no majority"
+	}
+	return ""
+}
+
+// whyNotRebuilt says what would be lost with the volumes of a node; empty if others have all of it. It looks at partitions with at least
+// so many replicas.
+func (s *scope) whyNotRebuilt(m *member, leastReplicas int) string {
+	if why := s.whyQuorumNeeds(m); why != "" {
+		return why
 	}
 	for i := range s.kafkaCluster.Partitions {
 		p := &s.kafkaCluster.Partitions[i]
@@ -274,7 +302,7 @@ func (s *scope) serves(id int32) bool {
 
 // lostVolumes are the claims that a node waits for in vain, because their volumes are on machines that do not exist any more.
 func (s *scope) lostVolumes(ctx context.Context, m *member) ([]*corev1.PersistentVolumeClaim, error) {
-	if m.leaving() || m.state.Reason != nodestate.ReasonUnschedulable {
+	if m.state.Reason != nodestate.ReasonUnschedulable {
 		return nil, nil
 	}
 	var lost []*corev1.PersistentVolumeClaim

@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -463,13 +465,16 @@ func (w *world) startedWithDelete() *v1beta1.KafkaCluster {
 func TestOrphanedVolumesStay(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.Must(w.Client.Delete(w, w.startedWithDelete()))
+	kc := w.startedWithDelete()
+	w.Must(w.Client.Delete(w, kc.DeepCopy()))
 	orphans := map[string]client.Object{claim102: &corev1.PersistentVolumeClaim{}, "orders-ca": &corev1.Secret{}}
 	for name, obj := range orphans {
-		w.isOwned(name, obj)
-		obj.SetOwnerReferences(nil)
-		w.Must(w.Client.Update(w, obj))
+		w.orphan(name, obj)
 	}
+	w.Clock.Step(time.Hour)
+	w.r.Client = staleCluster{w.r.Client, kc}
+	_, _ = w.tryPass("orders")
+	w.restart()
 	w.cycles(4)
 	for name, obj := range orphans {
 		if w.Exists("orders", &v1beta1.KafkaCluster{}) || w.isOwned(name, obj) {
@@ -529,4 +534,43 @@ func TestDeadMachineHoldsUpAnEnd(t *testing.T) {
 	if told := w.Told("DeletionWaits"); len(told) != 1 || !strings.Contains(told[0], "out-of-service") {
 		t.Errorf("the deletion does not say what to do: %q", told)
 	}
+}
+
+// staleCluster is a cache that does not know yet that the KafkaCluster has been deleted.
+type staleCluster struct {
+	client.Client
+	kc *v1beta1.KafkaCluster
+}
+
+func (c staleCluster) Get(ctx context.Context, key client.ObjectKey, obj client.Object, options ...client.GetOption) error {
+	if kc, isCluster := obj.(*v1beta1.KafkaCluster); isCluster {
+		c.kc.DeepCopyInto(kc)
+		return nil
+	}
+	return c.Client.Get(ctx, key, obj, options...)
+}
+
+// The next KafkaCluster finds the ConfigMaps of the nodes, which describe Pods with the former owner.
+func TestClusterIsCreatedOverOrphans(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.Must(w.Client.Delete(w, w.started()))
+	w.cycles(4)
+	w.orphan("orders-100", &corev1.ConfigMap{})
+	again := w.orders()
+	setConfig("num.partitions", "4")(&again.Spec)
+	w.create(again)
+	w.pass("orders")
+	w.pass("orders")
+	if pod := w.pod("orders-100"); !metav1.IsControlledBy(pod, w.Cluster("orders")) {
+		t.Errorf("the Pod belongs to %+v", pod.OwnerReferences)
+	}
+}
+
+// orphan does what the garbage collector does for kubectl delete --cascade=orphan.
+func (w *world) orphan(name string, obj client.Object) {
+	w.Helper()
+	w.isOwned(name, obj)
+	obj.SetOwnerReferences(nil)
+	w.Must(w.Client.Update(w, obj))
 }

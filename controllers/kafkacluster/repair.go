@@ -58,7 +58,11 @@ func (s *scope) repairPod(ctx context.Context, m *member) error {
 // replacePod ends a Pod in which nothing runs.
 func (s *scope) replacePod(ctx context.Context, m *member, why string) error {
 	if s.takesChange(m) {
-		if err := s.markAttempt(ctx, m, m.noteOf(nil)); err != nil {
+		var changes []string
+		if m.attempt() != "" {
+			changes = m.changes // the correction can be wrong too, and then no other node may get it
+		}
+		if err := s.markAttempt(ctx, m, m.noteOf(changes)); err != nil {
 			return err
 		}
 	}
@@ -175,6 +179,9 @@ func (s *scope) makePod(ctx context.Context, m *member) error {
 	if lags, err := s.claimsLag(ctx, m); err != nil || lags {
 		return err
 	}
+	if err := s.renewAttempt(ctx, m); err != nil {
+		return err
+	}
 	config, err := s.writeConfig(ctx, m)
 	if err != nil {
 		return err
@@ -182,10 +189,23 @@ func (s *scope) makePod(ctx context.Context, m *member) error {
 	return s.createPod(ctx, m, m.wanted.pod, config.Data)
 }
 
+// renewAttempt is for a spec that has changed again while the node stopped. If the next Pod does not run, that is what nobody else gets.
+func (s *scope) renewAttempt(ctx context.Context, m *member) error {
+	if m.config == nil {
+		return nil
+	}
+	configuration, changes, isNoted := strings.Cut(m.config.Annotations[v1beta1.AnnotationAttempt], attemptOf)
+	if !isNoted || configuration == m.next() {
+		return nil
+	}
+	return s.markAttempt(ctx, m, m.next()+attemptOf+changes)
+}
+
 // writeConfig writes the ConfigMap of a node from the spec.
 func (s *scope) writeConfig(ctx context.Context, m *member) (*corev1ac.ConfigMapApplyConfiguration, error) {
 	config := desired.ConfigMap(s.cluster, m.node, m.wanted.properties, m.wanted.intent)
-	return config, s.shared.apply.Replace(ctx, config, m.config)
+	_, err := s.shared.apply.Apply(ctx, config, m.config) // not Replace: repair does not wait for the cache
+	return config, err
 }
 
 // makePodAgain creates the Pod of a node from its ConfigMap, because the group of the node is gone, its spec cannot be used, or a
@@ -237,6 +257,10 @@ func (s *scope) tryPod(ctx context.Context, m *member) error {
 func (s *scope) createPod(ctx context.Context, m *member, wanted *corev1ac.PodApplyConfiguration, config map[string]string) error {
 	pod := &corev1.Pod{}
 	if err := convert(wanted, pod); err != nil {
+		return err
+	}
+	// The ConfigMap may be an orphan of an earlier KafkaCluster, and the garbage collector would delete a Pod with that owner.
+	if err := convert([]any{cluster.OwnerReference(s.cluster)}, &pod.OwnerReferences); err != nil {
 		return err
 	}
 	startedWith, err := desired.Compress(config)

@@ -345,3 +345,26 @@ func TestRestartIsNotInVainOnACacheThatLags(t *testing.T) {
 		t.Errorf("the broker comes back with num.partitions=%s", got)
 	}
 }
+
+func TestWrongCorrectionHasNoSecondVictim(t *testing.T) {
+	t.Parallel()
+	for name, cyclesBefore := range map[string]int{"after the crash": 4, "while the first one stops": 0} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.started()
+			before := w.pods()
+			for _, value := range []v1beta1.ConfigValue{"4", "5"} {
+				w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+					spec.NodeGroups[1].Config = v1beta1.Config{"num.partitions": value}
+				})
+				w.pass("orders")
+				w.crashing = "orders-100"
+				w.cycles(cyclesBefore)
+			}
+			w.cycles(6)
+			if now := w.pods(); now["orders-101"] != before["orders-101"] || now["orders-102"] != before["orders-102"] {
+				t.Errorf("another broker has got it: %+v", w.Cluster("orders").Status.BlockedBy)
+			}
+		})
+	}
+}

@@ -120,7 +120,36 @@ func (s *scope) addPartitions(ctx context.Context) error {
 	return s.blame(topics, s.admin.AddPartitions(ctx, counts))
 }
 
+// holdMinInSync lets topics wait whose min.insync.replicas is to change while one of their partitions has no leader.
+func (s *scope) holdMinInSync(ctx context.Context) error {
+	topics := s.working(func(t *topic) bool {
+		return t.plan.config.Set[minInSync] != "" || slices.Contains(t.plan.config.Remove, minInSync)
+	})
+	if len(topics) == 0 {
+		return nil
+	}
+	cluster, err := s.admin.Describe(ctx)
+	if err != nil {
+		return s.blame(topics, err)
+	}
+	waiting := map[string]kafka.Partition{}
+	for _, p := range cluster.Partitions {
+		if p.AwaitsEligible() {
+			waiting[p.Topic] = p
+		}
+	}
+	for _, t := range topics {
+		if p, waits := waiting[t.name]; waits {
+			t.fail("NoLeader", fmt.Errorf("%s stays until partition %d has a leader: Kafka would forget which replica has all of its records. Bring one of the brokers %v back", minInSync, p.Partition, p.Eligible))
+		}
+	}
+	return nil
+}
+
 func (s *scope) changeConfig(ctx context.Context) error {
+	if err := s.holdMinInSync(ctx); err != nil {
+		return err
+	}
 	topics := s.working(func(t *topic) bool { return len(t.plan.config.Set)+len(t.plan.config.Remove) > 0 })
 	changes := map[string]kafka.ConfigChange{}
 	for _, t := range topics {

@@ -57,10 +57,16 @@ func itsCluster(_ context.Context, old, obj client.Object) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: pass.ClusterOfTopic(pass.Latest(old, obj).(*v1beta1.KafkaTopic))}}
 }
 
-// topicMatters ignores our own changes of status. If the status was deleted, it is written again.
+// topicMatters ignores the first status for a spec, which is most of what we write. A later one may be wrong by the time that the cache
+// shows it, and the last pass has believed the one before. If the status was deleted, it is written again.
 func topicMatters(old, obj client.Object) bool {
-	return pass.SpecChanged(old, obj) ||
-		old.(*v1beta1.KafkaTopic).Status.ObservedGeneration != 0 && obj.(*v1beta1.KafkaTopic).Status.ObservedGeneration == 0
+	if pass.SpecChanged(old, obj) {
+		return true
+	}
+	before, after := &old.(*v1beta1.KafkaTopic).Status, &obj.(*v1beta1.KafkaTopic).Status
+	isRevised := before.ObservedGeneration == after.ObservedGeneration && (before.Partitions != after.Partitions ||
+		meta.IsStatusConditionTrue(before.Conditions, v1beta1.ConditionReady) && !meta.IsStatusConditionTrue(after.Conditions, v1beta1.ConditionReady))
+	return isRevised || before.ObservedGeneration != 0 && after.ObservedGeneration == 0
 }
 
 // clusterMatters ignores what topics do not depend on.

@@ -472,3 +472,19 @@ func TestCrashes(t *testing.T) {
 		}
 	}
 }
+
+// A change of min.insync.replicas would make Kafka forget which broker the partition waits for.
+func TestMinInSyncWaitsForALeader(t *testing.T) {
+	w := newWorld(t)
+	topic := w.create("clicks")
+	w.pass()
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader, s.Partitions[0].Eligible = -1, []int32{101} })
+	w.edit("clicks", func(k *v1beta1.KafkaTopic) { k.Spec.Config = v1beta1.Config{minInSync: "1"} })
+	w.pass()
+	if w.expect(topic, "NoLeader", "brokers [101]"); w.actual("clicks").Config[minInSync] != "" {
+		t.Error("it is changed")
+	}
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader = 101 })
+	w.pass()
+	w.expect(topic, "", "")
+}

@@ -130,7 +130,7 @@ func planToLeave(spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, known ours, 
 	return p
 }
 
-const minInSync = "min.insync.replicas"
+const minInSync = kafka.MinInSyncReplicas
 
 // wouldBlockWriters tells whether a topic with one replica gets more. Kafka counts them from the beginning: with a min.insync.replicas of 2,
 // which does not matter to a single replica, it would accept no write until the first copy is complete. What somebody else has set stays.

@@ -52,7 +52,7 @@ func (s *scope) writeStatus(ctx context.Context) error {
 	for i, err := range reconcile.Each(changed, s.Parallel, func(t *topic) error { return s.report(ctx, t) }) {
 		switch {
 		case apierrors.IsConflict(err):
-			s.Again(whileChanging) // a change of the status starts no pass
+			s.Again(whileChanging) // not every change of the status starts a pass
 		case client.IgnoreNotFound(err) != nil:
 			changed[i].fail("Failed", fmt.Errorf("writing status: %w", err))
 		}

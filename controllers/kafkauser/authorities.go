@@ -34,8 +34,9 @@ func (s *scope) readAuthorities(ctx context.Context) {
 
 // given is a certificate that Koperator has not issued.
 type given struct {
-	// roots are the CAs that clients have to trust for it; none for a public one.
-	roots []byte
+	// roots are the CAs that clients have to trust for it, and for the one that the listener shows. isPublic: that one needs none.
+	roots    []byte
+	isPublic bool
 	// isShown: the listener shows it. Otherwise it keeps what it has: the given one is missing or wrong, or brokers get it in a moment.
 	isShown bool
 	until   time.Time
@@ -50,7 +51,7 @@ func (s *scope) readTrust(ctx context.Context) {
 	for _, l := range desired.GivenCertificates(s.cluster) {
 		certificate := s.given(ctx, l)
 		s.trusted[l.Name] = pki.Merge(s.authorities.Trusted, certificate.roots)
-		if certificate.isShown && len(certificate.roots) == 0 {
+		if certificate.isPublic {
 			s.trusted[l.Name] = nil
 		}
 		if s.keepTrust[l.Name] = !certificate.isShown; s.keepTrust[l.Name] {
@@ -76,8 +77,10 @@ func (s *scope) given(ctx context.Context, l *v1beta1.Listener) given {
 		isShown: err == nil && len(chain) > 0 && len(shown) > 0 && chain[0].Equal(shown[0]),
 		until:   s.now.Add(resyncEvery),
 	}
+	known.isPublic = known.isShown && len(known.roots) == 0
 	if !known.isShown {
-		known.until = s.now.Add(untilShown)
+		kept, isKept := listeners.Data[desired.ListenerRoots(l)]
+		known.roots, known.isPublic, known.until = pki.Merge(known.roots, kept), isKept && len(kept) == 0, s.now.Add(untilShown)
 	}
 	s.memory.given[l.Name+"/"+name] = known
 	return known

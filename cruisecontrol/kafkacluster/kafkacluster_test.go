@@ -597,3 +597,26 @@ func TestReplicationFactorsChange(t *testing.T) {
 		t.Errorf("the operation is for %+v", topics)
 	}
 }
+
+// broker-manager restarts a broker with a failed disk every half hour.
+func TestDiskIsRepairedThoughItsBrokerRestarts(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	var id int32
+	w.kafka.Edit(func(s *kafkafake.State) {
+		id = s.Partitions[0].Replicas[0]
+		s.Partitions[0].Offline = []int32{id}
+	})
+	for minute := range 7 {
+		w.kafka.Edit(func(s *kafkafake.State) {
+			broker := s.Brokers[id]
+			broker.Fenced = minute == 3
+			s.Brokers[id] = broker
+		})
+		w.Clock.Step(time.Minute)
+		w.live()
+	}
+	if operations := w.operations(); len(operations) != 1 {
+		t.Errorf("there are %+v", operations)
+	}
+}

@@ -116,8 +116,11 @@ func (s *scope) run(ctx context.Context) (ctrl.Result, error) {
 		if gone, err := s.act(ctx, step); gone || err != nil {
 			return afterFailure(err)
 		}
-		if step.Status.Phase != before {
+		switch {
+		case step.Status.Phase != before:
 			s.forgetSeen()
+		case before == v1beta1.OperationSubmitting && step.Status.Task.IntentAt == nil:
+			s.facts.Kafka = nil // to take the grant or to set the throttle can be slow, and a broker can go down meanwhile
 		}
 	}
 	return ctrl.Result{RequeueAfter: atOnce}, nil

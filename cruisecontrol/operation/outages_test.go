@@ -385,6 +385,7 @@ func TestEmptiedBrokerStaysEmpty(t *testing.T) {
 		inBubble(t, func(w *world) {
 			w.remove("down")
 			w.phase("down", v1beta1.OperationSucceeded, time.Hour)
+			w.killCruiseControl(time.Minute)
 			w.operation("even", rebalance)
 			w.phase("even", v1beta1.OperationSucceeded, time.Hour)
 			if n := w.replicas()[0]; n != 0 {

@@ -11,7 +11,11 @@ import (
 )
 
 // Log remembers since when brokers have been away. If it gets lost, they count as away since they were seen so again.
-type Log struct{ outages map[int32]*outage }
+type Log struct {
+	outages map[int32]*outage
+	// seen is when See was last called.
+	seen time.Time
+}
 
 type outage struct {
 	since time.Time
@@ -31,6 +35,12 @@ const (
 // See notes which brokers Kafka regards as alive.
 func (l *Log) See(wanted []int32, cluster *kafka.Cluster, now time.Time) {
 	known := l.outages
+	if gap := now.Sub(l.seen); gap > steady { // the whole cluster may have been stopped, and its brokers need their time to start
+		for _, o := range known {
+			o.since = o.since.Add(gap)
+		}
+	}
+	l.seen = now
 	l.outages = make(map[int32]*outage, len(known))
 	for _, id := range wanted {
 		o := known[id]

@@ -35,7 +35,7 @@ func (p *planner) reportUnled(leaving []target) {
 		partition := &p.Kafka.Partitions[i]
 		isOnIt := func(t target) bool { return slices.Contains(partition.Replicas, t.broker) }
 		if partition.Leader < 0 && slices.ContainsFunc(leaving, isOnIt) {
-			p.wait(CodeNoLeader, "nobody can copy %s-%d, which has no leader: repair %s, or delete the topic", partition.Topic, partition.Partition, namedBrokers(partition.Replicas))
+			p.wait(CodeNoLeader, "nobody can copy %s-%d, which has no leader: repair %s, let an older copy lead by an unclean election, or delete the topic", partition.Topic, partition.Partition, namedBrokers(partition.Replicas))
 			return
 		}
 	}
@@ -72,7 +72,7 @@ func EmptiedByHand(f Facts) []int32 {
 // notEmptiedByHand are the brokers of the spec that Cruise Control gives replicas to, and the operation that has emptied another one.
 func (p *planner) notEmptiedByHand() (ids []int32, emptier string) {
 	for _, id := range p.brokerIDs() {
-		if by := p.emptiedByHand(p.present(id)); by != nil && p.isNearlyEmpty(id) {
+		if by := p.emptiedByHand(v1beta1.RemoveBrokers, p.present(id)); by != nil && p.isNearlyEmpty(id) {
 			emptier = by.Name
 			continue
 		}
@@ -125,7 +125,12 @@ func (p *planner) addBrokers() {
 		if !runs || !p.Kafka.Serves(id) || p.isBeingEmptied(v1beta1.RemoveBrokers, t) {
 			continue
 		}
-		if t.undo = p.undo(v1beta1.AddBrokers, t); t.undo != "" || p.isUnfilled(t) {
+		t.undo = p.undo(v1beta1.AddBrokers, t)
+		switch _, keepsCrashing := p.Away[id]; {
+		case t.undo == "" && !p.isUnfilled(t):
+		case keepsCrashing:
+			p.wait(CodeArriving, "%s has gone down again and again, and gets data when it has run for some minutes", named([]target{t}))
+		default:
 			targets = append(targets, t)
 		}
 	}
@@ -150,18 +155,23 @@ func (p *planner) isUnfilled(t target) bool {
 	last := p.last(v1beta1.AddBrokers, t)
 	switch {
 	case p.wasGivenUp(t, last):
-		return true
+		return !p.staysEmpty(v1beta1.AddBrokers, t)
 	case last != nil:
 		return last.withdrawn // because of another broker
 	case p.isFirstSpec() || !p.isNearlyEmpty(t.broker):
 		return false
 	}
-	if by := p.emptiedByHand(t); by != nil {
+	return !p.staysEmpty(v1beta1.AddBrokers, t)
+}
+
+// staysEmpty tells whether a person has emptied a broker or a volume, and says how to fill it.
+func (p *planner) staysEmpty(fill v1beta1.OperationType, t target) bool {
+	by := p.emptiedByHand(opposite[fill], t)
+	if by != nil {
 		p.wait(CodeEmptiedByHand, "operation %s has moved all replicas off %s; to move data back, delete that operation, or create %s",
-			by.Name, named([]target{t}), p.hint(v1beta1.AddBrokers, []target{t}))
-		return false
+			by.Name, named([]target{t}), p.hint(fill, []target{t}))
 	}
-	return true
+	return by != nil
 }
 
 // wasGivenUp tells whether the replicas of a broker were created again elsewhere, and it was not filled since.
@@ -177,10 +187,10 @@ func (p *planner) isFirstSpec() bool {
 	return p.Cluster.Generation <= 1 && cluster.Adjustments(p.Cluster) == ""
 }
 
-// emptiedByHand is a person's operation that emptied a broker that stays.
-func (p *planner) emptiedByHand(t target) *operation {
+// emptiedByHand is a person's operation that emptied a broker or a volume that stays.
+func (p *planner) emptiedByHand(kind v1beta1.OperationType, t target) *operation {
 	for _, op := range p.operations {
-		if !op.ours && op.Status.Phase == v1beta1.OperationSucceeded && op.does(v1beta1.RemoveBrokers, t) {
+		if !op.ours && op.Status.Phase == v1beta1.OperationSucceeded && op.does(kind, t) {
 			return op
 		}
 	}
@@ -217,7 +227,8 @@ func (p *planner) fixOfflineReplicas() {
 	p.fulfil(repair)
 }
 
-// forgetOldRepairs withdraws operations that failed to create replicas again which are back by now: the next outage is another one.
+// forgetOldRepairs withdraws operations for replicas that are back by now, if they have failed or wait for a person: the next outage is
+// another one.
 func (p *planner) forgetOldRepairs() {
 	offline := p.offline()
 	isOffline := func(t target) bool {
@@ -225,7 +236,8 @@ func (p *planner) forgetOldRepairs() {
 		return away || slices.ContainsFunc(offline, func(o target) bool { return o.broker == t.broker })
 	}
 	for _, op := range p.operations {
-		if op.ours && op.Spec.Type == v1beta1.FixOfflineReplicas && op.hasMissed() && !slices.ContainsFunc(op.targets, isOffline) {
+		isIdle := op.hasMissed() || op.isLive() && op.Status.Phase == v1beta1.OperationAwaitingApproval
+		if op.ours && op.Spec.Type == v1beta1.FixOfflineReplicas && isIdle && !slices.ContainsFunc(op.targets, isOffline) {
 			p.withdraw(op, "online again: "+named(op.targets))
 		}
 	}
@@ -262,6 +274,12 @@ func (p *planner) lost() []target {
 	return targets
 }
 
+// isGivenUp tells whether a broker has been away for so long that nobody waits for it any more.
+func (p *planner) isGivenUp(id int32) bool {
+	since, away := p.Away[id]
+	return away && p.Now.Sub(since) >= outage.Limit(p.Cluster, outage.DefaultForBroker)
+}
+
 // present is a broker in its present life.
 func (p *planner) present(id int32) target {
 	t := target{broker: id}
@@ -288,5 +306,11 @@ func (p *planner) offline() []target {
 	return targets
 }
 
-// HasOffline tells whether Kafka reports offline replicas on running brokers of the spec.
-func HasOffline(f Facts) bool { return f.Kafka != nil && len(newPlanner(f).offline()) > 0 }
+// Offline are the running brokers of the spec on which Kafka reports offline replicas.
+func Offline(f Facts) []int32 {
+	var ids []int32
+	for _, t := range newPlanner(f).offline() {
+		ids = append(ids, t.broker)
+	}
+	return ids
+}

@@ -235,11 +235,23 @@ func (p *planner) unwanted(op *operation) string {
 	}
 	switch {
 	case len(changed) == 0:
-		return ""
+		return p.whyStalled(op)
 	case p.inSpec(changed[0]):
 		return "back in the spec: " + named(changed)
 	}
 	return "removed from the spec: " + named(changed)
+}
+
+// whyStalled names brokers that an operation waits for in vain, if it is for others, too. Those get another operation.
+func (p *planner) whyStalled(op *operation) string {
+	if !op.isLive() || op.Spec.Type != v1beta1.AddBrokers && op.Spec.Type != v1beta1.RemoveDisks || p.Kafka == nil {
+		return ""
+	}
+	dead := slices.DeleteFunc(slices.Clone(op.targets), func(t target) bool { return !p.isGivenUp(t.broker) || p.Kafka.Serves(t.broker) })
+	if len(dead) == 0 || len(dead) == len(op.targets) {
+		return ""
+	}
+	return "down for too long: " + named(dead)
 }
 
 // reportOwn reports what the planner's own operations do, and which of them failed to fill something.

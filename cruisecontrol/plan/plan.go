@@ -155,7 +155,7 @@ func QuestionsOf(f Facts) Questions { return newPlanner(f).questions() }
 
 // questions leaves out brokers and volumes that hold data or were filled already.
 func (p *planner) questions() Questions {
-	q := Questions{Kafka: len(p.drainingBrokers()) > 0 || !p.OfflineSince.IsZero()}
+	q := Questions{Kafka: len(p.drainingBrokers()) > 0 || !p.OfflineSince.IsZero() || slices.ContainsFunc(p.brokerIDs(), p.isGivenUp)}
 	for _, id := range p.brokerIDs() {
 		if t, runs := p.running(id); runs && p.mayNeedData(v1beta1.AddBrokers, t) {
 			q.Kafka = q.Kafka || !p.isFirstSpec() || p.undo(v1beta1.AddBrokers, t) != ""

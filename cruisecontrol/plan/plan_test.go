@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -460,6 +461,16 @@ func TestBrokerIsGivenUp(t *testing.T) {
 		}
 	}
 	s.kafka.Brokers[101] = kafka.Broker{}
+	if created = create(map[int32]time.Time{101: s.now.Add(-time.Hour)}); len(created) > 0 {
+		t.Errorf("it keeps crashing, and gets data: %v", created[0].Why)
+	}
+	mine := s.operations[0].DeepCopy()
+	mine.Name, mine.Labels, mine.Annotations, mine.Spec.Type, mine.Spec.Brokers = "mine", nil, nil, v1beta1.RemoveBrokers, []int32{101}
+	s.operations = append(s.operations, mine)
+	if created = create(nil); len(created) > 0 {
+		t.Errorf("a person has emptied it, and it gets data: %v", created[0].Why)
+	}
+	s.operations = s.operations[:1]
 	if created = create(nil); len(created) != 1 || created[0].Operation.Spec.Type != v1beta1.AddBrokers {
 		t.Errorf("it stays empty: %v", created)
 	}
@@ -641,5 +652,62 @@ func TestBrokersThatComeTogetherAreFilledTogether(t *testing.T) {
 		if got := Of(facts); len(got.Create) != want {
 			t.Errorf("%d operations after broker 105 was away for %s, want %d: %v", len(got.Create), away, want, got.Waits)
 		}
+	}
+}
+
+// withAway is the plan while a broker has been down for an hour.
+func (s *simulation) withAway(id int32) (Facts, Plan) {
+	s.kafka.Brokers[id] = kafka.Broker{Fenced: true}
+	f := s.askedFacts()
+	f.Away = map[int32]time.Time{id: s.now.Add(-time.Hour)}
+	return f, Of(f)
+}
+
+func TestDeadBrokerStallsNoOther(t *testing.T) {
+	s := running(100, 101, 102)
+	s.addTopic("orders", 16, 2)
+	s.addBroker(103, 104)
+	for len(s.operations) == 0 {
+		s.passes(t, 1)
+	}
+	f, plan := s.withAway(104)
+	if len(plan.Withdraw) != 1 || len(plan.Create) != 1 || !slices.Equal(plan.Create[0].Operation.Spec.Brokers, []int32{103}) {
+		t.Errorf("%v are withdrawn, and %v created", plan.Withdraw, plan.Create)
+	}
+	if s := running(100, 101, 102); !QuestionsOf(Facts{Cluster: s.cluster, Away: map[int32]time.Time{101: f.Away[104]}, Now: f.Now}).Kafka {
+		t.Error("a pass that does not ask Kafka would say that all data is placed")
+	}
+}
+
+func TestRepairThatNobodyNeedsAwaitsNoApproval(t *testing.T) {
+	s := running(100, 101, 102, 103)
+	s.addTopic("orders", 16, 2)
+	_, plan := s.withAway(101)
+	if err := s.create(plan.Create[0].Operation, nil); err != nil {
+		t.Fatal(err)
+	}
+	s.operations[0].Status.Phase = v1beta1.OperationAwaitingApproval
+	s.kafka.Brokers[101] = kafka.Broker{}
+	if plan := Of(s.askedFacts()); len(plan.Withdraw) != 1 {
+		t.Errorf("%v are withdrawn", plan.Withdraw)
+	}
+}
+
+func TestVolumeThatAPersonHasEmptiedStaysEmpty(t *testing.T) {
+	s := running(100, 101, 102)
+	s.addTopic("orders", 16, 2)
+	s.setVolumes("a", "b")
+	var created []Creation
+	for len(created) == 0 {
+		s.manage()
+		created = Of(s.askedFacts()).Create
+	}
+	mine := s.person("mine", v1beta1.RemoveDisks)
+	for _, id := range []int32{100, 101, 102} {
+		mine.Spec.Volumes = append(mine.Spec.Volumes, v1beta1.BrokerVolumes{Broker: id, Names: []string{"b"}})
+	}
+	mine.Status.Phase = v1beta1.OperationSucceeded
+	if plan := Of(s.askedFacts()); len(plan.Create) > 0 || plan.Waits[0].Code != CodeEmptiedByHand {
+		t.Errorf("got %+v", plan)
 	}
 }

@@ -429,7 +429,7 @@ func (s *simulation) obey() (Plan, error) {
 	f := s.facts()
 	switch {
 	case f.Kafka == nil:
-	case !HasOffline(f):
+	case f.Kafka == nil || len(Offline(f)) == 0:
 		s.offlineSince = time.Time{}
 	case s.offlineSince.IsZero():
 		s.offlineSince = s.now

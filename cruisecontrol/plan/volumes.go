@@ -119,7 +119,7 @@ func (p *planner) isUnfilledVolume(t target) bool {
 	if last := p.last(v1beta1.RebalanceDisks, t); last != nil {
 		return last.withdrawn
 	}
-	return p.isNearlyEmptyVolume(t)
+	return p.isNearlyEmptyVolume(t) && !p.staysEmpty(v1beta1.RebalanceDisks, t)
 }
 
 // isNearlyEmptyVolume tells whether a volume holds less than a tenth of what the others of its broker hold: Kafka puts new

@@ -127,6 +127,9 @@ func (s *scope) takesOver(group string, listener v1beta1.Listener) bool {
 // firstGroup is the group that clients start from: the first one that takes over. Until one does, a group that has left the spec keeps
 // the name.
 func (s *scope) firstGroup(listener v1beta1.Listener) string {
+	if group, isKept := s.keepsDomain(listener); isKept {
+		return group
+	}
 	var groups []string
 	for _, fleet := range s.fleets {
 		if s.takesOver(fleet.Group, listener) {
@@ -139,6 +142,26 @@ func (s *scope) firstGroup(listener v1beta1.Listener) string {
 		return all[i]
 	}
 	return groups[0]
+}
+
+// keepsDomain is the group whose Service keeps the domain of a listener with PortPerBroker. Brokers advertise it too, and a Service has
+// only the ports of its own. So it moves to the first group alone, once that has all brokers that advertise it.
+func (s *scope) keepsDomain(listener v1beta1.Listener) (group string, isKept bool) {
+	domain, first := listener.External.Domain, s.fleets[0].Group
+	if !ir.IsPortPerBroker(listener) || domain == "" || listener.External.Service.Type != v1beta1.ExternalLoadBalancer {
+		return "", false
+	}
+	isElsewhere := func(broker ir.BrokerFact) bool {
+		return broker.Advertised[cluster.ListenerName(listener)].Host == domain && s.groups[broker.ID] != first
+	}
+	if slices.ContainsFunc(s.brokers, isElsewhere) || !s.takesOver(first, listener) {
+		for _, service := range s.services() {
+			if service.Labels[objects.LabelListener] == listener.Name && slices.Contains(hostNamesOf(service), domain) {
+				return service.Labels[objects.LabelGroup], true
+			}
+		}
+	}
+	return first, true
 }
 
 // dnsNames are the host names for the Service of a fleet. A broker that moves to other proxies takes its name along when these take over.
@@ -180,8 +203,8 @@ func (s *scope) retireProxies(ctx context.Context) error {
 	return errors.Join(failures...)
 }
 
-// handOverNames takes those host names off a retired Service that lead to other proxies by now. external-dns leaves a name with the
-// Service that has had it first, which would be until its load balancer is deleted.
+// handOverNames gives a retired Service the host names that should lead to it now. external-dns leaves a name with the Service that
+// has had it first, which would be until its load balancer is deleted. Names that the user has set stay.
 func (s *scope) handOverNames(ctx context.Context, fleet ir.Fleet, listener v1beta1.Listener) error {
 	service := live[*corev1.Service](s, fleet.ServiceName(listener.Name))
 	if service == nil {
@@ -192,20 +215,23 @@ func (s *scope) handOverNames(ctx context.Context, fleet ir.Fleet, listener v1be
 		groups[id] = fleet.Group
 	}
 	fleet.First = true
-	ours, kept := addresses.DNSNames(fleet, listener, s.former[listener.Name], groups), s.dnsNames(fleet, listener)
-	names := strings.Split(service.Annotations[objects.AnnotationHostNames], ",")
-	left := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(ours, name) && !slices.Contains(kept, name) })
-	if len(left) == len(names) {
+	has, ours := hostNamesOf(service), addresses.DNSNames(fleet, listener, s.former[listener.Name], groups)
+	kept := append(slices.DeleteFunc(slices.Clone(has), func(name string) bool { return slices.Contains(ours, name) }), s.dnsNames(fleet, listener)...)
+	if slices.Equal(has, kept) {
 		return nil
 	}
 	changed := service.DeepCopy()
-	if changed.Annotations[objects.AnnotationHostNames] = strings.Join(left, ","); len(left) == 0 {
+	if changed.Annotations[objects.AnnotationHostNames] = strings.Join(kept, ","); len(kept) == 0 {
 		delete(changed.Annotations, objects.AnnotationHostNames)
 	}
-	if err := s.Client.Patch(ctx, changed, client.MergeFromWithOptions(service, client.MergeFromWithOptimisticLock{})); client.IgnoreNotFound(err) != nil {
+	if err := s.Client.Patch(ctx, changed, client.MergeFrom(service)); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("retiring Service %s: %w", service.Name, err)
 	}
 	return nil
+}
+
+func hostNamesOf(service *corev1.Service) []string {
+	return strings.FieldsFunc(service.Annotations[objects.AnnotationHostNames], func(r rune) bool { return r == ',' })
 }
 
 func unusedSince(deployment *appsv1.Deployment) *metav1.Time {

@@ -400,6 +400,13 @@ func TestRetiredServiceHandsOverItsNames(t *testing.T) {
 	if a, b := w.namesOn("orders-external-public-a"), w.namesOn("orders-external-public-b"); a != "" || b != names {
 		t.Errorf("the names are %q and %q", a, b)
 	}
+	for _, proxy := range []string{"orders-envoy-b-0", "orders-envoy-b-1"} {
+		w.setReady(testenv.Get(w.World, proxy, &corev1.Pod{}), false)
+	}
+	w.settle(orders)
+	if a, b := w.namesOn("orders-external-public-a"), w.namesOn("orders-external-public-b"); a != names || b != "" {
+		t.Errorf("the new proxies have failed, and the names are %q and %q", a, b)
+	}
 }
 
 // Retired proxies get no new ports and names, so that only the new ones could serve them.
@@ -431,5 +438,17 @@ func TestBrokerOfAnotherGroupDoesNotAdvertiseTheDomain(t *testing.T) {
 	w.play(orders)
 	if got := w.told(byPort); !strings.Contains(got, "100=kafka.example.com:9200 101=192.0.2.20:9201 102=b.example.com:9202") {
 		t.Errorf("the addresses are %s", got)
+	}
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Envoy.Groups[0].Name = "c" })
+	w.Clock.Step(time.Minute)
+	w.settle(orders)
+	if a, b := w.namesOn("orders-external-ports-a"), w.namesOn("orders-external-ports-b"); a != "kafka.example.com" || b != "b.example.com" {
+		t.Errorf("the proxies that follow a do not run, and the names are %q and %q", a, b)
+	}
+	w.play(orders)
+	w.Clock.Step(time.Minute)
+	w.play(orders)
+	if a, c := w.namesOn("orders-external-ports-a"), w.namesOn("orders-external-ports-c"); a != "" || c != "kafka.example.com" {
+		t.Errorf("they run, and the names are %q and %q", a, c)
 	}
 }

@@ -171,7 +171,7 @@ func TestDescribeWhileTopicIsDeleted(t *testing.T) {
 					out.ErrorCode = code
 				} else {
 					c := kmsg.NewDescribeConfigsResponseResourceConfig()
-					c.Name, c.Value = minISRKey, kmsg.StringPtr("3")
+					c.Name, c.Value = MinInSyncReplicas, kmsg.StringPtr("3")
 					out.Configs = append(out.Configs, c)
 				}
 				resp.Resources = append(resp.Resources, out)

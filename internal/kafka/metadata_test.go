@@ -172,7 +172,7 @@ func twoBrokers() [][]byte {
 	return [][]byte{
 		encode.Broker(0, 10, "a", "broker-0", 9091, disk1, disk2), encode.Unfence(0, 10),
 		encode.Broker(1, 11, "b", "broker-1", 9091, disk1), encode.Unfence(1, 11),
-		encode.Config(4, "", minISRKey, "1"),
+		encode.Config(4, "", MinInSyncReplicas, "1"),
 		encode.Topic("orders", orders), encode.Partition(orders, 0, 0, 1),
 	}
 }
@@ -212,8 +212,8 @@ func TestDescribeReadsTheLog(t *testing.T) {
 			want    string
 		}{
 			{[][]byte{encode.NoOp()}, twoBrokersStory},
-			{[][]byte{encode.Config(4, "", minISRKey, "2")}, "orders-0: leader 0, replicas [0 1], in sync [0 1], offline [], min 2; "},
-			{[][]byte{encode.Config(2, "orders", minISRKey, "1")}, twoBrokersStory},
+			{[][]byte{encode.Config(4, "", MinInSyncReplicas, "2")}, "orders-0: leader 0, replicas [0 1], in sync [0 1], offline [], min 2; "},
+			{[][]byte{encode.Config(2, "orders", MinInSyncReplicas, "1")}, twoBrokersStory},
 			{[][]byte{encode.Fence(0, 10), encode.PartitionChange(orders, 0, encode.Tag{Number: 0, Value: []int32{1}}, encode.Tag{Number: 1, Value: int32(1)})},
 				"0 is fenced, orders-0: leader 1, replicas [0 1], in sync [1], offline [0], min 1; "},
 			{[][]byte{encode.Unfence(0, 10), encode.PartitionChange(orders, 0, encode.Tag{Number: 8, Value: []metadatalog.UUID{disk1, disk2}})},
@@ -427,7 +427,7 @@ func TestStaticMinISR(t *testing.T) {
 		value.Store(0)
 		time.Sleep(minISRAge)
 		minISR("the last answer", 2, 2)
-		q.append(encode.Config(4, "", minISRKey, "1"))
+		q.append(encode.Config(4, "", MinInSyncReplicas, "1"))
 		minISR("the cluster has a default", 1, 1)
 	})
 }

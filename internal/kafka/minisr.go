@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	minISRKey = "min.insync.replicas"
+	// MinInSyncReplicas is the name of the property.
+	MinInSyncReplicas = "min.insync.replicas"
 	// minISRAge is how long a topic's min.insync.replicas is believed. Changes made through this client are seen at once.
 	minISRAge = time.Minute
 	// minISRBatch is the number of topics in one DescribeConfigs.
@@ -100,7 +101,7 @@ func readMinISR(ctx context.Context, b broker, topics []string, values map[strin
 		r := kmsg.NewDescribeConfigsRequestResource()
 		r.ResourceType = kmsg.ConfigResourceTypeTopic
 		r.ResourceName = name
-		r.ConfigNames = []string{minISRKey}
+		r.ConfigNames = []string{MinInSyncReplicas}
 		req.Resources = append(req.Resources, r)
 	}
 	resp, err := b.request(ctx, req)
@@ -112,10 +113,10 @@ func readMinISR(ctx context.Context, b broker, topics []string, values map[strin
 			continue
 		}
 		if err := kafkaError(r.ErrorCode, r.ErrorMessage); err != nil {
-			return fmt.Errorf("reading %s of topic %s: %w", minISRKey, r.ResourceName, err)
+			return fmt.Errorf("reading %s of topic %s: %w", MinInSyncReplicas, r.ResourceName, err)
 		}
 		if values[r.ResourceName], err = parseMinISR(r.Configs); err != nil {
-			return fmt.Errorf("reading %s of topic %s: %w", minISRKey, r.ResourceName, err)
+			return fmt.Errorf("reading %s of topic %s: %w", MinInSyncReplicas, r.ResourceName, err)
 		}
 	}
 	return nil
@@ -123,7 +124,7 @@ func readMinISR(ctx context.Context, b broker, topics []string, values map[strin
 
 func parseMinISR(configs []kmsg.DescribeConfigsResponseResourceConfig) (int, error) {
 	for _, c := range configs {
-		if c.Name == minISRKey && c.Value != nil {
+		if c.Name == MinInSyncReplicas && c.Value != nil {
 			return strconv.Atoi(*c.Value)
 		}
 	}

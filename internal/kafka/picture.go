@@ -87,7 +87,7 @@ func minISRInForce(own, byDefault, replicas int) int {
 
 // configuredMinISR is 0 if config does not set it.
 func configuredMinISR(config map[string]string) int {
-	value, err := strconv.Atoi(config[minISRKey])
+	value, err := strconv.Atoi(config[MinInSyncReplicas])
 	if err != nil {
 		return 0
 	}
@@ -154,7 +154,7 @@ func (c *client) staticMinISR(ctx context.Context) (int, error) {
 	var value int
 	err := c.onBroker(ctx, repeatAlways, func(ctx context.Context, _ *session, b broker) error {
 		req := configQuestion(b.id)
-		req.Resources[0].ConfigNames, req.IncludeSynonyms = []string{minISRKey}, true
+		req.Resources[0].ConfigNames, req.IncludeSynonyms = []string{MinInSyncReplicas}, true
 		resp, err := b.request(ctx, req)
 		if err != nil {
 			return err
@@ -179,5 +179,5 @@ func staticValue(answer *kmsg.DescribeConfigsResponse) (int, error) {
 			}
 		}
 	}
-	return 0, fmt.Errorf("the answer does not have %s", minISRKey)
+	return 0, fmt.Errorf("the answer does not have %s", MinInSyncReplicas)
 }

@@ -178,7 +178,7 @@ func TestDescribeOfflineReplicas(t *testing.T) {
 		f.answer(kmsg.DescribeConfigs.Int16(), func(_ int32, req kmsg.Request) (kmsg.Response, error) {
 			resp := req.ResponseKind().(*kmsg.DescribeConfigsResponse)
 			r, c := kmsg.NewDescribeConfigsResponseResource(), kmsg.NewDescribeConfigsResponseResourceConfig()
-			r.ResourceName, c.Name, c.Value = "a", minISRKey, kmsg.StringPtr("1")
+			r.ResourceName, c.Name, c.Value = "a", MinInSyncReplicas, kmsg.StringPtr("1")
 			r.Configs = append(r.Configs, c)
 			resp.Resources = append(resp.Resources, r)
 			return resp, nil

@@ -95,7 +95,7 @@ func (r *run) noteWanted(c apiserver.Change) {
 		return
 	}
 	r.deletedVolumes = r.deletedVolumes || r.cluster().Spec.VolumeDeletionPolicy == v1beta1.DeleteVolumes
-	r.wasSmall = r.wasSmall || r.story.Alerted && len(cluster.Brokers(r.wanted())) < 3
+	r.wasSmall = r.wasSmall || len(cluster.Brokers(r.wanted())) < 3
 	controllers := cluster.Controllers(r.cluster()) // whoever gives one the id of a broker wants that broker no more
 	brokers := slices.DeleteFunc(cluster.Brokers(r.wanted()), func(id int32) bool { return slices.Contains(controllers, id) })
 	for id := range r.kept {

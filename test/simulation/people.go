@@ -248,7 +248,8 @@ func (r *run) giveUpLostTopics() {
 		return
 	}
 	if i := slices.IndexFunc(r.Kafka.Partitions, func(p *world.Partition) bool { return p.Lost && p.Leader < 0 }); i >= 0 {
-		r.Kafka.DeleteTopic(r.Kafka.Partitions[i].Topic)
+		r.Log("a person gives up the topic %s", r.Kafka.Partitions[i].Topic)
+		r.deleteByHand(r.Kafka.Partitions[i].Topic)
 	}
 }
 
@@ -300,6 +301,31 @@ func (r *run) useEmptiedBrokers() {
 		if says(" has emptied") || r.story.Alerted && says(" has moved all replicas off") {
 			_ = r.As("a person").Delete(background, op)
 		}
+	}
+}
+
+// addBroker follows the advice of the status if an edit has left fewer than three.
+func (r *run) addBroker() {
+	kc := r.cluster()
+	if kc == nil || len(cluster.Brokers(r.wanted())) >= 3 || !strings.Contains(fmt.Sprint(kc.Status.Conditions), "would stay: add brokers") {
+		return
+	}
+	r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.ids", append(slices.Clone(kc.Spec.NodeGroups[1].IDs), 200+int32(kc.Generation)))}})
+}
+
+// saveStranded replaces a broker that the controllers wait for, and that would lose a disk by its restart.
+func (r *run) saveStranded() {
+	kc := r.cluster()
+	if kc == nil {
+		return
+	}
+	ids := slices.Clone(kc.Spec.NodeGroups[1].IDs)
+	at := slices.IndexFunc(ids, func(id int32) bool {
+		return waitsFor(kc, id, "ClaimTerminating") && strings.Contains(fmt.Sprint(kc.Status.BlockedBy), fmt.Sprintf("broker %d has been restarted", id))
+	})
+	if at >= 0 {
+		ids[at] = 200 + int32(kc.Generation)
+		r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.ids", ids)}})
 	}
 }
 
@@ -361,5 +387,7 @@ func (r *run) lookAfter() {
 	r.endStarts()
 	r.freeDisks()
 	r.keepBrokers()
+	r.addBroker()
+	r.saveStranded()
 	r.giveUpWideTopics()
 }

@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -80,6 +81,8 @@ type occasion struct {
 	addresses  string
 	// intent is what the Pod is made from.
 	intent string
+	// isEarly: envoy-manager may have held addresses back, because their proxies did not serve yet.
+	isEarly bool
 	// isReplaced: its restart has begun while the cluster was not paused.
 	isReplaced bool
 }
@@ -200,7 +203,9 @@ func (r *run) cluster() *v1beta1.KafkaCluster {
 // occasionOf is what a Pod is made for. One that is like its predecessor restores a node, and any change since then is still to come.
 func (r *run) occasionOf(pod *corev1.Pod, kc *v1beta1.KafkaCluster) occasion {
 	id, intent, generation := idOf(pod), pod.Annotations[v1beta1.AnnotationIntent], kc.Generation
+	isEarly := false
 	if c := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionExternalAccessReady); c != nil {
+		isEarly = c.Status != metav1.ConditionTrue && c.Reason != "NotAccepted"
 		generation = min(generation, c.ObservedGeneration) // its addresses are of the spec that envoy-manager has seen
 	}
 	if r.Now().Sub(r.specChangedAt) < time.Minute && r.Programs[0].CalmFor() < time.Minute {
@@ -212,7 +217,7 @@ func (r *run) occasionOf(pod *corev1.Pod, kc *v1beta1.KafkaCluster) occasion {
 	if last := r.last[id]; last.intent == intent && last.cluster == kc.UID { // the generations of another one say nothing
 		generation = last.generation
 	}
-	r.last[id] = occasion{kc.UID, generation, r.addressesOf(pod), intent, false}
+	r.last[id] = occasion{kc.UID, generation, r.addressesOf(pod), intent, isEarly, false}
 	return r.last[id]
 }
 
@@ -236,7 +241,7 @@ func (r *run) deletes(actor string, obj client.Object) {
 			r.givenUp[asBroker(o)] = true
 		}
 	case *appsv1.Deployment:
-		if actor != world.EnvoyManager && o.Labels[v1beta1.LabelComponent] == v1beta1.ComponentEnvoy {
+		if actor != world.EnvoyManager && isOfProxies(o) {
 			r.lostProxies = r.Now()
 		}
 	case *corev1.Service:
@@ -379,7 +384,7 @@ func (r *run) needsReason(pod *corev1.Pod) {
 	}
 	n := r.Kafka.Nodes[id]
 	made := r.made[pod.UID]
-	wasAddressed := made.addresses != "" || len(kc.Status.ExternalListeners) == 0
+	wasAddressed := (made.addresses != "" || len(kc.Status.ExternalListeners) == 0) && (!made.isEarly || made.addresses == r.addressesOf(pod))
 	isWanted := slices.ContainsFunc(cluster.Nodes(kc), func(node cluster.Node) bool { // in its role: the id may be used again
 		return node.ID == id && node.IsBroker() == n.IsBroker() && node.IsController() == n.IsController()
 	})
@@ -453,13 +458,8 @@ func (r *run) stops(actor string, pod *corev1.Pod, notices time.Duration) {
 	if !r.Kafka.Serves(n.ID) {
 		return // whoever is fenced serves nobody
 	}
-	if r.Now().Sub(n.CaughtUpAt) < 100*time.Millisecond+r.Programs[0].HeldUpSinceLook() {
-		return // it was out of sync at the last look
-	}
-	for id, other := range r.Kafka.Nodes {
-		if since, isFenced := r.Kafka.Fenced(id); isFenced && other.HangsFor() > 0 && r.Now().Sub(since) < time.Second+r.Programs[0].HeldUpSinceLook() {
-			return // Kafka has noticed just now that it hangs
-		}
+	if r.Now().Sub(n.CaughtUpAt) < 100*time.Millisecond+r.Programs[0].HeldUpSinceLook() || r.hasJustNoticedAHang() {
+		return // it was out of sync at the last look, or another one was in sync
 	}
 	for _, p := range r.Kafka.Partitions {
 		if !slices.Contains(p.ISR, n.ID) || len(p.Replicas) <= p.MinISR || !n.IsBroker() {
@@ -476,6 +476,16 @@ func (r *run) stops(actor string, pod *corev1.Pod, notices time.Duration) {
 			return
 		}
 	}
+}
+
+// hasJustNoticedAHang tells whether Kafka has fenced a broker that hangs, and nobody can have heard of it yet.
+func (r *run) hasJustNoticedAHang() bool {
+	for id, n := range r.Kafka.Nodes {
+		if since, isFenced := r.Kafka.Fenced(id); isFenced && n.HangsFor() > 0 && r.Now().Sub(since) < time.Second+r.Programs[0].HeldUpSinceLook() {
+			return true
+		}
+	}
+	return false
 }
 
 // away is how long a broker is merely down. One that keeps crashing counts as down all the time.
@@ -710,7 +720,7 @@ func (r *run) repairs() {
 		return !slices.ContainsFunc(nodes, func(n cluster.Node) bool { return n.ID == id })
 	})
 	for _, n := range nodes {
-		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostAddresses(kc) {
+		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || isTold(kc, n.ID, "add the volume to the spec again") || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostAddresses(kc) {
 			delete(r.missing, n.ID)
 			continue
 		}
@@ -728,13 +738,20 @@ func (r *run) hasLostAddresses(kc *v1beta1.KafkaCluster) bool {
 	return r.hasLostService && kc.Spec.Envoy != nil && slices.ContainsFunc(kc.Spec.Envoy.Groups, func(g v1beta1.EnvoyGroup) bool { return len(g.NodeSelector) > 0 })
 }
 
-// hasLostProxies tells whether the proxies went with their cluster, and the first ones of the next cluster select no machine.
+// hasLostProxies tells whether the proxies went with their cluster, and the spec of the next one is refused or selects no machine.
 func (r *run) hasLostProxies() bool {
+	if !r.lostProxies.IsZero() && !isAccepted(r.cluster()) && !slices.ContainsFunc(r.API.KindOf(&appsv1.Deployment{}).All(), isOfProxies) {
+		return true
+	}
 	return slices.ContainsFunc(r.API.KindOf(&corev1.Pod{}).All(), func(obj client.Object) bool {
 		pod := obj.(*corev1.Pod)
 		isFirst := pod.CreationTimestamp.Sub(r.lostProxies).Abs() < soon
-		return isFirst && pod.Labels[v1beta1.LabelComponent] == v1beta1.ComponentEnvoy && len(pod.Spec.NodeSelector) > 0 && pod.Spec.NodeName == ""
+		return isFirst && isOfProxies(pod) && len(pod.Spec.NodeSelector) > 0 && pod.Spec.NodeName == ""
 	})
+}
+
+func isOfProxies(obj client.Object) bool {
+	return obj.GetLabels()[v1beta1.LabelComponent] == v1beta1.ComponentEnvoy
 }
 
 // isNeeded tells whether a node that hangs stays all the same: the quorum needs its vote, or its disk would be lost with its Pod. One whose
@@ -756,8 +773,13 @@ func waitsFor(kc *v1beta1.KafkaCluster, id int32, reason string) bool {
 
 // hasLostTheLastCopy tells whether a node waits for a person, because its volume is gone and nobody else has what was on it.
 func hasLostTheLastCopy(kc *v1beta1.KafkaCluster, id int32) bool {
+	return isTold(kc, id, "delete the ConfigMap")
+}
+
+// isTold tells whether the status gives some advice about a node.
+func isTold(kc *v1beta1.KafkaCluster, id int32, advice string) bool {
 	return slices.ContainsFunc(kc.Status.BlockedBy, func(b v1beta1.BlockedBy) bool {
-		return b.Node != nil && *b.Node == id && strings.Contains(b.Message, "delete the ConfigMap")
+		return b.Node != nil && *b.Node == id && strings.Contains(b.Message, advice)
 	})
 }
 

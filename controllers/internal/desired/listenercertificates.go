@@ -18,6 +18,9 @@ const (
 // ListenersSecretName is the name of the Secret with the certificates that Koperator has not issued.
 func ListenersSecretName(kafkaCluster string) string { return kafkaCluster + "-listeners" }
 
+// ListenerRoots is the key of the Secret with the CAs of a listener's certificate, for its users. It is empty for a public CA.
+func ListenerRoots(l *v1beta1.Listener) string { return l.Name + ".ca" }
+
 // ListenerKeystore is the key of the Secret with the key store of a listener.
 func ListenerKeystore(l *v1beta1.Listener) string { return l.Name + ".pem" }
 

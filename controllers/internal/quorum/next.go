@@ -74,6 +74,9 @@ type change struct {
 // have been asked about just after the election of a new leader, which knows nothing of its followers.
 const deadAfter = 30 * time.Second
 
+// awaitedFor is how long a voter that restarts is not called dead, while some brokers know hardly any other.
+const awaitedFor = 10 * time.Minute
+
 // Ranks of changes.
 const (
 	rankDead = iota
@@ -113,7 +116,7 @@ func (p *planner) changes() []change {
 // removalRank tells whether a voter should go, and how soon.
 func (p *planner) removalRank(voter *kafka.QuorumReplica) (rank int, due bool) {
 	_, wanted := p.wanted[voter.ID]
-	isAwaited := len(p.facts.Unaware) > 0 && slices.Contains(p.facts.Returning, voter.ID) // some brokers know hardly any other
+	isAwaited := len(p.facts.Unaware) > 0 && slices.Contains(p.facts.Returning, voter.ID) && voter.CaughtUpAgo < awaitedFor
 	switch {
 	case wanted:
 		return rankDead, p.isReplaced(voter)

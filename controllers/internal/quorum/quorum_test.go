@@ -598,4 +598,7 @@ func TestVoterThatRestartsStaysForBrokersThatKnowNoOthers(t *testing.T) {
 	if plan := Next(facts); plan.Remove != nil || len(plan.Waits) != 1 || plan.Waits[0].Code != WaitBrokers {
 		t.Errorf("got %+v", plan)
 	}
+	if facts.Quorum.Voters[1].CaughtUpAgo = time.Hour; Next(facts).Remove == nil {
+		t.Error("a voter whose Pod never comes stays for ever")
+	}
 }

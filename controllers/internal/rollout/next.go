@@ -293,12 +293,13 @@ func getsFailedChange(p *planner, c *state) (code, message string) {
 // or if somebody runs with that configuration.
 func FirstFailed(nodes []Node, of *Node) *Node {
 	var first *Node
+	isCorrected := of.Attempt != "" && of.State.Kind == nodestate.Broken // a correction has the names of what it corrects
 	for i := range nodes {
 		n := &nodes[i]
 		switch {
 		case of.Next == "" || n.State.Kind == nodestate.Running && n.Has == of.Next:
 			return nil
-		case first == nil && n.ID != of.ID && n.Attempt != "" && n.State.Kind == nodestate.Broken && (n.Has == of.Next || haveCommon(n.Attempt, of.Changes)):
+		case first == nil && n.ID != of.ID && n.Attempt != "" && n.State.Kind == nodestate.Broken && (n.Has == of.Next || !isCorrected && haveCommon(n.Attempt, of.Changes)):
 			first = n
 		}
 	}

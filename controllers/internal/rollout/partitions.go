@@ -55,7 +55,7 @@ func (p *planner) judge(i int, full bool) {
 		if code == unprotectedPartition {
 			isUnprotected = true
 			s.unprotected++
-			if !p.Protect || s.Urgent {
+			if !p.Protect || s.Urgent && !s.TriesDisk {
 				continue
 			}
 			code = WaitUnprotected
@@ -78,8 +78,8 @@ const unprotectedPartition = "Unprotected"
 // harm says what the stop of a broker would do to a partition; empty if nothing.
 //
 //   - Not in sync: its stop takes nothing from the partition, also if that is below min.insync.replicas already. If the
-//     partition has no leader and its ISR is empty, the metadata does not say which replica Kafka waits for (with
-//     eligible leader replicas, KIP-966, it is one that left the ISR): then it may be this one, and it stays.
+//     partition has no leader and its ISR is empty, Kafka waits for one of the eligible leader replicas (KIP-966). The
+//     broker stays if it is one of them, or if they are not known.
 //   - On a failed disk: its stop takes nothing either, and its next start may find the disk again.
 //   - In sync with a partition that has no leader: Kafka is about to elect one, perhaps this broker, which therefore
 //     stays. A broker that is fenced, or not registered, cannot be elected: its restart is what brings the partition back.
@@ -96,7 +96,8 @@ func (p *planner) harm(partition *kafka.Partition, s *state, full bool) string {
 	case s.State.Serves() && slices.Contains(partition.Offline, s.ID), !inSync && p.isAdding(partition, s.ID):
 		return ""
 	case partition.Leader < 0 && (inSync || len(partition.ISR) == 0):
-		if !s.State.Serves() {
+		awaitsOthers := !inSync && len(partition.Eligible) > 0 && !slices.Contains(partition.Eligible, s.ID)
+		if !s.State.Serves() || awaitsOthers {
 			return ""
 		}
 		return WaitNoLeader

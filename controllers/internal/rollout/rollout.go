@@ -88,6 +88,8 @@ type Node struct {
 	Held Hold
 	// Urgent: without the restart the node stops working soon, so that Facts.Protect does not hold it up.
 	Urgent bool
+	// TriesDisk: it is urgent for the replicas on a failed disk alone, and Facts.Protect holds it up all the same.
+	TriesDisk bool
 	// Expires: the last days have begun in which the node can connect to others. Then its restart does not even wait for another
 	// node that has been gone all the time.
 	Expires bool

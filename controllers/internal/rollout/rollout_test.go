@@ -100,6 +100,15 @@ var cases = []struct {
 		f.node(101).State = is(nodestate.Broken)
 		f.partition(-1, 2, list(100, 101), nil)
 	}},
+	{name: "a leaderless partition that waits for another broker", given: func(f *Facts) {
+		f.node(101).State = is(nodestate.Broken)
+		f.partition(-1, 2, list(100, 101), nil)
+		f.Partitions[len(f.Partitions)-1].Eligible = list(101)
+	}},
+	{name: "a disk is tried again, and a partition on another one is protected", want: WaitUnprotected, given: func(f *Facts) {
+		f.Protect, f.node(100).Urgent, f.node(100).TriesDisk = true, true, true
+		f.partition(100, 1, list(100), list(100))
+	}},
 	{name: "a leaderless partition that is in sync with another broker", given: func(f *Facts) {
 		f.node(101).State = is(nodestate.Broken)
 		f.partition(-1, 1, list(100, 101), list(101))
@@ -567,5 +576,17 @@ func TestNextLeavesItsFactsAlone(t *testing.T) {
 		if !slices.Equal(facts.Partitions[i].ISR, same.Partitions[i].ISR) {
 			t.Fatal("a partition was changed")
 		}
+	}
+}
+
+func TestBrokenNodesDoNotBlockEachOthersCorrection(t *testing.T) {
+	broken := Node{State: is(nodestate.Broken), Has: "bad", Next: "corrected", Attempt: "nodeSelector", Changes: "nodeSelector"}
+	nodes := []Node{broken, broken}
+	nodes[1].ID = 1
+	if first := FirstFailed(nodes, &nodes[0]); first != nil {
+		t.Errorf("it waits for %+v", first)
+	}
+	if nodes[1].Has = "corrected"; FirstFailed(nodes, &nodes[0]) == nil {
+		t.Error("it gets what the other one does not run with")
 	}
 }

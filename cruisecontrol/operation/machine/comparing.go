@@ -41,7 +41,7 @@ func (m *machine) awaitsBroker() bool {
 		return true
 	}
 	if p := m.uncopyable(); p != nil {
-		m.wait(whileBusy, "waiting until %s-%d has a leader: its replicas on brokers %v are offline, and nobody can copy them", p.Topic, p.Partition, p.Replicas)
+		m.wait(whileBusy, "waiting until %s-%d has a leader: none of its replicas on brokers %v can lead, and nobody can copy them", p.Topic, p.Partition, p.Replicas)
 		return true
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.Away)) {

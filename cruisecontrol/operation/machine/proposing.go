@@ -109,7 +109,7 @@ func (m *machine) gone() []int32 {
 }
 
 // destinations are the brokers that may get replicas: those in the spec, or else all that are running and stay. Cruise
-// Control itself leaves out none of them, not even those that it has just emptied (GoalUtils.filterOutBrokersExcludedForReplicaMove).
+// Control forgets whom it has emptied when it restarts, and not all of its goals leave such a broker out if it is named here.
 func (m *machine) destinations() []int32 {
 	if len(m.spec().DestinationBrokers) > 0 {
 		return slices.Sorted(slices.Values(m.spec().DestinationBrokers))

@@ -187,8 +187,13 @@ func (m *machine) settling() {
 		m.to(v1beta1.OperationVerifying)
 		return
 	}
+	m.propose()
+}
+
+// propose goes on with the proposal that was asked for before the operation had to wait, unless that was long ago.
+func (m *machine) propose() {
 	if t := m.task(); t.ProposingSince != nil && m.Now.Sub(t.ProposingSince.Time) > proposalDeadline {
-		t.ProposalTaskID = "" // from before the operation had to wait again
+		t.ProposalTaskID = ""
 	}
 	m.to(v1beta1.OperationProposing)
 }

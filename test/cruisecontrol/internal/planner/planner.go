@@ -147,13 +147,10 @@ func (p *plan) leaves(partition backend.Partition, id int32) bool {
 
 // mayReceive tells whether a broker may be given replicas at all.
 func (p *plan) mayReceive(id int32) bool {
-	switch {
-	case slices.Contains(p.Remove, id):
+	if slices.Contains(p.Remove, id) || slices.Contains(p.ExcludedForReplicas, id) {
 		return false
-	case len(p.Destinations) > 0: // nobody is excluded then (GoalUtils.filterOutBrokersExcludedForReplicaMove)
-		return slices.Contains(p.Destinations, id)
 	}
-	return !slices.Contains(p.ExcludedForReplicas, id)
+	return len(p.Destinations) == 0 || slices.Contains(p.Destinations, id)
 }
 
 func (p *plan) excluded(topic string) bool {
