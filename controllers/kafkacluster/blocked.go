@@ -29,6 +29,7 @@ const (
 	actionClaimVolume  action = "ClaimVolume"
 	actionRemoveVolume action = "RemoveVolume"
 	actionConfigure    action = "Configure"
+	actionUpgrade      action = "UpgradeMetadata"
 	actionCordon       action = "Cordon"
 	actionChangeQuorum action = "ChangeQuorum"
 	actionOpenListener action = "OpenListener"
@@ -40,7 +41,7 @@ const (
 func (a action) of(title string) string {
 	words := map[action]string{
 		actionRestart: "restart", actionRemove: "removal", actionRebuild: "rebuild", actionClaimVolume: "new volume", actionRemoveVolume: "removal of a volume",
-		actionConfigure: "change of a property", actionCordon: "cordon", actionChangeQuorum: "change of the quorum", actionOpenListener: "new listener", actionReplicate: "change of a replication factor",
+		actionConfigure: "change of a property", actionUpgrade: "upgrade of metadata.version", actionCordon: "cordon", actionChangeQuorum: "change of the quorum", actionOpenListener: "new listener", actionReplicate: "change of a replication factor",
 	}[a]
 	if words == "" || title == "" {
 		return words + title

@@ -171,3 +171,14 @@ func TestNoKeyOutsideSecrets(t *testing.T) {
 		}))
 	}
 }
+
+func TestAdminSecretIsLookedForEveryTenMinutes(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.Clock.Step(9 * time.Minute)
+	result, err := w.r.Repair(w, reconcile.Request{NamespacedName: client.ObjectKey{Namespace: w.Namespace, Name: "orders"}})
+	if err != nil || result.RequeueAfter > time.Minute {
+		t.Errorf("the next look is in %s (%v)", result.RequeueAfter, err)
+	}
+}

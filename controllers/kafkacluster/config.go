@@ -198,8 +198,9 @@ func (s *scope) holdMinInSync(set map[string]string) (isHeld bool) {
 	}
 	delete(set, kafka.MinInSyncReplicas)
 	p := &s.kafkaCluster.Partitions[at]
-	s.wait(nil, actionConfigure, "NoLeader", "%s stays until %s-%d has a leader: Kafka would forget which replica has all of its records. Bring one of the brokers %v back, or set the property on other topics",
-		kafka.MinInSyncReplicas, p.Topic, p.Partition, p.Eligible)
+	s.wait(nil, actionConfigure, "NoLeader", "%s stays until %s-%d has a leader: Kafka would forget which replica has all of its records. Bring the brokers %v back, set the property on other topics, or delete the topic",
+		kafka.MinInSyncReplicas, p.Topic, p.Partition, p.Replicas)
+	s.unconfigured = append(s.unconfigured, s.levelTitle(kafka.ClusterWide))
 	return true
 }
 

@@ -504,11 +504,14 @@ func TestMinInSyncWaitsForALeader(t *testing.T) {
 	w := newWorld(t)
 	w.started()
 	w.kafka.AddTopic("payments", 2, []int32{101})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader, s.Partitions[0].Eligible = -1, []int32{101} })
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader, s.Partitions[0].ISR = -1, nil })
 	w.edit("orders", setConfig(kafka.MinInSyncReplicas, "1"))
 	w.pass("orders")
 	if b := w.blockedBy("change of a property"); w.dynamic(kafka.ClusterWide)[kafka.MinInSyncReplicas] == "1" || !strings.Contains(b.Message, "payments-0") {
 		t.Errorf("it is changed, or nobody is told why not: %+v", b)
+	}
+	if applied := w.condition("orders", v1beta1.ConditionConfigurationApplied); applied.Status != metav1.ConditionFalse {
+		t.Errorf("got %+v", applied)
 	}
 	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader = 101 })
 	w.pass("orders")

@@ -373,3 +373,16 @@ func TestNobodyIsRestartedBesideAReleaseThatSeemedToFail(t *testing.T) {
 		t.Error("nobody is restarted")
 	}
 }
+
+// The next Pod of a broker that was let go is in the budget again. It is ready before anybody has asked Kafka whether it is in sync.
+func TestBudgetStaysClosedAfterARelease(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.moveTo("zone-b", "orders-100")
+	w.cordon("zone-b")
+	w.pass("orders")
+	if left := w.left(desired.BrokersName("orders")); left != 3 || len(w.released()) != 1 {
+		t.Errorf("%v are let go, and %d brokers have to stay", w.released(), left)
+	}
+}

@@ -13,6 +13,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/grant"
+	"koperator.dev/koperator/internal/pods"
 )
 
 // +kubebuilder:rbac:groups=coordination.k8s.io,resources=leases,verbs=get;list;watch;create;update
@@ -61,11 +62,15 @@ func (s *scope) giveBack(ctx context.Context) error {
 	return nil
 }
 
+// catchesUpWithin is how long a broker that is not in sync keeps operations waiting. One of them may be what helps it.
+const catchesUpWithin = 30 * time.Minute
+
 // anyoneAway tells whether a node is not back since this program took the grant, or is being removed. Nodes that cannot come back
 // do not count.
 func (s *scope) anyoneAway() bool {
 	return slices.ContainsFunc(s.members, func(m *member) bool {
-		isReturning := m.state.Returns() || m.state.Kind == nodestate.CatchingUp
+		catchesUp := m.state.Kind == nodestate.CatchingUp && !m.leaving() && s.now.Sub(pods.ReadySince(m.pod)) < catchesUpWithin
+		isReturning := m.state.Returns() || catchesUp
 		return isReturning && (m.pod == nil || !m.pod.DeletionTimestamp.IsZero() || !m.pod.CreationTimestamp.Time.Before(s.grant.Since.Truncate(time.Second)))
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -216,5 +217,22 @@ func TestNoElectionBesideAnOperation(t *testing.T) {
 	w.cycles(2)
 	if got := w.kafka.Changes(); !slices.Contains(got, "ElectPreferredLeaders()") {
 		t.Errorf("Kafka was told %v", got)
+	}
+}
+
+func TestBrokerThatNeverCatchesUpFreesTheGrant(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{101, 100, 102})
+	w.askFor("orders-100")
+	w.cycle()
+	w.cycle()
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{101, 102} })
+	for _, holder := range []string{grant.BrokerManager, ""} {
+		if w.pass("orders"); w.grantHolder() != holder {
+			t.Fatalf("%q holds the grant, want %q", w.grantHolder(), holder)
+		}
+		w.Clock.Step(time.Hour)
 	}
 }

@@ -102,12 +102,13 @@ type budget struct {
 	live   client.Object
 }
 
-// budgets let so many brokers and controllers be evicted.
+// budgets let so many brokers and controllers be evicted. They count Pods that are released, too: the next ones will not be, and are
+// ready before they are in sync.
 func (s *scope) budgets(brokers, controllers int) []budget {
 	kc := s.cluster
 	return []budget{
-		{desired.BrokersBudget(kc, s.held(isPureBroker)-brokers), live[*policyv1.PodDisruptionBudget](s, desired.BrokersName(kc.Name))},
-		{desired.ControllersBudget(kc, s.held(isController)-controllers), live[*policyv1.PodDisruptionBudget](s, desired.ControllersName(kc.Name))},
+		{desired.BrokersBudget(kc, s.count(isPureBroker)-brokers), live[*policyv1.PodDisruptionBudget](s, desired.BrokersName(kc.Name))},
+		{desired.ControllersBudget(kc, s.count(isController)-controllers), live[*policyv1.PodDisruptionBudget](s, desired.ControllersName(kc.Name))},
 	}
 }
 
@@ -115,11 +116,6 @@ func (s *scope) budgets(brokers, controllers int) []budget {
 func isController(m *member) bool { return m.controller }
 func isPureBroker(m *member) bool { return m.broker && !m.controller }
 func isCombined(m *member) bool   { return m.broker && m.controller }
-
-// held counts the nodes that a budget is for.
-func (s *scope) held(which func(*member) bool) int {
-	return s.count(func(m *member) bool { return which(m) && !mayBeEvicted(m.pod) })
-}
 
 // evictable is how many of these nodes may be evicted now. The two budgets know nothing of each other: beside combined nodes, other
 // brokers stay. A controller that leaves can lose its vote at any moment.

@@ -2,6 +2,7 @@ package kafkacluster
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -601,5 +602,35 @@ func TestMachineOutOfServiceIsGone(t *testing.T) {
 	w.pass("orders")
 	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "the node is rebuilt on blank ones at") {
 		t.Errorf("got %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
+// The metadata log of a backup names the controllers of the original, which would take these for their own.
+func TestCopyInAnotherNamespaceDoesNotStart(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	for _, name := range []string{"orders-0-metadata", "orders-1-metadata", "orders-2-metadata"} {
+		claim := testenv.Get(w.World, name, &corev1.PersistentVolumeClaim{})
+		claim.Annotations[v1beta1.AnnotationInitialControllers] = strings.ReplaceAll(claim.Annotations[v1beta1.AnnotationInitialControllers], "."+w.Namespace+".", ".production.")
+		w.Must(w.Client.Update(w, claim))
+	}
+	w.remove(w.pod("orders-0"))
+	w.pass("orders")
+	if blocked := fmt.Sprint(w.Cluster("orders").Status.BlockedBy); w.Exists("orders-0", &corev1.Pod{}) || !strings.Contains(blocked, "another namespace") {
+		t.Errorf("it starts, or nobody is told why not: %s", blocked)
+	}
+}
+
+func TestStoppedControllerGetsNoBlankVolume(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
+	w.cycles(4)
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-0-metadata", &corev1.PersistentVolumeClaim{})))
+	w.cycles(3)
+	if w.Exists("orders-0-metadata", &corev1.PersistentVolumeClaim{}) {
+		t.Error("a backup could not be restored")
 	}
 }

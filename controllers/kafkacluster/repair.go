@@ -59,8 +59,9 @@ func (s *scope) repairPod(ctx context.Context, m *member) error {
 func (s *scope) replacePod(ctx context.Context, m *member, why string) error {
 	if s.takesChange(m) {
 		var changes []string
-		if m.attempt() != "" {
-			changes = m.changes // the correction can be wrong too, and then no other node may get it
+		if _, blamed := m.notedAttempt(); blamed != "" { // the correction can be wrong too, and then no other node may get it
+			changes = strings.Split(blamed, ",")
+			changes = append(changes, slices.DeleteFunc(slices.Clone(m.changes), func(name string) bool { return slices.Contains(changes, name) })...)
 		}
 		if err := s.markAttempt(ctx, m, m.noteOf(changes)); err != nil {
 			return err
@@ -191,11 +192,8 @@ func (s *scope) makePod(ctx context.Context, m *member) error {
 
 // renewAttempt is for a spec that has changed again while the node stopped. If the next Pod does not run, that is what nobody else gets.
 func (s *scope) renewAttempt(ctx context.Context, m *member) error {
-	if m.config == nil {
-		return nil
-	}
-	configuration, changes, isNoted := strings.Cut(m.config.Annotations[v1beta1.AnnotationAttempt], attemptOf)
-	if !isNoted || configuration == m.next() {
+	configuration, changes := m.notedAttempt()
+	if configuration == "" || configuration == m.next() {
 		return nil
 	}
 	return s.markAttempt(ctx, m, m.next()+attemptOf+changes)

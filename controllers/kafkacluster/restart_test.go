@@ -348,19 +348,28 @@ func TestRestartIsNotInVainOnACacheThatLags(t *testing.T) {
 
 func TestWrongCorrectionHasNoSecondVictim(t *testing.T) {
 	t.Parallel()
-	for name, cyclesBefore := range map[string]int{"after the crash": 4, "while the first one stops": 0} {
+	partitions := func(value v1beta1.ConfigValue) func(*v1beta1.KafkaClusterSpec) {
+		return func(spec *v1beta1.KafkaClusterSpec) {
+			spec.NodeGroups[1].Config = v1beta1.Config{"num.partitions": value}
+		}
+	}
+	for name, test := range map[string]struct {
+		after   int
+		correct func(*v1beta1.KafkaClusterSpec)
+	}{
+		"after the crash":           {4, partitions("5")},
+		"while the first one stops": {0, partitions("5")},
+		"of another property":       {4, configOf(100, "log.retention.hours", "5")},
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
 			w.started()
 			before := w.pods()
-			for _, value := range []v1beta1.ConfigValue{"4", "5"} {
-				w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-					spec.NodeGroups[1].Config = v1beta1.Config{"num.partitions": value}
-				})
-				w.pass("orders")
-				w.crashing = "orders-100"
-				w.cycles(cyclesBefore)
-			}
+			w.edit("orders", partitions("4"))
+			w.pass("orders")
+			w.crashing = "orders-100"
+			w.cycles(test.after)
+			w.edit("orders", test.correct)
 			w.cycles(6)
 			if now := w.pods(); now["orders-101"] != before["orders-101"] || now["orders-102"] != before["orders-102"] {
 				t.Errorf("another broker has got it: %+v", w.Cluster("orders").Status.BlockedBy)

@@ -57,12 +57,19 @@ func (s *scope) whyIdle(m *member) nodestate.Idle {
 		return nodestate.Idle{Reason: nodestate.ReasonRemoved, Message: "the node is being removed"}
 	case m.foreign != "":
 		return nodestate.Idle{Reason: codeForeign, Message: "one of its volumes belongs to another Kafka cluster"}
+	case s.isCopy():
+		return nodestate.Idle{Reason: codeForeign, Message: "the volumes of the controllers are copies from another namespace, whose cluster these nodes would join: restore them into that namespace"}
 	case paused != "" && m.config == nil && len(m.claims) == 0:
 		return nodestate.Idle{Reason: nodestate.ReasonPaused, Message: "the node is new, and " + paused}
 	case lost != "":
 		return nodestate.Idle{Reason: codeRebuild, Message: lost}
 	}
 	return nodestate.Idle{}
+}
+
+// isCopy tells whether the first controllers of the cluster had their host names in another namespace.
+func (s *scope) isCopy() bool {
+	return s.established && !strings.Contains(s.initialControllers, "."+s.cluster.Namespace+".svc")
 }
 
 // asMember is what Kafka says of a broker.

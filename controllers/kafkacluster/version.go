@@ -3,6 +3,8 @@ package kafkacluster
 import (
 	"context"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -23,10 +25,27 @@ func (s *scope) upgradeMetadata(ctx context.Context) error {
 	if wanted <= s.kafkaCluster.MetadataVersion {
 		return nil
 	}
+	kc := &v1beta1.KafkaCluster{}
+	if err := s.Reader.Get(ctx, s.name(), kc); err != nil || kc.UID != s.cluster.UID || kc.Generation != s.cluster.Generation {
+		return err // this cannot be undone, and somebody may just have taken the upgrade back
+	}
 	if err := s.admin.UpgradeMetadataVersion(ctx, wanted); err != nil {
-		return err
+		return s.explainRefusal(err)
 	}
 	s.event(corev1.EventTypeNormal, "MetadataUpgraded", "Upgrade", "raised metadata.version from %d to %d, that of Kafka %s", s.kafkaCluster.MetadataVersion, wanted, release)
+	return nil
+}
+
+// refusingController finds the controller in a refusal of a metadata.version.
+var refusingController = regexp.MustCompile(`Controller (\d+) only supports`)
+
+// explainRefusal is for a controller that was removed under an older version: Kafka 4.3 never forgets it (KAFKA-20295).
+func (s *scope) explainRefusal(err error) error {
+	found := refusingController.FindStringSubmatch(err.Error())
+	if found == nil || slices.ContainsFunc(s.members, func(m *member) bool { return m.controller && fmt.Sprint(m.id) == found[1] }) {
+		return err
+	}
+	s.wait(nil, actionUpgrade, "FormerController", "Kafka remembers that the former controller %[1]s ran an older version: add a controller with the id %[1]s until metadata.version has been raised, or keep the present one with spec.metadataVersion", found[1])
 	return nil
 }
 

@@ -1,6 +1,8 @@
 package kafkacluster
 
 import (
+	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -90,5 +92,35 @@ func TestNewClusterIsFormattedWithItsMetadataVersion(t *testing.T) {
 		if got := w.replaced(before); len(got) > 0 {
 			t.Errorf("%v were restarted with metadataVersion %q", got, release)
 		}
+	}
+}
+
+func TestUpgradeIsTakenBackDuringAPass(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.2") })
+	w.afterFirstLook(func() { w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Version = "4.2.1" }) })
+	_, _ = w.tryPass("orders")
+	if changes := w.kafka.Changes(); slices.ContainsFunc(changes, isUpgrade) {
+		t.Errorf("Kafka was told %v", changes)
+	}
+}
+
+type remembersController struct{ kafka.Admin }
+
+func (remembersController) UpgradeMetadataVersion(context.Context, int16) error {
+	return errors.New("Invalid update version 30 for feature metadata.version. Controller 7 only supports versions 7-29") //nolint:staticcheck // Kafka's words
+}
+
+func TestFormerControllerHoldsMetadataVersion(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.2") })
+	w.ask = func(admin kafka.Admin) kafka.Admin { return remembersController{admin} }
+	w.pass("orders")
+	if b := w.blockedBy("upgrade of metadata.version"); !strings.Contains(b.Message, "add a controller with the id 7") {
+		t.Errorf("got %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -120,45 +121,49 @@ func (s *scope) addPartitions(ctx context.Context) error {
 	return s.blame(topics, s.admin.AddPartitions(ctx, counts))
 }
 
-// holdMinInSync lets topics wait whose min.insync.replicas is to change while one of their partitions has no leader.
-func (s *scope) holdMinInSync(ctx context.Context) error {
-	topics := s.working(func(t *topic) bool {
-		return t.plan.config.Set[minInSync] != "" || slices.Contains(t.plan.config.Remove, minInSync)
-	})
-	if len(topics) == 0 {
-		return nil
-	}
-	cluster, err := s.admin.Describe(ctx)
+// changeConfig changes properties. min.insync.replicas waits while a partition of its topic has no leader, and the others do not: they may
+// be what brings one.
+func (s *scope) changeConfig(ctx context.Context) error {
+	topics := s.working(func(t *topic) bool { return len(t.plan.config.Set)+len(t.plan.config.Remove) > 0 })
+	unled, err := s.findUnled(ctx, topics)
 	if err != nil {
 		return s.blame(topics, err)
 	}
-	waiting := map[string]kafka.Partition{}
-	for _, p := range cluster.Partitions {
-		if p.AwaitsEligible() {
-			waiting[p.Topic] = p
-		}
-	}
-	for _, t := range topics {
-		if p, waits := waiting[t.name]; waits {
-			t.fail("NoLeader", fmt.Errorf("%s stays until partition %d has a leader: Kafka would forget which replica has all of its records. Bring one of the brokers %v back", minInSync, p.Partition, p.Eligible))
-		}
-	}
-	return nil
-}
-
-func (s *scope) changeConfig(ctx context.Context) error {
-	if err := s.holdMinInSync(ctx); err != nil {
-		return err
-	}
-	topics := s.working(func(t *topic) bool { return len(t.plan.config.Set)+len(t.plan.config.Remove) > 0 })
 	changes := map[string]kafka.ConfigChange{}
 	for _, t := range topics {
-		changes[t.name] = t.plan.config
+		change := t.plan.config
+		if p, isUnled := unled[t.name]; isUnled && t.changesMinInSync() {
+			change = kafka.ConfigChange{Set: maps.Clone(change.Set), Remove: slices.DeleteFunc(slices.Clone(change.Remove), func(key string) bool { return key == minInSync })}
+			delete(change.Set, minInSync)
+			t.fail("NoLeader", fmt.Errorf("%s stays until partition %d has a leader: Kafka would forget which replica has all of its records. Bring the brokers %v back, or delete the topic", minInSync, p.Partition, p.Replicas))
+		}
+		if len(change.Set)+len(change.Remove) > 0 {
+			changes[t.name] = change
+		}
 	}
 	if len(changes) == 0 {
 		return nil
 	}
 	return s.blame(topics, s.admin.AlterTopicConfigs(ctx, changes))
+}
+
+func (t *topic) changesMinInSync() bool {
+	return t.plan.config.Set[minInSync] != "" || slices.Contains(t.plan.config.Remove, minInSync)
+}
+
+// findUnled finds a partition that waits for an eligible replica in each topic that has one, if that matters to these topics.
+func (s *scope) findUnled(ctx context.Context, topics []*topic) (map[string]kafka.Partition, error) {
+	if !slices.ContainsFunc(topics, (*topic).changesMinInSync) {
+		return nil, nil
+	}
+	cluster, err := s.admin.Describe(ctx)
+	unled := map[string]kafka.Partition{}
+	for _, p := range cluster.Partitions {
+		if p.AwaitsEligible() {
+			unled[p.Topic] = p
+		}
+	}
+	return unled, err
 }
 
 // blame notes the error of a request on the topics that it is about: on those that Kafka has refused, or on all of them.

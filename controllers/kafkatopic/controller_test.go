@@ -478,11 +478,12 @@ func TestMinInSyncWaitsForALeader(t *testing.T) {
 	w := newWorld(t)
 	topic := w.create("clicks")
 	w.pass()
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader, s.Partitions[0].Eligible = -1, []int32{101} })
-	w.edit("clicks", func(k *v1beta1.KafkaTopic) { k.Spec.Config = v1beta1.Config{minInSync: "1"} })
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader, s.Partitions[0].ISR = -1, nil })
+	w.edit("clicks", func(k *v1beta1.KafkaTopic) { k.Spec.Config = v1beta1.Config{minInSync: "1", "retention.ms": "5"} })
 	w.pass()
-	if w.expect(topic, "NoLeader", "brokers [101]"); w.actual("clicks").Config[minInSync] != "" {
-		t.Error("it is changed")
+	w.expect(topic, "NoLeader", "partition 0")
+	if config := w.actual("clicks").Config; config[minInSync] != "" || config["retention.ms"] != "5" {
+		t.Errorf("the topic has %v", config)
 	}
 	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader = 101 })
 	w.pass()

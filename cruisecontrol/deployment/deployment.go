@@ -131,6 +131,8 @@ type Activity struct {
 	Operation string
 	// Executes tells whether Cruise Control reports that it moves data, whoever asked for it; false if it does not answer.
 	Executes bool
+	// IsSilent: it has not answered for minutes. It may lack the present password, and then no operation can end without the restart.
+	IsSilent bool
 	// Reassignments is how many partitions Kafka moves, if KafkaAnswers.
 	KafkaAnswers  bool
 	Reassignments int
@@ -158,7 +160,7 @@ func MayRoll(a Activity) (Wait, bool) {
 	switch {
 	case !a.Runs:
 		return Wait{}, true
-	case a.Operation != "":
+	case a.Operation != "" && !a.IsSilent:
 		return Wait{"OperationInProgress", fmt.Sprintf("Cruise Control is working on operation %s", a.Operation)}, false
 	case a.Executes:
 		return Wait{"Executing", "Cruise Control is moving data"}, false

@@ -93,8 +93,11 @@ func TestCruiseControlDoesNotAnswer(t *testing.T) {
 func TestCruiseControlStopsWithItsCluster(t *testing.T) {
 	w := newWorld(t)
 	w.started()
+	w.edit(dropBroker(102))
+	w.live()
+	w.setPhase(w.operations()[0], v1beta1.OperationExecuting) // so that another change waits
 	for _, isStopped := range []bool{true, false} {
-		w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = isStopped })
+		w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped, spec.CruiseControl.Image = isStopped, "another:1" })
 		w.live()
 		if replicas := *testenv.Get(w.World, name, &appsv1.Deployment{}).Spec.Replicas; (replicas == 0) != isStopped {
 			t.Errorf("Cruise Control has %d replicas, and spec.stopped is %v", replicas, isStopped)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	appsv1 "k8s.io/api/apps/v1"
@@ -118,7 +119,7 @@ func (s *scope) rollOut(ctx context.Context) error {
 		return nil
 	case running == nil && s.missing.reason != "":
 		return nil // it would not start without its topics
-	case s.rollout.Reason != "":
+	case s.rollout.Reason != "" && !s.kc.Spec.Stopped:
 		isFree, err := s.mayRoll(ctx)
 		if err != nil || !isFree {
 			return err
@@ -136,6 +137,9 @@ func (s *scope) rollOut(ctx context.Context) error {
 	return nil
 }
 
+// silentFor is how long a Cruise Control that does not answer counts as working on its operation.
+const silentFor = 10 * time.Minute
+
 // mayRoll reads operations from the API server, because one may be starting just now.
 func (s *scope) mayRoll(ctx context.Context) (bool, error) {
 	current, err := reconcile.OperationsOf(ctx, s.Reader, nameOf(s.kc))
@@ -145,6 +149,7 @@ func (s *scope) mayRoll(ctx context.Context) (bool, error) {
 	activity := deployment.Activity{
 		Runs: s.instance != "", Operation: workedFor(current), Executes: isExecuting(s.answer.Executor), KafkaAnswers: s.kafka != nil,
 	}
+	activity.IsSilent = !s.memory.silentSince.IsZero() && s.now.Sub(s.memory.silentSince) > silentFor
 	if s.kafka != nil {
 		activity.Reassignments = len(s.kafka.Reassignments)
 	}

@@ -151,8 +151,8 @@ func leavingVolumes(kc *v1beta1.KafkaCluster) []string {
 	var leaving []string
 	for i := range kc.Status.Nodes {
 		node := &kc.Status.Nodes[i]
-		if isLeaving(node) || node.Phase == v1beta1.NodeFailed || node.Phase == v1beta1.NodePending {
-			continue // one that is down gets no data, and may never come back
+		if node.Phase != v1beta1.NodeRunning && node.Phase != v1beta1.NodeRestarting {
+			continue // one that leaves or is down gets no data, and may never come back
 		}
 		for _, volume := range node.Volumes {
 			if volume.Phase == v1beta1.VolumeDraining || volume.Phase == v1beta1.VolumeRemoving {

@@ -189,9 +189,13 @@ func (p *planner) isFirstSpec() bool {
 
 // emptiedByHand is a person's operation that emptied a broker or a volume that stays.
 func (p *planner) emptiedByHand(kind v1beta1.OperationType, t target) *operation {
-	for _, op := range p.operations {
-		if !op.ours && op.Status.Phase == v1beta1.OperationSucceeded && op.does(kind, t) {
+	for _, op := range slices.Backward(p.operations) {
+		switch {
+		case op.Status.Phase != v1beta1.OperationSucceeded:
+		case !op.ours && op.does(kind, t):
 			return op
+		case op.Spec.Type == v1beta1.AddBrokers && op.places[t.place()]:
+			return nil // it has been filled since
 		}
 	}
 	return nil
@@ -279,6 +283,9 @@ func (p *planner) isGivenUp(id int32) bool {
 	since, away := p.Away[id]
 	return away && p.Now.Sub(since) >= outage.Limit(p.Cluster, outage.DefaultForBroker)
 }
+
+// isDead is isGivenUp for a broker that does not even run for a moment.
+func (p *planner) isDead(id int32) bool { return p.isGivenUp(id) && !p.Kafka.Serves(id) }
 
 // present is a broker in its present life.
 func (p *planner) present(id int32) target {

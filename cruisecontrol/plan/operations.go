@@ -247,7 +247,7 @@ func (p *planner) whyStalled(op *operation) string {
 	if !op.isLive() || op.Spec.Type != v1beta1.AddBrokers && op.Spec.Type != v1beta1.RemoveDisks || p.Kafka == nil {
 		return ""
 	}
-	dead := slices.DeleteFunc(slices.Clone(op.targets), func(t target) bool { return !p.isGivenUp(t.broker) || p.Kafka.Serves(t.broker) })
+	dead := slices.DeleteFunc(slices.Clone(op.targets), func(t target) bool { return !p.isDead(t.broker) })
 	if len(dead) == 0 || len(dead) == len(op.targets) {
 		return ""
 	}

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/testenv/stories"
 )
@@ -470,7 +471,12 @@ func TestBrokerIsGivenUp(t *testing.T) {
 	if created = create(nil); len(created) > 0 {
 		t.Errorf("a person has emptied it, and it gets data: %v", created[0].Why)
 	}
-	s.operations = s.operations[:1]
+	back := mine.DeepCopy()
+	back.Name, back.Spec.Type = "mine-back", v1beta1.AddBrokers
+	for _, op := range []*v1beta1.CruiseControlOperation{mine, back} {
+		op.CreationTimestamp.Time = op.CreationTimestamp.Add(-time.Hour)
+	}
+	s.operations = append(s.operations, back)
 	if created = create(nil); len(created) != 1 || created[0].Operation.Spec.Type != v1beta1.AddBrokers {
 		t.Errorf("it stays empty: %v", created)
 	}
@@ -709,5 +715,19 @@ func TestVolumeThatAPersonHasEmptiedStaysEmpty(t *testing.T) {
 	mine.Status.Phase = v1beta1.OperationSucceeded
 	if plan := Of(s.askedFacts()); len(plan.Create) > 0 || plan.Waits[0].Code != CodeEmptiedByHand {
 		t.Errorf("got %+v", plan)
+	}
+}
+
+func TestVolumeThatIsNotMountedIsNoRoom(t *testing.T) {
+	s := running(100, 101, 102)
+	s.setVolumeSize("10Gi")
+	f := s.askedFacts()
+	f.LogDirs = map[int32][]kafka.LogDir{100: {{Path: cluster.LogDir("a")}}, 101: {{Path: cluster.LogDir("a")}}, 102: {{Path: cluster.LogDir("a")}}}
+	before := newPlanner(f).capacity()
+	s.setVolumes("a", "b")
+	s.setVolumeSize("10Gi")
+	f.Cluster = s.cluster
+	if after := newPlanner(f).capacity(); after != before || before == 0 {
+		t.Errorf("there was room for %.0f bytes, and is for %.0f", before, after)
 	}
 }

@@ -57,13 +57,16 @@ func (p *planner) bytes() float64 {
 	return float64(sum)
 }
 
-// capacity is the size of all volumes of the brokers in the spec, once they have grown.
+// capacity is the size of all volumes of the brokers in the spec, once they have grown. A broker that has answered without one of them
+// gets it by a restart, which can be days away.
 func (p *planner) capacity() float64 {
 	var sum int64
 	for _, node := range cluster.Nodes(p.Cluster) {
 		if _, stays := p.volumes[node.ID]; stays {
 			for _, volume := range node.Volumes {
-				sum += volume.Size.Value()
+				if dirs, hasAnswered := p.dirs[node.ID]; !hasAnswered || dirs[cluster.LogDir(volume.Name)] != nil {
+					sum += volume.Size.Value()
+				}
 			}
 		}
 	}

@@ -143,7 +143,8 @@ func (p *planner) isNearlyEmptyVolume(t target) bool {
 // holdForVolumes waits until no volume is being emptied, because data would be moved back to it, and until all brokers have
 // started with their new volumes.
 func (p *planner) holdForVolumes() (code, message string) {
-	if leaving := p.volumesIn(v1beta1.VolumeDraining); len(leaving) > 0 {
+	isDead := func(t target) bool { return p.isDead(t.broker) }
+	if leaving := slices.DeleteFunc(p.volumesIn(v1beta1.VolumeDraining), isDead); len(leaving) > 0 {
 		return CodeVolumesDraining, "Koperator first empties " + named(leaving)
 	}
 	return p.holdForArrivals()

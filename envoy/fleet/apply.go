@@ -94,7 +94,7 @@ func (s *scope) applyObjects(ctx context.Context) error {
 		for _, listener := range s.listeners {
 			refused, err := s.applyService(ctx, fleet, listener)
 			if err != nil {
-				s.keepAddresses(listener, fmt.Sprintf("listener %s: Service %s cannot be changed", listener.Name, fleet.ServiceName(listener.Name)))
+				s.makeDoWithService(fleet.Fleet, listener)
 			}
 			failures = append(failures, err, refused)
 		}

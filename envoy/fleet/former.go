@@ -57,6 +57,28 @@ func (s *scope) keepAddresses(listener v1beta1.Listener, why string) {
 	s.addresses[listener.Name] = plan
 }
 
+// withholdAddresses lets new brokers wait whom clients would not reach: data would move to them. The first brokers of a listener do not
+// wait, because it has no clients yet.
+func (s *scope) withholdAddresses(listener v1beta1.Listener, isReached func(id int32) bool) {
+	told := s.told(listener).Brokers
+	maps.DeleteFunc(s.addresses[listener.Name].Brokers, func(id int32, _ cluster.Address) bool {
+		isNew := !slices.ContainsFunc(told, func(broker v1beta1.ExternalBrokerStatus) bool { return broker.ID == id })
+		return len(told) > 0 && isNew && !isReached(id)
+	})
+}
+
+// makeDoWithService is for a Service that cannot be changed.
+func (s *scope) makeDoWithService(fleet ir.Fleet, listener v1beta1.Listener) {
+	name := fleet.ServiceName(listener.Name)
+	s.keepAddresses(listener, fmt.Sprintf("listener %s: Service %s cannot be changed", listener.Name, name))
+	service := live[*corev1.Service](s, name)
+	s.withholdAddresses(listener, func(id int32) bool {
+		port := s.addresses[listener.Name].Brokers[id].Port
+		hasPort := func(p corev1.ServicePort) bool { return p.Port == port || p.NodePort == port }
+		return s.groups[id] != fleet.Group || service != nil && slices.ContainsFunc(service.Spec.Ports, hasPort)
+	})
+}
+
 func (s *scope) told(listener v1beta1.Listener) v1beta1.ExternalListenerStatus {
 	return addresses.Told(listenerStatus(s.kc, listener.Name), s.advertised(listener))
 }
@@ -86,12 +108,14 @@ func (s *scope) advertises(broker ir.BrokerFact, listener v1beta1.Listener) bool
 func (s *scope) formerBrokers(fleet objects.Builder, listener v1beta1.Listener) map[int32]*metav1.Time {
 	former := map[int32]*metav1.Time{}
 	service := live[*corev1.Service](s, fleet.ServiceName(listener.Name))
+	keeper, isKept := s.keepsDomain(listener)
 	for _, broker := range s.brokers {
 		if service == nil || !slices.Contains(broker.FormerProxies, fleet.Group) {
 			continue
 		}
 		isMoved := s.advertises(broker, listener) && len(s.addresses[listener.Name].Waits) == 0 && s.serves(s.groups[broker.ID], listener)
-		since, left := addresses.Unused(objects.FormerBrokersOf(service)[broker.ID], isMoved, s.now)
+		isLedHere := isKept && keeper == fleet.Group && s.isDomain(listener, broker.Advertised[cluster.ListenerName(listener)].Host)
+		since, left := addresses.Unused(objects.FormerBrokersOf(service)[broker.ID], isMoved && !isLedHere, s.now)
 		if left > 0 {
 			former[broker.ID] = since
 		}
@@ -144,24 +168,33 @@ func (s *scope) firstGroup(listener v1beta1.Listener) string {
 	return groups[0]
 }
 
-// keepsDomain is the group whose Service keeps the domain of a listener with PortPerBroker. Brokers advertise it too, and a Service has
-// only the ports of its own. So it moves to the first group alone, once that has all brokers that advertise it.
+// keepsDomain is the group whose Service keeps the domains that brokers advertise with PortPerBroker. A Service has only the ports of its
+// own brokers. So they move to the first group alone, once that has all those brokers.
 func (s *scope) keepsDomain(listener v1beta1.Listener) (group string, isKept bool) {
-	domain, first := listener.External.Domain, s.fleets[0].Group
-	if !ir.IsPortPerBroker(listener) || domain == "" || listener.External.Service.Type != v1beta1.ExternalLoadBalancer {
+	if !ir.IsPortPerBroker(listener) || listener.External.Service.Type != v1beta1.ExternalLoadBalancer {
 		return "", false
 	}
-	isElsewhere := func(broker ir.BrokerFact) bool {
-		return broker.Advertised[cluster.ListenerName(listener)].Host == domain && s.groups[broker.ID] != first
+	first, isElsewhere := s.fleets[0].Group, false
+	isDomain := func(host string) bool { return s.isDomain(listener, host) }
+	for _, broker := range s.brokers {
+		if isDomain(broker.Advertised[cluster.ListenerName(listener)].Host) || isDomain(s.addresses[listener.Name].Brokers[broker.ID].Host) {
+			isKept, isElsewhere = true, isElsewhere || s.groups[broker.ID] != first
+		}
 	}
-	if slices.ContainsFunc(s.brokers, isElsewhere) || !s.takesOver(first, listener) {
+	if isKept && (isElsewhere || !s.takesOver(first, listener)) {
 		for _, service := range s.services() {
-			if service.Labels[objects.LabelListener] == listener.Name && slices.Contains(hostNamesOf(service), domain) {
+			if service.Labels[objects.LabelListener] == listener.Name && slices.ContainsFunc(hostNamesOf(service), isDomain) {
 				return service.Labels[objects.LabelGroup], true
 			}
 		}
 	}
-	return first, true
+	return first, isKept
+}
+
+// isDomain tells whether a host is the domain of a listener, or a former one that clients may still use.
+func (s *scope) isDomain(listener v1beta1.Listener, host string) bool {
+	isFormer := slices.ContainsFunc(s.former[listener.Name], func(access v1beta1.ExternalAccess) bool { return access.Domain == host })
+	return host != "" && (host == listener.External.Domain || isFormer)
 }
 
 // dnsNames are the host names for the Service of a fleet. A broker that moves to other proxies takes its name along when these take over.

@@ -140,6 +140,12 @@ func (s *scope) route(ctx context.Context, listener v1beta1.Listener, live liveR
 	trouble := troubleOf(facts, builder, routes, live, err)
 	s.routed = append(s.routed, routed{facts, trouble})
 	s.planAddressesBehind(facts, trouble)
+	liveOf := func(route gateway.Route) gateway.Live { return live[listener.External.Mode][builder.Name(route)] }
+	if trouble.Message != "" {
+		s.withholdAddresses(listener, func(id int32) bool {
+			return slices.ContainsFunc(routes, func(route gateway.Route) bool { return route.Broker == id && facts.Takes(route, liveOf(route)) })
+		})
+	}
 	known := knownReaches(listener, s.backendServices(), s.brokers)
 	builder.Reaches = addresses.Reaches(listener, s.addresses[listener.Name], known, s.isAdvertised(listener), s.now)
 
@@ -148,10 +154,10 @@ func (s *scope) route(ctx context.Context, listener v1beta1.Listener, live liveR
 	for _, route := range routes {
 		name := builder.Name(route)
 		wanted[name], wanted[routeKey(listener.External.Mode, name)] = true, true
-		if len(route.Parents) == 0 && live[listener.External.Mode][name].Object == nil {
+		if len(route.Parents) == 0 && liveOf(route).Object == nil {
 			route.Parents = route.Meanwhile // such as that of a new broker
 		}
-		if canApply && len(route.Parents) > 0 {
+		if canApply && len(route.Parents) > 0 && !facts.WouldDisplace(route, liveOf(route)) {
 			failures = append(failures, s.applyRoute(ctx, builder, route, live))
 		}
 	}

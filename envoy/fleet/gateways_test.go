@@ -435,8 +435,8 @@ func TestGatewayIsShared(t *testing.T) {
 	w.Clock.Step(time.Minute)
 	w.playFor("second")
 	for _, want := range []string{
-		"listener public: listener kafka of Gateway " + w.infra + "/shared leads the clients of any broker elsewhere, because the TLSRoute " + w.Namespace + "/orders-gateway-public-any is older: choose another domain",
-		"listener ports: listener tcp-9095 of Gateway " + w.infra + "/shared leads the clients of any broker elsewhere, because the TCPRoute " + w.Namespace + "/orders-gateway-ports-any is older: add a listener with other ports, then remove this one",
+		"listener public: listener kafka of Gateway " + w.infra + "/shared leads the clients of any broker elsewhere, because the TLSRoute " + w.Namespace + "/orders-gateway-public-any was there first: choose another domain",
+		"listener ports: listener tcp-9095 of Gateway " + w.infra + "/shared leads the clients of any broker elsewhere, because the TCPRoute " + w.Namespace + "/orders-gateway-ports-any was there first: add a listener with other ports, then remove this one",
 	} {
 		if got := w.condition("second", v1beta1.ConditionExternalAccessReady); got.Reason != reasonNotRouted || !strings.Contains(got.Message, want) {
 			t.Errorf("the condition is %+v, want %q", got, want)
@@ -476,4 +476,42 @@ func TestNewBrokerBehindFormerGateway(t *testing.T) {
 	if got := parents(); got != "next/kafka shared/kafka next/tcp-9203 shared/tcp-9203 " {
 		t.Errorf("the routes have the parents %q, want both Gateways", got)
 	}
+}
+
+func TestNewBrokerWaitsForItsPortOnTheGateway(t *testing.T) {
+	w := newGatewayWorld(t)
+	shared := w.gateway("shared")
+	all := shared.Spec.Listeners
+	shared.Spec.Listeners = all[:len(all)-1]
+	w.Must(w.Client.Create(w, shared))
+	w.playAll()
+	w.edit(addBroker(103))
+	w.playAll()
+	if got := w.told(byPort); strings.Contains(got, "103=orders.example.com") {
+		t.Errorf("the Gateway has no such port: %s", got)
+	}
+	w.Must(w.Client.Get(w, client.ObjectKeyFromObject(shared), shared))
+	shared.Spec.Listeners = all
+	w.Must(w.Client.Update(w, shared))
+	w.playAll()
+	if got := w.told(byPort); !strings.Contains(got, "103=orders.example.com:9203") {
+		t.Errorf("it has the port, and the addresses are %s", got)
+	}
+}
+
+// The routes of the first cluster are older, so that the Gateway would prefer them.
+func TestOlderClusterTakesNoDomainAway(t *testing.T) {
+	w := newGatewayWorld(t)
+	w.Must(w.Client.Create(w, w.gateway("shared")))
+	w.playAll()
+	second := w.Cluster(orders)
+	second.ObjectMeta, second.Status = metav1.ObjectMeta{Name: "second", Namespace: w.Namespace}, v1beta1.KafkaClusterStatus{}
+	second.Spec.Listeners = second.Spec.Listeners[:2]
+	second.Spec.Listeners[1].External.Domain = "second.example.com"
+	w.Must(w.Client.Create(w, second))
+	w.playFor("second")
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Listeners[1].External.Domain = "second.example.com" })
+	w.playAll()
+	w.requireHosts("broker-100.orders.example.com")
+	w.requireReady(metav1.ConditionFalse, reasonNotRouted, "was there first")
 }

@@ -452,3 +452,40 @@ func TestBrokerOfAnotherGroupDoesNotAdvertiseTheDomain(t *testing.T) {
 		t.Errorf("they run, and the names are %q and %q", a, c)
 	}
 }
+
+// Brokers advertise a domain until they restart. Until then it leads to a Service that has their ports.
+func TestDomainLeadsToThoseThatAdvertiseIt(t *testing.T) {
+	const domain = "kafka.example.com"
+	hosts := []v1beta1.ExternalBrokerOverride{{ID: 100, Host: "a.example.com"}, {ID: 102, Host: "a.example.com"}}
+	for name, test := range map[string]struct {
+		domain string
+		groups []v1beta1.EnvoyGroup
+	}{
+		"the domain goes, and the groups are split":  {"", []v1beta1.EnvoyGroup{{Name: "b"}, {Name: "c", Brokers: []int32{101}}}},
+		"the domain changes, and the groups are too": {"other.example.com", []v1beta1.EnvoyGroup{{Name: "b"}, {Name: "c", Brokers: []int32{101}}}},
+		"another group becomes the first":            {domain, []v1beta1.EnvoyGroup{{Name: "b"}, {Name: "a", Brokers: []int32{100, 102}}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			kc := w.orders()
+			kc.Spec.Envoy, kc.Spec.Listeners[2].External.Domain = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}}}, domain
+			w.Must(w.Client.Create(w, kc))
+			w.play(orders)
+			for _, id := range []int32{100, 101, 102} {
+				w.restartBroker(id)
+			}
+			w.play(orders)
+			w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+				spec.Envoy.Groups, spec.Listeners[2].External.Domain, spec.Listeners[2].External.Brokers = test.groups, test.domain, hosts
+			})
+			for range 3 {
+				w.play(orders)
+				w.Clock.Step(15 * time.Minute)
+			}
+			service := testenv.Get(w.World, "orders-external-ports-a", &corev1.Service{})
+			if ports := objects.PortsOf(service); !slices.Contains(hostNamesOf(service), domain) || ports[101] == 0 {
+				t.Errorf("the Service has the names %v and the ports %v", hostNamesOf(service), ports)
+			}
+		})
+	}
+}

@@ -3,6 +3,7 @@ package fleet
 import (
 	"strings"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
@@ -105,5 +106,21 @@ func TestAddressWaitsForService(t *testing.T) {
 	w.play(orders)
 	if got := w.told(sni); got != strings.ReplaceAll(want, "9094", "9508") {
 		t.Errorf("the template is right, and the addresses are %s", got)
+	}
+}
+
+func TestNewBrokerWaitsForItsPortOnTheService(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		addBroker(103)(spec)
+		spec.Listeners[2].External.ServiceTemplate = &runtime.RawExtension{Raw: []byte(`{"spec": {"ipFamilyPolicy": "Nonsense"}}`)}
+	})
+	for range 3 {
+		w.Clock.Step(time.Minute)
+		_, _ = w.tryPass(orders)
+	}
+	if got := w.told(byPort); !strings.Contains(got, "103=:0") {
+		t.Errorf("the Service has no such port: %s", got)
 	}
 }

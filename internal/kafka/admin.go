@@ -191,9 +191,9 @@ type Partition struct {
 	MinISR   int // min.insync.replicas in force: the topic's own, else the cluster's
 }
 
-// AwaitsEligible tells whether a partition has no leader until one of its eligible replicas is back. Any change of min.insync.replicas
-// makes Kafka forget them (KIP-966), and then only an unclean election helps.
-func (p Partition) AwaitsEligible() bool { return p.Leader < 0 && len(p.Eligible) > 0 }
+// AwaitsEligible tells whether a partition has no leader until one of its eligible replicas, or its last leader, is back. Any change of
+// min.insync.replicas makes Kafka forget them (KIP-966), and then only an unclean election helps.
+func (p Partition) AwaitsEligible() bool { return p.Leader < 0 && len(p.ISR) == 0 }
 
 // Quorum is the metadata quorum.
 type Quorum struct {

@@ -62,6 +62,11 @@ func (v Verified) Has(what, hash string, now time.Time) bool {
 	return ok && seen.hash == hash && left > 0 && left <= verifiedFor // more is left if the clock was put back
 }
 
+// Left is for how long what was seen still counts; zero if it does not.
+func (v Verified) Left(what string, now time.Time) time.Duration {
+	return max(v[what].until.Sub(now), 0)
+}
+
 // Set says that what is in place, in the form that hash stands for.
 func (v Verified) Set(what, hash string, now time.Time) {
 	v[what] = verified{hash: hash, until: now.Add(verifiedFor)}

@@ -242,9 +242,10 @@ func (r *run) saveData() {
 	}
 }
 
-// giveUpLostTopics deletes topics with a partition that has ended with its machine, if the status says that a removal waits for it.
+// giveUpLostTopics deletes topics with a partition that has ended with its machine, if the status says that something waits for it.
 func (r *run) giveUpLostTopics() {
-	if r.cluster() == nil || !strings.Contains(fmt.Sprint(r.cluster().Status.Conditions), "or delete the topic") {
+	isUnled := func(t *v1beta1.KafkaTopic) bool { return verdictOf(t).Reason == "NoLeader" }
+	if kc := r.cluster(); kc == nil || !strings.Contains(fmt.Sprint(kc.Status.Conditions, kc.Status.BlockedBy), "or delete the topic") && !slices.ContainsFunc(r.topics(), isUnled) {
 		return
 	}
 	if i := slices.IndexFunc(r.Kafka.Partitions, func(p *world.Partition) bool { return p.Lost && p.Leader < 0 }); i >= 0 {

@@ -720,7 +720,7 @@ func (r *run) repairs() {
 		return !slices.ContainsFunc(nodes, func(n cluster.Node) bool { return n.ID == id })
 	})
 	for _, n := range nodes {
-		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || isTold(kc, n.ID, "add the volume to the spec again") || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostAddresses(kc) {
+		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || isTold(kc, n.ID, "add the volume to the spec again") || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostAddresses(kc) || r.awaitsProxies(kc, n.ID) {
 			delete(r.missing, n.ID)
 			continue
 		}
@@ -735,7 +735,18 @@ func (r *run) repairs() {
 
 // hasLostAddresses tells whether a Service was deleted, and the spec asks for proxies that fit no machine.
 func (r *run) hasLostAddresses(kc *v1beta1.KafkaCluster) bool {
-	return r.hasLostService && kc.Spec.Envoy != nil && slices.ContainsFunc(kc.Spec.Envoy.Groups, func(g v1beta1.EnvoyGroup) bool { return len(g.NodeSelector) > 0 })
+	return r.hasLostService && selectsMachines(kc)
+}
+
+func selectsMachines(kc *v1beta1.KafkaCluster) bool {
+	return kc.Spec.Envoy != nil && slices.ContainsFunc(kc.Spec.Envoy.Groups, func(g v1beta1.EnvoyGroup) bool { return len(g.NodeSelector) > 0 })
+}
+
+// awaitsProxies tells whether a new broker has no address because of a wrong spec: its proxies fit no machine, or its Service is refused.
+func (r *run) awaitsProxies(kc *v1beta1.KafkaCluster, id int32) bool {
+	external := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionExternalAccessReady)
+	isRefused := external != nil && strings.Contains(external.Message, "Service") && slices.ContainsFunc(kc.Spec.Listeners, func(l v1beta1.Listener) bool { return l.External != nil && l.External.ServiceTemplate != nil })
+	return r.last[id].intent == "" && waitsFor(kc, id, "ExternalAddress") && (selectsMachines(kc) || isRefused)
 }
 
 // hasLostProxies tells whether the proxies went with their cluster, and the spec of the next one is refused or selects no machine.

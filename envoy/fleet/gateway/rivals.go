@@ -56,7 +56,7 @@ func (f Facts) rivalOf(r Route, live Live) Trouble {
 	if !taken || live.Object != nil && isSameListener(rival, live) {
 		return Trouble{}
 	}
-	return wrong("listener %s of Gateway %s leads the clients of %s elsewhere, because the %s %s/%s is older: %s",
+	return wrong("listener %s of Gateway %s leads the clients of %s elsewhere, because the %s %s/%s was there first: %s",
 		*r.Parents[0].SectionName, NameOf(f.Listener.External), brokerOf(r), kindOf(r), rival.GetNamespace(), rival.GetName(), remedy)
 }
 
@@ -65,4 +65,10 @@ func isSameListener(a, b metav1.Object) bool {
 		return [3]string{route.GetNamespace(), route.GetLabels()[v1beta1.LabelCluster], route.GetLabels()[objects.LabelListener]}
 	}
 	return of(a) == of(b)
+}
+
+// WouldDisplace tells whether a route that exists is to get the port or the host name of another listener. If it is the older one, it
+// would take its clients.
+func (f Facts) WouldDisplace(r Route, live Live) bool {
+	return live.Object != nil && f.rivalOf(r, live).Message != ""
 }

@@ -159,3 +159,19 @@ func (l Live) condition(r Route, kind gatewayv1.RouteConditionType) *metav1.Cond
 	}
 	return nil
 }
+
+// Takes tells whether the present Gateway, or a former one with the same domain and port, has accepted a route. It does not ask for
+// ResolvedRefs: a Gateway may want a Pod for that, and a new broker has none before it has its address.
+func (f Facts) Takes(r Route, live Live) bool {
+	present := f.Listener.External
+	return slices.ContainsFunc(append([]v1beta1.ExternalAccess{*present}, f.Former...), func(access v1beta1.ExternalAccess) bool {
+		parent := f.parent(&access, r, cmp.Or(r.Hosts...))
+		if parent == nil || access.Domain != present.Domain || portOf(&access, r) != portOf(present, r) {
+			return false
+		}
+		r.Parents = []gatewayv1.ParentReference{*parent}
+		accepted := live.condition(r, gatewayv1.RouteConditionAccepted)
+		return accepted != nil && accepted.Status == metav1.ConditionTrue &&
+			f.rivalOf(r, live).Message == "" && troubleOfGateway(f.Gateways[NameOf(&access)]).Message == ""
+	})
+}
