@@ -24,9 +24,8 @@ func (s *scope) claimVolumes(ctx context.Context) error {
 	return s.each(func(m *member) error {
 		// Over the volumes of an earlier KafkaCluster, a paused node starts as its spec says, for nothing else is known of it.
 		isKnown := m.pod != nil || m.config != nil || len(m.claims) == 0
-		// Whoever restores a stopped cluster deletes the claims of its controllers first.
-		isRestored := s.cluster.Spec.Stopped && s.established && len(m.claims) == 0
-		if m.foreign != "" || m.controller && (s.metadataLost || isRestored) || isKnown && s.whyPaused(m) != "" {
+		isRestored := s.cluster.Spec.Stopped && len(m.claims) == 0 // a backup is restored only where there is no claim
+		if m.foreign != "" || m.controller && s.metadataLost || isRestored || isKnown && s.whyPaused(m) != "" {
 			return s.retainClaims(ctx, m)
 		}
 		var failures []error

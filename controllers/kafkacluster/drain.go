@@ -37,6 +37,9 @@ func (s *scope) releasable() []int32 {
 		if m.machine() == machine {
 			n.Reason = "its machine is being emptied"
 		}
+		if s.catchesUp(m) { // its partitions could need it by the time that it is evicted
+			n.Held = rollout.Hold{Code: nodestate.ReasonCatchingUp, Message: m.state.Message}
+		}
 		if lost := m.whyDiskIsLost(); lost != "" {
 			n.Held = rollout.Hold{Code: codeClaimTerminating, Message: lost}
 		}

@@ -386,3 +386,20 @@ func TestBudgetStaysClosedAfterARelease(t *testing.T) {
 		t.Errorf("%v are let go, and %d brokers have to stay", w.released(), left)
 	}
 }
+
+// A release lasts until the next pass, and the broker can be in sync and needed before that.
+func TestBrokerIsNotReleasedWhileItCatchesUp(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 2, []int32{101, 100, 102})
+	w.moveTo("zone-b", "orders-100")
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{101, 102} })
+	w.cordon("zone-b")
+	for _, want := range []int{0, 1} {
+		if w.pass("orders"); len(w.released()) != want {
+			t.Errorf("%v are let go, want %d", w.released(), want)
+		}
+		w.Clock.Step(time.Hour)
+	}
+}

@@ -62,15 +62,19 @@ func (s *scope) giveBack(ctx context.Context) error {
 	return nil
 }
 
-// catchesUpWithin is how long a broker that is not in sync keeps operations waiting. One of them may be what helps it.
+// catchesUpWithin is how long a broker that is not in sync keeps operations and drains waiting. One of them may be what helps it.
 const catchesUpWithin = 30 * time.Minute
+
+// catchesUp tells whether a broker may be in sync again at any moment.
+func (s *scope) catchesUp(m *member) bool {
+	return m.state.Kind == nodestate.CatchingUp && s.now.Sub(pods.ReadySince(m.pod)) < catchesUpWithin
+}
 
 // anyoneAway tells whether a node is not back since this program took the grant, or is being removed. Nodes that cannot come back
 // do not count.
 func (s *scope) anyoneAway() bool {
 	return slices.ContainsFunc(s.members, func(m *member) bool {
-		catchesUp := m.state.Kind == nodestate.CatchingUp && !m.leaving() && s.now.Sub(pods.ReadySince(m.pod)) < catchesUpWithin
-		isReturning := m.state.Returns() || catchesUp
+		isReturning := m.state.Returns() || s.catchesUp(m) && !m.leaving()
 		return isReturning && (m.pod == nil || !m.pod.DeletionTimestamp.IsZero() || !m.pod.CreationTimestamp.Time.Before(s.grant.Since.Truncate(time.Second)))
 	})
 }

@@ -136,6 +136,8 @@ func (s *scope) whyHeld(m *member) rollout.Hold {
 	switch {
 	case lost != "":
 		return rollout.Hold{Code: codeClaimTerminating, Message: lost}
+	case s.isCopy():
+		return rollout.Hold{Code: codeForeign, Message: whyCopyStaysDown} // it would not get another Pod
 	case m.triesDisk:
 		return s.whyCordoned(m) // it serves with its other disks
 	case m.mustRestart != "" || m.state.Kind == nodestate.Hanging:

@@ -615,6 +615,10 @@ func TestCopyInAnotherNamespaceDoesNotStart(t *testing.T) {
 		claim.Annotations[v1beta1.AnnotationInitialControllers] = strings.ReplaceAll(claim.Annotations[v1beta1.AnnotationInitialControllers], "."+w.Namespace+".", ".production.")
 		w.Must(w.Client.Update(w, claim))
 	}
+	w.askFor("orders-100")
+	if w.pass("orders"); len(w.stopping()) > 0 {
+		t.Errorf("%v stop, and would not come back", w.stopping())
+	}
 	w.remove(w.pod("orders-0"))
 	w.pass("orders")
 	if blocked := fmt.Sprint(w.Cluster("orders").Status.BlockedBy); w.Exists("orders-0", &corev1.Pod{}) || !strings.Contains(blocked, "another namespace") {
@@ -622,15 +626,15 @@ func TestCopyInAnotherNamespaceDoesNotStart(t *testing.T) {
 	}
 }
 
-func TestStoppedControllerGetsNoBlankVolume(t *testing.T) {
+func TestStoppedClusterGetsNoBlankVolumes(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
 	w.cycles(4)
-	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-0-metadata", &corev1.PersistentVolumeClaim{})))
+	w.Must(w.Client.DeleteAllOf(w, &corev1.PersistentVolumeClaim{}, client.InNamespace(w.Namespace)))
 	w.cycles(3)
-	if w.Exists("orders-0-metadata", &corev1.PersistentVolumeClaim{}) {
+	if w.Exists("orders-0-metadata", &corev1.PersistentVolumeClaim{}) || w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
 		t.Error("a backup could not be restored")
 	}
 }

@@ -60,8 +60,7 @@ func (s *scope) replacePod(ctx context.Context, m *member, why string) error {
 	if s.takesChange(m) {
 		var changes []string
 		if _, blamed := m.notedAttempt(); blamed != "" { // the correction can be wrong too, and then no other node may get it
-			changes = strings.Split(blamed, ",")
-			changes = append(changes, slices.DeleteFunc(slices.Clone(m.changes), func(name string) bool { return slices.Contains(changes, name) })...)
+			changes = m.untriedChanges()
 		}
 		if err := s.markAttempt(ctx, m, m.noteOf(changes)); err != nil {
 			return err

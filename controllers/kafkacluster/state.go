@@ -58,7 +58,7 @@ func (s *scope) whyIdle(m *member) nodestate.Idle {
 	case m.foreign != "":
 		return nodestate.Idle{Reason: codeForeign, Message: "one of its volumes belongs to another Kafka cluster"}
 	case s.isCopy():
-		return nodestate.Idle{Reason: codeForeign, Message: "the volumes of the controllers are copies from another namespace, whose cluster these nodes would join: restore them into that namespace"}
+		return nodestate.Idle{Reason: codeForeign, Message: whyCopyStaysDown}
 	case paused != "" && m.config == nil && len(m.claims) == 0:
 		return nodestate.Idle{Reason: nodestate.ReasonPaused, Message: "the node is new, and " + paused}
 	case lost != "":
@@ -66,6 +66,9 @@ func (s *scope) whyIdle(m *member) nodestate.Idle {
 	}
 	return nodestate.Idle{}
 }
+
+const whyCopyStaysDown = "the volumes of the controllers are copies from another namespace, whose cluster these nodes would join: restore them into that namespace. " +
+	"If that cluster is gone, correct the namespace in the annotation " + v1beta1.AnnotationInitialControllers + " of their claims"
 
 // isCopy tells whether the first controllers of the cluster had their host names in another namespace.
 func (s *scope) isCopy() bool {

@@ -124,8 +124,10 @@ func (r *run) isUsed(t *v1beta1.KafkaTopic) bool {
 func (r *run) whyOverdue(t *v1beta1.KafkaTopic) (string, time.Duration) {
 	name := nameInKafka(t)
 	_, _, exists := r.Kafka.Topic(name)
-	hasNoLeader := slices.ContainsFunc(r.Kafka.PartitionsOf(name), func(p *world.Partition) bool { return p.Leader < 0 })
+	hasNoLeader := r.lacksLeader(name)
 	switch {
+	case r.homeDeletedAt(t) != nil && hasNoLeader && r.mayBeLowered(t):
+		return "holds up its namespace or its CRD", 30*time.Second + 2*promptly // min.insync.replicas waits for a leader
 	case r.homeDeletedAt(t) != nil:
 		return "holds up its namespace or its CRD", promptly
 	case r.mayBeLowered(t):
@@ -140,6 +142,10 @@ func (r *run) whyOverdue(t *v1beta1.KafkaTopic) (string, time.Duration) {
 	return "", 0
 }
 
+func (r *run) lacksLeader(topic string) bool {
+	return slices.ContainsFunc(r.Kafka.PartitionsOf(topic), func(p *world.Partition) bool { return p.Leader < 0 })
+}
+
 // goes: a KafkaTopic that asks for it takes its topic along, unless there is a doubt.
 func (r *run) goes(t *v1beta1.KafkaTopic) {
 	name, w := nameInKafka(t), r.wishes[t.UID]
@@ -148,8 +154,8 @@ func (r *run) goes(t *v1beta1.KafkaTopic) {
 		w.mayLeaveLow, w.leftInHaste = true, true // as documented: it does not wait for a cluster that is gone
 		return
 	}
-	if r.homeDeletedAt(t) != nil && r.Programs[0].CalmFor() < time.Second {
-		w.mayLeaveLow = true // nor for a Kafka that is away
+	if r.homeDeletedAt(t) != nil && (r.Programs[0].CalmFor() < time.Second || r.lacksLeader(name)) {
+		w.mayLeaveLow = true // nor for a Kafka or a leader that is away
 	}
 	isAlone := !slices.ContainsFunc(r.wishesFor(name), func(other *wish) bool { return other != w && r.isRecent(other.entitledAt) })
 	isKnown := t.DeletionTimestamp != nil || isManaging(t)

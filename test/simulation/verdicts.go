@@ -197,7 +197,7 @@ func (r *run) whyUntrue(kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic, reason 
 	case reasonChanging:
 		return cmp.Or(isPossible, r.partitionsDiffer(t), r.configIsWrong(t), unless(r.factorDiffers(t) != "" && t.Status.DesiredReplicationFactor > 0, "it asks for nothing new"))
 	case "NoLeader":
-		return unless(slices.ContainsFunc(r.Kafka.PartitionsOf(name), func(p *world.Partition) bool { return p.Leader < 0 }), "it has its leaders")
+		return unless(r.lacksLeader(name), "it has its leaders")
 	case "TooFewBrokers":
 		return unless(!hasBrokers && t.Status.DesiredReplicationFactor == 0, "there are enough, or it asks for replicas")
 	case "InvalidConfig":
