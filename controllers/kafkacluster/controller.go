@@ -158,6 +158,7 @@ var (
 		{Name: "changing replication factors", Run: (*scope).changeReplication},
 		{Name: "rebuilding nodes", Run: (*scope).rebuildNodes},
 		{Name: "restarting nodes", Run: (*scope).restartNodes},
+		{Name: "noting metadata.version", Run: (*scope).noteMetadataVersion},
 		{Name: "upgrading metadata.version", Run: (*scope).upgradeMetadata},
 		{Name: "reloading certificates", Run: (*scope).reloadCertificates},
 		{Name: "returning the grant", Run: (*scope).giveBack},

@@ -172,6 +172,10 @@ func (s *scope) readClaims() {
 			if claim.Annotations[v1beta1.AnnotationQuorumEstablished] == "true" {
 				s.established = true
 			}
+			if text := claim.Annotations[v1beta1.AnnotationMetadataVersion]; text != "" {
+				level, _ := strconv.ParseInt(text, 10, 16)
+				s.notedLevel = max(s.notedLevel, int16(level))
+			}
 		}
 	}
 	s.readAuthorizer()

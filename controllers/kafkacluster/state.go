@@ -59,6 +59,8 @@ func (s *scope) whyIdle(m *member) nodestate.Idle {
 		return nodestate.Idle{Reason: codeForeign, Message: "one of its volumes belongs to another Kafka cluster"}
 	case s.isCopy():
 		return nodestate.Idle{Reason: codeForeign, Message: whyCopyStaysDown}
+	case m.config == nil && s.whyUnreadable() != "":
+		return nodestate.Idle{Reason: codeVersion, Message: s.whyUnreadable()}
 	case paused != "" && m.config == nil && len(m.claims) == 0:
 		return nodestate.Idle{Reason: nodestate.ReasonPaused, Message: "the node is new, and " + paused}
 	case lost != "":

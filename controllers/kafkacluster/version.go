@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +14,14 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/kafka"
 )
+
+// noteMetadataVersion writes the level on the claims, which know it also while Kafka does not run.
+func (s *scope) noteMetadataVersion(ctx context.Context) error {
+	if s.kafkaCluster == nil || s.kafkaCluster.MetadataVersion == 0 {
+		return nil
+	}
+	return s.noteOnControllers(ctx, v1beta1.AnnotationMetadataVersion, strconv.Itoa(int(s.kafkaCluster.MetadataVersion)))
+}
 
 // upgradeMetadata raises metadata.version once all nodes run with the version of the spec. That cannot be undone, so the spec can hold it
 // back.
@@ -76,7 +85,7 @@ func (s *scope) allRunSpecVersion() bool {
 
 // whyUnreadable says why the version of the spec could not read what the metadata log has by now. Kafka would not start with it.
 func (s *scope) whyUnreadable() string {
-	level, present := kafka.MetadataVersionOf(releaseOf(s.cluster.Spec.Version)), s.shared.metadataVersion()
+	level, present := kafka.MetadataVersionOf(releaseOf(s.cluster.Spec.Version)), max(s.shared.metadataVersion(), s.notedLevel)
 	if level == 0 || level >= present {
 		return ""
 	}

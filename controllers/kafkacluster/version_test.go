@@ -3,6 +3,7 @@ package kafkacluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -110,7 +111,7 @@ func TestUpgradeIsTakenBackDuringAPass(t *testing.T) {
 type remembersController struct{ kafka.Admin }
 
 func (remembersController) UpgradeMetadataVersion(context.Context, int16) error {
-	return errors.New("Invalid update version 30 for feature metadata.version. Controller 7 only supports versions 7-29") //nolint:staticcheck // Kafka's words
+	return errors.New("Invalid update version 30 for feature metadata.version. Controller 7 only supports versions 7-29")
 }
 
 func TestFormerControllerHoldsMetadataVersion(t *testing.T) {
@@ -122,5 +123,23 @@ func TestFormerControllerHoldsMetadataVersion(t *testing.T) {
 	w.pass("orders")
 	if b := w.blockedBy("upgrade of metadata.version"); !strings.Contains(b.Message, "add a controller with the id 7") {
 		t.Errorf("got %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
+// Only the volumes are left of the cluster that has raised metadata.version.
+func TestOlderManifestStartsNoNode(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.3") })
+	w.pass("orders")
+	again := w.orders()
+	again.Spec.Version = "4.2.1"
+	w.Must(w.Client.Delete(w, w.Cluster("orders")))
+	w.cycles(4)
+	w.create(again)
+	w.cycles(3)
+	if blocked := fmt.Sprint(w.Cluster("orders").Status.BlockedBy); len(w.pods()) > 0 || !strings.Contains(blocked, "4.2.1 cannot read") {
+		t.Errorf("there are the Pods %v, and it is blocked by %s", w.pods(), blocked)
 	}
 }

@@ -157,8 +157,12 @@ func (s *scope) route(ctx context.Context, listener v1beta1.Listener, live liveR
 		if len(route.Parents) == 0 && liveOf(route).Object == nil {
 			route.Parents = route.Meanwhile // such as that of a new broker
 		}
-		if canApply && len(route.Parents) > 0 && !facts.WouldDisplace(route, liveOf(route)) {
+		switch {
+		case !canApply:
+		case len(route.Parents) > 0 && !facts.WouldDisplace(route, liveOf(route)):
 			failures = append(failures, s.applyRoute(ctx, builder, route, live))
+		case s.backends[name] == nil && liveOf(route).Object != nil: // clients still use the route as it is
+			failures = append(failures, s.apply(ctx, builder.Service(route), nil))
 		}
 	}
 	return errors.Join(failures...)

@@ -328,6 +328,10 @@ func TestGatewayIsReplaced(t *testing.T) {
 	if parents() != "shared" {
 		t.Errorf("the route has the parents %q while the next Gateway does not exist", parents())
 	}
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-gateway-public-100", &corev1.Service{})))
+	if w.playAll(); !w.Exists("orders-gateway-public-100", &corev1.Service{}) {
+		t.Error("the route leads nowhere")
+	}
 	w.Must(w.Client.Create(w, w.gateway("next")))
 	w.playAll()
 	if parents() != "next shared" {

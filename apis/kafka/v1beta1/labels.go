@@ -74,6 +74,8 @@ const (
 	AnnotationBrokerVolumes = "kafka.koperator.dev/broker-volumes"
 	// AnnotationAuthorizer on the controllers' PersistentVolumeClaims says how far Kafka's authorizer is in a cluster that ran without one.
 	AnnotationAuthorizer = "kafka.koperator.dev/authorizer"
+	// AnnotationMetadataVersion on the controllers' PersistentVolumeClaims is the level of metadata.version that Kafka has last told.
+	AnnotationMetadataVersion = "kafka.koperator.dev/metadata-version"
 	// AnnotationDeletedUsers on the controllers' PersistentVolumeClaims are the names in Kafka of KafkaUsers that were deleted while nobody
 	// could end their access.
 	AnnotationDeletedUsers = "kafka.koperator.dev/deleted-users"
