@@ -272,7 +272,7 @@ func (s *scope) whyNotRebuilt(m *member, leastReplicas int) string {
 	for i := range s.kafkaCluster.Partitions {
 		p := &s.kafkaCluster.Partitions[i]
 		isElsewhere := slices.ContainsFunc(p.ISR, func(id int32) bool { return id != m.id && s.serves(id) })
-		if len(p.Replicas) >= leastReplicas && slices.Contains(p.Replicas, m.id) && !isElsewhere {
+		if !isElsewhere && slices.Contains(p.Replicas, m.id) && len(s.copiesOf(p)) >= leastReplicas {
 			return fmt.Sprintf("%s-%d has no other replica in sync%s", p.Topic, p.Partition, s.describeOthers(p, m))
 		}
 	}
@@ -287,12 +287,17 @@ func (s *scope) describeOthers(p *kafka.Partition, m *member) string {
 			return fmt.Sprintf(" (broker %d has one, and does not serve: bring it back first)", id)
 		}
 	}
-	for _, id := range p.Replicas {
+	for _, id := range s.copiesOf(p) {
 		if id != m.id && s.serves(id) && !slices.Contains(p.Offline, id) {
 			return fmt.Sprintf(" (broker %d has an older one, and can lead with it after an unclean election)", id)
 		}
 	}
 	return ""
+}
+
+// copiesOf are the replicas of a partition without those that a reassignment has only begun to fill: they may have nothing.
+func (s *scope) copiesOf(p *kafka.Partition) []int32 {
+	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return p.IsJoining(id, s.kafkaCluster.Reassignments) })
 }
 
 func (s *scope) serves(id int32) bool {

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -277,6 +278,42 @@ func TestRecreatedLeavingBrokerDoesNotStartBlank(t *testing.T) {
 	}
 	if pod := w.pod("orders-102"); isMounted(pod, "orders-102-b") || !isMounted(pod, "orders-102-a") {
 		t.Errorf("the broker has other volumes: %+v", pod.Spec.Volumes)
+	}
+}
+
+// Neither the spec nor a claim names the volume that a leaving broker has lost.
+func TestRecreatedClusterKnowsWhatALeavingBrokerHadLost(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.withSecondVolume()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { dropNode(102)(spec); spec.Nodes = nil })
+	w.Must(w.Client.Delete(w, w.claimOf(volumeB)))
+	w.remove(w.pod("orders-102"))
+	w.finishClaims()
+	w.pass("orders")
+	again := w.orders()
+	again.Spec = *w.Cluster("orders").Spec.DeepCopy()
+	w.recreateWithout(again)
+	if w.Exists("orders-102", &corev1.Pod{}) {
+		t.Errorf("the broker starts without a volume that others need: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
+// A replica that is being added may have nothing, and an unclean election would make that the truth.
+func TestJoiningReplicaIsNoOlderCopy(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100, 101})
+	w.kafka.Edit(func(s *kafkafake.State) {
+		s.Partitions[0].ISR = []int32{102}
+		s.Reassignments = []kafka.Reassignment{{TopicPartition: kafka.TopicPartition{Topic: "payments"}, Replicas: []int32{102, 100, 101}, Adding: []int32{100}}}
+	})
+	w.deleteVolume()
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "broker 101 has an older one") {
+		t.Errorf("got %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
 )
 
 // record lists the volumes of all brokers, on the claims of the controllers. A broker that has lost a claim must not lead with a blank
@@ -83,7 +84,11 @@ func (s *scope) writeRecord(ctx context.Context) error {
 // volumesInUse are those that can have data: a claim that is gone counts until the node has another one, and a volume that was found to be
 // empty does not.
 func (m *member) volumesInUse() []string {
-	return slices.DeleteFunc(m.volumes(), func(name string) bool {
+	names := m.volumes()
+	if last := m.lastPod(); last != nil { // only it knows a lost volume that has left the spec, alone or with its node
+		names = append(names, slices.DeleteFunc(desired.VolumesOf(last), func(name string) bool { return slices.Contains(names, name) })...)
+	}
+	return slices.DeleteFunc(names, func(name string) bool {
 		return m.isReleased(name) || m.claims[name] == nil && m.lastClaim(name) == ""
 	})
 }

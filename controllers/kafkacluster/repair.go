@@ -58,6 +58,9 @@ func (s *scope) repairPod(ctx context.Context, m *member) error {
 // replacePod ends a Pod in which nothing runs.
 func (s *scope) replacePod(ctx context.Context, m *member, why string) error {
 	if s.takesChange(m) {
+		if fresh, err := s.specIsAsSeen(ctx); err != nil || !fresh {
+			return err
+		}
 		var changes []string
 		if _, blamed := m.notedAttempt(); blamed != "" { // the correction can be wrong too, and then no other node may get it
 			changes = m.untriedChanges()

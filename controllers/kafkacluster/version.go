@@ -34,8 +34,7 @@ func (s *scope) upgradeMetadata(ctx context.Context) error {
 	if wanted <= s.kafkaCluster.MetadataVersion {
 		return nil
 	}
-	kc := &v1beta1.KafkaCluster{}
-	if err := s.Reader.Get(ctx, s.name(), kc); err != nil || kc.UID != s.cluster.UID || kc.Generation != s.cluster.Generation {
+	if fresh, err := s.specIsAsSeen(ctx); err != nil || !fresh {
 		return err // this cannot be undone, and somebody may just have taken the upgrade back
 	}
 	if err := s.admin.UpgradeMetadataVersion(ctx, wanted); err != nil {

@@ -138,6 +138,13 @@ func (r Reassignment) Target() []int32 {
 	return slices.DeleteFunc(slices.Clone(r.Replicas), func(id int32) bool { return slices.Contains(r.Removing, id) })
 }
 
+// IsJoining tells whether a reassignment adds a replica that has not caught up yet.
+func (p *Partition) IsJoining(id int32, reassignments []Reassignment) bool {
+	return !slices.Contains(p.ISR, id) && slices.ContainsFunc(reassignments, func(r Reassignment) bool {
+		return r.Topic == p.Topic && r.Partition == p.Partition && slices.Contains(r.Adding, id)
+	})
+}
+
 // ConfigChange is what to set and what to delete of the properties of one resource.
 type ConfigChange struct {
 	Set    map[string]string

@@ -248,7 +248,7 @@ func (r *run) deletes(actor string, obj client.Object) {
 		r.deletesService(actor, o)
 	case *corev1.Pod:
 		if last := r.last[idOf(o)]; r.cluster() != nil && actor == world.BrokerManager && (r.runs(o) || r.noteOn(o, v1beta1.AnnotationAttempt) != "") {
-			last.isReplaced = !r.cluster().Spec.Paused
+			last.isReplaced = !r.cluster().Spec.Paused || r.Now().Sub(r.specChangedAt) < time.Second+r.Programs[0].HeldUp()
 			r.last[idOf(o)] = last
 		}
 		if r.cluster() != nil && !r.wasStopped() {

@@ -93,7 +93,7 @@ const unprotectedPartition = "Unprotected"
 func (p *planner) harm(partition *kafka.Partition, s *state, full bool) string {
 	inSync := slices.Contains(partition.ISR, s.ID)
 	switch {
-	case s.State.Serves() && slices.Contains(partition.Offline, s.ID), !inSync && p.isAdding(partition, s.ID):
+	case s.State.Serves() && slices.Contains(partition.Offline, s.ID), partition.IsJoining(s.ID, p.Reassignments):
 		return ""
 	case partition.Leader < 0 && (inSync || len(partition.ISR) == 0):
 		awaitsOthers := !inSync && len(partition.Eligible) > 0 && !slices.Contains(partition.Eligible, s.ID)
@@ -115,12 +115,6 @@ func (p *planner) missingReplicasReturn(partition *kafka.Partition) bool {
 	return slices.ContainsFunc(partition.Replicas, func(id int32) bool {
 		s := p.state(id)
 		return s != nil && (s.State.Returns() || s.State.Serves() && !slices.Contains(partition.ISR, id))
-	})
-}
-
-func (p *planner) isAdding(partition *kafka.Partition, id int32) bool {
-	return slices.ContainsFunc(p.Reassignments, func(r kafka.Reassignment) bool {
-		return r.Topic == partition.Topic && r.Partition == partition.Partition && slices.Contains(r.Adding, id)
 	})
 }
 
