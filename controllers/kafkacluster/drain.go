@@ -34,11 +34,9 @@ func (s *scope) releasable() []int32 {
 	for i := range facts.Nodes {
 		n, m := &facts.Nodes[i], s.members[i]
 		n.Reason, n.Has, n.Next, n.Attempt, n.Untried, n.Unreached, n.Held = "", "same", "same", "", false, "", rollout.Hold{}
-		if m.machine() == machine {
+		// Who catches up could be needed by the time that it is evicted. The other brokers wait for it.
+		if m.machine() == machine && !s.catchesUp(m) {
 			n.Reason = "its machine is being emptied"
-		}
-		if s.catchesUp(m) { // its partitions could need it by the time that it is evicted
-			n.Held = rollout.Hold{Code: nodestate.ReasonCatchingUp, Message: m.state.Message}
 		}
 		if lost := m.whyDiskIsLost(); lost != "" {
 			n.Held = rollout.Hold{Code: codeClaimTerminating, Message: lost}

@@ -387,6 +387,20 @@ func TestBudgetStaysClosedAfterARelease(t *testing.T) {
 	}
 }
 
+func TestNeighbourIsNotReleasedWhileABrokerCatchesUp(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{101, 100})
+	w.moveTo("zone-b", "orders-100")
+	w.moveTo("zone-b", "orders-102")
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{101} })
+	w.cordon("zone-b")
+	if w.pass("orders"); len(w.released()) > 0 {
+		t.Errorf("%v are let go", w.released())
+	}
+}
+
 // A release lasts until the next pass, and the broker can be in sync and needed before that.
 func TestBrokerIsNotReleasedWhileItCatchesUp(t *testing.T) {
 	t.Parallel()

@@ -79,23 +79,26 @@ func (s *scope) rebuildNode(ctx context.Context, m *member) error {
 	// The Pod may have waited for much longer, while its machine was only cordoned.
 	goneFor := s.lasts(s.memory.machineGoneSince, m.id, len(lost) > 0)
 	switch {
+	case m.leaving() && len(m.claims) == 0:
+		s.reportOlderCopy(m, "its claims are gone")
+		return nil
 	case len(lost) == 0:
 		return nil
 	case m.leaving():
-		s.reportOlderCopy(m)
+		s.reportOlderCopy(m, "the machine with its volumes is gone")
 		return nil
 	}
 	return s.rebuild(ctx, m, lost, s.now.Add(rebuildAfter-goneFor))
 }
 
-// reportOlderCopy says what can be saved of a partition that waits for a node which leaves, and whose machine is gone.
-func (s *scope) reportOlderCopy(m *member) {
+// reportOlderCopy says what can be saved of a partition that waits for a node which leaves, and whose data is gone.
+func (s *scope) reportOlderCopy(m *member, loss string) {
 	if s.kafkaCluster == nil {
 		return
 	}
 	for i := range s.kafkaCluster.Partitions {
 		if p := &s.kafkaCluster.Partitions[i]; p.Leader < 0 && slices.Contains(p.Replicas, m.id) && s.describeOthers(p, m) != "" {
-			s.wait(m, actionRemove, codeRebuild, "the machine with its volumes is gone, and %s-%d has no leader%s", p.Topic, p.Partition, s.describeOthers(p, m))
+			s.wait(m, actionRemove, codeRebuild, "%s, and %s-%d has no leader%s", loss, p.Topic, p.Partition, s.describeOthers(p, m))
 			return
 		}
 	}
@@ -272,7 +275,7 @@ func (s *scope) whyNotRebuilt(m *member, leastReplicas int) string {
 	for i := range s.kafkaCluster.Partitions {
 		p := &s.kafkaCluster.Partitions[i]
 		isElsewhere := slices.ContainsFunc(p.ISR, func(id int32) bool { return id != m.id && s.serves(id) })
-		if !isElsewhere && slices.Contains(p.Replicas, m.id) && len(s.copiesOf(p)) >= leastReplicas {
+		if len(p.Replicas) >= leastReplicas && slices.Contains(p.Replicas, m.id) && !isElsewhere {
 			return fmt.Sprintf("%s-%d has no other replica in sync%s", p.Topic, p.Partition, s.describeOthers(p, m))
 		}
 	}
@@ -287,17 +290,13 @@ func (s *scope) describeOthers(p *kafka.Partition, m *member) string {
 			return fmt.Sprintf(" (broker %d has one, and does not serve: bring it back first)", id)
 		}
 	}
-	for _, id := range s.copiesOf(p) {
-		if id != m.id && s.serves(id) && !slices.Contains(p.Offline, id) {
+	for _, id := range p.Replicas {
+		mayBeEmpty := p.IsJoining(id, s.kafkaCluster.Reassignments)
+		if id != m.id && !mayBeEmpty && s.serves(id) && !slices.Contains(p.Offline, id) {
 			return fmt.Sprintf(" (broker %d has an older one, and can lead with it after an unclean election)", id)
 		}
 	}
 	return ""
-}
-
-// copiesOf are the replicas of a partition without those that a reassignment has only begun to fill: they may have nothing.
-func (s *scope) copiesOf(p *kafka.Partition) []int32 {
-	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return p.IsJoining(id, s.kafkaCluster.Reassignments) })
 }
 
 func (s *scope) serves(id int32) bool {

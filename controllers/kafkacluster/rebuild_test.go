@@ -301,19 +301,33 @@ func TestRecreatedClusterKnowsWhatALeavingBrokerHadLost(t *testing.T) {
 	}
 }
 
-// A replica that is being added may have nothing, and an unclean election would make that the truth.
+// A replica that is being added may have nothing, or nearly everything: it is neither offered for an election nor given up unasked.
 func TestJoiningReplicaIsNoOlderCopy(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100, 101})
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
 	w.kafka.Edit(func(s *kafkafake.State) {
 		s.Partitions[0].ISR = []int32{102}
-		s.Reassignments = []kafka.Reassignment{{TopicPartition: kafka.TopicPartition{Topic: "payments"}, Replicas: []int32{102, 100, 101}, Adding: []int32{100}}}
+		s.Reassignments = []kafka.Reassignment{{TopicPartition: kafka.TopicPartition{Topic: "payments"}, Replicas: []int32{102, 100}, Adding: []int32{100}}}
 	})
 	w.deleteVolume()
-	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "broker 101 has an older one") {
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync. Restore the claim") {
 		t.Errorf("got %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
+func TestLeavingBrokerWithoutClaimsNamesAnOlderCopy(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.deleteVolume()
+	w.edit("orders", dropNode(102))
+	w.pass("orders")
+	if got := fmt.Sprint(w.Cluster("orders").Status.BlockedBy); !strings.Contains(got, "its claims are gone, and payments-0 has no leader (broker 100 has an older one") {
+		t.Errorf("got %s", got)
 	}
 }
 

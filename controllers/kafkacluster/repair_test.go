@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -323,6 +324,33 @@ func TestPodThatHasStartedMeanwhileIsNotReplaced(t *testing.T) {
 	_, _ = w.r.Repair(w, reconcile.Request{NamespacedName: w.Key("orders")})
 	if got := w.stopping(); !tried || len(got) > 0 {
 		t.Errorf("a deletion was tried: %t; %v stop", tried, got)
+	}
+}
+
+func TestCorrectionRestartsANodeThatHangsInItsStart(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", configOf(100, "queued.max.requests", "1"))
+	w.pass("orders")
+	w.remove(w.pod("orders-100"))
+	w.pass("orders")
+	pod := w.pod("orders-100")
+	w.playPod(pod)
+	pod = w.pod("orders-100")
+	w.ChangeStatus(pod, func() {
+		w.run(pod)
+		pod.Status.ContainerStatuses[0].Ready = false
+		pod.Status.Conditions = slices.DeleteFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady })
+	})
+	w.kafka.Stop(100)
+	w.pass("orders")
+	w.edit("orders", configOf(100, "queued.max.requests", "400"))
+	for range maxElections + 1 {
+		w.pass("orders")
+	}
+	if got := w.stopping(); !slices.Equal(got, []string{"orders-100"}) {
+		t.Errorf("%v stop: %+v", got, w.Cluster("orders").Status.BlockedBy)
 	}
 }
 

@@ -50,6 +50,7 @@ func (a admin) ask(ctx context.Context, what string, request func() error) error
 		return err
 	}
 	if !a.dead {
+		a.trouble(patience)
 		engine.Sleep(ctx, patience)
 	}
 	return fmt.Errorf("%w: %w", kafka.ErrUnreachable, err)
