@@ -12,8 +12,10 @@ import (
 	"koperator.dev/koperator/controllers/internal/authority"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/controllers/internal/quorum"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/schedule"
 )
 
@@ -140,10 +142,37 @@ func (s *scope) whyHeld(m *member) rollout.Hold {
 		return rollout.Hold{Code: codeForeign, Message: whyCopyStaysDown} // it would not get another Pod
 	case m.triesDisk:
 		return s.whyCordoned(m) // it serves with its other disks
-	case m.mustRestart != "" || m.state.Kind == nodestate.Hanging:
+	case m.state.Kind == nodestate.Hanging:
+		return rollout.Hold{}
+	case m.mustRestart != "":
+		return s.whyBrokersFirst(m)
+	}
+	return cmp.Or(s.whyUnchanged(m), s.whyBrokersFirst(m))
+}
+
+// whyBrokersFirst holds the last controller that a broker knows: without it, the broker would not find the next leader (KAFKA-19354). Such a
+// broker is restarted soon. Only a healthy controller waits, because the broker may wait for one that is not.
+func (s *scope) whyBrokersFirst(m *member) rollout.Hold {
+	if !m.controller || s.quorum == nil || len(s.quorum.Voters) < 3 { // a smaller quorum has no leader without it
 		return rollout.Hold{}
 	}
-	return s.whyUnchanged(m)
+	isCaughtUp := slices.ContainsFunc(s.quorum.Voters, func(v kafka.QuorumReplica) bool { return v.ID == m.id && quorum.IsVoterCaughtUp(s.quorum, v) })
+	if !isCaughtUp || !m.state.Serves() || s.expires(m) || s.isCutOff(m) || s.failedDisks[m.id] != nil {
+		return rollout.Hold{}
+	}
+	isOther := func(id int32) bool {
+		other := s.member(id)
+		return other != nil && other != m && other.controller && other.state.Serves()
+	}
+	for _, b := range s.members {
+		if b.controller || b.mustRestart == "" || b.pod == nil || !b.state.Serves() {
+			continue
+		}
+		if known := b.knownControllers(); slices.Contains(known, m.id) && !slices.ContainsFunc(known, isOther) {
+			return rollout.Hold{Code: rollout.WaitQueued, Message: b.title() + " knows no other controller, and is restarted first"}
+		}
+	}
+	return rollout.Hold{}
 }
 
 // whyCordoned says why a node would not come back from a restart.
