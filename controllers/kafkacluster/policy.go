@@ -15,7 +15,6 @@ import (
 	"koperator.dev/koperator/controllers/internal/quorum"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/internal/cluster"
-	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/schedule"
 )
 
@@ -156,8 +155,7 @@ func (s *scope) whyBrokersFirst(m *member) rollout.Hold {
 	if !m.controller || s.quorum == nil || len(s.quorum.Voters) < 3 { // a smaller quorum has no leader without it
 		return rollout.Hold{}
 	}
-	isCaughtUp := slices.ContainsFunc(s.quorum.Voters, func(v kafka.QuorumReplica) bool { return v.ID == m.id && quorum.IsVoterCaughtUp(s.quorum, v) })
-	if !isCaughtUp || !m.state.Serves() || s.expires(m) || s.isCutOff(m) || s.failedDisks[m.id] != nil {
+	if !quorum.HasCaughtUp(s.quorum, m.id) || !m.state.Serves() || s.expires(m) || s.isCutOff(m) || s.failedDisks[m.id] != nil {
 		return rollout.Hold{}
 	}
 	isOther := func(id int32) bool {

@@ -256,28 +256,37 @@ func TestRecreatedBrokerDoesNotStartBlank(t *testing.T) {
 	}
 }
 
-// A broker that leaves with the new manifest still has data on its other volume.
-func TestRecreatedLeavingBrokerDoesNotStartBlank(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	kc := w.orders()
-	brokers := &kc.Spec.NodeGroups[1]
-	brokers.Volumes, brokers.MetadataVolume = append(brokers.Volumes, volumeOf(volumeB, "10Gi")), volumeA
-	again := kc.DeepCopy()
-	dropNode(102)(&again.Spec)
-	w.start(kc)
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
-	w.recreateWithout(again, "orders-102-b")
-	if b := w.blockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "add the node to the spec again") {
-		t.Fatalf("the broker starts without a volume that others need: %+v", w.Cluster("orders").Status.BlockedBy)
-	}
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })
-	for range 3 {
-		w.pass("orders")
-	}
-	if pod := w.pod("orders-102"); isMounted(pod, "orders-102-b") || !isMounted(pod, "orders-102-a") {
-		t.Errorf("the broker has other volumes: %+v", pod.Spec.Volumes)
+// The new manifest does not name a lost volume that still had data, or not even its broker, which has more on its other volume.
+func TestRecreatedBrokerDoesNotStartWithoutWhatLeaves(t *testing.T) {
+	for leaving, leave := range map[string]func(*v1beta1.KafkaClusterSpec){
+		"node": dropNode(102),
+		"volume": func(spec *v1beta1.KafkaClusterSpec) {
+			spec.NodeGroups[1].Volumes, spec.NodeGroups[1].MetadataVolume = spec.NodeGroups[1].Volumes[:1], ""
+		},
+	} {
+		t.Run(leaving, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			kc := w.orders()
+			brokers := &kc.Spec.NodeGroups[1]
+			brokers.Volumes, brokers.MetadataVolume = append(brokers.Volumes, volumeOf(volumeB, "10Gi")), volumeA
+			again := kc.DeepCopy()
+			leave(&again.Spec)
+			w.start(kc)
+			w.kafka.AddTopic("payments", 1, []int32{102, 100})
+			w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+			w.recreateWithout(again, "orders-102-b")
+			if b := w.blockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "add the "+leaving+" to the spec again") {
+				t.Fatalf("the broker starts without a volume that others need: %+v", w.Cluster("orders").Status.BlockedBy)
+			}
+			w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })
+			for range 3 {
+				w.pass("orders")
+			}
+			if pod := w.pod("orders-102"); isMounted(pod, "orders-102-b") || !isMounted(pod, "orders-102-a") {
+				t.Errorf("the broker has other volumes: %+v", pod.Spec.Volumes)
+			}
+		})
 	}
 }
 
@@ -613,29 +622,6 @@ func TestClusterDoesNotStopWithADeletedClaim(t *testing.T) {
 	w.pass("orders")
 	if got := w.stopping(); len(got) < 2 {
 		t.Errorf("a person has given up the data, and only %v stop", got)
-	}
-}
-
-// The new manifest does not name a volume that still had data.
-func TestRecreatedBrokerDoesNotStartWithoutALeavingVolume(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	kc, again := w.orders(), w.orders()
-	brokers := &kc.Spec.NodeGroups[1]
-	brokers.Volumes, brokers.MetadataVolume = append(brokers.Volumes, volumeOf(volumeB, "10Gi")), volumeA
-	w.start(kc)
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
-	w.recreateWithout(again, "orders-102-b")
-	if b := w.blockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "add the volume to the spec again") {
-		t.Fatalf("the broker starts without a volume that others need: %+v", w.Cluster("orders").Status.BlockedBy)
-	}
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })
-	for range 3 {
-		w.pass("orders")
-	}
-	if pod := w.pod("orders-102"); isMounted(pod, "orders-102-b") || !isMounted(pod, "orders-102-a") {
-		t.Errorf("the broker has other volumes: %+v", pod.Spec.Volumes)
 	}
 }
 

@@ -536,7 +536,7 @@ func TestDeadMachineHoldsUpAnEnd(t *testing.T) {
 	}
 }
 
-// staleCluster is a cache that does not know yet that the KafkaCluster has been deleted.
+// staleCluster is a cache that does not know yet that the KafkaCluster has been changed or deleted.
 type staleCluster struct {
 	client.Client
 	kc *v1beta1.KafkaCluster

@@ -365,7 +365,7 @@ func TestPauseStopsAPassThatHasNotSeenIt(t *testing.T) {
 				w.crashLoop(w.pod("orders-102"))
 			}
 			w.edit("orders", configOf(102, "queued.max.requests", "400"))
-			w.r.Client = formerCluster{w.r.Client, w.Cluster("orders")}
+			w.r.Client = staleCluster{w.r.Client, w.Cluster("orders")}
 			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
 			for range maxElections + 1 {
 				_, _ = w.tryPass("orders")
@@ -375,20 +375,6 @@ func TestPauseStopsAPassThatHasNotSeenIt(t *testing.T) {
 			}
 		})
 	}
-}
-
-// formerCluster is a cache that does not show the last change of the KafkaCluster.
-type formerCluster struct {
-	client.Client
-	kc *v1beta1.KafkaCluster
-}
-
-func (c formerCluster) Get(ctx context.Context, key client.ObjectKey, obj client.Object, options ...client.GetOption) error {
-	if kc, ok := obj.(*v1beta1.KafkaCluster); ok {
-		c.kc.DeepCopyInto(kc)
-		return nil
-	}
-	return c.Client.Get(ctx, key, obj, options...)
 }
 
 type startsBeforeDeletion struct {

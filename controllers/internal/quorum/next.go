@@ -292,3 +292,8 @@ func isFresher(a, b kafka.QuorumReplica) bool {
 	}
 	return a.CaughtUpAgo < b.CaughtUpAgo
 }
+
+// HasCaughtUp tells whether a controller votes and has caught up, as far as the quorum itself knows.
+func HasCaughtUp(q *kafka.Quorum, id int32) bool {
+	return slices.ContainsFunc(q.Voters, func(v kafka.QuorumReplica) bool { return v.ID == id && IsVoterCaughtUp(q, v) })
+}

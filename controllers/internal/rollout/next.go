@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/controllers/internal/quorum"
 )
 
 // Next plans the next restarts.
@@ -389,7 +390,7 @@ func losesQuorumMajority(p *planner, c *state) (code, message string) {
 
 // takesMajority protects the vote of a node that is not up: the broker of a combined node can hang or start while its controller votes.
 func takesMajority(p *planner, c *state) (code, message string) {
-	if p.Quorum == nil || len(p.Quorum.Voters) <= 2 || !p.isCaughtUp(c.ID) {
+	if p.Quorum == nil || len(p.Quorum.Voters) <= 2 || !quorum.HasCaughtUp(p.Quorum, c.ID) {
 		return "", ""
 	}
 	return losesQuorumMajority(p, c)

@@ -2,7 +2,6 @@ package rollout
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"koperator.dev/koperator/controllers/internal/quorum"
@@ -57,13 +56,6 @@ func (p *planner) isVoterLive(voter kafka.QuorumReplica) bool {
 		return false
 	}
 	return quorum.IsVoterCaughtUp(p.Quorum, voter)
-}
-
-// isCaughtUp tells whether a controller votes and has caught up, as far as the quorum itself knows.
-func (p *planner) isCaughtUp(id int32) bool {
-	return slices.ContainsFunc(p.Quorum.Voters, func(v kafka.QuorumReplica) bool {
-		return v.ID == id && quorum.IsVoterCaughtUp(p.Quorum, v)
-	})
 }
 
 func (p *planner) votes(id int32) bool {
