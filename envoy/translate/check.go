@@ -1,6 +1,7 @@
 package translate
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"regexp"
@@ -17,6 +18,7 @@ var (
 
 const maxPort = 65535
 
+// check leaves out the brokers: most changes leave nearly all of them as they were.
 func check(c ir.Config) error {
 	if c.Revision < 1 || c.Revision > LatestRevision {
 		return fmt.Errorf("the templates have no revision %d: this version of envoy-manager knows 1 to %d", c.Revision, LatestRevision)
@@ -52,14 +54,6 @@ func checkListener(l *ir.Listener) error {
 	if err := checkMode(l); err != nil {
 		return err
 	}
-	for _, broker := range l.Brokers {
-		if broker.Endpoint == nil {
-			continue
-		}
-		if err := checkEndpoint(*broker.Endpoint); err != nil {
-			return fmt.Errorf("broker %d: %w", broker.ID, err)
-		}
-	}
 	for _, endpoint := range l.Bootstrap {
 		if err := checkEndpoint(endpoint); err != nil {
 			return fmt.Errorf("bootstrap: %w", err)
@@ -69,29 +63,28 @@ func checkListener(l *ir.Listener) error {
 }
 
 func checkMode(l *ir.Listener) error {
-	switch l.Mode {
-	case v1beta1.ExternalSNI:
-		return checkHosts(l)
-	case v1beta1.ExternalPortPerBroker:
-		return checkPorts(l)
+	switch {
+	case l.Mode != v1beta1.ExternalSNI && l.Mode != v1beta1.ExternalPortPerBroker:
+		return fmt.Errorf("the mode %q is unknown", l.Mode)
+	case !isPort(l.Port):
+		return fmt.Errorf("%d is not a valid port", l.Port)
+	case l.Mode == v1beta1.ExternalSNI:
+		return cmp.Or(checkNames("domain", l.Domain, l.FormerDomains), checkNames("host name", l.BootstrapHost, l.FormerBootstrapHosts))
 	}
-	return fmt.Errorf("the mode %q is unknown", l.Mode)
+	return nil
 }
 
-func checkHosts(l *ir.Listener) error {
-	if !isPort(l.Port) {
-		return fmt.Errorf("%d is not a valid port", l.Port)
-	}
-	if err := checkNames("domain", l.Domain, l.FormerDomains); err != nil {
-		return err
-	}
-	if err := checkNames("host name", l.BootstrapHost, l.FormerBootstrapHosts); err != nil {
-		return err
-	}
-	for _, broker := range l.Brokers {
-		if err := checkNames("host name", broker.Host, broker.FormerHosts); err != nil {
-			return fmt.Errorf("broker %d: %w", broker.ID, err)
+func checkBroker(mode v1beta1.ExternalMode, broker ir.Broker) error {
+	if broker.Endpoint != nil {
+		if err := checkEndpoint(*broker.Endpoint); err != nil {
+			return err
 		}
+	}
+	if mode == v1beta1.ExternalSNI {
+		return checkNames("host name", broker.Host, broker.FormerHosts)
+	}
+	if !isPort(broker.Port) {
+		return fmt.Errorf("%d is not a valid port", broker.Port)
 	}
 	return nil
 }
@@ -100,18 +93,6 @@ func checkNames(kind, present string, former []string) error {
 	for _, name := range append([]string{present}, former...) {
 		if !hostPattern.MatchString(name) {
 			return fmt.Errorf("%q is not a valid %s", name, kind)
-		}
-	}
-	return nil
-}
-
-func checkPorts(l *ir.Listener) error {
-	if !isPort(l.Port) {
-		return fmt.Errorf("%d is not a valid port", l.Port)
-	}
-	for _, broker := range l.Brokers {
-		if !isPort(broker.Port) {
-			return fmt.Errorf("broker %d: %d is not a valid port", broker.ID, broker.Port)
 		}
 	}
 	return nil

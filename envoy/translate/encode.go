@@ -24,7 +24,8 @@ func newResource(t Type, name string, m message) (*Resource, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", t, name, err)
 	}
-	return &Resource{ResourceName: ResourceName{t, name}, Message: m, Bytes: bytes, Hash: hash(bytes)}, nil
+	sum := sha256.Sum256(bytes)
+	return &Resource{ResourceName: ResourceName{t, name}, Message: m, Bytes: bytes, Hash: hex.EncodeToString(sum[:]), sum: sum}, nil
 }
 
 // encode refuses an invalid message. Envoy would often reject everything else in the same response too.

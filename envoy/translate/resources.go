@@ -3,8 +3,10 @@ package translate
 import (
 	"cmp"
 	"crypto/sha256"
+	"crypto/subtle"
 	"encoding/hex"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -69,6 +71,7 @@ type Resource struct {
 	Bytes []byte
 	// Hash is the sha256 of Bytes, in hex.
 	Hash string
+	sum  [sha256.Size]byte
 }
 
 // Resources are all resources of a fleet. They never change: do not change what the methods return.
@@ -76,7 +79,6 @@ type Resources struct {
 	byType    map[Type]map[string]*Resource
 	brokers   map[brokerOn][]ResourceName
 	listeners map[string][]ResourceName
-	names     []ResourceName
 	hash      string
 }
 
@@ -94,48 +96,31 @@ func Empty() *Resources {
 // collect combines the parts.
 func collect(parts []part) (*Resources, error) {
 	r := &Resources{
-		byType:    map[Type]map[string]*Resource{TypeCluster: {}, TypeEndpoint: {}, TypeListener: {}},
-		brokers:   map[brokerOn][]ResourceName{},
+		byType:    map[Type]map[string]*Resource{},
+		brokers:   make(map[brokerOn][]ResourceName, len(parts)),
 		listeners: map[string][]ResourceName{},
 	}
+	for _, t := range Types {
+		r.byType[t] = make(map[string]*Resource, len(parts))
+	}
+	var sum [sha256.Size]byte // of all resources, in any order
 	for _, p := range parts {
-		names, err := r.add(p.resources)
-		if err != nil {
-			return nil, err
+		names := make([]ResourceName, len(p.resources))
+		for i, resource := range p.resources {
+			named := r.byType[resource.Type]
+			if named[resource.Name] != nil {
+				return nil, fmt.Errorf("%s is there twice", resource.ResourceName)
+			}
+			named[resource.Name], names[i] = resource, resource.ResourceName
+			subtle.XORBytes(sum[:], sum[:], resource.sum[:])
 		}
-		r.names = append(r.names, names...)
 		r.listeners[p.listener] = append(r.listeners[p.listener], names...)
 		if p.broker != nil {
 			r.brokers[brokerOn{p.listener, *p.broker}] = names
 		}
 	}
-	slices.SortFunc(r.names, CompareNames)
-	for _, names := range r.listeners {
-		slices.SortFunc(names, CompareNames)
-	}
-	r.hash = r.sum()
+	r.hash = hex.EncodeToString(sum[:])
 	return r, nil
-}
-
-func (r *Resources) add(resources []*Resource) ([]ResourceName, error) {
-	var names []ResourceName
-	for _, resource := range resources {
-		named := r.byType[resource.Type]
-		if _, ok := named[resource.Name]; ok {
-			return nil, fmt.Errorf("%s is there twice", resource.ResourceName)
-		}
-		named[resource.Name] = resource
-		names = append(names, resource.ResourceName)
-	}
-	return names, nil
-}
-
-func (r *Resources) sum() string {
-	sum := sha256.New()
-	for _, name := range r.names {
-		fmt.Fprintf(sum, "%s %s\n", name, r.Get(name).Hash)
-	}
-	return hex.EncodeToString(sum.Sum(nil))
 }
 
 // Of returns the resources of a type by their names.
@@ -150,7 +135,9 @@ func (r *Resources) Get(name ResourceName) *Resource {
 
 // Names returns the names of all resources, sorted.
 func (r *Resources) Names() []ResourceName {
-	return slices.Clone(r.names)
+	names := slices.Concat(slices.Collect(maps.Values(r.listeners))...)
+	slices.SortFunc(names, CompareNames)
+	return names
 }
 
 // Hash is the same for equal resources in every process.
@@ -164,7 +151,7 @@ func (r *Resources) OfBroker(listener string, id int32) []ResourceName {
 	return r.brokers[brokerOn{listener, id}]
 }
 
-// OfListener returns all resources of a listener, sorted: those for bootstrap, and those of every broker.
+// OfListener returns all resources of a listener: those for bootstrap, and those of every broker.
 func (r *Resources) OfListener(listener string) []ResourceName {
 	return r.listeners[listener]
 }

@@ -97,6 +97,9 @@ func sharedResources(s scope) ([]*Resource, error) {
 }
 
 func brokerResources(s scope, broker ir.Broker) ([]*Resource, error) {
+	if err := checkBroker(s.Mode, broker); err != nil {
+		return nil, fmt.Errorf("listener %q: broker %d: %w", s.Name, broker.ID, err)
+	}
 	var endpoints []ir.Endpoint
 	if broker.Endpoint != nil {
 		endpoints = []ir.Endpoint{*broker.Endpoint}

@@ -81,14 +81,14 @@ func TestOf(t *testing.T) {
 			{TypeEndpoint, serviceOf(t, resources, "kafka/orders/ports/broker-1")},
 			{TypeListener, "kafka/orders/ports/broker-1"},
 		}},
-		"a listener with SNI": {resources.OfListener("hosts"), []ResourceName{
+		"a listener with SNI": {slices.SortedFunc(slices.Values(resources.OfListener("hosts")), CompareNames), []ResourceName{
 			{TypeCluster, "kafka/orders/hosts/bootstrap.orders.example.com"},
 			{TypeCluster, "kafka/orders/hosts/broker-1.orders.example.com"},
 			{TypeEndpoint, serviceOf(t, resources, "kafka/orders/hosts/bootstrap.orders.example.com")},
 			{TypeEndpoint, serviceOf(t, resources, "kafka/orders/hosts/broker-1.orders.example.com")},
 			{TypeListener, "kafka/orders-envoy-zone-a/sni-9094-hosts"},
 		}},
-		"a listener with ports": {resources.OfListener("ports"), []ResourceName{
+		"a listener with ports": {slices.SortedFunc(slices.Values(resources.OfListener("ports")), CompareNames), []ResourceName{
 			{TypeCluster, "kafka/orders/ports/bootstrap"},
 			{TypeCluster, "kafka/orders/ports/broker-1"},
 			{TypeEndpoint, serviceOf(t, resources, "kafka/orders/ports/bootstrap")},

@@ -38,7 +38,7 @@ type Rejection struct {
 // fleet holds all proxies that get the same resources.
 type fleet struct {
 	key string
-	// publishing is locked during Publish, so that the cache and wanted always hold the same resources.
+	// publishing is locked during Publish, so that the caches and wanted always hold the same resources.
 	publishing sync.Mutex
 
 	mu        sync.Mutex
@@ -70,14 +70,17 @@ func (p *proxy) done(now time.Time) (time.Duration, bool) {
 	return duration, true
 }
 
-// want sets the resources that the proxies should have. It returns false if nothing has changed.
-func (f *fleet) want(wanted *snapshot, now time.Time) bool {
+// want sets the resources that the proxies should have. It returns the types that have changed, in their order: all of them at first.
+func (f *fleet) want(wanted *snapshot, now time.Time) []translate.Type {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.published && f.wanted.resources.Hash() == wanted.resources.Hash() {
-		return false
+		return nil
 	}
 	changed := wanted.changedSince(f.wanted)
+	types := slices.DeleteFunc(slices.Clone(translate.Types), func(t translate.Type) bool {
+		return f.published && !slices.ContainsFunc(changed, func(name translate.ResourceName) bool { return name.Type == t })
+	})
 	f.wanted, f.published = wanted, true
 	for _, p := range f.proxies {
 		before := len(p.missing)
@@ -86,7 +89,7 @@ func (f *fleet) want(wanted *snapshot, now time.Time) bool {
 			p.changed = now
 		}
 	}
-	return true
+	return types
 }
 
 // join adds a stream.

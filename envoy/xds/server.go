@@ -13,10 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
-	"github.com/envoyproxy/go-control-plane/pkg/log"
 	"github.com/envoyproxy/go-control-plane/pkg/resource/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/server/delta/v3"
 	"github.com/go-logr/logr"
@@ -71,7 +69,7 @@ type Server struct {
 	clock      clock.WithDelayedExecution
 	knowsProxy func(fleet, pod string) bool
 	metrics    *metrics
-	cache      cache.SnapshotCache
+	caches     map[translate.Type]cache.SnapshotCache
 	changes    *changes
 	keepalive  keepalive.ServerParameters
 	// outdated: what was published may be older than what proxies have from other replicas.
@@ -94,7 +92,7 @@ func New(o Options) (*Server, error) {
 	if s.knowsProxy == nil {
 		s.knowsProxy = func(string, string) bool { return true }
 	}
-	s.cache = cache.NewSnapshotCache(true, byCluster{}, cacheLog(o.Log))
+	s.caches = newCaches(o.Log)
 	s.metrics = newMetrics(s.streams)
 	if o.Metrics == nil {
 		return s, nil
@@ -103,21 +101,6 @@ func New(o Options) (*Server, error) {
 		return nil, fmt.Errorf("registering metrics: %w", err)
 	}
 	return s, nil
-}
-
-// byCluster gives all proxies of a fleet the same resources.
-type byCluster struct{}
-
-func (byCluster) ID(node *core.Node) string {
-	return node.GetCluster()
-}
-
-// cacheLog drops the log lines about single requests.
-func cacheLog(to logr.Logger) log.Logger {
-	return log.LoggerFuncs{
-		WarnFunc:  func(format string, args ...any) { to.Info(fmt.Sprintf(format, args...)) },
-		ErrorFunc: func(format string, args ...any) { to.Error(nil, fmt.Sprintf(format, args...)) },
-	}
 }
 
 // Publish sets the resources of a fleet, and sends the changes to its proxies. After an error, they keep what they have.
@@ -131,16 +114,19 @@ func (s *Server) Publish(key string, resources Resources) error {
 	fleet := s.fleet(key)
 	fleet.publishing.Lock()
 	defer fleet.publishing.Unlock()
-	if !fleet.want(next, s.clock.Now()) {
+	changed := fleet.want(next, s.clock.Now())
+	if len(changed) == 0 {
 		return nil
 	}
 	if next.empty() {
 		s.metrics.forget(key)
 	}
 	s.changes.add(key)
-	//nolint:forbidigo // The cache puts responses into channels that have room for all of them: it never waits.
-	if err := s.cache.SetSnapshot(context.Background(), key, next); err != nil {
-		return fmt.Errorf("publishing configuration of %s: %w", key, err)
+	for _, t := range changed {
+		//nolint:forbidigo // The cache puts responses into channels that have room for all of them: it never waits.
+		if err := s.caches[t].SetSnapshot(context.Background(), key, newCached(resources, t)); err != nil {
+			return fmt.Errorf("publishing configuration of %s: %w", key, err)
+		}
 	}
 	return nil
 }

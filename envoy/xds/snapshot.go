@@ -5,9 +5,7 @@ import (
 	"slices"
 
 	cluster "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	"github.com/envoyproxy/go-control-plane/pkg/cache/types"
 	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
-	"google.golang.org/protobuf/types/known/emptypb"
 
 	"koperator.dev/koperator/envoy/translate"
 )
@@ -20,43 +18,22 @@ type Resources interface {
 
 var _ Resources = (*translate.Resources)(nil)
 
-// snapshot adapts Resources to the cache of go-control-plane. The cache's own Snapshot would encode and hash every resource
-// again for each change.
+// snapshot is what the proxies of a fleet should have.
 type snapshot struct {
 	resources Resources
-	byURL     map[string]resourcesOfType
 }
-
-type resourcesOfType struct {
-	messages map[string]types.Resource
-	hashes   map[string]string
-}
-
-var _ cache.ResourceSnapshot = (*snapshot)(nil)
 
 // newSnapshot refuses resources that would make proxies wait forever.
 func newSnapshot(resources Resources) (*snapshot, error) {
-	s := &snapshot{resources: resources, byURL: map[string]resourcesOfType{}}
 	for _, t := range translate.Types {
-		all := resources.Of(t)
-		of := resourcesOfType{messages: make(map[string]types.Resource, len(all)), hashes: make(map[string]string, len(all))}
-		for name, resource := range all {
+		for name, resource := range resources.Of(t) {
 			if cache.GetResourceName(resource.Message) != name {
 				return nil, fmt.Errorf("%s %s calls itself %q", t, name, cache.GetResourceName(resource.Message))
 			}
-			of.messages[name] = encoded(resource)
-			of.hashes[name] = resource.Hash
 		}
-		s.byURL[t.URL()] = of
 	}
+	s := &snapshot{resources: resources}
 	return s, s.check()
-}
-
-// encoded is a message that has the bytes of a resource, and no fields. The cache encodes a resource again for each proxy.
-func encoded(resource *translate.Resource) types.Resource {
-	message := &emptypb.Empty{}
-	message.ProtoReflect().SetUnknown(resource.Bytes)
-	return message
 }
 
 // check finds clusters without endpoints, because Envoy waits for them and accepts no other change meanwhile. It also finds
@@ -64,7 +41,7 @@ func encoded(resource *translate.Resource) types.Resource {
 func (s *snapshot) check() error {
 	endpoints := s.resources.Of(translate.TypeEndpoint)
 	var wrong []string
-	used := map[string]bool{}
+	used := make(map[string]bool, len(endpoints))
 	for name, resource := range s.resources.Of(translate.TypeCluster) {
 		service := serviceName(resource)
 		if endpoints[service] == nil {
@@ -108,12 +85,7 @@ func (s *snapshot) hash(name translate.ResourceName) string {
 }
 
 func (s *snapshot) empty() bool {
-	for _, of := range s.byURL {
-		if len(of.messages) > 0 {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(translate.Types, func(t translate.Type) bool { return len(s.resources.Of(t)) > 0 })
 }
 
 // changedSince lists the resources that were added, changed or removed.
@@ -133,29 +105,4 @@ func (s *snapshot) changedSince(old *snapshot) []translate.ResourceName {
 		}
 	}
 	return changed
-}
-
-// GetVersion is for information only: each resource has its own version.
-func (s *snapshot) GetVersion(string) string {
-	return s.resources.Hash()
-}
-
-// GetResources returns the resources of a type.
-func (s *snapshot) GetResources(typeURL string) map[string]types.Resource {
-	return s.byURL[typeURL].messages
-}
-
-// GetVersionMap returns the versions of the resources of a type.
-func (s *snapshot) GetVersionMap(typeURL string) map[string]string {
-	return s.byURL[typeURL].hashes
-}
-
-// ConstructVersionMap has nothing to do: the resources have their versions.
-func (s *snapshot) ConstructVersionMap() error {
-	return nil
-}
-
-// GetResourcesAndTTL belongs to the state-of-the-world protocol, which is not served.
-func (s *snapshot) GetResourcesAndTTL(string) map[string]types.ResourceWithTTL {
-	return nil
 }

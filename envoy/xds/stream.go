@@ -177,7 +177,7 @@ func (s *stream) CreateDeltaWatch(request *cache.DeltaRequest, subscription cach
 	if open := s.open(of, subscription); len(open) > 0 {
 		subscription = doubt(subscription, open)
 	}
-	return s.server.cache.CreateDeltaWatch(request, subscription, out)
+	return s.server.caches[of].CreateDeltaWatch(request, subscription, out)
 }
 
 func (s *stream) open(of translate.Type, subscription cache.Subscription) []string {

@@ -115,6 +115,9 @@ func (t *Tally) accepted(wanted []translate.ResourceName) int32 {
 
 // Rejected returns the first rejected resources of a listener, sorted. It includes rejections that do not name a resource.
 func (t *Tally) Rejected(listener string) []v1beta1.RejectedResource {
+	if len(t.rejected) == 0 {
+		return nil
+	}
 	others := map[string]bool{}
 	for _, name := range t.resources.Names() {
 		others[name.String()] = true
