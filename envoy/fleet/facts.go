@@ -40,13 +40,30 @@ func brokersOf(kc *v1beta1.KafkaCluster, pods []*corev1.Pod, services []*corev1.
 			addPod(found[id], pod)
 		}
 	}
-	var brokers []ir.BrokerFact
+	addAllocated(kc, found)
+	brokers := make([]ir.BrokerFact, 0, len(found))
 	former := formerProxies(kc, services, found)
 	for _, id := range slices.Sorted(maps.Keys(found)) {
 		found[id].FormerProxies = slices.Sorted(slices.Values(former[id]))
 		brokers = append(brokers, *found[id])
 	}
 	return brokers
+}
+
+// addAllocated adds the addresses in the status to the brokers that advertise none.
+func addAllocated(kc *v1beta1.KafkaCluster, brokers map[int32]*ir.BrokerFact) {
+	for _, listener := range kc.Status.ExternalListeners {
+		for _, allocated := range listener.Brokers {
+			broker := brokers[allocated.ID]
+			if broker == nil || broker.Advertised != nil || allocated.Host == "" {
+				continue
+			}
+			if broker.Allocated == nil {
+				broker.Allocated = map[string]cluster.Address{}
+			}
+			broker.Allocated[listener.Name] = cluster.Address{Host: allocated.Host, Port: allocated.Port}
+		}
+	}
 }
 
 // formerProxies are the groups through whose Services clients may still reach brokers that have moved to another group.
@@ -155,13 +172,13 @@ func knownReaches(listener v1beta1.Listener, services []*corev1.Service, brokers
 	return known
 }
 
-// announcedReaches are the host names and ports that brokers tell clients, where the spec has others.
+// announcedReaches are the host names and ports that brokers tell clients, or are about to, where the spec has others.
 func announcedReaches(listener v1beta1.Listener, brokers []ir.BrokerFact) []objects.Reach {
 	present := objects.ReachOf(listener)
 	hosts := ir.Hosts(&present.ExternalAccess, nil, ir.IDs(brokers))
 	var reaches []objects.Reach
 	for _, broker := range brokers {
-		address := broker.Advertised[cluster.ListenerName(listener)]
+		address := cmp.Or(broker.Advertised[cluster.ListenerName(listener)], broker.Allocated[listener.Name])
 		_, domain, isHost := strings.Cut(address.Host, ".")
 		former := present
 		former.Domain, former.Brokers = domain, nil
