@@ -214,6 +214,7 @@ func (w *benchWorld) start() process {
 	}
 	cmd := exec.Command(program, "--kubeconfig="+w.kubeconfig, "--xds-bind-address="+w.xdsAddress, "--metrics-bind-address=0",
 		"--health-probe-bind-address="+freeAddress(w.B), "--image=envoy-manager", "--pod-namespace="+benchSystem, "--pod-name=envoy-manager", "--pod-uid=1")
+	cmd.Env = append(os.Environ(), "GOGC=100") // as in its Deployment, whatever tests run with
 	var output bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &output, &output
 	w.must(cmd.Start())

@@ -19,7 +19,7 @@ import (
 
 // brokersOf are the brokers of the spec, and those that are being removed. Clients reach a broker until it is gone.
 func brokersOf(kc *v1beta1.KafkaCluster, pods []*corev1.Pod, services []*corev1.Service) []ir.BrokerFact {
-	found := map[int32]*ir.BrokerFact{}
+	found := make(map[int32]*ir.BrokerFact, len(pods))
 	for id := range existingBrokers(kc, pods, services) {
 		found[id] = &ir.BrokerFact{ID: id}
 	}
@@ -98,7 +98,7 @@ func retiredGroups(kc *v1beta1.KafkaCluster, services []*corev1.Service) []strin
 // existingBrokers are the ids of the brokers that exist, whatever the spec says. A broker has a Pod with that role. While the
 // Pod is missing, the node is still in the status, and the proxies still have an address or a port for it.
 func existingBrokers(kc *v1beta1.KafkaCluster, pods []*corev1.Pod, services []*corev1.Service) map[int32]bool {
-	reached, existing := map[int32]bool{}, map[int32]bool{}
+	reached, existing := make(map[int32]bool, len(pods)), make(map[int32]bool, len(pods))
 	for _, listener := range kc.Status.ExternalListeners {
 		for _, broker := range listener.Brokers {
 			reached[broker.ID] = true

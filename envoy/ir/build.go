@@ -54,7 +54,6 @@ func (c *Config) addListener(from v1beta1.Listener, facts Facts, brokers []Broke
 	access := from.External
 	to := Listener{
 		Name:           from.Name,
-		Bootstrap:      readyEndpoints(brokers, from),
 		Mode:           access.Mode,
 		AllowedSources: prefixes(access.AllowedSources),
 		ProxyProtocol:  access.ProxyProtocol,
@@ -66,6 +65,8 @@ func (c *Config) addListener(from v1beta1.Listener, facts Facts, brokers []Broke
 	}
 	if c.First {
 		to.Bootstrap = readyEndpoints(facts.Brokers, from)
+	} else {
+		to.Bootstrap = readyEndpoints(brokers, from)
 	}
 	ports := facts.Ports[from.Name]
 	to.Port = cmp.Or(ports[Own], from.Port)
@@ -166,8 +167,9 @@ func (b BrokerFact) endpoint(listener v1beta1.Listener) *Endpoint {
 // readyEndpoints leaves out brokers that have not been restarted since the listener was added.
 func readyEndpoints(brokers []BrokerFact, listener v1beta1.Listener) []Endpoint {
 	var ready []Endpoint
+	name := cluster.ListenerName(listener)
 	for _, broker := range brokers {
-		_, listens := broker.Listeners[cluster.ListenerName(listener)]
+		_, listens := broker.Listeners[name]
 		if endpoint := broker.endpoint(listener); broker.Ready && endpoint != nil && (listens || broker.Listeners == nil) {
 			ready = append(ready, *endpoint)
 		}
@@ -206,7 +208,7 @@ func (c *Config) removeClashes() {
 	for i := range c.Listeners {
 		listener := &c.Listeners[i]
 		listener.Brokers = slices.DeleteFunc(listener.Brokers, func(b Broker) bool {
-			return !claim(b.Port, fmt.Sprintf("listener %s: broker %d", listener.Name, b.ID))
+			return b.Port != 0 && !claim(b.Port, fmt.Sprintf("listener %s: broker %d", listener.Name, b.ID))
 		})
 	}
 }

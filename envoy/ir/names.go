@@ -79,13 +79,14 @@ func hashOf(parts ...string) string {
 // Clients may still use the names of former settings. A broker keeps its former name instead of one that leads to another
 // broker.
 func Hosts(access *v1beta1.ExternalAccess, former []v1beta1.ExternalAccess, ids []int32) map[int32]string {
-	hosts, owners, kept := map[int32]string{}, map[string]int32{}, map[int32]string{}
+	hosts, owners, kept := make(map[int32]string, len(ids)), map[string]int32{}, map[int32]string{}
 	for i := range former {
 		for id, host := range Hosts(&former[i], nil, ids) {
 			owners[host], kept[id] = id, cmp.Or(kept[id], host)
 		}
 	}
-	taken := map[string]bool{BootstrapHost(access): true}
+	taken := make(map[string]bool, 1+len(ids))
+	taken[BootstrapHost(access)] = true
 	for _, id := range slices.Sorted(slices.Values(ids)) {
 		host := brokerHost(access, id)
 		if owner, isFormer := owners[host]; isFormer && owner != id {

@@ -77,14 +77,9 @@ type Resource struct {
 // Resources are all resources of a fleet. They never change: do not change what the methods return.
 type Resources struct {
 	byType    map[Type]map[string]*Resource
-	brokers   map[brokerOn][]ResourceName
+	brokers   map[string]map[int32]*part // by listener
 	listeners map[string][]ResourceName
 	hash      string
-}
-
-type brokerOn struct {
-	listener string
-	id       int32
 }
 
 // Empty returns no resources, for a fleet that no longer serves anything.
@@ -94,10 +89,10 @@ func Empty() *Resources {
 }
 
 // collect combines the parts.
-func collect(parts []part) (*Resources, error) {
+func collect(parts []*part) (*Resources, error) {
 	r := &Resources{
 		byType:    map[Type]map[string]*Resource{},
-		brokers:   make(map[brokerOn][]ResourceName, len(parts)),
+		brokers:   map[string]map[int32]*part{},
 		listeners: map[string][]ResourceName{},
 	}
 	for _, t := range Types {
@@ -105,18 +100,19 @@ func collect(parts []part) (*Resources, error) {
 	}
 	var sum [sha256.Size]byte // of all resources, in any order
 	for _, p := range parts {
-		names := make([]ResourceName, len(p.resources))
-		for i, resource := range p.resources {
+		for _, resource := range p.resources {
 			named := r.byType[resource.Type]
 			if named[resource.Name] != nil {
 				return nil, fmt.Errorf("%s is there twice", resource.ResourceName)
 			}
-			named[resource.Name], names[i] = resource, resource.ResourceName
+			named[resource.Name] = resource
 			subtle.XORBytes(sum[:], sum[:], resource.sum[:])
 		}
-		r.listeners[p.listener] = append(r.listeners[p.listener], names...)
-		if p.broker != nil {
-			r.brokers[brokerOn{p.listener, *p.broker}] = names
+		r.listeners[p.listener] = append(r.listeners[p.listener], p.names...)
+		if p.broker == nil { // the first part of its listener
+			r.brokers[p.listener] = make(map[int32]*part, len(parts))
+		} else {
+			r.brokers[p.listener][p.broker.ID] = p
 		}
 	}
 	r.hash = hex.EncodeToString(sum[:])
@@ -148,7 +144,10 @@ func (r *Resources) Hash() string {
 // OfBroker returns the resources that a proxy needs before clients can reach the broker through the listener: the cluster,
 // its endpoints, and with PortPerBroker an Envoy listener. It is nil for a broker that is not served.
 func (r *Resources) OfBroker(listener string, id int32) []ResourceName {
-	return r.brokers[brokerOn{listener, id}]
+	if p := r.brokers[listener][id]; p != nil {
+		return p.names
+	}
+	return nil
 }
 
 // OfListener returns all resources of a listener: those for bootstrap, and those of every broker.

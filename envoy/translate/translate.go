@@ -35,17 +35,17 @@ func Update(before ir.Config, made *Resources, c ir.Config) (*Resources, error) 
 	return r, nil
 }
 
-func allParts(before ir.Config, made *Resources, c ir.Config) ([]part, error) {
+func allParts(before ir.Config, made *Resources, c ir.Config) ([]*part, error) {
 	if err := check(c); err != nil {
 		return nil, err
 	}
 	if before.Fleet != c.Fleet || before.Revision != c.Revision || before.IPv6 != c.IPv6 {
 		before.Listeners = nil
 	}
-	var parts []part
+	var parts []*part
 	for i := range c.Listeners {
 		s := newScope(c, &c.Listeners[i])
-		added, err := listenerParts(s, formerOf(before.Listeners, made, s))
+		added, err := listenerParts(s, reusable(before.Listeners, made, s))
 		if err != nil {
 			return nil, err
 		}
@@ -57,24 +57,37 @@ func allParts(before ir.Config, made *Resources, c ir.Config) ([]part, error) {
 // part holds the resources of one broker on one listener, or those that all clients of the listener need.
 type part struct {
 	listener  string
-	broker    *int32
+	broker    *ir.Broker
 	resources []*Resource
+	names     []ResourceName
 }
 
-func listenerParts(s scope, before former) ([]part, error) {
+func newPart(s scope, broker *ir.Broker, resources []*Resource) *part {
+	p := &part{listener: s.Name, broker: broker, resources: resources}
+	for _, resource := range resources {
+		p.names = append(p.names, resource.ResourceName)
+	}
+	return p
+}
+
+// listenerParts reuses the earlier parts of brokers that have not changed.
+func listenerParts(s scope, before map[int32]*part) ([]*part, error) {
 	shared, err := sharedResources(s)
 	if err != nil {
 		return nil, err
 	}
-	parts := []part{{listener: s.Name, resources: shared}}
-	for _, broker := range s.Brokers {
-		resources := before.resources(broker)
-		if resources == nil {
-			if resources, err = brokerResources(s, broker); err != nil {
+	parts := append(make([]*part, 0, 1+len(s.Brokers)), newPart(s, nil, shared))
+	for i := range s.Brokers {
+		broker := &s.Brokers[i]
+		made := before[broker.ID]
+		if made == nil || !reflect.DeepEqual(made.broker, broker) {
+			resources, err := brokerResources(s, *broker)
+			if err != nil {
 				return nil, err
 			}
+			made = newPart(s, new(*broker), resources)
 		}
-		parts = append(parts, part{s.Name, &broker.ID, resources})
+		parts = append(parts, made)
 	}
 	return parts, nil
 }
@@ -152,45 +165,20 @@ func clusterResources(s scope, name, statName string, policy clusterv3.Cluster_L
 	return []*Resource{resource, assignment}, err
 }
 
-// former holds the earlier brokers of a listener and their resources. The zero value has none.
-type former struct {
-	listener string
-	brokers  map[int32]ir.Broker
-	made     *Resources
-}
-
-// formerOf has brokers only if nothing else has changed that their resources are made from.
-func formerOf(before []ir.Listener, made *Resources, s scope) former {
+// reusable are the earlier parts of brokers, if nothing else has changed that they are made from.
+func reusable(before []ir.Listener, made *Resources, s scope) map[int32]*part {
 	for _, listener := range before {
-		if !reflect.DeepEqual(withoutBrokers(listener), withoutBrokers(*s.Listener)) {
-			continue
+		if reflect.DeepEqual(withoutBrokers(listener), withoutBrokers(*s.Listener)) {
+			return made.brokers[s.Name]
 		}
-		known := former{listener: s.Name, brokers: make(map[int32]ir.Broker, len(listener.Brokers)), made: made}
-		for _, broker := range listener.Brokers {
-			known.brokers[broker.ID] = broker
-		}
-		return known
 	}
-	return former{}
+	return nil
 }
 
 // withoutBrokers also leaves out the endpoints for bootstrap.
 func withoutBrokers(l ir.Listener) ir.Listener {
 	l.Brokers, l.Bootstrap = nil, nil
 	return l
-}
-
-// resources are the earlier resources of a broker, nil if the broker is new or has changed.
-func (k former) resources(broker ir.Broker) []*Resource {
-	was, ok := k.brokers[broker.ID]
-	if !ok || !reflect.DeepEqual(was, broker) {
-		return nil
-	}
-	var resources []*Resource
-	for _, name := range k.made.OfBroker(k.listener, broker.ID) {
-		resources = append(resources, k.made.Get(name))
-	}
-	return resources
 }
 
 // unknown, after a listener's prefix, is the name of a cluster that never exists. Connections without a valid host name go
