@@ -2,6 +2,7 @@ package controllers_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net"
@@ -24,6 +25,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
@@ -88,18 +90,39 @@ func (w *benchWorld) benchmarkCreation(b *testing.B, m *benchManager) {
 	})
 	took := time.Since(begin)
 	b.ReportMetric(took.Seconds(), "s")
-	b.ReportMetric(took.Seconds()/w.createAgain(b).Seconds(), "times-a-plain-client")
+	b.ReportMetric(took.Seconds()/w.writeAgain(b, "applied", w.sameWrite).Seconds(), "times-the-same-writes")
+	b.ReportMetric(took.Seconds()/w.writeAgain(b, "created", w.plainCreate).Seconds(), "times-plain-creates")
 	b.ReportMetric(0, "ns/op")
 	m.calls.report(b, 1)
 }
 
-// createAgain is how long a plain client needs that sends the same objects side by side.
-func (w *benchWorld) createAgain(b *testing.B) time.Duration {
+// plainCreate is the cheapest way to make an object. Its fields then cannot be removed by a server-side apply.
+func (w *benchWorld) plainCreate(b *testing.B, obj client.Object) func() error {
+	return func() error { return w.client.Create(b.Context(), obj) }
+}
+
+// sameWrite creates Pods and applies everything else, as broker-manager does.
+func (w *benchWorld) sameWrite(b *testing.B, obj client.Object) func() error {
+	if _, isPod := obj.(*corev1.Pod); isPod {
+		return w.plainCreate(b, obj)
+	}
+	kind, err := w.client.GroupVersionKindFor(obj)
+	w.must(b, err)
+	obj.GetObjectKind().SetGroupVersionKind(kind)
+	body, err := json.Marshal(obj)
+	w.must(b, err)
+	return func() error {
+		return w.client.Patch(b.Context(), obj, client.RawPatch(types.ApplyPatchType, body), client.FieldOwner("plain"), client.ForceOwnership)
+	}
+}
+
+// writeAgain is how long a plain client needs that sends the same objects side by side, from requests that are prepared.
+func (w *benchWorld) writeAgain(b *testing.B, how string, prepare func(*testing.B, client.Object) func() error) time.Duration {
 	b.Helper()
-	namespace := w.key.Namespace + "-plain"
+	namespace := w.key.Namespace + "-" + how
 	w.must(b, w.client.Create(b.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}))
 	w.must(b, w.client.Create(b.Context(), &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: desired.ServiceAccountName(w.key.Name)}}))
-	var objects []client.Object
+	var writes []func() error
 	for _, list := range []client.ObjectList{&corev1.SecretList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ConfigMapList{}, &corev1.PodList{}} {
 		w.must(b, w.client.List(b.Context(), list, client.InNamespace(w.key.Namespace), client.HasLabels{v1beta1.LabelCluster}))
 		w.must(b, meta.EachListItem(list, func(item runtime.Object) error {
@@ -108,15 +131,16 @@ func (w *benchWorld) createAgain(b *testing.B) time.Duration {
 			obj.SetResourceVersion("")
 			obj.SetUID("")
 			obj.SetOwnerReferences(nil)
-			objects = append(objects, obj)
+			obj.SetManagedFields(nil)
+			writes = append(writes, prepare(b, obj))
 			return nil
 		}))
 	}
 	var all errgroup.Group
 	all.SetLimit(16)
 	begin := time.Now()
-	for _, obj := range objects {
-		all.Go(func() error { return w.client.Create(b.Context(), obj) })
+	for _, write := range writes {
+		all.Go(write)
 	}
 	w.must(b, all.Wait())
 	return time.Since(begin)

@@ -178,12 +178,9 @@ func (s *scope) planRotation(facts authority.Facts, now time.Time) authority.Pla
 	trusted := fingerprints(facts.Trusted())
 	for _, m := range s.members {
 		if isConnected(m, now) {
-			serves := servedBy(m.pod).trusts
-			node := authority.Node{ID: m.id, Behind: m.state.Serves() && serves != trusted}
-			if trusts := m.pod.Annotations[v1beta1.AnnotationTrusts]; trusts != "" && serves != "" {
-				node.Trusts, node.Accepts = strings.Split(trusts, ","), strings.Split(serves, ",")
-			}
-			facts.Nodes = append(facts.Nodes, node)
+			facts.Nodes = append(facts.Nodes, authority.Node{
+				ID: m.id, Behind: m.state.Serves() && m.notes.serves.trusts != trusted, Trusts: m.notes.trusts, Accepts: m.notes.accepts,
+			})
 		}
 	}
 	plan := authority.Next(facts)
@@ -203,20 +200,8 @@ func isConnected(m *member, now time.Time) bool {
 
 // hasExpired tells whether the certificate has expired that a node was started with.
 func (m *member) hasExpired(now time.Time) bool {
-	until := m.validUntil()
+	until := m.notes.validUntil
 	return !until.IsZero() && !now.Before(until)
-}
-
-// validUntil is when the certificate expires that a node was started with; zero if it has no Pod, or if that does not say. Most steps ask.
-func (m *member) validUntil() time.Time {
-	if m.pod == nil {
-		return time.Time{}
-	}
-	if m.validity.of != m.pod {
-		m.validity.of = m.pod
-		m.validity.until, _ = time.Parse(time.RFC3339, m.pod.Annotations[v1beta1.AnnotationCertificate])
-	}
-	return m.validity.until
 }
 
 // shown is what a listener shows: its certificate, and the CAs that it trusts; none if that is known from another listener. Both are fingerprints.

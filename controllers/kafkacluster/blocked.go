@@ -87,7 +87,7 @@ func isSame(a, b v1beta1.BlockedBy) bool {
 var (
 	symptoms     = []string{nodestate.ReasonStarting, nodestate.ReasonStopping, nodestate.ReasonFenced}
 	consequences = []string{
-		rollout.WaitRestartInProgress, rollout.WaitControllersFirst, rollout.WaitActiveControllerLast, rollout.WaitQueued,
+		rollout.WaitRestartInProgress, rollout.WaitControllersFirst, rollout.WaitActiveControllerLast, rollout.WaitLastKnown, rollout.WaitQueued,
 		storage.CodeRestart, storage.CodeNotRunning,
 	}
 )

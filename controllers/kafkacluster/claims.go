@@ -59,14 +59,10 @@ func (s *scope) mayOwn(ctx context.Context, obj client.Object) error {
 	if s.cluster.Spec.VolumeDeletionPolicy != v1beta1.DeleteVolumes || metav1.IsControlledBy(obj, s.cluster) {
 		return nil
 	}
-	kc := &v1beta1.KafkaCluster{}
-	if err := s.Reader.Get(ctx, s.name(), kc); err != nil {
-		return fmt.Errorf("reading KafkaCluster: %w", err)
+	if kc, err := s.readAgain(ctx); err != nil || kc != nil {
+		return err
 	}
-	if kc.UID != s.cluster.UID || !kc.DeletionTimestamp.IsZero() {
-		return fmt.Errorf("%s gets no owner, because the KafkaCluster has just been deleted", obj.GetName())
-	}
-	return nil
+	return fmt.Errorf("%s gets no owner, because the KafkaCluster has just been deleted", obj.GetName())
 }
 
 // setAside keeps a claim, and takes it away from its node for good.

@@ -149,7 +149,7 @@ func (s *scope) updateFiles(ctx context.Context, told map[int32]bool) error {
 	var failures []error
 	with := fmt.Sprint(cluster.Revision(s.cluster), s.steps)
 	for _, m := range s.members {
-		if !told[kafka.ClusterWide] || !told[m.id] || m.leaving() || m.wanted == nil || m.config == nil || m.runningHash() != m.wanted.intent.Hash() {
+		if !told[kafka.ClusterWide] || !told[m.id] || m.leaving() || m.wanted == nil || m.config == nil || m.notes.intent != m.wanted.intent.Hash() {
 			continue
 		}
 		isResized := m.isResized()
@@ -158,7 +158,7 @@ func (s *scope) updateFiles(ctx context.Context, told map[int32]bool) error {
 			continue // to render a thousand files in each pass would take a while
 		}
 		config := desired.ConfigMap(s.cluster, m.node, s.runningConfig(m), m.wanted.intent)
-		if stored := m.config.Data[desired.PodKey]; !isResized && stored != "" && m.config.Annotations[v1beta1.AnnotationIntent] == m.runningHash() {
+		if stored := m.config.Data[desired.PodKey]; !isResized && stored != "" && m.config.Annotations[v1beta1.AnnotationIntent] == m.notes.intent {
 			config.Data[desired.PodKey] = stored // repair needs resources that the node has run with
 		}
 		if maps.Equal(config.Data, m.config.Data) {
@@ -448,6 +448,16 @@ func union(a, b []string) []string {
 	all := slices.Concat(a, b)
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// appendMissing is a union that keeps the order.
+func appendMissing(names, more []string) []string {
+	for _, name := range more {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 func sortedKeys(properties map[string]string) []string {

@@ -65,6 +65,6 @@ func (s *scope) cordon(ctx context.Context, level int32, set map[string]string) 
 		s.wait(m, actionCordon, "CordonRefused", "Kafka refused to cordon %s, and may still place replicas there: %v", value, err)
 		return true, nil
 	}
-	s.event(corev1.EventTypeNormal, "Cordoned", "Remove", "cordoned %s: Kafka places no new replicas in %s", m.title(), value)
+	s.eventWith(s.podOf(m.id), corev1.EventTypeNormal, "Cordoned", "Remove", "cordoned %s: Kafka places no new replicas in %s", m.title(), value)
 	return false, nil
 }

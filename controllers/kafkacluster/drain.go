@@ -43,16 +43,25 @@ func (s *scope) releasable() []int32 {
 		}
 	}
 	var ids []int32
-	for _, step := range rollout.Next(facts).Restart {
-		ids = append(ids, step.ID)
+	// The restart that such a controller waits for could wait for a broker that is evicted meanwhile.
+	if plan := rollout.Next(facts); !slices.ContainsFunc(plan.Waits, func(w rollout.Wait) bool { return w.Code == rollout.WaitLastKnown }) {
+		for _, step := range plan.Restart {
+			ids = append(ids, step.ID)
+		}
 	}
 	for _, m := range s.members {
 		// Kubernetes does not evict a Pod that keeps crashing, either, while the budget has none to spare.
-		if m.machine() == machine && m.state.Stopped && m.whyDiskIsLost() == "" {
+		if m.machine() == machine && m.state.Stopped && m.whyDiskIsLost() == "" && !s.mayRestoreQuorum(m) {
 			ids = append(ids, m.id)
 		}
 	}
 	return ids
+}
+
+// mayRestoreQuorum tells whether the next start of a controller that keeps crashing may be what the quorum waits for. The kubelet tries
+// at any moment, and a label would stay until a pass has waited for Kafka. A quorum of one or two does not outlast a drain anyway.
+func (s *scope) mayRestoreQuorum(m *member) bool {
+	return m.controller && m.state.Reason == nodestate.ReasonCrashing && s.count(isController) > 2 && rollout.Needed(s.rolloutFacts())[m.id]
 }
 
 // stillReleasable looks at Pods, Kafka and claims once more before another node is let go, as a restart does: no budget stands between the label and

@@ -417,3 +417,21 @@ func TestBrokerIsNotReleasedWhileItCatchesUp(t *testing.T) {
 		w.Clock.Step(time.Hour)
 	}
 }
+
+func TestCrashingControllerStaysIfTheQuorumWaitsForIt(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.moveTo("zone-b", "orders-1")
+	w.crashLoop(w.pod("orders-1"))
+	w.cordon("zone-b")
+	w.pass("orders")
+	if got := w.released(); !slices.Equal(got, []string{"orders-1"}) {
+		t.Fatalf("%v are let go, and the others are a majority", got)
+	}
+	w.crashLoop(w.pod("orders-2"))
+	w.pass("orders")
+	if got := w.released(); len(got) > 0 {
+		t.Errorf("%v are let go", got)
+	}
+}

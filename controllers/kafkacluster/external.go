@@ -54,7 +54,7 @@ func (m *member) startedWith() *desired.Intent {
 		return nil
 	}
 	intent, err := desired.ReadIntent(m.config.Data)
-	if err != nil || m.pod != nil && intent.Hash() != m.runningHash() {
+	if err != nil || m.pod != nil && intent.Hash() != m.notes.intent {
 		return nil
 	}
 	return intent
@@ -182,7 +182,7 @@ func (s *scope) whyUnaccepted(l v1beta1.Listener, m *member) string {
 
 // endpoint is where a Pod has a listener. Its port in the spec may have changed since the Pod was started.
 func (m *member) endpoint(l v1beta1.Listener) string {
-	started := cluster.ParseListeners(m.pod.Annotations[v1beta1.AnnotationListeners])[cluster.ListenerName(l)]
+	started := m.notes.listeners[cluster.ListenerName(l)]
 	return cluster.Address{Host: m.pod.Status.PodIP, Port: cmp.Or(started.Port, l.Port)}.String()
 }
 

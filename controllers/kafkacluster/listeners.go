@@ -116,7 +116,7 @@ func (s *scope) withFormerNames(listeners []*v1beta1.Listener, fileOf func(*v1be
 		if m.pod == nil || m.difference == "" && !m.leaving() {
 			continue
 		}
-		started := cluster.ParseListeners(m.pod.Annotations[v1beta1.AnnotationListeners])
+		started := m.notes.listeners
 		for _, name := range slices.Sorted(maps.Keys(started)) {
 			at := slices.IndexFunc(listeners, func(l *v1beta1.Listener) bool { return l.Port == started[name].Port })
 			if at < 0 || isKnown[name] {

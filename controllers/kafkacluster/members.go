@@ -1,9 +1,10 @@
 package kafkacluster
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
-	"sort"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -27,14 +28,20 @@ func (s *scope) findMembers(found map[int32]*member) {
 		}
 		m.node = &nodes[i]
 	}
-	for _, m := range found {
-		s.members = append(s.members, m)
-	}
-	sort.Slice(s.members, func(i, j int) bool { return s.members[i].id < s.members[j].id })
+	s.members = slices.SortedFunc(maps.Values(found), byID)
 	s.readClaims()
 	s.readRecord()
+	for id := range s.formerVolumes {
+		if found[id] == nil { // nothing is left of it in Kubernetes, and Kafka may have replicas on it
+			s.members = append(s.members, &member{id: id})
+		}
+	}
+	slices.SortFunc(s.members, byID)
 	for _, m := range s.members {
 		was := m.formerRoles()
+		if len(was) == 0 && s.formerVolumes[m.id] != nil && (m.node == nil || !m.node.IsBroker()) {
+			was = []v1beta1.Role{v1beta1.RoleBroker}
+		}
 		if m.node == nil || len(was) > 0 && !slices.Equal(was, m.node.Roles) || m.isStoppedForGood() {
 			s.leave(m, was)
 		}
@@ -49,6 +56,8 @@ func (s *scope) findMembers(found map[int32]*member) {
 		}
 	}
 }
+
+func byID(a, b *member) int { return cmp.Compare(a.id, b.id) }
 
 // leave makes a member one that is leaving. One whose roles nobody knows could have both, and is treated with the care that either
 // needs.

@@ -58,6 +58,8 @@ type memory struct {
 	logging reconcile.Kept[string]
 	// exports is whether the ConfigMap of any node has the JMX exporter.
 	exports reconcile.Kept[bool]
+	// podNotes are those of the Pods of nodes.
+	podNotes map[int32]reconcile.Kept[podNotes]
 	// formerPods are those that the ConfigMaps of nodes without a Pod have described.
 	formerPods map[int32]reconcile.Kept[*corev1.Pod]
 }
@@ -72,7 +74,7 @@ func newMemory() *memory {
 	return &memory{
 		verified: reconcile.Verified{}, looks: map[string]look{}, fencedSince: map[int32]time.Time{}, diskFailedSince: map[int32]time.Time{},
 		reaches: map[int32]string{}, cutOffSince: map[int32]time.Time{}, claims: map[types.UID]settledClaim{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
-		machineGoneSince: map[int32]time.Time{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
+		machineGoneSince: map[int32]time.Time{}, podNotes: map[int32]reconcile.Kept[podNotes]{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
 	}
 }
 

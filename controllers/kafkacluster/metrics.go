@@ -92,7 +92,7 @@ func (s *scope) certificateSeries() gauges.Series {
 	}
 	first := time.Time{}
 	for _, m := range s.members {
-		if until := m.validUntil(); !until.IsZero() && (first.IsZero() || until.Before(first)) {
+		if until := m.notes.validUntil; !until.IsZero() && (first.IsZero() || until.Before(first)) {
 			first = until
 		}
 	}

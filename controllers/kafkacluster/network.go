@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/rollout"
@@ -41,10 +40,7 @@ func (s *scope) applyNetwork(ctx context.Context) error {
 func (s *scope) openPorts() map[string][]int32 {
 	open := map[string][]int32{}
 	for _, m := range s.members {
-		if m.pod == nil {
-			continue
-		}
-		for name, address := range cluster.ParseListeners(m.pod.Annotations[v1beta1.AnnotationListeners]) {
+		for name, address := range m.notes.listeners {
 			open[name] = append(open[name], address.Port)
 		}
 	}

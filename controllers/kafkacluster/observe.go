@@ -80,16 +80,13 @@ func (s *scope) read(ctx context.Context, list client.ObjectList, found map[int3
 			m = &member{id: id}
 			found[id] = m
 		}
-		m.add(obj)
-		if config, isConfig := obj.(*corev1.ConfigMap); isConfig && m.pod == nil { // Pods are read first
-			m.formerPod = s.memory.formerPod(id, config)
-		}
+		m.add(obj, s.memory)
 	})
 }
 
 // isLeft tells what an earlier KafkaCluster has left until the garbage collector comes, in a moment. It says nothing of the present one.
 func (s *scope) isLeft(obj client.Object) bool {
-	owner := metav1.GetControllerOf(obj)
+	owner := metav1.GetControllerOfNoCopy(obj)
 	return owner != nil && owner.UID != s.cluster.UID
 }
 
@@ -109,12 +106,14 @@ func nodeOf(obj client.Object) (id int32, isNodes bool) {
 }
 
 // add takes an object of the member.
-func (m *member) add(obj client.Object) {
+func (m *member) add(obj client.Object, known *memory) {
 	switch o := obj.(type) {
 	case *corev1.Pod:
-		m.pod = o
+		m.pod, m.notes = o, known.notesOf(m.id, o)
 	case *corev1.ConfigMap:
-		m.config = o
+		if m.config = o; m.pod == nil { // Pods are read first
+			m.formerPod = known.formerPod(m.id, o)
+		}
 	case *corev1.PersistentVolumeClaim:
 		volume := o.Labels[v1beta1.LabelVolume]
 		if m.claims == nil {

@@ -69,7 +69,7 @@ func (s *scope) endStuckPod(ctx context.Context, m *member) error {
 	if err := s.Client.Delete(ctx, m.pod, now, client.Preconditions{UID: &m.pod.UID}); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("force-deleting pod %s: %w", m.pod.Name, err)
 	}
-	s.event(corev1.EventTypeWarning, "ForceDeleted", "Repair", "force-deleted Pod %s of %s, because Kubernetes Node %s is gone or out of service", m.pod.Name, m.title(), name)
+	s.eventWith(s.podOf(m.id), corev1.EventTypeWarning, "ForceDeleted", "Repair", "force-deleted Pod %s of %s, because Kubernetes Node %s is gone or out of service", m.pod.Name, m.title(), name)
 	return nil
 }
 

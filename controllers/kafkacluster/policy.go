@@ -12,7 +12,6 @@ import (
 	"koperator.dev/koperator/controllers/internal/authority"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
-	"koperator.dev/koperator/controllers/internal/quorum"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/schedule"
@@ -41,6 +40,12 @@ func (m *member) howToSave() string {
 		return "and its data is lost as soon as the Pod stops: leave the Pod alone until the node has been removed"
 	}
 	return "and its data is lost as soon as the Pod stops: remove the node from the spec, so that its data moves away, and add it again after that"
+}
+
+func (s *scope) findReasons() {
+	for _, m := range s.members {
+		s.findReason(m)
+	}
 }
 
 // findReason finds out why a running node is restarted. What must not wait for a window or a person comes first.
@@ -79,7 +84,8 @@ func (s *scope) whyRenew(m *member) (reason string, isUrgent bool) {
 	if err != nil {
 		return "", false
 	}
-	if until, left := s.startCertificate(m, now); left < 1./3 {
+	until, left := s.startCertificate(m, now)
+	if m.expires = left < 1./100; left < 1./3 {
 		return fmt.Sprintf("Kafka keeps the certificate that it started with, which expires on %s", until.Format(time.DateOnly)), left < 1./10
 	}
 	if s.rotation == nil {
@@ -97,22 +103,12 @@ func (s *scope) whyRenew(m *member) (reason string, isUrgent bool) {
 // startCertificate is until when the certificate is valid that a node was started with, and which part of its life is left: all of it if a
 // restart would bring none that is valid for longer.
 func (s *scope) startCertificate(m *member, now time.Time) (until time.Time, left float64) {
-	until = m.validUntil()
+	until = m.notes.validUntil
 	next := s.shared.in(desired.NodeSecretName(s.cluster.Name, m.id)).certificate
 	if until.IsZero() || next == nil || !next.NotAfter.After(until) {
 		return until, 1
 	}
 	return until, until.Sub(now).Hours() / next.NotAfter.Sub(next.NotBefore).Hours()
-}
-
-// expires tells whether the last hundredth of that life has begun: three or four days.
-func (s *scope) expires(m *member) bool {
-	now, err := s.ServerClock.At(s.now)
-	if err != nil || m.pod == nil {
-		return false
-	}
-	_, left := s.startCertificate(m, now)
-	return left < 1./100
 }
 
 // isRequested tells whether a person has asked for the restart of a node.
@@ -141,36 +137,10 @@ func (s *scope) whyHeld(m *member) rollout.Hold {
 		return rollout.Hold{Code: codeForeign, Message: whyCopyStaysDown} // it would not get another Pod
 	case m.triesDisk:
 		return s.whyCordoned(m) // it serves with its other disks
-	case m.state.Kind == nodestate.Hanging:
-		return rollout.Hold{}
-	case m.mustRestart != "":
-		return s.whyBrokersFirst(m)
-	}
-	return cmp.Or(s.whyUnchanged(m), s.whyBrokersFirst(m))
-}
-
-// whyBrokersFirst holds the last controller that a broker knows: without it, the broker would not find the next leader (KAFKA-19354). Such a
-// broker is restarted soon. Only a healthy controller waits, because the broker may wait for one that is not.
-func (s *scope) whyBrokersFirst(m *member) rollout.Hold {
-	if !m.controller || s.quorum == nil || len(s.quorum.Voters) < 3 { // a smaller quorum has no leader without it
+	case m.state.Kind == nodestate.Hanging, m.mustRestart != "":
 		return rollout.Hold{}
 	}
-	if !quorum.HasCaughtUp(s.quorum, m.id) || !m.state.Serves() || s.expires(m) || s.isCutOff(m) || s.failedDisks[m.id] != nil {
-		return rollout.Hold{}
-	}
-	isOther := func(id int32) bool {
-		other := s.member(id)
-		return other != nil && other != m && other.controller && other.state.Serves()
-	}
-	for _, b := range s.members {
-		if b.controller || b.mustRestart == "" || b.pod == nil || !b.state.Serves() {
-			continue
-		}
-		if known := b.knownControllers(); slices.Contains(known, m.id) && !slices.ContainsFunc(known, isOther) {
-			return rollout.Hold{Code: rollout.WaitQueued, Message: b.title() + " knows no other controller, and is restarted first"}
-		}
-	}
-	return rollout.Hold{}
+	return s.whyUnchanged(m)
 }
 
 // whyCordoned says why a node would not come back from a restart.
@@ -213,10 +183,7 @@ func (m *member) whyDiskIsLost() string {
 			return fmt.Sprintf("claim %s of volume %s is being deleted, %s", claim.Name, name, m.howToSave())
 		}
 	}
-	if m.pod == nil {
-		return ""
-	}
-	for _, name := range desired.VolumesOf(m.pod) {
+	for _, name := range m.notes.volumes {
 		if m.outlivesClaim(name) {
 			return fmt.Sprintf("claim %s of volume %s is gone, %s", desired.ClaimOf(m.pod, name), name, m.howToSave())
 		}

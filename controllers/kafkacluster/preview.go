@@ -50,6 +50,7 @@ func PreviewOf(ctx context.Context, c client.Client, clock clock.PassiveClock, k
 	if err := s.checkSpec(ctx); err != nil {
 		return Preview{}, err
 	}
+	s.findReasons()
 	preview := Preview{Problems: s.problems, Warnings: s.warnings}
 	if slices.ContainsFunc(s.members, func(m *member) bool { return m.controller && (m.leaving() || m.isNew()) }) {
 		preview.Risks = []string{"the controllers change: nodes also restart if they were started with less than half of them"}

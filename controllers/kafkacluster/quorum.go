@@ -82,7 +82,6 @@ func (s *scope) stillRemoves(ctx context.Context, plan quorum.Plan) (bool, error
 	if fresh, err := s.lookAgain(ctx); err != nil || !fresh || s.quorum == nil {
 		return false, err
 	}
-	s.findStates()
 	again := s.planQuorum()
 	return again.Remove != nil && *again.Remove == *plan.Remove, nil
 }
@@ -127,7 +126,7 @@ func (s *scope) stranded() []quorum.Broker {
 	var stranded []quorum.Broker
 	for _, m := range s.members {
 		if m.broker && m.state.Kind != nodestate.Broken && s.whyStranded(m) != "" {
-			stranded = append(stranded, quorum.Broker{Title: m.title(), Knows: m.knownControllers(), Votes: m.controller})
+			stranded = append(stranded, quorum.Broker{Title: m.title(), Knows: m.notes.controllers, Votes: m.controller})
 		}
 	}
 	return stranded

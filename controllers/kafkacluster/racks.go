@@ -35,7 +35,7 @@ func (s *scope) tellRack(ctx context.Context, m *member) error {
 	}
 	rack := node.Labels[label]
 	if rack == "" && label != "" {
-		s.event(corev1.EventTypeWarning, "NoRack", "Start", "%s starts without a rack: Kubernetes Node %s has no label %s", m.title(), node.Name, label)
+		s.eventWith(s.podOf(m.id), corev1.EventTypeWarning, "NoRack", "Start", "%s starts without a rack: Kubernetes Node %s has no label %s", m.title(), node.Name, label)
 	}
 	_, err := s.shared.apply.Apply(ctx, corev1ac.Pod(m.pod.Name, m.pod.Namespace).WithUID(m.pod.UID).WithAnnotations(map[string]string{
 		v1beta1.AnnotationNode: node.Name,

@@ -125,10 +125,10 @@ func (s *scope) givenUp(m *member) []string {
 	for _, volume := range m.node.Volumes {
 		names = append(names, volume.Name)
 	}
-	switch last := m.lastPod(); {
+	switch {
 	case !m.wantsPod():
-	case last != nil:
-		names = append(names, slices.DeleteFunc(desired.VolumesOf(last), m.inSpec)...)
+	case m.lastPod() != nil:
+		names = append(names, slices.DeleteFunc(slices.Clone(m.lastVolumes()), m.inSpec)...)
 	case m.leaving():
 		names = slices.Clone(s.formerVolumes[m.id])
 	default:
@@ -166,7 +166,7 @@ func (s *scope) giveUpDisk(ctx context.Context, m *member) error {
 		return err
 	}
 	s.disrupted = true
-	s.event(corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume: somebody has deleted a claim that only its Pod keeps, which does not run", m.title())
+	s.eventWith(s.podOf(m.id), corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume: somebody has deleted a claim that only its Pod keeps, which does not run", m.title())
 	return s.deletePod(ctx, m)
 }
 
@@ -184,7 +184,7 @@ func (s *scope) replaceClaim(ctx context.Context, m *member, volume string) erro
 	if !m.inSpec(volume) {
 		return s.startWithout(ctx, m)
 	}
-	s.event(corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume instead of claim %s, which is gone", m.title(), s.claimName(m, volume))
+	s.eventWith(s.podOf(m.id), corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume instead of claim %s, which is gone", m.title(), s.claimName(m, volume))
 	return s.applyClaim(ctx, m, volume, nil)
 }
 
@@ -244,7 +244,7 @@ func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.Persisten
 		if err := s.setAside(ctx, claim); err != nil {
 			return err
 		}
-		s.event(corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume instead of claim %s, which is kept: its machine is gone", m.title(), claim.Name)
+		s.eventWith(claim, corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume instead of claim %s, which is kept: its machine is gone", m.title(), claim.Name)
 	}
 	return nil
 }

@@ -310,6 +310,70 @@ func TestRecreatedClusterKnowsWhatALeavingBrokerHadLost(t *testing.T) {
 	}
 }
 
+// Nothing is left of the broker in Kubernetes, and the new manifest does not have it. Kafka still does.
+func TestRecreatedClusterRemovesABrokerWithoutClaims(t *testing.T) {
+	t.Parallel()
+	forgotten := func(t *testing.T) *world {
+		t.Helper()
+		w := newWorld(t)
+		w.started()
+		w.kafka.AddTopic("payments", 1, []int32{102, 100})
+		w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+		for _, claims := range [][]string{{claim102}, nil} {
+			again := w.orders()
+			dropNode(102)(&again.Spec)
+			w.recreateWithout(again, claims...)
+		}
+		return w
+	}
+	t.Run("it stays until its replicas have moved", func(t *testing.T) {
+		t.Parallel()
+		w := forgotten(t)
+		if node := w.nodeStatus("orders", 102); node.Phase != v1beta1.NodeDraining || !strings.Contains(fmt.Sprint(w.Cluster("orders").Status.BlockedBy), "payments-0 has no leader") {
+			t.Fatalf("nobody knows of the broker: %+v", w.Cluster("orders").Status)
+		}
+		w.kafka.Edit(func(s *kafkafake.State) { s.Partitions = nil })
+		w.cycles(4)
+		w.kafka.Edit(func(s *kafkafake.State) {
+			if _, isRegistered := s.Brokers[102]; isRegistered || len(w.Cluster("orders").Status.Nodes) != 5 {
+				t.Errorf("the broker stays: %+v", w.Cluster("orders").Status)
+			}
+		})
+	})
+	t.Run("it does not start blank if it comes back", func(t *testing.T) {
+		t.Parallel()
+		w := forgotten(t)
+		w.edit("orders", addNodes(1, 102))
+		for range 3 {
+			w.pass("orders")
+		}
+		if w.Exists("orders-102", &corev1.Pod{}) {
+			t.Error("the broker leads with a blank volume")
+		}
+	})
+}
+
+func TestClaimIsLostWhileARecreatedClusterIsStopped(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	again := w.orders()
+	again.Spec.Stopped = true
+	w.recreateWithout(again)
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
+	w.finishClaims()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = false })
+	for range 3 {
+		w.pass("orders")
+		w.play()
+	}
+	if w.Exists("orders-102", &corev1.Pod{}) {
+		t.Error("the broker leads with a blank volume")
+	}
+}
+
 // A replica that is being added may have nothing, or nearly everything: it is neither offered for an election nor given up unasked.
 func TestJoiningReplicaIsNoOlderCopy(t *testing.T) {
 	t.Parallel()

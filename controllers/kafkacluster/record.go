@@ -6,13 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/desired"
 )
 
 // record lists the volumes of all brokers, on the claims of the controllers. A broker that has lost a claim must not lead with a blank
@@ -22,22 +20,24 @@ type record struct {
 	Cluster types.UID `json:"cluster"`
 	// Brokers are the ids of those that have the same volumes, by the names of these.
 	Brokers map[string][]int32 `json:"brokers"`
+	// Inherited are the brokers whose volumes are copied from the record of an earlier KafkaCluster.
+	Inherited []int32 `json:"inherited,omitempty"`
 }
 
 const betweenVolumes = ","
 
 // readRecord finds out which volumes the brokers had under an earlier KafkaCluster. Under the present one, their ConfigMaps say it.
 func (s *scope) readRecord() {
-	text := s.firstRecord()
 	known := record{}
-	isOwn := strings.Contains(text, strconv.Quote(string(s.cluster.UID))) // as it nearly always is: no pass should parse it for that
-	if text == "" || isOwn || json.Unmarshal([]byte(text), &known) != nil {
+	if json.Unmarshal([]byte(s.firstRecord()), &known) != nil {
 		return
 	}
 	s.formerVolumes = map[int32][]string{}
 	for volumes, ids := range known.Brokers {
 		for _, id := range ids {
-			s.formerVolumes[id] = strings.Split(volumes, betweenVolumes)
+			if known.Cluster != s.cluster.UID || slices.Contains(known.Inherited, id) {
+				s.formerVolumes[id] = strings.Split(volumes, betweenVolumes)
+			}
 		}
 	}
 }
@@ -54,15 +54,18 @@ func (s *scope) firstRecord() string {
 	return ""
 }
 
-// writeRecord keeps the record up to date. That of an earlier KafkaCluster stays until ConfigMaps say which volumes are lost.
+// writeRecord keeps the record up to date.
 func (s *scope) writeRecord(ctx context.Context) error {
-	isUnknown := func(m *member) bool { return m.config == nil && s.whyVolumeLost(m) != "" }
-	if !s.established || slices.ContainsFunc(s.members, isUnknown) {
+	if !s.established {
 		return nil
 	}
 	present := record{Cluster: s.cluster.UID, Brokers: map[string][]int32{}}
 	for _, m := range s.members {
-		if volumes := strings.Join(m.volumesInUse(), betweenVolumes); m.broker && volumes != "" {
+		names := m.volumesInUse()
+		if m.config == nil && s.formerVolumes[m.id] != nil { // nothing else would tell of a claim that is gone
+			names, present.Inherited = appendMissing(names, s.formerVolumes[m.id]), append(present.Inherited, m.id)
+		}
+		if volumes := strings.Join(names, betweenVolumes); m.broker && volumes != "" {
 			present.Brokers[volumes] = append(present.Brokers[volumes], m.id)
 		}
 	}
@@ -81,13 +84,19 @@ func (s *scope) writeRecord(ctx context.Context) error {
 	return errors.Join(failures...)
 }
 
+// strikeFromRecord forgets a broker of an earlier KafkaCluster that has been removed.
+func (s *scope) strikeFromRecord(ctx context.Context, m *member) error {
+	if s.formerVolumes[m.id] == nil {
+		return nil
+	}
+	delete(s.formerVolumes, m.id)
+	return s.writeRecord(ctx)
+}
+
 // volumesInUse are those that can have data: a claim that is gone counts until the node has another one, and a volume that was found to be
 // empty does not.
 func (m *member) volumesInUse() []string {
-	names := m.volumes()
-	if last := m.lastPod(); last != nil { // only it knows a lost volume that has left the spec, alone or with its node
-		names = append(names, slices.DeleteFunc(desired.VolumesOf(last), func(name string) bool { return slices.Contains(names, name) })...)
-	}
+	names := appendMissing(m.volumes(), m.lastVolumes()) // only its Pod knows a lost volume that has left the spec, alone or with its node
 	return slices.DeleteFunc(names, func(name string) bool {
 		return m.isReleased(name) || m.claims[name] == nil && m.lastClaim(name) == ""
 	})

@@ -61,7 +61,7 @@ func (l listener) isGiven() bool { return l.has.trusted == nil }
 func (s *scope) listenersOf(m *member, given []*v1beta1.Listener) []listener {
 	id := fmt.Sprint(m.id)
 	all := []listener{{id, desired.InsideAddress(s.cluster, m.node), s.shared.in(desired.NodeSecretName(s.cluster.Name, m.id)), v1beta1.AnnotationServes}}
-	started := cluster.ParseListeners(m.pod.Annotations[v1beta1.AnnotationListeners])
+	started := m.notes.listeners
 	for _, l := range given {
 		if m.readsFile(desired.ListenerKeystore(l)) {
 			address := cluster.Address{Host: cluster.BrokerHost(s.cluster.Namespace, s.cluster.Name, m.id), Port: started[cluster.ListenerName(*l)].Port}

@@ -104,7 +104,7 @@ func (s *scope) stopForGood(ctx context.Context, m *member) error {
 		return err
 	}
 	s.disrupted = true
-	s.event(corev1.EventTypeNormal, "Removing", "Remove", "stopping %s, which holds no replicas any more", m.title())
+	s.eventWith(s.podOf(m.id), corev1.EventTypeNormal, "Removing", "Remove", "stopping %s, which holds no replicas any more", m.title())
 	if err := s.deletePod(ctx, m); err != nil {
 		return err
 	}
@@ -204,7 +204,7 @@ func (s *scope) deleteClaim(ctx context.Context, m *member, name string) error {
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("deleting claim of volume %s: %w", name, err)
 	}
-	s.event(corev1.EventTypeNormal, "ClaimDeleted", "Remove", "deleted claim %s of %s: Kafka reports no replicas on it", claim.Name, m.title())
+	s.eventWith(claim, corev1.EventTypeNormal, "ClaimDeleted", "Remove", "deleted claim %s of %s: Kafka reports no replicas on it", claim.Name, m.title())
 	return nil
 }
 
@@ -221,6 +221,6 @@ func (s *scope) deleteRest(ctx context.Context, m *member) error {
 			return fmt.Errorf("deleting %s: %w", obj.GetName(), err)
 		}
 	}
-	s.event(corev1.EventTypeNormal, "Removed", "Remove", "removed %s", m.title())
-	return nil
+	s.eventWith(s.podOf(m.id), corev1.EventTypeNormal, "Removed", "Remove", "removed %s", m.title())
+	return s.strikeFromRecord(ctx, m)
 }

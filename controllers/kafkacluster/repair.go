@@ -73,7 +73,7 @@ func (s *scope) replacePod(ctx context.Context, m *member, why string) error {
 		return err
 	}
 	restartsMetric.WithLabelValues(s.cluster.Namespace, s.cluster.Name, "Repair").Inc()
-	s.event(corev1.EventTypeWarning, "PodReplaced", "Repair", "replacing the Pod of %s, which does not run: %s", m.title(), why)
+	s.eventWith(s.podOf(m.id), corev1.EventTypeWarning, "PodReplaced", "Repair", "replacing the Pod of %s, which does not run: %s", m.title(), why)
 	return nil
 }
 
@@ -142,7 +142,7 @@ func (s *scope) restoreConfig(ctx context.Context, m *member) error {
 		return nil
 	}
 	if m.config != nil {
-		if m.config.Annotations[v1beta1.AnnotationIntent] == m.runningHash() {
+		if m.config.Annotations[v1beta1.AnnotationIntent] == m.notes.intent {
 			return nil
 		}
 		if stays, err := s.podStays(ctx, m); err != nil || !stays {
@@ -165,7 +165,7 @@ func (s *scope) podStays(ctx context.Context, m *member) (bool, error) {
 
 // lacksVolume tells whether a Pod waits for a claim that is gone.
 func (m *member) lacksVolume() bool {
-	return !nodestate.HasProcess(m.pod) && slices.ContainsFunc(desired.VolumesOf(m.pod), func(name string) bool { return m.claims[name] == nil })
+	return !nodestate.HasProcess(m.pod) && slices.ContainsFunc(m.notes.volumes, func(name string) bool { return m.claims[name] == nil })
 }
 
 // setLogLevels changes how much a node logs while it runs: Kafka reads that file again.
@@ -192,7 +192,7 @@ func (s *scope) makePod(ctx context.Context, m *member) error {
 	return s.createPod(ctx, m, m.wanted.pod, config.Data)
 }
 
-// renewAttempt is for a spec that has changed again while the node stopped. If the next Pod does not run, that is what nobody else gets.
+// renewAttempt is for a spec that has changed again since the last note. If the next Pod does not run, that is what nobody else gets.
 func (s *scope) renewAttempt(ctx context.Context, m *member) error {
 	configuration, changes := m.notedAttempt()
 	if configuration == "" || configuration == m.next() {
@@ -281,7 +281,7 @@ func (s *scope) createPod(ctx context.Context, m *member, wanted *corev1ac.PodAp
 		}
 		return fmt.Errorf("creating pod: %w", err)
 	}
-	m.pod = pod
+	m.pod, m.notes = pod, notesOf(pod)
 	s.event(corev1.EventTypeNormal, "PodCreated", "Start", "created Pod %s of %s", pod.Name, m.title())
 	return nil
 }

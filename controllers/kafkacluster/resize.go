@@ -134,7 +134,7 @@ func (s *scope) resizeInPlace(ctx context.Context, m *member) error {
 	if err := resize.Patch(ctx, pod, change); err != nil {
 		return fmt.Errorf("resizing in place: %w", err)
 	}
-	s.event(corev1.EventTypeNormal, "Resized", "Resize", "changing CPU and memory of %s in place", m.title())
+	s.eventWith(s.podOf(m.id), corev1.EventTypeNormal, "Resized", "Resize", "changing CPU and memory of %s in place", m.title())
 	return nil
 }
 
@@ -201,7 +201,7 @@ func (s *scope) resizeByRestart(ctx context.Context, m *member, why error) error
 	if err := s.annotate(ctx, m.pod, v1beta1.AnnotationNotResizable, amountsOf(m.wanted.resources)); err != nil {
 		return err
 	}
-	s.event(corev1.EventTypeNormal, "NotResizable", "Resize", "%s needs a restart to change its CPU and memory: %v", m.title(), why)
+	s.eventWith(s.podOf(m.id), corev1.EventTypeNormal, "NotResizable", "Resize", "%s needs a restart to change its CPU and memory: %v", m.title(), why)
 	return nil
 }
 

@@ -2,6 +2,7 @@ package kafkacluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -376,4 +377,52 @@ func TestWrongCorrectionHasNoSecondVictim(t *testing.T) {
 			}
 		})
 	}
+}
+
+// starting makes a Pod one whose Kafka runs and is not ready.
+func (w *world) starting(name string) {
+	w.Helper()
+	pod := w.pod(name)
+	w.ChangeStatus(pod, func() { pod.Status.Conditions, pod.Status.ContainerStatuses[0].Ready = nil, false })
+}
+
+// failToStop is a pass that tries to stop a node in vain.
+func (w *world) failToStop() {
+	w.Helper()
+	program := w.r.Client
+	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+		Delete: func(context.Context, client.WithWatch, client.Object, ...client.DeleteOption) error {
+			return errors.New("no answer")
+		},
+	})
+	if _, err := w.tryPass("orders"); err == nil {
+		w.Fatalf("nobody tries to stop a node: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+	w.r.Client = program
+}
+
+func TestCorrectionOfAHangingStartSurvivesAFailedDelete(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", configOf(102, "num.partitions", "4"))
+	w.pass("orders")
+	w.stopInKafka("orders-102")
+	w.play()
+	w.pass("orders")
+	w.play()
+	w.starting("orders-102")
+	w.edit("orders", configOf(102, "num.partitions", "5"))
+	w.failToStop()
+	w.mustStop("orders-102")
+}
+
+func TestLogRecoveryIsNotInterruptedAfterAFailedDelete(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", configOf(102, "num.partitions", "4"))
+	w.failToStop()
+	w.starting("orders-102")
+	w.mustStop("")
 }

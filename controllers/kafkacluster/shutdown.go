@@ -50,7 +50,7 @@ func (s *scope) shutDown(ctx context.Context) (reconcile.Result, error) {
 func (s *scope) reportLost() {
 	for _, m := range s.members {
 		if state := s.stateOf(m); state.Kind == nodestate.Lost {
-			s.event(corev1.EventTypeWarning, "DeletionWaits", "Delete", "%s: %s", m.title(), state.Message)
+			s.eventWith(s.podOf(m.id), corev1.EventTypeWarning, "DeletionWaits", "Delete", "%s: %s", m.title(), state.Message)
 		}
 	}
 }

@@ -185,8 +185,5 @@ func (m *member) unboundVolumes() string {
 // see takes what Kafka says of its brokers and partitions.
 func (s *scope) see(described *kafka.Cluster) {
 	s.kafkaCluster, s.lags, s.failedDisks = described, nodestate.Lags(described), nodestate.FailedDisks(described)
-	for _, m := range s.members {
-		s.findReason(m) // a failed disk is one
-	}
 	s.shared.runsWith(described.MetadataVersion)
 }

@@ -113,7 +113,7 @@ func (s *scope) nodeStatus(m *member) v1beta1.NodeStatus {
 	status := v1beta1.NodeStatus{ID: m.id, Phase: m.phase, RestartReason: shorten(m.restartReason)}
 	if m.pod != nil {
 		status.NodeName = m.pod.Spec.NodeName
-		status.Rack = m.pod.Annotations[v1beta1.AnnotationRack]
+		status.Rack = m.notes.rack
 		status.Version = m.pod.Labels[v1beta1.LabelVersion]
 	}
 	if claim := m.claims[m.metadataVolume()]; claim != nil {
@@ -150,7 +150,7 @@ func volumePhase(m *member, name string) v1beta1.VolumePhase {
 		return v1beta1.VolumeRemoving
 	case !m.inSpec(name) && name != m.metadataVolume(): // which stays, so that moving data off it would be in vain
 		return v1beta1.VolumeDraining
-	case claim.Status.Phase != corev1.ClaimBound:
+	case claim.Status.Phase != corev1.ClaimBound, m.pod != nil && !isMounted(m.pod, claim.Name):
 		return v1beta1.VolumePending
 	case isGrowing(claim):
 		return v1beta1.VolumeResizing

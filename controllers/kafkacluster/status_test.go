@@ -8,9 +8,13 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -347,4 +351,23 @@ func TestStartChangesNoStatus(t *testing.T) {
 	if after := w.Cluster("orders"); after.ResourceVersion != before.ResourceVersion {
 		t.Errorf("the status was written again")
 	}
+}
+
+// Kubernetes merges Events that differ only in their texts.
+func TestEachNodeHasEventsOfItsOwn(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	broadcaster := events.NewBroadcaster(&events.EventSinkImpl{Interface: kubernetes.NewForConfigOrDie(testenv.APIServer(t)).EventsV1()})
+	w.Must(broadcaster.StartRecordingToSinkWithContext(t.Context()))
+	defer broadcaster.Shutdown()
+	w.r.Recorder = broadcaster.NewRecorder(testenv.Scheme(), "broker-manager")
+	w.evictByKubelet("orders-100")
+	w.evictByKubelet("orders-101")
+	w.pass("orders")
+	w.Must(wait.PollUntilContextTimeout(w, 20*time.Millisecond, 30*time.Second, true, func(ctx context.Context) (bool, error) {
+		list := &eventsv1.EventList{}
+		err := w.Client.List(ctx, list, client.InNamespace(w.Namespace), client.MatchingFields{"reason": "PodReplaced"})
+		return len(list.Items) == 2, err
+	}))
 }

@@ -44,6 +44,7 @@ func (s *scope) removeVolumes(ctx context.Context) error {
 		}
 		if len(m.emptied) > 0 && m.wanted != nil {
 			failures = append(failures, s.findBlueprint(m))
+			s.findReason(m)
 		}
 	}
 	return errors.Join(failures...)

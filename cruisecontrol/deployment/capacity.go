@@ -163,6 +163,9 @@ func capacityByBroker(kc *v1beta1.KafkaCluster, common capacity) map[int32]known
 			}
 			own = known{capacity: newCapacity(kc, nil, common.CPU), leaving: true, unseen: status.Phase != v1beta1.NodeDraining}
 		}
+		if status.Phase == v1beta1.NodeRunning { // any other starts with all its volumes
+			own.Disk = mounted(own.Disk, status.Volumes)
+		}
 		for _, volume := range status.Volumes {
 			own.limit(volume, isObserved)
 			own.add(volume, common)
@@ -183,6 +186,17 @@ func newCapacity(kc *v1beta1.KafkaCluster, volumes []cluster.Volume, cpu any) ca
 		c.NetworkIn, c.NetworkOut = units(network.Inbound, kibibyte), units(network.Outbound, kibibyte)
 	}
 	return c
+}
+
+// mounted leaves out the volumes that a broker only gets by a restart, which can be days away: Cruise Control would overfill the others.
+func mounted(disk map[string]string, volumes []v1beta1.VolumeStatus) map[string]string {
+	has := map[string]string{}
+	for _, volume := range volumes {
+		if dir := cluster.LogDir(volume.Name); disk[dir] != "" && volume.Phase != v1beta1.VolumePending {
+			has[dir] = disk[dir]
+		}
+	}
+	return has
 }
 
 // limit gives a volume of the spec the size that it has, as long as it has not grown: Cruise Control would overfill it.

@@ -311,3 +311,23 @@ func TestNothingIsMadeForACruiseControlOfSomebodyElse(t *testing.T) {
 		t.Error("topics without Cruise Control")
 	}
 }
+
+func TestVolumeHasYetToBeMounted(t *testing.T) {
+	kc := readCluster(t, "sample")
+	kc.Spec.NodeGroups[1].IDs, kc.Spec.Nodes = []int32{100}, nil
+	kc.Status.Nodes = []v1beta1.NodeStatus{{ID: 100, Phase: v1beta1.NodeRunning, Volumes: []v1beta1.VolumeStatus{{Name: "a"}, {Name: "b"}}}}
+	now, node := running(t, plan(t, kc, Input{Secrets: "s"}), "s"), &kc.Status.Nodes[0]
+	expect := func(when string, has bool) {
+		t.Helper()
+		_, isListed := capacitiesOf(kc).of(100).Disk[cluster.LogDir("e")]
+		if reason := plan(t, kc, now).Reason; isListed != has || (reason != "") != has {
+			t.Errorf("%s: listed is %t, and it restarts because %q", when, isListed, reason)
+		}
+	}
+	kc.Spec.NodeGroups[1].Volumes = append(kc.Spec.NodeGroups[1].Volumes, v1beta1.Volume{Name: "e", Size: ptr.To(resource.MustParse("1Ti"))})
+	expect("only in the spec", false)
+	node.Volumes = append(node.Volumes, v1beta1.VolumeStatus{Name: "e", Phase: v1beta1.VolumePending})
+	expect("pending", false)
+	node.Volumes[2].Phase = v1beta1.VolumeInUse
+	expect("mounted", true)
+}

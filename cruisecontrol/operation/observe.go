@@ -107,7 +107,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	}
 	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), leavingVolumes(kc)
 	s.facts.Cluster.Patience, s.facts.Cluster.KeepsReplicas = outage.Limit(kc, outage.DefaultForBroker), !outage.IsRepaired(kc)
-	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, hasGrowingVolume)
+	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, getsMoreRoom)
 	return s.readFiles(ctx)
 }
 
@@ -142,8 +142,10 @@ func isLeaving(node *v1beta1.NodeStatus) bool {
 	return node.Phase == v1beta1.NodeDraining || node.Phase == v1beta1.NodeRemoving
 }
 
-func hasGrowingVolume(node v1beta1.NodeStatus) bool {
-	return slices.ContainsFunc(node.Volumes, func(v v1beta1.VolumeStatus) bool { return v.Phase == v1beta1.VolumeResizing })
+func getsMoreRoom(node v1beta1.NodeStatus) bool {
+	return slices.ContainsFunc(node.Volumes, func(v v1beta1.VolumeStatus) bool {
+		return v.Phase == v1beta1.VolumeResizing || v.Phase == v1beta1.VolumePending && node.Phase == v1beta1.NodeRunning
+	})
 }
 
 // leavingVolumes are the volumes that are being emptied, of brokers that stay.

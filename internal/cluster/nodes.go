@@ -79,21 +79,28 @@ func Nodes(kc *v1beta1.KafkaCluster) []Node {
 	for i := range kc.Spec.Nodes {
 		own[kc.Spec.Nodes[i].ID] = &kc.Spec.Nodes[i]
 	}
-	var nodes []Node
+	type place struct {
+		id   int32
+		like *Node
+	}
+	var places []place // nodes are too large to be sorted quickly
 	for i := range kc.Spec.NodeGroups {
 		group := &kc.Spec.NodeGroups[i]
 		common := resolve(kc, group, nil)
-		nodes = slices.Grow(nodes, len(group.IDs))
 		for _, id := range group.IDs {
-			node := common
+			like := &common
 			if own[id] != nil {
-				node = resolve(kc, group, own[id])
+				like = new(resolve(kc, group, own[id]))
 			}
-			node.ID = id
-			nodes = append(nodes, node)
+			places = append(places, place{id, like})
 		}
 	}
-	slices.SortFunc(nodes, func(a, b Node) int { return cmp.Compare(a.ID, b.ID) })
+	slices.SortFunc(places, func(a, b place) int { return cmp.Compare(a.id, b.id) })
+	nodes := make([]Node, len(places))
+	for i, p := range places {
+		nodes[i] = *p.like
+		nodes[i].ID = p.id
+	}
 	return nodes
 }
 

@@ -24,7 +24,7 @@ const (
 	// ConditionListenersReady is False while a certificate or the keys for tokens cannot be used that the spec names for a listener. The
 	// listener keeps those that it has.
 	ConditionListenersReady = "ListenersReady"
-	// ConditionStorageReady is True when every volume of the spec is bound and has its size.
+	// ConditionStorageReady is True when every volume of the spec is mounted and has its size.
 	ConditionStorageReady = "StorageReady"
 	// ConditionCertificatesRenewed is False while something keeps certificates from being renewed, or a node from using them.
 	ConditionCertificatesRenewed = "CertificatesRenewed"

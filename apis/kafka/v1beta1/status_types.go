@@ -184,7 +184,7 @@ const (
 	// VolumeInUse is bound and in use. It is left out of the status, which has to
 	// fit into etcd for a thousand nodes.
 	VolumeInUse VolumePhase = ""
-	// VolumePending is not bound yet.
+	// VolumePending is not bound yet, or waits for the restart that mounts it.
 	VolumePending VolumePhase = "Pending"
 	// VolumeResizing is growing.
 	VolumeResizing VolumePhase = "Resizing"

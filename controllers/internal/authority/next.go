@@ -219,7 +219,8 @@ func (f Facts) strangersToAll(bundle []byte) []int32 {
 
 // startedWithout are the nodes that have to be restarted before a CA can sign.
 func (f Facts) startedWithout(a pki.Authority) []int32 {
-	return f.which(func(n Node) bool { return !slices.Contains(n.Trusts, a.Fingerprint()) })
+	fingerprint := a.Fingerprint()
+	return f.which(func(n Node) bool { return !slices.Contains(n.Trusts, fingerprint) })
 }
 
 func (f Facts) which(is func(Node) bool) []int32 {

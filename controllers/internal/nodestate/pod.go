@@ -2,7 +2,6 @@ package nodestate
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -31,13 +30,15 @@ func whyOnlyKafka(pod *corev1.Pod) string {
 	if kafka := kafkaStatus(pod); kafka == nil || !kafka.Ready {
 		return ""
 	}
-	for _, other := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		switch {
-		case other.Ready:
-		case other.State.Waiting != nil:
-			return fmt.Sprintf("its container %s is not ready (%s)", other.Name, other.State.Waiting.Reason)
-		default:
-			return fmt.Sprintf("its container %s is not ready", other.Name)
+	for _, containers := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
+		for i := range containers {
+			switch other := &containers[i]; {
+			case other.Ready:
+			case other.State.Waiting != nil:
+				return fmt.Sprintf("its container %s is not ready (%s)", other.Name, other.State.Waiting.Reason)
+			default:
+				return fmt.Sprintf("its container %s is not ready", other.Name)
+			}
 		}
 	}
 	return ""

@@ -94,4 +94,6 @@ type Step struct {
 
 // Removing tells whether the node is past the point of no return: it is empty and is being taken away. Before that, the
 // node drains.
-func (s Step) Removing() bool { return s.Action != Keep && s.Code != CodeReplicas }
+func (s Step) Removing() bool {
+	return s.Action != Keep && s.Code != CodeReplicas && s.Code != CodeKafkaUnreachable
+}

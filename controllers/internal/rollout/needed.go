@@ -3,7 +3,8 @@ package rollout
 import "slices"
 
 // Needed are the nodes that nobody may stop, whatever for: a partition would be left with fewer in-sync replicas than
-// min.insync.replicas, or the quorum without a majority. Without a quorum that can be asked, all controllers are needed.
+// min.insync.replicas, or the quorum without a majority. Without a quorum that can be asked, all controllers are needed. While a broker
+// knows only one controller, all nodes are: its restart could wait for any of them.
 func Needed(facts Facts) map[int32]bool {
 	facts.Nodes = slices.Clone(facts.Nodes)
 	for i := range facts.Nodes {
@@ -11,19 +12,14 @@ func Needed(facts Facts) map[int32]bool {
 	}
 	p := newPlanner(facts)
 	p.sweep()
+	holds := func(s *state, checks ...check) bool {
+		return slices.ContainsFunc(checks, func(check check) bool { code, _ := check(p, s); return code != "" })
+	}
+	isStranded := slices.ContainsFunc(p.states, func(s state) bool { return s.Controller && holds(p.state(s.ID), isLastKnown) })
 	needed := map[int32]bool{}
 	for i := range p.states {
 		s := &p.states[i]
-		isUnknown, _ := isControllerNew(p, s)
-		isNeeded := s.blocked.count > 0 || isUnknown != ""
-		if s.Controller && !isNeeded {
-			code, _ := hasNoQuorumLeader(p, s)
-			if code == "" {
-				code, _ = losesQuorumMajority(p, s)
-			}
-			isNeeded = code != ""
-		}
-		if isNeeded {
+		if isStranded || s.blocked.count > 0 || holds(s, isControllerNew) || s.Controller && holds(s, hasNoQuorumLeader, losesQuorumMajority) {
 			needed[s.ID] = true
 		}
 	}

@@ -212,8 +212,9 @@ type check func(*planner, *state) (code, message string)
 
 var (
 	checks = []check{
-		isStopping, isHeld, isStarting, isKafkaUnreachable, hasNoQuorumLeader, isAddressPending, getsFailedChange, isOtherOnTheWay,
-		isOtherCatchingUp, isControllerNew, isOtherUnreached, losesQuorumMajority, comesAfterControllers, harmsPartition, isAnotherChosen,
+		isStopping, isHeld, isLastKnown, isStarting, isKafkaUnreachable, hasNoQuorumLeader, isAddressPending, getsFailedChange,
+		isOtherOnTheWay, isOtherCatchingUp, isControllerNew, isOtherUnreached, losesQuorumMajority, comesAfterControllers, harmsPartition,
+		isAnotherChosen,
 	}
 	// A broker that hangs serves nobody, so that its restart harms nobody. Others would wait for it.
 	checksOfHanging = []check{isHeld, hasNoQuorumLeader, isAnotherChosen, isRestartTried, takesMajority}
@@ -246,6 +247,28 @@ func isStopping(_ *planner, c *state) (code, message string) {
 }
 
 func isHeld(_ *planner, c *state) (code, message string) { return c.Held.Code, c.Held.Message }
+
+// isLastKnown holds the last controller back that a broker knows: without it, the broker would not find the next leader. Such a broker is
+// restarted soon. Only a healthy controller waits, because the broker may wait for one that is not.
+func isLastKnown(p *planner, c *state) (code, message string) {
+	if !c.Controller || p.Quorum == nil || len(p.Quorum.Voters) < 3 { // a smaller quorum has no leader without it
+		return "", ""
+	}
+	if !quorum.HasCaughtUp(p.Quorum, c.ID) || !c.State.Serves() || c.Expires || c.Impaired {
+		return "", ""
+	}
+	isOther := func(id int32) bool {
+		other := p.state(id)
+		return other != nil && other != c && other.Controller && other.State.Serves()
+	}
+	for i := range p.Nodes {
+		b := &p.Nodes[i]
+		if !b.Controller && b.Urgent && b.State.Serves() && slices.Contains(b.Knows, c.ID) && !slices.ContainsFunc(b.Knows, isOther) {
+			return WaitLastKnown, b.title() + " knows no other controller, and is restarted first"
+		}
+	}
+	return "", ""
+}
 
 // isStarting protects a node that may be recovering its logs: stopping it would only make it start over.
 func isStarting(_ *planner, c *state) (code, message string) {

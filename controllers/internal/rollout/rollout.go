@@ -37,6 +37,8 @@ const (
 	WaitControllersFirst = "ControllersFirst"
 	// WaitActiveControllerLast: the active controller is restarted after the others.
 	WaitActiveControllerLast = "ActiveControllerLast"
+	// WaitLastKnown: a broker knows no other controller, and is restarted first.
+	WaitLastKnown = "LastKnownController"
 	// WaitMinInSyncReplicas: a partition would be left with fewer in-sync replicas than min.insync.replicas.
 	WaitMinInSyncReplicas = "MinInSyncReplicas"
 	// WaitFailedDisks: brokers that have each lost a disk need each other's replicas.
@@ -103,8 +105,12 @@ type Node struct {
 	Attempt string
 	// Untried: it has never run with its present configuration, so that it has nothing to recover.
 	Untried bool
-	// Stranded: it cannot find the controllers with its present configuration.
+	// Stranded: it is broken, and cannot find the controllers with its present configuration.
 	Stranded bool
+	// Knows are the controllers that it was started with. It asks no others for their leader (KAFKA-19354).
+	Knows []int32
+	// Impaired: it serves, but with a failed disk or cut off from the controllers, so that other brokers may wait for its restart.
+	Impaired bool
 	// Unreached says why clients outside the Kubernetes cluster do not reach the broker yet, as part of a sentence; empty
 	// when they do. Brokers wait for that, so that clients never find most brokers gone; the caller ends it after a while.
 	Unreached string

@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -36,6 +37,11 @@ func (f *Facts) node(id int32) *Node {
 
 func (f *Facts) partition(leader int32, minISR int, replicas, isr []int32) {
 	f.Partitions = append(f.Partitions, kafka.Partition{Topic: "t", Partition: int32(len(f.Partitions)), Leader: leader, MinISR: minISR, Replicas: replicas, ISR: isr})
+}
+
+// strand makes broker 100 one that was started with these controllers.
+func (f *Facts) strand(controllers ...int32) {
+	f.node(100).Urgent, f.node(100).Knows = true, controllers
 }
 
 // list is shorter than []int32.
@@ -303,6 +309,28 @@ var cases = []struct {
 		f.node(1).Broker, f.node(1).State, f.node(1).Has, f.node(1).Next, f.node(1).Untried = true, is(nodestate.Starting), "wrong", "corrected", true
 		f.node(2).State = is(nodestate.Broken)
 	}},
+	{name: "the last controller that a broker knows", node: 1, want: WaitLastKnown, given: func(f *Facts) { f.strand(1, 7, 8) }},
+	{name: "one of two controllers that a broker knows", node: 1, given: func(f *Facts) { f.strand(1, 2, 8) }},
+	{name: "the last controller that a broker knows, and that is behind", node: 1, given: func(f *Facts) {
+		f.strand(1, 7, 8)
+		f.Quorum.Voters[1].CaughtUpAgo = time.Minute
+	}},
+	{name: "the last controller that a broker knows, and that soon cannot connect any more", node: 1, given: func(f *Facts) {
+		f.strand(1, 7, 8)
+		f.node(1).Expires = true
+	}},
+	{name: "the last controller that a broker knows, and that has lost a disk", node: 1, given: func(f *Facts) {
+		f.strand(1, 7, 8)
+		f.node(1).Broker, f.node(1).Impaired = true, true
+	}},
+	{name: "the last controller that a broken broker knows", node: 1, given: func(f *Facts) {
+		f.strand(1, 7, 8)
+		f.node(100).State = is(nodestate.Broken)
+	}},
+	{name: "the last controller that a broker knows, of two", node: 1, given: func(f *Facts) {
+		f.strand(1, 7, 8)
+		f.Nodes, f.Quorum.Voters = slices.Delete(f.Nodes, 2, 3), f.Quorum.Voters[:2]
+	}},
 	{name: "a broker with a large id", node: 2000000000, want: WaitMinInSyncReplicas, given: func(f *Facts) {
 		f.Nodes = append(f.Nodes, Node{ID: 2000000000, Broker: true, State: is(nodestate.Running)})
 		f.node(101).State = is(nodestate.Broken)
@@ -533,6 +561,14 @@ func TestNeededNodes(t *testing.T) {
 	}
 }
 
+func TestNobodyIsEvictedWhileABrokerKnowsOneController(t *testing.T) {
+	facts := healthy()
+	facts.strand(1, 7, 8)
+	if got := Needed(facts); len(got) != len(facts.Nodes) {
+		t.Errorf("only %v are needed", got)
+	}
+}
+
 func TestMessageNamesPartitionAndISR(t *testing.T) {
 	facts := healthy()
 	facts.node(102).State = is(nodestate.Broken)
@@ -569,7 +605,7 @@ func TestUnprotectedPartitionsAreCounted(t *testing.T) {
 func TestNextLeavesItsFactsAlone(t *testing.T) {
 	facts, same := largeCluster(false), largeCluster(false)
 	Next(facts)
-	if !slices.Equal(facts.Nodes, same.Nodes) {
+	if !reflect.DeepEqual(facts.Nodes, same.Nodes) {
 		t.Error("the nodes were changed")
 	}
 	for i := range facts.Partitions {

@@ -71,7 +71,7 @@ type Cluster struct {
 	KeepsReplicas bool
 	// LeavingVolumes are volumes that are being emptied.
 	LeavingVolumes []string
-	// Grows: a volume is growing, and Cruise Control will have more room to plan with.
+	// Grows: a volume is growing or about to be mounted, and Cruise Control will have more room to plan with.
 	Grows bool
 	// Outdated says why Cruise Control has to restart before it plans; empty if it does not.
 	Outdated string
