@@ -162,7 +162,8 @@ func (d *demo) applyCluster(ctx context.Context) error {
 	if err := unstructured.SetNestedField(kc.Object, d.kafkaImage, "spec", "image"); err != nil {
 		return fmt.Errorf("changing the sample: %w", err)
 	}
-	if err := errors.Join(d.addExternalListeners(kc), d.addCruiseControl(kc), addMetrics(kc)); err != nil {
+	egress := unstructured.SetNestedField(kc.Object, d.denies, "spec", "networkPolicies", "egress")
+	if err := errors.Join(egress, d.addExternalListeners(kc), d.addCruiseControl(kc), addMetrics(kc)); err != nil {
 		return err
 	}
 	kc.SetName(clusterName)

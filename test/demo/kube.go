@@ -42,6 +42,8 @@ type demo struct {
 	clientset kubernetes.Interface
 	host      string
 	begin     time.Time
+	// denies: it was this run that made the namespace deny connections by default.
+	denies bool
 	// hasMovedData: it was this run that added a broker and removed it.
 	hasMovedData bool
 }

@@ -74,7 +74,10 @@ func (d *demo) up(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	steps := []func(context.Context) error{d.install, d.makeNamespace, d.applyCluster, d.startMonitoring, d.watchCluster, d.sendRecords, d.sendFromOutside, d.moveData, d.letAlertsAct, d.checkDashboards, d.show}
+	steps := []func(context.Context) error{
+		d.install, d.makeNamespace, d.denyByDefault, d.applyCluster, d.startMonitoring, d.watchCluster, d.sendRecords, d.restartControllers,
+		d.sendFromOutside, d.moveData, d.letAlertsAct, d.checkDashboards, d.allowByDefault, d.show,
+	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err
