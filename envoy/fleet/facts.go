@@ -50,18 +50,22 @@ func brokersOf(kc *v1beta1.KafkaCluster, pods []*corev1.Pod, services []*corev1.
 	return brokers
 }
 
-// addAllocated adds the addresses in the status to the brokers that advertise none.
+// addAllocated adds the addresses in the status that brokers do not advertise.
 func addAllocated(kc *v1beta1.KafkaCluster, brokers map[int32]*ir.BrokerFact) {
 	for _, listener := range kc.Status.ExternalListeners {
 		for _, allocated := range listener.Brokers {
 			broker := brokers[allocated.ID]
-			if broker == nil || broker.Advertised != nil || allocated.Host == "" {
+			if broker == nil || allocated.Host == "" {
+				continue
+			}
+			address := cluster.Address{Host: allocated.Host, Port: allocated.Port}
+			if address == broker.Advertised[cluster.ListenerName(v1beta1.Listener{Name: listener.Name})] {
 				continue
 			}
 			if broker.Allocated == nil {
 				broker.Allocated = map[string]cluster.Address{}
 			}
-			broker.Allocated[listener.Name] = cluster.Address{Host: allocated.Host, Port: allocated.Port}
+			broker.Allocated[listener.Name] = address
 		}
 	}
 }
@@ -177,24 +181,47 @@ func announcedReaches(listener v1beta1.Listener, brokers []ir.BrokerFact) []obje
 	present := objects.ReachOf(listener)
 	hosts := ir.Hosts(&present.ExternalAccess, nil, ir.IDs(brokers))
 	var reaches []objects.Reach
-	for _, broker := range brokers {
-		address := cmp.Or(broker.Advertised[cluster.ListenerName(listener)], broker.Allocated[listener.Name])
-		_, domain, isHost := strings.Cut(address.Host, ".")
+	for _, told := range announcedHosts(listener, brokers) {
 		former := present
-		former.Domain, former.Brokers = domain, nil
-		if listener.External.Service.Type != v1beta1.ExternalNodePort {
-			former.Port = address.Port
+		_, former.Domain, _ = strings.Cut(told.Host, ".")
+		former.Brokers = nil
+		if listener.External.Service.Type != v1beta1.ExternalNodePort && !hasOwnPort(listener, told.ID) {
+			former.Port = told.Port
 		}
-		if !isHost || address.Host == hosts[broker.ID] && former.Port == present.Port {
+		if told.Host == hosts[told.ID] && former.Port == present.Port {
 			continue
 		}
-		at := slices.IndexFunc(reaches, func(r objects.Reach) bool { return r.Domain == former.Domain && r.Port == former.Port })
+		at := slices.IndexFunc(reaches, func(r objects.Reach) bool {
+			isTaken := slices.ContainsFunc(r.Brokers, func(b v1beta1.ExternalBrokerOverride) bool { return b.ID == told.ID })
+			return r.Domain == former.Domain && r.Port == former.Port && !isTaken
+		})
 		if at < 0 {
 			reaches, at = append(reaches, former), len(reaches)
 		}
-		reaches[at].Brokers = append(reaches[at].Brokers, v1beta1.ExternalBrokerOverride{ID: broker.ID, Host: address.Host})
+		reaches[at].Brokers = append(reaches[at].Brokers, v1beta1.ExternalBrokerOverride{ID: told.ID, Host: told.Host})
 	}
 	return reaches
+}
+
+// announcedHosts are the addresses of brokers that can be those of SNI. An earlier listener with the same name may have had a port for
+// each broker: its host is a domain, and the rest of that belongs to somebody else.
+func announcedHosts(listener v1beta1.Listener, brokers []ir.BrokerFact) []v1beta1.ExternalBrokerOverride {
+	var all []v1beta1.ExternalBrokerOverride
+	owners, isShared := map[string]int32{}, map[string]bool{}
+	for _, broker := range brokers {
+		for _, address := range []cluster.Address{broker.Advertised[cluster.ListenerName(listener)], broker.Allocated[listener.Name]} {
+			if owner, isKnown := owners[address.Host]; isKnown && owner != broker.ID {
+				isShared[address.Host] = true
+			}
+			owners[address.Host] = broker.ID
+			all = append(all, v1beta1.ExternalBrokerOverride{ID: broker.ID, Host: address.Host, Port: address.Port})
+		}
+	}
+	return slices.DeleteFunc(all, func(told v1beta1.ExternalBrokerOverride) bool { return isShared[told.Host] || strings.Count(told.Host, ".") < 2 })
+}
+
+func hasOwnPort(listener v1beta1.Listener, id int32) bool {
+	return slices.ContainsFunc(listener.External.Brokers, func(b v1beta1.ExternalBrokerOverride) bool { return b.ID == id && b.Port != 0 })
 }
 
 // announcedPorts are the ports that brokers tell clients, in mode PortPerBroker and without a Service of type NodePort. Otherwise, and
@@ -206,8 +233,7 @@ func announcedPorts(listener v1beta1.Listener, brokers []ir.BrokerFact) map[int3
 	}
 	for _, broker := range brokers {
 		port := broker.Advertised[cluster.ListenerName(listener)].Port
-		hasOwn := slices.ContainsFunc(listener.External.Brokers, func(b v1beta1.ExternalBrokerOverride) bool { return b.ID == broker.ID && b.Port != 0 })
-		if port != 0 && port != listener.Port && port != listener.External.Port && !hasOwn {
+		if port != 0 && port != listener.Port && port != listener.External.Port && !hasOwnPort(listener, broker.ID) {
 			ports[broker.ID] = port
 		}
 	}

@@ -489,3 +489,28 @@ func TestDomainLeadsToThoseThatAdvertiseIt(t *testing.T) {
 		})
 	}
 }
+
+// Brokers still advertise the domain of the former listener. That is no host name, and the zone above it is not ours.
+func TestListenerComesBackWithSNI(t *testing.T) {
+	for _, domain := range []string{"example.com", "kafka.example.com"} {
+		t.Run(domain, func(t *testing.T) {
+			w := newWorld(t)
+			kc := w.orders()
+			kc.Spec.Listeners[2].External.Domain = domain
+			w.Must(w.Client.Create(w, kc))
+			w.play(orders)
+			for _, id := range []int32{100, 101, 102} {
+				w.restartBroker(id)
+			}
+			w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Listeners = spec.Listeners[:2] })
+			w.settle(orders)
+			w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+				spec.Listeners = append(spec.Listeners, v1beta1.Listener{Name: byPort, Port: 9095, External: &v1beta1.ExternalAccess{Domain: "new.example.org"}})
+			})
+			w.settle(orders)
+			if got := w.namesOn("orders-external-ports"); got != "*.new.example.org" {
+				t.Errorf("the Service has the names %s", got)
+			}
+		})
+	}
+}

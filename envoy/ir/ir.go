@@ -117,7 +117,7 @@ type BrokerFact struct {
 	Proxies string
 	// FormerProxies are the groups of proxies through which clients may still reach the broker.
 	FormerProxies []string
-	// Allocated are the addresses that the next Pod of a broker without one advertises, by the name of the listener in the spec.
+	// Allocated are the addresses that its next Pod advertises and the present one does not, by the name of the listener in the spec.
 	Allocated map[string]cluster.Address
 	// PodIP is empty while the Pod has no address.
 	PodIP string
