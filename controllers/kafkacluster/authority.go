@@ -112,6 +112,12 @@ func (s *scope) givenAuthority(ctx context.Context, now time.Time) (*pki.Authori
 	return &given, nil
 }
 
+// isTrusted tells whether somebody relies on the CA that the cluster has had. Clients do even while no node runs, unless they have got it
+// from the spec.
+func (s *scope) isTrusted() bool {
+	return s.established && s.cluster.Spec.CertificateAuthority == nil || slices.ContainsFunc(s.members, (*member).hasTrusted)
+}
+
 // hasTrusted tells whether a node has ever had a certificate, and so a CA. At the first start, its Pod waits for one.
 func (m *member) hasTrusted() bool {
 	return m.pod != nil && (m.pod.Annotations[v1beta1.AnnotationCertificate] != "" || nodestate.HasRun(m.pod))
@@ -124,8 +130,8 @@ func (s *scope) createAuthority(ctx context.Context, now time.Time, known *autho
 	switch {
 	case known != nil:
 		succession = known.Succession
-	case s.cluster.Annotations[v1beta1.AnnotationNewAuthority] == "" && slices.ContainsFunc(s.members, (*member).hasTrusted):
-		return nil, fmt.Errorf("reading secret %s: %w", desired.AuthoritySecretName(s.cluster.Name), errors.New("it is missing, and nodes run that trust this authority: restore it from a copy. If there is none, set the annotation "+
+	case s.cluster.Annotations[v1beta1.AnnotationNewAuthority] == "" && s.isTrusted():
+		return nil, fmt.Errorf("reading secret %s: %w", desired.AuthoritySecretName(s.cluster.Name), errors.New("it is missing, and nodes or clients trust this authority: restore it from a copy. If there is none, set the annotation "+
 			v1beta1.AnnotationNewAuthority+" on the KafkaCluster, and then delete all its Pods; clients have to trust the new authority after that"))
 	case s.cluster.Spec.CertificateAuthority != nil && given == nil:
 		return nil, errors.New(s.shared.whyUnusable())

@@ -46,6 +46,15 @@ func TestLostAuthorityIsNotReplaced(t *testing.T) {
 	if !slices.ContainsFunc(blocked, func(b v1beta1.BlockedBy) bool { return strings.Contains(b.Message, "restore it") }) {
 		t.Errorf("status does not say what to do: %+v", blocked)
 	}
+
+	w.edit("orders", configOf(102, "num.partitions", "4"))
+	_, _ = w.tryPass("orders")
+	if c := w.condition("orders", v1beta1.ConditionQuorumAvailable); c.Status != metav1.ConditionTrue {
+		t.Errorf("Kafka is not asked with the certificate that there is: %s", c.Message)
+	}
+	if b := w.blockedBy("restart of broker 102"); b.Reason != codeNoAuthority {
+		t.Errorf("a restart does not wait: %+v", b)
+	}
 }
 
 // A node's Secret that was deleted or damaged is made again, signed by the same authority, and restarts nothing.

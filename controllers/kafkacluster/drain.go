@@ -12,6 +12,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/rollout"
+	"koperator.dev/koperator/internal/pods"
 )
 
 // drainTaints are those of autoscalers that are about to remove a machine.
@@ -58,10 +59,14 @@ func (s *scope) releasable() []int32 {
 	return ids
 }
 
+// recoversWithin is how long a drain waits for a controller that keeps crashing. After that, its machine may be the cause.
+const recoversWithin = 10 * time.Minute
+
 // mayRestoreQuorum tells whether the next start of a controller that keeps crashing may be what the quorum waits for. The kubelet tries
 // at any moment, and a label would stay until a pass has waited for Kafka. A quorum of one or two does not outlast a drain anyway.
 func (s *scope) mayRestoreQuorum(m *member) bool {
-	return m.controller && m.state.Reason == nodestate.ReasonCrashing && s.count(isController) > 2 && rollout.Needed(s.rolloutFacts())[m.id]
+	hasJustCrashed := m.state.Reason == nodestate.ReasonCrashing && s.now.Sub(pods.ReadySince(m.pod)) < recoversWithin
+	return m.controller && hasJustCrashed && s.count(isController) > 2 && rollout.Needed(s.rolloutFacts())[m.id]
 }
 
 // stillReleasable looks at Pods, Kafka and claims once more before another node is let go, as a restart does: no budget stands between the label and

@@ -434,4 +434,9 @@ func TestCrashingControllerStaysIfTheQuorumWaitsForIt(t *testing.T) {
 	if got := w.released(); len(got) > 0 {
 		t.Errorf("%v are let go", got)
 	}
+	w.Clock.Step(time.Hour)
+	w.pass("orders")
+	if len(w.released()) == 0 {
+		t.Error("the drain waits for ever")
+	}
 }

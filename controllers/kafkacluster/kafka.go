@@ -9,9 +9,9 @@ import (
 
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/internal/adminconfig"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
-	"koperator.dev/koperator/internal/pki"
 )
 
 // askKafka reads brokers, partitions and the quorum once for the whole pass. It is not an error if Kafka does not answer:
@@ -25,13 +25,12 @@ func (s *scope) askKafka(ctx context.Context) error {
 		s.kafkaErr = errors.New("no node is ready")
 		return nil
 	}
-	authorities, admin := s.shared.authorities(), s.shared.credentials()
-	if authorities == nil || admin == nil {
-		s.kafkaErr = errors.New("broker-manager has no certificate yet")
+	config, err := s.credentials(ctx)
+	if err != nil {
+		s.kafkaErr = err
 		return nil
 	}
-	var err error
-	if s.admin, err = s.Clients.For(s.name().String(), s.kafkaConfig(authorities.Trusted(), admin)); err != nil {
+	if s.admin, err = s.Clients.For(s.name().String(), s.withAddresses(config)); err != nil {
 		return fmt.Errorf("making the client: %w", err)
 	}
 	s.kafkaCluster, s.quorum = nil, nil
@@ -51,14 +50,16 @@ func (s *scope) askKafka(ctx context.Context) error {
 	return nil
 }
 
-func (s *scope) kafkaConfig(trusted []byte, admin *pki.Leaf) kafka.Config {
-	config := kafka.Config{
-		ClientID:    "koperator-broker-manager",
-		CA:          trusted,
-		Certificate: admin.CertificatePEM,
-		Key:         admin.KeyPEM,
-		Dialer:      s.dial,
+// credentials are those that repair has found. While the CA is lost it finds none, but those that were issued before still work.
+func (s *scope) credentials(ctx context.Context) (kafka.Config, error) {
+	if authorities, admin := s.shared.authorities(), s.shared.credentials(); authorities != nil && admin != nil {
+		return kafka.Config{CA: authorities.Trusted(), Certificate: admin.CertificatePEM, Key: admin.KeyPEM}, nil
 	}
+	return adminconfig.Read(ctx, s.Reader, s.cluster)
+}
+
+func (s *scope) withAddresses(config kafka.Config) kafka.Config {
+	config.ClientID, config.Dialer, config.Seeds, config.Controllers = "koperator-broker-manager", s.dial, nil, nil
 	for _, m := range s.members {
 		host := cluster.BrokerHost(s.cluster.Namespace, s.cluster.Name, m.id)
 		if m.broker {

@@ -280,7 +280,7 @@ func TestLivePropertyThatEndsKafka(t *testing.T) {
 func (w *world) crashLoop(pod *corev1.Pod) {
 	w.Helper()
 	w.ChangeStatus(pod, func() {
-		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(w.Clock.Now())}}
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
 			Name:                 desired.KafkaContainer,
 			RestartCount:         7,

@@ -144,13 +144,15 @@ func volumeStatus(m *member, name string) v1beta1.VolumeStatus {
 func volumePhase(m *member, name string) v1beta1.VolumePhase {
 	claim := m.claims[name]
 	switch {
+	case m.inSpec(name) && m.lastPod() != nil && !slices.Contains(m.lastVolumes(), name) && !m.isReleased(name):
+		return v1beta1.VolumeUnmounted
 	case claim == nil:
 		return v1beta1.VolumePending
 	case m.isLeftOut(name) && slices.Contains(m.removedVolumes(), name), m.leaving() && !m.wantsPod():
 		return v1beta1.VolumeRemoving
 	case !m.inSpec(name) && name != m.metadataVolume(): // which stays, so that moving data off it would be in vain
 		return v1beta1.VolumeDraining
-	case claim.Status.Phase != corev1.ClaimBound, m.pod != nil && !isMounted(m.pod, claim.Name):
+	case claim.Status.Phase != corev1.ClaimBound:
 		return v1beta1.VolumePending
 	case isGrowing(claim):
 		return v1beta1.VolumeResizing

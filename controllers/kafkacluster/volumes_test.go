@@ -588,14 +588,15 @@ func (w *world) startsWithout(claim string) {
 }
 
 // Cruise Control would plan with room that the broker does not have.
-func TestVolumeIsPendingUntilItIsMounted(t *testing.T) {
+func TestNewVolumeIsUnmountedUntilTheRestart(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Rollout = &v1beta1.Rollout{Policy: v1beta1.RolloutManual} })
 	w.setVolumes(102, volumeB)
 	w.cycles(3)
-	if phase := w.volume(volumeB).Phase; phase != v1beta1.VolumePending {
+	w.replace("orders-102") // it comes back as it was
+	if phase := w.volume(volumeB).Phase; phase != v1beta1.VolumeUnmounted {
 		t.Errorf("its phase is %q", phase)
 	}
 }

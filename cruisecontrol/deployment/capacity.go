@@ -163,7 +163,7 @@ func capacityByBroker(kc *v1beta1.KafkaCluster, common capacity) map[int32]known
 			}
 			own = known{capacity: newCapacity(kc, nil, common.CPU), leaving: true, unseen: status.Phase != v1beta1.NodeDraining}
 		}
-		if status.Phase == v1beta1.NodeRunning { // any other starts with all its volumes
+		if len(status.Volumes) > 0 {
 			own.Disk = mounted(own.Disk, status.Volumes)
 		}
 		for _, volume := range status.Volumes {
@@ -192,7 +192,7 @@ func newCapacity(kc *v1beta1.KafkaCluster, volumes []cluster.Volume, cpu any) ca
 func mounted(disk map[string]string, volumes []v1beta1.VolumeStatus) map[string]string {
 	has := map[string]string{}
 	for _, volume := range volumes {
-		if dir := cluster.LogDir(volume.Name); disk[dir] != "" && volume.Phase != v1beta1.VolumePending {
+		if dir := cluster.LogDir(volume.Name); disk[dir] != "" && volume.Phase != v1beta1.VolumeUnmounted {
 			has[dir] = disk[dir]
 		}
 	}
@@ -214,7 +214,7 @@ func (k *known) limit(volume v1beta1.VolumeStatus, isObserved bool) {
 // add adds a volume that is no longer in the spec. Status may not say the capacity of a volume that was in the spec a moment ago.
 func (k *known) add(volume v1beta1.VolumeStatus, common capacity) {
 	dir := cluster.LogDir(volume.Name)
-	if _, ok := k.Disk[dir]; ok || volume.Phase == v1beta1.VolumePending {
+	if _, ok := k.Disk[dir]; ok || volume.Phase == v1beta1.VolumePending || volume.Phase == v1beta1.VolumeUnmounted {
 		return
 	}
 	k.Disk[dir] = cmp.Or(common.Disk[dir], unknownDisk)

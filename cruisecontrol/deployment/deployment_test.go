@@ -68,7 +68,7 @@ func TestWhatRestartsCruiseControl(t *testing.T) {
 		"a volume that is drained": {func(kc *v1beta1.KafkaCluster) {
 			kc.Spec.Nodes[0].Volumes = nil
 			kc.Status.Nodes = append(kc.Status.Nodes, v1beta1.NodeStatus{ID: 103, Volumes: []v1beta1.VolumeStatus{
-				{Name: "c", Capacity: "1100Gi", Phase: v1beta1.VolumeDraining},
+				{Name: "a"}, {Name: "b"}, {Name: "c", Capacity: "1100Gi", Phase: v1beta1.VolumeDraining},
 			}})
 		}, ""},
 		"a broker that leaves before it had a volume": {func(kc *v1beta1.KafkaCluster) {
@@ -86,7 +86,7 @@ func TestWhatRestartsCruiseControl(t *testing.T) {
 		}, "the volumes, CPU or network of broker 105 changed"},
 		"a volume more for all": {func(kc *v1beta1.KafkaCluster) {
 			kc.Spec.NodeGroups[1].Volumes = append(kc.Spec.NodeGroups[1].Volumes, volume("e", "1Ti"))
-		}, "the volumes, CPU or network of broker 100 changed"},
+		}, "the volumes, CPU or network of broker 101 changed"}, // 100 runs without it
 		"a property": {func(kc *v1beta1.KafkaCluster) { kc.Spec.CruiseControl.Config["num.partition.metrics.windows"] = "9" }, "property num.partition.metrics.windows changed"},
 		"goals that start a rebalance": {func(kc *v1beta1.KafkaCluster) {
 			kc.Spec.CruiseControl.Automation = &v1beta1.Automation{Rebalance: &v1beta1.RebalanceAutomation{OnGoalViolation: &v1beta1.GoalViolationAutomation{}}}
@@ -326,8 +326,10 @@ func TestVolumeHasYetToBeMounted(t *testing.T) {
 	}
 	kc.Spec.NodeGroups[1].Volumes = append(kc.Spec.NodeGroups[1].Volumes, v1beta1.Volume{Name: "e", Size: ptr.To(resource.MustParse("1Ti"))})
 	expect("only in the spec", false)
-	node.Volumes = append(node.Volumes, v1beta1.VolumeStatus{Name: "e", Phase: v1beta1.VolumePending})
-	expect("pending", false)
+	node.Volumes = append(node.Volumes, v1beta1.VolumeStatus{Name: "e", Phase: v1beta1.VolumeUnmounted})
+	expect("unmounted", false)
+	node.Phase = v1beta1.NodeJoining
+	expect("after a crash", false)
 	node.Volumes[2].Phase = v1beta1.VolumeInUse
 	expect("mounted", true)
 }

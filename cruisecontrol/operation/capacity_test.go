@@ -65,14 +65,14 @@ func TestWaitsForTheRestartOfCruiseControl(t *testing.T) {
 // Larger volumes may be what a plan lacks, and nobody would ask again when they have grown.
 func TestNoFailureWhileAVolumeGrows(t *testing.T) { testNoFailureWhile(t, v1beta1.VolumeResizing) }
 
-func TestNoFailureWhileAVolumeIsAdded(t *testing.T) { testNoFailureWhile(t, v1beta1.VolumePending) }
+func TestNoFailureWhileAVolumeIsAdded(t *testing.T) { testNoFailureWhile(t, v1beta1.VolumeUnmounted) }
 
 func testNoFailureWhile(t *testing.T, first v1beta1.VolumePhase) {
 	t.Helper()
 	inBubble(t, func(w *world) {
 		setPhase := func(phase v1beta1.VolumePhase) {
 			kc := w.get()
-			kc.Status.Nodes = []v1beta1.NodeStatus{{ID: 2, Phase: v1beta1.NodeRunning, Volumes: []v1beta1.VolumeStatus{{Name: "a", Phase: phase}}}}
+			kc.Status.Nodes = []v1beta1.NodeStatus{{ID: 2, Volumes: []v1beta1.VolumeStatus{{Name: "a", Phase: phase}}}}
 			w.must(w.api.Status().Update(w, kc))
 		}
 		setPhase(first)

@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// ReadySince is when a Pod that is ready became so, according to its condition, which also survives a restart of this program.
+// ReadySince is when a Pod became ready, or ceased to be, according to its condition, which also survives a restart of this program.
 func ReadySince(pod *corev1.Pod) time.Time {
 	for _, condition := range pod.Status.Conditions {
 		if condition.Type == corev1.PodReady {

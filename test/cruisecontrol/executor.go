@@ -81,6 +81,8 @@ type executor struct {
 	resting int
 	// stoppedFrom is the phase that is being stopped.
 	stoppedFrom phase
+	// heldUntil is when the fault ends that delays an execution or its stop.
+	heldUntil time.Time
 
 	// since the beginning of this process.
 	removed, demoted map[int32]time.Time
@@ -141,7 +143,7 @@ func (x *executor) initialize(o *operation, pl *plan) {
 	x.phase = initializing
 	wait := x.p.opts.Config.InitializingTime
 	if late := x.p.consume(FaultCompletedBeforeExecution, o.endpoint); late != nil {
-		wait = late.Duration
+		wait, x.heldUntil = late.Duration, x.p.now.Add(late.Duration)
 	}
 	x.after(wait, func() { x.begin(pl) })
 }
@@ -433,6 +435,7 @@ func (x *executor) stopped(from phase) {
 	x.phase, x.stoppedFrom = stopping, from
 	x.show()
 	if slow := x.p.consume(FaultSlowRollback, x.o.endpoint); slow != nil {
+		x.heldUntil = x.p.now.Add(slow.Duration)
 		x.after(slow.Duration, func() { x.stopped(from) })
 		return
 	}

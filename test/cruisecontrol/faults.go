@@ -134,3 +134,10 @@ func (s *Server) SelfHeal(anomaly string) {
 	}
 	p.executor.initialize(o, plan)
 }
+
+// IsHeldUp tells whether a fault that has begun still delays the executor. Heal does not end it.
+func (s *Server) IsHeldUp() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.process != nil && s.process.now.Before(s.process.executor.heldUntil)
+}

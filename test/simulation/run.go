@@ -271,6 +271,8 @@ func (r *run) settle(halfMinutes int) {
 		switch {
 		case r.hasLostQuorum():
 			return
+		case r.Cruise.IsHeldUp(): // the last trouble is not over
+			began = r.Now()
 		case r.Now().Sub(began) < time.Hour:
 		case !corrected && r.isExplained() && r.takeBack():
 			began, corrected = r.Now(), true

@@ -184,8 +184,10 @@ const (
 	// VolumeInUse is bound and in use. It is left out of the status, which has to
 	// fit into etcd for a thousand nodes.
 	VolumeInUse VolumePhase = ""
-	// VolumePending is not bound yet, or waits for the restart that mounts it.
+	// VolumePending is not bound yet.
 	VolumePending VolumePhase = "Pending"
+	// VolumeUnmounted is new, and waits for the restart of its node.
+	VolumeUnmounted VolumePhase = "Unmounted"
 	// VolumeResizing is growing.
 	VolumeResizing VolumePhase = "Resizing"
 	// VolumeDraining is no longer in the spec, but still holds replicas.
@@ -199,7 +201,7 @@ type VolumeStatus struct {
 	// Name of the volume.
 	// +kubebuilder:validation:MaxLength=20
 	Name string `json:"name"`
-	// Pending, Resizing, Draining or Removing. Absent while the volume is in use.
+	// Pending, Unmounted, Resizing, Draining or Removing. Absent while the volume is in use.
 	// +optional
 	Phase VolumePhase `json:"phase,omitempty"`
 	// Tells this volume from an earlier one with the same name.

@@ -244,7 +244,10 @@ func (r *review) hasRunningNode() *Verdict {
 	if why := whyNotRunning(status); why != "" {
 		return proposed("NodeDown", "%s", why)
 	}
-	if i := slices.IndexFunc(status.Volumes, func(v v1beta1.VolumeStatus) bool { return v.Phase == v1beta1.VolumePending }); i >= 0 {
+	isPending := func(v v1beta1.VolumeStatus) bool {
+		return v.Phase == v1beta1.VolumePending || v.Phase == v1beta1.VolumeUnmounted
+	}
+	if i := slices.IndexFunc(status.Volumes, isPending); i >= 0 {
 		return proposed("VolumePending", "volume %s of broker %d is still pending", status.Volumes[i].Name, status.ID)
 	}
 	return nil

@@ -102,7 +102,7 @@ func (d *decider) whyIncomplete(a *v1beta1.KafkaAdjustment) string {
 	case c.AddNode != nil:
 		return cmp.Or(whyNotRunning(status), d.whyNotPlaced(), d.whyNotFilled(id, a.CreationTimestamp.Time))
 	}
-	return cmp.Or(whyNotInUse(status, volumeOf(c)), whyNotRunning(status), d.whyPending(status, c))
+	return cmp.Or(d.whyPending(status, c), whyNotInUse(status, volumeOf(c)), whyNotRunning(status))
 }
 
 // planningTime is how long after the start of a broker its operation may yet be created. A cluster without data needs none.

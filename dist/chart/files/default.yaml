@@ -4458,8 +4458,8 @@ spec:
                             maxLength: 20
                             type: string
                           phase:
-                            description: Pending, Resizing, Draining or Removing.
-                              Absent while the volume is in use.
+                            description: Pending, Unmounted, Resizing, Draining or
+                              Removing. Absent while the volume is in use.
                             maxLength: 32
                             type: string
                           uid:

@@ -297,3 +297,6 @@ func (c *CruiseControl) RunsFor() time.Duration {
 
 // Runs tells whether there is a process.
 func (c *CruiseControl) Runs() bool { return c.runs }
+
+// IsHeldUp tells whether a trouble still delays an execution or its stop.
+func (c *CruiseControl) IsHeldUp() bool { return c.runs && c.server.IsHeldUp() }

@@ -13,7 +13,7 @@ import (
 type VolumeStatusApplyConfiguration struct {
 	// Name of the volume.
 	Name *string `json:"name,omitempty"`
-	// Pending, Resizing, Draining or Removing. Absent while the volume is in use.
+	// Pending, Unmounted, Resizing, Draining or Removing. Absent while the volume is in use.
 	Phase *kafkav1beta1.VolumePhase `json:"phase,omitempty"`
 	// Tells this volume from an earlier one with the same name.
 	UID *string `json:"uid,omitempty"`
