@@ -78,6 +78,19 @@ func TestRemovalWaitsForTheReplacement(t *testing.T) {
 	})
 }
 
+// Of two new brokers, one is late. If the other were filled meanwhile, the removal would move the same data again.
+func TestRemovalKeepsItsPlaceWhileItWaitsForTheReplacement(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.addToSpec(4)
+		w.remove("removal")
+		w.add("fill")
+		time.Sleep(5 * time.Minute)
+		if len(w.executions()) > 0 {
+			t.Errorf("data moves before the removal: %s", w.describe())
+		}
+	})
+}
+
 // Of two brokers that leave, one is empty and has gone already. The other one is emptied all the same.
 func TestOneOfTheRemovedBrokersIsGone(t *testing.T) {
 	inBubble(t, func(w *world) {

@@ -165,7 +165,9 @@ func (b *balancing) unmetSince() []string {
 		return nil
 	}
 	noted, isNoted := b.last.Annotations[v1beta1.AnnotationUnmetGoals]
-	if !isNoted && b.Now.Sub(b.last.Status.CompletionTime.Time) > noteWithin {
+	end := b.last.Status.CompletionTime.Time
+	mayBeNew := b.Now.Sub(end) > noteWithin || b.lastEnd(func(op *operation) bool { return !op.Spec.DryRun }).After(end)
+	if !isNoted && (mayBeNew || b.last.Status.Phase == v1beta1.OperationFailed) {
 		return nil
 	}
 	before := strings.Split(noted, ",")
@@ -215,6 +217,8 @@ func (b *balancing) otherWork() Wait {
 		}
 	}
 	switch disruption := b.Cluster.Status.Disruption; {
+	case b.whyIdle() != "":
+		return Wait{CodeOtherWork, b.whyIdle()}
 	case len(b.waits) > 0:
 		return Wait{CodeOtherWork, "this comes first: " + b.waits[0].Message}
 	case len(down) > 0:
@@ -232,7 +236,11 @@ func (b *balancing) cooldown() Wait {
 	if b.on.Cooldown != nil {
 		cooldown = b.on.Cooldown.Duration
 	}
-	return b.until(CodeCooldown, b.lastEnd(func(op *operation) bool { return op.Spec.Type == v1beta1.Rebalance }).Add(cooldown))
+	wait := b.until(CodeCooldown, b.lastEnd(func(op *operation) bool { return op.Spec.Type == v1beta1.Rebalance }).Add(cooldown))
+	if wait.Code != "" && b.last != nil && b.last.Status.Phase == v1beta1.OperationFailed {
+		wait.Message += fmt.Sprintf("; operation %s has failed", b.last.Name)
+	}
+	return wait
 }
 
 func (b *balancing) window() Wait {

@@ -170,6 +170,29 @@ var balancedStories = map[string]func(*balanced){
 		b.cluster.Status.Disruption = nil
 		b.pass()
 	},
+	"goals-violated-in-a-paused-cluster": func(b *balanced) {
+		b.cluster.Spec.Paused, b.violated = true, []string{diskGoal}
+		b.after(time.Hour)
+		b.tell("When the pause ends:")
+		b.cluster.Spec.Paused = false
+		b.after(time.Hour)
+	},
+	"goals-violated-by-the-next-operation": func(b *balanced) {
+		b.violated = []string{diskGoal}
+		b.after(10 * time.Minute)
+		b.tell("When a broker is removed right after the rebalance, and that violates another goal:")
+		b.person("mine", v1beta1.RemoveBrokers, 102).Status.Phase = ""
+		b.after(10 * time.Minute)
+		b.violated = []string{leaderGoal}
+		b.after(25 * time.Hour)
+	},
+	"goals-violated-after-a-rebalance-has-failed": func(b *balanced) {
+		b.violated = []string{diskGoal}
+		b.after(5 * time.Minute)
+		b.tell("When the rebalance fails:")
+		b.operations[0].Status.Phase, b.operations[0].Status.CompletionTime = v1beta1.OperationFailed, &metav1.Time{Time: b.now}
+		b.after(25 * time.Hour)
+	},
 	"goals-that-cannot-be-met": func(b *balanced) {
 		b.tell("When there are too few racks:")
 		b.unfixable, b.violated = []string{"RackAwareGoal"}, []string{diskGoal}

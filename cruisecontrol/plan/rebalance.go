@@ -60,6 +60,10 @@ func RebalancesOf(f Facts, last *Schedule) (Rebalances, error) {
 		return rebalances, nil
 	}
 	name, when := p.nameWith(v1beta1.Rebalance, fmt.Sprint(due.Unix()/60)), due.UTC().Format(time.RFC3339)
+	if why := p.whyIdle(); why != "" {
+		rebalances.Skipped = fmt.Sprintf("skipped the rebalance of %s, because %s", when, why)
+		return rebalances, nil
+	}
 	for _, run := range runs {
 		if !run.Status.Phase.IsFinished() && run.Name != name {
 			rebalances.Skipped = fmt.Sprintf("skipped the rebalance of %s, because operation %s is still in progress", when, run.Name)
@@ -69,6 +73,17 @@ func RebalancesOf(f Facts, last *Schedule) (Rebalances, error) {
 	op := Rebalance(p.Cluster, name, v1beta1.OriginSchedule)
 	rebalances.Create = &Creation{Operation: op, Why: "scheduled for " + when}
 	return rebalances, nil
+}
+
+// whyIdle says why no rebalance starts by itself; empty if one may.
+func (p *planner) whyIdle() string {
+	switch {
+	case p.Cluster.Spec.Paused:
+		return "spec.paused is true"
+	case p.Cluster.Spec.Stopped:
+		return "spec.stopped is true"
+	}
+	return ""
 }
 
 // Rebalance is an operation that rebalances a cluster, with the pace and the approval of its automation.

@@ -258,3 +258,16 @@ func TestExpired(t *testing.T) {
 	s.dropBroker(102)
 	require(s.cluster, time.Minute, 0, "cancelled", "done", "record")
 }
+
+// Otherwise the run of Saturday night would move data on Monday morning.
+func TestStoppedClusterSkipsItsRebalance(t *testing.T) {
+	s := newScheduled(t, "0 3 * * *")
+	s.cluster.Spec.Stopped = true
+	s.now = s.now.Add(24 * time.Hour)
+	s.pass()
+	s.cluster.Spec.Stopped = false
+	s.pass()
+	if len(s.operations) > 0 || s.skipped != 1 {
+		t.Errorf("%d operations were created, and %d runs skipped", len(s.operations), s.skipped)
+	}
+}

@@ -548,8 +548,8 @@ spec:
                                   rule: self.matches('^([0-9]+(s|m|h))+$')
                               windows:
                                 description: |-
-                                  When such a rebalance may start. By default at any time. One that has
-                                  started is completed, also if its window ends.
+                                  When such a rebalance may be created. By default at any time. One that
+                                  exists is completed, also if its window ends.
                                 items:
                                   description: Window is a time that comes again and
                                     again, such as every Saturday night.

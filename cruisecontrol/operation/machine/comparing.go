@@ -53,18 +53,24 @@ func (m *machine) awaitsBroker() bool {
 		case m.hasReplicas(id):
 			m.wait(whileBusy, "waiting for broker %d, which has been down since %s: Cruise Control would move all its data to others", id, clock(m.Away[id]))
 			return true
-		case m.mayReplace(id):
-			m.wait(whileBusy, "waiting until %s for broker %d to start, so that it gets its share of the replicas", clock(m.Away[id].Add(arrivalTime)), id)
-			return true
 		}
 	}
 	return false
 }
 
-// mayReplace tells whether an empty broker that does not run yet is worth waiting for. Without it, a removal may be impossible, or move
-// data that has to move again.
-func (m *machine) mayReplace(id int32) bool {
-	return m.spec().Type == v1beta1.RemoveBrokers && len(m.spec().DestinationBrokers) == 0 && m.Now.Sub(m.Away[id]) < arrivalTime
+// awaitsReplacement waits a few minutes for an empty broker that does not run yet. Without it, a removal may be impossible, or move data
+// that has to move again.
+func (m *machine) awaitsReplacement() bool {
+	if m.spec().Type != v1beta1.RemoveBrokers || len(m.spec().DestinationBrokers) > 0 || m.spec().DryRun {
+		return false
+	}
+	for _, id := range slices.Sorted(maps.Keys(m.Away)) {
+		if until := m.Away[id].Add(arrivalTime); m.isExpected(id) && m.Now.Before(until) {
+			m.wait(whileBusy, "waiting until %s for broker %d to start, so that it gets its share of the replicas", clock(until), id)
+			return true
+		}
+	}
+	return false
 }
 
 // offline is a partition with an offline replica; nil if there is none.

@@ -25,7 +25,7 @@ func (m *machine) proposing() {
 	case m.spec().Type == v1beta1.RemoveBrokers && len(m.destinations()) == 0:
 		m.wait(whileWaiting, "waiting for a broker that is running and can receive the replicas")
 		return
-	case !m.isSettled(), m.awaitsBroker(), m.isProposingForThePast():
+	case !m.isSettled(), m.awaitsBroker(), m.awaitsReplacement(), m.isProposingForThePast():
 		t.ProposalTaskID = ""
 		m.to(v1beta1.OperationSettling)
 		return

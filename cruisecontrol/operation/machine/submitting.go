@@ -78,7 +78,7 @@ func (m *machine) isObstructed() bool {
 		return true
 	case m.Kafka == nil:
 		m.waitForKafka()
-	case m.awaitsBroker():
+	case m.awaitsBroker(), m.awaitsReplacement():
 		what = "BrokerDown"
 	case m.Cluster.Instance == "" || m.Seen.Err != nil:
 		m.wait(whileBusy, "waiting for Cruise Control: %s", orElseText(m.Seen.Err, "it is not running"))

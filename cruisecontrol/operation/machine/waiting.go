@@ -170,6 +170,10 @@ func (m *machine) settling() {
 		m.no(v1beta1.ConditionSettled, "BrokerDown", "%s", m.message)
 		m.stepAside()
 		return
+	case !over && m.awaitsReplacement(): // it keeps its place, or a new broker that runs would be filled from those that stay
+		m.noteChange()
+		m.no(v1beta1.ConditionSettled, "BrokerDown", "%s", m.message)
+		return
 	case !over && m.awaitsThrottle():
 		m.no(v1beta1.ConditionSettled, reasonForeignThrottle, "%s", m.message)
 		m.stepAside()

@@ -12,8 +12,8 @@ import (
 // GoalViolationAutomation is when a violated goal starts a rebalance. The
 // condition Balanced says what happens next.
 type GoalViolationAutomationApplyConfiguration struct {
-	// When such a rebalance may start. By default at any time. One that has
-	// started is completed, also if its window ends.
+	// When such a rebalance may be created. By default at any time. One that
+	// exists is completed, also if its window ends.
 	Windows []WindowApplyConfiguration `json:"windows,omitempty"`
 	// How long after the last rebalance the next one may start, such as 12h. By
 	// default 24h.
