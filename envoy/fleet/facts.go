@@ -3,6 +3,7 @@ package fleet
 import (
 	"cmp"
 	"maps"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -181,7 +182,7 @@ func announcedReaches(listener v1beta1.Listener, brokers []ir.BrokerFact) []obje
 	present := objects.ReachOf(listener)
 	hosts := ir.Hosts(&present.ExternalAccess, nil, ir.IDs(brokers))
 	var reaches []objects.Reach
-	for _, told := range announcedHosts(listener, brokers) {
+	for _, told := range announcedHosts(listener, brokers, hosts) {
 		former := present
 		_, former.Domain, _ = strings.Cut(told.Host, ".")
 		former.Brokers = nil
@@ -203,21 +204,20 @@ func announcedReaches(listener v1beta1.Listener, brokers []ir.BrokerFact) []obje
 	return reaches
 }
 
-// announcedHosts are the addresses of brokers that can be those of SNI. An earlier listener with the same name may have had a port for
-// each broker: its host is a domain, and the rest of that belongs to somebody else.
-func announcedHosts(listener v1beta1.Listener, brokers []ir.BrokerFact) []v1beta1.ExternalBrokerOverride {
+// announcedHosts are the addresses of brokers that can be those of SNI: they have the id in their first label, or the spec has them. An
+// earlier listener with the same name may have had a port for each broker. Its host is a domain, and the zone above that is not ours.
+func announcedHosts(listener v1beta1.Listener, brokers []ir.BrokerFact, inSpec map[int32]string) []v1beta1.ExternalBrokerOverride {
 	var all []v1beta1.ExternalBrokerOverride
-	owners, isShared := map[string]int32{}, map[string]bool{}
 	for _, broker := range brokers {
 		for _, address := range []cluster.Address{broker.Advertised[cluster.ListenerName(listener)], broker.Allocated[listener.Name]} {
-			if owner, isKnown := owners[address.Host]; isKnown && owner != broker.ID {
-				isShared[address.Host] = true
+			label, domain, _ := strings.Cut(address.Host, ".")
+			isOwn := strings.Contains(label, strconv.Itoa(int(broker.ID))) && net.ParseIP(address.Host) == nil || address.Host == inSpec[broker.ID]
+			if isOwn && strings.Contains(domain, ".") {
+				all = append(all, v1beta1.ExternalBrokerOverride{ID: broker.ID, Host: address.Host, Port: address.Port})
 			}
-			owners[address.Host] = broker.ID
-			all = append(all, v1beta1.ExternalBrokerOverride{ID: broker.ID, Host: address.Host, Port: address.Port})
 		}
 	}
-	return slices.DeleteFunc(all, func(told v1beta1.ExternalBrokerOverride) bool { return isShared[told.Host] || strings.Count(told.Host, ".") < 2 })
+	return all
 }
 
 func hasOwnPort(listener v1beta1.Listener, id int32) bool {

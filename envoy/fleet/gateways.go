@@ -72,6 +72,7 @@ func (s *scope) routeThroughGateways(ctx context.Context) error {
 	maps.Copy(s.former, formerAccess(listeners, s.backendServices(), s.brokers))
 	s.allocatePortsOnGateways(listeners)
 	live, err := s.readRoutes(ctx)
+	s.areRoutesKnown = err == nil
 	failures, wanted := []error{err}, map[string]bool{}
 	for _, listener := range listeners {
 		failures = append(failures, s.route(ctx, listener, live, wanted))
@@ -131,7 +132,7 @@ func (s *scope) readRoutes(ctx context.Context) (liveRoutes, error) {
 // route makes the routes of a listener, and adds their names to wanted. Those for which the Gateway has no listener stay as they
 // are, or are made for the former Gateways alone.
 func (s *scope) route(ctx context.Context, listener v1beta1.Listener, live liveRoutes, wanted map[string]bool) error {
-	facts := gateway.Facts{Listener: listener, Former: s.former[listener.Name], Oldest: s.oldestRoutes}
+	facts := gateway.Facts{Cluster: client.ObjectKeyFromObject(s.kc), Listener: listener, Former: s.former[listener.Name], Oldest: s.oldestRoutes}
 	facts.Served = s.servedThrough(facts)
 	var err error
 	facts.Gateways, err = s.readGateways(ctx, facts)
@@ -150,7 +151,7 @@ func (s *scope) route(ctx context.Context, listener v1beta1.Listener, live liveR
 	builder.Reaches = addresses.Reaches(listener, s.addresses[listener.Name], known, s.isAdvertised(listener), s.now)
 
 	failures := []error{err}
-	canApply := err == nil && live[listener.External.Mode] != nil
+	canApply := err == nil && s.areRoutesKnown && live[listener.External.Mode] != nil
 	for _, route := range routes {
 		name := builder.Name(route)
 		wanted[name], wanted[routeKey(listener.External.Mode, name)] = true, true
@@ -159,7 +160,7 @@ func (s *scope) route(ctx context.Context, listener v1beta1.Listener, live liveR
 		}
 		switch {
 		case !canApply:
-		case len(route.Parents) > 0 && !facts.WouldDisplace(route, liveOf(route)):
+		case len(route.Parents) > 0 && !facts.HasRival(route):
 			failures = append(failures, s.applyRoute(ctx, builder, route, live))
 		case s.backends[name] == nil && liveOf(route).Object != nil: // clients still use the route as it is
 			failures = append(failures, s.apply(ctx, builder.Service(route), nil))

@@ -446,6 +446,9 @@ func TestGatewayIsShared(t *testing.T) {
 			t.Errorf("the condition is %+v, want %q", got, want)
 		}
 	}
+	if w.Exists("second-gateway-public-any", &gatewayv1.TLSRoute{}) {
+		t.Error("the Gateway has a host name twice")
+	}
 	w.playAll()
 	w.requireReady(metav1.ConditionTrue, reasonAsWanted, "")
 }
@@ -518,4 +521,41 @@ func TestOlderClusterTakesNoDomainAway(t *testing.T) {
 	w.playAll()
 	w.requireHosts("broker-100.orders.example.com")
 	w.requireReady(metav1.ConditionFalse, reasonNotRouted, "was there first")
+}
+
+// The route of another application is in the namespace of the Gateway, so it does not name that.
+func TestNewBrokerDoesNotGetThePortOfAnotherApplication(t *testing.T) {
+	w := newGatewayWorld(t)
+	w.Must(w.Client.Create(w, w.gateway("shared")))
+	other := &gatewayv1.TCPRoute{ObjectMeta: metav1.ObjectMeta{Namespace: w.infra, Name: "database"}}
+	other.Spec.ParentRefs = []gatewayv1.ParentReference{{Name: "shared", SectionName: new(gatewayv1.SectionName("tcp-9203"))}}
+	other.Spec.Rules = []gatewayv1.TCPRouteRule{{BackendRefs: []gatewayv1.BackendRef{{
+		BackendObjectReference: gatewayv1.BackendObjectReference{Name: "database", Port: new(gatewayv1.PortNumber(5432))},
+	}}}}
+	w.Must(w.Client.Create(w, other))
+	w.playAll()
+	w.edit(addBroker(103))
+	w.playAll()
+	if got := w.told(byPort); strings.Contains(got, "103=orders.example.com") {
+		t.Errorf("its clients would reach a database: %s", got)
+	}
+	w.requireReady(metav1.ConditionFalse, reasonNotRouted, "database was there first")
+}
+
+func TestNewBrokerWaitsUntilItsPortWorks(t *testing.T) {
+	w := newGatewayWorld(t)
+	shared := w.gateway("shared")
+	w.Must(w.Client.Create(w, shared))
+	w.playAll()
+	w.Must(w.Client.Get(w, client.ObjectKeyFromObject(shared), shared))
+	w.ChangeStatus(shared, func() {
+		shared.Status.Listeners = []gatewayv1.ListenerStatus{{Name: "tcp-9203", Conditions: []metav1.Condition{
+			{Type: "Programmed", Status: metav1.ConditionFalse, Reason: "PortUnavailable", LastTransitionTime: metav1.Now()},
+		}}}
+	})
+	w.edit(addBroker(103))
+	w.playAll()
+	if got := w.told(byPort); strings.Contains(got, "103=orders.example.com") {
+		t.Errorf("the Gateway does not listen there: %s", got)
+	}
 }

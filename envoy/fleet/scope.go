@@ -64,8 +64,10 @@ type scope struct {
 	retired map[string]bool
 	tallies map[string]tally
 	// routedPorts are the ports of brokers on Gateways.
-	routedPorts  ports.Plan
-	oldestRoutes gateway.Oldest
+	routedPorts ports.Plan
+	// oldestRoutes are those of all namespaces, if areRoutesKnown.
+	oldestRoutes   gateway.Oldest
+	areRoutesKnown bool
 	// routed are the listeners behind Gateways.
 	routed []routed
 }

@@ -124,3 +124,17 @@ func TestNewBrokerWaitsForItsPortOnTheService(t *testing.T) {
 		t.Errorf("the Service has no such port: %s", got)
 	}
 }
+
+func TestFixedNodePortsWithGroups(t *testing.T) {
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", NodeGroups: []string{"other"}}}}
+	access := kc.Spec.Listeners[2].External
+	access.Domain, access.Service = "orders.example.com", &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
+	access.ServiceTemplate = &runtime.RawExtension{Raw: []byte(`{"spec": {"ports": [{"port": 9095, "nodePort": 30040}, {"port": 9202, "nodePort": 30042}]}}`)}
+	w.Must(w.Client.Create(w, kc))
+	w.play(orders)
+	if got := w.told(byPort); !strings.HasPrefix(got, "orders.example.com:30040 ") || !strings.Contains(got, ":30042/9202") {
+		t.Errorf("the addresses are %s", got)
+	}
+}

@@ -77,7 +77,9 @@ func TestTrouble(t *testing.T) {
 		return metav1.Condition{Type: kind, Status: status, Reason: reason, Message: message}
 	}
 	for want, change := range map[string]func(*gatewayv1.Gateway, *gatewayv1.TLSRoute){
-		"": func(*gatewayv1.Gateway, *gatewayv1.TLSRoute) {},
+		"": func(_ *gatewayv1.Gateway, route *gatewayv1.TLSRoute) {
+			route.Status.Parents[0].Conditions[1] = condition("ResolvedRefs", "EndpointsNotFound", metav1.ConditionFalse, "the broker has no Pod")
+		},
 		"Gateway infra/shared has no listener with port 443, protocol TLS and tls.mode Passthrough for the host name bootstrap.orders.example.com": func(gateway *gatewayv1.Gateway, _ *gatewayv1.TLSRoute) {
 			gateway.Spec.Listeners = gateway.Spec.Listeners[:2]
 		},
@@ -93,8 +95,8 @@ func TestTrouble(t *testing.T) {
 		"listener kafka of Gateway infra/shared does not allow TLSRoutes from namespace kafka: allow them in its allowedRoutes": func(_ *gatewayv1.Gateway, route *gatewayv1.TLSRoute) {
 			route.Status.Parents[0].Conditions[0] = condition("Accepted", "NotAllowedByListeners", metav1.ConditionFalse, "")
 		},
-		"Gateway infra/shared refuses the TLSRoute orders-gateway-public-100: the Service has no endpoints": func(_ *gatewayv1.Gateway, route *gatewayv1.TLSRoute) {
-			route.Status.Parents[0].Conditions[1] = condition("ResolvedRefs", "BackendNotFound", metav1.ConditionFalse, "the Service has no endpoints")
+		"Gateway infra/shared refuses the TLSRoute orders-gateway-public-100: there is no such Service": func(_ *gatewayv1.Gateway, route *gatewayv1.TLSRoute) {
+			route.Status.Parents[0].Conditions[1] = condition("ResolvedRefs", "BackendNotFound", metav1.ConditionFalse, "there is no such Service")
 		},
 		"Gateway infra/shared has not taken the route to broker 100 yet": func(_ *gatewayv1.Gateway, route *gatewayv1.TLSRoute) {
 			route.Generation++ // the answer is older

@@ -3,7 +3,7 @@ package gateway
 import (
 	"cmp"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
@@ -28,9 +28,10 @@ func (o Oldest) Add(route Live) {
 		hosts = []gatewayv1.Hostname{""}
 	}
 	for _, parent := range route.parents {
-		if parent.Namespace == nil || parent.SectionName == nil {
+		if parent.SectionName == nil {
 			continue
 		}
+		parent.Namespace = cmp.Or(parent.Namespace, new(gatewayv1.Namespace(route.GetNamespace())))
 		for _, host := range hosts {
 			at := placeOf(parent, string(host))
 			if other, taken := o[at]; !taken || isOlder(route, other) {
@@ -47,28 +48,25 @@ func isOlder(a, b client.Object) bool {
 
 // rivalOf finds another listener, perhaps of another KafkaCluster, that has had the port or the host name of a route before. It gets
 // the clients.
-func (f Facts) rivalOf(r Route, live Live) Trouble {
+func (f Facts) rivalOf(r Route) Trouble {
 	host, remedy := "", "add a listener with other ports, then remove this one"
 	if len(r.Hosts) > 0 {
 		host, remedy = r.Hosts[0], "choose another domain"
 	}
 	rival, taken := f.Oldest[placeOf(r.Parents[0], host)]
-	if !taken || live.Object != nil && isSameListener(rival, live) {
+	if !taken || f.isOwn(rival) {
 		return Trouble{}
 	}
 	return wrong("listener %s of Gateway %s leads the clients of %s elsewhere, because the %s %s/%s was there first: %s",
 		*r.Parents[0].SectionName, NameOf(f.Listener.External), brokerOf(r), kindOf(r), rival.GetNamespace(), rival.GetName(), remedy)
 }
 
-func isSameListener(a, b metav1.Object) bool {
-	of := func(route metav1.Object) [3]string {
-		return [3]string{route.GetNamespace(), route.GetLabels()[v1beta1.LabelCluster], route.GetLabels()[objects.LabelListener]}
-	}
-	return of(a) == of(b)
+// isOwn includes the routes that an earlier cluster of this name has left.
+func (f Facts) isOwn(route Live) bool {
+	of := types.NamespacedName{Namespace: route.GetNamespace(), Name: route.GetLabels()[v1beta1.LabelCluster]}
+	return of == f.Cluster && route.GetLabels()[objects.LabelListener] == f.Listener.Name
 }
 
-// WouldDisplace tells whether a route that exists is to get the port or the host name of another listener. If it is the older one, it
-// would take its clients.
-func (f Facts) WouldDisplace(r Route, live Live) bool {
-	return live.Object != nil && f.rivalOf(r, live).Message != ""
-}
+// HasRival tells whether a route would get the port or the host name of another one. It must not be made: an older route would take the
+// clients of the other, and Envoy refuses a whole listener that has a host name twice.
+func (f Facts) HasRival(r Route) bool { return f.rivalOf(r).Message != "" }

@@ -16,6 +16,8 @@ import (
 
 // Facts are what is known of one listener.
 type Facts struct {
+	// Cluster is the KafkaCluster.
+	Cluster types.NamespacedName
 	// Listener is one of ir.Routed.
 	Listener v1beta1.Listener
 	// Served has the host names and ports of the listener and its brokers.

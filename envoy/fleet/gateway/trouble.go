@@ -72,7 +72,7 @@ func TroubleOf(f Facts, routes []Route, live map[int32]Live) Trouble {
 		return trouble
 	}
 	for _, route := range routes {
-		if trouble := f.rivalOf(route, live[route.Broker]); trouble.Message != "" {
+		if trouble := f.rivalOf(route); trouble.Message != "" {
 			return trouble
 		}
 		if trouble := f.troubleOfRoute(gateway, route, live[route.Broker]); trouble.Message != "" {
@@ -112,13 +112,25 @@ func troubleOfGateway(gateway *gatewayv1.Gateway) Trouble {
 	return Trouble{}
 }
 
-func (f Facts) troubleOfRoute(gateway *gatewayv1.Gateway, r Route, live Live) Trouble {
-	name, section := client.ObjectKeyFromObject(gateway), *r.Parents[0].SectionName
+// troubleOfListener is about a listener of a Gateway. One that does not work accepts routes all the same.
+func troubleOfListener(gateway *gatewayv1.Gateway, section gatewayv1.SectionName) Trouble {
+	name := client.ObjectKeyFromObject(gateway)
 	for _, listener := range gateway.Status.Listeners {
 		programmed := meta.FindStatusCondition(listener.Conditions, string(gatewayv1.ListenerConditionProgrammed))
 		if listener.Name == section && programmed != nil && programmed.Status == metav1.ConditionFalse {
 			return wrong("listener %s of Gateway %s is not Programmed: %s", section, name, cmp.Or(programmed.Message, programmed.Reason))
 		}
+	}
+	return Trouble{}
+}
+
+// reasonNoEndpoints is what Envoy Gateway says of ResolvedRefs while a broker has no Pod. That is no trouble of the route.
+const reasonNoEndpoints = "EndpointsNotFound"
+
+func (f Facts) troubleOfRoute(gateway *gatewayv1.Gateway, r Route, live Live) Trouble {
+	name, section := client.ObjectKeyFromObject(gateway), *r.Parents[0].SectionName
+	if trouble := troubleOfListener(gateway, section); trouble.Message != "" {
+		return trouble
 	}
 	for _, kind := range []gatewayv1.RouteConditionType{gatewayv1.RouteConditionAccepted, gatewayv1.RouteConditionResolvedRefs} {
 		condition := live.condition(r, kind)
@@ -128,7 +140,7 @@ func (f Facts) troubleOfRoute(gateway *gatewayv1.Gateway, r Route, live Live) Tr
 		case condition.Reason == string(gatewayv1.RouteReasonNotAllowedByListeners):
 			return wrong("listener %s of Gateway %s does not allow %ss from namespace %s: allow them in its allowedRoutes",
 				section, name, kindOf(r), live.GetNamespace())
-		case condition.Status == metav1.ConditionFalse:
+		case condition.Status == metav1.ConditionFalse && condition.Reason != reasonNoEndpoints:
 			return wrong("Gateway %s refuses the %s %s: %s", name, kindOf(r), live.GetName(), cmp.Or(condition.Message, condition.Reason))
 		}
 	}
@@ -171,7 +183,8 @@ func (f Facts) Takes(r Route, live Live) bool {
 		}
 		r.Parents = []gatewayv1.ParentReference{*parent}
 		accepted := live.condition(r, gatewayv1.RouteConditionAccepted)
+		gateway := f.Gateways[NameOf(&access)]
 		return accepted != nil && accepted.Status == metav1.ConditionTrue &&
-			f.rivalOf(r, live).Message == "" && troubleOfGateway(f.Gateways[NameOf(&access)]).Message == ""
+			cmp.Or(f.rivalOf(r), troubleOfGateway(gateway), troubleOfListener(gateway, *parent.SectionName)) == Trouble{}
 	})
 }

@@ -69,7 +69,7 @@ func (b Builder) Service(in ServiceInput) (*corev1ac.ServiceApplyConfiguration, 
 	if len(wanted.LoadBalancerSourceRanges) > 0 {
 		spec.WithLoadBalancerSourceRanges(slices.Sorted(slices.Values(wanted.LoadBalancerSourceRanges))...)
 	}
-	service, err := mergeService(in, corev1ac.Service(b.ServiceName(in.Listener.Name), b.Namespace).
+	service, err := b.mergeService(in, corev1ac.Service(b.ServiceName(in.Listener.Name), b.Namespace).
 		WithAnnotations(listenerAnnotations(in)).
 		WithSpec(spec))
 	if service == nil {

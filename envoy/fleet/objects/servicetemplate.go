@@ -19,13 +19,18 @@ var ownServiceFields = patch.Reserved{
 }
 
 // mergeService merges the user's template into a Service. With a Service, an error says what of the template is left out.
-func mergeService(in ServiceInput, service *corev1ac.ServiceApplyConfiguration) (*corev1ac.ServiceApplyConfiguration, error) {
+func (b Builder) mergeService(in ServiceInput, service *corev1ac.ServiceApplyConfiguration) (*corev1ac.ServiceApplyConfiguration, error) {
 	template := in.Listener.External.ServiceTemplate
 	if template == nil {
 		return service, nil
 	}
 	merged, err := patch.Merge(service, template.Raw, corev1.Service{}, ownServiceFields)
 	if err == nil {
+		for i, port := range merged.Spec.Ports {
+			if !b.First && ptr.Deref(port.Name, "") == BootstrapPortName { // only one Service can have a node port
+				merged.Spec.Ports[i].NodePort = service.Spec.Ports[0].NodePort
+			}
+		}
 		merged.Spec.Ports, err = in.mergePorts(service.Spec.Ports, merged.Spec.Ports)
 	}
 	if err != nil {
