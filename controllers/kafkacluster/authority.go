@@ -112,10 +112,9 @@ func (s *scope) givenAuthority(ctx context.Context, now time.Time) (*pki.Authori
 	return &given, nil
 }
 
-// isTrusted tells whether somebody relies on the CA that the cluster has had. Clients do even while no node runs, unless they have got it
-// from the spec.
+// isTrusted tells whether somebody relies on the CA that the cluster has had. Clients do even while no node runs.
 func (s *scope) isTrusted() bool {
-	return s.established && s.cluster.Spec.CertificateAuthority == nil || slices.ContainsFunc(s.members, (*member).hasTrusted)
+	return s.established || slices.ContainsFunc(s.members, (*member).hasTrusted)
 }
 
 // hasTrusted tells whether a node has ever had a certificate, and so a CA. At the first start, its Pod waits for one.

@@ -48,6 +48,7 @@ func TestLostAuthorityIsNotReplaced(t *testing.T) {
 	}
 
 	w.edit("orders", configOf(102, "num.partitions", "4"))
+	w.askFor("orders-102")
 	_, _ = w.tryPass("orders")
 	if c := w.condition("orders", v1beta1.ConditionQuorumAvailable); c.Status != metav1.ConditionTrue {
 		t.Errorf("Kafka is not asked with the certificate that there is: %s", c.Message)

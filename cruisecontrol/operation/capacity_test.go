@@ -72,7 +72,10 @@ func testNoFailureWhile(t *testing.T, first v1beta1.VolumePhase) {
 	inBubble(t, func(w *world) {
 		setPhase := func(phase v1beta1.VolumePhase) {
 			kc := w.get()
-			kc.Status.Nodes = []v1beta1.NodeStatus{{ID: 2, Volumes: []v1beta1.VolumeStatus{{Name: "a", Phase: phase}}}}
+			kc.Status.Nodes = []v1beta1.NodeStatus{
+				{ID: 2, Volumes: []v1beta1.VolumeStatus{{Name: "a", Phase: phase}}},
+				{ID: 1, Phase: v1beta1.NodeDraining, Volumes: []v1beta1.VolumeStatus{{Name: "a", Phase: first}}}, // it is not restarted for that
+			}
 			w.must(w.api.Status().Update(w, kc))
 		}
 		setPhase(first)

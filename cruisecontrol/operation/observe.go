@@ -143,7 +143,7 @@ func isLeaving(node *v1beta1.NodeStatus) bool {
 }
 
 func getsMoreRoom(node v1beta1.NodeStatus) bool {
-	return slices.ContainsFunc(node.Volumes, func(v v1beta1.VolumeStatus) bool {
+	return !isLeaving(&node) && slices.ContainsFunc(node.Volumes, func(v v1beta1.VolumeStatus) bool {
 		return v.Phase == v1beta1.VolumeResizing || v.Phase == v1beta1.VolumeUnmounted
 	})
 }
