@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
@@ -438,5 +439,18 @@ func TestCrashingControllerStaysIfTheQuorumWaitsForIt(t *testing.T) {
 	w.pass("orders")
 	if len(w.released()) == 0 {
 		t.Error("the drain waits for ever")
+	}
+}
+
+// The next Pod is ready before it votes. If broker-manager is slow or dies, Kubernetes would let another controller go.
+func TestRepairClosesTheBudgetBeforeItMakesAPod(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.remove(w.pod("orders-1"))
+	_, err := w.r.Repair(w, reconcile.Request{NamespacedName: w.Key("orders")})
+	w.Must(err)
+	if left := w.left("orders-controllers"); left != 3 {
+		t.Errorf("only %d controllers have to stay", left)
 	}
 }

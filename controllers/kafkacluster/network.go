@@ -3,10 +3,13 @@ package kafkacluster
 import (
 	"context"
 	"errors"
+	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -75,19 +78,32 @@ func (s *scope) allowEvictions(ctx context.Context, released []int32, brokers, c
 		brokers, controllers = 0, 0 // somebody may still have the label
 	}
 	for _, b := range s.budgets(brokers, controllers) {
-		_, err := s.shared.apply.Apply(ctx, b.wanted, b.live)
-		failures = append(failures, err)
+		failures = append(failures, s.applyBudget(ctx, b))
 	}
 	return errors.Join(failures...)
 }
 
+// applyBudget opens a budget only if it is as this pass has seen it: repair may have closed it since.
+func (s *scope) applyBudget(ctx context.Context, b budget) error {
+	if b.evictions == 0 {
+		_, err := s.shared.apply.Apply(ctx, b.wanted, b.live)
+		return err
+	}
+	err := s.shared.apply.Replace(ctx, b.wanted, b.live)
+	if apierrors.IsConflict(err) { // mostly with its status, which starts no pass
+		s.Again(time.Second)
+		return nil
+	}
+	return err
+}
+
 // restoreBudgets makes missing budgets, which let nobody go. Only Kafka can say who may, and a drain does not wait for its answer.
+// It also closes that of a node without a Pod: the next one is ready before it votes or is in sync.
 func (s *scope) restoreBudgets(ctx context.Context) error {
 	var failures []error
 	for _, b := range s.budgets(0, 0) {
-		if b.live == nil {
-			_, err := s.shared.apply.Apply(ctx, b.wanted, nil)
-			failures = append(failures, err)
+		if b.live == nil || slices.ContainsFunc(s.members, func(m *member) bool { return b.covers(m) && m.pod == nil }) {
+			failures = append(failures, s.applyBudget(ctx, b))
 		}
 	}
 	return errors.Join(failures...)
@@ -96,6 +112,9 @@ func (s *scope) restoreBudgets(ctx context.Context) error {
 type budget struct {
 	wanted runtime.ApplyConfiguration
 	live   client.Object
+	// covers tells whose budget it is, and evictions how many of them it lets go.
+	covers    func(*member) bool
+	evictions int
 }
 
 // budgets let so many brokers and controllers be evicted. They count Pods that are released, too: the next ones will not be, and are
@@ -103,8 +122,8 @@ type budget struct {
 func (s *scope) budgets(brokers, controllers int) []budget {
 	kc := s.cluster
 	return []budget{
-		{desired.BrokersBudget(kc, s.count(isPureBroker)-brokers), live[*policyv1.PodDisruptionBudget](s, desired.BrokersName(kc.Name))},
-		{desired.ControllersBudget(kc, s.count(isController)-controllers), live[*policyv1.PodDisruptionBudget](s, desired.ControllersName(kc.Name))},
+		{desired.BrokersBudget(kc, s.count(isPureBroker)-brokers), live[*policyv1.PodDisruptionBudget](s, desired.BrokersName(kc.Name)), isPureBroker, brokers},
+		{desired.ControllersBudget(kc, s.count(isController)-controllers), live[*policyv1.PodDisruptionBudget](s, desired.ControllersName(kc.Name)), isController, controllers},
 	}
 }
 

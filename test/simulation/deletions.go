@@ -123,14 +123,15 @@ func (r *run) isUsed(t *v1beta1.KafkaTopic) bool {
 // whyOverdue says why a deleted KafkaTopic has nothing to wait for, and how long it may take to find that out; empty if it may wait.
 func (r *run) whyOverdue(t *v1beta1.KafkaTopic) (string, time.Duration) {
 	name := nameInKafka(t)
-	_, _, exists := r.Kafka.Topic(name)
+	_, config, exists := r.Kafka.Topic(name)
 	hasNoLeader := r.lacksLeader(name)
+	staysLow := hasNoLeader && config[minInSync] == "1" // min.insync.replicas waits for a leader, also if nothing is copied
 	switch {
-	case r.homeDeletedAt(t) != nil && hasNoLeader && r.mayBeLowered(t):
-		return "holds up its namespace or its CRD", 30*time.Second + 2*promptly // min.insync.replicas waits for a leader
+	case r.homeDeletedAt(t) != nil && staysLow:
+		return "holds up its namespace or its CRD", 30*time.Second + 2*promptly
 	case r.homeDeletedAt(t) != nil:
 		return "holds up its namespace or its CRD", promptly
-	case r.mayBeLowered(t):
+	case staysLow || r.mayBeLowered(t):
 		return "", 0
 	case !r.asksForDeletion(t) || !r.owns(t) || !exists:
 		return "waits, although it deletes nothing", promptly

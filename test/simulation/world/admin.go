@@ -318,9 +318,10 @@ func (a admin) UnregisterBroker(ctx context.Context, id int32) error {
 			return errNobody
 		case k.brokers[id] == nil:
 			return kerr.BrokerIDNotRegistered
-		case !k.brokers[id].fenced:
+		case !k.brokers[id].fenced && a.frozen.IsZero(): // Kafka cannot refuse a former leader: see docs/install.md
 			k.World.Lost(fmt.Sprintf("broker %d is unregistered while it serves", id))
 		}
+		k.fence(id)
 		delete(k.brokers, id)
 		return nil
 	})

@@ -305,6 +305,9 @@ func (n *Node) join() {
 		return
 	}
 	b := n.brokers[n.ID]
+	if b == nil {
+		return // it was unregistered, and only its next process registers again (not measured)
+	}
 	b.fenced, b.backAt = false, n.Now()
 	n.tell()
 	if !n.open {
