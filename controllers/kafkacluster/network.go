@@ -98,11 +98,11 @@ func (s *scope) applyBudget(ctx context.Context, b budget) error {
 }
 
 // restoreBudgets makes missing budgets, which let nobody go. Only Kafka can say who may, and a drain does not wait for its answer.
-// It also closes that of a node without a Pod: the next one is ready before it votes or is in sync.
+// It also closes that of a node that is not ready: it will be before it votes or is in sync.
 func (s *scope) restoreBudgets(ctx context.Context) error {
 	var failures []error
 	for _, b := range s.budgets(0, 0) {
-		if b.live == nil || slices.ContainsFunc(s.members, func(m *member) bool { return b.covers(m) && m.pod == nil }) {
+		if b.live == nil || slices.ContainsFunc(s.members, func(m *member) bool { return b.covers(m) && !nodestate.IsReady(m.pod) }) {
 			failures = append(failures, s.applyBudget(ctx, b))
 		}
 	}
