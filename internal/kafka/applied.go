@@ -39,20 +39,32 @@ func (c *client) AwaitBrokers(ctx context.Context, brokers []int32) ([]int32, er
 	return slices.DeleteFunc(slices.Clone(brokers), func(id int32) bool { return !isBehind[slices.Index(brokers, id)] }), nil
 }
 
-// staysBehind waits until a broker has applied the metadata log up to an offset. The quorum only knows what a broker has fetched; the epoch
-// of its features is what it has applied (measured with Kafka 4.3.1).
+// staysBehind is false for a broker that does not answer.
 func (c *client) staysBehind(ctx context.Context, broker int32, offset int64) bool {
 	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
 	defer cancel()
-	for end := time.Now().Add(applyWithin); ; {
+	ask := func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+		return c.askBroker(ctx, broker, req)
+	}
+	isApplied, err := awaitOffset(ctx, ask, offset, applyWithin)
+	return err == nil && !isApplied
+}
+
+// awaitOffset waits until a broker has applied the metadata log up to an offset. The quorum only knows what a broker has fetched; the epoch
+// of its features is what it has applied (measured with Kafka 4.3.1).
+func awaitOffset(ctx context.Context, request requestFunc, offset int64, within time.Duration) (isApplied bool, err error) {
+	for end := time.Now().Add(within); ; {
 		req := kmsg.NewPtrApiVersionsRequest()
 		req.ClientSoftwareName, req.ClientSoftwareVersion = "koperator", "1" // Kafka insists on both
-		resp, err := c.askBroker(ctx, broker, req)
-		if err != nil || resp.(*kmsg.ApiVersionsResponse).FinalizedFeaturesEpoch >= offset {
-			return false
+		resp, err := request(ctx, req)
+		if err != nil {
+			return false, err
+		}
+		if resp.(*kmsg.ApiVersionsResponse).FinalizedFeaturesEpoch >= offset {
+			return true, nil
 		}
 		if time.Now().After(end) || !sleep(ctx, applyPoll) {
-			return true
+			return false, nil
 		}
 	}
 }

@@ -77,16 +77,18 @@ func (c *client) describe(ctx context.Context, s *session, b broker) (Cluster, e
 	return cluster, nil
 }
 
-// checkFresh fails with errStale if the broker does not keep up with the metadata quorum. The question is forwarded to
-// the leader of the quorum, so the answer is not the broker's own opinion.
+// checkFresh fails with errStale unless the broker keeps up with the metadata quorum, and has applied all that is committed now. The
+// question is forwarded to the leader of the quorum, so the answer is not the broker's own opinion.
 func checkFresh(ctx context.Context, b broker) error {
-	quorum, err := describeQuorum(ctx, b.request)
+	log, err := metadataPartition(ctx, b.request)
 	if err != nil {
 		return err
 	}
-	for _, r := range slices.Concat(quorum.Observers, quorum.Voters) {
-		if r.ID == b.id && r.CaughtUpAgo >= 0 && r.CaughtUpAgo <= staleAfter {
-			return nil
+	quorum := newQuorum(*log, time.Now())
+	follows := func(r QuorumReplica) bool { return r.ID == b.id && r.CaughtUpAgo >= 0 && r.CaughtUpAgo <= staleAfter }
+	if slices.ContainsFunc(slices.Concat(quorum.Observers, quorum.Voters), follows) {
+		if isApplied, err := awaitOffset(ctx, b.request, log.HighWatermark-1, applyTimeout); err != nil || isApplied {
+			return err
 		}
 	}
 	return fmt.Errorf("asking broker %d: %w", b.id, errStale)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -184,6 +185,65 @@ func TestDescribeWhileTopicIsDeleted(t *testing.T) {
 		}
 		code = kerr.TopicAuthorizationFailed.Code
 		if _, err := admin.Describe(t.Context()); !errors.Is(err, kerr.TopicAuthorizationFailed) || errors.Is(err, ErrUnreachable) {
+			t.Errorf("got %v", err)
+		}
+	})
+}
+
+// A broker goes on fetching the metadata log while it takes minutes to apply it.
+func TestDescribeShunsBrokersThatApplyLate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFakeCluster(t, 1, kfake.SeedTopics(1, "a"))
+		f.answer(kmsg.DescribeQuorum.Int16(), func(node int32, req kmsg.Request) (kmsg.Response, error) {
+			resp, err := f.freshQuorum(node, req)
+			resp.(*kmsg.DescribeQuorumResponse).Topics[0].Partitions[0].HighWatermark = 100
+			return resp, err
+		})
+		applied := int64(10)
+		f.answer(kmsg.ApiVersions.Int16(), func(node int32, req kmsg.Request) (kmsg.Response, error) {
+			resp, err := everyVersion(node, req)
+			resp.(*kmsg.ApiVersionsResponse).FinalizedFeaturesEpoch = applied
+			return resp, err
+		})
+		admin := f.admin()
+		if _, err := admin.Describe(t.Context()); !errors.Is(err, errStale) {
+			t.Errorf("got %v", err)
+		}
+		applied = 99
+		mustDescribe(t, admin)
+	})
+}
+
+// With too few replicas, min.insync.replicas of the topic would be lowered.
+func TestMoveBeginsWhileTopicsAreRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFakeCluster(t, 3, kfake.SeedTopics(1, "a"))
+		f.answer(kmsg.ListPartitionReassignments.Int16(), func(_ int32, req kmsg.Request) (kmsg.Response, error) {
+			resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
+			resp.Topics = []kmsg.ListPartitionReassignmentsResponseTopic{{Topic: "a", Partitions: []kmsg.ListPartitionReassignmentsResponseTopicPartition{
+				{Replicas: []int32{0, 1, 2, 3, 4}, AddingReplicas: []int32{3, 4}},
+			}}}
+			return resp, nil
+		})
+		if got, err := f.admin().Topics(t.Context(), []string{"a"}); err != nil || got["a"].Replicas != 3 {
+			t.Errorf("got %+v, %v", got, err)
+		}
+	})
+}
+
+// A topic would be deleted under a consumer whose group nobody lists.
+func TestUseIsUnknownWithoutACoordinator(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFakeCluster(t, 1, kfake.SeedTopics(1, "__consumer_offsets"))
+		admin := f.admin()
+		mustDescribe(t, admin)
+		known, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), admin.(*client).brokers.cl)
+		if err != nil {
+			t.Fatal(err)
+		}
+		known.Topics[0].Partitions[0].Leader = -1
+		f.answer(kmsg.Metadata.Int16(), func(int32, kmsg.Request) (kmsg.Response, error) { return known, nil })
+		if _, err := admin.Uses(t.Context(), []string{"a"}); err == nil || !strings.Contains(err.Error(), "__consumer_offsets-0 has no leader") {
 			t.Errorf("got %v", err)
 		}
 	})

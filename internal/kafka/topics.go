@@ -173,16 +173,20 @@ func (c *client) topicsByBroker(ctx context.Context, names []string) (map[string
 		if err != nil {
 			return err
 		}
-		adding := map[TopicPartition]int{}
+		moves := map[TopicPartition]Reassignment{}
 		for _, r := range moving {
-			adding[r.TopicPartition] = len(r.Adding)
+			moves[r.TopicPartition] = r
 		}
 		clear(topics)
 		for _, t := range meta.Topics {
 			topic := Topic{ID: t.TopicID, Partitions: int32(len(t.Partitions))}
 			for i := range t.Partitions {
 				p := &t.Partitions[i]
-				topic.addReplicas(len(p.Replicas), adding[TopicPartition{deref(t.Topic), p.Partition}])
+				move, isMoving := moves[TopicPartition{deref(t.Topic), p.Partition}]
+				if isMoving {
+					p.Replicas = move.Replicas // the move may have begun since the broker has answered
+				}
+				topic.addReplicas(len(p.Replicas), len(move.Adding))
 			}
 			topics[deref(t.Topic)] = topic
 		}

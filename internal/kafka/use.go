@@ -29,6 +29,9 @@ func (c *client) Uses(ctx context.Context, topics []string) (map[string]Use, err
 	if err != nil {
 		return nil, err
 	}
+	if err := c.checkCoordinators(ctx); err != nil {
+		return nil, fmt.Errorf("finding consumers: %w", err)
+	}
 	readers, err := groupsByTopic(ctx, s.cl)
 	if err != nil && !isAnswer(err) && s.discoverOnce(ctx) == nil { // a broker has restarted since it was last asked, or is gone
 		readers, err = groupsByTopic(ctx, s.cl)
@@ -45,6 +48,17 @@ func (c *client) Uses(ctx context.Context, topics []string) (map[string]Use, err
 		uses[topic] = Use{End: end, Group: readers[topic]}
 	}
 	return uses, refused.orNil()
+}
+
+// checkCoordinators fails if some groups have no coordinator. Kafka would leave them out of its lists without a word.
+func (c *client) checkCoordinators(ctx context.Context) error {
+	cluster, err := c.Describe(ctx)
+	for i := range cluster.Partitions {
+		if p := &cluster.Partitions[i]; p.Leader < 0 && p.Topic == "__consumer_offsets" {
+			return fmt.Errorf("%s-%d has no leader", p.Topic, p.Partition)
+		}
+	}
+	return err
 }
 
 // endsOf are the sums of the end offsets, and why some are not known.
