@@ -135,7 +135,7 @@ var failures = []failure{
 	{class: InvalidSpec, text: "Requested RF cannot be more than number of alive brokers"},
 	{class: InvalidSpec, text: "racks in the cluster, to skip the rack-awareness check"},
 	{class: InvalidSpec, text: "Invalid log dirs provided for broker"},
-	{class: InvalidSpec, text: "Attempt to set execution progress check interval"},
+	{class: InvalidSpec, text: "Attempt to set "},
 	{class: Unsatisfiable, text: "No log dir remaining to move replicas to"},
 	{class: Unsatisfiable, text: "Not enough remaining capacity to move replicas to for broker"},
 

@@ -47,6 +47,7 @@ var wordings = []struct {
 	{"java.lang.IllegalArgumentException: Invalid log dirs provided for broker 1.", InvalidSpec},
 	{"No log dir remaining to move replicas to for broker 1.", Unsatisfiable},
 	{"Not enough remaining capacity to move replicas to for broker 1.", Unsatisfiable},
+	{"Attempt to set max inter-broker partition movements [2000] to greater than the maximum number of allowed movements in cluster [1250].", InvalidSpec},
 	{"Attempt to set execution progress check interval [1ms] to smaller than the minimum execution progress check interval in cluster [5000ms].", InvalidSpec},
 	{"Failed to retrieve if there are already ongoing partition reassignments.", Transient},
 	{"failure to retrieve whether the Kafka cluster has an already ongoing partition reassignment", Transient},

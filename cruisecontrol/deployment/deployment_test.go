@@ -251,6 +251,7 @@ func TestGoalsAreSubsets(t *testing.T) {
 		{NetworkCapacity: &v1beta1.NetworkCapacity{}},
 		{Goals: []v1beta1.Goal{"DiskUsageDistributionGoal"}},
 		{HardGoals: []v1beta1.Goal{"CpuCapacityGoal"}},
+		{Goals: []v1beta1.Goal{"IntraBrokerDiskCapacityGoal"}},
 		{Goals: []v1beta1.Goal{"IntraBrokerDiskCapacityGoal", "KafkaAssignerEvenRackAwareGoal"}, HardGoals: []v1beta1.Goal{"RackAwareGoal"}},
 	} {
 		g := goalsOf(&cc)
@@ -261,7 +262,7 @@ func TestGoalsAreSubsets(t *testing.T) {
 				}
 			}
 		}
-		if len(g.wanted) == 0 || len(g.disk) == 0 || slices.ContainsFunc(g.supported, isDiskGoal) {
+		if len(g.wanted) == 0 || slices.ContainsFunc(g.supported, isDiskGoal) {
 			t.Errorf("%+v: %+v", cc, g)
 		}
 		if slices.ContainsFunc(g.wanted, func(goal v1beta1.Goal) bool {

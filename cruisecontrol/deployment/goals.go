@@ -38,23 +38,19 @@ var (
 		"RackAwareGoal", "RackAwareDistributionGoal", "ReplicaCapacityGoal", "DiskCapacityGoal",
 		"NetworkInboundCapacityGoal", "NetworkOutboundCapacityGoal", "CpuCapacityGoal",
 	}
-	// diskGoals are the goals between the volumes of one broker.
+	// diskGoals are the goals between the volumes of one broker. A rebalance of disks always asks for both.
 	diskGoals = []v1beta1.Goal{"IntraBrokerDiskCapacityGoal", "IntraBrokerDiskUsageDistributionGoal"}
 )
 
 // goals are the lists in Cruise Control's properties: supported contains wanted, which contains hard.
 type goals struct {
 	supported, wanted, hard []v1beta1.Goal
-	disk                    []v1beta1.Goal
 }
 
 func goalsOf(cc *v1beta1.CruiseControl) goals {
-	g := goals{wanted: defaultGoals(cc), disk: diskGoals}
-	if len(cc.Goals) > 0 {
-		g.wanted = without(cc.Goals, isDiskGoal)
-	}
-	if named := slices.DeleteFunc(slices.Clone(cc.Goals), func(goal v1beta1.Goal) bool { return !isDiskGoal(goal) }); len(named) > 0 {
-		g.disk = named
+	g := goals{wanted: defaultGoals(cc)}
+	if named := without(cc.Goals, isDiskGoal); len(named) > 0 {
+		g.wanted = named
 	}
 	if g.hard = without(cc.HardGoals, isDiskGoal); len(g.hard) == 0 {
 		g.hard = without(g.wanted, func(goal v1beta1.Goal) bool { return !slices.Contains(hardKinds, goal) })

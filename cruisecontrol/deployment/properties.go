@@ -173,7 +173,7 @@ func goalProperties(kc *v1beta1.KafkaCluster) []properties.Property {
 		"goals", classes(g.supported),
 		"default.goals", classes(g.wanted),
 		"hard.goals", classes(g.hard),
-		"intra.broker.goals", classes(g.disk),
+		"intra.broker.goals", classes(diskGoals),
 		"anomaly.detection.goals", classes(checked),
 		"self.healing.goals", "")
 }

@@ -107,14 +107,10 @@ func (p *planner) racks(brokers []int32) int {
 	return len(racks)
 }
 
-// isHard tells whether Cruise Control rejects any proposal that violates one of its default hard goals. Of one that runs elsewhere,
-// nobody knows.
+// isHard tells whether Cruise Control rejects any proposal that violates one of its default hard goals. It does if it has the goal at all. Of
+// one that runs elsewhere, nobody knows.
 func isHard(cc *v1beta1.CruiseControl, goal v1beta1.Goal) bool {
-	hard := cc.HardGoals
-	if len(hard) == 0 {
-		hard = cc.Goals
-	}
-	return cc.External == nil && (len(hard) == 0 || slices.Contains(hard, goal))
+	return cc.External == nil && (len(cc.Goals) == 0 || slices.Contains(slices.Concat(cc.Goals, cc.HardGoals), goal))
 }
 
 // addBrokers moves data to new brokers, and back to brokers that were put back into the spec while they were being emptied.

@@ -57,14 +57,14 @@ func (p *planner) bytes() float64 {
 	return float64(sum)
 }
 
-// capacity is the size of all volumes of the brokers in the spec, once they have grown. A broker that has answered without one of them
-// gets it by a restart, which can be days away.
+// capacity is the size of all volumes of the brokers in the spec, once they have grown. A broker that has answered without one of them,
+// or with one that has failed, gets it by a restart, which can be days away.
 func (p *planner) capacity() float64 {
 	var sum int64
 	for _, node := range cluster.Nodes(p.Cluster) {
 		if _, stays := p.volumes[node.ID]; stays {
 			for _, volume := range node.Volumes {
-				if dirs, hasAnswered := p.dirs[node.ID]; !hasAnswered || dirs[cluster.LogDir(volume.Name)] != nil {
+				if dir, hasAnswered := p.dirOf(target{broker: node.ID, volume: volume.Name}); !hasAnswered || dir != nil && dir.Err == nil {
 					sum += volume.Size.Value()
 				}
 			}

@@ -70,8 +70,8 @@ type CruiseControl struct {
 	// +optional
 	Goals []Goal `json:"goals,omitempty"`
 
-	// The hard goals, out of the list above. Cruise Control rejects any proposal
-	// that violates one of them.
+	// Goals that every operation has to include. This does not make a goal hard:
+	// in Cruise Control, those about racks and capacities are, and no others.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=set
 	// +optional

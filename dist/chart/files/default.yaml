@@ -1958,8 +1958,8 @@ spec:
                     x-kubernetes-list-type: set
                   hardGoals:
                     description: |-
-                      The hard goals, out of the list above. Cruise Control rejects any proposal
-                      that violates one of them.
+                      Goals that every operation has to include. This does not make a goal hard:
+                      in Cruise Control, those about racks and capacities are, and no others.
                     items:
                       description: Goal is the name of a goal of Cruise Control, such
                         as DiskCapacityGoal.

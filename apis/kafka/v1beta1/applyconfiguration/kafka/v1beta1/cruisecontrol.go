@@ -39,8 +39,8 @@ type CruiseControlApplyConfiguration struct {
 	// hard goals), and disk usage, replicas and leaders are spread evenly. Goals
 	// about the network need networkCapacity.
 	Goals []kafkav1beta1.Goal `json:"goals,omitempty"`
-	// The hard goals, out of the list above. Cruise Control rejects any proposal
-	// that violates one of them.
+	// Goals that every operation has to include. This does not make a goal hard:
+	// in Cruise Control, those about racks and capacities are, and no others.
 	HardGoals []kafkav1beta1.Goal `json:"hardGoals,omitempty"`
 	// Network bandwidth of each broker. By default Cruise Control ignores the
 	// network.
