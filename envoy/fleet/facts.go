@@ -204,15 +204,19 @@ func announcedReaches(listener v1beta1.Listener, brokers []ir.BrokerFact) []obje
 	return reaches
 }
 
-// announcedHosts are the addresses of brokers that can be those of SNI: they have the id in their first label, or the spec has them. An
+// announcedHosts are the addresses of brokers that can be those of SNI: each is one broker's alone, and has its id or is in the spec. An
 // earlier listener with the same name may have had a port for each broker. Its host is a domain, and the zone above that is not ours.
 func announcedHosts(listener v1beta1.Listener, brokers []ir.BrokerFact, inSpec map[int32]string) []v1beta1.ExternalBrokerOverride {
 	var all []v1beta1.ExternalBrokerOverride
+	sharers := map[string]int{}
+	for _, broker := range brokers {
+		sharers[broker.Advertised[cluster.ListenerName(listener)].Host]++
+	}
 	for _, broker := range brokers {
 		for _, address := range []cluster.Address{broker.Advertised[cluster.ListenerName(listener)], broker.Allocated[listener.Name]} {
 			label, domain, _ := strings.Cut(address.Host, ".")
 			isOwn := strings.Contains(label, strconv.Itoa(int(broker.ID))) && net.ParseIP(address.Host) == nil || address.Host == inSpec[broker.ID]
-			if isOwn && strings.Contains(domain, ".") {
+			if isOwn && sharers[address.Host] < 2 && strings.Contains(domain, ".") {
 				all = append(all, v1beta1.ExternalBrokerOverride{ID: broker.ID, Host: address.Host, Port: address.Port})
 			}
 		}

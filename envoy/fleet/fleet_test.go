@@ -36,6 +36,8 @@ const key = "/orders-envoy"
 func TestStart(t *testing.T) {
 	w := newWorld(t)
 	w.started()
+	w.restartBroker(100) // it has not waited for the load balancer, as a real one does
+	w.play(orders)
 	for name, obj := range map[string]client.Object{
 		"orders-envoy": &appsv1.Deployment{}, "orders-envoy ": &corev1.ConfigMap{}, " orders-envoy": &corev1.ServiceAccount{},
 		" orders-envoy ": &policyv1.PodDisruptionBudget{}, "orders-envoy  ": &networkingv1.NetworkPolicy{},

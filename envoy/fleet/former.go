@@ -12,6 +12,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -224,6 +225,10 @@ func (s *scope) retireProxies(ctx context.Context) error {
 		since, left := addresses.Unused(unusedSince(deployment), isReplaced, s.now)
 		s.retired[group] = left > 0
 		failures = append(failures, s.noteUnused(ctx, deployment, since))
+		if left > 0 {
+			policy := objects.Retired(s.kc, group).NetworkPolicy(s.Server, s.ports.Ports)
+			failures = append(failures, s.apply(ctx, policy, live[*networkingv1.NetworkPolicy](s, deployment.Name)))
+		}
 		for _, listener := range s.listeners {
 			failures = append(failures, s.handOverNames(ctx, ir.Fleet{Cluster: s.kc.Name, Group: group}, listener))
 		}

@@ -449,6 +449,13 @@ func TestGatewayIsShared(t *testing.T) {
 	if w.Exists("second-gateway-public-any", &gatewayv1.TLSRoute{}) {
 		t.Error("the Gateway has a host name twice")
 	}
+	second = w.Cluster("second")
+	second.Spec.Listeners[1].External.Domain = "second.example.com"
+	w.Must(w.Client.Update(w, second))
+	w.playFor("second")
+	if hosts := testenv.Get(w.World, "second-gateway-public-100", &gatewayv1.TLSRoute{}).Spec.Hostnames; len(hosts) != 1 {
+		t.Errorf("with another domain, the route is for %v", hosts)
+	}
 	w.playAll()
 	w.requireReady(metav1.ConditionTrue, reasonAsWanted, "")
 }
@@ -540,6 +547,15 @@ func TestNewBrokerDoesNotGetThePortOfAnotherApplication(t *testing.T) {
 		t.Errorf("its clients would reach a database: %s", got)
 	}
 	w.requireReady(metav1.ConditionFalse, reasonNotRouted, "database was there first")
+
+	w.Must(w.Client.Get(w, client.ObjectKeyFromObject(other), other))
+	w.ChangeStatus(other, func() {
+		other.Status.Parents = []gatewayv1.RouteParentStatus{{ParentRef: other.Spec.ParentRefs[0], ControllerName: "example.com/gateway", Conditions: []metav1.Condition{{
+			Type: "Accepted", Status: metav1.ConditionFalse, Reason: "NotAllowedByListeners", ObservedGeneration: other.Generation, LastTransitionTime: metav1.Now(),
+		}}}}
+	})
+	w.playAll()
+	w.requireReady(metav1.ConditionTrue, reasonAsWanted, "")
 }
 
 func TestNewBrokerWaitsUntilItsPortWorks(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -202,6 +203,11 @@ func TestProxiesRetireEachTime(t *testing.T) {
 		w.play(orders)
 	}
 	setGroups(groups[:1])
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.NetworkPolicies = &v1beta1.NetworkPolicies{Egress: true} })
+	w.play(orders)
+	if policy := testenv.Get(w.World, "orders-envoy-b", &networkingv1.NetworkPolicy{}); len(policy.Spec.Egress) == 0 {
+		t.Error("the proxies that clients still use reach no broker where connections are denied by default")
+	}
 	w.Clock.Step(10 * time.Minute)
 	w.play(orders)
 	if w.Exists("orders-envoy-b", &appsv1.Deployment{}) {
@@ -492,7 +498,7 @@ func TestDomainLeadsToThoseThatAdvertiseIt(t *testing.T) {
 
 // Brokers still advertise the domain of the former listener. That is no host name, and the zone above it is not ours.
 func TestListenerComesBackWithSNI(t *testing.T) {
-	for _, domain := range []string{"example.com", "kafka.example.com"} {
+	for _, domain := range []string{"example.com", "kafka.example.com", "kafka100.example.com"} {
 		t.Run(domain, func(t *testing.T) {
 			w := newWorld(t)
 			kc := w.orders()

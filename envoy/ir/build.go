@@ -156,21 +156,21 @@ func IDs(brokers []BrokerFact) []int32 {
 
 // endpoint does not depend on the broker's readiness: a client that asks for this broker needs this one and no other. Its port
 // is the one that the Pod was started with, which the spec may not have any more.
+//
+// A broker has none if it has not been restarted since the listener became external. Its port may be that of a listener without TLS.
 func (b BrokerFact) endpoint(listener v1beta1.Listener) *Endpoint {
-	if b.PodIP == "" {
+	name := cluster.ListenerName(listener)
+	started, listens := b.Listeners[name]
+	if b.PodIP == "" || b.Listeners != nil && (!listens || cluster.IsBrokerHost(b.Advertised[name].Host)) {
 		return nil
 	}
-	port := cmp.Or(b.Listeners[cluster.ListenerName(listener)].Port, listener.Port)
-	return &Endpoint{Address: b.PodIP, Port: port, Zone: b.Zone}
+	return &Endpoint{Address: b.PodIP, Port: cmp.Or(started.Port, listener.Port), Zone: b.Zone}
 }
 
-// readyEndpoints leaves out brokers that have not been restarted since the listener was added.
 func readyEndpoints(brokers []BrokerFact, listener v1beta1.Listener) []Endpoint {
 	var ready []Endpoint
-	name := cluster.ListenerName(listener)
 	for _, broker := range brokers {
-		_, listens := broker.Listeners[name]
-		if endpoint := broker.endpoint(listener); broker.Ready && endpoint != nil && (listens || broker.Listeners == nil) {
+		if endpoint := broker.endpoint(listener); broker.Ready && endpoint != nil {
 			ready = append(ready, *endpoint)
 		}
 	}

@@ -26,6 +26,12 @@ func BrokerHost(namespace, cluster string, id int32) string {
 	return PodName(cluster, id) + "." + HeadlessServiceName(cluster) + "." + namespace + ".svc"
 }
 
+// IsBrokerHost tells a BrokerHost from the addresses of external listeners.
+func IsBrokerHost(host string) bool {
+	labels := strings.Split(host, ".")
+	return len(labels) == 4 && strings.HasSuffix(labels[1], HeadlessServiceName("")) && labels[3] == "svc"
+}
+
 // PodAt is the Pod of a node whose host name is in an address, host:port, and the port. It is false for other addresses.
 func PodAt(address string) (pod types.NamespacedName, port string, ok bool) {
 	host, port, err := net.SplitHostPort(address)

@@ -3,6 +3,7 @@ package gateway
 import (
 	"cmp"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
@@ -21,17 +22,17 @@ func placeOf(parent gatewayv1.ParentReference, host string) place {
 	return place{string(*parent.Namespace), string(parent.Name), string(*parent.SectionName), host}
 }
 
-// Add adds a route, whoever made it. One that does not say for which listener of the Gateway it is is ignored.
+// Add adds a route, whoever made it. One that does not say for which listener of the Gateway it is, or that the Gateway refuses, is ignored.
 func (o Oldest) Add(route Live) {
 	hosts := route.hosts
 	if len(hosts) == 0 {
 		hosts = []gatewayv1.Hostname{""}
 	}
 	for _, parent := range route.parents {
-		if parent.SectionName == nil {
+		parent = route.inFull(parent)
+		if accepted := route.says(parent, gatewayv1.RouteConditionAccepted); parent.SectionName == nil || accepted != nil && accepted.Status == metav1.ConditionFalse {
 			continue
 		}
-		parent.Namespace = cmp.Or(parent.Namespace, new(gatewayv1.Namespace(route.GetNamespace())))
 		for _, host := range hosts {
 			at := placeOf(parent, string(host))
 			if other, taken := o[at]; !taken || isOlder(route, other) {
@@ -53,18 +54,23 @@ func (f Facts) rivalOf(r Route) Trouble {
 	if len(r.Hosts) > 0 {
 		host, remedy = r.Hosts[0], "choose another domain"
 	}
-	rival, taken := f.Oldest[placeOf(r.Parents[0], host)]
-	if !taken || f.isOwn(rival) {
+	if !f.isTaken(r.Parents[0], host) {
 		return Trouble{}
 	}
+	rival := f.Oldest[placeOf(r.Parents[0], host)]
 	return wrong("listener %s of Gateway %s leads the clients of %s elsewhere, because the %s %s/%s was there first: %s",
 		*r.Parents[0].SectionName, NameOf(f.Listener.External), brokerOf(r), kindOf(r), rival.GetNamespace(), rival.GetName(), remedy)
 }
 
-// isOwn includes the routes that an earlier cluster of this name has left.
-func (f Facts) isOwn(route Live) bool {
+// isTaken tells whether a route of somebody else has a host name on a listener, or its port. Those that an earlier cluster of this name
+// has left are our own.
+func (f Facts) isTaken(parent gatewayv1.ParentReference, host string) bool {
+	route, exists := f.Oldest[placeOf(parent, host)]
+	if !exists {
+		return false
+	}
 	of := types.NamespacedName{Namespace: route.GetNamespace(), Name: route.GetLabels()[v1beta1.LabelCluster]}
-	return of == f.Cluster && route.GetLabels()[objects.LabelListener] == f.Listener.Name
+	return of != f.Cluster || route.GetLabels()[objects.LabelListener] != f.Listener.Name
 }
 
 // HasRival tells whether a route would get the port or the host name of another one. It must not be made: an older route would take the

@@ -71,11 +71,14 @@ func (f Facts) route(r Route) Route {
 	for i := range f.Former {
 		for _, host := range hosts {
 			former := f.parent(&f.Former[i], r, host)
-			if former != nil && !slices.ContainsFunc(r.Parents, func(other gatewayv1.ParentReference) bool { return isSame(other, *former) }) {
+			if former != nil && !f.isTaken(*former, host) && !slices.ContainsFunc(r.Parents, func(other gatewayv1.ParentReference) bool { return isSame(other, *former) }) {
 				r.Parents = append(r.Parents, *former)
 			}
 		}
 	}
+	r.Hosts = slices.DeleteFunc(r.Hosts, func(host string) bool { // a listener may have left them because they were taken
+		return host != hosts[0] && slices.ContainsFunc(r.Parents, func(parent gatewayv1.ParentReference) bool { return f.isTaken(parent, host) })
+	})
 	if present == nil {
 		r.Parents, r.Meanwhile = nil, r.Parents
 	}

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
@@ -160,16 +159,24 @@ func (l Live) condition(r Route, kind gatewayv1.RouteConditionType) *metav1.Cond
 	if !slices.ContainsFunc(l.parents, isPresent) || len(r.Hosts) > 0 && !slices.Contains(l.hosts, gatewayv1.Hostname(r.Hosts[0])) {
 		return nil
 	}
+	return l.says(r.Parents[0], kind)
+}
+
+// says is a condition of the present generation of a route on one listener; nil if there is none.
+func (l Live) says(parent gatewayv1.ParentReference, kind gatewayv1.RouteConditionType) *metav1.Condition {
 	for _, status := range l.status {
-		if parent := status.ParentRef; parent.Namespace == nil {
-			status.ParentRef.Namespace = ptr.To(gatewayv1.Namespace(l.GetNamespace()))
-		}
 		condition := meta.FindStatusCondition(status.Conditions, string(kind))
-		if isPresent(status.ParentRef) && condition != nil && condition.ObservedGeneration >= l.GetGeneration() {
+		if isSame(l.inFull(status.ParentRef), parent) && condition != nil && condition.ObservedGeneration >= l.GetGeneration() {
 			return condition
 		}
 	}
 	return nil
+}
+
+// inFull adds the namespace to a reference. By default it is that of the route.
+func (l Live) inFull(parent gatewayv1.ParentReference) gatewayv1.ParentReference {
+	parent.Namespace = cmp.Or(parent.Namespace, new(gatewayv1.Namespace(l.GetNamespace())))
+	return parent
 }
 
 // Takes tells whether the present Gateway, or a former one with the same domain and port, has accepted a route. It does not ask for

@@ -57,6 +57,11 @@ func Builders(kc *v1beta1.KafkaCluster) []Builder {
 	return builders
 }
 
+// Retired returns the Builder of a group that the spec no longer has. It knows only what all groups have in common.
+func Retired(kc *v1beta1.KafkaCluster, group string) Builder {
+	return Builder{Fleet: ir.Fleet{Namespace: kc.Namespace, Cluster: kc.Name, Group: group}, kc: kc, envoy: ir.Envoy(kc)}
+}
+
 // labels are on every object of a fleet. LabelName differs from that of brokers, whose Services select by it.
 func (b Builder) labels() map[string]string {
 	return map[string]string{
