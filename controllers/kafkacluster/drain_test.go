@@ -454,3 +454,22 @@ func TestRepairClosesTheBudgetBeforeItMakesAPod(t *testing.T) {
 		t.Errorf("only %d controllers have to stay", left)
 	}
 }
+
+// Kubernetes would evict a combined node while another broker is away, unless broker-manager is there to close the budget in time.
+func TestBudgetsStayClosedBesideCombinedNodes(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleBroker, v1beta1.RoleController}
+	w.kafka.AddBrokers(0, 1, 2)
+	w.start(kc)
+	if controllers, brokers := w.left("orders-controllers"), w.left("orders-brokers"); controllers != 3 || brokers != 3 {
+		t.Errorf("only %d combined nodes and %d other brokers have to stay", controllers, brokers)
+	}
+	w.moveTo("zone-b", "orders-1")
+	w.cordon("zone-b")
+	w.pass("orders")
+	if got := w.released(); !slices.Equal(got, []string{"orders-1"}) {
+		t.Errorf("%v are let go from a machine that is drained", got)
+	}
+}

@@ -326,3 +326,25 @@ func TestAnotherIssuerOfTokens(t *testing.T) {
 		t.Errorf("after the restart, brokers still have the keys %q", got)
 	}
 }
+
+// The brokers may not be restarted for weeks. Clients begin with the new port or the old one.
+func TestBootstrapWorksWhileAListenerMoves(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Listeners[0].Port = 9095 })
+	ports := func() (all []string) {
+		w.pass("orders")
+		for _, port := range testenv.Get(w.World, "orders-bootstrap", &corev1.Service{}).Spec.Ports {
+			all = append(all, fmt.Sprint(port.Port, " to ", &port.TargetPort))
+		}
+		return all
+	}
+	if got := ports(); !slices.Contains(got, "9093 to internal") || !slices.Contains(got, "9095 to internal") {
+		t.Errorf("before the rollout: %v", got)
+	}
+	w.roll()
+	if got := ports(); len(got) != 2 || got[1] != "9095 to 9095" {
+		t.Errorf("after it: %v", got)
+	}
+}

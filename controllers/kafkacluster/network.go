@@ -21,7 +21,7 @@ import (
 
 // applyNetwork makes what all nodes share: host names, the way in for clients, and who may connect.
 func (s *scope) applyNetwork(ctx context.Context) error {
-	kc := s.cluster
+	kc, open := s.cluster, s.openPorts()
 	var failures []error
 	for _, object := range []struct {
 		wanted runtime.ApplyConfiguration
@@ -29,8 +29,8 @@ func (s *scope) applyNetwork(ctx context.Context) error {
 	}{
 		{desired.ServiceAccount(kc), live[*corev1.ServiceAccount](s, desired.ServiceAccountName(kc.Name))},
 		{desired.HeadlessService(kc), live[*corev1.Service](s, cluster.HeadlessServiceName(kc.Name))},
-		{desired.BootstrapService(kc), live[*corev1.Service](s, desired.BootstrapServiceName(kc.Name))},
-		{desired.BrokersNetworkPolicy(kc, s.Namespace, s.openPorts()), live[*networkingv1.NetworkPolicy](s, desired.BrokersName(kc.Name))},
+		{desired.BootstrapService(kc, open), live[*corev1.Service](s, desired.BootstrapServiceName(kc.Name))},
+		{desired.BrokersNetworkPolicy(kc, s.Namespace, open), live[*networkingv1.NetworkPolicy](s, desired.BrokersName(kc.Name))},
 		{desired.ControllersNetworkPolicy(kc, s.Namespace), live[*networkingv1.NetworkPolicy](s, desired.ControllersName(kc.Name))},
 	} {
 		_, err := s.shared.apply.Apply(ctx, object.wanted, object.live)
@@ -64,6 +64,9 @@ func (s *scope) applyBudgets(ctx context.Context) error {
 
 // evictions is how many Pods of each budget may be evicted now.
 func (s *scope) evictions() (brokers, controllers int) {
+	if slices.ContainsFunc(s.members, isCombined) && slices.ContainsFunc(s.members, isPureBroker) {
+		return 0, 0 // they share partitions, and neither budget counts the Pods of the other: only who is released goes
+	}
 	needed := rollout.Needed(s.rolloutFacts())
 	return s.evictable(isPureBroker, needed), s.evictable(isController, needed)
 }
@@ -132,14 +135,13 @@ func isController(m *member) bool { return m.controller }
 func isPureBroker(m *member) bool { return m.broker && !m.controller }
 func isCombined(m *member) bool   { return m.broker && m.controller }
 
-// evictable is how many of these nodes may be evicted now. The two budgets know nothing of each other: beside combined nodes, other
-// brokers stay. A controller that leaves can lose its vote at any moment.
+// evictable is how many of these nodes may be evicted now. A controller that leaves can lose its vote at any moment.
 func (s *scope) evictable(which func(*member) bool, needed map[int32]bool) int {
 	if s.kafkaCluster == nil {
 		return 0
 	}
 	for _, m := range s.members {
-		isInTheWay := which(m) && (m.state.Kind != nodestate.Running || needed[m.id] || s.losesVote(m)) || isCombined(m) && !which(m)
+		isInTheWay := which(m) && (m.state.Kind != nodestate.Running || needed[m.id] || s.losesVote(m))
 		if isInTheWay || m.whyDiskIsLost() != "" {
 			return 0
 		}

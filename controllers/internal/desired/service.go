@@ -1,6 +1,10 @@
 package desired
 
 import (
+	"fmt"
+	"slices"
+	"strings"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
@@ -27,11 +31,25 @@ func HeadlessService(kc *v1beta1.KafkaCluster) *corev1ac.ServiceApplyConfigurati
 }
 
 // BootstrapService leads to any broker that is ready. It includes the replication port for Koperator's own programs.
-func BootstrapService(kc *v1beta1.KafkaCluster) *corev1ac.ServiceApplyConfiguration {
+//
+// open has the ports on which running brokers have each listener. While a listener moves, each of its ports leads to the one that a broker has.
+func BootstrapService(kc *v1beta1.KafkaCluster, open map[string][]int32) *corev1ac.ServiceApplyConfiguration {
+	ports := brokerPorts(kc)
+	for _, port := range ports {
+		for _, former := range open[strings.ToUpper(*port.Name)] {
+			if former == *port.Port {
+				continue
+			}
+			port.WithTargetPort(intstr.FromString(*port.Name))
+			if !slices.ContainsFunc(ports, func(p *corev1ac.ServicePortApplyConfiguration) bool { return *p.Port == former }) {
+				ports = append(ports, servicePort(fmt.Sprintf("%s-%d", *port.Name, former), former).WithTargetPort(*port.TargetPort))
+			}
+		}
+	}
 	return service(kc, BootstrapServiceName(kc.Name)).WithSpec(corev1ac.ServiceSpec().
 		WithType(corev1.ServiceTypeClusterIP).
 		WithSelector(roleSelector(kc.Name, v1beta1.RoleBroker)).
-		WithPorts(brokerPorts(kc)...))
+		WithPorts(ports...))
 }
 
 func service(kc *v1beta1.KafkaCluster, name string) *corev1ac.ServiceApplyConfiguration {
