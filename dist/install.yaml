@@ -3127,6 +3127,12 @@ spec:
                     rule: '!has(self.authentication) || !(self.authentication.type
                       in [''OAuth'', ''Custom'']) || !has(self.tls) || !has(self.tls.enabled)
                       || self.tls.enabled'
+                  - fieldPath: .external
+                    message: 'a listener without TLS cannot get external, because
+                      clients outside would reach it before the brokers have restarted
+                      with TLS: add a listener, then remove this one'
+                    rule: '!has(self.external) || !has(oldSelf.tls) || !has(oldSelf.tls.enabled)
+                      || oldSelf.tls.enabled'
                 maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:

@@ -3,6 +3,7 @@ package ir
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -159,12 +160,26 @@ func IDs(brokers []BrokerFact) []int32 {
 //
 // A broker has none if it has not been restarted since the listener became external. Its port may be that of a listener without TLS.
 func (b BrokerFact) endpoint(listener v1beta1.Listener) *Endpoint {
-	name := cluster.ListenerName(listener)
+	name := b.nameOf(listener)
 	started, listens := b.Listeners[name]
 	if b.PodIP == "" || b.Listeners != nil && (!listens || cluster.IsBrokerHost(b.Advertised[name].Host)) {
 		return nil
 	}
 	return &Endpoint{Address: b.PodIP, Port: cmp.Or(started.Port, listener.Port), Zone: b.Zone}
+}
+
+// nameOf is the name that a listener has in the broker's Pod. One that was renamed is known by its address.
+func (b BrokerFact) nameOf(listener v1beta1.Listener) string {
+	name := cluster.ListenerName(listener)
+	if _, listens := b.Listeners[name]; listens {
+		return name
+	}
+	for _, former := range slices.Sorted(maps.Keys(b.Advertised)) {
+		if b.Advertised[former] == b.Allocated[listener.Name] {
+			return former
+		}
+	}
+	return name
 }
 
 func readyEndpoints(brokers []BrokerFact, listener v1beta1.Listener) []Endpoint {

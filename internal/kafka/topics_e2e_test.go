@@ -34,7 +34,7 @@ func TestRealKafkaTopics(t *testing.T) {
 	controller := k.AddController(1000, true)
 	k.Configure(controller, "offsets.topic.replication.factor=1\n")
 	for _, id := range []int32{1, 2} {
-		k.Configure(k.AddBroker(id, fmt.Sprint(id), 1), "offsets.topic.replication.factor=1\nshare.coordinator.state.topic.replication.factor=1\nshare.coordinator.state.topic.min.isr=1\nshare.coordinator.state.topic.num.partitions=1\ngroup.initial.rebalance.delay.ms=0\n")
+		k.Configure(k.AddBroker(id, fmt.Sprint(id), 1), "offsets.topic.replication.factor=2\nshare.coordinator.state.topic.replication.factor=1\nshare.coordinator.state.topic.min.isr=1\nshare.coordinator.state.topic.num.partitions=1\ngroup.initial.rebalance.delay.ms=0\n")
 	}
 	for _, id := range []int32{1000, 1, 2} {
 		k.Start(id)

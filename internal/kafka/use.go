@@ -25,12 +25,12 @@ type Use struct {
 func (c *client) Uses(ctx context.Context, topics []string) (map[string]Use, error) {
 	ctx, cancel := c.bounded(ctx)
 	defer cancel()
+	if err := c.checkCoordinators(ctx); err != nil {
+		return nil, fmt.Errorf("finding consumers: %w", err)
+	}
 	s, err := c.current()
 	if err != nil {
 		return nil, err
-	}
-	if err := c.checkCoordinators(ctx); err != nil {
-		return nil, fmt.Errorf("finding consumers: %w", err)
 	}
 	readers, err := groupsByTopic(ctx, s.cl)
 	if err != nil && !isAnswer(err) && s.discoverOnce(ctx) == nil { // a broker has restarted since it was last asked, or is gone

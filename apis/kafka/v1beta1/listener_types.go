@@ -7,6 +7,7 @@ package v1beta1
 // +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".tls.enabled",message="a listener with external needs TLS: without it, everybody on the way can read the traffic, and in mode SNI the proxies find the broker in the TLS handshake. Remove enabled, or external"
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || self.authentication.type != 'TLS' || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".authentication.type",message="type TLS needs encryption, because clients show their certificate in the TLS handshake: remove tls.enabled, or choose another type"
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !(self.authentication.type in ['OAuth', 'Custom']) || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".authentication.type",message="types OAuth and Custom need encryption, because whoever reads a token or a password can use it: remove tls.enabled, or choose another type"
+// +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(oldSelf.tls) || !has(oldSelf.tls.enabled) || oldSelf.tls.enabled",fieldPath=".external",message="a listener without TLS cannot get external, because clients outside would reach it before the brokers have restarted with TLS: add a listener, then remove this one"
 type Listener struct {
 	// Name of the listener, in lower case. Kafka shows it in upper case.
 	// +kubebuilder:validation:MaxLength=15

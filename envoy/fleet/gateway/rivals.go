@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"cmp"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -50,14 +51,18 @@ func isOlder(a, b client.Object) bool {
 // rivalOf finds another listener, perhaps of another KafkaCluster, that has had the port or the host name of a route before. It gets
 // the clients.
 func (f Facts) rivalOf(r Route) Trouble {
-	host, remedy := "", "add a listener with other ports, then remove this one"
+	hosts, remedy := []string{""}, "add a listener with other ports, then remove this one"
 	if len(r.Hosts) > 0 {
-		host, remedy = r.Hosts[0], "choose another domain"
+		hosts, remedy = r.Hosts, "choose another domain"
 	}
-	if !f.isTaken(r.Parents[0], host) {
+	at := slices.IndexFunc(hosts, func(host string) bool { return f.isTaken(r.Parents[0], host) })
+	switch {
+	case at < 0:
 		return Trouble{}
+	case at > 0: // clients still use that name on a former Gateway
+		remedy = "change the domain first, and the Gateway when that is over"
 	}
-	rival := f.Oldest[placeOf(r.Parents[0], host)]
+	rival := f.Oldest[placeOf(r.Parents[0], hosts[at])]
 	return wrong("listener %s of Gateway %s leads the clients of %s elsewhere, because the %s %s/%s was there first: %s",
 		*r.Parents[0].SectionName, NameOf(f.Listener.External), brokerOf(r), kindOf(r), rival.GetNamespace(), rival.GetName(), remedy)
 }

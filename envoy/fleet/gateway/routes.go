@@ -77,7 +77,7 @@ func (f Facts) route(r Route) Route {
 		}
 	}
 	r.Hosts = slices.DeleteFunc(r.Hosts, func(host string) bool { // a listener may have left them because they were taken
-		return host != hosts[0] && slices.ContainsFunc(r.Parents, func(parent gatewayv1.ParentReference) bool { return f.isTaken(parent, host) })
+		return host != hosts[0] && !slices.ContainsFunc(r.Parents, func(parent gatewayv1.ParentReference) bool { return !f.isTaken(parent, host) })
 	})
 	if present == nil {
 		r.Parents, r.Meanwhile = nil, r.Parents

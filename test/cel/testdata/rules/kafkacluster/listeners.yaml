@@ -105,3 +105,13 @@
     create: {.: 9090}
   - name: 9091
     create: {.: 9091}
+
+- rule: a listener without TLS cannot get external
+  at: [/spec/listeners/1]
+  accepted:
+  - name: one with TLS
+    update: {external: {domain: second.example.com}}
+  refused:
+  - name: TLS and external in one edit
+    create: {tls: {enabled: false}}
+    update: {tls: {enabled: true}, external: {domain: second.example.com}}
