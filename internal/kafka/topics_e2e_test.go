@@ -73,6 +73,10 @@ func (s *topicStory) must(err error) {
 // expect waits until both say the same of topics.
 func (s *topicStory) expect(want map[string]kafka.Topic, names ...string) {
 	s.Helper()
+	for name, topic := range want {
+		topic.MostReplicas = topic.Replicas // all partitions have the same number
+		want[name] = topic
+	}
 	for _, admin := range []kafka.Admin{s.log, s.brokers} {
 		var got map[string]kafka.Topic
 		for deadline := time.Now().Add(20 * time.Second); time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
