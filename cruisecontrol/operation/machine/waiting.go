@@ -148,37 +148,10 @@ func (m *machine) waitingForMonitor() {
 // settling waits until Cruise Control must have seen the last change.
 func (m *machine) settling() {
 	over := m.task().Outcome != ""
-	switch {
-	case !over && m.leaves():
+	if !over && m.isKeptFromPlanning() {
 		return
-	case !over && !m.spec().DryRun && m.Kafka == nil:
-		m.waitForKafka()
-		return
-	case !over && !m.spec().DryRun && len(m.Kafka.Reassignments) > 0:
-		m.noteChange()
-		m.no(v1beta1.ConditionSettled, string(client.ForeignReassignment), "Kafka is reassigning %s, which this operation did not ask for", partitionsOf(m.Kafka.Reassignments))
-		m.wait(whileBusy, "waiting until Kafka has finished reassigning %s", partitionsOf(m.Kafka.Reassignments))
-		return
-	case !over && m.isForNobody():
-		return
-	case !over && !m.Disturbed.IsFree():
-		m.noteChange()
-		m.waitForHolder(m.Disturbed) // the proposal would be too old by then
-		return
-	case !over && m.awaitsBroker():
-		m.noteChange()
-		m.no(v1beta1.ConditionSettled, "BrokerDown", "%s", m.message)
-		m.stepAside()
-		return
-	case !over && m.awaitsReplacement(): // it keeps its place, or a new broker that runs would be filled from those that stay
-		m.noteChange()
-		m.no(v1beta1.ConditionSettled, "BrokerDown", "%s", m.message)
-		return
-	case !over && m.awaitsThrottle():
-		m.no(v1beta1.ConditionSettled, reasonForeignThrottle, "%s", m.message)
-		m.stepAside()
-		return
-	case !over, m.status.ChangedAt == nil:
+	}
+	if !over || m.status.ChangedAt == nil {
 		m.noteChange()
 	}
 	if rest := m.status.ChangedAt.Add(SettleTime).Sub(m.Now); rest > 0 {
@@ -192,6 +165,36 @@ func (m *machine) settling() {
 		return
 	}
 	m.propose()
+}
+
+// isKeptFromPlanning waits for whatever would make a plan useless, or ends an operation that needs none.
+func (m *machine) isKeptFromPlanning() bool {
+	switch {
+	case m.leaves():
+	case !m.spec().DryRun && m.Kafka == nil:
+		m.waitForKafka()
+	case !m.spec().DryRun && len(m.Kafka.Reassignments) > 0:
+		m.noteChange()
+		m.no(v1beta1.ConditionSettled, string(client.ForeignReassignment), "Kafka is reassigning %s, which this operation did not ask for", partitionsOf(m.Kafka.Reassignments))
+		m.wait(whileBusy, "waiting until Kafka has finished reassigning %s", partitionsOf(m.Kafka.Reassignments))
+	case m.isForNobody():
+	case !m.Disturbed.IsFree():
+		m.noteChange()
+		m.waitForHolder(m.Disturbed) // the proposal would be too old by then
+	case m.awaitsBroker():
+		m.noteChange()
+		m.no(v1beta1.ConditionSettled, "BrokerDown", "%s", m.message)
+		m.stepAside()
+	case m.awaitsReplacement(): // it keeps its place, or a new broker that runs would be filled from those that stay
+		m.noteChange()
+		m.no(v1beta1.ConditionSettled, "BrokerDown", "%s", m.message)
+	case m.awaitsThrottle():
+		m.no(v1beta1.ConditionSettled, reasonForeignThrottle, "%s", m.message)
+		m.stepAside()
+	default:
+		return false
+	}
+	return true
 }
 
 // propose goes on with the proposal that was asked for before the operation had to wait, unless that was long ago.
