@@ -139,10 +139,14 @@ func (s *scope) givenUp(m *member) []string {
 
 // whyVolumeLost says which volume a node waits for that repair does not create; empty if there is none.
 func (s *scope) whyVolumeLost(m *member) string {
-	for _, volume := range s.givenUp(m) {
-		return fmt.Sprintf("claim %s of volume %s is gone", s.claimName(m, volume), volume)
+	lost := s.givenUp(m)
+	if len(lost) == 0 && s.whyPaused(m) != "" && !s.metadataLost { // then repair makes no claim for a controller either
+		lost = slices.DeleteFunc(slices.Clone(m.lastVolumes()), func(name string) bool { return !m.inSpec(name) || m.claims[name] != nil })
 	}
-	return ""
+	if len(lost) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("claim %s of volume %s is gone", s.claimName(m, lost[0]), lost[0])
 }
 
 // onlyKeepsDisk tells whether a Pod would be replaced, because nothing runs in it, if that did not end a disk whose claim somebody has

@@ -159,12 +159,24 @@ func (s *scope) handOver(ctx context.Context, running *appsv1.Deployment) error 
 
 // applyService creates and updates the Service of a listener and a fleet. refused says what of its template is left out.
 func (s *scope) applyService(ctx context.Context, fleet objects.Builder, listener v1beta1.Listener) (refused, err error) {
-	// A new Service gets the node ports of the old one, because brokers advertise them until they restart.
-	var advertised map[string]int32
-	if live[*corev1.Service](s, fleet.ServiceName(listener.Name)) == nil && listener.External.Service.Type == v1beta1.ExternalNodePort {
-		advertised = addresses.AdvertisedNodePorts(fleet.Fleet, listener, s.groups, s.told(listener))
+	return s.applyServiceAt(ctx, fleet, listener, s.lostNodePorts(fleet, listener))
+}
+
+// lostNodePorts are those that brokers advertise until they restart, and that no Service has any more. A port that exists keeps its own.
+func (s *scope) lostNodePorts(fleet objects.Builder, listener v1beta1.Listener) map[string]int32 {
+	if listener.External.Service.Type != v1beta1.ExternalNodePort {
+		return nil
 	}
-	return s.applyServiceAt(ctx, fleet, listener, advertised)
+	lost := addresses.AdvertisedNodePorts(fleet.Fleet, listener, s.groups, s.told(listener))
+	for _, service := range s.services() {
+		for _, port := range service.Spec.Ports {
+			if service.Name == fleet.ServiceName(listener.Name) {
+				delete(lost, port.Name)
+			}
+			maps.DeleteFunc(lost, func(_ string, nodePort int32) bool { return nodePort == port.NodePort })
+		}
+	}
+	return lost
 }
 
 // applyServiceAt does without those of the node ports that another Service has taken.
