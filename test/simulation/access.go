@@ -127,6 +127,9 @@ func (r *run) serves() {
 	}
 	if r.Now().Sub(r.Kafka.UsersChangedLate) < later {
 		clear(r.wrong) // its successor finds out when it next compares all users with Kafka
+		for _, user := range r.users() {
+			r.applicationOf(user, kc) // it follows its Secret all the same
+		}
 		return
 	}
 	r.isTrusted(kc)
