@@ -182,7 +182,9 @@ func (r *Reconciler) Repair(ctx context.Context, req reconcile.Request) (reconci
 		return s.shutDown(ctx)
 	}
 	err = pass.Run(ctx, s, repairSteps)
-	s.shared.report(s.Failures)
+	if isFirst := s.shared.report(s.Failures); isFirst {
+		r.KafkaChanged.Start(req.String())
+	}
 	return s.Result(err)
 }
 
@@ -193,7 +195,7 @@ func (r *Reconciler) Change(ctx context.Context, req reconcile.Request) (reconci
 		return reconcile.Result{}, err
 	}
 	if !s.shared.isRepaired() {
-		return reconcile.Result{RequeueAfter: pass.Gather}, nil // it cannot ask Kafka yet, and would say that nobody can
+		return reconcile.Result{}, nil // it cannot ask Kafka yet, and would say that nobody can. The first repair starts the next pass
 	}
 	err = pass.Run(ctx, s, changeSteps)
 	s.assess()

@@ -49,7 +49,7 @@ func (s *scope) isOurs(g grant.Grant) bool { return g.Holder == grant.BrokerMana
 // giveBack returns the grant once everything that this program has stopped is back. That also works for a grant that was
 // taken before a crash.
 func (s *scope) giveBack(ctx context.Context) error {
-	if !s.isOurs(s.grant) || s.disrupted || s.kafkaCluster == nil || s.anyoneAway() {
+	if !s.isOurs(s.grant) || s.disrupted || s.kafkaCluster == nil || s.anyoneAway() || s.areLeadersMoving() {
 		return nil
 	}
 	if fresh, err := s.podsAreAsSeen(ctx); err != nil || !fresh {

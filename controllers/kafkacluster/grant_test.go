@@ -220,6 +220,28 @@ func TestNoElectionBesideAnOperation(t *testing.T) {
 	}
 }
 
+// On a real Kafka, a stop right after the election made records wait four times as long as either did alone.
+func TestLeadersSettleBeforeTheNextRestart(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{101, 100, 102})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader = 100 })
+	w.edit("orders", configOf(102, "queued.max.requests", "400"))
+	w.passUntilIdle("orders")
+	w.Clock.Step(leadersSettle - time.Second)
+	w.Writes = nil
+	w.pass("orders")
+	if len(w.Writes) > 0 || w.blockedBy("restart").Reason != "LeadersMoving" {
+		t.Errorf("it does not wait quietly: %v, %+v", w.Writes, w.Cluster("orders").Status.BlockedBy)
+	}
+	w.Clock.Step(time.Second)
+	w.pass("orders")
+	if got := w.stopping(); !slices.Equal(got, []string{"orders-102"}) {
+		t.Errorf("%v stop: %+v", got, w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
 func TestBrokerThatNeverCatchesUpFreesTheGrant(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

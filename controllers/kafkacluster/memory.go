@@ -31,8 +31,9 @@ type memory struct {
 	pace reconcile.Pace
 	// reports is the rest between two reports of status.
 	reports reconcile.Rest
-	// elections counts those of preferred leaders since the last restart.
+	// elections counts those of preferred leaders since the last restart, and electedAt is when the last one ended.
 	elections int
+	electedAt time.Time
 	// fencedSince is when a broker that runs was first seen fenced.
 	fencedSince map[int32]time.Time
 	// diskFailedSince is when a broker was first seen to run without one of its disks.
@@ -125,10 +126,12 @@ func (r *Reconciler) newShared() *shared {
 	return &shared{apply: apply.New(r.Client, v1beta1.OwnerBroker), blueprints: map[int32]*blueprint{}, refusals: map[int32]string{}, vault: vault{secrets: map[string]issued{}}}
 }
 
-func (s *shared) report(failures []error) {
+func (s *shared) report(failures []error) (isFirst bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	isFirst = !s.repaired
 	s.repaired, s.failures = true, failures
+	return isFirst
 }
 
 func (s *shared) isRepaired() bool {

@@ -49,6 +49,9 @@ func (w *world) roll() []string {
 		if len(down) > 1 {
 			w.Fatalf("two nodes are down at once: %v", down)
 		}
+		if w.blockedBy("restart").Reason == "LeadersMoving" {
+			w.Clock.Step(leadersSettle)
+		}
 		w.play() // what stops is gone, what was made runs
 		if len(down) == 1 && w.Exists(down[0], &corev1.Pod{}) {
 			w.startInKafka(down[0])
