@@ -61,12 +61,12 @@ func benchmarkPodToAcks(b *testing.B, mode v1beta1.ExternalMode) {
 	}
 	program := world.start()
 	proxies := world.connect("one")
-	pod := world.pod("one-250")
 
 	var took []time.Duration
 	before := program.cpu(b)
 	for i := 0; b.Loop(); i++ {
 		b.StopTimer()
+		pod := world.pod(fmt.Sprintf("one-%d", i*37%benchBrokers)) // each in turn, also those that clients begin with
 		address := fmt.Sprintf("10.200.%d.%d", i/250, i%250+1)
 		pod.Status.PodIP, pod.Status.PodIPs = address, []corev1.PodIP{{IP: address}}
 		seen := proxies.expect(address)
@@ -175,15 +175,20 @@ func (w *benchWorld) createBrokers(name string) {
 	for id := range benchBrokers {
 		labels := map[string]string{v1beta1.LabelCluster: name, v1beta1.LabelBroker: "true", v1beta1.LabelNodeID: strconv.Itoa(id)}
 		group.Go(func() error {
-			return w.createPod(fmt.Sprintf("%s-%d", name, id), fmt.Sprintf("10.1.%d.%d", id/250, id%250+1), labels)
+			inside := fmt.Sprintf("%s-%d.%[1]s-brokers.default.svc", name, id)
+			return w.createPod(fmt.Sprintf("%s-%d", name, id), fmt.Sprintf("10.1.%d.%d", id/250, id%250+1), labels, map[string]string{
+				v1beta1.AnnotationRack:                fmt.Sprintf("zone-%d", id%3),
+				v1beta1.AnnotationListeners:           "REPLICATION://:9091,PUBLIC://:9094",
+				v1beta1.AnnotationAdvertisedListeners: fmt.Sprintf("REPLICATION://%s:9091,PUBLIC://broker-%d.%s.example.com:9094", inside, id, name),
+			})
 		})
 	}
 	w.must(group.Wait())
 }
 
-func (w *benchWorld) createPod(name, address string, labels map[string]string) error {
+func (w *benchWorld) createPod(name, address string, labels, annotations map[string]string) error {
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: metav1.NamespaceDefault, Labels: labels},
+		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: metav1.NamespaceDefault, Labels: labels, Annotations: annotations},
 		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "image"}}},
 	}
 	if err := w.client.Create(w.Context(), pod); err != nil {
@@ -279,7 +284,7 @@ func (w *benchWorld) connect(name string) *benchFleet {
 	fleet := &benchFleet{}
 	for i := range benchProxies {
 		proxy := &benchProxy{name: fmt.Sprintf("%s-envoy-%d", name, i), fleet: metav1.NamespaceDefault + "/" + name + "-envoy", complete: make(chan struct{})}
-		w.must(w.createPod(proxy.name, fmt.Sprintf("10.9.9.%d", i+1), map[string]string{v1beta1.LabelCluster: name, v1beta1.LabelComponent: v1beta1.ComponentEnvoy}))
+		w.must(w.createPod(proxy.name, fmt.Sprintf("10.9.9.%d", i+1), map[string]string{v1beta1.LabelCluster: name, v1beta1.LabelComponent: v1beta1.ComponentEnvoy}, nil))
 		fleet.proxies = append(fleet.proxies, proxy)
 	}
 	for _, proxy := range fleet.proxies {

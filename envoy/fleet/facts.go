@@ -1,7 +1,6 @@
 package fleet
 
 import (
-	"cmp"
 	"maps"
 	"net"
 	"slices"
@@ -18,49 +17,49 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 )
 
-// brokersOf are the brokers of the spec, and those that are being removed. Clients reach a broker until it is gone.
-func brokersOf(kc *v1beta1.KafkaCluster, pods []*corev1.Pod, services []*corev1.Service) []ir.BrokerFact {
-	found := make(map[int32]*ir.BrokerFact, len(pods))
-	for id := range existingBrokers(kc, pods, services) {
-		found[id] = &ir.BrokerFact{ID: id}
-	}
-	for _, service := range services {
-		for id, group := range objects.NodeGroupsOf(service) {
-			if found[id] != nil {
-				found[id].Group, found[id].Proxies = group, service.Labels[objects.LabelGroup]
-			}
-		}
-	}
-	for _, node := range cluster.Nodes(kc) {
-		if node.IsBroker() {
-			found[node.ID] = &ir.BrokerFact{ID: node.ID, Group: node.Group}
+// brokersOf are the brokers of the spec, and those that are being removed, sorted by id. Clients reach a broker until it is gone.
+func brokersOf(kc *v1beta1.KafkaCluster, pods []*brokerPod, services []*corev1.Service) []ir.BrokerFact {
+	inSpec := cluster.BrokerGroups(kc)
+	ids := slices.Concat(slices.Collect(maps.Keys(inSpec)), leavingBrokers(kc, inSpec, pods, services))
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	brokers, found := make([]ir.BrokerFact, len(ids)), make(map[int32]*ir.BrokerFact, len(ids))
+	for i, id := range ids {
+		brokers[i], found[id] = ir.BrokerFact{ID: id, Group: inSpec[id]}, &brokers[i]
+		if brokers[i].Group == "" {
+			addFormerGroups(&brokers[i], services)
 		}
 	}
 	for _, pod := range pods {
-		if id, ok := brokerID(pod); ok && found[id] != nil {
-			addPod(found[id], pod)
-		}
+		pod.addTo(found[pod.id])
 	}
 	addAllocated(kc, found)
-	brokers := make([]ir.BrokerFact, 0, len(found))
-	former := formerProxies(kc, services, found)
-	for _, id := range slices.Sorted(maps.Keys(found)) {
-		found[id].FormerProxies = slices.Sorted(slices.Values(former[id]))
-		brokers = append(brokers, *found[id])
-	}
+	addFormerProxies(kc, services, found)
 	return brokers
+}
+
+// addFormerGroups adds what only the Services still know of a broker that is being removed.
+func addFormerGroups(broker *ir.BrokerFact, services []*corev1.Service) {
+	for _, service := range services {
+		for id, group := range objects.NodeGroupsOf(service) {
+			if id == broker.ID {
+				broker.Group, broker.Proxies = group, service.Labels[objects.LabelGroup]
+			}
+		}
+	}
 }
 
 // addAllocated adds the addresses in the status that brokers do not advertise.
 func addAllocated(kc *v1beta1.KafkaCluster, brokers map[int32]*ir.BrokerFact) {
 	for _, listener := range kc.Status.ExternalListeners {
+		name := cluster.ListenerName(v1beta1.Listener{Name: listener.Name})
 		for _, allocated := range listener.Brokers {
 			broker := brokers[allocated.ID]
 			if broker == nil || allocated.Host == "" {
 				continue
 			}
 			address := cluster.Address{Host: allocated.Host, Port: allocated.Port}
-			if address == broker.Advertised[cluster.ListenerName(v1beta1.Listener{Name: listener.Name})] {
+			if address == broker.Advertised[name] {
 				continue
 			}
 			if broker.Allocated == nil {
@@ -71,19 +70,23 @@ func addAllocated(kc *v1beta1.KafkaCluster, brokers map[int32]*ir.BrokerFact) {
 	}
 }
 
-// formerProxies are the groups through whose Services clients may still reach brokers that have moved to another group.
-func formerProxies(kc *v1beta1.KafkaCluster, services []*corev1.Service, brokers map[int32]*ir.BrokerFact) map[int32][]string {
-	former := map[int32][]string{}
+// addFormerProxies adds the groups through whose Services clients may still reach brokers that have moved to another group.
+func addFormerProxies(kc *v1beta1.KafkaCluster, services []*corev1.Service, brokers map[int32]*ir.BrokerFact) {
 	for _, service := range services {
-		behind := slices.Concat(slices.Collect(maps.Keys(objects.NodeGroupsOf(service))), slices.Collect(maps.Keys(objects.FormerBrokersOf(service))))
-		for _, id := range behind {
-			group, broker := service.Labels[objects.LabelGroup], brokers[id]
-			if broker != nil && ir.GroupOf(kc, *broker) != group && !slices.Contains(former[id], group) {
-				former[id] = append(former[id], group)
+		group := service.Labels[objects.LabelGroup]
+		add := func(broker *ir.BrokerFact) {
+			if broker != nil && ir.GroupOf(kc, *broker) != group && !slices.Contains(broker.FormerProxies, group) {
+				broker.FormerProxies = append(broker.FormerProxies, group)
+				slices.Sort(broker.FormerProxies)
 			}
 		}
+		for id := range objects.NodeGroupsOf(service) {
+			add(brokers[id])
+		}
+		for id := range objects.FormerBrokersOf(service) {
+			add(brokers[id])
+		}
 	}
-	return former
 }
 
 // retiredGroups are the groups of proxies that the spec no longer has. They have Services until their clients are gone.
@@ -100,59 +103,36 @@ func retiredGroups(kc *v1beta1.KafkaCluster, services []*corev1.Service) []strin
 	return slices.Compact(retired)
 }
 
-// existingBrokers are the ids of the brokers that exist, whatever the spec says. A broker has a Pod with that role. While the
+// leavingBrokers are the ids of the brokers that exist, although the spec does not have them. A broker has a Pod with that role. While the
 // Pod is missing, the node is still in the status, and the proxies still have an address or a port for it.
-func existingBrokers(kc *v1beta1.KafkaCluster, pods []*corev1.Pod, services []*corev1.Service) map[int32]bool {
-	reached, existing := make(map[int32]bool, len(pods)), make(map[int32]bool, len(pods))
-	for _, listener := range kc.Status.ExternalListeners {
-		for _, broker := range listener.Brokers {
-			reached[broker.ID] = true
-		}
-	}
-	for _, service := range services {
-		for id := range objects.PortsOf(service) {
-			reached[id] = true // ir.Own is the id of no node
-		}
-		for id := range objects.NodeGroupsOf(service) {
-			reached[id] = true
-		}
-	}
-	controllers := cluster.Controllers(kc)
-	for _, node := range kc.Status.Nodes {
-		// The spec may use the id again, for a controller.
-		if reached[node.ID] && !slices.Contains(controllers, node.ID) {
-			existing[node.ID] = true
-		}
-	}
+func leavingBrokers(kc *v1beta1.KafkaCluster, inSpec map[int32]string, pods []*brokerPod, services []*corev1.Service) []int32 {
+	var leaving []int32
 	for _, pod := range pods {
-		if id, ok := brokerID(pod); ok {
-			existing[id] = true
+		if inSpec[pod.id] == "" {
+			leaving = append(leaving, pod.id)
 		}
 	}
-	return existing
+	controllers := cluster.Controllers(kc) // the spec may use the id again, for a controller
+	for i := range kc.Status.Nodes {
+		if id := kc.Status.Nodes[i].ID; inSpec[id] == "" && !slices.Contains(controllers, id) && isReached(kc, id, services) {
+			leaving = append(leaving, id)
+		}
+	}
+	return leaving
 }
 
-// brokerID is the id of the broker that a Pod runs.
-func brokerID(pod *corev1.Pod) (int32, bool) {
-	if !isBroker(pod) {
-		return 0, false
+// isReached tells whether the proxies have an address or a port for a broker.
+func isReached(kc *v1beta1.KafkaCluster, id int32, services []*corev1.Service) bool {
+	for _, listener := range kc.Status.ExternalListeners {
+		if slices.ContainsFunc(listener.Brokers, func(broker v1beta1.ExternalBrokerStatus) bool { return broker.ID == id }) {
+			return true
+		}
 	}
-	id, err := strconv.ParseInt(pod.Labels[v1beta1.LabelNodeID], 10, 32)
-	return int32(id), err == nil
-}
-
-// addPod adds the address of a broker. A Pod that has ended soon loses its address to another Pod.
-func addPod(broker *ir.BrokerFact, pod *corev1.Pod) {
-	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
-		return
-	}
-	broker.PodIP = cmp.Or(pod.Status.PodIP, broker.PodIP)
-	broker.Ready = isReady(pod)
-	broker.Zone = pod.Annotations[v1beta1.AnnotationRack]
-	if listeners, known := pod.Annotations[v1beta1.AnnotationListeners]; known {
-		broker.Listeners = cluster.ParseListeners(listeners)
-		broker.Advertised = cluster.ParseListeners(pod.Annotations[v1beta1.AnnotationAdvertisedListeners])
-	}
+	return slices.ContainsFunc(services, func(service *corev1.Service) bool {
+		_, hasPort := objects.PortsOf(service)[id]
+		_, hasGroup := maps.Collect(objects.NodeGroupsOf(service))[id]
+		return hasPort || hasGroup
+	})
 }
 
 // isReady is false for a Pod that is being deleted: it gets no new connections.

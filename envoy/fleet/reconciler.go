@@ -54,6 +54,7 @@ type memory struct {
 	apply    *apply.Applier
 	verified reconcile.Verified
 	proxies  reconcile.Kept[[]proxies]
+	pods     brokerPods
 	// statusWritten is when the status was last written.
 	statusWritten time.Time
 	// waitingSince is since when the status waits for answers of proxies.

@@ -105,7 +105,7 @@ func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster) (*sc
 		return nil, err
 	}
 	s.ready = readyProxies(s.pods)
-	s.brokers = brokersOf(kc, s.pods, s.services())
+	s.brokers = brokersOf(kc, s.memory.pods.read(s.pods), s.services())
 	for _, broker := range s.brokers {
 		s.groups[broker.ID] = ir.GroupOf(kc, broker)
 	}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 
 	"k8s.io/utils/ptr"
@@ -16,16 +17,14 @@ import (
 
 // Build returns what each fleet of a KafkaCluster serves.
 func Build(kc *v1beta1.KafkaCluster, facts Facts) []Config {
-	facts.Brokers = slices.SortedFunc(slices.Values(facts.Brokers), func(a, b BrokerFact) int { return cmp.Compare(a.ID, b.ID) })
-	byGroup := map[string][]BrokerFact{}
-	for _, broker := range facts.Brokers {
-		groups := append([]string{GroupOf(kc, broker)}, broker.FormerProxies...)
-		slices.Sort(groups)
-		for _, group := range slices.Compact(groups) {
-			byGroup[group] = append(byGroup[group], broker)
-		}
+	facts.Brokers = slices.Clone(facts.Brokers)
+	slices.SortFunc(facts.Brokers, func(a, b BrokerFact) int { return cmp.Compare(a.ID, b.ID) })
+	fleets, byGroup := Fleets(kc), map[string][]BrokerFact{}
+	for _, fleet := range fleets {
+		byGroup[fleet.Group] = slices.DeleteFunc(slices.Clone(facts.Brokers), func(broker BrokerFact) bool {
+			return GroupOf(kc, broker) != fleet.Group && !slices.Contains(broker.FormerProxies, fleet.Group)
+		})
 	}
-	fleets := Fleets(kc)
 	for _, group := range facts.Retired {
 		fleets = append(fleets, Fleet{Namespace: kc.Namespace, Cluster: kc.Name, Group: group, First: true})
 		byGroup[group] = facts.Brokers
@@ -64,32 +63,34 @@ func (c *Config) addListener(from v1beta1.Listener, facts Facts, brokers []Broke
 	if limits := access.Limits; limits != nil {
 		to.MaxConnections, to.MaxConnectionRate = ptr.Deref(limits.MaxConnections, 0), ptr.Deref(limits.MaxConnectionRate, 0)
 	}
+	target := target{from.Name, cluster.ListenerName(from), from.Port}
 	if c.First {
-		to.Bootstrap = readyEndpoints(facts.Brokers, from)
+		to.Bootstrap = target.bootstrapEndpoints(facts.Brokers)
 	} else {
-		to.Bootstrap = readyEndpoints(brokers, from)
+		to.Bootstrap = target.bootstrapEndpoints(brokers)
 	}
 	ports := facts.Ports[from.Name]
+	to.Brokers = slices.Grow(to.Brokers, len(brokers))
 	to.Port = cmp.Or(ports[Own], from.Port)
 	if IsPortPerBroker(from) {
-		to.addPorts(from, brokers, ports)
+		to.addPorts(target, brokers, ports)
 	} else {
-		c.Problems = append(c.Problems, to.addHosts(from, brokers, facts)...)
+		c.Problems = append(c.Problems, to.addHosts(from, target, brokers, facts)...)
 	}
 	c.Listeners = append(c.Listeners, to)
 }
 
 // addPorts adds the brokers that have a port.
-func (l *Listener) addPorts(from v1beta1.Listener, brokers []BrokerFact, ports map[int32]int32) {
+func (l *Listener) addPorts(target target, brokers []BrokerFact, ports map[int32]int32) {
 	for _, broker := range brokers {
 		if port := ports[broker.ID]; port != 0 {
-			l.Brokers = append(l.Brokers, Broker{ID: broker.ID, Port: port, Endpoint: broker.endpoint(from)})
+			l.Brokers = append(l.Brokers, Broker{ID: broker.ID, Port: port, Endpoint: target.endpoint(&broker)})
 		}
 	}
 }
 
 // addHosts adds the brokers that have a host name, and returns a problem for each that does not have the one of the spec.
-func (l *Listener) addHosts(from v1beta1.Listener, brokers []BrokerFact, facts Facts) (problems []string) {
+func (l *Listener) addHosts(from v1beta1.Listener, target target, brokers []BrokerFact, facts Facts) (problems []string) {
 	former := facts.Former[from.Name]
 	l.Domain = strings.ToLower(from.External.Domain)
 	l.FormerDomains = others(l.Domain, former, func(access *v1beta1.ExternalAccess) string { return strings.ToLower(access.Domain) })
@@ -97,10 +98,14 @@ func (l *Listener) addHosts(from v1beta1.Listener, brokers []BrokerFact, facts F
 	l.FormerBootstrapHosts = others(l.BootstrapHost, former, BootstrapHost)
 	hosts := Hosts(from.External, former, IDs(facts.Brokers))
 	for _, broker := range brokers {
-		host, wanted := hosts[broker.ID], brokerHost(from.External, broker.ID)
+		host := hosts[broker.ID]
+		wanted := host
+		if host == "" || len(former) > 0 {
+			wanted = brokerHost(from.External, broker.ID)
+		}
 		if host != "" {
 			l.Brokers = append(l.Brokers, Broker{
-				ID: broker.ID, Host: host, Endpoint: broker.endpoint(from),
+				ID: broker.ID, Host: host, Endpoint: target.endpoint(&broker),
 				FormerHosts: others(host, former, func(access *v1beta1.ExternalAccess) string { return brokerHost(access, broker.ID) }),
 			})
 		}
@@ -113,7 +118,9 @@ func (l *Listener) addHosts(from v1beta1.Listener, brokers []BrokerFact, facts F
 				l.Name, broker.ID, host, wanted))
 		}
 	}
-	l.keepApart()
+	if len(former) > 0 {
+		l.keepApart()
+	}
 	return problems
 }
 
@@ -131,7 +138,8 @@ func others(present string, former []v1beta1.ExternalAccess, nameOf func(*v1beta
 
 // keepApart takes the former names away that lead somewhere else now.
 func (l *Listener) keepApart() {
-	taken := map[string]bool{l.BootstrapHost: true}
+	taken := make(map[string]bool, 1+len(l.Brokers))
+	taken[l.BootstrapHost] = true
 	for _, broker := range l.Brokers {
 		taken[broker.Host] = true
 	}
@@ -155,38 +163,52 @@ func IDs(brokers []BrokerFact) []int32 {
 	return ids
 }
 
+// target is a listener on the brokers: its name in the spec, its name in Kafka, and its port.
+type target struct {
+	name, inKafka string
+	port          int32
+}
+
 // endpoint does not depend on the broker's readiness: a client that asks for this broker needs this one and no other. Its port
 // is the one that the Pod was started with, which the spec may not have any more.
 //
 // A broker has none if it has not been restarted since the listener became external. Its port may be that of a listener without TLS.
-func (b BrokerFact) endpoint(listener v1beta1.Listener) *Endpoint {
-	name := b.nameOf(listener)
+func (t target) endpoint(b *BrokerFact) *Endpoint {
+	name := t.nameOn(b)
 	started, listens := b.Listeners[name]
 	if b.PodIP == "" || b.Listeners != nil && (!listens || cluster.IsBrokerHost(b.Advertised[name].Host)) {
 		return nil
 	}
-	return &Endpoint{Address: b.PodIP, Port: cmp.Or(started.Port, listener.Port), Zone: b.Zone}
+	return &Endpoint{Address: b.PodIP, Port: cmp.Or(started.Port, t.port), Zone: b.Zone}
 }
 
-// nameOf is the name that a listener has in the broker's Pod. One that was renamed is known by its address.
-func (b BrokerFact) nameOf(listener v1beta1.Listener) string {
-	name := cluster.ListenerName(listener)
-	if _, listens := b.Listeners[name]; listens {
-		return name
+// nameOn is the name that the listener has in a broker's Pod. One that was renamed is known by its address.
+func (t target) nameOn(b *BrokerFact) string {
+	if _, listens := b.Listeners[t.inKafka]; listens {
+		return t.inKafka
 	}
 	for _, former := range slices.Sorted(maps.Keys(b.Advertised)) {
-		if b.Advertised[former] == b.Allocated[listener.Name] {
+		if b.Advertised[former] == b.Allocated[t.name] {
 			return former
 		}
 	}
-	return name
+	return t.inKafka
 }
 
-func readyEndpoints(brokers []BrokerFact, listener v1beta1.Listener) []Endpoint {
+// bootstrapsPerZone is how many brokers of a zone take the first connections of clients. Each change of one of them is a new list for all
+// proxies, so a large cluster does not offer all.
+const bootstrapsPerZone = 32
+
+func (t target) bootstrapEndpoints(brokers []BrokerFact) []Endpoint {
 	var ready []Endpoint
+	inZone := map[string]int{}
 	for _, broker := range brokers {
-		if endpoint := broker.endpoint(listener); broker.Ready && endpoint != nil {
+		if !broker.Ready || inZone[broker.Zone] == bootstrapsPerZone {
+			continue
+		}
+		if endpoint := t.endpoint(&broker); endpoint != nil {
 			ready = append(ready, *endpoint)
+			inZone[broker.Zone]++
 		}
 	}
 	return ready
@@ -223,7 +245,7 @@ func (c *Config) removeClashes() {
 	for i := range c.Listeners {
 		listener := &c.Listeners[i]
 		listener.Brokers = slices.DeleteFunc(listener.Brokers, func(b Broker) bool {
-			return b.Port != 0 && !claim(b.Port, fmt.Sprintf("listener %s: broker %d", listener.Name, b.ID))
+			return b.Port != 0 && !claim(b.Port, "listener "+listener.Name+": broker "+strconv.Itoa(int(b.ID)))
 		})
 	}
 }

@@ -305,3 +305,37 @@ func TestServiceNamesAreDifferentAndFit(t *testing.T) {
 		}
 	}
 }
+
+func TestLargeClusterOffersSomeBrokersOfEachZoneToBeginWith(t *testing.T) {
+	facts := Facts{}
+	for id := range int32(200) {
+		facts.Brokers = append(facts.Brokers, ready(id, []string{"a", "b"}[id/100]))
+	}
+	bootstrap := func() []Endpoint {
+		return Build(kafkaCluster(external("public", 9094, sni())), facts)[0].Listeners[0].Bootstrap
+	}
+	before := bootstrap()
+	if len(before) != 2*bootstrapsPerZone || before[0].Zone == before[len(before)-1].Zone {
+		t.Fatalf("clients begin with %v", before)
+	}
+	facts.Brokers[99].Ready = false
+	if !slices.Equal(bootstrap(), before) {
+		t.Error("the restart of another broker changes them")
+	}
+	facts.Brokers[0].Ready = false
+	if after := bootstrap(); len(after) != len(before) || slices.Contains(after, before[0]) {
+		t.Errorf("one that restarts is not replaced: %v", after)
+	}
+}
+
+// A field that Equal forgets would never reach the proxies.
+func TestBrokersDifferInEveryField(t *testing.T) {
+	full := reflect.ValueOf(Broker{ID: 1, Host: "a", FormerHosts: []string{"b"}, Port: 2, Endpoint: &Endpoint{}})
+	for i := range full.NumField() {
+		other := &Broker{}
+		reflect.ValueOf(other).Elem().Field(i).Set(full.Field(i))
+		if other.Equal(&Broker{}) {
+			t.Errorf("%s makes no difference", full.Type().Field(i).Name)
+		}
+	}
+}

@@ -51,7 +51,7 @@ func TestFormerNamesLeadToTheSameBrokers(t *testing.T) {
 				}
 			}
 			for id, host := range Hosts(withDefaults(*after.External, 9094), nil, []int32{1, 2}) {
-				if there := leadsTo(got, host); len(there) != 1 || there[0] != *facts.Brokers[id-1].endpoint(before) {
+				if there := leadsTo(got, host); len(there) != 1 || there[0] != *endpoint(id, 9094, "zone-a") {
 					t.Errorf("the new name %s leads to %v", host, there)
 				}
 			}

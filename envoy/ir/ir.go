@@ -6,6 +6,9 @@ package ir
 
 import (
 	"net/netip"
+	"slices"
+
+	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
@@ -51,7 +54,7 @@ type Listener struct {
 	// FormerDomains and FormerBootstrapHosts are those that clients may still use, because the spec has changed. They are
 	// sorted.
 	FormerDomains, FormerBootstrapHosts []string
-	// Bootstrap holds the ready brokers with which clients can begin, sorted by id: in the first fleet all, and in the others those that
+	// Bootstrap holds ready brokers with which clients can begin, sorted by id: in the first fleet any, and in the others those that
 	// clients reach through it, because only their certificates are valid for the address of its load balancer.
 	Bootstrap []Endpoint
 	// Brokers are the brokers that clients reach through this fleet, sorted by id.
@@ -77,6 +80,12 @@ type Broker struct {
 	Port int32
 	// Endpoint is nil while the broker's Pod has no address.
 	Endpoint *Endpoint
+}
+
+// Equal tells whether two brokers are served alike.
+func (b *Broker) Equal(other *Broker) bool {
+	return b.ID == other.ID && b.Host == other.Host && slices.Equal(b.FormerHosts, other.FormerHosts) && b.Port == other.Port &&
+		ptr.Equal(b.Endpoint, other.Endpoint)
 }
 
 // Endpoint is where a broker's Pod listens.

@@ -80,7 +80,7 @@ func listenerParts(s scope, before map[int32]*part) ([]*part, error) {
 	for i := range s.Brokers {
 		broker := &s.Brokers[i]
 		made := before[broker.ID]
-		if made == nil || !reflect.DeepEqual(made.broker, broker) {
+		if made == nil || !made.broker.Equal(broker) {
 			resources, err := brokerResources(s, *broker)
 			if err != nil {
 				return nil, err

@@ -38,8 +38,6 @@ type Rejection struct {
 // fleet holds all proxies that get the same resources.
 type fleet struct {
 	key string
-	// publishing is locked during Publish, so that the caches and wanted always hold the same resources.
-	publishing sync.Mutex
 
 	mu        sync.Mutex
 	wanted    *snapshot
@@ -50,6 +48,7 @@ type fleet struct {
 // proxy is one stream of a proxy, or a stream that has just ended.
 type proxy struct {
 	*tracker
+	feeds     map[translate.Type]*feed
 	node      string
 	connected bool
 	// changed is since when the proxy has not accepted everything; zero if it has.
@@ -70,17 +69,17 @@ func (p *proxy) done(now time.Time) (time.Duration, bool) {
 	return duration, true
 }
 
-// want sets the resources that the proxies should have. It returns the types that have changed, in their order: all of them at first.
-func (f *fleet) want(wanted *snapshot, now time.Time) []translate.Type {
+// want sets the resources that the proxies should have, and sends them what is new.
+func (f *fleet) want(wanted *snapshot, now time.Time) (isNew bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.published && f.wanted.resources.Hash() == wanted.resources.Hash() {
-		return nil
+		return false, nil
 	}
 	changed := wanted.changedSince(f.wanted)
-	types := slices.DeleteFunc(slices.Clone(translate.Types), func(t translate.Type) bool {
-		return f.published && !slices.ContainsFunc(changed, func(name translate.ResourceName) bool { return name.Type == t })
-	})
+	if err := wanted.check(f.wanted, changed); err != nil {
+		return false, err
+	}
 	f.wanted, f.published = wanted, true
 	for _, p := range f.proxies {
 		before := len(p.missing)
@@ -88,15 +87,24 @@ func (f *fleet) want(wanted *snapshot, now time.Time) []translate.Type {
 		if before == 0 && len(p.missing) > 0 {
 			p.changed = now
 		}
+		for _, name := range changed {
+			p.feeds[name.Type].change(name.Name)
+		}
+		for _, of := range translate.Types {
+			p.feeds[of].respond(wanted.resources)
+		}
 	}
-	return types
+	return true, nil
 }
 
 // join adds a stream.
 func (f *fleet) join(node string) *proxy {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	p := &proxy{tracker: newTracker(f.wanted), node: node, connected: true}
+	p := &proxy{tracker: newTracker(f.wanted), node: node, connected: true, feeds: map[translate.Type]*feed{}}
+	for _, of := range translate.Types {
+		p.feeds[of] = newFeed(of)
+	}
 	f.proxies = append(f.proxies, p)
 	return p
 }

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/resource/v3"
 	"github.com/envoyproxy/go-control-plane/pkg/server/delta/v3"
 	"github.com/go-logr/logr"
@@ -69,7 +68,6 @@ type Server struct {
 	clock      clock.WithDelayedExecution
 	knowsProxy func(fleet, pod string) bool
 	metrics    *metrics
-	caches     map[translate.Type]cache.SnapshotCache
 	changes    *changes
 	keepalive  keepalive.ServerParameters
 	// outdated: what was published may be older than what proxies have from other replicas.
@@ -92,7 +90,6 @@ func New(o Options) (*Server, error) {
 	if s.knowsProxy == nil {
 		s.knowsProxy = func(string, string) bool { return true }
 	}
-	s.caches = newCaches(o.Log)
 	s.metrics = newMetrics(s.streams)
 	if o.Metrics == nil {
 		return s, nil
@@ -107,27 +104,18 @@ func New(o Options) (*Server, error) {
 // Publish translate.Empty() for a fleet that is gone. Until something is published for a fleet, its proxies get no answer,
 // because an empty answer would delete what they have.
 func (s *Server) Publish(key string, resources Resources) error {
-	next, err := newSnapshot(resources)
+	next := &snapshot{resources}
+	isNew, err := s.fleet(key).want(next, s.clock.Now())
 	if err != nil {
 		return fmt.Errorf("publishing configuration of %s: %w", key, err)
 	}
-	fleet := s.fleet(key)
-	fleet.publishing.Lock()
-	defer fleet.publishing.Unlock()
-	changed := fleet.want(next, s.clock.Now())
-	if len(changed) == 0 {
+	if !isNew {
 		return nil
 	}
 	if next.empty() {
 		s.metrics.forget(key)
 	}
 	s.changes.add(key)
-	for _, t := range changed {
-		//nolint:forbidigo // The cache puts responses into channels that have room for all of them: it never waits.
-		if err := s.caches[t].SetSnapshot(context.Background(), key, newCached(resources, t)); err != nil {
-			return fmt.Errorf("publishing configuration of %s: %w", key, err)
-		}
-	}
 	return nil
 }
 

@@ -206,8 +206,7 @@ func TestAnUnknownFleetWaits(t *testing.T) {
 	proxy.ask(translate.TypeCluster, node("proxy-a", orders), nil)
 	proxy.ask(translate.TypeListener, nil, nil)
 	until(t, "the server has the proxy's requests", func() bool {
-		asked := plane.caches[translate.TypeListener].GetStatusInfo(orders) // it is the last request
-		return plane.fleet(orders).streams() == 1 && asked != nil && asked.GetNumDeltaWatches() == 1
+		return len(plane.Acks(orders)) == 1
 	})
 	plane.publish(t, "kafka/other-envoy", brokers(9))
 	plane.publish(t, orders, brokers(1))

@@ -23,22 +23,25 @@ type snapshot struct {
 	resources Resources
 }
 
-// newSnapshot refuses resources that would make proxies wait forever.
-func newSnapshot(resources Resources) (*snapshot, error) {
-	for _, t := range translate.Types {
-		for name, resource := range resources.Of(t) {
-			if cache.GetResourceName(resource.Message) != name {
-				return nil, fmt.Errorf("%s %s calls itself %q", t, name, cache.GetResourceName(resource.Message))
-			}
+// check refuses resources that would make proxies wait forever. The snapshot before has passed it, and differs in the changed ones.
+func (s *snapshot) check(before *snapshot, changed []translate.ResourceName) error {
+	arePaired := true
+	for _, name := range changed {
+		resource := s.get(name)
+		if resource != nil && cache.GetResourceName(resource.Message) != name.Name {
+			return fmt.Errorf("%s calls itself %q", name, cache.GetResourceName(resource.Message))
 		}
+		arePaired = arePaired && name.Type != translate.TypeCluster && resource != nil && before.get(name) != nil
 	}
-	s := &snapshot{resources: resources}
-	return s, s.check()
+	if arePaired {
+		return nil
+	}
+	return s.checkPairs()
 }
 
-// check finds clusters without endpoints, because Envoy waits for them and accepts no other change meanwhile. It also finds
+// checkPairs finds clusters without endpoints, because Envoy waits for them and accepts no other change meanwhile. It also finds
 // endpoints without a cluster, because no proxy ever asks for them, and so none would accept them.
-func (s *snapshot) check() error {
+func (s *snapshot) checkPairs() error {
 	endpoints := s.resources.Of(translate.TypeEndpoint)
 	var wrong []string
 	used := make(map[string]bool, len(endpoints))

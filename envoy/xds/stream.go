@@ -2,7 +2,6 @@ package xds
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -40,7 +39,7 @@ var (
 	_ cache.ConfigWatcher = (*stream)(nil)
 )
 
-// OnStreamDeltaRequest is called for each request, before the cache handles it.
+// OnStreamDeltaRequest is called for each request, before it is answered.
 func (s *stream) OnStreamDeltaRequest(_ int64, request *discovery.DeltaDiscoveryRequest) error {
 	if s.proxy == nil && len(request.GetInitialResourceVersions()) > 0 && s.server.outdated.Load() {
 		return errOutdated
@@ -48,7 +47,7 @@ func (s *stream) OnStreamDeltaRequest(_ int64, request *discovery.DeltaDiscovery
 	if err := s.identify(request.GetNode()); err != nil {
 		return err
 	}
-	// The cache keeps the node with each watch, and Envoy sends a large one.
+	// A request is kept until it is answered, and Envoy sends a large node.
 	request.Node = s.node
 	of, err := typeOf(request.GetTypeUrl())
 	if err != nil {
@@ -164,8 +163,7 @@ func (s *stream) OnDeltaStreamClosed(int64, *core.Node) {
 	})
 }
 
-// CreateDeltaWatch limits the number of subscriptions, and makes the cache send rejected resources again. The cache itself
-// believes that the proxy has them.
+// CreateDeltaWatch answers a request, at once or when the proxy lacks something. Rejected resources are sent again.
 func (s *stream) CreateDeltaWatch(request *cache.DeltaRequest, subscription cache.Subscription, out chan cache.DeltaResponse) (func(), error) {
 	if len(subscription.SubscribedResources()) > maxSubscribed {
 		return nil, status.Errorf(codes.ResourceExhausted, "more than %d resources are asked for", maxSubscribed)
@@ -174,38 +172,18 @@ func (s *stream) CreateDeltaWatch(request *cache.DeltaRequest, subscription cach
 	if err != nil {
 		return nil, err
 	}
-	if open := s.open(of, subscription); len(open) > 0 {
-		subscription = doubt(subscription, open)
-	}
-	return s.server.caches[of].CreateDeltaWatch(request, subscription, out)
-}
-
-func (s *stream) open(of translate.Type, subscription cache.Subscription) []string {
 	s.fleet.mu.Lock()
 	defer s.fleet.mu.Unlock()
-	return s.proxy.next(of, func(name string) bool {
-		_, subscribed := subscription.SubscribedResources()[name]
-		return subscribed || subscription.IsWildcard()
-	})
-}
-
-// doubtful is a subscription in which the proxy does not have everything that it was sent.
-type doubtful struct {
-	cache.Subscription
-	returned map[string]string
-}
-
-// doubt gives the names a version that no resource has, so that the cache sends them (or their removal) again.
-func doubt(subscription cache.Subscription, names []string) cache.Subscription {
-	returned := maps.Clone(subscription.ReturnedResources())
-	for _, name := range names {
-		returned[name] = ""
+	feed := s.proxy.feeds[of]
+	feed.wait(&watch{subscription, request, out}, s.proxy.next(of, func(name string) bool { return subscribes(subscription, name) }))
+	if s.fleet.published {
+		feed.respond(s.fleet.wanted.resources)
 	}
-	return doubtful{subscription, returned}
-}
-
-func (d doubtful) ReturnedResources() map[string]string {
-	return d.returned
+	return func() {
+		s.fleet.mu.Lock()
+		defer s.fleet.mu.Unlock()
+		feed.watch = nil
+	}, nil
 }
 
 // CreateWatch belongs to the state-of-the-world protocol, which is not served.

@@ -82,7 +82,7 @@ func (t *tracker) update(name translate.ResourceName) {
 	}
 	if rejected, ok := t.rejected[name]; ok && rejected.hash != wanted {
 		delete(t.rejected, name)
-		// The cache believes that the proxy has the rejected version, which may be wanted again. So send the resource again.
+		// The feed believes that the proxy has the rejected version, which may be wanted again. So send the resource again.
 		t.open[name.Type] = append(t.open[name.Type], []string{name.Name})
 	}
 }

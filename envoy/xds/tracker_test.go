@@ -15,8 +15,8 @@ import (
 
 func snapshotOf(t *testing.T, resources Resources) *snapshot {
 	t.Helper()
-	s, err := newSnapshot(resources)
-	if err != nil {
+	s := &snapshot{resources}
+	if err := s.checkPairs(); err != nil {
 		t.Fatal(err)
 	}
 	return s

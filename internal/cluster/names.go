@@ -28,8 +28,11 @@ func BrokerHost(namespace, cluster string, id int32) string {
 
 // IsBrokerHost tells a BrokerHost from the addresses of external listeners.
 func IsBrokerHost(host string) bool {
+	if !strings.HasSuffix(host, ".svc") {
+		return false
+	}
 	labels := strings.Split(host, ".")
-	return len(labels) == 4 && strings.HasSuffix(labels[1], HeadlessServiceName("")) && labels[3] == "svc"
+	return len(labels) == 4 && strings.HasSuffix(labels[1], HeadlessServiceName(""))
 }
 
 // PodAt is the Pod of a node whose host name is in an address, host:port, and the port. It is false for other addresses.

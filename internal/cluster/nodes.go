@@ -161,6 +161,19 @@ func Former(kc *v1beta1.KafkaCluster, id int32, group string, roles []v1beta1.Ro
 // Brokers are the ids of the nodes with the role broker, sorted.
 func Brokers(kc *v1beta1.KafkaCluster) []int32 { return withRole(kc, v1beta1.RoleBroker) }
 
+// BrokerGroups are the names of the groups of the nodes with the role broker, by id.
+func BrokerGroups(kc *v1beta1.KafkaCluster) map[int32]string {
+	groups := map[int32]string{}
+	for i := range kc.Spec.NodeGroups {
+		if group := &kc.Spec.NodeGroups[i]; slices.Contains(group.Roles, v1beta1.RoleBroker) {
+			for _, id := range group.IDs {
+				groups[id] = group.Name
+			}
+		}
+	}
+	return groups
+}
+
 // Controllers are the ids of the nodes with the role controller, sorted.
 func Controllers(kc *v1beta1.KafkaCluster) []int32 { return withRole(kc, v1beta1.RoleController) }
 

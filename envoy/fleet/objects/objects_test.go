@@ -229,12 +229,12 @@ func TestServiceRemembersPortsAndGroups(t *testing.T) {
 	if got := PortsOf(live); !maps.Equal(got, in.Ports) {
 		t.Errorf("ports %v, want %v", got, in.Ports)
 	}
-	if got := NodeGroupsOf(live); !maps.Equal(got, in.NodeGroups) {
+	if got := maps.Collect(NodeGroupsOf(live)); !maps.Equal(got, in.NodeGroups) {
 		t.Errorf("groups %v, want %v", got, in.NodeGroups)
 	}
 	live.Spec.Ports = append(live.Spec.Ports, corev1.ServicePort{Name: "broker-x", Port: 1}, corev1.ServicePort{Name: "bootstrap", Port: 2})
 	live.Annotations[AnnotationNodeGroups] += " x=y 7"
-	if got := fmt.Sprint(PortsOf(live), NodeGroupsOf(live)); got != fmt.Sprint(in.Ports, in.NodeGroups) {
+	if got := fmt.Sprint(PortsOf(live), maps.Collect(NodeGroupsOf(live))); got != fmt.Sprint(in.Ports, in.NodeGroups) {
 		t.Errorf("foreign entries are accepted: %s", got)
 	}
 }

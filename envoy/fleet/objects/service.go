@@ -2,6 +2,7 @@ package objects
 
 import (
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"strconv"
@@ -177,13 +178,13 @@ func writeNodeGroups(groups map[int32]string) string {
 }
 
 // NodeGroupsOf returns the node groups of the brokers behind a Service.
-func NodeGroupsOf(service *corev1.Service) map[int32]string {
-	groups := map[int32]string{}
-	for entry := range strings.FieldsSeq(service.Annotations[AnnotationNodeGroups]) {
-		text, group, ok := strings.Cut(entry, "=")
-		if id, err := strconv.ParseInt(text, 10, 32); ok && err == nil {
-			groups[int32(id)] = group
+func NodeGroupsOf(service *corev1.Service) iter.Seq2[int32, string] {
+	return func(yield func(int32, string) bool) {
+		for entry := range strings.FieldsSeq(service.Annotations[AnnotationNodeGroups]) {
+			text, group, ok := strings.Cut(entry, "=")
+			if id, err := strconv.ParseInt(text, 10, 32); ok && err == nil && !yield(int32(id), group) {
+				return
+			}
 		}
 	}
-	return groups
 }

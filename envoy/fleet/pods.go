@@ -1,0 +1,70 @@
+package fleet
+
+import (
+	"cmp"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/envoy/ir"
+	"koperator.dev/koperator/internal/cluster"
+)
+
+// brokerPod is what one version of a Pod says about its broker.
+type brokerPod struct {
+	id      int32
+	version string
+	// hasEnded: another Pod soon gets its address.
+	hasEnded              bool
+	address, zone         string
+	isReady               bool
+	listeners, advertised map[string]cluster.Address
+}
+
+// brokerPods reads each version of a Pod once: most passes are about one Pod of hundreds. Its zero value is ready to use.
+type brokerPods struct{ known map[types.UID]*brokerPod }
+
+// read leaves out the Pods that run no broker.
+func (b *brokerPods) read(pods []*corev1.Pod) []*brokerPod {
+	brokers, known := make([]*brokerPod, 0, len(pods)), make(map[types.UID]*brokerPod, len(pods))
+	for _, pod := range pods {
+		broker := b.known[pod.UID]
+		if broker == nil || broker.version != pod.ResourceVersion {
+			broker = readBrokerPod(pod)
+		}
+		if broker != nil {
+			brokers, known[pod.UID] = append(brokers, broker), broker
+		}
+	}
+	b.known = known
+	return brokers
+}
+
+// readBrokerPod is nil for a Pod that runs no broker.
+func readBrokerPod(pod *corev1.Pod) *brokerPod {
+	id, err := strconv.ParseInt(pod.Labels[v1beta1.LabelNodeID], 10, 32)
+	if err != nil || !isBroker(pod) {
+		return nil
+	}
+	broker := &brokerPod{
+		id: int32(id), version: pod.ResourceVersion, hasEnded: pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed,
+		address: pod.Status.PodIP, zone: pod.Annotations[v1beta1.AnnotationRack], isReady: isReady(pod),
+	}
+	if listeners, known := pod.Annotations[v1beta1.AnnotationListeners]; known {
+		broker.listeners = cluster.ParseListeners(listeners)
+		broker.advertised = cluster.ParseListeners(pod.Annotations[v1beta1.AnnotationAdvertisedListeners])
+	}
+	return broker
+}
+
+func (p *brokerPod) addTo(broker *ir.BrokerFact) {
+	if p.hasEnded {
+		return
+	}
+	broker.PodIP, broker.Ready, broker.Zone = cmp.Or(p.address, broker.PodIP), p.isReady, p.zone
+	if p.listeners != nil {
+		broker.Listeners, broker.Advertised = p.listeners, p.advertised
+	}
+}

@@ -1,0 +1,101 @@
+package xds
+
+import (
+	"maps"
+	"slices"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"github.com/envoyproxy/go-control-plane/pkg/cache/v3"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"koperator.dev/koperator/envoy/translate"
+)
+
+// feed sends one proxy the resources of one type that it has not been sent yet. It stands in for the caches of go-control-plane, which
+// compare all resources for each proxy after each change and each answer. A feed compares only those that have changed.
+type feed struct {
+	of translate.Type
+	// due are the names to compare. All are compared if isAllDue.
+	due      map[string]bool
+	isAllDue bool
+	// watch is the request that waits for a response; nil if there is none.
+	watch *watch
+}
+
+// watch is a request of a proxy. Its subscription knows what the proxy has been sent. Only the feed changes that, until the watch ends.
+type watch struct {
+	cache.Subscription
+	request *cache.DeltaRequest
+	// out has room for two responses of each type, which is all that can wait.
+	out chan<- cache.DeltaResponse
+}
+
+func newFeed(of translate.Type) *feed {
+	return &feed{of: of, due: map[string]bool{}, isAllDue: true}
+}
+
+// wait takes the next request. The resources in again are sent even if they were sent before.
+func (f *feed) wait(w *watch, again []string) {
+	f.watch = w
+	f.isAllDue = f.isAllDue || len(w.request.GetResourceNamesSubscribe())+len(w.request.GetResourceNamesUnsubscribe()) > 0
+	for _, name := range again {
+		w.ReturnedResources()[name], f.due[name] = "", true // no resource has this version
+	}
+}
+
+// change notes a resource that was added, changed or removed.
+func (f *feed) change(name string) {
+	if f.isAllDue = f.isAllDue || len(f.due) >= maxSubscribed; !f.isAllDue {
+		f.due[name] = true
+	}
+}
+
+// respond answers the request that waits, if the proxy lacks anything. The first request for all resources of a type gets even an empty
+// answer, or Envoy would not finish its start.
+func (f *feed) respond(wanted Resources) {
+	w, resources := f.watch, wanted.Of(f.of)
+	if w == nil {
+		return
+	}
+	response := &discovery.DeltaDiscoveryResponse{TypeUrl: f.of.URL(), SystemVersionInfo: wanted.Hash()}
+	for _, name := range f.takeDue(resources) {
+		w.compare(name, resources[name], response)
+	}
+	if len(response.Resources)+len(response.RemovedResources) > 0 || w.IsWildcard() && w.request.GetResponseNonce() == "" {
+		f.watch = nil
+		w.out <- &cache.DeltaPassthroughResponse{DeltaRequest: w.request, DeltaDiscoveryResponse: response, NextVersionMap: w.ReturnedResources()}
+	}
+}
+
+func (f *feed) takeDue(resources map[string]*translate.Resource) []string {
+	names := slices.Collect(maps.Keys(f.due))
+	if f.isAllDue {
+		names = slices.AppendSeq(slices.AppendSeq(names, maps.Keys(resources)), maps.Keys(f.watch.ReturnedResources()))
+	}
+	f.due, f.isAllDue = map[string]bool{}, false
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// compare adds a resource to a response, or its removal if it is nil, unless the proxy has been sent that.
+func (w *watch) compare(name string, resource *translate.Resource, to *discovery.DeltaDiscoveryResponse) {
+	sent := w.ReturnedResources()
+	version, wasSent := sent[name]
+	switch {
+	case !subscribes(w, name):
+		delete(sent, name)
+	case resource == nil && wasSent:
+		delete(sent, name)
+		to.RemovedResources = append(to.RemovedResources, name)
+	case resource != nil && resource.Hash != version:
+		sent[name] = resource.Hash
+		to.Resources = append(to.Resources, &discovery.Resource{
+			Name: name, Version: resource.Hash, Resource: &anypb.Any{TypeUrl: to.GetTypeUrl(), Value: resource.Bytes},
+		})
+	}
+}
+
+func subscribes(subscription cache.Subscription, name string) bool {
+	_, isNamed := subscription.SubscribedResources()[name]
+	return isNamed || subscription.IsWildcard()
+}
