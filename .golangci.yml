@@ -90,6 +90,7 @@ linters:
           - koperator.dev/koperator/apis
           - koperator.dev/koperator/internal
           - koperator.dev/koperator/cruisecontrol/client
+          - koperator.dev/koperator/cruisecontrol/deployment
           - koperator.dev/koperator/cruisecontrol/outage
           - koperator.dev/koperator/cruisecontrol/plan
           - koperator.dev/koperator/controllers/internal

@@ -542,9 +542,7 @@ func TestPodThatOnlyKeepsADeletedClaim(t *testing.T) {
 				t.Errorf("it is not told what to do: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
 			w.edit("orders", configOf(101, "num.partitions", "4"))
-			for range maxElections + 1 {
-				w.pass("orders")
-			}
+			w.passElections()
 			if stopping := w.stopping(); len(stopping) != 1 {
 				t.Errorf("the others wait for the broker: %+v", w.Cluster("orders").Status.BlockedBy)
 			}

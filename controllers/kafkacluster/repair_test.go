@@ -346,9 +346,7 @@ func TestCorrectionRestartsANodeThatHangsInItsStart(t *testing.T) {
 	w.kafka.Stop(100)
 	w.pass("orders")
 	w.edit("orders", configOf(100, "queued.max.requests", "400"))
-	for range maxElections + 1 {
-		w.pass("orders")
-	}
+	w.passElections()
 	if got := w.stopping(); !slices.Equal(got, []string{"orders-100"}) {
 		t.Errorf("%v stop: %+v", got, w.Cluster("orders").Status.BlockedBy)
 	}
@@ -369,6 +367,7 @@ func TestPauseStopsAPassThatHasNotSeenIt(t *testing.T) {
 			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
 			for range maxElections + 1 {
 				_, _ = w.tryPass("orders")
+				w.Clock.Step(leadersSettle)
 			}
 			if got := w.stopping(); len(got) > 0 {
 				t.Errorf("%v stop", got)

@@ -65,6 +65,15 @@ func (w *world) roll() []string {
 	return nil
 }
 
+// passElections goes on until a restart has no more elections to wait for.
+func (w *world) passElections() {
+	w.Helper()
+	for range maxElections + 1 {
+		w.pass("orders")
+		w.Clock.Step(leadersSettle)
+	}
+}
+
 func (w *world) stopInKafka(name string) {
 	if id := idOf(name); id >= 100 {
 		w.kafka.Stop(id)

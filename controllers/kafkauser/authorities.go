@@ -39,12 +39,14 @@ type given struct {
 	isPublic bool
 	// isShown: the listener shows it. Otherwise it keeps what it has: the given one is missing or wrong, or brokers get it in a moment.
 	isShown bool
-	until   time.Time
+	// isAwaited: there is none yet, so nobody knows whom clients will have to trust.
+	isAwaited bool
+	until     time.Time
 }
 
 // readTrust finds out whom the clients of each listener have to trust.
 func (s *scope) readTrust(ctx context.Context) {
-	s.trusted, s.keepTrust = map[string][]byte{}, map[string]bool{}
+	s.trusted, s.keepTrust, s.awaited = map[string][]byte{}, map[string]bool{}, map[string]string{}
 	for _, l := range s.cluster.Spec.Listeners {
 		s.trusted[l.Name] = s.authorities.Trusted
 	}
@@ -53,6 +55,9 @@ func (s *scope) readTrust(ctx context.Context) {
 		s.trusted[l.Name] = pki.Merge(s.authorities.Trusted, certificate.roots)
 		if certificate.isPublic {
 			s.trusted[l.Name] = nil
+		}
+		if certificate.isAwaited {
+			s.awaited[l.Name] = l.TLS.Certificate.SecretName
 		}
 		if s.keepTrust[l.Name] = !certificate.isShown; s.keepTrust[l.Name] {
 			s.Again(untilShown)
@@ -81,9 +86,18 @@ func (s *scope) given(ctx context.Context, l *v1beta1.Listener) given {
 	if !known.isShown {
 		kept, isKept := listeners.Data[desired.ListenerRoots(l)]
 		known.roots, known.isPublic, known.until = pki.Merge(known.roots, kept), isKept && len(kept) == 0, s.now.Add(untilShown)
+		known.isAwaited = len(chain) == 0 && !isKept
 	}
 	s.memory.given[l.Name+"/"+name] = known
 	return known
+}
+
+// awaitAuthority holds a new Secret back until the CA of its listener is known. Clients read their CAs only when they start, and would be
+// locked out as soon as the listener gets its certificate.
+func (s *scope) awaitAuthority(u *user) {
+	if secret := s.awaited[u.endpoint.listener]; secret != "" && u.secret == nil {
+		u.refuse("ClusterNotReady", "the listener %s of the KafkaCluster %s waits for its certificate in Secret %s", u.endpoint.listener, s.name.Name, secret)
+	}
 }
 
 // keepAuthorities has a user trust whom it trusts already, as long as its listener may show a certificate of theirs.

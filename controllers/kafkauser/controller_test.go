@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -666,6 +667,25 @@ func TestClientsTrustWhatTheListenerKeeps(t *testing.T) {
 	expect("with a certificate that the listener does not show yet", own, after, before)
 	w.show("given", next)
 	expect("at last", own, after)
+}
+
+// An application that started with only the CA of the cluster would be locked out when the certificate comes.
+func TestFirstSecretWaitsForTheCertificateOfItsListener(t *testing.T) {
+	w := newWorld(t)
+	w.listener("given")
+	w.user("billing", v1beta1.AuthenticationTLS, func(u *v1beta1.KafkaUser) { u.Spec.Authentication.Listener = "given" })
+	w.pass()
+	ready := meta.FindStatusCondition(testenv.Get(w.World, "billing", &v1beta1.KafkaUser{}).Status.Conditions, v1beta1.ConditionReady)
+	if w.Exists("billing-kafka", &corev1.Secret{}) || !strings.Contains(ready.Message, "waits for its certificate in Secret given") {
+		t.Fatalf("the user does not wait: %+v", ready)
+	}
+	authority, certificate := w.certificateOf("company")
+	w.give("given", string(authority.CertificatePEM), certificate)
+	w.later(untilShown)
+	w.mustBeReady("billing")
+	if !strings.Contains(string(w.secretOf("billing").Data["ca.crt"]), string(authority.CertificatePEM)) {
+		t.Error("clients do not trust the company")
+	}
 }
 
 // The status can be deleted at any time, and so can the finalizer.

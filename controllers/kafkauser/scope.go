@@ -43,6 +43,8 @@ type scope struct {
 	// trusted are the CAs that clients have to trust, by listener, and keepTrust says where they keep those that they have, too.
 	trusted   map[string][]byte
 	keepTrust map[string]bool
+	// awaited are the Secrets of the listeners whose first certificate has not come.
+	awaited map[string]string
 	// serving are the brokers that serve.
 	serving []int32
 	// started are the processes of the brokers that serve and that have not been asked what they know.
@@ -303,7 +305,7 @@ func (s *scope) inputs() string {
 	for _, l := range s.cluster.Status.ExternalListeners {
 		outside = append(outside, l.Name, l.Bootstrap)
 	}
-	return hashOf([]any{startsAuthorizer(&s.cluster.Status), s.cluster.Spec.Listeners, outside, s.trusted, s.keepTrust, s.authorities.Signer.CertificatePEM, s.noAuthority})
+	return hashOf([]any{startsAuthorizer(&s.cluster.Status), s.cluster.Spec.Listeners, outside, s.trusted, s.keepTrust, s.awaited, s.authorities.Signer.CertificatePEM, s.noAuthority})
 }
 
 // hashOf identifies a value in this process.

@@ -74,6 +74,9 @@ func (s *scope) readSecrets(ctx context.Context) error {
 				return err
 			}
 		}
+		if s.awaitAuthority(u); u.locked {
+			return nil
+		}
 		s.keepAuthorities(u)
 		own, err := s.ownPassword(ctx, u)
 		if err != nil || u.locked {

@@ -276,6 +276,15 @@ func TestGoalsAreSubsets(t *testing.T) {
 	}
 }
 
+// Goals between volumes are a list of their own, so a spec that names only those leaves the default goals.
+func TestDiskGoalsChangeNoOthers(t *testing.T) {
+	kc := readCluster(t, "sample")
+	kc.Spec.CruiseControl.Goals = diskGoals[:1]
+	if !HasGoal(kc.Spec.CruiseControl, "RackAwareGoal") {
+		t.Error("racks do not count any more")
+	}
+}
+
 // Cores are known of all brokers or of none, or Cruise Control does not start.
 func TestCoresByAllOrByNone(t *testing.T) {
 	kc := readCluster(t, "sample")

@@ -70,6 +70,11 @@ func NeedsRackForEachReplica(kc *v1beta1.KafkaCluster, goals []v1beta1.Goal) boo
 	return slices.Contains(goals, "RackAwareGoal")
 }
 
+// HasGoal tells whether Cruise Control plans with a goal unless an operation names others. Of one that runs elsewhere, nobody knows.
+func HasGoal(cc *v1beta1.CruiseControl, goal v1beta1.Goal) bool {
+	return cc.External == nil && slices.Contains(goalsOf(cc).wanted, goal)
+}
+
 func defaultGoals(cc *v1beta1.CruiseControl) []v1beta1.Goal {
 	if cc.NetworkCapacity == nil {
 		return union(defaultHardGoals, defaultSoftGoals)

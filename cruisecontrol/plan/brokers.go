@@ -8,6 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/deployment"
 	"koperator.dev/koperator/cruisecontrol/outage"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
@@ -48,7 +49,7 @@ func WhyTooFewStay(f Facts) (code, message string) { return newPlanner(f).whyToo
 // own as long as RackAwareGoal has to be met.
 func (p *planner) whyTooFewStay() (code, message string) {
 	topic, replicas := p.widest()
-	needsRacks := isHard(p.Cluster.Spec.CruiseControl, "RackAwareGoal")
+	needsRacks := deployment.HasGoal(p.Cluster.Spec.CruiseControl, "RackAwareGoal") // it rejects any proposal that violates this one
 	brokers, racks := len(p.volumes), p.racks(p.brokerIDs())
 	open, emptier := p.notEmptiedByHand()
 	switch {
@@ -105,12 +106,6 @@ func (p *planner) racks(brokers []int32) int {
 		racks[cmp.Or(p.Kafka.Brokers[id].Rack, fmt.Sprint("broker ", id))] = true
 	}
 	return len(racks)
-}
-
-// isHard tells whether Cruise Control rejects any proposal that violates one of its default hard goals. It does if it has the goal at all. Of
-// one that runs elsewhere, nobody knows.
-func isHard(cc *v1beta1.CruiseControl, goal v1beta1.Goal) bool {
-	return cc.External == nil && (len(cc.Goals) == 0 || slices.Contains(slices.Concat(cc.Goals, cc.HardGoals), goal))
 }
 
 // addBrokers moves data to new brokers, and back to brokers that were put back into the spec while they were being emptied.

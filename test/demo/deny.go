@@ -33,7 +33,7 @@ func (d *demo) denyByDefault(ctx context.Context) error {
 	return nil
 }
 
-// allowByDefault lets people connect with Pods of their own after the demo.
+// allowByDefault lets people connect with Pods of their own after the demo, also after one that has failed.
 func (d *demo) allowByDefault(ctx context.Context) error {
 	if owner, err := d.ownerOf(ctx, namespace); owner != us {
 		return err

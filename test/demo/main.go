@@ -80,7 +80,7 @@ func (d *demo) up(ctx context.Context) error {
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
-			return err
+			return errors.Join(err, d.allowByDefault(context.WithoutCancel(ctx)))
 		}
 	}
 	return d.compare(ctx, before)

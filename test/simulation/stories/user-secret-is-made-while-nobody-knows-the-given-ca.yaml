@@ -1,7 +1,3 @@
-fault: >-
-  While nobody knows the CA of a listener's own certificate, a new Secret of a user has only that of the cluster. An application that
-  starts with it is locked out when the certificate comes, until it is restarted.
-breaks: who gets in once gets in again
 seed: 1
 brokers: 3
 tenants: true
