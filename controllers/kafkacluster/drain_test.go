@@ -197,6 +197,35 @@ func TestNobodyIsRestartedOnACordonedMachine(t *testing.T) {
 	}
 }
 
+// The drain waits until no broker knows only the controller on its machine. The broker beside that controller may not come back before the
+// drain ends, and the other one could not be restarted without it.
+func TestStrandedBrokerOnACordonedMachineGoesLast(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
+	w.moveTo("zone-b", "orders-1")
+	w.moveTo("zone-b", "orders-100")
+	w.cordon("zone-b")
+	for _, name := range []string{"orders-100", "orders-101"} {
+		pod := w.pod(name)
+		pod.Annotations[v1beta1.AnnotationControllers] = "1,7,8"
+		w.Must(w.Client.Update(w, pod))
+	}
+	before := w.pods()
+	w.mustStop("orders-101")
+	for range 10 {
+		w.cycle()
+		w.Clock.Step(leadersSettle)
+	}
+	if got := w.replaced(before); !slices.Equal(got, []string{"orders-100", "orders-101"}) {
+		t.Errorf("%v were restarted, want both stranded brokers: %+v", got, w.Cluster("orders").Status.BlockedBy)
+	}
+	if got := w.released(); !slices.Equal(got, []string{"orders-1"}) {
+		t.Errorf("%v are let go, want the controller", got)
+	}
+}
+
 // Kubernetes counts Pods that are ready. That a node is needed, although all are, is for the disruption budgets to know.
 func TestBudgetIsClosedForWhoIsNeeded(t *testing.T) {
 	t.Parallel()

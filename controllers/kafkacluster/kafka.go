@@ -83,7 +83,7 @@ func (s *scope) kafkaMessage() string {
 func (s *scope) quorumMessage() string {
 	message := s.kafkaMessage()
 	if s.quorum != nil {
-		message = fmt.Sprintf("the %d voters have no leader: a majority of them must run and reach one another", len(s.quorum.Voters))
+		message = "the voters have no leader: a majority of them must run and reach one another"
 	}
 	var missing []string
 	for _, m := range s.members {

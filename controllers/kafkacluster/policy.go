@@ -138,10 +138,22 @@ func (s *scope) whyHeld(m *member) rollout.Hold {
 		return rollout.Hold{Code: codeForeign, Message: whyCopyStaysDown} // it would not get another Pod
 	case m.triesDisk:
 		return s.whyCordoned(m) // it serves with its other disks
+	case s.goesLast(m):
+		return s.whyCordoned(m)
 	case m.state.Kind == nodestate.Hanging, m.mustRestart != "":
 		return rollout.Hold{}
 	}
 	return s.whyUnchanged(m)
+}
+
+// goesLast tells whether a stranded broker on a cordoned machine lets those on other machines go first. It may not come back before the
+// drain ends, they could not be restarted without it, and the drain may wait for them. It does not wait longer: the drain may wait for it, too.
+func (s *scope) goesLast(m *member) bool {
+	isStranded := func(m *member) bool { return m.broker && m.state.Serves() && s.whyStranded(m) != "" }
+	if !isDrained(s.nodes[m.machine()]) || !isStranded(m) || m.state.Kind != nodestate.Running || m.expires {
+		return false // others may wait for one that is out of sync, and a certificate waits for nobody
+	}
+	return slices.ContainsFunc(s.members, func(other *member) bool { return isStranded(other) && !isDrained(s.nodes[other.machine()]) })
 }
 
 // whyCordoned says why a node would not come back from a restart.

@@ -29,8 +29,8 @@ func (s *scope) tellRack(ctx context.Context, m *member) error {
 	if node == nil {
 		return nil // the next pass knows it
 	}
-	label := ""
-	if awareness := s.cluster.Spec.RackAwareness; awareness != nil {
+	label := desired.RackLabel(m.pod) // a change of the spec may wait for a person or a window
+	if awareness := s.cluster.Spec.RackAwareness; label == "" && awareness != nil {
 		label = awareness.NodeLabel
 	}
 	rack := node.Labels[label]

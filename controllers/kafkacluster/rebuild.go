@@ -96,11 +96,19 @@ func (s *scope) reportOlderCopy(m *member, loss string) {
 	if s.kafkaCluster == nil {
 		return
 	}
+	var last *kafka.Partition
 	for i := range s.kafkaCluster.Partitions {
-		if p := &s.kafkaCluster.Partitions[i]; p.Leader < 0 && slices.Contains(p.Replicas, m.id) && s.describeOthers(p, m) != "" {
+		switch p := &s.kafkaCluster.Partitions[i]; {
+		case p.Leader >= 0 || !slices.Contains(p.Replicas, m.id):
+		case s.describeOthers(p, m) != "":
 			s.wait(m, actionRemove, codeRebuild, "%s, and %s-%d has no leader%s", loss, p.Topic, p.Partition, s.describeOthers(p, m))
 			return
+		case !slices.ContainsFunc(p.Replicas, func(id int32) bool { return id != m.id && !p.IsJoining(id, s.kafkaCluster.Reassignments) }):
+			last = p
 		}
+	}
+	if last != nil {
+		s.wait(m, actionRemove, codeRebuild, "%s, and no other broker has %s-%d: bring the volume back, or delete the topic", loss, last.Topic, last.Partition)
 	}
 }
 

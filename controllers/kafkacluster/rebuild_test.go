@@ -310,6 +310,24 @@ func TestRecreatedClusterKnowsWhatALeavingBrokerHadLost(t *testing.T) {
 	}
 }
 
+// Without Cruise Control, nobody else says why the removal will never end.
+func TestLeavingBrokerHasLostTheOnlyCopy(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("drafts", 1, []int32{102})
+	w.edit("orders", dropNode(102))
+	w.pass("orders")
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
+	w.remove(w.pod("orders-102"))
+	w.stopInKafka("orders-102")
+	w.finishClaims()
+	w.passUntilIdle("orders")
+	if blocked := fmt.Sprint(w.Cluster("orders").Status.BlockedBy); !strings.Contains(blocked, "no other broker has drafts-0: bring the volume back, or delete the topic") {
+		t.Errorf("it is not told what to do: %s", blocked)
+	}
+}
+
 // Nothing is left of the broker in Kubernetes, and the new manifest does not have it. Kafka still does.
 func TestRecreatedClusterRemovesABrokerWithoutClaims(t *testing.T) {
 	t.Parallel()

@@ -197,6 +197,9 @@ func (s *scope) deleteClaim(ctx context.Context, m *member, name string) error {
 		}
 	}
 	claim := m.claims[name]
+	if !claim.DeletionTimestamp.IsZero() {
+		return nil
+	}
 	err := s.Client.Delete(ctx, claim, client.Preconditions{UID: &claim.UID, ResourceVersion: &claim.ResourceVersion})
 	if apierrors.IsConflict(err) {
 		return nil // the proof is about an older version of it: the next pass looks again

@@ -109,9 +109,23 @@ func NameControllers(kc *v1beta1.KafkaCluster, file string, controllers []int32)
 func propertiesHeader(kc *v1beta1.KafkaCluster, node *Node) string {
 	header := fmt.Sprintf("Node %d (%s) of KafkaCluster %s/%s. Koperator writes this file from the spec.", node.ID, rolesOf(node), kc.Namespace, kc.Name)
 	if wantsRack(kc, node) {
-		header += fmt.Sprintf("\nbroker.rack is given at the start: it is the label %s of the Kubernetes Node that the Pod is on.", kc.Spec.RackAwareness.NodeLabel)
+		header += "\n" + rackIsLabel + kc.Spec.RackAwareness.NodeLabel + " of the Kubernetes Node that the Pod is on."
 	}
 	return header
+}
+
+// rackIsLabel is read again from the files of nodes, also from those that an earlier version has written.
+const rackIsLabel = "broker.rack is given at the start: it is the label "
+
+// RackLabel is the rackAwareness.nodeLabel that a Pod was made with, or "" if the Pod does not say.
+func RackLabel(pod *corev1.Pod) string {
+	data, err := startedWith(pod)
+	if err != nil {
+		return ""
+	}
+	_, rest, _ := strings.Cut(data[PropertiesKey], rackIsLabel)
+	label, _, _ := strings.Cut(rest, " ")
+	return label
 }
 
 func wantsRack(kc *v1beta1.KafkaCluster, node *Node) bool {
