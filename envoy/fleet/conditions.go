@@ -26,6 +26,7 @@ const (
 	reasonNotServed = "NotServed"
 	reasonNoPort    = "NoPortLeft"
 	reasonNoAddress = "AddressPending"
+	reasonNodeLost  = "NodeLost"
 	reasonNoProxy   = "ProxiesNotReady"
 	reasonRejected  = "Rejected"
 	reasonPending   = "NotAccepted"
@@ -54,6 +55,7 @@ var readyChecks = []check{
 	(*scope).isRejected,
 	(*scope).isNotAccepted,
 	(*scope).hasNoAddress,
+	(*scope).advertisesLostNode,
 }
 
 var degradedChecks = []check{
@@ -140,6 +142,18 @@ func (s *scope) hasNoAddress(listeners []v1beta1.ExternalListenerStatus) (string
 		}
 	}
 	return reasonIf(reasonNoAddress, problems)
+}
+
+// advertisesLostNode finds brokers that clients do not reach until they are restarted, which may wait for a person.
+func (s *scope) advertisesLostNode([]v1beta1.ExternalListenerStatus) (string, string) {
+	var problems []string
+	for _, listener := range s.listeners {
+		if ids := s.atLostNodes(listener); len(ids) > 0 {
+			problems = append(problems, fmt.Sprintf("listener %s: no Kubernetes Node that is ready has the address of %s, and only a restart changes it: "+
+				"if none follows, see status.blockedBy, and whether the spec is accepted", listener.Name, brokers(ids)))
+		}
+	}
+	return reasonIf(reasonNodeLost, problems)
 }
 
 func (s *scope) hasNoProxy([]v1beta1.ExternalListenerStatus) (string, string) {

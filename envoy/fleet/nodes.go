@@ -3,6 +3,7 @@ package fleet
 import (
 	"context"
 	"fmt"
+	"net"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"koperator.dev/koperator/envoy/fleet/addresses"
 	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/ir"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/semantic"
 )
 
@@ -53,6 +55,30 @@ func (s *scope) nodesFor(listener v1beta1.Listener) []addresses.Node {
 		nodes = append(nodes, fact)
 	}
 	return nodes
+}
+
+// atLostNodes are the brokers that still advertise a Node that has been given up. A host name or another port is not that of a Node, but
+// is left from an earlier spec.
+func (s *scope) atLostNodes(listener v1beta1.Listener) []int32 {
+	if !ir.AdvertisesNodes(listener) {
+		return nil
+	}
+	var ids []int32
+	for _, broker := range s.brokers {
+		has, next := broker.Advertised[cluster.ListenerName(listener)], s.addresses[listener.Name].Brokers[broker.ID]
+		if has.Host != next.Host && has.Port == next.Port && net.ParseIP(has.Host) != nil && !s.hasReadyNode(has.Host) {
+			ids = append(ids, broker.ID)
+		}
+	}
+	return ids
+}
+
+// hasReadyNode looks at addresses of all types: the former ones still work after a change of nodeAddressType.
+func (s *scope) hasReadyNode(address string) bool {
+	return slices.ContainsFunc(s.nodes, func(node *corev1.Node) bool {
+		return readiness(node).Status == corev1.ConditionTrue &&
+			slices.ContainsFunc(node.Status.Addresses, func(a corev1.NodeAddress) bool { return a.Address == address })
+	})
 }
 
 // placementTime is how long to wait for the Node of a new proxy. Brokers would otherwise all advertise the Node of the first one.

@@ -48,6 +48,9 @@ func TestBrokersAdvertiseNodes(t *testing.T) {
 		}
 	}
 	want("in the beginning", "192.0.2.0", "192.0.2.1", "192.0.2.0")
+	for _, id := range []int32{100, 101, 102} {
+		w.restartBroker(id) // they were started before they had addresses
+	}
 
 	w.addNode(2)
 	for _, pod := range w.proxies() {
@@ -70,10 +73,17 @@ func TestBrokersAdvertiseNodes(t *testing.T) {
 	if requests := w.first.leader.clustersOnNodes(w, first, nil); !slices.Contains(requests, w.request()) || !nodeMatters(first, nil) {
 		t.Errorf("the Node that is gone starts the passes %v", requests)
 	}
+	w.restartBroker(100) // the other one has a config that is refused, or is paused
+	w.play(orders)
+	w.requireCondition(v1beta1.ConditionExternalAccessReady, metav1.ConditionFalse, "NodeLost", "broker 102")
+	w.restartBroker(102)
+	w.play(orders)
+	w.requireCondition(v1beta1.ConditionExternalAccessReady, metav1.ConditionTrue, reasonAsWanted, "")
 
 	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
 		spec.Listeners[2].External.NodeAddressType = corev1.NodeInternalIP
 	})
 	w.play(orders)
 	want("clients are inside of the network", "10.0.0.2", "10.0.0.2", "10.0.0.2")
+	w.requireCondition(v1beta1.ConditionExternalAccessReady, metav1.ConditionTrue, reasonAsWanted, "")
 }
