@@ -92,6 +92,16 @@ func BalanceOf(f Facts, check *GoalCheck, waits []Wait) (*Balance, error) {
 	return b.decide(), nil
 }
 
+// WindowsOf are the windows in which an operation may begin; none if it may at any time.
+func WindowsOf(kc *v1beta1.KafkaCluster, op *v1beta1.CruiseControlOperation) []v1beta1.Window {
+	p := &planner{Facts: Facts{Cluster: kc}}
+	rebalance := p.automation().Rebalance
+	if op.Annotations[v1beta1.AnnotationViolatedGoals] == "" || rebalance == nil || rebalance.OnGoalViolation == nil {
+		return nil
+	}
+	return rebalance.OnGoalViolation.Windows
+}
+
 // balancing is a Balance in the making.
 type balancing struct {
 	*planner
@@ -117,6 +127,7 @@ func (b *balancing) decide() *Balance {
 	}
 	if decision.Wait.Code == "" {
 		op := b.operation(b.nameWith(v1beta1.Rebalance, fmt.Sprint(b.check.At.Unix()/60)), v1beta1.OriginSchedule, b.spec(v1beta1.Rebalance, nil))
+		op.Annotations[v1beta1.AnnotationViolatedGoals] = strings.Join(violated, ",")
 		decision.Create = &Creation{Operation: op, Why: "violated: " + strings.Join(violated, ", ")}
 		decision.Wait = inProgress(op)
 	}

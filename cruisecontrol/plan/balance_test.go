@@ -200,6 +200,18 @@ var balancedStories = map[string]func(*balanced){
 	},
 }
 
+// The windows are for rebalances that violated goals have started, and not for those of the schedule.
+func TestWindowsOf(t *testing.T) {
+	b := newBalanced(t)
+	b.violated = []string{diskGoal}
+	b.after(5 * time.Minute)
+	b.cluster.Spec.CruiseControl.Automation.Rebalance.OnGoalViolation.Windows = []v1beta1.Window{{Schedule: "0 2 * * *"}}
+	forGoals, scheduled := WindowsOf(b.cluster, b.operations[0]), WindowsOf(b.cluster, Rebalance(b.cluster, "run", v1beta1.OriginSchedule))
+	if len(forGoals) != 1 || len(scheduled) != 0 {
+		t.Errorf("for goals: %v, scheduled: %v", forGoals, scheduled)
+	}
+}
+
 func TestBalance(t *testing.T) {
 	for name, tell := range balancedStories {
 		t.Run(name, func(t *testing.T) {

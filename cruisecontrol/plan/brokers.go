@@ -27,6 +27,17 @@ func (p *planner) removeBrokers() {
 		kind: v1beta1.RemoveBrokers, targets: targets, why: "removed from the spec",
 		automatic: p.automation().RemoveBrokers, field: "removeBrokers", isRepeated: true, hold: p.whyTooFewStay,
 	})
+	// It may have become impossible after its operation was created. Cruise Control knows less about the reason.
+	if slices.ContainsFunc(targets, func(t target) bool { return p.hasMissed(v1beta1.RemoveBrokers, t) }) {
+		if code, message := p.whyTooFewStay(); code != "" {
+			p.wait(code, "%s", message)
+		}
+	}
+}
+
+func (p *planner) hasMissed(kind v1beta1.OperationType, t target) bool {
+	last := p.last(kind, t)
+	return last != nil && last.hasMissed()
 }
 
 // reportUnled names a partition that nobody can copy off the brokers that leave, because it has no leader. The operation moves everything

@@ -304,6 +304,17 @@ var told = map[string]func(*story){
 		s.dropBroker(102)
 		s.passes(2)
 	},
+	"removal-fails-for-a-broker-that-was-emptied-by-hand": func(s *story) {
+		s.failing = true
+		s.dropBroker(102)
+		s.passes(6)
+		s.failing = false
+		s.tell("When a person moves everything off broker 103, which stays, and a topic has three replicas:")
+		s.person("mine", v1beta1.RemoveBrokers, 103)
+		s.passes(10)
+		s.addTopic("wide", 1, 3)
+		s.passes(2)
+	},
 	"volume-removed": func(s *story) {
 		s.setVolumes(volumeA, volumeB)
 		s.passes(12)

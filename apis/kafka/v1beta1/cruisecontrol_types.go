@@ -262,8 +262,8 @@ type RebalanceAutomation struct {
 // GoalViolationAutomation is when a violated goal starts a rebalance. The
 // condition Balanced says what happens next.
 type GoalViolationAutomation struct {
-	// When such a rebalance may be created. By default at any time. One that
-	// exists is completed, also if its window ends.
+	// When such a rebalance may begin. By default at any time. Data that is
+	// moving goes on when the window ends; another attempt waits for the next.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=atomic
 	// +optional

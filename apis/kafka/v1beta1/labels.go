@@ -60,6 +60,8 @@ const (
 	// AnnotationUnmetGoals are the goals that a rebalance has left violated, and that were not met since: no other rebalance
 	// starts because of them.
 	AnnotationUnmetGoals = "kafka.koperator.dev/unmet-goals"
+	// AnnotationViolatedGoals are the goals that Koperator created a rebalance for. It begins only in a window of onGoalViolation.
+	AnnotationViolatedGoals = "kafka.koperator.dev/violated-goals"
 
 	// AnnotationClusterID is Kafka's cluster id, on every PersistentVolumeClaim.
 	AnnotationClusterID = "kafka.koperator.dev/cluster-id"

@@ -26,6 +26,8 @@ type Facts struct {
 	// Record is what is kept of the operation beside its status; nil if nothing is.
 	Record  *Record
 	Cluster Cluster
+	// Windows are when an attempt may begin; none if it may at any time.
+	Windows []v1beta1.Window
 	// Ahead is the operation that goes first; empty if this one may go on.
 	Ahead string
 	// Emptied are the brokers of the spec that other operations keep empty.

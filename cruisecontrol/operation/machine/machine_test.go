@@ -228,6 +228,37 @@ func TestClockBehind(t *testing.T) {
 	}
 }
 
+// No attempt begins after the window has closed. The operation lets others go first until the next one opens.
+func TestAttemptBeginsOnlyInAWindow(t *testing.T) {
+	night := time.Date(2030, 1, 1, 2, 0, 0, 0, time.UTC)
+	noon := night.Add(10 * time.Hour)
+	for _, phase := range []v1beta1.OperationPhase{
+		v1beta1.OperationQueued, v1beta1.OperationWaitingForMonitor, v1beta1.OperationSettling, v1beta1.OperationProposing, v1beta1.OperationSubmitting,
+	} {
+		all := []v1beta1.CruiseControlOperation{{Spec: v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance}}}
+		op := &all[0]
+		op.Status.Phase, op.Status.Proposal = phase, &v1beta1.OperationProposal{Hash: "h", ComputedAt: *timeOf(noon)}
+		pass := func(now time.Time) Action {
+			step := Next(Facts{
+				Now: now, Operation: op, Record: &Record{Attempt: 1, Hash: "h"}, Cluster: Cluster{Instance: "i"}, Kafka: &kafka.Cluster{},
+				Seen:    Seen{Executor: &client.ExecutorState{Phase: client.NoTaskInProgress}, Monitor: &client.MonitorState{Phase: client.MonitorRunning}},
+				Windows: []v1beta1.Window{{Schedule: "0 1 * * *", Duration: metav1.Duration{Duration: 4 * time.Hour}}},
+			})
+			op.Status = step.Status
+			return step.Action
+		}
+		pass(noon)
+		if action := pass(noon); action != nil || op.Status.Phase != v1beta1.OperationQueued || len(Queue(all, nil, noon)) > 0 {
+			t.Errorf("%s: at noon the operation is %s, and does %T", phase, op.Status.Phase, action)
+			continue
+		}
+		next := night.Add(24 * time.Hour)
+		if pass(next); op.Status.Phase != v1beta1.OperationWaitingForMonitor || len(Queue(all, nil, next)) != 1 {
+			t.Errorf("%s: in the next window the operation is %s", phase, op.Status.Phase)
+		}
+	}
+}
+
 // After a crash in between, the task of the old request would be asked for with the new one, which Cruise Control refuses.
 func TestTaskIsForgottenBeforeItsRequestChanges(t *testing.T) {
 	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)

@@ -44,7 +44,7 @@ func stepsAside(op *v1beta1.CruiseControlOperation, leavingVolumes []string, now
 		return false
 	case op.Status.Phase == v1beta1.OperationAwaitingApproval, op.Status.Phase == v1beta1.OperationBackingOff:
 		return true
-	case len(leavingVolumes) > 0 && spreads(op.Spec.Type):
+	case len(leavingVolumes) > 0 && spreads(op.Spec.Type), isOutsideWindow(&op.Status):
 		return true
 	}
 	return op.Status.RetryAt != nil && now.Before(op.Status.RetryAt.Time)

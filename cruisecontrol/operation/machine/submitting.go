@@ -73,7 +73,7 @@ func (m *machine) isStillApproved() bool {
 func (m *machine) isObstructed() bool {
 	what := "Obstructed"
 	switch {
-	case !m.Granted && (m.Cluster.Problem != "" || m.Ahead != ""):
+	case !m.Granted && (m.Cluster.Problem != "" || m.Ahead != ""), !m.windows().IsOpen:
 		m.to(v1beta1.OperationQueued)
 		return true
 	case m.Kafka == nil:

@@ -3,9 +3,12 @@ package machine
 import (
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/schedule"
 )
 
 // pending begins the operation, or goes on with what is known of it although its status is lost.
@@ -79,6 +82,7 @@ func (m *machine) queued() {
 	case m.cancelled():
 		m.endCancelled()
 	case m.isUnusable():
+	case m.awaitsWindow():
 	case m.Cluster.Outdated != "":
 		m.wait(whileBusy, "waiting until Cruise Control has restarted: %s", m.Cluster.Outdated)
 	case m.couldRefill():
@@ -90,6 +94,38 @@ func (m *machine) queued() {
 		m.accept()
 		m.to(v1beta1.OperationWaitingForMonitor)
 	}
+}
+
+const reasonOutsideWindow = "OutsideWindow"
+
+// windows are open all the time for an operation that has none.
+func (m *machine) windows() schedule.Windows {
+	windows, _ := schedule.WindowsAt(m.Windows, m.Now) // the KafkaCluster reports those that cannot be read
+	windows.IsOpen = windows.IsOpen || len(m.Windows) == 0
+	return windows
+}
+
+// awaitsWindow waits until a window opens. The condition tells others that they may go first.
+func (m *machine) awaitsWindow() bool {
+	windows := m.windows()
+	switch {
+	case windows.IsOpen:
+		if isOutsideWindow(m.status) {
+			m.no(v1beta1.ConditionExecuting, "InsideWindow", "the window has opened")
+		}
+		return false
+	case windows.Next.IsZero():
+		m.wait(whileWaiting, "waiting for a window, and none opens: correct onGoalViolation.windows")
+	default:
+		m.wait(whileWaiting, "waiting for the window that opens at %s", windows.Next.UTC().Format(time.RFC3339))
+	}
+	m.no(v1beta1.ConditionExecuting, reasonOutsideWindow, "%s", m.message)
+	return true
+}
+
+func isOutsideWindow(status *v1beta1.CruiseControlOperationStatus) bool {
+	c := meta.FindStatusCondition(status.Conditions, v1beta1.ConditionExecuting)
+	return c != nil && c.Reason == reasonOutsideWindow
 }
 
 // couldRefill tells whether the operation could move data back to a volume that is being emptied.
@@ -114,7 +150,7 @@ func (m *machine) leaves() bool {
 	switch {
 	case m.cancelled():
 		m.endCancelled()
-	case m.Cluster.Problem != "", m.Cluster.Outdated != "", m.Ahead != "", m.couldRefill():
+	case m.Cluster.Problem != "", m.Cluster.Outdated != "", m.Ahead != "", m.couldRefill(), !m.windows().IsOpen:
 		m.to(v1beta1.OperationQueued)
 	default:
 		return false

@@ -1782,8 +1782,8 @@ spec:
                                   rule: self.matches('^([0-9]+(s|m|h))+$')
                               windows:
                                 description: |-
-                                  When such a rebalance may be created. By default at any time. One that
-                                  exists is completed, also if its window ends.
+                                  When such a rebalance may begin. By default at any time. Data that is
+                                  moving goes on when the window ends; another attempt waits for the next.
                                 items:
                                   description: Window is a time that comes again and
                                     again, such as every Saturday night.

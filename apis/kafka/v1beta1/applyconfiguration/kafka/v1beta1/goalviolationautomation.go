@@ -12,8 +12,8 @@ import (
 // GoalViolationAutomation is when a violated goal starts a rebalance. The
 // condition Balanced says what happens next.
 type GoalViolationAutomationApplyConfiguration struct {
-	// When such a rebalance may be created. By default at any time. One that
-	// exists is completed, also if its window ends.
+	// When such a rebalance may begin. By default at any time. Data that is
+	// moving goes on when the window ends; another attempt waits for the next.
 	Windows []WindowApplyConfiguration `json:"windows,omitempty"`
 	// How long after the last rebalance the next one may start, such as 12h. By
 	// default 24h.
