@@ -79,8 +79,9 @@ func (r *run) usersChange(c apiserver.Change) {
 		if c.New != nil {
 			return
 		}
-		if kc == nil || kc.DeletionTimestamp != nil || r.Now().Sub(kc.CreationTimestamp.Time) < soon {
-			r.names[name] = soon // its deletion does not wait for a cluster that is gone
+		namespace := r.API.KindOf(&corev1.Namespace{}).Get(client.ObjectKey{Name: obj.Namespace})
+		if kc == nil || r.Now().Sub(kc.CreationTimestamp.Time) < soon || namespace != nil && namespace.GetDeletionTimestamp() != nil {
+			r.names[name] = soon // its deletion does not wait for a cluster that is gone, nor hold up that of its namespace
 		} else if left := r.Kafka.Has(name); left != "" {
 			r.breaks("a deleted user has no access", "%s is gone, and Kafka still has %s", name, left)
 		}

@@ -125,6 +125,9 @@ func (r *run) operationChanges(actor string, old, op *v1beta1.CruiseControlOpera
 	if op.Status.Phase == v1beta1.OperationSubmitting && old.Status.Phase == v1beta1.OperationProposing {
 		r.isWithinLimit(op)
 	}
+	if op.Status.Phase == v1beta1.OperationExecuting && old.Status.Phase == v1beta1.OperationSubmitting && r.Now().Sub(op.Status.Task.IntentAt.Time).Abs() < time.Minute {
+		r.beginsInWindow(op)
+	}
 	if op.Spec.Type == v1beta1.RemoveBrokers && (op.Status.Phase == v1beta1.OperationSucceeded || r.cluster() == nil) {
 		for _, id := range op.Spec.Brokers {
 			r.emptied[id] = true

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/test/simulation/world"
 )
 
@@ -21,6 +22,9 @@ var habits = []kind{
 	{"is edited: limits", oneOf(
 		changeTo("spec.cruiseControl.automation.maxDataToMove", "100Mi"), changeTo("spec.cruiseControl.automation.replicationThrottle", "2Mi"),
 		changeTo("spec.rollout", map[string]any{"maxUnavailable": 3}),
+	), (*run).edit},
+	{"is edited: what happens to volumes", oneOf(
+		changeTo("spec.volumeDeletionPolicy", v1beta1.DeleteVolumes), changeTo("spec.volumeDeletionPolicy", nil),
 	), (*run).edit},
 	{"is edited: addresses", fromOutside(oneOf(
 		changeTo("spec.listeners.1.external.domain", "store.example.com"), changeTo("spec.listeners.1.external.port", 443),

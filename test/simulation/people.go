@@ -65,7 +65,7 @@ var deletable = []client.Object{
 
 func anObject(r *run, random *rand.Rand) (Event, bool) {
 	of, _ := pick(random, deletable)
-	obj, ok := pick(random, r.API.KindOf(of).All())
+	obj, ok := pickVictim(r, random, r.API.KindOf(of).All(), func(obj client.Object, id int32) bool { return idOf(obj) == id })
 	if !ok || obj.GetDeletionTimestamp() != nil {
 		return Event{}, false
 	}
@@ -301,6 +301,7 @@ func (r *run) useEmptiedBrokers() {
 		}
 		if says(" has emptied") || r.story.Alerted && says(" has moved all replicas off") {
 			_ = r.As("a person").Delete(background, op)
+			r.tryAgain(v1beta1.OperationFailed) // for want of that broker
 		}
 	}
 }

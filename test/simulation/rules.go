@@ -58,6 +58,8 @@ type rules struct {
 	unled map[string]time.Time
 	// startedAt is when a person last started the cluster that was stopped, and specChangedAt when its spec last changed.
 	startedAt, specChangedAt time.Time
+	// leaderlessAt is when the quorum last had no leader while a node hung.
+	leaderlessAt time.Time
 	// backup is the Secret with the CA, as it was when it was last deleted.
 	backup *corev1.Secret
 	// hasLostService: one was deleted, and not by envoy-manager.
@@ -166,11 +168,11 @@ func (r *run) changes(c apiserver.Change) {
 		seen := &v1beta1.KafkaCluster{}
 		if r.Programs[0].Sees(key, seen) != nil { // it may not know of the last edit yet
 			seen = r.cluster().DeepCopy()
-			seen.Spec.Paused = false // a former leader has made the Pod, and nobody can tell what that knows
+			seen.Spec.Paused, seen.Spec.Nodes = false, nil // a former leader has made the Pod, and nobody can tell what that knows
 		}
 		last := r.last[idOf(pod)]
 		r.made[pod.UID] = r.occasionOf(pod, seen)
-		if seen.Spec.Paused && !last.isReplaced && last.cluster == seen.UID && last.intent != r.made[pod.UID].intent {
+		if isPaused(seen, idOf(pod)) && !last.isReplaced && last.cluster == seen.UID && last.intent != r.made[pod.UID].intent {
 			r.breaks("a paused node stays as it is", "the next Pod of node %d is another one", idOf(pod))
 		}
 	}
@@ -248,7 +250,7 @@ func (r *run) deletes(actor string, obj client.Object) {
 		r.deletesService(actor, o)
 	case *corev1.Pod:
 		if last := r.last[idOf(o)]; r.cluster() != nil && actor == world.BrokerManager && (r.runs(o) || r.noteOn(o, v1beta1.AnnotationAttempt) != "") {
-			last.isReplaced = !r.cluster().Spec.Paused || r.Now().Sub(r.specChangedAt) < time.Second+r.Programs[0].HeldUp()
+			last.isReplaced = !isPaused(r.cluster(), idOf(o)) || r.Now().Sub(r.specChangedAt) < time.Second+r.Programs[0].HeldUp()
 			r.last[idOf(o)] = last
 		}
 		if r.cluster() != nil && !r.wasStopped() {
@@ -376,7 +378,7 @@ func (r *run) hasLostAddress(n *world.Node, made occasion) bool {
 	return false
 }
 
-// needsReason: a node that serves is restarted only for a change of the spec, or of the addresses of load balancers.
+// needsReason: a node that serves is restarted only for a change of the spec, or of the addresses of load balancers, or on request.
 func (r *run) needsReason(pod *corev1.Pod) {
 	id, kc := idOf(pod), r.wanted()
 	if r.reshaped[id] || r.wasSmall || r.givesUpVolume(pod) {
@@ -388,7 +390,12 @@ func (r *run) needsReason(pod *corev1.Pod) {
 	isWanted := slices.ContainsFunc(cluster.Nodes(kc), func(node cluster.Node) bool { // in its role: the id may be used again
 		return node.ID == id && node.IsBroker() == n.IsBroker() && node.IsController() == n.IsController()
 	})
-	if made.generation == kc.Generation && wasAddressed && !r.hasLostAddress(n, made) && isWanted && (r.Kafka.Serves(id) || !n.IsBroker()) && !n.HasFailedDisk() && !outlives(n, r.Now()) && !r.missesAuthority(n, pod) {
+	isRequested := pod.Annotations[v1beta1.AnnotationRestart] != ""
+	switch {
+	case !isWanted || n.IsBroker() && !r.Kafka.Serves(id) || n.HasFailedDisk() || outlives(n, r.Now()) || r.missesAuthority(n, pod):
+	case r.isHeld(kc, id, isRequested):
+		r.breaks("a rollout waits for its person or its window", "node %d is restarted", id)
+	case made.generation == kc.Generation && wasAddressed && !r.hasLostAddress(n, made) && !isRequested:
 		r.breaks("nobody is restarted without a reason", "node %d is, since its addresses were %q and are %q", id, made.addresses, r.addressesOf(pod))
 	}
 }
@@ -666,6 +673,9 @@ func (r *run) leadsTo(told toldAddress) {
 	unled, tolerance := r.Now().Sub(r.unled[address]), 15*time.Second
 	if machine != nil && !machine.Up {
 		r.left[host], tolerance = r.left[host] || unled > returns, returns+patience
+		if unled > returns && r.isHeld(r.cluster(), told.broker, false) { // the status says so
+			r.unled[address] = r.Now().Add(-returns)
+		}
 	}
 	switch {
 	case unled <= tolerance:
@@ -706,7 +716,11 @@ func (r *run) repairs() {
 		return
 	}
 	for _, id := range slices.Sorted(maps.Keys(r.Kafka.Nodes)) {
-		if r.Kafka.Nodes[id].HangsFor() > patience && !r.isNeeded(kc, id) {
+		hangs := r.Kafka.Nodes[id].HangsFor()
+		if r.Kafka.Leader < 0 && hangs > 0 {
+			r.leaderlessAt = r.Now() // nobody can tell that it hangs
+		}
+		if min(hangs, r.Now().Sub(r.leaderlessAt)) > patience && !r.isNeeded(kc, id) {
 			r.breaks("a node that hangs is restarted", "broker %d has done nothing for %s", id, patience)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -29,13 +30,13 @@ type kind struct {
 var kinds []kind
 
 func init() {
-	kinds = slices.Concat(machines, processes, storage, networks, people, teams, topicKinds, certificates, edits, habits, alertKinds)
+	kinds = slices.Concat(machines, processes, storage, networks, people, teams, topicKinds, certificates, edits, habits, hands, alertKinds)
 }
 
 // taste returns the kinds that happen in one run: about half of them, so that some things happen often in it, and others never. Tenants,
 // companies and alerts always do something.
 func taste(random *rand.Rand, s Story) []kind {
-	chosen := slices.DeleteFunc(slices.Concat(machines, processes, storage, networks, people, edits, habits, habits), func(kind) bool { return random.IntN(2) == 0 })
+	chosen := slices.DeleteFunc(slices.Concat(machines, processes, storage, networks, people, edits, habits, habits, hands), func(kind) bool { return random.IntN(2) == 0 })
 	if s.Tenants {
 		chosen = slices.Concat(chosen, teams, topicKinds)
 	}
@@ -76,7 +77,9 @@ func long(random *rand.Rand) *metav1.Duration {
 // aMachine chooses one that is up.
 func aMachine(r *run, random *rand.Rand) (Event, bool) {
 	up := slices.DeleteFunc(slices.Clone(r.Kubernetes.Machines), func(m *world.Machine) bool { return !m.Up || m.Gone || m.Cordoned })
-	m, ok := pick(random, up)
+	m, ok := pickVictim(r, random, up, func(m *world.Machine, id int32) bool {
+		return r.podOf(id) != nil && r.podOf(id).Spec.NodeName == m.Name
+	})
 	if !ok {
 		return Event{}, false
 	}
@@ -132,7 +135,7 @@ func (r *run) lose(m *world.Machine, _ Event) {
 // aNode chooses a node of Kafka that runs.
 func aNode(r *run, random *rand.Rand) (Event, bool) {
 	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(r.Kafka.Nodes)), func(id int32) bool { return !r.Kafka.Nodes[id].Runs() })
-	id, ok := pick(random, ids)
+	id, ok := pickVictim(r, random, ids, func(a, b int32) bool { return a == b })
 	return Event{Node: &id}, ok
 }
 
@@ -254,7 +257,7 @@ var storage = []kind{
 
 // aDisk chooses one that works.
 func aDisk(r *run, random *rand.Rand) (Event, bool) {
-	disk, ok := pick(random, r.Kubernetes.Disks())
+	disk, ok := pickVictim(r, random, r.Kubernetes.Disks(), func(d *world.Disk, id int32) bool { return strings.HasPrefix(d.Claim, claimName(id, "")) })
 	if !ok || disk.Failed {
 		return Event{}, false
 	}

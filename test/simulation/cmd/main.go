@@ -3,10 +3,12 @@
 package main
 
 import (
+	"context"
 	"flag"
 	"fmt"
 	"maps"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
@@ -14,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -94,9 +97,12 @@ func run(o options) bool {
 		return replay(o.replay, max(1, o.runs), settings)
 	}
 	h := &hunt{options: o, settings: settings, next: o.seed, began: time.Now(), found: map[string]int{}, told: map[string]bool{}}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	context.AfterFunc(ctx, stop) // the first signal lets the runs end and prints the result, a second one does not
 	var workers sync.WaitGroup
 	for range o.workers {
-		workers.Go(h.work)
+		workers.Go(func() { h.work(ctx) })
 	}
 	workers.Wait()
 	fmt.Printf("\n%s\n", h)
@@ -163,8 +169,8 @@ type hunt struct {
 	told  map[string]bool
 }
 
-func (h *hunt) work() {
-	for {
+func (h *hunt) work(ctx context.Context) {
+	for ctx.Err() == nil {
 		seed, more := h.take()
 		if !more {
 			return

@@ -1,0 +1,123 @@
+package simulation
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/plan"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/schedule"
+)
+
+// hands are what people do to steer a rollout or an operation that is under way.
+var hands = []kind{
+	{"is asked to restart", aNode, (*run).askToRestart},
+	{"is edited for a while: one node", forAWhile(aPausedNode), (*run).hold},
+	{"is edited for a while: windows", forAWhile(oneOf(
+		changeTo("spec.rollout", map[string]any{"policy": "Window", "windows": twiceAnHour}),
+		changeTo("spec.cruiseControl.automation.rebalance.onGoalViolation.windows", twiceAnHour),
+	)), (*run).hold},
+	{"is edited for a while: a schedule", forAWhile(oneOf(changeTo("spec.cruiseControl.automation.rebalance.schedule", "*/20 * * * *"))), (*run).hold},
+	{"is edited: resources", oneOf(resources("1", "2Gi"), resources("2", "2Gi"), resources("2", "4Gi")), (*run).edit},
+	{"loses its claims and its Pod", aNode, func(r *run, e Event) {
+		r.deleteClaims(*e.Node)
+		r.deletePod(*e.Node)
+	}},
+	{"gets another pace", anUnfinishedOperation, func(r *run, e Event) {
+		r.changeOperation(e.Name, func(op *v1beta1.CruiseControlOperation) {
+			op.Spec.ReplicationThrottle, op.Spec.Concurrency = new(resource.MustParse("7Mi")), &v1beta1.OperationConcurrency{PerBroker: 2}
+		})
+	}},
+	{"is restored without its status", anUnfinishedOperation, (*run).dropStatusOfOperation},
+	{"is deleted by force", anUnfinishedOperation, (*run).deleteByForce},
+}
+
+var twiceAnHour = []any{map[string]any{"schedule": "*/30 * * * *", "duration": "10m"}}
+
+func resources(cpu, memory string) Change {
+	return changeTo("spec.resources", map[string]any{"requests": map[string]any{"cpu": cpu, "memory": memory}})
+}
+
+func aPausedNode(r *run, random *rand.Rand) (Event, bool) {
+	e, ok := aNode(r, random)
+	if !ok {
+		return Event{}, false
+	}
+	return oneOf(changeTo("spec.nodes", []any{map[string]any{"id": *e.Node, "paused": true}}))(r, random)
+}
+
+func (r *run) askToRestart(e Event) {
+	if pod := r.podOf(*e.Node).DeepCopy(); pod != nil {
+		metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1beta1.AnnotationRestart, "yes")
+		must(r.As("a person").Update(background, pod))
+	}
+}
+
+func (r *run) dropStatusOfOperation(e Event) {
+	for _, op := range r.operations() {
+		if op.Name == e.Name {
+			op = op.DeepCopy()
+			op.Status = v1beta1.CruiseControlOperationStatus{}
+			must(r.As("a person").Status().Update(background, op))
+		}
+	}
+}
+
+// deleteByForce takes an operation away with its finalizer. The person ends its work in Cruise Control and Kafka, but knows of no grant.
+func (r *run) deleteByForce(e Event) {
+	op := r.objectOf(e)
+	if op == nil {
+		return
+	}
+	_ = r.As("a person").Delete(background, op)
+	r.changeOperation(e.Name, func(op *v1beta1.CruiseControlOperation) { op.Finalizers = nil })
+	r.Cruise.Crash()
+	r.Kafka.Unthrottle()
+}
+
+// isPaused tells whether a spec wants nothing to be changed on a node.
+func isPaused(kc *v1beta1.KafkaCluster, id int32) bool {
+	node, err := cluster.NodeOf(kc, id)
+	return kc.Spec.Paused || err == nil && node.Paused
+}
+
+// isHeld tells whether the spec keeps a rollout from a node, and broker-manager has had the time to notice.
+func (r *run) isHeld(kc *v1beta1.KafkaCluster, id int32, isRequested bool) bool {
+	if min(r.Now().Sub(r.specChangedAt), r.Programs[0].CalmFor()) < time.Minute {
+		return false
+	}
+	rollout := kc.Spec.Rollout
+	switch {
+	case isPaused(kc, id):
+		return true
+	case rollout == nil || isRequested:
+		return false
+	case rollout.Policy == v1beta1.RolloutWindow:
+		return !r.wasOpen(rollout.Windows, r.Programs[0].MostWrong)
+	}
+	return rollout.Policy == v1beta1.RolloutManual
+}
+
+// wasOpen tells whether a program may take some windows for open: its clock can be wrong, and its pass may have begun a moment ago.
+func (r *run) wasOpen(windows []v1beta1.Window, wrongBy time.Duration) bool {
+	return wrongBy > time.Minute || slices.ContainsFunc([]time.Duration{-2 * time.Minute, 0, time.Minute}, func(d time.Duration) bool {
+		at, _ := schedule.WindowsAt(windows, r.Now().Add(d))
+		return at.IsOpen
+	})
+}
+
+// beginsInWindow: a rebalance for violated goals is sent to Cruise Control only in one of their windows.
+func (r *run) beginsInWindow(op *v1beta1.CruiseControlOperation) {
+	kc, program := r.cluster(), r.Programs[1]
+	if kc == nil || min(r.Now().Sub(r.specChangedAt), program.CalmFor()) < 5*time.Minute {
+		return
+	}
+	if windows := plan.WindowsOf(kc, op); len(windows) > 0 && !r.wasOpen(windows, program.MostWrong) {
+		r.breaks("a rebalance begins in its window", "%s does not", op.Name)
+	}
+}
