@@ -92,10 +92,11 @@ func (s *scope) given(ctx context.Context, l *v1beta1.Listener) given {
 	return known
 }
 
-// awaitAuthority holds a new Secret back until the CA of its listener is known. Clients read their CAs only when they start, and would be
+// awaitAuthority holds the first Secret for a listener back until its CA is known. Clients read their CAs only when they start, and would be
 // locked out as soon as the listener gets its certificate.
 func (s *scope) awaitAuthority(u *user) {
-	if secret := s.awaited[u.endpoint.listener]; secret != "" && u.secret == nil {
+	isForOther := u.secret == nil || string(u.secret.Data[bootstrapKey]) != u.endpoint.bootstrap
+	if secret := s.awaited[u.endpoint.listener]; secret != "" && isForOther {
 		u.refuse("ClusterNotReady", "the listener %s of the KafkaCluster %s waits for its certificate in Secret %s", u.endpoint.listener, s.name.Name, secret)
 	}
 }
