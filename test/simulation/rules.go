@@ -58,6 +58,8 @@ type rules struct {
 	unled map[string]time.Time
 	// startedAt is when a person last started the cluster that was stopped, and specChangedAt when its spec last changed.
 	startedAt, specChangedAt time.Time
+	// reportedAt is when envoy-manager last reported on an edit. Only then do the addresses in the status change.
+	reportedAt time.Time
 	// leaderlessAt is when the quorum last had no leader while a node hung.
 	leaderlessAt time.Time
 	// backup is the Secret with the CA, as it was when it was last deleted.
@@ -161,8 +163,8 @@ func (r *run) changes(c apiserver.Change) {
 	if old, ok := c.Old.(*v1beta1.KafkaCluster); ok && old.Spec.Stopped {
 		r.startedAt = r.Now()
 	}
-	if kc, ok := c.New.(*v1beta1.KafkaCluster); ok && c.Old != nil && kc.Generation != c.Old.GetGeneration() {
-		r.specChangedAt = r.Now()
+	if kc, ok := c.New.(*v1beta1.KafkaCluster); ok && c.Old != nil {
+		r.noteEdits(c.Old.(*v1beta1.KafkaCluster), kc)
 	}
 	if pod, ok := c.New.(*corev1.Pod); ok && c.Old == nil && r.cluster() != nil {
 		seen := &v1beta1.KafkaCluster{}
@@ -178,6 +180,17 @@ func (r *run) changes(c apiserver.Change) {
 	}
 	if config, ok := c.New.(*corev1.ConfigMap); ok && strings.Contains(fmt.Sprint(config.Data), "PRIVATE KEY") {
 		r.breaks("secrets are in Secrets", "ConfigMap %s has a private key", config.Name)
+	}
+}
+
+func (r *run) noteEdits(old, kc *v1beta1.KafkaCluster) {
+	if kc.Generation != old.Generation {
+		r.specChangedAt = r.Now()
+	}
+	was := meta.FindStatusCondition(old.Status.Conditions, v1beta1.ConditionExternalAccessReady)
+	is := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionExternalAccessReady)
+	if was != nil && is != nil && is.ObservedGeneration > was.ObservedGeneration {
+		r.reportedAt = r.Now()
 	}
 }
 
@@ -210,8 +223,8 @@ func (r *run) occasionOf(pod *corev1.Pod, kc *v1beta1.KafkaCluster) occasion {
 		isEarly = c.Status != metav1.ConditionTrue && c.Reason != "NotAccepted"
 		generation = min(generation, c.ObservedGeneration) // its addresses are of the spec that envoy-manager has seen
 	}
-	if r.Now().Sub(r.specChangedAt) < time.Minute && r.Programs[0].CalmFor() < time.Minute {
-		generation-- // a pass that was held up may have begun before the edit
+	if r.Now().Sub(latest(r.specChangedAt, r.reportedAt)) < time.Minute && r.Programs[0].CalmFor() < time.Minute {
+		generation-- // a pass that was held up may have begun before the edit, or before its addresses were known
 	}
 	if r.awaitsBlankVolume(id, kc) {
 		generation--
@@ -250,7 +263,8 @@ func (r *run) deletes(actor string, obj client.Object) {
 		r.deletesService(actor, o)
 	case *corev1.Pod:
 		if last := r.last[idOf(o)]; r.cluster() != nil && actor == world.BrokerManager && (r.runs(o) || r.noteOn(o, v1beta1.AnnotationAttempt) != "") {
-			last.isReplaced = !isPaused(r.cluster(), idOf(o)) || r.Now().Sub(r.specChangedAt) < time.Second+r.Programs[0].HeldUp()
+			// A Pod that cannot stop is deleted once more, by force. Its restart has begun with the first time.
+			last.isReplaced = last.isReplaced || !isPaused(r.cluster(), idOf(o)) || r.Now().Sub(r.specChangedAt) < time.Second+r.Programs[0].HeldUp()
 			r.last[idOf(o)] = last
 		}
 		if r.cluster() != nil && !r.wasStopped() {

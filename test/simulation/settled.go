@@ -37,11 +37,20 @@ func (r *run) unsettled() string {
 func (r *run) hasLostQuorum() bool {
 	lost := 0
 	for _, voter := range r.Kafka.Voters {
-		if !r.Kubernetes.HasDisk(voter) && len(r.givenUp) > 0 {
+		if !r.Kubernetes.HasDisk(voter) && len(r.givenUp) > 0 || r.isTrapped(voter.ID) {
 			lost++
 		}
 	}
 	return lost > 0 && 2*lost >= len(r.Kafka.Voters)
+}
+
+// isTrapped tells whether a node never starts in its Pod, and would lose a disk with it.
+func (r *run) isTrapped(id int32) bool {
+	kc := r.cluster()
+	if kc == nil || !waitsFor(kc, id, "ClaimTerminating") || cluster.StatusOf(&kc.Status, id) == nil {
+		return false
+	}
+	return slices.ContainsFunc(cluster.StatusOf(&kc.Status, id).Conditions, func(c metav1.Condition) bool { return c.Reason == "StillStarting" })
 }
 
 func (r *run) notReady(kc *v1beta1.KafkaCluster) string {
