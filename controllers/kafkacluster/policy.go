@@ -153,7 +153,9 @@ func (s *scope) goesLast(m *member) bool {
 	if !isDrained(s.nodes[m.machine()]) || !isStranded(m) || m.state.Kind != nodestate.Running || m.expires {
 		return false // others may wait for one that is out of sync, and a certificate waits for nobody
 	}
-	return slices.ContainsFunc(s.members, func(other *member) bool { return isStranded(other) && !isDrained(s.nodes[other.machine()]) })
+	return slices.ContainsFunc(s.members, func(other *member) bool {
+		return isStranded(other) && !isDrained(s.nodes[other.machine()]) && other.whyDiskIsLost() == ""
+	})
 }
 
 // whyCordoned says why a node would not come back from a restart.

@@ -39,7 +39,7 @@ type given struct {
 	isPublic bool
 	// isShown: the listener shows it. Otherwise it keeps what it has: the given one is missing or wrong, or brokers get it in a moment.
 	isShown bool
-	// isAwaited: there is none yet, so nobody knows whom clients will have to trust.
+	// isAwaited: nobody knows yet whom clients will have to trust.
 	isAwaited bool
 	until     time.Time
 }
@@ -86,17 +86,16 @@ func (s *scope) given(ctx context.Context, l *v1beta1.Listener) given {
 	if !known.isShown {
 		kept, isKept := listeners.Data[desired.ListenerRoots(l)]
 		known.roots, known.isPublic, known.until = pki.Merge(known.roots, kept), isKept && len(kept) == 0, s.now.Add(untilShown)
-		known.isAwaited = len(chain) == 0 && !isKept
+		known.isAwaited = len(known.roots) == 0 && !isKept
 	}
 	s.memory.given[l.Name+"/"+name] = known
 	return known
 }
 
-// awaitAuthority holds the first Secret for a listener back until its CA is known. Clients read their CAs only when they start, and would be
-// locked out as soon as the listener gets its certificate.
+// awaitAuthority holds a new Secret back until the CA of its listener is known. Clients read their CAs only when they start, and would be
+// locked out as soon as the listener gets its certificate. A Secret that exists is not held: its credentials must be renewed.
 func (s *scope) awaitAuthority(u *user) {
-	isForOther := u.secret == nil || string(u.secret.Data[bootstrapKey]) != u.endpoint.bootstrap
-	if secret := s.awaited[u.endpoint.listener]; secret != "" && isForOther {
+	if secret := s.awaited[u.endpoint.listener]; secret != "" && u.secret == nil {
 		u.refuse("ClusterNotReady", "the listener %s of the KafkaCluster %s waits for its certificate in Secret %s", u.endpoint.listener, s.name.Name, secret)
 	}
 }

@@ -680,6 +680,11 @@ func TestFirstSecretWaitsForTheCertificateOfItsListener(t *testing.T) {
 		t.Fatalf("the user does not wait: %+v", ready)
 	}
 	authority, certificate := w.certificateOf("company")
+	w.give("given", "", certificate)
+	w.later(untilShown)
+	if w.Exists("billing-kafka", &corev1.Secret{}) {
+		t.Fatal("the user does not wait until the listener shows a certificate that may be public")
+	}
 	w.give("given", string(authority.CertificatePEM), certificate)
 	w.later(untilShown)
 	w.mustBeReady("billing")
