@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/schedule"
@@ -76,30 +77,63 @@ const (
 // operation, until they have been met.
 func BalanceOf(f Facts, check *GoalCheck, waits []Wait) (*Balance, error) {
 	p := newPlanner(f)
-	rebalance := p.automation().Rebalance
-	if rebalance == nil || rebalance.OnGoalViolation == nil {
+	on := p.onGoalViolation()
+	if on == nil {
 		return nil, nil
 	}
-	windows, problems := schedule.WindowsAt(rebalance.OnGoalViolation.Windows, p.Now)
+	windows, problems := schedule.WindowsAt(on.Windows, p.Now)
 	if len(problems) > 0 {
 		return nil, fmt.Errorf("spec.cruiseControl.automation.rebalance.onGoalViolation: %w", errors.Join(problems...))
 	}
 	if check == nil || !p.isConclusive(check) {
 		return &Balance{Wait: Wait{CodeUnchecked, "Cruise Control has yet to check its goals"}}, nil
 	}
-	b := balancing{planner: p, on: rebalance.OnGoalViolation, check: check, waits: waits, windows: windows, last: p.lastRun()}
+	b := balancing{planner: p, on: on, check: check, waits: waits, windows: windows, last: p.lastRun()}
 	b.unmet = b.unmetSince()
 	return b.decide(), nil
 }
 
 // WindowsOf are the windows in which an operation may begin; none if it may at any time.
 func WindowsOf(kc *v1beta1.KafkaCluster, op *v1beta1.CruiseControlOperation) []v1beta1.Window {
-	p := &planner{Facts: Facts{Cluster: kc}}
-	rebalance := p.automation().Rebalance
-	if op.Annotations[v1beta1.AnnotationViolatedGoals] == "" || rebalance == nil || rebalance.OnGoalViolation == nil {
+	on := (&planner{Facts: Facts{Cluster: kc}}).onGoalViolation()
+	if on == nil || !isForGoals(op) {
 		return nil
 	}
-	return rebalance.OnGoalViolation.Windows
+	return on.Windows
+}
+
+func isForGoals(op *v1beta1.CruiseControlOperation) bool {
+	return op.Annotations[v1beta1.AnnotationViolatedGoals] != ""
+}
+
+// onGoalViolation is nil if violated goals start no rebalance.
+func (p *planner) onGoalViolation() *v1beta1.GoalViolationAutomation {
+	return ptr.Deref(p.automation().Rebalance, v1beta1.RebalanceAutomation{}).OnGoalViolation
+}
+
+// beforeExecution are the phases in which Cruise Control has nothing to execute.
+var beforeExecution = []v1beta1.OperationPhase{
+	"", v1beta1.OperationPending, v1beta1.OperationQueued, v1beta1.OperationWaitingForMonitor, v1beta1.OperationSettling,
+	v1beta1.OperationProposing, v1beta1.OperationAwaitingApproval, v1beta1.OperationBackingOff,
+}
+
+// withdrawLate withdraws the rebalances for goals that may not begin any more. The next window gets another one, if that is still
+// needed. One that a person has approved waits instead, or approving by day would never do.
+func (p *planner) withdrawLate() {
+	for _, op := range p.operations {
+		switch on := p.onGoalViolation(); {
+		case !isForGoals(op.CruiseControlOperation) || !op.isLive() || !op.DeletionTimestamp.IsZero():
+		case on == nil && slices.Contains(beforeExecution, op.Status.Phase):
+			p.withdraw(op, "onGoalViolation was removed from the spec")
+		case on != nil && op.Status.Phase == v1beta1.OperationQueued && op.Spec.ApprovedProposal == "" && p.isClosed(on.Windows):
+			p.withdraw(op, "its window has closed")
+		}
+	}
+}
+
+func (p *planner) isClosed(windows []v1beta1.Window) bool {
+	at, _ := schedule.WindowsAt(windows, p.Now) // BalanceOf reports those that cannot be read
+	return len(windows) > 0 && !at.IsOpen
 }
 
 // balancing is a Balance in the making.
@@ -247,7 +281,8 @@ func (b *balancing) cooldown() Wait {
 	if b.on.Cooldown != nil {
 		cooldown = b.on.Cooldown.Duration
 	}
-	wait := b.until(CodeCooldown, b.lastEnd(func(op *operation) bool { return op.Spec.Type == v1beta1.Rebalance }).Add(cooldown))
+	counts := func(op *operation) bool { return op.Spec.Type == v1beta1.Rebalance && (!op.withdrawn || op.hasMoved()) }
+	wait := b.until(CodeCooldown, b.lastEnd(counts).Add(cooldown))
 	if wait.Code != "" && b.last != nil && b.last.Status.Phase == v1beta1.OperationFailed {
 		wait.Message += fmt.Sprintf("; operation %s has failed", b.last.Name)
 	}

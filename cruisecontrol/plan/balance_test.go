@@ -212,6 +212,32 @@ func TestWindowsOf(t *testing.T) {
 	}
 }
 
+func TestRebalanceThatMayNotBeginAnyMore(t *testing.T) {
+	closed := &v1beta1.GoalViolationAutomation{Windows: []v1beta1.Window{{Schedule: "0 2 29 2 *", Duration: metav1.Duration{Duration: time.Hour}}}}
+	for name, test := range map[string]struct {
+		on          *v1beta1.GoalViolationAutomation
+		phase       v1beta1.OperationPhase
+		approved    string
+		isWithdrawn bool
+	}{
+		"it has no window":          {&v1beta1.GoalViolationAutomation{}, v1beta1.OperationQueued, "", false},
+		"its window has closed":     {closed, v1beta1.OperationQueued, "", true},
+		"a person has approved it":  {closed, v1beta1.OperationQueued, "hash", false},
+		"it moves data":             {closed, v1beta1.OperationExecuting, "", false},
+		"the automation is off":     {nil, v1beta1.OperationSettling, "hash", true},
+		"it is off, and data moves": {nil, v1beta1.OperationExecuting, "", false},
+	} {
+		b := newBalanced(t)
+		b.violated = []string{diskGoal}
+		b.after(5 * time.Minute)
+		b.cluster.Spec.CruiseControl.Automation.Rebalance.OnGoalViolation = test.on
+		b.operations[0].Status.Phase, b.operations[0].Spec.ApprovedProposal = test.phase, test.approved
+		if got := Of(Facts{Cluster: b.cluster, Operations: b.operations, Now: b.now}).Withdraw; (len(got) > 0) != test.isWithdrawn {
+			t.Errorf("%s: %d are withdrawn", name, len(got))
+		}
+	}
+}
+
 func TestBalance(t *testing.T) {
 	for name, tell := range balancedStories {
 		t.Run(name, func(t *testing.T) {

@@ -28,16 +28,18 @@ func (p *planner) removeBrokers() {
 		automatic: p.automation().RemoveBrokers, field: "removeBrokers", isRepeated: true, hold: p.whyTooFewStay,
 	})
 	// It may have become impossible after its operation was created. Cruise Control knows less about the reason.
-	if slices.ContainsFunc(targets, func(t target) bool { return p.hasMissed(v1beta1.RemoveBrokers, t) }) {
-		if code, message := p.whyTooFewStay(); code != "" {
+	if slices.ContainsFunc(targets, p.hasMissedRemoval) {
+		code, message := p.whyTooFewStay()
+		if code != "" && !slices.ContainsFunc(p.plan.Waits, func(w Wait) bool { return w.Code == code }) {
 			p.wait(code, "%s", message)
 		}
 	}
 }
 
-func (p *planner) hasMissed(kind v1beta1.OperationType, t target) bool {
-	last := p.last(kind, t)
-	return last != nil && last.hasMissed()
+// hasMissedRemoval tells whether the last operation has not emptied a broker, and no other one is doing that.
+func (p *planner) hasMissedRemoval(t target) bool {
+	last := p.last(v1beta1.RemoveBrokers, t)
+	return last != nil && last.hasMissed() && p.covering(v1beta1.RemoveBrokers, t) == nil
 }
 
 // reportUnled names a partition that nobody can copy off the brokers that leave, because it has no leader. The operation moves everything

@@ -121,6 +121,7 @@ func Of(f Facts) Plan {
 		return p.plan
 	}
 	p.withdrawUnwanted()
+	p.withdrawLate()
 	switch {
 	case f.Kafka != nil:
 		p.fixOfflineReplicas()
