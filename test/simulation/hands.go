@@ -7,9 +7,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/cruisecontrol/plan"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/schedule"
 )
@@ -76,8 +76,10 @@ func (r *run) deleteByForce(e Event) {
 	}
 	_ = r.As("a person").Delete(background, op)
 	r.changeOperation(e.Name, func(op *v1beta1.CruiseControlOperation) { op.Finalizers = nil })
-	r.Cruise.Crash()
-	r.Kafka.Unthrottle()
+	if len(op.GetFinalizers()) > 0 {
+		r.Cruise.Crash()
+		r.Kafka.Unthrottle()
+	}
 }
 
 // isPaused tells whether a spec wants nothing to be changed on a node.
@@ -117,7 +119,14 @@ func (r *run) beginsInWindow(op *v1beta1.CruiseControlOperation) {
 	if kc == nil || min(r.Now().Sub(r.specChangedAt), program.CalmFor()) < 5*time.Minute {
 		return
 	}
-	if windows := plan.WindowsOf(kc, op); len(windows) > 0 && !r.wasOpen(windows, program.MostWrong) {
+	on := rebalancesOf(kc).OnGoalViolation
+	isForGoals := op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginSchedule && !r.hadSchedule
+	if isForGoals && on != nil && len(on.Windows) > 0 && !r.wasOpen(on.Windows, program.MostWrong) {
 		r.breaks("a rebalance begins in its window", "%s does not", op.Name)
 	}
+}
+
+func rebalancesOf(kc *v1beta1.KafkaCluster) v1beta1.RebalanceAutomation {
+	automation := ptr.Deref(ptr.Deref(kc.Spec.CruiseControl, v1beta1.CruiseControl{}).Automation, v1beta1.Automation{})
+	return ptr.Deref(automation.Rebalance, v1beta1.RebalanceAutomation{})
 }

@@ -60,6 +60,8 @@ type rules struct {
 	startedAt, specChangedAt time.Time
 	// reportedAt is when envoy-manager last reported on an edit. Only then do the addresses in the status change.
 	reportedAt time.Time
+	// hadSchedule: a rebalance of Koperator's own may be that of a schedule.
+	hadSchedule bool
 	// leaderlessAt is when the quorum last had no leader while a node hung.
 	leaderlessAt time.Time
 	// backup is the Secret with the CA, as it was when it was last deleted.
@@ -187,6 +189,7 @@ func (r *run) noteEdits(old, kc *v1beta1.KafkaCluster) {
 	if kc.Generation != old.Generation {
 		r.specChangedAt = r.Now()
 	}
+	r.hadSchedule = r.hadSchedule || rebalancesOf(kc).Schedule != ""
 	was := meta.FindStatusCondition(old.Status.Conditions, v1beta1.ConditionExternalAccessReady)
 	is := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionExternalAccessReady)
 	if was != nil && is != nil && is.ObservedGeneration > was.ObservedGeneration {
@@ -262,15 +265,20 @@ func (r *run) deletes(actor string, obj client.Object) {
 	case *corev1.Service:
 		r.deletesService(actor, o)
 	case *corev1.Pod:
-		if last := r.last[idOf(o)]; r.cluster() != nil && actor == world.BrokerManager && (r.runs(o) || r.noteOn(o, v1beta1.AnnotationAttempt) != "") {
-			// A Pod that cannot stop is deleted once more, by force. Its restart has begun with the first time.
-			last.isReplaced = last.isReplaced || !isPaused(r.cluster(), idOf(o)) || r.Now().Sub(r.specChangedAt) < time.Second+r.Programs[0].HeldUp()
-			r.last[idOf(o)] = last
+		if r.cluster() != nil && actor == world.BrokerManager && (r.runs(o) || r.noteOn(o, v1beta1.AnnotationAttempt) != "") {
+			r.noteRestart(idOf(o))
 		}
 		if r.cluster() != nil && !r.wasStopped() {
 			r.deletesPod(actor, o)
 		}
 	}
+}
+
+// noteRestart notes whether a restart has begun before a pause. A Pod that cannot stop is deleted once more, by force, which begins none.
+func (r *run) noteRestart(id int32) {
+	last := r.last[id]
+	last.isReplaced = last.isReplaced || !isPaused(r.cluster(), id) || r.Now().Sub(r.specChangedAt) < time.Second+r.Programs[0].HeldUp()
+	r.last[id] = last
 }
 
 // noteOn is an annotation on the ConfigMap of a node's Pod; empty if there is none.
@@ -729,15 +737,7 @@ func (r *run) repairs() {
 		clear(r.dead)
 		return
 	}
-	for _, id := range slices.Sorted(maps.Keys(r.Kafka.Nodes)) {
-		hangs := r.Kafka.Nodes[id].HangsFor()
-		if r.Kafka.Leader < 0 && hangs > 0 {
-			r.leaderlessAt = r.Now() // nobody can tell that it hangs
-		}
-		if min(hangs, r.Now().Sub(r.leaderlessAt)) > patience && !r.isNeeded(kc, id) {
-			r.breaks("a node that hangs is restarted", "broker %d has done nothing for %s", id, patience)
-		}
-	}
+	r.endsHangs(kc)
 	r.buries(kc)
 	for _, obj := range r.API.KindOf(&corev1.Pod{}).All() {
 		r.starts(obj.(*corev1.Pod))
@@ -834,6 +834,18 @@ func (r *run) starts(pod *corev1.Pod) {
 	}
 	if r.Now().Sub(r.unstarted[pod.UID]) > 5*time.Minute {
 		r.breaks("a Pod finds what it mounts", "%s waits for five minutes: %s", pod.Name, missing)
+	}
+}
+
+func (r *run) endsHangs(kc *v1beta1.KafkaCluster) {
+	for _, id := range slices.Sorted(maps.Keys(r.Kafka.Nodes)) {
+		hangs := r.Kafka.Nodes[id].HangsFor()
+		if r.Kafka.Leader < 0 && hangs > 0 {
+			r.leaderlessAt = r.Now() // nobody can tell that it hangs
+		}
+		if min(hangs, r.Now().Sub(r.leaderlessAt)) > patience && !r.isNeeded(kc, id) {
+			r.breaks("a node that hangs is restarted", "broker %d has done nothing for %s", id, patience)
+		}
 	}
 }
 

@@ -46,11 +46,8 @@ func (r *run) hasLostQuorum() bool {
 
 // isTrapped tells whether a node never starts in its Pod, and would lose a disk with it.
 func (r *run) isTrapped(id int32) bool {
-	kc := r.cluster()
-	if kc == nil || !waitsFor(kc, id, "ClaimTerminating") || cluster.StatusOf(&kc.Status, id) == nil {
-		return false
-	}
-	return slices.ContainsFunc(cluster.StatusOf(&kc.Status, id).Conditions, func(c metav1.Condition) bool { return c.Reason == "StillStarting" })
+	pod := r.podOf(id)
+	return pod != nil && r.Kubernetes.IsStuck(pod.UID) && r.hasLostClaim(pod, r.Elapsed())
 }
 
 func (r *run) notReady(kc *v1beta1.KafkaCluster) string {

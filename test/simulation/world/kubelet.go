@@ -197,6 +197,9 @@ func (k *Kubernetes) Missing(pod types.UID) string {
 	return ""
 }
 
+// IsStuck tells whether no process of Kafka will ever finish its start in a Pod.
+func (k *Kubernetes) IsStuck(pod types.UID) bool { return k.pods[pod] != nil && k.pods[pod].stuck }
+
 func (p *kubeletPod) diskOf(claim string) *Disk {
 	if obj := p.API.KindOf(&corev1.PersistentVolumeClaim{}).Get(Key(claim)); obj != nil {
 		return p.disks[obj.GetUID()]
