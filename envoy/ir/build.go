@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 
 	"k8s.io/utils/ptr"
@@ -229,8 +228,8 @@ func prefixes(texts []string) []netip.Prefix {
 // removeClashes gives each port of the proxies to one listener or broker. Envoy would give it to whichever it sees first.
 // Listeners come before single brokers, then the name and the id decide.
 func (c *Config) removeClashes() {
-	owners := map[int32]string{OpsPort: "the probes and metrics of the proxies"}
-	claim := func(port int32, owner string) bool {
+	owners := map[int32]portOwner{OpsPort: {}}
+	claim := func(port int32, owner portOwner) bool {
 		if port == 0 {
 			return true
 		}
@@ -241,11 +240,25 @@ func (c *Config) removeClashes() {
 		owners[port] = owner
 		return true
 	}
-	c.Listeners = slices.DeleteFunc(c.Listeners, func(l Listener) bool { return !claim(l.Port, "listener "+l.Name) })
+	c.Listeners = slices.DeleteFunc(c.Listeners, func(l Listener) bool { return !claim(l.Port, portOwner{l.Name, Own}) })
 	for i := range c.Listeners {
 		listener := &c.Listeners[i]
-		listener.Brokers = slices.DeleteFunc(listener.Brokers, func(b Broker) bool {
-			return b.Port != 0 && !claim(b.Port, "listener "+listener.Name+": broker "+strconv.Itoa(int(b.ID)))
-		})
+		listener.Brokers = slices.DeleteFunc(listener.Brokers, func(b Broker) bool { return !claim(b.Port, portOwner{listener.Name, b.ID}) })
 	}
+}
+
+// portOwner is a listener, or one of its brokers. The zero value is the owner of OpsPort.
+type portOwner struct {
+	listener string
+	broker   int32
+}
+
+func (o portOwner) String() string {
+	switch {
+	case o.listener == "":
+		return "the probes and metrics of the proxies"
+	case o.broker == Own:
+		return "listener " + o.listener
+	}
+	return fmt.Sprintf("listener %s: broker %d", o.listener, o.broker)
 }

@@ -770,11 +770,11 @@ func selectsMachines(kc *v1beta1.KafkaCluster) bool {
 	return kc.Spec.Envoy != nil && slices.ContainsFunc(kc.Spec.Envoy.Groups, func(g v1beta1.EnvoyGroup) bool { return len(g.NodeSelector) > 0 })
 }
 
-// awaitsProxies tells whether a new broker has no address because of a wrong spec: its proxies fit no machine, or its Service is refused.
+// awaitsProxies tells whether a broker that is new to its KafkaCluster has no address because of a wrong spec: its proxies fit no machine, or its Service is refused.
 func (r *run) awaitsProxies(kc *v1beta1.KafkaCluster, id int32) bool {
 	external := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionExternalAccessReady)
 	isRefused := external != nil && strings.Contains(external.Message, "Service") && slices.ContainsFunc(kc.Spec.Listeners, func(l v1beta1.Listener) bool { return l.External != nil && l.External.ServiceTemplate != nil })
-	return r.last[id].intent == "" && waitsFor(kc, id, "ExternalAddress") && (selectsMachines(kc) || isRefused)
+	return r.last[id].cluster != kc.UID && waitsFor(kc, id, "ExternalAddress") && (selectsMachines(kc) || isRefused)
 }
 
 // hasLostProxies tells whether the proxies went with their cluster, and the spec of the next one is refused or selects no machine.
