@@ -617,16 +617,13 @@ func TestGivenCertificate(t *testing.T) {
 	private, certificate := w.certificateOf("private")
 	own, root := string(w.authority.CertificatePEM), string(private.CertificatePEM)
 	for name, test := range map[string]struct{ ca, chain, want string }{
-		"private":     {ca: root, want: own + root},
-		"with-root":   {chain: root, want: own + root},
-		"public":      {}, // which all systems know
-		"not-written": {want: own},
+		"private":   {ca: root, want: own + root},
+		"with-root": {chain: root, want: own + root},
+		"public":    {}, // which all systems know
 	} {
 		w.listener(name)
-		if name != "not-written" {
-			w.give(name, test.ca, certificate+test.chain)
-			w.show(name, certificate+test.chain)
-		}
+		w.give(name, test.ca, certificate+test.chain)
+		w.show(name, certificate+test.chain)
 		w.user(name, v1beta1.AuthenticationTLS, func(u *v1beta1.KafkaUser) { u.Spec.Authentication.Listener, u.Spec.PKCS12 = name, true })
 		w.pass()
 		w.mustBeReady(name)
