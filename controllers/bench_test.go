@@ -63,7 +63,8 @@ func BenchmarkFiveHundredNodes(b *testing.B) { benchmarkCluster(b, 500-benchCont
 // Counts are of broker-manager alone: the others have clients of their own. Times are wall times, and memory is that of
 // the whole process, the fake Kafka included.
 func benchmarkCluster(b *testing.B, brokers int) {
-	w := newBenchWorld(b, brokers)
+	newBenchWorld(b, "warm-up", brokers).warmUp(b)
+	w := newBenchWorld(b, "brokers", brokers)
 	first := w.startManager(b, true)
 	b.Run("CRToAllObjects", func(b *testing.B) { w.benchmarkCreation(b, first) })
 	b.Run("AllPodsRunningToReady", func(b *testing.B) { w.benchmarkReady(b, first) })
@@ -75,9 +76,19 @@ func benchmarkCluster(b *testing.B, brokers int) {
 	second.stop()
 }
 
-// benchmarkCreation is from the answer to `kubectl apply` to the last object that the cluster needs. The answer itself can take two
-// seconds, as long as the API server hardly knows the kind.
-func (w *benchWorld) benchmarkCreation(b *testing.B, m *benchManager) {
+// warmUp makes a cluster that nobody measures. An API server that has just started is slow while its heap grows, and the plain client,
+// which comes second, would find it warm.
+func (w *benchWorld) warmUp(b *testing.B) {
+	m := w.startManager(b, true)
+	w.create(b, m)
+	m.stop()
+	kc := w.cluster()
+	w.must(b, w.client.Patch(b.Context(), kc, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
+	w.must(b, w.client.Delete(b.Context(), kc))
+}
+
+// create measures from the answer to `kubectl apply` to the last object that the cluster needs.
+func (w *benchWorld) create(b *testing.B, m *benchManager) time.Duration {
 	kc := w.cluster()
 	w.must(b, w.client.Create(b.Context(), kc))
 	begin := time.Now()
@@ -88,7 +99,11 @@ func (w *benchWorld) benchmarkCreation(b *testing.B, m *benchManager) {
 		return m.count(b, &corev1.PodList{}) == nodes && m.count(b, &corev1.PersistentVolumeClaimList{}) == nodes &&
 			m.count(b, &corev1.ConfigMapList{}) >= nodes
 	})
-	took := time.Since(begin)
+	return time.Since(begin)
+}
+
+func (w *benchWorld) benchmarkCreation(b *testing.B, m *benchManager) {
+	took := w.create(b, m)
 	b.ReportMetric(took.Seconds(), "s")
 	b.ReportMetric(took.Seconds()/w.writeAgain(b, "applied", w.sameWrite).Seconds(), "times-the-same-writes")
 	b.ReportMetric(took.Seconds()/w.writeAgain(b, "created", w.plainCreate).Seconds(), "times-plain-creates")
@@ -207,11 +222,11 @@ type benchWorld struct {
 	key client.ObjectKey
 }
 
-func newBenchWorld(b *testing.B, brokers int) *benchWorld {
+func newBenchWorld(b *testing.B, name string, brokers int) *benchWorld {
 	b.Helper()
 	w := &benchWorld{
 		config: testenv.APIServer(b), scheme: testenv.Scheme(), kafka: newBenchKafka(b, brokers), brokers: brokers,
-		key: client.ObjectKey{Namespace: fmt.Sprintf("brokers-%d", brokers), Name: "orders"},
+		key: client.ObjectKey{Namespace: fmt.Sprintf("%s-%d", name, brokers), Name: "orders"},
 	}
 	var err error
 	w.client, err = client.New(w.config, client.Options{Scheme: w.scheme})
@@ -295,8 +310,10 @@ func (w *benchWorld) startManager(b *testing.B, controller bool) *benchManager {
 		Controller: config.Controller{SkipNameValidation: &skipNameValidation},
 	})
 	w.must(b, err)
+	indexed, err := controllers.IndexedClient(b.Context(), mgr)
+	w.must(b, err)
 	reconciler := &kafkacluster.Reconciler{
-		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: w.kafka, Clock: clock.RealClock{}, Parallel: 16,
+		Client: indexed, Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: w.kafka, Clock: clock.RealClock{}, Parallel: 16,
 	}
 	m.reconciler = reconciler
 	if controller {

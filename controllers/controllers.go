@@ -25,6 +25,7 @@ import (
 	"koperator.dev/koperator/controllers/kafkauser"
 	"koperator.dev/koperator/internal/adminconfig"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/servertime"
 	"koperator.dev/koperator/internal/serving"
 	"koperator.dev/koperator/internal/statuspage"
@@ -51,10 +52,14 @@ func (o *Options) BindFlags(flags *flag.FlagSet) {
 // +kubebuilder:rbac:groups="",namespace=koperator-system,resources=secrets;configmaps,verbs=create
 
 // Add adds every controller of broker-manager to mgr. The namespace is its own.
-func Add(mgr ctrl.Manager, endpoints *serving.Endpoints, namespace string, o Options) error {
+func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, namespace string, o Options) error {
+	indexed, err := IndexedClient(ctx, mgr)
+	if err != nil {
+		return err
+	}
 	pool := &kafka.Pool{}
 	clusters := &kafkacluster.Reconciler{
-		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{}, Parallel: parallel,
+		Client: indexed, Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{}, Parallel: parallel,
 		Namespace: namespace, TokenKeys: tokenkeys.New(nil).Read, ServerClock: servertime.New(mgr.GetClient()),
 	}
 	topics := &kafkatopic.Reconciler{
@@ -75,6 +80,11 @@ func Add(mgr ctrl.Manager, endpoints *serving.Endpoints, namespace string, o Opt
 	}
 	page := &statuspage.Page{Reader: mgr.GetClient(), Kafka: kafkaForPage(mgr.GetAPIReader(), pool), Clock: clock.RealClock{}, Guard: endpoints.Guard}
 	return errors.Join(addLag(mgr, pool, o.MaxLagSeries), endpoints.Serve("status page", o.PageAddress, page.Handler()))
+}
+
+// IndexedClient is the client of mgr, and finds the objects of the nodes of a cluster quickly.
+func IndexedClient(ctx context.Context, mgr ctrl.Manager) (client.Client, error) {
+	return reconcile.WithIndex(ctx, mgr.GetClient(), mgr.GetCache(), &corev1.Pod{}, &corev1.ConfigMap{}, &corev1.PersistentVolumeClaim{})
 }
 
 // The status page shows operations.

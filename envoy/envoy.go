@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -50,14 +51,18 @@ func Add(ctx context.Context, mgr ctrl.Manager, authority *serving.Authority, o 
 	if err != nil {
 		return fmt.Errorf("making the xDS server: %w", err)
 	}
+	indexed, err := reconcile.WithIndex(ctx, mgr.GetClient(), mgr.GetCache(), &corev1.Pod{})
+	if err != nil {
+		return err
+	}
 	bell := &reconcile.Trigger{}
 	authority.Hosts = slices.Compact(append(authority.Hosts, server.Host))
-	publisher := fleet.NewPublisher(mgr.GetClient(), proxies, bell)
+	publisher := fleet.NewPublisher(indexed, proxies, bell)
 	publisher.IPv6 = server.IPv6
 	exchange := fleet.NewExchange(mgr.GetClient(), proxies, publisher, bell, clock.RealClock{}, o.Self)
 	listener := &listener{address: o.XDSAddress, server: proxies, certificates: authority.TLS}
 	leader := &fleet.Reconciler{
-		Client: mgr.GetClient(), Recorder: mgr.GetEventRecorder("envoy-manager"), Clock: clock.RealClock{},
+		Client: indexed, Recorder: mgr.GetEventRecorder("envoy-manager"),
 		Publisher: publisher, Exchange: exchange, Authority: authority, Bell: bell, Server: server, Image: image,
 		GatewayAPI: fleet.NewGatewayAPI(mgr.GetAPIReader(), mgr.GetCache(), bell),
 	}

@@ -27,7 +27,7 @@ func run(ctx context.Context, options setup.Options, own controllers.Options) er
 	if err != nil {
 		return err
 	}
-	if err := controllers.Add(mgr, mgr.Endpoints, options.PodNamespace, own); err != nil {
+	if err := controllers.Add(ctx, mgr, mgr.Endpoints, options.PodNamespace, own); err != nil {
 		return err
 	}
 	return mgr.Start(ctx)

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/statuspage"
 )
 
@@ -120,7 +121,7 @@ func (c *connection) approvalOfAdjustment(ctx context.Context, name string) (*ap
 	if err := c.Get(ctx, c.key(name), a); err != nil {
 		return nil, fmt.Errorf("reading the adjustment: %w", err)
 	}
-	if a.Spec.Approved || a.Labels[v1beta1.LabelEnded] != "" {
+	if a.Spec.Approved || cluster.HasEnded(a) {
 		return nil, fmt.Errorf("adjustment %s does not wait for an approval: it has one, or has ended", name)
 	}
 	change, err := json.Marshal(a.Spec.Change)

@@ -243,7 +243,7 @@ func (s *statusTree) addOperations(root *tree, operations []v1beta1.CruiseContro
 
 // addAdjustments adds those that have not ended.
 func (s *statusTree) addAdjustments(root *tree, all []*v1beta1.KafkaAdjustment) {
-	shown := statuspage.Adjustments(slices.DeleteFunc(slices.Clone(all), func(a *v1beta1.KafkaAdjustment) bool { return a.Labels[v1beta1.LabelEnded] != "" }))
+	shown := statuspage.Adjustments(slices.DeleteFunc(slices.Clone(all), cluster.HasEnded))
 	for _, a := range shown.Items {
 		branch := root.add("adjustment %s: %s", a.Name, strings.TrimPrefix(a.Status.Change+", "+string(a.Phase), ", "))
 		if cause := a.Spec.Cause; cause != nil { // quoted, because an alert could send escape sequences to the terminal

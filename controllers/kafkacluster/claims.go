@@ -165,7 +165,9 @@ func (s *scope) existingClaim(ctx context.Context, m *member, name string) (*cor
 // checkLabels fails if a claim that was found by its name is not the one of this volume.
 func (s *scope) checkLabels(m *member, volume string, claim *corev1.PersistentVolumeClaim) error {
 	isOurs := claim.Annotations[v1beta1.AnnotationClusterID] == s.clusterID
-	for label, value := range map[string]string{v1beta1.LabelCluster: s.cluster.Name, v1beta1.LabelNodeID: fmt.Sprint(m.id), v1beta1.LabelVolume: volume} {
+	wanted := map[string]string{v1beta1.LabelCluster: s.cluster.Name, v1beta1.LabelNodeID: fmt.Sprint(m.id), v1beta1.LabelVolume: volume}
+	for _, label := range sortedKeys(wanted) {
+		value := wanted[label]
 		if has, labelled := claim.Labels[label]; has != value && (labelled || !isOurs) {
 			return fmt.Errorf("claim %s exists, but is not the one of this volume: it has no label %s=%s", claim.Name, label, value)
 		}
@@ -175,7 +177,7 @@ func (s *scope) checkLabels(m *member, volume string, claim *corev1.PersistentVo
 
 // claimInput requests the size in the spec, but never less than the claim already has: somebody else may have grown it.
 func (s *scope) claimInput(m *member, name string, claim *corev1.PersistentVolumeClaim) desired.ClaimInput {
-	input := desired.ClaimInput{ID: m.id, Name: s.claimName(m, name), Roles: m.node.Roles, Group: m.node.Group, Volume: name, ClusterID: s.clusterID, QuorumEstablished: s.established, HasMetadataLog: name == m.metadataVolume()}
+	input := desired.ClaimInput{ID: m.id, Name: s.claimName(m, name), Roles: m.node.Roles, Group: m.node.Group, Volume: name, ClusterID: s.clusterID, QuorumEstablished: s.established, HasMetadataLog: m.hasMetadataLog(name)}
 	if m.controller {
 		input.InitialControllers = s.initialControllers
 	}

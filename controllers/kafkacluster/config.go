@@ -60,6 +60,9 @@ func (s *scope) changeConfig(ctx context.Context) error {
 		return nil
 	}
 	record := s.recordedKeys()
+	for _, m := range s.members {
+		m.addDeparted(record)
+	}
 	wanted := s.wantedConfig(record.owned[kafka.ClusterWide])
 	for level, config := range wanted {
 		record.own(level, sortedKeys(config))
@@ -73,7 +76,7 @@ func (s *scope) changeConfig(ctx context.Context) error {
 		return err
 	}
 	var failures []error
-	told := map[int32]bool{}
+	told := s.toldByFile()
 	// Nodes come first: a node has its own value of a property before that of the whole cluster changes or is gone.
 	for _, level := range slices.Backward(slices.Sorted(maps.Keys(wanted))) {
 		if level == kafka.ClusterWide {
@@ -100,17 +103,49 @@ func (s *scope) changeConfig(ctx context.Context) error {
 	return errors.Join(append(failures, s.updateFiles(ctx, told), s.recordKeys(ctx, record))...)
 }
 
+// addDeparted finds the departed properties that are not in the node's file: one that waits for a restart lacks what was set since.
+func (m *member) addDeparted(record keyRecord) {
+	if m.wanted == nil || m.config == nil || m.leaving() || m.difference == "" {
+		return
+	}
+	next := properties.Values(m.wanted.properties)
+	for _, key := range union(record.owned[kafka.ClusterWide], record.owned[m.id]) {
+		if _, stays := next[key]; !stays && serverproperties.CanDepart(key) && m.valueInFile(key) != m.valueAtStart(key) {
+			m.departed = union(m.departed, []string{key})
+		}
+	}
+}
+
+// toldByFile are the nodes that have only their file to learn their values from.
+func (s *scope) toldByFile() map[int32]bool {
+	told := map[int32]bool{}
+	for _, m := range s.members {
+		if m.canBeConfigured() && !m.takesOwnValues() {
+			told[m.id] = true
+		}
+	}
+	return told
+}
+
 // findUntold finds the properties of which a node needs a value of its own that Kafka may not have, each with one such node.
 func (s *scope) findUntold(record keyRecord) map[string]*member {
 	untold := map[string]*member{}
 	for _, m := range slices.Backward(s.members) {
-		for _, key := range union(sortedKeys(m.overrides()), m.departed) {
+		for _, key := range union(sortedKeys(m.overrides()), m.allDeparted()) {
 			if !record.isSet(m.id, key) && m.takesOwnValues() {
 				untold[key] = m
 			}
 		}
 	}
 	return untold
+}
+
+// allDeparted is departed also for a node that gets no changes, because it leaves or its spec is refused.
+func (m *member) allDeparted() []string {
+	if m.config != nil && (m.wanted == nil || m.leaving()) {
+		return desired.DepartedProperties(m.config.Data, m.node)
+	}
+	return m.departed
 }
 
 // wantedConfig is what should be set in Kafka for the cluster and for every node that can be configured now. A node that
@@ -127,6 +162,7 @@ func (s *scope) wantedConfig(ownedOfCluster []string) map[int32]map[string]strin
 		}
 		config := m.ownLiveConfig()
 		maps.Copy(config, m.departedConfig())
+		m.uncordonable = !m.leaving() && s.needsOwnRetention(config, ownedOfCluster)
 		m.addCordon(config)
 		wanted[m.id] = config
 	}
@@ -137,7 +173,9 @@ func (m *member) canBeConfigured() bool { return m.problem == "" && !m.node.Paus
 
 // takesOwnValues is false for a mere controller before Kafka 4.3 (KAFKA-18928). It reads its values and its certificate
 // when it starts again.
-func (m *member) takesOwnValues() bool { return m.broker || m.pod == nil || m.runsAtLeast(kafka43) }
+func (m *member) takesOwnValues() bool {
+	return m.broker || m.pod == nil || m.runsAtLeast(configuresControllers)
+}
 
 // clusterConfig are the live properties of the whole cluster. If spec.config cannot be used, nothing of it is.
 //
@@ -157,8 +195,15 @@ func (s *scope) clusterConfig(owned []string) (map[string]string, error) {
 			config[key] = value
 		}
 	}
+	// Controllers elect. Before Kafka 4.3, only a value for the whole cluster beats what they were started with.
+	keepsUnclean := func(m *member) bool { return !m.takesOwnValues() && slices.Contains(m.allDeparted(), uncleanElection) }
+	if _, set := config[uncleanElection]; !set && slices.ContainsFunc(s.members, keepsUnclean) {
+		config[uncleanElection] = "false"
+	}
 	return config, nil
 }
+
+const uncleanElection = "unclean.leader.election.enable"
 
 // ownLiveConfig are the live properties that are set for one node. One that is leaving gets no more changes.
 func (m *member) ownLiveConfig() map[string]string {
@@ -201,10 +246,9 @@ func (m *member) valueAtStart(key string) string {
 // Pod. A file that differs in more waits for its node's restart.
 func (s *scope) updateFiles(ctx context.Context, told map[int32]bool) error {
 	var failures []error
-	with := fmt.Sprint(cluster.Revision(s.cluster), s.steps)
+	with := fmt.Sprint(s.revision, s.steps)
 	for _, m := range s.members {
-		hasOnlyItsFile := m.canBeConfigured() && !m.takesOwnValues()
-		if !told[kafka.ClusterWide] || !told[m.id] && !hasOnlyItsFile || m.leaving() || m.wanted == nil || m.config == nil || m.notes.intent != m.wanted.intent.Hash() {
+		if !told[kafka.ClusterWide] || !told[m.id] || m.leaving() || m.wanted == nil || m.config == nil || m.notes.intent != m.wanted.intent.Hash() {
 			continue
 		}
 		isResized := m.isResized()
@@ -238,6 +282,13 @@ func (s *scope) runningConfig(m *member) []properties.Property {
 		}
 	}
 	return config
+}
+
+// restrainClusterWide takes out of the changes for the whole cluster what would do harm now, and tells whether there was any.
+func (s *scope) restrainClusterWide(current, set map[string]string, remove []string) (removed []string, isHeld bool) {
+	s.pinMinInSync(current, set)
+	removed, isHeld = s.holdUntold(set, remove)
+	return removed, s.holdMinInSync(set) || isHeld
 }
 
 // pinMinInSync adds min.insync.replicas to the changes if Kafka has none for the whole cluster, as before metadata.version 4.1. The
@@ -278,7 +329,7 @@ func (s *scope) holdMinInSync(set map[string]string) (isHeld bool) {
 func (s *scope) holdUntold(set map[string]string, remove []string) (removed []string, isHeld bool) {
 	for _, key := range union(sortedKeys(set), remove) {
 		m := s.untold[key]
-		if m == nil {
+		if m == nil || key == uncleanElection && set[key] == "false" { // it loses no data, and waiting could
 			continue
 		}
 		delete(set, key)
@@ -314,9 +365,7 @@ func (s *scope) setConfig(ctx context.Context, level int32, wanted map[string]st
 		return false, err
 	}
 	if level == kafka.ClusterWide {
-		s.pinMinInSync(current, set)
-		remove, isHeld = s.holdUntold(set, remove)
-		isHeld = s.holdMinInSync(set) || isHeld
+		remove, isHeld = s.restrainClusterWide(current, set, remove)
 	}
 	if set, remove, err = s.firstSteps(ctx, level, current, set, remove); err != nil {
 		return false, err
@@ -432,15 +481,18 @@ func (s *scope) firstSteps(ctx context.Context, level int32, current, set map[st
 	return first, removed, nil
 }
 
-// isNeeded tells whether a property that leaves a node moves to the whole cluster, which does not have it yet. Without either, the
-// node would fall back to its file, and a shorter retention deletes data.
+// isNeeded tells whether a property that leaves a node has to stay until the whole cluster has what the spec says: this property, or none.
+// The node would fall back to its file, or get an old value of the cluster, and a shorter retention deletes data.
 func (s *scope) isNeeded(ctx context.Context, level int32, key string) (bool, error) {
 	want, moves := s.cluster.Spec.Config[key]
-	if level == kafka.ClusterWide || !moves {
+	if level == kafka.ClusterWide || !moves && !slices.Contains(s.recordedKeys().owned[kafka.ClusterWide], key) {
 		return false, nil
 	}
 	clusterWide, err := s.clusterWide(ctx)
 	has, isSet := clusterWide[key]
+	if !moves {
+		return isSet && !serverproperties.IsSame(key, has, s.valueWithout(level, key)), err
+	}
 	return !isSet || !serverproperties.IsSame(key, has, string(want)), err
 }
 

@@ -749,9 +749,7 @@ func TestMinInSyncStaysWhenAnOlderClusterGrows(t *testing.T) {
 func TestThreadsOnKafkaBefore43(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.orders()
-	kc.Spec.Version = "4.2.1"
-	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.2") })
+	kc := w.ordersOn42()
 	w.start(kc)
 	w.ask = func(admin kafka.Admin) kafka.Admin {
 		return refusing{admin, ioThreads, func(level int32) bool { return level >= 0 && level < 100 }}
@@ -782,4 +780,104 @@ func TestThreadsAreRepeatedWithoutMemory(t *testing.T) {
 	if got := w.runsWith(101, ioThreads); got != "32" {
 		t.Errorf("%s is set, so broker 101 ignores all dynamic properties", got)
 	}
+}
+
+// The same holds for a broker whose spec is refused, and for one that leaves.
+func TestRemovalWaitsForABrokerWithoutNewValues(t *testing.T) {
+	t.Parallel()
+	const key = "log.retention.ms"
+	for name, change := range map[string]func(*v1beta1.KafkaClusterSpec){"refused": configOf(101, "num.io.threads", "abc"), "leaving": dropNode(101)} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			kc := w.orders()
+			setConfig(key, "1000")(&kc.Spec)
+			w.start(kc)
+			w.kafka.AddTopic("payments", 1, []int32{101, 100})
+			w.edit("orders", setConfig(key, "9000000000"))
+			w.passUntilIdle("orders")
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config = nil; change(spec) })
+			w.passUntilIdle("orders")
+			if got := w.runsWith(101, key); got != "9000000000" {
+				t.Errorf("the broker runs with %s", got)
+			}
+		})
+	}
+}
+
+// Both values leave the spec, and that of the cluster has to stay for a paused broker.
+func TestOwnValueOutlastsAHeldRemoval(t *testing.T) {
+	t.Parallel()
+	const key = "log.retention.ms"
+	w := newWorld(t)
+	kc := w.orders()
+	setConfig(key, "1000")(&kc.Spec)
+	configOf(101, key, "9000000000")(&kc.Spec)
+	w.start(kc)
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Config, spec.Nodes = nil, []v1beta1.Node{{ID: 102, Paused: true}}
+	})
+	w.passUntilIdle("orders")
+	w.replace("orders-101")
+	if got := w.runsWith(101, key); got != "604800000" {
+		t.Errorf("broker 101 runs with %s", got)
+	}
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes = nil })
+	w.passUntilIdle("orders")
+	if all, own := w.dynamic(kafka.ClusterWide)[key], w.dynamic(101)[key]; all != "" || own != "" {
+		t.Errorf("in the end, the cluster has %s and broker 101 has %s", all, own)
+	}
+}
+
+// Controllers elect, and before Kafka 4.3 they take no values of their own.
+func TestUncleanElectionEndsBefore43(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.ordersOn42()
+	setConfig(uncleanElection, "true")(&kc.Spec)
+	w.start(kc)
+	w.files[0] = w.file("orders-0")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config = nil })
+	w.passUntilIdle("orders")
+	w.passUntilIdle("orders")
+	if got := w.runsWith(0, uncleanElection); got != "false" {
+		t.Errorf("controller 0 runs with %s", got)
+	}
+}
+
+// The file of a node that waits for its restart has neither property.
+func TestRetentionChangesItsUnitBeforeARestart(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.holdGrant("move-data")
+	for _, key := range []string{"log.retention.ms", "log.retention.hours"} {
+		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config = v1beta1.Config{"num.partitions": "3", key: "-1"} })
+		w.passUntilIdle("orders")
+		if got := w.runsWith(101, "log.retention.ms"); got != "-1" {
+			t.Errorf("with %s, broker 101 runs with %s", key, got)
+		}
+	}
+}
+
+func TestUncleanElectionEndsWhileABrokerLeaves(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.start(w.ordersOn42())
+	w.kafka.AddTopic("payments", 1, []int32{101, 100})
+	w.edit("orders", setConfig(uncleanElection, "true"))
+	w.passUntilIdle("orders")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config = nil; dropNode(101)(spec) })
+	w.passUntilIdle("orders")
+	if got := w.dynamic(kafka.ClusterWide)[uncleanElection]; got != "false" {
+		t.Errorf("the controllers elect with %q", got)
+	}
+}
+
+// ordersOn42 is a cluster whose controllers take no values of their own.
+func (w *world) ordersOn42() *v1beta1.KafkaCluster {
+	kc := w.orders()
+	kc.Spec.Version = "4.2.1"
+	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.2") })
+	return kc
 }

@@ -151,6 +151,7 @@ var (
 		{Name: "looking for brokers that are cut off", Run: (*scope).findCutOff},
 		{Name: "guarding against evictions", Run: (*scope).applyBudgets},
 		{Name: "noting what runs", Run: (*scope).endAttempts},
+		{Name: "noting which volumes have data", Run: (*scope).noteFormatted},
 		{Name: "changing the quorum", Run: (*scope).changeQuorum},
 		{Name: "setting up authorization", Run: (*scope).authorize},
 		{Name: "changing the configuration", Run: (*scope).changeConfig},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -18,7 +19,7 @@ const cordonedLogDirs = "cordoned.log.dirs"
 
 // addCordon cordons all log directories of a broker that is being removed, or those of volumes that are being removed. A
 // directory stays cordoned while the broker restarts without it. Until the cordon is lifted, right after that, the broker
-// ignores its own dynamic properties.
+// ignores its own dynamic properties: so one that needs them to keep its data does without.
 func (m *member) addCordon(config map[string]string) {
 	var dirs []string
 	for _, name := range m.extraVolumes() {
@@ -34,9 +35,19 @@ func (m *member) addCordon(config map[string]string) {
 	}
 }
 
-// canCordon tells whether the broker's version of Kafka supports cordons.
+// needsOwnRetention tells whether a broker would get another retention without its own dynamic properties. One of the whole cluster beats
+// its file, also while its removal is held back.
+func (s *scope) needsOwnRetention(own map[string]string, ownedOfCluster []string) bool {
+	return slices.ContainsFunc(union(sortedKeys(own), ownedOfCluster), func(key string) bool {
+		_, inSpec := s.cluster.Spec.Config[key]
+		isOther := inSpec && own[key] != "" || !inSpec && slices.Contains(ownedOfCluster, key)
+		return isOther && (strings.Contains(key, ".retention.") || key == "log.cleanup.policy")
+	})
+}
+
+// canCordon tells whether the broker gets a cordon.
 func (m *member) canCordon() bool {
-	return m.pod != nil && !m.uncordonable && m.runsAtLeast(kafka43)
+	return m.pod != nil && !m.uncordonable && m.runsAtLeast(cordonsLogDirs)
 }
 
 // cordon takes the cordon out of the changes and applies it on its own. If Kafka refuses it, because its metadata.version

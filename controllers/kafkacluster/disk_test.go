@@ -203,4 +203,6 @@ func TestDiskIsNotTriedWithARefusedPod(t *testing.T) {
 	w.pass("orders")
 	w.Clock.Step(5 * time.Minute)
 	w.mustStop("")
+	w.edit("orders", setConfig("num.partitions", "4")) // it could not come back as it was, either
+	w.mustStop("")
 }

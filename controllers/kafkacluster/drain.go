@@ -90,6 +90,10 @@ func (s *scope) stillReleasable(ctx context.Context, ids []int32) ([]int32, erro
 			return nil, err
 		}
 	}
+	// Kafka and the claims may have been slow. No budget holds back a Pod with the label, whoever has stopped meanwhile.
+	if fresh, err := s.podsAreAsSeen(ctx); err != nil || !fresh {
+		return labelled, err
+	}
 	return ids, nil
 }
 

@@ -309,6 +309,33 @@ func TestNobodyIsLetGoOnOldFacts(t *testing.T) {
 	}
 }
 
+// The look at the claims can be slow, too.
+func TestNobodyIsLetGoAfterASlowLookAtClaims(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
+	w.moveTo("zone-b", "orders-100")
+	w.cordon("zone-b")
+	w.r.Reader = duringLookAtClaims{w.Client, sync.OnceFunc(func() { w.Must(w.Client.Delete(w, w.pod("orders-102"))) })}
+	w.pass("orders")
+	if got := w.released(); len(got) > 0 || len(w.stopping()) == 0 {
+		t.Errorf("%v may be evicted while %v stops", got, w.stopping())
+	}
+}
+
+type duringLookAtClaims struct {
+	client.Reader
+	happen func()
+}
+
+func (r duringLookAtClaims) Get(ctx context.Context, key client.ObjectKey, obj client.Object, options ...client.GetOption) error {
+	if _, isClaim := obj.(*corev1.PersistentVolumeClaim); isClaim {
+		r.happen()
+	}
+	return r.Reader.Get(ctx, key, obj, options...)
+}
+
 // afterFirstLook lets something happen when a pass has asked Kafka for its quorum, which is the end of its first look.
 func (w *world) afterFirstLook(happen func()) {
 	once := sync.OnceFunc(happen)

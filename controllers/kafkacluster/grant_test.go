@@ -223,10 +223,7 @@ func TestNoElectionBesideAnOperation(t *testing.T) {
 // On a real Kafka, a stop right after the election made records wait four times as long as either did alone.
 func TestLeadersSettleBeforeTheNextRestart(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{101, 100, 102})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader = 100 })
+	w := withMisplacedLeader(t)
 	w.edit("orders", configOf(102, "queued.max.requests", "400"))
 	w.passUntilIdle("orders")
 	w.Clock.Step(leadersSettle - time.Second)
@@ -245,10 +242,7 @@ func TestLeadersSettleBeforeTheNextRestart(t *testing.T) {
 // Leaders may have moved although the answer was lost.
 func TestLeadersSettleAfterAnElectionThatFailed(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{101, 100, 102})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader = 100 })
+	w := withMisplacedLeader(t)
 	w.kafka.Inject(kafkafake.Fault{Method: "ElectPreferredLeaders", AfterEffect: true})
 	w.edit("orders", configOf(102, "queued.max.requests", "400"))
 	if _, err := w.tryPass("orders"); err == nil {
@@ -274,4 +268,14 @@ func TestBrokerThatNeverCatchesUpFreesTheGrant(t *testing.T) {
 		}
 		w.Clock.Step(time.Hour)
 	}
+}
+
+// withMisplacedLeader is a cluster with a partition that its preferred replica does not lead.
+func withMisplacedLeader(t *testing.T) *world {
+	t.Helper()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{101, 100, 102})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader = 100 })
+	return w
 }

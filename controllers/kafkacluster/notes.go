@@ -25,6 +25,9 @@ type podNotes struct {
 	volumes   []string
 	listeners map[string]cluster.Address
 	rack      string
+	// isGuarded: it starts only if formattedLogDirs are not blank.
+	isGuarded        bool
+	formattedLogDirs string
 	// serves is what its listeners were last seen to show. trusts are the CAs that it started with, and accepts those of serves.
 	serves          shown
 	trusts, accepts []string
@@ -35,6 +38,7 @@ func notesOf(pod *corev1.Pod) podNotes {
 		intent: pod.Annotations[v1beta1.AnnotationIntent], configuration: pod.Annotations[v1beta1.AnnotationConfiguration],
 		volumes: desired.VolumesOf(pod), listeners: cluster.ParseListeners(pod.Annotations[v1beta1.AnnotationListeners]),
 		rack: pod.Annotations[v1beta1.AnnotationRack], serves: servedBy(pod),
+		isGuarded: desired.IsGuarded(pod), formattedLogDirs: pod.Annotations[v1beta1.AnnotationFormattedLogDirs],
 	}
 	notes.validUntil, _ = time.Parse(time.RFC3339, pod.Annotations[v1beta1.AnnotationCertificate])
 	for text := range strings.SplitSeq(pod.Annotations[v1beta1.AnnotationControllers], ",") {
@@ -50,7 +54,7 @@ func notesOf(pod *corev1.Pod) podNotes {
 
 func (m *memory) notesOf(id int32, pod *corev1.Pod) podNotes {
 	kept := m.podNotes[id]
-	notes := kept.Of(string(pod.UID)+pod.ResourceVersion, func() podNotes { return notesOf(pod) })
+	notes := kept.Of(pod.ResourceVersion, func() podNotes { return notesOf(pod) })
 	m.podNotes[id] = kept
 	return notes
 }

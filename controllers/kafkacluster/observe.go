@@ -6,19 +6,19 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Where OwnerReferencesPermissionEnforcement is on, as in OpenShift, only who may delete an object can become its owner.
@@ -38,12 +38,13 @@ func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster, know
 		cluster:    kc,
 		memory:     known,
 		now:        r.Clock.Now(),
+		revision:   cluster.Revision(kc),
 		objects:    map[string]client.Object{},
 		nodes:      map[string]*corev1.Node{},
 		steps:      map[int32]map[string]string{},
 	}
 	s.shared = r.shared.Of(s.name(), r.newShared)
-	found := map[int32]*member{}
+	found := make(map[int32]*member, len(kc.Status.Nodes))
 	lists := []client.ObjectList{
 		&corev1.PodList{}, &corev1.ConfigMapList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{},
 		&corev1.ServiceAccountList{}, &policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{},
@@ -63,19 +64,15 @@ func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster, know
 
 // read lists the cluster's objects of a kind. Objects are shared with the cache and never written to.
 func (s *scope) read(ctx context.Context, list client.ObjectList, found map[int32]*member) error {
-	err := s.Client.List(ctx, list, client.InNamespace(s.cluster.Namespace),
-		client.MatchingLabels{v1beta1.LabelCluster: s.cluster.Name}, client.UnsafeDisableDeepCopy)
-	if err != nil {
-		return fmt.Errorf("listing %T: %w", list, err)
-	}
-	return eachItem(list, func(obj client.Object) {
+	objects, err := reconcile.ObjectsOf[client.Object](ctx, s.Client, list, s.name())
+	for _, obj := range objects {
 		id, isNodes := nodeOf(obj)
 		if !isNodes {
 			s.objects[objectKey(obj)] = obj
-			return
+			continue
 		}
 		if _, isPod := obj.(*corev1.Pod); !isPod && s.isLeft(obj) {
-			return
+			continue
 		}
 		m := found[id]
 		if m == nil {
@@ -83,7 +80,8 @@ func (s *scope) read(ctx context.Context, list client.ObjectList, found map[int3
 			found[id] = m
 		}
 		m.add(obj, s.memory)
-	})
+	}
+	return err
 }
 
 // isLeft tells what an earlier KafkaCluster has left until the garbage collector comes, in a moment. It says nothing of the present one.
@@ -92,8 +90,8 @@ func (s *scope) isLeft(obj client.Object) bool {
 	return owner != nil && owner.UID != s.cluster.UID
 }
 
-// nodeOf is the id of the node that an object belongs to. People copy Pods and claims with their labels: a Pod with another name and a
-// claim without the name of a volume are none of a node's.
+// nodeOf is the id of the node that an object belongs to. People copy objects with their labels: a Pod or ConfigMap with another name
+// and a claim without the name of a volume are none of a node's.
 func nodeOf(obj client.Object) (id int32, isNodes bool) {
 	labels := obj.GetLabels()
 	number, err := strconv.ParseInt(labels[v1beta1.LabelNodeID], 10, 32)
@@ -101,6 +99,8 @@ func nodeOf(obj client.Object) (id int32, isNodes bool) {
 	switch obj.(type) {
 	case *corev1.Pod:
 		isNodes = isNodes && obj.GetName() == cluster.PodName(labels[v1beta1.LabelCluster], id)
+	case *corev1.ConfigMap:
+		isNodes = isNodes && obj.GetName() == desired.ConfigMapName(labels[v1beta1.LabelCluster], id)
 	case *corev1.PersistentVolumeClaim:
 		isNodes = isNodes && labels[v1beta1.LabelVolume] != ""
 	}
@@ -148,6 +148,7 @@ func (m *member) prefers(a, b *corev1.PersistentVolumeClaim) bool {
 		func(c *corev1.PersistentVolumeClaim) bool { return c.Name == had },
 		func(c *corev1.PersistentVolumeClaim) bool { return c.Annotations[v1beta1.AnnotationClusterID] != "" },
 		func(c *corev1.PersistentVolumeClaim) bool { return c.Name == first },
+		func(c *corev1.PersistentVolumeClaim) bool { return strings.HasPrefix(c.Name, first+"-") }, // of a rebuild, which the ConfigMap may not name
 	} {
 		if has(a) != has(b) {
 			return has(a)
@@ -224,13 +225,4 @@ func live[T client.Object](s *scope, name string) client.Object {
 		return obj
 	}
 	return nil
-}
-
-func eachItem(list client.ObjectList, visit func(client.Object)) error {
-	return meta.EachListItem(list, func(item runtime.Object) error {
-		if obj, ok := item.(client.Object); ok {
-			visit(obj)
-		}
-		return nil
-	})
 }

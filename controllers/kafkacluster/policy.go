@@ -136,7 +136,7 @@ func (s *scope) whyHeld(m *member) rollout.Hold {
 		return rollout.Hold{Code: codeClaimTerminating, Message: lost}
 	case s.isCopy():
 		return rollout.Hold{Code: codeForeign, Message: whyCopyStaysDown} // it would not get another Pod
-	case m.refused != "" && m.difference == "" && !m.isUnfit() && m.state.Serves() && !m.expires: // it could not come back as it was, either
+	case m.isBarred && m.state.Serves() && !m.expires:
 		return m.whyRefused()
 	case m.triesDisk:
 		return s.whyCordoned(m) // it serves with its other disks

@@ -26,8 +26,8 @@ const (
 	codeRebuild  = "VolumeLost"
 )
 
-// rebuildNodes gives nodes blank volumes that have lost theirs: somebody has deleted the claims, or the machine is gone for good. No node
-// waits for another.
+// rebuildNodes gives nodes blank volumes that have lost theirs: somebody has deleted the claims, a volume is blank, or the machine is gone
+// for good. No node waits for another.
 func (s *scope) rebuildNodes(ctx context.Context) error {
 	var failures []error
 	for _, m := range s.members {
@@ -53,6 +53,10 @@ func (s *scope) reportPausedRebuild(ctx context.Context, m *member) error {
 		s.wait(m, actionRebuild, codePaused, "%s, and the node is not rebuilt while %s", why, paused)
 		return nil
 	}
+	if m.awaitsData() {
+		s.wait(m, actionRebuild, codePaused, "a volume has lost its data, and the node is not rebuilt while %s", paused)
+		return nil
+	}
 	lost, err := s.lostVolumes(ctx, m)
 	if len(lost) > 0 && !m.leaving() {
 		s.wait(m, actionRebuild, codePaused, "the machine with its volumes is gone, and it is not rebuilt while %s", paused)
@@ -70,6 +74,9 @@ func (s *scope) rebuildNode(ctx context.Context, m *member) error {
 	}
 	if m.onlyKeepsDisk() {
 		return s.giveUpDisk(ctx, m)
+	}
+	if m.awaitsData() {
+		return s.startBlank(ctx, m)
 	}
 	lost, err := s.lostVolumes(ctx, m)
 	if err != nil {
@@ -302,7 +309,7 @@ func (s *scope) whyNotRebuilt(m *member, leastReplicas int) string {
 // describeOthers names another replica that can save the data of a partition, if a person helps. A node that starts on a blank volume
 // first would lead, and the others would throw away what they have.
 func (s *scope) describeOthers(p *kafka.Partition, m *member) string {
-	for _, id := range p.ISR {
+	for _, id := range slices.Concat(p.ISR, p.Eligible) {
 		if id != m.id {
 			return fmt.Sprintf(" (broker %d has one, and does not serve: bring it back first)", id)
 		}

@@ -795,3 +795,29 @@ func TestClusterThatAwaitsItsBackupMakesNoAuthority(t *testing.T) {
 		t.Error("the CA that clients trust cannot be restored")
 	}
 }
+
+// A broker whose spec is refused is rebuilt, too. Its ConfigMap then names the former claim, and a copy of the new one must not count.
+func TestRebuiltBrokerDoesNotGetACopy(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", configOf(102, "min.insync.replicas", "2"))
+	w.loseMachine()
+	w.pass("orders")
+	w.Clock.Step(2 * rebuildAfter)
+	for range 4 {
+		w.pass("orders")
+	}
+	w.play()
+	w.pass("orders")
+	claim := testenv.Get(w.World, claim102+"-2", &corev1.PersistentVolumeClaim{})
+	w.Must(w.Client.Create(w, &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "backup-" + claim.Name, Labels: claim.Labels, Annotations: claim.Annotations},
+		Spec:       corev1.PersistentVolumeClaimSpec{AccessModes: claim.Spec.AccessModes, Resources: claim.Spec.Resources},
+	}))
+	w.remove(w.pod("orders-102"))
+	w.pass("orders")
+	if !isMounted(w.pod("orders-102"), claim.Name) {
+		t.Error("it does not come back on its own claim")
+	}
+}

@@ -27,7 +27,7 @@ func (s *scope) repairPods(ctx context.Context) error {
 	if s.cluster.Spec.Stopped {
 		return s.stopCluster(ctx)
 	}
-	s.logging = s.memory.logging.Of(cluster.Revision(s.cluster), func() string { return desired.Logging(s.cluster) })
+	s.logging = s.memory.logging.Of(s.revision, func() string { return desired.Logging(s.cluster) })
 	if slices.ContainsFunc(s.members, func(m *member) bool { return m.state.Kind == nodestate.Broken }) {
 		s.broken = s.rolloutNodes()
 	}
@@ -54,7 +54,7 @@ func (s *scope) repairPod(ctx context.Context, m *member) error {
 	if why := s.whyReplace(m); why != "" {
 		return s.replacePod(ctx, m, why)
 	}
-	return errors.Join(s.endFirstStart(ctx, m), s.setLogLevels(ctx, m))
+	return errors.Join(s.endFirstStart(ctx, m), s.tellFormatted(ctx, m), s.setLogLevels(ctx, m))
 }
 
 // endFirstStart keeps the first Pod of a controller from being formatted as a voter again. The start script notes that it was, but a
@@ -107,14 +107,25 @@ func (s *scope) whyReplace(m *member) string {
 		return ""
 	case m.state.Reason == nodestate.ReasonCrashing && m.hasGrown():
 		return "a volume has grown"
+	case m.hasFoundBlank() && m.formattedLogDirs(m.notes.volumes) == "":
+		return "it may now start on a blank volume"
+	case m.wanted == nil && m.config != nil && s.whyPaused(m) == "" && m.awaitsFormerClaim():
+		return "it has other claims now"
 	case s.takesChange(m):
 		return m.difference
 	}
 	return ""
 }
 
+// awaitsFormerClaim tells whether a Pod waits for a machine with a claim that another one has replaced.
+func (m *member) awaitsFormerClaim() bool {
+	return m.pod.Spec.NodeName == "" && slices.ContainsFunc(m.claimed(), func(name string) bool {
+		return m.lastClaim(name) != "" && m.lastClaim(name) != m.claims[name].Name
+	})
+}
+
 // takesChange tells whether a node that does not run gets another configuration with its next Pod. On a paused node nothing is changed,
-// what another node does not start with would only cost one more, and a node that was evicted has run with what it has.
+// what another node does not start with would only cost one more, and a node that was evicted or has lost its data has run with what it has.
 func (s *scope) takesChange(m *member) bool {
 	switch {
 	case m.wanted == nil || m.difference == "":
@@ -123,14 +134,14 @@ func (s *scope) takesChange(m *member) bool {
 		return true // it may not have run yet
 	}
 	wasEvicted := nodestate.IsOver(m.pod) && nodestate.HasRun(m.pod)
-	return !wasEvicted && !s.onlyAwaitsMachine(m) && s.mayChange(m)
+	return !wasEvicted && !m.hasFoundBlank() && !s.onlyAwaitsMachine(m) && s.mayChange(m)
 }
 
 // onlyAwaitsMachine tells whether a change that waits for a person or a window would be of no use to a Pod that cannot be scheduled. When
 // a stopped cluster starts, all of its Pods may wait for machines at once.
 func (s *scope) onlyAwaitsMachine(m *member) bool {
 	isHeld := s.whyClosed(m).Code != "" && !m.isRequested()
-	return m.state.Reason == nodestate.ReasonUnschedulable && isHeld && !m.mayFitElsewhere()
+	return m.pod.Spec.NodeName == "" && isHeld && !m.mayFitElsewhere()
 }
 
 // mayFitElsewhere tells whether the scheduler may find a machine for the Pod of the spec, where it finds none for the present one.
@@ -220,7 +231,7 @@ func (s *scope) writeConfig(ctx context.Context, m *member) (*corev1ac.ConfigMap
 }
 
 // makePodAgain creates the Pod of a node from its ConfigMap, because the group of the node is gone, its spec cannot be used, or a
-// change is not due yet. Only the controllers are those of today.
+// change is not due yet. Only the controllers and the claims are those of today.
 func (s *scope) makePodAgain(ctx context.Context, m *member) error {
 	if m.config == nil {
 		return nil
@@ -232,6 +243,9 @@ func (s *scope) makePodAgain(ctx context.Context, m *member) error {
 	pod, err := intent.Pod()
 	if err != nil {
 		return fmt.Errorf("reading ConfigMap %s: %w", m.config.Name, err)
+	}
+	for _, name := range m.claimed() {
+		desired.SetClaim(pod, name, m.claims[name].Name)
 	}
 	data := maps.Clone(m.config.Data)
 	file := data[desired.PropertiesKey]
@@ -256,11 +270,24 @@ func (s *scope) isCorrected(ctx context.Context, m *member) bool {
 
 // tryPod asks the API server whether it would create the Pod that the spec describes.
 func (s *scope) tryPod(ctx context.Context, m *member) error {
-	pod := &corev1.Pod{}
-	if err := convert(m.wanted.pod, pod); err != nil {
+	pod, err := m.newPod(m.wanted.pod)
+	if err != nil {
 		return err
 	}
 	return s.Client.Create(ctx, pod, client.DryRunAll)
+}
+
+// newPod is the Pod of a node as the API server gets it.
+func (m *member) newPod(wanted *corev1ac.PodApplyConfiguration) (*corev1.Pod, error) {
+	pod := &corev1.Pod{}
+	if err := convert(wanted, pod); err != nil || !m.broker {
+		return pod, err
+	}
+	desired.Guard(pod)
+	if dirs := m.formattedLogDirs(desired.VolumesOf(pod)); dirs != "" {
+		pod.Annotations[v1beta1.AnnotationFormattedLogDirs] = dirs
+	}
+	return pod, nil
 }
 
 // exceedsQuota says little about a Pod that is only tried: the one that it would replace still counts.
@@ -269,8 +296,8 @@ func exceedsQuota(err error) bool { return strings.Contains(refusal(err), "excee
 // createPod creates and never applies: the name of a node's Pod never changes, so the API server itself refuses a second
 // one. config is what the ConfigMap of the node says.
 func (s *scope) createPod(ctx context.Context, m *member, wanted *corev1ac.PodApplyConfiguration, config map[string]string) error {
-	pod := &corev1.Pod{}
-	if err := convert(wanted, pod); err != nil {
+	pod, err := m.newPod(wanted)
+	if err != nil {
 		return err
 	}
 	// The ConfigMap may be an orphan of an earlier KafkaCluster, and the garbage collector would delete a Pod with that owner.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -622,5 +623,41 @@ func TestNobodyStopsForARefusedPod(t *testing.T) {
 func TestWebhookRefuses(t *testing.T) {
 	if refusal(apierrors.NewBadRequest("admission webhook denied the request")) == "" {
 		t.Error("a corrected spec is never tried")
+	}
+}
+
+func TestCopyOfAConfigMapIsNoNodes(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	image := desired.KafkaOf(w.pod("orders-102")).Image
+	config := testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})
+	config.ObjectMeta = metav1.ObjectMeta{Name: "orders-102-backup", Namespace: w.Namespace, Labels: config.Labels, Annotations: map[string]string{v1beta1.AnnotationIntent: "older"}}
+	config.Data[desired.PodKey] = strings.ReplaceAll(config.Data[desired.PodKey], image, "kafka:older")
+	w.Must(w.Client.Create(w, config))
+	w.remove(w.pod("orders-102"))
+	w.pass("orders")
+	if got := desired.KafkaOf(w.pod("orders-102")).Image; got != image {
+		t.Errorf("the broker comes back with %s", got)
+	}
+}
+
+// A change that waits for a person does not help a Pod that no scheduler takes.
+func TestPodWithoutASchedulerGetsNoHeldChange(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Rollout = &v1beta1.Rollout{Policy: v1beta1.RolloutManual}
+		setConfig("num.partitions", "4")(spec)
+	})
+	w.remove(w.pod("orders-101"))
+	w.pass("orders")
+	waiting := w.pod("orders-101")
+	w.Clock.SetTime(waiting.CreationTimestamp.Add(16 * time.Minute))
+	w.pass("orders")
+	w.pass("orders")
+	if w.pod("orders-101").UID != waiting.UID || w.file("orders-101")["num.partitions"] == "4" {
+		t.Error("the broker gets a change that nobody has approved")
 	}
 }

@@ -255,3 +255,22 @@ func TestUnfitResourcesHoldUpNoUrgentRestart(t *testing.T) {
 		t.Errorf("stopping %q: %+v", got, w.Cluster("orders").Status.BlockedBy)
 	}
 }
+
+// The next Pod would have the new size, although the change waits.
+func TestRefusedResizeBarsAnUrgentRestart(t *testing.T) {
+	w := sizedWorld(t, func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Rollout = &v1beta1.Rollout{Policy: v1beta1.RolloutManual}
+		spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: []byte(
+			`{"spec":{"containers":[{"name":"kafka","resizePolicy":[{"resourceName":"memory","restartPolicy":"RestartContainer"}]}]}}`)}
+	})
+	w.edit("orders", requests("1", "20Gi", 101))
+	w.mustStop("")
+	limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Name: "pods", Namespace: w.Namespace}}
+	limits.Spec.Limits = []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer, Max: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("18Gi")}}}
+	w.Must(w.Client.Create(w, limits))
+	w.restart() // it forgets that the Pod was admitted
+	w.failDisk(false)
+	w.pass("orders")
+	w.Clock.Step(5 * time.Minute)
+	w.mustStop("")
+}

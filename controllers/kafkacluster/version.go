@@ -93,7 +93,11 @@ func (s *scope) whyUnreadable() string {
 		s.cluster.Spec.Version, present, level)
 }
 
-var kafka43 = utilversion.MustParseGeneric("4.3.0")
+// The first versions of Kafka that can do something.
+var (
+	cordonsLogDirs        = utilversion.MustParseGeneric("4.3.0") // KIP-1066
+	configuresControllers = utilversion.MustParseGeneric("4.3.0") // KAFKA-18928
+)
 
 // runsAtLeast is about the version of Kafka in the node's Pod.
 func (m *member) runsAtLeast(least *utilversion.Version) bool {

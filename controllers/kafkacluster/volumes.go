@@ -273,6 +273,13 @@ func (m *member) metadataVolume() string {
 	return m.node.MetadataVolume
 }
 
+// hasMetadataLog tells whether the claim of a volume is marked so. A node that leaves and has lost that claim would start with the log on
+// another volume. Until its ConfigMap says so, the claim can be restored, or the node be back in the spec.
+func (m *member) hasMetadataLog(name string) bool {
+	isMarked := m.claims[name] != nil && m.claims[name].Annotations[v1beta1.AnnotationMetadataLog] != ""
+	return name == m.metadataVolume() && (!m.leaving() || isMarked || m.config != nil && desired.MetadataVolume(m.config.Data) == name)
+}
+
 // isMounted tells whether a Pod has a claim.
 func isMounted(pod *corev1.Pod, claim string) bool {
 	return pod != nil && slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {

@@ -669,3 +669,32 @@ func TestNothingThatIsRetainedIsPruned(t *testing.T) {
 		}))
 	}
 }
+
+// A broker that starts without a cordoned volume ignores its own values for a while, and would take that of the cluster.
+func TestNoCordonOverAnOwnRetention(t *testing.T) {
+	t.Parallel()
+	const key = "log.retention.ms"
+	for name, change := range map[string]func(*v1beta1.KafkaClusterSpec){
+		"in the spec": func(*v1beta1.KafkaClusterSpec) {},
+		"held back":   func(spec *v1beta1.KafkaClusterSpec) { spec.Config, ownEntry(spec, 101).Paused = nil, true },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.withSecondVolume()
+			w.edit("orders", setConfig(key, "1000"))
+			w.passUntilIdle("orders")
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { configOf(102, key, "9000000000")(spec); change(spec) })
+			w.setVolumes(102)
+			for range 12 {
+				w.cycle()
+				if got := w.configs()[102][cordonedLogDirs]; got != "" {
+					t.Fatalf("it would start with a cordon of %s", got)
+				}
+			}
+			if mounts(w.pod("orders-102"), volumeB) {
+				t.Error("the volume stays")
+			}
+		})
+	}
+}

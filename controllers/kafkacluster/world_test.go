@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -341,5 +342,14 @@ func (w *world) create(kc *v1beta1.KafkaCluster) {
 	w.kafka.Edit(func(s *kafkafake.State) {
 		s.ID = desired.ClusterID(string(kc.UID))
 		s.Configs[kafka.ClusterWide] = desired.ClusterDefaults(kc) // as the first controller does (KIP-966)
+	})
+}
+
+func eachItem(list client.ObjectList, visit func(client.Object)) error {
+	return meta.EachListItem(list, func(item runtime.Object) error {
+		if obj, ok := item.(client.Object); ok {
+			visit(obj)
+		}
+		return nil
 	})
 }

@@ -19,18 +19,18 @@ import (
 )
 
 // note writes down which properties are ours before Kafka has them, and that a deletion has to wait for us. Otherwise a crash would leave
-// properties that nobody takes back.
+// properties that nobody takes back. Before a topic is created it always writes: the cache may show a note that the last pass has taken back.
 func (s *scope) note(ctx context.Context) error {
-	return s.annotate(ctx, func(t *topic) ours {
+	return s.annotate(ctx, true, func(t *topic) ours {
 		known := t.known()
-		return ours{isManaged: true, keys: union(known.keys, t.plan.keys), isLowered: known.isLowered || t.plan.lowers}
+		return ours{isManaged: true, keys: union(known.keys, t.plan.keys), isLowered: known.isLowered || t.plan.lowers || t.plan.restores}
 	})
 }
 
 // forget ends that for properties that Kafka has no more, and for topics that it did not create: the next one to create them may be
 // somebody else.
 func (s *scope) forget(ctx context.Context) error {
-	return s.annotate(ctx, func(t *topic) ours {
+	return s.annotate(ctx, false, func(t *topic) ours {
 		switch {
 		case !t.refused:
 			return t.plan.ours()
@@ -42,8 +42,10 @@ func (s *scope) forget(ctx context.Context) error {
 }
 
 // annotate writes what is ours on KafkaTopics, where it differs.
-func (s *scope) annotate(ctx context.Context, oursOf func(*topic) ours) error {
-	topics := s.working(func(t *topic) bool { return t.plan.isOurs && !t.isNoted(oursOf(t)) })
+func (s *scope) annotate(ctx context.Context, isBeforeKafka bool, oursOf func(*topic) ours) error {
+	topics := s.working(func(t *topic) bool {
+		return t.plan.isOurs && (isBeforeKafka && t.plan.create != nil || !t.isNoted(oursOf(t)))
+	})
 	for i, err := range reconcile.Each(topics, s.Parallel, func(t *topic) error { return s.writeOurs(ctx, t, oursOf(t)) }) {
 		switch {
 		case apierrors.IsConflict(err), apierrors.IsNotFound(err):

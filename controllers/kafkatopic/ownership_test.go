@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
@@ -104,6 +105,33 @@ func TestRefusedTopicHasNoPartitions(t *testing.T) {
 	w.pass()
 	w.pass()
 	w.expect(good, "", "")
+}
+
+// The note is taken back when Kafka refuses a topic. One that is created on a note from the cache would belong to nobody.
+func TestNoTopicIsCreatedOnAnOldNote(t *testing.T) {
+	w := newWorld(t)
+	noted := w.create("a")
+	noted.Annotations = map[string]string{v1beta1.AnnotationTopicConfig: string(noted.UID) + " "}
+	w.edit("a", func(k *v1beta1.KafkaTopic) { k.Labels = map[string]string{"changed": "since"} })
+	w.r.Client = showing{w.r.Client, noted}
+	_, _ = w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("orders")})
+	if changes := w.kafka.Changes(); len(changes) > 0 {
+		t.Errorf("Kafka is told %v", changes)
+	}
+}
+
+// showing is a cache that has one version of one KafkaTopic.
+type showing struct {
+	client.Client
+	topic *v1beta1.KafkaTopic
+}
+
+func (c showing) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	if topics, ok := list.(*v1beta1.KafkaTopicList); ok {
+		topics.Items = []v1beta1.KafkaTopic{*c.topic}
+		return nil
+	}
+	return c.Client.List(ctx, list, options...)
 }
 
 // A manifest that was copied with everything on it does not make the topic ours.

@@ -257,11 +257,20 @@ func (s *scope) planChanges(ctx context.Context) error {
 func (s *scope) planOf(ctx context.Context, t *topic) plan {
 	switch known := t.known(); {
 	case !t.isDeleted() && !t.Spec.Paused:
-		return planFor(t.name, &t.Spec, t.actual, known, s.brokers)
+		p := planFor(t.name, &t.Spec, t.actual, known, s.brokers)
+		if p.isOurs && !known.isManaged && t.wasLoweredBeforeBackup() {
+			return planFor(t.name, &t.Spec, t.actual, ours{isManaged: true, isLowered: true, keys: []string{minInSync}}, s.brokers)
+		}
+		return p
 	case known.isLowered && (!t.isDeleted() || t.isLeaving()):
 		return planToLeave(&t.Spec, t.actual, known, !t.isDeleted() || s.canWait(ctx, t))
 	}
 	return plan{}
+}
+
+// wasLoweredBeforeBackup believes the note of another UID, as a restore leaves it, if Kafka shows what it says.
+func (t *topic) wasLoweredBeforeBackup() bool {
+	return t.actual != nil && t.actual.Config[minInSync] == "1" && strings.HasSuffix(t.Annotations[v1beta1.AnnotationTopicConfig], noteLowered)
 }
 
 // working are the topics of this pass that a step is about.

@@ -1004,3 +1004,39 @@ func TestBrokerIsBehind(t *testing.T) {
 		t.Error("the first password has ended")
 	}
 }
+
+// Applications start with the restored Secret, before it gets the next password.
+func TestRestoredPasswordIsDue(t *testing.T) {
+	w := newWorld(t)
+	user := w.user("billing", scram, rotated(30, nil))
+	w.pass()
+	backup := w.secretOf("billing")
+	w.Must(w.Client.Delete(w, user))
+	w.pass()
+	backup.OwnerReferences = nil
+	w.Must(w.Client.Update(w, backup))
+	w.Clock.Step(31 * day)
+	w.user("billing", scram, rotated(30, nil))
+	w.later(time.Minute)
+	if !w.logsIn("billing", backup) || !w.logsIn("billing", w.secretOf("billing")) {
+		t.Error("the restored password or the new one does not work")
+	}
+	w.later(usualOverlap + time.Minute)
+	if w.logsIn("billing", backup) {
+		t.Error("the restored password works for ever")
+	}
+}
+
+func TestUserWithoutAuthenticationGetsNoPassword(t *testing.T) {
+	w := newWorld(t)
+	w.user("billing", v1beta1.AuthenticationNone)
+	w.pass()
+	secret := w.secretOf("billing")
+	secret.Data[passwordKey], secret.Data[mechanismKey] = []byte("mine"), []byte(kafka.SHA512.String())
+	w.Must(w.Client.Update(w, secret))
+	w.restart()
+	w.later(time.Minute)
+	if w.logsIn("billing", secret) {
+		t.Error("a password from the Secret works")
+	}
+}

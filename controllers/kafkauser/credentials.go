@@ -118,6 +118,9 @@ func (r renewal) decide() (credentials, []kafka.Password, string, error) {
 	if why != "" || !isRecorded || r.lost || !slices.Contains(r.knows, next.mechanism) {
 		passwords = next.of(r.name)
 	}
+	if r.user.Status.CredentialsIssuedAt == nil && !next.issued.IsZero() && r.has.mechanism != next.mechanism {
+		passwords = append(passwords, r.has.of(r.name)...) // clients have started with a restored one
+	}
 	former := slices.DeleteFunc(slices.Clone(allMechanisms), func(m kafka.Mechanism) bool { return m == next.mechanism })
 	switch {
 	case why != "" || !r.exists || r.has.mechanism != next.mechanism:

@@ -168,3 +168,12 @@ func TestTwoPrometheusesRemoveOneBroker(t *testing.T) {
 	w.after(time.Hour)
 	w.requireBrokers(100, 101, 102)
 }
+
+func TestTwoPrometheusesAddOneBroker(t *testing.T) {
+	w := newWorld(t)
+	w.send(w.overload())
+	w.Clock.Step(30 * time.Second)
+	w.send(w.overload())
+	w.after(time.Hour)
+	w.requireBrokers(100, 101, 102, 103)
+}

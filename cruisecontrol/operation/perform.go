@@ -84,8 +84,10 @@ func (s *scope) protect(ctx context.Context, wanted bool) error {
 	changed := false
 	if wanted {
 		changed = controllerutil.AddFinalizer(op, v1beta1.FinalizerOperation)
+		metav1.SetMetaDataAnnotation(&op.ObjectMeta, v1beta1.AnnotationRecord, string(op.UID))
 	} else {
 		changed = controllerutil.RemoveFinalizer(op, v1beta1.FinalizerOperation)
+		delete(op.Annotations, v1beta1.AnnotationRecord)
 	}
 	if !changed {
 		return nil
@@ -93,7 +95,7 @@ func (s *scope) protect(ctx context.Context, wanted bool) error {
 	if err := s.Client.Patch(ctx, op, before); err != nil {
 		return fmt.Errorf("changing finalizers: %w", err)
 	}
-	s.op().Finalizers, s.op().ResourceVersion = op.Finalizers, op.ResourceVersion
+	s.op().Finalizers, s.op().Annotations, s.op().ResourceVersion = op.Finalizers, op.Annotations, op.ResourceVersion
 	s.memory.version = op.ResourceVersion
 	return nil
 }

@@ -99,6 +99,12 @@ func (s *scope) fetchRecord(ctx context.Context) (*machine.Record, []string, err
 	head := &corev1.ConfigMap{}
 	err := s.Reader.Get(ctx, s.objectName(machine.RecordName(s.op().UID)), head)
 	s.memory.recordVersion = head.ResourceVersion
+	if former := types.UID(s.op().Annotations[v1beta1.AnnotationRecord]); apierrors.IsNotFound(err) && former != "" && former != s.op().UID {
+		err = s.Reader.Get(ctx, s.objectName(machine.RecordName(former)), head)
+		if len(head.OwnerReferences) > 0 { // a restore drops owners: this operation is a copy, and the record is the original's
+			return nil, nil, nil
+		}
+	}
 	if apierrors.IsNotFound(err) {
 		return nil, nil, nil
 	}

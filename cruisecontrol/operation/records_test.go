@@ -273,3 +273,39 @@ func (w *world) losePart(operation string) *corev1.ConfigMap {
 	w.must(w.api.Update(w, head))
 	return before
 }
+
+// A backup is made while data moves. The restored operation knows its throttle, also if it is back before its cluster.
+func TestRestoredOperationKnowsItsThrottle(t *testing.T) {
+	for _, clusterIsLate := range []bool{false, true} {
+		t.Run(fmt.Sprint("the cluster is late: ", clusterIsLate), func(t *testing.T) {
+			inBubble(t, func(w *world) {
+				w.slow()
+				w.remove("down", throttled)
+				w.moving("down")
+				w.killManager()
+				backup, record := w.op("down"), &corev1.ConfigMap{}
+				w.must(w.api.Get(w, client.ObjectKey{Namespace: namespace, Name: machine.RecordName(backup.UID)}, record))
+				record.OwnerReferences = nil
+				w.must(w.api.Update(w, record))
+				w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Finalizers = nil })
+				w.must(w.api.Delete(w, w.op("down")))
+				w.killCruiseControl(30 * time.Second)
+
+				backup.UID, backup.ResourceVersion, backup.ManagedFields = "restored", "", nil
+				backup.Status = v1beta1.CruiseControlOperationStatus{}
+				w.must(w.api.Create(w, backup))
+				if clusterIsLate {
+					w.must(w.api.Delete(w, w.get()))
+				}
+				w.startManager()
+				if clusterIsLate {
+					time.Sleep(time.Minute)
+					w.must(w.api.Create(w, w.cluster()))
+				}
+				w.phase("down", v1beta1.OperationSucceeded, 3*time.Hour)
+				time.Sleep(time.Minute)
+				w.clean()
+			})
+		})
+	}
+}

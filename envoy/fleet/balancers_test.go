@@ -321,3 +321,24 @@ func TestRestoredServiceHandsOverItsNames(t *testing.T) {
 		t.Errorf("the former Service keeps %s", names)
 	}
 }
+
+func TestMoveToTheFirstGroupWaitsForThePort(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}}}
+	})
+	w.settle(orders)
+	ingress := corev1.LoadBalancerIngress{IP: "192.0.2.20"}
+	for _, port := range []int32{9095, 9200, 9202} {
+		ingress.Ports = append(ingress.Ports, corev1.PortStatus{Port: port, Protocol: corev1.ProtocolTCP})
+	}
+	service := testenv.Get(w.World, "orders-external-ports-a", &corev1.Service{})
+	service.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{ingress}
+	w.Must(w.Client.Status().Update(w, service))
+	w.play(orders)
+	w.after(time.Hour)
+	if got := w.told(byPort); !strings.Contains(got, "100=192.0.2.20:9200 101=192.0.2.1:9201") {
+		t.Errorf("port 9201 is closed, and the addresses are %s", got)
+	}
+}

@@ -183,10 +183,14 @@ func (s *scope) hasNoProxy([]v1beta1.ExternalListenerStatus) (string, string) {
 
 // whyNotReady says what is wrong with a proxy of a group, if Kubernetes does.
 func (s *scope) whyNotReady(fleet ir.Fleet) string {
+	var troubles []string
 	for _, pod := range s.pods {
-		if trouble := pods.Trouble(pod); isProxy(pod) && pod.Labels[objects.LabelGroup] == fleet.Group && trouble != "" {
-			return fmt.Sprintf(": Pod %s: %s", pod.Name, trouble)
+		if trouble := pods.Trouble(pod); isOfProxies(pod) && pod.Labels[objects.LabelGroup] == fleet.Group && trouble != "" {
+			troubles = append(troubles, fmt.Sprintf(": Pod %s: %s", pod.Name, trouble))
 		}
+	}
+	if len(troubles) > 0 {
+		return slices.Min(troubles) // the same one in each pass
 	}
 	if deployment := live[*appsv1.Deployment](s, fleet.Name()); deployment != nil && replicaFailure(deployment) != "" {
 		return ": " + replicaFailure(deployment)

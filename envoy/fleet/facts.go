@@ -272,6 +272,7 @@ func revisionOf(kc *v1beta1.KafkaCluster) int32 {
 
 func isBroker(pod client.Object) bool { return pod.GetLabels()[v1beta1.LabelBroker] == "true" }
 
-func isProxy(pod client.Object) bool {
-	return pod.GetLabels()[v1beta1.LabelComponent] == v1beta1.ComponentEnvoy
+// isOfProxies tells the Pods of proxies, and their other objects, from those of brokers and Gateways.
+func isOfProxies(obj client.Object) bool {
+	return obj.GetLabels()[v1beta1.LabelComponent] == v1beta1.ComponentEnvoy
 }

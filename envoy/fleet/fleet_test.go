@@ -941,3 +941,30 @@ func TestKnowsProxy(t *testing.T) {
 		}
 	}
 }
+
+func TestCopyOfAPodGetsNoClients(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	pod := w.broker(orders, 100)
+	again := &corev1.Pod{Spec: pod.Spec, ObjectMeta: metav1.ObjectMeta{Name: "orders-100-debug", Namespace: w.Namespace, Labels: pod.Labels, Annotations: pod.Annotations}}
+	w.Must(w.Client.Create(w, again))
+	again.Status.PodIP, again.Status.PodIPs = "10.9.9.9", []corev1.PodIP{{IP: "10.9.9.9"}}
+	w.setReady(again, false)
+	w.settle(orders)
+	if got := w.broker100(sni).Endpoint; got != ip(100)+":9094" {
+		t.Errorf("clients of broker 100 go to %s", got)
+	}
+}
+
+// A cache lists in any order, and each new message would start another pass.
+func TestTroubleOfProxiesInAnyOrder(t *testing.T) {
+	s := &scope{}
+	for _, name := range []string{"b", "a"} {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{v1beta1.LabelComponent: v1beta1.ComponentEnvoy}}}
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "no room"}}
+		s.pods = append(s.pods, pod)
+	}
+	if got := s.whyNotReady(ir.Fleet{}); got != ": Pod a: no room" {
+		t.Errorf("the message is %q", got)
+	}
+}

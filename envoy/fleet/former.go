@@ -75,7 +75,12 @@ func (s *scope) withholdMoves(listener v1beta1.Listener, isReached func(id int32
 	for _, told := range s.told(listener).Brokers {
 		known := cluster.Address{Host: told.Host, Port: told.Port}
 		at, exists := ir.IndexOf(s.brokers, told.ID)
-		if exists && known != planned[told.ID] && slices.ContainsFunc(s.brokers[at].FormerProxies, serves) && !isReached(told.ID) {
+		if !exists || known == planned[told.ID] {
+			continue
+		}
+		// The proxies without a group lead to all brokers.
+		isServed := s.groups[told.ID] != "" && serves("") || slices.ContainsFunc(s.brokers[at].FormerProxies, serves)
+		if isServed && !isReached(told.ID) {
 			planned[told.ID] = known
 		}
 	}

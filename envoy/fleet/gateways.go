@@ -117,9 +117,11 @@ func (s *scope) backendServices() []*corev1.Service { return slices.Collect(maps
 func (s *scope) readRoutes(ctx context.Context) (liveRoutes, error) {
 	live := liveRoutes{}
 	var failures []error
-	for mode, list := range map[v1beta1.ExternalMode]client.ObjectList{
+	lists := map[v1beta1.ExternalMode]client.ObjectList{
 		v1beta1.ExternalSNI: &gatewayv1.TLSRouteList{}, v1beta1.ExternalPortPerBroker: &gatewayv1.TCPRouteList{},
-	} {
+	}
+	for _, mode := range slices.Sorted(maps.Keys(lists)) { // failures end up in the status
+		list := lists[mode]
 		err := s.GatewayAPI.List(ctx, list, client.UnsafeDisableDeepCopy)
 		if meta.IsNoMatchError(err) {
 			continue
@@ -253,8 +255,8 @@ func (s *scope) deleteRoutes(ctx context.Context, live liveRoutes, wanted map[st
 		return err
 	}
 	var failures []error
-	for name, service := range s.backends {
-		if !wanted[name] && s.isOurs(service) {
+	for _, name := range slices.Sorted(maps.Keys(s.backends)) {
+		if service := s.backends[name]; !wanted[name] && s.isOurs(service) {
 			failures = append(failures, s.remove(ctx, service))
 		}
 	}
@@ -263,9 +265,9 @@ func (s *scope) deleteRoutes(ctx context.Context, live liveRoutes, wanted map[st
 
 func (s *scope) removeRoutes(ctx context.Context, live liveRoutes, which func(v1beta1.ExternalMode, gateway.Live) bool) error {
 	var failures []error
-	for mode, routes := range live {
-		for _, route := range routes {
-			if which(mode, route) {
+	for _, mode := range slices.Sorted(maps.Keys(live)) {
+		for _, name := range slices.Sorted(maps.Keys(live[mode])) {
+			if route := live[mode][name]; which(mode, route) {
 				failures = append(failures, s.remove(ctx, route.Object))
 			}
 		}

@@ -677,3 +677,25 @@ func TestRoutesToAnInternalListenerGoDespiteErrors(t *testing.T) {
 		t.Errorf("the routes are %q and %q, want only those of the other listener", tls, tcp)
 	}
 }
+
+type unlistableRoutes struct{ client.Reader }
+
+func (unlistableRoutes) List(_ context.Context, list client.ObjectList, _ ...client.ListOption) error {
+	return fmt.Errorf("listing %T: forbidden", list)
+}
+
+// Each new message would start another pass.
+func TestFailuresKeepTheirOrder(t *testing.T) {
+	w := newGatewayWorld(t)
+	w.Must(w.Client.Create(w, w.gateway("shared")))
+	w.playAll()
+	w.first.leader.GatewayAPI = unlistableRoutes{w.Client}
+	said := map[string]bool{}
+	for range 50 {
+		_, _ = w.tryPass(orders)
+		said[w.condition(orders, v1beta1.ConditionExternalAccessReady).Message] = true
+	}
+	if len(said) != 1 {
+		t.Errorf("the condition says %v", said)
+	}
+}

@@ -41,7 +41,7 @@ func advertisesNodes(kc *v1beta1.KafkaCluster) bool {
 func (s *scope) nodesFor(listener v1beta1.Listener) []addresses.Node {
 	proxies := map[string][]string{}
 	for _, pod := range s.pods {
-		if isProxy(pod) && pod.DeletionTimestamp.IsZero() {
+		if isOfProxies(pod) && pod.DeletionTimestamp.IsZero() {
 			proxies[pod.Spec.NodeName] = append(proxies[pod.Spec.NodeName], pod.Labels[objects.LabelGroup])
 		}
 	}
@@ -77,7 +77,7 @@ func (s *scope) placing() map[string]time.Time {
 	until := map[string]time.Time{}
 	for _, pod := range s.pods {
 		group, then := pod.Labels[objects.LabelGroup], pod.CreationTimestamp.Add(placementTime)
-		if isProxy(pod) && pod.Spec.NodeName == "" && then.After(until[group]) {
+		if isOfProxies(pod) && pod.Spec.NodeName == "" && then.After(until[group]) {
 			until[group] = then
 		}
 	}

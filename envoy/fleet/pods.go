@@ -43,10 +43,10 @@ func (b *brokerPods) read(pods []*corev1.Pod) []*brokerPod {
 	return brokers
 }
 
-// readBrokerPod is nil for a Pod that runs no broker.
+// readBrokerPod is nil for a Pod that runs no broker, such as the copy that somebody has made of one.
 func readBrokerPod(pod *corev1.Pod) *brokerPod {
 	id, err := strconv.ParseInt(pod.Labels[v1beta1.LabelNodeID], 10, 32)
-	if err != nil || !isBroker(pod) {
+	if err != nil || !isBroker(pod) || pod.Name != cluster.PodName(pod.Labels[v1beta1.LabelCluster], int32(id)) {
 		return nil
 	}
 	broker := &brokerPod{

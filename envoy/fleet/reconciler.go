@@ -17,7 +17,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/tools/events"
-	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/source"
@@ -33,7 +32,6 @@ import (
 type Reconciler struct {
 	Client    client.Client
 	Recorder  events.EventRecorder
-	Clock     clock.PassiveClock
 	Publisher *Publisher
 	Exchange  *Exchange
 	Authority *serving.Authority

@@ -13,9 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -89,8 +87,9 @@ type tally struct {
 
 // observe reads everything that the pass needs, from the cache.
 func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster) (*scope, error) {
+	now := r.Authority.Estimate(ctx) // it is compared with times that other machines have noted
 	s := &scope{
-		Reconciler: r, kc: kc, memory: r.memories.Of(client.ObjectKeyFromObject(kc), r.newMemory), now: r.Clock.Now(),
+		Reconciler: r, kc: kc, memory: r.memories.Of(client.ObjectKeyFromObject(kc), r.newMemory), now: now,
 		fleets: objects.Builders(kc), listeners: ir.Listeners(kc),
 		backends: map[string]*corev1.Service{}, oldestRoutes: gateway.Oldest{}, isServiceWanted: map[string]bool{},
 		objects: map[string]client.Object{}, groups: map[int32]string{}, addresses: map[string]addresses.Plan{}, reaches: map[string][]objects.Reach{}, retired: map[string]bool{}, tallies: map[string]tally{},
@@ -118,22 +117,15 @@ func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster) (*sc
 
 // read lists the objects of one kind. The cache shares them, so they must not be changed. Of brokers, it reads only the Pods.
 func (s *scope) read(ctx context.Context, list client.ObjectList) error {
-	labels := client.MatchingLabels{v1beta1.LabelCluster: s.kc.Name}
-	if _, isPods := list.(*corev1.PodList); !isPods {
-		labels[v1beta1.LabelComponent] = v1beta1.ComponentEnvoy
-	}
-	if err := s.Client.List(ctx, list, client.InNamespace(s.kc.Namespace), labels, client.UnsafeDisableDeepCopy); err != nil {
-		return fmt.Errorf("listing %T: %w", list, err)
-	}
-	return meta.EachListItem(list, func(item runtime.Object) error {
-		switch obj := item.(type) {
-		case *corev1.Pod:
-			s.pods = append(s.pods, obj)
-		case client.Object:
+	objects, err := reconcile.ObjectsOf[client.Object](ctx, s.Client, list, client.ObjectKeyFromObject(s.kc))
+	for _, obj := range objects {
+		if pod, isPod := obj.(*corev1.Pod); isPod {
+			s.pods = append(s.pods, pod)
+		} else if isOfProxies(obj) {
 			s.objects[objectKey(obj, obj.GetName())] = obj
 		}
-		return nil
-	})
+	}
+	return err
 }
 
 func objectKey(kind client.Object, name string) string { return fmt.Sprintf("%T/%s", kind, name) }
@@ -191,7 +183,7 @@ func (s *scope) currentRevision() int32 {
 func readyProxies(pods []*corev1.Pod) map[string][]string {
 	names := map[string][]string{}
 	for _, pod := range pods {
-		if isProxy(pod) && isReady(pod) {
+		if isOfProxies(pod) && isReady(pod) {
 			group := pod.Labels[objects.LabelGroup]
 			names[group] = append(names[group], pod.Name)
 		}

@@ -65,7 +65,7 @@ func (s *scope) writeStatus(ctx context.Context) error {
 		s.Again(time.Minute)
 		return nil
 	}
-	if wait := s.waitForAnswers(before, after); wait > 0 {
+	if wait := s.waitForAnswers(before, after); wait > 0 && wait <= statusInterval { // more if the clock was put back
 		s.Again(wait)
 		return nil
 	}

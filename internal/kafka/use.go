@@ -142,7 +142,7 @@ func groupsByTopic(ctx context.Context, cl *kgo.Client) (map[string]string, erro
 	admin, readers := kadm.NewClient(cl), map[string]string{}
 	note := func(group string, topics kadm.TopicsSet) {
 		for topic := range topics {
-			readers[topic] = group
+			readers[topic] = max(readers[topic], group) // the same one at each look
 		}
 	}
 	classic, err := admin.DescribeGroups(ctx)
@@ -208,7 +208,7 @@ func noteStreamsGroups(ctx context.Context, cl *kgo.Client, readers map[string]s
 				return err
 			}
 			for _, topic := range topicsReadBy(group) {
-				readers[topic] = group.Group
+				readers[topic] = max(readers[topic], group.Group)
 			}
 		}
 	}

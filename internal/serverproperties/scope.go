@@ -161,3 +161,7 @@ func Step(key, have, want string) string {
 	}
 	return strconv.Itoa(min(max(to, from/2), 2*from))
 }
+
+// CanDepart reports whether a running node needs a value of its own when a property leaves its spec, or it would fall back to the file
+// that it was started with.
+func CanDepart(key string) bool { return IsLive(key) && !IsClusterOnly(key) && !IsIgnoredInFile(key) }

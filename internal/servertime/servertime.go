@@ -48,6 +48,16 @@ func (c *Clock) At(now time.Time) (time.Time, error) {
 	return now.Add(c.behind), nil
 }
 
+// Estimate is At, however long ago the last Read was.
+func (c *Clock) Estimate(now time.Time) time.Time {
+	if c == nil {
+		return now
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return now.Add(c.behind)
+}
+
 // Read is At after a look at the API server's clock, once in a while. The API server notes its time on whatever is created, also if nothing
 // is stored.
 func (c *Clock) Read(ctx context.Context, now time.Time, namespace string) (time.Time, error) {

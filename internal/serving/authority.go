@@ -114,6 +114,14 @@ func (a *Authority) Now(ctx context.Context) (time.Time, error) {
 	return a.ServerClock.Read(ctx, a.clock.Now(), a.namespace)
 }
 
+// Estimate is Now for those who cannot wait: if the API server does not tell its time, what it told last counts.
+func (a *Authority) Estimate(ctx context.Context) time.Time {
+	if now, err := a.Now(ctx); err == nil {
+		return now
+	}
+	return a.ServerClock.Estimate(a.clock.Now())
+}
+
 // Refresh reads the authority, and renews the server's certificate when necessary.
 func (a *Authority) Refresh(ctx context.Context) error {
 	now, err := a.Now(ctx)

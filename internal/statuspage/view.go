@@ -168,6 +168,6 @@ func Adjustments(all []*v1beta1.KafkaAdjustment) Excerpt[Adjustment] {
 		}
 	}
 	return diary(shown, func(a Adjustment) (metav1.ObjectMeta, bool) {
-		return a.ObjectMeta, a.Labels[v1beta1.LabelEnded] == "" && !meta.IsStatusConditionTrue(a.Status.Conditions, v1beta1.ConditionReady)
+		return a.ObjectMeta, !cluster.HasEnded(a.KafkaAdjustment) && !meta.IsStatusConditionTrue(a.Status.Conditions, v1beta1.ConditionReady)
 	})
 }

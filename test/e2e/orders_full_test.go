@@ -31,6 +31,7 @@ func TestOrdersInFull(t *testing.T) {
 		story{"StatusIsDeleted", o.statusIsDeleted},
 		story{"OperatorIsUpgraded", o.operatorIsUpgraded},
 		story{"PodIsDeleted", o.podIsDeleted},
+		story{"VolumeLosesItsData", o.volumeLosesItsData},
 		story{"PodsAreEvicted", o.podsAreEvicted},
 		story{"VolumeIsAdded", o.volumeIsAdded},
 		story{"NodeIsCutOff", o.nodeIsCutOff},
@@ -135,6 +136,27 @@ func (o *orders) podIsDeleted(t *testing.T) {
 	if now := o.claims(t); !maps.Equal(now, claims) {
 		t.Errorf("the claims were %v and are %v now", claims, now)
 	}
+	waitInSync(t, o.kafka, o.ledger.topic)
+	tr.end(t, o.testCluster)
+}
+
+// A volume loses its data under a broker that still has its first Pod. Kafka ends, and starts blank only when broker-manager has seen that
+// the others have everything.
+func (o *orders) volumeLosesItsData(t *testing.T) {
+	const victim = 102
+	before := o.lives(t)
+	tr := o.trafficOn(t, "volume-loses-its-data")
+	dir := cluster.LogDir(dataVolume)
+	_, _ = kubectl(t.Context(), "exec", "--namespace="+o.namespace, o.pod(t, victim).Name, "--", "mv", dir, dir+"-lost") // it can end with Kafka
+	waitFor(t, 3*time.Minute, "the broker to end on its blank volume", func(context.Context) (string, bool) {
+		pod := o.pod(t, victim)
+		return describePod(pod), pod.UID != before[victim].pod || !podIsReady(pod)
+	})
+	o.waitEvent(t, "the blank volume", func(e *eventsv1.Event) bool {
+		return strings.Contains(e.Note, "starts on a volume that has lost its data")
+	})
+	o.waitReady(t, 3*time.Minute)
+	o.requireSameLives(t, before, victim)
 	waitInSync(t, o.kafka, o.ledger.topic)
 	tr.end(t, o.testCluster)
 }

@@ -96,6 +96,7 @@ func (r *run) certify(mistake string) {
 	must(person.Create(background, secret))
 	if mistake == "" {
 		r.company.latest, r.company.given, r.company.isCopyLost = pki.Certificates(leaf.CertificatePEM)[0], secret.UID, false
+		delete(r.wrong, "certificate of the company") // each one has its own time
 	}
 }
 

@@ -90,6 +90,9 @@ func (r *run) asksForDeletion(t *v1beta1.KafkaTopic) bool {
 // whyNeeded says why a topic must not be deleted; empty if it may.
 func (r *run) whyNeeded(name string) string {
 	why := "nobody has asked for that"
+	if slices.ContainsFunc(r.wishesFor(name), func(w *wish) bool { return r.Now().Sub(w.doomedAt) < r.Programs[0].HeldUp() }) {
+		why = "" // the request was on its way, and its KafkaTopic may be gone by now
+	}
 	for _, t := range r.rivalsFor(name) {
 		switch {
 		case t.DeletionTimestamp == nil && (!r.isRecent(r.wishes[t.UID].refusedAt) || r.knowsRights() && r.isEntitled(t) && r.hasNoticed(r.wishes[t.UID].changedAt)):

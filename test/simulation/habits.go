@@ -14,6 +14,7 @@ var habits = []kind{
 		changeTo("spec.config", map[string]any{"num.partitions": "6"}), changeTo("spec.config", map[string]any{"num.partitions": "9"}),
 		changeTo("spec.version", "4.3.2"), changeTo("spec.podTemplate", templates["podTemplate"][0]),
 	), (*run).edit},
+	{"is edited: the retention", aRetention, (*run).edit},
 	{"is edited: volumes", oneOf(
 		changeTo("spec.nodeGroups.1.volumes", volumes("10Gi", "a")), changeTo("spec.nodeGroups.1.volumes", volumes("10Gi", "a", "b")),
 		changeTo("spec.nodeGroups.1.volumes", volumes("10Gi", "a", "c")), changeTo("spec.nodeGroups.1.volumes", volumes("20Gi", "a", "b", "c")),

@@ -243,9 +243,9 @@ func (r *run) mayEnd(a *adjustment) bool {
 	return !r.matters(a) || !a.Spec.Approved && c != nil && (c.isOver || r.changedAt(a).Add(r.leeway()).After(c.StartsAt) || r.isEcho(a, c))
 }
 
-// isEcho tells whether an alert that asks for a removal may be one that has had it, from another replica of Prometheus.
+// isEcho tells whether an alert that asks to add or remove a broker may be one that has done so, from another replica of Prometheus.
 func (r *run) isEcho(a *adjustment, c *cause) bool {
-	return a.Spec.RemoveNode != nil && slices.ContainsFunc(r.effects, func(e effect) bool {
+	return (a.Spec.AddNode != nil || a.Spec.RemoveNode != nil) && slices.ContainsFunc(r.effects, func(e effect) bool {
 		return e.cause != nil && e.cause.Fingerprint == c.Fingerprint && c.StartsAt.Sub(e.cause.StartsAt).Abs() < 2*time.Minute+r.leeway()
 	})
 }

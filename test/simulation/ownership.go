@@ -57,6 +57,8 @@ type wish struct {
 	returnedAt time.Time
 	// disturbedAt is when somebody last did something to its topic in Kafka.
 	disturbedAt time.Time
+	// doomedAt is when it was last seen deleted, and asking for its topic to go with it.
+	doomedAt time.Time
 	// quota is how many partitions its namespace can have, and quotaAt when that last changed.
 	quota   int32
 	quotaAt time.Time
@@ -104,6 +106,9 @@ func (r *run) watchTopics() {
 			r.noteWishesOf(r.rivalsFor(nameInKafka(obj)))
 			if old, existed := c.Old.(*v1beta1.KafkaTopic); existed {
 				r.noteDesires(old)
+				if old.DeletionTimestamp != nil && old.Spec.DeletionPolicy == v1beta1.DeleteTopic && !old.Spec.Paused {
+					r.wishes[old.UID].doomedAt = r.Now()
+				}
 				if c.New != nil && c.Actor == world.BrokerManager {
 					r.reports(old, obj)
 				}

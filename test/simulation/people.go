@@ -223,7 +223,7 @@ func (r *run) saveData() {
 		switch {
 		case strings.Contains(b.Message, "unclean election"):
 			r.Kafka.ElectUnclean(*b.Node)
-		case strings.Contains(b.Message, "bring it back first") && !isHopeless:
+		case (strings.Contains(b.Message, "bring it back first") || strings.Contains(b.Message, "wait for the other nodes")) && !isHopeless:
 		case strings.Contains(b.Message, "Bring it back") && isHopeless:
 			r.deleteClaims(*b.Node)
 		case strings.Contains(b.Message, "add the node to the spec again"):
@@ -234,6 +234,8 @@ func (r *run) saveData() {
 			volume.Name = strings.Fields(name)[0]
 			r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.volumes", append(slices.Clone(kc.Spec.NodeGroups[1].Volumes), volume))}})
 			return // the others have it, too
+		case strings.Contains(b.Message, "remove the annotation "+v1beta1.AnnotationFormatted):
+			r.giveUpBlankVolumes(*b.Node)
 		case strings.Contains(b.Message, "delete the Pod"):
 			r.deletePod(*b.Node)
 		case hasLostTheLastCopy(kc, *b.Node):
@@ -315,7 +317,7 @@ func (r *run) addBroker() {
 	r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.ids", append(slices.Clone(kc.Spec.NodeGroups[1].IDs), 200+int32(kc.Generation)))}})
 }
 
-// saveStranded replaces a broker that the controllers wait for, and that would lose a disk by its restart.
+// saveStranded replaces a broker that the controllers or clients outside wait for, and that would lose a disk by its restart.
 func (r *run) saveStranded() {
 	kc := r.cluster()
 	if kc == nil {
@@ -323,7 +325,9 @@ func (r *run) saveStranded() {
 	}
 	ids := slices.Clone(kc.Spec.NodeGroups[1].IDs)
 	at := slices.IndexFunc(ids, func(id int32) bool {
-		return waitsFor(kc, id, "ClaimTerminating") && strings.Contains(fmt.Sprint(kc.Status.BlockedBy), fmt.Sprintf("broker %d has been restarted", id))
+		isAwaited := strings.Contains(fmt.Sprint(kc.Status.BlockedBy), fmt.Sprintf("broker %d has been restarted", id)) ||
+			strings.Contains(fmt.Sprint(kc.Status.Conditions), fmt.Sprintf("has the address of broker %d", id))
+		return waitsFor(kc, id, "ClaimTerminating") && isAwaited
 	})
 	if at >= 0 {
 		ids[at] = 200 + int32(kc.Generation)
@@ -354,6 +358,17 @@ func (r *run) deleteClaims(id int32) {
 	for _, claim := range r.API.KindOf(&corev1.PersistentVolumeClaim{}).All() {
 		if idOf(claim) == id {
 			_ = r.As("a person").Delete(background, claim)
+		}
+	}
+}
+
+func (r *run) giveUpBlankVolumes(id int32) {
+	for _, claim := range r.API.KindOf(&corev1.PersistentVolumeClaim{}).All() {
+		if idOf(claim) == id {
+			r.givenUp[asBroker(claim)] = true
+			changed := claim.(*corev1.PersistentVolumeClaim).DeepCopy()
+			delete(changed.Annotations, v1beta1.AnnotationFormatted)
+			must(r.As("a person").Update(background, changed))
 		}
 	}
 }

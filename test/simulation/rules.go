@@ -76,6 +76,8 @@ type rules struct {
 	told map[toldAddress]time.Time
 	// planned is how many plans there were an hour ago, and refused how many requests for voters.
 	planned, refused int
+	// succeeded is how many operations had succeeded then.
+	succeeded int
 	// mayAll: the cluster ran without an authorizer, and nobody has approved yet that clients are refused.
 	mayAll bool
 	custody
@@ -142,6 +144,7 @@ func (r *run) watch() {
 	r.API.Watch(r.changes)
 	r.watchAlerts()
 	r.watchTopics()
+	r.watchRetention()
 	r.watchDisruptions()
 	r.watchClaims()
 	r.watchMoves()
@@ -265,9 +268,7 @@ func (r *run) deletes(actor string, obj client.Object) {
 			r.backup = o
 		}
 	case *corev1.ConfigMap:
-		if actor == "a person" && r.cluster() != nil && hasLostTheLastCopy(r.cluster(), idOf(o)) {
-			r.givenUp[asBroker(o)] = true
-		}
+		r.deletesConfig(actor, o)
 	case *appsv1.Deployment:
 		if actor != world.EnvoyManager && isOfProxies(o) {
 			r.lostProxies = r.Now()
@@ -331,7 +332,7 @@ func (r *run) deletesPod(actor string, pod *corev1.Pod) {
 		r.needsGrant(pod)
 		r.stops(actor, pod, kafkaNotices+r.Programs[0].HeldUpSinceLook())
 	case "eviction":
-		if r.areBudgetsKept() {
+		if r.areBudgetsKept() && !r.isReleasedLate(pod) {
 			r.stops(actor, pod, kubernetesNotices)
 		}
 	case "a person":
@@ -341,6 +342,12 @@ func (r *run) deletesPod(actor string, pod *corev1.Pod) {
 		return
 	}
 	r.stopped[r.Kafka.Nodes[idOf(pod)]] = true
+}
+
+// isReleasedLate tells whether a person has stopped another node while the label that releases a Pod was on its way, and broker-manager
+// still waits for the answer.
+func (r *run) isReleasedLate(pod *corev1.Pod) bool {
+	return pod.Labels[v1beta1.LabelReleased] != "" && r.Programs[0].CalmFor() == 0 && r.Now().Sub(r.stoppedByHandAt) < time.Minute
 }
 
 // areBudgetsKept is false while broker-manager could not yet make a deleted budget again, or correct what its predecessor has written late.
@@ -416,7 +423,7 @@ func (r *run) hasLostAddress(n *world.Node, made occasion) bool {
 // needsReason: a node that serves is restarted only for a change of the spec, or of the addresses of load balancers, or on request.
 func (r *run) needsReason(pod *corev1.Pod) {
 	id, kc := idOf(pod), r.wanted()
-	if r.reshaped[id] || r.wasSmall || r.givesUpVolume(pod) {
+	if r.reshaped[id] || r.wasSmall || r.hasOtherVolumes(pod) {
 		return
 	}
 	n := r.Kafka.Nodes[id]
@@ -442,12 +449,24 @@ func (r *run) wasAddressed(kc *v1beta1.KafkaCluster, pod *corev1.Pod) bool {
 	return (made.addresses != "" || len(kc.Status.ExternalListeners) == 0) && (!made.isEarly || made.addresses == r.addressesOf(pod))
 }
 
+func (r *run) hasOtherVolumes(pod *corev1.Pod) bool {
+	return r.givesUpVolume(pod) || r.lacksVolume(pod)
+}
+
 // givesUpVolume tells whether a Pod has an empty volume that its node does not want any more.
 func (r *run) givesUpVolume(pod *corev1.Pod) bool {
 	wanted := partsOf(r.wanted())
 	return slices.ContainsFunc(r.API.KindOf(&corev1.PersistentVolumeClaim{}).All(), func(claim client.Object) bool {
 		id, volume := idOf(claim), claim.GetLabels()[v1beta1.LabelVolume]
 		return id == idOf(pod) && volume != "" && wanted[claimName(id, volume)] == "" && r.Kafka.Held(id, r.Kubernetes.Disk(claim)) == ""
+	})
+}
+
+// lacksVolume tells whether a Pod was made without a volume of its node: one that came back into the spec after its release is made anew.
+func (r *run) lacksVolume(pod *corev1.Pod) bool {
+	node, err := cluster.NodeOf(r.wanted(), idOf(pod))
+	return err == nil && slices.ContainsFunc(node.Volumes, func(v cluster.Volume) bool {
+		return !slices.ContainsFunc(pod.Spec.Containers[0].VolumeMounts, func(m corev1.VolumeMount) bool { return m.MountPath == cluster.VolumePath(v.Name) })
 	})
 }
 
@@ -464,10 +483,28 @@ func (r *run) answersFor(pod *corev1.Pod) {
 	}
 }
 
+// deletesConfig notes what goes with the ConfigMap of a node.
+func (r *run) deletesConfig(actor string, config *corev1.ConfigMap) {
+	id := idOf(config)
+	switch actor {
+	case world.BrokerManager: // the node is removed: the next one with its id is new
+		delete(r.last, id)
+	case "a person":
+		if r.cluster() != nil && hasLostTheLastCopy(r.cluster(), id) {
+			r.givenUp[asBroker(config)] = true
+		}
+		if last, ok := r.last[id]; ok && r.podOf(id) == nil {
+			last.isReplaced = true // nothing says any more what it ran with
+			r.last[id] = last
+		}
+	}
+}
+
 // deletesClaim: a claim goes only when Kafka has nothing on it.
 func (r *run) deletesClaim(actor string, claim *corev1.PersistentVolumeClaim) {
 	if actor == "a person" {
 		r.givenUp[claim.Name] = true
+		delete(r.strangers, claim.UID) // it may be set aside while it goes
 		r.deleteStranger(copyPrefix + claim.Name)
 	}
 	if actor != world.BrokerManager || r.cluster() == nil {
@@ -738,7 +775,7 @@ func (r *run) leadsTo(told toldAddress) {
 	unled, tolerance := r.Now().Sub(r.unled[address]), 15*time.Second
 	if machine != nil && !machine.Up {
 		r.left[host], tolerance = r.left[host] || unled > returns, returns+patience
-		if unled > returns && r.isHeld(r.cluster(), told.broker, false) { // the status says so
+		if unled > returns && r.keepsItsAddress(told.broker) { // the status says so
 			r.unled[address] = r.Now().Add(-returns)
 		}
 	}
@@ -753,7 +790,10 @@ func (r *run) leadsTo(told toldAddress) {
 
 // asks: nobody is asked again and again for what does not come of it.
 func (r *run) asks() {
-	if made := r.Cruise.Plans - r.planned; made > 40 {
+	before := r.succeeded
+	r.succeeded = len(slices.DeleteFunc(r.operations(), func(op *v1beta1.CruiseControlOperation) bool { return op.Status.Phase != v1beta1.OperationSucceeded }))
+	// An operation in a queue is planned for its approval, again after its predecessor, and before it is executed.
+	if made := r.Cruise.Plans - r.planned; made > 40+3*max(0, r.succeeded-before) {
 		r.breaks("plans are made to be executed", "%d in an hour", made)
 	}
 	if refused := r.Kafka.RefusedVoters - r.refused; refused > 15 {
@@ -791,7 +831,8 @@ func (r *run) repairs() {
 		return !slices.ContainsFunc(nodes, func(n cluster.Node) bool { return n.ID == id })
 	})
 	for _, n := range nodes {
-		if r.podOf(n.ID) != nil || hasLostTheLastCopy(kc, n.ID) || isTold(kc, n.ID, "add the volume to the spec again") || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostAddresses(kc) || r.awaitsProxies(kc, n.ID) || r.hasForeignClaim(n.ID) {
+		awaitsItsID := isTold(kc, n.ID, "The node with the same id")
+		if r.podOf(n.ID) != nil || awaitsItsID || hasLostTheLastCopy(kc, n.ID) || isTold(kc, n.ID, "add the volume to the spec again") || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostAddresses(kc) || r.awaitsProxies(kc, n.ID) || r.hasForeignClaim(n.ID) {
 			delete(r.missing, n.ID)
 			continue
 		}
@@ -851,6 +892,16 @@ func waitsFor(kc *v1beta1.KafkaCluster, id int32, reason string) bool {
 	return slices.ContainsFunc(kc.Status.BlockedBy, func(b v1beta1.BlockedBy) bool {
 		return b.Node != nil && *b.Node == id && b.Reason == reason
 	})
+}
+
+// keepsItsAddress tells whether a broker is rightly not restarted for another one: it waits for a person, for a spec that is accepted, or
+// for another replica, which is down.
+func (r *run) keepsItsAddress(id int32) bool {
+	kc, isDown := r.cluster(), func(other int32) bool { return !r.Kafka.Serves(other) }
+	isNeeded := func(p *world.Partition) bool {
+		return slices.Contains(p.ISR, id) && len(p.ISR) <= p.MinISR && slices.ContainsFunc(p.Replicas, isDown)
+	}
+	return r.isHeld(kc, id, false) || waitsFor(kc, id, "SpecNotAccepted") || waitsFor(kc, id, "MinInSyncReplicas") && slices.ContainsFunc(r.Kafka.Partitions, isNeeded)
 }
 
 // hasLostTheLastCopy tells whether a node waits for a person, because its volume is gone and nobody else has what was on it.

@@ -103,6 +103,7 @@ const (
 var machines = []kind{
 	{goesDown, aMachine, onMachine(func(r *run, m *world.Machine, e Event) { r.Kubernetes.Fail(m, e.For.Duration) })},
 	{isLost, aMachine, onMachine((*run).lose)},
+	{"goes down, and comes back with blank disks", aMachine, onMachine((*run).wipe)},
 	{isDrained, aMachine, onMachine(func(r *run, m *world.Machine, e Event) {
 		r.Kubernetes.Drain(m)
 		r.After(e.For.Duration+2*time.Minute, func() { r.Kubernetes.Cordon(m, false) })
@@ -116,9 +117,24 @@ var machines = []kind{
 	})},
 }
 
-// lose ends a machine. With local volumes that happens once in a run, and never to half of the voters: nobody could repair that.
+// mayLoseDisks: local volumes are lost once in a run, and never those of half of the voters. Nobody could repair that.
+func (r *run) mayLoseDisks(m *world.Machine) bool { return !r.hasLostDisks && r.Kafka.CanLose(m) }
+
+// wipe erases the local volumes of a machine.
+func (r *run) wipe(m *world.Machine, e Event) {
+	if !r.story.Local || !r.mayLoseDisks(m) {
+		return
+	}
+	r.hasLostDisks = true
+	for _, d := range r.Kubernetes.DisksOf(m) {
+		r.givenUp[d.Claim] = true
+	}
+	r.Kubernetes.Wipe(m, e.For.Duration)
+}
+
+// lose ends a machine.
 func (r *run) lose(m *world.Machine, _ Event) {
-	if r.story.Local && (r.hasLostDisks || !r.Kafka.CanLose(m)) {
+	if r.story.Local && !r.mayLoseDisks(m) {
 		return
 	}
 	r.hasLostDisks = true

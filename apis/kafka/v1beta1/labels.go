@@ -64,6 +64,8 @@ const (
 	AnnotationViolatedGoals = "kafka.koperator.dev/violated-goals"
 	// AnnotationFinished is the phase in which an operation has ended. A backup keeps it, unlike the status and the UID.
 	AnnotationFinished = "kafka.koperator.dev/finished"
+	// AnnotationRecord is the UID under which the attempt of an operation is recorded. One that was restored from a backup has another UID.
+	AnnotationRecord = "kafka.koperator.dev/record"
 
 	// AnnotationClusterID is Kafka's cluster id, on every PersistentVolumeClaim.
 	AnnotationClusterID = "kafka.koperator.dev/cluster-id"
@@ -88,6 +90,11 @@ const (
 	AnnotationGroup = "kafka.koperator.dev/node-group"
 	// AnnotationMetadataLog is "true" on the PersistentVolumeClaim that has the node's metadata log, which never moves.
 	AnnotationMetadataLog = "kafka.koperator.dev/metadata-log"
+	// AnnotationFormatted is "true" on the PersistentVolumeClaims that a broker has run on. It does not start if one of them is blank.
+	// Koperator removes it if other brokers have the data, and a person to give the data up.
+	AnnotationFormatted = "kafka.koperator.dev/formatted"
+	// AnnotationFormattedLogDirs tells the Pod of a broker which of its log directories are on such claims.
+	AnnotationFormattedLogDirs = "kafka.koperator.dev/formatted-log-dirs"
 	// AnnotationReplaced is set on a PersistentVolumeClaim that its node has another one for since then, because the machine with the
 	// volume is gone.
 	AnnotationReplaced = "kafka.koperator.dev/replaced"

@@ -105,7 +105,7 @@ func environment(kc *v1beta1.KafkaCluster, node *Node, in PodInput) []*corev1ac.
 	if in.isInitialVoter(node) {
 		// The kubelet reads it for each container, so that it can be taken from a Pod that runs.
 		env = append(env, corev1ac.EnvVar().WithName(initialControllersVariable).WithValueFrom(corev1ac.EnvVarSource().
-			WithFieldRef(corev1ac.ObjectFieldSelector().WithFieldPath("metadata.annotations['"+v1beta1.AnnotationInitialControllers+"']"))))
+			WithFieldRef(corev1ac.ObjectFieldSelector().WithFieldPath(annotationPath(v1beta1.AnnotationInitialControllers)))))
 	}
 	return env
 }

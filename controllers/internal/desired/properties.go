@@ -137,7 +137,7 @@ func DepartedProperties(data map[string]string, node *Node) []string {
 			continue
 		}
 		key, _, isProperty := strings.Cut(line, "=")
-		if !isProperty || !isFromSpec || !serverproperties.IsLive(key) || serverproperties.IsClusterOnly(key) || serverproperties.IsIgnoredInFile(key) {
+		if !isProperty || !isFromSpec || !serverproperties.CanDepart(key) {
 			continue
 		}
 		if !slices.ContainsFunc(node.Config, func(p properties.Property) bool { return p.Key == key }) {

@@ -59,7 +59,7 @@ func (m *machine) exists(name string) bool {
 
 // command runs the script as the container does, with every absolute path in the machine's folder.
 func (m *machine) command(output *bytes.Buffer) *exec.Cmd {
-	script := strings.NewReplacer("=/opt/", "="+m.root+"/opt/", "=/etc/", "="+m.root+"/etc/", "=/run/", "="+m.root+"/run/").Replace(startScript)
+	script := strings.NewReplacer("=/opt/", "="+m.root+"/opt/", "=/etc/", "="+m.root+"/etc/", "=/run/", "="+m.root+"/run/").Replace(guardScript + startScript)
 	command := exec.Command("/bin/sh", "-c", script)
 	command.Env = append(os.Environ(), m.environment...)
 	command.Stdout, command.Stderr = output, output
@@ -107,6 +107,21 @@ func TestStartFormatsANewDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.expect(formattedLater + started)
+}
+
+func TestStartRefusesADiskThatHasLostItsData(t *testing.T) {
+	m := newMachine(t)
+	m.expect(formattedLater + started)
+	m.environment = append(m.environment, formattedVariable+"="+m.path("disk/a/kafka-logs")+" "+m.path("disk/b/kafka-logs"))
+	m.expect(started)
+	if err := os.RemoveAll(m.path("disk/b/kafka-logs")); err != nil {
+		t.Fatal(err)
+	}
+	calls, output, err := m.run()
+	var exit *exec.ExitError
+	if !errors.As(err, &exit) || exit.ExitCode() != ExitBlank || calls != "" || !strings.Contains(output, "disk/b/kafka-logs has lost its data") {
+		t.Errorf("got %v\n%s\n%s", err, calls, output)
+	}
 }
 
 func TestStartFormatsWhatIsOfAnotherCluster(t *testing.T) {
@@ -272,6 +287,7 @@ func TestStartUsesTheArchivesOfTheImage(t *testing.T) {
 func TestStartGoesOnWithABrokenDisk(t *testing.T) {
 	m := newMachine(t)
 	m.write("disk/b", "a file where the disk should be")
+	m.environment = append(m.environment, formattedVariable+"="+m.path("disk/b/kafka-logs"))
 	m.script("kafka-storage.sh", "")
 	calls, output, err := m.run()
 	if err != nil || calls != formattedLater+started || !strings.Contains(output, "/disk/b/kafka-logs cannot be made") {
@@ -290,7 +306,7 @@ func TestShellCheck(t *testing.T) {
 	if err != nil {
 		t.Skip("there is no shellcheck")
 	}
-	if output, err := exec.Command(program, "start.sh").CombinedOutput(); err != nil {
+	if output, err := exec.Command(program, "start.sh", "guard.sh").CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, output)
 	}
 }

@@ -1,7 +1,6 @@
 package desired
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -102,6 +101,15 @@ func ClaimOf(pod *corev1.Pod, volume string) string {
 	return ""
 }
 
+// SetClaim gives one of Kafka's volumes in a Pod another claim.
+func SetClaim(pod *corev1ac.PodApplyConfiguration, volume, claim string) {
+	for _, v := range pod.Spec.Volumes {
+		if v.Name != nil && *v.Name == dataPrefix+volume && v.PersistentVolumeClaim != nil {
+			v.PersistentVolumeClaim.WithClaimName(claim)
+		}
+	}
+}
+
 // VolumesOf returns the names of Kafka's volumes in a Pod. The template of a user can have others.
 func VolumesOf(pod *corev1.Pod) []string {
 	var names []string
@@ -138,5 +146,8 @@ func keyToPath(key string) *corev1ac.KeyToPathApplyConfiguration {
 func annotationFile(path, annotation string) *corev1ac.DownwardAPIVolumeFileApplyConfiguration {
 	return corev1ac.DownwardAPIVolumeFile().
 		WithPath(path).
-		WithFieldRef(corev1ac.ObjectFieldSelector().WithAPIVersion("v1").WithFieldPath(fmt.Sprintf("metadata.annotations['%s']", annotation)))
+		WithFieldRef(corev1ac.ObjectFieldSelector().WithAPIVersion("v1").WithFieldPath(annotationPath(annotation)))
 }
+
+// annotationPath names an annotation of the Pod for the downward API.
+func annotationPath(annotation string) string { return "metadata.annotations['" + annotation + "']" }

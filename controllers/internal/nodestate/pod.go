@@ -1,6 +1,7 @@
 package nodestate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -95,6 +96,16 @@ func Process(pod *corev1.Pod) string {
 func HasProcess(pod *corev1.Pod) bool {
 	status := kafkaStatus(pod)
 	return status != nil && status.State.Running != nil
+}
+
+// HasFoundBlank reports whether the last container of a Pod has ended because a volume has lost its data.
+func HasFoundBlank(pod *corev1.Pod) bool {
+	status := kafkaStatus(pod)
+	if status == nil || status.State.Running != nil {
+		return false
+	}
+	ended := cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated)
+	return ended != nil && ended.ExitCode == desired.ExitBlank
 }
 
 // notRunning is the state of a Pod whose containers cannot start or keep ending, with Kafka's last words where there are any.

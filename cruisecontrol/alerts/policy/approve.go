@@ -106,10 +106,10 @@ func (r *review) isUnanswered() *Verdict {
 // echoWithin is how much later another replica of Prometheus can begin to fire the same alert.
 const echoWithin = 2 * time.Minute
 
-// isEcho tells whether an alert asks for a removal that has had one a moment ago, when it came from another replica of Prometheus.
+// isEcho tells whether an alert has added or removed a broker a moment ago, when it came from another replica of Prometheus.
 func (r *review) isEcho() bool {
 	own := r.a.Spec.Cause
-	return r.change.RemoveNode != nil && slices.ContainsFunc(r.Adjustments, func(other *v1beta1.KafkaAdjustment) bool {
+	return (r.change.AddNode != nil || r.change.RemoveNode != nil) && slices.ContainsFunc(r.Adjustments, func(other *v1beta1.KafkaAdjustment) bool {
 		cause := other.Spec.Cause
 		return other.Spec.Approved && cause != nil && cause.Fingerprint == own.Fingerprint && own.StartsAt.Sub(cause.StartsAt.Time).Abs() < echoWithin
 	})

@@ -63,6 +63,11 @@ func (m *machine) movesBetweenBrokers() bool {
 		return false
 	}
 	m.status.Leftovers = &v1beta1.OperationLeftovers{Reassignments: int32(len(moving))}
+	revertible := m.revertible(moving)
+	if len(revertible) == 0 {
+		m.awaitFormerReplicas(moving)
+		return true
+	}
 	if a, ok := answered[CancelReassignments](m); ok {
 		if a.Err != nil {
 			m.unclean("NotCancelled", "cancelling reassignments: %v", a.Err)
@@ -76,11 +81,36 @@ func (m *machine) movesBetweenBrokers() bool {
 		return true
 	}
 	cancel := CancelReassignments{}
-	for _, r := range moving {
+	for _, r := range revertible {
 		cancel.Partitions = append(cancel.Partitions, r.TopicPartition)
 	}
 	m.do(cancel)
 	return true
+}
+
+// revertible are the reassignments that Kafka can cancel: one of the replicas of before is in sync (PartitionReassignmentRevert).
+func (m *machine) revertible(moving []kafka.Reassignment) []kafka.Reassignment {
+	inSync := map[kafka.TopicPartition][]int32{}
+	for i := range m.Kafka.Partitions {
+		p := &m.Kafka.Partitions[i]
+		inSync[kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}] = p.ISR
+	}
+	return slices.DeleteFunc(slices.Clone(moving), func(r kafka.Reassignment) bool {
+		isr, known := inSync[r.TopicPartition]
+		return known && len(both(isr, r.Adding)) == len(isr)
+	})
+}
+
+// awaitFormerReplicas gives the grant back, because it can take until a person acts.
+func (m *machine) awaitFormerReplicas(moving []kafka.Reassignment) {
+	if m.isStillThrottled() { // brokers that restart could not catch up
+		return
+	}
+	if !m.Released {
+		m.do(ReleaseGrant{})
+		return
+	}
+	m.unclean("NotCancelled", "Kafka cannot cancel the reassignment of %s until a former replica is in sync: repair its broker, or delete the topic", partitionsOf(moving))
 }
 
 // movesBetweenVolumes waits for what moves between the volumes of a broker: that cannot be cancelled. A copy from a volume that has failed

@@ -133,6 +133,8 @@ func (m *machine) handle() {
 		m.letGo()
 	case m.Record != nil && m.Record.Finished != "":
 		m.restoreEnd()
+	case m.Cluster.Gone && m.protected() && m.status.Phase == v1beta1.OperationPending:
+		m.isUnusable() // it was restored before its cluster
 	case m.Cluster.Gone && m.protected():
 		m.end(v1beta1.OperationFailed, "ClusterGone", "the KafkaCluster was deleted")
 	case m.hasLostProtection():

@@ -248,6 +248,10 @@ func TestAddresses(t *testing.T) {
 			onNodes(proxyOn("192.0.2.3"), proxyOn("192.0.2.1"), Node{Address: "192.0.2.2"}),
 			"192.0.2.1:30001,192.0.2.3:30002 | 1 192.0.2.1:30001 | 2 192.0.2.3:30002",
 		},
+		"nodes: one was replaced by another with its address": {
+			onNodes(proxyOn("192.0.2.1", downFor(time.Hour)), Node{Address: "192.0.2.1"}, proxyOn("192.0.2.2")).with(func(f *Facts) { f.Status = advertised("", "192.0.2.1", "192.0.2.2") }),
+			"192.0.2.1:30001,192.0.2.2:30002 | 1 192.0.2.1:30001 | 2 192.0.2.2:30002",
+		},
 		"nodes: not one that may be about to leave": {
 			onNodes(proxyOn("192.0.2.1", func(n *Node) { n.Cordoned = true }), proxyOn("192.0.2.2")),
 			"192.0.2.2:30001,192.0.2.2:30002 | 1 192.0.2.2:30001 | 2 192.0.2.2:30002",

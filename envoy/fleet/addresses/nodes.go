@@ -51,15 +51,16 @@ func (p *planner) chooseNodes() map[int32]string {
 	return chosen
 }
 
-// hasNode tells whether there is a Node with an address, which is ready or was a short while ago.
+// hasNode tells whether there is a Node with an address, which is ready or was a short while ago. One that was replaced can stay beside
+// its successor.
 func (p *planner) hasNode(address string) bool {
-	at := slices.IndexFunc(p.Nodes, func(node Node) bool { return node.Address == address })
-	switch {
-	case address == "" || at < 0:
-		return false
-	case p.Nodes[at].DownSince.IsZero():
+	has := func(is func(downSince time.Time) bool) bool {
+		return address != "" && slices.ContainsFunc(p.Nodes, func(node Node) bool { return node.Address == address && is(node.DownSince) })
+	}
+	if has(time.Time.IsZero) {
 		return true
-	case !p.mayReturn(p.Nodes[at].DownSince):
+	}
+	if !has(p.mayReturn) {
 		return false
 	}
 	p.wait("the Kubernetes Node with the address %s is not ready: if it stays away for %s, brokers restart to advertise another one", address, returnTime)

@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"math/rand/v2"
 	"reflect"
 	"slices"
 
@@ -17,6 +18,8 @@ type Cache struct {
 	// selected limits what is cached of a kind.
 	selected map[*Kind]cache.ByObject
 	views    map[*Kind]*view
+	// order is no part of what a run leaves to chance, so that one more list changes nothing else.
+	order *rand.Rand
 }
 
 // view is what a process sees of one kind.
@@ -28,7 +31,7 @@ type view struct {
 
 // NewCache returns the Cache of a new process.
 func NewCache(server *Server, selected map[client.Object]cache.ByObject) *Cache {
-	c := &Cache{server: server, selected: map[*Kind]cache.ByObject{}, views: map[*Kind]*view{}}
+	c := &Cache{server: server, selected: map[*Kind]cache.ByObject{}, views: map[*Kind]*view{}, order: rand.New(rand.NewPCG(1, 1))}
 	for obj, by := range selected {
 		c.selected[server.KindOf(obj)] = by
 	}
@@ -61,6 +64,13 @@ func (c *Cache) All(k *Kind) []client.Object {
 		slices.SortFunc(v.sorted, byName)
 	}
 	return v.sorted
+}
+
+// inAnyOrder is All as a real cache lists it, which keeps its objects in a map.
+func (c *Cache) inAnyOrder(k *Kind) []client.Object {
+	all := slices.Clone(c.All(k))
+	c.order.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	return all
 }
 
 func (c *Cache) selects(k *Kind, obj client.Object) bool {

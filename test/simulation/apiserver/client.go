@@ -60,7 +60,7 @@ func (c *Client) Get(ctx context.Context, key client.ObjectKey, obj client.Objec
 func (c *Client) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	k := c.Server.KindOf(list)
 	if c.Cache != nil {
-		fill(list, c.Cache.All(k), opts)
+		fill(list, c.Cache.inAnyOrder(k), opts)
 		return nil
 	}
 	return c.send(ctx, "list", k.Kind, "", func() error {

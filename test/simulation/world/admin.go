@@ -1,6 +1,7 @@
 package world
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -356,16 +357,17 @@ func (k *Kafka) electPreferred(partitions []*Partition) {
 
 func (a admin) CancelReassignments(ctx context.Context, names []kafka.TopicPartition) error {
 	return a.ask(ctx, fmt.Sprintf("the end of %d reassignments", len(names)), func() error {
+		var refused error
 		for _, name := range names {
 			p := a.Kafka.partition(name)
 			if p == nil || p.target == nil {
 				continue
 			}
 			if a.Kafka.Cancelling(p); !a.Kafka.Cancel(p) {
-				return kerr.NoReassignmentInProgress
+				refused = kerr.InvalidReplicaAssignment
 			}
 		}
-		return a.Kafka.atWork()
+		return cmp.Or(refused, a.Kafka.atWork())
 	})
 }
 

@@ -11,6 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/testenv"
 )
 
 // kubeletPod is what a kubelet knows of a Pod, and its processes.
@@ -147,8 +149,44 @@ func (k *Kubernetes) start(uid types.UID) {
 		return
 	}
 	p.startedAt = k.Now()
+	if dir := p.blankLogDir(); dir != "" {
+		p.exited(exitBlank, dir+" has lost its data")
+		return
+	}
 	p.kafka = k.Kafka.start(p)
 	p.reportContainer(false, running(), p.last())
+}
+
+// exitBlank is how guard.sh ends.
+const exitBlank = 66
+
+// blankLogDir is the log directory that guard.sh finds blank; empty if there is none.
+func (p *kubeletPod) blankLogDir() string {
+	for dir := range strings.FieldsSeq(p.environment()["FORMATTED_LOG_DIRS"]) {
+		if d := p.diskAt(dir); d != nil && d.clusterID == "" && !d.Broken {
+			return dir
+		}
+	}
+	return ""
+}
+
+func (p *kubeletPod) environment() map[string]string {
+	env := map[string]string{}
+	for _, e := range p.Spec.Containers[0].Env {
+		env[e.Name] = testenv.ValueOf(e, p.Pod)
+	}
+	return env
+}
+
+// diskAt is the disk with a log directory; nil if there is none.
+func (p *kubeletPod) diskAt(logDir string) *Disk {
+	volume := cluster.VolumeOfLogDir(logDir)
+	for i := range p.Spec.Volumes {
+		if v := &p.Spec.Volumes[i]; v.PersistentVolumeClaim != nil && strings.HasSuffix(v.Name, "-"+volume) {
+			return p.diskOf(v.PersistentVolumeClaim.ClaimName)
+		}
+	}
+	return nil
 }
 
 func (p *kubeletPod) startCruiseControl() {
@@ -235,7 +273,9 @@ const mostBackOff = 5 * time.Minute
 
 // crashed is the end of the process by itself. The kubelet starts it again at once, then after 10 s, 20 s and so on, and forgets
 // that when the process has run for ten minutes (doBackOff in Kubernetes 1.37).
-func (p *kubeletPod) crashed(why string) {
+func (p *kubeletPod) crashed(why string) { p.exited(1, why) }
+
+func (p *kubeletPod) exited(code int32, why string) {
 	p.kafka, p.cruise = nil, false
 	if p.stopping || !p.Machine.Up {
 		return
@@ -249,7 +289,7 @@ func (p *kubeletPod) crashed(why string) {
 		delay, state = time.Second, running()
 	}
 	p.backOff = min(max(2*p.backOff, 10*time.Second), mostBackOff)
-	p.reportContainer(false, state, terminated(1, "Error", why))
+	p.reportContainer(false, state, terminated(code, "Error", why))
 	uid := p.UID
 	p.After(delay, func() { p.Kubernetes.start(uid) })
 }

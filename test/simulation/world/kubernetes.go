@@ -561,6 +561,14 @@ func (k *Kubernetes) ComeBack(m *Machine) {
 	}
 }
 
+// Wipe stops a machine for a while, which erases its local volumes as it does an instance store. They keep their claims.
+func (k *Kubernetes) Wipe(m *Machine, down time.Duration) {
+	k.Fail(m, down)
+	for _, d := range k.DisksOf(m) {
+		d.replicas, d.clusterID, d.directory, d.closed = map[partitionName]bool{}, "", "", false
+	}
+}
+
 // Lose is the end of a machine. Its Node is deleted, and another machine takes its place.
 func (k *Kubernetes) Lose(m *Machine) {
 	k.Fail(m, 1000*time.Hour)

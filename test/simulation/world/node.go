@@ -11,9 +11,8 @@ import (
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/properties"
-	"koperator.dev/koperator/internal/testenv"
 )
 
 // Node is one process of Kafka.
@@ -49,6 +48,8 @@ type Node struct {
 	advertised map[string]string
 	// hasAuthorizer: it checks rights. allowsUnruled: it allows what no rule is about.
 	hasAuthorizer, allowsUnruled bool
+	// file is its server.properties.
+	file map[string]string
 	// defaultPartitions is its num.partitions.
 	defaultPartitions int
 	// endedAt is when it ended, and since when it lags behind.
@@ -75,6 +76,26 @@ func (n *Node) EndedAt() time.Time { return n.endedAt }
 // Advertised are the addresses that the broker tells clients, by the name of the listener in upper case.
 func (n *Node) Advertised() map[string]string { return n.advertised }
 
+// Retention is for how long the broker keeps records: its own dynamic property beats that of the cluster, and both beat its file (KIP-226).
+func (n *Node) Retention() time.Duration {
+	return RetentionIn(n.configs[n.ID], n.configs[kafka.ClusterWide], n.file)
+}
+
+// RetentionIn is the retention that the first of some levels sets. Milliseconds on any level beat hours.
+func RetentionIn(levels ...map[string]string) time.Duration {
+	for _, unit := range []struct {
+		key    string
+		length time.Duration
+	}{{"log.retention.ms", time.Millisecond}, {"log.retention.hours", time.Hour}} {
+		for _, level := range levels {
+			if number, err := strconv.Atoi(level[unit.key]); err == nil {
+				return time.Duration(number) * unit.length
+			}
+		}
+	}
+	return 7 * 24 * time.Hour
+}
+
 // HasFailedDisk tells whether the process has lost a log directory. It uses it again only after a restart (KIP-112).
 func (n *Node) HasFailedDisk() bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(n.dirs)), func(d *Disk) bool { return d.Failed })
@@ -84,13 +105,9 @@ func (n *Node) HasFailedDisk() bool {
 func (k *Kafka) start(p *kubeletPod) *Node {
 	config, err := properties.Parse(p.config["server.properties"])
 	must(err)
-	env := map[string]string{}
-	for _, e := range p.Spec.Containers[0].Env {
-		env[e.Name] = testenv.ValueOf(e, p.Pod)
-	}
 	id, err := strconv.Atoi(p.Labels[v1beta1.LabelNodeID])
 	must(err)
-	n := &Node{Kafka: k, pod: p, ID: int32(id), alive: true, dirs: map[string]*Disk{}, begun: p.identity, shows: p.identity}
+	n := &Node{Kafka: k, pod: p, ID: int32(id), file: config, alive: true, dirs: map[string]*Disk{}, begun: p.identity, shows: p.identity}
 	n.controller, n.broker = strings.Contains(config["process.roles"], "controller"), strings.Contains(config["process.roles"], "broker")
 	for address := range strings.SplitSeq(config["controller.quorum.bootstrap.servers"], ",") {
 		n.bootstrap = append(n.bootstrap, idOfHost(address))
@@ -109,7 +126,7 @@ func (k *Kafka) start(p *kubeletPod) *Node {
 	}
 	k.Nodes[n.ID] = n
 	n.forget()
-	if problem := n.prepare(config, env); problem != "" {
+	if problem := n.prepare(config, p.environment()); problem != "" {
 		k.After(2*time.Second, func() { n.crash(problem) })
 		return n
 	}
@@ -155,13 +172,7 @@ func idOfHost(address string) int32 {
 func (n *Node) prepare(config, env map[string]string) string {
 	n.paths = strings.Split(config["log.dirs"], ",")
 	for _, path := range n.paths {
-		volume := cluster.VolumeOfLogDir(path)
-		for i := range n.pod.Spec.Volumes {
-			if v := &n.pod.Spec.Volumes[i]; v.PersistentVolumeClaim != nil && strings.HasSuffix(v.Name, "-"+volume) {
-				n.dirs[path] = n.pod.diskOf(v.PersistentVolumeClaim.ClaimName)
-			}
-		}
-		if n.dirs[path] == nil {
+		if n.dirs[path] = n.pod.diskAt(path); n.dirs[path] == nil {
 			delete(n.dirs, path)
 			return "there is nothing at " + path
 		}

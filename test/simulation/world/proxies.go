@@ -49,7 +49,7 @@ func (w *World) AddEnvoyManager() *Program {
 		}
 		l.keep(authority)
 		leader := &fleet.Reconciler{
-			Client: client, Recorder: recorder{l}, Clock: l.clock(), Publisher: publisher, Exchange: exchange, Authority: authority, Bell: bell, Server: server,
+			Client: client, Recorder: recorder{l}, Publisher: publisher, Exchange: exchange, Authority: authority, Bell: bell, Server: server,
 			Image: "envoy-manager:1",
 		}
 		return []pass.Controller{publisher.Controller(), leader.Controller()}
@@ -164,7 +164,7 @@ func (s *streams) Publish(key string, resources xds.Resources) error {
 	s.published[key] = publication{resources, s.Engine.Now().Add(delay)}
 	s.After(delay+time.Millisecond, func() {
 		if !s.dead {
-			s.Proxies[key] = resources
+			s.Proxies[key] = s.published[key].resources // a stream keeps the order
 			s.changed()
 		}
 	})

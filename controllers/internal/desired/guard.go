@@ -1,0 +1,47 @@
+package desired
+
+import (
+	_ "embed"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+)
+
+//go:embed guard.sh
+var annotatedGuard string
+
+var guardScript = withoutComments(annotatedGuard)
+
+const (
+	formattedVariable = "FORMATTED_LOG_DIRS"
+	// ExitBlank is the exit code of a container that has found a volume blank which Kafka has run on.
+	ExitBlank = 66
+)
+
+// Guard keeps a broker from starting on a volume that has lost its data, as an instance store does when its machine is stopped. The
+// annotation AnnotationFormattedLogDirs says which ones had some: the kubelet reads it for each container.
+//
+// No intent contains the guard, so that it restarts nobody. A Pod whose template has a command of its own gets none.
+func Guard(pod *corev1.Pod) {
+	kafka := KafkaOf(pod)
+	if len(kafka.Command) != 3 || !strings.Contains(kafka.Command[2], firstFormat) {
+		return
+	}
+	kafka.Command[2] = guardScript + kafka.Command[2]
+	kafka.Env = append(kafka.Env, corev1.EnvVar{Name: formattedVariable, ValueFrom: &corev1.EnvVarSource{
+		FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: annotationPath(v1beta1.AnnotationFormattedLogDirs)},
+	}})
+}
+
+// IsGuarded reports whether Guard has changed a Pod.
+func IsGuarded(pod *corev1.Pod) bool {
+	env := KafkaOf(pod).Env
+	for i := range env {
+		if env[i].Name == formattedVariable {
+			return true
+		}
+	}
+	return false
+}

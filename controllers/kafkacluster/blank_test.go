@@ -1,0 +1,116 @@
+package kafkacluster
+
+import (
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
+	"koperator.dev/koperator/internal/testenv"
+)
+
+// refusesBlank tells whether the next container of broker 102 would end on a blank volume.
+func (w *world) refusesBlank() bool {
+	w.Helper()
+	pod := w.pod("orders-102")
+	return desired.IsGuarded(pod) && pod.Annotations[v1beta1.AnnotationFormattedLogDirs] != ""
+}
+
+// findBlank lets broker 102 find that its volume has lost its data, and gives broker-manager time to act.
+func (w *world) findBlank() {
+	w.Helper()
+	if !w.refusesBlank() {
+		w.Fatal("the broker would start on a blank volume")
+	}
+	pod := w.pod("orders-102")
+	w.crashLoop(pod)
+	w.ChangeStatus(pod, func() { pod.Status.ContainerStatuses[0].LastTerminationState.Terminated.ExitCode = desired.ExitBlank })
+	w.kafka.Stop(102)
+	w.pass("orders")
+	w.pass("orders")
+}
+
+// replacesPod fails unless broker 102 gets a Pod that starts on a blank volume, without waiting for the kubelet.
+func (w *world) replacesPod() {
+	w.Helper()
+	if w.pod("orders-102").DeletionTimestamp.IsZero() {
+		w.Fatalf("the Pod stays: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+	w.play()
+	w.pass("orders")
+	if w.refusesBlank() {
+		w.Error("the next Pod does not start either")
+	}
+}
+
+func TestBrokerStartsBlankIfOthersHaveItsData(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.findBlank()
+	w.replacesPod()
+	w.play()
+	w.kafka.Start(102)
+	w.passUntilIdle("orders")
+	if !w.refusesBlank() {
+		t.Error("the broker would start on a blank volume the next time")
+	}
+}
+
+// An unclean election would discard what an eligible leader replica has (KIP-966).
+func TestEligibleReplicaIsAwaitedForABlankVolume(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100, 101})
+	w.kafka.Stop(100)
+	w.kafka.Edit(func(s *kafkafake.State) {
+		s.Partitions[0].Leader, s.Partitions[0].ISR, s.Partitions[0].Eligible = -1, nil, []int32{100, 102}
+	})
+	w.findBlank()
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "broker 100 has one, and does not serve: bring it back first") {
+		t.Errorf("it is not told to wait: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
+func TestOnlyAPersonGivesUpABlankVolume(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102})
+	w.findBlank()
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync. Restore it, or remove the annotation") {
+		t.Errorf("it is not told what to do: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+	w.remove(w.pod("orders-102"))
+	w.pass("orders")
+	w.play()
+	w.findBlank() // another Pod is no way round
+
+	claim := testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})
+	delete(claim.Annotations, v1beta1.AnnotationFormatted)
+	w.Must(w.Client.Update(w, claim))
+	w.pass("orders")
+	w.replacesPod()
+}
+
+func TestBlankVolumeBringsNoHeldChange(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Rollout = &v1beta1.Rollout{Policy: v1beta1.RolloutManual}
+		setConfig("num.partitions", "4")(spec)
+	})
+	w.passUntilIdle("orders")
+	w.findBlank()
+	w.replacesPod()
+	if w.file("orders-102")["num.partitions"] == "4" {
+		t.Error("the broker gets a change that nobody has approved")
+	}
+}

@@ -1,0 +1,76 @@
+package reconcile
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+)
+
+// ObjectsOf lists the objects of a kind that have the label of a KafkaCluster, in no order. They are the cache's own, and must not be
+// changed. list is an empty one of that kind.
+func ObjectsOf[T client.Object](ctx context.Context, c client.Reader, list client.ObjectList, cluster types.NamespacedName) ([]T, error) {
+	if indexed, ok := c.(*indexedClient); ok && indexed.stores[kindOf(list)] != nil {
+		items, err := indexed.stores[kindOf(list)].ByIndex(byCluster, cluster.String())
+		return itemsAs[T](items), err
+	}
+	err := c.List(ctx, list, client.InNamespace(cluster.Namespace), client.MatchingLabels{v1beta1.LabelCluster: cluster.Name}, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return nil, fmt.Errorf("listing %T: %w", list, err)
+	}
+	items, err := meta.ExtractList(list)
+	return itemsAs[T](items), err
+}
+
+func itemsAs[T, Item any](items []Item) []T {
+	objects := make([]T, len(items))
+	for i, item := range items {
+		objects[i], _ = any(item).(T)
+	}
+	return objects
+}
+
+const byCluster = "kafka-cluster"
+
+// indexedClient has the stores of its cache, by kind.
+type indexedClient struct {
+	client.Client
+	stores map[string]toolscache.Indexer
+}
+
+// WithIndex makes ObjectsOf quick for the kinds of which each node has an object. A list from a cache looks at the labels of all objects
+// in the namespace, and copies a kilobyte for each Pod. A cache of single namespaces does not show its stores, and stays as it is.
+func WithIndex(ctx context.Context, c client.Client, informers cache.Informers, kinds ...client.Object) (client.Client, error) {
+	indexed := &indexedClient{Client: c, stores: map[string]toolscache.Indexer{}}
+	for _, kind := range kinds {
+		informer, err := informers.GetInformer(ctx, kind, cache.BlockUntilSynced(false))
+		if err != nil {
+			return nil, fmt.Errorf("watching %T: %w", kind, err)
+		}
+		if shared, ok := informer.(toolscache.SharedIndexInformer); ok {
+			if err := shared.AddIndexers(toolscache.Indexers{byCluster: clusterOf}); err != nil {
+				return nil, fmt.Errorf("indexing %T: %w", kind, err)
+			}
+			indexed.stores[kindOf(kind)] = shared.GetIndexer()
+		}
+	}
+	return indexed, nil
+}
+
+// kindOf is the same for an object and for a list of such objects.
+func kindOf(obj any) string { return strings.TrimSuffix(fmt.Sprintf("%T", obj), "List") }
+
+func clusterOf(item any) ([]string, error) {
+	obj, err := meta.Accessor(item)
+	if err != nil {
+		return nil, fmt.Errorf("indexing: %w", err)
+	}
+	return []string{types.NamespacedName{Namespace: obj.GetNamespace(), Name: obj.GetLabels()[v1beta1.LabelCluster]}.String()}, nil
+}
