@@ -56,6 +56,8 @@ type rules struct {
 	stopped map[*world.Node]bool
 	// stoppedByHandAt is when a person last deleted the Pod of a node that ran.
 	stoppedByHandAt time.Time
+	// releasedLate are the Pods whose label for an eviction was on its way at such a time.
+	releasedLate map[types.UID]bool
 	// unled is since when an outside address leads nowhere.
 	unled map[string]time.Time
 	// startedAt is when a person last started the cluster that was stopped, and specChangedAt when its spec last changed.
@@ -136,7 +138,7 @@ func (r *run) watch() {
 	r.unstarted, r.dead = map[types.UID]time.Time{}, map[int32]time.Time{}
 	r.closed, r.left = map[string]bool{}, map[string]bool{}
 	r.missing, r.givenUp, r.made = map[int32]time.Time{}, map[string]bool{}, map[types.UID]occasion{}
-	r.last = map[int32]occasion{}
+	r.last, r.releasedLate = map[int32]occasion{}, map[types.UID]bool{}
 	r.approved, r.moved, r.unled = map[string]int{}, map[string]map[kafka.TopicPartition]bool{}, map[string]time.Time{}
 	r.stopped, r.told = map[*world.Node]bool{}, map[toldAddress]time.Time{}
 	r.access = access{map[client.ObjectKey]*application{}, map[string]time.Duration{}, map[types.UID]bool{}, map[string]time.Time{}}
@@ -191,6 +193,9 @@ func (r *run) changes(c apiserver.Change) {
 		if isPaused(seen, idOf(pod)) && !last.isReplaced && last.cluster == seen.UID && last.intent != r.made[pod.UID].intent {
 			r.breaks("a paused node stays as it is", "the next Pod of node %d is another one", idOf(pod))
 		}
+	}
+	if pod, ok := c.New.(*corev1.Pod); ok && c.Old != nil && c.Old.GetLabels()[v1beta1.LabelReleased] != pod.Labels[v1beta1.LabelReleased] {
+		r.releasedLate[pod.UID] = pod.Labels[v1beta1.LabelReleased] != "" && r.Now().Sub(r.stoppedByHandAt) <= r.Programs[0].HeldUpAtLabel()
 	}
 	if config, ok := c.New.(*corev1.ConfigMap); ok && strings.Contains(fmt.Sprint(config.Data), "PRIVATE KEY") {
 		r.breaks("secrets are in Secrets", "ConfigMap %s has a private key", config.Name)
@@ -345,9 +350,9 @@ func (r *run) deletesPod(actor string, pod *corev1.Pod) {
 }
 
 // isReleasedLate tells whether a person has stopped another node while the label that releases a Pod was on its way, and broker-manager
-// still waits for the answer.
+// has been kept from taking it off again.
 func (r *run) isReleasedLate(pod *corev1.Pod) bool {
-	return pod.Labels[v1beta1.LabelReleased] != "" && r.Programs[0].CalmFor() == 0 && r.Now().Sub(r.stoppedByHandAt) < time.Minute
+	return r.releasedLate[pod.UID] && r.Programs[0].CalmFor() == 0 && r.Now().Sub(r.stoppedByHandAt) < time.Minute
 }
 
 // areBudgetsKept is false while broker-manager could not yet make a deleted budget again, or correct what its predecessor has written late.
@@ -423,7 +428,7 @@ func (r *run) hasLostAddress(n *world.Node, made occasion) bool {
 // needsReason: a node that serves is restarted only for a change of the spec, or of the addresses of load balancers, or on request.
 func (r *run) needsReason(pod *corev1.Pod) {
 	id, kc := idOf(pod), r.wanted()
-	if r.reshaped[id] || r.wasSmall || r.hasOtherVolumes(pod) {
+	if r.reshaped[id] || r.wasSmall || r.givesUpVolume(pod) {
 		return
 	}
 	n := r.Kafka.Nodes[id]
@@ -438,7 +443,7 @@ func (r *run) needsReason(pod *corev1.Pod) {
 		r.breaks("a rollout waits for its person or its window", "node %d is restarted", id)
 	case r.couldNotReturn(kc, pod) && !isRequested:
 		r.breaks("nobody is stopped who could not come back", "the machine with the volumes of node %d has no room for it", id)
-	case made.generation == kc.Generation && r.wasAddressed(kc, pod) && !r.hasLostAddress(n, made) && !isRequested && n.AsksForRules():
+	case !isRequested && r.isUnchanged(kc, pod) && n.AsksForRules():
 		r.breaks("nobody is restarted without a reason", "node %d is, since its addresses were %q and are %q", id, made.addresses, r.addressesOf(pod))
 	}
 }
@@ -449,8 +454,10 @@ func (r *run) wasAddressed(kc *v1beta1.KafkaCluster, pod *corev1.Pod) bool {
 	return (made.addresses != "" || len(kc.Status.ExternalListeners) == 0) && (!made.isEarly || made.addresses == r.addressesOf(pod))
 }
 
-func (r *run) hasOtherVolumes(pod *corev1.Pod) bool {
-	return r.givesUpVolume(pod) || r.lacksVolume(pod)
+// isUnchanged tells whether the spec, the addresses and the volumes of a node are those that its Pod was made for.
+func (r *run) isUnchanged(kc *v1beta1.KafkaCluster, pod *corev1.Pod) bool {
+	made := r.made[pod.UID]
+	return made.generation == kc.Generation && r.wasAddressed(kc, pod) && !r.hasLostAddress(r.Kafka.Nodes[idOf(pod)], made) && !r.lacksVolume(pod)
 }
 
 // givesUpVolume tells whether a Pod has an empty volume that its node does not want any more.

@@ -167,6 +167,11 @@ func (p *Program) HeldUpSinceClaims() time.Duration {
 	return max(p.heldUp("get PersistentVolumeClaim"), p.heldUp("delete Pod"))
 }
 
+// HeldUpAtLabel is the same for the request that labels a Pod, and for the look at the Pods before it.
+func (p *Program) HeldUpAtLabel() time.Duration {
+	return max(p.heldUp("patch Pod"), p.heldUp("list Pod"))
+}
+
 func (p *Program) heldUp(requests string) time.Duration {
 	var longest time.Duration
 	for _, h := range p.held {
