@@ -218,8 +218,10 @@ func (d *depot) requireNothingLeft(t *testing.T) {
 	}
 	for _, resource := range append(ofTopics, ofBrokers...) {
 		for _, config := range resource.Configs {
-			dynamic := config.Source == kmsg.ConfigSourceDynamicTopicConfig || config.Source == kmsg.ConfigSourceDynamicBrokerConfig
-			if dynamic && strings.Contains(config.Key, "replication.throttled") {
+			dynamic := config.Source == kmsg.ConfigSourceDynamicTopicConfig || config.Source == kmsg.ConfigSourceDynamicBrokerConfig ||
+				config.Source == kmsg.ConfigSourceDynamicDefaultBrokerConfig
+			isCordon := config.Key == "cordoned.log.dirs" && config.MaybeValue() != ""
+			if dynamic && (isCordon || strings.Contains(config.Key, "replication.throttled")) {
 				t.Errorf("%s still has %s=%s", resource.Name, config.Key, config.MaybeValue())
 			}
 		}
