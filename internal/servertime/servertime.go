@@ -20,14 +20,14 @@ const steadyFor = 15 * time.Minute
 
 var errJump = errors.New("the clock of this program has just changed")
 
-// Clock knows how far the own clock is behind that of the API server. A nil Clock takes the own one for right: tests have times that the API
+// Clock counts on from the last time that the API server has told. A nil Clock takes the own one for right: tests have times that the API
 // server does not know.
 type Clock struct {
 	client client.Client
 
-	mu     sync.Mutex
-	own    time.Time
-	behind time.Duration
+	mu sync.Mutex
+	// own and told are what the two clocks showed then. The time since own is that of Go's monotonic clock, which nobody can set.
+	own, told time.Time
 	// assumed: nobody has told the time yet, and the own clock counts as right until somebody does.
 	assumed bool
 }
@@ -45,7 +45,7 @@ func (c *Clock) At(now time.Time) (time.Time, error) {
 	if c.own.IsZero() || now.Sub(c.own).Abs() >= steadyFor {
 		return time.Time{}, errJump
 	}
-	return now.Add(c.behind), nil
+	return c.told.Add(now.Sub(c.own)), nil
 }
 
 // Estimate is At, however long ago the last Read was.
@@ -55,7 +55,10 @@ func (c *Clock) Estimate(now time.Time) time.Time {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return now.Add(c.behind)
+	if c.own.IsZero() {
+		return now
+	}
+	return c.told.Add(now.Sub(c.own))
 }
 
 // Read is At after a look at the API server's clock, once in a while. The API server notes its time on whatever is created, also if nothing
@@ -77,7 +80,7 @@ func (c *Clock) Read(ctx context.Context, now time.Time, namespace string) (time
 		probe.CreationTimestamp = metav1.NewTime(now)
 	}
 	c.mu.Lock()
-	c.own, c.behind, c.assumed = now, probe.CreationTimestamp.Sub(now), refused
+	c.own, c.told, c.assumed = now, probe.CreationTimestamp.Time, refused
 	c.mu.Unlock()
 	return c.At(now)
 }

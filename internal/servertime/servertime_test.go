@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 	"time"
+	"unsafe"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -44,5 +45,23 @@ func TestNamespaceThatTellsNoTime(t *testing.T) {
 		if got, err := c.Read(t.Context(), wrong.Add(step.after), step.namespace); err != nil || !got.Equal(step.want) {
 			t.Errorf("step %d: got %s, %v, want %s", i, got, err, step.want)
 		}
+	}
+}
+
+// Somebody sets the clock of the machine a day ahead. Go's monotonic clock goes on as before, so that no time seems to have passed.
+func TestWallClockIsSet(t *testing.T) {
+	t.Parallel()
+	right, now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC), time.Now()
+	c := New(server{time: right})
+	if _, err := c.Read(t.Context(), now, "orders"); err != nil {
+		t.Fatal(err)
+	}
+	set := now.Add(24 * time.Hour)
+	(*[2]int64)(unsafe.Pointer(&set))[1] -= int64(24 * time.Hour) // package time has no other way to move only the wall clock
+	if set.Sub(now) != 0 || set.Unix() == now.Unix() {
+		t.Fatal("time.Time has another layout in this version of Go")
+	}
+	if got, err := c.Read(t.Context(), set, "orders"); err != nil || !got.Equal(right) || !c.Estimate(set).Equal(right) {
+		t.Errorf("got %s, %v, and estimated %s, want %s", got, err, c.Estimate(set), right)
 	}
 }
