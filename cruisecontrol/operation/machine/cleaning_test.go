@@ -7,19 +7,37 @@ import (
 	"koperator.dev/koperator/internal/kafka"
 )
 
-// Under the throttle, a broker that is restarted meanwhile might never catch up.
-func TestThrottleGoesBeforeTheGrant(t *testing.T) {
+// withoutSource is an operation that Cruise Control has completed. Kafka still copies a partition, whose only replica is down.
+func withoutSource() *machine {
 	op := &v1beta1.CruiseControlOperation{}
-	m := &machine{status: &op.Status, Facts: Facts{
-		Operation: op, Throttles: &Throttles{Cluster: map[string]string{LeaderRate: "5"}},
-		Record: &Record{Moves: []Move{{Old: []int32{0}, New: []int32{1}}}, Throttle: &Throttle{Rate: 5}},
+	op.Status.Task = &v1beta1.OperationTask{Outcome: outcomeCompleted}
+	return &machine{status: &op.Status, Facts: Facts{
+		Operation: op, Record: &Record{Moves: []Move{{Old: []int32{0}, New: []int32{1}}}},
 		Kafka: &kafka.Cluster{
 			Partitions:    []kafka.Partition{{Leader: -1}},
 			Reassignments: []kafka.Reassignment{{Replicas: []int32{1, 0}, Adding: []int32{1}, Removing: []int32{0}}},
 		},
 	}}
+}
+
+// Under the throttle, a broker that is restarted meanwhile might never catch up.
+func TestThrottleGoesBeforeTheGrant(t *testing.T) {
+	m := withoutSource()
+	m.Throttles, m.Record.Throttle = &Throttles{Cluster: map[string]string{LeaderRate: "5"}}, &Throttle{Rate: 5}
 	m.movesBetweenBrokers()
 	if _, ok := m.step.Action.(RemoveThrottle); !ok {
+		t.Errorf("got %T", m.step.Action)
+	}
+}
+
+// When the source is back, the copy would go on at full speed, and a rollout could begin beside it.
+func TestNothingMovesOnWithoutTheGrant(t *testing.T) {
+	m := withoutSource()
+	m.Released = true
+	m.movesBetweenBrokers()
+	m.Kafka.Partitions[0] = kafka.Partition{ISR: []int32{0}}
+	m.movesBetweenBrokers()
+	if _, ok := m.step.Action.(CancelReassignments); !ok {
 		t.Errorf("got %T", m.step.Action)
 	}
 }
