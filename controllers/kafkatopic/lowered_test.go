@@ -171,18 +171,22 @@ func TestClusterIsDeletedDuringTheCopy(t *testing.T) {
 
 // A restore from a backup gives a KafkaTopic another UID, and no status.
 func TestRestoredWhileReplicasAreCopied(t *testing.T) {
-	w := newWorld(t)
-	w.beginCopy(nil)
-	old := testenv.Get(w.World, "a", &v1beta1.KafkaTopic{})
-	w.edit("a", func(k *v1beta1.KafkaTopic) { k.Finalizers = nil })
-	w.delete("a")
-	topic := w.create("a", func(k *v1beta1.KafkaTopic) {
-		k.Annotations, k.Finalizers, k.Spec = old.Annotations, old.Finalizers, old.Spec
-	})
-	w.expectMinInSync("1")
-	w.kafka.Edit(func(s *kafkafake.State) { s.Reassignments = nil })
-	w.real = &failsOnce{Admin: w.kafka}
-	_, _ = w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("orders")})
-	w.expectMinInSync("")
-	w.expect(topic, "", "")
+	for name, properties := range map[string]v1beta1.Config{"default": nil, "its own value": {minInSync: "2"}} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.beginCopy(properties)
+			old := testenv.Get(w.World, "a", &v1beta1.KafkaTopic{})
+			w.edit("a", func(k *v1beta1.KafkaTopic) { k.Finalizers = nil })
+			w.delete("a")
+			topic := w.create("a", func(k *v1beta1.KafkaTopic) {
+				k.Annotations, k.Finalizers, k.Spec = old.Annotations, old.Finalizers, old.Spec
+			})
+			w.expectMinInSync("1")
+			w.kafka.Edit(func(s *kafkafake.State) { s.Reassignments = nil })
+			w.real = &failsOnce{Admin: w.kafka}
+			_, _ = w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("orders")})
+			w.expectMinInSync(string(properties[minInSync]))
+			w.expect(topic, "", "")
+		})
+	}
 }

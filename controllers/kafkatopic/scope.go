@@ -257,11 +257,14 @@ func (s *scope) planChanges(ctx context.Context) error {
 func (s *scope) planOf(ctx context.Context, t *topic) plan {
 	switch known := t.known(); {
 	case !t.isDeleted() && !t.Spec.Paused:
-		p := planFor(t.name, &t.Spec, t.actual, known, s.brokers)
-		if p.isOurs && !known.isManaged && t.wasLoweredBeforeBackup() {
-			return planFor(t.name, &t.Spec, t.actual, ours{isManaged: true, isLowered: true, keys: []string{minInSync}}, s.brokers)
+		if !known.isManaged && t.wasLoweredBeforeBackup() {
+			rest := t.Spec.DeepCopy()
+			delete(rest.Config, minInSync) // that difference is ours
+			if planFor(t.name, rest, t.actual, known, s.brokers).isOurs {
+				known = ours{isManaged: true, isLowered: true, keys: []string{minInSync}}
+			}
 		}
-		return p
+		return planFor(t.name, &t.Spec, t.actual, known, s.brokers)
 	case known.isLowered && (!t.isDeleted() || t.isLeaving()):
 		return planToLeave(&t.Spec, t.actual, known, !t.isDeleted() || s.canWait(ctx, t))
 	}
