@@ -93,12 +93,13 @@ func (s *scope) isLeft(obj client.Object) bool {
 // nodeOf is the id of the node that an object belongs to. People copy objects with their labels: a Pod or ConfigMap with another name
 // and a claim without the name of a volume are none of a node's.
 func nodeOf(obj client.Object) (id int32, isNodes bool) {
+	if _, isPod := obj.(*corev1.Pod); isPod {
+		return cluster.NodeOfPod(obj)
+	}
 	labels := obj.GetLabels()
 	number, err := strconv.ParseInt(labels[v1beta1.LabelNodeID], 10, 32)
 	id, isNodes = int32(number), err == nil
 	switch obj.(type) {
-	case *corev1.Pod:
-		isNodes = isNodes && obj.GetName() == cluster.PodName(labels[v1beta1.LabelCluster], id)
 	case *corev1.ConfigMap:
 		isNodes = isNodes && obj.GetName() == desired.ConfigMapName(labels[v1beta1.LabelCluster], id)
 	case *corev1.PersistentVolumeClaim:
@@ -148,13 +149,20 @@ func (m *member) prefers(a, b *corev1.PersistentVolumeClaim) bool {
 		func(c *corev1.PersistentVolumeClaim) bool { return c.Name == had },
 		func(c *corev1.PersistentVolumeClaim) bool { return c.Annotations[v1beta1.AnnotationClusterID] != "" },
 		func(c *corev1.PersistentVolumeClaim) bool { return c.Name == first },
-		func(c *corev1.PersistentVolumeClaim) bool { return strings.HasPrefix(c.Name, first+"-") }, // of a rebuild, which the ConfigMap may not name
+		func(c *corev1.PersistentVolumeClaim) bool { return isRebuilt(c.Name, first) }, // which the ConfigMap may not name
 	} {
 		if has(a) != has(b) {
 			return has(a)
 		}
 	}
 	return a.Name < b.Name
+}
+
+// isRebuilt tells whether a claim has a name that claimName gives after a rebuild. A longer number is the date of a copy.
+func isRebuilt(name, first string) bool {
+	rest, has := strings.CutPrefix(name, first+"-")
+	number, err := strconv.Atoi(rest)
+	return has && err == nil && number < 100
 }
 
 // readClaims finds out what the claims say of the first start of the cluster. Without any claim of a controller, the id of the

@@ -811,10 +811,12 @@ func TestRebuiltBrokerDoesNotGetACopy(t *testing.T) {
 	w.play()
 	w.pass("orders")
 	claim := testenv.Get(w.World, claim102+"-2", &corev1.PersistentVolumeClaim{})
-	w.Must(w.Client.Create(w, &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "backup-" + claim.Name, Labels: claim.Labels, Annotations: claim.Annotations},
-		Spec:       corev1.PersistentVolumeClaimSpec{AccessModes: claim.Spec.AccessModes, Resources: claim.Spec.Resources},
-	}))
+	for _, name := range []string{"backup-" + claim.Name, claim102 + "-1st-backup", claim102 + "-1231"} {
+		w.Must(w.Client.Create(w, &corev1.PersistentVolumeClaim{
+			ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: name, Labels: claim.Labels, Annotations: claim.Annotations},
+			Spec:       corev1.PersistentVolumeClaimSpec{AccessModes: claim.Spec.AccessModes, Resources: claim.Spec.Resources},
+		}))
+	}
 	w.remove(w.pod("orders-102"))
 	w.pass("orders")
 	if !isMounted(w.pod("orders-102"), claim.Name) {

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"hash/fnv"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -273,14 +272,14 @@ func (s *scope) readCluster(ctx context.Context) error {
 	}
 	s.started = map[int32]string{}
 	for i := range pods.Items {
-		id, idErr := strconv.ParseInt(pods.Items[i].Labels[v1beta1.LabelNodeID], 10, 32)
+		id, isNodes := cluster.NodeOfPod(&pods.Items[i])
 		process := processOf(&pods.Items[i])
-		if idErr != nil || process == "" {
+		if !isNodes || process == "" {
 			continue
 		}
-		s.serving = append(s.serving, int32(id))
-		if s.memory.compared[int32(id)] != process {
-			s.started[int32(id)] = process
+		s.serving = append(s.serving, id)
+		if s.memory.compared[id] != process {
+			s.started[id] = process
 		}
 	}
 	return nil

@@ -2,7 +2,6 @@ package fleet
 
 import (
 	"cmp"
-	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -45,12 +44,12 @@ func (b *brokerPods) read(pods []*corev1.Pod) []*brokerPod {
 
 // readBrokerPod is nil for a Pod that runs no broker, such as the copy that somebody has made of one.
 func readBrokerPod(pod *corev1.Pod) *brokerPod {
-	id, err := strconv.ParseInt(pod.Labels[v1beta1.LabelNodeID], 10, 32)
-	if err != nil || !isBroker(pod) || pod.Name != cluster.PodName(pod.Labels[v1beta1.LabelCluster], int32(id)) {
+	id, isNodes := cluster.NodeOfPod(pod)
+	if !isNodes || !isBroker(pod) {
 		return nil
 	}
 	broker := &brokerPod{
-		id: int32(id), version: pod.ResourceVersion, hasEnded: pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed,
+		id: id, version: pod.ResourceVersion, hasEnded: pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed,
 		address: pod.Status.PodIP, zone: pod.Annotations[v1beta1.AnnotationRack], isReady: isReady(pod),
 	}
 	if listeners, known := pod.Annotations[v1beta1.AnnotationListeners]; known {

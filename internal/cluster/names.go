@@ -5,7 +5,10 @@ import (
 	"strconv"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
 // Names that more than one program has to know. They follow from the name of the KafkaCluster.
@@ -17,6 +20,13 @@ const ReplicationPort = 9091
 // PodName is the name of a node's Pod, also its host name. It is the same for every Pod of the node: the API server then
 // guarantees that there is never a second one beside it, whatever a cache says.
 func PodName(cluster string, id int32) string { return cluster + "-" + strconv.Itoa(int(id)) }
+
+// NodeOfPod is the id of the node that runs in a Pod. People copy Pods with their labels, so one with another name runs none.
+func NodeOfPod(pod metav1.Object) (id int32, isNodes bool) {
+	labels := pod.GetLabels()
+	number, err := strconv.ParseInt(labels[v1beta1.LabelNodeID], 10, 32)
+	return int32(number), err == nil && pod.GetName() == PodName(labels[v1beta1.LabelCluster], int32(number))
+}
 
 // HeadlessServiceName is the name of the Service that gives each node its host name.
 func HeadlessServiceName(cluster string) string { return cluster + "-brokers" }
