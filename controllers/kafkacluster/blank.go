@@ -11,6 +11,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // A volume can lose its data and keep its claim. Its broker may then start in the same Pod, while no broker-manager runs. So the claims
@@ -21,18 +22,17 @@ func (s *scope) noteFormatted(ctx context.Context) error {
 	if s.kafkaCluster == nil {
 		return nil
 	}
-	return s.each(func(m *member) error {
-		if !m.broker || !m.state.Serves() {
-			return nil
-		}
-		var failures []error
+	var unmarked []*corev1.PersistentVolumeClaim
+	for _, m := range s.members {
 		for _, name := range m.claimed() {
-			if claim := m.claims[name]; !isFormatted(claim) && isMounted(m.pod, claim.Name) {
-				failures = append(failures, s.annotate(ctx, claim, v1beta1.AnnotationFormatted, "true"))
+			if claim := m.claims[name]; m.broker && m.state.Serves() && !isFormatted(claim) && isMounted(m.pod, claim.Name) {
+				unmarked = append(unmarked, claim)
 			}
 		}
-		return errors.Join(failures...)
-	})
+	}
+	return errors.Join(reconcile.Each(unmarked, s.Parallel, func(claim *corev1.PersistentVolumeClaim) error {
+		return s.annotate(ctx, claim, v1beta1.AnnotationFormatted, "true")
+	})...)
 }
 
 // tellFormatted repeats on the Pod what its claims say.

@@ -92,7 +92,12 @@ func (s *scope) replacePod(ctx context.Context, m *member, why string) error {
 // may be the one that breaks nodes, or wait for a window. Whoever decides on it leaves a note.
 func (m *member) staysAsItWas() bool {
 	return m.config != nil && m.config.Annotations[v1beta1.AnnotationAttempt] == "" && !m.hasRestoredVolume() &&
-		(m.config.Annotations[v1beta1.AnnotationIntent] != m.wanted.intent.Hash() || m.isUnfit())
+		!m.isAsWanted(m.config.Annotations[v1beta1.AnnotationIntent])
+}
+
+// isAsWanted tells whether a node with an intent gets the Pod of the spec in any case.
+func (m *member) isAsWanted(intent string) bool {
+	return intent == m.wanted.intent.Hash() && !m.isUnfit()
 }
 
 // whyReplace says why another Pod may run where this one does not; empty if it runs, or if only time helps. The kubelet may not try
@@ -236,16 +241,9 @@ func (s *scope) makePodAgain(ctx context.Context, m *member) error {
 	if m.config == nil {
 		return nil
 	}
-	intent, err := desired.ReadIntent(m.config.Data)
+	pod, err := m.podAsItWas()
 	if err != nil {
 		return fmt.Errorf("reading ConfigMap %s: %w", m.config.Name, err)
-	}
-	pod, err := intent.Pod()
-	if err != nil {
-		return fmt.Errorf("reading ConfigMap %s: %w", m.config.Name, err)
-	}
-	for _, name := range m.claimed() {
-		desired.SetClaim(pod, name, m.claims[name].Name)
 	}
 	data := maps.Clone(m.config.Data)
 	file := data[desired.PropertiesKey]
@@ -262,15 +260,31 @@ func (s *scope) makePodAgain(ctx context.Context, m *member) error {
 	return err
 }
 
+// podAsItWas is the Pod that the ConfigMap of a node describes, with the claims of today.
+func (m *member) podAsItWas() (*corev1ac.PodApplyConfiguration, error) {
+	intent, err := desired.ReadIntent(m.config.Data)
+	if err != nil {
+		return nil, err
+	}
+	pod, err := intent.Pod()
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range m.claimed() {
+		desired.SetClaim(pod, name, m.claims[name].Name)
+	}
+	return pod, nil
+}
+
 // isCorrected tells whether the API server, which does not want the Pod of a node as it was, takes the one that the spec describes. Where
 // it takes neither, because a quota is exhausted, say, the node comes back as it was.
 func (s *scope) isCorrected(ctx context.Context, m *member) bool {
-	return m.wanted != nil && s.mayChange(m) && s.tryPod(ctx, m) == nil
+	return m.wanted != nil && s.mayChange(m) && s.tryPod(ctx, m, m.wanted.pod) == nil
 }
 
-// tryPod asks the API server whether it would create the Pod that the spec describes.
-func (s *scope) tryPod(ctx context.Context, m *member) error {
-	pod, err := m.newPod(m.wanted.pod)
+// tryPod asks the API server whether it would create a Pod for a node.
+func (s *scope) tryPod(ctx context.Context, m *member, wanted *corev1ac.PodApplyConfiguration) error {
+	pod, err := m.newPod(wanted)
 	if err != nil {
 		return err
 	}

@@ -196,7 +196,7 @@ func (s *scope) resizeByRestart(ctx context.Context, m *member, why error) error
 		return errors.Join(why, err)
 	}
 	fitsQuota := errors.Is(why, errResizePolicy) || hasResources(desired.KafkaOf(m.pod).Resources, m.wanted.resources) // the resize was admitted
-	switch err := s.tryPod(ctx, m); {
+	switch err := s.tryPod(ctx, m, m.wanted.pod); {
 	case fitsQuota && exceedsQuota(err):
 	case refusal(err) != "":
 		return fmt.Errorf("%w: %w", errUnfit, err)
