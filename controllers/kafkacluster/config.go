@@ -61,7 +61,7 @@ func (s *scope) changeConfig(ctx context.Context) error {
 	}
 	record := s.recordedKeys()
 	for _, m := range s.members {
-		m.addDeparted(record)
+		m.departed = m.allDeparted(record)
 	}
 	wanted := s.wantedConfig(record.owned[kafka.ClusterWide])
 	for level, config := range wanted {
@@ -103,17 +103,22 @@ func (s *scope) changeConfig(ctx context.Context) error {
 	return errors.Join(append(failures, s.updateFiles(ctx, told), s.recordKeys(ctx, record))...)
 }
 
-// addDeparted finds the departed properties that are not in the node's file: one that waits for a restart lacks what was set since.
-func (m *member) addDeparted(record keyRecord) {
-	if m.wanted == nil || m.config == nil || m.leaving() || m.difference == "" {
-		return
+// allDeparted finds the live properties that have left the spec while a node runs with them. Its file lists them, but the file of a
+// node that waits for a restart lacks what was set since.
+func (m *member) allDeparted(record keyRecord) []string {
+	switch {
+	case m.config == nil:
+		return nil
+	case m.wanted == nil || m.leaving():
+		return desired.DepartedProperties(m.config.Data, m.node)
+	case m.difference == "":
+		return m.departed
 	}
 	next := properties.Values(m.wanted.properties)
-	for _, key := range union(record.owned[kafka.ClusterWide], record.owned[m.id]) {
-		if _, stays := next[key]; !stays && serverproperties.CanDepart(key) && m.valueInFile(key) != m.valueAtStart(key) {
-			m.departed = union(m.departed, []string{key})
-		}
-	}
+	return union(m.departed, slices.DeleteFunc(union(record.owned[kafka.ClusterWide], record.owned[m.id]), func(key string) bool {
+		_, stays := next[key]
+		return stays || !serverproperties.CanDepart(key) || m.valueInFile(key) == serverproperties.AtStart(key, next)
+	}))
 }
 
 // toldByFile are the nodes that have only their file to learn their values from.
@@ -131,21 +136,13 @@ func (s *scope) toldByFile() map[int32]bool {
 func (s *scope) findUntold(record keyRecord) map[string]*member {
 	untold := map[string]*member{}
 	for _, m := range slices.Backward(s.members) {
-		for _, key := range union(sortedKeys(m.overrides()), m.allDeparted()) {
+		for _, key := range union(sortedKeys(m.overrides()), m.departed) {
 			if !record.isSet(m.id, key) && m.takesOwnValues() {
 				untold[key] = m
 			}
 		}
 	}
 	return untold
-}
-
-// allDeparted is departed also for a node that gets no changes, because it leaves or its spec is refused.
-func (m *member) allDeparted() []string {
-	if m.config != nil && (m.wanted == nil || m.leaving()) {
-		return desired.DepartedProperties(m.config.Data, m.node)
-	}
-	return m.departed
 }
 
 // wantedConfig is what should be set in Kafka for the cluster and for every node that can be configured now. A node that
@@ -196,7 +193,7 @@ func (s *scope) clusterConfig(owned []string) (map[string]string, error) {
 		}
 	}
 	// Controllers elect. Before Kafka 4.3, only a value for the whole cluster beats what they were started with.
-	keepsUnclean := func(m *member) bool { return !m.takesOwnValues() && slices.Contains(m.allDeparted(), uncleanElection) }
+	keepsUnclean := func(m *member) bool { return !m.takesOwnValues() && slices.Contains(m.departed, uncleanElection) }
 	if _, set := config[uncleanElection]; !set && slices.ContainsFunc(s.members, keepsUnclean) {
 		config[uncleanElection] = "false"
 	}
@@ -228,8 +225,10 @@ func (m *member) overrides() map[string]string {
 // next start, the node gets the values that it would start with now.
 func (m *member) departedConfig() map[string]string {
 	departed := map[string]string{}
-	for _, key := range m.departed {
-		departed[key] = m.valueAtStart(key)
+	if m.wanted != nil && !m.leaving() {
+		for _, key := range m.departed {
+			departed[key] = m.valueAtStart(key)
+		}
 	}
 	return departed
 }
