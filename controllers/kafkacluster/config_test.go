@@ -599,25 +599,35 @@ func TestClusterValuePassesABrokerThatWasTold(t *testing.T) {
 	}
 }
 
-// Without the value of the cluster, a paused broker would fall back to the one that it was started with.
-func TestRemovalWaitsForAPausedBroker(t *testing.T) {
+// Without the value of the cluster, a broker that gets no new values would fall back to the one that it was started with.
+func TestRemovalWaitsForABrokerWithoutNewValues(t *testing.T) {
 	t.Parallel()
 	const key = "log.retention.ms"
-	w := newWorld(t)
-	kc := w.orders()
-	setConfig(key, "1000")(&kc.Spec)
-	w.start(kc)
-	w.edit("orders", setConfig(key, "9000000000"))
-	w.passUntilIdle("orders")
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config, ownEntry(spec, 101).Paused = nil, true })
-	w.passUntilIdle("orders")
-	if got := w.runsWith(101, key); got != "9000000000" {
-		t.Errorf("the paused broker runs with %s", got)
-	}
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes = nil })
-	w.passUntilIdle("orders")
-	if all, own := w.dynamic(kafka.ClusterWide)[key], w.runsWith(101, key); all != "" || own != "604800000" {
-		t.Errorf("in the end, the cluster has %s and broker 101 has %s", all, own)
+	for name, change := range map[string]func(*v1beta1.KafkaClusterSpec){
+		"paused":  func(spec *v1beta1.KafkaClusterSpec) { ownEntry(spec, 101).Paused = true },
+		"refused": configOf(101, "num.io.threads", "abc"),
+		"leaving": dropNode(101),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			kc := w.orders()
+			setConfig(key, "1000")(&kc.Spec)
+			w.start(kc)
+			w.kafka.AddTopic("payments", 1, []int32{101, 100})
+			w.edit("orders", setConfig(key, "9000000000"))
+			w.passUntilIdle("orders")
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config = nil; change(spec) })
+			w.passUntilIdle("orders")
+			if got := w.runsWith(101, key); got != "9000000000" {
+				t.Errorf("the broker runs with %s", got)
+			}
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes, spec.NodeGroups[1].IDs = nil, []int32{100, 101, 102} })
+			w.passUntilIdle("orders")
+			if all, own := w.dynamic(kafka.ClusterWide)[key], w.runsWith(101, key); all != "" || own != "604800000" {
+				t.Errorf("in the end, the cluster has %s and broker 101 has %s", all, own)
+			}
+		})
 	}
 }
 
@@ -779,29 +789,6 @@ func TestThreadsAreRepeatedWithoutMemory(t *testing.T) {
 	w.replace("orders-101")
 	if got := w.runsWith(101, ioThreads); got != "32" {
 		t.Errorf("%s is set, so broker 101 ignores all dynamic properties", got)
-	}
-}
-
-// The same holds for a broker whose spec is refused, and for one that leaves.
-func TestRemovalWaitsForABrokerWithoutNewValues(t *testing.T) {
-	t.Parallel()
-	const key = "log.retention.ms"
-	for name, change := range map[string]func(*v1beta1.KafkaClusterSpec){"refused": configOf(101, "num.io.threads", "abc"), "leaving": dropNode(101)} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			w := newWorld(t)
-			kc := w.orders()
-			setConfig(key, "1000")(&kc.Spec)
-			w.start(kc)
-			w.kafka.AddTopic("payments", 1, []int32{101, 100})
-			w.edit("orders", setConfig(key, "9000000000"))
-			w.passUntilIdle("orders")
-			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config = nil; change(spec) })
-			w.passUntilIdle("orders")
-			if got := w.runsWith(101, key); got != "9000000000" {
-				t.Errorf("the broker runs with %s", got)
-			}
-		})
 	}
 }
 
