@@ -200,7 +200,26 @@ func (s *scope) clusterConfig(owned []string) (map[string]string, error) {
 	return config, nil
 }
 
-const uncleanElection = "unclean.leader.election.enable"
+const (
+	uncleanElection = "unclean.leader.election.enable"
+	cleanupPolicy   = "log.cleanup.policy"
+)
+
+func decidesDeletion(key string) bool {
+	return key == cleanupPolicy || strings.Contains(key, ".retention.")
+}
+
+// inseparable groups the keys of a change by what must take effect together. A new cleanup policy with the former retention, or the other
+// way round, can delete records that both specs keep.
+func inseparable(set map[string]string, remove []string) [][]string {
+	keys := union(sortedKeys(set), remove)
+	var groups [][]string
+	if slices.Contains(keys, cleanupPolicy) {
+		groups = append(groups, slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !decidesDeletion(key) }))
+		keys = slices.DeleteFunc(keys, decidesDeletion)
+	}
+	return slices.AppendSeq(groups, slices.Chunk(keys, 1))
+}
 
 // ownLiveConfig are the live properties that are set for one node. One that is leaving gets no more changes.
 func (m *member) ownLiveConfig() map[string]string {
@@ -326,15 +345,18 @@ func (s *scope) holdMinInSync(set map[string]string) (isHeld bool) {
 // holdUntold takes out of the changes of the whole cluster what a node would get in place of its own value. A value for the
 // whole cluster beats the node's file, without one it falls back to what it was started with, and a shorter retention deletes data.
 func (s *scope) holdUntold(set map[string]string, remove []string) (removed []string, isHeld bool) {
-	for _, key := range union(sortedKeys(set), remove) {
-		m := s.untold[key]
-		if m == nil || key == uncleanElection && set[key] == "false" { // it loses no data, and waiting could
+	waits := func(key string) bool {
+		return s.untold[key] != nil && (key != uncleanElection || set[key] != "false") // that loses no data, and waiting could
+	}
+	for _, keys := range inseparable(set, remove) {
+		at := slices.IndexFunc(keys, waits)
+		if at < 0 {
 			continue
 		}
-		delete(set, key)
-		remove, isHeld = slices.DeleteFunc(remove, func(other string) bool { return other == key }), true
+		maps.DeleteFunc(set, func(key, _ string) bool { return slices.Contains(keys, key) })
+		remove, isHeld = slices.DeleteFunc(remove, func(key string) bool { return slices.Contains(keys, key) }), true
 		s.wait(nil, actionConfigure, "NodeNotConfigured", "%s stays as it is for the whole cluster until %s has its own value or is gone: it would run with a wrong one. A node gets its values when it serves, is not paused, and its spec is accepted",
-			key, m.title())
+			strings.Join(keys, " with "), s.untold[keys[at]].title())
 	}
 	return remove, isHeld
 }
@@ -406,22 +428,19 @@ func repeatThreads(set, wanted map[string]string) {
 // alterConfig makes changes together if Kafka accepts that, else one by one: a value that it refuses must not hold up the
 // others.
 func (s *scope) alterConfig(ctx context.Context, level int32, set map[string]string, remove []string) error {
-	keys, err := union(sortedKeys(set), remove), s.admin.AlterDynamicConfig(ctx, level, set, remove)
+	groups, err := inseparable(set, remove), s.admin.AlterDynamicConfig(ctx, level, set, remove)
 	if err == nil || errors.Is(err, kafka.ErrUnreachable) {
 		return err
 	}
-	if len(keys) == 1 {
-		return fmt.Errorf("%s: %w", keys[0], err)
-	}
 	var refused []error
-	for _, key := range keys {
-		if value, isSet := set[key]; isSet {
-			err = s.admin.AlterDynamicConfig(ctx, level, map[string]string{key: value}, nil)
-		} else {
-			err = s.admin.AlterDynamicConfig(ctx, level, nil, []string{key})
+	for _, keys := range groups {
+		if len(groups) > 1 {
+			part := maps.Clone(set)
+			maps.DeleteFunc(part, func(key, _ string) bool { return !slices.Contains(keys, key) })
+			err = s.admin.AlterDynamicConfig(ctx, level, part, slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !slices.Contains(remove, key) }))
 		}
 		if err != nil {
-			refused = append(refused, fmt.Errorf("%s: %w", key, err))
+			refused = append(refused, fmt.Errorf("%s: %w", strings.Join(keys, " with "), err))
 		}
 	}
 	return errors.Join(refused...)

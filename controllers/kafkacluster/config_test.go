@@ -868,3 +868,54 @@ func (w *world) ordersOn42() *v1beta1.KafkaCluster {
 	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.2") })
 	return kc
 }
+
+// A broker runs with the policy and the retention of one spec. The policy of one with the retention of another deletes what both keep.
+func TestPolicyAndRetentionChangeTogether(t *testing.T) {
+	t.Parallel()
+	const policy, ms, short, long = "log.cleanup.policy", "log.retention.ms", "3600000", "-1"
+	type config = v1beta1.Config
+	compacts, deletes := config{policy: "compact", ms: short}, config{policy: "delete", ms: long}
+	pause := func(w *world) {
+		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { ownEntry(spec, 101).Paused = true })
+	}
+	refuse := func(w *world) {
+		w.ask = func(admin kafka.Admin) kafka.Admin { return refusing{admin, ms, func(int32) bool { return true }} }
+	}
+	for name, test := range map[string]struct {
+		before, cluster, of101 config
+		trouble                func(*world)
+		want                   string
+	}{
+		"the retention is held":    {before: compacts, cluster: deletes, of101: config{ms: long}, trouble: pause, want: "delete -1"},
+		"the policy is held":       {before: deletes, cluster: compacts, of101: config{policy: "compact"}, trouble: pause, want: "compact " + short},
+		"the retention is refused": {before: compacts, cluster: deletes, trouble: refuse, want: "delete -1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			kc := w.orders()
+			kc.Spec.Config = test.before
+			w.start(kc)
+			test.trouble(w)
+			has := func(id int32) string { return w.runsWith(id, policy) + " " + w.runsWith(id, ms) }
+			before := has(100)
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+				spec.Config, ownEntry(spec, 101).Config = test.cluster, test.of101
+			})
+			for range 3 {
+				_, _ = w.tryPass("orders")
+				for _, id := range []int32{100, 101} {
+					if got := has(id); got != before && got != test.want {
+						t.Fatalf("broker %d runs with %s, between %s and %s", id, got, before, test.want)
+					}
+				}
+			}
+			w.ask = nil
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { ownEntry(spec, 101).Paused = false })
+			w.passUntilIdle("orders")
+			if has(100) != test.want || has(101) != test.want {
+				t.Errorf("in the end, brokers 100 and 101 run with %s and %s", has(100), has(101))
+			}
+		})
+	}
+}

@@ -41,7 +41,7 @@ func (s *scope) needsOwnRetention(own map[string]string, ownedOfCluster []string
 	return slices.ContainsFunc(union(sortedKeys(own), ownedOfCluster), func(key string) bool {
 		_, inSpec := s.cluster.Spec.Config[key]
 		isOther := inSpec && own[key] != "" || !inSpec && slices.Contains(ownedOfCluster, key)
-		return isOther && (strings.Contains(key, ".retention.") || key == "log.cleanup.policy")
+		return isOther && decidesDeletion(key)
 	})
 }
 
