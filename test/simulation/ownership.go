@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -81,6 +82,8 @@ type wish struct {
 	wasReplaced bool
 	// tookDefault: it has named no min.insync.replicas at some time.
 	tookDefault bool
+	// wasOvertaken: somebody has created its topic just before broker-manager, and its status may still be about the former one.
+	wasOvertaken bool
 }
 
 const (
@@ -169,6 +172,12 @@ func (r *run) noteWishesOf(topics []*v1beta1.KafkaTopic) {
 		maps.Copy(w.named, t.Spec.Config)
 		if exists && isManaging(t) && r.owns(t) {
 			r.managedBy[w.topic] = t.UID
+		}
+		if w.wasOvertaken && !ptr.Deref(t.Status.Managed, true) {
+			w.wasOvertaken = false
+			if r.managedBy[w.topic] == t.UID {
+				delete(r.managedBy, w.topic)
+			}
 		}
 		if r.isEntitled(t) {
 			if w.refusedAt.After(w.entitledAt) && w.hasOwned {

@@ -2,12 +2,14 @@ package simulation
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -316,6 +318,9 @@ func (r *run) refuses(program, topic string, why error) {
 	}
 	for _, t := range r.rivalsFor(topic) {
 		w := r.wishes[t.UID]
+		if _, isCreated := r.createdFor[topic]; !isCreated && errors.Is(why, kerr.TopicAlreadyExists) {
+			w.wasOvertaken = true
+		}
 		first := w.refusals.first
 		if !first.After(w.changedAt.Add(3*time.Second)) || !first.After(r.wantedAt.Add(3*time.Second)) || r.Now().Sub(first) > r.Programs[0].CalmFor() || t.DeletionTimestamp != nil || !r.owns(t) {
 			w.refusals = refusals{first: r.Now()}
