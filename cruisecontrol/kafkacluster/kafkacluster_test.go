@@ -528,6 +528,34 @@ func TestCruiseControlIsRemoved(t *testing.T) {
 	w.settle()
 }
 
+// A restore from a backup drops owners. What a person has copied has none either, and stays.
+func TestRestoredCruiseControlIsRemoved(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	for _, kind := range managed {
+		obj := testenv.Get(w.World, name, kind.DeepCopyObject().(client.Object))
+		obj.SetOwnerReferences(nil)
+		w.Must(w.Client.Update(w, obj))
+	}
+	copied := testenv.Get(w.World, name, &corev1.ConfigMap{})
+	copied.ObjectMeta = metav1.ObjectMeta{Namespace: w.Namespace, Name: name + "-copy", Labels: copied.Labels}
+	w.Must(w.Client.Create(w, copied))
+
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.CruiseControl = nil })
+	w.pass()
+	for _, kind := range managed {
+		if w.Exists(name, kind.DeepCopyObject().(client.Object)) {
+			t.Errorf("%T is left", kind)
+		}
+	}
+	if w.Exists(cluster.CruiseControlAPISecretName(orders), &corev1.Secret{}) {
+		t.Error("the Secret of the REST API is left")
+	}
+	if !w.Exists(copied.Name, copied) {
+		t.Error("the copy is deleted")
+	}
+}
+
 // Of a Cruise Control that is somebody else's there are operations and a status, and no objects.
 func TestExternalCruiseControl(t *testing.T) {
 	w := newWorld(t)

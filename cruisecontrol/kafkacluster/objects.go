@@ -186,7 +186,7 @@ func (s *scope) deleteObjects(ctx context.Context) error {
 	}
 	var ours []client.Object
 	for _, key := range slices.Sorted(maps.Keys(s.objects)) {
-		if obj := s.objects[key]; metav1.IsControlledBy(obj, s.kc) && obj.GetDeletionTimestamp().IsZero() {
+		if obj := s.objects[key]; s.isOurs(obj) && obj.GetDeletionTimestamp().IsZero() {
 			ours = append(ours, obj)
 		}
 	}
@@ -207,6 +207,14 @@ func (s *scope) deleteObjects(ctx context.Context) error {
 		}
 	}
 	return errors.Join(failures...)
+}
+
+// isOurs tells whether an object belongs to this very KafkaCluster. A restore from a backup drops owners; a person's copy has another name.
+func (s *scope) isOurs(obj client.Object) bool {
+	if len(obj.GetOwnerReferences()) > 0 {
+		return metav1.IsControlledBy(obj, s.kc)
+	}
+	return obj.GetName() == cluster.CruiseControlName(s.kc.Name)
 }
 
 // deleteSecret deletes the Secret of the REST API. If that is forbidden by now, the Secret is deleted with the KafkaCluster.

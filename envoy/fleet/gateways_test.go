@@ -237,6 +237,32 @@ func TestGatewayRoutes(t *testing.T) {
 	}
 }
 
+// A restore from a backup drops owners. What a person has copied, to another name or another namespace, has none either, and stays.
+func TestRestoredRoutesAreRemoved(t *testing.T) {
+	w := newGatewayWorld(t)
+	w.Must(w.Client.Create(w, w.gateway("shared")))
+	w.playAll()
+	for _, list := range []client.ObjectList{&gatewayv1.TLSRouteList{}, &gatewayv1.TCPRouteList{}, &corev1.ServiceList{}} {
+		w.Must(w.Client.List(w, list, client.InNamespace(w.Namespace)))
+		w.Must(eachItem(list, func(obj client.Object) {
+			obj.SetOwnerReferences(nil)
+			w.Must(w.Client.Update(w, obj))
+		}))
+	}
+	const original, copied = "orders-gateway-public-100", "orders-gateway-public-100-copy"
+	route, service := testenv.Get(w.World, original, &gatewayv1.TLSRoute{}), testenv.Get(w.World, original, &corev1.Service{})
+	named := metav1.ObjectMeta{Namespace: w.Namespace, Name: copied, Labels: route.Labels}
+	elsewhere := &gatewayv1.TLSRoute{ObjectMeta: metav1.ObjectMeta{Namespace: w.infra, Name: original, Labels: route.Labels}, Spec: route.Spec}
+	w.Must(w.Client.Create(w, elsewhere))
+	w.Must(w.Client.Create(w, &gatewayv1.TLSRoute{ObjectMeta: named, Spec: route.Spec}))
+	w.Must(w.Client.Create(w, &corev1.Service{ObjectMeta: named, Spec: corev1.ServiceSpec{Selector: service.Spec.Selector, Ports: service.Spec.Ports}}))
+
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Listeners = spec.Listeners[:1] })
+	w.pass(orders)
+	w.requireRoutes(copied, "")
+	w.Must(w.Client.Get(w, client.ObjectKeyFromObject(elsewhere), elsewhere))
+}
+
 func (w *gatewayWorld) requireRoutes(tls, tcp string) {
 	w.Helper()
 	for want, list := range map[string]client.ObjectList{"TLS " + tls: &gatewayv1.TLSRouteList{}, "TCP " + tcp: &gatewayv1.TCPRouteList{}} {

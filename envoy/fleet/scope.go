@@ -152,11 +152,19 @@ func (s *scope) services() []*corev1.Service {
 // isOurs tells whether an object belongs to this very KafkaCluster. A restore from a backup drops owners; a person's copy has another name.
 func (s *scope) isOurs(obj client.Object) bool {
 	labels := obj.GetLabels()
-	if len(obj.GetOwnerReferences()) > 0 || labels[v1beta1.LabelComponent] != v1beta1.ComponentEnvoy {
+	switch {
+	case len(obj.GetOwnerReferences()) > 0:
 		return metav1.IsControlledBy(obj, s.kc)
+	case obj.GetNamespace() != s.kc.Namespace: // routes are read from everywhere
+		return false
+	case labels[v1beta1.LabelComponent] == v1beta1.ComponentGateway:
+		service := s.backends[obj.GetName()] // a route has the name of its Service, which goes last
+		return service != nil && gateway.IsOriginal(s.kc.Name, service)
+	case labels[v1beta1.LabelComponent] == v1beta1.ComponentEnvoy:
+		fleet := ir.Fleet{Cluster: s.kc.Name, Group: labels[objects.LabelGroup]}
+		return obj.GetName() == fleet.Name() || obj.GetName() == fleet.ServiceName(labels[objects.LabelListener])
 	}
-	fleet := ir.Fleet{Cluster: s.kc.Name, Group: labels[objects.LabelGroup]}
-	return obj.GetName() == fleet.Name() || obj.GetName() == fleet.ServiceName(labels[objects.LabelListener])
+	return false
 }
 
 // currentRevision is the revision of the templates that the proxies use. An upgrade of Koperator does not change it.

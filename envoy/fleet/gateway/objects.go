@@ -120,6 +120,15 @@ func PortsOf(listener string, services []*corev1.Service) map[int32]int32 {
 	return ports
 }
 
+// IsOriginal tells whether a Service has the name that a Builder gives it. A name can end in a hash, so the selector has to tell the broker.
+func IsOriginal(clusterName string, service *corev1.Service) bool {
+	isFor := func(id int32) bool {
+		return service.Name == ir.RouteName(clusterName, service.Labels[objects.LabelListener], id)
+	}
+	id, err := strconv.ParseInt(service.Spec.Selector[v1beta1.LabelNodeID], 10, 32)
+	return isFor(ir.Own) || err == nil && isFor(int32(id))
+}
+
 // Route is a TLSRoute or, in mode PortPerBroker, a TCPRoute.
 func (b Builder) Route(r Route) runtime.ApplyConfiguration {
 	parents := gatewayac.CommonRouteSpec()
