@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -279,21 +280,7 @@ func TestRestoredOperationKnowsItsThrottle(t *testing.T) {
 	for _, clusterIsLate := range []bool{false, true} {
 		t.Run(fmt.Sprint("the cluster is late: ", clusterIsLate), func(t *testing.T) {
 			inBubble(t, func(w *world) {
-				w.slow()
-				w.remove("down", throttled)
-				w.moving("down")
-				w.killManager()
-				backup, record := w.op("down"), &corev1.ConfigMap{}
-				w.must(w.api.Get(w, client.ObjectKey{Namespace: namespace, Name: machine.RecordName(backup.UID)}, record))
-				record.OwnerReferences = nil
-				w.must(w.api.Update(w, record))
-				w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Finalizers = nil })
-				w.must(w.api.Delete(w, w.op("down")))
-				w.killCruiseControl(30 * time.Second)
-
-				backup.UID, backup.ResourceVersion, backup.ManagedFields = "restored", "", nil
-				backup.Status = v1beta1.CruiseControlOperationStatus{}
-				w.must(w.api.Create(w, backup))
+				w.restoreWhileMoving("down")
 				if clusterIsLate {
 					w.must(w.api.Delete(w, w.get()))
 				}
@@ -308,4 +295,57 @@ func TestRestoredOperationKnowsItsThrottle(t *testing.T) {
 			})
 		})
 	}
+}
+
+// restoreWhileMoving restores a throttled removal and its record, as they were while data moved. The program does not run afterwards.
+func (w *world) restoreWhileMoving(name string) {
+	w.Helper()
+	w.slow()
+	w.remove(name, throttled)
+	w.moving(name)
+	w.killManager()
+	backup, record := w.op(name), &corev1.ConfigMap{}
+	w.must(w.api.Get(w, client.ObjectKey{Namespace: namespace, Name: machine.RecordName(backup.UID)}, record))
+	record.OwnerReferences = nil
+	w.must(w.api.Update(w, record))
+	w.edit(name, func(op *v1beta1.CruiseControlOperation) { op.Finalizers = nil })
+	w.must(w.api.Delete(w, w.op(name)))
+	w.killCruiseControl(30 * time.Second)
+
+	backup.UID, backup.ResourceVersion, backup.ManagedFields = "restored", "", nil
+	backup.Status = v1beta1.CruiseControlOperationStatus{}
+	w.must(w.api.Create(w, backup))
+}
+
+// Without a record there is nothing to clean, so the cluster is not needed.
+func TestRestoredOperationIsCancelledWithoutItsCluster(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.killManager()
+		w.must(w.api.Delete(w, w.get()))
+		w.remove("down")
+		w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Finalizers = []string{v1beta1.FinalizerOperation} })
+		w.startManager()
+		time.Sleep(time.Minute)
+		w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
+		w.phase("down", v1beta1.OperationCancelled, time.Minute)
+		w.until("it has no finalizer", time.Minute, func() bool { return len(w.op("down").Finalizers) == 0 })
+	})
+}
+
+// If it ended at once, its throttle would come back with the cluster, and keep all later operations waiting.
+func TestRestoredOperationCleansBeforeItIsCancelled(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.restoreWhileMoving("down")
+		w.must(w.api.Delete(w, w.get()))
+		w.startManager()
+		w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
+		time.Sleep(time.Minute)
+		if summary := w.op("down").Status.Summary.Message; !strings.Contains(summary, "cancelling") || !strings.Contains(summary, "delete this operation") {
+			t.Errorf("it says %q", summary)
+		}
+		w.must(w.api.Create(w, w.cluster()))
+		w.phase("down", v1beta1.OperationCancelled, time.Hour)
+		time.Sleep(time.Minute)
+		w.clean()
+	})
 }

@@ -134,7 +134,7 @@ func (m *machine) handle() {
 	case m.Record != nil && m.Record.Finished != "":
 		m.restoreEnd()
 	case m.Cluster.Gone && m.protected() && m.status.Phase == v1beta1.OperationPending:
-		m.isUnusable() // it was restored before its cluster
+		m.awaitCluster()
 	case m.Cluster.Gone && m.protected():
 		m.end(v1beta1.OperationFailed, "ClusterGone", "the KafkaCluster was deleted")
 	case m.hasLostProtection():

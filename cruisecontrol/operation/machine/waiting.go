@@ -26,6 +26,20 @@ func (m *machine) pending() {
 	}
 }
 
+// awaitCluster is for an operation that was restored before its cluster. One with a record cannot end yet: its throttle and its
+// reassignments come back with Kafka, and nobody else would remove them.
+func (m *machine) awaitCluster() {
+	switch {
+	case !m.cancelled():
+		m.isUnusable()
+	case m.Record == nil:
+		m.endCancelled()
+	default:
+		m.isUnusable()
+		m.say("cancelling: waiting for KafkaCluster %s, to clean up in Kafka; if it does not come back, delete this operation", m.spec().ClusterRef.Name)
+	}
+}
+
 // isUnusable tells whether the KafkaCluster allows no operation at all.
 func (m *machine) isUnusable() bool {
 	if m.Cluster.Problem == "" {
