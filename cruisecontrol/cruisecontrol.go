@@ -59,7 +59,7 @@ func ServeAlerts(mgr ctrl.Manager, endpoints *serving.Endpoints, address, client
 }
 
 // CachedObjects selects what is cached of each kind: only what belongs to Cruise Control. The status of a KafkaCluster says
-// everything that matters about its nodes.
+// what matters about its nodes. Only alerts read their Pods, from the API server, before they scale.
 func CachedObjects() map[client.Object]cache.ByObject {
 	ours := labels.SelectorFromSet(labels.Set{v1beta1.LabelComponent: v1beta1.ComponentCruiseControl})
 	return map[client.Object]cache.ByObject{

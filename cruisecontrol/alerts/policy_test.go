@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
@@ -124,6 +125,44 @@ func TestNothingIsScaledBecauseABrokerIsDown(t *testing.T) {
 	w.settle()
 	w.require(lasting, "add broker 103: InEffect")
 	w.require(passing, "Withdrawn: the alert is resolved")
+}
+
+// The status says all the time that all nodes have been running for an hour.
+func TestScalingDoesNotTrustAStatusThatStandsStill(t *testing.T) {
+	for name, spec := range map[string]string{"with Cruise Control": "paused: false", "without": "cruiseControl: null"} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.edit(spec)
+			w.setReady(101, corev1.ConditionFalse)
+			a := w.send(w.overload())
+			w.require(a, "Proposed: waiting for Pod orders-101 to be ready")
+			if result, err := w.pass(); err != nil || result.RequeueAfter > time.Minute {
+				t.Errorf("the next pass comes in %s (%v), and no watch tells of the Pod", result.RequeueAfter, err)
+			}
+			w.setReady(101, corev1.ConditionTrue)
+			w.after(9 * time.Minute)
+			w.require(a, "Proposed: a node has started recently")
+			w.after(time.Minute)
+			w.require(a, "add broker 103: InEffect")
+		})
+	}
+}
+
+// withoutPods cannot list Pods.
+type withoutPods struct{ client.Reader }
+
+func (r withoutPods) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	if _, isPods := list.(*corev1.PodList); isPods {
+		return context.DeadlineExceeded
+	}
+	return r.Reader.List(ctx, list, options...)
+}
+
+func TestOnlyScalingWaitsForPodsThatCannotBeRead(t *testing.T) {
+	w := newWorld(t)
+	w.reconciler.Reader = withoutPods{w.Client}
+	w.require(w.send(w.overload()), "Proposed: Kubernetes does not say whether all nodes run")
+	w.require(w.send(w.fillsUp(100)), "InEffect")
 }
 
 func TestScalingWaitsForDataThatMoves(t *testing.T) {

@@ -17,10 +17,13 @@ import (
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/alerts/policy"
 	"koperator.dev/koperator/cruisecontrol/session"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/pods"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
 )
@@ -59,6 +62,7 @@ var steps = []reconcile.Step[*scope]{
 
 // +kubebuilder:rbac:groups=kafka.koperator.dev,resources=kafkaadjustments,verbs=list;watch;patch;delete
 // +kubebuilder:rbac:groups=kafka.koperator.dev,resources=kafkaadjustments/status,verbs=patch
+// +kubebuilder:rbac:groups="",resources=pods,verbs=list
 
 // Nothing binds this role by default.
 // +kubebuilder:rbac:groups=batch,roleName=koperator-cruisecontrol-manager-jobs,resources=jobs,verbs=create
@@ -71,7 +75,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err == nil && s.plan.NeedsKafka {
 		isRemoval := func(a *v1beta1.KafkaAdjustment) bool { return policy.IsOpen(a) && a.Spec.RemoveNode != nil }
 		askKafka(ctx, r.Sessions, &s.facts, slices.ContainsFunc(s.facts.Adjustments, isRemoval))
-		s.plan = policy.Decide(s.facts)
+		s.makePlan(ctx)
 	}
 	if err == nil && slices.ContainsFunc(s.plan.Decisions, isChange) {
 		err = s.decide(ctx, r.Reader, req.NamespacedName)
@@ -103,8 +107,29 @@ func (s *scope) decide(ctx context.Context, reader client.Reader, name types.Nam
 		return fmt.Errorf("reading KafkaCluster: %w", err)
 	}
 	s.facts.Now = s.Clock.Now()
-	s.plan = policy.Decide(s.facts)
+	s.makePlan(ctx)
 	return nil
+}
+
+// makePlan reads the Pods only if a decision rests on them. If that fails, the other decisions are still made: a volume must grow.
+func (s *scope) makePlan(ctx context.Context) {
+	s.facts.ReadySince = nil
+	if s.plan = policy.Decide(s.facts); !s.plan.NeedsPods {
+		return
+	}
+	name := client.ObjectKeyFromObject(s.facts.Cluster)
+	all, err := reconcile.ObjectsOf[*corev1.Pod](ctx, s.Reader, &corev1.PodList{}, name)
+	if err != nil {
+		log.FromContext(ctx).Error(err, "Pods cannot be read", "cluster", name)
+		return
+	}
+	s.facts.ReadySince = map[string]time.Time{}
+	for _, pod := range all {
+		if since, isReady := pods.ContainerReadySince(pod, cluster.KafkaContainer); isReady {
+			s.facts.ReadySince[pod.Name] = since
+		}
+	}
+	s.plan = policy.Decide(s.facts)
 }
 
 func (s *scope) carryOut(ctx context.Context) error {

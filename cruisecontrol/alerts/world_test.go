@@ -160,6 +160,7 @@ func (w *world) playBrokerManager() {
 				w.playClaim(orders, node.ID, volume.Name, volume.Size)
 			}
 			kc.Status.Nodes = append(kc.Status.Nodes, status)
+			w.playPod(node.ID)
 		}
 		meta.SetStatusCondition(&kc.Status.Conditions, ready)
 	})
@@ -169,6 +170,26 @@ func (w *world) playBrokerManager() {
 				s.Brokers[id], s.LogDirs[id] = kafka.Broker{ID: id}, []kafka.LogDir{{Path: cluster.LogDir("a")}}
 			}
 		}
+	})
+}
+
+// playPod starts the Pod of a node, if it has none.
+func (w *world) playPod(id int32) {
+	if pod, name := (&corev1.Pod{}), cluster.PodName(orders, id); !w.Exists(name, pod) {
+		pod.ObjectMeta, pod.Spec.Containers = w.named(name), []corev1.Container{{Name: "kafka", Image: "kafka", SecurityContext: &corev1.SecurityContext{
+			RunAsNonRoot: new(true), AllowPrivilegeEscalation: new(false), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+			SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
+		}}}
+		pod.Labels = map[string]string{v1beta1.LabelCluster: orders, v1beta1.LabelNodeID: fmt.Sprint(id)}
+		w.Must(w.Client.Create(w, pod))
+		w.setReady(id, corev1.ConditionTrue)
+	}
+}
+
+func (w *world) setReady(id int32, status corev1.ConditionStatus) {
+	pod := testenv.Get(w.World, cluster.PodName(orders, id), &corev1.Pod{})
+	w.ChangeStatus(pod, func() {
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: status, LastTransitionTime: metav1.NewTime(w.Clock.Now())}}
 	})
 }
 

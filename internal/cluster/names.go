@@ -17,6 +17,9 @@ import (
 // reporter use it, too.
 const ReplicationPort = 9091
 
+// KafkaContainer is the container of a node's Pod that runs Kafka.
+const KafkaContainer = "kafka"
+
 // PodName is the name of a node's Pod, also its host name. It is the same for every Pod of the node: the API server then
 // guarantees that there is never a second one beside it, whatever a cache says.
 func PodName(cluster string, id int32) string { return cluster + "-" + strconv.Itoa(int(id)) }

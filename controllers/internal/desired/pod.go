@@ -15,7 +15,7 @@ import (
 
 const (
 	// KafkaContainer is the name of the container that runs Kafka.
-	KafkaContainer = "kafka"
+	KafkaContainer = cluster.KafkaContainer
 	// userID is the user of the official image.
 	userID = 1000
 	// gracePeriod is longer than Kafka's controlled shutdown, which can take five minutes.

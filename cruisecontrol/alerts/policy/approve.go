@@ -22,7 +22,7 @@ const (
 	defaultChangesPerDay = 10
 )
 
-// askAgain is the time between two questions to Kafka, whose changes no object shows.
+// askAgain is the time between two looks at Kafka or at the Pods, whose changes no watch shows.
 const askAgain = 30 * time.Second
 
 // review is the question whether to approve one adjustment.
@@ -50,6 +50,7 @@ var checks = []func(*review) *Verdict{
 	(*review).isStable,
 	(*review).isAtRest,
 	(*review).suitsKafka,
+	(*review).hasStablePods,
 	(*review).isAutomatic,
 }
 
@@ -284,7 +285,11 @@ func (r *review) isStable() *Verdict {
 	case ready.Status != metav1.ConditionTrue:
 		return proposed("NodeDown", "waiting for all nodes to run: %s", ready.Message)
 	}
-	if until := ready.LastTransitionTime.Add(orDefault(r.limits.StabilizationWindow, defaultStabilization)); r.isBefore(until) {
+	return r.hasStabilized(ready.LastTransitionTime.Time)
+}
+
+func (r *review) hasStabilized(started time.Time) *Verdict {
+	if until := started.Add(orDefault(r.limits.StabilizationWindow, defaultStabilization)); r.isBefore(until) {
 		return proposed("Stabilizing", "a node has started recently: waiting until %s, in case the alert resolves", format(until))
 	}
 	return nil
@@ -333,6 +338,32 @@ func (r *review) suitsKafka() *Verdict {
 		return Refused(code, "%s", why)
 	}
 	return nil
+}
+
+// hasStablePods checks what isStable has taken from the status, which stands still while broker-manager is away. It comes late, because
+// the Pods are not in the cache.
+func (r *review) hasStablePods() *Verdict {
+	if !r.followsLoad() {
+		return nil
+	}
+	if r.ReadySince == nil {
+		r.plan.NeedsPods = true
+		r.isBefore(r.Now.Add(askAgain))
+		return proposed("PodsUnknown", "Kubernetes does not say whether all nodes run")
+	}
+	var latest time.Time
+	for _, node := range cluster.Nodes(r.adjusted) {
+		name := cluster.PodName(r.Cluster.Name, node.ID)
+		since, isReady := r.ReadySince[name]
+		if !isReady {
+			r.isBefore(r.Now.Add(askAgain))
+			return proposed("NodeDown", "waiting for Pod %s to be ready", name)
+		}
+		if since.After(latest) {
+			latest = since
+		}
+	}
+	return r.hasStabilized(latest)
 }
 
 func (r *review) isAutomatic() *Verdict {

@@ -30,6 +30,8 @@ type Plan struct {
 	Delete []*v1beta1.KafkaAdjustment
 	// NeedsKafka says that a decision rests on what Kafka says, and the facts lack it.
 	NeedsKafka bool
+	// NeedsPods says the same of the Pods.
+	NeedsPods bool
 	// Again is when to decide again even if nothing changes; zero for never.
 	Again time.Duration
 }

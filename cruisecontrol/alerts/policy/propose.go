@@ -27,7 +27,9 @@ type Facts struct {
 	Kafka *kafka.Cluster
 	// LogDirs are those of the brokers that were asked and have answered.
 	LogDirs map[int32][]kafka.LogDir
-	Now     time.Time
+	// ReadySince has the Pods in which Kafka is ready, by name. It is nil if they were not read.
+	ReadySince map[string]time.Time
+	Now        time.Time
 }
 
 // maxOpen is how many adjustments of a cluster can wait for approval with one command. A flood of others must not keep a volume from growing.

@@ -1,0 +1,40 @@
+package pods
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+func TestContainerReadySince(t *testing.T) {
+	started, changed := metav1.Unix(100, 0), metav1.Unix(200, 0)
+	for name, c := range map[string]struct {
+		pod                     corev1.ConditionStatus
+		kafka, sidecar, deleted bool
+		restarts                int32
+		want                    time.Time // zero if it is not ready
+	}{
+		"all is well":                 {pod: corev1.ConditionTrue, kafka: true, sidecar: true, want: changed.Time},
+		"the Pod is being deleted":    {pod: corev1.ConditionTrue, kafka: true, sidecar: true, deleted: true},
+		"Kafka is down":               {pod: corev1.ConditionFalse},
+		"the machine does not answer": {pod: corev1.ConditionFalse, kafka: true, sidecar: true, restarts: 1},
+		"the sidecar is down":         {pod: corev1.ConditionFalse, kafka: true, want: started.Time},
+		"the sidecar comes and goes":  {pod: corev1.ConditionTrue, kafka: true, sidecar: true, restarts: 9, want: started.Time},
+	} {
+		pod := &corev1.Pod{Status: corev1.PodStatus{
+			Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: c.pod, LastTransitionTime: changed}},
+			ContainerStatuses: []corev1.ContainerStatus{
+				{Name: "kafka", Ready: c.kafka, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: started}}},
+				{Name: "sidecar", Ready: c.sidecar, RestartCount: c.restarts},
+			},
+		}}
+		if c.deleted {
+			pod.DeletionTimestamp = &changed
+		}
+		if since, isReady := ContainerReadySince(pod, "kafka"); isReady == c.want.IsZero() || isReady && !since.Equal(c.want) {
+			t.Errorf("%s: ready is %t since %s, want since %s", name, isReady, since, c.want)
+		}
+	}
+}
