@@ -118,8 +118,8 @@ func (s *scope) reportOlderCopy(m *member, loss string) {
 	}
 }
 
-// isGivenUp tells whether a broker had a claim for a volume that is gone, according to its ConfigMap, or to the record if that went with an
-// earlier KafkaCluster. A blank one could make it lead partitions that it has lost: so repair does not create it. A volume that leaves gets
+// isGivenUp tells whether a broker had a claim for a volume that is gone, according to its ConfigMap, or to the record if that is gone
+// too. A blank one could make it lead partitions that it has lost: so repair does not create it. A volume that leaves gets
 // no other claim, and its node another ConfigMap when it may start without.
 func (s *scope) isGivenUp(m *member, volume string) bool {
 	switch {
@@ -228,7 +228,7 @@ func (s *scope) hasLostLeavingVolume(m *member) bool {
 	return slices.ContainsFunc(s.givenUp(m), func(name string) bool { return !m.inSpec(name) })
 }
 
-// askWithConfig makes the ConfigMap that a person can delete. That of a node whose KafkaCluster was made again went with the former one.
+// askWithConfig makes the ConfigMap that a person can delete. The last one went with the claim, or with an earlier KafkaCluster.
 func (s *scope) askWithConfig(ctx context.Context, m *member) error {
 	if m.config != nil || m.wanted == nil || m.leaving() || s.hasLostLeavingVolume(m) {
 		return nil

@@ -219,6 +219,26 @@ func TestLastInSyncReplicaDoesNotStartBlank(t *testing.T) {
 	}
 }
 
+// Who deletes all objects of a broker at once has not been told what that costs. Only the next ConfigMap can give the data up.
+func TestConfigMapThatGoesWithTheClaimGivesNothingUp(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})))
+	w.deleteVolume()
+	if w.Exists("orders-102", &corev1.Pod{}) || w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+		t.Fatal("the broker starts on a blank volume")
+	}
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})))
+	w.pass("orders")
+	w.pass("orders")
+	if !w.Exists("orders-102", &corev1.Pod{}) {
+		t.Errorf("the broker does not start, although a person wants it to: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
 // Who deletes a claim and then the KafkaCluster does not get a broker that leads with a blank volume when the cluster is created again,
 // although nothing of the broker is left.
 func TestRecreatedBrokerDoesNotStartBlank(t *testing.T) {

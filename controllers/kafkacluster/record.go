@@ -14,32 +14,48 @@ import (
 )
 
 // record lists the volumes of all brokers, on the claims of the controllers. A broker that has lost a claim must not lead with a blank
-// volume. What else tells that there was one goes with the KafkaCluster: the broker's Pod and its ConfigMap.
+// volume. What else tells that there was one is its Pod and its ConfigMap, which go with the KafkaCluster, or with the claim.
 type record struct {
 	// Cluster is the KafkaCluster that has written it.
 	Cluster types.UID `json:"cluster"`
 	// Brokers are the ids of those that have the same volumes, by the names of these.
 	Brokers map[string][]int32 `json:"brokers"`
-	// Inherited are the brokers whose volumes are copied from the record of an earlier KafkaCluster.
+	// Inherited are the brokers without a ConfigMap whose volumes are copied from an earlier record.
 	Inherited []int32 `json:"inherited,omitempty"`
+	// Asked are the brokers that have had a ConfigMap since they lost a volume. Who deletes that one gives the data up.
+	Asked []int32 `json:"asked,omitempty"`
 }
 
 const betweenVolumes = ","
 
-// readRecord finds out which volumes the brokers had under an earlier KafkaCluster. Under the present one, their ConfigMaps say it.
+// readRecord finds out which volumes the brokers had under an earlier KafkaCluster. Under the present one, their ConfigMaps say it, unless
+// one is lost together with a volume.
 func (s *scope) readRecord() {
 	known := record{}
 	if json.Unmarshal([]byte(s.firstRecord()), &known) != nil {
 		return
 	}
 	s.formerVolumes = map[int32][]string{}
+	if known.Cluster == s.cluster.UID {
+		s.asked = known.Asked
+	}
 	for volumes, ids := range known.Brokers {
+		names := strings.Split(volumes, betweenVolumes)
 		for _, id := range ids {
-			if known.Cluster != s.cluster.UID || slices.Contains(known.Inherited, id) {
-				s.formerVolumes[id] = strings.Split(volumes, betweenVolumes)
+			if known.Cluster != s.cluster.UID || slices.Contains(known.Inherited, id) || s.hasLostUnasked(s.member(id), names) {
+				s.formerVolumes[id] = names
 			}
 		}
 	}
+}
+
+// hasLostUnasked tells whether a node of the spec has lost one of some volumes, and its ConfigMap before anybody could be told what that means.
+func (s *scope) hasLostUnasked(m *member, volumes []string) bool {
+	return m != nil && m.node != nil && m.config == nil && m.lacksAny(volumes) && !slices.Contains(s.asked, m.id)
+}
+
+func (m *member) lacksAny(volumes []string) bool {
+	return slices.ContainsFunc(volumes, func(name string) bool { return m.claims[name] == nil })
 }
 
 // firstRecord is the newest one: writeRecord writes them in the same order.
@@ -64,6 +80,9 @@ func (s *scope) writeRecord(ctx context.Context) error {
 		names := m.volumesInUse()
 		if m.config == nil && s.formerVolumes[m.id] != nil { // nothing else would tell of a claim that is gone
 			names, present.Inherited = appendMissing(names, s.formerVolumes[m.id]), append(present.Inherited, m.id)
+		}
+		if m.broker && m.lacksAny(names) && (m.config != nil || slices.Contains(s.asked, m.id)) {
+			present.Asked = append(present.Asked, m.id)
 		}
 		if volumes := strings.Join(names, betweenVolumes); m.broker && volumes != "" {
 			present.Brokers[volumes] = append(present.Brokers[volumes], m.id)

@@ -192,7 +192,7 @@ func (s *scope) podStays(ctx context.Context, m *member) (bool, error) {
 
 // lacksVolume tells whether a Pod waits for a claim that is gone.
 func (m *member) lacksVolume() bool {
-	return !nodestate.HasProcess(m.pod) && slices.ContainsFunc(m.notes.volumes, func(name string) bool { return m.claims[name] == nil })
+	return !nodestate.HasProcess(m.pod) && m.lacksAny(m.notes.volumes)
 }
 
 // setLogLevels changes how much a node logs while it runs: Kafka reads that file again.
@@ -393,5 +393,5 @@ func (s *scope) startsFirst(m *member) bool {
 // hasClaims tells whether the cache has a claim for each volume of the node's next Pod. The Pod has to wait for them,
 // because the claims say how blank volumes are formatted.
 func (m *member) hasClaims() bool {
-	return !slices.ContainsFunc(m.mountedVolumes(), func(name string) bool { return m.claims[name] == nil })
+	return !m.lacksAny(m.mountedVolumes())
 }
