@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -63,7 +62,7 @@ func benchmarkPodToAcks(b *testing.B, mode v1beta1.ExternalMode) {
 	proxies := world.connect("one")
 
 	var took []time.Duration
-	before := program.cpu(b)
+	before := program.CPUSeconds(b)
 	for i := 0; b.Loop(); i++ {
 		b.StopTimer()
 		pod := world.pod(fmt.Sprintf("one-%d", i*37%benchBrokers)) // each in turn, also those that clients begin with
@@ -79,8 +78,8 @@ func benchmarkPodToAcks(b *testing.B, mode v1beta1.ExternalMode) {
 	slices.Sort(took)
 	b.ReportMetric(milliseconds(took[len(took)/2]), "p50-ms")
 	b.ReportMetric(milliseconds(took[min(len(took)-1, len(took)*99/100)]), "p99-ms")
-	b.ReportMetric(1000*(program.cpu(b)-before)/float64(len(took)), "manager-CPU-ms/op")
-	b.ReportMetric(program.memory(b), "manager-RSS-MiB")
+	b.ReportMetric(1000*(program.CPUSeconds(b)-before)/float64(len(took)), "manager-CPU-ms/op")
+	b.ReportMetric(program.ResidentMiB(b), "manager-RSS-MiB")
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
@@ -208,10 +207,7 @@ func (w *benchWorld) pod(name string) *corev1.Pod {
 	return pod
 }
 
-// process is envoy-manager.
-type process struct{ pid int }
-
-func (w *benchWorld) start() process {
+func (w *benchWorld) start() testenv.Process {
 	w.Helper()
 	program := filepath.Join(w.TempDir(), "envoy-manager")
 	if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", program, "../cmd/envoy-manager").CombinedOutput(); err != nil {
@@ -230,39 +226,7 @@ func (w *benchWorld) start() process {
 			w.Logf("envoy-manager says: %s", output.String())
 		}
 	})
-	return process{cmd.Process.Pid}
-}
-
-// memory is what it has resident, in MiB.
-func (p process) memory(b *testing.B) float64 {
-	b.Helper()
-	for line := range strings.Lines(p.proc(b, "status")) {
-		if fields := strings.Fields(line); len(fields) == 3 && fields[0] == "VmRSS:" {
-			kilobytes, _ := strconv.Atoi(fields[1])
-			return float64(kilobytes) / 1024
-		}
-	}
-	b.Fatal("envoy-manager has no VmRSS")
-	return 0
-}
-
-// cpu is in seconds. Its clock has a hundred ticks a second on all architectures of Linux that Go knows.
-func (p process) cpu(b *testing.B) float64 {
-	b.Helper()
-	text := p.proc(b, "stat")
-	fields := strings.Fields(text[strings.LastIndex(text, ")")+1:])
-	user, _ := strconv.Atoi(fields[11])
-	system, _ := strconv.Atoi(fields[12])
-	return float64(user+system) / 100
-}
-
-func (p process) proc(b *testing.B, file string) string {
-	b.Helper()
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", p.pid, file))
-	if err != nil {
-		b.Fatal(err)
-	}
-	return string(text)
+	return testenv.Process(cmd.Process.Pid)
 }
 
 // benchFleet are the proxies of a cluster: Pods in Kubernetes, and a stream each.

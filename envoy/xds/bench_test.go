@@ -3,7 +3,6 @@ package xds
 import (
 	"context"
 	"fmt"
-	"os"
 	"runtime"
 	"slices"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/envoy/translate"
+	"koperator.dev/koperator/internal/testenv"
 )
 
 const benchBrokers = 1000
@@ -225,7 +225,7 @@ func benchmarkColdStart(b *testing.B, mode v1beta1.ExternalMode) {
 			until(b, "Envoy is ready", e.ready)
 		})
 		plane.awaitAcks(b, resources, 1)
-		rss, cpu = e.memory(b), e.cpu(b)
+		rss, cpu = e.memory(b), testenv.Process(e.process.Pid).CPUSeconds(b)
 		e.kill()
 		plane.forgetAll()
 	}
@@ -351,31 +351,5 @@ func (e *envoy) memory(b *testing.B) float64 {
 	if _, _, err := e.get("/stats/prometheus"); err != nil {
 		b.Fatal(err)
 	}
-	for line := range strings.Lines(e.proc(b, "status")) {
-		if fields := strings.Fields(line); len(fields) == 3 && fields[0] == "VmRSS:" {
-			kilobytes, _ := strconv.Atoi(fields[1])
-			return float64(kilobytes) * 1024
-		}
-	}
-	b.Fatal("Envoy has no VmRSS")
-	return 0
-}
-
-// cpu is in seconds. Its clock has a hundred ticks a second on all architectures of Linux that Go knows.
-func (e *envoy) cpu(b *testing.B) float64 {
-	b.Helper()
-	text := e.proc(b, "stat")
-	fields := strings.Fields(text[strings.LastIndex(text, ")")+1:])
-	user, _ := strconv.Atoi(fields[11])
-	system, _ := strconv.Atoi(fields[12])
-	return float64(user+system) / 100
-}
-
-func (e *envoy) proc(b *testing.B, file string) string {
-	b.Helper()
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", e.process.Pid, file))
-	if err != nil {
-		b.Fatal(err)
-	}
-	return string(text)
+	return testenv.Process(e.process.Pid).ResidentMiB(b) * (1 << 20)
 }
