@@ -375,7 +375,7 @@ simulate: ## Run Koperator in simulation, with other troubles in each run. FOR=1
 .PHONY: bench
 bench: $(ASSETS_TOOL) ## Print how long things take, and how much memory they need.
 	$(call step,benchmarks)
-	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./controllers/... ./cruisecontrol/... ./envoy/... ./test/simulation
+	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./controllers/... ./cruisecontrol/... ./envoy/... ./test/simulation
 
 .PHONY: bench-users
 bench-users: $(ASSETS_TOOL) $(BIN)/kafka-$(KAFKA_VERSION) ## Compare 2,000 KafkaUsers on a real Kafka with a program that only sends the same requests.

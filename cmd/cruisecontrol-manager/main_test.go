@@ -44,6 +44,7 @@ const (
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
+		useNameServer()
 		main()
 		return
 	}
@@ -59,7 +60,7 @@ type world struct {
 	log        string
 }
 
-func newWorld(t *testing.T) *world {
+func newWorld(t testing.TB) *world {
 	t.Helper()
 	env, config, err := testenv.Start(testenv.CRDs())
 	if err != nil {
@@ -167,22 +168,26 @@ func (w *world) start() *exec.Cmd {
 	return process
 }
 
+func newCluster(name string, ids ...int32) *v1beta1.KafkaCluster {
+	return &v1beta1.KafkaCluster{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
+		Spec: v1beta1.KafkaClusterSpec{
+			Version: "4.3.1",
+			NodeGroups: []v1beta1.NodeGroup{{
+				Name: "all", Roles: []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}, IDs: ids,
+				Volumes: []v1beta1.Volume{{Name: "a", Size: ptr.To(resource.MustParse("100Gi"))}},
+			}},
+			CruiseControl: &v1beta1.CruiseControl{Image: "example.com/cruise-control:2.5.146"},
+		},
+	}
+}
+
 // The program, with the rights that config/rbac gives it and no others, gives a KafkaCluster what it can before there is a
 // Kafka, says what it waits for, and ends when it is told.
 func TestProgram(t *testing.T) {
 	w := newWorld(t)
 	process := w.start()
-	kc := &v1beta1.KafkaCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: orders},
-		Spec: v1beta1.KafkaClusterSpec{
-			Version: "4.3.1",
-			NodeGroups: []v1beta1.NodeGroup{{
-				Name: "all", Roles: []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}, IDs: []int32{1},
-				Volumes: []v1beta1.Volume{{Name: "a", Size: ptr.To(resource.MustParse("1Gi"))}},
-			}},
-			CruiseControl: &v1beta1.CruiseControl{Image: "example.com/cruise-control:2.5.146"},
-		},
-	}
+	kc := newCluster(orders, 1)
 	w.must(w.client.Create(w, kc))
 	key := client.ObjectKey{Namespace: namespace, Name: cluster.CruiseControlName(orders)}
 	w.await("what secures Cruise Control", func() (string, bool) {
