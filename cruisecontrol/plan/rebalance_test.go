@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
@@ -88,11 +89,12 @@ func (s *scheduled) requireRuns(count int) {
 	}
 }
 
-// A schedule creates an operation each time, with the pace and the approval of the automation, and keeps the last five.
+// A schedule creates an operation each time, with the pace, the approval and the limit of the automation, and keeps the last five.
 func TestRebalanceIsScheduled(t *testing.T) {
 	s := newScheduled(t, "30 * * * *")
 	s.cluster.Spec.CruiseControl.Automation.Approval = v1beta1.ApprovalManual
 	s.cluster.Spec.CruiseControl.Automation.Concurrency = &v1beta1.OperationConcurrency{PerBroker: 3}
+	s.cluster.Spec.CruiseControl.Automation.MaxDataToMove = ptr.To(resource.MustParse("500Gi"))
 	s.requireRuns(0)
 	if !s.next.Equal(s.now.Add(30 * time.Minute)) {
 		t.Errorf("the next run is due at %s", s.next)
@@ -103,7 +105,7 @@ func TestRebalanceIsScheduled(t *testing.T) {
 	if op.Name != fmt.Sprintf("orders-rebalance-%d", s.now.Unix()/60) || !metav1.IsControlledBy(op, s.cluster) || op.Labels[v1beta1.LabelOrigin] != v1beta1.OriginSchedule {
 		t.Errorf("got %+v", op.ObjectMeta)
 	}
-	if op.Spec.Type != v1beta1.Rebalance || op.Spec.Approval != v1beta1.ApprovalManual || op.Spec.Concurrency.PerBroker != 3 {
+	if op.Spec.Type != v1beta1.Rebalance || op.Spec.Approval != v1beta1.ApprovalManual || op.Spec.Concurrency.PerBroker != 3 || op.Spec.MaxDataToMove.String() != "500Gi" {
 		t.Errorf("got %+v", op.Spec)
 	}
 	s.after(time.Second)
