@@ -115,3 +115,20 @@ func testNoFailureWhile(t *testing.T, first v1beta1.VolumePhase) {
 		w.phase("down", v1beta1.OperationFailed, time.Hour)
 	})
 }
+
+// The failure begins with what to do, and ends with Cruise Control's own words.
+func TestTooLittleRoom(t *testing.T) {
+	capacity, err := cruisecontrol.ParseCapacity([]byte(`{"brokerCapacities": [{"brokerId": "-1", "capacity": {"DISK": {"/var/lib/kafka/a/kafka-logs": "1024", "/var/lib/kafka/b/kafka-logs": "1024"}}}]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	inBubble(t, func(w *world) {
+		w.operation("down", v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{0}})
+		w.phase("down", v1beta1.OperationFailed, time.Hour)
+		want := "the brokers have too little room for all replicas: enlarge their volumes, or add brokers. Cruise Control says: [DiskCapacityGoal] Insufficient capacity"
+		if got := w.op("down").Status.Summary.Message; !strings.HasPrefix(got, want) {
+			t.Errorf("got %q", got)
+		}
+		w.clean()
+	}, func(c *cruisecontrol.Config) { c.Capacity = capacity })
+}
