@@ -91,6 +91,18 @@ func TestCruiseControlDoesNotAnswer(t *testing.T) {
 	w.requireCondition(v1beta1.ConditionCruiseControlReady, metav1.ConditionFalse, reasonUnreachable, "Cruise Control does not answer (Unreachable)")
 }
 
+// An exit code does not tell what Cruise Control has refused.
+func TestConditionHasTheLastWordsOfCruiseControl(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	pod := testenv.Get(w.World, name+"-1", &corev1.Pod{})
+	ended := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error", Message: "ConfigException: Invalid value x\n\tat Main.main(Main.java:35)\n"}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, LastTerminationState: ended}}
+	w.Must(w.Client.Status().Update(w, pod))
+	w.pass()
+	w.requireCondition(v1beta1.ConditionCruiseControlReady, metav1.ConditionFalse, reasonNotRunning, "exit code 1 (ConfigException: Invalid value x)")
+}
+
 // Without Kafka, Cruise Control would only crash.
 func TestCruiseControlStopsWithItsCluster(t *testing.T) {
 	w := newWorld(t)
