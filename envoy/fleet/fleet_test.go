@@ -362,16 +362,23 @@ func TestBrokersComeAndGo(t *testing.T) {
 // Clients reach a broker until it is gone, through the same group of proxies, even if its Pod is missing for a moment. The spec
 // no longer has this broker, nor its node group.
 func TestLeavingBrokerIsReachedToTheEnd(t *testing.T) {
+	for field, group := range map[string]v1beta1.EnvoyGroup{"nodeGroups": {Name: "b", NodeGroups: []string{"other"}}, "brokers": {Name: "b", Brokers: []int32{102}}} {
+		t.Run(field, func(t *testing.T) { testLeavingBrokerIsReachedToTheEnd(t, group) })
+	}
+}
+
+func testLeavingBrokerIsReachedToTheEnd(t *testing.T, group v1beta1.EnvoyGroup) {
+	t.Helper()
 	w := newWorld(t)
 	kc := w.orders()
-	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", NodeGroups: []string{"other"}}}}
+	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, group}}
 	w.Must(w.Client.Create(w, kc))
 	w.play(orders)
 	w.setBrokers(0, 100, 101, 102)
 	before := w.told(byPort)
 	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
 		spec.NodeGroups = spec.NodeGroups[:2]
-		spec.Envoy.Groups[1].NodeGroups = nil // the API accepts only existing node groups
+		spec.Envoy.Groups[1] = v1beta1.EnvoyGroup{Name: "b"} // the API accepts only existing node groups
 	})
 	w.settle(orders)
 	w.remove(w.broker(orders, 102))
@@ -383,6 +390,9 @@ func TestLeavingBrokerIsReachedToTheEnd(t *testing.T) {
 	published := w.first.publisher.Published(ir.Fleet{Namespace: w.Namespace, Cluster: orders, Group: "b"})
 	if published == nil || len(published.Config.Listeners[0].Brokers) != 1 {
 		t.Fatalf("the broker is not reached through its group any more: %+v", published)
+	}
+	if other := w.first.publisher.Published(ir.Fleet{Namespace: w.Namespace, Cluster: orders, Group: "a"}); len(other.Config.Listeners[0].Brokers) != 2 {
+		t.Errorf("the broker has moved to another group: %+v", other.Config.Listeners[0].Brokers)
 	}
 	w.setBrokers(0, 100, 101)
 	w.settle(orders)
