@@ -203,7 +203,7 @@ func (s *scope) replaceClaim(ctx context.Context, m *member, volume string) erro
 	if missing := s.whyNotRebuilt(m, 2); missing != "" {
 		s.wait(m, actionRebuild, codeRebuild, "claim %s of volume %s is gone, and %s. Restore the claim, or %s to start without that data",
 			s.claimName(m, volume), volume, missing, s.howToGiveUp(m))
-		return s.askWithConfig(ctx, m)
+		return errors.Join(s.askWithConfig(ctx, m), s.noteAsked(ctx, m))
 	}
 	if !m.inSpec(volume) {
 		return s.startWithout(ctx, m)

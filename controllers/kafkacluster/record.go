@@ -22,7 +22,7 @@ type record struct {
 	Brokers map[string][]int32 `json:"brokers"`
 	// Inherited are the brokers without a ConfigMap whose volumes are copied from an earlier record.
 	Inherited []int32 `json:"inherited,omitempty"`
-	// Asked are the brokers that have had a ConfigMap since they lost a volume. Who deletes that one gives the data up.
+	// Asked are the brokers that have lost a volume, and about which a person was asked. Who then deletes the ConfigMap gives the data up.
 	Asked []int32 `json:"asked,omitempty"`
 }
 
@@ -49,7 +49,7 @@ func (s *scope) readRecord() {
 	}
 }
 
-// hasLostUnasked tells whether a node of the spec has lost one of some volumes, and its ConfigMap before anybody could be told what that means.
+// hasLostUnasked tells whether a node of the spec has lost one of some volumes, and its ConfigMap before anybody was told what that means.
 func (s *scope) hasLostUnasked(m *member, volumes []string) bool {
 	return m != nil && m.node != nil && m.config == nil && m.lacksAny(volumes) && !slices.Contains(s.asked, m.id)
 }
@@ -81,7 +81,7 @@ func (s *scope) writeRecord(ctx context.Context) error {
 		if m.config == nil && s.formerVolumes[m.id] != nil { // nothing else would tell of a claim that is gone
 			names, present.Inherited = appendMissing(names, s.formerVolumes[m.id]), append(present.Inherited, m.id)
 		}
-		if m.broker && m.lacksAny(names) && (m.config != nil || slices.Contains(s.asked, m.id)) {
+		if slices.Contains(s.asked, m.id) && m.lacksAny(names) {
 			present.Asked = append(present.Asked, m.id)
 		}
 		if volumes := strings.Join(names, betweenVolumes); m.broker && volumes != "" {
@@ -101,6 +101,15 @@ func (s *scope) writeRecord(ctx context.Context) error {
 		}
 	}
 	return errors.Join(failures...)
+}
+
+// noteAsked records that the status says what it costs to delete the ConfigMap of a broker.
+func (s *scope) noteAsked(ctx context.Context, m *member) error {
+	if m.config == nil || slices.Contains(s.asked, m.id) {
+		return nil
+	}
+	s.asked = append(s.asked, m.id)
+	return s.writeRecord(ctx)
 }
 
 // strikeFromRecord forgets a broker of an earlier KafkaCluster that has been removed.

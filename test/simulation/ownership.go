@@ -153,6 +153,18 @@ func (r *run) mark(topic, property, value string) {
 // noteWishes looks at all KafkaTopics.
 func (r *run) noteWishes() { r.noteWishesOf(r.topics()) }
 
+func (r *run) noteManager(w *wish, t *v1beta1.KafkaTopic, exists bool) {
+	if exists && isManaging(t) && r.owns(t) {
+		r.managedBy[w.topic] = t.UID
+	}
+	if w.wasOvertaken && !ptr.Deref(t.Status.Managed, true) {
+		w.wasOvertaken = false
+		if r.managedBy[w.topic] == t.UID {
+			delete(r.managedBy, w.topic)
+		}
+	}
+}
+
 func (r *run) noteWishesOf(topics []*v1beta1.KafkaTopic) {
 	for _, t := range topics {
 		w, quota := r.wishes[t.UID], r.rightsIn(t.Namespace).MaxPartitions
@@ -170,15 +182,7 @@ func (r *run) noteWishesOf(topics []*v1beta1.KafkaTopic) {
 		w.mayManage = w.mayManage || !exists || t.Spec.Adopt || r.differenceOf(t) == ""
 		w.mayHaveManaged = w.mayHaveManaged || w.mayManage && exists
 		maps.Copy(w.named, t.Spec.Config)
-		if exists && isManaging(t) && r.owns(t) {
-			r.managedBy[w.topic] = t.UID
-		}
-		if w.wasOvertaken && !ptr.Deref(t.Status.Managed, true) {
-			w.wasOvertaken = false
-			if r.managedBy[w.topic] == t.UID {
-				delete(r.managedBy, w.topic)
-			}
-		}
+		r.noteManager(w, t, exists)
 		if r.isEntitled(t) {
 			if w.refusedAt.After(w.entitledAt) && w.hasOwned {
 				w.returnedAt = r.Now()
