@@ -2,6 +2,7 @@ package alerts
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"testing"
@@ -148,21 +149,48 @@ func TestScalingDoesNotTrustAStatusThatStandsStill(t *testing.T) {
 	}
 }
 
-// withoutPods cannot list Pods.
-type withoutPods struct{ client.Reader }
+// onPods answers a list of Pods with an error.
+type onPods struct {
+	client.Reader
+	answer func(context.Context) error
+}
 
-func (r withoutPods) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+func (r onPods) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
 	if _, isPods := list.(*corev1.PodList); isPods {
-		return context.DeadlineExceeded
+		return r.answer(ctx)
 	}
 	return r.Reader.List(ctx, list, options...)
 }
 
 func TestOnlyScalingWaitsForPodsThatCannotBeRead(t *testing.T) {
 	w := newWorld(t)
-	w.reconciler.Reader = withoutPods{w.Client}
+	w.reconciler.Reader = onPods{w.Client, func(ctx context.Context) error {
+		if _, ends := ctx.Deadline(); !ends {
+			t.Error("the list has no time limit")
+		}
+		return context.DeadlineExceeded
+	}}
 	w.require(w.send(w.overload()), "Proposed: Kubernetes does not say whether all nodes run")
 	w.require(w.send(w.fillsUp(100)), "InEffect")
+}
+
+// A proposal can wait for days, and Pods are not in the cache.
+func TestPodsAreNotReadForWhatAwaitsAPerson(t *testing.T) {
+	w := newWorld(t)
+	w.edit("alerts: {mode: Manual}")
+	w.reconciler.Reader = onPods{w.Client, func(context.Context) error { return errors.New("not to be asked") }}
+	w.require(w.send(w.overload()), "Proposed: to approve it")
+}
+
+// The kubelet keeps the time of a clock that was wrong.
+func TestPodFromTheFutureHoldsNothingUp(t *testing.T) {
+	w := newWorld(t)
+	now := w.Clock.Now()
+	w.Clock.SetTime(now.AddDate(1, 0, 0))
+	w.setReady(101, corev1.ConditionTrue)
+	w.Clock.SetTime(now)
+	w.after(time.Hour)
+	w.require(w.send(w.overload()), "InEffect")
 }
 
 func TestScalingWaitsForDataThatMoves(t *testing.T) {

@@ -111,6 +111,8 @@ func (s *scope) decide(ctx context.Context, reader client.Reader, name types.Nam
 	return nil
 }
 
+const podsTimeout = 10 * time.Second
+
 // makePlan reads the Pods only if a decision rests on them. If that fails, the other decisions are still made: a volume must grow.
 func (s *scope) makePlan(ctx context.Context) {
 	s.facts.ReadySince = nil
@@ -118,6 +120,8 @@ func (s *scope) makePlan(ctx context.Context) {
 		return
 	}
 	name := client.ObjectKeyFromObject(s.facts.Cluster)
+	ctx, cancel := context.WithTimeout(ctx, podsTimeout)
+	defer cancel()
 	all, err := reconcile.ObjectsOf[*corev1.Pod](ctx, s.Reader, &corev1.PodList{}, name)
 	if err != nil {
 		log.FromContext(ctx).Error(err, "Pods cannot be read", "cluster", name)

@@ -568,6 +568,22 @@ func TestRestoredCruiseControlIsRemoved(t *testing.T) {
 	}
 }
 
+// A person takes Cruise Control over. It keeps its name and its labels.
+func TestCruiseControlThatWasTakenOverStays(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	theirs := testenv.Get(w.World, name, &appsv1.Deployment{})
+	theirs.OwnerReferences = nil
+	w.Must(w.Client.Update(w, theirs))
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.CruiseControl = &v1beta1.CruiseControl{External: &v1beta1.ExternalCruiseControl{URL: w.url}, MetricsReporter: &v1beta1.MetricsReporter{Enabled: new(bool)}}
+	})
+	w.pass()
+	if !w.Exists(name, theirs) {
+		t.Error("their Cruise Control is deleted")
+	}
+}
+
 // Of a Cruise Control that is somebody else's there are operations and a status, and no objects.
 func TestExternalCruiseControl(t *testing.T) {
 	w := newWorld(t)

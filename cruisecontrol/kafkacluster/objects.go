@@ -214,7 +214,7 @@ func (s *scope) isOurs(obj client.Object) bool {
 	if len(obj.GetOwnerReferences()) > 0 {
 		return metav1.IsControlledBy(obj, s.kc)
 	}
-	return obj.GetName() == cluster.CruiseControlName(s.kc.Name)
+	return s.kc.Spec.CruiseControl == nil && obj.GetName() == cluster.CruiseControlName(s.kc.Name) // an external one can have our name
 }
 
 // deleteSecret deletes the Secret of the REST API. If that is forbidden by now, the Secret is deleted with the KafkaCluster.

@@ -29,7 +29,7 @@ func ContainerReadySince(pod *corev1.Pod, name string) (since time.Time, isReady
 	all := slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
 	own := slices.IndexFunc(all, func(c corev1.ContainerStatus) bool { return c.Name == name && c.Ready && c.State.Running != nil })
 	isInTrouble := func(c corev1.ContainerStatus) bool {
-		return c.Name != name && (!c.Ready || isReady && c.RestartCount > 0)
+		return c.Name != name && (!c.Ready || isReady && c.RestartCount > 0 && c.State.Terminated == nil)
 	}
 	if own >= 0 && slices.ContainsFunc(all, isInTrouble) {
 		return all[own].State.Running.StartedAt.Time, true

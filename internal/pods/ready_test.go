@@ -38,3 +38,16 @@ func TestContainerReadySince(t *testing.T) {
 		}
 	}
 }
+
+// After a reboot, init containers have run twice. The time in which Kafka has recovered its logs does not count.
+func TestFinishedInitContainerIsNoSidecar(t *testing.T) {
+	ready := metav1.Unix(900, 0)
+	pod := &corev1.Pod{Status: corev1.PodStatus{
+		Conditions:            []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue, LastTransitionTime: ready}},
+		InitContainerStatuses: []corev1.ContainerStatus{{Name: "copy", Ready: true, RestartCount: 1, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}}},
+		ContainerStatuses:     []corev1.ContainerStatus{{Name: "kafka", Ready: true, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Unix(100, 0)}}}},
+	}}
+	if since, _ := ContainerReadySince(pod, "kafka"); !since.Equal(ready.Time) {
+		t.Errorf("ready since %s, want %s", since, ready)
+	}
+}

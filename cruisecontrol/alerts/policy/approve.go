@@ -50,8 +50,8 @@ var checks = []func(*review) *Verdict{
 	(*review).isStable,
 	(*review).isAtRest,
 	(*review).suitsKafka,
-	(*review).hasStablePods,
 	(*review).isAutomatic,
+	(*review).hasStablePods,
 }
 
 // judge approves an adjustment, or says why not.
@@ -340,7 +340,7 @@ func (r *review) suitsKafka() *Verdict {
 	return nil
 }
 
-// hasStablePods checks what isStable has taken from the status, which stands still while broker-manager is away. It comes late, because
+// hasStablePods checks what isStable has taken from the status, which stands still while broker-manager is away. It comes last, because
 // the Pods are not in the cache.
 func (r *review) hasStablePods() *Verdict {
 	if !r.followsLoad() {
@@ -359,7 +359,7 @@ func (r *review) hasStablePods() *Verdict {
 			r.isBefore(r.Now.Add(askAgain))
 			return proposed("NodeDown", "waiting for Pod %s to be ready", name)
 		}
-		if since.After(latest) {
+		if since.After(latest) && since.Before(r.Now.Add(maxSkew)) { // the clock of its machine may have been wrong
 			latest = since
 		}
 	}

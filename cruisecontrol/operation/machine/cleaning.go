@@ -104,7 +104,7 @@ func (m *machine) revertible(moving []kafka.Reassignment) []kafka.Reassignment {
 // awaitFormerReplicas gives the grant back, because it can take until a person acts.
 func (m *machine) awaitFormerReplicas(moving []kafka.Reassignment) {
 	if t := m.task(); t.Outcome == outcomeCompleted {
-		t.Outcome = outcomeIncomplete // without throttle and grant, the rest must be cancelled
+		t.Outcome, m.step.Durable = outcomeIncomplete, true // without throttle and grant, the rest must be cancelled
 	}
 	if m.isStillThrottled() { // brokers that restart could not catch up
 		return

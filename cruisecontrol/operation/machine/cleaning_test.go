@@ -33,8 +33,10 @@ func TestThrottleGoesBeforeTheGrant(t *testing.T) {
 // When the source is back, the copy would go on at full speed, and a rollout could begin beside it.
 func TestNothingMovesOnWithoutTheGrant(t *testing.T) {
 	m := withoutSource()
-	m.Released = true
 	m.movesBetweenBrokers()
+	if _, ok := m.step.Action.(ReleaseGrant); !ok || !m.step.Durable {
+		t.Errorf("got %T, and the outcome is stored first: %t", m.step.Action, m.step.Durable)
+	}
 	m.Kafka.Partitions[0] = kafka.Partition{ISR: []int32{0}}
 	m.movesBetweenBrokers()
 	if _, ok := m.step.Action.(CancelReassignments); !ok {
