@@ -162,7 +162,7 @@ func (m *member) prefers(a, b *corev1.PersistentVolumeClaim) bool {
 func isRebuilt(name, first string) bool {
 	rest, has := strings.CutPrefix(name, first+"-")
 	number, err := strconv.Atoi(rest)
-	return has && err == nil && number < 100
+	return has && err == nil && number >= 2 && number < 100
 }
 
 // readClaims finds out what the claims say of the first start of the cluster. Without any claim of a controller, the id of the

@@ -219,6 +219,8 @@ func (s *scope) howToGiveUp(m *member) string {
 		return "add the node to the spec again"
 	case m.config == nil && s.hasLostLeavingVolume(m):
 		return "add the volume to the spec again"
+	case m.config == nil && m.problem != "":
+		return "correct the spec of the node, and then you are told how"
 	}
 	return "delete the ConfigMap " + desired.ConfigMapName(s.cluster.Name, m.id)
 }

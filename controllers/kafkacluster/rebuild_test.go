@@ -200,10 +200,7 @@ func TestDeletedVolumeIsReplaced(t *testing.T) {
 // A broker that was the last one in sync would lead with a blank disk, and the others would throw away what they have.
 func TestLastInSyncReplicaDoesNotStartBlank(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w := lastInSync(t)
 	w.deleteVolume()
 	if w.Exists("orders-102", &corev1.Pod{}) || w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
 		t.Fatal("the broker starts on a blank volume")
@@ -211,7 +208,7 @@ func TestLastInSyncReplicaDoesNotStartBlank(t *testing.T) {
 	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync (broker 100 has an older one, and can lead with it after an unclean election). Restore the claim, or delete the ConfigMap orders-102") {
 		t.Errorf("it is not told what to do: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
-	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})))
+	w.deleteConfigMap()
 	w.pass("orders")
 	w.pass("orders")
 	if !w.Exists("orders-102", &corev1.Pod{}) {
@@ -219,23 +216,84 @@ func TestLastInSyncReplicaDoesNotStartBlank(t *testing.T) {
 	}
 }
 
-// Who deletes all objects of a broker at once has not been told what that costs. Only the next ConfigMap can give the data up.
-func TestConfigMapThatGoesWithTheClaimGivesNothingUp(t *testing.T) {
-	t.Parallel()
+// lastInSync is a cluster in which only broker 102 has all records of a topic.
+func lastInSync(t *testing.T) *world {
+	t.Helper()
 	w := newWorld(t)
 	w.started()
 	w.kafka.AddTopic("payments", 1, []int32{102, 100})
 	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	return w
+}
+
+func (w *world) deleteConfigMap() {
+	w.Helper()
 	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})))
-	w.deleteVolume()
-	if w.Exists("orders-102", &corev1.Pod{}) || w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
-		t.Fatal("the broker starts on a blank volume")
+}
+
+// Who deletes the ConfigMap of a broker before the status has said what that costs gives nothing up. Only the next ConfigMap does.
+func TestConfigMapThatGoesUnaskedGivesNothingUp(t *testing.T) {
+	pause := func(w *world, isPaused bool) {
+		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = isPaused })
 	}
-	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})))
-	w.pass("orders")
-	w.pass("orders")
-	if !w.Exists("orders-102", &corev1.Pod{}) {
-		t.Errorf("the broker does not start, although a person wants it to: %+v", w.Cluster("orders").Status.BlockedBy)
+	for name, lose := range map[string]func(*world){
+		"with the claim": func(w *world) {
+			w.deleteConfigMap()
+			w.deleteVolume()
+		},
+		"in a pause": func(w *world) {
+			pause(w, true)
+			w.deleteVolume()
+			w.deleteConfigMap()
+			pause(w, false)
+		},
+		"while the broker leaves": func(w *world) {
+			w.edit("orders", dropNode(102))
+			w.pass("orders")
+			w.deleteConfigMap()
+			w.deleteVolume()
+			w.edit("orders", addNodes(1, 102))
+		},
+		"while the cache still shows it": func(w *world) {
+			w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
+			w.remove(w.pod("orders-102"))
+			w.finishClaims()
+			w.kafka.Stop(102)
+			s, err := w.r.begin(w, w.Key("orders"), &w.r.changes)
+			w.Must(err)
+			w.deleteConfigMap()
+			w.Must(s.rebuildNodes(w))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := lastInSync(t)
+			lose(w)
+			for range 3 {
+				w.pass("orders")
+			}
+			if w.Exists("orders-102", &corev1.Pod{}) || w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+				t.Fatal("the broker starts on a blank volume")
+			}
+			w.deleteConfigMap()
+			w.pass("orders")
+			w.pass("orders")
+			if !w.Exists("orders-102", &corev1.Pod{}) {
+				t.Errorf("the broker does not start, although a person wants it to: %+v", w.Cluster("orders").Status.BlockedBy)
+			}
+		})
+	}
+}
+
+// A spec that is refused gives no other ConfigMap.
+func TestNobodyIsToldToDeleteAMissingConfigMap(t *testing.T) {
+	t.Parallel()
+	w := lastInSync(t)
+	w.edit("orders", configOf(102, "min.insync.replicas", "2"))
+	w.deleteConfigMap()
+	w.deleteVolume()
+	if b := w.blockedBy("rebuild of broker 102"); b.Reason != codeRebuild || strings.Contains(b.Message, "delete the ConfigMap") {
+		t.Errorf("got %+v", b)
 	}
 }
 
@@ -266,7 +324,7 @@ func TestRecreatedBrokerDoesNotStartBlank(t *testing.T) {
 				t.Errorf("it is not told what to do: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
 			w.recreateWithout(w.orders()) // once more
-			w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})))
+			w.deleteConfigMap()
 			w.pass("orders")
 			w.pass("orders")
 			if !w.Exists("orders-102", &corev1.Pod{}) {
@@ -831,7 +889,7 @@ func TestRebuiltBrokerDoesNotGetACopy(t *testing.T) {
 	w.play()
 	w.pass("orders")
 	claim := testenv.Get(w.World, claim102+"-2", &corev1.PersistentVolumeClaim{})
-	for _, name := range []string{"backup-" + claim.Name, claim102 + "-1st-backup", claim102 + "-1231"} {
+	for _, name := range []string{"backup-" + claim.Name, claim102 + "-1st-backup", claim102 + "-1231", claim102 + "-1"} {
 		w.Must(w.Client.Create(w, &corev1.PersistentVolumeClaim{
 			ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: name, Labels: claim.Labels, Annotations: claim.Annotations},
 			Spec:       corev1.PersistentVolumeClaimSpec{AccessModes: claim.Spec.AccessModes, Resources: claim.Spec.Resources},

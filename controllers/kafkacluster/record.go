@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
@@ -42,16 +44,17 @@ func (s *scope) readRecord() {
 	for volumes, ids := range known.Brokers {
 		names := strings.Split(volumes, betweenVolumes)
 		for _, id := range ids {
-			if known.Cluster != s.cluster.UID || slices.Contains(known.Inherited, id) || s.hasLostUnasked(s.member(id), names) {
+			if known.Cluster != s.cluster.UID || slices.Contains(known.Inherited, id) || s.hasLostUnasked(id, names) {
 				s.formerVolumes[id] = names
 			}
 		}
 	}
 }
 
-// hasLostUnasked tells whether a node of the spec has lost one of some volumes, and its ConfigMap before anybody was told what that means.
-func (s *scope) hasLostUnasked(m *member, volumes []string) bool {
-	return m != nil && m.node != nil && m.config == nil && m.lacksAny(volumes) && !slices.Contains(s.asked, m.id)
+// hasLostUnasked tells whether a broker has lost one of some volumes, and its ConfigMap before anybody was told what that means.
+func (s *scope) hasLostUnasked(id int32, volumes []string) bool {
+	m := s.member(id)
+	return (m == nil || m.config == nil && m.lacksAny(volumes)) && !slices.Contains(s.asked, id)
 }
 
 func (m *member) lacksAny(volumes []string) bool {
@@ -108,6 +111,10 @@ func (s *scope) noteAsked(ctx context.Context, m *member) error {
 	if m.config == nil || slices.Contains(s.asked, m.id) {
 		return nil
 	}
+	// The cache can still show a ConfigMap that went with the claim.
+	if err := s.Reader.Get(ctx, client.ObjectKeyFromObject(m.config), &corev1.ConfigMap{}); err != nil {
+		return client.IgnoreNotFound(err)
+	}
 	s.asked = append(s.asked, m.id)
 	return s.writeRecord(ctx)
 }
@@ -122,8 +129,11 @@ func (s *scope) strikeFromRecord(ctx context.Context, m *member) error {
 }
 
 // volumesInUse are those that can have data: a claim that is gone counts until the node has another one, and a volume that was found to be
-// empty does not.
+// empty does not. Nor do those of another Kafka cluster.
 func (m *member) volumesInUse() []string {
+	if m.foreign != "" && m.lastPod() == nil {
+		return nil
+	}
 	names := appendMissing(m.volumes(), m.lastVolumes()) // only its Pod knows a lost volume that has left the spec, alone or with its node
 	return slices.DeleteFunc(names, func(name string) bool {
 		return m.isReleased(name) || m.claims[name] == nil && m.lastClaim(name) == ""
