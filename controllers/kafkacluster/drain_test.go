@@ -397,6 +397,38 @@ func TestNoBrokerIsEvictedBesideANewController(t *testing.T) {
 	}
 }
 
+// A controller that has just been elected takes all brokers for alive, too. Here it has not heard of one, whose machine may be gone.
+func TestNoBrokerStopsBesideOneThatANewLeaderHasNotHeard(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		heard []int32
+		waits bool
+	}{
+		"all are heard": {[]int32{100, 101, 102}, false},
+		"one is silent": {[]int32{100, 101}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.started()
+			w.kafka.Edit(func(s *kafkafake.State) {
+				for _, id := range test.heard {
+					s.Quorum.Observers = append(s.Quorum.Observers, kafka.QuorumReplica{ID: id})
+				}
+			})
+			w.edit("orders", configOf(100, "num.partitions", "4"))
+			w.pass("orders")
+			if waits := w.pod("orders-100").DeletionTimestamp.IsZero(); waits != test.waits {
+				t.Fatalf("broker 100 waits: %t; %+v", waits, w.Cluster("orders").Status.BlockedBy)
+			}
+			w.Clock.Step(2 * defaultSession)
+			if w.pass("orders"); w.pod("orders-100").DeletionTimestamp.IsZero() {
+				t.Errorf("broker 100 still waits, although the other one has kept its session: %+v", w.Cluster("orders").Status.BlockedBy)
+			}
+		})
+	}
+}
+
 // losesAnswer writes the first change of a Pod, and says that it has failed.
 type losesAnswer struct {
 	client.Client

@@ -20,6 +20,7 @@ func (s *scope) askKafka(ctx context.Context) error {
 	defer func() {
 		s.findReasons() // a failed disk is one
 		s.findStates()
+		s.findUnheard()
 	}()
 	if !slices.ContainsFunc(s.members, func(m *member) bool { return nodestate.IsReady(m.pod) }) {
 		s.kafkaErr = errors.New("no node is ready")

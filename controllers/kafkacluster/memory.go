@@ -36,6 +36,8 @@ type memory struct {
 	electedAt time.Time
 	// fencedSince is when a broker that runs was first seen fenced.
 	fencedSince map[int32]time.Time
+	// unheardSince is when a broker that serves was first seen to be unknown to the leader of the quorum.
+	unheardSince map[int32]time.Time
 	// diskFailedSince is when a broker was first seen to run without one of its disks.
 	diskFailedSince map[int32]time.Time
 	// machineGoneSince is when the machine with the volumes of a node was first seen to be gone.
@@ -78,7 +80,7 @@ func newMemory() *memory {
 		verified: reconcile.Verified{}, looks: map[string]look{}, fencedSince: map[int32]time.Time{}, diskFailedSince: map[int32]time.Time{},
 		reaches: map[int32]string{}, cutOffSince: map[int32]time.Time{}, claims: map[types.UID]settledClaim{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
 		machineGoneSince: map[int32]time.Time{}, podNotes: map[int32]reconcile.Kept[podNotes]{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
-		configured: map[int32]string{},
+		configured: map[int32]string{}, unheardSince: map[int32]time.Time{},
 	}
 }
 

@@ -396,10 +396,10 @@ func (p *planner) unreached() *Node {
 }
 
 func isControllerNew(p *planner, c *state) (code, message string) {
-	if !p.IsControllerNew || c.Controller {
+	if !p.IsControllerNew || !c.Broker || c.Controller && len(p.Quorum.Voters) == 1 {
 		return "", ""
 	}
-	return WaitRestartInProgress, "the only controller has just started, and does not know yet which brokers reach it"
+	return WaitRestartInProgress, "the active controller has just begun to lead, and does not know yet which brokers reach it"
 }
 
 func isAnotherChosen(p *planner, _ *state) (code, message string) {

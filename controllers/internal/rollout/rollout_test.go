@@ -457,10 +457,16 @@ func TestBrokersOfOneRackStopTogether(t *testing.T) {
 
 // A broker that does not find a new controller is fenced at the end of its session. If another one had stopped meanwhile, two would be away.
 func TestBrokersWaitForANewController(t *testing.T) {
-	facts := inRacks(9, 3)
-	facts.IsControllerNew = true
-	if plan := Next(facts); len(plan.Restart) > 0 || len(plan.Waits) != 9 {
-		t.Errorf("got %+v", plan)
+	for _, voters := range [][]int32{nil, {100, 101, 102, 103}} {
+		facts := inRacks(9, 3)
+		facts.IsControllerNew = true
+		for _, id := range voters {
+			facts.node(id).Controller = true
+			facts.Quorum.Voters = append(facts.Quorum.Voters, kafka.QuorumReplica{ID: id})
+		}
+		if plan := Next(facts); len(plan.Restart) > 0 || len(plan.Waits) != 9 {
+			t.Errorf("while the brokers %v vote too: got %+v", voters, plan)
+		}
 	}
 }
 

@@ -121,6 +121,9 @@ func (a admin) Quorum(ctx context.Context) (kafka.Quorum, error) {
 	return quorum, err
 }
 
+// observerTimeout is how long a leader lists an observer that has stopped (LeaderState.OBSERVER_SESSION_TIMEOUT_MS).
+const observerTimeout = 5 * time.Minute
+
 // describeQuorum: brokers are observers, too, and a voter that has lost its disk is an observer beside its old self (Kafka 4.3.1).
 func (k *Kafka) describeQuorum() kafka.Quorum {
 	quorum := kafka.Quorum{Leader: k.Leader}
@@ -138,8 +141,12 @@ func (k *Kafka) describeQuorum() kafka.Quorum {
 		quorum.Voters = append(quorum.Voters, replica)
 	}
 	for _, id := range slices.Sorted(maps.Keys(k.Nodes)) {
-		if n := k.Nodes[id]; n.Runs() && !k.isVoter(n) && n.findsLeader() {
+		switch n := k.Nodes[id]; {
+		case k.isVoter(n):
+		case n.Runs() && n.findsLeader():
 			quorum.Observers = append(quorum.Observers, kafka.QuorumReplica{ID: id, DirectoryID: n.directory, CaughtUpAgo: 300 * time.Millisecond})
+		case !n.Runs() && n.endedAt.After(k.electedAt) && k.Now().Sub(n.endedAt) < observerTimeout:
+			quorum.Observers = append(quorum.Observers, kafka.QuorumReplica{ID: id, DirectoryID: n.directory, CaughtUpAgo: k.Now().Sub(n.endedAt), Lag: 10})
 		}
 	}
 	return quorum

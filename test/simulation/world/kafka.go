@@ -68,8 +68,9 @@ type Kafka struct {
 	topicIDs map[string][16]byte
 	created  int
 	// initial are controllers that were formatted as initial voters.
-	initial  map[int32]bool
-	electing bool
+	initial   map[int32]bool
+	electing  bool
+	electedAt time.Time
 	// copies is when replicas are copied again.
 	copies time.Time
 }
@@ -242,7 +243,7 @@ func (k *Kafka) elect() {
 			return
 		}
 		live := k.LiveVoters()
-		k.Leader = live[k.Number(len(live))]
+		k.Leader, k.electedAt = live[k.Number(len(live))], k.Now()
 		k.Log("controller %d leads", k.Leader)
 		k.After(sessionTimeout, k.checkSessions)
 	})
