@@ -98,17 +98,23 @@ func TestTopicExists(t *testing.T) {
 	}
 }
 
-// What a team cannot have is a condition on its KafkaTopic, and nothing else stops.
-func TestTenants(t *testing.T) {
-	w := newWorld(t)
+// admitPayments makes a namespace that may have the topics payments.*.
+func (w *world) admitPayments() *corev1.Namespace {
+	w.Helper()
 	kc := w.Cluster("orders")
 	kc.Spec.AllowedNamespaces = []v1beta1.AllowedNamespaces{{Selector: v1beta1.NamespaceSelector{MatchLabels: map[string]v1beta1.LabelValue{"team": "payments"}}, Owns: []v1beta1.NamePrefix{"payments."}}}
 	w.Must(w.Client.Update(w, kc))
-	team, stranger := w.NewNamespace("payments-"), w.NewNamespace("stranger-")
 	namespace := &corev1.Namespace{}
-	w.Must(w.Client.Get(w, client.ObjectKey{Name: team}, namespace))
+	w.Must(w.Client.Get(w, client.ObjectKey{Name: w.NewNamespace("payments-")}, namespace))
 	namespace.Labels["team"] = "payments"
 	w.Must(w.Client.Update(w, namespace))
+	return namespace
+}
+
+// What a team cannot have is a condition on its KafkaTopic, and nothing else stops.
+func TestTenants(t *testing.T) {
+	w := newWorld(t)
+	team, stranger := w.admitPayments().Name, w.NewNamespace("stranger-")
 	in := func(namespace string) func(*v1beta1.KafkaTopic) {
 		return func(k *v1beta1.KafkaTopic) { k.Namespace = namespace }
 	}

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/tenants"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
@@ -53,6 +54,28 @@ func TestPausedWhileReplicasAreCopied(t *testing.T) {
 	// What a person sets on a paused topic stays.
 	w.Must(w.kafka.AlterTopicConfigs(w, map[string]kafka.ConfigChange{"a": {Set: map[string]string{minInSync: "1"}}}))
 	w.expectMinInSync("1")
+}
+
+// A namespace keeps its rights for a minute after it has lost its label. After that, nobody could raise min.insync.replicas again.
+func TestNamespaceLosesItsRightBeforeTheCopy(t *testing.T) {
+	w := newWorld(t)
+	namespace := w.admitPayments()
+	topic := w.create("a", func(k *v1beta1.KafkaTopic) {
+		k.Namespace, k.Spec.Name, k.Spec.ReplicationFactor, k.Spec.Config = namespace.Name, "payments.a", 1, config(minInSync, "2")
+	})
+	w.pass()
+	w.expect(topic, "", "")
+	topic.Spec.ReplicationFactor = 3
+	w.Must(w.Client.Update(w, topic))
+	for _, want := range []string{"1", "2", "2"} {
+		if w.pass(); w.actual("payments.a").Config[minInSync] != want {
+			t.Fatalf("min.insync.replicas is not %s: %v", want, w.actual("payments.a").Config)
+		}
+		delete(namespace.Labels, "team")
+		w.Must(w.Client.Update(w, namespace))
+		w.Clock.Step(tenants.LookEvery)
+	}
+	w.expect(topic, "NamespaceNotAllowed", "")
 }
 
 func TestDeletedWhileReplicasAreCopied(t *testing.T) {

@@ -56,6 +56,8 @@ type topic struct {
 	name string
 	// isOwner: the topic in Kafka is this KafkaTopic's.
 	isOwner bool
+	// isLosing: only the former labels of its namespace give it the topic.
+	isLosing bool
 	// actual is nil if the topic does not exist, or is not known.
 	actual *kafka.Topic
 	plan   plan
@@ -204,6 +206,8 @@ func (t *topic) checkOwner(kc types.NamespacedName, own tenants.Rights) {
 		t.refuse("NamespaceNotAllowed", "the KafkaCluster %s in namespace %s does not admit namespace %s: its owner has to add it to spec.allowedNamespaces", kc.Name, kc.Namespace, t.Namespace)
 	case !own.Owns(pattern) && !own.Former.Owns(pattern):
 		t.refuse("NameNotAllowed", "namespace %s cannot have the topic %s: its names begin with what spec.allowedNamespaces of the KafkaCluster %s in namespace %s says", t.Namespace, t.name, kc.Name, kc.Namespace)
+	default:
+		t.isLosing = !own.Owns(pattern)
 	}
 }
 
@@ -264,7 +268,12 @@ func (s *scope) planOf(ctx context.Context, t *topic) plan {
 				known = ours{isManaged: true, isLowered: true, keys: []string{minInSync}}
 			}
 		}
-		return planFor(t.name, &t.Spec, t.actual, known, s.brokers)
+		p := planFor(t.name, &t.Spec, t.actual, known, s.brokers)
+		if t.isLosing && p.lowers && !t.actual.IsCopying { // soon nobody could take that back
+			p = planToLeave(&t.Spec, t.actual, known, true)
+			p.trouble = verdict{reasonChanging, "the topic gets no more replicas, because its namespace is losing the right to it: check the labels of the namespace"}
+		}
+		return p
 	case known.isLowered && (!t.isDeleted() || t.isLeaving()):
 		return planToLeave(&t.Spec, t.actual, known, !t.isDeleted() || s.canWait(ctx, t))
 	}

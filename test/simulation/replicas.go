@@ -20,7 +20,7 @@ func (r *run) noteReplicas(w *wish, t *v1beta1.KafkaTopic) {
 		w.factors[int(t.Spec.ReplicationFactor)] = r.Now()
 	}
 	owns := r.owns(t)
-	w.hasOwned = w.hasOwned || owns
+	w.hasOwned = w.hasOwned || owns || r.createdFor[w.topic] == t.UID // former labels count for a minute
 	w.mayLeaveLow = w.mayLeaveLow || w.hasOwned && !owns || t.Spec.Config[minInSync] == "1"
 	w.tookDefault = w.tookDefault || t.Spec.Config[minInSync] == ""
 }
