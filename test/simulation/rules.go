@@ -906,9 +906,11 @@ func waitsFor(kc *v1beta1.KafkaCluster, id int32, reason string) bool {
 func (r *run) keepsItsAddress(id int32) bool {
 	kc, isDown := r.cluster(), func(other int32) bool { return !r.Kafka.Serves(other) }
 	isNeeded := func(p *world.Partition) bool {
-		return slices.Contains(p.ISR, id) && len(p.ISR) <= p.MinISR && slices.ContainsFunc(p.Replicas, isDown)
+		isScarce := slices.Contains(p.ISR, id) && len(p.ISR) <= p.MinISR || p.Leader < 0 && slices.Contains(p.Replicas, id)
+		return isScarce && slices.ContainsFunc(p.Replicas, isDown)
 	}
-	return r.isHeld(kc, id, false) || waitsFor(kc, id, "SpecNotAccepted") || waitsFor(kc, id, "MinInSyncReplicas") && slices.ContainsFunc(r.Kafka.Partitions, isNeeded)
+	awaitsReplica := waitsFor(kc, id, "MinInSyncReplicas") || waitsFor(kc, id, "NoLeader")
+	return r.isHeld(kc, id, false) || waitsFor(kc, id, "SpecNotAccepted") || awaitsReplica && slices.ContainsFunc(r.Kafka.Partitions, isNeeded)
 }
 
 // hasLostTheLastCopy tells whether a node waits for a person, because its volume is gone and nobody else has what was on it.
