@@ -397,33 +397,38 @@ func TestNoBrokerIsEvictedBesideANewController(t *testing.T) {
 	}
 }
 
-// A controller that has just been elected takes all brokers for alive, too. Here it has not heard of one, whose machine may be gone.
+// A controller that has just been elected takes all brokers for alive, too. The machine of one that it has not heard may be gone.
 func TestNoBrokerStopsBesideOneThatANewLeaderHasNotHeard(t *testing.T) {
 	t.Parallel()
-	for name, test := range map[string]struct {
-		heard []int32
-		waits bool
-	}{
-		"all are heard": {[]int32{100, 101, 102}, false},
-		"one is silent": {[]int32{100, 101}, true},
+	elect := func(w *world, leader int32, unheard ...int32) {
+		w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Leader, s.Unheard = leader, unheard })
+	}
+	for name, happen := range map[string]func(*world){
+		"one is silent":       func(w *world) { elect(w, 1, 102) },
+		"nobody is heard yet": func(w *world) { elect(w, 1, 100, 101, 102) },
+		"in a slow pass": func(w *world) {
+			w.afterFirstLook(func() { w.Clock.Step(2 * defaultSession); elect(w, 1, 102) })
+		},
+		"twice": func(w *world) {
+			elect(w, 1, 102)
+			w.pass("orders")
+			w.Clock.Step(2 * defaultSession)
+			elect(w, 2, 102)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
 			w.started()
-			w.kafka.Edit(func(s *kafkafake.State) {
-				for _, id := range test.heard {
-					s.Quorum.Observers = append(s.Quorum.Observers, kafka.QuorumReplica{ID: id})
-				}
-			})
+			happen(w)
 			w.edit("orders", configOf(100, "num.partitions", "4"))
 			w.pass("orders")
-			if waits := w.pod("orders-100").DeletionTimestamp.IsZero(); waits != test.waits {
-				t.Fatalf("broker 100 waits: %t; %+v", waits, w.Cluster("orders").Status.BlockedBy)
+			if w.pass("orders"); len(w.stopping()) > 0 {
+				t.Fatalf("%v stop", w.stopping())
 			}
 			w.Clock.Step(2 * defaultSession)
-			if w.pass("orders"); w.pod("orders-100").DeletionTimestamp.IsZero() {
-				t.Errorf("broker 100 still waits, although the other one has kept its session: %+v", w.Cluster("orders").Status.BlockedBy)
+			if w.pass("orders"); len(w.stopping()) == 0 {
+				t.Errorf("broker 100 still waits, although the others have kept their sessions: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
 		})
 	}

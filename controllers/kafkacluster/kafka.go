@@ -17,10 +17,11 @@ import (
 // askKafka reads brokers, partitions and the quorum once for the whole pass. It is not an error if Kafka does not answer:
 // repair goes on, and nothing disruptive is planned.
 func (s *scope) askKafka(ctx context.Context) error {
+	asked := s.Clock.Now()
 	defer func() {
 		s.findReasons() // a failed disk is one
 		s.findStates()
-		s.findUnheard()
+		s.findUnheard(asked)
 	}()
 	if !slices.ContainsFunc(s.members, func(m *member) bool { return nodestate.IsReady(m.pod) }) {
 		s.kafkaErr = errors.New("no node is ready")

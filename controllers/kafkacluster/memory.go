@@ -36,8 +36,8 @@ type memory struct {
 	electedAt time.Time
 	// fencedSince is when a broker that runs was first seen fenced.
 	fencedSince map[int32]time.Time
-	// unheardSince is when a broker that serves was first seen to be unknown to the leader of the quorum.
-	unheardSince map[int32]time.Time
+	// unheard are the brokers that serve and are unknown to the leader of the quorum.
+	unheard map[int32]unheard
 	// diskFailedSince is when a broker was first seen to run without one of its disks.
 	diskFailedSince map[int32]time.Time
 	// machineGoneSince is when the machine with the volumes of a node was first seen to be gone.
@@ -75,12 +75,18 @@ type unseen struct {
 	since      time.Time
 }
 
+// unheard is a leader of the quorum, and when a pass first saw that it does not know a broker.
+type unheard struct {
+	by    int32
+	since time.Time
+}
+
 func newMemory() *memory {
 	return &memory{
 		verified: reconcile.Verified{}, looks: map[string]look{}, fencedSince: map[int32]time.Time{}, diskFailedSince: map[int32]time.Time{},
 		reaches: map[int32]string{}, cutOffSince: map[int32]time.Time{}, claims: map[types.UID]settledClaim{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
 		machineGoneSince: map[int32]time.Time{}, podNotes: map[int32]reconcile.Kept[podNotes]{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
-		configured: map[int32]string{}, unheardSince: map[int32]time.Time{},
+		configured: map[int32]string{}, unheard: map[int32]unheard{},
 	}
 }
 

@@ -254,6 +254,17 @@ func TestConfigMapThatGoesUnaskedGivesNothingUp(t *testing.T) {
 			w.deleteVolume()
 			w.edit("orders", addNodes(1, 102))
 		},
+		"under the backup of another cluster": func(w *world) {
+			claim := w.claimOf(volumeA)
+			claim.Annotations[v1beta1.AnnotationClusterID] = "anotherKafkaClusterAAA"
+			w.Must(w.Client.Update(w, claim))
+			w.remove(w.pod("orders-102"))
+			w.kafka.Stop(102)
+			w.deleteConfigMap()
+			w.pass("orders")
+			w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
+			w.finishClaims()
+		},
 		"while the cache still shows it": func(w *world) {
 			w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
 			w.remove(w.pod("orders-102"))

@@ -54,7 +54,7 @@ func (s *scope) readRecord() {
 // hasLostUnasked tells whether a broker has lost one of some volumes, and its ConfigMap before anybody was told what that means.
 func (s *scope) hasLostUnasked(id int32, volumes []string) bool {
 	m := s.member(id)
-	return (m == nil || m.config == nil && m.lacksAny(volumes)) && !slices.Contains(s.asked, id)
+	return (m == nil || m.config == nil && (m.foreign != "" || m.lacksAny(volumes))) && !slices.Contains(s.asked, id)
 }
 
 func (m *member) lacksAny(volumes []string) bool {
@@ -119,11 +119,9 @@ func (s *scope) noteAsked(ctx context.Context, m *member) error {
 	return s.writeRecord(ctx)
 }
 
-// strikeFromRecord forgets a broker of an earlier KafkaCluster that has been removed.
+// strikeFromRecord forgets a broker that has been removed.
 func (s *scope) strikeFromRecord(ctx context.Context, m *member) error {
-	if s.formerVolumes[m.id] == nil {
-		return nil
-	}
+	m.formerPod = nil // its ConfigMap is gone
 	delete(s.formerVolumes, m.id)
 	return s.writeRecord(ctx)
 }

@@ -590,3 +590,15 @@ func TestCopiedClusterCanBeDeleted(t *testing.T) {
 		t.Error("the KafkaCluster does not go")
 	}
 }
+
+// The record must not bring back a broker whose ConfigMap was the last thing to go.
+func TestBrokerIsRemovedOnce(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", dropNode(102))
+	w.cycles(10)
+	if told := fmt.Sprint(w.Told("Removed")); strings.Count(told, "removed broker 102") != 1 {
+		t.Errorf("told %s", told)
+	}
+}

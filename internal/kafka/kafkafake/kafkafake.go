@@ -29,6 +29,8 @@ type State struct {
 	TopicConfigs map[string]map[string]string
 	// CutOff are brokers that serve and do not reach the active controller.
 	CutOff map[int32]bool
+	// Unheard are brokers that serve and have not fetched from the leader of the quorum. It lists all others as observers.
+	Unheard []int32
 	// TopicIDs are the ids of topics. Those that tests have added have none.
 	TopicIDs map[string][16]byte
 	// Uses tell whether clients use topics.
@@ -388,6 +390,12 @@ func (k *Kafka) Quorum(ctx context.Context) (kafka.Quorum, error) {
 	err := k.call(ctx, "Quorum", "", func() error {
 		quorum = k.state.Quorum
 		quorum.Voters, quorum.Observers = slices.Clone(quorum.Voters), slices.Clone(quorum.Observers)
+		for _, id := range slices.Sorted(maps.Keys(k.state.Brokers)) {
+			isListed := slices.ContainsFunc(slices.Concat(quorum.Voters, quorum.Observers), func(r kafka.QuorumReplica) bool { return r.ID == id })
+			if k.serving(id) && !isListed && !slices.Contains(k.state.Unheard, id) {
+				quorum.Observers = append(quorum.Observers, kafka.QuorumReplica{ID: id, DirectoryID: DirectoryID(id)})
+			}
+		}
 		if quorum.Leader < 0 {
 			// Only the leader knows who votes.
 			quorum.Voters, quorum.Observers = nil, nil

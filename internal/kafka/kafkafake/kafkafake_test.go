@@ -105,7 +105,7 @@ func TestVoters(t *testing.T) {
 	must(t, k.RemoveVoter(ctx, 100, kafkafake.DirectoryID(100)))
 	q, err := k.Quorum(ctx)
 	must(t, err)
-	if q.Leader != 101 || len(q.Voters) != 3 || len(q.Observers) != 1 || q.Observers[0].ID != 100 {
+	if q.Leader != 101 || len(q.Voters) != 3 || len(q.Observers) != 1+3 || q.Observers[0].ID != 100 { // the brokers observe, too
 		t.Errorf("got %+v", q)
 	}
 	k.Edit(func(s *kafkafake.State) { s.Quorum.Leader = -1 })
