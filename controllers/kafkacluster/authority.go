@@ -179,7 +179,7 @@ var stepsInWords = map[authority.Step]string{
 
 // planRotation adds to the facts what the Pods say.
 func (s *scope) planRotation(facts authority.Facts, now time.Time) authority.Plan {
-	facts.Now, facts.Nodes = now, nil
+	facts.Now, facts.Nodes = now, make([]authority.Node, 0, len(s.members))
 	trusted := fingerprints(facts.Trusted())
 	for _, m := range s.members {
 		if isConnected(m, now) {

@@ -179,7 +179,7 @@ func TestNoKeyOutsideSecrets(t *testing.T) {
 			text := map[string]any{}
 			w.Must(convert(obj, &text))
 			if strings.Contains(strings.ToUpper(fmt.Sprint(text)), "PRIVATE KEY") {
-				t.Errorf("%s holds a private key", objectKey(obj))
+				t.Errorf("%s holds a private key", kindAndName(obj))
 			}
 		}))
 	}

@@ -10,18 +10,20 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/cluster"
-	"koperator.dev/koperator/internal/semantic"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // claimVolumes creates and grows the claims of all volumes. It never deletes one.
 func (s *scope) claimVolumes(ctx context.Context) error {
 	return s.each(func(m *member) error {
+		if s.memory.isSettled(m.id, s.claimOrigin(m)) {
+			return nil
+		}
 		// Applying a claim does not take away an owner that a former leader has written late, and can be refused for its size.
 		retained := s.retainClaims(ctx, m)
 		// Over the volumes of an earlier KafkaCluster, a paused node starts as its spec says, for nothing else is known of it.
@@ -30,18 +32,29 @@ func (s *scope) claimVolumes(ctx context.Context) error {
 		if m.foreign != "" || m.controller && s.metadataLost || awaitsBackup || isKnown && s.whyPaused(m) != "" {
 			return retained
 		}
-		var failures []error
-		for _, name := range m.volumes() {
-			if err := s.claimVolume(ctx, m, name); err != nil {
-				failures = append(failures, fmt.Errorf("volume %s: %w", name, err))
-			}
-		}
-		err := errors.Join(failures...)
+		isSettled, err := s.claimVolumesOf(ctx, m)
 		if why := refusal(err); why != "" {
 			s.shared.refuse(m.id, why) // it gets no Pod either
 		}
-		return errors.Join(retained, err)
+		if err = errors.Join(retained, err); err == nil && isSettled {
+			s.memory.settle(m.id, s.claimOrigin(m))
+		}
+		return err
 	})
+}
+
+// claimVolumesOf tells whether all claims of a node were as they should be.
+func (s *scope) claimVolumesOf(ctx context.Context, m *member) (isSettled bool, err error) {
+	isSettled = !m.lacksAny(m.volumes())
+	var failures []error
+	for _, name := range m.volumes() {
+		wasSent, err := s.claimVolume(ctx, m, name)
+		if err != nil {
+			failures = append(failures, fmt.Errorf("volume %s: %w", name, err))
+		}
+		isSettled = isSettled && !wasSent
+	}
+	return isSettled, errors.Join(failures...)
 }
 
 // retainClaims applies the policy Retain, and changes nothing else. It does not wait for the end of a pause.
@@ -76,68 +89,54 @@ func (s *scope) setAside(ctx context.Context, claim *corev1.PersistentVolumeClai
 	}})
 }
 
-func (s *scope) claimVolume(ctx context.Context, m *member, name string) error {
+func (s *scope) claimVolume(ctx context.Context, m *member, name string) (wasSent bool, err error) {
 	claim, err := s.existingClaim(ctx, m, name)
 	if err != nil || claim == nil && (m.outlivesClaim(name) || s.isGivenUp(m, name)) {
-		return err // rebuildNodes knows whether others have its data, once the old disk is out of use
+		return false, err // rebuildNodes knows whether others have its data, once the old disk is out of use
 	}
 	return s.applyClaim(ctx, m, name, claim)
 }
 
 // applyClaim creates a claim, or changes the one that exists. One that is being deleted, or about to be, stays as it is; whyHeld says if
 // that matters.
-func (s *scope) applyClaim(ctx context.Context, m *member, name string, claim *corev1.PersistentVolumeClaim) error {
+func (s *scope) applyClaim(ctx context.Context, m *member, name string, claim *corev1.PersistentVolumeClaim) (wasSent bool, err error) {
 	if claim != nil && (!claim.DeletionTimestamp.IsZero() || s.isLeft(claim)) {
-		return nil
+		return false, nil
 	}
 	input := s.claimInput(m, name, claim)
 	if input.Size.IsZero() {
-		return nil // checkNode has reported it
-	}
-	from := claimOrigin{s.cluster.UID, s.cluster.Generation, input}
-	if s.memory.isSettled(claim, from) {
-		return nil
+		return false, nil // checkNode has reported it
 	}
 	if claim != nil {
 		if err := s.mayOwn(ctx, claim); err != nil {
-			return err
+			return false, err
 		}
 	}
-	wasSent, err := s.shared.apply.Apply(ctx, desired.Claim(s.cluster, input), claim)
-	if err == nil && !wasSent {
-		s.memory.settle(claim, from)
-	}
-	return err
+	return s.shared.apply.Apply(ctx, desired.Claim(s.cluster, input), claim)
 }
 
-// claimOrigin is everything that a claim follows from.
+// claimOrigin is everything that the claims of a node follow from.
 type claimOrigin struct {
-	Cluster    types.UID
-	Generation int64
-	Input      desired.ClaimInput
+	objects                                 reconcile.Versions
+	revision, clusterID, initialControllers string
+	established, leaves                     bool
 }
 
-// settledClaim is a version of a claim that was found to be as it should be.
-type settledClaim struct {
-	version string
-	from    claimOrigin
+func (s *scope) claimOrigin(m *member) claimOrigin {
+	return claimOrigin{m.versions, s.revision, s.clusterID, s.initialControllers, s.established, m.leaves}
 }
 
 // isSettled and settle save the work of making, in each pass, a claim for each volume, only to find that it is there.
-func (m *memory) isSettled(claim *corev1.PersistentVolumeClaim, from claimOrigin) bool {
+func (m *memory) isSettled(id int32, from claimOrigin) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if claim == nil {
-		return false
-	}
-	settled, ok := m.claims[claim.UID]
-	return ok && settled.version == claim.ResourceVersion && semantic.Equal(settled.from, from)
+	return m.claims[id] == from
 }
 
-func (m *memory) settle(claim *corev1.PersistentVolumeClaim, from claimOrigin) {
+func (m *memory) settle(id int32, from claimOrigin) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.claims[claim.UID] = settledClaim{claim.ResourceVersion, from}
+	m.claims[id] = from
 }
 
 // existingClaim looks for a claim past the cache before a new one is created: what the first start has written on it must

@@ -17,6 +17,7 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/properties"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/serverproperties"
 )
 
@@ -65,7 +66,9 @@ func (s *scope) changeConfig(ctx context.Context) error {
 	}
 	wanted := s.wantedConfig(record.owned[kafka.ClusterWide])
 	for level, config := range wanted {
-		record.own(level, sortedKeys(config))
+		if len(config) > 0 {
+			record.own(level, sortedKeys(config))
+		}
 	}
 	for _, m := range s.members {
 		if m.broker && len(m.extraVolumes()) > 0 { // it may have been cordoned before somebody deleted the record
@@ -76,14 +79,15 @@ func (s *scope) changeConfig(ctx context.Context) error {
 		return err
 	}
 	var failures []error
-	told := s.toldByFile()
+	told := s.toldByFile(record)
+	maps.DeleteFunc(wanted, func(level int32, _ map[string]string) bool { return told[level] })
 	// Nodes come first: a node has its own value of a property before that of the whole cluster changes or is gone.
 	for _, level := range slices.Backward(slices.Sorted(maps.Keys(wanted))) {
 		if level == kafka.ClusterWide {
 			s.untold = s.findUntold(record)
 		}
 		keys, m := record.owned[level], s.member(level)
-		isKnown := m == nil || !m.leaving() && m.config != nil
+		isKnown := m == nil || m.hasKnownFile()
 		if !isKnown {
 			keys = []string{cordonedLogDirs} // nobody knows what the node was started with: the rest stays as it is
 		}
@@ -121,11 +125,12 @@ func (m *member) allDeparted(record keyRecord) []string {
 	}))
 }
 
-// toldByFile are the nodes that have only their file to learn their values from.
-func (s *scope) toldByFile() map[int32]bool {
-	told := map[int32]bool{}
+// toldByFile are the nodes that have no values of their own, or only their file to learn them from.
+func (s *scope) toldByFile(record keyRecord) map[int32]bool {
+	told := make(map[int32]bool, len(s.members))
 	for _, m := range s.members {
-		if m.canBeConfigured() && !m.takesOwnValues() {
+		hasNone := len(record.owned[m.id]) == 0 && m.hasKnownFile()
+		if m.canBeConfigured() && (hasNone || !m.takesOwnValues()) {
 			told[m.id] = true
 		}
 	}
@@ -165,6 +170,9 @@ func (s *scope) wantedConfig(ownedOfCluster []string) map[int32]map[string]strin
 	}
 	return wanted
 }
+
+// hasKnownFile tells whether the spec and the ConfigMap say what a node was started with.
+func (m *member) hasKnownFile() bool { return !m.leaving() && m.config != nil }
 
 func (m *member) canBeConfigured() bool { return m.problem == "" && !m.node.Paused && m.state.Serves() }
 
@@ -260,26 +268,32 @@ func (m *member) valueAtStart(key string) string {
 	return serverproperties.AtStart(key, properties.Values(m.wanted.properties))
 }
 
+// fileOrigin is everything that the file of a running node follows from.
+type fileOrigin struct {
+	objects         reconcile.Versions
+	wanted          *blueprint
+	steps, departed string
+}
+
 // updateFiles makes the files of running nodes say what Kafka was told, for a process that ends and is started again in its
 // Pod. A file that differs in more waits for its node's restart.
 func (s *scope) updateFiles(ctx context.Context, told map[int32]bool) error {
 	var failures []error
-	with := fmt.Sprint(s.revision, s.steps)
+	steps := fmt.Sprint(s.steps)
 	for _, m := range s.members {
 		if !told[kafka.ClusterWide] || !told[m.id] || m.leaving() || m.wanted == nil || m.config == nil || m.notes.intent != m.wanted.intent.Hash() {
 			continue
 		}
-		isResized := m.isResized()
-		what, hash := "file/"+levelName(m.id), fmt.Sprintf("%s %s %t", m.config.ResourceVersion, with, isResized)
-		if s.memory.verified.Has(what, hash, s.now) {
+		from := fileOrigin{m.versions, m.wanted, steps, strings.Join(m.departed, " ")}
+		if s.memory.files[m.id] == from {
 			continue // to render a thousand files in each pass would take a while
 		}
 		config := desired.ConfigMap(s.cluster, m.node, s.runningConfig(m), m.wanted.intent)
-		if stored := m.config.Data[desired.PodKey]; !isResized && stored != "" && m.config.Annotations[v1beta1.AnnotationIntent] == m.notes.intent {
+		if stored := m.config.Data[desired.PodKey]; !m.isResized() && stored != "" && m.config.Annotations[v1beta1.AnnotationIntent] == m.notes.intent {
 			config.Data[desired.PodKey] = stored // repair needs resources that the node has run with
 		}
 		if maps.Equal(config.Data, m.config.Data) {
-			s.memory.verified.Set(what, hash, s.now)
+			s.memory.files[m.id] = from
 			continue
 		}
 		failures = append(failures, s.shared.apply.Replace(ctx, config, m.config))
@@ -364,9 +378,6 @@ func (s *scope) holdUntold(set map[string]string, remove []string) (removed []st
 // setConfig makes our keys of one level what they should be, as far as that is possible at once. What was seen in place is
 // not asked for again for a while.
 func (s *scope) setConfig(ctx context.Context, level int32, wanted map[string]string, owned []string) (isHeld bool, err error) {
-	if len(owned) == 0 && level != kafka.ClusterWide {
-		return false, nil
-	}
 	process := s.processAt(level)
 	what, hash := "config/"+levelName(level), fmt.Sprint(owned, wanted, process)
 	if s.memory.verified.Has(what, hash, s.now) {
@@ -651,5 +662,8 @@ func appendMissing(names, more []string) []string {
 }
 
 func sortedKeys(properties map[string]string) []string {
+	if len(properties) == 0 {
+		return nil // as for most nodes, without the cost of an iterator
+	}
 	return slices.Sorted(maps.Keys(properties))
 }

@@ -44,7 +44,7 @@ func (s *scope) findAddresses(m *member) {
 		m.awaits = fmt.Sprintf("it has no external address on %s yet, which envoy-manager allocates; %s", strings.Join(missing, ", "), whatToLookAt)
 		return
 	}
-	m.node.KeepAddresses(s.cluster, started)
+	m.node = m.node.WithFormerAddresses(s.cluster, started)
 	m.unaddressed = m.node.Unaddressed(s.cluster)
 }
 

@@ -65,10 +65,10 @@ func (s *scope) withAddresses(config kafka.Config) kafka.Config {
 	for _, m := range s.members {
 		host := cluster.BrokerHost(s.cluster.Namespace, s.cluster.Name, m.id)
 		if m.broker {
-			config.Seeds = append(config.Seeds, fmt.Sprintf("%s:%d", host, cluster.ReplicationPort))
+			config.Seeds = append(config.Seeds, cluster.Address{Host: host, Port: cluster.ReplicationPort}.String())
 		}
 		if m.controller {
-			config.Controllers = append(config.Controllers, fmt.Sprintf("%s:%d", host, desired.ControllerPort))
+			config.Controllers = append(config.Controllers, cluster.Address{Host: host, Port: desired.ControllerPort}.String())
 		}
 	}
 	return config

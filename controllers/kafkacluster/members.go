@@ -23,7 +23,7 @@ func (s *scope) findMembers(found map[int32]*member) {
 	for i := range nodes {
 		m := found[nodes[i].ID]
 		if m == nil {
-			m = &member{id: nodes[i].ID}
+			m = s.newMember(nodes[i].ID)
 			found[m.id] = m
 		}
 		m.node = &nodes[i]
@@ -33,7 +33,7 @@ func (s *scope) findMembers(found map[int32]*member) {
 	s.readRecord()
 	for id := range s.formerVolumes {
 		if found[id] == nil { // nothing is left of it in Kubernetes, and Kafka may have replicas on it
-			s.members = append(s.members, &member{id: id})
+			s.members = append(s.members, s.newMember(id))
 		}
 	}
 	slices.SortFunc(s.members, byID)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/x509"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -57,14 +58,15 @@ type memory struct {
 	found map[string]*x509.Certificate
 	// braking is about the disk brake.
 	braking braking
-	// claims are those that nothing has to be changed on.
-	claims map[types.UID]settledClaim
+	// claims are, by node, what its claims were last found to agree with, and files the same for its ConfigMap.
+	claims map[int32]claimOrigin
+	files  map[int32]fileOrigin
 	// logging is the configuration of Kafka's log.
 	logging reconcile.Kept[string]
 	// exports is whether the ConfigMap of any node has the JMX exporter.
 	exports reconcile.Kept[bool]
 	// podNotes are those of the Pods of nodes.
-	podNotes map[int32]reconcile.Kept[podNotes]
+	podNotes map[int32]reconcile.Kept[*podNotes]
 	// formerPods are those that the ConfigMaps of nodes without a Pod have described.
 	formerPods map[int32]reconcile.Kept[*corev1.Pod]
 }
@@ -84,9 +86,9 @@ type unheard struct {
 func newMemory() *memory {
 	return &memory{
 		verified: reconcile.Verified{}, looks: map[string]look{}, fencedSince: map[int32]time.Time{}, diskFailedSince: map[int32]time.Time{},
-		reaches: map[int32]string{}, cutOffSince: map[int32]time.Time{}, claims: map[types.UID]settledClaim{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
-		machineGoneSince: map[int32]time.Time{}, podNotes: map[int32]reconcile.Kept[podNotes]{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
-		configured: map[int32]string{}, unheard: map[int32]unheard{},
+		reaches: map[int32]string{}, cutOffSince: map[int32]time.Time{}, claims: map[int32]claimOrigin{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
+		machineGoneSince: map[int32]time.Time{}, podNotes: map[int32]reconcile.Kept[*podNotes]{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
+		files: map[int32]fileOrigin{}, configured: map[int32]string{}, unheard: map[int32]unheard{},
 	}
 }
 
@@ -120,10 +122,12 @@ func (m *memory) foundIn(secret string) *x509.Certificate {
 type shared struct {
 	apply *apply.Applier
 	vault
+	// inventory is the last one that a pass has taken.
+	inventory atomic.Pointer[inventory]
 
 	mu sync.Mutex
 	// blueprints are what nodes should be made from.
-	blueprints map[int32]*blueprint
+	blueprints map[blueprintOf]*blueprint
 	// level is the last metadata.version that Kafka has told.
 	level int16
 	// repaired: there was a repair, which reads the certificates. failures are what the last one could not do.
@@ -134,7 +138,7 @@ type shared struct {
 }
 
 func (r *Reconciler) newShared() *shared {
-	return &shared{apply: apply.New(r.Client, v1beta1.OwnerBroker), blueprints: map[int32]*blueprint{}, refusals: map[int32]string{}, vault: vault{secrets: map[string]issued{}}}
+	return &shared{apply: apply.New(r.Client, v1beta1.OwnerBroker), blueprints: map[blueprintOf]*blueprint{}, refusals: map[int32]string{}, vault: vault{secrets: map[string]issued{}}}
 }
 
 func (s *shared) report(failures []error) (isFirst bool) {

@@ -103,7 +103,7 @@ func (s *scope) certificateSeries() gauges.Series {
 }
 
 func (s *scope) volumeSeries() gauges.Series {
-	var series gauges.Series
+	series := make(gauges.Series, 0, len(s.members))
 	for _, m := range s.members {
 		for volume, claim := range m.claims {
 			series.Add(volumeMetric, 1, strconv.Itoa(int(m.id)), volume, claim.Name)

@@ -12,8 +12,7 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 )
 
-// podNotes say what a node was started with. Most steps ask for them, so they are read once for each version of its Pod. A node without
-// a Pod has the zero value.
+// podNotes say what a node was started with. Most steps ask for them, so they are read once for each version of its Pod.
 type podNotes struct {
 	// intent identifies what the Pod was made from, and configuration what it has in common with others that are configured alike.
 	intent, configuration string
@@ -25,6 +24,10 @@ type podNotes struct {
 	volumes   []string
 	listeners map[string]cluster.Address
 	rack      string
+	// version and heap are those of Kafka, and notResizable are resources that it cannot get in this Pod.
+	version, heap, notResizable string
+	// isRequested: a person has asked for its restart.
+	isRequested bool
 	// isGuarded: it starts only if formattedLogDirs are not blank.
 	isGuarded        bool
 	formattedLogDirs string
@@ -33,12 +36,17 @@ type podNotes struct {
 	trusts, accepts []string
 }
 
-func notesOf(pod *corev1.Pod) podNotes {
-	notes := podNotes{
+// noNotes are those of a node without a Pod.
+var noNotes = &podNotes{}
+
+func notesOf(pod *corev1.Pod) *podNotes {
+	notes := &podNotes{
 		intent: pod.Annotations[v1beta1.AnnotationIntent], configuration: pod.Annotations[v1beta1.AnnotationConfiguration],
 		volumes: desired.VolumesOf(pod), listeners: cluster.ParseListeners(pod.Annotations[v1beta1.AnnotationListeners]),
 		rack: pod.Annotations[v1beta1.AnnotationRack], serves: servedBy(pod),
-		isGuarded: desired.IsGuarded(pod), formattedLogDirs: pod.Annotations[v1beta1.AnnotationFormattedLogDirs],
+		version: pod.Labels[v1beta1.LabelVersion], heap: desired.HeapOf(pod), notResizable: pod.Annotations[v1beta1.AnnotationNotResizable],
+		isRequested: pod.Annotations[v1beta1.AnnotationRestart] != "",
+		isGuarded:   desired.IsGuarded(pod), formattedLogDirs: pod.Annotations[v1beta1.AnnotationFormattedLogDirs],
 	}
 	notes.validUntil, _ = time.Parse(time.RFC3339, pod.Annotations[v1beta1.AnnotationCertificate])
 	for text := range strings.SplitSeq(pod.Annotations[v1beta1.AnnotationControllers], ",") {
@@ -52,9 +60,9 @@ func notesOf(pod *corev1.Pod) podNotes {
 	return notes
 }
 
-func (m *memory) notesOf(id int32, pod *corev1.Pod) podNotes {
+func (m *memory) notesOf(id int32, pod *corev1.Pod) *podNotes {
 	kept := m.podNotes[id]
-	notes := kept.Of(pod.ResourceVersion, func() podNotes { return notesOf(pod) })
+	notes := kept.Of(pod.ResourceVersion, func() *podNotes { return notesOf(pod) })
 	m.podNotes[id] = kept
 	return notes
 }

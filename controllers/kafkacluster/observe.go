@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,6 +33,42 @@ import (
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="",resources=nodes,verbs=get;list;watch
 
+// inventory is what follows from a KafkaCluster and its objects alone, and not from the time or from Kafka.
+type inventory struct {
+	// versions identifies all that it follows from.
+	versions reconcile.Versions
+
+	members []*member
+	// objects are those that belong to no node.
+	objects map[objectKey]client.Object
+	// staying are the controllers that exist and do not leave.
+	staying []int32
+
+	// clusterID, initialControllers and established are what the claims say of the first start of the cluster.
+	clusterID          string
+	initialControllers string
+	established        bool
+	// notedLevel is the metadata.version that the claims know of.
+	notedLevel int16
+	// authorizer is how far Kafka's authorizer is: one of authorizerNotes.
+	authorizer string
+	// metadataLost: the volumes of all controllers are gone, while brokers still have those that belong to them.
+	metadataLost bool
+	// formerVolumes are those that brokers had according to the record, by id, where no ConfigMap may tell. asked is that of the record.
+	formerVolumes map[int32][]string
+	asked         []int32
+}
+
+// forPass is a copy for one pass. The pass may set the fields of members, but must not change what they point to.
+func (i inventory) forPass() inventory {
+	members := make([]member, len(i.members))
+	i.members, i.formerVolumes, i.asked = slices.Clone(i.members), maps.Clone(i.formerVolumes), slices.Clone(i.asked)
+	for at, m := range i.members {
+		members[at], i.members[at] = *m, &members[at]
+	}
+	return i
+}
+
 // observe reads all that Kubernetes knows of the cluster, from the cache.
 func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster, known *memory) (*scope, error) {
 	s := &scope{
@@ -39,49 +77,75 @@ func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster, know
 		memory:     known,
 		now:        r.Clock.Now(),
 		revision:   cluster.Revision(kc),
-		objects:    map[string]client.Object{},
 		nodes:      map[string]*corev1.Node{},
 		steps:      map[int32]map[string]string{},
 	}
 	s.shared = r.shared.Of(s.name(), r.newShared)
-	found := make(map[int32]*member, len(kc.Status.Nodes))
-	lists := []client.ObjectList{
-		&corev1.PodList{}, &corev1.ConfigMapList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{},
-		&corev1.ServiceAccountList{}, &policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{},
+	objects, err := s.readObjects(ctx)
+	if err != nil {
+		return nil, err
 	}
-	for _, list := range lists {
-		if err := s.read(ctx, list, found); err != nil {
-			return nil, err
-		}
-	}
-	s.findMembers(found)
-	var err error
+	s.takeInventory(objects)
 	if s.grant, err = grant.Read(ctx, r.Client, s.name()); err != nil {
 		return nil, err
 	}
 	return s, s.readNodes(ctx)
 }
 
-// read lists the cluster's objects of a kind. Objects are shared with the cache and never written to.
-func (s *scope) read(ctx context.Context, list client.ObjectList, found map[int32]*member) error {
-	objects, err := reconcile.ObjectsOf[client.Object](ctx, s.Client, list, s.name())
+// readObjects lists the cluster's objects, kind by kind. They are shared with the cache and never written to.
+func (s *scope) readObjects(ctx context.Context) ([]client.Object, error) {
+	var kinds [][]client.Object
+	for _, list := range []client.ObjectList{
+		&corev1.PodList{}, &corev1.ConfigMapList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{},
+		&corev1.ServiceAccountList{}, &policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{},
+	} {
+		objects, err := reconcile.ObjectsOf[client.Object](ctx, s.Client, list, s.name())
+		if err != nil {
+			return nil, err
+		}
+		kinds = append(kinds, objects)
+	}
+	return slices.Concat(kinds...), nil
+}
+
+// takeInventory sorts the objects, unless a pass has done that with the same ones. Each change wakes both reconcilers, and most other
+// passes come only to look at Kafka.
+func (s *scope) takeInventory(objects []client.Object) {
+	s.versions.Add(objects...)
+	s.versions.Add(s.cluster)
+	s.versions.AddSpec(s.cluster) // with its adjustments
+	last := s.shared.inventory.Load()
+	if last == nil || last.versions != s.versions {
+		s.findMembers(s.assign(objects))
+		last = new(s.inventory)
+		s.shared.inventory.Store(last)
+	}
+	s.inventory = last.forPass()
+}
+
+// assign gives each node its objects.
+func (s *scope) assign(objects []client.Object) map[int32]*member {
+	found := make(map[int32]*member, len(s.cluster.Status.Nodes))
+	s.objects = map[objectKey]client.Object{}
 	for _, obj := range objects {
 		id, isNodes := nodeOf(obj)
 		if !isNodes {
-			s.objects[objectKey(obj)] = obj
+			s.objects[objectKey{reflect.TypeOf(obj), obj.GetName()}] = obj
 			continue
 		}
 		if _, isPod := obj.(*corev1.Pod); !isPod && s.isLeft(obj) {
 			continue
 		}
-		m := found[id]
-		if m == nil {
-			m = &member{id: id}
-			found[id] = m
+		if found[id] == nil {
+			found[id] = s.newMember(id)
 		}
-		m.add(obj, s.memory)
+		found[id].add(obj, s.memory)
 	}
-	return err
+	return found
+}
+
+func (s *scope) newMember(id int32) *member {
+	return &member{id: id, notes: noNotes, secret: desired.NodeSecretName(s.cluster.Name, id)}
 }
 
 // isLeft tells what an earlier KafkaCluster has left until the garbage collector comes, in a moment. It says nothing of the present one.
@@ -110,6 +174,7 @@ func nodeOf(obj client.Object) (id int32, isNodes bool) {
 
 // add takes an object of the member.
 func (m *member) add(obj client.Object, known *memory) {
+	m.versions.Add(obj)
 	switch o := obj.(type) {
 	case *corev1.Pod:
 		m.pod, m.notes = o, known.notesOf(m.id, o)
@@ -224,13 +289,12 @@ func (s *scope) readNodes(ctx context.Context) error {
 	return nil
 }
 
-func objectKey(obj client.Object) string { return fmt.Sprintf("%T/%s", obj, obj.GetName()) }
+type objectKey struct {
+	kind reflect.Type
+	name string
+}
 
 // live is the object of a kind and name as the cache has it, nil if it has none.
 func live[T client.Object](s *scope, name string) client.Object {
-	var kind T
-	if obj, ok := s.objects[fmt.Sprintf("%T/%s", kind, name)]; ok {
-		return obj
-	}
-	return nil
+	return s.objects[objectKey{reflect.TypeFor[T](), name}]
 }

@@ -70,7 +70,7 @@ func (s *scope) findReason(m *member) {
 		m.restartReason = m.difference
 	case renewal != "":
 		m.restartReason = renewal
-	case m.isRequested():
+	case m.notes.isRequested:
 		m.restartReason = "somebody asked for it"
 	default:
 		m.restartReason = ""
@@ -105,16 +105,11 @@ func (s *scope) whyRenew(m *member) (reason string, isUrgent bool) {
 // restart would bring none that is valid for longer.
 func (s *scope) startCertificate(m *member, now time.Time) (until time.Time, left float64) {
 	until = m.notes.validUntil
-	next := s.shared.in(desired.NodeSecretName(s.cluster.Name, m.id)).certificate
+	next := s.shared.in(m.secret).certificate
 	if until.IsZero() || next == nil || !next.NotAfter.After(until) {
 		return until, 1
 	}
 	return until, until.Sub(now).Hours() / next.NotAfter.Sub(next.NotBefore).Hours()
-}
-
-// isRequested tells whether a person has asked for the restart of a node.
-func (m *member) isRequested() bool {
-	return m.pod != nil && m.pod.Annotations[v1beta1.AnnotationRestart] != ""
 }
 
 // whyPaused says why nothing is changed on a node; empty if it is not paused.
@@ -182,7 +177,7 @@ func (s *scope) whyUnchanged(m *member) rollout.Hold {
 		return m.whyRefused()
 	case s.admin != nil && s.shared.authorities() == nil: // a preview has neither
 		return rollout.Hold{Code: codeNoAuthority, Message: "the cluster's CA cannot be read, and its next Pod may need another certificate"}
-	case m.isRequested():
+	case m.notes.isRequested:
 		return rollout.Hold{}
 	}
 	return cmp.Or(s.whyNotBack(m), s.whyClosed(m))

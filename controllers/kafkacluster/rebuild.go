@@ -209,7 +209,8 @@ func (s *scope) replaceClaim(ctx context.Context, m *member, volume string) erro
 		return s.startWithout(ctx, m)
 	}
 	s.eventWith(s.podOf(m.id), corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume instead of claim %s, which is gone", m.title(), s.claimName(m, volume))
-	return s.applyClaim(ctx, m, volume, nil)
+	_, err := s.applyClaim(ctx, m, volume, nil)
+	return err
 }
 
 // howToGiveUp is what a person does who does not need the data of a node.

@@ -29,6 +29,9 @@ func (s *scope) reloadCertificates(ctx context.Context) error {
 		if m.pod == nil || !m.state.Serves() || !m.takesOwnValues() {
 			return nil
 		}
+		if len(given) == 0 && m.notes.serves == s.shared.in(m.secret).identity {
+			return nil
+		}
 		for _, l := range s.listenersOf(m, given) {
 			if err := s.lookAtListener(ctx, m, l); err != nil {
 				return err
@@ -60,7 +63,7 @@ func (l listener) isGiven() bool { return l.has.trusted == nil }
 // listenersOf are the listener between nodes, which stands for all with the certificate of the node, and those with one of their own.
 func (s *scope) listenersOf(m *member, given []*v1beta1.Listener) []listener {
 	id := fmt.Sprint(m.id)
-	all := []listener{{id, desired.InsideAddress(s.cluster, m.node), s.shared.in(desired.NodeSecretName(s.cluster.Name, m.id)), v1beta1.AnnotationServes}}
+	all := []listener{{id, desired.InsideAddress(s.cluster, m.node), s.shared.in(m.secret), v1beta1.AnnotationServes}}
 	started := m.notes.listeners
 	for _, l := range given {
 		if m.readsFile(desired.ListenerKeystore(l)) {

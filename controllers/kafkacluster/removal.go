@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/removal"
 	"koperator.dev/koperator/internal/kafka"
@@ -214,7 +213,7 @@ func (s *scope) deleteClaim(ctx context.Context, m *member, name string) error {
 // deleteRest deletes the objects of a node that hold no data.
 func (s *scope) deleteRest(ctx context.Context, m *member) error {
 	rest := []client.Object{
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: desired.NodeSecretName(s.cluster.Name, m.id)}},
+		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: m.secret}},
 	}
 	if m.config != nil {
 		rest = append(rest, m.config)

@@ -60,7 +60,7 @@ func (s *scope) repairPod(ctx context.Context, m *member) error {
 // endFirstStart keeps the first Pod of a controller from being formatted as a voter again. The start script notes that it was, but a
 // machine can lose that note together with a local volume.
 func (s *scope) endFirstStart(ctx context.Context, m *member) error {
-	if !s.established || m.pod.Annotations[v1beta1.AnnotationInitialControllers] == "" || !nodestate.IsReady(m.pod) {
+	if !m.controller || !s.established || m.pod.Annotations[v1beta1.AnnotationInitialControllers] == "" || !nodestate.IsReady(m.pod) {
 		return nil
 	}
 	return s.annotate(ctx, m.pod, v1beta1.AnnotationInitialControllers, "")
@@ -104,11 +104,13 @@ func (m *member) isAsWanted(intent string) bool {
 // again for five minutes.
 func (s *scope) whyReplace(m *member) string {
 	switch {
+	case !m.state.Stopped:
+		return ""
 	case m.whyDiskIsLost() != "" || s.whyVolumeLost(m) != "":
 		return "" // rebuildNodes knows whether others have the data
 	case nodestate.IsOver(m.pod):
 		return strings.TrimSpace(fmt.Sprintf("it has ended (%s %s)", m.pod.Status.Reason, m.pod.Status.Message))
-	case m.state.Kind != nodestate.Broken || !m.state.Stopped:
+	case m.state.Kind != nodestate.Broken:
 		return ""
 	case m.state.Reason == nodestate.ReasonCrashing && m.hasGrown():
 		return "a volume has grown"
@@ -145,7 +147,7 @@ func (s *scope) takesChange(m *member) bool {
 // onlyAwaitsMachine tells whether a change that waits for a person or a window would be of no use to a Pod that cannot be scheduled. When
 // a stopped cluster starts, all of its Pods may wait for machines at once.
 func (s *scope) onlyAwaitsMachine(m *member) bool {
-	isHeld := s.whyClosed(m).Code != "" && !m.isRequested()
+	isHeld := s.whyClosed(m).Code != "" && !m.notes.isRequested
 	return m.pod.Spec.NodeName == "" && isHeld && !m.mayFitElsewhere()
 }
 
@@ -325,7 +327,7 @@ func (s *scope) createPod(ctx context.Context, m *member, wanted *corev1ac.PodAp
 	pod.Annotations[v1beta1.AnnotationStartedWith] = startedWith
 	pod.Annotations[v1beta1.AnnotationControllers] = joinIDs(m.node.Controllers)
 	pod.Annotations[v1beta1.AnnotationCapacity] = strconv.FormatInt(m.capacity(pod), 10)
-	if has := s.shared.in(desired.NodeSecretName(s.cluster.Name, m.id)); has.certificate != nil {
+	if has := s.shared.in(m.secret); has.certificate != nil {
 		maps.Copy(pod.Annotations, has.notes())
 	}
 	err = s.Client.Create(ctx, pod)

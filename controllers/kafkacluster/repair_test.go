@@ -438,7 +438,7 @@ func (w *world) versions() map[string]string {
 	versions := map[string]string{}
 	for _, list := range []client.ObjectList{&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ConfigMapList{}, &corev1.ServiceList{}, &corev1.SecretList{}, &v1beta1.KafkaClusterList{}} {
 		w.Must(w.Client.List(w, list, client.InNamespace(w.Namespace)))
-		w.Must(eachItem(list, func(obj client.Object) { versions[objectKey(obj)] = obj.GetResourceVersion() }))
+		w.Must(eachItem(list, func(obj client.Object) { versions[kindAndName(obj)] = obj.GetResourceVersion() }))
 	}
 	return versions
 }

@@ -74,13 +74,13 @@ func (b *blueprint) sizes() string { return amountsOf(b.resources) + ", " + b.he
 // and the present one may not fit into the new memory.
 func (m *member) isResizable() bool {
 	return !m.leaving() && m.wanted != nil && m.pod != nil && m.pod.DeletionTimestamp.IsZero() && !nodestate.IsOver(m.pod) &&
-		desired.HeapOf(m.pod) == m.wanted.heap
+		m.notes.heap == m.wanted.heap
 }
 
 func (s *scope) resizePod(ctx context.Context, m *member) error {
 	isAsked, noRoom := hasResources(desired.KafkaOf(m.pod).Resources, m.wanted.resources), s.whyNoRoom(m.pod)
 	switch {
-	case isAsked && noRoom == nil && m.pod.Annotations[v1beta1.AnnotationNotResizable] != "":
+	case isAsked && noRoom == nil && m.notes.notResizable != "":
 		return s.annotate(ctx, m.pod, v1beta1.AnnotationNotResizable, "")
 	case isAsked && noRoom == nil, m.whyNotResized() != "":
 		return nil
@@ -215,7 +215,7 @@ func (m *member) whyNotResized() string {
 	if m.pod == nil || m.wanted == nil {
 		return ""
 	}
-	if note := m.pod.Annotations[v1beta1.AnnotationNotResizable]; note == "" || note != amountsOf(m.wanted.resources) {
+	if note := m.notes.notResizable; note == "" || note != amountsOf(m.wanted.resources) {
 		return ""
 	}
 	return "Kubernetes cannot change its CPU and memory in place"

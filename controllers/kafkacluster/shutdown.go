@@ -128,7 +128,7 @@ func (s *scope) updateOwners(ctx context.Context) error {
 		}
 		for _, name := range m.claimed() {
 			// If its size is refused, retainClaims has done all that matters.
-			if err := s.applyClaim(ctx, m, name, m.claims[name]); err != nil && !apierrors.IsConflict(err) && refusal(err) == "" {
+			if _, err := s.applyClaim(ctx, m, name, m.claims[name]); err != nil && !apierrors.IsConflict(err) && refusal(err) == "" {
 				return err
 			}
 		}

@@ -114,7 +114,7 @@ func (s *scope) nodeStatus(m *member) v1beta1.NodeStatus {
 	if m.pod != nil {
 		status.NodeName = m.pod.Spec.NodeName
 		status.Rack = m.notes.rack
-		status.Version = m.pod.Labels[v1beta1.LabelVersion]
+		status.Version = m.notes.version
 	}
 	if claim := m.claims[m.metadataVolume()]; claim != nil {
 		status.UID = shortUID(claim)

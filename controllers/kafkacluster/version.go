@@ -76,7 +76,7 @@ func releaseOf(version string) string {
 
 func (s *scope) allRunSpecVersion() bool {
 	for _, m := range s.members {
-		if m.state.Kind != nodestate.Running || m.pod.Labels[v1beta1.LabelVersion] != s.cluster.Spec.Version {
+		if m.state.Kind != nodestate.Running || m.notes.version != s.cluster.Spec.Version {
 			return false
 		}
 	}
@@ -101,6 +101,6 @@ var (
 
 // runsAtLeast is about the version of Kafka in the node's Pod.
 func (m *member) runsAtLeast(least *utilversion.Version) bool {
-	runs, err := utilversion.ParseGeneric(m.pod.Labels[v1beta1.LabelVersion])
+	runs, err := utilversion.ParseGeneric(m.notes.version)
 	return err == nil && runs.AtLeast(least)
 }

@@ -353,3 +353,5 @@ func eachItem(list client.ObjectList, visit func(client.Object)) error {
 		return nil
 	})
 }
+
+func kindAndName(obj client.Object) string { return fmt.Sprintf("%T/%s", obj, obj.GetName()) }

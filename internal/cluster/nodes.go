@@ -190,15 +190,9 @@ func withRole(kc *v1beta1.KafkaCluster, role v1beta1.Role) []int32 {
 
 // Unused are the ids of the entries in spec.nodes that belong to no group, sorted. They have no effect.
 func Unused(kc *v1beta1.KafkaCluster) []int32 {
-	used := map[int32]bool{}
-	for i := range kc.Spec.NodeGroups {
-		for _, id := range kc.Spec.NodeGroups[i].IDs {
-			used[id] = true
-		}
-	}
 	var unused []int32
 	for i := range kc.Spec.Nodes {
-		if id := kc.Spec.Nodes[i].ID; !used[id] {
+		if id := kc.Spec.Nodes[i].ID; groupOf(kc, id) == nil {
 			unused = append(unused, id)
 		}
 	}

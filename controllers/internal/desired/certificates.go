@@ -37,12 +37,8 @@ func CertificateAddresses(kc *v1beta1.KafkaCluster, node *Node) []netip.Addr {
 
 // forms returns every way to write the name of a host in a namespace.
 func forms(name, namespace string) []string {
-	return []string{
-		name,
-		name + "." + namespace,
-		name + "." + namespace + ".svc",
-		name + "." + namespace + ".svc.cluster.local",
-	}
+	full := name + "." + namespace + ".svc.cluster.local"
+	return []string{name, strings.TrimSuffix(full, ".svc.cluster.local"), strings.TrimSuffix(full, ".cluster.local"), full}
 }
 
 // Keys in the Secrets of nodes and clients, in addition to those of type kubernetes.io/tls.

@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"maps"
 	"net"
 	"net/netip"
 	"slices"
@@ -107,15 +108,18 @@ func (n *Node) Unaddressed(kc *v1beta1.KafkaCluster) []string {
 	return missing
 }
 
-// KeepAddresses fills in missing addresses of a broker from the properties with which it was started.
-func (n *Node) KeepAddresses(kc *v1beta1.KafkaCluster, started *Intent) {
+// WithFormerAddresses returns a copy of a broker, with missing addresses filled in from the properties with which it was started.
+func (n *Node) WithFormerAddresses(kc *v1beta1.KafkaCluster, started *Intent) *Node {
+	complete := *n
+	complete.Addresses = maps.Clone(n.Addresses)
 	told := cluster.ParseListeners(started.properties["advertised.listeners"])
 	for _, l := range kc.Spec.Listeners {
 		address, ok := told[cluster.ListenerName(l)]
 		if _, known := n.Addresses[l.Name]; ok && !known && n.IsBroker() && isExternal(l) {
-			n.Addresses[l.Name] = address
+			complete.Addresses[l.Name] = address
 		}
 	}
+	return &complete
 }
 
 // bootstrapHost returns the host of an external listener at which clients reach any broker. It is "" until envoy-manager has set it,

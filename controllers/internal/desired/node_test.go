@@ -118,14 +118,14 @@ func TestListenersWithoutAddressAreNotOpened(t *testing.T) {
 }
 
 // What a broker was started with tells what its clients know; what envoy-manager says now is newer.
-func TestKeepAddresses(t *testing.T) {
+func TestFormerAddresses(t *testing.T) {
 	kc := readCluster(t, "external")
 	started := intentOf(t, kc, 101)
 	kc.Status.ExternalListeners = kc.Status.ExternalListeners[:1]
 	kc.Status.ExternalListeners[0].Brokers[0].Port = 443
 	kc.Spec.Listeners = append(kc.Spec.Listeners, v1beta1.Listener{Name: "new", Port: 9096, External: &v1beta1.ExternalAccess{}})
 	node := nodeOf(t, kc, 101)
-	node.KeepAddresses(kc, started)
+	node = node.WithFormerAddresses(kc, started)
 	want := map[string]cluster.Address{"public": {Host: hostAddress.Host, Port: 443}, "ports": portAddress}
 	if !reflect.DeepEqual(node.Addresses, want) {
 		t.Errorf("got %v, want %v", node.Addresses, want)
@@ -140,7 +140,7 @@ func TestWhatABrokerWasStartedWithRestartsNobody(t *testing.T) {
 	started := intentOf(t, kc, 101)
 	kc.Status = v1beta1.KafkaClusterStatus{}
 	node := nodeOf(t, kc, 101)
-	node.KeepAddresses(kc, started)
+	node = node.WithFormerAddresses(kc, started)
 	pod, err := Pod(kc, node, inputOf(kc, node))
 	if err != nil {
 		t.Fatal(err)
