@@ -2,11 +2,12 @@ package faults
 
 import (
 	"context"
-	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -47,19 +48,28 @@ func TestFencedBrokerIsRestartedDuringAnOperation(t *testing.T) {
 	}
 }
 
-// Old metadata.version: the cordon is refused, and asked for again in every pass.
+// Under an old metadata.version, the cordon is refused. It is asked for again when that has been raised, and not in every pass.
 func TestRefusedCordonIsNotRepeated(t *testing.T) {
 	w := newWorld(t)
 	w.started()
 	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Inject(kafkafake.Fault{Method: "AlterDynamicConfig", Err: fmt.Errorf("metadata.version is too old")})
+	w.kafka.Inject(kafkafake.Fault{Method: "AlterDynamicConfig", Err: kerr.InvalidConfig})
 	w.edit(drop(102))
 	w.pass()
 	w.kafka.ResetCalls()
 	for range 10 {
 		w.pass()
 	}
-	t.Logf("%d alterations in ten passes, and each makes the client forget min.insync.replicas of all topics", len(w.kafka.Changes()))
+	isCordon := func(change string) bool { return strings.Contains(change, "cordoned.log.dirs") }
+	if changes := w.kafka.Changes(); slices.ContainsFunc(changes, isCordon) || !strings.Contains(w.waits(), "CordonRefused") {
+		t.Errorf("it asks again, or forgets the refusal: %v\n%s", changes, w.waits())
+	}
+	w.kafka.ClearFaults()
+	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.3") })
+	w.pass()
+	if changes := w.kafka.Changes(); !slices.ContainsFunc(changes, isCordon) {
+		t.Errorf("no cordon under the new metadata.version: %v", changes)
+	}
 }
 
 // The cache of ConfigMaps lags behind that of Pods after a restart: the grant goes back while the broker is down.
@@ -86,10 +96,12 @@ func TestGrantIsKeptOnACacheThatLags(t *testing.T) {
 			down = id
 		}
 	}
+	if down == "" {
+		t.Fatalf("no broker is restarted:\n%s", w.waits())
+	}
 	before := w.holder()
 	w.pass()
-	if down != "" && w.holder() == "" {
+	if w.holder() == "" {
 		t.Errorf("%s is stopping, the grant was %q and is free: an operation of Cruise Control can begin", down, before)
 	}
-	t.Log(strings.TrimSpace(w.waits()))
 }

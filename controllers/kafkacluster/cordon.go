@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -59,8 +60,7 @@ func (s *scope) cordon(ctx context.Context, level int32, set map[string]string) 
 	}
 	delete(set, cordonedLogDirs)
 	m := s.member(level)
-	err = s.admin.AlterDynamicConfig(ctx, level, map[string]string{cordonedLogDirs: value}, nil)
-	switch {
+	switch err := s.askForCordon(ctx, m, value); {
 	case errors.Is(err, kafka.ErrUnreachable):
 		return false, fmt.Errorf("cordoning %s: %w", m.title(), err)
 	case err != nil:
@@ -70,4 +70,26 @@ func (s *scope) cordon(ctx context.Context, level int32, set map[string]string) 
 	}
 	s.eventWith(s.podOf(m.id), corev1.EventTypeNormal, "Cordoned", "Remove", "cordoned %s: Kafka places no new replicas in %s", m.title(), value)
 	return false, nil
+}
+
+// refusalLasts is how long Kafka is not asked again for a cordon that it has found invalid. A broker can drain for days.
+const refusalLasts = 5 * time.Minute
+
+// refusedCordon is what Kafka has refused, when, and why.
+type refusedCordon struct {
+	request string
+	at      time.Time
+	err     error
+}
+
+func (s *scope) askForCordon(ctx context.Context, m *member, dirs string) error {
+	request := fmt.Sprint(dirs, s.kafkaCluster.MetadataVersion, s.processAt(m.id))
+	if last := s.memory.cordons[m.id]; last.request == request && s.now.Sub(last.at).Abs() < refusalLasts {
+		return last.err
+	}
+	err := s.admin.AlterDynamicConfig(ctx, m.id, map[string]string{cordonedLogDirs: dirs}, nil)
+	if kafka.IsBadConfig(err) {
+		s.memory.cordons[m.id] = refusedCordon{request, s.now, err}
+	}
+	return err
 }

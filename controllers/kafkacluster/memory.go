@@ -50,6 +50,8 @@ type memory struct {
 	cutOffLooked time.Time
 	// configured are the processes of nodes that were last given their live properties.
 	configured map[int32]string
+	// cordons are the last ones that Kafka has refused, by broker.
+	cordons map[int32]refusedCordon
 	// unseen is a spec that envoy-manager has not processed.
 	unseen unseen
 	// doubted is when a Secret was last looked for because the Pod that needs it was not ready.
@@ -88,7 +90,7 @@ func newMemory() *memory {
 		verified: reconcile.Verified{}, looks: map[string]look{}, fencedSince: map[int32]time.Time{}, diskFailedSince: map[int32]time.Time{},
 		reaches: map[int32]string{}, cutOffSince: map[int32]time.Time{}, claims: map[int32]claimOrigin{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
 		machineGoneSince: map[int32]time.Time{}, podNotes: map[int32]reconcile.Kept[*podNotes]{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
-		files: map[int32]fileOrigin{}, configured: map[int32]string{}, unheard: map[int32]unheard{},
+		cordons: map[int32]refusedCordon{}, files: map[int32]fileOrigin{}, configured: map[int32]string{}, unheard: map[int32]unheard{},
 	}
 }
 

@@ -77,6 +77,11 @@ func ReasonOf(err error) string {
 	return err.Error()
 }
 
+// IsBadConfig tells whether Kafka has refused dynamic properties of a node for their values.
+func IsBadConfig(err error) bool {
+	return errors.Is(err, kerr.InvalidConfig) || errors.Is(err, kerr.InvalidRequest)
+}
+
 // IsBadTopic tells whether Kafka has refused the name or a property of a topic.
 func IsBadTopic(err error) bool {
 	return errors.Is(err, kerr.InvalidConfig) || errors.Is(err, kerr.InvalidTopicException)
