@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/internal/gauges"
 )
 
@@ -58,13 +59,13 @@ var nodePhases = []v1beta1.NodePhase{
 
 // setMetrics shows the result of this pass as metrics.
 func (s *scope) setMetrics(status *v1beta1.KafkaClusterStatus) {
-	table.Set(s.name(), slices.Concat(statusSeries(status, s.plan.Unprotected), s.certificateSeries(), s.volumeSeries(), blockedSeries(status.BlockedBy)))
+	table.Set(s.name(), slices.Concat(statusSeries(status), s.partitionSeries(), s.certificateSeries(), s.volumeSeries(), blockedSeries(status.BlockedBy)))
 	for _, why := range []string{"Configuration", "Repair"} {
 		restartsMetric.WithLabelValues(s.cluster.Namespace, s.cluster.Name, why) // without a zero before it, increase() misses the first one
 	}
 }
 
-func statusSeries(status *v1beta1.KafkaClusterStatus, unprotected int) gauges.Series {
+func statusSeries(status *v1beta1.KafkaClusterStatus) gauges.Series {
 	var series gauges.Series
 	series.AddConditions(conditionMetric, status.Conditions)
 	count := map[v1beta1.NodePhase]int{}
@@ -80,6 +81,21 @@ func statusSeries(status *v1beta1.KafkaClusterStatus, unprotected int) gauges.Se
 	}
 	series.Add(pendingRestartsMetric, float64(pending))
 	series.Add(brakeMetric, float64(status.DiskBrake.Rate()))
+	return series
+}
+
+// partitionSeries is empty while Kafka does not answer.
+func (s *scope) partitionSeries() gauges.Series {
+	if s.kafkaCluster == nil {
+		return nil
+	}
+	unprotected := 0
+	for i := range s.kafkaCluster.Partitions {
+		if rollout.IsUnprotected(&s.kafkaCluster.Partitions[i]) {
+			unprotected++
+		}
+	}
+	var series gauges.Series
 	series.Add(unprotectedMetric, float64(unprotected))
 	return series
 }

@@ -10,7 +10,10 @@ func TestMetricsLastAsLongAsTheCluster(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.started()
+	w.kafka.AddTopic("drafts", 1, []int32{100}, []int32{101}, []int32{101, 102})
+	w.pass("orders")
 	for _, want := range []string{
+		`unprotected_partitions{name="orders",.*} 2$`, // before any restart is due
 		`condition{name="orders",.*status="True",type="Ready"} 1$`,
 		`disk_brake_bytes_per_second{name="orders",.*} 0$`, // also without spec.diskBrake
 		`volume_info{brokerId="100",kafka_cr="orders",.*persistentvolumeclaim="orders-100-a",volume="a"} 1$`,

@@ -44,7 +44,6 @@ func (p *planner) sweep() {
 // judge finds out which candidates may not stop because of a partition. full tells that all its replicas are in sync.
 func (p *planner) judge(i int, full bool) {
 	partition := &p.Partitions[i]
-	isUnprotected := false
 	for _, id := range partition.Replicas {
 		s := p.state(id)
 		if s == nil || s.Reason == "" || s.State.Stopped {
@@ -53,7 +52,6 @@ func (p *planner) judge(i int, full bool) {
 		s.heals = s.heals || partition.Leader < 0 && s.State.Serves() && slices.Contains(partition.Offline, s.ID)
 		code := p.harm(partition, s, full)
 		if code == unprotectedPartition {
-			isUnprotected = true
 			s.unprotected++
 			if !p.Protect || s.Urgent && !s.TriesDisk {
 				continue
@@ -66,9 +64,6 @@ func (p *planner) judge(i int, full bool) {
 			}
 			s.blocked.add(i)
 		}
-	}
-	if isUnprotected {
-		p.plan.Unprotected++
 	}
 }
 
@@ -103,7 +98,7 @@ func (p *planner) harm(partition *kafka.Partition, s *state, full bool) string {
 		return WaitNoLeader
 	case !inSync, p.liveISR(partition, s.ID) >= minISR(partition):
 		return ""
-	case full && len(partition.Replicas) <= minISR(partition):
+	case full && IsUnprotected(partition):
 		return unprotectedPartition
 	case s.Expires && !p.missingReplicasReturn(partition):
 		return ""
@@ -116,6 +111,11 @@ func (p *planner) missingReplicasReturn(partition *kafka.Partition) bool {
 		s := p.state(id)
 		return s != nil && (s.State.Returns() || s.State.Serves() && !slices.Contains(partition.ISR, id))
 	})
+}
+
+// IsUnprotected tells whether a partition has no spare replica, so that no restart can keep it writable.
+func IsUnprotected(partition *kafka.Partition) bool {
+	return len(partition.Replicas) <= minISR(partition)
 }
 
 // minISR is never below one: the last in-sync replica has data that no other replica has.

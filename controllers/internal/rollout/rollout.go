@@ -129,9 +129,6 @@ type Plan struct {
 	Heals bool
 	// Waits are the other nodes that need a restart, in the order in which it is intended.
 	Waits []Wait
-	// Unprotected is the number of partitions on nodes that need a restart which nobody can keep writable meanwhile, because
-	// they have no more replicas than min.insync.replicas.
-	Unprotected int
 	// QuorumUnprotected: Restart takes the majority from a quorum of one or two voters, which nobody can keep.
 	QuorumUnprotected bool
 }

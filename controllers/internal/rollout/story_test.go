@@ -109,7 +109,7 @@ func (s *story) describe(plan Plan) string {
 	}
 	lines = append(lines, s.describeWaits(plan.Waits)...)
 	if unprotected > 0 {
-		lines = append(lines, fmt.Sprintf("Nobody can keep %d of its partitions writable meanwhile (%d are still to come).", unprotected, plan.Unprotected))
+		lines = append(lines, fmt.Sprintf("Nobody can keep %d of its partitions writable meanwhile.", unprotected))
 	}
 	return strings.Join(lines, "\n")
 }

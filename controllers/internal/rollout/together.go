@@ -105,7 +105,7 @@ func (s *stops) mayStop(b *state, live []int32) bool {
 		if int(live[i]) > minISR(partition) {
 			continue
 		}
-		if len(partition.Replicas) > minISR(partition) || int(live[i]) < len(partition.Replicas) {
+		if !IsUnprotected(partition) || int(live[i]) < len(partition.Replicas) {
 			return false
 		}
 	}

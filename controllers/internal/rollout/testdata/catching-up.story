@@ -8,6 +8,6 @@ pass   4: restart broker 100: new image.
 pass   5: broker 103 waits, RestartInProgress: broker 100 is not back yet.
           broker 100 is ready.
 pass   6: restart broker 103: new image.
-          Nobody can keep 1 of its partitions writable meanwhile (1 are still to come).
+          Nobody can keep 1 of its partitions writable meanwhile.
           broker 103 is ready.
 The rollout is over after 7 passes.
