@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -192,6 +193,29 @@ func TestBrokerGoesDownBeforeTheExecution(t *testing.T) {
 		}
 		w.clean()
 	}, func(c *cruisecontrol.Config) { c.PlanningTime = 40 * time.Second })
+}
+
+// A broker goes down that has no part in what moves. The same execution goes on to its end.
+func TestExecutionGoesOnWhileAnotherBrokerIsDown(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.slow()
+		w.joins(4)
+		w.kafka.CreateTopic(w, "other", 200<<20, []int32{2, 4})
+		w.remove("down", throttled, func(spec *v1beta1.CruiseControlOperationSpec) { spec.DestinationBrokers = []int32{3} })
+		w.moving("down")
+		w.kafka.StopBroker(w, 4)
+		time.Sleep(30 * time.Second)
+		w.throttle("down", "3Mi") // so that it asks Kafka, and sees that the broker is down
+		time.Sleep(2 * time.Minute)
+		if phase := w.op("down").Status.Phase; phase != v1beta1.OperationExecuting {
+			w.Fatalf("it is %s\n%s", phase, w.describe())
+		}
+		w.phase("down", v1beta1.OperationSucceeded, time.Hour)
+		if sent, n := w.executions(), w.replicas(); len(sent) != 1 || n[0] != 0 || n[4] != 1 {
+			t.Errorf("executed %v, replicas %v", sent, n)
+		}
+		w.clean()
+	})
 }
 
 // What is executed is compared with what was approved, and stopped if it is more.
@@ -464,4 +488,20 @@ func TestVolumeFailsWhileItIsEmptied(t *testing.T) {
 		w.until("all is given back", 10*time.Minute, func() bool { return len(w.op("disk").Finalizers) == 0 })
 		w.clean()
 	})
+}
+
+// Cruise Control may measure for long. The operation says what it waits for, and does not blame a correct configuration.
+func TestCruiseControlStaysNotReady(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.add("up")
+		time.Sleep(20 * time.Minute)
+		s := w.op("up").Status
+		c := meta.FindStatusCondition(s.Conditions, v1beta1.ConditionMonitorReady)
+		if c == nil || c.Status != metav1.ConditionFalse || c.Reason != "NotReady" || s.Retries != 0 ||
+			!strings.Contains(s.Summary.Message, "waiting until Cruise Control knows enough of the load: ") || strings.Contains(s.Summary.Message, "configuration") {
+			t.Errorf("it does not say what it waits for\n%s", w.describe())
+		}
+		w.phase("up", v1beta1.OperationSucceeded, time.Hour)
+		w.clean()
+	}, func(c *cruisecontrol.Config) { c.NoSamples, c.PartitionMetricsWindow = true, 30*time.Minute })
 }

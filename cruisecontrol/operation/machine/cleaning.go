@@ -223,6 +223,7 @@ func (m *machine) submissionFailed(failure *client.Error) {
 	switch m.reactionTo(failure) {
 	case waits:
 		m.again(v1beta1.OperationQueued, m.Now.Add(m.pauseAfter(failure)))
+		m.noteWait(failure)
 	case verifies:
 		m.task().Outcome = outcomeNothingToDo
 		m.to(v1beta1.OperationSettling)

@@ -9,6 +9,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // reaction is what happens after a failure of a kind.
@@ -38,7 +39,7 @@ var reactions = map[client.Class]struct {
 	client.NotReady:            {waits, 30 * time.Second, "waiting until Cruise Control knows enough of the load"},
 	client.Busy:                {waits, 15 * time.Second, "waiting until Cruise Control has finished another execution"},
 	client.ForeignReassignment: {waits, 15 * time.Second, "waiting until nobody else moves partitions"},
-	client.Overload:            {waits, 6 * time.Second, "trying again soon"},
+	client.Overload:            {waits, 6 * time.Second, "waiting until Cruise Control takes more requests"},
 	client.TaskLost:            {waits, 2 * time.Second, "asking for the proposal again"},
 	client.Unsatisfiable:       {confirms, 0, "trying once more"},
 	client.InvalidSpec:         {fails, 0, ""},
@@ -51,7 +52,7 @@ var reactions = map[client.Class]struct {
 	client.OfflineReplicas:     {waits, 30 * time.Second, "create an operation of type FixOfflineReplicas first"},
 	client.Transient:           {retries, 0, ""},
 	client.Unauthorized:        {waits, 30 * time.Second, "reading the credentials again"},
-	client.Unreachable:         {waits, 10 * time.Second, "trying again soon"},
+	client.Unreachable:         {waits, 10 * time.Second, "waiting until Cruise Control answers"},
 	client.BrokenAnswer:        {retries, 0, ""},
 	client.Unknown:             {retries, 0, ""},
 }
@@ -98,6 +99,7 @@ func (m *machine) planFailed(failure *client.Error) {
 
 // waitAside asks again later, and lets others go first meanwhile.
 func (m *machine) waitAside(failure *client.Error) {
+	m.noteWait(failure)
 	m.status.RetryAt = timeOf(m.Now.Add(m.pauseAfter(failure)))
 	m.to(v1beta1.OperationWaitingForMonitor)
 	m.wait(m.status.RetryAt.Sub(m.Now), "%s", m.withNext(failure))
@@ -149,13 +151,21 @@ func (m *machine) widen(failure *client.Error) {
 	m.again(v1beta1.OperationQueued, m.Now)
 }
 
-// withNext is what Cruise Control said, and what happens next.
+// withNext is what Cruise Control said, and what happens next. A wait is named first, or it would get lost behind a Java exception.
 func (m *machine) withNext(failure *client.Error) string {
-	next := reactions[failure.Class].next
-	if next == "" {
+	switch known := reactions[failure.Class]; {
+	case known.next == "":
 		return failure.Message
+	case known.reaction == waits:
+		return known.next + ": " + failure.Message
+	default:
+		return failure.Message + "; " + known.next
 	}
-	return failure.Message + "; " + next
+}
+
+// noteWait keeps what the operation waits for, so that the summary says it until the next try.
+func (m *machine) noteWait(failure *client.Error) {
+	m.task().ErrorMessage = reconcile.Shorten(m.withNext(failure), maxErrorMessage)
 }
 
 // noteReadiness says that Cruise Control is not ready, if that is what a failure means.
