@@ -27,6 +27,8 @@ type diary struct {
 	causes []*cause
 	// effects are the adjustments that have taken effect, unless a person has deleted them.
 	effects []effect
+	// started are all operations that there ever were, by name: a person can delete one at once.
+	started map[string]*v1beta1.CruiseControlOperation
 	// editedAt is when a person last changed the cluster or an adjustment, and outageAt when a broker was last down for long.
 	editedAt, outageAt time.Time
 	// kept has the brokers that were ever wanted: true if they have been ever since.
@@ -49,9 +51,11 @@ type effect struct {
 }
 
 func (r *run) watchAlerts() {
-	r.diary = diary{kept: map[int32]bool{}, reshaped: map[int32]bool{}}
+	r.diary = diary{kept: map[int32]bool{}, reshaped: map[int32]bool{}, started: map[string]*v1beta1.CruiseControlOperation{}}
 	r.API.Watch(func(c apiserver.Change) {
-		switch c.Latest().(type) {
+		switch obj := c.Latest().(type) {
+		case *v1beta1.CruiseControlOperation:
+			r.started[obj.Name] = obj
 		case *v1beta1.KafkaCluster:
 			r.clusterChanges(c)
 		case *adjustment:
@@ -255,7 +259,7 @@ func (r *run) hasStarted(a *adjustment) bool {
 	if job, ok := r.API.KindOf(&batchv1.Job{}).Get(world.Key(a.Name)).(*batchv1.Job); ok {
 		return slices.Contains(job.Spec.Template.Spec.Containers[0].Env, corev1.EnvVar{Name: "ALERT_BROKERID", Value: fmt.Sprint(*r.causeOf(a).node)})
 	}
-	op, ok := r.API.KindOf(&v1beta1.CruiseControlOperation{}).Get(world.Key(a.Name)).(*v1beta1.CruiseControlOperation)
+	op, ok := r.started[a.Name]
 	return ok && (a.Spec.Run == "" || slices.Equal(op.Spec.Brokers, []int32{*r.causeOf(a).node}))
 }
 
