@@ -94,7 +94,8 @@ func newRun(s Story, o Options) *run {
 	return r
 }
 
-func begin(s Story, o Options) *run {
+// beginEmpty makes the cluster of a story, without topics, and waits until it runs.
+func beginEmpty(s Story, o Options) *run {
 	r := newRun(s, o)
 	r.watch()
 	r.sent, r.Sending = map[string]sent{}, r.sending
@@ -106,6 +107,11 @@ func begin(s Story, o Options) *run {
 	must(r.As("a person").Create(background, kc.DeepCopy()))
 	r.start()
 	r.settle(1)
+	return r
+}
+
+func begin(s Story, o Options) *run {
+	r := beginEmpty(s, o)
 	r.addTopics(s.Brokers)
 	if s.Tenants {
 		r.addTenants()
