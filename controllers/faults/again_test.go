@@ -5,10 +5,10 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/kafka"
-	"koperator.dev/koperator/internal/kafka/kafkafake"
 )
 
 // The cluster is made again over its retained disks from a manifest that lacks a broker.
@@ -33,7 +33,7 @@ func TestRecreatedWithoutABroker(t *testing.T) {
 	}
 }
 
-// As 2, for the brokers alone.
+// A rollout stops no broker whose claim somebody has deleted, and the status raises the alarm.
 func TestDeletedClaimsOfBrokersHoldTheRollout(t *testing.T) {
 	w := newWorld(t)
 	w.started()
@@ -56,39 +56,7 @@ func TestDeletedClaimsOfBrokersHoldTheRollout(t *testing.T) {
 			t.Errorf("%s is another, blank disk now", claims.Items[i].Name)
 		}
 	}
-	t.Log(w.waits())
-	for _, v := range w.kafka.Violations() {
-		t.Log(v)
+	if c := meta.FindStatusCondition(w.cluster().Status.Conditions, v1beta1.ConditionStorageReady); c.Status != metav1.ConditionFalse || c.Reason != "ClaimTerminating" {
+		t.Errorf("there is no alarm: %+v", c)
 	}
-}
-
-// Control of 8: without a holder the voters change.
-func TestDeadControllerIsReplaced(t *testing.T) {
-	w := newWorld(t)
-	w.started()
-	w.kafka.ResetCalls()
-	w.edit(func(s *v1beta1.KafkaClusterSpec) {
-		drop(2)(s)
-		s.NodeGroups[0].IDs = append(s.NodeGroups[0].IDs, 3)
-	})
-	w.kafka.Edit(func(s *kafkafake.State) {
-		s.Quorum.Voters[2].CaughtUpAgo = time.Hour
-		s.Quorum.Observers = append(s.Quorum.Observers, kafka.QuorumReplica{ID: 3, DirectoryID: kafkafake.DirectoryID(3)})
-	})
-	for range 10 {
-		w.pass()
-		w.play()
-	}
-	t.Log(w.kafka.Changes())
-}
-
-// Budget while a broker catches up.
-func TestBudgetWhileCatchingUp(t *testing.T) {
-	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR, s.Partitions[0].Leader = []int32{101, 102}, 101 }) // 100 is back and catches up
-	w.pass()
-	w.kafka.Stop(101) // kubectl drain of the next machine: the budget allows one
-	t.Log(w.kafka.Violations())
 }

@@ -41,7 +41,7 @@ func property(file, key string) string {
 	return ""
 }
 
-// All first controllers are replaced, as docs/quorum.md offers: brokers go on with a list of controllers that do not exist.
+// All first controllers are replaced, as docs/quorum.md offers. Brokers know only those that they were started with.
 func TestBrokersLearnOfNewControllers(t *testing.T) {
 	w := newWorld(t)
 	w.started()
@@ -64,17 +64,15 @@ func TestBrokersLearnOfNewControllers(t *testing.T) {
 	for _, id := range []int32{0, 1, 2} {
 		w.edit(drop(id))
 	}
-	for range 25 {
-		w.pass()
-		w.play()
-		w.finishClaims()
+	w.roll(25)
+	if voters := w.cluster().Status.Quorum.Voters; !slices.Equal(voters, []int32{10, 11, 12}) {
+		t.Errorf("the voters are %v:\n%s", voters, w.waits())
 	}
-	q := w.cluster().Status.Quorum
-	t.Logf("voters %v, claims %v", q.Voters, w.claims())
-	for _, b := range w.cluster().Status.Nodes {
-		t.Logf("node %d phase %s restartReason %q", b.ID, b.Phase, b.RestartReason)
+	for _, name := range []string{"orders-100", "orders-101", "orders-102"} {
+		if known := w.pod(name).Annotations[v1beta1.AnnotationControllers]; !strings.HasSuffix(known, "10,11,12") {
+			t.Errorf("%s was started with the controllers %s", name, known)
+		}
 	}
-	t.Logf("broker 100 finds controllers at %s", property(w.file("orders-100"), "controller.quorum.bootstrap.servers"))
 }
 
 func (w *world) finishClaims() {
@@ -444,7 +442,7 @@ func TestRecreatedWithOtherControllers(t *testing.T) {
 		w.pass()
 		w.play()
 	}
-	if w.pod("orders-0") == nil && w.pod("orders-1") == nil {
+	if w.pod("orders-0") == nil || w.pod("orders-1") == nil || w.pod("orders-2") == nil {
 		t.Errorf("the old voters never run, the new ones are no voters; what is told:\n%s", w.waits())
 	}
 }

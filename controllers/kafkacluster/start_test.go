@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -189,5 +190,27 @@ func TestVolumesThatAreAboutToGoAreLeftAlone(t *testing.T) {
 		if !w.Exists(name, &corev1.Pod{}) || environment(w.pod(name), initialControllers) == "" {
 			t.Errorf("%s is not formatted as an initial voter: %+v", name, w.Cluster("orders").Status.BlockedBy)
 		}
+	}
+}
+
+// Until the nodes run, each claim is written once. And while Kafka does not answer, the status is not written again and again.
+func TestFirstStartWritesLittle(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.kafka.SetDown(true)
+	w.create(w.orders())
+	w.passUntilIdle("orders")
+	w.play()
+	w.passUntilIdle("orders")
+	if claims := slices.DeleteFunc(w.Writes, func(write string) bool { return !strings.Contains(write, "PersistentVolumeClaim") }); len(claims) != 6 {
+		t.Errorf("six claims take %d writes: %v", len(claims), claims)
+	}
+	w.Writes = nil
+	for range 4 {
+		w.Clock.Step(whileWaiting)
+		w.pass("orders")
+	}
+	if len(w.Writes) > 0 {
+		t.Errorf("it writes while it waits for Kafka: %v", w.Writes)
 	}
 }

@@ -20,11 +20,12 @@ func TestMetadataVersionFollows(t *testing.T) {
 	w.started()
 	w.playVolumes()
 	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.2") })
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Version, spec.MetadataVersion = "4.3.2", "4.2" })
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Version = "4.3.2" })
 	w.cycles(3)
 	if changes := w.kafka.Changes(); slices.ContainsFunc(changes, isUpgrade) {
 		t.Fatalf("metadata.version was raised during the rollout: %v", changes)
 	}
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersion = "4.2" })
 	w.cycles(30)
 	if changes := w.kafka.Changes(); slices.ContainsFunc(changes, isUpgrade) {
 		t.Fatalf("metadata.version was raised though it is held back: %v", changes)

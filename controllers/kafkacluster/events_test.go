@@ -1,0 +1,24 @@
+package kafkacluster
+
+import (
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// The API server refuses an Event of more than 1,024 bytes, and its news would be lost.
+func TestLongEventIsShortened(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	pod := w.pod("orders-100")
+	w.ChangeStatus(pod, func() {
+		pod.Status.Phase, pod.Status.Message = corev1.PodFailed, strings.Repeat("tr\u00e8s long ", 200)
+	})
+	w.pass("orders")
+	told := w.Told("PodReplaced")
+	if len(told) != 1 || len(strings.TrimPrefix(told[0], "Warning PodReplaced ")) > 1024 {
+		t.Errorf("got %q", told)
+	}
+}
