@@ -115,6 +115,9 @@ type Record struct {
 	ApprovedAs    string  `json:"approvedAs,omitempty"`
 	ApprovedMoves int     `json:"approvedMoves,omitempty"`
 	Drift         float64 `json:"drift,omitempty"`
+	// DataMB is how much the plan moves, and ApprovedDataMB how much the approved proposal does.
+	DataMB         int64 `json:"dataMB,omitempty"`
+	ApprovedDataMB int64 `json:"approvedDataMB,omitempty"`
 	// Excess is what Cruise Control does beyond what was approved: it has to be stopped.
 	Excess string `json:"excess,omitempty"`
 	// Brokers and Concurrency are what the requests of the attempt say. Cruise Control answers a request for a task only if it is the

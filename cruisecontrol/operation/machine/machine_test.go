@@ -48,27 +48,38 @@ func TestDrift(t *testing.T) {
 	}
 }
 
+// hundredMoves is a plan in which so many moves have another target.
+func hundredMoves(changed int, summary client.Summary) *client.Plan {
+	p := &client.Plan{Summary: summary}
+	for i := range 100 {
+		to := int32(1)
+		if i < changed {
+			to = 2
+		}
+		p.Proposals = append(p.Proposals, client.Proposal{TopicPartition: client.TopicPartition{Topic: "t", Partition: int32(i)}, OldReplicas: []int32{0}, NewReplicas: []int32{to}})
+	}
+	return p
+}
+
 // What a person has approved does not creep away with each plan that Cruise Control makes.
 func TestApprovalDoesNotCreep(t *testing.T) {
-	plan := func(changed int) *client.Plan {
-		p := &client.Plan{}
-		for i := range 100 {
-			to := int32(1)
-			if i < changed {
-				to = 2
+	for what, plan := range map[string]func(percent int) *client.Plan{
+		"other moves": func(n int) *client.Plan { return hundredMoves(n, client.Summary{}) },
+		"more data":   func(n int) *client.Plan { return hundredMoves(n/4, client.Summary{DataToMoveMB: int64(100 + n)}) },
+		"more data between volumes": func(n int) *client.Plan {
+			return hundredMoves(n/4, client.Summary{IntraBrokerDataToMoveMB: int64(100 + n)})
+		},
+	} {
+		op := &v1beta1.CruiseControlOperation{}
+		op.Spec.Approval, op.Spec.ApprovedProposal = v1beta1.ApprovalManual, plan(0).Hash()
+		record := Record{}
+		for percent := 0; percent <= 20; percent += 4 {
+			m := &machine{Facts: Facts{Operation: op, Record: &record}, status: &v1beta1.CruiseControlOperationStatus{Task: &v1beta1.OperationTask{}}}
+			record = m.newRecord()
+			record = m.withPlan(record, plan(percent))
+			if approved := isTrue(m.status, v1beta1.ConditionApproved); approved != (percent <= maxDrift) {
+				t.Errorf("%d %% %s: approved %v", percent, what, approved)
 			}
-			p.Proposals = append(p.Proposals, client.Proposal{TopicPartition: client.TopicPartition{Topic: "t", Partition: int32(i)}, OldReplicas: []int32{0}, NewReplicas: []int32{to}})
-		}
-		return p
-	}
-	op := &v1beta1.CruiseControlOperation{}
-	op.Spec.Approval, op.Spec.ApprovedProposal = v1beta1.ApprovalManual, plan(0).Hash()
-	record := Record{Hash: plan(0).Hash(), Moves: movesOf(plan(0))}
-	for changed := 4; changed <= 20; changed += 4 {
-		m := &machine{Facts: Facts{Operation: op, Record: &record}, status: &v1beta1.CruiseControlOperationStatus{}}
-		record = m.withPlan(record, plan(changed))
-		if approved := isTrue(m.status, v1beta1.ConditionApproved); approved != (changed <= maxDrift) {
-			t.Errorf("%d of 100 moves are others: approved %v", changed, approved)
 		}
 	}
 }
@@ -330,7 +341,7 @@ func TestStalledExecutionIsStoppedForAFailedVolume(t *testing.T) {
 func TestPlanWithoutMovesNeedsItsOwnApproval(t *testing.T) {
 	op := &v1beta1.CruiseControlOperation{Spec: v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveDisks, ApprovedProposal: "small"}}
 	m := &machine{status: &op.Status, Facts: Facts{Operation: op, Record: &Record{Hash: "small"}}}
-	if !m.approvedBy("small", nil).ok || m.approvedBy("large", nil).ok {
+	if !m.approvedBy("small", nil, 0).ok || m.approvedBy("large", nil, 0).ok {
 		t.Error("the approved plan is not executed, or another one is")
 	}
 }

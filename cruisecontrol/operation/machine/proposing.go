@@ -77,6 +77,7 @@ func (m *machine) newRecord() Record {
 		// What was approved, and what may still be set in Kafka, outlives the attempt.
 		r.Hash, r.Moves, r.MovesLost, r.Throttle = m.Record.Hash, m.Record.Moves, m.Record.MovesLost, m.Record.Throttle
 		r.ApprovedAs, r.ApprovedMoves, r.Drift = m.Record.ApprovedAs, m.Record.ApprovedMoves, m.Record.Drift
+		r.DataMB, r.ApprovedDataMB = m.Record.DataMB, m.Record.ApprovedDataMB
 	}
 	return r
 }
@@ -179,8 +180,8 @@ func (m *machine) planMade(plan *client.Plan) {
 
 // withPlan is a record with a plan, and with what becomes of its approval.
 func (m *machine) withPlan(record Record, plan *client.Plan) Record {
-	moves := movesOf(plan)
-	a := m.approval(plan.Hash(), moves)
+	moves, dataMB := movesOf(plan), plan.Summary.DataToMoveMB+plan.Summary.IntraBrokerDataToMoveMB
+	a := m.approval(plan.Hash(), moves, dataMB)
 	if a.ok {
 		m.yes(v1beta1.ConditionApproved, "Approved", "%s", a.why)
 	} else {
@@ -188,6 +189,7 @@ func (m *machine) withPlan(record Record, plan *client.Plan) Record {
 	}
 	record.Hash, record.Moves, record.MovesLost = plan.Hash(), moves, false
 	record.ApprovedAs, record.ApprovedMoves, record.Drift = a.as, a.moves, a.drift
+	record.DataMB, record.ApprovedDataMB = dataMB, a.dataMB
 	return record
 }
 
@@ -215,14 +217,15 @@ type approval struct {
 	ok  bool
 	why string
 	// as is the approved proposal, if there is one that the plan is close enough to. That one brings so many partitions to other brokers,
-	// and the plan differs from it by at most drift percent.
-	as    string
-	moves int
-	drift float64
+	// moves so much data, and the plan differs from it by at most drift percent.
+	as     string
+	moves  int
+	dataMB int64
+	drift  float64
 }
 
-func (m *machine) approval(hash string, moves []Move) approval {
-	a := m.approvedBy(hash, moves)
+func (m *machine) approval(hash string, moves []Move, dataMB int64) approval {
+	a := m.approvedBy(hash, moves, dataMB)
 	switch reason := m.needsApproval(); {
 	case reason == "":
 		a.ok, a.why = true, "the proposal needs no approval"
@@ -233,19 +236,19 @@ func (m *machine) approval(hash string, moves []Move) approval {
 }
 
 // approvedBy tells whether a person has approved a plan, or one that differs little from it. The differences from plan to plan add up.
-func (m *machine) approvedBy(hash string, moves []Move) approval {
+func (m *machine) approvedBy(hash string, moves []Move, dataMB int64) approval {
 	approved, last := m.spec().ApprovedProposal, m.Record
 	switch {
 	case approved == "":
 		return approval{}
 	case approved == hash:
-		return approval{ok: true, why: "this proposal was approved", as: approved, moves: countMoves(moves)}
+		return approval{ok: true, why: "this proposal was approved", as: approved, moves: countMoves(moves), dataMB: dataMB}
 	case last == nil || last.Hash != approved && last.ApprovedAs != approved, len(moves) == 0: // a plan of RemoveDisks names no moves
 		return approval{why: "another proposal was approved"}
 	}
-	percent, most := drift(last.Moves, moves), countMoves(last.Moves)
+	percent, most, mostMB := drift(last.Moves, moves), countMoves(last.Moves), last.DataMB
 	if last.Hash != approved {
-		percent, most = percent+last.Drift, last.ApprovedMoves
+		percent, most, mostMB = percent+last.Drift, last.ApprovedMoves, last.ApprovedDataMB
 	}
 	if percent > maxDrift {
 		return approval{why: fmt.Sprintf("the proposal differs by %.0f %% from the approved one, and %d %% are allowed", percent, maxDrift)}
@@ -253,7 +256,11 @@ func (m *machine) approvedBy(hash string, moves []Move) approval {
 	if now := countMoves(moves); now > most {
 		return approval{why: fmt.Sprintf("the proposal moves %d partitions, and the approved one moves %d", now, most)}
 	}
-	return approval{ok: true, why: fmt.Sprintf("the proposal differs by %.0f %% from the approved one", percent), as: approved, moves: most, drift: percent}
+	// Partitions grow a little. But a few large ones in place of small ones can be many times the data.
+	if dataMB > mostMB+max(mostMB*maxDrift/100, 1) {
+		return approval{why: fmt.Sprintf("the proposal moves %s, and the approved one moves %s", dataSize(dataMB*megabyte), dataSize(mostMB*megabyte))}
+	}
+	return approval{ok: true, why: fmt.Sprintf("the proposal differs by %.0f %% from the approved one", percent), as: approved, moves: most, dataMB: mostMB, drift: percent}
 }
 
 // countMoves counts the partitions that go to other brokers.

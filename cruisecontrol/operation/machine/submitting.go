@@ -68,7 +68,7 @@ func (m *machine) isFresh() bool {
 
 // isStillApproved tells whether the plan may be executed, although the spec has changed since it was made.
 func (m *machine) isStillApproved() bool {
-	return m.approval(m.Record.Hash, m.Record.Moves).ok
+	return m.approval(m.Record.Hash, m.Record.Moves, m.Record.DataMB).ok
 }
 
 // isObstructed tells whether somebody or something else is in the way.
