@@ -323,7 +323,7 @@ func (p *planner) loadBalancer(fleet ir.Fleet, service *corev1.Service) string {
 	missing := common(advertised, kept.Addresses)
 	switch present := common(advertised, addresses); {
 	case present != "":
-		kept = objects.Balancer{Addresses: addresses}
+		kept = objects.Balancer{Addresses: withAbsent(addresses, kept.Addresses)}
 		advertised = []string{present}
 	case len(addresses) == 0:
 		advertised = []string{missing}
@@ -337,6 +337,15 @@ func (p *planner) loadBalancer(fleet ir.Fleet, service *corev1.Service) string {
 	}
 	p.plan.Balancers[fleet.Group] = kept
 	return cmp.Or(append(advertised, "")...)
+}
+
+// mostAbsent is how many former addresses of a load balancer are remembered.
+const mostAbsent = 16
+
+// withAbsent adds the addresses that have left last. One of them may be back, and the only one, when the advertised one is away.
+func withAbsent(present, known []string) []string {
+	absent := slices.DeleteFunc(slices.Clone(known), func(address string) bool { return slices.Contains(present, address) })
+	return slices.Concat(present, absent[:min(len(absent), mostAbsent)])
 }
 
 // common is the first element of a that is also in b, empty if there is none.

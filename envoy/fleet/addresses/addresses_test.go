@@ -1,6 +1,7 @@
 package addresses
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -369,5 +370,23 @@ func TestNamesForExternalDNS(t *testing.T) {
 				t.Errorf("got %s, want %s", got, c.want)
 			}
 		})
+	}
+}
+
+// The machines of a load balancer reboot one after the other, and the second goes before the first is listed again.
+func TestRebootsOverlap(t *testing.T) {
+	f, kept := facts(listener(ports, lb)), objects.Balancer{}
+	f.Status = advertised("192.0.2.1:9094", "192.0.2.1", "192.0.2.1")
+	for _, listed := range [][]string{{"192.0.2.1", "192.0.2.2"}, {"192.0.2.1"}, {"192.0.2.2"}} {
+		note, err := json.Marshal(kept)
+		if err != nil {
+			t.Fatal(err)
+		}
+		f.Services[""] = loadBalancer(listed...)
+		f.Services[""].Annotations = map[string]string{objects.AnnotationBalancer: string(note)}
+		plan := Of(f)
+		if kept = plan.Balancers[""]; plan.Brokers[1].Host != "192.0.2.1" {
+			t.Errorf("with %v: %s", listed, line(plan))
+		}
 	}
 }
