@@ -21,7 +21,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/removal"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
@@ -151,11 +150,8 @@ func (w *world) roll(passes int) {
 	}
 }
 
-// A claim without role labels, as somebody makes who restores one by hand, is deleted though Kafka cannot be asked.
+// A claim without role labels, as somebody makes who restores one by hand, is kept while Kafka cannot be asked.
 func TestClaimWithoutRolesIsKept(t *testing.T) {
-	if step := removal.Next(removal.Facts{ID: 103, ClaimsExist: true}); step.Action == removal.DeleteClaims {
-		t.Errorf("the zero facts, said to be the careful ones, delete: %+v", step)
-	}
 	w := newWorld(t)
 	w.started()
 	w.must(w.client.Create(w, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
@@ -163,7 +159,9 @@ func TestClaimWithoutRolesIsKept(t *testing.T) {
 		Labels: map[string]string{v1beta1.LabelCluster: "orders", v1beta1.LabelNodeID: "103", v1beta1.LabelVolume: "a"},
 	}, Spec: corev1.PersistentVolumeClaimSpec{Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("10Gi")}}}}))
 	w.kafka.SetDown(true)
-	w.pass()
+	for range 3 {
+		w.pass()
+	}
 	if !w.hasClaim("orders-103-a") {
 		t.Errorf("the claim was deleted while nobody could ask Kafka: %v", w.claims())
 	}

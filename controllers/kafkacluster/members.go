@@ -90,24 +90,30 @@ func rolesInWords(roles []v1beta1.Role) []string {
 // formerRoles are those that a node was made with, according to its claims, or to its Pod or ConfigMap if it has none. They are empty
 // for a new node, and where nobody knows.
 func (m *member) formerRoles() []v1beta1.Role {
-	labels := map[string]string{}
-	if m.config != nil {
-		labels = m.config.Labels
-	}
-	if m.pod != nil {
-		labels = m.pod.Labels
-	}
-	for _, name := range m.claimed() {
-		labels = m.claims[name].Labels
-	}
 	var roles []v1beta1.Role // sorted
-	if labels[v1beta1.LabelBroker] == "true" {
+	if m.hadRole(v1beta1.LabelBroker) {
 		roles = append(roles, v1beta1.RoleBroker)
 	}
-	if labels[v1beta1.LabelController] == "true" {
+	if m.hadRole(v1beta1.LabelController) {
 		roles = append(roles, v1beta1.RoleController)
 	}
 	return roles
+}
+
+const combinedComponent = string(v1beta1.RoleBroker + "-" + v1beta1.RoleController)
+
+// hadRole believes any claim, and either label that names the role: a combined node that seemed to have only one would be removed.
+func (m *member) hadRole(label string) bool {
+	names := func(labels map[string]string) bool {
+		return labels[label] == "true" || labels[v1beta1.LabelComponent] == combinedComponent
+	}
+	switch {
+	case len(m.claims) > 0:
+		return slices.ContainsFunc(m.claimed(), func(name string) bool { return names(m.claims[name].Labels) })
+	case m.pod != nil:
+		return names(m.pod.Labels)
+	}
+	return m.config != nil && names(m.config.Labels)
 }
 
 // group is the entry of spec.nodeGroups that a node was made from; empty if nobody knows.

@@ -35,13 +35,16 @@ func (s *scope) removeNodes(ctx context.Context) error {
 
 // logDirsOf reads the log directories of brokers. Those that do not answer are missing in the result.
 func (s *scope) logDirsOf(ctx context.Context, action action, which func(*member) bool) map[int32][]kafka.LogDir {
+	if s.kafkaCluster == nil {
+		return nil
+	}
 	var ids []int32
 	for _, m := range s.members {
-		if m.broker && nodestate.IsReady(m.pod) && which(m) {
+		if which(m) && (m.broker || s.isRegistered(m)) && nodestate.IsReady(m.pod) {
 			ids = append(ids, m.id)
 		}
 	}
-	if s.kafkaCluster == nil || len(ids) == 0 {
+	if len(ids) == 0 {
 		return nil
 	}
 	dirs, err := s.admin.LogDirs(ctx, ids)

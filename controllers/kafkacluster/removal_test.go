@@ -602,3 +602,25 @@ func TestBrokerIsRemovedOnce(t *testing.T) {
 		t.Errorf("told %s", told)
 	}
 }
+
+// A combined node does not become another one because its claim has lost a label.
+func TestClaimLosesTheLabelOfOneRole(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}
+	w.kafka.AddBrokers(0, 1, 2)
+	w.start(kc)
+	w.kafka.AddTopic("scratch", 1, []int32{2})
+	claim, before := testenv.Get(w.World, "orders-2-metadata", &corev1.PersistentVolumeClaim{}), w.pods()
+	delete(claim.Labels, v1beta1.LabelBroker)
+	w.Must(w.Client.Update(w, claim))
+	w.cycles(8)
+	now := &corev1.PersistentVolumeClaim{}
+	if !w.Exists(claim.Name, now) || now.UID != claim.UID || now.DeletionTimestamp != nil {
+		t.Fatalf("the only copy of scratch is deleted: %v", w.kafka.Changes())
+	}
+	if stopped := w.replaced(before); len(stopped) > 0 || now.Labels[v1beta1.LabelBroker] != "true" {
+		t.Errorf("%v were stopped, and the claim has the labels %v", stopped, now.Labels)
+	}
+}

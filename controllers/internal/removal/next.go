@@ -17,6 +17,8 @@ import "fmt"
 //     not know is one that Kafka itself would delete when the broker came back. It does not matter who took the Pod
 //     away: the facts after a crash of this program must be as good as those before.
 func Next(f Facts) Step {
+	// Roles come from labels, which people can change. What Kafka says counts in any case.
+	f.Broker, f.Controller = f.Broker || f.Registered || f.Replicas > 0, f.Controller || f.Voter
 	if step, waits := voterStep(f); waits {
 		return step
 	}
@@ -32,9 +34,11 @@ func Next(f Facts) Step {
 		return Step{Action: DeletePod, Code: CodeEmpty}
 	case f.ClaimsExist && !f.Released:
 		return Step{Action: Release, Code: CodeEmpty}
-	case f.Broker && f.Registered && !f.Fenced:
+	case f.ClaimsExist && !f.KafkaKnown:
+		return Step{Action: Wait, Code: CodeKafkaUnreachable, Message: fmt.Sprintf("the volumes of node %d stay until Kafka can be asked", f.ID)}
+	case f.Registered && !f.Fenced:
 		return Step{Action: Wait, Code: CodeNotFenced, Message: fmt.Sprintf("broker %d has stopped, but Kafka has not fenced it yet", f.ID)}
-	case f.Broker && f.Registered:
+	case f.Registered:
 		return Step{Action: Unregister, Code: CodeEmpty}
 	case f.ClaimsExist:
 		return Step{Action: DeleteClaims, Code: CodeEmpty}

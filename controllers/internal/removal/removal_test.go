@@ -374,3 +374,18 @@ func TestBrokerWithoutVolumesStillDrains(t *testing.T) {
 		t.Errorf("it has replicas, and counts as empty: %+v", step)
 	}
 }
+
+// Labels can be wrong about the roles of a node. Its volumes stay all the same.
+func TestKafkaKnowsBetterThanLabels(t *testing.T) {
+	for want, f := range map[string]Facts{
+		CodeReplicas:         {Controller: true, KafkaKnown: true, Replicas: 1},
+		CodeNotFenced:        {Controller: true, KafkaKnown: true, Registered: true},
+		CodeKafkaUnreachable: {Controller: true},
+		CodeVoter:            {Broker: true, KafkaKnown: true, Voter: true},
+	} {
+		f.QuorumKnown, f.ClaimsExist, f.Released = true, true, true
+		if step := Next(f); step.Code != want || step.Action == DeleteClaims {
+			t.Errorf("got %+v, want %s", step, want)
+		}
+	}
+}
