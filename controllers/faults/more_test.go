@@ -16,6 +16,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
+	"koperator.dev/koperator/internal/testenv"
 )
 
 func (w *world) hold(holder string) {
@@ -45,6 +46,9 @@ func TestFencedBrokerIsRestartedDuringAnOperation(t *testing.T) {
 		if !w.stopping("orders-101") {
 			t.Errorf("holder %q: a broker that hangs is not restarted: %s", holder, w.waits())
 		}
+	}
+	if got := testenv.Scrape(t, ns, `restarts_total.*why="Repair"} [1-9]`); len(got) != 1 {
+		t.Error("the restarts are not counted as repairs")
 	}
 }
 
@@ -103,5 +107,37 @@ func TestGrantIsKeptOnACacheThatLags(t *testing.T) {
 	w.pass()
 	if w.holder() == "" {
 		t.Errorf("%s is stopping, the grant was %q and is free: an operation of Cruise Control can begin", down, before)
+	}
+}
+
+// slowQuorum lets something happen while the quorum is asked.
+type slowQuorum struct {
+	kafka.Admin
+	meanwhile func()
+}
+
+func (a slowQuorum) Quorum(ctx context.Context) (kafka.Quorum, error) {
+	a.meanwhile()
+	return a.Admin.Quorum(ctx)
+}
+
+// The very last question before a restart goes to a broker that hangs, and that drops out of sync meanwhile.
+func TestBrokerHangsAtTheLastLook(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
+	looks := 0
+	w.ask = func(a kafka.Admin) kafka.Admin {
+		return slowQuorum{a, func() {
+			if looks++; looks == 2 {
+				w.clock.SetTime(w.clock.Now().Add(9 * time.Second))
+				w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100, 101} })
+			}
+		}}
+	}
+	w.edit(func(s *v1beta1.KafkaClusterSpec) { s.NodeGroups[1].Config = v1beta1.Config{"num.partitions": "4"} })
+	w.pass()
+	if looks != 2 || w.stopping("orders-100") || w.stopping("orders-101") {
+		t.Errorf("after %d looks, a second broker is stopped", looks)
 	}
 }

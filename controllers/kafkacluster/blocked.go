@@ -100,10 +100,12 @@ func rankOf(b v1beta1.BlockedBy) int {
 		return 1
 	case action(b.Action) == actionStart:
 		return 2
-	case !slices.Contains(consequences, b.Reason):
-		return 3
+	case isIntended(b):
+		return 4
+	case slices.Contains(consequences, b.Reason):
+		return 5
 	}
-	return 4
+	return 3
 }
 
 // isIntended tells whether a restart waits because the spec says so. That does not explain why a cluster is not ready.

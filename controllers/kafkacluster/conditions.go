@@ -137,7 +137,7 @@ func (s *scope) configurationTrouble() verdict {
 		return verdict{"RestartsPending", strings.Join(pending, "; ")}
 	}
 	if len(s.unconfigured) > 0 {
-		return verdict{"ChangesPending", "some properties are still being changed, without a restart: " + strings.Join(s.unconfigured, ", ")}
+		return verdict{"ChangesPending", "some properties have yet to be changed, without a restart: " + strings.Join(s.unconfigured, ", ")}
 	}
 	return s.unopenedTrouble()
 }

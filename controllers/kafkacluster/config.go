@@ -57,7 +57,9 @@ func (r keyRecord) isSet(id int32, key string) bool {
 
 // changeConfig changes the live properties that differ from the spec.
 func (s *scope) changeConfig(ctx context.Context) error {
-	if s.kafkaCluster == nil || s.cluster.Spec.Paused {
+	isPossible := s.kafkaCluster != nil && !s.cluster.Spec.Paused
+	s.findUnconfigured(isPossible)
+	if !isPossible {
 		return nil
 	}
 	record := s.recordedKeys()
@@ -71,7 +73,7 @@ func (s *scope) changeConfig(ctx context.Context) error {
 		}
 	}
 	for _, m := range s.members {
-		if m.broker && len(m.extraVolumes()) > 0 { // it may have been cordoned before somebody deleted the record
+		if m.mayBeCordoned() { // somebody may have deleted the record
 			record.own(m.id, []string{cordonedLogDirs})
 		}
 	}
@@ -105,6 +107,16 @@ func (s *scope) changeConfig(ctx context.Context) error {
 		}
 	}
 	return errors.Join(append(failures, s.updateFiles(ctx, told), s.recordKeys(ctx, record))...)
+}
+
+// findUnconfigured finds the nodes that lack a live property of the spec, and cannot get it now.
+func (s *scope) findUnconfigured(isPossible bool) {
+	for _, m := range s.members {
+		waits := !isPossible || !m.canBeConfigured()
+		if waits && m.pod != nil && m.wanted != nil && !m.leaving() && len(m.liveChanges()) > 0 {
+			s.unconfigured = append(s.unconfigured, m.title())
+		}
+	}
 }
 
 // allDeparted finds the live properties that have left the spec while a node runs with them. Its file lists them, but the file of a

@@ -18,6 +18,16 @@ import (
 // metadata.version of 4.3.
 const cordonedLogDirs = "cordoned.log.dirs"
 
+// annotationCordoned on a claim says that the cordon of its broker is ours, also after its cause has left the spec.
+const annotationCordoned = "kafka.koperator.dev/was-cordoned"
+
+// mayBeCordoned tells whether a broker may have a cordon of ours.
+func (m *member) mayBeCordoned() bool {
+	return m.broker && slices.ContainsFunc(m.claimed(), func(name string) bool {
+		return !m.inSpec(name) || m.claims[name].Annotations[annotationCordoned] != ""
+	})
+}
+
 // addCordon cordons all log directories of a broker that is being removed, or those of volumes that are being removed. A
 // directory stays cordoned while the broker restarts without it. Until the cordon is lifted, right after that, the broker
 // ignores its own dynamic properties: so one that needs them to keep its data does without.
@@ -60,6 +70,11 @@ func (s *scope) cordon(ctx context.Context, level int32, set map[string]string) 
 	}
 	delete(set, cordonedLogDirs)
 	m := s.member(level)
+	if claim := m.claims[m.metadataVolume()]; claim != nil && claim.Annotations[annotationCordoned] == "" {
+		if err := s.annotate(ctx, claim, annotationCordoned, "true"); err != nil {
+			return false, err
+		}
+	}
 	switch err := s.askForCordon(ctx, m, value); {
 	case errors.Is(err, kafka.ErrUnreachable):
 		return false, fmt.Errorf("cordoning %s: %w", m.title(), err)

@@ -199,3 +199,23 @@ func TestImageWithoutReporter(t *testing.T) {
 		t.Errorf("the cluster does not heal: %+v", ready)
 	}
 }
+
+// A removal is taken back, and the record of our properties is lost, while broker-manager is away.
+func TestCordonIsLiftedWithoutCauseAndRecord(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("scratch", 1, []int32{102})
+	w.edit("orders", dropNode(102))
+	w.pass("orders")
+	if w.dynamic(102)[cordonedLogDirs] == "" {
+		t.Fatal("the broker is not cordoned")
+	}
+	w.edit("orders", addNodes(1, 102))
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-dynamic-config", &corev1.ConfigMap{})))
+	w.restart()
+	w.pass("orders")
+	if got := w.dynamic(102)[cordonedLogDirs]; got != "" {
+		t.Errorf("cordoned: %q", got)
+	}
+}

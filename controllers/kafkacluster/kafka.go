@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
@@ -18,6 +19,7 @@ import (
 // repair goes on, and nothing disruptive is planned.
 func (s *scope) askKafka(ctx context.Context) error {
 	asked := s.Clock.Now()
+	s.kafkaCluster, s.quorum = nil, nil // those of an earlier look
 	defer func() {
 		s.findReasons() // a failed disk is one
 		s.findStates()
@@ -35,21 +37,32 @@ func (s *scope) askKafka(ctx context.Context) error {
 	if s.admin, err = s.Clients.For(s.name().String(), s.withAddresses(config)); err != nil {
 		return fmt.Errorf("making the client: %w", err)
 	}
-	s.kafkaCluster, s.quorum = nil, nil
+	s.kafkaErr = s.readKafka(ctx)
+	return nil
+}
+
+// partitionsAge is how old the facts about partitions may get while the quorum is asked.
+const partitionsAge = 2 * time.Second
+
+// readKafka asks for the partitions, and then for the quorum. That question goes through a broker. If it is slow, the broker may hang,
+// and be out of sync by now.
+func (s *scope) readKafka(ctx context.Context) error {
 	described, err := s.admin.Describe(ctx)
+	describedAt := s.Clock.Now()
+	quorum, quorumErr := s.admin.Quorum(ctx)
+	if err == nil && s.Clock.Since(describedAt) > partitionsAge {
+		described, err = s.admin.Describe(ctx)
+	}
 	if err == nil && described.ID != s.clusterID {
-		s.kafkaErr = fmt.Errorf("the brokers belong to the Kafka cluster %s, and the volumes to %s", described.ID, s.clusterID)
-		return nil
+		return fmt.Errorf("the brokers belong to the Kafka cluster %s, and the volumes to %s", described.ID, s.clusterID)
 	}
 	if err == nil {
 		s.see(&described)
 	}
-	quorum, quorumErr := s.admin.Quorum(ctx)
 	if quorumErr == nil {
 		s.quorum = &quorum
 	}
-	s.kafkaErr = errors.Join(err, quorumErr)
-	return nil
+	return errors.Join(err, quorumErr)
 }
 
 // credentials are those that repair has found. While the CA is lost it finds none, but those that were issued before still work.

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -312,5 +313,43 @@ func TestHeldChangeStaysHeldWithoutAMachine(t *testing.T) {
 				t.Errorf("%v have the new version, want %v", changed, test.want)
 			}
 		})
+	}
+}
+
+// Who waits for the condition must not be told that a property is in force which a pause holds back.
+func TestPausedPropertyIsNotApplied(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	for retention, pause := range map[string]func(*v1beta1.KafkaClusterSpec) *bool{
+		"1000000": func(spec *v1beta1.KafkaClusterSpec) *bool { return &spec.Paused },
+		"2000000": func(spec *v1beta1.KafkaClusterSpec) *bool { return &ownEntry(spec, 101).Paused },
+	} {
+		w.edit("orders", configOf(101, "log.retention.ms", retention))
+		for _, isPaused := range []bool{true, false} {
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { *pause(spec) = isPaused })
+			w.passUntilIdle("orders")
+			if c := w.condition("orders", v1beta1.ConditionConfigurationApplied); strings.Contains(c.Message, "broker 101") != isPaused {
+				t.Errorf("paused is %t, and the condition %+v", isPaused, c)
+			}
+		}
+	}
+}
+
+// A person has asked for one restart. What holds that one up matters more than the others, which wait as they should.
+func TestRequestedRestartComesFirstInTheStatus(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100, 102} })
+	w.edit("orders", setConfig("num.partitions", "4"))
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Rollout = &v1beta1.Rollout{Policy: v1beta1.RolloutManual} })
+	pod := w.pod("orders-102")
+	pod.Annotations[v1beta1.AnnotationRestart] = "yes"
+	w.Must(w.Client.Update(w, pod))
+	w.pass("orders")
+	if message := w.Cluster("orders").Status.Summary.Message; !strings.HasPrefix(message, "restart of broker 102: payments-0") {
+		t.Errorf("it says %q", message)
 	}
 }
