@@ -141,3 +141,25 @@ func TestBrokerHangsAtTheLastLook(t *testing.T) {
 		t.Errorf("after %d looks, a second broker is stopped", looks)
 	}
 }
+
+// slowKafka lets something happen during each of the two questions.
+type slowKafka struct{ slowQuorum }
+
+func (a slowKafka) Describe(ctx context.Context) (kafka.Cluster, error) {
+	a.meanwhile()
+	return a.Admin.Describe(ctx)
+}
+
+// If all answers are slow, one of them is always old.
+func TestNobodyIsStoppedWhileKafkaIsSlow(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.ask = func(a kafka.Admin) kafka.Admin {
+		return slowKafka{slowQuorum{a, func() { w.clock.SetTime(w.clock.Now().Add(9 * time.Second)) }}}
+	}
+	w.edit(func(s *v1beta1.KafkaClusterSpec) { s.Config = v1beta1.Config{"num.partitions": "4"} })
+	w.pass()
+	if w.stopping("orders-1") || !strings.Contains(w.waits(), "take too long") {
+		t.Errorf("a controller is stopped, or nobody is told why not:\n%s", w.waits())
+	}
+}

@@ -26,17 +26,17 @@ import (
 // Each step follows from what the nodes run with. What they cannot tell is noted on the claims of the controllers, which live as long as
 // the rules do.
 const (
+	authorizerAbsent   = "Absent"
 	authorizerRules    = "RulesWritten"    // after step 2 has begun
 	authorizerRuns     = "EverybodyMayAll" // after step 3 has begun
 	authorizerEnforced = "Enforced"
 )
 
-// authorizerNotes are in their order. The first is that of a cluster without authorizer.
-var authorizerNotes = []string{"", authorizerRules, authorizerRuns, authorizerEnforced}
+// authorizerNotes are in their order.
+var authorizerNotes = []string{authorizerAbsent, authorizerRules, authorizerRuns, authorizerEnforced}
 
 // readAuthorizer finds out how far the authorizer is. Of several notes, the latest counts: its step had begun.
 func (s *scope) readAuthorizer() {
-	s.authorizer = authorizerNotes[0]
 	if !s.established {
 		s.authorizer = authorizerEnforced
 		return
@@ -49,9 +49,17 @@ func (s *scope) readAuthorizer() {
 			}
 		}
 	}
-	if s.authorizer == authorizerNotes[0] && slices.ContainsFunc(s.members, (*member).isClosedController) {
+	if s.authorizer == "" && slices.ContainsFunc(s.members, (*member).isOpen) {
+		s.authorizer = authorizerAbsent
+	}
+	if s.authorizer == "" || s.authorizer == authorizerAbsent && slices.ContainsFunc(s.members, (*member).isClosedController) {
 		s.authorizer = authorizerEnforced // the notes are lost, and what is closed must not open again
 	}
+}
+
+// isOpen tells whether a node is known to allow what no rule allows.
+func (m *member) isOpen() bool {
+	return m.config != nil && (!m.sets(desired.AuthorizerProperty) || m.sets(desired.OpenProperty))
 }
 
 // isClosedController tells whether a node is a controller that denies what no rule allows.
@@ -84,7 +92,7 @@ func (s *scope) authorize(ctx context.Context) error {
 	if err := s.noteOnControllers(ctx, v1beta1.AnnotationAuthorizer, next); err != nil {
 		return err
 	}
-	if s.authorizer == authorizerNotes[0] {
+	if s.authorizer == authorizerAbsent {
 		return nil // a rule for Cruise Control would close topics to everybody else
 	}
 	return s.grantCruiseControl(ctx)
@@ -92,7 +100,7 @@ func (s *scope) authorize(ctx context.Context) error {
 
 func (s *scope) nextAuthorizer(ctx context.Context) (string, error) {
 	switch s.authorizer {
-	case authorizerNotes[0]:
+	case authorizerAbsent:
 		if !s.allRun(func(m *member) bool { return !m.controller || m.sets(desired.AuthorizerProperty) }) {
 			return s.authorizer, nil
 		}

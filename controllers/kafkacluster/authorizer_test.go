@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
@@ -21,7 +20,7 @@ import (
 func (w *world) startedBefore() {
 	w.Helper()
 	w.started()
-	w.forgetAuthorizer()
+	w.strip(v1beta1.AnnotationAuthorizer)
 	for name := range w.pods() {
 		config, pod := testenv.Get(w.World, name, &corev1.ConfigMap{}), w.pod(name)
 		var kept strings.Builder
@@ -38,17 +37,6 @@ func (w *world) startedBefore() {
 		w.Must(w.Client.Update(w, pod))
 	}
 	w.restart()
-}
-
-// forgetAuthorizer removes the notes that say how far the authorizer is.
-func (w *world) forgetAuthorizer() {
-	w.Helper()
-	claims := &corev1.PersistentVolumeClaimList{}
-	w.Must(w.Client.List(w, claims, client.InNamespace(w.Namespace)))
-	for i := range claims.Items {
-		delete(claims.Items[i].Annotations, v1beta1.AnnotationAuthorizer)
-		w.Must(w.Client.Update(w, &claims.Items[i]))
-	}
 }
 
 func (w *world) everybodyMayWrite() bool {
@@ -114,7 +102,7 @@ func TestRunningClusterGetsItsAuthorizer(t *testing.T) {
 func TestAuthorizerWithoutItsNotes(t *testing.T) {
 	w := newWorld(t)
 	w.started()
-	w.forgetAuthorizer()
+	w.strip(v1beta1.AnnotationAuthorizer)
 	w.kafka.ResetCalls()
 	w.passUntilIdle("orders")
 	if c := w.condition("orders", v1beta1.ConditionAuthorizationEnforced); c.Status != metav1.ConditionTrue || w.everybodyMayWrite() || w.Cluster("orders").Status.Summary.Rollout != "" {

@@ -103,6 +103,9 @@ func (s *scope) applyClaim(ctx context.Context, m *member, name string, claim *c
 	if claim != nil && (!claim.DeletionTimestamp.IsZero() || s.isLeft(claim)) {
 		return false, nil
 	}
+	if s.wouldGuessID(m) {
+		return false, nil
+	}
 	input := s.claimInput(m, name, claim)
 	if input.Size.IsZero() {
 		return false, nil // checkNode has reported it
@@ -164,7 +167,7 @@ func (s *scope) existingClaim(ctx context.Context, m *member, name string) (*cor
 // checkLabels fails if a claim that was found by its name is not the one of this volume.
 func (s *scope) checkLabels(m *member, volume string, claim *corev1.PersistentVolumeClaim) error {
 	isOurs := claim.Annotations[v1beta1.AnnotationClusterID] == s.clusterID
-	wanted := map[string]string{v1beta1.LabelCluster: s.cluster.Name, v1beta1.LabelNodeID: fmt.Sprint(m.id), v1beta1.LabelVolume: volume}
+	wanted := s.labelsOfVolume(m, volume)
 	for _, label := range sortedKeys(wanted) {
 		value := wanted[label]
 		if has, labelled := claim.Labels[label]; has != value && (labelled || !isOurs) {

@@ -135,6 +135,7 @@ var (
 		{Name: "applying services and policies", Run: (*scope).applyNetwork},
 		{Name: "issuing certificates", Run: (*scope).issueCertificates},
 		{Name: "preparing the JMX exporter", Run: (*scope).prepareExporter},
+		{Name: "restoring labels", Run: (*scope).restoreLabels},
 		{Name: "claiming volumes", Run: (*scope).claimVolumes},
 		{Name: "recording volumes", Run: (*scope).writeRecord},
 		{Name: "repairing Pods", Run: (*scope).repairPods},
@@ -223,7 +224,11 @@ func (r *Reconciler) begin(ctx context.Context, name types.NamespacedName, memor
 		memory = memories.Of(name, newMemory)
 	}
 	memory.of = kc.UID
-	return r.observe(ctx, kc, memory)
+	s, err := r.observe(ctx, kc, memory)
+	if err != nil {
+		return nil, err
+	}
+	return s, s.confirmConsent(ctx)
 }
 
 // readCluster asks the API server when the adjustments have changed. Somebody may have written a broker into the spec and then deleted

@@ -19,7 +19,7 @@ import (
 // repair goes on, and nothing disruptive is planned.
 func (s *scope) askKafka(ctx context.Context) error {
 	asked := s.Clock.Now()
-	s.kafkaCluster, s.quorum = nil, nil // those of an earlier look
+	s.kafkaCluster, s.quorum, s.isQuorumOld = nil, nil, false // those of an earlier look
 	defer func() {
 		s.findReasons() // a failed disk is one
 		s.findStates()
@@ -41,8 +41,8 @@ func (s *scope) askKafka(ctx context.Context) error {
 	return nil
 }
 
-// partitionsAge is how old the facts about partitions may get while the quorum is asked.
-const partitionsAge = 2 * time.Second
+// answersApart is how old one of Kafka's answers may get while the other one is awaited.
+const answersApart = 2 * time.Second
 
 // readKafka asks for the partitions, and then for the quorum. That question goes through a broker. If it is slow, the broker may hang,
 // and be out of sync by now.
@@ -50,8 +50,10 @@ func (s *scope) readKafka(ctx context.Context) error {
 	described, err := s.admin.Describe(ctx)
 	describedAt := s.Clock.Now()
 	quorum, quorumErr := s.admin.Quorum(ctx)
-	if err == nil && s.Clock.Since(describedAt) > partitionsAge {
+	if err == nil && s.Clock.Since(describedAt) > answersApart {
+		askedAt := s.Clock.Now()
 		described, err = s.admin.Describe(ctx)
+		s.isQuorumOld = quorumErr == nil && s.Clock.Since(askedAt) > answersApart
 	}
 	if err == nil && described.ID != s.clusterID {
 		return fmt.Errorf("the brokers belong to the Kafka cluster %s, and the volumes to %s", described.ID, s.clusterID)

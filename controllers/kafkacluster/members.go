@@ -90,30 +90,19 @@ func rolesInWords(roles []v1beta1.Role) []string {
 // formerRoles are those that a node was made with, according to its claims, or to its Pod or ConfigMap if it has none. They are empty
 // for a new node, and where nobody knows.
 func (m *member) formerRoles() []v1beta1.Role {
-	var roles []v1beta1.Role // sorted
-	if m.hadRole(v1beta1.LabelBroker) {
-		roles = append(roles, v1beta1.RoleBroker)
-	}
-	if m.hadRole(v1beta1.LabelController) {
-		roles = append(roles, v1beta1.RoleController)
-	}
-	return roles
+	sorted := []v1beta1.Role{v1beta1.RoleBroker, v1beta1.RoleController}
+	return slices.DeleteFunc(sorted, func(role v1beta1.Role) bool { return !m.hadRole(role) })
 }
 
-const combinedComponent = string(v1beta1.RoleBroker + "-" + v1beta1.RoleController)
-
-// hadRole believes any claim, and either label that names the role: a combined node that seemed to have only one would be removed.
-func (m *member) hadRole(label string) bool {
-	names := func(labels map[string]string) bool {
-		return labels[label] == "true" || labels[v1beta1.LabelComponent] == combinedComponent
-	}
+// hadRole believes any claim: a combined node that seemed to have only one role would be removed.
+func (m *member) hadRole(role v1beta1.Role) bool {
 	switch {
 	case len(m.claims) > 0:
-		return slices.ContainsFunc(m.claimed(), func(name string) bool { return names(m.claims[name].Labels) })
+		return slices.ContainsFunc(m.claimed(), func(name string) bool { return desired.NamesRole(m.claims[name].Labels, role) })
 	case m.pod != nil:
-		return names(m.pod.Labels)
+		return desired.NamesRole(m.pod.Labels, role)
 	}
-	return m.config != nil && names(m.config.Labels)
+	return m.config != nil && desired.NamesRole(m.config.Labels, role)
 }
 
 // group is the entry of spec.nodeGroups that a node was made from; empty if nobody knows.

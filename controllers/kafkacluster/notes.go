@@ -28,6 +28,8 @@ type podNotes struct {
 	version, heap, notResizable string
 	// isRequested: a person has asked for its restart.
 	isRequested bool
+	// lacksLabels: somebody has taken off one by which the Pod is selected.
+	lacksLabels bool
 	// isGuarded: it starts only if formattedLogDirs are not blank.
 	isGuarded        bool
 	formattedLogDirs string
@@ -45,8 +47,8 @@ func notesOf(pod *corev1.Pod) *podNotes {
 		volumes: desired.VolumesOf(pod), listeners: cluster.ParseListeners(pod.Annotations[v1beta1.AnnotationListeners]),
 		rack: pod.Annotations[v1beta1.AnnotationRack], serves: servedBy(pod),
 		version: pod.Labels[v1beta1.LabelVersion], heap: desired.HeapOf(pod), notResizable: pod.Annotations[v1beta1.AnnotationNotResizable],
-		isRequested: pod.Annotations[v1beta1.AnnotationRestart] != "",
-		isGuarded:   desired.IsGuarded(pod), formattedLogDirs: pod.Annotations[v1beta1.AnnotationFormattedLogDirs],
+		isRequested: pod.Annotations[v1beta1.AnnotationRestart] != "", lacksLabels: len(desired.LostSelectors(pod.Labels)) > 0,
+		isGuarded: desired.IsGuarded(pod), formattedLogDirs: pod.Annotations[v1beta1.AnnotationFormattedLogDirs],
 	}
 	notes.validUntil, _ = time.Parse(time.RFC3339, pod.Annotations[v1beta1.AnnotationCertificate])
 	for text := range strings.SplitSeq(pod.Annotations[v1beta1.AnnotationControllers], ",") {

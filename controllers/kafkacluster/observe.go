@@ -18,6 +18,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/reconcile"
@@ -244,7 +245,7 @@ func (s *scope) readClaims() {
 			if voters := claim.Annotations[v1beta1.AnnotationInitialControllers]; voters != "" {
 				s.initialControllers = voters
 			}
-			if claim.Annotations[v1beta1.AnnotationQuorumEstablished] == "true" {
+			if claim.Annotations[v1beta1.AnnotationQuorumEstablished] == "true" || claim.Annotations[v1beta1.AnnotationBrokerVolumes] != "" {
 				s.established = true
 			}
 			if text := claim.Annotations[v1beta1.AnnotationMetadataVersion]; text != "" {
@@ -266,15 +267,39 @@ func (s *scope) idOfControllers() (id string, known bool) {
 	ofBrokers := ""
 	for _, m := range s.members {
 		for _, name := range m.claimed() {
-			switch id := m.claims[name].Annotations[v1beta1.AnnotationClusterID]; {
-			case id != "" && m.claims[name].Labels[v1beta1.LabelController] == "true":
+			switch id := m.clusterIDOf(name); {
+			case id != "" && desired.NamesRole(m.claims[name].Labels, v1beta1.RoleController):
 				return id, true
 			case ofBrokers == "" && m.config != nil: // a node with foreign volumes never gets one
 				ofBrokers = id
 			}
 		}
 	}
-	return cmp.Or(ofBrokers, desired.ClusterID(string(s.cluster.UID))), false
+	return cmp.Or(ofBrokers, s.idOfPods(), desired.ClusterID(string(s.cluster.UID))), false
+}
+
+// idOfPods is the id of the Kafka cluster that runs, for when all claims have lost their labels; empty if no node does.
+func (s *scope) idOfPods() string {
+	for _, m := range s.members {
+		if m.pod != nil && nodestate.HasProcess(m.pod) && !s.isLeft(m.pod) {
+			return desired.ClusterIDOf(m.pod)
+		}
+	}
+	return ""
+}
+
+// clusterIDOf is the id of the Kafka cluster that a volume belongs to. If its claim has lost only that note, the node's Pod tells.
+func (m *member) clusterIDOf(volume string) string {
+	notes := m.claims[volume].Annotations
+	if notes[v1beta1.AnnotationClusterID] == "" && notes[v1beta1.AnnotationQuorumEstablished] != "" && m.lastPod() != nil {
+		return desired.ClusterIDOf(m.lastPod())
+	}
+	return notes[v1beta1.AnnotationClusterID]
+}
+
+// wouldGuessID tells whether neither the controllers nor the volumes of a node name the cluster that has run on them.
+func (s *scope) wouldGuessID(m *member) bool {
+	return s.metadataLost && m.lastPod() == nil && slices.ContainsFunc(m.claimed(), func(name string) bool { return m.clusterIDOf(name) == "" })
 }
 
 // readNodes reads the Nodes that the cluster's Pods are on. A Node that does not exist is kept as nil.

@@ -361,12 +361,7 @@ func (s *scope) takeBack(ctx context.Context, wanted *corev1.Pod) error {
 	if !metav1.IsControlledBy(pod, s.cluster) {
 		return fmt.Errorf("pod %s exists, and does not belong to this KafkaCluster", pod.Name)
 	}
-	lost := maps.Clone(wanted.Labels)
-	maps.DeleteFunc(lost, func(label, _ string) bool { _, has := pod.Labels[label]; return has })
-	if len(lost) == 0 {
-		return nil
-	}
-	return s.patch(ctx, pod, map[string]any{"metadata": map[string]any{"labels": lost}})
+	return s.relabel(ctx, pod, wanted.Labels)
 }
 
 func joinIDs(ids []int32) string {

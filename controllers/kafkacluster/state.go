@@ -57,6 +57,8 @@ func (s *scope) whyIdle(m *member) nodestate.Idle {
 		return nodestate.Idle{Reason: nodestate.ReasonRemoved, Message: "the node is being removed"}
 	case m.foreign != "":
 		return nodestate.Idle{Reason: codeForeign, Message: "one of its volumes belongs to another Kafka cluster"}
+	case s.wouldGuessID(m):
+		return nodestate.Idle{Reason: codeForeign, Message: "nothing says which Kafka cluster its volumes belong to: copy cluster.id from their meta.properties into the annotation " + v1beta1.AnnotationClusterID + " of the claims"}
 	case s.isCopy():
 		return nodestate.Idle{Reason: codeForeign, Message: whyCopyStaysDown}
 	case m.config == nil && s.whyUnreadable() != "":

@@ -14,7 +14,7 @@ import (
 )
 
 // ageCluster makes the cluster one that an earlier version of Koperator has started, without Kafka's authorizer. A node that has lost
-// its Pod comes back as its ConfigMap says.
+// its Pod comes back as its ConfigMap says. The story begins when the claims say so, too: where nothing does, a cluster is closed.
 func (r *run) ageCluster() {
 	r.Programs[0].Stop()
 	for _, obj := range r.API.KindOf(&corev1.PersistentVolumeClaim{}).All() {
@@ -33,7 +33,9 @@ func (r *run) ageCluster() {
 	r.Kafka.DeleteRules()
 	r.mayAll = true
 	r.Programs[0].Start()
-	r.Run(time.Hour, func() bool { return r.notRunning(r.cluster()) == "" })
+	r.Run(time.Hour, func() bool {
+		return r.notRunning(r.cluster()) == "" && r.claim(claimName(0, "metadata")).Annotations[v1beta1.AnnotationAuthorizer] != ""
+	})
 }
 
 func (r *run) dropProperties(id int32, names ...string) {

@@ -125,9 +125,14 @@ func KafkaOf(pod *corev1.Pod) *corev1.Container {
 }
 
 // HeapOf is the options that set the size of Kafka's heap in a Pod.
-func HeapOf(pod *corev1.Pod) string {
+func HeapOf(pod *corev1.Pod) string { return variableOf(pod, heapVariable) }
+
+// ClusterIDOf is the id of the Kafka cluster that a Pod was made for.
+func ClusterIDOf(pod *corev1.Pod) string { return variableOf(pod, clusterIDVariable) }
+
+func variableOf(pod *corev1.Pod, name string) string {
 	for _, v := range KafkaOf(pod).Env {
-		if v.Name == heapVariable {
+		if v.Name == name {
 			return v.Value
 		}
 	}

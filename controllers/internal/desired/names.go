@@ -5,6 +5,7 @@ package desired
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -75,6 +76,26 @@ func nodeLabels(kc *v1beta1.KafkaCluster, id int32, roles []v1beta1.Role) map[st
 	}
 	labels[v1beta1.LabelComponent] = strings.Join(names, "-")
 	return labels
+}
+
+// NamesRole tells whether the labels of a node's object name a role. The component stands in for a label of ours that is lost. It
+// overrules none, because other tools set it too.
+func NamesRole(labels map[string]string, role v1beta1.Role) bool {
+	component := v1beta1.Role(labels[v1beta1.LabelComponent])
+	isLost := component == role && labels[v1beta1.LabelBroker] == "" && labels[v1beta1.LabelController] == ""
+	return labels[roleLabel(role)] == yes || isLost || component == v1beta1.RoleBroker+"-"+v1beta1.RoleController
+}
+
+// LostSelectors are the labels that the Pod of a node lacks, and by which Services, disruption budgets and proxies find it.
+func LostSelectors(labels map[string]string) map[string]string {
+	lost := map[string]string{v1beta1.LabelName: applicationName}
+	for _, role := range []v1beta1.Role{v1beta1.RoleBroker, v1beta1.RoleController} {
+		if NamesRole(labels, role) {
+			lost[roleLabel(role)] = yes
+		}
+	}
+	maps.DeleteFunc(lost, func(label, _ string) bool { return labels[label] != "" })
+	return lost
 }
 
 func roleLabel(role v1beta1.Role) string {

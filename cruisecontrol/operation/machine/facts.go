@@ -115,7 +115,8 @@ type Record struct {
 	ApprovedAs    string  `json:"approvedAs,omitempty"`
 	ApprovedMoves int     `json:"approvedMoves,omitempty"`
 	Drift         float64 `json:"drift,omitempty"`
-	// DataMB is how much the plan moves, and ApprovedDataMB how much the approved proposal does.
+	// DataMB is how much the plan moves, and ApprovedDataMB how much the approved proposal does. Both are rounded up, so that 0
+	// means a record of an earlier version.
 	DataMB         int64 `json:"dataMB,omitempty"`
 	ApprovedDataMB int64 `json:"approvedDataMB,omitempty"`
 	// Excess is what Cruise Control does beyond what was approved: it has to be stopped.

@@ -399,3 +399,12 @@ func TestNoGoodCopyIsRemoved(t *testing.T) {
 		}
 	}
 }
+
+// An upgrade of Koperator stops no execution.
+func TestRecordWithoutSizesKeepsItsApproval(t *testing.T) {
+	op := &v1beta1.CruiseControlOperation{Spec: v1beta1.CruiseControlOperationSpec{ApprovedProposal: "old"}}
+	m := &machine{status: &op.Status, Facts: Facts{Operation: op, Record: &Record{Hash: "old", Moves: movesOf(hundredMoves(0, client.Summary{}))}}}
+	if a := m.approvedBy("new", movesOf(hundredMoves(1, client.Summary{})), 500); !a.ok {
+		t.Error(a.why)
+	}
+}

@@ -180,7 +180,7 @@ func (m *machine) planMade(plan *client.Plan) {
 
 // withPlan is a record with a plan, and with what becomes of its approval.
 func (m *machine) withPlan(record Record, plan *client.Plan) Record {
-	moves, dataMB := movesOf(plan), plan.Summary.DataToMoveMB+plan.Summary.IntraBrokerDataToMoveMB
+	moves, dataMB := movesOf(plan), plan.Summary.DataToMoveMB+plan.Summary.IntraBrokerDataToMoveMB+1
 	a := m.approval(plan.Hash(), moves, dataMB)
 	if a.ok {
 		m.yes(v1beta1.ConditionApproved, "Approved", "%s", a.why)
@@ -257,7 +257,7 @@ func (m *machine) approvedBy(hash string, moves []Move, dataMB int64) approval {
 		return approval{why: fmt.Sprintf("the proposal moves %d partitions, and the approved one moves %d", now, most)}
 	}
 	// Partitions grow a little. But a few large ones in place of small ones can be many times the data.
-	if dataMB > mostMB+max(mostMB*maxDrift/100, 1) {
+	if mostMB > 0 && dataMB > mostMB+max(mostMB*maxDrift/100, 1) {
 		return approval{why: fmt.Sprintf("the proposal moves %s, and the approved one moves %s", dataSize(dataMB*megabyte), dataSize(mostMB*megabyte))}
 	}
 	return approval{ok: true, why: fmt.Sprintf("the proposal differs by %.0f %% from the approved one", percent), as: approved, moves: most, dataMB: mostMB, drift: percent}

@@ -1,0 +1,93 @@
+package kafkacluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
+)
+
+// The objects of a node are found by their labels, so one that has lost a label seems to be gone. Before that counts, it is looked for by
+// its name.
+
+func (s *scope) labelsOfNode(m *member) map[string]string {
+	return map[string]string{v1beta1.LabelCluster: s.cluster.Name, v1beta1.LabelNodeID: fmt.Sprint(m.id)}
+}
+
+func (s *scope) labelsOfVolume(m *member, volume string) map[string]string {
+	labels := s.labelsOfNode(m)
+	labels[v1beta1.LabelVolume] = volume
+	return labels
+}
+
+// relabel gives an object those of some labels that it lacks.
+func (s *scope) relabel(ctx context.Context, obj client.Object, labels map[string]string) error {
+	lost := maps.Clone(labels)
+	maps.DeleteFunc(lost, func(label, _ string) bool { _, has := obj.GetLabels()[label]; return has })
+	if len(lost) == 0 {
+		return nil
+	}
+	return s.patch(ctx, obj, map[string]any{"metadata": map[string]any{"labels": lost}})
+}
+
+// restoreLabels includes all claims that nodes have run with, also where claimVolumes does not: for a volume that has left the spec, say.
+func (s *scope) restoreLabels(ctx context.Context) error {
+	var failures []error
+	for _, m := range s.unlabelled {
+		failures = append(failures, s.relabel(ctx, m.config, s.labelsOfNode(m)))
+	}
+	for _, m := range s.members {
+		if m.notes.lacksLabels {
+			failures = append(failures, s.relabel(ctx, m.pod, desired.LostSelectors(m.pod.Labels)))
+		}
+		for _, volume := range appendMissing(slices.Clip(m.lastVolumes()), s.formerVolumes[m.id]) {
+			if m.claims[volume] == nil {
+				failures = append(failures, s.relabelClaim(ctx, m, volume))
+			}
+		}
+	}
+	return errors.Join(failures...)
+}
+
+func (s *scope) relabelClaim(ctx context.Context, m *member, volume string) error {
+	claim := &corev1.PersistentVolumeClaim{}
+	if err := s.Reader.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: s.claimName(m, volume)}, claim); err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	isInUse := claim.Annotations[v1beta1.AnnotationReplaced] == "" && claim.Annotations[v1beta1.AnnotationReleased] == ""
+	if isInUse && s.checkLabels(m, volume, claim) == nil {
+		// If all claims have lost a label, this pass would take the cluster for a new one, and give anybody a blank volume.
+		s.established = s.established || claim.Annotations[v1beta1.AnnotationClusterID] == s.clusterID && claim.Annotations[v1beta1.AnnotationQuorumEstablished] != ""
+		return s.relabel(ctx, claim, s.labelsOfVolume(m, volume))
+	}
+	return nil
+}
+
+// confirmConsent looks for the ConfigMaps whose deletion would give up the data of a broker.
+func (s *scope) confirmConsent(ctx context.Context) error {
+	for _, id := range s.asked {
+		m, config := s.member(id), &corev1.ConfigMap{}
+		if m == nil || m.config != nil {
+			continue
+		}
+		err := s.Reader.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: desired.ConfigMapName(s.cluster.Name, id)}, config)
+		if apierrors.IsNotFound(err) {
+			continue
+		}
+		if err != nil {
+			return fmt.Errorf("reading the ConfigMap of %s: %w", m.title(), err)
+		}
+		m.add(config, s.memory)
+		s.versions.Add(config)
+		s.unlabelled = append(s.unlabelled, m)
+	}
+	return nil
+}
