@@ -144,6 +144,11 @@ func (p *planner) name(kind v1beta1.OperationType, targets []target) string {
 			before = string(op.UID)
 		}
 	}
+	return p.nameAfter(before, kind, targets)
+}
+
+// nameAfter is the name of the operation that follows the one with the UID before, which is empty for the first.
+func (p *planner) nameAfter(before string, kind v1beta1.OperationType, targets []target) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%s/%s/%s", p.Cluster.UID, kind, formatTargets(targets), before))
 	return p.nameWith(kind, hex.EncodeToString(sum[:5]))
 }

@@ -24,17 +24,18 @@ type operation struct {
 	withdrawn bool
 }
 
-// operationsOf are the operations that move data in this cluster, the oldest first.
-func operationsOf(kc *v1beta1.KafkaCluster, all []*v1beta1.CruiseControlOperation) []*operation {
+// knownOperations are the operations that move data in this cluster, the oldest first.
+func (p *planner) knownOperations() []*operation {
 	var operations []*operation
-	for _, op := range all {
-		if op.Spec.ClusterRef.Name != kc.Name || op.Spec.DryRun {
+	for _, op := range p.Operations {
+		if op.Spec.ClusterRef.Name != p.Cluster.Name || op.Spec.DryRun {
 			continue
 		}
 		known := &operation{
 			CruiseControlOperation: op, targets: targetsOf(op), lives: map[target]string{}, places: map[target]bool{}, withdrawn: isWithdrawn(op),
-			ours: op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginPlanner && belongsTo(op, kc),
+			ours: op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginPlanner && belongsTo(op, p.Cluster),
 		}
+		p.recognize(known)
 		for _, t := range known.targets {
 			known.lives[t.life()], known.places[t.place()] = t.undo, true
 		}
@@ -42,6 +43,25 @@ func operationsOf(kc *v1beta1.KafkaCluster, all []*v1beta1.CruiseControlOperatio
 	}
 	slices.SortFunc(operations, func(a, b *operation) int { return oldestFirst(a.CruiseControlOperation, b.CruiseControlOperation) })
 	return operations
+}
+
+// recognize knows an operation of the planner that has lost LabelOrigin or AnnotationTargets by its name, which is a hash of its
+// targets. A person's copy has another name, and so has an operation for an earlier broker with the same id.
+func (p *planner) recognize(op *operation) {
+	isStripped := op.Labels[v1beta1.LabelOrigin] == "" || op.ours && op.Annotations[v1beta1.AnnotationTargets] == ""
+	if !isStripped || !metav1.IsControlledBy(op, p.Cluster) {
+		return
+	}
+	targets := slices.Clone(op.targets)
+	for i, t := range targets {
+		targets[i].uid = cmp.Or(t.uid, p.uidOf(t))
+	}
+	follows := func(before *v1beta1.CruiseControlOperation) bool {
+		return op.Name == p.nameAfter(string(before.UID), op.Spec.Type, targets)
+	}
+	if op.Name == p.nameAfter("", op.Spec.Type, targets) || slices.ContainsFunc(p.Operations, follows) {
+		op.ours, op.targets = true, targets
+	}
 }
 
 // oldestFirst needs more than the time of creation, which has whole seconds.
@@ -203,7 +223,7 @@ func (p *planner) withdrawUnwanted() {
 // withdrawAll withdraws everything that Koperator has created and that is not over: there is no Cruise Control to do it.
 func (p *planner) withdrawAll() {
 	for _, op := range p.operations {
-		isOurs := op.Labels[v1beta1.LabelOrigin] != "" && belongsTo(op, p.Cluster)
+		isOurs := op.ours || op.Labels[v1beta1.LabelOrigin] != "" && belongsTo(op, p.Cluster)
 		if isOurs && op.isLive() && op.DeletionTimestamp.IsZero() {
 			p.withdraw(op, "Cruise Control was removed from the spec")
 		}

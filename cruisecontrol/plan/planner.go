@@ -34,7 +34,7 @@ type planner struct {
 func newPlanner(f Facts) *planner {
 	p := &planner{
 		Facts: f, volumes: volumesOf(f.Cluster), status: map[int32]*v1beta1.NodeStatus{}, dirs: map[int32]map[string]*kafka.LogDir{},
-		operations: operationsOf(f.Cluster, f.Operations), replicas: map[int32]int{}, data: map[int32]int{}, kept: map[string]bool{},
+		replicas: map[int32]int{}, data: map[int32]int{}, kept: map[string]bool{},
 		plan: Plan{HoldsData: map[string]bool{}},
 	}
 	for i := range f.Cluster.Status.Nodes {
@@ -44,6 +44,7 @@ func newPlanner(f Facts) *planner {
 			delete(p.volumes, node.ID) // the spec has its id for a node with other roles, which starts after that
 		}
 	}
+	p.operations = p.knownOperations()
 	for id, dirs := range f.LogDirs {
 		p.dirs[id] = make(map[string]*kafka.LogDir, len(dirs))
 		for i := range dirs {
@@ -149,6 +150,12 @@ func (p *planner) isSame(t target) bool {
 	if !p.inSpec(t) {
 		return false
 	}
+	uid := p.uidOf(t)
+	return uid == "" || uid == t.uid
+}
+
+// uidOf is the uid that a broker or a volume has now; empty if status does not say.
+func (p *planner) uidOf(t target) string {
 	uid := ""
 	if node := p.status[t.broker]; node != nil && t.volume == "" {
 		uid = node.UID
@@ -159,7 +166,7 @@ func (p *planner) isSame(t target) bool {
 			}
 		}
 	}
-	return uid == "" || uid == t.uid
+	return uid
 }
 
 // arriving are brokers of the spec that do not run yet and probably will in a moment.
