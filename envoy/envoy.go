@@ -62,7 +62,7 @@ func Add(ctx context.Context, mgr ctrl.Manager, authority *serving.Authority, o 
 	exchange := fleet.NewExchange(mgr.GetClient(), proxies, publisher, bell, clock.RealClock{}, o.Self)
 	listener := &listener{address: o.XDSAddress, server: proxies, certificates: authority.TLS}
 	leader := &fleet.Reconciler{
-		Client: indexed, Recorder: mgr.GetEventRecorder("envoy-manager"),
+		Client: indexed, Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("envoy-manager"),
 		Publisher: publisher, Exchange: exchange, Authority: authority, Bell: bell, Server: server, Image: image,
 		GatewayAPI: fleet.NewGatewayAPI(mgr.GetAPIReader(), mgr.GetCache(), bell),
 	}

@@ -41,6 +41,8 @@ type Reconciler struct {
 	Server objects.Server
 	// Image of envoy-manager.
 	Image string
+	// Reader reads past the cache.
+	Reader client.Reader
 	// GatewayAPI reads Gateways and their routes.
 	GatewayAPI client.Reader
 
@@ -53,6 +55,8 @@ type memory struct {
 	verified reconcile.Verified
 	proxies  reconcile.Kept[[]proxies]
 	pods     brokerPods
+	// absent are the keys of objects that need not be looked for by name.
+	absent map[string]bool
 	// statusWritten is when the status was last written.
 	statusWritten time.Time
 	// waitingSince is since when the status waits for answers of proxies.
@@ -129,7 +133,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	s.Again(whileIdle)
-	err = reconcile.Run(ctx, s, steps)
+	err = errors.Join(s.restoreLabels(ctx), reconcile.Run(ctx, s, steps))
+	s.rememberAbsent()
 	err = errors.Join(err, s.writeStatus(ctx))
 	return s.Result(err)
 }

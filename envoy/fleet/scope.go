@@ -51,6 +51,9 @@ type scope struct {
 	revision int32
 	// backends are the Services behind the routes of Gateways, by name.
 	backends map[string]*corev1.Service
+	// absent are the keys of objects that were not found by name either.
+	absent     map[string]bool
+	unlabelled []relabelling
 
 	// The steps fill these.
 	ports ports.Plan
@@ -85,12 +88,12 @@ type tally struct {
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=get;list;watch;create;patch;delete
 
-// observe reads everything that the pass needs, from the cache.
+// observe reads everything that the pass needs, from the cache if it is there.
 func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster) (*scope, error) {
 	now := r.Authority.Estimate(ctx) // it is compared with times that other machines have noted
 	s := &scope{
 		Reconciler: r, kc: kc, memory: r.memories.Of(client.ObjectKeyFromObject(kc), r.newMemory), now: now,
-		fleets: objects.Builders(kc), listeners: ir.Listeners(kc),
+		fleets: objects.Builders(kc), listeners: ir.Listeners(kc), absent: map[string]bool{},
 		backends: map[string]*corev1.Service{}, oldestRoutes: gateway.Oldest{}, isServiceWanted: map[string]bool{},
 		objects: map[string]client.Object{}, groups: map[int32]string{}, addresses: map[string]addresses.Plan{}, reaches: map[string][]objects.Reach{}, retired: map[string]bool{}, tallies: map[string]tally{},
 	}
@@ -102,7 +105,7 @@ func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster) (*sc
 			return nil, err
 		}
 	}
-	if err := s.readNodes(ctx); err != nil {
+	if err := errors.Join(s.findByName(ctx), s.readNodes(ctx)); err != nil {
 		return nil, err
 	}
 	s.ready = readyProxies(s.pods)

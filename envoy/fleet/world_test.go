@@ -68,7 +68,7 @@ func (w *world) newReplica(name string, c client.Client) *replica {
 	r.publisher = NewPublisher(c, r.streams, bell)
 	r.exchange = NewExchange(c, r.streams, r.publisher, bell, w.Clock, Self{Namespace: w.system, Name: name, UID: types.UID(name)})
 	r.leader = &Reconciler{
-		Client: c, Recorder: w.Events, Publisher: r.publisher, Exchange: r.exchange, Authority: r.authority,
+		Client: c, Reader: c, Recorder: w.Events, Publisher: r.publisher, Exchange: r.exchange, Authority: r.authority,
 		Bell: bell, Server: server, Image: "envoy-manager:1", GatewayAPI: c,
 	}
 	return r

@@ -33,7 +33,7 @@ func (b Builder) Budget() *policyv1ac.PodDisruptionBudgetApplyConfiguration {
 		WithOwnerReferences(cluster.OwnerReference(b.kc)).
 		WithSpec(policyv1ac.PodDisruptionBudgetSpec().
 			WithMaxUnavailable(intstr.FromInt32(1)).
-			WithSelector(metav1ac.LabelSelector().WithMatchLabels(b.selector())))
+			WithSelector(metav1ac.LabelSelector().WithMatchLabels(b.Selector())))
 }
 
 // NetworkPolicy opens the ports for clients to everybody, because brokers authenticate them. The port for probes and metrics
@@ -50,7 +50,7 @@ func (b Builder) NetworkPolicy(server Server, ports map[string]map[int32]int32) 
 		WithPorts(networkpolicy.Port(server.Port)).
 		WithTo(networkpolicy.PodsIn("", map[string]string{v1beta1.LabelName: ProgramName}))
 	spec := networkingv1ac.NetworkPolicySpec().
-		WithPodSelector(metav1ac.LabelSelector().WithMatchLabels(b.selector())).
+		WithPodSelector(metav1ac.LabelSelector().WithMatchLabels(b.Selector())).
 		WithPolicyTypes(networkingv1.PolicyTypeIngress).
 		WithIngress(everybody, inside)
 	return networkingv1ac.NetworkPolicy(b.Name(), b.Namespace).

@@ -74,8 +74,8 @@ func (b Builder) labels() map[string]string {
 	}
 }
 
-// selector selects the Pods of a fleet. It must never change, because the selector of a Deployment is immutable.
-func (b Builder) selector() map[string]string {
+// Selector selects the Pods of a fleet. It must never change, because the selector of a Deployment is immutable.
+func (b Builder) Selector() map[string]string {
 	return map[string]string{
 		v1beta1.LabelCluster:   b.Cluster,
 		v1beta1.LabelComponent: v1beta1.ComponentEnvoy,

@@ -65,7 +65,7 @@ func (b Builder) Deployment(in DeploymentInput) (*appsv1ac.DeploymentApplyConfig
 		WithAnnotations(map[string]string{AnnotationRevision: fmt.Sprint(in.Revision), v1beta1.AnnotationIntent: intent}).
 		WithOwnerReferences(cluster.OwnerReference(b.kc))
 	deployment.Spec.
-		WithSelector(metav1ac.LabelSelector().WithMatchLabels(b.selector())).
+		WithSelector(metav1ac.LabelSelector().WithMatchLabels(b.Selector())).
 		WithTemplate(template)
 	if b.envoy.Autoscaled && in.Running != nil {
 		deployment.WithAnnotations(map[string]string{AnnotationAutoscaled: "true"})

@@ -154,7 +154,7 @@ func (b Builder) spread(topologyKey string) *corev1ac.TopologySpreadConstraintAp
 		WithMaxSkew(1).
 		WithTopologyKey(topologyKey).
 		WithWhenUnsatisfiable(corev1.ScheduleAnyway).
-		WithLabelSelector(metav1ac.LabelSelector().WithMatchLabels(b.selector())).
+		WithLabelSelector(metav1ac.LabelSelector().WithMatchLabels(b.Selector())).
 		WithMatchLabelKeys("pod-template-hash")
 }
 

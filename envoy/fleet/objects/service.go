@@ -86,7 +86,7 @@ func (b Builder) Service(in ServiceInput) (*corev1ac.ServiceApplyConfiguration, 
 		WithAnnotations(keptAnnotations(in)).
 		WithOwnerReferences(cluster.OwnerReference(b.kc))
 	decideHostNames(service.Annotations, in.Hosts)
-	service.Spec.WithType(corev1.ServiceType(wanted.Type)).WithSelector(b.selector())
+	service.Spec.WithType(corev1.ServiceType(wanted.Type)).WithSelector(b.Selector())
 	if wanted.ExternalTrafficPolicy != "" {
 		service.Spec.WithExternalTrafficPolicy(corev1.ServiceExternalTrafficPolicy(wanted.ExternalTrafficPolicy))
 	}

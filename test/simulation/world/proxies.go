@@ -50,7 +50,7 @@ func (w *World) AddEnvoyManager() *Program {
 		l.keep(authority)
 		leader := &fleet.Reconciler{
 			Client: client, Recorder: recorder{l}, Publisher: publisher, Exchange: exchange, Authority: authority, Bell: bell, Server: server,
-			Image: "envoy-manager:1",
+			Image: "envoy-manager:1", Reader: l.client(false),
 		}
 		return []pass.Controller{publisher.Controller(), leader.Controller()}
 	}})
