@@ -31,6 +31,13 @@ var people = []kind{
 			_ = r.As("a person").Delete(background, obj)
 		}
 	}},
+	{"loses a label or an annotation", aNoteOnAClaim, func(r *run, e Event) {
+		if claim := r.claim(e.Name).DeepCopy(); claim != nil {
+			delete(claim.Labels, e.How)
+			delete(claim.Annotations, e.How)
+			must(r.As("a person").Update(background, claim))
+		}
+	}},
 	{"loses its status", theCluster, func(r *run, _ Event) {
 		if kc := r.cluster().DeepCopy(); kc != nil {
 			kc.Status = v1beta1.KafkaClusterStatus{}
@@ -74,6 +81,19 @@ func anObject(r *run, random *rand.Rand) (Event, bool) {
 		name = obj.GetNamespace() + "/" + name
 	}
 	return Event{Kind: r.API.KindOf(of).Kind, Name: name}, true
+}
+
+// aNoteOnAClaim is one that a tool or a restore drops. The world itself needs the labels that name the node and the volume.
+func aNoteOnAClaim(r *run, random *rand.Rand) (Event, bool) {
+	claim, ok := pick(random, r.API.KindOf(&corev1.PersistentVolumeClaim{}).All())
+	if !ok || claim.GetAnnotations()[v1beta1.AnnotationGroup] == "" || r.hasForeignClaim(idOf(claim)) {
+		return Event{}, false
+	}
+	note, _ := pick(random, []string{
+		v1beta1.LabelBroker, v1beta1.LabelController, v1beta1.AnnotationClusterID, v1beta1.AnnotationQuorumEstablished, v1beta1.AnnotationAuthorizer,
+		v1beta1.AnnotationBrokerVolumes, v1beta1.AnnotationMetadataLog,
+	})
+	return Event{Kind: "PersistentVolumeClaim", Name: claim.GetName(), How: note}, claim.GetLabels()[note]+claim.GetAnnotations()[note] != ""
 }
 
 // objectOf finds the object that an event is about; nil if it is gone.

@@ -49,6 +49,8 @@ type rules struct {
 	made map[types.UID]occasion
 	// last is that of the last Pod of each node.
 	last map[int32]occasion
+	// filed is what the ConfigMap of each node was created for. A node that waits for a lost volume gets its Pod from it much later.
+	filed map[int32]occasion
 	// approved is how many replicas a person has let an operation move, and moved what it has moved.
 	approved map[string]int
 	moved    map[string]map[kafka.TopicPartition]bool
@@ -138,7 +140,7 @@ func (r *run) watch() {
 	r.unstarted, r.dead = map[types.UID]time.Time{}, map[int32]time.Time{}
 	r.closed, r.left = map[string]bool{}, map[string]bool{}
 	r.missing, r.givenUp, r.made = map[int32]time.Time{}, map[string]bool{}, map[types.UID]occasion{}
-	r.last, r.releasedLate = map[int32]occasion{}, map[types.UID]bool{}
+	r.last, r.filed, r.releasedLate = map[int32]occasion{}, map[int32]occasion{}, map[types.UID]bool{}
 	r.approved, r.moved, r.unled = map[string]int{}, map[string]map[kafka.TopicPartition]bool{}, map[string]time.Time{}
 	r.stopped, r.told = map[*world.Node]bool{}, map[toldAddress]time.Time{}
 	r.access = access{map[client.ObjectKey]*application{}, map[string]time.Duration{}, map[types.UID]bool{}, map[string]time.Time{}}
@@ -197,7 +199,16 @@ func (r *run) changes(c apiserver.Change) {
 	if pod, ok := c.New.(*corev1.Pod); ok && c.Old != nil && c.Old.GetLabels()[v1beta1.LabelReleased] != pod.Labels[v1beta1.LabelReleased] {
 		r.releasedLate[pod.UID] = pod.Labels[v1beta1.LabelReleased] != "" && r.Now().Sub(r.stoppedByHandAt) <= r.Programs[0].HeldUpAtLabel()
 	}
-	if config, ok := c.New.(*corev1.ConfigMap); ok && strings.Contains(fmt.Sprint(config.Data), "PRIVATE KEY") {
+	if config, ok := c.New.(*corev1.ConfigMap); ok {
+		r.changesConfig(config, c.Old == nil)
+	}
+}
+
+func (r *run) changesConfig(config *corev1.ConfigMap, isNew bool) {
+	if kc := r.cluster(); kc != nil && isNew {
+		r.filed[idOf(config)] = occasion{cluster: kc.UID, generation: kc.Generation, intent: config.Annotations[v1beta1.AnnotationIntent]}
+	}
+	if strings.Contains(fmt.Sprint(config.Data), "PRIVATE KEY") {
 		r.breaks("secrets are in Secrets", "ConfigMap %s has a private key", config.Name)
 	}
 }
@@ -249,6 +260,9 @@ func (r *run) occasionOf(pod *corev1.Pod, kc *v1beta1.KafkaCluster) occasion {
 	}
 	if r.awaitsBlankVolume(id, kc) {
 		generation--
+	}
+	if filed := r.filed[id]; filed.intent == intent && filed.cluster == kc.UID {
+		generation = min(generation, filed.generation)
 	}
 	if last := r.last[id]; last.intent == intent && last.cluster == kc.UID { // the generations of another one say nothing
 		generation = last.generation
@@ -901,8 +915,8 @@ func waitsFor(kc *v1beta1.KafkaCluster, id int32, reason string) bool {
 	})
 }
 
-// keepsItsAddress tells whether a broker is rightly not restarted for another one: it waits for a person, for a spec that is accepted, or
-// for another replica, which is down.
+// keepsItsAddress tells whether a broker is rightly not restarted for another one: it waits for a person, for a spec that is accepted,
+// for a quorum, or for another replica, which is down.
 func (r *run) keepsItsAddress(id int32) bool {
 	kc, isDown := r.cluster(), func(other int32) bool { return !r.Kafka.Serves(other) }
 	isNeeded := func(p *world.Partition) bool {
@@ -910,7 +924,7 @@ func (r *run) keepsItsAddress(id int32) bool {
 		return isScarce && slices.ContainsFunc(p.Replicas, isDown)
 	}
 	awaitsReplica := waitsFor(kc, id, "MinInSyncReplicas") || waitsFor(kc, id, "NoLeader")
-	return r.isHeld(kc, id, false) || waitsFor(kc, id, "SpecNotAccepted") || awaitsReplica && slices.ContainsFunc(r.Kafka.Partitions, isNeeded)
+	return r.isHeld(kc, id, false) || waitsFor(kc, id, "SpecNotAccepted") || r.Kafka.Leader < 0 || awaitsReplica && slices.ContainsFunc(r.Kafka.Partitions, isNeeded)
 }
 
 // hasLostTheLastCopy tells whether a node waits for a person, because its volume is gone and nobody else has what was on it.
