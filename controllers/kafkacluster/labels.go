@@ -48,6 +48,9 @@ func (s *scope) restoreLabels(ctx context.Context) error {
 		if m.notes.lacksLabels {
 			failures = append(failures, s.relabel(ctx, m.pod, desired.LostSelectors(m.pod.Labels)))
 		}
+		if m.pod == nil && (s.cluster.Spec.Stopped || s.whyPaused(m) != "") {
+			continue // this is when people exchange claims
+		}
 		for _, volume := range appendMissing(slices.Clip(m.lastVolumes()), s.formerVolumes[m.id]) {
 			if m.claims[volume] == nil {
 				failures = append(failures, s.relabelClaim(ctx, m, volume))

@@ -172,3 +172,17 @@ func TestComponentGivesNoOtherRole(t *testing.T) {
 		t.Errorf("the broker is %s", phase)
 	}
 }
+
+// Who wants to restore a snapshot beside a claim takes the labels off that one first.
+func TestClaimOfAStoppedNodeStaysWithoutLabels(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.restoreWith(func() {
+		w.strip(v1beta1.LabelVolume, claim102)
+		w.pass("orders")
+		if w.claimOf(volumeA).Labels[v1beta1.LabelVolume] != "" {
+			t.Error("it has its label again, and the snapshot would not be used")
+		}
+	})
+}
