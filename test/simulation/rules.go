@@ -258,7 +258,7 @@ func (r *run) occasionOf(pod *corev1.Pod, kc *v1beta1.KafkaCluster) occasion {
 	if r.Now().Sub(latest(r.specChangedAt, r.reportedAt)) < time.Minute && r.Programs[0].CalmFor() < time.Minute {
 		generation-- // a pass that was held up may have begun before the edit, or before its addresses were known
 	}
-	if r.awaitsBlankVolume(id, kc) {
+	if r.awaitsBlankVolume(id, kc) || r.hasJustMissedAddress(pod) {
 		generation--
 	}
 	if filed := r.filed[id]; filed.intent == intent && filed.cluster == kc.UID {
@@ -269,6 +269,13 @@ func (r *run) occasionOf(pod *corev1.Pod, kc *v1beta1.KafkaCluster) occasion {
 	}
 	r.last[id] = occasion{kc.UID, generation, r.addressesOf(pod), intent, isEarly, false}
 	return r.last[id]
+}
+
+// hasJustMissedAddress tells whether a broker has got another address during the pass that makes its Pod.
+func (r *run) hasJustMissedAddress(pod *corev1.Pod) bool {
+	return r.Now().Sub(r.reportedAt) < time.Second && slices.ContainsFunc(strings.Fields(r.addressesOf(pod)), func(word string) bool {
+		return strings.Contains(word, ":") && !strings.Contains(pod.Annotations[v1beta1.AnnotationAdvertisedListeners], word)
+	})
 }
 
 // awaitsBlankVolume tells whether a volume is back in the spec after its release. The node runs without it once, and then gets a blank one.
