@@ -25,7 +25,8 @@ import (
 // repairPods gives every node that should run a Pod. It waits for nothing: no other node, no gate, and not for Kafka.
 func (s *scope) repairPods(ctx context.Context) error {
 	if s.cluster.Spec.Stopped {
-		return s.stopCluster(ctx)
+		// Once its Pod is gone, only the ConfigMap says what a node has run with.
+		return errors.Join(s.each(func(m *member) error { return s.restoreConfig(ctx, m) }), s.stopCluster(ctx))
 	}
 	s.logging = s.memory.logging.Of(s.revision, func() string { return desired.Logging(s.cluster) })
 	if slices.ContainsFunc(s.members, func(m *member) bool { return m.state.Kind == nodestate.Broken }) {
