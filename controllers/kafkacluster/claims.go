@@ -20,6 +20,11 @@ import (
 
 // claimVolumes creates and grows the claims of all volumes. It never deletes one.
 func (s *scope) claimVolumes(ctx context.Context) error {
+	seemsNew, err := s.onlySeemsNew(ctx)
+	if err != nil {
+		return err
+	}
+	s.lacksRecord = seemsNew || s.metadataLost
 	return s.each(func(m *member) error {
 		if s.memory.isSettled(m.id, s.claimOrigin(m)) {
 			return nil
@@ -91,7 +96,7 @@ func (s *scope) setAside(ctx context.Context, claim *corev1.PersistentVolumeClai
 
 func (s *scope) claimVolume(ctx context.Context, m *member, name string) (wasSent bool, err error) {
 	claim, err := s.existingClaim(ctx, m, name)
-	if err != nil || claim == nil && (m.outlivesClaim(name) || s.isGivenUp(m, name)) {
+	if err != nil || claim == nil && (s.lacksRecord || m.outlivesClaim(name) || s.isGivenUp(m, name)) {
 		return false, err // rebuildNodes knows whether others have its data, once the old disk is out of use
 	}
 	return s.applyClaim(ctx, m, name, claim)
@@ -122,11 +127,11 @@ func (s *scope) applyClaim(ctx context.Context, m *member, name string, claim *c
 type claimOrigin struct {
 	objects                                 reconcile.Versions
 	revision, clusterID, initialControllers string
-	established, leaves                     bool
+	established, metadataLost, leaves       bool
 }
 
 func (s *scope) claimOrigin(m *member) claimOrigin {
-	return claimOrigin{m.versions, s.revision, s.clusterID, s.initialControllers, s.established, m.leaves}
+	return claimOrigin{m.versions, s.revision, s.clusterID, s.initialControllers, s.established, s.metadataLost, m.leaves}
 }
 
 // isSettled and settle save the work of making, in each pass, a claim for each volume, only to find that it is there.

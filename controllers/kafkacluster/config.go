@@ -113,10 +113,15 @@ func (s *scope) changeConfig(ctx context.Context) error {
 func (s *scope) findUnconfigured(isPossible bool) {
 	for _, m := range s.members {
 		waits := !isPossible || !m.canBeConfigured()
-		if waits && m.pod != nil && m.wanted != nil && !m.leaving() && len(m.liveChanges()) > 0 {
+		if waits && m.pod != nil && m.wanted != nil && !m.leaving() && m.lacksLive() {
 			s.unconfigured = append(s.unconfigured, m.title())
 		}
 	}
+}
+
+// lacksLive reads a file only once: in a paused cluster, each pass asks for all of them.
+func (m *member) lacksLive() bool {
+	return m.config != nil && m.wanted.lacksLive.Of(m.config.ResourceVersion, func() bool { return len(m.liveChanges()) > 0 })
 }
 
 // allDeparted finds the live properties that have left the spec while a node runs with them. Its file lists them, but the file of a

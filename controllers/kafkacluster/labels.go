@@ -65,13 +65,36 @@ func (s *scope) relabelClaim(ctx context.Context, m *member, volume string) erro
 	if err := s.Reader.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: s.claimName(m, volume)}, claim); err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	isInUse := claim.Annotations[v1beta1.AnnotationReplaced] == "" && claim.Annotations[v1beta1.AnnotationReleased] == ""
+	isInUse := claim.Annotations[v1beta1.AnnotationReplaced] == "" && releasedBy(claim) == ""
 	if isInUse && s.checkLabels(m, volume, claim) == nil {
-		// If all claims have lost a label, this pass would take the cluster for a new one, and give anybody a blank volume.
-		s.established = s.established || claim.Annotations[v1beta1.AnnotationClusterID] == s.clusterID && claim.Annotations[v1beta1.AnnotationQuorumEstablished] != ""
 		return s.relabel(ctx, claim, s.labelsOfVolume(m, volume))
 	}
 	return nil
+}
+
+// onlySeemsNew tells whether a cluster has run before, although no claim with all its labels says so.
+func (s *scope) onlySeemsNew(ctx context.Context) (bool, error) {
+	if s.established {
+		return false, nil
+	}
+	missing := map[string]bool{}
+	for _, m := range s.members {
+		for _, volume := range m.volumes() {
+			if m.claims[volume] == nil {
+				missing[s.claimName(m, volume)] = true
+			}
+		}
+	}
+	if len(missing) == 0 {
+		return false, nil
+	}
+	all := &corev1.PersistentVolumeClaimList{}
+	if err := s.Reader.List(ctx, all, client.InNamespace(s.cluster.Namespace)); err != nil {
+		return false, fmt.Errorf("listing claims: %w", err)
+	}
+	return slices.ContainsFunc(all.Items, func(claim corev1.PersistentVolumeClaim) bool {
+		return missing[claim.Name] && isOfStartedCluster(&claim) && !s.isLeft(&claim)
+	}), nil
 }
 
 // confirmConsent looks for the ConfigMaps whose deletion would give up the data of a broker.

@@ -186,3 +186,41 @@ func TestClaimOfAStoppedNodeStaysWithoutLabels(t *testing.T) {
 		}
 	})
 }
+
+// The backup lacks the claim of the last replica in sync, and the claims that know of it have lost a label.
+func TestRestoreWithoutLabelsGivesNoBlankVolume(t *testing.T) {
+	t.Parallel()
+	for name, claims := range map[string][]string{"all": nil, "controllers": claimsOfControllers} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.started()
+			w.kafka.AddTopic("payments", 1, []int32{102, 100})
+			w.restoreWith(func() {
+				w.kafka.SetDown(true)
+				w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
+				w.finishClaims()
+				w.strip(v1beta1.LabelVolume, claims...)
+			})
+			if w.claimOf(volumeA) != nil {
+				t.Error("the broker gets a blank volume, and nobody knows whether others have its data")
+			}
+		})
+	}
+}
+
+// Somebody restores a snapshot with the annotations that its claim had later, when it was empty.
+func TestRestoredClaimIsNotReleased(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.withSecondVolume()
+	w.place(volumeB)
+	w.restoreWith(func() {
+		claim := w.claimOf(volumeB)
+		claim.Annotations[v1beta1.AnnotationReleased] = "a-pod/the-original-claim"
+		w.Must(w.Client.Update(w, claim))
+	})
+	if !mounts(w.pod("orders-102"), volumeB) {
+		t.Error("the broker runs without a volume that has data")
+	}
+}

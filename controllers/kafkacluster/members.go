@@ -135,7 +135,7 @@ func (m *member) wantsPod() bool {
 		return true
 	}
 	for _, claim := range m.claims {
-		if claim.Annotations[v1beta1.AnnotationReleased] == "" && claim.DeletionTimestamp.IsZero() {
+		if releasedBy(claim) == "" && claim.DeletionTimestamp.IsZero() {
 			return true
 		}
 	}

@@ -245,9 +245,7 @@ func (s *scope) readClaims() {
 			if voters := claim.Annotations[v1beta1.AnnotationInitialControllers]; voters != "" {
 				s.initialControllers = voters
 			}
-			if claim.Annotations[v1beta1.AnnotationQuorumEstablished] == "true" || claim.Annotations[v1beta1.AnnotationBrokerVolumes] != "" {
-				s.established = true
-			}
+			s.established = s.established || isOfStartedCluster(claim)
 			if text := claim.Annotations[v1beta1.AnnotationMetadataVersion]; text != "" {
 				level, _ := strconv.ParseInt(text, 10, 16)
 				s.notedLevel = max(s.notedLevel, int16(level))
@@ -259,6 +257,10 @@ func (s *scope) readClaims() {
 	if s.initialControllers == "" {
 		s.initialControllers = desired.InitialControllers(s.cluster, s.clusterID)
 	}
+}
+
+func isOfStartedCluster(claim *corev1.PersistentVolumeClaim) bool {
+	return claim.Annotations[v1beta1.AnnotationQuorumEstablished] == "true" || claim.Annotations[v1beta1.AnnotationBrokerVolumes] != ""
 }
 
 // idOfControllers is the id of the Kafka cluster that the controllers' volumes belong to. known is false if they have none: then it is that

@@ -116,8 +116,8 @@ func (s *scope) stopForGood(ctx context.Context, m *member) error {
 // release notes on the claims of a leaving node that it needs no Pod any more, or, without a reason, that it does.
 func (s *scope) release(ctx context.Context, m *member, reason string) error {
 	for _, name := range m.claimed() {
-		if claim := m.claims[name]; (claim.Annotations[v1beta1.AnnotationReleased] == "") != (reason == "") {
-			if err := s.annotate(ctx, claim, v1beta1.AnnotationReleased, reason); err != nil {
+		if claim := m.claims[name]; (releasedBy(claim) == "") != (reason == "") {
+			if err := s.markReleased(ctx, claim, reason); err != nil {
 				return err
 			}
 		}

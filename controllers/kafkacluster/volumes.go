@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -55,7 +56,7 @@ func (s *scope) removeVolumes(ctx context.Context) error {
 func (s *scope) dropOldMarks(ctx context.Context, m *member) error {
 	for _, name := range m.claimed() {
 		if claim := m.claims[name]; claim.Annotations[v1beta1.AnnotationReleased] != "" && !m.isReleased(name) {
-			if err := s.annotate(ctx, claim, v1beta1.AnnotationReleased, ""); err != nil {
+			if err := s.markReleased(ctx, claim, ""); err != nil {
 				return err
 			}
 		}
@@ -164,7 +165,7 @@ func (s *scope) releaseVolumes(ctx context.Context, m *member) error {
 		if m.pod == nil || !isMounted(m.pod, m.claims[name].Name) {
 			continue
 		}
-		if err := s.annotate(ctx, m.claims[name], v1beta1.AnnotationReleased, string(m.pod.UID)); err != nil {
+		if err := s.markReleased(ctx, m.claims[name], string(m.pod.UID)); err != nil {
 			return err
 		}
 	}
@@ -252,10 +253,28 @@ func (m *member) hasRestoredVolume() bool {
 // isReleased tells whether a volume was empty when its Pod was stopped, and no other Pod has had it since.
 func (m *member) isReleased(name string) bool {
 	claim := m.claims[name]
-	if claim == nil || claim.Annotations[v1beta1.AnnotationReleased] == "" {
+	if claim == nil || releasedBy(claim) == "" {
 		return false
 	}
-	return !isMounted(m.pod, claim.Name) || string(m.pod.UID) == claim.Annotations[v1beta1.AnnotationReleased]
+	return !isMounted(m.pod, claim.Name) || string(m.pod.UID) == releasedBy(claim)
+}
+
+// markReleased notes which Pod has left a claim empty. Without one, it removes the mark.
+func (s *scope) markReleased(ctx context.Context, claim *corev1.PersistentVolumeClaim, pod string) error {
+	if pod != "" {
+		pod += "/" + string(claim.UID)
+	}
+	return s.annotate(ctx, claim, v1beta1.AnnotationReleased, pod)
+}
+
+// releasedBy is that Pod; empty if there is none. The mark counts only on the claim that it was written on: a restored one can have the
+// annotations of one day and the data of another.
+func releasedBy(claim *corev1.PersistentVolumeClaim) string {
+	pod, uid, _ := strings.Cut(claim.Annotations[v1beta1.AnnotationReleased], "/")
+	if uid != string(claim.UID) {
+		return ""
+	}
+	return pod
 }
 
 // metadataVolume is the volume with the node's metadata log, which never moves, whatever the spec says later.

@@ -467,7 +467,7 @@ func TestOldMarkIsVoid(t *testing.T) {
 	w.setVolumes(102)
 	w.cycle()
 	claim := w.claimOf(volumeB)
-	claim.Annotations[v1beta1.AnnotationReleased] = "another-pod"
+	claim.Annotations[v1beta1.AnnotationReleased] = "another-pod/" + string(claim.UID)
 	w.Must(w.Client.Update(w, claim))
 	uid := w.pod("orders-102").UID
 	w.cycles(3)

@@ -99,8 +99,8 @@ const (
 	// volume is gone.
 	AnnotationReplaced = "kafka.koperator.dev/replaced"
 	// AnnotationReleased is set on the PersistentVolumeClaim of a removed volume when Kafka has no replica on it and its Pod is
-	// stopped. The value is the uid of that Pod; the next Pod does not mount the volume. A removed node all of whose claims are
-	// released gets no Pod any more.
+	// stopped. The value is the UID of that Pod, a slash, and the UID of the claim, so that it means nothing on a copy. The next Pod
+	// does not mount the volume. A removed node all of whose claims are released gets no Pod any more.
 	AnnotationReleased = "kafka.koperator.dev/released"
 	// AnnotationIntent is what a Pod was created from. Koperator compares it with what it would create the Pod from now.
 	AnnotationIntent = "kafka.koperator.dev/intent"

@@ -78,8 +78,8 @@ func nodeLabels(kc *v1beta1.KafkaCluster, id int32, roles []v1beta1.Role) map[st
 	return labels
 }
 
-// NamesRole tells whether the labels of a node's object name a role. The component stands in for a label of ours that is lost. It
-// overrules none, because other tools set it too.
+// NamesRole tells whether the labels of a node's object name a role. The component stands in for a label of ours that is lost. Other tools
+// set it too, so it overrules none, unless it has the value for both roles, which only we use.
 func NamesRole(labels map[string]string, role v1beta1.Role) bool {
 	component := v1beta1.Role(labels[v1beta1.LabelComponent])
 	isLost := component == role && labels[v1beta1.LabelBroker] == "" && labels[v1beta1.LabelController] == ""
