@@ -8,11 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -197,6 +200,19 @@ func TestScalingWaitsForDataThatMoves(t *testing.T) {
 	w := newWorld(t)
 	op := w.adjustmentOf(w.send(w.alert(onCluster, "command: rebalance"))).Name
 	w.require(w.send(w.overload()), "Proposed: waiting for operation "+op)
+
+	rebalance := testenv.Get(w.World, op, &v1beta1.CruiseControlOperation{})
+	w.ChangeStatus(rebalance, func() { rebalance.Status.Phase = v1beta1.OperationAwaitingApproval })
+	w.settle()
+	w.requireBrokers(100, 101, 102, 103) // nothing moves until a person comes
+}
+
+func TestNoRebalanceBesideAFailedVolume(t *testing.T) {
+	w := newWorld(t)
+	w.kafka.Edit(func(s *kafkafake.State) {
+		s.LogDirs[101] = append(s.LogDirs[101], kafka.LogDir{Path: "/b", Err: kerr.KafkaStorageError})
+	})
+	w.require(w.send(w.alert(onCluster, "command: rebalance")), "Proposed: the volume with /b has failed on broker 101")
 }
 
 func TestOneChangeAnswersAllAlertsThatWereFiring(t *testing.T) {

@@ -73,8 +73,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	s := &scope{Reconciler: r}
 	err := s.decide(ctx, r.Client, req.NamespacedName)
 	if err == nil && s.plan.NeedsKafka {
-		isRemoval := func(a *v1beta1.KafkaAdjustment) bool { return policy.IsOpen(a) && a.Spec.RemoveNode != nil }
-		askKafka(ctx, r.Sessions, &s.facts, slices.ContainsFunc(s.facts.Adjustments, isRemoval))
+		needsLogDirs := func(a *v1beta1.KafkaAdjustment) bool { return policy.IsOpen(a) && policy.NeedsLogDirs(a.Spec.Change) }
+		askKafka(ctx, r.Sessions, &s.facts, slices.ContainsFunc(s.facts.Adjustments, needsLogDirs))
 		s.makePlan(ctx)
 	}
 	if err == nil && slices.ContainsFunc(s.plan.Decisions, isChange) {
