@@ -6,6 +6,8 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -18,6 +20,8 @@ func GivenKeystore(certificatePEM, keyPEM []byte, hosts []string, now time.Time)
 	}
 	certificate := pair.Leaf
 	switch {
+	case certificate.PublicKeyAlgorithm == x509.Ed25519:
+		return nil, errors.New("the key is of the type Ed25519, which Kafka cannot read: use RSA or ECDSA")
 	case now.After(certificate.NotAfter):
 		return nil, fmt.Errorf("the certificate expired on %s", certificate.NotAfter.Format(time.DateOnly))
 	case now.Before(certificate.NotBefore):
@@ -32,7 +36,27 @@ func GivenKeystore(certificatePEM, keyPEM []byte, hosts []string, now time.Time)
 	if err != nil {
 		return nil, fmt.Errorf("encoding the key: %w", err)
 	}
-	return append(encodePEM(keyBlock, key), certificatePEM...), nil
+	chain, err := chainOf(certificatePEM)
+	if err != nil {
+		return nil, err
+	}
+	return append(encodePEM(keyBlock, key), chain...), nil
+}
+
+// chainOf is the first certificate in a file, followed by its issuers, in order and each of them once. Go takes any file, but Kafka
+// does not start with anything else in its key store.
+func chainOf(file []byte) ([]byte, error) {
+	var chain []byte
+	for rest, next := Certificates(Merge(file)), 0; len(rest) > 0; {
+		last := rest[next]
+		chain, rest = append(chain, encodePEM(certificateBlock, last.Raw)...), slices.Delete(rest, next, next+1)
+		// Java compares names like this, and not byte by byte.
+		next = slices.IndexFunc(rest, func(c *x509.Certificate) bool { return strings.EqualFold(c.Subject.String(), last.Issuer.String()) })
+		if next < 0 && len(rest) > 0 {
+			return nil, fmt.Errorf("the certificates in tls.crt are no chain: add that of %q, or remove that of %q", last.Issuer, rest[0].Subject)
+		}
+	}
+	return chain, nil
 }
 
 // GivenRoots are the authorities that clients have to trust for a certificate that somebody else has issued: those that came with it, or
