@@ -68,6 +68,9 @@ func addAllocated(kc *v1beta1.KafkaCluster, brokers map[int32]*ir.BrokerFact) {
 func addFormerProxies(kc *v1beta1.KafkaCluster, services []*corev1.Service, brokers map[int32]*ir.BrokerFact) {
 	for _, service := range services {
 		group := service.Labels[objects.LabelGroup]
+		if group == "" {
+			continue // these proxies lead to all brokers
+		}
 		add := func(broker *ir.BrokerFact) {
 			if broker != nil && ir.GroupOf(kc, *broker) != group && !slices.Contains(broker.FormerProxies, group) {
 				broker.FormerProxies = append(broker.FormerProxies, group)
@@ -78,6 +81,9 @@ func addFormerProxies(kc *v1beta1.KafkaCluster, services []*corev1.Service, brok
 			add(brokers[id])
 		}
 		for id := range objects.FormerBrokersOf(service) {
+			add(brokers[id])
+		}
+		for id := range objects.PortsOf(service) { // the annotations can get lost
 			add(brokers[id])
 		}
 	}

@@ -14,22 +14,35 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/objects"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/testenv"
 )
 
-// strip removes a label.
+// strip removes a label or an annotation.
 func (w *world) strip(name string, obj client.Object, key string) {
 	w.Helper()
 	w.Must(w.Client.Get(w, w.Key(name), obj))
 	delete(obj.GetLabels(), key)
+	delete(obj.GetAnnotations(), key)
 	w.Must(w.Client.Update(w, obj))
 }
 
-// withoutEach runs a test for each label.
+// withoutEach runs a test for each key.
 func withoutEach(t *testing.T, keys []string, test func(w *world, key string)) {
 	for _, key := range keys {
 		t.Run(path.Base(key), func(t *testing.T) { test(newWorld(t), key) })
 	}
+}
+
+// outliveFormerAddresses restarts a broker, and waits until its clients must have learnt its address.
+func (w *world) outliveFormerAddresses(id int32) {
+	w.Helper()
+	w.restartBroker(id)
+	for range 2 {
+		w.play(orders)
+		w.Clock.Step(cluster.FormerAddressTime)
+	}
+	w.play(orders)
 }
 
 func (w *world) requireFormerProxies() {
@@ -63,7 +76,7 @@ func TestStrippedRetiredService(t *testing.T) {
 }
 
 func TestStrippedServiceOfAMovingBroker(t *testing.T) {
-	withoutEach(t, []string{v1beta1.LabelCluster, objects.LabelGroup}, func(w *world, key string) {
+	withoutEach(t, []string{v1beta1.LabelCluster, objects.LabelGroup, objects.AnnotationFormerBrokers}, func(w *world, key string) {
 		kc := w.orders()
 		kc.Spec.Listeners = append(kc.Spec.Listeners[:1], kc.Spec.Listeners[2])
 		kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", NodeGroups: []string{"other"}}}}
@@ -80,6 +93,10 @@ func TestStrippedServiceOfAMovingBroker(t *testing.T) {
 		w.play(orders)
 		if _, isOpen := objects.PortsOf(testenv.Get(w.World, "orders-external-ports-a", &corev1.Service{}))[101]; !isOpen {
 			w.Errorf("the former port is closed, and the broker advertises %s", w.broker(orders, 101).Annotations[v1beta1.AnnotationAdvertisedListeners])
+		}
+		w.outliveFormerAddresses(101)
+		if _, isOpen := objects.PortsOf(testenv.Get(w.World, "orders-external-ports-a", &corev1.Service{}))[101]; isOpen {
+			w.Error("the former port stays open")
 		}
 	})
 }
