@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -152,15 +153,40 @@ func isReady(pod *corev1.Pod) bool {
 // brokers still know.
 func knownReaches(listener v1beta1.Listener, services []*corev1.Service, brokers []ir.BrokerFact) []objects.Reach {
 	var known []objects.Reach
+	var own []*corev1.Service
 	for _, service := range services {
 		if service.Labels[objects.LabelListener] == listener.Name {
-			known = append(known, objects.ReachesOf(service)...)
+			known, own = append(known, objects.ReachesOf(service)...), append(own, service)
 		}
 	}
-	if len(known) == 0 && !ir.IsPortPerBroker(listener) {
-		return announcedReaches(listener, brokers)
+	switch {
+	case len(known) > 0:
+		return known
+	case ir.IsPortPerBroker(listener):
+		return announcedDomains(listener, own, brokers)
 	}
-	return known
+	return announcedReaches(listener, brokers)
+}
+
+// announcedDomains are the hosts that brokers tell clients with PortPerBroker, and that a Service has in DNS. Any other host may be that
+// of a load balancer or a Node.
+func announcedDomains(listener v1beta1.Listener, services []*corev1.Service, brokers []ir.BrokerFact) []objects.Reach {
+	inDNS := sets.New[string]()
+	for _, service := range services {
+		inDNS.Insert(hostNamesOf(service)...)
+	}
+	for _, override := range listener.External.Brokers {
+		inDNS.Delete(override.Host)
+	}
+	var reaches []objects.Reach
+	reach := objects.ReachOf(listener)
+	for _, broker := range brokers {
+		if reach.Domain = broker.Advertised[cluster.ListenerName(listener)].Host; inDNS.Has(reach.Domain) {
+			reaches = append(reaches, reach)
+			inDNS.Delete(reach.Domain)
+		}
+	}
+	return reaches
 }
 
 // announcedReaches are the host names and ports that brokers tell clients, or are about to, where the spec has others.

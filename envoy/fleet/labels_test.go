@@ -102,7 +102,7 @@ func TestStrippedServiceOfAMovingBroker(t *testing.T) {
 }
 
 func TestStrippedServiceWithAFormerDomain(t *testing.T) {
-	withoutEach(t, []string{objects.LabelListener}, func(w *world, key string) {
+	withoutEach(t, []string{objects.LabelListener, objects.AnnotationReach}, func(w *world, key string) {
 		w.started()
 		w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Listeners[2].External.Domain = "old.example.com" })
 		w.play(orders)
@@ -113,6 +113,12 @@ func TestStrippedServiceWithAFormerDomain(t *testing.T) {
 		w.play(orders)
 		if names := w.namesOn("orders-external-ports"); !strings.Contains(names, "old.example.com") {
 			w.Errorf("DNS has %s, and a broker advertises %s", names, w.broker(orders, 100).Annotations[v1beta1.AnnotationAdvertisedListeners])
+		}
+		w.restartBroker(101)
+		w.restartBroker(102)
+		w.outliveFormerAddresses(100)
+		if names := w.namesOn("orders-external-ports"); names != "new.example.com" {
+			w.Errorf("in the end, DNS has %s", names)
 		}
 	})
 }
