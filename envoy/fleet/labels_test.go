@@ -124,7 +124,7 @@ func TestStrippedServiceWithAFormerDomain(t *testing.T) {
 }
 
 func TestStrippedDeploymentKeepsItsProxies(t *testing.T) {
-	withoutEach(t, []string{v1beta1.LabelCluster}, func(w *world, key string) {
+	withoutEach(t, []string{v1beta1.LabelCluster, v1beta1.AnnotationIntent}, func(w *world, key string) {
 		w.started()
 		w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Envoy = &v1beta1.Envoy{Autoscaled: true} })
 		w.first.leader.Image = "envoy-manager:2"

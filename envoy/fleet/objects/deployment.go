@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -97,7 +98,7 @@ func (b Builder) mergeDeployment(deployment *appsv1ac.DeploymentApplyConfigurati
 
 // keepImages keeps the running images that Koperator chooses until something else in the template changes, so that an upgrade of
 // Koperator alone does not replace the proxies. intent is the hash of everything else. An image that the user chooses counts as
-// everything else.
+// everything else. A lost hash is no change.
 func (b Builder) keepImages(template *corev1ac.PodTemplateSpecApplyConfiguration, in DeploymentInput) (intent string, err error) {
 	images := map[string]string{InstallContainer: in.Image}
 	if b.kc.Spec.Envoy == nil || b.kc.Spec.Envoy.Image == "" {
@@ -112,7 +113,7 @@ func (b Builder) keepImages(template *corev1ac.PodTemplateSpecApplyConfiguration
 		return "", fmt.Errorf("marshaling the template: %w", err)
 	}
 	intent = hashOf(map[string]string{"template": string(text)})
-	if in.Running != nil && in.Running.Annotations[v1beta1.AnnotationIntent] == intent {
+	if in.Running != nil && cmp.Or(in.Running.Annotations[v1beta1.AnnotationIntent], intent) == intent {
 		running := in.Running.Spec.Template.Spec
 		for _, container := range slices.Concat(running.InitContainers, running.Containers) {
 			images[container.Name] = container.Image
