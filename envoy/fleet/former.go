@@ -298,6 +298,9 @@ func (s *scope) handOverNames(ctx context.Context, fleet ir.Fleet, listener v1be
 	fleet.First = true
 	ours, wanted := addresses.DNSNames(fleet, listener, s.former[listener.Name], groups), s.dnsNames(fleet, listener)
 	changed := service.DeepCopy()
+	if changed.Annotations == nil {
+		changed.Annotations = map[string]string{}
+	}
 	for _, key := range objects.HostNameAnnotations {
 		has := hostNamesIn(service, key)
 		kept := append(slices.DeleteFunc(slices.Clone(has), func(name string) bool { return slices.Contains(ours, name) }), wanted...)
@@ -342,7 +345,7 @@ func (s *scope) noteUnused(ctx context.Context, deployment *appsv1.Deployment, s
 	noted := deployment.DeepCopy()
 	delete(noted.Annotations, objects.AnnotationUnusedSince)
 	if since != nil {
-		noted.Annotations[objects.AnnotationUnusedSince] = since.UTC().Format(time.RFC3339)
+		metav1.SetMetaDataAnnotation(&noted.ObjectMeta, objects.AnnotationUnusedSince, since.UTC().Format(time.RFC3339))
 	}
 	if err := s.Client.Patch(ctx, noted, client.MergeFrom(deployment)); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("retiring proxies %s: %w", deployment.Name, err)

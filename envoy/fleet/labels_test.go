@@ -141,6 +141,27 @@ func TestStrippedDeploymentKeepsItsProxies(t *testing.T) {
 	})
 }
 
+func TestRetiredObjectsWithoutAnnotations(t *testing.T) {
+	for name, obj := range map[string]client.Object{"orders-external-public-a": &corev1.Service{}, "orders-envoy-a": &appsv1.Deployment{}} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.renameGroup()
+			testenv.Get(w.World, name, obj).SetAnnotations(nil)
+			w.Must(w.Client.Update(w, obj))
+			w.requireFormerProxies()
+			w.play(orders)
+			w.Clock.Step(cluster.FormerAddressTime)
+			w.play(orders)
+			w.restartBroker(100)
+			w.restartBroker(101)
+			w.outliveFormerAddresses(102)
+			if w.Exists(name, obj) {
+				t.Errorf("%s stays", name)
+			}
+		})
+	}
+}
+
 // noPatches refuses to give labels back.
 type noPatches struct{ client.Client }
 
