@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,6 +15,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/objects"
+	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -159,6 +161,25 @@ func TestRetiredObjectsWithoutAnnotations(t *testing.T) {
 				t.Errorf("%s stays", name)
 			}
 		})
+	}
+}
+
+// Until a broker restarts, the port of a listener that has become external may have no TLS.
+func TestStrippedPodKeepsItsInternalListenerInside(t *testing.T) {
+	w := newWorld(t)
+	kc := w.started()
+	w.restartBroker(100) // its first Pod came before the load balancer
+	pod := w.broker(orders, 100)
+	delete(pod.Annotations, v1beta1.AnnotationListeners)
+	kc.Spec.Listeners[0].External = &v1beta1.ExternalAccess{Domain: "inside.example.com"}
+	var reached []int32
+	for _, listener := range ir.Build(kc, ir.Facts{Brokers: brokersOf(kc, []*brokerPod{readBrokerPod(pod)}, nil)})[0].Listeners {
+		for _, endpoint := range listener.Bootstrap {
+			reached = append(reached, endpoint.Port)
+		}
+	}
+	if slices.Sort(reached); !slices.Equal(reached, []int32{9094, 9095}) {
+		t.Errorf("clients outside reach the ports %v", reached)
 	}
 }
 

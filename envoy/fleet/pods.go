@@ -52,12 +52,22 @@ func readBrokerPod(pod *corev1.Pod) *brokerPod {
 		id: id, version: pod.ResourceVersion, hasEnded: pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed,
 		address: pod.Status.PodIP, zone: pod.Annotations[v1beta1.AnnotationRack], isReady: isReady(pod),
 	}
-	if listeners, known := pod.Annotations[v1beta1.AnnotationListeners]; known {
-		broker.listeners = cluster.ParseListeners(listeners)
-		broker.advertised = cluster.ParseListeners(pod.Annotations[v1beta1.AnnotationAdvertisedListeners])
+	advertised := pod.Annotations[v1beta1.AnnotationAdvertisedListeners]
+	if listeners, known := pod.Annotations[v1beta1.AnnotationListeners]; known || advertised != "" {
+		broker.listeners, broker.advertised = cluster.ParseListeners(listeners), cluster.ParseListeners(advertised)
+		broker.addLostListeners()
 		broker.setInternalAside()
 	}
 	return broker
+}
+
+// addLostListeners adds those that the Pod only advertises. Without a port, they get that of the spec.
+func (p *brokerPod) addLostListeners() {
+	for name := range p.advertised {
+		if _, known := p.listeners[name]; !known {
+			p.listeners[name] = cluster.Address{}
+		}
+	}
 }
 
 // setInternalAside knows internal listeners by their host. Neither their ports nor their addresses are for clients outside.
