@@ -44,9 +44,10 @@ func Add(ctx context.Context, mgr ctrl.Manager, authority *serving.Authority, o 
 	if err := gatewayv1.Install(mgr.GetScheme()); err != nil {
 		return fmt.Errorf("adding the Gateway API to the scheme: %w", err)
 	}
+	ask := askFor(mgr.GetAPIReader(), client.ObjectKey{Namespace: o.Self.Namespace, Name: o.Self.Name})
 	proxies, err := xds.New(xds.Options{
 		Log: mgr.GetLogger().WithName("xds"), Clock: clock.RealClock{}, Metrics: metrics.Registry,
-		KnowsProxy: fleet.KnowsProxy(ctx, mgr.GetClient()),
+		KnowsProxy: fleet.KnowsProxy(ctx, mgr.GetClient()), IsInContact: func() bool { return ask(ctx) == nil },
 	})
 	if err != nil {
 		return fmt.Errorf("making the xDS server: %w", err)
@@ -66,10 +67,7 @@ func Add(ctx context.Context, mgr ctrl.Manager, authority *serving.Authority, o 
 		Publisher: publisher, Exchange: exchange, Authority: authority, Bell: bell, Server: server, Image: image,
 		GatewayAPI: fleet.NewGatewayAPI(mgr.GetAPIReader(), mgr.GetCache(), bell),
 	}
-	watch := &contact{
-		ask:         askFor(mgr.GetAPIReader(), client.ObjectKey{Namespace: o.Self.Namespace, Name: o.Self.Name}),
-		setOutdated: proxies.SetOutdated, clock: clock.RealClock{},
-	}
+	watch := &contact{ask: ask, setOutdated: proxies.SetOutdated, clock: clock.RealClock{}}
 	return errors.Join(
 		syncFirst(ctx, mgr.GetCache()),
 		// On every replica:

@@ -1,6 +1,7 @@
 package xds
 
 import (
+	"sync/atomic"
 	"testing"
 
 	"google.golang.org/grpc/codes"
@@ -36,4 +37,21 @@ func TestOutdatedReplicaTakesNothingAway(t *testing.T) {
 	again = plane.connect(t)
 	again.ask(translate.TypeCluster, node("proxy-a", orders), map[string]string{c(1): brokers(1)[clusterName(1)].Hash, c(9): "from another replica"})
 	again.expect(translate.TypeCluster, []string{c(9)}, nil)
+}
+
+// A replica counts as outdated only after a while, and a proxy may come before that.
+func TestReplicaThatWasJustCutOffTakesNothingAway(t *testing.T) {
+	var isInContact atomic.Bool
+	plane := startControlPlane(t, func(o *Options, _ *controlPlane) { o.IsInContact = isInContact.Load })
+	plane.publish(t, orders, brokers(1))
+	has := map[string]string{c(1): brokers(1)[clusterName(1)].Hash, c(9): "from another replica"}
+	again := plane.connect(t)
+	again.ask(translate.TypeCluster, node("proxy-a", orders), has)
+	again.refused(codes.Unavailable)
+	plane.connect(t).start("proxy-b", brokers(1))
+
+	isInContact.Store(true)
+	again = plane.connect(t)
+	again.ask(translate.TypeCluster, node("proxy-a", orders), has)
+	again.expect(translate.TypeCluster, nil, []string{c(9)})
 }

@@ -56,6 +56,9 @@ type Options struct {
 	// KnowsProxy tells whether a Pod is a proxy of the fleet. Other Pods are refused and try again, because the answer may
 	// come from a cache that lags behind. Without KnowsProxy, the certificate is enough.
 	KnowsProxy func(fleet, pod string) bool
+	// IsInContact tells whether this replica can learn of changes right now. It is asked for each proxy that connects with a
+	// configuration, because SetOutdated comes only after a while. It may block, and may be nil.
+	IsInContact func() bool
 	// Metrics is where the Server registers its metrics; nil for nowhere.
 	Metrics prometheus.Registerer
 }
@@ -72,6 +75,7 @@ type Server struct {
 	keepalive  keepalive.ServerParameters
 	// outdated: what was published may be older than what proxies have from other replicas.
 	outdated    atomic.Bool
+	isInContact func() bool
 	connections connections
 
 	mu     sync.Mutex
@@ -81,7 +85,7 @@ type Server struct {
 // New makes a Server. It fails if its metrics are already registered.
 func New(o Options) (*Server, error) {
 	s := &Server{
-		log: o.Log, clock: o.Clock, knowsProxy: o.KnowsProxy, changes: newChanges(), fleets: map[string]*fleet{},
+		log: o.Log, clock: o.Clock, knowsProxy: o.KnowsProxy, isInContact: o.IsInContact, changes: newChanges(), fleets: map[string]*fleet{},
 		connections: connections{open: map[string]net.Conn{}},
 		keepalive: keepalive.ServerParameters{
 			MaxConnectionAge: connectionAge, MaxConnectionAgeGrace: connectionGrace, Time: serverPings, Timeout: pongTime,
@@ -126,6 +130,10 @@ func (s *Server) SetOutdated(outdated bool) {
 		s.log.Info("Sending proxies to other replicas, because this one may have missed changes")
 		s.connections.closeAll()
 	}
+}
+
+func (s *Server) mayBeOutdated() bool {
+	return s.outdated.Load() || s.isInContact != nil && !s.isInContact()
 }
 
 // Acks returns what the proxies of a fleet have accepted. It covers the proxies that are or were just connected to this

@@ -41,7 +41,7 @@ var (
 
 // OnStreamDeltaRequest is called for each request, before it is answered.
 func (s *stream) OnStreamDeltaRequest(_ int64, request *discovery.DeltaDiscoveryRequest) error {
-	if s.proxy == nil && len(request.GetInitialResourceVersions()) > 0 && s.server.outdated.Load() {
+	if s.proxy == nil && len(request.GetInitialResourceVersions()) > 0 && s.server.mayBeOutdated() {
 		return errOutdated
 	}
 	if err := s.identify(request.GetNode()); err != nil {
