@@ -102,8 +102,12 @@ func WindowsOf(kc *v1beta1.KafkaCluster, op *v1beta1.CruiseControlOperation) []v
 	return on.Windows
 }
 
+// goalsSuffix ends the name of a rebalance for violated goals, because its annotation can get lost.
+const goalsSuffix = "-goals"
+
 func isForGoals(op *v1beta1.CruiseControlOperation) bool {
-	return op.Annotations[v1beta1.AnnotationViolatedGoals] != ""
+	return op.Annotations[v1beta1.AnnotationViolatedGoals] != "" ||
+		op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginSchedule && strings.HasSuffix(op.Name, goalsSuffix)
 }
 
 // onGoalViolation is nil if violated goals start no rebalance.
@@ -155,7 +159,7 @@ func (b *balancing) decide() *Balance {
 		}
 	}
 	if decision.Wait.Code == "" {
-		op := b.operation(b.nameWith(v1beta1.Rebalance, fmt.Sprint(b.check.At.Unix()/60)), v1beta1.OriginSchedule, b.spec(v1beta1.Rebalance, nil))
+		op := b.operation(b.nameWith(v1beta1.Rebalance, fmt.Sprint(b.check.At.Unix()/60)+goalsSuffix), v1beta1.OriginSchedule, b.spec(v1beta1.Rebalance, nil))
 		op.Annotations[v1beta1.AnnotationViolatedGoals] = strings.Join(violated, ",")
 		decision.Create = &Creation{Operation: op, Why: "violated: " + strings.Join(violated, ", ")}
 		decision.Wait = inProgress(op)

@@ -210,6 +210,11 @@ func TestWindowsOf(t *testing.T) {
 	if len(forGoals) != 1 || len(scheduled) != 0 {
 		t.Errorf("for goals: %v, scheduled: %v", forGoals, scheduled)
 	}
+	b.operations[0].Annotations = nil
+	stripped, persons := WindowsOf(b.cluster, b.operations[0]), WindowsOf(b.cluster, b.person("my-goals", v1beta1.Rebalance))
+	if len(stripped) != 1 || len(persons) != 0 {
+		t.Errorf("without annotations: %v, a person's: %v", stripped, persons)
+	}
 }
 
 func TestRebalanceThatMayNotBeginAnyMore(t *testing.T) {
