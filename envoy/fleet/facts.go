@@ -72,22 +72,25 @@ func addFormerProxies(kc *v1beta1.KafkaCluster, services []*corev1.Service, brok
 		if group == "" {
 			continue // these proxies lead to all brokers
 		}
-		add := func(broker *ir.BrokerFact) {
-			if broker != nil && ir.GroupOf(kc, *broker) != group && !slices.Contains(broker.FormerProxies, group) {
+		for id := range brokersBehind(service) {
+			if broker := brokers[id]; broker != nil && ir.GroupOf(kc, *broker) != group && !slices.Contains(broker.FormerProxies, group) {
 				broker.FormerProxies = append(broker.FormerProxies, group)
 				slices.Sort(broker.FormerProxies)
 			}
 		}
-		for id := range objects.NodeGroupsOf(service) {
-			add(brokers[id])
-		}
-		for id := range objects.FormerBrokersOf(service) {
-			add(brokers[id])
-		}
-		for id := range objects.PortsOf(service) { // the annotations can get lost
-			add(brokers[id])
-		}
 	}
+}
+
+// brokersBehind are those that the Service of a group leads to. Its ports count too, because annotations can get lost.
+func brokersBehind(service *corev1.Service) sets.Set[int32] {
+	ids := sets.KeySet(objects.PortsOf(service)).Delete(ir.Own)
+	for id := range objects.NodeGroupsOf(service) {
+		ids.Insert(id)
+	}
+	for id := range objects.FormerBrokersOf(service) {
+		ids.Insert(id)
+	}
+	return ids
 }
 
 // retiredGroups are the groups of proxies that the spec no longer has. They have Services until their clients are gone.

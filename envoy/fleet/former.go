@@ -8,12 +8,14 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -127,6 +129,7 @@ func (s *scope) advertises(broker ir.BrokerFact, listener v1beta1.Listener) bool
 func (s *scope) formerBrokers(fleet objects.Builder, listener v1beta1.Listener) map[int32]*metav1.Time {
 	former := map[int32]*metav1.Time{}
 	service := live[*corev1.Service](s, fleet.ServiceName(listener.Name))
+	behind := sync.OnceValue(func() sets.Set[int32] { return brokersBehind(service) })
 	keeper, isKept := s.keepsDomain(listener)
 	for _, broker := range s.brokers {
 		if service == nil || !slices.Contains(broker.FormerProxies, fleet.Group) {
@@ -135,7 +138,8 @@ func (s *scope) formerBrokers(fleet objects.Builder, listener v1beta1.Listener) 
 		isMoved := s.advertises(broker, listener) && len(s.addresses[listener.Name].Waits) == 0 && s.takesOver(s.groups[broker.ID], listener)
 		isLedHere := isKept && keeper == fleet.Group && s.isDomain(listener, broker.Advertised[cluster.ListenerName(listener)].Host)
 		since, left := addresses.Unused(objects.FormerBrokersOf(service)[broker.ID], isMoved && !isLedHere, s.now)
-		if left > 0 {
+		// A Service that has let a broker go does not start to wait again, or those of two listeners would take turns for ever.
+		if since == nil || left > 0 && behind().Has(broker.ID) {
 			former[broker.ID] = since
 		}
 	}

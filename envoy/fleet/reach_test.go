@@ -18,6 +18,7 @@ import (
 	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/envoy/translate"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -546,5 +547,35 @@ func TestProxiesKeepNoInternalAddress(t *testing.T) {
 	}
 	if endpoints := endpointsOf(w.first, w.Namespace+key); !strings.Contains(endpoints, "broker-100") || strings.Contains(endpoints, "port_value") {
 		t.Errorf("clients outside reach brokers before they have restarted with TLS: %s", endpoints)
+	}
+}
+
+// The Services of two listeners let a broker go at different times. Neither may take it back because the other still has it.
+func TestMovedBrokerLeavesAllFormerServices(t *testing.T) {
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", NodeGroups: []string{"other"}}}}
+	w.Must(w.Client.Create(w, kc))
+	w.settle(orders)
+	w.playProxies()
+	w.setIngress(testenv.Get(w.World, "orders-external-ports-a", &corev1.Service{}), "192.0.2.10")
+	w.setIngress(testenv.Get(w.World, "orders-external-ports-b", &corev1.Service{}), "192.0.2.20")
+	w.play(orders)
+	w.restartBroker(101)
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Envoy.Groups[1].Brokers = []int32{101} })
+	isOpenAfter := func(quarters int) bool {
+		for range quarters {
+			w.play(orders)
+			w.Clock.Step(cluster.FormerAddressTime / 4)
+		}
+		return objects.PortsOf(testenv.Get(w.World, "orders-external-ports-a", &corev1.Service{}))[101] != 0
+	}
+	isOpenAfter(3)
+	w.restartBroker(101)
+	if !isOpenAfter(4) {
+		t.Error("the former port is closed too early")
+	}
+	if isOpenAfter(8) {
+		t.Error("the former port stays open")
 	}
 }
