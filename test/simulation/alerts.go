@@ -260,6 +260,9 @@ func (r *run) outliveAlerts() {
 		// One that is still loading would measure nothing in all that time.
 		r.Run(2*time.Minute, func() bool { return r.Cruise.RunsFor() > 2*time.Minute })
 		r.Skip(hours * time.Hour)
+		for _, w := range r.wishes { // the timer for the next attempt has stood still
+			w.refusals.last = w.refusals.last.Add(hours * time.Hour)
+		}
 		r.Programs[1].Start()
 		r.settle(1)
 	}

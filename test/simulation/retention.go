@@ -15,11 +15,14 @@ import (
 	"koperator.dev/koperator/test/simulation/world"
 )
 
-// aRetention sets or removes the retention of the cluster, of all brokers, or of one.
+// aRetention sets or removes the retention of the cluster, of all brokers, or of one. Sometimes Kafka refuses another part of the edit.
 func aRetention(r *run, random *rand.Rand) (Event, bool) {
 	config := map[string]any{}
 	if days, _ := pick(random, []int64{0, 1, 30, 90}); days > 0 {
 		config["log.retention.ms"] = fmt.Sprint((time.Duration(days) * 24 * time.Hour).Milliseconds())
+	}
+	if random.IntN(4) == 0 {
+		config["max.connections.per.ip.overrides"] = world.Missing // it is live, and only Kafka checks it
 	}
 	return oneOf(
 		changeTo("spec.config", config), changeTo("spec.config", config), changeTo("spec.nodeGroups.1.config", config),

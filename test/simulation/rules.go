@@ -343,6 +343,20 @@ func (r *run) deletesService(actor string, service *corev1.Service) {
 		}
 		clear(r.told) // a Service remembers the former addresses
 	}
+	if actor == "a person" && r.isRetired(service) { // any other comes back with its node ports
+		for _, port := range service.Spec.Ports {
+			r.closed[fmt.Sprint(port.NodePort)] = true
+		}
+	}
+}
+
+// isRetired tells whether the spec no longer has the proxies of a Service.
+func (r *run) isRetired(service *corev1.Service) bool {
+	kc, group := r.cluster(), service.Labels[objects.LabelGroup]
+	if kc == nil || kc.Spec.Envoy == nil || len(kc.Spec.Envoy.Groups) == 0 {
+		return group != ""
+	}
+	return !slices.ContainsFunc(kc.Spec.Envoy.Groups, func(g v1beta1.EnvoyGroup) bool { return g.Name == group })
 }
 
 func (r *run) deletesPod(actor string, pod *corev1.Pod) {
@@ -793,7 +807,7 @@ func (r *run) leadsTo(told toldAddress) {
 	host, port, _ := net.SplitHostPort(address)
 	number, _ := strconv.Atoi(port)
 	machine, isPresent := r.Kubernetes.MachineAt(host), node.Advertised()[told.listener] == address
-	if r.closed[host] || !isPresent && machine != nil || r.Leads(host, int32(number), node, told.listener) {
+	if r.closed[host] || r.closed[port] || !isPresent && machine != nil || r.Leads(host, int32(number), node, told.listener) {
 		delete(r.unled, address)
 		return
 	}

@@ -337,7 +337,7 @@ func (k *Kubernetes) remove(p *kubeletPod, actor string) {
 // Evict is what a kubelet does that runs out of something: the processes end, and the Pod stays as failed.
 func (k *Kubernetes) Evict(pod *corev1.Pod) {
 	p := k.pods[pod.UID]
-	if p == nil || !p.Machine.Up || p.stopping {
+	if p == nil || !p.Machine.Up || p.stopping || pod.DeletionTimestamp != nil {
 		return
 	}
 	p.stopping = true
