@@ -107,15 +107,20 @@ func (s *scope) given(ctx context.Context, l *v1beta1.Listener) given {
 	return known
 }
 
-// awaitAuthority leads no client to a listener until its CA is known. Clients read their CAs only when they start, and would be locked out as
-// soon as the listener gets its certificate. A Secret that exists is not held back, for its credentials must be renewed: it stays with the
-// listener that it leads to.
-func (s *scope) awaitAuthority(u *user) {
-	secret := s.awaited[u.endpoint.listener]
-	if secret == "" {
+// awaitListener leads no client to a listener until its CA is known. Clients read their CAs only when they start, and would be locked out as
+// soon as the listener gets its certificate. Nor does a user move to one that brokers have yet to open. A Secret that exists is not held back,
+// for its credentials must be renewed: it stays with the listener that it leads to.
+func (s *scope) awaitListener(u *user) {
+	var what string
+	switch secret := s.awaited[u.endpoint.listener]; {
+	case secret != "":
+		what = "its certificate in Secret " + secret
+	case s.unopened[u.endpoint.listener] && u.secret != nil:
+		what = "the restart of the brokers"
+	default:
 		return
 	}
-	waits := fmt.Sprintf("the listener %s of the KafkaCluster %s waits for its certificate in Secret %s", u.endpoint.listener, s.name.Name, secret)
+	waits := fmt.Sprintf("the listener %s of the KafkaCluster %s waits for %s", u.endpoint.listener, s.name.Name, what)
 	if u.secret == nil {
 		u.refuse("ClusterNotReady", "%s", waits)
 		return

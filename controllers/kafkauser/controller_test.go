@@ -1040,3 +1040,29 @@ func TestUserWithoutAuthenticationGetsNoPassword(t *testing.T) {
 		t.Error("a password from the Secret works")
 	}
 }
+
+// A new listener comes first in the list, and the restart that opens it can wait for days.
+func TestUserMovesWhenItsListenerIsOpen(t *testing.T) {
+	w := newWorld(t)
+	w.user("billing", v1beta1.AuthenticationTLS)
+	w.pass()
+	before := string(w.secretOf("billing").Data[bootstrapKey])
+	w.broker(101)
+	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Listeners = append([]v1beta1.Listener{{Name: "next", Port: 9110}}, spec.Listeners...)
+	})
+	leadsWith := func(listeners string) string {
+		pod := testenv.Get(w.World, "orders-101", &corev1.Pod{})
+		pod.Annotations = map[string]string{v1beta1.AnnotationListeners: listeners}
+		w.Must(w.Client.Update(w, pod))
+		w.pass()
+		return string(w.secretOf("billing").Data[bootstrapKey])
+	}
+	if now := leadsWith("INTERNAL://:9092"); now != before {
+		t.Errorf("clients are sent to %s, where a broker does not listen", now)
+	}
+	w.mustNotBeReady("billing", "ClusterNotReady", "waits for the restart")
+	if now := leadsWith("INTERNAL://:9092,NEXT://:9110"); !strings.HasSuffix(now, ":9110") {
+		t.Errorf("clients stay with %s", now)
+	}
+}

@@ -44,6 +44,8 @@ type scope struct {
 	keepTrust map[string]bool
 	// awaited are the Secrets of the listeners whose first certificate has not come.
 	awaited map[string]string
+	// unopened are the listeners that wait for a restart.
+	unopened map[string]bool
 	// serving are the brokers that serve.
 	serving []int32
 	// started are the processes of the brokers that serve and that have not been asked what they know.
@@ -270,7 +272,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.started = map[int32]string{}
+	s.started, s.unopened = map[int32]string{}, unopenedListeners(kc, pods.Items)
 	for i := range pods.Items {
 		id, isNodes := cluster.NodeOfPod(&pods.Items[i])
 		process := processOf(&pods.Items[i])
@@ -283,6 +285,25 @@ func (s *scope) readCluster(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// unopenedListeners are those that a broker of the spec was started without.
+func unopenedListeners(kc *v1beta1.KafkaCluster, pods []corev1.Pod) map[string]bool {
+	unopened, seen, brokers := map[string]bool{}, map[string]bool{"": true}, cluster.Brokers(kc)
+	for i := range pods {
+		note := pods[i].Annotations[v1beta1.AnnotationListeners]
+		if id, isNodes := cluster.NodeOfPod(&pods[i]); seen[note] || !isNodes || !slices.Contains(brokers, id) {
+			continue
+		}
+		seen[note] = true
+		opened := cluster.ParseListeners(note)
+		for _, l := range kc.Spec.Listeners {
+			if _, isOpen := opened[cluster.ListenerName(l)]; !isOpen {
+				unopened[l.Name] = true
+			}
+		}
+	}
+	return unopened
 }
 
 // readRights finds out what each namespace with users may do.
@@ -309,7 +330,7 @@ func (s *scope) inputs() string {
 	for _, l := range s.cluster.Status.ExternalListeners {
 		outside = append(outside, l.Name, l.Bootstrap)
 	}
-	return hashOf([]any{startsAuthorizer(&s.cluster.Status), s.cluster.Spec.Listeners, outside, s.trusted, s.keepTrust, s.awaited, s.authorities.Signer.CertificatePEM, s.noAuthority})
+	return hashOf([]any{startsAuthorizer(&s.cluster.Status), s.cluster.Spec.Listeners, outside, s.trusted, s.keepTrust, s.awaited, s.unopened, s.authorities.Signer.CertificatePEM, s.noAuthority})
 }
 
 // hashOf identifies a value in this process.

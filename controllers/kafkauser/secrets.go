@@ -71,7 +71,7 @@ func (s *scope) readSecrets(ctx context.Context) error {
 				return err
 			}
 		}
-		if s.awaitAuthority(u); u.locked {
+		if s.awaitListener(u); u.locked {
 			return nil
 		}
 		s.keepAuthorities(u)

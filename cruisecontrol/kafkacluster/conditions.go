@@ -13,6 +13,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	ccclient "koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/cruisecontrol/plan"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/pods"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -116,7 +117,9 @@ func (s *scope) notAnswering() string {
 // setPlaced says why data is not where the spec wants it.
 func (s *scope) setPlaced(conditions *[]metav1.Condition) {
 	if len(s.plan.Waits) == 0 {
-		s.setCondition(conditions, v1beta1.ConditionDataPlaced, metav1.ConditionTrue, verdict{reason: reasonPlaced})
+		if cluster.IsObserved(s.kc) { // only broker-manager tells what leaves. Until then, the condition is about the former generation
+			s.setCondition(conditions, v1beta1.ConditionDataPlaced, metav1.ConditionTrue, verdict{reason: reasonPlaced})
+		}
 		return
 	}
 	messages := make([]string, len(s.plan.Waits))

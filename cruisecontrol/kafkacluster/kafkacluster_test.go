@@ -707,3 +707,18 @@ func TestDiskIsRepairedThoughItsBrokerRestarts(t *testing.T) {
 		t.Errorf("there are %+v", operations)
 	}
 }
+
+// Who waits for the condition may delete the machine of the broker next.
+func TestDataIsNotPlacedBeforeTheRemovalIsSeen(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	kc := w.cluster()
+	dropBroker(102)(&kc.Spec)
+	w.Must(w.Client.Update(w, kc))
+	w.live()
+	for _, c := range w.cluster().Status.Conditions {
+		if c.Type == v1beta1.ConditionDataPlaced && c.Status == metav1.ConditionTrue && c.ObservedGeneration == kc.Generation {
+			t.Error("the data is said to be placed, and nothing has moved")
+		}
+	}
+}
