@@ -28,6 +28,7 @@ var clusterConditions = []struct {
 	{v1beta1.ConditionKafkaReachable, (*scope).kafkaTrouble},
 	{v1beta1.ConditionQuorumAvailable, (*scope).quorumTrouble},
 	{v1beta1.ConditionNodesReady, (*scope).brokerTrouble},
+	{v1beta1.ConditionReplicasInSync, (*scope).syncTrouble},
 	{v1beta1.ConditionConfigurationApplied, (*scope).configurationTrouble},
 	{v1beta1.ConditionAuthorizationEnforced, (*scope).authorizerTrouble},
 	{v1beta1.ConditionListenersReady, (*scope).listenerTrouble},
@@ -74,13 +75,16 @@ func (s *scope) setCondition(conditions *[]metav1.Condition, kind string, value 
 	c.LastTransitionTime = reconcile.NotInTheFuture(c.LastTransitionTime, s.now)
 }
 
-// whyNotReady is empty if all nodes of the spec run, Kafka answers, and clients reach the brokers, also from outside the
-// Kubernetes cluster.
+// whyNotReady is empty if all nodes of the spec run, all controllers vote, Kafka answers, and clients reach the brokers, also from
+// outside the Kubernetes cluster.
 func (s *scope) whyNotReady(conditions []metav1.Condition) verdict {
 	for _, kind := range neededForReady {
 		if c := meta.FindStatusCondition(conditions, kind); c != nil && c.Status != metav1.ConditionTrue {
 			return verdict{c.Reason, c.Message}
 		}
+	}
+	if m := s.missingVoter(); m != nil {
+		return verdict{"VoterMissing", m.title() + " runs, but does not vote in the metadata quorum yet: leave the other controllers and their volumes alone"}
 	}
 	if external := s.externalAccess(); external != nil && external.Status != metav1.ConditionTrue {
 		return verdict{external.Reason, external.Message}
@@ -129,6 +133,23 @@ func (s *scope) brokerTrouble() verdict {
 		return verdict{}
 	}
 	return verdict{"NodesNotReady", "not ready: " + strings.Join(notReady, ", ")}
+}
+
+// syncTrouble names no partition, or the status would change with each one that catches up.
+func (s *scope) syncTrouble() verdict {
+	if s.kafkaCluster == nil {
+		return s.kafkaTrouble()
+	}
+	var behind []int32
+	for _, m := range s.members {
+		if m.broker && isWanted(m) && !m.state.Serves() || s.lags[m.id] != "" || s.failedDisks[m.id] != nil {
+			behind = append(behind, m.id)
+		}
+	}
+	if len(behind) == 0 {
+		return verdict{}
+	}
+	return verdict{"OutOfSync", "these brokers are down, or lack some records: " + nodestate.IDs(behind)}
 }
 
 func (s *scope) configurationTrouble() verdict {

@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -95,7 +96,8 @@ func (s *scope) changeConfig(ctx context.Context) error {
 		}
 		isHeld, err := s.setConfig(ctx, level, wanted[level], keys)
 		failures = append(failures, err)
-		if told[level] = err == nil; told[level] {
+		told[level] = err == nil || errors.As(err, &refusedError{})
+		if err == nil {
 			record.pending[level] = slices.DeleteFunc(record.pending[level], func(key string) bool { _, isSet := wanted[level][key]; return isSet })
 		}
 		if err != nil || isHeld || len(s.steps[level]) > 0 {
@@ -106,7 +108,7 @@ func (s *scope) changeConfig(ctx context.Context) error {
 			record.owned[level], record.pending[level] = union(sortedKeys(wanted[level]), cordon), nil
 		}
 	}
-	return errors.Join(append(failures, s.updateFiles(ctx, told), s.recordKeys(ctx, record))...)
+	return errors.Join(append(failures, s.noteRefused(ctx, told), s.updateFiles(ctx, told), s.recordKeys(ctx, record))...)
 }
 
 // findUnconfigured finds the nodes that lack a live property of the spec, and cannot get it now.
@@ -330,14 +332,32 @@ func (s *scope) runningConfig(m *member) []properties.Property {
 			config[i].Value = step
 		}
 	}
-	return config
+	return m.withoutRefused(config)
 }
 
 // restrainClusterWide takes out of the changes for the whole cluster what would do harm now, and tells whether there was any.
 func (s *scope) restrainClusterWide(current, set map[string]string, remove []string) (removed []string, isHeld bool) {
 	s.pinMinInSync(current, set)
 	removed, isHeld = s.holdUntold(set, remove)
-	return removed, s.holdMinInSync(set) || isHeld
+	removed, isCleanerHeld := s.holdCleaner(set, removed)
+	return removed, s.holdMinInSync(set) || isHeld || isCleanerHeld
+}
+
+// holdCleaner takes the log cleaner's properties out of the changes while a broker would not start with them. Its problem says why.
+// A new cleanup policy waits with them: compaction must not begin without its lag.
+func (s *scope) holdCleaner(set map[string]string, remove []string) (removed []string, isHeld bool) {
+	if !slices.ContainsFunc(s.members, func(m *member) bool { return m.problem != "" && len(checkCleaner(m.node)) > 0 }) {
+		return remove, false
+	}
+	_, setsPolicy := set[cleanupPolicy]
+	waits := func(key string) bool {
+		if decidesDeletion(key) {
+			return setsPolicy
+		}
+		return strings.HasPrefix(key, "log.cleaner.")
+	}
+	maps.DeleteFunc(set, func(key, _ string) bool { return waits(key) })
+	return slices.DeleteFunc(remove, waits), true
 }
 
 // pinMinInSync adds min.insync.replicas to the changes if Kafka has none for the whole cluster, as before metadata.version 4.1. The
@@ -470,6 +490,14 @@ func (s *scope) alterConfig(ctx context.Context, level int32, set map[string]str
 		if err != nil {
 			refused = append(refused, fmt.Errorf("%s: %w", strings.Join(keys, " with "), err))
 		}
+		if kafka.IsBadConfig(err) {
+			for _, key := range keys {
+				s.refusedValues = append(s.refusedValues, refusedValue(key, cmp.Or(s.valueWithout(level, key), set[key])))
+			}
+		}
+	}
+	if len(refused) > 0 && !slices.ContainsFunc(refused, func(err error) bool { return !kafka.IsBadConfig(err) }) {
+		return refusedError{errors.Join(refused...)}
 	}
 	return errors.Join(refused...)
 }

@@ -433,6 +433,102 @@ func TestRefusedValueStopsNoOther(t *testing.T) {
 	}
 }
 
+// Kafka would not start with it. After a stop of the cluster, no node would.
+func TestRefusedValueReachesNoFile(t *testing.T) {
+	t.Parallel()
+	const key = "max.connections.per.ip"
+	w := newWorld(t)
+	w.started()
+	w.ask = func(admin kafka.Admin) kafka.Admin { return refusing{admin, key, func(int32) bool { return true }} }
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Config = v1beta1.Config{key: "0", "log.retention.ms": "9000"}
+	})
+	expect := func(when, value string) {
+		t.Helper()
+		for range 2 {
+			_, _ = w.tryPass("orders")
+			for _, name := range []string{"orders-0", "orders-101"} {
+				if w.file(name)[key] == "0" {
+					t.Fatalf("%s, %s has the refused value", when, name)
+				}
+			}
+		}
+		if file := w.file("orders-101"); file[key] != value || file["log.retention.ms"] != "9000" {
+			t.Errorf("%s, the file has %q and the retention %q", when, file[key], file["log.retention.ms"])
+		}
+	}
+	expect("while it runs", "")
+	w.restart()
+	w.kafka.SetDown(true)
+	w.remove(w.pod("orders-101"))
+	expect("with the next Pod", "")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config[key] = "50" })
+	w.remove(w.pod("orders-101"))
+	expect("after the correction", "50")
+}
+
+// The new policy is refused together with its retention, which is then corrected while Kafka is away. Neither Kafka's default of a week nor the new
+// retention may meet the old policy.
+func TestRefusedPolicyKeepsTheRetention(t *testing.T) {
+	t.Parallel()
+	const retention = "log.retention.ms"
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.Config = v1beta1.Config{"log.retention.hours": "1000"}
+	w.start(kc)
+	w.ask = func(admin kafka.Admin) kafka.Admin {
+		return refusing{admin, retention, func(int32) bool { return true }}
+	}
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Config = v1beta1.Config{cleanupPolicy: "compact", retention: "1000"}
+	})
+	w.holdGrant("move-data")
+	_, _ = w.tryPass("orders")
+	w.kafka.SetDown(true)
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config[retention] = "3000" })
+	w.crashLoop(w.pod("orders-101"))
+	for range 3 {
+		_, _ = w.tryPass("orders")
+		w.play()
+	}
+	if file := w.file("orders-101"); file["log.retention.hours"]+file[cleanupPolicy] != "" || file[retention] != "3600000000" {
+		t.Errorf("the broker starts with %v", file)
+	}
+}
+
+// Kafka has not been asked what it thinks of the value.
+func TestPausedPropertyReachesNoPod(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Paused, spec.Config = true, v1beta1.Config{"log.roll.ms": "0"}
+	})
+	w.remove(w.pod("orders-101"))
+	w.pass("orders")
+	if w.pod("orders-101") == nil || w.file("orders-101")["log.roll.ms"] != "" {
+		t.Error("the broker does not come back as it was")
+	}
+}
+
+// Kafka accepts these while it runs, and then no broker starts again.
+func TestValuesThatEndTheNextStart(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	for key, config := range map[string]v1beta1.Config{
+		"log.cleaner.dedupe.buffer.size":    {"log.cleaner.dedupe.buffer.size": "8000000000", "log.cleaner.threads": "4", cleanupPolicy: "compact"},
+		"log.cleaner.min.compaction.lag.ms": {"log.cleaner.min.compaction.lag.ms": "2000", "log.cleaner.max.compaction.lag.ms": "1000"},
+	} {
+		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config = config })
+		w.pass("orders")
+		said := w.Cluster("orders").Status.Summary.Message
+		if w.dynamic(kafka.ClusterWide)[key]+w.dynamic(kafka.ClusterWide)[cleanupPolicy]+w.file("orders-101")[key] != "" || !strings.Contains(said, key) {
+			t.Errorf("%s is set, or the status does not name it: %s", key, said)
+		}
+	}
+}
+
 // A value that moves to another level counts all the time, also if Kafka refuses it there. Otherwise a node would fall back to
 // the retention in its file, and delete data.
 func TestValueMovesToAnotherLevel(t *testing.T) {

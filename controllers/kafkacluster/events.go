@@ -36,7 +36,9 @@ func (s *scope) announce(before, after *v1beta1.KafkaClusterStatus) {
 	}
 	s.announceBrake(before.DiskBrake, after.DiskBrake)
 	for _, condition := range after.Conditions {
-		s.announceChange(nil, "", meta.FindStatusCondition(before.Conditions, condition.Type), condition)
+		if condition.Type != v1beta1.ConditionReplicasInSync { // it changes with every restart
+			s.announceChange(nil, "", meta.FindStatusCondition(before.Conditions, condition.Type), condition)
+		}
 	}
 	for i := range after.Nodes {
 		node, title := &after.Nodes[i], s.titleOf(after.Nodes[i].ID)+": "

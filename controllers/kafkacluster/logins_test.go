@@ -92,21 +92,25 @@ func TestLoginsOfRenamedListener(t *testing.T) {
 	given.StringData = map[string]string{"sasl.jaas.config": alice + ` user_bob="b";`}
 	w.Must(w.Client.Create(w, given))
 	w.start(kc)
+	name := "renamed"
 	expect := func(login, want string) {
 		w.Helper()
 		given.StringData = map[string]string{"sasl.jaas.config": login}
 		w.Must(w.Client.Update(w, given))
 		w.Clock.Step(lookAtListeners)
 		w.pass("orders")
-		if data := testenv.Get(w.World, "orders-logins", &corev1.Secret{}).Data; string(data["internal"]) != want || string(data["renamed"]) != login {
+		if data := testenv.Get(w.World, "orders-logins", &corev1.Secret{}).Data; string(data["internal"]) != want || string(data[name]) != login {
 			t.Errorf("brokers have the logins %s", data)
 		}
 	}
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-		spec.Listeners[0].Name, spec.Rollout = "renamed", &v1beta1.Rollout{Policy: v1beta1.RolloutManual}
+		spec.Listeners[0].Name, spec.Rollout = name, &v1beta1.Rollout{Policy: v1beta1.RolloutManual}
 	})
 	expect(alice+";", alice+";")
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Listeners[0].Authentication.Custom.SASLMechanism = "GSSAPI" })
+	name = "kerberos"
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Listeners[0].Name, spec.Listeners[0].Authentication.Custom.SASLMechanism = name, "GSSAPI"
+	})
 	expect("com.sun.security.auth.module.Krb5LoginModule required;", alice+";")
 }
 

@@ -40,7 +40,7 @@ func (m *member) howToSave() string {
 	if m.leaving() {
 		return "and its data is lost as soon as the Pod stops: leave the Pod alone until the node has been removed"
 	}
-	return "and its data is lost as soon as the Pod stops: remove the node from the spec, so that its data moves away, and add it again after that"
+	return "and its data is lost as soon as the Pod stops: set persistentVolumeReclaimPolicy: Retain on its volume, and give the node another id in the spec, so that its data can move (docs/repair.md)"
 }
 
 func (s *scope) findReasons() {

@@ -13,6 +13,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/quorum"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/pods"
 )
 
 // changeQuorum makes the controllers of the spec the voters, one change at a time (KIP-853).
@@ -62,8 +63,7 @@ func (s *scope) planQuorum() quorum.Plan {
 		if !m.controller || !m.leaving() {
 			continue
 		}
-		// Not its state: a combined node votes although its broker is fenced.
-		if m.pod == nil || !m.pod.DeletionTimestamp.IsZero() || !nodestate.HasProcess(m.pod) {
+		if !m.mayVote() {
 			facts.Away = append(facts.Away, m.id)
 		}
 		if m.state.Returns() {
@@ -71,6 +71,11 @@ func (s *scope) planQuorum() quorum.Plan {
 		}
 	}
 	return quorum.Next(facts)
+}
+
+// mayVote is false some seconds before Kafka misses a voter. It is not the node's state: a combined node votes although its broker is fenced.
+func (m *member) mayVote() bool {
+	return m.pod != nil && m.pod.DeletionTimestamp.IsZero() && nodestate.HasProcess(m.pod)
 }
 
 // stillRemoves looks again right before a voter that runs is removed. If another one has died meanwhile, or is evicted, the rest may be
@@ -90,6 +95,29 @@ func (s *scope) stillRemoves(ctx context.Context, plan quorum.Plan) (bool, error
 func (s *scope) losesVote(m *member) bool {
 	isVoter := func(voter kafka.QuorumReplica) bool { return voter.ID == m.id }
 	return m.controller && m.leaving() && (s.quorum == nil || slices.ContainsFunc(s.quorum.Voters, isVoter))
+}
+
+// missingVoter is a controller of the spec that runs, and whose vote has not counted since; nil if there is none. One with a blank volume
+// is ready at once, while Kafka still lists its former volume as the voter.
+func (s *scope) missingVoter() *member {
+	for _, m := range s.members {
+		if s.quorum == nil || !m.controller || m.leaving() || !m.state.Serves() {
+			continue
+		}
+		counts := func(voter kafka.QuorumReplica) bool {
+			wasHeard := voter.CaughtUpAgo >= 0 && voter.CaughtUpAgo < s.now.Sub(pods.ReadySince(m.pod))
+			return voter.ID == m.id && (quorum.IsVoterCaughtUp(s.quorum, voter) || wasHeard && !s.observes(m))
+		}
+		if !slices.ContainsFunc(s.quorum.Voters, counts) {
+			return m
+		}
+	}
+	return nil
+}
+
+// observes tells whether a node follows the quorum without a vote, or has done so lately.
+func (s *scope) observes(m *member) bool {
+	return slices.ContainsFunc(s.quorum.Observers, func(r kafka.QuorumReplica) bool { return r.ID == m.id })
 }
 
 // establish notes on the claims that the first start of the cluster is over, before anything else can be decided on it. From then on

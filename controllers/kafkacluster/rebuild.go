@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -179,7 +180,7 @@ func (m *member) onlyKeepsDisk() bool {
 // giveUpDisk ends such a Pod, if others have everything that is on the disk.
 func (s *scope) giveUpDisk(ctx context.Context, m *member) error {
 	if missing := s.whyNotRebuilt(m, 1); missing != "" {
-		s.wait(m, actionRebuild, codeRebuild, "somebody has deleted a claim that only its Pod keeps, and %s. Set persistentVolumeReclaimPolicy: Retain to save the volume, or delete the Pod %s to start without that data",
+		s.wait(m, actionRebuild, codeRebuild, "somebody has deleted a claim that only its Pod keeps, and %s. Set persistentVolumeReclaimPolicy: Retain to save the volume (docs/repair.md), or delete the Pod %s to start without that data",
 			missing, m.pod.Name)
 		return nil
 	}
@@ -255,7 +256,7 @@ func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.Persisten
 		s.wait(m, actionRebuild, codeRebuild, "the machine with its volumes is gone, and %s. Bring it back", missing)
 		return nil
 	case missing != "":
-		s.wait(m, actionRebuild, codeRebuild, "the machine with its volumes is gone, and %s. Bring it back, or delete the claims of the node to start without that data", missing)
+		s.wait(m, actionRebuild, codeRebuild, "the machine with its volumes is gone, and %s. Bring it back, or delete the claims of the volumes there to start without that data: %s", missing, namesOfClaims(lost))
 		return nil
 	case s.now.Before(due):
 		s.wait(m, actionRebuild, codeRebuild, "the machine with its volumes is gone: unless it comes back, the node is rebuilt on blank ones at %s", due.UTC().Format(time.RFC3339))
@@ -276,6 +277,14 @@ func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.Persisten
 	return nil
 }
 
+func namesOfClaims(claims []*corev1.PersistentVolumeClaim) string {
+	var names []string
+	for _, claim := range claims {
+		names = append(names, claim.Name)
+	}
+	return strings.Join(names, ", ")
+}
+
 // whyQuorumNeeds says why the metadata quorum may not be able to do without a node; empty if it can.
 func (s *scope) whyQuorumNeeds(m *member) string {
 	if s.kafkaCluster == nil || s.quorum == nil || s.quorum.Leader < 0 {
@@ -283,7 +292,7 @@ func (s *scope) whyQuorumNeeds(m *member) string {
 	}
 	caughtUp := 0
 	for _, voter := range s.quorum.Voters {
-		if voter.ID != m.id && quorum.IsVoterCaughtUp(s.quorum, voter) {
+		if other := s.member(voter.ID); other != m && (other == nil || other.mayVote()) && quorum.IsVoterCaughtUp(s.quorum, voter) {
 			caughtUp++
 		}
 	}
@@ -296,7 +305,10 @@ func (s *scope) whyQuorumNeeds(m *member) string {
 // whyNotRebuilt says what would be lost with the volumes of a node; empty if others have all of it. It looks at partitions with at least
 // so many replicas.
 func (s *scope) whyNotRebuilt(m *member, leastReplicas int) string {
-	if why := s.whyQuorumNeeds(m); why != "" {
+	switch why := s.whyQuorumNeeds(m); {
+	case why != "" && m.controller:
+		return why + " (if half of the controllers give up their volumes, the whole cluster is lost)"
+	case why != "":
 		return why
 	}
 	for i := range s.kafkaCluster.Partitions {
@@ -320,7 +332,7 @@ func (s *scope) describeOthers(p *kafka.Partition, m *member) string {
 	for _, id := range p.Replicas {
 		mayBeEmpty := p.IsJoining(id, s.kafkaCluster.Reassignments)
 		if id != m.id && !mayBeEmpty && s.serves(id) && !slices.Contains(p.Offline, id) {
-			return fmt.Sprintf(" (broker %d has an older one, and can lead with it after an unclean election)", id)
+			return fmt.Sprintf(" (broker %d has an older one, and can lead with it after an unclean election; it loses that if this node starts blank first)", id)
 		}
 	}
 	return ""

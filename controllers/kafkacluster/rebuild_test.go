@@ -152,7 +152,7 @@ func TestOnlyCopyIsNotGivenUp(t *testing.T) {
 	if old := testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{}); old.Annotations[v1beta1.AnnotationReplaced] != "" {
 		t.Error("the only copy of a partition is given up")
 	}
-	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "scratch-0 has no other replica") || !strings.Contains(b.Message, "delete the claims") {
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "scratch-0 has no other replica") || !strings.Contains(b.Message, "without that data: "+claim102) {
 		t.Errorf("it is not told what would be lost: %+v", b)
 	}
 }
@@ -205,7 +205,7 @@ func TestLastInSyncReplicaDoesNotStartBlank(t *testing.T) {
 	if w.Exists("orders-102", &corev1.Pod{}) || w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
 		t.Fatal("the broker starts on a blank volume")
 	}
-	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync (broker 100 has an older one, and can lead with it after an unclean election). Restore the claim, or delete the ConfigMap orders-102") {
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync (broker 100 has an older one, and can lead with it after an unclean election; it loses that if this node starts blank first). Restore the claim, or delete the ConfigMap orders-102") {
 		t.Errorf("it is not told what to do: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 	w.deleteConfigMap()
@@ -602,7 +602,7 @@ func TestDiskOutlivesItsClaim(t *testing.T) {
 	if stopping := w.stopping(); len(stopping) > 0 {
 		t.Fatalf("%v is restarted, and loses the only copy of scratch", stopping)
 	}
-	if b := w.blockedBy("restart of broker 102"); b.Reason != codeClaimTerminating || !strings.Contains(b.Message, "remove the node from the spec") {
+	if b := w.blockedBy("restart of broker 102"); b.Reason != codeClaimTerminating || !strings.Contains(b.Message, "give the node another id") {
 		t.Errorf("it is not told what to do: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 	w.edit("orders", dropNode(102))
@@ -645,7 +645,7 @@ func TestPodThatOnlyKeepsADeletedClaim(t *testing.T) {
 			if test.isOver {
 				return
 			}
-			if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync (broker 100 has an older one, and can lead with it after an unclean election). Set persistentVolumeReclaimPolicy: Retain") {
+			if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync (broker 100 has an older one, and can lead with it after an unclean election; it loses that if this node starts blank first). Set persistentVolumeReclaimPolicy: Retain") {
 				t.Errorf("it is not told what to do: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
 			w.edit("orders", configOf(101, "num.partitions", "4"))

@@ -41,7 +41,7 @@ func (s *scope) repairPod(ctx context.Context, m *member) error {
 		return nil
 	case m.pod == nil && m.wanted == nil && s.startsFirst(m):
 		return nil // the ConfigMap does not say how an initial voter is formatted
-	case m.pod == nil && (m.wanted == nil || !s.startsFirst(m) && m.staysAsItWas()):
+	case m.pod == nil && (m.wanted == nil || !s.startsFirst(m) && s.staysAsItWas(m)):
 		return s.makePodAgain(ctx, m)
 	case m.pod == nil && !m.hasClaims():
 		return nil
@@ -91,9 +91,11 @@ func (s *scope) replacePod(ctx context.Context, m *member, why string) error {
 
 // staysAsItWas tells whether the next Pod of a node is like its last one. Repair restores, and does not change: another configuration
 // may be the one that breaks nodes, or wait for a window. Whoever decides on it leaves a note.
-func (m *member) staysAsItWas() bool {
-	return m.config != nil && m.config.Annotations[v1beta1.AnnotationAttempt] == "" && !m.hasRestoredVolume() &&
-		!m.isAsWanted(m.config.Annotations[v1beta1.AnnotationIntent])
+func (s *scope) staysAsItWas(m *member) bool {
+	if m.config == nil || m.config.Annotations[v1beta1.AnnotationAttempt] != "" || m.hasRestoredVolume() {
+		return false
+	}
+	return !m.isAsWanted(m.config.Annotations[v1beta1.AnnotationIntent]) || s.whyPaused(m) != "" && len(m.liveChanges()) > 0
 }
 
 // isAsWanted tells whether a node with an intent gets the Pod of the spec in any case.
@@ -233,7 +235,7 @@ func (s *scope) renewAttempt(ctx context.Context, m *member) error {
 
 // writeConfig writes the ConfigMap of a node from the spec.
 func (s *scope) writeConfig(ctx context.Context, m *member) (*corev1ac.ConfigMapApplyConfiguration, error) {
-	config := desired.ConfigMap(s.cluster, m.node, m.wanted.properties, m.wanted.intent)
+	config := desired.ConfigMap(s.cluster, m.node, m.withoutRefused(m.wanted.properties), m.wanted.intent)
 	_, err := s.shared.apply.Apply(ctx, config, m.config) // not Replace: repair does not wait for the cache
 	return config, err
 }

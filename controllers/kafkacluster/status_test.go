@@ -371,3 +371,18 @@ func TestEachNodeHasEventsOfItsOwn(t *testing.T) {
 		return len(list.Items) == 2, err
 	}))
 }
+
+// A broker with a new disk serves at once, and can copy for hours. The next disk must wait for that.
+func TestStatusShowsABrokerThatCatchesUp(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
+	w.pass("orders")
+	before := w.condition("orders", v1beta1.ConditionReplicasInSync)
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100, 101} })
+	w.pass("orders")
+	if c := w.condition("orders", v1beta1.ConditionReplicasInSync); before.Status != metav1.ConditionTrue || c.Status != metav1.ConditionFalse || !strings.HasSuffix(c.Message, ": 102") {
+		t.Errorf("the condition was %+v, and is %+v", before, c)
+	}
+}

@@ -3,8 +3,10 @@ package serverproperties
 import (
 	"fmt"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -32,6 +34,24 @@ func CheckCluster(own map[string]string) []Problem {
 // Check finds what Kafka or Koperator would refuse: properties that Koperator sets itself, passwords, and values that would
 // end Kafka at its start. Problems are sorted by key and contain no value that may be secret.
 func Check(config map[string]string) []Problem { return problems(config, problemOf) }
+
+// CheckCleaner finds values for the log cleaner that a running broker accepts, and that end its next start (Kafka 4.3.1). heap is in bytes.
+func CheckCleaner(config map[string]string, heap int64) []Problem {
+	const maxLag = "log.cleaner.max.compaction.lag.ms"
+	number := func(key string) int64 {
+		value, _ := strconv.ParseInt(strings.TrimSpace(AtStart(key, config)), 10, 64) // Check reports what is no number
+		return value
+	}
+	return problems(config, func(key, _ string) string {
+		switch {
+		case key == "log.cleaner.min.compaction.lag.ms" && number(key) > number(maxLag):
+			return "it must not be more than " + maxLag
+		case key == "log.cleaner.dedupe.buffer.size" && min(number(key), number("log.cleaner.threads")*math.MaxInt32) > heap/4*3:
+			return "the buffer would take more than three quarters of the heap: make it smaller, or raise jvm.heap first"
+		}
+		return ""
+	})
+}
 
 // CheckReporter finds properties that are Koperator's while it brings Cruise Control's metrics reporter.
 func CheckReporter(config map[string]string) []Problem {

@@ -52,6 +52,7 @@ func TestAddressesChange(t *testing.T) {
 				{Name: "west", Replicas: ptr.To[int32](1), Brokers: []int32{102}},
 			}
 		})},
+		story{"RangeOfPorts", s.rangeOfPortsChanges},
 	)
 }
 
@@ -104,6 +105,32 @@ func (s *shop) serves(edit func(*v1beta1.KafkaClusterSpec)) func(*testing.T) {
 		callers.end(t)
 		watched.end(t)
 	}
+}
+
+// Brokers keep their ports and their connections. Only a new one gets a port from the new range.
+func (s *shop) rangeOfPortsChanges(t *testing.T) {
+	const newcomer, first = 103, 9300
+	watched := s.watchConnections(t, "range", shopBrokers...)
+	before := s.published(t)
+	s.change(t, func(spec *v1beta1.KafkaClusterSpec) { accessOf(spec, portListener).BrokerPorts.First = first })
+	callers := s.startCallers(t)
+	s.addBrokers(t, []int32{newcomer})
+	s.waitReady(t, patience)
+	callers.end(t)
+	if port := externalBrokerOf(s.external(t, portListener), newcomer).Port; port != first {
+		t.Errorf("the new broker has port %d", port)
+	}
+	for e, address := range s.published(t) {
+		if e.broker != newcomer && address != before[e] {
+			t.Errorf("%s became %s", before[e], address)
+		}
+	}
+	s.startCallers(t).end(t) // with the new broker
+	watched.requireAgain(t, time.Minute, "the change")
+	for _, id := range shopBrokers {
+		watched.requireEnded(t, id, 0)
+	}
+	watched.end(t)
 }
 
 func count(ids []int32, id int32) (times int) {

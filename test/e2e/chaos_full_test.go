@@ -31,6 +31,7 @@ func TestChaos(t *testing.T) {
 	needLocalCluster(t)
 	kc := depotSpec(newNamespace(t), []int32{100, 101, 102, 103, 104})
 	kc.Spec.NodeGroups[0].IDs = []int32{0, 1, 2}
+	openToOutside(kc)
 	c := &chaos{startDepot(t, patient(kc), 3)}
 	c.pace = paceOfCustomers
 	c.depot.tell(t, story{"EverythingGoesWrong", c.everythingGoesWrong})
@@ -40,28 +41,37 @@ func TestChaos(t *testing.T) {
 // the cluster settles by itself: every acknowledged record is there, data is where the spec wants it, and nothing is left of any
 // operation.
 func (c *chaos) everythingGoesWrong(t *testing.T) {
-	tr := c.trafficOn(t, "chaos")
+	producers := []*traffic{c.trafficOn(t, "chaos")}
+	for _, listener := range externalListeners {
+		spreadTopic(t, c.kafka, listener, 3, c.replicas)
+		producers = append(producers, c.startTrafficThrough(t, listener, []string{externalOf(c.mustGet(t), listener).Bootstrap}))
+	}
 	deeds := []struct {
 		name string
 		do   func(*testing.T)
 	}{
 		{"a machine is rebooted", c.rebootMachine},
-		{"a program of Koperator is killed", c.killProgram},
+		{"broker-manager is killed", kills(managerName)},
+		{"envoy-manager is killed", kills(envoyManager)},
+		{"cruisecontrol-manager is killed", kills(cruiseControlManager)},
 		{"Cruise Control is deleted", c.deleteCruiseControl},
 		{"a node of Kafka is killed", c.killNodeOfKafka},
 		{"a Pod of Kafka is deleted", c.deletePod},
 		{"a broker is added or removed", c.changeBrokers},
 		{"the configuration changes", c.changeConfig},
+		{"the host names of brokers change", c.changeHostNames},
 	}
 	for end := time.Now().Add(chaosLasts); time.Now().Before(end); {
 		rand.Shuffle(len(deeds), func(i, j int) { deeds[i], deeds[j] = deeds[j], deeds[i] })
 		for _, deed := range deeds {
 			t.Log(time.Now().Format(time.TimeOnly), deed.name)
 			deed.do(t)
-			pause(t, time.Minute)
+			pause(t, 45*time.Second)
 		}
 	}
-	tr.waitForMore(t, 5*time.Minute, "when all is over")
+	for _, tr := range producers {
+		tr.waitForMore(t, 5*time.Minute, "when all is over")
+	}
 	took := c.waitReady(t, 15*time.Minute)
 	took += waitFor(t, 15*time.Minute, "the data to be in place, and all work to be done", func(ctx context.Context) (string, bool) {
 		kc, err := c.get(ctx)
@@ -74,7 +84,10 @@ func (c *chaos) everythingGoesWrong(t *testing.T) {
 	})
 	t.Logf("SPEED: from the last trouble to a cluster that has nothing left to do: %s", seconds(took))
 	c.requireWhole(t, cargoTopic)
-	tr.end(t, c.testCluster)
+	c.waitCondition(t, v1beta1.ConditionExternalAccessReady, patience)
+	for _, tr := range producers {
+		tr.end(t, c.testCluster)
+	}
 }
 
 // pause lets up to so much time pass.
@@ -99,10 +112,14 @@ func (c *chaos) rebootMachine(t *testing.T) {
 	fault(t, "heal-node", machine)
 }
 
-// killProgram may find nobody: the program can be on its way back from the last time.
-func (c *chaos) killProgram(t *testing.T) {
-	name, err := killProgram(t.Context(), anyOf([]string{managerName, envoyManager, cruiseControlManager}))
-	t.Logf("killed the process of Pod %s (%v)", name, err)
+// kills waits for the program: it can be on its way back from the last time.
+func kills(program string) func(*testing.T) {
+	return func(t *testing.T) {
+		waitFor(t, 2*patience, "a process of "+program, func(ctx context.Context) (string, bool) {
+			_, err := killProgram(ctx, program)
+			return fmt.Sprint(err), err == nil
+		})
+	}
 }
 
 func (c *chaos) deleteCruiseControl(t *testing.T) {
@@ -158,5 +175,12 @@ func (c *chaos) changeBrokers(t *testing.T) {
 func (c *chaos) changeConfig(t *testing.T) {
 	c.change(t, func(spec *v1beta1.KafkaClusterSpec) {
 		spec.Config[restartingProperty] = v1beta1.ConfigValue(strconv.Itoa(400 + rand.IntN(100)))
+	})
+}
+
+// changeHostNames restarts all brokers, which may not all have announced their last names yet.
+func (c *chaos) changeHostNames(t *testing.T) {
+	c.change(t, func(spec *v1beta1.KafkaClusterSpec) {
+		accessOf(spec, sniListener).BrokerHost = fmt.Sprintf("kafka%d-{id}", rand.IntN(100))
 	})
 }

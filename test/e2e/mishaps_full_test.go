@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -41,6 +42,7 @@ func TestMishaps(t *testing.T) {
 	}
 	v.tell(t,
 		story{"UpgradeIsInterrupted", v.upgradeIsInterrupted},
+		story{"ValueIsRefused", v.valueIsRefused},
 		story{"ClusterIsCreatedAgain", v.clusterIsCreatedAgain},
 	)
 }
@@ -48,19 +50,20 @@ func TestMishaps(t *testing.T) {
 // TestDeletions needs three controllers: without the only one, brokers are fenced while they look for the next.
 func TestDeletions(t *testing.T) {
 	v := &veteran{startBusy(t, newCluster("victim", newNamespace(t), []int32{0, 1, 2}, ordersBrokers), 12, 1)}
-	v.tell(t, story{"EverythingIsDeletedOnce", v.everythingIsDeletedOnce})
+	v.tell(t, story{"EverythingIsDeletedOnce", v.everythingIsDeletedOnce}, story{"ClaimsAreDeleted", v.claimsAreDeleted})
 	t.Run("NamespaceIsDeleted", v.namespaceIsDeleted)
 }
 
 // Kubernetes stops all Pods at once, and takes Koperator's right to Secrets away. No finalizer keeps the namespace.
 func (v *veteran) namespaceIsDeleted(t *testing.T) {
+	v.serve(t, "last")
 	namespace := &corev1.Namespace{}
 	namespace.Name = v.namespace
 	if err := kube.Delete(t.Context(), namespace); err != nil {
 		t.Fatal(err)
 	}
 	// A broker without controllers takes five minutes to stop.
-	took := waitFor(t, 8*time.Minute, "the namespace to be gone", func(ctx context.Context) (string, bool) {
+	took := waitFor(t, 12*time.Minute, "the namespace to be gone", func(ctx context.Context) (string, bool) {
 		err := kube.Get(ctx, client.ObjectKeyFromObject(namespace), namespace)
 		return fmt.Sprint(namespace.Status.Phase, err), apierrors.IsNotFound(err)
 	})
@@ -102,6 +105,22 @@ func (v *veteran) upgradeIsInterrupted(t *testing.T) {
 	waitFor(t, time.Minute, "metadata.version to be that of Kafka 4.3", isAt("4.3"))
 	v.requireSameLives(t, before)
 	cu.leave(t)
+}
+
+// Kafka refuses a value that only it knows to be wrong, and would not start with it. A broker that is evicted meanwhile comes back.
+func (v *veteran) valueIsRefused(t *testing.T) {
+	const key = "max.connections.per.ip"
+	v.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Config[key] = "0" })
+	defer v.change(t, func(spec *v1beta1.KafkaClusterSpec) { delete(spec.Config, key) })
+	waitFor(t, time.Minute, "the refusal", func(context.Context) (string, bool) {
+		message := v.mustGet(t).Status.Summary.Message
+		return message, strings.Contains(message, key)
+	})
+	pod := v.pod(t, ordersBrokers[0])
+	if err := kube.Delete(t.Context(), pod); err != nil {
+		t.Fatal(err)
+	}
+	v.waitBack(t, pod, 2*time.Minute)
 }
 
 // metadataVersion is the level of metadata.version that Kafka works with.
@@ -148,7 +167,32 @@ func (v *veteran) everythingIsDeletedOnce(t *testing.T) {
 	cu.leave(t)
 }
 
-// created are the objects that Koperator can make again: all but the claims and the certificate authority.
+// One node after the other loses its claim, and then the Pod that keeps it. In the end no disk is left of those that the first records were
+// written to, and the records are still there.
+func (v *veteran) claimsAreDeleted(t *testing.T) {
+	v.ledger = nil // what has one replica goes with its disk
+	cu, id := v.serve(t, "claims"), v.mustGet(t).Status.ClusterID
+	claims := &corev1.PersistentVolumeClaimList{}
+	if err := kube.List(t.Context(), claims, v.inNamespace(), v.ours()); err != nil {
+		t.Fatal(err)
+	}
+	for i := range claims.Items {
+		node, _ := idOf(&claims.Items[i])
+		before, pod := v.lives(t), v.pod(t, node)
+		if err := errors.Join(kube.Delete(t.Context(), &claims.Items[i]), kube.Delete(t.Context(), pod)); err != nil {
+			t.Fatal(err)
+		}
+		v.waitBack(t, &claims.Items[i], patience)
+		v.waitBack(t, pod, patience)
+		v.waitReady(t, patience)
+		v.waitCondition(t, v1beta1.ConditionReplicasInSync, patience) // the status alone must tell when the next one may go
+		v.requireSameLives(t, before, node)
+	}
+	v.requireSameCluster(t, id)
+	cu.leave(t)
+}
+
+// created are all objects of the cluster but the claims.
 func (v *veteran) created(t *testing.T) []client.Object {
 	t.Helper()
 	var objects []client.Object
@@ -159,15 +203,11 @@ func (v *veteran) created(t *testing.T) []client.Object {
 		if err := kube.List(t.Context(), list, v.inNamespace(), v.ours()); err != nil {
 			t.Fatal(err)
 		}
-		found := 0
 		_ = meta.EachListItem(list, func(item runtime.Object) error {
-			if obj := item.(client.Object); !strings.HasSuffix(obj.GetName(), "-ca") {
-				objects = append(objects, obj)
-				found++
-			}
+			objects = append(objects, item.(client.Object))
 			return nil
 		})
-		if found == 0 {
+		if meta.LenList(list) == 0 {
 			t.Errorf("the cluster has nothing in a %T", list)
 		}
 	}
@@ -189,9 +229,10 @@ func (v *veteran) waitBack(t *testing.T, obj client.Object, patience time.Durati
 }
 
 // The cluster is deleted and created again, first from a manifest in another order, and then from one that lacks a broker. Nobody
-// misses a record, not even one that only the missing broker has.
+// misses a record, not even one that only the missing broker has, and clients go on by themselves.
 func (v *veteran) clusterIsCreatedAgain(t *testing.T) {
-	id := v.mustGet(t).Status.ClusterID
+	cu, id := v.serve(t, "again"), v.mustGet(t).Status.ClusterID
+	cu.inspector.stop() // all replicas are about to stop
 	v.createAgain(t, func(spec *v1beta1.KafkaClusterSpec) {
 		slices.Reverse(spec.NodeGroups)
 		for i := range spec.NodeGroups {
@@ -211,8 +252,12 @@ func (v *veteran) clusterIsCreatedAgain(t *testing.T) {
 	})
 	waitFor(t, 5*time.Minute, "the broker that the manifest lacks", v.isDraining(missing))
 	v.requireSameCluster(t, id)
+	waitInSync(t, cu.kafka, "__consumer_offsets")
+	cu.waitInSync(t)
+	cu.inspector = inspect(t.Context(), cu.kafka)
 	v.addBrokers(t, []int32{missing})
 	v.waitReady(t, 3*time.Minute)
+	cu.leave(t)
 }
 
 func (v *veteran) requireSameCluster(t *testing.T, id string) {

@@ -26,6 +26,8 @@ const (
 	ConditionListenersReady = "ListenersReady"
 	// ConditionStorageReady is True when every volume of the spec is mounted and has its size.
 	ConditionStorageReady = "StorageReady"
+	// ConditionReplicasInSync is True when every broker of the spec serves, and has caught up with all its partitions.
+	ConditionReplicasInSync = "ReplicasInSync"
 	// ConditionCertificatesRenewed is False while something keeps certificates from being renewed, or a node from using them.
 	ConditionCertificatesRenewed = "CertificatesRenewed"
 )

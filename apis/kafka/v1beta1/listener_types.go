@@ -123,6 +123,7 @@ type OAuth struct {
 // +kubebuilder:validation:XValidation:rule="has(self.callbackHandlerClass) || has(self.jaasConfig)",message="custom needs callbackHandlerClass or jaasConfig: without them, Kafka knows nobody who could log in"
 // +kubebuilder:validation:XValidation:rule="self.saslMechanism != 'OAUTHBEARER' || has(self.callbackHandlerClass)",message="OAUTHBEARER needs callbackHandlerClass: without it, Kafka accepts tokens that nobody has signed. For signed ones, choose the type OAuth"
 // +kubebuilder:validation:XValidation:rule="self.saslMechanism != 'GSSAPI' || has(self.jaasConfig)",message="GSSAPI needs jaasConfig, with the Kerberos login of the brokers"
+// +kubebuilder:validation:XValidation:rule="self.saslMechanism == oldSelf.saslMechanism || !has(self.jaasConfig) || !has(oldSelf.jaasConfig)",message="saslMechanism cannot change with a jaasConfig, because a broker that still has the old mechanism would not start with the new login module: give the listener another name in the same edit"
 type CustomAuthentication struct {
 	// SASL mechanism, such as PLAIN or GSSAPI.
 	// +kubebuilder:validation:MaxLength=20

@@ -115,8 +115,9 @@ type NodeTemplate struct {
 	Config Config `json:"config,omitempty"`
 
 	// CPU and memory of the Kafka container. These replace the resources of the
-	// level above as a whole, so repeat what should stay. A change needs no
-	// restart, unless it changes the heap (see jvm.heap).
+	// level above as a whole, so repeat what should stay. Other amounts need no
+	// restart, unless they change the heap (see jvm.heap) or the QoS class. Adding
+	// or removing a request or a limit does.
 	// +optional
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 

@@ -1307,6 +1307,12 @@ spec:
                           - message: GSSAPI needs jaasConfig, with the Kerberos login
                               of the brokers
                             rule: self.saslMechanism != 'GSSAPI' || has(self.jaasConfig)
+                          - message: 'saslMechanism cannot change with a jaasConfig,
+                              because a broker that still has the old mechanism would
+                              not start with the new login module: give the listener
+                              another name in the same edit'
+                            rule: self.saslMechanism == oldSelf.saslMechanism || !has(self.jaasConfig)
+                              || !has(oldSelf.jaasConfig)
                         oauth:
                           description: Whose tokens are accepted.
                           properties:
@@ -2113,8 +2119,9 @@ spec:
                     resources:
                       description: |-
                         CPU and memory of the Kafka container. These replace the resources of the
-                        level above as a whole, so repeat what should stay. A change needs no
-                        restart, unless it changes the heap (see jvm.heap).
+                        level above as a whole, so repeat what should stay. Other amounts need no
+                        restart, unless they change the heap (see jvm.heap) or the QoS class. Adding
+                        or removing a request or a limit does.
                       properties:
                         claims:
                           description: |-
@@ -2341,8 +2348,9 @@ spec:
                     resources:
                       description: |-
                         CPU and memory of the Kafka container. These replace the resources of the
-                        level above as a whole, so repeat what should stay. A change needs no
-                        restart, unless it changes the heap (see jvm.heap).
+                        level above as a whole, so repeat what should stay. Other amounts need no
+                        restart, unless they change the heap (see jvm.heap) or the QoS class. Adding
+                        or removing a request or a limit does.
                       properties:
                         claims:
                           description: |-
@@ -2504,8 +2512,9 @@ spec:
               resources:
                 description: |-
                   CPU and memory of the Kafka container. These replace the resources of the
-                  level above as a whole, so repeat what should stay. A change needs no
-                  restart, unless it changes the heap (see jvm.heap).
+                  level above as a whole, so repeat what should stay. Other amounts need no
+                  restart, unless they change the heap (see jvm.heap) or the QoS class. Adding
+                  or removing a request or a limit does.
                 properties:
                   claims:
                     description: |-
@@ -2805,6 +2814,18 @@ spec:
                 < 2 || !has(self.listeners) || self.listeners.all(l, !has(l.external)
                 || l.external.mode == ''SNI'' || l.external.service.type != ''LoadBalancer''
                 || !has(l.external.domain) || has(l.external.brokers))'
+            - fieldPath: .envoy.groups
+              message: 'the first group of proxies must stay first, because the domain
+                of a listener with mode PortPerBroker leads to it, and its brokers
+                would be out of reach: keep the order, or add a listener without a
+                domain, then remove the old one'
+              rule: '!has(self.envoy) || !has(self.envoy.groups) || !has(oldSelf.envoy)
+                || !has(oldSelf.envoy.groups) || oldSelf.envoy.groups.size() == 0
+                || !self.envoy.groups.exists(i, g, i > 0 && g.name == oldSelf.envoy.groups[0].name)
+                || !oldSelf.envoy.groups.exists(g, g.name == self.envoy.groups[0].name)
+                || !has(oldSelf.listeners) || oldSelf.listeners.all(l, !has(l.external)
+                || has(l.external.gateway) || l.external.mode == ''SNI'' || l.external.service.type
+                != ''LoadBalancer'' || !has(l.external.domain))'
             - fieldPath: .version
               message: 'the metrics reporter of Cruise Control 2.5.146 and earlier
                 prevents brokers of Kafka 4.4 and later from starting: use a newer

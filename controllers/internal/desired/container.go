@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -126,6 +127,11 @@ func KafkaOf(pod *corev1.Pod) *corev1.Container {
 
 // HeapOf is the options that set the size of Kafka's heap in a Pod.
 func HeapOf(pod *corev1.Pod) string { return variableOf(pod, heapVariable) }
+
+// OverridesHeap tells whether a podTemplate gives a node another heap than its Heap.
+func OverridesHeap(node *Node) bool {
+	return slices.ContainsFunc(node.PodTemplates, func(t cluster.PodTemplate) bool { return strings.Contains(string(t.Raw), heapVariable) })
+}
 
 // ClusterIDOf is the id of the Kafka cluster that a Pod was made for.
 func ClusterIDOf(pod *corev1.Pod) string { return variableOf(pod, clusterIDVariable) }

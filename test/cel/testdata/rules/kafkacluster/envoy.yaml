@@ -129,6 +129,23 @@
   - name: the same in a third one
     create: {envoy/groups/-: {name: zone-c, brokers: [100]}}
 
+- rule: the first group of proxies must stay first
+  at: [/spec]
+  accepted:
+  - name: without a domain
+    create: {listeners/3/external/service/type: LoadBalancer}
+    update: {envoy/groups/0/name: zone-b, envoy/groups/1/name: zone-a}
+  - name: a group that was removed comes back
+    create: {listeners/3/external/domain: ports.example.com, listeners/3/external/service/type: LoadBalancer, envoy/groups: [{name: zone-b}]}
+    update: {envoy/groups: [{name: zone-a}, {name: zone-b}]}
+  - name: another group at the end
+    create: {listeners/3/external/domain: ports.example.com, listeners/3/external/service/type: LoadBalancer}
+    update: {envoy/groups/-: {name: zone-c}}
+  refused:
+  - name: another order
+    create: {listeners/3/external/domain: ports.example.com, listeners/3/external/service/type: LoadBalancer}
+    update: {envoy/groups/0/name: zone-b, envoy/groups/1/name: zone-a}
+
 - rule: each group of proxies has its own load balancer
   at: [/spec]
   accepted:

@@ -215,6 +215,15 @@
   - name: a Secret alone
     create: {saslMechanism: OAUTHBEARER, callbackHandlerClass: null}
 
+- rule: saslMechanism cannot change with a jaasConfig
+  at: [/spec/listeners/5/authentication/custom]
+  accepted:
+  - name: without one
+    update: {saslMechanism: OAUTHBEARER, jaasConfig: null}
+  refused:
+  - name: with one
+    update: {saslMechanism: GSSAPI}
+
 - rule: GSSAPI needs jaasConfig
   at: [/spec/listeners/5/authentication/custom]
   accepted:

@@ -24,8 +24,9 @@ type NodeTemplateApplyConfiguration struct {
 	// status.nodes[].restartReason announces each restart.
 	Config *kafkav1beta1.Config `json:"config,omitempty"`
 	// CPU and memory of the Kafka container. These replace the resources of the
-	// level above as a whole, so repeat what should stay. A change needs no
-	// restart, unless it changes the heap (see jvm.heap).
+	// level above as a whole, so repeat what should stay. Other amounts need no
+	// restart, unless they change the heap (see jvm.heap) or the QoS class. Adding
+	// or removing a request or a limit does.
 	Resources *v1.ResourceRequirements `json:"resources,omitempty"`
 	// Settings of the Java virtual machine that runs Kafka.
 	JVM *JVMApplyConfiguration `json:"jvm,omitempty"`

@@ -1,0 +1,61 @@
+package kafkacluster
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
+	"koperator.dev/koperator/internal/testenv"
+)
+
+// People replace one disk after the other, and wait for Ready in between. With the second one, the quorum would be lost for good.
+func TestNotReadyUntilABlankControllerVotes(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	expect := func(when string, isReady bool) {
+		t.Helper()
+		w.pass("orders")
+		if meta.IsStatusConditionTrue(w.Cluster("orders").Status.Conditions, v1beta1.ConditionReady) != isReady {
+			t.Errorf("%s, Ready is not %t", when, isReady)
+		}
+	}
+	w.Clock.Step(time.Hour)
+	w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Voters[2].CaughtUpAgo = 5 * time.Second })
+	expect("while a voter is only slow", true)
+	w.kafka.Edit(func(s *kafkafake.State) {
+		s.Quorum.Voters[2].DirectoryID, s.Quorum.Voters[2].CaughtUpAgo = "anotherdirectoryAAAAAA", 2*time.Hour
+	})
+	expect("before the leader has heard of the new volume", false)
+	w.kafka.Edit(func(s *kafkafake.State) {
+		s.Quorum.Observers = []kafka.QuorumReplica{{ID: 2, DirectoryID: kafkafake.DirectoryID(2)}}
+	})
+	expect("while the old vote is removed", false)
+	expect("while the new one is added", false)
+	expect("after that", true)
+}
+
+// Kafka counts a voter for two seconds after it has ended. Each of two would give up its disk, and rely on the other.
+func TestControllersThatEndTogetherKeepTheirDisks(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	for _, name := range []string{"orders-1", "orders-2"} {
+		w.Must(w.Client.Delete(w, testenv.Get(w.World, name+"-metadata", &corev1.PersistentVolumeClaim{})))
+		pod := w.pod(name)
+		w.ChangeStatus(pod, func() { pod.Status = corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted"} })
+	}
+	w.pass("orders")
+	if pods := w.pods(); len(pods) != 6 {
+		t.Errorf("only these are left: %v", pods)
+	}
+	if b := w.blockedBy("rebuild of controller 1"); !strings.Contains(b.Message, "the whole cluster is lost") {
+		t.Errorf("nobody is warned against deleting the Pods: %s", b.Message)
+	}
+}
