@@ -81,13 +81,7 @@ func TestStrippedServiceOfAMovingBroker(t *testing.T) {
 	withoutEach(t, []string{v1beta1.LabelCluster, objects.LabelGroup, objects.AnnotationFormerBrokers}, func(w *world, key string) {
 		kc := w.orders()
 		kc.Spec.Listeners = append(kc.Spec.Listeners[:1], kc.Spec.Listeners[2])
-		kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", NodeGroups: []string{"other"}}}}
-		w.Must(w.Client.Create(w, kc))
-		w.settle(orders)
-		w.playProxies()
-		w.setIngress(testenv.Get(w.World, "orders-external-ports-a", &corev1.Service{}), "192.0.2.10")
-		w.setIngress(testenv.Get(w.World, "orders-external-ports-b", &corev1.Service{}), "192.0.2.20")
-		w.play(orders)
+		w.startWithTwoGroups(kc)
 		w.restartBroker(101)
 		w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Envoy.Groups[1].Brokers = []int32{101} })
 		w.play(orders)

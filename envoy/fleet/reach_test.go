@@ -140,13 +140,7 @@ func TestUnplannedListenerHoldsUpNobody(t *testing.T) {
 func TestBrokerMovesToOtherProxies(t *testing.T) {
 	w := newWorld(t)
 	kc := w.orders()
-	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", NodeGroups: []string{"other"}}}}
-	w.Must(w.Client.Create(w, kc))
-	w.settle(orders)
-	w.playProxies()
-	w.setIngress(testenv.Get(w.World, "orders-external-ports-a", &corev1.Service{}), "192.0.2.10")
-	w.setIngress(testenv.Get(w.World, "orders-external-ports-b", &corev1.Service{}), "192.0.2.20")
-	w.play(orders)
+	w.startWithTwoGroups(kc)
 	leads := func(group string) bool {
 		w.Helper()
 		_, isOpen := objects.PortsOf(testenv.Get(w.World, "orders-external-ports-"+group, &corev1.Service{}))[101]
@@ -554,13 +548,7 @@ func TestProxiesKeepNoInternalAddress(t *testing.T) {
 func TestMovedBrokerLeavesAllFormerServices(t *testing.T) {
 	w := newWorld(t)
 	kc := w.orders()
-	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", NodeGroups: []string{"other"}}}}
-	w.Must(w.Client.Create(w, kc))
-	w.settle(orders)
-	w.playProxies()
-	w.setIngress(testenv.Get(w.World, "orders-external-ports-a", &corev1.Service{}), "192.0.2.10")
-	w.setIngress(testenv.Get(w.World, "orders-external-ports-b", &corev1.Service{}), "192.0.2.20")
-	w.play(orders)
+	w.startWithTwoGroups(kc)
 	w.restartBroker(101)
 	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Envoy.Groups[1].Brokers = []int32{101} })
 	isOpenAfter := func(quarters int) bool {
@@ -578,4 +566,16 @@ func TestMovedBrokerLeavesAllFormerServices(t *testing.T) {
 	if isOpenAfter(8) {
 		t.Error("the former port stays open")
 	}
+}
+
+// startWithTwoGroups gives a cluster the proxies a and b, each with its own load balancer. All brokers are behind a.
+func (w *world) startWithTwoGroups(kc *v1beta1.KafkaCluster) {
+	w.Helper()
+	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", NodeGroups: []string{"other"}}}}
+	w.Must(w.Client.Create(w, kc))
+	w.settle(orders)
+	w.playProxies()
+	w.setIngress(testenv.Get(w.World, "orders-external-ports-a", &corev1.Service{}), "192.0.2.10")
+	w.setIngress(testenv.Get(w.World, "orders-external-ports-b", &corev1.Service{}), "192.0.2.20")
+	w.play(orders)
 }
