@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -159,7 +160,8 @@ func (b *balancing) decide() *Balance {
 		}
 	}
 	if decision.Wait.Code == "" {
-		op := b.operation(b.nameWith(v1beta1.Rebalance, fmt.Sprint(b.check.At.Unix()/60)+goalsSuffix), v1beta1.OriginSchedule, b.spec(v1beta1.Rebalance, nil))
+		minute := strconv.FormatInt(b.check.At.Unix()/60, 36) // short, so that the longest name of a cluster is not cut
+		op := b.operation(b.nameWith(v1beta1.Rebalance, minute+goalsSuffix), v1beta1.OriginSchedule, b.spec(v1beta1.Rebalance, nil))
 		op.Annotations[v1beta1.AnnotationViolatedGoals] = strings.Join(violated, ",")
 		decision.Create = &Creation{Operation: op, Why: "violated: " + strings.Join(violated, ", ")}
 		decision.Wait = inProgress(op)

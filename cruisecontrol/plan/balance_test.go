@@ -252,3 +252,13 @@ func TestBalance(t *testing.T) {
 		})
 	}
 }
+
+// Two clusters can differ only in the last letter, and check their goals in the same minute.
+func TestRebalanceForGoalsHasTheWholeNameOfItsCluster(t *testing.T) {
+	b := newBalanced(t)
+	b.cluster.Name, b.violated = strings.Repeat("a", 40), []string{diskGoal}
+	b.after(5 * time.Minute)
+	if name := b.operations[0].Name; !strings.HasPrefix(name, b.cluster.Name) {
+		t.Errorf("%s could be the rebalance of another cluster", name)
+	}
+}

@@ -5,4 +5,4 @@ When it is back, and another one leaves:
 When a rolling restart is in progress instead:
 - Mon 13:00 OtherWorkFirst: violated: DiskUsageDistributionGoal; this comes first: restarting broker 100.
 When that is over:
-- Mon 13:00 create orders-rebalance-29631660-goals (violated: DiskUsageDistributionGoal).
+- Mon 13:00 create orders-rebalance-hn3xo-goals (violated: DiskUsageDistributionGoal).
