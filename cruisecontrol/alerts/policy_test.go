@@ -8,14 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/kafka"
-	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -207,14 +205,6 @@ func TestScalingWaitsForDataThatMoves(t *testing.T) {
 	w.requireBrokers(100, 101, 102, 103) // nothing moves until a person comes
 }
 
-func TestNoRebalanceBesideAFailedVolume(t *testing.T) {
-	w := newWorld(t)
-	w.kafka.Edit(func(s *kafkafake.State) {
-		s.LogDirs[101] = append(s.LogDirs[101], kafka.LogDir{Path: "/b", Err: kerr.KafkaStorageError})
-	})
-	w.require(w.send(w.alert(onCluster, "command: rebalance")), "Proposed: the volume with /b has failed on broker 101")
-}
-
 func TestOneChangeAnswersAllAlertsThatWereFiring(t *testing.T) {
 	w := newWorld(t)
 	w.edit("alerts: {cooldown: 0s}")
@@ -264,4 +254,14 @@ func TestSameCauseActsOnceWhereverTheProgramDies(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestUpScalePassesARebalanceThatStepsAside(t *testing.T) {
+	w := newWorld(t)
+	op := testenv.Get(w.World, w.adjustmentOf(w.send(w.alert(onCluster, "command: rebalance"))).Name, &v1beta1.CruiseControlOperation{})
+	w.ChangeStatus(op, func() {
+		op.Status.Phase, op.Status.RetryAt = v1beta1.OperationWaitingForMonitor, &metav1.Time{Time: w.Clock.Now().Add(5 * time.Minute)}
+	})
+	w.send(w.overload())
+	w.requireBrokers(100, 101, 102, 103)
 }

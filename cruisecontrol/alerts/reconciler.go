@@ -21,6 +21,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/alerts/policy"
+	"koperator.dev/koperator/cruisecontrol/operation/machine"
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/pods"
@@ -73,8 +74,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	s := &scope{Reconciler: r}
 	err := s.decide(ctx, r.Client, req.NamespacedName)
 	if err == nil && s.plan.NeedsKafka {
-		needsLogDirs := func(a *v1beta1.KafkaAdjustment) bool { return policy.IsOpen(a) && policy.NeedsLogDirs(a.Spec.Change) }
-		askKafka(ctx, r.Sessions, &s.facts, slices.ContainsFunc(s.facts.Adjustments, needsLogDirs))
+		isRemoval := func(a *v1beta1.KafkaAdjustment) bool { return policy.IsOpen(a) && a.Spec.RemoveNode != nil }
+		askKafka(ctx, r.Sessions, &s.facts, slices.ContainsFunc(s.facts.Adjustments, isRemoval))
 		s.makePlan(ctx)
 	}
 	if err == nil && slices.ContainsFunc(s.plan.Decisions, isChange) {
@@ -106,7 +107,10 @@ func (s *scope) decide(ctx context.Context, reader client.Reader, name types.Nam
 	} else if err != nil {
 		return fmt.Errorf("reading KafkaCluster: %w", err)
 	}
-	s.facts.Now = s.Clock.Now()
+	s.facts.Now, s.facts.StepsAside = s.Clock.Now(), map[string]bool{}
+	for _, op := range s.facts.Operations {
+		s.facts.StepsAside[op.Name] = machine.StepsAside(op, nil, s.facts.Now)
+	}
 	s.makePlan(ctx)
 	return nil
 }

@@ -6,14 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	ccclient "koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/cruisecontrol/plan"
-	"koperator.dev/koperator/internal/kafka"
-	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/test/cruisecontrol"
 )
 
@@ -101,26 +98,4 @@ func TestWhatCruiseControlSaysOfItsGoals(t *testing.T) {
 			t.Errorf("%s: got %+v, want %+v", name, got, test.want)
 		}
 	}
-}
-
-// The replicas of a failed volume were made again elsewhere. To Cruise Control, its broker now looks half empty.
-func TestNoRebalanceBesideAFailedVolume(t *testing.T) {
-	w := newWorld(t)
-	w.started()
-	w.standIn.Configure(func(c *cruisecontrol.Config) { c.AnomalyDetectionGoals = c.DefaultGoals })
-	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
-		spec.NodeGroups[1].MetadataVolume = volumeA
-		spec.NodeGroups[1].Volumes = append(spec.NodeGroups[1].Volumes, volume("b", "10Gi"))
-		spec.CruiseControl.Automation.Rebalance = &v1beta1.RebalanceAutomation{Schedule: "0 * * * *", OnGoalViolation: &v1beta1.GoalViolationAutomation{}}
-	})
-	w.kafka.Edit(func(s *kafkafake.State) {
-		s.LogDirs[101] = append(s.LogDirs[101], kafka.LogDir{Path: "/b", Err: kerr.KafkaStorageError})
-	})
-	w.check(time.Minute)
-	w.standIn.ViolateGoals("DiskUsageDistributionGoal")
-	w.check(time.Hour)
-	if len(w.operations()) > 0 || len(w.Told("RebalanceSkipped")) == 0 {
-		t.Fatalf("there are %d operations, or nobody is told why there is none", len(w.operations()))
-	}
-	w.requireCondition(v1beta1.ConditionBalanced, metav1.ConditionFalse, plan.CodeOtherWork, "has failed on broker 101")
 }

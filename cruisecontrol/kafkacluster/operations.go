@@ -71,10 +71,6 @@ func (s *scope) scheduleRebalances(ctx context.Context) error {
 		s.nextRebalance = status.NextRebalance.Time
 	}
 	rebalances, err := plan.RebalancesOf(s.planFacts(), s.memory.schedule)
-	if rebalances.Create != nil {
-		_ = s.lookAtVolumes(ctx) // the operation waits for a broker that does not answer
-		rebalances, err = plan.RebalancesOf(s.planFacts(), s.memory.schedule)
-	}
 	if err != nil {
 		s.fail(withReason(reasonSpec, err))
 	}
@@ -99,16 +95,7 @@ func (s *scope) scheduleRebalances(ctx context.Context) error {
 
 // rebalanceOnViolation creates a rebalance if goals are violated and that may help.
 func (s *scope) rebalanceOnViolation(ctx context.Context) (err error) {
-	check := goalCheckOf(s.answer.Detector)
-	s.balance, err = plan.BalanceOf(s.planFacts(), check, s.plan.Waits)
-	if s.balance != nil && s.balance.Create != nil {
-		waits := s.plan.Waits
-		if s.lookAtVolumes(ctx) != nil {
-			waits = []plan.Wait{{Code: plan.CodeOtherWork, Message: "all brokers have to say that their volumes work"}}
-		}
-		s.balance, err = plan.BalanceOf(s.planFacts(), check, waits)
-	}
-	if err != nil {
+	if s.balance, err = plan.BalanceOf(s.planFacts(), goalCheckOf(s.answer.Detector), s.plan.Waits); err != nil {
 		s.fail(withReason(reasonSpec, err))
 	}
 	if s.balance == nil {
@@ -129,14 +116,6 @@ func (s *scope) rebalanceOnViolation(ctx context.Context) (err error) {
 		return nil
 	}
 	_, err = s.createOperations(ctx, []plan.Creation{*s.balance.Create})
-	return err
-}
-
-// lookAtVolumes is for a rebalance that is about to be created. Once its replicas are made again, only a broker knows that a volume has failed.
-func (s *scope) lookAtVolumes(ctx context.Context) (err error) {
-	if ids := plan.MayLackVolume(s.planFacts()); len(ids) > 0 && s.session != nil {
-		s.logDirs, err = s.session.Kafka().LogDirs(ctx, ids)
-	}
 	return err
 }
 

@@ -505,3 +505,43 @@ func TestCruiseControlStaysNotReady(t *testing.T) {
 		w.clean()
 	}, func(c *cruisecontrol.Config) { c.NoSamples, c.PartitionMetricsWindow = true, 30*time.Minute })
 }
+
+// The replicas of a failed volume were made again elsewhere. To Cruise Control, its broker now looks half empty.
+func TestNoRebalanceBesideAFailedVolume(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.operation("op", v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance, Approval: v1beta1.ApprovalManual})
+		w.phase("op", v1beta1.OperationAwaitingApproval, 10*time.Minute)
+		w.kafka.FailDisk(w, 3, cluster.LogDir("b"))
+		w.edit("op", func(op *v1beta1.CruiseControlOperation) { op.Spec.ApprovedProposal = op.Status.Proposal.Hash })
+		time.Sleep(8 * time.Minute)
+		w.requireHeld("op", "has failed on broker 3")
+		w.faults.mu.Lock()
+		if asked := w.faults.asked; len(asked) > 3*4 {
+			t.Errorf("four brokers were asked more than three times: %v", asked)
+		}
+		w.faults.mu.Unlock()
+
+		w.operation("others", v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance, DestinationBrokers: []int32{0, 1, 2}})
+		w.phase("others", v1beta1.OperationSucceeded, 10*time.Minute)
+		w.kafka.RemoveDisk(w, 3, cluster.LogDir("b"))
+		w.phase("op", v1beta1.OperationSucceeded, time.Hour)
+		w.clean()
+	})
+}
+
+func TestNoRebalanceOntoABrokerThatDoesNotAnswer(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.faults.hanging = []int32{3}
+		w.operation("op", v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance})
+		time.Sleep(8 * time.Minute)
+		w.requireHeld("op", "say that their volumes work")
+	})
+}
+
+// requireHeld checks that nothing was executed, and that an operation says why.
+func (w *world) requireHeld(name, why string) {
+	w.Helper()
+	if sent, message := w.executions(), w.op(name).Status.Summary.Message; len(sent) > 0 || !strings.Contains(message, why) {
+		w.Fatalf("executed %v, and %s says: %s", sent, name, message)
+	}
+}

@@ -64,6 +64,9 @@ func (s *scope) tell(ctx context.Context, action machine.Action) machine.Answer 
 		return s.removeThrottle(ctx, a)
 	case machine.CancelReassignments:
 		return s.cancelReassignments(ctx, a.Partitions)
+	case machine.ReadLogDirs:
+		dirs, err := s.session.Kafka().LogDirs(ctx, a.Brokers)
+		return machine.Answer{LogDirs: dirs, Err: err}
 	case machine.Admin:
 		return machine.Answer{Err: s.session.CruiseControl().Admin(ctx, a.Token, a.AdminParameters)}
 	}

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 	_ "time/tzdata" // the image may have no time zones
@@ -10,7 +9,6 @@ import (
 	"github.com/robfig/cron/v3"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/schedule"
 )
 
@@ -42,8 +40,7 @@ const (
 	restartTime = 5 * time.Minute
 )
 
-// RebalancesOf says which rebalances to create and to delete. It needs only the cluster, the operations and the time, and log
-// directories once a run is due.
+// RebalancesOf says which rebalances to create and to delete. It needs only the cluster, the operations and the time.
 func RebalancesOf(f Facts, last *Schedule) (Rebalances, error) {
 	p := &planner{Facts: f}
 	automation := p.automation().Rebalance
@@ -86,29 +83,7 @@ func (p *planner) whyIdle() string {
 	case p.Cluster.Spec.Stopped:
 		return "spec.stopped is true"
 	}
-	return FailedVolume(p.LogDirs)
-}
-
-// FailedVolume says which volume has failed; empty if none has. Cruise Control still counts its room, so a rebalance would overfill the
-// other volumes of its broker.
-func FailedVolume(logDirs map[int32][]kafka.LogDir) string {
-	for _, id := range slices.Sorted(maps.Keys(logDirs)) {
-		for _, dir := range logDirs[id] {
-			if dir.Err != nil {
-				return fmt.Sprintf("the volume with %s has failed on broker %d: repair it, or remove it from the spec", dir.Path, id)
-			}
-		}
-	}
 	return ""
-}
-
-// MayLackVolume are the brokers that run, and could do so with a failed volume.
-func MayLackVolume(f Facts) []int32 {
-	p := newPlanner(f)
-	return slices.DeleteFunc(p.brokerIDs(), func(id int32) bool {
-		t, runs := p.running(id)
-		return !runs || p.isOnlyVolume(t)
-	})
 }
 
 // Rebalance is an operation that rebalances a cluster, with the pace and the approval of its automation.

@@ -13,7 +13,6 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/plan"
 	"koperator.dev/koperator/internal/cluster"
-	"koperator.dev/koperator/internal/schedule"
 )
 
 // Defaults of spec.alerts.
@@ -302,7 +301,7 @@ func (r *review) isAtRest() *Verdict {
 		return nil
 	}
 	for _, op := range r.Operations {
-		if !op.Status.Phase.IsFinished() && !op.Spec.DryRun && (r.change.AddNode == nil || !r.isPutOff(op)) {
+		if !op.Status.Phase.IsFinished() && !op.Spec.DryRun && !r.overtakes(op) {
 			return proposed("DataMoving", "waiting for operation %s", op.Name)
 		}
 	}
@@ -312,14 +311,10 @@ func (r *review) isAtRest() *Verdict {
 	return nil
 }
 
-// isPutOff tells whether a rebalance waits for a person or a window. That can take days, which an overloaded cluster does not have.
-func (r *review) isPutOff(op *v1beta1.CruiseControlOperation) bool {
-	awaitsWindow := op.Status.Phase == v1beta1.OperationQueued && !schedule.IsOpen(plan.WindowsOf(r.Cluster, op), r.Now)
-	return op.Spec.Type == v1beta1.Rebalance && (awaitsWindow || op.Status.Phase == v1beta1.OperationAwaitingApproval)
+// overtakes lets a new broker pass a rebalance that steps aside. That one may wait for days, which an overloaded cluster does not have.
+func (r *review) overtakes(op *v1beta1.CruiseControlOperation) bool {
+	return r.change.AddNode != nil && op.Spec.Type == v1beta1.Rebalance && r.StepsAside[op.Name]
 }
-
-// NeedsLogDirs tells whether a change is decided only when all brokers have described their volumes.
-func NeedsLogDirs(c v1beta1.Change) bool { return c.RemoveNode != nil || c.Rebalance != nil }
 
 // suitsKafka asks Kafka itself, because the status stands still while broker-manager is away. Only a cluster with Cruise Control lets
 // this program in, and only there does data move.
@@ -337,12 +332,9 @@ func (r *review) suitsKafka() *Verdict {
 		return proposed("KafkaUnreachable", "Kafka does not say whether all brokers run")
 	}
 	for _, id := range cluster.Brokers(r.adjusted) {
-		if !r.Kafka.Serves(id) || NeedsLogDirs(r.change) && r.LogDirs[id] == nil {
+		if !r.Kafka.Serves(id) || isRemoval && r.LogDirs[id] == nil {
 			return proposed("NodeDown", "waiting for broker %d to run", id)
 		}
-	}
-	if why := plan.FailedVolume(r.LogDirs); why != "" && r.change.Rebalance != nil {
-		return proposed("VolumeFailed", "%s", why)
 	}
 	if !isRemoval {
 		return nil

@@ -23,6 +23,8 @@ type Facts struct {
 	Cluster     *v1beta1.KafkaCluster
 	Adjustments []*v1beta1.KafkaAdjustment
 	Operations  []*v1beta1.CruiseControlOperation
+	// StepsAside tells, by name, whether an operation lets others go first.
+	StepsAside map[string]bool
 	// Kafka is nil if Kafka was not asked, or did not answer.
 	Kafka *kafka.Cluster
 	// LogDirs are those of the brokers that were asked and have answered.

@@ -170,6 +170,8 @@ type Answer struct {
 	Tasks client.UserTasks
 	// Grant is the answer to TakeGrant.
 	Grant grant.Grant
+	// LogDirs is the answer to ReadLogDirs.
+	LogDirs map[int32][]kafka.LogDir
 }
 
 // The actions.
@@ -217,6 +219,8 @@ type (
 	}
 	// CancelReassignments cancels the reassignments of just these partitions.
 	CancelReassignments struct{ Partitions []kafka.TopicPartition }
+	// ReadLogDirs asks these brokers about their volumes.
+	ReadLogDirs struct{ Brokers []int32 }
 )
 
 func (KeepRecord) isAction()          {}
@@ -233,6 +237,7 @@ func (Admin) isAction()               {}
 func (SetThrottle) isAction()         {}
 func (RemoveThrottle) isAction()      {}
 func (CancelReassignments) isAction() {}
+func (ReadLogDirs) isAction()         {}
 
 // Request is what Cruise Control is asked to plan.
 type Request struct {

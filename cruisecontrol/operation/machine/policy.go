@@ -34,6 +34,8 @@ const (
 	restartTime = 5 * time.Minute
 	// obstructedPause is how long other operations go first when something is in the way of one.
 	obstructedPause = time.Minute
+	// repairPause is how long a rebalance waits before it looks at a failed volume again.
+	repairPause = 5 * time.Minute
 )
 
 // How often an operation looks at Cruise Control and Kafka.

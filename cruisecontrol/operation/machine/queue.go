@@ -37,8 +37,8 @@ func IsCommitted(op *v1beta1.CruiseControlOperation) bool {
 	return false
 }
 
-// stepsAside tells whether an operation lets others go first, whatever its rank.
-func stepsAside(op *v1beta1.CruiseControlOperation, leavingVolumes []string, now time.Time) bool {
+// StepsAside tells whether an operation lets others go first, whatever its rank.
+func StepsAside(op *v1beta1.CruiseControlOperation, leavingVolumes []string, now time.Time) bool {
 	switch {
 	case IsCommitted(op):
 		return false
@@ -61,7 +61,7 @@ func Queue(all []v1beta1.CruiseControlOperation, leavingVolumes []string, now ti
 	var queue []*v1beta1.CruiseControlOperation
 	for i := range all {
 		op := &all[i]
-		if !op.Status.Phase.IsFinished() && !op.Spec.DryRun && !stepsAside(op, leavingVolumes, now) {
+		if !op.Status.Phase.IsFinished() && !op.Spec.DryRun && !StepsAside(op, leavingVolumes, now) {
 			queue = append(queue, op)
 		}
 	}

@@ -204,6 +204,9 @@ func (m *machine) settling() {
 		m.wait(rest, "waiting until Cruise Control has seen the last change")
 		return
 	}
+	if !over && m.awaitsVolumes() {
+		return
+	}
 	m.yes(v1beta1.ConditionSettled, "Settled", "Cruise Control has seen the last change")
 	if over {
 		m.to(v1beta1.OperationVerifying)
@@ -229,13 +232,13 @@ func (m *machine) isKeptFromPlanning() bool {
 	case m.awaitsBroker():
 		m.noteChange()
 		m.no(v1beta1.ConditionSettled, "BrokerDown", "%s", m.message)
-		m.stepAside()
+		m.stepAside(whileWaiting)
 	case m.awaitsReplacement(): // it keeps its place, or a new broker that runs would be filled from those that stay
 		m.noteChange()
 		m.no(v1beta1.ConditionSettled, "BrokerDown", "%s", m.message)
 	case m.awaitsThrottle():
 		m.no(v1beta1.ConditionSettled, reasonForeignThrottle, "%s", m.message)
-		m.stepAside()
+		m.stepAside(whileWaiting)
 	default:
 		return false
 	}
@@ -251,11 +254,11 @@ func (m *machine) propose() {
 }
 
 // stepAside lets others go first, for as long as the operation waits for something that may take long.
-func (m *machine) stepAside() {
+func (m *machine) stepAside(pause time.Duration) {
 	why := m.message
-	m.task().ErrorMessage, m.status.RetryAt = reconcile.Shorten(why, maxErrorMessage), timeOf(m.Now.Add(whileWaiting))
+	m.task().ErrorMessage, m.status.RetryAt = reconcile.Shorten(why, maxErrorMessage), timeOf(m.Now.Add(pause))
 	m.to(v1beta1.OperationWaitingForMonitor)
-	m.wait(whileWaiting, "%s", why)
+	m.wait(pause, "%s", why)
 }
 
 func (m *machine) waitForKafka() { m.wait(whileBusy, "waiting for Kafka: %v", m.KafkaError) }
