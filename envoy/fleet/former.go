@@ -41,7 +41,7 @@ func (s *scope) keepPort(listener *v1beta1.Listener, former []v1beta1.ExternalAc
 		if len(former) > 0 {
 			listener.External.Port = former[0].Port
 		}
-		s.refused = append(s.refused, fmt.Sprintf("listener %s keeps port %d, because port %d leads to broker %d: add a listener with the new port, then remove this one",
+		s.refused = append(s.refused, fmt.Sprintf("listener %s keeps port %d, because port %d leads to broker %d: add a listener with the new port (and another domain, if any), move the clients to it, then remove this one",
 			listener.Name, listener.External.Port, wanted, id))
 		return
 	}
@@ -219,6 +219,16 @@ func (s *scope) keepsDomain(listener v1beta1.Listener) (group string, isKept boo
 		}
 	}
 	return first, isKept
+}
+
+// domainPorts are the ports that the domain leads to until it moves to the first group. After that they are nil.
+func (s *scope) domainPorts(listener v1beta1.Listener) map[int32]int32 {
+	group, isKept := s.keepsDomain(listener)
+	service := live[*corev1.Service](s, ir.Fleet{Cluster: s.kc.Name, Group: group}.ServiceName(listener.Name))
+	if !isKept || group == s.fleets[0].Group || service == nil {
+		return nil
+	}
+	return objects.PortsOf(service)
 }
 
 // isDomain tells whether a host is the domain of a listener, or a former one that clients may still use.

@@ -469,7 +469,7 @@ func TestGatewayIsShared(t *testing.T) {
 	w.playFor("second")
 	for _, want := range []string{
 		"listener public: listener kafka of Gateway " + w.infra + "/shared leads the clients of any broker elsewhere, because the TLSRoute " + w.Namespace + "/orders-gateway-public-any was there first: choose another domain",
-		"listener ports: listener tcp-9095 of Gateway " + w.infra + "/shared leads the clients of any broker elsewhere, because the TCPRoute " + w.Namespace + "/orders-gateway-ports-any was there first: add a listener with other ports, then remove this one",
+		"listener ports: listener tcp-9095 of Gateway " + w.infra + "/shared leads the clients of any broker elsewhere, because the TCPRoute " + w.Namespace + "/orders-gateway-ports-any was there first: add a listener with other ports, move the clients to it, then remove this one",
 	} {
 		if got := w.condition("second", v1beta1.ConditionExternalAccessReady); got.Reason != reasonNotRouted || !strings.Contains(got.Message, want) {
 			t.Errorf("the condition is %+v, want %q", got, want)

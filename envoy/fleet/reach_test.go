@@ -98,7 +98,7 @@ func TestPortOfABrokerIsRefused(t *testing.T) {
 		t.Errorf("the addresses are %s, want %s", got, want)
 	}
 	w.requireCondition(v1beta1.ConditionExternalAccessReady, metav1.ConditionFalse, reasonNotServed,
-		fmt.Sprintf("listener %s keeps port 9095, because port 9201 leads to broker 101: add a listener with the new port, then remove this one", byPort))
+		fmt.Sprintf("listener %s keeps port 9095, because port 9201 leads to broker 101: add a listener with the new port (and another domain, if any), move the clients to it, then remove this one", byPort))
 
 	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-external-ports", &corev1.Service{})))
 	w.play(orders)
@@ -495,6 +495,62 @@ func TestDomainLeadsToThoseThatAdvertiseIt(t *testing.T) {
 	}
 }
 
+// The domain stays with the former first group until its brokers have restarted. Clients reach every broker meanwhile.
+func TestBrokersGetTheDomainWhenItLeadsToThem(t *testing.T) {
+	const domain = "kafka.example.com"
+	for name, groups := range map[string][]v1beta1.EnvoyGroup{
+		"a new group is put in front": {{Name: "c"}, {Name: "a", Brokers: []int32{100}}, {Name: "b"}},
+		"the first group is removed":  {{Name: "b"}, {Name: "c", Brokers: []int32{100}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			restart := func(ids ...int32) {
+				for _, id := range ids {
+					w.restartBroker(id)
+					w.after(time.Hour)
+					w.requireAdvertisedPorts()
+				}
+			}
+			kc := w.orders()
+			access := kc.Spec.Listeners[2].External
+			access.Domain, access.Brokers = domain, []v1beta1.ExternalBrokerOverride{{ID: 100, Port: 9200}}
+			w.startWithTwoGroups(kc)
+			for _, id := range []int32{100, 101, 102} {
+				w.restartBroker(id)
+			}
+
+			w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Envoy.Groups = groups })
+			w.edit(addBroker(103))
+			w.startGroup("c", "192.0.2.30")
+			w.after(time.Hour)
+			if got := w.told(byPort); !strings.Contains(got, "101="+domain) {
+				t.Errorf("broker 101 need not restart, and the addresses are %s", got)
+			}
+			restart(102, 100, 102, 103)
+			if got := w.told(byPort); !strings.HasSuffix(got, "101=kafka.example.com:9201 102=kafka.example.com:9202 103=kafka.example.com:9203") {
+				t.Errorf("in the end, the addresses are %s", got)
+			}
+			w.requireCondition(v1beta1.ConditionExternalAccessReady, metav1.ConditionTrue, reasonAsWanted, "")
+		})
+	}
+}
+
+// requireAdvertisedPorts checks that the host that each broker advertises with PortPerBroker leads to a Service with its port.
+func (w *world) requireAdvertisedPorts() {
+	w.Helper()
+	services := &corev1.ServiceList{}
+	w.Must(w.Client.List(w, services, client.InNamespace(w.Namespace), client.MatchingLabels{objects.LabelListener: byPort}))
+	for _, id := range cluster.Brokers(w.Cluster(orders)) {
+		told := readBrokerPod(w.broker(orders, id)).advertised[cluster.ListenerName(v1beta1.Listener{Name: byPort})]
+		if !slices.ContainsFunc(services.Items, func(service corev1.Service) bool {
+			hosts := append(hostNamesOf(&service), service.Status.LoadBalancer.Ingress[0].IP)
+			return slices.Contains(hosts, told.Host) && objects.PortsOf(&service)[id] == told.Port
+		}) {
+			w.Errorf("clients do not reach broker %d at %v", id, told)
+		}
+	}
+}
+
 // Brokers still advertise the domain of the former listener. That is no host name, and the zone above it is not ours.
 func TestListenerComesBackWithSNI(t *testing.T) {
 	for _, domain := range []string{"example.com", "kafka.example.com", "kafka100.example.com"} {
@@ -568,7 +624,7 @@ func TestMovedBrokerLeavesAllFormerServices(t *testing.T) {
 	}
 }
 
-// startWithTwoGroups gives a cluster the proxies a and b, each with its own load balancer. All brokers are behind a.
+// startWithTwoGroups gives a cluster the proxies a and b, each with its own load balancer. Only broker 102 is behind b.
 func (w *world) startWithTwoGroups(kc *v1beta1.KafkaCluster) {
 	w.Helper()
 	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", NodeGroups: []string{"other"}}}}

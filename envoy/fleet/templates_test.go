@@ -50,7 +50,7 @@ func TestFixedNodePorts(t *testing.T) {
 		t.Errorf("the addresses are %s, and were %s", got, want)
 	}
 	w.requireCondition(v1beta1.ConditionExternalAccessReady, metav1.ConditionFalse, reasonSpec,
-		"spec.listeners[ports].external.serviceTemplate: spec.ports: port 9200 keeps the node port 30020, which clients use: add a listener with the node port 30030, then remove this one")
+		"spec.listeners[ports].external.serviceTemplate: spec.ports: port 9200 keeps the node port 30020, which clients use: add a listener with the node port 30030, move the clients to it, then remove this one")
 }
 
 // An autoscaler takes over the number of proxies as it is, and nobody else changes it until the user wants that.

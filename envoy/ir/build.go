@@ -119,10 +119,10 @@ func (l *Listener) addHosts(from v1beta1.Listener, target target, brokers []Brok
 		}
 		switch {
 		case host == "":
-			problems = append(problems, fmt.Sprintf("listener %s: broker %d is not served, because its host name %s is taken: change brokerHost, bootstrapHost or the entry in brokers",
+			problems = append(problems, fmt.Sprintf("listener %s: broker %d is not served, because its host name %s is taken: give it another host in external.brokers",
 				l.Name, broker.ID, wanted))
 		case host != wanted:
-			problems = append(problems, fmt.Sprintf("listener %s: broker %d keeps the host name %s, because %s leads clients to another broker: add a listener with the new names, then remove this one",
+			problems = append(problems, fmt.Sprintf("listener %s: broker %d keeps the host name %s, because %s leads clients to another broker: add a listener with the new names in another domain, move the clients to it, then remove this one",
 				l.Name, broker.ID, host, wanted))
 		}
 	}

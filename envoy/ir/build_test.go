@@ -249,7 +249,7 @@ func TestClashes(t *testing.T) {
 		"one host name for two": {
 			kc:       kafkaCluster(external("a", 9094, override)),
 			want:     map[string][]int32{"a": {1, 3}},
-			problems: []string{"listener a: broker 2 is not served, because its host name broker-1.orders.example.com is taken: change brokerHost, bootstrapHost or the entry in brokers"},
+			problems: []string{"listener a: broker 2 is not served, because its host name broker-1.orders.example.com is taken: give it another host in external.brokers"},
 		},
 		"one port for two brokers": {
 			kc:       kafkaCluster(external("b", 9095, ports()), external("a", 9094, ports())),

@@ -7,7 +7,7 @@ package v1beta1
 // +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".tls.enabled",message="a listener with external needs TLS: without it, everybody on the way can read the traffic, and in mode SNI the proxies find the broker in the TLS handshake. Remove enabled, or external"
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || self.authentication.type != 'TLS' || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".authentication.type",message="type TLS needs encryption, because clients show their certificate in the TLS handshake: remove tls.enabled, or choose another type"
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !(self.authentication.type in ['OAuth', 'Custom']) || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".authentication.type",message="types OAuth and Custom need encryption, because whoever reads a token or a password can use it: remove tls.enabled, or choose another type"
-// +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(oldSelf.tls) || !has(oldSelf.tls.enabled) || oldSelf.tls.enabled",fieldPath=".external",message="a listener without TLS cannot get external, because clients outside would reach it before the brokers have restarted with TLS: add a listener, then remove this one"
+// +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(oldSelf.tls) || !has(oldSelf.tls.enabled) || oldSelf.tls.enabled",fieldPath=".external",message="a listener without TLS cannot get external, because clients outside would reach it before the brokers have restarted with TLS: add a listener, move the clients to it, then remove this one"
 type Listener struct {
 	// Name of the listener, in lower case. Kafka shows it in upper case.
 	// +kubebuilder:validation:MaxLength=15
@@ -123,7 +123,7 @@ type OAuth struct {
 // +kubebuilder:validation:XValidation:rule="has(self.callbackHandlerClass) || has(self.jaasConfig)",message="custom needs callbackHandlerClass or jaasConfig: without them, Kafka knows nobody who could log in"
 // +kubebuilder:validation:XValidation:rule="self.saslMechanism != 'OAUTHBEARER' || has(self.callbackHandlerClass)",message="OAUTHBEARER needs callbackHandlerClass: without it, Kafka accepts tokens that nobody has signed. For signed ones, choose the type OAuth"
 // +kubebuilder:validation:XValidation:rule="self.saslMechanism != 'GSSAPI' || has(self.jaasConfig)",message="GSSAPI needs jaasConfig, with the Kerberos login of the brokers"
-// +kubebuilder:validation:XValidation:rule="self.saslMechanism == oldSelf.saslMechanism || !has(self.jaasConfig) || !has(oldSelf.jaasConfig)",message="saslMechanism cannot change with a jaasConfig, because a broker that still has the old mechanism would not start with the new login module: give the listener another name in the same edit"
+// +kubebuilder:validation:XValidation:rule="self.saslMechanism == oldSelf.saslMechanism || !has(self.jaasConfig) || !has(oldSelf.jaasConfig)",message="saslMechanism cannot change with a jaasConfig, because a broker that still has the old mechanism would not start with the new login module: add a listener with the new mechanism and its own jaasConfig, move the clients to it, then remove this one"
 type CustomAuthentication struct {
 	// SASL mechanism, such as PLAIN or GSSAPI.
 	// +kubebuilder:validation:MaxLength=20

@@ -1309,8 +1309,9 @@ spec:
                             rule: self.saslMechanism != 'GSSAPI' || has(self.jaasConfig)
                           - message: 'saslMechanism cannot change with a jaasConfig,
                               because a broker that still has the old mechanism would
-                              not start with the new login module: give the listener
-                              another name in the same edit'
+                              not start with the new login module: add a listener
+                              with the new mechanism and its own jaasConfig, move
+                              the clients to it, then remove this one'
                             rule: self.saslMechanism == oldSelf.saslMechanism || !has(self.jaasConfig)
                               || !has(oldSelf.jaasConfig)
                         oauth:
@@ -1709,13 +1710,14 @@ spec:
                             rule: self.type != 'ClusterIP' || !has(self.externalTrafficPolicy)
                           - fieldPath: .type
                             message: 'this type would close the addresses that clients
-                              use: add a listener with the new type, then remove this
-                              one'
+                              use: add a listener with the new type (and another domain,
+                              if any), move the clients to it, then remove this one'
                             rule: '!has(self.type) || self.type in [''LoadBalancer'',
                               oldSelf.type] || oldSelf.type == ''ClusterIP'''
                           - fieldPath: .loadBalancerClass
                             message: 'loadBalancerClass cannot change: add a listener
-                              with the new class, then remove this one'
+                              with the new class (and another domain, if any), move
+                              the clients to it, then remove this one'
                             rule: self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer'
                               || (has(self.loadBalancerClass) == has(oldSelf.loadBalancerClass)
                               && (!has(self.loadBalancerClass) || self.loadBalancerClass
@@ -1736,7 +1738,8 @@ spec:
                       - fieldPath: .gateway
                         message: 'a listener cannot change between a gateway and Koperator''s
                           own proxies, because clients could use only one of the two:
-                          add a listener, then remove this one'
+                          add a listener with another domain, move the clients to
+                          it, then remove this one'
                         rule: has(self.gateway) == has(oldSelf.gateway)
                       - fieldPath: .gateway
                         message: 'allowedSources, limits, proxyProtocol, keepalive,
@@ -1752,14 +1755,14 @@ spec:
                         rule: self.mode != 'SNI' || has(self.domain)
                       - fieldPath: .mode
                         message: 'mode cannot change, because clients could use only
-                          one of the two: add a listener with the new mode, then remove
-                          this one'
+                          one of the two: add a listener with the new mode, move the
+                          clients to it, then remove this one'
                         rule: self.mode == oldSelf.mode
                       - fieldPath: .bootstrapHost
                         message: 'bootstrapHost can only change together with domain,
                           because the certificates of running brokers are for the
-                          old name: add a listener with the new name, then remove
-                          this one'
+                          old name: add a listener with the new name and another domain,
+                          move the clients to it, then remove this one'
                         rule: '!has(self.domain) || !has(oldSelf.domain) || self.domain
                           != oldSelf.domain || (has(self.bootstrapHost) ? self.bootstrapHost
                           : ''bootstrap'') == (has(oldSelf.bootstrapHost) ? oldSelf.bootstrapHost
@@ -1786,7 +1789,8 @@ spec:
                       - fieldPath: .service.type
                         message: 'domain would lead clients to a load balancer, which
                           does not have the node ports that they use: add a listener
-                          with the new type, then remove this one'
+                          with the new type (and another domain, if any), move the
+                          clients to it, then remove this one'
                         rule: '!has(oldSelf.domain) || oldSelf.service.type != ''NodePort''
                           || self.service.type == ''NodePort'''
                       - fieldPath: .nodeAddressType
@@ -1809,7 +1813,7 @@ spec:
                           + self.domain))
                       - fieldPath: .brokers
                         message: 'a broker cannot have the bootstrap host name, which
-                          leads to any broker: give it another host, or change bootstrapHost'
+                          leads to any broker: give it another host'
                         rule: 'self.mode != ''SNI'' || !has(self.brokers) || !has(self.domain)
                           || self.brokers.all(b, !has(b.host) || b.host != (has(self.bootstrapHost)
                           ? self.bootstrapHost : ''bootstrap'') + ''.'' + self.domain)'
@@ -1906,7 +1910,8 @@ spec:
                   - fieldPath: .external
                     message: 'a listener without TLS cannot get external, because
                       clients outside would reach it before the brokers have restarted
-                      with TLS: add a listener, then remove this one'
+                      with TLS: add a listener, move the clients to it, then remove
+                      this one'
                     rule: '!has(self.external) || !has(oldSelf.tls) || !has(oldSelf.tls.enabled)
                       || oldSelf.tls.enabled'
                 maxItems: 16
@@ -2807,18 +2812,18 @@ spec:
                 !(id in ids)))))'
             - fieldPath: .listeners
               message: 'each group of proxies has its own load balancer, and one domain
-                cannot lead to all of them: remove domain from the listener with mode
-                PortPerBroker, or give the brokers of the other groups their own host
-                in external.brokers'
+                cannot lead to all of them: give the brokers of the other groups their
+                own host in external.brokers, or remove domain from the listener with
+                mode PortPerBroker once no client has it in bootstrap.servers'
               rule: '!has(self.envoy) || !has(self.envoy.groups) || self.envoy.groups.size()
                 < 2 || !has(self.listeners) || self.listeners.all(l, !has(l.external)
-                || l.external.mode == ''SNI'' || l.external.service.type != ''LoadBalancer''
-                || !has(l.external.domain) || has(l.external.brokers))'
+                || has(l.external.gateway) || l.external.mode == ''SNI'' || l.external.service.type
+                != ''LoadBalancer'' || !has(l.external.domain) || has(l.external.brokers))'
             - fieldPath: .envoy.groups
               message: 'the first group of proxies must stay first, because the domain
-                of a listener with mode PortPerBroker leads to it, and its brokers
-                would be out of reach: keep the order, or add a listener without a
-                domain, then remove the old one'
+                of a listener with mode PortPerBroker leads to it, and brokers would
+                be out of reach until DNS follows: keep the order, or add a listener
+                without a domain, move the clients to it, then remove the old one'
               rule: '!has(self.envoy) || !has(self.envoy.groups) || !has(oldSelf.envoy)
                 || !has(oldSelf.envoy.groups) || oldSelf.envoy.groups.size() == 0
                 || !self.envoy.groups.exists(i, g, i > 0 && g.name == oldSelf.envoy.groups[0].name)

@@ -42,6 +42,8 @@ type Facts struct {
 	Down map[string]bool
 	// Moving are the brokers whose former proxies still serve while the new ones have not taken over. ir.Own is the bootstrap address.
 	Moving map[int32]bool
+	// DomainPorts are the ports of brokers on the Service of another group than the first, while the domain still leads there. Otherwise nil.
+	DomainPorts map[int32]int32
 	// Status of the listener, with the addresses that brokers should advertise now.
 	Status v1beta1.ExternalListenerStatus
 	// Advertised are the addresses that running brokers advertise, in case the status is lost.
@@ -176,7 +178,7 @@ func (p *planner) planPorts() {
 			continue
 		}
 		override := overrideOf(access, id)
-		address := cluster.Address{Host: cmp.Or(override.Host, p.domainOf(group), nodes[id], p.hosts[group]), Port: p.portOf(group, objects.BrokerPortName(id), allocated)}
+		address := cluster.Address{Host: cmp.Or(override.Host, p.domainOf(id), nodes[id], p.hosts[group]), Port: p.portOf(group, objects.BrokerPortName(id), allocated)}
 		if address.Host == "" {
 			address = p.advertised(id)
 		}
@@ -192,9 +194,10 @@ func (p *planner) planPorts() {
 	}
 }
 
-// domainOf is empty for a group whose load balancer the domain does not lead to.
-func (p *planner) domainOf(group string) string {
-	if access := p.Listener.External; group == p.Fleets[0].Group || access.Gateway != nil || access.Service.Type != v1beta1.ExternalLoadBalancer {
+// domainOf is empty for a broker that the domain does not lead to, or not yet.
+func (p *planner) domainOf(id int32) string {
+	isLedTo := p.Groups[id] == p.Fleets[0].Group && (p.DomainPorts == nil || p.DomainPorts[id] != 0)
+	if access := p.Listener.External; isLedTo || access.Gateway != nil || access.Service.Type != v1beta1.ExternalLoadBalancer {
 		return access.Domain
 	}
 	return ""

@@ -51,7 +51,7 @@ func isOlder(a, b client.Object) bool {
 // rivalOf finds another listener, perhaps of another KafkaCluster, that has had the port or the host name of a route before. It gets
 // the clients.
 func (f Facts) rivalOf(r Route) Trouble {
-	hosts, remedy := []string{""}, "add a listener with other ports, then remove this one"
+	hosts, remedy := []string{""}, "add a listener with other ports, move the clients to it, then remove this one"
 	if len(r.Hosts) > 0 {
 		hosts, remedy = r.Hosts, "choose another domain"
 	}

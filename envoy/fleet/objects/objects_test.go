@@ -138,7 +138,7 @@ func TestTemplatesThatAreRefused(t *testing.T) {
 		`{"spec": {"ports": [{"port": 9094, "targetPort": 1}]}}`:       "spec.ports: only nodePort and appProtocol of port 9094 can be set",
 		`{"spec": {"ports": [{"port": 9094, "$patch": "delete"}]}}`:    "spec.ports: only nodePort and appProtocol of port 9094 can be set",
 		`{"spec": {"ports": [{"port": 80, "name": "http"}]}}`:          "spec.ports: the listener has no port 80",
-		`{"spec": {"ports": [{"port": 9094, "nodePort": 30001}]}}`:     "spec.ports: port 9094 keeps the node port 30094, which clients use: add a listener with the node port 30001, then remove this one",
+		`{"spec": {"ports": [{"port": 9094, "nodePort": 30001}]}}`:     "spec.ports: port 9094 keeps the node port 30094, which clients use: add a listener with the node port 30001, move the clients to it, then remove this one",
 		`{"spec": {"ports": [{"name": "bootstrap", "nodePort": 31}]}}`: "it cannot be merged: ",
 	} {
 		kc := readCluster(t, "sni")

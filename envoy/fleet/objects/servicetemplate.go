@@ -67,7 +67,7 @@ func (in ServiceInput) mergePort(port, from corev1ac.ServicePortApplyConfigurati
 	told, wanted := in.toldNodePort(*port.Name), ptr.Deref(from.NodePort, 0)
 	if told != 0 && wanted != 0 && wanted != told {
 		port.NodePort = &told
-		return port, fmt.Errorf("spec.ports: port %d keeps the node port %d, which clients use: add a listener with the node port %d, then remove this one", *port.Port, told, wanted)
+		return port, fmt.Errorf("spec.ports: port %d keeps the node port %d, which clients use: add a listener with the node port %d, move the clients to it, then remove this one", *port.Port, told, wanted)
 	}
 	port.NodePort, port.AppProtocol = from.NodePort, from.AppProtocol
 	if !reflect.DeepEqual(port, from) {

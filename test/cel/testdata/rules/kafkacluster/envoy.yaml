@@ -157,6 +157,8 @@
     create: {listeners/3/external/domain: ports.example.com, listeners/3/external/service/type: LoadBalancer}
   - name: one group
     create: {listeners/3/external/domain: ports.example.com, listeners/3/external/service/type: LoadBalancer, listeners/3/external/brokers: null, envoy/groups/1: null}
+  - name: behind a gateway
+    create: {listeners/3/external/domain: ports.example.com, listeners/3/external/gateway: {name: shared}, listeners/3/external/service: null, listeners/3/external/brokers: null}
   refused:
   - name: one host name for all
     create: {listeners/3/external/domain: ports.example.com, listeners/3/external/service/type: LoadBalancer, listeners/3/external/brokers: null}
