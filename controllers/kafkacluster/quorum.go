@@ -165,7 +165,8 @@ func (s *scope) wantedVoters() []quorum.Controller {
 	for _, m := range s.members {
 		if m.controller && !m.leaving() {
 			wanted = append(wanted, quorum.Controller{
-				ID: m.id, Host: cluster.BrokerHost(s.cluster.Namespace, s.cluster.Name, m.id), Port: desired.ControllerPort, Ready: m.state.Serves(),
+				ID: m.id, Host: cluster.BrokerHost(s.cluster.Namespace, s.cluster.Name, m.id), Port: desired.ControllerPort,
+				Ready: m.state.Serves(), Fenced: m.state.Reason == nodestate.ReasonFenced && m.mayVote(),
 			})
 		}
 	}

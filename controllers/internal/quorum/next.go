@@ -187,7 +187,7 @@ func (p *planner) addingWaits(c Controller) (code, message string) {
 	if broker := p.cutOffBy(c); broker != "" {
 		return WaitBrokers, fmt.Sprintf("controller %d becomes a voter once %s has been restarted, which does not know enough of the others", c.ID, broker)
 	}
-	return p.majorityWaits(fmt.Sprintf("controller %d is not added", c.ID), p.countCaughtUp(nil)+1, len(p.facts.Quorum.Voters)+1)
+	return p.majorityWaits(fmt.Sprintf("controller %d is not added", c.ID), p.countCaughtUp(change{rank: rankAdd})+1, len(p.facts.Quorum.Voters)+1)
 }
 
 // removingWaits says why a voter cannot be removed yet.
@@ -202,7 +202,7 @@ func (p *planner) removingWaits(c change) (code, message string) {
 	if c.rank != rankDead && len(p.facts.Unaware) > 0 {
 		return WaitBrokers, fmt.Sprintf("controller %d stays a voter until %s has been restarted, which does not know enough of the others", c.id(), p.facts.Unaware[0].Title)
 	}
-	return p.majorityWaits(fmt.Sprintf("voter %d is not removed", c.id()), p.countCaughtUp(c.remove), left)
+	return p.majorityWaits(fmt.Sprintf("voter %d is not removed", c.id()), p.countCaughtUp(c), left)
 }
 
 // cutOffBy names a broker that could lose a quorum with one more voter: those that it does not know would be a majority, and go on without
@@ -244,12 +244,14 @@ func (p *planner) missing() string {
 	return strings.Join(ids, ", ")
 }
 
-// countCaughtUp counts the voters but one that are caught up.
-func (p *planner) countCaughtUp(but *kafka.QuorumReplica) int {
+// countCaughtUp counts the voters that stay and are caught up. For a change that repairs the quorum, a fenced one counts too: its restart
+// may wait for that repair.
+func (p *planner) countCaughtUp(c change) int {
 	count := 0
 	for i := range p.facts.Quorum.Voters {
 		voter := &p.facts.Quorum.Voters[i]
-		if voter != but && p.caughtUp(*voter) {
+		helps := c.rank <= rankAdd && p.wanted[voter.ID].Fenced && IsVoterCaughtUp(p.facts.Quorum, *voter)
+		if voter != c.remove && (p.caughtUp(*voter) || helps) {
 			count++
 		}
 	}

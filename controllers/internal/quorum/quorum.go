@@ -70,6 +70,8 @@ type Controller struct {
 	Host  string // of its CONTROLLER listener
 	Port  int32
 	Ready bool // its Pod is ready
+	// Fenced: it is not ready only because it is a broker too, and that is fenced. It may still vote.
+	Fenced bool
 }
 
 // Plan is the one change to make now, and what waits.
