@@ -59,6 +59,7 @@ linters:
           - "**/internal/properties/**"
           - "**/internal/schedule/**"
           - "**/controllers/internal/brake/**"
+          - "**/controllers/internal/liveconfig/**"
           - "**/controllers/internal/nodestate/**"
           - "**/controllers/internal/quorum/**"
           - "**/controllers/internal/removal/**"

@@ -88,7 +88,7 @@ var (
 	symptoms     = []string{nodestate.ReasonStarting, nodestate.ReasonStopping, nodestate.ReasonFenced}
 	consequences = []string{
 		rollout.WaitRestartInProgress, rollout.WaitControllersFirst, rollout.WaitActiveControllerLast, rollout.WaitLastKnown, rollout.WaitQueued,
-		storage.CodeRestart, storage.CodeNotRunning,
+		storage.CodeRestart, storage.CodeNotRunning, codeWouldNotStart,
 	}
 )
 

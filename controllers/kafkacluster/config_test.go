@@ -11,11 +11,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/liveconfig"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/properties"
@@ -502,11 +504,11 @@ func TestPausedPropertyReachesNoPod(t *testing.T) {
 	w := newWorld(t)
 	w.started()
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-		spec.Paused, spec.Config = true, v1beta1.Config{"log.roll.ms": "0"}
+		spec.Paused, spec.Config = true, v1beta1.Config{"max.connections.per.ip": "0"}
 	})
 	w.remove(w.pod("orders-101"))
 	w.pass("orders")
-	if w.pod("orders-101") == nil || w.file("orders-101")["log.roll.ms"] != "" {
+	if w.pod("orders-101") == nil || w.file("orders-101")["max.connections.per.ip"] != "" {
 		t.Error("the broker does not come back as it was")
 	}
 }
@@ -517,8 +519,9 @@ func TestValuesThatEndTheNextStart(t *testing.T) {
 	w := newWorld(t)
 	w.started()
 	for key, config := range map[string]v1beta1.Config{
-		"log.cleaner.dedupe.buffer.size":    {"log.cleaner.dedupe.buffer.size": "8000000000", "log.cleaner.threads": "4", cleanupPolicy: "compact"},
-		"log.cleaner.min.compaction.lag.ms": {"log.cleaner.min.compaction.lag.ms": "2000", "log.cleaner.max.compaction.lag.ms": "1000"},
+		"log.cleaner.dedupe.buffer.size":    {"log.cleaner.dedupe.buffer.size": "8000000000", "log.cleaner.threads": "4"},
+		"log.cleaner.io.buffer.size":        {"log.cleaner.io.buffer.size": "2000000000"},
+		"log.cleaner.min.compaction.lag.ms": {"log.cleaner.min.compaction.lag.ms": "2000", "log.cleaner.max.compaction.lag.ms": "1000", cleanupPolicy: "compact"},
 	} {
 		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config = config })
 		w.pass("orders")
@@ -803,7 +806,7 @@ func TestThreadsMoveFromTheClusterToTheNodes(t *testing.T) {
 	kc := w.started()
 	w.ask = func(admin kafka.Admin) kafka.Admin { return slowly{admin, w} }
 	w.Must(w.kafka.AlterDynamicConfig(w, kafka.ClusterWide, map[string]string{ioThreads: "32"}, nil))
-	w.Must(w.Client.Apply(w, desired.DynamicConfigMap(kc, map[string]string{clusterLevel: ioThreads}), client.FieldOwner("v0.2")))
+	w.Must(w.Client.Apply(w, desired.DynamicConfigMap(kc, map[string]string{"cluster": ioThreads}), client.FieldOwner("v0.2")))
 	for _, isPaused := range []bool{true, false} {
 		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 			setConfig(ioThreads, "32")(spec)
@@ -1011,6 +1014,63 @@ func TestPolicyAndRetentionChangeTogether(t *testing.T) {
 			w.passUntilIdle("orders")
 			if has(100) != test.want || has(101) != test.want {
 				t.Errorf("in the end, brokers 100 and 101 run with %s and %s", has(100), has(101))
+			}
+		})
+	}
+}
+
+const cleanupPolicy = liveconfig.CleanupPolicy
+
+// The buffer changes at once, and the heap with the next Pod.
+func TestCleanerBufferWaitsForTheHeap(t *testing.T) {
+	t.Parallel()
+	const key, size = "log.cleaner.dedupe.buffer.size", "1500000000"
+	for name, raise := range map[string]func(*v1beta1.KafkaClusterSpec){"of the cluster": setConfig(key, size), "of a broker": configOf(101, key, size)} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.started()
+			uid := w.pod("orders-101").UID
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+				raise(spec)
+				spec.NodeGroups[1].JVM = &v1beta1.JVM{Heap: new(resource.MustParse("1950Mi"))}
+			})
+			w.pass("orders")
+			if w.pod("orders-101").UID != uid || w.runsWith(101, key) == size {
+				t.Fatal("broker 101 has the buffer before the heap")
+			}
+			w.roll()
+			w.pass("orders")
+			if got := w.dynamic(kafka.ClusterWide)[key] + w.dynamic(101)[key]; got != size {
+				t.Errorf("after the restarts, Kafka has %q", got)
+			}
+		})
+	}
+}
+
+// The cluster's part of an edit would do harm without the part for a broker, which is refused.
+func TestClusterWaitsForARefusedBroker(t *testing.T) {
+	t.Parallel()
+	for key, test := range map[string]struct {
+		value v1beta1.ConfigValue
+		edit  func(*v1beta1.NodeGroup)
+	}{
+		cleanupPolicy: {"compact", func(g *v1beta1.NodeGroup) {
+			g.Config = v1beta1.Config{"log.cleaner.min.compaction.lag.ms": "86400000", "num.io.threads": "many"}
+		}},
+		"log.cleaner.dedupe.buffer.size": {"300000000", func(g *v1beta1.NodeGroup) { g.JVM = &v1beta1.JVM{Heap: new(resource.MustParse("300Mi"))} }},
+	} {
+		t.Run(key, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.started()
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+				spec.Config = v1beta1.Config{key: test.value}
+				test.edit(&spec.NodeGroups[1])
+			})
+			w.pass("orders")
+			if got := w.dynamic(kafka.ClusterWide)[key]; got != "" {
+				t.Errorf("the whole cluster has %s", got)
 			}
 		})
 	}

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"koperator.dev/koperator/controllers/internal/liveconfig"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 )
@@ -52,7 +53,7 @@ func (s *scope) needsOwnRetention(own map[string]string, ownedOfCluster []string
 	return slices.ContainsFunc(union(sortedKeys(own), ownedOfCluster), func(key string) bool {
 		_, inSpec := s.cluster.Spec.Config[key]
 		isOther := inSpec && own[key] != "" || !inSpec && slices.Contains(ownedOfCluster, key)
-		return isOther && decidesDeletion(key)
+		return isOther && liveconfig.DecidesDeletion(key)
 	})
 }
 

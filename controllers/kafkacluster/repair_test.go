@@ -248,7 +248,7 @@ func TestRepairWithoutAWantedVolume(t *testing.T) {
 
 // Kafka cannot be told a live property while that very property keeps it from starting: it gets a new file.
 func TestLivePropertyThatEndsKafka(t *testing.T) {
-	const key, tooMuch = "log.cleaner.io.buffer.size", "2000000000"
+	const key, tooMuch = "log.index.size.max.bytes", "2000000000"
 	w := newWorld(t)
 	kc := w.orders()
 	configOf(102, key, tooMuch)(&kc.Spec)

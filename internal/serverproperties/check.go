@@ -37,20 +37,30 @@ func Check(config map[string]string) []Problem { return problems(config, problem
 
 // CheckCleaner finds values for the log cleaner that a running broker accepts, and that end its next start (Kafka 4.3.1). heap is in bytes.
 func CheckCleaner(config map[string]string, heap int64) []Problem {
-	const maxLag = "log.cleaner.max.compaction.lag.ms"
+	return problems(config, func(key, _ string) string { return CleanerProblem(key, config, heap) })
+}
+
+// CleanerProblem is the problem of CheckCleaner that a property has a part in, also with its default; empty if there is none.
+func CleanerProblem(key string, config map[string]string, heap int64) string {
+	const (
+		minLag, maxLag      = "log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"
+		dedupe, io, threads = "log.cleaner.dedupe.buffer.size", "log.cleaner.io.buffer.size", "log.cleaner.threads"
+	)
 	number := func(key string) int64 {
 		value, _ := strconv.ParseInt(strings.TrimSpace(AtStart(key, config)), 10, 64) // Check reports what is no number
 		return value
 	}
-	return problems(config, func(key, _ string) string {
-		switch {
-		case key == "log.cleaner.min.compaction.lag.ms" && number(key) > number(maxLag):
-			return "it must not be more than " + maxLag
-		case key == "log.cleaner.dedupe.buffer.size" && min(number(key), number("log.cleaner.threads")*math.MaxInt32) > heap/4*3:
-			return "the buffer would take more than three quarters of the heap: make it smaller, or raise jvm.heap first"
+	switch {
+	case key == minLag, key == maxLag:
+		if number(minLag) > number(maxLag) {
+			return "the minimum lag must not be more than the maximum"
 		}
-		return ""
-	})
+	case key == dedupe, key == io, key == threads && number(dedupe) > math.MaxInt32: // the most that one thread takes
+		if min(number(dedupe), number(threads)*math.MaxInt32)+number(io) > heap/4*3 {
+			return "the cleaner's buffers must fit into three quarters of jvm.heap"
+		}
+	}
+	return ""
 }
 
 // CheckReporter finds properties that are Koperator's while it brings Cruise Control's metrics reporter.

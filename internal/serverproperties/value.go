@@ -30,6 +30,8 @@ type definition struct {
 	byDefault *string
 	// least and most are the bounds of a number, nil without one.
 	least, most *float64
+	// refusesZero: the number is positive, or negative for no limit.
+	refusesZero bool
 	// oneOf are the only values, of a list the only elements; nil when there is no such limit.
 	oneOf []string
 }
@@ -85,8 +87,10 @@ func (d definition) refusesDouble(value string) string {
 
 func (d definition) refusesNumber(number float64, value string) string {
 	switch {
+	case d.refusesZero && number == 0:
+		return "Kafka does not take 0: use -1 for no limit"
 	case d.least != nil && number < *d.least:
-		return fmt.Sprintf("%s is less than %v, the least that Kafka takes", value, *d.least)
+		return fmt.Sprintf("%s is less than %.0f, the least that Kafka takes", value, *d.least)
 	case d.most != nil && number > *d.most:
 		return fmt.Sprintf("%s is more than %v, the most that Kafka takes", value, *d.most)
 	}

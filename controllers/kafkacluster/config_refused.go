@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/liveconfig"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/properties"
 	"koperator.dev/koperator/internal/serverproperties"
@@ -61,11 +62,18 @@ func (m *member) refusedChanges() []serverproperties.Change {
 		return nil
 	}
 	changes := m.liveChanges()
-	areInseparable := slices.ContainsFunc(changes, func(c serverproperties.Change) bool { return c.Key == cleanupPolicy }) &&
-		slices.ContainsFunc(changes, func(c serverproperties.Change) bool { return decidesDeletion(c.Key) && m.isRefused(c) })
-	return slices.DeleteFunc(changes, func(c serverproperties.Change) bool {
-		return !m.isRefused(c) && (!areInseparable || !decidesDeletion(c.Key))
-	})
+	var keys, refused, stay []string
+	for _, c := range changes {
+		if keys = append(keys, c.Key); m.isRefused(c) {
+			refused = append(refused, c.Key)
+		}
+	}
+	for _, group := range liveconfig.Inseparable(keys) {
+		if slices.ContainsFunc(group, func(key string) bool { return slices.Contains(refused, key) }) {
+			stay = append(stay, group...)
+		}
+	}
+	return slices.DeleteFunc(changes, func(c serverproperties.Change) bool { return !slices.Contains(stay, c.Key) })
 }
 
 // withoutRefused is the next file of a node, in which refused properties are as in the present one.

@@ -1,0 +1,79 @@
+// Package liveconfig describes changes of the properties that Kafka takes while it runs, and records which of them are Koperator's.
+// A level is the node that a property is set for, or kafka.ClusterWide.
+package liveconfig
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"koperator.dev/koperator/internal/serverproperties"
+)
+
+// CleanupPolicy chooses whether retention or compaction deletes records.
+const CleanupPolicy = "log.cleanup.policy"
+
+// Change is what to set and what to remove at one level.
+type Change struct {
+	Set    map[string]string
+	Remove []string
+}
+
+// Diff compares what is set with what is wanted. Only owned keys are removed.
+func Diff(current, wanted map[string]string, owned []string) Change {
+	change := Change{Set: map[string]string{}}
+	for key, value := range wanted {
+		if have, isSet := current[key]; !isSet || !serverproperties.IsSame(key, have, value) {
+			change.Set[key] = value
+		}
+	}
+	for _, key := range owned {
+		_, isWanted := wanted[key]
+		if _, isSet := current[key]; isSet && !isWanted {
+			change.Remove = append(change.Remove, key)
+		}
+	}
+	return change
+}
+
+// Keys are those that are set or removed, sorted.
+func (c Change) Keys() []string {
+	keys := slices.AppendSeq(slices.Clone(c.Remove), maps.Keys(c.Set))
+	slices.Sort(keys)
+	return keys
+}
+
+// Only is the part of a change that is about some keys.
+func (c Change) Only(keys []string) Change {
+	part := Change{Set: map[string]string{}}
+	for _, key := range keys {
+		if value, isSet := c.Set[key]; isSet {
+			part.Set[key] = value
+		} else if slices.Contains(c.Remove, key) {
+			part.Remove = append(part.Remove, key)
+		}
+	}
+	return part
+}
+
+// DecidesDeletion tells whether a property has a say in which records Kafka deletes.
+func DecidesDeletion(key string) bool {
+	return key == CleanupPolicy || strings.HasSuffix(key, ".compaction.lag.ms") || strings.Contains(key, ".retention.")
+}
+
+// Inseparable groups the keys of a change by what must take effect together. A new cleanup policy with the former retention or
+// compaction lag, or the other way round, can delete records that both specs keep.
+func Inseparable(keys []string) [][]string {
+	if !slices.Contains(keys, CleanupPolicy) {
+		return slices.Collect(slices.Chunk(keys, 1))
+	}
+	groups := [][]string{nil}
+	for _, key := range keys {
+		if DecidesDeletion(key) {
+			groups[0] = append(groups[0], key)
+		} else {
+			groups = append(groups, []string{key})
+		}
+	}
+	return groups
+}

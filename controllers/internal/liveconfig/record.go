@@ -1,0 +1,95 @@
+package liveconfig
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"koperator.dev/koperator/internal/kafka"
+)
+
+// Record says which keys are Koperator's at each level. It is stored before Kafka is told: after a crash in between, a key is known
+// to be ours too early and never too late. The keys of a node that is gone stay: Kafka keeps their values, and a new node with its
+// id would run with them.
+type Record struct {
+	// pending are the owned keys of nodes that Kafka has never been seen to accept.
+	owned, pending map[int32][]string
+}
+
+const (
+	clusterLevel  = "cluster"
+	nodePrefix    = "node-"
+	pendingSuffix = ".pending"
+)
+
+// ReadRecord is the reverse of Data. It ignores entries that it does not know.
+func ReadRecord(data map[string]string) Record {
+	r := Record{map[int32][]string{}, map[int32][]string{}}
+	for name, keys := range data {
+		name, isPending := strings.CutSuffix(name, pendingSuffix)
+		if level, ok := parseLevel(name); ok && isPending {
+			r.pending[level] = strings.Fields(keys)
+		} else if ok {
+			r.owned[level] = strings.Fields(keys)
+		}
+	}
+	return r
+}
+
+// Data is the record as the data of a ConfigMap.
+func (r Record) Data() map[string]string {
+	data := map[string]string{}
+	for suffix, levels := range map[string]map[int32][]string{"": r.owned, pendingSuffix: r.pending} {
+		for level, keys := range levels {
+			if len(keys) > 0 {
+				data[levelName(level)+suffix] = strings.Join(slices.Sorted(slices.Values(keys)), "\n")
+			}
+		}
+	}
+	return data
+}
+
+// Owned are the keys that are ours at a level.
+func (r Record) Owned(level int32) []string { return r.owned[level] }
+
+// IsSet tells whether Kafka has accepted a value of ours for a node.
+func (r Record) IsSet(id int32, key string) bool {
+	return slices.Contains(r.owned[id], key) && !slices.Contains(r.pending[id], key)
+}
+
+// Own notes a key that is about to be set.
+func (r Record) Own(level int32, key string) {
+	if slices.Contains(r.owned[level], key) {
+		return
+	}
+	r.owned[level] = append(r.owned[level], key)
+	slices.Sort(r.owned[level])
+	if level != kafka.ClusterWide {
+		r.pending[level] = append(r.pending[level], key)
+	}
+}
+
+// Confirm notes the keys whose values Kafka has accepted.
+func (r Record) Confirm(level int32, isAccepted func(key string) bool) {
+	r.pending[level] = slices.DeleteFunc(r.pending[level], isAccepted)
+}
+
+// Settle notes that a level is as it should be, and gives up the keys that are gone.
+func (r Record) Settle(level int32, isGone func(key string) bool) {
+	r.owned[level], r.pending[level] = slices.DeleteFunc(r.owned[level], isGone), nil
+}
+
+func levelName(level int32) string {
+	if level == kafka.ClusterWide {
+		return clusterLevel
+	}
+	return nodePrefix + strconv.Itoa(int(level))
+}
+
+func parseLevel(name string) (int32, bool) {
+	if name == clusterLevel {
+		return kafka.ClusterWide, true
+	}
+	id, err := strconv.ParseInt(strings.TrimPrefix(name, nodePrefix), 10, 32)
+	return int32(id), err == nil
+}
