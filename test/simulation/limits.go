@@ -415,7 +415,9 @@ func (r *run) isDone(kc *v1beta1.KafkaCluster, a *adjustment) bool {
 	case !isComplete:
 		return false
 	case c.AddNode != nil:
-		return !slices.Contains(cluster.Brokers(r.cluster()), c.AddNode.Node)
+		return !slices.ContainsFunc(r.cluster().Spec.NodeGroups, func(g v1beta1.NodeGroup) bool {
+			return cluster.IsScalable(g) && slices.Contains(g.IDs, c.AddNode.Node)
+		})
 	case c.AddVolume != nil:
 		return r.hasVolume(kc, c.AddVolume.NodeVolume) && partsOf(r.cluster())[claimName(c.AddVolume.Node, c.AddVolume.Name)] == ""
 	case c.GrowVolume != nil:

@@ -152,7 +152,7 @@ func (r *run) leftBehind(kc *v1beta1.KafkaCluster) string {
 	for _, obj := range r.API.KindOf(&v1beta1.CruiseControlOperation{}).All() {
 		op := obj.(*v1beta1.CruiseControlOperation)
 		waits := kc.Spec.CruiseControl == nil && len(op.Finalizers) == 0 && op.Labels[v1beta1.LabelOrigin] == ""
-		if !op.Status.Phase.IsFinished() && !waits && !waitsForAPerson(kc, op) || op.Status.Throttle != nil {
+		if !op.Status.Phase.IsFinished() && !waits && !r.waitsForAPerson(kc, op) || op.Status.Throttle != nil {
 			message := ""
 			if op.Status.Summary != nil {
 				message = op.Status.Summary.Message
@@ -178,10 +178,15 @@ func (r *run) leftBehind(kc *v1beta1.KafkaCluster) string {
 	return ""
 }
 
-// waitsForAPerson tells whether an operation waits for a volume to leave a broker that does not restart, because it would lose a disk.
-func waitsForAPerson(kc *v1beta1.KafkaCluster, op *v1beta1.CruiseControlOperation) bool {
+// waitsForAPerson tells whether an operation waits for a volume to leave a broker that does not restart, because it would lose a disk;
+// or for the repair of a disk that has failed.
+func (r *run) waitsForAPerson(kc *v1beta1.KafkaCluster, op *v1beta1.CruiseControlOperation) bool {
 	return op.Status.Summary != nil && slices.ContainsFunc(kc.Status.Nodes, func(n v1beta1.NodeStatus) bool {
-		return waitsFor(kc, n.ID, "ClaimTerminating") && strings.Contains(op.Status.Summary.Message, fmt.Sprintf("of broker %d is empty and removed", n.ID))
+		says := func(format string) bool {
+			return strings.Contains(op.Status.Summary.Message, fmt.Sprintf(format, n.ID))
+		}
+		return says("of broker %d is empty and removed") && waitsFor(kc, n.ID, "ClaimTerminating") ||
+			says("has failed on broker %d:") && r.Kafka.Nodes[n.ID].HasFailedDisk()
 	})
 }
 
