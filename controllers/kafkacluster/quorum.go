@@ -68,6 +68,8 @@ func (s *scope) planQuorum() quorum.Plan {
 		}
 		if m.state.Returns() {
 			facts.Returning = append(facts.Returning, m.id)
+		} else if !m.state.Serves() {
+			facts.Broken = append(facts.Broken, m.id)
 		}
 	}
 	return quorum.Next(facts)
@@ -166,7 +168,7 @@ func (s *scope) wantedVoters() []quorum.Controller {
 		if m.controller && !m.leaving() {
 			wanted = append(wanted, quorum.Controller{
 				ID: m.id, Host: cluster.BrokerHost(s.cluster.Namespace, s.cluster.Name, m.id), Port: desired.ControllerPort,
-				Ready: m.state.Serves(), Fenced: m.state.Reason == nodestate.ReasonFenced && m.mayVote(),
+				Ready: m.state.Serves(), HalfUp: m.state.IsHalfUp(),
 			})
 		}
 	}

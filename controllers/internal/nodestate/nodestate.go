@@ -38,6 +38,9 @@ type State struct {
 	Stopped bool
 }
 
+// IsHalfUp tells whether a node has had its process for a while, and its broker does not serve. If it is a controller too, it may vote.
+func (s State) IsHalfUp() bool { return s.Reason == ReasonFenced || s.Reason == ReasonStillStarting }
+
 // Serves reports whether the node does its work, as far as Kubernetes and Kafka know.
 func (s State) Serves() bool { return s.Kind == Running || s.Kind == CatchingUp }
 

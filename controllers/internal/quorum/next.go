@@ -116,16 +116,24 @@ func (p *planner) changes() []change {
 // removalRank tells whether a voter should go, and how soon.
 func (p *planner) removalRank(voter *kafka.QuorumReplica) (rank int, due bool) {
 	_, wanted := p.wanted[voter.ID]
-	isAwaited := len(p.facts.Unaware) > 0 && slices.Contains(p.facts.Returning, voter.ID) && voter.CaughtUpAgo < awaitedFor
 	switch {
 	case wanted:
 		return rankDead, p.isReplaced(voter)
-	case voter.ID != p.facts.Quorum.Leader && voter.CaughtUpAgo > deadAfter && !isAwaited:
+	case voter.ID != p.facts.Quorum.Leader && p.isDead(voter):
 		return rankDead, true
 	case voter.ID == p.facts.Quorum.Leader:
 		return rankLeader, true
 	}
 	return rankLive, true
+}
+
+// isDead tells whether nobody waits for a voter any more. Of one that died before the leader was elected, only its Pod can tell.
+func (p *planner) isDead(voter *kafka.QuorumReplica) bool {
+	if voter.CaughtUpAgo < 0 {
+		return slices.Contains(p.facts.Broken, voter.ID)
+	}
+	isAwaited := len(p.facts.Unaware) > 0 && slices.Contains(p.facts.Returning, voter.ID) && voter.CaughtUpAgo < awaitedFor
+	return voter.CaughtUpAgo > deadAfter && !isAwaited
 }
 
 // isReplaced tells whether a wanted controller has lost the directory that votes: that lags, while the same controller
@@ -244,13 +252,13 @@ func (p *planner) missing() string {
 	return strings.Join(ids, ", ")
 }
 
-// countCaughtUp counts the voters that stay and are caught up. For a change that repairs the quorum, a fenced one counts too: its restart
-// may wait for that repair.
+// countCaughtUp counts the voters that stay and are caught up. For a change that repairs the quorum, one that is half up counts too:
+// its restart may wait for that repair.
 func (p *planner) countCaughtUp(c change) int {
 	count := 0
 	for i := range p.facts.Quorum.Voters {
 		voter := &p.facts.Quorum.Voters[i]
-		helps := c.rank <= rankAdd && p.wanted[voter.ID].Fenced && IsVoterCaughtUp(p.facts.Quorum, *voter)
+		helps := c.rank <= rankAdd && p.wanted[voter.ID].HalfUp && IsVoterCaughtUp(p.facts.Quorum, *voter)
 		if voter != c.remove && (p.caughtUp(*voter) || helps) {
 			count++
 		}

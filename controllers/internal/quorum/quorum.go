@@ -46,8 +46,9 @@ type Facts struct {
 	Established bool
 	// Wanted are the controllers of the spec.
 	Wanted []Controller
-	// Away are the other controllers that stop or do not run, and Returning those that are on their way back.
-	Away, Returning []int32
+	// Away are the other controllers that stop or do not run, Returning those that are on their way back, and Broken those that
+	// neither serve nor are on their way.
+	Away, Returning, Broken []int32
 	// Quorum as its leader reports it; nil if it could not be asked.
 	Quorum *kafka.Quorum
 	// Unaware are the brokers that run and are to be restarted, because they know too few of the controllers of the spec.
@@ -70,8 +71,8 @@ type Controller struct {
 	Host  string // of its CONTROLLER listener
 	Port  int32
 	Ready bool // its Pod is ready
-	// Fenced: it is not ready only because it is a broker too, and that is fenced. It may still vote.
-	Fenced bool
+	// HalfUp: it is a broker too, which does not serve. It may still vote.
+	HalfUp bool
 }
 
 // Plan is the one change to make now, and what waits.

@@ -423,7 +423,10 @@ func takesMajority(p *planner, c *state) (code, message string) {
 	if p.Quorum == nil || len(p.Quorum.Voters) <= 2 || !quorum.HasCaughtUp(p.Quorum, c.ID) {
 		return "", ""
 	}
-	return losesQuorumMajority(p, c)
+	if code, message = losesQuorumMajority(p, c); code != "" && c.phase == hanging && !p.missingVotersReturn(c) {
+		message += ". If the repair of the others needs this broker, delete its Pod: the quorum has no leader until it is back"
+	}
+	return code, message
 }
 
 func comesAfterControllers(p *planner, c *state) (code, message string) {

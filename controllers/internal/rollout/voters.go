@@ -41,7 +41,7 @@ func (p *planner) votersWithout(c *state) (caughtUp int, missing []kafka.QuorumR
 	for _, voter := range p.Quorum.Voters {
 		switch {
 		case voter.ID == c.ID:
-		case p.isVoterLive(voter):
+		case p.isVoterLive(voter), !c.State.Serves() && p.votesHalfUp(voter):
 			caughtUp++
 		default:
 			missing = append(missing, voter)
@@ -56,6 +56,13 @@ func (p *planner) isVoterLive(voter kafka.QuorumReplica) bool {
 		return false
 	}
 	return quorum.IsVoterCaughtUp(p.Quorum, voter)
+}
+
+// votesHalfUp tells whether a combined node votes while its broker does not serve. That is enough for the restart of another one like it:
+// or two that hang would wait for each other.
+func (p *planner) votesHalfUp(voter kafka.QuorumReplica) bool {
+	s := p.state(voter.ID)
+	return s != nil && s.State.IsHalfUp() && quorum.IsVoterCaughtUp(p.Quorum, voter)
 }
 
 func (p *planner) votes(id int32) bool {
