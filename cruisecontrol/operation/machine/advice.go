@@ -14,10 +14,14 @@ var advice = []struct{ goal, sentence string }{
 
 // advised is a failure that begins with what to do, and ends with Cruise Control's own words, without the names of Java's classes.
 func advised(failure *client.Error) *client.Error {
+	better := *failure
+	if failure.Class == client.EmptyRack { // its words are about Java's arguments
+		better.Message = "a broker is down, and the others are in too few racks for all replicas: bring it back, or add a broker in its rack"
+		return &better
+	}
 	_, words, isUnmet := strings.Cut(failure.Message, "OptimizationFailureException: ")
 	for _, known := range advice {
 		if isUnmet && strings.HasPrefix(words, known.goal) {
-			better := *failure
 			better.Message = known.sentence + ". Cruise Control says: " + strings.TrimSuffix(words, "'.")
 			return &better
 		}

@@ -34,6 +34,8 @@ const (
 	stopRemoved = "CruiseControlRemoved"
 	// stopHopeless: nobody can copy what is left.
 	stopHopeless = "NoCopy"
+	// stopSourceDown: what is left is on brokers that are down. Others need the grant meanwhile.
+	stopSourceDown = "SourceDown"
 	// stopVolumeFailed: the plan needs a volume that has failed, and the next one will not.
 	stopVolumeFailed = "VolumeFailed"
 )

@@ -206,7 +206,7 @@ func (m *machine) cleaned() {
 		m.endCancelled()
 	case t.StopReason == stopHopeless:
 		m.end(v1beta1.OperationFailed, stopHopeless, "the only copy of %s is on a volume that has failed", partitionsOf(m.ownReassignments()))
-	case t.StopReason == stopChanged, t.StopReason == stopExcess, t.StopReason == stopRemoved, t.StopReason == stopVolumeFailed:
+	case slices.Contains([]string{stopChanged, stopExcess, stopRemoved, stopVolumeFailed, stopSourceDown}, t.StopReason):
 		m.again(v1beta1.OperationQueued, m.Now)
 		m.status.RetryAt = nil
 	case t.Outcome == outcomeFailed:

@@ -211,12 +211,14 @@ func (m *machine) followBlindly() {
 }
 
 // stopIfStuck stops an execution that has stalled, and that Cruise Control would never end. It waits until all replicas of a
-// partition are in sync, even if Kafka has ended the reassignment, and gives up only when a broker is gone.
+// partition are in sync, even if Kafka has ended the reassignment, and gives up only when a destination is gone.
 func (m *machine) stopIfStuck() {
 	switch {
 	case !isTrue(m.status, v1beta1.ConditionStalled):
 	case m.isHopeless():
 		m.stop(stopHopeless)
+	case m.awaitsSources():
+		m.stop(stopSourceDown)
 	case m.Record != nil && m.spec().Type != v1beta1.RebalanceDisks && m.needsFailedVolume(targets(m.Record.Moves)):
 		m.stop(stopVolumeFailed)
 	}
@@ -233,6 +235,17 @@ func (m *machine) needsFailedVolume(wanted map[kafka.TopicPartition][]int32) boo
 func (m *machine) isHopeless() bool {
 	moving := m.ownReassignments()
 	return len(moving) > 0 && len(m.withSource(moving)) == 0
+}
+
+// awaitsSources tells whether none of the partitions that still move has a leader.
+func (m *machine) awaitsSources() bool {
+	moving := map[kafka.TopicPartition]bool{}
+	for _, r := range m.ownReassignments() {
+		moving[r.TopicPartition] = true
+	}
+	return len(moving) > 0 && m.partition(func(p *kafka.Partition) bool {
+		return p.Leader >= 0 && moving[kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}]
+	}) == nil
 }
 
 // withSource are the reassignments of partitions that somebody can copy, or will be able to when a broker is back. Kafka uses a volume

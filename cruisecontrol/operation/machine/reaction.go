@@ -140,15 +140,18 @@ func (m *machine) hasFailedVolume(p *kafka.Partition, brokers []int32) bool {
 	return p.Leader >= 0 && slices.ContainsFunc(p.Offline, func(id int32) bool { return m.Kafka.Serves(id) && slices.Contains(brokers, id) })
 }
 
-// widen plans once more with brokers that were removed lately.
+// widen plans once more with brokers that were removed lately. If that does not help, a broker of the spec that is down may be the missing place.
 func (m *machine) widen(failure *client.Error) {
 	m.task().Outcome = outcomeFailed
-	if m.task().IncludeRecentlyRemoved {
+	switch {
+	case !m.task().IncludeRecentlyRemoved:
+		m.task().IncludeRecentlyRemoved = true
+		m.again(v1beta1.OperationQueued, m.Now)
+	case len(m.Away) > 0:
+		m.again(v1beta1.OperationBackingOff, m.Now.Add(lastRetry))
+	default:
 		m.tryAgain(failure.Message)
-		return
 	}
-	m.task().IncludeRecentlyRemoved = true
-	m.again(v1beta1.OperationQueued, m.Now)
 }
 
 // withNext is what Cruise Control said, and what happens next. A wait is named first, or it would get lost behind a Java exception.
