@@ -368,9 +368,9 @@ $(BIN)/kafka-$(KAFKA_VERSION):
 	mv $@.new $@
 
 .PHONY: simulate
-simulate: ## Run Koperator in simulation, with other troubles in each run. FOR=10m sets the time, SEED=number one run, ABOUT=topics a subject.
+simulate: ## Run Koperator in simulation, with other troubles in each run. FOR=10m sets the time, SEED=number one run, ABOUT=topics a subject, PILE_UPS=1 short runs.
 	@$(GO) build -buildvcs=false -o $(BIN)/simulate ./test/simulation/cmd
-	@$(BIN)/simulate $(if $(SEED),-seed $(SEED) -runs 1,-for $(or $(FOR),10m)) $(ABOUT:%=-about %) $(SIMULATE_FLAGS)
+	@$(BIN)/simulate $(if $(SEED),-seed $(SEED) -runs 1,-for $(or $(FOR),10m)) $(ABOUT:%=-about %) $(if $(PILE_UPS),-pile-ups) $(SIMULATE_FLAGS)
 
 .PHONY: bench
 bench: $(ASSETS_TOOL) ## Print how long things take, and how much memory they need.

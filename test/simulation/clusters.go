@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 var (
@@ -79,7 +80,7 @@ func beginning(seed uint64, brokers int, random *rand.Rand) Story {
 func (s Story) isAboutTopics() bool { return s.Tenants && s.Seed%3 == 1 }
 
 func newCluster(s Story) *v1beta1.KafkaCluster {
-	var ids []int32
+	ids := []int32{}
 	for i := range s.Brokers {
 		ids = append(ids, firstBroker+int32(i))
 	}
@@ -131,13 +132,19 @@ const firstBroker = 100
 const foreign = "log.cleaner.backoff.ms"
 
 // addTopics creates topics that a cluster can have: most with three replicas, of which two must be in sync, and some with fewer.
-func (r *run) addTopics(brokers int) {
+// Combined nodes get replicas only if the other brokers are too few.
+func (r *run) addTopics() {
+	hosts := r.initial.NodeGroups[1].IDs
+	if len(hosts) < 3 {
+		hosts = cluster.Brokers(r.cluster())
+	}
+	brokers := len(hosts)
 	replicas := func(partitions, factor int) [][]int32 {
 		var all [][]int32
 		for i := range partitions {
 			var ids []int32
 			for next := range factor {
-				ids = append(ids, firstBroker+int32((i+next)%brokers))
+				ids = append(ids, hosts[(i+next)%brokers])
 			}
 			all = append(all, ids)
 		}

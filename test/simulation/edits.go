@@ -18,20 +18,23 @@ import (
 )
 
 const (
-	isEdited  = "is edited"
-	isAsItWas = "is as it was in the beginning"
+	isEdited         = "is edited"
+	editsNode        = "is edited: one node"
+	editsBrokers     = "is edited: brokers"
+	editsControllers = "is edited: controllers"
+	isAsItWas        = "is as it was in the beginning"
 )
 
 // edits are what people do to the spec of a KafkaCluster.
 var edits = []kind{
 	{isEdited, anyField, (*run).edit},
 	{isEdited, anyField, (*run).edit},
-	{"is edited: one node", aNodesConfig, (*run).edit},
+	{editsNode, aNodesConfig, (*run).edit},
 	{"is edited: roles", anotherRole, (*run).edit},
 	{"is edited: Cruise Control", withoutCruiseControl, (*run).edit},
-	{"is edited: brokers", otherIDs(1, 100, 12, 3), (*run).edit},
-	{"is edited: brokers", otherIDs(1, 100, 12, 3), (*run).edit},
-	{"is edited: controllers", otherIDs(0, 0, 8, 1), (*run).edit},
+	{editsBrokers, otherIDs(1, 100, 12, 3), (*run).edit},
+	{editsBrokers, otherIDs(1, 100, 12, 3), (*run).edit},
+	{editsControllers, otherIDs(0, 0, 8, 1), (*run).edit},
 	{isAsItWas, theCluster, func(r *run, _ Event) { r.restore(r.initial) }},
 }
 

@@ -8,14 +8,20 @@ import (
 	"koperator.dev/koperator/test/simulation/world"
 )
 
+const (
+	editsRollout      = "is edited: a rollout"
+	editsVolumes      = "is edited: volumes"
+	isEditedForAWhile = "is edited for a while"
+)
+
 // habits are edits that people often make, and that a walk through the schema would seldom come upon.
 var habits = []kind{
-	{"is edited: a rollout", oneOf(
+	{editsRollout, oneOf(
 		changeTo("spec.config", map[string]any{"num.partitions": "6"}), changeTo("spec.config", map[string]any{"num.partitions": "9"}),
 		changeTo("spec.version", "4.3.2"), changeTo("spec.podTemplate", templates["podTemplate"][0]),
 	), (*run).edit},
 	{"is edited: the retention", aRetention, (*run).edit},
-	{"is edited: volumes", oneOf(
+	{editsVolumes, oneOf(
 		changeTo("spec.nodeGroups.1.volumes", volumes("10Gi", "a")), changeTo("spec.nodeGroups.1.volumes", volumes("10Gi", "a", "b")),
 		changeTo("spec.nodeGroups.1.volumes", volumes("10Gi", "a", "c")), changeTo("spec.nodeGroups.1.volumes", volumes("20Gi", "a", "b", "c")),
 	), (*run).edit},
@@ -35,7 +41,7 @@ var habits = []kind{
 		groupsOfProxies(map[string]any{"name": "east"}, map[string]any{"name": "west", "brokers": []int{firstBroker + 1}}),
 		changeTo("spec.envoy", nil),
 	)), (*run).edit},
-	{"is edited for a while", forAWhile(oneOf(manualRollout, manualRollout, changeTo("spec.paused", true), changeTo("spec.stopped", true))), (*run).hold},
+	{isEditedForAWhile, forAWhile(oneOf(manualRollout, manualRollout, changeTo("spec.paused", true), changeTo("spec.stopped", true))), (*run).hold},
 	{"is edited for a while: proxies", fromOutside(forAWhile(oneOf(
 		groupsOfProxies(map[string]any{"name": "nowhere", "nodeSelector": map[string]any{"disks": world.Missing}}),
 	))), (*run).hold},

@@ -19,9 +19,14 @@ import (
 	"koperator.dev/koperator/test/simulation/world"
 )
 
+const (
+	isAskedToRestart = "is asked to restart"
+	losesClaims      = "loses its claims and its Pod"
+)
+
 // hands are what people do to steer a rollout or an operation that is under way.
 var hands = []kind{
-	{"is asked to restart", aNode, (*run).askToRestart},
+	{isAskedToRestart, aNode, (*run).askToRestart},
 	{"is edited for a while: one node", forAWhile(aPausedNode), (*run).hold},
 	{"is edited for a while: windows", forAWhile(oneOf(
 		changeTo("spec.rollout", map[string]any{"policy": "Window", "windows": twiceAnHour}),
@@ -31,7 +36,7 @@ var hands = []kind{
 	{"is edited: resources", oneOf(resources("1", "2Gi"), resources("2", "2Gi"), resources("2", "4Gi")), (*run).edit},
 	{"has no room for the CPU that nodes get", aCrowdedMachine, onMachine((*run).crowd)},
 	{"is edited for a while: unprotected partitions", forAWhile(oneOf(changeTo("spec.rollout", map[string]any{"unprotectedPartitions": "Block"}))), (*run).hold},
-	{"loses its claims and its Pod", aNode, func(r *run, e Event) {
+	{losesClaims, aNode, func(r *run, e Event) {
 		r.deleteClaims(*e.Node)
 		r.deletePod(*e.Node)
 	}},

@@ -21,6 +21,8 @@ import (
 
 const (
 	isDeleted   = "is deleted by a person"
+	isMadeAgain = "is made again from its manifest"
+	isStarted   = "is started by a person"
 	isCancelled = "is cancelled"
 )
 
@@ -44,10 +46,10 @@ var people = []kind{
 			must(r.As("a person").Status().Update(background, kc))
 		}
 	}},
-	{"is made again from its manifest", aManifest, (*run).makeAgain},
+	{isMadeAgain, aManifest, (*run).makeAgain},
 	{"is created", aTopic, (*run).createTopic},
-	{"is started by a person", anOperation, (*run).startOperation},
-	{"is started by a person", anOperation, (*run).startOperation},
+	{isStarted, anOperation, (*run).startOperation},
+	{isStarted, anOperation, (*run).startOperation},
 	{isCancelled, anUnfinishedOperation, func(r *run, e Event) {
 		r.changeOperation(e.Name, func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
 	}},
@@ -328,10 +330,10 @@ func (r *run) useEmptiedBrokers() {
 	}
 }
 
-// addBroker follows the advice of the status if an edit has left fewer than three.
+// addBroker follows the advice of the status if an edit has left fewer than three. Without Cruise Control, Kafka's tools would say so.
 func (r *run) addBroker() {
 	kc := r.cluster()
-	if kc == nil || len(cluster.Brokers(r.wanted())) >= 3 || !strings.Contains(fmt.Sprint(kc.Status.Conditions), "would stay: add brokers") {
+	if kc == nil || len(cluster.Brokers(r.wanted())) >= 3 || kc.Spec.CruiseControl != nil && !strings.Contains(fmt.Sprint(kc.Status.Conditions), "would stay: add brokers") {
 		return
 	}
 	r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.ids", append(slices.Clone(kc.Spec.NodeGroups[1].IDs), 200+int32(kc.Generation)))}})
@@ -369,6 +371,20 @@ func (r *run) freeDisks() {
 	for _, id := range slices.Sorted(maps.Keys(r.Kafka.Nodes)) {
 		if r.cluster() != nil && waitsFor(r.cluster(), id, "FailedDisks") {
 			r.deletePod(id)
+			return
+		}
+	}
+}
+
+// freeVoters restarts a combined node that hangs, if its restart and the rebuild of another one wait for each other, as the status says.
+func (r *run) freeVoters() {
+	kc := r.cluster()
+	if kc == nil {
+		return
+	}
+	for _, b := range kc.Status.BlockedBy {
+		if strings.Contains(b.Message, "needs this broker, delete its Pod") && strings.Contains(fmt.Sprint(kc.Status.BlockedBy), fmt.Sprintf("broker %d has one", *b.Node)) {
+			r.deletePod(*b.Node)
 			return
 		}
 	}
@@ -423,6 +439,7 @@ func (r *run) lookAfter() {
 	r.killInPlace()
 	r.endStarts()
 	r.freeDisks()
+	r.freeVoters()
 	r.keepBrokers()
 	r.addBroker()
 	r.saveStranded()

@@ -70,6 +70,8 @@ type rules struct {
 	hadSchedule bool
 	// leaderlessAt is when the quorum last had no leader while a node hung.
 	leaderlessAt time.Time
+	// neededAt is when a node that hangs last had to be left alone.
+	neededAt map[int32]time.Time
 	// backup is the Secret with the CA, as it was when it was last deleted.
 	backup *corev1.Secret
 	// hasLostService: one was deleted, and not by envoy-manager.
@@ -137,7 +139,7 @@ func (r *run) logStatus() {
 
 // watch lets the rules see everything.
 func (r *run) watch() {
-	r.unstarted, r.dead = map[types.UID]time.Time{}, map[int32]time.Time{}
+	r.unstarted, r.dead, r.neededAt = map[types.UID]time.Time{}, map[int32]time.Time{}, map[int32]time.Time{}
 	r.closed, r.left = map[string]bool{}, map[string]bool{}
 	r.missing, r.givenUp, r.made = map[int32]time.Time{}, map[string]bool{}, map[types.UID]occasion{}
 	r.last, r.filed, r.releasedLate = map[int32]occasion{}, map[int32]occasion{}, map[types.UID]bool{}
@@ -981,7 +983,10 @@ func (r *run) endsHangs(kc *v1beta1.KafkaCluster) {
 		if r.Kafka.Leader < 0 && hangs > 0 {
 			r.leaderlessAt = r.Now() // nobody can tell that it hangs
 		}
-		if min(hangs, r.Now().Sub(r.leaderlessAt)) > patience && !r.isNeeded(kc, id) {
+		if hangs > 0 && r.isNeeded(kc, id) {
+			r.neededAt[id] = r.Now()
+		}
+		if min(hangs, r.Now().Sub(r.leaderlessAt)) > patience && r.Now().Sub(r.neededAt[id]) > recovery {
 			r.breaks("a node that hangs is restarted", "broker %d has done nothing for %s", id, patience)
 		}
 	}

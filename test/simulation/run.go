@@ -112,7 +112,7 @@ func beginEmpty(s Story, o Options) *run {
 
 func begin(s Story, o Options) *run {
 	r := beginEmpty(s, o)
-	r.addTopics(s.Brokers)
+	r.addTopics()
 	if s.Tenants {
 		r.addTenants()
 	}
@@ -120,7 +120,7 @@ func begin(s Story, o Options) *run {
 	if s.Unguarded {
 		r.ageCluster()
 	}
-	r.ready = r.Now()
+	r.ready, r.lastEvent = r.Now(), r.Now()
 	return r
 }
 
@@ -149,9 +149,8 @@ func Random(seed uint64, brokers, events int, o Options) Result {
 	r := begin(beginning(seed, brokers, random), o)
 	kinds := taste(random, r.story)
 	if random.IntN(3) > 0 {
-		r.chance, r.budget, r.sudden = rand.New(rand.NewPCG(seed, 3)), mostAmbushes, suddenKinds(random)
+		r.layAmbushes(random)
 	}
-	r.lastEvent = r.ready
 	at := time.Duration(0)
 	for range events {
 		at += pause(random)
@@ -165,6 +164,10 @@ func Random(seed uint64, brokers, events int, o Options) Result {
 	r.Run(ends-at-time.Minute, r.isOver)
 	r.story.Ends = &metav1.Duration{Duration: ends}
 	return r.end()
+}
+
+func (r *run) layAmbushes(random *rand.Rand) {
+	r.chance, r.budget, r.sudden = rand.New(rand.NewPCG(r.story.Seed, 3)), mostAmbushes, suddenKinds(random)
 }
 
 // goOnFor keeps a run by chance from ending before a trouble has had its time.
@@ -258,13 +261,16 @@ func (r *run) happen(e Event) {
 	if e.Kind == "Topic" {
 		r.disturb(e.Name)
 	}
+	kindOf(e.What).do(r, e)
+}
+
+func kindOf(what string) kind {
 	for _, k := range kinds {
-		if k.what == e.What {
-			k.do(r, e)
-			return
+		if k.what == what {
+			return k
 		}
 	}
-	panic(fmt.Sprintf("nothing is called %q", e.What))
+	panic(fmt.Sprintf("nothing is called %q", what))
 }
 
 // CPUTime is how long this process has computed.

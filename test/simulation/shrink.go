@@ -33,7 +33,11 @@ func Shrink(result Result, o Options) Result {
 // simplifications each take something away from a story that is no event.
 var simplifications = []func(*Story){
 	func(s *Story) { s.Ends = nil },
-	func(s *Story) { s.Begins = nil },
+	func(s *Story) {
+		if s.Brokers >= 3 { // fewer need combined nodes
+			s.Begins = nil
+		}
+	},
 	func(s *Story) { s.Outside = false },
 	func(s *Story) { s.Tenants = false },
 	func(s *Story) { s.Certified = false },

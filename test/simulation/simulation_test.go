@@ -66,6 +66,17 @@ func TestSeeds(t *testing.T) {
 	}
 }
 
+func TestPileUps(t *testing.T) {
+	for seed := range uint64(30) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			if result := PileUp(seed, Options{}); result.Broken != nil {
+				t.Errorf("%s: %s\n%s", result.Broken.Rule, result.Broken.How, result.Story.Tell())
+			}
+		})
+	}
+}
+
 // What a hunt saves is the run that it has seen, line by line: or a fault could get lost on its way into a file.
 func TestSavedStoryIsTheSameRun(t *testing.T) {
 	for seed := range uint64(4) {

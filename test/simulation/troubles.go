@@ -96,6 +96,7 @@ func onMachine(do func(*run, *world.Machine, Event)) func(*run, Event) {
 
 const (
 	goesDown  = "goes down"
+	isWiped   = "goes down, and comes back with blank disks"
 	isDrained = "is drained"
 	isLost    = "is lost for ever"
 )
@@ -103,7 +104,7 @@ const (
 var machines = []kind{
 	{goesDown, aMachine, onMachine(func(r *run, m *world.Machine, e Event) { r.Kubernetes.Fail(m, e.For.Duration) })},
 	{isLost, aMachine, onMachine((*run).lose)},
-	{"goes down, and comes back with blank disks", aMachine, onMachine((*run).wipe)},
+	{isWiped, aMachine, onMachine((*run).wipe)},
 	{isDrained, aMachine, onMachine(func(r *run, m *world.Machine, e Event) {
 		r.Kubernetes.Drain(m)
 		r.After(e.For.Duration+2*time.Minute, func() { r.Kubernetes.Cordon(m, false) })
@@ -206,6 +207,8 @@ var cached = []client.Object{
 
 const (
 	isKilled      = "is killed"
+	hangs         = "hangs"
+	startsForEver = "starts again, and never ends starting"
 	dies          = "dies"
 	seesNoChanges = "sees no changes"
 )
@@ -216,12 +219,12 @@ var processes = []kind{
 			n.Crash()
 		}
 	}},
-	{"hangs", aNode, func(r *run, e Event) {
+	{hangs, aNode, func(r *run, e Event) {
 		if n := r.Kafka.Nodes[*e.Node]; n.Runs() && n.IsBroker() {
 			n.Hang()
 		}
 	}},
-	{"starts again, and never ends starting", aNode, func(r *run, e Event) {
+	{startsForEver, aNode, func(r *run, e Event) {
 		if n := r.Kafka.Nodes[*e.Node]; n.Runs() {
 			n.StartForEver()
 		}
@@ -253,13 +256,15 @@ func lagBehind(r *run, p *world.Program, e Event) {
 	}
 }
 
+const diskFails = "has a disk that fails"
+
 var storage = []kind{
 	{"is evicted by its kubelet", aNode, func(r *run, e Event) {
 		if pod := r.podOf(*e.Node); pod != nil {
 			r.Kubernetes.Evict(pod)
 		}
 	}},
-	{"has a disk that fails", aDisk, onDisk(func(r *run, d *world.Disk, e Event) { r.Kafka.FailDisk(d, e.For.Duration) })},
+	{diskFails, aDisk, onDisk(func(r *run, d *world.Disk, e Event) { r.Kafka.FailDisk(d, e.For.Duration) })},
 	{"is nearly full", aDisk, onDisk(func(r *run, d *world.Disk, e Event) {
 		d.Used = d.Size / 100 * 95
 		r.After(e.For.Duration, func() { d.Used = 0 })

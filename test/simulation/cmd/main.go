@@ -33,6 +33,7 @@ type options struct {
 	brokers int
 	events  int
 	about   string
+	pileUps bool
 	ignore  string
 	stories string
 	replay  string
@@ -51,6 +52,7 @@ func main() {
 	flag.IntVar(&o.events, "events", 12, "Events in each run.")
 	subjects := strings.Join(slices.Sorted(maps.Keys(simulation.Subjects)), ", ")
 	flag.StringVar(&o.about, "about", "", "Leave out the seeds whose runs are not about this: one of "+subjects+".")
+	flag.BoolVar(&o.pileUps, "pile-ups", false, "Short runs, each with a few heavy troubles at once. Chance decides on brokers and events.")
 	flag.StringVar(&o.ignore, "ignore", "", "Rules that may be broken, separated by semicolons: each is the beginning of `rule: how`.")
 	flag.StringVar(&o.stories, "stories", "", "A folder for the stories that break a rule.")
 	flag.StringVar(&o.replay, "replay", "", "Replay the story in this file; with -runs, under so many seeds.")
@@ -178,7 +180,7 @@ func (h *hunt) work(ctx context.Context) {
 		if !simulation.IsAbout(h.about, seed, h.brokers) {
 			continue
 		}
-		result := simulation.Random(seed, h.brokers, h.events, h.settings)
+		result := h.run(seed)
 		if !h.isInteresting(result) {
 			continue
 		}
@@ -190,6 +192,13 @@ func (h *hunt) work(ctx context.Context) {
 			keep(h.stories, fmt.Sprintf("%d.yaml", seed), result)
 		}
 	}
+}
+
+func (h *hunt) run(seed uint64) simulation.Result {
+	if h.pileUps {
+		return simulation.PileUp(seed, h.settings)
+	}
+	return simulation.Random(seed, h.brokers, h.events, h.settings)
 }
 
 // take returns the seed of the next run, if there is time for one.

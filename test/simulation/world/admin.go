@@ -480,7 +480,7 @@ func (a admin) ReachesController(ctx context.Context, broker int32) (bool, error
 		if !n.Answers() {
 			return errNobody
 		}
-		reaches = leader.Answers() && n.reaches(leader) && a.Kafka.atWork() == nil
+		reaches = leader.Runs() && n.reaches(leader) && a.Kafka.atWork() == nil // of a combined node, only the broker hangs
 		return nil
 	})
 	return reaches, err

@@ -1,0 +1,68 @@
+package simulation
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+)
+
+// Two repairs can wait for each other. That takes two troubles that do not end by themselves, within minutes, and often a cluster of
+// a rare shape. Among a hundred kinds of events in an hour, this hardly ever happens.
+
+// heavyKinds name the events that leave Koperator with work on nodes.
+var heavyKinds = []string{
+	hangs, hangs, startsForEver, losesClaims, losesClaims, isKilled, isDeleted, diskFails, goesDown, isLost, isWiped, isDrained, isMadeAgain,
+	isAskedToRestart, editsBrokers, editsControllers, editsControllers, editsRollout, editsVolumes, editsNode, isEditedForAWhile,
+	isAsItWas, isStarted, isCancelled, crashes, dies,
+}
+
+// PileUp runs a short story, in which three to six heavy troubles come on top of one another.
+func PileUp(seed uint64, o Options) Result {
+	random := chanceOf(seed)
+	r := begin(aLeanCluster(seed, random), o)
+	var heavy []kind
+	for _, what := range heavyKinds {
+		heavy = append(heavy, kindOf(what))
+	}
+	if random.IntN(4) == 0 {
+		r.layAmbushes(random)
+	}
+	at := time.Duration(0)
+	for range 3 + random.IntN(4) {
+		r.After(at, func() { r.invent(heavy, random) })
+		at += aMoment(random, []time.Duration{time.Second, 5 * time.Second, 20 * time.Second, 3 * time.Minute}[random.IntN(4)])
+	}
+	r.Run(at, r.isOver)
+	r.story.Ends = &metav1.Duration{Duration: at}
+	return r.end()
+}
+
+// aLeanCluster is a cluster without tenants, alerts and proxies. Its traits are chosen one by one, so that all of them meet.
+func aLeanCluster(seed uint64, random *rand.Rand) Story {
+	s := Story{Seed: seed, Brokers: 3 + random.IntN(4), Local: random.IntN(2) == 0}
+	if random.IntN(2) == 0 {
+		s.Brokers = random.IntN(3)
+		s.Begins = slices.Clone(combinedNodes)
+	}
+	for _, trait := range traits {
+		if random.IntN(4) == 0 {
+			s.Begins = append(s.Begins, trait)
+		}
+	}
+	return s
+}
+
+var traits = []Change{
+	changeTo("spec.cruiseControl.automation.replicationThrottle", "2Mi"), noCruiseControl, changeTo("spec.rackAwareness", nil),
+	changeTo("spec.nodeGroups.0.ids", []int32{0, 1, 2, 3, 4}), changeTo("spec.rollout", map[string]any{"maxUnavailable": 3}),
+}
+
+// combinedNodes makes the controllers brokers like the others.
+var combinedNodes = []Change{
+	changeTo("spec.nodeGroups.0.roles", []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}),
+	changeTo("spec.nodeGroups.0.volumes", volumes("10Gi", "a", "b")), changeTo("spec.nodeGroups.0.metadataVolume", "a"),
+}
