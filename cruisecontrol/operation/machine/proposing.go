@@ -93,10 +93,22 @@ func (m *machine) brokers() Brokers {
 	switch m.spec().Type {
 	case v1beta1.RemoveBrokers:
 		b.Gone, b.Destinations = m.gone(), m.destinations()
+		b.IncludeRemoved = b.IncludeRemoved || m.areAllOthers(b.Destinations)
 	case v1beta1.Rebalance:
 		b.Destinations = m.destinations()
 	}
 	return b
+}
+
+// areAllOthers tells whether every broker that serves is a destination, or is to be emptied by this operation. Cruise Control's list of
+// removed brokers can then only do harm: it keeps an id for two weeks, also if a new broker has it.
+func (m *machine) areAllOthers(destinations []int32) bool {
+	for id := range m.Kafka.Brokers {
+		if m.Kafka.Serves(id) && !slices.Contains(destinations, id) && !slices.Contains(m.spec().Brokers, id) {
+			return false
+		}
+	}
+	return len(m.Emptied) == 0
 }
 
 // gone are those of several brokers to be removed that are down and empty: an earlier attempt may have emptied them. If all are, Cruise
