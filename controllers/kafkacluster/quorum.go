@@ -68,7 +68,7 @@ func (s *scope) planQuorum() quorum.Plan {
 		}
 		if m.state.Returns() {
 			facts.Returning = append(facts.Returning, m.id)
-		} else if !m.state.Serves() {
+		} else if !m.state.Serves() && !m.state.IsHalfUp() {
 			facts.Broken = append(facts.Broken, m.id)
 		}
 	}
@@ -155,11 +155,17 @@ func (s *scope) noteOnControllers(ctx context.Context, annotation, value string)
 func (s *scope) stranded() []quorum.Broker {
 	var stranded []quorum.Broker
 	for _, m := range s.members {
-		if m.broker && m.state.Kind != nodestate.Broken && s.whyStranded(m) != "" {
+		if m.broker && m.state.Kind != nodestate.Broken && s.whyStranded(m) != "" && !s.isEmptied(m) {
 			stranded = append(stranded, quorum.Broker{Title: m.title(), Knows: m.notes.controllers, Votes: m.controller})
 		}
 	}
 	return stranded
+}
+
+// isEmptied tells whether a broker leaves and has no replicas any more. Its removal may wait for the quorum, and its restart for the removal.
+func (s *scope) isEmptied(m *member) bool {
+	return m.leaving() && s.kafkaCluster != nil &&
+		!slices.ContainsFunc(s.kafkaCluster.Partitions, func(p kafka.Partition) bool { return slices.Contains(p.Replicas, m.id) })
 }
 
 func (s *scope) wantedVoters() []quorum.Controller {

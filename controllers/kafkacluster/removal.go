@@ -136,7 +136,7 @@ func (s *scope) removalFacts(m *member, dirs []kafka.LogDir) removal.Facts {
 	}
 	if m.pod != nil {
 		facts.PodTerminating = !m.pod.DeletionTimestamp.IsZero()
-		facts.PodStopped = m.state.Stopped || m.state.Reason == nodestate.ReasonStillStarting
+		facts.PodStopped = m.state.Stopped || m.state.Kind == nodestate.Hanging || m.state.Reason == nodestate.ReasonStillStarting
 	}
 	if facts.QuorumKnown {
 		facts.Voter = slices.ContainsFunc(s.quorum.Voters, func(v kafka.QuorumReplica) bool { return v.ID == m.id })

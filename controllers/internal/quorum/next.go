@@ -127,10 +127,10 @@ func (p *planner) removalRank(voter *kafka.QuorumReplica) (rank int, due bool) {
 	return rankLive, true
 }
 
-// isDead tells whether nobody waits for a voter any more. Of one that died before the leader was elected, only its Pod can tell.
+// isDead tells whether nobody waits for a voter any more. Of one that died before the leader was elected, the leader knows nothing.
 func (p *planner) isDead(voter *kafka.QuorumReplica) bool {
 	if voter.CaughtUpAgo < 0 {
-		return slices.Contains(p.facts.Broken, voter.ID)
+		return slices.Contains(p.facts.Broken, voter.ID) || p.hasAnotherDirectory(voter)
 	}
 	isAwaited := len(p.facts.Unaware) > 0 && slices.Contains(p.facts.Returning, voter.ID) && voter.CaughtUpAgo < awaitedFor
 	return voter.CaughtUpAgo > deadAfter && !isAwaited
@@ -139,9 +139,10 @@ func (p *planner) isDead(voter *kafka.QuorumReplica) bool {
 // isReplaced tells whether a wanted controller has lost the directory that votes: that lags, while the same controller
 // observes with another directory and has caught up with it. Until then the controller may still come back as it was.
 func (p *planner) isReplaced(voter *kafka.QuorumReplica) bool {
-	if p.caughtUp(*voter) || !p.wanted[voter.ID].Ready {
-		return false
-	}
+	return !p.caughtUp(*voter) && p.wanted[voter.ID].Ready && p.hasAnotherDirectory(voter)
+}
+
+func (p *planner) hasAnotherDirectory(voter *kafka.QuorumReplica) bool {
 	observer := p.observer(voter.ID)
 	return observer != nil && observer.DirectoryID != voter.DirectoryID && isCaughtUp(*observer)
 }
@@ -204,7 +205,8 @@ func (p *planner) removingWaits(c change) (code, message string) {
 	if left == 0 {
 		return WaitLastVoter, fmt.Sprintf("controller %d is the last voter: another controller must become a voter first", c.id())
 	}
-	if c.rank != rankDead && left < len(p.wanted) {
+	hasSuccessor := slices.ContainsFunc(p.facts.Wanted, func(w Controller) bool { return p.voter(w.ID) != nil })
+	if c.rank != rankDead && (left < len(p.wanted) || !hasSuccessor) {
 		return WaitReplacement, fmt.Sprintf("controller %d stays a voter until all controllers of the spec vote (missing: %s)", c.id(), p.missing())
 	}
 	if c.rank != rankDead && len(p.facts.Unaware) > 0 {

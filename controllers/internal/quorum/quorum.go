@@ -47,7 +47,7 @@ type Facts struct {
 	// Wanted are the controllers of the spec.
 	Wanted []Controller
 	// Away are the other controllers that stop or do not run, Returning those that are on their way back, and Broken those that
-	// neither serve nor are on their way.
+	// do not run and are not on their way.
 	Away, Returning, Broken []int32
 	// Quorum as its leader reports it; nil if it could not be asked.
 	Quorum *kafka.Quorum

@@ -310,6 +310,11 @@ var told = map[string]func(*story){
 		s.wanted = []int32{0, 1, 3}
 		s.passes(4)
 	},
+	"replace-all-by-one-that-never-starts": func(s *story) {
+		s.tell("When all controllers are replaced by 3, which never starts:")
+		s.wanted = []int32{3}
+		s.passes(4)
+	},
 	"dead-voter-replaced-by-one-that-never-starts": func(s *story) {
 		s.tell("When controller 2 dies and is replaced by 3, which does not start yet:")
 		s.process(2, "a").up = false

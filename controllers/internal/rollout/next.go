@@ -420,7 +420,7 @@ func losesQuorumMajority(p *planner, c *state) (code, message string) {
 
 // takesMajority protects the vote of a node that is not up: the broker of a combined node can hang or start while its controller votes.
 func takesMajority(p *planner, c *state) (code, message string) {
-	if p.Quorum == nil || len(p.Quorum.Voters) <= 2 || !quorum.HasCaughtUp(p.Quorum, c.ID) {
+	if p.Quorum == nil || len(p.Quorum.Voters) <= 2 && !p.isQuorumGrowing() || !quorum.HasCaughtUp(p.Quorum, c.ID) {
 		return "", ""
 	}
 	if code, message = losesQuorumMajority(p, c); code != "" && c.phase == hanging && !p.missingVotersReturn(c) {

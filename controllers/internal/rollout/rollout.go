@@ -81,6 +81,8 @@ type Node struct {
 	ID int32
 	// Controller and Broker are its roles.
 	Controller, Broker bool
+	// Leaving: the spec does not have it any more.
+	Leaving bool
 	// Rack of the broker. Those that are restarted together are from one rack.
 	Rack  string
 	State nodestate.State

@@ -58,6 +58,12 @@ var cases = []struct {
 	{name: "a partition keeps min.insync.replicas", given: func(f *Facts) {
 		f.partition(100, 2, list(100, 101, 102), list(100, 101, 102))
 	}},
+	{name: "two voters wait for a third controller", node: 1, want: WaitQuorumMajority, given: func(f *Facts) {
+		f.Quorum.Voters = f.Quorum.Voters[:2]
+	}},
+	{name: "two voters do not wait for a controller that leaves", node: 1, given: func(f *Facts) {
+		f.Quorum.Voters, f.node(2).Leaving = f.Quorum.Voters[:2], true
+	}},
 	{name: "a partition would fall below min.insync.replicas", want: WaitMinInSyncReplicas, given: func(f *Facts) {
 		f.node(102).State = is(nodestate.Broken) // so that nobody waits for it to catch up
 		f.partition(100, 2, list(100, 101, 102), list(100, 101))

@@ -20,7 +20,7 @@ func (p *planner) keepsMajority(c *state) bool {
 func (p *planner) isMajorityLostAnyway(c *state) bool {
 	controllers, caughtUp := 0, 0
 	for i := range p.Nodes {
-		if p.Nodes[i].Controller {
+		if n := &p.Nodes[i]; n.Controller && (!n.Leaving || p.votes(n.ID)) {
 			controllers++
 		}
 	}
@@ -63,6 +63,19 @@ func (p *planner) isVoterLive(voter kafka.QuorumReplica) bool {
 func (p *planner) votesHalfUp(voter kafka.QuorumReplica) bool {
 	s := p.state(voter.ID)
 	return s != nil && s.State.IsHalfUp() && quorum.IsVoterCaughtUp(p.Quorum, voter)
+}
+
+// isQuorumGrowing tells whether another controller is about to vote. It may not be while a broker must be restarted to learn of it.
+func (p *planner) isQuorumGrowing() bool {
+	grows := false
+	for i := range p.Nodes {
+		n := &p.Nodes[i]
+		if !n.Controller && n.Urgent {
+			return false
+		}
+		grows = grows || n.Controller && !n.Leaving && !p.votes(n.ID) && (n.State.Serves() || n.State.Returns())
+	}
+	return grows
 }
 
 func (p *planner) votes(id int32) bool {
