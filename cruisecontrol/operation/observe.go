@@ -200,7 +200,7 @@ func (s *scope) look(ctx context.Context) error {
 
 // findEmptied finds the brokers that a proposal gives no replicas. A rebalance leaves out those, too, that are emptied between two attempts.
 func (s *scope) findEmptied(ctx context.Context) error {
-	if s.op().Status.Phase != v1beta1.OperationProposing || s.facts.Kafka == nil {
+	if phase := s.op().Status.Phase; phase != v1beta1.OperationSettling && phase != v1beta1.OperationProposing || s.facts.Kafka == nil {
 		return nil
 	}
 	all, err := reconcile.OperationsOf(ctx, s.Client, s.clusterName())

@@ -545,3 +545,11 @@ func (w *world) requireHeld(name, why string) {
 		w.Fatalf("executed %v, and %s says: %s", sent, name, message)
 	}
 }
+
+func TestRemovalWithoutADestinationHoldsUpNobody(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.operation("all", v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{0, 1, 2, 3}})
+		w.operation("op", v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance})
+		w.phase("op", v1beta1.OperationSucceeded, 20*time.Minute)
+	})
+}

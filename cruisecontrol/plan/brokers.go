@@ -233,15 +233,25 @@ func (p *planner) fixOfflineReplicas() {
 	repair := wish{kind: v1beta1.FixOfflineReplicas, automatic: automation.Enabled, field: "fixOfflineReplicas.enabled", isRepeated: true}
 	if repair.targets = p.lost(); len(repair.targets) > 0 {
 		repair.why = "down for too long"
-		p.fulfil(repair) // it is for failed volumes, too
-		return
+		created := len(p.plan.Create)
+		p.fulfil(repair)
+		if len(p.plan.Create) > created || slices.ContainsFunc(repair.targets, p.mayBeRepaired) {
+			return // that operation is for failed volumes, too
+		}
 	}
 	repair.targets, repair.why, repair.hold = p.offline(), "replicas offline because a volume failed", p.holdForVolume
 	p.fulfil(repair)
 }
 
+// mayBeRepaired is false for a broker whose repair has failed, over a single copy perhaps. A cancelled one does not count: the repair of a
+// volume would move what a person wants to stay.
+func (p *planner) mayBeRepaired(t target) bool {
+	last := p.last(v1beta1.FixOfflineReplicas, t)
+	return last == nil || last.Status.Phase != v1beta1.OperationFailed || p.covering(v1beta1.FixOfflineReplicas, t) != nil
+}
+
 // forgetOldRepairs withdraws operations for replicas that are back by now, if they have failed or wait for a person: the next outage is
-// another one.
+// another one. So is the loss of a whole broker after the repair of one of its volumes has failed.
 func (p *planner) forgetOldRepairs() {
 	offline := p.offline()
 	isOffline := func(t target) bool {
@@ -250,8 +260,15 @@ func (p *planner) forgetOldRepairs() {
 	}
 	for _, op := range p.operations {
 		isIdle := op.hasMissed() || op.isLive() && op.Status.Phase == v1beta1.OperationAwaitingApproval
-		if op.ours && op.Spec.Type == v1beta1.FixOfflineReplicas && isIdle && !slices.ContainsFunc(op.targets, isOffline) {
+		isLostSince := func(t target) bool {
+			return p.isGivenUp(t.broker) && op.Status.CompletionTime != nil && p.Away[t.broker].After(op.Status.CompletionTime.Time)
+		}
+		switch {
+		case !op.ours || op.Spec.Type != v1beta1.FixOfflineReplicas || !isIdle:
+		case !slices.ContainsFunc(op.targets, isOffline):
 			p.withdraw(op, "online again: "+named(op.targets))
+		case op.Status.Phase == v1beta1.OperationFailed && slices.ContainsFunc(op.targets, isLostSince):
+			p.withdraw(op, "a broker is down, so the repair is tried anew")
 		}
 	}
 }

@@ -350,5 +350,5 @@ func (m *machine) mayFinish(moving []kafka.Reassignment) bool {
 		m.status.Leftovers = &v1beta1.OperationLeftovers{Reassignments: left}
 		m.noteAdvance()
 	}
-	return len(m.withSource(moving)) == len(moving) && !m.needsFailedVolume(wanted)
+	return len(m.withSource(moving)) == len(moving) && !m.awaitsSources() && !m.needsFailedVolume(wanted)
 }

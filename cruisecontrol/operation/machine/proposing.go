@@ -23,7 +23,9 @@ func (m *machine) proposing() {
 		m.waitForKafka()
 		return
 	case m.spec().Type == v1beta1.RemoveBrokers && len(m.destinations()) == 0:
-		m.wait(whileWaiting, "waiting for a broker that is running and can receive the replicas")
+		m.say("waiting for a broker that is running and can receive the replicas")
+		t.ProposalTaskID = ""
+		m.stepAside(whileWaiting)
 		return
 	case !m.isSettled(), m.awaitsBroker(), m.awaitsReplacement(), m.isProposingForThePast():
 		t.ProposalTaskID = ""

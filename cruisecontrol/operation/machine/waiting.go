@@ -84,7 +84,6 @@ func (m *machine) restoreAttempt() {
 	m.status.Retries, m.status.Restarts = m.Record.Retries, m.Record.Restarts
 	m.status.Task = &v1beta1.OperationTask{
 		Attempt: m.Record.Attempt, CorrelationID: executionToken(m.Operation.UID, m.Record.Attempt), Instance: m.Cluster.Instance, IntentAt: microTimeOf(m.Now),
-		IncludeRecentlyRemoved: m.Record.IncludeRemoved,
 	}
 	m.to(v1beta1.OperationSubmitting)
 }
