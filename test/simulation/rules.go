@@ -995,7 +995,7 @@ func (r *run) endsHangs(kc *v1beta1.KafkaCluster) {
 // buries: a dead controller that nobody wants leaves the quorum when all others vote.
 func (r *run) buries(kc *v1beta1.KafkaCluster) {
 	live, wanted := r.Kafka.LiveVoters(), map[int32]bool{}
-	complete := r.Kafka.Leader >= 0
+	complete := r.Kafka.Leader >= 0 && !kc.Spec.Paused
 	for _, n := range cluster.Nodes(kc) {
 		wanted[n.ID] = n.IsController()
 		complete = complete && (!n.IsController() || slices.Contains(live, n.ID))

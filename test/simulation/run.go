@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -233,6 +234,7 @@ func (r *run) record(e Event) {
 // Replay runs a story.
 func Replay(s Story, o Options) Result {
 	r := begin(s, o)
+	r.expect(s.Unaided)
 	last := time.Duration(0)
 	for _, e := range s.Events {
 		r.After(e.At.Duration, func() {
@@ -254,6 +256,26 @@ func Replay(s Story, o Options) Result {
 		r.Run(time.Minute, r.isOver)
 	}
 	return r.end()
+}
+
+// expect breaks a rule if the journal lacks some lines when the troubles end.
+func (r *run) expect(lines []string) {
+	if len(lines) == 0 {
+		return
+	}
+	r.Engine.Trace = func(line string) {
+		if len(lines) > 0 && strings.Contains(line, lines[0]) {
+			lines = lines[1:]
+		}
+		if r.Options.Trace != nil {
+			r.Options.Trace(line)
+		}
+	}
+	r.endings = append(r.endings, func() {
+		if len(lines) > 0 {
+			r.breaks("Koperator needs no help", "the journal lacks %q", lines[0])
+		}
+	})
 }
 
 func (r *run) happen(e Event) {

@@ -33,6 +33,9 @@ type Story struct {
 	Events []Event  `json:"events"`
 	// Ends is when the troubles end. Without it, they end a minute after the last event.
 	Ends *metav1.Duration `json:"ends,omitempty"`
+	// Unaided are parts of lines of the journal that come in this order before the troubles end. After that a person helps, which hides it if
+	// Koperator is stuck.
+	Unaided []string `json:"unaided,omitempty"`
 	// Breaks is the rule that the story breaks, as long as its fault is known and not mended.
 	Breaks string `json:"breaks,omitempty"`
 	// Fault says which fault it shows.

@@ -129,11 +129,12 @@ func (k *Kafka) describeQuorum() kafka.Quorum {
 	quorum := kafka.Quorum{Leader: k.Leader}
 	for _, v := range k.Voters {
 		replica := kafka.QuorumReplica{ID: v.ID, DirectoryID: v.Directory, CaughtUpAgo: -1, Lag: 1000}
-		if n := k.Nodes[v.ID]; n != nil && n.directory == v.Directory {
-			replica.CaughtUpAgo, replica.Lag = k.Now().Sub(n.endedAt), 10
-			if n.Runs() {
-				replica.CaughtUpAgo, replica.Lag = 300*time.Millisecond, 0
-			}
+		switch n := k.Nodes[v.ID]; {
+		case n == nil || n.directory != v.Directory:
+		case n.Runs():
+			replica.CaughtUpAgo, replica.Lag = 300*time.Millisecond, 0
+		case n.ranUntil.After(k.electedAt): // a leader knows nothing of the time before its election
+			replica.CaughtUpAgo, replica.Lag = k.Now().Sub(n.ranUntil), 10
 		}
 		if v.ID == k.Leader {
 			replica.CaughtUpAgo = 0

@@ -52,8 +52,8 @@ type Node struct {
 	file map[string]string
 	// defaultPartitions is its num.partitions.
 	defaultPartitions int
-	// endedAt is when it ended, and since when it lags behind.
-	endedAt time.Time
+	// endedAt is when it ended, and ranUntil when the last process with its id ended that had got through its start.
+	endedAt, ranUntil time.Time
 	// begun are the certificates that the process has read at its start, and shows are those of its listeners.
 	begun, shows *Identity
 	// own are the certificates of listeners that have others, and keystores the files with them, by listener.
@@ -123,6 +123,8 @@ func (k *Kafka) start(p *kubeletPod) *Node {
 	}
 	if other := k.Nodes[n.ID]; other != nil && other.alive {
 		k.World.Lost(fmt.Sprintf("node %d runs twice", n.ID))
+	} else if other != nil {
+		n.ranUntil = other.ranUntil
 	}
 	k.Nodes[n.ID] = n
 	n.forget()
@@ -556,6 +558,9 @@ func (n *Node) Recover() {
 func (n *Node) end() {
 	if !n.alive {
 		return
+	}
+	if n.Runs() {
+		n.ranUntil = n.Now()
 	}
 	n.alive, n.open, n.endedAt = false, false, n.Now()
 	if b := n.brokers[n.ID]; b != nil && n.registered {

@@ -1,0 +1,7 @@
+seed: 1
+brokers: 6
+events:
+- {at: 0s, what: has a disk that fails, kind: PersistentVolumeClaim, name: orders-101-a, for: 4h}
+- {at: 100m, what: has a disk that fails, kind: PersistentVolumeClaim, name: orders-102-b, for: 4h}
+ends: 2h
+unaided: ['Warning Failed', 'a volume failed: broker 102)']
