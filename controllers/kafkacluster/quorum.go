@@ -3,7 +3,9 @@ package kafkacluster
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -58,7 +60,7 @@ func (s *scope) changeQuorum(ctx context.Context) error {
 }
 
 func (s *scope) planQuorum() quorum.Plan {
-	facts := quorum.Facts{Established: s.established, Wanted: s.wantedVoters(), Quorum: s.quorum, Unaware: s.stranded()}
+	facts := quorum.Facts{Established: s.established, Wanted: s.wantedVoters(), Quorum: s.quorum, Unaware: s.stranded(), Unheard: s.unheardVoters()}
 	for _, m := range s.members {
 		if !m.controller || !m.leaving() {
 			continue
@@ -68,11 +70,19 @@ func (s *scope) planQuorum() quorum.Plan {
 		}
 		if m.state.Returns() {
 			facts.Returning = append(facts.Returning, m.id)
-		} else if !m.state.Serves() && !m.state.IsHalfUp() {
-			facts.Broken = append(facts.Broken, m.id)
 		}
 	}
 	return quorum.Next(facts)
+}
+
+// unheardVoters counts anew when broker-manager starts, which only makes it wait longer.
+func (s *scope) unheardVoters() map[int32]time.Duration {
+	unheard := map[int32]time.Duration{}
+	for _, voter := range s.quorum.Voters {
+		unheard[voter.ID] = s.lasts(s.memory.voterUnheardSince, voter.ID, voter.CaughtUpAgo < 0)
+	}
+	maps.DeleteFunc(s.memory.voterUnheardSince, func(id int32, _ time.Time) bool { _, votes := unheard[id]; return !votes })
+	return unheard
 }
 
 // mayVote is false some seconds before Kafka misses a voter. It is not the node's state: a combined node votes although its broker is fenced.

@@ -127,22 +127,19 @@ func (p *planner) removalRank(voter *kafka.QuorumReplica) (rank int, due bool) {
 	return rankLive, true
 }
 
-// isDead tells whether nobody waits for a voter any more. Of one that died before the leader was elected, the leader knows nothing.
+// isDead tells whether nobody waits for a voter any more.
 func (p *planner) isDead(voter *kafka.QuorumReplica) bool {
-	if voter.CaughtUpAgo < 0 {
-		return slices.Contains(p.facts.Broken, voter.ID) || p.hasAnotherDirectory(voter)
-	}
-	isAwaited := len(p.facts.Unaware) > 0 && slices.Contains(p.facts.Returning, voter.ID) && voter.CaughtUpAgo < awaitedFor
-	return voter.CaughtUpAgo > deadAfter && !isAwaited
+	lags := max(voter.CaughtUpAgo, p.facts.Unheard[voter.ID])
+	isAwaited := len(p.facts.Unaware) > 0 && slices.Contains(p.facts.Returning, voter.ID) && lags < awaitedFor
+	return lags > deadAfter && !isAwaited
 }
 
 // isReplaced tells whether a wanted controller has lost the directory that votes: that lags, while the same controller
 // observes with another directory and has caught up with it. Until then the controller may still come back as it was.
 func (p *planner) isReplaced(voter *kafka.QuorumReplica) bool {
-	return !p.caughtUp(*voter) && p.wanted[voter.ID].Ready && p.hasAnotherDirectory(voter)
-}
-
-func (p *planner) hasAnotherDirectory(voter *kafka.QuorumReplica) bool {
+	if p.caughtUp(*voter) || !p.wanted[voter.ID].Ready {
+		return false
+	}
 	observer := p.observer(voter.ID)
 	return observer != nil && observer.DirectoryID != voter.DirectoryID && isCaughtUp(*observer)
 }

@@ -46,9 +46,10 @@ type Facts struct {
 	Established bool
 	// Wanted are the controllers of the spec.
 	Wanted []Controller
-	// Away are the other controllers that stop or do not run, Returning those that are on their way back, and Broken those that
-	// do not run and are not on their way.
-	Away, Returning, Broken []int32
+	// Away are the other controllers that stop or do not run, and Returning those that are on their way back.
+	Away, Returning []int32
+	// Unheard is for how long voters have been seen that the leader knows nothing of, because they died before its election.
+	Unheard map[int32]time.Duration
 	// Quorum as its leader reports it; nil if it could not be asked.
 	Quorum *kafka.Quorum
 	// Unaware are the brokers that run and are to be restarted, because they know too few of the controllers of the spec.
