@@ -189,6 +189,7 @@ func (w *benchWorld) benchmarkFirstPass(b *testing.B, m *benchManager) {
 
 // benchmarkIdlePass is a pass in which nothing has to be done.
 func (w *benchWorld) benchmarkIdlePass(b *testing.B, m *benchManager) {
+	defer debug.SetGCPercent(debug.SetGCPercent(40)) // as in the Deployment
 	for range 3 {
 		m.pass(b)
 	}
