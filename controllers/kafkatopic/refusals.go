@@ -24,10 +24,12 @@ type specs struct {
 	topic, cluster int64
 	// restores: taking back a lowered min.insync.replicas does not wait because something else was refused.
 	restores bool
+	// creates: that a topic could not be created says nothing about one that somebody else has created since.
+	creates bool
 }
 
 func (s *scope) specsOf(t *topic) specs {
-	return specs{t.Generation, s.cluster.Generation, t.plan.restores}
+	return specs{t.Generation, s.cluster.Generation, t.plan.restores, t.plan.create != nil}
 }
 
 const (
