@@ -184,7 +184,7 @@ func (s *scope) wantedVoters() []quorum.Controller {
 		if m.controller && !m.leaving() {
 			wanted = append(wanted, quorum.Controller{
 				ID: m.id, Host: cluster.BrokerHost(s.cluster.Namespace, s.cluster.Name, m.id), Port: desired.ControllerPort,
-				Ready: m.state.Serves(), HalfUp: m.state.IsHalfUp(),
+				Ready: m.state.Serves(), HalfUp: m.broker && m.state.IsHalfUp(),
 			})
 		}
 	}

@@ -212,25 +212,25 @@ func (p *planner) removingWaits(c change) (code, message string) {
 	return p.majorityWaits(fmt.Sprintf("voter %d is not removed", c.id()), p.countCaughtUp(c), left)
 }
 
-// cutOffBy names a broker that could lose a quorum with one more voter: those that it does not know would be a majority, and go on without
-// the others. Until then, whenever there is a quorum, one of them runs that it knows.
+// cutOffBy names a broker that could lose the quorum if a controller became a voter.
 func (p *planner) cutOffBy(c Controller) string {
-	voters := []int32{c.ID}
-	for _, voter := range p.facts.Quorum.Voters {
-		voters = append(voters, voter.ID)
-	}
 	for _, broker := range p.facts.Unaware {
-		unknown := 0
-		for _, id := range voters {
-			if !slices.Contains(broker.Knows, id) {
-				unknown++
-			}
-		}
-		if !broker.Votes && IsMajority(unknown, len(voters)) {
+		if !broker.Votes && CutsOff(p.facts.Quorum, c.ID, broker.Knows) {
 			return broker.Title
 		}
 	}
 	return ""
+}
+
+// CutsOff tells whether a broker that knows some controllers could lose a quorum with one more voter: those that it does not know would be a
+// majority, and go on without the others. Until then, whenever there is a quorum, one of them runs that it knows.
+func CutsOff(q *kafka.Quorum, added int32, knows []int32) bool {
+	voters := []int32{added}
+	for _, voter := range q.Voters {
+		voters = append(voters, voter.ID)
+	}
+	unknown := slices.DeleteFunc(voters, func(id int32) bool { return slices.Contains(knows, id) })
+	return IsMajority(len(unknown), len(q.Voters)+1)
 }
 
 func (p *planner) majorityWaits(what string, caughtUp, all int) (code, message string) {

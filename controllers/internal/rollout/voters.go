@@ -2,8 +2,10 @@ package rollout
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/quorum"
 	"koperator.dev/koperator/internal/kafka"
 )
@@ -62,20 +64,21 @@ func (p *planner) isVoterLive(voter kafka.QuorumReplica) bool {
 // or two that hang would wait for each other.
 func (p *planner) votesHalfUp(voter kafka.QuorumReplica) bool {
 	s := p.state(voter.ID)
-	return s != nil && s.State.IsHalfUp() && quorum.IsVoterCaughtUp(p.Quorum, voter)
+	return s != nil && s.Broker && s.State.IsHalfUp() && quorum.IsVoterCaughtUp(p.Quorum, voter)
 }
 
-// isQuorumGrowing tells whether another controller is about to vote. It may not be while a broker must be restarted to learn of it.
+// isQuorumGrowing tells whether another controller is about to vote.
 func (p *planner) isQuorumGrowing() bool {
-	grows := false
-	for i := range p.Nodes {
-		n := &p.Nodes[i]
-		if !n.Controller && n.Urgent {
-			return false
-		}
-		grows = grows || n.Controller && !n.Leaving && !p.votes(n.ID) && (n.State.Serves() || n.State.Returns())
-	}
-	return grows
+	return slices.ContainsFunc(p.states, func(c state) bool {
+		return c.Controller && !c.Leaving && !p.votes(c.ID) && (c.State.Serves() || c.State.Returns()) && !p.waitsForBroker(c.ID)
+	})
+}
+
+// waitsForBroker tells whether a controller votes only after the restart of a broker that does not know it.
+func (p *planner) waitsForBroker(id int32) bool {
+	return slices.ContainsFunc(p.states, func(b state) bool {
+		return !b.Controller && b.Urgent && b.State.Kind != nodestate.Broken && quorum.CutsOff(p.Quorum, id, b.Knows)
+	})
 }
 
 func (p *planner) votes(id int32) bool {

@@ -1,0 +1,11 @@
+# A broker that tries a failed disk again does not hold up the new voter, so the one that hangs waits for it.
+seed: 7
+brokers: 3
+begins: [{path: spec.nodeGroups.0.roles, value: [controller, broker]}]
+ends: 1h
+events:
+- {at: 0s, what: hangs, node: 0}
+- {at: 2m30s, what: 'starts again, and never ends starting', node: 2}
+- {at: 21m, what: has a disk that fails, kind: PersistentVolumeClaim, name: orders-101-b, for: 10m}
+- {at: 25m, what: 'is edited: controllers', set: [{path: spec.nodeGroups.0.ids, value: [0,1,3]}]}
+unaided: [added controller 3, Pod orders-0 is to be deleted]
