@@ -137,12 +137,15 @@ func (m *member) machine() string {
 // mayBeEvicted tells whether a Pod is out of its disruption budget.
 func mayBeEvicted(pod *corev1.Pod) bool { return pod != nil && pod.Labels[v1beta1.LabelReleased] != "" }
 
-// letGo labels the Pods of these nodes, and no others. The label takes a Pod out of its disruption budget.
+// letGo labels the Pods of these nodes, and keeps all others. The label takes a Pod out of its disruption budget.
 func (s *scope) letGo(ctx context.Context, ids []int32) error {
 	var failures []error
 	for _, m := range s.members {
 		if m.pod == nil || !m.pod.DeletionTimestamp.IsZero() {
 			continue
+		}
+		if err := s.cancelStop(ctx, m); err != nil {
+			failures = append(failures, err)
 		}
 		if mayGo := slices.Contains(ids, m.id); mayGo != mayBeEvicted(m.pod) {
 			failures = append(failures, s.label(ctx, m, mayGo))

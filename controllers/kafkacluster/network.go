@@ -78,7 +78,7 @@ func (s *scope) closeBudgets(ctx context.Context) error { return s.allowEviction
 func (s *scope) allowEvictions(ctx context.Context, released []int32, brokers, controllers int) error {
 	failures := []error{s.letGo(ctx, released)}
 	if failures[0] != nil {
-		brokers, controllers = 0, 0 // somebody may still have the label
+		brokers, controllers = 0, 0 // somebody may still have the label, or be deleted
 	}
 	for _, b := range s.budgets(brokers, controllers) {
 		failures = append(failures, s.applyBudget(ctx, b))

@@ -31,6 +31,8 @@ func (s *scope) stopPod(ctx context.Context, m *member) error {
 	same := client.Preconditions{UID: &m.pod.UID}
 	if m.state.Stopped {
 		same.ResourceVersion = &m.pod.ResourceVersion // Kafka may have started in it since, and then only the gate can let it go
+	} else if m.markedVersion != "" {
+		same.ResourceVersion = &m.markedVersion
 	}
 	if err := s.Client.Delete(ctx, m.pod, same); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("deleting pod %s: %w", m.pod.Name, err)
@@ -91,15 +93,25 @@ func (s *scope) isGone(ctx context.Context, name string) (bool, error) {
 
 // annotate sets an annotation, or removes it if the value is empty.
 func (s *scope) annotate(ctx context.Context, obj client.Object, annotation, value string) error {
+	return s.patch(ctx, obj, annotationChange(annotation, value))
+}
+
+func annotationChange(annotation, value string) map[string]any {
 	annotations := map[string]any{annotation: value}
 	if value == "" {
 		annotations[annotation] = nil
 	}
-	return s.patch(ctx, obj, map[string]any{"metadata": map[string]any{"annotations": annotations}})
+	return map[string]any{"metadata": map[string]any{"annotations": annotations}}
 }
 
 // patch merges changes into an object. It fails if the object has been replaced meanwhile.
 func (s *scope) patch(ctx context.Context, obj client.Object, changes map[string]any) error {
+	_, err := s.patched(ctx, obj, changes)
+	return err
+}
+
+// patched is like patch, and returns the result.
+func (s *scope) patched(ctx context.Context, obj client.Object, changes map[string]any) (client.Object, error) {
 	metadata, _ := changes["metadata"].(map[string]any)
 	if metadata == nil {
 		metadata = map[string]any{}
@@ -108,11 +120,11 @@ func (s *scope) patch(ctx context.Context, obj client.Object, changes map[string
 	metadata["uid"] = obj.GetUID()
 	body, err := json.Marshal(changes)
 	if err != nil {
-		return fmt.Errorf("marshalling: %w", err)
+		return nil, fmt.Errorf("marshalling: %w", err)
 	}
 	own, _ := obj.DeepCopyObject().(client.Object) // the client writes the answer into it, and the cache shares its objects
 	if err := s.Client.Patch(ctx, own, client.RawPatch(types.MergePatchType, body)); err != nil {
-		return fmt.Errorf("patching %s: %w", obj.GetName(), err)
+		return nil, fmt.Errorf("patching %s: %w", obj.GetName(), err)
 	}
-	return nil
+	return own, nil
 }

@@ -115,6 +115,8 @@ const (
 	// AnnotationAttempt is set on a node's ConfigMap from a restart with a new configuration until the node runs again. Its value
 	// is that of AnnotationConfiguration, and what is changed. Without it, the next Pod is like the last one.
 	AnnotationAttempt = "kafka.koperator.dev/attempt"
+	// AnnotationStopping is set on a Pod right before it is deleted for a restart. Taking it off cancels a deletion that is still on its way.
+	AnnotationStopping = "kafka.koperator.dev/stopping"
 	// AnnotationDiskTried on a node's ConfigMap is when the node was last restarted so that Kafka tries a failed disk again.
 	AnnotationDiskTried = "kafka.koperator.dev/disk-tried"
 	// AnnotationCapacity is how many bytes the volumes of a Pod had together when it was created.
