@@ -84,7 +84,7 @@ func (s *scope) whyNotReady(conditions []metav1.Condition) verdict {
 		}
 	}
 	if m := s.missingVoter(); m != nil {
-		return verdict{"VoterMissing", m.title() + " runs, but does not vote in the metadata quorum yet: leave the other controllers and their volumes alone"}
+		return verdict{"VoterMissing", m.title() + " runs, but does not vote in the metadata quorum: leave the other controllers and their volumes alone"}
 	}
 	if external := s.externalAccess(); external != nil && external.Status != metav1.ConditionTrue {
 		return verdict{external.Reason, external.Message}

@@ -100,7 +100,7 @@ func (s *scope) kafkaMessage() string {
 func (s *scope) quorumMessage() string {
 	message := s.kafkaMessage()
 	if s.quorum != nil {
-		message = "the voters have no leader: a majority of them must run and reach one another"
+		message = "the voters have no leader: a majority of them must run and reach one another (delete the Pod of one that hangs)"
 	}
 	var missing []string
 	for _, m := range s.members {

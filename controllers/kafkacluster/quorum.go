@@ -109,15 +109,15 @@ func (s *scope) losesVote(m *member) bool {
 	return m.controller && m.leaving() && (s.quorum == nil || slices.ContainsFunc(s.quorum.Voters, isVoter))
 }
 
-// missingVoter is a controller of the spec that runs, and whose vote has not counted since; nil if there is none. One with a blank volume
-// is ready at once, while Kafka still lists its former volume as the voter.
+// missingVoter is a controller of the spec that runs, and whose vote has not counted since, or lately; nil if there is none. One with a
+// blank volume is ready at once, while Kafka still lists its former volume as the voter.
 func (s *scope) missingVoter() *member {
 	for _, m := range s.members {
 		if s.quorum == nil || !m.controller || m.leaving() || !m.state.Serves() {
 			continue
 		}
 		counts := func(voter kafka.QuorumReplica) bool {
-			wasHeard := voter.CaughtUpAgo >= 0 && voter.CaughtUpAgo < s.now.Sub(pods.ReadySince(m.pod))
+			wasHeard := voter.CaughtUpAgo >= 0 && voter.CaughtUpAgo < s.now.Sub(pods.ReadySince(m.pod)) && quorum.Follows(s.quorum, m.id)
 			return voter.ID == m.id && (quorum.IsVoterCaughtUp(s.quorum, voter) || wasHeard && !s.observes(m))
 		}
 		if !slices.ContainsFunc(s.quorum.Voters, counts) {

@@ -10,7 +10,9 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/controllers/internal/quorum"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/pods"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -24,7 +26,7 @@ func (s *scope) stateOf(m *member) nodestate.State {
 		}
 		return nodestate.Of(facts)
 	}
-	facts.Machine = s.nodes[m.pod.Spec.NodeName]
+	facts.Machine, facts.SilentFor = s.nodes[m.pod.Spec.NodeName], s.silentFor(m)
 	if nodestate.IsOver(m.pod) {
 		facts.Kept = m.whyDiskIsLost()
 	}
@@ -89,6 +91,16 @@ func (s *scope) asMember(m *member) *nodestate.Member {
 		Fenced: isFenced, Lag: s.lags[m.id],
 		FencedFor: s.lasts(s.memory.fencedSince, m.id, isFenced && nodestate.IsReady(m.pod)),
 	}
+}
+
+// silentFor is how long a controller has not followed the leader. Its port stays open when it hangs, so only the leader can tell. A combined
+// node is judged by its broker.
+func (s *scope) silentFor(m *member) time.Duration {
+	if m.broker || s.quorum == nil {
+		return 0
+	}
+	isSilent := s.quorum.Leader >= 0 && nodestate.IsReady(m.pod) && !quorum.Follows(s.quorum, m.id)
+	return min(s.lasts(s.memory.silentSince, m.id, isSilent), s.now.Sub(pods.ReadySince(m.pod)))
 }
 
 // lasts is how long something has been seen to be true of a node. since has when that began, by node.

@@ -54,6 +54,24 @@ func TestDeletions(t *testing.T) {
 	t.Run("NamespaceIsDeleted", v.namespaceIsDeleted)
 }
 
+// TestControllerHangs freezes the active controller. Its port stays open, so that Kubernetes notices nothing.
+func TestControllerHangs(t *testing.T) {
+	v := &veteran{startBusy(t, newCluster("frozen", newNamespace(t), []int32{0, 1, 2}, ordersBrokers), 12, 3)}
+	cu, before := v.serve(t, "frozen"), v.lives(t)
+	leader := describeQuorum(t, cu.kafka).LeaderID
+	pod := v.pod(t, leader)
+	t.Cleanup(freezeKafka(t, pod))
+	noticed := waitFor(t, 3*time.Minute, "the status to miss the voter", func(context.Context) (string, bool) {
+		ready := meta.FindStatusCondition(v.mustGet(t).Status.Conditions, v1beta1.ConditionReady)
+		return ready.Message, ready.Reason == "VoterMissing"
+	})
+	t.Logf("the status missed the voter after %s", seconds(noticed))
+	v.waitBack(t, pod, 15*time.Minute) // it does not answer SIGTERM either
+	v.waitReady(t, patience)
+	v.requireSameLives(t, before, leader)
+	cu.leave(t)
+}
+
 // Kubernetes stops all Pods at once, and takes Koperator's right to Secrets away. No finalizer keeps the namespace.
 func (v *veteran) namespaceIsDeleted(t *testing.T) {
 	v.serve(t, "last")

@@ -264,21 +264,26 @@ func machineIn(t *testing.T, zone string) string {
 // freeze stops the process of a broker without ending it.
 func (m *model) freeze(t *testing.T, id int32) (do, undo func()) {
 	t.Helper()
-	var pids []int
+	thaw := func() {}
+	return func() {
+		thaw = freezeKafka(t, m.pod(t, id))
+		m.undo = append(m.undo, thaw)
+	}, func() { thaw() }
+}
+
+func freezeKafka(t *testing.T, pod *corev1.Pod) (thaw func()) {
+	t.Helper()
+	pids, err := processesOf(pod, "kafka", "kafka.Kafka")
+	if err != nil || len(pids) == 0 {
+		t.Fatalf("finding the process of %s: %v", pod.Name, err)
+	}
 	signal := func(s syscall.Signal) {
 		for _, pid := range pids {
 			_ = syscall.Kill(pid, s)
 		}
 	}
-	undo = func() { signal(syscall.SIGCONT) }
-	return func() {
-		var err error
-		if pids, err = processesOf(m.pod(t, id), "kafka", "kafka.Kafka"); err != nil || len(pids) == 0 {
-			t.Fatalf("finding the process of %d: %v", id, err)
-		}
-		m.undo = append(m.undo, undo)
-		signal(syscall.SIGSTOP)
-	}, undo
+	signal(syscall.SIGSTOP)
+	return func() { signal(syscall.SIGCONT) }
 }
 
 // cordon lets a node take no new Pods.

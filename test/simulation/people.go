@@ -390,6 +390,15 @@ func (r *run) freeVoters() {
 	}
 }
 
+// restartFrozen restarts controllers that hang while the quorum has no leader, which alone could tell Koperator.
+func (r *run) restartFrozen() {
+	for _, id := range slices.Sorted(maps.Keys(r.Kafka.Nodes)) {
+		if n := r.Kafka.Nodes[id]; n.IsFrozen() && 2*len(r.Kafka.LiveVoters()) <= len(r.Kafka.Voters) {
+			n.Crash()
+		}
+	}
+}
+
 func (r *run) deleteClaims(id int32) {
 	for _, claim := range r.API.KindOf(&corev1.PersistentVolumeClaim{}).All() {
 		if idOf(claim) == id {
@@ -440,6 +449,7 @@ func (r *run) lookAfter() {
 	r.endStarts()
 	r.freeDisks()
 	r.freeVoters()
+	r.restartFrozen()
 	r.keepBrokers()
 	r.addBroker()
 	r.saveStranded()

@@ -15,7 +15,7 @@ import (
 
 // heavyKinds name the events that leave Koperator with work on nodes.
 var heavyKinds = []string{
-	hangs, hangs, startsForEver, losesClaims, losesClaims, isKilled, isDeleted, diskFails, goesDown, isLost, isWiped, isDrained, isMadeAgain,
+	hangs, hangs, freezes, startsForEver, losesClaims, losesClaims, isKilled, isDeleted, diskFails, goesDown, isLost, isWiped, isDrained, isMadeAgain,
 	isAskedToRestart, editsBrokers, editsControllers, editsControllers, editsRollout, editsVolumes, editsNode, isEditedForAWhile,
 	isAsItWas, isStarted, isCancelled, crashes, dies,
 }

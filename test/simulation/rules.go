@@ -475,7 +475,7 @@ func (r *run) needsReason(pod *corev1.Pod) {
 	})
 	isRequested := pod.Annotations[v1beta1.AnnotationRestart] != ""
 	switch {
-	case !isWanted || n.IsBroker() && !r.Kafka.Serves(id) || n.HasFailedDisk() || outlives(n, r.Now()) || r.missesAuthority(n, pod):
+	case !isWanted || n.IsFrozen() || n.IsBroker() && !r.Kafka.Serves(id) || n.HasFailedDisk() || outlives(n, r.Now()) || r.missesAuthority(n, pod):
 	case r.isHeld(kc, id, isRequested):
 		r.breaks("a rollout waits for its person or its window", "node %d is restarted", id)
 	case r.couldNotReturn(kc, pod) && !isRequested:
@@ -565,10 +565,10 @@ const (
 	kubernetesNotices = 50 * time.Second
 )
 
-// unnoticed tells whether some node has ended a moment ago, and broker-manager has not stopped it.
+// unnoticed tells whether some node has ended or frozen a moment ago, and broker-manager has not stopped it.
 func (r *run) unnoticed(by time.Duration) bool {
 	for _, n := range r.Kafka.Nodes {
-		if !n.Runs() && !r.stopped[n] && !n.EndedAt().IsZero() && r.Now().Sub(n.EndedAt()) < by {
+		if !n.Runs() && !r.stopped[n] && !n.EndedAt().IsZero() && r.Now().Sub(n.EndedAt()) < by || n.IsFrozen() && n.HangsFor() < by {
 			return true
 		}
 	}
@@ -987,7 +987,7 @@ func (r *run) endsHangs(kc *v1beta1.KafkaCluster) {
 			r.neededAt[id] = r.Now()
 		}
 		if min(hangs, r.Now().Sub(r.leaderlessAt)) > patience && r.Now().Sub(r.neededAt[id]) > recovery {
-			r.breaks("a node that hangs is restarted", "broker %d has done nothing for %s", id, patience)
+			r.breaks("a node that hangs is restarted", "node %d has done nothing for %s", id, patience)
 		}
 	}
 }

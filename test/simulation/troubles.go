@@ -208,6 +208,7 @@ var cached = []client.Object{
 const (
 	isKilled      = "is killed"
 	hangs         = "hangs"
+	freezes       = "freezes with its controller"
 	startsForEver = "starts again, and never ends starting"
 	dies          = "dies"
 	seesNoChanges = "sees no changes"
@@ -222,6 +223,11 @@ var processes = []kind{
 	{hangs, aNode, func(r *run, e Event) {
 		if n := r.Kafka.Nodes[*e.Node]; n.Runs() && n.IsBroker() {
 			n.Hang()
+		}
+	}},
+	{freezes, aNode, func(r *run, e Event) {
+		if n := r.Kafka.Nodes[*e.Node]; n.Runs() {
+			n.Freeze()
 		}
 	}},
 	{startsForEver, aNode, func(r *run, e Event) {

@@ -55,6 +55,7 @@ const (
 	ReasonStillStarting   = "StillStarting"
 	ReasonStopping        = "Stopping"
 	ReasonFenced          = "Fenced"
+	ReasonSilent          = "Silent"
 	ReasonUnschedulable   = "Unschedulable"
 	ReasonSpec            = "SpecNotAccepted"
 	ReasonExternalAddress = "ExternalAddress"
@@ -87,6 +88,8 @@ type Facts struct {
 	Unbound string
 	// Member is what Kafka says of a broker; nil for a controller, and while Kafka cannot be asked.
 	Member *Member
+	// SilentFor is how long a controller has been seen not to follow the leader of the quorum while its Pod was ready.
+	SilentFor time.Duration
 }
 
 // Idle is why a node is not to run, as one word and as a sentence.
@@ -105,6 +108,9 @@ type Member struct {
 // fencedTooLong is how long a broker may run without being a member before only a restart helps. Log recovery is not meant: a
 // broker that recovers has not opened its port yet.
 const fencedTooLong = 3 * time.Minute
+
+// silentTooLong is the same for a controller. It leaves time to fetch a large snapshot of the metadata.
+const silentTooLong = 5 * time.Minute
 
 // containerTooLong is how long the others wait for a container that the kubelet cannot create: a disk may still be attached to another
 // machine, or a Secret be missing. A large image takes minutes.
@@ -150,6 +156,8 @@ func Of(f Facts) State {
 		return state
 	case !IsReady(f.Pod):
 		return State{Starting, ReasonStarting, "Kafka is starting: it may be recovering its logs, or waiting for the controllers", false}
+	case f.SilentFor > silentTooLong:
+		return State{Hanging, ReasonSilent, fmt.Sprintf("its process runs and has not followed the leader of the quorum for more than %s", silentTooLong), false}
 	}
 	state := asMember(f.Member, f.Pod)
 	if why := whyOnlyKafka(f.Pod); why != "" && state.Kind == Running {

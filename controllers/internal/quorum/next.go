@@ -306,3 +306,11 @@ func isFresher(a, b kafka.QuorumReplica) bool {
 func HasCaughtUp(q *kafka.Quorum, id int32) bool {
 	return slices.ContainsFunc(q.Voters, func(v kafka.QuorumReplica) bool { return v.ID == id && IsVoterCaughtUp(q, v) })
 }
+
+// Follows tells whether a node has lately been caught up, with or without a vote.
+func Follows(q *kafka.Quorum, id int32) bool {
+	follows := func(r kafka.QuorumReplica) bool {
+		return r.ID == id && r.CaughtUpAgo >= 0 && r.CaughtUpAgo <= deadAfter
+	}
+	return slices.ContainsFunc(q.Voters, follows) || slices.ContainsFunc(q.Observers, follows)
+}

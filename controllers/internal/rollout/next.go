@@ -361,7 +361,7 @@ func isRestartTried(p *planner, c *state) (code, message string) {
 			tried = other
 		}
 	}
-	if tried == nil {
+	if tried == nil || !c.Broker {
 		return "", ""
 	}
 	return WaitRestartInProgress, fmt.Sprintf("%s is not back yet", tried.title())
@@ -419,11 +419,12 @@ func losesQuorumMajority(p *planner, c *state) (code, message string) {
 }
 
 // takesMajority protects the vote of a node that is not up: the broker of a combined node can hang or start while its controller votes.
+// And a controller that seems silent may just have elected the leader.
 func takesMajority(p *planner, c *state) (code, message string) {
-	if p.Quorum == nil || len(p.Quorum.Voters) <= 2 && !p.isQuorumGrowing() || !quorum.HasCaughtUp(p.Quorum, c.ID) {
+	if p.Quorum == nil || len(p.Quorum.Voters) <= 2 && !p.isQuorumGrowing() || !quorum.HasCaughtUp(p.Quorum, c.ID) && c.State.Reason != nodestate.ReasonSilent {
 		return "", ""
 	}
-	if code, message = losesQuorumMajority(p, c); code != "" && c.phase == hanging && !p.missingVotersReturn(c) {
+	if code, message = losesQuorumMajority(p, c); code != "" && c.Broker && c.phase == hanging && !p.missingVotersReturn(c) {
 		message += ". If the repair of the others needs this broker, delete its Pod: the quorum has no leader until it is back"
 	}
 	return code, message

@@ -65,6 +65,10 @@ func main() {
 		fmt.Fprintf(os.Stderr, "no run is about %q: choose one of %s\n", o.about, subjects)
 		os.Exit(2)
 	}
+	if o.about != "" && o.pileUps {
+		fmt.Fprintln(os.Stderr, "pile-ups are about nodes alone: leave out -about or -pile-ups")
+		os.Exit(2)
+	}
 	debug.SetGCPercent(1600) // a run needs little memory, and makes much garbage
 	log.SetLogger(logr.Discard())
 	stop := startProfile(o.profile)

@@ -108,7 +108,7 @@ func (a admin) Quorum(ctx context.Context) (kafka.Quorum, error) {
 	err := a.ask(ctx, "its quorum", func() error {
 		anybody := false
 		for _, n := range a.Kafka.Nodes {
-			anybody = anybody || n.Runs() && n.controller
+			anybody = anybody || n.Runs() && n.controller && !n.isFrozen
 		}
 		if !anybody {
 			return errNobody
@@ -131,7 +131,7 @@ func (k *Kafka) describeQuorum() kafka.Quorum {
 		replica := kafka.QuorumReplica{ID: v.ID, DirectoryID: v.Directory, CaughtUpAgo: -1, Lag: 1000}
 		switch n := k.Nodes[v.ID]; {
 		case n == nil || n.directory != v.Directory:
-		case n.Runs():
+		case n.Runs() && !n.isFrozen:
 			replica.CaughtUpAgo, replica.Lag = 300*time.Millisecond, 0
 		case n.ranUntil.After(k.electedAt): // a leader knows nothing of the time before its election
 			replica.CaughtUpAgo, replica.Lag = k.Now().Sub(n.ranUntil), 10
@@ -143,7 +143,7 @@ func (k *Kafka) describeQuorum() kafka.Quorum {
 	}
 	for _, id := range slices.Sorted(maps.Keys(k.Nodes)) {
 		switch n := k.Nodes[id]; {
-		case k.isVoter(n):
+		case k.isVoter(n), n.isFrozen:
 		case n.Runs() && n.findsLeader():
 			quorum.Observers = append(quorum.Observers, kafka.QuorumReplica{ID: id, DirectoryID: n.directory, CaughtUpAgo: 300 * time.Millisecond})
 		case !n.Runs() && n.endedAt.After(k.electedAt) && k.Now().Sub(n.endedAt) < observerTimeout:
@@ -290,7 +290,7 @@ func (a admin) AddVoter(ctx context.Context, v kafka.Voter) error {
 		case slices.ContainsFunc(k.Voters, func(other Voter) bool { return other.ID == v.ID }):
 			k.RefusedVoters++
 			return kerr.DuplicateVoter
-		case !n.Runs() || !n.controller || n.directory != v.DirectoryID || !n.findsLeader(): // a broker has no port for that
+		case !n.Runs() || n.isFrozen || !n.controller || n.directory != v.DirectoryID || !n.findsLeader(): // a broker has no port for that
 			k.RefusedVoters++
 			return kerr.RequestTimedOut
 		}

@@ -213,7 +213,7 @@ func (k *Kafka) isVoter(n *Node) bool { return slices.Contains(k.Voters, Voter{n
 func (k *Kafka) LiveVoters() []int32 {
 	var live []int32
 	for _, v := range k.Voters {
-		if n := k.Nodes[v.ID]; n != nil && n.alive && n.open && !n.stopping && n.directory == v.Directory {
+		if n := k.Nodes[v.ID]; n != nil && n.alive && n.open && !n.stopping && !n.isFrozen && n.directory == v.Directory {
 			live = append(live, v.ID)
 		}
 	}

@@ -33,6 +33,8 @@ type Node struct {
 	registered bool
 	// hangs: it runs and does nothing.
 	hangs bool
+	// isFrozen: its controller hangs, too.
+	isFrozen bool
 	// hungAt is since when.
 	hungAt time.Time
 	// paths are the log directories, and dirs what is behind them.
@@ -304,7 +306,7 @@ func (n *Node) started() {
 func (n *Node) findsLeader() bool {
 	return n.Leader >= 0 && slices.ContainsFunc(n.bootstrap, func(id int32) bool {
 		other := n.Nodes[id]
-		return other.Runs() && other.controller && n.reaches(other)
+		return other.Runs() && other.controller && !other.isFrozen && n.reaches(other)
 	})
 }
 
@@ -536,6 +538,23 @@ func (n *Node) Hang() {
 	})
 }
 
+// Freeze stops the whole process of a controller. Its port stays open, and the others elect another leader (measured by
+// TestControllerHangs).
+func (n *Node) Freeze() {
+	if n.isFrozen || !n.controller {
+		return
+	}
+	n.Hang()
+	n.isFrozen, n.ranUntil = true, n.Now()
+	if n.Leader == n.ID {
+		n.Kafka.Leader = -1
+	}
+	n.elect()
+}
+
+// IsFrozen tells whether the node runs, and its controller does nothing.
+func (n *Node) IsFrozen() bool { return n.Runs() && n.isFrozen }
+
 // Answers tells whether the process answers requests.
 func (n *Node) Answers() bool { return n.Runs() && !n.hangs }
 
@@ -559,7 +578,7 @@ func (n *Node) end() {
 	if !n.alive {
 		return
 	}
-	if n.Runs() {
+	if n.Runs() && !n.isFrozen {
 		n.ranUntil = n.Now()
 	}
 	n.alive, n.open, n.endedAt = false, false, n.Now()
