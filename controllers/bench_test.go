@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
@@ -460,6 +461,8 @@ type benchKafka struct {
 	id       atomic.Pointer[string] // of the Kafka cluster, as it is on the volumes
 	dials    atomic.Int64
 	requests atomic.Int64
+	// metadata is the answer for all topics. It is made once, because the CPU of the fake counts as that of broker-manager.
+	metadata *kmsg.MetadataResponse
 }
 
 func newBenchKafka(b *testing.B, brokers int) *benchKafka {
@@ -478,8 +481,23 @@ func newBenchKafka(b *testing.B, brokers int) *benchKafka {
 		k.pool.Close()
 		k.cluster.Close()
 	})
+	k.metadata = k.readMetadata(b)
 	k.cluster.Control(k.control)
 	return k
+}
+
+func (k *benchKafka) readMetadata(b *testing.B) *kmsg.MetadataResponse {
+	b.Helper()
+	cl, err := kgo.NewClient(kgo.SeedBrokers(k.cluster.ListenAddrs()[0]), kgo.Dialer(k.network.DialContext))
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer cl.Close()
+	metadata, err := kmsg.NewPtrMetadataRequest().RequestWith(b.Context(), cl)
+	if err != nil {
+		b.Fatal(err)
+	}
+	return metadata
 }
 
 // For makes an Admin of the fake Kafka, whatever addresses and certificates it is asked for with.
@@ -516,6 +534,10 @@ func (k *benchKafka) control(request kmsg.Request) (kmsg.Response, error, bool) 
 	switch request := request.(type) {
 	case *kmsg.ApiVersionsRequest:
 		return everyVersion(request), nil, true
+	case *kmsg.MetadataRequest:
+		response := *k.metadata
+		response.Version = request.Version
+		return &response, nil, request.Topics == nil
 	case *kmsg.DescribeQuorumRequest:
 		return k.quorum(request), nil, true
 	case *kmsg.ListPartitionReassignmentsRequest:
