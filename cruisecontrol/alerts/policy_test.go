@@ -265,3 +265,24 @@ func TestUpScalePassesARebalanceThatStepsAside(t *testing.T) {
 	w.send(w.overload())
 	w.requireBrokers(100, 101, 102, 103)
 }
+
+// A volume may take days to leave, and may need the new broker for that.
+func TestUpScalePassesALeavingVolume(t *testing.T) {
+	for kind, phase := range map[v1beta1.OperationType]v1beta1.OperationPhase{
+		v1beta1.Rebalance: v1beta1.OperationQueued, v1beta1.RebalanceDisks: v1beta1.OperationQueued, v1beta1.RemoveDisks: v1beta1.OperationBackingOff,
+	} {
+		t.Run(string(kind), func(t *testing.T) {
+			w := newWorld(t)
+			op := &v1beta1.CruiseControlOperation{ObjectMeta: w.named("waits")}
+			op.Spec.ClusterRef.Name, op.Spec.Type = orders, kind
+			if kind == v1beta1.RemoveDisks {
+				op.Spec.Volumes = []v1beta1.BrokerVolumes{{Broker: 100, Names: []string{"old"}}}
+			}
+			w.Must(w.Client.Create(w, op))
+			w.ChangeStatus(op, func() { op.Status.Phase = phase })
+			w.leaving = []v1beta1.VolumeStatus{{Name: "old", Phase: v1beta1.VolumeDraining}}
+			w.send(w.overload())
+			w.requireBrokers(100, 101, 102, 103)
+		})
+	}
+}

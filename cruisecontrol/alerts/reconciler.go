@@ -107,9 +107,13 @@ func (s *scope) decide(ctx context.Context, reader client.Reader, name types.Nam
 	} else if err != nil {
 		return fmt.Errorf("reading KafkaCluster: %w", err)
 	}
+	var leaving []machine.Volume
+	if s.facts.Cluster != nil {
+		leaving = machine.LeavingVolumes(s.facts.Cluster)
+	}
 	s.facts.Now, s.facts.StepsAside = s.Clock.Now(), map[string]bool{}
 	for _, op := range s.facts.Operations {
-		s.facts.StepsAside[op.Name] = machine.StepsAside(op, nil, s.facts.Now)
+		s.facts.StepsAside[op.Name] = machine.StepsAside(op, leaving, s.facts.Now)
 	}
 	s.makePlan(ctx)
 	return nil

@@ -64,6 +64,8 @@ type world struct {
 	handler    http.Handler
 	// down is a broker that does not run; zero for none.
 	down int32
+	// leaving are volumes that each node has beyond its spec.
+	leaving []v1beta1.VolumeStatus
 }
 
 // anybody lets everybody do everything.
@@ -159,6 +161,7 @@ func (w *world) playBrokerManager() {
 				status.Volumes = append(status.Volumes, v1beta1.VolumeStatus{Name: volume.Name})
 				w.playClaim(orders, node.ID, volume.Name, volume.Size)
 			}
+			status.Volumes = append(status.Volumes, w.leaving...)
 			kc.Status.Nodes = append(kc.Status.Nodes, status)
 			w.playPod(node.ID)
 		}

@@ -106,7 +106,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	if s.facts.Cluster.Instance, err = s.Sessions.Instance(ctx, kc); err != nil {
 		return err
 	}
-	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), leavingVolumes(kc)
+	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), machine.LeavingVolumes(kc)
 	s.facts.Cluster.Patience, s.facts.Cluster.KeepsReplicas = outage.Limit(kc, outage.DefaultForBroker), !outage.IsRepaired(kc)
 	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, getsMoreRoom)
 	s.facts.Windows = plan.WindowsOf(kc, s.op())
@@ -153,23 +153,6 @@ func getsMoreRoom(node v1beta1.NodeStatus) bool {
 	return !isLeaving(&node) && slices.ContainsFunc(node.Volumes, func(v v1beta1.VolumeStatus) bool {
 		return v.Phase == v1beta1.VolumeResizing || v.Phase == v1beta1.VolumeUnmounted
 	})
-}
-
-// leavingVolumes are the volumes that are being emptied, of brokers that stay.
-func leavingVolumes(kc *v1beta1.KafkaCluster) []string {
-	var leaving []string
-	for i := range kc.Status.Nodes {
-		node := &kc.Status.Nodes[i]
-		if node.Phase != v1beta1.NodeRunning && node.Phase != v1beta1.NodeRestarting {
-			continue // one that leaves or is down gets no data, and may never come back
-		}
-		for _, volume := range node.Volumes {
-			if volume.Phase == v1beta1.VolumeDraining || volume.Phase == v1beta1.VolumeRemoving {
-				leaving = append(leaving, fmt.Sprintf("volume %s of broker %d", volume.Name, node.ID))
-			}
-		}
-	}
-	return leaving
 }
 
 // look reads what the present phase needs and this pass has not read yet.

@@ -311,9 +311,11 @@ func (r *review) isAtRest() *Verdict {
 	return nil
 }
 
-// overtakes lets a new broker pass a rebalance that steps aside. That one may wait for days, which an overloaded cluster does not have.
+// overtakes lets a new broker pass a rebalance or the removal of a volume that steps aside. That one may wait for days, which an overloaded
+// cluster does not have.
 func (r *review) overtakes(op *v1beta1.CruiseControlOperation) bool {
-	return r.change.AddNode != nil && op.Spec.Type == v1beta1.Rebalance && r.StepsAside[op.Name]
+	canWait := op.Spec.Type == v1beta1.Rebalance || op.Spec.Type == v1beta1.RebalanceDisks || op.Spec.Type == v1beta1.RemoveDisks
+	return r.change.AddNode != nil && canWait && r.StepsAside[op.Name]
 }
 
 // suitsKafka asks Kafka itself, because the status stands still while broker-manager is away. Only a cluster with Cruise Control lets

@@ -72,7 +72,7 @@ type Cluster struct {
 	// KeepsReplicas: however long it is down, they get them only if a person asks for that.
 	KeepsReplicas bool
 	// LeavingVolumes are volumes that are being emptied.
-	LeavingVolumes []string
+	LeavingVolumes []Volume
 	// Grows: a volume is growing or about to be mounted, and Cruise Control will have more room to plan with.
 	Grows bool
 	// Outdated says why Cruise Control has to restart before it plans; empty if it does not.

@@ -125,7 +125,7 @@ func TestQueueOrder(t *testing.T) {
 		op("younger", v1beta1.Rebalance, func(op *v1beta1.CruiseControlOperation) { op.CreationTimestamp = metav1.NewTime(now.Add(time.Minute)) }),
 		op("disk", v1beta1.RemoveDisks),
 		op("older", v1beta1.Rebalance),
-		op("up", v1beta1.AddBrokers),
+		op("up", v1beta1.AddBrokers, func(op *v1beta1.CruiseControlOperation) { op.Spec.Brokers = []int32{2} }),
 		op("down", v1beta1.RemoveBrokers),
 		op("fix", v1beta1.FixOfflineReplicas),
 		op("cancelled", v1beta1.Rebalance, func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true }),
@@ -146,9 +146,13 @@ func TestQueueOrder(t *testing.T) {
 		t.Errorf("%d operations, want %d", len(queue), len(want))
 	}
 	// While a volume is being emptied, nothing may move data back to it.
-	for _, op := range Queue(all, []string{"volume b of broker 1"}, now) {
-		if spreads(op.Spec.Type) && !IsCommitted(op) {
-			t.Errorf("%s does not wait for the volume", op.Name)
+	for broker, want := range map[int32][]string{1: {"moving", "fix", "down", "up", "disk"}, 2: {"moving", "fix", "down", "disk"}} {
+		var got []string
+		for _, op := range Queue(all, []Volume{{broker, "b"}}, now) {
+			got = append(got, op.Name)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("while a volume leaves broker %d: %v, want %v", broker, got, want)
 		}
 	}
 }

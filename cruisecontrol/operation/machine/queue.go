@@ -38,26 +38,20 @@ func IsCommitted(op *v1beta1.CruiseControlOperation) bool {
 }
 
 // StepsAside tells whether an operation lets others go first, whatever its rank.
-func StepsAside(op *v1beta1.CruiseControlOperation, leavingVolumes []string, now time.Time) bool {
+func StepsAside(op *v1beta1.CruiseControlOperation, leavingVolumes []Volume, now time.Time) bool {
 	switch {
 	case IsCommitted(op):
 		return false
 	case op.Status.Phase == v1beta1.OperationAwaitingApproval, op.Status.Phase == v1beta1.OperationBackingOff:
 		return true
-	case len(leavingVolumes) > 0 && spreads(op.Spec.Type), isOutsideWindow(&op.Status):
+	case refilled(&op.Spec, leavingVolumes) != nil, isOutsideWindow(&op.Status):
 		return true
 	}
 	return op.Status.RetryAt != nil && now.Before(op.Status.RetryAt.Time)
 }
 
-// spreads tells whether an operation could move data back to a volume that is being emptied: Cruise Control does not remember
-// those.
-func spreads(t v1beta1.OperationType) bool {
-	return t == v1beta1.Rebalance || t == v1beta1.RebalanceDisks || t == v1beta1.AddBrokers
-}
-
 // Queue is the operations of one cluster that have work to do, in order. A dry run waits for nobody, and is in no queue.
-func Queue(all []v1beta1.CruiseControlOperation, leavingVolumes []string, now time.Time) []*v1beta1.CruiseControlOperation {
+func Queue(all []v1beta1.CruiseControlOperation, leavingVolumes []Volume, now time.Time) []*v1beta1.CruiseControlOperation {
 	var queue []*v1beta1.CruiseControlOperation
 	for i := range all {
 		op := &all[i]

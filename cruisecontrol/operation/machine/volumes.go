@@ -7,6 +7,41 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
+// Volume is one volume of a broker.
+type Volume struct {
+	Broker int32
+	Name   string
+}
+
+// LeavingVolumes are the volumes that are being emptied, of brokers that stay.
+func LeavingVolumes(kc *v1beta1.KafkaCluster) []Volume {
+	var leaving []Volume
+	for i := range kc.Status.Nodes {
+		node := &kc.Status.Nodes[i]
+		if node.Phase != v1beta1.NodeRunning && node.Phase != v1beta1.NodeRestarting {
+			continue // one that leaves or is down gets no data, and may never come back
+		}
+		for _, volume := range node.Volumes {
+			if volume.Phase == v1beta1.VolumeDraining || volume.Phase == v1beta1.VolumeRemoving {
+				leaving = append(leaving, Volume{node.ID, volume.Name})
+			}
+		}
+	}
+	return leaving
+}
+
+// refilled is a leaving volume that an operation could move data back to; nil if there is none. Cruise Control does not remember such
+// volumes. AddBrokers moves data only to the brokers that it names, and may make the room that the others need.
+func refilled(spec *v1beta1.CruiseControlOperationSpec, leaving []Volume) *Volume {
+	spreads := spec.Type == v1beta1.Rebalance || spec.Type == v1beta1.RebalanceDisks
+	for i, volume := range leaving {
+		if spreads || spec.Type == v1beta1.AddBrokers && slices.Contains(spec.Brokers, volume.Broker) {
+			return &leaving[i]
+		}
+	}
+	return nil
+}
+
 // awaitsVolumes holds back a rebalance until all volumes of its destinations work. Cruise Control still counts the room of a failed volume,
 // and would overfill the others of that broker. The brokers list all their replicas in the answer, so they are asked only just before a plan.
 func (m *machine) awaitsVolumes() bool {

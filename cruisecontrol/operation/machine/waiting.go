@@ -101,7 +101,8 @@ func (m *machine) queued() {
 	case m.Cluster.Outdated != "":
 		m.wait(whileBusy, "waiting until Cruise Control has restarted: %s", m.Cluster.Outdated)
 	case m.couldRefill():
-		m.wait(whileWaiting, "waiting until %s is empty and removed: this operation could move data back to it", m.Cluster.LeavingVolumes[0])
+		volume := refilled(m.spec(), m.Cluster.LeavingVolumes)
+		m.wait(whileWaiting, "waiting until volume %s of broker %d is empty and removed: this operation could move data back to it", volume.Name, volume.Broker)
 	case m.isPausing():
 	case m.Ahead != "":
 		m.wait(whileWaiting, "waiting for operation %s", m.Ahead)
@@ -138,7 +139,7 @@ func isOutsideWindow(status *v1beta1.CruiseControlOperationStatus) bool {
 
 // couldRefill tells whether the operation could move data back to a volume that is being emptied.
 func (m *machine) couldRefill() bool {
-	return len(m.Cluster.LeavingVolumes) > 0 && spreads(m.spec().Type) && !m.spec().DryRun
+	return refilled(m.spec(), m.Cluster.LeavingVolumes) != nil && !m.spec().DryRun
 }
 
 // isPausing waits until the time for another try has come.
