@@ -2,6 +2,8 @@
 package outage
 
 import (
+	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/utils/ptr"
@@ -99,4 +101,25 @@ func Limit(kc *v1beta1.KafkaCluster, byDefault time.Duration) time.Duration {
 		return repair.After.Duration
 	}
 	return byDefault
+}
+
+// WhyStuck names a reassignment that cannot end during an outage, and what a person can do; empty if there is none. Cruise Control executes
+// nothing beside a reassignment, not even the repair of that outage.
+func WhyStuck(cluster *kafka.Cluster) string {
+	adding := map[kafka.TopicPartition][]int32{}
+	for i := range cluster.Reassignments {
+		adding[cluster.Reassignments[i].TopicPartition] = cluster.Reassignments[i].Adding
+	}
+	for i := range cluster.Partitions {
+		p := &cluster.Partitions[i]
+		for _, id := range adding[kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}] {
+			switch {
+			case p.Leader < 0:
+				return fmt.Sprintf("Kafka cannot finish reassigning %s-%d, which has no leader: repair its replicas on brokers %v, or delete the topic with all its data", p.Topic, p.Partition, p.Replicas)
+			case !cluster.Serves(id), slices.Contains(p.Offline, id):
+				return fmt.Sprintf("Kafka cannot finish reassigning %s-%d while its new replica on broker %d is offline: repair that broker, or use kafka-reassign-partitions.sh --cancel", p.Topic, p.Partition, id)
+			}
+		}
+	}
+	return ""
 }

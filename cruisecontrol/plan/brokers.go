@@ -243,6 +243,17 @@ func (p *planner) fixOfflineReplicas() {
 	p.fulfil(repair)
 }
 
+// reportStuck says what a person can do if a reassignment holds up a repair. An operation that still executes stops its own ones.
+func (p *planner) reportStuck() {
+	repair := p.covering(v1beta1.FixOfflineReplicas, target{})
+	if repair == nil || slices.ContainsFunc(p.operations, func(op *operation) bool { return deployment.WorksFor(op.Status.Phase) }) {
+		return
+	}
+	if why := outage.WhyStuck(p.Kafka); why != "" {
+		p.wait(CodeStuck, "operation %s waits, because %s", repair.Name, why)
+	}
+}
+
 // mayBeRepaired is false for a broker whose repair has failed, over a single copy perhaps. A cancelled one does not count: the repair of a
 // volume would move what a person wants to stay.
 func (p *planner) mayBeRepaired(t target) bool {

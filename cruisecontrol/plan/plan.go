@@ -69,12 +69,14 @@ type Wait struct {
 	Message string
 }
 
-// Codes of a Wait, the most urgent first: the first eight need a person.
+// Codes of a Wait, the most urgent first: the first nine need a person.
 const (
 	// CodeFailed: an operation failed for good, or a person cancelled it.
 	CodeFailed = "OperationFailed"
 	// CodeTooFewBrokers: brokers cannot be removed, because too few would stay for the replicas.
 	CodeTooFewBrokers = "TooFewBrokers"
+	// CodeStuck: a repair waits for a reassignment that Kafka cannot finish.
+	CodeStuck = "ReassignmentStuck"
 	// CodeNoLeader: a broker that leaves has the only copy of a partition, and does not serve it.
 	CodeNoLeader = "NoLeader"
 	// CodeTooLittleRoom: brokers cannot be removed, because the volumes that stay are too small for all replicas.
@@ -102,8 +104,8 @@ const (
 )
 
 var urgency = []string{
-	CodeFailed, CodeTooFewBrokers, CodeTooLittleRoom, CodeNoLeader, CodeAutomationOff, CodeApproval, CodeEmptiedByHand, CodeKafkaUnreachable, CodeNotRunning,
-	CodeOffline, CodeMoving, CodeWithdrawing, CodeArriving, CodeVolumesDraining,
+	CodeFailed, CodeTooFewBrokers, CodeTooLittleRoom, CodeStuck, CodeNoLeader, CodeAutomationOff, CodeApproval, CodeEmptiedByHand, CodeKafkaUnreachable,
+	CodeNotRunning, CodeOffline, CodeMoving, CodeWithdrawing, CodeArriving, CodeVolumesDraining,
 }
 
 const (
@@ -125,6 +127,7 @@ func Of(f Facts) Plan {
 	switch {
 	case f.Kafka != nil:
 		p.fixOfflineReplicas()
+		p.reportStuck()
 		p.removeBrokers()
 		p.addBrokers()
 		p.removeVolumes()

@@ -89,7 +89,7 @@ func (m *machine) isObstructed() bool {
 		m.wait(whileWaiting, "waiting until Cruise Control has finished another execution (%s)", executes(m.Seen.Executor))
 	case len(m.Kafka.Reassignments) > 0:
 		what = string(client.ForeignReassignment)
-		m.wait(whileWaiting, "waiting until Kafka has finished reassigning %s", partitionsOf(m.Kafka.Reassignments))
+		m.waitForReassignments(whileWaiting)
 	case m.awaitsThrottle():
 		what = reasonForeignThrottle
 	default:

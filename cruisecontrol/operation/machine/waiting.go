@@ -1,12 +1,14 @@
 package machine
 
 import (
+	"cmp"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
+	"koperator.dev/koperator/cruisecontrol/outage"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/schedule"
 )
@@ -224,7 +226,7 @@ func (m *machine) isKeptFromPlanning() bool {
 	case !m.spec().DryRun && len(m.Kafka.Reassignments) > 0:
 		m.noteChange()
 		m.no(v1beta1.ConditionSettled, string(client.ForeignReassignment), "Kafka is reassigning %s, which this operation did not ask for", partitionsOf(m.Kafka.Reassignments))
-		m.wait(whileBusy, "waiting until Kafka has finished reassigning %s", partitionsOf(m.Kafka.Reassignments))
+		m.waitForReassignments(whileBusy)
 	case m.isForNobody():
 	case !m.Disturbed.IsFree():
 		m.noteChange()
@@ -262,6 +264,11 @@ func (m *machine) stepAside(pause time.Duration) {
 }
 
 func (m *machine) waitForKafka() { m.wait(whileBusy, "waiting for Kafka: %v", m.KafkaError) }
+
+// waitForReassignments waits for those of others, even if they cannot end: only a person may cancel them.
+func (m *machine) waitForReassignments(after time.Duration) {
+	m.wait(after, "%s", cmp.Or(outage.WhyStuck(m.Kafka), "waiting until Kafka has finished reassigning "+partitionsOf(m.Kafka.Reassignments)))
+}
 
 // noteChange keeps when the cluster last changed.
 func (m *machine) noteChange() {
