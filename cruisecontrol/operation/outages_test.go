@@ -13,6 +13,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/test/cruisecontrol"
 )
 
@@ -552,4 +553,31 @@ func TestRemovalWithoutADestinationHoldsUpNobody(t *testing.T) {
 		w.operation("op", v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance})
 		w.phase("op", v1beta1.OperationSucceeded, 20*time.Minute)
 	})
+}
+
+// A Cruise Control that does not answer may still begin its next batch. So the operation keeps the grant, and says how to go on.
+func TestCruiseControlStaysSilent(t *testing.T) {
+	for name, hasRestarted := range map[string]bool{"while it executes": false, "after a restart": true} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(w *world) {
+				w.slow()
+				w.remove("down", throttled)
+				w.moving("down")
+				w.cc.Kill() // its Pod still runs
+				if hasRestarted {
+					w.nextInstance()
+				}
+				time.Sleep(3 * time.Hour)
+				if held, err := grant.Read(w, w.api, clusterOf(w.op("down"))); err != nil || held.Holder != "down" {
+					t.Errorf("%q has the grant: %v", held.Holder, err)
+				}
+				if message := w.op("down").Status.Summary.Message; !strings.Contains(message, "restart Cruise Control") {
+					t.Errorf("it names no way out: %s", message)
+				}
+				w.killCruiseControl(time.Minute)
+				w.phase("down", v1beta1.OperationSucceeded, 3*time.Hour)
+				w.clean()
+			})
+		})
+	}
 }

@@ -160,7 +160,7 @@ func (m *machine) isRemembered() bool {
 		return false
 	}
 	if m.Seen.Err != nil || m.Seen.Executor == nil {
-		m.unclean("Remembered", "waiting for Cruise Control, which has to forget the brokers: %s", orElseText(m.Seen.Err, "it has not answered"))
+		m.unclean("Remembered", "waiting for Cruise Control, which has to forget the brokers (%s): %s", ifSilent, orElseText(m.Seen.Err, "it has not answered"))
 		return true
 	}
 	forget := Admin{Token: forgetToken(m.Operation.UID, t.Attempt)}

@@ -44,13 +44,17 @@ func (m *machine) isLost() bool {
 		m.wait(whileBusy, "Cruise Control is not running; Kafka finishes what it was told last")
 		m.no(v1beta1.ConditionExecuting, reasonNotRunning, "%s", m.message)
 	case m.Seen.Err != nil:
-		m.wait(whileBusy, "Cruise Control does not answer: %v", m.Seen.Err)
+		m.wait(whileBusy, "Cruise Control does not answer (%s): %v", ifSilent, m.Seen.Err)
 		m.set(v1beta1.ConditionExecuting, "Unknown", reasonOf(m.Seen.Err), "%s", m.message)
 	default:
 		return false
 	}
 	return true
 }
+
+// ifSilent is the way out for an operation that keeps the grant. No time limit would be safe: even if Kafka moves nothing now, a Cruise
+// Control that does not answer may begin its next batch.
+const ifSilent = "restarts of nodes wait too; if this lasts, restart Cruise Control, or remove spec.cruiseControl if it is gone for good"
 
 const reasonNotRunning = "NotRunning"
 
@@ -326,7 +330,7 @@ func (m *machine) awaitsCruiseControl() bool {
 	case m.Cluster.Instance == "":
 		return false
 	case m.Seen.Err != nil:
-		m.wait(whileBusy, "waiting for Cruise Control, which was lost: %v", m.Seen.Err)
+		m.wait(whileBusy, "waiting for Cruise Control, which was lost (%s): %v", ifSilent, m.Seen.Err)
 	case m.Seen.Monitor.Phase == client.MonitorLoading || m.Seen.Monitor.Phase == client.MonitorNotStarted:
 		m.wait(whileBusy, "waiting for Cruise Control, which has restarted and is loading")
 	default:

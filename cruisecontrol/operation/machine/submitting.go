@@ -209,7 +209,7 @@ func (m *machine) adopting() {
 	case m.Cluster.Instance != t.Instance && t.Instance != "":
 		m.over(outcomeRestarted, nil)
 	case m.Seen.Err != nil:
-		m.wait(whileBusy, "asking whether Cruise Control has received the operation: %v", m.Seen.Err)
+		m.wait(whileBusy, "asking whether Cruise Control has received the operation (%s): %v", ifSilent, m.Seen.Err)
 	case tokenOf(m.Seen.Executor) == t.CorrelationID && m.Seen.Executor.TriggeredUserTaskID != "":
 		m.adopt(m.Seen.Executor.TriggeredUserTaskID)
 	default:
