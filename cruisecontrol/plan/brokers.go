@@ -235,6 +235,9 @@ func (p *planner) fixOfflineReplicas() {
 		repair.why = "down for too long"
 		created := len(p.plan.Create)
 		p.fulfil(repair)
+		for _, creation := range p.plan.Create[created:] {
+			creation.Operation.Annotations[annotationBrokersDown] = "true"
+		}
 		if len(p.plan.Create) > created || slices.ContainsFunc(repair.targets, p.mayBeRepaired) {
 			return // that operation is for failed volumes, too
 		}
@@ -262,7 +265,7 @@ func (p *planner) mayBeRepaired(t target) bool {
 }
 
 // forgetOldRepairs withdraws operations for replicas that are back by now, if they have failed or wait for a person: the next outage is
-// another one. So is the loss of a whole broker after the repair of one of its volumes has failed.
+// another one.
 func (p *planner) forgetOldRepairs() {
 	offline := p.offline()
 	isOffline := func(t target) bool {
@@ -271,17 +274,29 @@ func (p *planner) forgetOldRepairs() {
 	}
 	for _, op := range p.operations {
 		isIdle := op.hasMissed() || op.isLive() && op.Status.Phase == v1beta1.OperationAwaitingApproval
-		isLostSince := func(t target) bool {
-			return p.isGivenUp(t.broker) && op.Status.CompletionTime != nil && p.Away[t.broker].After(op.Status.CompletionTime.Time)
-		}
 		switch {
 		case !op.ours || op.Spec.Type != v1beta1.FixOfflineReplicas || !isIdle:
 		case !slices.ContainsFunc(op.targets, isOffline):
 			p.withdraw(op, "online again: "+named(op.targets))
-		case op.Status.Phase == v1beta1.OperationFailed && slices.ContainsFunc(op.targets, isLostSince):
-			p.withdraw(op, "a broker is down, so the repair is tried anew")
+		case op.Status.Phase == v1beta1.OperationFailed && p.isAnotherOutage(op):
+			p.withdraw(op, "a broker has gone down or come back, so the repair is tried anew")
 		}
 	}
+}
+
+// annotationBrokersDown marks a repair that is for whole brokers. The time of their outage cannot tell that: it begins anew whenever this
+// program starts.
+const annotationBrokersDown = "kafka.koperator.dev/brokers-down"
+
+// isAnotherOutage tells whether a broker was lost after the repair of its volume had failed, or is back after its own repair had failed.
+func (p *planner) isAnotherOutage(failed *operation) bool {
+	return slices.ContainsFunc(failed.targets, func(t target) bool {
+		since, away := p.Away[t.broker]
+		if failed.Annotations[annotationBrokersDown] != "" {
+			return !away
+		}
+		return p.isGivenUp(t.broker) && failed.Status.CompletionTime != nil && since.After(failed.Status.CompletionTime.Time)
+	})
 }
 
 // holdForVolume gives a failed volume the time to come back.

@@ -763,3 +763,23 @@ func TestRestoredOperationsAreStillOurs(t *testing.T) {
 		})
 	}
 }
+
+func TestFailedRepairIsRepeatedOnlyForAnotherOutage(t *testing.T) {
+	s := running(100, 101, 102, 103)
+	s.addTopic("orders", 16, 2)
+	_, plan := s.withAway(101)
+	if err := s.create(plan.Create[0].Operation, nil); err != nil {
+		t.Fatal(err)
+	}
+	s.operations[0].Status.Phase, s.operations[0].Status.CompletionTime = v1beta1.OperationFailed, &metav1.Time{Time: s.now}
+	s.now = s.now.Add(2 * time.Hour) // a manager that has restarted counts the outage from its own start
+	if _, plan := s.withAway(101); len(plan.Withdraw)+len(plan.Create) > 0 {
+		t.Errorf("in the same outage, %d are withdrawn and %d created", len(plan.Withdraw), len(plan.Create))
+	}
+	s.kafka.Brokers[101] = kafka.Broker{}
+	f := s.askedFacts()
+	f.Kafka.Partitions[0].Offline = []int32{101}
+	if plan := Of(f); len(plan.Withdraw) != 1 {
+		t.Errorf("the broker is back with a failed volume, and %d are withdrawn", len(plan.Withdraw))
+	}
+}
