@@ -144,7 +144,7 @@ func (m *machine) hasFailedVolume(p *kafka.Partition, brokers []int32) bool {
 func (m *machine) widen(failure *client.Error) {
 	m.task().Outcome = outcomeFailed
 	switch {
-	case !m.task().IncludeRecentlyRemoved:
+	case !m.recordedRequest().IncludeRemoved: // most removals include them from the start
 		m.task().IncludeRecentlyRemoved = true
 		m.again(v1beta1.OperationQueued, m.Now)
 	case len(m.Away) > 0:
