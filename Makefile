@@ -327,8 +327,8 @@ full-fleet: # Nine brokers that are in use restart, and their machines are drain
 full-migration: # Manifests that a fuzzer makes up are translated, and translated ones become Ready.
 	$(GO_TEST) -run '^$$' -fuzz FuzzTranslate -fuzztime 30s -fuzzminimizetime 10x ./cmd/koperator/internal/migrate
 	$(call full_e2e,TestMigration)
-full-mishaps: old-kafka # An interrupted upgrade, and everything deleted once.
-	$(call full_e2e,TestMishaps|TestDeletions|TestControllerHangs,E2E_TARS=$(OLD_KAFKA_TAR))
+full-mishaps: old-kafka # An interrupted upgrade, everything deleted once, and nodes that freeze.
+	$(call full_e2e,TestMishaps|TestDeletions|TestNodesFreeze,E2E_TARS=$(OLD_KAFKA_TAR))
 full-chaos: # Twenty minutes in which chance decides what goes wrong.
 	$(call full_e2e,TestChaos)
 full-quick-start: images # The commands of docs/quick-start.md.

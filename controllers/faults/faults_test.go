@@ -618,3 +618,23 @@ func eachOf(list client.ObjectList, visit func(client.Object) error) error {
 	}
 	return nil
 }
+
+// A new admission policy refuses every change of the Pods that run. The rollout that brings them into line goes ahead.
+func TestPodThatCannotBeMarkedIsRestarted(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.cache = interceptor.NewClient(w.client, interceptor.Funcs{
+		Patch: func(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
+			if _, isPod := obj.(*corev1.Pod); isPod {
+				return apierrors.NewForbidden(schema.GroupResource{Resource: "pods"}, obj.GetName(), errors.New("the image is from another registry"))
+			}
+			return c.Patch(ctx, obj, patch, opts...)
+		},
+	})
+	w.restart()
+	w.edit(func(s *v1beta1.KafkaClusterSpec) { s.NodeGroups[1].Config = v1beta1.Config{"num.partitions": "4"} })
+	w.pass()
+	if !w.stopping("orders-100") {
+		t.Error("no broker is restarted")
+	}
+}

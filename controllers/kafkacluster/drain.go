@@ -76,7 +76,7 @@ func (s *scope) stillReleasable(ctx context.Context, ids []int32) ([]int32, erro
 	if len(labelled) == len(ids) {
 		return ids, nil
 	}
-	if err := s.allowEvictions(ctx, labelled, 0, 0); err != nil {
+	if err := s.prepareRelease(ctx, labelled, ids); err != nil {
 		return labelled, err
 	}
 	if fresh, err := s.lookAgain(ctx); err != nil || !fresh {
@@ -95,6 +95,16 @@ func (s *scope) stillReleasable(ctx context.Context, ids []int32) ([]int32, erro
 		return labelled, err
 	}
 	return ids, nil
+}
+
+func (s *scope) prepareRelease(ctx context.Context, labelled, all []int32) error {
+	err := s.allowEvictions(ctx, labelled, 0, 0)
+	for _, id := range all {
+		if err == nil && !slices.Contains(labelled, id) {
+			err = s.markToStop(ctx, s.member(id))
+		}
+	}
+	return err
 }
 
 // turnToEmpty is how long the nodes of one machine may go. `kubectl drain` tries again every five seconds.
@@ -144,11 +154,11 @@ func (s *scope) letGo(ctx context.Context, ids []int32) error {
 		if m.pod == nil || !m.pod.DeletionTimestamp.IsZero() {
 			continue
 		}
-		if err := s.cancelStop(ctx, m); err != nil {
-			failures = append(failures, err)
-		}
 		if mayGo := slices.Contains(ids, m.id); mayGo != mayBeEvicted(m.pod) {
 			failures = append(failures, s.label(ctx, m, mayGo))
+		}
+		if err := s.cancelStop(ctx, m); err != nil {
+			failures = append(failures, err)
 		}
 	}
 	return errors.Join(failures...)
@@ -161,7 +171,11 @@ func (s *scope) label(ctx context.Context, m *member, mayGo bool) error {
 	if mayGo {
 		value, labelled.Labels[v1beta1.LabelReleased] = "true", "true"
 	}
-	if err := s.patch(ctx, m.pod, map[string]any{"metadata": map[string]any{"labels": map[string]any{v1beta1.LabelReleased: value}}}); err != nil {
+	metadata := map[string]any{"labels": map[string]any{v1beta1.LabelReleased: value}}
+	if m.markedVersion != "" {
+		metadata["resourceVersion"] = m.markedVersion
+	}
+	if err := s.patch(ctx, m.pod, map[string]any{"metadata": metadata}); err != nil {
 		return fmt.Errorf("releasing %s for eviction: %w", m.title(), err)
 	}
 	m.pod = labelled

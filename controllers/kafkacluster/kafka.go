@@ -21,6 +21,9 @@ func (s *scope) askKafka(ctx context.Context) error {
 	asked := s.Clock.Now()
 	s.kafkaCluster, s.quorum, s.isQuorumOld = nil, nil, false // those of an earlier look
 	defer func() {
+		if s.quorum == nil {
+			clear(s.memory.silentSince) // a controller may have followed in between
+		}
 		s.findReasons() // a failed disk is one
 		s.findStates()
 		s.findUnheard(asked)

@@ -178,7 +178,7 @@ func (m *member) add(obj client.Object, known *memory) {
 	m.versions.Add(obj)
 	switch o := obj.(type) {
 	case *corev1.Pod:
-		m.pod, m.notes, m.hasOldMark = o, known.notesOf(m.id, o), isMarkedToStop(o)
+		m.pod, m.notes, m.isMarked = o, known.notesOf(m.id, o), isMarkedToStop(o)
 	case *corev1.ConfigMap:
 		if m.config = o; m.pod == nil { // Pods are read first
 			m.formerPod = known.formerPod(m.id, o)

@@ -105,6 +105,9 @@ func (s *scope) stopForGood(ctx context.Context, m *member) error {
 	if granted, err := s.takeGrant(ctx, m, actionRemove); err != nil || !granted {
 		return err
 	}
+	if err := s.markToStop(ctx, m); err != nil {
+		return err
+	}
 	s.disrupted = true
 	s.eventWith(s.podOf(m.id), corev1.EventTypeNormal, "Removing", "Remove", "stopping %s, which holds no replicas any more", m.title())
 	if err := s.deletePod(ctx, m); err != nil {

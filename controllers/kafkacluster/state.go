@@ -12,7 +12,6 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/quorum"
 	"koperator.dev/koperator/internal/kafka"
-	"koperator.dev/koperator/internal/pods"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -89,18 +88,17 @@ func (s *scope) asMember(m *member) *nodestate.Member {
 	isFenced := !s.kafkaCluster.Serves(m.id)
 	return &nodestate.Member{
 		Fenced: isFenced, Lag: s.lags[m.id],
-		FencedFor: s.lasts(s.memory.fencedSince, m.id, isFenced && nodestate.IsReady(m.pod)),
+		FencedFor: s.lasts(s.memory.fencedSince, m.id, isFenced && nodestate.HasBeenReady(m.pod)),
 	}
 }
 
-// silentFor is how long a controller has not followed the leader. Its port stays open when it hangs, so only the leader can tell. A combined
-// node is judged by its broker.
+// silentFor is how long a controller has not followed the leader. A combined node is judged by its broker.
 func (s *scope) silentFor(m *member) time.Duration {
 	if m.broker || s.quorum == nil {
 		return 0
 	}
-	isSilent := s.quorum.Leader >= 0 && nodestate.IsReady(m.pod) && !quorum.Follows(s.quorum, m.id)
-	return min(s.lasts(s.memory.silentSince, m.id, isSilent), s.now.Sub(pods.ReadySince(m.pod)))
+	isSilent := s.quorum.Leader >= 0 && nodestate.HasBeenReady(m.pod) && !quorum.Follows(s.quorum, m.id)
+	return s.lasts(s.memory.silentSince, m.id, isSilent)
 }
 
 // lasts is how long something has been seen to be true of a node. since has when that began, by node.

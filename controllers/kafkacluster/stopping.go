@@ -10,32 +10,35 @@ import (
 )
 
 // The deletion of a Pod can arrive minutes late: the API server was slow, or the machine of a former leader stood still. By then other
-// nodes may have stopped. So a Pod is marked before the last look at Kafka, and only that version of it is deleted. Nobody else is let go
-// until the Pod stops or the mark is off.
+// nodes may have stopped. So a Pod is marked before the last look at Kafka, and only that version of it is deleted, or released for an
+// eviction. Nobody else is let go until the Pod stops or the mark is off.
 
 func isMarkedToStop(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp.IsZero() && pod.Annotations[v1beta1.AnnotationStopping] != ""
 }
 
-// markToStop marks the Pods that this pass is about to restart.
-func (s *scope) markToStop(ctx context.Context) error {
-	for _, step := range s.plan.Restart {
-		m := s.member(step.ID)
-		marked, err := s.patched(ctx, m.pod, annotationChange(v1beta1.AnnotationStopping, "true"))
-		if err != nil {
-			return err
-		}
-		m.markedVersion = marked.GetResourceVersion()
+// markToStop marks the Pod of a node that this pass may stop or release. An admission policy can refuse every change of a Pod that only a
+// restart would bring into line, so then it goes without the mark.
+func (s *scope) markToStop(ctx context.Context, m *member) error {
+	if m.state.Stopped {
+		return nil
+	}
+	marked, err := s.patched(ctx, m.pod, annotationChange(v1beta1.AnnotationStopping, "true"))
+	if err != nil && refusal(err) == "" {
+		return err
+	}
+	if err == nil {
+		m.isMarked, m.markedVersion = true, marked.GetResourceVersion()
 	}
 	return nil
 }
 
-// cancelStop takes off the mark of an earlier pass.
+// cancelStop takes the mark off.
 func (s *scope) cancelStop(ctx context.Context, m *member) error {
-	if !m.hasOldMark {
+	if !m.isMarked {
 		return nil
 	}
 	err := client.IgnoreNotFound(s.annotate(ctx, m.pod, v1beta1.AnnotationStopping, ""))
-	m.hasOldMark = err != nil
+	m.isMarked, m.markedVersion = err != nil, ""
 	return err
 }

@@ -31,13 +31,13 @@ func (s *scope) removeVolumes(ctx context.Context) error {
 		if m.leaving() || m.foreign != "" {
 			continue
 		}
+		failures = append(failures, s.dropOldMarks(ctx, m))
 		if paused := s.whyPaused(m); paused != "" {
 			for _, name := range m.removedVolumes() {
 				s.wait(m, actionRemoveVolume, codePaused, "volume %s stays while %s", name, paused)
 			}
 			continue
 		}
-		failures = append(failures, s.dropOldMarks(ctx, m))
 		for _, name := range m.removedVolumes() {
 			if err := s.removeVolume(ctx, m, name, dirs[m.id]); err != nil {
 				failures = append(failures, fmt.Errorf("volume %s of %s: %w", name, m.title(), err))

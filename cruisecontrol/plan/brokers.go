@@ -236,7 +236,7 @@ func (p *planner) fixOfflineReplicas() {
 		created := len(p.plan.Create)
 		p.fulfil(repair)
 		for _, creation := range p.plan.Create[created:] {
-			creation.Operation.Annotations[annotationBrokersDown] = "true"
+			creation.Operation.Annotations[v1beta1.AnnotationBrokersDown] = "true"
 		}
 		if len(p.plan.Create) > created || slices.ContainsFunc(repair.targets, p.mayBeRepaired) {
 			return // that operation is for failed volumes, too
@@ -284,15 +284,12 @@ func (p *planner) forgetOldRepairs() {
 	}
 }
 
-// annotationBrokersDown marks a repair that is for whole brokers. The time of their outage cannot tell that: it begins anew whenever this
-// program starts.
-const annotationBrokersDown = "kafka.koperator.dev/brokers-down"
-
 // isAnotherOutage tells whether a broker was lost after the repair of its volume had failed, or is back after its own repair had failed.
+// The time of an outage alone cannot tell: it begins anew whenever this program starts.
 func (p *planner) isAnotherOutage(failed *operation) bool {
 	return slices.ContainsFunc(failed.targets, func(t target) bool {
 		since, away := p.Away[t.broker]
-		if failed.Annotations[annotationBrokersDown] != "" {
+		if failed.Annotations[v1beta1.AnnotationBrokersDown] != "" {
 			return !away
 		}
 		return p.isGivenUp(t.broker) && failed.Status.CompletionTime != nil && since.After(failed.Status.CompletionTime.Time)

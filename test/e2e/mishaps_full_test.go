@@ -54,22 +54,22 @@ func TestDeletions(t *testing.T) {
 	t.Run("NamespaceIsDeleted", v.namespaceIsDeleted)
 }
 
-// TestControllerHangs freezes the active controller. Its port stays open, so that Kubernetes notices nothing.
-func TestControllerHangs(t *testing.T) {
+// TestNodesFreeze stops the processes of the active controller and of a broker without ending them. Their Pods soon look as if they were
+// starting. Both are restarted, and nobody else is.
+func TestNodesFreeze(t *testing.T) {
 	v := &veteran{startBusy(t, newCluster("frozen", newNamespace(t), []int32{0, 1, 2}, ordersBrokers), 12, 3)}
-	cu, before := v.serve(t, "frozen"), v.lives(t)
-	leader := describeQuorum(t, cu.kafka).LeaderID
-	pod := v.pod(t, leader)
-	t.Cleanup(freezeKafka(t, pod))
-	noticed := waitFor(t, 3*time.Minute, "the status to miss the voter", func(context.Context) (string, bool) {
-		ready := meta.FindStatusCondition(v.mustGet(t).Status.Conditions, v1beta1.ConditionReady)
-		return ready.Message, ready.Reason == "VoterMissing"
-	})
-	t.Logf("the status missed the voter after %s", seconds(noticed))
-	v.waitBack(t, pod, 15*time.Minute) // it does not answer SIGTERM either
-	v.waitReady(t, patience)
-	v.requireSameLives(t, before, leader)
-	cu.leave(t)
+	v.tell(t, story{"AndAreRestarted", func(t *testing.T) {
+		before, leader := v.lives(t), describeQuorum(t, v.dial(t)).LeaderID
+		frozen := []*corev1.Pod{v.pod(t, ordersBrokers[0]), v.pod(t, leader)}
+		for _, pod := range frozen {
+			t.Cleanup(freezeKafka(t, pod))
+		}
+		for _, pod := range frozen {
+			v.waitBack(t, pod, 15*time.Minute) // it does not answer SIGTERM either
+		}
+		v.waitReady(t, patience)
+		v.requireSameLives(t, before, leader, ordersBrokers[0])
+	}})
 }
 
 // Kubernetes stops all Pods at once, and takes Koperator's right to Secrets away. No finalizer keeps the namespace.

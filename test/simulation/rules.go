@@ -374,7 +374,7 @@ func (r *run) deletesPod(actor string, pod *corev1.Pod) {
 		r.needsGrant(pod)
 		r.stops(actor, pod, kafkaNotices+r.Programs[0].HeldUpSinceLook())
 	case "eviction":
-		if r.areBudgetsKept() && !r.isReleasedLate(pod) {
+		if r.areBudgetsKept(pod) && !r.isReleasedLate(pod) {
 			r.stops(actor, pod, kubernetesNotices)
 		}
 	case "a person":
@@ -392,12 +392,12 @@ func (r *run) isReleasedLate(pod *corev1.Pod) bool {
 	return r.releasedLate[pod.UID] && r.Programs[0].CalmFor() == 0 && r.Now().Sub(r.stoppedByHandAt) < time.Minute
 }
 
-// areBudgetsKept is false while broker-manager could not yet make a deleted budget again, or correct what its predecessor has written late.
-func (r *run) areBudgetsKept() bool {
+// areBudgetsKept is false while broker-manager could not yet make a deleted budget again, or correct one that its predecessor has written late.
+func (r *run) areBudgetsKept(pod *corev1.Pod) bool {
 	isGone := func(name string) bool {
 		return r.API.KindOf(&policyv1.PodDisruptionBudget{}).Get(world.Key(clusterName+name)) == nil
 	}
-	isOpen := isGone("-brokers") || isGone("-controllers") || r.Now().Sub(r.Programs[0].ThawedAt) < time.Minute
+	isOpen := isGone("-brokers") || isGone("-controllers") || pod.Labels[v1beta1.LabelReleased] == "" && r.Now().Sub(r.Programs[0].ThawedAt) < time.Minute
 	// Kubernetes counts a broker that catches up or hangs as available. Only broker-manager knows better.
 	isMissed := func(id int32) bool {
 		return !r.Kafka.Serves(id) && (!r.Kafka.Nodes[id].Runs() || r.Kafka.Nodes[id].HangsFor() == 0)

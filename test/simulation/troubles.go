@@ -208,7 +208,7 @@ var cached = []client.Object{
 const (
 	isKilled      = "is killed"
 	hangs         = "hangs"
-	freezes       = "freezes with its controller"
+	freezes       = "freezes"
 	startsForEver = "starts again, and never ends starting"
 	dies          = "dies"
 	seesNoChanges = "sees no changes"

@@ -54,6 +54,8 @@ const (
 	AnnotationTargets = "kafka.koperator.dev/targets"
 	// AnnotationSequence orders the operations that Koperator has created in the same second.
 	AnnotationSequence = "kafka.koperator.dev/sequence"
+	// AnnotationBrokersDown marks a FixOfflineReplicas operation that Koperator has created for whole brokers, and not for volumes.
+	AnnotationBrokersDown = "kafka.koperator.dev/brokers-down"
 	// AnnotationWithdrawn says why Koperator cancelled an operation that it had created itself. If a person cancels one, the
 	// annotation is missing, and Koperator does not create the operation again.
 	AnnotationWithdrawn = "kafka.koperator.dev/withdrawn"
@@ -115,7 +117,7 @@ const (
 	// AnnotationAttempt is set on a node's ConfigMap from a restart with a new configuration until the node runs again. Its value
 	// is that of AnnotationConfiguration, and what is changed. Without it, the next Pod is like the last one.
 	AnnotationAttempt = "kafka.koperator.dev/attempt"
-	// AnnotationStopping is set on a Pod right before it is deleted for a restart. Taking it off cancels a deletion that is still on its way.
+	// AnnotationStopping is set on a Pod right before it is deleted or released. Taking it off cancels a request that is still on its way.
 	AnnotationStopping = "kafka.koperator.dev/stopping"
 	// AnnotationDiskTried on a node's ConfigMap is when the node was last restarted so that Kafka tries a failed disk again.
 	AnnotationDiskTried = "kafka.koperator.dev/disk-tried"

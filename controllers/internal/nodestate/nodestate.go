@@ -3,6 +3,7 @@
 package nodestate
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -88,7 +89,7 @@ type Facts struct {
 	Unbound string
 	// Member is what Kafka says of a broker; nil for a controller, and while Kafka cannot be asked.
 	Member *Member
-	// SilentFor is how long a controller has been seen not to follow the leader of the quorum while its Pod was ready.
+	// SilentFor is how long a controller has been seen not to follow the leader of the quorum, after its start.
 	SilentFor time.Duration
 }
 
@@ -99,7 +100,7 @@ type Idle struct{ Reason, Message string }
 type Member struct {
 	// Fenced: it is not registered, or has not been heard of for a while.
 	Fenced bool
-	// FencedFor is how long it has been seen fenced while its Pod was ready.
+	// FencedFor is how long it has been seen fenced, after its start.
 	FencedFor time.Duration
 	// Lag names what it is not in sync with; empty if nothing.
 	Lag string
@@ -147,6 +148,22 @@ func Of(f Facts) State {
 	case isLost(f):
 		return State{Lost, ReasonNodeLost, fmt.Sprintf("Kubernetes Node %s is not ready; %s", f.Pod.Spec.NodeName, outOfService), false}
 	}
+	return cmp.Or(hanging(f), onItsMachine(f))
+}
+
+// hanging is the state of a node that only a restart brings back; the zero value for any other.
+func hanging(f Facts) State {
+	isFenced := f.Member != nil && f.Member.Fenced && f.Member.FencedFor > fencedTooLong
+	switch {
+	case !isFenced && f.SilentFor <= silentTooLong, !HasBeenReady(f.Pod), isAlwaysReady(f.Pod):
+		return State{}
+	case isFenced:
+		return State{Hanging, ReasonFenced, fmt.Sprintf("its process runs and has been fenced for more than %s", fencedTooLong), false}
+	}
+	return State{Hanging, ReasonSilent, fmt.Sprintf("its process runs and has not followed the leader of the quorum for more than %s", silentTooLong), false}
+}
+
+func onItsMachine(f Facts) State {
 	switch state := notRunning(f.Pod); {
 	case isStillStarting(f):
 		return stillStarting(f.Pod)
@@ -154,10 +171,10 @@ func Of(f Facts) State {
 		return State{Broken, ReasonNoContainer, fmt.Sprintf("its container has not been created for more than %s: see the Events of Pod %s", containerTooLong, f.Pod.Name), true}
 	case state.Kind != "":
 		return state
+	case hasStalled(f.Pod):
+		return State{Starting, ReasonStarting, "Kafka has been ready, and does not accept connections now: it is restarted if that lasts", false}
 	case !IsReady(f.Pod):
 		return State{Starting, ReasonStarting, "Kafka is starting: it may be recovering its logs, or waiting for the controllers", false}
-	case f.SilentFor > silentTooLong:
-		return State{Hanging, ReasonSilent, fmt.Sprintf("its process runs and has not followed the leader of the quorum for more than %s", silentTooLong), false}
 	}
 	state := asMember(f.Member, f.Pod)
 	if why := whyOnlyKafka(f.Pod); why != "" && state.Kind == Running {
@@ -252,8 +269,6 @@ func asMember(m *Member, pod *corev1.Pod) State {
 		return State{Kind: Running, Reason: ReasonRunning}
 	case m.Fenced && m.FencedFor > startTooLong && isAlwaysReady(pod):
 		return stillStarting(pod)
-	case m.Fenced && m.FencedFor > fencedTooLong && !isAlwaysReady(pod):
-		return State{Hanging, ReasonFenced, fmt.Sprintf("its process runs and has been fenced for more than %s", fencedTooLong), false}
 	case m.Fenced:
 		return State{Starting, ReasonFenced, "Kafka runs, but the controllers have fenced it", false}
 	case m.Lag != "":

@@ -123,3 +123,30 @@ func TestRecoveryBehindLinkerdIsNotInterrupted(t *testing.T) {
 		}
 	}
 }
+
+// Only the time at which its Pod stopped being ready tells a process that hangs from one that recovers its logs.
+func TestNodeThatFailsItsProbe(t *testing.T) {
+	started := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	for name, test := range map[string]struct {
+		readyFor time.Duration
+		facts    Facts
+		want     Kind
+	}{
+		"a broker hangs":            {time.Hour, Facts{Member: &Member{Fenced: true, FencedFor: 4 * time.Minute}}, Hanging},
+		"a controller hangs":        {time.Hour, Facts{SilentFor: 6 * time.Minute}, Hanging},
+		"only the probe fails":      {time.Hour, Facts{Member: &Member{}}, Starting},
+		"it recovers after a crash": {5 * time.Second, Facts{Member: &Member{Fenced: true, FencedFor: 4 * time.Minute}}, Starting},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f, since := test.facts, started.Add(test.readyFor)
+			f.Now, f.Pod, f.Machine = since.Add(10*time.Minute), &corev1.Pod{Spec: corev1.PodSpec{NodeName: "a"}}, &corev1.Node{}
+			f.Pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(since)}}
+			f.Pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+				Name: desired.KafkaContainer, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(started)}},
+			}}
+			if state := Of(f); state.Kind != test.want {
+				t.Errorf("got %+v, want %s", state, test.want)
+			}
+		})
+	}
+}

@@ -26,6 +26,25 @@ func IsReady(pod *corev1.Pod) bool {
 	return whyOnlyKafka(pod) != ""
 }
 
+// HasBeenReady reports whether the present process of Kafka has ended its start.
+func HasBeenReady(pod *corev1.Pod) bool { return IsReady(pod) || hasStalled(pod) }
+
+// kubeletTellsWithin is how long a Pod may still seem ready after its process has been started anew.
+const kubeletTellsWithin = time.Minute
+
+// hasStalled tells whether a process was ready, and fails its probe now. One that hangs does so as soon as the backlog of its port is full,
+// after about a minute (measured with Kafka 4.3.1).
+func hasStalled(pod *corev1.Pod) bool {
+	if pod == nil || !pod.DeletionTimestamp.IsZero() || IsReady(pod) {
+		return false
+	}
+	kafka := kafkaStatus(pod)
+	if kafka == nil || kafka.Ready || kafka.State.Running == nil || kafka.State.Running.StartedAt.IsZero() {
+		return false
+	}
+	return notReadySince(pod).Sub(kafka.State.Running.StartedAt.Time) > kubeletTellsWithin
+}
+
 // isAlwaysReady tells whether a Pod is ready also while Kafka recovers its logs: Linkerd's proxy accepts the connection of the probe
 // (linkerd/linkerd2#7777).
 func isAlwaysReady(pod *corev1.Pod) bool {

@@ -18,14 +18,12 @@ func (p *planner) keepsMajority(c *state) bool {
 }
 
 // isMajorityLostAnyway tells a quorum of one or two voters, which loses its majority with the restart of any of them,
-// whatever is done. It is allowed while every voter is caught up; more controllers in the cluster are waited for, but a node that cannot
-// wait does not count on those that are broken.
+// whatever is done. It is allowed while every voter is caught up; more controllers in the cluster are waited for, even broken ones:
+// the same change may break this one.
 func (p *planner) isMajorityLostAnyway(c *state) bool {
 	controllers, caughtUp := 0, 0
 	for i := range p.Nodes {
-		n := &p.Nodes[i]
-		isAwaited := !n.Leaving && (!c.Urgent || n.State.Kind != nodestate.Broken)
-		if n.Controller && (isAwaited || p.votes(n.ID)) {
+		if n := &p.Nodes[i]; n.Controller && (!n.Leaving || p.votes(n.ID)) {
 			controllers++
 		}
 	}

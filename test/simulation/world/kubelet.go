@@ -268,6 +268,9 @@ func (p *kubeletPod) ready() {
 	})
 }
 
+// unready is a probe that fails while the process runs.
+func (p *kubeletPod) unready() { p.reportContainer(false, running(), p.last()) }
+
 // mostBackOff is the longest time that the kubelet waits.
 const mostBackOff = 5 * time.Minute
 

@@ -33,7 +33,7 @@ type Node struct {
 	registered bool
 	// hangs: it runs and does nothing.
 	hangs bool
-	// isFrozen: its controller hangs, too.
+	// isFrozen: its controller hangs, too, and it accepts no connections.
 	isFrozen bool
 	// hungAt is since when.
 	hungAt time.Time
@@ -538,10 +538,10 @@ func (n *Node) Hang() {
 	})
 }
 
-// Freeze stops the whole process of a controller. Its port stays open, and the others elect another leader (measured by
-// TestControllerHangs).
+// Freeze stops the whole process. The others elect another leader, and its probe fails once the backlog of its port is full (measured by
+// TestNodesFreeze).
 func (n *Node) Freeze() {
-	if n.isFrozen || !n.controller {
+	if n.isFrozen {
 		return
 	}
 	n.Hang()
@@ -550,9 +550,14 @@ func (n *Node) Freeze() {
 		n.Kafka.Leader = -1
 	}
 	n.elect()
+	n.After(n.Between(65*time.Second, 2*time.Minute), func() {
+		if n.Runs() {
+			n.pod.unready()
+		}
+	})
 }
 
-// IsFrozen tells whether the node runs, and its controller does nothing.
+// IsFrozen tells whether the whole process stands still.
 func (n *Node) IsFrozen() bool { return n.Runs() && n.isFrozen }
 
 // Answers tells whether the process answers requests.
