@@ -638,3 +638,29 @@ func TestPodThatCannotBeMarkedIsRestarted(t *testing.T) {
 		t.Error("no broker is restarted")
 	}
 }
+
+// Each attempt writes to the Pod, which starts the next pass at once.
+func TestRefusedDeletionIsNotRepeatedAtOnce(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	attempts := 0
+	w.cache = interceptor.NewClient(w.client, interceptor.Funcs{
+		Delete: func(_ context.Context, _ client.WithWatch, obj client.Object, _ ...client.DeleteOption) error {
+			attempts++
+			return apierrors.NewForbidden(schema.GroupResource{Resource: "pods"}, obj.GetName(), errors.New("a policy protects it"))
+		},
+	})
+	w.restart()
+	w.edit(func(s *v1beta1.KafkaClusterSpec) { s.NodeGroups[1].Config = v1beta1.Config{"num.partitions": "4"} })
+	for minutes := 1; minutes <= 2; minutes++ {
+		for range 5 {
+			if _, err := w.try(); !apierrors.IsForbidden(err) {
+				t.Fatalf("the pass does not report the refusal: %v", err)
+			}
+		}
+		if attempts != minutes {
+			t.Fatalf("%d attempts, want %d", attempts, minutes)
+		}
+		w.clock.SetTime(w.clock.Now().Add(time.Minute))
+	}
+}

@@ -102,16 +102,22 @@ func (s *scope) stopForGood(ctx context.Context, m *member) error {
 	if s.disrupted {
 		return nil
 	}
+	if err := s.recallFailedStop(m); err != nil {
+		return err
+	}
 	if granted, err := s.takeGrant(ctx, m, actionRemove); err != nil || !granted {
 		return err
 	}
 	if err := s.markToStop(ctx, m); err != nil {
 		return err
 	}
+	if fresh, err := s.specIsAsSeen(ctx); err != nil || !fresh {
+		return err
+	}
 	s.disrupted = true
 	s.eventWith(s.podOf(m.id), corev1.EventTypeNormal, "Removing", "Remove", "stopping %s, which holds no replicas any more", m.title())
 	if err := s.deletePod(ctx, m); err != nil {
-		return err
+		return s.noteFailedStop(m, err)
 	}
 	return s.release(ctx, m, string(m.pod.UID))
 }

@@ -2,6 +2,7 @@ package kafkacluster
 
 import (
 	"context"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -41,4 +42,26 @@ func (s *scope) cancelStop(ctx context.Context, m *member) error {
 	err := client.IgnoreNotFound(s.annotate(ctx, m.pod, v1beta1.AnnotationStopping, ""))
 	m.isMarked, m.markedVersion = err != nil, ""
 	return err
+}
+
+// stopAgainAfter is the pause after a deletion that has failed. Marking a Pod starts a pass, so nothing else would slow the attempts down.
+const stopAgainAfter = 5 * time.Second
+
+// failedStop is when and why the Pod of a node could not be deleted.
+type failedStop struct {
+	at  time.Time
+	err error
+}
+
+func (s *scope) noteFailedStop(m *member, err error) error {
+	s.memory.failedStops[m.id] = failedStop{s.now, err}
+	return err
+}
+
+// recallFailedStop repeats the last error during the pause, so that the status keeps it.
+func (s *scope) recallFailedStop(m *member) error {
+	if last := s.memory.failedStops[m.id]; s.now.Sub(last.at).Abs() < stopAgainAfter {
+		return last.err
+	}
+	return nil
 }
