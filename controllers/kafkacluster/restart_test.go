@@ -411,6 +411,7 @@ func (w *world) failToStop() {
 		w.Fatalf("nobody tries to stop a node: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 	w.r.Client = program
+	w.Clock.Step(stopAgainAfter)
 }
 
 func TestCorrectionOfAHangingStartSurvivesAFailedDelete(t *testing.T) {
