@@ -91,7 +91,7 @@ func (p *planner) withoutFailed(w wish, targets []target) []target {
 			return false
 		}
 		if _, known := blocks[last]; !known {
-			blocks[last] = last.isWithin(wanted)
+			blocks[last] = last.isWithin(wanted) && !p.hasMoreRoomNow(last)
 			switch {
 			case !blocks[last]:
 			case last.isFinished():
@@ -101,6 +101,16 @@ func (p *planner) withoutFailed(w wish, targets []target) []target {
 			}
 		}
 		return blocks[last]
+	})
+}
+
+// hasMoreRoomNow tells whether brokers have been added since a removal failed. That is what people do about too few racks or too little room.
+func (p *planner) hasMoreRoomNow(removal *operation) bool {
+	if removal.Spec.Type != v1beta1.RemoveBrokers || removal.Status.Phase != v1beta1.OperationFailed {
+		return false
+	}
+	return slices.ContainsFunc(p.operations[slices.Index(p.operations, removal):], func(op *operation) bool {
+		return op.Spec.Type == v1beta1.AddBrokers && op.Status.Phase == v1beta1.OperationSucceeded
 	})
 }
 
