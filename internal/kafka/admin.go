@@ -209,6 +209,12 @@ type Quorum struct {
 	Observers []QuorumReplica // brokers too
 }
 
+// CaughtUpWithin tells whether a node, with or without a vote, was caught up at most that long ago.
+func (q *Quorum) CaughtUpWithin(id int32, limit time.Duration) bool {
+	was := func(r QuorumReplica) bool { return r.ID == id && r.CaughtUpAgo >= 0 && r.CaughtUpAgo <= limit }
+	return slices.ContainsFunc(q.Voters, was) || slices.ContainsFunc(q.Observers, was)
+}
+
 // QuorumReplica is a voter or an observer.
 type QuorumReplica struct {
 	ID          int32

@@ -85,8 +85,7 @@ func checkFresh(ctx context.Context, b broker) error {
 		return err
 	}
 	quorum := newQuorum(*log, time.Now())
-	follows := func(r QuorumReplica) bool { return r.ID == b.id && r.CaughtUpAgo >= 0 && r.CaughtUpAgo <= staleAfter }
-	if slices.ContainsFunc(slices.Concat(quorum.Observers, quorum.Voters), follows) {
+	if quorum.CaughtUpWithin(b.id, staleAfter) {
 		if isApplied, err := awaitOffset(ctx, b.request, log.HighWatermark-1, applyTimeout); err != nil || isApplied {
 			return err
 		}

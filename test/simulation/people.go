@@ -393,7 +393,7 @@ func (r *run) freeVoters() {
 // restartFrozen restarts controllers that hang while the quorum has no leader, which alone could tell Koperator.
 func (r *run) restartFrozen() {
 	for _, id := range slices.Sorted(maps.Keys(r.Kafka.Nodes)) {
-		if n := r.Kafka.Nodes[id]; n.IsFrozen() && n.IsController() && 2*len(r.Kafka.LiveVoters()) <= len(r.Kafka.Voters) {
+		if n := r.Kafka.Nodes[id]; n.IsFrozen() && n.IsController() && !r.Kafka.HasMajority() {
 			n.Crash()
 		}
 	}

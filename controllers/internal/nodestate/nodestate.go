@@ -172,7 +172,7 @@ func onItsMachine(f Facts) State {
 	case state.Kind != "":
 		return state
 	case hasStalled(f.Pod):
-		return State{Starting, ReasonStarting, "Kafka has been ready, and does not accept connections now: it is restarted if that lasts", false}
+		return State{Starting, ReasonStarting, "Kafka has been ready, and does not accept connections now: it is restarted if it does not follow the controllers either", false}
 	case !IsReady(f.Pod):
 		return State{Starting, ReasonStarting, "Kafka is starting: it may be recovering its logs, or waiting for the controllers", false}
 	}

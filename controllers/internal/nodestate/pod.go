@@ -32,8 +32,8 @@ func HasBeenReady(pod *corev1.Pod) bool { return IsReady(pod) || hasStalled(pod)
 // kubeletTellsWithin is how long a Pod may still seem ready after its process has been started anew.
 const kubeletTellsWithin = time.Minute
 
-// hasStalled tells whether a process was ready, and fails its probe now. One that hangs does so as soon as the backlog of its port is full,
-// after about a minute (measured with Kafka 4.3.1).
+// hasStalled tells whether a process was ready, and fails its probe now. One that hangs does so after about a minute (measured with Kafka
+// 4.3.1), presumably because the backlog of its port is full.
 func hasStalled(pod *corev1.Pod) bool {
 	if pod == nil || !pod.DeletionTimestamp.IsZero() || IsReady(pod) {
 		return false

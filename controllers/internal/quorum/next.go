@@ -308,9 +308,4 @@ func HasCaughtUp(q *kafka.Quorum, id int32) bool {
 }
 
 // Follows tells whether a node has lately been caught up, with or without a vote.
-func Follows(q *kafka.Quorum, id int32) bool {
-	follows := func(r kafka.QuorumReplica) bool {
-		return r.ID == id && r.CaughtUpAgo >= 0 && r.CaughtUpAgo <= deadAfter
-	}
-	return slices.ContainsFunc(q.Voters, follows) || slices.ContainsFunc(q.Observers, follows)
-}
+func Follows(q *kafka.Quorum, id int32) bool { return q.CaughtUpWithin(id, deadAfter) }

@@ -421,7 +421,12 @@ func losesQuorumMajority(p *planner, c *state) (code, message string) {
 // takesMajority protects the vote of a node that is not up: the broker of a combined node can hang or start while its controller votes.
 // And a controller that seems silent may just have elected the leader.
 func takesMajority(p *planner, c *state) (code, message string) {
-	if p.Quorum == nil || len(p.Quorum.Voters) <= 2 && !p.isQuorumGrowing() || !quorum.HasCaughtUp(p.Quorum, c.ID) && c.State.Reason != nodestate.ReasonSilent {
+	if p.Quorum == nil {
+		return "", ""
+	}
+	mayVote := quorum.HasCaughtUp(p.Quorum, c.ID) || c.State.Reason == nodestate.ReasonSilent
+	canSpareOne := len(p.Quorum.Voters) > 2 || p.isQuorumGrowing()
+	if !mayVote || !canSpareOne {
 		return "", ""
 	}
 	if code, message = losesQuorumMajority(p, c); code != "" && c.Broker && c.phase == hanging && !p.missingVotersReturn(c) {

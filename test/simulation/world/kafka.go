@@ -225,11 +225,12 @@ func (k *Kafka) CanLose(m *Machine) bool {
 	return 2*len(slices.DeleteFunc(k.LiveVoters(), func(id int32) bool { return k.Nodes[id].pod.Machine == m })) > len(k.Voters)
 }
 
-func (k *Kafka) hasMajority() bool { return 2*len(k.LiveVoters()) > len(k.Voters) }
+// HasMajority tells whether enough voters run to elect a leader.
+func (k *Kafka) HasMajority() bool { return 2*len(k.LiveVoters()) > len(k.Voters) }
 
 // elect finds a leader, a moment later, if a majority of the voters runs (stories every-controller-is-killed and quorum-is-lost).
 func (k *Kafka) elect() {
-	if !k.hasMajority() {
+	if !k.HasMajority() {
 		k.Leader = -1
 		return
 	}
@@ -239,7 +240,7 @@ func (k *Kafka) elect() {
 	k.electing = true
 	k.After(k.Between(500*time.Millisecond, 4*time.Second), func() {
 		k.electing = false
-		if !k.hasMajority() {
+		if !k.HasMajority() {
 			return
 		}
 		live := k.LiveVoters()
