@@ -51,10 +51,10 @@ func (s *scope) ensureAuthority(ctx context.Context, now time.Time) error {
 	if s.cluster.Spec.CertificateAuthority != nil && given == nil {
 		facts.Given = &facts.Signer // until the other one can be used, everything stays as it is
 	}
-	if err := errors.Join(s.mayOwn(ctx, secret), s.dismissIssuer(ctx, secret)); err != nil {
+	if err := s.dismissIssuer(ctx, secret); err != nil {
 		return err
 	}
-	if err := s.applySecret(ctx, desired.AuthoritySecret(s.cluster, secret.Data), secret); err != nil {
+	if err := s.applyAuthority(ctx, secret); err != nil {
 		return err
 	}
 	plan := s.planRotation(facts, now)
@@ -82,6 +82,20 @@ func (s *scope) keepAuthority(ctx context.Context) error {
 	if err != nil || secret == nil {
 		return err
 	}
+	return s.applyAuthority(ctx, secret)
+}
+
+// applyAuthority gives the Secret of the CA the labels and the owner that it should have, and keeps its data.
+func (s *scope) applyAuthority(ctx context.Context, secret *corev1.Secret) error {
+	prepare := s.announceOwner
+	if s.retains() {
+		prepare = s.retain
+	}
+	prepared, err := prepare(ctx, secret)
+	if err != nil {
+		return err
+	}
+	secret, _ = prepared.(*corev1.Secret)
 	return s.applySecret(ctx, desired.AuthoritySecret(s.cluster, secret.Data), secret)
 }
 

@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -62,29 +61,6 @@ func (s *scope) claimVolumesOf(ctx context.Context, m *member) (isSettled bool, 
 	return isSettled, errors.Join(failures...)
 }
 
-// retainClaims applies the policy Retain, and changes nothing else. It does not wait for the end of a pause.
-func (s *scope) retainClaims(ctx context.Context, m *member) error {
-	var failures []error
-	for _, name := range m.claimed() {
-		if claim := m.claims[name]; s.cluster.Spec.VolumeDeletionPolicy != v1beta1.DeleteVolumes && metav1.IsControlledBy(claim, s.cluster) {
-			others := slices.DeleteFunc(slices.Clone(claim.OwnerReferences), func(o metav1.OwnerReference) bool { return o.UID == s.cluster.UID })
-			failures = append(failures, s.patch(ctx, claim, map[string]any{"metadata": map[string]any{"ownerReferences": others}}))
-		}
-	}
-	return errors.Join(failures...)
-}
-
-// mayOwn fails if an object has no owner because its KafkaCluster has just been deleted with --cascade=orphan. It looks past the cache.
-func (s *scope) mayOwn(ctx context.Context, obj client.Object) error {
-	if s.cluster.Spec.VolumeDeletionPolicy != v1beta1.DeleteVolumes || metav1.IsControlledBy(obj, s.cluster) {
-		return nil
-	}
-	if kc, err := s.readAgain(ctx); err != nil || kc != nil {
-		return err
-	}
-	return fmt.Errorf("%s gets no owner, because the KafkaCluster has just been deleted", obj.GetName())
-}
-
 // setAside keeps a claim, and takes it away from its node for good.
 func (s *scope) setAside(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	return s.patch(ctx, claim, map[string]any{"metadata": map[string]any{
@@ -115,12 +91,14 @@ func (s *scope) applyClaim(ctx context.Context, m *member, name string, claim *c
 	if input.Size.IsZero() {
 		return false, nil // checkNode has reported it
 	}
-	if claim != nil {
-		if err := s.mayOwn(ctx, claim); err != nil {
-			return false, err
-		}
+	if claim == nil || s.retains() {
+		return s.shared.apply.Apply(ctx, desired.Claim(s.cluster, input), claim)
 	}
-	return s.shared.apply.Apply(ctx, desired.Claim(s.cluster, input), claim)
+	announced, err := s.announceOwner(ctx, claim)
+	if err != nil {
+		return false, err
+	}
+	return s.shared.apply.Replace(ctx, desired.Claim(s.cluster, input), announced)
 }
 
 // claimOrigin is everything that the claims of a node follow from.

@@ -44,7 +44,8 @@ func (s *scope) updateFiles(ctx context.Context, told map[int32]bool) error {
 			s.memory.files[m.id] = from
 			continue
 		}
-		failures = append(failures, s.shared.apply.Replace(ctx, config, m.config))
+		_, err := s.shared.apply.Replace(ctx, config, m.config)
+		failures = append(failures, err)
 	}
 	return errors.Join(failures...)
 }

@@ -92,7 +92,7 @@ func (s *scope) applyBudget(ctx context.Context, b budget) error {
 		_, err := s.shared.apply.Apply(ctx, b.wanted, b.live)
 		return err
 	}
-	err := s.shared.apply.Replace(ctx, b.wanted, b.live)
+	_, err := s.shared.apply.Replace(ctx, b.wanted, b.live)
 	if apierrors.IsConflict(err) { // mostly with its status, which starts no pass
 		s.Again(time.Second)
 		return nil

@@ -185,7 +185,8 @@ func (s *scope) restoreConfig(ctx context.Context, m *member) error {
 	if err != nil {
 		return fmt.Errorf("restoring ConfigMap %s: %w", desired.ConfigMapName(s.cluster.Name, m.id), err)
 	}
-	return s.shared.apply.Replace(ctx, lost, m.config)
+	_, err = s.shared.apply.Replace(ctx, lost, m.config)
+	return err
 }
 
 // podStays looks past the cache, which can still show a Pod that has been stopped.

@@ -65,7 +65,7 @@ func (s *scope) reportLost() {
 // stopCluster is for spec.stopped. It stops nobody while a disk would be lost with its Pod: if only that node ran on, it would become the
 // last in-sync replica of all its partitions.
 func (s *scope) stopCluster(ctx context.Context) error {
-	if slices.ContainsFunc(s.members, (*member).holdsUpStop) {
+	if !s.isStopping() {
 		return nil
 	}
 	for _, m := range s.members {
@@ -78,6 +78,10 @@ func (s *scope) stopCluster(ctx context.Context) error {
 	}
 	_, err := s.stopInOrder(ctx)
 	return err
+}
+
+func (s *scope) isStopping() bool {
+	return s.cluster.Spec.Stopped && !slices.ContainsFunc(s.members, (*member).holdsUpStop)
 }
 
 func (m *member) holdsUpStop() bool {
@@ -99,27 +103,35 @@ func (s *scope) stopInOrder(ctx context.Context) (left int, err error) {
 
 // stopAll stops the Pods of some nodes, and returns how many are left.
 func (s *scope) stopAll(ctx context.Context, which func(*member) bool) (left int, err error) {
+	var failures []error
 	for _, m := range s.members {
 		if m.pod == nil || !which(m) {
 			continue
 		}
 		left++
-		if m.pod.DeletionTimestamp.IsZero() {
-			err = s.stopPod(ctx, m)
-		} else {
-			err = s.endStuckPod(ctx, m)
-		}
-		if err != nil {
-			return left, err
+		if err := s.stopWithCluster(ctx, m); !apierrors.IsConflict(err) { // the change of the Pod starts another pass
+			failures = append(failures, err)
 		}
 	}
-	return left, nil
+	return left, errors.Join(failures...)
+}
+
+func (s *scope) stopWithCluster(ctx context.Context, m *member) error {
+	if !m.pod.DeletionTimestamp.IsZero() {
+		return s.endStuckPod(ctx, m)
+	}
+	if s.cluster.DeletionTimestamp.IsZero() { // unlike a deletion, spec.stopped can be taken back
+		if err := s.markToStop(ctx, m); err != nil {
+			return client.IgnoreNotFound(err)
+		}
+	}
+	return s.stopPod(ctx, m)
 }
 
 // updateOwners applies the policy Retain to the claims, and to what stays with them: it may have been set a moment ago. It creates
 // nothing, which would be refused in a namespace that is being deleted. The volumes of another Kafka cluster are not ours.
 func (s *scope) updateOwners(ctx context.Context) error {
-	if s.cluster.Spec.VolumeDeletionPolicy == v1beta1.DeleteVolumes {
+	if !s.retains() {
 		return nil // if they have no owner, the deletion has been with --cascade=orphan
 	}
 	for _, m := range s.members {

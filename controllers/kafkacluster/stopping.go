@@ -34,9 +34,9 @@ func (s *scope) markToStop(ctx context.Context, m *member) error {
 	return nil
 }
 
-// cancelStop takes the mark off.
+// cancelStop takes the mark off, unless the whole cluster stops.
 func (s *scope) cancelStop(ctx context.Context, m *member) error {
-	if !m.isMarked {
+	if !m.isMarked || s.isStopping() {
 		return nil
 	}
 	err := client.IgnoreNotFound(s.annotate(ctx, m.pod, v1beta1.AnnotationStopping, ""))

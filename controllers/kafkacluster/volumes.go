@@ -28,6 +28,9 @@ func (s *scope) removeVolumes(ctx context.Context) error {
 	dirs := s.logDirsOf(ctx, actionRemoveVolume, func(m *member) bool { return !m.leaving() && len(m.removedVolumes()) > 0 })
 	var failures []error
 	for _, m := range s.members {
+		if err := s.cancelReleases(ctx, m); err != nil {
+			failures = append(failures, err)
+		}
 		if m.leaving() || m.foreign != "" {
 			continue
 		}
@@ -260,15 +263,37 @@ func (m *member) isReleased(name string) bool {
 }
 
 // markReleased notes which Pod has left a claim empty. Without one, it removes the mark.
+//
+// The mark of a former leader could arrive after another Pod has written to the volume. So it is announced first, and written only on
+// that version of the claim.
 func (s *scope) markReleased(ctx context.Context, claim *corev1.PersistentVolumeClaim, pod string) error {
-	if pod != "" {
-		pod += "/" + string(claim.UID)
+	if pod == "" {
+		return s.annotate(ctx, claim, v1beta1.AnnotationReleased, "")
 	}
-	return s.annotate(ctx, claim, v1beta1.AnnotationReleased, pod)
+	announced, err := s.patched(ctx, claim, annotationChange(v1beta1.AnnotationReleasing, "true"))
+	if err != nil {
+		return err
+	}
+	return s.patch(ctx, claim, map[string]any{"metadata": map[string]any{
+		"resourceVersion": announced.GetResourceVersion(),
+		"annotations":     map[string]any{v1beta1.AnnotationReleasing: nil, v1beta1.AnnotationReleased: pod + "/" + string(claim.UID)},
+	}})
 }
 
-// releasedBy is that Pod; empty if there is none. The mark counts only on the claim that it was written on: a restored one can have the
-// annotations of one day and the data of another.
+// cancelReleases makes the API server refuse the marks that an earlier pass has announced, and that have not arrived.
+func (s *scope) cancelReleases(ctx context.Context, m *member) error {
+	for _, name := range m.claimed() {
+		if claim := m.claims[name]; claim.Annotations[v1beta1.AnnotationReleasing] != "" {
+			if err := s.annotate(ctx, claim, v1beta1.AnnotationReleasing, ""); client.IgnoreNotFound(err) != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// releasedBy is the Pod that has left a claim empty, if any. The mark counts only on the claim that it was written on: a restored one can
+// have the annotations of one day and the data of another.
 func releasedBy(claim *corev1.PersistentVolumeClaim) string {
 	pod, uid, _ := strings.Cut(claim.Annotations[v1beta1.AnnotationReleased], "/")
 	if uid != string(claim.UID) {

@@ -53,13 +53,12 @@ func (a *Applier) Apply(ctx context.Context, obj runtime.ApplyConfiguration, liv
 
 // Replace is Apply for an obj that follows from live, which was just read. If that has changed since, the answer is a conflict: a former
 // leader must not undo what its successor has written.
-func (a *Applier) Replace(ctx context.Context, obj runtime.ApplyConfiguration, live client.Object) error {
+func (a *Applier) Replace(ctx context.Context, obj runtime.ApplyConfiguration, live client.Object) (bool, error) {
 	same := map[string]any{}
 	if !isNil(live) {
 		same["uid"], same["resourceVersion"] = live.GetUID(), live.GetResourceVersion()
 	}
-	_, err := a.apply(ctx, obj, live, same)
-	return err
+	return a.apply(ctx, obj, live, same)
 }
 
 // apply sends obj, if that is needed, on the condition that the object still has the same metadata.

@@ -78,14 +78,14 @@ func TestReplace(t *testing.T) {
 		return corev1ac.ConfigMap("b", "a").WithData(map[string]string{"x": x})
 	}
 	former, successor := New(w.client, "us"), New(w.client, "us")
-	if err := former.Replace(t.Context(), with("1"), nil); err != nil {
+	if _, err := former.Replace(t.Context(), with("1"), nil); err != nil {
 		t.Fatal(err)
 	}
 	old := w.live()
-	if err := successor.Replace(t.Context(), with("2"), old); err != nil {
+	if _, err := successor.Replace(t.Context(), with("2"), old); err != nil {
 		t.Fatal(err)
 	}
-	if err := former.Replace(t.Context(), with("3"), old); !apierrors.IsConflict(err) || w.live().Data["x"] != "2" {
+	if _, err := former.Replace(t.Context(), with("3"), old); !apierrors.IsConflict(err) || w.live().Data["x"] != "2" {
 		t.Errorf("got %v and %v", err, w.live().Data)
 	}
 }

@@ -104,6 +104,12 @@ const (
 	// stopped. The value is the UID of that Pod, a slash, and the UID of the claim, so that it means nothing on a copy. The next Pod
 	// does not mount the volume. A removed node all of whose claims are released gets no Pod any more.
 	AnnotationReleased = "kafka.koperator.dev/released"
+	// AnnotationReleasing is set on a PersistentVolumeClaim right before it is released. Taking it off cancels a request that is still on
+	// its way.
+	AnnotationReleasing = "kafka.koperator.dev/releasing"
+	// AnnotationDeletable is set on a PersistentVolumeClaim or the Secret of the CA before volumeDeletionPolicy Delete gives it an owner.
+	// Retain takes it off, which cancels a request that is still on its way.
+	AnnotationDeletable = "kafka.koperator.dev/deletable"
 	// AnnotationIntent is what a Pod was created from. Koperator compares it with what it would create the Pod from now.
 	AnnotationIntent = "kafka.koperator.dev/intent"
 	// AnnotationStartedWith on a Pod is what its ConfigMap says, compressed, in case somebody deletes that.

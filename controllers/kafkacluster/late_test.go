@@ -1,0 +1,132 @@
+package kafkacluster
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"strings"
+	"sync"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/internal/testenv"
+)
+
+// formerLeader stands still while it sends the first request that has some words, and sends nothing after that.
+type formerLeader struct {
+	words []string
+	mu    sync.Mutex
+	held  func() error
+}
+
+func (l *formerLeader) send(text string, request func() error) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.held == nil {
+		for _, word := range l.words {
+			if !strings.Contains(text, word) {
+				return request()
+			}
+		}
+		l.held = request
+	}
+	return errors.New("this process stands still")
+}
+
+// standStillAt runs broker-manager up to a request, and then lets a successor take over. It returns the arrival of that request.
+func (w *world) standStillAt(words ...string) (arrive func()) {
+	w.Helper()
+	leader := &formerLeader{words: words}
+	w.r = &Reconciler{Reader: w.Client, Recorder: w.Events, Clients: w, Clock: w.Clock}
+	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+		Apply: func(_ context.Context, c client.WithWatch, obj runtime.ApplyConfiguration, options ...client.ApplyOption) error {
+			body, _ := json.Marshal(obj)
+			return leader.send("apply "+string(body), func() error { return c.Apply(w, obj, options...) })
+		},
+		Patch: func(_ context.Context, c client.WithWatch, obj client.Object, patch client.Patch, options ...client.PatchOption) error {
+			body, _ := patch.Data(obj)
+			return leader.send("patch "+string(body), func() error { return c.Patch(w, obj, patch, options...) })
+		},
+		Delete: func(_ context.Context, c client.WithWatch, obj client.Object, options ...client.DeleteOption) error {
+			return leader.send("delete "+kindAndName(obj), func() error { return c.Delete(w, obj, options...) })
+		},
+	})
+	for passes := 0; leader.held == nil; passes++ {
+		if _, err := w.tryPass("orders"); passes == 10 {
+			w.Fatalf("no request has %q: %v", words, err)
+		}
+	}
+	w.restart()
+	return func() {
+		if err := leader.held(); !apierrors.IsConflict(err) {
+			w.Must(err)
+		}
+	}
+}
+
+func TestLateReleaseTakesNoVolumeAway(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.withSecondVolume()
+	w.place(volumeA)
+	w.setVolumes(102)
+	arrive := w.standStillAt("patch", v1beta1.AnnotationReleased)
+	w.setVolumes(102, volumeB)
+	w.cycles(4)
+	w.place(volumeB)
+	w.edit("orders", configOf(102, "queued.max.requests", "600"))
+	if w.passUntilIdle("orders"); w.pod("orders-102").DeletionTimestamp.IsZero() {
+		t.Fatalf("the broker is not restarted: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+	w.remove(w.pod("orders-102"))
+	arrive()
+	if w.pass("orders"); !mounts(w.pod("orders-102"), volumeB) {
+		t.Error("the broker starts without a volume that has data")
+	}
+}
+
+func TestLateOwnerReachesNothingThatIsRetained(t *testing.T) {
+	t.Parallel()
+	for name, obj := range map[string]client.Object{
+		"orders-102-" + volumeA:               &corev1.PersistentVolumeClaim{},
+		desired.AuthoritySecretName("orders"): &corev1.Secret{},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.started()
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.DeleteVolumes })
+			arrive := w.standStillAt("apply", `"name":"`+name+`"`, "ownerReferences")
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.RetainVolumes })
+			w.Must(w.Client.Delete(w, w.Cluster("orders")))
+			if w.cycles(5); w.Exists("orders", &v1beta1.KafkaCluster{}) {
+				t.Fatal("the KafkaCluster stays")
+			}
+			arrive()
+			if owners := testenv.Get(w.World, name, obj).GetOwnerReferences(); len(owners) > 0 {
+				t.Errorf("the garbage collector would delete it: %v", owners)
+			}
+		})
+	}
+}
+
+func TestLateStopOfTheClusterRestartsNobody(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
+	arrive := w.standStillAt("delete", "Pod/orders-100")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = false })
+	w.pass("orders")
+	arrive()
+	if pod := (&corev1.Pod{}); !w.Exists("orders-100", pod) || !pod.DeletionTimestamp.IsZero() {
+		t.Error("the broker is stopped")
+	}
+}
