@@ -33,6 +33,7 @@ type Applier struct {
 type sent struct {
 	obj             runtime.ApplyConfiguration
 	resourceVersion string
+	content         content
 }
 
 // New makes an Applier for a program: see the field owners of v1beta1.
@@ -130,7 +131,7 @@ func (a *Applier) isCurrent(name key, obj runtime.ApplyConfiguration, live clien
 		return err == nil
 	}
 	// Somebody else has changed the object, in most cases only what is theirs, such as its status.
-	if !isIn(live, obj) {
+	if !isIn(live, obj) || !semantic.Equal(contentOf(live), known.content) {
 		return false
 	}
 	known.resourceVersion = live.GetResourceVersion()
@@ -170,12 +171,12 @@ func contains(have, want any) bool {
 	return reflect.DeepEqual(have, want)
 }
 
-// remember keeps what was sent, with the resource version in the answer of the API server.
+// remember keeps what was sent, with the resource version and the content in the answer of the API server.
 func (a *Applier) remember(name key, obj, answer runtime.ApplyConfiguration) {
 	version, _ := reflect.ValueOf(answer).Elem().FieldByName("ResourceVersion").Interface().(*string)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.sent[name] = sent{obj: obj, resourceVersion: ptr.Deref(version, "")}
+	a.sent[name] = sent{obj: obj, resourceVersion: ptr.Deref(version, ""), content: answeredContent(answer)}
 }
 
 // key names an object.

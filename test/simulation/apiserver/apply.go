@@ -96,10 +96,22 @@ func (s *Server) apply(actor, owner string, config runtime.ApplyConfiguration, s
 		write = s.applyStatus
 	}
 	now, err := write(actor, k, key, &application{owner: owner, text: text})
-	if now != nil { // the programs read of an answer only which object it is, and which version
+	if now != nil { // the programs read of most answers only which object it is, and which version
 		meta.WithUID(now.object.GetUID()).WithResourceVersion(now.object.GetResourceVersion()).WithGeneration(now.object.GetGeneration())
 	}
+	if now != nil && err == nil && *kind.Kind == "Service" {
+		return answerInFull(config, now.object)
+	}
 	return err
+}
+
+// answerInFull writes the whole object into what was sent, which is slow.
+func answerInFull(config runtime.ApplyConfiguration, obj client.Object) error {
+	text, err := json.Marshal(obj)
+	if err != nil {
+		return fmt.Errorf("marshaling: %w", err)
+	}
+	return json.Unmarshal(text, config)
 }
 
 // checkApply refuses to change or to create another object than the one that was meant.
