@@ -20,6 +20,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // repairPods gives every node that should run a Pod. It waits for nothing: no other node, no gate, and not for Kafka.
@@ -349,7 +350,7 @@ func (s *scope) createPod(ctx context.Context, m *member, wanted *corev1ac.PodAp
 
 // refusal is why the API server does not want an object as it is; empty if another attempt may succeed.
 func refusal(err error) string {
-	if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) { // the last for a webhook that names no code
+	if reconcile.IsRefusal(err) {
 		return err.Error()
 	}
 	return ""

@@ -271,7 +271,11 @@ func (s *scope) delete(ctx context.Context, obj client.Object) error {
 			return err
 		}
 	}
-	if err := s.remove(ctx, obj); err != nil {
+	remove := s.remove
+	if _, isService := obj.(*corev1.Service); isService {
+		remove = s.markAndRemove
+	}
+	if err := remove(ctx, obj); err != nil {
 		return err
 	}
 	switch obj.(type) {
@@ -285,8 +289,13 @@ func (s *scope) delete(ctx context.Context, obj client.Object) error {
 
 // remove deletes this very object, and not another one that has got its name.
 func (s *scope) remove(ctx context.Context, obj client.Object) error {
+	return s.removeVersion(ctx, obj, nil)
+}
+
+// removeVersion is remove for one resource version, or for any if that is nil.
+func (s *scope) removeVersion(ctx context.Context, obj client.Object, version *string) error {
 	uid := obj.GetUID()
-	if err := s.Client.Delete(ctx, obj, client.Preconditions{UID: &uid}); client.IgnoreNotFound(err) != nil {
+	if err := s.Client.Delete(ctx, obj, client.Preconditions{UID: &uid, ResourceVersion: version}); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("deleting %T %s: %w", obj, obj.GetName(), err)
 	}
 	return nil

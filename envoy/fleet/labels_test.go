@@ -10,6 +10,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -181,7 +182,7 @@ func TestStrippedPodKeepsItsInternalListenerInside(t *testing.T) {
 type noPatches struct{ client.Client }
 
 func (noPatches) Patch(context.Context, client.Object, client.Patch, ...client.PatchOption) error {
-	return errors.New("refused")
+	return apierrors.NewForbidden(corev1.Resource("objects"), "", errors.New("refused"))
 }
 
 func TestLabelThatCannotBeRestored(t *testing.T) {

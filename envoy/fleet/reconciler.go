@@ -106,6 +106,7 @@ var steps = []reconcile.Step[*scope]{
 	{Name: "planning addresses", Run: (*scope).planAddresses},
 	{Name: "applying objects", Run: (*scope).applyObjects},
 	{Name: "retiring proxies", Run: (*scope).retireProxies},
+	{Name: "keeping Services", Run: (*scope).keepServices},
 	{Name: "deleting objects", Run: (*scope).deleteObjects},
 	{Name: "routing through Gateways", Run: (*scope).routeThroughGateways},
 	{Name: "counting what proxies have accepted", Run: (*scope).countAccepted},

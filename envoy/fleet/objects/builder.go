@@ -29,6 +29,8 @@ const (
 	AnnotationFormerBrokers = "kafka.koperator.dev/former-brokers"
 	// AnnotationUnusedSince on a Deployment is since when clients do not need its proxies any more.
 	AnnotationUnusedSince = "kafka.koperator.dev/unused-since"
+	// AnnotationDeleting is set right before an object is deleted. Taking it off cancels a request that is still on its way.
+	AnnotationDeleting = "kafka.koperator.dev/deleting"
 	// AnnotationAutoscaled on a Deployment tells that its number of proxies is not Koperator's.
 	AnnotationAutoscaled = "kafka.koperator.dev/autoscaled"
 	// AnnotationBalancer has the addresses of a load balancer, some of which can be away for a while.
