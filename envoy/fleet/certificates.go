@@ -50,6 +50,9 @@ func (s *scope) ensureCertificate(ctx context.Context, fleet objects.Builder, au
 	}
 	leaf := pki.Leaf{}
 	if secret != nil {
+		if err := s.cancelDeletion(ctx, secret); err != nil {
+			return s.explain(err)
+		}
 		leaf = pki.Leaf{CertificatePEM: secret.Data[corev1.TLSCertKey], KeyPEM: secret.Data[corev1.TLSPrivateKeyKey]}
 	}
 	now, err := s.Authority.Now(ctx)
@@ -87,13 +90,16 @@ func (s *scope) secret(ctx context.Context, name string) (*corev1.Secret, error)
 // deleteCertificate deletes the certificate of a fleet. Without permission, it leaves the Secret to the garbage collector,
 // which deletes it with the KafkaCluster.
 func (s *scope) deleteCertificate(ctx context.Context, fleet string) error {
-	secret := &corev1.Secret{}
-	secret.Namespace, secret.Name = s.kc.Namespace, objects.SecretName(fleet)
-	if err := s.Client.Delete(ctx, secret); err != nil && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
-		return fmt.Errorf("deleting Secret %s: %w", secret.Name, err)
+	name := objects.SecretName(fleet)
+	delete(s.memory.verified, name) // a request that fails may still arrive
+	secret, err := s.secret(ctx, name)
+	if secret != nil {
+		err = s.markAndRemove(ctx, secret)
 	}
-	delete(s.memory.verified, secret.Name)
-	return nil
+	if apierrors.IsForbidden(err) {
+		return nil
+	}
+	return err
 }
 
 // explain says what to do if a permission is missing.

@@ -15,6 +15,8 @@ import (
 
 func TestLateDeletionOfService(t *testing.T) { requireLateDeletionFails(t, "orders-external-public") }
 
+func TestLateDeletionOfSecret(t *testing.T) { requireLateDeletionFails(t, "orders-envoy-tls") }
+
 // requireLateDeletionFails removes the external listeners, and puts them back before the deletion of an object arrives.
 func requireLateDeletionFails(t *testing.T, name string) {
 	t.Helper()
