@@ -31,6 +31,7 @@ const (
 	reasonNoPort    = "NoPortLeft"
 	reasonNoAddress = "AddressPending"
 	reasonLost      = "AddressLost"
+	reasonShared    = "DomainShared"
 	reasonNoProxy   = "ProxiesNotReady"
 	reasonRejected  = "Rejected"
 	reasonPending   = "NotAccepted"
@@ -60,6 +61,7 @@ var readyChecks = []check{
 	(*scope).isNotAccepted,
 	(*scope).hasNoAddress,
 	(*scope).advertisesLostAddress,
+	(*scope).sharesDomain,
 }
 
 var degradedChecks = []check{
