@@ -51,13 +51,14 @@ func (r *run) hasReplacedAuthority() bool {
 }
 
 // missesAuthority tells whether a person has asked for another CA, and a node has started before that one was made. Of a Pod
-// that was made before its Secret, nobody knows.
+// that was made before its Secret, or in which Kafka has started again, nobody knows.
 func (r *run) missesAuthority(n *world.Node, pod *corev1.Pod) bool {
 	secret := r.authority()
 	succession, err := pki.ParseSuccession(secret.Data)
 	isMissed := func(ca *x509.Certificate) bool { return !slices.ContainsFunc(n.Begun().Trusted, ca.Equal) }
+	hasRestarted := slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.RestartCount > 0 })
 	return err == nil && secret.Annotations[v1beta1.AnnotationRotate] != "" &&
-		(pod.Annotations[v1beta1.AnnotationTrusts] == "" || slices.ContainsFunc(pki.Certificates(succession.Trusted()), isMissed))
+		(pod.Annotations[v1beta1.AnnotationTrusts] == "" || hasRestarted || slices.ContainsFunc(pki.Certificates(succession.Trusted()), isMissed))
 }
 
 // outlives tells whether a node runs with a certificate that it has to replace.

@@ -476,6 +476,7 @@ func (r *run) needsReason(pod *corev1.Pod) {
 	isRequested := pod.Annotations[v1beta1.AnnotationRestart] != ""
 	switch {
 	case !isWanted || n.IsFrozen() || n.IsBroker() && !r.Kafka.Serves(id) || n.HasFailedDisk() || outlives(n, r.Now()) || r.missesAuthority(n, pod):
+	case n.CanMissQuorum(cluster.Controllers(kc)): // neither a policy nor a pause holds that up
 	case r.isHeld(kc, id, isRequested):
 		r.breaks("a rollout waits for its person or its window", "node %d is restarted", id)
 	case r.couldNotReturn(kc, pod) && !isRequested:
@@ -939,12 +940,15 @@ func waitsFor(kc *v1beta1.KafkaCluster, id int32, reason string) bool {
 }
 
 // keepsItsAddress tells whether a broker is rightly not restarted for another one: it waits for a person, for a spec that is accepted,
-// for a quorum, or for another replica, which is down.
+// for a quorum, for the end of a cordon, or for another replica, which is down.
 func (r *run) keepsItsAddress(id int32) bool {
 	kc, isDown := r.cluster(), func(other int32) bool { return !r.Kafka.Serves(other) }
 	isNeeded := func(p *world.Partition) bool {
 		isScarce := slices.Contains(p.ISR, id) && len(p.ISR) <= p.MinISR || p.Leader < 0 && slices.Contains(p.Replicas, id)
 		return isScarce && slices.ContainsFunc(p.Replicas, isDown)
+	}
+	if pod := r.podOf(id); pod != nil && waitsFor(kc, id, "MachineCordoned") && r.Kubernetes.Machine(pod.Spec.NodeName).Cordoned {
+		return true
 	}
 	awaitsReplica := waitsFor(kc, id, "MinInSyncReplicas") || waitsFor(kc, id, "NoLeader")
 	return r.isHeld(kc, id, false) || waitsFor(kc, id, "SpecNotAccepted") || r.Kafka.Leader < 0 || awaitsReplica && slices.ContainsFunc(r.Kafka.Partitions, isNeeded)

@@ -30,6 +30,8 @@ type kubeletPod struct {
 	// ends counts how often the process has ended, and startedAt is when it was last started.
 	ends      int
 	startedAt time.Time
+	// lastWords are those of the process that has exited last. The status keeps them while the next one runs.
+	lastWords string
 	// backOff is how long the kubelet will wait after the next crash.
 	backOff time.Duration
 	// formatted is the mark of the start script, which dies with the Pod.
@@ -110,7 +112,7 @@ func (p *kubeletPod) last() corev1.ContainerState {
 	if p.ends == 0 {
 		return corev1.ContainerState{}
 	}
-	return terminated(1, "Error", "")
+	return terminated(1, "Error", p.lastWords)
 }
 
 // start starts the process of a Pod, as soon as everything is there that it mounts.
@@ -284,6 +286,7 @@ func (p *kubeletPod) exited(code int32, why string) {
 		return
 	}
 	p.ends++
+	p.lastWords = why
 	if p.Now().Sub(p.startedAt) > 2*mostBackOff {
 		p.backOff = 0
 	}

@@ -302,6 +302,12 @@ func (n *Node) started() {
 	}
 }
 
+// CanMissQuorum tells whether a majority of these controllers is unknown to the node.
+func (n *Node) CanMissQuorum(controllers []int32) bool {
+	unknown := slices.DeleteFunc(slices.Clone(controllers), func(id int32) bool { return slices.Contains(n.bootstrap, id) })
+	return 2*len(unknown) > len(controllers)
+}
+
 // findsLeader: a node that has lost the leader asks the controllers that it was started with, and nobody else (KAFKA-19354).
 func (n *Node) findsLeader() bool {
 	return n.Leader >= 0 && slices.ContainsFunc(n.bootstrap, func(id int32) bool {
