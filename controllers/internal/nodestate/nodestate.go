@@ -153,9 +153,9 @@ func Of(f Facts) State {
 
 // hanging is the state of a node that only a restart brings back; the zero value for any other.
 func hanging(f Facts) State {
-	isFenced := f.Member != nil && f.Member.Fenced && f.Member.FencedFor > fencedTooLong
+	isFenced := f.Member != nil && f.Member.Fenced && f.Member.FencedFor > fencedTooLong && !isAlwaysReady(f.Pod)
 	switch {
-	case !isFenced && f.SilentFor <= silentTooLong, !HasBeenReady(f.Pod), isAlwaysReady(f.Pod):
+	case !isFenced && f.SilentFor <= silentTooLong, !HasBeenReady(f.Pod):
 		return State{}
 	case isFenced:
 		return State{Hanging, ReasonFenced, fmt.Sprintf("its process runs and has been fenced for more than %s", fencedTooLong), false}

@@ -124,6 +124,15 @@ func TestRecoveryBehindLinkerdIsNotInterrupted(t *testing.T) {
 	}
 }
 
+// Behind Linkerd's proxy a frozen controller stays ready, so only its silence tells.
+func TestSilentControllerBehindLinkerdHangs(t *testing.T) {
+	pod := &corev1.Pod{Spec: corev1.PodSpec{NodeName: "a", InitContainers: []corev1.Container{{Name: "linkerd-proxy"}}}}
+	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
+	if state := Of(Facts{Pod: pod, Machine: &corev1.Node{}, SilentFor: time.Hour}); state.Kind != Hanging {
+		t.Errorf("after an hour it is %+v", state)
+	}
+}
+
 // Only the time at which its Pod stopped being ready tells a process that hangs from one that recovers its logs.
 func TestNodeThatFailsItsProbe(t *testing.T) {
 	started := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
