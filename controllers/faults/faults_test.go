@@ -664,3 +664,36 @@ func TestRefusedDeletionIsNotRepeatedAtOnce(t *testing.T) {
 		w.clock.SetTime(w.clock.Now().Add(time.Minute))
 	}
 }
+
+// A policy refuses the label that lets a Pod be evicted. Each attempt marks the Pod and unmarks it, which starts the next pass at once.
+func TestRefusedReleaseIsNotRepeatedAtOnce(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	attempts := 0
+	w.cache = interceptor.NewClient(w.client, interceptor.Funcs{
+		Patch: func(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
+			if body, _ := patch.Data(obj); strings.Contains(string(body), `"labels"`) {
+				attempts++
+				return apierrors.NewForbidden(schema.GroupResource{Resource: "pods"}, obj.GetName(), errors.New("labels must not change"))
+			}
+			return c.Patch(ctx, obj, patch, opts...)
+		},
+	})
+	w.restart()
+	node, _ := getCluster(w, "node-a", &corev1.Node{})
+	node.Spec.Unschedulable = true
+	w.must(w.client.Update(w, node))
+	for minutes := 1; minutes <= 2; minutes++ {
+		w.pass()
+		before := w.pod("orders-1").ResourceVersion
+		for range 5 {
+			if _, err := w.try(); !apierrors.IsForbidden(err) {
+				t.Fatalf("the pass does not report the refusal: %v", err)
+			}
+		}
+		if after := w.pod("orders-1").ResourceVersion; attempts != minutes || after != before {
+			t.Fatalf("%d attempts, want %d; the Pod went from version %s to %s", attempts, minutes, before, after)
+		}
+		w.clock.SetTime(w.clock.Now().Add(time.Minute))
+	}
+}

@@ -98,6 +98,9 @@ func (s *scope) stillReleasable(ctx context.Context, ids []int32) ([]int32, erro
 }
 
 func (s *scope) prepareRelease(ctx context.Context, labelled, all []int32) error {
+	if err := s.memory.refusedRelease.recall(s.now); err != nil {
+		return err
+	}
 	err := s.allowEvictions(ctx, labelled, 0, 0)
 	for _, id := range all {
 		if err == nil && !slices.Contains(labelled, id) {
@@ -176,7 +179,11 @@ func (s *scope) label(ctx context.Context, m *member, mayGo bool) error {
 		metadata["resourceVersion"] = m.markedVersion
 	}
 	if err := s.patch(ctx, m.pod, map[string]any{"metadata": metadata}); err != nil {
-		return fmt.Errorf("releasing %s for eviction: %w", m.title(), err)
+		err = fmt.Errorf("releasing %s for eviction: %w", m.title(), err)
+		if m.markedVersion != "" && refusal(err) != "" {
+			s.memory.refusedRelease = failedStop{s.now, err}
+		}
+		return err
 	}
 	m.pod = labelled
 	return nil

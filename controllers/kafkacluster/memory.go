@@ -58,6 +58,8 @@ type memory struct {
 	cordons map[int32]refusedCordon
 	// failedStops are the last ones, by node.
 	failedStops map[int32]failedStop
+	// refusedRelease is the last one of any node. It holds up no restart.
+	refusedRelease failedStop
 	// unseen is a spec that envoy-manager has not processed.
 	unseen unseen
 	// doubted is when a Secret was last looked for because the Pod that needs it was not ready.

@@ -44,10 +44,10 @@ func (s *scope) cancelStop(ctx context.Context, m *member) error {
 	return err
 }
 
-// stopAgainAfter is the pause after a deletion that has failed. Marking a Pod starts a pass, so nothing else would slow the attempts down.
+// stopAgainAfter is the pause after a deletion or a release that has failed. Marking a Pod starts a pass, so nothing else would slow the attempts down.
 const stopAgainAfter = 5 * time.Second
 
-// failedStop is when and why the Pod of a node could not be deleted.
+// failedStop is when and why the Pod of a node could not be deleted or released.
 type failedStop struct {
 	at  time.Time
 	err error
@@ -59,9 +59,11 @@ func (s *scope) noteFailedStop(m *member, err error) error {
 }
 
 // recallFailedStop repeats the last error during the pause, so that the status keeps it.
-func (s *scope) recallFailedStop(m *member) error {
-	if last := s.memory.failedStops[m.id]; s.now.Sub(last.at).Abs() < stopAgainAfter {
-		return last.err
+func (s *scope) recallFailedStop(m *member) error { return s.memory.failedStops[m.id].recall(s.now) }
+
+func (f failedStop) recall(now time.Time) error {
+	if now.Sub(f.at).Abs() < stopAgainAfter {
+		return f.err
 	}
 	return nil
 }
