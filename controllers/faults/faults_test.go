@@ -697,3 +697,25 @@ func TestRefusedReleaseIsNotRepeatedAtOnce(t *testing.T) {
 		w.clock.SetTime(w.clock.Now().Add(time.Minute))
 	}
 }
+
+// A policy begins to refuse every change of a Pod that is marked to stop. The mark holds up all restarts, so a person needs the way out.
+func TestMarkThatCannotBeTakenOffNamesTheWayOut(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	pod := w.pod("orders-100")
+	pod.Annotations[v1beta1.AnnotationStopping] = "true"
+	w.must(w.client.Update(w, pod))
+	w.cache = interceptor.NewClient(w.client, interceptor.Funcs{
+		Patch: func(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
+			if _, isPod := obj.(*corev1.Pod); isPod {
+				return apierrors.NewForbidden(schema.GroupResource{Resource: "pods"}, obj.GetName(), errors.New("the image is not signed"))
+			}
+			return c.Patch(ctx, obj, patch, opts...)
+		},
+	})
+	w.restart()
+	w.pass()
+	if said := w.waits(); !strings.Contains(said, "allow changes of Pod orders-100, or delete it") {
+		t.Errorf("the status does not say what to do: %s", said)
+	}
+}

@@ -2,6 +2,7 @@ package kafkacluster
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -41,6 +42,9 @@ func (s *scope) cancelStop(ctx context.Context, m *member) error {
 	}
 	err := client.IgnoreNotFound(s.annotate(ctx, m.pod, v1beta1.AnnotationStopping, ""))
 	m.isMarked, m.markedVersion = err != nil, ""
+	if refusal(err) != "" {
+		return fmt.Errorf("no node can be restarted until you allow changes of Pod %s, or delete it: %w", m.pod.Name, err)
+	}
 	return err
 }
 
