@@ -92,12 +92,17 @@ func TestLateReleaseTakesNoVolumeAway(t *testing.T) {
 	}
 }
 
-func TestLateOwnerReachesNothingThatIsRetained(t *testing.T) {
-	t.Parallel()
-	for name, obj := range map[string]client.Object{
+// retainedObjects are a claim and the CA, by name.
+func retainedObjects() map[string]client.Object {
+	return map[string]client.Object{
 		"orders-102-" + volumeA:               &corev1.PersistentVolumeClaim{},
 		desired.AuthoritySecretName("orders"): &corev1.Secret{},
-	} {
+	}
+}
+
+func TestLateOwnerReachesNothingThatIsRetained(t *testing.T) {
+	t.Parallel()
+	for name, obj := range retainedObjects() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
@@ -114,6 +119,31 @@ func TestLateOwnerReachesNothingThatIsRetained(t *testing.T) {
 				t.Errorf("the garbage collector would delete it: %v", owners)
 			}
 		})
+	}
+}
+
+func TestCacheThatLagsGivesNoOwner(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.DeleteVolumes })
+	cached := w.Cluster("orders")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.RetainVolumes })
+	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, options ...client.GetOption) error {
+			if kc, ok := obj.(*v1beta1.KafkaCluster); ok {
+				cached.DeepCopyInto(kc)
+				return nil
+			}
+			return c.Get(ctx, key, obj, options...)
+		},
+	})
+	w.r.forget(w.Key("orders"))
+	_, _ = w.tryPass("orders")
+	for name, obj := range retainedObjects() {
+		if owners := testenv.Get(w.World, name, obj).GetOwnerReferences(); len(owners) > 0 {
+			t.Errorf("%s would be deleted with the cluster: %v", name, owners)
+		}
 	}
 }
 

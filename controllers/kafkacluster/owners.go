@@ -19,7 +19,7 @@ import (
 func (s *scope) retains() bool { return s.cluster.Spec.VolumeDeletionPolicy != v1beta1.DeleteVolumes }
 
 // announceOwner returns the version of an object that may get its owner. It fails if the object has none because its KafkaCluster has
-// just been deleted with --cascade=orphan.
+// just been deleted with --cascade=orphan, or if the policy is Retain again and the cache lags.
 func (s *scope) announceOwner(ctx context.Context, obj client.Object) (client.Object, error) {
 	if metav1.IsControlledBy(obj, s.cluster) {
 		return obj, nil
@@ -30,6 +30,9 @@ func (s *scope) announceOwner(ctx context.Context, obj client.Object) (client.Ob
 	}
 	if kc == nil {
 		return nil, fmt.Errorf("%s gets no owner, because the KafkaCluster has just been deleted", obj.GetName())
+	}
+	if kc.Spec.VolumeDeletionPolicy != v1beta1.DeleteVolumes {
+		return nil, fmt.Errorf("%s gets no owner, because volumeDeletionPolicy has just changed", obj.GetName())
 	}
 	return s.patched(ctx, obj, annotationChange(v1beta1.AnnotationDeletable, "true"))
 }
