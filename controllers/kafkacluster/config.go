@@ -96,15 +96,10 @@ func (s *scope) changeLevel(ctx context.Context, level int32, wanted map[string]
 func (s *scope) findUnconfigured(isPossible bool) {
 	for _, m := range s.members {
 		waits := !isPossible || !m.canBeConfigured()
-		if waits && m.pod != nil && m.wanted != nil && !m.leaving() && m.lacksLive() {
+		if waits && m.pod != nil && m.wanted != nil && !m.leaving() && len(m.liveChanges()) > 0 {
 			s.unconfigured = append(s.unconfigured, m.title())
 		}
 	}
-}
-
-// lacksLive reads a file only once: in a paused cluster, each pass asks for all of them.
-func (m *member) lacksLive() bool {
-	return m.config != nil && m.wanted.lacksLive.Of(m.config.ResourceVersion, func() bool { return len(m.liveChanges()) > 0 })
 }
 
 // allDeparted finds the live properties that have left the spec while a node runs with them. Its file lists them, but the file of a
@@ -219,11 +214,12 @@ func (m *member) overrides() map[string]string {
 // departedConfig are the live properties that have left the spec while a node runs that was started with them. Until its
 // next start, the node gets the values that it would start with now.
 func (m *member) departedConfig() map[string]string {
+	if m.wanted == nil || m.leaving() || len(m.departed) == 0 {
+		return nil
+	}
 	departed := map[string]string{}
-	if m.wanted != nil && !m.leaving() {
-		for _, key := range m.departed {
-			departed[key] = m.valueAtStart(key)
-		}
+	for _, key := range m.departed {
+		departed[key] = m.valueAtStart(key)
 	}
 	return departed
 }

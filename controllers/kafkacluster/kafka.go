@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/adminconfig"
 	"koperator.dev/koperator/internal/cluster"
@@ -79,17 +78,19 @@ func (s *scope) credentials(ctx context.Context) (kafka.Config, error) {
 }
 
 func (s *scope) withAddresses(config kafka.Config) kafka.Config {
-	config.ClientID, config.Dialer, config.Seeds, config.Controllers = "koperator-broker-manager", s.dial, nil, nil
+	config.ClientID, config.Dialer, config.Seeds, config.Controllers = "koperator-broker-manager", s.dial, s.brokerAddresses, s.controllerAddresses
+	return config
+}
+
+// addresses are those of a port on some nodes.
+func (s *scope) addresses(which func(*member) bool, port int32) []string {
+	var all []string
 	for _, m := range s.members {
-		host := cluster.BrokerHost(s.cluster.Namespace, s.cluster.Name, m.id)
-		if m.broker {
-			config.Seeds = append(config.Seeds, cluster.Address{Host: host, Port: cluster.ReplicationPort}.String())
-		}
-		if m.controller {
-			config.Controllers = append(config.Controllers, cluster.Address{Host: host, Port: desired.ControllerPort}.String())
+		if which(m) {
+			all = append(all, cluster.Address{Host: cluster.BrokerHost(s.cluster.Namespace, s.cluster.Name, m.id), Port: port}.String())
 		}
 	}
-	return config
+	return slices.Clip(all)
 }
 
 func (s *scope) kafkaMessage() string {

@@ -47,6 +47,7 @@ func (s *scope) findMembers(found map[int32]*member) {
 		}
 		m.controller, m.broker = m.node.IsController(), m.node.IsBroker()
 	}
+	s.brokerAddresses, s.controllerAddresses = s.addresses(isBroker, cluster.ReplicationPort), s.addresses(isController, desired.ControllerPort)
 	controllers := s.controllers()
 	for _, m := range s.members {
 		m.node.Controllers, m.node.Authorizer = controllers, s.authorizerOf(m)

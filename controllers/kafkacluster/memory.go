@@ -21,6 +21,8 @@ import (
 type memory struct {
 	// of is the KafkaCluster that this is about: another one can have the same name.
 	of types.UID
+	// members are those of the present pass.
+	members []member
 	// mu is for what passes do for several nodes side by side.
 	mu       sync.Mutex
 	verified reconcile.Verified

@@ -130,6 +130,8 @@ func (s *scope) budgets(brokers, controllers int) []budget {
 	}
 }
 
+func isBroker(m *member) bool { return m.broker }
+
 // A Pod has only one budget: that of combined nodes is the controllers'.
 func isController(m *member) bool { return m.controller }
 func isPureBroker(m *member) bool { return m.broker && !m.controller }

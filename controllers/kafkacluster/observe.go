@@ -44,6 +44,8 @@ type inventory struct {
 	objects map[objectKey]client.Object
 	// staying are the controllers that exist and do not leave.
 	staying []int32
+	// brokerAddresses and controllerAddresses are where broker-manager asks Kafka.
+	brokerAddresses, controllerAddresses []string
 
 	// clusterID, initialControllers and established are what the claims say of the first start of the cluster.
 	clusterID          string
@@ -60,12 +62,15 @@ type inventory struct {
 	asked         []int32
 }
 
-// forPass is a copy for one pass. The pass may set the fields of members, but must not change what they point to.
-func (i inventory) forPass() inventory {
-	members := make([]member, len(i.members))
+// forPass is a copy for one pass. The pass may set the fields of members, but must not change what they point to. The next pass of the
+// same reconciler overwrites them.
+func (i inventory) forPass(known *memory) inventory {
+	if len(known.members) != len(i.members) {
+		known.members = make([]member, len(i.members))
+	}
 	i.members, i.formerVolumes, i.asked = slices.Clone(i.members), maps.Clone(i.formerVolumes), slices.Clone(i.asked)
 	for at, m := range i.members {
-		members[at], i.members[at] = *m, &members[at]
+		known.members[at], i.members[at] = *m, &known.members[at]
 	}
 	return i
 }
@@ -121,7 +126,7 @@ func (s *scope) takeInventory(objects []client.Object) {
 		last = new(s.inventory)
 		s.shared.inventory.Store(last)
 	}
-	s.inventory = last.forPass()
+	s.inventory = last.forPass(s.memory)
 }
 
 // assign gives each node its objects.

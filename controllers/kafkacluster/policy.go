@@ -252,7 +252,7 @@ func (s *scope) maxUnavailable() int {
 	if settings := s.cluster.Spec.Rollout; settings != nil && settings.MaxUnavailable != nil {
 		most = *settings.MaxUnavailable
 	}
-	count, err := intstr.GetScaledValueFromIntOrPercent(&most, s.count(func(m *member) bool { return m.broker }), false)
+	count, err := intstr.GetScaledValueFromIntOrPercent(&most, s.count(isBroker), false)
 	if err != nil {
 		return 1 // the schema refuses it
 	}

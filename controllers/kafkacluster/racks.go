@@ -17,7 +17,7 @@ import (
 func (s *scope) tellRacks(ctx context.Context) error {
 	var failures []error
 	for _, m := range s.members {
-		if m.pod != nil && m.pod.Spec.NodeName != "" && desired.AwaitsRack(m.pod) {
+		if m.notes.awaitsRack && m.pod.Spec.NodeName != "" {
 			failures = append(failures, s.tellRack(ctx, m))
 		}
 	}

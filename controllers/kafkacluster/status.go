@@ -191,8 +191,8 @@ func (s *scope) headline(status *v1beta1.KafkaClusterStatus) string {
 
 func (s *scope) summary(status *v1beta1.KafkaClusterStatus) *v1beta1.ClusterSummary {
 	return &v1beta1.ClusterSummary{
-		Brokers:     s.countReady(func(m *member) bool { return m.broker }),
-		Controllers: s.countReady(func(m *member) bool { return m.controller }),
+		Brokers:     s.countReady(isBroker),
+		Controllers: s.countReady(isController),
 		Rollout:     shorten(strings.Join(s.pendingRestarts(), ", ")),
 		Message:     s.headline(status),
 	}
