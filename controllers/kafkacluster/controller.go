@@ -286,5 +286,5 @@ func (m *member) isOnTheWay() bool {
 
 // isJudgedByKafka tells whether only Kafka knows how far a node is on its way: it is leaving, or its Pod is ready.
 func (m *member) isJudgedByKafka() bool {
-	return m.isOnTheWay() && (m.leaving() || m.pod == nil || nodestate.IsReady(m.pod))
+	return m.isOnTheWay() && (m.leaving() || m.pod == nil || m.notes.isReady)
 }

@@ -10,7 +10,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/controllers/internal/desired"
-	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -35,7 +34,7 @@ func (s *scope) prepareExporter(ctx context.Context) error {
 		return nil
 	}
 	name, hash := jmxexporter.SecretName(s.cluster.Name), fmt.Sprint(s.cluster.Spec.Metrics)
-	isAwaited := slices.ContainsFunc(s.members, func(m *member) bool { return m.wantsPod() && !nodestate.IsReady(m.pod) })
+	isAwaited := slices.ContainsFunc(s.members, func(m *member) bool { return m.wantsPod() && !m.notes.isReady })
 	if isAwaited {
 		s.Again(lookAgain)
 	}

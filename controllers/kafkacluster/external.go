@@ -147,7 +147,7 @@ func (s *scope) whyUnreached(m *member) string {
 		return ""
 	case m.state.Reason == nodestate.ReasonContainer:
 		return m.state.Message // no Service leads to such a Pod, and the others may get the same container
-	case !nodestate.IsReady(m.pod) || s.now.Sub(pods.ReadySince(m.pod)) > patience:
+	case !m.notes.isReady || s.now.Sub(pods.ReadySince(m.pod)) > patience:
 		return ""
 	}
 	for _, l := range s.cluster.Spec.Listeners {

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/adminconfig"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
@@ -27,7 +26,7 @@ func (s *scope) askKafka(ctx context.Context) error {
 		s.findStates()
 		s.findUnheard(asked)
 	}()
-	if !slices.ContainsFunc(s.members, func(m *member) bool { return nodestate.IsReady(m.pod) }) {
+	if !slices.ContainsFunc(s.members, func(m *member) bool { return m.notes.isReady }) {
 		s.kafkaErr = errors.New("no node is ready")
 		return nil
 	}

@@ -43,7 +43,7 @@ func (s *scope) prepareListeners(ctx context.Context) error {
 // Secrets are not watched.
 func (s *scope) isInPlace(name, hash string) bool {
 	waits := func(m *member) bool {
-		return m.broker && m.pod != nil && !nodestate.IsReady(m.pod) && !nodestate.HasProcess(m.pod)
+		return m.broker && m.pod != nil && !m.notes.isReady && !nodestate.HasProcess(m.pod)
 	}
 	return s.memory.verified.Has(name, hash, s.now) && !slices.ContainsFunc(s.members, waits)
 }

@@ -105,7 +105,7 @@ func (s *scope) applyBudget(ctx context.Context, b budget) error {
 func (s *scope) restoreBudgets(ctx context.Context) error {
 	var failures []error
 	for _, b := range s.budgets(0, 0) {
-		if b.live == nil || slices.ContainsFunc(s.members, func(m *member) bool { return b.covers(m) && !nodestate.IsReady(m.pod) }) {
+		if b.live == nil || slices.ContainsFunc(s.members, func(m *member) bool { return b.covers(m) && !m.notes.isReady }) {
 			failures = append(failures, s.applyBudget(ctx, b))
 		}
 	}

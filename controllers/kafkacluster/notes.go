@@ -9,6 +9,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/cluster"
 )
 
@@ -26,6 +27,7 @@ type podNotes struct {
 	rack      string
 	// version and heap are those of Kafka, and notResizable are resources that it cannot get in this Pod.
 	version, heap, notResizable string
+	isReady                     bool
 	// awaitsRack: Kafka starts only when its Pod says which one it is.
 	awaitsRack bool
 	// isRequested: a person has asked for its restart.
@@ -47,7 +49,7 @@ func notesOf(pod *corev1.Pod) *podNotes {
 	notes := &podNotes{
 		intent: pod.Annotations[v1beta1.AnnotationIntent], configuration: pod.Annotations[v1beta1.AnnotationConfiguration],
 		volumes: desired.VolumesOf(pod), listeners: cluster.ParseListeners(pod.Annotations[v1beta1.AnnotationListeners]),
-		rack: pod.Annotations[v1beta1.AnnotationRack], awaitsRack: desired.AwaitsRack(pod), serves: servedBy(pod),
+		rack: pod.Annotations[v1beta1.AnnotationRack], isReady: nodestate.IsReady(pod), awaitsRack: desired.AwaitsRack(pod), serves: servedBy(pod),
 		version: pod.Labels[v1beta1.LabelVersion], heap: desired.HeapOf(pod), notResizable: pod.Annotations[v1beta1.AnnotationNotResizable],
 		isRequested: pod.Annotations[v1beta1.AnnotationRestart] != "", lacksLabels: len(desired.LostSelectors(pod.Labels)) > 0,
 		isGuarded: desired.IsGuarded(pod), formattedLogDirs: pod.Annotations[v1beta1.AnnotationFormattedLogDirs],

@@ -40,7 +40,7 @@ func (s *scope) logDirsOf(ctx context.Context, action action, which func(*member
 	}
 	var ids []int32
 	for _, m := range s.members {
-		if which(m) && (m.broker || s.isRegistered(m)) && nodestate.IsReady(m.pod) {
+		if which(m) && (m.broker || s.isRegistered(m)) && m.notes.isReady {
 			ids = append(ids, m.id)
 		}
 	}

@@ -62,7 +62,7 @@ func (s *scope) repairPod(ctx context.Context, m *member) error {
 // endFirstStart keeps the first Pod of a controller from being formatted as a voter again. The start script notes that it was, but a
 // machine can lose that note together with a local volume.
 func (s *scope) endFirstStart(ctx context.Context, m *member) error {
-	if !m.controller || !s.established || m.pod.Annotations[v1beta1.AnnotationInitialControllers] == "" || !nodestate.IsReady(m.pod) {
+	if !m.controller || !s.established || m.pod.Annotations[v1beta1.AnnotationInitialControllers] == "" || !m.notes.isReady {
 		return nil
 	}
 	return s.annotate(ctx, m.pod, v1beta1.AnnotationInitialControllers, "")

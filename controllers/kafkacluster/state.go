@@ -95,7 +95,7 @@ func (s *scope) asMember(m *member) *nodestate.Member {
 // isPastRecovery does not believe a Pod that was ready only in the past: a kubelet that restarts calls it so for a moment. A broker that
 // recovers its logs follows the quorum, and one that is frozen does not.
 func (s *scope) isPastRecovery(m *member) bool {
-	return nodestate.IsReady(m.pod) || nodestate.HasBeenReady(m.pod) && (s.quorum == nil || !quorum.Follows(s.quorum, m.id))
+	return m.notes.isReady || nodestate.HasBeenReady(m.pod) && (s.quorum == nil || !quorum.Follows(s.quorum, m.id))
 }
 
 // silentFor is how long a controller has not followed the leader. A combined node is judged by its broker.
