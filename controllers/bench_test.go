@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
@@ -43,6 +42,8 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/kafkacluster"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/kafka/metadatalog"
+	"koperator.dev/koperator/internal/kafka/metadatalog/encode"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -167,11 +168,7 @@ func (w *benchWorld) benchmarkReady(b *testing.B, m *benchManager) {
 	m.calls.reset()
 	w.play(b)
 	begin := time.Now()
-	w.await(b, "Ready", func() bool {
-		kc := &v1beta1.KafkaCluster{}
-		w.must(b, w.client.Get(b.Context(), w.key, kc))
-		return meta.IsStatusConditionTrue(kc.Status.Conditions, v1beta1.ConditionReady)
-	})
+	w.await(b, "Ready", func() bool { return meta.IsStatusConditionTrue(w.read(b).Status.Conditions, v1beta1.ConditionReady) })
 	b.ReportMetric(time.Since(begin).Seconds(), "s")
 	b.ReportMetric(0, "ns/op")
 	m.calls.report(b, 1)
@@ -208,6 +205,9 @@ func (w *benchWorld) benchmarkIdlePass(b *testing.B, m *benchManager) {
 	b.ReportMetric(float64(w.kafka.requests.Load()-requests)/float64(passes), "kafka-requests/pass")
 	b.ReportMetric(residentMegabytes(b), "MB-RSS")
 	m.calls.report(b, passes)
+	if kc := w.read(b); !meta.IsStatusConditionTrue(kc.Status.Conditions, v1beta1.ConditionReady) {
+		b.Errorf("the passes were not those of a cluster that is ready: %+v", kc.Status.Conditions)
+	}
 	if writes := m.calls.writes(); writes > 0 {
 		b.Errorf("%d idle passes wrote %d times to the API server: %v", passes, writes, m.calls.snapshot())
 	}
@@ -249,13 +249,18 @@ func (w *benchWorld) must(b *testing.B, err error) {
 	}
 }
 
+func (w *benchWorld) read(b *testing.B) *v1beta1.KafkaCluster {
+	b.Helper()
+	kc := &v1beta1.KafkaCluster{}
+	w.must(b, w.client.Get(b.Context(), w.key, kc))
+	return kc
+}
+
 func (w *benchWorld) await(b *testing.B, what string, done func() bool) {
 	b.Helper()
 	for deadline := time.Now().Add(3 * time.Minute); !done(); {
 		if time.Now().After(deadline) {
-			kc := &v1beta1.KafkaCluster{}
-			err := w.client.Get(b.Context(), w.key, kc)
-			b.Fatalf("waited too long for %s: %+v, %v", what, kc.Status.Conditions, err)
+			b.Fatalf("waited too long for %s: %+v", what, w.read(b).Status.Conditions)
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
@@ -452,17 +457,18 @@ func (c *apiCalls) report(b *testing.B, passes int) {
 	}
 }
 
-// benchKafka is franz-go's fake Kafka with what it lacks. It counts connections and requests.
+// benchKafka is franz-go's fake Kafka with what it lacks, the metadata log above all. It counts connections and requests.
 type benchKafka struct {
-	brokers  int
-	cluster  *kfake.Cluster
-	network  kfake.VirtualNetwork
-	pool     kafka.Pool
-	id       atomic.Pointer[string] // of the Kafka cluster, as it is on the volumes
-	dials    atomic.Int64
-	requests atomic.Int64
-	// metadata is the answer for all topics. It is made once, because the CPU of the fake counts as that of broker-manager.
-	metadata *kmsg.MetadataResponse
+	brokers   int
+	addresses []string
+	cluster   *kfake.Cluster
+	network   kfake.VirtualNetwork
+	pool      kafka.Pool
+	id        atomic.Pointer[string] // of the Kafka cluster, as it is on the volumes
+	dials     atomic.Int64
+	requests  atomic.Int64
+	// records are those of the metadata log.
+	records [][]byte
 }
 
 func newBenchKafka(b *testing.B, brokers int) *benchKafka {
@@ -473,36 +479,38 @@ func newBenchKafka(b *testing.B, brokers int) *benchKafka {
 		ports[i] = 9100 + i
 	}
 	options := []kfake.Opt{kfake.NumBrokers(brokers), kfake.Ports(ports...), kfake.ListenFn(k.network.Listen), kfake.ClusterID("benchmark")}
-	for i := range benchTopics {
-		options = append(options, kfake.SeedTopics(benchPartitions, fmt.Sprintf("topic-%d", i)))
-	}
 	k.cluster = kfake.MustCluster(options...)
 	b.Cleanup(func() {
 		k.pool.Close()
 		k.cluster.Close()
 	})
-	k.metadata = k.readMetadata(b)
+	k.addresses = k.cluster.ListenAddrs()
+	k.records = metadataRecords(ports)
 	k.cluster.Control(k.control)
 	return k
 }
 
-func (k *benchKafka) readMetadata(b *testing.B) *kmsg.MetadataResponse {
-	b.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(k.cluster.ListenAddrs()[0]), kgo.Dialer(k.network.DialContext))
-	if err != nil {
-		b.Fatal(err)
+// metadataRecords register the brokers, and create topics with three replicas.
+func metadataRecords(ports []int) [][]byte {
+	var records [][]byte
+	for id, port := range ports {
+		records = append(records, encode.Broker(int32(id), 1, "", "localhost", uint16(port)), encode.Unfence(int32(id), 1))
 	}
-	defer cl.Close()
-	metadata, err := kmsg.NewPtrMetadataRequest().RequestWith(b.Context(), cl)
-	if err != nil {
-		b.Fatal(err)
+	records = append(records, encode.Config(int8(kmsg.ConfigResourceTypeBroker), "", kafka.MinInSyncReplicas, "2"))
+	for i := range benchTopics {
+		id := metadatalog.UUID{1, byte(i)}
+		records = append(records, encode.Topic(fmt.Sprintf("topic-%d", i), id))
+		for n := range benchPartitions {
+			first := int32((i*benchPartitions + n) % (len(ports) - 2))
+			records = append(records, encode.Partition(id, int32(n), first, first+1, first+2))
+		}
 	}
-	return metadata
+	return records
 }
 
 // For makes an Admin of the fake Kafka, whatever addresses and certificates it is asked for with.
 func (k *benchKafka) For(key string, c kafka.Config) (kafka.Admin, error) {
-	admin, err := k.pool.For(key, kafka.Config{ClientID: c.ClientID, Seeds: k.cluster.ListenAddrs(), Dialer: k.dial})
+	admin, err := k.pool.For(key, kafka.Config{ClientID: c.ClientID, Seeds: k.addresses, Controllers: k.addresses[:1], Dialer: k.dial})
 	return benchAdmin{Admin: admin, kafka: k}, err
 }
 
@@ -534,16 +542,30 @@ func (k *benchKafka) control(request kmsg.Request) (kmsg.Response, error, bool) 
 	switch request := request.(type) {
 	case *kmsg.ApiVersionsRequest:
 		return everyVersion(request), nil, true
-	case *kmsg.MetadataRequest:
-		response := *k.metadata
-		response.Version = request.Version
-		return &response, nil, request.Topics == nil
+	case *kmsg.FetchRequest:
+		return k.fetch(request), nil, true
 	case *kmsg.DescribeQuorumRequest:
 		return k.quorum(request), nil, true
-	case *kmsg.ListPartitionReassignmentsRequest:
-		return request.ResponseKind(), nil, true
+	case *kmsg.DescribeClusterRequest: // about controllers
+		response := request.ResponseKind().(*kmsg.DescribeClusterResponse) //nolint:forcetypeassert // it is the kind of its request
+		response.ClusterID = "benchmark"
+		return response, nil, true
 	}
 	return nil, nil, false
+}
+
+// fetch has the whole metadata log in one batch.
+func (k *benchKafka) fetch(request *kmsg.FetchRequest) kmsg.Response {
+	partition := kmsg.NewFetchResponseTopicPartition()
+	partition.HighWatermark = int64(len(k.records))
+	if request.Topics[0].Partitions[0].FetchOffset == 0 {
+		partition.RecordBatches = encode.Batch(0, 0, k.records...)
+	}
+	topic := kmsg.NewFetchResponseTopic()
+	topic.Partitions = append(topic.Partitions, partition)
+	response := request.ResponseKind().(*kmsg.FetchResponse) //nolint:forcetypeassert // it is the kind of its request
+	response.Topics = append(response.Topics, topic)
+	return response
 }
 
 // everyVersion says that the broker knows every request.
@@ -573,6 +595,7 @@ func (k *benchKafka) quorum(request *kmsg.DescribeQuorumRequest) kmsg.Response {
 	for i := range benchControllers {
 		partition.CurrentVoters = append(partition.CurrentVoters, replica(benchFirstController+i))
 	}
+	partition.Observers = make([]kmsg.DescribeQuorumResponseTopicPartitionReplicaState, 0, k.brokers)
 	for i := range k.brokers {
 		partition.Observers = append(partition.Observers, replica(i))
 	}
