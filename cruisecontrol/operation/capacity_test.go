@@ -116,6 +116,19 @@ func testNoFailureWhile(t *testing.T, first v1beta1.VolumePhase) {
 	})
 }
 
+// Cruise Control blames the racks. But no other goal would help if fewer brokers stay than a partition has replicas.
+func TestTooFewBrokersStay(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.operation("down", v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{0, 3}})
+		w.phase("down", v1beta1.OperationFailed, 2*time.Minute)
+		want := "topic t needs 3 brokers for its replicas, and 2 would stay: add brokers, or reduce the replicas first. Cruise Control says: [RackAwareGoal] "
+		if got, sent := w.op("down").Status.Summary.Message, w.executions(); !strings.HasPrefix(got, want) || len(sent) > 0 {
+			t.Errorf("got %q, executed %v", got, sent)
+		}
+		w.clean()
+	})
+}
+
 // The failure begins with what to do, and ends with Cruise Control's own words.
 func TestTooLittleRoom(t *testing.T) {
 	capacity, err := cruisecontrol.ParseCapacity([]byte(`{"brokerCapacities": [{"brokerId": "-1", "capacity": {"DISK": {"/var/lib/kafka/a/kafka-logs": "1024", "/var/lib/kafka/b/kafka-logs": "1024"}}}]}`))

@@ -74,7 +74,7 @@ func (m *machine) reactionTo(failure *client.Error) reaction {
 
 // planFailed reacts to a plan that could not be made.
 func (m *machine) planFailed(failure *client.Error) {
-	failure = advised(failure)
+	failure = m.advised(failure)
 	before := m.task().ErrorClass
 	m.failedWith(failure)
 	m.no(v1beta1.ConditionProposalReady, string(failure.Class), "%s", m.withNext(failure))
