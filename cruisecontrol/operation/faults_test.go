@@ -681,26 +681,47 @@ func TestThrottleOfBrokersThatHang(t *testing.T) {
 	})
 }
 
-// An operation needs no more requests to Kafka in a large cluster than in a small one.
+// An operation needs no more requests to Kafka in a large cluster than in a small one. A rebalance is the exception: it asks each
+// of its destinations whether its volumes work.
 func TestRequestsDoNotGrowWithBrokers(t *testing.T) {
-	requests := func(brokers int32) (count int) {
-		inBubble(t, func(w *world) {
-			for id := int32(4); id < brokers; id++ {
-				w.joins(id)
+	for _, spec := range []v1beta1.CruiseControlOperationSpec{
+		{Type: v1beta1.RemoveBrokers, Brokers: []int32{0}, DestinationBrokers: []int32{3}},
+		{Type: v1beta1.AddBrokers, Brokers: []int32{3}},
+		{Type: v1beta1.DemoteBrokers, Brokers: []int32{0}},
+		{Type: v1beta1.RemoveDisks, Volumes: []v1beta1.BrokerVolumes{{Broker: 0, Names: []string{"b"}}}},
+		{Type: v1beta1.ChangeReplicationFactor, Topics: &v1beta1.TopicReplication{Names: []string{"t"}, ReplicationFactor: 2}},
+		{Type: v1beta1.FixOfflineReplicas},
+	} {
+		t.Run(string(spec.Type), func(t *testing.T) {
+			if spec.Type != v1beta1.DemoteBrokers && spec.Type != v1beta1.RemoveDisks {
+				throttled(&spec)
 			}
-			w.remove("down", throttled, func(spec *v1beta1.CruiseControlOperationSpec) { spec.DestinationBrokers = []int32{3} })
-			w.phase("down", v1beta1.OperationSucceeded, time.Hour)
-			w.faults.mu.Lock()
-			defer w.faults.mu.Unlock()
-			count = len(w.faults.asked) + len(slices.DeleteFunc(slices.Clone(w.faults.names), func(name string) bool { return !strings.HasPrefix(name, "Kafka ") }))
+			small, large := requestsToKafka(t, spec, 4), requestsToKafka(t, spec, 100)
+			t.Logf("%d requests with 4 brokers, and %d with 100", small, large)
+			if large > small+small/4 { // how often progress is looked at depends on the moment
+				t.Error("there are more requests with more brokers")
+			}
 		})
-		return count
 	}
-	small, large := requests(4), requests(100)
-	t.Logf("%d requests with 4 brokers, and %d with 100", small, large)
-	if large > small+small/4 { // how often progress is looked at depends on the moment
-		t.Error("there are more requests with more brokers")
-	}
+}
+
+// requestsToKafka counts those of one operation in a cluster with so many brokers.
+func requestsToKafka(t *testing.T, spec v1beta1.CruiseControlOperationSpec, brokers int32) (count int) {
+	t.Helper()
+	inBubble(t, func(w *world) {
+		for id := int32(4); id < brokers; id++ {
+			w.joins(id)
+		}
+		if spec.Type == v1beta1.FixOfflineReplicas {
+			w.kafka.FailDisk(w, 0, cluster.LogDir("b"))
+		}
+		w.operation("op", spec)
+		w.phase("op", v1beta1.OperationSucceeded, time.Hour)
+		w.faults.mu.Lock()
+		defer w.faults.mu.Unlock()
+		count = len(w.faults.asked) + len(slices.DeleteFunc(slices.Clone(w.faults.names), func(name string) bool { return !strings.HasPrefix(name, "Kafka ") }))
+	})
+	return count
 }
 
 // The rate that somebody has given to one broker stays, and is in nobody's way.
