@@ -52,6 +52,22 @@ func TestNothingIsPlannedWhileABrokerIsDown(t *testing.T) {
 	}
 }
 
+// Only leaders move, so a demotion need not wait for another broker. That one keeps its replicas.
+func TestDemotionBesideABrokerThatIsDown(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.joins(4)
+		w.kafka.CreateTopic(w, "other", 1<<20, []int32{2, 4})
+		w.kafka.StopBroker(w, 1)
+		time.Sleep(20 * time.Second)
+		w.operation("op", v1beta1.CruiseControlOperationSpec{Type: v1beta1.DemoteBrokers, Brokers: []int32{2}})
+		w.phase("op", v1beta1.OperationSucceeded, 10*time.Minute)
+		if sent, n := w.executions(), w.replicas()[1]; len(sent) != 1 || n != 12 {
+			t.Errorf("executed %v, broker 1 has %d replicas", sent, n)
+		}
+		w.clean()
+	})
+}
+
 // joins adds a broker to the spec and to Kafka.
 func (w *world) joins(id int32) {
 	w.Helper()
