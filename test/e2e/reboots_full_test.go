@@ -47,16 +47,39 @@ func TestReboots(t *testing.T) {
 	d.tell(t, append(stories, story{"DuringFixOfflineReplicas", d.rebootsDuringRepair})...)
 }
 
-// While a broker is down nothing is planned, and the operation says whom it waits for.
+// While a broker is down nothing is planned, and an operation of any type says whom it waits for. They all share one reboot, because a
+// broker that goes down again and again has to run for minutes before anything is planned.
 func (d *depot) rebootsBeforeThePlan(t *testing.T) {
 	d.skewedTopic(t, "skewed", 6, 100, 101)
 	r := d.prepareReboot(t)
 	r.cutPower(t)
-	r.start(t, v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance})
-	r.watch.wait(t, patience, v1beta1.Rebalance, "to wait for the broker", func(op *v1beta1.CruiseControlOperation) bool {
-		return strings.Contains(stepOf(op).message, fmt.Sprintf("broker %d", r.broker))
-	})
+	other := slices.DeleteFunc(d.brokerIDs(t), func(id int32) bool { return id == r.broker })[0]
+	for _, spec := range []v1beta1.CruiseControlOperationSpec{
+		{Type: v1beta1.RemoveBrokers, Brokers: []int32{other}},
+		{Type: v1beta1.AddBrokers, Brokers: []int32{other}},
+		{Type: v1beta1.RemoveDisks, Volumes: []v1beta1.BrokerVolumes{{Broker: other, Names: []string{extraVolume}}}},
+		{Type: v1beta1.RebalanceDisks},
+		{Type: v1beta1.DemoteBrokers, Brokers: []int32{r.broker}}, // that of another broker moves no replica, and does not wait
+		{Type: v1beta1.ChangeReplicationFactor, Topics: &v1beta1.TopicReplication{Names: []string{cargoTopic}, ReplicationFactor: 3}},
+		{Type: v1beta1.FixOfflineReplicas},
+	} {
+		r.startWaiting(t, spec)
+		r.deleteOperation(t)
+	}
+	r.startWaiting(t, v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance})
 	r.finish(t)
+}
+
+// startWaiting starts an operation that has to wait for the broker, without a proposal.
+func (r *reboot) startWaiting(t *testing.T, spec v1beta1.CruiseControlOperationSpec) {
+	t.Helper()
+	r.start(t, spec)
+	op := r.watch.wait(t, patience, spec.Type, "to wait for the broker", func(op *v1beta1.CruiseControlOperation) bool {
+		return op.Status.Proposal != nil || strings.Contains(stepOf(op).message, fmt.Sprintf("broker %d", r.broker))
+	})
+	if op.Status.Proposal != nil {
+		t.Fatalf("%s was planned while broker %d was down: %v", spec.Type, r.broker, stepOf(op))
+	}
 }
 
 func (d *depot) rebootsDuring(t *testing.T, spec v1beta1.CruiseControlOperationSpec) {
@@ -219,7 +242,11 @@ func (r *reboot) finish(t *testing.T) {
 		t.Errorf("nobody has approved that these leave broker %d: %v", r.broker, lost)
 	}
 	r.requireWhole(t, cargoTopic)
-	// Until then, Koperator would keep a broker or a volume empty.
+	r.deleteOperation(t) // until then, Koperator would keep a broker or a volume empty
+}
+
+func (r *reboot) deleteOperation(t *testing.T) {
+	t.Helper()
 	if err := kube.Delete(t.Context(), r.op); err != nil {
 		t.Fatal(err)
 	}
