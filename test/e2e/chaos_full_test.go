@@ -12,8 +12,10 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/grant"
 )
 
 const (
@@ -83,11 +85,27 @@ func (c *chaos) everythingGoesWrong(t *testing.T) {
 			placed.Status == "True" && placed.ObservedGeneration == kc.Generation && kc.Status.Disruption == nil
 	})
 	t.Logf("SPEED: from the last trouble to a cluster that has nothing left to do: %s", seconds(took))
+	waitFor(t, patience, "all operations to end, and the grant to be free", c.isNothingHeld)
 	c.requireWhole(t, cargoTopic)
 	c.waitCondition(t, v1beta1.ConditionExternalAccessReady, patience)
 	for _, tr := range producers {
 		tr.end(t, c.testCluster)
 	}
+}
+
+// isNothingHeld looks at the operations and the Lease themselves: the status of the cluster could be wrong about them.
+func (c *chaos) isNothingHeld(ctx context.Context) (string, bool) {
+	list := &v1beta1.CruiseControlOperationList{}
+	if err := kube.List(ctx, list, c.inNamespace()); err != nil {
+		return err.Error(), false
+	}
+	for i := range list.Items {
+		if op := &list.Items[i]; !op.Status.Phase.IsFinished() || len(op.Finalizers) > 0 {
+			return fmt.Sprintf("%s: %v, with the finalizers %v", op.Name, stepOf(op), op.Finalizers), false
+		}
+	}
+	held, err := grant.Read(ctx, kube, client.ObjectKey{Namespace: c.namespace, Name: c.name})
+	return fmt.Sprintf("%q has the grant (%v)", held.Holder, err), err == nil && held.IsFree()
 }
 
 // pause lets up to so much time pass.
