@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +14,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
+	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -154,4 +156,32 @@ func TestRightsOfCruiseControl(t *testing.T) {
 	if got := rules(); len(got) > 0 {
 		t.Errorf("Cruise Control is gone, and still has the rights %v", got)
 	}
+}
+
+// Where the metadata log cannot be read, a broker is asked for all topics. Only a super user can be sure that no rule hides one: the
+// gate would not count its partitions, and a dead broker that has them would pass for empty.
+func TestNoRuleHidesATopicFromBrokerManager(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.Authorization = &v1beta1.Authorization{SuperUsers: []string{"User:boss"}}
+	w.start(kc)
+	subject := certificateOf(pki.Leaf{CertificatePEM: testenv.Get(w.World, "orders-admin", &corev1.Secret{}).Data[corev1.TLSCertKey]}).Subject.String()
+	for name, listener := range map[string]string{"orders-0": "controller", "orders-100": "replication"} {
+		file := w.file(name)
+		principal := principalOf(subject, file["listener.name."+listener+".ssl.principal.mapping.rules"])
+		if !slices.Contains(strings.Split(file["super.users"], ";"), principal) {
+			t.Errorf("%s takes %s for %q, and its super users are %q", name, subject, principal, file["super.users"])
+		}
+	}
+}
+
+// principalOf applies the first of Kafka's ssl.principal.mapping.rules that matches.
+func principalOf(subject, rules string) string {
+	for _, rule := range regexp.MustCompile(`RULE:([^/]*)/([^/]*)/`).FindAllStringSubmatch(rules, -1) {
+		if pattern := regexp.MustCompile(rule[1]); pattern.MatchString(subject) {
+			return "User:" + pattern.ReplaceAllString(subject, rule[2])
+		}
+	}
+	return "User:" + subject
 }

@@ -525,3 +525,17 @@ func TestControllersRestart(t *testing.T) {
 		}
 	})
 }
+
+// An authorizer leaves out of a broker's answer the topics that the caller may not see, without an error. Their replicas count all the same.
+func TestDescribeSeesHiddenTopics(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := newFakeQuorum(t, 2, 1, twoBrokers()...)
+		byBroker := q.admin(func(c *Config) { c.Controllers = nil })
+		if got := story(mustDescribe(t, byBroker)); strings.Contains(got, "orders") {
+			t.Fatalf("the brokers do not hide the topic: %s", got)
+		}
+		if got := story(mustDescribe(t, q.admin())); got != twoBrokersStory {
+			t.Errorf("got %s", got)
+		}
+	})
+}
