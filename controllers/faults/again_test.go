@@ -31,6 +31,13 @@ func TestRecreatedWithoutABroker(t *testing.T) {
 	if w.pod("orders-102") == nil {
 		t.Errorf("broker 102 never runs, and nobody else is restarted:\n%s", w.waits())
 	}
+	w.kafka.Start(102)
+	w.roll(20)
+	for _, name := range []string{"orders-100", "orders-101"} {
+		if property(w.file(name), "num.partitions") != "4" {
+			t.Errorf("the rollout does not reach %s:\n%s", name, w.waits())
+		}
+	}
 }
 
 // A rollout stops no broker whose claim somebody has deleted, and the status raises the alarm.

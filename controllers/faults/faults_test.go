@@ -217,8 +217,8 @@ func TestOneDisruptionInAPass(t *testing.T) {
 			stopped = name
 		}
 	}
-	if stopped != "" && slices.ContainsFunc(w.kafka.Changes(), func(c string) bool { return strings.HasPrefix(c, "RemoveVoter") }) {
-		t.Errorf("%v, and %s was stopped in the same pass: of two voters one is left", w.kafka.Changes(), stopped)
+	if isRemoved := slices.ContainsFunc(w.kafka.Changes(), func(c string) bool { return strings.HasPrefix(c, "RemoveVoter") }); isRemoved == (stopped != "") {
+		t.Errorf("Kafka was told %v, and %q was stopped: want one of the two steps", w.kafka.Changes(), stopped)
 	}
 }
 
@@ -322,8 +322,8 @@ func TestDeadControllerIsReplacedDuringAnOperation(t *testing.T) {
 		w.pass()
 		w.play()
 	}
-	if len(w.kafka.Changes()) == 0 {
-		t.Errorf("controller 3 has caught up and does not vote, voters are %v with 2 dead:\n%s", w.cluster().Status.Quorum.Voters, w.waits())
+	if voters := w.cluster().Status.Quorum.Voters; !slices.Equal(voters, []int32{0, 1, 3}) {
+		t.Errorf("controller 3 has caught up and 2 is dead, and the voters are %v:\n%s", voters, w.waits())
 	}
 }
 
