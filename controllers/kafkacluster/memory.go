@@ -34,6 +34,8 @@ type memory struct {
 	pace reconcile.Pace
 	// reports is the rest between two reports of status.
 	reports reconcile.Rest
+	// counts are the messages that say how many replicas the leaving brokers have.
+	counts reconcile.Kept[map[int32]string]
 	// elections counts those of preferred leaders since the last restart, and electedAt is when the last one ended.
 	elections int
 	electedAt time.Time

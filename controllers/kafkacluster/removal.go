@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,7 +67,7 @@ func (s *scope) removeMember(ctx context.Context, m *member, dirs []kafka.LogDir
 	step := removal.Next(s.removalFacts(m, dirs))
 	m.removing = step.Removing()
 	if step.Message != "" {
-		s.wait(m, actionRemove, step.Code, "%s%s", step.Message, m.forSuccessor())
+		s.wait(m, actionRemove, step.Code, "%s%s", s.steadyMessage(m, step), m.forSuccessor())
 	}
 	switch step.Action {
 	case removal.Keep:
@@ -86,6 +87,17 @@ func (s *scope) removeMember(ctx context.Context, m *member, dirs []kafka.LogDir
 	case removal.Wait:
 	}
 	return nil
+}
+
+// steadyMessage keeps the count of replicas in a message for a while. Otherwise the whole status would be written for each one that moves.
+// All brokers get their new counts in the same pass.
+func (s *scope) steadyMessage(m *member, step removal.Step) string {
+	if step.Code != removal.CodeReplicas {
+		return step.Message
+	}
+	counts := s.memory.counts.Of(s.now.Truncate(whileWaiting).UTC().String(), func() map[int32]string { return map[int32]string{} })
+	counts[m.id] = cmp.Or(counts[m.id], step.Message)
+	return counts[m.id]
 }
 
 // forSuccessor says who waits for the end of a node.

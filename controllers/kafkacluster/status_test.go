@@ -3,6 +3,7 @@ package kafkacluster
 import (
 	"context"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -317,6 +318,36 @@ func TestPaceOfPasses(t *testing.T) {
 	w.Clock.Step(time.Hour)
 	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Replicas, s.Partitions[0].ISR = []int32{100}, []int32{100} })
 	check("when data has moved", whileWorking)
+}
+
+// The status of a large cluster is the most expensive write, and a drain can move replicas for hours.
+func TestStatusIsNotWrittenForEachReplicaThatMoves(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	const moves = 30
+	w.kafka.AddTopic("payments", 1, slices.Repeat([][]int32{{102, 100}}, moves+1)...)
+	w.edit("orders", dropNode(102))
+	for range 12 { // the others are restarted
+		w.passUntilIdle("orders")
+		w.play()
+	}
+	w.Writes = nil
+	for i := range moves {
+		w.kafka.Edit(func(s *kafkafake.State) {
+			s.Partitions[i].Replicas, s.Partitions[i].ISR, s.Partitions[i].Leader = []int32{100}, []int32{100}, 100
+		})
+		w.Clock.Step(whileWorking)
+		w.pass("orders")
+	}
+	if most := int(moves * whileWorking / whileWaiting); len(w.Writes) > most {
+		t.Errorf("%d writes in a minute, want at most %d: %v", len(w.Writes), most, w.Writes)
+	}
+	w.Clock.Step(whileWaiting)
+	w.pass("orders")
+	if b := w.blockedBy("removal of broker 102"); !strings.Contains(b.Message, "(1 left)") {
+		t.Errorf("the count does not follow: %+v", b)
+	}
 }
 
 // A node that never starts does not slow down what happens to the others.
