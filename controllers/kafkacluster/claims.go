@@ -133,7 +133,7 @@ func (s *scope) existingClaim(ctx context.Context, m *member, name string) (*cor
 	}
 	claim := &corev1.PersistentVolumeClaim{}
 	for _, known := range slices.Compact([]string{s.claimName(m, name), cluster.ClaimName(s.cluster.Name, m.id, name)}) {
-		if s.isReplaced(known) {
+		if s.isReplaced(known) || s.absentClaims[known] {
 			continue
 		}
 		err := s.Reader.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: known}, claim)

@@ -72,7 +72,7 @@ func (s *scope) relabelClaim(ctx context.Context, m *member, volume string) erro
 	return nil
 }
 
-// onlySeemsNew tells whether a cluster has run before, although no claim with all its labels says so.
+// onlySeemsNew tells whether a cluster has run before, although no claim with all its labels says so. It notes which claims do not exist.
 func (s *scope) onlySeemsNew(ctx context.Context) (bool, error) {
 	if s.established {
 		return false, nil
@@ -92,9 +92,14 @@ func (s *scope) onlySeemsNew(ctx context.Context) (bool, error) {
 	if err := s.Reader.List(ctx, all, client.InNamespace(s.cluster.Namespace)); err != nil {
 		return false, fmt.Errorf("listing claims: %w", err)
 	}
-	return slices.ContainsFunc(all.Items, func(claim corev1.PersistentVolumeClaim) bool {
-		return missing[claim.Name] && isOfStartedCluster(&claim) && !s.isLeft(&claim)
-	}), nil
+	hasRun := false
+	for i := range all.Items {
+		claim := &all.Items[i]
+		hasRun = hasRun || missing[claim.Name] && isOfStartedCluster(claim) && !s.isLeft(claim)
+		delete(missing, claim.Name)
+	}
+	s.absentClaims = missing
+	return hasRun, nil
 }
 
 // confirmConsent looks for the ConfigMaps whose deletion would give up the data of a broker.

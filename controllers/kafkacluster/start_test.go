@@ -1,11 +1,14 @@
 package kafkacluster
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/testenv"
@@ -212,5 +215,22 @@ func TestFirstStartWritesLittle(t *testing.T) {
 	}
 	if len(w.Writes) > 0 {
 		t.Errorf("it writes while it waits for Kafka: %v", w.Writes)
+	}
+}
+
+func TestNewClaimsAreNotLookedForOneByOne(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.r.Reader = interceptor.NewClient(w.Program(), interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, options ...client.GetOption) error {
+			if _, isClaim := obj.(*corev1.PersistentVolumeClaim); isClaim {
+				t.Errorf("it asks for claim %s", key.Name)
+			}
+			return c.Get(ctx, key, obj, options...)
+		},
+	})
+	w.create(w.orders())
+	if w.pass("orders"); !w.Exists("orders-102-"+volumeA, &corev1.PersistentVolumeClaim{}) {
+		t.Error("no claim is created")
 	}
 }
