@@ -719,3 +719,28 @@ func TestMarkThatCannotBeTakenOffNamesTheWayOut(t *testing.T) {
 		t.Errorf("the status does not say what to do: %s", said)
 	}
 }
+
+// afterQuorum lets something happen each time that Kafka has described its quorum.
+type afterQuorum struct {
+	kafka.Admin
+	happen func()
+}
+
+func (a afterQuorum) Quorum(ctx context.Context) (kafka.Quorum, error) {
+	defer a.happen()
+	return a.Admin.Quorum(ctx)
+}
+
+// Of three voters, either of the two that are down could bring the majority back. Of two, only one can.
+func TestDeadVoterIsNotRemovedOnOldFacts(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	dies := func(id int) { w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Voters[id].CaughtUpAgo = time.Hour }) }
+	dies(2)
+	w.edit(drop(2))
+	w.ask = func(a kafka.Admin) kafka.Admin { return afterQuorum{a, func() { dies(1) }} }
+	w.kafka.ResetCalls()
+	if _, _ = w.try(); strings.Contains(fmt.Sprint(w.kafka.Changes()), "RemoveVoter") {
+		t.Errorf("a voter is removed although another one has died: %v", w.kafka.Changes())
+	}
+}

@@ -34,15 +34,11 @@ func (s *scope) changeQuorum(ctx context.Context) error {
 	for _, w := range plan.Waits {
 		s.wait(nil, actionChangeQuorum, w.Code, "%s", w.Message)
 	}
-	// A voter that is dead is no loss: its removal repairs the quorum, as adding one does, and waits for nobody.
-	if plan.Remove != nil && !plan.Remove.Dead {
-		if granted, err := s.takeGrant(ctx, nil, actionChangeQuorum); err != nil || !granted {
+	if plan.Remove != nil {
+		if holds, err := s.stillRemoves(ctx, *plan.Remove); err != nil || !holds {
 			return err
 		}
-		if holds, err := s.stillRemoves(ctx, plan); err != nil || !holds {
-			return err
-		}
-		s.disrupted = true
+		s.disrupted = s.disrupted || !plan.Remove.Dead
 	}
 	switch {
 	case plan.Add != nil:
@@ -90,17 +86,22 @@ func (m *member) mayVote() bool {
 	return m.pod != nil && m.pod.DeletionTimestamp.IsZero() && nodestate.HasProcess(m.pod)
 }
 
-// stillRemoves looks again right before a voter that runs is removed. If another one has died meanwhile, or is evicted, the rest may be
-// no majority.
-func (s *scope) stillRemoves(ctx context.Context, plan quorum.Plan) (bool, error) {
-	if err := s.closeBudgets(ctx); err != nil {
-		return false, err
+// stillRemoves looks again right before a voter is removed. If another one has died meanwhile, or is evicted, the rest may be no majority.
+// The removal of a dead voter repairs the quorum, as adding one does, so it does not wait for the grant.
+func (s *scope) stillRemoves(ctx context.Context, voter quorum.RemoveVoter) (bool, error) {
+	if !voter.Dead {
+		if granted, err := s.takeGrant(ctx, nil, actionChangeQuorum); err != nil || !granted {
+			return false, err
+		}
+		if err := s.closeBudgets(ctx); err != nil {
+			return false, err
+		}
 	}
 	if fresh, err := s.lookAgain(ctx); err != nil || !fresh || s.quorum == nil {
 		return false, err
 	}
 	again := s.planQuorum()
-	return again.Remove != nil && *again.Remove == *plan.Remove, nil
+	return again.Remove != nil && *again.Remove == voter, nil
 }
 
 // losesVote tells whether a controller that leaves may still be a voter.
