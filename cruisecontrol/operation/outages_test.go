@@ -68,6 +68,39 @@ func TestDemotionBesideABrokerThatIsDown(t *testing.T) {
 	})
 }
 
+// People demote before they work on a machine. They have to learn that its broker still leads.
+func TestDemotionSaysWhichLeadersStay(t *testing.T) {
+	for name, test := range map[string]struct {
+		before func(*world)
+		want   string
+	}{
+		"nothing moves": {
+			func(w *world) { w.kafka.StopBroker(w, 1) },
+			"the demoted brokers still lead 8 partitions: 8 with replicas out of sync, such as t-1 (demote again when they are in sync)",
+		},
+		"others move": {
+			func(w *world) { w.kafka.CreateTopic(w, "single", 1<<20, []int32{2}) },
+			"the demoted brokers still lead 1 partition: 1 without a replica on another broker, such as single-0",
+		},
+		"all move": {func(*world) {}, "done"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(w *world) {
+				test.before(w)
+				time.Sleep(20 * time.Second)
+				w.operation("op", v1beta1.CruiseControlOperationSpec{Type: v1beta1.DemoteBrokers, Brokers: []int32{2}})
+				w.phase("op", v1beta1.OperationSucceeded, 10*time.Minute)
+				status := w.op("op").Status
+				reason := meta.FindStatusCondition(status.Conditions, v1beta1.ConditionComplete).Reason
+				if status.Summary.Message != test.want || (reason == "LeadersStay") == (test.want == "done") {
+					t.Errorf("got %s: %s", reason, status.Summary.Message)
+				}
+				w.clean()
+			})
+		})
+	}
+}
+
 // joins adds a broker to the spec and to Kafka.
 func (w *world) joins(id int32) {
 	w.Helper()

@@ -75,7 +75,44 @@ func (m *machine) verified() {
 	if m.task().Outcome == outcomeNothingToDo {
 		message = "there was nothing to do"
 	}
+	if staying := m.leadersThatStay(); staying != "" {
+		reason, message = "LeadersStay", staying
+		m.yes(v1beta1.ConditionVerified, reason, "%s", message)
+	}
 	m.end(v1beta1.OperationSucceeded, reason, "%s", message)
+}
+
+// leadersThatStay says what the brokers still lead after a demotion that is verified, and why; empty if nothing.
+func (m *machine) leadersThatStay() string {
+	if m.spec().Type != v1beta1.DemoteBrokers {
+		return ""
+	}
+	isOther := func(id int32) bool { return !slices.Contains(m.spec().Brokers, id) }
+	var behind, alone []*kafka.Partition
+	for i := range m.Kafka.Partitions {
+		switch p := &m.Kafka.Partitions[i]; {
+		case isOther(p.Leader):
+		case slices.ContainsFunc(p.Replicas, isOther):
+			behind = append(behind, p)
+		default:
+			alone = append(alone, p)
+		}
+	}
+	var why []string
+	if len(behind) > 0 {
+		why = append(why, fmt.Sprintf("%d with replicas out of sync, such as %s-%d (demote again when they are in sync)", len(behind), behind[0].Topic, behind[0].Partition))
+	}
+	if len(alone) > 0 {
+		why = append(why, fmt.Sprintf("%d without a replica on another broker, such as %s-%d", len(alone), alone[0].Topic, alone[0].Partition))
+	}
+	switch count := len(behind) + len(alone); count {
+	case 0:
+		return ""
+	case 1:
+		return "the demoted brokers still lead 1 partition: " + why[0]
+	default:
+		return fmt.Sprintf("the demoted brokers still lead %d partitions: %s", count, strings.Join(why, "; "))
+	}
 }
 
 // isUncertain tells whether the attempt did not come to its end, as far as is known.
