@@ -630,3 +630,24 @@ func TestCruiseControlStaysSilent(t *testing.T) {
 		})
 	}
 }
+
+// Cruise Control loads its samples from Kafka, perhaps from a broker that can be restarted only with the grant.
+func TestCruiseControlLoadsForHours(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.slow()
+		w.remove("down", throttled)
+		w.moving("down")
+		w.cc.Configure(func(c *cruisecontrol.Config) { c.LoadingTime = 2 * time.Hour })
+		w.killCruiseControl(time.Minute)
+		w.until("the grant is free", time.Hour, w.isGrantFree)
+		w.noLeftovers()
+		w.phase("down", v1beta1.OperationSucceeded, 5*time.Hour)
+		w.clean()
+	})
+}
+
+func (w *world) isGrantFree() bool {
+	held, err := grant.Read(w, w.api, clusterOf(w.op("down")))
+	w.must(err)
+	return held.IsFree()
+}

@@ -332,10 +332,20 @@ func (m *machine) awaitsCruiseControl() bool {
 	case m.Seen.Err != nil:
 		m.wait(whileBusy, "waiting for Cruise Control, which was lost (%s): %v", ifSilent, m.Seen.Err)
 	case m.Seen.Monitor.Phase == client.MonitorLoading || m.Seen.Monitor.Phase == client.MonitorNotStarted:
-		m.wait(whileBusy, "waiting for Cruise Control, which has restarted and is loading")
+		return m.awaitsLoading()
 	default:
 		return false
 	}
+	return true
+}
+
+// awaitsLoading waits a few minutes from the end of the attempt. Cruise Control loads from Kafka, perhaps from a broker that needs the grant.
+func (m *machine) awaitsLoading() bool {
+	c := meta.FindStatusCondition(m.status.Conditions, v1beta1.ConditionExecuting)
+	if c == nil || m.Now.Sub(c.LastTransitionTime.Time) > restartTime {
+		return false
+	}
+	m.wait(whileBusy, "waiting for Cruise Control, which has restarted and is loading")
 	return true
 }
 
