@@ -651,3 +651,20 @@ func (w *world) isGrantFree() bool {
 	w.must(err)
 	return held.IsFree()
 }
+
+// The execution has ended and Kafka is clean. That Cruise Control has yet to forget the broker is no reason to hold up restarts.
+func TestCruiseControlDoesNotForget(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.slow()
+		w.remove("down", throttled)
+		w.moving("down")
+		w.cc.Inject(cruisecontrol.Fault{Kind: cruisecontrol.FaultResetBefore, Endpoint: "admin", Times: -1})
+		w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
+		w.phase("down", v1beta1.OperationCleaning, time.Hour)
+		w.until("the grant is free", 5*time.Minute, w.isGrantFree)
+		w.phase("down", v1beta1.OperationCleaning, time.Second)
+		w.cc.Heal()
+		w.phase("down", v1beta1.OperationCancelled, time.Minute)
+		w.clean()
+	})
+}

@@ -160,7 +160,7 @@ func (m *machine) isRemembered() bool {
 		return false
 	}
 	if m.Seen.Err != nil || m.Seen.Executor == nil {
-		m.unclean("Remembered", "waiting for Cruise Control, which has to forget the brokers (%s): %s", ifSilent, orElseText(m.Seen.Err, "it has not answered"))
+		m.awaitForgetting("waiting for Cruise Control, which has to forget the brokers", orElseText(m.Seen.Err, "it has not answered"))
 		return true
 	}
 	forget := Admin{Token: forgetToken(m.Operation.UID, t.Attempt)}
@@ -176,12 +176,25 @@ func (m *machine) isRemembered() bool {
 		if a.Err == nil {
 			return false
 		}
-		m.unclean("Remembered", "asking Cruise Control to forget the brokers: %v", a.Err)
+		m.awaitForgetting("asking Cruise Control to forget the brokers", a.Err.Error())
 		m.status.Leftovers.RecentlyRemoved = true
 		return true
 	}
 	m.do(forget)
 	return true
+}
+
+// awaitForgetting gives the grant back, because Kafka is clean by now. Only a Cruise Control that was taken for lost, and is still the same
+// process, has never said that the execution is over.
+func (m *machine) awaitForgetting(what, why string) {
+	if m.task().Outcome == outcomeRestarted {
+		m.unclean("Remembered", "%s (%s): %s", what, ifSilent, why)
+		return
+	}
+	m.unclean("Remembered", "%s (if this lasts, restart Cruise Control): %s", what, why)
+	if !m.Released {
+		m.do(ReleaseGrant{})
+	}
 }
 
 // excludesBrokers tells whether Cruise Control remembers the brokers of the operation, and leaves them out of later plans.

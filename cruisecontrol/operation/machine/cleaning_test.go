@@ -1,7 +1,10 @@
 package machine
 
 import (
+	"errors"
 	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
@@ -40,6 +43,22 @@ func TestNothingMovesOnWithoutTheGrant(t *testing.T) {
 	m.Kafka.Partitions[0] = kafka.Partition{ISR: []int32{0}}
 	m.movesBetweenBrokers()
 	if _, ok := m.step.Action.(CancelReassignments); !ok {
+		t.Errorf("got %T", m.step.Action)
+	}
+}
+
+// A Cruise Control that falls silent after its execution has ended begins no batch.
+func TestNoGrantWhileCruiseControlHasToForget(t *testing.T) {
+	op := &v1beta1.CruiseControlOperation{Spec: v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveBrokers}}
+	op.Status.Task = &v1beta1.OperationTask{Outcome: outcomeStopped, SubmittedAt: &metav1.Time{}}
+	m := &machine{status: &op.Status, Facts: Facts{Operation: op, Kafka: &kafka.Cluster{}, Seen: Seen{Err: errors.New("no answer")}}}
+	m.cleaning()
+	if _, ok := m.step.Action.(ReleaseGrant); !ok {
+		t.Errorf("got %T", m.step.Action)
+	}
+	m.status.Task.Outcome, m.step = outcomeRestarted, Step{} // it is the same process, and has never said that it is done
+	m.cleaning()
+	if m.step.Action != nil {
 		t.Errorf("got %T", m.step.Action)
 	}
 }
