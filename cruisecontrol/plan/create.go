@@ -105,8 +105,9 @@ func (p *planner) withoutFailed(w wish, targets []target) []target {
 }
 
 // hasMoreRoomNow tells whether brokers have been added since a removal failed. That is what people do about too few racks or too little room.
+// A removal that a person cancels after it has failed stays Failed, and is not wanted again.
 func (p *planner) hasMoreRoomNow(removal *operation) bool {
-	if removal.Spec.Type != v1beta1.RemoveBrokers || removal.Status.Phase != v1beta1.OperationFailed {
+	if removal.Spec.Type != v1beta1.RemoveBrokers || removal.Status.Phase != v1beta1.OperationFailed || removal.Spec.Cancel {
 		return false
 	}
 	return slices.ContainsFunc(p.operations[slices.Index(p.operations, removal):], func(op *operation) bool {

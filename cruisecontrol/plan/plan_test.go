@@ -427,6 +427,24 @@ func TestRandomClusters(t *testing.T) {
 	})
 }
 
+// A new broker is a reason to try a failed removal again, unless a person has cancelled it meanwhile.
+func TestFailedRemovalThatIsCancelled(t *testing.T) {
+	for isCancelled, want := range map[bool]int{false: 2, true: 1} {
+		s := &story{t: t, simulation: running(100, 101, 102, 103)}
+		s.addTopic("orders", 16, 2)
+		s.failing = true
+		s.dropBroker(103)
+		s.passes(6)
+		s.failing, s.operations[0].Spec.Cancel = false, isCancelled
+		s.addBroker(104)
+		s.passes(20)
+		removals := slices.DeleteFunc(slices.Clone(s.operations), func(op *v1beta1.CruiseControlOperation) bool { return op.Spec.Type != v1beta1.RemoveBrokers })
+		if len(removals) != want {
+			t.Errorf("cancelled: %t: %d removals, want %d\n%s", isCancelled, len(removals), want, s.text.String())
+		}
+	}
+}
+
 // How long a failed volume may take to come back is the user's choice.
 func TestOfflineReplicasAreFixedAfterAWhile(t *testing.T) {
 	s := running(100, 101, 102, 103)
