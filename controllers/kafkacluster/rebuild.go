@@ -206,6 +206,9 @@ func (s *scope) replaceClaim(ctx context.Context, m *member, volume string) erro
 			s.claimName(m, volume), volume, missing, s.howToGiveUp(m))
 		return errors.Join(s.askWithConfig(ctx, m), s.noteAsked(ctx, m))
 	}
+	if isFresh, err := s.lookAgain(ctx); err != nil || !isFresh || s.whyNotRebuilt(m, 2) != "" {
+		return err
+	}
 	if !m.inSpec(volume) {
 		return s.startWithout(ctx, m)
 	}

@@ -912,3 +912,18 @@ func TestRebuiltBrokerDoesNotGetACopy(t *testing.T) {
 		t.Error("it does not come back on its own claim")
 	}
 }
+
+// Kafka takes seconds to miss a broker that has crashed. If the other replica drops out meanwhile, the first would lead with a blank volume.
+func TestNoBlankClaimOnOldFacts(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
+	w.remove(w.pod("orders-102"))
+	w.finishClaims()
+	w.afterFirstLook(func() { w.kafka.Crash(100) })
+	if w.pass("orders"); w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+		t.Error("the last replica in sync gets a blank volume")
+	}
+}
