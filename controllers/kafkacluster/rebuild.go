@@ -270,6 +270,9 @@ func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.Persisten
 	if granted, err := s.takeGrant(ctx, m, actionRebuild); err != nil || !granted {
 		return err
 	}
+	if isFresh, err := s.lookAgain(ctx); err != nil || !isFresh || s.whyNotRebuilt(m, 1) != "" {
+		return err
+	}
 	s.disrupted = true
 	for _, claim := range lost {
 		if err := s.setAside(ctx, claim); err != nil {

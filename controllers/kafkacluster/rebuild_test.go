@@ -913,6 +913,21 @@ func TestRebuiltBrokerDoesNotGetACopy(t *testing.T) {
 	}
 }
 
+// The other replica of a partition stops while the pass is slow.
+func TestLastCopyIsNotSetAsideOnOldFacts(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.loseMachine()
+	w.pass("orders")
+	w.Clock.Step(2 * rebuildAfter)
+	w.afterFirstLook(func() { w.kafka.Crash(100) })
+	if w.pass("orders"); testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{}).Annotations[v1beta1.AnnotationReplaced] != "" {
+		t.Error("the volume is given up while no other replica serves")
+	}
+}
+
 // Kafka takes seconds to miss a broker that has crashed. If the other replica drops out meanwhile, the first would lead with a blank volume.
 func TestNoBlankClaimOnOldFacts(t *testing.T) {
 	t.Parallel()
