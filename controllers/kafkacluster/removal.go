@@ -73,7 +73,7 @@ func (s *scope) removeMember(ctx context.Context, m *member, dirs []kafka.LogDir
 	case removal.Keep:
 		return s.release(ctx, m, "")
 	case removal.DeletePod:
-		return s.stopForGood(ctx, m)
+		return s.stopForGood(ctx, m, dirs)
 	case removal.Release:
 		return s.release(ctx, m, "without a Pod")
 	case removal.Unregister:
@@ -110,7 +110,7 @@ func (m *member) forSuccessor() string {
 
 // stopForGood stops a node that Kafka has nothing on. The claims are released after that and not before, so that a Pod that is lost in
 // between comes back.
-func (s *scope) stopForGood(ctx context.Context, m *member) error {
+func (s *scope) stopForGood(ctx context.Context, m *member, dirs []kafka.LogDir) error {
 	if s.disrupted {
 		return nil
 	}
@@ -124,6 +124,10 @@ func (s *scope) stopForGood(ctx context.Context, m *member) error {
 		return err
 	}
 	if fresh, err := s.specIsAsSeen(ctx); err != nil || !fresh {
+		return err
+	}
+	// It may have got a replica since. Other Pods do not matter to a node that has none.
+	if err := s.askKafka(ctx); err != nil || removal.Next(s.removalFacts(m, dirs)).Action != removal.DeletePod {
 		return err
 	}
 	s.disrupted = true
