@@ -2,14 +2,18 @@ package faults
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
 )
 
 // A broker that leaves gets a partition while the API server is slow to mark its Pod.
@@ -32,5 +36,40 @@ func TestLeavingBrokerIsNotStoppedOnOldFacts(t *testing.T) {
 	}
 	if w.stopping("orders-102") || !strings.Contains(w.waits(), "until its replicas have moved") {
 		t.Errorf("a broker is stopped that a partition needs:\n%s", w.waits())
+	}
+}
+
+// The deletion of a Pod has timed out, and may still arrive. The cache does not show its mark yet.
+func TestBudgetStaysClosedBesideAMarkThatTheCacheLacks(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	before, lags := &corev1.PodList{}, true
+	w.must(w.client.List(w, before))
+	w.cache = interceptor.NewClient(w.client, interceptor.Funcs{
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+			if pods, isPods := list.(*corev1.PodList); isPods && lags {
+				before.DeepCopyInto(pods)
+				return nil
+			}
+			return c.List(ctx, list, opts...)
+		},
+		Delete: func(context.Context, client.WithWatch, client.Object, ...client.DeleteOption) error {
+			return errors.New("timeout")
+		},
+	})
+	w.restart()
+	staying := func() int {
+		budget, _ := get(w, desired.BrokersName("orders"), &policyv1.PodDisruptionBudget{})
+		return budget.Spec.MinAvailable.IntValue()
+	}
+	w.edit(func(s *v1beta1.KafkaClusterSpec) { s.NodeGroups[1].Config = v1beta1.Config{"num.partitions": "4"} })
+	w.pass()
+	w.pass()
+	if mark := w.pod("orders-100").Annotations[v1beta1.AnnotationStopping]; mark == "" || staying() != 3 {
+		t.Errorf("the mark is %q, and %d brokers have to stay", mark, staying())
+	}
+	lags = false
+	if w.pass(); staying() != 2 {
+		t.Errorf("%d brokers have to stay although the mark is off", staying())
 	}
 }

@@ -76,14 +76,25 @@ func (s *scope) closeBudgets(ctx context.Context) error { return s.allowEviction
 
 // allowEvictions takes the nodes that are released out of their budgets, and lets so many of the others go.
 func (s *scope) allowEvictions(ctx context.Context, released []int32, brokers, controllers int) error {
-	failures := []error{s.letGo(ctx, released)}
-	if failures[0] != nil {
+	err := s.letGo(ctx, released)
+	mayOpen := err == nil
+	if mayOpen && slices.ContainsFunc(s.budgets(brokers, controllers), s.opens) {
+		mayOpen, err = s.podsAreAsSeen(ctx) // the cache may not show the last label or mark yet
+	}
+	if !mayOpen {
 		brokers, controllers = 0, 0 // somebody may still have the label, or be deleted
 	}
+	failures := []error{err}
 	for _, b := range s.budgets(brokers, controllers) {
 		failures = append(failures, s.applyBudget(ctx, b))
 	}
 	return errors.Join(failures...)
+}
+
+// opens tells whether a budget would let somebody go whom it keeps now.
+func (s *scope) opens(b budget) bool {
+	has, _ := b.live.(*policyv1.PodDisruptionBudget)
+	return b.evictions > 0 && (has == nil || has.Spec.MinAvailable == nil || has.Spec.MinAvailable.IntValue() > s.count(b.covers)-b.evictions)
 }
 
 // applyBudget opens a budget only if it is as this pass has seen it: repair may have closed it since.
