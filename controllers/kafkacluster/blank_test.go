@@ -114,3 +114,24 @@ func TestBlankVolumeBringsNoHeldChange(t *testing.T) {
 		t.Error("the broker gets a change that nobody has approved")
 	}
 }
+
+// The broker of a combined node may have crashed while there was no quorum. Kafka has it in sync until it has registered again.
+func TestCombinedNodeIsNoProofRightAfterAnElection(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}
+	w.kafka.AddBrokers(0, 1, 2)
+	w.start(kc)
+	w.kafka.AddTopic("payments", 1, []int32{102, 1})
+	w.Clock.Step(whileIdle)
+	w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Leader = 2 })
+	w.findBlank()
+	if !w.refusesBlank() || !w.pod("orders-102").DeletionTimestamp.IsZero() {
+		t.Fatal("the broker starts blank, and may be the last one in sync")
+	}
+	w.Clock.Step(whileWaiting)
+	w.pass("orders")
+	w.pass("orders")
+	w.replacesPod()
+}

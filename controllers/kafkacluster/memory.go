@@ -43,6 +43,8 @@ type memory struct {
 	fencedSince map[int32]time.Time
 	// silentSince is when a controller that runs was first seen not to follow the leader.
 	silentSince map[int32]time.Time
+	// leadsSince has the leader of the quorum, and when it was first seen to lead.
+	leadsSince map[int32]time.Time
 	// unheard are the brokers that serve and are unknown to the leader of the quorum.
 	unheard map[int32]unheard
 	// diskFailedSince is when a broker was first seen to run without one of its disks.
@@ -104,6 +106,7 @@ func newMemory() *memory {
 		cutOffSince: map[int32]time.Time{}, claims: map[int32]claimOrigin{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
 		machineGoneSince: map[int32]time.Time{}, podNotes: map[int32]reconcile.Kept[*podNotes]{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
 		cordons: map[int32]refusedCordon{}, files: map[int32]fileOrigin{}, configured: map[int32]string{}, unheard: map[int32]unheard{},
+		leadsSince: map[int32]time.Time{},
 	}
 }
 

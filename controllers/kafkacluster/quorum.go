@@ -71,6 +71,18 @@ func (s *scope) planQuorum() quorum.Plan {
 	return quorum.Next(facts)
 }
 
+// noteLeader counts anew whenever a look has not shown the same leader. It counts from the end of a look, which can be slow.
+func (s *scope) noteLeader() {
+	leader := int32(-1)
+	if s.quorum != nil {
+		leader = s.quorum.Leader
+	}
+	if _, isKnown := s.memory.leadsSince[leader]; !isKnown || leader < 0 {
+		s.memory.leadsSince = map[int32]time.Time{leader: s.Clock.Now()}
+	}
+	s.ledFor = s.now.Sub(s.memory.leadsSince[leader])
+}
+
 // unheardVoters counts anew when broker-manager starts, which only makes it wait longer.
 func (s *scope) unheardVoters() map[int32]time.Duration {
 	unheard := map[int32]time.Duration{}

@@ -17,6 +17,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/quorum"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/pods"
 )
 
 // +kubebuilder:rbac:groups="",resources=persistentvolumes,verbs=get
@@ -317,14 +318,31 @@ func (s *scope) whyNotRebuilt(m *member, leastReplicas int) string {
 	case why != "":
 		return why
 	}
+	doubt := ""
 	for i := range s.kafkaCluster.Partitions {
 		p := &s.kafkaCluster.Partitions[i]
-		isElsewhere := slices.ContainsFunc(p.ISR, func(id int32) bool { return id != m.id && s.serves(id) })
-		if len(p.Replicas) >= leastReplicas && slices.Contains(p.Replicas, m.id) && !isElsewhere {
+		if len(p.Replicas) < leastReplicas || !slices.Contains(p.Replicas, m.id) {
+			continue
+		}
+		others := slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return id == m.id || !s.serves(id) })
+		if len(others) == 0 {
 			return fmt.Sprintf("%s-%d has no other replica in sync%s", p.Topic, p.Partition, s.describeOthers(p, m))
 		}
+		if doubt == "" && !slices.ContainsFunc(others, s.surelyServes) {
+			doubt = fmt.Sprintf("Kafka needs some seconds to tell whether broker %d still has %s-%d in sync: wait for that", others[0], p.Topic, p.Partition)
+		}
 	}
-	return ""
+	return doubt
+}
+
+// surelyServes is false while Kafka may take a former process of a broker for alive. A combined node is ready before its broker has
+// registered again, which takes it out of sync, and a new active controller gives every former process another session.
+func (s *scope) surelyServes(id int32) bool {
+	if s.isControllerNew() {
+		return false
+	}
+	m := s.member(id)
+	return m == nil || !m.controller || min(s.ledFor, s.now.Sub(pods.ReadySince(m.pod)).Abs()) >= m.fencesWithin()
 }
 
 // describeOthers names another replica that can save the data of a partition, if a person helps. A node that starts on a blank volume
