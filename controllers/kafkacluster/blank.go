@@ -77,7 +77,7 @@ func (s *scope) startBlank(ctx context.Context, m *member) error {
 		s.wait(m, actionRebuild, codeRebuild, "a volume has lost its data, and %s. Restore it, or %s", missing, giveUp)
 		return nil
 	}
-	if isFresh, err := s.lookAgain(ctx); err != nil || !isFresh || s.whyNotRebuilt(m, 1) != "" {
+	if isSafe, err := s.stillRebuilds(ctx, m, 1); err != nil || !isSafe {
 		return err
 	}
 	for _, name := range m.claimed() {

@@ -119,16 +119,15 @@ func TestBlankVolumeBringsNoHeldChange(t *testing.T) {
 func TestCombinedNodeIsNoProofRightAfterAnElection(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.orders()
-	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}
-	w.kafka.AddBrokers(0, 1, 2)
-	w.start(kc)
+	w.startCombined()
 	w.kafka.AddTopic("payments", 1, []int32{102, 1})
-	w.Clock.Step(whileIdle)
 	w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Leader = 2 })
 	w.findBlank()
 	if !w.refusesBlank() || !w.pod("orders-102").DeletionTimestamp.IsZero() {
 		t.Fatal("the broker starts blank, and may be the last one in sync")
+	}
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "seconds") || strings.Contains(b.Message, "gives up") {
+		t.Errorf("a person is asked to decide what seconds will settle: %+v", b)
 	}
 	w.Clock.Step(whileWaiting)
 	w.pass("orders")

@@ -552,14 +552,12 @@ func TestRepairClosesTheBudgetBeforeItMakesAPod(t *testing.T) {
 func TestBudgetsStayClosedBesideCombinedNodes(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.orders()
-	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleBroker, v1beta1.RoleController}
-	w.kafka.AddBrokers(0, 1, 2)
-	w.start(kc)
+	w.startCombined()
 	if controllers, brokers := w.left("orders-controllers"), w.left("orders-brokers"); controllers != 3 || brokers != 3 {
 		t.Errorf("only %d combined nodes and %d other brokers have to stay", controllers, brokers)
 	}
 	w.moveTo("zone-b", "orders-1")
+	w.Clock.Step(whileWaiting)
 	w.cordon("zone-b")
 	w.pass("orders")
 	if got := w.released(); !slices.Equal(got, []string{"orders-1"}) {

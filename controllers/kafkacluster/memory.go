@@ -43,10 +43,10 @@ type memory struct {
 	fencedSince map[int32]time.Time
 	// silentSince is when a controller that runs was first seen not to follow the leader.
 	silentSince map[int32]time.Time
-	// leadsSince has the leader of the quorum, and when it was first seen to lead.
-	leadsSince map[int32]time.Time
-	// unheard are the brokers that serve and are unknown to the leader of the quorum.
-	unheard map[int32]unheard
+	// leader is that of the quorum, since it was first seen to lead.
+	leader leadership
+	// unheard are the brokers that serve and are unknown to the leader of the quorum, since that was first seen.
+	unheard map[int32]leadership
 	// diskFailedSince is when a broker was first seen to run without one of its disks.
 	diskFailedSince map[int32]time.Time
 	// machineGoneSince is when the machine with the volumes of a node was first seen to be gone.
@@ -93,9 +93,9 @@ type unseen struct {
 	since      time.Time
 }
 
-// unheard is a leader of the quorum, and when a pass first saw that it does not know a broker.
-type unheard struct {
-	by    int32
+// leadership is a leader of the quorum from some time on; -1 for none.
+type leadership struct {
+	id    int32
 	since time.Time
 }
 
@@ -105,8 +105,8 @@ func newMemory() *memory {
 		reaches: map[int32]string{}, voterUnheardSince: map[int32]time.Time{}, silentSince: map[int32]time.Time{}, failedStops: map[int32]failedStop{},
 		cutOffSince: map[int32]time.Time{}, claims: map[int32]claimOrigin{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
 		machineGoneSince: map[int32]time.Time{}, podNotes: map[int32]reconcile.Kept[*podNotes]{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
-		cordons: map[int32]refusedCordon{}, files: map[int32]fileOrigin{}, configured: map[int32]string{}, unheard: map[int32]unheard{},
-		leadsSince: map[int32]time.Time{},
+		cordons: map[int32]refusedCordon{}, files: map[int32]fileOrigin{}, configured: map[int32]string{}, unheard: map[int32]leadership{},
+		leader: leadership{id: -1},
 	}
 }
 

@@ -73,14 +73,13 @@ func (s *scope) planQuorum() quorum.Plan {
 
 // noteLeader counts anew whenever a look has not shown the same leader. It counts from the end of a look, which can be slow.
 func (s *scope) noteLeader() {
-	leader := int32(-1)
+	seen := leadership{-1, s.Clock.Now()}
 	if s.quorum != nil {
-		leader = s.quorum.Leader
+		seen.id = s.quorum.Leader
 	}
-	if _, isKnown := s.memory.leadsSince[leader]; !isKnown || leader < 0 {
-		s.memory.leadsSince = map[int32]time.Time{leader: s.Clock.Now()}
+	if known := s.memory.leader; known.id != seen.id || known.since.After(seen.since) { // a clock can be put back
+		s.memory.leader = seen
 	}
-	s.ledFor = s.now.Sub(s.memory.leadsSince[leader])
 }
 
 // unheardVoters counts anew when broker-manager starts, which only makes it wait longer.

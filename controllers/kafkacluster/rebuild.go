@@ -17,7 +17,6 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/quorum"
 	"koperator.dev/koperator/internal/kafka"
-	"koperator.dev/koperator/internal/pods"
 )
 
 // +kubebuilder:rbac:groups="",resources=persistentvolumes,verbs=get
@@ -188,7 +187,7 @@ func (s *scope) giveUpDisk(ctx context.Context, m *member) error {
 	if s.disrupted || m.leaving() {
 		return nil // whoever leaves is removed without another Pod
 	}
-	if isFresh, err := s.lookAgain(ctx); err != nil || !isFresh || s.whyNotRebuilt(m, 1) != "" {
+	if isSafe, err := s.stillRebuilds(ctx, m, 1); err != nil || !isSafe {
 		return err
 	}
 	s.disrupted = true
@@ -207,7 +206,7 @@ func (s *scope) replaceClaim(ctx context.Context, m *member, volume string) erro
 			s.claimName(m, volume), volume, missing, s.howToGiveUp(m))
 		return errors.Join(s.askWithConfig(ctx, m), s.noteAsked(ctx, m))
 	}
-	if isFresh, err := s.lookAgain(ctx); err != nil || !isFresh || s.whyNotRebuilt(m, 2) != "" {
+	if isSafe, err := s.stillRebuilds(ctx, m, 2); err != nil || !isSafe {
 		return err
 	}
 	if !m.inSpec(volume) {
@@ -271,7 +270,7 @@ func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.Persisten
 	if granted, err := s.takeGrant(ctx, m, actionRebuild); err != nil || !granted {
 		return err
 	}
-	if isFresh, err := s.lookAgain(ctx); err != nil || !isFresh || s.whyNotRebuilt(m, 1) != "" {
+	if isSafe, err := s.stillRebuilds(ctx, m, 1); err != nil || !isSafe {
 		return err
 	}
 	s.disrupted = true
@@ -318,31 +317,28 @@ func (s *scope) whyNotRebuilt(m *member, leastReplicas int) string {
 	case why != "":
 		return why
 	}
-	doubt := ""
 	for i := range s.kafkaCluster.Partitions {
 		p := &s.kafkaCluster.Partitions[i]
 		if len(p.Replicas) < leastReplicas || !slices.Contains(p.Replicas, m.id) {
 			continue
 		}
-		others := slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return id == m.id || !s.serves(id) })
-		if len(others) == 0 {
+		if !slices.ContainsFunc(p.ISR, func(id int32) bool { return id != m.id && s.serves(id) }) {
 			return fmt.Sprintf("%s-%d has no other replica in sync%s", p.Topic, p.Partition, s.describeOthers(p, m))
 		}
-		if doubt == "" && !slices.ContainsFunc(others, s.surelyServes) {
-			doubt = fmt.Sprintf("Kafka needs some seconds to tell whether broker %d still has %s-%d in sync: wait for that", others[0], p.Topic, p.Partition)
-		}
 	}
-	return doubt
+	return ""
 }
 
-// surelyServes is false while Kafka may take a former process of a broker for alive. A combined node is ready before its broker has
-// registered again, which takes it out of sync, and a new active controller gives every former process another session.
-func (s *scope) surelyServes(id int32) bool {
-	if s.isControllerNew() {
-		return false
+// stillRebuilds looks again, right before the data of a node is given up, and tells whether others surely have it.
+func (s *scope) stillRebuilds(ctx context.Context, m *member, leastReplicas int) (bool, error) {
+	if isFresh, err := s.lookAgain(ctx); err != nil || !isFresh || s.whyNotRebuilt(m, leastReplicas) != "" {
+		return false, err
 	}
-	m := s.member(id)
-	return m == nil || !m.controller || min(s.ledFor, s.now.Sub(pods.ReadySince(m.pod)).Abs()) >= m.fencesWithin()
+	if m.broker && s.mayCountDead() {
+		s.wait(m, actionRebuild, codeRebuild, "Kafka needs some seconds to tell which other brokers are in sync")
+		return false, nil
+	}
+	return true, nil
 }
 
 // describeOthers names another replica that can save the data of a partition, if a person helps. A node that starts on a blank volume

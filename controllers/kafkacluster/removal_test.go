@@ -607,10 +607,7 @@ func TestBrokerIsRemovedOnce(t *testing.T) {
 func TestClaimLosesTheLabelOfOneRole(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.orders()
-	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}
-	w.kafka.AddBrokers(0, 1, 2)
-	w.start(kc)
+	w.startCombined()
 	w.kafka.AddTopic("scratch", 1, []int32{2})
 	claim, before := testenv.Get(w.World, "orders-2-metadata", &corev1.PersistentVolumeClaim{}), w.pods()
 	delete(claim.Labels, v1beta1.LabelBroker)

@@ -439,3 +439,37 @@ func TestLogRecoveryIsNotInterruptedAfterAFailedDelete(t *testing.T) {
 	w.starting("orders-102")
 	w.mustStop("")
 }
+
+// Kafka has the broker of a combined node in sync until its former process is fenced, and the Pod is ready before that.
+func TestNobodyStopsWhileACombinedNodeMayHaveCrashed(t *testing.T) {
+	t.Parallel()
+	for name, happen := range map[string]func(*world){
+		"it has just started": func(w *world) {
+			pod := w.pod("orders-1")
+			w.crashLoop(pod)
+			w.ChangeStatus(pod, func() { w.run(pod) })
+		},
+		"there was an election": func(w *world) { w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Leader = 2 }) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.startCombined()
+			w.kafka.AddTopic("payments", 2, []int32{100, 102, 1})
+			w.moveTo("zone-b", "orders-102")
+			w.pass("orders")
+			w.Clock.Step(whileIdle)
+			happen(w)
+			w.cordon("zone-b")
+			w.pass("orders")
+			if got := w.released(); len(got) > 0 {
+				t.Fatalf("%v are let go, and payments may be left with one replica", got)
+			}
+			w.Clock.Step(whileWaiting)
+			w.pass("orders")
+			if got := w.released(); !slices.Equal(got, []string{"orders-102"}) {
+				t.Errorf("%v are let go after Kafka has had its time", got)
+			}
+		})
+	}
+}

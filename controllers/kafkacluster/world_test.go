@@ -174,6 +174,16 @@ func (w *world) started() *v1beta1.KafkaCluster {
 	return w.start(w.orders())
 }
 
+// startCombined is the same with controllers that are brokers, too. They have run for a while.
+func (w *world) startCombined() {
+	w.Helper()
+	kc := w.orders()
+	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleBroker, v1beta1.RoleController}
+	w.kafka.AddBrokers(0, 1, 2)
+	w.start(kc)
+	w.Clock.Step(whileIdle)
+}
+
 func (w *world) start(kc *v1beta1.KafkaCluster) *v1beta1.KafkaCluster {
 	w.Helper()
 	w.create(kc)

@@ -19,7 +19,7 @@ func Needed(facts Facts) map[int32]bool {
 	needed := map[int32]bool{}
 	for i := range p.states {
 		s := &p.states[i]
-		if isStranded || s.blocked.count > 0 || holds(s, isControllerNew) || s.Controller && holds(s, hasNoQuorumLeader, losesQuorumMajority) {
+		if isStranded || s.blocked.count > 0 || holds(s, mayCountDead) || s.Controller && holds(s, hasNoQuorumLeader, losesQuorumMajority) {
 			needed[s.ID] = true
 		}
 	}

@@ -213,7 +213,7 @@ type check func(*planner, *state) (code, message string)
 var (
 	checks = []check{
 		isStopping, isHeld, isLastKnown, isStarting, isKafkaUnreachable, hasNoQuorumLeader, isAddressPending, getsFailedChange,
-		isOtherOnTheWay, isOtherCatchingUp, isControllerNew, isOtherUnreached, losesQuorumMajority, comesAfterControllers, harmsPartition,
+		isOtherOnTheWay, isOtherCatchingUp, mayCountDead, isOtherUnreached, losesQuorumMajority, comesAfterControllers, harmsPartition,
 		isAnotherChosen,
 	}
 	// A broker that hangs serves nobody, so that its restart harms nobody. Others would wait for it.
@@ -395,11 +395,11 @@ func (p *planner) unreached() *Node {
 	return nil
 }
 
-func isControllerNew(p *planner, c *state) (code, message string) {
-	if !p.IsControllerNew || !c.Broker || c.Controller && len(p.Quorum.Voters) == 1 {
+func mayCountDead(p *planner, c *state) (code, message string) {
+	if !p.MayCountDead || !c.Broker || c.Controller && len(p.Quorum.Voters) == 1 {
 		return "", ""
 	}
-	return WaitRestartInProgress, "the active controller has just begun to lead, and does not know yet which brokers reach it"
+	return WaitRestartInProgress, "a controller has just started or begun to lead, and Kafka does not know yet which brokers are alive"
 }
 
 func isAnotherChosen(p *planner, _ *state) (code, message string) {

@@ -67,9 +67,9 @@ type Facts struct {
 	// AddressesPending says why the addresses that brokers tell clients outside may change at any moment, as part of a
 	// sentence; empty if they do not. Brokers wait for that, so as not to be restarted twice; the caller ends it after a while.
 	AddressesPending string
-	// IsControllerNew: the active controller may have led for less than a broker's session. Until then it counts all brokers as alive, also
-	// those that will not find it in time.
-	IsControllerNew bool
+	// MayCountDead: the active controller may count a broker as alive and in sync that is not. That lasts for a broker's session after an
+	// election, or after the start of a combined node.
+	MayCountDead bool
 	// MaxUnavailable is how many brokers may be away at the same time, at least one.
 	MaxUnavailable int
 	// Protect makes brokers wait that have partitions which nobody can keep writable.

@@ -465,7 +465,7 @@ func TestBrokersOfOneRackStopTogether(t *testing.T) {
 func TestBrokersWaitForANewController(t *testing.T) {
 	for _, voters := range [][]int32{nil, {100, 101, 102, 103}} {
 		facts := inRacks(9, 3)
-		facts.IsControllerNew = true
+		facts.MayCountDead = true
 		for _, id := range voters {
 			facts.node(id).Controller = true
 			facts.Quorum.Voters = append(facts.Quorum.Voters, kafka.QuorumReplica{ID: id})
