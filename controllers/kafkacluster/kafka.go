@@ -20,7 +20,7 @@ func (s *scope) askKafka(ctx context.Context) error {
 	s.kafkaCluster, s.quorum, s.isQuorumOld = nil, nil, false // those of an earlier look
 	defer func() {
 		if s.quorum == nil {
-			clear(s.memory.silentSince) // a controller may have followed in between
+			clear(s.memory.behind) // a controller may have followed in between
 		}
 		s.findReasons() // a failed disk is one
 		s.findStates()

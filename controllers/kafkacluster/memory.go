@@ -41,8 +41,8 @@ type memory struct {
 	electedAt time.Time
 	// fencedSince is when a broker that runs was first seen fenced.
 	fencedSince map[int32]time.Time
-	// silentSince is when a controller that runs was first seen not to follow the leader.
-	silentSince map[int32]time.Time
+	// behind is the closest that controllers have come to the leader which run and do not follow it.
+	behind map[int32]distance
 	// leader is that of the quorum, since it was first seen to lead.
 	leader leadership
 	// unheard are the brokers that serve and are unknown to the leader of the quorum, since that was first seen.
@@ -93,6 +93,12 @@ type unseen struct {
 	since      time.Time
 }
 
+// distance is a number of records that a controller lacks, and when that was seen.
+type distance struct {
+	lag   int64
+	since time.Time
+}
+
 // leadership is a leader of the quorum from some time on; -1 for none.
 type leadership struct {
 	id    int32
@@ -102,7 +108,7 @@ type leadership struct {
 func newMemory() *memory {
 	return &memory{
 		verified: reconcile.Verified{}, looks: map[string]look{}, fencedSince: map[int32]time.Time{}, diskFailedSince: map[int32]time.Time{},
-		reaches: map[int32]string{}, voterUnheardSince: map[int32]time.Time{}, silentSince: map[int32]time.Time{}, failedStops: map[int32]failedStop{},
+		reaches: map[int32]string{}, voterUnheardSince: map[int32]time.Time{}, behind: map[int32]distance{}, failedStops: map[int32]failedStop{},
 		cutOffSince: map[int32]time.Time{}, claims: map[int32]claimOrigin{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
 		machineGoneSince: map[int32]time.Time{}, podNotes: map[int32]reconcile.Kept[*podNotes]{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
 		cordons: map[int32]refusedCordon{}, files: map[int32]fileOrigin{}, configured: map[int32]string{}, unheard: map[int32]leadership{},

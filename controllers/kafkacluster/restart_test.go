@@ -473,3 +473,28 @@ func TestNobodyStopsWhileACombinedNodeMayHaveCrashed(t *testing.T) {
 		})
 	}
 }
+
+// A restart would only delay a controller that fetches a long log, again and again.
+func TestControllerThatCatchesUpSlowlyIsLeftAlone(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	staysBehind := func(lag int64) {
+		w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Voters[1].Lag, s.Quorum.Voters[1].CaughtUpAgo = lag, -1 })
+		w.Clock.Step(2 * time.Minute)
+		w.pass("orders")
+		w.pass("orders")
+	}
+	for _, lag := range []int64{9000, 7000, 5000, 3000, 1000} {
+		staysBehind(lag)
+	}
+	if got := w.stopping(); len(got) > 0 {
+		t.Fatalf("%v are restarted", got)
+	}
+	for _, lag := range []int64{1200, 1100, 1300} {
+		staysBehind(lag)
+	}
+	if got := w.stopping(); !slices.Equal(got, []string{"orders-1"}) {
+		t.Errorf("%v are restarted, and controller 1 has come no closer for six minutes", got)
+	}
+}

@@ -98,13 +98,20 @@ func (s *scope) isPastRecovery(m *member) bool {
 	return m.notes.isReady || nodestate.HasBeenReady(m.pod) && (s.quorum == nil || !quorum.Follows(s.quorum, m.id))
 }
 
-// silentFor is how long a controller has not followed the leader. A combined node is judged by its broker.
+// silentFor is how long a controller has not followed the leader, nor come any closer. A combined node is judged by its broker.
 func (s *scope) silentFor(m *member) time.Duration {
 	if m.broker || s.quorum == nil {
 		return 0
 	}
-	isSilent := s.quorum.Leader >= 0 && nodestate.HasBeenReady(m.pod) && !quorum.Follows(s.quorum, m.id)
-	return s.lasts(s.memory.silentSince, m.id, isSilent)
+	if s.quorum.Leader < 0 || !nodestate.HasBeenReady(m.pod) || quorum.Follows(s.quorum, m.id) {
+		delete(s.memory.behind, m.id)
+		return 0
+	}
+	lag := s.quorum.LagOf(m.id)
+	if closest, isKnown := s.memory.behind[m.id]; !isKnown || lag < closest.lag {
+		s.memory.behind[m.id] = distance{lag, s.now}
+	}
+	return s.now.Sub(s.memory.behind[m.id].since)
 }
 
 // lasts is how long something has been seen to be true of a node. since has when that began, by node.

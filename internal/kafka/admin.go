@@ -5,6 +5,7 @@ package kafka
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"time"
 )
@@ -213,6 +214,17 @@ type Quorum struct {
 func (q *Quorum) CaughtUpWithin(id int32, limit time.Duration) bool {
 	was := func(r QuorumReplica) bool { return r.ID == id && r.CaughtUpAgo >= 0 && r.CaughtUpAgo <= limit }
 	return slices.ContainsFunc(q.Voters, was) || slices.ContainsFunc(q.Observers, was)
+}
+
+// LagOf is the number of records that a node lacks, with or without a vote; math.MaxInt64 if the leader does not know it.
+func (q *Quorum) LagOf(id int32) int64 {
+	lag := int64(math.MaxInt64)
+	for _, r := range slices.Concat(q.Voters, q.Observers) {
+		if r.ID == id {
+			lag = min(lag, r.Lag)
+		}
+	}
+	return lag
 }
 
 // QuorumReplica is a voter or an observer.

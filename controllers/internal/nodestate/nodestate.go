@@ -89,7 +89,7 @@ type Facts struct {
 	Unbound string
 	// Member is what Kafka says of a broker; nil for a controller, and while Kafka cannot be asked.
 	Member *Member
-	// SilentFor is how long a controller has been seen not to follow the leader of the quorum, after its start.
+	// SilentFor is how long a controller has been seen neither to follow the leader of the quorum nor to catch up, after its start.
 	SilentFor time.Duration
 }
 
