@@ -103,9 +103,11 @@ func (s *scope) readCluster(ctx context.Context) error {
 		s.facts.Cluster.Problem = fmt.Sprintf("KafkaCluster %s has no Cruise Control: set spec.cruiseControl", kc.Name)
 	}
 	s.cluster, s.facts.Cluster.Ending = kc, !kc.DeletionTimestamp.IsZero()
-	if s.facts.Cluster.Instance, err = s.Sessions.Instance(ctx, kc); err != nil {
+	process, err := s.Sessions.Process(ctx, kc)
+	if err != nil {
 		return err
 	}
+	s.facts.Cluster.Instance, s.facts.Cluster.InstanceSince = process.Instance, process.StartedAt
 	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), machine.LeavingVolumes(kc)
 	s.facts.Cluster.Patience, s.facts.Cluster.KeepsReplicas = outage.Limit(kc, outage.DefaultForBroker), !outage.IsRepaired(kc)
 	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, getsMoreRoom)

@@ -606,15 +606,16 @@ func TestRemovalWithoutADestinationHoldsUpNobody(t *testing.T) {
 
 // A Cruise Control that does not answer may still begin its next batch. So the operation keeps the grant, and says how to go on.
 func TestCruiseControlStaysSilent(t *testing.T) {
-	for name, hasRestarted := range map[string]bool{"while it executes": false, "after a restart": true} {
+	for name, isReportedLate := range map[string]bool{"while it executes": false, "it had restarted before it got the task": true} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(w *world) {
 				w.slow()
+				before := time.Now()
 				w.remove("down", throttled)
 				w.moving("down")
 				w.cc.Kill() // its Pod still runs
-				if hasRestarted {
-					w.nextInstance()
+				if isReportedLate {
+					w.nextInstanceSince(before)
 				}
 				time.Sleep(3 * time.Hour)
 				if held, err := grant.Read(w, w.api, clusterOf(w.op("down"))); err != nil || held.Holder != "down" {
@@ -629,6 +630,26 @@ func TestCruiseControlStaysSilent(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The task is lost with its process. The next one may never answer, and knows nothing that is worth holding up restarts for.
+func TestNextCruiseControlStaysSilent(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		w.remove("down", throttled)
+		w.moving("down")
+		w.cc.Kill()
+		w.nextInstance()
+		time.Sleep(7 * time.Minute)
+		if w.isGrantFree() {
+			t.Error("the grant is free while Kafka moves the last batch")
+		}
+		w.until("the grant is free", time.Hour, w.isGrantFree)
+		w.noLeftovers()
+		w.killCruiseControl(time.Minute)
+		w.phase("down", v1beta1.OperationSucceeded, 3*time.Hour)
+		w.clean()
+	})
 }
 
 // Cruise Control loads its samples from Kafka, perhaps from a broker that can be restarted only with the grant.

@@ -141,31 +141,43 @@ func (s *Sessions) Start(ctx context.Context) error {
 // External is the instance of every Cruise Control that Koperator does not run: nobody knows when it restarts.
 const External = "external"
 
-// Instance identifies the running process of Cruise Control, because tasks are lost with their process. It is empty while there is
-// none, or two.
+// Process is a process of Cruise Control.
+type Process struct {
+	// Instance identifies it, because tasks are lost with their process.
+	Instance  string
+	StartedAt time.Time
+}
+
+// Instance identifies the running process of Cruise Control. It is empty while there is none, or two.
 func (s *Sessions) Instance(ctx context.Context, kc *v1beta1.KafkaCluster) (string, error) {
+	process, err := s.Process(ctx, kc)
+	return process.Instance, err
+}
+
+// Process is the running process of Cruise Control; zero while there is none, or two.
+func (s *Sessions) Process(ctx context.Context, kc *v1beta1.KafkaCluster) (Process, error) {
 	if kc.Spec.CruiseControl != nil && kc.Spec.CruiseControl.External != nil {
-		return External, nil
+		return Process{Instance: External}, nil
 	}
 	list := &corev1.PodList{}
 	err := s.client.List(ctx, list, client.InNamespace(kc.Namespace),
 		client.MatchingLabels{v1beta1.LabelCluster: kc.Name, v1beta1.LabelComponent: v1beta1.ComponentCruiseControl})
 	if err != nil {
-		return "", fmt.Errorf("listing the Pods of Cruise Control: %w", err)
+		return Process{}, fmt.Errorf("listing the Pods of Cruise Control: %w", err)
 	}
-	var running []string
+	var running []Process
 	for i := range list.Items {
 		if s.isLost(&list.Items[i]) {
 			continue
 		}
 		for _, container := range list.Items[i].Status.ContainerStatuses {
 			if container.Name == v1beta1.ComponentCruiseControl && container.State.Running != nil {
-				running = append(running, string(list.Items[i].UID)+"/"+container.ContainerID)
+				running = append(running, Process{string(list.Items[i].UID) + "/" + container.ContainerID, container.State.Running.StartedAt.Time})
 			}
 		}
 	}
 	if len(running) != 1 {
-		return "", nil
+		return Process{}, nil
 	}
 	return running[0], nil
 }

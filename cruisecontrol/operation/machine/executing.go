@@ -329,23 +329,30 @@ func (m *machine) awaitsCruiseControl() bool {
 	switch {
 	case m.Cluster.Instance == "":
 		return false
-	case m.Seen.Err != nil:
+	case m.Seen.Err != nil && !m.isReplaced():
 		m.wait(whileBusy, "waiting for Cruise Control, which was lost (%s): %v", ifSilent, m.Seen.Err)
-	case m.Seen.Monitor.Phase == client.MonitorLoading || m.Seen.Monitor.Phase == client.MonitorNotStarted:
-		return m.awaitsLoading()
+	case m.Seen.Err != nil, m.Seen.Monitor.Phase == client.MonitorLoading, m.Seen.Monitor.Phase == client.MonitorNotStarted:
+		return m.awaitsStart()
 	default:
 		return false
 	}
 	return true
 }
 
-// awaitsLoading waits a few minutes from the end of the attempt. Cruise Control loads from Kafka, perhaps from a broker that needs the grant.
-func (m *machine) awaitsLoading() bool {
+// isReplaced tells whether the process that runs cannot have the task. Another instance alone does not prove that: a Pod can report a
+// restart so late that the new process has got the request.
+func (m *machine) isReplaced() bool {
+	t := m.task()
+	return m.Cluster.Instance != t.Instance && t.IntentAt != nil && m.Cluster.InstanceSince.After(t.IntentAt.Time)
+}
+
+// awaitsStart waits a few minutes from the end of the attempt. Cruise Control loads from Kafka, perhaps from a broker that needs the grant.
+func (m *machine) awaitsStart() bool {
 	c := meta.FindStatusCondition(m.status.Conditions, v1beta1.ConditionExecuting)
 	if c == nil || m.Now.Sub(c.LastTransitionTime.Time) > restartTime {
 		return false
 	}
-	m.wait(whileBusy, "waiting for Cruise Control, which has restarted and is loading")
+	m.wait(whileBusy, "waiting for Cruise Control, which has restarted and is not ready yet")
 	return true
 }
 

@@ -65,6 +65,8 @@ type Cluster struct {
 	Removed bool
 	// Instance is the process of Cruise Control; empty while there is none.
 	Instance string
+	// InstanceSince is when that process started; zero if nobody knows.
+	InstanceSince time.Time
 	// Destinations are the brokers of the spec that stay.
 	Destinations []int32
 	// Patience is how long a broker may be down before others get its replicas.
