@@ -17,6 +17,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/test/simulation/world"
 )
@@ -320,8 +321,9 @@ func (r *run) end() Result {
 // settle waits until the cluster is as its spec says, and stays so for so many half minutes. It has an hour for that. If that is impossible, the status has to say
 // why, and then the spec is restored.
 func (r *run) settle(halfMinutes int) {
-	began, corrected := r.Now(), false
-	for good := 0; good < halfMinutes && r.broken == nil; r.Run(30*time.Second, r.isOver) {
+	const step = 30 * time.Second
+	calm, began, corrected := r.Now(), r.Now(), false
+	for good := 0; good < halfMinutes && r.broken == nil; r.Run(step, r.isOver) {
 		why := r.unsettled()
 		if why == "" {
 			good++
@@ -333,6 +335,8 @@ func (r *run) settle(halfMinutes int) {
 			return
 		case r.Cruise.IsHeldUp(): // the last trouble is not over
 			began = r.Now()
+		case r.copiesBacklog(calm) && r.Now().Sub(calm) < time.Hour:
+			began = began.Add(step)
 		case r.Now().Sub(began) < time.Hour:
 		case !corrected && r.isExplained() && r.takeBack():
 			began, corrected = r.Now(), true
@@ -341,4 +345,11 @@ func (r *run) settle(halfMinutes int) {
 			return
 		}
 	}
+}
+
+// copiesBacklog tells whether Kafka copies for an operation with the approval Manual that was there before the calm. People can let any
+// number of those pile up, and they run one at a time.
+func (r *run) copiesBacklog(calm time.Time) bool {
+	op := r.executing()
+	return op != nil && op.Spec.Approval == v1beta1.ApprovalManual && op.CreationTimestamp.Time.Before(calm) && r.Kafka.IsCopying()
 }
