@@ -349,6 +349,43 @@ func TestOnlyCopyIsOnAFailedVolume(t *testing.T) {
 	})
 }
 
+// Nobody can copy a single replica that is offline, however often Cruise Control is asked.
+func TestRepairOfSingleReplicasEndsAtOnce(t *testing.T) {
+	for want, fail := range map[string]func(*world){
+		"the only copy of single-0 is on a volume of broker 3 that has failed": func(w *world) { w.kafka.FailDisk(w, 3, cluster.LogDir("a")) },
+		"the only copy of single-0 is on broker 3, which is not running":       func(w *world) { w.kafka.StopBroker(w, 3) },
+	} {
+		t.Run(want, func(t *testing.T) {
+			inBubble(t, func(w *world) {
+				w.kafka.CreateTopic(w, "single", 1<<20, []int32{3})
+				fail(w)
+				w.operation("fix", v1beta1.CruiseControlOperationSpec{Type: v1beta1.FixOfflineReplicas})
+				w.phase("fix", v1beta1.OperationFailed, 2*time.Hour)
+				if s := w.op("fix").Status; s.Summary.Message != want || s.Retries > 0 {
+					t.Errorf("after %d retries: %s", s.Retries, s.Summary.Message)
+				}
+				w.until("all is given back", time.Minute, func() bool { return len(w.op("fix").Finalizers) == 0 })
+				w.clean()
+			})
+		})
+	}
+}
+
+// A partition with several replicas can get a leader again, and then there is something to repair.
+func TestRepairTriesAgainForAPartitionWithoutALeader(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.joins(4)
+		w.kafka.CreateTopic(w, "pair", 1<<20, []int32{3, 4})
+		w.kafka.FailDisk(w, 3, cluster.LogDir("a"))
+		w.kafka.FailDisk(w, 4, cluster.LogDir("a"))
+		w.operation("fix", v1beta1.CruiseControlOperationSpec{Type: v1beta1.FixOfflineReplicas})
+		w.phase("fix", v1beta1.OperationBackingOff, 10*time.Minute)
+		if message := w.op("fix").Status.Summary.Message; !strings.Contains(message, "pair-0") || strings.Contains(message, "java") {
+			t.Errorf("got %q", message)
+		}
+	})
+}
+
 // A broker is removed that is down, and has the only copy of a partition. Everything else moves, and the operation waits for that copy,
 // however long it takes.
 func TestOnlyCopyIsOnARemovedBroker(t *testing.T) {

@@ -44,9 +44,22 @@ func (m *machine) verifying() {
 	case m.cleansAgain():
 	case m.uncopyable() != nil:
 		m.again(v1beta1.OperationQueued, m.Now) // where it waits for a leader
+	case m.spec().Type == v1beta1.FixOfflineReplicas && m.task().Outcome == outcomeNothingToDo:
+		m.foundNothingToRepair(missing)
 	default:
 		m.tryAgain(missing)
 	}
+}
+
+// foundNothingToRepair is for offline replicas that Cruise Control denies: it leaves out partitions without a leader. One with several
+// replicas may get a leader again and need the repair then. A single replica never does.
+func (m *machine) foundNothingToRepair(missing string) {
+	m.task().ErrorMessage = missing
+	if m.partition(func(p *kafka.Partition) bool { return len(p.Offline) > 0 && len(p.Replicas) > 1 }) != nil {
+		m.tryAgain(missing)
+		return
+	}
+	m.end(v1beta1.OperationFailed, stopHopeless, "%s", missing)
 }
 
 // cleansAgain is for an attempt that Cruise Control has completed, and that does not end the operation well. It has to forget the brokers
@@ -222,6 +235,8 @@ func (m *machine) missingOfRepair() string {
 		case len(p.Offline) == 0:
 		case p.Leader >= 0:
 			return fmt.Sprintf("the replica of %s-%d on broker %d is offline", p.Topic, p.Partition, p.Offline[0])
+		case !m.Kafka.Serves(p.Offline[0]):
+			missing = fmt.Sprintf("the only copy of %s-%d is on broker %d, which is not running", p.Topic, p.Partition, p.Offline[0])
 		default:
 			missing = fmt.Sprintf("the only copy of %s-%d is on a volume of broker %d that has failed", p.Topic, p.Partition, p.Offline[0])
 		}
