@@ -172,6 +172,29 @@ func TestPausedClusterIsOnlyRepaired(t *testing.T) {
 	}
 }
 
+// A restart that has begun is finished during a pause. It brings one change, however long the node then takes to run.
+func TestPauseFinishesARestartOnlyOnce(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", configOf(102, "num.partitions", "4"))
+	if w.passUntilIdle("orders"); !slices.Equal(w.stopping(), []string{"orders-102"}) {
+		t.Fatalf("the broker is not restarted: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+	w.remove(w.pod("orders-102"))
+	if w.pass("orders"); w.file("orders-102")["num.partitions"] != "4" {
+		t.Fatal("the restart is not finished")
+	}
+	intent := w.pod("orders-102").Annotations[v1beta1.AnnotationIntent]
+	w.edit("orders", configOf(102, "num.partitions", "6"))
+	w.remove(w.pod("orders-102"))
+	w.pass("orders")
+	if got := w.file("orders-102")["num.partitions"]; got != "4" || w.pod("orders-102").Annotations[v1beta1.AnnotationIntent] != intent {
+		t.Errorf("the next Pod of a paused broker is another one, and num.partitions is %s", got)
+	}
+}
+
 // A cluster that is stopped keeps its volumes and goes on with them.
 func TestStoppedClusterKeepsItsVolumes(t *testing.T) {
 	t.Parallel()

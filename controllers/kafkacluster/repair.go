@@ -93,10 +93,21 @@ func (s *scope) replacePod(ctx context.Context, m *member, why string) error {
 // staysAsItWas tells whether the next Pod of a node is like its last one. Repair restores, and does not change: another configuration
 // may be the one that breaks nodes, or wait for a window. Whoever decides on it leaves a note.
 func (s *scope) staysAsItWas(m *member) bool {
-	if m.config == nil || m.config.Annotations[v1beta1.AnnotationAttempt] != "" || m.hasRestoredVolume() {
+	if m.config == nil || s.isChangeDecided(m) || m.hasRestoredVolume() {
 		return false
 	}
 	return !m.isAsWanted(m.config.Annotations[v1beta1.AnnotationIntent]) || s.whyPaused(m) != "" && len(m.liveChanges()) > 0
+}
+
+// isChangeDecided tells whether a note gives the next Pod of a node what the spec says. The note stays until the node runs, which can take
+// days. For a paused node it counts only until the ConfigMap has the noted configuration: nobody has decided on a later one.
+func (s *scope) isChangeDecided(m *member) bool {
+	if isNoted := m.config.Annotations[v1beta1.AnnotationAttempt] != ""; !isNoted || s.whyPaused(m) == "" {
+		return isNoted
+	}
+	noted, _ := m.notedAttempt()
+	last, err := desired.ReadIntent(m.config.Data)
+	return err != nil || last.Configuration() != noted
 }
 
 // isAsWanted tells whether a node with an intent gets the Pod of the spec in any case.
