@@ -35,6 +35,19 @@ func TestTwoBrokersAreStopped(t *testing.T) {
 	}
 }
 
+// The failure of a machine is as new as before when the next process starts on it.
+func TestMachineIsBackAtOnce(t *testing.T) {
+	t.Parallel()
+	r := begin(Story{Seed: 1, Brokers: 3}, Options{})
+	defer r.Close()
+	first := r.Kafka.Nodes[0]
+	r.Kubernetes.Fail(r.Kubernetes.Machine(r.podOf(0).Spec.NodeName), time.Second)
+	r.Run(time.Minute, func() bool { return r.Kafka.Nodes[0] != first })
+	if since := r.Now().Sub(first.EndedAt()); !r.unnoticed(since+time.Second) || r.unnoticed(since) {
+		t.Errorf("the failure does not count as %s old", since)
+	}
+}
+
 // An address leads nowhere when its proxies are gone, whatever they were told.
 func TestAddressWithoutProxies(t *testing.T) {
 	t.Parallel()

@@ -33,7 +33,7 @@ type Kafka struct {
 	RefusedVoters int
 	// Leader is the active controller, -1 without one.
 	Leader int32
-	// CrashedAt is when a process that answered last ended by itself.
+	// CrashedAt is when a process that answered last ended by itself, or with its machine.
 	CrashedAt time.Time
 	// Stray is called for a broker that runs, knows none of the controllers that do, and needs a new leader.
 	Stray func(id int32)

@@ -500,6 +500,9 @@ func (k *Kubernetes) Fail(m *Machine, down time.Duration) {
 	m.Up = false
 	m.failures++
 	for _, p := range k.onMachine(m) {
+		if p.kafka.Runs() && !p.stopping {
+			p.kafka.CrashedAt = k.Now()
+		}
 		p.end()
 	}
 	failure := m.failures
