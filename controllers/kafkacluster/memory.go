@@ -64,7 +64,7 @@ type memory struct {
 	cordons map[int32]refusedCordon
 	// failedStops are the last ones, by node.
 	failedStops map[int32]failedStop
-	// refusedRelease is the last one of any node. It holds up no restart.
+	// refusedRelease is the last one of any node. Among failedStops it would hold up a restart for good: each pass releases first.
 	refusedRelease failedStop
 	// unseen is a spec that envoy-manager has not processed.
 	unseen unseen

@@ -35,7 +35,7 @@ func (s *scope) markToStop(ctx context.Context, m *member) error {
 	return nil
 }
 
-// cancelStop takes the mark off, unless the whole cluster stops.
+// cancelStop takes the mark off, unless the whole cluster stops. While that fails the Pod can stop at any moment, so no step may count on it.
 func (s *scope) cancelStop(ctx context.Context, m *member) error {
 	if !m.isMarked || s.isStopping() {
 		return nil
@@ -43,7 +43,7 @@ func (s *scope) cancelStop(ctx context.Context, m *member) error {
 	err := client.IgnoreNotFound(s.annotate(ctx, m.pod, v1beta1.AnnotationStopping, ""))
 	m.isMarked, m.markedVersion = err != nil, ""
 	if refusal(err) != "" {
-		return fmt.Errorf("no node can be restarted until you allow changes of Pod %s, or delete it: %w", m.pod.Name, err)
+		return fmt.Errorf("restarts, evictions, rebuilds and the removal of voters wait until you allow changes of Pod %s, or delete it: %w", m.pod.Name, err)
 	}
 	return err
 }
