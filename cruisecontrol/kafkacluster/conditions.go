@@ -69,7 +69,7 @@ func (s *scope) notReady() verdict {
 		return failureOf(s.Failures)
 	case s.missing.reason != "":
 		return s.missing
-	case s.instance == "":
+	case s.processes.Instance() == "":
 		return verdict{reasonNotRunning, s.notRunning()}
 	case s.answer.At.IsZero():
 		return verdict{reasonUnreachable, s.notAnswering()}
@@ -93,6 +93,9 @@ func failureOf(failures []error) verdict {
 func (s *scope) notRunning() string {
 	if s.kc.Spec.Stopped {
 		return "Cruise Control is stopped with its cluster: spec.stopped is true"
+	}
+	if err := s.processes.Ambiguity(); err != nil {
+		return err.Error()
 	}
 	for _, pod := range s.pods {
 		if trouble := pods.Trouble(pod); trouble != "" {

@@ -80,7 +80,7 @@ func (s *scope) createTopics(ctx context.Context) error {
 // waitForTopics does not fail the pass: Kafka may still be starting, or have too few brokers. If Cruise Control runs, it has its
 // topics.
 func (s *scope) waitForTopics(why error) {
-	if s.instance == "" {
+	if s.processes.Instance() == "" {
 		s.missing = verdict{reasonKafka, fmt.Sprintf("Kafka is not ready for the topics of Cruise Control: %v", why)}
 	}
 	s.Again(whileWaiting)
@@ -147,7 +147,7 @@ func (s *scope) mayRoll(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	activity := deployment.Activity{
-		Runs: s.instance != "", Operation: workedFor(current), Executes: isExecuting(s.answer.Executor), KafkaAnswers: s.kafka != nil,
+		Runs: s.processes.Instance() != "", Operation: workedFor(current), Executes: isExecuting(s.answer.Executor), KafkaAnswers: s.kafka != nil,
 	}
 	activity.IsSilent = !s.memory.silentSince.IsZero() && s.now.Sub(s.memory.silentSince) > silentFor
 	if s.kafka != nil {

@@ -102,7 +102,7 @@ func (s *scope) status() part {
 }
 
 func (s *scope) cruiseControlStatus() *v1beta1.CruiseControlStatus {
-	status := &v1beta1.CruiseControlStatus{Phase: s.phase(), Instance: s.instance}
+	status := &v1beta1.CruiseControlStatus{Phase: s.phase(), Instance: s.processes.Instance()}
 	if monitor := s.answer.Monitor; monitor != nil && status.Phase != v1beta1.CruiseControlNotReady && status.Phase != v1beta1.CruiseControlLoading {
 		percent := int32(monitor.MonitoringCoveragePct)
 		status.MonitoredPercent = &percent
@@ -125,7 +125,7 @@ func (s *scope) cruiseControlStatus() *v1beta1.CruiseControlStatus {
 
 func (s *scope) phase() v1beta1.CruiseControlPhase {
 	switch {
-	case s.instance == "" || s.answer.At.IsZero():
+	case s.processes.Instance() == "" || s.answer.At.IsZero():
 		return v1beta1.CruiseControlNotReady
 	case isExecuting(s.answer.Executor):
 		return v1beta1.CruiseControlBusy

@@ -35,6 +35,8 @@ type scope struct {
 	memory  *memory
 	cluster *v1beta1.KafkaCluster
 	session *session.Session
+	// processes are those of Cruise Control.
+	processes session.Processes
 	// written is the status as it is in the API server.
 	written v1beta1.CruiseControlOperationStatus
 }
@@ -103,11 +105,12 @@ func (s *scope) readCluster(ctx context.Context) error {
 		s.facts.Cluster.Problem = fmt.Sprintf("KafkaCluster %s has no Cruise Control: set spec.cruiseControl", kc.Name)
 	}
 	s.cluster, s.facts.Cluster.Ending = kc, !kc.DeletionTimestamp.IsZero()
-	process, err := s.Sessions.Process(ctx, kc)
-	if err != nil {
+	if s.processes, err = s.Sessions.Processes(ctx, kc); err != nil {
 		return err
 	}
-	s.facts.Cluster.Instance, s.facts.Cluster.InstanceSince = process.Instance, process.StartedAt
+	if len(s.processes) > 0 { // only the oldest one can have a task: none is sent while several run
+		s.facts.Cluster.Instance, s.facts.Cluster.InstanceSince = s.processes[0].Instance, s.processes[0].StartedAt
+	}
 	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), machine.LeavingVolumes(kc)
 	s.facts.Cluster.Patience, s.facts.Cluster.KeepsReplicas = outage.Limit(kc, outage.DefaultForBroker), !outage.IsRepaired(kc)
 	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, getsMoreRoom)
@@ -314,6 +317,10 @@ func running(cluster *kafka.Cluster) []int32 {
 func (s *scope) askCruiseControl(ctx context.Context, needs machine.Needs) {
 	known := &s.facts.Seen
 	if !known.At.IsZero() && (needs.Task == "" || needs.Task == known.Asked) {
+		return
+	}
+	if err := s.processes.Ambiguity(); err != nil {
+		s.facts.Seen = machine.Seen{Err: err}
 		return
 	}
 	seen := s.session.Look(ctx, needs.MaxAge, needs.Task)

@@ -6,10 +6,12 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
@@ -685,6 +687,33 @@ func TestNextCruiseControlStaysSilent(t *testing.T) {
 		w.noLeftovers()
 		w.killCruiseControl(time.Minute)
 		w.phase("down", v1beta1.OperationSucceeded, 3*time.Hour)
+		w.clean()
+	})
+}
+
+// Somebody has copied the Pod. The first process goes on, and nobody knows which one answers.
+func TestSecondCruiseControlEndsNoExecution(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		w.remove("down", throttled)
+		w.moving("down")
+		second := &corev1.Pod{}
+		w.must(w.api.Get(w, client.ObjectKey{Namespace: namespace, Name: "orders-cruise-control"}, second))
+		second.Name, second.UID, second.ResourceVersion = "copy", "copy", ""
+		status := second.Status.DeepCopy()
+		status.ContainerStatuses[0].State.Running.StartedAt = metav1.Now()
+		w.must(w.api.Create(w, second))
+		second.Status = *status
+		w.must(w.api.Status().Update(w, second))
+		time.Sleep(10 * time.Minute)
+		if s := w.op("down").Status; w.isGrantFree() || s.Phase != v1beta1.OperationExecuting || !strings.Contains(s.Summary.Message, "several Pods of Cruise Control run (orders-cruise-control, copy)") {
+			t.Fatalf("the operation is %s: %s", s.Phase, s.Summary.Message)
+		}
+		w.must(w.api.Delete(w, second))
+		w.phase("down", v1beta1.OperationSucceeded, 6*time.Hour)
+		if retries := w.op("down").Status.Retries; retries > 0 {
+			t.Errorf("it took %d retries", retries)
+		}
 		w.clean()
 	})
 }

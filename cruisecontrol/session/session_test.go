@@ -245,11 +245,11 @@ func TestInstance(t *testing.T) {
 	}
 	instance := func(kc *v1beta1.KafkaCluster) string {
 		t.Helper()
-		got, err := w.sessions.Instance(context.Background(), kc)
+		got, err := w.sessions.Processes(context.Background(), kc)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return got
+		return got.Instance()
 	}
 	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
 	for _, step := range []struct {

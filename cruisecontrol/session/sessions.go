@@ -3,9 +3,12 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -145,41 +148,57 @@ const External = "external"
 type Process struct {
 	// Instance identifies it, because tasks are lost with their process.
 	Instance  string
+	Pod       string
 	StartedAt time.Time
 }
 
-// Instance identifies the running process of Cruise Control. It is empty while there is none, or two.
-func (s *Sessions) Instance(ctx context.Context, kc *v1beta1.KafkaCluster) (string, error) {
-	process, err := s.Process(ctx, kc)
-	return process.Instance, err
+// Processes are those that run, the oldest first.
+type Processes []Process
+
+// Instance identifies the only one. It is empty while there is none, or several.
+func (p Processes) Instance() string {
+	if len(p) != 1 {
+		return ""
+	}
+	return p[0].Instance
 }
 
-// Process is the running process of Cruise Control; zero while there is none, or two.
-func (s *Sessions) Process(ctx context.Context, kc *v1beta1.KafkaCluster) (Process, error) {
+// Ambiguity is an error if several run: nobody knows which of them would answer.
+func (p Processes) Ambiguity() error {
+	if len(p) < 2 {
+		return nil
+	}
+	var pods []string
+	for _, process := range p {
+		pods = append(pods, process.Pod)
+	}
+	return fmt.Errorf("several Pods of Cruise Control run (%s): if that lasts, delete those that are not from its Deployment", strings.Join(pods, ", "))
+}
+
+// Processes finds those of a cluster.
+func (s *Sessions) Processes(ctx context.Context, kc *v1beta1.KafkaCluster) (Processes, error) {
 	if kc.Spec.CruiseControl != nil && kc.Spec.CruiseControl.External != nil {
-		return Process{Instance: External}, nil
+		return Processes{{Instance: External}}, nil
 	}
 	list := &corev1.PodList{}
 	err := s.client.List(ctx, list, client.InNamespace(kc.Namespace),
 		client.MatchingLabels{v1beta1.LabelCluster: kc.Name, v1beta1.LabelComponent: v1beta1.ComponentCruiseControl})
 	if err != nil {
-		return Process{}, fmt.Errorf("listing the Pods of Cruise Control: %w", err)
+		return nil, fmt.Errorf("listing the Pods of Cruise Control: %w", err)
 	}
-	var running []Process
+	var running Processes
 	for i := range list.Items {
 		if s.isLost(&list.Items[i]) {
 			continue
 		}
 		for _, container := range list.Items[i].Status.ContainerStatuses {
 			if container.Name == v1beta1.ComponentCruiseControl && container.State.Running != nil {
-				running = append(running, Process{string(list.Items[i].UID) + "/" + container.ContainerID, container.State.Running.StartedAt.Time})
+				running = append(running, Process{string(list.Items[i].UID) + "/" + container.ContainerID, list.Items[i].Name, container.State.Running.StartedAt.Time})
 			}
 		}
 	}
-	if len(running) != 1 {
-		return Process{}, nil
-	}
-	return running[0], nil
+	slices.SortFunc(running, func(a, b Process) int { return cmp.Or(a.StartedAt.Compare(b.StartedAt), cmp.Compare(a.Pod, b.Pod)) })
+	return running, nil
 }
 
 // isLost tells whether a Pod should have ended a while ago: its machine does not answer, and another Pod has taken its place.

@@ -63,7 +63,7 @@ type Cluster struct {
 	Ending bool
 	// Removed: Cruise Control is no longer in the spec, and only Kafka can be asked.
 	Removed bool
-	// Instance is the process of Cruise Control; empty while there is none.
+	// Instance is the process of Cruise Control, the oldest of several; empty while there is none.
 	Instance string
 	// InstanceSince is when that process started; zero if nobody knows.
 	InstanceSince time.Time
