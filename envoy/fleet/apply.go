@@ -305,7 +305,7 @@ func (s *scope) removeVersion(ctx context.Context, obj client.Object, version *s
 func (s *scope) planAddresses(context.Context) error {
 	for _, listener := range s.listeners {
 		facts := addresses.Facts{
-			Listener: listener, Groups: s.groups, Ports: s.ports.Ports[listener.Name], Former: s.former[listener.Name], Moving: s.moving(listener), DomainPorts: s.domainPorts(listener),
+			Listener: listener, Groups: s.groups, Ports: s.ports.Ports[listener.Name], Former: s.former[listener.Name], Moving: s.moving(listener), Stranded: s.stranded(listener), DomainPorts: s.domainPorts(listener),
 			Services: map[string]*corev1.Service{}, Status: listenerStatus(s.kc, listener.Name), Advertised: s.advertised(listener), Nodes: s.nodesFor(listener), Placing: s.placing(), Down: map[string]bool{}, Now: s.now,
 		}
 		for _, fleet := range s.fleets {

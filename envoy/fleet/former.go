@@ -48,13 +48,19 @@ func (s *scope) keepPort(listener *v1beta1.Listener, former []v1beta1.ExternalAc
 }
 
 // keepAddresses lets brokers advertise the addresses that they have, because clients would not reach them at the planned ones yet.
+// Only a Node that is lost is replaced: the same node port is on all others.
 func (s *scope) keepAddresses(listener v1beta1.Listener, why string) {
 	plan, told := s.addresses[listener.Name], s.told(listener)
 	plan.Waits = append(plan.Waits, why)
 	plan.Bootstrap = cmp.Or(told.Bootstrap, plan.Bootstrap)
 	for _, broker := range told.Brokers {
-		if _, exists := s.groups[broker.ID]; exists {
-			plan.Brokers[broker.ID] = cluster.Address{Host: broker.Host, Port: broker.Port}
+		known, planned := cluster.Address{Host: broker.Host, Port: broker.Port}, plan.Brokers[broker.ID]
+		switch _, exists := s.groups[broker.ID]; {
+		case !exists:
+		case ir.AdvertisesNodes(listener) && planned.Port == known.Port && s.isLostNode(listener, known.Host):
+			plan.Bootstrap = strings.Replace(plan.Bootstrap, known.String(), planned.String(), 1)
+		default:
+			plan.Brokers[broker.ID] = known
 		}
 	}
 	s.addresses[listener.Name] = plan

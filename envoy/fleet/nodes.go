@@ -61,6 +61,26 @@ func (s *scope) isLostNode(_ v1beta1.Listener, host string) bool {
 	return net.ParseIP(host) != nil && !s.hasReadyNode(host)
 }
 
+// stranded finds the brokers that have lost their Node while they wait for other proxies, which may never start. It returns the groups
+// that they can use meanwhile, on any other Node.
+func (s *scope) stranded(listener v1beta1.Listener) map[int32]string {
+	if !ir.AdvertisesNodes(listener) {
+		return nil
+	}
+	stranded, serving := map[int32]string{}, s.servingGroups(listener)
+	for _, told := range s.told(listener).Brokers {
+		group := serving[told.ID]
+		if group == s.groups[told.ID] || !s.isLostNode(listener, told.Host) {
+			continue
+		}
+		service := live[*corev1.Service](s, ir.Fleet{Cluster: s.kc.Name, Group: group}.ServiceName(listener.Name))
+		if service != nil && slices.ContainsFunc(service.Spec.Ports, func(port corev1.ServicePort) bool { return port.NodePort == told.Port }) {
+			stranded[told.ID] = group
+		}
+	}
+	return stranded
+}
+
 // hasReadyNode looks at addresses of all types: the former ones still work after a change of nodeAddressType.
 func (s *scope) hasReadyNode(address string) bool {
 	return slices.ContainsFunc(s.nodes, func(node *corev1.Node) bool {

@@ -1,12 +1,19 @@
 package fleet
 
 import (
+	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
@@ -86,4 +93,51 @@ func TestBrokersAdvertiseNodes(t *testing.T) {
 	w.play(orders)
 	want("clients are inside of the network", "10.0.0.2", "10.0.0.2", "10.0.0.2")
 	w.requireCondition(v1beta1.ConditionExternalAccessReady, metav1.ConditionTrue, reasonAsWanted, "")
+}
+
+// A Node is lost while the addresses stay as they are otherwise. Its brokers get another one, with the node port that still works.
+func TestNodeIsLostWhileAddressesWait(t *testing.T) {
+	for name, trouble := range map[string]func(*world){
+		"the next proxies do not start": func(w *world) {
+			w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+				spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}}}
+			})
+		},
+		"the Service cannot be changed": func(w *world) {
+			w.first.leader.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+				Apply: func(ctx context.Context, c client.WithWatch, obj runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
+					if _, isService := obj.(*corev1ac.ServiceApplyConfiguration); isService {
+						return apierrors.NewBadRequest("denied by a webhook")
+					}
+					return c.Apply(ctx, obj, opts...)
+				},
+			})
+			w.first.leader.memories.Forget(w.Key(orders))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			lost := w.addNode(0)
+			w.addNode(1)
+			kc := w.orders()
+			kc.Spec.Listeners[2].External.Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
+			w.Must(w.Client.Create(w, kc))
+			w.play(orders)
+			for _, id := range []int32{100, 101, 102} {
+				w.restartBroker(id)
+			}
+			before := w.told(byPort)
+			want := strings.ReplaceAll(before, "192.0.2.0", "192.0.2.1")
+			trouble(w)
+			_, _ = w.tryPass(orders)
+			w.Must(w.Client.Delete(w, lost))
+			for range 3 {
+				_, _ = w.tryPass(orders)
+				if got := w.told(byPort); got != want || got == before {
+					t.Fatalf("the addresses are %s, want %s", got, want)
+				}
+				w.restartBroker(100)
+			}
+		})
+	}
 }

@@ -42,6 +42,8 @@ type Facts struct {
 	Down map[string]bool
 	// Moving are the brokers whose former proxies still serve while the new ones have not taken over. ir.Own is the bootstrap address.
 	Moving map[int32]bool
+	// Stranded are the moving brokers whose Node is lost, with the former group whose Service still has their node port.
+	Stranded map[int32]string
 	// DomainPorts are the ports of brokers on the Service of another group than the first, while the domain still leads there. Otherwise nil.
 	DomainPorts map[int32]int32
 	// Status of the listener, with the addresses that brokers should advertise now.
@@ -182,7 +184,11 @@ func (p *planner) planPorts() {
 		if address.Host == "" {
 			address = p.advertised(id)
 		}
-		p.setBroker(id, p.onceServed(id, cluster.Address{Host: address.Host, Port: cmp.Or(override.Port, address.Port)}))
+		address = p.onceServed(id, cluster.Address{Host: address.Host, Port: cmp.Or(override.Port, address.Port)})
+		if _, isStranded := p.Stranded[id]; isStranded && nodes[id] != "" {
+			address = cluster.Address{Host: nodes[id], Port: p.advertised(id).Port}
+		}
+		p.setBroker(id, address)
 	}
 	switch host := cmp.Or(access.Domain, p.hosts[p.Fleets[0].Group]); {
 	case ir.AdvertisesNodes(p.Listener):

@@ -44,8 +44,12 @@ func (p *planner) chooseNodes() map[int32]string {
 		}
 	}
 	for _, id := range ids {
+		group, isStranded := p.Stranded[id]
+		if !isStranded {
+			group = p.Groups[id]
+		}
 		if chosen[id] == "" {
-			choose(id, p.nodeWithProxy(p.Groups[id], used))
+			choose(id, p.nodeWithProxy(group, used))
 		}
 	}
 	return chosen
