@@ -184,6 +184,19 @@ func TestCertificatesAreRenewed(t *testing.T) {
 	}
 }
 
+// Retired proxies serve for as long as the next ones do not start.
+func TestCertificateOfRetiredProxiesIsRenewed(t *testing.T) {
+	w := newWorld(t)
+	w.renameGroup()
+	before := testenv.Get(w.World, "orders-envoy-a-tls", &corev1.Secret{}).Data[corev1.TLSCertKey]
+	w.Clock.Step(pki.LeafValidity * 3 / 4)
+	w.Must(w.first.authority.Refresh(w))
+	w.pass(orders)
+	if bytes.Equal(testenv.Get(w.World, "orders-envoy-a-tls", &corev1.Secret{}).Data[corev1.TLSCertKey], before) {
+		t.Error("the certificate is not renewed")
+	}
+}
+
 // A Secret that was deleted or damaged is restored.
 func TestLostCertificateIsIssuedAgain(t *testing.T) {
 	w := newWorld(t)

@@ -4,13 +4,17 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/testenv"
 )
 
 func TestLateDeletionOfService(t *testing.T) { requireLateDeletionFails(t, "orders-external-public") }
@@ -58,5 +62,45 @@ func TestDeletionWithoutMark(t *testing.T) {
 	w.pass(orders)
 	if w.Exists("orders-external-public", &corev1.Service{}) {
 		t.Error("the Service is still there")
+	}
+}
+
+// The new proxies fail just when the retired ones are being deleted. These serve on, so they need all that a Pod starts with.
+func TestRetiredProxiesAreNeededAgain(t *testing.T) {
+	const retired = "orders-envoy-a"
+	w := newWorld(t)
+	w.renameGroup()
+	w.play(orders)
+	for _, id := range []int32{100, 101, 102} {
+		w.restartBroker(id)
+	}
+	w.Clock.Step(time.Minute)
+	w.play(orders)
+	w.Clock.Step(cluster.FormerAddressTime)
+	late := func() error { return errors.New("nothing was deleted") }
+	w.first.leader.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+		Delete: func(_ context.Context, c client.WithWatch, obj client.Object, opts ...client.DeleteOption) error {
+			switch obj.(type) {
+			case *corev1.ConfigMap, *corev1.ServiceAccount:
+				return c.Delete(w, obj, opts...)
+			case *corev1.Secret:
+				late = func() error { return c.Delete(w, obj, opts...) }
+			}
+			return context.DeadlineExceeded
+		},
+	})
+	_, _ = w.tryPass(orders)
+	for _, proxy := range []string{"orders-envoy-b-0", "orders-envoy-b-1"} {
+		w.setReady(testenv.Get(w.World, proxy, &corev1.Pod{}), false)
+	}
+	w.restart()
+	w.pass(orders)
+	if err := late(); !apierrors.IsConflict(err) {
+		t.Errorf("got %v, want a conflict", err)
+	}
+	for _, kind := range []client.Object{&appsv1.Deployment{}, &corev1.ConfigMap{}, &corev1.ServiceAccount{}} {
+		if !w.Exists(retired, kind) {
+			t.Errorf("the %T is gone", kind)
+		}
 	}
 }

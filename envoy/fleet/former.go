@@ -289,8 +289,7 @@ func (s *scope) retireProxies(ctx context.Context) error {
 		s.retired[group] = left > 0
 		failures = append(failures, s.noteUnused(ctx, deployment, since))
 		if left > 0 {
-			policy := objects.Retired(s.kc, group).NetworkPolicy(s.Server, s.ports.Ports)
-			failures = append(failures, s.apply(ctx, policy, live[*networkingv1.NetworkPolicy](s, deployment.Name)))
+			failures = append(failures, s.keepRetired(ctx, objects.Retired(s.kc, group)))
 		}
 		for _, listener := range s.listeners {
 			failures = append(failures, s.handOverNames(ctx, ir.Fleet{Cluster: s.kc.Name, Group: group}, listener))
@@ -300,6 +299,22 @@ func (s *scope) retireProxies(ctx context.Context) error {
 		if deployment := live[*appsv1.Deployment](s, fleet.Name()); deployment != nil {
 			failures = append(failures, s.noteUnused(ctx, deployment, nil))
 		}
+	}
+	return errors.Join(failures...)
+}
+
+// keepRetired looks after what retired proxies need. They serve for as long as the next ones do not, even if their deletion had begun.
+func (s *scope) keepRetired(ctx context.Context, fleet objects.Builder) error {
+	name := fleet.Name()
+	failures := []error{
+		s.apply(ctx, fleet.NetworkPolicy(s.Server, s.ports.Ports), live[*networkingv1.NetworkPolicy](s, name)),
+		s.apply(ctx, fleet.ServiceAccount(), live[*corev1.ServiceAccount](s, name)),
+	}
+	if live[*corev1.ConfigMap](s, name) == nil { // one that exists fits the Deployment, which no longer changes
+		failures = append(failures, s.apply(ctx, fleet.ConfigMap(s.Server), nil))
+	}
+	if authorities := s.Authority.Current(); authorities != nil { // issueCertificates has said why there are none
+		failures = append(failures, s.ensureCertificate(ctx, fleet, authorities))
 	}
 	return errors.Join(failures...)
 }
