@@ -13,6 +13,7 @@ import (
 
 // content changes when a spec gains a field, and not with the status. A late request of a former leader can add a field in our name, and
 // only another apply takes it away. Caches do not keep who owns a field, so somebody else's field costs one request too, and stays.
+// An item that somebody adds to an atomic list of ours does not stay: server-side apply replaces such a list as a whole.
 type content struct {
 	Generation int64
 	// The rest is for a Service. It has no generation, and its metadata configures the load balancer.
