@@ -3,7 +3,6 @@ package kafkacluster
 import (
 	"context"
 
-	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/replication"
 	pass "koperator.dev/koperator/internal/reconcile"
 )
@@ -55,11 +54,11 @@ func (s *scope) desiredFactors(ctx context.Context) (map[string]int32, error) {
 }
 
 func (s *scope) replicationFacts(factors map[string]int32) replication.Facts {
-	facts := replication.Facts{Cluster: *s.kafkaCluster, Factors: factors, Leaving: map[int32]bool{}, Stopping: map[int32]bool{}}
+	facts := replication.Facts{Cluster: *s.kafkaCluster, Factors: factors, Leaving: map[int32]bool{}, Stopping: map[int32]bool{}, MayCountDead: s.mayCountDead()}
 	for _, m := range s.members {
 		facts.Leaving[m.id] = m.leaving()
-		// A node that is released can be evicted at any moment.
-		facts.Stopping[m.id] = m.pod == nil || !m.pod.DeletionTimestamp.IsZero() || m.pod.Labels[v1beta1.LabelReleased] != ""
+		// A node that is released can be evicted at any moment, and a disk whose claim is deleted ends with its Pod.
+		facts.Stopping[m.id] = !m.state.Serves() || mayBeEvicted(m.pod) || m.whyDiskIsLost() != ""
 	}
 	return facts
 }

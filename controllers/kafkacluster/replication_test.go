@@ -4,11 +4,14 @@ import (
 	"slices"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
+	"koperator.dev/koperator/internal/testenv"
 )
 
 // Topics get the replicas that they should have. Where there is Cruise Control, that is its task.
@@ -124,4 +127,56 @@ func TestReplicationFactorShrinksDuringARestart(t *testing.T) {
 	if got := cluster.Partitions[0].Replicas; !slices.Equal(got, []int32{100, 102}) {
 		t.Errorf("the partition has the replicas %v", got)
 	}
+}
+
+// Kafka has a broker in sync for some seconds after its end. The replicas that go are deleted at once, and it may never come back.
+func TestReplicationFactorShrinksToABrokerThatLasts(t *testing.T) {
+	t.Parallel()
+	for name, happen := range map[string]func(*world){
+		"the leader has crashed": func(w *world) { w.crashLoop(w.pod("orders-102")) },
+		"its claim is deleted": func(w *world) {
+			w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.started()
+			w.kafka.AddTopic("clicks", 1, []int32{102, 100})
+			happen(w)
+			w.desireReplicas("clicks", 1)
+			if got := w.replicasAfterPass(); !slices.Equal(got, []int32{100}) {
+				t.Errorf("the partition has the replicas %v", got)
+			}
+		})
+	}
+}
+
+// A new leader of the quorum counts every broker as alive, also one that it has never heard of.
+func TestReplicationFactorWaitsForANewController(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("clicks", 1, []int32{102, 100})
+	w.kafka.Edit(func(s *kafkafake.State) {
+		s.Quorum.Leader = 2
+		s.Quorum.Observers = []kafka.QuorumReplica{{ID: 102, CaughtUpAgo: -1}}
+	})
+	w.desireReplicas("clicks", 1)
+	if got := w.replicasAfterPass(); len(got) != 2 {
+		t.Fatalf("the partition has the replicas %v, and broker 102 may be dead", got)
+	}
+	w.Clock.Step(whileWaiting)
+	if got := w.replicasAfterPass(); len(got) != 1 {
+		t.Errorf("the partition has the replicas %v after Kafka has had its time", got)
+	}
+}
+
+// replicasAfterPass are those of the only partition.
+func (w *world) replicasAfterPass() []int32 {
+	w.Helper()
+	w.pass("orders")
+	cluster, err := w.kafka.Describe(w)
+	w.Must(err)
+	return cluster.Partitions[0].Replicas
 }

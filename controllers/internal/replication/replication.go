@@ -17,8 +17,10 @@ type Facts struct {
 	Factors map[string]int32
 	// Leaving are the brokers that get no replicas any more.
 	Leaving map[int32]bool
-	// Stopping are the brokers that are about to be away, though their replicas may still be in sync.
+	// Stopping are the brokers that are away, or about to be, though their replicas may still be in sync.
 	Stopping map[int32]bool
+	// MayCountDead: Kafka may have any broker in sync that has ended.
+	MayCountDead bool
 }
 
 // Plan is what to do now.
@@ -81,6 +83,8 @@ func (p *planner) reassign(name kafka.TopicPartition, partition *kafka.Partition
 		why = "it has no leader"
 	case len(target) < factor:
 		target, why = p.more(partition, factor)
+	case p.MayCountDead:
+		why = "Kafka needs some seconds to tell which brokers are in sync"
 	default:
 		target, why = p.fewer(partition, factor)
 	}
