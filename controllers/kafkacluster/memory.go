@@ -93,9 +93,9 @@ type unseen struct {
 	since      time.Time
 }
 
-// distance is a number of records that a controller lacks, and when that was seen.
+// distance is the fewest records that each directory of a controller has lacked, and when one of them last came closer.
 type distance struct {
-	lag   int64
+	lags  map[string]int64
 	since time.Time
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -496,5 +497,24 @@ func TestControllerThatCatchesUpSlowlyIsLeftAlone(t *testing.T) {
 	}
 	if got := w.stopping(); !slices.Equal(got, []string{"orders-1"}) {
 		t.Errorf("%v are restarted, and controller 1 has come no closer for six minutes", got)
+	}
+}
+
+// Kafka lists the lost volume of a controller, too, and that one is nearer to the leader until the very end.
+func TestControllerThatFillsABlankVolumeIsLeftAlone(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	for i := range int64(5) {
+		w.kafka.Edit(func(s *kafkafake.State) {
+			s.Quorum.Voters[1].Lag, s.Quorum.Voters[1].CaughtUpAgo = 100+240*i, time.Hour
+			s.Quorum.Observers = []kafka.QuorumReplica{{ID: 1, DirectoryID: "blank", Lag: 90_000 - 10_000*i, CaughtUpAgo: -1}}
+		})
+		w.Clock.Step(2 * time.Minute)
+		w.pass("orders")
+		w.pass("orders")
+	}
+	if got := w.stopping(); len(got) > 0 {
+		t.Errorf("%v are restarted", got)
 	}
 }

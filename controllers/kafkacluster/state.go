@@ -107,11 +107,17 @@ func (s *scope) silentFor(m *member) time.Duration {
 		delete(s.memory.behind, m.id)
 		return 0
 	}
-	lag := s.quorum.LagOf(m.id)
-	if closest, isKnown := s.memory.behind[m.id]; !isKnown || lag < closest.lag {
-		s.memory.behind[m.id] = distance{lag, s.now}
+	closest, isKnown := s.memory.behind[m.id]
+	if !isKnown {
+		closest = distance{map[string]int64{}, s.now}
 	}
-	return s.now.Sub(s.memory.behind[m.id].since)
+	for directory, lag := range s.quorum.LagsOf(m.id) {
+		if least, isKnown := closest.lags[directory]; !isKnown || lag < least {
+			closest.lags[directory], closest.since = lag, s.now
+		}
+	}
+	s.memory.behind[m.id] = closest
+	return s.now.Sub(closest.since)
 }
 
 // lasts is how long something has been seen to be true of a node. since has when that began, by node.

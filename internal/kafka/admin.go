@@ -5,7 +5,6 @@ package kafka
 import (
 	"context"
 	"errors"
-	"math"
 	"slices"
 	"time"
 )
@@ -216,15 +215,16 @@ func (q *Quorum) CaughtUpWithin(id int32, limit time.Duration) bool {
 	return slices.ContainsFunc(q.Voters, was) || slices.ContainsFunc(q.Observers, was)
 }
 
-// LagOf is the number of records that a node lacks, with or without a vote; math.MaxInt64 if the leader does not know it.
-func (q *Quorum) LagOf(id int32) int64 {
-	lag := int64(math.MaxInt64)
+// LagsOf are the numbers of records that a node lacks, with or without a vote, by directory id. The leader lists a directory that the node
+// has lost, too.
+func (q *Quorum) LagsOf(id int32) map[string]int64 {
+	lags := map[string]int64{}
 	for _, r := range slices.Concat(q.Voters, q.Observers) {
 		if r.ID == id {
-			lag = min(lag, r.Lag)
+			lags[r.DirectoryID] = r.Lag
 		}
 	}
-	return lag
+	return lags
 }
 
 // QuorumReplica is a voter or an observer.
