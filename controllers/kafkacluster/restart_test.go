@@ -266,10 +266,12 @@ func TestNoRestartWithoutKafka(t *testing.T) {
 }
 
 // withAgent gives the brokers another container beside Kafka.
-func withAgent(image string) func(*v1beta1.KafkaClusterSpec) {
+func withAgent(image string) func(*v1beta1.KafkaClusterSpec) { return withSidecar("agent", image) }
+
+func withSidecar(name, image string) func(*v1beta1.KafkaClusterSpec) {
 	return func(spec *v1beta1.KafkaClusterSpec) {
-		spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"spec":{"containers":[{"name":"agent","image":%q,
-			"securityContext":{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]}}}]}}`, image)}
+		spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"spec":{"containers":[{"name":%q,"image":%q,
+			"securityContext":{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]}}}]}}`, name, image)}
 	}
 }
 
@@ -516,5 +518,29 @@ func TestControllerThatFillsABlankVolumeIsLeftAlone(t *testing.T) {
 	}
 	if got := w.stopping(); len(got) > 0 {
 		t.Errorf("%v are restarted", got)
+	}
+}
+
+// Linkerd's proxy makes a Pod ready at once, while Kafka still has the former process in sync.
+func TestNobodyStopsWhileABrokerBehindLinkerdMayHaveCrashed(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	withSidecar("linkerd-proxy", "proxy:1")(&kc.Spec)
+	w.start(kc)
+	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
+	w.Clock.Step(whileIdle)
+	pod := w.pod("orders-101")
+	w.crashLoop(pod)
+	w.ChangeStatus(pod, func() { w.run(pod) })
+	w.askFor("orders-102")
+	w.pass("orders")
+	if got := w.stopping(); len(got) > 0 {
+		t.Fatalf("%v are restarted, and payments may be left with one replica", got)
+	}
+	w.Clock.Step(whileWaiting)
+	w.pass("orders")
+	if got := w.stopping(); !slices.Equal(got, []string{"orders-102"}) {
+		t.Errorf("%v are restarted after Kafka has had its time", got)
 	}
 }

@@ -153,7 +153,7 @@ func Of(f Facts) State {
 
 // hanging is the state of a node that only a restart brings back; the zero value for any other.
 func hanging(f Facts) State {
-	isFenced := f.Member != nil && f.Member.Fenced && f.Member.FencedFor > fencedTooLong && !isAlwaysReady(f.Pod)
+	isFenced := f.Member != nil && f.Member.Fenced && f.Member.FencedFor > fencedTooLong && !IsAlwaysReady(f.Pod)
 	switch {
 	case !isFenced && f.SilentFor <= silentTooLong, !HasBeenReady(f.Pod):
 		return State{}
@@ -267,7 +267,7 @@ func asMember(m *Member, pod *corev1.Pod) State {
 	switch {
 	case m == nil:
 		return State{Kind: Running, Reason: ReasonRunning}
-	case m.Fenced && m.FencedFor > startTooLong && isAlwaysReady(pod):
+	case m.Fenced && m.FencedFor > startTooLong && IsAlwaysReady(pod):
 		return stillStarting(pod)
 	case m.Fenced:
 		return State{Starting, ReasonFenced, "Kafka runs, but the controllers have fenced it", false}

@@ -45,9 +45,9 @@ func hasStalled(pod *corev1.Pod) bool {
 	return notReadySince(pod).Sub(kafka.State.Running.StartedAt.Time) > kubeletTellsWithin
 }
 
-// isAlwaysReady tells whether a Pod is ready also while Kafka recovers its logs: Linkerd's proxy accepts the connection of the probe
+// IsAlwaysReady tells whether a Pod is ready also while Kafka recovers its logs: Linkerd's proxy accepts the connection of the probe
 // (linkerd/linkerd2#7777).
-func isAlwaysReady(pod *corev1.Pod) bool {
+func IsAlwaysReady(pod *corev1.Pod) bool {
 	isProxy := func(c corev1.Container) bool { return c.Name == "linkerd-proxy" }
 	return slices.ContainsFunc(pod.Spec.Containers, isProxy) || slices.ContainsFunc(pod.Spec.InitContainers, isProxy)
 }

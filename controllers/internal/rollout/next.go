@@ -399,7 +399,7 @@ func mayCountDead(p *planner, c *state) (code, message string) {
 	if !p.MayCountDead || !c.Broker || c.Controller && len(p.Quorum.Voters) == 1 {
 		return "", ""
 	}
-	return WaitRestartInProgress, "a controller has just started or begun to lead, and Kafka does not know yet which brokers are alive"
+	return WaitRestartInProgress, "a node has just started or begun to lead the quorum, and Kafka does not know yet which brokers are alive"
 }
 
 func isAnotherChosen(p *planner, _ *state) (code, message string) {

@@ -68,7 +68,7 @@ type Facts struct {
 	// sentence; empty if they do not. Brokers wait for that, so as not to be restarted twice; the caller ends it after a while.
 	AddressesPending string
 	// MayCountDead: the active controller may count a broker as alive and in sync that is not. That lasts for a broker's session after an
-	// election, or after the start of a combined node.
+	// election, or after the start of a combined node or of a broker behind Linkerd.
 	MayCountDead bool
 	// MaxUnavailable is how many brokers may be away at the same time, at least one.
 	MaxUnavailable int
