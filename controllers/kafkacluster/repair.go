@@ -100,14 +100,15 @@ func (s *scope) staysAsItWas(m *member) bool {
 }
 
 // isChangeDecided tells whether a note gives the next Pod of a node what the spec says. The note stays until the node runs, which can take
-// days. For a paused node it counts only until the ConfigMap has the noted configuration: nobody has decided on a later one.
+// days. For a paused node it counts only while the spec has the noted configuration and the ConfigMap lacks it: nobody has decided on a
+// later one.
 func (s *scope) isChangeDecided(m *member) bool {
 	if isNoted := m.config.Annotations[v1beta1.AnnotationAttempt] != ""; !isNoted || s.whyPaused(m) == "" {
 		return isNoted
 	}
 	noted, _ := m.notedAttempt()
 	last, err := desired.ReadIntent(m.config.Data)
-	return err != nil || last.Configuration() != noted
+	return err != nil || noted == m.next() && last.Configuration() != noted
 }
 
 // isAsWanted tells whether a node with an intent gets the Pod of the spec in any case.
