@@ -27,6 +27,8 @@ type Node struct {
 	controller, broker bool
 	// alive until it ends; open while its port answers; stopping during a controlled shutdown.
 	alive, open, stopping bool
+	// hasJoined: its broker has been unfenced once, and has opened its own port.
+	hasJoined bool
 	// wasStopped: the process before this one has closed all logs. If not, this one recovers them.
 	wasStopped, recovers bool
 	// registered: the controllers know this process, and not only the one before it.
@@ -294,11 +296,12 @@ func (n *Node) started() {
 	}
 	if n.controller {
 		n.open = true
-		n.pod.ready()
 		n.elect()
 	}
 	if n.broker {
-		n.join()
+		n.join() // the probe of a combined node, too, is on the port of its broker
+	} else {
+		n.pod.ready()
 	}
 }
 
@@ -335,8 +338,8 @@ func (n *Node) join() {
 	}
 	b.fenced, b.backAt = false, n.Now()
 	n.tell()
-	if !n.open {
-		n.open = true
+	if !n.hasJoined {
+		n.open, n.hasJoined = true, true
 		n.pod.ready()
 	}
 	n.catchUp()
