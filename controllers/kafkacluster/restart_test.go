@@ -443,7 +443,7 @@ func TestLogRecoveryIsNotInterruptedAfterAFailedDelete(t *testing.T) {
 	w.mustStop("")
 }
 
-// Kafka has the broker of a combined node in sync until its former process is fenced, and the Pod is ready before that.
+// Kafka has the broker of a combined node in sync until its former process is fenced, and the kubelet can report a crash late.
 func TestNobodyStopsWhileACombinedNodeMayHaveCrashed(t *testing.T) {
 	t.Parallel()
 	for name, happen := range map[string]func(*world){
