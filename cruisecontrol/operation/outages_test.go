@@ -702,6 +702,7 @@ func TestSecondCruiseControlEndsNoExecution(t *testing.T) {
 		second.Name, second.UID, second.ResourceVersion = "copy", "copy", ""
 		status := second.Status.DeepCopy()
 		status.ContainerStatuses[0].State.Running.StartedAt = metav1.Now()
+		second.Status = corev1.PodStatus{} // or a pass could see it with the start of the first one
 		w.must(w.api.Create(w, second))
 		second.Status = *status
 		w.must(w.api.Status().Update(w, second))
