@@ -671,6 +671,31 @@ func TestCruiseControlStaysSilent(t *testing.T) {
 	}
 }
 
+// A Pod reports a restart so late that the new process has the task. Nothing stops it while it does not answer, not a cancel either.
+func TestCancelWaitsForACruiseControlThatMayGoOn(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		before := time.Now()
+		w.remove("down", throttled)
+		w.moving("down")
+		w.cc.Inject(cruisecontrol.Fault{Kind: cruisecontrol.FaultResetBefore, Times: -1})
+		w.nextInstanceSince(before)
+		w.phase("down", v1beta1.OperationRecovering, time.Minute)
+		w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
+		time.Sleep(10 * time.Minute)
+		if s := w.op("down").Status; w.isGrantFree() || !strings.Contains(s.Summary.Message, "restart Cruise Control") {
+			left, _ := w.cc.Leftovers(w)
+			t.Fatalf("the operation is %s: %s; there is %v", s.Phase, s.Summary.Message, left)
+		}
+		w.cc.Kill()
+		w.nextInstance() // it is silent too, but cannot have the task
+		w.phase("down", v1beta1.OperationCancelled, time.Minute)
+		w.cc.Heal()
+		w.killCruiseControl(time.Minute)
+		w.clean()
+	})
+}
+
 // The task is lost with its process. The next one may never answer, and knows nothing that is worth holding up restarts for.
 func TestNextCruiseControlStaysSilent(t *testing.T) {
 	inBubble(t, func(w *world) {

@@ -304,7 +304,7 @@ func (m *machine) askToStop() {
 // recovering finds out what Cruise Control has left behind, and lets Kafka finish what it was told last.
 func (m *machine) recovering() {
 	switch {
-	case m.cancelled(), m.isInExcess():
+	case (m.cancelled() || m.isInExcess()) && !m.mayGoOnUnseen():
 		m.to(v1beta1.OperationCleaning)
 		return
 	case m.adjustsThrottle():
@@ -329,7 +329,7 @@ func (m *machine) awaitsCruiseControl() bool {
 	switch {
 	case m.Cluster.Instance == "":
 		return false
-	case m.Seen.Err != nil && !m.isReplaced():
+	case m.mayGoOnUnseen():
 		m.wait(whileBusy, "waiting for Cruise Control, which was lost (%s): %v", ifSilent, m.Seen.Err)
 	case m.Seen.Err != nil, m.Seen.Monitor.Phase == client.MonitorLoading, m.Seen.Monitor.Phase == client.MonitorNotStarted:
 		return m.awaitsStart()
@@ -337,6 +337,11 @@ func (m *machine) awaitsCruiseControl() bool {
 		return false
 	}
 	return true
+}
+
+// mayGoOnUnseen tells whether a process that does not answer may have the task. Cleaning up would not keep it from its next batch.
+func (m *machine) mayGoOnUnseen() bool {
+	return m.Cluster.Instance != "" && m.Seen.Err != nil && !m.isReplaced()
 }
 
 // isReplaced tells whether the process that runs cannot have the task. Another instance alone does not prove that: a Pod can report a
