@@ -696,6 +696,32 @@ func TestCancelWaitsForACruiseControlThatMayGoOn(t *testing.T) {
 	})
 }
 
+// A Pod reports a restart so late that the new process has the task, and says so.
+func TestExecutionThatWasTakenForLostIsStopped(t *testing.T) {
+	for name, knowsTask := range map[string]bool{"its task is known": true, "the answer was lost": false} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(w *world) {
+				w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+				before := time.Now()
+				w.remove("down", throttled)
+				w.moving("down")
+				w.killManager()
+				if op := w.op("down"); !knowsTask {
+					op.Status.Phase, op.Status.Task.UserTaskID, op.Status.Task.SubmittedAt = v1beta1.OperationSubmitting, "", nil
+					w.must(w.api.Status().Update(w, op))
+				}
+				w.nextInstanceSince(before)
+				w.startManager()
+				w.phase("down", v1beta1.OperationRecovering, time.Minute)
+				w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
+				w.phase("down", v1beta1.OperationCancelled, time.Minute)
+				time.Sleep(5 * time.Minute) // for the next batch, if there is one
+				w.clean()
+			})
+		})
+	}
+}
+
 // The task is lost with its process. The next one may never answer, and knows nothing that is worth holding up restarts for.
 func TestNextCruiseControlStaysSilent(t *testing.T) {
 	inBubble(t, func(w *world) {

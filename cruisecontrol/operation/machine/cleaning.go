@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -38,12 +39,20 @@ func (m *machine) cleaning() {
 		m.unclean("Unreachable", "waiting for Kafka: %v", m.KafkaError)
 	case m.Cluster.Removed && m.Cluster.Instance != "":
 		m.unclean("Ending", "waiting until Cruise Control has ended, which was removed from the spec")
-	case m.Seen.Err == nil && m.Seen.Executor != nil && m.isExecuted() && m.task().UserTaskID != "":
-		m.to(v1beta1.OperationStopping)
+	case m.Seen.Err == nil && m.isExecuted() && m.Seen.Executor.TriggeredUserTaskID != "":
+		m.stopAfterAll()
 	case m.movesBetweenBrokers(), m.movesBetweenVolumes(), m.isStillThrottled(), m.isRemembered():
 	default:
 		m.cleaned()
 	}
+}
+
+// stopAfterAll is for an execution that was taken for over. The process that reports it has the task, whichever one it was meant for.
+func (m *machine) stopAfterAll() {
+	t := m.task()
+	t.Instance, t.UserTaskID = cmp.Or(m.Cluster.Instance, t.Instance), string(m.Seen.Executor.TriggeredUserTaskID)
+	t.SubmittedAt = cmp.Or(t.SubmittedAt, timeOf(m.Now))
+	m.to(v1beta1.OperationStopping)
 }
 
 // unclean reports what is left, and why.
