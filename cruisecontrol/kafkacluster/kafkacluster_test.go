@@ -233,6 +233,28 @@ func TestNothingIsRolledWhileItIsBusy(t *testing.T) {
 	}
 }
 
+// Somebody has copied the Pod. The first process goes on with its operation.
+func TestNothingIsRolledBesideASecondPod(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.edit(dropBroker(102))
+	w.live()
+	w.setPhase(w.operations()[0], v1beta1.OperationExecuting)
+	before := testenv.Get(w.World, name, &appsv1.Deployment{}).Generation
+	pods := &corev1.PodList{}
+	w.Must(w.Client.List(w, pods, client.InNamespace(w.Namespace)))
+	first := pods.Items[0]
+	second := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "copy", Namespace: w.Namespace, Labels: first.Labels}, Spec: first.Spec}
+	w.Must(w.Client.Create(w, second))
+	second.Status = first.Status
+	w.Must(w.Client.Status().Update(w, second))
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.CruiseControl.Image += "-next" })
+	w.pass()
+	if testenv.Get(w.World, name, &appsv1.Deployment{}).Generation != before {
+		t.Error("Cruise Control is restarted while it works for an operation")
+	}
+}
+
 // A certificate is renewed in time, and Cruise Control gets it when it is idle.
 func TestCertificateIsRenewed(t *testing.T) {
 	w := newWorld(t)

@@ -147,7 +147,7 @@ func (s *scope) mayRoll(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	activity := deployment.Activity{
-		Runs: s.processes.Instance() != "", Operation: workedFor(current), Executes: isExecuting(s.answer.Executor), KafkaAnswers: s.kafka != nil,
+		Runs: len(s.processes) > 0, Operation: workedFor(current), Executes: isExecuting(s.answer.Executor), KafkaAnswers: s.kafka != nil,
 	}
 	activity.IsSilent = !s.memory.silentSince.IsZero() && s.now.Sub(s.memory.silentSince) > silentFor
 	if s.kafka != nil {
