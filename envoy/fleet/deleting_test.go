@@ -8,6 +8,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -102,5 +103,16 @@ func TestRetiredProxiesAreNeededAgain(t *testing.T) {
 		if !w.Exists(retired, kind) {
 			t.Errorf("the %T is gone", kind)
 		}
+	}
+}
+
+// Without a budget, a drain could evict all retired proxies at once.
+func TestRetiredProxiesGetTheirBudgetBack(t *testing.T) {
+	w := newWorld(t)
+	w.renameGroup()
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-envoy-a", &policyv1.PodDisruptionBudget{})))
+	w.pass(orders)
+	if !w.Exists("orders-envoy-a", &policyv1.PodDisruptionBudget{}) {
+		t.Error("the budget stays away")
 	}
 }

@@ -14,6 +14,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -309,6 +310,7 @@ func (s *scope) keepRetired(ctx context.Context, fleet objects.Builder) error {
 	failures := []error{
 		s.apply(ctx, fleet.NetworkPolicy(s.Server, s.ports.Ports), live[*networkingv1.NetworkPolicy](s, name)),
 		s.apply(ctx, fleet.ServiceAccount(), live[*corev1.ServiceAccount](s, name)),
+		s.apply(ctx, fleet.Budget(), live[*policyv1.PodDisruptionBudget](s, name)),
 	}
 	if live[*corev1.ConfigMap](s, name) == nil { // one that exists fits the Deployment, which no longer changes
 		failures = append(failures, s.apply(ctx, fleet.ConfigMap(s.Server), nil))
