@@ -272,8 +272,11 @@ func (s *scope) delete(ctx context.Context, obj client.Object) error {
 		}
 	}
 	remove := s.remove
-	if _, isService := obj.(*corev1.Service); isService {
+	switch obj.(type) {
+	case *corev1.Service:
 		remove = s.markAndRemove
+	case *appsv1.Deployment:
+		remove = s.removeUnchanged
 	}
 	if err := remove(ctx, obj); err != nil {
 		return err
@@ -290,6 +293,11 @@ func (s *scope) delete(ctx context.Context, obj client.Object) error {
 // remove deletes this very object, and not another one that has got its name.
 func (s *scope) remove(ctx context.Context, obj client.Object) error {
 	return s.removeVersion(ctx, obj, nil)
+}
+
+// removeUnchanged is for a Deployment. A retired one cannot be made again, and noteUnused changes it as soon as clients need it after all.
+func (s *scope) removeUnchanged(ctx context.Context, obj client.Object) error {
+	return s.removeVersion(ctx, obj, ptr.To(obj.GetResourceVersion()))
 }
 
 // removeVersion is remove for one resource version, or for any if that is nil.

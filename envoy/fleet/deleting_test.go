@@ -116,3 +116,41 @@ func TestRetiredProxiesGetTheirBudgetBack(t *testing.T) {
 		t.Error("the budget stays away")
 	}
 }
+
+// The spec no longer says how to make the Deployment of retired proxies again.
+func TestLateDeletionOfRetiredDeployment(t *testing.T) {
+	w := newWorld(t)
+	w.renameGroup()
+	w.play(orders)
+	for _, id := range []int32{100, 101, 102} {
+		w.restartBroker(id)
+	}
+	w.Clock.Step(time.Minute)
+	w.play(orders)
+	w.Clock.Step(cluster.FormerAddressTime)
+	late := func() error { return errors.New("nothing was deleted") }
+	w.first.leader.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+		Delete: func(_ context.Context, c client.WithWatch, obj client.Object, opts ...client.DeleteOption) error {
+			switch obj.(type) {
+			case *corev1.Secret:
+				return c.Delete(w, obj, opts...)
+			case *appsv1.Deployment:
+				late = func() error { return c.Delete(w, obj, opts...) }
+			}
+			return context.DeadlineExceeded
+		},
+	})
+	_, _ = w.tryPass(orders)
+	for _, proxy := range []string{"orders-envoy-b-0", "orders-envoy-b-1"} {
+		w.setReady(testenv.Get(w.World, proxy, &corev1.Pod{}), false)
+	}
+	w.restart()
+	w.pass(orders)
+	if err := late(); !apierrors.IsConflict(err) {
+		t.Errorf("got %v, want a conflict", err)
+	}
+	w.pass(orders)
+	if !w.Exists("orders-external-public-a", &corev1.Service{}) {
+		t.Error("the only Service that works is gone")
+	}
+}
