@@ -264,9 +264,11 @@ func (s *scope) wanted() map[string]bool {
 	return wanted
 }
 
-// delete deletes an object. The certificate of a fleet goes first: without the Deployment, nothing would point to it.
+// delete deletes an object. The certificate of a fleet goes first: Secrets are not listed, so only other objects point to it. The
+// ServiceAccount does if somebody else has deleted the Deployment.
 func (s *scope) delete(ctx context.Context, obj client.Object) error {
-	if _, isFleet := obj.(*appsv1.Deployment); isFleet {
+	switch obj.(type) {
+	case *appsv1.Deployment, *corev1.ServiceAccount:
 		if err := s.deleteCertificate(ctx, obj.GetName()); err != nil {
 			return err
 		}

@@ -154,3 +154,14 @@ func TestLateDeletionOfRetiredDeployment(t *testing.T) {
 		t.Error("the only Service that works is gone")
 	}
 }
+
+// Secrets are not listed, so what else is left of the proxies has to tell that there is one.
+func TestCertificateGoesAfterItsDeployment(t *testing.T) {
+	w := newWorld(t)
+	w.renameGroup()
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-envoy-a", &appsv1.Deployment{})))
+	w.pass(orders)
+	if w.Exists("orders-envoy-a-tls", &corev1.Secret{}) {
+		t.Error("the Secret is left behind")
+	}
+}
