@@ -83,8 +83,9 @@ func (r *reboot) startWaiting(t *testing.T, spec v1beta1.CruiseControlOperationS
 }
 
 func (d *depot) rebootsDuring(t *testing.T, spec v1beta1.CruiseControlOperationSpec) {
-	if spec.Type == v1beta1.Rebalance {
-		d.skewedTopic(t, "skewed-again", 6, 100, 101)
+	// Both need something to do. A broker leads nothing for minutes after a reboot.
+	if spec.Type == v1beta1.Rebalance || spec.Type == v1beta1.DemoteBrokers {
+		d.skewedTopic(t, "skewed-for-"+string(spec.Type), 6, 100, 101)
 	}
 	d.prepareReboot(t).during(t, spec)
 }
