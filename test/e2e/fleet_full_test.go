@@ -34,6 +34,9 @@ func TestFleet(t *testing.T) {
 
 // Nine brokers get a new configuration in four steps: one alone, and then as many of a zone as may go together. For those who
 // use Kafka, that is not worse than the restart of a single broker.
+//
+// On two cores the limit of the stall is a close call: beside eleven other JVMs, a broker that has just started takes over three seconds
+// for its first Produce request.
 func (f *fleet) rollsInFewSteps(t *testing.T) {
 	f.logZones(t)
 	cu := f.serve(t, "roll")
