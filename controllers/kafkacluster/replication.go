@@ -54,11 +54,13 @@ func (s *scope) desiredFactors(ctx context.Context) (map[string]int32, error) {
 }
 
 func (s *scope) replicationFacts(factors map[string]int32) replication.Facts {
-	facts := replication.Facts{Cluster: *s.kafkaCluster, Factors: factors, Leaving: map[int32]bool{}, Stopping: map[int32]bool{}, MayCountDead: s.mayCountDead()}
+	facts := replication.Facts{Cluster: *s.kafkaCluster, Factors: factors, Leaving: map[int32]bool{}, Stopping: map[int32]bool{}, Doubted: map[int32]bool{}}
+	mayCountDead := s.mayCountDead()
 	for _, m := range s.members {
 		facts.Leaving[m.id] = m.leaving()
 		// A node that is released can be evicted at any moment, and a disk whose claim is deleted ends with its Pod.
-		facts.Stopping[m.id] = !m.state.Serves() || mayBeEvicted(m.pod) || m.whyDiskIsLost() != ""
+		facts.Stopping[m.id] = m.pod == nil || !m.pod.DeletionTimestamp.IsZero() || mayBeEvicted(m.pod)
+		facts.Doubted[m.id] = mayCountDead || !facts.Stopping[m.id] && (!m.state.Serves() || m.whyDiskIsLost() != "")
 	}
 	return facts
 }

@@ -145,6 +145,10 @@ func TestReplicationFactorShrinksToABrokerThatLasts(t *testing.T) {
 			w.kafka.AddTopic("clicks", 1, []int32{102, 100})
 			happen(w)
 			w.desireReplicas("clicks", 1)
+			if got := w.replicasAfterPass(); len(got) != 2 {
+				t.Fatalf("the partition has the replicas %v, and nobody knows what becomes of broker 102", got)
+			}
+			w.kafka.Crash(102)
 			if got := w.replicasAfterPass(); !slices.Equal(got, []int32{100}) {
 				t.Errorf("the partition has the replicas %v", got)
 			}

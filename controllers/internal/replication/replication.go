@@ -17,10 +17,11 @@ type Facts struct {
 	Factors map[string]int32
 	// Leaving are the brokers that get no replicas any more.
 	Leaving map[int32]bool
-	// Stopping are the brokers that are away, or about to be, though their replicas may still be in sync.
+	// Stopping are the brokers that are about to be away, though their replicas may still be in sync.
 	Stopping map[int32]bool
-	// MayCountDead: Kafka may have any broker in sync that has ended.
-	MayCountDead bool
+	// Doubted are the brokers that may be gone for good, or be fine. Kafka deletes replicas at once, so no partition that has one of them in
+	// sync loses any.
+	Doubted map[int32]bool
 }
 
 // Plan is what to do now.
@@ -83,8 +84,6 @@ func (p *planner) reassign(name kafka.TopicPartition, partition *kafka.Partition
 		why = "it has no leader"
 	case len(target) < factor:
 		target, why = p.more(partition, factor)
-	case p.MayCountDead:
-		why = "Kafka needs some seconds to tell which brokers are in sync"
 	default:
 		target, why = p.fewer(partition, factor)
 	}
@@ -129,6 +128,9 @@ func (p *planner) more(partition *kafka.Partition, factor int) ([]int32, string)
 // fewer removes replicas: first those that are out of sync or about to be, then those on brokers that leave, then those that share a rack,
 // then those on brokers with the most replicas. The leader stays if another one can go. As many stay in sync as producers need.
 func (p *planner) fewer(partition *kafka.Partition, factor int) ([]int32, string) {
+	if i := slices.IndexFunc(partition.ISR, func(id int32) bool { return p.Doubted[id] }); i >= 0 {
+		return nil, fmt.Sprintf("it is not certain yet whether broker %d stays in sync", partition.ISR[i])
+	}
 	target := slices.Clone(partition.Replicas)
 	for len(target) > factor {
 		last := slices.MaxFunc(target, func(a, b int32) int {

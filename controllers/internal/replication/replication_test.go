@@ -72,6 +72,11 @@ func TestNext(t *testing.T) {
 			change:  func(f *Facts) { f.Stopping = map[int32]bool{100: true} },
 			factor:  1, want: [][]int32{{101}},
 		},
+		"a broker that may be fine does not give way to one that lags": {
+			cluster: clusterOf(kafka.Partition{Leader: 100, Replicas: []int32{100, 101, 102}, ISR: []int32{100, 102}}),
+			change:  func(f *Facts) { f.Doubted = map[int32]bool{102: true} },
+			factor:  2, want: [][]int32{nil}, waits: "not certain yet whether broker 102 stays in sync",
+		},
 		"the only good copy stays, wherever it is": {
 			cluster: clusterOf(kafka.Partition{Leader: 100, Replicas: []int32{100, 101}, ISR: []int32{100}}),
 			change:  func(f *Facts) { f.Stopping, f.Leaving = map[int32]bool{100: true}, map[int32]bool{100: true} },
