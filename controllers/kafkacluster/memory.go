@@ -41,7 +41,7 @@ type memory struct {
 	electedAt time.Time
 	// fencedSince is when a broker that runs was first seen fenced.
 	fencedSince map[int32]time.Time
-	// behind is the closest that controllers have come to the leader which run and do not follow it.
+	// behind has the controllers that run and do not follow the leader, and how close they have come to it.
 	behind map[int32]distance
 	// leader is that of the quorum, since it was first seen to lead.
 	leader leadership
