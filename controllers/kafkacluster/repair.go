@@ -103,12 +103,20 @@ func (s *scope) staysAsItWas(m *member) bool {
 // days. For a paused node it counts only while the spec has the noted configuration and the ConfigMap lacks it: nobody has decided on a
 // later one.
 func (s *scope) isChangeDecided(m *member) bool {
-	if isNoted := m.config.Annotations[v1beta1.AnnotationAttempt] != ""; !isNoted || s.whyPaused(m) == "" {
-		return isNoted
+	if m.config.Annotations[v1beta1.AnnotationAttempt] == "" {
+		return false
+	}
+	if s.whyPaused(m) == "" {
+		return true
+	}
+	last, err := desired.ReadIntent(m.config.Data)
+	if err != nil {
+		return true // it cannot come back as it was
 	}
 	noted, _ := m.notedAttempt()
-	last, err := desired.ReadIntent(m.config.Data)
-	return err != nil || noted == m.next() && last.Configuration() != noted
+	isEditedSince := m.next() != noted
+	isCarriedOut := last.Configuration() == noted
+	return !isEditedSince && !isCarriedOut
 }
 
 // isAsWanted tells whether a node with an intent gets the Pod of the spec in any case.
