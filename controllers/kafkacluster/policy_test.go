@@ -198,17 +198,22 @@ func TestPauseFinishesARestartOnlyOnce(t *testing.T) {
 // A Pod can take minutes to stop. What is edited meanwhile, during a pause, is no part of the restart that has begun.
 func TestPauseKeepsALaterChangeFromARestart(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.started()
-	w.edit("orders", configOf(102, "num.partitions", "4"))
-	if w.passUntilIdle("orders"); !slices.Equal(w.stopping(), []string{"orders-102"}) {
-		t.Fatalf("the broker is not restarted: %+v", w.Cluster("orders").Status.BlockedBy)
-	}
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
-	w.edit("orders", configOf(102, "num.partitions", "6"))
-	w.remove(w.pod("orders-102"))
-	if w.pass("orders"); !w.Exists("orders-102", &corev1.Pod{}) || w.file("orders-102")["num.partitions"] == "6" {
-		t.Error("a paused broker gets no Pod, or what was edited during the pause")
+	for _, key := range []string{"num.partitions", "log.retention.ms"} { // the second one is live
+		t.Run(key, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.started()
+			w.edit("orders", configOf(102, "num.partitions", "4"))
+			if w.passUntilIdle("orders"); !slices.Equal(w.stopping(), []string{"orders-102"}) {
+				t.Fatalf("the broker is not restarted: %+v", w.Cluster("orders").Status.BlockedBy)
+			}
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { ownEntry(spec, 102).Config[key] = "6" })
+			w.remove(w.pod("orders-102"))
+			if w.pass("orders"); !w.Exists("orders-102", &corev1.Pod{}) || w.file("orders-102")[key] == "6" {
+				t.Error("a paused broker gets no Pod, or what was edited during the pause")
+			}
+		})
 	}
 }
 

@@ -114,7 +114,7 @@ func (s *scope) isChangeDecided(m *member) bool {
 		return true // it cannot come back as it was
 	}
 	noted, _ := m.notedAttempt()
-	isEditedSince := m.next() != noted
+	isEditedSince := m.next() != noted || len(m.liveChanges()) > 0 // the note says nothing of live properties
 	isCarriedOut := last.Configuration() == noted
 	return !isEditedSince && !isCarriedOut
 }
