@@ -261,7 +261,7 @@ const (
 func (s *scope) nextPass() time.Duration {
 	switch {
 	case len(s.Failures) == 0 && len(s.waits) == 0 && len(s.pendingRestarts()) == 0 && !s.anyoneOnTheWay() && !s.isOurs(s.grant) &&
-		s.kafkaCluster != nil && s.quorum != nil && s.missingVoter() == nil:
+		s.kafkaCluster != nil && s.quorum != nil && s.missingVoter() == nil && !s.mayCountDead():
 		return whileIdle
 	case len(s.Failures) == 0 && s.anyoneOnTheWay() && !slices.ContainsFunc(s.members, (*member).isJudgedByKafka):
 		return whileWaiting // a watch reports when the Pods are ready

@@ -464,7 +464,9 @@ func TestNobodyStopsWhileACombinedNodeMayHaveCrashed(t *testing.T) {
 			w.Clock.Step(whileIdle)
 			happen(w)
 			w.cordon("zone-b")
-			w.pass("orders")
+			if after := w.pass("orders").RequeueAfter; after > whileWaiting {
+				t.Errorf("the drain waits for %s", after)
+			}
 			if got := w.released(); len(got) > 0 {
 				t.Fatalf("%v are let go, and payments may be left with one replica", got)
 			}
