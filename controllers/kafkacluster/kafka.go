@@ -24,8 +24,8 @@ func (s *scope) askKafka(ctx context.Context) error {
 		}
 		s.findReasons() // a failed disk is one
 		s.findStates()
-		s.findUnheard(asked)
 		s.noteLeader()
+		s.findUnheard(asked)
 	}()
 	if !slices.ContainsFunc(s.members, func(m *member) bool { return m.notes.isReady }) {
 		s.kafkaErr = errors.New("no node is ready")

@@ -45,8 +45,8 @@ type memory struct {
 	behind map[int32]distance
 	// leader is that of the quorum, since it was first seen to lead.
 	leader leadership
-	// unheard are the brokers that serve and are unknown to the leader of the quorum, since that was first seen.
-	unheard map[int32]leadership
+	// unheard are the brokers that serve and are unknown to that leader, since that was first seen.
+	unheard map[int32]time.Time
 	// diskFailedSince is when a broker was first seen to run without one of its disks.
 	diskFailedSince map[int32]time.Time
 	// machineGoneSince is when the machine with the volumes of a node was first seen to be gone.
@@ -99,10 +99,10 @@ type distance struct {
 	since time.Time
 }
 
-// leadership is a leader of the quorum from some time on; -1 for none.
+// leadership is a leader of the quorum in one epoch, from some time on; -1 for none.
 type leadership struct {
-	id    int32
-	since time.Time
+	id, epoch int32
+	since     time.Time
 }
 
 func newMemory() *memory {
@@ -111,7 +111,7 @@ func newMemory() *memory {
 		reaches: map[int32]string{}, voterUnheardSince: map[int32]time.Time{}, behind: map[int32]distance{}, failedStops: map[int32]failedStop{},
 		cutOffSince: map[int32]time.Time{}, claims: map[int32]claimOrigin{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
 		machineGoneSince: map[int32]time.Time{}, podNotes: map[int32]reconcile.Kept[*podNotes]{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
-		cordons: map[int32]refusedCordon{}, files: map[int32]fileOrigin{}, configured: map[int32]string{}, unheard: map[int32]leadership{},
+		cordons: map[int32]refusedCordon{}, files: map[int32]fileOrigin{}, configured: map[int32]string{}, unheard: map[int32]time.Time{},
 		leader: leadership{id: -1},
 	}
 }

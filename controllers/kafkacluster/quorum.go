@@ -71,14 +71,16 @@ func (s *scope) planQuorum() quorum.Plan {
 	return quorum.Next(facts)
 }
 
-// noteLeader counts anew whenever a look has not shown the same leader. It counts from the end of a look, which can be slow.
+// noteLeader counts anew after each election, also one that the same node wins. It counts from the end of a look, which can be slow.
 func (s *scope) noteLeader() {
-	seen := leadership{-1, s.Clock.Now()}
+	seen := leadership{id: -1, since: s.Clock.Now()}
 	if s.quorum != nil {
-		seen.id = s.quorum.Leader
+		seen.id, seen.epoch = s.quorum.Leader, s.quorum.Epoch
 	}
-	if known := s.memory.leader; known.id != seen.id || known.since.After(seen.since) { // a clock can be put back
+	known := s.memory.leader
+	if known.id != seen.id || known.epoch != seen.epoch || known.since.After(seen.since) { // a clock can be put back
 		s.memory.leader = seen
+		clear(s.memory.unheard) // each broker has got another session
 	}
 }
 

@@ -171,6 +171,11 @@ func TestReplicationFactorWaitsForANewController(t *testing.T) {
 		t.Fatalf("the partition has the replicas %v, and broker 102 may be dead", got)
 	}
 	w.Clock.Step(whileWaiting)
+	w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Epoch++ })
+	if got := w.replicasAfterPass(); len(got) != 2 {
+		t.Fatalf("the partition has the replicas %v, and another election has given broker 102 another session", got)
+	}
+	w.Clock.Step(whileWaiting)
 	if got := w.replicasAfterPass(); len(got) != 1 {
 		t.Errorf("the partition has the replicas %v after Kafka has had its time", got)
 	}

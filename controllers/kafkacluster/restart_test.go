@@ -453,6 +453,7 @@ func TestNobodyStopsWhileACombinedNodeMayHaveCrashed(t *testing.T) {
 			w.ChangeStatus(pod, func() { w.run(pod) })
 		},
 		"there was an election": func(w *world) { w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Leader = 2 }) },
+		"the leader won again":  func(w *world) { w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Epoch++ }) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

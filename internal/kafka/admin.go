@@ -205,6 +205,7 @@ func (p Partition) AwaitsEligible() bool { return p.Leader < 0 && len(p.ISR) == 
 // Quorum is the metadata quorum.
 type Quorum struct {
 	Leader    int32 // -1 without one; then nobody can say who votes, and the rest is empty
+	Epoch     int32 // grows with each election, also if the same node wins
 	Voters    []QuorumReplica
 	Observers []QuorumReplica // brokers too
 }

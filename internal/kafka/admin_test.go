@@ -19,7 +19,7 @@ func TestQuorum(t *testing.T) {
 	at := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 	ago := func(d time.Duration) int64 { return at.Add(-d).UnixMilli() }
 	p := kmsg.NewDescribeQuorumResponseTopicPartition()
-	p.LeaderID = 2
+	p.LeaderID, p.LeaderEpoch = 2, 7
 	p.CurrentVoters = []kmsg.DescribeQuorumResponseTopicPartitionReplicaState{
 		replicaState(1, 90, ago(3*time.Second)), replicaState(2, 100, ago(0)), replicaState(3, -1, -1),
 	}
@@ -28,7 +28,7 @@ func TestQuorum(t *testing.T) {
 	got := newQuorum(p, at.Add(-time.Hour))
 	id := func(i byte) string { return directoryID([16]byte{15: i}) }
 	want := Quorum{
-		Leader: 2,
+		Leader: 2, Epoch: 7,
 		Voters: []QuorumReplica{
 			{ID: 1, DirectoryID: id(1), Lag: 10, CaughtUpAgo: 3 * time.Second}, {ID: 2, DirectoryID: id(2)}, {ID: 3, DirectoryID: id(3), Lag: 101, CaughtUpAgo: -1},
 		},

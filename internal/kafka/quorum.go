@@ -117,7 +117,7 @@ func newQuorum(p kmsg.DescribeQuorumResponseTopicPartition, now time.Time) Quoru
 		}
 		return out
 	}
-	return Quorum{Leader: p.LeaderID, Voters: replicas(p.CurrentVoters), Observers: replicas(p.Observers)}
+	return Quorum{Leader: p.LeaderID, Epoch: p.LeaderEpoch, Voters: replicas(p.CurrentVoters), Observers: replicas(p.Observers)}
 }
 
 // AddVoter implements Admin.
