@@ -55,7 +55,8 @@ func (s *scope) desiredFactors(ctx context.Context) (map[string]int32, error) {
 
 func (s *scope) replicationFacts(factors map[string]int32) replication.Facts {
 	facts := replication.Facts{Cluster: *s.kafkaCluster, Factors: factors, Leaving: map[int32]bool{}, Stopping: map[int32]bool{}, Doubted: map[int32]bool{}}
-	mayCountDead := s.mayCountDead()
+	isLeaderless := s.quorum == nil || s.quorum.Leader < 0 // then nobody fences a broker
+	mayCountDead := isLeaderless || s.mayCountDead()
 	for _, m := range s.members {
 		facts.Leaving[m.id] = m.leaving()
 		// A node that is released can be evicted at any moment.

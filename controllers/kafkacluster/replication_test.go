@@ -181,6 +181,19 @@ func TestReplicationFactorWaitsForANewController(t *testing.T) {
 	}
 }
 
+// Nobody takes a dead broker out of sync while the quorum has no leader, and the next leader would carry the request out.
+func TestReplicationFactorWaitsForAnElection(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("clicks", 1, []int32{102, 100})
+	w.kafka.Inject(kafkafake.Fault{Method: "Quorum"})
+	w.desireReplicas("clicks", 1)
+	if got := w.replicasAfterPass(); len(got) != 2 {
+		t.Errorf("the partition has the replicas %v, and broker 102 may be dead", got)
+	}
+}
+
 // replicasAfterPass are those of the only partition.
 func (w *world) replicasAfterPass() []int32 {
 	w.Helper()
