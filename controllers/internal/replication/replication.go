@@ -125,8 +125,9 @@ func (p *planner) more(partition *kafka.Partition, factor int) ([]int32, string)
 	return target, ""
 }
 
-// fewer removes replicas: first those that are out of sync or about to be, then those on brokers that leave, then those that share a rack,
-// then those on brokers with the most replicas. The leader stays if another one can go. As many stay in sync as producers need.
+// fewer removes replicas: first those that are out of sync, then those that are about to be, then those on brokers that leave, then those
+// that share a rack, then those on brokers with the most replicas. The leader stays if another one can go. As many stay in sync as
+// producers need.
 func (p *planner) fewer(partition *kafka.Partition, factor int) ([]int32, string) {
 	if i := slices.IndexFunc(partition.ISR, func(id int32) bool { return p.Doubted[id] }); i >= 0 {
 		return nil, fmt.Sprintf("it is not certain yet whether broker %d stays in sync", partition.ISR[i])
@@ -135,6 +136,7 @@ func (p *planner) fewer(partition *kafka.Partition, factor int) ([]int32, string
 	for len(target) > factor {
 		last := slices.MaxFunc(target, func(a, b int32) int {
 			return cmp.Or(
+				compareBool(!slices.Contains(partition.ISR, a), !slices.Contains(partition.ISR, b)),
 				compareBool(!p.staysInSync(partition, a), !p.staysInSync(partition, b)),
 				compareBool(p.Leaving[a], p.Leaving[b]),
 				compareBool(a != partition.Leader, b != partition.Leader),

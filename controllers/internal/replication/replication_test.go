@@ -77,6 +77,11 @@ func TestNext(t *testing.T) {
 			change:  func(f *Facts) { f.Doubted = map[int32]bool{102: true} },
 			factor:  2, want: [][]int32{nil}, waits: "not certain yet whether broker 102 stays in sync",
 		},
+		"nor does one that is about to stop": {
+			cluster: clusterOf(kafka.Partition{Leader: 100, Replicas: []int32{100, 101, 102}, ISR: []int32{100, 102}}),
+			change:  func(f *Facts) { f.Stopping = map[int32]bool{102: true} },
+			factor:  2, want: [][]int32{{100, 102}},
+		},
 		"the only good copy stays, wherever it is": {
 			cluster: clusterOf(kafka.Partition{Leader: 100, Replicas: []int32{100, 101}, ISR: []int32{100}}),
 			change:  func(f *Facts) { f.Stopping, f.Leaving = map[int32]bool{100: true}, map[int32]bool{100: true} },
