@@ -59,10 +59,10 @@ func (s *scope) replicationFacts(factors map[string]int32) replication.Facts {
 	mayCountDead := isLeaderless || s.mayCountDead()
 	for _, m := range s.members {
 		facts.Leaving[m.id] = m.leaving()
-		// A node that is released can be evicted at any moment.
-		facts.Stopping[m.id] = m.pod == nil || !m.pod.DeletionTimestamp.IsZero() || mayBeEvicted(m.pod)
-		// One that does not serve has just joined, or just crashed. A disk whose claim is deleted ends with its Pod.
-		facts.Doubted[m.id] = mayCountDead || !facts.Stopping[m.id] && (!m.state.Serves() || m.whyDiskIsLost() != "")
+		// A node that is released can be evicted at any moment, and a disk whose claim is deleted ends with its Pod.
+		facts.Stopping[m.id] = m.pod == nil || !m.pod.DeletionTimestamp.IsZero() || mayBeEvicted(m.pod) || m.whyDiskIsLost() != ""
+		// One that does not serve has just joined, or just crashed.
+		facts.Doubted[m.id] = mayCountDead || !facts.Stopping[m.id] && !m.state.Serves()
 	}
 	return facts
 }

@@ -132,27 +132,31 @@ func TestReplicationFactorShrinksDuringARestart(t *testing.T) {
 // Kafka has a broker in sync for some seconds after its end. The replicas that go are deleted at once, and it may never come back.
 func TestReplicationFactorShrinksToABrokerThatLasts(t *testing.T) {
 	t.Parallel()
-	for name, happen := range map[string]func(*world){
-		"the leader has crashed": func(w *world) { w.crashLoop(w.pod("orders-102")) },
-		"its claim is deleted": func(w *world) {
-			w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			w := newWorld(t)
-			w.started()
-			w.kafka.AddTopic("clicks", 1, []int32{102, 100})
-			happen(w)
-			w.desireReplicas("clicks", 1)
-			if got := w.replicasAfterPass(); len(got) != 2 {
-				t.Fatalf("the partition has the replicas %v, and nobody knows what becomes of broker 102", got)
-			}
-			w.kafka.Crash(102)
-			if got := w.replicasAfterPass(); !slices.Equal(got, []int32{100}) {
-				t.Errorf("the partition has the replicas %v", got)
-			}
-		})
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("clicks", 1, []int32{102, 100})
+	w.crashLoop(w.pod("orders-102"))
+	w.desireReplicas("clicks", 1)
+	if got := w.replicasAfterPass(); len(got) != 2 {
+		t.Fatalf("the partition has the replicas %v, and nobody knows what becomes of broker 102", got)
+	}
+	w.kafka.Crash(102)
+	if got := w.replicasAfterPass(); !slices.Equal(got, []int32{100}) {
+		t.Errorf("the partition has the replicas %v", got)
+	}
+}
+
+// A broker whose claim is deleted is not stopped while it has replicas, so they cannot wait for its end.
+func TestReplicationFactorShrinksOffADeletedClaim(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("clicks", 2, []int32{102, 100, 101})
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
+	w.edit("orders", dropNode(102))
+	w.desireReplicas("clicks", 2)
+	if got := w.replicasAfterPass(); !slices.Equal(got, []int32{100, 101}) {
+		t.Errorf("the partition has the replicas %v: %+v", got, w.Cluster("orders").Status.BlockedBy)
 	}
 }
 
