@@ -51,6 +51,9 @@ func (s *scope) changeConfig(ctx context.Context) error {
 			s.untold = s.findUntold(record)
 		}
 		err := s.changeLevel(ctx, level, wanted[level], record)
+		if errors.Is(err, errSpecChanged) { // that starts another pass, and no file may get the old values
+			return errors.Join(append(failures, s.recordKeys(ctx, record))...)
+		}
 		failures, told[level] = append(failures, err), err == nil || errors.As(err, &refusedError{})
 	}
 	return errors.Join(append(failures, s.noteRefused(ctx, told), s.updateFiles(ctx, told), s.recordKeys(ctx, record))...)

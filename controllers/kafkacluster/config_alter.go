@@ -45,17 +45,34 @@ func (s *scope) setConfig(ctx context.Context, level int32, wanted map[string]st
 	if change, err = s.firstSteps(ctx, level, current, change); err != nil {
 		return nil, err
 	}
+	keys := liveconfig.Diff(current, change.Set, change.Remove).Keys()
+	if err := s.stillWanted(ctx, keys); err != nil {
+		return nil, err
+	}
 	if err := s.alterConfig(ctx, level, change); err != nil {
 		return nil, fmt.Errorf("changing dynamic properties of %s: %w", s.levelTitle(level), err)
 	}
 	s.memory.configured[level] = process
-	if keys := liveconfig.Diff(current, change.Set, change.Remove).Keys(); len(keys) > 0 {
+	if len(keys) > 0 {
 		s.event(corev1.EventTypeNormal, "ConfigChanged", "Configure", "changed %s of %s without a restart", strings.Join(keys, ", "), s.levelTitle(level))
 	}
 	if len(s.steps[level]) == 0 && !refused && len(held) == 0 {
 		s.memory.verified.Set(what, hash, s.now)
 	}
 	return held, nil
+}
+
+var errSpecChanged = errors.New("the spec has just changed")
+
+// stillWanted looks past the cache before properties change. The edit may have been taken back, and a shorter retention deletes data.
+func (s *scope) stillWanted(ctx context.Context, keys []string) error {
+	if len(keys) == 0 {
+		return nil
+	}
+	if fresh, err := s.specIsAsSeen(ctx); err != nil || fresh {
+		return err
+	}
+	return errSpecChanged
 }
 
 // pinMinInSync adds min.insync.replicas to the changes if Kafka has none for the whole cluster, as before metadata.version 4.1. The

@@ -1075,3 +1075,27 @@ func TestClusterWaitsForARefusedBroker(t *testing.T) {
 		})
 	}
 }
+
+// A shorter retention deletes data for good, however soon the next pass corrects it.
+func TestPropertyThatIsTakenBackDuringAPass(t *testing.T) {
+	t.Parallel()
+	for name, shorten := range map[string]func(*v1beta1.KafkaClusterSpec){
+		"of the cluster": setConfig("log.retention.ms", "1000"),
+		"of a broker":    configOf(101, "log.retention.ms", "1000"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			before := w.started().Spec
+			w.edit("orders", shorten)
+			w.ask = func(admin kafka.Admin) kafka.Admin {
+				w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { *spec = before })
+				return admin
+			}
+			w.pass("orders")
+			if live, file := w.runsWith(101, "log.retention.ms"), w.file("orders-101")["log.retention.ms"]; live == "1000" || file == "1000" {
+				t.Errorf("the broker runs with a retention of %q, and would start with %q", live, file)
+			}
+		})
+	}
+}
