@@ -19,7 +19,8 @@ import (
 )
 
 // note writes down which properties are ours before Kafka has them, and that a deletion has to wait for us. Otherwise a crash would leave
-// properties that nobody takes back. Before a topic is created it always writes: the cache may show a note that the last pass has taken back.
+// properties that nobody takes back. Before a topic is created or changed it always writes, which fails if the cache lags: that may
+// show a note that the last pass has taken back, or a shorter retention that a person has.
 func (s *scope) note(ctx context.Context) error {
 	return s.annotate(ctx, true, func(t *topic) ours {
 		known := t.known()
@@ -44,7 +45,7 @@ func (s *scope) forget(ctx context.Context) error {
 // annotate writes what is ours on KafkaTopics, where it differs.
 func (s *scope) annotate(ctx context.Context, isBeforeKafka bool, oursOf func(*topic) ours) error {
 	topics := s.working(func(t *topic) bool {
-		return t.plan.isOurs && (isBeforeKafka && t.plan.create != nil || !t.isNoted(oursOf(t)))
+		return t.plan.isOurs && (isBeforeKafka && t.plan.changes() || !t.isNoted(oursOf(t)))
 	})
 	for i, err := range reconcile.Each(topics, s.Parallel, func(t *topic) error { return s.writeOurs(ctx, t, oursOf(t)) }) {
 		switch {

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	pass "koperator.dev/koperator/internal/reconcile"
 )
 
 func deletes(k *v1beta1.KafkaTopic) { k.Spec.DeletionPolicy = v1beta1.DeleteTopic }
@@ -196,5 +197,29 @@ func TestKindIsDeleted(t *testing.T) {
 	w.pass()
 	if w.Exists("a", topic) || w.actual("a") == nil {
 		t.Error("the KafkaTopic stays, or its data does not")
+	}
+}
+
+// A shorter retention deletes data for good, however soon the next pass corrects it.
+func TestPropertyThatIsTakenBackDuringAPass(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	retains := func(ms v1beta1.ConfigValue) func(*v1beta1.KafkaTopic) {
+		return func(k *v1beta1.KafkaTopic) { k.Spec.Config = v1beta1.Config{"retention.ms": ms} }
+	}
+	topic := w.create("a", retains("86400000"))
+	w.pass()
+	w.edit("a", retains("1000"))
+	s, err := w.r.observe(w, w.Key("orders"))
+	w.Must(err)
+	w.edit("a", retains("172800000"))
+	_ = pass.Run(w, s, steps) // its status may be refused
+	if got := w.actual("a").Config["retention.ms"]; got != "86400000" {
+		t.Fatalf("the topic has a retention of %s", got)
+	}
+	w.pass()
+	w.expect(topic, "", "")
+	if got := w.actual("a").Config["retention.ms"]; got != "172800000" {
+		t.Errorf("the topic has a retention of %s after the next pass", got)
 	}
 }
