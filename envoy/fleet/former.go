@@ -51,18 +51,20 @@ func (s *scope) keepPort(listener *v1beta1.Listener, former []v1beta1.ExternalAc
 // keepAddresses lets brokers advertise the addresses that they have, because clients would not reach them at the planned ones yet.
 // Only a Node that is lost is replaced: the same node port is on all others.
 func (s *scope) keepAddresses(listener v1beta1.Listener, why string) {
-	plan, told := s.addresses[listener.Name], s.told(listener)
+	plan, told, services := s.addresses[listener.Name], s.told(listener), s.services()
 	plan.Waits = append(plan.Waits, why)
 	plan.Bootstrap = cmp.Or(told.Bootstrap, plan.Bootstrap)
 	for _, broker := range told.Brokers {
-		known, planned := cluster.Address{Host: broker.Host, Port: broker.Port}, plan.Brokers[broker.ID]
-		switch _, exists := s.groups[broker.ID]; {
-		case !exists:
-		case ir.AdvertisesNodes(listener) && planned.Port == known.Port && s.isLostNode(listener, known.Host):
-			plan.Bootstrap = strings.Replace(plan.Bootstrap, known.String(), planned.String(), 1)
-		default:
-			plan.Brokers[broker.ID] = known
+		if _, exists := s.groups[broker.ID]; !exists {
+			continue
 		}
+		known := cluster.Address{Host: broker.Host, Port: broker.Port}
+		kept, hasPort := known, plan.Brokers[broker.ID].Port == known.Port || slices.ContainsFunc(services, hasNodePort(known.Port))
+		if node := plan.Nodes[broker.ID]; node != "" && hasPort && s.isLostNode(listener, known.Host) {
+			kept.Host = node
+			plan.Bootstrap = strings.Replace(plan.Bootstrap, known.String(), kept.String(), 1)
+		}
+		plan.Brokers[broker.ID] = kept
 	}
 	s.addresses[listener.Name] = plan
 }

@@ -74,11 +74,17 @@ func (s *scope) stranded(listener v1beta1.Listener) map[int32]string {
 			continue
 		}
 		service := live[*corev1.Service](s, ir.Fleet{Cluster: s.kc.Name, Group: group}.ServiceName(listener.Name))
-		if service != nil && slices.ContainsFunc(service.Spec.Ports, func(port corev1.ServicePort) bool { return port.NodePort == told.Port }) {
+		if service != nil && hasNodePort(told.Port)(service) {
 			stranded[told.ID] = group
 		}
 	}
 	return stranded
+}
+
+func hasNodePort(wanted int32) func(*corev1.Service) bool {
+	return func(service *corev1.Service) bool {
+		return slices.ContainsFunc(service.Spec.Ports, func(port corev1.ServicePort) bool { return port.NodePort == wanted })
+	}
 }
 
 // hasReadyNode looks at addresses of all types: the former ones still work after a change of nodeAddressType.

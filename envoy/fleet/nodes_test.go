@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -97,22 +98,27 @@ func TestBrokersAdvertiseNodes(t *testing.T) {
 
 // A Node is lost while the addresses stay as they are otherwise. Its brokers get another one, with the node port that still works.
 func TestNodeIsLostWhileAddressesWait(t *testing.T) {
+	moveBroker := func(spec *v1beta1.KafkaClusterSpec) { spec.Envoy.Groups[1].Brokers = []int32{100} }
 	for name, trouble := range map[string]func(*world){
 		"the next proxies do not start": func(w *world) {
 			w.edit(func(spec *v1beta1.KafkaClusterSpec) {
 				spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}}}
 			})
 		},
-		"the Service cannot be changed": func(w *world) {
-			w.first.leader.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
-				Apply: func(ctx context.Context, c client.WithWatch, obj runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
-					if _, isService := obj.(*corev1ac.ServiceApplyConfiguration); isService {
-						return apierrors.NewBadRequest("denied by a webhook")
-					}
-					return c.Apply(ctx, obj, opts...)
-				},
-			})
-			w.first.leader.memories.Forget(w.Key(orders))
+		"the Service cannot be changed": func(w *world) { w.refuseServices("") },
+		"a broker moves to a group whose Service cannot be changed": func(w *world) {
+			w.refuseServices("-b")
+			w.edit(moveBroker)
+		},
+		"a broker moves from a group whose Service cannot be changed": func(w *world) {
+			w.refuseServices("-a")
+			w.edit(moveBroker)
+		},
+		"the Service of the next proxies is refused": func(w *world) {
+			w.refuseServices("-c")
+			w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Envoy.Groups[0].Name = "c" })
+			_, _ = w.tryPass(orders)
+			w.playProxies()
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -121,11 +127,15 @@ func TestNodeIsLostWhileAddressesWait(t *testing.T) {
 			w.addNode(1)
 			kc := w.orders()
 			kc.Spec.Listeners[2].External.Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
+			if strings.Contains(name, "group") || strings.Contains(name, "refused") {
+				kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", NodeGroups: []string{"other"}}}}
+			}
 			w.Must(w.Client.Create(w, kc))
 			w.play(orders)
 			for _, id := range []int32{100, 101, 102} {
 				w.restartBroker(id)
 			}
+			w.Clock.Step(time.Hour)
 			before := w.told(byPort)
 			want := strings.ReplaceAll(before, "192.0.2.0", "192.0.2.1")
 			trouble(w)
@@ -140,4 +150,17 @@ func TestNodeIsLostWhileAddressesWait(t *testing.T) {
 			}
 		})
 	}
+}
+
+// refuseServices is a webhook that denies all changes of the Services whose names end so.
+func (w *world) refuseServices(suffix string) {
+	w.first.leader.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+		Apply: func(ctx context.Context, c client.WithWatch, obj runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
+			if service, isService := obj.(*corev1ac.ServiceApplyConfiguration); isService && strings.HasSuffix(*service.Name, suffix) {
+				return apierrors.NewBadRequest("denied by a webhook")
+			}
+			return c.Apply(ctx, obj, opts...)
+		},
+	})
+	w.first.leader.memories.Forget(w.Key(orders))
 }

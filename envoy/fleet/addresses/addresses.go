@@ -59,6 +59,8 @@ type Plan struct {
 	Bootstrap string
 	// Brokers has the brokers whose address is known.
 	Brokers map[int32]cluster.Address
+	// Nodes are the addresses of the Nodes that brokers should advertise, also of those that have no node port yet.
+	Nodes map[int32]string
 	// Waits say what the addresses wait for.
 	Waits []string
 	// Kept are the former host names of brokers that keep them, because the one of the spec leads clients to another broker.
@@ -173,7 +175,8 @@ func (p *planner) waitsToMove(id int32) bool {
 
 // planPorts gives each broker a port.
 func (p *planner) planPorts() {
-	access, nodes := p.Listener.External, p.chooseNodes()
+	p.plan.Nodes = p.chooseNodes()
+	access, nodes := p.Listener.External, p.plan.Nodes
 	for id, group := range p.Groups {
 		allocated := p.Ports[id]
 		if allocated == 0 {
