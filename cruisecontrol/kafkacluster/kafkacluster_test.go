@@ -117,6 +117,9 @@ func TestCruiseControlStopsWithItsCluster(t *testing.T) {
 			t.Errorf("Cruise Control has %d replicas, and spec.stopped is %v", replicas, isStopped)
 		}
 	}
+	if told := w.Told("CruiseControlRestarted"); len(told) > 0 {
+		t.Errorf("a stop is told as a restart: %v", told)
+	}
 }
 
 // With Recreate, as v0.2.0 has it, the next Pod would wait for ever for one on a dead machine. The Deployment changes without a restart.

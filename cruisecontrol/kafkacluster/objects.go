@@ -110,6 +110,7 @@ func (s *scope) rollOut(ctx context.Context) error {
 		return nil
 	}
 	running := live[*appsv1.Deployment](s)
+	restarts := s.rollout != nil && s.rollout.Reason != "" && !s.kc.Spec.Stopped
 	switch {
 	case s.rollout == nil:
 		if s.missing.reason == "" && len(s.Failures) == 0 {
@@ -119,7 +120,7 @@ func (s *scope) rollOut(ctx context.Context) error {
 		return nil
 	case running == nil && s.missing.reason != "":
 		return nil // it would not start without its topics
-	case s.rollout.Reason != "" && !s.kc.Spec.Stopped:
+	case restarts:
 		isFree, err := s.mayRoll(ctx)
 		if err != nil || !isFree {
 			return err
@@ -131,7 +132,7 @@ func (s *scope) rollOut(ctx context.Context) error {
 	if err := s.apply(ctx, s.rollout.Deployment, running); err != nil {
 		return err
 	}
-	if s.rollout.Reason != "" {
+	if restarts {
 		s.event(corev1.EventTypeNormal, "CruiseControlRestarted", "Restart", "restarting Cruise Control: %s", s.rollout.Reason)
 	}
 	return nil

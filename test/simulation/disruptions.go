@@ -40,7 +40,9 @@ func (r *run) watchDisruptions() {
 				r.emptied[idOf(obj)] = true
 			}
 		case *appsv1.Deployment:
-			if old, _ := c.Old.(*appsv1.Deployment); old != nil && obj.Name == cluster.CruiseControlName(clusterName) && !equality.Semantic.DeepEqual(old.Spec.Template, obj.Spec.Template) {
+			old, _ := c.Old.(*appsv1.Deployment)
+			isWanted := obj.Name == cluster.CruiseControlName(clusterName) && *obj.Spec.Replicas > 0 // it stops with its cluster
+			if old != nil && isWanted && !equality.Semantic.DeepEqual(old.Spec.Template, obj.Spec.Template) {
 				r.restartsCruiseControl()
 			}
 		}
