@@ -691,6 +691,7 @@ func TestRequestsDoNotGrowWithBrokers(t *testing.T) {
 		{Type: v1beta1.RemoveDisks, Volumes: []v1beta1.BrokerVolumes{{Broker: 0, Names: []string{"b"}}}},
 		{Type: v1beta1.ChangeReplicationFactor, Topics: &v1beta1.TopicReplication{Names: []string{"t"}, ReplicationFactor: 2}},
 		{Type: v1beta1.FixOfflineReplicas},
+		{Type: v1beta1.Rebalance},
 	} {
 		t.Run(string(spec.Type), func(t *testing.T) {
 			if spec.Type != v1beta1.DemoteBrokers && spec.Type != v1beta1.RemoveDisks {
@@ -709,9 +710,15 @@ func TestRequestsDoNotGrowWithBrokers(t *testing.T) {
 func requestsToKafka(t *testing.T, spec v1beta1.CruiseControlOperationSpec, brokers int32) (count int) {
 	t.Helper()
 	inBubble(t, func(w *world) {
-		for id := int32(4); id < brokers; id++ {
-			w.joins(id)
+		var nodes []v1beta1.NodeStatus
+		for id := int32(4); id < brokers; id++ { // one with several volumes is asked before a rebalance whether they all work
+			w.addToSpec(id)
+			w.kafka.AddBroker(w, id, "b", cluster.LogDir("a"))
+			nodes = append(nodes, v1beta1.NodeStatus{ID: id, Phase: v1beta1.NodeRunning, Volumes: []v1beta1.VolumeStatus{{Name: "a"}}})
 		}
+		kc := w.get()
+		kc.Status.Nodes = nodes
+		w.must(w.api.Status().Update(w, kc))
 		if spec.Type == v1beta1.FixOfflineReplicas {
 			w.kafka.FailDisk(w, 0, cluster.LogDir("b"))
 		}

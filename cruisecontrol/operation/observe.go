@@ -111,11 +111,33 @@ func (s *scope) readCluster(ctx context.Context) error {
 	if len(s.processes) > 0 { // only the oldest one can have a task: none is sent while several run
 		s.facts.Cluster.Instance, s.facts.Cluster.InstanceSince = s.processes[0].Instance, s.processes[0].StartedAt
 	}
+	if s.facts.Cluster.Former, err = s.findFormer(ctx); err != nil {
+		return err
+	}
 	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), machine.LeavingVolumes(kc)
 	s.facts.Cluster.Patience, s.facts.Cluster.KeepsReplicas = outage.Limit(kc, outage.DefaultForBroker), !outage.IsRepaired(kc)
+	s.facts.Cluster.WithOneVolume = withOneVolume(kc)
 	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, getsMoreRoom)
 	s.facts.Windows = plan.WindowsOf(kc, s.op())
 	return s.readFiles(ctx)
+}
+
+// findFormer looks for a Cruise Control that may still execute the attempt, after spec.cruiseControl.external was set or removed.
+func (s *scope) findFormer(ctx context.Context) (string, error) {
+	task := s.op().Status.Task
+	switch {
+	case task == nil || task.Instance == "" || s.facts.Cluster.Removed || deployment.IsManaged(s.cluster) == (task.Instance != session.External):
+		return "", nil
+	case task.Instance == session.External:
+		return "put spec.cruiseControl.external back until this operation has ended, or remove spec.cruiseControl for a moment if the external one is gone for good", nil
+	}
+	running, err := s.Sessions.InPods(ctx, s.cluster)
+	for _, process := range running {
+		if process.Instance == task.Instance {
+			return fmt.Sprintf("waiting until Pod %s has ended", process.Pod), nil
+		}
+	}
+	return "", err
 }
 
 // readFiles finds out whether Cruise Control runs with the capacities and properties that it should plan with.
@@ -148,6 +170,16 @@ func staying(kc *v1beta1.KafkaCluster) []int32 {
 		leaving[kc.Status.Nodes[i].ID] = isLeaving(&kc.Status.Nodes[i])
 	}
 	return slices.DeleteFunc(cluster.Brokers(kc), func(id int32) bool { return leaving[id] })
+}
+
+func withOneVolume(kc *v1beta1.KafkaCluster) []int32 {
+	var ids []int32
+	for i := range kc.Status.Nodes {
+		if node := &kc.Status.Nodes[i]; len(node.Volumes) == 1 {
+			ids = append(ids, node.ID)
+		}
+	}
+	return ids
 }
 
 func isLeaving(node *v1beta1.NodeStatus) bool {

@@ -336,6 +336,65 @@ func TestCruiseControlIsRemoved(t *testing.T) {
 	}
 }
 
+// The external Cruise Control knows nothing of the spec, and goes on with its execution.
+func TestExternalCruiseControlIsReplaced(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		external := w.startExternal()
+		w.use(external)
+		w.remove("down", throttled)
+		w.moving("down")
+		w.use(w.cluster().Spec.CruiseControl)
+		w.nextInstance()
+		w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
+		w.requireGrant("put spec.cruiseControl.external back")
+		w.use(external)
+		w.phase("down", v1beta1.OperationCancelled, time.Minute)
+		time.Sleep(5 * time.Minute) // for the next batch, if there is one
+		w.clean()
+	})
+}
+
+// Our Cruise Control goes on with its execution until its Pod has ended.
+func TestCruiseControlIsReplacedByAnExternalOne(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		external := w.startExternal()
+		w.remove("down", throttled)
+		w.moving("down")
+		w.use(external)
+		w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
+		w.requireGrant("Pod orders-cruise-control")
+		w.cc.Kill()
+		w.noInstance()
+		w.phase("down", v1beta1.OperationCancelled, time.Minute)
+		w.clean()
+	})
+}
+
+func (w *world) startExternal() *v1beta1.CruiseControl {
+	const address = "127.0.0.1:9080"
+	w.startCruiseControl(address)
+	return &v1beta1.CruiseControl{External: &v1beta1.ExternalCruiseControl{URL: "http://" + address}}
+}
+
+func (w *world) use(cruiseControl *v1beta1.CruiseControl) {
+	w.Helper()
+	kc := w.get()
+	kc.Spec.CruiseControl = cruiseControl
+	w.must(w.api.Update(w, kc))
+}
+
+// requireGrant checks that operation down still has the grant after a while, and says why.
+func (w *world) requireGrant(why string) {
+	w.Helper()
+	time.Sleep(10 * time.Minute)
+	if s := w.op("down").Status; w.isGrantFree() || !strings.Contains(s.Summary.Message, why) {
+		left, _ := w.cc.Leftovers(w)
+		w.Fatalf("the operation is %s: %s; there is %v", s.Phase, s.Summary.Message, left)
+	}
+}
+
 // The only copy of some partitions is on a volume that has failed. Nobody can copy them, and nobody should wait for that for ever.
 func TestOnlyCopyIsOnAFailedVolume(t *testing.T) {
 	inBubble(t, func(w *world) {
@@ -379,10 +438,10 @@ func TestRepairTriesAgainForAPartitionWithoutALeader(t *testing.T) {
 		w.joins(4)
 		w.kafka.CreateTopic(w, "pair", 1<<20, []int32{3, 4})
 		w.kafka.FailDisk(w, 3, cluster.LogDir("a"))
-		w.kafka.FailDisk(w, 4, cluster.LogDir("a"))
+		w.kafka.FailDisk(w, 4, cluster.LogDir("a")) // the last one in sync
 		w.operation("fix", v1beta1.CruiseControlOperationSpec{Type: v1beta1.FixOfflineReplicas})
 		w.phase("fix", v1beta1.OperationBackingOff, 10*time.Minute)
-		if message := w.op("fix").Status.Summary.Message; !strings.Contains(message, "pair-0") || strings.Contains(message, "java") {
+		if message := w.op("fix").Status.Summary.Message; !strings.Contains(message, "pair-0 is on a volume of broker 4") || strings.Contains(message, "java") {
 			t.Errorf("got %q", message)
 		}
 	})

@@ -180,6 +180,11 @@ func (s *Sessions) Processes(ctx context.Context, kc *v1beta1.KafkaCluster) (Pro
 	if kc.Spec.CruiseControl != nil && kc.Spec.CruiseControl.External != nil {
 		return Processes{{Instance: External}}, nil
 	}
+	return s.InPods(ctx, kc)
+}
+
+// InPods finds the processes that Koperator runs for a cluster, or has run and that have not ended yet.
+func (s *Sessions) InPods(ctx context.Context, kc *v1beta1.KafkaCluster) (Processes, error) {
 	list := &corev1.PodList{}
 	err := s.client.List(ctx, list, client.InNamespace(kc.Namespace),
 		client.MatchingLabels{v1beta1.LabelCluster: kc.Name, v1beta1.LabelComponent: v1beta1.ComponentCruiseControl})

@@ -2,11 +2,14 @@ package machine
 
 import (
 	"errors"
+	"strings"
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/internal/kafka"
 )
 
@@ -60,5 +63,20 @@ func TestNoGrantWhileCruiseControlHasToForget(t *testing.T) {
 	m.cleaning()
 	if m.step.Action != nil {
 		t.Errorf("got %T", m.step.Action)
+	}
+}
+
+// A Pod has reported a restart late. The new process has the task, and falls silent between two phases.
+func TestNoCleaningBesideAProcessThatMayGoOn(t *testing.T) {
+	now := time.Now()
+	op := &v1beta1.CruiseControlOperation{Spec: v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance, Cancel: true}}
+	op.Finalizers, op.Status.Phase = []string{v1beta1.FinalizerOperation}, v1beta1.OperationRecovering
+	op.Status.Task = &v1beta1.OperationTask{Outcome: outcomeRestarted, Instance: "old", UserTaskID: "task", IntentAt: microTimeOf(now)}
+	facts := Facts{Now: now, Operation: op, Kafka: &kafka.Cluster{}, Cluster: Cluster{Instance: "new", InstanceSince: now.Add(-time.Minute)}}
+	facts.Seen.Executor = &client.ExecutorState{Phase: "INTER_BROKER_REPLICA_MOVEMENT_TASK_IN_PROGRESS", TriggeredUserTaskID: "task"}
+	op.Status = Next(facts).Status
+	facts.Seen = Seen{Err: errors.New("no answer")}
+	if status := Next(facts).Status; status.Phase != v1beta1.OperationCleaning || !strings.Contains(status.Summary.Message, ifSilent) {
+		t.Errorf("the operation is %s: %+v", status.Phase, status.Summary)
 	}
 }

@@ -63,6 +63,8 @@ type Cluster struct {
 	Ending bool
 	// Removed: Cruise Control is no longer in the spec, and only Kafka can be asked.
 	Removed bool
+	// Former says what to wait for if the spec has replaced the Cruise Control that got the attempt: that one goes on with it.
+	Former string
 	// Instance is the process of Cruise Control, the oldest of several; empty while there is none.
 	Instance string
 	// InstanceSince is when that process started; zero if nobody knows.
@@ -73,6 +75,8 @@ type Cluster struct {
 	Patience time.Duration
 	// KeepsReplicas: however long it is down, they get them only if a person asks for that.
 	KeepsReplicas bool
+	// WithOneVolume are the brokers that are known to have no second volume.
+	WithOneVolume []int32
 	// LeavingVolumes are volumes that are being emptied.
 	LeavingVolumes []Volume
 	// Grows: a volume is growing or about to be mounted, and Cruise Control will have more room to plan with.

@@ -144,6 +144,8 @@ func (m *machine) handle() {
 	case m.Cluster.Removed && isForCruiseControl(m.status.Phase):
 		m.task().StopReason = stopRemoved
 		m.over(outcomeStopped, nil)
+	case m.Cluster.Former != "" && isForCruiseControl(m.status.Phase):
+		m.wait(whileBusy, "the former Cruise Control may still execute the proposal, and restarts of nodes wait too: %s", m.Cluster.Former)
 	default:
 		handlers[m.status.Phase](m)
 	}

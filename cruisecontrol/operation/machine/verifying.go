@@ -235,13 +235,27 @@ func (m *machine) missingOfRepair() string {
 		case len(p.Offline) == 0:
 		case p.Leader >= 0:
 			return fmt.Sprintf("the replica of %s-%d on broker %d is offline", p.Topic, p.Partition, p.Offline[0])
-		case !m.Kafka.Serves(p.Offline[0]):
-			missing = fmt.Sprintf("the only copy of %s-%d is on broker %d, which is not running", p.Topic, p.Partition, p.Offline[0])
 		default:
-			missing = fmt.Sprintf("the only copy of %s-%d is on a volume of broker %d that has failed", p.Topic, p.Partition, p.Offline[0])
+			missing = m.whereOnlyCopyIs(p)
 		}
 	}
 	return missing
+}
+
+// whereOnlyCopyIs names the broker that a partition without a leader waits for. The others lack records: a person must not repair one of
+// them and give this one up.
+func (m *machine) whereOnlyCopyIs(p *kafka.Partition) string {
+	complete := slices.Concat(p.ISR, p.Eligible)
+	if len(p.Offline) == 1 {
+		complete = append(complete, p.Offline[0])
+	}
+	switch {
+	case len(complete) == 0:
+		return fmt.Sprintf("%s-%d has no leader, and its replicas on brokers %v are offline: any of them may be the only complete copy", p.Topic, p.Partition, p.Offline)
+	case !m.Kafka.Serves(complete[0]):
+		return fmt.Sprintf("the only copy of %s-%d is on broker %d, which is not running", p.Topic, p.Partition, complete[0])
+	}
+	return fmt.Sprintf("the only copy of %s-%d is on a volume of broker %d that has failed", p.Topic, p.Partition, complete[0])
 }
 
 func (m *machine) missingOfReplication() string {

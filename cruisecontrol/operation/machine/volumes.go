@@ -48,9 +48,13 @@ func (m *machine) awaitsVolumes() bool {
 	if m.spec().Type != v1beta1.Rebalance || m.spec().DryRun {
 		return false
 	}
+	// A broker ends when its only volume fails.
+	brokers := slices.DeleteFunc(m.destinations(), func(id int32) bool { return !m.Kafka.Serves(id) || slices.Contains(m.Cluster.WithOneVolume, id) })
 	switch a, ok := answered[ReadLogDirs](m); {
+	case len(brokers) == 0:
+		return false
 	case !ok:
-		m.do(ReadLogDirs{slices.DeleteFunc(m.destinations(), func(id int32) bool { return !m.Kafka.Serves(id) })})
+		m.do(ReadLogDirs{brokers})
 	case m.awaitsRepair(a):
 		m.no(v1beta1.ConditionSettled, "VolumeFailed", "%s", m.message)
 		m.stepAside(repairPause)
