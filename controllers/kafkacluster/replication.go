@@ -2,7 +2,11 @@ package kafkacluster
 
 import (
 	"context"
+	"fmt"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/replication"
 	pass "koperator.dev/koperator/internal/reconcile"
 )
@@ -13,7 +17,8 @@ func (s *scope) changeReplication(ctx context.Context) error {
 	if s.cluster.Spec.CruiseControl != nil || s.cluster.Spec.Paused || s.kafkaCluster == nil || s.disrupted {
 		return nil
 	}
-	factors, err := s.desiredFactors(ctx)
+	topics, err := pass.TopicsOf(ctx, s.Client, s.name())
+	factors := desiredFactors(topics)
 	if err != nil || len(factors) == 0 {
 		return err
 	}
@@ -32,25 +37,45 @@ func (s *scope) changeReplication(ctx context.Context) error {
 		return err
 	}
 	// That has taken time. A topic whose change was taken back meanwhile would lose replicas, or accept no writes while it gets more.
-	if factors, err = s.desiredFactors(ctx); err != nil || len(factors) == 0 {
+	if topics, err = s.readTopicsAgain(ctx, topics, plan); err != nil {
 		return err
 	}
-	return s.admin.Reassign(ctx, replication.Next(s.replicationFacts(factors)).Reassign)
+	if plan = replication.Next(s.replicationFacts(desiredFactors(topics))); len(plan.Reassign) == 0 {
+		return nil
+	}
+	return s.admin.Reassign(ctx, plan.Reassign)
+}
+
+// readTopicsAgain reads the KafkaTopics that a plan changes past the cache.
+func (s *scope) readTopicsAgain(ctx context.Context, cached []*v1beta1.KafkaTopic, plan replication.Plan) ([]*v1beta1.KafkaTopic, error) {
+	changes := map[string]bool{}
+	for partition := range plan.Reassign {
+		changes[partition.Topic] = true
+	}
+	var topics []*v1beta1.KafkaTopic
+	for _, known := range cached {
+		if !changes[known.Status.TopicName] {
+			continue
+		}
+		topic := &v1beta1.KafkaTopic{}
+		if err := s.Reader.Get(ctx, client.ObjectKeyFromObject(known), topic); err == nil && topic.UID == known.UID {
+			topics = append(topics, topic)
+		} else if client.IgnoreNotFound(err) != nil {
+			return nil, fmt.Errorf("reading KafkaTopic %s: %w", known.Name, err)
+		}
+	}
+	return topics, nil
 }
 
 // desiredFactors has the topics that are to get another number of replicas.
-func (s *scope) desiredFactors(ctx context.Context) (map[string]int32, error) {
-	topics, err := pass.TopicsOf(ctx, s.Client, s.name())
-	if err != nil {
-		return nil, err
-	}
+func desiredFactors(topics []*v1beta1.KafkaTopic) map[string]int32 {
 	factors := map[string]int32{}
 	for _, t := range topics {
 		if factor := pass.DesiredFactor(t); factor > 0 {
 			factors[t.Status.TopicName] = factor
 		}
 	}
-	return factors, nil
+	return factors
 }
 
 func (s *scope) replicationFacts(factors map[string]int32) replication.Facts {

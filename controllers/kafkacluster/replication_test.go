@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"context"
 	"slices"
 	"testing"
 
@@ -77,6 +78,34 @@ func TestReplicationFactorIsTakenBackDuringAPass(t *testing.T) {
 	if got := cluster.Partitions[0].Replicas; len(got) != 3 {
 		t.Errorf("the partition has the replicas %v", got)
 	}
+}
+
+func TestReplicationFactorThatOnlyTheCacheShows(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("clicks", 1, []int32{100, 101, 102})
+	topic := w.desireReplicas("clicks", 1)
+	w.r.Client = cachedTopic{w.r.Client, *topic.DeepCopy()}
+	topic.Spec.ReplicationFactor = 3
+	w.Must(w.Client.Update(w, topic))
+	if got := w.replicasAfterPass(); len(got) != 3 {
+		t.Errorf("the partition has the replicas %v", got)
+	}
+}
+
+// cachedTopic is a cache that goes on showing a KafkaTopic as it was.
+type cachedTopic struct {
+	client.Client
+	topic v1beta1.KafkaTopic
+}
+
+func (c cachedTopic) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	if topics, isTopics := list.(*v1beta1.KafkaTopicList); isTopics {
+		topics.Items = []v1beta1.KafkaTopic{c.topic}
+		return nil
+	}
+	return c.Client.List(ctx, list, options...)
 }
 
 // After a start of broker-manager, the status of a KafkaTopic can still ask for what its spec has taken back.
