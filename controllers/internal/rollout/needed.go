@@ -3,8 +3,8 @@ package rollout
 import "slices"
 
 // Needed are the nodes that nobody may stop, whatever for: a partition would be left with fewer in-sync replicas than
-// min.insync.replicas, or the quorum without a majority. Without a quorum that can be asked, all controllers are needed. While a broker
-// knows only one controller, all nodes are: its restart could wait for any of them.
+// min.insync.replicas, or the quorum without a majority. All nodes are needed while the quorum has no leader that answers: nobody
+// takes a dead broker out of sync then. So are they while a broker knows only one controller: its restart could wait for any of them.
 func Needed(facts Facts) map[int32]bool {
 	facts.Nodes = slices.Clone(facts.Nodes)
 	for i := range facts.Nodes {
@@ -19,7 +19,7 @@ func Needed(facts Facts) map[int32]bool {
 	needed := map[int32]bool{}
 	for i := range p.states {
 		s := &p.states[i]
-		if isStranded || s.blocked.count > 0 || holds(s, mayCountDead) || s.Controller && holds(s, hasNoQuorumLeader, losesQuorumMajority) {
+		if isStranded || s.blocked.count > 0 || holds(s, hasNoQuorumLeader, mayCountDead) || s.Controller && holds(s, losesQuorumMajority) {
 			needed[s.ID] = true
 		}
 	}

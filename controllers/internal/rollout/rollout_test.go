@@ -587,6 +587,17 @@ func TestNobodyIsEvictedWhileABrokerKnowsOneController(t *testing.T) {
 	}
 }
 
+// Nobody fences a dead broker then, so it stays in sync. And one that stops cannot register again.
+func TestNobodyIsEvictedWhileTheQuorumHasNoLeader(t *testing.T) {
+	for _, quorum := range []*kafka.Quorum{nil, {Leader: -1}} {
+		facts := healthy()
+		facts.Quorum = quorum
+		if got := Needed(facts); len(got) != len(facts.Nodes) {
+			t.Errorf("only %v are needed with the quorum %v", got, quorum)
+		}
+	}
+}
+
 func TestMessageNamesPartitionAndISR(t *testing.T) {
 	facts := healthy()
 	facts.node(102).State = is(nodestate.Broken)
