@@ -126,7 +126,7 @@ const observerTimeout = 5 * time.Minute
 
 // describeQuorum: brokers are observers, too, and a voter that has lost its disk is an observer beside its old self (Kafka 4.3.1).
 func (k *Kafka) describeQuorum() kafka.Quorum {
-	quorum := kafka.Quorum{Leader: k.Leader}
+	quorum := kafka.Quorum{Leader: k.Leader, Epoch: k.epoch}
 	for _, v := range k.Voters {
 		replica := kafka.QuorumReplica{ID: v.ID, DirectoryID: v.Directory, CaughtUpAgo: -1, Lag: 1000}
 		switch n := k.Nodes[v.ID]; {

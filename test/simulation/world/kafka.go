@@ -71,6 +71,7 @@ type Kafka struct {
 	initial   map[int32]bool
 	electing  bool
 	electedAt time.Time
+	epoch     int32
 	// copies is when replicas are copied again.
 	copies time.Time
 }
@@ -244,7 +245,7 @@ func (k *Kafka) elect() {
 			return
 		}
 		live := k.LiveVoters()
-		k.Leader, k.electedAt = live[k.Number(len(live))], k.Now()
+		k.Leader, k.electedAt, k.epoch = live[k.Number(len(live))], k.Now(), k.epoch+1
 		k.Log("controller %d leads", k.Leader)
 		k.After(sessionTimeout, k.checkSessions)
 	})
