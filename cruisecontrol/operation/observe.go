@@ -133,7 +133,8 @@ func (s *scope) findFormer(ctx context.Context) (string, error) {
 	}
 	running, err := s.Sessions.InPods(ctx, s.cluster)
 	for _, process := range running {
-		if process.Instance == task.Instance {
+		// A Pod can report a restart so late that the new process has got the request.
+		if process.Instance == task.Instance || task.IntentAt != nil && !process.StartedAt.After(task.IntentAt.Time) {
 			return fmt.Sprintf("waiting until Pod %s has ended", process.Pod), nil
 		}
 	}

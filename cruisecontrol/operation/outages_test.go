@@ -372,6 +372,20 @@ func TestCruiseControlIsReplacedByAnExternalOne(t *testing.T) {
 	})
 }
 
+// A Pod has reported a restart late: the process that has the task is not the one that it was meant for.
+func TestCruiseControlIsReplacedAfterALateReport(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		external, started := w.startExternal(), time.Now()
+		w.remove("down", throttled)
+		w.moving("down")
+		w.nextInstanceSince(started)
+		w.use(external)
+		w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
+		w.requireGrant("Pod orders-cruise-control")
+	})
+}
+
 func (w *world) startExternal() *v1beta1.CruiseControl {
 	const address = "127.0.0.1:9080"
 	w.startCruiseControl(address)

@@ -39,6 +39,8 @@ func (m *machine) cleaning() {
 		m.unclean("Unreachable", "waiting for Kafka: %v", m.KafkaError)
 	case m.Cluster.Removed && m.Cluster.Instance != "":
 		m.unclean("Ending", "waiting until Cruise Control has ended, which was removed from the spec")
+	case m.task().Outcome == outcomeRestarted && m.Cluster.Former != "":
+		m.unclean("Ending", waitsForFormer, m.Cluster.Former)
 	case m.task().Outcome == outcomeRestarted && m.mayGoOnUnseen():
 		m.unclean("Unreachable", "waiting for Cruise Control, which was lost (%s): %v", ifSilent, m.Seen.Err)
 	case m.Seen.Err == nil && m.isExecuted() && m.Seen.Executor.TriggeredUserTaskID != "":

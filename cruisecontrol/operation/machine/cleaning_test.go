@@ -80,3 +80,12 @@ func TestNoCleaningBesideAProcessThatMayGoOn(t *testing.T) {
 		t.Errorf("the operation is %s: %+v", status.Phase, status.Summary)
 	}
 }
+
+// The same process is replaced in the spec instead, by one that answers and knows of nothing.
+func TestNoCleaningBesideAFormerProcess(t *testing.T) {
+	m := withoutSource()
+	m.status.Task.Outcome, m.Cluster.Former = outcomeRestarted, "waiting until its Pod has ended"
+	if m.cleaning(); m.step.Action != nil || !strings.Contains(m.message, m.Cluster.Former) {
+		t.Errorf("got %T: %s", m.step.Action, m.message)
+	}
+}

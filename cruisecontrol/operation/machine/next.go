@@ -145,11 +145,13 @@ func (m *machine) handle() {
 		m.task().StopReason = stopRemoved
 		m.over(outcomeStopped, nil)
 	case m.Cluster.Former != "" && isForCruiseControl(m.status.Phase):
-		m.wait(whileBusy, "the former Cruise Control may still execute the proposal, and restarts of nodes wait too: %s", m.Cluster.Former)
+		m.wait(whileBusy, waitsForFormer, m.Cluster.Former)
 	default:
 		handlers[m.status.Phase](m)
 	}
 }
+
+const waitsForFormer = "the former Cruise Control may still execute the proposal, and restarts of nodes wait too: %s"
 
 // isForCruiseControl tells whether an operation in this phase has, or may have, a task in Cruise Control.
 func isForCruiseControl(phase v1beta1.OperationPhase) bool {
