@@ -111,6 +111,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	if len(s.processes) > 0 { // only the oldest one can have a task: none is sent while several run
 		s.facts.Cluster.Instance, s.facts.Cluster.InstanceSince = s.processes[0].Instance, s.processes[0].StartedAt
 	}
+	s.facts.Cluster.External = s.facts.Cluster.Instance == session.External
 	if s.facts.Cluster.Former, err = s.findFormer(ctx); err != nil {
 		return err
 	}

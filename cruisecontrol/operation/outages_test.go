@@ -372,6 +372,23 @@ func TestCruiseControlIsReplacedByAnExternalOne(t *testing.T) {
 	})
 }
 
+// The external Cruise Control has never had the task, so its silence holds up nothing.
+func TestCruiseControlIsReplacedByASilentOne(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		w.remove("down", throttled)
+		w.moving("down")
+		w.use(&v1beta1.CruiseControl{External: &v1beta1.ExternalCruiseControl{URL: "http://127.0.0.1:9080"}})
+		w.cc.Kill()
+		w.noInstance()
+		w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
+		w.phase("down", v1beta1.OperationCancelled, 10*time.Minute)
+		if !w.isGrantFree() {
+			t.Error("the operation keeps the grant")
+		}
+	})
+}
+
 // A Pod has reported a restart late: the process that has the task is not the one that it was meant for.
 func TestCruiseControlIsReplacedAfterALateReport(t *testing.T) {
 	inBubble(t, func(w *world) {

@@ -348,7 +348,9 @@ func (m *machine) mayGoOnUnseen() bool {
 // restart so late that the new process has got the request.
 func (m *machine) isReplaced() bool {
 	t := m.task()
-	return m.Cluster.Instance != t.Instance && t.IntentAt != nil && m.Cluster.InstanceSince.After(t.IntentAt.Time)
+	isYounger := t.IntentAt != nil && m.Cluster.InstanceSince.After(t.IntentAt.Time)
+	followsAPod := m.Cluster.External && t.Instance != ""
+	return m.Cluster.Instance != t.Instance && (isYounger || followsAPod)
 }
 
 // awaitsStart waits a few minutes from the end of the attempt. Cruise Control loads from Kafka, perhaps from a broker that needs the grant.

@@ -63,6 +63,8 @@ type Cluster struct {
 	Ending bool
 	// Removed: Cruise Control is no longer in the spec, and only Kafka can be asked.
 	Removed bool
+	// External: Koperator does not run Cruise Control.
+	External bool
 	// Former says what to wait for if the spec has replaced the Cruise Control that got the attempt: that one goes on with it.
 	Former string
 	// Instance is the process of Cruise Control, the oldest of several; empty while there is none.
