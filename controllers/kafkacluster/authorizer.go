@@ -118,6 +118,9 @@ func (s *scope) nextAuthorizer(ctx context.Context) (string, error) {
 		if !isApproved || !s.allRun(func(m *member) bool { return !m.sets(desired.OpenProperty) }) {
 			return s.authorizer, nil
 		}
+		if fresh, err := s.specIsAsSeen(ctx); err != nil || !fresh {
+			return s.authorizer, err // this cannot be undone, and somebody may just have taken the approval back
+		}
 		if err := s.admin.DeleteACLs(ctx, rulesForEverybody()); err != nil {
 			return "", fmt.Errorf("deleting the rules that allow everybody everything: %w", err)
 		}

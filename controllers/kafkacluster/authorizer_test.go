@@ -185,3 +185,27 @@ func principalOf(subject, rules string) string {
 	}
 	return "User:" + subject
 }
+
+// Nobody writes the rules for everybody again, and clients that still need them would be refused for good.
+func TestApprovalThatIsTakenBackDuringAPass(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.startedBefore()
+	for range 3 {
+		w.roll()
+		w.restart()
+	}
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Authorization = &v1beta1.Authorization{RemoveTransitionRules: true}
+	})
+	if !w.everybodyMayWrite() {
+		t.Fatal("there are no rules for everybody")
+	}
+	w.ask = func(admin kafka.Admin) kafka.Admin {
+		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Authorization.RemoveTransitionRules = false })
+		return admin
+	}
+	if w.pass("orders"); !w.everybodyMayWrite() {
+		t.Error("the rules for everybody are deleted")
+	}
+}
