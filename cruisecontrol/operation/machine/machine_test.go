@@ -3,6 +3,7 @@ package machine
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -410,5 +411,15 @@ func TestRecordWithoutSizesKeepsItsApproval(t *testing.T) {
 	m := &machine{status: &op.Status, Facts: Facts{Operation: op, Record: &Record{Hash: "old", Moves: movesOf(hundredMoves(0, client.Summary{}))}}}
 	if a := m.approvedBy("new", movesOf(hundredMoves(1, client.Summary{})), 500); !a.ok {
 		t.Error(a.why)
+	}
+}
+
+// A person who cannot repair one broker must not give up a partition that another one has, too.
+func TestSeveralCompleteCopiesAreOffline(t *testing.T) {
+	m := &machine{Facts: Facts{Kafka: &kafka.Cluster{Partitions: []kafka.Partition{
+		{Topic: "t", Leader: -1, Replicas: []int32{1, 2, 3}, Offline: []int32{1, 2, 3}, Eligible: []int32{2, 3}},
+	}}}}
+	if got := m.missingOfRepair(); strings.Contains(got, "only copy") || !strings.Contains(got, "[2 3]") {
+		t.Errorf("got %q", got)
 	}
 }
