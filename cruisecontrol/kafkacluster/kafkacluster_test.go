@@ -122,6 +122,18 @@ func TestCruiseControlStopsWithItsCluster(t *testing.T) {
 	}
 }
 
+func TestCruiseControlStartsWithAnotherImage(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
+	w.live()
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped, spec.CruiseControl.Image = false, "another:1" })
+	w.live()
+	if told := w.Told("CruiseControlRestarted"); len(told) > 0 {
+		t.Errorf("a start is told as a restart: %v", told)
+	}
+}
+
 // With Recreate, as v0.2.0 has it, the next Pod would wait for ever for one on a dead machine. The Deployment changes without a restart.
 func TestNextPodDoesNotWaitForOneThatCannotEnd(t *testing.T) {
 	w := newWorld(t)

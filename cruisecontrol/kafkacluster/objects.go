@@ -17,6 +17,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -132,7 +133,7 @@ func (s *scope) rollOut(ctx context.Context) error {
 	if err := s.apply(ctx, s.rollout.Deployment, running); err != nil {
 		return err
 	}
-	if restarts {
+	if restarts && ptr.Deref(running.Spec.Replicas, 1) > 0 { // otherwise it starts with its cluster
 		s.event(corev1.EventTypeNormal, "CruiseControlRestarted", "Restart", "restarting Cruise Control: %s", s.rollout.Reason)
 	}
 	return nil
