@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
@@ -142,6 +144,7 @@ func (r *run) whyNotRemoved(p *world.Partition, target, brokers []int32) string 
 	for _, id := range p.Replicas {
 		switch {
 		case slices.Contains(target, id) || !r.staysInSync(p, id) || r.podOf(id).GetLabels()[v1beta1.LabelReleased] != "":
+		case r.hasDeletedClaim(r.podOf(id)):
 		case len(inSync) < len(target):
 			return "a replica in sync goes, and another one stays"
 		case !slices.Contains(brokers, id):
@@ -160,6 +163,14 @@ func (r *run) whyNotRemoved(p *world.Partition, target, brokers []int32) string 
 func (r *run) staysInSync(p *world.Partition, id int32) bool {
 	pod := r.podOf(id)
 	return slices.Contains(p.ISR, id) && pod != nil && pod.GetDeletionTimestamp() == nil
+}
+
+// hasDeletedClaim tells whether a disk ends with its Pod.
+func (r *run) hasDeletedClaim(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(world.ClaimNames(pod), func(name string) bool {
+		claim := r.API.KindOf(&corev1.PersistentVolumeClaim{}).Get(world.Key(name))
+		return claim == nil || claim.GetDeletionTimestamp() != nil
+	})
 }
 
 func (r *run) countRacks(replicas []int32) map[string]int {
