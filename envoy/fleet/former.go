@@ -59,7 +59,8 @@ func (s *scope) keepAddresses(listener v1beta1.Listener, why string) {
 			continue
 		}
 		known := cluster.Address{Host: broker.Host, Port: broker.Port}
-		kept, hasPort := known, plan.Brokers[broker.ID].Port == known.Port || slices.ContainsFunc(services, hasNodePort(known.Port))
+		leadsToIt := func(service *corev1.Service) bool { return hasNodePort(service, listener, broker) }
+		kept, hasPort := known, plan.Brokers[broker.ID].Port == known.Port || slices.ContainsFunc(services, leadsToIt)
 		if node := plan.Nodes[broker.ID]; node != "" && hasPort && s.isLostNode(listener, known.Host) {
 			kept.Host = node
 			plan.Bootstrap = strings.Replace(plan.Bootstrap, known.String(), kept.String(), 1)

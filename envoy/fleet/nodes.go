@@ -74,17 +74,18 @@ func (s *scope) stranded(listener v1beta1.Listener) map[int32]string {
 			continue
 		}
 		service := live[*corev1.Service](s, ir.Fleet{Cluster: s.kc.Name, Group: group}.ServiceName(listener.Name))
-		if service != nil && hasNodePort(told.Port)(service) {
+		if service != nil && hasNodePort(service, listener, told) {
 			stranded[told.ID] = group
 		}
 	}
 	return stranded
 }
 
-func hasNodePort(wanted int32) func(*corev1.Service) bool {
-	return func(service *corev1.Service) bool {
-		return slices.ContainsFunc(service.Spec.Ports, func(port corev1.ServicePort) bool { return port.NodePort == wanted })
-	}
+// hasNodePort tells whether a Service leads from the port that clients were told to that very broker.
+func hasNodePort(service *corev1.Service, listener v1beta1.Listener, told v1beta1.ExternalBrokerStatus) bool {
+	return service.Labels[objects.LabelListener] == listener.Name && slices.ContainsFunc(service.Spec.Ports, func(port corev1.ServicePort) bool {
+		return port.NodePort == told.Port && port.Name == objects.BrokerPortName(told.ID)
+	})
 }
 
 // hasReadyNode looks at addresses of all types: the former ones still work after a change of nodeAddressType.
