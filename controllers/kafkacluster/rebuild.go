@@ -334,8 +334,10 @@ func (s *scope) stillRebuilds(ctx context.Context, m *member, leastReplicas int)
 	if isFresh, err := s.lookAgain(ctx); err != nil || !isFresh || s.whyNotRebuilt(m, leastReplicas) != "" {
 		return false, err
 	}
-	if m.broker && s.mayCountDead() {
-		s.wait(m, actionRebuild, codeRebuild, "Kafka needs some seconds to tell which other brokers are in sync")
+	// Until Kafka misses the broker, the others can drop out of sync and leave it as the last one.
+	isUnmissed := s.kafkaCluster.Serves(m.id) && (m.pod == nil || !nodestate.HasProcess(m.pod))
+	if m.broker && (isUnmissed || s.mayCountDead()) {
+		s.wait(m, actionRebuild, codeRebuild, "Kafka needs some seconds to tell which brokers are in sync")
 		return false, nil
 	}
 	return true, nil

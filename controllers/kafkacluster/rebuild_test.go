@@ -928,8 +928,8 @@ func TestLastCopyIsNotSetAsideOnOldFacts(t *testing.T) {
 	}
 }
 
-// Kafka takes seconds to miss a broker that has crashed. If the other replica drops out meanwhile, the first would lead with a blank volume.
-func TestNoBlankClaimOnOldFacts(t *testing.T) {
+// Until Kafka misses it, the other replica can stop and leave it as the last one in sync.
+func TestNoBlankClaimWhileKafkaCountsTheBroker(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.started()
@@ -937,8 +937,27 @@ func TestNoBlankClaimOnOldFacts(t *testing.T) {
 	w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
 	w.remove(w.pod("orders-102"))
 	w.finishClaims()
+	if w.pass("orders"); w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+		t.Fatal("a broker that counts as in sync gets a blank volume")
+	}
+	w.kafka.Crash(102)
+	if w.pass("orders"); !w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+		t.Errorf("the broker does not come back: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
+// The other replica drops out while the pass is slow.
+func TestNoBlankClaimOnOldFacts(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
+	w.remove(w.pod("orders-102"))
+	w.kafka.Crash(102)
+	w.finishClaims()
 	w.afterFirstLook(func() { w.kafka.Crash(100) })
 	if w.pass("orders"); w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
-		t.Error("the last replica in sync gets a blank volume")
+		t.Error("the broker gets a blank volume while no other replica serves")
 	}
 }
