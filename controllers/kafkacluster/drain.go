@@ -56,7 +56,31 @@ func (s *scope) releasable() []int32 {
 			ids = append(ids, m.id)
 		}
 	}
+	if s.isAnotherStopping() {
+		return slices.DeleteFunc(ids, func(id int32) bool { return s.member(id).notes.isReady })
+	}
 	return ids
+}
+
+// isAnotherStopping tells whether a node stops that was not released. Those that are ready stay beside it.
+func (s *scope) isAnotherStopping() bool {
+	return slices.ContainsFunc(s.members, func(m *member) bool {
+		return m.pod != nil && m.state.Kind == nodestate.Stopping && !mayBeEvicted(m.pod)
+	})
+}
+
+// withdrawReleases is for repair: the pass that has released a node may be waiting for Kafka, and no budget holds that node back.
+func (s *scope) withdrawReleases(ctx context.Context) error {
+	if !s.isAnotherStopping() {
+		return nil
+	}
+	var failures []error
+	for _, m := range s.members {
+		if m.machine() != "" && m.notes.isReady && mayBeEvicted(m.pod) {
+			failures = append(failures, s.label(ctx, m, false))
+		}
+	}
+	return errors.Join(failures...)
 }
 
 // recoversWithin is how long a drain waits for a controller that keeps crashing. After that, its machine may be the cause.

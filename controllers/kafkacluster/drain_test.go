@@ -548,6 +548,24 @@ func TestRepairClosesTheBudgetBeforeItMakesAPod(t *testing.T) {
 	}
 }
 
+// The pass that has released a node can wait for Kafka for long, while kubectl drain tries every five seconds.
+func TestRepairTakesAReleaseBackWhenAnotherNodeStops(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.moveTo("zone-b", "orders-100")
+	w.cordon("zone-b")
+	if w.pass("orders"); len(w.released()) != 1 {
+		t.Fatalf("%v are let go", w.released())
+	}
+	w.Must(w.Client.Delete(w, w.pod("orders-101")))
+	_, err := w.r.Repair(w, reconcile.Request{NamespacedName: w.Key("orders")})
+	w.Must(err)
+	if got := w.released(); len(got) > 0 {
+		t.Errorf("%v may still be evicted", got)
+	}
+}
+
 // Kubernetes would evict a combined node while another broker is away, unless broker-manager is there to close the budget in time.
 func TestBudgetsStayClosedBesideCombinedNodes(t *testing.T) {
 	t.Parallel()
