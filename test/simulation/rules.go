@@ -899,11 +899,15 @@ func selectsMachines(kc *v1beta1.KafkaCluster) bool {
 	return kc.Spec.Envoy != nil && slices.ContainsFunc(kc.Spec.Envoy.Groups, func(g v1beta1.EnvoyGroup) bool { return len(g.NodeSelector) > 0 })
 }
 
-// awaitsProxies tells whether a broker that is new to its KafkaCluster has no address because of a wrong spec: its proxies fit no machine, or its Service is refused.
+// awaitsProxies tells whether a broker that is new to its KafkaCluster has no address for a reason: its proxies fit no machine, its Service is
+// refused, or its load balancer hides its addresses.
 func (r *run) awaitsProxies(kc *v1beta1.KafkaCluster, id int32) bool {
 	external := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionExternalAccessReady)
 	isRefused := external != nil && strings.Contains(external.Message, "Service") && slices.ContainsFunc(kc.Spec.Listeners, func(l v1beta1.Listener) bool { return l.External != nil && l.External.ServiceTemplate != nil })
-	return r.last[id].cluster != kc.UID && waitsFor(kc, id, "ExternalAddress") && (selectsMachines(kc) || isRefused)
+	isHidden := slices.ContainsFunc(r.API.KindOf(&corev1.Service{}).All(), func(obj client.Object) bool {
+		return len(obj.(*corev1.Service).Status.LoadBalancer.Ingress) == 0 && len(r.Kubernetes.Addresses(obj.GetUID())) > 0
+	})
+	return r.last[id].cluster != kc.UID && waitsFor(kc, id, "ExternalAddress") && (selectsMachines(kc) || isRefused || isHidden)
 }
 
 // hasLostProxies tells whether the proxies went with their cluster, and the spec of the next one is refused or selects no machine.
