@@ -159,7 +159,8 @@ func QuestionsOf(f Facts) Questions { return newPlanner(f).questions() }
 
 // questions leaves out brokers and volumes that hold data or were filled already.
 func (p *planner) questions() Questions {
-	q := Questions{Kafka: len(p.drainingBrokers()) > 0 || !p.OfflineSince.IsZero() || slices.ContainsFunc(p.brokerIDs(), p.isGivenUp)}
+	// The time that a broker has been back for decides whether its next outage is a new one, so its return has to be seen at once.
+	q := Questions{Kafka: len(p.drainingBrokers()) > 0 || !p.OfflineSince.IsZero() || len(p.Away) > 0}
 	for _, id := range p.brokerIDs() {
 		if t, runs := p.running(id); runs && p.mayNeedData(v1beta1.AddBrokers, t) {
 			q.Kafka = q.Kafka || !p.isFirstSpec() || p.undo(v1beta1.AddBrokers, t) != ""

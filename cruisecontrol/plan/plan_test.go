@@ -714,6 +714,14 @@ func TestDeadBrokerStallsNoOther(t *testing.T) {
 	}
 }
 
+// A broker that is seen back a minute late may seem to have run too briefly. Its next outage would then count from the last one.
+func TestKafkaIsAskedWhileABrokerIsAway(t *testing.T) {
+	s := running(100, 101, 102)
+	if !QuestionsOf(Facts{Cluster: s.cluster, Away: map[int32]time.Time{101: s.now}, Now: s.now}).Kafka {
+		t.Error("the pass after its return would not see that")
+	}
+}
+
 func TestRepairThatNobodyNeedsAwaitsNoApproval(t *testing.T) {
 	s := running(100, 101, 102, 103)
 	s.addTopic("orders", 16, 2)
