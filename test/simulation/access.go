@@ -27,6 +27,8 @@ type access struct {
 	applications map[client.ObjectKey]*application
 	// names are those of all users that there ever were, and how long each may keep its rights when it is gone.
 	names map[string]time.Duration
+	// inherits are the users that have got nothing yet, while Kafka still has what a former one with the same name had.
+	inherits map[string]bool
 	// foreign are the Secrets that people have made.
 	foreign map[types.UID]bool
 	// wrong is since when something about users is not as it should be.
@@ -76,11 +78,15 @@ func (r *run) usersChange(c apiserver.Change) {
 	case *v1beta1.KafkaUser:
 		name, kc := cluster.UserName(obj.Namespace, obj.Name), r.cluster()
 		r.names[name] = 0
+		if c.Old == nil {
+			r.inherits[name] = r.Kafka.Has(name) != ""
+		}
 		if c.New != nil {
+			r.inherits[name] = r.inherits[name] && obj.Status.Binding == nil
 			return
 		}
-		if kc == nil || r.Now().Sub(kc.CreationTimestamp.Time) < soon || r.namespace(obj.Namespace).DeletionTimestamp != nil {
-			r.names[name] = soon // its deletion does not wait for a cluster that is gone, nor hold up that of its namespace
+		if kc == nil || r.inherits[name] || r.Now().Sub(kc.CreationTimestamp.Time) < soon || r.namespace(obj.Namespace).DeletionTimestamp != nil {
+			r.names[name] = soon // its deletion does not wait for a cluster that is gone, nor hold up that of its namespace, nor end what another had
 		} else if left := r.Kafka.Has(name); left != "" {
 			r.breaks("a deleted user has no access", "%s is gone, and Kafka still has %s", name, left)
 		}
@@ -94,7 +100,8 @@ func (r *run) secretChanges(c apiserver.Change, secret *corev1.Secret) {
 	}
 	if c.Actor != world.BrokerManager {
 		for _, a := range r.applications {
-			if c.New == nil && a.secret != nil && a.secret.UID == secret.UID { // the next password replaces the one before this
+			isIts := a.secret != nil && a.secret.UID == secret.UID || a.user != nil && metav1.IsControlledBy(secret, a.user)
+			if c.New == nil && isIts { // the next password replaces the one before this
 				a.login = new(world.LoginIn(secret))
 			}
 		}

@@ -145,7 +145,7 @@ func (r *run) watch() {
 	r.last, r.filed, r.releasedLate = map[int32]occasion{}, map[int32]occasion{}, map[types.UID]bool{}
 	r.approved, r.moved, r.unled = map[string]int{}, map[string]map[kafka.TopicPartition]bool{}, map[string]time.Time{}
 	r.stopped, r.told = map[*world.Node]bool{}, map[toldAddress]time.Time{}
-	r.access = access{map[client.ObjectKey]*application{}, map[string]time.Duration{}, map[types.UID]bool{}, map[string]time.Time{}}
+	r.access = access{map[client.ObjectKey]*application{}, map[string]time.Duration{}, map[string]bool{}, map[types.UID]bool{}, map[string]time.Time{}}
 	r.API.Deleting = r.deletes
 	r.API.Watch(r.changes)
 	r.watchAlerts()
