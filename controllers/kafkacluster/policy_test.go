@@ -217,6 +217,24 @@ func TestPauseKeepsALaterChangeFromARestart(t *testing.T) {
 	}
 }
 
+// The broker hangs before its restart has begun. The restart that ends the hang is a repair, and comes during a pause.
+func TestPauseKeepsAChangeFromABrokerThatHangs(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", configOf(102, "num.partitions", "4"))
+	w.failToStop()
+	w.kafka.Crash(102)
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+	w.pass("orders")
+	w.Clock.Step(4 * time.Minute)
+	w.mustStop("orders-102")
+	w.remove(w.pod("orders-102"))
+	if w.pass("orders"); !w.Exists("orders-102", &corev1.Pod{}) || w.file("orders-102")["num.partitions"] == "4" {
+		t.Error("a paused broker gets no Pod, or another configuration")
+	}
+}
+
 // A cluster that is stopped keeps its volumes and goes on with them.
 func TestStoppedClusterKeepsItsVolumes(t *testing.T) {
 	t.Parallel()
