@@ -455,7 +455,8 @@ func (r *run) runs(pod *corev1.Pod) bool { return r.Kafka.Nodes[idOf(pod)].Runs(
 func (r *run) hasLostAddress(n *world.Node, made occasion) bool {
 	for _, address := range slices.AppendSeq(strings.Fields(made.addresses), maps.Values(n.Advertised())) {
 		host, _, _ := net.SplitHostPort(address)
-		if m := r.Kubernetes.MachineAt(host); r.closed[host] || r.left[host] || m != nil && m.Gone {
+		m := r.Kubernetes.MachineAt(host)
+		if r.closed[host] || r.left[host] || m != nil && (m.Gone || !m.Up && r.Now().Sub(m.FailedAt) > returns) {
 			return true
 		}
 	}

@@ -59,8 +59,9 @@ type Machine struct {
 	Cordoned        bool
 	// isCrowded: it has no room for a Pod that asks for more than MostCPU.
 	isCrowded bool
-	// failures counts how often it went down.
+	// failures counts how often it went down, and FailedAt is the last time.
 	failures int
+	FailedAt time.Time
 }
 
 func newKubernetes(w *World) *Kubernetes {
@@ -498,7 +499,7 @@ func (k *Kubernetes) Fail(m *Machine, down time.Duration) {
 		return
 	}
 	m.Up = false
-	m.failures++
+	m.failures, m.FailedAt = m.failures+1, k.Now()
 	for _, p := range k.onMachine(m) {
 		if p.kafka.Runs() && !p.stopping {
 			p.kafka.CrashedAt = k.Now()
