@@ -28,7 +28,16 @@ func (s *scope) note(ctx context.Context) error {
 	})
 }
 
-// forget ends that for properties that Kafka has no more, and for topics that it did not create: the next one to create them may be
+// noteAgain brings back a note that somebody has removed from a topic whose change was refused: its next turn may be far away.
+func (s *scope) noteAgain(ctx context.Context) error {
+	lost := slices.DeleteFunc(slices.Clone(s.topics), func(t *topic) bool {
+		return !t.refused || t.actual == nil || t.isDeleted() || !t.known().isManaged || t.isNoted(t.known())
+	})
+	s.writeNotes(ctx, s.takeTurns(lost), (*topic).known)
+	return nil
+}
+
+// forget ends the note for properties that Kafka has no more, and for topics that it did not create: the next one to create them may be
 // somebody else.
 func (s *scope) forget(ctx context.Context) error {
 	return s.annotate(ctx, false, func(t *topic) ours {
@@ -44,9 +53,13 @@ func (s *scope) forget(ctx context.Context) error {
 
 // annotate writes what is ours on KafkaTopics, where it differs.
 func (s *scope) annotate(ctx context.Context, isBeforeKafka bool, oursOf func(*topic) ours) error {
-	topics := s.working(func(t *topic) bool {
+	s.writeNotes(ctx, s.working(func(t *topic) bool {
 		return t.plan.isOurs && (isBeforeKafka && t.plan.changes() || !t.isNoted(oursOf(t)))
-	})
+	}), oursOf)
+	return nil
+}
+
+func (s *scope) writeNotes(ctx context.Context, topics []*topic, oursOf func(*topic) ours) {
 	for i, err := range reconcile.Each(topics, s.Parallel, func(t *topic) error { return s.writeOurs(ctx, t, oursOf(t)) }) {
 		switch {
 		case apierrors.IsConflict(err), apierrors.IsNotFound(err):
@@ -55,7 +68,6 @@ func (s *scope) annotate(ctx context.Context, isBeforeKafka bool, oursOf func(*t
 			topics[i].fail("Failed", fmt.Errorf("noting what Koperator manages: %w", err))
 		}
 	}
-	return nil
 }
 
 // isNoted tells whether a KafkaTopic says what is ours.

@@ -82,6 +82,7 @@ var steps = []pass.Step[*scope]{
 	{Name: "planning", Run: (*scope).planChanges},
 	{Name: "deleting topics", Run: (*scope).deleteTopics},
 	{Name: "noting what is ours", Run: (*scope).note},
+	{Name: "noting it again", Run: (*scope).noteAgain},
 	{Name: "creating topics", Run: (*scope).create},
 	{Name: "adding partitions", Run: (*scope).addPartitions},
 	{Name: "changing config", Run: (*scope).changeConfig},

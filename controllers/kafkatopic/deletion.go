@@ -58,7 +58,7 @@ func (s *scope) deleteTopics(ctx context.Context) error {
 	released = s.takeTurns(released)
 	for _, t := range released {
 		s.event(t, corev1.EventTypeNormal, "TopicRetained", "Koperator does not delete the topic %s: %s", t.name, s.whyRetained(ctx, t))
-		if t.noted().isLowered {
+		if t.known().isLowered {
 			s.event(t, corev1.EventTypeWarning, conditionLowered, "the topic %s may keep a min.insync.replicas of 1: check it with kafka-configs.sh", t.name)
 		}
 	}
@@ -155,7 +155,7 @@ func (s *scope) canWait(ctx context.Context, t *topic) bool {
 // waitsToRestore tells whether a deleted KafkaTopic stays until its topic has its min.insync.replicas back. One that holds up its
 // namespace gets only a moment for that: enough for a broker-manager that has just started to connect to Kafka.
 func (s *scope) waitsToRestore(ctx context.Context, t *topic, hurried map[types.UID]time.Time) bool {
-	if !t.isOwner || !t.noted().isLowered {
+	if !t.isOwner || !t.known().isLowered {
 		return false
 	}
 	if s.canWait(ctx, t) {

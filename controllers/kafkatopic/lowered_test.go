@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -177,6 +178,35 @@ func TestReplacedWhileReplicasAreCopied(t *testing.T) {
 	w.expectMinInSync("")
 	if got := testenv.Get(w.World, "a", &v1beta1.KafkaTopic{}).Status.Conditions; len(got) != 1 || got[0].Reason != reasonReady {
 		t.Errorf("the conditions are %+v", got)
+	}
+}
+
+// Kafka can refuse a property for days, and a deletion must wait all that time.
+func TestReplacedWhileKafkaRefusesAProperty(t *testing.T) {
+	w := newWorld(t)
+	w.beginCopy(nil)
+	w.kafka.ResetCalls()
+	w.kafka.Inject(kafkafake.Fault{Method: "AlterTopicConfigs", Call: 1, Err: kafka.Refusals{"a": kerr.InvalidConfig}})
+	w.edit("a", func(k *v1beta1.KafkaTopic) { k.Spec.Config = config("nonsense", "1") })
+	w.pass()
+	w.edit("a", func(k *v1beta1.KafkaTopic) { k.Annotations, k.Finalizers = nil, nil })
+	w.pass()
+	w.delete("a")
+	w.expectMinInSync("1")
+	w.kafka.Edit(func(s *kafkafake.State) { s.Reassignments = nil })
+	w.expectMinInSync("")
+}
+
+func TestDeletedRightAfterItsNote(t *testing.T) {
+	w := newWorld(t)
+	w.beginCopy(nil)
+	w.edit("a", func(k *v1beta1.KafkaTopic) { k.Annotations = nil })
+	w.delete("a")
+	w.expectMinInSync("1")
+	w.kafka.Edit(func(s *kafkafake.State) { s.Reassignments = nil })
+	w.expectMinInSync("")
+	if w.Exists("a", &v1beta1.KafkaTopic{}) {
+		t.Error("the KafkaTopic stays")
 	}
 }
 
