@@ -120,7 +120,7 @@ func (r *run) clusterChanges(c apiserver.Change) {
 	case kc == nil:
 	case kc.Generation != c.Old.GetGeneration():
 		r.breaks("no program writes the spec", "%s does", c.Actor)
-	case r.story.Alerted:
+	case r.story.Alerted && kc.Status.ObservedGeneration == kc.Generation: // an older status may be about a stray claim with the id of a new broker
 		for i := range kc.Status.Nodes {
 			if n := &kc.Status.Nodes[i]; n.Phase == v1beta1.NodeDraining && r.kept[n.ID] {
 				r.breaks("a broker that is wanted all along is never drained", "broker %d is", n.ID)
