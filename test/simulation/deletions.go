@@ -140,8 +140,8 @@ func (r *run) whyOverdue(t *v1beta1.KafkaTopic) (string, time.Duration) {
 		return "waits, although it deletes nothing", promptly
 	case isConfirmed(t):
 		return "waits, although its deletion is confirmed", promptly
-	case !hasNoLeader && r.Now().After(r.Kafka.Traffic[name].Until):
-		return "waits, although nobody uses its topic", 2*unused + 2*promptly
+	case !hasNoLeader && r.Now().Sub(r.Kafka.Traffic[name].Until) > betweenLooks: // or a short visit would go unnoticed
+		return "waits, although nobody uses its topic", 2*unused + 2*promptly - betweenLooks
 	}
 	return "", 0
 }

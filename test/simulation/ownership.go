@@ -133,7 +133,7 @@ func (r *run) watchTopics() {
 	})
 	r.Every(30*time.Second, r.noteWishes)
 	r.Every(10*time.Second, r.acceptsWrites)
-	r.Every(10*time.Second, r.keepsUp)
+	r.Every(betweenLooks, r.keepsUp)
 	r.Every(20*time.Second, r.withdraws)
 }
 

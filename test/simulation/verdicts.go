@@ -26,6 +26,8 @@ const (
 	reasonChanging = "ChangingReplicationFactor"
 	// promptly is how long something may be wrong with a topic while nothing troubles broker-manager.
 	promptly = 15 * time.Second
+	// betweenLooks is how often that is checked.
+	betweenLooks = 10 * time.Second
 )
 
 // notOwner are the reasons why a topic does not belong to a KafkaTopic.
