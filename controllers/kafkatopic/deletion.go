@@ -162,7 +162,8 @@ func (s *scope) waitsToRestore(ctx context.Context, t *topic, hurried map[types.
 		return true
 	}
 	s.memory.hurried[t.UID] = cmp.Or(hurried[t.UID], s.now)
-	return s.now.Before(s.memory.hurried[t.UID].Add(patience))
+	waited := s.now.Sub(s.memory.hurried[t.UID])
+	return waited < patience || t.plan.restores && waited < 2*patience // Kafka may have come back just now
 }
 
 // whyNothingWaits asks once for each namespace.

@@ -123,6 +123,18 @@ func TestNamespaceIsDeletedWhileKafkaIsAway(t *testing.T) {
 	}
 }
 
+func TestKafkaIsBackJustWhenTheNamespaceHasWaitedEnough(t *testing.T) {
+	w := newWorld(t)
+	w.beginCopy(nil)
+	w.Must(w.Client.Delete(w, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace}}))
+	w.delete("a")
+	w.absent = true
+	w.pass()
+	w.Clock.Step(patience)
+	w.absent = false
+	w.expectMinInSync("")
+}
+
 // failsOnce loses the first change of properties.
 type failsOnce struct {
 	kafka.Admin
