@@ -37,10 +37,8 @@ const (
 // See notes which brokers Kafka regards as alive.
 func (l *Log) See(wanted []int32, cluster *kafka.Cluster, now time.Time) {
 	known := l.outages
-	if gap := now.Sub(l.seen); gap > steady { // the whole cluster may have been stopped, and its brokers need their time to start
-		for _, o := range known {
-			o.since = o.since.Add(gap)
-		}
+	if now.Sub(l.seen) > steady { // a broker may have run steadily meanwhile, or the whole cluster may have been stopped
+		known = nil
 	}
 	l.seen = now
 	l.outages = make(map[int32]*outage, len(known))

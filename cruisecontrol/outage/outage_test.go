@@ -38,13 +38,14 @@ func TestAway(t *testing.T) {
 	}
 }
 
-func TestStoppedClusterIsNoOutage(t *testing.T) {
+// Nobody knows what a broker has done while Kafka could not be asked.
+func TestOutageBeginsAnewAfterAGap(t *testing.T) {
 	noon := time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
 	log := &Log{}
 	for _, after := range []time.Duration{0, time.Minute, 2 * time.Hour} {
 		log.See([]int32{1}, &kafka.Cluster{}, noon.Add(after))
 	}
-	if away := noon.Add(2 * time.Hour).Sub(log.Away()[1]); away != time.Minute {
+	if away := noon.Add(2 * time.Hour).Sub(log.Away()[1]); away != 0 {
 		t.Errorf("the broker has been away for %s", away)
 	}
 }
