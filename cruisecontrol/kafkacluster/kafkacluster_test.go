@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 	"k8s.io/utils/ptr"
@@ -25,6 +27,7 @@ import (
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
+	pass "koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/testenv"
 	"koperator.dev/koperator/test/cruisecontrol"
 )
@@ -757,5 +760,23 @@ func TestDataIsNotPlacedBeforeTheRemovalIsSeen(t *testing.T) {
 		if c.Type == v1beta1.ConditionDataPlaced && c.Status == metav1.ConditionTrue && c.ObservedGeneration == kc.Generation {
 			t.Error("the data is said to be placed, and nothing has moved")
 		}
+	}
+}
+
+// The controller of operations shares the session, and sees a broker go while a pass that has not asked Kafka is under way.
+func TestBrokerGoesDuringAPass(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.pass()
+	all := steps
+	defer func() { steps = all }()
+	steps = slices.Insert(slices.Clone(all), 0, pass.Step[*scope]{Name: "meanwhile", Run: func(s *scope, ctx context.Context) error {
+		w.kafka.Crash(101)
+		_, err := s.session.Describe(ctx)
+		return err
+	}})
+	w.pass()
+	if c := meta.FindStatusCondition(w.cluster().Status.Conditions, v1beta1.ConditionDataPlaced); c.Reason == plan.CodeKafkaUnreachable {
+		t.Error(c.Message)
 	}
 }
