@@ -65,6 +65,8 @@ const (
 	defaultCooldown = 24 * time.Hour
 	// metadataAge is how old the placement of replicas can be that Cruise Control checks.
 	metadataAge = time.Minute
+	// leadersReturn is how long Kafka takes to give a broker that has caught up its partitions back (leader.imbalance.check.interval.seconds).
+	leadersReturn = 5 * time.Minute
 	// fewChecks is a time in which Cruise Control has checked its goals more than once.
 	fewChecks = 15 * time.Minute
 	// noteWithin is how long after a rebalance its leftovers can be told from new violations.
@@ -122,18 +124,32 @@ var beforeExecution = []v1beta1.OperationPhase{
 	v1beta1.OperationProposing, v1beta1.OperationAwaitingApproval, v1beta1.OperationBackingOff,
 }
 
-// withdrawLate withdraws the rebalances for goals that may not begin any more. The next window gets another one, if that is still
-// needed. One that a person has approved waits instead, or approving by day would never do.
+// withdrawLate withdraws the rebalances of the automation that may not begin any more. The next window or run gets another one, if that
+// is still needed.
 func (p *planner) withdrawLate() {
 	for _, op := range p.operations {
-		switch on := p.onGoalViolation(); {
-		case !isForGoals(op.CruiseControlOperation) || !op.isLive() || !op.DeletionTimestamp.IsZero():
-		case on == nil && slices.Contains(beforeExecution, op.Status.Phase):
-			p.withdraw(op, "onGoalViolation was removed from the spec")
-		case on != nil && op.Status.Phase == v1beta1.OperationQueued && op.Spec.ApprovedProposal == "" && !schedule.IsOpen(on.Windows, p.Now):
-			p.withdraw(op, "its window has closed")
+		isAutomatic := isForGoals(op.CruiseControlOperation) || op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginSchedule
+		if !isAutomatic || !op.isLive() || !op.DeletionTimestamp.IsZero() || !slices.Contains(beforeExecution, op.Status.Phase) {
+			continue
+		}
+		if why := p.whyLate(op.CruiseControlOperation); why != "" {
+			p.withdraw(op, why)
 		}
 	}
+}
+
+func (p *planner) whyLate(op *v1beta1.CruiseControlOperation) string {
+	switch automation, forGoals := ptr.Deref(p.automation().Rebalance, v1beta1.RebalanceAutomation{}), isForGoals(op); {
+	case forGoals && automation.OnGoalViolation == nil:
+		return "onGoalViolation was removed from the spec"
+	case !forGoals && automation.Schedule == "":
+		return "its schedule was removed from the spec"
+	case op.Spec.ApprovedProposal != "": // or approving by day would never do
+		return ""
+	case forGoals && op.Status.Phase == v1beta1.OperationQueued && !schedule.IsOpen(automation.OnGoalViolation.Windows, p.Now):
+		return "its window has closed"
+	}
+	return p.whyIdle()
 }
 
 // balancing is a Balance in the making.
@@ -180,7 +196,9 @@ func inProgress(op *v1beta1.CruiseControlOperation) Wait {
 func (p *planner) isConclusive(check *GoalCheck) bool {
 	moved := p.lastEnd(func(*operation) bool { return true })
 	if !check.At.IsZero() {
-		return check.At.After(moved.Add(metadataAge))
+		inSync := meta.FindStatusCondition(p.Cluster.Status.Conditions, v1beta1.ConditionReplicasInSync)
+		isAfterRestart := inSync == nil || check.At.After(inSync.LastTransitionTime.Add(leadersReturn+metadataAge))
+		return isAfterRestart && check.At.After(moved.Add(metadataAge))
 	}
 	ready := meta.FindStatusCondition(p.Cluster.Status.Conditions, v1beta1.ConditionCruiseControlReady)
 	return ready != nil && ready.Status == metav1.ConditionTrue && p.Now.Sub(ready.LastTransitionTime.Time) >= fewChecks && p.Now.Sub(moved) >= fewChecks

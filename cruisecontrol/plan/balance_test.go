@@ -262,3 +262,48 @@ func TestRebalanceForGoalsHasTheWholeNameOfItsCluster(t *testing.T) {
 		t.Errorf("%s could be the rebalance of another cluster", name)
 	}
 }
+
+// A broker that has just restarted leads nothing, and that ends by itself.
+func TestCheckFromARestartStartsNoRebalance(t *testing.T) {
+	b := newBalanced(t)
+	b.after(time.Hour)
+	b.check = &GoalCheck{At: b.now.Add(time.Minute), Violated: []string{leaderGoal}}
+	meta.SetStatusCondition(&b.cluster.Status.Conditions, metav1.Condition{
+		Type: v1beta1.ConditionReplicasInSync, Status: metav1.ConditionTrue, Reason: "AsWanted", LastTransitionTime: metav1.NewTime(b.now),
+	})
+	b.now = b.now.Add(2 * time.Minute)
+	if b.pass(); len(b.operations) > 0 {
+		t.Fatalf("a rebalance starts:\n%s", b.text.String())
+	}
+	b.violated = []string{leaderGoal}
+	if b.after(10 * time.Minute); len(b.operations) == 0 {
+		t.Errorf("the goal stays violated, and no rebalance starts:\n%s", b.text.String())
+	}
+}
+
+func TestRunThatHasNotBegunIsWithdrawn(t *testing.T) {
+	for name, test := range map[string]struct {
+		change      func(*v1beta1.KafkaClusterSpec, *v1beta1.CruiseControlOperation)
+		isWithdrawn bool
+	}{
+		"nothing changes": {func(*v1beta1.KafkaClusterSpec, *v1beta1.CruiseControlOperation) {}, false},
+		"a pause":         {func(spec *v1beta1.KafkaClusterSpec, _ *v1beta1.CruiseControlOperation) { spec.Paused = true }, true},
+		"a pause after its approval": {func(spec *v1beta1.KafkaClusterSpec, op *v1beta1.CruiseControlOperation) {
+			spec.Paused, op.Spec.ApprovedProposal = true, "abc"
+		}, false},
+		"a pause after it has begun": {func(spec *v1beta1.KafkaClusterSpec, op *v1beta1.CruiseControlOperation) {
+			spec.Paused, op.Status.Phase = true, v1beta1.OperationExecuting
+		}, false},
+		"the schedule is removed": {func(spec *v1beta1.KafkaClusterSpec, _ *v1beta1.CruiseControlOperation) {
+			spec.CruiseControl.Automation.Rebalance = nil
+		}, true},
+	} {
+		s := newScheduled(t, "0 * * * *")
+		s.after(time.Hour)
+		s.operations[0].Status.Phase = v1beta1.OperationWaitingForMonitor
+		test.change(&s.cluster.Spec, s.operations[0])
+		if got := len(Of(Facts{Cluster: s.cluster, Operations: s.operations, Now: s.now}).Withdraw) > 0; got != test.isWithdrawn {
+			t.Errorf("%s: withdrawn: %t", name, got)
+		}
+	}
+}

@@ -809,3 +809,16 @@ func TestFailedRepairIsRepeatedOnlyForAnotherOutage(t *testing.T) {
 		t.Errorf("the broker is back with a failed volume, and %d are withdrawn", len(plan.Withdraw))
 	}
 }
+
+// A removal that failed would wait for a person, also after the volumes have grown.
+func TestTooLittleRoomWhileABrokerRestarts(t *testing.T) {
+	s := running(100, 101, 102, 103)
+	s.addTopic("events", 16, 2)
+	s.setVolumeSize("13Gi")
+	s.dropBroker(103)
+	s.manage()
+	s.kafka.Brokers[100] = kafka.Broker{ID: 100, Fenced: true}
+	if plan, err := s.obey(); err != nil || len(plan.Create) > 0 || plan.Waits[0].Code != CodeTooLittleRoom {
+		t.Errorf("got %s (%v)", describe(plan), err)
+	}
+}

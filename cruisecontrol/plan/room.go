@@ -16,8 +16,8 @@ const (
 	defaultDiskThreshold = 0.8
 )
 
-// whyTooLittleRoom refuses a removal if the volumes that stay cannot hold all replicas. DiskCapacityGoal makes the same sum. What is not
-// known is taken for empty, and while replicas move, some would count twice: then Cruise Control decides.
+// whyTooLittleRoom refuses a removal if the volumes that stay cannot hold all replicas. DiskCapacityGoal makes the same sum. While replicas
+// move, some would count twice: then Cruise Control decides.
 func (p *planner) whyTooLittleRoom() (code, message string) {
 	const gibibyte = 1 << 30
 	threshold, data, room := diskThresholdOf(p.Cluster.Spec.CruiseControl), p.bytes(), p.capacity()
@@ -45,15 +45,23 @@ func diskThresholdOf(cc *v1beta1.CruiseControl) float64 {
 	return defaultDiskThreshold
 }
 
-// bytes is the size of all replicas on the brokers that have answered.
+// bytes is the size of all replicas. Those on a silent broker that stays count as average ones, or its restart would end a refusal. Those
+// on one that leaves count as empty, because a wrong guess would last.
 func (p *planner) bytes() float64 {
 	var sum int64
-	for _, dirs := range p.LogDirs {
+	var known, guessed int
+	for id, dirs := range p.LogDirs {
+		known += p.replicas[id]
 		for i := range dirs {
 			sum += dirs[i].Bytes
 		}
 	}
-	return float64(sum)
+	for id := range p.volumes {
+		if _, hasAnswered := p.LogDirs[id]; !hasAnswered {
+			guessed += p.replicas[id]
+		}
+	}
+	return float64(sum) * (1 + float64(guessed)/float64(max(known, 1)))
 }
 
 // capacity is the size of all volumes of the brokers in the spec, once they have grown. A broker that has answered without one of them,
