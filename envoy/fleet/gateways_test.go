@@ -725,3 +725,44 @@ func TestFailuresKeepTheirOrder(t *testing.T) {
 		t.Errorf("the condition says %v", said)
 	}
 }
+
+func TestRivalThatNamesThePort(t *testing.T) {
+	w := newGatewayWorld(t)
+	w.Must(w.Client.Create(w, w.gateway("shared")))
+	other := &gatewayv1.TCPRoute{ObjectMeta: metav1.ObjectMeta{Namespace: w.infra, Name: "database"}}
+	other.Spec.ParentRefs = []gatewayv1.ParentReference{{Name: "shared", Port: new(gatewayv1.PortNumber(9203))}}
+	other.Spec.Rules = []gatewayv1.TCPRouteRule{{BackendRefs: []gatewayv1.BackendRef{{
+		BackendObjectReference: gatewayv1.BackendObjectReference{Name: "database", Port: new(gatewayv1.PortNumber(5432))},
+	}}}}
+	w.Must(w.Client.Create(w, other))
+	w.playAll()
+	w.edit(addBroker(103))
+	w.playAll()
+	if got := w.told(byPort); strings.Contains(got, "103=orders.example.com") {
+		t.Errorf("its clients would reach a database: %s", got)
+	}
+}
+
+func TestRivalThatNamesOnlyTheGateway(t *testing.T) {
+	w := newGatewayWorld(t)
+	w.Must(w.Client.Create(w, w.gateway("shared")))
+	other := &gatewayv1.TLSRoute{ObjectMeta: metav1.ObjectMeta{Namespace: w.infra, Name: "old-kafka"}}
+	other.Spec.ParentRefs = []gatewayv1.ParentReference{{Name: "shared"}}
+	other.Spec.Hostnames = []gatewayv1.Hostname{"bootstrap.orders.example.com"}
+	other.Spec.Rules = []gatewayv1.TLSRouteRule{{BackendRefs: []gatewayv1.BackendRef{{
+		BackendObjectReference: gatewayv1.BackendObjectReference{Name: "old-kafka", Port: new(gatewayv1.PortNumber(9094))},
+	}}}}
+	w.Must(w.Client.Create(w, other))
+	w.playAll()
+	w.requireReady(metav1.ConditionFalse, reasonNotRouted, "old-kafka was there first")
+}
+
+func TestListenerThatDecryptsHasTheHostName(t *testing.T) {
+	w := newGatewayWorld(t, func(kc *v1beta1.KafkaCluster) { kc.Spec.Listeners[1].External.Port = 443 })
+	shared := w.gateway("shared")
+	shared.Spec.Listeners[0].Hostname = new(gatewayv1.Hostname("*.example.com"))
+	shared.Spec.Listeners[1].Port, shared.Spec.Listeners[1].Hostname = 443, nil
+	w.Must(w.Client.Create(w, shared))
+	w.playAll()
+	w.requireReady(metav1.ConditionFalse, reasonNotRouted, "decrypts")
+}

@@ -81,7 +81,7 @@ func TestTrouble(t *testing.T) {
 			route.Status.Parents[0].Conditions[1] = condition("ResolvedRefs", "EndpointsNotFound", metav1.ConditionFalse, "the broker has no Pod")
 		},
 		"Gateway infra/shared has no listener with port 443, protocol TLS and tls.mode Passthrough for the host name bootstrap.orders.example.com": func(gateway *gatewayv1.Gateway, _ *gatewayv1.TLSRoute) {
-			gateway.Spec.Listeners = gateway.Spec.Listeners[:2]
+			gateway.Spec.Listeners = gateway.Spec.Listeners[:1]
 		},
 		"Gateway infra/shared does not work yet: see whether the controller of its GatewayClass example runs": func(gateway *gatewayv1.Gateway, _ *gatewayv1.TLSRoute) {
 			gateway.Status.Conditions = nil

@@ -17,13 +17,25 @@ import (
 // connections to the oldest. With TCP there is no host name.
 type Oldest map[place]Live
 
-type place struct{ namespace, gateway, listener, host string }
-
-func placeOf(parent gatewayv1.ParentReference, host string) place {
-	return place{string(*parent.Namespace), string(parent.Name), string(*parent.SectionName), host}
+// place has a listener or a port. With neither, it stands for the host name on all listeners.
+type place struct {
+	namespace, gateway, listener string
+	port                         int32
+	host                         string
 }
 
-// Add adds a route, whoever made it. One that does not say for which listener of the Gateway it is, or that the Gateway refuses, is ignored.
+func placeOf(parent gatewayv1.ParentReference, host string) place {
+	at := place{namespace: string(*parent.Namespace), gateway: string(parent.Name), host: host}
+	if parent.SectionName != nil {
+		at.listener = string(*parent.SectionName)
+	} else if parent.Port != nil {
+		at.port = *parent.Port
+	}
+	return at
+}
+
+// Add adds a route, whoever made it. One that the Gateway refuses is ignored. So is one that names no listener, port or host name: it may
+// be allowed on other listeners alone.
 func (o Oldest) Add(route Live) {
 	hosts := route.hosts
 	if len(hosts) == 0 {
@@ -31,7 +43,8 @@ func (o Oldest) Add(route Live) {
 	}
 	for _, parent := range route.parents {
 		parent = route.inFull(parent)
-		if accepted := route.says(parent, gatewayv1.RouteConditionAccepted); parent.SectionName == nil || accepted != nil && accepted.Status == metav1.ConditionFalse {
+		isVague := parent.SectionName == nil && parent.Port == nil && len(route.hosts) == 0
+		if accepted := route.says(parent, gatewayv1.RouteConditionAccepted); isVague || accepted != nil && accepted.Status == metav1.ConditionFalse {
 			continue
 		}
 		for _, host := range hosts {
@@ -48,6 +61,25 @@ func isOlder(a, b client.Object) bool {
 	return cmp.Or(first.Compare(second.Time), cmp.Compare(a.GetNamespace(), b.GetNamespace()), cmp.Compare(a.GetName(), b.GetName())) < 0
 }
 
+// oldestAt is the route that gets the connections to a host name on a listener; nil if there is none.
+func (f Facts) oldestAt(parent gatewayv1.ParentReference, host string) client.Object {
+	whole := gatewayv1.ParentReference{Namespace: parent.Namespace, Name: parent.Name}
+	ways := []gatewayv1.ParentReference{parent, whole}
+	for _, listener := range f.Gateways[types.NamespacedName{Namespace: string(*parent.Namespace), Name: string(parent.Name)}].Spec.Listeners {
+		if listener.Name == *parent.SectionName {
+			whole.Port = &listener.Port
+			ways = append(ways, whole)
+		}
+	}
+	var oldest client.Object
+	for _, way := range ways {
+		if route, exists := f.Oldest[placeOf(way, host)]; exists && (oldest == nil || isOlder(route, oldest)) {
+			oldest = route
+		}
+	}
+	return oldest
+}
+
 // rivalOf finds another listener, perhaps of another KafkaCluster, that has had the port or the host name of a route before. It gets
 // the clients.
 func (f Facts) rivalOf(r Route) Trouble {
@@ -62,7 +94,7 @@ func (f Facts) rivalOf(r Route) Trouble {
 	case at > 0: // clients still use that name on a former Gateway
 		remedy = "change the domain first, and the Gateway when that is over"
 	}
-	rival := f.Oldest[placeOf(r.Parents[0], hosts[at])]
+	rival := f.oldestAt(r.Parents[0], hosts[at])
 	return wrong("listener %s of Gateway %s leads the clients of %s elsewhere, because the %s %s/%s was there first: %s",
 		*r.Parents[0].SectionName, NameOf(f.Listener.External), brokerOf(r), kindOf(r), rival.GetNamespace(), rival.GetName(), remedy)
 }
@@ -70,8 +102,8 @@ func (f Facts) rivalOf(r Route) Trouble {
 // isTaken tells whether a route of somebody else has a host name on a listener, or its port. Those that an earlier cluster of this name
 // has left are our own.
 func (f Facts) isTaken(parent gatewayv1.ParentReference, host string) bool {
-	route, exists := f.Oldest[placeOf(parent, host)]
-	if !exists {
+	route := f.oldestAt(parent, host)
+	if route == nil {
 		return false
 	}
 	of := types.NamespacedName{Namespace: route.GetNamespace(), Name: route.GetLabels()[v1beta1.LabelCluster]}

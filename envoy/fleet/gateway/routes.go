@@ -87,18 +87,8 @@ func (f Facts) route(r Route) Route {
 
 // parent is the listener of a Gateway for one host name of a route, or for none in mode PortPerBroker. It is nil if there is none.
 func (f Facts) parent(access *v1beta1.ExternalAccess, r Route, host string) *gatewayv1.ParentReference {
-	if access.Gateway == nil || f.Gateways[NameOf(access)] == nil {
-		return nil
-	}
-	var best *gatewayv1.Listener
-	listeners := f.Gateways[NameOf(access)].Spec.Listeners
-	for i := range listeners {
-		isBetter := best == nil || len(hostname(listeners[i])) > len(hostname(*best))
-		if listeners[i].Port == portOf(access, r) && serves(listeners[i], host) && isBetter {
-			best = &listeners[i]
-		}
-	}
-	if best == nil {
+	best := f.receiver(access, r, host)
+	if best == nil || decrypts(*best) {
 		return nil
 	}
 	return &gatewayv1.ParentReference{
@@ -114,14 +104,33 @@ func portOf(access *v1beta1.ExternalAccess, r Route) int32 {
 	return access.Port
 }
 
-// serves tells whether a listener of a Gateway passes connections to a host name on. It must not decrypt them. Without a host name,
-// it must not look for one.
-func serves(l gatewayv1.Listener, host string) bool {
+// receiver is the listener of a Gateway that gets the connections to a host name: the most specific one. It is nil if there is none.
+func (f Facts) receiver(access *v1beta1.ExternalAccess, r Route, host string) *gatewayv1.Listener {
+	if access.Gateway == nil || f.Gateways[NameOf(access)] == nil {
+		return nil
+	}
+	var best *gatewayv1.Listener
+	listeners := f.Gateways[NameOf(access)].Spec.Listeners
+	for i := range listeners {
+		isBetter := best == nil || len(hostname(listeners[i])) > len(hostname(*best)) || hostname(listeners[i]) == hostname(*best) && decrypts(*best)
+		if listeners[i].Port == portOf(access, r) && receives(listeners[i], host) && isBetter {
+			best = &listeners[i]
+		}
+	}
+	return best
+}
+
+// receives tells whether a listener of a Gateway takes connections to a host name. Without a host name, it must not look for one.
+func receives(l gatewayv1.Listener, host string) bool {
 	if host == "" {
 		return l.Protocol == gatewayv1.TCPProtocolType
 	}
+	return (l.Protocol == gatewayv1.TLSProtocolType || l.Protocol == gatewayv1.HTTPSProtocolType) && covers(hostname(l), host)
+}
+
+func decrypts(l gatewayv1.Listener) bool {
 	isPassthrough := l.TLS != nil && ptr.Deref(l.TLS.Mode, gatewayv1.TLSModeTerminate) == gatewayv1.TLSModePassthrough
-	return l.Protocol == gatewayv1.TLSProtocolType && isPassthrough && covers(hostname(l), host)
+	return l.Protocol == gatewayv1.HTTPSProtocolType || l.Protocol == gatewayv1.TLSProtocolType && !isPassthrough
 }
 
 func hostname(l gatewayv1.Listener) string { return string(ptr.Deref(l.Hostname, "")) }

@@ -87,7 +87,11 @@ func (f Facts) missing(r Route) Trouble {
 	if len(r.Hosts) == 0 {
 		return wrong("Gateway %s has no listener with protocol TCP and port %d, which leads to %s", name, port, brokerOf(r))
 	}
-	return wrong("Gateway %s has no listener with port %d, protocol TLS and tls.mode Passthrough for the host name %s", name, port, r.Hosts[0])
+	trouble := wrong("Gateway %s has no listener with port %d, protocol TLS and tls.mode Passthrough for the host name %s", name, port, r.Hosts[0])
+	if other := f.receiver(f.Listener.External, r, r.Hosts[0]); other != nil {
+		trouble.Message += fmt.Sprintf(": listener %s decrypts its connections, so add one with a more specific host name", other.Name)
+	}
+	return trouble
 }
 
 func brokerOf(r Route) string {
