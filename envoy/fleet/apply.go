@@ -25,6 +25,7 @@ import (
 	"koperator.dev/koperator/envoy/fleet/ports"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/apply"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -159,14 +160,32 @@ func (s *scope) handOver(ctx context.Context, running *appsv1.Deployment) error 
 
 // applyService creates and updates the Service of a listener and a fleet. refused says what of its template is left out.
 func (s *scope) applyService(ctx context.Context, fleet objects.Builder, listener v1beta1.Listener) (refused, err error) {
-	return s.applyServiceAt(ctx, fleet, listener, s.lostNodePorts(fleet, listener))
+	if listener.External.Service.Type == v1beta1.ExternalNodePort {
+		return s.applyServiceAt(ctx, fleet, listener, s.lostNodePorts(fleet, listener))
+	}
+	return s.applyServiceAt(ctx, fleet, listener, s.formerNodePorts(fleet, listener))
+}
+
+// formerNodePorts are those of a Service that has become a load balancer, as long as a broker advertises one of them. Kubernetes would
+// close them if the template says allocateLoadBalancerNodePorts: false.
+func (s *scope) formerNodePorts(fleet objects.Builder, listener v1beta1.Listener) map[string]int32 {
+	service := live[*corev1.Service](s, fleet.ServiceName(listener.Name))
+	if service == nil || listener.External.Service.Type != v1beta1.ExternalLoadBalancer {
+		return nil
+	}
+	nodePorts, exists := map[string]int32{}, map[int32]bool{}
+	for _, port := range service.Spec.Ports {
+		nodePorts[port.Name], exists[port.NodePort] = port.NodePort, port.NodePort != 0
+	}
+	name := cluster.ListenerName(listener)
+	if !slices.ContainsFunc(s.brokers, func(broker ir.BrokerFact) bool { return exists[broker.Advertised[name].Port] }) {
+		return nil
+	}
+	return nodePorts
 }
 
 // lostNodePorts are those that brokers advertise until they restart, and that no Service has any more. A port that exists keeps its own.
 func (s *scope) lostNodePorts(fleet objects.Builder, listener v1beta1.Listener) map[string]int32 {
-	if listener.External.Service.Type != v1beta1.ExternalNodePort {
-		return nil
-	}
 	lost := addresses.AdvertisedNodePorts(fleet.Fleet, listener, s.groups, s.told(listener))
 	isTaken := map[int32]bool{}
 	for _, service := range s.services() {
@@ -232,16 +251,15 @@ func (s *scope) serviceOf(fleet objects.Builder, listener v1beta1.Listener, node
 	return fleet.Service(in)
 }
 
-// deleteObjects deletes the objects of groups and listeners that are gone. After an error it deletes nothing, because what
-// replaces them may be missing.
+// deleteObjects deletes the objects of groups and listeners that are gone. After an error it keeps those of groups, because what
+// replaces them may be missing. The Service of a listener goes in any case: another listener may want its ports.
 func (s *scope) deleteObjects(ctx context.Context) error {
-	if len(s.Failures) > 0 {
-		return nil
-	}
 	wanted := s.wanted()
 	var failures []error
 	for _, key := range slices.Sorted(maps.Keys(s.objects)) {
-		if obj := s.objects[key]; !wanted[key] && !s.isRetired(obj) && s.isOurs(obj) && obj.GetDeletionTimestamp().IsZero() {
+		obj := s.objects[key]
+		isReplaced := !wanted[key] && len(s.Failures) == 0 && !s.isRetired(obj)
+		if (isReplaced || s.isOfRemovedListener(obj)) && s.isOurs(obj) && obj.GetDeletionTimestamp().IsZero() {
 			failures = append(failures, s.delete(ctx, obj))
 		}
 	}

@@ -60,7 +60,8 @@ func (s *scope) keepAddresses(listener v1beta1.Listener, why string) {
 		}
 		known := cluster.Address{Host: broker.Host, Port: broker.Port}
 		leadsToIt := func(service *corev1.Service) bool { return hasNodePort(service, listener, broker) }
-		kept, hasPort := known, plan.Brokers[broker.ID].Port == known.Port || slices.ContainsFunc(services, leadsToIt)
+		hasOwnPort := slices.ContainsFunc(listener.External.Brokers, func(b v1beta1.ExternalBrokerOverride) bool { return b.ID == broker.ID && b.Port == known.Port })
+		kept, hasPort := known, hasOwnPort || slices.ContainsFunc(services, leadsToIt)
 		if node := plan.Nodes[broker.ID]; node != "" && hasPort && s.isLostNode(listener, known.Host) {
 			kept.Host = node
 			plan.Bootstrap = strings.Replace(plan.Bootstrap, known.String(), kept.String(), 1)
@@ -395,7 +396,11 @@ func (s *scope) noteUnused(ctx context.Context, deployment *appsv1.Deployment, s
 
 // isRetired tells whether an object belongs to proxies that clients may still use.
 func (s *scope) isRetired(obj client.Object) bool {
+	return !s.isOfRemovedListener(obj) && s.retired[obj.GetLabels()[objects.LabelGroup]]
+}
+
+// isOfRemovedListener tells whether an object is the Service of a listener that the proxies no longer have.
+func (s *scope) isOfRemovedListener(obj client.Object) bool {
 	listener, isService := obj.GetLabels()[objects.LabelListener]
-	isNeeded := !isService || slices.ContainsFunc(s.listeners, func(l v1beta1.Listener) bool { return l.Name == listener })
-	return isNeeded && s.retired[obj.GetLabels()[objects.LabelGroup]]
+	return isService && !slices.ContainsFunc(s.listeners, func(l v1beta1.Listener) bool { return l.Name == listener })
 }

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/testenv"
 )
 
 // addNode adds a Kubernetes Node with two addresses.
@@ -163,4 +164,33 @@ func (w *world) refuseServices(suffix string) {
 		},
 	})
 	w.first.leader.memories.Forget(w.Key(orders))
+}
+
+// The node ports of brokers 100 and 101 change places while the addresses wait. Then their Node is lost.
+func TestLostNodeIsNotReplacedAtThePortOfAnotherBroker(t *testing.T) {
+	w := newWorld(t)
+	lost := w.addNode(0)
+	w.addNode(1)
+	kc := w.orders()
+	kc.Spec.Listeners[2].External.Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
+	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}, {Name: "b", NodeGroups: []string{"other"}}}}
+	w.Must(w.Client.Create(w, kc))
+	w.play(orders)
+	for _, id := range []int32{100, 101, 102} {
+		w.restartBroker(id)
+	}
+	w.Clock.Step(time.Hour)
+	w.refuseServices("-c")
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Envoy.Groups[0].Name = "c" })
+	_, _ = w.tryPass(orders)
+	w.playProxies()
+	service := testenv.Get(w.World, "orders-external-ports-a", &corev1.Service{})
+	first, second := &service.Spec.Ports[1].NodePort, &service.Spec.Ports[2].NodePort
+	wrong := fmt.Sprint("100=192.0.2.1:", *first)
+	*first, *second = *second, *first
+	w.Must(w.Client.Update(w, service))
+	w.Must(w.Client.Delete(w, lost))
+	if _, _ = w.tryPass(orders); strings.Contains(w.told(byPort), wrong) {
+		t.Errorf("broker 100 gets a new address that leads to broker 101: %s", w.told(byPort))
+	}
 }

@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -136,5 +137,102 @@ func TestFixedNodePortsWithGroups(t *testing.T) {
 	w.play(orders)
 	if got := w.told(byPort); !strings.HasPrefix(got, "orders.example.com:30040 ") || !strings.Contains(got, ":30042/9202") {
 		t.Errorf("the addresses are %s", got)
+	}
+}
+
+func raw(text string) *runtime.RawExtension { return &runtime.RawExtension{Raw: []byte(text)} }
+
+// stumble is play for passes that may fail.
+func (w *world) stumble() {
+	for range 3 {
+		w.Clock.Step(time.Minute)
+		_, _ = w.tryPass(orders)
+		w.playLoadBalancers()
+		w.acceptAll()
+	}
+}
+
+// The new Service is refused until the old one has let go of the node port.
+func TestListenerIsReplacedWithItsFixedNodePort(t *testing.T) {
+	w := newWorld(t)
+	kc := w.orders()
+	access := kc.Spec.Listeners[1].External
+	access.Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
+	access.ServiceTemplate = raw(`{"spec": {"ports": [{"port": 9094, "nodePort": 30050}]}}`)
+	w.Must(w.Client.Create(w, kc))
+	w.play(orders)
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Listeners[1].Name, spec.Listeners[1].External.Domain = "outside", "orders.example.net"
+	})
+	w.stumble()
+	if w.play(orders); !strings.Contains(w.told("outside"), "orders.example.net:30050") {
+		t.Errorf("the addresses are %q", w.told("outside"))
+	}
+}
+
+// Its port on the proxies may go to a listener that admits fewer sources.
+func TestRemovedListenerLosesItsServiceBesideAWrongTemplate(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Envoy = &v1beta1.Envoy{DeploymentTemplate: raw(`{"spec": {"strategy": {"type": "Recreate"}}}`)}
+		spec.Listeners[1].Name, spec.Listeners[1].External.Domain = "private", "private.example.com"
+	})
+	if w.stumble(); w.Exists("orders-external-public", &corev1.Service{}) {
+		t.Error("the load balancer of the removed listener stays")
+	}
+}
+
+func TestFixedNodePortSurvivesAnotherPort(t *testing.T) {
+	w := newWorld(t)
+	kc := w.orders()
+	access := kc.Spec.Listeners[1].External
+	access.Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
+	access.ServiceTemplate = raw(`{"spec": {"ports": [{"port": 9094, "nodePort": 30051}]}}`)
+	w.Must(w.Client.Create(w, kc))
+	w.play(orders)
+	want := w.told(sni)
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Listeners[1].Port = 9508 })
+	if w.stumble(); w.told(sni) != want {
+		t.Errorf("the addresses are %s, want %s", w.told(sni), want)
+	}
+	w.requireCondition(v1beta1.ConditionExternalAccessReady, metav1.ConditionFalse, reasonSpec, "the listener has no port 9094")
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Listeners[1].External.ServiceTemplate = raw(`{"spec": {"ports": [{"port": 9508, "nodePort": 30051}]}}`)
+	})
+	if w.play(orders); w.told(sni) != want {
+		t.Errorf("with the template corrected, the addresses are %s, want %s", w.told(sni), want)
+	}
+}
+
+func TestNodePortsStayUntilBrokersAdvertiseTheLoadBalancer(t *testing.T) {
+	w := newWorld(t)
+	kc := w.orders()
+	access := kc.Spec.Listeners[2].External
+	access.Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
+	access.ServiceTemplate = raw(`{"spec": {"ports": [{"port": 9200, "nodePort": 30060}]}}`)
+	w.addNode(0)
+	w.Must(w.Client.Create(w, kc))
+	restartAll := func() {
+		for _, id := range []int32{100, 101, 102} {
+			w.restartBroker(id)
+		}
+	}
+	hasNodePort := func() bool {
+		ports := testenv.Get(w.World, "orders-external-ports", &corev1.Service{}).Spec.Ports
+		return slices.ContainsFunc(ports, func(port corev1.ServicePort) bool { return port.NodePort == 30060 })
+	}
+	w.play(orders)
+	restartAll()
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		access := spec.Listeners[2].External
+		access.Service.Type, access.ServiceTemplate = v1beta1.ExternalLoadBalancer, raw(`{"spec": {"allocateLoadBalancerNodePorts": false}}`)
+	})
+	if w.play(orders); !hasNodePort() {
+		t.Error("broker 100 advertises a node port that is closed")
+	}
+	restartAll()
+	if w.play(orders); hasNodePort() {
+		t.Error("the node port stays open")
 	}
 }

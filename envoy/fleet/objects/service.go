@@ -29,8 +29,11 @@ const undecided = "<undecided>"
 const (
 	// BootstrapPortName is the port that clients connect to first. With SNI it is the only port.
 	BootstrapPortName = "bootstrap"
+	formerPortPrefix  = BootstrapPortName + "-"
 	brokerPortPrefix  = "broker-"
 )
+
+func isFormerPort(name string) bool { return strings.HasPrefix(name, formerPortPrefix) }
 
 // BrokerPortName is the name of a broker's port.
 func BrokerPortName(id int32) string { return brokerPortPrefix + strconv.Itoa(int(id)) }
@@ -119,7 +122,7 @@ func formerPorts(in ServiceInput) []*corev1ac.ServicePortApplyConfiguration {
 	}
 	for _, reach := range in.Reaches {
 		if !has[reach.Port] {
-			ports = append(ports, servicePort(fmt.Sprintf("%s-%d", BootstrapPortName, reach.Port), reach.Port, in.Port))
+			ports = append(ports, servicePort(fmt.Sprint(formerPortPrefix, reach.Port), reach.Port, in.Port))
 			has[reach.Port] = true
 		}
 	}

@@ -57,13 +57,18 @@ func (in ServiceInput) mergePorts(ports, merged []corev1ac.ServicePortApplyConfi
 	}
 	for _, port := range merged { // in their order
 		if _, isLeft := wanted[ptr.Deref(port.Port, 0)]; isLeft && refused == nil && !in.isBrokerPort(*port.Port) {
-			refused = fmt.Errorf("spec.ports: the listener has no port %d", *port.Port)
+			refused = noSuchPort(*port.Port)
 		}
 	}
 	return all, refused
 }
 
+func noSuchPort(port int32) error { return fmt.Errorf("spec.ports: the listener has no port %d", port) }
+
 func (in ServiceInput) mergePort(port, from corev1ac.ServicePortApplyConfiguration) (corev1ac.ServicePortApplyConfiguration, error) {
+	if isFormerPort(*port.Name) && !reflect.DeepEqual(port, from) { // it would take the node port that clients have
+		return port, noSuchPort(*port.Port)
+	}
 	told, wanted := in.toldNodePort(*port.Name), ptr.Deref(from.NodePort, 0)
 	if told != 0 && wanted != 0 && wanted != told {
 		port.NodePort = &told
