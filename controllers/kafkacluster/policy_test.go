@@ -235,6 +235,31 @@ func TestPauseKeepsAChangeFromABrokerThatHangs(t *testing.T) {
 	}
 }
 
+// The broker fails before its restart has begun, and a person deletes its Pod during a pause.
+func TestPauseKeepsAChangeFromABrokerThatHasFailed(t *testing.T) {
+	t.Parallel()
+	for name, fail := range map[string]func(*world){
+		"it keeps crashing":       func(w *world) { w.crashLoop(w.pod("orders-102")) },
+		"it has just been fenced": func(*world) {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.started()
+			w.edit("orders", configOf(102, "num.partitions", "4"))
+			w.failToStop()
+			w.kafka.Crash(102)
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+			fail(w)
+			w.passUntilIdle("orders")
+			w.remove(w.pod("orders-102"))
+			if w.pass("orders"); !w.Exists("orders-102", &corev1.Pod{}) || w.file("orders-102")["num.partitions"] == "4" {
+				t.Error("a paused broker gets no Pod, or another configuration")
+			}
+		})
+	}
+}
+
 // A cluster that is stopped keeps its volumes and goes on with them.
 func TestStoppedClusterKeepsItsVolumes(t *testing.T) {
 	t.Parallel()
