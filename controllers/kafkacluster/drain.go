@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
@@ -71,16 +74,31 @@ func (s *scope) isAnotherStopping() bool {
 
 // withdrawReleases is for repair: the pass that has released a node may be waiting for Kafka, and no budget holds that node back.
 func (s *scope) withdrawReleases(ctx context.Context) error {
-	if !s.isAnotherStopping() {
-		return nil
-	}
 	var failures []error
 	for _, m := range s.members {
-		if m.machine() != "" && m.notes.isReady && mayBeEvicted(m.pod) {
-			failures = append(failures, s.label(ctx, m, false))
+		if m.machine() != "" && mayBeEvicted(m.pod) && s.isReleaseOutdated(m) {
+			failures = append(failures, s.label(ctx, m, ""))
 		}
 	}
 	return errors.Join(failures...)
+}
+
+// isReleaseOutdated tells whether something has happened that the release of a node did not reckon with.
+func (s *scope) isReleaseOutdated(m *member) bool {
+	known := strings.Fields(m.pod.Annotations[v1beta1.AnnotationReleasedWithout])
+	isNews := func(id string) bool { return !slices.Contains(known, id) }
+	return m.whyDiskIsLost() != "" || m.notes.isReady && (s.isAnotherStopping() || slices.ContainsFunc(s.awayWith(nil), isNews))
+}
+
+// awayWith are the ids of the nodes that the cluster does without if some are evicted.
+func (s *scope) awayWith(released []int32) []string {
+	var ids []string
+	for _, m := range s.members {
+		if m.machine() == "" || !m.notes.isReady || slices.Contains(released, m.id) {
+			ids = append(ids, strconv.Itoa(int(m.id)))
+		}
+	}
+	return ids
 }
 
 // recoversWithin is how long a drain waits for a controller that keeps crashing. After that, its machine may be the cause.
@@ -181,8 +199,14 @@ func (s *scope) letGo(ctx context.Context, ids []int32) error {
 		if m.pod == nil || !m.pod.DeletionTimestamp.IsZero() {
 			continue
 		}
-		if mayGo := slices.Contains(ids, m.id); mayGo != mayBeEvicted(m.pod) {
-			failures = append(failures, s.label(ctx, m, mayGo))
+		mayGo, without := slices.Contains(ids, m.id), ""
+		if mayGo {
+			without = strings.Join(s.awayWith(ids), " ")
+		}
+		if mayGo != mayBeEvicted(m.pod) {
+			failures = append(failures, s.label(ctx, m, without))
+		} else if without != m.pod.Annotations[v1beta1.AnnotationReleasedWithout] {
+			failures = append(failures, s.annotate(ctx, m.pod, v1beta1.AnnotationReleasedWithout, without))
 		}
 		if err := s.cancelStop(ctx, m); err != nil {
 			failures = append(failures, err)
@@ -191,14 +215,20 @@ func (s *scope) letGo(ctx context.Context, ids []int32) error {
 	return errors.Join(failures...)
 }
 
-func (s *scope) label(ctx context.Context, m *member, mayGo bool) error {
-	var value any
+// label releases a Pod, and notes which nodes the cluster then does without. If there are none, it takes the release back.
+func (s *scope) label(ctx context.Context, m *member, without string) error {
+	var value, note any
 	labelled := m.pod.DeepCopy() // what comes next in this pass has to know
 	delete(labelled.Labels, v1beta1.LabelReleased)
-	if mayGo {
-		value, labelled.Labels[v1beta1.LabelReleased] = "true", "true"
+	delete(labelled.Annotations, v1beta1.AnnotationReleasedWithout)
+	if without != "" {
+		value, note = "true", without
+		labelled.Labels[v1beta1.LabelReleased] = "true"
+		metav1.SetMetaDataAnnotation(&labelled.ObjectMeta, v1beta1.AnnotationReleasedWithout, without)
 	}
-	metadata := map[string]any{"labels": map[string]any{v1beta1.LabelReleased: value}}
+	metadata := map[string]any{
+		"labels": map[string]any{v1beta1.LabelReleased: value}, "annotations": map[string]any{v1beta1.AnnotationReleasedWithout: note},
+	}
 	if m.markedVersion != "" {
 		metadata["resourceVersion"] = m.markedVersion
 	}

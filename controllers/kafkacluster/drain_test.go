@@ -541,29 +541,60 @@ func TestRepairClosesTheBudgetBeforeItMakesAPod(t *testing.T) {
 	w := newWorld(t)
 	w.started()
 	w.remove(w.pod("orders-1"))
-	_, err := w.r.Repair(w, reconcile.Request{NamespacedName: w.Key("orders")})
-	w.Must(err)
+	w.repair()
 	if left := w.left("orders-controllers"); left != 3 {
 		t.Errorf("only %d controllers have to stay", left)
 	}
 }
 
 // The pass that has released a node can wait for Kafka for long, while kubectl drain tries every five seconds.
-func TestRepairTakesAReleaseBackWhenAnotherNodeStops(t *testing.T) {
+func TestRepairTakesAReleaseBack(t *testing.T) {
+	t.Parallel()
+	for name, happen := range map[string]func(*world){
+		"another Pod terminates":      func(w *world) { w.Must(w.Client.Delete(w, w.pod("orders-101"))) },
+		"another Pod is gone at once": func(w *world) { w.remove(w.pod("orders-101")) },
+		"another node crashes":        func(w *world) { w.crashLoop(w.pod("orders-101")) },
+		"its claim is deleted":        func(w *world) { w.Must(w.Client.Delete(w, w.claimOf(volumeA))) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.started()
+			w.moveTo("zone-b", "orders-102")
+			w.cordon("zone-b")
+			w.pass("orders")
+			w.repair()
+			if !mayBeEvicted(w.pod("orders-102")) {
+				t.Fatal("it is not let go")
+			}
+			happen(w)
+			if w.repair(); mayBeEvicted(w.pod("orders-102")) {
+				t.Error("it may still be evicted")
+			}
+		})
+	}
+}
+
+// The two passes must not take turns at the label.
+func TestRepairKeepsAReleaseBesideANodeThatWasDown(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.started()
-	w.moveTo("zone-b", "orders-100")
+	w.moveTo("zone-b", "orders-102")
 	w.cordon("zone-b")
-	if w.pass("orders"); len(w.released()) != 1 {
-		t.Fatalf("%v are let go", w.released())
+	w.pass("orders")
+	w.crashLoop(w.pod("orders-2"))
+	w.passUntilIdle("orders")
+	if w.repair(); !mayBeEvicted(w.pod("orders-102")) {
+		t.Error("the broker is kept for a controller")
 	}
-	w.Must(w.Client.Delete(w, w.pod("orders-101")))
+}
+
+// repair is a pass of repair alone, as while the other one waits for Kafka.
+func (w *world) repair() {
+	w.Helper()
 	_, err := w.r.Repair(w, reconcile.Request{NamespacedName: w.Key("orders")})
 	w.Must(err)
-	if got := w.released(); len(got) > 0 {
-		t.Errorf("%v may still be evicted", got)
-	}
 }
 
 // Kubernetes would evict a combined node while another broker is away, unless broker-manager is there to close the budget in time.

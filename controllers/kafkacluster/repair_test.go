@@ -42,8 +42,7 @@ func TestRepairRestoresABudget(t *testing.T) {
 	w := newWorld(t)
 	w.started()
 	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-brokers", &policyv1.PodDisruptionBudget{})))
-	_, err := w.r.Repair(w, reconcile.Request{NamespacedName: w.Key("orders")})
-	w.Must(err)
+	w.repair()
 	if got := w.left("orders-brokers"); got != 3 {
 		t.Errorf("%d of three brokers have to stay", got)
 	}

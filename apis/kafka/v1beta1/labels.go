@@ -45,6 +45,8 @@ const (
 
 	// LabelReleased is "true" on a Pod that may be evicted although the disruption budget is exhausted: its machine is being emptied.
 	LabelReleased = "kafka.koperator.dev/released"
+	// AnnotationReleasedWithout on such a Pod has the ids of the nodes that are away or may go. The release ends if another one fails.
+	AnnotationReleasedWithout = "kafka.koperator.dev/released-without"
 
 	// LabelOrigin says why Koperator created a CruiseControlOperation: OriginPlanner, OriginSchedule for every rebalance,
 	// OriginTopics, or OriginAlerts.
