@@ -210,7 +210,7 @@ func (s *scope) replaceClaim(ctx context.Context, m *member, volume string) erro
 		return err
 	}
 	if !m.inSpec(volume) {
-		return s.startWithout(ctx, m)
+		return s.startWithout(ctx, m, volume)
 	}
 	s.eventWith(s.podOf(m.id), corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume instead of claim %s, which is gone", m.title(), s.claimName(m, volume))
 	_, err := s.applyClaim(ctx, m, volume, nil)
@@ -244,10 +244,18 @@ func (s *scope) askWithConfig(ctx context.Context, m *member) error {
 	return err
 }
 
-// startWithout lets a node start without a volume that it has lost, and that was leaving anyway.
-func (s *scope) startWithout(ctx context.Context, m *member) error {
+// startWithout lets a node start without a volume that it has lost, and that was leaving anyway. Only a blank volume tells Kafka
+// that data is missing. Without one, a broker that has stopped cleanly stays eligible for partitions below min.insync.replicas (KIP-966).
+func (s *scope) startWithout(ctx context.Context, m *member, volume string) error {
 	if m.wanted == nil {
 		return nil
+	}
+	for i := range s.kafkaCluster.Partitions {
+		if p := &s.kafkaCluster.Partitions[i]; len(p.Replicas) > 1 && len(p.ISR) < p.MinISR && slices.Contains(p.Replicas, m.id) {
+			s.wait(m, actionRebuild, codeRebuild, "claim %s of volume %s is gone, and without it the broker could lead %s-%d with an empty log. Restore the claim, or add the volume to the spec again to get a blank one",
+				s.claimName(m, volume), volume, p.Topic, p.Partition)
+			return nil
+		}
 	}
 	_, err := s.writeConfig(ctx, m)
 	return err
@@ -264,7 +272,7 @@ func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.Persisten
 	case s.now.Before(due):
 		s.wait(m, actionRebuild, codeRebuild, "the machine with its volumes is gone: unless it comes back, the node is rebuilt on blank ones at %s", due.UTC().Format(time.RFC3339))
 		return nil
-	case s.disrupted:
+	case s.disrupted || s.waitsForFencing(m):
 		return nil
 	}
 	if granted, err := s.takeGrant(ctx, m, actionRebuild); err != nil || !granted {
@@ -334,13 +342,22 @@ func (s *scope) stillRebuilds(ctx context.Context, m *member, leastReplicas int)
 	if isFresh, err := s.lookAgain(ctx); err != nil || !isFresh || s.whyNotRebuilt(m, leastReplicas) != "" {
 		return false, err
 	}
-	// Until Kafka misses the broker, the others can drop out of sync and leave it as the last one.
-	isUnmissed := s.kafkaCluster.Serves(m.id) && (m.pod == nil || !nodestate.HasProcess(m.pod))
-	if m.broker && (isUnmissed || s.mayCountDead()) {
+	return !s.waitsForFencing(m), nil
+}
+
+// waitsForFencing says so if Kafka may count a dead broker as in sync. The others can then drop out, and leave a blank one as the last.
+func (s *scope) waitsForFencing(m *member) bool {
+	switch {
+	case !m.broker:
+		return false
+	case s.kafkaCluster.Serves(m.id) && (m.pod == nil || !nodestate.HasProcess(m.pod)):
+		s.wait(m, actionRebuild, codeRebuild, "Kafka still counts the broker as alive. If that lasts for more than a minute, stop the machine that it ran on")
+	case s.mayCountDead():
 		s.wait(m, actionRebuild, codeRebuild, "Kafka needs some seconds to tell which brokers are in sync")
-		return false, nil
+	default:
+		return false
 	}
-	return true, nil
+	return true
 }
 
 // describeOthers names another replica that can save the data of a partition, if a person helps. A node that starts on a blank volume

@@ -946,6 +946,53 @@ func TestNoBlankClaimWhileKafkaCountsTheBroker(t *testing.T) {
 	}
 }
 
+// A broker that has stopped cleanly stays eligible (KIP-966) if it starts without a log directory, and could lead with an empty log.
+func TestEligibleBrokerDoesNotStartWithoutAVolume(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.NodeGroups[1].Volumes = append(kc.Spec.NodeGroups[1].Volumes, volumeOf("b", "10Gi"))
+	kc.Spec.NodeGroups[1].MetadataVolume = volumeA
+	w.start(kc)
+	w.kafka.AddTopic("payments", 2, []int32{102, 100})
+	w.Must(w.Client.Delete(w, w.claimOf("b")))
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[1].Volumes = spec.NodeGroups[1].Volumes[:1] })
+	w.remove(w.pod("orders-102"))
+	w.kafka.Crash(102)
+	w.finishClaims()
+	w.passUntilIdle("orders")
+	if b := w.blockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "add the volume to the spec again") {
+		t.Fatalf("the broker starts, or nobody is told what to do: %+v", b)
+	}
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[1].Volumes = kc.Spec.NodeGroups[1].Volumes })
+	if w.passUntilIdle("orders"); !w.Exists("orders-102", &corev1.Pod{}) {
+		t.Errorf("the advice does not help: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
+// The Node is deleted and its kubelet is dead, but the broker runs on.
+func TestRebuildWaitsQuietlyForABrokerThatRunsOn(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.localVolume(corev1.LabelHostname, w.Namespace+"-gone")
+	w.remove(w.pod("orders-102"))
+	w.pass("orders")
+	w.unschedulable("orders-102")
+	w.pass("orders")
+	w.Clock.Step(2 * rebuildAfter)
+	w.pass("orders")
+	w.pass("orders")
+	before := len(w.Writes)
+	if w.pass("orders"); len(w.Writes) > before {
+		t.Errorf("every pass writes, and starts the next one: %v", w.Writes[before:])
+	}
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "stop the machine") {
+		t.Errorf("nobody is told what to do: %s", b.Message)
+	}
+}
+
 // The other replica drops out while the pass is slow.
 func TestNoBlankClaimOnOldFacts(t *testing.T) {
 	t.Parallel()
