@@ -196,8 +196,8 @@ func inProgress(op *v1beta1.CruiseControlOperation) Wait {
 func (p *planner) isConclusive(check *GoalCheck) bool {
 	moved := p.lastEnd(func(*operation) bool { return true })
 	if !check.At.IsZero() {
-		inSync := meta.FindStatusCondition(p.Cluster.Status.Conditions, v1beta1.ConditionReplicasInSync)
-		isAfterRestart := inSync == nil || check.At.After(inSync.LastTransitionTime.Add(leadersReturn+metadataAge))
+		nodes := meta.FindStatusCondition(p.Cluster.Status.Conditions, v1beta1.ConditionNodesReady)
+		isAfterRestart := nodes == nil || check.At.After(nodes.LastTransitionTime.Add(leadersReturn+metadataAge))
 		return isAfterRestart && check.At.After(moved.Add(metadataAge))
 	}
 	ready := meta.FindStatusCondition(p.Cluster.Status.Conditions, v1beta1.ConditionCruiseControlReady)

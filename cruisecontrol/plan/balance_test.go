@@ -269,7 +269,7 @@ func TestCheckFromARestartStartsNoRebalance(t *testing.T) {
 	b.after(time.Hour)
 	b.check = &GoalCheck{At: b.now.Add(time.Minute), Violated: []string{leaderGoal}}
 	meta.SetStatusCondition(&b.cluster.Status.Conditions, metav1.Condition{
-		Type: v1beta1.ConditionReplicasInSync, Status: metav1.ConditionTrue, Reason: "AsWanted", LastTransitionTime: metav1.NewTime(b.now),
+		Type: v1beta1.ConditionNodesReady, Status: metav1.ConditionTrue, Reason: "AsWanted", LastTransitionTime: metav1.NewTime(b.now),
 	})
 	b.now = b.now.Add(2 * time.Minute)
 	if b.pass(); len(b.operations) > 0 {

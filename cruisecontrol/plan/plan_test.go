@@ -822,3 +822,17 @@ func TestTooLittleRoomWhileABrokerRestarts(t *testing.T) {
 		t.Errorf("got %s (%v)", describe(plan), err)
 	}
 }
+
+func TestRoomIsNotGuessedForBrokersThatWereNotAsked(t *testing.T) {
+	s := running(100, 101, 102, 103)
+	s.addTopic("events", 16, 2)
+	s.setVolumeSize("20Gi")
+	s.dropBroker(103)
+	s.manage()
+	f := s.facts()
+	f.LogDirs[101][0].Bytes = 17 << 30
+	f.LogDirs = map[int32][]kafka.LogDir{101: f.LogDirs[101]}
+	if code, why := WhyTooFewStay(f); code != "" {
+		t.Errorf("%s: %s", code, why)
+	}
+}

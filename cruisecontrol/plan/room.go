@@ -45,8 +45,8 @@ func diskThresholdOf(cc *v1beta1.CruiseControl) float64 {
 	return defaultDiskThreshold
 }
 
-// bytes is the size of all replicas. Those on a silent broker that stays count as average ones, or its restart would end a refusal. Those
-// on one that leaves count as empty, because a wrong guess would last.
+// bytes is the size of all replicas. Those on a broker that stays and is down count as average ones, or its restart would end a refusal.
+// Other unknown ones count as empty, because a wrong guess would last.
 func (p *planner) bytes() float64 {
 	var sum int64
 	var known, guessed int
@@ -57,7 +57,7 @@ func (p *planner) bytes() float64 {
 		}
 	}
 	for id := range p.volumes {
-		if _, hasAnswered := p.LogDirs[id]; !hasAnswered {
+		if _, hasAnswered := p.LogDirs[id]; !hasAnswered && !p.Kafka.Serves(id) {
 			guessed += p.replicas[id]
 		}
 	}
