@@ -258,8 +258,8 @@ func (s *scope) deleteObjects(ctx context.Context) error {
 	var failures []error
 	for _, key := range slices.Sorted(maps.Keys(s.objects)) {
 		obj := s.objects[key]
-		isReplaced := !wanted[key] && len(s.Failures) == 0 && !s.isRetired(obj)
-		if (isReplaced || s.isOfRemovedListener(obj)) && s.isOurs(obj) && obj.GetDeletionTimestamp().IsZero() {
+		mayGo := len(s.Failures) == 0 && !s.isRetired(obj) || s.isOfRemovedListener(obj)
+		if !wanted[key] && mayGo && s.isOurs(obj) && obj.GetDeletionTimestamp().IsZero() {
 			failures = append(failures, s.delete(ctx, obj))
 		}
 	}
