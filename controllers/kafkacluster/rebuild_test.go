@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
@@ -68,7 +69,7 @@ func (w *world) unschedulable(name string) {
 }
 
 // A broker whose machine does not come back is rebuilt from the other replicas. It is announced before, and the old claim stays.
-func TestNodeIsRebuiltWhenItsMachineIsGone(t *testing.T) {
+func TestNodeReplacesLostWhenItsMachineIsGone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	kc := w.orders()
@@ -946,27 +947,98 @@ func TestNoBlankClaimWhileKafkaCountsTheBroker(t *testing.T) {
 	}
 }
 
-// A broker that has stopped cleanly stays eligible (KIP-966) if it starts without a log directory, and could lead with an empty log.
-func TestEligibleBrokerDoesNotStartWithoutAVolume(t *testing.T) {
-	t.Parallel()
+// withEligibleBroker has brokers with the volumes a and b, and a topic that is below min.insync.replicas without broker 102. If that has
+// stopped cleanly, it stays eligible (KIP-966) when it starts without a log directory, and could lead with an empty log.
+func withEligibleBroker(t *testing.T) *world {
 	w := newWorld(t)
 	kc := w.orders()
 	kc.Spec.NodeGroups[1].Volumes = append(kc.Spec.NodeGroups[1].Volumes, volumeOf("b", "10Gi"))
 	kc.Spec.NodeGroups[1].MetadataVolume = volumeA
 	w.start(kc)
 	w.kafka.AddTopic("payments", 2, []int32{102, 100})
-	w.Must(w.Client.Delete(w, w.claimOf("b")))
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[1].Volumes = spec.NodeGroups[1].Volumes[:1] })
+	return w
+}
+
+func onlyVolumeA(spec *v1beta1.KafkaClusterSpec) {
+	spec.NodeGroups[1].Volumes = spec.NodeGroups[1].Volumes[:1]
+}
+
+// loseVolumes ends broker 102 and some of its claims.
+func (w *world) loseVolumes(names ...string) {
+	w.Helper()
+	for _, name := range names {
+		w.Must(w.Client.Delete(w, w.claimOf(name)))
+	}
 	w.remove(w.pod("orders-102"))
 	w.kafka.Crash(102)
 	w.finishClaims()
 	w.passUntilIdle("orders")
-	if b := w.blockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "add the volume to the spec again") {
-		t.Fatalf("the broker starts, or nobody is told what to do: %+v", b)
+	w.passUntilIdle("orders")
+}
+
+func (w *world) startsWithoutB() bool {
+	pod := &corev1.Pod{}
+	return w.Exists("orders-102", pod) && desired.ClaimOf(pod, "b") == ""
+}
+
+func TestEligibleBrokerDoesNotStartWithoutAVolume(t *testing.T) {
+	t.Parallel()
+	for leaving, change := range map[string]func(*v1beta1.KafkaClusterSpec){"volume": onlyVolumeA, "node": dropNode(102)} {
+		t.Run(leaving, func(t *testing.T) {
+			t.Parallel()
+			w := withEligibleBroker(t)
+			before := w.Cluster("orders").Spec
+			w.edit("orders", change)
+			w.loseVolumes("b")
+			if b := w.blockedBy("rebuild of broker 102"); w.startsWithoutB() || !strings.Contains(b.Message, "add the "+leaving+" to the spec again") {
+				t.Fatalf("the broker starts, or nobody is told what to do: %+v", b)
+			}
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { *spec = before })
+			if w.passUntilIdle("orders"); !w.Exists("orders-102", &corev1.Pod{}) {
+				t.Errorf("the advice does not help: %+v", w.Cluster("orders").Status.BlockedBy)
+			}
+		})
 	}
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[1].Volumes = kc.Spec.NodeGroups[1].Volumes })
-	if w.passUntilIdle("orders"); !w.Exists("orders-102", &corev1.Pod{}) {
-		t.Errorf("the advice does not help: %+v", w.Cluster("orders").Status.BlockedBy)
+}
+
+func TestBlankClaimThatLeavesBeforeItIsBound(t *testing.T) {
+	t.Parallel()
+	w := withEligibleBroker(t)
+	w.loseVolumes("b")
+	w.unschedulable("orders-102")
+	w.edit("orders", onlyVolumeA)
+	for range 4 {
+		w.pass("orders")
+	}
+	if w.startsWithoutB() {
+		t.Error("the broker starts without the volume")
+	}
+}
+
+func TestConfigMapIsDeletedWhileAClaimTerminates(t *testing.T) {
+	t.Parallel()
+	w := withEligibleBroker(t)
+	w.edit("orders", onlyVolumeA)
+	w.pass("orders")
+	w.Must(w.Client.Delete(w, w.claimOf("b")))
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})))
+	w.remove(w.pod("orders-102"))
+	w.kafka.Crash(102)
+	if w.repair(); w.startsWithoutB() {
+		t.Error("the broker starts without the volume")
+	}
+	w.finishClaims()
+	if w.passUntilIdle("orders"); w.startsWithoutB() {
+		t.Error("the broker starts without the volume when its claim is gone")
+	}
+}
+
+func TestOneBlankVolumeIsEnough(t *testing.T) {
+	t.Parallel()
+	w := withEligibleBroker(t)
+	w.edit("orders", onlyVolumeA)
+	if w.loseVolumes(volumeA, "b"); !w.startsWithoutB() {
+		t.Errorf("the broker waits: %s", w.blockedBy("rebuild of broker 102").Message)
 	}
 }
 

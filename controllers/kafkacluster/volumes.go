@@ -232,13 +232,19 @@ func (m *member) removedVolumes() []string {
 // isLeftOut tells whether the node's next Pod is created without a volume that is no longer in the spec.
 func (m *member) isLeftOut(name string) bool {
 	claim := m.claims[name]
-	return m.isReleased(name) || slices.Contains(m.emptied, name) || m.wasNeverMade(name) || !claim.DeletionTimestamp.IsZero() && !isMounted(m.lastPod(), claim.Name)
+	wasUnused := m.lastPod() != nil && !isMounted(m.lastPod(), claim.Name)
+	return m.isReleased(name) || slices.Contains(m.emptied, name) || m.wasNeverMade(name) || !claim.DeletionTimestamp.IsZero() && wasUnused
 }
 
 // wasNeverMade tells whether a volume has left the spec before Kubernetes had one for its claim: its StorageClass may not exist.
+// One that takes the place of a lost volume has to be mounted all the same: see startWithout.
 func (m *member) wasNeverMade(name string) bool {
 	claim := m.claims[name]
-	return claim != nil && !m.inSpec(name) && claim.Spec.VolumeName == "" && claim.Status.Phase != corev1.ClaimBound && !isRestored(claim)
+	return claim != nil && !m.inSpec(name) && claim.Spec.VolumeName == "" && claim.Status.Phase != corev1.ClaimBound && !isRestored(claim) && !replacesLost(claim)
+}
+
+func replacesLost(claim *corev1.PersistentVolumeClaim) bool {
+	return claim.Annotations[v1beta1.AnnotationReplacesLost] != ""
 }
 
 // isRestored tells whether a claim has data before any Pod has had it. Ours name neither a snapshot nor a volume.
