@@ -253,7 +253,7 @@ func (s *scope) startWithout(ctx context.Context, m *member, volume string) erro
 	at := slices.IndexFunc(s.kafkaCluster.Partitions, func(p kafka.Partition) bool {
 		return len(p.Replicas) > 1 && len(p.ISR) < p.MinISR && slices.Contains(p.Replicas, m.id)
 	})
-	if at < 0 || m.startsBlank() {
+	if at < 0 {
 		_, err := s.writeConfig(ctx, m)
 		return err
 	}
@@ -261,17 +261,9 @@ func (s *scope) startWithout(ctx context.Context, m *member, volume string) erro
 	if m.leaving() {
 		leaving = "node"
 	}
-	s.wait(m, actionRebuild, codeRebuild, "claim %s of volume %s is gone, and without it the broker could lead %s-%d with an empty log. Restore the claim, or add the %s to the spec again to get a blank volume",
+	s.wait(m, actionRebuild, codeRebuild, "claim %s of volume %s is gone, and without it the broker could lead %s-%d with an empty log. Restore the claim, add the %s to the spec again to get a blank volume, or set min.insync.replicas of that topic to 1 until the broker runs",
 		s.claimName(m, volume), volume, p.Topic, p.Partition, leaving)
 	return nil
-}
-
-// startsBlank tells whether the next Pod of a broker has a volume in place of a lost one that Kafka has not run on.
-func (m *member) startsBlank() bool {
-	return slices.ContainsFunc(m.mountedVolumes(), func(name string) bool {
-		claim := m.claims[name]
-		return claim != nil && replacesLost(claim) && !isFormatted(claim) && !isRestored(claim)
-	})
 }
 
 func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.PersistentVolumeClaim, due time.Time) error {

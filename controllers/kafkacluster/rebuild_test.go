@@ -1033,12 +1033,64 @@ func TestConfigMapIsDeletedWhileAClaimTerminates(t *testing.T) {
 	}
 }
 
-func TestOneBlankVolumeIsEnough(t *testing.T) {
+// restoredFrom is a claim as a person makes it again from its manifest. It is not bound yet.
+func restoredFrom(lost *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeClaim {
+	claim := &corev1.PersistentVolumeClaim{Spec: lost.Spec}
+	claim.Namespace, claim.Name, claim.Labels, claim.Annotations, claim.Spec.VolumeName = lost.Namespace, lost.Name, lost.Labels, lost.Annotations, ""
+	return claim
+}
+
+// A person can swap the blank volume for the original one until the broker has started.
+func TestAnotherBlankVolumeIsNotEnough(t *testing.T) {
 	t.Parallel()
 	w := withEligibleBroker(t)
 	w.edit("orders", onlyVolumeA)
-	if w.loseVolumes(volumeA, "b"); !w.startsWithoutB() {
-		t.Errorf("the broker waits: %s", w.blockedBy("rebuild of broker 102").Message)
+	if w.loseVolumes(volumeA, "b"); w.startsWithoutB() {
+		t.Fatal("the broker may start without the volume")
+	}
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].MinISR = 1 })
+	if w.passUntilIdle("orders"); !w.startsWithoutB() {
+		t.Errorf("a lower min.insync.replicas does not help: %s", w.blockedBy("rebuild of broker 102").Message)
+	}
+}
+
+func TestRestoredClaimThatLeavesBeforeItIsBound(t *testing.T) {
+	t.Parallel()
+	w := withEligibleBroker(t)
+	b := restoredFrom(w.claimOf("b"))
+	w.edit("orders", onlyVolumeA)
+	w.loseVolumes("b")
+	w.Must(w.Client.Create(w, b))
+	w.passUntilIdle("orders")
+	w.unschedulable("orders-102")
+	for range 3 {
+		w.pass("orders")
+	}
+	if w.startsWithoutB() {
+		t.Error("the broker starts without the volume")
+	}
+}
+
+func TestRestoredClaimOfAnotherNameIsDeletedAgain(t *testing.T) {
+	t.Parallel()
+	w := withEligibleBroker(t)
+	b := restoredFrom(w.claimOf("b"))
+	b.Name, b.Finalizers = b.Name+"-restored", []string{"example.com/slow"}
+	w.edit("orders", onlyVolumeA)
+	w.Must(w.Client.Delete(w, w.claimOf("b")))
+	w.remove(w.pod("orders-102"))
+	w.kafka.Crash(102)
+	w.pass("orders")
+	w.unschedulable("orders-102")
+	w.finishClaims()
+	w.passUntilIdle("orders")
+	w.Must(w.Client.Create(w, b))
+	w.Must(w.Client.Delete(w, b))
+	for range 3 {
+		w.pass("orders")
+	}
+	if w.startsWithoutB() {
+		t.Error("the broker starts without the volume")
 	}
 }
 

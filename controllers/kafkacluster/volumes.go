@@ -232,7 +232,7 @@ func (m *member) removedVolumes() []string {
 // isLeftOut tells whether the node's next Pod is created without a volume that is no longer in the spec.
 func (m *member) isLeftOut(name string) bool {
 	claim := m.claims[name]
-	wasUnused := m.lastPod() != nil && !isMounted(m.lastPod(), claim.Name)
+	wasUnused := m.lastPod() != nil && m.lastClaim(name) == ""
 	return m.isReleased(name) || slices.Contains(m.emptied, name) || m.wasNeverMade(name) || !claim.DeletionTimestamp.IsZero() && wasUnused
 }
 
@@ -240,7 +240,8 @@ func (m *member) isLeftOut(name string) bool {
 // One that takes the place of a lost volume has to be mounted all the same: see startWithout.
 func (m *member) wasNeverMade(name string) bool {
 	claim := m.claims[name]
-	return claim != nil && !m.inSpec(name) && claim.Spec.VolumeName == "" && claim.Status.Phase != corev1.ClaimBound && !isRestored(claim) && !replacesLost(claim)
+	isUnbound := claim != nil && claim.Spec.VolumeName == "" && claim.Status.Phase != corev1.ClaimBound
+	return isUnbound && !m.inSpec(name) && !isRestored(claim) && !isFormatted(claim) && !replacesLost(claim)
 }
 
 func replacesLost(claim *corev1.PersistentVolumeClaim) bool {
