@@ -150,6 +150,7 @@ func (r *run) whyNotRemoved(p *world.Partition, target, brokers []int32) string 
 		case !slices.Contains(brokers, id):
 		case slices.ContainsFunc(target, func(kept int32) bool { return !slices.Contains(brokers, kept) }):
 			return "a replica stays on a broker that leaves"
+		case id == p.Leader && slices.ContainsFunc(p.Replicas, r.isStopping): // it may have taken over a moment ago
 		case id == p.Leader:
 			return "the leader goes"
 		case inRack[r.Kafka.RackOf(id)] == 0 && len(inRack) < len(target):
@@ -157,6 +158,11 @@ func (r *run) whyNotRemoved(p *world.Partition, target, brokers []int32) string 
 		}
 	}
 	return ""
+}
+
+func (r *run) isStopping(id int32) bool {
+	pod := r.podOf(id)
+	return pod != nil && pod.GetDeletionTimestamp() != nil
 }
 
 // staysInSync tells whether a replica is in sync, and nobody has asked its broker to stop.
