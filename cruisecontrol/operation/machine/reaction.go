@@ -121,7 +121,7 @@ func (m *machine) pauseAfter(failure *client.Error) time.Duration {
 func (m *machine) confirm(failure *client.Error, again bool) {
 	m.task().Outcome = outcomeFailed
 	switch {
-	case len(m.Away) > 0, m.lacksDisk(), m.Cluster.Grows:
+	case len(m.Away) > 0, (m.lacksDisk() || m.Cluster.Grows) && m.whyTooFewStay() == "": // no disk makes up for a broker
 		m.again(v1beta1.OperationBackingOff, m.Now.Add(lastRetry))
 	case again:
 		m.end(v1beta1.OperationFailed, string(failure.Class), "%s", failure.Message)
