@@ -172,9 +172,8 @@ func (s *scope) claimInput(m *member, name string, claim *corev1.PersistentVolum
 	if volume := m.node.Volume(name); volume != nil {
 		input.Size, input.StorageClassName = volume.Size, volume.StorageClassName
 	}
-	input.ReplacesLost = s.isGivenUp(m, name)
 	if claim != nil {
-		input.Name, input.ReplacesLost = claim.Name, replacesLost(claim)
+		input.Name = claim.Name
 		input.StorageClassName = claim.Spec.StorageClassName
 		if has := claim.Spec.Resources.Requests[corev1.ResourceStorage]; has.Cmp(input.Size) > 0 {
 			input.Size = has

@@ -210,7 +210,7 @@ func (s *scope) replaceClaim(ctx context.Context, m *member, volume string) erro
 		return err
 	}
 	if !m.inSpec(volume) {
-		return s.startWithout(ctx, m, volume)
+		return s.startWithout(ctx, m)
 	}
 	s.eventWith(s.podOf(m.id), corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume instead of claim %s, which is gone", m.title(), s.claimName(m, volume))
 	_, err := s.applyClaim(ctx, m, volume, nil)
@@ -244,26 +244,13 @@ func (s *scope) askWithConfig(ctx context.Context, m *member) error {
 	return err
 }
 
-// startWithout lets a node start without a volume that it has lost, and that was leaving anyway. Only a blank volume tells Kafka
-// that data is missing. Without one, a broker that has stopped cleanly stays eligible for partitions below min.insync.replicas (KIP-966).
-func (s *scope) startWithout(ctx context.Context, m *member, volume string) error {
+// startWithout lets a node start without a volume that it has lost, and that was leaving anyway. desired.Guard tells Kafka of the loss.
+func (s *scope) startWithout(ctx context.Context, m *member) error {
 	if m.wanted == nil {
 		return nil
 	}
-	at := slices.IndexFunc(s.kafkaCluster.Partitions, func(p kafka.Partition) bool {
-		return len(p.Replicas) > 1 && len(p.ISR) < p.MinISR && slices.Contains(p.Replicas, m.id)
-	})
-	if at < 0 {
-		_, err := s.writeConfig(ctx, m)
-		return err
-	}
-	p, leaving := &s.kafkaCluster.Partitions[at], "volume"
-	if m.leaving() {
-		leaving = "node"
-	}
-	s.wait(m, actionRebuild, codeRebuild, "claim %s of volume %s is gone, and without it the broker could lead %s-%d with an empty log. Restore the claim, add the %s to the spec again to get a blank volume, or set min.insync.replicas of that topic to 1 until the broker runs",
-		s.claimName(m, volume), volume, p.Topic, p.Partition, leaving)
-	return nil
+	_, err := s.writeConfig(ctx, m)
+	return err
 }
 
 func (s *scope) rebuild(ctx context.Context, m *member, lost []*corev1.PersistentVolumeClaim, due time.Time) error {

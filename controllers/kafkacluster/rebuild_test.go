@@ -69,7 +69,7 @@ func (w *world) unschedulable(name string) {
 }
 
 // A broker whose machine does not come back is rebuilt from the other replicas. It is announced before, and the old claim stays.
-func TestNodeReplacesLostWhenItsMachineIsGone(t *testing.T) {
+func TestNodeIsRebuiltWhenItsMachineIsGone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	kc := w.orders()
@@ -947,9 +947,8 @@ func TestNoBlankClaimWhileKafkaCountsTheBroker(t *testing.T) {
 	}
 }
 
-// withEligibleBroker has brokers with the volumes a and b, and a topic that is below min.insync.replicas without broker 102. If that has
-// stopped cleanly, it stays eligible (KIP-966) when it starts without a log directory, and could lead with an empty log.
-func withEligibleBroker(t *testing.T) *world {
+// withTwoVolumes has brokers with the volumes a and b, and a topic on the brokers 102 and 100.
+func withTwoVolumes(t *testing.T) *world {
 	w := newWorld(t)
 	kc := w.orders()
 	kc.Spec.NodeGroups[1].Volumes = append(kc.Spec.NodeGroups[1].Volumes, volumeOf("b", "10Gi"))
@@ -959,16 +958,18 @@ func withEligibleBroker(t *testing.T) *world {
 	return w
 }
 
+func (w *world) leaveAloneInSync() {
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+}
+
 func onlyVolumeA(spec *v1beta1.KafkaClusterSpec) {
 	spec.NodeGroups[1].Volumes = spec.NodeGroups[1].Volumes[:1]
 }
 
-// loseVolumes ends broker 102 and some of its claims.
-func (w *world) loseVolumes(names ...string) {
+// loseVolumeB ends broker 102 and one of its claims.
+func (w *world) loseVolumeB() {
 	w.Helper()
-	for _, name := range names {
-		w.Must(w.Client.Delete(w, w.claimOf(name)))
-	}
+	w.Must(w.Client.Delete(w, w.claimOf("b")))
 	w.remove(w.pod("orders-102"))
 	w.kafka.Crash(102)
 	w.finishClaims()
@@ -981,43 +982,25 @@ func (w *world) startsWithoutB() bool {
 	return w.Exists("orders-102", pod) && desired.ClaimOf(pod, "b") == ""
 }
 
-func TestEligibleBrokerDoesNotStartWithoutAVolume(t *testing.T) {
+// The topic is below min.insync.replicas until the broker is back. Only the guard keeps it from leading with an empty log.
+func TestBrokerStartsWithoutALostVolumeThatLeaves(t *testing.T) {
 	t.Parallel()
 	for leaving, change := range map[string]func(*v1beta1.KafkaClusterSpec){"volume": onlyVolumeA, "node": dropNode(102)} {
 		t.Run(leaving, func(t *testing.T) {
 			t.Parallel()
-			w := withEligibleBroker(t)
-			before := w.Cluster("orders").Spec
+			w := withTwoVolumes(t)
 			w.edit("orders", change)
-			w.loseVolumes("b")
-			if b := w.blockedBy("rebuild of broker 102"); w.startsWithoutB() || !strings.Contains(b.Message, "add the "+leaving+" to the spec again") {
-				t.Fatalf("the broker starts, or nobody is told what to do: %+v", b)
-			}
-			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { *spec = before })
-			if w.passUntilIdle("orders"); !w.Exists("orders-102", &corev1.Pod{}) {
-				t.Errorf("the advice does not help: %+v", w.Cluster("orders").Status.BlockedBy)
+			if w.loseVolumeB(); !w.startsWithoutB() || !desired.IsGuarded(w.pod("orders-102")) {
+				t.Errorf("the broker does not start, or has no guard: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
 		})
 	}
 }
 
-func TestBlankClaimThatLeavesBeforeItIsBound(t *testing.T) {
-	t.Parallel()
-	w := withEligibleBroker(t)
-	w.loseVolumes("b")
-	w.unschedulable("orders-102")
-	w.edit("orders", onlyVolumeA)
-	for range 4 {
-		w.pass("orders")
-	}
-	if w.startsWithoutB() {
-		t.Error("the broker starts without the volume")
-	}
-}
-
 func TestConfigMapIsDeletedWhileAClaimTerminates(t *testing.T) {
 	t.Parallel()
-	w := withEligibleBroker(t)
+	w := withTwoVolumes(t)
+	w.leaveAloneInSync()
 	w.edit("orders", onlyVolumeA)
 	w.pass("orders")
 	w.Must(w.Client.Delete(w, w.claimOf("b")))
@@ -1040,26 +1023,13 @@ func restoredFrom(lost *corev1.PersistentVolumeClaim) *corev1.PersistentVolumeCl
 	return claim
 }
 
-// A person can swap the blank volume for the original one until the broker has started.
-func TestAnotherBlankVolumeIsNotEnough(t *testing.T) {
-	t.Parallel()
-	w := withEligibleBroker(t)
-	w.edit("orders", onlyVolumeA)
-	if w.loseVolumes(volumeA, "b"); w.startsWithoutB() {
-		t.Fatal("the broker may start without the volume")
-	}
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].MinISR = 1 })
-	if w.passUntilIdle("orders"); !w.startsWithoutB() {
-		t.Errorf("a lower min.insync.replicas does not help: %s", w.blockedBy("rebuild of broker 102").Message)
-	}
-}
-
 func TestRestoredClaimThatLeavesBeforeItIsBound(t *testing.T) {
 	t.Parallel()
-	w := withEligibleBroker(t)
+	w := withTwoVolumes(t)
+	w.leaveAloneInSync()
 	b := restoredFrom(w.claimOf("b"))
 	w.edit("orders", onlyVolumeA)
-	w.loseVolumes("b")
+	w.loseVolumeB()
 	w.Must(w.Client.Create(w, b))
 	w.passUntilIdle("orders")
 	w.unschedulable("orders-102")
@@ -1073,7 +1043,8 @@ func TestRestoredClaimThatLeavesBeforeItIsBound(t *testing.T) {
 
 func TestRestoredClaimOfAnotherNameIsDeletedAgain(t *testing.T) {
 	t.Parallel()
-	w := withEligibleBroker(t)
+	w := withTwoVolumes(t)
+	w.leaveAloneInSync()
 	b := restoredFrom(w.claimOf("b"))
 	b.Name, b.Finalizers = b.Name+"-restored", []string{"example.com/slow"}
 	w.edit("orders", onlyVolumeA)

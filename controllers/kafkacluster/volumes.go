@@ -237,15 +237,10 @@ func (m *member) isLeftOut(name string) bool {
 }
 
 // wasNeverMade tells whether a volume has left the spec before Kubernetes had one for its claim: its StorageClass may not exist.
-// One that takes the place of a lost volume has to be mounted all the same: see startWithout.
 func (m *member) wasNeverMade(name string) bool {
 	claim := m.claims[name]
 	isUnbound := claim != nil && claim.Spec.VolumeName == "" && claim.Status.Phase != corev1.ClaimBound
-	return isUnbound && !m.inSpec(name) && !isRestored(claim) && !isFormatted(claim) && !replacesLost(claim)
-}
-
-func replacesLost(claim *corev1.PersistentVolumeClaim) bool {
-	return claim.Annotations[v1beta1.AnnotationReplacesLost] != ""
+	return isUnbound && !m.inSpec(name) && !isRestored(claim) && !isFormatted(claim)
 }
 
 // isRestored tells whether a claim has data before any Pod has had it. Ours name neither a snapshot nor a volume.

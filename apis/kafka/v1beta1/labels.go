@@ -99,8 +99,6 @@ const (
 	AnnotationFormatted = "kafka.koperator.dev/formatted"
 	// AnnotationFormattedLogDirs tells the Pod of a broker which of its log directories are on such claims.
 	AnnotationFormattedLogDirs = "kafka.koperator.dev/formatted-log-dirs"
-	// AnnotationReplacesLost is "true" on a PersistentVolumeClaim that a broker has got in place of one that it had lost.
-	AnnotationReplacesLost = "kafka.koperator.dev/replaces-lost"
 	// AnnotationReplaced is set on a PersistentVolumeClaim that its node has another one for since then, because the machine with the
 	// volume is gone.
 	AnnotationReplaced = "kafka.koperator.dev/replaced"

@@ -30,8 +30,6 @@ type ClaimInput struct {
 	QuorumEstablished  bool
 	// HasMetadataLog records that the node's metadata log is on the volume.
 	HasMetadataLog bool
-	// ReplacesLost records that the volume takes the place of a lost one.
-	ReplacesLost bool
 }
 
 // Claim returns the PersistentVolumeClaim for one volume of a node. With the policy Retain it has no owner, so it outlives
@@ -65,9 +63,6 @@ func claimAnnotations(in ClaimInput) map[string]string {
 	}
 	if in.HasMetadataLog {
 		annotations[v1beta1.AnnotationMetadataLog] = yes
-	}
-	if in.ReplacesLost {
-		annotations[v1beta1.AnnotationReplacesLost] = yes
 	}
 	if in.QuorumEstablished {
 		annotations[v1beta1.AnnotationQuorumEstablished] = yes

@@ -21,7 +21,8 @@ const (
 )
 
 // Guard keeps a broker from starting on a volume that has lost its data, as an instance store does when its machine is stopped. The
-// annotation AnnotationFormattedLogDirs says which ones had some: the kubelet reads it for each container.
+// annotation AnnotationFormattedLogDirs says which ones had some: the kubelet reads it for each container. A broker that starts without
+// a volume of its last start does not count as stopped cleanly, just like one that has a new volume.
 //
 // No intent contains the guard, so that it restarts nobody. A Pod whose template has a command of its own gets none.
 func Guard(pod *corev1.Pod) {

@@ -1,13 +1,24 @@
 #!/bin/sh
-# Comes before start.sh on a broker, and ends the container if a log directory that Kafka has run on is blank. A broker that was the last
-# one in sync would lead with it, and the others would discard what they have.
+# Comes before start.sh on a broker, and keeps it from leading with data that it has lost: the others would discard what they have.
 #
 #   FORMATTED_LOG_DIRS  the log directories that Kafka has run on, with blanks between them
 
+# A broker that was the last one in sync would lead with a blank log directory.
 for dir in ${FORMATTED_LOG_DIRS:-}; do
   # What cannot be read is a broken disk: Kafka itself decides whether it can do without.
   if [ ! -e "$dir/meta.properties" ] && { ls "${dir%/*}/" && { [ ! -e "$dir" ] || ls "$dir"; }; } >/dev/null 2>&1; then
     echo "koperator: $dir has lost its data: Kafka starts when it is back, or when broker-manager finds that others have it"
     exit 66
+  fi
+done
+
+# A broker that has stopped cleanly stays eligible to lead (KIP-966), also if it comes back without one of its log directories. Kafka looks
+# for the epoch of that stop in the others: without it the broker is no longer eligible, and with the empty file no log is recovered.
+# It goes before the note is changed, so that the script can be killed at any line.
+properties=/etc/kafka/config/server.properties
+log_dirs=$(sed -n 's/^log\.dirs=//p' "$properties" | tr , ' ')
+for dir in $log_dirs; do
+  if ! grep -Fqsx "$log_dirs" "$dir/.koperator-log-dirs"; then
+    { [ ! -e "$dir/.kafka_cleanshutdown" ] || true >"$dir/.kafka_cleanshutdown"; } && mkdir -p "$dir" && echo "$log_dirs" >"$dir/.koperator-log-dirs"
   fi
 done

@@ -124,6 +124,27 @@ func TestStartRefusesADiskThatHasLostItsData(t *testing.T) {
 	}
 }
 
+func TestStartWithOtherVolumesIsUnclean(t *testing.T) {
+	const mark, epoch = "disk/a/kafka-logs/.kafka_cleanshutdown", `{"version":0,"brokerEpoch":7}`
+	m := newMachine(t)
+	m.expect(formattedLater + started)
+	if m.exists(mark) {
+		t.Fatal("Kafka would not recover its logs after a crash")
+	}
+	restartExpecting := func(want string) {
+		t.Helper()
+		m.write(mark, epoch)
+		m.expect(started)
+		if got, err := os.ReadFile(m.path(mark)); err != nil || string(got) != want {
+			t.Errorf("got %q and %v, want %q", got, err, want)
+		}
+	}
+	restartExpecting(epoch)
+	m.write("etc/kafka/config/server.properties", "log.dirs="+m.path("disk/a/kafka-logs")+"\n")
+	restartExpecting("")
+	restartExpecting(epoch)
+}
+
 func TestStartFormatsWhatIsOfAnotherCluster(t *testing.T) {
 	m := newMachine(t)
 	m.write("disk/a/kafka-logs/meta.properties", "version=1\ncluster.id="+testClusterID+"x\n")

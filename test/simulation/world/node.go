@@ -177,12 +177,16 @@ func idOfHost(address string) int32 {
 // prepare finds the log directories and formats what is blank. It returns what keeps Kafka from starting.
 func (n *Node) prepare(config, env map[string]string) string {
 	n.paths = strings.Split(config["log.dirs"], ",")
+	_, isGuarded := env["FORMATTED_LOG_DIRS"]
 	for _, path := range n.paths {
 		if n.dirs[path] = n.pod.diskAt(path); n.dirs[path] == nil {
 			delete(n.dirs, path)
 			return "there is nothing at " + path
 		}
 		n.dirs[path].Failed = n.dirs[path].Broken
+		if d := n.dirs[path]; isGuarded && !d.Broken && d.logDirs != config["log.dirs"] { // guard.sh; see TestRealKafkaLearnsOfALostVolume
+			d.lacksEpoch, d.logDirs = true, config["log.dirs"]
+		}
 		if other := n.dirs[path].clusterID; other != "" && other != env["CLUSTER_ID"] {
 			return "Invalid cluster.id in: " + path
 		}
@@ -206,7 +210,7 @@ func (n *Node) prepare(config, env map[string]string) string {
 	n.wasStopped = true
 	for _, d := range n.dirs {
 		n.recovers = n.recovers || n.broker && d.clusterID != "" && !d.closed
-		n.wasStopped, d.closed = n.wasStopped && d.closed, false
+		n.wasStopped, d.closed = n.wasStopped && d.closed && !d.lacksEpoch, false
 	}
 	n.format(metadata, env)
 	n.directory = metadata.directory
@@ -510,7 +514,7 @@ func (n *Node) close(stopped func()) {
 	}
 	n.After(n.Between(time.Second, 15*time.Second), func() {
 		for _, d := range n.dirs {
-			d.closed = n.alive && !n.hangs && !d.Failed
+			d.closed, d.lacksEpoch = n.alive && !n.hangs && !d.Failed, false
 		}
 		n.end()
 		stopped()
