@@ -77,7 +77,7 @@ func (s *scope) withdrawReleases(ctx context.Context) error {
 	var failures []error
 	for _, m := range s.members {
 		if m.machine() != "" && mayBeEvicted(m.pod) && s.isReleaseOutdated(m) {
-			failures = append(failures, s.label(ctx, m, ""))
+			failures = append(failures, s.label(ctx, m, false, ""))
 		}
 	}
 	return errors.Join(failures...)
@@ -194,18 +194,15 @@ func mayBeEvicted(pod *corev1.Pod) bool { return pod != nil && pod.Labels[v1beta
 
 // letGo labels the Pods of these nodes, and keeps all others. The label takes a Pod out of its disruption budget.
 func (s *scope) letGo(ctx context.Context, ids []int32) error {
+	without := strings.Join(s.awayWith(ids), " ")
 	var failures []error
 	for _, m := range s.members {
 		if m.pod == nil || !m.pod.DeletionTimestamp.IsZero() {
 			continue
 		}
-		mayGo, without := slices.Contains(ids, m.id), ""
-		if mayGo {
-			without = strings.Join(s.awayWith(ids), " ")
-		}
-		if mayGo != mayBeEvicted(m.pod) {
-			failures = append(failures, s.label(ctx, m, without))
-		} else if without != m.pod.Annotations[v1beta1.AnnotationReleasedWithout] {
+		if mayGo := slices.Contains(ids, m.id); mayGo != mayBeEvicted(m.pod) {
+			failures = append(failures, s.label(ctx, m, mayGo, without))
+		} else if mayGo && without != m.pod.Annotations[v1beta1.AnnotationReleasedWithout] {
 			failures = append(failures, s.annotate(ctx, m.pod, v1beta1.AnnotationReleasedWithout, without))
 		}
 		if err := s.cancelStop(ctx, m); err != nil {
@@ -215,13 +212,13 @@ func (s *scope) letGo(ctx context.Context, ids []int32) error {
 	return errors.Join(failures...)
 }
 
-// label releases a Pod, and notes which nodes the cluster then does without. If there are none, it takes the release back.
-func (s *scope) label(ctx context.Context, m *member, without string) error {
+// label releases a Pod, and notes which nodes the cluster then does without. Or it takes the release back.
+func (s *scope) label(ctx context.Context, m *member, mayGo bool, without string) error {
 	var value, note any
 	labelled := m.pod.DeepCopy() // what comes next in this pass has to know
 	delete(labelled.Labels, v1beta1.LabelReleased)
 	delete(labelled.Annotations, v1beta1.AnnotationReleasedWithout)
-	if without != "" {
+	if mayGo {
 		value, note = "true", without
 		labelled.Labels[v1beta1.LabelReleased] = "true"
 		metav1.SetMetaDataAnnotation(&labelled.ObjectMeta, v1beta1.AnnotationReleasedWithout, without)
