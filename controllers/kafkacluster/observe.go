@@ -269,9 +269,9 @@ func isOfStartedCluster(claim *corev1.PersistentVolumeClaim) bool {
 }
 
 // idOfControllers is the id of the Kafka cluster that the controllers' volumes belong to. known is false if they have none: then it is that
-// of brokers that have run, or a new one.
+// of brokers that have run, also under an earlier KafkaCluster, or a new one.
 func (s *scope) idOfControllers() (id string, known bool) {
-	ofBrokers := ""
+	var ofBrokers, retained string
 	for _, m := range s.members {
 		for _, name := range m.claimed() {
 			switch id := m.clusterIDOf(name); {
@@ -279,10 +279,12 @@ func (s *scope) idOfControllers() (id string, known bool) {
 				return id, true
 			case ofBrokers == "" && m.config != nil: // a node with foreign volumes never gets one
 				ofBrokers = id
+			case retained == "" && !m.leaving() && isOfStartedCluster(m.claims[name]):
+				retained = id
 			}
 		}
 	}
-	return cmp.Or(ofBrokers, s.idOfPods(), desired.ClusterID(string(s.cluster.UID))), false
+	return cmp.Or(ofBrokers, s.idOfPods(), retained, desired.ClusterID(string(s.cluster.UID))), false
 }
 
 // idOfPods is the id of the Kafka cluster that runs, for when all claims have lost their labels; empty if no node does.

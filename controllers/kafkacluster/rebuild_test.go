@@ -873,6 +873,33 @@ func TestRecreatedClusterFormsNoSecondQuorum(t *testing.T) {
 	}
 }
 
+// The claims of the brokers are restored first, or are all that is left.
+func TestRetainedBrokersWaitForTheirControllers(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	var claims []*corev1.PersistentVolumeClaim
+	names := []string{"orders-0-metadata", "orders-1-metadata", "orders-2-metadata"}
+	for _, name := range names {
+		claims = append(claims, restoredFrom(testenv.Get(w.World, name, &corev1.PersistentVolumeClaim{})))
+	}
+	w.recreateWithout(w.orders(), names...)
+	w.pass("orders")
+	if w.Exists(names[0], &corev1.PersistentVolumeClaim{}) {
+		t.Fatal("the controllers begin another cluster")
+	}
+	if got := w.condition("orders", v1beta1.ConditionSpecAccepted).Message; !strings.Contains(got, "restore the claims of the controllers") {
+		t.Errorf("nobody is told what to do: %s", got)
+	}
+	for _, claim := range claims {
+		w.Must(w.Client.Create(w, claim))
+	}
+	w.pass("orders")
+	if pod := w.pod("orders-0"); desired.ClusterIDOf(pod) != desired.ClusterIDOf(w.pod("orders-102")) {
+		t.Error("the restored controller belongs to another cluster")
+	}
+}
+
 // A backup is restored only where there is no Secret.
 func TestClusterThatAwaitsItsBackupMakesNoAuthority(t *testing.T) {
 	t.Parallel()
