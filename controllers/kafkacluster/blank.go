@@ -58,6 +58,17 @@ func (m *member) formattedLogDirs(volumes []string) string {
 	return strings.Join(dirs, " ")
 }
 
+// releasedLogDirs are those that a broker can start without, and has lost nothing.
+func (m *member) releasedLogDirs() []string {
+	var dirs []string
+	for _, name := range m.claimed() {
+		if m.isReleased(name) {
+			dirs = append(dirs, cluster.LogDir(name))
+		}
+	}
+	return dirs
+}
+
 func (m *member) hasFoundBlank() bool { return m.notes.isGuarded && nodestate.HasFoundBlank(m.pod) }
 
 // awaitsData tells whether a broker has found a volume blank, and may not start without what was on it.

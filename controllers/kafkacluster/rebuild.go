@@ -210,7 +210,7 @@ func (s *scope) replaceClaim(ctx context.Context, m *member, volume string) erro
 		return err
 	}
 	if !m.inSpec(volume) {
-		return s.startWithout(ctx, m)
+		return s.startWithout(ctx, m, volume)
 	}
 	s.eventWith(s.podOf(m.id), corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s gets a blank volume instead of claim %s, which is gone", m.title(), s.claimName(m, volume))
 	_, err := s.applyClaim(ctx, m, volume, nil)
@@ -245,10 +245,11 @@ func (s *scope) askWithConfig(ctx context.Context, m *member) error {
 }
 
 // startWithout lets a node start without a volume that it has lost, and that was leaving anyway. desired.Guard tells Kafka of the loss.
-func (s *scope) startWithout(ctx context.Context, m *member) error {
+func (s *scope) startWithout(ctx context.Context, m *member, volume string) error {
 	if m.wanted == nil {
 		return nil
 	}
+	s.eventWith(s.podOf(m.id), corev1.EventTypeWarning, "Rebuilding", "Rebuild", "%s starts without claim %s, which is gone, and with all changes of the spec", m.title(), s.claimName(m, volume))
 	_, err := s.writeConfig(ctx, m)
 	return err
 }

@@ -324,7 +324,7 @@ func (m *member) newPod(wanted *corev1ac.PodApplyConfiguration) (*corev1.Pod, er
 	if err := convert(wanted, pod); err != nil || !m.broker {
 		return pod, err
 	}
-	desired.Guard(pod)
+	desired.Guard(pod, m.releasedLogDirs())
 	if dirs := m.formattedLogDirs(desired.VolumesOf(pod)); dirs != "" {
 		pod.Annotations[v1beta1.AnnotationFormattedLogDirs] = dirs
 	}

@@ -179,6 +179,9 @@ func TestVolumeIsRemoved(t *testing.T) {
 	if w.claimOf(volumeB) != nil || w.volume(volumeB).Name != "" || mounts(w.pod("orders-102"), volumeB) {
 		t.Fatalf("the volume is still there: %+v, %+v", w.volume(volumeB), w.Cluster("orders").Status.BlockedBy)
 	}
+	if env := w.pod("orders-102").Spec.Containers[0].Env; !slices.Contains(env, corev1.EnvVar{Name: "EMPTIED_LOG_DIRS", Value: cluster.LogDir(volumeB)}) {
+		t.Errorf("the broker is no longer eligible, as if it had lost data: %v", env)
+	}
 	if got, set := w.dynamic(102)[cordonedLogDirs]; set {
 		t.Errorf("the cordon of a directory that is gone stays: %q", got)
 	}

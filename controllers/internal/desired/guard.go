@@ -16,24 +16,34 @@ var guardScript = withoutComments(annotatedGuard)
 
 const (
 	formattedVariable = "FORMATTED_LOG_DIRS"
+	emptiedVariable   = "EMPTIED_LOG_DIRS"
 	// ExitBlank is the exit code of a container that has found a volume blank which Kafka has run on.
 	ExitBlank = 66
 )
 
 // Guard keeps a broker from starting on a volume that has lost its data, as an instance store does when its machine is stopped. The
 // annotation AnnotationFormattedLogDirs says which ones had some: the kubelet reads it for each container. A broker that starts without
-// a volume of its last start does not count as stopped cleanly, just like one that has a new volume.
+// a volume of its last start does not count as stopped cleanly, unless its log directory is among the emptied ones.
 //
 // No intent contains the guard, so that it restarts nobody. A Pod whose template has a command of its own gets none.
-func Guard(pod *corev1.Pod) {
-	kafka := KafkaOf(pod)
-	if len(kafka.Command) != 3 || !strings.Contains(kafka.Command[2], firstFormat) {
+func Guard(pod *corev1.Pod, emptied []string) {
+	if !HasStartScript(pod) {
 		return
 	}
+	kafka := KafkaOf(pod)
 	kafka.Command[2] = guardScript + kafka.Command[2]
 	kafka.Env = append(kafka.Env, corev1.EnvVar{Name: formattedVariable, ValueFrom: &corev1.EnvVarSource{
 		FieldRef: &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: annotationPath(v1beta1.AnnotationFormattedLogDirs)},
 	}})
+	if len(emptied) > 0 {
+		kafka.Env = append(kafka.Env, corev1.EnvVar{Name: emptiedVariable, Value: strings.Join(emptied, " ")})
+	}
+}
+
+// HasStartScript is false for a Pod whose template has a command of its own.
+func HasStartScript(pod *corev1.Pod) bool {
+	command := KafkaOf(pod).Command
+	return len(command) == 3 && strings.Contains(command[2], firstFormat)
 }
 
 // IsGuarded reports whether Guard has changed a Pod.

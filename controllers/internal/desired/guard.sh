@@ -2,6 +2,7 @@
 # Comes before start.sh on a broker, and keeps it from leading with data that it has lost: the others would discard what they have.
 #
 #   FORMATTED_LOG_DIRS  the log directories that Kafka has run on, with blanks between them
+#   EMPTIED_LOG_DIRS    those that the broker no longer has, and that had no replica
 
 # A broker that was the last one in sync would lead with a blank log directory.
 for dir in ${FORMATTED_LOG_DIRS:-}; do
@@ -14,11 +15,16 @@ done
 
 # A broker that has stopped cleanly stays eligible to lead (KIP-966), also if it comes back without one of its log directories. Kafka looks
 # for the epoch of that stop in the others: without it the broker is no longer eligible, and with the empty file no log is recovered.
-# It goes before the note is changed, so that the script can be killed at any line.
+# The epoch goes before the note is changed, so that the script can be killed at any line.
 properties=/etc/kafka/config/server.properties
 log_dirs=$(sed -n 's/^log\.dirs=//p' "$properties" | tr , ' ')
 for dir in $log_dirs; do
-  if ! grep -Fqsx "$log_dirs" "$dir/.koperator-log-dirs"; then
-    { [ ! -e "$dir/.kafka_cleanshutdown" ] || true >"$dir/.kafka_cleanshutdown"; } && mkdir -p "$dir" && echo "$log_dirs" >"$dir/.koperator-log-dirs"
-  fi
+  noted=$(cat "$dir/.koperator-log-dirs" 2>/dev/null)
+  for former in $noted; do
+    case " $log_dirs ${EMPTIED_LOG_DIRS:-} " in
+    *" $former "*) ;;
+    *) [ ! -e "$dir/.kafka_cleanshutdown" ] || true >"$dir/.kafka_cleanshutdown" ;;
+    esac
+  done
+  [ "$noted" = "$log_dirs" ] || { mkdir -p "$dir" && echo "$log_dirs" >"$dir/.koperator-log-dirs"; }
 done

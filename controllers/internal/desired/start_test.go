@@ -124,25 +124,42 @@ func TestStartRefusesADiskThatHasLostItsData(t *testing.T) {
 	}
 }
 
-func TestStartWithOtherVolumesIsUnclean(t *testing.T) {
+func TestStartIsUncleanOnlyWithoutALostVolume(t *testing.T) {
 	const mark, epoch = "disk/a/kafka-logs/.kafka_cleanshutdown", `{"version":0,"brokerEpoch":7}`
+	dropB := func(m *machine) {
+		m.write("etc/kafka/config/server.properties", "log.dirs="+m.path("disk/a/kafka-logs")+"\n")
+	}
+	for name, c := range map[string]struct {
+		change func(*machine)
+		want   string
+	}{
+		"nothing changes":  {func(*machine) {}, epoch},
+		"a volume is lost": {dropB, ""},
+		"a volume was emptied": {func(m *machine) {
+			dropB(m)
+			m.environment = append(m.environment, emptiedVariable+"="+m.path("disk/b/kafka-logs"))
+		}, epoch},
+		"the last start had no guard": {func(m *machine) { _ = os.Remove(m.path("disk/a/kafka-logs/.koperator-log-dirs")) }, epoch},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMachine(t)
+			m.expect(formattedLater + started)
+			c.change(m)
+			for _, want := range []string{c.want, epoch} {
+				m.write(mark, epoch)
+				m.expect(started)
+				if got, err := os.ReadFile(m.path(mark)); err != nil || string(got) != want {
+					t.Errorf("got %q and %v, want %q", got, err, want)
+				}
+			}
+		})
+	}
 	m := newMachine(t)
 	m.expect(formattedLater + started)
-	if m.exists(mark) {
-		t.Fatal("Kafka would not recover its logs after a crash")
+	dropB(m)
+	if m.expect(started); m.exists(mark) {
+		t.Error("Kafka would not recover its logs after a crash")
 	}
-	restartExpecting := func(want string) {
-		t.Helper()
-		m.write(mark, epoch)
-		m.expect(started)
-		if got, err := os.ReadFile(m.path(mark)); err != nil || string(got) != want {
-			t.Errorf("got %q and %v, want %q", got, err, want)
-		}
-	}
-	restartExpecting(epoch)
-	m.write("etc/kafka/config/server.properties", "log.dirs="+m.path("disk/a/kafka-logs")+"\n")
-	restartExpecting("")
-	restartExpecting(epoch)
 }
 
 func TestStartFormatsWhatIsOfAnotherCluster(t *testing.T) {

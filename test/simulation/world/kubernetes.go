@@ -621,9 +621,9 @@ type Disk struct {
 	replicas             map[partitionName]bool
 	// closed is the mark of a process that has stopped by itself (.kafka_cleanshutdown).
 	closed bool
-	// lacksEpoch: guard.sh has emptied that mark, because logDirs, its note of the last start, was another one.
+	// lacksEpoch: guard.sh has emptied that mark, because logDirs, its note of the last start, had a directory that is lost.
 	lacksEpoch bool
-	logDirs    string
+	logDirs    []string
 }
 
 // Disk returns the disk of a claim; nil while there is none.

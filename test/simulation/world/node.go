@@ -177,16 +177,13 @@ func idOfHost(address string) int32 {
 // prepare finds the log directories and formats what is blank. It returns what keeps Kafka from starting.
 func (n *Node) prepare(config, env map[string]string) string {
 	n.paths = strings.Split(config["log.dirs"], ",")
-	_, isGuarded := env["FORMATTED_LOG_DIRS"]
 	for _, path := range n.paths {
 		if n.dirs[path] = n.pod.diskAt(path); n.dirs[path] == nil {
 			delete(n.dirs, path)
 			return "there is nothing at " + path
 		}
 		n.dirs[path].Failed = n.dirs[path].Broken
-		if d := n.dirs[path]; isGuarded && !d.Broken && d.logDirs != config["log.dirs"] { // guard.sh; see TestRealKafkaLearnsOfALostVolume
-			d.lacksEpoch, d.logDirs = true, config["log.dirs"]
-		}
+		n.dirs[path].noteLogDirs(n.paths, env)
 		if other := n.dirs[path].clusterID; other != "" && other != env["CLUSTER_ID"] {
 			return "Invalid cluster.id in: " + path
 		}
@@ -215,6 +212,16 @@ func (n *Node) prepare(config, env map[string]string) string {
 	n.format(metadata, env)
 	n.directory = metadata.directory
 	return ""
+}
+
+// noteLogDirs is the second part of guard.sh (measured: TestRealKafkaLearnsOfALostVolume).
+func (d *Disk) noteLogDirs(paths []string, env map[string]string) {
+	if _, isGuarded := env["FORMATTED_LOG_DIRS"]; !isGuarded || d.Broken {
+		return
+	}
+	known := slices.Concat(paths, strings.Fields(env["EMPTIED_LOG_DIRS"]))
+	d.lacksEpoch = d.lacksEpoch || slices.ContainsFunc(d.logDirs, func(former string) bool { return !slices.Contains(known, former) })
+	d.logDirs = paths
 }
 
 // dropStrays: what has moved away while the broker was down is renamed at its start, and no longer counts (LogManager.loadLog; not measured).
