@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -84,6 +85,11 @@ func TestAutoscaler(t *testing.T) {
 	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-envoy", &appsv1.Deployment{})))
 	set(v1beta1.Envoy{Autoscaled: true, Replicas: ptr.To[int32](4)})
 	want(4, "the proxies are made again")
+
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-envoy", &appsv1.Deployment{})))
+	copied := `{"metadata": {"annotations": {"` + objects.AnnotationAutoscaled + `": "true"}}}`
+	set(v1beta1.Envoy{DeploymentTemplate: &runtime.RawExtension{Raw: []byte(copied)}})
+	want(2, "the template is a copy of a Deployment that was autoscaled")
 }
 
 // A port and a template change together, and the template is wrong. Brokers go on with the port that the Service has.

@@ -71,6 +71,7 @@ func (b Builder) Deployment(in DeploymentInput) (*appsv1ac.DeploymentApplyConfig
 	if b.envoy.Autoscaled && in.Running != nil {
 		deployment.WithAnnotations(map[string]string{AnnotationAutoscaled: "true"})
 	} else {
+		delete(deployment.Annotations, AnnotationAutoscaled) // a template can be the copy of a Deployment
 		deployment.Spec.WithReplicas(ptr.Deref(b.group.Replicas, *b.envoy.Replicas))
 	}
 	return deployment, nil
