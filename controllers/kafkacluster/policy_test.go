@@ -217,30 +217,17 @@ func TestPauseKeepsALaterChangeFromARestart(t *testing.T) {
 	}
 }
 
-// The broker hangs before its restart has begun. The restart that ends the hang is a repair, and comes during a pause.
-func TestPauseKeepsAChangeFromABrokerThatHangs(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.started()
-	w.edit("orders", configOf(102, "num.partitions", "4"))
-	w.failToStop()
-	w.kafka.Crash(102)
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
-	w.pass("orders")
-	w.Clock.Step(4 * time.Minute)
-	w.mustStop("orders-102")
-	w.remove(w.pod("orders-102"))
-	if w.pass("orders"); !w.Exists("orders-102", &corev1.Pod{}) || w.file("orders-102")["num.partitions"] == "4" {
-		t.Error("a paused broker gets no Pod, or another configuration")
-	}
-}
-
-// The broker fails before its restart has begun, and a person deletes its Pod during a pause.
+// The broker fails before its restart has begun, and its Pod is deleted during a pause.
 func TestPauseKeepsAChangeFromABrokerThatHasFailed(t *testing.T) {
 	t.Parallel()
 	for name, fail := range map[string]func(*world){
 		"it keeps crashing":       func(w *world) { w.crashLoop(w.pod("orders-102")) },
 		"it has just been fenced": func(*world) {},
+		"it hangs, and repair ends that": func(w *world) {
+			w.pass("orders")
+			w.Clock.Step(4 * time.Minute)
+			w.mustStop("orders-102")
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -561,10 +561,19 @@ func TestOlderClusterTakesNoDomainAway(t *testing.T) {
 
 // The route of another application is in the namespace of the Gateway, so it does not name that.
 func TestNewBrokerDoesNotGetThePortOfAnotherApplication(t *testing.T) {
+	for name, parent := range map[string]gatewayv1.ParentReference{
+		"by name": {Name: "shared", SectionName: new(gatewayv1.SectionName("tcp-9203"))},
+		"by port": {Name: "shared", Port: new(gatewayv1.PortNumber(9203))},
+	} {
+		t.Run(name, func(t *testing.T) { testRivalAt(t, parent) })
+	}
+}
+
+func testRivalAt(t *testing.T, parent gatewayv1.ParentReference) {
 	w := newGatewayWorld(t)
 	w.Must(w.Client.Create(w, w.gateway("shared")))
 	other := &gatewayv1.TCPRoute{ObjectMeta: metav1.ObjectMeta{Namespace: w.infra, Name: "database"}}
-	other.Spec.ParentRefs = []gatewayv1.ParentReference{{Name: "shared", SectionName: new(gatewayv1.SectionName("tcp-9203"))}}
+	other.Spec.ParentRefs = []gatewayv1.ParentReference{parent}
 	other.Spec.Rules = []gatewayv1.TCPRouteRule{{BackendRefs: []gatewayv1.BackendRef{{
 		BackendObjectReference: gatewayv1.BackendObjectReference{Name: "database", Port: new(gatewayv1.PortNumber(5432))},
 	}}}}
@@ -723,23 +732,6 @@ func TestFailuresKeepTheirOrder(t *testing.T) {
 	}
 	if len(said) != 1 {
 		t.Errorf("the condition says %v", said)
-	}
-}
-
-func TestRivalThatNamesThePort(t *testing.T) {
-	w := newGatewayWorld(t)
-	w.Must(w.Client.Create(w, w.gateway("shared")))
-	other := &gatewayv1.TCPRoute{ObjectMeta: metav1.ObjectMeta{Namespace: w.infra, Name: "database"}}
-	other.Spec.ParentRefs = []gatewayv1.ParentReference{{Name: "shared", Port: new(gatewayv1.PortNumber(9203))}}
-	other.Spec.Rules = []gatewayv1.TCPRouteRule{{BackendRefs: []gatewayv1.BackendRef{{
-		BackendObjectReference: gatewayv1.BackendObjectReference{Name: "database", Port: new(gatewayv1.PortNumber(5432))},
-	}}}}
-	w.Must(w.Client.Create(w, other))
-	w.playAll()
-	w.edit(addBroker(103))
-	w.playAll()
-	if got := w.told(byPort); strings.Contains(got, "103=orders.example.com") {
-		t.Errorf("its clients would reach a database: %s", got)
 	}
 }
 
