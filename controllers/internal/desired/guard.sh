@@ -19,12 +19,14 @@ done
 properties=/etc/kafka/config/server.properties
 log_dirs=$(sed -n 's/^log\.dirs=//p' "$properties" | tr , ' ')
 for dir in $log_dirs; do
-  noted=$(cat "$dir/.koperator-log-dirs" 2>/dev/null)
+  note=$dir/.koperator-log-dirs
+  noted=$(cat "$note" 2>/dev/null)
   for former in $noted; do
     case " $log_dirs ${EMPTIED_LOG_DIRS:-} " in
     *" $former "*) ;;
     *) [ ! -e "$dir/.kafka_cleanshutdown" ] || true >"$dir/.kafka_cleanshutdown" ;;
     esac
   done
-  [ "$noted" = "$log_dirs" ] || { mkdir -p "$dir" && echo "$log_dirs" >"$dir/.koperator-log-dirs"; }
+  # A full disk keeps the old note.
+  [ "$noted" = "$log_dirs" ] || { mkdir -p "$dir" && echo "$log_dirs" >"$note.new" && mv "$note.new" "$note"; }
 done
