@@ -33,7 +33,7 @@ func (s *scope) claimVolumes(ctx context.Context) error {
 		// Over the volumes of an earlier KafkaCluster, a paused node starts as its spec says, for nothing else is known of it.
 		isKnown := m.pod != nil || m.config != nil || len(m.claims) == 0
 		awaitsBackup := s.cluster.Spec.Stopped && len(m.claims) == 0 // a backup is restored only where there is no claim
-		if m.foreign != "" || m.controller && s.metadataLost || awaitsBackup || isKnown && s.whyPaused(m) != "" {
+		if m.foreign != "" || s.awaitsControllers(m) || awaitsBackup || isKnown && s.whyPaused(m) != "" {
 			return retained
 		}
 		isSettled, err := s.claimVolumesOf(ctx, m)

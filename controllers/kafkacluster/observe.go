@@ -279,7 +279,7 @@ func (s *scope) idOfControllers() (id string, known bool) {
 				return id, true
 			case ofBrokers == "" && m.config != nil: // a node with foreign volumes never gets one
 				ofBrokers = id
-			case retained == "" && !m.leaving() && isOfStartedCluster(m.claims[name]):
+			case retained == "" && m.node != nil && isOfStartedCluster(m.claims[name]):
 				retained = id
 			}
 		}

@@ -874,20 +874,40 @@ func TestRecreatedClusterFormsNoSecondQuorum(t *testing.T) {
 	}
 }
 
+var controllerClaims = []string{"orders-0-metadata", "orders-1-metadata", "orders-2-metadata"}
+
+func TestRetainedBrokersWithOtherIDsHoldNobodyUp(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	again := w.orders()
+	again.Spec.NodeGroups[1].IDs = []int32{200, 201, 202}
+	if w.recreateWithout(again, controllerClaims...); !w.Exists("orders-0", &corev1.Pod{}) || w.Exists("orders-102", &corev1.Pod{}) {
+		t.Errorf("got %v", w.pods())
+	}
+}
+
 // The claims of the brokers are restored first, or are all that is left.
 func TestRetainedBrokersWaitForTheirControllers(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	var claims []*corev1.PersistentVolumeClaim
-	names := []string{"orders-0-metadata", "orders-1-metadata", "orders-2-metadata"}
-	for _, name := range names {
+	for _, name := range controllerClaims {
 		claims = append(claims, restoredFrom(testenv.Get(w.World, name, &corev1.PersistentVolumeClaim{})))
 	}
-	w.recreateWithout(w.orders(), names...)
+	again := w.orders()
+	again.Spec.VolumeDeletionPolicy = v1beta1.DeleteVolumes
+	w.recreateWithout(again, controllerClaims...)
 	w.pass("orders")
-	if w.Exists(names[0], &corev1.PersistentVolumeClaim{}) {
+	if w.Exists(controllerClaims[0], &corev1.PersistentVolumeClaim{}) {
 		t.Fatal("the controllers begin another cluster")
+	}
+	if len(w.pods()) > 0 {
+		t.Errorf("nobody knows yet which volumes these must have: %v", w.pods())
+	}
+	if len(w.claimOf(volumeA).OwnerReferences) > 0 {
+		t.Error("who deletes the cluster to start over would lose the data")
 	}
 	if got := w.condition("orders", v1beta1.ConditionSpecAccepted).Message; !strings.Contains(got, "restore the claims of the controllers") {
 		t.Errorf("nobody is told what to do: %s", got)

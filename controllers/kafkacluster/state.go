@@ -60,6 +60,8 @@ func (s *scope) whyIdle(m *member) nodestate.Idle {
 		return nodestate.Idle{Reason: codeForeign, Message: "one of its volumes belongs to another Kafka cluster"}
 	case s.wouldGuessID(m):
 		return nodestate.Idle{Reason: codeForeign, Message: "nothing says which Kafka cluster its volumes belong to: copy cluster.id from their meta.properties into the annotation " + v1beta1.AnnotationClusterID + " of the claims"}
+	case s.awaitsControllers(m) && m.lastPod() == nil:
+		return nodestate.Idle{Reason: codeRebuild, Message: "it waits for the claims of the controllers: see the condition SpecAccepted"}
 	case s.isCopy():
 		return nodestate.Idle{Reason: codeForeign, Message: whyCopyStaysDown}
 	case m.config == nil && s.whyUnreadable() != "":
@@ -70,6 +72,12 @@ func (s *scope) whyIdle(m *member) nodestate.Idle {
 		return nodestate.Idle{Reason: codeRebuild, Message: lost}
 	}
 	return nodestate.Idle{}
+}
+
+// awaitsControllers tells whether a node gets nothing new until a controller has its claim again. The notes on that say which volumes
+// a broker had, and whether it may start here at all.
+func (s *scope) awaitsControllers(m *member) bool {
+	return s.metadataLost && (m.controller || m.lastPod() == nil)
 }
 
 const whyCopyStaysDown = "the volumes of the controllers are copies from another namespace, whose cluster these nodes would join: restore them into that namespace. " +
