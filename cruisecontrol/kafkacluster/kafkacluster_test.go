@@ -780,3 +780,22 @@ func TestBrokerGoesDuringAPass(t *testing.T) {
 		t.Error(c.Message)
 	}
 }
+
+// The volume works again while Kafka cannot be asked, and has only just failed once more.
+func TestVolumeFailsAnewAfterAGap(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Offline = []int32{100} })
+	w.Clock.Step(time.Minute)
+	w.live()
+	w.kafka.SetDown(true)
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Offline = nil })
+	w.Clock.Step(2 * time.Hour)
+	w.live()
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Offline = []int32{100} })
+	w.kafka.SetDown(false)
+	w.live()
+	if ops := w.operations(); len(ops) > 0 {
+		t.Errorf("%s is created at once", ops[0].Name)
+	}
+}

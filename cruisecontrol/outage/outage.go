@@ -20,7 +20,8 @@ type Log struct {
 }
 
 type outage struct {
-	since time.Time
+	// first and last are when the broker went away.
+	first, last time.Time
 	// back is when the broker came back; zero while it is away.
 	back time.Time
 	// falls is how often it went away.
@@ -28,8 +29,8 @@ type outage struct {
 }
 
 const (
-	// steady is how long a broker has to run before it may fall again without being thought of as one that keeps crashing.
-	steady = 5 * time.Minute
+	// Steady is how long a broker has to run before it may fall again without being thought of as one that keeps crashing.
+	Steady = 5 * time.Minute
 	// crashes is how many falls make a broker one that keeps crashing. Such a broker is away all the time.
 	crashes = 3
 )
@@ -37,14 +38,14 @@ const (
 // See notes which brokers Kafka regards as alive.
 func (l *Log) See(wanted []int32, cluster *kafka.Cluster, now time.Time) {
 	known := l.outages
-	if now.Sub(l.seen) > steady { // a broker may have run steadily meanwhile, or the whole cluster may have been stopped
+	if now.Sub(l.seen) > Steady { // a broker may have run steadily meanwhile, or the whole cluster may have been stopped
 		known = nil
 	}
 	l.seen = now
 	l.outages = make(map[int32]*outage, len(known))
 	for _, id := range wanted {
 		o := known[id]
-		if o != nil && !o.back.IsZero() && now.Sub(o.back) >= steady {
+		if o != nil && !o.back.IsZero() && now.Sub(o.back) >= Steady {
 			o = nil // also if nobody has looked before it fell again
 		}
 		switch serves := cluster.Serves(id); {
@@ -53,9 +54,9 @@ func (l *Log) See(wanted []int32, cluster *kafka.Cluster, now time.Time) {
 		case serves && o.back.IsZero():
 			o.back = now
 		case !serves && o == nil:
-			o = &outage{since: now, falls: 1}
+			o = &outage{first: now, last: now, falls: 1}
 		case !serves && !o.back.IsZero():
-			o.back = time.Time{}
+			o.last, o.back = now, time.Time{}
 			o.falls++
 		}
 		l.outages[id] = o
@@ -66,8 +67,10 @@ func (l *Log) See(wanted []int32, cluster *kafka.Cluster, now time.Time) {
 func (l *Log) Away() map[int32]time.Time {
 	away := map[int32]time.Time{}
 	for id, o := range l.outages {
-		if o.back.IsZero() || o.falls >= crashes {
-			away[id] = o.since
+		if o.falls >= crashes {
+			away[id] = o.first
+		} else if o.back.IsZero() {
+			away[id] = o.last
 		}
 	}
 	return away

@@ -18,7 +18,7 @@ func TestAway(t *testing.T) {
 		"down":                        {[]bool{true, false, false}, time.Minute},
 		"back":                        {[]bool{false, true}, -1},
 		"down again":                  {[]bool{false, true, false, true}, -1},
-		"down again, and not back":    {[]bool{false, true, false}, 0},
+		"down again, and not back":    {[]bool{false, true, false}, 2 * time.Minute},
 		"it keeps crashing":           {[]bool{false, true, false, true, false, true}, 0},
 		"it has crashed, and is calm": {[]bool{false, true, false, true, false, true, true, true, true, true, true}, -1},
 		"down after a calm time":      {[]bool{false, true, true, true, true, true, true, false}, 7 * time.Minute},

@@ -118,40 +118,6 @@ func (p *planner) onGoalViolation() *v1beta1.GoalViolationAutomation {
 	return ptr.Deref(p.automation().Rebalance, v1beta1.RebalanceAutomation{}).OnGoalViolation
 }
 
-// beforeExecution are the phases in which Cruise Control has nothing to execute.
-var beforeExecution = []v1beta1.OperationPhase{
-	"", v1beta1.OperationPending, v1beta1.OperationQueued, v1beta1.OperationWaitingForMonitor, v1beta1.OperationSettling,
-	v1beta1.OperationProposing, v1beta1.OperationAwaitingApproval, v1beta1.OperationBackingOff,
-}
-
-// withdrawLate withdraws the rebalances of the automation that may not begin any more. The next window or run gets another one, if that
-// is still needed.
-func (p *planner) withdrawLate() {
-	for _, op := range p.operations {
-		isAutomatic := isForGoals(op.CruiseControlOperation) || op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginSchedule
-		if !isAutomatic || !op.isLive() || !op.DeletionTimestamp.IsZero() || !slices.Contains(beforeExecution, op.Status.Phase) {
-			continue
-		}
-		if why := p.whyLate(op.CruiseControlOperation); why != "" {
-			p.withdraw(op, why)
-		}
-	}
-}
-
-func (p *planner) whyLate(op *v1beta1.CruiseControlOperation) string {
-	switch automation, forGoals := ptr.Deref(p.automation().Rebalance, v1beta1.RebalanceAutomation{}), isForGoals(op); {
-	case forGoals && automation.OnGoalViolation == nil:
-		return "onGoalViolation was removed from the spec"
-	case !forGoals && automation.Schedule == "":
-		return "its schedule was removed from the spec"
-	case op.Spec.ApprovedProposal != "": // or approving by day would never do
-		return ""
-	case forGoals && op.Status.Phase == v1beta1.OperationQueued && !schedule.IsOpen(automation.OnGoalViolation.Windows, p.Now):
-		return "its window has closed"
-	}
-	return p.whyIdle()
-}
-
 // balancing is a Balance in the making.
 type balancing struct {
 	*planner
@@ -231,7 +197,9 @@ func (b *balancing) unmetSince() []string {
 	noted, isNoted := b.last.Annotations[v1beta1.AnnotationUnmetGoals]
 	end := b.last.Status.CompletionTime.Time
 	mayBeNew := b.Now.Sub(end) > noteWithin || b.lastEnd(func(op *operation) bool { return !op.Spec.DryRun }).After(end)
-	if !isNoted && (mayBeNew || b.last.Status.Phase == v1beta1.OperationFailed) {
+	// Who cancels a rebalance for goals does not want the next one either.
+	hasNotTried := b.last.Status.Phase == v1beta1.OperationFailed || b.last.Status.Phase == v1beta1.OperationCancelled && !isForGoals(b.last)
+	if !isNoted && (mayBeNew || hasNotTried) {
 		return nil
 	}
 	before := strings.Split(noted, ",")

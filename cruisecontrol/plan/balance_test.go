@@ -294,6 +294,12 @@ func TestRunThatHasNotBegunIsWithdrawn(t *testing.T) {
 		"a pause after it has begun": {func(spec *v1beta1.KafkaClusterSpec, op *v1beta1.CruiseControlOperation) {
 			spec.Paused, op.Status.Phase = true, v1beta1.OperationExecuting
 		}, false},
+		"a pause after its moves": {func(spec *v1beta1.KafkaClusterSpec, op *v1beta1.CruiseControlOperation) {
+			spec.Paused, op.Status.Phase, op.Status.Task = true, v1beta1.OperationSettling, &v1beta1.OperationTask{Outcome: "Completed"}
+		}, false},
+		"approval is needed now": {func(spec *v1beta1.KafkaClusterSpec, _ *v1beta1.CruiseControlOperation) {
+			spec.CruiseControl.Automation.Approval = v1beta1.ApprovalManual
+		}, true},
 		"the schedule is removed": {func(spec *v1beta1.KafkaClusterSpec, _ *v1beta1.CruiseControlOperation) {
 			spec.CruiseControl.Automation.Rebalance = nil
 		}, true},
@@ -305,5 +311,17 @@ func TestRunThatHasNotBegunIsWithdrawn(t *testing.T) {
 		if got := len(Of(Facts{Cluster: s.cluster, Operations: s.operations, Now: s.now}).Withdraw) > 0; got != test.isWithdrawn {
 			t.Errorf("%s: withdrawn: %t", name, got)
 		}
+	}
+}
+
+func TestCancelledRunHasNotTriedToMeetTheGoals(t *testing.T) {
+	b := newBalanced(t)
+	b.after(time.Hour)
+	run := Rebalance(b.cluster, "orders-rebalance-1", v1beta1.OriginSchedule)
+	run.CreationTimestamp, run.Spec.Cancel = metav1.NewTime(b.now), true
+	run.Status.Phase, run.Status.CompletionTime = v1beta1.OperationCancelled, &metav1.Time{Time: b.now}
+	b.operations, b.violated = append(b.operations, run), []string{diskGoal}
+	if b.after(2 * defaultCooldown); len(b.operations) == 1 {
+		t.Errorf("no rebalance starts:\n%s", b.text.String())
 	}
 }

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/utils/ptr"
-
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/deployment"
 	"koperator.dev/koperator/cruisecontrol/outage"
@@ -23,10 +21,7 @@ func (p *planner) removeBrokers() {
 		}
 	}
 	p.reportUnled(targets)
-	p.fulfil(wish{
-		kind: v1beta1.RemoveBrokers, targets: targets, why: "removed from the spec",
-		automatic: p.automation().RemoveBrokers, field: "removeBrokers", isRepeated: true, hold: p.whyTooFewStay,
-	})
+	p.fulfil(wish{kind: v1beta1.RemoveBrokers, targets: targets, why: "removed from the spec", isRepeated: true, hold: p.whyTooFewStay})
 	// It may have become impossible after its operation was created. Cruise Control knows less about the reason.
 	if slices.ContainsFunc(targets, p.hasMissedRemoval) {
 		code, message := p.whyTooFewStay()
@@ -143,10 +138,7 @@ func (p *planner) addBrokers() {
 			targets = append(targets, t)
 		}
 	}
-	p.fulfil(wish{
-		kind: v1beta1.AddBrokers, targets: targets, why: "waiting for data",
-		automatic: p.automation().AddBrokers, field: "addBrokers", hold: p.holdForArrivals,
-	})
+	p.fulfil(wish{kind: v1beta1.AddBrokers, targets: targets, why: "waiting for data", hold: p.holdForArrivals})
 }
 
 // isBeingEmptied tells whether an operation still moves everything away from it, even one that is being cancelled.
@@ -183,11 +175,14 @@ func (p *planner) staysEmpty(fill v1beta1.OperationType, t target) bool {
 	return by != nil
 }
 
-// wasGivenUp tells whether the replicas of a broker were created again elsewhere, and it was not filled since.
+// wasGivenUp tells whether the replicas of a broker were created again elsewhere, and it was not filled since. A repair empties all brokers
+// that are gone, whichever it was created for, and can fail over the last replica.
 func (p *planner) wasGivenUp(t target, filled *operation) bool {
-	repair := p.last(v1beta1.FixOfflineReplicas, t)
-	return repair != nil && repair.Status.Phase == v1beta1.OperationSucceeded && p.isNearlyEmpty(t.broker) &&
-		slices.Index(p.operations, repair) > slices.Index(p.operations, filled)
+	return slices.ContainsFunc(p.operations[slices.Index(p.operations, filled)+1:], func(op *operation) bool {
+		_, isFor := op.lives[t.life()]
+		isFor = isFor || op.Annotations[v1beta1.AnnotationBrokersDown] != ""
+		return op.ours && op.Spec.Type == v1beta1.FixOfflineReplicas && isFor && op.isFinished() && op.hasMoved()
+	}) && p.isNearlyEmpty(t.broker)
 }
 
 // isFirstSpec tells whether the spec is still the one that the cluster was created with. Then no broker was added, and Kafka
@@ -229,8 +224,7 @@ func (p *planner) automation() v1beta1.Automation {
 // volumes. Those of other brokers come back with them.
 func (p *planner) fixOfflineReplicas() {
 	p.forgetOldRepairs()
-	automation := ptr.Deref(p.automation().FixOfflineReplicas, v1beta1.FixOfflineReplicasAutomation{})
-	repair := wish{kind: v1beta1.FixOfflineReplicas, automatic: automation.Enabled, field: "fixOfflineReplicas.enabled", isRepeated: true}
+	repair := wish{kind: v1beta1.FixOfflineReplicas, isRepeated: true}
 	if repair.targets = p.lost(); len(repair.targets) > 0 {
 		repair.why = "down for too long"
 		created := len(p.plan.Create)
@@ -242,8 +236,28 @@ func (p *planner) fixOfflineReplicas() {
 			return // that operation is for failed volumes, too
 		}
 	}
+	if cancelled := p.cancelledRepair(); cancelled != nil {
+		p.reportFailed(cancelled)
+		return // the repair of a volume would move what a person wants to stay
+	}
 	repair.targets, repair.why, repair.hold = p.offline(), "replicas offline because a volume failed", p.holdForVolume
 	p.fulfil(repair)
+}
+
+// cancelledRepair is one that a person has cancelled, and whose broker is still away; nil if there is none. For how long does not matter:
+// that time begins anew whenever this program starts.
+func (p *planner) cancelledRepair() *operation {
+	for _, id := range p.brokerIDs() {
+		if _, away := p.Away[id]; !away {
+			continue
+		}
+		t := p.present(id)
+		last := p.last(v1beta1.FixOfflineReplicas, t)
+		if last != nil && last.hasMissed() && last.Status.Phase == v1beta1.OperationCancelled && p.replicas[id] > 0 && p.covering(v1beta1.FixOfflineReplicas, t) == nil {
+			return last
+		}
+	}
+	return nil
 }
 
 // reportStuck says what a person can do if a reassignment holds up a repair. An operation that still executes stops its own ones.

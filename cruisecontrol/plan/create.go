@@ -28,9 +28,6 @@ type wish struct {
 	// along need no operation, and are named in one for their broker.
 	along []target
 	why   string
-	// automatic is whether Koperator creates such operations, and field the name of the switch.
-	automatic *bool
-	field     string
 	// isRepeated: it is wanted until Kafka reports that it is done, and not only once.
 	isRepeated bool
 	// hold says why a new operation has to wait; empty if it has not.
@@ -64,8 +61,8 @@ func (p *planner) fulfil(w wish) {
 			return
 		}
 	}
-	if !ptr.Deref(w.automatic, true) {
-		p.wait(CodeAutomationOff, "%s; automation.%s is false, so create the operation yourself: %s", why, w.field, p.hint(w.kind, left))
+	if field, isOn := p.switchOf(w.kind); !isOn {
+		p.wait(CodeAutomationOff, "%s; automation.%s is false, so create the operation yourself: %s", why, field, p.hint(w.kind, left))
 		return
 	}
 	if len(left) > maxTargets { // the volumes of a broker stay together

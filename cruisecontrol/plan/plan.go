@@ -123,7 +123,7 @@ func Of(f Facts) Plan {
 		return p.plan
 	}
 	p.withdrawUnwanted()
-	p.withdrawLate()
+	p.withdrawDisallowed()
 	switch {
 	case f.Kafka != nil:
 		p.fixOfflineReplicas()

@@ -26,7 +26,7 @@ func (p *planner) removeVolumes() {
 	p.joinRemovals(slices.Concat(targets, empty))
 	p.fulfil(wish{
 		kind: v1beta1.RemoveDisks, targets: targets, along: empty, why: "removed from the spec",
-		automatic: p.automation().RemoveDisks, field: "removeDisks", isRepeated: true,
+		isRepeated: true,
 	})
 }
 
@@ -107,10 +107,7 @@ func (p *planner) fillVolumes() {
 			targets = append(targets, t)
 		}
 	}
-	p.fulfil(wish{
-		kind: v1beta1.RebalanceDisks, targets: targets, why: "waiting for data",
-		automatic: p.automation().RebalanceDisks, field: "rebalanceDisks", hold: p.holdForVolumes,
-	})
+	p.fulfil(wish{kind: v1beta1.RebalanceDisks, targets: targets, why: "waiting for data", hold: p.holdForVolumes})
 }
 
 func (p *planner) isOnlyVolume(t target) bool { return len(p.volumes[t.broker]) < 2 }

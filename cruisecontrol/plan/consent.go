@@ -1,0 +1,97 @@
+package plan
+
+import (
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/schedule"
+)
+
+// An operation of the automation can wait for hours. What the spec has allowed when it was created must still hold when it begins.
+
+// beforeExecution are the phases in which Cruise Control has nothing to execute.
+var beforeExecution = []v1beta1.OperationPhase{
+	"", v1beta1.OperationPending, v1beta1.OperationQueued, v1beta1.OperationWaitingForMonitor, v1beta1.OperationSettling,
+	v1beta1.OperationProposing, v1beta1.OperationAwaitingApproval, v1beta1.OperationBackingOff,
+}
+
+// awaitsExecution is false for an operation that settles after its execution, because that may have been its last.
+func (o *operation) awaitsExecution() bool {
+	hasExecuted := o.Status.Phase == v1beta1.OperationSettling && o.Status.Task != nil && o.Status.Task.Outcome != ""
+	return o.isLive() && o.DeletionTimestamp.IsZero() && slices.Contains(beforeExecution, o.Status.Phase) && !hasExecuted
+}
+
+// withdrawDisallowed withdraws the operations of the automation that may not begin any more. If one is still needed, another one follows
+// when the spec allows that.
+func (p *planner) withdrawDisallowed() {
+	for _, op := range p.operations {
+		if why := p.whyDisallowed(op); why != "" && op.awaitsExecution() {
+			p.withdraw(op, why)
+		}
+	}
+}
+
+func (p *planner) whyDisallowed(op *operation) string {
+	isRebalance := isForGoals(op.CruiseControlOperation) || op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginSchedule
+	field, isOn := p.switchOf(op.Spec.Type)
+	switch {
+	case !isRebalance && !op.ours:
+		return ""
+	case p.isTooFree(op):
+		return "automation.approval or automation.maxDataToMove has become stricter"
+	case isRebalance:
+		return p.whyLate(op.CruiseControlOperation)
+	case !isOn && op.Spec.ApprovedProposal == "":
+		return "automation." + field + " is false"
+	}
+	return ""
+}
+
+// isTooFree tells whether an operation may move more without approval than one that is created now. Nobody overrules a person who has
+// edited it.
+func (p *planner) isTooFree(op *operation) bool {
+	automation, limit := p.automation(), op.Spec.MaxDataToMove
+	switch {
+	case op.Generation > 1 || op.Spec.Approval == v1beta1.ApprovalManual:
+		return false
+	case automation.Approval == v1beta1.ApprovalManual:
+		return true
+	}
+	return automation.MaxDataToMove != nil && (limit == nil || limit.Cmp(*automation.MaxDataToMove) > 0)
+}
+
+// switchOf names the field of the automation that lets Koperator create operations of a type, and tells whether it does.
+func (p *planner) switchOf(kind v1beta1.OperationType) (field string, isOn bool) {
+	automation := p.automation()
+	var value *bool
+	switch kind {
+	case v1beta1.AddBrokers:
+		field, value = "addBrokers", automation.AddBrokers
+	case v1beta1.RemoveBrokers:
+		field, value = "removeBrokers", automation.RemoveBrokers
+	case v1beta1.RebalanceDisks:
+		field, value = "rebalanceDisks", automation.RebalanceDisks
+	case v1beta1.RemoveDisks:
+		field, value = "removeDisks", automation.RemoveDisks
+	case v1beta1.FixOfflineReplicas:
+		field, value = "fixOfflineReplicas.enabled", ptr.Deref(automation.FixOfflineReplicas, v1beta1.FixOfflineReplicasAutomation{}).Enabled
+	}
+	return field, ptr.Deref(value, true)
+}
+
+// whyLate says why a rebalance may not begin any more; empty if it may.
+func (p *planner) whyLate(op *v1beta1.CruiseControlOperation) string {
+	switch automation, forGoals := ptr.Deref(p.automation().Rebalance, v1beta1.RebalanceAutomation{}), isForGoals(op); {
+	case forGoals && automation.OnGoalViolation == nil:
+		return "onGoalViolation was removed from the spec"
+	case !forGoals && automation.Schedule == "":
+		return "its schedule was removed from the spec"
+	case op.Spec.ApprovedProposal != "": // or approving by day would never do
+		return ""
+	case forGoals && op.Status.Phase == v1beta1.OperationQueued && !schedule.IsOpen(automation.OnGoalViolation.Windows, p.Now):
+		return "its window has closed"
+	}
+	return p.whyIdle()
+}
