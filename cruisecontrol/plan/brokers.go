@@ -175,12 +175,12 @@ func (p *planner) staysEmpty(fill v1beta1.OperationType, t target) bool {
 	return by != nil
 }
 
-// wasGivenUp tells whether the replicas of a broker were created again elsewhere, and it was not filled since. A repair empties all brokers
-// that are gone, whichever it was created for, and can fail over the last replica.
+// wasGivenUp tells whether the replicas of a broker were created again elsewhere, and it was not filled since. A repair can fail over
+// its last replica.
 func (p *planner) wasGivenUp(t target, filled *operation) bool {
 	return slices.ContainsFunc(p.operations[slices.Index(p.operations, filled)+1:], func(op *operation) bool {
 		_, isFor := op.lives[t.life()]
-		isFor = isFor || op.Annotations[v1beta1.AnnotationBrokersDown] != ""
+		isFor = isFor || op.isForBrokersDown() && filled.allowsAnother()
 		return op.ours && op.Spec.Type == v1beta1.FixOfflineReplicas && isFor && op.isFinished() && op.hasMoved()
 	}) && p.isNearlyEmpty(t.broker)
 }
@@ -303,7 +303,7 @@ func (p *planner) forgetOldRepairs() {
 func (p *planner) isAnotherOutage(failed *operation) bool {
 	return slices.ContainsFunc(failed.targets, func(t target) bool {
 		since, away := p.Away[t.broker]
-		if failed.Annotations[v1beta1.AnnotationBrokersDown] != "" {
+		if failed.isForBrokersDown() {
 			return !away
 		}
 		return p.isGivenUp(t.broker) && failed.Status.CompletionTime != nil && since.After(failed.Status.CompletionTime.Time)

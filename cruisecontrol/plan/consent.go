@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"k8s.io/utils/ptr"
@@ -37,29 +38,36 @@ func (p *planner) whyDisallowed(op *operation) string {
 	isRebalance := isForGoals(op.CruiseControlOperation) || op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginSchedule
 	field, isOn := p.switchOf(op.Spec.Type)
 	switch {
-	case !isRebalance && !op.ours:
-		return ""
 	case p.isTooFree(op):
 		return "automation.approval or automation.maxDataToMove has become stricter"
 	case isRebalance:
 		return p.whyLate(op.CruiseControlOperation)
-	case !isOn && op.Spec.ApprovedProposal == "":
+	case op.ours && !isOn && op.Spec.ApprovedProposal == "":
 		return "automation." + field + " is false"
 	}
 	return ""
 }
 
 // isTooFree tells whether an operation may move more without approval than one that is created now. Nobody overrules a person who has
-// edited it.
+// approved it, or given it a limit of its own.
 func (p *planner) isTooFree(op *operation) bool {
 	automation, limit := p.automation(), op.Spec.MaxDataToMove
 	switch {
-	case op.Generation > 1 || op.Spec.Approval == v1beta1.ApprovalManual:
+	case op.Annotations[v1beta1.AnnotationConsent] != consentOf(&op.Spec), op.Spec.ApprovedProposal != "", op.Spec.Approval == v1beta1.ApprovalManual:
 		return false
 	case automation.Approval == v1beta1.ApprovalManual:
 		return true
 	}
 	return automation.MaxDataToMove != nil && (limit == nil || limit.Cmp(*automation.MaxDataToMove) > 0)
+}
+
+// consentOf is a value of AnnotationConsent.
+func consentOf(spec *v1beta1.CruiseControlOperationSpec) string {
+	consent := string(cmp.Or(spec.Approval, v1beta1.ApprovalAutomatic))
+	if spec.MaxDataToMove != nil {
+		consent += " " + spec.MaxDataToMove.String()
+	}
+	return consent
 }
 
 // switchOf names the field of the automation that lets Koperator create operations of a type, and tells whether it does.

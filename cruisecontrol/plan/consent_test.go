@@ -43,7 +43,8 @@ func TestStricterAutomationReachesAnOperationThatWaits(t *testing.T) {
 		"approval":                     {func(a *v1beta1.Automation) { a.Approval = v1beta1.ApprovalManual }, waits, 1, 1},
 		"a lower limit":                {limit("1Gi"), waits, 1, 1},
 		"a higher limit":               {limit("2Ti"), waits, 0, 0},
-		"a person has set the limit":   {limit("1Gi"), func(op *operation) { op.Generation = 2 }, 0, 0},
+		"a person has set the limit":   {limit("1Gi"), func(op *operation) { op.Spec.MaxDataToMove = nil }, 0, 0},
+		"a person has set a throttle":  {limit("1Gi"), func(op *operation) { op.Spec.ReplicationThrottle = new(resource.MustParse("1Mi")) }, 1, 1},
 	} {
 		s, repair := withRepair(t)
 		test.edit(s.cluster.Spec.CruiseControl.Automation)
@@ -75,8 +76,60 @@ func TestAllBrokersThatARepairHasEmptiedAreFilled(t *testing.T) {
 		}
 		repair.Status.Phase, repair.Status.Progress = phase, &v1beta1.OperationProgress{PartitionsFinished: 16}
 		s.kafka.Brokers[101] = kafka.Broker{ID: 101}
+		if f, _ := s.withAway(103); !newPlanner(f).isNeeded(&operation{CruiseControlOperation: repair}) {
+			t.Errorf("%s: the repair may be deleted before broker 103 is back", phase)
+		}
+		s.kafka.Brokers[103] = kafka.Broker{ID: 103}
 		if plan := Of(s.facts()); len(plan.Create) != 1 || len(plan.Create[0].Operation.Spec.Brokers) != 2 {
 			t.Errorf("%s: %s", phase, describe(plan))
 		}
+	}
+}
+
+func TestStricterAutomationReachesTopicsAndAlerts(t *testing.T) {
+	s := running(100, 101, 102)
+	s.operations = append(s.operations, Rebalance(s.cluster, "alert", v1beta1.OriginAlerts), newTopicPlanner(s.facts(), nil).replication(3, []string{"orders"}))
+	s.person("mine", v1beta1.Rebalance)
+	s.cluster.Spec.CruiseControl.Automation.Approval = v1beta1.ApprovalManual
+	if plan := Of(s.askedFacts()); len(plan.Withdraw) != 2 {
+		t.Errorf("got %s", describe(plan))
+	}
+}
+
+func TestRemovalThatWasReplacedIsUndone(t *testing.T) {
+	s := running(100, 101, 102, 103)
+	s.addTopic("orders", 40, 2)
+	s.dropBroker(103)
+	for s.count(103) > 8 {
+		s.passes(t, 1)
+	}
+	s.idle, s.operations[0].Status.Phase = true, v1beta1.OperationBackingOff
+	s.cluster.Spec.CruiseControl.Automation.Approval = v1beta1.ApprovalManual
+	s.passes(t, 3)
+	s.operations[1].Status.Phase = v1beta1.OperationAwaitingApproval
+	s.addBroker(103)
+	s.passes(t, 3)
+	s.idle = false
+	if s.passes(t, 40); s.count(103) < 18 {
+		t.Errorf("broker 103 has %d replicas, and broker 100 has %d", s.count(103), s.count(100))
+	}
+}
+
+func TestCancelledFillOutlastsTheRepairOfAnotherBroker(t *testing.T) {
+	s := running(100, 101, 102, 103)
+	s.addTopic("orders", 40, 2)
+	s.addBroker(104)
+	for len(s.operations) == 0 {
+		s.passes(t, 1)
+	}
+	s.operations[0].Spec.Cancel = true
+	s.passes(t, 5)
+	_, plan := s.withAway(101)
+	if err := s.create(plan.Create[0].Operation, nil); err != nil {
+		t.Fatal(err)
+	}
+	s.operations[1].Status.Phase, s.kafka.Brokers[101] = v1beta1.OperationSucceeded, kafka.Broker{ID: 101}
+	if plan := Of(s.askedFacts()); len(plan.Create) > 0 {
+		t.Errorf("got %s", describe(plan))
 	}
 }

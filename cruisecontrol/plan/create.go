@@ -122,7 +122,7 @@ func (p *planner) operation(name, origin string, spec v1beta1.CruiseControlOpera
 		ObjectMeta: metav1.ObjectMeta{
 			Name: name, Namespace: kc.Namespace,
 			Labels:      map[string]string{v1beta1.LabelCluster: kc.Name, v1beta1.LabelOrigin: origin, v1beta1.LabelManagedBy: "koperator"},
-			Annotations: map[string]string{v1beta1.AnnotationSequence: strconv.Itoa(last + 1)},
+			Annotations: map[string]string{v1beta1.AnnotationSequence: strconv.Itoa(last + 1), v1beta1.AnnotationConsent: consentOf(&spec)},
 			OwnerReferences: []metav1.OwnerReference{{
 				APIVersion: v1beta1.GroupVersion.String(), Kind: "KafkaCluster", Name: kc.Name, UID: kc.UID, Controller: ptr.To(true),
 			}},

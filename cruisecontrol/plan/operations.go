@@ -95,6 +95,11 @@ func (o *operation) isMissedRemoval() bool {
 	return o.hasMissed() && (o.Spec.Type == v1beta1.RemoveBrokers || o.Spec.Type == v1beta1.RemoveDisks)
 }
 
+// isForBrokersDown tells whether it is a repair that empties all brokers that are gone, whichever it names.
+func (o *operation) isForBrokersDown() bool {
+	return o.Annotations[v1beta1.AnnotationBrokersDown] != ""
+}
+
 // hasBegun is false while it has done nothing at all.
 func (o *operation) hasBegun() bool {
 	switch o.Status.Phase {
@@ -194,8 +199,13 @@ var opposite = map[v1beta1.OperationType]v1beta1.OperationType{
 // undo is the UID of the operation that moved data off a broker or a volume before it was put back into the spec. It is empty
 // if there is none, or if another operation has moved data back.
 func (p *planner) undo(kind v1beta1.OperationType, t target) string {
-	removal := p.last(opposite[kind], t)
-	if removal == nil || !removal.isFinished() || !removal.hasMoved() {
+	var removal *operation
+	for _, op := range p.operations { // the last one may have followed another, and moved nothing itself
+		if _, isFor := op.lives[t.life()]; isFor && op.ours && op.Spec.Type == opposite[kind] && (op.hasMoved() || !op.isFinished()) {
+			removal = op
+		}
+	}
+	if removal == nil || !removal.isFinished() {
 		return ""
 	}
 	uid := string(removal.UID)
@@ -341,7 +351,7 @@ func (p *planner) deleteOld() {
 // isNeeded tells whether the planner would do something wrong without this operation: fill a broker or a volume again, forget
 // to move data back, or repeat what failed.
 func (p *planner) isNeeded(op *operation) bool {
-	if p.kept[op.Name] {
+	if p.kept[op.Name] || op.isForBrokersDown() && op.hasMoved() && len(p.Away) > 0 {
 		return true
 	}
 	for _, t := range op.targets {

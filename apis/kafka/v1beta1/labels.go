@@ -56,6 +56,8 @@ const (
 	AnnotationTargets = "kafka.koperator.dev/targets"
 	// AnnotationSequence orders the operations that Koperator has created in the same second.
 	AnnotationSequence = "kafka.koperator.dev/sequence"
+	// AnnotationConsent has the approval and the maxDataToMove that an operation has got from the automation, such as "Automatic 500Gi".
+	AnnotationConsent = "kafka.koperator.dev/consent"
 	// AnnotationBrokersDown marks a FixOfflineReplicas operation that Koperator has created for whole brokers, and not for volumes.
 	AnnotationBrokersDown = "kafka.koperator.dev/brokers-down"
 	// AnnotationWithdrawn says why Koperator cancelled an operation that it had created itself. If a person cancels one, the
