@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/testenv"
@@ -340,5 +341,46 @@ func TestMoveToTheFirstGroupWaitsForThePort(t *testing.T) {
 	w.after(time.Hour)
 	if got := w.told(byPort); !strings.Contains(got, "100=192.0.2.20:9200 101=192.0.2.1:9201") {
 		t.Errorf("port 9201 is closed, and the addresses are %s", got)
+	}
+}
+
+func TestBrokerOfANewGroupWaitsForItsLoadBalancer(t *testing.T) {
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a"}}}
+	w.Must(w.Client.Create(w, kc))
+	w.play(orders)
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		addBroker(103)(spec)
+		spec.Envoy.Groups = append(spec.Envoy.Groups, v1beta1.EnvoyGroup{Name: "b", Brokers: []int32{103}})
+	})
+	w.settle(orders)
+	w.playProxies()
+	if w.settle(orders); strings.Contains(w.told(sni), "broker-103") {
+		t.Errorf("it would take partitions that no client reaches: %s", w.told(sni))
+	}
+	if w.play(orders); !strings.Contains(w.told(sni), "broker-103") {
+		t.Errorf("it still waits: %s", w.told(sni))
+	}
+}
+
+// The group 0 of the cluster orders, and the node 0 of the cluster orders-envoy.
+func TestSecretOfAnotherClusterStays(t *testing.T) {
+	w := newWorld(t)
+	other := w.orders()
+	other.Name, other.Spec.Listeners = "orders-envoy", nil
+	w.Must(w.Client.Create(w, other))
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "orders-envoy-0-tls"}}
+	w.Must(controllerutil.SetControllerReference(other, secret, w.Client.Scheme()))
+	w.Must(w.Client.Create(w, secret))
+	kc := w.orders()
+	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "0"}}}
+	w.Must(w.Client.Create(w, kc))
+	_, _ = w.tryPass(orders) // the Secret is refused
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Envoy, spec.Listeners = nil, spec.Listeners[:1]
+	})
+	if w.play(orders); w.Exists("orders-envoy-0", &corev1.ServiceAccount{}) || !w.Exists(secret.Name, secret) {
+		t.Error("the proxies stay, or the certificate of the node is deleted")
 	}
 }

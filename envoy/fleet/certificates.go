@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/envoy/fleet/objects"
@@ -93,7 +94,7 @@ func (s *scope) deleteCertificate(ctx context.Context, fleet string) error {
 	name := objects.SecretName(fleet)
 	delete(s.memory.verified, name) // a request that fails may still arrive
 	secret, err := s.secret(ctx, name)
-	if secret != nil {
+	if secret != nil && (metav1.GetControllerOf(secret) == nil || metav1.IsControlledBy(secret, s.kc)) { // a node of another cluster can have that name
 		err = s.markAndRemove(ctx, secret)
 	}
 	if apierrors.IsForbidden(err) {

@@ -81,6 +81,16 @@ func (s *scope) withholdAddresses(listener v1beta1.Listener, isReached func(id i
 	})
 }
 
+// waitForGroups lets new brokers wait for their group of proxies, if clients reach the listener through another one.
+func (s *scope) waitForGroups(listener v1beta1.Listener) {
+	serves := func(fleet objects.Builder) bool { return s.serves(fleet.Group, listener) }
+	if len(s.fleets) < 2 || listener.External.Gateway != nil || !slices.ContainsFunc(s.fleets, serves) {
+		return
+	}
+	serving := s.servingGroups(listener)
+	s.withholdAddresses(listener, func(id int32) bool { return s.serves(serving[id], listener) })
+}
+
 // withholdMoves leaves brokers with their former proxies, as long as those serve and clients would not reach the next ones.
 func (s *scope) withholdMoves(listener v1beta1.Listener, isReached func(id int32) bool) {
 	planned := s.addresses[listener.Name].Brokers

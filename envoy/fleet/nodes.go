@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	utilnet "k8s.io/utils/net"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -46,8 +47,10 @@ func (s *scope) nodesFor(listener v1beta1.Listener) []addresses.Node {
 		}
 	}
 	var nodes []addresses.Node
+	families := s.familiesOf(listener)
 	for _, node := range s.nodes {
-		fact := addresses.Node{Address: addressOf(node, listener.External.NodeAddressType), Proxies: proxies[node.Name], Cordoned: node.Spec.Unschedulable}
+		address := addressOf(node, listener.External.NodeAddressType, families)
+		fact := addresses.Node{Address: address.Address, IsInternal: address.Type == corev1.NodeInternalIP, Proxies: proxies[node.Name], Cordoned: node.Spec.Unschedulable}
 		if ready := readiness(node); ready.Status != corev1.ConditionTrue {
 			fact.DownSince = ready.LastTransitionTime.Time
 		}
@@ -111,16 +114,33 @@ func (s *scope) placing() map[string]time.Time {
 	return until
 }
 
+// familiesOf are the IP families in which the node ports of a listener are open; nil as long as it has no Service.
+func (s *scope) familiesOf(listener v1beta1.Listener) []corev1.IPFamily {
+	for _, fleet := range s.fleets {
+		if service := live[*corev1.Service](s, fleet.ServiceName(listener.Name)); service != nil {
+			return service.Spec.IPFamilies
+		}
+	}
+	return nil
+}
+
 // addressOf is the address of a Node for clients, by default the external one if it has any.
-func addressOf(node *corev1.Node, wanted corev1.NodeAddressType) string {
+func addressOf(node *corev1.Node, wanted corev1.NodeAddressType, families []corev1.IPFamily) corev1.NodeAddress {
 	for _, kind := range []corev1.NodeAddressType{corev1.NodeExternalIP, corev1.NodeInternalIP} {
 		for _, address := range node.Status.Addresses {
-			if address.Type == kind && (wanted == "" || wanted == kind) {
-				return address.Address
+			if address.Type == kind && (wanted == "" || wanted == kind) && (families == nil || slices.Contains(families, familyOf(address.Address))) {
+				return address
 			}
 		}
 	}
-	return ""
+	return corev1.NodeAddress{}
+}
+
+func familyOf(address string) corev1.IPFamily {
+	if utilnet.IsIPv6String(address) {
+		return corev1.IPv6Protocol
+	}
+	return corev1.IPv4Protocol
 }
 
 func readiness(node *corev1.Node) corev1.NodeCondition {

@@ -33,6 +33,23 @@ func (w *world) addNode(n int32) *corev1.Node {
 	return node
 }
 
+func TestWhichAddressOfANodeIsAdvertised(t *testing.T) {
+	w := newWorld(t)
+	private, dual := w.addNode(0), w.addNode(1)
+	private.Status.Addresses = private.Status.Addresses[:1]
+	dual.Status.Addresses = slices.Insert(dual.Status.Addresses, 0, corev1.NodeAddress{Type: corev1.NodeExternalIP, Address: "2001:db8::1"})
+	for _, node := range []*corev1.Node{private, dual} {
+		w.Must(w.Client.Status().Update(w, node))
+		t.Cleanup(func() { _ = w.Client.Delete(context.Background(), node) })
+	}
+	kc := w.orders()
+	kc.Spec.Listeners[2].External.Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
+	w.Must(w.Client.Create(w, kc))
+	if w.play(orders); strings.Count(w.told(byPort), "=192.0.2.1:") != 3 {
+		t.Errorf("not all brokers have the public address of the Service's family: %s", w.told(byPort))
+	}
+}
+
 // Brokers advertise Nodes with a proxy. They keep them when the proxies are replaced elsewhere, and only a Node that is gone is
 // replaced.
 func TestBrokersAdvertiseNodes(t *testing.T) {

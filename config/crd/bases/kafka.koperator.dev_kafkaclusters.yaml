@@ -1793,6 +1793,13 @@ spec:
                           clients to it, then remove this one'
                         rule: '!has(oldSelf.domain) || oldSelf.service.type != ''NodePort''
                           || self.service.type == ''NodePort'''
+                      - fieldPath: .service.externalTrafficPolicy
+                        message: 'Local would close the Kubernetes Nodes that brokers
+                          still advertise: first change the type or set the domain,
+                          and set Local when all brokers have restarted'
+                        rule: has(oldSelf.domain) || oldSelf.service.type != 'NodePort'
+                          || !has(self.service.externalTrafficPolicy) || self.service.externalTrafficPolicy
+                          != 'Local'
                       - fieldPath: .nodeAddressType
                         message: 'nodeAddressType works only where clients get addresses
                           of Kubernetes Nodes: with mode PortPerBroker, a Service
@@ -2831,6 +2838,18 @@ spec:
                 || !has(oldSelf.listeners) || oldSelf.listeners.all(l, !has(l.external)
                 || has(l.external.gateway) || l.external.mode == ''SNI'' || l.external.service.type
                 != ''LoadBalancer'' || !has(l.external.domain))'
+            - fieldPath: .envoy.groups
+              message: 'a listener is named like another listener and a group of proxies,
+                such as public-eu, and the two would swap their Services: give the
+                group another name first'
+              rule: '!has(self.listeners) || (has(self.envoy) && has(self.envoy.groups)
+                && self.envoy.groups.size() > 0) == (has(oldSelf.envoy) && has(oldSelf.envoy.groups)
+                && oldSelf.envoy.groups.size() > 0) || !self.listeners.exists(m, has(m.external)
+                && self.listeners.exists(l, has(l.external) && (has(self.envoy) &&
+                has(self.envoy.groups) && self.envoy.groups.size() > 0 && self.envoy.groups.exists(g,
+                m.name == l.name + ''-'' + g.name) || has(oldSelf.envoy) && has(oldSelf.envoy.groups)
+                && oldSelf.envoy.groups.size() > 0 && oldSelf.envoy.groups.exists(g,
+                m.name == l.name + ''-'' + g.name))))'
             - fieldPath: .version
               message: 'the metrics reporter of Cruise Control 2.5.146 and earlier
                 prevents brokers of Kafka 4.4 and later from starting: use a newer

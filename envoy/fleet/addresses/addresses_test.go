@@ -265,7 +265,7 @@ func TestAddresses(t *testing.T) {
 		},
 		"nodes: no proxy has one yet": {
 			onNodes(Node{Address: "192.0.2.1"}),
-			" waits: listener public: no Kubernetes Node that is ready has a proxy",
+			" waits: listener public: no Kubernetes Node that is ready has a proxy and an address for clients",
 		},
 		"nodes: brokers keep theirs when all proxies move, and the status is lost": {
 			onNodes(Node{Address: "192.0.2.1"}, Node{Address: "192.0.2.2", Cordoned: true}, proxyOn("192.0.2.3")).with(func(f *Facts) {
@@ -302,7 +302,7 @@ func TestAddresses(t *testing.T) {
 		},
 		"nodes: one is gone, and there is no other yet": {
 			onNodes(Node{Address: "192.0.2.2"}).with(func(f *Facts) { f.Status = advertised("", "192.0.2.1", "192.0.2.2") }),
-			"192.0.2.1:9201,192.0.2.2:30002 | 1 192.0.2.1:9201 | 2 192.0.2.2:30002 waits: listener public: no Kubernetes Node that is ready has a proxy",
+			"192.0.2.1:9201,192.0.2.2:30002 | 1 192.0.2.1:9201 | 2 192.0.2.2:30002 waits: listener public: no Kubernetes Node that is ready has a proxy and an address for clients",
 		},
 		"nodes: a broker with an address of its own": {
 			onNodes(proxyOn("192.0.2.1"), proxyOn("192.0.2.2")).with(func(f *Facts) {

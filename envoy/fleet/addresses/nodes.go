@@ -15,6 +15,8 @@ import (
 type Node struct {
 	// Address is the one for clients.
 	Address string
+	// IsInternal tells that the address is of the type InternalIP.
+	IsInternal bool
 	// Proxies are the groups that have a proxy on the Node.
 	Proxies []string
 	// DownSince is since when the Node is not ready. It is zero if it is.
@@ -82,8 +84,11 @@ func (p *planner) nodeWithProxy(group string, used map[string]int) string {
 		return node.Address == "" || node.Cordoned || !node.DownSince.IsZero() || !slices.Contains(node.Proxies, group)
 	})
 	if len(candidates) == 0 {
-		p.wait("no Kubernetes Node that is ready has a proxy")
+		p.wait("no Kubernetes Node that is ready has a proxy and an address for clients")
 		return ""
+	}
+	if external := slices.DeleteFunc(slices.Clone(candidates), func(node Node) bool { return node.IsInternal }); len(external) > 0 {
+		candidates = external
 	}
 	return slices.MinFunc(candidates, func(a, b Node) int {
 		return cmp.Or(cmp.Compare(used[a.Address], used[b.Address]), strings.Compare(a.Address, b.Address))

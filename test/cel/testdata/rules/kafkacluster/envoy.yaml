@@ -146,6 +146,23 @@
     create: {listeners/3/external/domain: ports.example.com, listeners/3/external/service/type: LoadBalancer}
     update: {envoy/groups/0/name: zone-b, envoy/groups/1/name: zone-a}
 
+- rule: a listener is named like another listener and a group of proxies
+  at: [/spec]
+  accepted:
+  - name: there were groups before
+    create: {listeners/3/name: public-eu}
+    update: {envoy/groups/-: {name: eu}}
+  - name: another name
+    create: {listeners/3/name: public-eu, envoy/groups: []}
+    update: {envoy/groups: [{name: europe}]}
+  refused:
+  - name: the first group
+    create: {listeners/3/name: public-eu, envoy/groups: []}
+    update: {envoy/groups: [{name: eu}]}
+  - name: the last group
+    create: {listeners/3/name: public-eu, envoy/groups: [{name: eu}]}
+    update: {envoy/groups: []}
+
 - rule: each group of proxies has its own load balancer
   at: [/spec]
   accepted:

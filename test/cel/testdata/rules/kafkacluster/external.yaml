@@ -605,6 +605,20 @@
     create: {.: {type: NodePort}}
     update: {.: {type: ClusterIP}}
 
+- rule: Local would close the Kubernetes Nodes
+  at: [/spec/listeners/3/external]
+  accepted:
+  - name: the second step
+    create: {service: {type: LoadBalancer}}
+    update: {service: {type: LoadBalancer, externalTrafficPolicy: Local}}
+  refused:
+  - name: together with a load balancer
+    create: {service: {type: NodePort}}
+    update: {service: {type: LoadBalancer, externalTrafficPolicy: Local}}
+  - name: together with a domain
+    create: {service: {type: NodePort}}
+    update: {service: {type: NodePort, externalTrafficPolicy: Local}, domain: ports.example.com}
+
 - rule: domain would lead clients to a load balancer
   at: [/spec/listeners/3/external]
   accepted:
