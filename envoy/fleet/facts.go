@@ -163,12 +163,24 @@ func knownReaches(listener v1beta1.Listener, services []*corev1.Service, brokers
 		}
 	}
 	switch {
-	case len(known) > 0:
-		return known
-	case ir.IsPortPerBroker(listener):
+	case len(known) == 0 && ir.IsPortPerBroker(listener):
 		return announcedDomains(listener, own, brokers)
+	case len(known) == 0:
+		return announcedReaches(listener, brokers)
+	case len(known) == 1 || ir.IsPortPerBroker(listener):
+		return known
 	}
-	return announcedReaches(listener, brokers)
+	return append(known, announcedReaches(listener, overlooked(listener, known, brokers))...)
+}
+
+// overlooked are the brokers with a host name that no reach has. They were between two Pods when a deleted Service was created again.
+func overlooked(listener v1beta1.Listener, known []objects.Reach, brokers []ir.BrokerFact) []ir.BrokerFact {
+	left, name := slices.Clone(brokers), cluster.ListenerName(listener)
+	for i := range known {
+		hosts := ir.Hosts(&known[i].ExternalAccess, nil, ir.IDs(brokers))
+		left = slices.DeleteFunc(left, func(b ir.BrokerFact) bool { return b.Advertised[name].Host == "" || b.Advertised[name].Host == hosts[b.ID] })
+	}
+	return left
 }
 
 // announcedDomains are the hosts that brokers tell clients with PortPerBroker, and that a Service has in DNS. Any other host may be that
