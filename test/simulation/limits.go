@@ -209,7 +209,11 @@ func (r *run) noteShape(a *adjustment, isGone bool) {
 }
 
 func requestsNothing(pod *corev1.Pod) bool {
-	return pod != nil && len(pod.Spec.Containers[0].Resources.Requests) == 0
+	if pod == nil {
+		return false
+	}
+	requests := pod.Spec.Containers[0].Resources.Requests
+	return requests.Cpu().IsZero() && requests.Memory().IsZero() // nothing else counts for that class
 }
 
 // forget: only people delete adjustments that apply, that people wrote, or that still count. The alert can then act again.
