@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/properties"
@@ -37,6 +39,9 @@ func (s *scope) updateFiles(ctx context.Context, told map[int32]bool) error {
 			continue // to render a thousand files in each pass would take a while
 		}
 		config := desired.ConfigMap(s.cluster, m.node, s.runningConfig(m), m.wanted.intent)
+		// Restarts and new voters are planned with the controllers that the Pod names. Its next process has to know them, too.
+		known := sets.List(sets.New(m.node.Controllers...).Insert(m.notes.controllers...))
+		config.Data[desired.PropertiesKey] = desired.NameControllers(s.cluster, config.Data[desired.PropertiesKey], known)
 		if stored := m.config.Data[desired.PodKey]; !m.isResized() && stored != "" && m.config.Annotations[v1beta1.AnnotationIntent] == m.notes.intent {
 			config.Data[desired.PodKey] = stored // repair needs resources that the node has run with
 		}

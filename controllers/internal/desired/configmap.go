@@ -92,7 +92,7 @@ func Compress(data map[string]string) (string, error) {
 	return text.String(), nil
 }
 
-// NameControllers makes a stored server.properties name the present controllers, for a node whose other configuration stays.
+// NameControllers makes a stored server.properties name other controllers, for a node whose other configuration stays.
 func NameControllers(kc *v1beta1.KafkaCluster, file string, controllers []int32) string {
 	const key = "controller.quorum.bootstrap.servers"
 	line := properties.Render("", []properties.Property{{Key: key, Value: bootstrapServers(kc, &Node{Controllers: controllers})}})
