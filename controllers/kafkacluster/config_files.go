@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/properties"

@@ -178,7 +178,9 @@ func overlooked(listener v1beta1.Listener, known []objects.Reach, brokers []ir.B
 	left, name := slices.Clone(brokers), cluster.ListenerName(listener)
 	for i := range known {
 		hosts := ir.Hosts(&known[i].ExternalAccess, nil, ir.IDs(brokers))
-		left = slices.DeleteFunc(left, func(b ir.BrokerFact) bool { return b.Advertised[name].Host == "" || b.Advertised[name].Host == hosts[b.ID] })
+		left = slices.DeleteFunc(left, func(b ir.BrokerFact) bool {
+			return b.Advertised[name].Host == "" || b.Advertised[name].Host == hosts[b.ID]
+		})
 	}
 	return left
 }
