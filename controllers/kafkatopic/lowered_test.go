@@ -91,6 +91,22 @@ func TestDeletedWhileReplicasAreCopied(t *testing.T) {
 	}
 }
 
+// The request for the replicas may be on its way to Kafka.
+func TestDeletedJustBeforeReplicasAreCopied(t *testing.T) {
+	w := newWorld(t)
+	w.create("a", func(k *v1beta1.KafkaTopic) { k.Spec.ReplicationFactor = 1 })
+	w.pass()
+	w.edit("a", func(k *v1beta1.KafkaTopic) { k.Spec.ReplicationFactor = 3 })
+	w.expectMinInSync("1")
+	w.delete("a")
+	w.Clock.SetTime(testenv.Get(w.World, "a", &v1beta1.KafkaTopic{}).DeletionTimestamp.Time)
+	w.expectMinInSync("1")
+	w.Clock.Step(lateCopy)
+	if w.expectMinInSync(""); w.Exists("a", &v1beta1.KafkaTopic{}) {
+		t.Error("the KafkaTopic stays")
+	}
+}
+
 func TestNamespaceIsDeletedWhileReplicasAreCopied(t *testing.T) {
 	w := newWorld(t)
 	w.beginCopy(nil)

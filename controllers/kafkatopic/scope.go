@@ -275,9 +275,25 @@ func (s *scope) planOf(ctx context.Context, t *topic) plan {
 		}
 		return p
 	case known.isLowered && (!t.isDeleted() || t.isLeaving()):
-		return planToLeave(&t.Spec, t.actual, known, !t.isDeleted() || s.canWait(ctx, t))
+		canWait := !t.isDeleted() || s.canWait(ctx, t)
+		if left := t.copyMayBeginFor(s.now); left > 0 && canWait {
+			s.Again(left)
+			return plan{isOurs: known.isManaged, keys: known.keys, lowers: true}
+		}
+		return planToLeave(&t.Spec, t.actual, known, canWait)
 	}
 	return plan{}
+}
+
+// lateCopy is how long after the deletion of a KafkaTopic a request for its replicas may still reach Kafka, through Cruise Control.
+const lateCopy = time.Minute
+
+// copyMayBeginFor is what is left of that time. Nobody would lower min.insync.replicas again once the KafkaTopic is gone.
+func (t *topic) copyMayBeginFor(now time.Time) time.Duration {
+	if !t.isDeleted() || t.actual == nil || t.actual.Replicas > 1 || t.Spec.ReplicationFactor < 2 {
+		return 0
+	}
+	return lateCopy - now.Sub(t.DeletionTimestamp.Time).Abs() // clocks can differ
 }
 
 // wasLoweredBeforeBackup believes the note of another UID, as a restore leaves it, if Kafka shows what it says.
