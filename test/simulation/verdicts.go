@@ -285,7 +285,8 @@ func (r *run) configIsWrong(t *v1beta1.KafkaTopic) string {
 func (r *run) mayBeLowered(t *v1beta1.KafkaTopic) bool {
 	_, config, _ := r.Kafka.Topic(nameInKafka(t))
 	partitions := r.Kafka.PartitionsOf(nameInKafka(t))
-	waits := t.Spec.ReplicationFactor > 1 && fewestReplicas(partitions) == 1 && !t.Spec.Paused && t.DeletionTimestamp == nil
+	waits := t.Spec.ReplicationFactor > 1 && fewestReplicas(partitions) == 1 && !t.Spec.Paused &&
+		(t.DeletionTimestamp == nil || r.Now().Sub(t.DeletionTimestamp.Time) < time.Minute+promptly) // for a request that is on its way
 	return config[minInSync] == "1" && (waits || slices.ContainsFunc(partitions, (*world.Partition).IsMoving))
 }
 
