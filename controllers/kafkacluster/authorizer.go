@@ -130,9 +130,9 @@ func (s *scope) nextAuthorizer(ctx context.Context) (string, error) {
 	return s.authorizer, nil
 }
 
-// allRun tells whether something is true of every node that has a Pod. The next Pods of the others are made as they should be.
+// allRun tells whether something is true of every node that has a Pod, or that repair brings back as its ConfigMap says.
 func (s *scope) allRun(with func(*member) bool) bool {
-	return !slices.ContainsFunc(s.members, func(m *member) bool { return m.pod != nil && !with(m) })
+	return !slices.ContainsFunc(s.members, func(m *member) bool { return (m.pod != nil || m.config != nil && m.wantsPod()) && !with(m) })
 }
 
 // sets tells whether the server.properties that the node was started with sets a property.

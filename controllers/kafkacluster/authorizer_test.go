@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
@@ -97,6 +98,23 @@ func TestRunningClusterGetsItsAuthorizer(t *testing.T) {
 	w.passUntilIdle("orders")
 	if !w.everybodyMayWrite() {
 		t.Error("a rule is deleted that a person has written")
+	}
+}
+
+// Repair gives such a node a Pod like its last one.
+func TestAuthorizerWaitsForNodesWithoutAPod(t *testing.T) {
+	w := newWorld(t)
+	w.startedBefore()
+	for _, name := range []string{"orders-0", "orders-1"} {
+		config := testenv.Get(w.World, name, &corev1.ConfigMap{})
+		config.Data[desired.PropertiesKey] += desired.AuthorizerProperty + "=any\n" + desired.OpenProperty + "=true\n"
+		w.Must(w.Client.Update(w, config))
+	}
+	w.repair()
+	w.remove(w.pod("orders-2"))
+	_, err := w.r.Change(w, reconcile.Request{NamespacedName: w.Key("orders")})
+	if w.Must(err); w.everybodyMayWrite() {
+		t.Error("the next step begins, although controller 2 has no authorizer")
 	}
 }
 
