@@ -271,7 +271,7 @@ func isOfStartedCluster(claim *corev1.PersistentVolumeClaim) bool {
 // idOfControllers is the id of the Kafka cluster that the controllers' volumes belong to. known is false if they have none: then it is that
 // of brokers that have run, also under an earlier KafkaCluster, or a new one.
 func (s *scope) idOfControllers() (id string, known bool) {
-	var ofBrokers, retained string
+	ofBrokers := ""
 	for _, m := range s.members {
 		for _, name := range m.claimed() {
 			switch id := m.clusterIDOf(name); {
@@ -279,12 +279,27 @@ func (s *scope) idOfControllers() (id string, known bool) {
 				return id, true
 			case ofBrokers == "" && m.config != nil: // a node with foreign volumes never gets one
 				ofBrokers = id
-			case retained == "" && m.node != nil && isOfStartedCluster(m.claims[name]):
-				retained = id
 			}
 		}
 	}
-	return cmp.Or(ofBrokers, s.idOfPods(), retained, desired.ClusterID(string(s.cluster.UID))), false
+	return cmp.Or(ofBrokers, s.idOfPods(), s.idOfRetained(), desired.ClusterID(string(s.cluster.UID))), false
+}
+
+// idOfRetained is the id of the Kafka cluster that has run on the volumes of most brokers of the spec; empty if there is none. A few claims
+// are leftovers, which hold up only their own nodes.
+func (s *scope) idOfRetained() string {
+	half, brokers := len(cluster.BrokerGroups(s.cluster))/2, map[string]int{}
+	for _, m := range s.members {
+		names := m.claimed()
+		if m.node == nil || len(names) == 0 || !isOfStartedCluster(m.claims[names[0]]) {
+			continue
+		}
+		id := m.clusterIDOf(names[0])
+		if brokers[id]++; brokers[id] > half {
+			return id
+		}
+	}
+	return ""
 }
 
 // idOfPods is the id of the Kafka cluster that runs, for when all claims have lost their labels; empty if no node does.
