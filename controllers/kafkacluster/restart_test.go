@@ -547,3 +547,21 @@ func TestNobodyStopsWhileABrokerBehindLinkerdMayHaveCrashed(t *testing.T) {
 		t.Errorf("%v are restarted after Kafka has had its time", got)
 	}
 }
+
+func TestRestartWhileKafkaAndTheAPIServerAreAlwaysSlow(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	dawdle := func() { w.Clock.Step(answersApart + time.Second) }
+	w.ask = func(a kafka.Admin) kafka.Admin { return afterQuorum{a, dawdle} }
+	w.r.Reader = interceptor.NewClient(w.Client, interceptor.Funcs{
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+			dawdle()
+			return c.List(ctx, list, opts...)
+		},
+	})
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Image = "example.com/kafka:other" })
+	if len(w.passUntilStopped()) == 0 {
+		t.Errorf("nobody is restarted: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}

@@ -52,7 +52,9 @@ func (p *planner) whyDisallowed(op *operation) string {
 // approved it, or given it a limit of its own.
 func (p *planner) isTooFree(op *operation) bool {
 	automation, limit := p.automation(), op.Spec.MaxDataToMove
-	switch {
+	switch origin := op.Labels[v1beta1.LabelOrigin]; {
+	case origin == "", origin == v1beta1.OriginAlerts: // nobody would create it again
+		return false
 	case op.Annotations[v1beta1.AnnotationConsent] != consentOf(&op.Spec), op.Spec.ApprovedProposal != "", op.Spec.Approval == v1beta1.ApprovalManual:
 		return false
 	case automation.Approval == v1beta1.ApprovalManual:

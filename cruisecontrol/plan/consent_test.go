@@ -86,12 +86,12 @@ func TestAllBrokersThatARepairHasEmptiedAreFilled(t *testing.T) {
 	}
 }
 
-func TestStricterAutomationReachesTopicsAndAlerts(t *testing.T) {
+func TestStricterAutomationWithdrawsOnlyWhatComesAgain(t *testing.T) {
 	s := running(100, 101, 102)
 	s.operations = append(s.operations, Rebalance(s.cluster, "alert", v1beta1.OriginAlerts), newTopicPlanner(s.facts(), nil).replication(3, []string{"orders"}))
-	s.person("mine", v1beta1.Rebalance)
+	s.person("copy", v1beta1.Rebalance).Annotations = s.operations[0].Annotations
 	s.cluster.Spec.CruiseControl.Automation.Approval = v1beta1.ApprovalManual
-	if plan := Of(s.askedFacts()); len(plan.Withdraw) != 2 {
+	if plan := Of(s.askedFacts()); len(plan.Withdraw) != 1 || plan.Withdraw[0].Operation.Spec.Topics == nil {
 		t.Errorf("got %s", describe(plan))
 	}
 }

@@ -170,7 +170,11 @@ func knownReaches(listener v1beta1.Listener, services []*corev1.Service, brokers
 	case len(known) == 1 || ir.IsPortPerBroker(listener):
 		return known
 	}
-	return append(known, announcedReaches(listener, overlooked(listener, known, brokers))...)
+	// Any other domain may be somebody else's, such as that of a load balancer.
+	isForeign := func(guess objects.Reach) bool {
+		return !slices.ContainsFunc(known, func(reach objects.Reach) bool { return reach.Domain == guess.Domain })
+	}
+	return append(known, slices.DeleteFunc(announcedReaches(listener, overlooked(listener, known, brokers)), isForeign)...)
 }
 
 // overlooked are the brokers with a host name that no reach has. They were between two Pods when a deleted Service was created again.

@@ -635,3 +635,17 @@ func (w *world) startWithTwoGroups(kc *v1beta1.KafkaCluster) {
 	w.setIngress(testenv.Get(w.World, "orders-external-ports-b", &corev1.Service{}), "192.0.2.20")
 	w.play(orders)
 }
+
+// An earlier listener of the same name had a port for each broker, and broker 101 has not restarted yet.
+func TestHostOfALoadBalancerIsNoFormerDomain(t *testing.T) {
+	listener := v1beta1.Listener{Name: sni, External: &v1beta1.ExternalAccess{
+		Mode: v1beta1.ExternalSNI, Domain: "orders.example.com", BrokerHost: "broker-{id}", Service: &v1beta1.ExternalService{},
+	}}
+	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{
+		Labels: map[string]string{objects.LabelListener: sni}, Annotations: objects.ReachAnnotation([]objects.Reach{objects.ReachOf(listener)}),
+	}}
+	broker := ir.BrokerFact{ID: 101, Advertised: map[string]cluster.Address{cluster.ListenerName(listener): {Host: "a101f.elb.example.net"}}}
+	if former := formerAccess([]v1beta1.Listener{listener}, []*corev1.Service{service, service}, []ir.BrokerFact{broker})[sni]; len(former) > 0 {
+		t.Errorf("DNS would get names in %s", former[0].Domain)
+	}
+}
