@@ -290,7 +290,7 @@ const lateCopy = time.Minute
 
 // copyMayBeginFor is what is left of that time. Nobody would lower min.insync.replicas again once the KafkaTopic is gone.
 func (t *topic) copyMayBeginFor(now time.Time) time.Duration {
-	if !t.isDeleted() || t.actual == nil || t.actual.Replicas > 1 || t.Spec.ReplicationFactor < 2 {
+	if !t.isDeleted() || t.actual == nil || t.actual.Replicas > 1 || t.Spec.ReplicationFactor < 2 || t.actual.Config[minInSync] != "1" {
 		return 0
 	}
 	return lateCopy - now.Sub(t.DeletionTimestamp.Time).Abs() // clocks can differ
