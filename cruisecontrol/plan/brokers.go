@@ -179,9 +179,8 @@ func (p *planner) staysEmpty(fill v1beta1.OperationType, t target) bool {
 // its last replica.
 func (p *planner) wasGivenUp(t target, filled *operation) bool {
 	return slices.ContainsFunc(p.operations[slices.Index(p.operations, filled)+1:], func(op *operation) bool {
-		_, isFor := op.lives[t.life()]
-		isFor = isFor || op.isForBrokersDown() && filled.allowsAnother()
-		return op.ours && op.Spec.Type == v1beta1.FixOfflineReplicas && isFor && op.isFinished() && op.hasMoved()
+		isForAll := op.ours && op.Spec.Type == v1beta1.FixOfflineReplicas && op.isForBrokersDown() && filled.allowsAnother()
+		return (isForAll || op.wasCreatedFor(v1beta1.FixOfflineReplicas, t)) && op.isFinished() && op.hasMoved()
 	}) && p.isNearlyEmpty(t.broker)
 }
 

@@ -7,6 +7,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/outage"
 	"koperator.dev/koperator/internal/schedule"
 )
 
@@ -28,7 +29,10 @@ func (o *operation) awaitsExecution() bool {
 // when the spec allows that.
 func (p *planner) withdrawDisallowed() {
 	for _, op := range p.operations {
-		if why := p.whyDisallowed(op); why != "" && op.awaitsExecution() {
+		if !op.awaitsExecution() {
+			continue
+		}
+		if why := p.whyDisallowed(op); why != "" {
 			p.withdraw(op, why)
 		}
 	}
@@ -86,7 +90,7 @@ func (p *planner) switchOf(kind v1beta1.OperationType) (field string, isOn bool)
 	case v1beta1.RemoveDisks:
 		field, value = "removeDisks", automation.RemoveDisks
 	case v1beta1.FixOfflineReplicas:
-		field, value = "fixOfflineReplicas.enabled", ptr.Deref(automation.FixOfflineReplicas, v1beta1.FixOfflineReplicasAutomation{}).Enabled
+		return "fixOfflineReplicas.enabled", outage.IsRepaired(p.Cluster)
 	}
 	return field, ptr.Deref(value, true)
 }

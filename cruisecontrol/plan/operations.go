@@ -126,6 +126,12 @@ func (o *operation) does(kind v1beta1.OperationType, t target) bool {
 	return o.Spec.Type == kind && (isForAll || o.places[t.place()])
 }
 
+// wasCreatedFor tells whether it is of a type, and the planner created it for this very broker or volume.
+func (o *operation) wasCreatedFor(kind v1beta1.OperationType, t target) bool {
+	_, isFor := o.lives[t.life()]
+	return isFor && o.ours && o.Spec.Type == kind
+}
+
 // isWithin tells whether everything that it was created for is still wanted.
 func (o *operation) isWithin(wanted map[target]bool) bool {
 	for life := range o.lives {
@@ -175,7 +181,7 @@ func (p *planner) covering(kind v1beta1.OperationType, t target) *operation {
 // last is the last operation of a type that the planner created for this very broker or volume.
 func (p *planner) last(kind v1beta1.OperationType, t target) *operation {
 	for _, op := range slices.Backward(p.operations) {
-		if _, isFor := op.lives[t.life()]; isFor && op.ours && op.Spec.Type == kind {
+		if op.wasCreatedFor(kind, t) {
 			return op
 		}
 	}
@@ -201,7 +207,7 @@ var opposite = map[v1beta1.OperationType]v1beta1.OperationType{
 func (p *planner) undo(kind v1beta1.OperationType, t target) string {
 	var removal *operation
 	for _, op := range p.operations { // the last one may have followed another, and moved nothing itself
-		if _, isFor := op.lives[t.life()]; isFor && op.ours && op.Spec.Type == opposite[kind] && (op.hasMoved() || !op.isFinished()) {
+		if op.wasCreatedFor(opposite[kind], t) && (op.hasMoved() || !op.isFinished()) {
 			removal = op
 		}
 	}

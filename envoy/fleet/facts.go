@@ -180,7 +180,7 @@ func knownReaches(listener v1beta1.Listener, services []*corev1.Service, brokers
 // overlooked are the brokers with a host name that no reach has. They were between two Pods when a deleted Service was created again.
 func overlooked(listener v1beta1.Listener, known []objects.Reach, brokers []ir.BrokerFact) []ir.BrokerFact {
 	left, name := slices.Clone(brokers), cluster.ListenerName(listener)
-	for i := range known {
+	for i := 0; i < len(known) && len(left) > 0; i++ { // each Service repeats the present reach
 		hosts := ir.Hosts(&known[i].ExternalAccess, nil, ir.IDs(brokers))
 		left = slices.DeleteFunc(left, func(b ir.BrokerFact) bool {
 			return b.Advertised[name].Host == "" || b.Advertised[name].Host == hosts[b.ID]
