@@ -188,7 +188,7 @@ func withRole(kc *v1beta1.KafkaCluster, role v1beta1.Role) []int32 {
 	return ids
 }
 
-// Unused are the ids of the entries in spec.nodes that belong to no group, sorted. They have no effect.
+// Unused are the ids of the entries in spec.nodes that belong to no group, sorted. Only a Former node uses one.
 func Unused(kc *v1beta1.KafkaCluster) []int32 {
 	var unused []int32
 	for i := range kc.Spec.Nodes {

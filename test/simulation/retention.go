@@ -72,10 +72,15 @@ func (s *retentions) explains(id int32, length time.Duration) bool {
 	return at >= 0
 }
 
-// asksFor tells whether a spec gives a broker this retention. One that it does not name is like any other.
+// asksFor tells whether a spec gives a broker this retention. One that no group names is like any other, or has its own entry.
 func asksFor(kc *v1beta1.KafkaCluster, id int32, length time.Duration) bool {
 	isNamed := slices.Contains(cluster.Brokers(kc), id)
-	return slices.ContainsFunc(cluster.Nodes(kc), func(n cluster.Node) bool {
+	nodes := cluster.Nodes(kc)
+	if !isNamed {
+		leaving, _ := cluster.Former(kc, id, "", []v1beta1.Role{v1beta1.RoleBroker})
+		nodes = append(nodes, leaving)
+	}
+	return slices.ContainsFunc(nodes, func(n cluster.Node) bool {
 		return (n.ID == id || !isNamed) && world.RetentionIn(values.Values(n.Config)) == length
 	})
 }

@@ -73,8 +73,8 @@ type NodeGroup struct {
 // Node is what one node has that its group has not.
 type Node struct {
 	// Id of the node. If no group has this id, the entry has no effect, and the
-	// condition SpecAccepted says so. A node that is being removed keeps the
-	// settings that it has.
+	// condition SpecAccepted says so. A node that is being removed still uses its
+	// entry when it restarts.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=2147483647
 	// +required

@@ -2312,8 +2312,8 @@ spec:
                     id:
                       description: |-
                         Id of the node. If no group has this id, the entry has no effect, and the
-                        condition SpecAccepted says so. A node that is being removed keeps the
-                        settings that it has.
+                        condition SpecAccepted says so. A node that is being removed still uses its
+                        entry when it restarts.
                       format: int32
                       maximum: 2147483647
                       minimum: 0

@@ -14,8 +14,8 @@ import (
 // Node is what one node has that its group has not.
 type NodeApplyConfiguration struct {
 	// Id of the node. If no group has this id, the entry has no effect, and the
-	// condition SpecAccepted says so. A node that is being removed keeps the
-	// settings that it has.
+	// condition SpecAccepted says so. A node that is being removed still uses its
+	// entry when it restarts.
 	ID *int32 `json:"id,omitempty"`
 	// Leaves the node as it is: nothing is changed on it, but it is still
 	// repaired.
