@@ -15,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
-	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -25,7 +24,6 @@ import (
 	"koperator.dev/koperator/envoy/fleet/ports"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/apply"
-	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -160,28 +158,14 @@ func (s *scope) handOver(ctx context.Context, running *appsv1.Deployment) error 
 
 // applyService creates and updates the Service of a listener and a fleet. refused says what of its template is left out.
 func (s *scope) applyService(ctx context.Context, fleet objects.Builder, listener v1beta1.Listener) (refused, err error) {
-	if listener.External.Service.Type == v1beta1.ExternalNodePort {
-		return s.applyServiceAt(ctx, fleet, listener, s.lostNodePorts(fleet, listener))
+	in := s.serviceInput(fleet, listener)
+	switch listener.External.Service.Type {
+	case v1beta1.ExternalNodePort:
+		in.NodePorts = s.lostNodePorts(fleet, listener)
+	case v1beta1.ExternalLoadBalancer:
+		in.NodePorts, in.FormerNodePorts = s.formerNodePorts(in.Running, listener)
 	}
-	return s.applyServiceAt(ctx, fleet, listener, s.formerNodePorts(fleet, listener))
-}
-
-// formerNodePorts are those of a Service that has become a load balancer, as long as a broker advertises one of them. Kubernetes would
-// close them if the template says allocateLoadBalancerNodePorts: false.
-func (s *scope) formerNodePorts(fleet objects.Builder, listener v1beta1.Listener) map[string]int32 {
-	service := live[*corev1.Service](s, fleet.ServiceName(listener.Name))
-	if service == nil || listener.External.Service.Type != v1beta1.ExternalLoadBalancer {
-		return nil
-	}
-	nodePorts, exists := map[string]int32{}, map[int32]bool{}
-	for _, port := range service.Spec.Ports {
-		nodePorts[port.Name], exists[port.NodePort] = port.NodePort, port.NodePort != 0
-	}
-	name := cluster.ListenerName(listener)
-	if !slices.ContainsFunc(s.brokers, func(broker ir.BrokerFact) bool { return exists[broker.Advertised[name].Port] }) {
-		return nil
-	}
-	return nodePorts
+	return s.applyServiceFrom(ctx, fleet, in)
 }
 
 // lostNodePorts are those that brokers advertise until they restart, and that no Service has any more. A port that exists keeps its own.
@@ -200,21 +184,21 @@ func (s *scope) lostNodePorts(fleet objects.Builder, listener v1beta1.Listener) 
 	return lost
 }
 
-// applyServiceAt does without those of the node ports that another Service has taken.
-func (s *scope) applyServiceAt(ctx context.Context, fleet objects.Builder, listener v1beta1.Listener, nodePorts map[string]int32) (refused, err error) {
-	wanted, refused := s.serviceOf(fleet, listener, nodePorts)
-	s.isServiceWanted[fleet.ServiceName(listener.Name)] = wanted != nil || refused != nil
+// applyServiceFrom does without those of the node ports that another Service has taken.
+func (s *scope) applyServiceFrom(ctx context.Context, fleet objects.Builder, in objects.ServiceInput) (refused, err error) {
+	wanted, refused := fleet.Service(in)
+	s.isServiceWanted[fleet.ServiceName(in.Listener.Name)] = wanted != nil || refused != nil
 	if refused != nil {
 		refused = reasoned{reasonSpec, refused}
 	}
 	if wanted == nil {
 		return nil, refused
 	}
-	err = s.apply(ctx, wanted, live[*corev1.Service](s, fleet.ServiceName(listener.Name)))
+	err = s.apply(ctx, wanted, in.Running)
 	for i, port := range wanted.Spec.Ports {
-		if nodePorts[*port.Name] != 0 && isRefused(err, fmt.Sprintf("spec.ports[%d].nodePort", i)) {
-			delete(nodePorts, *port.Name)
-			return s.applyServiceAt(ctx, fleet, listener, nodePorts)
+		if in.NodePorts[*port.Name] != 0 && isRefused(err, fmt.Sprintf("spec.ports[%d].nodePort", i)) {
+			delete(in.NodePorts, *port.Name)
+			return s.applyServiceFrom(ctx, fleet, in)
 		}
 	}
 	return refused, err
@@ -227,11 +211,11 @@ func isRefused(err error, field string) bool {
 		slices.ContainsFunc(refused.ErrStatus.Details.Causes, func(cause metav1.StatusCause) bool { return cause.Field == field })
 }
 
-// serviceOf is the Service of a listener and a fleet; nil if none is wanted, or if its template is wrong.
-func (s *scope) serviceOf(fleet objects.Builder, listener v1beta1.Listener, nodePorts map[string]int32) (*corev1ac.ServiceApplyConfiguration, error) {
+// serviceInput is what the Service of a listener and a fleet is built from, except for its node ports.
+func (s *scope) serviceInput(fleet objects.Builder, listener v1beta1.Listener) objects.ServiceInput {
 	in := objects.ServiceInput{
 		Listener: listener, Running: live[*corev1.Service](s, fleet.ServiceName(listener.Name)), Reaches: s.reaches[listener.Name], Port: s.ports.Ports[listener.Name][ir.Own],
-		Ports: map[int32]int32{}, NodePorts: nodePorts, NodeGroups: map[int32]string{},
+		Ports: map[int32]int32{}, NodeGroups: map[int32]string{},
 		Hosts: s.dnsNames(fleet.Fleet, listener),
 	}
 	if ir.IsPortPerBroker(listener) {
@@ -248,7 +232,7 @@ func (s *scope) serviceOf(fleet objects.Builder, listener v1beta1.Listener, node
 			in.NodeGroups[broker.ID] = broker.Group
 		}
 	}
-	return fleet.Service(in)
+	return in
 }
 
 // deleteObjects deletes the objects of groups and listeners that are gone. After an error it keeps those of groups, because what

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/envoy/fleet/objects"
@@ -194,6 +195,18 @@ func TestCertificateOfRetiredProxiesIsRenewed(t *testing.T) {
 	w.pass(orders)
 	if bytes.Equal(testenv.Get(w.World, "orders-envoy-a-tls", &corev1.Secret{}).Data[corev1.TLSCertKey], before) {
 		t.Error("the certificate is not renewed")
+	}
+}
+
+// A new proxy cannot start without the Secret, and may be the only one.
+func TestNewProxyDoesNotWaitForALostCertificate(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-envoy-tls", &corev1.Secret{})))
+	pod := w.proxies()[0]
+	w.Must(w.Client.Create(w, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "next", Namespace: pod.Namespace, Labels: pod.Labels}, Spec: pod.Spec}))
+	if w.pass(orders); !w.Exists("orders-envoy-tls", &corev1.Secret{}) {
+		t.Error("the Secret is still missing")
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -41,7 +42,7 @@ func (s *scope) ensureCertificate(ctx context.Context, fleet objects.Builder, au
 	name := objects.SecretName(fleet.Name())
 	// The URI names the fleet whose configuration the proxies may read.
 	request := pki.Request{CommonName: "envoy", URIs: []string{xds.FleetURI(fleet.Key())}, Client: true}
-	hash := fmt.Sprint(request, authorities.Signer.Fingerprint(), pki.Fingerprints(authorities.Trusted()))
+	hash := fmt.Sprint(request, authorities.Signer.Fingerprint(), pki.Fingerprints(authorities.Trusted()), s.startingProxies(fleet.Group))
 	if s.memory.verified.Has(name, hash, s.now) {
 		return nil
 	}
@@ -74,6 +75,18 @@ func (s *scope) ensureCertificate(ctx context.Context, fleet objects.Builder, au
 	}
 	s.memory.verified.Set(name, hash, s.now)
 	return nil
+}
+
+// startingProxies are the Pods of a group that may be waiting for its Secret. No watch reports that it was deleted.
+func (s *scope) startingProxies(group string) []string {
+	var names []string
+	for _, pod := range s.pods {
+		if isOfProxies(pod) && pod.Labels[objects.LabelGroup] == group && pod.Status.Phase == corev1.PodPending {
+			names = append(names, pod.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 func (s *scope) secret(ctx context.Context, name string) (*corev1.Secret, error) {

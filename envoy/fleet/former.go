@@ -146,7 +146,8 @@ func (s *scope) advertises(broker ir.BrokerFact, listener v1beta1.Listener) bool
 	return broker.Advertised[cluster.ListenerName(listener)] == s.addresses[listener.Name].Brokers[broker.ID]
 }
 
-// formerBrokers are the brokers that have moved to other proxies, and that clients may still reach through a Service.
+// formerBrokers are the brokers that have moved to other proxies, and that clients may still reach through a Service. ir.Own is the
+// bootstrap address.
 func (s *scope) formerBrokers(fleet objects.Builder, listener v1beta1.Listener) map[int32]*metav1.Time {
 	former := map[int32]*metav1.Time{}
 	service := live[*corev1.Service](s, fleet.ServiceName(listener.Name))
@@ -164,7 +165,35 @@ func (s *scope) formerBrokers(fleet objects.Builder, listener v1beta1.Listener) 
 			former[broker.ID] = since
 		}
 	}
+	if !fleet.First && service != nil && ir.IsPortPerBroker(listener) && behind().Len() == 0 { // without brokers, it was that of the first group
+		isMoved := len(s.addresses[listener.Name].Waits) == 0 && s.takesOver(s.fleets[0].Group, listener)
+		if since, left := addresses.Unused(objects.FormerBrokersOf(service)[ir.Own], isMoved, s.now); left > 0 {
+			former[ir.Own] = since
+		}
+	}
 	return former
+}
+
+// formerNodePorts are those of a Service that has become a load balancer, as long as clients may use them. Kubernetes would close them if the
+// template says allocateLoadBalancerNodePorts: false.
+func (s *scope) formerNodePorts(service *corev1.Service, listener v1beta1.Listener) (map[string]int32, *objects.FormerNodePorts) {
+	if service == nil {
+		return nil, nil
+	}
+	nodePorts, exists := map[string]int32{}, map[int32]bool{}
+	for _, port := range service.Spec.Ports {
+		nodePorts[port.Name], exists[port.NodePort] = port.NodePort, port.NodePort != 0
+	}
+	name, known := cluster.ListenerName(listener), objects.FormerNodePortsOf(service)
+	if slices.ContainsFunc(s.brokers, func(broker ir.BrokerFact) bool { return exists[broker.Advertised[name].Port] }) {
+		return nodePorts, &objects.FormerNodePorts{}
+	}
+	if known != nil {
+		if since, left := addresses.Unused(known.UnusedSince, true, s.now); left > 0 {
+			return nodePorts, &objects.FormerNodePorts{UnusedSince: since}
+		}
+	}
+	return nil, nil
 }
 
 // serves tells whether clients can use a listener through a group of proxies: one of them is ready, and the load balancer has an

@@ -275,6 +275,37 @@ func TestGroupsAreReordered(t *testing.T) {
 	}
 }
 
+// A group that only has the bootstrap address keeps it until the new first group has served for ten minutes.
+func TestFirstGroupWithoutBrokersIsReplaced(t *testing.T) {
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "entry"}, {Name: "a", NodeGroups: []string{"default", "other"}}}}
+	w.Must(w.Client.Create(w, kc))
+	w.play(orders)
+	w.restartBroker(100)
+	canBegin := func() bool {
+		endpoints := endpointsOf(w.first, w.Namespace+"/orders-envoy-entry")
+		return w.Exists("orders-external-ports-entry", &corev1.Service{}) && strings.Contains(endpoints, ip(100))
+	}
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Envoy.Groups = slices.Insert(spec.Envoy.Groups, 0, v1beta1.EnvoyGroup{Name: "next"})
+	})
+	w.settle(orders)
+	w.Clock.Step(time.Hour)
+	if w.settle(orders); !canBegin() {
+		t.Fatalf("no proxy of the new group runs, and the former has %s", endpointsOf(w.first, w.Namespace+"/orders-envoy-entry"))
+	}
+	w.play(orders)
+	w.Clock.Step(cluster.FormerAddressTime / 2)
+	if w.play(orders); !canBegin() {
+		t.Error("clients have had no time to learn the new address")
+	}
+	w.Clock.Step(cluster.FormerAddressTime)
+	if w.play(orders); w.Exists("orders-external-ports-entry", &corev1.Service{}) {
+		t.Error("the former load balancer stays")
+	}
+}
+
 // A broker moves to proxies that do not start. Until they do, its name and its address lead to the former ones.
 func TestProxiesDoNotStart(t *testing.T) {
 	w := newWorld(t)

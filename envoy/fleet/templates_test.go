@@ -16,6 +16,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/objects"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -238,6 +239,12 @@ func TestNodePortsStayUntilBrokersAdvertiseTheLoadBalancer(t *testing.T) {
 		t.Error("broker 100 advertises a node port that is closed")
 	}
 	restartAll()
+	w.pass(orders)
+	w.Clock.Step(cluster.FormerAddressTime - time.Minute)
+	if w.pass(orders); !hasNodePort() {
+		t.Error("the node port is closed before clients have learnt the new address")
+	}
+	w.Clock.Step(time.Minute)
 	if w.play(orders); hasNodePort() {
 		t.Error("the node port stays open")
 	}

@@ -72,7 +72,7 @@ func (c *Config) addListener(from v1beta1.Listener, facts Facts, brokers []Broke
 		to.MaxConnections, to.MaxConnectionRate = ptr.Deref(limits.MaxConnections, 0), ptr.Deref(limits.MaxConnectionRate, 0)
 	}
 	target := target{from.Name, cluster.ListenerName(from), from.Port}
-	if c.First {
+	if c.First || len(brokers) == 0 { // clients can begin with any group
 		to.Bootstrap = target.bootstrapEndpoints(facts.Brokers)
 	} else {
 		to.Bootstrap = target.bootstrapEndpoints(brokers)

@@ -27,6 +27,8 @@ const (
 	AnnotationReach = "kafka.koperator.dev/reach"
 	// AnnotationFormerBrokers has the brokers that have moved to other proxies, and that clients may still reach through a Service.
 	AnnotationFormerBrokers = "kafka.koperator.dev/former-brokers"
+	// AnnotationFormerNodePorts tells that clients may still use the node ports of a Service that has become a load balancer.
+	AnnotationFormerNodePorts = "kafka.koperator.dev/former-node-ports"
 	// AnnotationUnusedSince on a Deployment is since when clients do not need its proxies any more.
 	AnnotationUnusedSince = "kafka.koperator.dev/unused-since"
 	// AnnotationDeleting is set right before an object is deleted. Taking it off cancels a request that is still on its way.

@@ -57,6 +57,17 @@ func FormerBrokersOf(service *corev1.Service) map[int32]*metav1.Time {
 	return decode[map[int32]*metav1.Time](service, AnnotationFormerBrokers)
 }
 
+// FormerNodePorts is what a Service keeps of the node ports that it had before it became a load balancer.
+type FormerNodePorts struct {
+	// UnusedSince is since when no broker advertises them any more. It is nil while one does.
+	UnusedSince *metav1.Time `json:"unusedSince,omitempty"`
+}
+
+// FormerNodePortsOf is nil if no client needs the node ports of a Service.
+func FormerNodePortsOf(service *corev1.Service) *FormerNodePorts {
+	return decode[*FormerNodePorts](service, AnnotationFormerNodePorts)
+}
+
 // Balancer is what a Service keeps of its load balancer, so that brokers do not restart when an address is away for a while.
 type Balancer struct {
 	// Addresses are those that the load balancer had together with the advertised one.

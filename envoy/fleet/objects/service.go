@@ -54,9 +54,11 @@ type ServiceInput struct {
 	Ports map[int32]int32
 	// NodePorts are the wanted node ports, by the name of the port. Kubernetes chooses the others.
 	NodePorts map[string]int32
+	// FormerNodePorts is nil unless the Service has become a load balancer, and clients may still use its node ports.
+	FormerNodePorts *FormerNodePorts
 	// Hosts are the host names for external-dns.
 	Hosts []string
-	// FormerBrokers are those that have moved to other proxies.
+	// FormerBrokers are those that have moved to other proxies. ir.Own is the bootstrap address.
 	FormerBrokers map[int32]*metav1.Time
 	// NodeGroups are the node groups of the fleet's brokers.
 	NodeGroups map[int32]string
@@ -98,7 +100,8 @@ func (b Builder) Service(in ServiceInput) (*corev1ac.ServiceApplyConfiguration, 
 
 func (b Builder) servicePorts(in ServiceInput) []*corev1ac.ServicePortApplyConfiguration {
 	var ports []*corev1ac.ServicePortApplyConfiguration
-	if b.First || !ir.IsPortPerBroker(in.Listener) || len(in.Ports) > 0 {
+	_, wasFirst := in.FormerBrokers[ir.Own]
+	if b.First || !ir.IsPortPerBroker(in.Listener) || len(in.Ports) > 0 || wasFirst {
 		ports = append(ports, servicePort(BootstrapPortName, in.Listener.External.Port, in.Port))
 		ports = append(ports, formerPorts(in)...)
 	}
@@ -177,6 +180,9 @@ func keptAnnotations(in ServiceInput) map[string]string {
 	}
 	if len(in.FormerBrokers) > 0 {
 		annotations[AnnotationFormerBrokers] = encode(in.FormerBrokers)
+	}
+	if in.FormerNodePorts != nil {
+		annotations[AnnotationFormerNodePorts] = encode(in.FormerNodePorts)
 	}
 	if len(in.NodeGroups) > 0 {
 		annotations[AnnotationNodeGroups] = writeNodeGroups(in.NodeGroups)
