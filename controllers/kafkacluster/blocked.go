@@ -24,6 +24,7 @@ const (
 	actionReconcile    action = "Reconcile"
 	actionStart        action = "Start"
 	actionRestart      action = "Restart"
+	actionEvict        action = "Evict"
 	actionRemove       action = "Remove"
 	actionRebuild      action = "Rebuild"
 	actionClaimVolume  action = "ClaimVolume"
@@ -40,7 +41,7 @@ const (
 // step that failed: their messages speak for themselves.
 func (a action) of(title string) string {
 	words := map[action]string{
-		actionRestart: "restart", actionRemove: "removal", actionRebuild: "rebuild", actionClaimVolume: "new volume", actionRemoveVolume: "removal of a volume",
+		actionRestart: "restart", actionEvict: "eviction", actionRemove: "removal", actionRebuild: "rebuild", actionClaimVolume: "new volume", actionRemoveVolume: "removal of a volume",
 		actionConfigure: "change of a property", actionUpgrade: "upgrade of metadata.version", actionCordon: "cordon", actionChangeQuorum: "change of the quorum", actionOpenListener: "new listener", actionReplicate: "change of a replication factor",
 	}[a]
 	if words == "" || title == "" {
@@ -100,7 +101,7 @@ func rankOf(b v1beta1.BlockedBy) int {
 		return 1
 	case action(b.Action) == actionStart:
 		return 2
-	case isIntended(b):
+	case isIntended(b), action(b.Action) == actionEvict: // its machine may only be cordoned
 		return 4
 	case slices.Contains(consequences, b.Reason):
 		return 5

@@ -33,29 +33,22 @@ func (s *scope) releasable() []int32 {
 	if machine == "" {
 		return nil
 	}
-	facts := s.rolloutFacts()
-	facts.MaxUnavailable, facts.AddressesPending = len(facts.Nodes), ""
-	for i := range facts.Nodes {
-		n, m := &facts.Nodes[i], s.members[i]
-		n.Reason, n.Has, n.Next, n.Attempt, n.Untried, n.Unreached, n.Held = "", "same", "same", "", false, "", rollout.Hold{}
-		// Who catches up could be needed by the time that it is evicted. The other brokers wait for it.
-		if m.machine() == machine && !s.catchesUp(m) {
-			n.Reason = "its machine is being emptied"
-		}
-		if lost := m.whyDiskIsLost(); lost != "" {
-			n.Held = rollout.Hold{Code: codeClaimTerminating, Message: lost}
-		}
+	isThere := func(m *member) bool { return m.machine() == machine }
+	plan := s.planEvictions(isThere)
+	// No broker could follow a controller that takes the quorum with it.
+	if isBrokerThere := func(m *member) bool { return isThere(m) && isPureBroker(m) }; plan.QuorumUnprotected && slices.ContainsFunc(s.members, isBrokerThere) {
+		plan = s.planEvictions(isBrokerThere)
 	}
 	var ids []int32
 	// The restart that such a controller waits for could wait for a broker that is evicted meanwhile.
-	if plan := rollout.Next(facts); !slices.ContainsFunc(plan.Waits, func(w rollout.Wait) bool { return w.Code == rollout.WaitLastKnown }) {
+	if !slices.ContainsFunc(plan.Waits, func(w rollout.Wait) bool { return w.Code == rollout.WaitLastKnown }) {
 		for _, step := range plan.Restart {
 			ids = append(ids, step.ID)
 		}
 	}
 	for _, m := range s.members {
 		// Kubernetes does not evict a Pod that keeps crashing, either, while the budget has none to spare.
-		if m.machine() == machine && m.state.Stopped && m.whyDiskIsLost() == "" && !s.mayRestoreQuorum(m) {
+		if isThere(m) && m.state.Stopped && m.whyDiskIsLost() == "" && !s.mayRestoreQuorum(m) {
 			ids = append(ids, m.id)
 		}
 	}
@@ -63,6 +56,40 @@ func (s *scope) releasable() []int32 {
 		return slices.DeleteFunc(ids, func(id int32) bool { return s.member(id).notes.isReady })
 	}
 	return ids
+}
+
+// planEvictions treats the eviction of some nodes like their restart.
+func (s *scope) planEvictions(goes func(*member) bool) rollout.Plan {
+	facts := s.rolloutFacts()
+	facts.MaxUnavailable, facts.AddressesPending = len(facts.Nodes), ""
+	for i := range facts.Nodes {
+		n, m := &facts.Nodes[i], s.members[i]
+		n.Reason, n.Has, n.Next, n.Attempt, n.Untried, n.Unreached, n.Held = "", "same", "same", "", false, "", rollout.Hold{}
+		// Who catches up could be needed by the time that it is evicted. The other brokers wait for it.
+		if goes(m) && !s.catchesUp(m) {
+			n.Reason = "its machine is being emptied"
+		}
+		if lost := m.whyDiskIsLost(); lost != "" {
+			n.Held = rollout.Hold{Code: codeClaimTerminating, Message: lost}
+		}
+	}
+	return rollout.Next(facts)
+}
+
+// lastingWaits hold up a drain until somebody acts. Any other one passes, or has its cause in the status anyway.
+var lastingWaits = []string{rollout.WaitMinInSyncReplicas, rollout.WaitNoLeader, rollout.WaitUnprotected, rollout.WaitQuorumMajority}
+
+// reportEvictions says why a drain waits. kubectl only names the disruption budget.
+func (s *scope) reportEvictions() {
+	isDrainedOff := func(m *member) bool { return isDrained(s.nodes[m.machine()]) }
+	if !slices.ContainsFunc(s.members, isDrainedOff) {
+		return
+	}
+	for _, w := range s.planEvictions(isDrainedOff).Waits {
+		if m := s.member(w.ID); isDrainedOff(m) && slices.Contains(lastingWaits, w.Code) {
+			s.wait(m, actionEvict, w.Code, "%s", w.Message)
+		}
+	}
 }
 
 // isAnotherStopping tells whether a node stops that was not released. Those that are ready stay beside it.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -628,5 +629,53 @@ func TestKarpenterLeavesLocalVolumesAlone(t *testing.T) {
 		if got := w.pod(name).Annotations["karpenter.sh/do-not-disrupt"]; got != want {
 			t.Errorf("%s has do-not-disrupt %q, want %q", name, got, want)
 		}
+	}
+}
+
+// The only controller and a broker share a machine. With the controller gone first, nobody could say that the broker may follow.
+func TestDrainTakesTheOnlyControllerLast(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.NodeGroups[0].IDs = []int32{0}
+	w.create(kc)
+	w.pass("orders")
+	w.pass("orders")
+	w.play()
+	w.kafka.AddBrokers(100, 101, 102)
+	w.kafka.AddVoters(0)
+	w.passUntilIdle("orders")
+	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
+	w.moveTo("zone-b", "orders-0")
+	w.moveTo("zone-b", "orders-100")
+	w.Clock.Step(time.Minute)
+	w.cordon("zone-b")
+	if w.passUntilIdle("orders"); !mayBeEvicted(w.pod("orders-100")) || mayBeEvicted(w.pod("orders-0")) {
+		t.Fatal("the broker does not go first")
+	}
+	w.remove(w.pod("orders-100"))
+	w.kafka.Stop(100)
+	w.pass("orders")
+	w.unschedulable("orders-100")
+	w.Clock.Step(10 * time.Minute)
+	if w.passUntilIdle("orders"); !mayBeEvicted(w.pod("orders-0")) {
+		t.Error("the controller does not follow")
+	}
+}
+
+func TestStatusSaysWhyADrainWaits(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("scratch", 1, []int32{100})
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Rollout = &v1beta1.Rollout{UnprotectedPartitions: v1beta1.UnprotectedBlock}
+	})
+	w.moveTo("zone-b", "orders-100")
+	w.cordon("zone-b")
+	w.Clock.Step(time.Hour)
+	w.passUntilIdle("orders")
+	if got := w.Cluster("orders").Status.Summary.Message; !strings.Contains(got, "eviction of broker 100") || !strings.Contains(got, "scratch") {
+		t.Errorf("the status says %q", got)
 	}
 }

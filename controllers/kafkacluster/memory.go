@@ -212,6 +212,13 @@ func (s *shared) runsWith(metadataVersion int16) {
 	s.level = cmp.Or(metadataVersion, s.level)
 }
 
+// forgetMetadataVersion is for a cluster that is stopped: its volumes may be restored from a backup with an older one. The claims know it.
+func (s *shared) forgetMetadataVersion() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.level = 0
+}
+
 // vault is what the Secrets with certificates contain.
 type vault struct {
 	mu sync.Mutex

@@ -53,6 +53,7 @@ func (s *scope) openPorts() map[string][]int32 {
 // applyBudgets says how many Pods may be evicted: one broker, and one controller, as long as nobody is away or catches up, and no
 // partition and no quorum needs it. Kubernetes itself counts only the Pods that are ready.
 func (s *scope) applyBudgets(ctx context.Context) error {
+	s.reportEvictions()
 	released := s.releasable()
 	if len(released) > 0 {
 		released, err := s.stillReleasable(ctx, released)

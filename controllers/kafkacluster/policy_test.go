@@ -428,3 +428,42 @@ func TestRequestedRestartComesFirstInTheStatus(t *testing.T) {
 		t.Errorf("it says %q", message)
 	}
 }
+
+func TestRequestForACrashingNode(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.Crash(102)
+	w.crashLoop(w.pod("orders-102"))
+	before := w.pods()
+	w.askFor("orders-102")
+	w.Clock.Step(time.Hour)
+	if w.passElections(); w.pods()["orders-102"] == before["orders-102"] {
+		t.Errorf("not restarted; reason %q, wait %q", w.nodeStatus("orders", 102).RestartReason, w.blockedBy("restart of broker 102").Reason)
+	}
+}
+
+// The controllers have no leader, and the cure is in the spec. The gate stops none of them.
+func TestRequestedChangeComesWithADeletedPod(t *testing.T) {
+	t.Parallel()
+	const timeout = "controller.quorum.election.timeout.ms"
+	w := newWorld(t)
+	w.started()
+	w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Leader = -1 })
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[0].Config = v1beta1.Config{timeout: "5000"} })
+	w.askFor("orders-1")
+	w.askFor("orders-2")
+	evicted := w.pod("orders-2")
+	w.ChangeStatus(evicted, func() {
+		evicted.Status.Conditions = append(evicted.Status.Conditions, corev1.PodCondition{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue})
+	})
+	for _, name := range []string{"orders-0", "orders-1", "orders-2"} {
+		w.Must(w.Client.Delete(w, w.pod(name)))
+	}
+	w.cycles(3)
+	for name, want := range map[string]string{"orders-0": "", "orders-1": "5000", "orders-2": ""} {
+		if got := w.file(name)[timeout]; got != want {
+			t.Errorf("%s has %s=%q, want %q", name, timeout, got, want)
+		}
+	}
+}

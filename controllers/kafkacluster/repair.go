@@ -26,6 +26,9 @@ import (
 // repairPods gives every node that should run a Pod. It waits for nothing: no other node, no gate, and not for Kafka.
 func (s *scope) repairPods(ctx context.Context) error {
 	if s.cluster.Spec.Stopped {
+		if !slices.ContainsFunc(s.members, func(m *member) bool { return m.pod != nil }) {
+			s.shared.forgetMetadataVersion()
+		}
 		// Once its Pod is gone, only the ConfigMap says what a node has run with.
 		return errors.Join(s.each(func(m *member) error { return s.restoreConfig(ctx, m) }), s.stopCluster(ctx))
 	}
@@ -51,12 +54,29 @@ func (s *scope) repairPod(ctx context.Context, m *member) error {
 	case !m.pod.DeletionTimestamp.IsZero() && m.whyDiskIsLost() != "":
 		return nil // Kubernetes ends it a little later, and until then somebody can save the disk
 	case !m.pod.DeletionTimestamp.IsZero():
-		return s.endStuckPod(ctx, m)
+		return errors.Join(s.followRequest(ctx, m), s.endStuckPod(ctx, m))
 	}
 	if why := s.whyReplace(m); why != "" {
 		return s.replacePod(ctx, m, why)
 	}
 	return errors.Join(s.endFirstStart(ctx, m), s.tellFormatted(ctx, m), s.setLogLevels(ctx, m))
+}
+
+// followRequest gives the next Pod what the spec says if somebody has asked for the restart and then deleted the Pod. The gate never stops a
+// broker that starts, or a controller without a quorum, and the change may be their cure.
+func (s *scope) followRequest(ctx context.Context, m *member) error {
+	if noted, _ := m.notedAttempt(); noted != "" || !m.notes.isRequested || !isDeletedByHand(m.pod) || m.difference == "" || !s.mayChange(m) {
+		return nil
+	}
+	return s.markAttempt(ctx, m, m.noteOf(m.changes))
+}
+
+// isDeletedByHand tells a Pod that a person has deleted from one that Koperator stops, or that Kubernetes evicts, maybe with many others.
+func isDeletedByHand(pod *corev1.Pod) bool {
+	isEvicted := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue
+	})
+	return !isEvicted && pod.Annotations[v1beta1.AnnotationStopping] == ""
 }
 
 // endFirstStart keeps the first Pod of a controller from being formatted as a voter again. The start script notes that it was, but a
@@ -144,6 +164,8 @@ func (s *scope) whyReplace(m *member) string {
 		return "it has other claims now"
 	case s.takesChange(m):
 		return m.difference
+	case m.notes.isRequested && s.whyPaused(m) == "":
+		return "somebody asked for it"
 	}
 	return ""
 }

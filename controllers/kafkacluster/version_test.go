@@ -7,6 +7,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
@@ -142,5 +146,31 @@ func TestOlderManifestStartsNoNode(t *testing.T) {
 	w.cycles(3)
 	if blocked := fmt.Sprint(w.Cluster("orders").Status.BlockedBy); len(w.pods()) > 0 || !strings.Contains(blocked, "4.2.1 cannot read") {
 		t.Errorf("there are the Pods %v, and it is blocked by %s", w.pods(), blocked)
+	}
+}
+
+// The volumes are restored from snapshots that were taken before an upgrade.
+func TestRestoreFromBeforeAnUpgrade(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.3") })
+	w.pass("orders")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
+	w.cycles(4)
+	claims := &corev1.PersistentVolumeClaimList{}
+	w.Must(w.Client.List(w, claims, client.InNamespace(w.Namespace)))
+	for i := range claims.Items {
+		if claim := &claims.Items[i]; claim.Annotations[v1beta1.AnnotationMetadataVersion] != "" {
+			claim.Annotations[v1beta1.AnnotationMetadataVersion] = "29"
+			w.Must(w.Client.Update(w, claim))
+		}
+	}
+	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.2") })
+	w.Must(w.Client.DeleteAllOf(w, &corev1.ConfigMap{}, client.InNamespace(w.Namespace), client.HasLabels{v1beta1.LabelNodeID}))
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Version, spec.Stopped = "4.2.1", false })
+	w.Clock.Step(time.Hour)
+	if w.cycles(4); len(w.pods()) == 0 {
+		t.Errorf("no node starts: %s", w.Cluster("orders").Status.Summary.Message)
 	}
 }

@@ -313,21 +313,27 @@ func getsFailedChange(p *planner, c *state) (code, message string) {
 	return WaitFirstFailed, fmt.Sprintf("%s does not run since the same change (%s)", first.title(), first.State.Reason)
 }
 
-// FirstFailed finds another node that ran before and does not run since the change that the given one would get; nil if there is none,
-// or if somebody runs with that configuration.
+// FirstFailed finds another node that ran before and does not run since the change that the given one would get; nil if there is none.
+// If somebody runs with that configuration, one failure may have another cause. After the second, nobody who serves gets it.
 func FirstFailed(nodes []Node, of *Node) *Node {
-	var first *Node
+	var failed []*Node
+	isProven := false
 	isCorrected := of.Attempt != "" && of.State.Kind == nodestate.Broken // a correction has the names of what it corrects
 	for i := range nodes {
-		n := &nodes[i]
-		switch {
-		case of.Next == "" || n.State.Kind == nodestate.Running && n.Has == of.Next:
-			return nil
-		case first == nil && n.ID != of.ID && n.Attempt != "" && n.State.Kind == nodestate.Broken && (n.Has == of.Next || !isCorrected && haveCommon(n.Attempt, of.Changes)):
-			first = n
+		switch n := &nodes[i]; {
+		case n.State.Kind == nodestate.Running && n.Has == of.Next:
+			isProven = true
+		case n.ID != of.ID && n.Attempt != "" && n.State.Kind == nodestate.Broken && (n.Has == of.Next || !isCorrected && haveCommon(n.Attempt, of.Changes)):
+			failed = append(failed, n)
 		}
 	}
-	return first
+	if isProven {
+		failed = slices.DeleteFunc(failed, func(n *Node) bool { return n.Has != of.Next })
+	}
+	if of.Next == "" || len(failed) == 0 || isProven && (len(failed) == 1 || !of.State.Serves() || of.Has == of.Next) {
+		return nil
+	}
+	return failed[0]
 }
 
 // haveCommon reports whether two lists of changes, separated by commas, have one in common.

@@ -223,6 +223,11 @@ var cases = []struct {
 		f.node(100).Next, f.node(102).Has = "new", "new"
 		f.node(101).State, f.node(101).Has, f.node(101).Attempt = is(nodestate.Broken), "new", "new image"
 	}},
+	{name: "a broker whose new configuration has broken two others, and which a fourth one runs with", want: WaitFirstFailed, given: func(f *Facts) {
+		f.node(100).Next, f.node(102).Has = "new", "new"
+		f.node(101).State, f.node(101).Has, f.node(101).Attempt = is(nodestate.Broken), "new", "new image"
+		f.Nodes = append(f.Nodes, Node{ID: 110, Broker: true, State: is(nodestate.Broken), Has: "new", Attempt: "new image"})
+	}},
 	{name: "a broker, while one that was broken before gets the same configuration", given: func(f *Facts) {
 		f.node(100).Next = "new"
 		f.node(101).State, f.node(101).Has = is(nodestate.Broken), "new"
