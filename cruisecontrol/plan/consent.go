@@ -57,7 +57,7 @@ func (p *planner) whyDisallowed(op *operation) string {
 func (p *planner) isTooFree(op *operation) bool {
 	automation, limit := p.automation(), op.Spec.MaxDataToMove
 	switch origin := op.Labels[v1beta1.LabelOrigin]; {
-	case origin == "", origin == v1beta1.OriginAlerts: // nobody would create it again
+	case origin == "" && !op.ours, origin == v1beta1.OriginAlerts: // nobody would create it again
 		return false
 	case op.Annotations[v1beta1.AnnotationConsent] != consentOf(&op.Spec), op.Spec.ApprovedProposal != "", op.Spec.Approval == v1beta1.ApprovalManual:
 		return false

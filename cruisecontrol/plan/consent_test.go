@@ -133,3 +133,12 @@ func TestCancelledFillOutlastsTheRepairOfAnotherBroker(t *testing.T) {
 		t.Errorf("got %s", describe(plan))
 	}
 }
+
+func TestApprovalReachesAnOperationWithoutItsLabel(t *testing.T) {
+	s, repair := withRepair(t)
+	delete(repair.Labels, v1beta1.LabelOrigin)
+	s.cluster.Spec.CruiseControl.Automation.Approval = v1beta1.ApprovalManual
+	if _, plan := s.withAway(101); len(plan.Withdraw) != 1 || len(plan.Create) != 1 {
+		t.Errorf("it goes on with approval %q: %s", repair.Spec.Approval, describe(plan))
+	}
+}

@@ -221,7 +221,7 @@ func (s *scope) serviceInput(fleet objects.Builder, listener v1beta1.Listener) o
 	if ir.IsPortPerBroker(listener) {
 		in.Balancer = s.addresses[listener.Name].Balancers[fleet.Group]
 	}
-	in.FormerBrokers = s.formerBrokers(fleet, listener)
+	in.FormerBrokers, in.Bootstrap = s.formerBrokers(fleet, listener), s.bootstrapUse(fleet, in.Running, listener)
 	for _, broker := range s.brokers {
 		isPresent := s.groups[broker.ID] == fleet.Group
 		_, isFormer := in.FormerBrokers[broker.ID]

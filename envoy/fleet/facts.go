@@ -83,14 +83,14 @@ func addFormerProxies(kc *v1beta1.KafkaCluster, services []*corev1.Service, brok
 
 // brokersBehind are those that the Service of a group leads to. Its ports count too, because annotations can get lost.
 func brokersBehind(service *corev1.Service) sets.Set[int32] {
-	ids := sets.KeySet(objects.PortsOf(service))
+	ids := sets.KeySet(objects.PortsOf(service)).Delete(ir.Own)
 	for id := range objects.NodeGroupsOf(service) {
 		ids.Insert(id)
 	}
 	for id := range objects.FormerBrokersOf(service) {
 		ids.Insert(id)
 	}
-	return ids.Delete(ir.Own)
+	return ids
 }
 
 // retiredGroups are the groups of proxies that the spec no longer has. They have Services until their clients are gone.

@@ -146,8 +146,7 @@ func (s *scope) advertises(broker ir.BrokerFact, listener v1beta1.Listener) bool
 	return broker.Advertised[cluster.ListenerName(listener)] == s.addresses[listener.Name].Brokers[broker.ID]
 }
 
-// formerBrokers are the brokers that have moved to other proxies, and that clients may still reach through a Service. ir.Own is the
-// bootstrap address.
+// formerBrokers are the brokers that have moved to other proxies, and that clients may still reach through a Service.
 func (s *scope) formerBrokers(fleet objects.Builder, listener v1beta1.Listener) map[int32]*metav1.Time {
 	former := map[int32]*metav1.Time{}
 	service := live[*corev1.Service](s, fleet.ServiceName(listener.Name))
@@ -165,18 +164,26 @@ func (s *scope) formerBrokers(fleet objects.Builder, listener v1beta1.Listener) 
 			former[broker.ID] = since
 		}
 	}
-	if !fleet.First && service != nil && ir.IsPortPerBroker(listener) && behind().Len() == 0 { // without brokers, it was that of the first group
-		isMoved := len(s.addresses[listener.Name].Waits) == 0 && s.takesOver(s.fleets[0].Group, listener)
-		if since, left := addresses.Unused(objects.FormerBrokersOf(service)[ir.Own], isMoved, s.now); left > 0 {
-			former[ir.Own] = since
-		}
-	}
 	return former
+}
+
+// bootstrapUse tells whether clients begin with the Service of a group, or did until a short while ago. With PortPerBroker, it would
+// otherwise go with its last broker.
+func (s *scope) bootstrapUse(fleet objects.Builder, service *corev1.Service, listener v1beta1.Listener) *objects.Use {
+	switch {
+	case fleet.Group == "" || !ir.IsPortPerBroker(listener):
+		return nil
+	case fleet.First:
+		return &objects.Use{}
+	}
+	return s.lasts(service, objects.AnnotationFirst, func() bool {
+		return len(s.addresses[listener.Name].Waits) == 0 && s.takesOver(s.fleets[0].Group, listener)
+	})
 }
 
 // formerNodePorts are those of a Service that has become a load balancer, as long as clients may use them. Kubernetes would close them if the
 // template says allocateLoadBalancerNodePorts: false.
-func (s *scope) formerNodePorts(service *corev1.Service, listener v1beta1.Listener) (map[string]int32, *objects.FormerNodePorts) {
+func (s *scope) formerNodePorts(service *corev1.Service, listener v1beta1.Listener) (map[string]int32, *objects.Use) {
 	if service == nil {
 		return nil, nil
 	}
@@ -184,16 +191,24 @@ func (s *scope) formerNodePorts(service *corev1.Service, listener v1beta1.Listen
 	for _, port := range service.Spec.Ports {
 		nodePorts[port.Name], exists[port.NodePort] = port.NodePort, port.NodePort != 0
 	}
-	name, known := cluster.ListenerName(listener), objects.FormerNodePortsOf(service)
+	name := cluster.ListenerName(listener)
 	if slices.ContainsFunc(s.brokers, func(broker ir.BrokerFact) bool { return exists[broker.Advertised[name].Port] }) {
-		return nodePorts, &objects.FormerNodePorts{}
+		return nodePorts, &objects.Use{}
 	}
-	if known != nil {
-		if since, left := addresses.Unused(known.UnusedSince, true, s.now); left > 0 {
-			return nodePorts, &objects.FormerNodePorts{UnusedSince: since}
-		}
+	if use := s.lasts(service, objects.AnnotationFormerNodePorts, func() bool { return s.isAdvertised(listener) }); use != nil {
+		return nodePorts, use
 	}
 	return nil, nil
+}
+
+// lasts is the use that an annotation of a Service records, until clients have had time to learn what replaces it. Otherwise it is nil.
+func (s *scope) lasts(service *corev1.Service, annotation string, isReplaced func() bool) *objects.Use {
+	if known := objects.UseOf(service, annotation); known != nil {
+		if since, left := addresses.Unused(known.UnusedSince, isReplaced(), s.now); left > 0 {
+			return &objects.Use{UnusedSince: since}
+		}
+	}
+	return nil
 }
 
 // serves tells whether clients can use a listener through a group of proxies: one of them is ready, and the load balancer has an

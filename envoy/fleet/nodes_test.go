@@ -25,6 +25,7 @@ func (w *world) addNode(n int32) *corev1.Node {
 	w.Helper()
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: w.nodeName(n)}}
 	w.Must(w.Client.Create(w, node))
+	w.Cleanup(func() { _ = w.Client.Delete(context.Background(), node) }) // the next test would see it
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
 	node.Status.Addresses = []corev1.NodeAddress{
 		{Type: corev1.NodeInternalIP, Address: fmt.Sprintf("10.0.0.%d", n)}, {Type: corev1.NodeExternalIP, Address: fmt.Sprintf("192.0.2.%d", n)},

@@ -286,7 +286,7 @@ func (p *planner) hostOf(fleet ir.Fleet) string {
 	switch {
 	case p.Listener.External.Gateway != nil:
 		return "" // the host of a Gateway is the domain
-	case service == nil && !IsReached(fleet, p.Listener, p.Groups, p.Ports):
+	case !IsReached(fleet, p.Listener, p.Groups, p.Ports):
 		return ""
 	case service == nil:
 		p.wait("Service %s does not exist yet", name)

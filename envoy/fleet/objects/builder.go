@@ -29,6 +29,8 @@ const (
 	AnnotationFormerBrokers = "kafka.koperator.dev/former-brokers"
 	// AnnotationFormerNodePorts tells that clients may still use the node ports of a Service that has become a load balancer.
 	AnnotationFormerNodePorts = "kafka.koperator.dev/former-node-ports"
+	// AnnotationFirst tells that clients may begin with the Service of a group, which therefore stays without brokers.
+	AnnotationFirst = "kafka.koperator.dev/first-group"
 	// AnnotationUnusedSince on a Deployment is since when clients do not need its proxies any more.
 	AnnotationUnusedSince = "kafka.koperator.dev/unused-since"
 	// AnnotationDeleting is set right before an object is deleted. Taking it off cancels a request that is still on its way.

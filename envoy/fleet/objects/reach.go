@@ -57,15 +57,18 @@ func FormerBrokersOf(service *corev1.Service) map[int32]*metav1.Time {
 	return decode[map[int32]*metav1.Time](service, AnnotationFormerBrokers)
 }
 
-// FormerNodePorts is what a Service keeps of the node ports that it had before it became a load balancer.
-type FormerNodePorts struct {
-	// UnusedSince is since when no broker advertises them any more. It is nil while one does.
+// Use tells that clients may use an address of a Service.
+type Use struct {
+	// UnusedSince is since when clients are told another one. It is nil until then.
 	UnusedSince *metav1.Time `json:"unusedSince,omitempty"`
 }
 
-// FormerNodePortsOf is nil if no client needs the node ports of a Service.
-func FormerNodePortsOf(service *corev1.Service) *FormerNodePorts {
-	return decode[*FormerNodePorts](service, AnnotationFormerNodePorts)
+// UseOf reads AnnotationFirst or AnnotationFormerNodePorts. It is nil if the Service or the annotation is missing.
+func UseOf(service *corev1.Service, annotation string) *Use {
+	if service == nil {
+		return nil
+	}
+	return decode[*Use](service, annotation)
 }
 
 // Balancer is what a Service keeps of its load balancer, so that brokers do not restart when an address is away for a while.

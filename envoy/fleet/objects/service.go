@@ -55,10 +55,12 @@ type ServiceInput struct {
 	// NodePorts are the wanted node ports, by the name of the port. Kubernetes chooses the others.
 	NodePorts map[string]int32
 	// FormerNodePorts is nil unless the Service has become a load balancer, and clients may still use its node ports.
-	FormerNodePorts *FormerNodePorts
+	FormerNodePorts *Use
+	// Bootstrap is nil unless the Service is that of the first group, or was, and clients may still begin with it.
+	Bootstrap *Use
 	// Hosts are the host names for external-dns.
 	Hosts []string
-	// FormerBrokers are those that have moved to other proxies. ir.Own is the bootstrap address.
+	// FormerBrokers are those that have moved to other proxies.
 	FormerBrokers map[int32]*metav1.Time
 	// NodeGroups are the node groups of the fleet's brokers.
 	NodeGroups map[int32]string
@@ -100,8 +102,7 @@ func (b Builder) Service(in ServiceInput) (*corev1ac.ServiceApplyConfiguration, 
 
 func (b Builder) servicePorts(in ServiceInput) []*corev1ac.ServicePortApplyConfiguration {
 	var ports []*corev1ac.ServicePortApplyConfiguration
-	_, wasFirst := in.FormerBrokers[ir.Own]
-	if b.First || !ir.IsPortPerBroker(in.Listener) || len(in.Ports) > 0 || wasFirst {
+	if b.First || !ir.IsPortPerBroker(in.Listener) || len(in.Ports) > 0 || in.Bootstrap != nil {
 		ports = append(ports, servicePort(BootstrapPortName, in.Listener.External.Port, in.Port))
 		ports = append(ports, formerPorts(in)...)
 	}
@@ -180,6 +181,9 @@ func keptAnnotations(in ServiceInput) map[string]string {
 	}
 	if len(in.FormerBrokers) > 0 {
 		annotations[AnnotationFormerBrokers] = encode(in.FormerBrokers)
+	}
+	if in.Bootstrap != nil {
+		annotations[AnnotationFirst] = encode(in.Bootstrap)
 	}
 	if in.FormerNodePorts != nil {
 		annotations[AnnotationFormerNodePorts] = encode(in.FormerNodePorts)
