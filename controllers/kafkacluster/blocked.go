@@ -101,7 +101,7 @@ func rankOf(b v1beta1.BlockedBy) int {
 		return 1
 	case action(b.Action) == actionStart:
 		return 2
-	case isIntended(b), action(b.Action) == actionEvict: // its machine may only be cordoned
+	case isIntended(b):
 		return 4
 	case slices.Contains(consequences, b.Reason):
 		return 5
@@ -109,9 +109,10 @@ func rankOf(b v1beta1.BlockedBy) int {
 	return 3
 }
 
-// isIntended tells whether a restart waits because the spec says so. That does not explain why a cluster is not ready.
+// isIntended tells whether a restart waits because the spec says so, or an eviction that nobody may have asked for yet. That does not explain
+// why a cluster is not ready.
 func isIntended(b v1beta1.BlockedBy) bool {
-	return action(b.Action) == actionRestart && slices.Contains([]string{codeManual, codeWindow, codePaused}, b.Reason)
+	return action(b.Action) == actionEvict || action(b.Action) == actionRestart && slices.Contains([]string{codeManual, codeWindow, codePaused}, b.Reason)
 }
 
 // failed are the steps of this pass that failed.

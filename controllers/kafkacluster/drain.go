@@ -35,10 +35,6 @@ func (s *scope) releasable() []int32 {
 	}
 	isThere := func(m *member) bool { return m.machine() == machine }
 	plan := s.planEvictions(isThere)
-	// No broker could follow a controller that takes the quorum with it.
-	if isBrokerThere := func(m *member) bool { return isThere(m) && isPureBroker(m) }; plan.QuorumUnprotected && slices.ContainsFunc(s.members, isBrokerThere) {
-		plan = s.planEvictions(isBrokerThere)
-	}
 	var ids []int32
 	// The restart that such a controller waits for could wait for a broker that is evicted meanwhile.
 	if !slices.ContainsFunc(plan.Waits, func(w rollout.Wait) bool { return w.Code == rollout.WaitLastKnown }) {
@@ -66,7 +62,7 @@ func (s *scope) planEvictions(goes func(*member) bool) rollout.Plan {
 		n, m := &facts.Nodes[i], s.members[i]
 		n.Reason, n.Has, n.Next, n.Attempt, n.Untried, n.Unreached, n.Held = "", "same", "same", "", false, "", rollout.Hold{}
 		// Who catches up could be needed by the time that it is evicted. The other brokers wait for it.
-		if goes(m) && !s.catchesUp(m) {
+		if goes(m) && !s.catchesUp(m) && !s.awaitsNeighbour(m) {
 			n.Reason = "its machine is being emptied"
 		}
 		if lost := m.whyDiskIsLost(); lost != "" {
@@ -74,6 +70,12 @@ func (s *scope) planEvictions(goes func(*member) bool) rollout.Plan {
 		}
 	}
 	return rollout.Next(facts)
+}
+
+// awaitsNeighbour tells whether a controller would take the quorum with it while a broker is left on its machine. That one could not follow.
+func (s *scope) awaitsNeighbour(m *member) bool {
+	isNeighbour := func(other *member) bool { return isPureBroker(other) && other.machine() == m.machine() }
+	return m.controller && m.state.Serves() && s.count(isController) <= 2 && slices.ContainsFunc(s.members, isNeighbour)
 }
 
 // lastingWaits hold up a drain until somebody acts. Any other one passes, or has its cause in the status anyway.

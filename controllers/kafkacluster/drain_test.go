@@ -649,6 +649,9 @@ func TestDrainTakesTheOnlyControllerLast(t *testing.T) {
 	w.moveTo("zone-b", "orders-0")
 	w.moveTo("zone-b", "orders-100")
 	w.Clock.Step(time.Minute)
+	if w.passUntilIdle("orders"); w.left(desired.ControllersName("orders")) != 1 {
+		t.Error("the budget lets the controller go, and a drain asks right after its cordon")
+	}
 	w.cordon("zone-b")
 	if w.passUntilIdle("orders"); !mayBeEvicted(w.pod("orders-100")) || mayBeEvicted(w.pod("orders-0")) {
 		t.Fatal("the broker does not go first")
@@ -677,5 +680,26 @@ func TestStatusSaysWhyADrainWaits(t *testing.T) {
 	w.passUntilIdle("orders")
 	if got := w.Cluster("orders").Status.Summary.Message; !strings.Contains(got, "eviction of broker 100") || !strings.Contains(got, "scratch") {
 		t.Errorf("the status says %q", got)
+	}
+}
+
+func TestEvictionHidesNoOutage(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.reached()
+	w.kafka.AddTopic("scratch", 1, []int32{100})
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Rollout = &v1beta1.Rollout{UnprotectedPartitions: v1beta1.UnprotectedBlock}
+	})
+	w.moveTo("zone-b", "orders-100")
+	w.cordon("zone-b")
+	w.Clock.Step(time.Hour)
+	w.passUntilIdle("orders")
+	w.envoy.accepted = nil
+	w.tell()
+	w.Clock.Step(time.Minute)
+	_, _ = w.tryPass("orders")
+	if got, want := w.Cluster("orders").Status.Summary.Message, w.condition("orders", v1beta1.ConditionReady).Message; got != want {
+		t.Errorf("kubectl get says %q, want %q", got, want)
 	}
 }

@@ -155,7 +155,7 @@ func (s *scope) evictable(which func(*member) bool, needed map[int32]bool) int {
 		return 0
 	}
 	for _, m := range s.members {
-		isInTheWay := which(m) && (m.state.Kind != nodestate.Running || needed[m.id] || s.losesVote(m))
+		isInTheWay := which(m) && (m.state.Kind != nodestate.Running || needed[m.id] || s.losesVote(m) || s.awaitsNeighbour(m))
 		if isInTheWay || m.whyDiskIsLost() != "" {
 			return 0
 		}

@@ -68,7 +68,14 @@ func (s *scope) followRequest(ctx context.Context, m *member) error {
 	if noted, _ := m.notedAttempt(); noted != "" || !m.notes.isRequested || !isDeletedByHand(m.pod) || m.difference == "" || !s.mayChange(m) {
 		return nil
 	}
-	return s.markAttempt(ctx, m, m.noteOf(m.changes))
+	if err := s.tryPod(ctx, m, m.wanted.pod); refusal(client.IgnoreAlreadyExists(err)) != "" && !exceedsQuota(err) {
+		return nil // as it was, it gets a Pod at least
+	}
+	var blamed []string
+	if m.notes.isReady { // otherwise it may stay down for the old cause, and the next node needs the cure too
+		blamed = m.changes
+	}
+	return s.markAttempt(ctx, m, m.noteOf(blamed))
 }
 
 // isDeletedByHand tells a Pod that a person has deleted from one that Koperator stops, or that Kubernetes evicts, maybe with many others.

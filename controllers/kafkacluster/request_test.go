@@ -1,0 +1,127 @@
+package kafkacluster
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/rollout"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
+)
+
+func (w *world) hangAtStart(name string) {
+	w.playPod(w.pod(name))
+	pod := w.pod(name)
+	w.ChangeStatus(pod, func() {
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(w.Clock.Now())}}
+		pod.Status.ContainerStatuses[0].Ready = false
+	})
+}
+
+// cure does what the docs say to bring a change to a node that is stuck.
+func (w *world) cure(name string) {
+	w.askFor(name)
+	w.Must(w.Client.Delete(w, w.pod(name)))
+	_, _ = w.tryPass("orders")
+	w.remove(w.pod(name))
+	_, _ = w.tryPass("orders")
+	_, _ = w.tryPass("orders")
+}
+
+func TestCureReachesTheSecondCombinedNode(t *testing.T) {
+	t.Parallel()
+	const timeout = "controller.quorum.election.timeout.ms"
+	w := newWorld(t)
+	w.startCombined()
+	w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Leader = -1 })
+	for _, name := range []string{"orders-0", "orders-1", "orders-2"} {
+		w.hangAtStart(name)
+	}
+	w.Clock.Step(time.Hour)
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[0].Config = v1beta1.Config{timeout: "5000"} })
+	w.pass("orders")
+	w.cure("orders-0")
+	w.hangAtStart("orders-0") // one of three is no majority
+	w.Clock.Step(time.Hour)
+	w.cure("orders-1")
+	if a, b := w.file("orders-0")[timeout], w.file("orders-1")[timeout]; a != "5000" || b != "5000" {
+		t.Errorf("node 0 has %q, and node 1 has %q", a, b)
+	}
+}
+
+func TestHangingBrokerDoesNotBlameTheChange(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.Crash(102)
+	w.hangAtStart("orders-102")
+	w.Clock.Step(time.Hour)
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Rollout = &v1beta1.Rollout{Policy: v1beta1.RolloutManual}
+		spec.NodeGroups[1].Config = v1beta1.Config{"num.partitions": "4"}
+	})
+	w.pass("orders")
+	w.cure("orders-102")
+	w.hangAtStart("orders-102") // as before
+	w.Clock.Step(time.Hour)
+	w.askFor("orders-100")
+	w.passElections()
+	if b := w.blockedBy("restart of broker 100"); b.Reason == rollout.WaitFirstFailed {
+		t.Errorf("%s", b.Message)
+	}
+}
+
+func TestDeletedPodComesBackIfTheNextIsRefused(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec": {"priorityClassName": "no-such-class"}}`)}
+	})
+	if w.cure("orders-100"); !w.Exists("orders-100", &corev1.Pod{}) {
+		t.Errorf("broker 100 has no Pod: %s", w.Cluster("orders").Status.Summary.Message)
+	}
+}
+
+func TestRequestForACrashingNode(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.Crash(102)
+	w.crashLoop(w.pod("orders-102"))
+	before := w.pods()
+	w.askFor("orders-102")
+	w.Clock.Step(time.Hour)
+	if w.passElections(); w.pods()["orders-102"] == before["orders-102"] {
+		t.Errorf("not restarted; reason %q, wait %q", w.nodeStatus("orders", 102).RestartReason, w.blockedBy("restart of broker 102").Reason)
+	}
+}
+
+// The controllers have no leader, and the cure is in the spec. The gate stops none of them.
+func TestRequestedChangeComesWithADeletedPod(t *testing.T) {
+	t.Parallel()
+	const timeout = "controller.quorum.election.timeout.ms"
+	w := newWorld(t)
+	w.started()
+	w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Leader = -1 })
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[0].Config = v1beta1.Config{timeout: "5000"} })
+	w.askFor("orders-1")
+	w.askFor("orders-2")
+	evicted := w.pod("orders-2")
+	w.ChangeStatus(evicted, func() {
+		evicted.Status.Conditions = append(evicted.Status.Conditions, corev1.PodCondition{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue})
+	})
+	for _, name := range []string{"orders-0", "orders-1", "orders-2"} {
+		w.Must(w.Client.Delete(w, w.pod(name)))
+	}
+	w.cycles(3)
+	for name, want := range map[string]string{"orders-0": "", "orders-1": "5000", "orders-2": ""} {
+		if got := w.file(name)[timeout]; got != want {
+			t.Errorf("%s has %s=%q, want %q", name, timeout, got, want)
+		}
+	}
+}
