@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -559,9 +560,29 @@ func TestRestartWhileKafkaAndTheAPIServerAreAlwaysSlow(t *testing.T) {
 			dawdle()
 			return c.List(ctx, list, opts...)
 		},
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+			dawdle()
+			return c.Get(ctx, key, obj, opts...)
+		},
 	})
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Image = "example.com/kafka:other" })
 	if len(w.passUntilStopped()) == 0 {
 		t.Errorf("nobody is restarted: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
+// The claims of a node are read after the last look at the others, and that can be slow.
+func TestNobodyIsRestartedAfterASlowLookAtClaims(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.askFor("orders-1")
+	w.r.Reader = duringLookAtClaims{w.Client, sync.OnceFunc(func() {
+		w.Must(w.Client.Delete(w, w.pod("orders-2")))
+		w.Clock.Step(10 * time.Second)
+	})}
+	_, _ = w.tryPass("orders")
+	if got := w.stopping(); !slices.Equal(got, []string{"orders-2"}) {
+		t.Errorf("%v stop together", got)
 	}
 }
