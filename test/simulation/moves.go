@@ -31,6 +31,8 @@ type moving struct {
 	isThrottledByHand bool
 	// throttled are the operations that were sent to Cruise Control with a throttle.
 	throttled map[types.UID]bool
+	// unwantedUntil is when each broker was last added to the spec, or put back.
+	unwantedUntil map[int32]time.Time
 }
 
 // ownMove is a reassignment of a person.
@@ -40,7 +42,7 @@ type ownMove struct {
 }
 
 func (r *run) watchMoves() {
-	r.moving = moving{byHand: map[*world.Partition]ownMove{}, throttled: map[types.UID]bool{}}
+	r.moving = moving{byHand: map[*world.Partition]ownMove{}, throttled: map[types.UID]bool{}, unwantedUntil: map[int32]time.Time{}}
 	r.Kafka.Moving, r.Kafka.Cancelling = r.moves, r.cancels
 }
 

@@ -218,6 +218,11 @@ func (r *run) changesConfig(config *corev1.ConfigMap, isNew bool) {
 func (r *run) noteEdits(old, kc *v1beta1.KafkaCluster) {
 	if kc.Generation != old.Generation {
 		r.specChangedAt = r.Now()
+		for _, id := range cluster.Brokers(kc) {
+			if !slices.Contains(cluster.Brokers(old), id) {
+				r.unwantedUntil[id] = r.Now()
+			}
+		}
 	}
 	r.mayAll = r.mayAll && !ptr.Deref(kc.Spec.Authorization, v1beta1.Authorization{}).RemoveTransitionRules
 	r.hadSchedule = r.hadSchedule || rebalancesOf(kc).Schedule != ""
@@ -657,6 +662,9 @@ func (r *run) moves(p *world.Partition, target []int32) {
 		since, down := r.Kafka.Fenced(id)
 		if !down || slices.Contains(target, id) || !slices.Contains(wanted, id) || slices.Contains(asked, id) || r.isGivenUp(kc, id) || r.wasPlanned(p, target, since) {
 			continue
+		}
+		if r.wasPlanned(p, target, r.unwantedUntil[id]) {
+			continue // it was leaving then
 		}
 		how := fmt.Sprintf("%s-%d leaves broker %d, which has been down for %s", p.Topic, p.Partition, id, r.Now().Sub(since).Round(time.Second))
 		if op := r.sentBefore(since); op != nil {
