@@ -167,7 +167,9 @@ func (s *scope) prepareCertificates(ctx context.Context) error {
 		_, _ = io.WriteString(hash, l.Name+given[l.Name])
 	}
 	name, sum := desired.ListenersSecretName(s.cluster.Name), hex.EncodeToString(hash.Sum(nil))
-	if s.isInPlace(name, sum) {
+	if s.isAwaited(listeners) {
+		s.Again(lookAtProblem)
+	} else if s.isInPlace(name, sum) {
 		return nil
 	}
 	existing, err := s.secret(ctx, name)
@@ -192,6 +194,13 @@ func (s *scope) prepareCertificates(ctx context.Context) error {
 	}
 	s.memory.verified.Set(name, sum, s.now)
 	return nil
+}
+
+// isAwaited tells whether a broker has yet to show a given certificate. Somebody may have deleted the copy before it had arrived.
+func (s *scope) isAwaited(given []*v1beta1.Listener) bool {
+	return slices.ContainsFunc(s.members, func(m *member) bool {
+		return m.reloads() && slices.ContainsFunc(s.listenersOf(m, given), func(l listener) bool { return l.isGiven() && !l.isSeenOn(m.pod) })
+	})
 }
 
 // beforeRoots separates a given key store from its CAs.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/cluster"
@@ -26,7 +28,7 @@ func (s *scope) reloadCertificates(ctx context.Context) error {
 	}
 	given := s.givenCertificates()
 	err := s.each(func(m *member) error {
-		if m.pod == nil || !m.state.Serves() || !m.takesOwnValues() {
+		if !m.reloads() {
 			return nil
 		}
 		if len(given) == 0 && m.notes.serves == s.shared.in(m.secret).identity {
@@ -49,6 +51,9 @@ func (s *scope) reloadCertificates(ctx context.Context) error {
 	return err
 }
 
+// reloads tells whether a node can be told to read its certificates again.
+func (m *member) reloads() bool { return m.pod != nil && m.state.Serves() && m.takesOwnValues() }
+
 // listener is one of a running node that reads its certificate from a Secret.
 type listener struct {
 	title, address string
@@ -59,6 +64,11 @@ type listener struct {
 
 // isGiven tells whether the listener has a certificate of its own.
 func (l listener) isGiven() bool { return l.has.trusted == nil }
+
+// isSeenOn tells whether a Pod has the note that the listener shows what is in its Secret.
+func (l listener) isSeenOn(pod *corev1.Pod) bool {
+	return pod.Annotations[l.note] == l.has.identity.String()
+}
 
 // listenersOf are the listener between nodes, which stands for all with the certificate of the node, and those with one of their own.
 func (s *scope) listenersOf(m *member, given []*v1beta1.Listener) []listener {
@@ -76,12 +86,11 @@ func (s *scope) listenersOf(m *member, given []*v1beta1.Listener) []listener {
 
 // lookAtListener notes on the Pod that a listener shows what is in its Secret, or on the member that it does not.
 func (s *scope) lookAtListener(ctx context.Context, m *member, l listener) error {
-	wanted := l.has.identity.String()
-	if m.pod.Annotations[l.note] == wanted {
+	if l.isSeenOn(m.pod) {
 		return nil
 	}
 	if answer, err := s.admin.Handshake(ctx, l.address); err == nil && isShown(answer, l.has) {
-		return s.annotate(ctx, m.pod, l.note, wanted)
+		return s.annotate(ctx, m.pod, l.note, l.has.identity.String())
 	}
 	m.outdated = append(m.outdated, l.title)
 	if l.isGiven() && m.pod.Annotations[l.note] != "" {
