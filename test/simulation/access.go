@@ -223,8 +223,8 @@ func (r *run) letsIn(broker *world.Node, a *application) {
 	switch {
 	case refusal == "":
 		a.wasLetIn = true
-	case refusal == world.LostPassword && !r.rightsIn(a.user.Namespace).Admitted:
-		r.lasts(false, "login of "+a.login.User, soon) // nothing is done for it any more
+	case refusal == world.LostPassword && (!r.rightsIn(a.user.Namespace).Admitted || !a.login.Same(a.offered)):
+		r.lasts(false, "login of "+a.login.User, soon) // nothing is done for it any more, or only the application has that password
 		return
 	case refusal == world.LostPassword || a.losesAtOnce() && refusal != world.NoListener:
 		if r.lasts(true, "login of "+a.login.User, soon) {
