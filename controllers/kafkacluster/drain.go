@@ -72,10 +72,13 @@ func (s *scope) planEvictions(goes func(*member) bool) rollout.Plan {
 	return rollout.Next(facts)
 }
 
-// awaitsNeighbour tells whether a controller would take the quorum with it while a broker is left on its machine. That one could not follow.
+// awaitsNeighbour tells whether a controller would take the quorum with it while a broker is left on a machine that is being emptied.
+// That one could neither follow nor shut down.
 func (s *scope) awaitsNeighbour(m *member) bool {
-	isNeighbour := func(other *member) bool { return isPureBroker(other) && other.machine() == m.machine() }
-	return m.controller && m.state.Serves() && s.count(isController) <= 2 && slices.ContainsFunc(s.members, isNeighbour)
+	isNeighbour := func(other *member) bool {
+		return isPureBroker(other) && other.pod != nil && other.pod.Spec.NodeName == m.machine()
+	}
+	return m.controller && m.state.Serves() && isDrained(s.nodes[m.machine()]) && s.count(isController) <= 2 && slices.ContainsFunc(s.members, isNeighbour)
 }
 
 // lastingWaits hold up a drain until somebody acts. Any other one passes, or has its cause in the status anyway.

@@ -649,12 +649,16 @@ func TestDrainTakesTheOnlyControllerLast(t *testing.T) {
 	w.moveTo("zone-b", "orders-0")
 	w.moveTo("zone-b", "orders-100")
 	w.Clock.Step(time.Minute)
-	if w.passUntilIdle("orders"); w.left(desired.ControllersName("orders")) != 1 {
-		t.Error("the budget lets the controller go, and a drain asks right after its cordon")
+	if w.passUntilIdle("orders"); w.left(desired.ControllersName("orders")) != 0 {
+		t.Error("the budget is closed, so no autoscaler would begin to empty the machine")
 	}
 	w.cordon("zone-b")
 	if w.passUntilIdle("orders"); !mayBeEvicted(w.pod("orders-100")) || mayBeEvicted(w.pod("orders-0")) {
 		t.Fatal("the broker does not go first")
+	}
+	w.Must(w.Client.Delete(w, w.pod("orders-100")))
+	if w.pass("orders"); w.left(desired.ControllersName("orders")) != 1 || mayBeEvicted(w.pod("orders-0")) {
+		t.Error("the controller may go while the broker needs it to shut down")
 	}
 	w.remove(w.pod("orders-100"))
 	w.kafka.Stop(100)

@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
+	"crypto/x509"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -263,7 +264,8 @@ func (s *scope) givenKeystore(ctx context.Context, name string, hosts []string, 
 // has a certificate of the cluster's CA, which is renewed like others.
 func (s *scope) keystoreOf(l *v1beta1.Listener, given string, existing *corev1.Secret, signer pki.Authority, now time.Time) ([]byte, error) {
 	has := []byte(given)
-	if given == "" && existing != nil {
+	lasts := func(c *x509.Certificate) bool { return c != nil && now.Add(reloadTime).Before(c.NotAfter) }
+	if !lasts(certificateOf(pki.LeafIn(has))) && existing != nil {
 		has = existing.Data[desired.ListenerKeystore(l)]
 	}
 	request := pki.Request{CommonName: s.cluster.Name + "-listener-" + l.Name, Server: true}
@@ -276,7 +278,7 @@ func (s *scope) keystoreOf(l *v1beta1.Listener, given string, existing *corev1.S
 	}
 	own := certificateOf(pki.LeafIn(has))
 	isGiven := own != nil && own.Subject.String() != "CN="+request.CommonName+",O=koperator"
-	if isGiven && now.Add(reloadTime).Before(own.NotAfter) || !isGiven && pki.Check(pki.LeafIn(has), signer, request, now) == "" {
+	if isGiven && lasts(own) || !isGiven && pki.Check(pki.LeafIn(has), signer, request, now) == "" {
 		return has, nil
 	}
 	leaf, err := signer.Issue(request, now, rand.Reader)

@@ -348,3 +348,37 @@ func TestBootstrapWorksWhileAListenerMoves(t *testing.T) {
 		t.Errorf("after it: %v", got)
 	}
 }
+
+// The given certificate has expired. The stand-in of the cluster's CA is issued once.
+func TestStandInIsIssuedOnce(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	born := w.Clock.Now().Add(time.Hour - pki.LeafValidity)
+	ca, err := pki.NewAuthority("elsewhere", born, rand.Reader)
+	w.Must(err)
+	leaf, err := ca.Issue(pki.Request{CommonName: "kafka", Server: true,
+		DNSNames: []string{"*.orders-brokers." + w.Namespace + ".svc", "orders-bootstrap." + w.Namespace + ".svc"}}, born, rand.Reader)
+	w.Must(err)
+	w.Must(w.Client.Create(w, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "given", Namespace: w.Namespace},
+		Data: map[string][]byte{corev1.TLSCertKey: leaf.CertificatePEM, corev1.TLSPrivateKeyKey: leaf.KeyPEM}}))
+	kc := w.orders()
+	kc.Spec.Listeners[0].TLS = &v1beta1.ListenerTLS{Certificate: &v1beta1.ListenerCertificate{SecretName: "given"}}
+	w.start(kc)
+	if c := w.condition("orders", v1beta1.ConditionListenersReady); c.Status != metav1.ConditionTrue {
+		t.Fatalf("setup: %+v", c)
+	}
+	w.Clock.Step(2 * time.Hour)
+	versions := map[string]bool{}
+	for range 4 { // brokers show what was in the Secret one pass ago
+		w.pass("orders")
+		secret := testenv.Get(w.World, "orders-listeners", &corev1.Secret{})
+		versions[secret.ResourceVersion] = true
+		for _, id := range []int32{100, 101, 102} {
+			w.answer(id, 9093, kafka.Handshake{Certificate: pki.Certificates(secret.Data["internal.pem"])[0]})
+		}
+		w.Clock.Step(whileWaiting)
+	}
+	if len(versions) > 1 {
+		t.Errorf("the Secret has had %d versions", len(versions))
+	}
+}

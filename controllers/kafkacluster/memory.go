@@ -26,6 +26,8 @@ type memory struct {
 	// mu is for what passes do for several nodes side by side.
 	mu       sync.Mutex
 	verified reconcile.Verified
+	// lastRequest is how long the API server needed for one object at the last look before a disruption.
+	lastRequest time.Duration
 	// looks are what was found out about listeners, by what was looked at.
 	looks map[string]look
 	// outdatedSince is since when listeners have not shown what is in their Secrets.

@@ -68,11 +68,11 @@ func (s *scope) followRequest(ctx context.Context, m *member) error {
 	if noted, _ := m.notedAttempt(); noted != "" || !m.notes.isRequested || !isDeletedByHand(m.pod) || m.difference == "" || !s.mayChange(m) {
 		return nil
 	}
-	if err := s.tryPod(ctx, m, m.wanted.pod); refusal(client.IgnoreAlreadyExists(err)) != "" && !exceedsQuota(err) {
+	if _, err := s.tryNextPod(ctx, m); refusal(err) != "" {
 		return nil // as it was, it gets a Pod at least
 	}
 	var blamed []string
-	if m.notes.isReady { // otherwise it may stay down for the old cause, and the next node needs the cure too
+	if nodestate.Process(m.pod) != "" { // it was ready; otherwise it may stay down for the old cause, and the next node needs the cure too
 		blamed = m.changes
 	}
 	return s.markAttempt(ctx, m, m.noteOf(blamed))

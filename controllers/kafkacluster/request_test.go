@@ -11,6 +11,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
+	"koperator.dev/koperator/internal/testenv"
 )
 
 func (w *world) hangAtStart(name string) {
@@ -123,5 +124,45 @@ func TestRequestedChangeComesWithADeletedPod(t *testing.T) {
 		if got := w.file(name)[timeout]; got != want {
 			t.Errorf("%s has %s=%q, want %q", name, timeout, got, want)
 		}
+	}
+}
+
+// A healthy broker is annotated and deleted, and crashes with the change. No other one may get it.
+func TestHealthyBrokerBlamesTheChange(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.NodeGroups[1].Config = v1beta1.Config{"num.partitions": "4"}
+	})
+	w.askFor("orders-100")
+	w.Must(w.Client.Delete(w, w.pod("orders-100")))
+	w.pass("orders")
+	w.kafka.Stop(100)
+	w.remove(w.pod("orders-100"))
+	w.pass("orders")
+	w.crashing = "orders-100"
+	w.play()
+	if w.file("orders-100")["num.partitions"] != "4" {
+		t.Fatal("setup: it lacks the change")
+	}
+	w.passElections()
+	if got := w.stopping(); len(got) > 0 {
+		t.Errorf("%v stop for the change that broker 100 crashes with", got)
+	}
+}
+
+// The quota has room for the Pod as it was, and not for the next one.
+func TestDeletedPodDoesNotOutgrowTheQuota(t *testing.T) {
+	t.Parallel()
+	w := sizedWorld(t, requests("1", "4Gi", 102))
+	w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
+	w.edit("orders", requests("1", "8Gi", 102))
+	w.mustStop("")
+	w.askFor("orders-102")
+	w.Must(w.Client.Delete(w, w.pod("orders-102")))
+	_, _ = w.tryPass("orders")
+	if note := testenv.Get(w.World, "orders-102", &corev1.ConfigMap{}).Annotations[v1beta1.AnnotationAttempt]; note != "" {
+		t.Errorf("its next Pod gets the change: %s", note)
 	}
 }

@@ -566,6 +566,7 @@ func TestRestartWhileKafkaAndTheAPIServerAreAlwaysSlow(t *testing.T) {
 		},
 	})
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Image = "example.com/kafka:other" })
+	_, _ = w.tryPass("orders") // one slow pass could be a coincidence
 	if len(w.passUntilStopped()) == 0 {
 		t.Errorf("nobody is restarted: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
@@ -583,6 +584,30 @@ func TestNobodyIsRestartedAfterASlowLookAtClaims(t *testing.T) {
 	})}
 	_, _ = w.tryPass("orders")
 	if got := w.stopping(); !slices.Equal(got, []string{"orders-2"}) {
+		t.Errorf("%v stop together", got)
+	}
+}
+
+// Slow requests come together, so one of them does not show that the API server is always slow.
+func TestSlowSpellAtClaims(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.askFor("orders-1")
+	w.r.Reader = interceptor.NewClient(w.Client, interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+			switch obj.(type) {
+			case *corev1.PersistentVolumeClaim:
+				w.Must(w.Client.Delete(w, w.pod("orders-2")))
+				w.Clock.Step(10 * time.Second)
+			case *v1beta1.KafkaCluster:
+				w.Clock.Step(5 * time.Second)
+			}
+			return c.Get(ctx, key, obj, opts...)
+		},
+	})
+	_, _ = w.tryPass("orders")
+	if got := w.stopping(); len(got) != 1 {
 		t.Errorf("%v stop together", got)
 	}
 }
