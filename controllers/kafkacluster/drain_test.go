@@ -670,10 +670,9 @@ func TestDrainTakesTheOnlyControllerLast(t *testing.T) {
 	}
 }
 
-func TestStatusSaysWhyADrainWaits(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.started()
+// holdUpDrain cordons the machine of broker 100, which a topic cannot do without.
+func (w *world) holdUpDrain() {
+	w.Helper()
 	w.kafka.AddTopic("scratch", 1, []int32{100})
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		spec.Rollout = &v1beta1.Rollout{UnprotectedPartitions: v1beta1.UnprotectedBlock}
@@ -682,6 +681,13 @@ func TestStatusSaysWhyADrainWaits(t *testing.T) {
 	w.cordon("zone-b")
 	w.Clock.Step(time.Hour)
 	w.passUntilIdle("orders")
+}
+
+func TestStatusSaysWhyADrainWaits(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.holdUpDrain()
 	if got := w.Cluster("orders").Status.Summary.Message; !strings.Contains(got, "eviction of broker 100") || !strings.Contains(got, "scratch") {
 		t.Errorf("the status says %q", got)
 	}
@@ -691,14 +697,7 @@ func TestEvictionHidesNoOutage(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.reached()
-	w.kafka.AddTopic("scratch", 1, []int32{100})
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-		spec.Rollout = &v1beta1.Rollout{UnprotectedPartitions: v1beta1.UnprotectedBlock}
-	})
-	w.moveTo("zone-b", "orders-100")
-	w.cordon("zone-b")
-	w.Clock.Step(time.Hour)
-	w.passUntilIdle("orders")
+	w.holdUpDrain()
 	w.envoy.accepted = nil
 	w.tell()
 	w.Clock.Step(time.Minute)

@@ -43,6 +43,8 @@ func (m *member) howToSave() string {
 	return "and its data is lost as soon as the Pod stops: set persistentVolumeReclaimPolicy: Retain on its volume, and give the node another id in the spec, so that its data can move (docs/repair.md)"
 }
 
+const requestedReason = "somebody asked for it"
+
 func (s *scope) findReasons() {
 	for _, m := range s.members {
 		s.findReason(m)
@@ -71,7 +73,7 @@ func (s *scope) findReason(m *member) {
 	case renewal != "":
 		m.restartReason = renewal
 	case m.notes.isRequested:
-		m.restartReason = "somebody asked for it"
+		m.restartReason = requestedReason
 	default:
 		m.restartReason = ""
 	}

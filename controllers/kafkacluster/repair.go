@@ -172,7 +172,7 @@ func (s *scope) whyReplace(m *member) string {
 	case s.takesChange(m):
 		return m.difference
 	case m.notes.isRequested && s.whyPaused(m) == "":
-		return "somebody asked for it"
+		return requestedReason
 	}
 	return ""
 }
