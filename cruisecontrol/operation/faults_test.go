@@ -882,3 +882,18 @@ func TestNoPollsWithoutOperations(t *testing.T) {
 		}
 	})
 }
+
+// Cruise Control tells its plan only to the very request that it got. The goals of the spec decide on one of its parameters.
+func TestGoalsChangeWhileItPlansToExecute(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.operation("down", v1beta1.CruiseControlOperationSpec{Type: v1beta1.ChangeReplicationFactor, Topics: &v1beta1.TopicReplication{Names: []string{"t"}, ReplicationFactor: 2}})
+		w.phase("down", v1beta1.OperationExecuting, time.Hour)
+		kc := w.get()
+		kc.Spec.CruiseControl.Goals = []v1beta1.Goal{"RackAwareDistributionGoal", "ReplicaCapacityGoal", "DiskCapacityGoal"}
+		w.must(w.api.Update(w, kc))
+		w.phase("down", v1beta1.OperationSucceeded, time.Hour)
+		if w.op("down").Status.Task.ExecutedProposal == "" {
+			t.Error("the plan was not compared with the approved one")
+		}
+	}, func(c *cruisecontrol.Config) { c.PlanningTime = 40 * time.Second })
+}

@@ -204,7 +204,7 @@ func (s *scope) send(ctx context.Context, submission cc.Submission, r machine.Re
 	case v1beta1.ChangeReplicationFactor:
 		answer, err = cruise.TopicConfiguration(ctx, submission, cc.TopicConfigurationParameters{
 			Topics: machine.TopicPattern(spec.Topics.Names), ReplicationFactor: int(spec.Topics.ReplicationFactor), PlanParameters: p,
-			SkipRackAwarenessCheck: !deployment.HasGoal(s.cluster, spec.Goals, "RackAwareGoal"),
+			SkipRackAwarenessCheck: r.SharesRacks,
 		})
 	}
 	return machine.Answer{Plan: answer, Err: err}

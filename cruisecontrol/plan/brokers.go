@@ -86,7 +86,7 @@ func EmptiedByHand(f Facts) []int32 {
 // notEmptiedByHand are the brokers of the spec that Cruise Control gives replicas to, and the operation that has emptied another one.
 func (p *planner) notEmptiedByHand() (ids []int32, emptier string) {
 	for _, id := range p.brokerIDs() {
-		if by := p.emptiedByHand(v1beta1.RemoveBrokers, p.present(id)); by != nil && p.isNearlyEmpty(id) {
+		if by := p.emptiedByHand(v1beta1.RemoveBrokers, p.present(id)); by != nil && !by.hasMissed() && p.isNearlyEmpty(id) {
 			emptier = by.Name
 			continue
 		}
@@ -158,7 +158,7 @@ func (p *planner) isUnfilled(t target) bool {
 	case p.wasGivenUp(t, last):
 		return !p.staysEmpty(v1beta1.AddBrokers, t)
 	case last != nil:
-		return last.withdrawn // because of another broker
+		return p.isStillDue(last, t)
 	case p.isFirstSpec() || !p.isNearlyEmpty(t.broker):
 		return false
 	}
@@ -169,7 +169,7 @@ func (p *planner) isUnfilled(t target) bool {
 func (p *planner) staysEmpty(fill v1beta1.OperationType, t target) bool {
 	by := p.emptiedByHand(opposite[fill], t)
 	if by != nil {
-		p.wait(CodeEmptiedByHand, "operation %s has moved all replicas off %s; to move data back, delete that operation, or create %s",
+		p.wait(CodeEmptiedByHand, "operation %s has moved the replicas off %s; to move data back, delete that operation, or create %s",
 			by.Name, named([]target{t}), p.hint(fill, []target{t}))
 	}
 	return by != nil
@@ -179,7 +179,7 @@ func (p *planner) staysEmpty(fill v1beta1.OperationType, t target) bool {
 // its last replica.
 func (p *planner) wasGivenUp(t target, filled *operation) bool {
 	return slices.ContainsFunc(p.operations[slices.Index(p.operations, filled)+1:], func(op *operation) bool {
-		isForAll := op.ours && op.Spec.Type == v1beta1.FixOfflineReplicas && op.isForBrokersDown() && filled.allowsAnother()
+		isForAll := op.Spec.Type == v1beta1.FixOfflineReplicas && (!op.ours || op.isForBrokersDown()) && filled.allowsAnother()
 		return (isForAll || op.wasCreatedFor(v1beta1.FixOfflineReplicas, t)) && op.isFinished() && op.hasMoved()
 	}) && p.isNearlyEmpty(t.broker)
 }
@@ -190,14 +190,13 @@ func (p *planner) isFirstSpec() bool {
 	return p.Cluster.Generation <= 1 && cluster.Adjustments(p.Cluster) == ""
 }
 
-// emptiedByHand is a person's operation that emptied a broker or a volume that stays.
+// emptiedByHand is a person's operation that emptied a broker or a volume that stays. It may have failed over the last replica.
 func (p *planner) emptiedByHand(kind v1beta1.OperationType, t target) *operation {
 	for _, op := range slices.Backward(p.operations) {
 		switch {
-		case op.Status.Phase != v1beta1.OperationSucceeded:
-		case !op.ours && op.does(kind, t):
+		case !op.ours && op.does(kind, t) && op.isFinished() && op.hasMoved():
 			return op
-		case op.Spec.Type == v1beta1.AddBrokers && op.places[t.place()]:
+		case op.Status.Phase == v1beta1.OperationSucceeded && op.does(v1beta1.AddBrokers, t):
 			return nil // it has been filled since
 		}
 	}

@@ -196,6 +196,18 @@ func (p *planner) isSuperseded(failed *operation, t target) bool {
 	})
 }
 
+// isFilledByHand tells whether a person has filled a broker or a volume since an operation was created.
+func (p *planner) isFilledByHand(kind v1beta1.OperationType, t target, since *operation) bool {
+	return slices.ContainsFunc(p.operations[slices.Index(p.operations, since)+1:], func(op *operation) bool {
+		return !op.ours && op.Status.Phase == v1beta1.OperationSucceeded && op.does(kind, t)
+	})
+}
+
+// isStillDue tells whether the planner has withdrawn a fill, because of another broker say, and nobody has made up for it.
+func (p *planner) isStillDue(fill *operation, t target) bool {
+	return fill.withdrawn && !p.isFilledByHand(fill.Spec.Type, t, fill)
+}
+
 // opposite is the type that empties what another type fills.
 var opposite = map[v1beta1.OperationType]v1beta1.OperationType{
 	v1beta1.AddBrokers:     v1beta1.RemoveBrokers,
@@ -211,7 +223,7 @@ func (p *planner) undo(kind v1beta1.OperationType, t target) string {
 			removal = op
 		}
 	}
-	if removal == nil || !removal.isFinished() {
+	if removal == nil || !removal.isFinished() || p.isFilledByHand(kind, t, removal) {
 		return ""
 	}
 	uid := string(removal.UID)

@@ -199,7 +199,7 @@ func (p *planner) mayNeedData(kind v1beta1.OperationType, t target) bool {
 		return true
 	}
 	if last := p.last(kind, t); last != nil {
-		return last.withdrawn
+		return p.isStillDue(last, t)
 	}
 	return !p.HoldsData[t.life().String()]
 }

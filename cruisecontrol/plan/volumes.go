@@ -114,7 +114,7 @@ func (p *planner) isOnlyVolume(t target) bool { return len(p.volumes[t.broker]) 
 
 func (p *planner) isUnfilledVolume(t target) bool {
 	if last := p.last(v1beta1.RebalanceDisks, t); last != nil {
-		return last.withdrawn
+		return p.isStillDue(last, t)
 	}
 	return p.isNearlyEmptyVolume(t) && !p.staysEmpty(v1beta1.RebalanceDisks, t)
 }

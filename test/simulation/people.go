@@ -323,7 +323,7 @@ func (r *run) useEmptiedBrokers() {
 		says := func(what string) bool {
 			return placed != nil && strings.Contains(placed.Message, "operation "+op.Name+what)
 		}
-		if says(" has emptied") || r.story.Alerted && says(" has moved all replicas off") {
+		if says(" has emptied") || r.story.Alerted && says(" has moved the replicas off") {
 			_ = r.As("a person").Delete(background, op)
 			r.tryAgain(v1beta1.OperationFailed) // for want of that broker
 		}

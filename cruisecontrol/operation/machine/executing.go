@@ -169,6 +169,8 @@ func (m *machine) fetched(a Answer) {
 		m.over(outcomeFailed, failure)
 	case errors.As(a.Err, &failure) && failed && failure.Class == client.TaskLost:
 		m.over(outcomeStopped, &client.Error{Class: "ExecutionStopped", Message: "Cruise Control stopped the execution, or could not make the proposal"})
+	case errors.As(a.Err, &failure) && failure.Class == client.TaskLost && m.Seen.Task != nil && m.Seen.Task.Status == client.TaskCompleted:
+		m.completed(outcomeCompleted) // it will never tell the plan, and Kafka shows what has moved
 	default:
 		// The next pass asks again. Nothing else depends on the plan.
 		m.followBlindly()

@@ -77,6 +77,8 @@ type Cluster struct {
 	Patience time.Duration
 	// KeepsReplicas: however long it is down, they get them only if a person asks for that.
 	KeepsReplicas bool
+	// SharesRacks: the goals of this operation allow several replicas of a partition in one rack.
+	SharesRacks bool
 	// WithOneVolume are the brokers that are known to have no second volume.
 	WithOneVolume []int32
 	// LeavingVolumes are volumes that are being emptied.
@@ -262,10 +264,13 @@ type Brokers struct {
 	Destinations []int32 `json:"destinations,omitempty"`
 	// IncludeRemoved lets brokers that were removed lately get some.
 	IncludeRemoved bool `json:"includeRemoved,omitempty"`
+	// SharesRacks lets a partition that gets more replicas have several in one rack.
+	SharesRacks bool `json:"sharesRacks,omitempty"`
 }
 
 func (b Brokers) equal(other Brokers) bool {
-	return slices.Equal(b.Gone, other.Gone) && slices.Equal(b.Destinations, other.Destinations) && b.IncludeRemoved == other.IncludeRemoved
+	return slices.Equal(b.Gone, other.Gone) && slices.Equal(b.Destinations, other.Destinations) &&
+		b.IncludeRemoved == other.IncludeRemoved && b.SharesRacks == other.SharesRacks
 }
 
 // Tokens are the reasons of requests, by which Cruise Control's tasks are found again. Each begins with the operation's UID, so

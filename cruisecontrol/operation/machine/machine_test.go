@@ -303,6 +303,19 @@ func TestProposalFromBeforeAChangeIsNotFetched(t *testing.T) {
 	}
 }
 
+// The operation would keep the grant for as long as Cruise Control remembers the task.
+func TestCompletedTaskEndsWithoutItsPlan(t *testing.T) {
+	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	op := &v1beta1.CruiseControlOperation{Status: v1beta1.CruiseControlOperationStatus{
+		Phase: v1beta1.OperationExecuting, Task: &v1beta1.OperationTask{Attempt: 1, CompletedSeenAt: microTimeOf(now.Add(-time.Minute))},
+	}}
+	m := &machine{status: &op.Status, Facts: Facts{Now: now, Operation: op, Seen: Seen{At: now, Task: &client.UserTask{Status: client.TaskCompleted}}}}
+	m.Answer = &Answer{Err: &client.Error{Class: client.TaskLost}}
+	if m.fetched(*m.Answer); op.Status.Phase == v1beta1.OperationExecuting {
+		t.Errorf("it still executes: %s", m.message)
+	}
+}
+
 // The status can say which plan is executed while the record, with the verdict on it, has not been written.
 func TestExecutedPlanIsComparedAfterACrash(t *testing.T) {
 	op := &v1beta1.CruiseControlOperation{Status: v1beta1.CruiseControlOperationStatus{Task: &v1beta1.OperationTask{Attempt: 1, ExecutedProposal: "more"}}}

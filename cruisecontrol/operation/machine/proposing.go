@@ -93,6 +93,8 @@ func (m *machine) planAction() Plan {
 func (m *machine) brokers() Brokers {
 	b := Brokers{IncludeRemoved: m.task().IncludeRecentlyRemoved}
 	switch m.spec().Type {
+	case v1beta1.ChangeReplicationFactor:
+		b.SharesRacks = m.Cluster.SharesRacks
 	case v1beta1.RemoveBrokers:
 		b.Gone, b.Destinations = m.gone(), m.destinations()
 		b.IncludeRemoved = b.IncludeRemoved || m.areAllOthers(b.Destinations)

@@ -168,7 +168,7 @@ func (m *machine) submit() {
 // recordedRequest is the request of the present attempt, the same each time.
 func (m *machine) recordedRequest() Request {
 	if m.Record == nil {
-		return Request{Spec: m.spec(), Brokers: Brokers{IncludeRemoved: m.task().IncludeRecentlyRemoved}}
+		return Request{Spec: m.spec(), Brokers: Brokers{IncludeRemoved: m.task().IncludeRecentlyRemoved, SharesRacks: m.Cluster.SharesRacks}}
 	}
 	return Request{Spec: m.spec(), Brokers: m.Record.Brokers, Concurrency: m.Record.Concurrency}
 }

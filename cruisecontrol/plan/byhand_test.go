@@ -1,0 +1,86 @@
+package plan
+
+import (
+	"testing"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+)
+
+// A person does what DataPlaced asks for.
+func TestPersonsFillCounts(t *testing.T) {
+	for name, before := range map[string]func(*testing.T, *simulation){
+		"put back half-way": func(t *testing.T, s *simulation) {
+			s.cluster.Spec.CruiseControl.Automation.AddBrokers = off()
+			s.addBroker(104)
+			s.passes(t, 8)
+			s.person("first", v1beta1.AddBrokers, 104)
+			s.passes(t, 20)
+			if plan := Of(s.askedFacts()); len(plan.Waits) > 0 {
+				t.Fatalf("before the removal: %s", describe(plan))
+			}
+			s.dropBroker(104)
+			for s.count(104) > 8 {
+				s.passes(t, 1)
+			}
+			s.addBroker(104)
+		},
+		"switched off while the fill waits": func(t *testing.T, s *simulation) {
+			s.idle = true
+			s.addBroker(104)
+			for len(s.operations) == 0 {
+				s.passes(t, 1)
+			}
+			s.operations[0].Status.Phase, s.operations[0].Status.Task = v1beta1.OperationWaitingForMonitor, &v1beta1.OperationTask{Attempt: 1}
+			s.cluster.Spec.CruiseControl.Automation.AddBrokers = off()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := running(100, 101, 102, 103)
+			s.addTopic("orders", 40, 2)
+			before(t, s)
+			s.passes(t, 8)
+			s.idle = false
+			mine := s.person("mine", v1beta1.AddBrokers, 104)
+			s.passes(t, 40)
+			if plan := Of(s.askedFacts()); len(plan.Waits) > 0 {
+				t.Errorf("the operation is %s, broker 104 has %d replicas, and the plan says: %s", mine.Status.Phase, s.count(104), describe(plan))
+			}
+		})
+	}
+}
+
+// Cancelling leaves the data where it is, and so does a failure over the last replica.
+func TestPersonsRemovalThatEndsLateIsNotUndone(t *testing.T) {
+	for _, phase := range []v1beta1.OperationPhase{v1beta1.OperationCancelled, v1beta1.OperationFailed} {
+		s := running(100, 101, 102, 103)
+		s.addTopic("orders", 200, 2)
+		s.edit(func(*v1beta1.KafkaClusterSpec) {}) // any edit since the cluster was created
+		s.passes(t, 3)
+		mine := s.person("mine", v1beta1.RemoveBrokers, 103)
+		for s.count(103) > 12 {
+			s.passes(t, 1)
+		}
+		left := s.count(103)
+		mine.Status.Phase = phase
+		if s.passes(t, 60); s.count(103) != left {
+			t.Errorf("%s with %d replicas left: operation %s has brought it to %d", phase, left, s.operations[1].Name, s.count(103))
+		}
+	}
+}
+
+// With fixOfflineReplicas.enabled: false, a person gives the broker up. It comes back.
+func TestBrokerThatAPersonHasGivenUpIsFilled(t *testing.T) {
+	for name, id := range map[string]int32{"one of the first": 103, "added later": 104} {
+		s := running(100, 101, 102, 103)
+		s.cluster.Spec.CruiseControl.Automation.FixOfflineReplicas = &v1beta1.FixOfflineReplicasAutomation{Enabled: off()}
+		s.addTopic("orders", 40, 2)
+		s.addBroker(104)
+		s.passes(t, 30)
+		for s.move(id, 100) || s.move(id, 101) || s.move(id, 102) {
+		}
+		s.person("repair", v1beta1.FixOfflineReplicas).Status.Phase = v1beta1.OperationSucceeded
+		if s.passes(t, 60); s.count(id) == 0 {
+			t.Errorf("%s: broker %d stays empty, and the plan says %q", name, id, describe(Of(s.askedFacts())))
+		}
+	}
+}
