@@ -222,6 +222,9 @@ func (c clusterOf) MoveReplicas(_ context.Context, id int32, dirs map[backend.To
 		if n.isOffline(replica) { // ReplicaManager.alterReplicaLogDirs in Kafka
 			return fmt.Errorf("%w: the disk with %s-%d has failed", backend.ErrRefused, name.Topic, name.Partition)
 		}
+		if !n.has(replica) { // REPLICA_NOT_AVAILABLE: it has left, or was deleted, since the plan was made
+			return fmt.Errorf("%w: broker %d has no replica of %s-%d", backend.ErrRefused, id, name.Topic, name.Partition)
+		}
 		c.drop(id, replica)
 		to.replicas[replica] = true
 	}
