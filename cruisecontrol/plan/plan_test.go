@@ -760,11 +760,11 @@ func TestVolumeThatIsNotMountedIsNoRoom(t *testing.T) {
 	s.setVolumeSize("10Gi")
 	f := s.askedFacts()
 	f.LogDirs = map[int32][]kafka.LogDir{100: {{Path: cluster.LogDir("a")}}, 101: {{Path: cluster.LogDir("a")}}, 102: {{Path: cluster.LogDir("a")}}}
-	before := newPlanner(f).capacity()
+	before := newPlanner(f).capacity([]int32{100, 101, 102})
 	s.setVolumes("a", "b")
 	s.setVolumeSize("10Gi")
 	f.Cluster = s.cluster
-	if after := newPlanner(f).capacity(); after != before || before == 0 {
+	if after := newPlanner(f).capacity([]int32{100, 101, 102}); after != before || before == 0 {
 		t.Errorf("there was room for %.0f bytes, and is for %.0f", before, after)
 	}
 }
@@ -834,5 +834,41 @@ func TestRoomIsNotGuessedForBrokersThatWereNotAsked(t *testing.T) {
 	f.LogDirs = map[int32][]kafka.LogDir{101: f.LogDirs[101]}
 	if code, why := WhyTooFewStay(f); code != "" {
 		t.Errorf("%s: %s", code, why)
+	}
+}
+
+// With three racks and three replicas, the room in other racks is of no use.
+func TestTooLittleRoomInOneRack(t *testing.T) {
+	for _, test := range []struct {
+		size     string
+		replicas int
+		goal     v1beta1.Goal
+		want     string
+	}{
+		{"12Gi", 3, "RackAwareGoal", "each rack needs a copy of 10.0 GiB, and the brokers that stay in zone-0 have room for 9.6 GiB"},
+		{"13Gi", 3, "RackAwareGoal", ""},
+		{"12Gi", 2, "RackAwareGoal", ""},
+		{"12Gi", 3, "RackAwareDistributionGoal", ""},
+	} {
+		s := running(100, 101, 102, 103, 104, 105)
+		for id, broker := range s.kafka.Brokers {
+			broker.Rack = fmt.Sprintf("zone-%d", id%3)
+			s.kafka.Brokers[id] = broker
+		}
+		s.addTopic("events", 10, test.replicas)
+		s.setVolumeSize(test.size)
+		s.dropBroker(105)
+		s.manage()
+		s.cluster.Spec.CruiseControl.Goals = []v1beta1.Goal{test.goal, "DiskCapacityGoal"}
+		f := s.facts()
+		for _, p := range s.kafka.Partitions {
+			for _, id := range p.Replicas {
+				dir := &f.LogDirs[id][0]
+				dir.Partitions, dir.Sizes = append(dir.Partitions, kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}), append(dir.Sizes, 1<<30)
+			}
+		}
+		if _, why := WhyTooFewStay(f); !strings.HasPrefix(why, test.want) || test.want == "" && why != "" {
+			t.Errorf("%+v: got %q", test, why)
+		}
 	}
 }

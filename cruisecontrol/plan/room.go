@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -16,16 +17,72 @@ const (
 	defaultDiskThreshold = 0.8
 )
 
-// whyTooLittleRoom refuses a removal if the volumes that stay cannot hold all replicas. DiskCapacityGoal makes the same sum. While replicas
-// move, some would count twice: then Cruise Control decides.
+// whyTooLittleRoom refuses a removal if the volumes that stay cannot hold all replicas, or those of a rack its share. DiskCapacityGoal
+// makes the same sum. While replicas move, some would count twice: then Cruise Control decides.
 func (p *planner) whyTooLittleRoom() (code, message string) {
-	const gibibyte = 1 << 30
-	threshold, data, room := diskThresholdOf(p.Cluster.Spec.CruiseControl), p.bytes(), p.capacity()
-	if !p.mustMeet("DiskCapacityGoal") || p.isMoving() || room == 0 || data <= room*threshold {
+	if !p.mustMeet("DiskCapacityGoal") || p.isMoving() {
 		return "", ""
 	}
-	return CodeTooLittleRoom, fmt.Sprintf("the replicas take %.1f GiB, and the brokers that stay have room for %.1f GiB (%.0f%% of their volumes): enlarge the volumes, add brokers, or put one back",
-		data/gibibyte, room*threshold/gibibyte, 100*threshold)
+	if why := p.whyNoRoom(p.bytes(), p.brokerIDs(), "the replicas take", "the brokers that stay"); why != "" {
+		return CodeTooLittleRoom, why
+	}
+	racks := p.byRack()
+	if !p.mustMeet("RackAwareGoal") || len(racks) < 2 {
+		return "", ""
+	}
+	data := p.bytesOfEachRack(len(racks))
+	for _, rack := range slices.Sorted(maps.Keys(racks)) {
+		if why := p.whyNoRoom(data, racks[rack], "each rack needs a copy of", "the brokers that stay in "+rack); why != "" {
+			return CodeTooLittleRoom, why
+		}
+	}
+	return "", ""
+}
+
+// whyNoRoom is empty if some brokers can hold so many bytes.
+func (p *planner) whyNoRoom(data float64, brokers []int32, need, who string) string {
+	const gibibyte = 1 << 30
+	threshold, room := diskThresholdOf(p.Cluster.Spec.CruiseControl), p.capacity(brokers)
+	if room == 0 || data <= room*threshold {
+		return ""
+	}
+	return fmt.Sprintf("%s %.1f GiB, and %s have room for %.1f GiB (%.0f%% of their volumes): enlarge the volumes, add brokers, or put one back",
+		need, data/gibibyte, who, room*threshold/gibibyte, 100*threshold)
+}
+
+// byRack are the brokers of the spec; nil if the rack of one is not known. The status has that of a broker that is down.
+func (p *planner) byRack() map[string][]int32 {
+	racks := map[string][]int32{}
+	for _, id := range p.brokerIDs() {
+		rack := p.Kafka.Brokers[id].Rack
+		if node := p.status[id]; rack == "" && node != nil {
+			rack = node.Rack
+		}
+		if rack == "" {
+			return nil
+		}
+		racks[rack] = append(racks[rack], id)
+	}
+	return racks
+}
+
+// bytesOfEachRack is the size of one copy of the partitions that have as many replicas as there are racks.
+func (p *planner) bytesOfEachRack(racks int) float64 {
+	sizes := map[kafka.TopicPartition]int64{}
+	for _, dirs := range p.LogDirs {
+		for i := range dirs {
+			for j, size := range dirs[i].Sizes {
+				sizes[dirs[i].Partitions[j]] = max(sizes[dirs[i].Partitions[j]], size)
+			}
+		}
+	}
+	var sum int64
+	for i := range p.Kafka.Partitions {
+		if partition := &p.Kafka.Partitions[i]; len(partition.Replicas) == racks {
+			sum += sizes[kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}]
+		}
+	}
+	return float64(sum)
 }
 
 // isMoving tells whether replicas move, between brokers or between the volumes of one.
@@ -64,12 +121,12 @@ func (p *planner) bytes() float64 {
 	return float64(sum) * (1 + float64(guessed)/float64(max(known, 1)))
 }
 
-// capacity is the size of all volumes of the brokers in the spec, once they have grown. A broker that has answered without one of them,
+// capacity is the size of all volumes of some brokers in the spec, once they have grown. A broker that has answered without one of them,
 // or with one that has failed, gets it by a restart, which can be days away.
-func (p *planner) capacity() float64 {
+func (p *planner) capacity(brokers []int32) float64 {
 	var sum int64
 	for _, node := range cluster.Nodes(p.Cluster) {
-		if _, stays := p.volumes[node.ID]; stays {
+		if slices.Contains(brokers, node.ID) {
 			for _, volume := range node.Volumes {
 				if dir, hasAnswered := p.dirOf(target{broker: node.ID, volume: volume.Name}); !hasAnswered || dir != nil && dir.Err == nil {
 					sum += volume.Size.Value()

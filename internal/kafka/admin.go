@@ -255,8 +255,10 @@ type LogDir struct {
 	Future   int   // those of them that are moving in from another directory of the broker (KIP-113)
 	// Partitions are those of the current replicas: the future ones are not what the broker serves from.
 	Partitions []TopicPartition
-	Bytes      int64
-	Cordoned   bool
+	// Sizes are the bytes of each of Partitions, and Bytes those of all replicas.
+	Sizes    []int64
+	Bytes    int64
+	Cordoned bool
 	// TotalBytes and UsableBytes are the size of its file system, and what is free there (KIP-827). Without a positive size, both are unknown.
 	TotalBytes, UsableBytes int64
 }

@@ -70,6 +70,7 @@ func newLogDir(d kmsg.DescribeLogDirsResponseDir) LogDir {
 				dir.Future++
 			} else {
 				dir.Partitions = append(dir.Partitions, TopicPartition{Topic: t.Topic, Partition: p.Partition})
+				dir.Sizes = append(dir.Sizes, p.Size)
 			}
 		}
 	}
