@@ -66,6 +66,21 @@ func (s *scope) metadataRelease() string {
 	return releaseOf(s.cluster.Spec.Version)
 }
 
+// whyMetadataVersionStays says why the cluster will not get the metadata.version of the spec; empty if it will.
+func (s *scope) whyMetadataVersionStays() string {
+	release := s.metadataRelease()
+	switch wanted := kafka.MetadataVersionOf(release); {
+	case wanted == 0:
+		return fmt.Sprintf("this Koperator does not know the metadata.version of Kafka %s, and leaves it as it is: upgrade Koperator, or use kafka-features.sh", release)
+	case s.cluster.Spec.MetadataVersion != "" && wanted < s.presentLevel():
+		return fmt.Sprintf("spec.metadataVersion holds nothing back: metadata.version is %d by now, and Kafka cannot lower it to %d, that of %s", s.presentLevel(), wanted, release)
+	}
+	return ""
+}
+
+// presentLevel is the metadata.version of the cluster, as far as anybody knows.
+func (s *scope) presentLevel() int16 { return max(s.shared.metadataVersion(), s.notedLevel) }
+
 // releaseOf is 4.3 for 4.3.1.
 func releaseOf(version string) string {
 	if i := strings.LastIndex(version, "."); i > 0 {
@@ -85,7 +100,7 @@ func (s *scope) allRunSpecVersion() bool {
 
 // whyUnreadable says why the version of the spec could not read what the metadata log has by now. Kafka would not start with it.
 func (s *scope) whyUnreadable() string {
-	level, present := kafka.MetadataVersionOf(releaseOf(s.cluster.Spec.Version)), max(s.shared.metadataVersion(), s.notedLevel)
+	level, present := kafka.MetadataVersionOf(releaseOf(s.cluster.Spec.Version)), s.presentLevel()
 	if level == 0 || level >= present {
 		return ""
 	}

@@ -12,6 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
@@ -38,6 +40,23 @@ func TestMetadataVersionFollows(t *testing.T) {
 	w.cycles(2)
 	if changes := w.kafka.Changes(); !slices.Contains(changes, "UpgradeMetadataVersion(30)") {
 		t.Errorf("metadata.version is not raised: %v, %+v", changes, w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
+// Who sets metadataVersion too late would believe that there is a way back.
+func TestMetadataVersionWithoutEffectIsReported(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.3") })
+	w.cycle()
+	for release, want := range map[string]string{"4.2": "holds nothing back", "4.99": "does not know", "4.3": ""} {
+		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersion = release })
+		w.cycle()
+		said := meta.FindStatusCondition(w.Cluster("orders").Status.Conditions, v1beta1.ConditionSpecAccepted)
+		if !strings.Contains(said.Message, want) || (said.Reason == "AcceptedWithWarnings") != (want != "") {
+			t.Errorf("%s: %+v", release, said)
+		}
 	}
 }
 
