@@ -27,6 +27,8 @@ var moveKinds = []kind{
 type moving struct {
 	// byHand are the reassignments that people have begun last.
 	byHand map[*world.Partition]ownMove
+	// resized are the replicas of partitions that people have last given more or fewer.
+	resized map[*world.Partition][]int32
 	// isThrottledByHand: a person has set a throttle, and nobody has removed it.
 	isThrottledByHand bool
 	// throttled are the operations that were sent to Cruise Control with a throttle.
@@ -42,7 +44,9 @@ type ownMove struct {
 }
 
 func (r *run) watchMoves() {
-	r.moving = moving{byHand: map[*world.Partition]ownMove{}, throttled: map[types.UID]bool{}, unwantedUntil: map[int32]time.Time{}}
+	r.moving = moving{
+		byHand: map[*world.Partition]ownMove{}, resized: map[*world.Partition][]int32{}, throttled: map[types.UID]bool{}, unwantedUntil: map[int32]time.Time{},
+	}
 	r.Kafka.Moving, r.Kafka.Cancelling = r.moves, r.cancels
 }
 

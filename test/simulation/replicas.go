@@ -73,7 +73,8 @@ func (r *run) keepsFactor(p *world.Partition, target []int32) {
 		return (op.Labels[v1beta1.LabelOrigin] == "" || isBeingStopped) && op.Spec.Topics != nil && int(op.Spec.Topics.ReplicationFactor) == len(target)
 	}
 	// Cruise Control has planned for a deleted topic of the same name, or for replicas that a person has changed since, or is changing.
-	isMistaken := r.sentBefore(latest(p.Created, p.Reassigned)) != nil || p.IsMoving() && r.sentBefore(r.Now()) != nil
+	isResized := p.IsMoving() && slices.Equal(p.Target(), r.resized[p])
+	isMistaken := r.sentBefore(latest(p.Created, p.Reassigned)) != nil || isResized && r.sentBefore(r.Now()) != nil
 	if len(wishes) > 0 && len(target) != p.Factor() && !isMistaken && !isWanted && !slices.ContainsFunc(r.operations(), isAsked) {
 		r.breaks("topics get the replicas that somebody wants", "%s-%d goes from %v to %v", p.Topic, p.Partition, p.Replicas, target)
 	}

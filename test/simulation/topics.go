@@ -299,11 +299,13 @@ func (r *run) reassignByHand(e Event) {
 	free := r.freeBrokers(p)
 	switch {
 	case p.IsMoving() || len(p.ISR) < len(p.Replicas):
+		return
 	case len(p.Replicas) > 2:
 		r.Kafka.Reassign(p, p.Replicas[:2])
 	case len(p.Replicas) == 2 && len(free) > 0:
 		r.Kafka.Reassign(p, append(slices.Clone(p.Replicas), free[0]))
 	}
+	r.resized[p] = p.Target()
 }
 
 func (r *run) deleteByHand(topic string) {
