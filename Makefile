@@ -81,6 +81,9 @@ cross_build = for platform in $(1); do \
 HELM_VERSION := v4.3.2
 BUILT_HELM := $(BIN)/helm-$(HELM_VERSION)/helm
 HELM ?= $(BUILT_HELM)
+# The Gateway of the tests. It comes from conda-forge, unless TRAEFIK is the path of your own.
+TRAEFIK_VERSION := 3.7.1
+TRAEFIK ?= $(BIN)/traefik-$(TRAEFIK_VERSION)/bin/traefik
 
 # Packages whose tests have golden files.
 GOLDEN = $$($(GO) list -test -f '{{$$test := .ImportPath}}{{range .Deps}}{{if eq . "koperator.dev/koperator/internal/testenv/golden"}}{{$$test}}{{end}}{{end}}' ./... | sed -n 's/\.test$$//p')
@@ -241,6 +244,10 @@ test-chart: $(filter $(BUILT_HELM),$(HELM)) ## Lint the Helm chart, and compare 
 $(BUILT_HELM):
 	GOBIN=$(@D) $(GO) install helm.sh/helm/v4/cmd/helm@$(HELM_VERSION)
 
+$(BIN)/traefik-%/bin/traefik:
+	@command -v micromamba > /dev/null || { echo 'Install micromamba, or set TRAEFIK to the path of Traefik $*.'; exit 1; }
+	micromamba create --yes --quiet --prefix $(BIN)/traefik-$* --override-channels --channel conda-forge traefik=$*
+
 .PHONY: assets
 assets: cluster-tool ## Print the folder for KUBEBUILDER_ASSETS: export KUBEBUILDER_ASSETS=$(make -s assets)
 	@$(BIN)/cluster assets
@@ -267,11 +274,11 @@ else
 endif
 
 # The parts of test-full. Each takes less than an hour and runs alone.
-PARTS := unit race security kafka cert-manager orders topics outside addresses rotation cruise-control reboots monitoring alerts lifecycle brake model fleet migration mishaps chaos quick-start helm upgrade
+PARTS := unit race security kafka cert-manager orders topics outside addresses node-ports gateway rotation cruise-control reboots monitoring alerts lifecycle brake model fleet migration mishaps chaos quick-start helm upgrade
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
 
 .PHONY: test-full
-test-full: ## The long tests. PART=unit, race, security, kafka, cert-manager, orders, topics, outside, addresses, rotation, cruise-control, reboots, monitoring, alerts, lifecycle, brake, model, fleet, migration, mishaps, chaos, quick-start, helm or upgrade runs one part.
+test-full: ## The long tests. PART=unit, race, security, kafka, cert-manager, orders, topics, outside, addresses, node-ports, gateway, rotation, cruise-control, reboots, monitoring, alerts, lifecycle, brake, model, fleet, migration, mishaps, chaos, quick-start, helm or upgrade runs one part.
 	@for part in $(or $(PART),$(PARTS)); do $(MAKE) --no-print-directory full-$$part; done
 
 .PHONY: $(addprefix full-,$(PARTS))
@@ -305,6 +312,10 @@ full-outside:
 	$(call full_e2e,TestExternalAccess)
 full-addresses: # Domains, host names, ports and groups of proxies change, with a client at every broker.
 	$(call full_e2e,TestAddressesChange)
+full-node-ports: # Clients connect to the machines, and one of these leaves.
+	$(call full_e2e,TestNodePorts)
+full-gateway: $(TRAEFIK) # Clients connect through a real Gateway.
+	$(call full_e2e,TestGateway,TRAEFIK=$(abspath $<))
 full-rotation: # All certificates and the CA are replaced, under clients of every kind.
 	$(call full_e2e,TestRotation)
 full-cruise-control:

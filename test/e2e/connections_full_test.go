@@ -56,7 +56,7 @@ func (s *shop) watchConnections(t *testing.T, topic string, ids ...int32) *conne
 	bootstrap := s.external(t, sniListener).Bootstrap
 	c := &connections{shop: s, stop: stop}
 	c.traffic = s.startTrafficThrough(t, topic, []string{bootstrap})
-	c.reader = readAlong(ctx, s.dialAt(t, []string{s.external(t, portListener).Bootstrap}, kgo.ConsumeTopics(topic),
+	c.reader = readAlong(ctx, s.dialAt(t, strings.Split(s.external(t, portListener).Bootstrap, ","), kgo.ConsumeTopics(topic),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchMaxWait(200*time.Millisecond)))
 	for _, listener := range externalListeners {
 		for _, id := range ids {

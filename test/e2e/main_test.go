@@ -23,6 +23,7 @@ import (
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
@@ -125,6 +126,7 @@ func connect() error {
 	scheme := runtime.NewScheme()
 	utilruntime.Must(clientgoscheme.AddToScheme(scheme))
 	utilruntime.Must(v1beta1.AddToScheme(scheme))
+	utilruntime.Must(gatewayv1.Install(scheme))
 	if kube, err = client.New(config, client.Options{Scheme: scheme}); err != nil {
 		return fmt.Errorf("reaching Kubernetes at %s: %w", config.Host, err)
 	}
