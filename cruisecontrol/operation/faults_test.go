@@ -884,16 +884,31 @@ func TestNoPollsWithoutOperations(t *testing.T) {
 }
 
 // Cruise Control tells its plan only to the very request that it got. The goals of the spec decide on one of its parameters.
-func TestGoalsChangeWhileItPlansToExecute(t *testing.T) {
-	inBubble(t, func(w *world) {
-		w.operation("down", v1beta1.CruiseControlOperationSpec{Type: v1beta1.ChangeReplicationFactor, Topics: &v1beta1.TopicReplication{Names: []string{"t"}, ReplicationFactor: 2}})
-		w.phase("down", v1beta1.OperationExecuting, time.Hour)
+func TestRequestForMoreReplicasStaysTheSame(t *testing.T) {
+	setGoal := func(w *world, goal v1beta1.Goal) {
 		kc := w.get()
-		kc.Spec.CruiseControl.Goals = []v1beta1.Goal{"RackAwareDistributionGoal", "ReplicaCapacityGoal", "DiskCapacityGoal"}
+		kc.Spec.CruiseControl.Goals = []v1beta1.Goal{goal, "ReplicaCapacityGoal", "DiskCapacityGoal"}
 		w.must(w.api.Update(w, kc))
-		w.phase("down", v1beta1.OperationSucceeded, time.Hour)
-		if w.op("down").Status.Task.ExecutedProposal == "" {
-			t.Error("the plan was not compared with the approved one")
-		}
-	}, func(c *cruisecontrol.Config) { c.PlanningTime = 40 * time.Second })
+	}
+	for name, meanwhile := range map[string]func(*world){
+		"the goals change": func(w *world) { setGoal(w, "RackAwareGoal") },
+		"the record is lost": func(w *world) {
+			w.killManager()
+			w.must(w.api.Delete(w, w.record("op")))
+			w.startManager()
+		},
+	} {
+		inBubble(t, func(w *world) {
+			setGoal(w, "RackAwareDistributionGoal")
+			spec := v1beta1.CruiseControlOperationSpec{Type: v1beta1.ChangeReplicationFactor, Topics: &v1beta1.TopicReplication{Names: []string{"t"}, ReplicationFactor: 2}}
+			throttled(&spec)
+			w.operation("op", spec)
+			w.phase("op", v1beta1.OperationExecuting, time.Hour)
+			meanwhile(w)
+			w.phase("op", v1beta1.OperationSucceeded, time.Hour)
+			if w.op("op").Status.Task.ExecutedProposal == "" {
+				t.Errorf("%s, and the plan was not compared with the approved one", name)
+			}
+		}, func(c *cruisecontrol.Config) { c.PlanningTime = 40 * time.Second })
+	}
 }

@@ -117,7 +117,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	}
 	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), machine.LeavingVolumes(kc)
 	s.facts.Cluster.Patience, s.facts.Cluster.KeepsReplicas = outage.Limit(kc, outage.DefaultForBroker), !outage.IsRepaired(kc)
-	s.facts.Cluster.SharesRacks = !deployment.HasGoal(kc, s.op().Spec.Goals, "RackAwareGoal")
+	s.facts.Cluster.SharesRacks = s.op().Spec.Type == v1beta1.ChangeReplicationFactor && !deployment.HasGoal(kc, s.op().Spec.Goals, "RackAwareGoal")
 	s.facts.Cluster.WithOneVolume = withOneVolume(kc)
 	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, getsMoreRoom)
 	s.facts.Windows = plan.WindowsOf(kc, s.op())

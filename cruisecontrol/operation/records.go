@@ -91,6 +91,7 @@ func (s *scope) restoreRecord(ctx context.Context) {
 		return
 	}
 	record := machine.RestoredRecord(&s.op().Status, configs)
+	record.SharesRacks = s.facts.Cluster.SharesRacks
 	s.memory.record, s.facts.Record = &record, &record
 	_ = s.keepRecord(ctx, record) // if that fails, readRecord writes it
 }

@@ -86,7 +86,7 @@ func EmptiedByHand(f Facts) []int32 {
 // notEmptiedByHand are the brokers of the spec that Cruise Control gives replicas to, and the operation that has emptied another one.
 func (p *planner) notEmptiedByHand() (ids []int32, emptier string) {
 	for _, id := range p.brokerIDs() {
-		if by := p.emptiedByHand(v1beta1.RemoveBrokers, p.present(id)); by != nil && !by.hasMissed() && p.isNearlyEmpty(id) {
+		if by := p.emptiedByHand(v1beta1.RemoveBrokers, p.present(id)); by != nil && p.isNearlyEmpty(id) {
 			emptier = by.Name
 			continue
 		}
@@ -179,7 +179,8 @@ func (p *planner) staysEmpty(fill v1beta1.OperationType, t target) bool {
 // its last replica.
 func (p *planner) wasGivenUp(t target, filled *operation) bool {
 	return slices.ContainsFunc(p.operations[slices.Index(p.operations, filled)+1:], func(op *operation) bool {
-		isForAll := op.Spec.Type == v1beta1.FixOfflineReplicas && (!op.ours || op.isForBrokersDown()) && filled.allowsAnother()
+		givesUp := op.ours && op.isForBrokersDown() || !op.ours && !outage.IsRepaired(p.Cluster) // then that is how people give a broker up
+		isForAll := op.Spec.Type == v1beta1.FixOfflineReplicas && givesUp && filled.allowsAnother()
 		return (isForAll || op.wasCreatedFor(v1beta1.FixOfflineReplicas, t)) && op.isFinished() && op.hasMoved()
 	}) && p.isNearlyEmpty(t.broker)
 }
@@ -190,11 +191,11 @@ func (p *planner) isFirstSpec() bool {
 	return p.Cluster.Generation <= 1 && cluster.Adjustments(p.Cluster) == ""
 }
 
-// emptiedByHand is a person's operation that emptied a broker or a volume that stays. It may have failed over the last replica.
+// emptiedByHand is a person's operation that emptied a broker or a volume that stays.
 func (p *planner) emptiedByHand(kind v1beta1.OperationType, t target) *operation {
 	for _, op := range slices.Backward(p.operations) {
 		switch {
-		case !op.ours && op.does(kind, t) && op.isFinished() && op.hasMoved():
+		case !op.ours && op.does(kind, t) && op.hasDoneMost():
 			return op
 		case op.Status.Phase == v1beta1.OperationSucceeded && op.does(v1beta1.AddBrokers, t):
 			return nil // it has been filled since

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"testing"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -51,7 +52,7 @@ func TestPersonsFillCounts(t *testing.T) {
 
 // Cancelling leaves the data where it is, and so does a failure over the last replica.
 func TestPersonsRemovalThatEndsLateIsNotUndone(t *testing.T) {
-	for _, phase := range []v1beta1.OperationPhase{v1beta1.OperationCancelled, v1beta1.OperationFailed} {
+	for phase, percent := range map[v1beta1.OperationPhase]int32{v1beta1.OperationCancelled: 88, v1beta1.OperationFailed: 0} {
 		s := running(100, 101, 102, 103)
 		s.addTopic("orders", 200, 2)
 		s.edit(func(*v1beta1.KafkaClusterSpec) {}) // any edit since the cluster was created
@@ -61,7 +62,10 @@ func TestPersonsRemovalThatEndsLateIsNotUndone(t *testing.T) {
 			s.passes(t, 1)
 		}
 		left := s.count(103)
-		mine.Status.Phase = phase
+		mine.Status.Phase, mine.Status.Progress.Percent = phase, percent
+		if !slices.Contains(EmptiedByHand(s.askedFacts()), 103) {
+			t.Errorf("%s: a rebalance would fill the broker", phase)
+		}
 		if s.passes(t, 60); s.count(103) != left {
 			t.Errorf("%s with %d replicas left: operation %s has brought it to %d", phase, left, s.operations[1].Name, s.count(103))
 		}
@@ -76,11 +80,45 @@ func TestBrokerThatAPersonHasGivenUpIsFilled(t *testing.T) {
 		s.addTopic("orders", 40, 2)
 		s.addBroker(104)
 		s.passes(t, 30)
-		for s.move(id, 100) || s.move(id, 101) || s.move(id, 102) {
-		}
+		s.takeAllFrom(id)
 		s.person("repair", v1beta1.FixOfflineReplicas).Status.Phase = v1beta1.OperationSucceeded
 		if s.passes(t, 60); s.count(id) == 0 {
 			t.Errorf("%s: broker %d stays empty, and the plan says %q", name, id, describe(Of(s.askedFacts())))
 		}
+	}
+}
+
+func TestRemovalThatIsCancelledEarlyKeepsNobodyEmpty(t *testing.T) {
+	s := running(100, 101, 102, 103)
+	s.addTopic("orders", 100, 2)
+	mine := s.person("mine", v1beta1.RemoveBrokers, 103)
+	for all := s.count(103); s.count(103) == all; {
+		s.passes(t, 1)
+	}
+	mine.Spec.Cancel, mine.Status.Progress.Percent = true, 8
+	s.dropBroker(103)
+	s.passes(t, 70)
+	s.addBroker(103)
+	if s.passes(t, 60); s.count(103) == 0 {
+		t.Errorf("the next broker with its id stays empty: %s", describe(Of(s.askedFacts())))
+	}
+}
+
+// A broker is kept empty with Kafka's own tools, and none is ever down.
+func TestRepairOfAVolumeFillsNoOtherBroker(t *testing.T) {
+	s := running(100, 101, 102, 103)
+	s.addTopic("orders", 40, 2)
+	s.addBroker(104)
+	s.passes(t, 30)
+	s.takeAllFrom(104)
+	s.person("repair", v1beta1.FixOfflineReplicas)
+	if s.passes(t, 60); s.count(104) != 0 {
+		t.Errorf("broker 104 has got %d replicas", s.count(104))
+	}
+}
+
+func (s *simulation) takeAllFrom(id int32) {
+	for hasMoved := true; hasMoved; {
+		hasMoved = s.move(id, 100) || s.move(id, 101) || s.move(id, 102)
 	}
 }

@@ -120,6 +120,16 @@ func (o *operation) hasMoved() bool {
 	return o.Status.Phase == v1beta1.OperationSucceeded || slices.ContainsFunc(o.Status.History, isEarlier)
 }
 
+// hasDoneMost tells whether it has succeeded, was cancelled shortly before that, or may have failed over its last replica: progress is
+// only known of the last attempt.
+func (o *operation) hasDoneMost() bool {
+	const most = 75 // percent
+	if o.Status.Phase == v1beta1.OperationCancelled {
+		return o.Status.Progress != nil && o.Status.Progress.Percent >= most
+	}
+	return o.isFinished() && o.hasMoved()
+}
+
 // does tells whether it is of a type and affects a broker or a volume. Some types affect all brokers.
 func (o *operation) does(kind v1beta1.OperationType, t target) bool {
 	isForAll := kind == v1beta1.RebalanceDisks || kind == v1beta1.FixOfflineReplicas

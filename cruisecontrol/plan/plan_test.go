@@ -861,10 +861,11 @@ func TestTooLittleRoomInOneRack(t *testing.T) {
 		s.manage()
 		s.cluster.Spec.CruiseControl.Goals = []v1beta1.Goal{test.goal, "DiskCapacityGoal"}
 		f := s.facts()
-		for _, p := range s.kafka.Partitions {
-			for _, id := range p.Replicas {
+		for i, p := range s.kafka.Partitions {
+			s.kafka.Partitions[i].Leader = p.Replicas[0]
+			for j, id := range p.Replicas { // followers can be larger, and are not copied
 				dir := &f.LogDirs[id][0]
-				dir.Partitions, dir.Sizes = append(dir.Partitions, kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}), append(dir.Sizes, 1<<30)
+				dir.Partitions, dir.Sizes = append(dir.Partitions, kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}), append(dir.Sizes, int64(1+j)<<30)
 			}
 		}
 		if _, why := WhyTooFewStay(f); !strings.HasPrefix(why, test.want) || test.want == "" && why != "" {

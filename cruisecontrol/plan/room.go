@@ -66,20 +66,22 @@ func (p *planner) byRack() map[string][]int32 {
 	return racks
 }
 
-// bytesOfEachRack is the size of one copy of the partitions that have as many replicas as there are racks.
+// bytesOfEachRack is the size of the partitions that have as many replicas as there are racks. Copies are made from the leader.
 func (p *planner) bytesOfEachRack(racks int) float64 {
-	sizes := map[kafka.TopicPartition]int64{}
-	for _, dirs := range p.LogDirs {
-		for i := range dirs {
-			for j, size := range dirs[i].Sizes {
-				sizes[dirs[i].Partitions[j]] = max(sizes[dirs[i].Partitions[j]], size)
-			}
+	leaders := map[kafka.TopicPartition]int32{}
+	for i := range p.Kafka.Partitions {
+		if partition := &p.Kafka.Partitions[i]; len(partition.Replicas) == racks {
+			leaders[kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}] = partition.Leader
 		}
 	}
 	var sum int64
-	for i := range p.Kafka.Partitions {
-		if partition := &p.Kafka.Partitions[i]; len(partition.Replicas) == racks {
-			sum += sizes[kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}]
+	for id, dirs := range p.LogDirs {
+		for i := range dirs {
+			for j, size := range dirs[i].Sizes {
+				if leader, isInEach := leaders[dirs[i].Partitions[j]]; isInEach && leader == id {
+					sum += size
+				}
+			}
 		}
 	}
 	return float64(sum)

@@ -77,7 +77,7 @@ type Cluster struct {
 	Patience time.Duration
 	// KeepsReplicas: however long it is down, they get them only if a person asks for that.
 	KeepsReplicas bool
-	// SharesRacks: the goals of this operation allow several replicas of a partition in one rack.
+	// SharesRacks: the operation changes a replication factor, and its goals allow several replicas in one rack.
 	SharesRacks bool
 	// WithOneVolume are the brokers that are known to have no second volume.
 	WithOneVolume []int32

@@ -91,10 +91,8 @@ func (m *machine) planAction() Plan {
 
 // brokers are those of a request that is made now.
 func (m *machine) brokers() Brokers {
-	b := Brokers{IncludeRemoved: m.task().IncludeRecentlyRemoved}
+	b := Brokers{IncludeRemoved: m.task().IncludeRecentlyRemoved, SharesRacks: m.Cluster.SharesRacks}
 	switch m.spec().Type {
-	case v1beta1.ChangeReplicationFactor:
-		b.SharesRacks = m.Cluster.SharesRacks
 	case v1beta1.RemoveBrokers:
 		b.Gone, b.Destinations = m.gone(), m.destinations()
 		b.IncludeRemoved = b.IncludeRemoved || m.areAllOthers(b.Destinations)
