@@ -81,8 +81,8 @@ func (s *scope) awaitsNeighbour(m *member) bool {
 	return m.controller && m.state.Serves() && isDrained(s.nodes[m.machine()]) && s.count(isController) <= 2 && slices.ContainsFunc(s.members, isNeighbour)
 }
 
-// lastingWaits hold up a drain until somebody acts. Any other one passes, or has its cause in the status anyway.
-var lastingWaits = []string{rollout.WaitMinInSyncReplicas, rollout.WaitNoLeader, rollout.WaitUnprotected, rollout.WaitQuorumMajority}
+// lastingWaits can hold up a drain until somebody acts. Any other one passes, or has its cause in the status anyway.
+var lastingWaits = []string{rollout.WaitMinInSyncReplicas, rollout.WaitNoLeader, rollout.WaitUnprotected, rollout.WaitQuorumMajority, rollout.WaitCatchingUp}
 
 // reportEvictions says why a drain waits. kubectl only names the disruption budget.
 func (s *scope) reportEvictions() {

@@ -62,7 +62,7 @@ func (s *scope) giveBack(ctx context.Context) error {
 	return nil
 }
 
-// catchesUpWithin is how long a broker that is not in sync keeps operations and drains waiting. One of them may be what helps it.
+// catchesUpWithin is how long a broker that is not in sync keeps operations and its own eviction waiting. One of them may be what helps it.
 const catchesUpWithin = 30 * time.Minute
 
 // catchesUp tells whether a broker may be in sync again at any moment.

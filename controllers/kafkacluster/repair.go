@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -71,8 +72,10 @@ func (s *scope) followRequest(ctx context.Context, m *member) error {
 	if _, err := s.tryNextPod(ctx, m); refusal(err) != "" {
 		return nil // as it was, it gets a Pod at least
 	}
+	// A node that did not work may stay down for the old cause, and the next one needs the cure too. Its port stays open without a quorum.
 	var blamed []string
-	if nodestate.Process(m.pod) != "" { // it was ready; otherwise it may stay down for the old cause, and the next node needs the cure too
+	lacksQuorum := m.controller && meta.IsStatusConditionFalse(s.cluster.Status.Conditions, v1beta1.ConditionQuorumAvailable)
+	if nodestate.Process(m.pod) != "" && !lacksQuorum {
 		blamed = m.changes
 	}
 	return s.markAttempt(ctx, m, m.noteOf(blamed))
@@ -95,9 +98,18 @@ func (s *scope) endFirstStart(ctx context.Context, m *member) error {
 	return s.annotate(ctx, m.pod, v1beta1.AnnotationInitialControllers, "")
 }
 
-// replacePod ends a Pod in which nothing runs.
+// replacePod ends a Pod in which nothing runs. A change whose Pod would be refused stays out of it: there would be no way back.
 func (s *scope) replacePod(ctx context.Context, m *member, why string) error {
-	if s.takesChange(m) {
+	takesChange := s.takesChange(m)
+	if takesChange && !s.startsFirst(m) {
+		if _, err := s.tryNextPod(ctx, m); refusal(err) != "" {
+			if why == m.difference && !m.notes.isRequested {
+				return fmt.Errorf("it keeps its Pod, because the next one would not be created: %w", err)
+			}
+			takesChange = false
+		}
+	}
+	if takesChange {
 		if fresh, err := s.specIsAsSeen(ctx); err != nil || !fresh {
 			return err
 		}

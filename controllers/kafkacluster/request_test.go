@@ -36,21 +36,25 @@ func (w *world) cure(name string) {
 func TestCureReachesTheSecondCombinedNode(t *testing.T) {
 	t.Parallel()
 	const timeout = "controller.quorum.election.timeout.ms"
-	w := newWorld(t)
-	w.startCombined()
-	w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Leader = -1 })
-	for _, name := range []string{"orders-0", "orders-1", "orders-2"} {
-		w.hangAtStart(name)
-	}
-	w.Clock.Step(time.Hour)
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[0].Config = v1beta1.Config{timeout: "5000"} })
-	w.pass("orders")
-	w.cure("orders-0")
-	w.hangAtStart("orders-0") // one of three is no majority
-	w.Clock.Step(time.Hour)
-	w.cure("orders-1")
-	if a, b := w.file("orders-0")[timeout], w.file("orders-1")[timeout]; a != "5000" || b != "5000" {
-		t.Errorf("node 0 has %q, and node 1 has %q", a, b)
+	for name, notReady := range map[string][]string{"all have restarted": {"orders-0", "orders-1", "orders-2"}, "their ports are still open": nil} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.startCombined()
+			w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Leader = -1 })
+			for _, name := range notReady {
+				w.hangAtStart(name)
+			}
+			w.Clock.Step(time.Hour)
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[0].Config = v1beta1.Config{timeout: "5000"} })
+			w.pass("orders")
+			w.cure("orders-0")
+			w.hangAtStart("orders-0") // one of three is no majority
+			w.Clock.Step(time.Hour)
+			w.cure("orders-1")
+			if a, b := w.file("orders-0")[timeout], w.file("orders-1")[timeout]; a != "5000" || b != "5000" {
+				t.Errorf("node 0 has %q, and node 1 has %q", a, b)
+			}
+		})
 	}
 }
 

@@ -274,3 +274,63 @@ func TestRefusedResizeBarsAnUrgentRestart(t *testing.T) {
 	w.Clock.Step(5 * time.Minute)
 	w.mustStop("")
 }
+
+// The gate holds a change back, because the API server refuses its Pod. Then two brokers wait a minute for new machines.
+func TestRefusedChangeCostsNoWaitingBrokerItsPod(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string]func(*world){
+		"quota": func(w *world) {
+			w.edit("orders", requests("1", "32Gi", 101, 102))
+		},
+		"policy": func(w *world) {
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+				spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec": {"priorityClassName": "no-such-class"}}`)}
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := sizedWorld(t, requests("1", "4Gi", 101, 102))
+			w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
+			w.leaveRoom("12Gi") // enough for the Pods as they were
+			change(w)
+			w.mustStop("")
+			for _, name := range []string{"orders-101", "orders-102"} {
+				w.remove(w.pod(name))
+				w.stopInKafka(name)
+				_, _ = w.tryPass("orders")
+				w.unschedulable(name)
+				for range 4 {
+					_, _ = w.tryPass("orders")
+					w.Clock.Step(time.Hour)
+				}
+				if !w.Exists(name, &corev1.Pod{}) {
+					t.Errorf("%s has no Pod: %s", name, w.Cluster("orders").Status.Summary.Message)
+				}
+			}
+		})
+	}
+}
+
+// leaveRoom plays the controller of quotas.
+func (w *world) leaveRoom(memory string) {
+	w.Helper()
+	quota := &corev1.ResourceQuota{}
+	w.Exists("team", quota)
+	used := quota.Spec.Hard[corev1.ResourceRequestsMemory].DeepCopy()
+	used.Sub(resource.MustParse(memory))
+	w.ChangeStatus(quota, func() { quota.Status.Used = corev1.ResourceList{corev1.ResourceRequestsMemory: used} })
+}
+
+// With limits as large as its requests, the Pod gets another QoS class. Such a resize is invalid, so it never asks the quota.
+func TestNobodyStopsForGuaranteedMemoryBeyondTheQuota(t *testing.T) {
+	t.Parallel()
+	w := sizedWorld(t, requests("1", "4Gi", 102))
+	w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
+	w.leaveRoom("8Gi")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		requests("1", "32Gi", 102)(spec)
+		own := ownEntry(spec, 102).Resources
+		own.Limits = own.Requests
+	})
+	w.mustStop("")
+}
