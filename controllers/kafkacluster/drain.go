@@ -90,6 +90,11 @@ func (s *scope) reportEvictions() {
 	if !slices.ContainsFunc(s.members, isDrainedOff) {
 		return
 	}
+	for _, m := range s.members {
+		if isDrainedOff(m) && s.catchesUp(m) {
+			s.wait(m, actionEvict, rollout.WaitCatchingUp, "%s", m.state.Message)
+		}
+	}
 	for _, w := range s.planEvictions(isDrainedOff).Waits {
 		if m := s.member(w.ID); isDrainedOff(m) && slices.Contains(lastingWaits, w.Code) {
 			s.wait(m, actionEvict, w.Code, "%s", w.Message)

@@ -72,9 +72,10 @@ func (s *scope) followRequest(ctx context.Context, m *member) error {
 	if _, err := s.tryNextPod(ctx, m); refusal(err) != "" {
 		return nil // as it was, it gets a Pod at least
 	}
-	// A node that did not work may stay down for the old cause, and the next one needs the cure too. Its port stays open without a quorum.
+	// A node that did not work may stay down for the old cause, and the next one needs the cure too.
+	// A combined one can be ready without a quorum, but not become so.
 	var blamed []string
-	lacksQuorum := m.controller && meta.IsStatusConditionFalse(s.cluster.Status.Conditions, v1beta1.ConditionQuorumAvailable)
+	lacksQuorum := isCombined(m) && meta.IsStatusConditionFalse(s.cluster.Status.Conditions, v1beta1.ConditionQuorumAvailable)
 	if nodestate.Process(m.pod) != "" && !lacksQuorum {
 		blamed = m.changes
 	}
@@ -103,7 +104,9 @@ func (s *scope) replacePod(ctx context.Context, m *member, why string) error {
 	takesChange := s.takesChange(m)
 	if takesChange && !s.startsFirst(m) {
 		if _, err := s.tryNextPod(ctx, m); refusal(err) != "" {
-			if why == m.difference && !m.notes.isRequested {
+			isOnlyForChange := why == m.difference && !m.notes.isRequested
+			getsItAnyway := m.config != nil && s.isChangeDecided(m) && !nodestate.IsOver(m.pod) // by the note of an earlier restart
+			if isOnlyForChange || getsItAnyway {
 				return fmt.Errorf("it keeps its Pod, because the next one would not be created: %w", err)
 			}
 			takesChange = false
@@ -371,9 +374,6 @@ func (m *member) newPod(wanted *corev1ac.PodApplyConfiguration) (*corev1.Pod, er
 	}
 	return pod, nil
 }
-
-// exceedsQuota says little about a Pod that is only tried: the one that it would replace still counts.
-func exceedsQuota(err error) bool { return strings.Contains(refusal(err), "exceeded quota") }
 
 // createPod creates and never applies: the name of a node's Pod never changes, so the API server itself refuses a second
 // one. config is what the ConfigMap of the node says.

@@ -170,3 +170,22 @@ func TestDeletedPodDoesNotOutgrowTheQuota(t *testing.T) {
 		t.Errorf("its next Pod gets the change: %s", note)
 	}
 }
+
+// The quorum is away for a while. Controller 0 gets a change by hand and crashes with it; the others elect a leader.
+func TestControllerWithoutQuorumBlamesACrash(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Leader = -1 })
+	w.edit("orders", setConfig("controller.quorum.election.timeout.ms", "5000"))
+	w.pass("orders")
+	w.cure("orders-0")
+	w.crashing = "orders-0"
+	w.playPod(w.pod("orders-0"))
+	w.Clock.Step(time.Hour)
+	w.pass("orders")
+	w.cure("orders-1")
+	if got := w.file("orders-1")["controller.quorum.election.timeout.ms"]; got != "" {
+		t.Errorf("controller 1 gets the change that controller 0 crashes with")
+	}
+}

@@ -321,16 +321,44 @@ func (w *world) leaveRoom(memory string) {
 	w.ChangeStatus(quota, func() { quota.Status.Used = corev1.ResourceList{corev1.ResourceRequestsMemory: used} })
 }
 
-// With limits as large as its requests, the Pod gets another QoS class. Such a resize is invalid, so it never asks the quota.
-func TestNobodyStopsForGuaranteedMemoryBeyondTheQuota(t *testing.T) {
+// With limits as large as its requests, a Pod gets another QoS class. Such a resize is invalid, so it never asks the quota.
+func TestGuaranteedMemoryHasToFitTheQuota(t *testing.T) {
 	t.Parallel()
-	w := sizedWorld(t, requests("1", "4Gi", 102))
-	w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
-	w.leaveRoom("8Gi")
+	for memory, stops := range map[string]string{"9Gi": "orders-102", "10Gi": ""} {
+		w := sizedWorld(t, requests("1", "4Gi", 102))
+		w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
+		w.leaveRoom("5Gi")
+		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+			requests("1", memory, 102)(spec)
+			own := ownEntry(spec, 102).Resources
+			own.Limits = own.Requests
+		})
+		w.mustStop(stops)
+	}
+}
+
+// Broker 102 crashes since a rollout. The correction is refused, and somebody asks for the restart.
+func TestRefusedCorrectionCostsNoPod(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", configOf(102, "num.partitions", "4"))
+	w.mustStop("orders-102")
+	w.kafka.Stop(102)
+	w.remove(w.pod("orders-102"))
+	w.pass("orders")
+	w.crashing = "orders-102"
+	w.play()
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-		requests("1", "32Gi", 102)(spec)
-		own := ownEntry(spec, 102).Resources
-		own.Limits = own.Requests
+		spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec": {"priorityClassName": "no-such-class"}}`)}
 	})
-	w.mustStop("")
+	w.askFor("orders-102")
+	_, _ = w.tryPass("orders")
+	if len(w.stopping()) > 0 {
+		w.remove(w.pod("orders-102"))
+	}
+	_, _ = w.tryPass("orders")
+	if !w.Exists("orders-102", &corev1.Pod{}) {
+		t.Errorf("broker 102 has no Pod: %s", w.Cluster("orders").Status.Summary.Message)
+	}
 }

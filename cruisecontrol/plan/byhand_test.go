@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
@@ -120,5 +122,23 @@ func TestRepairOfAVolumeFillsNoOtherBroker(t *testing.T) {
 func (s *simulation) takeAllFrom(id int32) {
 	for hasMoved := true; hasMoved; {
 		hasMoved = s.move(id, 100) || s.move(id, 101) || s.move(id, 102)
+	}
+}
+
+// The first attempt fails over the last replicas. The person cancels while the second one waits, which has no progress.
+func TestRemovalCancelledBetweenAttemptsIsNotUndone(t *testing.T) {
+	s := running(100, 101, 102, 103)
+	s.addTopic("orders", 200, 2)
+	s.edit(func(*v1beta1.KafkaClusterSpec) {})
+	s.passes(t, 1)
+	mine := s.person("mine", v1beta1.RemoveBrokers, 103)
+	for s.count(103) > 12 {
+		s.passes(t, 1)
+	}
+	left := s.count(103)
+	mine.Status.History = []v1beta1.OperationAttempt{{Attempt: 1, Start: new(metav1.Now())}}
+	mine.Status.Phase, mine.Status.Progress, mine.Status.Task = v1beta1.OperationCancelled, nil, &v1beta1.OperationTask{Attempt: 2}
+	if s.passes(t, 60); s.count(103) != left {
+		t.Errorf("%d replicas were left: operation %s has brought it to %d", left, s.operations[1].Name, s.count(103))
 	}
 }

@@ -114,17 +114,21 @@ func (o *operation) hasMoved() bool {
 	if progress := o.Status.Progress; progress != nil && (progress.DataMoved > 0 || progress.PartitionsFinished > 0) {
 		return true
 	}
-	isEarlier := func(a v1beta1.OperationAttempt) bool {
+	return o.Status.Phase == v1beta1.OperationSucceeded || o.wasTriedBefore()
+}
+
+// wasTriedBefore tells whether an attempt before the last one was submitted. Nobody knows how far that one got.
+func (o *operation) wasTriedBefore() bool {
+	return slices.ContainsFunc(o.Status.History, func(a v1beta1.OperationAttempt) bool {
 		return a.Start != nil && (o.Status.Task == nil || a.Attempt != o.Status.Task.Attempt)
-	}
-	return o.Status.Phase == v1beta1.OperationSucceeded || slices.ContainsFunc(o.Status.History, isEarlier)
+	})
 }
 
 // hasDoneMost tells whether it has succeeded, was cancelled shortly before that, or may have failed over its last replica: progress is
 // only known of the last attempt.
 func (o *operation) hasDoneMost() bool {
 	const most = 75 // percent
-	if o.Status.Phase == v1beta1.OperationCancelled {
+	if o.Status.Phase == v1beta1.OperationCancelled && !o.wasTriedBefore() {
 		return o.Status.Progress != nil && o.Status.Progress.Percent >= most
 	}
 	return o.isFinished() && o.hasMoved()

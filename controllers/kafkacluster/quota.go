@@ -1,0 +1,47 @@
+package kafkacluster
+
+import (
+	"regexp"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"koperator.dev/koperator/controllers/internal/desired"
+)
+
+// exceedsQuota says little about a Pod that is only tried: the one that it would replace still counts.
+func exceedsQuota(err error) bool { return strings.Contains(refusal(err), "exceeded quota") }
+
+// quotaAmounts finds, in the refusal of a quota, what is used and allowed of the resources that it lacks. Both look like labels:
+// "limits.cpu=3,requests.memory=35Gi".
+var quotaAmounts = regexp.MustCompile(`, used: (\S+), limited: (\S+)`)
+
+// outgrows tells whether a quota that has refused a second Pod of the node has no room for the difference either. In doubt, it has none.
+func (m *member) outgrows(refused error) bool {
+	found := quotaAmounts.FindStringSubmatch(refused.Error())
+	if found == nil {
+		return true
+	}
+	used, _ := labels.ConvertSelectorToLabelsMap(found[1])
+	limited, _ := labels.ConvertSelectorToLabelsMap(found[2])
+	for key := range limited {
+		sum, _ := resource.ParseQuantity(used[key])
+		most, _ := resource.ParseQuantity(limited[key])
+		sum.Add(chargeOf(m.wanted.resources, key))
+		sum.Sub(chargeOf(desired.KafkaOf(m.pod).Resources, key))
+		if sum.Cmp(most) > 0 {
+			return true
+		}
+	}
+	return len(limited) == 0
+}
+
+// chargeOf is what a container counts for in one entry of a quota, such as limits.cpu.
+func chargeOf(resources corev1.ResourceRequirements, key string) resource.Quantity {
+	if name, isLimit := strings.CutPrefix(key, "limits."); isLimit {
+		return resources.Limits[corev1.ResourceName(name)]
+	}
+	return resources.Requests[corev1.ResourceName(strings.TrimPrefix(key, "requests."))]
+}
