@@ -709,9 +709,14 @@ func (r *run) hasStopped(sent *v1beta1.CruiseControlOperation, how string) {
 // wasPlanned tells whether an operation that is executed has planned a move before some time: its record says so, which people can read.
 func (r *run) wasPlanned(p *world.Partition, target []int32, before time.Time) bool {
 	return slices.ContainsFunc(r.operations(), func(op *v1beta1.CruiseControlOperation) bool {
-		isOld := op.Status.Phase == v1beta1.OperationExecuting && op.Status.Proposal != nil && op.Status.Proposal.ComputedAt.Time.Before(before)
+		isOld := (op.Status.Phase == v1beta1.OperationExecuting || r.outlivesSpec(op)) && op.Status.Proposal != nil && op.Status.Proposal.ComputedAt.Time.Before(before)
 		return isOld && slices.Equal(r.plannedFor(op, p), target)
 	})
+}
+
+// outlivesSpec tells whether a Cruise Control that has left the spec may go on with an operation, until its process has ended.
+func (r *run) outlivesSpec(op *v1beta1.CruiseControlOperation) bool {
+	return op.Status.Phase == v1beta1.OperationCleaning && r.wanted().Spec.CruiseControl == nil
 }
 
 // plannedFor are the replicas that the record of an operation has for a partition; nil if it has none.
@@ -738,11 +743,12 @@ func (r *run) plannedFor(op *v1beta1.CruiseControlOperation, p *world.Partition)
 // countMove counts the partitions that an operation brings to other brokers. It returns the brokers that a person wants to be empty.
 func (r *run) countMove(p *world.Partition, target []int32) (asked []int32) {
 	for _, op := range r.operations() {
-		if op.Status.Phase != v1beta1.OperationExecuting && op.Status.Phase != v1beta1.OperationSubmitting {
-			continue
-		}
-		if op.Spec.Type == v1beta1.RemoveBrokers {
+		isSent := op.Status.Phase == v1beta1.OperationExecuting || op.Status.Phase == v1beta1.OperationSubmitting
+		if op.Spec.Type == v1beta1.RemoveBrokers && (isSent || r.outlivesSpec(op)) {
 			asked = op.Spec.Brokers
+		}
+		if !isSent {
+			continue
 		}
 		if r.moved[op.Name] == nil {
 			r.moved[op.Name] = map[kafka.TopicPartition]bool{}
