@@ -201,6 +201,9 @@ func (r *run) changes(c apiserver.Change) {
 	if pod, ok := c.New.(*corev1.Pod); ok && c.Old != nil && c.Old.GetLabels()[v1beta1.LabelReleased] != pod.Labels[v1beta1.LabelReleased] {
 		r.releasedLate[pod.UID] = pod.Labels[v1beta1.LabelReleased] != "" && r.Now().Sub(r.stoppedByHandAt) <= r.Programs[0].HeldUpAtLabel()
 	}
+	if pod, ok := c.Old.(*corev1.Pod); ok && c.New == nil {
+		r.losesPod(idOf(pod))
+	}
 	if config, ok := c.New.(*corev1.ConfigMap); ok {
 		r.changesConfig(config, c.Old == nil)
 	}
@@ -544,10 +547,23 @@ func (r *run) deletesConfig(actor string, config *corev1.ConfigMap) {
 		if r.cluster() != nil && hasLostTheLastCopy(r.cluster(), id) {
 			r.givenUp[asBroker(config)] = true
 		}
-		if last, ok := r.last[id]; ok && r.podOf(id) == nil {
-			last.isReplaced = true // nothing says any more what it ran with
-			r.last[id] = last
+		if r.podOf(id) == nil {
+			r.forgetLastPod(id)
 		}
+	}
+}
+
+func (r *run) losesPod(id int32) {
+	if r.API.KindOf(&corev1.ConfigMap{}).Get(world.Key(cluster.PodName(key.Name, id))) == nil {
+		r.forgetLastPod(id)
+	}
+}
+
+// forgetLastPod: without its Pod and its ConfigMap, nothing says any more what a node ran with.
+func (r *run) forgetLastPod(id int32) {
+	if last, ok := r.last[id]; ok {
+		last.isReplaced = true
+		r.last[id] = last
 	}
 }
 
