@@ -54,7 +54,8 @@ func (s *scope) forget(ctx context.Context) error {
 // annotate writes what is ours on KafkaTopics, where it differs.
 func (s *scope) annotate(ctx context.Context, isBeforeKafka bool, oursOf func(*topic) ours) error {
 	s.writeNotes(ctx, s.working(func(t *topic) bool {
-		return t.plan.isOurs && (isBeforeKafka && t.plan.changes() || !t.isNoted(oursOf(t)))
+		isLastChance := t.isDeleted() && t.plan.restores // it may hold up its namespace, and not wait for long
+		return t.plan.isOurs && (isBeforeKafka && t.plan.changes() && !isLastChance || !t.isNoted(oursOf(t)))
 	}), oursOf)
 	return nil
 }

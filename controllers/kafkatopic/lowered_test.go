@@ -2,12 +2,15 @@ package kafkatopic
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -175,6 +178,23 @@ func TestNamespaceIsDeletedAndOneRequestFails(t *testing.T) {
 	w.real = &failsOnce{Admin: w.kafka}
 	_, _ = w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("orders")})
 	w.expectMinInSync("")
+}
+
+// The time that the namespace waits would pass, and the first write that works would be the one that lets the KafkaTopic go.
+func TestNamespaceIsDeletedWhileWritesAreRefused(t *testing.T) {
+	w := newWorld(t)
+	w.beginCopy(nil)
+	w.Must(w.Client.Delete(w, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace}}))
+	w.delete("a")
+	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+		Patch: func(context.Context, client.WithWatch, client.Object, client.Patch, ...client.PatchOption) error {
+			return errors.New("the server is busy")
+		},
+	})
+	_, _ = w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("orders")})
+	if value := w.actual("a").Config[minInSync]; value != "" {
+		t.Errorf("min.insync.replicas is %s", value)
+	}
 }
 
 // The copies that have begun go on, and the topic would accept no writes.
