@@ -10,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/rollout"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -142,11 +143,7 @@ func TestHealthyBrokerBlamesTheChange(t *testing.T) {
 	w.askFor("orders-100")
 	w.Must(w.Client.Delete(w, w.pod("orders-100")))
 	w.pass("orders")
-	w.kafka.Stop(100)
-	w.remove(w.pod("orders-100"))
-	w.pass("orders")
-	w.crashing = "orders-100"
-	w.play()
+	w.comesBackCrashing(100)
 	if w.file("orders-100")["num.partitions"] != "4" {
 		t.Fatal("setup: it lacks the change")
 	}
@@ -188,4 +185,15 @@ func TestControllerWithoutQuorumBlamesACrash(t *testing.T) {
 	if got := w.file("orders-1")["controller.quorum.election.timeout.ms"]; got != "" {
 		t.Errorf("controller 1 gets the change that controller 0 crashes with")
 	}
+}
+
+// comesBackCrashing ends the Pod of a broker that is stopping, and lets the next one crash.
+func (w *world) comesBackCrashing(id int32) {
+	w.Helper()
+	name := cluster.PodName("orders", id)
+	w.kafka.Stop(id)
+	w.remove(w.pod(name))
+	w.pass("orders")
+	w.crashing = name
+	w.play()
 }

@@ -344,11 +344,7 @@ func TestRefusedCorrectionCostsNoPod(t *testing.T) {
 	w.started()
 	w.edit("orders", configOf(102, "num.partitions", "4"))
 	w.mustStop("orders-102")
-	w.kafka.Stop(102)
-	w.remove(w.pod("orders-102"))
-	w.pass("orders")
-	w.crashing = "orders-102"
-	w.play()
+	w.comesBackCrashing(102)
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec": {"priorityClassName": "no-such-class"}}`)}
 	})

@@ -20,7 +20,8 @@ import (
 
 // note writes down which properties are ours before Kafka has them, and that a deletion has to wait for us. Otherwise a crash would leave
 // properties that nobody takes back. Before a topic is created or changed it always writes, which fails if the cache lags: that may
-// show a note that the last pass has taken back, or a shorter retention that a person has.
+// show a note that the last pass has taken back, or a shorter retention that a person has. Only a deleted KafkaTopic that
+// restores min.insync.replicas does without that write.
 func (s *scope) note(ctx context.Context) error {
 	return s.annotate(ctx, true, func(t *topic) ours {
 		known := t.known()

@@ -178,7 +178,7 @@ func (p *planner) staysEmpty(fill v1beta1.OperationType, t target) bool {
 // wasGivenUp tells whether the replicas of a broker were created again elsewhere, and it was not filled since. A repair can fail over
 // its last replica.
 func (p *planner) wasGivenUp(t target, filled *operation) bool {
-	return slices.ContainsFunc(p.operations[slices.Index(p.operations, filled)+1:], func(op *operation) bool {
+	return slices.ContainsFunc(p.after(filled), func(op *operation) bool {
 		givesUp := op.ours && op.isForBrokersDown() || !op.ours && !outage.IsRepaired(p.Cluster) // then that is how people give a broker up
 		isForAll := op.Spec.Type == v1beta1.FixOfflineReplicas && givesUp && filled.allowsAnother()
 		return (isForAll || op.wasCreatedFor(v1beta1.FixOfflineReplicas, t)) && op.isFinished() && op.hasMoved()
@@ -197,7 +197,7 @@ func (p *planner) emptiedByHand(kind v1beta1.OperationType, t target) *operation
 		switch {
 		case !op.ours && op.does(kind, t) && op.hasDoneMost():
 			return op
-		case op.Status.Phase == v1beta1.OperationSucceeded && op.does(v1beta1.AddBrokers, t):
+		case op.hasDone(v1beta1.AddBrokers, t):
 			return nil // it has been filled since
 		}
 	}

@@ -54,7 +54,16 @@ func TestPersonsFillCounts(t *testing.T) {
 
 // Cancelling leaves the data where it is, and so does a failure over the last replica.
 func TestPersonsRemovalThatEndsLateIsNotUndone(t *testing.T) {
-	for phase, percent := range map[v1beta1.OperationPhase]int32{v1beta1.OperationCancelled: 88, v1beta1.OperationFailed: 0} {
+	for how, end := range map[string]func(*v1beta1.CruiseControlOperationStatus){
+		"failed": func(s *v1beta1.CruiseControlOperationStatus) { s.Phase = v1beta1.OperationFailed },
+		"cancelled": func(s *v1beta1.CruiseControlOperationStatus) {
+			s.Phase, s.Progress.Percent = v1beta1.OperationCancelled, 88
+		},
+		"cancelled between two attempts": func(s *v1beta1.CruiseControlOperationStatus) {
+			s.History = []v1beta1.OperationAttempt{{Attempt: 1, Start: new(metav1.Now())}}
+			s.Phase, s.Progress, s.Task = v1beta1.OperationCancelled, nil, &v1beta1.OperationTask{Attempt: 2}
+		},
+	} {
 		s := running(100, 101, 102, 103)
 		s.addTopic("orders", 200, 2)
 		s.edit(func(*v1beta1.KafkaClusterSpec) {}) // any edit since the cluster was created
@@ -64,12 +73,12 @@ func TestPersonsRemovalThatEndsLateIsNotUndone(t *testing.T) {
 			s.passes(t, 1)
 		}
 		left := s.count(103)
-		mine.Status.Phase, mine.Status.Progress.Percent = phase, percent
+		end(&mine.Status)
 		if !slices.Contains(EmptiedByHand(s.askedFacts()), 103) {
-			t.Errorf("%s: a rebalance would fill the broker", phase)
+			t.Errorf("%s: a rebalance would fill the broker", how)
 		}
 		if s.passes(t, 60); s.count(103) != left {
-			t.Errorf("%s with %d replicas left: operation %s has brought it to %d", phase, left, s.operations[1].Name, s.count(103))
+			t.Errorf("%s with %d replicas left: operation %s has brought it to %d", how, left, s.operations[1].Name, s.count(103))
 		}
 	}
 }
@@ -122,23 +131,5 @@ func TestRepairOfAVolumeFillsNoOtherBroker(t *testing.T) {
 func (s *simulation) takeAllFrom(id int32) {
 	for hasMoved := true; hasMoved; {
 		hasMoved = s.move(id, 100) || s.move(id, 101) || s.move(id, 102)
-	}
-}
-
-// The first attempt fails over the last replicas. The person cancels while the second one waits, which has no progress.
-func TestRemovalCancelledBetweenAttemptsIsNotUndone(t *testing.T) {
-	s := running(100, 101, 102, 103)
-	s.addTopic("orders", 200, 2)
-	s.edit(func(*v1beta1.KafkaClusterSpec) {})
-	s.passes(t, 1)
-	mine := s.person("mine", v1beta1.RemoveBrokers, 103)
-	for s.count(103) > 12 {
-		s.passes(t, 1)
-	}
-	left := s.count(103)
-	mine.Status.History = []v1beta1.OperationAttempt{{Attempt: 1, Start: new(metav1.Now())}}
-	mine.Status.Phase, mine.Status.Progress, mine.Status.Task = v1beta1.OperationCancelled, nil, &v1beta1.OperationTask{Attempt: 2}
-	if s.passes(t, 60); s.count(103) != left {
-		t.Errorf("%d replicas were left: operation %s has brought it to %d", left, s.operations[1].Name, s.count(103))
 	}
 }

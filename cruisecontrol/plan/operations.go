@@ -140,6 +140,11 @@ func (o *operation) does(kind v1beta1.OperationType, t target) bool {
 	return o.Spec.Type == kind && (isForAll || o.places[t.place()])
 }
 
+// hasDone is does for an operation that has succeeded.
+func (o *operation) hasDone(kind v1beta1.OperationType, t target) bool {
+	return o.Status.Phase == v1beta1.OperationSucceeded && o.does(kind, t)
+}
+
 // wasCreatedFor tells whether it is of a type, and the planner created it for this very broker or volume.
 func (o *operation) wasCreatedFor(kind v1beta1.OperationType, t target) bool {
 	_, isFor := o.lives[t.life()]
@@ -202,19 +207,19 @@ func (p *planner) last(kind v1beta1.OperationType, t target) *operation {
 	return nil
 }
 
+// after are the operations that were created after one; all of them after nil.
+func (p *planner) after(op *operation) []*operation {
+	return p.operations[slices.Index(p.operations, op)+1:]
+}
+
 // isSuperseded tells whether a later operation has done what this one failed to do.
 func (p *planner) isSuperseded(failed *operation, t target) bool {
-	at := slices.Index(p.operations, failed)
-	return slices.ContainsFunc(p.operations[at+1:], func(op *operation) bool {
-		return op.Status.Phase == v1beta1.OperationSucceeded && op.does(failed.Spec.Type, t)
-	})
+	return slices.ContainsFunc(p.after(failed), func(op *operation) bool { return op.hasDone(failed.Spec.Type, t) })
 }
 
 // isFilledByHand tells whether a person has filled a broker or a volume since an operation was created.
 func (p *planner) isFilledByHand(kind v1beta1.OperationType, t target, since *operation) bool {
-	return slices.ContainsFunc(p.operations[slices.Index(p.operations, since)+1:], func(op *operation) bool {
-		return !op.ours && op.Status.Phase == v1beta1.OperationSucceeded && op.does(kind, t)
-	})
+	return slices.ContainsFunc(p.after(since), func(op *operation) bool { return !op.ours && op.hasDone(kind, t) })
 }
 
 // isStillDue tells whether the planner has withdrawn a fill, because of another broker say, and nobody has made up for it.
