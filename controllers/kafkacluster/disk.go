@@ -22,16 +22,25 @@ const (
 	diskTriedEvery = 30 * time.Minute
 )
 
+// lacksDisk tells whether a broker serves without one of its disks. That goes on after their replicas were made again on other brokers.
+func (s *scope) lacksDisk(m *member) bool {
+	if s.kafkaCluster == nil {
+		return false
+	}
+	working := s.kafkaCluster.Brokers[m.id].WorkingLogDirs
+	return s.failedDisks[m.id] != nil || m.state.Serves() && 0 < working && working < len(m.notes.volumes)
+}
+
 // whyTryDisk says why a broker is restarted that runs without one of its disks. Kafka uses the disk again only then (KIP-112). If it is
 // still away, the broker serves with the others as before, and creates no replica elsewhere that is on it (measured with Kafka 4.3.1).
 func (s *scope) whyTryDisk(m *member) string {
 	if s.kafkaCluster == nil || m.config == nil || s.whyPaused(m) != "" {
 		return ""
 	}
-	partition := s.failedDisks[m.id]
-	if partition != nil && m.hasGrown() {
+	if s.lacksDisk(m) && m.hasGrown() {
 		return "one of its disks has failed, and a volume has grown: Kafka uses the disk again only after a start"
 	}
+	partition := s.failedDisks[m.id] // a disk that has no replicas left is not worth a restart every half hour
 	if s.lasts(s.memory.diskFailedSince, m.id, partition != nil) < diskReturnsWithin {
 		return ""
 	}
@@ -80,9 +89,12 @@ func (s *scope) diskTrouble(m *member) verdict {
 			return verdict{old.Reason, old.Message}
 		}
 	}
+	if !s.lacksDisk(m) {
+		return verdict{}
+	}
 	p := s.failedDisks[m.id]
 	if p == nil {
-		return verdict{}
+		return verdict{reasonDiskFailed, "one of its disks has failed, and no replica is left on it. Repair it and restart the broker, or remove the volume from the spec"}
 	}
 	message := fmt.Sprintf("one of its disks has failed, with %s-%d on it. If the volume is full, make it larger", p.Topic, p.Partition)
 	if paused := s.whyPaused(m); paused != "" {

@@ -192,6 +192,34 @@ func TestFullDiskIsTakenBackWhenItHasGrown(t *testing.T) {
 	}
 }
 
+// Cruise Control has made the replicas of a failed disk again on other brokers, so none is offline any more.
+func TestFailedDiskWithoutReplicasIsStillReported(t *testing.T) {
+	w := newWorld(t)
+	w.startedExpandable()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.NodeGroups[1].MetadataVolume = volumeA
+		spec.NodeGroups[1].Volumes = append(spec.NodeGroups[1].Volumes, volumeOf(volumeB, "10Gi"))
+	})
+	w.cycles(20)
+	works := func(dirs int) {
+		w.kafka.Edit(func(s *kafkafake.State) { s.Brokers[101] = kafka.Broker{ID: 101, WorkingLogDirs: dirs} })
+		w.pass("orders")
+	}
+	if works(2); len(w.nodeStatus("orders", 101).Conditions) > 0 {
+		t.Fatalf("both disks work: %+v", w.nodeStatus("orders", 101))
+	}
+	works(1)
+	w.Clock.Step(time.Hour)
+	w.pass("orders")
+	if c := w.nodeStatus("orders", 101).Conditions; len(c) != 1 || c[0].Reason != reasonDiskFailed || len(w.stopping()) > 0 {
+		t.Fatalf("the broker has the conditions %+v, and %v is stopped", c, w.stopping())
+	}
+	w.grow(101, "20Gi")
+	if works(1); len(w.stopping()) == 0 {
+		t.Errorf("a full disk is not tried after it has grown: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
 // The broker serves with its other disks. Without a Pod, it would serve nobody.
 func TestDiskIsNotTriedWithARefusedPod(t *testing.T) {
 	w := newWorld(t)

@@ -681,8 +681,7 @@ func TestThrottleOfBrokersThatHang(t *testing.T) {
 	})
 }
 
-// An operation needs no more requests to Kafka in a large cluster than in a small one. A rebalance is the exception: it asks each
-// of its destinations whether its volumes work.
+// An operation needs no more requests to Kafka in a large cluster than in a small one.
 func TestRequestsDoNotGrowWithBrokers(t *testing.T) {
 	for _, spec := range []v1beta1.CruiseControlOperationSpec{
 		{Type: v1beta1.RemoveBrokers, Brokers: []int32{0}, DestinationBrokers: []int32{3}},
@@ -711,10 +710,10 @@ func requestsToKafka(t *testing.T, spec v1beta1.CruiseControlOperationSpec, brok
 	t.Helper()
 	inBubble(t, func(w *world) {
 		var nodes []v1beta1.NodeStatus
-		for id := int32(4); id < brokers; id++ { // one with several volumes is asked before a rebalance whether they all work
+		for id := int32(4); id < brokers; id++ {
 			w.addToSpec(id)
-			w.kafka.AddBroker(w, id, "b", cluster.LogDir("a"))
-			nodes = append(nodes, v1beta1.NodeStatus{ID: id, Phase: v1beta1.NodeRunning, Volumes: []v1beta1.VolumeStatus{{Name: "a"}}})
+			w.kafka.AddBroker(w, id, "b", cluster.LogDir("a"), cluster.LogDir("b"))
+			nodes = append(nodes, v1beta1.NodeStatus{ID: id, Phase: v1beta1.NodeRunning, Volumes: []v1beta1.VolumeStatus{{Name: "a"}, {Name: "b"}}})
 		}
 		kc := w.get()
 		kc.Status.Nodes = nodes

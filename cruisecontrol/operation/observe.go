@@ -118,7 +118,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), machine.LeavingVolumes(kc)
 	s.facts.Cluster.Patience, s.facts.Cluster.KeepsReplicas = outage.Limit(kc, outage.DefaultForBroker), !outage.IsRepaired(kc)
 	s.facts.Cluster.SharesRacks = s.op().Spec.Type == v1beta1.ChangeReplicationFactor && !deployment.HasGoal(kc, s.op().Spec.Goals, "RackAwareGoal")
-	s.facts.Cluster.WithOneVolume = withOneVolume(kc)
+	s.facts.Cluster.Healthy = healthy(kc)
 	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, getsMoreRoom)
 	s.facts.Windows = plan.WindowsOf(kc, s.op())
 	return s.readFiles(ctx)
@@ -175,10 +175,11 @@ func staying(kc *v1beta1.KafkaCluster) []int32 {
 	return slices.DeleteFunc(cluster.Brokers(kc), func(id int32) bool { return leaving[id] })
 }
 
-func withOneVolume(kc *v1beta1.KafkaCluster) []int32 {
+// healthy are the nodes with which broker-manager has found nothing wrong.
+func healthy(kc *v1beta1.KafkaCluster) []int32 {
 	var ids []int32
 	for i := range kc.Status.Nodes {
-		if node := &kc.Status.Nodes[i]; len(node.Volumes) == 1 {
+		if node := &kc.Status.Nodes[i]; node.Phase == v1beta1.NodeRunning && len(node.Conditions) == 0 {
 			ids = append(ids, node.ID)
 		}
 	}

@@ -1,6 +1,7 @@
 package operation
 
 import (
+	"fmt"
 	"context"
 	"strings"
 	"testing"
@@ -706,6 +707,27 @@ func TestNoRebalanceBesideAFailedVolume(t *testing.T) {
 		w.phase("op", v1beta1.OperationSucceeded, time.Hour)
 		w.clean()
 	})
+}
+
+// Only brokers in doubt are asked about their volumes.
+func TestFailedVolumeIsFoundByTheStatusOrByItsReplicas(t *testing.T) {
+	for name, broker := range map[string]v1beta1.NodeStatus{
+		"an empty volume":        {ID: 3, Conditions: []metav1.Condition{{Type: v1beta1.ConditionNodeHealthy, Status: metav1.ConditionFalse}}},
+		"broker-manager is down": {ID: 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(w *world) {
+				kc := w.get()
+				broker.Phase = v1beta1.NodeRunning
+				kc.Status.Nodes = []v1beta1.NodeStatus{broker}
+				w.must(w.api.Status().Update(w, kc))
+				w.kafka.FailDisk(w, broker.ID, cluster.LogDir("b"))
+				w.operation("op", v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance})
+				time.Sleep(8 * time.Minute)
+				w.requireHeld("op", fmt.Sprintf("has failed on broker %d", broker.ID))
+			})
+		})
+	}
 }
 
 func TestNoRebalanceOntoABrokerThatDoesNotAnswer(t *testing.T) {

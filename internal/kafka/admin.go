@@ -182,6 +182,8 @@ type Broker struct {
 	ID     int32
 	Fenced bool
 	Rack   string
+	// WorkingLogDirs counts its log directories that have not failed (KIP-858). Only the metadata log says so; zero if it is unknown.
+	WorkingLogDirs int
 }
 
 // Partition is one partition.

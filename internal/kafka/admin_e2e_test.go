@@ -125,7 +125,7 @@ func (s *story) describes(t *testing.T) {
 		return len(c.Partitions) == 4 && !slices.ContainsFunc(c.Partitions, func(p kafka.Partition) bool { return len(p.ISR) != 2 || p.Leader < 0 })
 	})
 	c := s.describe(t)
-	if c.ID != s.k.ClusterID || len(c.Brokers) != 2 || c.Brokers[1] != (kafka.Broker{ID: 1, Rack: "a"}) || c.Brokers[2].Rack != "b" || len(c.Reassignments) != 0 {
+	if c.ID != s.k.ClusterID || len(c.Brokers) != 2 || c.Brokers[1] != (kafka.Broker{ID: 1, Rack: "a", WorkingLogDirs: 2}) || c.Brokers[2].Rack != "b" || len(c.Reassignments) != 0 {
 		t.Errorf("got %+v", c)
 	}
 	if !slices.IsSortedFunc(c.Partitions, func(a, b kafka.Partition) int {
@@ -401,7 +401,7 @@ func (s *story) fenced(t *testing.T) {
 	s.k.Stop(2, syscall.SIGTERM)
 	s.k.Eventually("broker 2 is fenced", 20*time.Second, func() bool { return s.describe(t).Brokers[2].Fenced })
 	c := s.describe(t)
-	if b := c.Brokers[2]; b != (kafka.Broker{ID: 2, Fenced: true, Rack: "b"}) || c.Brokers[1].Fenced {
+	if b := c.Brokers[2]; b != (kafka.Broker{ID: 2, Fenced: true, Rack: "b", WorkingLogDirs: 1}) || c.Brokers[1].Fenced {
 		t.Errorf("got %+v", c.Brokers)
 	}
 	for _, p := range c.Partitions {

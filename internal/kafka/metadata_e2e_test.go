@@ -4,7 +4,10 @@ package kafka_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"syscall"
@@ -23,7 +26,7 @@ func TestRealKafkaMetadataLog(t *testing.T) {
 	k.AddController(1000, true)
 	// A snapshot after every few changes.
 	k.Configure(k.Nodes[1000], "metadata.log.max.record.bytes.between.snapshots=3000\n")
-	k.AddBroker(1, "a", 2)
+	disk := k.AddBroker(1, "a", 2).Dirs[1]
 	k.AddBroker(2, "b", 1)
 	for _, id := range []int32{1000, 1, 2} {
 		k.Start(id)
@@ -55,6 +58,16 @@ func TestRealKafkaMetadataLog(t *testing.T) {
 		{"a reassignment that waits for it", func() error { return l.reassign("b", 2) }},
 		{"the broker is back", func() error { k.Start(2); return nil }},
 		{"the controller restarts", func() error { k.Stop(1000, syscall.SIGTERM); k.Start(1000); return nil }},
+		{"a disk fails", func() error {
+			return errors.Join(os.Rename(disk, disk+"-away"), os.WriteFile(disk, nil, 0o600), l.untilWorking(1))
+		}},
+		{"its broker starts without it", func() error { k.Stop(1, syscall.SIGTERM); k.Start(1); return l.untilWorking(1) }},
+		{"its broker starts with it", func() error {
+			k.Stop(1, syscall.SIGTERM)
+			err := errors.Join(os.Remove(disk), os.Rename(disk+"-away", disk))
+			k.Start(1)
+			return errors.Join(err, l.untilWorking(2))
+		}},
 		{"many topics", func() error {
 			names := make([]string, 500)
 			for i := range names {
@@ -120,6 +133,11 @@ func (l *logStory) until(done func(kafka.Cluster) bool) error {
 	}
 }
 
+// untilWorking waits until broker 1 serves with so many log directories.
+func (l *logStory) untilWorking(dirs int) error {
+	return l.until(func(c kafka.Cluster) bool { return c.Serves(1) && c.Brokers[1].WorkingLogDirs == dirs })
+}
+
 // matches waits until the broker says what the log says to a reader that has followed it, and to one that begins with a
 // snapshot.
 func (l *logStory) matches(what string, start time.Time) {
@@ -154,7 +172,11 @@ func (l *logStory) tells(change func() error) {
 // describe leaves out what only the log says.
 func (l *logStory) describe(admin kafka.Admin) string {
 	c, err := admin.Describe(l.t.Context())
-	c.MetadataVersion, c.Partitions = 0, slices.Clone(c.Partitions)
+	c.MetadataVersion, c.Partitions, c.Brokers = 0, slices.Clone(c.Partitions), maps.Clone(c.Brokers)
+	for id, b := range c.Brokers {
+		b.WorkingLogDirs = 0
+		c.Brokers[id] = b
+	}
 	for i := range c.Partitions {
 		c.Partitions[i].Eligible = nil
 	}

@@ -204,7 +204,7 @@ func TestDescribeReadsTheLog(t *testing.T) {
 		if got := story(first); first.ID != "fakecluster" || got != twoBrokersStory {
 			t.Errorf("got %s: %s", first.ID, got)
 		}
-		if want := (map[int32]Broker{0: {ID: 0, Rack: "a"}, 1: {ID: 1, Rack: "b"}}); !reflect.DeepEqual(first.Brokers, want) {
+		if want := (map[int32]Broker{0: {ID: 0, Rack: "a", WorkingLogDirs: 2}, 1: {ID: 1, Rack: "b", WorkingLogDirs: 1}}); !reflect.DeepEqual(first.Brokers, want) {
 			t.Errorf("got %+v", first.Brokers)
 		}
 		for _, step := range []struct {

@@ -36,7 +36,7 @@ func (l *metadataLog) cluster(ctx context.Context) Cluster {
 func picture(image *metadatalog.Image, minISR int) Cluster {
 	cluster := Cluster{Brokers: make(map[int32]Broker, len(image.Brokers)), MetadataVersion: image.Features[metadataVersion]}
 	for id, b := range image.Brokers {
-		cluster.Brokers[id] = Broker{ID: id, Fenced: b.Fenced, Rack: b.Rack}
+		cluster.Brokers[id] = Broker{ID: id, Fenced: b.Fenced, Rack: b.Rack, WorkingLogDirs: len(b.Directories)}
 	}
 	topics := slices.SortedFunc(maps.Values(image.Topics), func(a, b *metadatalog.Topic) int { return strings.Compare(a.Name, b.Name) })
 	count := 0

@@ -79,8 +79,8 @@ type Cluster struct {
 	KeepsReplicas bool
 	// SharesRacks: the operation changes a replication factor, and its goals allow several replicas in one rack.
 	SharesRacks bool
-	// WithOneVolume are the brokers that are known to have no second volume.
-	WithOneVolume []int32
+	// Healthy are the nodes with which broker-manager has found nothing wrong.
+	Healthy []int32
 	// LeavingVolumes are volumes that are being emptied.
 	LeavingVolumes []Volume
 	// Grows: a volume is growing or about to be mounted, and Cruise Control will have more room to plan with.

@@ -43,13 +43,12 @@ func refilled(spec *v1beta1.CruiseControlOperationSpec, leaving []Volume) *Volum
 }
 
 // awaitsVolumes holds back a rebalance until all volumes of its destinations work. Cruise Control still counts the room of a failed volume,
-// and would overfill the others of that broker. The brokers list all their replicas in the answer, so they are asked only just before a plan.
+// and would overfill the others of that broker.
 func (m *machine) awaitsVolumes() bool {
 	if m.spec().Type != v1beta1.Rebalance || m.spec().DryRun {
 		return false
 	}
-	// A broker ends when its only volume fails.
-	brokers := slices.DeleteFunc(m.destinations(), func(id int32) bool { return !m.Kafka.Serves(id) || slices.Contains(m.Cluster.WithOneVolume, id) })
+	brokers := m.inDoubt(m.destinations())
 	switch a, ok := answered[ReadLogDirs](m); {
 	case len(brokers) == 0:
 		return false
@@ -66,6 +65,20 @@ func (m *machine) awaitsVolumes() bool {
 		return false
 	}
 	return true
+}
+
+// inDoubt are those of some brokers that may serve without one of their volumes. Only they are asked, because each lists all its replicas
+// in the answer. A replica that is offline tells of the failure even while broker-manager is down.
+func (m *machine) inDoubt(brokers []int32) []int32 {
+	hasOffline := map[int32]bool{}
+	for i := range m.Kafka.Partitions {
+		for _, id := range m.Kafka.Partitions[i].Offline {
+			hasOffline[id] = true
+		}
+	}
+	return slices.DeleteFunc(brokers, func(id int32) bool {
+		return !m.Kafka.Serves(id) || slices.Contains(m.Cluster.Healthy, id) && !hasOffline[id]
+	})
 }
 
 // awaitsRepair tells whether a broker reports a failed volume.

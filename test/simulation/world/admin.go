@@ -83,7 +83,7 @@ func (a admin) Describe(ctx context.Context) (kafka.Cluster, error) {
 func (k *Kafka) describe() kafka.Cluster {
 	cluster := kafka.Cluster{ID: k.ID, Brokers: map[int32]kafka.Broker{}, Partitions: make([]kafka.Partition, 0, len(k.Partitions)), MetadataVersion: k.metadataVersion}
 	for id, b := range k.brokers {
-		cluster.Brokers[id] = kafka.Broker{ID: id, Fenced: b.fenced, Rack: k.RackOf(id)}
+		cluster.Brokers[id] = kafka.Broker{ID: id, Fenced: b.fenced, Rack: k.RackOf(id), WorkingLogDirs: k.Nodes[id].workingLogDirs()}
 	}
 	for _, p := range k.Partitions {
 		cluster.Partitions = append(cluster.Partitions, kafka.Partition{

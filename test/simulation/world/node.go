@@ -105,6 +105,19 @@ func (n *Node) HasFailedDisk() bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(n.dirs)), func(d *Disk) bool { return d.Failed })
 }
 
+// workingLogDirs is what the broker's registration says (TestRealKafkaMetadataLog in internal/kafka, "a disk fails").
+func (n *Node) workingLogDirs() (count int) {
+	if n == nil {
+		return 0
+	}
+	for _, d := range n.dirs {
+		if !d.Failed {
+			count++
+		}
+	}
+	return count
+}
+
 // start is the start script, and then Kafka's own start.
 func (k *Kafka) start(p *kubeletPod) *Node {
 	config, err := properties.Parse(p.config["server.properties"])
