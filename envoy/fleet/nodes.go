@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	utilnet "k8s.io/utils/net"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -31,7 +32,21 @@ func (s *scope) readNodes(ctx context.Context) error {
 		return fmt.Errorf("listing Nodes: %w", err)
 	}
 	s.nodes = pointers(nodes.Items)
+	s.memory.nodeAddresses = keepNodeAddresses(s.nodes, s.memory.nodeAddresses)
 	return nil
+}
+
+// keepNodeAddresses gives Nodes that are down the addresses back that they have lost, and returns those of all. Some clouds take the
+// external one off a machine that is stopped, and the Node would seem to be gone. The Nodes are shallow copies of those in the cache.
+func keepNodeAddresses(nodes []*corev1.Node, before map[types.UID][]corev1.NodeAddress) map[types.UID][]corev1.NodeAddress {
+	all := make(map[types.UID][]corev1.NodeAddress, len(nodes))
+	for _, node := range nodes {
+		if had := before[node.UID]; len(had) > len(node.Status.Addresses) && readiness(node).Status != corev1.ConditionTrue {
+			node.Status.Addresses = had
+		}
+		all[node.UID] = node.Status.Addresses
+	}
+	return all
 }
 
 func advertisesNodes(kc *v1beta1.KafkaCluster) bool {

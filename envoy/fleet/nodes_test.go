@@ -212,3 +212,26 @@ func TestLostNodeIsNotReplacedAtThePortOfAnotherBroker(t *testing.T) {
 		t.Errorf("broker 100 gets a new address that leads to broker 101: %s", w.told(byPort))
 	}
 }
+
+// Some clouds take the address of a machine off its Node while it is stopped.
+func TestNodeThatIsDownKeepsItsAddress(t *testing.T) {
+	w := newWorld(t)
+	down := w.addNode(0)
+	w.addNode(1)
+	kc := w.orders()
+	kc.Spec.Listeners[2].External.Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
+	w.Must(w.Client.Create(w, kc))
+	w.play(orders)
+	w.restartBroker(100)
+	before := w.told(byPort)
+	down.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown, LastTransitionTime: metav1.NewTime(w.Clock.Now())}}
+	down.Status.Addresses = down.Status.Addresses[:1]
+	w.Must(w.Client.Status().Update(w, down))
+	w.settle(orders)
+	if w.after(10 * time.Minute); w.told(byPort) != before {
+		t.Errorf("the addresses are %s, and were %s", w.told(byPort), before)
+	}
+	if w.after(5 * time.Minute); w.broker100(byPort).Host != "192.0.2.1" {
+		t.Errorf("the Node stays away, and the addresses are %s", w.told(byPort))
+	}
+}

@@ -16,6 +16,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -57,6 +58,8 @@ type memory struct {
 	pods     brokerPods
 	// absent are the keys of objects that need not be looked for by name.
 	absent map[string]bool
+	// nodeAddresses are those that each Kubernetes Node had in the last pass.
+	nodeAddresses map[types.UID][]corev1.NodeAddress
 	// statusWritten is when the status was last written.
 	statusWritten time.Time
 	// waitingSince is since when the status waits for answers of proxies.
