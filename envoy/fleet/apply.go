@@ -331,7 +331,7 @@ func (s *scope) planAddresses(context.Context) error {
 		s.addresses[listener.Name] = addresses.Of(facts)
 		s.waitForPorts(listener, facts.Services)
 		s.waitForGroups(listener)
-		reaches := addresses.Reaches(listener, s.addresses[listener.Name], knownReaches(listener, s.services(), s.brokers), s.isAdvertised(listener), s.now)
+		reaches := addresses.Reaches(listener, s.addresses[listener.Name], knownReaches(listener, s.memory.services, s.brokers), s.isAdvertised(listener), s.now)
 		s.reaches[listener.Name], s.former[listener.Name] = reaches, addresses.Former(listener, reaches)
 		if next := s.addresses[listener.Name].Next; next > 0 {
 			s.Again(next)

@@ -136,3 +136,23 @@ func TestNodePortStaysWhileTheStatusHasIt(t *testing.T) {
 	w.settle(orders)
 	check("after ten minutes without a Pod")
 }
+
+// No broker knows the former names any more when the Service is deleted.
+func TestFormerNamesOutliveTheService(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.Listeners[1].External.Domain = "kafka.example.com" })
+	w.play(orders)
+	for _, id := range []int32{102, 101, 100} {
+		w.restartBroker(id)
+	}
+	w.play(orders)
+	w.Must(w.Client.Delete(w, w.service("orders-external-public")))
+	w.play(orders)
+	if w.after(8 * time.Minute); !w.leads("broker-100.orders.example.com", 9094) {
+		t.Error("clients have had no time to learn the new name")
+	}
+	if w.after(3 * time.Minute); w.leads("broker-100.orders.example.com", 9094) {
+		t.Error("the former name stays")
+	}
+}

@@ -57,6 +57,7 @@ func TestFormerAddressesAreServed(t *testing.T) {
 	}
 
 	w.Must(w.Client.Delete(w, service))
+	w.restart() // only the brokers know the former names
 	w.play(orders)
 	both("somebody has deleted the Service")
 
@@ -101,6 +102,7 @@ func TestPortOfABrokerIsRefused(t *testing.T) {
 		fmt.Sprintf("listener %s keeps port 9095, because port 9201 leads to broker 101: add a listener with the new port (and another domain, if any), move the clients to it, then remove this one", byPort))
 
 	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-external-ports", &corev1.Service{})))
+	w.restart() // nobody knows the former port
 	w.play(orders)
 	if got := w.told(byPort); got != want {
 		t.Errorf("somebody has deleted the Service: the addresses are %s, want %s", got, want)

@@ -60,6 +60,8 @@ type memory struct {
 	absent map[string]bool
 	// nodeAddresses are those that each Kubernetes Node had in the last pass.
 	nodeAddresses map[types.UID][]corev1.NodeAddress
+	// services are the lastServices of the latest pass.
+	services []*corev1.Service
 	// statusWritten is when the status was last written.
 	statusWritten time.Time
 	// waitingSince is since when the status waits for answers of proxies.

@@ -113,7 +113,8 @@ func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster) (*sc
 	for _, broker := range s.brokers {
 		s.groups[broker.ID] = ir.GroupOf(kc, broker)
 	}
-	s.former = formerAccess(s.listeners, s.services(), s.brokers)
+	s.memory.services = s.lastServices()
+	s.former = formerAccess(s.listeners, s.memory.services, s.brokers)
 	s.revision = s.currentRevision()
 	return s, s.readBackends(ctx)
 }
@@ -150,6 +151,19 @@ func (s *scope) services() []*corev1.Service {
 	}
 	slices.SortFunc(services, func(a, b *corev1.Service) int { return cmp.Compare(a.Name, b.Name) })
 	return services
+}
+
+// lastServices are the Services for clients, and the last ones of listeners that have lost all of theirs. Once brokers have restarted,
+// nothing else has the former names that clients may still use.
+func (s *scope) lastServices() []*corev1.Service {
+	present := s.services()
+	lost := slices.DeleteFunc(slices.Clone(s.memory.services), func(last *corev1.Service) bool {
+		isOfSameListener := func(other *corev1.Service) bool {
+			return other.Labels[objects.LabelListener] == last.Labels[objects.LabelListener]
+		}
+		return !s.isOurs(last) || s.isOfRemovedListener(last) || slices.ContainsFunc(present, isOfSameListener)
+	})
+	return append(present, lost...)
 }
 
 // isOurs tells whether an object belongs to this very KafkaCluster. A restore from a backup drops owners; a person's copy has another name.
