@@ -240,8 +240,13 @@ func (s *scope) deleteClaim(ctx context.Context, m *member, name string) error {
 
 // deleteRest deletes the objects of a node that hold no data.
 func (s *scope) deleteRest(ctx context.Context, m *member) error {
-	rest := []client.Object{
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.cluster.Namespace, Name: m.secret}},
+	secret, err := s.secret(ctx, m.secret)
+	if err != nil {
+		return err
+	}
+	var rest []client.Object
+	if secret != nil && (metav1.GetControllerOf(secret) == nil || metav1.IsControlledBy(secret, s.cluster)) { // proxies of another cluster can have that name
+		rest = append(rest, secret)
 	}
 	if m.config != nil {
 		rest = append(rest, m.config)

@@ -621,3 +621,23 @@ func TestClaimLosesTheLabelOfOneRole(t *testing.T) {
 		t.Errorf("%v were stopped, and the claim has the labels %v", stopped, now.Labels)
 	}
 }
+
+// The proxies of a cluster "a" with a group "102" have a Secret of the same name as broker 102 of a cluster "a-envoy".
+func TestSecretOfAnotherClusterStays(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	secret := testenv.Get(w.World, "orders-102-tls", &corev1.Secret{})
+	secret.OwnerReferences[0].Name, secret.OwnerReferences[0].UID = "other", "other"
+	w.Must(w.Client.Update(w, secret))
+	w.edit("orders", dropNode(102))
+	w.pass("orders")
+	w.play()
+	w.kafka.Stop(102)
+	for range 6 {
+		w.pass("orders")
+		w.finishClaims()
+	}
+	if stays := w.Exists("orders-102", &corev1.ConfigMap{}); stays || !w.Exists(secret.Name, secret) {
+		t.Errorf("the Secret is deleted, or the broker stays (%t)", stays)
+	}
+}
