@@ -919,3 +919,23 @@ func TestCruiseControlDoesNotForget(t *testing.T) {
 		w.clean()
 	})
 }
+
+// Kafka counts the broker as a member, and it does not say what is on its volumes. Its restart needs the grant.
+func TestBrokerHangsAfterItsVolumeIsEmpty(t *testing.T) {
+	inBubble(t, func(w *world) {
+		hang := func(ids ...int32) {
+			w.faults.mu.Lock()
+			defer w.faults.mu.Unlock()
+			w.faults.hanging = ids
+		}
+		w.operation("disk", v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveDisks, Volumes: []v1beta1.BrokerVolumes{{Broker: 0, Names: []string{"b"}}}})
+		w.phase("disk", v1beta1.OperationExecuting, time.Hour)
+		w.until("its task is done", time.Hour, func() bool { return w.op("disk").Status.Task.Outcome != "" })
+		hang(0)
+		w.until("all is given back", 30*time.Minute, func() bool { return len(w.op("disk").Finalizers) == 0 })
+		w.clean()
+		hang()
+		w.phase("disk", v1beta1.OperationSucceeded, time.Hour)
+		w.clean()
+	})
+}

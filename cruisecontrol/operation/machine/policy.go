@@ -32,6 +32,9 @@ const (
 	answerTimeout = 40 * time.Second
 	// restartTime is how long an operation waits for Cruise Control to run again before it gives back the grant of the cluster.
 	restartTime = 5 * time.Minute
+	// logDirsTime is how long a broker may take to say that a volume is empty. Then the attempt ends: the restart of a broker that hangs
+	// needs the grant.
+	logDirsTime = 5 * time.Minute
 	// obstructedPause is how long other operations go first when something is in the way of one.
 	obstructedPause = time.Minute
 	// repairPause is how long a rebalance waits before it looks at a failed volume again.

@@ -27,7 +27,7 @@ func (m *machine) verifying() {
 		m.again(v1beta1.OperationQueued, m.Now) // where it waits for its broker, and nobody waits for it
 		return
 	}
-	if m.spec().Type == v1beta1.RemoveDisks && m.LogDirsError != nil {
+	if m.spec().Type == v1beta1.RemoveDisks && m.LogDirsError != nil && m.Now.Sub(m.status.ChangedAt.Time) < logDirsTime {
 		m.wait(whileBusy, "reading log directories: %v", m.LogDirsError)
 		return
 	}
