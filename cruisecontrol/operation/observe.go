@@ -219,7 +219,17 @@ func (s *scope) look(ctx context.Context) error {
 	s.facts.Away = s.session.Away()
 	s.noteChanges()
 	s.facts.Now = s.Clock.Now()
-	return s.findEmptied(ctx)
+	return errors.Join(s.findSpared(ctx), s.findEmptied(ctx))
+}
+
+// findSpared finds the brokers that no proposal may empty, however long they are down.
+func (s *scope) findSpared(ctx context.Context) error {
+	if len(s.facts.Away) == 0 {
+		return nil
+	}
+	all, err := reconcile.OperationsOf(ctx, s.Client, s.clusterName())
+	s.facts.Spared = plan.Spared(plan.Facts{Cluster: s.cluster, Operations: all, Away: s.facts.Away})
+	return err
 }
 
 // findEmptied finds the brokers that a proposal gives no replicas. A rebalance leaves out those, too, that are emptied between two attempts.

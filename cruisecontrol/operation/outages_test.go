@@ -939,3 +939,28 @@ func TestBrokerHangsAfterItsVolumeIsEmpty(t *testing.T) {
 		w.clean()
 	})
 }
+
+// Whoever cancels the repair of a broker wants its replicas to stay. A rebalance would move all of them.
+func TestCancelledRepairHoldsBackARebalance(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.joins(4)
+		w.kafka.StopBroker(w, 1)
+		w.operation("repair", v1beta1.CruiseControlOperationSpec{Type: v1beta1.FixOfflineReplicas})
+		w.edit("repair", func(op *v1beta1.CruiseControlOperation) {
+			op.Labels = map[string]string{v1beta1.LabelOrigin: v1beta1.OriginPlanner}
+			op.Annotations = map[string]string{v1beta1.AnnotationTargets: "1@", v1beta1.AnnotationBrokersDown: "true"}
+			op.Spec.Cancel = true
+		})
+		w.phase("repair", v1beta1.OperationCancelled, time.Minute)
+		w.operation("rebalance", v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance})
+		time.Sleep(time.Hour)
+		if n := w.replicas()[1]; n != 12 {
+			t.Fatalf("broker 1 has %d replicas", n)
+		}
+		w.requireHeld("rebalance", "broker 1")
+		w.operation("mine", v1beta1.CruiseControlOperationSpec{Type: v1beta1.FixOfflineReplicas})
+		w.phase("mine", v1beta1.OperationSucceeded, time.Hour)
+		w.phase("rebalance", v1beta1.OperationSucceeded, time.Hour)
+		w.clean()
+	})
+}

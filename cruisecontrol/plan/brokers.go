@@ -247,16 +247,28 @@ func (p *planner) fixOfflineReplicas() {
 // that time begins anew whenever this program starts.
 func (p *planner) cancelledRepair() *operation {
 	for _, id := range p.brokerIDs() {
-		if _, away := p.Away[id]; !away {
-			continue
-		}
-		t := p.present(id)
-		last := p.last(v1beta1.FixOfflineReplicas, t)
-		if last != nil && last.hasMissed() && last.Status.Phase == v1beta1.OperationCancelled && p.replicas[id] > 0 && p.covering(v1beta1.FixOfflineReplicas, t) == nil {
-			return last
+		if op := p.sparedBy(id); op != nil && p.replicas[id] > 0 && p.covering(v1beta1.FixOfflineReplicas, p.present(id)) == nil {
+			return op
 		}
 	}
 	return nil
+}
+
+// sparedBy is the last repair of a broker that is away, if a person has cancelled it.
+func (p *planner) sparedBy(id int32) *operation {
+	if _, away := p.Away[id]; !away {
+		return nil
+	}
+	if last := p.last(v1beta1.FixOfflineReplicas, p.present(id)); last != nil && last.hasMissed() && last.Status.Phase == v1beta1.OperationCancelled {
+		return last
+	}
+	return nil
+}
+
+// Spared are the brokers of the spec that are away, and whose repair a person has cancelled.
+func Spared(f Facts) []int32 {
+	p := newPlanner(f)
+	return slices.DeleteFunc(p.brokerIDs(), func(id int32) bool { return p.sparedBy(id) == nil })
 }
 
 // reportStuck says what a person can do if a reassignment holds up a repair. An operation that still executes stops its own ones.

@@ -19,7 +19,8 @@ func (m *machine) isExpected(id int32) bool {
 		return false
 	}
 	since, away := m.Away[id]
-	return !away || m.Now.Sub(since) < m.Cluster.Patience || m.Cluster.KeepsReplicas && m.spec().Type != v1beta1.FixOfflineReplicas
+	keepsReplicas := m.Cluster.KeepsReplicas || slices.Contains(m.Spared, id)
+	return !away || m.Now.Sub(since) < m.Cluster.Patience || keepsReplicas && m.spec().Type != v1beta1.FixOfflineReplicas
 }
 
 // awaitsBroker waits for brokers that have to run: those that the operation is about, those that are merely down, and those with the

@@ -32,6 +32,8 @@ type Facts struct {
 	Ahead string
 	// Emptied are the brokers of the spec that other operations keep empty.
 	Emptied []int32
+	// Spared are the brokers that are down and keep their replicas, because a person has cancelled their repair.
+	Spared []int32
 	// Seen is what Cruise Control says.
 	Seen Seen
 	// Kafka is nil if nobody asked, or if it could not answer; KafkaError says why.
