@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // exceedsQuota says little about a Pod that is only tried: the one that it would replace still counts.
@@ -43,5 +44,5 @@ func chargeOf(resources corev1.ResourceRequirements, key string) resource.Quanti
 	if name, isLimit := strings.CutPrefix(key, "limits."); isLimit {
 		return resources.Limits[corev1.ResourceName(name)]
 	}
-	return resources.Requests[corev1.ResourceName(strings.TrimPrefix(key, "requests."))]
+	return cluster.Request(resources, corev1.ResourceName(strings.TrimPrefix(key, "requests.")))
 }

@@ -358,3 +358,17 @@ func TestRefusedCorrectionCostsNoPod(t *testing.T) {
 		t.Errorf("broker 102 has no Pod: %s", w.Cluster("orders").Status.Summary.Message)
 	}
 }
+
+// The API server takes a limit for the request, if that is missing.
+func TestMemoryWithoutARequestHasToFitTheQuota(t *testing.T) {
+	t.Parallel()
+	w := sizedWorld(t, requests("1", "4Gi", 102))
+	w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
+	w.leaveRoom("5Gi")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		requests("1", "10Gi", 102)(spec)
+		own := ownEntry(spec, 102).Resources
+		own.Limits, own.Requests = own.Requests, nil
+	})
+	w.mustStop("")
+}
