@@ -1,12 +1,14 @@
 package kafkacluster
 
 import (
+	"context"
 	"regexp"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/cluster"
@@ -37,6 +39,27 @@ func (m *member) outgrows(refused error) bool {
 		}
 	}
 	return len(limited) == 0
+}
+
+// tryGrowth tries a Pod that asks only for what the node gains. A refusal names one quota, and one that has room for that can hide another.
+func (s *scope) tryGrowth(ctx context.Context, m *member) error {
+	pod, err := m.newPod(m.wanted.pod)
+	if err != nil {
+		return err
+	}
+	growth := corev1.ResourceList{}
+	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
+		var most resource.Quantity
+		for _, key := range []string{"requests." + string(name), "limits." + string(name)} {
+			more := chargeOf(m.wanted.resources, key).DeepCopy()
+			if more.Sub(chargeOf(desired.KafkaOf(m.pod).Resources, key)); more.Cmp(most) > 0 {
+				most = more
+			}
+		}
+		growth[name] = most
+	}
+	desired.KafkaOf(pod).Resources = corev1.ResourceRequirements{Requests: growth, Limits: growth}
+	return s.Client.Create(ctx, pod, client.DryRunAll)
 }
 
 // chargeOf is what a container counts for in one entry of a quota, such as limits.cpu.

@@ -372,3 +372,21 @@ func TestMemoryWithoutARequestHasToFitTheQuota(t *testing.T) {
 	})
 	w.mustStop("")
 }
+
+// The quota of CPU refuses a second Pod, and has room for the difference. That of memory has not.
+func TestOneQuotaHidesNoOther(t *testing.T) {
+	t.Parallel()
+	w := sizedWorld(t, requests("1", "4Gi", 102))
+	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "cpu", Namespace: w.Namespace}}
+	quota.Spec.Hard = corev1.ResourceList{corev1.ResourceRequestsCPU: resource.MustParse("10")}
+	w.Must(w.Client.Create(w, quota))
+	w.ChangeStatus(quota, func() { quota.Status.Hard, quota.Status.Used = quota.Spec.Hard, quota.Spec.Hard })
+	w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
+	w.leaveRoom("1Gi")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		requests("1", "10Gi", 102)(spec)
+		own := ownEntry(spec, 102).Resources
+		own.Limits = own.Requests
+	})
+	w.mustStop("")
+}
