@@ -301,7 +301,7 @@ full-security: $(ASSETS_TOOL) # Known vulnerabilities in Go and the libraries, a
 	  --skip-check CKV_K8S_11,CKV_K8S_15,CKV_K8S_38,CKV_K8S_43
 full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(ASSETS_TOOL) # Our client and the stand-in against Kafka's own processes.
 	$(call step,against Kafka)
-	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< $(GO_TEST) -tags e2e -run TestRealKafka -v ./internal/kafka ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./test/cruisecontrol/realkafka
+	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< $(GO_TEST) -tags e2e -run TestRealKafka -v ./internal/kafka ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka
 full-cert-manager: $(ASSETS_TOOL) # Its controllers issue CAs. They are a module of their own, in test/certmanager, which takes minutes to build.
 	$(WITH_ASSETS); $(GO_TEST) -tags e2e -run TestCertManager -v ./controllers/kafkacluster
 full-orders:

@@ -1,6 +1,7 @@
 package operation
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -129,12 +130,19 @@ func TestTooFewBrokersStay(t *testing.T) {
 	})
 }
 
-// The failure begins with what to do, and ends with Cruise Control's own words.
-func TestTooLittleRoom(t *testing.T) {
-	capacity, err := cruisecontrol.ParseCapacity([]byte(`{"brokerCapacities": [{"brokerId": "-1", "capacity": {"DISK": {"/var/lib/kafka/a/kafka-logs": "1024", "/var/lib/kafka/b/kafka-logs": "1024"}}}]}`))
+// defaultCapacity knows brokers by the entry "-1" alone. Each volume has so many megabytes.
+func defaultCapacity(t *testing.T, megabytes int) func(*cruisecontrol.Config) {
+	t.Helper()
+	capacity, err := cruisecontrol.ParseCapacity(fmt.Appendf(nil,
+		`{"brokerCapacities": [{"brokerId": "-1", "capacity": {"DISK": {"/var/lib/kafka/a/kafka-logs": "%[1]d", "/var/lib/kafka/b/kafka-logs": "%[1]d"}}}]}`, megabytes))
 	if err != nil {
 		t.Fatal(err)
 	}
+	return func(c *cruisecontrol.Config) { c.Capacity = capacity }
+}
+
+// The failure begins with what to do, and ends with Cruise Control's own words.
+func TestTooLittleRoom(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.operation("down", v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{0}})
 		w.phase("down", v1beta1.OperationFailed, time.Hour)
@@ -143,5 +151,5 @@ func TestTooLittleRoom(t *testing.T) {
 			t.Errorf("got %q", got)
 		}
 		w.clean()
-	}, func(c *cruisecontrol.Config) { c.Capacity = capacity })
+	}, defaultCapacity(t, 1024))
 }

@@ -709,15 +709,7 @@ func TestRequestsDoNotGrowWithBrokers(t *testing.T) {
 func requestsToKafka(t *testing.T, spec v1beta1.CruiseControlOperationSpec, brokers int32) (count int) {
 	t.Helper()
 	inBubble(t, func(w *world) {
-		var nodes []v1beta1.NodeStatus
-		for id := int32(4); id < brokers; id++ {
-			w.addToSpec(id)
-			w.kafka.AddBroker(w, id, "b", cluster.LogDir("a"), cluster.LogDir("b"))
-			nodes = append(nodes, v1beta1.NodeStatus{ID: id, Phase: v1beta1.NodeRunning, Volumes: []v1beta1.VolumeStatus{{Name: "a"}, {Name: "b"}}})
-		}
-		kc := w.get()
-		kc.Status.Nodes = nodes
-		w.must(w.api.Status().Update(w, kc))
+		w.growTo(brokers)
 		if spec.Type == v1beta1.FixOfflineReplicas {
 			w.kafka.FailDisk(w, 0, cluster.LogDir("b"))
 		}
@@ -728,6 +720,33 @@ func requestsToKafka(t *testing.T, spec v1beta1.CruiseControlOperationSpec, brok
 		count = len(w.faults.asked) + len(slices.DeleteFunc(slices.Clone(w.faults.names), func(name string) bool { return !strings.HasPrefix(name, "Kafka ") }))
 	})
 	return count
+}
+
+// growTo adds empty brokers until there are so many.
+func (w *world) growTo(brokers int32) {
+	w.Helper()
+	var nodes []v1beta1.NodeStatus
+	for id := int32(4); id < brokers; id++ {
+		w.addToSpec(id)
+		w.kafka.AddBroker(w, id, "b", cluster.LogDir("a"), cluster.LogDir("b"))
+		nodes = append(nodes, v1beta1.NodeStatus{ID: id, Phase: v1beta1.NodeRunning, Volumes: []v1beta1.VolumeStatus{{Name: "a"}, {Name: "b"}}})
+	}
+	kc := w.get()
+	kc.Status.Nodes = nodes
+	w.must(w.api.Status().Update(w, kc))
+}
+
+// With a request to each broker, the proposal would expire before the throttle is set, again and again.
+func TestThrottleInALargeCluster(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.growTo(512)
+		w.faults.mu.Lock()
+		w.faults.latency = 40 * time.Millisecond
+		w.faults.mu.Unlock()
+		w.add("up", throttled)
+		w.phase("up", v1beta1.OperationSucceeded, 15*time.Minute)
+		w.clean()
+	})
 }
 
 // The rate that somebody has given to one broker stays, and is in nobody's way.

@@ -671,6 +671,7 @@ func TestVolumeFailsWhileItIsEmptied(t *testing.T) {
 }
 
 // Cruise Control may measure for long. The operation says what it waits for, and does not blame a correct configuration.
+// Cruise Control refuses some questions about capacity if it knows brokers by the entry "-1" alone.
 func TestCruiseControlStaysNotReady(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.add("up")
@@ -683,7 +684,7 @@ func TestCruiseControlStaysNotReady(t *testing.T) {
 		}
 		w.phase("up", v1beta1.OperationSucceeded, time.Hour)
 		w.clean()
-	}, func(c *cruisecontrol.Config) { c.NoSamples, c.PartitionMetricsWindow = true, 30*time.Minute })
+	}, defaultCapacity(t, 100_000), func(c *cruisecontrol.Config) { c.NoSamples, c.PartitionMetricsWindow = true, 30*time.Minute })
 }
 
 // The replicas of a failed volume were made again elsewhere. To Cruise Control, its broker now looks half empty.

@@ -1,12 +1,14 @@
 package plan
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -214,6 +216,23 @@ func TestWindowsOf(t *testing.T) {
 	stripped, persons := WindowsOf(b.cluster, b.operations[0]), WindowsOf(b.cluster, b.person("my-goals", v1beta1.Rebalance))
 	if len(stripped) != 1 || len(persons) != 0 {
 		t.Errorf("without annotations: %v, a person's: %v", stripped, persons)
+	}
+}
+
+// Nobody chooses the moment of such a rebalance, so it must not do more than the automation allows.
+func TestRebalanceForAGoalHasTheLimitsOfTheAutomation(t *testing.T) {
+	b := newBalanced(t)
+	automation := b.cluster.Spec.CruiseControl.Automation
+	automation.Approval, automation.MaxDataToMove = v1beta1.ApprovalManual, new(resource.MustParse("500Gi"))
+	automation.Concurrency, automation.ReplicationThrottle = &v1beta1.OperationConcurrency{PerBroker: 3}, new(resource.MustParse("2Mi"))
+	b.violated = []string{diskGoal}
+	b.after(5 * time.Minute)
+	if len(b.operations) != 1 {
+		t.Fatalf("there are %d operations", len(b.operations))
+	}
+	got := b.operations[0].Spec
+	if got.Approval != automation.Approval || !reflect.DeepEqual(got.MaxDataToMove, automation.MaxDataToMove) || !reflect.DeepEqual(got.OperationPace, automation.OperationPace) {
+		t.Errorf("got %+v", got)
 	}
 }
 

@@ -234,7 +234,7 @@ func TestBootstrapIsValid(t *testing.T) {
 	if err != nil || len(cases) < 3 {
 		t.Fatalf("no golden files: %v", err)
 	}
-	folder := writeFiles(t, ir.OpsPort)
+	folder := writeFiles(t, ir.OpsPort, false)
 	for _, golden := range cases {
 		text, err := os.ReadFile(golden)
 		if err != nil {

@@ -50,11 +50,11 @@ func fleet() objects.Builder {
 
 // writeFiles writes what a fleet's proxies start from, as for the folder that they have in their container. Ports are free
 // ones of this machine.
-func writeFiles(t *testing.T, opsPort int) (folder string) {
+func writeFiles(t *testing.T, opsPort int, ipv6 bool) (folder string) {
 	t.Helper()
 	folder = t.TempDir()
 	paths := strings.NewReplacer("/run/envoy", folder, "/etc/envoy", folder, "port_value: 19001", fmt.Sprintf("port_value: %d", opsPort))
-	for name, text := range fleet().Files(objects.Server{Host: "envoy-manager.koperator-system.svc", Port: 18000}) {
+	for name, text := range fleet().Files(objects.Server{Host: "envoy-manager.koperator-system.svc", Port: 18000, IPv6: ipv6}) {
 		if err := os.WriteFile(filepath.Join(folder, name), []byte(paths.Replace(text)), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -62,13 +62,20 @@ func writeFiles(t *testing.T, opsPort int) (folder string) {
 	return folder
 }
 
-func start(t *testing.T) *proxy {
+// prepare makes a proxy that is not started yet. listenerOn gives its listener for clients, as YAML.
+func prepare(t *testing.T, ipv6 bool, listenerOn func(port int) string) *proxy {
 	t.Helper()
 	ports := freePorts(t, 2)
-	p := &proxy{TB: t, folder: writeFiles(t, ports[0]), ops: address(ports[0]), clients: address(ports[1]), log: &bytes.Buffer{}}
-	p.serveInstead(ports[1], echo(t))
+	p := &proxy{TB: t, folder: writeFiles(t, ports[0], ipv6), ops: address(ports[0]), clients: address(ports[1]), log: &bytes.Buffer{}}
+	p.serveInstead(listenerOn(ports[1]), echo(t))
 	p.process = exec.Command(program(t), p.arguments()...)
 	p.process.Stdout, p.process.Stderr = p.log, p.log
+	return p
+}
+
+func start(t *testing.T) *proxy {
+	t.Helper()
+	p := prepare(t, false, func(port int) string { return fmt.Sprintf(listener, port) })
 	if err := p.process.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +111,7 @@ func (p *proxy) arguments() []string {
 }
 
 // serveInstead takes the connection to envoy-manager out of the bootstrap, and puts a listener in.
-func (p *proxy) serveInstead(port int, upstream string) {
+func (p *proxy) serveInstead(listener, upstream string) {
 	file := filepath.Join(p.folder, "bootstrap.yaml")
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -116,7 +123,7 @@ func (p *proxy) serveInstead(port int, upstream string) {
 	}
 	delete(bootstrap, "dynamic_resources")
 	static := bootstrap["static_resources"].(map[string]any)
-	static["listeners"] = append(static["listeners"].([]any), parse(p, fmt.Sprintf(listener, port)))
+	static["listeners"] = append(static["listeners"].([]any), parse(p, listener))
 	host, upstreamPort, _ := net.SplitHostPort(upstream)
 	static["clusters"] = append(static["clusters"].([]any)[1:], parse(p, fmt.Sprintf(cluster, host, upstreamPort)))
 	if text, err = yaml.Marshal(bootstrap); err != nil {

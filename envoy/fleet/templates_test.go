@@ -56,6 +56,23 @@ func TestFixedNodePorts(t *testing.T) {
 		"spec.listeners[ports].external.serviceTemplate: spec.ports: port 9200 keeps the node port 30020, which clients use: add a listener with the node port 30030, move the clients to it, then remove this one")
 }
 
+// The API server has only IPv4, and would choose that family by itself. Only the owner of the field shows that the template did.
+func TestAddressesOfAServiceTemplate(t *testing.T) {
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.Listeners[2].External.ServiceTemplate = &runtime.RawExtension{Raw: []byte(
+		`{"spec": {"ipFamilies": ["IPv4"], "ipFamilyPolicy": "PreferDualStack", "externalIPs": ["192.0.2.7"]}}`)}
+	w.Must(w.Client.Create(w, kc))
+	w.play(orders)
+	service := testenv.Get(w.World, "orders-external-ports", &corev1.Service{})
+	if got := service.Spec; *got.IPFamilyPolicy != corev1.IPFamilyPolicyPreferDualStack || !slices.Equal(got.ExternalIPs, []string{"192.0.2.7"}) {
+		t.Errorf("the Service has the policy %s and the external IPs %v", *got.IPFamilyPolicy, got.ExternalIPs)
+	}
+	if !slices.ContainsFunc(service.ManagedFields, func(m metav1.ManagedFieldsEntry) bool { return strings.Contains(m.FieldsV1.String(), "f:ipFamilies") }) {
+		t.Errorf("nobody has asked for the families %v", service.Spec.IPFamilies)
+	}
+}
+
 // An autoscaler takes over the number of proxies as it is, and nobody else changes it until the user wants that.
 func TestAutoscaler(t *testing.T) {
 	w := newWorld(t)

@@ -89,6 +89,21 @@ func TestConcurrencyIsTheCPULimitRoundedUp(t *testing.T) {
 	}
 }
 
+// An old proxy stops only when the load balancer has had the time to send clients to the new one.
+func TestRolloutWaitsForTheLoadBalancer(t *testing.T) {
+	for configured, want := range map[int32]int32{0: 30, 45: 45, 900: 900} {
+		kc := readCluster(t, "sni")
+		kc.Spec.Envoy = &v1beta1.Envoy{Drain: &v1beta1.EnvoyDrain{DeregistrationSeconds: &configured}}
+		made, err := Builders(kc)[0].Deployment(input)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := ptr.Deref(made.Spec.MinReadySeconds, 0); got != want {
+			t.Errorf("the load balancer needs %d s, and a rollout waits for %d s, want %d s", configured, got, want)
+		}
+	}
+}
+
 // The grace period is long enough for the drain.
 func TestGracePeriodCoversTheDrain(t *testing.T) {
 	kc := readCluster(t, "sni")

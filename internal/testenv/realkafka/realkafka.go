@@ -164,6 +164,16 @@ func (k *Kafka) java(main string, args ...string) *exec.Cmd {
 	return cmd
 }
 
+// LogOfUnreachable is what an admin client logs with these properties of log4j2 while it tries a closed port for five seconds.
+func (k *Kafka) LogOfUnreachable(logging string) string {
+	k.Helper()
+	config := k.write("admin.properties", "default.api.timeout.ms=5000\nrequest.timeout.ms=5000\n")
+	cmd := k.java("org.apache.kafka.tools.TopicCommand", "--list", "--bootstrap-server", "127.0.0.1:1", "--command-config", config)
+	cmd.Env = append(os.Environ(), "_JAVA_OPTIONS=-Dlog4j2.configurationFile="+k.write("log4j2.properties", logging)) // wins over arguments
+	log, err := cmd.CombinedOutput()
+	return fmt.Sprintf("%s%v", log, err)
+}
+
 func (k *Kafka) format(n *Node, args ...string) {
 	k.Helper()
 	args = append([]string{"format", "-t", k.ClusterID, "-c", n.Properties}, args...)
