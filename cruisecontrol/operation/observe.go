@@ -332,9 +332,6 @@ func (s *scope) askKafka(ctx context.Context, needs machine.Needs) {
 	}
 	if len(brokers) > 0 && s.facts.LogDirs == nil && s.facts.LogDirsError == nil {
 		s.facts.LogDirs, s.facts.LogDirsError = s.session.Kafka().LogDirs(ctx, brokers)
-		if s.facts.LogDirsError != nil && needs.AllLogDirs {
-			s.facts.LogDirs = nil // one that is missing may still move something
-		}
 	}
 }
 

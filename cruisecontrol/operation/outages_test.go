@@ -1,8 +1,8 @@
 package operation
 
 import (
-	"fmt"
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -924,18 +924,13 @@ func TestCruiseControlDoesNotForget(t *testing.T) {
 // Kafka counts the broker as a member, and it does not say what is on its volumes. Its restart needs the grant.
 func TestBrokerHangsAfterItsVolumeIsEmpty(t *testing.T) {
 	inBubble(t, func(w *world) {
-		hang := func(ids ...int32) {
-			w.faults.mu.Lock()
-			defer w.faults.mu.Unlock()
-			w.faults.hanging = ids
-		}
 		w.operation("disk", v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveDisks, Volumes: []v1beta1.BrokerVolumes{{Broker: 0, Names: []string{"b"}}}})
 		w.phase("disk", v1beta1.OperationExecuting, time.Hour)
 		w.until("its task is done", time.Hour, func() bool { return w.op("disk").Status.Task.Outcome != "" })
-		hang(0)
+		w.hang(0)
 		w.until("all is given back", 30*time.Minute, func() bool { return len(w.op("disk").Finalizers) == 0 })
 		w.clean()
-		hang()
+		w.hang()
 		w.phase("disk", v1beta1.OperationSucceeded, time.Hour)
 		w.clean()
 	})
@@ -964,4 +959,34 @@ func TestCancelledRepairHoldsBackARebalance(t *testing.T) {
 		w.phase("rebalance", v1beta1.OperationSucceeded, time.Hour)
 		w.clean()
 	})
+}
+
+// Kafka counts the broker as a member, and it does not say whether replicas still move between its volumes. Its restart needs the grant.
+func TestBrokerHangsAfterItsVolumesAreBalanced(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.kafka.AddBroker(w, 1, "b", cluster.LogDir("c"))
+		w.operation("disks", v1beta1.CruiseControlOperationSpec{Type: v1beta1.RebalanceDisks})
+		w.phase("disks", v1beta1.OperationExecuting, time.Hour)
+		w.hang(0)
+		w.phase("disks", v1beta1.OperationCleaning, time.Hour)
+		isFree := func() bool {
+			g, err := grant.Read(w, w.api, clusterOf(w.op("disks")))
+			w.must(err)
+			return g.IsFree()
+		}
+		if time.Sleep(4 * time.Minute); isFree() {
+			t.Error("the broker has had no time to answer")
+		}
+		w.until("the grant is free", 30*time.Minute, isFree)
+		w.hang()
+		w.phase("disks", v1beta1.OperationSucceeded, time.Hour)
+		w.clean()
+	})
+}
+
+// hang names the brokers that answer nothing from now on.
+func (w *world) hang(ids ...int32) {
+	w.faults.mu.Lock()
+	defer w.faults.mu.Unlock()
+	w.faults.hanging = ids
 }

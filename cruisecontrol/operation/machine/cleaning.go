@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/internal/kafka"
@@ -135,10 +137,6 @@ func (m *machine) movesBetweenVolumes() bool {
 	if t := m.spec().Type; t != v1beta1.RebalanceDisks && t != v1beta1.RemoveDisks || m.task().SubmittedAt == nil {
 		return false
 	}
-	if m.LogDirs == nil {
-		m.unclean("Unreachable", "reading log directories: %v", m.LogDirsError)
-		return true
-	}
 	for _, id := range slices.Sorted(maps.Keys(m.LogDirs)) {
 		if slices.ContainsFunc(m.LogDirs[id], func(dir kafka.LogDir) bool { return dir.Err != nil }) {
 			continue
@@ -150,7 +148,24 @@ func (m *machine) movesBetweenVolumes() bool {
 			}
 		}
 	}
+	if m.LogDirs == nil || m.LogDirsError != nil && m.spec().Type == v1beta1.RebalanceDisks { // one that is missing may still move something
+		m.awaitLogDirs()
+		return true
+	}
 	return false
+}
+
+// awaitLogDirs gives the grant back if a broker stays silent: it may hang, and its restart needs the grant.
+func (m *machine) awaitLogDirs() {
+	const reason = "VolumesUnknown"
+	if c := meta.FindStatusCondition(m.status.Conditions, v1beta1.ConditionClean); c != nil && c.Reason != reason {
+		meta.RemoveStatusCondition(&m.status.Conditions, v1beta1.ConditionClean) // the silence begins now
+	}
+	m.unclean(reason, "reading log directories (if this lasts, restart the broker): %v", m.LogDirsError)
+	since := meta.FindStatusCondition(m.status.Conditions, v1beta1.ConditionClean).LastTransitionTime.Time
+	if m.Now.Sub(since) >= logDirsTime && !m.Released {
+		m.do(ReleaseGrant{})
+	}
 }
 
 // isStillThrottled removes our own throttle.

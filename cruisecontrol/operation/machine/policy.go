@@ -32,8 +32,8 @@ const (
 	answerTimeout = 40 * time.Second
 	// restartTime is how long an operation waits for Cruise Control to run again before it gives back the grant of the cluster.
 	restartTime = 5 * time.Minute
-	// logDirsTime is how long a broker may take to say that a volume is empty. Then the attempt ends: the restart of a broker that hangs
-	// needs the grant.
+	// logDirsTime is how long a broker may take to say what is on its volumes. Then the grant is given back: the restart of a broker that
+	// hangs needs it.
 	logDirsTime = 5 * time.Minute
 	// obstructedPause is how long other operations go first when something is in the way of one.
 	obstructedPause = time.Minute
