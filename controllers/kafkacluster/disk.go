@@ -15,6 +15,9 @@ import (
 // reasonDiskFailed is why a broker is not healthy that serves without one of its disks.
 const reasonDiskFailed = "DiskFailed"
 
+// emptyDiskFailed is what only the metadata log can tell.
+const emptyDiskFailed = "one of its disks has failed, and no replica is left on it. Repair it and restart the broker, or remove the volume from the spec"
+
 const (
 	// diskReturnsWithin is how long a broker is left alone when one of its disks has failed: a restart is of use only when the disk is back.
 	diskReturnsWithin = 2 * time.Minute
@@ -83,18 +86,17 @@ func (m *member) capacity(pod *corev1.Pod) int64 {
 
 // diskTrouble says that a broker serves without one of its disks. Only Kafka can tell that this is over.
 func (s *scope) diskTrouble(m *member) verdict {
-	if s.kafkaCluster == nil {
+	if !s.lacksDisk(m) {
 		old := meta.FindStatusCondition(oldNode(&s.cluster.Status, m.id).Conditions, v1beta1.ConditionNodeHealthy)
-		if old != nil && old.Reason == reasonDiskFailed {
+		if old != nil && old.Reason == reasonDiskFailed &&
+			(s.kafkaCluster == nil || old.Message == emptyDiskFailed && s.kafkaCluster.Brokers[m.id].WorkingLogDirs == 0) {
 			return verdict{old.Reason, old.Message}
 		}
-	}
-	if !s.lacksDisk(m) {
 		return verdict{}
 	}
 	p := s.failedDisks[m.id]
 	if p == nil {
-		return verdict{reasonDiskFailed, "one of its disks has failed, and no replica is left on it. Repair it and restart the broker, or remove the volume from the spec"}
+		return verdict{reasonDiskFailed, emptyDiskFailed}
 	}
 	message := fmt.Sprintf("one of its disks has failed, with %s-%d on it. If the volume is full, make it larger", p.Topic, p.Partition)
 	if paused := s.whyPaused(m); paused != "" {

@@ -234,3 +234,21 @@ func TestDiskIsNotTriedWithARefusedPod(t *testing.T) {
 	w.edit("orders", setConfig("num.partitions", "4")) // it could not come back as it was, either
 	w.mustStop("")
 }
+
+// While the metadata log cannot be read, a broker describes the cluster, and does not say how many disks work.
+func TestFailedDiskIsNotForgottenWithoutTheMetadataLog(t *testing.T) {
+	w := newWorld(t)
+	w.startedExpandable()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.NodeGroups[1].MetadataVolume = volumeA
+		spec.NodeGroups[1].Volumes = append(spec.NodeGroups[1].Volumes, volumeOf(volumeB, "10Gi"))
+	})
+	w.cycles(20)
+	for _, step := range []struct{ working, conditions int }{{0, 0}, {1, 1}, {0, 1}, {2, 0}} {
+		w.kafka.Edit(func(s *kafkafake.State) { s.Brokers[101] = kafka.Broker{ID: 101, WorkingLogDirs: step.working} })
+		w.pass("orders")
+		if c := w.nodeStatus("orders", 101).Conditions; len(c) != step.conditions {
+			t.Errorf("%+v: the broker has the conditions %+v", step, c)
+		}
+	}
+}
