@@ -12,9 +12,6 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// reasonDiskFailed is why a broker is not healthy that serves without one of its disks.
-const reasonDiskFailed = "DiskFailed"
-
 // emptyDiskFailed is what only the metadata log can tell.
 const emptyDiskFailed = "one of its disks has failed, and no replica is left on it. Repair it and restart the broker, or remove the volume from the spec"
 
@@ -88,7 +85,7 @@ func (m *member) capacity(pod *corev1.Pod) int64 {
 func (s *scope) diskTrouble(m *member) verdict {
 	if !s.lacksDisk(m) {
 		old := meta.FindStatusCondition(oldNode(&s.cluster.Status, m.id).Conditions, v1beta1.ConditionNodeHealthy)
-		if old != nil && old.Reason == reasonDiskFailed &&
+		if old != nil && old.Reason == v1beta1.ReasonDiskFailed &&
 			(s.kafkaCluster == nil || old.Message == emptyDiskFailed && s.kafkaCluster.Brokers[m.id].WorkingLogDirs == 0) {
 			return verdict{old.Reason, old.Message}
 		}
@@ -96,11 +93,11 @@ func (s *scope) diskTrouble(m *member) verdict {
 	}
 	p := s.failedDisks[m.id]
 	if p == nil {
-		return verdict{reasonDiskFailed, emptyDiskFailed}
+		return verdict{v1beta1.ReasonDiskFailed, emptyDiskFailed}
 	}
 	message := fmt.Sprintf("one of its disks has failed, with %s-%d on it. If the volume is full, make it larger", p.Topic, p.Partition)
 	if paused := s.whyPaused(m); paused != "" {
 		message += ". Kafka tries the disk again only after a restart, which waits while " + paused
 	}
-	return verdict{reasonDiskFailed, message}
+	return verdict{v1beta1.ReasonDiskFailed, message}
 }

@@ -176,7 +176,7 @@ func TestFullDiskIsTakenBackWhenItHasGrown(t *testing.T) {
 	w.restartsWithoutDisk(5*time.Minute, false)
 	w.failDisk(false)
 	w.grow(101, "20Gi")
-	if c := w.nodeStatus("orders", 101).Conditions; len(c) != 1 || c[0].Status != metav1.ConditionFalse || c[0].Reason != reasonDiskFailed {
+	if c := w.nodeStatus("orders", 101).Conditions; len(c) != 1 || c[0].Status != metav1.ConditionFalse || c[0].Reason != v1beta1.ReasonDiskFailed {
 		t.Errorf("a broker without its disk has the conditions %+v", c)
 	}
 	w.restart()
@@ -211,7 +211,7 @@ func TestFailedDiskWithoutReplicasIsStillReported(t *testing.T) {
 	works(1)
 	w.Clock.Step(time.Hour)
 	w.pass("orders")
-	if c := w.nodeStatus("orders", 101).Conditions; len(c) != 1 || c[0].Reason != reasonDiskFailed || len(w.stopping()) > 0 {
+	if c := w.nodeStatus("orders", 101).Conditions; len(c) != 1 || c[0].Reason != v1beta1.ReasonDiskFailed || len(w.stopping()) > 0 {
 		t.Fatalf("the broker has the conditions %+v, and %v is stopped", c, w.stopping())
 	}
 	w.grow(101, "20Gi")

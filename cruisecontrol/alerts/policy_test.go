@@ -286,3 +286,16 @@ func TestUpScalePassesALeavingVolume(t *testing.T) {
 		})
 	}
 }
+
+// The other volumes of the broker fill up, and it says DiskFailed until a person acts.
+func TestVolumeIsAddedBesideOneThatHasFailed(t *testing.T) {
+	for reason, want := range map[string]string{v1beta1.ReasonDiskFailed: "InEffect", "Silent": "Proposed"} {
+		t.Run(reason, func(t *testing.T) {
+			w := newWorld(t)
+			trouble := metav1.Condition{Type: v1beta1.ConditionNodeHealthy, Status: metav1.ConditionFalse, Reason: reason, Message: reason, LastTransitionTime: metav1.Now()}
+			w.troubles = map[int32][]metav1.Condition{101: {trouble}}
+			w.settle()
+			w.require(w.send(w.alert(onBroker, "command: addPvc")), want)
+		})
+	}
+}

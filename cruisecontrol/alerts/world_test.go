@@ -66,6 +66,8 @@ type world struct {
 	down int32
 	// leaving are volumes that each node has beyond its spec.
 	leaving []v1beta1.VolumeStatus
+	// troubles are the conditions of nodes.
+	troubles map[int32][]metav1.Condition
 }
 
 // anybody lets everybody do everything.
@@ -153,7 +155,7 @@ func (w *world) playBrokerManager() {
 		kc.Status.ObservedGeneration, kc.Status.ObservedAdjustments, kc.Status.Nodes = kc.Generation, cluster.Adjustments(adjusted), nil
 		ready := metav1.Condition{Type: v1beta1.ConditionNodesReady, Status: metav1.ConditionTrue, Reason: "Played", LastTransitionTime: metav1.NewTime(w.Clock.Now())}
 		for _, node := range cluster.Nodes(adjusted) {
-			status := v1beta1.NodeStatus{ID: node.ID, Phase: v1beta1.NodeRunning}
+			status := v1beta1.NodeStatus{ID: node.ID, Phase: v1beta1.NodeRunning, Conditions: w.troubles[node.ID]}
 			if node.IsBroker() && node.ID == w.down {
 				status.Phase, ready.Status = v1beta1.NodeFailed, metav1.ConditionFalse
 			}

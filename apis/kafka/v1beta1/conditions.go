@@ -55,3 +55,6 @@ const (
 
 // ConditionNodeHealthy is the condition of one node. It is there only while it is False, and says what is wrong.
 const ConditionNodeHealthy = "Healthy"
+
+// ReasonDiskFailed is why a broker is not healthy that serves without one of its disks.
+const ReasonDiskFailed = "DiskFailed"

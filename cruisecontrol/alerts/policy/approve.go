@@ -254,7 +254,7 @@ func (r *review) hasRunningNode() *Verdict {
 	if status == nil || !cluster.IsObserved(r.adjusted) {
 		return unobserved()
 	}
-	if why := whyNotRunning(status); why != "" {
+	if why := whyNotRunning(status); why != "" && !servesWithoutADisk(status) {
 		return proposed("NodeDown", "%s", why)
 	}
 	isPending := func(v v1beta1.VolumeStatus) bool {
@@ -264,6 +264,12 @@ func (r *review) hasRunningNode() *Verdict {
 		return proposed("VolumePending", "volume %s of broker %d is still pending", status.Volumes[i].Name, status.ID)
 	}
 	return nil
+}
+
+// servesWithoutADisk can last until a person acts, while the other volumes of the broker fill up.
+func servesWithoutADisk(node *v1beta1.NodeStatus) bool {
+	trouble := meta.FindStatusCondition(node.Conditions, v1beta1.ConditionNodeHealthy)
+	return node.Phase == v1beta1.NodeRunning && trouble != nil && trouble.Reason == v1beta1.ReasonDiskFailed
 }
 
 func unobserved() *Verdict {
