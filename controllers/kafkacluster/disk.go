@@ -22,7 +22,7 @@ const (
 	diskTriedEvery = 30 * time.Minute
 )
 
-// lacksDisk tells whether a broker serves without one of its disks. That goes on after their replicas were made again on other brokers.
+// lacksDisk tells whether a broker serves without one of its disks, even if other brokers have taken over the replicas of that disk.
 func (s *scope) lacksDisk(m *member) bool {
 	if s.kafkaCluster == nil {
 		return false
@@ -81,15 +81,22 @@ func (m *member) capacity(pod *corev1.Pod) int64 {
 	return bytes
 }
 
-// diskTrouble says that a broker serves without one of its disks. Only Kafka can tell that this is over.
+// unconfirmedDiskTrouble is what the status says of a failed disk, for as long as Kafka cannot tell that this is over.
+func (s *scope) unconfirmedDiskTrouble(m *member) verdict {
+	old := meta.FindStatusCondition(oldNode(&s.cluster.Status, m.id).Conditions, v1beta1.ConditionNodeHealthy)
+	if old == nil || old.Reason != v1beta1.ReasonDiskFailed {
+		return verdict{}
+	}
+	if s.kafkaCluster == nil || old.Message == emptyDiskFailed && s.kafkaCluster.Brokers[m.id].WorkingLogDirs == 0 {
+		return verdict{old.Reason, old.Message}
+	}
+	return verdict{}
+}
+
+// diskTrouble says that a broker serves without one of its disks.
 func (s *scope) diskTrouble(m *member) verdict {
 	if !s.lacksDisk(m) {
-		old := meta.FindStatusCondition(oldNode(&s.cluster.Status, m.id).Conditions, v1beta1.ConditionNodeHealthy)
-		if old != nil && old.Reason == v1beta1.ReasonDiskFailed &&
-			(s.kafkaCluster == nil || old.Message == emptyDiskFailed && s.kafkaCluster.Brokers[m.id].WorkingLogDirs == 0) {
-			return verdict{old.Reason, old.Message}
-		}
-		return verdict{}
+		return s.unconfirmedDiskTrouble(m)
 	}
 	p := s.failedDisks[m.id]
 	if p == nil {

@@ -192,30 +192,39 @@ func TestFullDiskIsTakenBackWhenItHasGrown(t *testing.T) {
 	}
 }
 
-// Cruise Control has made the replicas of a failed disk again on other brokers, so none is offline any more.
-func TestFailedDiskWithoutReplicasIsStillReported(t *testing.T) {
-	w := newWorld(t)
+// startedWithTwoDisks is startedExpandable with a second volume on each broker.
+func (w *world) startedWithTwoDisks() {
+	w.Helper()
 	w.startedExpandable()
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		spec.NodeGroups[1].MetadataVolume = volumeA
 		spec.NodeGroups[1].Volumes = append(spec.NodeGroups[1].Volumes, volumeOf(volumeB, "10Gi"))
 	})
 	w.cycles(20)
-	works := func(dirs int) {
-		w.kafka.Edit(func(s *kafkafake.State) { s.Brokers[101] = kafka.Broker{ID: 101, WorkingLogDirs: dirs} })
-		w.pass("orders")
-	}
-	if works(2); len(w.nodeStatus("orders", 101).Conditions) > 0 {
+}
+
+// passWithDisks is a pass in which Kafka says that so many disks of broker 101 work.
+func (w *world) passWithDisks(working int) {
+	w.Helper()
+	w.kafka.Edit(func(s *kafkafake.State) { s.Brokers[101] = kafka.Broker{ID: 101, WorkingLogDirs: working} })
+	w.pass("orders")
+}
+
+// Cruise Control has made the replicas of a failed disk again on other brokers, so none is offline any more.
+func TestFailedDiskWithoutReplicasIsStillReported(t *testing.T) {
+	w := newWorld(t)
+	w.startedWithTwoDisks()
+	if w.passWithDisks(2); len(w.nodeStatus("orders", 101).Conditions) > 0 {
 		t.Fatalf("both disks work: %+v", w.nodeStatus("orders", 101))
 	}
-	works(1)
+	w.passWithDisks(1)
 	w.Clock.Step(time.Hour)
 	w.pass("orders")
 	if c := w.nodeStatus("orders", 101).Conditions; len(c) != 1 || c[0].Reason != v1beta1.ReasonDiskFailed || len(w.stopping()) > 0 {
 		t.Fatalf("the broker has the conditions %+v, and %v is stopped", c, w.stopping())
 	}
 	w.grow(101, "20Gi")
-	if works(1); len(w.stopping()) == 0 {
+	if w.passWithDisks(1); len(w.stopping()) == 0 {
 		t.Errorf("a full disk is not tried after it has grown: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
@@ -238,15 +247,9 @@ func TestDiskIsNotTriedWithARefusedPod(t *testing.T) {
 // While the metadata log cannot be read, a broker describes the cluster, and does not say how many disks work.
 func TestFailedDiskIsNotForgottenWithoutTheMetadataLog(t *testing.T) {
 	w := newWorld(t)
-	w.startedExpandable()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-		spec.NodeGroups[1].MetadataVolume = volumeA
-		spec.NodeGroups[1].Volumes = append(spec.NodeGroups[1].Volumes, volumeOf(volumeB, "10Gi"))
-	})
-	w.cycles(20)
+	w.startedWithTwoDisks()
 	for _, step := range []struct{ working, conditions int }{{0, 0}, {1, 1}, {0, 1}, {2, 0}} {
-		w.kafka.Edit(func(s *kafkafake.State) { s.Brokers[101] = kafka.Broker{ID: 101, WorkingLogDirs: step.working} })
-		w.pass("orders")
+		w.passWithDisks(step.working)
 		if c := w.nodeStatus("orders", 101).Conditions; len(c) != step.conditions {
 			t.Errorf("%+v: the broker has the conditions %+v", step, c)
 		}
