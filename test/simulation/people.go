@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -339,6 +340,9 @@ func (r *run) addBroker() {
 	r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.ids", append(slices.Clone(kc.Spec.NodeGroups[1].IDs), 200+int32(kc.Generation)))}})
 }
 
+// withoutAddress finds the brokers that clients outside cannot reach.
+var withoutAddress = regexp.MustCompile(`has the address of brokers? [\d, ]+`)
+
 // saveStranded replaces a broker that the controllers or clients outside wait for, and that would lose a disk by its restart.
 func (r *run) saveStranded() {
 	kc := r.cluster()
@@ -348,7 +352,7 @@ func (r *run) saveStranded() {
 	ids := slices.Clone(kc.Spec.NodeGroups[1].IDs)
 	at := slices.IndexFunc(ids, func(id int32) bool {
 		isAwaited := strings.Contains(fmt.Sprint(kc.Status.BlockedBy), fmt.Sprintf("broker %d has been restarted", id)) ||
-			strings.Contains(fmt.Sprint(kc.Status.Conditions), fmt.Sprintf("has the address of broker %d", id))
+			strings.Contains(withoutAddress.FindString(fmt.Sprint(kc.Status.Conditions)), fmt.Sprint(id))
 		return waitsFor(kc, id, "ClaimTerminating") && isAwaited
 	})
 	if at >= 0 {
