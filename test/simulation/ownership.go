@@ -78,6 +78,8 @@ type wish struct {
 	hasOwned, mayLeaveLow bool
 	// leftInHaste: it could not wait for the first copy of its topic, because its namespace, its CRD or its cluster was deleted.
 	leftInHaste bool
+	// wasCopiedLate: a former leader has begun that copy, maybe after its successor had restored min.insync.replicas.
+	wasCopiedLate bool
 	// wasReplaced: it has lost its annotations at some time.
 	wasReplaced bool
 	// tookDefault: it has named no min.insync.replicas at some time.

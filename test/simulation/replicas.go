@@ -83,6 +83,9 @@ func (r *run) keepsFactor(p *world.Partition, target []int32) {
 // assigns: without Cruise Control, broker-manager chooses replicas as a careful person would. It looks at Kafka right before that.
 func (r *run) assigns(p *world.Partition, target []int32) {
 	r.keepsFactor(p, target)
+	for _, w := range r.wishesFor(p.Topic) {
+		w.wasCopiedLate = w.wasCopiedLate || r.Programs[0].HeldUp() > election && p.Factor() == 1
+	}
 	// broker-manager reads the KafkaTopics last, from its cache.
 	if r.noteDesires(); r.Now().Sub(r.desired[p.Topic][int32(len(target))]) > time.Second+r.Programs[0].HeldUp()+r.Programs[0].Lag(&v1beta1.KafkaTopic{}) {
 		r.breaks("topics get the replicas that somebody wants", "%s-%d goes from %v to %v, which was taken back", p.Topic, p.Partition, p.Replicas, target)
@@ -214,7 +217,7 @@ func (r *run) acceptsWrites() {
 		_, config, _ := r.Kafka.Topic(p.Topic)
 		wishes := r.wishesFor(p.Topic)
 		if slices.ContainsFunc(wishes, func(w *wish) bool {
-			return w.leftInHaste || config[minInSync] != "" && (len(wishes) > 1 || w.wasReplaced)
+			return w.leftInHaste || w.wasCopiedLate || config[minInSync] != "" && (len(wishes) > 1 || w.wasReplaced)
 		}) {
 			continue // Koperator leaves alone what an earlier KafkaTopic has set, and holds up no namespace
 		}
