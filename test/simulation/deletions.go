@@ -158,7 +158,7 @@ func (r *run) goes(t *v1beta1.KafkaTopic) {
 		w.mayLeaveLow, w.leftInHaste = true, true // as documented: it does not wait for a cluster that is gone
 		return
 	}
-	if r.homeDeletedAt(t) != nil && (r.Programs[0].CalmFor() < time.Second || r.lacksLeader(name)) {
+	if at := r.homeDeletedAt(t); at != nil && (r.Programs[0].CalmFor() < time.Second || r.lacksLeader(name) || r.Programs[0].KafkaFailedAt.Sub(at.Time) > 30*time.Second) {
 		w.mayLeaveLow = true // nor for a Kafka or a leader that is away
 	}
 	isAlone := !slices.ContainsFunc(r.wishesFor(name), func(other *wish) bool { return other != w && r.isRecent(other.entitledAt) })

@@ -49,6 +49,8 @@ type Program struct {
 	MostWrong time.Duration
 	// ThawedAt is when a process of it that stood still last went on.
 	ThawedAt time.Time
+	// KafkaFailedAt is when a request to Kafka last went wrong by chance.
+	KafkaFailedAt time.Time
 
 	caches      map[client.Object]cache.ByObject
 	controllers func(*life) []pass.Controller
@@ -515,6 +517,9 @@ func (l *life) send(ctx context.Context, what string, request func() error) erro
 		return request()
 	}
 	l.trouble(0)
+	if strings.HasPrefix(what, "asks Kafka") {
+		l.KafkaFailedAt = l.Now()
+	}
 	l.Log("%s %s %s", l.Name, how, what)
 	return l.fail(ctx, how, what, request)
 }
