@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -219,25 +220,25 @@ func (s *scope) replaceClaim(ctx context.Context, m *member, volume string) erro
 
 // howToGiveUp is what a person does who does not need the data of a node.
 func (s *scope) howToGiveUp(m *member) string {
-	switch {
+	switch volume := s.lostLeavingVolume(m); {
 	case m.config == nil && m.leaving():
 		return "add the node to the spec again"
-	case m.config == nil && s.hasLostLeavingVolume(m):
-		return "add the volume to the spec again"
+	case m.config == nil && volume != "":
+		return "add volume " + volume + " to the spec again"
 	case m.config == nil && m.problem != "":
 		return "correct the spec of the node, and then you are told how"
 	}
 	return "delete the ConfigMap " + desired.ConfigMapName(s.cluster.Name, m.id)
 }
 
-// hasLostLeavingVolume tells whether a ConfigMap from the spec would not name all volumes that a node has lost.
-func (s *scope) hasLostLeavingVolume(m *member) bool {
-	return slices.ContainsFunc(s.givenUp(m), func(name string) bool { return !m.inSpec(name) })
+// lostLeavingVolume is a volume that a node has lost, and that a ConfigMap from the spec would not name; empty if there is none.
+func (s *scope) lostLeavingVolume(m *member) string {
+	return cmp.Or(slices.DeleteFunc(s.givenUp(m), m.inSpec)...)
 }
 
 // askWithConfig makes the ConfigMap that a person can delete. The last one went with the claim, or with an earlier KafkaCluster.
 func (s *scope) askWithConfig(ctx context.Context, m *member) error {
-	if m.config != nil || m.wanted == nil || m.leaving() || s.hasLostLeavingVolume(m) {
+	if m.config != nil || m.wanted == nil || m.leaving() || s.lostLeavingVolume(m) != "" {
 		return nil
 	}
 	_, err := s.writeConfig(ctx, m)

@@ -347,11 +347,30 @@ func TestRecreatedBrokerDoesNotStartBlank(t *testing.T) {
 	}
 }
 
+// The broker has no Pod, no claim and no ConfigMap, like a new one. It can wait so for days.
+func TestWaitingBrokerKeepsItsCertificate(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	brokers := &kc.Spec.NodeGroups[1]
+	again := kc.DeepCopy()
+	brokers.Volumes, brokers.MetadataVolume = append(brokers.Volumes, volumeOf(volumeB, "10Gi")), volumeA
+	w.start(kc)
+	w.kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.recreateWithout(again, "orders-102-a", "orders-102-b")
+	before := testenv.Get(w.World, "orders-102-tls", &corev1.Secret{}).ResourceVersion
+	w.Clock.Step(lookAround)
+	if w.pass("orders"); testenv.Get(w.World, "orders-102-tls", &corev1.Secret{}).ResourceVersion != before {
+		t.Error("the certificate is issued again")
+	}
+}
+
 // The new manifest does not name a lost volume that still had data, or not even its broker, which has more on its other volume.
 func TestRecreatedBrokerDoesNotStartWithoutWhatLeaves(t *testing.T) {
 	for leaving, leave := range map[string]func(*v1beta1.KafkaClusterSpec){
-		"node": dropNode(102),
-		"volume": func(spec *v1beta1.KafkaClusterSpec) {
+		"the node": dropNode(102),
+		"volume b": func(spec *v1beta1.KafkaClusterSpec) {
 			spec.NodeGroups[1].Volumes, spec.NodeGroups[1].MetadataVolume = spec.NodeGroups[1].Volumes[:1], ""
 		},
 	} {
@@ -367,7 +386,7 @@ func TestRecreatedBrokerDoesNotStartWithoutWhatLeaves(t *testing.T) {
 			w.kafka.AddTopic("payments", 1, []int32{102, 100})
 			w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
 			w.recreateWithout(again, "orders-102-b")
-			if b := w.blockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "add the "+leaving+" to the spec again") {
+			if b := w.blockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "add "+leaving+" to the spec again") {
 				t.Fatalf("the broker starts without a volume that others need: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
 			w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })

@@ -231,6 +231,9 @@ func (r *run) tryAgain(phases ...v1beta1.OperationPhase) {
 	}
 }
 
+// addVolume begins the advice to put a lost volume back into the spec.
+const addVolume = "Restore the claim, or add volume "
+
 // saveData does what the status says about nodes that have lost a volume: others lead if they can, and only then the node starts without
 // what was on it.
 func (r *run) saveData() {
@@ -251,8 +254,8 @@ func (r *run) saveData() {
 			r.deleteClaims(*b.Node)
 		case strings.Contains(b.Message, "add the node to the spec again"):
 			r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.ids", append(slices.Clone(kc.Spec.NodeGroups[1].IDs), *b.Node))}})
-		case strings.Contains(b.Message, "add the volume to the spec again"):
-			_, name, _ := strings.Cut(b.Message, " of volume ")
+		case strings.Contains(b.Message, addVolume):
+			_, name, _ := strings.Cut(b.Message, addVolume)
 			volume := kc.Spec.NodeGroups[1].Volumes[0]
 			volume.Name = strings.Fields(name)[0]
 			r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.volumes", append(slices.Clone(kc.Spec.NodeGroups[1].Volumes), volume))}})

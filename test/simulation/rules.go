@@ -908,7 +908,7 @@ func (r *run) repairs() {
 	})
 	for _, n := range nodes {
 		awaitsItsID := isTold(kc, n.ID, "The node with the same id")
-		if r.podOf(n.ID) != nil || awaitsItsID || hasLostTheLastCopy(kc, n.ID) || isTold(kc, n.ID, "add the volume to the spec again") || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostAddresses(kc) || r.awaitsProxies(kc, n.ID) || r.hasForeignClaim(n.ID) {
+		if r.podOf(n.ID) != nil || awaitsItsID || hasLostTheLastCopy(kc, n.ID) || isTold(kc, n.ID, addVolume) || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostAddresses(kc) || r.awaitsProxies(kc, n.ID) || r.hasForeignClaim(n.ID) {
 			delete(r.missing, n.ID)
 			continue
 		}
