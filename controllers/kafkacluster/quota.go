@@ -32,8 +32,7 @@ func (m *member) outgrows(refused error) bool {
 	for key := range limited {
 		sum, _ := resource.ParseQuantity(used[key])
 		most, _ := resource.ParseQuantity(limited[key])
-		sum.Add(chargeOf(m.wanted.resources, key))
-		sum.Sub(chargeOf(desired.KafkaOf(m.pod).Resources, key))
+		sum.Add(m.gain(key))
 		if sum.Cmp(most) > 0 {
 			return true
 		}
@@ -51,8 +50,7 @@ func (s *scope) tryGrowth(ctx context.Context, m *member) error {
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
 		var most resource.Quantity
 		for _, key := range []string{"requests." + string(name), "limits." + string(name)} {
-			more := chargeOf(m.wanted.resources, key).DeepCopy()
-			if more.Sub(chargeOf(desired.KafkaOf(m.pod).Resources, key)); more.Cmp(most) > 0 {
+			if more := m.gain(key); more.Cmp(most) > 0 {
 				most = more
 			}
 		}
@@ -60,6 +58,13 @@ func (s *scope) tryGrowth(ctx context.Context, m *member) error {
 	}
 	desired.KafkaOf(pod).Resources = corev1.ResourceRequirements{Requests: growth, Limits: growth}
 	return s.Client.Create(ctx, pod, client.DryRunAll)
+}
+
+// gain is how much more the next Pod of a node counts for in one entry of a quota; negative if it counts for less.
+func (m *member) gain(key string) resource.Quantity {
+	more := chargeOf(m.wanted.resources, key).DeepCopy()
+	more.Sub(chargeOf(desired.KafkaOf(m.pod).Resources, key))
+	return more
 }
 
 // chargeOf is what a container counts for in one entry of a quota, such as limits.cpu.

@@ -672,9 +672,7 @@ func TestThrottleOfADeadBroker(t *testing.T) {
 // Brokers that Kafka still counts as members, and that answer nothing, do not keep a throttle from being set and removed.
 func TestThrottleOfBrokersThatHang(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.faults.mu.Lock()
-		w.faults.hanging = []int32{0, 1, 2}
-		w.faults.mu.Unlock()
+		w.hang(0, 1, 2)
 		w.add("up", throttled)
 		w.phase("up", v1beta1.OperationSucceeded, time.Hour)
 		w.clean()

@@ -733,7 +733,7 @@ func TestFailedVolumeIsFoundByTheStatusOrByItsReplicas(t *testing.T) {
 
 func TestNoRebalanceOntoABrokerThatDoesNotAnswer(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.faults.hanging = []int32{3}
+		w.hang(3)
 		w.operation("op", v1beta1.CruiseControlOperationSpec{Type: v1beta1.Rebalance})
 		time.Sleep(8 * time.Minute)
 		w.requireHeld("op", "say that their volumes work")
@@ -969,11 +969,7 @@ func TestBrokerHangsAfterItsVolumesAreBalanced(t *testing.T) {
 		w.phase("disks", v1beta1.OperationExecuting, time.Hour)
 		w.hang(0)
 		w.phase("disks", v1beta1.OperationCleaning, time.Hour)
-		isFree := func() bool {
-			g, err := grant.Read(w, w.api, clusterOf(w.op("disks")))
-			w.must(err)
-			return g.IsFree()
-		}
+		isFree := func() bool { return w.grant().IsFree() }
 		if time.Sleep(4 * time.Minute); isFree() {
 			t.Error("the broker has had no time to answer")
 		}

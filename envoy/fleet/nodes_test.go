@@ -51,16 +51,22 @@ func TestWhichAddressOfANodeIsAdvertised(t *testing.T) {
 	}
 }
 
+// startedWithNodePorts starts a cluster whose listener with a port for each broker has a Service of type NodePort.
+func (w *world) startedWithNodePorts() {
+	w.Helper()
+	kc := w.orders()
+	kc.Spec.Listeners[2].External.Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
+	w.Must(w.Client.Create(w, kc))
+	w.play(orders)
+}
+
 // Brokers advertise Nodes with a proxy. They keep them when the proxies are replaced elsewhere, and only a Node that is gone is
 // replaced.
 func TestBrokersAdvertiseNodes(t *testing.T) {
 	w := newWorld(t)
 	first := w.addNode(0)
 	w.addNode(1)
-	kc := w.orders()
-	kc.Spec.Listeners[2].External.Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
-	w.Must(w.Client.Create(w, kc))
-	w.play(orders)
+	w.startedWithNodePorts()
 	w.requireCondition(v1beta1.ConditionExternalAccessReady, metav1.ConditionTrue, reasonAsWanted, "")
 	port := func(i int) int32 { return w.listener(byPort).Brokers[i].Port }
 	want := func(when string, hosts ...string) {
@@ -218,10 +224,7 @@ func TestNodeThatIsDownKeepsItsAddress(t *testing.T) {
 	w := newWorld(t)
 	down := w.addNode(0)
 	w.addNode(1)
-	kc := w.orders()
-	kc.Spec.Listeners[2].External.Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
-	w.Must(w.Client.Create(w, kc))
-	w.play(orders)
+	w.startedWithNodePorts()
 	w.restartBroker(100)
 	before := w.told(byPort)
 	down.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown, LastTransitionTime: metav1.NewTime(w.Clock.Now())}}
