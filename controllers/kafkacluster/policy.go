@@ -247,8 +247,8 @@ func (s *scope) findWindow() {
 
 // maxUnavailable is how many brokers may be restarted together.
 func (s *scope) maxUnavailable() int {
-	if slices.ContainsFunc(s.members, func(m *member) bool { return m.whyNotResized() != "" }) {
-		return 1 // that one node has found a larger machine says nothing about the next
+	if s.lacksRoom || slices.ContainsFunc(s.members, func(m *member) bool { return m.whyNotResized() != "" }) {
+		return 1 // that one node has found a larger machine, or room in a quota, says nothing about the next
 	}
 	most := intstr.FromString("10%")
 	if settings := s.cluster.Spec.Rollout; settings != nil && settings.MaxUnavailable != nil {

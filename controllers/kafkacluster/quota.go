@@ -3,6 +3,7 @@ package kafkacluster
 import (
 	"context"
 	"regexp"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/internal/cluster"
 )
 
@@ -40,24 +42,44 @@ func (m *member) outgrows(refused error) bool {
 	return len(limited) == 0
 }
 
-// tryGrowth tries a Pod that asks only for what the node gains. A refusal names one quota, and one that has room for that can hide another.
-func (s *scope) tryGrowth(ctx context.Context, m *member) error {
-	pod, err := m.newPod(m.wanted.pod)
+// canGrowTogether tells whether the quotas have room for what all nodes of a step gain. In doubt, they have none.
+func (s *scope) canGrowTogether(ctx context.Context, steps []rollout.Step) bool {
+	var growing []*member
+	for _, step := range steps {
+		if m := s.member(step.ID); m.grows() {
+			growing = append(growing, m)
+		}
+	}
+	return len(growing) < 2 || s.tryGrowth(ctx, growing...) == nil
+}
+
+// tryGrowth tries a Pod that asks only for what the nodes gain. A refusal names one quota, and one that has room for that can hide another.
+func (s *scope) tryGrowth(ctx context.Context, members ...*member) error {
+	pod, err := members[0].newPod(members[0].wanted.pod)
 	if err != nil {
 		return err
 	}
 	growth := corev1.ResourceList{}
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
-		var most resource.Quantity
-		for _, key := range []string{"requests." + string(name), "limits." + string(name)} {
-			if more := m.gain(key); more.Cmp(most) > 0 {
-				most = more
-			}
+		var sum resource.Quantity
+		for _, m := range members {
+			sum.Add(m.growth(name))
 		}
-		growth[name] = most
+		growth[name] = sum
 	}
 	desired.KafkaOf(pod).Resources = corev1.ResourceRequirements{Requests: growth, Limits: growth}
-	return s.Client.Create(ctx, pod, client.DryRunAll)
+	return client.IgnoreAlreadyExists(s.Client.Create(ctx, pod, client.DryRunAll))
+}
+
+// grows tells whether the next Pod of a node asks for more CPU or memory than the present one.
+func (m *member) grows() bool {
+	return m.pod != nil && m.wanted != nil && (new(m.growth(corev1.ResourceCPU)).Sign() > 0 || new(m.growth(corev1.ResourceMemory)).Sign() > 0)
+}
+
+// growth is what the request or the limit gains, whichever is more, and zero if neither does.
+func (m *member) growth(name corev1.ResourceName) resource.Quantity {
+	gains := []resource.Quantity{{}, m.gain("requests." + string(name)), m.gain("limits." + string(name))}
+	return slices.MaxFunc(gains, func(a, b resource.Quantity) int { return a.Cmp(b) })
 }
 
 // gain is how much more the next Pod of a node counts for in one entry of a quota; negative if it counts for less.

@@ -390,3 +390,19 @@ func TestOneQuotaHidesNoOther(t *testing.T) {
 	})
 	w.mustStop("")
 }
+
+// Broker 100 has grown. Two more brokers gain 4 GiB each.
+func TestBrokersDoNotOutgrowTheQuotaTogether(t *testing.T) {
+	t.Parallel()
+	for room, stops := range map[string]string{"7Gi": "orders-101", "8Gi": "orders-101 orders-102"} {
+		t.Run(room, func(t *testing.T) {
+			w := sizedWorld(t, requests("1", "4Gi", 101, 102), requests("1", "8Gi", 100), func(spec *v1beta1.KafkaClusterSpec) {
+				spec.Rollout = &v1beta1.Rollout{MaxUnavailable: new(intstr.FromInt32(3))}
+			})
+			w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
+			w.leaveRoom(room)
+			w.edit("orders", requests("1", "8Gi", 101, 102))
+			w.mustStop(stops)
+		})
+	}
+}
