@@ -406,3 +406,36 @@ func TestBrokersDoNotOutgrowTheQuotaTogether(t *testing.T) {
 		})
 	}
 }
+
+// Broker 100 is paused, and so it is the one whose Pod is tried for all. Broker 101 uses up most of the room.
+func TestRoomInTheQuotaIsNotRemembered(t *testing.T) {
+	t.Parallel()
+	w := sizedWorld(t, requests("1", "4Gi", 100, 101, 102))
+	w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
+	w.leaveRoom("11Gi")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		requests("1", "10Gi", 100, 101, 102)(spec)
+		ownEntry(spec, 100).Paused = true
+	})
+	w.mustStop("orders-101")
+	w.leaveRoom("15Gi")
+	w.remove(w.pod("orders-101"))
+	w.pass("orders")
+	w.leaveRoom("5Gi")
+	w.play()
+	w.passElections()
+	w.mustStop("")
+}
+
+// Broker 100 is paused and gains little. That its Pod fits says nothing about broker 101, which gets the same one.
+func TestEachGainHasToFitTheQuota(t *testing.T) {
+	t.Parallel()
+	w := sizedWorld(t, requests("1", "7Gi", 100), requests("1", "4Gi", 101))
+	w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
+	w.leaveRoom("2Gi")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		requests("1", "8Gi", 100, 101)(spec)
+		ownEntry(spec, 100).Paused = true
+	})
+	w.mustStop("")
+}
