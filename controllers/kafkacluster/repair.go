@@ -283,11 +283,27 @@ func (s *scope) makePod(ctx context.Context, m *member) error {
 	if err := s.renewAttempt(ctx, m); err != nil {
 		return err
 	}
+	if err := s.tryChange(ctx, m); err != nil {
+		return err
+	}
 	config, err := s.writeConfig(ctx, m)
 	if err != nil {
 		return err
 	}
 	return s.createPod(ctx, m, m.wanted.pod, config.Data)
+}
+
+// tryChange keeps a Pod that would be refused out of the ConfigMap, which is all that says how the node can come back as it was.
+func (s *scope) tryChange(ctx context.Context, m *member) error {
+	if m.config == nil || m.isAsWanted(m.config.Annotations[v1beta1.AnnotationIntent]) {
+		return nil
+	}
+	err := s.tryPod(ctx, m, m.wanted.pod)
+	if refusal(err) == "" {
+		return nil
+	}
+	s.shared.refuse(m.id, refusal(err))
+	return fmt.Errorf("creating pod: %w", err)
 }
 
 // renewAttempt is for a spec that has changed again since the last note. If the next Pod does not run, that is what nobody else gets.

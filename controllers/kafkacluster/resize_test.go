@@ -439,3 +439,24 @@ func TestEachGainHasToFitTheQuota(t *testing.T) {
 	})
 	w.mustStop("")
 }
+
+// The quota shrinks while the broker stops. A person pauses the cluster and takes the change back.
+func TestPausedBrokerReturnsAfterItsPodWasRefused(t *testing.T) {
+	t.Parallel()
+	w := sizedWorld(t, requests("1", "4Gi", 102))
+	w.edit("orders", requests("1", "8Gi", 102))
+	w.mustStop("orders-102")
+	w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
+	w.leaveRoom("5Gi")
+	w.remove(w.pod("orders-102"))
+	w.stopInKafka("orders-102")
+	if _, err := w.tryPass("orders"); !exceedsQuota(err) {
+		t.Errorf("the pass ends with %v", err)
+	}
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		requests("1", "4Gi", 102)(spec)
+		spec.Paused = true
+	})
+	w.pass("orders")
+	w.mustRequest("orders-102", "1 4Gi")
+}
