@@ -85,6 +85,45 @@ func TestFormerAddressesAreServed(t *testing.T) {
 	}
 }
 
+// Envoy rejects a listener whose port another one still has, so two of them can never exchange ports. The proxies keep theirs, and
+// each port of a load balancer leads to its own listener, before and after a broker has restarted.
+func TestListenersExchangeTheirPorts(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	w.restartBroker(100) // it has started before the load balancer had an address
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Listeners[1].Port, spec.Listeners[2].Port = spec.Listeners[2].Port, spec.Listeners[1].Port
+	})
+	requireWays := func(when string, want ...string) {
+		w.Helper()
+		w.play(orders)
+		if got := slices.Concat(w.waysTo(sni), w.waysTo(byPort)); !slices.Equal(got, want) {
+			w.Errorf("%s, clients get\n%q, want\n%q", when, got, want)
+		}
+		w.requireCondition(v1beta1.ConditionExternalAccessReady, metav1.ConditionTrue, reasonAsWanted, "")
+	}
+	requireWays("before the broker restarts",
+		"public: 9095 -> 9094 -> 9094", "public: 9094 -> 9094 -> 9094", "ports: 9094 -> 9095 -> 9095", "ports: 9095 -> 9095 -> 9095")
+	w.restartBroker(100)
+	requireWays("after the broker has restarted",
+		"public: 9095 -> 9094 -> 9095", "public: 9094 -> 9094 -> 9095", "ports: 9094 -> 9095 -> 9094", "ports: 9095 -> 9095 -> 9094")
+}
+
+// waysTo follows the first connections to a listener: the port of its load balancer, that of the proxies, and that of the first broker.
+func (w *world) waysTo(name string) []string {
+	w.Helper()
+	var ways []string
+	listeners := w.first.publisher.Published(ir.Fleet{Namespace: w.Namespace, Cluster: orders}).Config.Listeners
+	for _, port := range w.service("orders-external-" + name).Spec.Ports {
+		for i := range listeners {
+			if l := &listeners[i]; l.Port == port.TargetPort.IntVal && len(l.Bootstrap) > 0 {
+				ways = append(ways, fmt.Sprintf("%s: %d -> %d -> %d", l.Name, port.Port, l.Port, l.Bootstrap[0].Port))
+			}
+		}
+	}
+	return ways
+}
+
 // Two uses of one port cannot exist side by side.
 func TestPortOfABrokerIsRefused(t *testing.T) {
 	w := newWorld(t)
