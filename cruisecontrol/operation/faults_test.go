@@ -20,6 +20,7 @@ import (
 	"koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/test/cruisecontrol"
 	"koperator.dev/koperator/test/cruisecontrol/backend"
 )
@@ -674,6 +675,22 @@ func TestThrottleOfBrokersThatHang(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.hang(0, 1, 2)
 		w.add("up", throttled)
+		w.phase("up", v1beta1.OperationSucceeded, time.Hour)
+		w.clean()
+	})
+}
+
+// Kafka describes the cluster, but not its config. The operation says so and waits, instead of planning again and again.
+func TestThrottlesCannotBeRead(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.hang(kafka.ClusterWide)
+		w.add("up", throttled)
+		w.says("up", "reading throttles")
+		time.Sleep(10 * time.Minute)
+		if g := w.grant(); w.plans() > 1 || !g.IsFree() {
+			t.Errorf("%d plans were made, and %q has the grant", w.plans(), g.Holder)
+		}
+		w.hang()
 		w.phase("up", v1beta1.OperationSucceeded, time.Hour)
 		w.clean()
 	})

@@ -251,7 +251,8 @@ func (s *scope) findEmptied(ctx context.Context) error {
 // forgetSeen has everything read anew for the next phase.
 func (s *scope) forgetSeen() {
 	f := &s.facts
-	f.Seen, f.Kafka, f.KafkaError, f.Throttles, f.LogDirs, f.LogDirsError = machine.Seen{}, nil, nil, nil, nil, nil
+	f.Seen, f.Kafka, f.KafkaError = machine.Seen{}, nil, nil
+	f.Throttles, f.ThrottlesError, f.LogDirs, f.LogDirsError = nil, nil, nil, nil
 }
 
 // readQueue finds out which operation goes first. This one is as it is in this pass, not as in the cache.
@@ -323,7 +324,7 @@ func (s *scope) askKafka(ctx context.Context, needs machine.Needs) {
 	if s.facts.Kafka == nil {
 		return
 	}
-	if needs.Throttles && s.facts.Throttles == nil && s.facts.KafkaError == nil {
+	if needs.Throttles && s.facts.Throttles == nil && s.facts.ThrottlesError == nil {
 		s.readThrottles(ctx)
 	}
 	brokers := needs.LogDirs

@@ -39,11 +39,9 @@ func (s *scope) readThrottles(ctx context.Context) {
 	if found.Cluster, err = admin.DynamicConfig(ctx, kafka.ClusterWide); err == nil {
 		found.Topics, err = admin.TopicConfigs(ctx, s.throttledTopics())
 	}
-	if err != nil {
-		s.facts.KafkaError = err
-		return
+	if s.facts.ThrottlesError = err; err == nil {
+		s.facts.Throttles = found
 	}
-	s.facts.Throttles = found
 }
 
 // throttledTopics are those that the plan moves, and those that are throttled.

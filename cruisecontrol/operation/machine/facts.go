@@ -46,6 +46,8 @@ type Facts struct {
 	LogDirsError error
 	// Throttles are the throttles that are set in Kafka; nil if nobody looked.
 	Throttles *Throttles
+	// ThrottlesError says why they could not be read, although Kafka has described the cluster.
+	ThrottlesError error
 	// ChangedAt is when the cluster was last seen to change.
 	ChangedAt time.Time
 	// Granted says that the operation has the grant of the cluster; Released that it certainly does not.

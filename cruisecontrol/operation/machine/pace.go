@@ -53,7 +53,7 @@ func (m *machine) setsThrottle() (acts bool, problem string) {
 		return false, fmt.Sprintf("setting the throttle: %v", a.Err)
 	}
 	if m.Throttles == nil {
-		return false, fmt.Sprintf("reading throttles: %v", m.KafkaError)
+		return false, m.unreadThrottles()
 	}
 	if foreign := m.foreignThrottle(); foreign != "" {
 		return false, foreign
@@ -84,7 +84,7 @@ func (m *machine) removesThrottle() (acts bool, problem string) {
 		m.status.Throttle = nil // the program may have died before it could write that
 		return false, ""
 	case m.Throttles == nil:
-		return false, fmt.Sprintf("reading throttles: %v", m.KafkaError)
+		return false, m.unreadThrottles()
 	}
 	if left := m.Record.Throttle.left(m.Throttles); left.Count() > 0 {
 		if a, tried := answered[RemoveThrottle](m); tried {
@@ -99,12 +99,17 @@ func (m *machine) removesThrottle() (acts bool, problem string) {
 	return true, ""
 }
 
+// unreadThrottles says why the throttles are not known.
+func (m *machine) unreadThrottles() string {
+	return fmt.Sprintf("reading throttles: %v", cmp.Or(m.KafkaError, m.ThrottlesError))
+}
+
 // adjustsThrottle lets a throttle take effect that was changed, added or removed while data moves. What prevents it does not
 // keep the operation from being followed. No throttle outlives the KafkaCluster: another one with the same disks would not know whose it is.
 func (m *machine) adjustsThrottle() (acts bool) {
 	var problem string
 	switch {
-	case m.Throttles == nil && m.KafkaError == nil: // seen a short while ago
+	case m.Throttles == nil && m.KafkaError == nil && m.ThrottlesError == nil: // seen a short while ago
 	case m.lacksMoves() && m.spec().ReplicationThrottle != nil && !m.Cluster.Ending: // nobody knows which topics move: it stays as it is
 	case wantsThrottle(m.Operation, m.Record) && !m.Cluster.Ending:
 		acts, problem = m.setsThrottle()

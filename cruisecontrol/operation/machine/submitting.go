@@ -90,6 +90,8 @@ func (m *machine) isObstructed() bool {
 	case len(m.Kafka.Reassignments) > 0:
 		what = string(client.ForeignReassignment)
 		m.waitForReassignments(whileWaiting)
+	case m.ThrottlesError != nil:
+		m.wait(whileBusy, "%s", m.unreadThrottles())
 	case m.awaitsThrottle():
 		what = reasonForeignThrottle
 	default:

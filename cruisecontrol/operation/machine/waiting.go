@@ -238,6 +238,9 @@ func (m *machine) isKeptFromPlanning() bool {
 	case m.awaitsReplacement(): // it keeps its place, or a new broker that runs would be filled from those that stay
 		m.noteChange()
 		m.no(v1beta1.ConditionSettled, "BrokerDown", "%s", m.message)
+	case m.ThrottlesError != nil:
+		m.say("%s", m.unreadThrottles())
+		m.stepAside(whileWaiting)
 	case m.awaitsThrottle():
 		m.no(v1beta1.ConditionSettled, reasonForeignThrottle, "%s", m.message)
 		m.stepAside(whileWaiting)
