@@ -3,6 +3,7 @@ package operation
 import (
 	"context"
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -143,6 +144,38 @@ func TestRemovalKeepsItsPlaceWhileItWaitsForTheReplacement(t *testing.T) {
 			t.Errorf("data moves before the removal: %s", w.describe())
 		}
 	})
+}
+
+// Two brokers leave and two come in one edit. The removal goes first, and gives the replicas straight to the new brokers: each is the
+// only one of its rack. Nothing is left for the fill to move.
+func TestSeveralBrokersAreReplacedAtOnce(t *testing.T) {
+	for name, isLate := range map[string]bool{"both start at once": false, "one is late": true} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(w *world) {
+				kc := w.get()
+				kc.Spec.NodeGroups[0].IDs = []int32{0, 3, 4, 5}
+				w.must(w.api.Update(w, kc))
+				w.kafka.AddBroker(w, 4, "b", cluster.LogDir("a"), cluster.LogDir("b"))
+				w.add("fill", func(spec *v1beta1.CruiseControlOperationSpec) { spec.Brokers = []int32{4, 5} })
+				w.remove("removal", func(spec *v1beta1.CruiseControlOperationSpec) { spec.Brokers = []int32{1, 2} })
+				if isLate {
+					w.says("removal", "broker 5")
+				}
+				w.kafka.AddBroker(w, 5, "c", cluster.LogDir("a"), cluster.LogDir("b"))
+
+				w.phase("removal", v1beta1.OperationSucceeded, time.Hour)
+				placed := w.replicas()
+				if sent := w.executions(); len(sent) != 1 || !strings.Contains(sent[0], "removal") || placed[4] != 12 || placed[5] != 12 {
+					t.Errorf("executed %v, and the brokers have these replicas: %v", sent, placed)
+				}
+				w.phase("fill", v1beta1.OperationSucceeded, time.Hour)
+				if got := w.replicas(); !maps.Equal(got, placed) {
+					t.Errorf("data has moved again: from %v to %v", placed, got)
+				}
+				w.clean()
+			})
+		})
+	}
 }
 
 // Of two brokers that leave, one is empty and has gone already. The other one is emptied all the same.

@@ -218,6 +218,12 @@ var told = map[string]func(*story){
 		s.tell("When broker 105 is there, too:")
 		s.passes(14)
 	},
+	"brokers-removed-and-added-at-once": func(s *story) {
+		s.tell("When brokers 102 and 103 are removed and brokers 104 and 105 added in one edit:")
+		s.dropBroker(102, 103)
+		s.addBroker(104, 105)
+		s.passes(20)
+	},
 	"broker-added-and-another-does-not-come": func(s *story) {
 		s.tell("When brokers 104 and 105 are added, and broker 105 cannot start:")
 		s.slow[105] = true
