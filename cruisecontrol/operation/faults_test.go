@@ -696,6 +696,30 @@ func TestThrottlesCannotBeRead(t *testing.T) {
 	})
 }
 
+// Kafka takes no throttle. Restarts of nodes, which may be the cure, get the grant between two attempts.
+func TestThrottleCannotBeSet(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.keepFailing("Kafka AlterTopicConfigs")
+		w.add("up", throttled)
+		w.says("up", "setting the throttle")
+		w.until("the grant is free", 3*time.Minute, func() bool { return w.grant().IsFree() })
+		time.Sleep(45 * time.Second)
+		if said := w.op("up").Status.Summary.Message; !w.grant().IsFree() || !strings.Contains(said, "setting the throttle") {
+			t.Errorf("%q has the grant, and the operation says %q", w.grant().Holder, said)
+		}
+		w.keepFailing("")
+		w.phase("up", v1beta1.OperationSucceeded, time.Hour)
+		w.clean()
+	})
+}
+
+// keepFailing names the call that fails from now on.
+func (w *world) keepFailing(name string) {
+	w.faults.mu.Lock()
+	defer w.faults.mu.Unlock()
+	w.faults.failing = name
+}
+
 // An operation needs no more requests to Kafka in a large cluster than in a small one.
 func TestRequestsDoNotGrowWithBrokers(t *testing.T) {
 	for _, spec := range []v1beta1.CruiseControlOperationSpec{

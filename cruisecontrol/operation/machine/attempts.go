@@ -28,6 +28,8 @@ const (
 	stopDeadline  = "Deadline"
 	// stopChanged: it was not begun, because the cluster changed at the last moment.
 	stopChanged = "Changed"
+	// stopNoThrottle: it was not begun, because Kafka did not take the throttle. Others need the grant meanwhile.
+	stopNoThrottle = "NoThrottle"
 	// stopExcess: Cruise Control does more than was approved.
 	stopExcess = "Excess"
 	// stopRemoved: Cruise Control was taken out of the spec.

@@ -250,6 +250,8 @@ func (m *machine) cleaned() {
 	case slices.Contains([]string{stopChanged, stopExcess, stopRemoved, stopVolumeFailed, stopSourceDown}, t.StopReason):
 		m.again(v1beta1.OperationQueued, m.Now)
 		m.status.RetryAt = nil
+	case t.StopReason == stopNoThrottle:
+		m.again(v1beta1.OperationQueued, m.Now.Add(obstructedPause))
 	case t.Outcome == outcomeFailed:
 		m.submissionFailed(&client.Error{Class: client.Class(t.ErrorClass), Message: t.ErrorMessage})
 	default:

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -31,6 +32,10 @@ func (m *machine) submitting() {
 	case m.adoptsForgotten():
 	case m.isObstructed():
 		m.standBack()
+	case m.hasMissedThrottle():
+		t := m.task()
+		t.StopReason, t.ErrorMessage = stopNoThrottle, cmp.Or(t.ErrorMessage, "Kafka has not taken the throttle in time")
+		m.over(outcomeStopped, nil)
 	case !m.isFresh(), !m.isStillApproved():
 		m.to(v1beta1.OperationSettling)
 		m.standBack()
@@ -153,16 +158,23 @@ func (m *machine) waitsForThrottle() bool {
 	}
 	acts, problem := m.setsThrottle()
 	if problem != "" {
+		m.task().ErrorMessage = reconcile.Shorten(problem, maxErrorMessage)
 		m.wait(whilePlanning, "%s", problem)
 	}
 	return acts || problem != ""
+}
+
+// hasMissedThrottle tells whether the plan has grown too old while the operation had the grant and tried to set the throttle.
+func (m *machine) hasMissedThrottle() bool {
+	isOld := m.status.Proposal != nil && m.Now.Sub(m.status.Proposal.ComputedAt.Time) > planAge
+	return isOld && m.Granted && wantsThrottle(m.Operation, m.Record) && m.Throttles != nil && !m.wantedThrottle().isSet(m.Throttles)
 }
 
 // submit sends the request, once the intent is written.
 func (m *machine) submit() {
 	t := m.task()
 	t.CorrelationID, t.Instance, t.IntentAt = executionToken(m.Operation.UID, t.Attempt), m.Cluster.Instance, microTimeOf(m.Now)
-	m.status.RetryAt = nil
+	m.status.RetryAt, t.ErrorMessage = nil, ""
 	m.say("sent to Cruise Control")
 	m.durably(Submit{Request: m.recordedRequest(), Token: t.CorrelationID})
 }
