@@ -383,6 +383,19 @@ func (r *run) freeDisks() {
 	}
 }
 
+// takeDisksBack asks for the restart of brokers whose empty disks work again, as the status says.
+func (r *run) takeDisksBack() {
+	kc := r.cluster()
+	if kc == nil {
+		return
+	}
+	for _, n := range kc.Status.Nodes {
+		if strings.Contains(fmt.Sprint(n.Conditions), "Repair it and restart the broker") && r.Kafka.Nodes[n.ID].HasRepairedDisk() {
+			r.askToRestart(Event{Node: &n.ID})
+		}
+	}
+}
+
 // freeVoters restarts a combined node that hangs, if its restart and the rebuild of another one wait for each other, as the status says.
 func (r *run) freeVoters() {
 	kc := r.cluster()
@@ -455,6 +468,7 @@ func (r *run) lookAfter() {
 	r.killInPlace()
 	r.endStarts()
 	r.freeDisks()
+	r.takeDisksBack()
 	r.freeVoters()
 	r.restartFrozen()
 	r.keepBrokers()

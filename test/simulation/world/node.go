@@ -105,6 +105,11 @@ func (n *Node) HasFailedDisk() bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(n.dirs)), func(d *Disk) bool { return d.Failed })
 }
 
+// HasRepairedDisk tells whether a disk that has failed would work after a restart.
+func (n *Node) HasRepairedDisk() bool {
+	return n != nil && slices.ContainsFunc(slices.Collect(maps.Values(n.dirs)), func(d *Disk) bool { return d.Failed && !d.Broken })
+}
+
 // workingLogDirs is what the broker's registration says (TestRealKafkaMetadataLog in internal/kafka, "a disk fails").
 func (n *Node) workingLogDirs() (count int) {
 	if n == nil {
