@@ -10,6 +10,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
@@ -194,6 +195,10 @@ var stepsInWords = map[authority.Step]string{
 // planRotation adds to the facts what the Pods say.
 func (s *scope) planRotation(facts authority.Facts, now time.Time) authority.Plan {
 	facts.Now, facts.Nodes = now, make([]authority.Node, 0, len(s.members))
+	facts.OutageUntil = now
+	if c := meta.FindStatusCondition(s.cluster.Status.Conditions, v1beta1.ConditionKafkaReachable); c != nil && c.Status == metav1.ConditionTrue {
+		facts.OutageUntil = c.LastTransitionTime.Time // if the status is lost, the wait begins again
+	}
 	trusted := fingerprints(facts.Trusted())
 	for _, m := range s.members {
 		if isConnected(m, now) {

@@ -197,13 +197,41 @@ func TestAnnotationForNewAuthorityIsForgotten(t *testing.T) {
 	kc := w.Cluster("orders")
 	kc.Annotations = map[string]string{v1beta1.AnnotationNewAuthority: "yes"}
 	w.Must(w.Client.Update(w, kc))
+	isReplacedAfter := w.askForNextAuthority()
+	if !isReplacedAfter(2 * time.Hour) {
+		t.Error("the CA is never replaced again")
+	}
+}
+
+// While Kafka is away, the Secrets of users do not get the next CA. So that time does not count as the hour in which clients learn of it.
+func TestNextAuthorityWaitsAfterAnOutage(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	isReplacedAfter := w.askForNextAuthority()
+	w.kafka.SetDown(true)
+	if isReplacedAfter(time.Minute) || isReplacedAfter(2*time.Hour) {
+		t.Fatal("the next CA signs while Kafka is away")
+	}
+	w.kafka.SetDown(false)
+	if isReplacedAfter(time.Minute) || isReplacedAfter(59*time.Minute) {
+		t.Fatal("clients did not get their hour")
+	}
+	if !isReplacedAfter(2 * time.Minute) {
+		t.Errorf("the CA stays: %+v", w.condition("orders", v1beta1.ConditionCertificatesRenewed))
+	}
+}
+
+// askForNextAuthority returns a function that lets time pass, and tells whether another CA signs then.
+func (w *world) askForNextAuthority() func(time.Duration) bool {
+	w.Helper()
 	before := testenv.Get(w.World, "orders-ca", &corev1.Secret{})
 	before.Annotations = map[string]string{v1beta1.AnnotationRotate: "yes"}
 	w.Must(w.Client.Update(w, before))
-	w.Clock.Step(2 * time.Hour)
-	w.pass("orders")
-	if after := testenv.Get(w.World, "orders-ca", &corev1.Secret{}); string(after.Data[corev1.TLSCertKey]) == string(before.Data[corev1.TLSCertKey]) {
-		t.Error("the CA is never replaced again")
+	return func(d time.Duration) bool {
+		w.Clock.Step(d)
+		w.pass("orders")
+		return string(testenv.Get(w.World, "orders-ca", &corev1.Secret{}).Data[corev1.TLSCertKey]) != string(before.Data[corev1.TLSCertKey])
 	}
 }
 

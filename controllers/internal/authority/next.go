@@ -26,6 +26,8 @@ type Facts struct {
 	Requested bool
 	// Nodes are those that have a Pod.
 	Nodes []Node
+	// OutageUntil is when Kafka was last out of reach. The Secrets of users do not change meanwhile.
+	OutageUntil time.Time
 }
 
 // Node is one node of Kafka that has a Pod.
@@ -84,6 +86,8 @@ const (
 	// Clients that read what they trust only when they start have a year to do so. If a person wants another CA, they have an hour.
 	patience        = pki.LeafValidity
 	patienceOnOrder = time.Hour
+	// knownAfter is the age of the next CA from which an outage makes nobody wait: clients have had their hour before it.
+	knownAfter = 24 * time.Hour
 )
 
 // Next plans the next step.
@@ -188,6 +192,8 @@ func rotate(f Facts) Plan {
 		plan.Reason = fmt.Sprintf("%s; first, %s restarted to trust the next CA", why, are(strangers))
 	case since < wait && f.left() > f.urgent():
 		plan.Reason = fmt.Sprintf("%s; clients learn of the next CA until %s", why, f.NextSince.Add(wait).UTC().Format(time.RFC3339))
+	case since < knownAfter && f.Now.Sub(f.OutageUntil) < patienceOnOrder && f.left() > f.urgent():
+		plan.Reason = why + "; clients learn of the next CA until Kafka has been reachable for an hour"
 	case f.isBehind():
 		plan.Reason = why + "; some nodes have not read their certificates again yet"
 	default:
