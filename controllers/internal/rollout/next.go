@@ -233,10 +233,10 @@ func checksOf(c *state) []check {
 }
 
 // isHopeless tells a node that may start for ever: with a configuration that it has never run with, and that has been corrected since, or
-// without controllers that it knows.
+// without controllers that it knows. One that a partition needs has joined the cluster, and its Pod is about to be ready.
 func (s *state) isHopeless() bool {
 	isCorrected := s.Untried && s.Has != s.Next
-	return s.State.Kind == nodestate.Starting && isCorrected || s.State.Kind == nodestate.Broken && (isCorrected || s.Stranded)
+	return s.State.Kind == nodestate.Starting && isCorrected && s.blocked.count == 0 || s.State.Kind == nodestate.Broken && (isCorrected || s.Stranded)
 }
 
 func isStopping(_ *planner, c *state) (code, message string) {

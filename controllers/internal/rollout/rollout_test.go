@@ -202,6 +202,14 @@ var cases = []struct {
 	{name: "a broker that does not start with what has been corrected since", given: func(f *Facts) {
 		f.node(100).State, f.node(100).Has, f.node(100).Next, f.node(100).Untried = is(nodestate.Starting), "wrong", "corrected", true
 	}},
+	{name: "such a broker that is not ready yet, but which a partition needs already", want: WaitJoining, given: func(f *Facts) {
+		f.node(100).State, f.node(100).Has, f.node(100).Next, f.node(100).Untried = is(nodestate.Starting), "wrong", "corrected", true
+		f.partition(100, 2, list(100, 101, 102), list(100, 101))
+	}},
+	{name: "such a broker that a partition needs, and that never gets ready", given: func(f *Facts) {
+		f.node(100).State, f.node(100).Has, f.node(100).Next, f.node(100).Untried = nodestate.State{Kind: nodestate.Broken}, "wrong", "corrected", true
+		f.partition(100, 2, list(100, 101, 102), list(100, 101))
+	}},
 	{name: "a broker that starts with what it ran with before", want: WaitJoining, given: func(f *Facts) {
 		f.node(100).State, f.node(100).Has, f.node(100).Next = is(nodestate.Starting), "before", "new"
 	}},
