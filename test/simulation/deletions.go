@@ -131,7 +131,7 @@ func (r *run) whyOverdue(t *v1beta1.KafkaTopic) (string, time.Duration) {
 	staysLow := hasNoLeader && config[minInSync] == "1" // min.insync.replicas waits for a leader, also if nothing is copied
 	switch {
 	case r.homeDeletedAt(t) != nil && staysLow:
-		return "holds up its namespace or its CRD", time.Minute + 2*promptly
+		return "holds up its namespace or its CRD while it waits for a leader", time.Minute + 2*promptly
 	case r.homeDeletedAt(t) != nil:
 		return "holds up its namespace or its CRD", promptly
 	case staysLow || r.mayBeLowered(t):
