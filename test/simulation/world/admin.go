@@ -67,11 +67,11 @@ func (k *Kafka) atWork() error {
 	return nil
 }
 
-// Describe fails without an active controller, whose log has it all. No broker is needed.
+// Describe fails without an active controller, whose log has it all. Only those who know no controller need a broker.
 func (a admin) Describe(ctx context.Context) (kafka.Cluster, error) {
 	var cluster kafka.Cluster
 	err := a.ask(ctx, "its metadata", func() error {
-		if a.Kafka.Leader < 0 {
+		if a.Kafka.Leader < 0 || a.knowsOnlyBrokers && a.Kafka.atWork() != nil {
 			return errNobody
 		}
 		cluster = a.Kafka.describe()

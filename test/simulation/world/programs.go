@@ -339,6 +339,8 @@ type life struct {
 	frozen time.Time
 	// identity is the certificate that it connects to Kafka with.
 	identity *Identity
+	// knowsOnlyBrokers: it has no address of a controller.
+	knowsOnlyBrokers bool
 }
 
 func (l *life) die() {
@@ -572,7 +574,7 @@ func (r recorder) Eventf(_, _ runtime.Object, kind, reason, _, note string, args
 }
 
 func (l *life) connect(config kafka.Config) (kafka.Admin, error) {
-	l.identity = l.identityOf(config.Certificate, config.CA)
+	l.identity, l.knowsOnlyBrokers = l.identityOf(config.Certificate, config.CA), len(config.Controllers) == 0
 	return admin{l}, nil
 }
 
