@@ -12,6 +12,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/authority"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -135,10 +136,15 @@ func (s *scope) brokerTrouble() verdict {
 	return verdict{"NodesNotReady", "not ready: " + strings.Join(notReady, ", ")}
 }
 
-// syncTrouble names no partition, or the status would change with each one that catches up.
+// syncTrouble names no partition that recovers by itself, or the status would change with each one that catches up.
 func (s *scope) syncTrouble() verdict {
 	if s.kafkaCluster == nil {
 		return s.kafkaTrouble()
+	}
+	if at := slices.IndexFunc(s.kafkaCluster.Partitions, kafka.Partition.AwaitsFormerReplica); at >= 0 {
+		p := &s.kafkaCluster.Partitions[at]
+		return verdict{"NoLeader", fmt.Sprintf("%s-%d has no leader, because Kafka waits for a replica that has been moved away: "+
+			"elect its last leader, as the runbook KafkaOfflinePartitions says", p.Topic, p.Partition)}
 	}
 	var behind []int32
 	for _, m := range s.members {

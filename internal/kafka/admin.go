@@ -204,6 +204,11 @@ type Partition struct {
 // min.insync.replicas makes Kafka forget them (KIP-966), and then only an unclean election helps.
 func (p Partition) AwaitsEligible() bool { return p.Leader < 0 && len(p.ISR) == 0 }
 
+// AwaitsFormerReplica tells whether a partition never gets a leader by itself: all its eligible replicas have been moved to other brokers.
+func (p Partition) AwaitsFormerReplica() bool {
+	return p.AwaitsEligible() && len(p.Eligible) > 0 && !slices.ContainsFunc(p.Replicas, func(id int32) bool { return slices.Contains(p.Eligible, id) })
+}
+
 // Quorum is the metadata quorum.
 type Quorum struct {
 	Leader    int32 // -1 without one; then nobody can say who votes, and the rest is empty

@@ -282,6 +282,20 @@ func (r *run) giveUpLostTopics() {
 	}
 }
 
+// electLastLeader ends the wait of a partition for a replica that is gone, as the status says.
+func (r *run) electLastLeader() {
+	kc := r.cluster()
+	if kc == nil {
+		return
+	}
+	said := fmt.Sprint(kc.Status.Conditions)
+	for _, p := range r.Kafka.Partitions {
+		if p.Leader < 0 && strings.Contains(said, fmt.Sprintf(" %s-%d has no leader, because", p.Topic, p.Partition)) {
+			r.Kafka.ElectLastLeader(p)
+		}
+	}
+}
+
 const authorityName = clusterName + "-ca"
 
 // lacksAuthority tells whether the CA was deleted, and broker-manager has ended before it could write it again.
@@ -465,6 +479,7 @@ func (r *run) lookAfter() {
 	r.restoreAuthority()
 	r.saveData()
 	r.giveUpLostTopics()
+	r.electLastLeader()
 	r.killInPlace()
 	r.endStarts()
 	r.freeDisks()

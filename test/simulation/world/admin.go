@@ -75,6 +75,11 @@ func (a admin) Describe(ctx context.Context) (kafka.Cluster, error) {
 			return errNobody
 		}
 		cluster = a.Kafka.describe()
+		if !a.knowsOnlyBrokers { // the metadata log has them
+			for i, p := range a.Kafka.Partitions {
+				cluster.Partitions[i].Eligible = slices.Clone(p.Eligible)
+			}
+		}
 		return nil
 	})
 	return cluster, err

@@ -371,6 +371,14 @@ func (k *Kafka) ElectUnclean(without int32) {
 	}
 }
 
+// ElectLastLeader lets the last leader of a partition lead again, if it can (TestRealKafkaWaitsForAFormerReplica in internal/kafka).
+func (k *Kafka) ElectLastLeader(p *Partition) {
+	if k.hasReplica(p.last, p) {
+		p.ISR, p.Eligible = []int32{p.last}, nil
+		k.lead(p)
+	}
+}
+
 func (k *Kafka) hasReplica(id int32, p *Partition) bool {
 	return k.Serves(id) && k.Nodes[id].has(p.partitionName)
 }
