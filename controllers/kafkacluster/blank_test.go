@@ -77,6 +77,21 @@ func TestEligibleReplicaIsAwaitedForABlankVolume(t *testing.T) {
 	}
 }
 
+// Kafka keeps a replica eligible that has been moved away. Its broker has no copy, and a person must hear of the one that has.
+func TestFormerReplicaIsNotAwaitedForABlankVolume(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("payments", 2, []int32{102, 101})
+	w.kafka.Edit(func(s *kafkafake.State) {
+		s.Partitions[0].Leader, s.Partitions[0].ISR, s.Partitions[0].Eligible = -1, nil, []int32{100}
+	})
+	w.findBlank()
+	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "broker 101 has an older one") {
+		t.Errorf("it is not told who has a copy: %+v", w.Cluster("orders").Status.BlockedBy)
+	}
+}
+
 func TestOnlyAPersonGivesUpABlankVolume(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -358,7 +358,7 @@ func (s *scope) waitsForFencing(m *member) bool {
 // first would lead, and the others would throw away what they have.
 func (s *scope) describeOthers(p *kafka.Partition, m *member) string {
 	for _, id := range slices.Concat(p.ISR, p.Eligible) {
-		if id != m.id {
+		if id != m.id && slices.Contains(p.Replicas, id) { // one that has been moved away can stay eligible
 			return fmt.Sprintf(" (broker %d has one, and does not serve: bring it back first)", id)
 		}
 	}
