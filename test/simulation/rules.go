@@ -64,7 +64,7 @@ type rules struct {
 	unled map[string]time.Time
 	// startedAt is when a person last started the cluster that was stopped, and specChangedAt when its spec last changed.
 	startedAt, specChangedAt time.Time
-	// reportedAt is when envoy-manager last reported on an edit. Only then do the addresses in the status change.
+	// reportedAt is when envoy-manager last reported on an edit, or got ready and released what it had held back. Only then do the addresses in the status change.
 	reportedAt time.Time
 	// hadSchedule: a rebalance of Koperator's own may be that of a schedule.
 	hadSchedule bool
@@ -231,7 +231,7 @@ func (r *run) noteEdits(old, kc *v1beta1.KafkaCluster) {
 	r.hadSchedule = r.hadSchedule || rebalancesOf(kc).Schedule != ""
 	was := meta.FindStatusCondition(old.Status.Conditions, v1beta1.ConditionExternalAccessReady)
 	is := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionExternalAccessReady)
-	if was != nil && is != nil && is.ObservedGeneration > was.ObservedGeneration {
+	if was != nil && is != nil && (is.ObservedGeneration > was.ObservedGeneration || is.Status == metav1.ConditionTrue && was.Status != is.Status) {
 		r.reportedAt = r.Now()
 	}
 }
