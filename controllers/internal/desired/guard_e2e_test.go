@@ -22,12 +22,15 @@ import (
 func TestRealKafkaLearnsOfALostVolume(t *testing.T) {
 	for name, c := range map[string]struct {
 		isGuarded, losesVolume bool
+		startsInVain           bool // once, while the controller is down
 		leader                 int32
 		records                int64
 	}{
-		"nothing is lost":   {isGuarded: true, leader: 1, records: 1},
-		"a volume is lost":  {isGuarded: true, losesVolume: true, leader: -1, records: 1},
-		"without the guard": {losesVolume: true, leader: 1, records: 0},
+		"nothing is lost":                         {isGuarded: true, leader: 1, records: 1},
+		"a volume is lost":                        {isGuarded: true, losesVolume: true, leader: -1, records: 1},
+		"nothing is lost before a start in vain":  {isGuarded: true, startsInVain: true, leader: 1, records: 1},
+		"a volume is lost before a start in vain": {isGuarded: true, losesVolume: true, startsInVain: true, leader: -1, records: 1},
+		"without the guard":                       {losesVolume: true, leader: 1, records: 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			k := realkafka.New(t)
@@ -56,6 +59,13 @@ func TestRealKafkaLearnsOfALostVolume(t *testing.T) {
 			k.Stop(2, syscall.SIGTERM)
 			if c.losesVolume {
 				loseDirWith(t, first, "t-0")
+			}
+			if c.startsInVain {
+				k.Stop(0, syscall.SIGTERM)
+				runGuard(t, first)
+				k.StartInVain(1)
+				k.Stop(1, syscall.SIGTERM)
+				k.Start(0)
 			}
 			start(1)
 			var got kadm.PartitionDetail

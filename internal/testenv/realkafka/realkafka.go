@@ -186,7 +186,31 @@ func (k *Kafka) format(n *Node, args ...string) {
 func (k *Kafka) Start(id int32) {
 	k.Helper()
 	n := k.Nodes[id]
-	n.logFile = filepath.Join(k.Dir, fmt.Sprintf("node-%d.log", id))
+	k.launch(n)
+	k.Eventually(fmt.Sprintf("node %d listens", id), 3*time.Minute, func() bool {
+		conn, err := net.DialTimeout("tcp", n.Address(), time.Second)
+		if err == nil {
+			_ = conn.Close()
+		}
+		return err == nil
+	})
+}
+
+// StartInVain starts a broker while no controller runs, and waits until it has tried to reach one.
+func (k *Kafka) StartInVain(id int32) {
+	k.Helper()
+	n := k.Nodes[id]
+	before, _ := os.ReadFile(n.logFile) // there is none before the first start
+	k.launch(n)
+	k.Eventually(fmt.Sprintf("node %d misses the controllers", id), 3*time.Minute, func() bool {
+		log, err := os.ReadFile(n.logFile)
+		return err == nil && strings.Contains(string(log[len(before):]), "could not be established")
+	})
+}
+
+func (k *Kafka) launch(n *Node) {
+	k.Helper()
+	n.logFile = filepath.Join(k.Dir, fmt.Sprintf("node-%d.log", n.ID))
 	out, err := os.OpenFile(n.logFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	k.must(err)
 	n.cmd = k.java("kafka.Kafka", n.Properties)
@@ -200,13 +224,6 @@ func (k *Kafka) Start(id int32) {
 		close(exited)
 	}()
 	k.root.Cleanup(func() { _ = cmd.Process.Kill(); <-exited })
-	k.Eventually(fmt.Sprintf("node %d listens", id), 3*time.Minute, func() bool {
-		conn, err := net.DialTimeout("tcp", n.Address(), time.Second)
-		if err == nil {
-			_ = conn.Close()
-		}
-		return err == nil
-	})
 }
 
 // Signal sends a signal to a node.

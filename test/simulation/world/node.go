@@ -225,7 +225,7 @@ func (n *Node) prepare(config, env map[string]string) string {
 	n.wasStopped = true
 	for _, d := range n.dirs {
 		n.recovers = n.recovers || n.broker && d.clusterID != "" && !d.closed
-		n.wasStopped, d.closed = n.wasStopped && d.closed && !d.lacksEpoch, false
+		n.wasStopped = n.wasStopped && d.closed && !d.lacksEpoch
 	}
 	n.format(metadata, env)
 	n.directory = metadata.directory
@@ -388,6 +388,7 @@ func (n *Node) register() {
 		return
 	}
 	n.registered, b.rack = true, n.pod.Annotations[v1beta1.AnnotationRack]
+	n.markDisks(false)
 	n.fence(n.ID)
 	for _, p := range n.Partitions {
 		if !n.wasStopped && slices.Contains(p.holders(), n.ID) {
@@ -538,12 +539,20 @@ func (n *Node) close(stopped func()) {
 		n.fence(n.ID)
 	}
 	n.After(n.Between(time.Second, 15*time.Second), func() {
-		for _, d := range n.dirs {
-			d.closed, d.lacksEpoch = n.alive && !n.hangs && !d.Failed, false
+		if n.registered {
+			n.markDisks(n.alive && !n.hangs)
 		}
 		n.end()
 		stopped()
 	})
+}
+
+// markDisks notes whether the logs are closed. A process that never registers opens none, and leaves the marks of the one before it
+// (measured: TestRealKafkaLearnsOfALostVolume).
+func (n *Node) markDisks(closed bool) {
+	for _, d := range n.dirs {
+		d.closed, d.lacksEpoch = closed && !d.Failed, false
+	}
 }
 
 // Crash ends the process by itself.
