@@ -34,6 +34,7 @@ func (r *run) watchDisruptions() {
 		switch obj := c.New.(type) {
 		case *v1beta1.CruiseControlOperation:
 			old, _ := c.Old.(*v1beta1.CruiseControlOperation)
+			r.noteTimes(obj)
 			r.operationChanges(c.Actor, old, obj)
 		case *corev1.PersistentVolumeClaim:
 			if obj.DeletionTimestamp != nil {

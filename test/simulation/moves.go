@@ -33,6 +33,8 @@ type moving struct {
 	isThrottledByHand bool
 	// throttled are the operations that were sent to Cruise Control with a throttle.
 	throttled map[types.UID]bool
+	// storedAt is when the API server got the times in the status of operations that were still to come, by their microseconds.
+	storedAt map[int64]time.Time
 	// unwantedUntil is when each broker was last added to the spec, or put back.
 	unwantedUntil map[int32]time.Time
 }
@@ -46,8 +48,32 @@ type ownMove struct {
 func (r *run) watchMoves() {
 	r.moving = moving{
 		byHand: map[*world.Partition]ownMove{}, resized: map[*world.Partition][]int32{}, throttled: map[types.UID]bool{}, unwantedUntil: map[int32]time.Time{},
+		storedAt: map[int64]time.Time{},
 	}
 	r.Kafka.Moving, r.Kafka.Cancelling = r.moves, r.cancels
+}
+
+// noteTimes remembers when an operation was really planned and sent.
+func (r *run) noteTimes(op *v1beta1.CruiseControlOperation) {
+	note := func(stamp time.Time) {
+		if _, isKnown := r.storedAt[stamp.UnixMicro()]; !isKnown && stamp.After(r.Now()) {
+			r.storedAt[stamp.UnixMicro()] = r.Now()
+		}
+	}
+	if p := op.Status.Proposal; p != nil {
+		note(p.ComputedAt.Time)
+	}
+	if t := op.Status.Task; t != nil && t.IntentAt != nil {
+		note(t.IntentAt.Time)
+	}
+}
+
+// trueTime corrects a time in the status of an operation, which a fast clock may have written.
+func (r *run) trueTime(stamp time.Time) time.Time {
+	if at, isAhead := r.storedAt[stamp.UnixMicro()]; isAhead {
+		return at
+	}
+	return stamp
 }
 
 const withThrottle = "with a throttle"

@@ -702,7 +702,7 @@ const staysOnBroker = "nothing moves off a broker that is merely down"
 // sentBefore is an operation that Cruise Control was asked to execute before some time; nil if there is none.
 func (r *run) sentBefore(t time.Time) *v1beta1.CruiseControlOperation {
 	for _, op := range r.operations() {
-		if isExecuted(op) && op.Status.Task.IntentAt.Time.Before(t) {
+		if isExecuted(op) && r.trueTime(op.Status.Task.IntentAt.Time).Before(t) {
 			return op
 		}
 	}
@@ -725,7 +725,7 @@ func (r *run) hasStopped(sent *v1beta1.CruiseControlOperation, how string) {
 // wasPlanned tells whether an operation that is executed has planned a move before some time: its record says so, which people can read.
 func (r *run) wasPlanned(p *world.Partition, target []int32, before time.Time) bool {
 	return slices.ContainsFunc(r.operations(), func(op *v1beta1.CruiseControlOperation) bool {
-		isOld := (op.Status.Phase == v1beta1.OperationExecuting || r.outlivesSpec(op)) && op.Status.Proposal != nil && op.Status.Proposal.ComputedAt.Time.Before(before)
+		isOld := (op.Status.Phase == v1beta1.OperationExecuting || r.outlivesSpec(op)) && op.Status.Proposal != nil && r.trueTime(op.Status.Proposal.ComputedAt.Time).Before(before)
 		return isOld && slices.Equal(r.plannedFor(op, p), target)
 	})
 }
