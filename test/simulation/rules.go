@@ -808,13 +808,14 @@ func (r *run) leads() {
 		clear(r.unled)
 		return
 	}
+	inUse := map[string]bool{}
 	for _, told := range slices.SortedFunc(maps.Keys(r.told), func(a, b toldAddress) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) }) {
 		if r.Kafka.Serves(told.broker) {
+			inUse[told.address] = true
 			r.leadsTo(told)
-		} else {
-			delete(r.unled, told.address)
 		}
 	}
+	maps.DeleteFunc(r.unled, func(address string, _ time.Time) bool { return !inUse[address] })
 }
 
 // noteTold notes what brokers tell clients of external listeners, and forgets what no client uses any more.
