@@ -143,8 +143,7 @@ func (s *scope) syncTrouble() verdict {
 	}
 	if at := slices.IndexFunc(s.kafkaCluster.Partitions, kafka.Partition.AwaitsFormerReplica); at >= 0 {
 		p := &s.kafkaCluster.Partitions[at]
-		return verdict{"NoLeader", fmt.Sprintf("%s-%d has no leader, because Kafka waits for a replica that has been moved away: "+
-			"elect its last leader, as the runbook KafkaOfflinePartitions says", p.Topic, p.Partition)}
+		return verdict{"NoLeader", fmt.Sprintf("%s-%d has no leader, because Kafka waits for a replica that has been moved away: %s", p.Topic, p.Partition, p.HowToLead())}
 	}
 	var behind []int32
 	for _, m := range s.members {

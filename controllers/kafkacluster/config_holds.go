@@ -117,6 +117,6 @@ func (s *scope) holdForEligible(key string) *configHold {
 		return nil
 	}
 	p := &s.kafkaCluster.Partitions[at]
-	return &configHold{"NoLeader", fmt.Sprintf("%s-%d has a leader: Kafka would forget which replica has all of its records. Bring the brokers %v back, set the property on other topics, or delete the topic",
-		p.Topic, p.Partition, p.Replicas)}
+	return &configHold{"NoLeader", fmt.Sprintf("%s-%d has a leader: Kafka would forget which replica has all of its records. Either %s, set the property on other topics, or delete the topic",
+		p.Topic, p.Partition, p.HowToLead())}
 }

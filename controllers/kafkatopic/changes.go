@@ -152,7 +152,7 @@ func (s *scope) changeConfig(ctx context.Context) error {
 		if p, isUnled := unled[t.name]; isUnled && t.changesMinInSync() {
 			change = kafka.ConfigChange{Set: maps.Clone(change.Set), Remove: slices.DeleteFunc(slices.Clone(change.Remove), func(key string) bool { return key == minInSync })}
 			delete(change.Set, minInSync)
-			t.fail("NoLeader", fmt.Errorf("%s stays until partition %d has a leader: Kafka would forget which replica has all of its records. Bring the brokers %v back, or delete the topic", minInSync, p.Partition, p.Replicas))
+			t.fail("NoLeader", fmt.Errorf("%s stays until partition %d has a leader: Kafka would forget which replica has all of its records. Either %s, or delete the topic", minInSync, p.Partition, p.HowToLead()))
 		}
 		if len(change.Set)+len(change.Remove) > 0 {
 			changes[t.name] = change

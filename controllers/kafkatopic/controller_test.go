@@ -504,6 +504,10 @@ func TestMinInSyncWaitsForALeader(t *testing.T) {
 	if config := w.actual("clicks").Config; config[minInSync] != "" || config["retention.ms"] != "5" {
 		t.Errorf("the topic has %v", config)
 	}
+	w.expect(topic, "NoLeader", "bring the brokers")
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Eligible = []int32{999} }) // which has been moved away
+	w.pass()
+	w.expect(topic, "NoLeader", "elect its last leader")
 	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Leader = 101 })
 	w.pass()
 	w.expect(topic, "", "")

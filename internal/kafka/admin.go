@@ -5,6 +5,7 @@ package kafka
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 )
@@ -207,6 +208,14 @@ func (p Partition) AwaitsEligible() bool { return p.Leader < 0 && len(p.ISR) == 
 // AwaitsFormerReplica tells whether a partition never gets a leader by itself: all its eligible replicas have been moved to other brokers.
 func (p Partition) AwaitsFormerReplica() bool {
 	return p.AwaitsEligible() && len(p.Eligible) > 0 && !slices.ContainsFunc(p.Replicas, func(id int32) bool { return slices.Contains(p.Eligible, id) })
+}
+
+// HowToLead is what a person does for a partition that awaits an eligible replica.
+func (p Partition) HowToLead() string {
+	if p.AwaitsFormerReplica() {
+		return "elect its last leader, as the runbook KafkaOfflinePartitions says"
+	}
+	return fmt.Sprintf("bring the brokers %v back", p.Replicas)
 }
 
 // Quorum is the metadata quorum.
