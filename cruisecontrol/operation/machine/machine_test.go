@@ -428,11 +428,11 @@ func TestRecordWithoutSizesKeepsItsApproval(t *testing.T) {
 }
 
 // A person who cannot repair one broker must not give up a partition that another one has, too.
-func TestSeveralCompleteCopiesAreOffline(t *testing.T) {
+func TestSeveralCopiesAreOffline(t *testing.T) {
 	m := &machine{Facts: Facts{Kafka: &kafka.Cluster{Partitions: []kafka.Partition{
-		{Topic: "t", Leader: -1, Replicas: []int32{1, 2, 3}, Offline: []int32{1, 2, 3}, Eligible: []int32{2, 3}},
+		{Topic: "t", Leader: -1, Replicas: []int32{1, 2, 3}, Offline: []int32{1, 2, 3}},
 	}}}}
-	if got := m.missingOfRepair(); strings.Contains(got, "only copy") || !strings.Contains(got, "[2 3]") {
+	if got := m.missingOfRepair(); !strings.Contains(got, "[1 2 3] are offline: any of them") {
 		t.Errorf("got %q", got)
 	}
 }

@@ -68,7 +68,11 @@ func (m *machine) standBack() {
 func (m *machine) isFresh() bool {
 	p, r := m.status.Proposal, m.Record
 	planned := p != nil && r != nil && r.Attempt == m.task().Attempt && r.Hash == p.Hash && !r.MovesLost
-	return planned && m.isSettled() && m.Now.Sub(p.ComputedAt.Time) <= planAge && m.status.ChangedAt.Before(microTimeOf(p.ComputedAt.Time))
+	return planned && m.isSettled() && !m.isPlanOld() && m.status.ChangedAt.Before(microTimeOf(p.ComputedAt.Time))
+}
+
+func (m *machine) isPlanOld() bool {
+	return m.status.Proposal != nil && m.Now.Sub(m.status.Proposal.ComputedAt.Time) > planAge
 }
 
 // isStillApproved tells whether the plan may be executed, although the spec has changed since it was made.
@@ -166,8 +170,7 @@ func (m *machine) waitsForThrottle() bool {
 
 // hasMissedThrottle tells whether the plan has grown too old while the operation had the grant and tried to set the throttle.
 func (m *machine) hasMissedThrottle() bool {
-	isOld := m.status.Proposal != nil && m.Now.Sub(m.status.Proposal.ComputedAt.Time) > planAge
-	return isOld && m.Granted && wantsThrottle(m.Operation, m.Record) && m.Throttles != nil && !m.wantedThrottle().isSet(m.Throttles)
+	return m.isPlanOld() && m.Granted && wantsThrottle(m.Operation, m.Record) && m.Throttles != nil && !m.wantedThrottle().isSet(m.Throttles)
 }
 
 // submit sends the request, once the intent is written.

@@ -245,15 +245,13 @@ func (m *machine) missingOfRepair() string {
 // whereOnlyCopyIs names the broker that a partition without a leader waits for. The others lack records: a person must not repair one of
 // them and give this one up.
 func (m *machine) whereOnlyCopyIs(p *kafka.Partition) string {
-	complete := slices.Concat(p.ISR, p.Eligible)
-	if len(complete) == 0 && len(p.Offline) == 1 {
-		complete = append(complete, p.Offline[0])
+	complete := p.ISR // this program does not know the eligible replicas
+	if len(complete) == 0 {
+		complete = p.Offline
 	}
 	switch {
-	case len(complete) == 0:
-		return fmt.Sprintf("%s-%d has no leader, and its replicas on brokers %v are offline: any of them may be the only complete copy", p.Topic, p.Partition, p.Offline)
 	case len(complete) > 1:
-		return fmt.Sprintf("%s-%d has no leader, and its complete copies on brokers %v are offline: repair any of them", p.Topic, p.Partition, complete)
+		return fmt.Sprintf("%s-%d has no leader, and its replicas on brokers %v are offline: any of them may be the only complete copy", p.Topic, p.Partition, complete)
 	case !m.Kafka.Serves(complete[0]):
 		return fmt.Sprintf("the only copy of %s-%d is on broker %d, which is not running", p.Topic, p.Partition, complete[0])
 	}
