@@ -25,12 +25,6 @@ func TestRealKafkaWaitsForAFormerReplica(t *testing.T) {
 		k.Start(id)
 	}
 	admin, tools := k.Admin(k.Config(1, 2, 3)), k.Client(k.Config(2, 3))
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	var c kafka.Cluster
 	await := func(what string, is func(kafka.Partition) bool) {
 		t.Helper()
@@ -42,10 +36,10 @@ func TestRealKafkaWaitsForAFormerReplica(t *testing.T) {
 	}
 	reassign := func(replicas ...int32) {
 		t.Helper()
-		must(admin.Reassign(t.Context(), map[kafka.TopicPartition][]int32{{Topic: "t"}: replicas}))
+		must(t, 0, admin.Reassign(t.Context(), map[kafka.TopicPartition][]int32{{Topic: "t"}: replicas}))
 		await("the replicas are as wanted", func(p kafka.Partition) bool { return slices.Equal(p.Replicas, replicas) })
 	}
-	must(admin.CreateTopics(t.Context(), kafka.NewTopic{Name: "t", Partitions: 1, ReplicationFactor: 2, Config: map[string]string{kafka.MinInSyncReplicas: "2"}}))
+	must(t, 0, admin.CreateTopics(t.Context(), kafka.NewTopic{Name: "t", Partitions: 1, ReplicationFactor: 2, Config: map[string]string{kafka.MinInSyncReplicas: "2"}}))
 	await("the topic exists", func(kafka.Partition) bool { return true })
 	reassign(1, 2)
 
@@ -58,7 +52,7 @@ func TestRealKafkaWaitsForAFormerReplica(t *testing.T) {
 	k.Start(3)
 	await("both are back", func(kafka.Partition) bool { return c.Serves(2) && c.Serves(3) })
 	k.Stop(1, syscall.SIGTERM)
-	must(admin.UnregisterBroker(t.Context(), 1))
+	must(t, 0, admin.UnregisterBroker(t.Context(), 1))
 	await("broker 1 is gone", func(kafka.Partition) bool { return len(c.Brokers) == 2 })
 	if p := c.Partitions[0]; !p.AwaitsFormerReplica() {
 		t.Fatalf("Kafka does not wait for broker 1 any more: %+v", p)
@@ -68,12 +62,12 @@ func TestRealKafkaWaitsForAFormerReplica(t *testing.T) {
 	request := kmsg.NewPtrDescribeTopicPartitionsRequest()
 	request.Topics = []kmsg.DescribeTopicPartitionsRequestTopic{{Topic: "t"}}
 	described, err := request.RequestWith(t.Context(), tools)
-	must(err)
+	must(t, 0, err)
 	if last := described.Topics[0].Partitions[0].LastKnownELR; !slices.Equal(last, []int32{3}) {
 		t.Fatalf("Kafka names %v as the last leader", last)
 	}
 	reassign(3, 2)
 	_, err = kadm.NewClient(tools).ElectLeaders(t.Context(), kadm.ElectLiveReplica, kadm.TopicsSet{"t": {0: {}}})
-	must(err)
+	must(t, 0, err)
 	await("broker 3 leads", func(p kafka.Partition) bool { return p.Leader == 3 })
 }

@@ -345,5 +345,5 @@ func (v *vault) ageNextAuthority(t *testing.T) {
 	t.Helper()
 	secret := &corev1.Secret{}
 	secret.Namespace, secret.Name = v.namespace, v.name+"-ca"
-	modify(t, secret, func() { secret.Data["next-since"] = []byte(time.Now().Add(-24 * time.Hour).UTC().Format(time.RFC3339)) })
+	modify(t, secret, func() { secret.Data["next-since"] = []byte(time.Now().Add(-48 * time.Hour).UTC().Format(time.RFC3339)) })
 }
