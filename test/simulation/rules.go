@@ -382,7 +382,7 @@ func (r *run) deletesPod(actor string, pod *corev1.Pod) {
 		r.needsGrant(pod)
 		r.stops(actor, pod, kafkaNotices+r.Programs[0].HeldUpSinceLook())
 	case "eviction":
-		if r.areBudgetsKept(pod) && !r.isReleasedLate(pod) {
+		if r.areBudgetsKept(pod) && !r.keepsItsRelease(pod) {
 			r.stops(actor, pod, kubernetesNotices)
 		}
 	case "a person":
@@ -394,10 +394,12 @@ func (r *run) deletesPod(actor string, pod *corev1.Pod) {
 	r.stopped[r.Kafka.Nodes[idOf(pod)]] = true
 }
 
-// isReleasedLate tells whether a person has stopped another node while the label that releases a Pod was on its way, and broker-manager
-// has been kept from taking it off again.
-func (r *run) isReleasedLate(pod *corev1.Pod) bool {
-	return r.releasedLate[pod.UID] && r.Programs[0].CalmFor() == 0 && r.Now().Sub(r.stoppedByHandAt) < time.Minute
+// keepsItsRelease tells whether a person has stopped another node, and broker-manager could not take the label off a released Pod: the
+// label was on its way and broker-manager is kept from its work, or it has no process.
+func (r *run) keepsItsRelease(pod *corev1.Pod) bool {
+	isLate := r.releasedLate[pod.UID] && r.Programs[0].CalmFor() == 0
+	isUnwatched := pod.Labels[v1beta1.LabelReleased] != "" && !r.Programs[0].Runs()
+	return (isLate || isUnwatched) && r.Now().Sub(r.stoppedByHandAt) < time.Minute
 }
 
 // areBudgetsKept is false while broker-manager could not yet make a deleted budget again, or correct one that its predecessor has written late.
