@@ -9,8 +9,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
@@ -71,5 +73,30 @@ func TestBudgetStaysClosedBesideAMarkThatTheCacheLacks(t *testing.T) {
 	lags = false
 	if w.pass(); staying() != 2 {
 		t.Errorf("%d brokers have to stay although the mark is off", staying())
+	}
+}
+
+// A former leader stands still while it deletes a Pod. Kafka may keep its successor waiting just then, because another broker has failed.
+func TestRepairCancelsTheStopOfAFormerLeader(t *testing.T) {
+	w := newWorld(t)
+	w.started()
+	var arrive func() error
+	w.cache = interceptor.NewClient(w.client, interceptor.Funcs{
+		Delete: func(_ context.Context, c client.WithWatch, obj client.Object, opts ...client.DeleteOption) error {
+			arrive = func() error { return c.Delete(w, obj, opts...) }
+			return errors.New("timeout")
+		},
+	})
+	w.restart()
+	w.edit(func(s *v1beta1.KafkaClusterSpec) { s.NodeGroups[1].Config = v1beta1.Config{"num.partitions": "4"} })
+	w.pass()
+	if arrive == nil {
+		t.Fatalf("no Pod is deleted: %s", w.waits())
+	}
+	w.restart()
+	_, err := w.r.Repair(w, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(w.cluster())})
+	w.must(err)
+	if err := arrive(); !apierrors.IsConflict(err) {
+		t.Errorf("the late deletion ends with %v", err)
 	}
 }

@@ -132,6 +132,7 @@ var (
 		{Name: "registering the finalizer", Run: (*scope).registerFinalizer},
 		{Name: "checking the spec", Run: (*scope).checkSpec},
 		{Name: "restoring disruption budgets", Run: (*scope).restoreBudgets},
+		{Name: "cancelling the stops of a former leader", Run: (*scope).cancelFormerStops},
 		{Name: "withdrawing releases", Run: (*scope).withdrawReleases},
 		{Name: "applying services and policies", Run: (*scope).applyNetwork},
 		{Name: "issuing certificates", Run: (*scope).issueCertificates},

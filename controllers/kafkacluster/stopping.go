@@ -2,6 +2,7 @@ package kafkacluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -46,6 +47,19 @@ func (s *scope) cancelStop(ctx context.Context, m *member) error {
 		return fmt.Errorf("restarts, evictions, rebuilds and the removal of voters wait until you allow changes of Pod %s, or delete it: %w", m.pod.Name, err)
 	}
 	return err
+}
+
+// cancelFormerStops takes off the marks that this process has found at its start. A change does that only after Kafka has answered, which
+// is slow just when another node has failed. No change runs before the first repair has ended, so none of these marks is its own.
+func (s *scope) cancelFormerStops(ctx context.Context) error {
+	if s.shared.isRepaired() {
+		return nil
+	}
+	var failures []error
+	for _, m := range s.members {
+		failures = append(failures, s.cancelStop(ctx, m))
+	}
+	return errors.Join(failures...)
 }
 
 // stopAgainAfter is the pause after a deletion or a release that has failed. Marking a Pod starts a pass, so nothing else would slow the attempts down.
