@@ -148,9 +148,10 @@ func (w *world) must(err error) {
 
 func (w *world) try() (reconcile.Result, error) {
 	request := reconcile.Request{NamespacedName: client.ObjectKey{Namespace: ns, Name: "orders"}}
+	_, withdrawErr := w.r.Withdraw(w, request)
 	_, repairErr := w.r.Repair(w, request)
 	result, err := w.r.Change(w, request)
-	return result, errors.Join(repairErr, err)
+	return result, errors.Join(withdrawErr, repairErr, err)
 }
 
 func (w *world) pass() {

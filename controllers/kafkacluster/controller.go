@@ -1,6 +1,7 @@
 // Package kafkacluster makes a KafkaCluster real. Two reconcilers share the work and wait for nobody in common: repair knows
 // Kubernetes alone and gives every node what it needs to run; change asks Kafka, and takes one disruptive step at a time on facts
-// that are fresh. Each pass reads everything once. Nothing rests on what an earlier pass or status remembers.
+// that are fresh. A small third one takes back the release of a Pod for eviction, which can wait for neither. Each pass reads
+// everything once. Nothing rests on what an earlier pass or status remembers.
 package kafkacluster
 
 import (
@@ -58,8 +59,8 @@ type Reconciler struct {
 	// KafkaChanged starts a pass over a cluster whose brokers or partitions have changed.
 	KafkaChanged pass.Trigger
 
-	repairs, changes pass.Memories[memory]
-	shared           pass.Memories[shared]
+	repairs, changes, withdrawals pass.Memories[memory]
+	shared                        pass.Memories[shared]
 }
 
 // Controllers lists the reconcilers and everything that starts a pass.
@@ -68,6 +69,9 @@ func (r *Reconciler) Controllers() []pass.Controller {
 		{Name: "kafkacluster-repair", Reconciler: reconcile.Func(r.Repair), Watches: r.watches()},
 		{Name: "kafkacluster", Reconciler: reconcile.Func(r.Change), Watches: append(r.watches(),
 			pass.Watch{Object: &v1beta1.KafkaTopic{}, Requests: pass.ItsReplication}), Sources: []source.Source{r.KafkaChanged.Source()}},
+		{Name: "kafkacluster-withdraw", Reconciler: reconcile.Func(r.Withdraw), Watches: []pass.Watch{
+			{Object: &corev1.Pod{}, Requests: pass.ItsCluster}, {Object: &corev1.PersistentVolumeClaim{}, Requests: pass.ItsCluster},
+		}},
 	}
 }
 
@@ -133,7 +137,6 @@ var (
 		{Name: "checking the spec", Run: (*scope).checkSpec},
 		{Name: "restoring disruption budgets", Run: (*scope).restoreBudgets},
 		{Name: "cancelling the stops of a former leader", Run: (*scope).cancelFormerStops},
-		{Name: "withdrawing releases", Run: (*scope).withdrawReleases},
 		{Name: "applying services and policies", Run: (*scope).applyNetwork},
 		{Name: "issuing certificates", Run: (*scope).issueCertificates},
 		{Name: "preparing the JMX exporter", Run: (*scope).prepareExporter},
@@ -209,6 +212,21 @@ func (r *Reconciler) Change(ctx context.Context, req reconcile.Request) (reconci
 	return s.Result(err)
 }
 
+// Withdraw takes back the releases of Pods that another node's failure has made unsafe. No budget holds such a Pod back, and `kubectl drain`
+// tries every five seconds, so this waits neither for Kafka nor for a slow repair.
+func (r *Reconciler) Withdraw(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	pods, err := pass.ObjectsOf[*corev1.Pod](ctx, r.Client, &corev1.PodList{}, req.NamespacedName)
+	if err != nil || !slices.ContainsFunc(pods, mayBeEvicted) {
+		return reconcile.Result{}, err
+	}
+	s, err := r.begin(ctx, req.NamespacedName, &r.withdrawals)
+	if err != nil || s == nil || !s.cluster.DeletionTimestamp.IsZero() {
+		return reconcile.Result{}, err
+	}
+	s.findStates()
+	return reconcile.Result{}, s.withdrawReleases(ctx)
+}
+
 // begin reads what a pass needs. The scope is nil if the cluster is gone.
 func (r *Reconciler) begin(ctx context.Context, name types.NamespacedName, memories *pass.Memories[memory]) (*scope, error) {
 	kc, err := r.readCluster(ctx, name)
@@ -246,6 +264,7 @@ func (r *Reconciler) readCluster(ctx context.Context, name types.NamespacedName)
 func (r *Reconciler) forget(name types.NamespacedName) {
 	r.repairs.Forget(name)
 	r.changes.Forget(name)
+	r.withdrawals.Forget(name)
 	r.shared.Forget(name)
 	r.Clients.Forget(name.String())
 	forgetMetrics(name)

@@ -109,7 +109,6 @@ func (s *scope) isAnotherStopping() bool {
 	})
 }
 
-// withdrawReleases is for repair: the pass that has released a node may be waiting for Kafka, and no budget holds that node back.
 func (s *scope) withdrawReleases(ctx context.Context) error {
 	var failures []error
 	for _, m := range s.members {

@@ -549,7 +549,7 @@ func TestRepairClosesTheBudgetBeforeItMakesAPod(t *testing.T) {
 }
 
 // The pass that has released a node can wait for Kafka for long, while kubectl drain tries every five seconds.
-func TestRepairTakesAReleaseBack(t *testing.T) {
+func TestReleaseIsTakenBackWithoutKafka(t *testing.T) {
 	t.Parallel()
 	for name, happen := range map[string]func(*world){
 		"another Pod terminates":      func(w *world) { w.Must(w.Client.Delete(w, w.pod("orders-101"))) },
@@ -564,12 +564,12 @@ func TestRepairTakesAReleaseBack(t *testing.T) {
 			w.moveTo("zone-b", "orders-102")
 			w.cordon("zone-b")
 			w.pass("orders")
-			w.repair()
+			w.withdraw()
 			if !mayBeEvicted(w.pod("orders-102")) {
 				t.Fatal("it is not let go")
 			}
 			happen(w)
-			if w.repair(); mayBeEvicted(w.pod("orders-102")) {
+			if w.withdraw(); mayBeEvicted(w.pod("orders-102")) {
 				t.Error("it may still be evicted")
 			}
 		})
@@ -577,7 +577,7 @@ func TestRepairTakesAReleaseBack(t *testing.T) {
 }
 
 // The two passes must not take turns at the label.
-func TestRepairKeepsAReleaseBesideANodeThatWasDown(t *testing.T) {
+func TestReleaseStaysBesideANodeThatWasDown(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.started()
@@ -586,7 +586,7 @@ func TestRepairKeepsAReleaseBesideANodeThatWasDown(t *testing.T) {
 	w.pass("orders")
 	w.crashLoop(w.pod("orders-2"))
 	w.passUntilIdle("orders")
-	if w.repair(); !mayBeEvicted(w.pod("orders-102")) {
+	if w.withdraw(); !mayBeEvicted(w.pod("orders-102")) {
 		t.Error("the broker is kept for a controller")
 	}
 }
@@ -595,6 +595,13 @@ func TestRepairKeepsAReleaseBesideANodeThatWasDown(t *testing.T) {
 func (w *world) repair() {
 	w.Helper()
 	_, err := w.r.Repair(w, reconcile.Request{NamespacedName: w.Key("orders")})
+	w.Must(err)
+}
+
+// withdraw is the only pass that comes while a change waits for Kafka and a repair for the API server.
+func (w *world) withdraw() {
+	w.Helper()
+	_, err := w.r.Withdraw(w, reconcile.Request{NamespacedName: w.Key("orders")})
 	w.Must(err)
 }
 

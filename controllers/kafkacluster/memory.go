@@ -17,7 +17,7 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 )
 
-// memory is what one of the two reconcilers knows of a cluster between its passes. It only saves requests and time.
+// memory is what one reconciler knows of a cluster between its passes. It only saves requests and time.
 type memory struct {
 	// of is the KafkaCluster that this is about: another one can have the same name.
 	of types.UID
@@ -144,7 +144,7 @@ func (m *memory) foundIn(secret string) *x509.Certificate {
 	return m.found[secret]
 }
 
-// shared is what both reconcilers know of a cluster. Their passes run side by side.
+// shared is what all reconcilers know of a cluster. Their passes run side by side.
 type shared struct {
 	apply *apply.Applier
 	vault

@@ -81,12 +81,13 @@ func (w *world) pass(name string) reconcile.Result {
 
 func (w *world) tryPass(name string) (reconcile.Result, error) {
 	request := reconcile.Request{NamespacedName: w.Key(name)}
+	_, unwithdrawn := w.r.Withdraw(w, request)
 	repaired, failure := w.r.Repair(w, request)
 	changed, err := w.r.Change(w, request)
 	if repaired.RequeueAfter > 0 && (changed.RequeueAfter == 0 || repaired.RequeueAfter < changed.RequeueAfter) {
 		changed = repaired
 	}
-	return changed, errors.Join(failure, err)
+	return changed, errors.Join(unwithdrawn, failure, err)
 }
 
 func (w *world) pod(name string) *corev1.Pod {
