@@ -16,6 +16,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/internal/kafka"
 )
 
 // A broker that leaves gets a partition while the API server is slow to mark its Pod.
@@ -98,5 +99,49 @@ func TestRepairCancelsTheStopOfAFormerLeader(t *testing.T) {
 	w.must(err)
 	if err := arrive(); !apierrors.IsConflict(err) {
 		t.Errorf("the late deletion ends with %v", err)
+	}
+}
+
+// A deletion has timed out, and may still arrive. Kafka may keep the next pass waiting, because another broker has failed.
+func TestStopIsCancelledBeforeKafkaIsAsked(t *testing.T) {
+	for name, isFormer := range map[string]bool{"of this process": false, "of a former leader, after a repair that failed": true} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.started()
+			var arrive func() error
+			fails := false
+			w.cache = interceptor.NewClient(w.client, interceptor.Funcs{
+				Delete: func(_ context.Context, c client.WithWatch, obj client.Object, opts ...client.DeleteOption) error {
+					same := client.Preconditions(*(&client.DeleteOptions{}).ApplyOptions(opts).Preconditions.DeepCopy()) // the next pass overwrites them
+					arrive = func() error { return c.Delete(w, obj, same) }
+					return errors.New("timeout")
+				},
+				Patch: func(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
+					if fails {
+						return errors.New("timeout")
+					}
+					return c.Patch(ctx, obj, patch, opts...)
+				},
+			})
+			w.restart()
+			w.edit(func(s *v1beta1.KafkaClusterSpec) { s.NodeGroups[1].Config = v1beta1.Config{"num.partitions": "4"} })
+			if w.pass(); arrive == nil {
+				t.Fatalf("no Pod is deleted: %s", w.waits())
+			}
+			if isFormer {
+				w.restart()
+				fails = true
+				if _, err := w.r.Repair(w, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(w.cluster())}); err == nil {
+					t.Fatal("the repair does not fail")
+				}
+				fails = false
+			}
+			var err error
+			arriveOnce := sync.OnceFunc(func() { err = arrive() })
+			w.ask = func(admin kafka.Admin) kafka.Admin { arriveOnce(); return admin }
+			if w.pass(); !apierrors.IsConflict(err) {
+				t.Errorf("the late deletion ends with %v", err)
+			}
+		})
 	}
 }

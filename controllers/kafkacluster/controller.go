@@ -151,6 +151,7 @@ var (
 	// changeSteps take at most one disruptive step. Whatever comes before it may be slow: the gate looks again.
 	changeSteps = []pass.Step[*scope]{
 		{Name: "checking the spec", Run: (*scope).checkSpec},
+		{Name: "cancelling earlier stops", Run: (*scope).cancelEarlierStops},
 		{Name: "preparing listeners", Run: (*scope).prepareListeners},
 		{Name: "applying the PodMonitor", Run: (*scope).applyPodMonitor},
 		{Name: "asking Kafka", Run: (*scope).askKafka},

@@ -49,8 +49,8 @@ func (s *scope) cancelStop(ctx context.Context, m *member) error {
 	return err
 }
 
-// cancelFormerStops takes off the marks that this process has found at its start. A change does that only after Kafka has answered, which
-// is slow just when another node has failed. No change runs before the first repair has ended, so none of these marks is its own.
+// cancelFormerStops takes off the marks that this process has found at its start. No change runs before the first repair has ended, which
+// can take long. So none of these marks is its own, either.
 func (s *scope) cancelFormerStops(ctx context.Context) error {
 	if s.shared.isRepaired() {
 		return nil
@@ -60,6 +60,14 @@ func (s *scope) cancelFormerStops(ctx context.Context) error {
 		failures = append(failures, s.cancelStop(ctx, m))
 	}
 	return errors.Join(failures...)
+}
+
+// cancelEarlierStops takes off the marks that a change finds, before it waits for Kafka: that is slow just when another node has failed.
+func (s *scope) cancelEarlierStops(ctx context.Context) error {
+	for _, m := range s.members {
+		_ = s.cancelStop(ctx, m) // letGo tries again, and reports it
+	}
+	return nil
 }
 
 // stopAgainAfter is the pause after a deletion or a release that has failed. Marking a Pod starts a pass, so nothing else would slow the attempts down.
