@@ -220,8 +220,12 @@ func (r *Reconciler) Withdraw(ctx context.Context, req reconcile.Request) (recon
 	if err != nil || !slices.ContainsFunc(pods, mayBeEvicted) {
 		return reconcile.Result{}, err
 	}
-	s, err := r.begin(ctx, req.NamespacedName, &r.withdrawals)
-	if err != nil || s == nil || !s.cluster.DeletionTimestamp.IsZero() {
+	kc, err := pass.ReadCluster(ctx, r.Client, req.NamespacedName) // begin may ask the API server
+	if err != nil || !kc.DeletionTimestamp.IsZero() {
+		return reconcile.Result{}, client.IgnoreNotFound(err)
+	}
+	s, err := r.observe(ctx, kc, r.withdrawals.Of(req.NamespacedName, newMemory))
+	if err != nil {
 		return reconcile.Result{}, err
 	}
 	s.findStates()
