@@ -84,7 +84,7 @@ func TestRepairCancelsTheStopOfAFormerLeader(t *testing.T) {
 	var arrive func() error
 	w.cache = interceptor.NewClient(w.client, interceptor.Funcs{
 		Delete: func(_ context.Context, c client.WithWatch, obj client.Object, opts ...client.DeleteOption) error {
-			arrive = func() error { return c.Delete(w, obj, opts...) }
+			arrive = lateDelete(w, c, obj, opts)
 			return errors.New("timeout")
 		},
 	})
@@ -112,8 +112,7 @@ func TestStopIsCancelledBeforeKafkaIsAsked(t *testing.T) {
 			fails := false
 			w.cache = interceptor.NewClient(w.client, interceptor.Funcs{
 				Delete: func(_ context.Context, c client.WithWatch, obj client.Object, opts ...client.DeleteOption) error {
-					same := client.Preconditions(*(&client.DeleteOptions{}).ApplyOptions(opts).Preconditions.DeepCopy()) // the next pass overwrites them
-					arrive = func() error { return c.Delete(w, obj, same) }
+					arrive = lateDelete(w, c, obj, opts)
 					return errors.New("timeout")
 				},
 				Patch: func(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
@@ -131,8 +130,9 @@ func TestStopIsCancelledBeforeKafkaIsAsked(t *testing.T) {
 			if isFormer {
 				w.restart()
 				fails = true
-				if _, err := w.r.Repair(w, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(w.cluster())}); err == nil {
-					t.Fatal("the repair does not fail")
+				_, _ = w.r.Repair(w, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(w.cluster())})
+				if w.pod("orders-100").Annotations[v1beta1.AnnotationStopping] == "" {
+					t.Fatal("the repair has taken the mark off")
 				}
 				fails = false
 			}
@@ -144,4 +144,10 @@ func TestStopIsCancelledBeforeKafkaIsAsked(t *testing.T) {
 			}
 		})
 	}
+}
+
+// lateDelete returns a function that lets a deletion arrive.
+func lateDelete(ctx context.Context, c client.Client, obj client.Object, opts []client.DeleteOption) func() error {
+	same := client.Preconditions(*(&client.DeleteOptions{}).ApplyOptions(opts).Preconditions.DeepCopy()) // the next pass overwrites them
+	return func() error { return c.Delete(ctx, obj, same) }
 }

@@ -2,7 +2,6 @@ package kafkacluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -49,25 +48,20 @@ func (s *scope) cancelStop(ctx context.Context, m *member) error {
 	return err
 }
 
-// cancelFormerStops takes off the marks that this process has found at its start. No change runs before the first repair has ended, which
-// can take long. So none of these marks is its own, either.
-func (s *scope) cancelFormerStops(ctx context.Context) error {
-	if s.shared.isRepaired() {
-		return nil
-	}
-	var failures []error
-	for _, m := range s.members {
-		failures = append(failures, s.cancelStop(ctx, m))
-	}
-	return errors.Join(failures...)
-}
-
-// cancelEarlierStops takes off the marks that a change finds, before it waits for Kafka: that is slow just when another node has failed.
+// cancelEarlierStops takes off the marks that a pass finds, before it waits for Kafka: that is slow just when another node has failed.
 func (s *scope) cancelEarlierStops(ctx context.Context) error {
 	for _, m := range s.members {
 		_ = s.cancelStop(ctx, m) // letGo tries again, and reports it
 	}
 	return nil
+}
+
+// cancelFormerStops does that in the first repair, which can take long. No change runs before it has ended, so no mark is of this process.
+func (s *scope) cancelFormerStops(ctx context.Context) error {
+	if s.shared.isRepaired() {
+		return nil
+	}
+	return s.cancelEarlierStops(ctx)
 }
 
 // stopAgainAfter is the pause after a deletion or a release that has failed. Marking a Pod starts a pass, so nothing else would slow the attempts down.
