@@ -85,12 +85,20 @@ func (s *scope) whyNotReady(conditions []metav1.Condition) verdict {
 		}
 	}
 	if m := s.missingVoter(); m != nil {
-		return verdict{"VoterMissing", m.title() + " runs, but does not vote in the metadata quorum: leave the other controllers and their volumes alone"}
+		return verdict{"VoterMissing", m.title() + " runs, but does not vote in the metadata quorum: leave the other controllers and their volumes alone" + s.pauseNote()}
 	}
 	if external := s.externalAccess(); external != nil && external.Status != metav1.ConditionTrue {
 		return verdict{external.Reason, external.Message}
 	}
 	return s.unopenedTrouble()
+}
+
+// pauseNote ends a message about something that would pass by itself, if the cluster were not paused.
+func (s *scope) pauseNote() string {
+	if !s.cluster.Spec.Paused {
+		return ""
+	}
+	return ". This lasts while spec.paused is true"
 }
 
 func (s *scope) specTrouble() verdict {
@@ -163,7 +171,7 @@ func (s *scope) configurationTrouble() verdict {
 		return verdict{"RestartsPending", strings.Join(pending, "; ")}
 	}
 	if len(s.unconfigured) > 0 {
-		return verdict{"ChangesPending", "some properties have yet to be changed, without a restart: " + strings.Join(s.unconfigured, ", ")}
+		return verdict{"ChangesPending", "some properties have yet to be changed, without a restart: " + strings.Join(s.unconfigured, ", ") + s.pauseNote()}
 	}
 	return s.unopenedTrouble()
 }

@@ -36,6 +36,12 @@ func TestNotReadyUntilABlankControllerVotes(t *testing.T) {
 	w.kafka.Edit(func(s *kafkafake.State) {
 		s.Quorum.Observers = []kafka.QuorumReplica{{ID: 2, DirectoryID: kafkafake.DirectoryID(2)}}
 	})
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+	expect("during a pause", false)
+	if c := w.condition("orders", v1beta1.ConditionReady); !strings.Contains(c.Message, "spec.paused") {
+		t.Errorf("nobody learns that the pause keeps the vote from it: %+v", c)
+	}
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = false })
 	expect("while the old vote is removed", false)
 	expect("while the new one is added", false)
 	expect("after that", true)
