@@ -6,7 +6,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -35,6 +34,7 @@ import (
 	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/translate"
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 const (
@@ -95,7 +95,7 @@ type benchWorld struct {
 func newBenchWorld(b *testing.B) *benchWorld {
 	b.Helper()
 	log.SetLogger(logr.Discard())
-	w := &benchWorld{B: b, xdsAddress: freeAddress(b)}
+	w := &benchWorld{B: b, xdsAddress: freeport.Address(b)}
 	env, config, err := testenv.Start(testenv.CRDs())
 	w.must(err)
 	b.Cleanup(func() { _ = env.Stop() })
@@ -104,16 +104,6 @@ func newBenchWorld(b *testing.B) *benchWorld {
 	w.kubeconfig = testenv.Kubeconfig(b, env, envtest.User{Name: "envoy-manager", Groups: []string{"system:masters"}})
 	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: benchSystem}})
 	return w
-}
-
-func freeAddress(b *testing.B) string {
-	b.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		b.Fatal(err)
-	}
-	defer func() { _ = listener.Close() }()
-	return listener.Addr().String()
 }
 
 func (w *benchWorld) must(err error) {
@@ -214,7 +204,7 @@ func (w *benchWorld) start() testenv.Process {
 		w.Fatalf("building envoy-manager: %v\n%s", err, out)
 	}
 	cmd := exec.Command(program, "--kubeconfig="+w.kubeconfig, "--xds-bind-address="+w.xdsAddress, "--metrics-bind-address=0",
-		"--health-probe-bind-address="+freeAddress(w.B), "--image=envoy-manager", "--pod-namespace="+benchSystem, "--pod-name=envoy-manager", "--pod-uid=1")
+		"--health-probe-bind-address="+freeport.Address(w.B), "--image=envoy-manager", "--pod-namespace="+benchSystem, "--pod-name=envoy-manager", "--pod-uid=1")
 	cmd.Env = append(os.Environ(), "GOGC=100") // as in its Deployment, whatever tests run with
 	var output bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &output, &output

@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -20,6 +19,7 @@ import (
 	"koperator.dev/koperator/cmd/internal/setup"
 	"koperator.dev/koperator/controllers"
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 func TestMain(m *testing.M) { testenv.Main(m) }
@@ -43,7 +43,7 @@ func TestEndpoints(t *testing.T) {
 	kubectl("create clusterrolebinding jane --clusterrole=cluster-admin --serviceaccount=" + w.Namespace + ":jane")
 
 	t.Setenv("KUBECONFIG", testenv.Kubeconfig(t, nil, envtest.User{Name: "system:serviceaccount:" + system + ":broker-manager"}))
-	page, metrics, ended := freeAddress(w), freeAddress(w), make(chan error)
+	page, metrics, ended := freeport.Address(w.TB), freeport.Address(w.TB), make(chan error)
 	go func() {
 		ended <- run(w, setup.Options{PodNamespace: system, MetricsAddress: metrics, MetricsSecure: true}, controllers.Options{PageAddress: page, MaxLagSeries: 1})
 	}()
@@ -81,12 +81,4 @@ func get(w *testenv.World, transport http.RoundTripper, address, token string) s
 	body, err := io.ReadAll(response.Body)
 	w.Must(err)
 	return strings.Join(strings.Fields(string(body)), " ")
-}
-
-// freeAddress is one at which nobody listens.
-func freeAddress(w *testenv.World) string {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	w.Must(err)
-	w.Must(listener.Close())
-	return listener.Addr().String()
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -32,6 +31,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 const (
@@ -136,10 +136,7 @@ func (w *world) start() *exec.Cmd {
 	w.Helper()
 	log, err := os.Create(w.log)
 	w.must(err)
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	w.must(err)
-	health := listener.Addr().String()
-	w.must(listener.Close())
+	health := freeport.Address(w.TB)
 	process := exec.Command(os.Args[0], "--kubeconfig="+w.kubeconfig, "--leader-elect", "--leader-election-namespace="+system,
 		"--health-probe-bind-address="+health, "--metrics-bind-address=0", "--alerts-bind-address=127.0.0.1:0", "--pod-namespace="+system)
 	process.Env = append(os.Environ(), asProgram+"=yes")

@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,6 +23,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 const (
@@ -77,8 +76,7 @@ func newWorld(t *testing.T) *world {
 	for _, name := range []string{system, namespace} {
 		w.must(c.Create(w, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}))
 	}
-	ports := freePorts(t, 3)
-	w.sni, w.bootstrap, w.xds, w.first = ports[0], ports[1], ports[2], freeRange(t, 8)
+	w.sni, w.bootstrap, w.xds, w.first = freeport.One(t), freeport.One(t), freeport.One(t), freeport.Range(t, 8)
 	return w
 }
 
@@ -114,7 +112,7 @@ type manager struct {
 // startManager starts one. All serve at the same port, as behind a Service, and each at an address of its own.
 func (w *world) startManager(name string) *manager {
 	w.Helper()
-	m := &manager{name: name, xds: fmt.Sprintf("%s:%d", newAddress(), w.xds), health: fmt.Sprintf("127.0.0.1:%d", freePorts(w.TB, 1)[0])}
+	m := &manager{name: name, xds: fmt.Sprintf("%s:%d", newAddress(), w.xds), health: freeport.Address(w.TB)}
 	w.Cleanup(func() { w.stopManager(m) })
 	w.runManager(m)
 	return m
@@ -223,44 +221,6 @@ func (w *world) deployment() *appsv1.Deployment {
 		return fmt.Sprint(err), err == nil
 	})
 	return deployment
-}
-
-func freePorts(t testing.TB, count int) []int32 {
-	t.Helper()
-	var ports []int32
-	for range count {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer func() { _ = listener.Close() }()
-		ports = append(ports, int32(listener.Addr().(*net.TCPAddr).Port))
-	}
-	return ports
-}
-
-// freeRange is the first of some ports in a row, below those that the kernel gives to clients. Envoy listens on them much
-// later and shares them with whoever does: another run at the same time looks elsewhere.
-func freeRange(t testing.TB, count int32) int32 {
-	t.Helper()
-	for range 1000 {
-		if first := 20_000 + count*rand.Int32N(10_000/count); isFree(first, count) {
-			return first
-		}
-	}
-	t.Fatal("there are no free ports")
-	return 0
-}
-
-func isFree(first, count int32) bool {
-	for port := first; port < first+count; port++ {
-		listener, err := net.Listen("tcp", fmt.Sprintf(":%d", port))
-		if err != nil {
-			return false
-		}
-		defer func() { _ = listener.Close() }()
-	}
-	return true
 }
 
 // Clients reach each broker of a KafkaCluster through two real proxies. Their connections stay open while other brokers are added

@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 // soReusePort lets a broker listen beside the proxies, which listen on the same port of all addresses.
@@ -48,7 +49,7 @@ func (w *world) startProxy(name string, from *manager) *proxy {
 	pod.Name, pod.Namespace = name, namespace
 	w.must(w.client.Create(w, pod))
 
-	folder, ops := w.TempDir(), freePorts(w.TB, 1)[0]
+	folder, ops := w.TempDir(), freeport.One(w.TB)
 	address, _, _ := net.SplitHostPort(from.xds)
 	values := strings.NewReplacer("/run/envoy", folder, "/etc/envoy", folder, "/certs", folder, "$(POD_NAME)", name,
 		"port_value: 19001", fmt.Sprint("port_value: ", ops),

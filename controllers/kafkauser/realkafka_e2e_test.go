@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
-	"net"
 	"net/netip"
 	"os"
 	"os/exec"
@@ -23,6 +22,7 @@ import (
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/properties"
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 // node is a Kafka of one process, with a listener for certificates and one for passwords. The folder named by KOPERATOR_KAFKA_HOME holds
@@ -97,10 +97,7 @@ func (n *node) start() kafka.Admin {
 	n.file("ca.pem", string(n.authority.CertificatePEM))
 	var listeners []string
 	for _, name := range []string{"CONTROLLER", "REPLICATION", "TLS", "SCRAM"} {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		n.Must(err)
-		n.ports[name] = listener.Addr().(*net.TCPAddr).Port
-		n.Must(listener.Close())
+		n.ports[name] = int(freeport.One(n.TB))
 		listeners = append(listeners, fmt.Sprintf("%s://127.0.0.1:%d", name, n.ports[name]))
 	}
 	config := n.file("server.properties", fmt.Sprintf(`process.roles=broker,controller

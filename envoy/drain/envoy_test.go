@@ -19,6 +19,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/objects"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 // program is the real Envoy.
@@ -65,9 +66,9 @@ func writeFiles(t *testing.T, opsPort int, ipv6 bool) (folder string) {
 // prepare makes a proxy that is not started yet. listenerOn gives its listener for clients, as YAML.
 func prepare(t *testing.T, ipv6 bool, listenerOn func(port int) string) *proxy {
 	t.Helper()
-	ports := freePorts(t, 2)
-	p := &proxy{TB: t, folder: writeFiles(t, ports[0], ipv6), ops: address(ports[0]), clients: address(ports[1]), log: &bytes.Buffer{}}
-	p.serveInstead(listenerOn(ports[1]), echo(t))
+	ops, clients := int(freeport.One(t)), int(freeport.One(t))
+	p := &proxy{TB: t, folder: writeFiles(t, ops, ipv6), ops: address(ops), clients: address(clients), log: &bytes.Buffer{}}
+	p.serveInstead(listenerOn(clients), echo(t))
 	p.process = exec.Command(program(t), p.arguments()...)
 	p.process.Stdout, p.process.Stderr = p.log, p.log
 	return p
@@ -252,19 +253,6 @@ func (p *proxy) keepBusy(ctx context.Context) <-chan time.Time {
 		}
 	}()
 	return closed
-}
-
-func freePorts(t *testing.T, count int) (ports []int) {
-	t.Helper()
-	for range count {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer func() { _ = listener.Close() }()
-		ports = append(ports, listener.Addr().(*net.TCPAddr).Port)
-	}
-	return ports
 }
 
 func address(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }

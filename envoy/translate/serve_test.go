@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/envoy/ir"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 // patience is how long a test waits for something that has to happen.
@@ -29,7 +30,7 @@ const patience = 20 * time.Second
 func TestEnvoyRoutesByName(t *testing.T) {
 	fleet := threeBrokers("sni")
 	listener := &fleet.Listeners[0]
-	listener.Port = freePort(t)
+	listener.Port = freeport.One(t)
 	for i := range listener.Brokers {
 		listener.Brokers[i].Endpoint = tlsBroker(t, fmt.Sprint(listener.Brokers[i].ID))
 	}
@@ -140,10 +141,10 @@ func byPort(t *testing.T) ir.Config {
 	t.Helper()
 	fleet := threeBrokers("ports")
 	listener := &fleet.Listeners[0]
-	listener.Port = freePort(t)
+	listener.Port = freeport.One(t)
 	listener.Bootstrap = []ir.Endpoint{*broker(t, "any")}
 	for i := range listener.Brokers {
-		listener.Brokers[i].Port = freePort(t)
+		listener.Brokers[i].Port = freeport.One(t)
 		listener.Brokers[i].Endpoint = broker(t, fmt.Sprint(listener.Brokers[i].ID))
 	}
 	return fleet
@@ -221,17 +222,6 @@ func static(t *testing.T, resources *Resources) map[string]any {
 		listeners = append(listeners, withoutType(t, toJSON(t, resource)))
 	}
 	return map[string]any{"listeners": listeners, "clusters": clusters}
-}
-
-// freePort is of this machine, and was free a moment ago.
-func freePort(t *testing.T) int32 {
-	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	return endpointOf(t, listener).Port
 }
 
 func endpointOf(t *testing.T, listener net.Listener) *ir.Endpoint {

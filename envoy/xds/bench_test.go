@@ -16,6 +16,7 @@ import (
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/envoy/translate"
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 const benchBrokers = 1000
@@ -44,7 +45,7 @@ func benchFleet(b *testing.B, mode v1beta1.ExternalMode) *ir.Config {
 		listener.Domain, listener.BootstrapHost = domain, "bootstrap."+domain
 	}
 	fleet := &ir.Config{Fleet: ir.Fleet{Namespace: "kafka", Cluster: "orders"}, Revision: translate.LatestRevision, Listeners: []ir.Listener{listener}}
-	fleet.Listeners[0].Port = freePorts(b, 1)[0]
+	fleet.Listeners[0].Port = freeport.One(b)
 	for range benchBrokers {
 		addBroker(b, fleet)
 	}
@@ -58,7 +59,7 @@ func addBroker(b *testing.B, fleet *ir.Config) {
 	if listener.Mode == v1beta1.ExternalSNI {
 		broker.Host = fmt.Sprintf("broker-%d.%s", id, domain)
 	} else {
-		broker.Port = freePorts(b, 1)[0]
+		broker.Port = freeport.One(b)
 	}
 	listener.Brokers = append(listener.Brokers, broker)
 }

@@ -17,6 +17,7 @@ import (
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/envoy/translate"
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 const domain = "orders.example.com"
@@ -38,7 +39,7 @@ func newWorld(t *testing.T, mode v1beta1.ExternalMode, count int32) *world {
 	w := &world{plane: plane}
 	w.certify(t)
 	w.fleet = ir.Config{Fleet: ir.Fleet{Namespace: "kafka", Cluster: "orders"}, Revision: translate.LatestRevision, Listeners: []ir.Listener{{
-		Name: "public", Mode: mode, Port: freePorts(t, 1)[0],
+		Name: "public", Mode: mode, Port: freeport.One(t),
 		Keepalive: v1beta1.Keepalive{TimeSeconds: 60, IntervalSeconds: 15, Probes: 4, UserTimeoutSeconds: 30},
 	}}}
 	if mode == v1beta1.ExternalSNI {
@@ -86,7 +87,7 @@ func (w *world) addBroker(t *testing.T, id int32) {
 	if w.listener().Mode == v1beta1.ExternalSNI {
 		broker.Host = fmt.Sprintf("broker-%d.%s", id, domain)
 	} else {
-		broker.Port = freePorts(t, 1)[0]
+		broker.Port = freeport.One(t)
 	}
 	w.listener().Brokers = append(w.listener().Brokers, broker)
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"embed"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -183,34 +182,6 @@ func (e *envoy) rejectsNothing(t testing.TB) {
 		}
 	}
 }
-
-// ports that are free on all addresses. They are below those that the system gives to clients, which could take them.
-func freePorts(t testing.TB, count int) []int32 {
-	t.Helper()
-	var free []int32
-	for len(free) < count {
-		port := nextPort()
-		l, err := net.Listen("tcp", fmt.Sprintf("[::]:%d", port))
-		if err != nil {
-			continue
-		}
-		_ = l.Close()
-		free = append(free, port)
-	}
-	return free
-}
-
-// nextPort gives each port once, and begins somewhere else in each process.
-var nextPort = func() func() int32 {
-	var mu sync.Mutex
-	next := os.Getpid()
-	return func() int32 {
-		mu.Lock()
-		defer mu.Unlock()
-		next++
-		return int32(20000 + next%10000)
-	}
-}()
 
 type lockedBuffer struct {
 	mu     sync.Mutex

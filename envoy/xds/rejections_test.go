@@ -18,6 +18,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/translate"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 // rejected waits until every proxy rejects exactly these resources, with a text that holds the words, and has accepted
@@ -76,7 +77,7 @@ func TestATakenPort(t *testing.T) {
 	// It stays rejected when something else changes, and a port that is free repairs it.
 	w.broker(1).Endpoint = w.startBroker(t, "broker-1")
 	w.rejected(t, w.publish(t), words, w.ofBroker(t, 7, translate.TypeListener))
-	w.broker(7).Port = freePorts(t, 1)[0]
+	w.broker(7).Port = freeport.One(t)
 	w.change(t)
 	w.reaches(t, 7, "broker-7")
 	clients.end(t)

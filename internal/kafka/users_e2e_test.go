@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/testenv/freeport"
 	"koperator.dev/koperator/internal/testenv/realkafka"
 )
 
@@ -29,7 +30,7 @@ func TestRealKafkaUsers(t *testing.T) {
 	for _, n := range []*realkafka.Node{controller, broker} {
 		k.Configure(n, "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\nsuper.users=User:CN=node-1000,O=koperator;User:CN=node-1,O=koperator;User:CN=koperator,O=koperator\n")
 	}
-	clients := realkafka.FreePort(t)
+	clients := freeport.One(t)
 	k.Configure(broker, fmt.Sprintf(`listeners=REPLICATION://%s,CLIENTS://127.0.0.1:%d
 listener.security.protocol.map=CONTROLLER:SSL,REPLICATION:SSL,CLIENTS:SASL_SSL
 listener.name.clients.ssl.keystore.type=PEM

@@ -6,7 +6,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"flag"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -23,18 +22,17 @@ import (
 
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 // start runs a replica of a program, and returns the address of its metrics.
 func start(w *testenv.World, args ...string) string {
 	w.Setenv("KUBECONFIG", testenv.Kubeconfig(w.TB, nil, envtest.User{Name: "program", Groups: []string{"system:masters"}}))
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	w.Must(err)
-	w.Must(free.Close())
+	metrics := freeport.Address(w.TB)
 	var options Options
 	flags := flag.NewFlagSet("", flag.ContinueOnError)
 	options.BindFlags(flags)
-	w.Must(flags.Parse(append(args, "--metrics-bind-address="+free.Addr().String(), "--health-probe-bind-address=0")))
+	w.Must(flags.Parse(append(args, "--metrics-bind-address="+metrics, "--health-probe-bind-address=0")))
 	mgr, err := NewManager("program", options, nil)
 	w.Must(err)
 	ended := make(chan error)

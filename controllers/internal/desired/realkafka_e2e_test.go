@@ -37,6 +37,7 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/properties"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 // realCluster runs the nodes of a KafkaCluster as processes on the loopback, with the server.properties that they get in Kubernetes: only
@@ -67,7 +68,7 @@ func newRealCluster(t *testing.T, name string) *realCluster {
 	r := &realCluster{T: t, home: home, dir: t.TempDir(), kc: readCluster(t, name), authority: authority, addresses: map[string]string{}, processes: map[int32]*process{}}
 	for _, node := range Nodes(r.kc) {
 		for _, l := range listenersOf(r.kc, &node) {
-			r.addresses[fmt.Sprintf("%s:%d", cluster.BrokerHost(r.kc.Namespace, r.kc.Name, node.ID), l.port)] = freeAddress(t)
+			r.addresses[fmt.Sprintf("%s:%d", cluster.BrokerHost(r.kc.Namespace, r.kc.Name, node.ID), l.port)] = freeport.Address(t)
 		}
 	}
 	r.write("log4j2.yaml", Logging(r.kc))
@@ -78,16 +79,6 @@ func newRealCluster(t *testing.T, name string) *realCluster {
   user_shop.app="secret"
   user_other="secret";`)
 	return r
-}
-
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().String()
 }
 
 func (r *realCluster) write(name, content string) {

@@ -23,6 +23,7 @@ import (
 
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
 // Kafka is a cluster with mutual TLS on every listener. The folder named by KOPERATOR_KAFKA_HOME holds libs/*.jar.
@@ -119,7 +120,7 @@ func (k *Kafka) AddBroker(id int32, rack string, dirs int) *Node {
 
 func (k *Kafka) newNode(id int32, dirs int) *Node {
 	k.Helper()
-	n := &Node{ID: id, Port: FreePort(k)}
+	n := &Node{ID: id, Port: int(freeport.One(k))}
 	for i := range dirs {
 		n.Dirs = append(n.Dirs, filepath.Join(k.Dir, fmt.Sprintf("data-%d-%d", id, i)))
 	}
@@ -316,17 +317,6 @@ func NewAuthority(t testing.TB) pki.Authority {
 		t.Fatal(err)
 	}
 	return authority
-}
-
-// FreePort is a port where nobody listens.
-func FreePort(t testing.TB) int {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().(*net.TCPAddr).Port
 }
 
 // RandomID is a UUID as Kafka writes it. Kafka refuses those that begin with a dash on its command line.

@@ -21,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"koperator.dev/koperator/cruisecontrol/client"
+	"koperator.dev/koperator/internal/testenv/freeport"
 	"koperator.dev/koperator/test/cruisecontrol"
 	"koperator.dev/koperator/test/cruisecontrol/backend"
 	"koperator.dev/koperator/test/cruisecontrol/realkafka"
@@ -43,7 +44,7 @@ func startKafka(t *testing.T) *processes {
 		t.Skipf("KOPERATOR_KAFKA_HOME=%q has no libs/*.jar of Kafka", p.home)
 	}
 	p.write("log4j2.yaml", "Configuration:\n  Appenders:\n    Console: {name: C, PatternLayout: {pattern: \"%d %p %m (%c)%n\"}}\n  Loggers:\n    Root: {level: WARN, AppenderRef: [{ref: C}]}\n")
-	p.quorum = freeAddress(t)
+	p.quorum = freeport.Address(t)
 	for id, rack := range []string{"a", "b", "c", "d"} {
 		p.startBroker(id, rack)
 	}
@@ -70,7 +71,7 @@ func (p *processes) write(name, content string) string {
 
 func (p *processes) startBroker(id int, rack string) {
 	p.t.Helper()
-	address := freeAddress(p.t)
+	address := freeport.Address(p.t)
 	roles, listeners, format := "broker", "PLAINTEXT://"+address, "--no-initial-controllers"
 	if id == 0 {
 		roles, listeners, format = "broker,controller", listeners+",CONTROLLER://"+p.quorum, "--standalone"
@@ -121,16 +122,6 @@ func (p *processes) eventually(what string, done func() bool) {
 			p.t.Fatalf("it does not happen: %s", what)
 		}
 	}
-}
-
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().String()
 }
 
 // randomID is a UUID as Kafka writes it. Kafka refuses those that begin with a dash on its command line.
