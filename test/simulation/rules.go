@@ -978,15 +978,18 @@ func waitsFor(kc *v1beta1.KafkaCluster, id int32, reason string) bool {
 }
 
 // keepsItsAddress tells whether a broker is rightly not restarted for another one: it waits for a person, for a spec that is accepted,
-// for a quorum, for the end of a cordon, or for another replica, which is down.
+// for a quorum, for the end of a cordon, or for another replica, which is down; or its disk would be lost with its Pod.
 func (r *run) keepsItsAddress(id int32) bool {
 	kc, isDown := r.cluster(), func(other int32) bool { return !r.Kafka.Serves(other) }
 	isNeeded := func(p *world.Partition) bool {
 		isScarce := slices.Contains(p.ISR, id) && len(p.ISR) <= p.MinISR || p.Leader < 0 && slices.Contains(p.Replicas, id)
 		return isScarce && slices.ContainsFunc(p.Replicas, isDown)
 	}
-	if pod := r.podOf(id); pod != nil && waitsFor(kc, id, "MachineCordoned") && r.Kubernetes.Machine(pod.Spec.NodeName).Cordoned {
-		return true
+	if pod := r.podOf(id); pod != nil {
+		isCordoned := waitsFor(kc, id, "MachineCordoned") && r.Kubernetes.Machine(pod.Spec.NodeName).Cordoned
+		if isCordoned || waitsFor(kc, id, "ClaimTerminating") && r.hasDeletedClaim(pod) {
+			return true
+		}
 	}
 	awaitsReplica := waitsFor(kc, id, "MinInSyncReplicas") || waitsFor(kc, id, "NoLeader")
 	return r.isHeld(kc, id, false) || waitsFor(kc, id, "SpecNotAccepted") || r.Kafka.Leader < 0 || awaitsReplica && slices.ContainsFunc(r.Kafka.Partitions, isNeeded)
