@@ -172,26 +172,29 @@ func TestPausedClusterIsOnlyRepaired(t *testing.T) {
 	}
 }
 
-// A restart that has begun is finished during a pause. It brings one change, however long the node then takes to run.
-func TestPauseFinishesARestartOnlyOnce(t *testing.T) {
+// Once the Pod is gone, nothing says whether Koperator has stopped it, or has only meant to.
+func TestPausedBrokerComesBackAsItWas(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.started()
-	w.edit("orders", configOf(102, "num.partitions", "4"))
-	if w.passUntilIdle("orders"); !slices.Equal(w.stopping(), []string{"orders-102"}) {
-		t.Fatalf("the broker is not restarted: %+v", w.Cluster("orders").Status.BlockedBy)
-	}
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
-	w.remove(w.pod("orders-102"))
-	if w.pass("orders"); w.file("orders-102")["num.partitions"] != "4" {
-		t.Fatal("the restart is not finished")
-	}
-	intent := w.pod("orders-102").Annotations[v1beta1.AnnotationIntent]
-	w.edit("orders", configOf(102, "num.partitions", "6"))
-	w.remove(w.pod("orders-102"))
-	w.pass("orders")
-	if got := w.file("orders-102")["num.partitions"]; got != "4" || w.pod("orders-102").Annotations[v1beta1.AnnotationIntent] != intent {
-		t.Errorf("the next Pod of a paused broker is another one, and num.partitions is %s", got)
+	for name, restart := range map[string]func(*world){
+		"its restart has begun":     func(w *world) { w.mustStop("orders-102") },
+		"its restart has not begun": func(w *world) { w.failToStop() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.started()
+			w.edit("orders", configOf(102, "num.partitions", "4"))
+			restart(w)
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+			w.remove(w.pod("orders-102"))
+			if w.pass("orders"); !w.Exists("orders-102", &corev1.Pod{}) || w.file("orders-102")["num.partitions"] == "4" {
+				t.Fatal("a paused broker gets no Pod, or another configuration")
+			}
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = false })
+			if w.roll(); w.file("orders-102")["num.partitions"] != "4" {
+				t.Error("the change does not follow after the pause")
+			}
+		})
 	}
 }
 

@@ -141,9 +141,8 @@ func (s *scope) staysAsItWas(m *member) bool {
 	return !m.isAsWanted(m.config.Annotations[v1beta1.AnnotationIntent]) || s.whyPaused(m) != "" && len(m.liveChanges()) > 0
 }
 
-// isChangeDecided tells whether a note gives the next Pod of a node what the spec says. The note stays until the node runs, which can take
-// days. For a paused node it counts only while the spec has the noted configuration and the ConfigMap lacks it: nobody has decided on a
-// later one.
+// isChangeDecided tells whether a note gives the next Pod of a node what the spec says. A pause overrules it: the note is written before
+// the Pod is stopped, so it does not prove that the restart began before the pause.
 func (s *scope) isChangeDecided(m *member) bool {
 	if m.config.Annotations[v1beta1.AnnotationAttempt] == "" {
 		return false
@@ -151,14 +150,8 @@ func (s *scope) isChangeDecided(m *member) bool {
 	if s.whyPaused(m) == "" {
 		return true
 	}
-	last, err := desired.ReadIntent(m.config.Data)
-	if err != nil {
-		return true // it cannot come back as it was
-	}
-	noted, _ := m.notedAttempt()
-	isEditedSince := m.next() != noted || len(m.liveChanges()) > 0 // the note says nothing of live properties
-	isCarriedOut := last.Configuration() == noted
-	return !isEditedSince && !isCarriedOut
+	_, err := desired.ReadIntent(m.config.Data)
+	return err != nil // it cannot come back as it was
 }
 
 // isAsWanted tells whether a node with an intent gets the Pod of the spec in any case.
