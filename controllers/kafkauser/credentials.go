@@ -153,7 +153,7 @@ func (r renewal) next() (credentials, string, error) {
 		next.mechanism, next.password = r.has.mechanism, r.has.password
 		why := r.whyNewPassword()
 		if why != "" {
-			next.mechanism, next.password, next.issued = r.newMechanism(), r.own, r.now
+			next.mechanism, next.password, next.issued = r.newMechanism(), r.own, r.nextIssue()
 			if r.own == "" {
 				next.password = r.newPassword(next.mechanism)
 			}
@@ -227,12 +227,29 @@ func (r renewal) newMechanism() kafka.Mechanism {
 	return kafka.SHA512
 }
 
-// newPassword follows from the one that it replaces, and from the key of the CA, which nobody else knows. So whoever makes it comes to the
-// same one: a request that arrives late, or from a process that has just lost its leadership, ends nobody's access.
+// lastIssue is when the last credentials were made; zero if nobody knows.
+func (r renewal) lastIssue() time.Time {
+	if reported := r.user.Status.CredentialsIssuedAt; r.has.issued.IsZero() && reported != nil {
+		return reported.Time // the Secret is lost
+	}
+	return r.has.issued
+}
+
+// nextIssue is the time of a new password. No two have the same one, or an earlier password would come back.
+func (r renewal) nextIssue() time.Time {
+	if last := r.lastIssue(); !r.now.After(last) && last.Sub(r.now) < time.Minute {
+		return last.UTC().Add(time.Second)
+	}
+	return r.now
+}
+
+// newPassword follows from the time of the one that it replaces, and from the key of the CA, which nobody else knows. So whoever makes it
+// comes to the same one, and ends nobody's access: a request that arrives late, a process that has just lost its leadership, or one that
+// finds no Secret and a status from before the last password.
 func (r renewal) newPassword(mechanism kafka.Mechanism) string {
 	former := r.has.password
-	if issued := r.user.Status.CredentialsIssuedAt; former == "" && issued != nil {
-		former = issued.UTC().String() // the Secret is lost
+	if issued := r.lastIssue(); !issued.IsZero() {
+		former = issued.UTC().String()
 	}
 	hash := hmac.New(sha256.New, r.authorities.Signer.KeyPEM)
 	_, _ = fmt.Fprintf(hash, "%s %s %s", r.user.UID, mechanism, former)

@@ -12,6 +12,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/testenv"
 )
 
 func rotated(every int32, overlap *int32) func(*v1beta1.KafkaUser) {
@@ -223,6 +224,44 @@ func TestSecretIsDeletedAfterRotations(t *testing.T) {
 		if !w.logsIn("billing", w.secretOf("billing")) || !w.logsIn("billing", last) {
 			t.Fatalf("round %d: the new password does not work, or the one that clients still have", round)
 		}
+	}
+}
+
+// broker-manager has died between the Secret and the status, which still names the mechanism of the password before.
+func TestSecretIsDeletedBeforeItsRotationIsReported(t *testing.T) {
+	w := newWorld(t)
+	u := w.user("billing", scram)
+	w.later(day)
+	first, reported := w.secretOf("billing"), testenv.Get(w.World, u.Name, u).Status
+	w.edit("billing", func(u *v1beta1.KafkaUser) { u.Annotations = map[string]string{v1beta1.AnnotationRotate: "now"} })
+	w.pass()
+	second := w.secretOf("billing")
+	u = testenv.Get(w.World, u.Name, &v1beta1.KafkaUser{})
+	u.Status = reported
+	w.Must(w.Client.Status().Update(w, u))
+	w.Must(w.Client.Delete(w, second))
+	w.restart()
+	w.later(time.Hour)
+	for i, secret := range []*corev1.Secret{first, second, w.secretOf("billing")} {
+		if !w.logsIn("billing", secret) {
+			t.Errorf("password %d does not work", i+1)
+		}
+	}
+}
+
+// A password follows from the time of the one before, and that is known to the second.
+func TestNoPasswordComesBack(t *testing.T) {
+	w := newWorld(t)
+	w.user("billing", scram, rotated(30, new(int32(0))))
+	seen := map[string]bool{}
+	for _, request := range []string{"", "a", "b", "c", "d", "e"} {
+		w.edit("billing", func(u *v1beta1.KafkaUser) { u.Annotations = map[string]string{v1beta1.AnnotationRotate: request} })
+		w.pass()
+		password := string(w.secretOf("billing").Data[passwordKey])
+		if seen[password] {
+			t.Fatalf("request %q gets an earlier password", request)
+		}
+		seen[password] = true
 	}
 }
 
