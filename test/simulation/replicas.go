@@ -149,6 +149,7 @@ func (r *run) whyNotRemoved(p *world.Partition, target, brokers []int32) string 
 		switch {
 		case slices.Contains(target, id) || !r.staysInSync(p, id) || r.podOf(id).GetLabels()[v1beta1.LabelReleased] != "":
 		case r.hasDeletedClaim(r.podOf(id)):
+		case r.Now().Sub(r.Kafka.Nodes[id].CaughtUpAt) < time.Second: // it may have got in sync since broker-manager has asked
 		case len(inSync) < len(target):
 			return "a replica in sync goes, and another one stays"
 		case !slices.Contains(brokers, id):

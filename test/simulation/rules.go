@@ -180,11 +180,8 @@ func (r *run) loses(what string) {
 // changes remembers why Pods are made, and looks for secrets where everybody can read.
 func (r *run) changes(c apiserver.Change) {
 	r.usersChange(c)
-	if old, ok := c.Old.(*v1beta1.KafkaCluster); ok && old.Spec.Stopped {
-		r.startedAt = r.Now()
-	}
-	if kc, ok := c.New.(*v1beta1.KafkaCluster); ok && c.Old != nil {
-		r.noteEdits(c.Old.(*v1beta1.KafkaCluster), kc)
+	if old, ok := c.Old.(*v1beta1.KafkaCluster); ok {
+		r.changesCluster(old, c.New)
 	}
 	if pod, ok := c.New.(*corev1.Pod); ok && c.Old == nil && r.cluster() != nil {
 		seen := &v1beta1.KafkaCluster{}
@@ -206,6 +203,17 @@ func (r *run) changes(c apiserver.Change) {
 	}
 	if config, ok := c.New.(*corev1.ConfigMap); ok {
 		r.changesConfig(config, c.Old == nil)
+	}
+}
+
+func (r *run) changesCluster(old *v1beta1.KafkaCluster, next client.Object) {
+	if old.Spec.Stopped {
+		r.startedAt = r.Now()
+	}
+	if kc, ok := next.(*v1beta1.KafkaCluster); ok {
+		r.noteEdits(old, kc)
+	} else {
+		clear(r.told) // its addresses go with it, however soon it is made again
 	}
 }
 
