@@ -5354,7 +5354,7 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               credentialsIssuedAt:
-                description: When the present credentials were made.
+                description: When the last credentials were made.
                 format: date-time
                 type: string
               observedGeneration:

@@ -118,7 +118,8 @@ func (r renewal) decide() (credentials, []kafka.Password, string, error) {
 	if why != "" || !isRecorded || r.lost || !slices.Contains(r.knows, next.mechanism) {
 		passwords = next.of(r.name)
 	}
-	if r.user.Status.CredentialsIssuedAt == nil && !next.issued.IsZero() && r.has.mechanism != next.mechanism {
+	logsIn := authenticationOf(r.user).Type != v1beta1.AuthenticationNone
+	if r.user.Status.CredentialsIssuedAt == nil && logsIn && r.has.mechanism != next.mechanism {
 		passwords = append(passwords, r.has.of(r.name)...) // clients have started with a restored one
 	}
 	former := slices.DeleteFunc(slices.Clone(allMechanisms), func(m kafka.Mechanism) bool { return m == next.mechanism })
@@ -161,7 +162,7 @@ func (r renewal) next() (credentials, string, error) {
 		return next, why, nil
 	case v1beta1.AuthenticationNone:
 	}
-	next.issued = time.Time{}
+	next.issued = r.lastIssue() // or the next password would be the first one again
 	return next, "", nil
 }
 
@@ -229,13 +230,13 @@ func (r renewal) newMechanism() kafka.Mechanism {
 
 // lastIssue is when the last credentials were made; zero if nobody knows.
 func (r renewal) lastIssue() time.Time {
-	if reported := r.user.Status.CredentialsIssuedAt; r.has.issued.IsZero() && reported != nil {
-		return reported.Time // the Secret is lost
+	if reported := r.user.Status.CredentialsIssuedAt; reported != nil && reported.After(r.has.issued) {
+		return reported.UTC() // the Secret is lost, or an old one
 	}
 	return r.has.issued
 }
 
-// nextIssue is the time of a new password. No two have the same one, or an earlier password would come back.
+// nextIssue is the time of a new password. It differs from the last one, or an earlier password would come back.
 func (r renewal) nextIssue() time.Time {
 	if last := r.lastIssue(); !r.now.After(last) && last.Sub(r.now) < time.Minute {
 		return last.UTC().Add(time.Second)

@@ -328,7 +328,7 @@ type KafkaUserStatus struct {
 	// +optional
 	Binding *BindingReference `json:"binding,omitempty"`
 
-	// When the present credentials were made.
+	// When the last credentials were made.
 	// +optional
 	CredentialsIssuedAt *metav1.Time `json:"credentialsIssuedAt,omitempty"`
 

@@ -18,7 +18,7 @@ type KafkaUserStatusApplyConfiguration struct {
 	Username *string `json:"username,omitempty"`
 	// The Secret with the credentials, as in the Service Binding specification.
 	Binding *BindingReferenceApplyConfiguration `json:"binding,omitempty"`
-	// When the present credentials were made.
+	// When the last credentials were made.
 	CredentialsIssuedAt *v1.Time `json:"credentialsIssuedAt,omitempty"`
 	// SASL mechanism of the present password: SCRAM-SHA-256 or SCRAM-SHA-512.
 	// Each new password takes the other one, so that the former password goes
