@@ -1,6 +1,8 @@
 package kafkacluster
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,9 +11,12 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
@@ -195,6 +200,51 @@ func TestPausedBrokerComesBackAsItWas(t *testing.T) {
 				t.Error("the change does not follow after the pause")
 			}
 		})
+	}
+}
+
+// A broker that is stopped to lose a volume gets it back during a pause. Kafka can then put replicas on it.
+func TestPauseTakesBackTheReleaseOfAVolume(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.withSecondVolume()
+	w.place(volumeA)
+	w.setVolumes(102)
+	w.mustStop("orders-102")
+	if w.claimOf(volumeB).Annotations[v1beta1.AnnotationReleased] == "" {
+		t.Fatal("the volume is not released")
+	}
+	for _, isPaused := range []bool{true, false} {
+		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = isPaused })
+		w.remove(w.pod("orders-102"))
+		if w.repair(); !mounts(w.pod("orders-102"), volumeB) {
+			t.Fatalf("paused %t: the broker starts without a volume that nobody has found empty since", isPaused)
+		}
+	}
+}
+
+// A policy of the API server forbids the image that the broker had. Koperator has stopped it for an allowed one.
+func TestPausedBrokerTakesItsChangeIfItMust(t *testing.T) {
+	t.Parallel()
+	const allowed = "mirror.example/kafka:4.3.1"
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		ownEntry(spec, 102).PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec":{"containers":[{"name":"kafka","image":"` + allowed + `"}]}}`)}
+	})
+	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+		Create: func(ctx context.Context, c client.WithWatch, obj client.Object, options ...client.CreateOption) error {
+			if pod, ok := obj.(*corev1.Pod); ok && pod.Spec.Containers[0].Image != allowed {
+				return apierrors.NewForbidden(corev1.Resource("pods"), pod.Name, errors.New("images must come from mirror.example"))
+			}
+			return c.Create(ctx, obj, options...)
+		},
+	})
+	w.mustStop("orders-102")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+	w.remove(w.pod("orders-102"))
+	if _, err := w.tryPass("orders"); !w.Exists("orders-102", &corev1.Pod{}) {
+		t.Errorf("the broker stays down: %v", err)
 	}
 }
 

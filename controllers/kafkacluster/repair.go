@@ -333,6 +333,9 @@ func (s *scope) makePodAgain(ctx context.Context, m *member) error {
 			return err
 		}
 	}
+	if err := s.takeBackVolumes(ctx, m); err != nil {
+		return err
+	}
 	err = s.createPod(ctx, m, pod, data)
 	if refusal(err) != "" && s.isCorrected(ctx, m) {
 		return s.makePod(ctx, m)
@@ -359,7 +362,13 @@ func (m *member) podAsItWas() (*corev1ac.PodApplyConfiguration, error) {
 // isCorrected tells whether the API server, which does not want the Pod of a node as it was, takes the one that the spec describes. Where
 // it takes neither, because a quota is exhausted, say, the node comes back as it was.
 func (s *scope) isCorrected(ctx context.Context, m *member) bool {
-	return m.wanted != nil && s.mayChange(m) && s.tryPod(ctx, m, m.wanted.pod) == nil
+	return m.wanted != nil && (s.mayChange(m) || m.wantsWhatIsNoted()) && s.tryPod(ctx, m, m.wanted.pod) == nil
+}
+
+// wantsWhatIsNoted tells whether the spec has nothing for a node but the change that it was to be stopped for.
+func (m *member) wantsWhatIsNoted() bool {
+	noted, _ := m.notedAttempt()
+	return m.hasClaims() && noted == m.next() && len(m.liveChanges()) == 0 // the note says nothing of live properties
 }
 
 // tryPod asks the API server whether it would create a Pod for a node.

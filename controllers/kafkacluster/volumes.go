@@ -67,6 +67,18 @@ func (s *scope) dropOldMarks(ctx context.Context, m *member) error {
 	return nil
 }
 
+// takeBackVolumes removes the marks of released volumes before a node comes back with them: it may write to them at once.
+func (s *scope) takeBackVolumes(ctx context.Context, m *member) error {
+	for _, name := range m.lastVolumes() {
+		if m.isReleased(name) {
+			if err := s.markReleased(ctx, m.claims[name], ""); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 func (s *scope) removeVolume(ctx context.Context, m *member, name string, dirs []kafka.LogDir) error {
 	claim := m.claims[name]
 	step := storage.Next(s.volumeFacts(m, name, dirs))
