@@ -230,8 +230,8 @@ func (r renewal) newMechanism() kafka.Mechanism {
 
 // lastIssue is when the last credentials were made; zero if nobody knows.
 func (r renewal) lastIssue() time.Time {
-	if reported := r.user.Status.CredentialsIssuedAt; reported != nil && reported.After(r.has.issued) {
-		return reported.UTC() // the Secret is lost, or an old one
+	if reported := r.user.Status.CredentialsIssuedAt; r.has.issued.IsZero() && reported != nil {
+		return reported.UTC() // the Secret is lost
 	}
 	return r.has.issued
 }

@@ -265,40 +265,32 @@ func TestNoPasswordComesBack(t *testing.T) {
 	}
 }
 
-func TestRevokedPasswordStaysRevoked(t *testing.T) {
-	by := func(kind v1beta1.AuthenticationType) func(*v1beta1.KafkaUser) {
-		return func(u *v1beta1.KafkaUser) { u.Spec.Authentication.Type, u.Spec.Rotation = kind, nil }
+func TestPasswordStaysRevokedAfterATimeWithoutOne(t *testing.T) {
+	w := newWorld(t)
+	w.user("billing", scram)
+	w.later(time.Hour)
+	first := w.secretOf("billing")
+	for _, kind := range []v1beta1.AuthenticationType{v1beta1.AuthenticationNone, scram} {
+		w.edit("billing", func(u *v1beta1.KafkaUser) { u.Spec.Authentication.Type = kind })
+		if w.later(usualOverlap + day); w.logsIn("billing", first) {
+			t.Errorf("with %s, the first password works", kind)
+		}
 	}
-	for name, happens := range map[string]func(w *world, first *corev1.Secret){
-		"an old Secret is restored": func(w *world, first *corev1.Secret) {
-			secret := w.secretOf("billing")
-			secret.Data, secret.Annotations = first.Data, first.Annotations
-			w.Must(w.Client.Update(w, secret))
-		},
-		"the user has no credentials for a while": func(w *world, _ *corev1.Secret) {
-			w.edit("billing", by(v1beta1.AuthenticationNone))
-			w.later(usualOverlap + day)
-			w.edit("billing", by(scram))
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
-			w.user("billing", scram, rotated(30, new(int32(0))))
-			var revoked []*corev1.Secret
-			for _, request := range []string{"a", "b"} {
-				w.later(time.Hour)
-				revoked = append(revoked, w.secretOf("billing"))
-				w.edit("billing", func(u *v1beta1.KafkaUser) { u.Annotations = map[string]string{v1beta1.AnnotationRotate: request} })
-			}
-			w.later(time.Hour)
-			happens(w, revoked[0])
-			w.later(time.Hour)
-			for i, secret := range revoked {
-				if w.logsIn("billing", secret) {
-					t.Errorf("password %d works again", i+1)
-				}
-			}
-		})
+}
+
+// The restored Secret is from before the request for a new password, which is carried out again.
+func TestRestoredSecretLocksNobodyOut(t *testing.T) {
+	w := newWorld(t)
+	w.user("billing", scram)
+	w.later(time.Hour)
+	first := w.secretOf("billing")
+	w.edit("billing", func(u *v1beta1.KafkaUser) { u.Annotations = map[string]string{v1beta1.AnnotationRotate: "now"} })
+	w.later(usualOverlap + day)
+	second, restored := w.secretOf("billing"), w.secretOf("billing")
+	restored.Data, restored.Annotations = first.Data, first.Annotations
+	w.Must(w.Client.Update(w, restored))
+	if w.later(time.Hour); !w.logsIn("billing", second) {
+		t.Error("the password in use has ended")
 	}
 }
 
