@@ -203,23 +203,88 @@ func TestPausedBrokerComesBackAsItWas(t *testing.T) {
 	}
 }
 
-// A broker that is stopped to lose a volume gets it back during a pause. Kafka can then put replicas on it.
-func TestPauseTakesBackTheReleaseOfAVolume(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
+// pauseWhileAVolumeGoes ends the Pod of a broker that is stopped to lose a volume. It returns the claim from before that.
+func (w *world) pauseWhileAVolumeGoes() *corev1.PersistentVolumeClaim {
+	w.Helper()
 	w.withSecondVolume()
 	w.place(volumeA)
 	w.setVolumes(102)
+	before := w.claimOf(volumeB)
 	w.mustStop("orders-102")
 	if w.claimOf(volumeB).Annotations[v1beta1.AnnotationReleased] == "" {
-		t.Fatal("the volume is not released")
+		w.Fatal("the volume is not released")
 	}
-	for _, isPaused := range []bool{true, false} {
-		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = isPaused })
-		w.remove(w.pod("orders-102"))
-		if w.repair(); !mounts(w.pod("orders-102"), volumeB) {
-			t.Fatalf("paused %t: the broker starts without a volume that nobody has found empty since", isPaused)
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+	w.remove(w.pod("orders-102"))
+	return before
+}
+
+// admit lets a policy of the API server decide on new Pods.
+func (w *world) admit(policy func(*corev1.Pod) error) {
+	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+		Create: func(ctx context.Context, c client.WithWatch, obj client.Object, options ...client.CreateOption) error {
+			if pod, ok := obj.(*corev1.Pod); ok {
+				if err := policy(pod); err != nil {
+					return err
+				}
+			}
+			return c.Create(ctx, obj, options...)
+		},
+	})
+}
+
+var errPolicy = apierrors.NewForbidden(corev1.Resource("pods"), "orders-102", errors.New("a policy forbids it"))
+
+// The broker gets its volume back during the pause, and Kafka can then put replicas on it.
+func TestPauseTakesBackTheReleaseOfAVolume(t *testing.T) {
+	t.Parallel()
+	for name, lags := range map[string]bool{"the cache has the mark": false, "the cache lags": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			before, program := w.pauseWhileAVolumeGoes(), w.r.Client
+			if lags {
+				w.edit("orders", configOf(102, "num.partitions", "4"))
+				w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+					List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+						err := c.List(ctx, list, options...)
+						if claims, ok := list.(*corev1.PersistentVolumeClaimList); ok && err == nil {
+							claims.Items[slices.IndexFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool { return c.UID == before.UID })] = *before
+						}
+						return err
+					},
+				})
+				w.repair()
+				w.r.Client = program
+			}
+			if w.repair(); !mounts(w.pod("orders-102"), volumeB) {
+				t.Fatal("the broker does not come back as it was")
+			}
+			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = false })
+			w.remove(w.pod("orders-102"))
+			if w.repair(); !mounts(w.pod("orders-102"), volumeB) {
+				t.Error("the broker starts without a volume that nobody has found empty since")
+			}
+		})
+	}
+}
+
+// Without the mark, the only Pod that is allowed could not be made any more.
+func TestVolumeStaysReleasedIfItsPodIsRefused(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.pauseWhileAVolumeGoes()
+	failure := error(apierrors.NewServiceUnavailable("for a moment"))
+	w.admit(func(pod *corev1.Pod) error {
+		if mounts(pod, volumeB) {
+			return errPolicy
 		}
+		return failure
+	})
+	_, _ = w.tryPass("orders")
+	failure = nil
+	if _, err := w.tryPass("orders"); !w.Exists("orders-102", &corev1.Pod{}) {
+		t.Errorf("the broker stays down: %v", err)
 	}
 }
 
@@ -232,13 +297,11 @@ func TestPausedBrokerTakesItsChangeIfItMust(t *testing.T) {
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		ownEntry(spec, 102).PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec":{"containers":[{"name":"kafka","image":"` + allowed + `"}]}}`)}
 	})
-	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
-		Create: func(ctx context.Context, c client.WithWatch, obj client.Object, options ...client.CreateOption) error {
-			if pod, ok := obj.(*corev1.Pod); ok && pod.Spec.Containers[0].Image != allowed {
-				return apierrors.NewForbidden(corev1.Resource("pods"), pod.Name, errors.New("images must come from mirror.example"))
-			}
-			return c.Create(ctx, obj, options...)
-		},
+	w.admit(func(pod *corev1.Pod) error {
+		if pod.Spec.Containers[0].Image != allowed {
+			return errPolicy
+		}
+		return nil
 	})
 	w.mustStop("orders-102")
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })

@@ -321,6 +321,9 @@ func (s *scope) makePodAgain(ctx context.Context, m *member) error {
 	if m.config == nil {
 		return nil
 	}
+	if lags, err := s.claimsLag(ctx, m); err != nil || lags {
+		return err
+	}
 	pod, err := m.podAsItWas()
 	if err != nil {
 		return fmt.Errorf("reading ConfigMap %s: %w", m.config.Name, err)
@@ -333,10 +336,9 @@ func (s *scope) makePodAgain(ctx context.Context, m *member) error {
 			return err
 		}
 	}
-	if err := s.takeBackVolumes(ctx, m); err != nil {
-		return err
+	if err = s.takeBackVolumes(ctx, m, pod); err == nil {
+		err = s.createPod(ctx, m, pod, data)
 	}
-	err = s.createPod(ctx, m, pod, data)
 	if refusal(err) != "" && s.isCorrected(ctx, m) {
 		return s.makePod(ctx, m)
 	}
@@ -365,7 +367,7 @@ func (s *scope) isCorrected(ctx context.Context, m *member) bool {
 	return m.wanted != nil && (s.mayChange(m) || m.wantsWhatIsNoted()) && s.tryPod(ctx, m, m.wanted.pod) == nil
 }
 
-// wantsWhatIsNoted tells whether the spec has nothing for a node but the change that it was to be stopped for.
+// wantsWhatIsNoted tells whether the spec still has the configuration that a node was to be stopped for.
 func (m *member) wantsWhatIsNoted() bool {
 	noted, _ := m.notedAttempt()
 	return m.hasClaims() && noted == m.next() && len(m.liveChanges()) == 0 // the note says nothing of live properties

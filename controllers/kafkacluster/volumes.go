@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -67,13 +68,19 @@ func (s *scope) dropOldMarks(ctx context.Context, m *member) error {
 	return nil
 }
 
-// takeBackVolumes removes the marks of released volumes before a node comes back with them: it may write to them at once.
-func (s *scope) takeBackVolumes(ctx context.Context, m *member) error {
+// takeBackVolumes removes the marks of released volumes before a node comes back with them: it may write to them at once. If that Pod
+// is refused the marks stay, for one without these volumes may be admitted.
+func (s *scope) takeBackVolumes(ctx context.Context, m *member, pod *corev1ac.PodApplyConfiguration) error {
 	for _, name := range m.lastVolumes() {
-		if m.isReleased(name) {
-			if err := s.markReleased(ctx, m.claims[name], ""); err != nil {
-				return err
-			}
+		if !m.isReleased(name) {
+			continue
+		}
+		if err := client.IgnoreAlreadyExists(s.tryPod(ctx, m, pod)); err != nil {
+			s.shared.refuse(m.id, refusal(err))
+			return fmt.Errorf("creating pod: %w", err)
+		}
+		if err := s.markReleased(ctx, m.claims[name], ""); err != nil {
+			return err
 		}
 	}
 	return nil
