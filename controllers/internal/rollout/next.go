@@ -319,6 +319,9 @@ func FirstFailed(nodes []Node, of *Node) *Node {
 	var failed []*Node
 	isProven := false
 	isCorrected := of.Attempt != "" && of.State.Kind == nodestate.Broken // a correction has the names of what it corrects
+	if isCorrected && of.Has == of.Next {
+		return nil // it has that configuration already: the correction is of something else, such as a live property
+	}
 	for i := range nodes {
 		switch n := &nodes[i]; {
 		case n.State.Kind == nodestate.Running && n.Has == of.Next:

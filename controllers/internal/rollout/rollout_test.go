@@ -664,4 +664,7 @@ func TestBrokenNodesDoNotBlockEachOthersCorrection(t *testing.T) {
 	if nodes[1].Has = "corrected"; FirstFailed(nodes, &nodes[0]) == nil {
 		t.Error("it gets what the other one does not run with")
 	}
+	if nodes[0].Has = "corrected"; FirstFailed(nodes, &nodes[0]) != nil {
+		t.Error("both wait for each other with the correction of a live property")
+	}
 }
