@@ -203,6 +203,23 @@ func TestPausedBrokerComesBackAsItWas(t *testing.T) {
 	}
 }
 
+// The broker has its change, and has not run with it yet.
+func TestPausedBrokerKeepsTheChangeThatItHas(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.edit("orders", configOf(102, "num.partitions", "4"))
+	w.mustStop("orders-102")
+	w.remove(w.pod("orders-102"))
+	w.repair()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+	w.edit("orders", configOf(102, "num.partitions", "6"))
+	w.remove(w.pod("orders-102"))
+	if w.repair(); !w.Exists("orders-102", &corev1.Pod{}) || w.file("orders-102")["num.partitions"] != "4" {
+		t.Error("a paused broker gets no Pod, or another configuration")
+	}
+}
+
 // pauseWhileAVolumeGoes ends the Pod of a broker that is stopped to lose a volume. It returns the claim from before that.
 func (w *world) pauseWhileAVolumeGoes() *corev1.PersistentVolumeClaim {
 	w.Helper()

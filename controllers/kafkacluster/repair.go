@@ -295,6 +295,11 @@ func (s *scope) tryChange(ctx context.Context, m *member) error {
 	if refusal(err) == "" {
 		return nil
 	}
+	return s.podNotCreated(m, err)
+}
+
+// podNotCreated keeps a refusal for the status, and returns the failure.
+func (s *scope) podNotCreated(m *member, err error) error {
 	s.shared.refuse(m.id, refusal(err))
 	return fmt.Errorf("creating pod: %w", err)
 }

@@ -71,14 +71,14 @@ func (s *scope) dropOldMarks(ctx context.Context, m *member) error {
 // takeBackVolumes removes the marks of released volumes before a node comes back with them: it may write to them at once. If that Pod
 // is refused the marks stay, for one without these volumes may be admitted.
 func (s *scope) takeBackVolumes(ctx context.Context, m *member, pod *corev1ac.PodApplyConfiguration) error {
-	for _, name := range m.lastVolumes() {
-		if !m.isReleased(name) {
-			continue
-		}
-		if err := client.IgnoreAlreadyExists(s.tryPod(ctx, m, pod)); err != nil {
-			s.shared.refuse(m.id, refusal(err))
-			return fmt.Errorf("creating pod: %w", err)
-		}
+	released := slices.DeleteFunc(slices.Clone(m.lastVolumes()), func(name string) bool { return !m.isReleased(name) })
+	if len(released) == 0 {
+		return nil
+	}
+	if err := client.IgnoreAlreadyExists(s.tryPod(ctx, m, pod)); err != nil {
+		return s.podNotCreated(m, err)
+	}
+	for _, name := range released {
 		if err := s.markReleased(ctx, m.claims[name], ""); err != nil {
 			return err
 		}

@@ -86,14 +86,14 @@ func (i *Intent) Mark(pod *corev1ac.PodApplyConfiguration) *corev1ac.PodApplyCon
 	marked.ObjectMetaApplyConfiguration, metadata.Annotations = &metadata, maps.Clone(pod.Annotations)
 	return marked.WithAnnotations(map[string]string{
 		v1beta1.AnnotationIntent:              i.Hash(),
-		v1beta1.AnnotationConfiguration:       i.Configuration(),
+		v1beta1.AnnotationConfiguration:       i.configuration(),
 		v1beta1.AnnotationListeners:           i.properties["listeners"],
 		v1beta1.AnnotationAdvertisedListeners: i.properties["advertised.listeners"],
 	})
 }
 
-// Configuration identifies what a node has in common with others that are configured alike. It leaves out names and addresses.
-func (i *Intent) Configuration() string {
+// configuration identifies what a node has in common with others that are configured alike. It leaves out names and addresses.
+func (i *Intent) configuration() string {
 	config := maps.Clone(i.properties)
 	delete(config, "node.id")
 	delete(config, "advertised.listeners")
