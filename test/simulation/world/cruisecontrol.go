@@ -42,6 +42,7 @@ func (c *CruiseControl) start() {
 	config := cruisecontrol.DefaultConfig()
 	config.MaxBlockTime, config.PlanningTime, config.LoadingTime = 0, 5*time.Second, time.Minute
 	config.AnomalyDetectionGoals = config.DefaultGoals
+	config.PartitionMetricsWindow = 5 * time.Minute // as cruisecontrol-manager configures it
 	if c.server == nil {
 		c.server = cruisecontrol.New(context.Background(), cruisecontrol.Options{
 			Config: config, Kafka: clusterOf{c.Kafka}, Clock: wall{c.Engine, func() time.Duration { return 0 }}, Seed: uint64(c.Number(1 << 30)),
