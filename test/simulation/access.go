@@ -185,7 +185,7 @@ func (r *run) applicationOf(user *v1beta1.KafkaUser, kc *v1beta1.KafkaCluster) *
 		name = user.Name + "-kafka"
 	}
 	secret, _ := r.API.KindOf(&corev1.Secret{}).Get(client.ObjectKey{Namespace: user.Namespace, Name: name}).(*corev1.Secret)
-	if secret == nil || r.foreign[secret.UID] {
+	if secret == nil || r.foreign[secret.UID] || isLeftBehind(secret, user) {
 		a.secret = nil
 		return a
 	}
@@ -200,6 +200,12 @@ func (r *run) applicationOf(user *v1beta1.KafkaUser, kc *v1beta1.KafkaCluster) *
 		a.login, a.restartsAt = &login, time.Time{}
 	}
 	return a
+}
+
+// isLeftBehind tells whether a Secret is that of an earlier user with the same name. It waits for the garbage collector, and must not work.
+func isLeftBehind(secret *corev1.Secret, user *v1beta1.KafkaUser) bool {
+	owner := metav1.GetControllerOf(secret)
+	return owner != nil && owner.Name == user.Name && owner.UID != user.UID
 }
 
 func (a *application) isFor(user *v1beta1.KafkaUser, kc *v1beta1.KafkaCluster) bool {
