@@ -517,6 +517,22 @@ func (w *world) loseStatus(name string) {
 	}))
 }
 
+func TestProposalComesBackWithTheStatus(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.slow()
+		w.remove("down", throttled)
+		w.moving("down")
+		before := w.op("down").Status.Proposal
+		w.loseStatus("down")
+		time.Sleep(time.Minute)
+		if p := w.op("down").Status.Proposal; p == nil || p.Hash != before.Hash || p.DataToMove != before.DataToMove {
+			t.Errorf("the proposal is %+v, and was %+v", p, before)
+		}
+		w.phase("down", v1beta1.OperationSucceeded, 3*time.Hour)
+		w.clean()
+	})
+}
+
 // Status is deleted a while after the operation was made, and the program dies with it or not.
 func TestStatusIsLost(t *testing.T) {
 	for _, dies := range []bool{false, true} {

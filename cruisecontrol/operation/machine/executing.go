@@ -190,6 +190,9 @@ func isOfTask(failure *client.Error) bool {
 func (m *machine) executes(plan *client.Plan) {
 	t := m.task()
 	t.ExecutedProposal = plan.Hash()
+	if m.status.Proposal == nil { // the status was lost
+		m.status.Proposal = m.proposal(plan)
+	}
 	if m.Record != nil && m.Record.Hash == t.ExecutedProposal && m.Record.Attempt == t.Attempt {
 		if m.lacksMoves() {
 			record := *m.Record
@@ -198,12 +201,9 @@ func (m *machine) executes(plan *client.Plan) {
 		}
 		return
 	}
-	computedAt := m.Now
-	if m.status.Proposal != nil {
-		computedAt = m.status.Proposal.ComputedAt.Time
-	}
+	computedAt := m.status.Proposal.ComputedAt
 	m.status.Proposal = m.proposal(plan)
-	m.status.Proposal.ComputedAt = *timeOf(computedAt)
+	m.status.Proposal.ComputedAt = computedAt
 	m.do(KeepRecord{m.recordOf(plan)})
 }
 
