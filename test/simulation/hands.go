@@ -97,6 +97,7 @@ func (r *run) askToRestart(e Event) {
 
 func (r *run) dropStatusOfOperation(e Event) {
 	if op, exists := r.objectOf(e).(*v1beta1.CruiseControlOperation); exists {
+		r.beforeLoss[op.UID] = r.withLostPlan(op)
 		op = op.DeepCopy()
 		op.Status = v1beta1.CruiseControlOperationStatus{}
 		must(r.As("a person").Status().Update(background, op))

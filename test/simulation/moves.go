@@ -37,6 +37,8 @@ type moving struct {
 	storedAt map[int64]time.Time
 	// unwantedUntil is when each broker was last added to the spec, or put back.
 	unwantedUntil map[int32]time.Time
+	// beforeLoss are operations as they were when they lost their status.
+	beforeLoss map[types.UID]*v1beta1.CruiseControlOperation
 }
 
 // ownMove is a reassignment of a person.
@@ -48,7 +50,8 @@ type ownMove struct {
 func (r *run) watchMoves() {
 	r.moving = moving{
 		byHand: map[*world.Partition]ownMove{}, resized: map[*world.Partition][]int32{}, throttled: map[types.UID]bool{}, unwantedUntil: map[int32]time.Time{},
-		storedAt: map[int64]time.Time{},
+		beforeLoss: map[types.UID]*v1beta1.CruiseControlOperation{},
+		storedAt:   map[int64]time.Time{},
 	}
 	r.Kafka.Moving, r.Kafka.Cancelling = r.moves, r.cancels
 }
