@@ -125,6 +125,7 @@ func (r *run) operationChanges(actor string, old, op *v1beta1.CruiseControlOpera
 	if old.Status.Phase == op.Status.Phase {
 		return
 	}
+	r.forgetLostPlan(op)
 	if op.Status.Phase == v1beta1.OperationSubmitting && old.Status.Phase == v1beta1.OperationProposing {
 		r.isWithinLimit(op)
 	}

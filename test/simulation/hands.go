@@ -97,10 +97,19 @@ func (r *run) askToRestart(e Event) {
 
 func (r *run) dropStatusOfOperation(e Event) {
 	if op, exists := r.objectOf(e).(*v1beta1.CruiseControlOperation); exists {
-		r.beforeLoss[op.UID] = r.withLostPlan(op)
+		if r.beforeLoss[op.UID] == nil && op.Status.Phase == v1beta1.OperationExecuting {
+			r.beforeLoss[op.UID] = op
+		}
 		op = op.DeepCopy()
 		op.Status = v1beta1.CruiseControlOperationStatus{}
 		must(r.As("a person").Status().Update(background, op))
+	}
+}
+
+// forgetLostPlan is for an operation whose execution has ended. Its next plan is a new one.
+func (r *run) forgetLostPlan(op *v1beta1.CruiseControlOperation) {
+	if op.Status.Phase != "" && !isExecuted(op) {
+		delete(r.beforeLoss, op.UID)
 	}
 }
 

@@ -37,7 +37,7 @@ type moving struct {
 	storedAt map[int64]time.Time
 	// unwantedUntil is when each broker was last added to the spec, or put back.
 	unwantedUntil map[int32]time.Time
-	// beforeLoss are operations as they were when they lost their status.
+	// beforeLoss are operations as they were when they lost their status, as long as the same execution goes on.
 	beforeLoss map[types.UID]*v1beta1.CruiseControlOperation
 }
 

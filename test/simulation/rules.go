@@ -735,22 +735,12 @@ func (r *run) hasStopped(sent *v1beta1.CruiseControlOperation, how string) {
 // wasPlanned tells whether an operation that is executed has planned a move before some time: its record says so, which people can read.
 func (r *run) wasPlanned(p *world.Partition, target []int32, before time.Time) bool {
 	return slices.ContainsFunc(r.operations(), func(op *v1beta1.CruiseControlOperation) bool {
-		op = r.withLostPlan(op)
+		if was := r.beforeLoss[op.UID]; was != nil {
+			op = was // the plan is older than the new status says
+		}
 		isOld := (op.Status.Phase == v1beta1.OperationExecuting || r.outlivesSpec(op)) && op.Status.Proposal != nil && r.trueTime(op.Status.Proposal.ComputedAt.Time).Before(before)
 		return isOld && slices.Equal(r.plannedFor(op, p), target)
 	})
-}
-
-// withLostPlan is an operation as it was before it lost its status, if the same execution goes on. Its plan is older than it now says.
-func (r *run) withLostPlan(op *v1beta1.CruiseControlOperation) *v1beta1.CruiseControlOperation {
-	was := r.beforeLoss[op.UID]
-	if was == nil || was.Status.Phase != v1beta1.OperationExecuting {
-		return op
-	}
-	if op.Status.Task == nil || isExecuted(op) && op.Status.Task.Attempt == was.Status.Task.Attempt {
-		return was
-	}
-	return op
 }
 
 // outlivesSpec tells whether a Cruise Control that has left the spec may go on with an operation, until its process has ended.
