@@ -281,7 +281,8 @@ func unpack(plan []byte) ([]machine.Move, error) {
 			moves = append(moves, machine.Move{TopicPartition: kafka.TopicPartition{Topic: topic, Partition: move.Partition}, Old: move.Old, New: move.New})
 		}
 	}
-	slices.SortFunc(moves, func(a, b machine.Move) int { return a.Compare(b.TopicPartition) })
+	// Stable, because a plan for disks can name a partition once for each broker.
+	slices.SortStableFunc(moves, func(a, b machine.Move) int { return a.Compare(b.TopicPartition) })
 	return moves, nil
 }
 
