@@ -1,7 +1,6 @@
 package fleet
 
 import (
-	"maps"
 	"net"
 	"slices"
 	"strconv"
@@ -22,7 +21,7 @@ import (
 // brokersOf are the brokers of the spec, and those that are being removed, sorted by id. Clients reach a broker until it is gone.
 func brokersOf(kc *v1beta1.KafkaCluster, pods []*brokerPod, services []*corev1.Service) []ir.BrokerFact {
 	inSpec := cluster.BrokerGroups(kc)
-	ids := slices.Concat(slices.Collect(maps.Keys(inSpec)), leavingBrokers(kc, inSpec, pods, services))
+	ids := append(cluster.Brokers(kc), leavingBrokers(kc, inSpec, pods, services)...)
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
 	brokers, found := make([]ir.BrokerFact, len(ids)), make(map[int32]*ir.BrokerFact, len(ids))

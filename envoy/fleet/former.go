@@ -74,10 +74,12 @@ func (s *scope) keepAddresses(listener v1beta1.Listener, why string) {
 // withholdAddresses lets new brokers wait whom clients would not reach: data would move to them. The first brokers of a listener do not
 // wait, because it has no clients yet.
 func (s *scope) withholdAddresses(listener v1beta1.Listener, isReached func(id int32) bool) {
-	told := s.told(listener).Brokers
+	told := make(map[int32]bool, len(s.brokers))
+	for _, broker := range s.told(listener).Brokers {
+		told[broker.ID] = true
+	}
 	maps.DeleteFunc(s.addresses[listener.Name].Brokers, func(id int32, _ cluster.Address) bool {
-		isNew := !slices.ContainsFunc(told, func(broker v1beta1.ExternalBrokerStatus) bool { return broker.ID == id })
-		return len(told) > 0 && isNew && !isReached(id)
+		return len(told) > 0 && !told[id] && !isReached(id)
 	})
 }
 
@@ -187,7 +189,7 @@ func (s *scope) formerNodePorts(service *corev1.Service, listener v1beta1.Listen
 	if service == nil {
 		return nil, nil
 	}
-	nodePorts, exists := map[string]int32{}, map[int32]bool{}
+	nodePorts, exists := make(map[string]int32, len(service.Spec.Ports)), make(map[int32]bool, len(service.Spec.Ports))
 	for _, port := range service.Spec.Ports {
 		nodePorts[port.Name], exists[port.NodePort] = port.NodePort, port.NodePort != 0
 	}

@@ -28,17 +28,20 @@ type brokerPods struct{ known map[types.UID]*brokerPod }
 
 // read leaves out the Pods that run no broker.
 func (b *brokerPods) read(pods []*corev1.Pod) []*brokerPod {
-	brokers, known := make([]*brokerPod, 0, len(pods)), make(map[types.UID]*brokerPod, len(pods))
+	if b.known == nil || len(b.known) > 2*len(pods) { // most are gone
+		b.known = make(map[types.UID]*brokerPod, len(pods))
+	}
+	brokers := make([]*brokerPod, 0, len(pods))
 	for _, pod := range pods {
 		broker := b.known[pod.UID]
 		if broker == nil || broker.version != pod.ResourceVersion {
 			broker = readBrokerPod(pod)
+			b.known[pod.UID] = broker
 		}
 		if broker != nil {
-			brokers, known[pod.UID] = append(brokers, broker), broker
+			brokers = append(brokers, broker)
 		}
 	}
-	b.known = known
 	return brokers
 }
 

@@ -199,7 +199,7 @@ func (s *scope) setAccepted(status *v1beta1.ExternalBrokerStatus, listener strin
 
 // endpoints are the published endpoints of brokers.
 func (s *scope) endpoints(listener string) map[int32]string {
-	endpoints := map[int32]string{}
+	endpoints := make(map[int32]string, len(s.brokers))
 	for _, counted := range s.tallies {
 		if counted.published == nil {
 			continue

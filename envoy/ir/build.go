@@ -187,18 +187,18 @@ type target struct {
 //
 // A broker has none if it has not been restarted since the listener became external. Its port may be that of a listener without TLS.
 func (t target) endpoint(b *BrokerFact) *Endpoint {
-	started, listens := b.Listeners[t.nameOn(b)]
+	started, listens := b.Listeners[t.inKafka]
+	if !listens {
+		started, listens = b.Listeners[t.formerNameOn(b)]
+	}
 	if b.PodIP == "" || b.Listeners != nil && !listens {
 		return nil
 	}
 	return &Endpoint{Address: b.PodIP, Port: cmp.Or(started.Port, t.port), Zone: b.Zone}
 }
 
-// nameOn is the name that the listener has in a broker's Pod. One that was renamed is known by its address.
-func (t target) nameOn(b *BrokerFact) string {
-	if _, listens := b.Listeners[t.inKafka]; listens {
-		return t.inKafka
-	}
+// formerNameOn is the name that a renamed listener still has in a broker's Pod. It is known by its address.
+func (t target) formerNameOn(b *BrokerFact) string {
 	for _, former := range slices.Sorted(maps.Keys(b.Advertised)) {
 		if b.Advertised[former] == b.AllocatedOn(t.name) {
 			return former
@@ -214,11 +214,12 @@ const bootstrapsPerZone = 32
 func (t target) bootstrapEndpoints(brokers []BrokerFact) []Endpoint {
 	var ready []Endpoint
 	inZone := map[string]int{}
-	for _, broker := range brokers {
+	for i := range brokers {
+		broker := &brokers[i]
 		if !broker.Ready || inZone[broker.Zone] == bootstrapsPerZone {
 			continue
 		}
-		if endpoint := t.endpoint(&broker); endpoint != nil {
+		if endpoint := t.endpoint(broker); endpoint != nil {
 			ready = append(ready, *endpoint)
 			inZone[broker.Zone]++
 		}
@@ -241,9 +242,11 @@ func prefixes(texts []string) []netip.Prefix {
 // removeClashes gives each port of the proxies to one listener or broker. Envoy would give it to whichever it sees first.
 // Listeners come before single brokers, then the name and the id decide.
 func (c *Config) removeClashes() {
-	count := 1
+	count := 1 + len(c.Listeners)
 	for _, listener := range c.Listeners {
-		count += 1 + len(listener.Brokers)
+		if listener.Mode == v1beta1.ExternalPortPerBroker {
+			count += len(listener.Brokers)
+		}
 	}
 	owners := make(map[int32]portOwner, count)
 	owners[OpsPort] = portOwner{}

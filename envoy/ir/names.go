@@ -87,7 +87,10 @@ func Hosts(access *v1beta1.ExternalAccess, former []v1beta1.ExternalAccess, ids 
 	}
 	taken := make(map[string]bool, 1+len(ids))
 	taken[BootstrapHost(access)] = true
-	for _, id := range slices.Sorted(slices.Values(ids)) {
+	if !slices.IsSorted(ids) {
+		ids = slices.Sorted(slices.Values(ids))
+	}
+	for _, id := range ids {
 		host := brokerHost(access, id)
 		if owner, isFormer := owners[host]; isFormer && owner != id {
 			host = kept[id]

@@ -165,7 +165,7 @@ func (r *Resources) OfBroker(listener string, id int32) []ResourceName {
 
 // OfListener returns all resources of a listener: those for bootstrap, and those of every broker, in no order.
 func (r *Resources) OfListener(listener string) []ResourceName {
-	var names []ResourceName
+	names := make([]ResourceName, 0, len(Types)*len(r.parts[listener]))
 	for _, p := range r.parts[listener] {
 		names = append(names, p.names...)
 	}

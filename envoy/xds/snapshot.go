@@ -96,10 +96,18 @@ func (s *snapshot) changedSince(old *snapshot) []translate.ResourceName {
 	var changed []translate.ResourceName
 	for _, t := range translate.Types {
 		now, before := s.resources.Of(t), old.resources.Of(t)
+		kept := 0
 		for name, resource := range now {
-			if was := before[name]; was != resource && (was == nil || was.Hash != resource.Hash) { // most are shared
+			was := before[name]
+			if was != nil {
+				kept++
+			}
+			if was != resource && (was == nil || was.Hash != resource.Hash) { // most are shared
 				changed = append(changed, translate.ResourceName{Type: t, Name: name})
 			}
+		}
+		if kept == len(before) {
+			continue
 		}
 		for name := range before {
 			if now[name] == nil {

@@ -163,7 +163,11 @@ func Brokers(kc *v1beta1.KafkaCluster) []int32 { return withRole(kc, v1beta1.Rol
 
 // BrokerGroups are the names of the groups of the nodes with the role broker, by id.
 func BrokerGroups(kc *v1beta1.KafkaCluster) map[int32]string {
-	groups := map[int32]string{}
+	nodes := 0
+	for i := range kc.Spec.NodeGroups {
+		nodes += len(kc.Spec.NodeGroups[i].IDs)
+	}
+	groups := make(map[int32]string, nodes)
 	for i := range kc.Spec.NodeGroups {
 		if group := &kc.Spec.NodeGroups[i]; slices.Contains(group.Roles, v1beta1.RoleBroker) {
 			for _, id := range group.IDs {

@@ -74,18 +74,18 @@ type Plan struct {
 // Told is what clients are told of a listener: its status, completed with what running brokers advertise. They still know that if the
 // status is lost, as it is after the listener was removed and put back.
 func Told(status v1beta1.ExternalListenerStatus, advertised map[int32]cluster.Address) v1beta1.ExternalListenerStatus {
-	told, isKnown := status, map[int32]bool{}
-	told.Brokers = nil
-	for _, broker := range status.Brokers {
-		if isKnown[broker.ID] = broker.Host != ""; isKnown[broker.ID] {
-			told.Brokers = append(told.Brokers, broker)
-		}
+	told, isKnown := status, make(map[int32]bool, len(status.Brokers))
+	told.Brokers = slices.DeleteFunc(slices.Clone(status.Brokers), func(b v1beta1.ExternalBrokerStatus) bool { return b.Host == "" })
+	for _, broker := range told.Brokers {
+		isKnown[broker.ID] = true
 	}
-	for _, id := range slices.Sorted(maps.Keys(advertised)) {
-		if address := advertised[id]; address.Host != "" && !isKnown[id] {
+	fromStatus := len(told.Brokers)
+	for id, address := range advertised {
+		if address.Host != "" && !isKnown[id] {
 			told.Brokers = append(told.Brokers, v1beta1.ExternalBrokerStatus{ID: id, Host: address.Host, Port: address.Port})
 		}
 	}
+	slices.SortFunc(told.Brokers[fromStatus:], func(a, b v1beta1.ExternalBrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
 	return told
 }
 
@@ -93,7 +93,7 @@ func Told(status v1beta1.ExternalListenerStatus, advertised map[int32]cluster.Ad
 func Of(facts Facts) Plan {
 	facts.Status = Told(facts.Status, facts.Advertised)
 	p := planner{Facts: facts, hosts: map[string]string{}, plan: Plan{
-		Brokers: map[int32]cluster.Address{}, Kept: map[int32]string{}, Balancers: map[string]objects.Balancer{},
+		Brokers: make(map[int32]cluster.Address, len(facts.Status.Brokers)), Kept: map[int32]string{}, Balancers: map[string]objects.Balancer{},
 	}}
 	for _, fleet := range facts.Fleets {
 		p.hosts[fleet.Group] = p.hostOf(fleet)
