@@ -1,11 +1,14 @@
 package kafkacluster
 
 import (
+	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 )
 
@@ -53,5 +56,43 @@ func TestBrokersThatCannotBeAskedAreNotRestarted(t *testing.T) {
 	}
 	if after := w.pods(); !maps.Equal(before, after) {
 		t.Errorf("%v were restarted: %v", before, after)
+	}
+}
+
+// Brokers that have lost the list of voters would be fenced after an election. Each is restarted once, and before the active controller.
+func TestBrokersHaveLostTheVoters(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		config v1beta1.Config
+		want   []int32
+	}{
+		"nothing else to do": {want: []int32{101, 102}},
+		"during a rollout":   {config: v1beta1.Config{"queued.max.requests": "400"}, want: []int32{1, 2, 100, 101, 102, 0}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.kafka.Inject(kafkafake.Fault{Method: "ReachesController"})
+			w.start(w.orders())
+			w.kafka.ClearFaults()
+			w.kafka.Edit(func(s *kafkafake.State) { s.VotersLost = map[int32]bool{101: true, 102: true} })
+			w.edit("orders", func(s *v1beta1.KafkaClusterSpec) { s.Config = test.config })
+			var restarted []int32
+			for range 15 {
+				w.Clock.Step(cutOffEvery)
+				w.pass("orders")
+				stopping := w.stopping()
+				for _, id := range []int32{0, 1, 2, 100, 101, 102} {
+					if slices.Contains(stopping, fmt.Sprintf("orders-%d", id)) {
+						restarted = append(restarted, id)
+						w.kafka.Edit(func(s *kafkafake.State) { delete(s.VotersLost, id) })
+					}
+				}
+				w.cycle()
+			}
+			if !slices.Equal(restarted, test.want) {
+				t.Errorf("restarted %v, want %v", restarted, test.want)
+			}
+		})
 	}
 }

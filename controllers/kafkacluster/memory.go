@@ -58,6 +58,8 @@ type memory struct {
 	reaches      map[int32]string
 	cutOffSince  map[int32]time.Time
 	cutOffLooked time.Time
+	// votersLost are the processes of brokers that do not know who the controllers are.
+	votersLost map[int32]string
 	// voterUnheardSince is since when the leader of the quorum has been seen to know nothing of a voter.
 	voterUnheardSince map[int32]time.Time
 	// configured are the processes of nodes that were last given their live properties.
@@ -110,7 +112,8 @@ type leadership struct {
 func newMemory() *memory {
 	return &memory{
 		verified: reconcile.Verified{}, looks: map[string]look{}, fencedSince: map[int32]time.Time{}, diskFailedSince: map[int32]time.Time{},
-		reaches: map[int32]string{}, voterUnheardSince: map[int32]time.Time{}, behind: map[int32]distance{}, failedStops: map[int32]failedStop{},
+		reaches: map[int32]string{}, votersLost: map[int32]string{},
+		voterUnheardSince: map[int32]time.Time{}, behind: map[int32]distance{}, failedStops: map[int32]failedStop{},
 		cutOffSince: map[int32]time.Time{}, claims: map[int32]claimOrigin{}, doubted: map[string]time.Time{}, found: map[string]*x509.Certificate{},
 		machineGoneSince: map[int32]time.Time{}, podNotes: map[int32]reconcile.Kept[*podNotes]{}, formerPods: map[int32]reconcile.Kept[*corev1.Pod]{},
 		cordons: map[int32]refusedCordon{}, files: map[int32]fileOrigin{}, configured: map[int32]string{}, unheard: map[int32]time.Time{},

@@ -110,7 +110,8 @@ type Admin interface {
 	// AwaitBrokers gives brokers half a second to apply all that the metadata quorum has committed by now, and returns those that are still
 	// behind then. One that does not answer is not among them.
 	AwaitBrokers(ctx context.Context, brokers []int32) ([]int32, error)
-	// ReachesController tells whether a broker reaches the active controller. It fails if the broker itself does not answer.
+	// ReachesController tells whether a broker reaches the active controller. It fails if the broker itself does not answer, and
+	// with ErrVotersLost if it would not reach the next one.
 	ReachesController(ctx context.Context, broker int32) (bool, error)
 	// Handshake makes a TLS connection to a listener, host:port, and tells what it shows. That Kafka accepts another certificate
 	// (AlterDynamicConfig) does not mean that it uses it.

@@ -133,6 +133,25 @@ func TestReachesController(t *testing.T) {
 	})
 }
 
+// Such a broker passes questions on to the active controller like any other.
+func TestBrokerHasLostTheVoters(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFakeCluster(t, 3)
+		f.answer(kmsg.ApiVersions.Int16(), func(node int32, req kmsg.Request) (kmsg.Response, error) {
+			features := []kmsg.ApiVersionsResponseFinalizedFeature{{Name: "metadata.version", MaxVersionLevel: 30}, {Name: "kraft.version", MaxVersionLevel: 1}}
+			resp, err := everyVersion(node, req)
+			resp.(*kmsg.ApiVersionsResponse).FinalizedFeatures = features[:node]
+			return resp, err
+		})
+		admin := f.admin()
+		for broker, want := range []error{nil, ErrVotersLost, nil} {
+			if reaches, err := admin.ReachesController(t.Context(), int32(broker)); !errors.Is(err, want) || reaches != (want == nil) {
+				t.Errorf("broker %d: got %t, %v", broker, reaches, err)
+			}
+		}
+	})
+}
+
 func TestNoLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakeCluster(t, 3)

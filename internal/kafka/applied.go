@@ -54,9 +54,7 @@ func (c *client) staysBehind(ctx context.Context, broker int32, offset int64) bo
 // of its features is what it has applied (measured with Kafka 4.3.1).
 func awaitOffset(ctx context.Context, request requestFunc, offset int64, within time.Duration) (isApplied bool, err error) {
 	for end := time.Now().Add(within); ; {
-		req := kmsg.NewPtrApiVersionsRequest()
-		req.ClientSoftwareName, req.ClientSoftwareVersion = "koperator", "1" // Kafka insists on both
-		resp, err := request(ctx, req)
+		resp, err := request(ctx, featuresQuestion())
 		if err != nil {
 			return false, err
 		}

@@ -10,6 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
+// ErrVotersLost is a broker that does not know who the controllers are. It is fenced after the next election, unless it is restarted.
+var ErrVotersLost = errors.New("the broker has lost the list of voters")
+
 // errStale is a broker that does not follow the metadata quorum: what it says of partitions may be long over.
 var errStale = errors.New("the broker does not follow the metadata quorum")
 

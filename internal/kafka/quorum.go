@@ -53,7 +53,14 @@ func (c *client) ReachesController(ctx context.Context, broker int32) (bool, err
 	if _, err := ask(ctx, configQuestion(broker)); err != nil { // which it answers itself
 		return false, fmt.Errorf("asking broker %d: %w", broker, err)
 	}
-	_, err := describeQuorum(ctx, ask)
+	features, err := ask(ctx, featuresQuestion())
+	if err == nil && hasLostVoters(features.(*kmsg.ApiVersionsResponse)) {
+		err = ErrVotersLost
+	}
+	if err != nil {
+		return false, fmt.Errorf("asking broker %d: %w", broker, err)
+	}
+	_, err = describeQuorum(ctx, ask)
 	return err == nil, ctx.Err()
 }
 

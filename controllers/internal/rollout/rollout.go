@@ -109,7 +109,8 @@ type Node struct {
 	Untried bool
 	// Stranded: it is broken, and cannot find the controllers with its present configuration.
 	Stranded bool
-	// Knows are the controllers that it was started with. It asks no others for their leader (KAFKA-19354).
+	// Knows are the controllers that it was started with. It asks no others for their leader (KAFKA-19354). A broker that has lost the
+	// list of voters knows only the present leader.
 	Knows []int32
 	// Impaired: it serves, but with a failed disk or cut off from the controllers, so that other brokers may wait for its restart.
 	Impaired bool

@@ -29,6 +29,8 @@ type State struct {
 	TopicConfigs map[string]map[string]string
 	// CutOff are brokers that serve and do not reach the active controller.
 	CutOff map[int32]bool
+	// VotersLost are brokers that would not reach the next active controller.
+	VotersLost map[int32]bool
 	// Unheard are brokers that serve and have not fetched from the leader of the quorum. It lists all others as observers.
 	Unheard []int32
 	// TopicIDs are the ids of topics. Those that tests have added have none.
@@ -485,6 +487,9 @@ func (k *Kafka) AwaitBrokers(ctx context.Context, brokers []int32) ([]int32, err
 func (k *Kafka) ReachesController(ctx context.Context, broker int32) (bool, error) {
 	reaches := false
 	err := k.call(ctx, "ReachesController", fmt.Sprint(broker), func() error {
+		if k.state.VotersLost[broker] {
+			return kafka.ErrVotersLost
+		}
 		reaches = !k.state.CutOff[broker]
 		return nil
 	})

@@ -68,15 +68,21 @@ func New(t testing.TB) *Kafka {
 		t.Fatalf("KOPERATOR_KAFKA_HOME=%q: want a folder with libs/*.jar of Kafka", home)
 	}
 	k := &Kafka{TB: t, Dir: t.TempDir(), Authority: NewAuthority(t), ClusterID: RandomID(), Nodes: map[int32]*Node{}, Heap: "128m", root: t, home: home}
+	k.SetLogLevel("WARN")
+	k.write("ca.pem", string(k.Authority.CertificatePEM))
+	return k
+}
+
+// SetLogLevel applies to the nodes that start from now on.
+func (k *Kafka) SetLogLevel(level string) {
+	k.Helper()
 	k.write("log4j2.yaml", `Configuration:
   Appenders:
     Console: {name: C, PatternLayout: {pattern: "%d %p %m (%c)%n"}}
   Loggers:
-    Root: {level: WARN, AppenderRef: [{ref: C}]}
+    Root: {level: `+level+`, AppenderRef: [{ref: C}]}
     Logger: {name: state.change.logger, level: "OFF"}
 `)
-	k.write("ca.pem", string(k.Authority.CertificatePEM))
-	return k
 }
 
 func (k *Kafka) must(err error) {
@@ -200,12 +206,18 @@ func (k *Kafka) Start(id int32) {
 // StartInVain starts a broker while no controller runs, and waits until it has tried to reach one.
 func (k *Kafka) StartInVain(id int32) {
 	k.Helper()
+	k.StartUntil(id, "could not be established")
+}
+
+// StartUntil starts a node, and waits until it has logged a text.
+func (k *Kafka) StartUntil(id int32, text string) {
+	k.Helper()
 	n := k.Nodes[id]
 	before, _ := os.ReadFile(n.logFile) // there is none before the first start
 	k.launch(n)
-	k.Eventually(fmt.Sprintf("node %d misses the controllers", id), 3*time.Minute, func() bool {
+	k.Eventually(fmt.Sprintf("node %d logs %q", id, text), 3*time.Minute, func() bool {
 		log, err := os.ReadFile(n.logFile)
-		return err == nil && strings.Contains(string(log[len(before):]), "could not be established")
+		return err == nil && strings.Contains(string(log[len(before):]), text)
 	})
 }
 

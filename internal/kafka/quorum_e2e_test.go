@@ -1,0 +1,63 @@
+//go:build e2e
+
+package kafka_test
+
+import (
+	"encoding/binary"
+	"errors"
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+	"time"
+
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/testenv/realkafka"
+)
+
+// A broker that truncates the beginning of the metadata log loses the voters until it is restarted. If this test fails with a new version
+// of Kafka, that bug may be fixed.
+func TestRealKafkaLosesTheVoters(t *testing.T) {
+	k := realkafka.New(t)
+	k.SetLogLevel("INFO")
+	k.AddController(0, true)
+	broker := k.AddBroker(1, "a", 1)
+	k.Configure(broker, "controller.quorum.fetch.timeout.ms=120000\n") // it keeps its leader while that is frozen
+	k.Start(0)
+	k.Start(1)
+	admin := k.Admin(k.Config(1))
+	await := func(what string, want error) {
+		t.Helper()
+		k.Eventually(what, time.Minute, func() bool {
+			reaches, err := admin.ReachesController(t.Context(), 1)
+			return errors.Is(err, want) && reaches == (want == nil)
+		})
+	}
+	await("the broker is healthy", nil)
+
+	k.Stop(1, syscall.SIGTERM)
+	leaveUncommittedBatch(t, filepath.Join(broker.Dirs[0], "__cluster_metadata-0"))
+	k.Signal(0, syscall.SIGSTOP) // so that the broker notes its address before it truncates
+	k.StartUntil(1, "heartbeat-channel-manager]: Recorded new")
+	k.Signal(0, syscall.SIGCONT)
+	await("the broker has lost the voters", kafka.ErrVotersLost)
+
+	k.Stop(1, syscall.SIGTERM)
+	k.Start(1)
+	await("the restart has helped", nil)
+}
+
+// leaveUncommittedBatch makes a metadata log look as if it had only the first batch of a leader that was deposed at once.
+func leaveUncommittedBatch(t *testing.T, dir string) {
+	const lengthAt, epochAt, epochEnd = 8, 12, 16
+	segment := filepath.Join(dir, "00000000000000000000.log")
+	log := readFile(t, segment)
+	batch := log[:epochAt+binary.BigEndian.Uint32(log[lengthAt:])]
+	clear(batch[epochAt:epochEnd])
+	files, err := filepath.Glob(filepath.Join(dir, "0*"))
+	for _, file := range must(t, files, err) {
+		must(t, 0, os.Remove(file))
+	}
+	must(t, 0, os.WriteFile(segment, batch, 0o600))
+	must(t, 0, os.WriteFile(filepath.Join(dir, "leader-epoch-checkpoint"), []byte("0\n1\n0 0\n"), 0o600))
+}
