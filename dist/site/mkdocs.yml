@@ -19,13 +19,18 @@ nav:
   - Quick start: quick-start.md
   - Installation: install.md
   - Concepts: concepts.md
-  - Compared with other operators: comparison.md
   - Migration: migration.md
   - Tutorials:
     - tutorials/1-application.md
     - tutorials/2-changes.md
     - tutorials/3-brokers.md
+  - Evaluate:
+    - Architecture and guarantees: architecture.md
+    - Supported versions and platforms: supported-versions.md
+    - Known limitations: limitations.md
+    - Comparison with other operators: comparison.md
 - Clusters:
+  - Production and sizing: production.md
   - Groups and nodes: kafkacluster.md
   - Configuration: configuration.md
   - Storage: storage.md
@@ -33,21 +38,24 @@ nav:
   - KRaft controllers: quorum.md
   - Rebalancing:
     - Cruise Control: cruise-control.md
-    - Moving data: operations.md
+    - Reassignment operations: operations.md
     - Autoscaling with alerts: alerts.md
 - Clients and security:
+  - Client examples: clients.md
   - Topics: topics.md
   - Users, ACLs and quotas: users.md
   - Listeners and authentication: listeners.md
   - External access: external-access.md
   - Security:
+    - Security model: security.md
     - TLS certificates: tls.md
     - Authorization: authorization.md
     - Network policies: network-policies.md
     - HTTPS endpoints: endpoints.md
 - Operations:
-  - Rolling restarts: rolling-restarts.md
+  - Rolling restarts and drains: rolling-restarts.md
   - Upgrading: upgrading.md
+  - Backup and disaster recovery: backup.md
   - GitOps, Argo CD and Flux: gitops.md
   - kubectl plugin: kubectl.md
   - Monitoring:
@@ -58,7 +66,7 @@ nav:
   - Failures:
     - Troubleshooting: troubleshooting.md
     - Runbooks: runbooks.md
-    - Repair and recovery: repair.md
+    - Self-healing and recovery: repair.md
 - API reference:
   - Overview: api.md
   - KafkaCluster: api/kafkaclusters.md
