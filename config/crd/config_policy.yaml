@@ -21,17 +21,16 @@ spec:
   - name: spec-changes
     expression: oldObject == null || object.spec != oldObject.spec
   variables:
-  # Each `config` by its path: those of Kafka, and that of Cruise Control.
+  # Each `config` with its path: those of Kafka, and that of Cruise Control. The expressions must compile on Kubernetes 1.32,
+  # which has neither two-variable comprehensions nor flatten.
   - name: kafka
     expression: >-
-      [
-        {'spec.config': object.spec.?config.orValue({})},
-        object.spec.nodeGroups.transformMapEntry(i, g, has(g.config), {'spec.nodeGroups[' + g.name + '].config': g.config}),
-        object.spec.?nodes.orValue([]).transformMapEntry(i, n, has(n.config), {'spec.nodes[' + string(n.id) + '].config': n.config})
-      ]
+      [{'path': dyn('spec.config'), 'config': dyn(object.spec.?config.orValue({}))}] +
+      object.spec.nodeGroups.map(g, has(g.config), {'path': dyn('spec.nodeGroups[' + g.name + '].config'), 'config': dyn(g.config)}) +
+      object.spec.?nodes.orValue([]).map(n, has(n.config), {'path': dyn('spec.nodes[' + string(n.id) + '].config'), 'config': dyn(n.config)})
   - name: cruiseControl
     expression: >-
-      [{'spec.cruiseControl.config': object.spec.?cruiseControl.?config.orValue({})}]
+      [{'path': dyn('spec.cruiseControl.config'), 'config': dyn(object.spec.?cruiseControl.?config.orValue({}))}]
 
   # Properties that Koperator sets, and the fields of the spec that it sets them from.
   - name: kafkaFields
@@ -56,48 +55,48 @@ spec:
         'metric.reporter.topic': 'metricsReporter', 'default.replication.throttle': 'automation.replicationThrottle'
       }
 
-  # One sentence for each mistake.
+  # One entry for each `config` that has mistakes, with a sentence for each mistake.
   - name: mistakes
     expression: >-
-      (variables.kafka + variables.cruiseControl).map(level, level.transformList(path, config, config.transformList(name, value,
+      (variables.kafka + variables.cruiseControl).map(level, level.config.map(name,
         !name.matches('^[A-Za-z0-9._-]{1,256}$')
-          ? path + ': the name of a property must have 1 to 256 letters, digits, ".", "_" and "-"' :
-        type(value) == list || type(value) == map || value == null
-          ? path + ': ' + name + ' must be a string, a number or a boolean' :
-        type(value) == string && value.size() > 8192
-          ? path + ': ' + name + ' must have at most 8192 characters' :
+          ? level.path + ': the name of a property must have 1 to 256 letters, digits, ".", "_" and "-"' :
+        type(level.config[name]) == list || type(level.config[name]) == map || level.config[name] == null
+          ? level.path + ': ' + name + ' must be a string, a number or a boolean' :
+        type(level.config[name]) == string && level.config[name].size() > 8192
+          ? level.path + ': ' + name + ' must have at most 8192 characters' :
         name.endsWith('password') || name.endsWith('jaas.config')
-          ? path + ': remove ' + name + ', because config is stored in a ConfigMap, where passwords do not belong' :
+          ? level.path + ': remove ' + name + ', because config is stored in a ConfigMap, where passwords do not belong' :
         ''
-      ))).flatten(2).filter(mistake, mistake != '')
+      ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
   - name: kafkaMistakes
     expression: >-
-      variables.kafka.map(level, level.transformList(path, config, config.transformList(name, value,
+      variables.kafka.map(level, level.config.map(name,
         name in variables.kafkaFields
-          ? path + ': remove ' + name + ', which Koperator sets from ' + variables.kafkaFields[name] :
+          ? level.path + ': remove ' + name + ', which Koperator sets from ' + variables.kafkaFields[name] :
         name.startsWith('listener.name.controller.') || name.startsWith('listener.name.replication.')
-          ? path + ': remove ' + name + ', because Koperator configures the listeners between the nodes' :
+          ? level.path + ': remove ' + name + ', because Koperator configures the listeners between the nodes' :
         name.contains('ssl.') && name.matches('^(listener[.]name[.].+[.])?ssl[.]((keystore|truststore)[.](location|type|key|certificates|certificate[.]chain)|client[.]auth|allow[.](dn|san)[.]changes)$')
-          ? path + ': remove ' + name + ', because Koperator manages the certificates' :
+          ? level.path + ': remove ' + name + ', because Koperator manages the certificates' :
         name.endsWith('ssl.principal.mapping.rules')
-          ? path + ': remove ' + name + ', because Koperator decides who the owner of a certificate is' :
+          ? level.path + ': remove ' + name + ', because Koperator decides who the owner of a certificate is' :
         name.contains('sasl.') && name.matches('^(listener[.]name[.].+[.])?sasl[.](enabled[.]mechanisms|server[.]callback[.]handler[.]class|oauthbearer[.](jwks[.]endpoint[.]url|expected[.](issuer|audience)|sub[.]claim[.]name))$')
-          ? path + ': remove ' + name + ', which Koperator sets from listeners[].authentication' :
+          ? level.path + ': remove ' + name + ', which Koperator sets from listeners[].authentication' :
         ''
-      ))).flatten(2).filter(mistake, mistake != '')
+      ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
   - name: cruiseControlMistakes
     expression: >-
-      variables.cruiseControl.map(level, level.transformList(path, config, config.transformList(name, value,
+      variables.cruiseControl.map(level, level.config.map(name,
         name in variables.cruiseControlFields
-          ? path + ': remove ' + name + ', which Koperator sets from ' + variables.cruiseControlFields[name] :
+          ? level.path + ': remove ' + name + ', which Koperator sets from ' + variables.cruiseControlFields[name] :
         name.matches('^(webserver|vertx|ssl|sasl)[.]|^(bootstrap[.]servers|security[.]protocol)$')
-          ? path + ': remove ' + name + ', because Koperator secures the REST API and the connection to Kafka' :
+          ? level.path + ': remove ' + name + ', because Koperator secures the REST API and the connection to Kafka' :
         name.matches('^self[.]healing[.]|^(two[.]step[.]verification[.]enabled|auto[.]stop[.]external[.]agent|max[.]active[.]user[.]tasks)$')
-          ? path + ': remove ' + name + ', because Koperator decides when data moves' :
+          ? level.path + ': remove ' + name + ', because Koperator decides when data moves' :
         name.matches('sample[.]store[.]topic|^failed[.]brokers[.]file[.]path$')
-          ? path + ': remove ' + name + ', because Koperator decides where Cruise Control stores its data' :
+          ? level.path + ': remove ' + name + ', because Koperator decides where Cruise Control stores its data' :
         ''
-      ))).flatten(2).filter(mistake, mistake != '')
+      ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
   validations:
   - expression: variables.mistakes.size() == 0
     messageExpression: variables.mistakes.join('; ')

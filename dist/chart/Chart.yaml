@@ -4,5 +4,5 @@ description: Runs Apache Kafka on Kubernetes
 type: application
 version: 0.0.0-dev
 appVersion: v0.0.0-dev
-kubeVersion: ">=1.35.0-0"
+kubeVersion: ">=1.32.0-0"
 keywords: [kafka, operator]

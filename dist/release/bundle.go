@@ -84,7 +84,7 @@ func (r release) clusterServiceVersion(objects []object) object {
 			"description":               "Runs Apache Kafka on Kubernetes.",
 			"provider":                  object{"name": "Koperator", "url": homepage},
 			"version":                   number(r.version),
-			"minKubeVersion":            "1.35.0",
+			"minKubeVersion":            "1.32.0",
 			"installModes":              modes,
 			"customresourcedefinitions": object{"owned": ownedKinds(objects)},
 			"install": object{"strategy": "deployment", "spec": object{

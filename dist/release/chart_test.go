@@ -15,7 +15,7 @@ import (
 // helmTemplate renders the chart. HELM is the program; `make test-chart` sets it.
 func helmTemplate(t *testing.T, namespace, values string) ([]byte, error) {
 	command := exec.CommandContext(t.Context(), os.Getenv("HELM"), "template", "any-name", "../chart",
-		"--kube-version=1.35.0", "--namespace="+namespace, "--values=-")
+		"--kube-version=1.32.0", "--namespace="+namespace, "--values=-")
 	var stderr strings.Builder
 	command.Stdin, command.Stderr = strings.NewReader(values), &stderr
 	out, err := command.Output()

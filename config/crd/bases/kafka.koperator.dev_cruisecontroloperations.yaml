@@ -362,9 +362,8 @@ spec:
             - fieldPath: .destinationBrokers
               message: 'a broker that is removed cannot receive replicas: leave it
                 out of destinationBrokers'
-              rule: '!has(self.destinationBrokers) || !has(self.brokers) || [self.brokers.transformMapEntry(i,
-                b, {b: true})].all(removed, self.destinationBrokers.all(b, !(b in
-                removed)))'
+              rule: '!has(self.destinationBrokers) || !has(self.brokers) || size(self.brokers
+                + self.destinationBrokers) == size(self.brokers) + size(self.destinationBrokers)'
             - fieldPath: .concurrency
               message: 'Cruise Control chooses the concurrency of RemoveDisks itself:
                 remove concurrency'

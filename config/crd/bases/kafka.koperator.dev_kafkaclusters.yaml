@@ -2717,38 +2717,36 @@ spec:
             - fieldPath: .nodeGroups
               message: 'two groups have the same id, but a node belongs to one group:
                 remove the id from one of them'
-              rule: 'self.nodeGroups.all(i, g, !has(g.ids) || [g.ids.transformMapEntry(j,
-                id, {id: true})].all(ids, self.nodeGroups.all(j, o, j <= i || !has(o.ids)
-                || !o.ids.exists(id, id in ids))))'
+              rule: self.nodeGroups.all(g, !has(g.ids) || self.nodeGroups.all(o, o.name
+                == g.name || !has(o.ids) || size(g.ids) + size(o.ids) in [size(g.ids
+                + o.ids), size(o.ids + g.ids)]))
             - fieldPath: .nodeGroups
               message: 'the roles of a node cannot change: add a new id in a group
                 with the other roles, then remove the old id'
-              rule: 'oldSelf.nodeGroups.all(o, !has(o.ids) || [o.ids.transformMapEntry(i,
-                id, {id: true})].all(was, self.nodeGroups.all(g, g.roles == o.roles
-                || !has(g.ids) || !g.ids.exists(id, id in was))))'
+              rule: oldSelf.nodeGroups.all(o, !has(o.ids) || self.nodeGroups.all(g,
+                g.roles == o.roles || !has(g.ids) || size(g.ids + o.ids) == size(g.ids)
+                + size(o.ids)))
             - fieldPath: .nodeGroups
               message: 'the metadata log of a node cannot move to another volume:
                 keep the volume, and name it in metadataVolume if the group has several.
                 To replace it, add new ids in another group, then remove the old ones'
-              rule: 'oldSelf.nodeGroups.all(o, !has(o.ids) || [o.ids.transformMapEntry(i,
-                id, {id: true})].all(was, self.nodeGroups.all(g, (has(g.metadataVolume)
-                ? g.metadataVolume : g.volumes[0].name) == (has(o.metadataVolume)
-                ? o.metadataVolume : o.volumes[0].name) || !has(g.ids) || !g.ids.exists(id,
-                id in was))))'
+              rule: 'oldSelf.nodeGroups.all(o, !has(o.ids) || self.nodeGroups.all(g,
+                (has(g.metadataVolume) ? g.metadataVolume : g.volumes[0].name) ==
+                (has(o.metadataVolume) ? o.metadataVolume : o.volumes[0].name) ||
+                !has(g.ids) || size(g.ids + o.ids) == size(g.ids) + size(o.ids)))'
             - fieldPath: .nodes
               message: a volume that a node has and its group has not needs a size,
                 such as 100Gi
-              rule: '!has(self.nodes) || [self.nodeGroups.map(g, g.volumes.transformMapEntry(i,
-                v, {v.name: true}))].all(groups, self.nodes.all(n, !has(n.volumes)
-                || n.volumes.all(v, has(v.size) || groups.exists(names, v.name in
-                names))))'
+              rule: '!has(self.nodes) || self.nodes.all(n, !has(n.volumes) || [n.volumes.filter(v,
+                !has(v.size))].all(unsized, size(unsized) == 0 || self.nodeGroups.exists(g,
+                size(g.volumes + dyn(unsized)) == size(g.volumes))))'
             - fieldPath: .nodes
               message: 'a node with the role controller alone stores only the metadata
                 log: remove its other volumes'
               rule: '!has(self.nodes) || self.nodeGroups.all(g, ''broker'' in g.roles
-                || !has(g.ids) || [g.ids.transformMapEntry(i, id, {id: true})].all(ids,
-                self.nodes.all(n, !(n.id in ids) || !has(n.volumes) || n.volumes.size()
-                == 0 || (n.volumes.size() == 1 && n.volumes[0].name == g.volumes[0].name))))'
+                || !has(g.ids) || self.nodes.all(n, !has(n.volumes) || n.volumes.size()
+                == 0 || (n.volumes.size() == 1 && n.volumes[0].name == g.volumes[0].name)
+                || size(g.ids + [n.id]) > size(g.ids)))'
             - fieldPath: .listeners
               message: 'metrics use port 9404 and the port name metrics: choose others
                 for the listener'
@@ -2807,16 +2805,15 @@ spec:
             - fieldPath: .envoy.groups
               message: 'two groups of proxies have the same entry in nodeGroups: remove
                 it from one of them. To divide a node group, list ids in brokers'
-              rule: '!has(self.envoy) || !has(self.envoy.groups) || self.envoy.groups.all(i,
-                e, !has(e.nodeGroups) || self.envoy.groups.all(j, o, j <= i || !has(o.nodeGroups)
-                || e.nodeGroups.all(n, !(n in o.nodeGroups))))'
+              rule: '!has(self.envoy) || !has(self.envoy.groups) || self.envoy.groups.all(e,
+                !has(e.nodeGroups) || self.envoy.groups.all(o, o.name == e.name ||
+                !has(o.nodeGroups) || e.nodeGroups.all(n, !(n in o.nodeGroups))))'
             - fieldPath: .envoy.groups
               message: 'two groups of proxies have the same id in brokers: remove
                 it from one of them'
-              rule: '!has(self.envoy) || !has(self.envoy.groups) || self.envoy.groups.all(i,
-                e, !has(e.brokers) || [e.brokers.transformMapEntry(k, id, {id: true})].all(ids,
-                self.envoy.groups.all(j, o, j <= i || !has(o.brokers) || o.brokers.all(id,
-                !(id in ids)))))'
+              rule: '!has(self.envoy) || !has(self.envoy.groups) || self.envoy.groups.all(e,
+                !has(e.brokers) || self.envoy.groups.all(o, o.name == e.name || !has(o.brokers)
+                || size(e.brokers + o.brokers) == size(e.brokers) + size(o.brokers)))'
             - fieldPath: .listeners
               message: 'each group of proxies has its own load balancer, and one domain
                 cannot lead to all of them: give the brokers of the other groups their
@@ -2833,11 +2830,12 @@ spec:
                 without a domain, move the clients to it, then remove the old one'
               rule: '!has(self.envoy) || !has(self.envoy.groups) || !has(oldSelf.envoy)
                 || !has(oldSelf.envoy.groups) || oldSelf.envoy.groups.size() == 0
-                || !self.envoy.groups.exists(i, g, i > 0 && g.name == oldSelf.envoy.groups[0].name)
-                || !oldSelf.envoy.groups.exists(g, g.name == self.envoy.groups[0].name)
-                || !has(oldSelf.listeners) || oldSelf.listeners.all(l, !has(l.external)
-                || has(l.external.gateway) || l.external.mode == ''SNI'' || l.external.service.type
-                != ''LoadBalancer'' || !has(l.external.domain))'
+                || !self.envoy.groups.exists(g, g.name != self.envoy.groups[0].name
+                && g.name == oldSelf.envoy.groups[0].name) || !oldSelf.envoy.groups.exists(g,
+                g.name == self.envoy.groups[0].name) || !has(oldSelf.listeners) ||
+                oldSelf.listeners.all(l, !has(l.external) || has(l.external.gateway)
+                || l.external.mode == ''SNI'' || l.external.service.type != ''LoadBalancer''
+                || !has(l.external.domain))'
             - fieldPath: .envoy.groups
               message: 'a listener is named like another listener and a group of proxies,
                 such as public-eu, and the two would swap their Services: give the
@@ -2851,14 +2849,14 @@ spec:
                 && oldSelf.envoy.groups.size() > 0 && oldSelf.envoy.groups.exists(g,
                 m.name == l.name + ''-'' + g.name))))'
             - fieldPath: .version
-              message: 'the metrics reporter of Cruise Control 2.5.146 and earlier
-                prevents brokers of Kafka 4.4 and later from starting: use a newer
-                Cruise Control and set cruiseControl.version, or set cruiseControl.metricsReporter.enabled
-                to false'
+              message: 'the metrics reporter of Cruise Control 2.5.146 and earlier,
+                and of 3.0.x, prevents Kafka 4.4 and later from starting: stay on
+                Kafka 4.3, remove cruiseControl, set cruiseControl.metricsReporter.enabled
+                to false, or use a release whose reporter supports your Kafka version
+                and name it in cruiseControl.version'
               rule: '!has(self.cruiseControl) || !self.cruiseControl.metricsReporter.enabled
-                || !isSemver(self.version) || semver(self.version).isLessThan(semver(''4.4.0''))
-                || [self.cruiseControl.?version.orValue(''2.5.146'')].all(v, !isSemver(v)
-                || semver(v).isGreaterThan(semver(''2.5.146'')))'
+                || !self.version.matches(''^4[.]([4-9]|[1-9][0-9]+)[.]'') || (has(self.cruiseControl.version)
+                && !self.cruiseControl.version.matches(''^([01][.]|2[.][0-4][.]|2[.]5[.]([0-9]{1,2}|1[0-3][0-9]|14[0-6])$|3[.]0[.])''))'
           status:
             description: |-
               The observed state of the cluster. It can be deleted at any time: Koperator

@@ -15,8 +15,12 @@
     create: {version: 4.10.0, cruiseControl/version: 2.6.0}
   - name: Kafka 4.4 with Cruise Control 2.10
     create: {version: 4.4.0, cruiseControl/version: 2.10.0}
-  - name: Kafka 4.4 with Cruise Control 3
-    create: {version: 4.4.0, cruiseControl/version: 3.0.0}
+  - name: Kafka 4.4 with Cruise Control 3.1
+    create: {version: 4.4.0, cruiseControl/version: 3.1.0}
+  - name: Kafka 4.4 with a four-digit patch release
+    create: {version: 4.4.0, cruiseControl/version: 2.5.1000}
+  - name: Kafka 4.3 with Cruise Control 3.0
+    create: {version: 4.3.1, cruiseControl/version: 3.0.4}
   - name: an upgrade of Kafka without Cruise Control
     create: {cruiseControl: null}
     update: {version: 4.4.0}
@@ -27,6 +31,12 @@
     update: {version: 4.4.0}
   - name: Kafka 4.10
     create: {version: 4.10.1}
+  - name: Cruise Control 2.5.146 by name
+    create: {version: 4.4.0, cruiseControl/version: 2.5.146}
+  - name: Cruise Control 2.5.139
+    create: {version: 4.4.0, cruiseControl/version: 2.5.139}
+  - name: Cruise Control 3.0, which is older than its number
+    create: {version: 4.4.0, cruiseControl/version: 3.0.4}
   - name: an older Cruise Control of the same line
     create: {version: 4.4.0, cruiseControl/version: 2.5.20}
   - name: an older line of Cruise Control
