@@ -9,7 +9,8 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
+
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 
 	"koperator.dev/koperator/test/cluster/internal/image"
 )
@@ -22,7 +23,7 @@ var toolClasses = map[string]string{
 	"kafka-acls.sh":                "org.apache.kafka.tools.AclCommand",
 	"kafka-broker-api-versions.sh": "org.apache.kafka.tools.BrokerApiVersionsCommand",
 	"kafka-cluster.sh":             "org.apache.kafka.tools.ClusterTool",
-	"kafka-configs.sh":             "kafka.admin.ConfigCommand",
+	"kafka-configs.sh":             "org.apache.kafka.tools.ConfigCommand",
 	"kafka-console-consumer.sh":    "org.apache.kafka.tools.consumer.ConsoleConsumer",
 	"kafka-console-producer.sh":    "org.apache.kafka.tools.ConsoleProducer",
 	"kafka-consumer-groups.sh":     "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
@@ -38,16 +39,22 @@ var toolClasses = map[string]string{
 	"kafka-topics.sh":              "org.apache.kafka.tools.TopicCommand",
 }
 
+// movedTools are the tools that had another class before a version of Kafka.
+var movedTools = map[string]struct{ before, class string }{
+	"kafka-configs.sh":  {"4.4.0", "kafka.admin.ConfigCommand"},
+	"kafka-dump-log.sh": {"4.3.0", "kafka.tools.DumpLogSegments"},
+}
+
 // classOf is the class of a tool in this version.
 func classOf(tool, version string) string {
-	if tool == "kafka-dump-log.sh" && strings.HasPrefix(version, "4.2.") {
-		return "kafka.tools.DumpLogSegments" // moved in 4.3
+	if moved, ok := movedTools[tool]; ok && utilversion.MustParseGeneric(version).LessThan(utilversion.MustParseGeneric(moved.before)) {
+		return moved.class
 	}
 	return toolClasses[tool]
 }
 
 func kafkaKey(version string) string {
-	inputs := []string{"kafka 1", version, fmt.Sprint(toolClasses)}
+	inputs := []string{"kafka 1", version, fmt.Sprint(toolClasses, movedTools)}
 	// An embedded file system cannot fail.
 	_ = fs.WalkDir(files, "files", func(name string, d fs.DirEntry, _ error) error {
 		if d.IsDir() {

@@ -18,8 +18,8 @@ import (
 	"koperator.dev/koperator/test/cluster/internal/progress"
 )
 
-// Versions that can be built: the main one, and the one that upgrades start from.
-var Versions = []string{"4.3.1", "4.2.1"}
+// Versions that can be built: the main one, and those that upgrades start from.
+var Versions = []string{"4.4.0", "4.3.1", "4.2.1"}
 
 // Paths inside the image.
 const (

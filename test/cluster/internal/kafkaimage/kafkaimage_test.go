@@ -46,6 +46,11 @@ func TestToolMovedBetweenVersions(t *testing.T) {
 	if got := classOf("kafka-dump-log.sh", "4.3.1"); got != "org.apache.kafka.tools.DumpLogSegments" {
 		t.Errorf("4.3.1 runs %s", got)
 	}
+	for version, want := range map[string]string{"4.3.1": "kafka.admin.ConfigCommand", "4.4.0": "org.apache.kafka.tools.ConfigCommand"} {
+		if got := classOf("kafka-configs.sh", version); got != want {
+			t.Errorf("%s runs %s", version, got)
+		}
+	}
 }
 
 func TestMergedListsNameAClassOnce(t *testing.T) {

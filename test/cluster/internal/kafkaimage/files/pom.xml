@@ -8,8 +8,8 @@
   <packaging>pom</packaging>
 
   <properties>
-    <!-- Of log4j 2.25, which Kafka 4.2 and 4.3 use: the binding has to be of the same version as the core. -->
-    <log4j.version>2.25.4</log4j.version>
+    <!-- Of log4j 2.25, which Kafka 4.2 to 4.4 use: the binding has to be of the same version as the core. -->
+    <log4j.version>2.25.5</log4j.version>
   </properties>
 
   <dependencies>
