@@ -14,9 +14,11 @@ export CGO_ENABLED := 0
 # when it is time for the next one.
 export GOTOOLCHAIN := go1.26.10
 GO ?= go
-TOOL := $(GO) tool -modfile=go.tools.mod
+# Goes before a command that can be silent for long. $(1) says what it does.
+progress = $(CURDIR)/test/progress.sh '$(1)'
+TOOL := $(call progress,still running) $(GO) tool -modfile=go.tools.mod
 # `make lint` runs go vet, so tests need not. With GOGC=400, they take less time and more memory.
-GO_TEST := GOGC=400 $(GO) test -vet=off -timeout=20m $(TEST_FLAGS)
+GO_TEST := GOGC=400 $(call progress,still testing) $(GO) test -vet=off -timeout=20m $(TEST_FLAGS)
 
 # Programs and images for the tests and the demo.
 BIN := $(CURDIR)/bin
@@ -32,7 +34,8 @@ STAND_IN := cruise-control-stand-in
 MONITORING := prometheus alertmanager jmx-exporter
 # The tag of an image is a hash of its program, so that only a changed program restarts.
 tag_of = $$(sha256sum $(BIN)/$(1) | cut -c1-12)
-build_program = $(GO) build -buildvcs=false -ldflags '-s -w$(if $(VERSION), -X koperator.dev/koperator/cmd/internal/version.Version=$(VERSION))' -o $(BIN)/$(1) $(2)
+build_program = $(call progress,building $(1)) $(GO) build -buildvcs=false -ldflags '-s -w$(if $(VERSION), -X koperator.dev/koperator/cmd/internal/version.Version=$(VERSION))' -o $(BIN)/$(1) $(2)
+make_image = $(call progress,making the image of $(1)) $(BIN)/cluster image $(2) --output $(call image_tar,$(1))
 build_image = $(BIN)/cluster image program $(1) $(BIN)/$(1) --tag $(call tag_of,$(1)) --output $(BIN)/images/$(1).tar
 # The images on the local clusters, for the demo and the end-to-end tests.
 OUR_IMAGES = BROKER_MANAGER_IMAGE=localhost/broker-manager:$(call tag_of,broker-manager) \
@@ -52,10 +55,14 @@ E2E_CLUSTER := $(BIN)/cluster --name $(E2E_NAME)
 E2E_TIMEOUT ?= 55m
 E2E_FLAGS ?=
 E2E_TAGS ?= e2e
-RUN_E2E = $(BIN)/e2e.test -test.v -test.parallel 8 -test.timeout $(E2E_TIMEOUT) $(E2E_FLAGS) | tee $(BIN)/e2e.log || \
+RUN_E2E = $(call progress,still testing) $(BIN)/e2e.test -test.v -test.parallel 8 -test.timeout $(E2E_TIMEOUT) $(E2E_FLAGS) | tee $(BIN)/e2e.log || \
   { awk -f test/e2e/failures.awk $(BIN)/e2e.log; exit 1; }
 
-# Each of these is built when a recipe first uses it. KUBEBUILDER_ASSETS and ENVOY_BIN replace what would be built.
+# The Kubernetes of the demo and the tests: 1.32, 1.33, 1.34 or newest. The default is 1.34, prebuilt, if micromamba is installed. Otherwise
+# it is the newest, which is built from source.
+export KUBERNETES_VERSION
+OLDEST_KUBERNETES := 1.32
+# Each of these is fetched or built when a recipe first uses it. KUBEBUILDER_ASSETS and ENVOY_BIN replace them.
 ASSETS = $${KUBEBUILDER_ASSETS:-$$($(BIN)/cluster assets)}
 WITH_ASSETS = assets=$(ASSETS); envoy=$${ENVOY_BIN:-$$($(BIN)/cluster envoy)}; export KUBEBUILDER_ASSETS=$$assets ENVOY_BIN=$$envoy
 ASSETS_TOOL = $(if $(and $(KUBEBUILDER_ASSETS),$(ENVOY_BIN)),,cluster-tool)
@@ -98,9 +105,9 @@ ifdef CONTEXT
 	@$(WITH_CONTEXT); $(GO) run ./test/demo up
 else
 	@$(MAKE) --no-print-directory cluster-up images
-	@$(CLUSTER) load $(OUR_TARS)
+	@$(call progress,loading images) $(CLUSTER) load $(OUR_TARS)
 	$(call step,demo)
-	@$(GO) build -buildvcs=false -o $(BIN)/demo-program ./test/demo
+	@$(call build_program,demo-program,./test/demo)
 	@$(WITH_KUBECTL); export KUBECONFIG=$$($(CLUSTER) kubeconfig --path); \
 	  $(OUR_IMAGES) KAFKA_CLIENT=$(KAFKA_CLIENT) DEMO_OUTSIDE='$(CLUSTER) exec -- $(BIN)/demo-program outside' $(BIN)/demo-program up
 endif
@@ -138,8 +145,8 @@ generate: ## Generate deep copies, apply configurations, CRDs, roles and dashboa
 	$(TOOL) controller-gen rbac:roleName=koperator-broker-manager paths=./controllers/... output:rbac:dir=config/rbac/broker-manager
 	$(TOOL) controller-gen rbac:roleName=koperator-envoy-manager paths=./envoy/... output:rbac:dir=config/rbac/envoy-manager
 	$(TOOL) controller-gen rbac:roleName=koperator-cruisecontrol-manager paths=./cruisecontrol/... output:rbac:dir=config/rbac/cruisecontrol-manager
-	$(GO) run ./config/grafana/generate config/grafana
-	$(GO) -C dist/release run . manifests
+	$(call progress,still running) $(GO) run ./config/grafana/generate config/grafana
+	$(call progress,still running) $(GO) -C dist/release run . manifests
 
 .PHONY: update-golden
 update-golden: $(ASSETS_TOOL) ## Update all golden files. Review the difference: a changed Pod restarts every broker.
@@ -152,8 +159,9 @@ fmt: ## Format the Go code.
 
 .PHONY: build
 build: ## Build the programs into bin/. They are static and need nothing else in their image.
-	$(foreach program,$(PROGRAMS),$(call build_program,$(program),./cmd/$(program));)
-	$(call build_program,$(STAND_IN),./test/cruisecontrol/cmd)
+	$(call step,programs)
+	@$(foreach program,$(PROGRAMS),$(call build_program,$(program),./cmd/$(program));)
+	@$(call build_program,$(STAND_IN),./test/cruisecontrol/cmd)
 
 .PHONY: kubectl-koperator
 kubectl-koperator: ## Build the program for people, `kubectl koperator`, into bin/.
@@ -165,12 +173,12 @@ images: release-images
 else
 images: cluster-tool build ## Make container images in bin/images/, without a container engine. With REGISTRY=name: what `make push` pushes.
 	$(call step,images)
-	mkdir -p $(BIN)/images
-	$(foreach program,$(PROGRAMS),$(call build_image,$(program));)
-	$(BIN)/cluster image $(STAND_IN) $(BIN)/$(STAND_IN) --tag $(call tag_of,$(STAND_IN)) --output $(call image_tar,$(STAND_IN))
-	$(BIN)/cluster image kafka $(KAFKA_VERSION) --output $(call image_tar,kafka-$(KAFKA_VERSION))
-	$(BIN)/cluster image envoy --output $(call image_tar,envoy-$(ENVOY_VERSION))
-	$(foreach image,$(MONITORING),$(BIN)/cluster image $(image) --output $(call image_tar,$(image));)
+	@mkdir -p $(BIN)/images
+	@$(foreach program,$(PROGRAMS),$(call build_image,$(program));)
+	@$(call make_image,kafka-$(KAFKA_VERSION),kafka $(KAFKA_VERSION))
+	@$(call make_image,envoy-$(ENVOY_VERSION),envoy)
+	@$(foreach image,$(MONITORING),$(call make_image,$(image),$(image));)
+	@$(call make_image,$(STAND_IN),$(STAND_IN) $(BIN)/$(STAND_IN) --tag $(call tag_of,$(STAND_IN)))
 	@$(MAKE) --no-print-directory $(KAFKA_CLIENT)
 endif
 
@@ -202,7 +210,7 @@ lint: ## Find mistakes, and check which package may import which.
 	$(call step,lint (the first run builds the linter and all libraries))
 	$(TOOL) golangci-lint run --allow-parallel-runners ./...
 	linter=$$($(TOOL) -n golangci-lint); for module in dist/release test/cluster; do \
-	  (cd $$module && "$$linter" run --allow-parallel-runners --config $(CURDIR)/.golangci.yml ./...); \
+	  (cd $$module && $(call progress,still running) "$$linter" run --allow-parallel-runners --config $(CURDIR)/.golangci.yml ./...); \
 	done
 	out=$$(find . -name '*.sh' -not -path './bin/*' -exec bash -n {} \; 2>&1); [ -z "$$out" ] || { echo "$$out"; exit 1; }
 
@@ -222,17 +230,17 @@ ZENSICAL := $(BIN)/zensical
 .PHONY: site
 site: $(ZENSICAL)/installed ## Build docs/ as a site in bin/site. Fail on a dead link, or a page that is not in the menu.
 	$(call step,documentation site)
-	@$(GO) run ./dist/site -zensical $(ZENSICAL)/bin/zensical -output '$(SITE)' -version '$(SITE_VERSION)'
+	@$(call progress,still running) $(GO) run ./dist/site -zensical $(ZENSICAL)/bin/zensical -output '$(SITE)' -version '$(SITE_VERSION)'
 
 $(ZENSICAL)/installed: dist/site/requirements.txt
 	python3 -c 'import ensurepip' || { apt-get -q update && apt-get -q -y --no-install-recommends install python3-venv; }
 	python3 -m venv --clear $(ZENSICAL)
-	$(ZENSICAL)/bin/pip install --quiet --disable-pip-version-check --no-compile --no-deps --only-binary :all: --requirement $<
+	$(call progress,installing the site generator) $(ZENSICAL)/bin/pip install --quiet --disable-pip-version-check --no-compile --no-deps --only-binary :all: --requirement $<
 	@touch $@
 
 .PHONY: test-unit
 test-unit: $(ASSETS_TOOL) ## All tests without a cluster: units, golden files, and controllers and CRDs on a kube-apiserver.
-	$(call step,unit tests (the first run builds the kube-apiserver, which takes ten minutes))
+	$(call step,unit tests)
 	$(WITH_ASSETS); $(GO_TEST) ./...
 	cd dist/release && $(GO_TEST) .
 
@@ -267,7 +275,7 @@ else
 	@$(MAKE) --no-print-directory images
 	@[ -n "$${KEEP:-}" ] || $(E2E_CLUSTER) status > /dev/null 2>&1 || trap '$(E2E_CLUSTER) down' EXIT; \
 	$(E2E_CLUSTER) up; \
-	$(E2E_CLUSTER) load $(OUR_TARS) $(E2E_TARS); \
+	$(call progress,loading images) $(E2E_CLUSTER) load $(OUR_TARS) $(E2E_TARS); \
 	$(WITH_KUBECTL); export KUBECONFIG=$$($(E2E_CLUSTER) kubeconfig --path); \
 	KOPERATOR_CLUSTER='$(E2E_CLUSTER)' $(OUR_IMAGES) KAFKA_CLIENT=$(KAFKA_CLIENT) \
 	  $(E2E_CLUSTER) exec -- $(RUN_E2E)
@@ -401,11 +409,11 @@ bench-topics: $(ASSETS_TOOL) $(BIN)/kafka-$(KAFKA_VERSION) ## Compare KafkaTopic
 
 .PHONY: cluster-tool
 cluster-tool:
-	@cd test/cluster && $(GO) build -buildvcs=false -o $(BIN)/cluster .
+	@cd test/cluster && $(call progress,building the tool for the local Kubernetes) $(GO) build -buildvcs=false -o $(BIN)/cluster .
 
 .PHONY: cluster-up
 cluster-up: cluster-tool ## Start three Kubernetes nodes in three zones on this machine.
-	$(call step,local Kubernetes (the first run builds it, which takes a quarter of an hour))
+	$(call step,local Kubernetes)
 	$(CLUSTER) up
 
 .PHONY: cluster-down

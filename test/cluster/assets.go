@@ -13,14 +13,18 @@ import (
 func newAssetsCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "assets",
-		Short: "Build what envtest needs, and print the folder for KUBEBUILDER_ASSETS",
+		Short: "Get what envtest needs, and print the folder for KUBEBUILDER_ASSETS",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			builder, err := build.New(progress.New(os.Stderr))
 			if err != nil {
 				return err
 			}
-			dir, err := builder.Build(cmd.Context(), build.Kubernetes)
+			kubernetes, err := build.ChooseKubernetes()
+			if err != nil {
+				return err
+			}
+			dir, err := builder.Build(cmd.Context(), kubernetes)
 			if err != nil {
 				return err
 			}

@@ -29,8 +29,8 @@ func newUpCommand(named clusterFunc) *cobra.Command {
 		Short: "Start the cluster, if it is not running",
 		Long: `Start the cluster, if it is not running: three nodes, each in a zone of its own.
 
-The first time on a machine this builds all programs, which takes a quarter of an hour on two cores. What is left of a
-cluster that crashed is removed first.`,
+The first start on a machine downloads Kubernetes if micromamba is installed, and builds everything else.
+KUBERNETES_VERSION chooses 1.32, 1.33, 1.34 or newest. The remains of a crashed cluster are removed first.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cluster, err := named()
@@ -87,7 +87,12 @@ func makeParts(ctx context.Context, reporter *progress.Reporter) (*parts, error)
 	if err != nil {
 		return nil, err
 	}
-	building, err := anyMissing(builder)
+	kubernetes, err := build.ChooseKubernetes()
+	if err != nil {
+		return nil, err
+	}
+	programs := build.Cluster(kubernetes)
+	building, err := anyMissing(builder, programs)
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +100,7 @@ func makeParts(ctx context.Context, reporter *progress.Reporter) (*parts, error)
 		return nil, err
 	}
 	p := &parts{config: supervisor.Config{CNIPlugins: requirements.CNIPlugins()}}
-	for _, program := range build.Cluster() {
+	for _, program := range programs {
 		dir, err := builder.Build(ctx, program)
 		if err != nil {
 			return nil, err
@@ -106,8 +111,8 @@ func makeParts(ctx context.Context, reporter *progress.Reporter) (*parts, error)
 	return p, err
 }
 
-func anyMissing(builder *build.Builder) (bool, error) {
-	for _, program := range build.Cluster() {
+func anyMissing(builder *build.Builder, programs []build.Program) (bool, error) {
+	for _, program := range programs {
 		if built, err := builder.Built(program); err != nil || !built {
 			return true, err
 		}

@@ -1,4 +1,5 @@
-// Package build builds the programs of a cluster from Go modules, once for each version, into the user's cache.
+// Package build puts the programs of a cluster into the user's cache, once for each version. It builds them from Go modules, or
+// downloads them from conda-forge.
 package build
 
 import (
@@ -89,7 +90,11 @@ func (b *Builder) Build(ctx context.Context, p Program) (string, error) {
 	if exists(dir) {
 		return dir, nil
 	}
-	step := b.Progress.Start("building "+p.Name, p.Usual)
+	verb := "building "
+	if p.Conda != nil {
+		verb = "downloading "
+	}
+	step := b.Progress.Start(verb+p.Name, p.Usual)
 	err = b.build(ctx, p, dir, step)
 	step.End(err)
 	return dir, err
@@ -97,6 +102,9 @@ func (b *Builder) Build(ctx context.Context, p Program) (string, error) {
 
 // dir is named after all that the program is made from.
 func (b *Builder) dir(p Program) (string, error) {
+	if p.Conda != nil {
+		return filepath.Join(b.Cache, fmt.Sprintf("%s-%.6x", p.Name, sha256.Sum256(fmt.Append(nil, p.Conda, p.Links)))), nil
+	}
 	goMod, arguments, err := b.prepare(p)
 	if err != nil {
 		return "", err
@@ -133,6 +141,18 @@ func (b *Builder) build(ctx context.Context, p Program, dir string, step *progre
 	if err := os.Chmod(work, 0o755); err != nil {
 		return err
 	}
+	if p.Conda != nil {
+		err = download(ctx, p, work)
+	} else {
+		err = b.compileAll(ctx, p, work, step)
+	}
+	if err != nil {
+		return err
+	}
+	return os.Rename(work, dir)
+}
+
+func (b *Builder) compileAll(ctx context.Context, p Program, work string, step *progress.Step) error {
 	_, arguments, err := b.prepare(p)
 	if err != nil {
 		return err
@@ -147,7 +167,7 @@ func (b *Builder) build(ctx context.Context, p Program, dir string, step *progre
 			return err
 		}
 	}
-	return os.Rename(work, dir)
+	return nil
 }
 
 func (b *Builder) compile(ctx context.Context, p Program, arguments []string, step *progress.Step) error {

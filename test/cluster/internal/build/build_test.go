@@ -3,8 +3,11 @@ package build
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/util/version"
 )
 
 func TestVersionFlags(t *testing.T) {
@@ -61,9 +64,58 @@ func TestSourcesAreComplete(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := &Builder{Sources: sources}
-	for _, p := range append(Cluster(), Pause) {
+	for _, p := range append(Cluster(Kubernetes), Pause) {
 		if _, err := b.dir(p); err != nil {
 			t.Errorf("%s: %v", p.Name, err)
+		}
+	}
+}
+
+func TestChoiceOfKubernetes(t *testing.T) {
+	for _, test := range []struct {
+		version  string
+		hasConda bool
+		want     string // the name, or a part of the error
+	}{
+		{"", true, "kubernetes-1.34.3"},
+		{"", false, "kubernetes"},
+		{"newest", true, "kubernetes"},
+		{"1.32", true, "kubernetes-1.32.3"},
+		{"1.32", false, "needs micromamba"},
+		{"v1.34.3", true, "use 1.32, 1.33, 1.34 or newest"},
+	} {
+		p, err := kubernetesOf(test.version, test.hasConda)
+		if err == nil && p.Name != test.want || err != nil && !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%+v: got %q, %v", test, p.Name, err)
+		}
+	}
+}
+
+// Go compiles a library once for each set of versions below it. One older golang.org/x/sys costs a new machine minutes, for client-go alone.
+func TestModulesKeepUpWithTheProduct(t *testing.T) {
+	requirement := regexp.MustCompile(`(?m)^\t(\S+) (v\S+)`)
+	versionsOf := func(module string) map[string]string {
+		content, err := os.ReadFile(filepath.Join("../../../..", module, "go.mod"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		versions := map[string]string{}
+		for _, match := range requirement.FindAllStringSubmatch(string(content), -1) {
+			versions[match[1]] = match[2]
+		}
+		return versions
+	}
+	product, modules := versionsOf("."), []string{"test/cluster", "dist/release"}
+	for _, p := range Cluster(Kubernetes) {
+		if p.Static {
+			modules = append(modules, "test/cluster/programs/"+p.Name)
+		}
+	}
+	for _, module := range modules {
+		for library, has := range versionsOf(module) {
+			if want := product[library]; want != "" && version.MustParseSemantic(has).LessThan(version.MustParseSemantic(want)) {
+				t.Errorf("%s is behind the product: run `GOWORK=off go get %s@%s` there", module, library, want)
+			}
 		}
 	}
 }

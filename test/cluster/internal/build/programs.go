@@ -11,9 +11,11 @@ type Program struct {
 	Name string
 	// Packages are built, each into a file of its key's name.
 	Packages map[string]string
-	// Links are other names of the file of the program's own name.
+	// Conda are packages of conda-forge that are downloaded instead. Such a program has no folder in "programs".
+	Conda []string
+	// Links are other names of the file of the program's own name, or the executables of the Conda packages.
 	Links []string
-	// Tags and Static are how it is built.
+	// Tags and Static are how it is built. Static programs share compiled libraries with the product.
 	Tags   string
 	Static bool
 	// Version is the module whose version is linked into the program, if any.
@@ -28,6 +30,7 @@ var (
 		Name:     "kubernetes",
 		Packages: map[string]string{"kubernetes": "."},
 		Links:    []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl"},
+		Static:   true,
 		Version:  "k8s.io/kubernetes",
 		Usual:    "7 to 12 minutes from scratch, 1 minute with a warm cache",
 	}
@@ -38,7 +41,8 @@ var (
 			"containerd-shim-runc-v2": "github.com/containerd/containerd/v2/cmd/containerd-shim-runc-v2",
 			"ctr":                     "github.com/containerd/containerd/v2/cmd/ctr",
 		},
-		Usual: "1.5 minutes",
+		Static: true,
+		Usual:  "1.5 minutes",
 	}
 	runc = Program{
 		Name:     "runc",
@@ -46,14 +50,12 @@ var (
 		Tags:     "seccomp",
 		Usual:    "15 seconds",
 	}
-	// Its go.mod has the product's versions of shared libraries, so that Go compiles them only once.
 	coreDNS = Program{
 		Name:     "coredns",
 		Packages: map[string]string{"coredns": "."},
 		Static:   true,
 		Usual:    "1.5 minutes",
 	}
-	// Like that of CoreDNS, its go.mod has the product's versions of shared libraries.
 	kubeRouter = Program{
 		Name:     "kube-router",
 		Packages: map[string]string{"kube-router": "."},
@@ -70,8 +72,8 @@ var (
 )
 
 // Cluster is all that runs in a cluster, but for what is in images.
-func Cluster() []Program {
-	return []Program{Kubernetes, containerd, runc, coreDNS, kubeRouter}
+func Cluster(kubernetes Program) []Program {
+	return []Program{kubernetes, containerd, runc, coreDNS, kubeRouter}
 }
 
 func (p Program) arguments(goMod string) ([]string, error) {

@@ -13,7 +13,7 @@ import (
 
 const (
 	terminalInterval = time.Second
-	plainInterval    = 30 * time.Second
+	plainInterval    = 20 * time.Second
 	usualWidth       = 80
 )
 
