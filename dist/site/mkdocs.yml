@@ -38,10 +38,10 @@ nav:
   - KRaft controllers: quorum.md
   - Rebalancing:
     - Cruise Control: cruise-control.md
-    - Reassignment operations: operations.md
-    - Autoscaling with alerts: alerts.md
+    - Moving data: operations.md
+    - Alert-driven autoscaling: alerts.md
 - Clients and security:
-  - Client examples: clients.md
+  - Connecting clients: clients.md
   - Topics: topics.md
   - Users, ACLs and quotas: users.md
   - Listeners and authentication: listeners.md
