@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 )
 
@@ -90,10 +91,7 @@ func IsRepaired(kc *v1beta1.KafkaCluster) bool {
 }
 
 func automationOf(kc *v1beta1.KafkaCluster) *v1beta1.FixOfflineReplicasAutomation {
-	if cc := kc.Spec.CruiseControl; cc != nil && cc.Automation != nil {
-		return cc.Automation.FixOfflineReplicas
-	}
-	return nil
+	return cluster.Automation(kc).FixOfflineReplicas
 }
 
 // Limit is how long replicas may be offline according to the spec, or else by default.

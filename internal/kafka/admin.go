@@ -58,6 +58,12 @@ type Admin interface {
 	// ElectPreferredLeaders makes the preferred replica of every partition its leader where it is in sync. Partitions that
 	// have nothing to elect are no error.
 	ElectPreferredLeaders(ctx context.Context) error
+	// ElectLeaders is ElectPreferredLeaders for just these partitions. Deleted ones are no error.
+	ElectLeaders(ctx context.Context, partitions []TopicPartition) error
+	// MoveReplicas moves replicas to other log directories of their broker (AlterReplicaLogDirs, KIP-113). Naming the directory that a
+	// replica is in cancels its move. For a replica that the broker does not have yet, it chooses where that will be created, until the
+	// broker restarts. What Kafka refuses is in the error; all others move.
+	MoveReplicas(ctx context.Context, broker int32, dirs map[TopicPartition]string) error
 	// CancelReassignments ends the reassignments of just these partitions (AlterPartitionReassignments with no replicas,
 	// KIP-455): they keep the replicas that they had. One that has ended by itself is no error. One that Kafka cannot revert,
 	// because that would need an unclean election, is in the error; the others are cancelled all the same.
@@ -270,6 +276,8 @@ type LogDir struct {
 	Err      error // KAFKA_STORAGE_ERROR, say
 	Replicas int   // current and future replicas in it, the metadata log not counted
 	Future   int   // those of them that are moving in from another directory of the broker (KIP-113)
+	// Incoming are the future replicas, with the bytes that they have copied so far.
+	Incoming map[TopicPartition]int64
 	// Partitions are those of the current replicas: the future ones are not what the broker serves from.
 	Partitions []TopicPartition
 	// Sizes are the bytes of each of Partitions, and Bytes those of all replicas.

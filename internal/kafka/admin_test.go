@@ -410,7 +410,7 @@ func TestLogDirs(t *testing.T) {
 			return resp, nil
 		})
 		got, err := f.admin().LogDirs(t.Context(), []int32{0, 1, 2, 9})
-		want := map[int32][]LogDir{0: {{Path: "/a", Replicas: 3, Future: 1, Partitions: []TopicPartition{{"t", 0}, {"u", 0}}, Sizes: []int64{10, 5}, Bytes: 35, Cordoned: true, TotalBytes: 1000, UsableBytes: 800}, {Path: "/b", Err: kerr.KafkaStorageError, TotalBytes: -1, UsableBytes: -1}}}
+		want := map[int32][]LogDir{0: {{Path: "/a", Replicas: 3, Future: 1, Incoming: map[TopicPartition]int64{{"t", 1}: 20}, Partitions: []TopicPartition{{"t", 0}, {"u", 0}}, Sizes: []int64{10, 5}, Bytes: 35, Cordoned: true, TotalBytes: 1000, UsableBytes: 800}, {Path: "/b", Err: kerr.KafkaStorageError, TotalBytes: -1, UsableBytes: -1}}}
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("got %+v", got)
 		}

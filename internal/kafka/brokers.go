@@ -30,12 +30,26 @@ func (c *client) UnregisterBroker(ctx context.Context, id int32) error {
 }
 
 // ElectPreferredLeaders implements Admin.
-func (c *client) ElectPreferredLeaders(ctx context.Context) error {
+func (c *client) ElectPreferredLeaders(ctx context.Context) error { return c.elect(ctx, nil) }
+
+// ElectLeaders implements Admin.
+func (c *client) ElectLeaders(ctx context.Context, partitions []TopicPartition) error {
+	if len(partitions) == 0 {
+		return nil
+	}
+	return c.elect(ctx, partitions)
+}
+
+// elect elects the preferred leaders of some partitions, or of all if none is named.
+func (c *client) elect(ctx context.Context, partitions []TopicPartition) error {
 	ctx, cancel := c.bounded(ctx)
 	defer cancel()
 	resp, err := c.ask(ctx, repeatAlways, func(ctx context.Context) kmsg.Request {
-		req := kmsg.NewPtrElectLeadersRequest() // of type preferred, for all partitions
+		req := kmsg.NewPtrElectLeadersRequest() // of type preferred
 		req.TimeoutMillis = millisLeft(ctx)
+		for topic, numbers := range byTopic(partitions) {
+			req.Topics = append(req.Topics, kmsg.ElectLeadersRequestTopic{Topic: topic, Partitions: numbers})
+		}
 		return req
 	})
 	if err == nil {
@@ -57,7 +71,7 @@ func electionError(answer *kmsg.ElectLeadersResponse) error {
 	for _, t := range answer.Topics {
 		for _, p := range t.Partitions {
 			err := kafkaError(p.ErrorCode, p.ErrorMessage)
-			if err == nil || errors.Is(err, kerr.ElectionNotNeeded) || errors.Is(err, kerr.PreferredLeaderNotAvailable) {
+			if err == nil || errors.Is(err, kerr.ElectionNotNeeded) || errors.Is(err, kerr.PreferredLeaderNotAvailable) || errors.Is(err, kerr.UnknownTopicOrPartition) {
 				continue
 			}
 			failed++

@@ -2,9 +2,13 @@ package kafka
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -67,7 +71,10 @@ func newLogDir(d kmsg.DescribeLogDirsResponseDir) LogDir {
 		for _, p := range t.Partitions {
 			dir.Bytes += p.Size
 			if p.IsFuture {
-				dir.Future++
+				if dir.Future++; dir.Incoming == nil {
+					dir.Incoming = map[TopicPartition]int64{}
+				}
+				dir.Incoming[TopicPartition{Topic: t.Topic, Partition: p.Partition}] = p.Size
 			} else {
 				dir.Partitions = append(dir.Partitions, TopicPartition{Topic: t.Topic, Partition: p.Partition})
 				dir.Sizes = append(dir.Sizes, p.Size)
@@ -75,4 +82,53 @@ func newLogDir(d kmsg.DescribeLogDirsResponseDir) LogDir {
 		}
 	}
 	return dir
+}
+
+// MoveReplicas implements Admin.
+func (c *client) MoveReplicas(ctx context.Context, broker int32, dirs map[TopicPartition]string) error {
+	if len(dirs) == 0 {
+		return nil
+	}
+	ctx, cancel := c.bounded(ctx)
+	defer cancel()
+	resp, err := c.askBroker(ctx, broker, alterLogDirs(dirs))
+	if err == nil {
+		err = moveError(resp.(*kmsg.AlterReplicaLogDirsResponse))
+	}
+	if err != nil {
+		return fmt.Errorf("moving replicas between the log dirs of broker %d: %w", broker, err)
+	}
+	return nil
+}
+
+func alterLogDirs(dirs map[TopicPartition]string) kmsg.Request {
+	byDir := map[string][]TopicPartition{}
+	for tp, path := range dirs {
+		byDir[path] = append(byDir[path], tp)
+	}
+	req := kmsg.NewPtrAlterReplicaLogDirsRequest()
+	for _, path := range slices.Sorted(maps.Keys(byDir)) {
+		dir := kmsg.NewAlterReplicaLogDirsRequestDir()
+		dir.Dir = path
+		for topic, partitions := range byTopic(byDir[path]) {
+			dir.Topics = append(dir.Topics, kmsg.AlterReplicaLogDirsRequestDirTopic{Topic: topic, Partitions: partitions})
+		}
+		req.Dirs = append(req.Dirs, dir)
+	}
+	return req
+}
+
+// moveError ignores the two answers for a replica that the broker does not have. It has noted the directory by then
+// (ReplicaManager.alterReplicaLogDirs).
+func moveError(answer *kmsg.AlterReplicaLogDirsResponse) error {
+	var errs []error
+	for _, t := range answer.Topics {
+		for _, p := range t.Partitions {
+			err := kafkaError(p.ErrorCode, nil)
+			if err != nil && !errors.Is(err, kerr.ReplicaNotAvailable) && !errors.Is(err, kerr.UnknownTopicOrPartition) {
+				errs = append(errs, fmt.Errorf("%s-%d: %w", t.Topic, p.Partition, err))
+			}
+		}
+	}
+	return joined(errs)
 }

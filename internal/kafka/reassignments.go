@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 
@@ -19,6 +20,21 @@ func (tp TopicPartition) Compare(other TopicPartition) int {
 
 // String is the partition as Kafka writes it.
 func (tp TopicPartition) String() string { return fmt.Sprintf("%s-%d", tp.Topic, tp.Partition) }
+
+// byTopic groups partitions as requests list them, in order.
+func byTopic(partitions []TopicPartition) iter.Seq2[string, []int32] {
+	numbers := map[string][]int32{}
+	for _, tp := range slices.SortedFunc(slices.Values(partitions), TopicPartition.Compare) {
+		numbers[tp.Topic] = append(numbers[tp.Topic], tp.Partition)
+	}
+	return func(yield func(string, []int32) bool) {
+		for _, topic := range slices.Sorted(maps.Keys(numbers)) {
+			if !yield(topic, numbers[topic]) {
+				return
+			}
+		}
+	}
+}
 
 // listReassignments reads the partitions that are being reassigned (KIP-455).
 func listReassignments(ctx context.Context, b broker) ([]Reassignment, error) {

@@ -87,7 +87,8 @@ type CruiseControl struct {
 	// +optional
 	MetricsReporter *MetricsReporter `json:"metricsReporter,omitempty"`
 
-	// What Koperator moves by itself, when, and how fast.
+	// What Koperator moves automatically, when, and how fast. These are the same
+	// settings as spec.rebalancing: use one of the two.
 	// +kubebuilder:default={}
 	// +optional
 	Automation *Automation `json:"automation,omitempty"`
@@ -251,8 +252,9 @@ type RebalanceAutomation struct {
 	// +kubebuilder:default=UTC
 	// +optional
 	TimeZone string `json:"timeZone,omitempty"`
-	// Rebalances the cluster when Cruise Control reports that a goal is violated,
-	// but not while a broker is down or other work is in progress. A goal that a
+	// Rebalances the cluster when a goal is violated, but not while a broker is
+	// down or other work is in progress. With the built-in engine, that means a
+	// rack or capacity violation, or an imbalance of more than 30%. A goal that a
 	// rebalance leaves violated does not start another one until it has been met.
 	// {} is enough. Adding or removing it restarts Cruise Control.
 	// +optional
@@ -279,7 +281,8 @@ type GoalViolationAutomation struct {
 	Cooldown *metav1.Duration `json:"cooldown,omitempty"`
 }
 
-// CruiseControlStatus is the state of Cruise Control.
+// CruiseControlStatus is the state of the engine that moves data: Cruise
+// Control, or the built-in one.
 type CruiseControlStatus struct {
 	// NotReady, Loading (it does not know enough about the load yet), Ready, or
 	// Busy (it is moving data).

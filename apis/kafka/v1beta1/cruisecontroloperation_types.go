@@ -5,7 +5,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// CruiseControlOperation is a task for Cruise Control, and its progress.
+// CruiseControlOperation is a task that moves replicas or leaders, and its
+// progress. The built-in engine or Cruise Control runs it.
 //
 // Koperator creates operations when brokers or volumes are added or removed.
 // You can create others. To cancel an operation, set spec.cancel or delete it.
@@ -23,6 +24,7 @@ import (
 // +kubebuilder:printcolumn:name="Moved",type=string,JSONPath=`.status.summary.moved`,description="Data that has moved, of all that must move"
 // +kubebuilder:printcolumn:name="ETA",type=string,JSONPath=`.status.summary.eta`,description="Remaining time, at the current speed"
 // +kubebuilder:printcolumn:name="Attempt",type=integer,JSONPath=`.status.task.attempt`
+// +kubebuilder:printcolumn:name="Engine",type=string,JSONPath=`.status.engine`
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.summary.message`,priority=1,description="What it is waiting for, or its result"
 // +kubebuilder:printcolumn:name="Task",type=string,JSONPath=`.status.task.userTaskID`,priority=1,description="Id of the task in Cruise Control"
 // +kubebuilder:printcolumn:name="Throttle",type=string,JSONPath=`.spec.replicationThrottle`,priority=1,description="Limit in bytes per second for each broker"
@@ -120,14 +122,15 @@ type CruiseControlOperationSpec struct {
 	Topics *TopicReplication `json:"topics,omitempty"`
 
 	// Goals of Cruise Control for this operation, the most important first. By
-	// default those of the KafkaCluster.
+	// default those of the KafkaCluster. The built-in engine refuses goals.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=set
 	// +optional
 	Goals []Goal `json:"goals,omitempty"`
 
 	// Topics whose replicas stay where they are, unless they are offline, as a
-	// Java regular expression. It must match the whole name of a topic.
+	// regular expression: Java's syntax for Cruise Control, RE2 for the built-in
+	// engine. It must match the whole name of a topic.
 	// +kubebuilder:validation:MaxLength=1024
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[!-~]+$')",message="excludedTopics must be a regular expression of ASCII characters without spaces, like the names of topics"
 	// +optional
@@ -150,9 +153,10 @@ type CruiseControlOperationSpec struct {
 	// +optional
 	Approval ApprovalMode `json:"approval,omitempty"`
 
-	// Approves the proposal with this hash, from status.proposal.hash. Just before
-	// data moves, Cruise Control makes the proposal again. If the new one differs
-	// by more than 10%, it needs another approval.
+	// Approves the proposal with this hash, from status.proposal.hash. The
+	// built-in engine executes that proposal, unless it has become unsafe or has
+	// grown by more than 10%. Cruise Control makes the proposal again, and needs
+	// another approval if the new one differs by more than 10%.
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9a-f]{64}$')",message="approvedProposal must be the hash from status.proposal.hash"
 	// +optional
@@ -199,7 +203,8 @@ type OperationPace struct {
 	ReplicationThrottle *resource.Quantity `json:"replicationThrottle,omitempty"`
 
 	// How many replicas and leaders move at the same time. It can change while
-	// data moves. By default as in the configuration of Cruise Control.
+	// data moves. The built-in engine moves 5 replicas for each broker by default;
+	// Cruise Control follows its configuration.
 	// +optional
 	Concurrency *OperationConcurrency `json:"concurrency,omitempty"`
 }
@@ -290,6 +295,18 @@ const (
 	ApprovalManual ApprovalMode = "Manual"
 )
 
+// Engine plans and executes operations.
+// +kubebuilder:validation:MaxLength=32
+type Engine string
+
+const (
+	// EngineBuiltIn is part of Koperator. It balances by rack, bytes, replicas and
+	// leaders.
+	EngineBuiltIn Engine = "BuiltIn"
+	// EngineCruiseControl is LinkedIn's Cruise Control.
+	EngineCruiseControl Engine = "CruiseControl"
+)
+
 // OperationPhase is the phase of an operation.
 // +kubebuilder:validation:MaxLength=32
 type OperationPhase string
@@ -345,8 +362,7 @@ func (p OperationPhase) IsFinished() bool {
 
 // Conditions of a CruiseControlOperation.
 const (
-	// ConditionAccepted is False while the operation cannot start, because its cluster does not exist or has no Cruise
-	// Control.
+	// ConditionAccepted is False while the operation cannot start, because its cluster does not exist or has no engine.
 	ConditionAccepted = "Accepted"
 	// ConditionMonitorReady is False while Cruise Control does not answer, or does not know enough about the load.
 	ConditionMonitorReady = "MonitorReady"
@@ -381,6 +397,11 @@ type CruiseControlOperationStatus struct {
 	// +optional
 	Phase OperationPhase `json:"phase,omitempty"`
 
+	// The engine that runs the operation: BuiltIn or CruiseControl. An attempt
+	// keeps the engine that it began with.
+	// +optional
+	Engine Engine `json:"engine,omitempty"`
+
 	// The state of the operation in one line, for `kubectl get`.
 	// +optional
 	Summary *OperationSummary `json:"summary,omitempty"`
@@ -393,7 +414,7 @@ type CruiseControlOperationStatus struct {
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// What Cruise Control proposes to move.
+	// What the engine proposes to move.
 	// +optional
 	Proposal *OperationProposal `json:"proposal,omitempty"`
 
@@ -464,12 +485,12 @@ type OperationSummary struct {
 	Message string `json:"message,omitempty"`
 }
 
-// OperationProposal is what Cruise Control proposes to move.
+// OperationProposal is what the engine proposes to move.
 type OperationProposal struct {
 	// Hash of the proposal. Put it into spec.approvedProposal to approve it.
 	// +kubebuilder:validation:MaxLength=64
 	Hash string `json:"hash"`
-	// When Cruise Control made the proposal.
+	// When the proposal was made.
 	ComputedAt metav1.Time `json:"computedAt"`
 	// Number of partitions with replicas that move to other brokers.
 	// +optional
@@ -588,7 +609,7 @@ type OperationTask struct {
 
 // OperationProgress is how much data has moved.
 type OperationProgress struct {
-	// What Cruise Control is doing: Planning, InterBroker, IntraBroker or
+	// What the engine is doing: Planning, InterBroker, IntraBroker or
 	// Leadership.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
@@ -596,8 +617,8 @@ type OperationProgress struct {
 	// Percentage of all phases that is done. It reaches 100 when Kafka has
 	// confirmed the result.
 	Percent int32 `json:"percent"`
-	// Data that has moved, in bytes. It grows when all data of a partition has
-	// moved.
+	// Data that has moved, in bytes. Cruise Control counts a partition only when
+	// all of its data has moved.
 	// +optional
 	DataMoved int64 `json:"dataMoved"`
 	// Data that must move in all, in bytes.

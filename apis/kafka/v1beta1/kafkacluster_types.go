@@ -55,6 +55,7 @@ type KafkaClusterList struct {
 // KafkaClusterSpec is the wanted state of a Kafka cluster.
 //
 // +kubebuilder:validation:XValidation:rule="self.nodeGroups.exists(g, 'controller' in g.roles && g.?ids.orValue([]).size() > 0)",fieldPath=".nodeGroups",message="the cluster needs at least one controller, and should have three: give ids to a group with the role controller"
+// +kubebuilder:validation:XValidation:rule="!has(self.rebalancing) || !has(self.cruiseControl) || [self.rebalancing].all(a, a.addBrokers && a.removeBrokers && a.rebalanceDisks && a.removeDisks && a.approval == 'Automatic' && !(has(a.fixOfflineReplicas) || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency) || has(a.maxDataToMove))) || [self.cruiseControl.automation].all(a, a.addBrokers && a.removeBrokers && a.rebalanceDisks && a.removeDisks && a.approval == 'Automatic' && !(has(a.fixOfflineReplicas) || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency) || has(a.maxDataToMove)))",fieldPath=".rebalancing",message="rebalancing and cruiseControl.automation are the same settings: move them all to rebalancing"
 // +kubebuilder:validation:XValidation:rule="self.nodeGroups.exists(g, 'broker' in g.roles && g.?ids.orValue([]).size() > 0)",fieldPath=".nodeGroups",message="the cluster needs at least one broker: give ids to a group with the role broker"
 // +kubebuilder:validation:XValidation:rule="self.nodeGroups.map(g, g.?ids.orValue([]).size()).sum() <= 1000",fieldPath=".nodeGroups",message="a cluster can have 1000 nodes at most"
 // +kubebuilder:validation:XValidation:rule="self.nodeGroups.all(g, !has(g.ids) || self.nodeGroups.all(o, o.name == g.name || !has(o.ids) || size(g.ids) + size(o.ids) in [size(g.ids + o.ids), size(o.ids + g.ids)]))",fieldPath=".nodeGroups",message="two groups have the same id, but a node belongs to one group: remove the id from one of them"
@@ -180,9 +181,15 @@ type KafkaClusterSpec struct {
 	// +optional
 	Envoy *Envoy `json:"envoy,omitempty"`
 
-	// Cruise Control, which moves data when brokers or volumes are added or
-	// removed. Without it, a broker or a volume that is removed from the spec is
-	// kept until somebody has moved its replicas.
+	// Moves data when brokers or volumes are added or removed. `rebalancing: {}`
+	// is enough: it enables the built-in engine. Without this field and without
+	// cruiseControl, a removed broker or volume is kept until you have moved its
+	// replicas.
+	// +optional
+	Rebalancing *Automation `json:"rebalancing,omitempty"`
+
+	// Makes Cruise Control the engine that moves data, instead of the built-in
+	// one. It also balances CPU and network load.
 	// +optional
 	CruiseControl *CruiseControl `json:"cruiseControl,omitempty"`
 

@@ -1550,6 +1550,11 @@ func (in *KafkaClusterSpec) DeepCopyInto(out *KafkaClusterSpec) {
 		*out = new(Envoy)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.Rebalancing != nil {
+		in, out := &in.Rebalancing, &out.Rebalancing
+		*out = new(Automation)
+		(*in).DeepCopyInto(*out)
+	}
 	if in.CruiseControl != nil {
 		in, out := &in.CruiseControl, &out.CruiseControl
 		*out = new(CruiseControl)

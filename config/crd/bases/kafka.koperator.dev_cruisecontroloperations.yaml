@@ -43,6 +43,9 @@ spec:
     - jsonPath: .status.task.attempt
       name: Attempt
       type: integer
+    - jsonPath: .status.engine
+      name: Engine
+      type: string
     - description: What it is waiting for, or its result
       jsonPath: .status.summary.message
       name: Message
@@ -65,7 +68,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          CruiseControlOperation is a task for Cruise Control, and its progress.
+          CruiseControlOperation is a task that moves replicas or leaders, and its
+          progress. The built-in engine or Cruise Control runs it.
 
           Koperator creates operations when brokers or volumes are added or removed.
           You can create others. To cancel an operation, set spec.cancel or delete it.
@@ -106,9 +110,10 @@ spec:
                 type: string
               approvedProposal:
                 description: |-
-                  Approves the proposal with this hash, from status.proposal.hash. Just before
-                  data moves, Cruise Control makes the proposal again. If the new one differs
-                  by more than 10%, it needs another approval.
+                  Approves the proposal with this hash, from status.proposal.hash. The
+                  built-in engine executes that proposal, unless it has become unsafe or has
+                  grown by more than 10%. Cruise Control makes the proposal again, and needs
+                  another approval if the new one differs by more than 10%.
                 maxLength: 64
                 type: string
                 x-kubernetes-validations:
@@ -143,7 +148,8 @@ spec:
               concurrency:
                 description: |-
                   How many replicas and leaders move at the same time. It can change while
-                  data moves. By default as in the configuration of Cruise Control.
+                  data moves. The built-in engine moves 5 replicas for each broker by default;
+                  Cruise Control follows its configuration.
                 properties:
                   cluster:
                     description: Replicas that move in the whole cluster.
@@ -195,7 +201,8 @@ spec:
               excludedTopics:
                 description: |-
                   Topics whose replicas stay where they are, unless they are offline, as a
-                  Java regular expression. It must match the whole name of a topic.
+                  regular expression: Java's syntax for Cruise Control, RE2 for the built-in
+                  engine. It must match the whole name of a topic.
                 maxLength: 1024
                 type: string
                 x-kubernetes-validations:
@@ -205,7 +212,7 @@ spec:
               goals:
                 description: |-
                   Goals of Cruise Control for this operation, the most important first. By
-                  default those of the KafkaCluster.
+                  default those of the KafkaCluster. The built-in engine refuses goals.
                 items:
                   description: Goal is the name of a goal of Cruise Control, such
                     as DiskCapacityGoal.
@@ -462,6 +469,12 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              engine:
+                description: |-
+                  The engine that runs the operation: BuiltIn or CruiseControl. An attempt
+                  keeps the engine that it began with.
+                maxLength: 32
+                type: string
               history:
                 description: The last attempts.
                 items:
@@ -542,8 +555,8 @@ spec:
                 properties:
                   dataMoved:
                     description: |-
-                      Data that has moved, in bytes. It grows when all data of a partition has
-                      moved.
+                      Data that has moved, in bytes. Cruise Control counts a partition only when
+                      all of its data has moved.
                     format: int64
                     type: integer
                   dataTotal:
@@ -587,7 +600,7 @@ spec:
                     type: integer
                   phase:
                     description: |-
-                      What Cruise Control is doing: Planning, InterBroker, IntraBroker or
+                      What the engine is doing: Planning, InterBroker, IntraBroker or
                       Leadership.
                     maxLength: 32
                     type: string
@@ -599,7 +612,7 @@ spec:
                 - percent
                 type: object
               proposal:
-                description: What Cruise Control proposes to move.
+                description: What the engine proposes to move.
                 properties:
                   balancednessAfter:
                     description: How well the load will be balanced, from 0 to 100.
@@ -610,7 +623,7 @@ spec:
                     maxLength: 16
                     type: string
                   computedAt:
-                    description: When Cruise Control made the proposal.
+                    description: When the proposal was made.
                     format: date-time
                     type: string
                   dataToMove:

@@ -434,13 +434,14 @@ spec:
                 x-kubernetes-preserve-unknown-fields: true
               cruiseControl:
                 description: |-
-                  Cruise Control, which moves data when brokers or volumes are added or
-                  removed. Without it, a broker or a volume that is removed from the spec is
-                  kept until somebody has moved its replicas.
+                  Makes Cruise Control the engine that moves data, instead of the built-in
+                  one. It also balances CPU and network load.
                 properties:
                   automation:
                     default: {}
-                    description: What Koperator moves by itself, when, and how fast.
+                    description: |-
+                      What Koperator moves automatically, when, and how fast. These are the same
+                      settings as spec.rebalancing: use one of the two.
                     properties:
                       addBrokers:
                         default: true
@@ -458,7 +459,8 @@ spec:
                       concurrency:
                         description: |-
                           How many replicas and leaders move at the same time. It can change while
-                          data moves. By default as in the configuration of Cruise Control.
+                          data moves. The built-in engine moves 5 replicas for each broker by default;
+                          Cruise Control follows its configuration.
                         properties:
                           cluster:
                             description: Replicas that move in the whole cluster.
@@ -531,8 +533,9 @@ spec:
                         properties:
                           onGoalViolation:
                             description: |-
-                              Rebalances the cluster when Cruise Control reports that a goal is violated,
-                              but not while a broker is down or other work is in progress. A goal that a
+                              Rebalances the cluster when a goal is violated, but not while a broker is
+                              down or other work is in progress. With the built-in engine, that means a
+                              rack or capacity violation, or an imbalance of more than 30%. A goal that a
                               rebalance leaves violated does not start another one until it has been met.
                               {} is enough. Adding or removing it restarts Cruise Control.
                             properties:
@@ -2521,6 +2524,222 @@ spec:
                         Nodes, such as topology.kubernetes.io/zone
                       rule: self.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')
                 type: object
+              rebalancing:
+                description: |-
+                  Moves data when brokers or volumes are added or removed. `rebalancing: {}`
+                  is enough: it enables the built-in engine. Without this field and without
+                  cruiseControl, a removed broker or volume is kept until you have moved its
+                  replicas.
+                properties:
+                  addBrokers:
+                    default: true
+                    description: Moves data to new brokers. By default true.
+                    type: boolean
+                  approval:
+                    default: Automatic
+                    description: |-
+                      Automatic (the default), or Manual: no data moves until somebody approves
+                      the proposal of the operation.
+                    enum:
+                    - Automatic
+                    - Manual
+                    type: string
+                  concurrency:
+                    description: |-
+                      How many replicas and leaders move at the same time. It can change while
+                      data moves. The built-in engine moves 5 replicas for each broker by default;
+                      Cruise Control follows its configuration.
+                    properties:
+                      cluster:
+                        description: Replicas that move in the whole cluster.
+                        format: int32
+                        maximum: 10000
+                        minimum: 1
+                        type: integer
+                      intraBroker:
+                        description: Replicas that move between the volumes of each
+                          broker.
+                        format: int32
+                        maximum: 10000
+                        minimum: 1
+                        type: integer
+                      leaders:
+                        description: Leaders that move in the whole cluster.
+                        format: int32
+                        maximum: 100000
+                        minimum: 1
+                        type: integer
+                      leadersPerBroker:
+                        description: Leaders that move to or from each broker.
+                        format: int32
+                        maximum: 100000
+                        minimum: 1
+                        type: integer
+                      perBroker:
+                        description: Replicas that move to or from each broker.
+                        format: int32
+                        maximum: 10000
+                        minimum: 1
+                        type: integer
+                    type: object
+                  fixOfflineReplicas:
+                    description: |-
+                      Replaces offline replicas, such as those on a failed volume, with new ones
+                      on other brokers.
+                    properties:
+                      after:
+                        description: |-
+                          How long a replica must be offline before it is replaced, such as 1h. By
+                          default 5m on a volume that has failed, and 30m on a broker that is down.
+                          Until then, no operation begins while a broker is down.
+                        maxLength: 20
+                        type: string
+                        x-kubernetes-validations:
+                        - message: after must be a duration, such as 30m or 1h
+                          rule: self.matches('^([0-9]+(s|m|h))+$')
+                      enabled:
+                        default: true
+                        description: |-
+                          Whether offline replicas are replaced automatically. By default true. If
+                          false, operations wait for a broker that is down until it is back, or until
+                          you create an operation of type FixOfflineReplicas.
+                        type: boolean
+                    type: object
+                  maxDataToMove:
+                    description: |-
+                      A proposal that moves more data than this, such as 500Gi, always needs
+                      approval.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: maxDataToMove must be a quantity, such as 500Gi
+                      rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self) &&
+                        quantity(self).compareTo(quantity(''0'')) >= 0'
+                  rebalance:
+                    description: Rebalances the cluster on a schedule, or when its
+                      goals are violated.
+                    properties:
+                      onGoalViolation:
+                        description: |-
+                          Rebalances the cluster when a goal is violated, but not while a broker is
+                          down or other work is in progress. With the built-in engine, that means a
+                          rack or capacity violation, or an imbalance of more than 30%. A goal that a
+                          rebalance leaves violated does not start another one until it has been met.
+                          {} is enough. Adding or removing it restarts Cruise Control.
+                        properties:
+                          cooldown:
+                            description: |-
+                              How long after the last rebalance the next one may start, such as 12h. By
+                              default 24h.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cooldown must be a duration, such as 12h or
+                                90m
+                              rule: self.matches('^([0-9]+(s|m|h))+$')
+                          windows:
+                            description: |-
+                              When such a rebalance may begin. By default at any time. Data that is
+                              moving goes on when the window ends. A rebalance that is late, or has to try
+                              again after that, is withdrawn, and the next window gets a new one. One that
+                              a person has approved waits for the next window instead.
+                            items:
+                              description: Window is a time that comes again and again,
+                                such as every Saturday night.
+                              properties:
+                                duration:
+                                  description: How long the window is, such as 4h.
+                                  maxLength: 20
+                                  type: string
+                                  x-kubernetes-validations:
+                                  - message: duration must be a duration, such as
+                                      4h or 90m
+                                    rule: self.matches('^([0-9]+(s|m|h))+$')
+                                schedule:
+                                  description: |-
+                                    When the window begins, in cron format: `0 2 * * 6` is every Saturday at
+                                    2 a.m.
+                                  maxLength: 128
+                                  minLength: 1
+                                  type: string
+                                timeZone:
+                                  default: UTC
+                                  description: Time zone of the schedule, such as
+                                    Europe/Budapest. By default UTC.
+                                  maxLength: 64
+                                  type: string
+                                  x-kubernetes-validations:
+                                  - message: timeZone must be a name from the time
+                                      zone database, such as Europe/Budapest
+                                    rule: self.matches('^[A-Za-z0-9+_/-]+$')
+                              required:
+                              - duration
+                              - schedule
+                              type: object
+                            maxItems: 16
+                            type: array
+                            x-kubernetes-list-type: atomic
+                        type: object
+                      schedule:
+                        description: |-
+                          When to rebalance, in cron format: `0 3 * * 6` is every Saturday at 3 a.m. A
+                          run is skipped while the last one is still in progress.
+                        maxLength: 128
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: schedule must have five fields, such as '0 3 *
+                            * 6', or be one of @hourly, @daily, @weekly, @monthly
+                            and @yearly
+                          rule: self.matches('^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|[-0-9*/,]+(
+                            +[-0-9*/,?]+){2} +[-0-9A-Za-z*/,]+ +[-0-9A-Za-z*/,?]+)$')
+                      timeZone:
+                        default: UTC
+                        description: Time zone of the schedule, such as Europe/Budapest.
+                          By default UTC.
+                        maxLength: 64
+                        type: string
+                        x-kubernetes-validations:
+                        - message: timeZone must be a name from the time zone database,
+                            such as Europe/Budapest
+                          rule: self.matches('^[A-Za-z0-9+_/-]+$')
+                    type: object
+                    x-kubernetes-validations:
+                    - message: rebalance needs a schedule, such as '0 3 * * 6', or
+                        onGoalViolation, which can be {}
+                      rule: has(self.schedule) || has(self.onGoalViolation)
+                  rebalanceDisks:
+                    default: true
+                    description: |-
+                      Spreads the data of a broker over its volumes when it gets a new one. By
+                      default true.
+                    type: boolean
+                  removeBrokers:
+                    default: true
+                    description: |-
+                      Moves data away from brokers that are no longer in the spec. By default
+                      true.
+                    type: boolean
+                  removeDisks:
+                    default: true
+                    description: |-
+                      Moves data away from volumes that are no longer in the spec. By default
+                      true.
+                    type: boolean
+                  replicationThrottle:
+                    description: |-
+                      Limit for the data that moves to and from each broker, in bytes per second,
+                      such as 50Mi. It can change while data moves. By default there is no limit.
+                      The ordinary replication of the topics that move counts against it, so it
+                      must be well above that.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: replicationThrottle must be a quantity of bytes per
+                        second, such as 50Mi
+                      rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self) &&
+                        quantity(self).compareTo(quantity(''1Ki'')) >= 0'
+                type: object
               resources:
                 description: |-
                   CPU and memory of the Kafka container. These replace the resources of the
@@ -2706,6 +2925,17 @@ spec:
                 three: give ids to a group with the role controller'
               rule: self.nodeGroups.exists(g, 'controller' in g.roles && g.?ids.orValue([]).size()
                 > 0)
+            - fieldPath: .rebalancing
+              message: 'rebalancing and cruiseControl.automation are the same settings:
+                move them all to rebalancing'
+              rule: '!has(self.rebalancing) || !has(self.cruiseControl) || [self.rebalancing].all(a,
+                a.addBrokers && a.removeBrokers && a.rebalanceDisks && a.removeDisks
+                && a.approval == ''Automatic'' && !(has(a.fixOfflineReplicas) || has(a.rebalance)
+                || has(a.replicationThrottle) || has(a.concurrency) || has(a.maxDataToMove)))
+                || [self.cruiseControl.automation].all(a, a.addBrokers && a.removeBrokers
+                && a.rebalanceDisks && a.removeDisks && a.approval == ''Automatic''
+                && !(has(a.fixOfflineReplicas) || has(a.rebalance) || has(a.replicationThrottle)
+                || has(a.concurrency) || has(a.maxDataToMove)))'
             - fieldPath: .nodeGroups
               message: 'the cluster needs at least one broker: give ids to a group
                 with the role broker'

@@ -473,6 +473,35 @@ func (k *Kafka) ElectPreferredLeaders(ctx context.Context) error {
 	})
 }
 
+// ElectLeaders implements kafka.Admin.
+func (k *Kafka) ElectLeaders(ctx context.Context, partitions []kafka.TopicPartition) error {
+	return k.call(ctx, "ElectLeaders", joinedNames(partitions), func() error {
+		for i := range k.state.Partitions {
+			p := &k.state.Partitions[i]
+			isNamed := slices.Contains(partitions, kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition})
+			if preferred := p.Replicas[0]; isNamed && slices.Contains(p.ISR, preferred) && k.serving(preferred) {
+				p.Leader = preferred
+			}
+		}
+		return nil
+	})
+}
+
+// MoveReplicas implements kafka.Admin. It only checks the request: what is in the log directories is as the test sets it.
+func (k *Kafka) MoveReplicas(ctx context.Context, broker int32, dirs map[kafka.TopicPartition]string) error {
+	return k.call(ctx, "MoveReplicas", fmt.Sprint(broker, dirs), func() error {
+		if !k.serving(broker) {
+			return kafka.ErrUnreachable
+		}
+		for _, path := range dirs {
+			if !slices.ContainsFunc(k.state.LogDirs[broker], func(dir kafka.LogDir) bool { return dir.Path == path }) {
+				return kerr.LogDirNotFound
+			}
+		}
+		return nil
+	})
+}
+
 // AwaitBrokers implements kafka.Admin. Those that are cut off stay behind.
 func (k *Kafka) AwaitBrokers(ctx context.Context, brokers []int32) ([]int32, error) {
 	var behind []int32

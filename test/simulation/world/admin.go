@@ -360,6 +360,42 @@ func (a admin) ElectPreferredLeaders(ctx context.Context) error {
 	})
 }
 
+func (a admin) ElectLeaders(ctx context.Context, names []kafka.TopicPartition) error {
+	return a.ask(ctx, fmt.Sprintf("the preferred leaders of %d partitions", len(names)), func() error {
+		for _, name := range names {
+			if p := a.Kafka.partition(name); p != nil {
+				a.Kafka.electPreferred([]*Partition{p})
+			}
+		}
+		return a.Kafka.atWork()
+	})
+}
+
+// MoveReplicas moves at once, and ignores replicas that the broker does not have.
+func (a admin) MoveReplicas(ctx context.Context, id int32, dirs map[kafka.TopicPartition]string) error {
+	return a.ask(ctx, fmt.Sprintf("other log directories for %d replicas of broker %d", len(dirs), id), func() error {
+		n := a.Kafka.Nodes[id]
+		if !n.Answers() {
+			return errNobody
+		}
+		var refused error
+		for _, name := range slices.SortedFunc(maps.Keys(dirs), kafka.TopicPartition.Compare) {
+			switch to := n.dirs[dirs[name]]; {
+			case to == nil:
+				refused = kerr.LogDirNotFound
+			case to.Failed || n.isOffline(name):
+				refused = kerr.KafkaStorageError
+			case n.isCordoned(dirs[name]):
+				refused = kerr.InvalidReplicaAssignment
+			case n.has(name):
+				a.Kafka.drop(id, name)
+				to.replicas[name] = true
+			}
+		}
+		return refused
+	})
+}
+
 func (k *Kafka) electPreferred(partitions []*Partition) {
 	for _, p := range partitions {
 		if preferred := p.Replicas[0]; slices.Contains(p.ISR, preferred) && k.hasReplica(preferred, p) {

@@ -544,6 +544,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: engine
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.Engine
     - name: history
       type:
         list:
@@ -671,6 +674,8 @@ var schemaYAML = typed.YAMLObject(`types:
         elementType:
           namedType: __untyped_deduced_
         elementRelationship: separable
+- name: dev.koperator.koperator.apis.kafka.v1beta1.Engine
+  scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.Envoy
   map:
     fields:
@@ -1226,6 +1231,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: rackAwareness
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.RackAwareness
+    - name: rebalancing
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.Automation
     - name: resources
       type:
         namedType: io.k8s.api.core.v1.ResourceRequirements

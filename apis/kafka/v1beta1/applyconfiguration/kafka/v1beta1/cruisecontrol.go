@@ -47,7 +47,8 @@ type CruiseControlApplyConfiguration struct {
 	NetworkCapacity *NetworkCapacityApplyConfiguration `json:"networkCapacity,omitempty"`
 	// The plugin that reports the load of each broker to Cruise Control.
 	MetricsReporter *MetricsReporterApplyConfiguration `json:"metricsReporter,omitempty"`
-	// What Koperator moves by itself, when, and how fast.
+	// What Koperator moves automatically, when, and how fast. These are the same
+	// settings as spec.rebalancing: use one of the two.
 	Automation *AutomationApplyConfiguration `json:"automation,omitempty"`
 	// CPU and memory of Cruise Control. Its heap is three quarters of the memory
 	// limit.

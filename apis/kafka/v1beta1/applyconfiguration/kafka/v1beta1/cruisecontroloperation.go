@@ -14,7 +14,8 @@ import (
 // CruiseControlOperationApplyConfiguration represents a declarative configuration of the CruiseControlOperation type for use
 // with apply.
 //
-// CruiseControlOperation is a task for Cruise Control, and its progress.
+// CruiseControlOperation is a task that moves replicas or leaders, and its
+// progress. The built-in engine or Cruise Control runs it.
 //
 // Koperator creates operations when brokers or volumes are added or removed.
 // You can create others. To cancel an operation, set spec.cancel or delete it.

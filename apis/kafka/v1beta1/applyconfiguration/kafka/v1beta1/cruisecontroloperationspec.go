@@ -29,10 +29,11 @@ type CruiseControlOperationSpecApplyConfiguration struct {
 	// Topics whose replication factor changes.
 	Topics *TopicReplicationApplyConfiguration `json:"topics,omitempty"`
 	// Goals of Cruise Control for this operation, the most important first. By
-	// default those of the KafkaCluster.
+	// default those of the KafkaCluster. The built-in engine refuses goals.
 	Goals []kafkav1beta1.Goal `json:"goals,omitempty"`
 	// Topics whose replicas stay where they are, unless they are offline, as a
-	// Java regular expression. It must match the whole name of a topic.
+	// regular expression: Java's syntax for Cruise Control, RE2 for the built-in
+	// engine. It must match the whole name of a topic.
 	ExcludedTopics *string `json:"excludedTopics,omitempty"`
 	// Ids of the brokers that may receive replicas, for RemoveBrokers and
 	// Rebalance. By default all brokers that are alive and stay.
@@ -41,9 +42,10 @@ type CruiseControlOperationSpecApplyConfiguration struct {
 	// Automatic (the default), or Manual: no data moves until somebody has read
 	// the proposal in status.proposal, and put its hash into approvedProposal.
 	Approval *kafkav1beta1.ApprovalMode `json:"approval,omitempty"`
-	// Approves the proposal with this hash, from status.proposal.hash. Just before
-	// data moves, Cruise Control makes the proposal again. If the new one differs
-	// by more than 10%, it needs another approval.
+	// Approves the proposal with this hash, from status.proposal.hash. The
+	// built-in engine executes that proposal, unless it has become unsafe or has
+	// grown by more than 10%. Cruise Control makes the proposal again, and needs
+	// another approval if the new one differs by more than 10%.
 	ApprovedProposal *string `json:"approvedProposal,omitempty"`
 	// A proposal that moves more data than this, such as 500Gi, always needs
 	// approval.

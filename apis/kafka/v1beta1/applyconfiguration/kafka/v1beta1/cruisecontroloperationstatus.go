@@ -19,12 +19,15 @@ type CruiseControlOperationStatusApplyConfiguration struct {
 	// Submitting, Executing, Stopping, Recovering, Cleaning, Verifying,
 	// BackingOff, Succeeded, ProposalOnly, Cancelled or Failed.
 	Phase *kafkav1beta1.OperationPhase `json:"phase,omitempty"`
+	// The engine that runs the operation: BuiltIn or CruiseControl. An attempt
+	// keeps the engine that it began with.
+	Engine *kafkav1beta1.Engine `json:"engine,omitempty"`
 	// The state of the operation in one line, for `kubectl get`.
 	Summary *OperationSummaryApplyConfiguration `json:"summary,omitempty"`
 	// The state of the operation in detail. At the end, Complete or Failed is
 	// True.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
-	// What Cruise Control proposes to move.
+	// What the engine proposes to move.
 	Proposal *OperationProposalApplyConfiguration `json:"proposal,omitempty"`
 	// The current attempt, or the last one.
 	Task *OperationTaskApplyConfiguration `json:"task,omitempty"`
@@ -71,6 +74,14 @@ func (b *CruiseControlOperationStatusApplyConfiguration) WithObservedGeneration(
 // If called multiple times, the Phase field is set to the value of the last call.
 func (b *CruiseControlOperationStatusApplyConfiguration) WithPhase(value kafkav1beta1.OperationPhase) *CruiseControlOperationStatusApplyConfiguration {
 	b.Phase = &value
+	return b
+}
+
+// WithEngine sets the Engine field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Engine field is set to the value of the last call.
+func (b *CruiseControlOperationStatusApplyConfiguration) WithEngine(value kafkav1beta1.Engine) *CruiseControlOperationStatusApplyConfiguration {
+	b.Engine = &value
 	return b
 }
 

@@ -10,7 +10,8 @@ import (
 // CruiseControlStatusApplyConfiguration represents a declarative configuration of the CruiseControlStatus type for use
 // with apply.
 //
-// CruiseControlStatus is the state of Cruise Control.
+// CruiseControlStatus is the state of the engine that moves data: Cruise
+// Control, or the built-in one.
 type CruiseControlStatusApplyConfiguration struct {
 	// NotReady, Loading (it does not know enough about the load yet), Ready, or
 	// Busy (it is moving data).

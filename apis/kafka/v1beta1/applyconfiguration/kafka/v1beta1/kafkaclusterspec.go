@@ -62,9 +62,13 @@ type KafkaClusterSpecApplyConfiguration struct {
 	// The Envoy proxies that connect clients outside the Kubernetes cluster.
 	// They run only if a listener has external.
 	Envoy *EnvoyApplyConfiguration `json:"envoy,omitempty"`
-	// Cruise Control, which moves data when brokers or volumes are added or
-	// removed. Without it, a broker or a volume that is removed from the spec is
-	// kept until somebody has moved its replicas.
+	// Moves data when brokers or volumes are added or removed. `rebalancing: {}`
+	// is enough: it enables the built-in engine. Without this field and without
+	// cruiseControl, a removed broker or volume is kept until you have moved its
+	// replicas.
+	Rebalancing *AutomationApplyConfiguration `json:"rebalancing,omitempty"`
+	// Makes Cruise Control the engine that moves data, instead of the built-in
+	// one. It also balances CPU and network load.
 	CruiseControl *CruiseControlApplyConfiguration `json:"cruiseControl,omitempty"`
 	// What alerts of Prometheus may change, and within which limits. Each change
 	// is a KafkaAdjustment. Without this, alerts change nothing.
@@ -276,6 +280,14 @@ func (b *KafkaClusterSpecApplyConfiguration) WithAllowedNamespaces(values ...*Al
 // If called multiple times, the Envoy field is set to the value of the last call.
 func (b *KafkaClusterSpecApplyConfiguration) WithEnvoy(value *EnvoyApplyConfiguration) *KafkaClusterSpecApplyConfiguration {
 	b.Envoy = value
+	return b
+}
+
+// WithRebalancing sets the Rebalancing field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Rebalancing field is set to the value of the last call.
+func (b *KafkaClusterSpecApplyConfiguration) WithRebalancing(value *AutomationApplyConfiguration) *KafkaClusterSpecApplyConfiguration {
+	b.Rebalancing = value
 	return b
 }
 

@@ -17,7 +17,8 @@ type OperationPaceApplyConfiguration struct {
 	// must be well above that.
 	ReplicationThrottle *resource.Quantity `json:"replicationThrottle,omitempty"`
 	// How many replicas and leaders move at the same time. It can change while
-	// data moves. By default as in the configuration of Cruise Control.
+	// data moves. The built-in engine moves 5 replicas for each broker by default;
+	// Cruise Control follows its configuration.
 	Concurrency *OperationConcurrencyApplyConfiguration `json:"concurrency,omitempty"`
 }
 

@@ -11,14 +11,14 @@ import (
 //
 // OperationProgress is how much data has moved.
 type OperationProgressApplyConfiguration struct {
-	// What Cruise Control is doing: Planning, InterBroker, IntraBroker or
+	// What the engine is doing: Planning, InterBroker, IntraBroker or
 	// Leadership.
 	Phase *string `json:"phase,omitempty"`
 	// Percentage of all phases that is done. It reaches 100 when Kafka has
 	// confirmed the result.
 	Percent *int32 `json:"percent,omitempty"`
-	// Data that has moved, in bytes. It grows when all data of a partition has
-	// moved.
+	// Data that has moved, in bytes. Cruise Control counts a partition only when
+	// all of its data has moved.
 	DataMoved *int64 `json:"dataMoved,omitempty"`
 	// Data that must move in all, in bytes.
 	DataTotal *int64 `json:"dataTotal,omitempty"`

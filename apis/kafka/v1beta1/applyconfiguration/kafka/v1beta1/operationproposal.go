@@ -9,11 +9,11 @@ import (
 // OperationProposalApplyConfiguration represents a declarative configuration of the OperationProposal type for use
 // with apply.
 //
-// OperationProposal is what Cruise Control proposes to move.
+// OperationProposal is what the engine proposes to move.
 type OperationProposalApplyConfiguration struct {
 	// Hash of the proposal. Put it into spec.approvedProposal to approve it.
 	Hash *string `json:"hash,omitempty"`
-	// When Cruise Control made the proposal.
+	// When the proposal was made.
 	ComputedAt *v1.Time `json:"computedAt,omitempty"`
 	// Number of partitions with replicas that move to other brokers.
 	ReplicaMovements *int32 `json:"replicaMovements,omitempty"`

@@ -13,8 +13,9 @@ type RebalanceAutomationApplyConfiguration struct {
 	Schedule *string `json:"schedule,omitempty"`
 	// Time zone of the schedule, such as Europe/Budapest. By default UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
-	// Rebalances the cluster when Cruise Control reports that a goal is violated,
-	// but not while a broker is down or other work is in progress. A goal that a
+	// Rebalances the cluster when a goal is violated, but not while a broker is
+	// down or other work is in progress. With the built-in engine, that means a
+	// rack or capacity violation, or an imbalance of more than 30%. A goal that a
 	// rebalance leaves violated does not start another one until it has been met.
 	// {} is enough. Adding or removing it restarts Cruise Control.
 	OnGoalViolation *GoalViolationAutomationApplyConfiguration `json:"onGoalViolation,omitempty"`
