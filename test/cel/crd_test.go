@@ -57,7 +57,7 @@ func TestExplain(t *testing.T) {
 		"kafkacluster.spec.envoy", "kafkacluster.spec.envoy.drain", "kafkacluster.spec.envoy.groups", "kafkacluster.spec.rackAwareness",
 		"kafkacluster.spec.cruiseControl", "kafkacluster.spec.cruiseControl.automation", "kafkacluster.spec.cruiseControl.automation.fixOfflineReplicas",
 		"kafkacluster.spec.cruiseControl.automation.rebalance", "kafkacluster.spec.cruiseControl.automation.rebalance.onGoalViolation",
-		"kafkacluster.spec.cruiseControl.external",
+		"kafkacluster.spec.cruiseControl.external", "kafkacluster.spec.rebalancing",
 		"kafkacluster.spec.cruiseControl.metricsReporter", "kafkacluster.spec.cruiseControl.networkCapacity",
 		"kafkacluster.status", "kafkacluster.status.blockedBy", "kafkacluster.status.nodes", "kafkacluster.status.nodes.volumes",
 		"kafkacluster.status.externalListeners", "kafkacluster.status.externalListeners.brokers", "kafkacluster.status.cruiseControl",

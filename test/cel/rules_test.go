@@ -75,6 +75,9 @@ func testRules(t *testing.T, kind string, schema []constraint) {
 			for _, r := range readRules(t, file) {
 				for _, at := range r.At {
 					tested[testRule(t, kind, schema, r, at)] = true
+					if field, ok := strings.CutPrefix(at, "/spec/cruiseControl/automation/"); ok {
+						tested[testRule(t, kind, schema, r, inRebalancing+field)] = true
+					}
 				}
 			}
 		})
@@ -85,6 +88,9 @@ func testRules(t *testing.T, kind string, schema []constraint) {
 		}
 	}
 }
+
+// inRebalancing begins the places in spec.rebalancing, which has the rules of cruiseControl.automation and shares their cases.
+const inRebalancing = "/spec/rebalancing/"
 
 // onlyHere are the rules that the schema has by nature: types, and that there are no other fields.
 var onlyHere = []string{"type", "unknown"}
@@ -156,6 +162,10 @@ func (c change) apply(t *testing.T, kind, at string) error {
 	ctx := context.Background()
 	obj := readBase(t, kind)
 	obj.SetName(fmt.Sprintf("%s-%d", obj.GetName(), counter.Add(1)))
+	if strings.HasPrefix(at, inRebalancing) {
+		automation, _, _ := unstructured.NestedFieldCopy(obj.Object, "spec", "cruiseControl", "automation")
+		set(t, obj.Object, "/spec", map[string]any{"rebalancing": automation, "cruiseControl": nil})
+	}
 	set(t, obj.Object, at, c.Create)
 	if c.Update == nil {
 		return api.Create(ctx, obj, client.DryRunAll)

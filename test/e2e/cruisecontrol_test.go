@@ -193,7 +193,7 @@ func (d *depot) requireShown(t *testing.T, op *v1beta1.CruiseControlOperation) {
 	}
 	t.Logf("kubectl get cco\n%s", out)
 	lines := strings.Split(strings.TrimSpace(out), "\n")
-	header := []string{"NAME", "CLUSTER", "TYPE", "PHASE", "PROGRESS", "MOVED", "ETA", "ATTEMPT", "AGE"}
+	header := []string{"NAME", "CLUSTER", "TYPE", "PHASE", "PROGRESS", "MOVED", "ETA", "ATTEMPT", "ENGINE", "AGE"}
 	row := []string{op.Name, d.name, string(op.Spec.Type), "Succeeded", "100%"}
 	if len(lines) != 2 || !slices.Equal(strings.Fields(lines[0]), header) || !slices.Equal(strings.Fields(lines[1])[:len(row)], row) {
 		t.Errorf("wanted the columns %v, and %v in them; got:\n%s", header, row, out)
