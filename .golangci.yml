@@ -37,7 +37,7 @@ linters:
           allow: [$gostd, k8s.io/api, k8s.io/apimachinery]
         # What the programs share knows none of them.
         internal:
-          files: ["**/internal/{adminconfig,apply,cluster,gauges,grant,kafka,networkpolicy,patch,pki,podtemplate,properties,reconcile,schedule,semantic,serverproperties,serving,standstill,statuspage,testenv}/**", "!**/test/**"]
+          files: ["**/internal/{adminconfig,apply,cluster,gauges,grant,kafka,networkpolicy,patch,pki,placement,podtemplate,properties,reconcile,schedule,semantic,serverproperties,serving,standstill,statuspage,testenv}/**", "!**/test/**"]
           deny:
           - {pkg: koperator.dev/koperator/cmd, desc: nothing imports cmd}
           - {pkg: koperator.dev/koperator/controllers, desc: internal knows no program}
@@ -55,6 +55,7 @@ linters:
           - "**/internal/networkpolicy/**"
           - "**/internal/patch/**"
           - "**/internal/pki/**"
+          - "**/internal/placement/**"
           - "**/internal/podtemplate/**"
           - "**/internal/properties/**"
           - "**/internal/schedule/**"
