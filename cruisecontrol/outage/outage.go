@@ -2,7 +2,9 @@
 package outage
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -13,28 +15,65 @@ import (
 	"koperator.dev/koperator/internal/kafka"
 )
 
-// Log remembers since when brokers have been away. If it gets lost, they count as away since they were seen so again.
+// Log remembers since when brokers have been away. If it is lost, outages count from when they are next seen.
 type Log struct {
 	outages map[int32]*outage
 	// seen is when See was last called.
 	seen time.Time
+	// pending are the nodes whose status announces a restart.
+	pending map[int32]bool
+	// restarted is when the status last showed a planned restart of each node.
+	restarted map[int32]time.Time
 }
 
 type outage struct {
-	// first and last are when the broker went away.
-	first, last time.Time
-	// back is when the broker came back; zero while it is away.
-	back time.Time
-	// falls is how often it went away.
-	falls int
+	// down is when the broker went down; zero while it serves.
+	down time.Time
+	// planned is true if it is down for a planned restart.
+	planned bool
+	// crashes counts the unplanned outages in a row that it has returned from. first is when they began, and back when the last one ended.
+	crashes     int
+	first, back time.Time
 }
 
 const (
-	// Steady is how long a broker has to run before it may fall again without being thought of as one that keeps crashing.
+	// Steady is how long a broker must run after a crash until that crash is forgotten.
 	Steady = 5 * time.Minute
-	// crashes is how many falls make a broker one that keeps crashing. Such a broker is away all the time.
-	crashes = 3
+	// crashLoop is how many crashes in a row make a crash loop. A crash-looping broker is away even while it serves.
+	crashLoop = 3
+	// statusSkew is how far apart the status and Kafka may report the same restart. A broker that has been down for longer when its
+	// Pod is deleted went down on its own.
+	statusSkew = time.Minute
 )
+
+// NoteRestarts records the planned restarts that the status of a cluster shows: rolling restarts, node drains and deleted Pods.
+// A crashed container restarts inside its Pod, so its node never has the phase Restarting.
+func (l *Log) NoteRestarts(nodes []v1beta1.NodeStatus, now time.Time) {
+	maps.DeleteFunc(l.restarted, func(_ int32, at time.Time) bool { return now.Sub(at) > statusSkew })
+	pending := map[int32]bool{}
+	for i := range nodes {
+		node := &nodes[i]
+		if node.RestartReason != "" {
+			pending[node.ID] = true
+		}
+		// The phase can last only seconds and be missed. The end of an announced restart cannot.
+		if node.Phase == v1beta1.NodeRestarting || l.pending[node.ID] && !pending[node.ID] {
+			l.noteRestart(node.ID, now)
+		}
+	}
+	l.pending = pending
+}
+
+func (l *Log) noteRestart(id int32, now time.Time) {
+	if o := l.outages[id]; o != nil && !o.down.IsZero() {
+		o.planned = o.planned || now.Sub(o.down) <= statusSkew
+		return
+	}
+	if l.restarted == nil {
+		l.restarted = map[int32]time.Time{}
+	}
+	l.restarted[id] = now
+}
 
 // See notes which brokers Kafka regards as alive.
 func (l *Log) See(wanted []int32, cluster *kafka.Cluster, now time.Time) {
@@ -45,33 +84,44 @@ func (l *Log) See(wanted []int32, cluster *kafka.Cluster, now time.Time) {
 	l.seen = now
 	l.outages = make(map[int32]*outage, len(known))
 	for _, id := range wanted {
-		o := known[id]
-		if o != nil && !o.back.IsZero() && now.Sub(o.back) >= Steady {
-			o = nil // also if nobody has looked before it fell again
+		o, serves := known[id], cluster.Serves(id)
+		if o != nil && o.down.IsZero() && now.Sub(o.back) >= Steady {
+			o = nil
 		}
-		switch serves := cluster.Serves(id); {
+		switch {
 		case serves && o == nil:
 			continue
-		case serves && o.back.IsZero():
-			o.back = now
-		case !serves && o == nil:
-			o = &outage{first: now, last: now, falls: 1}
-		case !serves && !o.back.IsZero():
-			o.last, o.back = now, time.Time{}
-			o.falls++
+		case serves && !o.down.IsZero():
+			o.end(now)
+		case !serves && (o == nil || o.down.IsZero()):
+			o = cmp.Or(o, &outage{})
+			o.down, o.planned = now, now.Sub(l.restarted[id]) <= statusSkew
+			delete(l.restarted, id) // one restart explains one outage
 		}
 		l.outages[id] = o
 	}
 }
 
-// Away are the brokers that are away, and since when.
+// end notes that the broker serves again.
+func (o *outage) end(now time.Time) {
+	if !o.planned {
+		o.crashes, o.first, o.back = o.crashes+1, cmp.Or(o.first, o.down), now
+	}
+	o.down, o.planned = time.Time{}, false
+}
+
+// Away are the brokers that are down or crash-looping, and since when.
 func (l *Log) Away() map[int32]time.Time {
 	away := map[int32]time.Time{}
 	for id, o := range l.outages {
-		if o.falls >= crashes {
+		isDown, crashes := !o.down.IsZero(), o.crashes
+		if isDown && !o.planned {
+			crashes++
+		}
+		if crashes >= crashLoop {
 			away[id] = o.first
-		} else if o.back.IsZero() {
-			away[id] = o.last
+		} else if isDown {
+			away[id] = o.down
 		}
 	}
 	return away
