@@ -37,7 +37,7 @@ linters:
           allow: [$gostd, k8s.io/api, k8s.io/apimachinery]
         # What the programs share knows none of them.
         internal:
-          files: ["**/internal/{adminconfig,apply,cluster,gauges,grant,kafka,networkpolicy,patch,pki,placement,podtemplate,properties,reconcile,schedule,semantic,serverproperties,serving,standstill,statuspage,testenv}/**", "!**/test/**"]
+          files: ["**/internal/{adminconfig,apply,cluster,gauges,grant,internaltopics,kafka,networkpolicy,patch,pki,placement,podtemplate,properties,reconcile,schedule,semantic,serverproperties,serving,standstill,statuspage,testenv}/**", "!**/test/**"]
           deny:
           - {pkg: koperator.dev/koperator/cmd, desc: nothing imports cmd}
           - {pkg: koperator.dev/koperator/controllers, desc: internal knows no program}
@@ -51,6 +51,7 @@ linters:
           - "**/cmd/koperator/internal/migrate/**"
           - "**/controllers/internal/desired/**"
           - "**/internal/cluster/**"
+          - "**/internal/internaltopics/**"
           - "**/internal/jmxexporter/**"
           - "**/internal/networkpolicy/**"
           - "**/internal/patch/**"

@@ -54,6 +54,7 @@ func (s *scope) conditions(old []metav1.Condition) []metav1.Condition {
 			s.setCondition(&conditions, c.kind, metav1.ConditionFalse, trouble.reason, trouble.message)
 		}
 	}
+	s.setInternalTopics(&conditions)
 	if len(s.problems) == 0 && len(s.warnings) > 0 {
 		s.setCondition(&conditions, v1beta1.ConditionSpecAccepted, metav1.ConditionTrue, "AcceptedWithWarnings", strings.Join(s.warnings, "; "))
 	}

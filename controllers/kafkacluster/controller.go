@@ -164,6 +164,7 @@ var (
 		{Name: "changing the configuration", Run: (*scope).changeConfig},
 		{Name: "removing volumes", Run: (*scope).removeVolumes},
 		{Name: "removing nodes", Run: (*scope).removeNodes},
+		{Name: "adjusting internal topics", Run: (*scope).adjustInternalTopics},
 		{Name: "changing replication factors", Run: (*scope).changeReplication},
 		{Name: "rebuilding nodes", Run: (*scope).rebuildNodes},
 		{Name: "restarting nodes", Run: (*scope).restartNodes},

@@ -52,7 +52,7 @@ func (s *scope) announce(before, after *v1beta1.KafkaClusterStatus) {
 	}
 }
 
-var quietReasons = []string{nodestate.ReasonStarting, nodestate.ReasonStopping, nodestate.ReasonExternalAddress, nodestate.ReasonPaused, nodestate.ReasonStopped}
+var quietReasons = []string{nodestate.ReasonStarting, nodestate.ReasonStopping, nodestate.ReasonExternalAddress, nodestate.ReasonPaused, nodestate.ReasonStopped, reasonAddingReplicas}
 
 // announceChange reports trouble that begins, changes or ends. A node that is merely starting, or waiting for its address,
 // is no trouble.

@@ -27,8 +27,8 @@ const (
 	brokerSamplesRetention = 2 * brokerWindows * window
 )
 
-// Topics must exist before Cruise Control starts, because brokers create no topics by themselves. Koperator never changes a
-// topic that exists.
+// Topics must exist before Cruise Control starts, because brokers create no topics by themselves. Package internaltopics
+// keeps their replication up with the cluster.
 func Topics(kc *v1beta1.KafkaCluster) []kafka.NewTopic {
 	if kc.Spec.CruiseControl == nil {
 		return nil

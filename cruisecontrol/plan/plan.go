@@ -139,6 +139,7 @@ func Of(f Facts) Plan {
 	default:
 		p.deleteOld()
 	}
+	p.growInternalTopics()
 	p.reportOwn()
 	slices.SortStableFunc(p.plan.Waits, func(a, b Wait) int {
 		return cmp.Compare(slices.Index(urgency, a.Code), slices.Index(urgency, b.Code))

@@ -260,7 +260,7 @@ var told = map[string]func(*story){
 	},
 	"cluster-without-data": func(s *story) {
 		s.simulation = running(100, 101, 102)
-		s.addTopic("__consumer_offsets", 50, 2)
+		s.addTopic("__consumer_offsets", 50, 3)
 		s.tell("When broker 103 is added to a cluster without topics of its users:")
 		s.addBroker(103)
 		s.passes(5)

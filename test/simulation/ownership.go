@@ -227,6 +227,9 @@ func (r *run) touches(program, name, how string) {
 		return
 	}
 	r.noteWishes()
+	if how == world.TopicChanged && strings.HasPrefix(name, "__") {
+		return // see internaltopics.go
+	}
 	if !r.mayTouch(name, how) {
 		r.breaks("topics are only touched for somebody who may have them", "%s is %s", name, how)
 	}

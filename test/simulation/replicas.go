@@ -70,7 +70,8 @@ func (r *run) keepsFactor(p *world.Partition, target []int32) {
 	isWanted := slices.ContainsFunc(wishes, func(w *wish) bool { return r.isRecent(w.factors[len(target)]) })
 	isAsked := func(op *v1beta1.CruiseControlOperation) bool {
 		isBeingStopped := isWithdrawn(op) && !op.Status.Phase.IsFinished() // which Cruise Control can ignore before it has begun
-		return (op.Labels[v1beta1.LabelOrigin] == "" || isBeingStopped) && op.Spec.Topics != nil && int(op.Spec.Topics.ReplicationFactor) == len(target)
+		origin := op.Labels[v1beta1.LabelOrigin]
+		return (origin == "" || origin == v1beta1.OriginInternalTopics || isBeingStopped) && op.Spec.Topics != nil && int(op.Spec.Topics.ReplicationFactor) == len(target)
 	}
 	// Cruise Control has planned for a deleted topic of the same name, or for replicas that a person has changed since, or is changing.
 	isResized := p.IsMoving() && slices.Equal(p.Target(), r.resized[p])

@@ -28,6 +28,9 @@ const (
 	ConditionStorageReady = "StorageReady"
 	// ConditionReplicasInSync is True when every broker of the spec serves, and has caught up with all its partitions.
 	ConditionReplicasInSync = "ReplicasInSync"
+	// ConditionInternalTopicsReplicated exists only while it is False: an internal topic such as __consumer_offsets has fewer replicas
+	// than the configuration asks for.
+	ConditionInternalTopicsReplicated = "InternalTopicsReplicated"
 	// ConditionCertificatesRenewed is False while something keeps certificates from being renewed, or a node from using them.
 	ConditionCertificatesRenewed = "CertificatesRenewed"
 )

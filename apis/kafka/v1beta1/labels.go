@@ -49,7 +49,7 @@ const (
 	AnnotationReleasedWithout = "kafka.koperator.dev/released-without"
 
 	// LabelOrigin says why Koperator created a CruiseControlOperation: OriginPlanner, OriginSchedule for every rebalance,
-	// OriginTopics, or OriginAlerts.
+	// OriginTopics, OriginInternalTopics, or OriginAlerts.
 	LabelOrigin = "kafka.koperator.dev/origin"
 	// AnnotationTargets are the brokers or volumes that Koperator created an operation for, with their uids, so that it does
 	// not create the same operation again.
@@ -88,6 +88,9 @@ const (
 	AnnotationAuthorizer = "kafka.koperator.dev/authorizer"
 	// AnnotationMetadataVersion on the controllers' PersistentVolumeClaims is the level of metadata.version that Kafka has last told.
 	AnnotationMetadataVersion = "kafka.koperator.dev/metadata-version"
+	// AnnotationOriginalMinISR on the controllers' PersistentVolumeClaims has the min.insync.replicas that internal topics had before
+	// they began to get more replicas.
+	AnnotationOriginalMinISR = "kafka.koperator.dev/original-min-insync-replicas"
 	// AnnotationDeletedUsers on the controllers' PersistentVolumeClaims are the names in Kafka of KafkaUsers that were deleted while nobody
 	// could end their access.
 	AnnotationDeletedUsers = "kafka.koperator.dev/deleted-users"
@@ -186,6 +189,8 @@ const (
 	OriginSchedule = "schedule"
 	OriginTopics   = "topics"
 	OriginAlerts   = "alerts"
+
+	OriginInternalTopics = "internal-topics"
 )
 
 // Field owners of server-side apply, one for each program.

@@ -9,8 +9,6 @@ import (
 )
 
 const (
-	// replicas is the replication factor if there are enough brokers: one can be down while another one fails.
-	replicas = 3
 	// smallHeap is the heap below which the log cleaner's default buffer of 128Mi is too large. A broker with a heap of
 	// 192Mi runs out of memory with it.
 	smallHeap         = 512 << 20
@@ -19,9 +17,8 @@ const (
 
 // defaults returns the properties that a production cluster needs and Kafka does not set. The user's config overrides them.
 //
-// Replication factors follow the number of brokers up to three, so a fourth broker changes nothing and restarts nobody. With
-// two brokers, min.insync.replicas stays 1, because with 2 the loss of either broker would stop all writes. Growing to three
-// brokers restarts the nodes once. Existing topics, including Kafka's internal ones, keep their replication factor.
+// Replication factors follow the number of brokers, so growing to three brokers restarts the nodes once. Existing topics keep their
+// replication factor, except internal ones (package internaltopics).
 func defaults(kc *v1beta1.KafkaCluster, node *Node) []properties.Property {
 	factor, inSync := replication(kc)
 	values := map[string]string{
@@ -58,9 +55,6 @@ func ClusterDefaults(kc *v1beta1.KafkaCluster) map[string]string {
 }
 
 func replication(kc *v1beta1.KafkaCluster) (factor, inSync string) {
-	brokers := len(cluster.Brokers(kc))
-	if brokers < replicas {
-		return strconv.Itoa(max(brokers, 1)), "1"
-	}
-	return strconv.Itoa(replicas), strconv.Itoa(replicas - 1)
+	replicas, minISR := cluster.DefaultReplication(len(cluster.Brokers(kc)))
+	return strconv.Itoa(replicas), strconv.Itoa(minISR)
 }

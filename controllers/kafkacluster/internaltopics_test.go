@@ -1,0 +1,59 @@
+package kafkacluster
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
+)
+
+func TestInternalTopicsOfAGrownCluster(t *testing.T) {
+	t.Parallel()
+	const offsets, transactions = "__consumer_offsets", "__transaction_state"
+	w := newWorld(t)
+	w.started()
+	expect := func(reason, message string, minISRs ...string) {
+		t.Helper()
+		w.pass("orders")
+		w.restart()
+		w.dropStatus("orders")
+		w.pass("orders")
+		c := meta.FindStatusCondition(w.Cluster("orders").Status.Conditions, v1beta1.ConditionInternalTopicsReplicated)
+		if (c == nil) != (reason == "") || c != nil && (c.Reason != reason || !strings.Contains(c.Message, message)) {
+			t.Errorf("the condition is %+v, want %q with %q", c, reason, message)
+		}
+		configs, err := w.kafka.TopicConfigs(w, []string{offsets, transactions})
+		w.Must(err)
+		if got := []string{configs[offsets][kafka.MinInSyncReplicas], configs[transactions][kafka.MinInSyncReplicas]}; !slices.Equal(got, minISRs) {
+			t.Errorf("min.insync.replicas are %q, want %q", got, minISRs)
+		}
+	}
+	expect("", "", "", "")
+
+	w.kafka.AddTopic(offsets, 2, []int32{100})
+	w.kafka.AddTopic(transactions, 1, []int32{100})
+	w.Must(w.kafka.AlterTopicConfigs(w, map[string]kafka.ConfigChange{transactions: {Set: map[string]string{kafka.MinInSyncReplicas: "1"}}}))
+	expect(reasonRebalancingOff, `__transaction_state has replication factor 1 instead of 3: add "rebalancing: {}"`, "", "1")
+
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Rebalancing = &v1beta1.Automation{}
+	})
+	expect(reasonAddingReplicas, "__consumer_offsets has replication factor 1 instead of 3", "1", "1")
+
+	w.kafka.Edit(func(s *kafkafake.State) {
+		for i := range s.Partitions {
+			s.Partitions[i].Replicas, s.Partitions[i].ISR = []int32{100, 101, 102}, []int32{100, 101, 102}
+		}
+	})
+	expect("", "", "", "2")
+	w.kafka.ResetCalls()
+	w.pass("orders")
+	if slices.ContainsFunc(w.kafka.Calls(), func(c kafkafake.Call) bool { return c.Method == "TopicConfigs" }) {
+		t.Error("the topics are still read in every pass")
+	}
+}
