@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"os"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -24,6 +25,7 @@ import (
 	"koperator.dev/koperator/controllers/kafkatopic"
 	"koperator.dev/koperator/controllers/kafkauser"
 	"koperator.dev/koperator/internal/adminconfig"
+	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/servertime"
@@ -37,13 +39,15 @@ const parallel = 16
 
 // Options are the flags that only broker-manager has.
 type Options struct {
-	MaxLagSeries int
-	PageAddress  string
+	MaxLagSeries     int
+	PageAddress      string
+	JMXExporterImage string
 }
 
 // BindFlags adds the flags of broker-manager.
 func (o *Options) BindFlags(flags *flag.FlagSet) {
 	flags.StringVar(&o.PageAddress, "page-bind-address", ":8443", "Address of the status page; 0 switches it off.")
+	flags.StringVar(&o.JMXExporterImage, jmxexporter.ImageFlag, os.Getenv(jmxexporter.ImageVariable), jmxexporter.ImageUsage)
 	flags.IntVar(&o.MaxLagSeries, "max-lag-series", 1000, "Most series of consumer lag for each cluster; 0 switches the measurement off.")
 }
 
@@ -60,7 +64,7 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 	pool := &kafka.Pool{}
 	clusters := &kafkacluster.Reconciler{
 		Client: indexed, Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{}, Parallel: parallel,
-		Namespace: namespace, TokenKeys: tokenkeys.New(nil).Read, ServerClock: servertime.New(mgr.GetClient()),
+		Namespace: namespace, TokenKeys: tokenkeys.New(nil).Read, ServerClock: servertime.New(mgr.GetClient()), JMXExporterImage: o.JMXExporterImage,
 	}
 	topics := &kafkatopic.Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{}, Parallel: parallel,

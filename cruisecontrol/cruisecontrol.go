@@ -1,4 +1,4 @@
-// Package cruisecontrol is cruisecontrol-manager. Add lists all of its controllers.
+// Package cruisecontrol is cruisecontrol-manager. AddWithOptions lists all of its controllers.
 package cruisecontrol
 
 import (
@@ -28,13 +28,26 @@ import (
 // +kubebuilder:rbac:groups="",namespace=koperator-system,resources=secrets;configmaps,resourceNames=cruisecontrol-manager-ca,verbs=get;patch
 // +kubebuilder:rbac:groups="",namespace=koperator-system,resources=secrets;configmaps,verbs=create
 
-// Add adds all controllers to mgr. They run on the leading replica. The namespace is that of this program.
+// Options configure the controllers.
+type Options struct {
+	// Namespace is that of this program.
+	Namespace string
+	// JMXExporterImage is the default of spec.metrics.image.
+	JMXExporterImage string
+}
+
+// Add is AddWithOptions without a default image for the JMX exporter.
 func Add(mgr ctrl.Manager, namespace string) error {
+	return AddWithOptions(mgr, Options{Namespace: namespace})
+}
+
+// AddWithOptions adds all controllers to mgr. They run on the leading replica.
+func AddWithOptions(mgr ctrl.Manager, o Options) error {
 	recorder, sessions := mgr.GetEventRecorder("cruisecontrol-manager"), session.New(mgr.GetClient(), mgr.GetAPIReader(), session.Options{})
 	operations := &operation.Reconciler{Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: recorder, Clock: clock.RealClock{}, Sessions: sessions}
 	clusters := &kafkacluster.Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: recorder, Clock: clock.RealClock{}, ServerClock: servertime.New(mgr.GetClient()),
-		Sessions: sessions, Namespace: namespace,
+		Sessions: sessions, Namespace: o.Namespace, JMXExporterImage: o.JMXExporterImage,
 	}
 	adjustments := &alerts.Reconciler{Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: recorder, Clock: clock.RealClock{}, Sessions: sessions}
 	return errors.Join(
@@ -81,7 +94,10 @@ func stripPod(obj any) (any, error) {
 		return obj, nil
 	}
 	pod.ManagedFields, pod.Annotations, pod.Spec = nil, nil, corev1.PodSpec{}
-	pod.Status = corev1.PodStatus{Phase: pod.Status.Phase, Conditions: pod.Status.Conditions, ContainerStatuses: pod.Status.ContainerStatuses}
+	pod.Status = corev1.PodStatus{
+		Phase: pod.Status.Phase, Conditions: pod.Status.Conditions,
+		InitContainerStatuses: pod.Status.InitContainerStatuses, ContainerStatuses: pod.Status.ContainerStatuses,
+	}
 	return pod, nil
 }
 

@@ -84,7 +84,7 @@ func stripPod(obj any) (any, error) {
 	maps.DeleteFunc(pod.Annotations, func(name, _ string) bool { return !slices.Contains(keptAnnotations, name) })
 	status := corev1.PodStatus{Phase: pod.Status.Phase, PodIP: pod.Status.PodIP, Conditions: pod.Status.Conditions}
 	if pod.Labels[v1beta1.LabelComponent] == v1beta1.ComponentEnvoy {
-		status.ContainerStatuses = pod.Status.ContainerStatuses
+		status.InitContainerStatuses, status.ContainerStatuses = pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses
 	}
 	pod.Status = status
 	return pod, nil

@@ -12,13 +12,14 @@ import (
 
 // The condition says why no proxy is ready. So the cache must keep the reason.
 func TestCacheKeepsWhyProxiesDoNotStart(t *testing.T) {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{v1beta1.LabelComponent: v1beta1.ComponentEnvoy}}}
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "envoy", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}}}
-	cached, err := stripPod(pod)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := pods.Trouble(cached.(*corev1.Pod)); got != "ImagePullBackOff" {
-		t.Errorf("the trouble is %q", got)
+	failing := []corev1.ContainerStatus{{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}}}
+	for _, status := range []corev1.PodStatus{{ContainerStatuses: failing}, {InitContainerStatuses: failing}} {
+		cached, err := stripPod(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{v1beta1.LabelComponent: v1beta1.ComponentEnvoy}}, Status: status})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := pods.Trouble(cached.(*corev1.Pod)); got != "ImagePullBackOff" {
+			t.Errorf("the trouble of %+v is %q", status, got)
+		}
 	}
 }

@@ -10,11 +10,13 @@ import (
 
 	"koperator.dev/koperator/cmd/internal/setup"
 	"koperator.dev/koperator/cruisecontrol"
+	"koperator.dev/koperator/internal/jmxexporter"
 )
 
 var (
 	alertsAddress  = flag.String("alerts-bind-address", ":9443", "Address at which alerts are received; 0 switches that off.")
 	alertsClientCA = flag.String("alerts-client-ca", "", "File with the CAs of senders of alerts that show a client certificate instead of a token.")
+	exporterImage  = flag.String(jmxexporter.ImageFlag, os.Getenv(jmxexporter.ImageVariable), jmxexporter.ImageUsage)
 )
 
 func main() {
@@ -30,7 +32,7 @@ func run(options setup.Options) error {
 	if err != nil {
 		return err
 	}
-	if err := cruisecontrol.Add(mgr, options.PodNamespace); err != nil {
+	if err := cruisecontrol.AddWithOptions(mgr, cruisecontrol.Options{Namespace: options.PodNamespace, JMXExporterImage: *exporterImage}); err != nil {
 		return err
 	}
 	if err := cruisecontrol.ServeAlerts(mgr, mgr.Endpoints, *alertsAddress, *alertsClientCA); err != nil {

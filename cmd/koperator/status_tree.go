@@ -81,6 +81,7 @@ func statusOf(kc *v1beta1.KafkaCluster, adjustments []*v1beta1.KafkaAdjustment, 
 	s.addBlocked(&root, s.blocked(nil))
 	s.addNodes(&root)
 	s.addListeners(&root)
+	s.addCruiseControlState(&root)
 	s.addOperations(&root, operations)
 	s.addAdjustments(&root, adjustments)
 	s.addTopics(&root, topics)
@@ -208,6 +209,14 @@ func (s *statusTree) addListeners(root *tree) {
 				branch.add("broker %d: %d of %d proxies know its address, for %s", b.ID, b.AcceptedBy, l.Proxies, s.age(*b.PendingSince))
 			}
 		}
+	}
+}
+
+// addCruiseControlState adds a line while Cruise Control is not ready.
+func (s *statusTree) addCruiseControlState(root *tree) {
+	ready := meta.FindStatusCondition(s.kc.Status.Conditions, v1beta1.ConditionCruiseControlReady)
+	if ready != nil && ready.Status != metav1.ConditionTrue && s.kc.Spec.CruiseControl != nil {
+		root.add("Cruise Control: not ready for %s: %s", s.age(ready.LastTransitionTime), ready.Message)
 	}
 }
 

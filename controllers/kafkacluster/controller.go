@@ -55,6 +55,8 @@ type Reconciler struct {
 	ServerClock *servertime.Clock
 	// Namespace of Koperator's programs, the only ones that may connect to ports of nodes that are not for clients; empty for any.
 	Namespace string
+	// JMXExporterImage is the default of spec.metrics.image.
+	JMXExporterImage string
 
 	// KafkaChanged starts a pass over a cluster whose brokers or partitions have changed.
 	KafkaChanged pass.Trigger
@@ -92,14 +94,15 @@ func (r *Reconciler) watches() []pass.Watch {
 	}
 }
 
-// clusterMatters ignores Koperator's own changes of status, except those of envoy-manager, which broker-manager waits for. If the
-// status was deleted, it is written again.
+// clusterMatters ignores Koperator's own changes of status, except those of envoy-manager, which broker-manager waits for, and
+// failures of Cruise Control, which it reports. If the status was deleted, it is written again.
 func clusterMatters(old, obj client.Object) bool {
 	before, _ := old.(*v1beta1.KafkaCluster)
 	after, _ := obj.(*v1beta1.KafkaCluster)
 	return pass.SpecChanged(old, obj) ||
 		len(ownConditions(after.Status.Conditions)) < len(ownConditions(before.Status.Conditions)) ||
-		!semantic.Equal(externalStatus(&before.Status), externalStatus(&after.Status))
+		!semantic.Equal(externalStatus(&before.Status), externalStatus(&after.Status)) ||
+		cluster.CruiseControlFailure(before) != cluster.CruiseControlFailure(after)
 }
 
 // nodeMatters ignores the heartbeats of Nodes. What matters is whether a Node exists, and whether it is out of

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -217,5 +218,49 @@ func TestCordonIsLiftedWithoutCauseAndRecord(t *testing.T) {
 	w.pass("orders")
 	if got := w.dynamic(102)[cordonedLogDirs]; got != "" {
 		t.Errorf("cordoned: %q", got)
+	}
+}
+
+func TestFailureOfCruiseControlIsInTheMessage(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.CruiseControl = &v1beta1.CruiseControl{Image: "cc"}
+	w.start(kc)
+	for _, step := range []struct{ reason, want string }{{"PodFailing", "Cruise Control is not ready: exit code 1"}, {"Loading", ""}} {
+		before, after := w.Cluster("orders"), w.Cluster("orders")
+		w.ChangeStatus(after, func() {
+			meta.SetStatusCondition(&after.Status.Conditions, metav1.Condition{
+				Type: v1beta1.ConditionCruiseControlReady, Status: metav1.ConditionFalse, Reason: step.reason, Message: "exit code 1",
+			})
+		})
+		if !clusterMatters(before, after) {
+			t.Errorf("%s starts no pass", step.reason)
+		}
+		w.pass("orders")
+		if got := w.Cluster("orders").Status.Summary.Message; got != step.want {
+			t.Errorf("%s: got %q, want %q", step.reason, got, step.want)
+		}
+	}
+}
+
+func TestUntestedCruiseControlGetsAWarning(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.orders()
+	kc.Spec.CruiseControl = &v1beta1.CruiseControl{Image: "cc"}
+	w.create(kc)
+	for _, step := range []struct {
+		kafka, cruiseControl     string
+		isUntested, maybeCrashes bool
+	}{{"4.3.1", "2.5.146", false, false}, {"4.3.1", "3.1.0", true, false}, {"4.4.0", "3.1.0", true, true}} {
+		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+			spec.Version, spec.CruiseControl.Version = step.kafka, step.cruiseControl
+		})
+		w.pass("orders")
+		c := w.condition("orders", v1beta1.ConditionSpecAccepted)
+		if c.Status != metav1.ConditionTrue || strings.Contains(c.Message, "is untested") != step.isUntested || strings.Contains(c.Message, "NoClassDefFoundError") != step.maybeCrashes {
+			t.Errorf("%+v: got %+v", step, c)
+		}
 	}
 }

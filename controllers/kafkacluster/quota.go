@@ -55,7 +55,7 @@ func (s *scope) canGrowTogether(ctx context.Context, steps []rollout.Step) bool 
 
 // tryGrowth tries a Pod that asks only for what the nodes gain. A refusal names one quota, and one that has room for that can hide another.
 func (s *scope) tryGrowth(ctx context.Context, members ...*member) error {
-	pod, err := members[0].newPod(members[0].wanted.pod)
+	pod, err := s.newPod(members[0], members[0].wanted.pod)
 	if err != nil {
 		return err
 	}

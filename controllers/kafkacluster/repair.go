@@ -380,7 +380,7 @@ func (m *member) wantsWhatIsNoted() bool {
 
 // tryPod asks the API server whether it would create a Pod for a node.
 func (s *scope) tryPod(ctx context.Context, m *member, wanted *corev1ac.PodApplyConfiguration) error {
-	pod, err := m.newPod(wanted)
+	pod, err := s.newPod(m, wanted)
 	if err != nil {
 		return err
 	}
@@ -388,10 +388,14 @@ func (s *scope) tryPod(ctx context.Context, m *member, wanted *corev1ac.PodApply
 }
 
 // newPod is the Pod of a node as the API server gets it.
-func (m *member) newPod(wanted *corev1ac.PodApplyConfiguration) (*corev1.Pod, error) {
+func (s *scope) newPod(m *member, wanted *corev1ac.PodApplyConfiguration) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
-	if err := convert(wanted, pod); err != nil || !m.broker {
-		return pod, err
+	if err := convert(wanted, pod); err != nil {
+		return nil, err
+	}
+	desired.SetDefaultImages(pod, s.cluster, s.JMXExporterImage)
+	if !m.broker {
+		return pod, nil
 	}
 	desired.Guard(pod, m.releasedLogDirs())
 	if dirs := m.formattedLogDirs(desired.VolumesOf(pod)); dirs != "" {
@@ -403,7 +407,7 @@ func (m *member) newPod(wanted *corev1ac.PodApplyConfiguration) (*corev1.Pod, er
 // createPod creates and never applies: the name of a node's Pod never changes, so the API server itself refuses a second
 // one. config is what the ConfigMap of the node says.
 func (s *scope) createPod(ctx context.Context, m *member, wanted *corev1ac.PodApplyConfiguration, config map[string]string) error {
-	pod, err := m.newPod(wanted)
+	pod, err := s.newPod(m, wanted)
 	if err != nil {
 		return err
 	}

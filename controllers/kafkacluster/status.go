@@ -194,7 +194,7 @@ func (s *scope) summary(status *v1beta1.KafkaClusterStatus) *v1beta1.ClusterSumm
 		Brokers:     s.countReady(isBroker),
 		Controllers: s.countReady(isController),
 		Rollout:     shorten(strings.Join(s.pendingRestarts(), ", ")),
-		Message:     s.headline(status),
+		Message:     s.withCruiseControl(s.headline(status)),
 	}
 }
 

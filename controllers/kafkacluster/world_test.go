@@ -57,7 +57,7 @@ func (w *world) restart() {
 	if w.Crash != nil {
 		w.Crash.Happened = false
 	}
-	w.r = &Reconciler{Client: w.Program(), Reader: w.Client, Recorder: w.Events, Clients: w, Clock: w.Clock}
+	w.r = &Reconciler{Client: w.Program(), Reader: w.Client, Recorder: w.Events, Clients: w, Clock: w.Clock, JMXExporterImage: "jmx-exporter:default"}
 }
 
 // For and Forget make the world the Clients of its Reconciler.

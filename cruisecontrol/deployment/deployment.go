@@ -18,6 +18,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/jmxexporter"
 )
 
 // historyLimit is how many old ReplicaSets are kept.
@@ -30,6 +31,8 @@ type Input struct {
 	Deployment *appsv1.Deployment
 	// Secrets is a hash of what Cruise Control reads from Secrets: see HashSecrets.
 	Secrets string
+	// JMXExporterImage is the default of spec.metrics.image.
+	JMXExporterImage string
 }
 
 // Rollout is what Cruise Control should run from.
@@ -47,11 +50,14 @@ func Plan(kc *v1beta1.KafkaCluster, in Input) (*Rollout, error) {
 	if !IsManaged(kc) {
 		return nil, nil
 	}
+	if err := jmxexporter.CheckImage(kc, in.JMXExporterImage); err != nil {
+		return nil, err
+	}
 	files, reason, err := filesOf(kc, in.ConfigMap)
 	if err != nil {
 		return nil, err
 	}
-	template, err := podTemplate(kc, files, in.Secrets)
+	template, err := podTemplate(kc, files, in)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package deployment
 
 import (
+	"cmp"
 	"crypto/sha256"
 	_ "embed"
 	"encoding/hex"
@@ -31,7 +32,7 @@ var logging string
 // filesOf are the files that Cruise Control reads when it starts. If nothing that matters has changed, they are those that it
 // runs with, byte for byte, and reason is empty.
 func filesOf(kc *v1beta1.KafkaCluster, running *corev1.ConfigMap) (files map[string]string, reason string, err error) {
-	if err := checkConfig(kc.Spec.CruiseControl.Config); err != nil {
+	if err := cmp.Or(checkConfig(kc.Spec.CruiseControl.Config), checkSampling(kc)); err != nil {
 		return nil, "", err
 	}
 	capacity, err := capacitiesOf(kc).render()

@@ -23,8 +23,8 @@ const (
 )
 
 // podTemplate is the template of the Pod, with the user's template merged into it.
-func podTemplate(kc *v1beta1.KafkaCluster, files map[string]string, secrets string) (*corev1ac.PodTemplateSpecApplyConfiguration, error) {
-	pod := corev1ac.Pod(cluster.CruiseControlName(kc.Name), kc.Namespace).WithSpec(podSpec(kc))
+func podTemplate(kc *v1beta1.KafkaCluster, files map[string]string, in Input) (*corev1ac.PodTemplateSpecApplyConfiguration, error) {
+	pod := corev1ac.Pod(cluster.CruiseControlName(kc.Name), kc.Namespace).WithSpec(podSpec(kc, in.JMXExporterImage))
 	if template := kc.Spec.CruiseControl.PodTemplate; template != nil {
 		merged, err := podtemplate.Merge(pod, template.Raw, Container)
 		if err != nil {
@@ -33,11 +33,11 @@ func podTemplate(kc *v1beta1.KafkaCluster, files map[string]string, secrets stri
 		pod = merged
 	}
 	// Last, because Koperator finds the Pod by its labels.
-	pod.WithLabels(podLabels(kc)).WithAnnotations(map[string]string{AnnotationConfig: hashOf(files), AnnotationSecrets: secrets})
+	pod.WithLabels(podLabels(kc)).WithAnnotations(map[string]string{AnnotationConfig: hashOf(files), AnnotationSecrets: in.Secrets})
 	return corev1ac.PodTemplateSpec().WithLabels(pod.Labels).WithAnnotations(pod.Annotations).WithSpec(pod.Spec), nil
 }
 
-func podSpec(kc *v1beta1.KafkaCluster) *corev1ac.PodSpecApplyConfiguration {
+func podSpec(kc *v1beta1.KafkaCluster, exporterImage string) *corev1ac.PodSpecApplyConfiguration {
 	spec := corev1ac.PodSpec().
 		WithServiceAccountName(cluster.CruiseControlName(kc.Name)).
 		WithAutomountServiceAccountToken(false).
@@ -47,7 +47,7 @@ func podSpec(kc *v1beta1.KafkaCluster) *corev1ac.PodSpecApplyConfiguration {
 		WithVolumes(volumes(kc)...)
 	c := container(kc)
 	if kc.Spec.Metrics != nil {
-		jmxexporter.CruiseControl.AddTo(spec, c, kc)
+		jmxexporter.CruiseControl.AddTo(spec, c, kc, exporterImage)
 	}
 	spec.WithContainers(c)
 	for _, secret := range kc.Spec.ImagePullSecrets {
@@ -109,6 +109,10 @@ func environment(kc *v1beta1.KafkaCluster) []*corev1ac.EnvVarApplyConfiguration 
 		variable("KAFKA_HEAP_OPTS", fmt.Sprintf("-Xms%s -Xmx%s -XX:+ExitOnOutOfMemoryError", heap, heap)), // the kubelet starts it again
 		variable("KAFKA_OPTS", options),
 		variable("KAFKA_LOG4J_OPTS", "-Dlog4j2.configurationFile="+configFolder+"/"+LoggingKey),
+		// Newer start scripts prefer these names. As references, they follow a podTemplate that sets the older ones.
+		variable("HEAP_OPTS", "$(KAFKA_HEAP_OPTS)"),
+		variable("JVM_OPTS", "$(KAFKA_OPTS)"),
+		variable("LOG4J_OPTS", "$(KAFKA_LOG4J_OPTS)"),
 		// The script creates this folder, and the root of the container is read-only.
 		variable("LOG_DIR", temporaryFolder+"/logs"),
 		corev1ac.EnvVar().WithName(keystorePasswordVariable).WithValueFrom(corev1ac.EnvVarSource().

@@ -26,11 +26,6 @@ const (
 const keystorePasswordVariable = "KEYSTORE_PASSWORD"
 
 const (
-	// sampling is how often brokers report their load, and how often Cruise Control reads the reports.
-	sampling = time.Minute
-	// window is the time over which a load is averaged. A proposal needs one window, and to balance the load takes half of
-	// them: ten minutes after the first start.
-	window           = 5 * time.Minute
 	partitionWindows = 5
 	brokerWindows    = 20
 
@@ -77,7 +72,7 @@ func checkConfig(config v1beta1.Config) error {
 // both.
 func propertiesOf(kc *v1beta1.KafkaCluster) []properties.Property {
 	merged := map[string]properties.Property{}
-	for _, p := range slices.Concat(defaultProperties(), balanceProperties(kc)) {
+	for _, p := range slices.Concat(defaultProperties(), samplingProperties(kc), balanceProperties(kc)) {
 		merged[p.Key] = p
 	}
 	for key, value := range kc.Spec.CruiseControl.Config {
@@ -108,14 +103,8 @@ func defaultProperties() []properties.Property {
 		"sample.store.class", monitor+"KafkaSampleStore",
 		"topic.config.provider.class", "com.linkedin.kafka.cruisecontrol.config.KafkaAdminTopicConfigProvider",
 		"anomaly.notifier.class", "com.linkedin.kafka.cruisecontrol.detector.notifier.SelfHealingNotifier",
-		// Cruise Control refuses to start if it reads reports more often than brokers write them, or than it updates the metadata.
-		"metric.sampling.interval.ms", milliseconds(sampling),
-		"cruise.control.metrics.reporter.metrics.reporting.interval.ms", milliseconds(sampling),
-		"metadata.max.age.ms", milliseconds(sampling-5*time.Second),
-		"partition.metrics.window.ms", milliseconds(window),
 		"num.partition.metrics.windows", strconv.Itoa(partitionWindows),
 		"min.samples.per.partition.metrics.window", "1",
-		"broker.metrics.window.ms", milliseconds(window),
 		"num.broker.metrics.windows", strconv.Itoa(brokerWindows),
 		"min.samples.per.broker.metrics.window", "1",
 		"min.valid.partition.ratio", "0.95",
@@ -152,21 +141,22 @@ func kafkaProperties(kc *v1beta1.KafkaCluster) []properties.Property {
 // balanceProperties let Cruise Control report only what is worth a rebalance, which itself aims for the lower thresholds: replicas and
 // leaders are spread unevenly if a broker has 29 % more than the mean, and not already with 9 %.
 func balanceProperties(kc *v1beta1.KafkaCluster) []properties.Property {
-	if !isBalancedOnViolation(kc.Spec.CruiseControl) {
+	if !isBalancedOnViolation(kc) {
 		return nil
 	}
 	return list("default", "goal.violation.distribution.threshold.multiplier", "1.2")
 }
 
-func isBalancedOnViolation(cc *v1beta1.CruiseControl) bool {
-	return cc.Automation != nil && cc.Automation.Rebalance != nil && cc.Automation.Rebalance.OnGoalViolation != nil
+func isBalancedOnViolation(kc *v1beta1.KafkaCluster) bool {
+	rebalance := cluster.Automation(kc).Rebalance
+	return rebalance != nil && rebalance.OnGoalViolation != nil
 }
 
 // goalProperties have soft goals checked, which takes a while in a large cluster, only if something follows from it.
 func goalProperties(kc *v1beta1.KafkaCluster) []properties.Property {
 	g := goalsOf(kc.Spec.CruiseControl)
 	checked := g.hard
-	if isBalancedOnViolation(kc.Spec.CruiseControl) {
+	if isBalancedOnViolation(kc) {
 		checked = g.wanted
 	}
 	return list("spec.cruiseControl.goals and hardGoals",

@@ -24,7 +24,7 @@ const (
 	metricsRetention          = 5 * time.Hour
 	partitionSamplesRetention = time.Hour
 	// brokerSamplesRetention is twice the time that Cruise Control remembers the load of brokers.
-	brokerSamplesRetention = 2 * brokerWindows * window
+	brokerSamplesRetention = 2 * brokerWindows * defaultWindow
 )
 
 // Topics must exist before Cruise Control starts, because brokers create no topics by themselves. Package internaltopics

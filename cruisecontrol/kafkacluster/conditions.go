@@ -22,9 +22,10 @@ import (
 const (
 	reasonReady       = "Ready"
 	reasonBusy        = "Busy"
-	reasonFailed      = "Failed"
-	reasonForbidden   = "SecretsForbidden"
-	reasonSpec        = "SpecNotAccepted"
+	reasonFailed      = cluster.CruiseControlFailed
+	reasonForbidden   = cluster.CruiseControlForbidden
+	reasonSpec        = cluster.CruiseControlRefused
+	reasonPodFailing  = cluster.CruiseControlPodFailing
 	reasonKafka       = "KafkaNotReady"
 	reasonSecret      = "CertificatePending"
 	reasonNotRunning  = "NotRunning"
@@ -69,6 +70,8 @@ func (s *scope) notReady() verdict {
 		return failureOf(s.Failures)
 	case s.missing.reason != "":
 		return s.missing
+	case (s.processes.Instance() == "" || s.answer.At.IsZero()) && s.podTrouble() != "":
+		return verdict{reasonPodFailing, s.podTrouble()} // also while a crash loop has a process for a moment
 	case s.processes.Instance() == "":
 		return verdict{reasonNotRunning, s.notRunning()}
 	case s.answer.At.IsZero():
@@ -97,12 +100,17 @@ func (s *scope) notRunning() string {
 	if err := s.processes.Ambiguity(); err != nil {
 		return err.Error()
 	}
+	return "the Pod of Cruise Control does not run yet"
+}
+
+// podTrouble ignores a Pod that is being deleted: its container is meant to end.
+func (s *scope) podTrouble() string {
 	for _, pod := range s.pods {
-		if trouble := pods.Trouble(pod); trouble != "" {
+		if trouble := pods.Trouble(pod); trouble != "" && pod.DeletionTimestamp.IsZero() && !s.kc.Spec.Stopped {
 			return fmt.Sprintf("Pod %s: %s", pod.Name, trouble)
 		}
 	}
-	return "the Pod of Cruise Control does not run yet"
+	return ""
 }
 
 // notAnswering names only the class of the failure, because its text has ports and times in it, which differ each time.

@@ -103,7 +103,14 @@ func TestConditionHasTheLastWordsOfCruiseControl(t *testing.T) {
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, LastTerminationState: ended}}
 	w.Must(w.Client.Status().Update(w, pod))
 	w.pass()
-	w.requireCondition(v1beta1.ConditionCruiseControlReady, metav1.ConditionFalse, reasonNotRunning, "exit code 1 (ConfigException: Invalid value x)")
+	w.requireCondition(v1beta1.ConditionCruiseControlReady, metav1.ConditionFalse, reasonPodFailing, "exit code 1 (ConfigException: Invalid value x)")
+
+	w.standIn.Kill()
+	pod.Status.ContainerStatuses[0].ContainerID = "containerd://next"
+	pod.Status.ContainerStatuses[0].State.Running = &corev1.ContainerStateRunning{}
+	w.Must(w.Client.Status().Update(w, pod))
+	w.pass()
+	w.requireCondition(v1beta1.ConditionCruiseControlReady, metav1.ConditionFalse, reasonPodFailing, "exit code 1")
 }
 
 // Without Kafka, Cruise Control would only crash.

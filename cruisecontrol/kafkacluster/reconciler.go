@@ -38,6 +38,8 @@ type Reconciler struct {
 	Sessions    *session.Sessions
 	// Namespace is cruisecontrol-manager's own, the only one that can connect to Cruise Control; empty for any.
 	Namespace string
+	// JMXExporterImage is the default of spec.metrics.image.
+	JMXExporterImage string
 
 	memories reconcile.Memories[memory]
 }

@@ -24,6 +24,7 @@ import (
 	"koperator.dev/koperator/envoy/fleet/ports"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/apply"
+	"koperator.dev/koperator/internal/pods"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -121,11 +122,19 @@ func (s *scope) buildProxies() []proxies {
 	for _, fleet := range s.fleets {
 		from.Add(live[*appsv1.Deployment](s, fleet.Name()))
 	}
-	return s.memory.proxies.Of(fmt.Sprint(from, s.revision, s.Server, s.Image), func() []proxies {
+	lacksImage := map[string]bool{}
+	for _, pod := range s.pods {
+		if isOfProxies(pod) && pods.LacksImage(pod) {
+			lacksImage[pod.Labels[objects.LabelGroup]] = true
+		}
+	}
+	return s.memory.proxies.Of(fmt.Sprint(from, s.revision, s.Server, s.Image, lacksImage), func() []proxies {
 		var all []proxies
 		for _, fleet := range s.fleets {
 			running := live[*appsv1.Deployment](s, fleet.Name())
-			deployment, problem := fleet.Deployment(objects.DeploymentInput{Server: s.Server, Image: s.Image, Revision: s.revision, Running: running})
+			deployment, problem := fleet.Deployment(objects.DeploymentInput{
+				Server: s.Server, Image: s.Image, Revision: s.revision, Running: running, LacksImage: lacksImage[fleet.Group],
+			})
 			all = append(all, proxies{fleet.ServiceAccount(), fleet.ConfigMap(s.Server), fleet.Budget(), deployment, problem})
 		}
 		return all

@@ -112,6 +112,29 @@ func TestConditionSaysWhyNoProxyIsReady(t *testing.T) {
 	w.requireCondition(v1beta1.ConditionExternalAccessReady, metav1.ConditionFalse, reasonNoProxy, "no proxy of orders-envoy is ready: Pod orders-envoy-0: ImagePullBackOff")
 }
 
+// Proxies keep the short image name of commit d68fc8cf, until a container runtime refuses it.
+func TestProxiesKeepTheirImageWhileItCanBePulled(t *testing.T) {
+	const short = "envoyproxy/envoy:distroless-v1.40.0"
+	w := newWorld(t)
+	w.started()
+	deployment := func() *appsv1.Deployment { return testenv.Get(w.World, "orders-envoy", &appsv1.Deployment{}) }
+	released := deployment()
+	released.Spec.Template.Spec.Containers[0].Image = short
+	w.Must(w.Client.Update(w, released))
+	w.restart()
+	w.settle(orders)
+	if got := deployment().Spec.Template.Spec.Containers[0].Image; got != short {
+		t.Errorf("the upgrade replaces the proxies for %s", got)
+	}
+	pod := w.proxies()[0]
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "envoy", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImageInspectError"}}}}
+	w.Must(w.Client.Status().Update(w, pod))
+	w.settle(orders)
+	if got := deployment().Spec.Template.Spec.Containers[0].Image; !strings.HasPrefix(got, "docker.io/envoyproxy/envoy:") {
+		t.Errorf("the proxies are stuck with %s", got)
+	}
+}
+
 // A Pod that admission refuses does not exist, so only its Deployment tells why. Other changes of that status start no pass.
 func TestConditionSaysWhyProxiesAreRefused(t *testing.T) {
 	w := newWorld(t)

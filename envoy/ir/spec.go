@@ -18,7 +18,7 @@ import (
 // Envoy is spec.envoy with its defaults.
 func Envoy(kc *v1beta1.KafkaCluster) v1beta1.Envoy {
 	envoy := ptr.Deref(kc.Spec.Envoy, v1beta1.Envoy{})
-	envoy.Image = cmp.Or(envoy.Image, "envoyproxy/envoy:distroless-v1.40.0")
+	envoy.Image = cmp.Or(envoy.Image, "docker.io/envoyproxy/envoy:distroless-v1.40.0")
 	envoy.Replicas = orDefault(envoy.Replicas, 2)
 	envoy.MaxConnections = cmp.Or(envoy.MaxConnections, 50_000)
 	drain := ptr.Deref(envoy.Drain, v1beta1.EnvoyDrain{})

@@ -55,15 +55,15 @@ if [ $# -ne 1 ] || [ ! -f "$1" ]; then
 fi
 cp -f "$1" ` + jarFile + "\n"
 
-// AddTo gives a container the files and the port of the agent.
-func (p Program) AddTo(pod *corev1ac.PodSpecApplyConfiguration, container *corev1ac.ContainerApplyConfiguration, kc *v1beta1.KafkaCluster) {
+// AddTo gives a container the files and the port of the agent. defaultImage applies if the spec names none.
+func (p Program) AddTo(pod *corev1ac.PodSpecApplyConfiguration, container *corev1ac.ContainerApplyConfiguration, kc *v1beta1.KafkaCluster, defaultImage string) {
 	container.
 		WithPorts(corev1ac.ContainerPort().WithName(portName).WithContainerPort(Port).WithProtocol(corev1.ProtocolTCP)).
 		WithVolumeMounts(
 			corev1ac.VolumeMount().WithName(jarVolume).WithMountPath(jarFolder).WithReadOnly(true),
 			corev1ac.VolumeMount().WithName(configVolume).WithMountPath(configFolder).WithReadOnly(true),
 		)
-	copier := podtemplate.Copier(Container, kc.Spec.Metrics.Image, copyAgent, cmp.Or(kc.Spec.Metrics.Jar, defaultJar)).
+	copier := podtemplate.Copier(Container, cmp.Or(kc.Spec.Metrics.Image, defaultImage), copyAgent, cmp.Or(kc.Spec.Metrics.Jar, defaultJar)).
 		WithVolumeMounts(corev1ac.VolumeMount().WithName(jarVolume).WithMountPath(jarFolder))
 	pod.WithInitContainers(copier).WithVolumes(
 		corev1ac.Volume().WithName(jarVolume).WithEmptyDir(corev1ac.EmptyDirVolumeSource()),

@@ -22,15 +22,41 @@ func Trouble(pod *corev1.Pod) string {
 			return condition.Message
 		}
 	}
-	for _, container := range pod.Status.ContainerStatuses {
-		if ended := container.LastTerminationState.Terminated; ended != nil && !container.Ready {
-			return fmt.Sprintf("container %s ended with exit code %d (%s)", container.Name, ended.ExitCode, cmp.Or(lastWords(ended.Message), ended.Reason))
-		}
-		if waiting := container.State.Waiting; waiting != nil && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing" {
-			return strings.TrimSuffix(waiting.Reason+": "+waiting.Message, ": ")
+	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		if trouble := containerTrouble(&container); trouble != "" {
+			return trouble
 		}
 	}
 	return ""
+}
+
+func containerTrouble(container *corev1.ContainerStatus) string {
+	ended, waiting := cmp.Or(container.State.Terminated, container.LastTerminationState.Terminated), container.State.Waiting
+	switch {
+	case container.Ready, container.State.Terminated != nil && ended.ExitCode == 0:
+		return ""
+	case ended != nil && !WaitsForImage(container):
+		return fmt.Sprintf("container %s ended with exit code %d (%s)", container.Name, ended.ExitCode, cmp.Or(lastWords(ended.Message), ended.Reason))
+	case waiting != nil && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing":
+		return strings.TrimSuffix(waiting.Reason+": "+waiting.Message, ": ")
+	}
+	return ""
+}
+
+// imageFailures are the kubelet's reasons for an image that it cannot get. CRI-O reports a name without a registry as ImageInspectError.
+var imageFailures = []string{
+	"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName", "ImageInspectError", "RegistryUnavailable", "SignatureValidationFailed",
+}
+
+// WaitsForImage reports whether a container cannot start because the kubelet cannot get its image.
+func WaitsForImage(container *corev1.ContainerStatus) bool {
+	return container.State.Waiting != nil && slices.Contains(imageFailures, container.State.Waiting.Reason)
+}
+
+// LacksImage reports whether any container or init container of a Pod waits for its image.
+func LacksImage(pod *corev1.Pod) bool {
+	waits := func(container corev1.ContainerStatus) bool { return WaitsForImage(&container) }
+	return slices.ContainsFunc(pod.Status.InitContainerStatuses, waits) || slices.ContainsFunc(pod.Status.ContainerStatuses, waits)
 }
 
 // lastWords is the last line of a log that is not a part of a stack trace: programs say there what they do not accept.

@@ -18,6 +18,19 @@ func TestTrouble(t *testing.T) {
 	waits := func(reason, message string) corev1.PodStatus {
 		return container(corev1.ContainerStatus{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}}})
 	}
+	initializing := func(init corev1.PodStatus) corev1.PodStatus {
+		status := waits("PodInitializing", "")
+		status.InitContainerStatuses = init.ContainerStatuses
+		status.InitContainerStatuses[0].Name = "init"
+		return status
+	}
+	exited := func(code int32) corev1.PodStatus {
+		status := ended("an earlier attempt")
+		status.ContainerStatuses[0].State.Terminated = &corev1.ContainerStateTerminated{ExitCode: code, Message: "no such jar"}
+		return status
+	}
+	rebooted := ended("shut down")
+	rebooted.ContainerStatuses[0].State = waits("ImageInspectError", "short name").ContainerStatuses[0].State
 	for name, test := range map[string]struct {
 		status corev1.PodStatus
 		want   string
@@ -30,10 +43,14 @@ func TestTrouble(t *testing.T) {
 			ended("[2030-01-01] INFO Starting\nException in thread main " + refused + "\n\tat com.linkedin.Main(Main.java:1)\n\t... 3 more\n"),
 			"container main ended with exit code 1 (Exception in thread main " + refused + ")",
 		},
-		"its program says nothing":     {ended("\n"), "container main ended with exit code 1 (Error)"},
-		"there is no such image":       {waits("ImagePullBackOff", "not found"), "ImagePullBackOff: not found"},
-		"its containers are made":      {waits("ContainerCreating", ""), ""},
-		"it has nothing to say so far": {corev1.PodStatus{}, ""},
+		"its program says nothing":            {ended("\n"), "container main ended with exit code 1 (Error)"},
+		"there is no such image":              {waits("ImagePullBackOff", "not found"), "ImagePullBackOff: not found"},
+		"an init container has no image":      {initializing(waits("ErrImagePull", "denied")), "ErrImagePull: denied"},
+		"an init container fails":             {initializing(exited(1)), "container init ended with exit code 1 (no such jar)"},
+		"an init container is done":           {initializing(exited(0)), ""},
+		"its image is refused after a reboot": {rebooted, "ImageInspectError: short name"},
+		"its containers are made":             {waits("ContainerCreating", ""), ""},
+		"it has nothing to say so far":        {corev1.PodStatus{}, ""},
 	} {
 		if got := Trouble(&corev1.Pod{Status: test.status}); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)

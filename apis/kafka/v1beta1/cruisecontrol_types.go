@@ -18,8 +18,8 @@ import (
 // +kubebuilder:validation:XValidation:rule="!has(self.hardGoals) || (has(self.goals) && self.hardGoals.all(g, g in self.goals))",fieldPath=".hardGoals",message="every entry of hardGoals must also be in goals"
 // +kubebuilder:validation:XValidation:rule="has(self.networkCapacity) || !has(self.goals) || !self.goals.exists(g, g.contains('Network') || g == 'PotentialNwOutGoal')",fieldPath=".goals",message="goals about the network need networkCapacity: set it, or remove the goals with Network or Nw in their names"
 type CruiseControl struct {
-	// Image with Cruise Control in /opt/cruise-control. LinkedIn does not publish
-	// images: build one from a release of Cruise Control.
+	// Image with Cruise Control in /opt/cruise-control. There is no official one:
+	// build it with Koperator's Dockerfile, or use Strimzi's.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
 	// +optional

@@ -110,7 +110,7 @@ type KafkaClusterSpec struct {
 	MetadataVersion string `json:"metadataVersion,omitempty"`
 
 	// Image of Kafka, with the layout of the official one. By default
-	// apache/kafka:VERSION.
+	// docker.io/apache/kafka:VERSION.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	Image string `json:"image,omitempty"`

@@ -119,6 +119,8 @@ const (
 	AnnotationDeletable = "kafka.koperator.dev/deletable"
 	// AnnotationIntent is what a Pod was created from. Koperator compares it with what it would create the Pod from now.
 	AnnotationIntent = "kafka.koperator.dev/intent"
+	// AnnotationDefaultImages on a Pod lists the images that Koperator chose for it. They are not part of its intent.
+	AnnotationDefaultImages = "kafka.koperator.dev/default-images"
 	// AnnotationStartedWith on a Pod is what its ConfigMap says, compressed, in case somebody deletes that.
 	AnnotationStartedWith = "kafka.koperator.dev/started-with"
 	// AnnotationConfiguration identifies the configuration of a Pod. Nodes that are configured alike have the same.

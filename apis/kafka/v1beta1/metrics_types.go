@@ -3,11 +3,13 @@ package v1beta1
 // Metrics makes Kafka and Cruise Control serve metrics for Prometheus, with the
 // Java agent of the JMX exporter. An init container copies it from an image.
 type Metrics struct {
-	// Image with a shell and the jar of the agent, version 1.0.1 or later.
+	// Image with a shell and the jar of the agent, version 1.0.1 or later. By
+	// default the image that was installed with Koperator. A new default restarts
+	// no Kafka node: each one gets it with its next Pod.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
-	// +required
-	Image string `json:"image"`
+	// +optional
+	Image string `json:"image,omitempty"`
 
 	// Path of the jar in that image, which can contain *. By default
 	// /opt/jmx-exporter/*.jar.

@@ -747,8 +747,8 @@ spec:
                     x-kubernetes-list-type: set
                   image:
                     description: |-
-                      Image with Cruise Control in /opt/cruise-control. LinkedIn does not publish
-                      images: build one from a release of Cruise Control.
+                      Image with Cruise Control in /opt/cruise-control. There is no official one:
+                      build it with Koperator's Dockerfile, or use Strimzi's.
                     maxLength: 512
                     minLength: 1
                     type: string
@@ -1172,7 +1172,7 @@ spec:
               image:
                 description: |-
                   Image of Kafka, with the layout of the official one. By default
-                  apache/kafka:VERSION.
+                  docker.io/apache/kafka:VERSION.
                 maxLength: 512
                 type: string
               imagePullPolicy:
@@ -1994,8 +1994,10 @@ spec:
                   a password. Adding or removing it restarts every node.
                 properties:
                   image:
-                    description: Image with a shell and the jar of the agent, version
-                      1.0.1 or later.
+                    description: |-
+                      Image with a shell and the jar of the agent, version 1.0.1 or later. By
+                      default the image that was installed with Koperator. A new default restarts
+                      no Kafka node: each one gets it with its next Pod.
                     maxLength: 512
                     minLength: 1
                     type: string
@@ -2030,8 +2032,6 @@ spec:
                     maxItems: 64
                     type: array
                     x-kubernetes-list-type: atomic
-                required:
-                - image
                 type: object
               networkPolicies:
                 description: |-

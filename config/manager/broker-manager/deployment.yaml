@@ -47,6 +47,7 @@ spec:
         - --metrics-bind-address=:8080
         env:
         - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+        - {name: RELATED_IMAGE_JMX_EXPORTER, value: ""} # the default of spec.metrics.image; a release fills it in
         - {name: GOGC, value: "40"} # so that 10,000 KafkaTopics need about the memory that is requested
         ports:
         - {name: metrics, containerPort: 8080}

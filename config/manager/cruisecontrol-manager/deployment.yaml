@@ -49,6 +49,7 @@ spec:
         - --metrics-bind-address=:8080
         env:
         - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+        - {name: RELATED_IMAGE_JMX_EXPORTER, value: ""} # the default of spec.metrics.image; a release fills it in
         ports:
         - {name: metrics, containerPort: 8080}
         - {name: alerts, containerPort: 9443}

@@ -29,7 +29,7 @@ var goldenNodes = map[string][]int32{
 	"listeners":      {100},
 }
 
-// TestGolden compares everything that is made from a KafkaCluster with testdata/CASE. A changed Pod or server.properties
+// TestGolden compares everything that is made from a KafkaCluster with testdata/CASE. A changed intent annotation
 // there means that a new version of Koperator restarts every broker.
 func TestGolden(t *testing.T) {
 	for name, ids := range goldenNodes {

@@ -6,8 +6,9 @@
 
 # A broker that was the last one in sync would lead with a blank log directory.
 for dir in ${FORMATTED_LOG_DIRS:-}; do
-  # What cannot be read is a broken disk: Kafka itself decides whether it can do without.
-  if [ ! -e "$dir/meta.properties" ] && { ls "${dir%/*}/" && { [ ! -e "$dir" ] || ls "$dir"; }; } >/dev/null 2>&1; then
+  # Only a missing file means an empty volume. Any other error is a broken disk, and Kafka decides whether it can do without. The exit
+  # code of ls cannot tell them apart: busybox lists a directory that it cannot read as empty.
+  if ls "${dir%/*}/" >/dev/null 2>&1 && LC_ALL=C cat "$dir/meta.properties" 2>&1 >/dev/null | grep -q 'No such file'; then
     echo "koperator: $dir has lost its data: Kafka starts when it is back, or when broker-manager finds that others have it"
     exit 66
   fi

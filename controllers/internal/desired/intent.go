@@ -20,6 +20,9 @@ import (
 
 // Intent is everything that a node's Pod is created from. A node needs a restart if the intent of its Pod differs from the
 // current one. The live Pod is not compared, so fields that the API server or a webhook adds never restart a broker.
+//
+// An upgrade of Koperator must not change the hash of an intent. An improvement that can wait for a node's next Pod is therefore added
+// when that Pod is created (Guard, SetDefaultImages), or left out of the hash.
 type Intent struct {
 	stored     string // the Pod, as it is kept in the ConfigMap
 	pod        map[string]any
@@ -57,6 +60,7 @@ func newIntent(body []byte, config map[string]string) (*Intent, error) {
 	}
 	intent.stored = string(stored) + "\n"
 	forgetWhatNeedsNoRestart(intent.pod)
+	forgetReporterFallback(intent.stored, intent.properties)
 	maps.DeleteFunc(intent.properties, func(key, _ string) bool { return serverproperties.NeverRestarts(key) })
 	fingerprint, err := json.Marshal([]any{intent.pod, intent.properties}) // keys of maps are sorted
 	if err != nil {

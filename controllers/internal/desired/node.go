@@ -48,14 +48,6 @@ func Former(kc *v1beta1.KafkaCluster, id int32, group string, roles []v1beta1.Ro
 	return node, isKnown
 }
 
-// image returns the image of Kafka.
-func image(kc *v1beta1.KafkaCluster) string {
-	if kc.Spec.Image != "" {
-		return kc.Spec.Image
-	}
-	return "apache/kafka:" + kc.Spec.Version
-}
-
 // HasExternalListeners reports whether the cluster can be reached from outside Kubernetes.
 func HasExternalListeners(kc *v1beta1.KafkaCluster) bool {
 	return slices.ContainsFunc(kc.Spec.Listeners, isExternal)

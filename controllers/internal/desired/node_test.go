@@ -32,9 +32,19 @@ func TestHeapOption(t *testing.T) {
 	}
 }
 
-func TestImageDefaultsToTheVersion(t *testing.T) {
-	if got := podOf(t, readCluster(t, "sample"), 0).Spec.Containers[0].Image; got != "apache/kafka:4.3.1" {
-		t.Errorf("got %s", got)
+func TestDefaultImages(t *testing.T) {
+	for _, test := range []struct{ kafka, exporter, want string }{
+		{"", "", "docker.io/apache/kafka:4.3.1 default:1"},
+		{"mine:1", "mine:2", "mine:1 mine:2"},
+		{"apache/kafka:4.3.1", "", "apache/kafka:4.3.1 default:1"}, // for a runtime that resolves short names to a mirror
+	} {
+		kc := readCluster(t, "sample")
+		kc.Spec.Image, kc.Spec.Metrics = test.kafka, &v1beta1.Metrics{Image: test.exporter}
+		pod := podOf(t, kc, 0)
+		SetDefaultImages(pod, kc, "default:1")
+		if got := pod.Spec.Containers[0].Image + " " + pod.Spec.InitContainers[0].Image; got != test.want {
+			t.Errorf("got %s, want %s", got, test.want)
+		}
 	}
 }
 

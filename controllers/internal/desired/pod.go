@@ -97,7 +97,7 @@ func podSpec(kc *v1beta1.KafkaCluster, node *Node, in PodInput) *corev1ac.PodSpe
 		addReporter(spec, kc, kafka)
 	}
 	if kc.Spec.Metrics != nil {
-		jmxexporter.Kafka.AddTo(spec, kafka, kc)
+		jmxexporter.Kafka.AddTo(spec, kafka, kc, "") // SetDefaultImages fills it in
 	}
 	spec.WithContainers(kafka)
 	for _, secret := range kc.Spec.ImagePullSecrets {

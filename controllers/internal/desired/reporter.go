@@ -95,13 +95,29 @@ func reporterProperties(kc *v1beta1.KafkaCluster, node *Node) []properties.Prope
 	const prefix = serverproperties.ReporterPrefix
 	return []properties.Property{
 		own(reportersProperty, reporters(node), reporterOrigin),
-		own(prefix+"bootstrap.servers", fmt.Sprintf("%s:%d", cluster.BrokerHost(kc.Namespace, kc.Name, node.ID), cluster.ReplicationPort), reporterOrigin),
+		own(reporterServers, reporterAddresses(kc, node), reporterOrigin),
 		own(prefix+"security.protocol", "SSL", reporterOrigin),
 		own(prefix+"ssl.keystore.type", "PEM", reporterOrigin),
 		own(prefix+"ssl.keystore.location", keyStoreFile, reporterOrigin),
 		own(prefix+"ssl.truststore.type", "PEM", reporterOrigin),
 		own(prefix+"ssl.truststore.location", trustStoreFile, reporterOrigin),
 		own("cruise.control.metrics.topic.auto.create", "false", reporterOrigin),
+	}
+}
+
+const reporterServers = serverproperties.ReporterPrefix + "bootstrap.servers"
+
+// reporterAddresses are the broker itself and the bootstrap Service. The reporter gives up permanently if no address resolves at
+// startup, and a new Pod's name may not be in DNS yet. The Service's name exists before any Pod.
+func reporterAddresses(kc *v1beta1.KafkaCluster, node *Node) string {
+	return fmt.Sprintf("%s:%d,%s.%s.svc:%[2]d",
+		cluster.BrokerHost(kc.Namespace, kc.Name, node.ID), cluster.ReplicationPort, BootstrapServiceName(kc.Name), kc.Namespace)
+}
+
+// forgetReporterFallback keeps only the first address of Koperator's reporter in an intent. The others matter only at startup.
+func forgetReporterFallback(pod string, config map[string]string) {
+	if first, _, found := strings.Cut(config[reporterServers], ","); found && strings.Contains(pod, reporterPath) {
+		config[reporterServers] = first
 	}
 }
 

@@ -48,6 +48,13 @@ func TestWhoHasTheReporter(t *testing.T) {
 
 const reporterProperty = "cruise.control.metrics.reporter.bootstrap.servers"
 
+func TestReporterHasAnAddressThatAlwaysResolves(t *testing.T) {
+	kc := readCluster(t, "cruise-control")
+	if got := valuesOf(kc, nodeOf(t, kc, 100))[reporterProperty]; got != "orders-100.orders-brokers.shop.svc:9091,orders-bootstrap.shop.svc:9091" {
+		t.Errorf("got %s", got)
+	}
+}
+
 // Another broker, and a cluster that grows beyond three brokers, restart nobody.
 func TestReporterDoesNotDependOnTheNumberOfBrokers(t *testing.T) {
 	kc := readCluster(t, "cruise-control")

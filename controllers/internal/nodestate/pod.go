@@ -11,6 +11,7 @@ import (
 
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/jmxexporter"
+	"koperator.dev/koperator/internal/pods"
 )
 
 // IsReady reports whether Kafka is ready in a Pod that is not terminating. Another container may keep the Pod from being ready.
@@ -129,18 +130,15 @@ func HasFoundBlank(pod *corev1.Pod) bool {
 
 // notRunning is the state of a Pod whose containers cannot start or keep ending, with Kafka's last words where there are any.
 func notRunning(pod *corev1.Pod) State {
-	if state := withoutJar(pod, desired.ReporterContainer, "the metrics reporter of Cruise Control"); state.Kind != "" {
-		return state
-	}
-	if state := withoutJar(pod, jmxexporter.Container, "the JMX exporter"); state.Kind != "" {
+	if state := notInitialized(pod); state.Kind != "" {
 		return state
 	}
 	status := kafkaStatus(pod)
 	if status == nil {
 		return State{}
 	}
-	waits := status.State.Running == nil && status.State.Waiting != nil && isFailure(status.State.Waiting.Reason)
-	if ended := status.LastTerminationState.Terminated; ended != nil && !status.Ready && (waits || !endedWithMachine(ended)) {
+	waits := cannotStart(status)
+	if ended := lastFailure(status); ended != nil && !status.Ready && (waits || !endedWithMachine(ended)) {
 		state := State{Starting, ReasonCrashing, fmt.Sprintf("Kafka ended with exit code %d (%s), %d restarts: %s",
 			ended.ExitCode, ended.Reason, status.RestartCount, LastWords(ended.Message)), waits}
 		if waits || status.RestartCount >= endlessCrashes && ended.FinishedAt.Sub(ended.StartedAt.Time) < steadyRun {
@@ -159,27 +157,46 @@ func endedWithMachine(ended *corev1.ContainerStateTerminated) bool {
 	return ended.Reason == "Unknown" || ended.Reason == "ContainerStatusUnknown"
 }
 
-// withoutJar is the state of a Pod whose init container could not copy a jar. Kafka does not start without it.
-func withoutJar(pod *corev1.Pod, container, what string) State {
-	status := statusOf(pod.Status.InitContainerStatuses, container)
-	if status == nil || status.State.Running != nil || status.State.Waiting == nil || !isFailure(status.State.Waiting.Reason) {
-		return State{}
+// copiedJars are what Koperator's own init containers copy.
+var copiedJars = map[string]string{desired.ReporterContainer: "the metrics reporter of Cruise Control", jmxexporter.Container: "the JMX exporter"}
+
+// notInitialized is the state of a Pod whose init container fails, so that Kafka does not start.
+func notInitialized(pod *corev1.Pod) State {
+	for i := range pod.Status.InitContainerStatuses {
+		status := &pod.Status.InitContainerStatuses[i]
+		if !cannotStart(status) || HasProcess(pod) { // a sidecar can fail beside a Kafka that runs
+			continue
+		}
+		what, message := "init container "+status.Name+" fails", status.State.Waiting.Message
+		if jar := copiedJars[status.Name]; jar != "" {
+			what = jar + " could not be copied"
+		}
+		if ended := lastFailure(status); ended != nil {
+			message = cmp.Or(LastWords(ended.Message), message)
+		}
+		return State{Broken, status.State.Waiting.Reason, what + ": " + message, true}
 	}
-	message := status.State.Waiting.Message
-	if ended := status.LastTerminationState.Terminated; ended != nil {
-		message = LastWords(ended.Message)
-	}
-	return State{Broken, status.State.Waiting.Reason, what + " could not be copied: " + message, true}
+	return State{}
 }
 
-// isFailure reports whether a container waits because something is wrong, and not just because it takes a while.
-func isFailure(reason string) bool {
-	switch reason {
-	case "CrashLoopBackOff", "ImagePullBackOff", "ErrImagePull", "ErrImageNeverPull", "InvalidImageName",
-		"CreateContainerConfigError", "CreateContainerError", "RunContainerError":
+// lastFailure is how a container last ended; nil if it has not, or if a missing image is what keeps it from starting now.
+func lastFailure(status *corev1.ContainerStatus) *corev1.ContainerStateTerminated {
+	if pods.WaitsForImage(status) {
+		return nil
+	}
+	return status.LastTerminationState.Terminated
+}
+
+// cannotStart reports whether a container waits because something is wrong, and not just because it takes a while.
+func cannotStart(status *corev1.ContainerStatus) bool {
+	if status.State.Running != nil || status.State.Waiting == nil {
+		return false
+	}
+	switch status.State.Waiting.Reason {
+	case "CrashLoopBackOff", "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
 		return true
 	}
-	return false
+	return pods.WaitsForImage(status)
 }
 
 func kafkaStatus(pod *corev1.Pod) *corev1.ContainerStatus {

@@ -382,9 +382,8 @@ spec:
             - fieldPath: .destinationBrokers
               message: 'a broker that is removed cannot receive replicas: leave it
                 out of destinationBrokers'
-              rule: '!has(self.destinationBrokers) || !has(self.brokers) || [self.brokers.transformMapEntry(i,
-                b, {b: true})].all(removed, self.destinationBrokers.all(b, !(b in
-                removed)))'
+              rule: '!has(self.destinationBrokers) || !has(self.brokers) || size(self.brokers
+                + self.destinationBrokers) == size(self.brokers) + size(self.destinationBrokers)'
             - fieldPath: .concurrency
               message: 'Cruise Control chooses the concurrency of RemoveDisks itself:
                 remove concurrency'
@@ -1996,8 +1995,8 @@ spec:
                     x-kubernetes-list-type: set
                   image:
                     description: |-
-                      Image with Cruise Control in /opt/cruise-control. LinkedIn does not publish
-                      images: build one from a release of Cruise Control.
+                      Image with Cruise Control in /opt/cruise-control. There is no official one:
+                      build it with Koperator's Dockerfile, or use Strimzi's.
                     maxLength: 512
                     minLength: 1
                     type: string
@@ -2421,7 +2420,7 @@ spec:
               image:
                 description: |-
                   Image of Kafka, with the layout of the official one. By default
-                  apache/kafka:VERSION.
+                  docker.io/apache/kafka:VERSION.
                 maxLength: 512
                 type: string
               imagePullPolicy:
@@ -3243,8 +3242,10 @@ spec:
                   a password. Adding or removing it restarts every node.
                 properties:
                   image:
-                    description: Image with a shell and the jar of the agent, version
-                      1.0.1 or later.
+                    description: |-
+                      Image with a shell and the jar of the agent, version 1.0.1 or later. By
+                      default the image that was installed with Koperator. A new default restarts
+                      no Kafka node: each one gets it with its next Pod.
                     maxLength: 512
                     minLength: 1
                     type: string
@@ -3279,8 +3280,6 @@ spec:
                     maxItems: 64
                     type: array
                     x-kubernetes-list-type: atomic
-                required:
-                - image
                 type: object
               networkPolicies:
                 description: |-
@@ -4196,38 +4195,36 @@ spec:
             - fieldPath: .nodeGroups
               message: 'two groups have the same id, but a node belongs to one group:
                 remove the id from one of them'
-              rule: 'self.nodeGroups.all(i, g, !has(g.ids) || [g.ids.transformMapEntry(j,
-                id, {id: true})].all(ids, self.nodeGroups.all(j, o, j <= i || !has(o.ids)
-                || !o.ids.exists(id, id in ids))))'
+              rule: self.nodeGroups.all(g, !has(g.ids) || self.nodeGroups.all(o, o.name
+                == g.name || !has(o.ids) || size(g.ids) + size(o.ids) in [size(g.ids
+                + o.ids), size(o.ids + g.ids)]))
             - fieldPath: .nodeGroups
               message: 'the roles of a node cannot change: add a new id in a group
                 with the other roles, then remove the old id'
-              rule: 'oldSelf.nodeGroups.all(o, !has(o.ids) || [o.ids.transformMapEntry(i,
-                id, {id: true})].all(was, self.nodeGroups.all(g, g.roles == o.roles
-                || !has(g.ids) || !g.ids.exists(id, id in was))))'
+              rule: oldSelf.nodeGroups.all(o, !has(o.ids) || self.nodeGroups.all(g,
+                g.roles == o.roles || !has(g.ids) || size(g.ids + o.ids) == size(g.ids)
+                + size(o.ids)))
             - fieldPath: .nodeGroups
               message: 'the metadata log of a node cannot move to another volume:
                 keep the volume, and name it in metadataVolume if the group has several.
                 To replace it, add new ids in another group, then remove the old ones'
-              rule: 'oldSelf.nodeGroups.all(o, !has(o.ids) || [o.ids.transformMapEntry(i,
-                id, {id: true})].all(was, self.nodeGroups.all(g, (has(g.metadataVolume)
-                ? g.metadataVolume : g.volumes[0].name) == (has(o.metadataVolume)
-                ? o.metadataVolume : o.volumes[0].name) || !has(g.ids) || !g.ids.exists(id,
-                id in was))))'
+              rule: 'oldSelf.nodeGroups.all(o, !has(o.ids) || self.nodeGroups.all(g,
+                (has(g.metadataVolume) ? g.metadataVolume : g.volumes[0].name) ==
+                (has(o.metadataVolume) ? o.metadataVolume : o.volumes[0].name) ||
+                !has(g.ids) || size(g.ids + o.ids) == size(g.ids) + size(o.ids)))'
             - fieldPath: .nodes
               message: a volume that a node has and its group has not needs a size,
                 such as 100Gi
-              rule: '!has(self.nodes) || [self.nodeGroups.map(g, g.volumes.transformMapEntry(i,
-                v, {v.name: true}))].all(groups, self.nodes.all(n, !has(n.volumes)
-                || n.volumes.all(v, has(v.size) || groups.exists(names, v.name in
-                names))))'
+              rule: '!has(self.nodes) || self.nodes.all(n, !has(n.volumes) || [n.volumes.filter(v,
+                !has(v.size))].all(unsized, size(unsized) == 0 || self.nodeGroups.exists(g,
+                size(g.volumes + dyn(unsized)) == size(g.volumes))))'
             - fieldPath: .nodes
               message: 'a node with the role controller alone stores only the metadata
                 log: remove its other volumes'
               rule: '!has(self.nodes) || self.nodeGroups.all(g, ''broker'' in g.roles
-                || !has(g.ids) || [g.ids.transformMapEntry(i, id, {id: true})].all(ids,
-                self.nodes.all(n, !(n.id in ids) || !has(n.volumes) || n.volumes.size()
-                == 0 || (n.volumes.size() == 1 && n.volumes[0].name == g.volumes[0].name))))'
+                || !has(g.ids) || self.nodes.all(n, !has(n.volumes) || n.volumes.size()
+                == 0 || (n.volumes.size() == 1 && n.volumes[0].name == g.volumes[0].name)
+                || size(g.ids + [n.id]) > size(g.ids)))'
             - fieldPath: .listeners
               message: 'metrics use port 9404 and the port name metrics: choose others
                 for the listener'
@@ -4286,16 +4283,15 @@ spec:
             - fieldPath: .envoy.groups
               message: 'two groups of proxies have the same entry in nodeGroups: remove
                 it from one of them. To divide a node group, list ids in brokers'
-              rule: '!has(self.envoy) || !has(self.envoy.groups) || self.envoy.groups.all(i,
-                e, !has(e.nodeGroups) || self.envoy.groups.all(j, o, j <= i || !has(o.nodeGroups)
-                || e.nodeGroups.all(n, !(n in o.nodeGroups))))'
+              rule: '!has(self.envoy) || !has(self.envoy.groups) || self.envoy.groups.all(e,
+                !has(e.nodeGroups) || self.envoy.groups.all(o, o.name == e.name ||
+                !has(o.nodeGroups) || e.nodeGroups.all(n, !(n in o.nodeGroups))))'
             - fieldPath: .envoy.groups
               message: 'two groups of proxies have the same id in brokers: remove
                 it from one of them'
-              rule: '!has(self.envoy) || !has(self.envoy.groups) || self.envoy.groups.all(i,
-                e, !has(e.brokers) || [e.brokers.transformMapEntry(k, id, {id: true})].all(ids,
-                self.envoy.groups.all(j, o, j <= i || !has(o.brokers) || o.brokers.all(id,
-                !(id in ids)))))'
+              rule: '!has(self.envoy) || !has(self.envoy.groups) || self.envoy.groups.all(e,
+                !has(e.brokers) || self.envoy.groups.all(o, o.name == e.name || !has(o.brokers)
+                || size(e.brokers + o.brokers) == size(e.brokers) + size(o.brokers)))'
             - fieldPath: .listeners
               message: 'each group of proxies has its own load balancer, and one domain
                 cannot lead to all of them: give the brokers of the other groups their
@@ -4312,11 +4308,12 @@ spec:
                 without a domain, move the clients to it, then remove the old one'
               rule: '!has(self.envoy) || !has(self.envoy.groups) || !has(oldSelf.envoy)
                 || !has(oldSelf.envoy.groups) || oldSelf.envoy.groups.size() == 0
-                || !self.envoy.groups.exists(i, g, i > 0 && g.name == oldSelf.envoy.groups[0].name)
-                || !oldSelf.envoy.groups.exists(g, g.name == self.envoy.groups[0].name)
-                || !has(oldSelf.listeners) || oldSelf.listeners.all(l, !has(l.external)
-                || has(l.external.gateway) || l.external.mode == ''SNI'' || l.external.service.type
-                != ''LoadBalancer'' || !has(l.external.domain))'
+                || !self.envoy.groups.exists(g, g.name != self.envoy.groups[0].name
+                && g.name == oldSelf.envoy.groups[0].name) || !oldSelf.envoy.groups.exists(g,
+                g.name == self.envoy.groups[0].name) || !has(oldSelf.listeners) ||
+                oldSelf.listeners.all(l, !has(l.external) || has(l.external.gateway)
+                || l.external.mode == ''SNI'' || l.external.service.type != ''LoadBalancer''
+                || !has(l.external.domain))'
             - fieldPath: .envoy.groups
               message: 'a listener is named like another listener and a group of proxies,
                 such as public-eu, and the two would swap their Services: give the
@@ -4330,14 +4327,14 @@ spec:
                 && oldSelf.envoy.groups.size() > 0 && oldSelf.envoy.groups.exists(g,
                 m.name == l.name + ''-'' + g.name))))'
             - fieldPath: .version
-              message: 'the metrics reporter of Cruise Control 2.5.146 and earlier
-                prevents brokers of Kafka 4.4 and later from starting: use a newer
-                Cruise Control and set cruiseControl.version, or set cruiseControl.metricsReporter.enabled
-                to false'
+              message: 'the metrics reporter of Cruise Control 2.5.146 and earlier,
+                and of 3.0.x, prevents Kafka 4.4 and later from starting: stay on
+                Kafka 4.3, remove cruiseControl, set cruiseControl.metricsReporter.enabled
+                to false, or use a release whose reporter supports your Kafka version
+                and name it in cruiseControl.version'
               rule: '!has(self.cruiseControl) || !self.cruiseControl.metricsReporter.enabled
-                || !isSemver(self.version) || semver(self.version).isLessThan(semver(''4.4.0''))
-                || [self.cruiseControl.?version.orValue(''2.5.146'')].all(v, !isSemver(v)
-                || semver(v).isGreaterThan(semver(''2.5.146'')))'
+                || !self.version.matches(''^4[.]([4-9]|[1-9][0-9]+)[.]'') || (has(self.cruiseControl.version)
+                && !self.cruiseControl.version.matches(''^([01][.]|2[.][0-4][.]|2[.]5[.]([0-9]{1,2}|1[0-3][0-9]|14[0-6])$|3[.]0[.])''))'
           status:
             description: |-
               The observed state of the cluster. It can be deleted at any time: Koperator
@@ -6605,6 +6602,8 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.namespace
+        - name: RELATED_IMAGE_JMX_EXPORTER
+          value: registry.koperator.dev/jmx-exporter:v0.0.0-dev
         - name: GOGC
           value: "40"
         image: registry.koperator.dev/broker-manager:v0.0.0-dev
@@ -6693,6 +6692,8 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.namespace
+        - name: RELATED_IMAGE_JMX_EXPORTER
+          value: registry.koperator.dev/jmx-exporter:v0.0.0-dev
         image: registry.koperator.dev/cruisecontrol-manager:v0.0.0-dev
         imagePullPolicy: IfNotPresent
         livenessProbe:
@@ -6910,15 +6911,13 @@ spec:
   - expression: variables.cruiseControlMistakes.size() == 0
     messageExpression: variables.cruiseControlMistakes.join('; ')
   variables:
-  - expression: |-
-      [
-
-        {'spec.config': object.spec.?config.orValue({})},
-        object.spec.nodeGroups.transformMapEntry(i, g, has(g.config), {'spec.nodeGroups[' + g.name + '].config': g.config}),
-        object.spec.?nodes.orValue([]).transformMapEntry(i, n, has(n.config), {'spec.nodes[' + string(n.id) + '].config': n.config})
-      ]
+  - expression: '[{''path'': dyn(''spec.config''), ''config'': dyn(object.spec.?config.orValue({}))}]
+      + object.spec.nodeGroups.map(g, has(g.config), {''path'': dyn(''spec.nodeGroups[''
+      + g.name + ''].config''), ''config'': dyn(g.config)}) + object.spec.?nodes.orValue([]).map(n,
+      has(n.config), {''path'': dyn(''spec.nodes['' + string(n.id) + ''].config''),
+      ''config'': dyn(n.config)})'
     name: kafka
-  - expression: '[{''spec.cruiseControl.config'': object.spec.?cruiseControl.?config.orValue({})}]'
+  - expression: '[{''path'': dyn(''spec.cruiseControl.config''), ''config'': dyn(object.spec.?cruiseControl.?config.orValue({}))}]'
     name: cruiseControl
   - expression: |-
       {
@@ -6944,48 +6943,48 @@ spec:
       }
     name: cruiseControlFields
   - expression: |-
-      (variables.kafka + variables.cruiseControl).map(level, level.transformList(path, config, config.transformList(name, value,
+      (variables.kafka + variables.cruiseControl).map(level, level.config.map(name,
 
         !name.matches('^[A-Za-z0-9._-]{1,256}$')
-          ? path + ': the name of a property must have 1 to 256 letters, digits, ".", "_" and "-"' :
-        type(value) == list || type(value) == map || value == null
-          ? path + ': ' + name + ' must be a string, a number or a boolean' :
-        type(value) == string && value.size() > 8192
-          ? path + ': ' + name + ' must have at most 8192 characters' :
+          ? level.path + ': the name of a property must have 1 to 256 letters, digits, ".", "_" and "-"' :
+        type(level.config[name]) == list || type(level.config[name]) == map || level.config[name] == null
+          ? level.path + ': ' + name + ' must be a string, a number or a boolean' :
+        type(level.config[name]) == string && level.config[name].size() > 8192
+          ? level.path + ': ' + name + ' must have at most 8192 characters' :
         name.endsWith('password') || name.endsWith('jaas.config')
-          ? path + ': remove ' + name + ', because config is stored in a ConfigMap, where passwords do not belong' :
+          ? level.path + ': remove ' + name + ', because config is stored in a ConfigMap, where passwords do not belong' :
         ''
-      ))).flatten(2).filter(mistake, mistake != '')
+      ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
     name: mistakes
   - expression: |-
-      variables.kafka.map(level, level.transformList(path, config, config.transformList(name, value,
+      variables.kafka.map(level, level.config.map(name,
 
         name in variables.kafkaFields
-          ? path + ': remove ' + name + ', which Koperator sets from ' + variables.kafkaFields[name] :
+          ? level.path + ': remove ' + name + ', which Koperator sets from ' + variables.kafkaFields[name] :
         name.startsWith('listener.name.controller.') || name.startsWith('listener.name.replication.')
-          ? path + ': remove ' + name + ', because Koperator configures the listeners between the nodes' :
+          ? level.path + ': remove ' + name + ', because Koperator configures the listeners between the nodes' :
         name.contains('ssl.') && name.matches('^(listener[.]name[.].+[.])?ssl[.]((keystore|truststore)[.](location|type|key|certificates|certificate[.]chain)|client[.]auth|allow[.](dn|san)[.]changes)$')
-          ? path + ': remove ' + name + ', because Koperator manages the certificates' :
+          ? level.path + ': remove ' + name + ', because Koperator manages the certificates' :
         name.endsWith('ssl.principal.mapping.rules')
-          ? path + ': remove ' + name + ', because Koperator decides who the owner of a certificate is' :
+          ? level.path + ': remove ' + name + ', because Koperator decides who the owner of a certificate is' :
         name.contains('sasl.') && name.matches('^(listener[.]name[.].+[.])?sasl[.](enabled[.]mechanisms|server[.]callback[.]handler[.]class|oauthbearer[.](jwks[.]endpoint[.]url|expected[.](issuer|audience)|sub[.]claim[.]name))$')
-          ? path + ': remove ' + name + ', which Koperator sets from listeners[].authentication' :
+          ? level.path + ': remove ' + name + ', which Koperator sets from listeners[].authentication' :
         ''
-      ))).flatten(2).filter(mistake, mistake != '')
+      ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
     name: kafkaMistakes
   - expression: |-
-      variables.cruiseControl.map(level, level.transformList(path, config, config.transformList(name, value,
+      variables.cruiseControl.map(level, level.config.map(name,
 
         name in variables.cruiseControlFields
-          ? path + ': remove ' + name + ', which Koperator sets from ' + variables.cruiseControlFields[name] :
+          ? level.path + ': remove ' + name + ', which Koperator sets from ' + variables.cruiseControlFields[name] :
         name.matches('^(webserver|vertx|ssl|sasl)[.]|^(bootstrap[.]servers|security[.]protocol)$')
-          ? path + ': remove ' + name + ', because Koperator secures the REST API and the connection to Kafka' :
+          ? level.path + ': remove ' + name + ', because Koperator secures the REST API and the connection to Kafka' :
         name.matches('^self[.]healing[.]|^(two[.]step[.]verification[.]enabled|auto[.]stop[.]external[.]agent|max[.]active[.]user[.]tasks)$')
-          ? path + ': remove ' + name + ', because Koperator decides when data moves' :
+          ? level.path + ': remove ' + name + ', because Koperator decides when data moves' :
         name.matches('sample[.]store[.]topic|^failed[.]brokers[.]file[.]path$')
-          ? path + ': remove ' + name + ', because Koperator decides where Cruise Control stores its data' :
+          ? level.path + ': remove ' + name + ', because Koperator decides where Cruise Control stores its data' :
         ''
-      ))).flatten(2).filter(mistake, mistake != '')
+      ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
     name: cruiseControlMistakes
 ---
 apiVersion: admissionregistration.k8s.io/v1

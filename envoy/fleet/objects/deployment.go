@@ -40,6 +40,8 @@ type DeploymentInput struct {
 	Image string
 	// Running is the existing Deployment, nil if there is none.
 	Running *appsv1.Deployment
+	// LacksImage: a proxy cannot get one of its images, so those of Running are not worth keeping.
+	LacksImage bool
 	// Revision of the templates of listeners.
 	Revision int32
 }
@@ -114,7 +116,7 @@ func (b Builder) keepImages(template *corev1ac.PodTemplateSpecApplyConfiguration
 		return "", fmt.Errorf("marshaling the template: %w", err)
 	}
 	intent = hashOf(map[string]string{"template": string(text)})
-	if in.Running != nil && cmp.Or(in.Running.Annotations[v1beta1.AnnotationIntent], intent) == intent {
+	if in.Running != nil && !in.LacksImage && cmp.Or(in.Running.Annotations[v1beta1.AnnotationIntent], intent) == intent {
 		running := in.Running.Spec.Template.Spec
 		for _, container := range slices.Concat(running.InitContainers, running.Containers) {
 			images[container.Name] = container.Image

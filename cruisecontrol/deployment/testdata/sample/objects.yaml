@@ -113,7 +113,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   annotations:
-    kafka.koperator.dev/intent: f03f6e7ee3f62c14
+    kafka.koperator.dev/intent: 95f84824ac778caf
   labels:
     app.kubernetes.io/component: cruise-control
     app.kubernetes.io/instance: orders
@@ -169,6 +169,12 @@ spec:
           value: --add-opens=java.base/java.lang=ALL-UNNAMED
         - name: KAFKA_LOG4J_OPTS
           value: -Dlog4j2.configurationFile=/etc/cruise-control/config/log4j2.properties
+        - name: HEAP_OPTS
+          value: $(KAFKA_HEAP_OPTS)
+        - name: JVM_OPTS
+          value: $(KAFKA_OPTS)
+        - name: LOG4J_OPTS
+          value: $(KAFKA_LOG4J_OPTS)
         - name: LOG_DIR
           value: /tmp/logs
         - name: KEYSTORE_PASSWORD

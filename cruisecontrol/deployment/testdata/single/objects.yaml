@@ -128,7 +128,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   annotations:
-    kafka.koperator.dev/intent: f8de0692eee62e65
+    kafka.koperator.dev/intent: 338f24910b13f535
   labels:
     app.kubernetes.io/component: cruise-control
     app.kubernetes.io/instance: small
@@ -181,6 +181,12 @@ spec:
           value: --add-opens=java.base/java.lang=ALL-UNNAMED
         - name: KAFKA_LOG4J_OPTS
           value: -Dlog4j2.configurationFile=/etc/cruise-control/config/log4j2.properties
+        - name: HEAP_OPTS
+          value: $(KAFKA_HEAP_OPTS)
+        - name: JVM_OPTS
+          value: $(KAFKA_OPTS)
+        - name: LOG4J_OPTS
+          value: $(KAFKA_LOG4J_OPTS)
         - name: LOG_DIR
           value: /tmp/logs
         - name: KEYSTORE_PASSWORD

@@ -60,7 +60,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   annotations:
-    kafka.koperator.dev/intent: e6e01843043f738d
+    kafka.koperator.dev/intent: 6d64c1c0ef821e06
   labels:
     app.kubernetes.io/component: cruise-control
     app.kubernetes.io/instance: small
@@ -113,6 +113,12 @@ spec:
           value: --add-opens=java.base/java.lang=ALL-UNNAMED -javaagent:/opt/koperator/jmx-exporter/agent.jar=9404:/etc/jmx-exporter/cruise-control.yaml
         - name: KAFKA_LOG4J_OPTS
           value: -Dlog4j2.configurationFile=/etc/cruise-control/config/log4j2.properties
+        - name: HEAP_OPTS
+          value: $(KAFKA_HEAP_OPTS)
+        - name: JVM_OPTS
+          value: $(KAFKA_OPTS)
+        - name: LOG4J_OPTS
+          value: $(KAFKA_LOG4J_OPTS)
         - name: LOG_DIR
           value: /tmp/logs
         - name: KEYSTORE_PASSWORD

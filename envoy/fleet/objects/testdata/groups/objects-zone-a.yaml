@@ -163,7 +163,7 @@ spec:
             fieldRef:
               apiVersion: v1
               fieldPath: metadata.name
-        image: envoyproxy/envoy:distroless-v1.40.0
+        image: docker.io/envoyproxy/envoy:distroless-v1.40.0
         lifecycle:
           preStop:
             exec:

@@ -11,20 +11,13 @@
   - name: the name
     create: {/spec/listeners/-: {name: metrics, port: 9405}}
 
-- rule: required
-  at: [/spec/metrics/image]
-  accepted:
-  - name: an image
-    create: {.: a}
-  refused:
-  - name: none
-    create: {.: null}
-
 - rule: minLength
   at: [/spec/metrics/image]
   accepted:
   - name: one character
     create: {.: a}
+  - name: the default
+    create: {.: null}
   refused:
   - name: empty
     create: {.: ""}

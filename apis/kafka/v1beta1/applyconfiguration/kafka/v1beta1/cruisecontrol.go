@@ -15,8 +15,8 @@ import (
 // brokers and volumes, and away from those that are being removed, and
 // balances the load.
 type CruiseControlApplyConfiguration struct {
-	// Image with Cruise Control in /opt/cruise-control. LinkedIn does not publish
-	// images: build one from a release of Cruise Control.
+	// Image with Cruise Control in /opt/cruise-control. There is no official one:
+	// build it with Koperator's Dockerfile, or use Strimzi's.
 	Image *string `json:"image,omitempty"`
 	// When the image is pulled. By default as for any Pod: always for the tag
 	// latest, otherwise only if it is missing.

@@ -11,6 +11,9 @@ import (
 // KafkaClusterSpecApplyConfiguration represents a declarative configuration of the KafkaClusterSpec type for use
 // with apply.
 //
+// The CEL rules must compile on Kubernetes 1.32, which lacks two-variable comprehensions and semver, and comparing two lists of ids
+// item by item exceeds the cost budget. So the rules use +, which is a union on lists of type set or map: two lists are disjoint if
+// their union is as long as both together. The union keeps duplicates only on its left side.
 // KafkaClusterSpec is the wanted state of a Kafka cluster.
 type KafkaClusterSpecApplyConfiguration struct {
 	// Leaves the cluster as it is: nothing is changed on any node, but all of them
@@ -31,7 +34,7 @@ type KafkaClusterSpecApplyConfiguration struct {
 	// previous version.
 	MetadataVersion *string `json:"metadataVersion,omitempty"`
 	// Image of Kafka, with the layout of the official one. By default
-	// apache/kafka:VERSION.
+	// docker.io/apache/kafka:VERSION.
 	Image *string `json:"image,omitempty"`
 	// When the image is pulled. By default as for any Pod: always for the tag
 	// latest, otherwise only if it is missing.

@@ -1,0 +1,26 @@
+package kafkacluster
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/internal/pods"
+)
+
+// whyOtherImages finds a Pod that cannot get an image, and would have other default images if it were created now. The annotation is
+// compared instead of the containers, whose images a webhook may have rewritten.
+func (s *scope) whyOtherImages(m *member) string {
+	if m.pod == nil || !m.state.Stopped || !pods.LacksImage(m.pod) {
+		return ""
+	}
+	next := &corev1.Pod{}
+	if convert(m.wanted.pod, next) != nil {
+		return ""
+	}
+	desired.SetDefaultImages(next, s.cluster, s.JMXExporterImage)
+	if images := next.Annotations[v1beta1.AnnotationDefaultImages]; images != "" && images != m.pod.Annotations[v1beta1.AnnotationDefaultImages] {
+		return "the default images are now " + images
+	}
+	return ""
+}
