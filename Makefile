@@ -463,11 +463,13 @@ release: need-VERSION test-chart ## Build everything for VERSION=v1.2.3 into bin
 	cp dist/cruise-control/Dockerfile $(RELEASE_DIR)/cruise-control.Dockerfile
 	cd $(RELEASE_DIR) && sha256sum *.* > SHA256SUMS
 
+# The JMX exporter comes from Maven Central, or from the mirror at the URL MAVEN_REPOSITORY.
 .PHONY: release-images
 release-images:
 	@rm -rf $(BIN)/platforms $(addprefix $(RELEASE_DIR)/,images chart bundle)
 	$(foreach program,$(PROGRAMS),$(call cross_build,$(PLATFORMS),$(program),./cmd/$(program));)
-	$(RELEASE_TOOL) -platforms '$(PLATFORMS)' images
+	cd dist/release; $(call cross_build,$(PLATFORMS),jmx-exporter,./sh)
+	$(RELEASE_TOOL) -platforms '$(PLATFORMS)' -cache $(BIN)/downloads $(MAVEN_REPOSITORY:%=-maven-repository %) images
 	$(RELEASE_TOOL) sbom
 
 need-%:

@@ -5,7 +5,7 @@ metadata:
   name: orders
 spec:
   version: 4.3.1
-  # By default apache/kafka:4.3.1. To use your own registry:
+  # By default docker.io/apache/kafka:4.3.1. To use your own registry:
   # image: registry.example.com/kafka:4.3.1
   # imagePullSecrets: [{name: registry}]
 
@@ -54,8 +54,8 @@ spec:
   listeners:
   - {name: internal, port: 9093}
 
-  # Metrics for Prometheus. docs/monitoring.md shows how to make the image.
-  # metrics: {image: registry.example.com/jmx-exporter:1.0.1}
+  # Metrics for Prometheus, and a PodMonitor if the Prometheus operator is installed.
+  metrics: {}
 
   # Kafka places the replicas of a partition in different zones, so the cluster survives the loss of one.
   rackAwareness: {}

@@ -5,7 +5,8 @@ kafkaNamespaces: []
 watchAllNamespaces: true
 
 image:
-  # Empty values keep the registry, the tag and the digest that the chart was made with.
+  # Empty values keep the registry, the tag and the digest that the chart was made with. They also apply to jmx-exporter,
+  # the default of a KafkaCluster's spec.metrics.image.
   registry: ""
   tag: ""
   # Names of Secrets in the namespace of the release.

@@ -34,7 +34,7 @@ func (r release) writeBundle(digests map[string]string) error {
 	if err != nil {
 		return err
 	}
-	bundle, err := r.bundle(manifest)
+	bundle, err := r.bundle(manifest, digests)
 	if err != nil {
 		return fmt.Errorf("making the bundle: %w", err)
 	}
@@ -44,13 +44,13 @@ func (r release) writeBundle(digests map[string]string) error {
 	return bundle.write(filepath.Join(r.out, "bundle"))
 }
 
-func (r release) bundle(manifest []byte) (files, error) {
+func (r release) bundle(manifest []byte, digests map[string]string) (files, error) {
 	objects, err := parse(manifest)
 	if err != nil {
 		return nil, err
 	}
 	documents := map[string]object{"metadata/annotations.yaml": {"annotations": bundleLabels}}
-	for _, o := range ofKind(append(objects, r.clusterServiceVersion(objects)), bundledKinds...) {
+	for _, o := range ofKind(append(objects, r.clusterServiceVersion(objects, digests)), bundledKinds...) {
 		delete(field[object](o, "metadata"), "namespace")
 		for _, subject := range field[[]any](o, "subjects") {
 			delete(subject.(object), "namespace") // that of the RoleBinding applies
@@ -66,7 +66,11 @@ func (r release) bundle(manifest []byte) (files, error) {
 	return bundle, nil
 }
 
-func (r release) clusterServiceVersion(objects []object) object {
+func (r release) clusterServiceVersion(objects []object, digests map[string]string) object {
+	var images []object // tools that mirror a catalog copy these
+	for _, image := range append([]string{exporterImage}, programs...) {
+		images = append(images, object{"name": image, "image": r.pinnedName(image, digests)})
+	}
 	var modes []object
 	for _, mode := range []string{"OwnNamespace", "SingleNamespace", "MultiNamespace", "AllNamespaces"} {
 		modes = append(modes, object{"type": mode, "supported": mode == "AllNamespaces"})
@@ -85,6 +89,7 @@ func (r release) clusterServiceVersion(objects []object) object {
 			"provider":                  object{"name": "Koperator", "url": homepage},
 			"version":                   number(r.version),
 			"minKubeVersion":            "1.32.0",
+			"relatedImages":             images,
 			"installModes":              modes,
 			"customresourcedefinitions": object{"owned": ownedKinds(objects)},
 			"install": object{"strategy": "deployment", "spec": object{

@@ -86,7 +86,7 @@ admissionPolicy: false
 		"Deployment/ops/broker-manager": {
 			"image:example.com:5000/team/broker-manager:mine ", "imagePullSecrets:[map[name:login]]", "replicas:0",
 			"resources:map[limits:map[memory:2Gi]]", "--leader-elect", "--tls-cert-dir=/certificate --zap-log-level=debug]",
-			"mountPath:/certificate", "secretName:company", "nodeSelector:map[pool:system]",
+			"value:example.com:5000/team/jmx-exporter:mine]", "mountPath:/certificate", "secretName:company", "nodeSelector:map[pool:system]",
 			"securityContext:map[runAsNonRoot:true runAsUser:1.00068e+09 seccompProfile:map[type:RuntimeDefault]]",
 		},
 		"Deployment/ops/envoy-manager":  {"replicas:2", "memory:512Mi"},

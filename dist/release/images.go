@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"os"
 	"path/filepath"
 
 	"github.com/google/go-containerregistry/pkg/authn"
@@ -21,19 +22,27 @@ import (
 
 // writeImages writes the images, and everything that names them by their digests.
 func (r release) writeImages() error {
+	jar, err := r.agent.jar()
+	if err != nil {
+		return err
+	}
 	digests := map[string]string{}
-	for _, program := range programs {
-		config := v1.Config{User: "65532:65532", Entrypoint: []string{"/" + program}, Labels: map[string]string{
-			"org.opencontainers.image.title":    program,
+	for _, image := range append([]string{exporterImage}, programs...) {
+		entrypoint, layer := "/"+image, func(platform string) ([]byte, error) { return r.programArchive(platform, image) }
+		if image == exporterImage {
+			entrypoint, layer = "/bin/sh", func(platform string) ([]byte, error) { return r.exporterArchive(platform, jar) }
+		}
+		config := v1.Config{User: "65532:65532", Entrypoint: []string{entrypoint}, Labels: map[string]string{
+			"org.opencontainers.image.title":    image,
 			"org.opencontainers.image.version":  r.version,
 			"org.opencontainers.image.url":      homepage,
 			"org.opencontainers.image.licenses": "Apache-2.0",
 		}}
-		digest, err := r.writeIndex(program, config, func(platform string) ([]byte, error) { return r.programArchive(platform, program) })
+		digest, err := r.writeIndex(image, config, layer)
 		if err != nil {
-			return fmt.Errorf("making the image of %s: %w", program, err)
+			return fmt.Errorf("making the image of %s: %w", image, err)
 		}
-		digests[program] = digest.String()
+		digests[image] = digest.String()
 	}
 	if err := r.copyChart(); err != nil {
 		return err
@@ -107,7 +116,15 @@ var login = remote.WithAuthFromKeychain(authn.DefaultKeychain)
 
 func (r release) push(options ...remote.Option) error {
 	options = append(options, login)
-	for _, repository := range append([]string{bundleImage}, programs...) {
+	built, err := os.ReadDir(filepath.Join(r.out, "images"))
+	if err != nil {
+		return fmt.Errorf("finding the images: %w", err)
+	}
+	for _, entry := range built {
+		if !entry.IsDir() {
+			continue
+		}
+		repository := entry.Name()
 		tag, err := name.NewTag(r.imageName(repository), name.StrictValidation)
 		if err != nil {
 			return fmt.Errorf("naming the image: %w", err)

@@ -20,10 +20,11 @@ type release struct {
 	binaries          string   // has OS/ARCH/PROGRAM
 	out               string
 	kafka             kafkaImage
+	agent             agent
 }
 
 func main() {
-	var r release
+	r := release{agent: agent{sha256: agentSHA256}}
 	flag.StringVar(&r.version, "version", unreleased, "version of the release")
 	flag.StringVar(&r.registry, "registry", publicRegistry, "what the names of images begin with")
 	flag.StringVar(&r.root, "root", "../..", "folder of the repository")
@@ -32,6 +33,8 @@ func main() {
 	flag.StringVar(&r.kafka.version, "kafka-version", "", "version of Kafka")
 	flag.StringVar(&r.kafka.base, "java-image", "", "image that Kafka is added to")
 	flag.StringVar(&r.kafka.downloads, "kafka-downloads", "", "URL of Kafka's downloads")
+	flag.StringVar(&r.agent.repository, "maven-repository", mavenCentral, "URL of the Maven repository with the JMX exporter")
+	flag.StringVar(&r.agent.cache, "cache", "", "folder for downloads")
 	platforms := flag.String("platforms", "", "platforms, separated by spaces")
 	images := flag.String("images", "", "images to mirror, separated by spaces")
 	flag.Parse()

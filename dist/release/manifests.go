@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"sigs.k8s.io/kustomize/api/krusty"
@@ -43,13 +44,20 @@ func (r release) manifest(source string, digests map[string]string) ([]byte, err
 		return nil, fmt.Errorf("rendering config/%s: %w", source, err)
 	}
 	for _, program := range programs {
-		image := r.imageName(program)
-		if digest, ok := digests[program]; ok {
-			image += "@" + digest
-		}
-		content = bytes.ReplaceAll(content, []byte("image: koperator/"+program+":dev"), []byte("image: "+image))
+		content = bytes.ReplaceAll(content, []byte("image: koperator/"+program+":dev"), []byte("image: "+r.pinnedName(program, digests)))
 	}
-	return content, nil
+	return unsetExporter.ReplaceAll(content, []byte("${1}"+r.pinnedName(exporterImage, digests))), nil
+}
+
+// unsetExporter matches the variable that config/ leaves empty, because a placeholder there would be pulled from Docker Hub.
+var unsetExporter = regexp.MustCompile(`(name: ` + exporterVariable + `\s+value: )""`)
+
+// pinnedName is the name of an image with its digest, if it has one.
+func (r release) pinnedName(image string, digests map[string]string) string {
+	if digest, ok := digests[image]; ok {
+		return r.imageName(image) + "@" + digest
+	}
+	return r.imageName(image)
 }
 
 func render(path string) ([]byte, error) {

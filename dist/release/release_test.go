@@ -50,10 +50,10 @@ func newRegistry() http.Handler { return registry.New(registry.Logger(log.New(io
 func tiny(t *testing.T) release {
 	r := release{
 		version: "v1.2.3", registry: publicRegistry, platforms: []string{"linux/amd64", "linux/arm64"},
-		root: "../..", binaries: t.TempDir(), out: t.TempDir(),
+		root: "../..", binaries: t.TempDir(), out: t.TempDir(), agent: mockMaven(t, "a jar"),
 	}
 	for _, platform := range r.platforms {
-		for _, program := range append([]string{plugin}, programs...) {
+		for _, program := range append([]string{plugin, exporterImage}, programs...) {
 			must(t, files{platform + "/" + program: []byte(platform + "/" + program)}.write(r.binaries))
 		}
 	}

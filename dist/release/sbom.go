@@ -13,7 +13,8 @@ import (
 	"strings"
 )
 
-// writeSBOMs lists the modules that Go has linked into each binary, in the format CycloneDX. An image has no other software.
+// writeSBOMs lists the modules that Go has linked into each binary, in the format CycloneDX. The only other software in an image is
+// the JMX exporter's agent.
 func (r release) writeSBOMs() error {
 	binaries, err := fs.Glob(os.DirFS(r.binaries), "*/*/*")
 	if err != nil {
@@ -39,6 +40,9 @@ func (r release) sbom(program string, info *buildinfo.BuildInfo) object {
 	for _, module := range info.Deps {
 		module = cmp.Or(module.Replace, module)
 		components = append(components, library(module.Path, module.Version))
+	}
+	if program == exporterImage {
+		components = append(components, agentComponent())
 	}
 	return object{
 		"bomFormat": "CycloneDX", "specVersion": "1.6", "version": 1,

@@ -3,10 +3,12 @@
   {{- $pod := .spec.template.spec }}
   {{- $container := first $pod.containers }}
 
-  {{- $registry := .Values.image.registry | default (dir $container.image) }}
-  {{- $image := base $container.image }}
-  {{- with .Values.image.tag }}{{ $image = printf "%s:%s" $container.name . }}{{ end }}
-  {{- $_ := set $container "image" (printf "%s/%s" $registry $image) }}
+  {{- $_ := set $container "image" (include "koperator.image" (dict "default" $container.image "Values" .Values)) }}
+  {{- range $container.env }}
+    {{- if hasPrefix "RELATED_IMAGE_" .name }}
+      {{- $_ := set . "value" (include "koperator.image" (dict "default" .value "Values" $.Values)) }}
+    {{- end }}
+  {{- end }}
   {{- range .Values.image.pullSecrets }}
     {{- $_ := set $pod "imagePullSecrets" (append ($pod.imagePullSecrets | default list) (dict "name" .)) }}
   {{- end }}
@@ -32,4 +34,11 @@
     {{- $_ := set $container "volumeMounts" (list (dict "name" "certificate" "mountPath" "/certificate" "readOnly" true)) }}
   {{- end }}
   {{- $_ := set $container "args" (concat $args (.program.extraArgs | default list)) }}
+{{- end }}
+
+{{/* Applies image.registry and image.tag to the name of an image. */}}
+{{- define "koperator.image" }}
+  {{- $image := base .default }}
+  {{- with .Values.image.tag }}{{ $image = printf "%s:%s" (splitList ":" $image | first) . }}{{ end }}
+  {{- printf "%s/%s" (.Values.image.registry | default (dir .default)) $image }}
 {{- end }}
