@@ -6,93 +6,88 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// AlertsMode is who approves what alerts ask for.
+// AlertsMode selects how changes requested by alerts are approved.
 // +kubebuilder:validation:Enum=Automatic;Manual;DryRun
 type AlertsMode string
 
 const (
-	// AlertsAutomatic approves everything within the limits.
+	// AlertsAutomatic approves every change within the limits.
 	AlertsAutomatic AlertsMode = "Automatic"
-	// AlertsManual asks a person.
+	// AlertsManual requires a user's approval.
 	AlertsManual AlertsMode = "Manual"
 	// AlertsDryRun only shows what Automatic would approve.
 	AlertsDryRun AlertsMode = "DryRun"
 )
 
-// Alerts says what alerts may change. A command that is not listed is refused.
+// Alerts configures alert-driven autoscaling. Commands that are not enabled here are refused.
 type Alerts struct {
-	// Automatic (the default) approves every KafkaAdjustment within the limits.
-	// Manual asks you to approve each one. DryRun only shows what Automatic would
-	// approve.
+	// Automatic (default) approves every KafkaAdjustment within the limits. Manual requires your approval for each one.
+	// DryRun only shows what Automatic would approve.
 	// +optional
 	Mode AlertsMode `json:"mode,omitempty"`
 
 	// Lets alerts add brokers.
 	// +optional
 	UpScale *UpScaleLimits `json:"upScale,omitempty"`
-	// Lets alerts remove brokers. This needs Cruise Control.
+	// Lets alerts remove brokers. Requires spec.rebalancing or spec.cruiseControl.
 	// +optional
 	DownScale *DownScaleLimits `json:"downScale,omitempty"`
-	// Lets alerts grow volumes.
+	// Lets alerts expand volumes.
 	// +optional
 	ResizePvc *VolumeLimits `json:"resizePvc,omitempty"`
 	// Lets alerts add volumes to brokers.
 	// +optional
 	AddPvc *AddPvcLimits `json:"addPvc,omitempty"`
-	// Lets alerts give a node more CPU or memory.
+	// Lets alerts increase a node's CPU or memory.
 	// +optional
 	Resources *ResourceLimits `json:"resources,omitempty"`
-	// Lets alerts start a rebalance. This needs Cruise Control. Write
-	// `rebalance: {}`.
+	// Lets alerts start a rebalance. Enable it with `rebalance: {}`. Requires spec.rebalancing or spec.cruiseControl.
 	// +optional
 	Rebalance *Enabled `json:"rebalance,omitempty"`
-	// Commands of your own.
+	// Custom commands for alerts.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
 	// +listMapKey=name
 	// +optional
 	Actions []AlertAction `json:"actions,omitempty"`
 
-	// Time between two changes of the same thing, such as one volume, or the
-	// number of brokers. By default 30m.
+	// Minimum time between changes to the same target, such as one volume or the broker count. Defaults to 30m.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self) <= duration('24h')",message="must be a duration of at most 24h, such as 30m"
 	// +optional
 	Cooldown *metav1.Duration `json:"cooldown,omitempty"`
-	// How long all nodes must have been running before alerts may scale or
-	// rebalance. A broker that was down makes the others look overloaded for a
-	// while. By default 10m. Volumes grow without this wait.
+	// How long all nodes must have been running before alerts may scale or rebalance, because a broker outage makes the
+	// other brokers look overloaded for a while. Volume expansion does not wait. Defaults to 10m.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self) <= duration('24h')",message="must be a duration of at most 24h, such as 30m"
 	// +optional
 	StabilizationWindow *metav1.Duration `json:"stabilizationWindow,omitempty"`
-	// How many adjustments may take effect in any 24 hours. By default 10.
+	// Maximum number of adjustments that take effect in any 24 hours. Defaults to 10.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
 	// +optional
 	MaxChangesPerDay int32 `json:"maxChangesPerDay,omitempty"`
 }
 
-// UpScaleLimits limits the command upScale.
+// UpScaleLimits limits the upScale command.
 type UpScaleLimits struct {
-	// The entry of spec.nodeGroups that gets new brokers. By default the group in
-	// the alert's annotation brokerConfigGroup, or else the first group with the
-	// role broker alone.
+	// Node group that new brokers join. Defaults to the group in the alert's brokerConfigGroup annotation, or else the
+	// first broker-only group.
 	// +kubebuilder:validation:MaxLength=40
 	// +optional
 	Group string `json:"group,omitempty"`
-	// Largest number of brokers in the cluster.
+	// Maximum number of brokers in the cluster.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
 	// +required
 	MaxBrokers int32 `json:"maxBrokers"`
 }
 
-// DownScaleLimits limits the command downScale.
+// DownScaleLimits limits the downScale command.
 type DownScaleLimits struct {
-	// Smallest number of brokers in the cluster.
+	// Minimum number of brokers in the cluster.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
 	// +required
@@ -101,7 +96,7 @@ type DownScaleLimits struct {
 
 // VolumeLimits limits the size of volumes.
 type VolumeLimits struct {
-	// Largest size of a volume, such as 2Ti.
+	// Maximum volume size, such as 2Ti.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
@@ -110,27 +105,26 @@ type VolumeLimits struct {
 	MaxSize resource.Quantity `json:"maxSize"`
 }
 
-// AddPvcLimits limits the command addPvc.
+// AddPvcLimits limits the addPvc command.
 type AddPvcLimits struct {
 	VolumeLimits `json:",inline"`
-	// Largest number of volumes of a broker.
+	// Maximum number of volumes per broker.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
 	// +required
 	MaxVolumes int32 `json:"maxVolumes"`
 }
 
-// ResourceLimits limits the command resources. A resource without a limit is never
-// raised.
+// ResourceLimits limits the resources command. A resource without a maximum is never increased.
 type ResourceLimits struct {
-	// Most CPU that a node may request, such as 8.
+	// Maximum CPU request of a node, such as 8.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self > 0 : self.matches('^[1-9][0-9]*m?$')",message="must be a number of cores, such as 4 or 1500m"
 	// +optional
 	MaxCPU *resource.Quantity `json:"maxCPU,omitempty"`
-	// Most memory that a node may request, such as 32Gi.
+	// Maximum memory request of a node, such as 32Gi.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
@@ -139,32 +133,31 @@ type ResourceLimits struct {
 	MaxMemory *resource.Quantity `json:"maxMemory,omitempty"`
 }
 
-// AlertAction is a command of your own.
+// AlertAction is a custom command for alerts.
 //
 // +kubebuilder:validation:XValidation:rule="[has(self.operation), has(self.adjustment), has(self.job)].exists_one(is, is)",message="an action needs exactly one of operation, adjustment and job"
 type AlertAction struct {
-	// What alerts write in their annotation command.
+	// Name that alerts use in their command annotation.
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z][a-zA-Z0-9]*$') && !(self in ['upScale', 'downScale', 'resizePvc', 'addPvc', 'resources', 'rebalance'])",message="the name of an action must be a word such as demoteBroker, and not that of a built-in command"
 	// +required
 	Name string `json:"name"`
-	// The spec of a CruiseControlOperation, without clusterRef. If its type needs
-	// brokers and it lists none, it is for the broker in the label brokerId.
+	// A CruiseControlOperation spec, without clusterRef. If its type requires brokers and none are listed, it targets
+	// the broker in the alert's brokerId label.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=object
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +optional
 	Operation *runtime.RawExtension `json:"operation,omitempty"`
-	// The change of a KafkaAdjustment, such as `resources: {cpu: 8}`. If it names
-	// no node, it is for the broker in the label brokerId.
+	// A KafkaAdjustment change, such as `resources: {cpu: 8}`. If it names no node, it targets the broker in the
+	// alert's brokerId label.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=object
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +optional
 	Adjustment *runtime.RawExtension `json:"adjustment,omitempty"`
-	// The spec of a Job. Its containers get the labels of the alert as environment
-	// variables, such as ALERT_BROKERID. Jobs run only in namespaces where you bind
-	// the ClusterRole koperator-cruisecontrol-manager-jobs.
+	// A Job spec. Its containers receive the alert's labels as environment variables, such as ALERT_BROKERID. Jobs run
+	// only in namespaces where you bind the koperator-cruisecontrol-manager-jobs ClusterRole.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=object
 	// +kubebuilder:pruning:PreserveUnknownFields

@@ -1,31 +1,28 @@
 package v1beta1
 
-// CertificateAuthority is the certificate authority (CA) that signs the
-// certificates of a cluster.
+// CertificateAuthority is the certificate authority (CA) that signs a cluster's certificates.
 // +kubebuilder:validation:XValidation:rule="has(self.secretName) != has(self.issuerRef)",message="certificateAuthority needs either secretName, for a CA in a Secret, or issuerRef, for one that cert-manager issues"
 type CertificateAuthority struct {
-	// Name of a Secret with the certificate (tls.crt) and the private key (tls.key)
-	// of the CA. When the Secret gets another CA, Koperator replaces all
-	// certificates in steps, and clients of both CAs can connect for a year.
+	// Name of a Secret with the CA's certificate (tls.crt) and private key (tls.key). If you replace the CA in the
+	// Secret, Koperator rotates all certificates in stages and accepts clients of both CAs for a year.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	SecretName string `json:"secretName,omitempty"`
-	// Issuer of cert-manager that signs the CA of the cluster. It must be allowed to
-	// sign CAs. cert-manager also renews the CA.
+	// The cert-manager issuer that signs the cluster's CA. It must be allowed to sign CA certificates. cert-manager
+	// also renews the CA.
 	// +optional
 	IssuerRef *IssuerReference `json:"issuerRef,omitempty"`
 }
 
-// IssuerReference names an issuer of cert-manager, as its Certificates do.
+// IssuerReference identifies a cert-manager issuer, like a Certificate's issuerRef.
 type IssuerReference struct {
 	// Name of the issuer.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +required
 	Name string `json:"name"`
-	// Issuer, which is in the namespace of the cluster, ClusterIssuer, or the kind of
-	// an external issuer.
+	// Issuer (in the cluster's namespace), ClusterIssuer, or the kind of an external issuer.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:default=Issuer

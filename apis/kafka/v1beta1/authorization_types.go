@@ -1,9 +1,9 @@
 package v1beta1
 
-// Authorization says what clients may do.
+// Authorization configures client permissions.
 type Authorization struct {
-	// Principals that may do everything, such as User:payments.admin. Koperator
-	// adds itself and the nodes. A change restarts every node.
+	// Principals that bypass all ACLs, such as User:payments.admin. Koperator adds itself and the Kafka nodes. Changing
+	// the list triggers a rolling restart.
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:MaxLength=300
 	// +kubebuilder:validation:items:XValidation:rule="self.matches('^User:[^ ;][^;]*$')",message="a principal is User:NAME, such as User:payments.admin, without ';'"
@@ -11,9 +11,8 @@ type Authorization struct {
 	// +optional
 	SuperUsers []string `json:"superUsers,omitempty"`
 
-	// Deletes the rules that allow everybody everything. Only a cluster has them
-	// that ran without rules, under an earlier version of Koperator. First find out
-	// who still needs them.
+	// Deletes the allow-all ACLs that Koperator creates when it enables authorization on a cluster that ran without it,
+	// under an earlier Koperator version. Give every client its own ACLs first.
 	// +optional
 	RemoveTransitionRules bool `json:"removeTransitionRules,omitempty"`
 }

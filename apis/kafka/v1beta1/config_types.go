@@ -5,16 +5,15 @@ import (
 	"encoding/json"
 )
 
-// Config is a set of Kafka properties by name.
+// Config maps Kafka property names to values.
 type Config map[string]ConfigValue
 
-// ConfigValue is the value of a property, as Kafka reads it. In YAML it can be
-// a string, a number or a boolean: 8 and "8" are the same.
+// ConfigValue is a property value as Kafka reads it. In YAML it can be a string, number or boolean: 8 and "8" are
+// equivalent.
 type ConfigValue string
 
-// UnmarshalJSON accepts every JSON value, because one wrong value must not hide
-// all other KafkaClusters from a program that lists them. A list or an object
-// is kept as its JSON, which no property of Kafka accepts.
+// UnmarshalJSON accepts any JSON value, so that one invalid value does not break listing all KafkaClusters. A list
+// or object is kept as JSON text, which no Kafka property accepts.
 func (v *ConfigValue) UnmarshalJSON(body []byte) error {
 	var text string
 	if err := json.Unmarshal(body, &text); err == nil {

@@ -5,13 +5,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// CruiseControlOperation is a task that moves replicas or leaders, and its
-// progress. The built-in engine or Cruise Control runs it.
+// CruiseControlOperation is a partition reassignment or leadership change, run by the built-in engine or Cruise
+// Control.
 //
-// Koperator creates operations when brokers or volumes are added or removed.
-// You can create others. To cancel an operation, set spec.cancel or delete it.
-// The result of an operation never decides whether a broker or a volume is
-// deleted: Koperator asks Kafka whether it still holds replicas.
+// Koperator creates operations when brokers or volumes are added or removed, and you can create your own. To cancel
+// one, set spec.cancel or delete it. Koperator never deletes a broker or volume based on an operation's result: it
+// asks Kafka whether any replicas remain.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -33,9 +32,8 @@ type CruiseControlOperation struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// What to do. Only replicationThrottle, concurrency, approval,
-	// approvedProposal, maxDataToMove, cancel and ttlSecondsAfterFinished can
-	// change later.
+	// The operation to run. Only replicationThrottle, concurrency, approval, approvedProposal, maxDataToMove, cancel
+	// and ttlSecondsAfterFinished can change after creation.
 	// +required
 	Spec CruiseControlOperationSpec `json:"spec"`
 
@@ -59,23 +57,23 @@ type OperationType string
 const (
 	// AddBrokers moves replicas from all other brokers to the given ones.
 	AddBrokers OperationType = "AddBrokers"
-	// RemoveBrokers moves all replicas away from brokers.
+	// RemoveBrokers moves all replicas off the given brokers.
 	RemoveBrokers OperationType = "RemoveBrokers"
-	// DemoteBrokers moves leadership away from brokers.
+	// DemoteBrokers moves leadership off the given brokers.
 	DemoteBrokers OperationType = "DemoteBrokers"
-	// Rebalance spreads replicas and leadership over all brokers.
+	// Rebalance balances replicas and leadership across all brokers.
 	Rebalance OperationType = "Rebalance"
-	// RebalanceDisks spreads replicas over the volumes of each broker.
+	// RebalanceDisks balances replicas across each broker's volumes.
 	RebalanceDisks OperationType = "RebalanceDisks"
-	// RemoveDisks moves all replicas from volumes to others of the same broker.
+	// RemoveDisks moves all replicas off the given volumes, to other volumes of the same broker.
 	RemoveDisks OperationType = "RemoveDisks"
-	// FixOfflineReplicas replaces offline replicas with new ones on other brokers.
+	// FixOfflineReplicas recreates offline replicas on other brokers.
 	FixOfflineReplicas OperationType = "FixOfflineReplicas"
-	// ChangeReplicationFactor adds or removes replicas of topics.
+	// ChangeReplicationFactor changes the replication factor of topics.
 	ChangeReplicationFactor OperationType = "ChangeReplicationFactor"
 )
 
-// CruiseControlOperationSpec is what an operation does.
+// CruiseControlOperationSpec describes the operation to run.
 //
 // +kubebuilder:validation:XValidation:rule="(self.type in ['AddBrokers', 'RemoveBrokers', 'DemoteBrokers']) == (self.?brokers.orValue([]).size() > 0)",fieldPath=".brokers",message="AddBrokers, RemoveBrokers and DemoteBrokers need at least one id in brokers; other types have no brokers"
 // +kubebuilder:validation:XValidation:rule="(self.type == 'RemoveDisks') == (self.?volumes.orValue([]).size() > 0)",fieldPath=".volumes",message="RemoveDisks needs at least one entry in volumes; other types have no volumes"
@@ -88,21 +86,19 @@ const (
 // +kubebuilder:validation:XValidation:rule="!has(self.replicationThrottle) || !(self.type in ['DemoteBrokers', 'RebalanceDisks', 'RemoveDisks'])",fieldPath=".replicationThrottle",message="DemoteBrokers, RebalanceDisks and RemoveDisks copy nothing between brokers, and Kafka throttles nothing else: remove replicationThrottle"
 // +kubebuilder:validation:XValidation:rule="self.clusterRef == oldSelf.clusterRef && self.type == oldSelf.type && self.dryRun == oldSelf.dryRun && has(self.brokers) == has(oldSelf.brokers) && (!has(self.brokers) || self.brokers == oldSelf.brokers) && has(self.volumes) == has(oldSelf.volumes) && (!has(self.volumes) || self.volumes == oldSelf.volumes) && has(self.topics) == has(oldSelf.topics) && (!has(self.topics) || self.topics == oldSelf.topics) && has(self.goals) == has(oldSelf.goals) && (!has(self.goals) || self.goals == oldSelf.goals) && has(self.excludedTopics) == has(oldSelf.excludedTopics) && (!has(self.excludedTopics) || self.excludedTopics == oldSelf.excludedTopics) && has(self.destinationBrokers) == has(oldSelf.destinationBrokers) && (!has(self.destinationBrokers) || self.destinationBrokers == oldSelf.destinationBrokers)",message="only replicationThrottle, concurrency, approval, approvedProposal, maxDataToMove, cancel and ttlSecondsAfterFinished can change: cancel this operation and create another one"
 type CruiseControlOperationSpec struct {
-	// The KafkaCluster, in the same namespace.
+	// The target KafkaCluster, in the same namespace.
 	// +required
 	ClusterRef ClusterReference `json:"clusterRef"`
 
-	// AddBrokers moves replicas from all other brokers to the given ones.
-	// RemoveBrokers moves all replicas away from brokers. DemoteBrokers moves
-	// leadership away from brokers. Rebalance spreads replicas and leadership
-	// over all brokers, RebalanceDisks over the volumes of each broker.
-	// RemoveDisks moves all replicas from volumes to others of the same broker.
-	// FixOfflineReplicas replaces offline replicas with new ones on other brokers.
-	// ChangeReplicationFactor adds or removes replicas of topics.
+	// Type of operation. AddBrokers moves replicas from all other brokers to the given ones. RemoveBrokers moves all
+	// replicas off the given brokers, and DemoteBrokers only leadership. Rebalance balances replicas and leadership
+	// across all brokers. RebalanceDisks balances replicas across each broker's volumes. RemoveDisks moves all replicas
+	// off the given volumes, to other volumes of the same broker. FixOfflineReplicas recreates offline replicas on
+	// other brokers. ChangeReplicationFactor changes the replication factor of topics.
 	// +required
 	Type OperationType `json:"type"`
 
-	// Ids of the brokers to add, remove or demote.
+	// IDs of the brokers to add, remove or demote.
 	// +kubebuilder:validation:MaxItems=1000
 	// +kubebuilder:validation:items:Minimum=0
 	// +kubebuilder:validation:items:Maximum=2147483647
@@ -110,34 +106,33 @@ type CruiseControlOperationSpec struct {
 	// +optional
 	Brokers []int32 `json:"brokers,omitempty"`
 
-	// Volumes that RemoveDisks empties.
+	// Volumes to drain, for RemoveDisks.
 	// +kubebuilder:validation:MaxItems=1000
 	// +listType=map
 	// +listMapKey=broker
 	// +optional
 	Volumes []BrokerVolumes `json:"volumes,omitempty"`
 
-	// Topics whose replication factor changes.
+	// Topics and their new replication factor, for ChangeReplicationFactor.
 	// +optional
 	Topics *TopicReplication `json:"topics,omitempty"`
 
-	// Goals of Cruise Control for this operation, the most important first. By
-	// default those of the KafkaCluster. The built-in engine refuses goals.
+	// Cruise Control goals for this operation, in priority order. Defaults to the KafkaCluster's goals. The built-in
+	// engine refuses operations with goals.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=set
 	// +optional
 	Goals []Goal `json:"goals,omitempty"`
 
-	// Topics whose replicas stay where they are, unless they are offline, as a
-	// regular expression: Java's syntax for Cruise Control, RE2 for the built-in
-	// engine. It must match the whole name of a topic.
+	// Regular expression for topics whose replicas must not move unless they are offline. It must match the whole topic
+	// name. Cruise Control uses Java syntax, and the built-in engine uses RE2.
 	// +kubebuilder:validation:MaxLength=1024
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[!-~]+$')",message="excludedTopics must be a regular expression of ASCII characters without spaces, like the names of topics"
 	// +optional
 	ExcludedTopics string `json:"excludedTopics,omitempty"`
 
-	// Ids of the brokers that may receive replicas, for RemoveBrokers and
-	// Rebalance. By default all brokers that are alive and stay.
+	// IDs of the brokers that may receive replicas, for RemoveBrokers and Rebalance. Defaults to all live brokers that
+	// are not being removed.
 	// +kubebuilder:validation:MaxItems=1000
 	// +kubebuilder:validation:items:Minimum=0
 	// +kubebuilder:validation:items:Maximum=2147483647
@@ -147,23 +142,21 @@ type CruiseControlOperationSpec struct {
 
 	OperationPace `json:",inline"`
 
-	// Automatic (the default), or Manual: no data moves until somebody has read
-	// the proposal in status.proposal, and put its hash into approvedProposal.
+	// Automatic (default), or Manual: no data moves until a user reviews status.proposal and copies its hash to
+	// approvedProposal.
 	// +kubebuilder:default=Automatic
 	// +optional
 	Approval ApprovalMode `json:"approval,omitempty"`
 
-	// Approves the proposal with this hash, from status.proposal.hash. The
-	// built-in engine executes that proposal, unless it has become unsafe or has
-	// grown by more than 10%. Cruise Control makes the proposal again, and needs
-	// another approval if the new one differs by more than 10%.
+	// Approves the proposal with this hash, from status.proposal.hash. The built-in engine executes that proposal,
+	// unless it has become unsafe or grown by more than 10%. Cruise Control recomputes the proposal, and needs a new
+	// approval if it differs by more than 10%.
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9a-f]{64}$')",message="approvedProposal must be the hash from status.proposal.hash"
 	// +optional
 	ApprovedProposal string `json:"approvedProposal,omitempty"`
 
-	// A proposal that moves more data than this, such as 500Gi, always needs
-	// approval.
+	// Proposals that move more data than this, such as 500Gi, always require approval.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
@@ -171,30 +164,28 @@ type CruiseControlOperationSpec struct {
 	// +optional
 	MaxDataToMove *resource.Quantity `json:"maxDataToMove,omitempty"`
 
-	// Makes a proposal, but moves no data.
+	// Computes a proposal without moving data.
 	// +kubebuilder:default=false
 	// +optional
 	DryRun bool `json:"dryRun,omitempty"`
 
-	// Cancels the operation. Data that has already moved stays where it is.
+	// Cancels the operation. Completed reassignments are not rolled back.
 	// +kubebuilder:default=false
 	// +optional
 	Cancel bool `json:"cancel,omitempty"`
 
-	// Deletes the operation this many seconds after it has finished. By default it
-	// is kept, and so are operations that failed.
+	// Deletes the operation this many seconds after it finishes, unless it failed. If unset, the operation is kept.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=31536000
 	// +optional
 	TTLSecondsAfterFinished *int32 `json:"ttlSecondsAfterFinished,omitempty"`
 }
 
-// OperationPace is how fast data moves.
+// OperationPace holds the throttle and concurrency of a reassignment.
 type OperationPace struct {
-	// Limit for the data that moves to and from each broker, in bytes per second,
-	// such as 50Mi. It can change while data moves. By default there is no limit.
-	// The ordinary replication of the topics that move counts against it, so it
-	// must be well above that.
+	// Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
+	// of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
+	// Unlimited by default.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
@@ -202,9 +193,8 @@ type OperationPace struct {
 	// +optional
 	ReplicationThrottle *resource.Quantity `json:"replicationThrottle,omitempty"`
 
-	// How many replicas and leaders move at the same time. It can change while
-	// data moves. The built-in engine moves 5 replicas for each broker by default;
-	// Cruise Control follows its configuration.
+	// Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
+	// engine moves 5 replicas per broker, and Cruise Control follows its own configuration.
 	// +optional
 	Concurrency *OperationConcurrency `json:"concurrency,omitempty"`
 }
@@ -218,9 +208,9 @@ type ClusterReference struct {
 	Name string `json:"name"`
 }
 
-// BrokerVolumes names volumes of one broker.
+// BrokerVolumes identifies volumes of one broker.
 type BrokerVolumes struct {
-	// Id of the broker.
+	// ID of the broker.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=2147483647
 	// +required
@@ -234,11 +224,10 @@ type BrokerVolumes struct {
 	Names []string `json:"names"`
 }
 
-// TopicReplication is the replication factor that topics should have.
+// TopicReplication is the desired replication factor for a set of topics.
 type TopicReplication struct {
-	// Names of the topics. A * stands for any number of characters: orders-* means
-	// every topic whose name starts with orders-. Kafka's own topics, such as
-	// __consumer_offsets, are meant only by names that start with __.
+	// Topic names. The * wildcard matches any characters, as in orders-*. Internal topics such as __consumer_offsets
+	// match only names that start with __.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=1000
 	// +kubebuilder:validation:items:MinLength=1
@@ -247,51 +236,50 @@ type TopicReplication struct {
 	// +listType=set
 	// +required
 	Names []string `json:"names"`
-	// Number of replicas of each partition.
+	// Number of replicas per partition.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=16
 	// +required
 	ReplicationFactor int32 `json:"replicationFactor"`
 }
 
-// OperationConcurrency is how many replicas and leaders move at the same time.
+// OperationConcurrency limits concurrent replica and leader movements.
 type OperationConcurrency struct {
-	// Replicas that move to or from each broker.
+	// Maximum concurrent replica movements to or from each broker.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000
 	// +optional
 	PerBroker int32 `json:"perBroker,omitempty"`
-	// Replicas that move in the whole cluster.
+	// Maximum concurrent replica movements in the cluster.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000
 	// +optional
 	Cluster int32 `json:"cluster,omitempty"`
-	// Replicas that move between the volumes of each broker.
+	// Maximum concurrent replica movements between each broker's volumes.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000
 	// +optional
 	IntraBroker int32 `json:"intraBroker,omitempty"`
-	// Leaders that move in the whole cluster.
+	// Maximum concurrent leader movements in the cluster.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=100000
 	// +optional
 	Leaders int32 `json:"leaders,omitempty"`
-	// Leaders that move to or from each broker.
+	// Maximum concurrent leader movements to or from each broker.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=100000
 	// +optional
 	LeadersPerBroker int32 `json:"leadersPerBroker,omitempty"`
 }
 
-// ApprovalMode is who approves a proposal.
+// ApprovalMode selects how proposals are approved.
 // +kubebuilder:validation:Enum=Automatic;Manual
 type ApprovalMode string
 
 const (
-	// ApprovalAutomatic approves every proposal that does not move more than
-	// maxDataToMove.
+	// ApprovalAutomatic approves every proposal within maxDataToMove.
 	ApprovalAutomatic ApprovalMode = "Automatic"
-	// ApprovalManual waits for a person.
+	// ApprovalManual requires a user's approval.
 	ApprovalManual ApprovalMode = "Manual"
 )
 
@@ -312,46 +300,43 @@ const (
 type OperationPhase string
 
 const (
-	// OperationPending is new, or cannot start; the condition Accepted then says why.
+	// OperationPending is new or cannot start. The Accepted condition gives the reason.
 	OperationPending OperationPhase = "Pending"
 	// OperationQueued waits for other operations.
 	OperationQueued OperationPhase = "Queued"
-	// OperationWaitingForMonitor waits until Cruise Control knows enough about the
-	// load.
+	// OperationWaitingForMonitor waits for Cruise Control to collect enough load metrics.
 	OperationWaitingForMonitor OperationPhase = "WaitingForMonitor"
-	// OperationSettling waits until Cruise Control has noticed the last change of the
-	// cluster.
+	// OperationSettling waits for Cruise Control to observe the latest cluster change.
 	OperationSettling OperationPhase = "Settling"
 	// OperationProposing waits for the proposal.
 	OperationProposing OperationPhase = "Proposing"
-	// OperationAwaitingApproval waits until somebody approves the proposal.
+	// OperationAwaitingApproval waits for a user to approve the proposal.
 	OperationAwaitingApproval OperationPhase = "AwaitingApproval"
 	// OperationSubmitting is being sent to Cruise Control.
 	OperationSubmitting OperationPhase = "Submitting"
 	// OperationExecuting is moving data.
 	OperationExecuting OperationPhase = "Executing"
-	// OperationStopping waits until Cruise Control has stopped moving data.
+	// OperationStopping waits for Cruise Control to stop moving data.
 	OperationStopping OperationPhase = "Stopping"
-	// OperationRecovering finds out what Cruise Control had done before it restarted.
+	// OperationRecovering determines what Cruise Control completed before it restarted.
 	OperationRecovering OperationPhase = "Recovering"
-	// OperationCleaning removes what the operation has left in Kafka, such as
-	// throttles.
+	// OperationCleaning removes what the operation left in Kafka, such as throttles.
 	OperationCleaning OperationPhase = "Cleaning"
-	// OperationVerifying asks Kafka whether all replicas have moved.
+	// OperationVerifying checks with Kafka that all replicas have moved.
 	OperationVerifying OperationPhase = "Verifying"
 	// OperationBackingOff waits before the next attempt.
 	OperationBackingOff OperationPhase = "BackingOff"
-	// OperationSucceeded is complete, as Kafka has confirmed.
+	// OperationSucceeded is complete, as confirmed by Kafka.
 	OperationSucceeded OperationPhase = "Succeeded"
-	// OperationProposalOnly was a dry run and has its proposal.
+	// OperationProposalOnly is a finished dry run.
 	OperationProposalOnly OperationPhase = "ProposalOnly"
 	// OperationCancelled was cancelled.
 	OperationCancelled OperationPhase = "Cancelled"
-	// OperationFailed has failed and is not tried again.
+	// OperationFailed has failed and is not retried.
 	OperationFailed OperationPhase = "Failed"
 )
 
-// IsFinished tells whether this is one of the last phases.
+// IsFinished reports whether the phase is terminal.
 func (p OperationPhase) IsFinished() bool {
 	switch p {
 	case OperationSucceeded, OperationProposalOnly, OperationCancelled, OperationFailed:
@@ -364,9 +349,9 @@ func (p OperationPhase) IsFinished() bool {
 const (
 	// ConditionAccepted is False while the operation cannot start, because its cluster does not exist or has no engine.
 	ConditionAccepted = "Accepted"
-	// ConditionMonitorReady is False while Cruise Control does not answer, or does not know enough about the load.
+	// ConditionMonitorReady is False while Cruise Control is unreachable or still collecting load metrics.
 	ConditionMonitorReady = "MonitorReady"
-	// ConditionSettled is False until Cruise Control has noticed the last change of the cluster.
+	// ConditionSettled is False until Cruise Control has observed the latest cluster change.
 	ConditionSettled = "Settled"
 	// ConditionProposalReady is True when there is a proposal.
 	ConditionProposalReady = "ProposalReady"
@@ -376,7 +361,7 @@ const (
 	ConditionExecuting = "Executing"
 	// ConditionStalled is True when no data has moved for a long time.
 	ConditionStalled = "Stalled"
-	// ConditionClean is False while the operation has left something in Kafka, such as a throttle.
+	// ConditionClean is False while the operation has something to clean up in Kafka, such as a throttle.
 	ConditionClean = "Clean"
 	// ConditionVerified is True when Kafka has confirmed the result.
 	ConditionVerified = "Verified"
@@ -397,33 +382,30 @@ type CruiseControlOperationStatus struct {
 	// +optional
 	Phase OperationPhase `json:"phase,omitempty"`
 
-	// The engine that runs the operation: BuiltIn or CruiseControl. An attempt
-	// keeps the engine that it began with.
+	// The engine that runs the operation: BuiltIn or CruiseControl. It does not change during an attempt.
 	// +optional
 	Engine Engine `json:"engine,omitempty"`
 
-	// The state of the operation in one line, for `kubectl get`.
+	// One-line summary for `kubectl get`.
 	// +optional
 	Summary *OperationSummary `json:"summary,omitempty"`
 
-	// The state of the operation in detail. At the end, Complete or Failed is
-	// True.
+	// Detailed state of the operation. Complete or Failed becomes True when it finishes.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// What the engine proposes to move.
+	// The movements that the engine proposes.
 	// +optional
 	Proposal *OperationProposal `json:"proposal,omitempty"`
 
-	// The current attempt, or the last one.
+	// The current or most recent attempt.
 	// +optional
 	Task *OperationTask `json:"task,omitempty"`
 
-	// When the cluster last changed. Cruise Control has to notice the change
-	// before it makes a proposal.
+	// When the cluster last changed. Cruise Control must observe the change before it computes a proposal.
 	// +optional
 	ChangedAt *metav1.MicroTime `json:"changedAt,omitempty"`
 
@@ -431,19 +413,18 @@ type CruiseControlOperationStatus struct {
 	// +optional
 	Progress *OperationProgress `json:"progress,omitempty"`
 
-	// The replication throttle that is set in Kafka.
+	// The replication throttle currently set in Kafka.
 	// +optional
 	Throttle *OperationThrottle `json:"throttle,omitempty"`
 
-	// What the operation has left in Kafka and in Cruise Control, and still has to
-	// clean up.
+	// What the operation still has to clean up in Kafka and Cruise Control.
 	// +optional
 	Leftovers *OperationLeftovers `json:"leftovers,omitempty"`
 
 	// Number of retries after failures.
 	// +optional
 	Retries int32 `json:"retries,omitempty"`
-	// Number of retries after restarts of Cruise Control.
+	// Number of retries after Cruise Control restarts.
 	// +optional
 	Restarts int32 `json:"restarts,omitempty"`
 
@@ -451,7 +432,7 @@ type CruiseControlOperationStatus struct {
 	// +optional
 	RetryAt *metav1.Time `json:"retryAt,omitempty"`
 
-	// The last attempts.
+	// The most recent attempts.
 	// +kubebuilder:validation:MaxItems=5
 	// +listType=atomic
 	// +optional
@@ -465,17 +446,17 @@ type CruiseControlOperationStatus struct {
 	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
 }
 
-// OperationSummary is the state of an operation in one line.
+// OperationSummary is a one-line summary of an operation.
 type OperationSummary struct {
-	// How much of the work is done, such as 42%.
+	// Percentage complete, such as 42%.
 	// +kubebuilder:validation:MaxLength=16
 	// +optional
 	Progress string `json:"progress,omitempty"`
-	// Data that has moved, of all that must move, such as 5.0/17.8 GiB.
+	// Data moved out of the total, such as 5.0/17.8 GiB.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Moved string `json:"moved,omitempty"`
-	// Remaining time, such as 12m.
+	// Estimated time remaining, such as 12m.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	ETA string `json:"eta,omitempty"`
@@ -485,33 +466,33 @@ type OperationSummary struct {
 	Message string `json:"message,omitempty"`
 }
 
-// OperationProposal is what the engine proposes to move.
+// OperationProposal summarizes the movements that the engine proposes.
 type OperationProposal struct {
-	// Hash of the proposal. Put it into spec.approvedProposal to approve it.
+	// Hash of the proposal. Copy it to spec.approvedProposal to approve it.
 	// +kubebuilder:validation:MaxLength=64
 	Hash string `json:"hash"`
-	// When the proposal was made.
+	// When the proposal was computed.
 	ComputedAt metav1.Time `json:"computedAt"`
-	// Number of partitions with replicas that move to other brokers.
+	// Number of partitions with replicas to move between brokers.
 	// +optional
 	ReplicaMovements int32 `json:"replicaMovements"`
-	// Data that moves to other brokers, in bytes.
+	// Data to move between brokers, in bytes.
 	// +optional
 	DataToMove int64 `json:"dataToMove"`
-	// Number of replicas that move to another volume of the same broker.
+	// Number of replicas to move between volumes of the same broker.
 	// +optional
 	IntraBrokerReplicaMovements int32 `json:"intraBrokerReplicaMovements"`
-	// Data that moves to another volume of the same broker, in bytes.
+	// Data to move between volumes of the same broker, in bytes.
 	// +optional
 	IntraBrokerDataToMove int64 `json:"intraBrokerDataToMove"`
-	// Number of partitions that only get another leader.
+	// Number of partitions where only the leader changes.
 	// +optional
 	LeaderMovements int32 `json:"leaderMovements"`
-	// How well the load is balanced now, from 0 to 100.
+	// Balancedness score before the operation, from 0 to 100.
 	// +kubebuilder:validation:MaxLength=16
 	// +optional
 	BalancednessBefore string `json:"balancednessBefore,omitempty"`
-	// How well the load will be balanced, from 0 to 100.
+	// Expected balancedness score after the operation, from 0 to 100.
 	// +kubebuilder:validation:MaxLength=16
 	// +optional
 	BalancednessAfter string `json:"balancednessAfter,omitempty"`
@@ -521,8 +502,7 @@ type OperationProposal struct {
 	// +listType=set
 	// +optional
 	ViolatedGoals []string `json:"violatedGoals,omitempty"`
-	// Whether the cluster has the right number of brokers, according to Cruise
-	// Control.
+	// Whether Cruise Control considers the cluster right-sized, under-provisioned or over-provisioned.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	ProvisionStatus string `json:"provisionStatus,omitempty"`
@@ -538,33 +518,30 @@ type OperationProposal struct {
 
 // OperationTask is one attempt of an operation.
 type OperationTask struct {
-	// Number of the attempt, from 1.
+	// Attempt number, starting at 1.
 	Attempt int32 `json:"attempt"`
-	// Number of the proposal within the attempt, from 1.
+	// Proposal number within the attempt, starting at 1.
 	// +optional
 	Proposal int32 `json:"proposal,omitempty"`
-	// Id of the task in Cruise Control that makes the proposal. Empty if none
-	// does.
+	// ID of the Cruise Control task that is computing the proposal, if any.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	ProposalTaskID string `json:"proposalTaskID,omitempty"`
-	// Since when Cruise Control has been making the proposal.
+	// When Cruise Control started computing the proposal.
 	// +optional
 	ProposingSince *metav1.MicroTime `json:"proposingSince,omitempty"`
-	// Whether brokers that were removed recently may receive replicas, because
-	// Cruise Control found no proposal without them.
+	// Whether recently removed brokers may receive replicas, because Cruise Control found no proposal without them.
 	// +optional
 	IncludeRecentlyRemoved bool `json:"includeRecentlyRemoved,omitempty"`
-	// The reason that Koperator sends with the request, and finds the task by.
+	// The reason string that Koperator sends with the request and later uses to find the task.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	CorrelationID string `json:"correlationID,omitempty"`
-	// Id of the task in Cruise Control that moves the data.
+	// ID of the Cruise Control task that moves the data.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	UserTaskID string `json:"userTaskID,omitempty"`
-	// The process of Cruise Control that received the request, as in
-	// status.cruiseControl.instance of the KafkaCluster.
+	// The Cruise Control process that received the request, as in the KafkaCluster's status.cruiseControl.instance.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	Instance string `json:"instance,omitempty"`
@@ -574,30 +551,29 @@ type OperationTask struct {
 	// When Koperator sent the request.
 	// +optional
 	SubmittedAt *metav1.Time `json:"submittedAt,omitempty"`
-	// Since when data has been moving.
+	// When data started moving.
 	// +optional
 	ExecutingSince *metav1.Time `json:"executingSince,omitempty"`
-	// Hash of the proposal that Cruise Control executes.
+	// Hash of the proposal that Cruise Control is executing.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	ExecutedProposal string `json:"executedProposal,omitempty"`
 	// When Koperator last asked Cruise Control to stop.
 	// +optional
 	StopAskedAt *metav1.MicroTime `json:"stopAskedAt,omitempty"`
-	// When Cruise Control first reported that the task is complete. Koperator
-	// waits for a second report.
+	// When Cruise Control first reported the task as complete. Koperator waits for a second report.
 	// +optional
 	CompletedSeenAt *metav1.MicroTime `json:"completedSeenAt,omitempty"`
 	// Why the attempt was stopped: Cancelled, Stalled, Deadline or Failed.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	StopReason string `json:"stopReason,omitempty"`
-	// Result of the attempt: Completed, NothingToDo, Incomplete, Stopped, Failed,
-	// TaskLost or Restarted. Empty until it has ended.
+	// Result of the attempt: Completed, NothingToDo, Incomplete, Stopped, Failed, TaskLost or Restarted. Empty until
+	// the attempt ends.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Outcome string `json:"outcome,omitempty"`
-	// Kind of the failure.
+	// Category of the failure.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	ErrorClass string `json:"errorClass,omitempty"`
@@ -607,54 +583,52 @@ type OperationTask struct {
 	ErrorMessage string `json:"errorMessage,omitempty"`
 }
 
-// OperationProgress is how much data has moved.
+// OperationProgress reports how much data has moved.
 type OperationProgress struct {
 	// What the engine is doing: Planning, InterBroker, IntraBroker or
 	// Leadership.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Phase string `json:"phase,omitempty"`
-	// Percentage of all phases that is done. It reaches 100 when Kafka has
-	// confirmed the result.
+	// Percentage complete across all phases. It reaches 100 when Kafka confirms the result.
 	Percent int32 `json:"percent"`
-	// Data that has moved, in bytes. Cruise Control counts a partition only when
-	// all of its data has moved.
+	// Data moved, in bytes. Cruise Control counts a partition only after all its data has moved.
 	// +optional
 	DataMoved int64 `json:"dataMoved"`
-	// Data that must move in all, in bytes.
+	// Total data to move, in bytes.
 	// +optional
 	DataTotal int64 `json:"dataTotal"`
-	// Number of partitions that have moved.
+	// Number of partitions moved.
 	// +optional
 	PartitionsFinished int32 `json:"partitionsFinished"`
-	// Number of partitions that are moving.
+	// Number of partitions currently moving.
 	// +optional
 	PartitionsInProgress int32 `json:"partitionsInProgress"`
-	// Number of partitions that must move in all.
+	// Total number of partitions to move.
 	// +optional
 	PartitionsTotal int32 `json:"partitionsTotal"`
-	// Number of leaders that have moved.
+	// Number of leaders moved.
 	// +optional
 	LeadersFinished int32 `json:"leadersFinished"`
-	// Number of leaders that must move in all.
+	// Total number of leaders to move.
 	// +optional
 	LeadersTotal int32 `json:"leadersTotal"`
-	// Current speed, in bytes per second.
+	// Current rate, in bytes per second.
 	// +optional
 	Rate int64 `json:"rate"`
-	// Remaining seconds at this speed. Absent while it is unknown.
+	// Estimated seconds remaining at the current rate. Absent if unknown.
 	// +optional
 	ETASeconds *int64 `json:"etaSeconds,omitempty"`
-	// When the progress last changed.
+	// When the operation last made progress.
 	// +optional
 	LastAdvance *metav1.Time `json:"lastAdvance,omitempty"`
 }
 
-// OperationThrottle is the replication throttle that is set in Kafka.
+// OperationThrottle is the replication throttle currently set in Kafka.
 type OperationThrottle struct {
-	// Limit for each broker, in bytes per second.
+	// Limit per broker, in bytes per second.
 	Rate int64 `json:"rate"`
-	// Number of topics that have it.
+	// Number of throttled topics.
 	// +optional
 	Topics int32 `json:"topics"`
 }
@@ -664,7 +638,7 @@ type OperationLeftovers struct {
 	// Number of partitions that Kafka is still reassigning.
 	// +optional
 	Reassignments int32 `json:"reassignments"`
-	// Number of throttle properties that are still set in Kafka.
+	// Number of throttle properties still set in Kafka.
 	// +optional
 	Throttles int32 `json:"throttles"`
 	// Whether Cruise Control still treats the brokers as removed.
@@ -676,18 +650,18 @@ type OperationLeftovers struct {
 	Message string `json:"message,omitempty"`
 }
 
-// OperationAttempt is an attempt that has ended.
+// OperationAttempt is a finished attempt.
 type OperationAttempt struct {
-	// Number of the attempt, from 1.
+	// Attempt number, starting at 1.
 	Attempt int32 `json:"attempt"`
-	// Id of its task in Cruise Control.
+	// ID of the Cruise Control task.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	UserTaskID string `json:"userTaskID,omitempty"`
-	// When it started.
+	// When the attempt started.
 	// +optional
 	Start *metav1.Time `json:"start,omitempty"`
-	// When it ended.
+	// When the attempt ended.
 	// +optional
 	End *metav1.Time `json:"end,omitempty"`
 	// Result: Completed, NothingToDo, Incomplete, Stopped, Failed, TaskLost or
@@ -695,7 +669,7 @@ type OperationAttempt struct {
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Outcome string `json:"outcome,omitempty"`
-	// Kind of the failure.
+	// Category of the failure.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	ErrorClass string `json:"errorClass,omitempty"`

@@ -1,4 +1,4 @@
-// Package v1beta1 is the API of Koperator: Apache Kafka clusters on Kubernetes.
+// Package v1beta1 is the Koperator API for running Apache Kafka on Kubernetes.
 //
 // +kubebuilder:object:generate=true
 // +kubebuilder:ac:generate=true

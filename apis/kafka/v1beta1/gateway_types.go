@@ -1,14 +1,13 @@
 package v1beta1
 
-// GatewayReference names a Gateway of the Gateway API
-// (https://gateway-api.sigs.k8s.io).
+// GatewayReference identifies a Gateway API Gateway (https://gateway-api.sigs.k8s.io).
 type GatewayReference struct {
 	// Name of the Gateway.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +required
 	Name string `json:"name"`
-	// Namespace of the Gateway. By default that of the KafkaCluster.
+	// Namespace of the Gateway. Defaults to the KafkaCluster's namespace.
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	Namespace string `json:"namespace,omitempty"`

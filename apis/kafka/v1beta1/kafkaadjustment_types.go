@@ -5,12 +5,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// KafkaAdjustment is one change on top of the spec of a KafkaCluster, made by an
-// alert or by a person.
+// KafkaAdjustment is a single change that overlays a KafkaCluster's spec. An alert or a user creates it.
 //
-// The spec itself stays as it is, so GitOps tools see no drift. If you delete an
-// adjustment, the broker or the volume that it added is emptied and removed. A
-// volume that has grown keeps its size.
+// The spec itself is not modified, so GitOps tools see no drift. If you delete an adjustment, the broker or volume
+// that it added is drained and removed. An expanded volume keeps its size.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -26,11 +24,11 @@ type KafkaAdjustment struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// The change and its cause. Only approved can change later.
+	// The change and its cause. Only the approved field can change after creation.
 	// +required
 	Spec KafkaAdjustmentSpec `json:"spec"`
 
-	// What has become of the change. It can be deleted at any time.
+	// Observed state of the adjustment. It is safe to delete at any time.
 	// +optional
 	Status KafkaAdjustmentStatus `json:"status,omitempty"`
 }
@@ -49,60 +47,56 @@ type KafkaAdjustmentList struct {
 // +kubebuilder:validation:XValidation:rule="self.clusterRef == oldSelf.clusterRef && has(self.growVolume) == has(oldSelf.growVolume) && (!has(self.growVolume) || self.growVolume == oldSelf.growVolume) && has(self.addVolume) == has(oldSelf.addVolume) && (!has(self.addVolume) || self.addVolume == oldSelf.addVolume) && has(self.addNode) == has(oldSelf.addNode) && (!has(self.addNode) || self.addNode == oldSelf.addNode) && has(self.removeNode) == has(oldSelf.removeNode) && (!has(self.removeNode) || self.removeNode == oldSelf.removeNode) && has(self.resources) == has(oldSelf.resources) && (!has(self.resources) || self.resources == oldSelf.resources) && has(self.rebalance) == has(oldSelf.rebalance) && (!has(self.rebalance) || self.rebalance == oldSelf.rebalance) && has(self.run) == has(oldSelf.run) && (!has(self.run) || self.run == oldSelf.run) && has(self.cause) == has(oldSelf.cause) && (!has(self.cause) || self.cause == oldSelf.cause)",message="only approved can change: create another adjustment"
 // +kubebuilder:validation:XValidation:rule="self.?approved.orValue(false) || !oldSelf.?approved.orValue(false)",fieldPath=".approved",message="an approval is final: delete the adjustment to undo it"
 type KafkaAdjustmentSpec struct {
-	// The KafkaCluster, in the same namespace.
+	// The target KafkaCluster, in the same namespace.
 	// +required
 	ClusterRef ClusterReference `json:"clusterRef"`
 
 	Change `json:",inline"`
 
-	// Nothing changes until this is true. Koperator approves what an alert asks
-	// for within the limits in spec.alerts of the KafkaCluster. You can approve
-	// any adjustment, whatever these limits say.
+	// The change takes effect only when this is true. Koperator approves alert-driven changes within the limits in the
+	// KafkaCluster's spec.alerts. You can approve any adjustment, regardless of those limits.
 	// +optional
 	Approved bool `json:"approved,omitempty"`
 
-	// The alert that asked for the change.
+	// The alert that requested the change.
 	// +optional
 	Cause *Cause `json:"cause,omitempty"`
 }
 
 // Change is what an adjustment does. Exactly one field is set.
 type Change struct {
-	// Grows a volume of one node. If the spec or another adjustment has a larger
-	// size, the larger size wins.
+	// Expands a volume of one node. If the spec or another adjustment sets a larger size, that size wins.
 	// +optional
 	GrowVolume *NodeVolume `json:"growVolume,omitempty"`
-	// Adds a volume to one broker, which restarts for it.
+	// Adds a volume to one broker, which restarts the broker.
 	// +optional
 	AddVolume *AddVolume `json:"addVolume,omitempty"`
 	// Adds a broker.
 	// +optional
 	AddNode *AddNode `json:"addNode,omitempty"`
-	// Removes a broker, after its data has moved to the others.
+	// Drains a broker, then removes it.
 	// +optional
 	RemoveNode *RemoveNode `json:"removeNode,omitempty"`
-	// Gives one node more CPU or memory, without a restart. Limits rise by as much
-	// as the requests. The heap keeps its size, so Kafka uses the new memory as
-	// page cache.
+	// Increases one node's CPU or memory requests without a restart. Limits increase by the same amount. The heap size
+	// does not change, so Kafka uses the extra memory as page cache.
 	// +optional
 	Resources *NodeResources `json:"resources,omitempty"`
-	// Rebalances the cluster once, with Cruise Control. Write `rebalance: {}`.
+	// Rebalances the cluster once. Set it to `rebalance: {}`.
 	// +optional
 	Rebalance *Enabled `json:"rebalance,omitempty"`
-	// Starts the operation or the Job of this entry in spec.alerts.actions of the
-	// KafkaCluster, once.
+	// Name of an entry in the KafkaCluster's spec.alerts.actions. Its operation or Job runs once.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=40
 	// +optional
 	Run string `json:"run,omitempty"`
 }
 
-// Enabled switches something on that has no settings.
+// Enabled turns on a feature that has no settings.
 type Enabled struct{}
 
 // NodeVolume is a volume of one node, and its size.
 type NodeVolume struct {
-	// Id of the node.
+	// ID of the node.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=2147483647
 	// +required
@@ -121,24 +115,23 @@ type NodeVolume struct {
 	Size resource.Quantity `json:"size"`
 }
 
-// AddVolume is a new volume of one broker.
+// AddVolume is a volume to add to one broker.
 type AddVolume struct {
 	NodeVolume `json:",inline"`
-	// StorageClass of the volume. By default the default class of the Kubernetes
-	// cluster.
+	// StorageClass of the volume. Defaults to the Kubernetes cluster's default StorageClass.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	StorageClassName *string `json:"storageClassName,omitempty"`
 }
 
-// AddNode is a new broker.
+// AddNode is a broker to add.
 type AddNode struct {
-	// Id of the new broker.
+	// ID of the new broker.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=2147483647
 	// +required
 	Node int32 `json:"node"`
-	// Its entry in spec.nodeGroups, which must have the role broker alone.
+	// Node group that the broker joins. It must be a broker-only group.
 	// +kubebuilder:validation:MaxLength=40
 	// +required
 	Group string `json:"group"`
@@ -146,30 +139,30 @@ type AddNode struct {
 
 // RemoveNode is a broker to remove.
 type RemoveNode struct {
-	// Id of the broker. It must not be a controller too.
+	// ID of the broker. It must not also be a controller.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=2147483647
 	// +required
 	Node int32 `json:"node"`
 }
 
-// NodeResources is the least CPU and memory that one node requests.
+// NodeResources is the minimum CPU and memory that one node requests.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.cpu) || has(self.memory)",message="resources needs cpu, memory or both"
 type NodeResources struct {
-	// Id of the node.
+	// ID of the node.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=2147483647
 	// +required
 	Node int32 `json:"node"`
-	// Requested CPU, such as 4 or 1500m.
+	// CPU request, such as 4 or 1500m.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self > 0 : self.matches('^[1-9][0-9]*m?$')",message="must be a number of cores, such as 4 or 1500m"
 	// +optional
 	CPU *resource.Quantity `json:"cpu,omitempty"`
-	// Requested memory, such as 16Gi.
+	// Memory request, such as 16Gi.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
@@ -178,35 +171,35 @@ type NodeResources struct {
 	Memory *resource.Quantity `json:"memory,omitempty"`
 }
 
-// Cause is an alert of Prometheus.
+// Cause is a Prometheus alert.
 type Cause struct {
 	// Name of the alert.
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	Alert string `json:"alert,omitempty"`
-	// What it asked for: its annotation command.
+	// The alert's command annotation.
 	// +kubebuilder:validation:MaxLength=40
 	// +required
 	Command string `json:"command"`
-	// Hash of its labels, as Alertmanager shows it.
+	// Hash of the alert's labels, as shown by Alertmanager.
 	// +kubebuilder:validation:MaxLength=16
 	// +optional
 	Fingerprint string `json:"fingerprint,omitempty"`
-	// When it began to fire.
+	// When the alert started firing.
 	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z')",message="must be a time such as 2027-01-12T09:30:00Z"
 	// +required
 	StartsAt metav1.Time `json:"startsAt"`
-	// Its annotation summary, or else description.
+	// The alert's summary annotation, or else its description.
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	Summary string `json:"summary,omitempty"`
-	// Its labels.
+	// The alert's labels.
 	// +kubebuilder:validation:MaxProperties=64
 	// +optional
 	Labels map[string]AlertLabel `json:"labels,omitempty"`
 }
 
-// AlertLabel is the value of a label of an alert.
+// AlertLabel is the value of an alert label.
 // +kubebuilder:validation:MaxLength=256
 type AlertLabel string
 
@@ -215,35 +208,35 @@ type AlertLabel string
 type AdjustmentPhase string
 
 const (
-	// AdjustmentProposed waits for a person, or for the cluster to settle.
+	// AdjustmentProposed waits for approval, or for the cluster to stabilize.
 	AdjustmentProposed AdjustmentPhase = "Proposed"
-	// AdjustmentRefused exceeds a limit, or does not fit the cluster. It is checked again when either changes.
+	// AdjustmentRefused exceeds a limit or does not fit the cluster. It is reevaluated when either changes.
 	AdjustmentRefused AdjustmentPhase = "Refused"
-	// AdjustmentInEffect is laid over the spec.
+	// AdjustmentInEffect overlays the spec.
 	AdjustmentInEffect AdjustmentPhase = "InEffect"
-	// AdjustmentSuperseded is no longer needed: the spec says the same, or its node is gone. This is final.
+	// AdjustmentSuperseded is no longer needed, because the spec includes the change or the node is gone. This phase is
+	// terminal.
 	AdjustmentSuperseded AdjustmentPhase = "Superseded"
-	// AdjustmentWithdrawn was never approved, and its alert is resolved or was answered by another adjustment. This is final.
+	// AdjustmentWithdrawn was never approved, and its alert has resolved or was handled by another adjustment. This
+	// phase is terminal.
 	AdjustmentWithdrawn AdjustmentPhase = "Withdrawn"
-	// AdjustmentStarted has started its operation or its Job. This is final.
+	// AdjustmentStarted has started its operation or Job. This phase is terminal.
 	AdjustmentStarted AdjustmentPhase = "Started"
 )
 
-// KafkaAdjustmentStatus is what has become of an adjustment.
+// KafkaAdjustmentStatus is the observed state of an adjustment.
 type KafkaAdjustmentStatus struct {
 	// Generation of the spec that this status describes.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// The change in words.
+	// Human-readable description of the change.
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	Change string `json:"change,omitempty"`
-	// Proposed, Refused or InEffect; or one of the final phases Superseded,
-	// Withdrawn and Started.
+	// Proposed, Refused or InEffect, or one of the terminal phases Superseded, Withdrawn and Started.
 	// +optional
 	Phase AdjustmentPhase `json:"phase,omitempty"`
-	// The condition Ready is True once the change is complete, and gives the
-	// reason for the phase.
+	// The Ready condition gives the reason for the phase, and is True once the change is complete.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map
 	// +listMapKey=type
@@ -251,19 +244,19 @@ type KafkaAdjustmentStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// What must outlive the status of a KafkaAdjustment.
+// KafkaAdjustment state that must survive the loss of the status.
 const (
-	// LabelEnded is the final phase of an adjustment that has no effect any more.
+	// LabelEnded is the terminal phase of an adjustment that is no longer in effect.
 	LabelEnded = "kafka.koperator.dev/ended"
-	// AnnotationEndedAt is when it has ended.
+	// AnnotationEndedAt is when the adjustment ended.
 	AnnotationEndedAt = "kafka.koperator.dev/ended-at"
-	// AnnotationEndedBecause says why it has ended.
+	// AnnotationEndedBecause is why the adjustment ended.
 	AnnotationEndedBecause = "kafka.koperator.dev/ended-because"
-	// AnnotationSupersededBy is the spec that has superseded it, as UID/GENERATION. A program whose cache has an older spec still
-	// needs the adjustment.
+	// AnnotationSupersededBy identifies the spec that superseded the adjustment, as UID/GENERATION. A component with an
+	// older spec in its cache still needs the adjustment.
 	AnnotationSupersededBy = "kafka.koperator.dev/superseded-by"
-	// AnnotationInEffectSince is when it took effect. Cooldown and budget count from then.
+	// AnnotationInEffectSince is when the adjustment took effect. The cooldown and daily budget count from then.
 	AnnotationInEffectSince = "kafka.koperator.dev/in-effect-since"
-	// AnnotationFiringUntil is until when its alert counts as firing, unless the alert is sent again.
+	// AnnotationFiringUntil is when the alert stops counting as firing, unless it is sent again.
 	AnnotationFiringUntil = "kafka.koperator.dev/firing-until"
 )

@@ -5,12 +5,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// KafkaCluster is one Apache Kafka cluster in KRaft mode.
+// KafkaCluster is an Apache Kafka cluster in KRaft mode.
 //
-// Every broker and every controller is a Pod of its own, with its own
-// PersistentVolumeClaims and ConfigMap. There is no StatefulSet, so one broker
-// can have its own settings, any broker can be removed, and one broker can
-// have more volumes than the others.
+// There is no StatefulSet: each broker and controller has its own Pod, PersistentVolumeClaims (PVCs) and ConfigMap.
+// Brokers can therefore have different settings and volumes, and you can remove any of them.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -30,12 +28,11 @@ type KafkaCluster struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// The wanted state of the cluster. Koperator never writes it.
+	// Desired state of the cluster. Koperator never modifies it.
 	// +required
 	Spec KafkaClusterSpec `json:"spec"`
 
-	// The observed state of the cluster. It can be deleted at any time: Koperator
-	// observes all of it again.
+	// Observed state of the cluster. It is safe to delete at any time: Koperator rebuilds it.
 	// +optional
 	Status KafkaClusterStatus `json:"status,omitempty"`
 }
@@ -52,7 +49,7 @@ type KafkaClusterList struct {
 // item by item exceeds the cost budget. So the rules use +, which is a union on lists of type set or map: two lists are disjoint if
 // their union is as long as both together. The union keeps duplicates only on its left side.
 
-// KafkaClusterSpec is the wanted state of a Kafka cluster.
+// KafkaClusterSpec is the desired state of a Kafka cluster.
 //
 // +kubebuilder:validation:XValidation:rule="self.nodeGroups.exists(g, 'controller' in g.roles && g.?ids.orValue([]).size() > 0)",fieldPath=".nodeGroups",message="the cluster needs at least one controller, and should have three: give ids to a group with the role controller"
 // +kubebuilder:validation:XValidation:rule="!has(self.rebalancing) || !has(self.cruiseControl) || [self.rebalancing].all(a, a.addBrokers && a.removeBrokers && a.rebalanceDisks && a.removeDisks && a.approval == 'Automatic' && !(has(a.fixOfflineReplicas) || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency) || has(a.maxDataToMove))) || [self.cruiseControl.automation].all(a, a.addBrokers && a.removeBrokers && a.rebalanceDisks && a.removeDisks && a.approval == 'Automatic' && !(has(a.fixOfflineReplicas) || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency) || has(a.maxDataToMove)))",fieldPath=".rebalancing",message="rebalancing and cruiseControl.automation are the same settings: move them all to rebalancing"
@@ -78,58 +75,51 @@ type KafkaClusterList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.listeners) || (has(self.envoy) && has(self.envoy.groups) && self.envoy.groups.size() > 0) == (has(oldSelf.envoy) && has(oldSelf.envoy.groups) && oldSelf.envoy.groups.size() > 0) || !self.listeners.exists(m, has(m.external) && self.listeners.exists(l, has(l.external) && (has(self.envoy) && has(self.envoy.groups) && self.envoy.groups.size() > 0 && self.envoy.groups.exists(g, m.name == l.name + '-' + g.name) || has(oldSelf.envoy) && has(oldSelf.envoy.groups) && oldSelf.envoy.groups.size() > 0 && oldSelf.envoy.groups.exists(g, m.name == l.name + '-' + g.name))))",fieldPath=".envoy.groups",message="a listener is named like another listener and a group of proxies, such as public-eu, and the two would swap their Services: give the group another name first"
 // +kubebuilder:validation:XValidation:rule="!has(self.cruiseControl) || !self.cruiseControl.metricsReporter.enabled || !self.version.matches('^4[.]([4-9]|[1-9][0-9]+)[.]') || (has(self.cruiseControl.version) && !self.cruiseControl.version.matches('^([01][.]|2[.][0-4][.]|2[.]5[.]([0-9]{1,2}|1[0-3][0-9]|14[0-6])$|3[.]0[.])'))",fieldPath=".version",message="the metrics reporter of Cruise Control 2.5.146 and earlier, and of 3.0.x, prevents Kafka 4.4 and later from starting: stay on Kafka 4.3, remove cruiseControl, set cruiseControl.metricsReporter.enabled to false, or use a release whose reporter supports your Kafka version and name it in cruiseControl.version"
 type KafkaClusterSpec struct {
-	// Leaves the cluster as it is: nothing is changed on any node, but all of them
-	// are still repaired. Only a certificate that is about to expire still leads
-	// to a restart.
+	// Pauses changes to all nodes. Failed nodes are still recovered, and a certificate that is about to expire still
+	// triggers a restart.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 
-	// Stops all nodes, brokers first. Their volumes stay, and the cluster goes on
-	// with them when this is false again.
+	// Stops all nodes, brokers first, and keeps their volumes. Set it back to false to start the cluster with its data.
 	// +optional
 	Stopped bool `json:"stopped,omitempty"`
 
-	// When and how nodes are restarted for a change.
+	// When and how rolling restarts happen.
 	// +optional
 	Rollout *Rollout `json:"rollout,omitempty"`
 
-	// Version of Apache Kafka, such as 4.3.1. A change restarts every node, and
-	// keeps all partitions available.
+	// Apache Kafka version, such as 4.4.0. Changing it triggers a rolling restart, during which a topic stays writable
+	// if its replication factor exceeds min.insync.replicas.
 	// +kubebuilder:validation:XValidation:rule="self.matches('^4([.](0|[1-9][0-9]{0,2})){2}$')",message="version must be a version of Apache Kafka 4, such as 4.3.1; Koperator does not run older ones"
 	// +kubebuilder:validation:MaxLength=16
 	// +required
 	Version string `json:"version"`
 
-	// Release of Kafka whose metadata.version the cluster uses, such as 4.2. By
-	// default that of version, as soon as all nodes run with it. To raise it cannot
-	// be undone: hold it back until you are sure that you will not return to the
-	// previous version.
+	// Kafka release whose metadata.version the cluster uses, such as 4.2. By default, it follows spec.version once all
+	// nodes run that version. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
 	// +kubebuilder:validation:MaxLength=8
 	// +kubebuilder:validation:XValidation:rule="self.matches('^4[.](0|[1-9][0-9]{0,2})$')",message="metadataVersion must be a release of Apache Kafka 4, such as 4.2"
 	// +optional
 	MetadataVersion string `json:"metadataVersion,omitempty"`
 
-	// Image of Kafka, with the layout of the official one. By default
-	// docker.io/apache/kafka:VERSION.
+	// Kafka image, with the same layout as the official image. Defaults to docker.io/apache/kafka:VERSION.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	Image string `json:"image,omitempty"`
 
-	// When the image is pulled. By default as for any Pod: always for the tag
-	// latest, otherwise only if it is missing.
+	// Image pull policy. Defaults to Always for the latest tag, and to IfNotPresent otherwise.
 	// +kubebuilder:validation:Enum=Always;IfNotPresent;Never
 	// +optional
 	ImagePullPolicy corev1.PullPolicy `json:"imagePullPolicy,omitempty"`
 
-	// Secrets with credentials for the image's registry, in the namespace of the
-	// cluster.
+	// Secrets with image registry credentials, in the cluster's namespace.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=map
 	// +listMapKey=name
 	// +optional
 	ImagePullSecrets []corev1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
 
-	// Groups of nodes: brokers, controllers, or both.
+	// Groups of Kafka nodes: brokers, controllers, or combined nodes.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
@@ -137,7 +127,7 @@ type KafkaClusterSpec struct {
 	// +required
 	NodeGroups []NodeGroup `json:"nodeGroups"`
 
-	// Differences of single nodes from their group.
+	// Per-node overrides of the group's settings.
 	// +kubebuilder:validation:MaxItems=1000
 	// +listType=map
 	// +listMapKey=id
@@ -146,93 +136,81 @@ type KafkaClusterSpec struct {
 
 	NodeTemplate `json:",inline"`
 
-	// How much Kafka logs. A change takes effect within two minutes and restarts
-	// nothing.
+	// Kafka's log levels and format. Changes take effect within two minutes, without a restart.
 	// +optional
 	Logging *Logging `json:"logging,omitempty"`
 
-	// Metrics of Kafka and Cruise Control for Prometheus, on port 9404, with TLS and
-	// a password. Adding or removing it restarts every node.
+	// Exposes Prometheus metrics for Kafka and Cruise Control on port 9404, protected by TLS and a password. Adding or
+	// removing this field triggers a rolling restart.
 	// +optional
 	Metrics *Metrics `json:"metrics,omitempty"`
 
-	// Listeners for clients. Koperator adds two of its own for the traffic
-	// between nodes, on the ports 9090 and 9091.
+	// Client listeners. Koperator adds two internal listeners for traffic between nodes, on ports 9090 and 9091.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=map
 	// +listMapKey=name
 	// +optional
 	Listeners []Listener `json:"listeners,omitempty"`
 
-	// What clients may do. Kafka allows them only what one of its rules (ACLs)
-	// allows.
+	// Client permissions. Kafka denies anything that no ACL allows.
 	// +optional
 	Authorization *Authorization `json:"authorization,omitempty"`
 
-	// Other namespaces that can have KafkaUsers of this cluster, and what belongs to
-	// them. The namespace of the KafkaCluster itself can do everything.
+	// Multi-tenancy: other namespaces that may create KafkaTopics and KafkaUsers for this cluster, and the name
+	// prefixes that they own. The KafkaCluster's own namespace is unrestricted.
 	// +kubebuilder:validation:MaxItems=512
 	// +listType=atomic
 	// +optional
 	AllowedNamespaces []AllowedNamespaces `json:"allowedNamespaces,omitempty"`
 
-	// The Envoy proxies that connect clients outside the Kubernetes cluster.
-	// They run only if a listener has external.
+	// The Envoy proxies for external clients. They run only if a listener sets external.
 	// +optional
 	Envoy *Envoy `json:"envoy,omitempty"`
 
-	// Moves data when brokers or volumes are added or removed. `rebalancing: {}`
-	// is enough: it enables the built-in engine. Without this field and without
-	// cruiseControl, a removed broker or volume is kept until you have moved its
-	// replicas.
+	// Reassigns partitions when brokers or volumes are added or removed. `rebalancing: {}` enables the built-in engine.
+	// If neither this field nor cruiseControl is set, a removed broker or volume is kept until you move its replicas.
 	// +optional
 	Rebalancing *Automation `json:"rebalancing,omitempty"`
 
-	// Makes Cruise Control the engine that moves data, instead of the built-in
-	// one. It also balances CPU and network load.
+	// Uses Cruise Control as the rebalancing engine instead of the built-in one. Cruise Control also balances CPU and
+	// network load.
 	// +optional
 	CruiseControl *CruiseControl `json:"cruiseControl,omitempty"`
 
-	// What alerts of Prometheus may change, and within which limits. Each change
-	// is a KafkaAdjustment. Without this, alerts change nothing.
+	// Alert-driven autoscaling: what Prometheus alerts may change, and within which limits. Each change is a
+	// KafkaAdjustment. If unset, alerts change nothing.
 	// +optional
 	Alerts *Alerts `json:"alerts,omitempty"`
 
-	// What the NetworkPolicies of the cluster restrict, besides who can connect to
-	// its ports.
+	// Restrictions that the cluster's NetworkPolicies apply in addition to their ingress rules.
 	// +optional
 	NetworkPolicies *NetworkPolicies `json:"networkPolicies,omitempty"`
 
-	// Tells Kafka the rack of each broker, so that it spreads the replicas of a
-	// partition over racks. Without it, brokers have no rack. For zones as racks,
-	// write `rackAwareness: {}`. Pods are spread over zones, or over the racks, in
-	// any case.
+	// Sets broker.rack on each broker, so that Kafka spreads a partition's replicas across racks. `rackAwareness: {}`
+	// uses zones as racks. If unset, brokers have no rack. Pods are always spread across zones, or across the
+	// configured racks.
 	// +optional
 	RackAwareness *RackAwareness `json:"rackAwareness,omitempty"`
 
-	// Slows all producers down with Kafka's quotas while a volume of a broker is
-	// nearly full, which gains time to make it larger. To switch it on, write
-	// `diskBrake: {}`.
+	// Throttles all producers with Kafka quotas while a broker's volume is nearly full, which buys time to expand it.
+	// Enable it with `diskBrake: {}`.
 	// +optional
 	DiskBrake *DiskBrake `json:"diskBrake,omitempty"`
 
-	// What happens to the PersistentVolumeClaims when the KafkaCluster is deleted.
-	// Retain (the default) keeps them, and the cluster's CA. If you create a
-	// KafkaCluster with the same name later, it continues with their data. Delete
-	// deletes them.
+	// What happens to the PVCs when the KafkaCluster is deleted. Retain (default) keeps them and the cluster's CA, so a
+	// new KafkaCluster with the same name starts with the existing data. Delete deletes them.
 	// +kubebuilder:validation:Enum=Retain;Delete
 	// +kubebuilder:default=Retain
 	// +optional
 	VolumeDeletionPolicy VolumeDeletionPolicy `json:"volumeDeletionPolicy,omitempty"`
 
-	// A certificate authority (CA) of your own. By default, Koperator creates one
-	// for each cluster, and replaces it before it expires.
+	// A custom certificate authority (CA). By default, Koperator creates a CA for each cluster and rotates it before it
+	// expires.
 	// +optional
 	CertificateAuthority *CertificateAuthority `json:"certificateAuthority,omitempty"`
 }
 
-// VolumeDeletionPolicy is what happens to the data when a KafkaCluster is
-// deleted.
+// VolumeDeletionPolicy selects what happens to the data when a KafkaCluster is deleted.
 type VolumeDeletionPolicy string
 
 const (
@@ -242,20 +220,18 @@ const (
 	DeleteVolumes VolumeDeletionPolicy = "Delete"
 )
 
-// NetworkPolicies says what the NetworkPolicies of a cluster restrict.
+// NetworkPolicies configures a cluster's NetworkPolicies.
 type NetworkPolicies struct {
-	// Lets Kafka, the proxies and Cruise Control connect only to each other, to
-	// Koperator and to the DNS. Set this if the namespace denies outgoing
-	// connections by default, because Kafka cannot work without them. Plugins and
-	// sidecars that connect to anything else need a NetworkPolicy of your own.
+	// Restricts Kafka, the proxies and Cruise Control to connecting to each other, Koperator and DNS. Set it if the
+	// namespace denies egress by default, because Kafka needs these connections. Add your own NetworkPolicy for plugins
+	// and sidecars that connect elsewhere.
 	// +optional
 	Egress bool `json:"egress,omitempty"`
 }
 
-// RackAwareness is how a broker gets its rack.
+// RackAwareness configures how brokers are assigned to racks.
 type RackAwareness struct {
-	// Label of the Kubernetes Node whose value becomes the broker's rack
-	// (broker.rack). By default topology.kubernetes.io/zone.
+	// Worker node label whose value becomes the broker's rack (broker.rack). Defaults to topology.kubernetes.io/zone.
 	// +kubebuilder:validation:MaxLength=317
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')",message="nodeLabel must be the key of a label of Kubernetes Nodes, such as topology.kubernetes.io/zone"
 	// +kubebuilder:default="topology.kubernetes.io/zone"

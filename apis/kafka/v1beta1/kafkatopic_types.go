@@ -4,10 +4,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// KafkaTopic is a topic of a Kafka cluster.
+// KafkaTopic is a topic in a Kafka cluster.
 //
-// Create it in the namespace of the application. If you delete it, the topic
-// and its data stay in Kafka, unless deletionPolicy is Delete.
+// Create it in the application's namespace. Deleting it leaves the topic and its data in Kafka, unless
+// deletionPolicy is Delete.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -24,12 +24,11 @@ type KafkaTopic struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// What the topic should be.
+	// Desired state of the topic.
 	// +required
 	Spec KafkaTopicSpec `json:"spec"`
 
-	// The state of the topic. It can be deleted at any time: Koperator writes it
-	// again.
+	// Observed state of the topic. It is safe to delete at any time: Koperator rebuilds it.
 	// +optional
 	Status KafkaTopicStatus `json:"status,omitempty"`
 }
@@ -42,38 +41,37 @@ type KafkaTopicList struct {
 	Items           []KafkaTopic `json:"items"`
 }
 
-// KafkaTopicSpec is what a topic should be.
+// KafkaTopicSpec is the desired state of a topic.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="Kafka cannot rename a topic: create another KafkaTopic"
 type KafkaTopicSpec struct {
-	// The KafkaCluster that the topic belongs to. It never changes.
+	// The KafkaCluster that the topic belongs to. Immutable.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a topic cannot move to another cluster: create another KafkaTopic"
 	// +required
 	ClusterRef NamespacedClusterReference `json:"clusterRef"`
 
-	// Name of the topic in Kafka. By default metadata.name. It never changes.
+	// Name of the topic in Kafka. Defaults to metadata.name. Immutable.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=249
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-zA-Z0-9._-]*$') && !(self in ['.', '..'])",message="the name of a topic has only letters, digits, '.', '_' and '-'"
 	// +optional
 	Name string `json:"name,omitempty"`
 
-	// Number of partitions. Kafka can add partitions, but not remove them. By
-	// default, a new topic has as many as num.partitions of the cluster says.
+	// Number of partitions. It can increase but not decrease. For a new topic, it defaults to the cluster's
+	// num.partitions.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9000
 	// +optional
 	Partitions int32 `json:"partitions,omitempty"`
 
-	// Number of brokers that have a copy of each partition. By default, a new topic
-	// has as many as default.replication.factor of the cluster says.
+	// Number of replicas per partition. For a new topic, it defaults to the cluster's default.replication.factor.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=16
 	// +optional
 	ReplicationFactor int32 `json:"replicationFactor,omitempty"`
 
-	// Properties of the topic, such as retention.ms. A property that you remove here
-	// gets Kafka's default again. Koperator leaves all others as they are.
+	// Topic properties, such as retention.ms. A property that you remove reverts to Kafka's default. Koperator does not
+	// touch properties that it has not set.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=object
 	// +kubebuilder:validation:MaxProperties=64
@@ -81,24 +79,24 @@ type KafkaTopicSpec struct {
 	// +optional
 	Config Config `json:"config,omitempty"`
 
-	// Changes a topic that already exists and differs from this spec. Without it,
-	// Koperator leaves such a topic as it is and lists the differences.
+	// Applies this spec to an existing topic that differs from it. Otherwise, Koperator leaves such a topic unchanged
+	// and reports the differences.
 	// +optional
 	Adopt bool `json:"adopt,omitempty"`
 
-	// What happens to the topic and its data when the KafkaTopic is deleted. Retain
-	// (the default) keeps them. Delete deletes them, once nobody uses the topic any
-	// more. If the namespace or the KafkaCluster is deleted, they stay in any case.
+	// What happens to the topic and its data when the KafkaTopic is deleted. Retain (default) keeps them. Delete
+	// deletes them once no client uses the topic. They are always kept when the namespace or the KafkaCluster is
+	// deleted.
 	// +kubebuilder:validation:Enum=Retain;Delete
 	// +optional
 	DeletionPolicy TopicDeletionPolicy `json:"deletionPolicy,omitempty"`
 
-	// Leaves the topic alone for now.
+	// Pauses reconciliation of the topic.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 }
 
-// TopicDeletionPolicy is what happens to a topic when its KafkaTopic is deleted.
+// TopicDeletionPolicy selects what happens to a topic when its KafkaTopic is deleted.
 type TopicDeletionPolicy string
 
 const (
@@ -108,7 +106,7 @@ const (
 	DeleteTopic TopicDeletionPolicy = "Delete"
 )
 
-// KafkaTopicStatus is the state of a topic.
+// KafkaTopicStatus is the observed state of a topic.
 type KafkaTopicStatus struct {
 	// Generation of the spec that this status describes.
 	// +optional
@@ -119,11 +117,11 @@ type KafkaTopicStatus struct {
 	// +optional
 	TopicName string `json:"topicName,omitempty"`
 
-	// Whether this KafkaTopic has created or adopted the topic.
+	// Whether this KafkaTopic created or adopted the topic.
 	// +optional
 	Managed *bool `json:"managed,omitempty"`
 
-	// Names of the properties that this KafkaTopic has set on the topic. One that leaves spec.config is removed from the topic.
+	// Names of the properties that this KafkaTopic has set. Removing one from spec.config removes it from the topic.
 	// +listType=atomic
 	// +optional
 	ManagedConfig []string `json:"managedConfig,omitempty"`
@@ -132,17 +130,16 @@ type KafkaTopicStatus struct {
 	// +optional
 	Partitions int32 `json:"partitions,omitempty"`
 
-	// Replicas of each partition in Kafka. If partitions differ, it is the smallest
-	// number.
+	// Replication factor in Kafka, or the lowest one if partitions differ.
 	// +optional
 	ReplicationFactor int32 `json:"replicationFactor,omitempty"`
 
-	// Replicas that each partition will have, while that number changes. Cruise
-	// Control adds and removes them, or Koperator itself in a cluster without it.
+	// Target replication factor while a change is in progress. Koperator adds or removes the replicas, through Cruise
+	// Control if it is enabled.
 	// +optional
 	DesiredReplicationFactor int32 `json:"desiredReplicationFactor,omitempty"`
 
-	// Ready is True when the topic is as the spec says.
+	// The Ready condition is True when the topic matches the spec.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map
 	// +listMapKey=type

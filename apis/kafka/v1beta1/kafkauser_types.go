@@ -6,12 +6,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// KafkaUser is a user of a Kafka cluster, with its credentials and rights.
+// KafkaUser is a Kafka user with its credentials and ACLs.
 //
-// Create it in the namespace of the application. Koperator writes the
-// credentials into a Secret there, with everything that a client needs. The
-// user has the rights that are listed here, and no others. In Kafka, its name is
-// NAMESPACE.NAME.
+// Create it in the application's namespace. Koperator writes a Secret there with the credentials and everything
+// else that a client needs. The user has only the permissions listed here. Its name in Kafka is NAMESPACE.NAME.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -27,12 +25,11 @@ type KafkaUser struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// What the user authenticates with, and what it may do.
+	// The user's authentication and permissions.
 	// +required
 	Spec KafkaUserSpec `json:"spec"`
 
-	// The state of the user. It can be deleted at any time: Koperator writes it
-	// again.
+	// Observed state of the user. It is safe to delete at any time: Koperator rebuilds it.
 	// +optional
 	Status KafkaUserStatus `json:"status,omitempty"`
 }
@@ -45,59 +42,55 @@ type KafkaUserList struct {
 	Items           []KafkaUser `json:"items"`
 }
 
-// KafkaUserSpec is what a user authenticates with, and what it may do.
+// KafkaUserSpec defines a user's authentication and permissions.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.rotation) || !has(self.authentication) || self.authentication.type != 'None' && !has(self.authentication.password)",fieldPath=".rotation",message="only credentials that Koperator makes are rotated: remove rotation. A password of your own changes with its Secret"
 // +kubebuilder:validation:XValidation:rule="(has(self.authentication) && has(self.authentication.principal)) == (has(oldSelf.authentication) && has(oldSelf.authentication.principal)) && (!(has(self.authentication) && has(self.authentication.principal)) || self.authentication.principal == oldSelf.authentication.principal)",fieldPath=".authentication",message="the principal of a user cannot change: create another KafkaUser, and delete this one"
 type KafkaUserSpec struct {
-	// The KafkaCluster that the user belongs to. It never changes: to use another
-	// cluster, create another KafkaUser.
+	// The KafkaCluster that the user belongs to. Immutable: create another KafkaUser for another cluster.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a user cannot move to another cluster: create another KafkaUser, and delete this one when no client uses it any more"
 	// +required
 	ClusterRef NamespacedClusterReference `json:"clusterRef"`
 
-	// How the user proves who it is. By default, with a certificate.
+	// How the user authenticates. Defaults to a client certificate (mutual TLS).
 	// +optional
 	Authentication *UserAuthentication `json:"authentication,omitempty"`
 
-	// How often the credentials are replaced. Without it, certificates are renewed
-	// before they expire, and passwords stay. To replace them now, set the
-	// annotation kafka.koperator.dev/rotate to another value.
+	// Credential rotation schedule. If unset, certificates are renewed before they expire, and passwords do not change.
+	// To rotate immediately, set the kafka.koperator.dev/rotate annotation to a new value.
 	// +optional
 	Rotation *CredentialRotation `json:"rotation,omitempty"`
 
-	// Topics that the user writes to. A name that ends with `*` stands for all
-	// topics that begin with the rest.
+	// Topics that the user may write to. A trailing `*` matches all topics with that prefix.
 	// +kubebuilder:validation:MaxItems=256
 	// +listType=set
 	// +optional
 	Produce []TopicPattern `json:"produce,omitempty"`
 
-	// Topics that the user reads from, each with a consumer group.
+	// Topics that the user may read from, each with a consumer group.
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=atomic
 	// +optional
 	Consume []Consumption `json:"consume,omitempty"`
 
-	// All other rights, as in Kafka.
+	// Kafka ACLs for permissions that produce and consume do not cover.
 	// +kubebuilder:validation:MaxItems=256
 	// +listType=atomic
 	// +optional
 	ACLs []ACL `json:"acls,omitempty"`
 
-	// Limits of the user, on each broker. Without them, the defaults of the Kafka
-	// cluster apply.
+	// The user's quotas, per broker. If unset, the Kafka cluster's defaults apply.
 	// +optional
 	Quotas *UserQuotas `json:"quotas,omitempty"`
 
-	// Name of the Secret for the credentials. By default NAME-kafka.
+	// Name of the credentials Secret. Defaults to NAME-kafka.
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:XValidation:rule="!format.dns1123Subdomain().validate(self).hasValue()",message="secretName must be a name for a Secret: lower-case letters, digits, '-' and '.'"
 	// +optional
 	SecretName string `json:"secretName,omitempty"`
 
-	// Adds keystore.p12 and truststore.p12 to the Secret, for programs that cannot
-	// read PEM. Their password is in keystore-password.
+	// Adds keystore.p12 and truststore.p12 to the Secret, for clients that cannot read PEM. Their password is in
+	// keystore-password.
 	// +optional
 	PKCS12 bool `json:"pkcs12,omitempty"`
 }
@@ -111,14 +104,14 @@ type NamespacedClusterReference struct {
 	// +required
 	Name string `json:"name"`
 
-	// Namespace of the KafkaCluster, which must list this one in
-	// spec.allowedNamespaces. By default the same namespace.
+	// Namespace of the KafkaCluster, whose spec.allowedNamespaces must select this object's namespace. Defaults to the
+	// same namespace.
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	Namespace string `json:"namespace,omitempty"`
 }
 
-// From returns the KafkaCluster that an object in a namespace refers to.
+// From resolves the reference for an object in the given namespace.
 func (r NamespacedClusterReference) From(namespace string) types.NamespacedName {
 	if r.Namespace != "" {
 		namespace = r.Namespace
@@ -126,87 +119,82 @@ func (r NamespacedClusterReference) From(namespace string) types.NamespacedName 
 	return types.NamespacedName{Namespace: namespace, Name: r.Name}
 }
 
-// UserAuthentication says how a user proves who it is.
+// UserAuthentication configures how a user authenticates.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.password) || self.type == 'SCRAM'",fieldPath=".password",message="only a user with type SCRAM has a password: change type, or remove password"
 // +kubebuilder:validation:XValidation:rule="!has(self.principal) || self.type == 'None'",fieldPath=".principal",message="Koperator issues credentials only for the name NAMESPACE.NAME: set type to None, or remove principal"
 type UserAuthentication struct {
-	// TLS: a certificate. SCRAM: a user name and a password. None: something that
-	// Koperator does not make, such as a token of your identity provider.
+	// TLS: a client certificate. SCRAM: a username and password. None: credentials that Koperator does not issue, such
+	// as a token from your identity provider.
 	// +kubebuilder:validation:Enum=TLS;SCRAM;None
 	// +required
 	Type AuthenticationType `json:"type"`
 
-	// Name of the listener that the user connects to. By default the first one that
-	// accepts the credentials, with encryption if there is one.
+	// Name of the listener that the user connects to. Defaults to the first listener that accepts the credentials,
+	// preferring encrypted ones.
 	// +kubebuilder:validation:MaxLength=15
 	// +optional
 	Listener string `json:"listener,omitempty"`
 
-	// A password of your own. By default, Koperator makes one.
+	// An existing password to use. By default, Koperator generates one.
 	// +optional
 	Password *PasswordSource `json:"password,omitempty"`
 
-	// Name of the user in Kafka, if it is not NAMESPACE.NAME: the subject of a
-	// token or of a certificate, or ANONYMOUS for clients without authentication.
-	// Only KafkaUsers in the namespace of the KafkaCluster can have it.
+	// Name of the user in Kafka, instead of NAMESPACE.NAME: a token or certificate subject, or ANONYMOUS for
+	// unauthenticated clients. Allowed only in the KafkaCluster's namespace.
 	// +kubebuilder:validation:MaxLength=512
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[^* ].*$') && !self.startsWith('User:')",message="principal must be the name of one user, without User: before it"
 	// +optional
 	Principal string `json:"principal,omitempty"`
 }
 
-// PasswordSource is a Secret with a password.
+// PasswordSource refers to a password in a Secret.
 type PasswordSource struct {
-	// Name of the Secret, in the namespace of the KafkaUser. A change is noticed
-	// within a minute.
+	// Name of the Secret, in the KafkaUser's namespace. Changes are picked up within a minute.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +required
 	SecretName string `json:"secretName"`
 
-	// Key of the password in the Secret. By default password.
+	// Key of the password in the Secret. Defaults to password.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	Key string `json:"key,omitempty"`
 }
 
-// CredentialRotation says how often credentials are replaced.
+// CredentialRotation configures how often credentials are rotated.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.overlapDays) || self.overlapDays < self.everyDays",fieldPath=".overlapDays",message="overlapDays must be smaller than everyDays, because at most two passwords can be valid at the same time"
 type CredentialRotation struct {
-	// Days after which the credentials are replaced.
+	// Days between rotations.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=365
 	// +required
 	EveryDays int32 `json:"everyDays"`
 
-	// Days for which the previous password stays valid, so that clients can restart
-	// meanwhile. By default 7, or half of everyDays if that is less. A previous
-	// certificate stays valid until it expires, after half of everyDays.
+	// Days that the previous password stays valid, so that clients have time to restart. Defaults to 7, or half of
+	// everyDays if that is less. A previous certificate stays valid until it expires, half of everyDays later.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=364
 	// +optional
 	OverlapDays *int32 `json:"overlapDays,omitempty"`
 }
 
-// TopicPattern is the name of a topic, or of all topics with a prefix.
+// TopicPattern is a topic name or prefix.
 // +kubebuilder:validation:MaxLength=249
 // +kubebuilder:validation:XValidation:rule="self.matches('^([a-zA-Z0-9._-]+[*]?|[*])$')",message="a topic has only letters, digits, '.', '_' and '-' in its name; a '*' at the end stands for all topics that begin with the rest"
 type TopicPattern string
 
 // Consumption lets a user read topics.
 type Consumption struct {
-	// The topics. A name that ends with `*` stands for all topics that begin with
-	// the rest.
+	// Topic names. A trailing `*` matches all topics with that prefix.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=128
 	// +listType=set
 	// +required
 	Topics []TopicPattern `json:"topics"`
 
-	// The consumer group (group.id). If it ends with `*`, it stands for all groups
-	// that begin with the rest.
+	// Consumer group (group.id). A trailing `*` matches all groups with that prefix.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=255
 	// +required
@@ -218,43 +206,40 @@ type Consumption struct {
 // +kubebuilder:validation:XValidation:rule="has(self.name) == (self.resource != 'Cluster')",fieldPath=".name",message="name is required, except for the resource Cluster, which has none. A '*' stands for all names"
 // +kubebuilder:validation:XValidation:rule="self.operations.all(o, o == 'All' || o in {'Topic': ['Read', 'Write', 'Create', 'Delete', 'Alter', 'Describe', 'DescribeConfigs', 'AlterConfigs'], 'Group': ['Read', 'Delete', 'Describe', 'DescribeConfigs', 'AlterConfigs'], 'Cluster': ['Create', 'Alter', 'Describe', 'ClusterAction', 'DescribeConfigs', 'AlterConfigs', 'IdempotentWrite'], 'TransactionalID': ['Write', 'Describe'], 'DelegationToken': ['Describe']}[self.resource])",fieldPath=".operations",message="Kafka has no such operation on this resource. Topic: Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs. Group: Read, Delete, Describe, DescribeConfigs, AlterConfigs. Cluster: Create, Alter, Describe, ClusterAction, DescribeConfigs, AlterConfigs, IdempotentWrite. TransactionalID: Write, Describe. DelegationToken: Describe"
 type ACL struct {
-	// Type of the resource. Only KafkaUsers in the namespace of the KafkaCluster can
-	// have rights on Cluster and DelegationToken.
+	// Resource type. Cluster and DelegationToken are allowed only for KafkaUsers in the KafkaCluster's namespace.
 	// +required
 	Resource ResourceType `json:"resource"`
 
-	// Name of the resource. If it ends with `*`, it stands for all names that begin
-	// with the rest.
+	// Resource name. A trailing `*` matches all names with that prefix.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=255
 	// +optional
 	Name string `json:"name,omitempty"`
 
-	// Operations on the resource.
+	// Operations to allow or deny.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=11
 	// +listType=set
 	// +required
 	Operations []ACLOperation `json:"operations"`
 
-	// IP address that the user has to connect from. By default any.
+	// IP address that the user must connect from. Defaults to any address.
 	// +kubebuilder:validation:MaxLength=45
 	// +kubebuilder:validation:XValidation:rule="isIP(self)",message="host must be an IP address: Kafka knows neither host names nor networks here"
 	// +optional
 	Host string `json:"host,omitempty"`
 
-	// Allow or Deny. By default Allow. What is denied stays so, whatever else is
-	// allowed.
+	// Allow (default) or Deny. Deny takes precedence over any Allow.
 	// +kubebuilder:validation:Enum=Allow;Deny
 	// +optional
 	Permission ACLPermission `json:"permission,omitempty"`
 }
 
-// ResourceType is a type of resource in Kafka.
+// ResourceType is a Kafka resource type.
 // +kubebuilder:validation:Enum=Topic;Group;Cluster;TransactionalID;DelegationToken
 type ResourceType string
 
-// The types of resources.
+// Resource types.
 const (
 	ResourceTopic           ResourceType = "Topic"
 	ResourceGroup           ResourceType = "Group"
@@ -263,11 +248,11 @@ const (
 	ResourceDelegationToken ResourceType = "DelegationToken"
 )
 
-// ACLOperation is an operation on a resource in Kafka.
+// ACLOperation is an operation on a Kafka resource.
 // +kubebuilder:validation:Enum=All;Read;Write;Create;Delete;Alter;Describe;ClusterAction;DescribeConfigs;AlterConfigs;IdempotentWrite
 type ACLOperation string
 
-// Operations that Koperator itself speaks of.
+// Operations that Koperator's code refers to.
 const (
 	OperationRead            ACLOperation = "Read"
 	OperationWrite           ACLOperation = "Write"
@@ -275,13 +260,13 @@ const (
 	OperationDescribeConfigs ACLOperation = "DescribeConfigs"
 )
 
-// ACLPermission is what an ACL does.
+// ACLPermission is whether an ACL allows or denies.
 type ACLPermission string
 
-// DenyOperations takes rights away.
+// DenyOperations denies the ACL's operations.
 const DenyOperations ACLPermission = "Deny"
 
-// UserQuotas limit a user on each broker.
+// UserQuotas holds a user's quotas, per broker.
 type UserQuotas struct {
 	// Bytes per second that the user can write, such as 10Mi.
 	// +kubebuilder:validation:Schemaless
@@ -299,21 +284,20 @@ type UserQuotas struct {
 	// +optional
 	ConsumerByteRate *resource.Quantity `json:"consumerByteRate,omitempty"`
 
-	// Share of the time of a broker's threads: 100 is one thread.
+	// Percentage of broker thread time that the user can consume, where 100 is one thread.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=100000
 	// +optional
 	RequestPercentage int32 `json:"requestPercentage,omitempty"`
 
-	// Partitions per second that the user can create and delete, in the whole
-	// cluster.
+	// Partitions per second that the user can create or delete, across the cluster.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=100000
 	// +optional
 	ControllerMutationRate int32 `json:"controllerMutationRate,omitempty"`
 }
 
-// KafkaUserStatus is the state of a user.
+// KafkaUserStatus is the observed state of a user.
 type KafkaUserStatus struct {
 	// Generation of the spec that this status describes.
 	// +optional
@@ -324,22 +308,21 @@ type KafkaUserStatus struct {
 	// +optional
 	Username string `json:"username,omitempty"`
 
-	// The Secret with the credentials, as in the Service Binding specification.
+	// The credentials Secret, as defined by the Service Binding specification.
 	// +optional
 	Binding *BindingReference `json:"binding,omitempty"`
 
-	// When the last credentials were made.
+	// When the current credentials were issued.
 	// +optional
 	CredentialsIssuedAt *metav1.Time `json:"credentialsIssuedAt,omitempty"`
 
-	// SASL mechanism of the present password: SCRAM-SHA-256 or SCRAM-SHA-512.
-	// Each new password takes the other one, so that the former password goes
-	// on working.
+	// SASL mechanism of the current password: SCRAM-SHA-256 or SCRAM-SHA-512. It alternates with each rotation, so that
+	// the previous password keeps working.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	SASLMechanism string `json:"saslMechanism,omitempty"`
 
-	// Ready is True when the credentials work and all rights are in force.
+	// The Ready condition is True when the credentials work and all ACLs are in effect.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map
 	// +listMapKey=type

@@ -1,187 +1,197 @@
 package v1beta1
 
-// Labels and annotations on the objects of a KafkaCluster.
+// Labels and annotations on a KafkaCluster's objects.
 const (
-	// LabelName, LabelInstance and LabelManagedBy are the recommended labels of Kubernetes.
+	// LabelName, LabelInstance and LabelManagedBy are Kubernetes recommended labels.
 	LabelName      = "app.kubernetes.io/name"
 	LabelInstance  = "app.kubernetes.io/instance"
 	LabelManagedBy = "app.kubernetes.io/managed-by"
 	LabelComponent = "app.kubernetes.io/component"
 	LabelVersion   = "app.kubernetes.io/version"
 
-	// ComponentEnvoy is the value of LabelComponent on the proxies of a KafkaCluster.
+	// ComponentEnvoy is the value of LabelComponent on a KafkaCluster's proxies.
 	ComponentEnvoy = "envoy"
-	// ComponentGateway is the value of LabelComponent on what leads from a Gateway
-	// to the brokers of a KafkaCluster.
+	// ComponentGateway is the value of LabelComponent on the objects that route from a Gateway to the brokers.
 	ComponentGateway = "gateway"
 
-	// ComponentCruiseControl is the value of LabelComponent on Cruise Control of a KafkaCluster.
+	// ComponentCruiseControl is the value of LabelComponent on a KafkaCluster's Cruise Control.
 	ComponentCruiseControl = "cruise-control"
 
 	// LabelCluster names the KafkaCluster that an object belongs to.
 	LabelCluster = "kafka.koperator.dev/cluster"
-	// LabelNodeID is the id of the Kafka node that an object belongs to.
+	// LabelNodeID is the ID of the Kafka node that an object belongs to.
 	LabelNodeID = "kafka.koperator.dev/node-id"
-	// LabelVolume is the name of the volume that a PersistentVolumeClaim is for. Claims are found by their labels and
-	// never by their names, because the replacement of a claim has another name.
+	// LabelVolume is the name of the volume that a PVC backs. PVCs are always found by label, because a replacement PVC
+	// has a different name.
 	LabelVolume = "kafka.koperator.dev/volume"
 	// LabelController and LabelBroker are "true" on Pods with that role.
 	LabelController = "kafka.koperator.dev/controller"
 	LabelBroker     = "kafka.koperator.dev/broker"
-	// LabelClient is "true" on Pods that may connect to the listeners between nodes: Koperator's programs in their namespace, and
-	// Cruise Control, which also has LabelCluster, in that of the cluster.
+	// LabelClient is "true" on Pods that may connect to the internal listeners: Koperator's components in their own
+	// namespace, and Cruise Control (which also has LabelCluster) in the cluster's namespace.
 	LabelClient = "kafka.koperator.dev/client"
 
 	// LabelUser names the KafkaUser that a Secret belongs to.
 	LabelUser = "kafka.koperator.dev/user"
-	// AnnotationRotate on a KafkaUser asks for new credentials whenever its value changes. On the Secret, it is the value that the
-	// credentials were made for. On the Secret with the CA of a cluster, it lets the next CA sign as soon as everybody trusts it;
-	// broker-manager then removes it.
+	// AnnotationRotate on a KafkaUser requests new credentials whenever its value changes. On the user's Secret, it is
+	// the value that the credentials were issued for. On a cluster's CA Secret, it lets the next CA start signing as
+	// soon as it is trusted everywhere, and broker-manager then removes it.
 	AnnotationRotate = "kafka.koperator.dev/rotate"
-	// AnnotationIssued on the Secret of a KafkaUser is when its credentials were made.
+	// AnnotationIssued on a KafkaUser's Secret is when the credentials were issued.
 	AnnotationIssued = "kafka.koperator.dev/issued"
-	// AnnotationFormerUntil on the Secret of a KafkaUser is until when earlier passwords are valid. It goes when they are not.
+	// AnnotationFormerUntil on a KafkaUser's Secret is when previous passwords expire. It is removed afterwards.
 	AnnotationFormerUntil = "kafka.koperator.dev/former-until"
 
-	// LabelReleased is "true" on a Pod that may be evicted although the disruption budget is exhausted: its machine is being emptied.
+	// LabelReleased is "true" on a Pod that may be evicted from a draining worker node although the disruption budget
+	// is exhausted.
 	LabelReleased = "kafka.koperator.dev/released"
-	// AnnotationReleasedWithout on such a Pod has the ids of the nodes that are away or may go. The release ends if another one fails.
+	// AnnotationReleasedWithout on a released Pod lists the IDs of the nodes that are down or also released. The
+	// release is revoked if any other node fails.
 	AnnotationReleasedWithout = "kafka.koperator.dev/released-without"
 
 	// LabelOrigin says why Koperator created a CruiseControlOperation: OriginPlanner, OriginSchedule for every rebalance,
 	// OriginTopics, OriginInternalTopics, or OriginAlerts.
 	LabelOrigin = "kafka.koperator.dev/origin"
-	// AnnotationTargets are the brokers or volumes that Koperator created an operation for, with their uids, so that it does
-	// not create the same operation again.
+	// AnnotationTargets lists the brokers or volumes that Koperator created an operation for, with their UIDs, to
+	// prevent duplicate operations.
 	AnnotationTargets = "kafka.koperator.dev/targets"
-	// AnnotationSequence orders the operations that Koperator has created in the same second.
+	// AnnotationSequence orders operations that Koperator created in the same second.
 	AnnotationSequence = "kafka.koperator.dev/sequence"
-	// AnnotationConsent has the approval and the maxDataToMove that an operation has got from the automation, such as "Automatic 500Gi".
+	// AnnotationConsent records the approval and maxDataToMove that an operation inherited from the automation, such as
+	// "Automatic 500Gi".
 	AnnotationConsent = "kafka.koperator.dev/consent"
-	// AnnotationBrokersDown marks a FixOfflineReplicas operation that Koperator has created for whole brokers, and not for volumes.
+	// AnnotationBrokersDown marks a FixOfflineReplicas operation that Koperator created for failed brokers rather than
+	// failed volumes.
 	AnnotationBrokersDown = "kafka.koperator.dev/brokers-down"
-	// AnnotationWithdrawn says why Koperator cancelled an operation that it had created itself. If a person cancels one, the
-	// annotation is missing, and Koperator does not create the operation again.
+	// AnnotationWithdrawn is why Koperator cancelled one of its own operations. It is absent if a user cancelled the
+	// operation, which Koperator then does not recreate.
 	AnnotationWithdrawn = "kafka.koperator.dev/withdrawn"
-	// AnnotationUnmetGoals are the goals that a rebalance has left violated, and that were not met since: no other rebalance
-	// starts because of them.
+	// AnnotationUnmetGoals lists the goals that a rebalance failed to meet and that have not been met since. They
+	// trigger no further rebalance.
 	AnnotationUnmetGoals = "kafka.koperator.dev/unmet-goals"
-	// AnnotationViolatedGoals are the goals that Koperator created a rebalance for. It begins only in a window of onGoalViolation.
+	// AnnotationViolatedGoals lists the goals that Koperator created a rebalance for. That rebalance starts only in an
+	// onGoalViolation window.
 	AnnotationViolatedGoals = "kafka.koperator.dev/violated-goals"
-	// AnnotationFinished is the phase in which an operation has ended. A backup keeps it, unlike the status and the UID.
+	// AnnotationFinished is an operation's terminal phase. Unlike the status and the UID, it survives a backup and
+	// restore.
 	AnnotationFinished = "kafka.koperator.dev/finished"
-	// AnnotationRecord is the UID under which the attempt of an operation is recorded. One that was restored from a backup has another UID.
+	// AnnotationRecord is the UID under which an operation's attempt is recorded. An operation restored from a backup
+	// has a different UID.
 	AnnotationRecord = "kafka.koperator.dev/record"
 
-	// AnnotationClusterID is Kafka's cluster id, on every PersistentVolumeClaim.
+	// AnnotationClusterID on every PVC is the Kafka cluster ID.
 	AnnotationClusterID = "kafka.koperator.dev/cluster-id"
-	// AnnotationInitialControllers is the set of voters that a new cluster is formatted with (KIP-853), on the controllers'
-	// PersistentVolumeClaims. The first claim decides it. Their first Pods have it until the cluster has started.
+	// AnnotationInitialControllers on controller PVCs is the voter set that a new cluster is formatted with (KIP-853).
+	// The first PVC determines it. The controllers' first Pods carry it until the cluster has started.
 	AnnotationInitialControllers = "kafka.koperator.dev/initial-controllers"
-	// AnnotationQuorumEstablished is set on the controllers' PersistentVolumeClaims once the new cluster has started. From then
-	// on, no volume is formatted as that of an initial voter.
+	// AnnotationQuorumEstablished is set on controller PVCs once a new cluster has started. From then on, no volume is
+	// formatted as an initial voter.
 	AnnotationQuorumEstablished = "kafka.koperator.dev/quorum-established"
-	// AnnotationBrokerVolumes lists the volumes of all brokers, on the controllers' PersistentVolumeClaims. A broker that has lost one
-	// does not start on a blank one without a check, even if its KafkaCluster was deleted and created again.
+	// AnnotationBrokerVolumes on controller PVCs lists all broker volumes. A broker that has lost a volume does not
+	// start on an empty one without a check, even if its KafkaCluster was deleted and recreated.
 	AnnotationBrokerVolumes = "kafka.koperator.dev/broker-volumes"
-	// AnnotationAuthorizer on the controllers' PersistentVolumeClaims says how far Kafka's authorizer is in a cluster that ran without one.
+	// AnnotationAuthorizer on controller PVCs tracks the progress of enabling the authorizer in a cluster that ran
+	// without one.
 	AnnotationAuthorizer = "kafka.koperator.dev/authorizer"
-	// AnnotationMetadataVersion on the controllers' PersistentVolumeClaims is the level of metadata.version that Kafka has last told.
+	// AnnotationMetadataVersion on controller PVCs is the metadata.version level that Kafka last reported.
 	AnnotationMetadataVersion = "kafka.koperator.dev/metadata-version"
-	// AnnotationOriginalMinISR on the controllers' PersistentVolumeClaims has the min.insync.replicas that internal topics had before
-	// they began to get more replicas.
+	// AnnotationOriginalMinISR on controller PVCs records the internal topics' min.insync.replicas from before their
+	// replication factor was increased.
 	AnnotationOriginalMinISR = "kafka.koperator.dev/original-min-insync-replicas"
-	// AnnotationDeletedUsers on the controllers' PersistentVolumeClaims are the names in Kafka of KafkaUsers that were deleted while nobody
-	// could end their access.
+	// AnnotationDeletedUsers on controller PVCs lists the Kafka usernames of KafkaUsers that were deleted while their
+	// access could not be revoked.
 	AnnotationDeletedUsers = "kafka.koperator.dev/deleted-users"
-	// AnnotationGroup is the entry of spec.nodeGroups that a node is from, on its PersistentVolumeClaims. A node that has left the
-	// spec is made like the others of its group as long as it runs.
+	// AnnotationGroup on a node's PVCs is its node group. A node that was removed from the spec keeps using the group's
+	// settings for as long as it runs.
 	AnnotationGroup = "kafka.koperator.dev/node-group"
-	// AnnotationMetadataLog is "true" on the PersistentVolumeClaim that has the node's metadata log, which never moves.
+	// AnnotationMetadataLog is "true" on the PVC that holds the node's metadata log, which never moves.
 	AnnotationMetadataLog = "kafka.koperator.dev/metadata-log"
-	// AnnotationFormatted is "true" on the PersistentVolumeClaims that a broker has run on. It does not start if one of them is blank.
-	// Koperator removes it if other brokers have the data, and a person to give the data up.
+	// AnnotationFormatted is "true" on PVCs that a broker has run on. The broker does not start if one of them is
+	// empty. Koperator removes it if other brokers have the data, and a user can remove it to accept the data loss.
 	AnnotationFormatted = "kafka.koperator.dev/formatted"
-	// AnnotationFormattedLogDirs tells the Pod of a broker which of its log directories are on such claims.
+	// AnnotationFormattedLogDirs tells a broker Pod which of its log directories are on PVCs with AnnotationFormatted.
 	AnnotationFormattedLogDirs = "kafka.koperator.dev/formatted-log-dirs"
-	// AnnotationReplaced is set on a PersistentVolumeClaim that its node has another one for since then, because the machine with the
-	// volume is gone.
+	// AnnotationReplaced marks a PVC that was replaced because the worker node with its volume is gone.
 	AnnotationReplaced = "kafka.koperator.dev/replaced"
-	// AnnotationReleased is set on the PersistentVolumeClaim of a removed volume when Kafka has no replica on it and its Pod is
-	// stopped. The value is the UID of that Pod, a slash, and the UID of the claim, so that it means nothing on a copy. The next Pod
-	// does not mount the volume. A removed node all of whose claims are released gets no Pod any more.
+	// AnnotationReleased is set on a removed volume's PVC once it holds no replicas and its Pod has stopped. The value
+	// is POD-UID/PVC-UID, so it has no effect on a copy. The next Pod does not mount the volume. A removed node's Pod
+	// is not recreated once all its PVCs are released.
 	AnnotationReleased = "kafka.koperator.dev/released"
-	// AnnotationReleasing is set on a PersistentVolumeClaim right before it is released. Taking it off cancels a request that is still on
-	// its way.
+	// AnnotationReleasing is set on a PVC just before it is released. Removing it cancels a request in flight.
 	AnnotationReleasing = "kafka.koperator.dev/releasing"
-	// AnnotationDeletable is set on a PersistentVolumeClaim or the Secret of the CA before volumeDeletionPolicy Delete gives it an owner.
-	// Retain takes it off, which cancels a request that is still on its way.
+	// AnnotationDeletable is set on a PVC or the CA Secret before volumeDeletionPolicy Delete adds an owner reference.
+	// Retain removes it, which cancels a request in flight.
 	AnnotationDeletable = "kafka.koperator.dev/deletable"
-	// AnnotationIntent is what a Pod was created from. Koperator compares it with what it would create the Pod from now.
+	// AnnotationIntent records the inputs that a Pod was created from. Koperator compares them with the current inputs.
 	AnnotationIntent = "kafka.koperator.dev/intent"
 	// AnnotationDefaultImages on a Pod lists the images that Koperator chose for it. They are not part of its intent.
 	AnnotationDefaultImages = "kafka.koperator.dev/default-images"
-	// AnnotationStartedWith on a Pod is what its ConfigMap says, compressed, in case somebody deletes that.
+	// AnnotationStartedWith on a Pod is a compressed copy of its ConfigMap, in case the ConfigMap is deleted.
 	AnnotationStartedWith = "kafka.koperator.dev/started-with"
-	// AnnotationConfiguration identifies the configuration of a Pod. Nodes that are configured alike have the same.
+	// AnnotationConfiguration identifies a Pod's configuration. Identically configured nodes have the same value.
 	AnnotationConfiguration = "kafka.koperator.dev/configuration"
-	// AnnotationListeners and AnnotationAdvertisedListeners are Kafka's listeners and advertised.listeners on the Pod that was
-	// started with them. Kafka changes neither while it runs.
+	// AnnotationListeners and AnnotationAdvertisedListeners are the listeners and advertised.listeners that a Pod
+	// started with. Kafka changes neither at runtime.
 	AnnotationListeners           = "kafka.koperator.dev/listeners"
 	AnnotationAdvertisedListeners = "kafka.koperator.dev/advertised-listeners"
-	// AnnotationAttempt is set on a node's ConfigMap from a restart with a new configuration until the node runs again. Its value
-	// is that of AnnotationConfiguration, and what is changed. Without it, the next Pod is like the last one.
+	// AnnotationAttempt is set on a node's ConfigMap during a restart with a new configuration, until the node runs
+	// again. It holds the AnnotationConfiguration value and what changed. Without it, the next Pod matches the previous
+	// one.
 	AnnotationAttempt = "kafka.koperator.dev/attempt"
-	// AnnotationStopping is set on a Pod right before it is deleted or released. Taking it off cancels a request that is still on its way.
+	// AnnotationStopping is set on a Pod just before it is deleted or released. Removing it cancels a request in
+	// flight.
 	AnnotationStopping = "kafka.koperator.dev/stopping"
-	// AnnotationDiskTried on a node's ConfigMap is when the node was last restarted so that Kafka tries a failed disk again.
+	// AnnotationDiskTried on a node's ConfigMap is when the node was last restarted to retry a failed disk.
 	AnnotationDiskTried = "kafka.koperator.dev/disk-tried"
-	// AnnotationCapacity is how many bytes the volumes of a Pod had together when it was created.
+	// AnnotationCapacity is the total size of a Pod's volumes, in bytes, when the Pod was created.
 	AnnotationCapacity = "kafka.koperator.dev/capacity"
-	// AnnotationNotResizable on a Pod is the CPU and memory that Kubernetes cannot give it in place. Its node is restarted to get them.
+	// AnnotationNotResizable on a Pod is the CPU and memory that Kubernetes cannot apply in place. The node is
+	// restarted to apply them.
 	AnnotationNotResizable = "kafka.koperator.dev/not-resizable"
-	// AnnotationControllers are the ids of the controllers that a Pod was started with. A node finds the metadata quorum through
-	// them, and through nobody else (KAFKA-19354).
+	// AnnotationControllers lists the IDs of the controllers that a Pod started with. A node discovers the metadata
+	// quorum only through them (KAFKA-19354).
 	AnnotationControllers = "kafka.koperator.dev/controllers"
 	// AnnotationRack and AnnotationNode tell a starting broker its rack, and that the rack is known.
 	AnnotationRack = "kafka.koperator.dev/rack"
 	AnnotationNode = "kafka.koperator.dev/node"
 
-	// AnnotationRestart on the Pod of a node asks for its restart, as soon as that is safe. The next Pod does not have it.
+	// AnnotationRestart on a node's Pod requests a restart as soon as it is safe. The next Pod does not inherit it.
 	AnnotationRestart = "kafka.koperator.dev/restart"
-	// AnnotationCertificate is until when the certificate is valid that a Pod was started with. Kafka keeps it as long as its process
-	// lives.
+	// AnnotationCertificate is the expiry of the certificate that a Pod started with. Kafka uses that certificate until
+	// its process exits.
 	AnnotationCertificate = "kafka.koperator.dev/certificate"
-	// AnnotationTrusts are the fingerprints of the CAs that a Pod was started with. Kafka's own connections trust these and no others, as
-	// long as its process lives.
+	// AnnotationTrusts lists the fingerprints of the CAs that a Pod started with. Kafka's outgoing connections trust
+	// only these until its process exits.
 	AnnotationTrusts = "kafka.koperator.dev/trusts"
-	// AnnotationServes are the fingerprints of the certificate that the listeners of a Pod were last seen to answer with, and of the
-	// CAs that they accept. Kafka reads both again while it runs. For a listener with a certificate of its own, "-" and its name follow.
+	// AnnotationServes lists the fingerprints of the certificate that a Pod's listeners last presented, and of the CAs
+	// that they accept. Kafka reloads both at runtime. For a listener with a custom certificate, "-" and its name are
+	// appended.
 	AnnotationServes = "kafka.koperator.dev/serves"
 
-	// AnnotationNewAuthority on a KafkaCluster lets broker-manager create another certificate authority if the Secret of the present
-	// one is lost. Nothing trusts the new one until all Pods and all clients have been restarted.
+	// AnnotationNewAuthority on a KafkaCluster lets broker-manager create a new CA if the current CA's Secret is lost.
+	// Nothing trusts the new CA until all Pods and clients have restarted.
 	AnnotationNewAuthority = "kafka.koperator.dev/new-authority"
-	// AnnotationIssuer on the Secret with the CA of a cluster names the issuer of cert-manager that was asked for a CA. As long as it is
-	// there, so may be what cert-manager has made.
+	// AnnotationIssuer on a cluster's CA Secret names the cert-manager issuer that a CA was requested from. While it is
+	// present, objects created by cert-manager may exist too.
 	AnnotationIssuer = "kafka.koperator.dev/issuer"
 
 	// FinalizerShutdown lets broker-manager stop brokers before controllers when a KafkaCluster is deleted.
 	FinalizerShutdown = "kafka.koperator.dev/shutdown"
 	// FinalizerOperation lets cruisecontrol-manager cancel a deleted CruiseControlOperation and clean up after it.
 	FinalizerOperation = "kafka.koperator.dev/operation"
-	// FinalizerUser lets broker-manager end the access of a deleted KafkaUser.
+	// FinalizerUser lets broker-manager revoke a deleted KafkaUser's access.
 	FinalizerUser = "kafka.koperator.dev/user"
-	// FinalizerTopic lets broker-manager delete the topic of a deleted KafkaTopic with deletionPolicy Delete, or take back a
-	// min.insync.replicas that it has lowered.
+	// FinalizerTopic lets broker-manager delete the topic of a KafkaTopic with deletionPolicy Delete, or restore a
+	// min.insync.replicas that it lowered.
 	FinalizerTopic = "kafka.koperator.dev/topic"
-	// AnnotationTopicConfig on a KafkaTopic is its UID, and the properties that Koperator has set on the topic. It is there from the
-	// moment that Koperator creates the topic or takes it over, also if there are none. It ends with "lowered" while Koperator keeps
-	// min.insync.replicas at 1.
+	// AnnotationTopicConfig on a KafkaTopic holds its UID and the properties that Koperator has set on the topic. It is
+	// present from the moment Koperator creates or adopts the topic, even if there are no properties. It ends with
+	// "lowered" while Koperator keeps min.insync.replicas at 1.
 	AnnotationTopicConfig = "kafka.koperator.dev/topic-config"
-	// AnnotationConfirmDeletion on a deleted KafkaTopic is the name of its topic: it is deleted although clients use it.
+	// AnnotationConfirmDeletion on a deleted KafkaTopic, set to the topic's name, deletes the topic even if clients use
+	// it.
 	AnnotationConfirmDeletion = "kafka.koperator.dev/confirm-deletion"
-	// AnnotationAbandon on a CruiseControlOperation deletes it without cleaning up what it leaves in Kafka.
+	// AnnotationAbandon on a CruiseControlOperation lets it be deleted without cleaning up in Kafka.
 	AnnotationAbandon = "kafka.koperator.dev/abandon"
 )
 
@@ -195,7 +205,7 @@ const (
 	OriginInternalTopics = "internal-topics"
 )
 
-// Field owners of server-side apply, one for each program.
+// Server-side apply field owners, one per component.
 const (
 	OwnerBroker        = "koperator-broker"
 	OwnerEnvoy         = "koperator-envoy"

@@ -1,7 +1,7 @@
 package v1beta1
 
-// Listener is a listener for clients, on every broker. By default, it is
-// encrypted, and clients need a certificate of the cluster's CA.
+// Listener is a client listener on every broker. By default, it uses mutual TLS with certificates from the
+// cluster's CA.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.external) || self.port != 19001",fieldPath=".port",message="the Envoy proxies use port 19001 for probes and metrics: choose another port for a listener with external"
 // +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".tls.enabled",message="a listener with external needs TLS: without it, everybody on the way can read the traffic, and in mode SNI the proxies find the broker in the TLS handshake. Remove enabled, or external"
@@ -9,7 +9,7 @@ package v1beta1
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !(self.authentication.type in ['OAuth', 'Custom']) || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".authentication.type",message="types OAuth and Custom need encryption, because whoever reads a token or a password can use it: remove tls.enabled, or choose another type"
 // +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(oldSelf.tls) || !has(oldSelf.tls.enabled) || oldSelf.tls.enabled",fieldPath=".external",message="a listener without TLS cannot get external, because clients outside would reach it before the brokers have restarted with TLS: add a listener, move the clients to it, then remove this one"
 type Listener struct {
-	// Name of the listener, in lower case. Kafka shows it in upper case.
+	// Name of the listener, in lowercase. Kafka shows it in uppercase.
 	// +kubebuilder:validation:MaxLength=15
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="name must start with a letter, contain only lower-case letters, digits and '-', and not end with '-'"
 	// +kubebuilder:validation:XValidation:rule="!(self in ['controller', 'replication'])",message="Koperator uses the listener names controller and replication for the traffic between nodes: choose another name"
@@ -23,102 +23,95 @@ type Listener struct {
 	// +required
 	Port int32 `json:"port"`
 
-	// Opens the listener to clients outside the Kubernetes cluster, through one
-	// load balancer for all brokers. Without it, only clients inside can connect.
+	// Exposes the listener outside the Kubernetes cluster, through one load balancer for all brokers. If unset, only
+	// in-cluster clients can connect.
 	// +optional
 	External *ExternalAccess `json:"external,omitempty"`
 
-	// Encryption of the listener. By default, it uses certificates of the cluster's
-	// CA.
+	// TLS settings. By default, the listener uses certificates from the cluster's CA.
 	// +optional
 	TLS *ListenerTLS `json:"tls,omitempty"`
 
-	// How clients prove who they are. By default, they need a certificate of the
-	// cluster's CA, or nothing on a listener without encryption.
+	// How clients authenticate. Defaults to a client certificate from the cluster's CA, or to no authentication if TLS
+	// is disabled.
 	// +optional
 	Authentication *ListenerAuthentication `json:"authentication,omitempty"`
 }
 
-// ListenerTLS says how a listener is encrypted.
+// ListenerTLS configures a listener's encryption.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.certificate) || !has(self.enabled) || self.enabled",fieldPath=".certificate",message="a listener without encryption has no certificate: remove certificate, or enabled"
 type ListenerTLS struct {
-	// False turns encryption off. Everybody on the network can then read the
-	// traffic.
+	// Set to false to disable TLS. Anyone on the network can then read the traffic.
 	// +optional
 	Enabled *bool `json:"enabled,omitempty"`
 
-	// A certificate of your own that the listener shows to clients, instead of one
-	// of the cluster's CA.
+	// A custom certificate that the listener presents instead of one from the cluster's CA.
 	// +optional
 	Certificate *ListenerCertificate `json:"certificate,omitempty"`
 }
 
 // ListenerCertificate is a certificate that Koperator does not issue.
 type ListenerCertificate struct {
-	// Secret of type kubernetes.io/tls in the namespace of the cluster, such as
-	// cert-manager makes. The certificate must be valid for the host names of all
-	// brokers on this listener, and for its bootstrap address. If the Secret
-	// changes, the brokers use the new certificate without a restart.
+	// Name of a kubernetes.io/tls Secret in the cluster's namespace, such as one from cert-manager. The certificate
+	// must cover the listener's bootstrap address and all its broker host names. Brokers reload it without a restart
+	// when the Secret changes.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +required
 	SecretName string `json:"secretName"`
 }
 
-// ListenerAuthentication says how clients of a listener prove who they are.
+// ListenerAuthentication configures how a listener authenticates clients.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.oauth) == (self.type == 'OAuth')",fieldPath=".oauth",message="type OAuth needs oauth, with the issuer of the tokens; other types do not take it"
 // +kubebuilder:validation:XValidation:rule="has(self.custom) == (self.type == 'Custom')",fieldPath=".custom",message="type Custom needs custom, with the mechanism; other types do not take it"
 type ListenerAuthentication struct {
-	// TLS: a certificate of the cluster's CA. SCRAM: a user name and a password.
-	// OAuth: a token (OAUTHBEARER). Custom: another SASL mechanism, such as PLAIN
-	// or GSSAPI. None: nothing, every client is User:ANONYMOUS.
+	// TLS: a client certificate from the cluster's CA. SCRAM: a username and password. OAuth: an OAuth 2.0 / OIDC token
+	// (OAUTHBEARER). Custom: another SASL mechanism, such as PLAIN or GSSAPI. None: no authentication, so every client
+	// is User:ANONYMOUS.
 	// +kubebuilder:validation:Enum=TLS;SCRAM;OAuth;Custom;None
 	// +required
 	Type AuthenticationType `json:"type"`
 
-	// Whose tokens are accepted.
+	// Which OAuth 2.0 / OIDC tokens the listener accepts.
 	// +optional
 	OAuth *OAuth `json:"oauth,omitempty"`
 
-	// Which SASL mechanism clients use, and how brokers check their logins.
+	// The custom SASL mechanism, and how brokers verify its credentials.
 	// +optional
 	Custom *CustomAuthentication `json:"custom,omitempty"`
 }
 
-// OAuth describes the tokens that a listener accepts: signed JSON Web Tokens.
+// OAuth describes the signed JSON Web Tokens (JWTs) that a listener accepts.
 type OAuth struct {
-	// Issuer of the tokens (iss).
+	// Required token issuer (iss).
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=500
 	// +required
 	Issuer string `json:"issuer"`
 
-	// Audience that the tokens must have (aud), so that a token for another
-	// service is worth nothing here.
+	// Required token audience (aud), so that tokens for other services are rejected.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=500
 	// +required
 	Audience string `json:"audience"`
 
-	// Address of the keys that sign the tokens (JWKS). Koperator reads them every
-	// few minutes, so that brokers start while the issuer is down.
+	// URL of the token signing keys (JWKS). Koperator fetches them every few minutes, so that brokers can start while
+	// the issuer is down.
 	// +kubebuilder:validation:MaxLength=500
 	// +kubebuilder:validation:XValidation:rule="isURL(self) && url(self).getScheme() == 'https'",message="jwksURL must begin with https://, because whoever can change the keys can be anybody"
 	// +required
 	JWKSURL string `json:"jwksURL"`
 
-	// Claim with the name of the client, which is User:NAME in Kafka. By default
-	// sub.
+	// JWT claim with the client's name, which becomes the principal User:NAME. Defaults to sub.
 	// +kubebuilder:validation:MaxLength=100
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[A-Za-z0-9_.:/-]+$')",message="userClaim must be the name of a claim, such as client_id"
 	// +optional
 	UserClaim string `json:"userClaim,omitempty"`
 }
 
-// CustomAuthentication describes a SASL mechanism that needs a class or a
-// configuration of your own.
+// CustomAuthentication describes a SASL mechanism that needs a custom class or configuration.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.callbackHandlerClass) || has(self.jaasConfig)",message="custom needs callbackHandlerClass or jaasConfig: without them, Kafka knows nobody who could log in"
 // +kubebuilder:validation:XValidation:rule="self.saslMechanism != 'OAUTHBEARER' || has(self.callbackHandlerClass)",message="OAUTHBEARER needs callbackHandlerClass: without it, Kafka accepts tokens that nobody has signed. For signed ones, choose the type OAuth"
@@ -132,46 +125,44 @@ type CustomAuthentication struct {
 	// +required
 	SASLMechanism string `json:"saslMechanism"`
 
-	// Class that checks logins (sasl.server.callback.handler.class). It must be in
-	// the image.
+	// Class that verifies credentials (sasl.server.callback.handler.class). It must be in the Kafka image.
 	// +kubebuilder:validation:MaxLength=300
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[A-Za-z0-9_.$]+$')",message="callbackHandlerClass must be the full name of a Java class, such as com.example.LDAPLogin"
 	// +optional
 	CallbackHandlerClass string `json:"callbackHandlerClass,omitempty"`
 
-	// Secret with the login module of the brokers and its options
-	// (sasl.jaas.config). Brokers read it when they start.
+	// Secret with the brokers' login module and its options (sasl.jaas.config). Brokers read it at startup.
 	// +optional
 	JAASConfig *JAASConfigSource `json:"jaasConfig,omitempty"`
 }
 
-// JAASConfigSource is a Secret with a JAAS configuration.
+// JAASConfigSource refers to a JAAS configuration in a Secret.
 type JAASConfigSource struct {
-	// Name of the Secret, in the namespace of the cluster.
+	// Name of the Secret, in the cluster's namespace.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +required
 	SecretName string `json:"secretName"`
 
-	// Key of the configuration in the Secret. By default sasl.jaas.config.
+	// Key of the configuration in the Secret. Defaults to sasl.jaas.config.
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[-._a-zA-Z0-9]+$')",message="key must be a key of a Secret: letters, digits, '-', '_' and '.'"
 	// +optional
 	Key string `json:"key,omitempty"`
 }
 
-// AuthenticationType is a way in which clients prove who they are.
+// AuthenticationType is a client authentication method.
 type AuthenticationType string
 
 const (
-	// AuthenticationTLS asks clients for a certificate.
+	// AuthenticationTLS requires a client certificate.
 	AuthenticationTLS AuthenticationType = "TLS"
-	// AuthenticationSCRAM asks clients for a user name and a password (RFC 5802).
+	// AuthenticationSCRAM requires a username and password (RFC 5802).
 	AuthenticationSCRAM AuthenticationType = "SCRAM"
-	// AuthenticationOAuth asks clients for a token (RFC 7628).
+	// AuthenticationOAuth requires a token (RFC 7628).
 	AuthenticationOAuth AuthenticationType = "OAuth"
-	// AuthenticationCustom is another SASL mechanism, which Koperator does not know.
+	// AuthenticationCustom is a SASL mechanism that Koperator has no built-in support for.
 	AuthenticationCustom AuthenticationType = "Custom"
-	// AuthenticationNone lets every client in.
+	// AuthenticationNone accepts every client.
 	AuthenticationNone AuthenticationType = "None"
 )

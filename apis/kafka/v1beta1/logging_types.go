@@ -1,33 +1,32 @@
 package v1beta1
 
-// Logging is how much Kafka logs, and in which format.
+// Logging configures Kafka's log levels and format.
 type Logging struct {
-	// Text, or JSON with one object on each line. By default Text.
+	// Text (default), or JSON with one object per line.
 	// +optional
 	Format LogFormat `json:"format,omitempty"`
 
-	// Level of everything that loggers does not name. By default INFO.
+	// Level for all loggers that are not listed in loggers. Defaults to INFO.
 	// +optional
 	Root LogLevel `json:"root,omitempty"`
 
-	// Levels by logger, such as {kafka.server.ReplicaManager: DEBUG}. The name of
-	// a package stands for all loggers in it, such as kafka.server. Kafka's log
-	// shows the logger of each line in parentheses.
+	// Levels per logger, such as {kafka.server.ReplicaManager: DEBUG}. A package name, such as kafka.server, covers all
+	// loggers in the package. Kafka shows each log line's logger in parentheses.
 	// +kubebuilder:validation:MaxProperties=64
 	// +kubebuilder:validation:XValidation:rule="self.all(name, name.matches('^[A-Za-z0-9_.$-]{1,253}$'))",message="loggers must have names of Java classes or packages as keys, such as kafka.server.ReplicaManager"
 	// +optional
 	Loggers map[string]LogLevel `json:"loggers,omitempty"`
 }
 
-// LogFormat is the format of a log.
+// LogFormat is a log output format.
 //
 // +kubebuilder:validation:Enum=Text;JSON
 type LogFormat string
 
-// LogLevel is the least severity that is logged.
+// LogLevel is the minimum severity that is logged.
 //
 // +kubebuilder:validation:Enum="OFF";FATAL;ERROR;WARN;INFO;DEBUG;TRACE
 type LogLevel string
 
-// LogInfo is the level of everything for which no other one is set.
+// LogInfo is the default log level.
 const LogInfo LogLevel = "INFO"

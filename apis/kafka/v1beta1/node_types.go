@@ -6,8 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Role is a role of a Kafka node in KRaft mode, as in process.roles
-// (KIP-500).
+// Role is a KRaft role, as in process.roles (KIP-500).
 // +kubebuilder:validation:Enum=controller;broker
 type Role string
 
@@ -30,20 +29,18 @@ type NodeGroup struct {
 	// +required
 	Name string `json:"name"`
 
-	// Roles of the group's nodes: controller, broker, or both for a small
-	// cluster. The roles of a node never change.
+	// Roles of the group's nodes: controller, broker, or both (combined nodes, for small clusters). A node's roles
+	// cannot change.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=2
 	// +listType=set
 	// +required
 	Roles []Role `json:"roles"`
 
-	// Ids of the group's nodes (node.id), each unique in the cluster.
+	// IDs of the group's nodes (node.id), unique within the cluster.
 	//
-	// Add an id to get another node. Remove an id to remove its node: Koperator
-	// first moves the data to other brokers, and deletes the Pod and the volumes
-	// only once Kafka reports no replica on them. Put the id back to cancel the
-	// removal.
+	// Add an ID to add a node, or remove one to decommission it. Koperator first drains the broker, and deletes its Pod
+	// and volumes only when Kafka reports no replicas on them. Restore the ID to cancel the removal.
 	// +kubebuilder:validation:MaxItems=1000
 	// +kubebuilder:validation:items:Minimum=0
 	// +kubebuilder:validation:items:Maximum=2147483647
@@ -51,7 +48,7 @@ type NodeGroup struct {
 	// +optional
 	IDs []int32 `json:"ids,omitempty"`
 
-	// Volumes of each node in the group.
+	// Volumes for each node in the group. List several for JBOD.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=32
 	// +kubebuilder:validation:XValidation:rule="self.all(v, has(v.size))",message="every volume of a group needs a size, such as 100Gi"
@@ -60,9 +57,8 @@ type NodeGroup struct {
 	// +required
 	Volumes []Volume `json:"volumes"`
 
-	// Name of the volume that holds the metadata log, which brokers have too.
-	// Needed only if the group has several volumes. The metadata log cannot move
-	// to another volume later.
+	// Name of the volume for the metadata log, which both brokers and controllers keep. Required only if the group has
+	// several volumes. The metadata log cannot move to another volume later.
 	// +kubebuilder:validation:MaxLength=20
 	// +optional
 	MetadataVolume string `json:"metadataVolume,omitempty"`
@@ -70,23 +66,20 @@ type NodeGroup struct {
 	NodeTemplate `json:",inline"`
 }
 
-// Node is what one node has that its group has not.
+// Node holds one node's overrides of its group's settings.
 type Node struct {
-	// Id of the node. If no group has this id, the entry has no effect, and the
-	// condition SpecAccepted says so. A node that is being removed still uses its
-	// entry when it restarts.
+	// ID of the node. If no group lists it, the entry has no effect and the SpecAccepted condition says so. A node that
+	// is being removed still uses its entry if it restarts.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=2147483647
 	// +required
 	ID int32 `json:"id"`
 
-	// Leaves the node as it is: nothing is changed on it, but it is still
-	// repaired.
+	// Pauses changes to this node. It is still recovered if it fails.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 
-	// Volumes of this node alone: a new name adds a volume, the name of a group's
-	// volume changes that volume for this node.
+	// Volumes for this node only. A new name adds a volume, and the name of a group volume overrides that volume.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
 	// +listMapKey=name
@@ -96,17 +89,14 @@ type Node struct {
 	NodeTemplate `json:",inline"`
 }
 
-// NodeTemplate can stand on the cluster, on a group and on a node. The nearest
-// wins.
+// NodeTemplate holds settings for the cluster, a group or a node. The most specific level wins.
 type NodeTemplate struct {
-	// Kafka properties, as in server.properties. Numbers and booleans need no
-	// quotes. Properties of a node are merged key by key over those of its group,
-	// and these over those of the cluster. The condition SpecAccepted names
-	// properties that Kafka does not know or would refuse.
+	// Kafka properties, as in server.properties. Numbers and booleans need no quotes. Per property, the node overrides
+	// its group, and the group overrides the cluster. The SpecAccepted condition reports unknown properties and invalid
+	// values.
 	//
-	// Where Kafka can change a property while it runs, Koperator does that.
-	// Only other changes restart nodes, as spec.rollout says;
-	// status.nodes[].restartReason announces each restart.
+	// Koperator applies dynamic configuration without a restart. Other changes trigger a rolling restart according to
+	// spec.rollout, and status.nodes[].restartReason shows each pending restart.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=object
 	// +kubebuilder:validation:MaxProperties=256
@@ -114,20 +104,18 @@ type NodeTemplate struct {
 	// +optional
 	Config Config `json:"config,omitempty"`
 
-	// CPU and memory of the Kafka container. These replace the resources of the
-	// level above as a whole, so repeat what should stay. Other amounts need no
-	// restart, unless they change the heap (see jvm.heap) or the QoS class. Adding
-	// or removing a request or a limit does.
+	// CPU and memory for the Kafka container. They replace the inherited resources as a whole, so repeat any values
+	// that you want to keep. New amounts are applied in place, unless they change the heap (see jvm.heap) or the QoS
+	// class. Adding or removing a request or limit requires a restart.
 	// +optional
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 
-	// Settings of the Java virtual machine that runs Kafka.
+	// JVM settings for Kafka.
 	// +optional
 	JVM *JVM `json:"jvm,omitempty"`
 
-	// Changes to the Pod: metadata.labels, metadata.annotations and spec, merged
-	// like `kubectl patch --type=strategic`. The container that runs Kafka is
-	// called kafka.
+	// Strategic merge patch for the Pod: metadata.labels, metadata.annotations and spec. The main container is named
+	// kafka.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=object
 	// +kubebuilder:pruning:PreserveUnknownFields
@@ -137,9 +125,8 @@ type NodeTemplate struct {
 
 // JVM configures the Java virtual machine that runs Kafka.
 type JVM struct {
-	// Size of the heap (-Xms and -Xmx), such as 4Gi. By default half of the
-	// requested memory, but at most 6Gi, and 1Gi if no memory is requested. Kafka
-	// uses the rest of the memory as page cache.
+	// Heap size (-Xms and -Xmx), such as 4Gi. Defaults to half the memory request, up to 6Gi, or to 1Gi without a
+	// request. Kafka uses the remaining memory as page cache.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
@@ -147,8 +134,7 @@ type JVM struct {
 	// +optional
 	Heap *resource.Quantity `json:"heap,omitempty"`
 
-	// Options that replace those of Kafka's own scripts
-	// (KAFKA_JVM_PERFORMANCE_OPTS).
+	// JVM options that replace the defaults of Kafka's start scripts (KAFKA_JVM_PERFORMANCE_OPTS).
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:MaxLength=512
 	// +listType=atomic
@@ -156,21 +142,18 @@ type JVM struct {
 	Options []string `json:"options,omitempty"`
 }
 
-// Volume is a PersistentVolumeClaim with one of Kafka's log directories. It is
-// mounted at /var/lib/kafka/NAME.
+// Volume is a PersistentVolumeClaim (PVC) that holds one Kafka log directory. It is mounted at /var/lib/kafka/NAME.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",fieldPath=".storageClassName",message="the storageClassName of a volume cannot change: add a volume with another name and the new class, then remove this one. If it holds the metadata log, add new ids in another group instead, then remove the old ids"
 type Volume struct {
-	// Name of the volume. The volume b of node 102 in the cluster orders is the
-	// PersistentVolumeClaim orders-102-b.
+	// Name of the volume. For example, volume b of node 102 in the orders cluster is the PVC orders-102-b.
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]+$')",message="the name of a volume must contain only lower-case letters and digits, such as a"
 	// +required
 	Name string `json:"name"`
 
-	// Size of the volume, such as 100Gi. It can grow if the StorageClass allows
-	// that. It cannot shrink: if a node gets a smaller size than its group had,
-	// its volume stays as large as it is.
+	// Size of the volume, such as 100Gi. It can grow if the StorageClass allows expansion. It never shrinks: if you
+	// override a group's volume with a smaller size, the existing volume keeps its size.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
@@ -179,8 +162,7 @@ type Volume struct {
 	// +optional
 	Size *resource.Quantity `json:"size,omitempty"`
 
-	// StorageClass of the volume. By default the default class of the Kubernetes
-	// cluster. It cannot change.
+	// StorageClass of the volume. Defaults to the Kubernetes cluster's default StorageClass. Immutable.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	StorageClassName *string `json:"storageClassName,omitempty"`

@@ -4,27 +4,26 @@ package v1beta1
 //
 // +kubebuilder:validation:XValidation:rule="has(self.owns) || has(self.reads)",message="these namespaces could do nothing: add a prefix to owns, such as payments., or to reads"
 type AllowedNamespaces struct {
-	// Labels of the namespaces. Each namespace has the label
-	// kubernetes.io/metadata.name with its own name. An empty selector stands for
-	// all namespaces.
+	// Selects namespaces by label. To select one by name, use the kubernetes.io/metadata.name label. An empty selector
+	// matches all namespaces.
 	// +required
 	Selector NamespaceSelector `json:"selector"`
 
-	// Prefixes of the topics, consumer groups and transactional ids that belong to
-	// these namespaces. Their KafkaUsers can have all rights on them.
+	// Prefixes of the topics, consumer groups and transactional IDs that these namespaces own. Their KafkaTopics can
+	// manage these topics, and their KafkaUsers can have any permission on these resources.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=set
 	// +optional
 	Owns []NamePrefix `json:"owns,omitempty"`
 
-	// Prefixes of the topics that KafkaUsers of these namespaces can read.
+	// Prefixes of the topics that KafkaUsers in these namespaces may read.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=set
 	// +optional
 	Reads []NamePrefix `json:"reads,omitempty"`
 
-	// Number of partitions that the KafkaTopics of each of these namespaces can
-	// have together. By default there is no limit. Topics that exist stay.
+	// Maximum total number of partitions for the KafkaTopics in each namespace. Existing topics are not affected.
+	// Unlimited by default.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000
 	// +optional
@@ -33,7 +32,7 @@ type AllowedNamespaces struct {
 
 // NamespaceSelector selects namespaces.
 type NamespaceSelector struct {
-	// Labels that a namespace must have, all of them.
+	// A namespace must have all of these labels.
 	// +kubebuilder:validation:MaxProperties=16
 	// +optional
 	MatchLabels map[string]LabelValue `json:"matchLabels,omitempty"`
@@ -43,8 +42,7 @@ type NamespaceSelector struct {
 // +kubebuilder:validation:MaxLength=63
 type LabelValue string
 
-// NamePrefix is what names begin with. It ends with a separator: payments would
-// also be the beginning of payments-archive.
+// NamePrefix is a name prefix. It must end with a separator, because payments would also match payments-archive.
 // +kubebuilder:validation:MaxLength=249
 // +kubebuilder:validation:Pattern=`^[a-zA-Z0-9._-]*$`
 // +kubebuilder:validation:XValidation:rule="self.endsWith('.') || self.endsWith('-') || self.endsWith('_')",message="a prefix must end with '.', '-' or '_', such as payments., so that it is not the beginning of another team's names by accident"

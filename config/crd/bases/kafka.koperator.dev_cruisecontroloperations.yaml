@@ -68,13 +68,12 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          CruiseControlOperation is a task that moves replicas or leaders, and its
-          progress. The built-in engine or Cruise Control runs it.
+          CruiseControlOperation is a partition reassignment or leadership change, run by the built-in engine or Cruise
+          Control.
 
-          Koperator creates operations when brokers or volumes are added or removed.
-          You can create others. To cancel an operation, set spec.cancel or delete it.
-          The result of an operation never decides whether a broker or a volume is
-          deleted: Koperator asks Kafka whether it still holds replicas.
+          Koperator creates operations when brokers or volumes are added or removed, and you can create your own. To cancel
+          one, set spec.cancel or delete it. Koperator never deletes a broker or volume based on an operation's result: it
+          asks Kafka whether any replicas remain.
         properties:
           apiVersion:
             description: |-
@@ -95,32 +94,30 @@ spec:
             type: object
           spec:
             description: |-
-              What to do. Only replicationThrottle, concurrency, approval,
-              approvedProposal, maxDataToMove, cancel and ttlSecondsAfterFinished can
-              change later.
+              The operation to run. Only replicationThrottle, concurrency, approval, approvedProposal, maxDataToMove, cancel
+              and ttlSecondsAfterFinished can change after creation.
             properties:
               approval:
                 default: Automatic
                 description: |-
-                  Automatic (the default), or Manual: no data moves until somebody has read
-                  the proposal in status.proposal, and put its hash into approvedProposal.
+                  Automatic (default), or Manual: no data moves until a user reviews status.proposal and copies its hash to
+                  approvedProposal.
                 enum:
                 - Automatic
                 - Manual
                 type: string
               approvedProposal:
                 description: |-
-                  Approves the proposal with this hash, from status.proposal.hash. The
-                  built-in engine executes that proposal, unless it has become unsafe or has
-                  grown by more than 10%. Cruise Control makes the proposal again, and needs
-                  another approval if the new one differs by more than 10%.
+                  Approves the proposal with this hash, from status.proposal.hash. The built-in engine executes that proposal,
+                  unless it has become unsafe or grown by more than 10%. Cruise Control recomputes the proposal, and needs a new
+                  approval if it differs by more than 10%.
                 maxLength: 64
                 type: string
                 x-kubernetes-validations:
                 - message: approvedProposal must be the hash from status.proposal.hash
                   rule: self.matches('^[0-9a-f]{64}$')
               brokers:
-                description: Ids of the brokers to add, remove or demote.
+                description: IDs of the brokers to add, remove or demote.
                 items:
                   format: int32
                   maximum: 2147483647
@@ -131,11 +128,11 @@ spec:
                 x-kubernetes-list-type: set
               cancel:
                 default: false
-                description: Cancels the operation. Data that has already moved stays
-                  where it is.
+                description: Cancels the operation. Completed reassignments are not
+                  rolled back.
                 type: boolean
               clusterRef:
-                description: The KafkaCluster, in the same namespace.
+                description: The target KafkaCluster, in the same namespace.
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -147,36 +144,38 @@ spec:
                 type: object
               concurrency:
                 description: |-
-                  How many replicas and leaders move at the same time. It can change while
-                  data moves. The built-in engine moves 5 replicas for each broker by default;
-                  Cruise Control follows its configuration.
+                  Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
+                  engine moves 5 replicas per broker, and Cruise Control follows its own configuration.
                 properties:
                   cluster:
-                    description: Replicas that move in the whole cluster.
+                    description: Maximum concurrent replica movements in the cluster.
                     format: int32
                     maximum: 10000
                     minimum: 1
                     type: integer
                   intraBroker:
-                    description: Replicas that move between the volumes of each broker.
+                    description: Maximum concurrent replica movements between each
+                      broker's volumes.
                     format: int32
                     maximum: 10000
                     minimum: 1
                     type: integer
                   leaders:
-                    description: Leaders that move in the whole cluster.
+                    description: Maximum concurrent leader movements in the cluster.
                     format: int32
                     maximum: 100000
                     minimum: 1
                     type: integer
                   leadersPerBroker:
-                    description: Leaders that move to or from each broker.
+                    description: Maximum concurrent leader movements to or from each
+                      broker.
                     format: int32
                     maximum: 100000
                     minimum: 1
                     type: integer
                   perBroker:
-                    description: Replicas that move to or from each broker.
+                    description: Maximum concurrent replica movements to or from each
+                      broker.
                     format: int32
                     maximum: 10000
                     minimum: 1
@@ -184,8 +183,8 @@ spec:
                 type: object
               destinationBrokers:
                 description: |-
-                  Ids of the brokers that may receive replicas, for RemoveBrokers and
-                  Rebalance. By default all brokers that are alive and stay.
+                  IDs of the brokers that may receive replicas, for RemoveBrokers and Rebalance. Defaults to all live brokers that
+                  are not being removed.
                 items:
                   format: int32
                   maximum: 2147483647
@@ -196,13 +195,12 @@ spec:
                 x-kubernetes-list-type: set
               dryRun:
                 default: false
-                description: Makes a proposal, but moves no data.
+                description: Computes a proposal without moving data.
                 type: boolean
               excludedTopics:
                 description: |-
-                  Topics whose replicas stay where they are, unless they are offline, as a
-                  regular expression: Java's syntax for Cruise Control, RE2 for the built-in
-                  engine. It must match the whole name of a topic.
+                  Regular expression for topics whose replicas must not move unless they are offline. It must match the whole topic
+                  name. Cruise Control uses Java syntax, and the built-in engine uses RE2.
                 maxLength: 1024
                 type: string
                 x-kubernetes-validations:
@@ -211,11 +209,11 @@ spec:
                   rule: self.matches('^[!-~]+$')
               goals:
                 description: |-
-                  Goals of Cruise Control for this operation, the most important first. By
-                  default those of the KafkaCluster. The built-in engine refuses goals.
+                  Cruise Control goals for this operation, in priority order. Defaults to the KafkaCluster's goals. The built-in
+                  engine refuses operations with goals.
                 items:
-                  description: Goal is the name of a goal of Cruise Control, such
-                    as DiskCapacityGoal.
+                  description: Goal is the name of a Cruise Control goal, such as
+                    DiskCapacityGoal.
                   maxLength: 64
                   type: string
                   x-kubernetes-validations:
@@ -226,9 +224,8 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               maxDataToMove:
-                description: |-
-                  A proposal that moves more data than this, such as 500Gi, always needs
-                  approval.
+                description: Proposals that move more data than this, such as 500Gi,
+                  always require approval.
                 maxLength: 20
                 type: string
                 x-kubernetes-validations:
@@ -237,10 +234,9 @@ spec:
                     >= 0'
               replicationThrottle:
                 description: |-
-                  Limit for the data that moves to and from each broker, in bytes per second,
-                  such as 50Mi. It can change while data moves. By default there is no limit.
-                  The ordinary replication of the topics that move counts against it, so it
-                  must be well above that.
+                  Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
+                  of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
+                  Unlimited by default.
                 maxLength: 20
                 type: string
                 x-kubernetes-validations:
@@ -249,13 +245,12 @@ spec:
                   rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
                     >= 0'
               topics:
-                description: Topics whose replication factor changes.
+                description: Topics and their new replication factor, for ChangeReplicationFactor.
                 properties:
                   names:
                     description: |-
-                      Names of the topics. A * stands for any number of characters: orders-* means
-                      every topic whose name starts with orders-. Kafka's own topics, such as
-                      __consumer_offsets, are meant only by names that start with __.
+                      Topic names. The * wildcard matches any characters, as in orders-*. Internal topics such as __consumer_offsets
+                      match only names that start with __.
                     items:
                       maxLength: 249
                       minLength: 1
@@ -269,7 +264,7 @@ spec:
                         '.', '_' and '-', and * for any characters
                       rule: self.all(n, n.matches('^[A-Za-z0-9._*-]+$'))
                   replicationFactor:
-                    description: Number of replicas of each partition.
+                    description: Number of replicas per partition.
                     format: int32
                     maximum: 16
                     minimum: 1
@@ -279,22 +274,19 @@ spec:
                 - replicationFactor
                 type: object
               ttlSecondsAfterFinished:
-                description: |-
-                  Deletes the operation this many seconds after it has finished. By default it
-                  is kept, and so are operations that failed.
+                description: Deletes the operation this many seconds after it finishes,
+                  unless it failed. If unset, the operation is kept.
                 format: int32
                 maximum: 31536000
                 minimum: 0
                 type: integer
               type:
                 description: |-
-                  AddBrokers moves replicas from all other brokers to the given ones.
-                  RemoveBrokers moves all replicas away from brokers. DemoteBrokers moves
-                  leadership away from brokers. Rebalance spreads replicas and leadership
-                  over all brokers, RebalanceDisks over the volumes of each broker.
-                  RemoveDisks moves all replicas from volumes to others of the same broker.
-                  FixOfflineReplicas replaces offline replicas with new ones on other brokers.
-                  ChangeReplicationFactor adds or removes replicas of topics.
+                  Type of operation. AddBrokers moves replicas from all other brokers to the given ones. RemoveBrokers moves all
+                  replicas off the given brokers, and DemoteBrokers only leadership. Rebalance balances replicas and leadership
+                  across all brokers. RebalanceDisks balances replicas across each broker's volumes. RemoveDisks moves all replicas
+                  off the given volumes, to other volumes of the same broker. FixOfflineReplicas recreates offline replicas on
+                  other brokers. ChangeReplicationFactor changes the replication factor of topics.
                 enum:
                 - AddBrokers
                 - RemoveBrokers
@@ -306,12 +298,12 @@ spec:
                 - ChangeReplicationFactor
                 type: string
               volumes:
-                description: Volumes that RemoveDisks empties.
+                description: Volumes to drain, for RemoveDisks.
                 items:
-                  description: BrokerVolumes names volumes of one broker.
+                  description: BrokerVolumes identifies volumes of one broker.
                   properties:
                     broker:
-                      description: Id of the broker.
+                      description: ID of the broker.
                       format: int32
                       maximum: 2147483647
                       minimum: 0
@@ -397,9 +389,8 @@ spec:
             description: The progress of the operation.
             properties:
               changedAt:
-                description: |-
-                  When the cluster last changed. Cruise Control has to notice the change
-                  before it makes a proposal.
+                description: When the cluster last changed. Cruise Control must observe
+                  the change before it computes a proposal.
                 format: date-time
                 type: string
               completionTime:
@@ -407,9 +398,8 @@ spec:
                 format: date-time
                 type: string
               conditions:
-                description: |-
-                  The state of the operation in detail. At the end, Complete or Failed is
-                  True.
+                description: Detailed state of the operation. Complete or Failed becomes
+                  True when it finishes.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -470,26 +460,25 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               engine:
-                description: |-
-                  The engine that runs the operation: BuiltIn or CruiseControl. An attempt
-                  keeps the engine that it began with.
+                description: 'The engine that runs the operation: BuiltIn or CruiseControl.
+                  It does not change during an attempt.'
                 maxLength: 32
                 type: string
               history:
-                description: The last attempts.
+                description: The most recent attempts.
                 items:
-                  description: OperationAttempt is an attempt that has ended.
+                  description: OperationAttempt is a finished attempt.
                   properties:
                     attempt:
-                      description: Number of the attempt, from 1.
+                      description: Attempt number, starting at 1.
                       format: int32
                       type: integer
                     end:
-                      description: When it ended.
+                      description: When the attempt ended.
                       format: date-time
                       type: string
                     errorClass:
-                      description: Kind of the failure.
+                      description: Category of the failure.
                       maxLength: 64
                       type: string
                     message:
@@ -503,11 +492,11 @@ spec:
                       maxLength: 32
                       type: string
                     start:
-                      description: When it started.
+                      description: When the attempt started.
                       format: date-time
                       type: string
                     userTaskID:
-                      description: Id of its task in Cruise Control.
+                      description: ID of the Cruise Control task.
                       maxLength: 64
                       type: string
                   required:
@@ -517,9 +506,8 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               leftovers:
-                description: |-
-                  What the operation has left in Kafka and in Cruise Control, and still has to
-                  clean up.
+                description: What the operation still has to clean up in Kafka and
+                  Cruise Control.
                 properties:
                   message:
                     description: What cannot be cleaned up, and why.
@@ -534,8 +522,7 @@ spec:
                       removed.
                     type: boolean
                   throttles:
-                    description: Number of throttle properties that are still set
-                      in Kafka.
+                    description: Number of throttle properties still set in Kafka.
                     format: int32
                     type: integer
                 type: object
@@ -554,48 +541,46 @@ spec:
                 description: How much data has moved.
                 properties:
                   dataMoved:
-                    description: |-
-                      Data that has moved, in bytes. Cruise Control counts a partition only when
-                      all of its data has moved.
+                    description: Data moved, in bytes. Cruise Control counts a partition
+                      only after all its data has moved.
                     format: int64
                     type: integer
                   dataTotal:
-                    description: Data that must move in all, in bytes.
+                    description: Total data to move, in bytes.
                     format: int64
                     type: integer
                   etaSeconds:
-                    description: Remaining seconds at this speed. Absent while it
-                      is unknown.
+                    description: Estimated seconds remaining at the current rate.
+                      Absent if unknown.
                     format: int64
                     type: integer
                   lastAdvance:
-                    description: When the progress last changed.
+                    description: When the operation last made progress.
                     format: date-time
                     type: string
                   leadersFinished:
-                    description: Number of leaders that have moved.
+                    description: Number of leaders moved.
                     format: int32
                     type: integer
                   leadersTotal:
-                    description: Number of leaders that must move in all.
+                    description: Total number of leaders to move.
                     format: int32
                     type: integer
                   partitionsFinished:
-                    description: Number of partitions that have moved.
+                    description: Number of partitions moved.
                     format: int32
                     type: integer
                   partitionsInProgress:
-                    description: Number of partitions that are moving.
+                    description: Number of partitions currently moving.
                     format: int32
                     type: integer
                   partitionsTotal:
-                    description: Number of partitions that must move in all.
+                    description: Total number of partitions to move.
                     format: int32
                     type: integer
                   percent:
-                    description: |-
-                      Percentage of all phases that is done. It reaches 100 when Kafka has
-                      confirmed the result.
+                    description: Percentage complete across all phases. It reaches
+                      100 when Kafka confirms the result.
                     format: int32
                     type: integer
                   phase:
@@ -605,48 +590,50 @@ spec:
                     maxLength: 32
                     type: string
                   rate:
-                    description: Current speed, in bytes per second.
+                    description: Current rate, in bytes per second.
                     format: int64
                     type: integer
                 required:
                 - percent
                 type: object
               proposal:
-                description: What the engine proposes to move.
+                description: The movements that the engine proposes.
                 properties:
                   balancednessAfter:
-                    description: How well the load will be balanced, from 0 to 100.
+                    description: Expected balancedness score after the operation,
+                      from 0 to 100.
                     maxLength: 16
                     type: string
                   balancednessBefore:
-                    description: How well the load is balanced now, from 0 to 100.
+                    description: Balancedness score before the operation, from 0 to
+                      100.
                     maxLength: 16
                     type: string
                   computedAt:
-                    description: When the proposal was made.
+                    description: When the proposal was computed.
                     format: date-time
                     type: string
                   dataToMove:
-                    description: Data that moves to other brokers, in bytes.
+                    description: Data to move between brokers, in bytes.
                     format: int64
                     type: integer
                   hash:
-                    description: Hash of the proposal. Put it into spec.approvedProposal
+                    description: Hash of the proposal. Copy it to spec.approvedProposal
                       to approve it.
                     maxLength: 64
                     type: string
                   intraBrokerDataToMove:
-                    description: Data that moves to another volume of the same broker,
+                    description: Data to move between volumes of the same broker,
                       in bytes.
                     format: int64
                     type: integer
                   intraBrokerReplicaMovements:
-                    description: Number of replicas that move to another volume of
-                      the same broker.
+                    description: Number of replicas to move between volumes of the
+                      same broker.
                     format: int32
                     type: integer
                   leaderMovements:
-                    description: Number of partitions that only get another leader.
+                    description: Number of partitions where only the leader changes.
                     format: int32
                     type: integer
                   provisionRecommendation:
@@ -655,13 +642,12 @@ spec:
                     maxLength: 1024
                     type: string
                   provisionStatus:
-                    description: |-
-                      Whether the cluster has the right number of brokers, according to Cruise
-                      Control.
+                    description: Whether Cruise Control considers the cluster right-sized,
+                      under-provisioned or over-provisioned.
                     maxLength: 64
                     type: string
                   replicaMovements:
-                    description: Number of partitions with replicas that move to other
+                    description: Number of partitions with replicas to move between
                       brokers.
                     format: int32
                     type: integer
@@ -682,7 +668,7 @@ spec:
                 - hash
                 type: object
               restarts:
-                description: Number of retries after restarts of Cruise Control.
+                description: Number of retries after Cruise Control restarts.
                 format: int32
                 type: integer
               retries:
@@ -698,11 +684,10 @@ spec:
                 format: date-time
                 type: string
               summary:
-                description: The state of the operation in one line, for `kubectl
-                  get`.
+                description: One-line summary for `kubectl get`.
                 properties:
                   eta:
-                    description: Remaining time, such as 12m.
+                    description: Estimated time remaining, such as 12m.
                     maxLength: 32
                     type: string
                   message:
@@ -710,35 +695,33 @@ spec:
                     maxLength: 1024
                     type: string
                   moved:
-                    description: Data that has moved, of all that must move, such
-                      as 5.0/17.8 GiB.
+                    description: Data moved out of the total, such as 5.0/17.8 GiB.
                     maxLength: 64
                     type: string
                   progress:
-                    description: How much of the work is done, such as 42%.
+                    description: Percentage complete, such as 42%.
                     maxLength: 16
                     type: string
                 type: object
               task:
-                description: The current attempt, or the last one.
+                description: The current or most recent attempt.
                 properties:
                   attempt:
-                    description: Number of the attempt, from 1.
+                    description: Attempt number, starting at 1.
                     format: int32
                     type: integer
                   completedSeenAt:
-                    description: |-
-                      When Cruise Control first reported that the task is complete. Koperator
-                      waits for a second report.
+                    description: When Cruise Control first reported the task as complete.
+                      Koperator waits for a second report.
                     format: date-time
                     type: string
                   correlationID:
-                    description: The reason that Koperator sends with the request,
-                      and finds the task by.
+                    description: The reason string that Koperator sends with the request
+                      and later uses to find the task.
                     maxLength: 64
                     type: string
                   errorClass:
-                    description: Kind of the failure.
+                    description: Category of the failure.
                     maxLength: 64
                     type: string
                   errorMessage:
@@ -746,22 +729,20 @@ spec:
                     maxLength: 4096
                     type: string
                   executedProposal:
-                    description: Hash of the proposal that Cruise Control executes.
+                    description: Hash of the proposal that Cruise Control is executing.
                     maxLength: 64
                     type: string
                   executingSince:
-                    description: Since when data has been moving.
+                    description: When data started moving.
                     format: date-time
                     type: string
                   includeRecentlyRemoved:
-                    description: |-
-                      Whether brokers that were removed recently may receive replicas, because
-                      Cruise Control found no proposal without them.
+                    description: Whether recently removed brokers may receive replicas,
+                      because Cruise Control found no proposal without them.
                     type: boolean
                   instance:
-                    description: |-
-                      The process of Cruise Control that received the request, as in
-                      status.cruiseControl.instance of the KafkaCluster.
+                    description: The Cruise Control process that received the request,
+                      as in the KafkaCluster's status.cruiseControl.instance.
                     maxLength: 253
                     type: string
                   intentAt:
@@ -770,22 +751,21 @@ spec:
                     type: string
                   outcome:
                     description: |-
-                      Result of the attempt: Completed, NothingToDo, Incomplete, Stopped, Failed,
-                      TaskLost or Restarted. Empty until it has ended.
+                      Result of the attempt: Completed, NothingToDo, Incomplete, Stopped, Failed, TaskLost or Restarted. Empty until
+                      the attempt ends.
                     maxLength: 32
                     type: string
                   proposal:
-                    description: Number of the proposal within the attempt, from 1.
+                    description: Proposal number within the attempt, starting at 1.
                     format: int32
                     type: integer
                   proposalTaskID:
-                    description: |-
-                      Id of the task in Cruise Control that makes the proposal. Empty if none
-                      does.
+                    description: ID of the Cruise Control task that is computing the
+                      proposal, if any.
                     maxLength: 64
                     type: string
                   proposingSince:
-                    description: Since when Cruise Control has been making the proposal.
+                    description: When Cruise Control started computing the proposal.
                     format: date-time
                     type: string
                   stopAskedAt:
@@ -802,21 +782,21 @@ spec:
                     format: date-time
                     type: string
                   userTaskID:
-                    description: Id of the task in Cruise Control that moves the data.
+                    description: ID of the Cruise Control task that moves the data.
                     maxLength: 64
                     type: string
                 required:
                 - attempt
                 type: object
               throttle:
-                description: The replication throttle that is set in Kafka.
+                description: The replication throttle currently set in Kafka.
                 properties:
                   rate:
-                    description: Limit for each broker, in bytes per second.
+                    description: Limit per broker, in bytes per second.
                     format: int64
                     type: integer
                   topics:
-                    description: Number of topics that have it.
+                    description: Number of throttled topics.
                     format: int32
                     type: integer
                 required:

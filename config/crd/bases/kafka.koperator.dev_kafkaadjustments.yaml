@@ -48,12 +48,10 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          KafkaAdjustment is one change on top of the spec of a KafkaCluster, made by an
-          alert or by a person.
+          KafkaAdjustment is a single change that overlays a KafkaCluster's spec. An alert or a user creates it.
 
-          The spec itself stays as it is, so GitOps tools see no drift. If you delete an
-          adjustment, the broker or the volume that it added is emptied and removed. A
-          volume that has grown keeps its size.
+          The spec itself is not modified, so GitOps tools see no drift. If you delete an adjustment, the broker or volume
+          that it added is drained and removed. An expanded volume keeps its size.
         properties:
           apiVersion:
             description: |-
@@ -73,18 +71,19 @@ spec:
           metadata:
             type: object
           spec:
-            description: The change and its cause. Only approved can change later.
+            description: The change and its cause. Only the approved field can change
+              after creation.
             properties:
               addNode:
                 description: Adds a broker.
                 properties:
                   group:
-                    description: Its entry in spec.nodeGroups, which must have the
-                      role broker alone.
+                    description: Node group that the broker joins. It must be a broker-only
+                      group.
                     maxLength: 40
                     type: string
                   node:
-                    description: Id of the new broker.
+                    description: ID of the new broker.
                     format: int32
                     maximum: 2147483647
                     minimum: 0
@@ -94,7 +93,7 @@ spec:
                 - node
                 type: object
               addVolume:
-                description: Adds a volume to one broker, which restarts for it.
+                description: Adds a volume to one broker, which restarts the broker.
                 properties:
                   name:
                     description: Name of the volume.
@@ -105,7 +104,7 @@ spec:
                         and digits, such as a
                       rule: self.matches('^[a-z0-9]+$')
                   node:
-                    description: Id of the node.
+                    description: ID of the node.
                     format: int32
                     maximum: 2147483647
                     minimum: 0
@@ -120,9 +119,8 @@ spec:
                       rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self) &&
                         quantity(self).isGreaterThan(quantity(''0''))'
                   storageClassName:
-                    description: |-
-                      StorageClass of the volume. By default the default class of the Kubernetes
-                      cluster.
+                    description: StorageClass of the volume. Defaults to the Kubernetes
+                      cluster's default StorageClass.
                     maxLength: 253
                     type: string
                 required:
@@ -132,42 +130,41 @@ spec:
                 type: object
               approved:
                 description: |-
-                  Nothing changes until this is true. Koperator approves what an alert asks
-                  for within the limits in spec.alerts of the KafkaCluster. You can approve
-                  any adjustment, whatever these limits say.
+                  The change takes effect only when this is true. Koperator approves alert-driven changes within the limits in the
+                  KafkaCluster's spec.alerts. You can approve any adjustment, regardless of those limits.
                 type: boolean
               cause:
-                description: The alert that asked for the change.
+                description: The alert that requested the change.
                 properties:
                   alert:
                     description: Name of the alert.
                     maxLength: 256
                     type: string
                   command:
-                    description: 'What it asked for: its annotation command.'
+                    description: The alert's command annotation.
                     maxLength: 40
                     type: string
                   fingerprint:
-                    description: Hash of its labels, as Alertmanager shows it.
+                    description: Hash of the alert's labels, as shown by Alertmanager.
                     maxLength: 16
                     type: string
                   labels:
                     additionalProperties:
-                      description: AlertLabel is the value of a label of an alert.
+                      description: AlertLabel is the value of an alert label.
                       maxLength: 256
                       type: string
-                    description: Its labels.
+                    description: The alert's labels.
                     maxProperties: 64
                     type: object
                   startsAt:
-                    description: When it began to fire.
+                    description: When the alert started firing.
                     format: date-time
                     type: string
                     x-kubernetes-validations:
                     - message: must be a time such as 2027-01-12T09:30:00Z
                       rule: self >= timestamp('1970-01-01T00:00:00Z')
                   summary:
-                    description: Its annotation summary, or else description.
+                    description: The alert's summary annotation, or else its description.
                     maxLength: 256
                     type: string
                 required:
@@ -175,7 +172,7 @@ spec:
                 - startsAt
                 type: object
               clusterRef:
-                description: The KafkaCluster, in the same namespace.
+                description: The target KafkaCluster, in the same namespace.
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -186,9 +183,8 @@ spec:
                 - name
                 type: object
               growVolume:
-                description: |-
-                  Grows a volume of one node. If the spec or another adjustment has a larger
-                  size, the larger size wins.
+                description: Expands a volume of one node. If the spec or another
+                  adjustment sets a larger size, that size wins.
                 properties:
                   name:
                     description: Name of the volume.
@@ -199,7 +195,7 @@ spec:
                         and digits, such as a
                       rule: self.matches('^[a-z0-9]+$')
                   node:
-                    description: Id of the node.
+                    description: ID of the node.
                     format: int32
                     maximum: 2147483647
                     minimum: 0
@@ -219,14 +215,13 @@ spec:
                 - size
                 type: object
               rebalance:
-                description: 'Rebalances the cluster once, with Cruise Control. Write
-                  `rebalance: {}`.'
+                description: 'Rebalances the cluster once. Set it to `rebalance: {}`.'
                 type: object
               removeNode:
-                description: Removes a broker, after its data has moved to the others.
+                description: Drains a broker, then removes it.
                 properties:
                   node:
-                    description: Id of the broker. It must not be a controller too.
+                    description: ID of the broker. It must not also be a controller.
                     format: int32
                     maximum: 2147483647
                     minimum: 0
@@ -236,19 +231,18 @@ spec:
                 type: object
               resources:
                 description: |-
-                  Gives one node more CPU or memory, without a restart. Limits rise by as much
-                  as the requests. The heap keeps its size, so Kafka uses the new memory as
-                  page cache.
+                  Increases one node's CPU or memory requests without a restart. Limits increase by the same amount. The heap size
+                  does not change, so Kafka uses the extra memory as page cache.
                 properties:
                   cpu:
-                    description: Requested CPU, such as 4 or 1500m.
+                    description: CPU request, such as 4 or 1500m.
                     maxLength: 20
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: must be a number of cores, such as 4 or 1500m
                       rule: 'type(self) == int ? self > 0 : self.matches(''^[1-9][0-9]*m?$'')'
                   memory:
-                    description: Requested memory, such as 16Gi.
+                    description: Memory request, such as 16Gi.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -257,7 +251,7 @@ spec:
                       rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self) &&
                         quantity(self).isGreaterThan(quantity(''0''))'
                   node:
-                    description: Id of the node.
+                    description: ID of the node.
                     format: int32
                     maximum: 2147483647
                     minimum: 0
@@ -269,9 +263,8 @@ spec:
                 - message: resources needs cpu, memory or both
                   rule: has(self.cpu) || has(self.memory)
               run:
-                description: |-
-                  Starts the operation or the Job of this entry in spec.alerts.actions of the
-                  KafkaCluster, once.
+                description: Name of an entry in the KafkaCluster's spec.alerts.actions.
+                  Its operation or Job runs once.
                 maxLength: 40
                 minLength: 1
                 type: string
@@ -302,16 +295,16 @@ spec:
               message: 'an approval is final: delete the adjustment to undo it'
               rule: self.?approved.orValue(false) || !oldSelf.?approved.orValue(false)
           status:
-            description: What has become of the change. It can be deleted at any time.
+            description: Observed state of the adjustment. It is safe to delete at
+              any time.
             properties:
               change:
-                description: The change in words.
+                description: Human-readable description of the change.
                 maxLength: 256
                 type: string
               conditions:
-                description: |-
-                  The condition Ready is True once the change is complete, and gives the
-                  reason for the phase.
+                description: The Ready condition gives the reason for the phase, and
+                  is True once the change is complete.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -376,9 +369,8 @@ spec:
                 format: int64
                 type: integer
               phase:
-                description: |-
-                  Proposed, Refused or InEffect; or one of the final phases Superseded,
-                  Withdrawn and Started.
+                description: Proposed, Refused or InEffect, or one of the terminal
+                  phases Superseded, Withdrawn and Started.
                 maxLength: 32
                 type: string
             type: object

@@ -59,12 +59,10 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          KafkaCluster is one Apache Kafka cluster in KRaft mode.
+          KafkaCluster is an Apache Kafka cluster in KRaft mode.
 
-          Every broker and every controller is a Pod of its own, with its own
-          PersistentVolumeClaims and ConfigMap. There is no StatefulSet, so one broker
-          can have its own settings, any broker can be removed, and one broker can
-          have more volumes than the others.
+          There is no StatefulSet: each broker and controller has its own Pod, PersistentVolumeClaims (PVCs) and ConfigMap.
+          Brokers can therefore have different settings and volumes, and you can remove any of them.
         properties:
           apiVersion:
             description: |-
@@ -84,33 +82,32 @@ spec:
           metadata:
             type: object
           spec:
-            description: The wanted state of the cluster. Koperator never writes it.
+            description: Desired state of the cluster. Koperator never modifies it.
             properties:
               alerts:
                 description: |-
-                  What alerts of Prometheus may change, and within which limits. Each change
-                  is a KafkaAdjustment. Without this, alerts change nothing.
+                  Alert-driven autoscaling: what Prometheus alerts may change, and within which limits. Each change is a
+                  KafkaAdjustment. If unset, alerts change nothing.
                 properties:
                   actions:
-                    description: Commands of your own.
+                    description: Custom commands for alerts.
                     items:
-                      description: AlertAction is a command of your own.
+                      description: AlertAction is a custom command for alerts.
                       properties:
                         adjustment:
                           description: |-
-                            The change of a KafkaAdjustment, such as `resources: {cpu: 8}`. If it names
-                            no node, it is for the broker in the label brokerId.
+                            A KafkaAdjustment change, such as `resources: {cpu: 8}`. If it names no node, it targets the broker in the
+                            alert's brokerId label.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         job:
                           description: |-
-                            The spec of a Job. Its containers get the labels of the alert as environment
-                            variables, such as ALERT_BROKERID. Jobs run only in namespaces where you bind
-                            the ClusterRole koperator-cruisecontrol-manager-jobs.
+                            A Job spec. Its containers receive the alert's labels as environment variables, such as ALERT_BROKERID. Jobs run
+                            only in namespaces where you bind the koperator-cruisecontrol-manager-jobs ClusterRole.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         name:
-                          description: What alerts write in their annotation command.
+                          description: Name that alerts use in their command annotation.
                           maxLength: 40
                           type: string
                           x-kubernetes-validations:
@@ -121,8 +118,8 @@ spec:
                               'rebalance'])
                         operation:
                           description: |-
-                            The spec of a CruiseControlOperation, without clusterRef. If its type needs
-                            brokers and it lists none, it is for the broker in the label brokerId.
+                            A CruiseControlOperation spec, without clusterRef. If its type requires brokers and none are listed, it targets
+                            the broker in the alert's brokerId label.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                       required:
@@ -142,7 +139,7 @@ spec:
                     description: Lets alerts add volumes to brokers.
                     properties:
                       maxSize:
-                        description: Largest size of a volume, such as 2Ti.
+                        description: Maximum volume size, such as 2Ti.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -151,7 +148,7 @@ spec:
                           rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
                             && quantity(self).isGreaterThan(quantity(''0''))'
                       maxVolumes:
-                        description: Largest number of volumes of a broker.
+                        description: Maximum number of volumes per broker.
                         format: int32
                         maximum: 1000
                         minimum: 1
@@ -161,9 +158,8 @@ spec:
                     - maxVolumes
                     type: object
                   cooldown:
-                    description: |-
-                      Time between two changes of the same thing, such as one volume, or the
-                      number of brokers. By default 30m.
+                    description: Minimum time between changes to the same target,
+                      such as one volume or the broker count. Defaults to 30m.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -171,10 +167,11 @@ spec:
                       rule: self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self)
                         <= duration('24h')
                   downScale:
-                    description: Lets alerts remove brokers. This needs Cruise Control.
+                    description: Lets alerts remove brokers. Requires spec.rebalancing
+                      or spec.cruiseControl.
                     properties:
                       minBrokers:
-                        description: Smallest number of brokers in the cluster.
+                        description: Minimum number of brokers in the cluster.
                         format: int32
                         maximum: 1000
                         minimum: 1
@@ -183,32 +180,30 @@ spec:
                     - minBrokers
                     type: object
                   maxChangesPerDay:
-                    description: How many adjustments may take effect in any 24 hours.
-                      By default 10.
+                    description: Maximum number of adjustments that take effect in
+                      any 24 hours. Defaults to 10.
                     format: int32
                     maximum: 1000
                     minimum: 1
                     type: integer
                   mode:
                     description: |-
-                      Automatic (the default) approves every KafkaAdjustment within the limits.
-                      Manual asks you to approve each one. DryRun only shows what Automatic would
-                      approve.
+                      Automatic (default) approves every KafkaAdjustment within the limits. Manual requires your approval for each one.
+                      DryRun only shows what Automatic would approve.
                     enum:
                     - Automatic
                     - Manual
                     - DryRun
                     type: string
                   rebalance:
-                    description: |-
-                      Lets alerts start a rebalance. This needs Cruise Control. Write
-                      `rebalance: {}`.
+                    description: 'Lets alerts start a rebalance. Enable it with `rebalance:
+                      {}`. Requires spec.rebalancing or spec.cruiseControl.'
                     type: object
                   resizePvc:
-                    description: Lets alerts grow volumes.
+                    description: Lets alerts expand volumes.
                     properties:
                       maxSize:
-                        description: Largest size of a volume, such as 2Ti.
+                        description: Maximum volume size, such as 2Ti.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -220,18 +215,17 @@ spec:
                     - maxSize
                     type: object
                   resources:
-                    description: Lets alerts give a node more CPU or memory.
+                    description: Lets alerts increase a node's CPU or memory.
                     properties:
                       maxCPU:
-                        description: Most CPU that a node may request, such as 8.
+                        description: Maximum CPU request of a node, such as 8.
                         maxLength: 20
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                         - message: must be a number of cores, such as 4 or 1500m
                           rule: 'type(self) == int ? self > 0 : self.matches(''^[1-9][0-9]*m?$'')'
                       maxMemory:
-                        description: Most memory that a node may request, such as
-                          32Gi.
+                        description: Maximum memory request of a node, such as 32Gi.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -242,9 +236,8 @@ spec:
                     type: object
                   stabilizationWindow:
                     description: |-
-                      How long all nodes must have been running before alerts may scale or
-                      rebalance. A broker that was down makes the others look overloaded for a
-                      while. By default 10m. Volumes grow without this wait.
+                      How long all nodes must have been running before alerts may scale or rebalance, because a broker outage makes the
+                      other brokers look overloaded for a while. Volume expansion does not wait. Defaults to 10m.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -256,13 +249,12 @@ spec:
                     properties:
                       group:
                         description: |-
-                          The entry of spec.nodeGroups that gets new brokers. By default the group in
-                          the alert's annotation brokerConfigGroup, or else the first group with the
-                          role broker alone.
+                          Node group that new brokers join. Defaults to the group in the alert's brokerConfigGroup annotation, or else the
+                          first broker-only group.
                         maxLength: 40
                         type: string
                       maxBrokers:
-                        description: Largest number of brokers in the cluster.
+                        description: Maximum number of brokers in the cluster.
                         format: int32
                         maximum: 1000
                         minimum: 1
@@ -273,27 +265,26 @@ spec:
                 type: object
               allowedNamespaces:
                 description: |-
-                  Other namespaces that can have KafkaUsers of this cluster, and what belongs to
-                  them. The namespace of the KafkaCluster itself can do everything.
+                  Multi-tenancy: other namespaces that may create KafkaTopics and KafkaUsers for this cluster, and the name
+                  prefixes that they own. The KafkaCluster's own namespace is unrestricted.
                 items:
                   description: AllowedNamespaces lets other namespaces use a KafkaCluster.
                   properties:
                     maxPartitions:
                       description: |-
-                        Number of partitions that the KafkaTopics of each of these namespaces can
-                        have together. By default there is no limit. Topics that exist stay.
+                        Maximum total number of partitions for the KafkaTopics in each namespace. Existing topics are not affected.
+                        Unlimited by default.
                       format: int32
                       maximum: 1000000
                       minimum: 1
                       type: integer
                     owns:
                       description: |-
-                        Prefixes of the topics, consumer groups and transactional ids that belong to
-                        these namespaces. Their KafkaUsers can have all rights on them.
+                        Prefixes of the topics, consumer groups and transactional IDs that these namespaces own. Their KafkaTopics can
+                        manage these topics, and their KafkaUsers can have any permission on these resources.
                       items:
-                        description: |-
-                          NamePrefix is what names begin with. It ends with a separator: payments would
-                          also be the beginning of payments-archive.
+                        description: NamePrefix is a name prefix. It must end with
+                          a separator, because payments would also match payments-archive.
                         maxLength: 249
                         pattern: ^[a-zA-Z0-9._-]*$
                         type: string
@@ -306,12 +297,11 @@ spec:
                       type: array
                       x-kubernetes-list-type: set
                     reads:
-                      description: Prefixes of the topics that KafkaUsers of these
-                        namespaces can read.
+                      description: Prefixes of the topics that KafkaUsers in these
+                        namespaces may read.
                       items:
-                        description: |-
-                          NamePrefix is what names begin with. It ends with a separator: payments would
-                          also be the beginning of payments-archive.
+                        description: NamePrefix is a name prefix. It must end with
+                          a separator, because payments would also match payments-archive.
                         maxLength: 249
                         pattern: ^[a-zA-Z0-9._-]*$
                         type: string
@@ -325,16 +315,15 @@ spec:
                       x-kubernetes-list-type: set
                     selector:
                       description: |-
-                        Labels of the namespaces. Each namespace has the label
-                        kubernetes.io/metadata.name with its own name. An empty selector stands for
-                        all namespaces.
+                        Selects namespaces by label. To select one by name, use the kubernetes.io/metadata.name label. An empty selector
+                        matches all namespaces.
                       properties:
                         matchLabels:
                           additionalProperties:
                             description: LabelValue is the value of a label.
                             maxLength: 63
                             type: string
-                          description: Labels that a namespace must have, all of them.
+                          description: A namespace must have all of these labels.
                           maxProperties: 16
                           type: object
                       type: object
@@ -349,20 +338,18 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               authorization:
-                description: |-
-                  What clients may do. Kafka allows them only what one of its rules (ACLs)
+                description: Client permissions. Kafka denies anything that no ACL
                   allows.
                 properties:
                   removeTransitionRules:
                     description: |-
-                      Deletes the rules that allow everybody everything. Only a cluster has them
-                      that ran without rules, under an earlier version of Koperator. First find out
-                      who still needs them.
+                      Deletes the allow-all ACLs that Koperator creates when it enables authorization on a cluster that ran without it,
+                      under an earlier Koperator version. Give every client its own ACLs first.
                     type: boolean
                   superUsers:
                     description: |-
-                      Principals that may do everything, such as User:payments.admin. Koperator
-                      adds itself and the nodes. A change restarts every node.
+                      Principals that bypass all ACLs, such as User:payments.admin. Koperator adds itself and the Kafka nodes. Changing
+                      the list triggers a rolling restart.
                     items:
                       maxLength: 300
                       type: string
@@ -376,13 +363,13 @@ spec:
                 type: object
               certificateAuthority:
                 description: |-
-                  A certificate authority (CA) of your own. By default, Koperator creates one
-                  for each cluster, and replaces it before it expires.
+                  A custom certificate authority (CA). By default, Koperator creates a CA for each cluster and rotates it before it
+                  expires.
                 properties:
                   issuerRef:
                     description: |-
-                      Issuer of cert-manager that signs the CA of the cluster. It must be allowed to
-                      sign CAs. cert-manager also renews the CA.
+                      The cert-manager issuer that signs the cluster's CA. It must be allowed to sign CA certificates. cert-manager
+                      also renews the CA.
                     properties:
                       group:
                         default: cert-manager.io
@@ -392,9 +379,8 @@ spec:
                         type: string
                       kind:
                         default: Issuer
-                        description: |-
-                          Issuer, which is in the namespace of the cluster, ClusterIssuer, or the kind of
-                          an external issuer.
+                        description: Issuer (in the cluster's namespace), ClusterIssuer,
+                          or the kind of an external issuer.
                         maxLength: 63
                         minLength: 1
                         type: string
@@ -408,9 +394,8 @@ spec:
                     type: object
                   secretName:
                     description: |-
-                      Name of a Secret with the certificate (tls.crt) and the private key (tls.key)
-                      of the CA. When the Secret gets another CA, Koperator replaces all
-                      certificates in steps, and clients of both CAs can connect for a year.
+                      Name of a Secret with the CA's certificate (tls.crt) and private key (tls.key). If you replace the CA in the
+                      Secret, Koperator rotates all certificates in stages and accepts clients of both CAs for a year.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -421,89 +406,87 @@ spec:
                   rule: has(self.secretName) != has(self.issuerRef)
               config:
                 description: |-
-                  Kafka properties, as in server.properties. Numbers and booleans need no
-                  quotes. Properties of a node are merged key by key over those of its group,
-                  and these over those of the cluster. The condition SpecAccepted names
-                  properties that Kafka does not know or would refuse.
+                  Kafka properties, as in server.properties. Numbers and booleans need no quotes. Per property, the node overrides
+                  its group, and the group overrides the cluster. The SpecAccepted condition reports unknown properties and invalid
+                  values.
 
-                  Where Kafka can change a property while it runs, Koperator does that.
-                  Only other changes restart nodes, as spec.rollout says;
-                  status.nodes[].restartReason announces each restart.
+                  Koperator applies dynamic configuration without a restart. Other changes trigger a rolling restart according to
+                  spec.rollout, and status.nodes[].restartReason shows each pending restart.
                 maxProperties: 256
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               cruiseControl:
                 description: |-
-                  Makes Cruise Control the engine that moves data, instead of the built-in
-                  one. It also balances CPU and network load.
+                  Uses Cruise Control as the rebalancing engine instead of the built-in one. Cruise Control also balances CPU and
+                  network load.
                 properties:
                   automation:
                     default: {}
                     description: |-
-                      What Koperator moves automatically, when, and how fast. These are the same
-                      settings as spec.rebalancing: use one of the two.
+                      Which partition reassignments Koperator starts automatically, when, and with what throttle and concurrency. These
+                      are the same settings as spec.rebalancing: use only one of the two.
                     properties:
                       addBrokers:
                         default: true
-                        description: Moves data to new brokers. By default true.
+                        description: Rebalances onto new brokers. Defaults to true.
                         type: boolean
                       approval:
                         default: Automatic
-                        description: |-
-                          Automatic (the default), or Manual: no data moves until somebody approves
-                          the proposal of the operation.
+                        description: 'Automatic (default), or Manual: no data moves
+                          until a user approves the operation''s proposal.'
                         enum:
                         - Automatic
                         - Manual
                         type: string
                       concurrency:
                         description: |-
-                          How many replicas and leaders move at the same time. It can change while
-                          data moves. The built-in engine moves 5 replicas for each broker by default;
-                          Cruise Control follows its configuration.
+                          Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
+                          engine moves 5 replicas per broker, and Cruise Control follows its own configuration.
                         properties:
                           cluster:
-                            description: Replicas that move in the whole cluster.
+                            description: Maximum concurrent replica movements in the
+                              cluster.
                             format: int32
                             maximum: 10000
                             minimum: 1
                             type: integer
                           intraBroker:
-                            description: Replicas that move between the volumes of
-                              each broker.
+                            description: Maximum concurrent replica movements between
+                              each broker's volumes.
                             format: int32
                             maximum: 10000
                             minimum: 1
                             type: integer
                           leaders:
-                            description: Leaders that move in the whole cluster.
+                            description: Maximum concurrent leader movements in the
+                              cluster.
                             format: int32
                             maximum: 100000
                             minimum: 1
                             type: integer
                           leadersPerBroker:
-                            description: Leaders that move to or from each broker.
+                            description: Maximum concurrent leader movements to or
+                              from each broker.
                             format: int32
                             maximum: 100000
                             minimum: 1
                             type: integer
                           perBroker:
-                            description: Replicas that move to or from each broker.
+                            description: Maximum concurrent replica movements to or
+                              from each broker.
                             format: int32
                             maximum: 10000
                             minimum: 1
                             type: integer
                         type: object
                       fixOfflineReplicas:
-                        description: |-
-                          Replaces offline replicas, such as those on a failed volume, with new ones
-                          on other brokers.
+                        description: Recreates offline replicas, such as those on
+                          a failed volume, on other brokers.
                         properties:
                           after:
                             description: |-
-                              How long a replica must be offline before it is replaced, such as 1h. By
-                              default 5m on a volume that has failed, and 30m on a broker that is down.
-                              Until then, no operation begins while a broker is down.
+                              How long a replica must be offline before it is replaced, such as 1h. Until then, a broker that is down blocks
+                              new operations. Defaults to 5m for a failed volume and 30m for a broker that is down.
                             maxLength: 20
                             type: string
                             x-kubernetes-validations:
@@ -512,15 +495,13 @@ spec:
                           enabled:
                             default: true
                             description: |-
-                              Whether offline replicas are replaced automatically. By default true. If
-                              false, operations wait for a broker that is down until it is back, or until
-                              you create an operation of type FixOfflineReplicas.
+                              Whether offline replicas are replaced automatically. If false, a broker that is down blocks operations until it
+                              returns or you create a FixOfflineReplicas operation. Defaults to true.
                             type: boolean
                         type: object
                       maxDataToMove:
-                        description: |-
-                          A proposal that moves more data than this, such as 500Gi, always needs
-                          approval.
+                        description: Proposals that move more data than this, such
+                          as 500Gi, always require approval.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -533,16 +514,14 @@ spec:
                         properties:
                           onGoalViolation:
                             description: |-
-                              Rebalances the cluster when a goal is violated, but not while a broker is
-                              down or other work is in progress. With the built-in engine, that means a
-                              rack or capacity violation, or an imbalance of more than 30%. A goal that a
-                              rebalance leaves violated does not start another one until it has been met.
-                              {} is enough. Adding or removing it restarts Cruise Control.
+                              Rebalances the cluster when a goal is violated, unless a broker is down or other work is in progress. Enable it
+                              with `onGoalViolation: {}`. For the built-in engine, a violation is a rack or capacity violation, or an imbalance
+                              above 30%. A goal that a rebalance fails to meet triggers no further rebalance until it has been met. Adding or
+                              removing this field restarts Cruise Control.
                             properties:
                               cooldown:
-                                description: |-
-                                  How long after the last rebalance the next one may start, such as 12h. By
-                                  default 24h.
+                                description: Minimum time between the last rebalance
+                                  and the next, such as 12h. Defaults to 24h.
                                 maxLength: 20
                                 type: string
                                 x-kubernetes-validations:
@@ -551,17 +530,15 @@ spec:
                                   rule: self.matches('^([0-9]+(s|m|h))+$')
                               windows:
                                 description: |-
-                                  When such a rebalance may begin. By default at any time. Data that is
-                                  moving goes on when the window ends. A rebalance that is late, or has to try
-                                  again after that, is withdrawn, and the next window gets a new one. One that
-                                  a person has approved waits for the next window instead.
+                                  Maintenance windows in which the rebalance may start. Defaults to any time. A running reassignment continues
+                                  after the window closes. A rebalance that misses its window, or needs a retry after it, is withdrawn and
+                                  recreated in the next window. If a user approved it, it waits for the next window instead.
                                 items:
-                                  description: Window is a time that comes again and
-                                    again, such as every Saturday night.
+                                  description: Window is a recurring maintenance window,
+                                    such as every Saturday night.
                                   properties:
                                     duration:
-                                      description: How long the window is, such as
-                                        4h.
+                                      description: Length of the window, such as 4h.
                                       maxLength: 20
                                       type: string
                                       x-kubernetes-validations:
@@ -569,16 +546,16 @@ spec:
                                           as 4h or 90m
                                         rule: self.matches('^([0-9]+(s|m|h))+$')
                                     schedule:
-                                      description: |-
-                                        When the window begins, in cron format: `0 2 * * 6` is every Saturday at
-                                        2 a.m.
+                                      description: 'Cron schedule for the start of
+                                        the window: `0 2 * * 6` means Saturdays at
+                                        02:00.'
                                       maxLength: 128
                                       minLength: 1
                                       type: string
                                     timeZone:
                                       default: UTC
                                       description: Time zone of the schedule, such
-                                        as Europe/Budapest. By default UTC.
+                                        as Europe/Budapest. Defaults to UTC.
                                       maxLength: 64
                                       type: string
                                       x-kubernetes-validations:
@@ -595,8 +572,8 @@ spec:
                             type: object
                           schedule:
                             description: |-
-                              When to rebalance, in cron format: `0 3 * * 6` is every Saturday at 3 a.m. A
-                              run is skipped while the last one is still in progress.
+                              Cron schedule for rebalances: `0 3 * * 6` means Saturdays at 03:00. A run is skipped if the previous one is still
+                              in progress.
                             maxLength: 128
                             minLength: 1
                             type: string
@@ -609,7 +586,7 @@ spec:
                           timeZone:
                             default: UTC
                             description: Time zone of the schedule, such as Europe/Budapest.
-                              By default UTC.
+                              Defaults to UTC.
                             maxLength: 64
                             type: string
                             x-kubernetes-validations:
@@ -623,28 +600,24 @@ spec:
                           rule: has(self.schedule) || has(self.onGoalViolation)
                       rebalanceDisks:
                         default: true
-                        description: |-
-                          Spreads the data of a broker over its volumes when it gets a new one. By
-                          default true.
+                        description: Rebalances a broker's data across its volumes
+                          when a volume is added. Defaults to true.
                         type: boolean
                       removeBrokers:
                         default: true
-                        description: |-
-                          Moves data away from brokers that are no longer in the spec. By default
-                          true.
+                        description: Drains brokers that are removed from the spec.
+                          Defaults to true.
                         type: boolean
                       removeDisks:
                         default: true
-                        description: |-
-                          Moves data away from volumes that are no longer in the spec. By default
-                          true.
+                        description: Drains volumes that are removed from the spec.
+                          Defaults to true.
                         type: boolean
                       replicationThrottle:
                         description: |-
-                          Limit for the data that moves to and from each broker, in bytes per second,
-                          such as 50Mi. It can change while data moves. By default there is no limit.
-                          The ordinary replication of the topics that move counts against it, so it
-                          must be well above that.
+                          Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
+                          of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
+                          Unlimited by default.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -655,8 +628,7 @@ spec:
                     type: object
                   command:
                     description: |-
-                      Command that starts Cruise Control. Koperator appends the path of
-                      cruisecontrol.properties. By default
+                      Command that starts Cruise Control. Koperator appends the path to cruisecontrol.properties. Defaults to
                       /opt/cruise-control/kafka-cruise-control-start.sh.
                     items:
                       maxLength: 512
@@ -666,20 +638,19 @@ spec:
                     x-kubernetes-list-type: atomic
                   config:
                     description: |-
-                      Properties of Cruise Control, as in cruisecontrol.properties. A change
-                      restarts Cruise Control once it moves no data. Properties that Koperator
-                      sets itself are not allowed.
+                      Cruise Control properties, as in cruisecontrol.properties. A change restarts Cruise Control once it is not moving
+                      data. Properties that Koperator manages are not allowed.
                     maxProperties: 256
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   external:
-                    description: Use a Cruise Control that already runs, instead of
-                      one that Koperator runs.
+                    description: Connects to an existing Cruise Control instead of
+                      deploying one.
                     properties:
                       secretRef:
-                        description: |-
-                          Secret with the keys username and password, and ca.crt if the certificate is
-                          not from a public authority.
+                        description: Secret with the keys username and password, plus
+                          ca.crt if the server's certificate is not from a public
+                          CA.
                         properties:
                           name:
                             default: ""
@@ -698,9 +669,7 @@ spec:
                             of the cluster
                           rule: self.?name.orValue('') != ''
                       url:
-                        description: |-
-                          URL of its REST API, such as
-                          https://cruise-control.example.com:9090/kafkacruisecontrol.
+                        description: URL of the REST API, such as https://cruise-control.example.com:9090/kafkacruisecontrol.
                         maxLength: 512
                         type: string
                         x-kubernetes-validations:
@@ -713,12 +682,11 @@ spec:
                     type: object
                   goals:
                     description: |-
-                      Goals of Cruise Control, the most important first. By default replicas are
-                      spread over racks, no broker or volume gets more than it can hold (these are
-                      hard goals), and disk usage, replicas and leaders are spread evenly. Goals
-                      about the network need networkCapacity.
+                      Cruise Control goals, in priority order. The default goals spread replicas across racks and keep brokers and
+                      volumes within capacity (both hard goals), and balance disk usage, replicas and leaders. Network goals require
+                      networkCapacity.
                     items:
-                      description: Goal is the name of a goal of Cruise Control, such
+                      description: Goal is the name of a Cruise Control goal, such
                         as DiskCapacityGoal.
                       maxLength: 64
                       type: string
@@ -731,10 +699,10 @@ spec:
                     x-kubernetes-list-type: set
                   hardGoals:
                     description: |-
-                      Goals that every operation has to include. This does not make a goal hard:
-                      in Cruise Control, those about racks and capacities are, and no others.
+                      Goals that every operation must include. Listing a goal does not make it hard: Cruise Control treats only rack
+                      and capacity goals as hard.
                     items:
-                      description: Goal is the name of a goal of Cruise Control, such
+                      description: Goal is the name of a Cruise Control goal, such
                         as DiskCapacityGoal.
                       maxLength: 64
                       type: string
@@ -747,15 +715,14 @@ spec:
                     x-kubernetes-list-type: set
                   image:
                     description: |-
-                      Image with Cruise Control in /opt/cruise-control. There is no official one:
-                      build it with Koperator's Dockerfile, or use Strimzi's.
+                      Container image with Cruise Control in /opt/cruise-control. There is no official image: build one with
+                      Koperator's Dockerfile, or use Strimzi's.
                     maxLength: 512
                     minLength: 1
                     type: string
                   imagePullPolicy:
-                    description: |-
-                      When the image is pulled. By default as for any Pod: always for the tag
-                      latest, otherwise only if it is missing.
+                    description: Image pull policy. Defaults to Always for the latest
+                      tag, and to IfNotPresent otherwise.
                     enum:
                     - Always
                     - IfNotPresent
@@ -763,25 +730,24 @@ spec:
                     type: string
                   metricsReporter:
                     default: {}
-                    description: The plugin that reports the load of each broker to
-                      Cruise Control.
+                    description: The broker plugin that reports load metrics to Cruise
+                      Control.
                     properties:
                       enabled:
                         default: true
                         description: |-
-                          Whether the brokers have it. By default true. Without it, configure Cruise
-                          Control to read the metrics from elsewhere, such as Prometheus. A change
-                          restarts the brokers.
+                          Whether brokers run the reporter. If false, configure Cruise Control to read metrics from another source, such as
+                          Prometheus. A change restarts the brokers. Defaults to true.
                         type: boolean
                       image:
-                        description: Image that it is copied from. By default the
-                          image of Cruise Control.
+                        description: Image that contains the reporter. Defaults to
+                          the Cruise Control image.
                         maxLength: 512
                         type: string
                       jar:
-                        description: |-
-                          Path of the jar in that image, which can contain *. By default the path
-                          where Cruise Control's own build puts it.
+                        description: Path to the jar in the image. It can contain
+                          the * wildcard. Defaults to where the Cruise Control build
+                          puts it.
                         maxLength: 512
                         type: string
                         x-kubernetes-validations:
@@ -790,9 +756,8 @@ spec:
                           rule: self.matches('^/[-A-Za-z0-9._/*]+[.]jar$')
                     type: object
                   networkCapacity:
-                    description: |-
-                      Network bandwidth of each broker. By default Cruise Control ignores the
-                      network.
+                    description: Network bandwidth of each broker. If unset, Cruise
+                      Control ignores network load.
                     properties:
                       inbound:
                         description: Bytes per second that a broker can receive, such
@@ -820,15 +785,13 @@ spec:
                     type: object
                   podTemplate:
                     description: |-
-                      Changes to the Pod of Cruise Control: metadata.labels, metadata.annotations
-                      and spec, merged like `kubectl patch --type=strategic`. The container that
-                      runs Cruise Control is called cruise-control.
+                      Strategic merge patch for the Cruise Control Pod: metadata.labels, metadata.annotations and spec. The main
+                      container is named cruise-control.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   resources:
-                    description: |-
-                      CPU and memory of Cruise Control. Its heap is three quarters of the memory
-                      limit.
+                    description: CPU and memory for Cruise Control. The heap is 75%
+                      of the memory limit.
                     properties:
                       claims:
                         description: |-
@@ -888,8 +851,8 @@ spec:
                     type: object
                   version:
                     description: |-
-                      Version of Cruise Control in the image. By default 2.5.146. Koperator checks
-                      whether it works with the version of Kafka.
+                      Cruise Control version in the image. Koperator checks that it is compatible with the Kafka version. Defaults to
+                      2.5.146.
                     maxLength: 32
                     type: string
                     x-kubernetes-validations:
@@ -926,16 +889,15 @@ spec:
                     g.contains('Network') || g == 'PotentialNwOutGoal')
               diskBrake:
                 description: |-
-                  Slows all producers down with Kafka's quotas while a volume of a broker is
-                  nearly full, which gains time to make it larger. To switch it on, write
-                  `diskBrake: {}`.
+                  Throttles all producers with Kafka quotas while a broker's volume is nearly full, which buys time to expand it.
+                  Enable it with `diskBrake: {}`.
                 properties:
                   minProducerByteRate:
                     default: 512Ki
                     description: |-
-                      Bytes per second that the brake leaves each user on each broker. By default
-                      512Ki, at which a Java producer with default settings still empties its
-                      buffer in time. Less gains more time, but producers may time out.
+                      Minimum rate that the brake allows, in bytes per second per user and broker. Defaults to 512Ki, at which a Java
+                      producer with default settings still flushes its buffer in time. A lower rate buys more time, but producers may
+                      time out.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -947,43 +909,40 @@ spec:
                   usedPercent:
                     default: 85
                     description: |-
-                      How full a volume of a broker is, in percent, when the brake is applied. By
-                      default 85. The brake is released when all volumes are more than two points
-                      below that.
+                      Volume usage, in percent, at which throttling starts. It stops when all broker volumes are more than two points
+                      below this value. Defaults to 85.
                     format: int32
                     maximum: 99
                     minimum: 10
                     type: integer
                 type: object
               envoy:
-                description: |-
-                  The Envoy proxies that connect clients outside the Kubernetes cluster.
-                  They run only if a listener has external.
+                description: The Envoy proxies for external clients. They run only
+                  if a listener sets external.
                 properties:
                   autoscaled:
                     description: |-
-                      Whether an autoscaler, such as a HorizontalPodAutoscaler, sets the number of
-                      proxies. `replicas` is then only how many there are in the beginning.
+                      Set to true if an autoscaler, such as a HorizontalPodAutoscaler, manages the number of proxies. `replicas` is
+                      then only the initial count.
                     type: boolean
                   deploymentTemplate:
-                    description: |-
-                      Changes to the Deployments of the proxies: metadata.labels,
-                      metadata.annotations and spec, merged like `kubectl patch --type=strategic`.
+                    description: 'Strategic merge patch for the proxy Deployments:
+                      metadata.labels, metadata.annotations and spec.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   drain:
-                    description: How a proxy closes its connections before it stops.
+                    description: How a proxy drains its connections before it stops.
                     properties:
                       deregistrationSeconds:
-                        description: Seconds to wait until the load balancer sends
-                          no new clients. By default 10.
+                        description: Seconds to wait for the load balancer to stop
+                          sending new connections. Defaults to 10.
                         format: int32
                         maximum: 900
                         minimum: 0
                         type: integer
                       timeoutSeconds:
-                        description: Seconds over which the connections are closed.
-                          By default 30.
+                        description: Seconds over which connections are closed. Defaults
+                          to 30.
                         format: int32
                         maximum: 900
                         minimum: 0
@@ -991,20 +950,19 @@ spec:
                     type: object
                   groups:
                     description: |-
-                      Groups of proxies, each with its own Deployment and load balancers. With a
-                      group for each zone, for example, the traffic of clients stays in their
-                      zone. By default one group serves all brokers.
+                      Proxy groups, each with its own Deployment and load balancers. For example, one group per zone keeps client
+                      traffic within the zone. By default, one group serves all brokers.
 
-                      Listeners with mode PortPerBroker should then have no domain, because one
-                      host name cannot lead to several load balancers.
+                      In PortPerBroker mode, only the first group's brokers advertise the listener's domain. The other brokers
+                      advertise their own group's load balancer.
                     items:
                       description: |-
-                        EnvoyGroup is a group of proxies that serves some of the brokers. The bootstrap
-                        address is that of the first group.
+                        EnvoyGroup is a group of proxies that serves a subset of the brokers. The first group provides the bootstrap
+                        address.
                       properties:
                         brokers:
-                          description: Ids of single brokers that this group serves,
-                            whatever their node group.
+                          description: IDs of individual brokers that this group serves,
+                            regardless of their node group.
                           items:
                             format: int32
                             minimum: 0
@@ -1021,9 +979,8 @@ spec:
                               and '-', such as zone-a
                             rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                         nodeGroups:
-                          description: |-
-                            Names of the node groups whose brokers this group serves. The first group
-                            also serves all brokers that no group mentions.
+                          description: Node groups whose brokers this group serves.
+                            The first group also serves all unassigned brokers.
                           items:
                             maxLength: 40
                             type: string
@@ -1033,8 +990,8 @@ spec:
                         nodeSelector:
                           additionalProperties:
                             type: string
-                          description: Labels of the Kubernetes Nodes that the proxies
-                            run on.
+                          description: Labels that select the worker nodes for this
+                            group's proxies.
                           maxProperties: 16
                           type: object
                           x-kubernetes-validations:
@@ -1043,8 +1000,8 @@ spec:
                             rule: self.all(k, k.size() <= 317 && self[k].size() <=
                               63)
                         replicas:
-                          description: Number of proxies in this group. By default
-                            as in spec.envoy.replicas.
+                          description: Number of proxies in this group. Defaults to
+                            spec.envoy.replicas.
                           format: int32
                           maximum: 100
                           minimum: 1
@@ -1052,9 +1009,8 @@ spec:
                         serviceAnnotations:
                           additionalProperties:
                             type: string
-                          description: |-
-                            Annotations of this group's Services. They are added to those of the
-                            listener, and win over them.
+                          description: Annotations for this group's Services. They
+                            are merged with the listener's annotations and take precedence.
                           maxProperties: 64
                           type: object
                           x-kubernetes-validations:
@@ -1072,45 +1028,42 @@ spec:
                     x-kubernetes-list-type: map
                   image:
                     description: |-
-                      Image of Envoy, with the layout of the official one, envoyproxy/envoy. By
-                      default the version that this release of Koperator was tested with.
+                      Envoy image, with the same layout as the official envoyproxy/envoy image. Defaults to the version that this
+                      Koperator release was tested with.
                     maxLength: 512
                     type: string
                   imagePullPolicy:
-                    description: |-
-                      When the image is pulled. By default as for any Pod: always for the tag
-                      latest, otherwise only if it is missing.
+                    description: Image pull policy. Defaults to Always for the latest
+                      tag, and to IfNotPresent otherwise.
                     enum:
                     - Always
                     - IfNotPresent
                     - Never
                     type: string
                   maxConnections:
-                    description: |-
-                      Maximum number of open connections of each proxy, on all listeners together.
-                      By default 50000.
+                    description: Maximum number of open connections per proxy, across
+                      all listeners. Defaults to 50000.
                     format: int64
                     maximum: 10000000
                     minimum: 100
                     type: integer
                   podTemplate:
                     description: |-
-                      Changes to the Pods of the proxies: metadata.labels, metadata.annotations
-                      and spec, merged like `kubectl patch --type=strategic`. The container that
-                      runs Envoy is called envoy.
+                      Strategic merge patch for the proxy Pods: metadata.labels, metadata.annotations and spec. The main container is
+                      named envoy.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   replicas:
-                    description: Number of proxies, or of proxies in each group. By
-                      default 2.
+                    description: Number of proxies, per group if groups are defined.
+                      Defaults to 2.
                     format: int32
                     maximum: 100
                     minimum: 1
                     type: integer
                   resources:
                     description: |-
-                      CPU and memory of the Envoy container. Envoy starts one worker thread for
-                      each CPU of the limit (--concurrency), or two if there is no limit.
+                      CPU and memory for the Envoy container. Envoy runs one worker thread per CPU in the limit (--concurrency), or two
+                      if there is no limit.
                     properties:
                       claims:
                         description: |-
@@ -1170,24 +1123,21 @@ spec:
                     type: object
                 type: object
               image:
-                description: |-
-                  Image of Kafka, with the layout of the official one. By default
-                  docker.io/apache/kafka:VERSION.
+                description: Kafka image, with the same layout as the official image.
+                  Defaults to docker.io/apache/kafka:VERSION.
                 maxLength: 512
                 type: string
               imagePullPolicy:
-                description: |-
-                  When the image is pulled. By default as for any Pod: always for the tag
-                  latest, otherwise only if it is missing.
+                description: Image pull policy. Defaults to Always for the latest
+                  tag, and to IfNotPresent otherwise.
                 enum:
                 - Always
                 - IfNotPresent
                 - Never
                 type: string
               imagePullSecrets:
-                description: |-
-                  Secrets with credentials for the image's registry, in the namespace of the
-                  cluster.
+                description: Secrets with image registry credentials, in the cluster's
+                  namespace.
                 items:
                   description: |-
                     LocalObjectReference contains enough information to let you locate the
@@ -1210,13 +1160,12 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               jvm:
-                description: Settings of the Java virtual machine that runs Kafka.
+                description: JVM settings for Kafka.
                 properties:
                   heap:
                     description: |-
-                      Size of the heap (-Xms and -Xmx), such as 4Gi. By default half of the
-                      requested memory, but at most 6Gi, and 1Gi if no memory is requested. Kafka
-                      uses the rest of the memory as page cache.
+                      Heap size (-Xms and -Xmx), such as 4Gi. Defaults to half the memory request, up to 6Gi, or to 1Gi without a
+                      request. Kafka uses the remaining memory as page cache.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -1224,9 +1173,8 @@ spec:
                       rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self) &&
                         quantity(self).compareTo(quantity(''32Mi'')) >= 0'
                   options:
-                    description: |-
-                      Options that replace those of Kafka's own scripts
-                      (KAFKA_JVM_PERFORMANCE_OPTS).
+                    description: JVM options that replace the defaults of Kafka's
+                      start scripts (KAFKA_JVM_PERFORMANCE_OPTS).
                     items:
                       maxLength: 512
                       type: string
@@ -1235,27 +1183,25 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               listeners:
-                description: |-
-                  Listeners for clients. Koperator adds two of its own for the traffic
-                  between nodes, on the ports 9090 and 9091.
+                description: Client listeners. Koperator adds two internal listeners
+                  for traffic between nodes, on ports 9090 and 9091.
                 items:
                   description: |-
-                    Listener is a listener for clients, on every broker. By default, it is
-                    encrypted, and clients need a certificate of the cluster's CA.
+                    Listener is a client listener on every broker. By default, it uses mutual TLS with certificates from the
+                    cluster's CA.
                   properties:
                     authentication:
                       description: |-
-                        How clients prove who they are. By default, they need a certificate of the
-                        cluster's CA, or nothing on a listener without encryption.
+                        How clients authenticate. Defaults to a client certificate from the cluster's CA, or to no authentication if TLS
+                        is disabled.
                       properties:
                         custom:
-                          description: Which SASL mechanism clients use, and how brokers
-                            check their logins.
+                          description: The custom SASL mechanism, and how brokers
+                            verify its credentials.
                           properties:
                             callbackHandlerClass:
-                              description: |-
-                                Class that checks logins (sasl.server.callback.handler.class). It must be in
-                                the image.
+                              description: Class that verifies credentials (sasl.server.callback.handler.class).
+                                It must be in the Kafka image.
                               maxLength: 300
                               type: string
                               x-kubernetes-validations:
@@ -1263,13 +1209,13 @@ spec:
                                   of a Java class, such as com.example.LDAPLogin
                                 rule: self.matches('^[A-Za-z0-9_.$]+$')
                             jaasConfig:
-                              description: |-
-                                Secret with the login module of the brokers and its options
-                                (sasl.jaas.config). Brokers read it when they start.
+                              description: Secret with the brokers' login module and
+                                its options (sasl.jaas.config). Brokers read it at
+                                startup.
                               properties:
                                 key:
                                   description: Key of the configuration in the Secret.
-                                    By default sasl.jaas.config.
+                                    Defaults to sasl.jaas.config.
                                   maxLength: 253
                                   type: string
                                   x-kubernetes-validations:
@@ -1277,8 +1223,8 @@ spec:
                                       digits, ''-'', ''_'' and ''.'''
                                     rule: self.matches('^[-._a-zA-Z0-9]+$')
                                 secretName:
-                                  description: Name of the Secret, in the namespace
-                                    of the cluster.
+                                  description: Name of the Secret, in the cluster's
+                                    namespace.
                                   maxLength: 253
                                   minLength: 1
                                   type: string
@@ -1318,24 +1264,24 @@ spec:
                             rule: self.saslMechanism == oldSelf.saslMechanism || !has(self.jaasConfig)
                               || !has(oldSelf.jaasConfig)
                         oauth:
-                          description: Whose tokens are accepted.
+                          description: Which OAuth 2.0 / OIDC tokens the listener
+                            accepts.
                           properties:
                             audience:
-                              description: |-
-                                Audience that the tokens must have (aud), so that a token for another
-                                service is worth nothing here.
+                              description: Required token audience (aud), so that
+                                tokens for other services are rejected.
                               maxLength: 500
                               minLength: 1
                               type: string
                             issuer:
-                              description: Issuer of the tokens (iss).
+                              description: Required token issuer (iss).
                               maxLength: 500
                               minLength: 1
                               type: string
                             jwksURL:
                               description: |-
-                                Address of the keys that sign the tokens (JWKS). Koperator reads them every
-                                few minutes, so that brokers start while the issuer is down.
+                                URL of the token signing keys (JWKS). Koperator fetches them every few minutes, so that brokers can start while
+                                the issuer is down.
                               maxLength: 500
                               type: string
                               x-kubernetes-validations:
@@ -1343,9 +1289,8 @@ spec:
                                   whoever can change the keys can be anybody
                                 rule: isURL(self) && url(self).getScheme() == 'https'
                             userClaim:
-                              description: |-
-                                Claim with the name of the client, which is User:NAME in Kafka. By default
-                                sub.
+                              description: JWT claim with the client's name, which
+                                becomes the principal User:NAME. Defaults to sub.
                               maxLength: 100
                               type: string
                               x-kubernetes-validations:
@@ -1359,9 +1304,9 @@ spec:
                           type: object
                         type:
                           description: |-
-                            TLS: a certificate of the cluster's CA. SCRAM: a user name and a password.
-                            OAuth: a token (OAUTHBEARER). Custom: another SASL mechanism, such as PLAIN
-                            or GSSAPI. None: nothing, every client is User:ANONYMOUS.
+                            TLS: a client certificate from the cluster's CA. SCRAM: a username and password. OAuth: an OAuth 2.0 / OIDC token
+                            (OAUTHBEARER). Custom: another SASL mechanism, such as PLAIN or GSSAPI. None: no authentication, so every client
+                            is User:ANONYMOUS.
                           enum:
                           - TLS
                           - SCRAM
@@ -1383,19 +1328,19 @@ spec:
                         rule: has(self.custom) == (self.type == 'Custom')
                     external:
                       description: |-
-                        Opens the listener to clients outside the Kubernetes cluster, through one
-                        load balancer for all brokers. Without it, only clients inside can connect.
+                        Exposes the listener outside the Kubernetes cluster, through one load balancer for all brokers. If unset, only
+                        in-cluster clients can connect.
                       properties:
                         accessLog:
-                          description: Whether the proxies log each connection when
-                            it ends, as a line of JSON.
+                          description: Whether the proxies log a line of JSON for
+                            each connection when it closes.
                           type: boolean
                         allowedSources:
                           description: |-
-                            IP ranges of clients that may connect, such as 10.0.0.0/8. By default all.
+                            CIDR ranges that clients may connect from, such as 203.0.113.0/24. Defaults to all addresses.
 
-                            The proxies must see the addresses of the clients, not those of the load
-                            balancer: set service.externalTrafficPolicy to Local, or use proxyProtocol.
+                            Works only if Envoy sees the client's IP address: use proxyProtocol, or service.externalTrafficPolicy Local with
+                            a load balancer that preserves source addresses. Otherwise, use service.loadBalancerSourceRanges.
                           items:
                             maxLength: 49
                             type: string
@@ -1407,9 +1352,9 @@ spec:
                               such as 10.0.0.0/8
                             rule: self.all(c, isCIDR(c))
                         bootstrapHost:
-                          description: |-
-                            First part of the host name for bootstrap.servers. By default bootstrap, as
-                            in bootstrap.orders.example.com. Only for mode SNI.
+                          description: First part of the bootstrap host name. Defaults
+                            to bootstrap, as in bootstrap.orders.example.com. SNI
+                            mode only.
                           maxLength: 50
                           type: string
                           x-kubernetes-validations:
@@ -1418,9 +1363,8 @@ spec:
                             rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                         brokerHost:
                           description: |-
-                            First part of each broker's host name, where {id} stands for the broker's
-                            id. By default broker-{id}, as in broker-101.orders.example.com. Only for
-                            mode SNI.
+                            First part of each broker's host name, where {id} is the broker ID. Defaults to broker-{id}, as in
+                            broker-101.orders.example.com. SNI mode only.
                           maxLength: 50
                           type: string
                           x-kubernetes-validations:
@@ -1429,14 +1373,14 @@ spec:
                             rule: self.matches('^([a-z0-9][-a-z0-9]*)?[{]id[}]([-a-z0-9]*[a-z0-9])?$')
                         brokerPorts:
                           description: |-
-                            Ports of new brokers. Needed in mode PortPerBroker, and only there. A broker
-                            keeps its port for life, also if this range changes.
+                            Port range for new brokers. Required in PortPerBroker mode, and only there. A broker keeps its port even if the
+                            range changes.
                           properties:
                             count:
                               default: 64
-                              description: |-
-                                Number of ports, and so the largest possible number of brokers. By default
-                                64. Only ports that belong to a broker are open.
+                              description: Number of ports, which limits the number
+                                of brokers. Only ports assigned to a broker are opened.
+                                Defaults to 64.
                               format: int32
                               maximum: 2048
                               minimum: 1
@@ -1461,15 +1405,14 @@ spec:
                             rule: self.first + self.count <= 19001 || self.first >
                               19001
                         brokers:
-                          description: Other addresses for single brokers.
+                          description: Per-broker overrides of the advertised address.
                           items:
-                            description: ExternalBrokerOverride is another address
-                              for one broker.
+                            description: ExternalBrokerOverride overrides one broker's
+                              advertised address.
                             properties:
                               host:
-                                description: |-
-                                  Host name of the broker for clients. In mode PortPerBroker it can also be an
-                                  IP address.
+                                description: Host name to advertise. In PortPerBroker
+                                  mode, it can also be an IP address.
                                 maxLength: 253
                                 type: string
                                 x-kubernetes-validations:
@@ -1479,14 +1422,13 @@ spec:
                                   rule: isIP(self) || (self.matches('^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?([.][a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)+$')
                                     && !self.matches('[.][0-9]+$'))
                               id:
-                                description: Id of the broker.
+                                description: ID of the broker.
                                 format: int32
                                 minimum: 0
                                 type: integer
                               port:
-                                description: |-
-                                  Port of the broker for clients, if it differs from the port of the load
-                                  balancer.
+                                description: Port to advertise, if it differs from
+                                  the load balancer's port.
                                 format: int32
                                 maximum: 65535
                                 minimum: 1
@@ -1501,13 +1443,11 @@ spec:
                           x-kubernetes-list-type: map
                         domain:
                           description: |-
-                            In mode SNI, the DNS domain of the brokers' host names. With
-                            orders.example.com, the record *.orders.example.com must lead to the load
-                            balancer.
+                            In SNI mode, the DNS domain of the broker host names. For orders.example.com, the record *.orders.example.com
+                            must resolve to the load balancer.
 
-                            In mode PortPerBroker, the host name of all brokers. By default clients use
-                            the address of the load balancer or, with a Service of type NodePort,
-                            addresses of Kubernetes Nodes.
+                            In PortPerBroker mode, the host name that brokers advertise. Defaults to the load balancer's address, or to
+                            worker node addresses with a NodePort Service.
                           maxLength: 190
                           type: string
                           x-kubernetes-validations:
@@ -1517,13 +1457,11 @@ spec:
                               && !self.matches('[.][0-9]+$')
                         gateway:
                           description: |-
-                            A Gateway that already runs, instead of Koperator's own proxies and their
-                            Service. Koperator adds a route for each broker: a TLSRoute in mode SNI, a
-                            TCPRoute in mode PortPerBroker.
+                            An existing Gateway to use instead of Koperator's proxies and their Service. Koperator creates a route per
+                            broker: a TLSRoute in SNI mode, or a TCPRoute in PortPerBroker mode.
 
-                            The Gateway needs a listener with the port of this one (external.port): in
-                            mode SNI with protocol TLS and tls.mode Passthrough, in mode PortPerBroker
-                            with protocol TCP, and another one for each port in brokerPorts.
+                            The Gateway needs a listener on external.port. In SNI mode, use protocol TLS with tls.mode Passthrough. In
+                            PortPerBroker mode, use protocol TCP and add a listener for each port in brokerPorts.
                           properties:
                             name:
                               description: Name of the Gateway.
@@ -1531,45 +1469,42 @@ spec:
                               minLength: 1
                               type: string
                             namespace:
-                              description: Namespace of the Gateway. By default that
-                                of the KafkaCluster.
+                              description: Namespace of the Gateway. Defaults to the
+                                KafkaCluster's namespace.
                               maxLength: 63
                               type: string
                           required:
                           - name
                           type: object
                         keepalive:
-                          description: TCP keepalive, which finds dead clients and
-                            brokers.
+                          description: TCP keepalive settings, which detect dead clients
+                            and brokers.
                           properties:
                             intervalSeconds:
-                              description: Seconds between two probes (TCP_KEEPINTVL).
-                                By default 10.
+                              description: Seconds between probes (TCP_KEEPINTVL).
+                                Defaults to 10.
                               format: int32
                               maximum: 3600
                               minimum: 1
                               type: integer
                             probes:
-                              description: |-
-                                Number of unanswered probes before the connection is closed (TCP_KEEPCNT).
-                                By default 4.
+                              description: Number of unanswered probes before the
+                                connection is closed (TCP_KEEPCNT). Defaults to 4.
                               format: int32
                               maximum: 100
                               minimum: 1
                               type: integer
                             timeSeconds:
-                              description: |-
-                                Seconds without traffic before the first probe (TCP_KEEPIDLE). By default
-                                20.
+                              description: Idle seconds before the first probe (TCP_KEEPIDLE).
+                                Defaults to 20.
                               format: int32
                               maximum: 7200
                               minimum: 1
                               type: integer
                             userTimeoutSeconds:
                               description: |-
-                                Seconds that sent data can stay unacknowledged before the connection is
-                                closed (TCP_USER_TIMEOUT). This also closes connections to clients that are
-                                alive but do not read. By default 30.
+                                Seconds that sent data can remain unacknowledged before the connection is closed (TCP_USER_TIMEOUT). This also
+                                disconnects clients that are alive but stop reading. Defaults to 30.
                               format: int32
                               maximum: 3600
                               type: integer
@@ -1583,20 +1518,19 @@ spec:
                               >= 30'
                         limits:
                           description: |-
-                            Limits on connections, for each proxy. When they change, the proxies
-                            gradually close the listener's connections, and clients connect again.
+                            Connection limits per proxy. When they change, the proxies gradually close the listener's connections, and
+                            clients reconnect.
                           properties:
                             maxConnectionRate:
                               description: Maximum number of new connections per second,
-                                on all ports together.
+                                across all ports.
                               format: int32
                               maximum: 1000000
                               minimum: 1
                               type: integer
                             maxConnections:
-                              description: |-
-                                Maximum number of open connections. In mode PortPerBroker it applies to each
-                                port.
+                              description: Maximum number of open connections. In
+                                PortPerBroker mode, it applies per port.
                               format: int64
                               maximum: 10000000
                               minimum: 1
@@ -1605,41 +1539,37 @@ spec:
                         mode:
                           default: SNI
                           description: |-
-                            How the proxies know which broker a client wants.
+                            How the proxies route a connection to its broker. Immutable: add another listener instead.
 
-                            SNI (the default): one port for all brokers, and a host name for each. It
-                            needs a wildcard DNS record, and works for any number of brokers.
+                            SNI (default): one port for all brokers, and one host name per broker. It requires a wildcard DNS record, and
+                            scales to any number of brokers.
 
-                            PortPerBroker: a port for each broker. It needs no DNS, and also works for
-                            clients that do not send a host name in the TLS handshake (SNI).
-
-                            It cannot change: add another listener instead.
+                            PortPerBroker: one port per broker. It requires no DNS, and supports clients that send no host name in the TLS
+                            handshake (SNI).
                           enum:
                           - SNI
                           - PortPerBroker
                           type: string
                         nodeAddressType:
                           description: |-
-                            Which addresses of Kubernetes Nodes clients get, with a Service of type
-                            NodePort and without a domain. By default those of type ExternalIP, if the
-                            Nodes have them, and otherwise InternalIP.
+                            Which worker node addresses are advertised with a NodePort Service and no domain. Defaults to ExternalIP if the
+                            worker nodes have one, and to InternalIP otherwise.
                           enum:
                           - ExternalIP
                           - InternalIP
                           type: string
                         port:
-                          description: |-
-                            Port of the load balancer for bootstrap.servers. In mode SNI it is also the
-                            port of all brokers. By default the port of the listener.
+                          description: Load balancer port for bootstrap.servers. In
+                            SNI mode, all brokers use it too. Defaults to the listener's
+                            port.
                           format: int32
                           maximum: 65535
                           minimum: 1
                           type: integer
                         proxyProtocol:
                           description: |-
-                            Set this to true if the load balancer sends the client's address with the
-                            PROXY protocol, version 1 or 2. The proxies then refuse connections without
-                            it.
+                            Set to true if the load balancer sends the client's address with the PROXY protocol, version 1 or 2. The proxies
+                            then reject connections that do not use it.
                           type: boolean
                         service:
                           default: {}
@@ -1649,9 +1579,8 @@ spec:
                               additionalProperties:
                                 type: string
                               description: |-
-                                Annotations of the Service, such as settings of the cloud's load balancer.
-                                Koperator adds the host names for ExternalDNS, unless you set that
-                                annotation here.
+                                Annotations for the Service, such as cloud load balancer settings. Koperator adds the ExternalDNS host name
+                                annotation unless you set it here.
                               maxProperties: 64
                               type: object
                               x-kubernetes-validations:
@@ -1661,24 +1590,22 @@ spec:
                                   <= 4096)
                             externalTrafficPolicy:
                               description: |-
-                                Cluster: every Kubernetes Node accepts connections, but the proxies do not
-                                see the addresses of the clients. Local: only Nodes with a proxy accept
-                                connections, and the proxies see those addresses.
+                                With Cluster, every worker node accepts connections, but the proxies do not see client IP addresses. With Local,
+                                only worker nodes that run a proxy accept connections, and the proxies see client IP addresses if the load
+                                balancer preserves them.
                               enum:
                               - Cluster
                               - Local
                               type: string
                             loadBalancerClass:
-                              description: |-
-                                Class of the load balancer, if the Kubernetes cluster has several. It cannot
-                                change.
+                              description: Load balancer class, if the Kubernetes
+                                cluster has several. Immutable.
                               maxLength: 317
                               type: string
                             loadBalancerSourceRanges:
                               description: |-
-                                IP ranges that the load balancer accepts, such as 10.0.0.0/8. Not every
-                                cloud supports this; allowedSources always works, because the proxies check
-                                it.
+                                CIDR ranges that the load balancer accepts connections from, such as 203.0.113.0/24. Not every cloud provider
+                                supports this. To filter in the proxies instead, see allowedSources.
                               items:
                                 maxLength: 49
                                 type: string
@@ -1692,9 +1619,8 @@ spec:
                             type:
                               default: LoadBalancer
                               description: |-
-                                LoadBalancer (the default) asks the cloud for a load balancer. NodePort
-                                opens a port on every Kubernetes Node. ClusterIP opens nothing: use it
-                                behind a load balancer of your own.
+                                LoadBalancer (default) provisions a cloud load balancer. NodePort opens a port on every worker node. ClusterIP
+                                exposes nothing: use it behind your own load balancer.
                               enum:
                               - LoadBalancer
                               - NodePort
@@ -1727,9 +1653,8 @@ spec:
                               == oldSelf.loadBalancerClass))
                         serviceTemplate:
                           description: |-
-                            Other changes to the Service: metadata.labels, metadata.annotations and
-                            spec, merged like `kubectl patch --type=strategic`. For each port, only
-                            nodePort and appProtocol can be set.
+                            Strategic merge patch for the Service: metadata.labels, metadata.annotations and spec. On ports, only nodePort
+                            and appProtocol can be set.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                       type: object
@@ -1834,8 +1759,8 @@ spec:
                           + (has(self.brokerHost) ? self.brokerHost : ''broker-{id}'').replace(''{id}'',
                           ''[0-9]+'') + ''$'')'
                     name:
-                      description: Name of the listener, in lower case. Kafka shows
-                        it in upper case.
+                      description: Name of the listener, in lowercase. Kafka shows
+                        it in uppercase.
                       maxLength: 15
                       type: string
                       x-kubernetes-validations:
@@ -1857,21 +1782,18 @@ spec:
                           between nodes: choose another port'
                         rule: '!(self in [9090, 9091])'
                     tls:
-                      description: |-
-                        Encryption of the listener. By default, it uses certificates of the cluster's
-                        CA.
+                      description: TLS settings. By default, the listener uses certificates
+                        from the cluster's CA.
                       properties:
                         certificate:
-                          description: |-
-                            A certificate of your own that the listener shows to clients, instead of one
-                            of the cluster's CA.
+                          description: A custom certificate that the listener presents
+                            instead of one from the cluster's CA.
                           properties:
                             secretName:
                               description: |-
-                                Secret of type kubernetes.io/tls in the namespace of the cluster, such as
-                                cert-manager makes. The certificate must be valid for the host names of all
-                                brokers on this listener, and for its bootstrap address. If the Secret
-                                changes, the brokers use the new certificate without a restart.
+                                Name of a kubernetes.io/tls Secret in the cluster's namespace, such as one from cert-manager. The certificate
+                                must cover the listener's bootstrap address and all its broker host names. Brokers reload it without a restart
+                                when the Secret changes.
                               maxLength: 253
                               minLength: 1
                               type: string
@@ -1879,9 +1801,8 @@ spec:
                           - secretName
                           type: object
                         enabled:
-                          description: |-
-                            False turns encryption off. Everybody on the network can then read the
-                            traffic.
+                          description: Set to false to disable TLS. Anyone on the
+                            network can then read the traffic.
                           type: boolean
                       type: object
                       x-kubernetes-validations:
@@ -1930,20 +1851,18 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               logging:
-                description: |-
-                  How much Kafka logs. A change takes effect within two minutes and restarts
-                  nothing.
+                description: Kafka's log levels and format. Changes take effect within
+                  two minutes, without a restart.
                 properties:
                   format:
-                    description: Text, or JSON with one object on each line. By default
-                      Text.
+                    description: Text (default), or JSON with one object per line.
                     enum:
                     - Text
                     - JSON
                     type: string
                   loggers:
                     additionalProperties:
-                      description: LogLevel is the least severity that is logged.
+                      description: LogLevel is the minimum severity that is logged.
                       enum:
                       - "OFF"
                       - FATAL
@@ -1954,9 +1873,8 @@ spec:
                       - TRACE
                       type: string
                     description: |-
-                      Levels by logger, such as {kafka.server.ReplicaManager: DEBUG}. The name of
-                      a package stands for all loggers in it, such as kafka.server. Kafka's log
-                      shows the logger of each line in parentheses.
+                      Levels per logger, such as {kafka.server.ReplicaManager: DEBUG}. A package name, such as kafka.server, covers all
+                      loggers in the package. Kafka shows each log line's logger in parentheses.
                     maxProperties: 64
                     type: object
                     x-kubernetes-validations:
@@ -1964,8 +1882,8 @@ spec:
                         as keys, such as kafka.server.ReplicaManager
                       rule: self.all(name, name.matches('^[A-Za-z0-9_.$-]{1,253}$'))
                   root:
-                    description: Level of everything that loggers does not name. By
-                      default INFO.
+                    description: Level for all loggers that are not listed in loggers.
+                      Defaults to INFO.
                     enum:
                     - "OFF"
                     - FATAL
@@ -1978,10 +1896,8 @@ spec:
                 type: object
               metadataVersion:
                 description: |-
-                  Release of Kafka whose metadata.version the cluster uses, such as 4.2. By
-                  default that of version, as soon as all nodes run with it. To raise it cannot
-                  be undone: hold it back until you are sure that you will not return to the
-                  previous version.
+                  Kafka release whose metadata.version the cluster uses, such as 4.2. By default, it follows spec.version once all
+                  nodes run that version. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
                 maxLength: 8
                 type: string
                 x-kubernetes-validations:
@@ -1990,21 +1906,19 @@ spec:
                   rule: self.matches('^4[.](0|[1-9][0-9]{0,2})$')
               metrics:
                 description: |-
-                  Metrics of Kafka and Cruise Control for Prometheus, on port 9404, with TLS and
-                  a password. Adding or removing it restarts every node.
+                  Exposes Prometheus metrics for Kafka and Cruise Control on port 9404, protected by TLS and a password. Adding or
+                  removing this field triggers a rolling restart.
                 properties:
                   image:
                     description: |-
-                      Image with a shell and the jar of the agent, version 1.0.1 or later. By
-                      default the image that was installed with Koperator. A new default restarts
-                      no Kafka node: each one gets it with its next Pod.
+                      Image with a shell and the agent's jar, version 1.0.1 or later. Defaults to the image installed with Koperator. A
+                      new default restarts no Kafka node: each node picks it up when its Pod is next recreated.
                     maxLength: 512
                     minLength: 1
                     type: string
                   jar:
-                    description: |-
-                      Path of the jar in that image, which can contain *. By default
-                      /opt/jmx-exporter/*.jar.
+                    description: Path to the jar in the image. It can contain the
+                      * wildcard. Defaults to /opt/jmx-exporter/*.jar.
                     maxLength: 512
                     type: string
                     x-kubernetes-validations:
@@ -2017,14 +1931,14 @@ spec:
                       maxLength: 63
                       type: string
                     description: |-
-                      Labels by which your Prometheus selects PodMonitors. Koperator creates one if
-                      the Prometheus operator is installed.
+                      Labels that your Prometheus uses to select PodMonitors. Koperator creates a PodMonitor if the Prometheus Operator
+                      is installed.
                     maxProperties: 16
                     type: object
                   topics:
                     description: |-
-                      Topics whose traffic is shown separately, with three series for each topic on
-                      each broker. A name can contain *. By default none. A change restarts nothing.
+                      Topics to export per-topic traffic metrics for, at three series per topic and broker. Names can contain the *
+                      wildcard. Defaults to none. Changes need no restart.
                     items:
                       maxLength: 249
                       pattern: ^[-A-Za-z0-9._*]+$
@@ -2034,20 +1948,19 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               networkPolicies:
-                description: |-
-                  What the NetworkPolicies of the cluster restrict, besides who can connect to
-                  its ports.
+                description: Restrictions that the cluster's NetworkPolicies apply
+                  in addition to their ingress rules.
                 properties:
                   egress:
                     description: |-
-                      Lets Kafka, the proxies and Cruise Control connect only to each other, to
-                      Koperator and to the DNS. Set this if the namespace denies outgoing
-                      connections by default, because Kafka cannot work without them. Plugins and
-                      sidecars that connect to anything else need a NetworkPolicy of your own.
+                      Restricts Kafka, the proxies and Cruise Control to connecting to each other, Koperator and DNS. Set it if the
+                      namespace denies egress by default, because Kafka needs these connections. Add your own NetworkPolicy for plugins
+                      and sidecars that connect elsewhere.
                     type: boolean
                 type: object
               nodeGroups:
-                description: 'Groups of nodes: brokers, controllers, or both.'
+                description: 'Groups of Kafka nodes: brokers, controllers, or combined
+                  nodes.'
                 items:
                   description: |-
                     NodeGroup is a group of Kafka nodes with the same roles, volumes and
@@ -2055,25 +1968,21 @@ spec:
                   properties:
                     config:
                       description: |-
-                        Kafka properties, as in server.properties. Numbers and booleans need no
-                        quotes. Properties of a node are merged key by key over those of its group,
-                        and these over those of the cluster. The condition SpecAccepted names
-                        properties that Kafka does not know or would refuse.
+                        Kafka properties, as in server.properties. Numbers and booleans need no quotes. Per property, the node overrides
+                        its group, and the group overrides the cluster. The SpecAccepted condition reports unknown properties and invalid
+                        values.
 
-                        Where Kafka can change a property while it runs, Koperator does that.
-                        Only other changes restart nodes, as spec.rollout says;
-                        status.nodes[].restartReason announces each restart.
+                        Koperator applies dynamic configuration without a restart. Other changes trigger a rolling restart according to
+                        spec.rollout, and status.nodes[].restartReason shows each pending restart.
                       maxProperties: 256
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     ids:
                       description: |-
-                        Ids of the group's nodes (node.id), each unique in the cluster.
+                        IDs of the group's nodes (node.id), unique within the cluster.
 
-                        Add an id to get another node. Remove an id to remove its node: Koperator
-                        first moves the data to other brokers, and deletes the Pod and the volumes
-                        only once Kafka reports no replica on them. Put the id back to cancel the
-                        removal.
+                        Add an ID to add a node, or remove one to decommission it. Koperator first drains the broker, and deletes its Pod
+                        and volumes only when Kafka reports no replicas on them. Restore the ID to cancel the removal.
                       items:
                         format: int32
                         maximum: 2147483647
@@ -2083,14 +1992,12 @@ spec:
                       type: array
                       x-kubernetes-list-type: set
                     jvm:
-                      description: Settings of the Java virtual machine that runs
-                        Kafka.
+                      description: JVM settings for Kafka.
                       properties:
                         heap:
                           description: |-
-                            Size of the heap (-Xms and -Xmx), such as 4Gi. By default half of the
-                            requested memory, but at most 6Gi, and 1Gi if no memory is requested. Kafka
-                            uses the rest of the memory as page cache.
+                            Heap size (-Xms and -Xmx), such as 4Gi. Defaults to half the memory request, up to 6Gi, or to 1Gi without a
+                            request. Kafka uses the remaining memory as page cache.
                           maxLength: 20
                           type: string
                           x-kubernetes-validations:
@@ -2099,9 +2006,8 @@ spec:
                             rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
                               && quantity(self).compareTo(quantity(''32Mi'')) >= 0'
                         options:
-                          description: |-
-                            Options that replace those of Kafka's own scripts
-                            (KAFKA_JVM_PERFORMANCE_OPTS).
+                          description: JVM options that replace the defaults of Kafka's
+                            start scripts (KAFKA_JVM_PERFORMANCE_OPTS).
                           items:
                             maxLength: 512
                             type: string
@@ -2111,9 +2017,8 @@ spec:
                       type: object
                     metadataVolume:
                       description: |-
-                        Name of the volume that holds the metadata log, which brokers have too.
-                        Needed only if the group has several volumes. The metadata log cannot move
-                        to another volume later.
+                        Name of the volume for the metadata log, which both brokers and controllers keep. Required only if the group has
+                        several volumes. The metadata log cannot move to another volume later.
                       maxLength: 20
                       type: string
                     name:
@@ -2126,17 +2031,15 @@ spec:
                         rule: self.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
                     podTemplate:
                       description: |-
-                        Changes to the Pod: metadata.labels, metadata.annotations and spec, merged
-                        like `kubectl patch --type=strategic`. The container that runs Kafka is
-                        called kafka.
+                        Strategic merge patch for the Pod: metadata.labels, metadata.annotations and spec. The main container is named
+                        kafka.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     resources:
                       description: |-
-                        CPU and memory of the Kafka container. These replace the resources of the
-                        level above as a whole, so repeat what should stay. Other amounts need no
-                        restart, unless they change the heap (see jvm.heap) or the QoS class. Adding
-                        or removing a request or a limit does.
+                        CPU and memory for the Kafka container. They replace the inherited resources as a whole, so repeat any values
+                        that you want to keep. New amounts are applied in place, unless they change the heap (see jvm.heap) or the QoS
+                        class. Adding or removing a request or limit requires a restart.
                       properties:
                         claims:
                           description: |-
@@ -2196,12 +2099,10 @@ spec:
                       type: object
                     roles:
                       description: |-
-                        Roles of the group's nodes: controller, broker, or both for a small
-                        cluster. The roles of a node never change.
+                        Roles of the group's nodes: controller, broker, or both (combined nodes, for small clusters). A node's roles
+                        cannot change.
                       items:
-                        description: |-
-                          Role is a role of a Kafka node in KRaft mode, as in process.roles
-                          (KIP-500).
+                        description: Role is a KRaft role, as in process.roles (KIP-500).
                         enum:
                         - controller
                         - broker
@@ -2211,16 +2112,15 @@ spec:
                       type: array
                       x-kubernetes-list-type: set
                     volumes:
-                      description: Volumes of each node in the group.
+                      description: Volumes for each node in the group. List several
+                        for JBOD.
                       items:
-                        description: |-
-                          Volume is a PersistentVolumeClaim with one of Kafka's log directories. It is
-                          mounted at /var/lib/kafka/NAME.
+                        description: Volume is a PersistentVolumeClaim (PVC) that
+                          holds one Kafka log directory. It is mounted at /var/lib/kafka/NAME.
                         properties:
                           name:
-                            description: |-
-                              Name of the volume. The volume b of node 102 in the cluster orders is the
-                              PersistentVolumeClaim orders-102-b.
+                            description: Name of the volume. For example, volume b
+                              of node 102 in the orders cluster is the PVC orders-102-b.
                             maxLength: 20
                             type: string
                             x-kubernetes-validations:
@@ -2229,9 +2129,8 @@ spec:
                               rule: self.matches('^[a-z0-9]+$')
                           size:
                             description: |-
-                              Size of the volume, such as 100Gi. It can grow if the StorageClass allows
-                              that. It cannot shrink: if a node gets a smaller size than its group had,
-                              its volume stays as large as it is.
+                              Size of the volume, such as 100Gi. It can grow if the StorageClass allows expansion. It never shrinks: if you
+                              override a group's volume with a smaller size, the existing volume keeps its size.
                             maxLength: 20
                             type: string
                             x-kubernetes-validations:
@@ -2247,9 +2146,8 @@ spec:
                                 || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. By default the default class of the Kubernetes
-                              cluster. It cannot change.
+                            description: StorageClass of the volume. Defaults to the
+                              Kubernetes cluster's default StorageClass. Immutable.
                             maxLength: 253
                             type: string
                         required:
@@ -2295,41 +2193,36 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               nodes:
-                description: Differences of single nodes from their group.
+                description: Per-node overrides of the group's settings.
                 items:
-                  description: Node is what one node has that its group has not.
+                  description: Node holds one node's overrides of its group's settings.
                   properties:
                     config:
                       description: |-
-                        Kafka properties, as in server.properties. Numbers and booleans need no
-                        quotes. Properties of a node are merged key by key over those of its group,
-                        and these over those of the cluster. The condition SpecAccepted names
-                        properties that Kafka does not know or would refuse.
+                        Kafka properties, as in server.properties. Numbers and booleans need no quotes. Per property, the node overrides
+                        its group, and the group overrides the cluster. The SpecAccepted condition reports unknown properties and invalid
+                        values.
 
-                        Where Kafka can change a property while it runs, Koperator does that.
-                        Only other changes restart nodes, as spec.rollout says;
-                        status.nodes[].restartReason announces each restart.
+                        Koperator applies dynamic configuration without a restart. Other changes trigger a rolling restart according to
+                        spec.rollout, and status.nodes[].restartReason shows each pending restart.
                       maxProperties: 256
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     id:
                       description: |-
-                        Id of the node. If no group has this id, the entry has no effect, and the
-                        condition SpecAccepted says so. A node that is being removed still uses its
-                        entry when it restarts.
+                        ID of the node. If no group lists it, the entry has no effect and the SpecAccepted condition says so. A node that
+                        is being removed still uses its entry if it restarts.
                       format: int32
                       maximum: 2147483647
                       minimum: 0
                       type: integer
                     jvm:
-                      description: Settings of the Java virtual machine that runs
-                        Kafka.
+                      description: JVM settings for Kafka.
                       properties:
                         heap:
                           description: |-
-                            Size of the heap (-Xms and -Xmx), such as 4Gi. By default half of the
-                            requested memory, but at most 6Gi, and 1Gi if no memory is requested. Kafka
-                            uses the rest of the memory as page cache.
+                            Heap size (-Xms and -Xmx), such as 4Gi. Defaults to half the memory request, up to 6Gi, or to 1Gi without a
+                            request. Kafka uses the remaining memory as page cache.
                           maxLength: 20
                           type: string
                           x-kubernetes-validations:
@@ -2338,9 +2231,8 @@ spec:
                             rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
                               && quantity(self).compareTo(quantity(''32Mi'')) >= 0'
                         options:
-                          description: |-
-                            Options that replace those of Kafka's own scripts
-                            (KAFKA_JVM_PERFORMANCE_OPTS).
+                          description: JVM options that replace the defaults of Kafka's
+                            start scripts (KAFKA_JVM_PERFORMANCE_OPTS).
                           items:
                             maxLength: 512
                             type: string
@@ -2349,23 +2241,20 @@ spec:
                           x-kubernetes-list-type: atomic
                       type: object
                     paused:
-                      description: |-
-                        Leaves the node as it is: nothing is changed on it, but it is still
-                        repaired.
+                      description: Pauses changes to this node. It is still recovered
+                        if it fails.
                       type: boolean
                     podTemplate:
                       description: |-
-                        Changes to the Pod: metadata.labels, metadata.annotations and spec, merged
-                        like `kubectl patch --type=strategic`. The container that runs Kafka is
-                        called kafka.
+                        Strategic merge patch for the Pod: metadata.labels, metadata.annotations and spec. The main container is named
+                        kafka.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     resources:
                       description: |-
-                        CPU and memory of the Kafka container. These replace the resources of the
-                        level above as a whole, so repeat what should stay. Other amounts need no
-                        restart, unless they change the heap (see jvm.heap) or the QoS class. Adding
-                        or removing a request or a limit does.
+                        CPU and memory for the Kafka container. They replace the inherited resources as a whole, so repeat any values
+                        that you want to keep. New amounts are applied in place, unless they change the heap (see jvm.heap) or the QoS
+                        class. Adding or removing a request or limit requires a restart.
                       properties:
                         claims:
                           description: |-
@@ -2424,18 +2313,15 @@ spec:
                           type: object
                       type: object
                     volumes:
-                      description: |-
-                        Volumes of this node alone: a new name adds a volume, the name of a group's
-                        volume changes that volume for this node.
+                      description: Volumes for this node only. A new name adds a volume,
+                        and the name of a group volume overrides that volume.
                       items:
-                        description: |-
-                          Volume is a PersistentVolumeClaim with one of Kafka's log directories. It is
-                          mounted at /var/lib/kafka/NAME.
+                        description: Volume is a PersistentVolumeClaim (PVC) that
+                          holds one Kafka log directory. It is mounted at /var/lib/kafka/NAME.
                         properties:
                           name:
-                            description: |-
-                              Name of the volume. The volume b of node 102 in the cluster orders is the
-                              PersistentVolumeClaim orders-102-b.
+                            description: Name of the volume. For example, volume b
+                              of node 102 in the orders cluster is the PVC orders-102-b.
                             maxLength: 20
                             type: string
                             x-kubernetes-validations:
@@ -2444,9 +2330,8 @@ spec:
                               rule: self.matches('^[a-z0-9]+$')
                           size:
                             description: |-
-                              Size of the volume, such as 100Gi. It can grow if the StorageClass allows
-                              that. It cannot shrink: if a node gets a smaller size than its group had,
-                              its volume stays as large as it is.
+                              Size of the volume, such as 100Gi. It can grow if the StorageClass allows expansion. It never shrinks: if you
+                              override a group's volume with a smaller size, the existing volume keeps its size.
                             maxLength: 20
                             type: string
                             x-kubernetes-validations:
@@ -2462,9 +2347,8 @@ spec:
                                 || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. By default the default class of the Kubernetes
-                              cluster. It cannot change.
+                            description: StorageClass of the volume. Defaults to the
+                              Kubernetes cluster's default StorageClass. Immutable.
                             maxLength: 253
                             type: string
                         required:
@@ -2494,29 +2378,25 @@ spec:
                 x-kubernetes-list-type: map
               paused:
                 description: |-
-                  Leaves the cluster as it is: nothing is changed on any node, but all of them
-                  are still repaired. Only a certificate that is about to expire still leads
-                  to a restart.
+                  Pauses changes to all nodes. Failed nodes are still recovered, and a certificate that is about to expire still
+                  triggers a restart.
                 type: boolean
               podTemplate:
                 description: |-
-                  Changes to the Pod: metadata.labels, metadata.annotations and spec, merged
-                  like `kubectl patch --type=strategic`. The container that runs Kafka is
-                  called kafka.
+                  Strategic merge patch for the Pod: metadata.labels, metadata.annotations and spec. The main container is named
+                  kafka.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               rackAwareness:
                 description: |-
-                  Tells Kafka the rack of each broker, so that it spreads the replicas of a
-                  partition over racks. Without it, brokers have no rack. For zones as racks,
-                  write `rackAwareness: {}`. Pods are spread over zones, or over the racks, in
-                  any case.
+                  Sets broker.rack on each broker, so that Kafka spreads a partition's replicas across racks. `rackAwareness: {}`
+                  uses zones as racks. If unset, brokers have no rack. Pods are always spread across zones, or across the
+                  configured racks.
                 properties:
                   nodeLabel:
                     default: topology.kubernetes.io/zone
-                    description: |-
-                      Label of the Kubernetes Node whose value becomes the broker's rack
-                      (broker.rack). By default topology.kubernetes.io/zone.
+                    description: Worker node label whose value becomes the broker's
+                      rack (broker.rack). Defaults to topology.kubernetes.io/zone.
                     maxLength: 317
                     type: string
                     x-kubernetes-validations:
@@ -2526,72 +2406,68 @@ spec:
                 type: object
               rebalancing:
                 description: |-
-                  Moves data when brokers or volumes are added or removed. `rebalancing: {}`
-                  is enough: it enables the built-in engine. Without this field and without
-                  cruiseControl, a removed broker or volume is kept until you have moved its
-                  replicas.
+                  Reassigns partitions when brokers or volumes are added or removed. `rebalancing: {}` enables the built-in engine.
+                  If neither this field nor cruiseControl is set, a removed broker or volume is kept until you move its replicas.
                 properties:
                   addBrokers:
                     default: true
-                    description: Moves data to new brokers. By default true.
+                    description: Rebalances onto new brokers. Defaults to true.
                     type: boolean
                   approval:
                     default: Automatic
-                    description: |-
-                      Automatic (the default), or Manual: no data moves until somebody approves
-                      the proposal of the operation.
+                    description: 'Automatic (default), or Manual: no data moves until
+                      a user approves the operation''s proposal.'
                     enum:
                     - Automatic
                     - Manual
                     type: string
                   concurrency:
                     description: |-
-                      How many replicas and leaders move at the same time. It can change while
-                      data moves. The built-in engine moves 5 replicas for each broker by default;
-                      Cruise Control follows its configuration.
+                      Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
+                      engine moves 5 replicas per broker, and Cruise Control follows its own configuration.
                     properties:
                       cluster:
-                        description: Replicas that move in the whole cluster.
+                        description: Maximum concurrent replica movements in the cluster.
                         format: int32
                         maximum: 10000
                         minimum: 1
                         type: integer
                       intraBroker:
-                        description: Replicas that move between the volumes of each
-                          broker.
+                        description: Maximum concurrent replica movements between
+                          each broker's volumes.
                         format: int32
                         maximum: 10000
                         minimum: 1
                         type: integer
                       leaders:
-                        description: Leaders that move in the whole cluster.
+                        description: Maximum concurrent leader movements in the cluster.
                         format: int32
                         maximum: 100000
                         minimum: 1
                         type: integer
                       leadersPerBroker:
-                        description: Leaders that move to or from each broker.
+                        description: Maximum concurrent leader movements to or from
+                          each broker.
                         format: int32
                         maximum: 100000
                         minimum: 1
                         type: integer
                       perBroker:
-                        description: Replicas that move to or from each broker.
+                        description: Maximum concurrent replica movements to or from
+                          each broker.
                         format: int32
                         maximum: 10000
                         minimum: 1
                         type: integer
                     type: object
                   fixOfflineReplicas:
-                    description: |-
-                      Replaces offline replicas, such as those on a failed volume, with new ones
-                      on other brokers.
+                    description: Recreates offline replicas, such as those on a failed
+                      volume, on other brokers.
                     properties:
                       after:
                         description: |-
-                          How long a replica must be offline before it is replaced, such as 1h. By
-                          default 5m on a volume that has failed, and 30m on a broker that is down.
-                          Until then, no operation begins while a broker is down.
+                          How long a replica must be offline before it is replaced, such as 1h. Until then, a broker that is down blocks
+                          new operations. Defaults to 5m for a failed volume and 30m for a broker that is down.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -2600,15 +2476,13 @@ spec:
                       enabled:
                         default: true
                         description: |-
-                          Whether offline replicas are replaced automatically. By default true. If
-                          false, operations wait for a broker that is down until it is back, or until
-                          you create an operation of type FixOfflineReplicas.
+                          Whether offline replicas are replaced automatically. If false, a broker that is down blocks operations until it
+                          returns or you create a FixOfflineReplicas operation. Defaults to true.
                         type: boolean
                     type: object
                   maxDataToMove:
-                    description: |-
-                      A proposal that moves more data than this, such as 500Gi, always needs
-                      approval.
+                    description: Proposals that move more data than this, such as
+                      500Gi, always require approval.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -2621,16 +2495,14 @@ spec:
                     properties:
                       onGoalViolation:
                         description: |-
-                          Rebalances the cluster when a goal is violated, but not while a broker is
-                          down or other work is in progress. With the built-in engine, that means a
-                          rack or capacity violation, or an imbalance of more than 30%. A goal that a
-                          rebalance leaves violated does not start another one until it has been met.
-                          {} is enough. Adding or removing it restarts Cruise Control.
+                          Rebalances the cluster when a goal is violated, unless a broker is down or other work is in progress. Enable it
+                          with `onGoalViolation: {}`. For the built-in engine, a violation is a rack or capacity violation, or an imbalance
+                          above 30%. A goal that a rebalance fails to meet triggers no further rebalance until it has been met. Adding or
+                          removing this field restarts Cruise Control.
                         properties:
                           cooldown:
-                            description: |-
-                              How long after the last rebalance the next one may start, such as 12h. By
-                              default 24h.
+                            description: Minimum time between the last rebalance and
+                              the next, such as 12h. Defaults to 24h.
                             maxLength: 20
                             type: string
                             x-kubernetes-validations:
@@ -2639,16 +2511,15 @@ spec:
                               rule: self.matches('^([0-9]+(s|m|h))+$')
                           windows:
                             description: |-
-                              When such a rebalance may begin. By default at any time. Data that is
-                              moving goes on when the window ends. A rebalance that is late, or has to try
-                              again after that, is withdrawn, and the next window gets a new one. One that
-                              a person has approved waits for the next window instead.
+                              Maintenance windows in which the rebalance may start. Defaults to any time. A running reassignment continues
+                              after the window closes. A rebalance that misses its window, or needs a retry after it, is withdrawn and
+                              recreated in the next window. If a user approved it, it waits for the next window instead.
                             items:
-                              description: Window is a time that comes again and again,
+                              description: Window is a recurring maintenance window,
                                 such as every Saturday night.
                               properties:
                                 duration:
-                                  description: How long the window is, such as 4h.
+                                  description: Length of the window, such as 4h.
                                   maxLength: 20
                                   type: string
                                   x-kubernetes-validations:
@@ -2656,16 +2527,15 @@ spec:
                                       4h or 90m
                                     rule: self.matches('^([0-9]+(s|m|h))+$')
                                 schedule:
-                                  description: |-
-                                    When the window begins, in cron format: `0 2 * * 6` is every Saturday at
-                                    2 a.m.
+                                  description: 'Cron schedule for the start of the
+                                    window: `0 2 * * 6` means Saturdays at 02:00.'
                                   maxLength: 128
                                   minLength: 1
                                   type: string
                                 timeZone:
                                   default: UTC
                                   description: Time zone of the schedule, such as
-                                    Europe/Budapest. By default UTC.
+                                    Europe/Budapest. Defaults to UTC.
                                   maxLength: 64
                                   type: string
                                   x-kubernetes-validations:
@@ -2682,8 +2552,8 @@ spec:
                         type: object
                       schedule:
                         description: |-
-                          When to rebalance, in cron format: `0 3 * * 6` is every Saturday at 3 a.m. A
-                          run is skipped while the last one is still in progress.
+                          Cron schedule for rebalances: `0 3 * * 6` means Saturdays at 03:00. A run is skipped if the previous one is still
+                          in progress.
                         maxLength: 128
                         minLength: 1
                         type: string
@@ -2696,7 +2566,7 @@ spec:
                       timeZone:
                         default: UTC
                         description: Time zone of the schedule, such as Europe/Budapest.
-                          By default UTC.
+                          Defaults to UTC.
                         maxLength: 64
                         type: string
                         x-kubernetes-validations:
@@ -2710,28 +2580,24 @@ spec:
                       rule: has(self.schedule) || has(self.onGoalViolation)
                   rebalanceDisks:
                     default: true
-                    description: |-
-                      Spreads the data of a broker over its volumes when it gets a new one. By
-                      default true.
+                    description: Rebalances a broker's data across its volumes when
+                      a volume is added. Defaults to true.
                     type: boolean
                   removeBrokers:
                     default: true
-                    description: |-
-                      Moves data away from brokers that are no longer in the spec. By default
-                      true.
+                    description: Drains brokers that are removed from the spec. Defaults
+                      to true.
                     type: boolean
                   removeDisks:
                     default: true
-                    description: |-
-                      Moves data away from volumes that are no longer in the spec. By default
-                      true.
+                    description: Drains volumes that are removed from the spec. Defaults
+                      to true.
                     type: boolean
                   replicationThrottle:
                     description: |-
-                      Limit for the data that moves to and from each broker, in bytes per second,
-                      such as 50Mi. It can change while data moves. By default there is no limit.
-                      The ordinary replication of the topics that move counts against it, so it
-                      must be well above that.
+                      Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
+                      of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
+                      Unlimited by default.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -2742,10 +2608,9 @@ spec:
                 type: object
               resources:
                 description: |-
-                  CPU and memory of the Kafka container. These replace the resources of the
-                  level above as a whole, so repeat what should stay. Other amounts need no
-                  restart, unless they change the heap (see jvm.heap) or the QoS class. Adding
-                  or removing a request or a limit does.
+                  CPU and memory for the Kafka container. They replace the inherited resources as a whole, so repeat any values
+                  that you want to keep. New amounts are applied in place, unless they change the heap (see jvm.heap) or the QoS
+                  class. Adding or removing a request or limit requires a restart.
                 properties:
                   claims:
                     description: |-
@@ -2804,17 +2669,16 @@ spec:
                     type: object
                 type: object
               rollout:
-                description: When and how nodes are restarted for a change.
+                description: When and how rolling restarts happen.
                 properties:
                   maxUnavailable:
                     anyOf:
                     - type: integer
                     - type: string
                     description: |-
-                      How many brokers may be restarted at the same time, as a number or as a part
-                      of all brokers, such as 25%. By default 10%, and always at least one. They
-                      are from the same rack, and all partitions keep min.insync.replicas. The
-                      first broker with a new configuration is restarted alone.
+                      Maximum number of brokers that restart in parallel, as a number or a percentage of all brokers, such as 25%.
+                      Defaults to 10%, and is always at least one. A batch comes from one rack, and must leave every partition with
+                      min.insync.replicas. The first broker with a new configuration restarts alone, as a canary.
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: maxUnavailable must be a number of brokers, such as
@@ -2823,10 +2687,9 @@ spec:
                   policy:
                     default: Automatic
                     description: |-
-                      Automatic (the default) restarts nodes as soon as that is safe. Window does
-                      so only in the given windows. Manual restarts only the nodes whose Pods have
-                      the annotation kafka.koperator.dev/restart; with any policy, this annotation
-                      restarts a node on request.
+                      Automatic (default) restarts nodes as soon as it is safe. Window restarts them only during the maintenance
+                      windows. Manual restarts only nodes whose Pods have the kafka.koperator.dev/restart annotation, which requests a
+                      restart under any policy.
                     enum:
                     - Automatic
                     - Manual
@@ -2835,40 +2698,38 @@ spec:
                   unprotectedPartitions:
                     default: Allow
                     description: |-
-                      What to do about partitions that have no more replicas than
-                      min.insync.replicas: nobody can write to them while one of their brokers
-                      restarts. Allow (the default) restarts the broker all the same. Block waits
-                      until they have more replicas.
+                      How to handle partitions whose replication factor does not exceed min.insync.replicas, which are not writable
+                      while one of their brokers restarts. Allow (default) restarts the broker anyway. Block waits until they have more
+                      replicas.
                     enum:
                     - Allow
                     - Block
                     type: string
                   windows:
                     description: |-
-                      When nodes may be restarted with the policy Window. A restart that has begun
-                      is completed, also if its window ends.
+                      Maintenance windows for the Window policy. A node's restart that is in progress finishes even if the window
+                      closes.
                     items:
-                      description: Window is a time that comes again and again, such
+                      description: Window is a recurring maintenance window, such
                         as every Saturday night.
                       properties:
                         duration:
-                          description: How long the window is, such as 4h.
+                          description: Length of the window, such as 4h.
                           maxLength: 20
                           type: string
                           x-kubernetes-validations:
                           - message: duration must be a duration, such as 4h or 90m
                             rule: self.matches('^([0-9]+(s|m|h))+$')
                         schedule:
-                          description: |-
-                            When the window begins, in cron format: `0 2 * * 6` is every Saturday at
-                            2 a.m.
+                          description: 'Cron schedule for the start of the window:
+                            `0 2 * * 6` means Saturdays at 02:00.'
                           maxLength: 128
                           minLength: 1
                           type: string
                         timeZone:
                           default: UTC
                           description: Time zone of the schedule, such as Europe/Budapest.
-                            By default UTC.
+                            Defaults to UTC.
                           maxLength: 64
                           type: string
                           x-kubernetes-validations:
@@ -2890,14 +2751,13 @@ spec:
                   rule: self.policy != 'Window' || (has(self.windows) && self.windows.size()
                     > 0)
               stopped:
-                description: |-
-                  Stops all nodes, brokers first. Their volumes stay, and the cluster goes on
-                  with them when this is false again.
+                description: Stops all nodes, brokers first, and keeps their volumes.
+                  Set it back to false to start the cluster with its data.
                 type: boolean
               version:
                 description: |-
-                  Version of Apache Kafka, such as 4.3.1. A change restarts every node, and
-                  keeps all partitions available.
+                  Apache Kafka version, such as 4.4.0. Changing it triggers a rolling restart, during which a topic stays writable
+                  if its replication factor exceeds min.insync.replicas.
                 maxLength: 16
                 type: string
                 x-kubernetes-validations:
@@ -2907,10 +2767,8 @@ spec:
               volumeDeletionPolicy:
                 default: Retain
                 description: |-
-                  What happens to the PersistentVolumeClaims when the KafkaCluster is deleted.
-                  Retain (the default) keeps them, and the cluster's CA. If you create a
-                  KafkaCluster with the same name later, it continues with their data. Delete
-                  deletes them.
+                  What happens to the PVCs when the KafkaCluster is deleted. Retain (default) keeps them and the cluster's CA, so a
+                  new KafkaCluster with the same name starts with the existing data. Delete deletes them.
                 enum:
                 - Retain
                 - Delete
@@ -3088,38 +2946,35 @@ spec:
                 || !self.version.matches(''^4[.]([4-9]|[1-9][0-9]+)[.]'') || (has(self.cruiseControl.version)
                 && !self.cruiseControl.version.matches(''^([01][.]|2[.][0-4][.]|2[.]5[.]([0-9]{1,2}|1[0-3][0-9]|14[0-6])$|3[.]0[.])''))'
           status:
-            description: |-
-              The observed state of the cluster. It can be deleted at any time: Koperator
-              observes all of it again.
+            description: 'Observed state of the cluster. It is safe to delete at any
+              time: Koperator rebuilds it.'
             properties:
               blockedBy:
-                description: |-
-                  Every pending change, what blocks it, and since when. The first entry is
-                  the cause, and what follows from it comes later.
+                description: Pending changes, with what blocks each and since when.
+                  The root cause comes first, followed by its consequences.
                 items:
                   description: BlockedBy is a pending change and what blocks it.
                   properties:
                     action:
-                      description: The change, such as Restart or Remove.
+                      description: The pending change, such as Restart or Remove.
                       maxLength: 64
                       type: string
                     message:
-                      description: What blocks it, and what to do if it does not pass
-                        by itself.
+                      description: What blocks the change, and what to do if it does
+                        not resolve on its own.
                       maxLength: 1024
                       type: string
                     node:
-                      description: |-
-                        Id of the node that the change is about. Absent if it is about the whole
-                        cluster.
+                      description: ID of the affected node. Absent for cluster-wide
+                        changes.
                       format: int32
                       type: integer
                     reason:
-                      description: What blocks it, in one word.
+                      description: Machine-readable reason why the change is blocked.
                       maxLength: 64
                       type: string
                     since:
-                      description: Since when it is blocked.
+                      description: When the change became blocked.
                       format: date-time
                       type: string
                   required:
@@ -3131,14 +2986,13 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               clusterID:
-                description: |-
-                  Id that Kafka gave the cluster. It is stored on the volumes and never
+                description: Kafka cluster ID. It is stored on the volumes and never
                   changes.
                 maxLength: 64
                 type: string
               conditions:
-                description: 'The state of the cluster: Ready, and what it is derived
-                  from.'
+                description: The Ready condition, and the conditions that it is derived
+                  from.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -3199,16 +3053,15 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               cruiseControl:
-                description: Cruise Control. Written by cruisecontrol-manager.
+                description: State of the rebalancing engine. Written by cruisecontrol-manager.
                 properties:
                   instance:
-                    description: |-
-                      The running process: the uid of its Pod, and the id of its container. A new
-                      process knows nothing of the tasks of the previous one.
+                    description: Identifies the running process by Pod UID and container
+                      ID. A new process does not know the previous one's tasks.
                     maxLength: 253
                     type: string
                   monitoredPercent:
-                    description: Percentage of partitions whose load is known.
+                    description: Percentage of partitions with load metrics.
                     format: int32
                     type: integer
                   nextRebalance:
@@ -3220,21 +3073,20 @@ spec:
                     maxLength: 253
                     type: string
                   phase:
-                    description: |-
-                      NotReady, Loading (it does not know enough about the load yet), Ready, or
-                      Busy (it is moving data).
+                    description: NotReady, Loading (collecting load metrics), Ready,
+                      or Busy (moving data).
                     maxLength: 32
                     type: string
                   queued:
-                    description: Number of CruiseControlOperations that wait for it.
+                    description: Number of CruiseControlOperations waiting to run.
                     format: int32
                     type: integer
                 type: object
               diskBrake:
-                description: Present while spec.diskBrake slows producers down.
+                description: Present while spec.diskBrake throttles producers.
                 properties:
                   message:
-                    description: The volume that is nearly full, and what to do.
+                    description: Which volume is nearly full, and what to do.
                     maxLength: 1024
                     type: string
                   producerByteRate:
@@ -3247,20 +3099,20 @@ spec:
                 - producerByteRate
                 type: object
               disruption:
-                description: |-
-                  The disruption in progress: a restart, a change of the quorum, or a
-                  CruiseControlOperation. There is one at a time.
+                description: 'The disruption in progress: a restart, a quorum change
+                  or a CruiseControlOperation. Only one runs at a time.'
                 properties:
                   holder:
-                    description: 'Who does it: broker-manager, or the name of a CruiseControlOperation.'
+                    description: 'Owner of the disruption: broker-manager, or the
+                      name of a CruiseControlOperation.'
                     maxLength: 253
                     type: string
                   since:
-                    description: When it began.
+                    description: When the disruption started.
                     format: date-time
                     type: string
                   what:
-                    description: What is being done.
+                    description: Description of the work.
                     maxLength: 1024
                     type: string
                 required:
@@ -3268,34 +3120,32 @@ spec:
                 - since
                 type: object
               externalListeners:
-                description: |-
-                  The addresses of brokers for clients outside the Kubernetes cluster, for
-                  each listener with external. Written by envoy-manager.
+                description: Advertised addresses of each external listener. Written
+                  by envoy-manager.
                 items:
-                  description: |-
-                    ExternalListenerStatus is how clients outside the Kubernetes cluster reach a
-                    listener.
+                  description: ExternalListenerStatus reports how external clients
+                    reach a listener.
                   properties:
                     acceptedBy:
-                      description: Number of ready proxies that use the latest configuration
-                        of this listener.
+                      description: Number of ready proxies that have accepted this
+                        listener's latest configuration.
                       format: int32
                       type: integer
                     bootstrap:
                       description: |-
-                        Addresses for bootstrap.servers: a host name or IP address with a port, or
-                        several, separated by commas. Empty until the load balancer has an address.
+                        Value for bootstrap.servers: one or more comma-separated HOST:PORT addresses. Empty until the load balancer has
+                        an address.
                       maxLength: 800
                       type: string
                     brokers:
-                      description: Addresses of the brokers.
+                      description: Advertised addresses of the brokers.
                       items:
-                        description: ExternalBrokerStatus is how clients reach one
-                          broker.
+                        description: ExternalBrokerStatus reports how external clients
+                          reach one broker.
                         properties:
                           acceptedBy:
-                            description: Number of ready proxies that know this address
-                              of the Pod.
+                            description: Number of ready proxies that have accepted
+                              this Pod address.
                             format: int32
                             type: integer
                           endpoint:
@@ -3304,27 +3154,25 @@ spec:
                             maxLength: 64
                             type: string
                           host:
-                            description: Host name or IP address of the broker for
-                              clients.
+                            description: Advertised host name or IP address.
                             maxLength: 253
                             type: string
                           id:
-                            description: Id of the broker.
+                            description: ID of the broker.
                             format: int32
                             type: integer
                           pendingSince:
-                            description: Since when a ready proxy does not know it.
-                              Absent if all do.
+                            description: Start of the wait for a ready proxy to accept
+                              this Pod address. Absent once all have.
                             format: date-time
                             type: string
                           port:
-                            description: Port of the broker for clients.
+                            description: Advertised port.
                             format: int32
                             type: integer
                           proxyPort:
-                            description: |-
-                              Port of the broker on the proxies, in mode PortPerBroker. The broker keeps
-                              it for life.
+                            description: The broker's port on the proxies, in PortPerBroker
+                              mode. It never changes.
                             format: int32
                             type: integer
                         required:
@@ -3344,9 +3192,8 @@ spec:
                       format: int32
                       type: integer
                     proxyPort:
-                      description: |-
-                        Port of the listener on the proxies. The listener keeps it for life, also if
-                        its port in the spec changes.
+                      description: The listener's port on the proxies. It stays the
+                        same even if the port in the spec changes.
                       format: int32
                       type: integer
                     rejected:
@@ -3354,15 +3201,15 @@ spec:
                         Configuration that proxies have rejected, with Envoy's error messages. These
                         proxies keep their previous configuration.
                       items:
-                        description: RejectedResource is a part of the configuration
-                          that proxies have rejected.
+                        description: RejectedResource is an Envoy resource that proxies
+                          have rejected.
                         properties:
                           message:
                             description: Error message from Envoy.
                             maxLength: 1024
                             type: string
                           proxies:
-                            description: Number of proxies that have rejected it.
+                            description: Number of proxies that rejected the resource.
                             format: int32
                             type: integer
                           resource:
@@ -3380,9 +3227,8 @@ spec:
                       x-kubernetes-list-type: map
                     templateRevision:
                       description: |-
-                        Version of the templates that the proxies' configuration is made from. An
-                        upgrade of Koperator keeps it, because a new configuration would close the
-                        listener's connections.
+                        Revision of the templates that generate the proxy configuration. Operator upgrades preserve it, because a new
+                        configuration would close the listener's connections.
                       format: int32
                       type: integer
                   required:
@@ -3394,13 +3240,12 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               nodes:
-                description: The nodes of the spec, and those that are being removed.
+                description: The nodes in the spec, and those being removed.
                 items:
                   description: NodeStatus is the state of one Kafka node.
                   properties:
                     conditions:
-                      description: What is wrong with the node. Absent if nothing
-                        is.
+                      description: Problems with the node. Absent while it is healthy.
                       items:
                         description: Condition contains details for one aspect of
                           the current state of this API Resource.
@@ -3460,11 +3305,11 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     id:
-                      description: Id of the node.
+                      description: ID of the node.
                       format: int32
                       type: integer
                     nodeName:
-                      description: Kubernetes Node that the Pod runs on.
+                      description: Worker node that the Pod runs on.
                       maxLength: 253
                       type: string
                     phase:
@@ -3477,18 +3322,18 @@ spec:
                       maxLength: 253
                       type: string
                     restartReason:
-                      description: Why the node needs a restart. Empty if it needs
-                        none.
+                      description: Why the node needs a restart. Empty if no restart
+                        is pending.
                       maxLength: 1024
                       type: string
                     uid:
                       description: |-
-                        Tells this node from an earlier one with the same id: it changes when the
-                        node starts again with a blank metadata volume.
+                        Distinguishes this node from an earlier one with the same ID. It changes when the node starts with an empty
+                        metadata volume.
                       maxLength: 64
                       type: string
                     version:
-                      description: Version of Kafka that the Pod runs.
+                      description: Kafka version that the Pod runs.
                       maxLength: 63
                       type: string
                     volumes:
@@ -3498,8 +3343,8 @@ spec:
                           node.
                         properties:
                           capacity:
-                            description: Capacity of the volume. Absent if it is the
-                              size in the spec.
+                            description: Capacity of the volume. Absent if it equals
+                              the size in the spec.
                             maxLength: 32
                             type: string
                           name:
@@ -3512,8 +3357,8 @@ spec:
                             maxLength: 32
                             type: string
                           uid:
-                            description: Tells this volume from an earlier one with
-                              the same name.
+                            description: Distinguishes this volume from an earlier
+                              one with the same name.
                             maxLength: 64
                             type: string
                         required:
@@ -3539,15 +3384,14 @@ spec:
                 format: int64
                 type: integer
               quorum:
-                description: The metadata quorum, as Kafka reports it.
+                description: The metadata quorum, as reported by Kafka.
                 properties:
                   leader:
-                    description: Id of the active controller; absent while there is
-                      none.
+                    description: ID of the active controller. Absent if there is none.
                     format: int32
                     type: integer
                   voters:
-                    description: Ids of the voters.
+                    description: IDs of the voters.
                     items:
                       format: int32
                       type: integer
@@ -3556,14 +3400,14 @@ spec:
                     x-kubernetes-list-type: set
                 type: object
               summary:
-                description: The state of the cluster in one line, for `kubectl get`.
+                description: One-line summary for `kubectl get`.
                 properties:
                   brokers:
-                    description: Ready and wanted brokers, such as 2/3.
+                    description: Ready and desired brokers, such as 2/3.
                     maxLength: 32
                     type: string
                   controllers:
-                    description: Ready and wanted controllers, such as 3/3.
+                    description: Ready and desired controllers, such as 3/3.
                     maxLength: 32
                     type: string
                   message:

@@ -49,10 +49,10 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          KafkaTopic is a topic of a Kafka cluster.
+          KafkaTopic is a topic in a Kafka cluster.
 
-          Create it in the namespace of the application. If you delete it, the topic
-          and its data stay in Kafka, unless deletionPolicy is Delete.
+          Create it in the application's namespace. Deleting it leaves the topic and its data in Kafka, unless
+          deletionPolicy is Delete.
         properties:
           apiVersion:
             description: |-
@@ -72,16 +72,15 @@ spec:
           metadata:
             type: object
           spec:
-            description: What the topic should be.
+            description: Desired state of the topic.
             properties:
               adopt:
                 description: |-
-                  Changes a topic that already exists and differs from this spec. Without it,
-                  Koperator leaves such a topic as it is and lists the differences.
+                  Applies this spec to an existing topic that differs from it. Otherwise, Koperator leaves such a topic unchanged
+                  and reports the differences.
                 type: boolean
               clusterRef:
-                description: The KafkaCluster that the topic belongs to. It never
-                  changes.
+                description: The KafkaCluster that the topic belongs to. Immutable.
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -90,8 +89,8 @@ spec:
                     type: string
                   namespace:
                     description: |-
-                      Namespace of the KafkaCluster, which must list this one in
-                      spec.allowedNamespaces. By default the same namespace.
+                      Namespace of the KafkaCluster, whose spec.allowedNamespaces must select this object's namespace. Defaults to the
+                      same namespace.
                     maxLength: 63
                     type: string
                 required:
@@ -103,23 +102,23 @@ spec:
                   rule: self == oldSelf
               config:
                 description: |-
-                  Properties of the topic, such as retention.ms. A property that you remove here
-                  gets Kafka's default again. Koperator leaves all others as they are.
+                  Topic properties, such as retention.ms. A property that you remove reverts to Kafka's default. Koperator does not
+                  touch properties that it has not set.
                 maxProperties: 64
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               deletionPolicy:
                 description: |-
-                  What happens to the topic and its data when the KafkaTopic is deleted. Retain
-                  (the default) keeps them. Delete deletes them, once nobody uses the topic any
-                  more. If the namespace or the KafkaCluster is deleted, they stay in any case.
+                  What happens to the topic and its data when the KafkaTopic is deleted. Retain (default) keeps them. Delete
+                  deletes them once no client uses the topic. They are always kept when the namespace or the KafkaCluster is
+                  deleted.
                 enum:
                 - Retain
                 - Delete
                 type: string
               name:
-                description: Name of the topic in Kafka. By default metadata.name.
-                  It never changes.
+                description: Name of the topic in Kafka. Defaults to metadata.name.
+                  Immutable.
                 maxLength: 249
                 minLength: 1
                 type: string
@@ -129,19 +128,18 @@ spec:
                   rule: self.matches('^[a-zA-Z0-9._-]*$') && !(self in ['.', '..'])
               partitions:
                 description: |-
-                  Number of partitions. Kafka can add partitions, but not remove them. By
-                  default, a new topic has as many as num.partitions of the cluster says.
+                  Number of partitions. It can increase but not decrease. For a new topic, it defaults to the cluster's
+                  num.partitions.
                 format: int32
                 maximum: 9000
                 minimum: 1
                 type: integer
               paused:
-                description: Leaves the topic alone for now.
+                description: Pauses reconciliation of the topic.
                 type: boolean
               replicationFactor:
-                description: |-
-                  Number of brokers that have a copy of each partition. By default, a new topic
-                  has as many as default.replication.factor of the cluster says.
+                description: Number of replicas per partition. For a new topic, it
+                  defaults to the cluster's default.replication.factor.
                 format: int32
                 maximum: 16
                 minimum: 1
@@ -155,12 +153,12 @@ spec:
               rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
                 == oldSelf.name)
           status:
-            description: |-
-              The state of the topic. It can be deleted at any time: Koperator writes it
-              again.
+            description: 'Observed state of the topic. It is safe to delete at any
+              time: Koperator rebuilds it.'
             properties:
               conditions:
-                description: Ready is True when the topic is as the spec says.
+                description: The Ready condition is True when the topic matches the
+                  spec.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -222,16 +220,16 @@ spec:
                 x-kubernetes-list-type: map
               desiredReplicationFactor:
                 description: |-
-                  Replicas that each partition will have, while that number changes. Cruise
-                  Control adds and removes them, or Koperator itself in a cluster without it.
+                  Target replication factor while a change is in progress. Koperator adds or removes the replicas, through Cruise
+                  Control if it is enabled.
                 format: int32
                 type: integer
               managed:
-                description: Whether this KafkaTopic has created or adopted the topic.
+                description: Whether this KafkaTopic created or adopted the topic.
                 type: boolean
               managedConfig:
-                description: Names of the properties that this KafkaTopic has set
-                  on the topic. One that leaves spec.config is removed from the topic.
+                description: Names of the properties that this KafkaTopic has set.
+                  Removing one from spec.config removes it from the topic.
                 items:
                   type: string
                 type: array
@@ -245,9 +243,8 @@ spec:
                 format: int32
                 type: integer
               replicationFactor:
-                description: |-
-                  Replicas of each partition in Kafka. If partitions differ, it is the smallest
-                  number.
+                description: Replication factor in Kafka, or the lowest one if partitions
+                  differ.
                 format: int32
                 type: integer
               topicName:

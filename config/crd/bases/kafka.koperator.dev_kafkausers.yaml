@@ -45,12 +45,10 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          KafkaUser is a user of a Kafka cluster, with its credentials and rights.
+          KafkaUser is a Kafka user with its credentials and ACLs.
 
-          Create it in the namespace of the application. Koperator writes the
-          credentials into a Secret there, with everything that a client needs. The
-          user has the rights that are listed here, and no others. In Kafka, its name is
-          NAMESPACE.NAME.
+          Create it in the application's namespace. Koperator writes a Secret there with the credentials and everything
+          else that a client needs. The user has only the permissions listed here. Its name in Kafka is NAMESPACE.NAME.
         properties:
           apiVersion:
             description: |-
@@ -70,16 +68,17 @@ spec:
           metadata:
             type: object
           spec:
-            description: What the user authenticates with, and what it may do.
+            description: The user's authentication and permissions.
             properties:
               acls:
-                description: All other rights, as in Kafka.
+                description: Kafka ACLs for permissions that produce and consume do
+                  not cover.
                 items:
                   description: ACL allows or denies operations on a resource.
                   properties:
                     host:
-                      description: IP address that the user has to connect from. By
-                        default any.
+                      description: IP address that the user must connect from. Defaults
+                        to any address.
                       maxLength: 45
                       type: string
                       x-kubernetes-validations:
@@ -87,17 +86,15 @@ spec:
                           host names nor networks here'
                         rule: isIP(self)
                     name:
-                      description: |-
-                        Name of the resource. If it ends with `*`, it stands for all names that begin
-                        with the rest.
+                      description: Resource name. A trailing `*` matches all names
+                        with that prefix.
                       maxLength: 255
                       minLength: 1
                       type: string
                     operations:
-                      description: Operations on the resource.
+                      description: Operations to allow or deny.
                       items:
-                        description: ACLOperation is an operation on a resource in
-                          Kafka.
+                        description: ACLOperation is an operation on a Kafka resource.
                         enum:
                         - All
                         - Read
@@ -116,17 +113,15 @@ spec:
                       type: array
                       x-kubernetes-list-type: set
                     permission:
-                      description: |-
-                        Allow or Deny. By default Allow. What is denied stays so, whatever else is
-                        allowed.
+                      description: Allow (default) or Deny. Deny takes precedence
+                        over any Allow.
                       enum:
                       - Allow
                       - Deny
                       type: string
                     resource:
-                      description: |-
-                        Type of the resource. Only KafkaUsers in the namespace of the KafkaCluster can
-                        have rights on Cluster and DelegationToken.
+                      description: Resource type. Cluster and DelegationToken are
+                        allowed only for KafkaUsers in the KafkaCluster's namespace.
                       enum:
                       - Topic
                       - Group
@@ -162,27 +157,27 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               authentication:
-                description: How the user proves who it is. By default, with a certificate.
+                description: How the user authenticates. Defaults to a client certificate
+                  (mutual TLS).
                 properties:
                   listener:
                     description: |-
-                      Name of the listener that the user connects to. By default the first one that
-                      accepts the credentials, with encryption if there is one.
+                      Name of the listener that the user connects to. Defaults to the first listener that accepts the credentials,
+                      preferring encrypted ones.
                     maxLength: 15
                     type: string
                   password:
-                    description: A password of your own. By default, Koperator makes
-                      one.
+                    description: An existing password to use. By default, Koperator
+                      generates one.
                     properties:
                       key:
-                        description: Key of the password in the Secret. By default
+                        description: Key of the password in the Secret. Defaults to
                           password.
                         maxLength: 253
                         type: string
                       secretName:
-                        description: |-
-                          Name of the Secret, in the namespace of the KafkaUser. A change is noticed
-                          within a minute.
+                        description: Name of the Secret, in the KafkaUser's namespace.
+                          Changes are picked up within a minute.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -191,9 +186,8 @@ spec:
                     type: object
                   principal:
                     description: |-
-                      Name of the user in Kafka, if it is not NAMESPACE.NAME: the subject of a
-                      token or of a certificate, or ANONYMOUS for clients without authentication.
-                      Only KafkaUsers in the namespace of the KafkaCluster can have it.
+                      Name of the user in Kafka, instead of NAMESPACE.NAME: a token or certificate subject, or ANONYMOUS for
+                      unauthenticated clients. Allowed only in the KafkaCluster's namespace.
                     maxLength: 512
                     type: string
                     x-kubernetes-validations:
@@ -202,8 +196,8 @@ spec:
                       rule: self.matches('^[^* ].*$') && !self.startsWith('User:')
                   type:
                     description: |-
-                      TLS: a certificate. SCRAM: a user name and a password. None: something that
-                      Koperator does not make, such as a token of your identity provider.
+                      TLS: a client certificate. SCRAM: a username and password. None: credentials that Koperator does not issue, such
+                      as a token from your identity provider.
                     enum:
                     - TLS
                     - SCRAM
@@ -222,9 +216,8 @@ spec:
                     set type to None, or remove principal'
                   rule: '!has(self.principal) || self.type == ''None'''
               clusterRef:
-                description: |-
-                  The KafkaCluster that the user belongs to. It never changes: to use another
-                  cluster, create another KafkaUser.
+                description: 'The KafkaCluster that the user belongs to. Immutable:
+                  create another KafkaUser for another cluster.'
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -233,8 +226,8 @@ spec:
                     type: string
                   namespace:
                     description: |-
-                      Namespace of the KafkaCluster, which must list this one in
-                      spec.allowedNamespaces. By default the same namespace.
+                      Namespace of the KafkaCluster, whose spec.allowedNamespaces must select this object's namespace. Defaults to the
+                      same namespace.
                     maxLength: 63
                     type: string
                 required:
@@ -245,25 +238,22 @@ spec:
                     KafkaUser, and delete this one when no client uses it any more'
                   rule: self == oldSelf
               consume:
-                description: Topics that the user reads from, each with a consumer
+                description: Topics that the user may read from, each with a consumer
                   group.
                 items:
                   description: Consumption lets a user read topics.
                   properties:
                     group:
-                      description: |-
-                        The consumer group (group.id). If it ends with `*`, it stands for all groups
-                        that begin with the rest.
+                      description: Consumer group (group.id). A trailing `*` matches
+                        all groups with that prefix.
                       maxLength: 255
                       minLength: 1
                       type: string
                     topics:
-                      description: |-
-                        The topics. A name that ends with `*` stands for all topics that begin with
-                        the rest.
+                      description: Topic names. A trailing `*` matches all topics
+                        with that prefix.
                       items:
-                        description: TopicPattern is the name of a topic, or of all
-                          topics with a prefix.
+                        description: TopicPattern is a topic name or prefix.
                         maxLength: 249
                         type: string
                         x-kubernetes-validations:
@@ -284,16 +274,14 @@ spec:
                 x-kubernetes-list-type: atomic
               pkcs12:
                 description: |-
-                  Adds keystore.p12 and truststore.p12 to the Secret, for programs that cannot
-                  read PEM. Their password is in keystore-password.
+                  Adds keystore.p12 and truststore.p12 to the Secret, for clients that cannot read PEM. Their password is in
+                  keystore-password.
                 type: boolean
               produce:
-                description: |-
-                  Topics that the user writes to. A name that ends with `*` stands for all
-                  topics that begin with the rest.
+                description: Topics that the user may write to. A trailing `*` matches
+                  all topics with that prefix.
                 items:
-                  description: TopicPattern is the name of a topic, or of all topics
-                    with a prefix.
+                  description: TopicPattern is a topic name or prefix.
                   maxLength: 249
                   type: string
                   x-kubernetes-validations:
@@ -305,9 +293,8 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               quotas:
-                description: |-
-                  Limits of the user, on each broker. Without them, the defaults of the Kafka
-                  cluster apply.
+                description: The user's quotas, per broker. If unset, the Kafka cluster's
+                  defaults apply.
                 properties:
                   consumerByteRate:
                     description: Bytes per second that the user can read, such as
@@ -320,9 +307,8 @@ spec:
                       rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self) &&
                         quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                   controllerMutationRate:
-                    description: |-
-                      Partitions per second that the user can create and delete, in the whole
-                      cluster.
+                    description: Partitions per second that the user can create or
+                      delete, across the cluster.
                     format: int32
                     maximum: 100000
                     minimum: 1
@@ -338,8 +324,8 @@ spec:
                       rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self) &&
                         quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                   requestPercentage:
-                    description: 'Share of the time of a broker''s threads: 100 is
-                      one thread.'
+                    description: Percentage of broker thread time that the user can
+                      consume, where 100 is one thread.
                     format: int32
                     maximum: 100000
                     minimum: 1
@@ -347,21 +333,19 @@ spec:
                 type: object
               rotation:
                 description: |-
-                  How often the credentials are replaced. Without it, certificates are renewed
-                  before they expire, and passwords stay. To replace them now, set the
-                  annotation kafka.koperator.dev/rotate to another value.
+                  Credential rotation schedule. If unset, certificates are renewed before they expire, and passwords do not change.
+                  To rotate immediately, set the kafka.koperator.dev/rotate annotation to a new value.
                 properties:
                   everyDays:
-                    description: Days after which the credentials are replaced.
+                    description: Days between rotations.
                     format: int32
                     maximum: 365
                     minimum: 1
                     type: integer
                   overlapDays:
                     description: |-
-                      Days for which the previous password stays valid, so that clients can restart
-                      meanwhile. By default 7, or half of everyDays if that is less. A previous
-                      certificate stays valid until it expires, after half of everyDays.
+                      Days that the previous password stays valid, so that clients have time to restart. Defaults to 7, or half of
+                      everyDays if that is less. A previous certificate stays valid until it expires, half of everyDays later.
                     format: int32
                     maximum: 364
                     minimum: 0
@@ -375,7 +359,7 @@ spec:
                     most two passwords can be valid at the same time
                   rule: '!has(self.overlapDays) || self.overlapDays < self.everyDays'
               secretName:
-                description: Name of the Secret for the credentials. By default NAME-kafka.
+                description: Name of the credentials Secret. Defaults to NAME-kafka.
                 maxLength: 253
                 type: string
                 x-kubernetes-validations:
@@ -399,12 +383,11 @@ spec:
                 && (!(has(self.authentication) && has(self.authentication.principal))
                 || self.authentication.principal == oldSelf.authentication.principal)
           status:
-            description: |-
-              The state of the user. It can be deleted at any time: Koperator writes it
-              again.
+            description: 'Observed state of the user. It is safe to delete at any
+              time: Koperator rebuilds it.'
             properties:
               binding:
-                description: The Secret with the credentials, as in the Service Binding
+                description: The credentials Secret, as defined by the Service Binding
                   specification.
                 properties:
                   name:
@@ -415,8 +398,8 @@ spec:
                 - name
                 type: object
               conditions:
-                description: Ready is True when the credentials work and all rights
-                  are in force.
+                description: The Ready condition is True when the credentials work
+                  and all ACLs are in effect.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -477,7 +460,7 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               credentialsIssuedAt:
-                description: When the last credentials were made.
+                description: When the current credentials were issued.
                 format: date-time
                 type: string
               observedGeneration:
@@ -486,9 +469,8 @@ spec:
                 type: integer
               saslMechanism:
                 description: |-
-                  SASL mechanism of the present password: SCRAM-SHA-256 or SCRAM-SHA-512.
-                  Each new password takes the other one, so that the former password goes
-                  on working.
+                  SASL mechanism of the current password: SCRAM-SHA-256 or SCRAM-SHA-512. It alternates with each rotation, so that
+                  the previous password keeps working.
                 maxLength: 32
                 type: string
               username:

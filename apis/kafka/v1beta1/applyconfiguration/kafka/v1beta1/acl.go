@@ -11,18 +11,15 @@ import (
 //
 // ACL allows or denies operations on a resource.
 type ACLApplyConfiguration struct {
-	// Type of the resource. Only KafkaUsers in the namespace of the KafkaCluster can
-	// have rights on Cluster and DelegationToken.
+	// Resource type. Cluster and DelegationToken are allowed only for KafkaUsers in the KafkaCluster's namespace.
 	Resource *kafkav1beta1.ResourceType `json:"resource,omitempty"`
-	// Name of the resource. If it ends with `*`, it stands for all names that begin
-	// with the rest.
+	// Resource name. A trailing `*` matches all names with that prefix.
 	Name *string `json:"name,omitempty"`
-	// Operations on the resource.
+	// Operations to allow or deny.
 	Operations []kafkav1beta1.ACLOperation `json:"operations,omitempty"`
-	// IP address that the user has to connect from. By default any.
+	// IP address that the user must connect from. Defaults to any address.
 	Host *string `json:"host,omitempty"`
-	// Allow or Deny. By default Allow. What is denied stays so, whatever else is
-	// allowed.
+	// Allow (default) or Deny. Deny takes precedence over any Allow.
 	Permission *kafkav1beta1.ACLPermission `json:"permission,omitempty"`
 }
 

@@ -5,11 +5,11 @@ package v1beta1
 // AddNodeApplyConfiguration represents a declarative configuration of the AddNode type for use
 // with apply.
 //
-// AddNode is a new broker.
+// AddNode is a broker to add.
 type AddNodeApplyConfiguration struct {
-	// Id of the new broker.
+	// ID of the new broker.
 	Node *int32 `json:"node,omitempty"`
-	// Its entry in spec.nodeGroups, which must have the role broker alone.
+	// Node group that the broker joins. It must be a broker-only group.
 	Group *string `json:"group,omitempty"`
 }
 

@@ -9,10 +9,10 @@ import (
 // AddPvcLimitsApplyConfiguration represents a declarative configuration of the AddPvcLimits type for use
 // with apply.
 //
-// AddPvcLimits limits the command addPvc.
+// AddPvcLimits limits the addPvc command.
 type AddPvcLimitsApplyConfiguration struct {
 	VolumeLimitsApplyConfiguration `json:""`
-	// Largest number of volumes of a broker.
+	// Maximum number of volumes per broker.
 	MaxVolumes *int32 `json:"maxVolumes,omitempty"`
 }
 

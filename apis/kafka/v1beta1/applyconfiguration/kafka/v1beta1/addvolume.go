@@ -9,11 +9,10 @@ import (
 // AddVolumeApplyConfiguration represents a declarative configuration of the AddVolume type for use
 // with apply.
 //
-// AddVolume is a new volume of one broker.
+// AddVolume is a volume to add to one broker.
 type AddVolumeApplyConfiguration struct {
 	NodeVolumeApplyConfiguration `json:""`
-	// StorageClass of the volume. By default the default class of the Kubernetes
-	// cluster.
+	// StorageClass of the volume. Defaults to the Kubernetes cluster's default StorageClass.
 	StorageClassName *string `json:"storageClassName,omitempty"`
 }
 

@@ -9,19 +9,18 @@ import (
 // AlertActionApplyConfiguration represents a declarative configuration of the AlertAction type for use
 // with apply.
 //
-// AlertAction is a command of your own.
+// AlertAction is a custom command for alerts.
 type AlertActionApplyConfiguration struct {
-	// What alerts write in their annotation command.
+	// Name that alerts use in their command annotation.
 	Name *string `json:"name,omitempty"`
-	// The spec of a CruiseControlOperation, without clusterRef. If its type needs
-	// brokers and it lists none, it is for the broker in the label brokerId.
+	// A CruiseControlOperation spec, without clusterRef. If its type requires brokers and none are listed, it targets
+	// the broker in the alert's brokerId label.
 	Operation *runtime.RawExtension `json:"operation,omitempty"`
-	// The change of a KafkaAdjustment, such as `resources: {cpu: 8}`. If it names
-	// no node, it is for the broker in the label brokerId.
+	// A KafkaAdjustment change, such as `resources: {cpu: 8}`. If it names no node, it targets the broker in the
+	// alert's brokerId label.
 	Adjustment *runtime.RawExtension `json:"adjustment,omitempty"`
-	// The spec of a Job. Its containers get the labels of the alert as environment
-	// variables, such as ALERT_BROKERID. Jobs run only in namespaces where you bind
-	// the ClusterRole koperator-cruisecontrol-manager-jobs.
+	// A Job spec. Its containers receive the alert's labels as environment variables, such as ALERT_BROKERID. Jobs run
+	// only in namespaces where you bind the koperator-cruisecontrol-manager-jobs ClusterRole.
 	Job *runtime.RawExtension `json:"job,omitempty"`
 }
 

@@ -10,35 +10,31 @@ import (
 // AlertsApplyConfiguration represents a declarative configuration of the Alerts type for use
 // with apply.
 //
-// Alerts says what alerts may change. A command that is not listed is refused.
+// Alerts configures alert-driven autoscaling. Commands that are not enabled here are refused.
 type AlertsApplyConfiguration struct {
-	// Automatic (the default) approves every KafkaAdjustment within the limits.
-	// Manual asks you to approve each one. DryRun only shows what Automatic would
-	// approve.
+	// Automatic (default) approves every KafkaAdjustment within the limits. Manual requires your approval for each one.
+	// DryRun only shows what Automatic would approve.
 	Mode *kafkav1beta1.AlertsMode `json:"mode,omitempty"`
 	// Lets alerts add brokers.
 	UpScale *UpScaleLimitsApplyConfiguration `json:"upScale,omitempty"`
-	// Lets alerts remove brokers. This needs Cruise Control.
+	// Lets alerts remove brokers. Requires spec.rebalancing or spec.cruiseControl.
 	DownScale *DownScaleLimitsApplyConfiguration `json:"downScale,omitempty"`
-	// Lets alerts grow volumes.
+	// Lets alerts expand volumes.
 	ResizePvc *VolumeLimitsApplyConfiguration `json:"resizePvc,omitempty"`
 	// Lets alerts add volumes to brokers.
 	AddPvc *AddPvcLimitsApplyConfiguration `json:"addPvc,omitempty"`
-	// Lets alerts give a node more CPU or memory.
+	// Lets alerts increase a node's CPU or memory.
 	Resources *ResourceLimitsApplyConfiguration `json:"resources,omitempty"`
-	// Lets alerts start a rebalance. This needs Cruise Control. Write
-	// `rebalance: {}`.
+	// Lets alerts start a rebalance. Enable it with `rebalance: {}`. Requires spec.rebalancing or spec.cruiseControl.
 	Rebalance *kafkav1beta1.Enabled `json:"rebalance,omitempty"`
-	// Commands of your own.
+	// Custom commands for alerts.
 	Actions []AlertActionApplyConfiguration `json:"actions,omitempty"`
-	// Time between two changes of the same thing, such as one volume, or the
-	// number of brokers. By default 30m.
+	// Minimum time between changes to the same target, such as one volume or the broker count. Defaults to 30m.
 	Cooldown *v1.Duration `json:"cooldown,omitempty"`
-	// How long all nodes must have been running before alerts may scale or
-	// rebalance. A broker that was down makes the others look overloaded for a
-	// while. By default 10m. Volumes grow without this wait.
+	// How long all nodes must have been running before alerts may scale or rebalance, because a broker outage makes the
+	// other brokers look overloaded for a while. Volume expansion does not wait. Defaults to 10m.
 	StabilizationWindow *v1.Duration `json:"stabilizationWindow,omitempty"`
-	// How many adjustments may take effect in any 24 hours. By default 10.
+	// Maximum number of adjustments that take effect in any 24 hours. Defaults to 10.
 	MaxChangesPerDay *int32 `json:"maxChangesPerDay,omitempty"`
 }
 

@@ -11,17 +11,16 @@ import (
 //
 // AllowedNamespaces lets other namespaces use a KafkaCluster.
 type AllowedNamespacesApplyConfiguration struct {
-	// Labels of the namespaces. Each namespace has the label
-	// kubernetes.io/metadata.name with its own name. An empty selector stands for
-	// all namespaces.
+	// Selects namespaces by label. To select one by name, use the kubernetes.io/metadata.name label. An empty selector
+	// matches all namespaces.
 	Selector *NamespaceSelectorApplyConfiguration `json:"selector,omitempty"`
-	// Prefixes of the topics, consumer groups and transactional ids that belong to
-	// these namespaces. Their KafkaUsers can have all rights on them.
+	// Prefixes of the topics, consumer groups and transactional IDs that these namespaces own. Their KafkaTopics can
+	// manage these topics, and their KafkaUsers can have any permission on these resources.
 	Owns []kafkav1beta1.NamePrefix `json:"owns,omitempty"`
-	// Prefixes of the topics that KafkaUsers of these namespaces can read.
+	// Prefixes of the topics that KafkaUsers in these namespaces may read.
 	Reads []kafkav1beta1.NamePrefix `json:"reads,omitempty"`
-	// Number of partitions that the KafkaTopics of each of these namespaces can
-	// have together. By default there is no limit. Topics that exist stay.
+	// Maximum total number of partitions for the KafkaTopics in each namespace. Existing topics are not affected.
+	// Unlimited by default.
 	MaxPartitions *int32 `json:"maxPartitions,omitempty"`
 }
 

@@ -5,14 +5,13 @@ package v1beta1
 // AuthorizationApplyConfiguration represents a declarative configuration of the Authorization type for use
 // with apply.
 //
-// Authorization says what clients may do.
+// Authorization configures client permissions.
 type AuthorizationApplyConfiguration struct {
-	// Principals that may do everything, such as User:payments.admin. Koperator
-	// adds itself and the nodes. A change restarts every node.
+	// Principals that bypass all ACLs, such as User:payments.admin. Koperator adds itself and the Kafka nodes. Changing
+	// the list triggers a rolling restart.
 	SuperUsers []string `json:"superUsers,omitempty"`
-	// Deletes the rules that allow everybody everything. Only a cluster has them
-	// that ran without rules, under an earlier version of Koperator. First find out
-	// who still needs them.
+	// Deletes the allow-all ACLs that Koperator creates when it enables authorization on a cluster that ran without it,
+	// under an earlier Koperator version. Give every client its own ACLs first.
 	RemoveTransitionRules *bool `json:"removeTransitionRules,omitempty"`
 }
 

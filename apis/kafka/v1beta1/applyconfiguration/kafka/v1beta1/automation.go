@@ -10,32 +10,25 @@ import (
 // AutomationApplyConfiguration represents a declarative configuration of the Automation type for use
 // with apply.
 //
-// Automation is what Koperator moves by itself, when, and how fast. It creates
-// a CruiseControlOperation each time. Operations that you create have their own
-// settings.
+// Automation configures the partition reassignments that Koperator starts automatically, each as a
+// CruiseControlOperation. It does not apply to operations that you create.
 type AutomationApplyConfiguration struct {
-	// Moves data to new brokers. By default true.
+	// Rebalances onto new brokers. Defaults to true.
 	AddBrokers *bool `json:"addBrokers,omitempty"`
-	// Moves data away from brokers that are no longer in the spec. By default
-	// true.
+	// Drains brokers that are removed from the spec. Defaults to true.
 	RemoveBrokers *bool `json:"removeBrokers,omitempty"`
-	// Spreads the data of a broker over its volumes when it gets a new one. By
-	// default true.
+	// Rebalances a broker's data across its volumes when a volume is added. Defaults to true.
 	RebalanceDisks *bool `json:"rebalanceDisks,omitempty"`
-	// Moves data away from volumes that are no longer in the spec. By default
-	// true.
+	// Drains volumes that are removed from the spec. Defaults to true.
 	RemoveDisks *bool `json:"removeDisks,omitempty"`
-	// Replaces offline replicas, such as those on a failed volume, with new ones
-	// on other brokers.
+	// Recreates offline replicas, such as those on a failed volume, on other brokers.
 	FixOfflineReplicas *FixOfflineReplicasAutomationApplyConfiguration `json:"fixOfflineReplicas,omitempty"`
 	// Rebalances the cluster on a schedule, or when its goals are violated.
 	Rebalance                       *RebalanceAutomationApplyConfiguration `json:"rebalance,omitempty"`
 	OperationPaceApplyConfiguration `json:""`
-	// Automatic (the default), or Manual: no data moves until somebody approves
-	// the proposal of the operation.
+	// Automatic (default), or Manual: no data moves until a user approves the operation's proposal.
 	Approval *kafkav1beta1.ApprovalMode `json:"approval,omitempty"`
-	// A proposal that moves more data than this, such as 500Gi, always needs
-	// approval.
+	// Proposals that move more data than this, such as 500Gi, always require approval.
 	MaxDataToMove *resource.Quantity `json:"maxDataToMove,omitempty"`
 }
 

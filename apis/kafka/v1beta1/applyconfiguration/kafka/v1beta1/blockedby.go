@@ -11,16 +11,15 @@ import (
 //
 // BlockedBy is a pending change and what blocks it.
 type BlockedByApplyConfiguration struct {
-	// Id of the node that the change is about. Absent if it is about the whole
-	// cluster.
+	// ID of the affected node. Absent for cluster-wide changes.
 	Node *int32 `json:"node,omitempty"`
-	// The change, such as Restart or Remove.
+	// The pending change, such as Restart or Remove.
 	Action *string `json:"action,omitempty"`
-	// What blocks it, in one word.
+	// Machine-readable reason why the change is blocked.
 	Reason *string `json:"reason,omitempty"`
-	// What blocks it, and what to do if it does not pass by itself.
+	// What blocks the change, and what to do if it does not resolve on its own.
 	Message *string `json:"message,omitempty"`
-	// Since when it is blocked.
+	// When the change became blocked.
 	Since *v1.Time `json:"since,omitempty"`
 }
 

@@ -5,12 +5,11 @@ package v1beta1
 // BrokerPortsApplyConfiguration represents a declarative configuration of the BrokerPorts type for use
 // with apply.
 //
-// BrokerPorts is a range of ports, one for each broker.
+// BrokerPorts is a port range with one port per broker.
 type BrokerPortsApplyConfiguration struct {
 	// First port of the range.
 	First *int32 `json:"first,omitempty"`
-	// Number of ports, and so the largest possible number of brokers. By default
-	// 64. Only ports that belong to a broker are open.
+	// Number of ports, which limits the number of brokers. Only ports assigned to a broker are opened. Defaults to 64.
 	Count *int32 `json:"count,omitempty"`
 }
 

@@ -5,9 +5,9 @@ package v1beta1
 // BrokerVolumesApplyConfiguration represents a declarative configuration of the BrokerVolumes type for use
 // with apply.
 //
-// BrokerVolumes names volumes of one broker.
+// BrokerVolumes identifies volumes of one broker.
 type BrokerVolumesApplyConfiguration struct {
-	// Id of the broker.
+	// ID of the broker.
 	Broker *int32 `json:"broker,omitempty"`
 	// Names of the volumes.
 	Names []string `json:"names,omitempty"`

@@ -10,19 +10,19 @@ import (
 // CauseApplyConfiguration represents a declarative configuration of the Cause type for use
 // with apply.
 //
-// Cause is an alert of Prometheus.
+// Cause is a Prometheus alert.
 type CauseApplyConfiguration struct {
 	// Name of the alert.
 	Alert *string `json:"alert,omitempty"`
-	// What it asked for: its annotation command.
+	// The alert's command annotation.
 	Command *string `json:"command,omitempty"`
-	// Hash of its labels, as Alertmanager shows it.
+	// Hash of the alert's labels, as shown by Alertmanager.
 	Fingerprint *string `json:"fingerprint,omitempty"`
-	// When it began to fire.
+	// When the alert started firing.
 	StartsAt *v1.Time `json:"startsAt,omitempty"`
-	// Its annotation summary, or else description.
+	// The alert's summary annotation, or else its description.
 	Summary *string `json:"summary,omitempty"`
-	// Its labels.
+	// The alert's labels.
 	Labels map[string]kafkav1beta1.AlertLabel `json:"labels,omitempty"`
 }
 

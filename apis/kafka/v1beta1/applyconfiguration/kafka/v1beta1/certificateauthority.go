@@ -5,15 +5,13 @@ package v1beta1
 // CertificateAuthorityApplyConfiguration represents a declarative configuration of the CertificateAuthority type for use
 // with apply.
 //
-// CertificateAuthority is the certificate authority (CA) that signs the
-// certificates of a cluster.
+// CertificateAuthority is the certificate authority (CA) that signs a cluster's certificates.
 type CertificateAuthorityApplyConfiguration struct {
-	// Name of a Secret with the certificate (tls.crt) and the private key (tls.key)
-	// of the CA. When the Secret gets another CA, Koperator replaces all
-	// certificates in steps, and clients of both CAs can connect for a year.
+	// Name of a Secret with the CA's certificate (tls.crt) and private key (tls.key). If you replace the CA in the
+	// Secret, Koperator rotates all certificates in stages and accepts clients of both CAs for a year.
 	SecretName *string `json:"secretName,omitempty"`
-	// Issuer of cert-manager that signs the CA of the cluster. It must be allowed to
-	// sign CAs. cert-manager also renews the CA.
+	// The cert-manager issuer that signs the cluster's CA. It must be allowed to sign CA certificates. cert-manager
+	// also renews the CA.
 	IssuerRef *IssuerReferenceApplyConfiguration `json:"issuerRef,omitempty"`
 }
 

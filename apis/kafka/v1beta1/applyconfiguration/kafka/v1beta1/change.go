@@ -11,23 +11,20 @@ import (
 //
 // Change is what an adjustment does. Exactly one field is set.
 type ChangeApplyConfiguration struct {
-	// Grows a volume of one node. If the spec or another adjustment has a larger
-	// size, the larger size wins.
+	// Expands a volume of one node. If the spec or another adjustment sets a larger size, that size wins.
 	GrowVolume *NodeVolumeApplyConfiguration `json:"growVolume,omitempty"`
-	// Adds a volume to one broker, which restarts for it.
+	// Adds a volume to one broker, which restarts the broker.
 	AddVolume *AddVolumeApplyConfiguration `json:"addVolume,omitempty"`
 	// Adds a broker.
 	AddNode *AddNodeApplyConfiguration `json:"addNode,omitempty"`
-	// Removes a broker, after its data has moved to the others.
+	// Drains a broker, then removes it.
 	RemoveNode *RemoveNodeApplyConfiguration `json:"removeNode,omitempty"`
-	// Gives one node more CPU or memory, without a restart. Limits rise by as much
-	// as the requests. The heap keeps its size, so Kafka uses the new memory as
-	// page cache.
+	// Increases one node's CPU or memory requests without a restart. Limits increase by the same amount. The heap size
+	// does not change, so Kafka uses the extra memory as page cache.
 	Resources *NodeResourcesApplyConfiguration `json:"resources,omitempty"`
-	// Rebalances the cluster once, with Cruise Control. Write `rebalance: {}`.
+	// Rebalances the cluster once. Set it to `rebalance: {}`.
 	Rebalance *kafkav1beta1.Enabled `json:"rebalance,omitempty"`
-	// Starts the operation or the Job of this entry in spec.alerts.actions of the
-	// KafkaCluster, once.
+	// Name of an entry in the KafkaCluster's spec.alerts.actions. Its operation or Job runs once.
 	Run *string `json:"run,omitempty"`
 }
 

@@ -5,11 +5,11 @@ package v1beta1
 // ClusterSummaryApplyConfiguration represents a declarative configuration of the ClusterSummary type for use
 // with apply.
 //
-// ClusterSummary is the state of the cluster in one line.
+// ClusterSummary is a one-line summary of the cluster.
 type ClusterSummaryApplyConfiguration struct {
-	// Ready and wanted brokers, such as 2/3.
+	// Ready and desired brokers, such as 2/3.
 	Brokers *string `json:"brokers,omitempty"`
-	// Ready and wanted controllers, such as 3/3.
+	// Ready and desired controllers, such as 3/3.
 	Controllers *string `json:"controllers,omitempty"`
 	// Nodes that need a restart, and why. Empty if there are none.
 	Rollout *string `json:"rollout,omitempty"`

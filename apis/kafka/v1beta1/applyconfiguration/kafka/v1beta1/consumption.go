@@ -11,11 +11,9 @@ import (
 //
 // Consumption lets a user read topics.
 type ConsumptionApplyConfiguration struct {
-	// The topics. A name that ends with `*` stands for all topics that begin with
-	// the rest.
+	// Topic names. A trailing `*` matches all topics with that prefix.
 	Topics []kafkav1beta1.TopicPattern `json:"topics,omitempty"`
-	// The consumer group (group.id). If it ends with `*`, it stands for all groups
-	// that begin with the rest.
+	// Consumer group (group.id). A trailing `*` matches all groups with that prefix.
 	Group *string `json:"group,omitempty"`
 }
 

@@ -5,13 +5,12 @@ package v1beta1
 // CredentialRotationApplyConfiguration represents a declarative configuration of the CredentialRotation type for use
 // with apply.
 //
-// CredentialRotation says how often credentials are replaced.
+// CredentialRotation configures how often credentials are rotated.
 type CredentialRotationApplyConfiguration struct {
-	// Days after which the credentials are replaced.
+	// Days between rotations.
 	EveryDays *int32 `json:"everyDays,omitempty"`
-	// Days for which the previous password stays valid, so that clients can restart
-	// meanwhile. By default 7, or half of everyDays if that is less. A previous
-	// certificate stays valid until it expires, after half of everyDays.
+	// Days that the previous password stays valid, so that clients have time to restart. Defaults to 7, or half of
+	// everyDays if that is less. A previous certificate stays valid until it expires, half of everyDays later.
 	OverlapDays *int32 `json:"overlapDays,omitempty"`
 }
 

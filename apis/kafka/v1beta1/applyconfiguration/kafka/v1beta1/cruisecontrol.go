@@ -11,51 +11,43 @@ import (
 // CruiseControlApplyConfiguration represents a declarative configuration of the CruiseControl type for use
 // with apply.
 //
-// CruiseControl configures LinkedIn's Cruise Control. It moves data to new
-// brokers and volumes, and away from those that are being removed, and
-// balances the load.
+// CruiseControl configures LinkedIn's Cruise Control, which balances load and reassigns partitions when brokers or
+// volumes are added or removed.
 type CruiseControlApplyConfiguration struct {
-	// Image with Cruise Control in /opt/cruise-control. There is no official one:
-	// build it with Koperator's Dockerfile, or use Strimzi's.
+	// Container image with Cruise Control in /opt/cruise-control. There is no official image: build one with
+	// Koperator's Dockerfile, or use Strimzi's.
 	Image *string `json:"image,omitempty"`
-	// When the image is pulled. By default as for any Pod: always for the tag
-	// latest, otherwise only if it is missing.
+	// Image pull policy. Defaults to Always for the latest tag, and to IfNotPresent otherwise.
 	ImagePullPolicy *v1.PullPolicy `json:"imagePullPolicy,omitempty"`
-	// Version of Cruise Control in the image. By default 2.5.146. Koperator checks
-	// whether it works with the version of Kafka.
+	// Cruise Control version in the image. Koperator checks that it is compatible with the Kafka version. Defaults to
+	// 2.5.146.
 	Version *string `json:"version,omitempty"`
-	// Command that starts Cruise Control. Koperator appends the path of
-	// cruisecontrol.properties. By default
+	// Command that starts Cruise Control. Koperator appends the path to cruisecontrol.properties. Defaults to
 	// /opt/cruise-control/kafka-cruise-control-start.sh.
 	Command []string `json:"command,omitempty"`
-	// Use a Cruise Control that already runs, instead of one that Koperator runs.
+	// Connects to an existing Cruise Control instead of deploying one.
 	External *ExternalCruiseControlApplyConfiguration `json:"external,omitempty"`
-	// Properties of Cruise Control, as in cruisecontrol.properties. A change
-	// restarts Cruise Control once it moves no data. Properties that Koperator
-	// sets itself are not allowed.
+	// Cruise Control properties, as in cruisecontrol.properties. A change restarts Cruise Control once it is not moving
+	// data. Properties that Koperator manages are not allowed.
 	Config *kafkav1beta1.Config `json:"config,omitempty"`
-	// Goals of Cruise Control, the most important first. By default replicas are
-	// spread over racks, no broker or volume gets more than it can hold (these are
-	// hard goals), and disk usage, replicas and leaders are spread evenly. Goals
-	// about the network need networkCapacity.
+	// Cruise Control goals, in priority order. The default goals spread replicas across racks and keep brokers and
+	// volumes within capacity (both hard goals), and balance disk usage, replicas and leaders. Network goals require
+	// networkCapacity.
 	Goals []kafkav1beta1.Goal `json:"goals,omitempty"`
-	// Goals that every operation has to include. This does not make a goal hard:
-	// in Cruise Control, those about racks and capacities are, and no others.
+	// Goals that every operation must include. Listing a goal does not make it hard: Cruise Control treats only rack
+	// and capacity goals as hard.
 	HardGoals []kafkav1beta1.Goal `json:"hardGoals,omitempty"`
-	// Network bandwidth of each broker. By default Cruise Control ignores the
-	// network.
+	// Network bandwidth of each broker. If unset, Cruise Control ignores network load.
 	NetworkCapacity *NetworkCapacityApplyConfiguration `json:"networkCapacity,omitempty"`
-	// The plugin that reports the load of each broker to Cruise Control.
+	// The broker plugin that reports load metrics to Cruise Control.
 	MetricsReporter *MetricsReporterApplyConfiguration `json:"metricsReporter,omitempty"`
-	// What Koperator moves automatically, when, and how fast. These are the same
-	// settings as spec.rebalancing: use one of the two.
+	// Which partition reassignments Koperator starts automatically, when, and with what throttle and concurrency. These
+	// are the same settings as spec.rebalancing: use only one of the two.
 	Automation *AutomationApplyConfiguration `json:"automation,omitempty"`
-	// CPU and memory of Cruise Control. Its heap is three quarters of the memory
-	// limit.
+	// CPU and memory for Cruise Control. The heap is 75% of the memory limit.
 	Resources *v1.ResourceRequirements `json:"resources,omitempty"`
-	// Changes to the Pod of Cruise Control: metadata.labels, metadata.annotations
-	// and spec, merged like `kubectl patch --type=strategic`. The container that
-	// runs Cruise Control is called cruise-control.
+	// Strategic merge patch for the Cruise Control Pod: metadata.labels, metadata.annotations and spec. The main
+	// container is named cruise-control.
 	PodTemplate *runtime.RawExtension `json:"podTemplate,omitempty"`
 }
 

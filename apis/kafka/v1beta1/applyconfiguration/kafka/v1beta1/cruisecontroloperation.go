@@ -14,19 +14,17 @@ import (
 // CruiseControlOperationApplyConfiguration represents a declarative configuration of the CruiseControlOperation type for use
 // with apply.
 //
-// CruiseControlOperation is a task that moves replicas or leaders, and its
-// progress. The built-in engine or Cruise Control runs it.
+// CruiseControlOperation is a partition reassignment or leadership change, run by the built-in engine or Cruise
+// Control.
 //
-// Koperator creates operations when brokers or volumes are added or removed.
-// You can create others. To cancel an operation, set spec.cancel or delete it.
-// The result of an operation never decides whether a broker or a volume is
-// deleted: Koperator asks Kafka whether it still holds replicas.
+// Koperator creates operations when brokers or volumes are added or removed, and you can create your own. To cancel
+// one, set spec.cancel or delete it. Koperator never deletes a broker or volume based on an operation's result: it
+// asks Kafka whether any replicas remain.
 type CruiseControlOperationApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration    `json:""`
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// What to do. Only replicationThrottle, concurrency, approval,
-	// approvedProposal, maxDataToMove, cancel and ttlSecondsAfterFinished can
-	// change later.
+	// The operation to run. Only replicationThrottle, concurrency, approval, approvedProposal, maxDataToMove, cancel
+	// and ttlSecondsAfterFinished can change after creation.
 	Spec *CruiseControlOperationSpecApplyConfiguration `json:"spec,omitempty"`
 	// The progress of the operation.
 	Status *CruiseControlOperationStatusApplyConfiguration `json:"status,omitempty"`

@@ -10,52 +10,46 @@ import (
 // CruiseControlOperationSpecApplyConfiguration represents a declarative configuration of the CruiseControlOperationSpec type for use
 // with apply.
 //
-// CruiseControlOperationSpec is what an operation does.
+// CruiseControlOperationSpec describes the operation to run.
 type CruiseControlOperationSpecApplyConfiguration struct {
-	// The KafkaCluster, in the same namespace.
+	// The target KafkaCluster, in the same namespace.
 	ClusterRef *ClusterReferenceApplyConfiguration `json:"clusterRef,omitempty"`
-	// AddBrokers moves replicas from all other brokers to the given ones.
-	// RemoveBrokers moves all replicas away from brokers. DemoteBrokers moves
-	// leadership away from brokers. Rebalance spreads replicas and leadership
-	// over all brokers, RebalanceDisks over the volumes of each broker.
-	// RemoveDisks moves all replicas from volumes to others of the same broker.
-	// FixOfflineReplicas replaces offline replicas with new ones on other brokers.
-	// ChangeReplicationFactor adds or removes replicas of topics.
+	// Type of operation. AddBrokers moves replicas from all other brokers to the given ones. RemoveBrokers moves all
+	// replicas off the given brokers, and DemoteBrokers only leadership. Rebalance balances replicas and leadership
+	// across all brokers. RebalanceDisks balances replicas across each broker's volumes. RemoveDisks moves all replicas
+	// off the given volumes, to other volumes of the same broker. FixOfflineReplicas recreates offline replicas on
+	// other brokers. ChangeReplicationFactor changes the replication factor of topics.
 	Type *kafkav1beta1.OperationType `json:"type,omitempty"`
-	// Ids of the brokers to add, remove or demote.
+	// IDs of the brokers to add, remove or demote.
 	Brokers []int32 `json:"brokers,omitempty"`
-	// Volumes that RemoveDisks empties.
+	// Volumes to drain, for RemoveDisks.
 	Volumes []BrokerVolumesApplyConfiguration `json:"volumes,omitempty"`
-	// Topics whose replication factor changes.
+	// Topics and their new replication factor, for ChangeReplicationFactor.
 	Topics *TopicReplicationApplyConfiguration `json:"topics,omitempty"`
-	// Goals of Cruise Control for this operation, the most important first. By
-	// default those of the KafkaCluster. The built-in engine refuses goals.
+	// Cruise Control goals for this operation, in priority order. Defaults to the KafkaCluster's goals. The built-in
+	// engine refuses operations with goals.
 	Goals []kafkav1beta1.Goal `json:"goals,omitempty"`
-	// Topics whose replicas stay where they are, unless they are offline, as a
-	// regular expression: Java's syntax for Cruise Control, RE2 for the built-in
-	// engine. It must match the whole name of a topic.
+	// Regular expression for topics whose replicas must not move unless they are offline. It must match the whole topic
+	// name. Cruise Control uses Java syntax, and the built-in engine uses RE2.
 	ExcludedTopics *string `json:"excludedTopics,omitempty"`
-	// Ids of the brokers that may receive replicas, for RemoveBrokers and
-	// Rebalance. By default all brokers that are alive and stay.
+	// IDs of the brokers that may receive replicas, for RemoveBrokers and Rebalance. Defaults to all live brokers that
+	// are not being removed.
 	DestinationBrokers              []int32 `json:"destinationBrokers,omitempty"`
 	OperationPaceApplyConfiguration `json:""`
-	// Automatic (the default), or Manual: no data moves until somebody has read
-	// the proposal in status.proposal, and put its hash into approvedProposal.
+	// Automatic (default), or Manual: no data moves until a user reviews status.proposal and copies its hash to
+	// approvedProposal.
 	Approval *kafkav1beta1.ApprovalMode `json:"approval,omitempty"`
-	// Approves the proposal with this hash, from status.proposal.hash. The
-	// built-in engine executes that proposal, unless it has become unsafe or has
-	// grown by more than 10%. Cruise Control makes the proposal again, and needs
-	// another approval if the new one differs by more than 10%.
+	// Approves the proposal with this hash, from status.proposal.hash. The built-in engine executes that proposal,
+	// unless it has become unsafe or grown by more than 10%. Cruise Control recomputes the proposal, and needs a new
+	// approval if it differs by more than 10%.
 	ApprovedProposal *string `json:"approvedProposal,omitempty"`
-	// A proposal that moves more data than this, such as 500Gi, always needs
-	// approval.
+	// Proposals that move more data than this, such as 500Gi, always require approval.
 	MaxDataToMove *resource.Quantity `json:"maxDataToMove,omitempty"`
-	// Makes a proposal, but moves no data.
+	// Computes a proposal without moving data.
 	DryRun *bool `json:"dryRun,omitempty"`
-	// Cancels the operation. Data that has already moved stays where it is.
+	// Cancels the operation. Completed reassignments are not rolled back.
 	Cancel *bool `json:"cancel,omitempty"`
-	// Deletes the operation this many seconds after it has finished. By default it
-	// is kept, and so are operations that failed.
+	// Deletes the operation this many seconds after it finishes, unless it failed. If unset, the operation is kept.
 	TTLSecondsAfterFinished *int32 `json:"ttlSecondsAfterFinished,omitempty"`
 }
 

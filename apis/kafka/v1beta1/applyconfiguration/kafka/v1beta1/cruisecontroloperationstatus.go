@@ -19,35 +19,31 @@ type CruiseControlOperationStatusApplyConfiguration struct {
 	// Submitting, Executing, Stopping, Recovering, Cleaning, Verifying,
 	// BackingOff, Succeeded, ProposalOnly, Cancelled or Failed.
 	Phase *kafkav1beta1.OperationPhase `json:"phase,omitempty"`
-	// The engine that runs the operation: BuiltIn or CruiseControl. An attempt
-	// keeps the engine that it began with.
+	// The engine that runs the operation: BuiltIn or CruiseControl. It does not change during an attempt.
 	Engine *kafkav1beta1.Engine `json:"engine,omitempty"`
-	// The state of the operation in one line, for `kubectl get`.
+	// One-line summary for `kubectl get`.
 	Summary *OperationSummaryApplyConfiguration `json:"summary,omitempty"`
-	// The state of the operation in detail. At the end, Complete or Failed is
-	// True.
+	// Detailed state of the operation. Complete or Failed becomes True when it finishes.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
-	// What the engine proposes to move.
+	// The movements that the engine proposes.
 	Proposal *OperationProposalApplyConfiguration `json:"proposal,omitempty"`
-	// The current attempt, or the last one.
+	// The current or most recent attempt.
 	Task *OperationTaskApplyConfiguration `json:"task,omitempty"`
-	// When the cluster last changed. Cruise Control has to notice the change
-	// before it makes a proposal.
+	// When the cluster last changed. Cruise Control must observe the change before it computes a proposal.
 	ChangedAt *metav1.MicroTime `json:"changedAt,omitempty"`
 	// How much data has moved.
 	Progress *OperationProgressApplyConfiguration `json:"progress,omitempty"`
-	// The replication throttle that is set in Kafka.
+	// The replication throttle currently set in Kafka.
 	Throttle *OperationThrottleApplyConfiguration `json:"throttle,omitempty"`
-	// What the operation has left in Kafka and in Cruise Control, and still has to
-	// clean up.
+	// What the operation still has to clean up in Kafka and Cruise Control.
 	Leftovers *OperationLeftoversApplyConfiguration `json:"leftovers,omitempty"`
 	// Number of retries after failures.
 	Retries *int32 `json:"retries,omitempty"`
-	// Number of retries after restarts of Cruise Control.
+	// Number of retries after Cruise Control restarts.
 	Restarts *int32 `json:"restarts,omitempty"`
 	// When the next attempt starts.
 	RetryAt *metav1.Time `json:"retryAt,omitempty"`
-	// The last attempts.
+	// The most recent attempts.
 	History []OperationAttemptApplyConfiguration `json:"history,omitempty"`
 	// When the operation started.
 	StartTime *metav1.Time `json:"startTime,omitempty"`

@@ -10,20 +10,17 @@ import (
 // CruiseControlStatusApplyConfiguration represents a declarative configuration of the CruiseControlStatus type for use
 // with apply.
 //
-// CruiseControlStatus is the state of the engine that moves data: Cruise
-// Control, or the built-in one.
+// CruiseControlStatus is the state of the rebalancing engine, whether built-in or Cruise Control.
 type CruiseControlStatusApplyConfiguration struct {
-	// NotReady, Loading (it does not know enough about the load yet), Ready, or
-	// Busy (it is moving data).
+	// NotReady, Loading (collecting load metrics), Ready, or Busy (moving data).
 	Phase *kafkav1beta1.CruiseControlPhase `json:"phase,omitempty"`
-	// The running process: the uid of its Pod, and the id of its container. A new
-	// process knows nothing of the tasks of the previous one.
+	// Identifies the running process by Pod UID and container ID. A new process does not know the previous one's tasks.
 	Instance *string `json:"instance,omitempty"`
-	// Percentage of partitions whose load is known.
+	// Percentage of partitions with load metrics.
 	MonitoredPercent *int32 `json:"monitoredPercent,omitempty"`
 	// Name of the CruiseControlOperation in progress.
 	Operation *string `json:"operation,omitempty"`
-	// Number of CruiseControlOperations that wait for it.
+	// Number of CruiseControlOperations waiting to run.
 	Queued *int32 `json:"queued,omitempty"`
 	// When the next scheduled rebalance is due.
 	NextRebalance *v1.Time `json:"nextRebalance,omitempty"`

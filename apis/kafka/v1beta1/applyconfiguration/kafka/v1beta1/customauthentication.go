@@ -5,16 +5,13 @@ package v1beta1
 // CustomAuthenticationApplyConfiguration represents a declarative configuration of the CustomAuthentication type for use
 // with apply.
 //
-// CustomAuthentication describes a SASL mechanism that needs a class or a
-// configuration of your own.
+// CustomAuthentication describes a SASL mechanism that needs a custom class or configuration.
 type CustomAuthenticationApplyConfiguration struct {
 	// SASL mechanism, such as PLAIN or GSSAPI.
 	SASLMechanism *string `json:"saslMechanism,omitempty"`
-	// Class that checks logins (sasl.server.callback.handler.class). It must be in
-	// the image.
+	// Class that verifies credentials (sasl.server.callback.handler.class). It must be in the Kafka image.
 	CallbackHandlerClass *string `json:"callbackHandlerClass,omitempty"`
-	// Secret with the login module of the brokers and its options
-	// (sasl.jaas.config). Brokers read it when they start.
+	// Secret with the brokers' login module and its options (sasl.jaas.config). Brokers read it at startup.
 	JAASConfig *JAASConfigSourceApplyConfiguration `json:"jaasConfig,omitempty"`
 }
 

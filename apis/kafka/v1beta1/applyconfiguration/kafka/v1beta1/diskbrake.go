@@ -9,15 +9,14 @@ import (
 // DiskBrakeApplyConfiguration represents a declarative configuration of the DiskBrake type for use
 // with apply.
 //
-// DiskBrake slows producers down while a volume is nearly full.
+// DiskBrake throttles producers while a volume is nearly full.
 type DiskBrakeApplyConfiguration struct {
-	// How full a volume of a broker is, in percent, when the brake is applied. By
-	// default 85. The brake is released when all volumes are more than two points
-	// below that.
+	// Volume usage, in percent, at which throttling starts. It stops when all broker volumes are more than two points
+	// below this value. Defaults to 85.
 	UsedPercent *int32 `json:"usedPercent,omitempty"`
-	// Bytes per second that the brake leaves each user on each broker. By default
-	// 512Ki, at which a Java producer with default settings still empties its
-	// buffer in time. Less gains more time, but producers may time out.
+	// Minimum rate that the brake allows, in bytes per second per user and broker. Defaults to 512Ki, at which a Java
+	// producer with default settings still flushes its buffer in time. A lower rate buys more time, but producers may
+	// time out.
 	MinProducerByteRate *resource.Quantity `json:"minProducerByteRate,omitempty"`
 }
 

@@ -5,11 +5,11 @@ package v1beta1
 // DiskBrakeStatusApplyConfiguration represents a declarative configuration of the DiskBrakeStatus type for use
 // with apply.
 //
-// DiskBrakeStatus is how much producers are slowed down, and why.
+// DiskBrakeStatus reports how much producers are throttled, and why.
 type DiskBrakeStatusApplyConfiguration struct {
 	// Bytes per second that each user can write to each broker.
 	ProducerByteRate *int64 `json:"producerByteRate,omitempty"`
-	// The volume that is nearly full, and what to do.
+	// Which volume is nearly full, and what to do.
 	Message *string `json:"message,omitempty"`
 }
 

@@ -9,13 +9,13 @@ import (
 // DisruptionApplyConfiguration represents a declarative configuration of the Disruption type for use
 // with apply.
 //
-// Disruption is work that makes a part of the cluster unavailable for a while.
+// Disruption is work that makes part of the cluster temporarily unavailable.
 type DisruptionApplyConfiguration struct {
-	// Who does it: broker-manager, or the name of a CruiseControlOperation.
+	// Owner of the disruption: broker-manager, or the name of a CruiseControlOperation.
 	Holder *string `json:"holder,omitempty"`
-	// What is being done.
+	// Description of the work.
 	What *string `json:"what,omitempty"`
-	// When it began.
+	// When the disruption started.
 	Since *v1.Time `json:"since,omitempty"`
 }
 

@@ -5,9 +5,9 @@ package v1beta1
 // DownScaleLimitsApplyConfiguration represents a declarative configuration of the DownScaleLimits type for use
 // with apply.
 //
-// DownScaleLimits limits the command downScale.
+// DownScaleLimits limits the downScale command.
 type DownScaleLimitsApplyConfiguration struct {
-	// Smallest number of brokers in the cluster.
+	// Minimum number of brokers in the cluster.
 	MinBrokers *int32 `json:"minBrokers,omitempty"`
 }
 

@@ -10,42 +10,36 @@ import (
 // EnvoyApplyConfiguration represents a declarative configuration of the Envoy type for use
 // with apply.
 //
-// Envoy configures the proxies that clients outside the Kubernetes cluster
-// connect through. All proxies of a cluster share one load balancer, unless
-// they are in groups.
+// Envoy configures the proxies for external clients. All of a cluster's proxies share one load balancer, unless you
+// define groups.
 type EnvoyApplyConfiguration struct {
-	// Image of Envoy, with the layout of the official one, envoyproxy/envoy. By
-	// default the version that this release of Koperator was tested with.
+	// Envoy image, with the same layout as the official envoyproxy/envoy image. Defaults to the version that this
+	// Koperator release was tested with.
 	Image *string `json:"image,omitempty"`
-	// When the image is pulled. By default as for any Pod: always for the tag
-	// latest, otherwise only if it is missing.
+	// Image pull policy. Defaults to Always for the latest tag, and to IfNotPresent otherwise.
 	ImagePullPolicy *v1.PullPolicy `json:"imagePullPolicy,omitempty"`
-	// Number of proxies, or of proxies in each group. By default 2.
+	// Number of proxies, per group if groups are defined. Defaults to 2.
 	Replicas *int32 `json:"replicas,omitempty"`
-	// Whether an autoscaler, such as a HorizontalPodAutoscaler, sets the number of
-	// proxies. `replicas` is then only how many there are in the beginning.
+	// Set to true if an autoscaler, such as a HorizontalPodAutoscaler, manages the number of proxies. `replicas` is
+	// then only the initial count.
 	Autoscaled *bool `json:"autoscaled,omitempty"`
-	// CPU and memory of the Envoy container. Envoy starts one worker thread for
-	// each CPU of the limit (--concurrency), or two if there is no limit.
+	// CPU and memory for the Envoy container. Envoy runs one worker thread per CPU in the limit (--concurrency), or two
+	// if there is no limit.
 	Resources *v1.ResourceRequirements `json:"resources,omitempty"`
-	// Maximum number of open connections of each proxy, on all listeners together.
-	// By default 50000.
+	// Maximum number of open connections per proxy, across all listeners. Defaults to 50000.
 	MaxConnections *int64 `json:"maxConnections,omitempty"`
-	// How a proxy closes its connections before it stops.
+	// How a proxy drains its connections before it stops.
 	Drain *EnvoyDrainApplyConfiguration `json:"drain,omitempty"`
-	// Groups of proxies, each with its own Deployment and load balancers. With a
-	// group for each zone, for example, the traffic of clients stays in their
-	// zone. By default one group serves all brokers.
+	// Proxy groups, each with its own Deployment and load balancers. For example, one group per zone keeps client
+	// traffic within the zone. By default, one group serves all brokers.
 	//
-	// Listeners with mode PortPerBroker should then have no domain, because one
-	// host name cannot lead to several load balancers.
+	// In PortPerBroker mode, only the first group's brokers advertise the listener's domain. The other brokers
+	// advertise their own group's load balancer.
 	Groups []EnvoyGroupApplyConfiguration `json:"groups,omitempty"`
-	// Changes to the Pods of the proxies: metadata.labels, metadata.annotations
-	// and spec, merged like `kubectl patch --type=strategic`. The container that
-	// runs Envoy is called envoy.
+	// Strategic merge patch for the proxy Pods: metadata.labels, metadata.annotations and spec. The main container is
+	// named envoy.
 	PodTemplate *runtime.RawExtension `json:"podTemplate,omitempty"`
-	// Changes to the Deployments of the proxies: metadata.labels,
-	// metadata.annotations and spec, merged like `kubectl patch --type=strategic`.
+	// Strategic merge patch for the proxy Deployments: metadata.labels, metadata.annotations and spec.
 	DeploymentTemplate *runtime.RawExtension `json:"deploymentTemplate,omitempty"`
 }
 

@@ -5,13 +5,12 @@ package v1beta1
 // EnvoyDrainApplyConfiguration represents a declarative configuration of the EnvoyDrain type for use
 // with apply.
 //
-// EnvoyDrain is how a proxy closes its connections before it stops. First it
-// becomes unready and waits until the load balancer sends no new clients. Then
-// it closes its connections gradually.
+// EnvoyDrain configures graceful proxy shutdown. The proxy becomes unready, waits for the load balancer to stop
+// sending new connections, and then closes its connections gradually.
 type EnvoyDrainApplyConfiguration struct {
-	// Seconds to wait until the load balancer sends no new clients. By default 10.
+	// Seconds to wait for the load balancer to stop sending new connections. Defaults to 10.
 	DeregistrationSeconds *int32 `json:"deregistrationSeconds,omitempty"`
-	// Seconds over which the connections are closed. By default 30.
+	// Seconds over which connections are closed. Defaults to 30.
 	TimeoutSeconds *int32 `json:"timeoutSeconds,omitempty"`
 }
 

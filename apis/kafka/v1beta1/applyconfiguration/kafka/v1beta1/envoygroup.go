@@ -5,22 +5,20 @@ package v1beta1
 // EnvoyGroupApplyConfiguration represents a declarative configuration of the EnvoyGroup type for use
 // with apply.
 //
-// EnvoyGroup is a group of proxies that serves some of the brokers. The bootstrap
-// address is that of the first group.
+// EnvoyGroup is a group of proxies that serves a subset of the brokers. The first group provides the bootstrap
+// address.
 type EnvoyGroupApplyConfiguration struct {
 	// Name of the group, such as zone-a.
 	Name *string `json:"name,omitempty"`
-	// Names of the node groups whose brokers this group serves. The first group
-	// also serves all brokers that no group mentions.
+	// Node groups whose brokers this group serves. The first group also serves all unassigned brokers.
 	NodeGroups []string `json:"nodeGroups,omitempty"`
-	// Ids of single brokers that this group serves, whatever their node group.
+	// IDs of individual brokers that this group serves, regardless of their node group.
 	Brokers []int32 `json:"brokers,omitempty"`
-	// Number of proxies in this group. By default as in spec.envoy.replicas.
+	// Number of proxies in this group. Defaults to spec.envoy.replicas.
 	Replicas *int32 `json:"replicas,omitempty"`
-	// Labels of the Kubernetes Nodes that the proxies run on.
+	// Labels that select the worker nodes for this group's proxies.
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
-	// Annotations of this group's Services. They are added to those of the
-	// listener, and win over them.
+	// Annotations for this group's Services. They are merged with the listener's annotations and take precedence.
 	ServiceAnnotations map[string]string `json:"serviceAnnotations,omitempty"`
 }
 

@@ -11,77 +11,64 @@ import (
 // ExternalAccessApplyConfiguration represents a declarative configuration of the ExternalAccess type for use
 // with apply.
 //
-// ExternalAccess opens a listener to clients outside the Kubernetes cluster.
+// ExternalAccess exposes a listener to clients outside the Kubernetes cluster.
 //
-// Clients connect through Envoy proxies. The proxies do not decrypt the
-// traffic: TLS runs from the client to the broker.
+// Clients connect through Envoy proxies, which pass TLS through to the broker without decrypting it.
 type ExternalAccessApplyConfiguration struct {
-	// How the proxies know which broker a client wants.
+	// How the proxies route a connection to its broker. Immutable: add another listener instead.
 	//
-	// SNI (the default): one port for all brokers, and a host name for each. It
-	// needs a wildcard DNS record, and works for any number of brokers.
+	// SNI (default): one port for all brokers, and one host name per broker. It requires a wildcard DNS record, and
+	// scales to any number of brokers.
 	//
-	// PortPerBroker: a port for each broker. It needs no DNS, and also works for
-	// clients that do not send a host name in the TLS handshake (SNI).
-	//
-	// It cannot change: add another listener instead.
+	// PortPerBroker: one port per broker. It requires no DNS, and supports clients that send no host name in the TLS
+	// handshake (SNI).
 	Mode *kafkav1beta1.ExternalMode `json:"mode,omitempty"`
-	// A Gateway that already runs, instead of Koperator's own proxies and their
-	// Service. Koperator adds a route for each broker: a TLSRoute in mode SNI, a
-	// TCPRoute in mode PortPerBroker.
+	// An existing Gateway to use instead of Koperator's proxies and their Service. Koperator creates a route per
+	// broker: a TLSRoute in SNI mode, or a TCPRoute in PortPerBroker mode.
 	//
-	// The Gateway needs a listener with the port of this one (external.port): in
-	// mode SNI with protocol TLS and tls.mode Passthrough, in mode PortPerBroker
-	// with protocol TCP, and another one for each port in brokerPorts.
+	// The Gateway needs a listener on external.port. In SNI mode, use protocol TLS with tls.mode Passthrough. In
+	// PortPerBroker mode, use protocol TCP and add a listener for each port in brokerPorts.
 	Gateway *GatewayReferenceApplyConfiguration `json:"gateway,omitempty"`
-	// In mode SNI, the DNS domain of the brokers' host names. With
-	// orders.example.com, the record *.orders.example.com must lead to the load
-	// balancer.
+	// In SNI mode, the DNS domain of the broker host names. For orders.example.com, the record *.orders.example.com
+	// must resolve to the load balancer.
 	//
-	// In mode PortPerBroker, the host name of all brokers. By default clients use
-	// the address of the load balancer or, with a Service of type NodePort,
-	// addresses of Kubernetes Nodes.
+	// In PortPerBroker mode, the host name that brokers advertise. Defaults to the load balancer's address, or to
+	// worker node addresses with a NodePort Service.
 	Domain *string `json:"domain,omitempty"`
-	// First part of each broker's host name, where {id} stands for the broker's
-	// id. By default broker-{id}, as in broker-101.orders.example.com. Only for
-	// mode SNI.
+	// First part of each broker's host name, where {id} is the broker ID. Defaults to broker-{id}, as in
+	// broker-101.orders.example.com. SNI mode only.
 	BrokerHost *string `json:"brokerHost,omitempty"`
-	// First part of the host name for bootstrap.servers. By default bootstrap, as
-	// in bootstrap.orders.example.com. Only for mode SNI.
+	// First part of the bootstrap host name. Defaults to bootstrap, as in bootstrap.orders.example.com. SNI mode only.
 	BootstrapHost *string `json:"bootstrapHost,omitempty"`
-	// Port of the load balancer for bootstrap.servers. In mode SNI it is also the
-	// port of all brokers. By default the port of the listener.
+	// Load balancer port for bootstrap.servers. In SNI mode, all brokers use it too. Defaults to the listener's port.
 	Port *int32 `json:"port,omitempty"`
-	// Ports of new brokers. Needed in mode PortPerBroker, and only there. A broker
-	// keeps its port for life, also if this range changes.
+	// Port range for new brokers. Required in PortPerBroker mode, and only there. A broker keeps its port even if the
+	// range changes.
 	BrokerPorts *BrokerPortsApplyConfiguration `json:"brokerPorts,omitempty"`
-	// Other addresses for single brokers.
+	// Per-broker overrides of the advertised address.
 	Brokers []ExternalBrokerOverrideApplyConfiguration `json:"brokers,omitempty"`
 	// The Kubernetes Service in front of the proxies.
 	Service *ExternalServiceApplyConfiguration `json:"service,omitempty"`
-	// Which addresses of Kubernetes Nodes clients get, with a Service of type
-	// NodePort and without a domain. By default those of type ExternalIP, if the
-	// Nodes have them, and otherwise InternalIP.
+	// Which worker node addresses are advertised with a NodePort Service and no domain. Defaults to ExternalIP if the
+	// worker nodes have one, and to InternalIP otherwise.
 	NodeAddressType *v1.NodeAddressType `json:"nodeAddressType,omitempty"`
-	// Other changes to the Service: metadata.labels, metadata.annotations and
-	// spec, merged like `kubectl patch --type=strategic`. For each port, only
-	// nodePort and appProtocol can be set.
+	// Strategic merge patch for the Service: metadata.labels, metadata.annotations and spec. On ports, only nodePort
+	// and appProtocol can be set.
 	ServiceTemplate *runtime.RawExtension `json:"serviceTemplate,omitempty"`
-	// IP ranges of clients that may connect, such as 10.0.0.0/8. By default all.
+	// CIDR ranges that clients may connect from, such as 203.0.113.0/24. Defaults to all addresses.
 	//
-	// The proxies must see the addresses of the clients, not those of the load
-	// balancer: set service.externalTrafficPolicy to Local, or use proxyProtocol.
+	// Works only if Envoy sees the client's IP address: use proxyProtocol, or service.externalTrafficPolicy Local with
+	// a load balancer that preserves source addresses. Otherwise, use service.loadBalancerSourceRanges.
 	AllowedSources []string `json:"allowedSources,omitempty"`
-	// Limits on connections, for each proxy. When they change, the proxies
-	// gradually close the listener's connections, and clients connect again.
+	// Connection limits per proxy. When they change, the proxies gradually close the listener's connections, and
+	// clients reconnect.
 	Limits *ExternalLimitsApplyConfiguration `json:"limits,omitempty"`
-	// Set this to true if the load balancer sends the client's address with the
-	// PROXY protocol, version 1 or 2. The proxies then refuse connections without
-	// it.
+	// Set to true if the load balancer sends the client's address with the PROXY protocol, version 1 or 2. The proxies
+	// then reject connections that do not use it.
 	ProxyProtocol *bool `json:"proxyProtocol,omitempty"`
-	// TCP keepalive, which finds dead clients and brokers.
+	// TCP keepalive settings, which detect dead clients and brokers.
 	Keepalive *KeepaliveApplyConfiguration `json:"keepalive,omitempty"`
-	// Whether the proxies log each connection when it ends, as a line of JSON.
+	// Whether the proxies log a line of JSON for each connection when it closes.
 	AccessLog *bool `json:"accessLog,omitempty"`
 }
 

@@ -5,15 +5,13 @@ package v1beta1
 // ExternalBrokerOverrideApplyConfiguration represents a declarative configuration of the ExternalBrokerOverride type for use
 // with apply.
 //
-// ExternalBrokerOverride is another address for one broker.
+// ExternalBrokerOverride overrides one broker's advertised address.
 type ExternalBrokerOverrideApplyConfiguration struct {
-	// Id of the broker.
+	// ID of the broker.
 	ID *int32 `json:"id,omitempty"`
-	// Host name of the broker for clients. In mode PortPerBroker it can also be an
-	// IP address.
+	// Host name to advertise. In PortPerBroker mode, it can also be an IP address.
 	Host *string `json:"host,omitempty"`
-	// Port of the broker for clients, if it differs from the port of the load
-	// balancer.
+	// Port to advertise, if it differs from the load balancer's port.
 	Port *int32 `json:"port,omitempty"`
 }
 

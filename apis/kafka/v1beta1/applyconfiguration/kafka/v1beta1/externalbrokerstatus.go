@@ -9,22 +9,21 @@ import (
 // ExternalBrokerStatusApplyConfiguration represents a declarative configuration of the ExternalBrokerStatus type for use
 // with apply.
 //
-// ExternalBrokerStatus is how clients reach one broker.
+// ExternalBrokerStatus reports how external clients reach one broker.
 type ExternalBrokerStatusApplyConfiguration struct {
-	// Id of the broker.
+	// ID of the broker.
 	ID *int32 `json:"id,omitempty"`
-	// Host name or IP address of the broker for clients.
+	// Advertised host name or IP address.
 	Host *string `json:"host,omitempty"`
-	// Port of the broker for clients.
+	// Advertised port.
 	Port *int32 `json:"port,omitempty"`
-	// Port of the broker on the proxies, in mode PortPerBroker. The broker keeps
-	// it for life.
+	// The broker's port on the proxies, in PortPerBroker mode. It never changes.
 	ProxyPort *int32 `json:"proxyPort,omitempty"`
 	// IP address of the broker's Pod. Empty if the Pod has none.
 	Endpoint *string `json:"endpoint,omitempty"`
-	// Number of ready proxies that know this address of the Pod.
+	// Number of ready proxies that have accepted this Pod address.
 	AcceptedBy *int32 `json:"acceptedBy,omitempty"`
-	// Since when a ready proxy does not know it. Absent if all do.
+	// Start of the wait for a ready proxy to accept this Pod address. Absent once all have.
 	PendingSince *v1.Time `json:"pendingSince,omitempty"`
 }
 

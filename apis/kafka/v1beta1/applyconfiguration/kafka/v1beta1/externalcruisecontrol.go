@@ -9,14 +9,11 @@ import (
 // ExternalCruiseControlApplyConfiguration represents a declarative configuration of the ExternalCruiseControl type for use
 // with apply.
 //
-// ExternalCruiseControl is a Cruise Control that Koperator uses but does not
-// run.
+// ExternalCruiseControl is a Cruise Control instance that Koperator uses but does not manage.
 type ExternalCruiseControlApplyConfiguration struct {
-	// URL of its REST API, such as
-	// https://cruise-control.example.com:9090/kafkacruisecontrol.
+	// URL of the REST API, such as https://cruise-control.example.com:9090/kafkacruisecontrol.
 	URL *string `json:"url,omitempty"`
-	// Secret with the keys username and password, and ca.crt if the certificate is
-	// not from a public authority.
+	// Secret with the keys username and password, plus ca.crt if the server's certificate is not from a public CA.
 	SecretRef *v1.LocalObjectReference `json:"secretRef,omitempty"`
 }
 

@@ -5,12 +5,11 @@ package v1beta1
 // ExternalLimitsApplyConfiguration represents a declarative configuration of the ExternalLimits type for use
 // with apply.
 //
-// ExternalLimits are limits on the connections to a listener, for each proxy.
+// ExternalLimits holds a listener's connection limits, per proxy.
 type ExternalLimitsApplyConfiguration struct {
-	// Maximum number of open connections. In mode PortPerBroker it applies to each
-	// port.
+	// Maximum number of open connections. In PortPerBroker mode, it applies per port.
 	MaxConnections *int64 `json:"maxConnections,omitempty"`
-	// Maximum number of new connections per second, on all ports together.
+	// Maximum number of new connections per second, across all ports.
 	MaxConnectionRate *int32 `json:"maxConnectionRate,omitempty"`
 }
 

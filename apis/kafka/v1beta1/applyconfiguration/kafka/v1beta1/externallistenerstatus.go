@@ -5,24 +5,21 @@ package v1beta1
 // ExternalListenerStatusApplyConfiguration represents a declarative configuration of the ExternalListenerStatus type for use
 // with apply.
 //
-// ExternalListenerStatus is how clients outside the Kubernetes cluster reach a
-// listener.
+// ExternalListenerStatus reports how external clients reach a listener.
 type ExternalListenerStatusApplyConfiguration struct {
 	// Name of the listener.
 	Name *string `json:"name,omitempty"`
-	// Addresses for bootstrap.servers: a host name or IP address with a port, or
-	// several, separated by commas. Empty until the load balancer has an address.
+	// Value for bootstrap.servers: one or more comma-separated HOST:PORT addresses. Empty until the load balancer has
+	// an address.
 	Bootstrap *string `json:"bootstrap,omitempty"`
-	// Version of the templates that the proxies' configuration is made from. An
-	// upgrade of Koperator keeps it, because a new configuration would close the
-	// listener's connections.
+	// Revision of the templates that generate the proxy configuration. Operator upgrades preserve it, because a new
+	// configuration would close the listener's connections.
 	TemplateRevision *int32 `json:"templateRevision,omitempty"`
-	// Port of the listener on the proxies. The listener keeps it for life, also if
-	// its port in the spec changes.
+	// The listener's port on the proxies. It stays the same even if the port in the spec changes.
 	ProxyPort *int32 `json:"proxyPort,omitempty"`
-	// Addresses of the brokers.
+	// Advertised addresses of the brokers.
 	Brokers []ExternalBrokerStatusApplyConfiguration `json:"brokers,omitempty"`
-	// Number of ready proxies that use the latest configuration of this listener.
+	// Number of ready proxies that have accepted this listener's latest configuration.
 	AcceptedBy *int32 `json:"acceptedBy,omitempty"`
 	// Number of ready proxies.
 	Proxies *int32 `json:"proxies,omitempty"`

@@ -11,24 +11,20 @@ import (
 //
 // ExternalService is the Kubernetes Service in front of the proxies.
 type ExternalServiceApplyConfiguration struct {
-	// LoadBalancer (the default) asks the cloud for a load balancer. NodePort
-	// opens a port on every Kubernetes Node. ClusterIP opens nothing: use it
-	// behind a load balancer of your own.
+	// LoadBalancer (default) provisions a cloud load balancer. NodePort opens a port on every worker node. ClusterIP
+	// exposes nothing: use it behind your own load balancer.
 	Type *kafkav1beta1.ExternalServiceType `json:"type,omitempty"`
-	// Annotations of the Service, such as settings of the cloud's load balancer.
-	// Koperator adds the host names for ExternalDNS, unless you set that
-	// annotation here.
+	// Annotations for the Service, such as cloud load balancer settings. Koperator adds the ExternalDNS host name
+	// annotation unless you set it here.
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// Class of the load balancer, if the Kubernetes cluster has several. It cannot
-	// change.
+	// Load balancer class, if the Kubernetes cluster has several. Immutable.
 	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
-	// IP ranges that the load balancer accepts, such as 10.0.0.0/8. Not every
-	// cloud supports this; allowedSources always works, because the proxies check
-	// it.
+	// CIDR ranges that the load balancer accepts connections from, such as 203.0.113.0/24. Not every cloud provider
+	// supports this. To filter in the proxies instead, see allowedSources.
 	LoadBalancerSourceRanges []string `json:"loadBalancerSourceRanges,omitempty"`
-	// Cluster: every Kubernetes Node accepts connections, but the proxies do not
-	// see the addresses of the clients. Local: only Nodes with a proxy accept
-	// connections, and the proxies see those addresses.
+	// With Cluster, every worker node accepts connections, but the proxies do not see client IP addresses. With Local,
+	// only worker nodes that run a proxy accept connections, and the proxies see client IP addresses if the load
+	// balancer preserves them.
 	ExternalTrafficPolicy *string `json:"externalTrafficPolicy,omitempty"`
 }
 

@@ -9,15 +9,13 @@ import (
 // FixOfflineReplicasAutomationApplyConfiguration represents a declarative configuration of the FixOfflineReplicasAutomation type for use
 // with apply.
 //
-// FixOfflineReplicasAutomation is when offline replicas are replaced.
+// FixOfflineReplicasAutomation configures when offline replicas are replaced.
 type FixOfflineReplicasAutomationApplyConfiguration struct {
-	// Whether offline replicas are replaced automatically. By default true. If
-	// false, operations wait for a broker that is down until it is back, or until
-	// you create an operation of type FixOfflineReplicas.
+	// Whether offline replicas are replaced automatically. If false, a broker that is down blocks operations until it
+	// returns or you create a FixOfflineReplicas operation. Defaults to true.
 	Enabled *bool `json:"enabled,omitempty"`
-	// How long a replica must be offline before it is replaced, such as 1h. By
-	// default 5m on a volume that has failed, and 30m on a broker that is down.
-	// Until then, no operation begins while a broker is down.
+	// How long a replica must be offline before it is replaced, such as 1h. Until then, a broker that is down blocks
+	// new operations. Defaults to 5m for a failed volume and 30m for a broker that is down.
 	After *v1.Duration `json:"after,omitempty"`
 }
 

@@ -5,12 +5,11 @@ package v1beta1
 // GatewayReferenceApplyConfiguration represents a declarative configuration of the GatewayReference type for use
 // with apply.
 //
-// GatewayReference names a Gateway of the Gateway API
-// (https://gateway-api.sigs.k8s.io).
+// GatewayReference identifies a Gateway API Gateway (https://gateway-api.sigs.k8s.io).
 type GatewayReferenceApplyConfiguration struct {
 	// Name of the Gateway.
 	Name *string `json:"name,omitempty"`
-	// Namespace of the Gateway. By default that of the KafkaCluster.
+	// Namespace of the Gateway. Defaults to the KafkaCluster's namespace.
 	Namespace *string `json:"namespace,omitempty"`
 }
 

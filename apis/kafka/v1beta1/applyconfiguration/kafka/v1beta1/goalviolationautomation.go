@@ -9,16 +9,14 @@ import (
 // GoalViolationAutomationApplyConfiguration represents a declarative configuration of the GoalViolationAutomation type for use
 // with apply.
 //
-// GoalViolationAutomation is when a violated goal starts a rebalance. The
-// condition Balanced says what happens next.
+// GoalViolationAutomation configures when a goal violation starts a rebalance. The Balanced condition reports what
+// happens next.
 type GoalViolationAutomationApplyConfiguration struct {
-	// When such a rebalance may begin. By default at any time. Data that is
-	// moving goes on when the window ends. A rebalance that is late, or has to try
-	// again after that, is withdrawn, and the next window gets a new one. One that
-	// a person has approved waits for the next window instead.
+	// Maintenance windows in which the rebalance may start. Defaults to any time. A running reassignment continues
+	// after the window closes. A rebalance that misses its window, or needs a retry after it, is withdrawn and
+	// recreated in the next window. If a user approved it, it waits for the next window instead.
 	Windows []WindowApplyConfiguration `json:"windows,omitempty"`
-	// How long after the last rebalance the next one may start, such as 12h. By
-	// default 24h.
+	// Minimum time between the last rebalance and the next, such as 12h. Defaults to 24h.
 	Cooldown *v1.Duration `json:"cooldown,omitempty"`
 }
 

@@ -5,12 +5,11 @@ package v1beta1
 // IssuerReferenceApplyConfiguration represents a declarative configuration of the IssuerReference type for use
 // with apply.
 //
-// IssuerReference names an issuer of cert-manager, as its Certificates do.
+// IssuerReference identifies a cert-manager issuer, like a Certificate's issuerRef.
 type IssuerReferenceApplyConfiguration struct {
 	// Name of the issuer.
 	Name *string `json:"name,omitempty"`
-	// Issuer, which is in the namespace of the cluster, ClusterIssuer, or the kind of
-	// an external issuer.
+	// Issuer (in the cluster's namespace), ClusterIssuer, or the kind of an external issuer.
 	Kind *string `json:"kind,omitempty"`
 	// API group of an external issuer.
 	Group *string `json:"group,omitempty"`

@@ -5,11 +5,11 @@ package v1beta1
 // JAASConfigSourceApplyConfiguration represents a declarative configuration of the JAASConfigSource type for use
 // with apply.
 //
-// JAASConfigSource is a Secret with a JAAS configuration.
+// JAASConfigSource refers to a JAAS configuration in a Secret.
 type JAASConfigSourceApplyConfiguration struct {
-	// Name of the Secret, in the namespace of the cluster.
+	// Name of the Secret, in the cluster's namespace.
 	SecretName *string `json:"secretName,omitempty"`
-	// Key of the configuration in the Secret. By default sasl.jaas.config.
+	// Key of the configuration in the Secret. Defaults to sasl.jaas.config.
 	Key *string `json:"key,omitempty"`
 }
 

@@ -11,12 +11,10 @@ import (
 //
 // JVM configures the Java virtual machine that runs Kafka.
 type JVMApplyConfiguration struct {
-	// Size of the heap (-Xms and -Xmx), such as 4Gi. By default half of the
-	// requested memory, but at most 6Gi, and 1Gi if no memory is requested. Kafka
-	// uses the rest of the memory as page cache.
+	// Heap size (-Xms and -Xmx), such as 4Gi. Defaults to half the memory request, up to 6Gi, or to 1Gi without a
+	// request. Kafka uses the remaining memory as page cache.
 	Heap *resource.Quantity `json:"heap,omitempty"`
-	// Options that replace those of Kafka's own scripts
-	// (KAFKA_JVM_PERFORMANCE_OPTS).
+	// JVM options that replace the defaults of Kafka's start scripts (KAFKA_JVM_PERFORMANCE_OPTS).
 	Options []string `json:"options,omitempty"`
 }
 

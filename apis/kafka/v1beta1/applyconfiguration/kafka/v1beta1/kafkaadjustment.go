@@ -14,18 +14,16 @@ import (
 // KafkaAdjustmentApplyConfiguration represents a declarative configuration of the KafkaAdjustment type for use
 // with apply.
 //
-// KafkaAdjustment is one change on top of the spec of a KafkaCluster, made by an
-// alert or by a person.
+// KafkaAdjustment is a single change that overlays a KafkaCluster's spec. An alert or a user creates it.
 //
-// The spec itself stays as it is, so GitOps tools see no drift. If you delete an
-// adjustment, the broker or the volume that it added is emptied and removed. A
-// volume that has grown keeps its size.
+// The spec itself is not modified, so GitOps tools see no drift. If you delete an adjustment, the broker or volume
+// that it added is drained and removed. An expanded volume keeps its size.
 type KafkaAdjustmentApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration    `json:""`
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// The change and its cause. Only approved can change later.
+	// The change and its cause. Only the approved field can change after creation.
 	Spec *KafkaAdjustmentSpecApplyConfiguration `json:"spec,omitempty"`
-	// What has become of the change. It can be deleted at any time.
+	// Observed state of the adjustment. It is safe to delete at any time.
 	Status *KafkaAdjustmentStatusApplyConfiguration `json:"status,omitempty"`
 }
 

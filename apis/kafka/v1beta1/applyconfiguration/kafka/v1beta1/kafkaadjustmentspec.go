@@ -11,14 +11,13 @@ import (
 //
 // KafkaAdjustmentSpec is a change and its cause.
 type KafkaAdjustmentSpecApplyConfiguration struct {
-	// The KafkaCluster, in the same namespace.
+	// The target KafkaCluster, in the same namespace.
 	ClusterRef               *ClusterReferenceApplyConfiguration `json:"clusterRef,omitempty"`
 	ChangeApplyConfiguration `json:""`
-	// Nothing changes until this is true. Koperator approves what an alert asks
-	// for within the limits in spec.alerts of the KafkaCluster. You can approve
-	// any adjustment, whatever these limits say.
+	// The change takes effect only when this is true. Koperator approves alert-driven changes within the limits in the
+	// KafkaCluster's spec.alerts. You can approve any adjustment, regardless of those limits.
 	Approved *bool `json:"approved,omitempty"`
-	// The alert that asked for the change.
+	// The alert that requested the change.
 	Cause *CauseApplyConfiguration `json:"cause,omitempty"`
 }
 

@@ -10,17 +10,15 @@ import (
 // KafkaAdjustmentStatusApplyConfiguration represents a declarative configuration of the KafkaAdjustmentStatus type for use
 // with apply.
 //
-// KafkaAdjustmentStatus is what has become of an adjustment.
+// KafkaAdjustmentStatus is the observed state of an adjustment.
 type KafkaAdjustmentStatusApplyConfiguration struct {
 	// Generation of the spec that this status describes.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-	// The change in words.
+	// Human-readable description of the change.
 	Change *string `json:"change,omitempty"`
-	// Proposed, Refused or InEffect; or one of the final phases Superseded,
-	// Withdrawn and Started.
+	// Proposed, Refused or InEffect, or one of the terminal phases Superseded, Withdrawn and Started.
 	Phase *kafkav1beta1.AdjustmentPhase `json:"phase,omitempty"`
-	// The condition Ready is True once the change is complete, and gives the
-	// reason for the phase.
+	// The Ready condition gives the reason for the phase, and is True once the change is complete.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 

@@ -14,19 +14,16 @@ import (
 // KafkaClusterApplyConfiguration represents a declarative configuration of the KafkaCluster type for use
 // with apply.
 //
-// KafkaCluster is one Apache Kafka cluster in KRaft mode.
+// KafkaCluster is an Apache Kafka cluster in KRaft mode.
 //
-// Every broker and every controller is a Pod of its own, with its own
-// PersistentVolumeClaims and ConfigMap. There is no StatefulSet, so one broker
-// can have its own settings, any broker can be removed, and one broker can
-// have more volumes than the others.
+// There is no StatefulSet: each broker and controller has its own Pod, PersistentVolumeClaims (PVCs) and ConfigMap.
+// Brokers can therefore have different settings and volumes, and you can remove any of them.
 type KafkaClusterApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration    `json:""`
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// The wanted state of the cluster. Koperator never writes it.
+	// Desired state of the cluster. Koperator never modifies it.
 	Spec *KafkaClusterSpecApplyConfiguration `json:"spec,omitempty"`
-	// The observed state of the cluster. It can be deleted at any time: Koperator
-	// observes all of it again.
+	// Observed state of the cluster. It is safe to delete at any time: Koperator rebuilds it.
 	Status *KafkaClusterStatusApplyConfiguration `json:"status,omitempty"`
 }
 

@@ -14,87 +14,69 @@ import (
 // The CEL rules must compile on Kubernetes 1.32, which lacks two-variable comprehensions and semver, and comparing two lists of ids
 // item by item exceeds the cost budget. So the rules use +, which is a union on lists of type set or map: two lists are disjoint if
 // their union is as long as both together. The union keeps duplicates only on its left side.
-// KafkaClusterSpec is the wanted state of a Kafka cluster.
+// KafkaClusterSpec is the desired state of a Kafka cluster.
 type KafkaClusterSpecApplyConfiguration struct {
-	// Leaves the cluster as it is: nothing is changed on any node, but all of them
-	// are still repaired. Only a certificate that is about to expire still leads
-	// to a restart.
+	// Pauses changes to all nodes. Failed nodes are still recovered, and a certificate that is about to expire still
+	// triggers a restart.
 	Paused *bool `json:"paused,omitempty"`
-	// Stops all nodes, brokers first. Their volumes stay, and the cluster goes on
-	// with them when this is false again.
+	// Stops all nodes, brokers first, and keeps their volumes. Set it back to false to start the cluster with its data.
 	Stopped *bool `json:"stopped,omitempty"`
-	// When and how nodes are restarted for a change.
+	// When and how rolling restarts happen.
 	Rollout *RolloutApplyConfiguration `json:"rollout,omitempty"`
-	// Version of Apache Kafka, such as 4.3.1. A change restarts every node, and
-	// keeps all partitions available.
+	// Apache Kafka version, such as 4.4.0. Changing it triggers a rolling restart, during which a topic stays writable
+	// if its replication factor exceeds min.insync.replicas.
 	Version *string `json:"version,omitempty"`
-	// Release of Kafka whose metadata.version the cluster uses, such as 4.2. By
-	// default that of version, as soon as all nodes run with it. To raise it cannot
-	// be undone: hold it back until you are sure that you will not return to the
-	// previous version.
+	// Kafka release whose metadata.version the cluster uses, such as 4.2. By default, it follows spec.version once all
+	// nodes run that version. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
 	MetadataVersion *string `json:"metadataVersion,omitempty"`
-	// Image of Kafka, with the layout of the official one. By default
-	// docker.io/apache/kafka:VERSION.
+	// Kafka image, with the same layout as the official image. Defaults to docker.io/apache/kafka:VERSION.
 	Image *string `json:"image,omitempty"`
-	// When the image is pulled. By default as for any Pod: always for the tag
-	// latest, otherwise only if it is missing.
+	// Image pull policy. Defaults to Always for the latest tag, and to IfNotPresent otherwise.
 	ImagePullPolicy *v1.PullPolicy `json:"imagePullPolicy,omitempty"`
-	// Secrets with credentials for the image's registry, in the namespace of the
-	// cluster.
+	// Secrets with image registry credentials, in the cluster's namespace.
 	ImagePullSecrets []v1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
-	// Groups of nodes: brokers, controllers, or both.
+	// Groups of Kafka nodes: brokers, controllers, or combined nodes.
 	NodeGroups []NodeGroupApplyConfiguration `json:"nodeGroups,omitempty"`
-	// Differences of single nodes from their group.
+	// Per-node overrides of the group's settings.
 	Nodes                          []NodeApplyConfiguration `json:"nodes,omitempty"`
 	NodeTemplateApplyConfiguration `json:""`
-	// How much Kafka logs. A change takes effect within two minutes and restarts
-	// nothing.
+	// Kafka's log levels and format. Changes take effect within two minutes, without a restart.
 	Logging *LoggingApplyConfiguration `json:"logging,omitempty"`
-	// Metrics of Kafka and Cruise Control for Prometheus, on port 9404, with TLS and
-	// a password. Adding or removing it restarts every node.
+	// Exposes Prometheus metrics for Kafka and Cruise Control on port 9404, protected by TLS and a password. Adding or
+	// removing this field triggers a rolling restart.
 	Metrics *MetricsApplyConfiguration `json:"metrics,omitempty"`
-	// Listeners for clients. Koperator adds two of its own for the traffic
-	// between nodes, on the ports 9090 and 9091.
+	// Client listeners. Koperator adds two internal listeners for traffic between nodes, on ports 9090 and 9091.
 	Listeners []ListenerApplyConfiguration `json:"listeners,omitempty"`
-	// What clients may do. Kafka allows them only what one of its rules (ACLs)
-	// allows.
+	// Client permissions. Kafka denies anything that no ACL allows.
 	Authorization *AuthorizationApplyConfiguration `json:"authorization,omitempty"`
-	// Other namespaces that can have KafkaUsers of this cluster, and what belongs to
-	// them. The namespace of the KafkaCluster itself can do everything.
+	// Multi-tenancy: other namespaces that may create KafkaTopics and KafkaUsers for this cluster, and the name
+	// prefixes that they own. The KafkaCluster's own namespace is unrestricted.
 	AllowedNamespaces []AllowedNamespacesApplyConfiguration `json:"allowedNamespaces,omitempty"`
-	// The Envoy proxies that connect clients outside the Kubernetes cluster.
-	// They run only if a listener has external.
+	// The Envoy proxies for external clients. They run only if a listener sets external.
 	Envoy *EnvoyApplyConfiguration `json:"envoy,omitempty"`
-	// Moves data when brokers or volumes are added or removed. `rebalancing: {}`
-	// is enough: it enables the built-in engine. Without this field and without
-	// cruiseControl, a removed broker or volume is kept until you have moved its
-	// replicas.
+	// Reassigns partitions when brokers or volumes are added or removed. `rebalancing: {}` enables the built-in engine.
+	// If neither this field nor cruiseControl is set, a removed broker or volume is kept until you move its replicas.
 	Rebalancing *AutomationApplyConfiguration `json:"rebalancing,omitempty"`
-	// Makes Cruise Control the engine that moves data, instead of the built-in
-	// one. It also balances CPU and network load.
+	// Uses Cruise Control as the rebalancing engine instead of the built-in one. Cruise Control also balances CPU and
+	// network load.
 	CruiseControl *CruiseControlApplyConfiguration `json:"cruiseControl,omitempty"`
-	// What alerts of Prometheus may change, and within which limits. Each change
-	// is a KafkaAdjustment. Without this, alerts change nothing.
+	// Alert-driven autoscaling: what Prometheus alerts may change, and within which limits. Each change is a
+	// KafkaAdjustment. If unset, alerts change nothing.
 	Alerts *AlertsApplyConfiguration `json:"alerts,omitempty"`
-	// What the NetworkPolicies of the cluster restrict, besides who can connect to
-	// its ports.
+	// Restrictions that the cluster's NetworkPolicies apply in addition to their ingress rules.
 	NetworkPolicies *NetworkPoliciesApplyConfiguration `json:"networkPolicies,omitempty"`
-	// Tells Kafka the rack of each broker, so that it spreads the replicas of a
-	// partition over racks. Without it, brokers have no rack. For zones as racks,
-	// write `rackAwareness: {}`. Pods are spread over zones, or over the racks, in
-	// any case.
+	// Sets broker.rack on each broker, so that Kafka spreads a partition's replicas across racks. `rackAwareness: {}`
+	// uses zones as racks. If unset, brokers have no rack. Pods are always spread across zones, or across the
+	// configured racks.
 	RackAwareness *RackAwarenessApplyConfiguration `json:"rackAwareness,omitempty"`
-	// Slows all producers down with Kafka's quotas while a volume of a broker is
-	// nearly full, which gains time to make it larger. To switch it on, write
-	// `diskBrake: {}`.
+	// Throttles all producers with Kafka quotas while a broker's volume is nearly full, which buys time to expand it.
+	// Enable it with `diskBrake: {}`.
 	DiskBrake *DiskBrakeApplyConfiguration `json:"diskBrake,omitempty"`
-	// What happens to the PersistentVolumeClaims when the KafkaCluster is deleted.
-	// Retain (the default) keeps them, and the cluster's CA. If you create a
-	// KafkaCluster with the same name later, it continues with their data. Delete
-	// deletes them.
+	// What happens to the PVCs when the KafkaCluster is deleted. Retain (default) keeps them and the cluster's CA, so a
+	// new KafkaCluster with the same name starts with the existing data. Delete deletes them.
 	VolumeDeletionPolicy *kafkav1beta1.VolumeDeletionPolicy `json:"volumeDeletionPolicy,omitempty"`
-	// A certificate authority (CA) of your own. By default, Koperator creates one
-	// for each cluster, and replaces it before it expires.
+	// A custom certificate authority (CA). By default, Koperator creates a CA for each cluster and rotates it before it
+	// expires.
 	CertificateAuthority *CertificateAuthorityApplyConfiguration `json:"certificateAuthority,omitempty"`
 }
 

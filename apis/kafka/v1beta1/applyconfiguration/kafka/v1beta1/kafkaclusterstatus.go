@@ -16,29 +16,25 @@ type KafkaClusterStatusApplyConfiguration struct {
 	// Hash of the KafkaAdjustments that this status describes. Absent if none is
 	// in effect.
 	ObservedAdjustments *string `json:"observedAdjustments,omitempty"`
-	// Id that Kafka gave the cluster. It is stored on the volumes and never
-	// changes.
+	// Kafka cluster ID. It is stored on the volumes and never changes.
 	ClusterID *string `json:"clusterID,omitempty"`
-	// The state of the cluster in one line, for `kubectl get`.
+	// One-line summary for `kubectl get`.
 	Summary *ClusterSummaryApplyConfiguration `json:"summary,omitempty"`
-	// The metadata quorum, as Kafka reports it.
+	// The metadata quorum, as reported by Kafka.
 	Quorum *QuorumStatusApplyConfiguration `json:"quorum,omitempty"`
-	// The nodes of the spec, and those that are being removed.
+	// The nodes in the spec, and those being removed.
 	Nodes []NodeStatusApplyConfiguration `json:"nodes,omitempty"`
-	// The addresses of brokers for clients outside the Kubernetes cluster, for
-	// each listener with external. Written by envoy-manager.
+	// Advertised addresses of each external listener. Written by envoy-manager.
 	ExternalListeners []ExternalListenerStatusApplyConfiguration `json:"externalListeners,omitempty"`
-	// Cruise Control. Written by cruisecontrol-manager.
+	// State of the rebalancing engine. Written by cruisecontrol-manager.
 	CruiseControl *CruiseControlStatusApplyConfiguration `json:"cruiseControl,omitempty"`
-	// The disruption in progress: a restart, a change of the quorum, or a
-	// CruiseControlOperation. There is one at a time.
+	// The disruption in progress: a restart, a quorum change or a CruiseControlOperation. Only one runs at a time.
 	Disruption *DisruptionApplyConfiguration `json:"disruption,omitempty"`
-	// Present while spec.diskBrake slows producers down.
+	// Present while spec.diskBrake throttles producers.
 	DiskBrake *DiskBrakeStatusApplyConfiguration `json:"diskBrake,omitempty"`
-	// Every pending change, what blocks it, and since when. The first entry is
-	// the cause, and what follows from it comes later.
+	// Pending changes, with what blocks each and since when. The root cause comes first, followed by its consequences.
 	BlockedBy []BlockedByApplyConfiguration `json:"blockedBy,omitempty"`
-	// The state of the cluster: Ready, and what it is derived from.
+	// The Ready condition, and the conditions that it is derived from.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 

@@ -14,17 +14,16 @@ import (
 // KafkaTopicApplyConfiguration represents a declarative configuration of the KafkaTopic type for use
 // with apply.
 //
-// KafkaTopic is a topic of a Kafka cluster.
+// KafkaTopic is a topic in a Kafka cluster.
 //
-// Create it in the namespace of the application. If you delete it, the topic
-// and its data stay in Kafka, unless deletionPolicy is Delete.
+// Create it in the application's namespace. Deleting it leaves the topic and its data in Kafka, unless
+// deletionPolicy is Delete.
 type KafkaTopicApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration    `json:""`
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// What the topic should be.
+	// Desired state of the topic.
 	Spec *KafkaTopicSpecApplyConfiguration `json:"spec,omitempty"`
-	// The state of the topic. It can be deleted at any time: Koperator writes it
-	// again.
+	// Observed state of the topic. It is safe to delete at any time: Koperator rebuilds it.
 	Status *KafkaTopicStatusApplyConfiguration `json:"status,omitempty"`
 }
 

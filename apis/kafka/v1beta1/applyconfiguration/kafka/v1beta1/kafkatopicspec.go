@@ -9,29 +9,28 @@ import (
 // KafkaTopicSpecApplyConfiguration represents a declarative configuration of the KafkaTopicSpec type for use
 // with apply.
 //
-// KafkaTopicSpec is what a topic should be.
+// KafkaTopicSpec is the desired state of a topic.
 type KafkaTopicSpecApplyConfiguration struct {
-	// The KafkaCluster that the topic belongs to. It never changes.
+	// The KafkaCluster that the topic belongs to. Immutable.
 	ClusterRef *NamespacedClusterReferenceApplyConfiguration `json:"clusterRef,omitempty"`
-	// Name of the topic in Kafka. By default metadata.name. It never changes.
+	// Name of the topic in Kafka. Defaults to metadata.name. Immutable.
 	Name *string `json:"name,omitempty"`
-	// Number of partitions. Kafka can add partitions, but not remove them. By
-	// default, a new topic has as many as num.partitions of the cluster says.
+	// Number of partitions. It can increase but not decrease. For a new topic, it defaults to the cluster's
+	// num.partitions.
 	Partitions *int32 `json:"partitions,omitempty"`
-	// Number of brokers that have a copy of each partition. By default, a new topic
-	// has as many as default.replication.factor of the cluster says.
+	// Number of replicas per partition. For a new topic, it defaults to the cluster's default.replication.factor.
 	ReplicationFactor *int32 `json:"replicationFactor,omitempty"`
-	// Properties of the topic, such as retention.ms. A property that you remove here
-	// gets Kafka's default again. Koperator leaves all others as they are.
+	// Topic properties, such as retention.ms. A property that you remove reverts to Kafka's default. Koperator does not
+	// touch properties that it has not set.
 	Config *kafkav1beta1.Config `json:"config,omitempty"`
-	// Changes a topic that already exists and differs from this spec. Without it,
-	// Koperator leaves such a topic as it is and lists the differences.
+	// Applies this spec to an existing topic that differs from it. Otherwise, Koperator leaves such a topic unchanged
+	// and reports the differences.
 	Adopt *bool `json:"adopt,omitempty"`
-	// What happens to the topic and its data when the KafkaTopic is deleted. Retain
-	// (the default) keeps them. Delete deletes them, once nobody uses the topic any
-	// more. If the namespace or the KafkaCluster is deleted, they stay in any case.
+	// What happens to the topic and its data when the KafkaTopic is deleted. Retain (default) keeps them. Delete
+	// deletes them once no client uses the topic. They are always kept when the namespace or the KafkaCluster is
+	// deleted.
 	DeletionPolicy *kafkav1beta1.TopicDeletionPolicy `json:"deletionPolicy,omitempty"`
-	// Leaves the topic alone for now.
+	// Pauses reconciliation of the topic.
 	Paused *bool `json:"paused,omitempty"`
 }
 

@@ -9,25 +9,24 @@ import (
 // KafkaTopicStatusApplyConfiguration represents a declarative configuration of the KafkaTopicStatus type for use
 // with apply.
 //
-// KafkaTopicStatus is the state of a topic.
+// KafkaTopicStatus is the observed state of a topic.
 type KafkaTopicStatusApplyConfiguration struct {
 	// Generation of the spec that this status describes.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// Name of the topic in Kafka.
 	TopicName *string `json:"topicName,omitempty"`
-	// Whether this KafkaTopic has created or adopted the topic.
+	// Whether this KafkaTopic created or adopted the topic.
 	Managed *bool `json:"managed,omitempty"`
-	// Names of the properties that this KafkaTopic has set on the topic. One that leaves spec.config is removed from the topic.
+	// Names of the properties that this KafkaTopic has set. Removing one from spec.config removes it from the topic.
 	ManagedConfig []string `json:"managedConfig,omitempty"`
 	// Number of partitions in Kafka.
 	Partitions *int32 `json:"partitions,omitempty"`
-	// Replicas of each partition in Kafka. If partitions differ, it is the smallest
-	// number.
+	// Replication factor in Kafka, or the lowest one if partitions differ.
 	ReplicationFactor *int32 `json:"replicationFactor,omitempty"`
-	// Replicas that each partition will have, while that number changes. Cruise
-	// Control adds and removes them, or Koperator itself in a cluster without it.
+	// Target replication factor while a change is in progress. Koperator adds or removes the replicas, through Cruise
+	// Control if it is enabled.
 	DesiredReplicationFactor *int32 `json:"desiredReplicationFactor,omitempty"`
-	// Ready is True when the topic is as the spec says.
+	// The Ready condition is True when the topic matches the spec.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 

@@ -14,19 +14,16 @@ import (
 // KafkaUserApplyConfiguration represents a declarative configuration of the KafkaUser type for use
 // with apply.
 //
-// KafkaUser is a user of a Kafka cluster, with its credentials and rights.
+// KafkaUser is a Kafka user with its credentials and ACLs.
 //
-// Create it in the namespace of the application. Koperator writes the
-// credentials into a Secret there, with everything that a client needs. The
-// user has the rights that are listed here, and no others. In Kafka, its name is
-// NAMESPACE.NAME.
+// Create it in the application's namespace. Koperator writes a Secret there with the credentials and everything
+// else that a client needs. The user has only the permissions listed here. Its name in Kafka is NAMESPACE.NAME.
 type KafkaUserApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration    `json:""`
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// What the user authenticates with, and what it may do.
+	// The user's authentication and permissions.
 	Spec *KafkaUserSpecApplyConfiguration `json:"spec,omitempty"`
-	// The state of the user. It can be deleted at any time: Koperator writes it
-	// again.
+	// Observed state of the user. It is safe to delete at any time: Koperator rebuilds it.
 	Status *KafkaUserStatusApplyConfiguration `json:"status,omitempty"`
 }
 

@@ -9,31 +9,27 @@ import (
 // KafkaUserSpecApplyConfiguration represents a declarative configuration of the KafkaUserSpec type for use
 // with apply.
 //
-// KafkaUserSpec is what a user authenticates with, and what it may do.
+// KafkaUserSpec defines a user's authentication and permissions.
 type KafkaUserSpecApplyConfiguration struct {
-	// The KafkaCluster that the user belongs to. It never changes: to use another
-	// cluster, create another KafkaUser.
+	// The KafkaCluster that the user belongs to. Immutable: create another KafkaUser for another cluster.
 	ClusterRef *NamespacedClusterReferenceApplyConfiguration `json:"clusterRef,omitempty"`
-	// How the user proves who it is. By default, with a certificate.
+	// How the user authenticates. Defaults to a client certificate (mutual TLS).
 	Authentication *UserAuthenticationApplyConfiguration `json:"authentication,omitempty"`
-	// How often the credentials are replaced. Without it, certificates are renewed
-	// before they expire, and passwords stay. To replace them now, set the
-	// annotation kafka.koperator.dev/rotate to another value.
+	// Credential rotation schedule. If unset, certificates are renewed before they expire, and passwords do not change.
+	// To rotate immediately, set the kafka.koperator.dev/rotate annotation to a new value.
 	Rotation *CredentialRotationApplyConfiguration `json:"rotation,omitempty"`
-	// Topics that the user writes to. A name that ends with `*` stands for all
-	// topics that begin with the rest.
+	// Topics that the user may write to. A trailing `*` matches all topics with that prefix.
 	Produce []kafkav1beta1.TopicPattern `json:"produce,omitempty"`
-	// Topics that the user reads from, each with a consumer group.
+	// Topics that the user may read from, each with a consumer group.
 	Consume []ConsumptionApplyConfiguration `json:"consume,omitempty"`
-	// All other rights, as in Kafka.
+	// Kafka ACLs for permissions that produce and consume do not cover.
 	ACLs []ACLApplyConfiguration `json:"acls,omitempty"`
-	// Limits of the user, on each broker. Without them, the defaults of the Kafka
-	// cluster apply.
+	// The user's quotas, per broker. If unset, the Kafka cluster's defaults apply.
 	Quotas *UserQuotasApplyConfiguration `json:"quotas,omitempty"`
-	// Name of the Secret for the credentials. By default NAME-kafka.
+	// Name of the credentials Secret. Defaults to NAME-kafka.
 	SecretName *string `json:"secretName,omitempty"`
-	// Adds keystore.p12 and truststore.p12 to the Secret, for programs that cannot
-	// read PEM. Their password is in keystore-password.
+	// Adds keystore.p12 and truststore.p12 to the Secret, for clients that cannot read PEM. Their password is in
+	// keystore-password.
 	PKCS12 *bool `json:"pkcs12,omitempty"`
 }
 

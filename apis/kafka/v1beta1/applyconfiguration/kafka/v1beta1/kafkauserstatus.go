@@ -10,21 +10,20 @@ import (
 // KafkaUserStatusApplyConfiguration represents a declarative configuration of the KafkaUserStatus type for use
 // with apply.
 //
-// KafkaUserStatus is the state of a user.
+// KafkaUserStatus is the observed state of a user.
 type KafkaUserStatusApplyConfiguration struct {
 	// Generation of the spec that this status describes.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// Name of the user in Kafka. Its principal is User:USERNAME.
 	Username *string `json:"username,omitempty"`
-	// The Secret with the credentials, as in the Service Binding specification.
+	// The credentials Secret, as defined by the Service Binding specification.
 	Binding *BindingReferenceApplyConfiguration `json:"binding,omitempty"`
-	// When the last credentials were made.
+	// When the current credentials were issued.
 	CredentialsIssuedAt *v1.Time `json:"credentialsIssuedAt,omitempty"`
-	// SASL mechanism of the present password: SCRAM-SHA-256 or SCRAM-SHA-512.
-	// Each new password takes the other one, so that the former password goes
-	// on working.
+	// SASL mechanism of the current password: SCRAM-SHA-256 or SCRAM-SHA-512. It alternates with each rotation, so that
+	// the previous password keeps working.
 	SASLMechanism *string `json:"saslMechanism,omitempty"`
-	// Ready is True when the credentials work and all rights are in force.
+	// The Ready condition is True when the credentials work and all ACLs are in effect.
 	Conditions []metav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 

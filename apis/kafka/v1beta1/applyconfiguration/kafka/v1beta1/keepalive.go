@@ -8,17 +8,14 @@ package v1beta1
 // Keepalive configures TCP keepalive between clients and proxies, and between
 // proxies and brokers.
 type KeepaliveApplyConfiguration struct {
-	// Seconds without traffic before the first probe (TCP_KEEPIDLE). By default
-	// 20.
+	// Idle seconds before the first probe (TCP_KEEPIDLE). Defaults to 20.
 	TimeSeconds *int32 `json:"timeSeconds,omitempty"`
-	// Seconds between two probes (TCP_KEEPINTVL). By default 10.
+	// Seconds between probes (TCP_KEEPINTVL). Defaults to 10.
 	IntervalSeconds *int32 `json:"intervalSeconds,omitempty"`
-	// Number of unanswered probes before the connection is closed (TCP_KEEPCNT).
-	// By default 4.
+	// Number of unanswered probes before the connection is closed (TCP_KEEPCNT). Defaults to 4.
 	Probes *int32 `json:"probes,omitempty"`
-	// Seconds that sent data can stay unacknowledged before the connection is
-	// closed (TCP_USER_TIMEOUT). This also closes connections to clients that are
-	// alive but do not read. By default 30.
+	// Seconds that sent data can remain unacknowledged before the connection is closed (TCP_USER_TIMEOUT). This also
+	// disconnects clients that are alive but stop reading. Defaults to 30.
 	UserTimeoutSeconds *int32 `json:"userTimeoutSeconds,omitempty"`
 }
 

@@ -5,21 +5,20 @@ package v1beta1
 // ListenerApplyConfiguration represents a declarative configuration of the Listener type for use
 // with apply.
 //
-// Listener is a listener for clients, on every broker. By default, it is
-// encrypted, and clients need a certificate of the cluster's CA.
+// Listener is a client listener on every broker. By default, it uses mutual TLS with certificates from the
+// cluster's CA.
 type ListenerApplyConfiguration struct {
-	// Name of the listener, in lower case. Kafka shows it in upper case.
+	// Name of the listener, in lowercase. Kafka shows it in uppercase.
 	Name *string `json:"name,omitempty"`
 	// Port of the listener on every broker.
 	Port *int32 `json:"port,omitempty"`
-	// Opens the listener to clients outside the Kubernetes cluster, through one
-	// load balancer for all brokers. Without it, only clients inside can connect.
+	// Exposes the listener outside the Kubernetes cluster, through one load balancer for all brokers. If unset, only
+	// in-cluster clients can connect.
 	External *ExternalAccessApplyConfiguration `json:"external,omitempty"`
-	// Encryption of the listener. By default, it uses certificates of the cluster's
-	// CA.
+	// TLS settings. By default, the listener uses certificates from the cluster's CA.
 	TLS *ListenerTLSApplyConfiguration `json:"tls,omitempty"`
-	// How clients prove who they are. By default, they need a certificate of the
-	// cluster's CA, or nothing on a listener without encryption.
+	// How clients authenticate. Defaults to a client certificate from the cluster's CA, or to no authentication if TLS
+	// is disabled.
 	Authentication *ListenerAuthenticationApplyConfiguration `json:"authentication,omitempty"`
 }
 

@@ -9,15 +9,15 @@ import (
 // ListenerAuthenticationApplyConfiguration represents a declarative configuration of the ListenerAuthentication type for use
 // with apply.
 //
-// ListenerAuthentication says how clients of a listener prove who they are.
+// ListenerAuthentication configures how a listener authenticates clients.
 type ListenerAuthenticationApplyConfiguration struct {
-	// TLS: a certificate of the cluster's CA. SCRAM: a user name and a password.
-	// OAuth: a token (OAUTHBEARER). Custom: another SASL mechanism, such as PLAIN
-	// or GSSAPI. None: nothing, every client is User:ANONYMOUS.
+	// TLS: a client certificate from the cluster's CA. SCRAM: a username and password. OAuth: an OAuth 2.0 / OIDC token
+	// (OAUTHBEARER). Custom: another SASL mechanism, such as PLAIN or GSSAPI. None: no authentication, so every client
+	// is User:ANONYMOUS.
 	Type *kafkav1beta1.AuthenticationType `json:"type,omitempty"`
-	// Whose tokens are accepted.
+	// Which OAuth 2.0 / OIDC tokens the listener accepts.
 	OAuth *OAuthApplyConfiguration `json:"oauth,omitempty"`
-	// Which SASL mechanism clients use, and how brokers check their logins.
+	// The custom SASL mechanism, and how brokers verify its credentials.
 	Custom *CustomAuthenticationApplyConfiguration `json:"custom,omitempty"`
 }
 

@@ -7,10 +7,9 @@ package v1beta1
 //
 // ListenerCertificate is a certificate that Koperator does not issue.
 type ListenerCertificateApplyConfiguration struct {
-	// Secret of type kubernetes.io/tls in the namespace of the cluster, such as
-	// cert-manager makes. The certificate must be valid for the host names of all
-	// brokers on this listener, and for its bootstrap address. If the Secret
-	// changes, the brokers use the new certificate without a restart.
+	// Name of a kubernetes.io/tls Secret in the cluster's namespace, such as one from cert-manager. The certificate
+	// must cover the listener's bootstrap address and all its broker host names. Brokers reload it without a restart
+	// when the Secret changes.
 	SecretName *string `json:"secretName,omitempty"`
 }
 

@@ -5,13 +5,11 @@ package v1beta1
 // ListenerTLSApplyConfiguration represents a declarative configuration of the ListenerTLS type for use
 // with apply.
 //
-// ListenerTLS says how a listener is encrypted.
+// ListenerTLS configures a listener's encryption.
 type ListenerTLSApplyConfiguration struct {
-	// False turns encryption off. Everybody on the network can then read the
-	// traffic.
+	// Set to false to disable TLS. Anyone on the network can then read the traffic.
 	Enabled *bool `json:"enabled,omitempty"`
-	// A certificate of your own that the listener shows to clients, instead of one
-	// of the cluster's CA.
+	// A custom certificate that the listener presents instead of one from the cluster's CA.
 	Certificate *ListenerCertificateApplyConfiguration `json:"certificate,omitempty"`
 }
 

@@ -9,15 +9,14 @@ import (
 // LoggingApplyConfiguration represents a declarative configuration of the Logging type for use
 // with apply.
 //
-// Logging is how much Kafka logs, and in which format.
+// Logging configures Kafka's log levels and format.
 type LoggingApplyConfiguration struct {
-	// Text, or JSON with one object on each line. By default Text.
+	// Text (default), or JSON with one object per line.
 	Format *kafkav1beta1.LogFormat `json:"format,omitempty"`
-	// Level of everything that loggers does not name. By default INFO.
+	// Level for all loggers that are not listed in loggers. Defaults to INFO.
 	Root *kafkav1beta1.LogLevel `json:"root,omitempty"`
-	// Levels by logger, such as {kafka.server.ReplicaManager: DEBUG}. The name of
-	// a package stands for all loggers in it, such as kafka.server. Kafka's log
-	// shows the logger of each line in parentheses.
+	// Levels per logger, such as {kafka.server.ReplicaManager: DEBUG}. A package name, such as kafka.server, covers all
+	// loggers in the package. Kafka shows each log line's logger in parentheses.
 	Loggers map[string]kafkav1beta1.LogLevel `json:"loggers,omitempty"`
 }
 

@@ -9,21 +9,19 @@ import (
 // MetricsApplyConfiguration represents a declarative configuration of the Metrics type for use
 // with apply.
 //
-// Metrics makes Kafka and Cruise Control serve metrics for Prometheus, with the
-// Java agent of the JMX exporter. An init container copies it from an image.
+// Metrics exposes Prometheus metrics for Kafka and Cruise Control through the JMX exporter's Java agent. An init
+// container copies the agent from an image.
 type MetricsApplyConfiguration struct {
-	// Image with a shell and the jar of the agent, version 1.0.1 or later. By
-	// default the image that was installed with Koperator. A new default restarts
-	// no Kafka node: each one gets it with its next Pod.
+	// Image with a shell and the agent's jar, version 1.0.1 or later. Defaults to the image installed with Koperator. A
+	// new default restarts no Kafka node: each node picks it up when its Pod is next recreated.
 	Image *string `json:"image,omitempty"`
-	// Path of the jar in that image, which can contain *. By default
-	// /opt/jmx-exporter/*.jar.
+	// Path to the jar in the image. It can contain the * wildcard. Defaults to /opt/jmx-exporter/*.jar.
 	Jar *string `json:"jar,omitempty"`
-	// Topics whose traffic is shown separately, with three series for each topic on
-	// each broker. A name can contain *. By default none. A change restarts nothing.
+	// Topics to export per-topic traffic metrics for, at three series per topic and broker. Names can contain the *
+	// wildcard. Defaults to none. Changes need no restart.
 	Topics []string `json:"topics,omitempty"`
-	// Labels by which your Prometheus selects PodMonitors. Koperator creates one if
-	// the Prometheus operator is installed.
+	// Labels that your Prometheus uses to select PodMonitors. Koperator creates a PodMonitor if the Prometheus Operator
+	// is installed.
 	PodMonitorLabels map[string]kafkav1beta1.LabelValue `json:"podMonitorLabels,omitempty"`
 }
 

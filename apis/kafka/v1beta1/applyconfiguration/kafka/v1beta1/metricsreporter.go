@@ -5,17 +5,15 @@ package v1beta1
 // MetricsReporterApplyConfiguration represents a declarative configuration of the MetricsReporter type for use
 // with apply.
 //
-// MetricsReporter is the plugin that reports the load of each broker to Cruise
-// Control. An init container copies it from an image into the broker's Pod.
+// MetricsReporter is the broker plugin that reports load metrics to Cruise Control. An init container copies it
+// from an image into each broker Pod.
 type MetricsReporterApplyConfiguration struct {
-	// Whether the brokers have it. By default true. Without it, configure Cruise
-	// Control to read the metrics from elsewhere, such as Prometheus. A change
-	// restarts the brokers.
+	// Whether brokers run the reporter. If false, configure Cruise Control to read metrics from another source, such as
+	// Prometheus. A change restarts the brokers. Defaults to true.
 	Enabled *bool `json:"enabled,omitempty"`
-	// Image that it is copied from. By default the image of Cruise Control.
+	// Image that contains the reporter. Defaults to the Cruise Control image.
 	Image *string `json:"image,omitempty"`
-	// Path of the jar in that image, which can contain *. By default the path
-	// where Cruise Control's own build puts it.
+	// Path to the jar in the image. It can contain the * wildcard. Defaults to where the Cruise Control build puts it.
 	Jar *string `json:"jar,omitempty"`
 }
 

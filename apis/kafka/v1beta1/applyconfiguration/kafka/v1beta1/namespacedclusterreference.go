@@ -10,8 +10,8 @@ package v1beta1
 type NamespacedClusterReferenceApplyConfiguration struct {
 	// Name of the KafkaCluster.
 	Name *string `json:"name,omitempty"`
-	// Namespace of the KafkaCluster, which must list this one in
-	// spec.allowedNamespaces. By default the same namespace.
+	// Namespace of the KafkaCluster, whose spec.allowedNamespaces must select this object's namespace. Defaults to the
+	// same namespace.
 	Namespace *string `json:"namespace,omitempty"`
 }
 

@@ -11,7 +11,7 @@ import (
 //
 // NamespaceSelector selects namespaces.
 type NamespaceSelectorApplyConfiguration struct {
-	// Labels that a namespace must have, all of them.
+	// A namespace must have all of these labels.
 	MatchLabels map[string]kafkav1beta1.LabelValue `json:"matchLabels,omitempty"`
 }
 

@@ -5,12 +5,11 @@ package v1beta1
 // NetworkPoliciesApplyConfiguration represents a declarative configuration of the NetworkPolicies type for use
 // with apply.
 //
-// NetworkPolicies says what the NetworkPolicies of a cluster restrict.
+// NetworkPolicies configures a cluster's NetworkPolicies.
 type NetworkPoliciesApplyConfiguration struct {
-	// Lets Kafka, the proxies and Cruise Control connect only to each other, to
-	// Koperator and to the DNS. Set this if the namespace denies outgoing
-	// connections by default, because Kafka cannot work without them. Plugins and
-	// sidecars that connect to anything else need a NetworkPolicy of your own.
+	// Restricts Kafka, the proxies and Cruise Control to connecting to each other, Koperator and DNS. Set it if the
+	// namespace denies egress by default, because Kafka needs these connections. Add your own NetworkPolicy for plugins
+	// and sidecars that connect elsewhere.
 	Egress *bool `json:"egress,omitempty"`
 }
 

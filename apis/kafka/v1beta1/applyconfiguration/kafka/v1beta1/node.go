@@ -11,17 +11,14 @@ import (
 // NodeApplyConfiguration represents a declarative configuration of the Node type for use
 // with apply.
 //
-// Node is what one node has that its group has not.
+// Node holds one node's overrides of its group's settings.
 type NodeApplyConfiguration struct {
-	// Id of the node. If no group has this id, the entry has no effect, and the
-	// condition SpecAccepted says so. A node that is being removed still uses its
-	// entry when it restarts.
+	// ID of the node. If no group lists it, the entry has no effect and the SpecAccepted condition says so. A node that
+	// is being removed still uses its entry if it restarts.
 	ID *int32 `json:"id,omitempty"`
-	// Leaves the node as it is: nothing is changed on it, but it is still
-	// repaired.
+	// Pauses changes to this node. It is still recovered if it fails.
 	Paused *bool `json:"paused,omitempty"`
-	// Volumes of this node alone: a new name adds a volume, the name of a group's
-	// volume changes that volume for this node.
+	// Volumes for this node only. A new name adds a volume, and the name of a group volume overrides that volume.
 	Volumes                        []VolumeApplyConfiguration `json:"volumes,omitempty"`
 	NodeTemplateApplyConfiguration `json:""`
 }

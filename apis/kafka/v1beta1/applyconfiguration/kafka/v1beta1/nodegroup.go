@@ -16,21 +16,18 @@ import (
 type NodeGroupApplyConfiguration struct {
 	// Name of the group.
 	Name *string `json:"name,omitempty"`
-	// Roles of the group's nodes: controller, broker, or both for a small
-	// cluster. The roles of a node never change.
+	// Roles of the group's nodes: controller, broker, or both (combined nodes, for small clusters). A node's roles
+	// cannot change.
 	Roles []kafkav1beta1.Role `json:"roles,omitempty"`
-	// Ids of the group's nodes (node.id), each unique in the cluster.
+	// IDs of the group's nodes (node.id), unique within the cluster.
 	//
-	// Add an id to get another node. Remove an id to remove its node: Koperator
-	// first moves the data to other brokers, and deletes the Pod and the volumes
-	// only once Kafka reports no replica on them. Put the id back to cancel the
-	// removal.
+	// Add an ID to add a node, or remove one to decommission it. Koperator first drains the broker, and deletes its Pod
+	// and volumes only when Kafka reports no replicas on them. Restore the ID to cancel the removal.
 	IDs []int32 `json:"ids,omitempty"`
-	// Volumes of each node in the group.
+	// Volumes for each node in the group. List several for JBOD.
 	Volumes []VolumeApplyConfiguration `json:"volumes,omitempty"`
-	// Name of the volume that holds the metadata log, which brokers have too.
-	// Needed only if the group has several volumes. The metadata log cannot move
-	// to another volume later.
+	// Name of the volume for the metadata log, which both brokers and controllers keep. Required only if the group has
+	// several volumes. The metadata log cannot move to another volume later.
 	MetadataVolume                 *string `json:"metadataVolume,omitempty"`
 	NodeTemplateApplyConfiguration `json:""`
 }

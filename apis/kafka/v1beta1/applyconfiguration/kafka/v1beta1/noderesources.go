@@ -9,13 +9,13 @@ import (
 // NodeResourcesApplyConfiguration represents a declarative configuration of the NodeResources type for use
 // with apply.
 //
-// NodeResources is the least CPU and memory that one node requests.
+// NodeResources is the minimum CPU and memory that one node requests.
 type NodeResourcesApplyConfiguration struct {
-	// Id of the node.
+	// ID of the node.
 	Node *int32 `json:"node,omitempty"`
-	// Requested CPU, such as 4 or 1500m.
+	// CPU request, such as 4 or 1500m.
 	CPU *resource.Quantity `json:"cpu,omitempty"`
-	// Requested memory, such as 16Gi.
+	// Memory request, such as 16Gi.
 	Memory *resource.Quantity `json:"memory,omitempty"`
 }
 

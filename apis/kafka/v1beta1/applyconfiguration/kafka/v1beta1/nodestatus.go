@@ -12,24 +12,24 @@ import (
 //
 // NodeStatus is the state of one Kafka node.
 type NodeStatusApplyConfiguration struct {
-	// Id of the node.
+	// ID of the node.
 	ID *int32 `json:"id,omitempty"`
 	// Pending, Joining, Running, Restarting, Draining, Removing or Failed.
 	Phase *kafkav1beta1.NodePhase `json:"phase,omitempty"`
-	// Kubernetes Node that the Pod runs on.
+	// Worker node that the Pod runs on.
 	NodeName *string `json:"nodeName,omitempty"`
 	// Rack of the broker.
 	Rack *string `json:"rack,omitempty"`
-	// Version of Kafka that the Pod runs.
+	// Kafka version that the Pod runs.
 	Version *string `json:"version,omitempty"`
-	// Tells this node from an earlier one with the same id: it changes when the
-	// node starts again with a blank metadata volume.
+	// Distinguishes this node from an earlier one with the same ID. It changes when the node starts with an empty
+	// metadata volume.
 	UID *string `json:"uid,omitempty"`
-	// Why the node needs a restart. Empty if it needs none.
+	// Why the node needs a restart. Empty if no restart is pending.
 	RestartReason *string `json:"restartReason,omitempty"`
 	// Volumes of the node.
 	Volumes []VolumeStatusApplyConfiguration `json:"volumes,omitempty"`
-	// What is wrong with the node. Absent if nothing is.
+	// Problems with the node. Absent while it is healthy.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 

@@ -11,28 +11,23 @@ import (
 // NodeTemplateApplyConfiguration represents a declarative configuration of the NodeTemplate type for use
 // with apply.
 //
-// NodeTemplate can stand on the cluster, on a group and on a node. The nearest
-// wins.
+// NodeTemplate holds settings for the cluster, a group or a node. The most specific level wins.
 type NodeTemplateApplyConfiguration struct {
-	// Kafka properties, as in server.properties. Numbers and booleans need no
-	// quotes. Properties of a node are merged key by key over those of its group,
-	// and these over those of the cluster. The condition SpecAccepted names
-	// properties that Kafka does not know or would refuse.
+	// Kafka properties, as in server.properties. Numbers and booleans need no quotes. Per property, the node overrides
+	// its group, and the group overrides the cluster. The SpecAccepted condition reports unknown properties and invalid
+	// values.
 	//
-	// Where Kafka can change a property while it runs, Koperator does that.
-	// Only other changes restart nodes, as spec.rollout says;
-	// status.nodes[].restartReason announces each restart.
+	// Koperator applies dynamic configuration without a restart. Other changes trigger a rolling restart according to
+	// spec.rollout, and status.nodes[].restartReason shows each pending restart.
 	Config *kafkav1beta1.Config `json:"config,omitempty"`
-	// CPU and memory of the Kafka container. These replace the resources of the
-	// level above as a whole, so repeat what should stay. Other amounts need no
-	// restart, unless they change the heap (see jvm.heap) or the QoS class. Adding
-	// or removing a request or a limit does.
+	// CPU and memory for the Kafka container. They replace the inherited resources as a whole, so repeat any values
+	// that you want to keep. New amounts are applied in place, unless they change the heap (see jvm.heap) or the QoS
+	// class. Adding or removing a request or limit requires a restart.
 	Resources *v1.ResourceRequirements `json:"resources,omitempty"`
-	// Settings of the Java virtual machine that runs Kafka.
+	// JVM settings for Kafka.
 	JVM *JVMApplyConfiguration `json:"jvm,omitempty"`
-	// Changes to the Pod: metadata.labels, metadata.annotations and spec, merged
-	// like `kubectl patch --type=strategic`. The container that runs Kafka is
-	// called kafka.
+	// Strategic merge patch for the Pod: metadata.labels, metadata.annotations and spec. The main container is named
+	// kafka.
 	PodTemplate *runtime.RawExtension `json:"podTemplate,omitempty"`
 }
 

@@ -11,7 +11,7 @@ import (
 //
 // NodeVolume is a volume of one node, and its size.
 type NodeVolumeApplyConfiguration struct {
-	// Id of the node.
+	// ID of the node.
 	Node *int32 `json:"node,omitempty"`
 	// Name of the volume.
 	Name *string `json:"name,omitempty"`

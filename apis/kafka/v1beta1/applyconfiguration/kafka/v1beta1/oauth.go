@@ -5,18 +5,16 @@ package v1beta1
 // OAuthApplyConfiguration represents a declarative configuration of the OAuth type for use
 // with apply.
 //
-// OAuth describes the tokens that a listener accepts: signed JSON Web Tokens.
+// OAuth describes the signed JSON Web Tokens (JWTs) that a listener accepts.
 type OAuthApplyConfiguration struct {
-	// Issuer of the tokens (iss).
+	// Required token issuer (iss).
 	Issuer *string `json:"issuer,omitempty"`
-	// Audience that the tokens must have (aud), so that a token for another
-	// service is worth nothing here.
+	// Required token audience (aud), so that tokens for other services are rejected.
 	Audience *string `json:"audience,omitempty"`
-	// Address of the keys that sign the tokens (JWKS). Koperator reads them every
-	// few minutes, so that brokers start while the issuer is down.
+	// URL of the token signing keys (JWKS). Koperator fetches them every few minutes, so that brokers can start while
+	// the issuer is down.
 	JWKSURL *string `json:"jwksURL,omitempty"`
-	// Claim with the name of the client, which is User:NAME in Kafka. By default
-	// sub.
+	// JWT claim with the client's name, which becomes the principal User:NAME. Defaults to sub.
 	UserClaim *string `json:"userClaim,omitempty"`
 }
 

@@ -9,20 +9,20 @@ import (
 // OperationAttemptApplyConfiguration represents a declarative configuration of the OperationAttempt type for use
 // with apply.
 //
-// OperationAttempt is an attempt that has ended.
+// OperationAttempt is a finished attempt.
 type OperationAttemptApplyConfiguration struct {
-	// Number of the attempt, from 1.
+	// Attempt number, starting at 1.
 	Attempt *int32 `json:"attempt,omitempty"`
-	// Id of its task in Cruise Control.
+	// ID of the Cruise Control task.
 	UserTaskID *string `json:"userTaskID,omitempty"`
-	// When it started.
+	// When the attempt started.
 	Start *v1.Time `json:"start,omitempty"`
-	// When it ended.
+	// When the attempt ended.
 	End *v1.Time `json:"end,omitempty"`
 	// Result: Completed, NothingToDo, Incomplete, Stopped, Failed, TaskLost or
 	// Restarted.
 	Outcome *string `json:"outcome,omitempty"`
-	// Kind of the failure.
+	// Category of the failure.
 	ErrorClass *string `json:"errorClass,omitempty"`
 	// Error message from Cruise Control.
 	Message *string `json:"message,omitempty"`

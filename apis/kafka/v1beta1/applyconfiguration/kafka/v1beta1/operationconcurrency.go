@@ -5,17 +5,17 @@ package v1beta1
 // OperationConcurrencyApplyConfiguration represents a declarative configuration of the OperationConcurrency type for use
 // with apply.
 //
-// OperationConcurrency is how many replicas and leaders move at the same time.
+// OperationConcurrency limits concurrent replica and leader movements.
 type OperationConcurrencyApplyConfiguration struct {
-	// Replicas that move to or from each broker.
+	// Maximum concurrent replica movements to or from each broker.
 	PerBroker *int32 `json:"perBroker,omitempty"`
-	// Replicas that move in the whole cluster.
+	// Maximum concurrent replica movements in the cluster.
 	Cluster *int32 `json:"cluster,omitempty"`
-	// Replicas that move between the volumes of each broker.
+	// Maximum concurrent replica movements between each broker's volumes.
 	IntraBroker *int32 `json:"intraBroker,omitempty"`
-	// Leaders that move in the whole cluster.
+	// Maximum concurrent leader movements in the cluster.
 	Leaders *int32 `json:"leaders,omitempty"`
-	// Leaders that move to or from each broker.
+	// Maximum concurrent leader movements to or from each broker.
 	LeadersPerBroker *int32 `json:"leadersPerBroker,omitempty"`
 }
 

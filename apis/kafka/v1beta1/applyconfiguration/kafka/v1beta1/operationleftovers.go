@@ -9,7 +9,7 @@ package v1beta1
 type OperationLeftoversApplyConfiguration struct {
 	// Number of partitions that Kafka is still reassigning.
 	Reassignments *int32 `json:"reassignments,omitempty"`
-	// Number of throttle properties that are still set in Kafka.
+	// Number of throttle properties still set in Kafka.
 	Throttles *int32 `json:"throttles,omitempty"`
 	// Whether Cruise Control still treats the brokers as removed.
 	RecentlyRemoved *bool `json:"recentlyRemoved,omitempty"`

@@ -9,16 +9,14 @@ import (
 // OperationPaceApplyConfiguration represents a declarative configuration of the OperationPace type for use
 // with apply.
 //
-// OperationPace is how fast data moves.
+// OperationPace holds the throttle and concurrency of a reassignment.
 type OperationPaceApplyConfiguration struct {
-	// Limit for the data that moves to and from each broker, in bytes per second,
-	// such as 50Mi. It can change while data moves. By default there is no limit.
-	// The ordinary replication of the topics that move counts against it, so it
-	// must be well above that.
+	// Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
+	// of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
+	// Unlimited by default.
 	ReplicationThrottle *resource.Quantity `json:"replicationThrottle,omitempty"`
-	// How many replicas and leaders move at the same time. It can change while
-	// data moves. The built-in engine moves 5 replicas for each broker by default;
-	// Cruise Control follows its configuration.
+	// Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
+	// engine moves 5 replicas per broker, and Cruise Control follows its own configuration.
 	Concurrency *OperationConcurrencyApplyConfiguration `json:"concurrency,omitempty"`
 }
 

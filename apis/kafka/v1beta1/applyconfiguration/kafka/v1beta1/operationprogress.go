@@ -9,34 +9,32 @@ import (
 // OperationProgressApplyConfiguration represents a declarative configuration of the OperationProgress type for use
 // with apply.
 //
-// OperationProgress is how much data has moved.
+// OperationProgress reports how much data has moved.
 type OperationProgressApplyConfiguration struct {
 	// What the engine is doing: Planning, InterBroker, IntraBroker or
 	// Leadership.
 	Phase *string `json:"phase,omitempty"`
-	// Percentage of all phases that is done. It reaches 100 when Kafka has
-	// confirmed the result.
+	// Percentage complete across all phases. It reaches 100 when Kafka confirms the result.
 	Percent *int32 `json:"percent,omitempty"`
-	// Data that has moved, in bytes. Cruise Control counts a partition only when
-	// all of its data has moved.
+	// Data moved, in bytes. Cruise Control counts a partition only after all its data has moved.
 	DataMoved *int64 `json:"dataMoved,omitempty"`
-	// Data that must move in all, in bytes.
+	// Total data to move, in bytes.
 	DataTotal *int64 `json:"dataTotal,omitempty"`
-	// Number of partitions that have moved.
+	// Number of partitions moved.
 	PartitionsFinished *int32 `json:"partitionsFinished,omitempty"`
-	// Number of partitions that are moving.
+	// Number of partitions currently moving.
 	PartitionsInProgress *int32 `json:"partitionsInProgress,omitempty"`
-	// Number of partitions that must move in all.
+	// Total number of partitions to move.
 	PartitionsTotal *int32 `json:"partitionsTotal,omitempty"`
-	// Number of leaders that have moved.
+	// Number of leaders moved.
 	LeadersFinished *int32 `json:"leadersFinished,omitempty"`
-	// Number of leaders that must move in all.
+	// Total number of leaders to move.
 	LeadersTotal *int32 `json:"leadersTotal,omitempty"`
-	// Current speed, in bytes per second.
+	// Current rate, in bytes per second.
 	Rate *int64 `json:"rate,omitempty"`
-	// Remaining seconds at this speed. Absent while it is unknown.
+	// Estimated seconds remaining at the current rate. Absent if unknown.
 	ETASeconds *int64 `json:"etaSeconds,omitempty"`
-	// When the progress last changed.
+	// When the operation last made progress.
 	LastAdvance *v1.Time `json:"lastAdvance,omitempty"`
 }
 

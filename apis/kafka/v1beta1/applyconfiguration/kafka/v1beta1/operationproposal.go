@@ -9,30 +9,29 @@ import (
 // OperationProposalApplyConfiguration represents a declarative configuration of the OperationProposal type for use
 // with apply.
 //
-// OperationProposal is what the engine proposes to move.
+// OperationProposal summarizes the movements that the engine proposes.
 type OperationProposalApplyConfiguration struct {
-	// Hash of the proposal. Put it into spec.approvedProposal to approve it.
+	// Hash of the proposal. Copy it to spec.approvedProposal to approve it.
 	Hash *string `json:"hash,omitempty"`
-	// When the proposal was made.
+	// When the proposal was computed.
 	ComputedAt *v1.Time `json:"computedAt,omitempty"`
-	// Number of partitions with replicas that move to other brokers.
+	// Number of partitions with replicas to move between brokers.
 	ReplicaMovements *int32 `json:"replicaMovements,omitempty"`
-	// Data that moves to other brokers, in bytes.
+	// Data to move between brokers, in bytes.
 	DataToMove *int64 `json:"dataToMove,omitempty"`
-	// Number of replicas that move to another volume of the same broker.
+	// Number of replicas to move between volumes of the same broker.
 	IntraBrokerReplicaMovements *int32 `json:"intraBrokerReplicaMovements,omitempty"`
-	// Data that moves to another volume of the same broker, in bytes.
+	// Data to move between volumes of the same broker, in bytes.
 	IntraBrokerDataToMove *int64 `json:"intraBrokerDataToMove,omitempty"`
-	// Number of partitions that only get another leader.
+	// Number of partitions where only the leader changes.
 	LeaderMovements *int32 `json:"leaderMovements,omitempty"`
-	// How well the load is balanced now, from 0 to 100.
+	// Balancedness score before the operation, from 0 to 100.
 	BalancednessBefore *string `json:"balancednessBefore,omitempty"`
-	// How well the load will be balanced, from 0 to 100.
+	// Expected balancedness score after the operation, from 0 to 100.
 	BalancednessAfter *string `json:"balancednessAfter,omitempty"`
 	// Goals that the proposal does not meet.
 	ViolatedGoals []string `json:"violatedGoals,omitempty"`
-	// Whether the cluster has the right number of brokers, according to Cruise
-	// Control.
+	// Whether Cruise Control considers the cluster right-sized, under-provisioned or over-provisioned.
 	ProvisionStatus *string `json:"provisionStatus,omitempty"`
 	// Number of brokers that Cruise Control recommends, and why.
 	ProvisionRecommendation *string `json:"provisionRecommendation,omitempty"`

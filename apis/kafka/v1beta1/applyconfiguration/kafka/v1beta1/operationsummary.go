@@ -5,13 +5,13 @@ package v1beta1
 // OperationSummaryApplyConfiguration represents a declarative configuration of the OperationSummary type for use
 // with apply.
 //
-// OperationSummary is the state of an operation in one line.
+// OperationSummary is a one-line summary of an operation.
 type OperationSummaryApplyConfiguration struct {
-	// How much of the work is done, such as 42%.
+	// Percentage complete, such as 42%.
 	Progress *string `json:"progress,omitempty"`
-	// Data that has moved, of all that must move, such as 5.0/17.8 GiB.
+	// Data moved out of the total, such as 5.0/17.8 GiB.
 	Moved *string `json:"moved,omitempty"`
-	// Remaining time, such as 12m.
+	// Estimated time remaining, such as 12m.
 	ETA *string `json:"eta,omitempty"`
 	// What the operation is waiting for, or its result.
 	Message *string `json:"message,omitempty"`

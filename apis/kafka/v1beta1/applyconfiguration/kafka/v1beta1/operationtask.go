@@ -11,44 +11,40 @@ import (
 //
 // OperationTask is one attempt of an operation.
 type OperationTaskApplyConfiguration struct {
-	// Number of the attempt, from 1.
+	// Attempt number, starting at 1.
 	Attempt *int32 `json:"attempt,omitempty"`
-	// Number of the proposal within the attempt, from 1.
+	// Proposal number within the attempt, starting at 1.
 	Proposal *int32 `json:"proposal,omitempty"`
-	// Id of the task in Cruise Control that makes the proposal. Empty if none
-	// does.
+	// ID of the Cruise Control task that is computing the proposal, if any.
 	ProposalTaskID *string `json:"proposalTaskID,omitempty"`
-	// Since when Cruise Control has been making the proposal.
+	// When Cruise Control started computing the proposal.
 	ProposingSince *v1.MicroTime `json:"proposingSince,omitempty"`
-	// Whether brokers that were removed recently may receive replicas, because
-	// Cruise Control found no proposal without them.
+	// Whether recently removed brokers may receive replicas, because Cruise Control found no proposal without them.
 	IncludeRecentlyRemoved *bool `json:"includeRecentlyRemoved,omitempty"`
-	// The reason that Koperator sends with the request, and finds the task by.
+	// The reason string that Koperator sends with the request and later uses to find the task.
 	CorrelationID *string `json:"correlationID,omitempty"`
-	// Id of the task in Cruise Control that moves the data.
+	// ID of the Cruise Control task that moves the data.
 	UserTaskID *string `json:"userTaskID,omitempty"`
-	// The process of Cruise Control that received the request, as in
-	// status.cruiseControl.instance of the KafkaCluster.
+	// The Cruise Control process that received the request, as in the KafkaCluster's status.cruiseControl.instance.
 	Instance *string `json:"instance,omitempty"`
 	// When Koperator decided to send the request.
 	IntentAt *v1.MicroTime `json:"intentAt,omitempty"`
 	// When Koperator sent the request.
 	SubmittedAt *v1.Time `json:"submittedAt,omitempty"`
-	// Since when data has been moving.
+	// When data started moving.
 	ExecutingSince *v1.Time `json:"executingSince,omitempty"`
-	// Hash of the proposal that Cruise Control executes.
+	// Hash of the proposal that Cruise Control is executing.
 	ExecutedProposal *string `json:"executedProposal,omitempty"`
 	// When Koperator last asked Cruise Control to stop.
 	StopAskedAt *v1.MicroTime `json:"stopAskedAt,omitempty"`
-	// When Cruise Control first reported that the task is complete. Koperator
-	// waits for a second report.
+	// When Cruise Control first reported the task as complete. Koperator waits for a second report.
 	CompletedSeenAt *v1.MicroTime `json:"completedSeenAt,omitempty"`
 	// Why the attempt was stopped: Cancelled, Stalled, Deadline or Failed.
 	StopReason *string `json:"stopReason,omitempty"`
-	// Result of the attempt: Completed, NothingToDo, Incomplete, Stopped, Failed,
-	// TaskLost or Restarted. Empty until it has ended.
+	// Result of the attempt: Completed, NothingToDo, Incomplete, Stopped, Failed, TaskLost or Restarted. Empty until
+	// the attempt ends.
 	Outcome *string `json:"outcome,omitempty"`
-	// Kind of the failure.
+	// Category of the failure.
 	ErrorClass *string `json:"errorClass,omitempty"`
 	// Error message from Cruise Control.
 	ErrorMessage *string `json:"errorMessage,omitempty"`

@@ -5,11 +5,11 @@ package v1beta1
 // OperationThrottleApplyConfiguration represents a declarative configuration of the OperationThrottle type for use
 // with apply.
 //
-// OperationThrottle is the replication throttle that is set in Kafka.
+// OperationThrottle is the replication throttle currently set in Kafka.
 type OperationThrottleApplyConfiguration struct {
-	// Limit for each broker, in bytes per second.
+	// Limit per broker, in bytes per second.
 	Rate *int64 `json:"rate,omitempty"`
-	// Number of topics that have it.
+	// Number of throttled topics.
 	Topics *int32 `json:"topics,omitempty"`
 }
 

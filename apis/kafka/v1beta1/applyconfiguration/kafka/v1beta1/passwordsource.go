@@ -5,12 +5,11 @@ package v1beta1
 // PasswordSourceApplyConfiguration represents a declarative configuration of the PasswordSource type for use
 // with apply.
 //
-// PasswordSource is a Secret with a password.
+// PasswordSource refers to a password in a Secret.
 type PasswordSourceApplyConfiguration struct {
-	// Name of the Secret, in the namespace of the KafkaUser. A change is noticed
-	// within a minute.
+	// Name of the Secret, in the KafkaUser's namespace. Changes are picked up within a minute.
 	SecretName *string `json:"secretName,omitempty"`
-	// Key of the password in the Secret. By default password.
+	// Key of the password in the Secret. Defaults to password.
 	Key *string `json:"key,omitempty"`
 }
 

@@ -7,9 +7,9 @@ package v1beta1
 //
 // QuorumStatus is the metadata quorum (KIP-595, KIP-853).
 type QuorumStatusApplyConfiguration struct {
-	// Id of the active controller; absent while there is none.
+	// ID of the active controller. Absent if there is none.
 	Leader *int32 `json:"leader,omitempty"`
-	// Ids of the voters.
+	// IDs of the voters.
 	Voters []int32 `json:"voters,omitempty"`
 }
 

@@ -5,10 +5,9 @@ package v1beta1
 // RackAwarenessApplyConfiguration represents a declarative configuration of the RackAwareness type for use
 // with apply.
 //
-// RackAwareness is how a broker gets its rack.
+// RackAwareness configures how brokers are assigned to racks.
 type RackAwarenessApplyConfiguration struct {
-	// Label of the Kubernetes Node whose value becomes the broker's rack
-	// (broker.rack). By default topology.kubernetes.io/zone.
+	// Worker node label whose value becomes the broker's rack (broker.rack). Defaults to topology.kubernetes.io/zone.
 	NodeLabel *string `json:"nodeLabel,omitempty"`
 }
 

@@ -5,19 +5,17 @@ package v1beta1
 // RebalanceAutomationApplyConfiguration represents a declarative configuration of the RebalanceAutomation type for use
 // with apply.
 //
-// RebalanceAutomation is when the cluster is rebalanced: on a schedule, when
-// its goals are violated, or both.
+// RebalanceAutomation configures automatic rebalances: on a schedule, on goal violations, or both.
 type RebalanceAutomationApplyConfiguration struct {
-	// When to rebalance, in cron format: `0 3 * * 6` is every Saturday at 3 a.m. A
-	// run is skipped while the last one is still in progress.
+	// Cron schedule for rebalances: `0 3 * * 6` means Saturdays at 03:00. A run is skipped if the previous one is still
+	// in progress.
 	Schedule *string `json:"schedule,omitempty"`
-	// Time zone of the schedule, such as Europe/Budapest. By default UTC.
+	// Time zone of the schedule, such as Europe/Budapest. Defaults to UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
-	// Rebalances the cluster when a goal is violated, but not while a broker is
-	// down or other work is in progress. With the built-in engine, that means a
-	// rack or capacity violation, or an imbalance of more than 30%. A goal that a
-	// rebalance leaves violated does not start another one until it has been met.
-	// {} is enough. Adding or removing it restarts Cruise Control.
+	// Rebalances the cluster when a goal is violated, unless a broker is down or other work is in progress. Enable it
+	// with `onGoalViolation: {}`. For the built-in engine, a violation is a rack or capacity violation, or an imbalance
+	// above 30%. A goal that a rebalance fails to meet triggers no further rebalance until it has been met. Adding or
+	// removing this field restarts Cruise Control.
 	OnGoalViolation *GoalViolationAutomationApplyConfiguration `json:"onGoalViolation,omitempty"`
 }
 

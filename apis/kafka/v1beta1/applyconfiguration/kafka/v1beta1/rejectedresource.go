@@ -5,13 +5,13 @@ package v1beta1
 // RejectedResourceApplyConfiguration represents a declarative configuration of the RejectedResource type for use
 // with apply.
 //
-// RejectedResource is a part of the configuration that proxies have rejected.
+// RejectedResource is an Envoy resource that proxies have rejected.
 type RejectedResourceApplyConfiguration struct {
 	// Type and name of the Envoy resource, such as Listener kafka/orders/public.
 	Resource *string `json:"resource,omitempty"`
 	// Error message from Envoy.
 	Message *string `json:"message,omitempty"`
-	// Number of proxies that have rejected it.
+	// Number of proxies that rejected the resource.
 	Proxies *int32 `json:"proxies,omitempty"`
 }
 

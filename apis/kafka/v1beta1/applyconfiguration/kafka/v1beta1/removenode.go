@@ -7,7 +7,7 @@ package v1beta1
 //
 // RemoveNode is a broker to remove.
 type RemoveNodeApplyConfiguration struct {
-	// Id of the broker. It must not be a controller too.
+	// ID of the broker. It must not also be a controller.
 	Node *int32 `json:"node,omitempty"`
 }
 

@@ -9,12 +9,11 @@ import (
 // ResourceLimitsApplyConfiguration represents a declarative configuration of the ResourceLimits type for use
 // with apply.
 //
-// ResourceLimits limits the command resources. A resource without a limit is never
-// raised.
+// ResourceLimits limits the resources command. A resource without a maximum is never increased.
 type ResourceLimitsApplyConfiguration struct {
-	// Most CPU that a node may request, such as 8.
+	// Maximum CPU request of a node, such as 8.
 	MaxCPU *resource.Quantity `json:"maxCPU,omitempty"`
-	// Most memory that a node may request, such as 32Gi.
+	// Maximum memory request of a node, such as 32Gi.
 	MaxMemory *resource.Quantity `json:"maxMemory,omitempty"`
 }
 

@@ -10,27 +10,23 @@ import (
 // RolloutApplyConfiguration represents a declarative configuration of the Rollout type for use
 // with apply.
 //
-// Rollout is when and how nodes are restarted for a change that needs it.
-// status.nodes[].restartReason announces every restart. Nodes that do not run
-// are repaired at once, whatever it says.
+// Rollout configures when and how rolling restarts happen. status.nodes[].restartReason shows each pending restart.
+// These settings do not delay the recovery of nodes that are down.
 type RolloutApplyConfiguration struct {
-	// Automatic (the default) restarts nodes as soon as that is safe. Window does
-	// so only in the given windows. Manual restarts only the nodes whose Pods have
-	// the annotation kafka.koperator.dev/restart; with any policy, this annotation
-	// restarts a node on request.
+	// Automatic (default) restarts nodes as soon as it is safe. Window restarts them only during the maintenance
+	// windows. Manual restarts only nodes whose Pods have the kafka.koperator.dev/restart annotation, which requests a
+	// restart under any policy.
 	Policy *kafkav1beta1.RolloutPolicy `json:"policy,omitempty"`
-	// When nodes may be restarted with the policy Window. A restart that has begun
-	// is completed, also if its window ends.
+	// Maintenance windows for the Window policy. A node's restart that is in progress finishes even if the window
+	// closes.
 	Windows []WindowApplyConfiguration `json:"windows,omitempty"`
-	// How many brokers may be restarted at the same time, as a number or as a part
-	// of all brokers, such as 25%. By default 10%, and always at least one. They
-	// are from the same rack, and all partitions keep min.insync.replicas. The
-	// first broker with a new configuration is restarted alone.
+	// Maximum number of brokers that restart in parallel, as a number or a percentage of all brokers, such as 25%.
+	// Defaults to 10%, and is always at least one. A batch comes from one rack, and must leave every partition with
+	// min.insync.replicas. The first broker with a new configuration restarts alone, as a canary.
 	MaxUnavailable *intstr.IntOrString `json:"maxUnavailable,omitempty"`
-	// What to do about partitions that have no more replicas than
-	// min.insync.replicas: nobody can write to them while one of their brokers
-	// restarts. Allow (the default) restarts the broker all the same. Block waits
-	// until they have more replicas.
+	// How to handle partitions whose replication factor does not exceed min.insync.replicas, which are not writable
+	// while one of their brokers restarts. Allow (default) restarts the broker anyway. Block waits until they have more
+	// replicas.
 	UnprotectedPartitions *kafkav1beta1.UnprotectedPartitions `json:"unprotectedPartitions,omitempty"`
 }
 

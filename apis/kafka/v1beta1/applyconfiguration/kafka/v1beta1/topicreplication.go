@@ -5,13 +5,12 @@ package v1beta1
 // TopicReplicationApplyConfiguration represents a declarative configuration of the TopicReplication type for use
 // with apply.
 //
-// TopicReplication is the replication factor that topics should have.
+// TopicReplication is the desired replication factor for a set of topics.
 type TopicReplicationApplyConfiguration struct {
-	// Names of the topics. A * stands for any number of characters: orders-* means
-	// every topic whose name starts with orders-. Kafka's own topics, such as
-	// __consumer_offsets, are meant only by names that start with __.
+	// Topic names. The * wildcard matches any characters, as in orders-*. Internal topics such as __consumer_offsets
+	// match only names that start with __.
 	Names []string `json:"names,omitempty"`
-	// Number of replicas of each partition.
+	// Number of replicas per partition.
 	ReplicationFactor *int32 `json:"replicationFactor,omitempty"`
 }
 

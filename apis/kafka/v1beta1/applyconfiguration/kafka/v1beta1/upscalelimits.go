@@ -5,13 +5,12 @@ package v1beta1
 // UpScaleLimitsApplyConfiguration represents a declarative configuration of the UpScaleLimits type for use
 // with apply.
 //
-// UpScaleLimits limits the command upScale.
+// UpScaleLimits limits the upScale command.
 type UpScaleLimitsApplyConfiguration struct {
-	// The entry of spec.nodeGroups that gets new brokers. By default the group in
-	// the alert's annotation brokerConfigGroup, or else the first group with the
-	// role broker alone.
+	// Node group that new brokers join. Defaults to the group in the alert's brokerConfigGroup annotation, or else the
+	// first broker-only group.
 	Group *string `json:"group,omitempty"`
-	// Largest number of brokers in the cluster.
+	// Maximum number of brokers in the cluster.
 	MaxBrokers *int32 `json:"maxBrokers,omitempty"`
 }
 

@@ -9,19 +9,18 @@ import (
 // UserAuthenticationApplyConfiguration represents a declarative configuration of the UserAuthentication type for use
 // with apply.
 //
-// UserAuthentication says how a user proves who it is.
+// UserAuthentication configures how a user authenticates.
 type UserAuthenticationApplyConfiguration struct {
-	// TLS: a certificate. SCRAM: a user name and a password. None: something that
-	// Koperator does not make, such as a token of your identity provider.
+	// TLS: a client certificate. SCRAM: a username and password. None: credentials that Koperator does not issue, such
+	// as a token from your identity provider.
 	Type *kafkav1beta1.AuthenticationType `json:"type,omitempty"`
-	// Name of the listener that the user connects to. By default the first one that
-	// accepts the credentials, with encryption if there is one.
+	// Name of the listener that the user connects to. Defaults to the first listener that accepts the credentials,
+	// preferring encrypted ones.
 	Listener *string `json:"listener,omitempty"`
-	// A password of your own. By default, Koperator makes one.
+	// An existing password to use. By default, Koperator generates one.
 	Password *PasswordSourceApplyConfiguration `json:"password,omitempty"`
-	// Name of the user in Kafka, if it is not NAMESPACE.NAME: the subject of a
-	// token or of a certificate, or ANONYMOUS for clients without authentication.
-	// Only KafkaUsers in the namespace of the KafkaCluster can have it.
+	// Name of the user in Kafka, instead of NAMESPACE.NAME: a token or certificate subject, or ANONYMOUS for
+	// unauthenticated clients. Allowed only in the KafkaCluster's namespace.
 	Principal *string `json:"principal,omitempty"`
 }
 

@@ -9,16 +9,15 @@ import (
 // UserQuotasApplyConfiguration represents a declarative configuration of the UserQuotas type for use
 // with apply.
 //
-// UserQuotas limit a user on each broker.
+// UserQuotas holds a user's quotas, per broker.
 type UserQuotasApplyConfiguration struct {
 	// Bytes per second that the user can write, such as 10Mi.
 	ProducerByteRate *resource.Quantity `json:"producerByteRate,omitempty"`
 	// Bytes per second that the user can read, such as 10Mi.
 	ConsumerByteRate *resource.Quantity `json:"consumerByteRate,omitempty"`
-	// Share of the time of a broker's threads: 100 is one thread.
+	// Percentage of broker thread time that the user can consume, where 100 is one thread.
 	RequestPercentage *int32 `json:"requestPercentage,omitempty"`
-	// Partitions per second that the user can create and delete, in the whole
-	// cluster.
+	// Partitions per second that the user can create or delete, across the cluster.
 	ControllerMutationRate *int32 `json:"controllerMutationRate,omitempty"`
 }
 

@@ -9,18 +9,14 @@ import (
 // VolumeApplyConfiguration represents a declarative configuration of the Volume type for use
 // with apply.
 //
-// Volume is a PersistentVolumeClaim with one of Kafka's log directories. It is
-// mounted at /var/lib/kafka/NAME.
+// Volume is a PersistentVolumeClaim (PVC) that holds one Kafka log directory. It is mounted at /var/lib/kafka/NAME.
 type VolumeApplyConfiguration struct {
-	// Name of the volume. The volume b of node 102 in the cluster orders is the
-	// PersistentVolumeClaim orders-102-b.
+	// Name of the volume. For example, volume b of node 102 in the orders cluster is the PVC orders-102-b.
 	Name *string `json:"name,omitempty"`
-	// Size of the volume, such as 100Gi. It can grow if the StorageClass allows
-	// that. It cannot shrink: if a node gets a smaller size than its group had,
-	// its volume stays as large as it is.
+	// Size of the volume, such as 100Gi. It can grow if the StorageClass allows expansion. It never shrinks: if you
+	// override a group's volume with a smaller size, the existing volume keeps its size.
 	Size *resource.Quantity `json:"size,omitempty"`
-	// StorageClass of the volume. By default the default class of the Kubernetes
-	// cluster. It cannot change.
+	// StorageClass of the volume. Defaults to the Kubernetes cluster's default StorageClass. Immutable.
 	StorageClassName *string `json:"storageClassName,omitempty"`
 }
 

@@ -11,7 +11,7 @@ import (
 //
 // VolumeLimits limits the size of volumes.
 type VolumeLimitsApplyConfiguration struct {
-	// Largest size of a volume, such as 2Ti.
+	// Maximum volume size, such as 2Ti.
 	MaxSize *resource.Quantity `json:"maxSize,omitempty"`
 }
 

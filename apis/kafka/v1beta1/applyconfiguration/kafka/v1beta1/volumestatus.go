@@ -15,9 +15,9 @@ type VolumeStatusApplyConfiguration struct {
 	Name *string `json:"name,omitempty"`
 	// Pending, Unmounted, Resizing, Draining or Removing. Absent while the volume is in use.
 	Phase *kafkav1beta1.VolumePhase `json:"phase,omitempty"`
-	// Tells this volume from an earlier one with the same name.
+	// Distinguishes this volume from an earlier one with the same name.
 	UID *string `json:"uid,omitempty"`
-	// Capacity of the volume. Absent if it is the size in the spec.
+	// Capacity of the volume. Absent if it equals the size in the spec.
 	Capacity *string `json:"capacity,omitempty"`
 }
 

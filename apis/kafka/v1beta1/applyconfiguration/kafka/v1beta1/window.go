@@ -9,14 +9,13 @@ import (
 // WindowApplyConfiguration represents a declarative configuration of the Window type for use
 // with apply.
 //
-// Window is a time that comes again and again, such as every Saturday night.
+// Window is a recurring maintenance window, such as every Saturday night.
 type WindowApplyConfiguration struct {
-	// When the window begins, in cron format: `0 2 * * 6` is every Saturday at
-	// 2 a.m.
+	// Cron schedule for the start of the window: `0 2 * * 6` means Saturdays at 02:00.
 	Schedule *string `json:"schedule,omitempty"`
-	// How long the window is, such as 4h.
+	// Length of the window, such as 4h.
 	Duration *v1.Duration `json:"duration,omitempty"`
-	// Time zone of the schedule, such as Europe/Budapest. By default UTC.
+	// Time zone of the schedule, such as Europe/Budapest. Defaults to UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
 }
 
