@@ -46,9 +46,9 @@ type Options struct {
 
 // BindFlags adds the flags of broker-manager.
 func (o *Options) BindFlags(flags *flag.FlagSet) {
-	flags.StringVar(&o.PageAddress, "page-bind-address", ":8443", "Address of the status page; 0 switches it off.")
+	flags.StringVar(&o.PageAddress, "page-bind-address", ":8443", "Address of the status page, or 0 to disable it.")
 	flags.StringVar(&o.JMXExporterImage, jmxexporter.ImageFlag, os.Getenv(jmxexporter.ImageVariable), jmxexporter.ImageUsage)
-	flags.IntVar(&o.MaxLagSeries, "max-lag-series", 1000, "Most series of consumer lag for each cluster; 0 switches the measurement off.")
+	flags.IntVar(&o.MaxLagSeries, "max-lag-series", 1000, "Maximum number of consumer lag series per cluster, or 0 to disable lag measurement.")
 }
 
 // The program's own CA (internal/serving).

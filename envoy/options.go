@@ -37,12 +37,12 @@ type Options struct {
 
 // BindFlags adds the flags of envoy-manager.
 func (o *Options) BindFlags(flags *flag.FlagSet) {
-	flags.StringVar(&o.XDSAddress, "xds-bind-address", ":18000", "Address of the xDS server, from which proxies get their configuration.")
-	flags.StringVar(&o.XDSService, "xds-service", "envoy-manager", "Service of the xDS server, in the same namespace and with the same port.")
-	flags.StringVar(&o.Image, "image", "", "Image of envoy-manager, from which proxies get the program that drains them; empty for the image of the own Pod.")
-	flags.StringVar(&o.Self.Name, "pod-name", os.Getenv("POD_NAME"), "Name of the own Pod.")
-	flags.StringVar(&o.PodIP, "pod-ip", os.Getenv("POD_IP"), "IP addresses of the own Pod, separated by commas. Proxies listen on addresses of the same kinds.")
-	flags.StringVar((*string)(&o.Self.UID), "pod-uid", os.Getenv("POD_UID"), "UID of the own Pod.")
+	flags.StringVar(&o.XDSAddress, "xds-bind-address", ":18000", "Address of the xDS server that configures the proxies.")
+	flags.StringVar(&o.XDSService, "xds-service", "envoy-manager", "Name of the xDS server's Service. It must be in the same namespace and use the same port.")
+	flags.StringVar(&o.Image, "image", "", "The envoy-manager image that proxies copy their drain helper from. Defaults to this Pod's image.")
+	flags.StringVar(&o.Self.Name, "pod-name", os.Getenv("POD_NAME"), "Name of this Pod.")
+	flags.StringVar(&o.PodIP, "pod-ip", os.Getenv("POD_IP"), "Comma-separated IP addresses of this Pod. Proxies listen on the same IP families.")
+	flags.StringVar((*string)(&o.Self.UID), "pod-uid", os.Getenv("POD_UID"), "UID of this Pod.")
 }
 
 // server is the address of the xDS server for proxies.

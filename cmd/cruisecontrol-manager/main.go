@@ -14,8 +14,8 @@ import (
 )
 
 var (
-	alertsAddress  = flag.String("alerts-bind-address", ":9443", "Address at which alerts are received; 0 switches that off.")
-	alertsClientCA = flag.String("alerts-client-ca", "", "File with the CAs of senders of alerts that show a client certificate instead of a token.")
+	alertsAddress  = flag.String("alerts-bind-address", ":9443", "Address of the alert receiver, or 0 to disable it.")
+	alertsClientCA = flag.String("alerts-client-ca", "", "CA bundle file for alert senders that authenticate with a client certificate instead of a token.")
 	exporterImage  = flag.String(jmxexporter.ImageFlag, os.Getenv(jmxexporter.ImageVariable), jmxexporter.ImageUsage)
 )
 

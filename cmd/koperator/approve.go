@@ -21,13 +21,13 @@ import (
 func approveCommand(k *kubernetes) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "approve (operation | adjustment) NAME",
-		Short: "Show what an operation or an adjustment would do, and approve it",
-		Long: `Show what a CruiseControlOperation or a KafkaAdjustment would do, and approve it.
+		Short: "Review and approve an operation or adjustment",
+		Long: `Show what a CruiseControlOperation or KafkaAdjustment would do, then approve it.
 
-To approve a manual rollout, use "restart CLUSTER --pending".`,
+To approve a rolling restart under the Manual policy, use "restart CLUSTER --pending".`,
 		Args: cobra.ExactArgs(2),
 	}
-	yes := command.Flags().BoolP("yes", "y", false, "Do not ask")
+	yes := command.Flags().BoolP("yes", "y", false, "Skip the confirmation prompt")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		c, err := k.connect()
 		if err != nil {

@@ -47,18 +47,18 @@ func bundleCommand(k *kubernetes) *cobra.Command {
 	b := &bundle{}
 	command := k.onTarget(&cobra.Command{
 		Use:   "support-bundle CLUSTER",
-		Short: "Write what a maintainer needs into a ZIP file, without secrets",
-		Long: `Write what a maintainer needs into a ZIP file: resources, Events, logs, partitions and the quorum.
+		Short: "Collect diagnostics in a ZIP file, with secrets redacted",
+		Long: `Collect diagnostics in a ZIP file: resources, Events, logs, partitions and the quorum.
 
-Secrets are read only to remove their values from everything else. Nothing is sent anywhere.`,
+The command reads Secrets only to redact their values from the bundle. It uploads nothing.`,
 	}, func(ctx context.Context, t *target) error {
 		b.target = t
 		return b.run(ctx)
 	})
 	command.Args = cobra.ExactArgs(1)
-	command.Flags().StringVarP(&b.file, "output", "o", "", "File to create; by default CLUSTER-TIME.zip")
-	command.Flags().Int64Var(&b.tail, "tail", 5000, "Lines from the end of each log; 0 for no logs")
-	command.Flags().BoolVar(&b.unchecked, "unchecked", false, "Write the bundle even if you may not read the Secrets whose values could be in logs and messages")
+	command.Flags().StringVarP(&b.file, "output", "o", "", "File to create (default CLUSTER-TIME.zip)")
+	command.Flags().Int64Var(&b.tail, "tail", 5000, "Number of recent lines per log, or 0 to omit logs")
+	command.Flags().BoolVar(&b.unchecked, "unchecked", false, "Write the bundle even without permission to read Secrets. Their values may then appear in logs and messages")
 	operatorNamespaceFlag(command, &b.operatorNamespace)
 	return command
 }

@@ -30,16 +30,16 @@ func diffCommand(k *kubernetes) *cobra.Command {
 	d := &diff{}
 	command := &cobra.Command{
 		Use:   "diff (-f FILE | CLUSTER)",
-		Short: "Show what an edit or an upgrade would restart",
-		Long: `Show what an edit or an upgrade would restart. Nothing is changed.
+		Short: "Preview the restarts that a change or upgrade would cause",
+		Long: `Preview the restarts that a change or upgrade would cause, without changing anything.
 
-This program contains the code with which broker-manager of the same version decides.
-With a file, it shows what applying the KafkaClusters in it would do. With the name of
-a cluster, it shows what upgrading Koperator to the version of this program would do.`,
+With a file, show the effect of applying its KafkaClusters. With a cluster name, show the
+effect of upgrading Koperator to the plugin's version. The plugin uses the same decision
+logic as that version of broker-manager.`,
 		Args: cobra.MaximumNArgs(1),
 	}
-	command.Flags().StringVarP(&d.file, "filename", "f", "", "Manifests, or - for standard input. Other kinds than KafkaCluster are ignored")
-	command.Flags().BoolVar(&d.failOnRestart, "fail-on-restart", false, "Exit with 1 if a node may restart or stop")
+	command.Flags().StringVarP(&d.file, "filename", "f", "", "Manifest file, or - for standard input. Only KafkaClusters are read")
+	command.Flags().BoolVar(&d.failOnRestart, "fail-on-restart", false, "Exit with status 1 if a node may restart or stop")
 	command.RunE = func(command *cobra.Command, args []string) (err error) {
 		if (d.file == "") == (len(args) == 0) {
 			return errors.New("name either a file or a cluster")

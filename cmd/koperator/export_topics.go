@@ -32,16 +32,15 @@ func exportTopicsCommand(k *kubernetes) *cobra.Command {
 	e := exportTopics{}
 	command := &cobra.Command{
 		Use:   "topics CLUSTER [NAME-PATTERN...]",
-		Short: "Write topics that exist in Kafka as KafkaTopics",
-		Long: `Write topics that exist in Kafka as KafkaTopics.
+		Short: "Export existing topics as KafkaTopic manifests",
+		Long: `Export existing topics as KafkaTopic manifests.
 
-If you apply them, Koperator takes the topics over as they are and changes nothing
-in Kafka. Kafka's internal topics are left out, and so are those that have a
-KafkaTopic already.`,
-		Example: `  # All topics of the KafkaCluster orders
+When you apply the manifests, Koperator adopts the topics without changing them.
+Internal topics and topics that already have a KafkaTopic are skipped.`,
+		Example: `  # Export all topics of the orders cluster
   kubectl koperator export topics orders --namespace kafka > topics.yaml
 
-  # The topics of a team, for its own namespace
+  # Adopt one team's topics in the team's namespace
   kubectl koperator export topics orders 'payments.*' --namespace kafka --to-namespace payments | kubectl apply -f -`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
@@ -53,8 +52,8 @@ KafkaTopic already.`,
 			return e.run(command.Context(), c, c.kafkaOf)
 		},
 	}
-	command.Flags().StringVar(&e.toNamespace, "to-namespace", "", "Namespace of the KafkaTopics. By default that of the KafkaCluster")
-	command.Flags().BoolVar(&e.includeManaged, "include-managed", false, "Also write topics that have a KafkaTopic")
+	command.Flags().StringVar(&e.toNamespace, "to-namespace", "", "Namespace for the KafkaTopics (default: the KafkaCluster's namespace)")
+	command.Flags().BoolVar(&e.includeManaged, "include-managed", false, "Include topics that already have a KafkaTopic")
 	return command
 }
 

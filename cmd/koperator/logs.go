@@ -37,7 +37,7 @@ const (
 var operatorLabels = client.MatchingLabels{"app.kubernetes.io/part-of": "koperator"}
 
 func operatorNamespaceFlag(command *cobra.Command, namespace *string) {
-	command.Flags().StringVar(namespace, "operator-namespace", "koperator-system", "Namespace of Koperator's programs")
+	command.Flags().StringVar(namespace, "operator-namespace", "koperator-system", "Namespace that Koperator is installed in")
 }
 
 type logs struct {
@@ -53,13 +53,13 @@ type logs struct {
 
 func logsCommand(k *kubernetes) *cobra.Command {
 	l := &logs{options: corev1.PodLogOptions{Timestamps: true}}
-	command := &cobra.Command{Use: "logs CLUSTER [NODE...]", Short: "Show the logs of many Pods as one, in the order of time"}
+	command := &cobra.Command{Use: "logs CLUSTER [NODE...]", Short: "Show the logs of a cluster's Pods, merged in time order"}
 	flags := command.Flags()
-	flags.StringVar(&l.of, "of", ofKafka, "kafka, envoy, cruise-control or operator")
-	flags.BoolVarP(&l.options.Follow, "follow", "f", false, "Keep reading, also after restarts")
-	flags.BoolVarP(&l.options.Previous, "previous", "p", false, "The logs of containers that have crashed")
-	flags.DurationVar(&l.since, "since", 0, "All lines that are newer than this, such as 10m")
-	flags.Int64Var(&l.tail, "tail", 100, "Lines from the end of each log; -1 for all")
+	flags.StringVar(&l.of, "of", ofKafka, "Component to show logs for: kafka, envoy, cruise-control or operator")
+	flags.BoolVarP(&l.options.Follow, "follow", "f", false, "Stream the logs, continuing across restarts")
+	flags.BoolVarP(&l.options.Previous, "previous", "p", false, "Show the logs of crashed containers")
+	flags.DurationVar(&l.since, "since", 0, "Show all lines newer than this duration, such as 10m")
+	flags.Int64Var(&l.tail, "tail", 100, "Number of recent lines per log, or -1 for all")
 	operatorNamespaceFlag(command, &l.operatorNamespace)
 	command.MarkFlagsMutuallyExclusive("follow", "previous")
 	command.MarkFlagsMutuallyExclusive("since", "tail")

@@ -27,7 +27,7 @@ func newCommand() *cobra.Command {
 	k := &kubernetes{ConfigFlags: genericclioptions.NewConfigFlags(true)}
 	command := &cobra.Command{
 		Use:          "kubectl-koperator",
-		Short:        "Look after Kafka clusters that Koperator runs",
+		Short:        "Inspect and operate Kafka clusters managed by Koperator",
 		Annotations:  map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl koperator"},
 		Version:      version.Version,
 		SilenceUsage: true,
@@ -38,7 +38,7 @@ func newCommand() *cobra.Command {
 	}
 	k.AddFlags(command.PersistentFlags())
 
-	export := &cobra.Command{Use: "export", Short: "Write what exists in Kafka as manifests"}
+	export := &cobra.Command{Use: "export", Short: "Export existing Kafka resources as manifests"}
 	export.AddCommand(exportTopicsCommand(k))
 
 	command.AddCommand(statusCommand(k), pageCommand(k), export, migrateCommand(k), releaseCommand(k))

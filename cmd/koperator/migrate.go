@@ -17,11 +17,14 @@ func migrateCommand(k *kubernetes) *cobra.Command {
 	options, accepted := migrate.Options{TopicObjectName: inventedName}, false
 	command := &cobra.Command{
 		Use:   "migrate FILE...",
-		Short: "Translate manifests of Strimzi or Banzai Cloud's Koperator, or values of Bitnami's chart",
-		Long: `Writes KafkaClusters, KafkaTopics and KafkaUsers to standard output, and lists on standard error what it has changed
-or left out. The file - is standard input. --namespace is the namespace of the new cluster.
+		Short: "Convert Strimzi or Banzai Cloud Koperator manifests, or Bitnami chart values",
+		Long: `Convert Strimzi or Banzai Cloud Koperator manifests, or Bitnami chart values.
 
-It does not connect to Kubernetes, and moves no data: see docs/migration.md.`,
+The KafkaClusters, KafkaTopics and KafkaUsers go to standard output, and a list of changed
+or omitted settings goes to standard error. Use - to read from standard input, and
+--namespace to set the new cluster's namespace.
+
+The command does not connect to Kubernetes or move any data. See docs/migration.md.`,
 		Example: `  kubectl koperator migrate kafka.yaml topics/*.yaml -n kafka-new > new.yaml
   helm get values orders -o yaml | kubectl koperator migrate - --bitnami-release orders > new.yaml`,
 		Args: cobra.MinimumNArgs(1),
@@ -30,8 +33,8 @@ It does not connect to Kubernetes, and moves no data: see docs/migration.md.`,
 			return migrateFiles(command, names, options, accepted)
 		},
 	}
-	command.Flags().StringVar(&options.BitnamiRelease, "bitnami-release", "", "Read values of Bitnami's chart, and give the cluster this name")
-	command.Flags().BoolVar(&accepted, "accept-risks", false, "Write the manifests even if the new cluster may be less protected, or lose data")
+	command.Flags().StringVar(&options.BitnamiRelease, "bitnami-release", "", "Read the input as Bitnami chart values, and use this as the cluster name")
+	command.Flags().BoolVar(&accepted, "accept-risks", false, "Write the manifests even if the new cluster may be less secure or lose data")
 	return command
 }
 

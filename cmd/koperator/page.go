@@ -21,15 +21,15 @@ import (
 func pageCommand(k *kubernetes) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "page",
-		Short: "Show Kafka clusters in your browser",
-		Long: `Show Kafka clusters in your browser: racks, nodes, volumes, partitions at risk,
+		Short: "Serve the status page for your browser",
+		Long: `Serve the status page for your browser. It shows racks, nodes, volumes, partitions at risk,
 operations and adjustments.
 
-The page runs on your machine, with your rights, and changes nothing.`,
+The page is read-only, runs locally and uses your RBAC permissions.`,
 		Args: cobra.NoArgs,
 	}
-	port := command.Flags().Uint16("port", 0, "Port on 127.0.0.1; by default a free one")
-	everywhere := command.Flags().BoolP("all-namespaces", "A", false, "List the clusters of all namespaces")
+	port := command.Flags().Uint16("port", 0, "Port to listen on at 127.0.0.1 (default: any free port)")
+	everywhere := command.Flags().BoolP("all-namespaces", "A", false, "List clusters in all namespaces")
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		// The page itself says what fails. The libraries would report each connection that ends.
 		log.SetLogger(logr.Discard())

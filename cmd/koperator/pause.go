@@ -17,16 +17,16 @@ import (
 func pauseCommand(k *kubernetes) *cobra.Command {
 	return k.onTarget(&cobra.Command{
 		Use:   "pause CLUSTER [NODE...]",
-		Short: "Stop changing a cluster, or some of its nodes",
-		Long: `Stop changing a cluster, or some of its nodes. Kafka keeps running, and nodes are still repaired.
-Operations of Cruise Control go on.
+		Short: "Pause changes to a cluster or to individual nodes",
+		Long: `Pause changes to a cluster or to individual nodes. Kafka keeps running, failed nodes are
+still recovered, and CruiseControlOperations continue.
 
-This sets "paused" in the spec. A tool that applies the spec from Git may take that back.`,
+This sets "paused" in the spec, which a GitOps tool may revert.`,
 	}, func(ctx context.Context, t *target) error { return t.setPaused(ctx, true) })
 }
 
 func resumeCommand(k *kubernetes) *cobra.Command {
-	return k.onTarget(&cobra.Command{Use: "resume CLUSTER [NODE...]", Short: "End a pause"},
+	return k.onTarget(&cobra.Command{Use: "resume CLUSTER [NODE...]", Short: "Resume changes to a paused cluster or nodes"},
 		func(ctx context.Context, t *target) error { return t.setPaused(ctx, false) })
 }
 

@@ -20,15 +20,15 @@ import (
 func releaseCommand(k *kubernetes) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "release",
-		Short: "Let Koperator's resources be deleted after Koperator was uninstalled",
-		Long: `Let Koperator's resources be deleted after Koperator was uninstalled.
+		Short: "Remove Koperator's finalizers after uninstalling it",
+		Long: `Remove Koperator's finalizers after uninstalling it.
 
-Some of them wait for Koperator when they are deleted, and their namespace with them. This
-removes what they wait for, in all namespaces unless you name one. Kafka keeps running.
-A KafkaUser that is deleted without Koperator keeps its access to Kafka.`,
+Without the operator, finalizers block the deletion of its resources and their namespaces.
+The command covers all namespaces unless you specify one. Kafka keeps running.
+Deleting a KafkaUser without the operator does not revoke its access to Kafka.`,
 		Args: cobra.NoArgs,
 	}
-	force := command.Flags().Bool("force", false, "Even if Koperator is still installed")
+	force := command.Flags().Bool("force", false, "Proceed even if Koperator is still installed")
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		c, err := k.connect()
 		if err != nil {

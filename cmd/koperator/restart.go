@@ -24,14 +24,14 @@ func restartCommand(k *kubernetes) *cobra.Command {
 	r := &restart{}
 	command := k.onTarget(&cobra.Command{
 		Use:   "restart CLUSTER (NODE... | --pending | --all)",
-		Short: "Restart nodes as soon as that is safe",
-		Long: `Restart nodes as soon as their partitions and the quorum can do without them.
+		Short: "Restart nodes as soon as it is safe",
+		Long: `Restart nodes as soon as the ISR and quorum checks allow it.
 
-They wait for no window and no approval, and come back with the present spec.`,
+The restart does not wait for a maintenance window or approval, and applies the current spec.`,
 	}, r.run)
-	command.Flags().BoolVar(&r.all, "all", false, "All nodes")
-	command.Flags().BoolVar(&r.pending, "pending", false, "The nodes that need a restart: this approves a manual rollout")
-	command.Flags().BoolVar(&r.force, "force", false, "Also nodes that may not come back. Partitions and the quorum are still protected")
+	command.Flags().BoolVar(&r.all, "all", false, "Restart all nodes")
+	command.Flags().BoolVar(&r.pending, "pending", false, "Restart the nodes with a pending restart. This approves a rolling restart under the Manual policy")
+	command.Flags().BoolVar(&r.force, "force", false, "Include nodes that might not come back. The ISR and quorum checks still apply")
 	command.MarkFlagsMutuallyExclusive("all", "pending")
 	return command
 }

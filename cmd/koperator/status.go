@@ -17,14 +17,14 @@ import (
 func statusCommand(k *kubernetes) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "status [CLUSTER]",
-		Short: "Show what a Kafka cluster does, and what it waits for",
-		Long: `Show what a Kafka cluster does, and what it waits for.
+		Short: "Show a cluster's health, progress and blocked changes",
+		Long: `Show a cluster's health, progress and blocked changes.
 
-Whatever is well takes one line. Without a name, all KafkaClusters of the namespace
-are shown.`,
+Healthy parts are collapsed to one line. Without a name, the command shows all
+KafkaClusters in the namespace.`,
 		Args: cobra.MaximumNArgs(1),
 	}
-	watch := command.Flags().BoolP("watch", "w", false, "Keep watching: with progress bars in a terminal, else one line for each change")
+	watch := command.Flags().BoolP("watch", "w", false, "Watch for changes, with progress bars in a terminal and one line per change otherwise")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		c, err := k.connect()
 		if err != nil {

@@ -27,9 +27,9 @@ import (
 func whyCommand(k *kubernetes) *cobra.Command {
 	return k.onTarget(&cobra.Command{
 		Use:   "why CLUSTER [NODE...]",
-		Short: "Show what a node waits for, down to the cause",
-		Long: `Show what a node waits for, down to the cause: another node, an operation, a Pod,
-a claim, a machine or an Event. Without a node, all are shown that wait or do not run.`,
+		Short: "Trace a blocked or failing node to the root cause",
+		Long: `Trace a blocked or failing node to the root cause: another Kafka node, an operation, a Pod,
+a PVC, a worker node or an Event. Without a node, show all nodes that are blocked or down.`,
 		Example: "  kubectl koperator why orders 100\n  kubectl koperator why orders-100",
 	}, func(ctx context.Context, t *target) error { return t.why(ctx) })
 }

@@ -36,7 +36,7 @@ func (r release) writePlugin() error {
 		"spec": object{
 			"version":          r.version,
 			"homepage":         homepage,
-			"shortDescription": "Look after Kafka clusters that Koperator runs",
+			"shortDescription": "Inspect and operate Koperator's Kafka clusters",
 			"platforms":        platforms,
 		},
 	})

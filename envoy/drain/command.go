@@ -24,8 +24,8 @@ func Command(ctx context.Context, args []string) error {
 	o := Options{Clock: clock.RealClock{}}
 	flags := flag.NewFlagSet("drain", flag.ContinueOnError)
 	flags.StringVar(&o.Socket, "socket", objects.AdminSocket, "Socket of Envoy's admin interface.")
-	flags.DurationVar(&o.Deregistration, "deregistration", 10*time.Second, "Time until the load balancer sends no new clients.")
-	flags.DurationVar(&o.Timeout, "timeout", 30*time.Second, "Time to close connections.")
+	flags.DurationVar(&o.Deregistration, "deregistration", 10*time.Second, "Time to wait for the load balancer to stop sending new connections.")
+	flags.DurationVar(&o.Timeout, "timeout", 30*time.Second, "Time over which connections are closed.")
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("reading arguments: %w", err)
 	}

@@ -11,7 +11,7 @@ import (
 const (
 	ImageFlag     = "jmx-exporter-image"
 	ImageVariable = "RELATED_IMAGE_JMX_EXPORTER"
-	ImageUsage    = "Default of spec.metrics.image. By default $" + ImageVariable + "."
+	ImageUsage    = "Image to use when spec.metrics.image is unset. Defaults to $" + ImageVariable + "."
 )
 
 // CheckImage returns an error if a cluster wants metrics and there is no image to copy the agent from.

@@ -65,15 +65,15 @@ func ParseFlags() Options {
 
 // BindFlags adds the flags to those of a program that has more.
 func (o *Options) BindFlags(flags *flag.FlagSet) {
-	flags.StringVar(&o.MetricsAddress, "metrics-bind-address", ":8080", "Address of the metrics endpoint; 0 switches it off.")
-	flags.BoolVar(&o.MetricsSecure, "metrics-secure", true, "Serve metrics over HTTPS, and only to those who may get /metrics; false serves them over HTTP to everybody.")
-	flags.StringVar(&o.CertificateDir, "tls-cert-dir", "", "Folder with tls.crt and tls.key for the HTTPS endpoints; empty for a certificate from the program's own CA.")
-	flags.StringVar(&o.HealthAddress, "health-probe-bind-address", ":8081", "Address of /healthz and /readyz.")
-	flags.BoolVar(&o.LeaderElect, "leader-elect", false, "Let only one replica act at a time.")
-	flags.StringVar(&o.LeaseNamespace, "leader-election-namespace", "", "Namespace of the Lease that says who acts; empty for the one that the program runs in.")
-	flags.StringVar(&o.Namespaces, "namespaces", "", "Namespaces to watch, separated by commas; empty watches all.")
-	flags.StringVar(&o.PodNamespace, "pod-namespace", os.Getenv("POD_NAMESPACE"), "Namespace of the own Pod. NetworkPolicies let Koperator's programs in from this namespace only; if it is empty, from any.")
-	flags.BoolFunc("version", "Print the version, and exit.", printVersion)
+	flags.StringVar(&o.MetricsAddress, "metrics-bind-address", ":8080", "Address of the metrics endpoint, or 0 to disable it.")
+	flags.BoolVar(&o.MetricsSecure, "metrics-secure", true, "Serve metrics over HTTPS and require RBAC permission to get /metrics. If false, serve them over HTTP without authentication.")
+	flags.StringVar(&o.CertificateDir, "tls-cert-dir", "", "Directory with tls.crt and tls.key for the HTTPS endpoints. Defaults to a certificate from the component's own CA.")
+	flags.StringVar(&o.HealthAddress, "health-probe-bind-address", ":8081", "Address of the /healthz and /readyz endpoints.")
+	flags.BoolVar(&o.LeaderElect, "leader-elect", false, "Enable leader election, so that only one replica is active at a time.")
+	flags.StringVar(&o.LeaseNamespace, "leader-election-namespace", "", "Namespace of the leader election Lease. Defaults to the namespace that the component runs in.")
+	flags.StringVar(&o.Namespaces, "namespaces", "", "Comma-separated list of namespaces to watch. Defaults to all namespaces.")
+	flags.StringVar(&o.PodNamespace, "pod-namespace", os.Getenv("POD_NAMESPACE"), "Namespace of this Pod. NetworkPolicies admit Koperator's components only from this namespace, or from any namespace if it is empty.")
+	flags.BoolFunc("version", "Print the version and exit.", printVersion)
 	o.logging.BindFlags(flags)
 }
 
