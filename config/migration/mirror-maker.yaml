@@ -1,10 +1,10 @@
-# Copies records and consumer offsets from an old cluster into the KafkaCluster orders. Read docs/migration.md first.
+# Copies records and consumer offsets from an old cluster into the orders KafkaCluster. Read docs/migration.md first.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaUser
 metadata: {name: mirror-maker}
 spec:
   clusterRef: {name: orders}
-  authentication: {type: TLS} # or SCRAM: a listener without external has to accept it
+  authentication: {type: TLS} # or SCRAM: an in-cluster listener must accept this type
   acls:
   - {resource: Topic, name: "*", operations: [Create, Read, Write, Alter, Describe, DescribeConfigs]}
   - {resource: Group, name: "*", operations: [Read, Describe]}
@@ -18,20 +18,20 @@ data:
     old->new.enabled=true
     old->new.topics=.*
     old->new.groups=.*
-    # By default, topics that end with .replica and the groups of Kafka Connect stay behind.
+    # MirrorMaker's defaults would skip topics that end with .replica, and Kafka Connect's groups.
     old->new.topics.exclude=__.*
     old->new.groups.exclude=__.*
-    # MirrorMaker unpacks all records. Every client reads gzip; the codec of your producers may be faster.
+    # MirrorMaker decompresses all records. Every client supports gzip, but your producers' codec may be faster.
     new.producer.compression.type=gzip
     tasks.max=4
     # Topics keep their names.
     replication.policy.class=org.apache.kafka.connect.mirror.IdentityReplicationPolicy
-    # Records of aborted transactions stay behind.
+    # Records from aborted transactions are skipped.
     old.consumer.isolation.level=read_committed
     # Nothing is written to the old cluster.
     offset-syncs.topic.location=target
     emit.heartbeats.enabled=false
-    # KafkaTopics and KafkaUsers decide these.
+    # KafkaTopics and KafkaUsers manage these settings.
     sync.topic.configs.enabled=false
     sync.topic.acls.enabled=false
     sync.group.offsets.enabled=true
@@ -39,7 +39,7 @@ data:
     emit.checkpoints.interval.seconds=10
     refresh.topics.interval.seconds=60
     refresh.groups.interval.seconds=60
-    # -1 is the default of the new cluster.
+    # -1 uses the new cluster's default.
     replication.factor=-1
     checkpoints.topic.replication.factor=-1
     heartbeats.topic.replication.factor=-1
@@ -53,7 +53,7 @@ kind: Job
 metadata: {name: mirror-maker}
 spec:
   backoffLimit: 100
-  podReplacementPolicy: Failed # never two at once
+  podReplacementPolicy: Failed # never run two Pods at once
   template:
     spec:
       restartPolicy: OnFailure

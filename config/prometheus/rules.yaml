@@ -12,7 +12,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} is not ready"
-        description: "See what it is waiting for: kubectl -n {{ $labels.namespace }} get kc {{ $labels.name }}. status.blockedBy has the details."
+        description: "To see what blocks it, run kubectl -n {{ $labels.namespace }} get kc {{ $labels.name }}. status.blockedBy has the details."
         runbook: docs/runbooks.md#kafkaclusternotready
     - alert: KafkaQuorumUnavailable
       expr: max by (namespace, name) (koperator_cluster_condition{type="QuorumAvailable", status="False"}) == 1
@@ -20,7 +20,7 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: "The controllers of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} have no leader"
-        description: "Topics, partition leaders and brokers cannot change until a majority of the controllers runs again."
+        description: "Topics, partition leaders and broker membership cannot change until a majority of the controllers is running again."
         runbook: docs/runbooks.md#kafkaquorumunavailable
     - alert: KafkaBrokerFailed
       expr: max by (namespace, name) (koperator_cluster_nodes{phase="Failed"}) > 0
@@ -28,15 +28,15 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "{{ $value }} nodes of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} cannot run"
-        description: "status.nodes[].conditions says which ones, and why."
+        description: "status.nodes[].conditions shows which nodes have failed, and why."
         runbook: docs/runbooks.md#kafkabrokerfailed
     - alert: KafkaSpecNotAccepted
       expr: max by (namespace, name) (koperator_cluster_condition{type="SpecAccepted", status="False"}) == 1
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: "Koperator cannot apply a part of the spec of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
-        description: "The condition SpecAccepted says which part, and what to do."
+        summary: "Koperator cannot apply part of the spec of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
+        description: "The SpecAccepted condition names the problem and the fix."
         runbook: docs/runbooks.md#kafkaspecnotaccepted
     - alert: KafkaCertificateEnds
       expr: min by (namespace, name, kind) (koperator_cluster_certificate_not_after_timestamp_seconds) - time() < 30 * 86400
@@ -44,16 +44,16 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: "A certificate of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} expires within a month ({{ $labels.kind }})"
-        description: "It should have been replaced by now. status.blockedBy and the condition CertificatesRenewed say what is in the way."
+        description: "Renewal is overdue. status.blockedBy and the CertificatesRenewed condition show what blocks it."
         runbook: docs/runbooks.md#kafkacertificateends
-    # A pass that always fails is tried at most twice a minute.
+    # A reconcile that keeps failing is retried at most twice a minute.
     - alert: KoperatorReconcileErrors
       expr: sum by (controller) (rate(controller_runtime_reconcile_errors_total{container="broker-manager"}[10m])) > 0.01
       for: 30m
       labels: {severity: warning}
       annotations:
         summary: "broker-manager keeps failing"
-        description: "See its log: kubectl -n koperator-system logs deployment/broker-manager"
+        description: "Check its logs: kubectl -n koperator-system logs deployment/broker-manager"
         runbook: docs/runbooks.md#koperatorreconcileerrors
     - alert: KoperatorAbsent
       expr: absent(controller_runtime_reconcile_total{controller="kafkacluster"})
@@ -61,15 +61,15 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "broker-manager is not running"
-        description: "Kafka keeps running, but Koperator does not repair or restart brokers."
+        description: "Kafka keeps running, but Koperator does not recover or restart brokers."
         runbook: docs/runbooks.md#koperatorabsent
     - alert: KafkaExternalAccessNotReady
       expr: max by (namespace, name) (koperator_external_access_condition{type="ExternalAccessReady", status="False"}) == 1
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: "Clients outside Kubernetes cannot reach all of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
-        description: "The condition ExternalAccessReady says why."
+        summary: "External clients cannot reach all brokers of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
+        description: "The ExternalAccessReady condition gives the reason."
         runbook: docs/runbooks.md#kafkaexternalaccessnotready
     - alert: KafkaExternalAccessDegraded
       expr: max by (namespace, name) (koperator_external_access_condition{type="ExternalAccessDegraded", status="True"}) == 1
@@ -77,14 +77,14 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "Some proxies of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} do not accept their configuration"
-        description: "They keep the previous one. The condition ExternalAccessDegraded says which proxies, and why."
+        description: "They keep their previous configuration. The ExternalAccessDegraded condition shows which proxies are affected, and why."
         runbook: docs/runbooks.md#kafkaexternalaccessdegraded
     - alert: EnvoyRejectsConfiguration
       expr: max by (namespace, name, listener) (koperator_external_listener_rejected_resources) > 0
       for: 2m
       labels: {severity: warning}
       annotations:
-        summary: "Proxies reject {{ $value }} parts of the listener {{ $labels.listener }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
+        summary: "Proxies reject {{ $value }} Envoy resources for listener {{ $labels.listener }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
         description: "status.externalListeners[].rejected has Envoy's error messages."
         runbook: docs/runbooks.md#envoyrejectsconfiguration
     - alert: EnvoyHasNotAccepted
@@ -92,7 +92,7 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: "{{ $value }} proxies do not use the latest configuration of the listener {{ $labels.listener }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
+        summary: "{{ $value }} proxies have not accepted the latest configuration for listener {{ $labels.listener }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
         description: "Clients may not reach some brokers through them: see status.externalListeners[].brokers[].pendingSince."
         runbook: docs/runbooks.md#envoyhasnotaccepted
     - alert: EnvoyDisconnected
@@ -100,16 +100,16 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: "The proxy {{ $labels.namespace }}/{{ $labels.pod }} is not connected to envoy-manager"
-        description: "It keeps serving clients, but does not notice when a broker moves. Envoy does not log the reason; a wrong certificate is a common one."
+        summary: "Proxy {{ $labels.namespace }}/{{ $labels.pod }} is not connected to envoy-manager"
+        description: "It keeps serving clients, but does not notice when a broker moves. Envoy does not log the reason; an invalid certificate is a common cause."
         runbook: docs/runbooks.md#envoydisconnected
     - alert: EnvoyAuthorityEnds
       expr: min(koperator_envoy_authority_not_after_timestamp_seconds) - time() < 365 * 86400
       for: 1h
       labels: {severity: warning}
       annotations:
-        summary: "The CA of envoy-manager expires within a year"
-        description: "It should have been replaced two years ago. See the log of envoy-manager."
+        summary: "The envoy-manager CA expires within a year"
+        description: "It should have been rotated two years ago. Check the envoy-manager logs."
         runbook: docs/runbooks.md#envoyauthorityends
     - alert: EnvoyManagerReconcileErrors
       expr: sum by (controller) (rate(controller_runtime_reconcile_errors_total{container="envoy-manager"}[10m])) > 0.01
@@ -117,7 +117,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "envoy-manager keeps failing"
-        description: "See its log: kubectl -n koperator-system logs deployment/envoy-manager"
+        description: "Check its logs: kubectl -n koperator-system logs deployment/envoy-manager"
         runbook: docs/runbooks.md#envoymanagerreconcileerrors
     - alert: EnvoyManagerAbsent
       expr: absent(controller_runtime_reconcile_total{controller="publisher"})
@@ -132,24 +132,24 @@ spec:
       for: 30m
       labels: {severity: warning}
       annotations:
-        summary: "Cruise Control of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} is not ready"
-        description: "Kafka keeps running, but no data moves. The condition CruiseControlReady says why."
+        summary: "Cruise Control for KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} is not ready"
+        description: "Kafka keeps running, but no data moves. The CruiseControlReady condition gives the reason."
         runbook: docs/runbooks.md#cruisecontrolnotready
     - alert: KafkaDataNotPlaced
       expr: max by (namespace, name) (koperator_cruisecontrol_condition{type="DataPlaced", status="False"}) == 1
       for: 12h
       labels: {severity: warning}
       annotations:
-        summary: "Data of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} has been waiting to move for half a day"
-        description: "The condition DataPlaced says why. To see all operations: kubectl -n {{ $labels.namespace }} get cco"
+        summary: "KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} has been waiting 12 hours for partition reassignments"
+        description: "The DataPlaced condition gives the reason. To list all operations: kubectl -n {{ $labels.namespace }} get cco"
         runbook: docs/runbooks.md#kafkadatanotplaced
     - alert: CruiseControlRestartPending
       expr: max by (namespace, name) (koperator_cruisecontrol_restart_pending) == 1
       for: 24h
       labels: {severity: info}
       annotations:
-        summary: "Cruise Control of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} has been waiting for a day to restart with its new configuration"
-        description: "It restarts once no data moves. The condition CruiseControlReady says what is moving."
+        summary: "Cruise Control for KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} has been waiting for a day to restart with its new configuration"
+        description: "It restarts once no data is moving. The CruiseControlReady condition shows what is in progress."
         runbook: docs/runbooks.md#cruisecontrolrestartpending
     - alert: CruiseControlOperationFailed
       expr: max by (namespace, name, cluster, type) (koperator_operation_phase{phase="Failed"}) == 1
@@ -167,7 +167,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "CruiseControlOperation {{ $labels.namespace }}/{{ $labels.name }} ({{ $labels.type }}) of KafkaCluster {{ $labels.cluster }} has not moved any data for an hour"
-        description: "A broker that is down or a low throttle can be the reason; the condition Stalled says more. A large partition counts only when all of it has moved."
+        description: "Possible causes are an offline broker or a low throttle: see the Stalled condition. A large partition counts as progress only after it has moved completely."
         runbook: docs/runbooks.md#cruisecontroloperationstalled
     - alert: CruiseControlOperationLeavesTraces
       expr: max by (namespace, name, cluster, type) (koperator_operation_phase{phase="Cleaning"}) == 1
@@ -175,7 +175,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "Koperator cannot clean up after CruiseControlOperation {{ $labels.namespace }}/{{ $labels.name }} of KafkaCluster {{ $labels.cluster }}"
-        description: "It has left reassignments or throttles in Kafka, which status.leftovers lists. Other operations wait until they are gone."
+        description: "Reassignments or throttles remain in Kafka and block other operations. status.leftovers lists them."
         runbook: docs/runbooks.md#cruisecontroloperationleavestraces
     - alert: CruiseControlManagerReconcileErrors
       expr: sum by (controller) (rate(controller_runtime_reconcile_errors_total{container="cruisecontrol-manager"}[10m])) > 0.01
@@ -183,7 +183,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "cruisecontrol-manager keeps failing"
-        description: "See its log: kubectl -n koperator-system logs deployment/cruisecontrol-manager"
+        description: "Check its logs: kubectl -n koperator-system logs deployment/cruisecontrol-manager"
         runbook: docs/runbooks.md#cruisecontrolmanagerreconcileerrors
     - alert: CruiseControlManagerAbsent
       expr: absent(controller_runtime_reconcile_total{controller="operation"})
@@ -191,15 +191,15 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "cruisecontrol-manager is not running"
-        description: "Cruise Control finishes what it is doing, but nobody watches it or cleans up afterwards, and no other operation starts."
+        description: "Reassignments in progress continue, but nothing monitors them or cleans up afterwards, and no new operation starts."
         runbook: docs/runbooks.md#cruisecontrolmanagerabsent
     - alert: KafkaChangeBlocked
       expr: time() - min by (namespace, name, action, reason) (koperator_cluster_blocked_since_timestamp_seconds) > 86400
       for: 5m
       labels: {severity: info}
       annotations:
-        summary: "KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} has been waiting for a day ({{ $labels.action }}: {{ $labels.reason }})"
-        description: "status.blockedBy says what to do."
+        summary: "KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} has had a change blocked for a day ({{ $labels.action }}: {{ $labels.reason }})"
+        description: "status.blockedBy explains what to do."
         runbook: docs/runbooks.md#kafkachangeblocked
     - alert: KafkaConsumerLagGrows
       expr: |
@@ -209,22 +209,22 @@ spec:
       for: 30m
       labels: {severity: warning}
       annotations:
-        summary: "The group {{ $labels.group }} keeps falling behind on the topic {{ $labels.topic }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
-        description: "It has {{ $value | humanize }} records to read, and misses those that retention deletes first."
+        summary: "Consumer group {{ $labels.group }} keeps falling behind on topic {{ $labels.topic }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
+        description: "Its lag is {{ $value | humanize }} records. It will miss any that retention deletes before it reads them."
         runbook: docs/runbooks.md#kafkaconsumerlaggrows
     - alert: KafkaProducersSlowed
       expr: max by (namespace, name) (koperator_cluster_disk_brake_bytes_per_second) > 0
       for: 2m
       labels: {severity: critical}
       annotations:
-        summary: "The disk brake of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} slows producers down"
-        description: "A volume is nearly full, so each user can write only {{ $value | humanize1024 }}B a second to each broker. status.diskBrake names the volume."
+        summary: "The disk brake of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} is throttling producers"
+        description: "A volume is nearly full, so each user can write only {{ $value | humanize1024 }}B per second to each broker. status.diskBrake names the volume."
         runbook: docs/runbooks.md#kafkaproducersslowed
-  # These need the metrics of the kubelets. They remember whose a claim is, so that they go on while broker-manager is away.
+  # These rules need kubelet metrics. They remember which cluster owns a PVC, so they keep working while broker-manager is down.
   - name: kafka-volumes
     rules:
-    # The forecast is of used bytes, because free bytes jump when a volume grows. The last hour has to agree, because data
-    # that was moved here hours ago looks like a trend.
+    # The forecast is based on used bytes, because free bytes jump when a volume is expanded. The last hour must confirm it,
+    # because a reassignment from hours ago looks like a trend.
     - alert: KafkaVolumeFillsUp
       expr: |
         max by (namespace, persistentvolumeclaim) (
@@ -238,12 +238,12 @@ spec:
       for: 15m
       labels: {severity: warning}
       annotations:
-        summary: "The volume {{ $labels.persistentvolumeclaim }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} will be full within four hours"
-        description: "It grows if spec.alerts allows that: kubectl -n {{ $labels.namespace }} get ka"
+        summary: "PVC {{ $labels.persistentvolumeclaim }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} will be full within four hours"
+        description: "Koperator expands it if spec.alerts allows: kubectl -n {{ $labels.namespace }} get ka"
         runbook: docs/runbooks.md#kafkavolumefillsup
         command: resizePvc
         incrementBy: 20%
-    # An alert acts once. A growth of 20% ends this one, so that it can act again.
+    # An alert acts only once. A 20% expansion resolves this alert, so that it can fire and act again.
     - alert: KafkaVolumeAlmostFull
       expr: |
         max by (namespace, persistentvolumeclaim) (
@@ -254,12 +254,12 @@ spec:
       for: 2m
       labels: {severity: critical}
       annotations:
-        summary: "The volume {{ $labels.persistentvolumeclaim }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} is {{ $value | humanizePercentage }} full"
-        description: "It grows if spec.alerts allows that: kubectl -n {{ $labels.namespace }} get ka"
+        summary: "PVC {{ $labels.persistentvolumeclaim }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} is {{ $value | humanizePercentage }} full"
+        description: "Koperator expands it if spec.alerts allows: kubectl -n {{ $labels.namespace }} get ka"
         runbook: docs/runbooks.md#kafkavolumealmostfull
         command: resizePvc
         incrementBy: 20%
-  # These need spec.metrics.
+  # These rules need spec.metrics.
   - name: kafka
     rules:
     - alert: KafkaOfflinePartitions
@@ -268,14 +268,14 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: "{{ $value }} partitions of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} have no leader"
-        description: "Nobody can read or write them."
+        description: "Clients cannot read from or write to them."
         runbook: docs/runbooks.md#kafkaofflinepartitions
     - alert: KafkaUnderMinISR
       expr: sum by (namespace, kafka_cr) (kafka_server_replicamanager_underminisrpartitioncount{kafka_cr!=""}) > 0
       for: 2m
       labels: {severity: critical}
       annotations:
-        summary: "{{ $value }} partitions of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} have too few replicas in sync"
+        summary: "{{ $value }} partitions of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} are below min.insync.replicas"
         description: "Producers with acks=all cannot write to them."
         runbook: docs/runbooks.md#kafkaunderminisr
     - alert: KafkaUnderReplicated
@@ -283,16 +283,16 @@ spec:
       for: 30m
       labels: {severity: warning}
       annotations:
-        summary: "{{ $value }} partitions of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} have a replica that is not in sync"
-        description: "Another failure can stop producers."
+        summary: "{{ $value }} partitions of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} are under-replicated"
+        description: "Another failure could block producers."
         runbook: docs/runbooks.md#kafkaunderreplicated
     - alert: KafkaLogDirectoryOffline
       expr: max by (namespace, kafka_cr, brokerId) (kafka_log_logmanager_offlinelogdirectorycount{kafka_cr!=""}) > 0
       for: 1m
       labels: {severity: critical}
       annotations:
-        summary: "Broker {{ $labels.brokerId }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} has lost a log directory"
-        description: "Its volume is full or broken."
+        summary: "Broker {{ $labels.brokerId }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} has an offline log directory"
+        description: "Its volume is full or has failed."
         runbook: docs/runbooks.md#kafkalogdirectoryoffline
     - alert: KafkaQuorumUnstable
       expr: max by (namespace, kafka_cr) (changes(kafka_server_raft_metrics_current_epoch{kafka_cr!=""}[30m])) > 5
@@ -300,18 +300,18 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "The controllers of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} keep electing new leaders"
-        description: "Partitions cannot change their leaders during an election."
+        description: "Partition leaders cannot change during an election."
         runbook: docs/runbooks.md#kafkaquorumunstable
     - alert: KafkaMetadataStale
       expr: max by (namespace, kafka_cr, brokerId) (kafka_server_broker_metadata_metrics_last_applied_record_lag_ms{kafka_cr!=""}) > 60000
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: "Broker {{ $labels.brokerId }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} gets no metadata from the controllers"
+        summary: "Broker {{ $labels.brokerId }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} is not receiving metadata from the controllers"
         description: "It may send clients to the wrong leaders."
         runbook: docs/runbooks.md#kafkametadatastale
-    # The average, because another broker helps little if only one is busy. The counter is in nanoseconds.
-    # Before Kafka 4.2 there is only the second one, which controllers have too.
+    # Uses the average, because adding a broker helps little if only one is busy. The counter is in nanoseconds.
+    # Before Kafka 4.2, only the second metric exists, and controllers report it too.
     - alert: KafkaOverloaded
       expr: |
         avg by (namespace, kafka_cr) (
@@ -323,7 +323,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "The brokers of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} are busy more than 80% of the time"
-        description: "A broker is added if spec.alerts allows that: kubectl -n {{ $labels.namespace }} get ka"
+        description: "Koperator adds a broker if spec.alerts allows: kubectl -n {{ $labels.namespace }} get ka"
         runbook: docs/runbooks.md#kafkaoverloaded
         command: upScale
     - alert: KafkaMetricsDown
@@ -332,5 +332,5 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "Prometheus cannot scrape node {{ $labels.brokerId }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }}"
-        description: "Other alerts do not see this node."
+        description: "Other alerts cannot cover this node."
         runbook: docs/runbooks.md#kafkametricsdown

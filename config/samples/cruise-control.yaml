@@ -1,5 +1,5 @@
-# A cluster with Cruise Control. Add a broker or a volume, and data moves to it. Remove one, and its data moves away before
-# the Pod and the volume are deleted; put it back, and it stays.
+# A cluster with Cruise Control. Koperator rebalances onto new brokers and volumes, and drains removed ones before it
+# deletes them. To cancel a removal, restore the broker or volume in the spec.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
@@ -30,14 +30,14 @@ spec:
     # LinkedIn does not publish images. Build one from a release of Cruise Control.
     image: registry.example.com/cruise-control:2.5.146
     version: 2.5.146
-    # The heap is three quarters of the memory limit.
+    # The heap is 75% of the memory limit.
     resources:
       requests: {cpu: 500m, memory: 2Gi}
       limits: {memory: 2Gi}
 
     # Everything below is optional.
     automation:
-      # Leave bandwidth to the clients while data moves: bytes per second for each broker.
+      # Bytes per second per broker. The throttle leaves bandwidth for clients during reassignments.
       replicationThrottle: 100Mi
       concurrency: {perBroker: 5}
       # Proposals that move more data than this need approval.
@@ -46,12 +46,12 @@ spec:
         # Every Saturday at 3 a.m.
         schedule: "0 3 * * 6"
         timeZone: Europe/Budapest
-        # And whenever a goal is violated, at night and at most every 12 hours.
+        # Also when a goal is violated, but only at night and at most every 12 hours.
         onGoalViolation:
           windows: [{schedule: "0 1 * * *", duration: 4h, timeZone: Europe/Budapest}]
           cooldown: 12h
 
-    # The most important goal first. Cruise Control rejects any proposal that violates a hard goal.
+    # In priority order. Cruise Control rejects any proposal that violates a hard goal.
     goals:
     - RackAwareGoal
     - ReplicaCapacityGoal
@@ -62,9 +62,9 @@ spec:
     - DiskUsageDistributionGoal
     - LeaderReplicaDistributionGoal
     hardGoals: [RackAwareGoal, ReplicaCapacityGoal, DiskCapacityGoal]
-    # Bytes per second. Goals about the network need it.
+    # Bytes per second. Required for network goals.
     networkCapacity: {inbound: 1Gi, outbound: 1Gi}
 
-    # Any other property of Cruise Control.
+    # Other Cruise Control properties.
     config:
       min.valid.partition.ratio: 0.9

@@ -21,15 +21,15 @@ spec:
       limits: {memory: 4Gi}
   nodes:
   - id: 101
-    # Replaces the resources of the group.
+    # Replaces the group's resources.
     resources:
       requests: {cpu: 2, memory: 8Gi}
       limits: {memory: 8Gi}
-    # Merged with the configuration of the group.
+    # Merged with the group's configuration.
     config:
       num.io.threads: 16
       log.cleaner.threads: 2
-    # An additional volume. To change a volume of the group for this broker, repeat its name.
+    # An additional volume. To override a group volume for this broker, use the same name.
     volumes: [{name: b, size: 200Gi}]
   listeners:
   - {name: internal, port: 9093}

@@ -1,5 +1,5 @@
-# Three controllers and three brokers, with access from outside the Kubernetes cluster in two ways: by host name and by
-# port. Most clusters need only one of them.
+# Three controllers and three brokers, with two kinds of external access: routed by host name (SNI) and by port.
+# Most clusters need only one.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
@@ -17,12 +17,12 @@ spec:
     volumes: [{name: a, size: 100Gi}]
   listeners:
   - {name: internal, port: 9093}
-  # All brokers share one port. The DNS record *.kafka.example.com must lead to the load balancer; ExternalDNS can create
-  # it.
+  # All brokers share one port. The DNS record *.kafka.example.com must resolve to the load balancer. ExternalDNS can
+  # create it.
   - name: public
     port: 9094
     external: {domain: kafka.example.com}
-  # Each broker has its own port. Clients connect to the address of the load balancer, without DNS.
+  # Each broker has its own port. Clients connect to the load balancer's address, so no DNS is needed.
   - name: ports
     port: 9095
     external: {mode: PortPerBroker, brokerPorts: {first: 9200}}

@@ -1,6 +1,5 @@
-# Clients outside the Kubernetes cluster connect through a Gateway that already runs. It needs a listener with port 443,
-# protocol TLS and mode Passthrough that allows routes from this namespace. The DNS record *.orders.example.com must lead to
-# the Gateway.
+# External access through an existing Gateway. The Gateway needs a TLS listener in Passthrough mode on port 443 that allows
+# routes from this namespace. The DNS record *.orders.example.com must resolve to the Gateway.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:

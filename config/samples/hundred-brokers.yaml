@@ -1,4 +1,4 @@
-# A hundred brokers in three racks: 60 with SSDs, and 40 with larger and slower volumes.
+# A hundred brokers in three racks: 60 with SSDs, and 40 with larger, slower volumes.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
@@ -36,12 +36,11 @@ spec:
     - {name: a, size: 8Ti, storageClassName: hdd}
     - {name: b, size: 8Ti, storageClassName: hdd}
     metadataVolume: a
-  # For all brokers. The controllers have their own.
+  # Applies to all brokers. The controller group overrides it.
   resources:
     requests: {cpu: 4, memory: 32Gi}
     limits: {memory: 32Gi}
   listeners:
   - {name: internal, port: 9093}
-  # The label of the Kubernetes Nodes that names their rack. Kafka then places the replicas of a partition in different
-  # racks.
+  # The worker node label that holds the rack name. Kafka spreads each partition's replicas across racks.
   rackAwareness: {nodeLabel: example.com/rack}

@@ -1,4 +1,4 @@
-# A larger volume for one broker, now, without a change in Git. Alerts create such objects too: see docs/alerts.md.
+# Expands one broker's volume immediately, without a change in Git. Alerts also create adjustments: see docs/alerts.md.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaAdjustment
 metadata:

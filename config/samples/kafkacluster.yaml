@@ -1,4 +1,4 @@
-# The cluster of `make demo`: three controllers and three brokers that need as little as possible. For a real cluster,
+# The `make demo` cluster: three controllers and three brokers with minimal resources. For a real cluster,
 # start from production.yaml.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
@@ -23,7 +23,7 @@ spec:
       limits: {memory: 640Mi}
   jvm:
     heap: 128Mi
-    # These start fast and need little memory. Under load, Kafka's own options are better.
+    # These options favor fast startup and low memory use. Kafka's defaults perform better under load.
     options: [-XX:+UseSerialGC, -XX:TieredStopAtLevel=1]
   listeners:
   - {name: internal, port: 9093}

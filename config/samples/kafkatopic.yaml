@@ -1,4 +1,4 @@
-# A topic for events, and one that keeps the latest record of each key.
+# An event topic, and a compacted topic that keeps the latest record for each key.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaTopic
 metadata:

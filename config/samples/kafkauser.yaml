@@ -1,4 +1,4 @@
-# Two applications. The first one has a certificate, and the second one a password, which is replaced every three months.
+# Two applications: one with a client certificate, and one with a SCRAM password that rotates every three months.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaUser
 metadata:

@@ -1,4 +1,4 @@
-# All samples, for tests. Take one of them for your own cluster.
+# Lists all samples for the tests. For your own cluster, copy a single sample.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# Clients that log in with a certificate, with a password, or with a token.
+# Listeners that authenticate clients with mutual TLS, SCRAM or OAuth 2.0 / OIDC.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
@@ -27,6 +27,6 @@ spec:
         issuer: https://idp.example.com
         audience: kafka
         jwksURL: https://idp.example.com/keys
-  # Kafka allows all other clients only what a rule allows.
+  # Super users bypass ACLs. All other clients are denied anything that no ACL allows.
   authorization:
     superUsers: [User:shop.admin]

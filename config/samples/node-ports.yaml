@@ -1,5 +1,5 @@
-# Three controllers and three brokers, with access from outside the Kubernetes cluster without DNS and without a load
-# balancer: each broker announces the address of a Kubernetes Node.
+# Three controllers and three brokers, with external access that needs no DNS or load balancer: each broker advertises a
+# worker node's address.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
@@ -23,7 +23,7 @@ spec:
       mode: PortPerBroker
       brokerPorts: {first: 9200}
       service: {type: NodePort}
-      # Node ports that a firewall lets through. Without this, Kubernetes chooses them.
+      # Fixed node ports, for example to match firewall rules. By default, Kubernetes assigns them.
       serviceTemplate:
         spec:
           ports:

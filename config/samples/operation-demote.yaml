@@ -1,5 +1,5 @@
-# Move leadership away from a broker on a faulty machine. Clients then use the other brokers, and the replicas stay. A later
-# rebalance can give leadership back to the broker.
+# Moves leadership off a broker on a faulty worker node. Clients switch to the other brokers, and no replicas move. A later
+# rebalance can return leadership to the broker.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: CruiseControlOperation
 metadata:

@@ -1,4 +1,4 @@
-# Balance the load of all brokers, after somebody has approved the proposal:
+# Rebalances all brokers once you approve the proposal:
 #
 #   kubectl get cco rebalance -o jsonpath='{.status.proposal}'
 #   kubectl patch cco rebalance --type merge \
@@ -13,5 +13,5 @@ spec:
   approval: Manual
   # You can change this while data moves.
   replicationThrottle: 50Mi
-  # A day after the operation has finished, it is deleted.
+  # Deletes the operation a day after it finishes.
   ttlSecondsAfterFinished: 86400

@@ -1,7 +1,7 @@
-# Move all replicas from some volumes to the other volumes of the same brokers.
+# Drains volumes by moving their replicas to other volumes of the same broker.
 #
-# To remove a volume for good, remove it from the KafkaCluster instead: Koperator then creates such an operation, and deletes
-# the volume once Kafka reports no replica on it.
+# To remove a volume permanently, remove it from the KafkaCluster instead. Koperator then creates this operation, and
+# deletes the volume once Kafka reports no replicas on it.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: CruiseControlOperation
 metadata:

@@ -1,4 +1,4 @@
-# Give the topic audit, and all topics whose names start with "orders-", three replicas in different racks.
+# Gives the audit topic and all "orders-" topics three replicas, in different racks.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: CruiseControlOperation
 metadata:

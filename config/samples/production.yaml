@@ -1,4 +1,4 @@
-# A cluster for production, with the reason for each choice. Change the sizes and the StorageClass to yours.
+# A production cluster, with the reason for each choice. Adjust the sizes and the StorageClass to your environment.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
@@ -9,14 +9,14 @@ spec:
   # image: registry.example.com/kafka:4.3.1
   # imagePullSecrets: [{name: registry}]
 
-  # Kafka properties for all nodes. With three brokers or more, Koperator's defaults are a replication factor of 3,
-  # min.insync.replicas=2, and no automatic creation of topics.
+  # Kafka properties for all nodes. With three or more brokers, Koperator defaults to a replication factor of 3,
+  # min.insync.replicas=2 and no automatic topic creation.
   config:
-    log.retention.ms: 259200000       # changes without a restart
+    log.retention.ms: 259200000       # dynamic: applied without a restart
     num.network.threads: 6
 
   nodeGroups:
-  # Separate controllers: a busy broker cannot delay an election, and each can be restarted alone.
+  # Dedicated controllers: a busy broker cannot delay an election, and controllers and brokers restart independently.
   - name: controllers
     roles: [controller]
     ids: [0, 1, 2]
@@ -25,13 +25,13 @@ spec:
       requests: {cpu: 500m, memory: 2Gi}
       limits: {memory: 2Gi}
 
-  # The gap between the ids leaves room for more controllers.
+  # The gap between the IDs leaves room for more controllers.
   - name: brokers
     roles: [broker]
     ids: [100, 101, 102]
     volumes: [{name: a, size: 1Ti, storageClassName: ssd}]
-    # Kafka reads and writes through the page cache, so most of the memory should not be heap. With the same request and
-    # limit, Kubernetes cannot give that memory to other Pods.
+    # Kafka reads and writes through the page cache, so keep most of the memory outside the heap. An equal request
+    # and limit stop Kubernetes from giving that memory to other Pods.
     resources:
       requests: {cpu: 4, memory: 16Gi}
       limits: {memory: 16Gi}
@@ -41,8 +41,8 @@ spec:
         annotations:
           cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
       spec:
-        # Add a priorityClassName. Without one, the scheduler can stop several brokers at once to make room for other Pods.
-        # Two brokers never run on the same machine, so a machine that dies takes one replica at most.
+        # Add a priorityClassName. Without one, the scheduler can preempt several brokers at once.
+        # At most one broker per worker node, so a failed worker node costs each partition at most one replica.
         affinity:
           podAntiAffinity:
             requiredDuringSchedulingIgnoredDuringExecution:
@@ -50,17 +50,17 @@ spec:
               labelSelector:
                 matchLabels: {kafka.koperator.dev/cluster: orders, kafka.koperator.dev/broker: "true"}
 
-  # Clients need a certificate from the cluster's CA.
+  # Mutual TLS: clients need a certificate from the cluster's CA.
   listeners:
   - {name: internal, port: 9093}
 
-  # Metrics for Prometheus, and a PodMonitor if the Prometheus operator is installed.
+  # Prometheus metrics, and a PodMonitor if the Prometheus Operator is installed.
   metrics: {}
 
-  # Kafka places the replicas of a partition in different zones, so the cluster survives the loss of one.
+  # Kafka spreads each partition's replicas across zones, so the cluster survives a zone outage.
   rackAwareness: {}
 
-  # Producers are slowed down when a volume is 85% full, which gains time to make it larger.
+  # Throttles producers when a volume is 85% full, which buys time to expand it.
   diskBrake: {}
 
   # Cruise Control moves data to new brokers and volumes, and away from those that you remove. Without it, somebody has to

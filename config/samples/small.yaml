@@ -1,4 +1,4 @@
-# A small cluster: three nodes that are controllers and brokers at the same time. For a single node, write ids: [0].
+# A small cluster: three combined nodes, each both controller and broker. For a single node, use ids: [0].
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
@@ -15,5 +15,5 @@ spec:
       limits: {memory: 1Gi}
   listeners:
   - {name: internal, port: 9093}
-  # Deletes the data together with the KafkaCluster. Do not copy this into production.
+  # Deletes the data when the KafkaCluster is deleted. Do not use this in production.
   volumeDeletionPolicy: Delete

@@ -1,37 +1,37 @@
-# Namespaces with KafkaClusters or KafkaUsers. Koperator can use Secrets only there.
-# They must exist: the chart never creates or deletes a namespace.
+# Namespaces with KafkaClusters or KafkaUsers. Koperator can access Secrets only in these.
+# They must already exist: the chart never creates or deletes a namespace.
 kafkaNamespaces: []
-# With false, Koperator watches only kafkaNamespaces, and has no rights in other namespaces except its own.
+# If false, Koperator watches only kafkaNamespaces, and has RBAC permissions only there and in its own namespace.
 watchAllNamespaces: true
 
 image:
-  # Empty values keep the registry, the tag and the digest that the chart was made with. They also apply to jmx-exporter,
-  # the default of a KafkaCluster's spec.metrics.image.
+  # Leave these empty to use the registry, tag and digest that the chart was built with. They also apply to jmx-exporter,
+  # the default for a KafkaCluster's spec.metrics.image.
   registry: ""
   tag: ""
-  # Names of Secrets in the namespace of the release.
+  # Names of image pull Secrets in the release namespace.
   pullSecrets: []
 
-# Each program takes:
+# Each component accepts:
 #   replicas           2 by default
 #   resources          replaces the default requests and limits
 #   extraArgs          such as [--zap-log-level=debug]
-#   certificateSecret  a Secret with tls.crt and tls.key for the HTTPS endpoints; by default, the program makes its own
+#   certificateSecret  a Secret with tls.crt and tls.key for the HTTPS endpoints; by default, the component generates its own
 #   nodeSelector, tolerations, affinity, priorityClassName
-#                      replace these fields of the Pod
-#   securityContext    replaces that of the Pod, but runAsNonRoot and seccompProfile stay unless you set them;
-#                      on OpenShift, which chooses the user, use {}
+#                      replace the same Pod fields
+#   securityContext    replaces the Pod's securityContext, but keeps runAsNonRoot and seccompProfile unless you set them;
+#                      use {} on OpenShift, which assigns the user ID
 programs:
   broker-manager: {}
   envoy-manager: {}
   cruisecontrol-manager: {}
 
 monitoring:
-  # PodMonitors and rules. They need the CRDs of the Prometheus operator.
+  # Installs PodMonitors and alerting rules. Requires the Prometheus Operator CRDs.
   prometheus: false
-  # The labels by which your Prometheus selects them.
+  # Labels that your Prometheus uses to select them.
   labels: {}
-  # A ConfigMap that Grafana's sidecar finds.
+  # Installs the dashboards in a ConfigMap that Grafana's sidecar discovers.
   dashboards: false
 
 # NetworkPolicies for Koperator's own Pods.
@@ -39,5 +39,5 @@ networkPolicies:
   ingress: true
   egress: false
 
-# A ValidatingAdmissionPolicy that checks Kafka's properties when you apply a KafkaCluster.
+# Installs a ValidatingAdmissionPolicy that checks Kafka properties when you apply a KafkaCluster.
 admissionPolicy: true

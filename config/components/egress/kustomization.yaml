@@ -1,6 +1,6 @@
-# For namespaces that deny outgoing connections by default: lets Koperator connect to what it needs, and to nothing else.
+# For namespaces that deny egress by default: allows only the outgoing connections that Koperator needs.
 #
-# Use it in a kustomization of your own:
+# Add it to your own kustomization:
 #   resources: [config/default]
 #   components: [config/components/egress]
 apiVersion: kustomize.config.k8s.io/v1alpha1

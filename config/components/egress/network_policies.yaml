@@ -8,13 +8,13 @@ spec:
     matchLabels: {app.kubernetes.io/part-of: koperator}
   policyTypes: [Egress]
   egress:
-  # The DNS; its Pods use 5353 on OpenShift.
+  # DNS. On OpenShift, the DNS Pods listen on 5353.
   - ports:
     - {port: 53, protocol: UDP}
     - {port: 53, protocol: TCP}
     - {port: 5353, protocol: UDP}
     - {port: 5353, protocol: TCP}
-  # The API server. What counts is the port behind its Service: kubectl get endpointslices kubernetes
+  # The API server. The port must be its Service's target port: kubectl get endpointslices kubernetes
   - ports:
     - {port: 443}
     - {port: 6443}
@@ -37,7 +37,7 @@ spec:
     ports:
     - {port: 9090}
     - {port: 9091}
-  # Listeners of brokers, to see which certificate they show.
+  # Broker listeners, to check which certificate they present.
   - to:
     - namespaceSelector: {}
       podSelector:

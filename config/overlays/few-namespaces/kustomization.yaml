@@ -1,6 +1,6 @@
-# An example: Koperator watches only the namespaces kafka-a and kafka-b, and has no rights in others except its own. Outside
-# of them, it reads only what nodes.yaml lists, such as the Kubernetes Nodes: broker-manager needs the racks, clients may need
-# the addresses, and both programs have to know when a Node is gone.
+# An example in which Koperator watches only kafka-a and kafka-b, and has RBAC permissions only there and in its own
+# namespace. Cluster-wide, it reads only what nodes.yaml lists, such as Nodes: broker-manager needs their racks,
+# envoy-manager may need their addresses for clients, and both must notice when a Node is gone.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -23,8 +23,8 @@ subjects:
   name: envoy-manager
   namespace: koperator-system
 ---
-# The labels of namespaces decide which of them can have KafkaUsers. A PersistentVolume says whether it ties a node to a
-# machine. Before it deletes a topic or a user, broker-manager checks whether the whole kind is being deleted.
+# Namespace labels are matched against spec.allowedNamespaces. PersistentVolumes show whether a Kafka node is pinned to a
+# worker node. Before deleting a topic or user, broker-manager checks whether the whole CRD is being deleted.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,7 +1,7 @@
-# One environment: it changes broker 102, adds broker 103, and enlarges a volume. Everything else stays as in base.
+# An overlay for one environment. It changes broker 102, adds broker 103 and expands a volume.
 #
-# Without the component below, kustomize would replace the lists nodeGroups and nodes as a whole. In your own repository,
-# write its address instead: https://github.com/ORGANIZATION/koperator//config/openapi?ref=VERSION
+# The component below makes kustomize merge the nodeGroups and nodes lists instead of replacing them. In your own
+# repository, use its URL: https://github.com/ORGANIZATION/koperator//config/openapi?ref=VERSION
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

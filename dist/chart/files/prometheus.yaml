@@ -137,8 +137,8 @@ spec:
     rules:
     - alert: KafkaClusterNotReady
       annotations:
-        description: 'See what it is waiting for: kubectl -n {{ $labels.namespace
-          }} get kc {{ $labels.name }}. status.blockedBy has the details.'
+        description: To see what blocks it, run kubectl -n {{ $labels.namespace }}
+          get kc {{ $labels.name }}. status.blockedBy has the details.
         runbook: docs/runbooks.md#kafkaclusternotready
         summary: KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} is not ready
       expr: max by (namespace, name) (koperator_cluster_condition{type="Ready", status="False"})
@@ -148,8 +148,8 @@ spec:
         severity: warning
     - alert: KafkaQuorumUnavailable
       annotations:
-        description: Topics, partition leaders and brokers cannot change until a majority
-          of the controllers runs again.
+        description: Topics, partition leaders and broker membership cannot change
+          until a majority of the controllers is running again.
         runbook: docs/runbooks.md#kafkaquorumunavailable
         summary: The controllers of KafkaCluster {{ $labels.namespace }}/{{ $labels.name
           }} have no leader
@@ -160,7 +160,8 @@ spec:
         severity: critical
     - alert: KafkaBrokerFailed
       annotations:
-        description: status.nodes[].conditions says which ones, and why.
+        description: status.nodes[].conditions shows which nodes have failed, and
+          why.
         runbook: docs/runbooks.md#kafkabrokerfailed
         summary: '{{ $value }} nodes of KafkaCluster {{ $labels.namespace }}/{{ $labels.name
           }} cannot run'
@@ -170,9 +171,9 @@ spec:
         severity: warning
     - alert: KafkaSpecNotAccepted
       annotations:
-        description: The condition SpecAccepted says which part, and what to do.
+        description: The SpecAccepted condition names the problem and the fix.
         runbook: docs/runbooks.md#kafkaspecnotaccepted
-        summary: Koperator cannot apply a part of the spec of KafkaCluster {{ $labels.namespace
+        summary: Koperator cannot apply part of the spec of KafkaCluster {{ $labels.namespace
           }}/{{ $labels.name }}
       expr: max by (namespace, name) (koperator_cluster_condition{type="SpecAccepted",
         status="False"}) == 1
@@ -181,8 +182,8 @@ spec:
         severity: warning
     - alert: KafkaCertificateEnds
       annotations:
-        description: It should have been replaced by now. status.blockedBy and the
-          condition CertificatesRenewed say what is in the way.
+        description: Renewal is overdue. status.blockedBy and the CertificatesRenewed
+          condition show what blocks it.
         runbook: docs/runbooks.md#kafkacertificateends
         summary: A certificate of KafkaCluster {{ $labels.namespace }}/{{ $labels.name
           }} expires within a month ({{ $labels.kind }})
@@ -193,7 +194,7 @@ spec:
         severity: critical
     - alert: KoperatorReconcileErrors
       annotations:
-        description: 'See its log: kubectl -n koperator-system logs deployment/broker-manager'
+        description: 'Check its logs: kubectl -n koperator-system logs deployment/broker-manager'
         runbook: docs/runbooks.md#koperatorreconcileerrors
         summary: broker-manager keeps failing
       expr: sum by (controller) (rate(controller_runtime_reconcile_errors_total{container="broker-manager"}[10m]))
@@ -203,7 +204,7 @@ spec:
         severity: warning
     - alert: KoperatorAbsent
       annotations:
-        description: Kafka keeps running, but Koperator does not repair or restart
+        description: Kafka keeps running, but Koperator does not recover or restart
           brokers.
         runbook: docs/runbooks.md#koperatorabsent
         summary: broker-manager is not running
@@ -213,9 +214,9 @@ spec:
         severity: warning
     - alert: KafkaExternalAccessNotReady
       annotations:
-        description: The condition ExternalAccessReady says why.
+        description: The ExternalAccessReady condition gives the reason.
         runbook: docs/runbooks.md#kafkaexternalaccessnotready
-        summary: Clients outside Kubernetes cannot reach all of KafkaCluster {{ $labels.namespace
+        summary: External clients cannot reach all brokers of KafkaCluster {{ $labels.namespace
           }}/{{ $labels.name }}
       expr: max by (namespace, name) (koperator_external_access_condition{type="ExternalAccessReady",
         status="False"}) == 1
@@ -224,8 +225,8 @@ spec:
         severity: warning
     - alert: KafkaExternalAccessDegraded
       annotations:
-        description: They keep the previous one. The condition ExternalAccessDegraded
-          says which proxies, and why.
+        description: They keep their previous configuration. The ExternalAccessDegraded
+          condition shows which proxies are affected, and why.
         runbook: docs/runbooks.md#kafkaexternalaccessdegraded
         summary: Some proxies of KafkaCluster {{ $labels.namespace }}/{{ $labels.name
           }} do not accept their configuration
@@ -238,7 +239,7 @@ spec:
       annotations:
         description: status.externalListeners[].rejected has Envoy's error messages.
         runbook: docs/runbooks.md#envoyrejectsconfiguration
-        summary: Proxies reject {{ $value }} parts of the listener {{ $labels.listener
+        summary: Proxies reject {{ $value }} Envoy resources for listener {{ $labels.listener
           }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}
       expr: max by (namespace, name, listener) (koperator_external_listener_rejected_resources)
         > 0
@@ -249,9 +250,9 @@ spec:
       annotations:
         description: 'Clients may not reach some brokers through them: see status.externalListeners[].brokers[].pendingSince.'
         runbook: docs/runbooks.md#envoyhasnotaccepted
-        summary: '{{ $value }} proxies do not use the latest configuration of the
-          listener {{ $labels.listener }} of KafkaCluster {{ $labels.namespace }}/{{
-          $labels.name }}'
+        summary: '{{ $value }} proxies have not accepted the latest configuration
+          for listener {{ $labels.listener }} of KafkaCluster {{ $labels.namespace
+          }}/{{ $labels.name }}'
       expr: max by (namespace, name, listener) (koperator_external_listener_proxies
         - koperator_external_listener_accepted) > 0
       for: 5m
@@ -260,9 +261,9 @@ spec:
     - alert: EnvoyDisconnected
       annotations:
         description: It keeps serving clients, but does not notice when a broker moves.
-          Envoy does not log the reason; a wrong certificate is a common one.
+          Envoy does not log the reason; an invalid certificate is a common cause.
         runbook: docs/runbooks.md#envoydisconnected
-        summary: The proxy {{ $labels.namespace }}/{{ $labels.pod }} is not connected
+        summary: Proxy {{ $labels.namespace }}/{{ $labels.pod }} is not connected
           to envoy-manager
       expr: min by (namespace, pod) (envoy_control_plane_connected_state{kafka_cr!=""})
         == 0
@@ -271,9 +272,10 @@ spec:
         severity: warning
     - alert: EnvoyAuthorityEnds
       annotations:
-        description: It should have been replaced two years ago. See the log of envoy-manager.
+        description: It should have been rotated two years ago. Check the envoy-manager
+          logs.
         runbook: docs/runbooks.md#envoyauthorityends
-        summary: The CA of envoy-manager expires within a year
+        summary: The envoy-manager CA expires within a year
       expr: min(koperator_envoy_authority_not_after_timestamp_seconds) - time() <
         365 * 86400
       for: 1h
@@ -281,7 +283,7 @@ spec:
         severity: warning
     - alert: EnvoyManagerReconcileErrors
       annotations:
-        description: 'See its log: kubectl -n koperator-system logs deployment/envoy-manager'
+        description: 'Check its logs: kubectl -n koperator-system logs deployment/envoy-manager'
         runbook: docs/runbooks.md#envoymanagerreconcileerrors
         summary: envoy-manager keeps failing
       expr: sum by (controller) (rate(controller_runtime_reconcile_errors_total{container="envoy-manager"}[10m]))
@@ -301,10 +303,10 @@ spec:
         severity: warning
     - alert: CruiseControlNotReady
       annotations:
-        description: Kafka keeps running, but no data moves. The condition CruiseControlReady
-          says why.
+        description: Kafka keeps running, but no data moves. The CruiseControlReady
+          condition gives the reason.
         runbook: docs/runbooks.md#cruisecontrolnotready
-        summary: Cruise Control of KafkaCluster {{ $labels.namespace }}/{{ $labels.name
+        summary: Cruise Control for KafkaCluster {{ $labels.namespace }}/{{ $labels.name
           }} is not ready
       expr: max by (namespace, name) (koperator_cruisecontrol_condition{type="CruiseControlReady",
         status="False"}) == 1
@@ -313,11 +315,11 @@ spec:
         severity: warning
     - alert: KafkaDataNotPlaced
       annotations:
-        description: 'The condition DataPlaced says why. To see all operations: kubectl
-          -n {{ $labels.namespace }} get cco'
+        description: 'The DataPlaced condition gives the reason. To list all operations:
+          kubectl -n {{ $labels.namespace }} get cco'
         runbook: docs/runbooks.md#kafkadatanotplaced
-        summary: Data of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} has
-          been waiting to move for half a day
+        summary: KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} has been
+          waiting 12 hours for partition reassignments
       expr: max by (namespace, name) (koperator_cruisecontrol_condition{type="DataPlaced",
         status="False"}) == 1
       for: 12h
@@ -325,10 +327,10 @@ spec:
         severity: warning
     - alert: CruiseControlRestartPending
       annotations:
-        description: It restarts once no data moves. The condition CruiseControlReady
-          says what is moving.
+        description: It restarts once no data is moving. The CruiseControlReady condition
+          shows what is in progress.
         runbook: docs/runbooks.md#cruisecontrolrestartpending
-        summary: Cruise Control of KafkaCluster {{ $labels.namespace }}/{{ $labels.name
+        summary: Cruise Control for KafkaCluster {{ $labels.namespace }}/{{ $labels.name
           }} has been waiting for a day to restart with its new configuration
       expr: max by (namespace, name) (koperator_cruisecontrol_restart_pending) ==
         1
@@ -350,9 +352,9 @@ spec:
         severity: warning
     - alert: CruiseControlOperationStalled
       annotations:
-        description: A broker that is down or a low throttle can be the reason; the
-          condition Stalled says more. A large partition counts only when all of it
-          has moved.
+        description: 'Possible causes are an offline broker or a low throttle: see
+          the Stalled condition. A large partition counts as progress only after it
+          has moved completely.'
         runbook: docs/runbooks.md#cruisecontroloperationstalled
         summary: CruiseControlOperation {{ $labels.namespace }}/{{ $labels.name }}
           ({{ $labels.type }}) of KafkaCluster {{ $labels.cluster }} has not moved
@@ -365,8 +367,8 @@ spec:
         severity: warning
     - alert: CruiseControlOperationLeavesTraces
       annotations:
-        description: It has left reassignments or throttles in Kafka, which status.leftovers
-          lists. Other operations wait until they are gone.
+        description: Reassignments or throttles remain in Kafka and block other operations.
+          status.leftovers lists them.
         runbook: docs/runbooks.md#cruisecontroloperationleavestraces
         summary: Koperator cannot clean up after CruiseControlOperation {{ $labels.namespace
           }}/{{ $labels.name }} of KafkaCluster {{ $labels.cluster }}
@@ -377,7 +379,7 @@ spec:
         severity: warning
     - alert: CruiseControlManagerReconcileErrors
       annotations:
-        description: 'See its log: kubectl -n koperator-system logs deployment/cruisecontrol-manager'
+        description: 'Check its logs: kubectl -n koperator-system logs deployment/cruisecontrol-manager'
         runbook: docs/runbooks.md#cruisecontrolmanagerreconcileerrors
         summary: cruisecontrol-manager keeps failing
       expr: sum by (controller) (rate(controller_runtime_reconcile_errors_total{container="cruisecontrol-manager"}[10m]))
@@ -387,8 +389,8 @@ spec:
         severity: warning
     - alert: CruiseControlManagerAbsent
       annotations:
-        description: Cruise Control finishes what it is doing, but nobody watches
-          it or cleans up afterwards, and no other operation starts.
+        description: Reassignments in progress continue, but nothing monitors them
+          or cleans up afterwards, and no new operation starts.
         runbook: docs/runbooks.md#cruisecontrolmanagerabsent
         summary: cruisecontrol-manager is not running
       expr: absent(controller_runtime_reconcile_total{controller="operation"})
@@ -397,10 +399,10 @@ spec:
         severity: warning
     - alert: KafkaChangeBlocked
       annotations:
-        description: status.blockedBy says what to do.
+        description: status.blockedBy explains what to do.
         runbook: docs/runbooks.md#kafkachangeblocked
-        summary: 'KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} has been
-          waiting for a day ({{ $labels.action }}: {{ $labels.reason }})'
+        summary: 'KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} has had
+          a change blocked for a day ({{ $labels.action }}: {{ $labels.reason }})'
       expr: time() - min by (namespace, name, action, reason) (koperator_cluster_blocked_since_timestamp_seconds)
         > 86400
       for: 5m
@@ -408,11 +410,11 @@ spec:
         severity: info
     - alert: KafkaConsumerLagGrows
       annotations:
-        description: It has {{ $value | humanize }} records to read, and misses those
-          that retention deletes first.
+        description: Its lag is {{ $value | humanize }} records. It will miss any
+          that retention deletes before it reads them.
         runbook: docs/runbooks.md#kafkaconsumerlaggrows
-        summary: The group {{ $labels.group }} keeps falling behind on the topic {{
-          $labels.topic }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name
+        summary: Consumer group {{ $labels.group }} keeps falling behind on topic
+          {{ $labels.topic }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name
           }}
       expr: |
         max by (namespace, name, group, topic) (koperator_consumer_group_lag) > 1000
@@ -424,10 +426,11 @@ spec:
     - alert: KafkaProducersSlowed
       annotations:
         description: A volume is nearly full, so each user can write only {{ $value
-          | humanize1024 }}B a second to each broker. status.diskBrake names the volume.
+          | humanize1024 }}B per second to each broker. status.diskBrake names the
+          volume.
         runbook: docs/runbooks.md#kafkaproducersslowed
         summary: The disk brake of KafkaCluster {{ $labels.namespace }}/{{ $labels.name
-          }} slows producers down
+          }} is throttling producers
       expr: max by (namespace, name) (koperator_cluster_disk_brake_bytes_per_second)
         > 0
       for: 2m
@@ -438,12 +441,12 @@ spec:
     - alert: KafkaVolumeFillsUp
       annotations:
         command: resizePvc
-        description: 'It grows if spec.alerts allows that: kubectl -n {{ $labels.namespace
+        description: 'Koperator expands it if spec.alerts allows: kubectl -n {{ $labels.namespace
           }} get ka'
         incrementBy: 20%
         runbook: docs/runbooks.md#kafkavolumefillsup
-        summary: The volume {{ $labels.persistentvolumeclaim }} of KafkaCluster {{
-          $labels.namespace }}/{{ $labels.kafka_cr }} will be full within four hours
+        summary: PVC {{ $labels.persistentvolumeclaim }} of KafkaCluster {{ $labels.namespace
+          }}/{{ $labels.kafka_cr }} will be full within four hours
       expr: |
         max by (namespace, persistentvolumeclaim) (
           kubelet_volume_stats_used_bytes / (kubelet_volume_stats_used_bytes + kubelet_volume_stats_available_bytes) > 0.6
@@ -459,13 +462,12 @@ spec:
     - alert: KafkaVolumeAlmostFull
       annotations:
         command: resizePvc
-        description: 'It grows if spec.alerts allows that: kubectl -n {{ $labels.namespace
+        description: 'Koperator expands it if spec.alerts allows: kubectl -n {{ $labels.namespace
           }} get ka'
         incrementBy: 20%
         runbook: docs/runbooks.md#kafkavolumealmostfull
-        summary: The volume {{ $labels.persistentvolumeclaim }} of KafkaCluster {{
-          $labels.namespace }}/{{ $labels.kafka_cr }} is {{ $value | humanizePercentage
-          }} full
+        summary: PVC {{ $labels.persistentvolumeclaim }} of KafkaCluster {{ $labels.namespace
+          }}/{{ $labels.kafka_cr }} is {{ $value | humanizePercentage }} full
       expr: |
         max by (namespace, persistentvolumeclaim) (
           kubelet_volume_stats_used_bytes / (kubelet_volume_stats_used_bytes + kubelet_volume_stats_available_bytes) > 0.9
@@ -479,7 +481,7 @@ spec:
     rules:
     - alert: KafkaOfflinePartitions
       annotations:
-        description: Nobody can read or write them.
+        description: Clients cannot read from or write to them.
         runbook: docs/runbooks.md#kafkaofflinepartitions
         summary: '{{ $value }} partitions of KafkaCluster {{ $labels.namespace }}/{{
           $labels.kafka_cr }} have no leader'
@@ -493,7 +495,7 @@ spec:
         description: Producers with acks=all cannot write to them.
         runbook: docs/runbooks.md#kafkaunderminisr
         summary: '{{ $value }} partitions of KafkaCluster {{ $labels.namespace }}/{{
-          $labels.kafka_cr }} have too few replicas in sync'
+          $labels.kafka_cr }} are below min.insync.replicas'
       expr: sum by (namespace, kafka_cr) (kafka_server_replicamanager_underminisrpartitioncount{kafka_cr!=""})
         > 0
       for: 2m
@@ -501,10 +503,10 @@ spec:
         severity: critical
     - alert: KafkaUnderReplicated
       annotations:
-        description: Another failure can stop producers.
+        description: Another failure could block producers.
         runbook: docs/runbooks.md#kafkaunderreplicated
         summary: '{{ $value }} partitions of KafkaCluster {{ $labels.namespace }}/{{
-          $labels.kafka_cr }} have a replica that is not in sync'
+          $labels.kafka_cr }} are under-replicated'
       expr: sum by (namespace, kafka_cr) (kafka_server_replicamanager_underreplicatedpartitions{kafka_cr!=""})
         > 0
       for: 30m
@@ -512,10 +514,10 @@ spec:
         severity: warning
     - alert: KafkaLogDirectoryOffline
       annotations:
-        description: Its volume is full or broken.
+        description: Its volume is full or has failed.
         runbook: docs/runbooks.md#kafkalogdirectoryoffline
         summary: Broker {{ $labels.brokerId }} of KafkaCluster {{ $labels.namespace
-          }}/{{ $labels.kafka_cr }} has lost a log directory
+          }}/{{ $labels.kafka_cr }} has an offline log directory
       expr: max by (namespace, kafka_cr, brokerId) (kafka_log_logmanager_offlinelogdirectorycount{kafka_cr!=""})
         > 0
       for: 1m
@@ -523,7 +525,7 @@ spec:
         severity: critical
     - alert: KafkaQuorumUnstable
       annotations:
-        description: Partitions cannot change their leaders during an election.
+        description: Partition leaders cannot change during an election.
         runbook: docs/runbooks.md#kafkaquorumunstable
         summary: The controllers of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr
           }} keep electing new leaders
@@ -537,7 +539,7 @@ spec:
         description: It may send clients to the wrong leaders.
         runbook: docs/runbooks.md#kafkametadatastale
         summary: Broker {{ $labels.brokerId }} of KafkaCluster {{ $labels.namespace
-          }}/{{ $labels.kafka_cr }} gets no metadata from the controllers
+          }}/{{ $labels.kafka_cr }} is not receiving metadata from the controllers
       expr: max by (namespace, kafka_cr, brokerId) (kafka_server_broker_metadata_metrics_last_applied_record_lag_ms{kafka_cr!=""})
         > 60000
       for: 5m
@@ -546,7 +548,7 @@ spec:
     - alert: KafkaOverloaded
       annotations:
         command: upScale
-        description: 'A broker is added if spec.alerts allows that: kubectl -n {{
+        description: 'Koperator adds a broker if spec.alerts allows: kubectl -n {{
           $labels.namespace }} get ka'
         runbook: docs/runbooks.md#kafkaoverloaded
         summary: The brokers of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr
@@ -562,7 +564,7 @@ spec:
         severity: warning
     - alert: KafkaMetricsDown
       annotations:
-        description: Other alerts do not see this node.
+        description: Other alerts cannot cover this node.
         runbook: docs/runbooks.md#kafkametricsdown
         summary: Prometheus cannot scrape node {{ $labels.brokerId }} of KafkaCluster
           {{ $labels.namespace }}/{{ $labels.kafka_cr }}

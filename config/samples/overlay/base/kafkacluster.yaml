@@ -1,4 +1,4 @@
-# What all environments have in common.
+# Settings shared by all environments.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
