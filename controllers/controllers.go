@@ -144,13 +144,13 @@ func has(label string) labels.Selector {
 	return labels.NewSelector().Add(*requirement)
 }
 
-// stripNode keeps name, labels, taints and readiness: a Node's list of images alone is larger than all of these.
+// stripNode keeps name, labels, taints, readiness and size: a Node's list of images alone is larger than all of these.
 func stripNode(obj any) (any, error) {
 	node, ok := obj.(*corev1.Node)
 	if !ok {
 		return obj, nil
 	}
 	node.ManagedFields, node.Annotations = nil, nil
-	node.Status = corev1.NodeStatus{Conditions: node.Status.Conditions}
+	node.Status = corev1.NodeStatus{Conditions: node.Status.Conditions, Allocatable: node.Status.Allocatable}
 	return node, nil
 }

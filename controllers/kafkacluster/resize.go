@@ -18,6 +18,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/rollout"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // roomWithin is how long a machine has to make room for a Pod that grows.
@@ -89,14 +90,32 @@ func (s *scope) resizePod(ctx context.Context, m *member) error {
 	case m.shrinksBelowHeap():
 		return fmt.Errorf("its heap of %s does not fit into the memory limit, so %w", &m.node.Heap, errUnfit)
 	}
+	if tooSmall := whyTooSmall(s.nodes[m.machine()], m.wanted.resources); tooSmall != nil {
+		return s.resizeElsewhere(ctx, m, tooSmall)
+	}
 	switch err := s.resizeInPlace(ctx, m); {
-	case apierrors.IsForbidden(err): // the API server can know that the machine is too small
+	case apierrors.IsForbidden(err): // by a quota, or by an API server that knows that the machine is too small
 		return s.resizeElsewhere(ctx, m, err)
-	case apierrors.IsInvalid(err), errors.Is(err, errResizePolicy):
+	case apierrors.IsInvalid(err), errors.Is(err, errResizePolicy), errors.Is(err, errNoResize):
 		return s.resizeByRestart(ctx, m, err)
 	default:
 		return client.IgnoreNotFound(err)
 	}
+}
+
+// whyTooSmall finds a request that exceeds the whole Kubernetes node. Only recent API servers check that, and without in-place resize
+// no kubelet reports it before the Pod is stopped.
+func whyTooSmall(node *corev1.Node, wanted corev1.ResourceRequirements) error {
+	if node == nil {
+		return nil
+	}
+	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
+		request := cluster.Request(wanted, name)
+		if allocatable, isKnown := node.Status.Allocatable[name]; isKnown && request.Cmp(allocatable) > 0 {
+			return fmt.Errorf("it requests %s %s, and node %s has only %s allocatable", &request, name, node.Name, &allocatable)
+		}
+	}
+	return nil
 }
 
 func (m *member) shrinksBelowHeap() bool {
@@ -106,6 +125,9 @@ func (m *member) shrinksBelowHeap() bool {
 
 // errResizePolicy means that the kubelet would restart Kafka for a resize: on all nodes at once, without the gate.
 var errResizePolicy = errors.New("its resizePolicy is RestartContainer")
+
+// errNoResize means that the API server has no subresource pods/resize, which is on by default since Kubernetes 1.33.
+var errNoResize = errors.New("this version of Kubernetes cannot resize Pods in place")
 
 // restartsFor tells whether the kubelet restarts a container to give it these resources.
 func restartsFor(c *corev1.Container, want corev1.ResourceRequirements) bool {
@@ -138,7 +160,21 @@ func (s *scope) patchResources(ctx context.Context, m *member, options ...client
 	}
 	pod := &corev1.Pod{}
 	pod.Namespace, pod.Name = m.pod.Namespace, m.pod.Name
-	return s.Client.SubResource("resize").Patch(ctx, pod, client.RawPatch(types.StrategicMergePatchType, patch), options...)
+	err = s.Client.SubResource("resize").Patch(ctx, pod, client.RawPatch(types.StrategicMergePatchType, patch), options...)
+	if isUnknownPath(err) {
+		return errNoResize
+	}
+	return err
+}
+
+// isUnknownPath tells a missing subresource from a missing object, which the API server names in its answer.
+func isUnknownPath(err error) bool {
+	var status apierrors.APIStatus
+	if !apierrors.IsNotFound(err) || !errors.As(err, &status) {
+		return false
+	}
+	details := status.Status().Details
+	return details == nil || details.Name == "" || apierrors.IsUnexpectedServerError(err)
 }
 
 // isResized tells whether the kubelet has given Kafka the wanted resources.
@@ -151,7 +187,8 @@ func (m *member) isResized() bool {
 // whyNoRoom is why the kubelet does not give a Pod what it asks for; nil if it does, or may do so soon.
 func (s *scope) whyNoRoom(pod *corev1.Pod) error {
 	for _, c := range pod.Status.Conditions {
-		if c.Type != corev1.PodResizePending || c.Status != corev1.ConditionTrue || c.ObservedGeneration < pod.Generation {
+		isStale := c.ObservedGeneration != 0 && c.ObservedGeneration < pod.Generation // kubelets before 1.34 leave it at 0
+		if c.Type != corev1.PodResizePending || c.Status != corev1.ConditionTrue || isStale {
 			continue
 		}
 		if left := roomWithin - s.now.Sub(c.LastTransitionTime.Time); c.Reason == corev1.PodReasonDeferred && left > 0 {
@@ -196,7 +233,11 @@ func (s *scope) resizeByRestart(ctx context.Context, m *member, why error) error
 		return errors.Join(why, err)
 	}
 	fitsQuota := errors.Is(why, errResizePolicy) || hasResources(desired.KafkaOf(m.pod).Resources, m.wanted.resources) // the resize was admitted
-	switch err := s.tryPod(ctx, m, m.wanted.pod); {
+	err := s.tryPod(ctx, m, m.wanted.pod)
+	if errors.Is(why, errNoResize) && exceedsQuota(err) { // no resize has asked the quota for the difference
+		_, err = s.tryNextPod(ctx, m)
+	}
+	switch {
 	case fitsQuota && exceedsQuota(err):
 	case refusal(err) != "":
 		return fmt.Errorf("%w: %w", errUnfit, err)

@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
@@ -78,6 +81,81 @@ func TestResizeInPlaceUnlessTheMachineStaysBusy(t *testing.T) {
 	w.mustStop("orders-102")
 }
 
+// Kubelets before 1.34 do not say which generation of the Pod a condition is about.
+func TestInfeasibleResizeWithoutAGeneration(t *testing.T) {
+	w := sizedWorld(t)
+	w.edit("orders", requests("2", "20Gi", 102))
+	w.mustStop("")
+	pod := w.pod("orders-102")
+	w.ChangeStatus(pod, func() {
+		pod.Status.Conditions = append(pod.Status.Conditions, corev1.PodCondition{
+			Type: corev1.PodResizePending, Status: corev1.ConditionTrue, Reason: corev1.PodReasonInfeasible,
+		})
+	})
+	w.mustStop("orders-102")
+}
+
+// withoutResize answers a resize as Kubernetes 1.32 does, by asking the API server for a subresource that it does not have.
+func (w *world) withoutResize() {
+	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+		SubResourcePatch: func(ctx context.Context, c client.Client, name string, obj client.Object, patch client.Patch, opts ...client.SubResourcePatchOption) error {
+			return c.SubResource(strings.Replace(name, "resize", "missing", 1)).Patch(ctx, obj, patch, opts...)
+		},
+	})
+}
+
+func TestWithoutResizeNodesRestartOneByOne(t *testing.T) {
+	t.Parallel()
+	w := sizedWorld(t)
+	w.withoutResize()
+	w.edit("orders", requests("2", "20Gi", 101, 102))
+	for _, name := range []string{"orders-101", "orders-102"} {
+		w.mustStop(name)
+		w.mustRequest(name, "1 16Gi")
+		w.replace(name)
+		w.mustRequest(name, "2 20Gi")
+		w.passElections()
+	}
+	w.mustStop("")
+}
+
+// The quota has to have room for the difference, and not for a second Pod.
+func TestWithoutResizeTheQuotaCountsABrokerOnce(t *testing.T) {
+	t.Parallel()
+	for memory, stops := range map[string]string{"20Gi": "orders-102", "24Gi": ""} {
+		w := sizedWorld(t)
+		w.withoutResize()
+		w.exhaustQuota(corev1.ResourceRequestsMemory, "40Gi")
+		w.leaveRoom("5Gi")
+		w.edit("orders", requests("1", memory, 102))
+		for range 3 {
+			_, _ = w.tryPass("orders")
+		}
+		said := w.Cluster("orders").Status.Summary.Message
+		if got := strings.Join(w.stopping(), " "); got != stops || strings.Contains(said, "exceeded quota") != (stops == "") {
+			t.Errorf("%s: stopping %q, and status says %q", memory, got, said)
+		}
+	}
+}
+
+// A broker that looks for a larger machine in vain gets the corrected amount with another Pod.
+func TestWithoutResizeAPendingPodIsReplaced(t *testing.T) {
+	t.Parallel()
+	w := sizedWorld(t)
+	w.withoutResize()
+	w.edit("orders", requests("64", "16Gi", 102))
+	w.mustStop("orders-102")
+	w.remove(w.pod("orders-102"))
+	w.stopInKafka("orders-102")
+	w.pass("orders")
+	w.unschedulable("orders-102")
+	w.edit("orders", requests("4", "16Gi", 102))
+	for range 4 {
+		w.pass("orders")
+	}
+	w.mustRequest("orders-102", "4 16Gi")
+}
+
 // The heap that the broker runs with would not fit into the new memory.
 func TestResizeWithAnotherHeapIsARestart(t *testing.T) {
 	w := sizedWorld(t)
@@ -106,8 +184,13 @@ func TestResizeBeyondEveryMachine(t *testing.T) {
 func TestResizeStopsNoBrokerThatCouldNotComeBack(t *testing.T) {
 	w := sizedWorld(t)
 	w.localVolume(corev1.LabelHostname, w.node("zone-a"))
-	for cpu, want := range map[string]string{"64": "volume a keeps it on", "200": "must be less than or equal to cpu limit"} {
-		w.edit("orders", requests(cpu, "16Gi", 102))
+	for cpu, want := range map[string]string{"64": "volume a keeps it on", "6": "must be less than or equal to cpu limit"} {
+		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+			requests(cpu, "16Gi", 102)(spec)
+			if cpu == "6" {
+				ownEntry(spec, 102).Resources.Limits[corev1.ResourceCPU] = resource.MustParse("5")
+			}
+		})
 		_, err := w.tryPass("orders")
 		if said := w.Cluster("orders").Status.Summary.Message; !strings.Contains(said, want) || len(w.stopping()) > 0 {
 			t.Errorf("%s CPUs: stopping %v, and status says %q (%v)", cpu, w.stopping(), said, err)
