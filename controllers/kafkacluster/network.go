@@ -149,9 +149,9 @@ func isController(m *member) bool { return m.controller }
 func isPureBroker(m *member) bool { return m.broker && !m.controller }
 func isCombined(m *member) bool   { return m.broker && m.controller }
 
-// evictable is how many of these nodes may be evicted now. A controller that leaves can lose its vote at any moment.
+// evictable is how many of these nodes may be evicted now: none if there are none. A controller that leaves can lose its vote at any moment.
 func (s *scope) evictable(which func(*member) bool, needed map[int32]bool) int {
-	if s.kafkaCluster == nil {
+	if s.kafkaCluster == nil || !slices.ContainsFunc(s.members, which) {
 		return 0
 	}
 	for _, m := range s.members {

@@ -59,7 +59,7 @@ func (s *scope) announceCondition(before *metav1.Condition, after metav1.Conditi
 		problem = metav1.ConditionTrue
 	}
 	switch {
-	case after.Status == problem && isTransient(after.Reason):
+	case after.Status == problem && isTransient(after):
 	case after.Status == problem:
 		s.event(corev1.EventTypeWarning, after.Reason, after.Type, "%s is %s: %s", after.Type, after.Status, after.Message)
 	case before != nil:
@@ -67,7 +67,9 @@ func (s *scope) announceCondition(before *metav1.Condition, after metav1.Conditi
 	}
 }
 
-// isTransient tells whether a problem usually comes with a change, and ends without help.
-func isTransient(reason string) bool {
-	return reason == reasonNoProxy || reason == reasonNoAddress || reason == reasonRoutePending
+// isTransient tells whether a problem usually comes with a change, and ends without help. Proxies that take too long to accept
+// their configuration make the condition Degraded true.
+func isTransient(c metav1.Condition) bool {
+	return c.Reason == reasonNoProxy || c.Reason == reasonNoAddress || c.Reason == reasonRoutePending ||
+		c.Reason == reasonPending && c.Type == v1beta1.ConditionExternalAccessReady
 }

@@ -25,7 +25,7 @@ func (r *run) unsettled() string {
 	if kc == nil {
 		return "there is no KafkaCluster"
 	}
-	for _, check := range []func(*v1beta1.KafkaCluster) string{r.notReady, r.notRunning, r.leftNodes, r.notInSync, r.leftBehind, r.leftRemoved, r.notRead, r.notGuarded, r.notServed, r.notAsWanted, r.leftLowered, r.wronglyBraked, r.notAdjusted} {
+	for _, check := range []func(*v1beta1.KafkaCluster) string{r.notReady, r.notRunning, r.leftNodes, r.notInSync, r.leftBehind, r.leftRemoved, r.notRead, r.notGuarded, r.notServed, r.notAsWanted, r.leftLowered, r.wronglyBraked, r.notAdjusted, r.notQuiet} {
 		if problem := check(kc); problem != "" {
 			return problem
 		}
@@ -64,6 +64,22 @@ func (r *run) notReady(kc *v1beta1.KafkaCluster) string {
 		isHeld := b.Reason == "ClaimTerminating" || b.Reason == "RestartNeeded" && b.Node != nil && waitsFor(kc, *b.Node, "ClaimTerminating")
 		if !isHeld { // only a person can end that
 			return fmt.Sprintf("%s is blocked: %s: %s", b.Action, b.Reason, b.Message)
+		}
+	}
+	return ""
+}
+
+// notQuiet: a cluster to which nothing has happened yet has no message, and no pass over it keeps failing.
+func (r *run) notQuiet(kc *v1beta1.KafkaCluster) string {
+	if !r.ready.IsZero() {
+		return ""
+	}
+	if summary := kc.Status.Summary; summary != nil && summary.Message != "" {
+		return "the cluster has a message: " + summary.Message
+	}
+	for _, p := range r.Programs {
+		if failing := p.Failing(); len(failing) > 0 {
+			return fmt.Sprintf("passes of %s fail: %s", p.Name, strings.Join(failing, ", "))
 		}
 	}
 	return ""

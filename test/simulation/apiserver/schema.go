@@ -3,11 +3,14 @@ package apiserver
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"sync"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	structuralschema "k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
@@ -16,7 +19,10 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/listtype"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/validation"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apivalidation "k8s.io/apimachinery/pkg/api/validation"
+	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 	"k8s.io/utils/ptr"
@@ -86,9 +92,31 @@ func admitService(k *Kind, old, service *corev1.Service) error {
 	return nil
 }
 
-// admit fills in defaults, and refuses what the CRD refuses. Other kinds but Services are admitted as they are, and so is a spec that was
-// admitted before.
+// checkBuiltIn finds the mistakes that computed values can have: labels that are no labels, and negative counts. Kubernetes' own validation
+// of its kinds is not a library.
+func checkBuiltIn(old, obj client.Object) field.ErrorList {
+	var problems field.ErrorList
+	if old == nil || !maps.Equal(old.GetLabels(), obj.GetLabels()) {
+		problems = metavalidation.ValidateLabels(obj.GetLabels(), field.NewPath("metadata", "labels"))
+	}
+	count := func(name string, value int) {
+		problems = append(problems, apivalidation.ValidateNonnegativeField(int64(value), field.NewPath("spec", name))...)
+	}
+	switch obj := obj.(type) {
+	case *policyv1.PodDisruptionBudget:
+		count("minAvailable", new(ptr.Deref(obj.Spec.MinAvailable, intstr.IntOrString{})).IntValue())
+		count("maxUnavailable", new(ptr.Deref(obj.Spec.MaxUnavailable, intstr.IntOrString{})).IntValue())
+	case *appsv1.Deployment:
+		count("replicas", int(ptr.Deref(obj.Spec.Replicas, 0)))
+	}
+	return problems
+}
+
+// admit fills in defaults, and refuses what the CRD refuses. A spec that was admitted before is not checked again.
 func admit(k *Kind, old, obj client.Object) error {
+	if problems := checkBuiltIn(old, obj); len(problems) > 0 {
+		return apierrors.NewInvalid(k.GroupKind(), obj.GetName(), problems)
+	}
 	if before, isService := old.(*corev1.Service); isService {
 		return admitService(k, before, obj.(*corev1.Service))
 	}

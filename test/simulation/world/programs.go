@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -182,6 +183,23 @@ func (p *Program) heldUp(requests string) time.Duration {
 		}
 	}
 	return longest
+}
+
+// Failing names the controllers whose last pass over an object has failed, sorted.
+func (p *Program) Failing() []string {
+	if p.life == nil {
+		return nil
+	}
+	var failing []string
+	for _, c := range p.life.controllers {
+		for request, w := range c.work {
+			if w.failures > 0 {
+				failing = append(failing, c.Controller.Name+" of "+request.Name)
+			}
+		}
+	}
+	slices.Sort(failing)
+	return failing
 }
 
 // IsTroubled tells whether something keeps the program from its work.
