@@ -61,7 +61,7 @@ spec:
       securityContext: {runAsNonRoot: true, runAsUser: 1000, seccompProfile: {type: RuntimeDefault}}
       containers:
       - name: mirror-maker
-        image: docker.io/apache/kafka:4.3.1
+        image: docker.io/apache/kafka:4.4.0
         command:
         - sh
         - -ec

@@ -4,7 +4,7 @@ kind: KafkaCluster
 metadata:
   name: different-broker
 spec:
-  version: 4.3.1
+  version: 4.4.0
   nodeGroups:
   - name: controllers
     roles: [controller]

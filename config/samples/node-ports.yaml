@@ -5,7 +5,7 @@ kind: KafkaCluster
 metadata:
   name: node-ports
 spec:
-  version: 4.3.1
+  version: 4.4.0
   nodeGroups:
   - name: controllers
     roles: [controller]

@@ -4,9 +4,9 @@ kind: KafkaCluster
 metadata:
   name: orders
 spec:
-  version: 4.3.1
-  # By default docker.io/apache/kafka:4.3.1. To use your own registry:
-  # image: registry.example.com/kafka:4.3.1
+  version: 4.4.0
+  # By default docker.io/apache/kafka:4.4.0. To use your own registry:
+  # image: registry.example.com/kafka:4.4.0
   # imagePullSecrets: [{name: registry}]
 
   # Kafka properties for all nodes. With three or more brokers, Koperator defaults to a replication factor of 3,

@@ -4,7 +4,7 @@ kind: KafkaCluster
 metadata:
   name: small
 spec:
-  version: 4.3.1
+  version: 4.4.0
   nodeGroups:
   - name: nodes
     roles: [controller, broker]

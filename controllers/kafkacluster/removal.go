@@ -83,6 +83,12 @@ func (s *scope) removeMember(ctx context.Context, m *member, dirs []kafka.LogDir
 	case removal.DeleteClaims:
 		return s.deleteClaims(ctx, m)
 	case removal.Done:
+		// The registration of a controller would block later upgrades of metadata.version.
+		if m.controller && s.canUnregisterControllers() {
+			if err := s.admin.UnregisterController(ctx, m.id); err != nil {
+				return err
+			}
+		}
 		return s.deleteRest(ctx, m)
 	case removal.Wait:
 	}

@@ -236,6 +236,32 @@ func TestRemovedControllerStopsVotingFirst(t *testing.T) {
 	}
 }
 
+// A controller is unregistered once it is gone, if the metadata.version allows that. A failure is tried again.
+func TestRemovedControllerIsUnregistered(t *testing.T) {
+	t.Parallel()
+	for release, want := range map[string]int{"4.3": 0, "4.4": 2} {
+		t.Run(release, func(t *testing.T) {
+			w := newWorld(t)
+			w.withFiveVoters()
+			w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf(release) })
+			w.kafka.Inject(kafkafake.Fault{Method: "UnregisterController", Call: 1})
+			unregistered := func() int { return strings.Count(fmt.Sprint(w.kafka.Calls()), "UnregisterController(4)") }
+			w.edit("orders", dropNode(4))
+			for range 8 {
+				hasPod := w.Exists("orders-4", &corev1.Pod{})
+				if _, _ = w.tryPass("orders"); hasPod && unregistered() > 0 {
+					t.Fatal("a controller that still runs is unregistered")
+				}
+				w.play()
+				w.finishClaims()
+			}
+			if got := unregistered(); got != want || w.nodeStatus("orders", 4).Phase != "" {
+				t.Errorf("unregistered %d times, want %d; the controller is %+v", got, want, w.nodeStatus("orders", 4))
+			}
+		})
+	}
+}
+
 // What happens to data when the KafkaCluster goes is what the policy says at that time, also if it was another before.
 func TestVolumeDeletionPolicy(t *testing.T) {
 	w := newWorld(t)

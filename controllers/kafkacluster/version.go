@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	utilversion "k8s.io/apimachinery/pkg/util/version"
@@ -39,7 +40,7 @@ func (s *scope) upgradeMetadata(ctx context.Context) error {
 		return err // this cannot be undone, and somebody may just have taken the upgrade back
 	}
 	if err := s.admin.UpgradeMetadataVersion(ctx, wanted); err != nil {
-		return s.explainRefusal(err)
+		return s.handleRefusal(ctx, err)
 	}
 	s.event(corev1.EventTypeNormal, "MetadataUpgraded", "Upgrade", "raised metadata.version from %d to %d, that of Kafka %s", s.kafkaCluster.MetadataVersion, wanted, release)
 	return nil
@@ -48,14 +49,45 @@ func (s *scope) upgradeMetadata(ctx context.Context) error {
 // refusingController finds the controller in a refusal of a metadata.version.
 var refusingController = regexp.MustCompile(`Controller (\d+) only supports`)
 
-// explainRefusal is for a controller that was removed under an older version: Kafka 4.3 never forgets it (KAFKA-20295).
-func (s *scope) explainRefusal(err error) error {
-	found := refusingController.FindStringSubmatch(err.Error())
-	if found == nil || slices.ContainsFunc(s.members, func(m *member) bool { return m.controller && fmt.Sprint(m.id) == found[1] }) {
-		return err
+// handleRefusal deals with a removed controller whose registration blocks the upgrade (KAFKA-20295). It was removed before Kafka could
+// unregister controllers.
+func (s *scope) handleRefusal(ctx context.Context, refused error) error {
+	found := refusingController.FindStringSubmatch(refused.Error())
+	if found == nil {
+		return refused
 	}
-	s.wait(nil, actionUpgrade, "FormerController", "Kafka remembers that the former controller %[1]s ran an older version: add a controller with the id %[1]s until metadata.version has been raised, or keep the present one with spec.metadataVersion", found[1])
-	return nil
+	number, err := strconv.ParseInt(found[1], 10, 32)
+	id := int32(number)
+	if m := s.member(id); err != nil || m != nil && m.controller {
+		return refused
+	}
+	if !s.canUnregisterControllers() {
+		s.wait(nil, actionUpgrade, "FormerController", "Kafka remembers that the former controller %[1]d ran an older version: add a controller with the id %[1]d until metadata.version has been raised, or keep the present one with spec.metadataVersion", id)
+		return nil
+	}
+	if s.quorum == nil || s.quorum.Leader < 0 || slices.ContainsFunc(s.quorum.Voters, func(v kafka.QuorumReplica) bool { return v.ID == id }) {
+		return refused
+	}
+	s.Again(time.Second)
+	return s.admin.UnregisterController(ctx, id)
+}
+
+// canUnregisterControllers depends on metadata.version, because unregistering is a new type of record (KIP-1312).
+func (s *scope) canUnregisterControllers() bool {
+	return s.presentLevel() >= kafka.MetadataVersionOf("4.4")
+}
+
+// versionWarnings are about spec.version and spec.metadataVersion.
+func (s *scope) versionWarnings() []string {
+	var warnings []string
+	if version, err := utilversion.ParseGeneric(s.cluster.Spec.Version); err == nil && version.LessThan(returnsToLeader) {
+		warnings = append(warnings, fmt.Sprintf("Kafka %s is not tested, and has a bug that controller restarts can trigger: a broker can lose the active controller "+
+			"and not find it again (KAFKA-19354). Set spec.version to 4.2 or later", s.cluster.Spec.Version))
+	}
+	if why := s.whyMetadataVersionStays(); why != "" {
+		warnings = append(warnings, why)
+	}
+	return warnings
 }
 
 // metadataRelease is the release of Kafka whose metadata.version is wanted.
@@ -110,6 +142,7 @@ func (s *scope) whyUnreadable() string {
 
 // The first versions of Kafka that can do something.
 var (
+	returnsToLeader       = utilversion.MustParseGeneric("4.2.0") // KAFKA-19354
 	cordonsLogDirs        = utilversion.MustParseGeneric("4.3.0") // KIP-1066
 	configuresControllers = utilversion.MustParseGeneric("4.3.0") // KAFKA-18928
 )

@@ -150,6 +150,39 @@ func TestFormerControllerHoldsMetadataVersion(t *testing.T) {
 	}
 }
 
+// With the metadata.version of 4.4, a controller that was removed earlier is unregistered when it blocks an upgrade. A voter never is.
+func TestFormerControllerIsUnregisteredForAnUpgrade(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.4") })
+	s := &scope{cluster: w.orders(), admin: w.kafka, shared: w.r.newShared()}
+	s.notedLevel = kafka.MetadataVersionOf("4.4")
+	w.kafka.AddVoters(0, 1, 2)
+	quorum, err := w.kafka.Quorum(w)
+	w.Must(err)
+	s.quorum = &quorum
+	for id, isUnregistered := range map[int]bool{7: true, 2: false} {
+		err := s.handleRefusal(w, fmt.Errorf("Controller %d only supports versions 7-33", id)) //nolint:staticcheck // Kafka's words
+		if got := strings.Contains(fmt.Sprint(w.kafka.Changes()), fmt.Sprintf("UnregisterController(%d)", id)); got != isUnregistered || (err == nil) != isUnregistered {
+			t.Errorf("controller %d: %v, and Kafka was told %v", id, err, w.kafka.Changes())
+		}
+	}
+}
+
+func TestOldKafkaGetsAWarning(t *testing.T) {
+	t.Parallel()
+	for version, warns := range map[string]bool{"4.0.1": true, "4.1.2": true, "4.2.0": false, "4.4.0": false} {
+		w := newWorld(t)
+		kc := w.orders()
+		kc.Spec.Version = version
+		w.create(kc)
+		w.pass("orders")
+		if c := w.condition("orders", v1beta1.ConditionSpecAccepted); c.Status != "True" || strings.Contains(c.Message, "KAFKA-19354") != warns {
+			t.Errorf("Kafka %s: %+v", version, c)
+		}
+	}
+}
+
 // Only the volumes are left of the cluster that has raised metadata.version.
 func TestOlderManifestStartsNoNode(t *testing.T) {
 	t.Parallel()

@@ -52,6 +52,9 @@ type Admin interface {
 	// UnregisterBroker forgets a broker. Kafka never refuses it, also for a live broker with data: only ever call it for
 	// a broker that is fenced, stopped and empty. BROKER_ID_NOT_REGISTERED: it is forgotten already.
 	UnregisterBroker(ctx context.Context, id int32) error
+	// UnregisterController removes the registration of a controller that has left the voter set and has stopped (KIP-1312). One that is
+	// not registered is no error. UNSUPPORTED_VERSION: metadata.version is older than that of Kafka 4.4.
+	UnregisterController(ctx context.Context, id int32) error
 	// UpgradeMetadataVersion raises metadata.version (UpdateFeatures, KIP-584). Kafka refuses a level that one of its nodes does not
 	// know. It cannot be undone.
 	UpgradeMetadataVersion(ctx context.Context, level int16) error

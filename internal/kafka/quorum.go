@@ -181,6 +181,26 @@ func (c *client) RemoveVoter(ctx context.Context, id int32, directoryID string) 
 	return nil
 }
 
+// UnregisterController implements Admin.
+func (c *client) UnregisterController(ctx context.Context, id int32) error {
+	ctx, cancel := c.bounded(ctx)
+	defer cancel()
+	err := c.viaBrokersOrControllers(ctx, repeatAlways, func(ctx context.Context, request requestFunc) error {
+		req := kmsg.NewPtrUnregisterControllerRequest()
+		req.ControllerID = id
+		resp, err := request(ctx, req)
+		if err != nil {
+			return err
+		}
+		answer := resp.(*kmsg.UnregisterControllerResponse)
+		return kafkaError(answer.ErrorCode, answer.ErrorMessage)
+	})
+	if err != nil && !errors.Is(err, kerr.ControllerIDNotRegistered) {
+		return fmt.Errorf("unregistering controller %d: %w", id, err)
+	}
+	return nil
+}
+
 // errNoLeader means that every controller answered and none leads the quorum.
 var errNoLeader = errors.New("the metadata quorum has no leader")
 

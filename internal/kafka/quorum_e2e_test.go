@@ -11,6 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/testenv/realkafka"
 )
@@ -45,6 +48,45 @@ func TestRealKafkaLosesTheVoters(t *testing.T) {
 	k.Stop(1, syscall.SIGTERM)
 	k.Start(1)
 	await("the restart has helped", nil)
+}
+
+// A controller stays registered after it has stopped, until it is unregistered (KIP-1312). This needs Kafka 4.4.
+func TestRealKafkaUnregistersAController(t *testing.T) {
+	k := realkafka.New(t)
+	k.AddController(0, true)
+	k.AddController(1, false)
+	k.AddBroker(100, "a", 1)
+	for _, id := range []int32{0, 1, 100} {
+		k.Start(id)
+	}
+	cfg := k.Config(100)
+	admin := k.Admin(cfg)
+	controller := k.Client(kafka.Config{Seeds: cfg.Controllers, CA: cfg.CA, Certificate: cfg.Certificate, Key: cfg.Key}).SeedBrokers()[0]
+	registered := func(want int) func() bool {
+		return func() bool {
+			req := kmsg.NewPtrDescribeClusterRequest()
+			req.EndpointType = 2 // controllers
+			answer, err := req.RequestWith(t.Context(), controller)
+			return err == nil && len(answer.Brokers) == want
+		}
+	}
+	k.Eventually("both controllers are registered", time.Minute, registered(2))
+	k.Stop(1, syscall.SIGTERM)
+	if !registered(2)() {
+		t.Fatal("Kafka has unregistered the controller by itself")
+	}
+
+	must(t, 0, admin.UnregisterController(t.Context(), 1))
+	k.Eventually("one controller is registered", time.Minute, registered(1))
+	if err := admin.UnregisterController(t.Context(), 0); !errors.Is(err, kerr.InvalidRequest) {
+		t.Errorf("unregistering the active controller: %v", err)
+	}
+	// Once more, and without a broker. Only the metadata log can describe the cluster then, so its new record must be understood.
+	alone := k.Admin(k.Config())
+	must(t, 0, alone.UnregisterController(t.Context(), 1))
+	if c, err := alone.Describe(t.Context()); err != nil || c.MetadataVersion != kafka.MetadataVersionOf("4.4") || len(c.Brokers) != 1 {
+		t.Errorf("got %+v, %v", c, err)
+	}
 }
 
 // leaveUncommittedBatch makes a metadata log look as if it had only the first batch of a leader that was deposed at once.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 )
 
 // Problem is a property that Kafka or Koperator would refuse, and what to do instead.
@@ -73,14 +75,23 @@ func CheckReporter(config map[string]string) []Problem {
 	})
 }
 
-// Warnings finds what is accepted and may still be a mistake: names that Kafka 4.3 does not have.
-func Warnings(config map[string]string) []Problem {
+// Warnings finds what is accepted and may still be a mistake: names that this version of Kafka does not have.
+func Warnings(config map[string]string, version string) []Problem {
 	return problems(config, func(key, _ string) string {
-		if Classify(key) == Unknown && !strings.HasPrefix(key, ReporterPrefix) {
-			return "Kafka 4.3 has no property with this name; Koperator passes it on, because a plugin may know it"
+		base, _ := withoutListener(key)
+		switch d, isKnown := lookup(base); {
+		case !isKnown && !strings.HasPrefix(key, ReporterPrefix):
+			return "Kafka 4.4 has no property with this name; Koperator passes it on, because a plugin may know it"
+		case d.since != "" && isBefore(version, d.since):
+			return fmt.Sprintf("Kafka %s ignores this property, which needs %s or later", version, d.since)
 		}
 		return ""
 	})
+}
+
+func isBefore(version, other string) bool {
+	parsed, err := utilversion.ParseGeneric(version)
+	return err == nil && parsed.LessThan(utilversion.MustParseGeneric(other))
 }
 
 func problems(config map[string]string, find func(key, value string) string) []Problem {

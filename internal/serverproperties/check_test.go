@@ -143,9 +143,26 @@ func TestProblemsAreSorted(t *testing.T) {
 }
 
 func TestWarnings(t *testing.T) {
-	warnings := Warnings(map[string]string{"num.io.threds": "16", "num.io.threads": "16", "zookeeper.connect": "x"})
+	warnings := Warnings(map[string]string{"num.io.threds": "16", "num.io.threads": "16", "zookeeper.connect": "x"}, "4.4.0")
 	if len(warnings) != 2 || warnings[0].Key != "num.io.threds" || warnings[1].Key != "zookeeper.connect" {
 		t.Errorf("got %v", warnings)
+	}
+}
+
+func TestPropertiesOfKafka44(t *testing.T) {
+	const key = "max.decompressed.message.bytes"
+	config := map[string]string{key: "1048576", "group.streams.assignors": "sticky"}
+	if got := append(Warnings(config, "4.4.0"), Check(config)...); len(got) > 0 {
+		t.Errorf("with Kafka 4.4: %v", got)
+	}
+	if got := Warnings(config, "4.3.1"); len(got) != 2 || got[1].Message != "Kafka 4.3.1 ignores this property, which needs 4.4.0 or later" {
+		t.Errorf("with Kafka 4.3: %v", got)
+	}
+	if got := Check(map[string]string{key: "2147483647"}); len(got) != 1 || !strings.Contains(got[0].Message, "more than 2147483639") {
+		t.Errorf("too large a value: %v", got)
+	}
+	if NeverRestarts(key) {
+		t.Error("an upgrade of Koperator would change the intent of nodes that run with this property, and restart them")
 	}
 }
 

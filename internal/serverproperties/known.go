@@ -1,10 +1,13 @@
 package serverproperties
 
-// known are the properties of a broker or controller of Kafka 4.3, those that can only be set dynamically among them.
-// The names, types, bounds, defaults and update modes are those that Kafka 4.3.1 itself reports:
+// known are the properties of a broker or controller of Kafka 4.4, those that can only be set dynamically among them.
+// The names, types, bounds, defaults and update modes are those that Kafka 4.4.0 itself reports:
 // AbstractKafkaConfig.CONFIG_DEF and DynamicBrokerConfig.dynamicConfigUpdateModes(). Values that Kafka compares without case
 // have no list here. Those of StandardAuthorizer, Kafka's authorizer, are added. Properties that change while Kafka runs have their default: the one in force, where Kafka's own is null.
 // For the properties of logs, the bounds include what Kafka checks later, when it builds its KafkaConfig and LogConfig.
+//
+// The dynamic properties that are new in 4.4 have no default here, so a change restarts the nodes. With one they would leave the intent of
+// nodes that already run with them, and an upgrade of Koperator would restart those.
 var known = map[string]definition{
 	"add.partitions.to.txn.retry.backoff.max.ms":                  {kind: integer, scope: ReadOnly, least: new(0.0)},
 	"add.partitions.to.txn.retry.backoff.ms":                      {kind: integer, scope: ReadOnly, least: new(1.0)},
@@ -58,11 +61,14 @@ var known = map[string]definition{
 	"delete.records.purgatory.purge.interval.requests":            {kind: integer, scope: ReadOnly},
 	"delete.topic.enable":                                         {kind: boolean, scope: ReadOnly},
 	"early.start.listeners":                                       {kind: list, scope: ReadOnly},
+	"errors.deadletterqueue.auto.create.topics.enable":            {kind: boolean, scope: ClusterWide, since: "4.4.0"},
+	"errors.deadletterqueue.topic.name.prefix":                    {kind: text, scope: ClusterWide, since: "4.4.0"},
 	"fetch.max.bytes":                                             {kind: integer, scope: ReadOnly, least: new(1024.0)},
 	"fetch.purgatory.purge.interval.requests":                     {kind: integer, scope: ReadOnly},
 	"follower.fetch.last.tiered.offset.enable":                    {kind: boolean, scope: ClusterWide, byDefault: new("false")},
 	"follower.replication.throttled.rate":                         {kind: long, scope: ClusterWide, byDefault: new("9223372036854775807"), least: new(0.0)},
 	"group.consumer.assignment.interval.ms":                       {kind: integer, scope: ClusterWide, byDefault: new("1000"), least: new(0.0)},
+	"group.consumer.assignor.offload.enable":                      {kind: boolean, scope: ClusterWide, since: "4.4.0"},
 	"group.consumer.assignors":                                    {kind: list, scope: ReadOnly},
 	"group.consumer.heartbeat.interval.ms":                        {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.consumer.max.assignment.interval.ms":                   {kind: integer, scope: ReadOnly, least: new(0.0)},
@@ -85,8 +91,10 @@ var known = map[string]definition{
 	"group.max.size":                                              {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.min.session.timeout.ms":                                {kind: integer, scope: ReadOnly},
 	"group.share.assignment.interval.ms":                          {kind: integer, scope: ClusterWide, byDefault: new("1000"), least: new(0.0)},
+	"group.share.assignor.offload.enable":                         {kind: boolean, scope: ClusterWide, since: "4.4.0"},
 	"group.share.assignors":                                       {kind: list, scope: ReadOnly},
 	"group.share.delivery.count.limit":                            {kind: integer, scope: ReadOnly, least: new(2.0), most: new(10.0)},
+	"group.share.dlq.manager.class.name":                          {kind: text, scope: ReadOnly, since: "4.4.0"},
 	"group.share.heartbeat.interval.ms":                           {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.share.initialize.retry.interval.ms":                    {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.share.max.assignment.interval.ms":                      {kind: integer, scope: ReadOnly, least: new(0.0)},
@@ -107,7 +115,10 @@ var known = map[string]definition{
 	"group.share.persister.class.name":                            {kind: text, scope: ReadOnly},
 	"group.share.record.lock.duration.ms":                         {kind: integer, scope: ReadOnly, least: new(1000.0), most: new(3600000.0)},
 	"group.share.session.timeout.ms":                              {kind: integer, scope: ReadOnly, least: new(1.0)},
+	"group.streams.acceptable.recovery.lag":                       {kind: long, scope: ReadOnly, least: new(0.0), since: "4.4.0"},
 	"group.streams.assignment.interval.ms":                        {kind: integer, scope: ClusterWide, byDefault: new("1000"), least: new(0.0)},
+	"group.streams.assignor.offload.enable":                       {kind: boolean, scope: ClusterWide, since: "4.4.0"},
+	"group.streams.assignors":                                     {kind: list, scope: ReadOnly, since: "4.4.0"},
 	"group.streams.heartbeat.interval.ms":                         {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.streams.initial.rebalance.delay.ms":                    {kind: integer, scope: ReadOnly, least: new(0.0)},
 	"group.streams.max.assignment.interval.ms":                    {kind: integer, scope: ReadOnly, least: new(0.0)},
@@ -115,11 +126,17 @@ var known = map[string]definition{
 	"group.streams.max.session.timeout.ms":                        {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.streams.max.size":                                      {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.streams.max.standby.replicas":                          {kind: integer, scope: ReadOnly, least: new(0.0)},
+	"group.streams.max.warmup.replicas":                           {kind: integer, scope: ReadOnly, least: new(0.0), since: "4.4.0"},
 	"group.streams.min.assignment.interval.ms":                    {kind: integer, scope: ReadOnly, least: new(0.0)},
 	"group.streams.min.heartbeat.interval.ms":                     {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.streams.min.session.timeout.ms":                        {kind: integer, scope: ReadOnly, least: new(1.0)},
+	"group.streams.min.task.offset.interval.ms":                   {kind: integer, scope: ReadOnly, least: new(1.0), since: "4.4.0"},
 	"group.streams.num.standby.replicas":                          {kind: integer, scope: ReadOnly, least: new(0.0)},
+	"group.streams.num.warmup.replicas":                           {kind: integer, scope: ReadOnly, least: new(0.0), since: "4.4.0"},
+	"group.streams.rack.aware.assignment.tags":                    {kind: list, scope: ReadOnly, since: "4.4.0"},
 	"group.streams.session.timeout.ms":                            {kind: integer, scope: ReadOnly, least: new(1.0)},
+	"group.streams.task.offset.interval.ms":                       {kind: integer, scope: ReadOnly, least: new(1.0), since: "4.4.0"},
+	"group.streams.topology.description.plugin.class":             {kind: class, scope: ReadOnly, since: "4.4.0"},
 	"initial.broker.registration.timeout.ms":                      {kind: integer, scope: ReadOnly},
 	"inter.broker.listener.name":                                  {kind: text, scope: ReadOnly},
 	"internal.metadata.delete.delay.millis":                       {kind: long, scope: ReadOnly},
@@ -160,6 +177,8 @@ var known = map[string]definition{
 	"log.message.timestamp.before.max.ms":                         {kind: long, scope: ClusterWide, byDefault: new("9223372036854775807"), least: new(0.0)},
 	"log.message.timestamp.type":                                  {kind: text, scope: ClusterWide, byDefault: new("CreateTime"), oneOf: []string{"CreateTime", "LogAppendTime"}},
 	"log.preallocate":                                             {kind: boolean, scope: ClusterWide, byDefault: new("false")},
+	"log.remote.copy.lag.bytes":                                   {kind: long, scope: ClusterWide, least: new(-1.0), since: "4.4.0"},
+	"log.remote.copy.lag.ms":                                      {kind: long, scope: ClusterWide, least: new(-1.0), since: "4.4.0"},
 	"log.retention.bytes":                                         {kind: long, scope: ClusterWide, byDefault: new("-1")},
 	"log.retention.check.interval.ms":                             {kind: long, scope: ReadOnly, least: new(1.0)},
 	"log.retention.hours":                                         {kind: integer, scope: ReadOnly, refusesZero: true},
@@ -175,6 +194,7 @@ var known = map[string]definition{
 	"max.connections":                                             {kind: integer, scope: ClusterWide, byDefault: new("2147483647"), least: new(0.0)},
 	"max.connections.per.ip":                                      {kind: integer, scope: ClusterWide, byDefault: new("2147483647"), least: new(0.0)},
 	"max.connections.per.ip.overrides":                            {kind: text, scope: ClusterWide, byDefault: new("")},
+	"max.decompressed.message.bytes":                              {kind: integer, scope: ClusterWide, least: new(1.0), most: new(2147483639.0), since: "4.4.0"},
 	"max.incremental.fetch.session.cache.slots":                   {kind: integer, scope: ReadOnly, least: new(0.0)},
 	"max.request.partition.size.limit":                            {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"message.max.bytes":                                           {kind: integer, scope: ClusterWide, byDefault: new("1048588"), least: new(0.0)},
@@ -280,6 +300,8 @@ var known = map[string]definition{
 	"sasl.login.retry.backoff.ms":                                 {kind: long, scope: ReadOnly},
 	"sasl.mechanism.controller.protocol":                          {kind: text, scope: ReadOnly},
 	"sasl.mechanism.inter.broker.protocol":                        {kind: text, scope: PerBroker},
+	"sasl.oauthbearer.allow.unverified.audience":                  {kind: boolean, scope: ReadOnly, since: "4.4.0"},
+	"sasl.oauthbearer.allow.unverified.issuer":                    {kind: boolean, scope: ReadOnly, since: "4.4.0"},
 	"sasl.oauthbearer.assertion.algorithm":                        {kind: text, scope: ReadOnly},
 	"sasl.oauthbearer.assertion.claim.aud":                        {kind: text, scope: ReadOnly},
 	"sasl.oauthbearer.assertion.claim.exp.seconds":                {kind: integer, scope: ReadOnly, least: new(0.0), most: new(86400.0)},

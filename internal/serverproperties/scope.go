@@ -12,7 +12,7 @@ import (
 type Scope int
 
 const (
-	// Unknown is a name that Kafka 4.3 itself does not have. Kafka accepts any name, and plugins have their own.
+	// Unknown is a name that Kafka 4.4 itself does not have. Kafka accepts any name, and plugins have their own.
 	Unknown Scope = iota
 	// ReadOnly needs a restart.
 	ReadOnly

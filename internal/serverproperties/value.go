@@ -34,6 +34,8 @@ type definition struct {
 	refusesZero bool
 	// oneOf are the only values, of a list the only elements; nil when there is no such limit.
 	oneOf []string
+	// since is the first version of Kafka that has the property; empty for 4.3 and earlier.
+	since string
 }
 
 func lookup(key string) (definition, bool) {
@@ -92,7 +94,7 @@ func (d definition) refusesNumber(number float64, value string) string {
 	case d.least != nil && number < *d.least:
 		return fmt.Sprintf("%s is less than %.0f, the least that Kafka takes", value, *d.least)
 	case d.most != nil && number > *d.most:
-		return fmt.Sprintf("%s is more than %v, the most that Kafka takes", value, *d.most)
+		return fmt.Sprintf("%s is more than %s, the most that Kafka takes", value, strconv.FormatFloat(*d.most, 'f', -1, 64))
 	}
 	return ""
 }

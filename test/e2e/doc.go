@@ -10,7 +10,10 @@
 //	BROKER_MANAGER_IMAGE, ENVOY_MANAGER_IMAGE, CRUISECONTROL_MANAGER_IMAGE
 //	                      images of our programs; without them, Koperator is tested as it is installed
 //	CRUISE_CONTROL_IMAGE  the stand-in for Cruise Control; without it, TestCruiseControl is skipped
-//	KAFKA_IMAGE           Kafka 4.3.1; by default the official image
+//	KAFKA_IMAGE, OLD_KAFKA_IMAGE
+//	                      Kafka, and the older one that upgrades start from; by default the official images
+//	KAFKA_VERSION, OLD_KAFKA_VERSION
+//	                      their versions; by default the tags of the images
 //	KOPERATOR_CLUSTER     the command that controls the local Kubernetes
 //
 // and these change what remains of a failed test:

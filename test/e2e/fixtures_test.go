@@ -33,7 +33,7 @@ func newCluster(name, namespace string, controllerIDs, brokerIDs []int32) *v1bet
 	kc := &v1beta1.KafkaCluster{}
 	kc.Name, kc.Namespace = name, namespace
 	kc.Spec = v1beta1.KafkaClusterSpec{
-		Version:         "4.3.1",
+		Version:         settings.version,
 		Image:           settings.image,
 		ImagePullPolicy: corev1.PullIfNotPresent,
 		NodeGroups: []v1beta1.NodeGroup{
@@ -51,7 +51,7 @@ func newCluster(name, namespace string, controllerIDs, brokerIDs []int32) *v1bet
 
 // oldVersion makes a cluster run the older version of Kafka.
 func oldVersion(kc *v1beta1.KafkaCluster) *v1beta1.KafkaCluster {
-	kc.Spec.Version, kc.Spec.Image = "4.2.1", settings.oldImage
+	kc.Spec.Version, kc.Spec.Image = settings.oldVersion, settings.oldImage
 	return kc
 }
 

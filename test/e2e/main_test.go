@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -43,8 +44,8 @@ var settings = struct {
 	managerImage, envoyManager, cruiseControlManager string
 	envoyImage                                       string
 	cruiseControl                                    string // of the stand-in for Cruise Control
-	image                                            string // Kafka 4.3.1
-	oldImage                                         string // Kafka 4.2.1
+	// Kafka, and the older Kafka that upgrades start from.
+	image, version, oldImage, oldVersion string
 	// kafkaClient is a folder with what is in Kafka's image: Kafka's own tools and their Java.
 	kafkaClient string
 	artifacts   string
@@ -96,9 +97,21 @@ func readSettings() error {
 	} {
 		*setting = os.Getenv(variable)
 	}
+	settings.version = versionOf("KAFKA_VERSION", settings.image, "4.4.0")
+	settings.oldVersion = versionOf("OLD_KAFKA_VERSION", settings.oldImage, "4.3.1")
 	settings.artifacts = cmp.Or(os.Getenv("E2E_ARTIFACTS"), filepath.Join(root, "bin", "e2e-artifacts"))
 	settings.keep = os.Getenv("E2E_KEEP") != ""
 	return os.RemoveAll(settings.artifacts)
+}
+
+var versionTag = regexp.MustCompile(`:(4\.\d+\.\d+)[^/]*$`)
+
+// versionOf is the version of Kafka that a variable names, or else the tag of its image.
+func versionOf(variable, image, byDefault string) string {
+	if tag := versionTag.FindStringSubmatch(image); tag != nil {
+		byDefault = tag[1]
+	}
+	return cmp.Or(os.Getenv(variable), byDefault)
 }
 
 // findRoot finds the repository from wherever the tests run in it.

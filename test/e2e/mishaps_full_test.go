@@ -92,8 +92,9 @@ func (v *veteran) namespaceIsDeleted(t *testing.T) {
 // metadata.version stays as it is until the spec lets it go, because that cannot be undone.
 func (v *veteran) upgradeIsInterrupted(t *testing.T) {
 	cu, watch := v.serve(t, "upgrade"), v.observe(t)
+	old, current := releaseOf(settings.oldVersion), releaseOf(settings.version)
 	v.change(t, func(spec *v1beta1.KafkaClusterSpec) {
-		spec.Version, spec.Image, spec.MetadataVersion = "4.3.1", settings.image, "4.2"
+		spec.Version, spec.Image, spec.MetadataVersion = settings.version, settings.image, old
 	})
 	waitFor(t, 10*time.Minute, "half of the nodes to be upgraded", func(context.Context) (string, bool) {
 		down, _, _, _ := watch.story()
@@ -115,12 +116,12 @@ func (v *veteran) upgradeIsInterrupted(t *testing.T) {
 			return fmt.Sprint(level), level == kafka.MetadataVersionOf(release)
 		}
 	}
-	waitFor(t, time.Minute, "metadata.version to be that of the spec", isAt("4.2"))
-	holds(t, 10*time.Second, "that the spec holds it back", isAt("4.2"))
+	waitFor(t, time.Minute, "metadata.version to be that of the spec", isAt(old))
+	holds(t, 10*time.Second, "that the spec holds it back", isAt(old))
 
 	before := v.lives(t)
 	v.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersion = "" })
-	waitFor(t, time.Minute, "metadata.version to be that of Kafka 4.3", isAt("4.3"))
+	waitFor(t, time.Minute, "metadata.version to be that of Kafka "+current, isAt(current))
 	v.requireSameLives(t, before)
 	cu.leave(t)
 }
@@ -140,6 +141,9 @@ func (v *veteran) valueIsRefused(t *testing.T) {
 	}
 	v.waitBack(t, pod, 2*time.Minute)
 }
+
+// releaseOf is 4.4 for 4.4.0.
+func releaseOf(version string) string { return version[:strings.LastIndex(version, ".")] }
 
 // metadataVersion is the level of metadata.version that Kafka works with.
 func metadataVersion(t *testing.T, cl *kgo.Client) int16 {

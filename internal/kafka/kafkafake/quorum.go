@@ -55,3 +55,18 @@ func (k *Kafka) RemoveVoter(ctx context.Context, id int32, directoryID string) e
 		return nil
 	})
 }
+
+// UnregisterController implements kafka.Admin. Kafka also obeys for a voter, which is a violation.
+func (k *Kafka) UnregisterController(ctx context.Context, id int32) error {
+	return k.call(ctx, "UnregisterController", fmt.Sprint(id), func() error {
+		switch {
+		case k.state.Quorum.Leader < 0:
+			return kafka.ErrUnreachable
+		case k.state.MetadataVersion < kafka.MetadataVersionOf("4.4"):
+			return kerr.UnsupportedVersion
+		case slices.ContainsFunc(k.state.Quorum.Voters, func(v kafka.QuorumReplica) bool { return v.ID == id }):
+			k.violate("controller %d is unregistered while it votes", id)
+		}
+		return nil
+	})
+}

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 )
 
-// The records that an image is made of, as Kafka 4.0 to 4.3 write them. Kafka raises the version of a record for fields that
+// The records that an image is made of, as Kafka 4.0 to 4.4 write them. Kafka raises the version of a record for fields that
 // readers must know, and adds tagged fields for those that they may skip.
 const (
 	registerBroker     = 0
@@ -43,7 +43,7 @@ var ignored = map[uint32]bool{
 	22: true, // RemoveUserScramCredentialRecord
 	26: true, // RemoveDelegationTokenRecord
 	27: true, // RegisterControllerRecord
-	29: true, // UnregisterControllerRecord, after Kafka 4.3
+	29: true, // UnregisterControllerRecord
 }
 
 // kind is how one type of record is applied, up to the newest version that is known.

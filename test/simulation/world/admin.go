@@ -342,6 +342,19 @@ func (a admin) UnregisterBroker(ctx context.Context, id int32) error {
 	})
 }
 
+// UnregisterController changes nothing, because the model has no registrations of controllers.
+func (a admin) UnregisterController(ctx context.Context, id int32) error {
+	return a.ask(ctx, fmt.Sprintf("the end of controller %d", id), func() error {
+		switch {
+		case a.Kafka.Leader < 0:
+			return errNobody
+		case a.Kafka.metadataVersion < kafka.MetadataVersionOf("4.4"):
+			return kerr.UnsupportedVersion
+		}
+		return nil
+	})
+}
+
 func (a admin) UpgradeMetadataVersion(ctx context.Context, level int16) error {
 	return a.ask(ctx, fmt.Sprintf("metadata.version %d", level), func() error {
 		if a.Kafka.Leader < 0 {

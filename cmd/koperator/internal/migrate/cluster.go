@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	defaultVersion = "4.3.1"
+	defaultVersion = "4.4.0"
 	defaultSize    = "10Gi"
 	mostNodes      = 1000
 	longestGroup   = 40

@@ -95,7 +95,7 @@ spec:
     id: 1
   rackAwareness:
     nodeLabel: topology.kubernetes.io/zone
-  version: 4.3.1
+  version: 4.4.0
 ---
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaTopic

@@ -64,7 +64,7 @@ spec:
     - name: data0
       size: 8Gi
       storageClassName: fast
-  version: 4.3.1
+  version: 4.4.0
 ---
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaTopic

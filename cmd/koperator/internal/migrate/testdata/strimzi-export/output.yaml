@@ -64,7 +64,7 @@ spec:
     volumes:
     - name: metadata
       size: 10Gi
-  version: 4.3.1
+  version: 4.4.0
 ---
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaUser
