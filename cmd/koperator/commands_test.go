@@ -275,6 +275,7 @@ spec:
 		original: `^orders: 0 of 3 nodes would restart\n$`,
 		original + `config: {num.io.threads: "16"}`:              `0 of 3.*without a restart: num.io.threads: 8 -> 16`,
 		original + `config: {num.io.threads: many}`:              `not accepted.*Error`,
+		original + `metrics: {}`:                                 `3 of 3.*jmx-exporter added.*Error`,
 		original + `confg: {}`:                                   `Error.*unknown field`,
 		original + `stopped: true`:                               `stop, because.*Error`,
 		replaced("4.3.1", "4.3.2") + `rollout: {policy: Manual}`: `3 of 3.*nodes 100, 101, 102.*image.*has to wait: spec.rollout.policy is Manual.*Error`,

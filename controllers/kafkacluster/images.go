@@ -8,10 +8,13 @@ import (
 	"koperator.dev/koperator/internal/pods"
 )
 
+// unknownImage stands for broker-manager's default in a preview, which runs elsewhere. No intent contains it.
+const unknownImage = "unknown"
+
 // whyOtherImages finds a Pod that cannot get an image, and would have other default images if it were created now. The annotation is
 // compared instead of the containers, whose images a webhook may have rewritten.
 func (s *scope) whyOtherImages(m *member) string {
-	if m.pod == nil || !m.state.Stopped || !pods.LacksImage(m.pod) {
+	if m.pod == nil || !m.state.Stopped || !pods.LacksImage(m.pod) || s.JMXExporterImage == unknownImage {
 		return ""
 	}
 	next := &corev1.Pod{}

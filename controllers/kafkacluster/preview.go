@@ -43,7 +43,7 @@ type NodePreview struct {
 // PreviewOf takes the first step of every pass with a spec that need not be stored. It writes nothing, and reads neither Secrets nor
 // Kafka. kc has its adjustments laid over it.
 func PreviewOf(ctx context.Context, c client.Client, clock clock.PassiveClock, kc *v1beta1.KafkaCluster) (Preview, error) {
-	s, err := (&Reconciler{Client: c, Clock: clock}).observe(ctx, kc, newMemory())
+	s, err := (&Reconciler{Client: c, Clock: clock, JMXExporterImage: unknownImage}).observe(ctx, kc, newMemory())
 	if err != nil {
 		return Preview{}, err
 	}
