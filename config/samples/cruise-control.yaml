@@ -27,7 +27,7 @@ spec:
   rackAwareness: {}
 
   cruiseControl:
-    # LinkedIn does not publish images. Build one from a release of Cruise Control.
+    # There is no official image. docs/cruise-control.md shows how to build one, or use Strimzi's.
     image: registry.example.com/cruise-control:2.5.146
     version: 2.5.146
     # The heap is 75% of the memory limit.
