@@ -63,8 +63,8 @@ spec:
   # Throttles producers when a volume is 85% full, which buys time to expand it.
   diskBrake: {}
 
-  # Cruise Control moves data to new brokers and volumes, and away from those that you remove. Without it, somebody has to
-  # move the replicas by hand. cruise-control.yaml shows all settings.
+  # Cruise Control rebalances onto new brokers and volumes, and drains those that you remove. Without a rebalancing engine,
+  # you must reassign partitions manually. cruise-control.yaml shows all settings.
   # cruiseControl:
   #   image: registry.example.com/cruise-control:2.5.146
   #   automation: {replicationThrottle: 100Mi}
