@@ -76,6 +76,7 @@ linters:
           - "**/cruisecontrol/deployment/**"
           - "**/cruisecontrol/outage/**"
           - "**/cruisecontrol/plan/**"
+          - "**/cruisecontrol/rebalancer/**"
           - "**/cruisecontrol/operation/machine/**"
           - "!**/test/**"
           - "!$test"
@@ -96,6 +97,7 @@ linters:
           - koperator.dev/koperator/cruisecontrol/deployment
           - koperator.dev/koperator/cruisecontrol/outage
           - koperator.dev/koperator/cruisecontrol/plan
+          - koperator.dev/koperator/cruisecontrol/rebalancer
           - koperator.dev/koperator/controllers/internal
           - koperator.dev/koperator/envoy/fleet/objects
           - koperator.dev/koperator/envoy/ir

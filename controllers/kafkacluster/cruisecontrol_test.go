@@ -108,6 +108,22 @@ func TestDrainingBrokerLives(t *testing.T) {
 	}
 }
 
+// With the built-in engine, only cruisecontrol-manager gets a certificate, and no broker restarts.
+func TestCertificateOfTheBuiltInEngine(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	before := w.pod("orders-102").UID
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Rebalancing = &v1beta1.Automation{} })
+	w.cycles(3)
+	if !w.Exists(cluster.CruiseControlManagerSecretName("orders"), &corev1.Secret{}) || w.Exists(cluster.CruiseControlClientSecretName("orders"), &corev1.Secret{}) {
+		t.Error("want a certificate for cruisecontrol-manager, and none for Cruise Control")
+	}
+	if blocked := w.Cluster("orders").Status.BlockedBy; w.pod("orders-102").UID != before || len(blocked) > 0 {
+		t.Errorf("brokers restart: %+v", blocked)
+	}
+}
+
 // Cruise Control and the program that uses it get certificates of their own, and nobody does without a Cruise Control.
 func TestCertificatesOfCruiseControl(t *testing.T) {
 	t.Parallel()

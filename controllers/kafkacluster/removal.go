@@ -16,6 +16,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/removal"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 )
 
@@ -67,7 +68,7 @@ func (s *scope) removeMember(ctx context.Context, m *member, dirs []kafka.LogDir
 	step := removal.Next(s.removalFacts(m, dirs))
 	m.removing = step.Removing()
 	if step.Message != "" {
-		s.wait(m, actionRemove, step.Code, "%s%s", s.steadyMessage(m, step), m.forSuccessor())
+		s.wait(m, actionRemove, step.Code, "%s%s%s", s.steadyMessage(m, step), s.engineHint(step.Code == removal.CodeReplicas), m.forSuccessor())
 	}
 	switch step.Action {
 	case removal.Keep:
@@ -104,6 +105,14 @@ func (s *scope) steadyMessage(m *member, step removal.Step) string {
 	counts := s.memory.counts.Of(s.now.Truncate(whileWaiting).UTC().String(), func() map[int32]string { return map[int32]string{} })
 	counts[m.id] = cmp.Or(counts[m.id], step.Message)
 	return counts[m.id]
+}
+
+// engineHint tells a user how to have the replicas moved that a broker or volume waits for, if nothing would move them.
+func (s *scope) engineHint(holdsReplicas bool) string {
+	if !holdsReplicas || cluster.Engine(s.cluster) != "" {
+		return ""
+	}
+	return "; to have Koperator move them, add `rebalancing: {}` to the spec"
 }
 
 // forSuccessor says who waits for the end of a node.

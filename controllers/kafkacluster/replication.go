@@ -8,13 +8,14 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/replication"
+	"koperator.dev/koperator/internal/cluster"
 	pass "koperator.dev/koperator/internal/reconcile"
 )
 
-// changeReplication adds and removes replicas of topics that are to have another number of them. In a cluster with Cruise Control,
+// changeReplication adds and removes replicas of topics that are to have another number of them. In a cluster with an engine,
 // cruisecontrol-manager does that.
 func (s *scope) changeReplication(ctx context.Context) error {
-	if s.cluster.Spec.CruiseControl != nil || s.cluster.Spec.Paused || s.kafkaCluster == nil || s.disrupted {
+	if cluster.Engine(s.cluster) != "" || s.cluster.Spec.Paused || s.kafkaCluster == nil || s.disrupted {
 		return nil
 	}
 	topics, err := pass.TopicsOf(ctx, s.Client, s.name())
@@ -29,7 +30,7 @@ func (s *scope) changeReplication(ctx context.Context) error {
 	if len(plan.Reassign) == 0 {
 		return nil
 	}
-	// A Cruise Control that has left the spec may still be moving the same partitions, and fewer replicas can leave too few in sync.
+	// An engine that has left the spec may still be moving the same partitions, and fewer replicas can leave too few in sync.
 	if granted, err := s.takeGrant(ctx, nil, actionReplicate); err != nil || !granted {
 		return err
 	}

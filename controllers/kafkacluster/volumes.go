@@ -88,9 +88,10 @@ func (s *scope) takeBackVolumes(ctx context.Context, m *member, pod *corev1ac.Po
 
 func (s *scope) removeVolume(ctx context.Context, m *member, name string, dirs []kafka.LogDir) error {
 	claim := m.claims[name]
-	step := storage.Next(s.volumeFacts(m, name, dirs))
+	facts := s.volumeFacts(m, name, dirs)
+	step := storage.Next(facts)
 	if step.Message != "" {
-		s.wait(m, actionRemoveVolume, step.Code, "%s", step.Message)
+		s.wait(m, actionRemoveVolume, step.Code, "%s%s", step.Message, s.engineHint(step.Code == storage.CodeReplicas && facts.Replicas > 0))
 	}
 	switch step.Action {
 	case storage.LeaveOut:

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
 )
@@ -148,7 +149,7 @@ func (t *topic) desiredFactor() int32 {
 // howReplicasChange says who is at work: another controller, or another program.
 func (s *scope) howReplicasChange(t *topic) string {
 	message := fmt.Sprintf("the replication factor is %d, and will be %d", otherFactor(t.actual, t.plan.replicas), t.plan.replicas)
-	if s.cluster.Spec.CruiseControl != nil {
+	if cluster.Engine(s.cluster) != "" {
 		message += ": see the CruiseControlOperations in namespace " + s.name.Namespace
 	}
 	return message

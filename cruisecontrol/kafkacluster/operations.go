@@ -17,6 +17,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	ccclient "koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/cruisecontrol/plan"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -47,7 +48,7 @@ func (s *scope) carryOut(ctx context.Context, create []plan.Creation, withdraw [
 
 // changeReplication creates the operations that add and remove replicas of topics.
 func (s *scope) changeReplication(ctx context.Context) error {
-	if s.kc.Spec.CruiseControl == nil {
+	if cluster.Engine(s.kc) == "" {
 		return nil
 	}
 	topics, err := reconcile.TopicsOf(ctx, s.Client, nameOf(s.kc))
@@ -63,8 +64,8 @@ func (s *scope) changeReplication(ctx context.Context) error {
 
 // scheduleRebalances creates the rebalance that is due, and deletes old ones. Status announces a run until it exists.
 func (s *scope) scheduleRebalances(ctx context.Context) error {
-	if s.kc.Spec.CruiseControl == nil {
-		s.memory.schedule = &plan.Schedule{} // whoever brings Cruise Control back does not want the runs of the past
+	if cluster.Engine(s.kc) == "" {
+		s.memory.schedule = &plan.Schedule{} // whoever brings an engine back does not want the runs of the past
 		return nil
 	}
 	if status := s.kc.Status.CruiseControl; status != nil && status.NextRebalance != nil {
@@ -95,7 +96,11 @@ func (s *scope) scheduleRebalances(ctx context.Context) error {
 
 // rebalanceOnViolation creates a rebalance if goals are violated and that may help.
 func (s *scope) rebalanceOnViolation(ctx context.Context) (err error) {
-	if s.balance, err = plan.BalanceOf(s.planFacts(), goalCheckOf(s.answer.Detector), s.plan.Waits); err != nil {
+	check := goalCheckOf(s.answer.Detector)
+	if s.isBuiltIn() {
+		check = s.memory.goalCheck
+	}
+	if s.balance, err = plan.BalanceOf(s.planFacts(), check, s.plan.Waits); err != nil {
 		s.fail(withReason(reasonSpec, err))
 	}
 	if s.balance == nil {

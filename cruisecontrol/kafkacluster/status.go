@@ -86,6 +86,9 @@ func (s *scope) applyStatus(ctx context.Context, own part) error {
 
 // status is our part after this pass.
 func (s *scope) status() part {
+	if s.isBuiltIn() {
+		return s.builtInStatus()
+	}
 	if s.kc.Spec.CruiseControl == nil && s.missing.reason == "" && len(s.Failures) == 0 {
 		return part{}
 	}
@@ -98,6 +101,19 @@ func (s *scope) status() part {
 	}
 	s.setPlaced(&after.conditions)
 	after.cruiseControl = s.cruiseControlStatus()
+	return after
+}
+
+// builtInStatus has no condition CruiseControlReady, so DataPlaced reports what has failed.
+func (s *scope) builtInStatus() part {
+	after := part{conditions: partOf(&s.kc.Status).conditions, cruiseControl: s.cruiseControlStatus()}
+	meta.RemoveStatusCondition(&after.conditions, v1beta1.ConditionCruiseControlReady)
+	s.setBalanced(&after.conditions)
+	if len(s.Failures) > 0 {
+		s.setCondition(&after.conditions, v1beta1.ConditionDataPlaced, metav1.ConditionFalse, failureOf(s.Failures))
+	} else {
+		s.setPlaced(&after.conditions)
+	}
 	return after
 }
 
@@ -125,6 +141,12 @@ func (s *scope) cruiseControlStatus() *v1beta1.CruiseControlStatus {
 
 func (s *scope) phase() v1beta1.CruiseControlPhase {
 	switch {
+	case s.isBuiltIn() && s.session == nil:
+		return v1beta1.CruiseControlNotReady
+	case s.isBuiltIn() && s.isBusy():
+		return v1beta1.CruiseControlBusy
+	case s.isBuiltIn():
+		return v1beta1.CruiseControlReady
 	case s.processes.Instance() == "" || s.answer.At.IsZero():
 		return v1beta1.CruiseControlNotReady
 	case isExecuting(s.answer.Executor):

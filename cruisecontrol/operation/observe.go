@@ -20,6 +20,7 @@ import (
 	"koperator.dev/koperator/cruisecontrol/operation/machine"
 	"koperator.dev/koperator/cruisecontrol/outage"
 	"koperator.dev/koperator/cruisecontrol/plan"
+	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/cluster"
@@ -91,7 +92,7 @@ func (r *Reconciler) observe(ctx context.Context, op *v1beta1.CruiseControlOpera
 	return s, nil
 }
 
-// readCluster reads the KafkaCluster. That there is none, or none with Cruise Control, is a fact like others.
+// readCluster reads the KafkaCluster. That there is none, or none with an engine, is a fact like others.
 func (s *scope) readCluster(ctx context.Context) error {
 	kc, err := reconcile.ReadCluster(ctx, s.Client, s.clusterName())
 	switch {
@@ -100,9 +101,12 @@ func (s *scope) readCluster(ctx context.Context) error {
 		return nil
 	case err != nil:
 		return fmt.Errorf("reading KafkaCluster: %w", err)
-	case kc.Spec.CruiseControl == nil:
-		s.facts.Cluster.Removed = true
-		s.facts.Cluster.Problem = fmt.Sprintf("KafkaCluster %s has no Cruise Control: set spec.cruiseControl", kc.Name)
+	case cluster.Engine(kc) == "":
+		s.facts.Cluster.Problem = fmt.Sprintf("KafkaCluster %s has no engine that moves data: add `rebalancing: {}` to its spec, or set spec.cruiseControl", kc.Name)
+	}
+	s.facts.Cluster.Engine, s.facts.Cluster.Removed = cluster.Engine(kc), kc.Spec.CruiseControl == nil
+	if s.facts.Cluster.Removed || s.op().Status.Engine == v1beta1.EngineBuiltIn {
+		s.facts.Cluster.Volumes = rebalancer.VolumesOf(kc)
 	}
 	s.cluster, s.facts.Cluster.Ending = kc, !kc.DeletionTimestamp.IsZero()
 	if s.processes, err = s.Sessions.Processes(ctx, kc); err != nil {
@@ -251,7 +255,7 @@ func (s *scope) findEmptied(ctx context.Context) error {
 // forgetSeen has everything read anew for the next phase.
 func (s *scope) forgetSeen() {
 	f := &s.facts
-	f.Seen, f.Kafka, f.KafkaError = machine.Seen{}, nil, nil
+	f.Seen, f.Kafka, f.KafkaError, f.Emptied = machine.Seen{}, nil, nil, nil
 	f.Throttles, f.ThrottlesError, f.LogDirs, f.LogDirsError = nil, nil, nil, nil
 }
 

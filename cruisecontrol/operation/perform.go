@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -16,6 +17,7 @@ import (
 	cc "koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/cruisecontrol/deployment"
 	"koperator.dev/koperator/cruisecontrol/operation/machine"
+	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/kafka"
@@ -67,10 +69,34 @@ func (s *scope) tell(ctx context.Context, action machine.Action) machine.Answer 
 	case machine.ReadLogDirs:
 		dirs, err := s.session.Kafka().LogDirs(ctx, a.Brokers)
 		return machine.Answer{LogDirs: dirs, Err: err}
+	case machine.Send:
+		return machine.Answer{Err: sendBatch(ctx, s.session.Kafka(), a.Batch)}
 	case machine.Admin:
 		return machine.Answer{Err: s.session.CruiseControl().Admin(ctx, a.Token, a.AdminParameters)}
 	}
 	return machine.Answer{Err: fmt.Errorf("there is no way to do %T", action)}
+}
+
+// sendBatch sends as much of a batch as it can. A broker that has not accepted the log directory of a new replica does not get that replica,
+// because it might choose a volume without room.
+func sendBatch(ctx context.Context, admin kafka.Admin, batch rebalancer.Batch) error {
+	var errs []error
+	reassign := maps.Clone(batch.Reassign)
+	for _, id := range slices.Sorted(maps.Keys(batch.Dirs)) {
+		if err := admin.MoveReplicas(ctx, id, batch.Dirs[id]); err != nil {
+			errs = append(errs, err)
+			for tp := range batch.Dirs[id] {
+				delete(reassign, tp)
+			}
+		}
+	}
+	if len(reassign) > 0 {
+		errs = append(errs, admin.Reassign(ctx, reassign))
+	}
+	if len(batch.Elect) > 0 {
+		errs = append(errs, admin.ElectLeaders(ctx, batch.Elect))
+	}
+	return errors.Join(errs...)
 }
 
 // cancelReassignments cancels, and looks what is left.

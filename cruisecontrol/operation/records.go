@@ -50,6 +50,10 @@ type moveFile struct {
 	Partition int32   `json:"p"`
 	Old       []int32 `json:"old,omitempty"`
 	New       []int32 `json:"new"`
+	// Only the built-in engine has these.
+	Dirs  map[int32]string `json:"dirs,omitempty"`
+	Bytes int64            `json:"bytes,omitempty"`
+	Elect bool             `json:"elect,omitempty"`
 }
 
 // readRecord reads the record, and again after a while: while this process is the leader, nobody else writes it, but somebody may have
@@ -141,7 +145,11 @@ func (s *scope) objectName(name string) types.NamespacedName {
 
 // keepRecord writes it: what the head leads to first.
 func (s *scope) keepRecord(ctx context.Context, record machine.Record) error {
-	plan, err := pack(record.Moves)
+	packer := pack
+	if record.Engine == v1beta1.EngineBuiltIn { // it executes the record, and needs all of it
+		packer = func(moves []machine.Move) ([]byte, error) { return packed(moves, true) }
+	}
+	plan, err := packer(record.Moves)
 	if err != nil {
 		return fmt.Errorf("packing the proposal: %w", err)
 	}
@@ -246,7 +254,7 @@ func packedWithoutOld(moves []machine.Move) ([]byte, error) { return packed(move
 func packed(moves []machine.Move, withOld bool) ([]byte, error) {
 	file := planFile{}
 	for i := range moves {
-		move := moveFile{Partition: moves[i].Partition, New: moves[i].New}
+		move := moveFile{Partition: moves[i].Partition, New: moves[i].New, Dirs: moves[i].Dirs, Bytes: moves[i].Bytes, Elect: moves[i].Elect}
 		if withOld {
 			move.Old = moves[i].Old
 		}
@@ -278,7 +286,10 @@ func unpack(plan []byte) ([]machine.Move, error) {
 	var moves []machine.Move
 	for topic, list := range file {
 		for _, move := range list {
-			moves = append(moves, machine.Move{TopicPartition: kafka.TopicPartition{Topic: topic, Partition: move.Partition}, Old: move.Old, New: move.New})
+			moves = append(moves, machine.Move{
+				TopicPartition: kafka.TopicPartition{Topic: topic, Partition: move.Partition},
+				Old:            move.Old, New: move.New, Dirs: move.Dirs, Bytes: move.Bytes, Elect: move.Elect,
+			})
 		}
 	}
 	// Stable, because a plan for disks can name a partition once for each broker.

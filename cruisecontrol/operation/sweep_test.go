@@ -84,8 +84,55 @@ func (w *world) unthrottledStory() {
 	w.clean()
 }
 
+// useBuiltIn replaces Cruise Control with the built-in engine, and gives the brokers the volumes that they have in Kafka.
+func (w *world) useBuiltIn() {
+	w.Helper()
+	kc, size := w.get(), ptr.To(resource.MustParse("10Gi"))
+	kc.Spec.CruiseControl, kc.Spec.Rebalancing = nil, &v1beta1.Automation{}
+	kc.Spec.NodeGroups[0].Volumes = []v1beta1.Volume{{Name: "a", Size: size}, {Name: "b", Size: size}}
+	w.must(w.api.Update(w, kc))
+	w.noInstance()
+}
+
+// builtInStory is a throttled removal, during which nothing may move without the throttle and the grant.
+func (w *world) builtInStory() {
+	w.Helper()
+	w.useBuiltIn()
+	w.remove("down", func(spec *v1beta1.CruiseControlOperationSpec) {
+		spec.ReplicationThrottle = ptr.To(resource.MustParse("100Mi"))
+	})
+	w.until("it has succeeded", time.Hour, func() bool {
+		moving, err := w.kafka.Reassignments(w)
+		w.must(err)
+		if _, isThrottled := w.rates(); len(moving) > 0 && (!isThrottled || w.grant().Holder != "down") {
+			w.Fatalf("data moves with throttle %t and grant %+v", isThrottled, w.grant())
+		}
+		return w.op("down").Status.Phase == v1beta1.OperationSucceeded && len(w.op("down").Finalizers) == 0
+	})
+	if n := w.replicas()[0]; n != 0 {
+		w.Errorf("broker 0 has %d replicas", n)
+	}
+	w.clean()
+}
+
+func (w *world) builtInCancelStory() {
+	w.Helper()
+	w.useBuiltIn()
+	w.remove("down", throttled)
+	w.until("data moves", time.Hour, func() bool {
+		moving, err := w.kafka.Reassignments(w)
+		w.must(err)
+		return len(moving) > 0
+	})
+	w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
+	w.phase("down", v1beta1.OperationCancelled, time.Hour)
+	w.until("all is given back", time.Minute, func() bool { return len(w.op("down").Finalizers) == 0 })
+	w.clean()
+}
+
 var sweepStories = map[string]func(*world){
 	"removed": (*world).sweepStory, "cancelled": (*world).cancelStory, "paced": (*world).paceStory, "unthrottled": (*world).unthrottledStory,
+	"built-in removed": (*world).builtInStory, "built-in cancelled": (*world).builtInCancelStory,
 }
 
 // Whatever call is the last one before the program dies, or is done while its answer is lost in the crash: another one goes on

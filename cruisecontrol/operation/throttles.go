@@ -23,12 +23,12 @@ func (s *scope) noteThrottle(step machine.Step) {
 	}
 }
 
-// throttleHash stands for the rate that is wanted, and the topics.
+// throttleHash stands for the rate that is wanted, and the topics. Each attempt sets its own throttle.
 func (s *scope) throttleHash() string {
 	if s.facts.Record == nil {
 		return ""
 	}
-	return fmt.Sprint(s.op().Spec.ReplicationThrottle, s.facts.Record.Hash)
+	return fmt.Sprint(s.op().Spec.ReplicationThrottle, s.facts.Record.Hash, s.facts.Record.Attempt)
 }
 
 // readThrottles reads the dynamic properties of all brokers, and of the topics of the plan.

@@ -14,18 +14,19 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/schedule"
 )
 
-// GoalCheck is what Cruise Control found when it last checked its goals.
+// GoalCheck is what the engine found when it last checked its goals.
 type GoalCheck struct {
-	// At is when it found violations; zero if it found none, or has not looked since it started.
+	// At is when it checked. Cruise Control leaves it zero if it found no violation, or has not looked since it started.
 	At time.Time
 	// Violated are the goals that moving replicas can meet, and Unfixable those that it cannot.
 	Violated, Unfixable []string
 }
 
-// Balance is what becomes of spec.cruiseControl.automation.rebalance.onGoalViolation.
+// Balance is what becomes of rebalance.onGoalViolation.
 type Balance struct {
 	// Wait says which goals are violated, and what happens next. Its code is empty if all goals are met.
 	Wait Wait
@@ -86,14 +87,40 @@ func BalanceOf(f Facts, check *GoalCheck, waits []Wait) (*Balance, error) {
 	}
 	windows, problems := schedule.WindowsAt(on.Windows, p.Now)
 	if len(problems) > 0 {
-		return nil, fmt.Errorf("spec.cruiseControl.automation.rebalance.onGoalViolation: %w", errors.Join(problems...))
+		return nil, fmt.Errorf("spec.%s.rebalance.onGoalViolation: %w", p.automationPath(), errors.Join(problems...))
 	}
 	if check == nil || !p.isConclusive(check) {
+		if p.isBuiltIn() {
+			return &Balance{Wait: Wait{CodeUnchecked, "the balance is checked when all brokers answer and no data moves"}}, nil
+		}
 		return &Balance{Wait: Wait{CodeUnchecked, "Cruise Control has yet to check its goals"}}, nil
 	}
 	b := balancing{planner: p, on: on, check: check, waits: waits, windows: windows, last: p.lastRun()}
 	b.unmet = b.unmetSince()
 	return b.decide(), nil
+}
+
+// checkEvery is how often the built-in engine checks its goals. Each check lists every replica of every broker.
+const checkEvery = 5 * time.Minute
+
+// IsGoalCheckDue reports whether the built-in engine has to check its goals. last is nil if it has not done so yet.
+func IsGoalCheckDue(f Facts, last *GoalCheck) bool {
+	if p := (&planner{Facts: f}); !p.isBuiltIn() || p.onGoalViolation() == nil {
+		return false
+	}
+	return last == nil || f.Now.Sub(last.At) >= checkEvery || !newPlanner(f).isConclusive(last)
+}
+
+// CheckGoals is the check of the built-in engine. It is nil while replicas move, or a broker has not reported its log directories.
+func CheckGoals(f Facts) *GoalCheck {
+	p := newPlanner(f)
+	isSilent := func(id int32) bool { return f.LogDirs[id] == nil }
+	if f.Kafka == nil || p.isMoving() || slices.ContainsFunc(p.brokerIDs(), isSilent) {
+		return nil
+	}
+	destinations, _ := p.notEmptiedByHand()
+	facts := rebalancer.Facts{Kafka: f.Kafka, LogDirs: f.LogDirs, Volumes: rebalancer.VolumesOf(f.Cluster), Destinations: destinations}
+	return &GoalCheck{At: f.Now, Violated: rebalancer.ViolatedGoals(facts)}
 }
 
 // WindowsOf are the windows in which an operation may begin; none if it may at any time.
@@ -161,6 +188,9 @@ func inProgress(op *v1beta1.CruiseControlOperation) Wait {
 // has looked since it started.
 func (p *planner) isConclusive(check *GoalCheck) bool {
 	moved := p.lastEnd(func(*operation) bool { return true })
+	if p.isBuiltIn() { // it reads Kafka directly, and counts preferred leaders, which restarts do not change
+		return !check.At.Before(moved)
+	}
 	if !check.At.IsZero() {
 		nodes := meta.FindStatusCondition(p.Cluster.Status.Conditions, v1beta1.ConditionNodesReady)
 		isAfterRestart := nodes == nil || check.At.After(nodes.LastTransitionTime.Add(leadersReturn+metadataAge))

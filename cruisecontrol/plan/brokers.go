@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/deployment"
@@ -212,12 +213,19 @@ func (p *planner) holdForArrivals() (code, message string) {
 	return "", ""
 }
 
-func (p *planner) automation() v1beta1.Automation {
-	if cc := p.Cluster.Spec.CruiseControl; cc != nil && cc.Automation != nil {
-		return *cc.Automation
-	}
-	return v1beta1.Automation{}
+func (p *planner) automation() v1beta1.Automation { return cluster.Automation(p.Cluster) }
+
+// automationPath is where the spec has the automation, and automationName the last part of that.
+func (p *planner) automationPath() string {
+	_, path := cluster.AutomationAndPath(p.Cluster)
+	return path
 }
+
+func (p *planner) automationName() string {
+	return strings.TrimPrefix(p.automationPath(), "cruiseControl.")
+}
+
+func (p *planner) isBuiltIn() bool { return cluster.Engine(p.Cluster) == v1beta1.EngineBuiltIn }
 
 // fixOfflineReplicas creates replicas again on other brokers: those of brokers that have been away for too long, and those of failed
 // volumes. Those of other brokers come back with them.

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"k8s.io/utils/ptr"
@@ -43,11 +44,11 @@ func (p *planner) whyDisallowed(op *operation) string {
 	field, isOn := p.switchOf(op.Spec.Type)
 	switch {
 	case p.isTooFree(op):
-		return "automation.approval or automation.maxDataToMove has become stricter"
+		return fmt.Sprintf("%[1]s.approval or %[1]s.maxDataToMove has become stricter", p.automationName())
 	case isRebalance:
 		return p.whyLate(op.CruiseControlOperation)
 	case op.ours && !isOn && op.Spec.ApprovedProposal == "":
-		return "automation." + field + " is false"
+		return p.automationName() + "." + field + " is false"
 	}
 	return ""
 }

@@ -62,7 +62,7 @@ func (p *planner) fulfil(w wish) {
 		}
 	}
 	if field, isOn := p.switchOf(w.kind); !isOn {
-		p.wait(CodeAutomationOff, "%s; automation.%s is false, so create the operation yourself: %s", why, field, p.hint(w.kind, left))
+		p.wait(CodeAutomationOff, "%s; %s.%s is false, so create the operation yourself: %s", why, p.automationName(), field, p.hint(w.kind, left))
 		return
 	}
 	if len(left) > maxTargets { // the volumes of a broker stay together

@@ -267,12 +267,16 @@ func (p *planner) withdrawUnwanted() {
 	}
 }
 
-// withdrawAll withdraws everything that Koperator has created and that is not over: there is no Cruise Control to do it.
+// withdrawAll withdraws everything that Koperator has created and that is not over: there is no engine to do it.
 func (p *planner) withdrawAll() {
 	for _, op := range p.operations {
 		isOurs := op.ours || op.Labels[v1beta1.LabelOrigin] != "" && belongsTo(op, p.Cluster)
 		if isOurs && op.isLive() && op.DeletionTimestamp.IsZero() {
-			p.withdraw(op, "Cruise Control was removed from the spec")
+			removed := "Cruise Control"
+			if op.Status.Engine == v1beta1.EngineBuiltIn {
+				removed = "rebalancing"
+			}
+			p.withdraw(op, removed+" was removed from the spec")
 		}
 	}
 }

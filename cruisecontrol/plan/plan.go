@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 )
 
@@ -118,7 +119,7 @@ const (
 // Of is the plan for these facts.
 func Of(f Facts) Plan {
 	p := newPlanner(f)
-	if f.Cluster.Spec.CruiseControl == nil {
+	if cluster.Engine(f.Cluster) == "" {
 		p.withdrawAll()
 		return p.plan
 	}

@@ -18,7 +18,7 @@ type Schedule struct {
 	Until           time.Time
 }
 
-// Rebalances is what becomes of spec.cruiseControl.automation.rebalance.
+// Rebalances is what becomes of the schedule of rebalances.
 type Rebalances struct {
 	// Create is the operation that is due; nil if none is.
 	Create *Creation
@@ -52,7 +52,7 @@ func RebalancesOf(f Facts, last *Schedule) (Rebalances, error) {
 	rebalances.Schedule.Times, rebalances.Schedule.TimeZone = automation.Schedule, automation.TimeZone
 	times, err := schedule.Parse(automation.Schedule, automation.TimeZone)
 	if err != nil {
-		return rebalances, fmt.Errorf("spec.cruiseControl.automation.rebalance: %w", err)
+		return rebalances, fmt.Errorf("spec.%s.rebalance: %w", p.automationPath(), err)
 	}
 	rebalances.Next = times.Next(f.Now)
 	due := schedule.Last(times, p.dealtWith(times, last), f.Now)

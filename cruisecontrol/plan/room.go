@@ -9,6 +9,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/placement"
 )
 
 // How much of a volume Cruise Control fills, unless the spec says otherwise.
@@ -20,7 +21,7 @@ const (
 // whyTooLittleRoom refuses a removal if the volumes that stay cannot hold all replicas, or those of a rack its share. DiskCapacityGoal
 // makes the same sum. While replicas move, some would count twice: then Cruise Control decides.
 func (p *planner) whyTooLittleRoom() (code, message string) {
-	if !p.mustMeet("DiskCapacityGoal") || p.isMoving() {
+	if !p.isBuiltIn() && !p.mustMeet("DiskCapacityGoal") || p.isMoving() {
 		return "", ""
 	}
 	if why := p.whyNoRoom(p.bytes(), p.brokerIDs(), "the replicas take", "the brokers that stay"); why != "" {
@@ -98,6 +99,9 @@ func (p *planner) isMoving() bool {
 }
 
 func diskThresholdOf(cc *v1beta1.CruiseControl) float64 {
+	if cc == nil {
+		return placement.MaxUtilization
+	}
 	if threshold, err := strconv.ParseFloat(string(cc.Config[diskThreshold]), 64); err == nil {
 		return threshold
 	}

@@ -16,6 +16,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/plan"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/patch"
 )
 
@@ -32,7 +33,7 @@ const (
 	keptSeconds = int32(7 * 24 * 60 * 60)
 )
 
-var errNoCruiseControl = errors.New("nothing would move the data: set spec.cruiseControl")
+var errNoEngine = errors.New("nothing would move the data: add `rebalancing: {}` to the spec, or set spec.cruiseControl")
 
 // actionOf is an entry of spec.alerts.actions.
 func actionOf(kc *v1beta1.KafkaCluster, name string) (v1beta1.AlertAction, error) {
@@ -91,8 +92,8 @@ func objectFor(kc *v1beta1.KafkaCluster, a *v1beta1.KafkaAdjustment) (Object, er
 			return nil, err
 		}
 	}
-	if kc.Spec.CruiseControl == nil {
-		return nil, errNoCruiseControl
+	if cluster.Engine(kc) == "" {
+		return nil, errNoEngine
 	}
 	op.Spec.ClusterRef, op.Spec.TTLSecondsAfterFinished = a.Spec.ClusterRef, cmp.Or(op.Spec.TTLSecondsAfterFinished, new(keptSeconds))
 	return op, nil

@@ -303,7 +303,7 @@ func (r *review) hasStabilized(started time.Time) *Verdict {
 
 // isAtRest lets one move end before the next is decided: it causes load, and it may be the cure.
 func (r *review) isAtRest() *Verdict {
-	if !r.followsLoad() || r.change.Resources != nil || r.Cluster.Spec.CruiseControl == nil {
+	if !r.followsLoad() || r.change.Resources != nil || cluster.Engine(r.Cluster) == "" {
 		return nil
 	}
 	for _, op := range r.Operations {
@@ -324,14 +324,14 @@ func (r *review) overtakes(op *v1beta1.CruiseControlOperation) bool {
 	return r.change.AddNode != nil && canWait && r.StepsAside[op.Name]
 }
 
-// suitsKafka asks Kafka itself, because the status stands still while broker-manager is away. Only a cluster with Cruise Control lets
+// suitsKafka asks Kafka itself, because the status stands still while broker-manager is away. Only a cluster with an engine lets
 // this program in, and only there does data move.
 func (r *review) suitsKafka() *Verdict {
 	isRemoval := r.change.RemoveNode != nil
-	switch hasCruiseControl := r.Cluster.Spec.CruiseControl != nil; {
-	case !hasCruiseControl && isRemoval:
-		return misfit(errNoCruiseControl)
-	case !hasCruiseControl || !r.followsLoad():
+	switch hasEngine := cluster.Engine(r.Cluster) != ""; {
+	case !hasEngine && isRemoval:
+		return misfit(errNoEngine)
+	case !hasEngine || !r.followsLoad():
 		return nil
 	}
 	r.isBefore(r.Now.Add(askAgain))

@@ -40,6 +40,8 @@ const (
 	stopSourceDown = "SourceDown"
 	// stopVolumeFailed: the plan needs a volume that has failed, and the next one will not.
 	stopVolumeFailed = "VolumeFailed"
+	// stopBlocked: the built-in engine cannot make the moves that are left.
+	stopBlocked = "Blocked"
 )
 
 // over ends the attempt with an outcome, and cleans up after it.

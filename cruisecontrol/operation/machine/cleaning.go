@@ -227,7 +227,7 @@ func (m *machine) awaitForgetting(what, why string) {
 
 // excludesBrokers tells whether Cruise Control remembers the brokers of the operation, and leaves them out of later plans.
 func (m *machine) excludesBrokers() bool {
-	return m.spec().Type == v1beta1.RemoveBrokers || m.spec().Type == v1beta1.DemoteBrokers
+	return !m.isBuiltIn() && (m.spec().Type == v1beta1.RemoveBrokers || m.spec().Type == v1beta1.DemoteBrokers)
 }
 
 func both(a, b []int32) []int32 {
@@ -237,7 +237,7 @@ func both(a, b []int32) []int32 {
 // cleaned goes on after the attempt.
 func (m *machine) cleaned() {
 	t := m.task()
-	m.yes(v1beta1.ConditionClean, "Clean", "Kafka and Cruise Control hold nothing of this operation")
+	m.yes(v1beta1.ConditionClean, "Clean", "%s nothing of this operation", m.byEngine("Kafka holds", "Kafka and Cruise Control hold"))
 	m.status.Leftovers = nil
 	if t.SubmittedAt != nil {
 		m.status.ChangedAt = microTimeOf(m.Now)
@@ -252,6 +252,10 @@ func (m *machine) cleaned() {
 		m.status.RetryAt = nil
 	case t.StopReason == stopNoThrottle:
 		m.again(v1beta1.OperationQueued, m.Now.Add(obstructedPause))
+	case t.StopReason == stopBlocked:
+		m.retry(t.ErrorMessage)
+	case m.isBuiltIn():
+		m.to(v1beta1.OperationVerifying)
 	case t.Outcome == outcomeFailed:
 		m.submissionFailed(&client.Error{Class: client.Class(t.ErrorClass), Message: t.ErrorMessage})
 	default:

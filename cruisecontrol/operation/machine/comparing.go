@@ -31,14 +31,14 @@ func (m *machine) awaitsBroker() bool {
 		return true
 	}
 	if p := m.offline(); p != nil && m.spec().Type == v1beta1.ChangeReplicationFactor {
-		m.wait(whileBusy, "waiting until no replica is offline, such as that of %s-%d on broker %d: Cruise Control changes no replication factor before", p.Topic, p.Partition, p.Offline[0])
+		m.wait(whileBusy, "waiting until no replica is offline, such as that of %s-%d on broker %d%s", p.Topic, p.Partition, p.Offline[0], m.byEngine("", ": Cruise Control changes no replication factor before"))
 		return true
 	}
 	if m.spec().DryRun || m.spec().Type == v1beta1.DemoteBrokers {
 		return false // nothing moves
 	}
 	if p := m.lagging(); p != nil {
-		m.wait(whileBusy, "waiting until all replicas of %s-%d are in sync: Cruise Control might remove those that are", p.Topic, p.Partition)
+		m.wait(whileBusy, "waiting until all replicas of %s-%d are in sync%s", p.Topic, p.Partition, m.byEngine("", ": Cruise Control might remove those that are"))
 		return true
 	}
 	if p := m.uncopyable(); p != nil {
@@ -52,7 +52,7 @@ func (m *machine) awaitsBroker() bool {
 			m.wait(whileBusy, "waiting until broker %d has run for some minutes: it has gone down again and again since %s", id, clock(m.Away[id]))
 			return true
 		case m.hasReplicas(id):
-			m.wait(whileBusy, "waiting for broker %d, which has been down since %s: Cruise Control would move all its data to others", id, clock(m.Away[id]))
+			m.wait(whileBusy, "waiting for broker %d, which has been down since %s%s", id, clock(m.Away[id]), m.byEngine("", ": Cruise Control would move all its data to others"))
 			return true
 		}
 	}

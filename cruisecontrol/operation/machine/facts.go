@@ -14,6 +14,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
+	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/kafka"
 )
@@ -63,6 +64,10 @@ type Cluster struct {
 	// Problem says why no operation can be worked on; empty if one can. Gone: there is nothing to clean either.
 	Problem string
 	Gone    bool
+	// Engine is the one that the spec asks for; empty if there is none.
+	Engine v1beta1.Engine
+	// Volumes are those of the spec. Only the built-in engine needs them.
+	Volumes rebalancer.Volumes
 	// Ending: it is being deleted, and its nodes stop.
 	Ending bool
 	// Removed: Cruise Control is no longer in the spec, and only Kafka can be asked.
@@ -115,6 +120,10 @@ type Throttles struct {
 
 // Record is what has to be known of an operation even if its status is lost. It is written before it takes effect.
 type Record struct {
+	// Engine made the plan. It is empty for Cruise Control.
+	Engine v1beta1.Engine `json:"engine,omitempty"`
+	// MovedBefore is how many bytes earlier attempts of the built-in engine have moved. They count against maxDataToMove.
+	MovedBefore int64 `json:"movedBefore,omitempty"`
 	// Attempt is the number of the last attempt. No number is used twice.
 	Attempt  int32 `json:"attempt"`
 	Retries  int32 `json:"retries,omitempty"`
@@ -152,10 +161,7 @@ type Record struct {
 func RecordName(uid types.UID) string { return "cco-" + string(uid) }
 
 // Move is a partition that gets other replicas.
-type Move struct {
-	kafka.TopicPartition
-	Old, New []int32
-}
+type Move = rebalancer.Move
 
 // Step is what is done next.
 type Step struct {
@@ -235,6 +241,8 @@ type (
 	CancelReassignments struct{ Partitions []kafka.TopicPartition }
 	// ReadLogDirs asks these brokers about their volumes.
 	ReadLogDirs struct{ Brokers []int32 }
+	// Send sends a batch of the built-in engine to Kafka.
+	Send struct{ Batch rebalancer.Batch }
 )
 
 func (KeepRecord) isAction()          {}
@@ -252,6 +260,7 @@ func (SetThrottle) isAction()         {}
 func (RemoveThrottle) isAction()      {}
 func (CancelReassignments) isAction() {}
 func (ReadLogDirs) isAction()         {}
+func (Send) isAction()                {}
 
 // Request is what Cruise Control is asked to plan.
 type Request struct {

@@ -33,6 +33,9 @@ type Needs struct {
 // be a short while ago.
 func NeedsOf(op *v1beta1.CruiseControlOperation, record *Record, throttled bool) Needs {
 	status := &op.Status
+	if status.Engine == v1beta1.EngineBuiltIn {
+		return builtInNeeds(op, record, throttled)
+	}
 	switch status.Phase {
 	case v1beta1.OperationWaitingForMonitor:
 		return Needs{CruiseControl: true, MaxAge: whileBusy}
@@ -87,6 +90,9 @@ func Next(f Facts) Step {
 	if m.status.Phase == "" {
 		m.status.Phase = v1beta1.OperationPending
 	}
+	if m.status.Engine == "" && m.status.Task != nil {
+		m.status.Engine = v1beta1.EngineCruiseControl // the status is from a version that had no other engine
+	}
 	m.handle()
 	m.status.ObservedGeneration = m.Operation.Generation
 	m.status.Summary = m.summary()
@@ -139,7 +145,9 @@ func (m *machine) handle() {
 		m.end(v1beta1.OperationFailed, "ClusterGone", "the KafkaCluster was deleted")
 	case m.hasLostProtection():
 		m.do(Protect{})
-	case handlers[m.status.Phase] == nil:
+	case m.isBuiltIn() && builtInHandlers[m.status.Phase] != nil:
+		builtInHandlers[m.status.Phase](m)
+	case m.isBuiltIn(), handlers[m.status.Phase] == nil:
 		m.to(v1beta1.OperationPending)
 	case m.Cluster.Removed && isForCruiseControl(m.status.Phase):
 		m.task().StopReason = stopRemoved

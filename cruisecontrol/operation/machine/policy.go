@@ -39,10 +39,18 @@ const (
 	obstructedPause = time.Minute
 	// repairPause is how long a rebalance waits before it looks at a failed volume again.
 	repairPause = 5 * time.Minute
+
+	// blockedTime is how long the built-in engine keeps the grant while nothing can move: long enough for a broker to restart.
+	blockedTime = 2 * time.Minute
+	// metadataLag is how far a broker's metadata may be behind the controller's.
+	metadataLag = 5 * time.Second
+	// uncordonTime is how long the built-in engine waits for broker-manager to uncordon a volume.
+	uncordonTime = 30 * time.Second
 )
 
 // How often an operation looks at Cruise Control and Kafka.
 const (
+	whileMoving   = time.Second
 	whilePlanning = 3 * time.Second
 	whileEnding   = 5 * time.Second
 	whileBusy     = 10 * time.Second

@@ -101,12 +101,20 @@ func (m *machine) count(p *v1beta1.OperationProgress, e *client.ExecutorState) {
 	default:
 		return
 	}
-	if whole := inter.weight + intra.weight + leaders.weight; whole > 0 {
-		percent := int32(100 * (inter.done + intra.done + leaders.done) / whole)
-		p.Percent = max(p.Percent, min(percent, 99))
+	m.noteProgress(p, &before, inter, intra, leaders)
+}
+
+// noteProgress derives the percentage, the speed and the ETA from new counters.
+func (m *machine) noteProgress(p, before *v1beta1.OperationProgress, parts ...part) {
+	var whole part
+	for _, one := range parts {
+		whole.weight, whole.done = whole.weight+one.weight, whole.done+one.done
+	}
+	if whole.weight > 0 {
+		p.Percent = max(p.Percent, min(int32(100*whole.done/whole.weight), 99))
 	}
 	if p.DataMoved != before.DataMoved || p.PartitionsFinished != before.PartitionsFinished || p.LeadersFinished != before.LeadersFinished {
-		m.noteRate(p, &before)
+		m.noteRate(p, before)
 		p.LastAdvance = timeOf(m.Now)
 	}
 	m.estimate(p)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 
+	"k8s.io/utils/ptr"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/internal/kafka"
@@ -196,15 +198,19 @@ func (m *machine) planMade(plan *client.Plan) {
 func (m *machine) withPlan(record Record, plan *client.Plan) Record {
 	moves, dataMB := movesOf(plan), plan.Summary.DataToMoveMB+plan.Summary.IntraBrokerDataToMoveMB+1
 	a := m.approval(plan.Hash(), moves, dataMB)
+	m.noteApproval(a)
+	record.Hash, record.Moves, record.MovesLost = plan.Hash(), moves, false
+	record.ApprovedAs, record.ApprovedMoves, record.Drift = a.as, a.moves, a.drift
+	record.DataMB, record.ApprovedDataMB = dataMB, a.dataMB
+	return record
+}
+
+func (m *machine) noteApproval(a approval) {
 	if a.ok {
 		m.yes(v1beta1.ConditionApproved, "Approved", "%s", a.why)
 	} else {
 		m.no(v1beta1.ConditionApproved, "AwaitingApproval", "%s", a.why)
 	}
-	record.Hash, record.Moves, record.MovesLost = plan.Hash(), moves, false
-	record.ApprovedAs, record.ApprovedMoves, record.Drift = a.as, a.moves, a.drift
-	record.DataMB, record.ApprovedDataMB = dataMB, a.dataMB
-	return record
 }
 
 // nothingToDo lets Kafka say whether that is true.
@@ -257,6 +263,8 @@ func (m *machine) approvedBy(hash string, moves []Move, dataMB int64) approval {
 		return approval{}
 	case approved == hash:
 		return approval{ok: true, why: "this proposal was approved", as: approved, moves: countMoves(moves), dataMB: dataMB}
+	case m.isBuiltIn(): // it can execute the very proposal, so nothing else will do
+		return approval{why: "another proposal was approved"}
 	case last == nil || last.Hash != approved && last.ApprovedAs != approved, len(moves) == 0: // a plan of RemoveDisks names no moves
 		return approval{why: "another proposal was approved"}
 	}
@@ -294,10 +302,16 @@ func (m *machine) needsApproval() string {
 		return "the proposal needs approval"
 	}
 	p, most := m.status.Proposal, m.spec().MaxDataToMove
-	if p == nil || most == nil || p.DataToMove+p.IntraBrokerDataToMove <= most.Value() {
+	if p == nil || most == nil {
 		return ""
 	}
-	return fmt.Sprintf("the proposal moves %s, more than maxDataToMove, and needs approval", dataSize(p.DataToMove+p.IntraBrokerDataToMove))
+	switch data, before := p.DataToMove+p.IntraBrokerDataToMove, ptr.Deref(m.Record, Record{}).MovedBefore; {
+	case data > most.Value():
+		return fmt.Sprintf("the proposal moves %s, more than maxDataToMove, and needs approval", dataSize(data))
+	case data+before > most.Value():
+		return fmt.Sprintf("the proposal moves %s after %s in earlier attempts, more than maxDataToMove, and needs approval", dataSize(data), dataSize(before))
+	}
+	return ""
 }
 
 // awaitingApproval waits for a person.
@@ -307,7 +321,7 @@ func (m *machine) awaitingApproval() {
 	case m.cancelled():
 		m.endCancelled()
 	case approved, m.needsApproval() == "":
-		// Cruise Control cannot execute a plan that it has made: it makes another one just before.
+		// The cluster may have changed meanwhile. The built-in engine checks the proposal, and Cruise Control makes another one.
 		m.to(v1beta1.OperationQueued)
 	default:
 		m.say("%s", m.conditionMessage(v1beta1.ConditionApproved))

@@ -47,7 +47,7 @@ func (m *machine) verifying() {
 	case m.spec().Type == v1beta1.FixOfflineReplicas && m.task().Outcome == outcomeNothingToDo:
 		m.foundNothingToRepair(missing)
 	default:
-		m.tryAgain(missing)
+		m.retry(missing)
 	}
 }
 
@@ -85,7 +85,7 @@ func (m *machine) verified() {
 	if p := m.status.Progress; p != nil && p.DataTotal > 0 {
 		message = fmt.Sprintf("done: %s moved", dataSize(p.DataTotal))
 	}
-	if m.task().Outcome == outcomeNothingToDo {
+	if m.task().Outcome == outcomeNothingToDo && (!m.isBuiltIn() || len(m.status.History) == 0) {
 		message = "there was nothing to do"
 	}
 	if staying := m.leadersThatStay(); staying != "" {

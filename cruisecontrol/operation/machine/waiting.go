@@ -9,6 +9,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/cruisecontrol/outage"
+	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/schedule"
 )
@@ -16,7 +17,7 @@ import (
 // pending begins the operation, or goes on with what is known of it although its status is lost.
 func (m *machine) pending() {
 	switch ended := v1beta1.OperationPhase(m.Operation.Annotations[v1beta1.AnnotationFinished]); {
-	case m.Record != nil && m.Record.Hash != "":
+	case m.Record != nil && m.Record.Hash != "" && m.mayHaveBegun():
 		m.restoreAttempt()
 	case ended.IsFinished():
 		m.end(ended, "Restored", "it had ended before it was restored or copied: to run it again, create it without the annotation %s", v1beta1.AnnotationFinished)
@@ -26,6 +27,11 @@ func (m *machine) pending() {
 	default:
 		m.begin()
 	}
+}
+
+// mayHaveBegun reports whether the attempt in the record may have changed Kafka. The built-in engine takes the finalizer first.
+func (m *machine) mayHaveBegun() bool {
+	return m.Record.Engine != v1beta1.EngineBuiltIn || m.protected() || m.Record.Throttle != nil
 }
 
 // awaitCluster is for an operation that was restored before its cluster. One with a record cannot end yet: its throttle and its
@@ -52,12 +58,27 @@ func (m *machine) isUnusable() bool {
 	return true
 }
 
-func (m *machine) accept() {
-	m.yes(v1beta1.ConditionAccepted, "Accepted", "the KafkaCluster has Cruise Control")
+// engine is that of the next attempt.
+func (m *machine) engine() v1beta1.Engine {
+	return cmp.Or(m.Cluster.Engine, v1beta1.EngineCruiseControl)
+}
+
+// accept settles the engine of an attempt.
+func (m *machine) accept(engine v1beta1.Engine) {
+	m.status.Engine = engine
+	m.yes(v1beta1.ConditionAccepted, "Accepted", "the KafkaCluster has %s", m.byEngine("the built-in engine", "Cruise Control"))
+}
+
+// byEngine chooses the text for the engine of the operation.
+func (m *machine) byEngine(builtIn, cruiseControl string) string {
+	if m.isBuiltIn() {
+		return builtIn
+	}
+	return cruiseControl
 }
 
 func (m *machine) begin() {
-	m.accept()
+	m.accept(m.engine())
 	m.status.StartTime = timeOf(m.Now)
 	m.status.ChangedAt = microTimeOf(m.Operation.CreationTimestamp.Time)
 	attempt := int32(1)
@@ -72,6 +93,7 @@ func (m *machine) begin() {
 // restoreEnd restores the status of an operation that has ended.
 func (m *machine) restoreEnd() {
 	m.to(m.Record.Finished)
+	m.status.Engine = cmp.Or(m.status.Engine, m.Record.Engine, v1beta1.EngineCruiseControl)
 	if m.status.Task == nil {
 		m.status.Task = &v1beta1.OperationTask{Attempt: m.Record.Attempt}
 	}
@@ -79,11 +101,16 @@ func (m *machine) restoreEnd() {
 	m.conclude("Restored")
 }
 
-// restoreAttempt assumes that the last attempt was sent, and looks for it.
+// restoreAttempt assumes that the last attempt was sent, and looks for it. The built-in engine cleans up after it, and begins another one.
 func (m *machine) restoreAttempt() {
-	m.accept()
+	m.accept(cmp.Or(m.Record.Engine, v1beta1.EngineCruiseControl))
 	m.status.StartTime, m.status.ChangedAt = timeOf(m.Now), microTimeOf(m.Now)
 	m.status.Retries, m.status.Restarts = m.Record.Retries, m.Record.Restarts
+	if m.isBuiltIn() {
+		m.status.Task = &v1beta1.OperationTask{Attempt: m.Record.Attempt, IntentAt: microTimeOf(m.Now), SubmittedAt: timeOf(m.Now)}
+		m.abort(stopChanged, "")
+		return
+	}
 	m.status.Task = &v1beta1.OperationTask{
 		Attempt: m.Record.Attempt, CorrelationID: executionToken(m.Operation.UID, m.Record.Attempt), Instance: m.Cluster.Instance, IntentAt: microTimeOf(m.Now),
 	}
@@ -95,10 +122,14 @@ func (m *machine) queued() {
 	if !m.isFree() {
 		return
 	}
+	if m.Cluster.Problem == "" {
+		m.accept(m.engine()) // no attempt is in progress, so the engine may change
+	}
 	switch {
 	case m.cancelled():
 		m.endCancelled()
 	case m.isUnusable():
+	case m.isBuiltIn() && m.isRefused(rebalancer.Check(m.spec())):
 	case m.awaitsWindow():
 	case m.Cluster.Outdated != "":
 		m.wait(whileBusy, "waiting until Cruise Control has restarted: %s", m.Cluster.Outdated)
@@ -108,8 +139,10 @@ func (m *machine) queued() {
 	case m.isPausing():
 	case m.Ahead != "":
 		m.wait(whileWaiting, "waiting for operation %s", m.Ahead)
+	case m.isBuiltIn():
+		m.status.RetryAt = nil
+		m.to(v1beta1.OperationProposing)
 	default:
-		m.accept()
 		m.to(v1beta1.OperationWaitingForMonitor)
 	}
 }
@@ -161,7 +194,7 @@ func (m *machine) leaves() bool {
 	switch {
 	case m.cancelled():
 		m.endCancelled()
-	case m.Cluster.Problem != "", m.Cluster.Outdated != "", m.Ahead != "", m.couldRefill(), !schedule.IsOpen(m.Windows, m.Now):
+	case m.Cluster.Problem != "", m.isBuiltIn() != (m.engine() == v1beta1.EngineBuiltIn), m.Cluster.Outdated != "", m.Ahead != "", m.couldRefill(), !schedule.IsOpen(m.Windows, m.Now):
 		m.to(v1beta1.OperationQueued)
 	default:
 		return false
@@ -262,7 +295,9 @@ func (m *machine) propose() {
 func (m *machine) stepAside(pause time.Duration) {
 	why := m.message
 	m.task().ErrorMessage, m.status.RetryAt = reconcile.Shorten(why, maxErrorMessage), timeOf(m.Now.Add(pause))
-	m.to(v1beta1.OperationWaitingForMonitor)
+	if m.to(v1beta1.OperationWaitingForMonitor); m.isBuiltIn() {
+		m.to(v1beta1.OperationQueued)
+	}
 	m.wait(pause, "%s", why)
 }
 

@@ -258,7 +258,9 @@ func (c *Cluster) alterLogDirs(node int32, req kmsg.Request) kmsg.Response {
 				tp := backend.TopicPartition{Topic: t.Topic, Partition: id}
 				p := kmsg.NewAlterReplicaLogDirsResponseTopicPartition()
 				p.Partition = id
-				if c.model.MoveReplicas(c.ctx, node, map[backend.TopicPartition]string{tp: d.Dir}) != nil {
+				if c.model.PreferDir(c.ctx, node, tp, d.Dir) {
+					p.ErrorCode = kerr.ReplicaNotAvailable.Code
+				} else if c.model.MoveReplicas(c.ctx, node, map[backend.TopicPartition]string{tp: d.Dir}) != nil {
 					p.ErrorCode = kerr.LogDirNotFound.Code
 				}
 				topic.Partitions = append(topic.Partitions, p)

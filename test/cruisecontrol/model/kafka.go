@@ -158,9 +158,24 @@ func (m *Model) MoveReplicas(ctx context.Context, id int32, dirs map[backend.Top
 			return refuse("broker %d has no replica of %v", id, tp)
 		case from != to:
 			to.moving[tp] = m.partitions[tp].bytes
+		default: // the log dir that it is in cancels its move
+			for _, d := range b.dirs {
+				delete(d.moving, tp)
+			}
 		}
 	}
 	return nil
+}
+
+// PreferDir chooses the log dir for a replica that a broker gets later. It reports false if the broker has the replica, or lacks the dir.
+func (m *Model) PreferDir(ctx context.Context, id int32, tp backend.TopicPartition, path string) bool {
+	defer m.lock(ctx)()
+	b := m.brokers[id]
+	if b == nil || b.dirOf(tp) != nil || b.dirs[path] == nil || b.dirs[path].dead {
+		return false
+	}
+	b.preferred[tp] = path
+	return true
 }
 
 // ElectPreferredLeaders implements backend.Interface.

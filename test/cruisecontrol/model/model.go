@@ -36,6 +36,8 @@ type Model struct {
 type broker struct {
 	rack string
 	dirs map[string]*dir
+	// preferred are the dirs that were chosen for replicas before they arrived.
+	preferred map[backend.TopicPartition]string
 	// stopped is when it was, zero while it runs.
 	stopped time.Time
 }
@@ -87,7 +89,7 @@ func (m *Model) AddBroker(ctx context.Context, id int32, rack string, dirs ...st
 	defer m.lock(ctx)()
 	b := m.brokers[id]
 	if b == nil {
-		b = &broker{dirs: map[string]*dir{}}
+		b = &broker{dirs: map[string]*dir{}, preferred: map[backend.TopicPartition]string{}}
 		m.brokers[id] = b
 	}
 	b.rack = rack
@@ -137,10 +139,14 @@ func (m *Model) CreateTopic(ctx context.Context, topic string, bytes int64, repl
 	m.elect()
 }
 
-// place puts a replica onto the log dir of a broker that has the fewest.
+// place puts a replica onto the log dir that was chosen for it, or else the one that has the fewest.
 func (m *Model) place(tp backend.TopicPartition, id int32) {
 	b := m.brokers[id]
 	if b == nil || b.dirOf(tp) != nil {
+		return
+	}
+	if d := b.dirs[b.preferred[tp]]; d != nil && !d.dead {
+		d.replicas[tp] = true
 		return
 	}
 	var best *dir

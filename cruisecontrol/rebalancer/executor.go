@@ -1,0 +1,428 @@
+package rebalancer
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/placement"
+)
+
+// Batch is what to send to Kafka now, in this order.
+type Batch struct {
+	// Dirs are the log directories of replicas, by broker. A broker must know that of a new replica before the reassignment creates it.
+	Dirs     map[int32]map[kafka.TopicPartition]string
+	Reassign map[kafka.TopicPartition][]int32
+	Elect    []kafka.TopicPartition
+}
+
+// IsEmpty reports whether there is nothing to send.
+func (b Batch) IsEmpty() bool { return len(b.Dirs)+len(b.Reassign)+len(b.Elect) == 0 }
+
+// Size counts the partitions that are reassigned, and the replicas that move between log directories.
+func (b Batch) Size() int {
+	size := len(b.Reassign)
+	for _, dirs := range b.Dirs {
+		for tp := range dirs {
+			if b.Reassign[tp] == nil {
+				size++
+			}
+		}
+	}
+	return size
+}
+
+func (b *Batch) setDir(id int32, tp kafka.TopicPartition, path string) {
+	if b.Dirs == nil {
+		b.Dirs = map[int32]map[kafka.TopicPartition]string{}
+	}
+	if b.Dirs[id] == nil {
+		b.Dirs[id] = map[kafka.TopicPartition]string{}
+	}
+	b.Dirs[id][tp] = path
+}
+
+// Count is how much of one kind of work is done.
+type Count struct{ Done, Total int64 }
+
+// IsComplete reports whether all of it is.
+func (c Count) IsComplete() bool { return c.Done == c.Total }
+
+// Step is how far a proposal is, and what starts next. Moves of deleted topics, and those that are dropped, are not counted.
+type Step struct {
+	Batch Batch
+	// Bytes includes what running moves have copied so far.
+	Bytes, Reassignments, DiskMoves, Leaders Count
+	// Running counts the moves that Kafka is working on and can finish.
+	Running int
+	// Blocked says why a move cannot start or finish now; empty if all can.
+	Blocked string
+	// Dropped says why a move no longer fits the cluster and is left out; empty if all fit.
+	Dropped string
+}
+
+// IsDone reports whether nothing is left that could be done.
+func (s Step) IsDone() bool {
+	return s.Reassignments.IsComplete() && s.DiskMoves.IsComplete() && s.Leaders.IsComplete()
+}
+
+// limitsOf fills in the defaults, which are those of Cruise Control.
+func limitsOf(wanted *v1beta1.OperationConcurrency) v1beta1.OperationConcurrency {
+	c := ptr.Deref(wanted, v1beta1.OperationConcurrency{})
+	return v1beta1.OperationConcurrency{
+		PerBroker: cmp.Or(c.PerBroker, 5), Cluster: cmp.Or(c.Cluster, 1250), IntraBroker: cmp.Or(c.IntraBroker, 2),
+		Leaders: cmp.Or(c.Leaders, 1000), LeadersPerBroker: cmp.Or(c.LeadersPerBroker, 250),
+	}
+}
+
+// slots limits how many things run at once, in the cluster and on each broker.
+type slots struct {
+	perBroker, inCluster int32
+	used                 map[int32]int32
+}
+
+func (s *slots) areFree(brokers ...int32) bool {
+	return s.inCluster > 0 && !slices.ContainsFunc(brokers, func(id int32) bool { return s.used[id] >= s.perBroker })
+}
+
+func (s *slots) take(brokers ...int32) {
+	s.inCluster--
+	for _, id := range brokers {
+		s.used[id]++
+	}
+}
+
+// volumeName names a log directory.
+type volumeName struct {
+	broker int32
+	dir    string
+}
+
+// executor compares the moves of a proposal with Kafka.
+type executor struct {
+	Facts
+	kind      v1beta1.OperationType
+	locations map[replica]location
+	targets   map[kafka.TopicPartition][]int32
+	// reserved are the bytes that running moves have yet to copy to each volume.
+	reserved               map[volumeName]int64
+	copies, disks, leaders slots
+	step                   Step
+	// starts are tried once all running moves have taken their slots.
+	starts []func()
+}
+
+func newExecutor(f Facts, spec *v1beta1.CruiseControlOperationSpec) *executor {
+	limits := limitsOf(spec.Concurrency)
+	return &executor{
+		Facts: f, kind: spec.Type, locations: f.locations(), targets: f.targets(), reserved: map[volumeName]int64{},
+		copies:  slots{limits.PerBroker, limits.Cluster, map[int32]int32{}},
+		disks:   slots{limits.IntraBroker, limits.Cluster, map[int32]int32{}},
+		leaders: slots{limits.LeadersPerBroker, limits.Leaders, map[int32]int32{}},
+		step:    Step{Batch: Batch{Reassign: map[kafka.TopicPartition][]int32{}}},
+	}
+}
+
+// Next finds out how far the moves are, and chooses the next batch from them.
+func Next(f Facts, spec *v1beta1.CruiseControlOperationSpec, moves []Move) Step {
+	e := newExecutor(f, spec)
+	for i := range moves {
+		e.visit(&moves[i])
+	}
+	for _, start := range e.starts {
+		start()
+	}
+	return e.step
+}
+
+// partition is nil if its topic was deleted.
+func (f Facts) partition(tp kafka.TopicPartition) *kafka.Partition {
+	i, found := slices.BinarySearchFunc(f.Kafka.Partitions, tp, func(p kafka.Partition, tp kafka.TopicPartition) int { return nameOf(&p).Compare(tp) })
+	if !found {
+		return nil
+	}
+	return &f.Kafka.Partitions[i]
+}
+
+// visit counts a move, and reports whether anything of it is left to do.
+func (e *executor) visit(m *Move) (isLeft bool) {
+	p := e.partition(m.TopicPartition)
+	target, isMoving := e.targets[m.TopicPartition]
+	switch {
+	case p == nil:
+		return false
+	case isMoving && m.changesBrokers() && sameSet(target, m.New):
+		e.follow(m, p)
+	case isMoving || !sameSet(p.Replicas, m.Old) && !sameSet(p.Replicas, m.New):
+		e.drop("another client has reassigned %s", m.TopicPartition)
+		return false
+	case !sameSet(p.Replicas, m.New):
+		if !e.fits(m, m.added()...) {
+			return false
+		}
+		e.starts = append(e.starts, func() { e.reassign(m, p) })
+	default:
+		e.count(m, true)
+		movesDisks, movesLeader := e.visitDisks(m), e.visitLeader(m, p)
+		return movesDisks || movesLeader
+	}
+	e.count(m, false)
+	disks := int64(len(m.diskMoves()))
+	e.step.DiskMoves.Total += disks
+	e.step.Bytes.Total += disks * m.Bytes
+	if m.Elect {
+		e.step.Leaders.Total++
+	}
+	return true
+}
+
+// count counts the reassignment of a move, if it has one.
+func (e *executor) count(m *Move, isDone bool) {
+	if !m.changesBrokers() {
+		return
+	}
+	bytes := m.Bytes * int64(len(m.added()))
+	e.step.Reassignments.Total++
+	e.step.Bytes.Total += bytes
+	if isDone {
+		e.step.Reassignments.Done++
+		e.step.Bytes.Done += bytes
+	}
+}
+
+func (e *executor) drop(format string, args ...any) {
+	if e.step.Dropped == "" {
+		e.step.Dropped = fmt.Sprintf(format, args...)
+	}
+}
+
+func (e *executor) block(format string, args ...any) {
+	if e.step.Blocked == "" {
+		e.step.Blocked = fmt.Sprintf(format, args...)
+	}
+}
+
+// fits drops a move whose destination on one of these brokers no longer takes replicas.
+func (e *executor) fits(m *Move, brokers ...int32) bool {
+	for _, id := range brokers {
+		if !slices.Contains(m.Old, id) && !slices.Contains(e.Destinations, id) {
+			e.drop("broker %d no longer takes replicas", id)
+			return false
+		}
+		if m.Dirs[id] == "" || e.LogDirs[id] == nil {
+			continue
+		}
+		if dir := e.dir(id, m.Dirs[id]); dir == nil || dir.Err != nil || e.volume(id, dir).Cordoned {
+			e.drop("log directory %s of broker %d no longer takes replicas", m.Dirs[id], id)
+			return false
+		}
+	}
+	return true
+}
+
+// follow counts a reassignment that is running.
+func (e *executor) follow(m *Move, p *kafka.Partition) {
+	added := m.added()
+	e.copies.take(append(without(added, []int32{p.Leader}), p.Leader)...)
+	for _, id := range added {
+		e.noteCopied(m, id, e.locations[replica{m.TopicPartition, id}].bytes)
+	}
+	switch offline := slices.IndexFunc(added, func(id int32) bool { return !e.Kafka.Serves(id) || slices.Contains(p.Offline, id) }); {
+	case p.Leader < 0:
+		e.block("%s has no leader", m.TopicPartition)
+	case offline >= 0:
+		e.block("the new replica of %s on broker %d is offline", m.TopicPartition, added[offline])
+	default:
+		e.step.Running++
+	}
+}
+
+func (e *executor) noteCopied(m *Move, id int32, bytes int64) {
+	bytes = min(bytes, m.Bytes)
+	e.step.Bytes.Done += bytes
+	e.reserved[volumeName{id, m.Dirs[id]}] += m.Bytes - bytes
+}
+
+// reassign starts a reassignment, if that is safe and there is a slot. Kafka removes old replicas only when the new ones are in sync.
+func (e *executor) reassign(m *Move, p *kafka.Partition) {
+	added := m.added()
+	brokers := append(slices.Clone(added), p.Leader) // the leader sends the data
+	if !e.isSafe(m, p) || !e.haveRoom(m, p, added...) || !e.copies.areFree(brokers...) {
+		return
+	}
+	e.copies.take(brokers...)
+	for _, id := range added {
+		e.noteCopied(m, id, 0)
+		if len(e.LogDirs[id]) > 1 && m.Dirs[id] != "" {
+			e.step.Batch.setDir(id, m.TopicPartition, m.Dirs[id])
+		}
+	}
+	e.step.Batch.Reassign[m.TopicPartition] = m.New
+}
+
+func (e *executor) isSafe(m *Move, p *kafka.Partition) bool {
+	removed := without(m.Old, m.New)
+	down := slices.IndexFunc(removed, func(id int32) bool { return !e.Kafka.Serves(id) })
+	lagging := without(without(m.Old, removed), p.ISR)
+	switch {
+	case p.Leader < 0:
+		e.block("%s has no leader", m.TopicPartition)
+	case down >= 0 && e.kind != v1beta1.RemoveBrokers && e.kind != v1beta1.FixOfflineReplicas:
+		e.block("broker %d is down", removed[down])
+	case len(m.New) < len(m.Old) && len(lagging) > 0:
+		e.block("the replica of %s on broker %d is not in sync", m.TopicPartition, lagging[0])
+	default:
+		return true
+	}
+	return false
+}
+
+// haveRoom checks the destinations again, because their volumes have been filling since the proposal was made.
+func (e *executor) haveRoom(m *Move, p *kafka.Partition, brokers ...int32) bool {
+	bytes := sizeOf(p, e.locations)
+	for _, id := range brokers {
+		if !e.answers(id) {
+			return false
+		}
+		dir := e.dir(id, m.Dirs[id])
+		if dir == nil || bytes == 0 {
+			continue
+		}
+		volume := e.volume(id, dir)
+		if used := volume.Used + e.reserved[volumeName{id, dir.Path}] + bytes; volume.Capacity > 0 && float64(used) > placement.MaxUtilization*float64(volume.Capacity) {
+			e.block("log directory %s of broker %d has no room for %s", dir.Path, id, m.TopicPartition)
+			return false
+		}
+	}
+	return true
+}
+
+func (e *executor) answers(id int32) bool {
+	switch {
+	case !e.Kafka.Serves(id):
+		e.block("broker %d is down", id)
+	case e.LogDirs[id] == nil:
+		e.block("broker %d does not report its log directories", id)
+	default:
+		return true
+	}
+	return false
+}
+
+// visitDisks counts the moves between log directories, and reports whether one is left.
+func (e *executor) visitDisks(m *Move) (isLeft bool) {
+	for _, id := range m.diskMoves() {
+		at, isKnown := e.locations[replica{m.TopicPartition, id}]
+		copied, isRunning := e.incoming(m, id)
+		switch {
+		case at.dir == m.Dirs[id]:
+			e.step.DiskMoves.Done++
+			e.step.Bytes.Done += m.Bytes
+		case !e.answers(id):
+		case !isKnown:
+			e.drop("the replica of %s on broker %d is offline", m.TopicPartition, id)
+			continue
+		case isRunning:
+			e.disks.take(id)
+			e.noteCopied(m, id, copied)
+			e.step.Running++
+		case !e.fits(m, id):
+			continue
+		default:
+			e.starts = append(e.starts, func() { e.moveDisk(m, id) })
+		}
+		e.step.DiskMoves.Total++
+		e.step.Bytes.Total += m.Bytes
+		isLeft = isLeft || at.dir != m.Dirs[id]
+	}
+	return isLeft
+}
+
+// incoming is what a running move between log directories has copied.
+func (f Facts) incoming(m *Move, id int32) (bytes int64, isRunning bool) {
+	if dir := f.dir(id, m.Dirs[id]); dir != nil {
+		bytes, isRunning = dir.Incoming[m.TopicPartition]
+	}
+	return bytes, isRunning
+}
+
+func (e *executor) moveDisk(m *Move, id int32) {
+	if e.haveRoom(m, e.partition(m.TopicPartition), id) && e.disks.areFree(id) {
+		e.disks.take(id)
+		e.noteCopied(m, id, 0)
+		e.step.Batch.setDir(id, m.TopicPartition, m.Dirs[id])
+	}
+}
+
+// visitLeader orders the replicas and then elects the first one, and reports whether either is left. A preferred replica that is out of
+// sync is left to Kafka, which elects it once it has caught up (auto.leader.rebalance.enable).
+func (e *executor) visitLeader(m *Move, p *kafka.Partition) (isLeft bool) {
+	preferred := m.New[0]
+	reorders := !slices.Equal(p.Replicas, m.New) && !slices.Equal(m.Old, m.New)
+	elects := m.Elect && p.Leader != preferred && p.Replicas[0] == preferred && slices.Contains(p.ISR, preferred) && e.Kafka.Serves(preferred)
+	if !reorders && !elects {
+		if m.Elect {
+			e.step.Leaders.Done++
+			e.step.Leaders.Total++
+		}
+		return false
+	}
+	e.step.Leaders.Total++
+	if e.leaders.areFree(p.Leader, preferred) {
+		e.leaders.take(p.Leader, preferred)
+		if reorders {
+			e.step.Batch.Reassign[m.TopicPartition] = m.New
+		} else {
+			e.step.Batch.Elect = append(e.step.Batch.Elect, m.TopicPartition)
+		}
+	}
+	return true
+}
+
+// Resume returns what is left of an approved proposal. It returns nothing if the proposal has to be made again: a move no longer fits
+// the cluster, or the data has grown too much.
+func Resume(f Facts, spec *v1beta1.CruiseControlOperationSpec, moves []Move) []Move {
+	e := newExecutor(f, spec)
+	var left []Move
+	var approved, current int64
+	for _, m := range moves {
+		if !e.visit(&m) {
+			continue
+		}
+		p := e.partition(m.TopicPartition)
+		if m.changesBrokers() && sameSet(p.Replicas, m.New) {
+			m.Dirs = maps.Clone(m.Dirs)
+			maps.DeleteFunc(m.Dirs, func(id int32, _ string) bool { return !slices.Contains(m.Old, id) })
+			m.Old = p.Replicas
+		}
+		copies := int64(len(m.added()) + len(m.diskMoves()))
+		approved, current = approved+copies*m.Bytes, current+copies*sizeOf(p, e.locations)
+		left = append(left, m)
+	}
+	step := Next(f, spec, left)
+	if e.step.Dropped != "" || step.Blocked != "" || float64(current) > growthFactor*float64(approved)+growthBytes {
+		return nil
+	}
+	return left
+}
+
+// CancelDiskMoves is the batch that cancels the running moves between log directories, by naming the directory that each replica is in.
+func CancelDiskMoves(f Facts, moves []Move) Batch {
+	var batch Batch
+	locations := f.locations()
+	for i := range moves {
+		m := &moves[i]
+		for _, id := range m.diskMoves() {
+			at, isKnown := locations[replica{m.TopicPartition, id}]
+			if _, isRunning := f.incoming(m, id); isRunning && isKnown {
+				batch.setDir(id, m.TopicPartition, at.dir)
+			}
+		}
+	}
+	return batch
+}
