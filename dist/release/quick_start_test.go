@@ -18,10 +18,33 @@ func TestQuickStart(t *testing.T) {
 		u.take(s)
 		if s.heading == "Read it" && s.output != "" {
 			firstRecord = time.Since(begin)
+			u.expectQuiet()
+			u.enableMetrics()
 		}
 	}
 	t.Logf("time to the first record: %s; the whole page: %s", firstRecord.Round(time.Second), time.Since(begin).Round(time.Second))
 	if firstRecord == 0 || firstRecord > 10*time.Minute {
 		t.Error("no record was read within ten minutes")
 	}
+}
+
+// enableMetrics checks that `metrics: {}` is enough, with the exporter's image as the release has pushed it.
+func (u user) enableMetrics() {
+	u.Helper()
+	u.run(`pod=$(kubectl get pod -n kafka first-0 -o jsonpath='{.metadata.uid}')
+kubectl patch -n kafka kafkacluster/first --type=merge -p 'spec: {metrics: {}}'
+for attempt in $(seq 300); do
+  [ "$(kubectl get pod -n kafka first-0 --ignore-not-found -o jsonpath='{.metadata.uid}')" = "$pod" ] || break
+  sleep 1
+done
+kubectl wait -n kafka pod/first-0 --for=create --timeout=1m
+kubectl wait -n kafka pod/first-0 kafkacluster/first --for=condition=Ready --timeout=5m
+kubectl port-forward -n kafka pod/first-0 19404:metrics &
+for file in ca.crt tls.crt tls.key; do kubectl get secret -n kafka first-admin -o "jsonpath={.data.${file/./\\.}}" | base64 -d > $file; done
+host=first-0.first-brokers.kafka.svc
+curl -fsS --retry 10 --retry-all-errors --noproxy '*' --cacert ca.crt --cert tls.crt --key tls.key --resolve $host:19404:127.0.0.1 \
+  -o metrics https://$host:19404/metrics
+kill $!
+grep -m1 '^kafka_server_' metrics`)
+	u.expectQuiet()
 }

@@ -2,22 +2,72 @@
 
 package main
 
-import "testing"
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+)
 
-// The older release is built from an earlier tag. If this test fails because Kafka has to restart, the changelog must say so.
+// saveCredentials copies the user's Secret once. The same files must work after the upgrade.
+const saveCredentials = `for key in ca.crt tls.crt tls.key; do
+  kubectl get secret -n kafka counter-kafka -o "jsonpath={.data.${key/./\\.}}" | base64 -d > $key
+done
+cat > kcat.conf <<END
+bootstrap.servers=$(kubectl get -n kafka kafkacluster/first -o jsonpath='{.status.externalListeners[0].bootstrap}')
+security.protocol=ssl
+ssl.ca.location=ca.crt
+ssl.certificate.location=tls.crt
+ssl.key.location=tls.key
+END`
+
+// kcat connects through the proxies.
+const kcat = "timeout 120 kcat -F kcat.conf -q "
+
+// TestUpgrade replaces an older release, built from an earlier commit, under a running cluster. If it fails because Kafka has to restart,
+// the changelog must say so.
 func TestUpgrade(t *testing.T) {
 	u, old, next := newUser(t), testRelease("v0.0.1"), testRelease("v0.0.2")
 	publish(t, old, next)
 	t.Setenv("RELEASE", old.out)
-	u.follow("Install Koperator", "Start Kafka", "Create a topic and a user", "Write a record")
+	u.follow("Install Koperator")
+	u.run("kubectl apply -f - <<'EOF'\n" + string(read(t, "testdata/upgrade.yaml")) + "EOF")
+	u.run("kubectl wait -n kafka kafkacluster/first kafkatopic/numbers kafkauser/counter --for=condition=Ready --timeout=10m")
 	u.awaitKoperator(old.version, "install")
+	u.run(saveCredentials)
+	u.produce(1, 1000)
+	u.expectRecords("-G counters -X auto.offset.reset=earliest -e numbers", 1, 1000)
 	before := u.run(whatMustStay)
 
 	t.Setenv("RELEASE", next.out)
 	u.replacePrograms(func() { u.follow("Install Koperator") })
 	u.awaitKoperator(next.version, "upgrade")
-	u.follow("Read it", "Read it from outside", "Write a record")
+	u.produce(1001, 2000)
+	u.expectRecords("-G counters -X auto.offset.reset=earliest -e numbers", 1001, 2000) // the group's offsets have survived
+	u.expectRecords("-C -t numbers -o beginning -e", 1, 2000)
+	u.run("kubectl wait -n kafka kafkatopic/numbers kafkauser/counter --for=condition=Ready --timeout=1m")
+	time.Sleep(30 * time.Second) // for restarts that come late
 	if after := u.run(whatMustStay); after != before {
 		t.Errorf("the upgrade has changed\n%s\ninto\n%s", before, after)
+	}
+	u.expectQuiet()
+}
+
+func (u user) produce(first, last int) {
+	u.Helper()
+	u.run(fmt.Sprintf("seq %d %d | %s -P -t numbers -X acks=all -X sticky.partitioning.linger.ms=0", first, last, kcat))
+}
+
+func (u user) expectRecords(arguments string, first, last int) {
+	u.Helper()
+	var want []string
+	for number := first; number <= last; number++ {
+		want = append(want, strconv.Itoa(number))
+	}
+	u.run(kcat + arguments + " | sort -n > records")
+	if got := strings.Fields(string(read(u.T, u.home, "records"))); !slices.Equal(got, want) {
+		u.Errorf("kcat %s: got %d records, want exactly those from %d to %d", arguments, len(got), first, last)
 	}
 }

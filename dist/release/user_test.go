@@ -178,3 +178,16 @@ func startRegistry(t *testing.T) http.RoundTripper {
 		return dialer.DialContext(ctx, network, forPushes.Listener.Addr().String())
 	}}
 }
+
+// expectQuiet checks that the cluster is ready, has an empty MESSAGE column, and waits for nothing.
+func (u user) expectQuiet() {
+	u.Helper()
+	u.run(`for attempt in $(seq 60); do
+  noise=$(kubectl get -n kafka kafkacluster/first -o jsonpath='{.status.summary.message}{.status.blockedBy}')
+  [ -n "$noise" ] || break
+  sleep 1
+done
+kubectl get -n kafka kafkaclusters
+kubectl wait -n kafka kafkacluster/first --for=condition=Ready --timeout=0
+[ -z "$noise" ]`)
+}
