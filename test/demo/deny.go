@@ -53,7 +53,7 @@ func (d *demo) restartControllers(ctx context.Context) error {
 		labels.Set(controllers).String(), v1beta1.AnnotationRestart+"=demo"); err != nil {
 		return err
 	}
-	say("all controllers are asked to restart: kubectl annotate pod NAME %s=yes", v1beta1.AnnotationRestart)
+	say("requested a restart of all controllers: kubectl annotate pod NAME %s=yes", v1beta1.AnnotationRestart)
 	view := newView(os.Stdout, begin, usualStart)
 	err := d.await(ctx, "the controllers to restart", func(kc *v1beta1.KafkaCluster) (string, bool) {
 		view.show(kc, time.Now())
@@ -66,7 +66,7 @@ func (d *demo) restartControllers(ctx context.Context) error {
 	})
 	view.end()
 	if err == nil {
-		say("they have restarted one after the other, %s", seconds(time.Since(begin)))
+		say("the controllers restarted one at a time, %s", seconds(time.Since(begin)))
 	}
 	return err
 }

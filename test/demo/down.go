@@ -36,7 +36,7 @@ func (d *demo) removeCluster(ctx context.Context) error {
 	case client.IgnoreNotFound(err) != nil:
 		return fmt.Errorf("looking for the KafkaCluster: %w", err)
 	case err == nil && kc.Labels[label] == "":
-		say("KafkaCluster %s/%s is not of the demo; it stays", namespace, clusterName)
+		say("KafkaCluster %s/%s was not created by the demo, and is kept", namespace, clusterName)
 		return nil
 	case err == nil:
 		begin := time.Now()
@@ -76,7 +76,7 @@ func (d *demo) removeNamespace(ctx context.Context) error {
 		return err
 	}
 	if owner == somebody {
-		say("namespace %s was there before the demo; it stays", namespace)
+		say("namespace %s existed before the demo, and is kept", namespace)
 		for _, p := range d.images {
 			if err := d.deleteUnlessUsed(ctx, &rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: p.program + "-secrets"}}, namespace); err != nil {
 				return err
@@ -94,11 +94,11 @@ func (d *demo) uninstall(ctx context.Context) error {
 		return err
 	}
 	if owner == somebody {
-		say("Koperator was installed before the demo; it stays")
+		say("Koperator was installed before the demo, and is kept")
 		return nil
 	}
 	if others, err := d.clustersIn(ctx, metav1.NamespaceAll); err != nil || others > 0 {
-		say("Koperator stays: %d other KafkaClusters use it", others)
+		say("Koperator is kept: %d other KafkaClusters use it", others)
 		return err
 	}
 	overlay, err := d.writeOverlay("install", "", "config/default")
@@ -114,7 +114,7 @@ func (d *demo) uninstall(ctx context.Context) error {
 
 func (d *demo) deleteUnlessUsed(ctx context.Context, obj client.Object, in string) error {
 	if others, err := d.clustersIn(ctx, in); err != nil || others > 0 {
-		say("namespace %s has %d other KafkaClusters; it stays as it is", in, others)
+		say("namespace %s has %d other KafkaClusters, and is kept", in, others)
 		return err
 	}
 	if err := d.kube.Delete(ctx, obj); client.IgnoreNotFound(err) != nil {

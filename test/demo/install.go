@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/test/monitoring"
 )
 
 // install installs Koperator with kustomize, as README says, and waits until it runs. One that is there already and not
@@ -28,7 +30,7 @@ func (d *demo) install(ctx context.Context) error {
 		return err
 	}
 	if owner == somebody {
-		say("Koperator is installed on this cluster already; the demo uses it as it is")
+		say("using the Koperator that is already installed")
 		return nil
 	}
 	begin := time.Now()
@@ -40,7 +42,7 @@ func (d *demo) install(ctx context.Context) error {
 		fields = append(fields, fmt.Sprintf("{name: koperator/%s, %s}", p.program, imageFields(p.image)))
 		names = append(names, p.image)
 	}
-	overlay, err := d.writeOverlay("install", "images: ["+strings.Join(fields, ", ")+"]", "config/default")
+	overlay, err := d.writeOverlay("install", "images: ["+strings.Join(fields, ", ")+"]\npatches:\n"+monitoring.ExporterPatch(), "config/default")
 	if err != nil {
 		return err
 	}
@@ -139,13 +141,15 @@ func (d *demo) makeNamespace(ctx context.Context) error {
 	return err
 }
 
+var versionTag = regexp.MustCompile(`:(4\.\d+\.\d+)$`)
+
 // applyCluster applies the sample, with the image that this cluster has. One that is there already may have been changed
 // by whoever plays with it, and stays as it is.
 func (d *demo) applyCluster(ctx context.Context) error {
 	const sample = "config/samples/kafkacluster.yaml"
 	err := d.kube.Get(ctx, clusterKey, &v1beta1.KafkaCluster{})
 	if err == nil {
-		say("KafkaCluster %s/%s is there already; it stays as it is", namespace, clusterName)
+		say("KafkaCluster %s/%s already exists, and is left unchanged", namespace, clusterName)
 		return nil
 	}
 	if !apierrors.IsNotFound(err) {
@@ -159,11 +163,13 @@ func (d *demo) applyCluster(ctx context.Context) error {
 	if err := yaml.Unmarshal(content, &kc.Object); err != nil {
 		return fmt.Errorf("reading the sample: %w", err)
 	}
-	if err := unstructured.SetNestedField(kc.Object, d.kafkaImage, "spec", "image"); err != nil {
-		return fmt.Errorf("changing the sample: %w", err)
+	spec := kc.Object["spec"].(map[string]any)
+	spec["image"] = d.kafkaImage
+	if tag := versionTag.FindStringSubmatch(d.kafkaImage); tag != nil {
+		spec["version"] = tag[1]
 	}
 	egress := unstructured.SetNestedField(kc.Object, d.denies, "spec", "networkPolicies", "egress")
-	if err := errors.Join(egress, d.addExternalListeners(kc), d.addCruiseControl(kc), addMetrics(kc)); err != nil {
+	if err := errors.Join(egress, d.addExternalListeners(kc), d.addRebalancing(kc), addMetrics(kc)); err != nil {
 		return err
 	}
 	kc.SetName(clusterName)
@@ -176,6 +182,6 @@ func (d *demo) applyCluster(ctx context.Context) error {
 	if _, err := d.kubectl(ctx, string(changed), "apply", "-f", "-"); err != nil {
 		return err
 	}
-	say("KafkaCluster %s/%s is applied (%s, with image %s)", namespace, clusterName, sample, d.kafkaImage)
+	say("applied KafkaCluster %s/%s (%s, with image %s)", namespace, clusterName, sample, d.kafkaImage)
 	return nil
 }

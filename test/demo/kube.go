@@ -74,7 +74,7 @@ func connect(ctx context.Context) (*demo, error) {
 		return nil, err
 	}
 	if _, err := exec.LookPath("kubectl"); err != nil {
-		return nil, errors.New("there is no kubectl here: install one, or run `make demo`, which brings one along")
+		return nil, errors.New("kubectl is not installed: install it, or run `make demo`, which provides one")
 	}
 	config, err := ctrl.GetConfig()
 	if err != nil {
@@ -122,7 +122,7 @@ func (d *demo) requireImage(variable, image string) error {
 
   make demo CONTEXT=my-cluster BROKER_MANAGER_IMAGE=registry.example.com/broker-manager:dev \
             ENVOY_MANAGER_IMAGE=registry.example.com/envoy-manager:dev \
-            CRUISECONTROL_MANAGER_IMAGE=registry.example.com/cruisecontrol-manager:dev KAFKA_IMAGE=apache/kafka:4.3.1
+            CRUISECONTROL_MANAGER_IMAGE=registry.example.com/cruisecontrol-manager:dev KAFKA_IMAGE=docker.io/apache/kafka:4.4.0
 
 (Without CONTEXT, make demo starts a cluster on this machine.)`, variable, d.host)
 }
@@ -153,10 +153,14 @@ func await(ctx context.Context, limit time.Duration, what string, done func(cont
 		if ctx.Err() == nil {
 			said = text
 		}
+		if time.Since(lastOutput) > longestSilence {
+			fmt.Printf("    waiting for %s\n", what)
+			lastOutput = time.Now()
+		}
 		select {
 		case <-ctx.Done():
 			if errors.Is(ctx.Err(), context.Canceled) {
-				return errors.New("interrupted; what was made stays: make demo goes on, make demo-down removes it")
+				return errors.New("interrupted: make demo continues, and make demo-down removes everything")
 			}
 			return fmt.Errorf("waited %s for %s: %s", limit, what, said)
 		case <-time.After(time.Second):

@@ -18,8 +18,8 @@ import (
 const usage = `usage: go run ./test/demo COMMAND
 
   up       install Koperator, start a Kafka cluster, send records through it, add and remove a broker, and let alerts act;
-           if the cluster exists already, only look and send records
-  down     remove what up made
+           if the cluster exists already, only check it and send records
+  down     remove what up created
   outside  send records through the load balancer; run it where clients are, outside the Kubernetes cluster
   install  only install Koperator
 
@@ -29,13 +29,13 @@ It uses the Kubernetes cluster that kubectl uses. These variables name images th
   ENVOY_MANAGER_IMAGE          envoy-manager, built from this repository
   CRUISECONTROL_MANAGER_IMAGE  cruisecontrol-manager, built from this repository
   KAFKA_IMAGE                  Kafka, with the layout of the official image
-  ENVOY_IMAGE                  Envoy, with the layout of the official image; without it, no access from outside
-  CRUISE_CONTROL_IMAGE         Cruise Control, or the stand-in from this repository; without it, no broker is added
+  ENVOY_IMAGE                  Envoy, with the layout of the official image; without it, no external access
+  CRUISE_CONTROL_IMAGE         Cruise Control; without it, the built-in rebalancer moves the data
   PROMETHEUS_IMAGE             Prometheus; without it or the next two, no metrics and no alerts
   ALERTMANAGER_IMAGE           Alertmanager
   JMX_EXPORTER_IMAGE           the JMX exporter, as docs/monitoring.md describes it
 
-  KAFKA_CLIENT                 for outside: a folder with the content of Kafka's image
+  KAFKA_CLIENT                 for outside: a directory with the contents of the Kafka image
   DEMO_OUTSIDE                 for up: the command that runs "outside" outside the Kubernetes cluster
 `
 

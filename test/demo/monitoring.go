@@ -41,7 +41,7 @@ func (d *demo) startMonitoring(ctx context.Context) error {
 	if err := d.monitoring().Apply(ctx); err != nil {
 		return err
 	}
-	say("Prometheus and Alertmanager are applied, with the rules of config/prometheus")
+	say("deployed Prometheus and Alertmanager, with the alerting rules of config/prometheus")
 	return nil
 }
 
@@ -61,7 +61,7 @@ func (d *demo) checkDashboards(ctx context.Context) error {
 		return fmt.Sprintf("these have none (%v): %v", err, empty), len(empty) == 0
 	})
 	if err == nil {
-		say("all %d queries of the dashboards and metrics of the rules have data", len(all))
+		say("all %d dashboard queries and alert metrics have data", len(all))
 	}
 	return err
 }

@@ -28,11 +28,13 @@ const (
 	demoThrottle    = "1Mi"
 )
 
-// addCruiseControl gives the sample the Cruise Control of another sample.
-func (d *demo) addCruiseControl(kc *unstructured.Unstructured) error {
+// addRebalancing enables the built-in rebalancer, or Cruise Control if the user has named an image. Data moves slowly enough to watch.
+func (d *demo) addRebalancing(kc *unstructured.Unstructured) error {
+	pace := map[string]any{"replicationThrottle": demoThrottle, "concurrency": map[string]any{"perBroker": int64(3)}}
 	if d.cruiseControlImage == "" {
-		return nil
+		return unstructured.SetNestedMap(kc.Object, pace, "spec", "rebalancing")
 	}
+	unstructured.RemoveNestedField(kc.Object, "spec", "rebalancing")
 	content, err := os.ReadFile(filepath.Join(d.root, "config", "samples", "cruise-control.yaml"))
 	if err != nil {
 		return fmt.Errorf("reading the sample: %w", err)
@@ -45,20 +47,11 @@ func (d *demo) addCruiseControl(kc *unstructured.Unstructured) error {
 	if err != nil {
 		return fmt.Errorf("reading the sample: %w", err)
 	}
-	cruiseControl["image"] = d.cruiseControlImage
-	// Progress is looked at each second, and the throttle lets it take some.
-	for _, changed := range [][]string{
-		{demoThrottle, "automation", "replicationThrottle"},
-		{"1000", "config", "execution.progress.check.interval.ms"},
-		{"500", "config", "min.execution.progress.check.interval.ms"},
-	} {
-		if err := unstructured.SetNestedField(cruiseControl, changed[0], changed[1:]...); err != nil {
+	cruiseControl["image"], cruiseControl["automation"] = d.cruiseControlImage, pace
+	for property, value := range map[string]string{"execution.progress.check.interval.ms": "1000", "min.execution.progress.check.interval.ms": "500"} {
+		if err := unstructured.SetNestedField(cruiseControl, value, "config", property); err != nil {
 			return fmt.Errorf("changing the sample: %w", err)
 		}
-	}
-	// What has moved counts by whole replicas: few at a time show more than all at once.
-	if err := unstructured.SetNestedField(cruiseControl, int64(3), "automation", "concurrency", "perBroker"); err != nil {
-		return fmt.Errorf("changing the sample: %w", err)
 	}
 	return unstructured.SetNestedMap(kc.Object, cruiseControl, "spec", "cruiseControl")
 }
@@ -69,26 +62,28 @@ func (d *demo) moveData(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if kc.Spec.CruiseControl == nil {
+	if kc.Spec.CruiseControl == nil && kc.Spec.Rebalancing == nil {
 		return nil
 	}
 	if kc.Annotations[movedAnnotation] != "" {
-		say("an earlier run has shown how data moves: kubectl -n %s get cco", namespace)
+		say("an earlier run already added and removed a broker: kubectl -n %s get cco", namespace)
 		return nil
 	}
-	if err := d.runClient(ctx, fillScript, "the same, so that there is something to move"); err != nil {
+	if err := d.runClient(ctx, fillScript, "now there is data to move"); err != nil {
 		return err
 	}
-	if err := d.await(ctx, "Cruise Control to know enough of the load", d.conditionIsTrue(v1beta1.ConditionCruiseControlReady)); err != nil {
-		return err
+	if kc.Spec.CruiseControl != nil {
+		if err := d.await(ctx, "Cruise Control's load model", d.conditionIsTrue(v1beta1.ConditionCruiseControlReady)); err != nil {
+			return err
+		}
 	}
 	for _, step := range []struct {
 		what   string
 		kind   v1beta1.OperationType
 		change func(*v1beta1.KafkaCluster)
 	}{
-		{fmt.Sprintf("%d is added to the ids of the brokers' node group", guest), v1beta1.AddBrokers, invite},
-		{fmt.Sprintf("%d is removed from the ids again", guest), v1beta1.RemoveBrokers, dismiss},
+		{fmt.Sprintf("added broker %d to the ids of its node group", guest), v1beta1.AddBrokers, invite},
+		{fmt.Sprintf("removed broker %d from the ids", guest), v1beta1.RemoveBrokers, dismiss},
 	} {
 		begin := time.Now()
 		if err := d.change(ctx, step.change); err != nil {
@@ -98,7 +93,7 @@ func (d *demo) moveData(ctx context.Context) error {
 		if err := d.watchOperation(ctx, step.kind); err != nil {
 			return err
 		}
-		say("all data is where it should be, %s", seconds(time.Since(begin)))
+		say("the partitions are reassigned, %s", seconds(time.Since(begin)))
 	}
 	d.hasMovedData = true
 	return d.change(ctx, func(kc *v1beta1.KafkaCluster) {
@@ -216,7 +211,7 @@ func describeGuest(kc *v1beta1.KafkaCluster) line {
 	if node := cluster.StatusOf(&kc.Status, guest); node != nil {
 		return describeNode(kc, node)
 	}
-	text := fmt.Sprintf("%s-%d is not there", kc.Name, guest)
+	text := fmt.Sprintf("%s-%d does not exist", kc.Name, guest)
 	return line{of: "guest", state: text, text: text}
 }
 

@@ -60,7 +60,7 @@ func (d *demo) runClient(ctx context.Context, script, how string) error {
 	})
 	log, logErr := d.clientset.CoreV1().Pods(namespace).GetLogs(podName, &corev1.PodLogOptions{}).DoRaw(ctx)
 	if err != nil || logErr != nil || pod.Status.Phase != corev1.PodSucceeded {
-		return fmt.Errorf("sending records failed (%v %v); Pod %s stays, to be looked at:\n%s", err, logErr, podName, log)
+		return fmt.Errorf("sending records failed (%v %v); Pod %s is kept for inspection:\n%s", err, logErr, podName, log)
 	}
 	for _, line := range strings.Split(strings.TrimSpace(string(log)), "\n") {
 		say("%s", line)

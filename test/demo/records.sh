@@ -1,6 +1,6 @@
 # Makes a topic, writes records to it and reads them again. What it prints is shown to the user.
 quietly tool kafka-topics.sh --create --if-not-exists --topic "$TOPIC" --partitions 3 --replication-factor 3
-echo "topic $TOPIC: 3 partitions, 3 replicas of each"
+echo "topic $TOPIC: 3 partitions, replication factor 3"
 
 i=0
 while [ "$i" -lt "$RECORDS" ]; do
@@ -27,4 +27,4 @@ if [ "$count" -ne "$RECORDS" ] || [ -n "$(sort sent received | uniq -u)" ]; then
   echo "$count of $RECORDS records came back, or not as they were sent" >&2
   exit 1
 fi
-echo "the same $count records read again"
+echo "read the same $count records back"

@@ -22,9 +22,7 @@ func (d *demo) show(ctx context.Context) error {
 	commands := []string{
 		"-n kafka get kc " + clusterName,
 		"-n kafka get pods -o wide -L kafka.koperator.dev/controller,kafka.koperator.dev/broker",
-	}
-	if d.cruiseControlImage != "" {
-		commands = append(commands, "-n kafka get cco")
+		"-n kafka get cco",
 	}
 	if monitoring.HasImages() {
 		commands = append(commands, "-n kafka get ka")
@@ -47,11 +45,11 @@ func (d *demo) nextSteps() string {
 	}
 	return text + fmt.Sprintf(`  kubectl -n %[1]s delete pod %[2]s-101              # it is back in seconds
   kubectl -n %[1]s edit kc %[2]s                     # change a property, add a volume or a broker
-  kubectl -n %[1]s get cco -w                       # the data that moves for it
-  kubectl -n %[1]s get kc %[2]s -o yaml              # status.nodes, and in status.blockedBy every pending change
-  kubectl -n %[1]s get configmap %[2]s-101 -o yaml   # the server.properties of one broker, and where each line is from
+  kubectl -n %[1]s get cco -w                       # watch the partition reassignments
+  kubectl -n %[1]s get kc %[2]s -o yaml              # status.blockedBy lists every pending change
+  kubectl -n %[1]s get configmap %[2]s-101 -o yaml   # one broker's server.properties, with the source of each line
   kubectl explain kafkacluster.spec.nodeGroups
-  make demo                                      # once more: only looks and sends records
+  make demo                                      # a second run only checks the cluster and sends records
   make demo-down
 
 `, namespace, clusterName)
@@ -96,7 +94,7 @@ func (d *demo) compare(ctx context.Context, before pods) error {
 	case len(changed) > 0:
 		fmt.Printf("The demo took %s. Restarted since the last one: %s\n", took, strings.Join(changed, ", "))
 	default:
-		fmt.Printf("The demo took %s. It found the cluster as it was: all %d Pods are the same, and none was restarted.\n", took, len(before))
+		fmt.Printf("The demo took %s. None of the %d Pods was restarted.\n", took, len(before))
 	}
 	return nil
 }

@@ -92,6 +92,7 @@ func (v *view) print(lines []line, now time.Time) {
 		if v.seen[l.of] != l.state {
 			v.seen[l.of] = l.state
 			fmt.Fprintf(v.out, "    %6s  %s\n", minutes(now.Sub(v.begin)), l.text)
+			lastOutput = time.Now()
 		}
 	}
 }
@@ -111,7 +112,7 @@ func (v *view) redraw(lines []string) {
 	for range v.drawn - len(lines) {
 		fmt.Fprint(v.out, "\033[2K\n")
 	}
-	v.drawn = max(v.drawn, len(lines))
+	v.drawn, lastOutput = max(v.drawn, len(lines)), time.Now()
 }
 
 func (v *view) end() { v.drawn = 0 }
@@ -165,8 +166,16 @@ func rolesOf(kc *v1beta1.KafkaCluster, id int32) string {
 	return "leaving"
 }
 
-// say tells of a step that is done.
-func say(format string, args ...any) { fmt.Printf("  * "+format+"\n", args...) }
+// lastOutput lets await show a sign of life after longestSilence.
+var lastOutput = time.Now()
+
+const longestSilence = 20 * time.Second
+
+// say reports a finished step.
+func say(format string, args ...any) {
+	fmt.Printf("  * "+format+"\n", args...)
+	lastOutput = time.Now()
+}
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 

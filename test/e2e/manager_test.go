@@ -17,6 +17,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"koperator.dev/koperator/test/monitoring"
 )
 
 // The programs as config/default installs them.
@@ -118,7 +120,7 @@ func writeOverlay() (string, error) {
     spec: {template: {metadata: {annotations: {e2e.koperator.dev/installed: %[2]q}}}}
 `, program, time.Now().Format(time.RFC3339))
 	}
-	overlay += patches
+	overlay += patches + monitoring.ExporterPatch()
 	return dir, os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte(overlay), 0o644)
 }
 

@@ -40,7 +40,22 @@ func HasImages() bool {
 
 // Metrics is the spec.metrics that the KafkaCluster needs.
 func Metrics() *v1beta1.Metrics {
-	return &v1beta1.Metrics{Image: os.Getenv(exporterImage), Topics: []string{"*"}}
+	return &v1beta1.Metrics{Topics: []string{"*"}}
+}
+
+// ExporterPatch is an entry for the patches of a kustomization. It makes the environment's exporter image the default, as a release does.
+func ExporterPatch() string {
+	var patches strings.Builder
+	for _, program := range []string{"broker-manager", "cruisecontrol-manager"} {
+		fmt.Fprintf(&patches, `- target: {kind: Deployment, name: %[1]s}
+  patch: |
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: %[1]s}
+    spec: {template: {spec: {containers: [{name: %[1]s, env: [{name: RELATED_IMAGE_JMX_EXPORTER, value: %[2]q}]}]}}}
+`, program, os.Getenv(exporterImage))
+	}
+	return patches.String()
 }
 
 // Stack is Prometheus and Alertmanager in the namespace of one KafkaCluster. Prometheus scrapes and evaluates every five seconds.
