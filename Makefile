@@ -25,11 +25,11 @@ BIN := $(CURDIR)/bin
 CLUSTER_NAME ?= koperator
 CLUSTER := $(BIN)/cluster --name $(CLUSTER_NAME)
 
-KAFKA_VERSION ?= 4.3.1
-OLD_KAFKA_VERSION := 4.2.1
+KAFKA_VERSION ?= 4.4.0
+OLD_KAFKA_VERSION := 4.3.1
 ENVOY_VERSION := 1.40.0
 PROGRAMS := broker-manager envoy-manager cruisecontrol-manager
-# The tests use a small stand-in for Cruise Control.
+# The test double of Cruise Control.
 STAND_IN := cruise-control-stand-in
 MONITORING := prometheus alertmanager jmx-exporter
 # The tag of an image is a hash of its program, so that only a changed program restarts.
@@ -38,14 +38,15 @@ build_program = $(call progress,building $(1)) $(GO) build -buildvcs=false -ldfl
 make_image = $(call progress,making the image of $(1)) $(BIN)/cluster image $(2) --output $(call image_tar,$(1))
 build_image = $(BIN)/cluster image program $(1) $(BIN)/$(1) --tag $(call tag_of,$(1)) --output $(BIN)/images/$(1).tar
 # The images on the local clusters, for the demo and the end-to-end tests.
-OUR_IMAGES = BROKER_MANAGER_IMAGE=localhost/broker-manager:$(call tag_of,broker-manager) \
+DEMO_IMAGES = BROKER_MANAGER_IMAGE=localhost/broker-manager:$(call tag_of,broker-manager) \
   ENVOY_MANAGER_IMAGE=localhost/envoy-manager:$(call tag_of,envoy-manager) ENVOY_IMAGE=localhost/envoy:$(ENVOY_VERSION) \
   CRUISECONTROL_MANAGER_IMAGE=localhost/cruisecontrol-manager:$(call tag_of,cruisecontrol-manager) \
-  CRUISE_CONTROL_IMAGE=localhost/$(STAND_IN):$(call tag_of,$(STAND_IN)) \
   PROMETHEUS_IMAGE=localhost/prometheus:test ALERTMANAGER_IMAGE=localhost/alertmanager:test JMX_EXPORTER_IMAGE=localhost/jmx-exporter:test \
   KAFKA_IMAGE=localhost/kafka:$(KAFKA_VERSION) OLD_KAFKA_IMAGE=localhost/kafka:$(OLD_KAFKA_VERSION)
+OUR_IMAGES = $(DEMO_IMAGES) CRUISE_CONTROL_IMAGE=localhost/$(STAND_IN):$(call tag_of,$(STAND_IN))
 image_tar = $(BIN)/images/$(1).tar
-OUR_TARS := $(foreach image,$(PROGRAMS) $(STAND_IN) $(MONITORING) kafka-$(KAFKA_VERSION) envoy-$(ENVOY_VERSION),$(call image_tar,$(image)))
+DEMO_TARS := $(foreach image,$(PROGRAMS) $(MONITORING) kafka-$(KAFKA_VERSION) envoy-$(ENVOY_VERSION),$(call image_tar,$(image)))
+OUR_TARS := $(DEMO_TARS) $(call image_tar,$(STAND_IN))
 # The content of Kafka's image, to run its tools outside the cluster.
 KAFKA_CLIENT := $(BIN)/kafka-client-$(KAFKA_VERSION)
 
@@ -100,20 +101,20 @@ step = @printf '\n\033[1m==> %s\033[0m\n' '$(1)'
 ##@ Try it
 
 .PHONY: demo
-demo: ## Start Kubernetes and Kafka on this machine, and send records. CONTEXT=name uses your own Kubernetes.
+demo: ## Start Kubernetes and Kafka on this machine, send records, and scale. CONTEXT=name uses your own Kubernetes.
 ifdef CONTEXT
 	@$(WITH_CONTEXT); $(GO) run ./test/demo up
 else
-	@$(MAKE) --no-print-directory cluster-up images
-	@$(call progress,loading images) $(CLUSTER) load $(OUR_TARS)
+	@$(MAKE) --no-print-directory cluster-up demo-images
+	@$(call progress,loading images) $(CLUSTER) load $(DEMO_TARS)
 	$(call step,demo)
 	@$(call build_program,demo-program,./test/demo)
 	@$(WITH_KUBECTL); export KUBECONFIG=$$($(CLUSTER) kubeconfig --path); \
-	  $(OUR_IMAGES) KAFKA_CLIENT=$(KAFKA_CLIENT) DEMO_OUTSIDE='$(CLUSTER) exec -- $(BIN)/demo-program outside' $(BIN)/demo-program up
+	  $(DEMO_IMAGES) KAFKA_CLIENT=$(KAFKA_CLIENT) DEMO_OUTSIDE='$(CLUSTER) exec -- $(BIN)/demo-program outside' $(BIN)/demo-program up
 endif
 
 .PHONY: demo-down
-demo-down: ## Remove everything that the demo made. CONTEXT=name: from your own Kubernetes.
+demo-down: ## Remove everything that the demo created. CONTEXT=name removes it from your own Kubernetes.
 ifdef CONTEXT
 	@$(WITH_CONTEXT); $(GO) run ./test/demo down
 else
@@ -123,7 +124,7 @@ endif
 ##@ Change it
 
 .PHONY: deploy
-deploy: cluster-tool ## Build one program and restart it on the running local cluster: PROGRAM=broker-manager
+deploy: cluster-tool ## Rebuild one component and redeploy it on the local cluster: PROGRAM=broker-manager
 	@[ -n '$(filter $(PROGRAMS),$(PROGRAM))' ] || { echo 'Set PROGRAM to one of: $(PROGRAMS)'; exit 1; }
 	@$(call build_program,$(PROGRAM),./cmd/$(PROGRAM))
 	@mkdir -p $(BIN)/images; $(call build_image,$(PROGRAM)) > /dev/null
@@ -149,7 +150,7 @@ generate: ## Generate deep copies, apply configurations, CRDs, roles and dashboa
 	$(call progress,still running) $(GO) -C dist/release run . manifests
 
 .PHONY: update-golden
-update-golden: $(ASSETS_TOOL) ## Update all golden files. Review the difference: a changed Pod restarts every broker.
+update-golden: $(ASSETS_TOOL) ## Update all golden files. Review the diff: a changed Pod restarts every broker.
 	$(WITH_ASSETS); $(GO_TEST) $(GOLDEN) -update
 	cd test/cluster && $(GO_TEST) ./internal/loadbalancer -update
 
@@ -157,30 +158,34 @@ update-golden: $(ASSETS_TOOL) ## Update all golden files. Review the difference:
 fmt: ## Format the Go code.
 	$(TOOL) golangci-lint fmt ./...
 
-.PHONY: build
-build: ## Build the programs into bin/. They are static and need nothing else in their image.
-	$(call step,programs)
-	@$(foreach program,$(PROGRAMS),$(call build_program,$(program),./cmd/$(program));)
+.PHONY: build programs
+build: programs ## Build the components into bin/, as static executables.
 	@$(call build_program,$(STAND_IN),./test/cruisecontrol/cmd)
+programs:
+	$(call step,building Koperator)
+	@$(foreach program,$(PROGRAMS),$(call build_program,$(program),./cmd/$(program));)
 
 .PHONY: kubectl-koperator
-kubectl-koperator: ## Build the program for people, `kubectl koperator`, into bin/.
+kubectl-koperator: ## Build the plugin `kubectl koperator` into bin/.
 	$(call build_program,kubectl-koperator,./cmd/koperator)
 
 .PHONY: images
 ifdef REGISTRY
 images: release-images
 else
-images: cluster-tool build ## Make container images in bin/images/, without a container engine. With REGISTRY=name: what `make push` pushes.
+images: demo-images build ## Build container images in bin/images/, without a container engine. With REGISTRY=name: those that `make push` pushes.
+	@$(call make_image,$(STAND_IN),$(STAND_IN) $(BIN)/$(STAND_IN) --tag $(call tag_of,$(STAND_IN)))
+endif
+
+.PHONY: demo-images
+demo-images: cluster-tool programs
 	$(call step,images)
 	@mkdir -p $(BIN)/images
 	@$(foreach program,$(PROGRAMS),$(call build_image,$(program));)
 	@$(call make_image,kafka-$(KAFKA_VERSION),kafka $(KAFKA_VERSION))
 	@$(call make_image,envoy-$(ENVOY_VERSION),envoy)
 	@$(foreach image,$(MONITORING),$(call make_image,$(image),$(image));)
-	@$(call make_image,$(STAND_IN),$(STAND_IN) $(BIN)/$(STAND_IN) --tag $(call tag_of,$(STAND_IN)))
 	@$(MAKE) --no-print-directory $(KAFKA_CLIENT)
-endif
 
 # Each layer of an image is a tar in its tar.
 $(KAFKA_CLIENT): $(call image_tar,kafka-$(KAFKA_VERSION))
@@ -191,22 +196,40 @@ $(KAFKA_CLIENT): $(call image_tar,kafka-$(KAFKA_VERSION))
 	mv $@.new $@
 
 .PHONY: clean
-clean: ## Remove bin/. The caches in your home folder stay.
+clean: ## Remove bin/. Caches in your home directory are kept.
 	rm -rf $(BIN)
 
 ##@ Test it
 
+# Runs targets in order, and prints how long each took.
+timed = @begin=$$SECONDS; times=; \
+  for target in $(1); do \
+    now=$$SECONDS; $(MAKE) --no-print-directory $$target; \
+    times+=$$(printf '%s %d:%02d, ' $$target $$(((SECONDS-now)/60)) $$(((SECONDS-now)%60))); \
+    printf '==> passed: %sin all %d:%02d\n' "$$times" $$(((SECONDS-begin)/60)) $$(((SECONDS-begin)%60)); \
+  done
+
+.PHONY: check
+check: ## The inner loop: lint, generated files, and the tests that need no API server.
+	$(call timed,lint verify-generated test-quick)
+
 .PHONY: test
-test: ## Everything that must pass before a change is merged. CI runs this.
-	@begin=$$SECONDS; times=; \
-	for target in lint verify-generated site test-unit test-cluster test-e2e; do \
-	  now=$$SECONDS; $(MAKE) --no-print-directory $$target; \
-	  times+=$$(printf '%s %d:%02d, ' $$target $$(((SECONDS-now)/60)) $$(((SECONDS-now)%60))); \
-	  printf '==> passed: %sin all %d:%02d\n' "$$times" $$(((SECONDS-begin)/60)) $$(((SECONDS-begin)%60)); \
-	done
+test: ## Everything that must pass before a merge. CI runs this.
+	$(call timed,lint verify-generated site test-unit test-oldest test-cluster test-smoke)
+
+.PHONY: test-quick test-oldest test-smoke
+test-quick:
+	$(call step,tests that need no API server)
+	@$(GO_TEST) $$($(GO) list -test -f '{{$$test := .ImportPath}}{{$$test}}{{range .Deps}} {{.}}{{end}} ' ./... | \
+	  grep -v -e ' koperator.dev/koperator/internal/testenv ' -e ' koperator.dev/koperator/test/simulation ' -e '^koperator.dev/koperator/envoy/' | sed -n 's/^\([^ ]*\)\.test .*/\1/p')
+test-oldest:
+	@if command -v micromamba > /dev/null; then KUBEBUILDER_ASSETS= $(MAKE) --no-print-directory test-api KUBERNETES_VERSION=$(OLDEST_KUBERNETES); \
+	else echo 'NOT TESTED: Kubernetes $(OLDEST_KUBERNETES), which needs micromamba. `make test-full PART=kubernetes` requires it.'; fi
+test-smoke:
+	@$(MAKE) --no-print-directory test-e2e E2E_FLAGS='-test.run "^TestOrders$$$$"'
 
 .PHONY: lint
-lint: ## Find mistakes, and check which package may import which.
+lint: ## Run the linters, which also enforce the import rules.
 	$(call step,lint (the first run builds the linter and all libraries))
 	$(TOOL) golangci-lint run --allow-parallel-runners ./...
 	linter=$$($(TOOL) -n golangci-lint); for module in dist/release test/cluster; do \
@@ -228,7 +251,7 @@ SITE_VERSION ?= $(shell git describe --tags --exact-match --match 'v[0-9]*' 2> /
 ZENSICAL := $(BIN)/zensical
 
 .PHONY: site
-site: $(ZENSICAL)/installed ## Build docs/ as a site in bin/site. Fail on a dead link, or a page that is not in the menu.
+site: $(ZENSICAL)/installed ## Build docs/ as a site in bin/site. Fail on dead links, unlisted pages and gaps in the reference.
 	$(call step,documentation site)
 	@$(call progress,still running) $(GO) run ./dist/site -zensical $(ZENSICAL)/bin/zensical -output '$(SITE)' -version '$(SITE_VERSION)'
 
@@ -239,10 +262,15 @@ $(ZENSICAL)/installed: dist/site/requirements.txt
 	@touch $@
 
 .PHONY: test-unit
-test-unit: $(ASSETS_TOOL) ## All tests without a cluster: units, golden files, and controllers and CRDs on a kube-apiserver.
+test-unit: $(ASSETS_TOOL) ## Run all tests that need no cluster, including controllers and CRDs on a real API server.
 	$(call step,unit tests)
 	$(WITH_ASSETS); $(GO_TEST) ./...
 	cd dist/release && $(GO_TEST) .
+
+.PHONY: test-api
+test-api: $(ASSETS_TOOL) ## Test the CRDs and the admission policy on one API server, for example with KUBERNETES_VERSION=1.32.
+	$(call step,validation on Kubernetes $(KUBERNETES_VERSION))
+	$(WITH_ASSETS); $(GO_TEST) ./test/cel
 
 .PHONY: test-chart
 test-chart: $(filter $(BUILT_HELM),$(HELM)) ## Lint the Helm chart, and compare it with config/.
@@ -257,16 +285,16 @@ $(BIN)/traefik-%/bin/traefik:
 	micromamba create --yes --quiet --prefix $(BIN)/traefik-$* --override-channels --channel conda-forge traefik=$*
 
 .PHONY: assets
-assets: cluster-tool ## Print the folder for KUBEBUILDER_ASSETS: export KUBEBUILDER_ASSETS=$(make -s assets)
+assets: cluster-tool ## Print the directory for KUBEBUILDER_ASSETS: export KUBEBUILDER_ASSETS=$(make -s assets)
 	@$(BIN)/cluster assets
 
 .PHONY: test-cluster
-test-cluster: ## Unit tests of the local Kubernetes.
+test-cluster: ## Run the unit tests of the local Kubernetes.
 	$(call step,tests of test/cluster)
 	cd test/cluster && $(GO_TEST) ./...
 
 .PHONY: test-e2e
-test-e2e: ## End-to-end tests on a local Kubernetes. CONTEXT=name uses your own, and leaves out power cuts.
+test-e2e: ## Run the short end-to-end tests on a local Kubernetes. CONTEXT=name uses your own, without power cuts.
 	$(call step,end-to-end tests)
 	@$(GO_TEST) -tags $(E2E_TAGS) -c -o $(BIN)/e2e.test ./test/e2e
 ifdef CONTEXT
@@ -282,18 +310,20 @@ else
 endif
 
 # The parts of test-full. Each takes less than an hour and runs alone.
-PARTS := unit race security kafka cert-manager orders topics outside addresses node-ports gateway rotation cruise-control reboots monitoring alerts lifecycle brake model fleet migration mishaps chaos quick-start helm upgrade
+PARTS := unit race security kafka cert-manager kubernetes e2e rebalancing orders topics outside addresses node-ports gateway rotation cruise-control reboots monitoring alerts lifecycle brake model fleet migration mishaps chaos quick-start helm upgrade
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
 
 .PHONY: test-full
-test-full: ## The long tests. PART=unit, race, security, kafka, cert-manager, orders, topics, outside, addresses, node-ports, gateway, rotation, cruise-control, reboots, monitoring, alerts, lifecycle, brake, model, fleet, migration, mishaps, chaos, quick-start, helm or upgrade runs one part.
+test-full: ## Run the long tests, or one part of them with PART=name. `make test-full PART=list` lists the parts.
 	@for part in $(or $(PART),$(PARTS)); do $(MAKE) --no-print-directory full-$$part; done
 
-.PHONY: $(addprefix full-,$(PARTS))
-full-unit: $(ASSETS_TOOL) # Programs crash at every single write, not only at some, and stories have more seeds.
+.PHONY: $(addprefix full-,list $(PARTS))
+full-list:
+	@awk '/^full-[a-z0-9-]+:.* # / {name = substr($$1, 6, length($$1) - 6); sub(/.* # /, ""); printf "  %-16s %s\n", name, $$0}' $(MAKEFILE_LIST)
+full-unit: $(ASSETS_TOOL) # Components crash at every write instead of some, and stories run with more seeds.
 	$(call step,unit tests in full)
 	$(WITH_ASSETS); KOPERATOR_TEST_FULL=1 $(GO_TEST) -timeout 55m ./...
-full-race: $(ASSETS_TOOL)
+full-race: $(ASSETS_TOOL) # The unit tests with the race detector.
 	$(call step,race detector)
 	$(WITH_ASSETS); CGO_ENABLED=1 $(GO_TEST) -race -timeout 55m ./...
 full-security: $(ASSETS_TOOL) # Known vulnerabilities in Go and the libraries, and mistakes in the manifests.
@@ -307,48 +337,55 @@ full-security: $(ASSETS_TOOL) # Known vulnerabilities in Go and the libraries, a
 	@# Intended: no limit of CPU, images are only pulled if they are missing, and our programs do use the API server. A release adds the digests.
 	$(BIN)/checkov/bin/checkov --file $(BIN)/default.yaml --framework kubernetes --compact --quiet --skip-download \
 	  --skip-check CKV_K8S_11,CKV_K8S_15,CKV_K8S_38,CKV_K8S_43
-full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(ASSETS_TOOL) # Our client and the stand-in against Kafka's own processes.
+full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(ASSETS_TOOL) # Our client and the Cruise Control test double against Kafka's own processes.
 	$(call step,against Kafka)
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< $(GO_TEST) -tags e2e -run TestRealKafka -v ./internal/kafka ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka
-full-cert-manager: $(ASSETS_TOOL) # Its controllers issue CAs. They are a module of their own, in test/certmanager, which takes minutes to build.
+full-cert-manager: $(ASSETS_TOOL) # cert-manager issues the CAs. Building it (test/certmanager) takes minutes.
 	$(WITH_ASSETS); $(GO_TEST) -tags e2e -run TestCertManager -v ./controllers/kafkacluster
-full-orders:
+full-kubernetes: cluster-tool # Validation on the oldest and the newest API server, and one cluster on the newest Kubernetes.
+	@for version in $(OLDEST_KUBERNETES) newest; do KUBEBUILDER_ASSETS= $(MAKE) --no-print-directory test-api KUBERNETES_VERSION=$$version; done
+	$(call full_e2e,TestOrders,KUBERNETES_VERSION=newest)
+full-e2e: # The short end-to-end tests that `make test` leaves out.
+	$(call full_e2e,TestCruiseControl|TestVolumes|TestUsers)
+full-rebalancing: # The built-in rebalancer adds and removes brokers and volumes under load, and is interrupted.
+	$(call full_e2e,TestRebalancing)
+full-orders: # Changes and faults on a cluster of six nodes.
 	$(call full_e2e,TestOrdersInFull)
-full-topics: kubectl-koperator # A thousand of them, without Kafka, and without their namespace.
+full-topics: kubectl-koperator # A thousand topics, with Kafka down, and with their namespace deleted.
 	$(call full_e2e,TestTopicsInFull)
-full-outside:
+full-outside: # External access, while brokers and proxies change.
 	$(call full_e2e,TestExternalAccess)
 full-addresses: # Domains, host names, ports and groups of proxies change, with a client at every broker.
 	$(call full_e2e,TestAddressesChange)
-full-node-ports: # Clients connect to the machines, and one of these leaves.
+full-node-ports: # Clients connect to node ports, and one Kubernetes node leaves.
 	$(call full_e2e,TestNodePorts)
 full-gateway: $(TRAEFIK) # Clients connect through a real Gateway.
 	$(call full_e2e,TestGateway,TRAEFIK=$(abspath $<))
 full-rotation: # All certificates and the CA are replaced, under clients of every kind.
 	$(call full_e2e,TestRotation)
-full-cruise-control:
+full-cruise-control: # Operations of Cruise Control are interrupted.
 	$(call full_e2e,TestCruiseControlIsInterrupted)
-full-reboots: # A machine is rebooted during an operation of each type.
+full-reboots: # A Kubernetes node reboots during an operation of each type.
 	$(call full_e2e,TestReboots)
 full-monitoring: # Every panel and every rule has data in a real Prometheus.
 	$(call full_e2e,TestMonitoring)
-full-alerts: # A million payloads that a fuzzer makes up, and alerts of a real Prometheus that change a cluster in Git.
+full-alerts: # A million fuzzed payloads, and real Prometheus alerts that scale a cluster managed in Git.
 	$(GO_TEST) -run '^$$' -fuzz FuzzAlerts -fuzztime 1000000x ./cruisecontrol/alerts
 	$(call full_e2e,TestAlerts)
-full-lifecycle: old-kafka
+full-lifecycle: old-kafka # Deletion, interrupted creation, a quorum that cannot form, and full disks.
 	$(call full_e2e,TestDeletionKeepsOrDeletesData|TestManagerIsKilledDuringCreation|TestQuorumCannotForm|TestDiskIsFull|TestBrokerGrows,E2E_TARS=$(OLD_KAFKA_TAR))
 full-brake: # Producers try to fill a volume.
 	$(call full_e2e,TestDiskBrake)
 full-model: # The stories of the simulation, with the real Kafka.
 	$(call full_e2e,TestModel)
-full-fleet: # Nine brokers that are in use restart, and their machines are drained.
+full-fleet: # Nine busy brokers restart, and their Kubernetes nodes are drained.
 	$(call full_e2e,TestFleet)
-full-migration: # Manifests that a fuzzer makes up are translated, and translated ones become Ready.
+full-migration: # Fuzzed manifests are translated, and translated clusters become Ready.
 	$(GO_TEST) -run '^$$' -fuzz FuzzTranslate -fuzztime 30s -fuzzminimizetime 10x ./cmd/koperator/internal/migrate
 	$(call full_e2e,TestMigration)
 full-mishaps: old-kafka # An interrupted upgrade, everything deleted once, and nodes that freeze.
 	$(call full_e2e,TestMishaps|TestDeletions|TestNodesFreeze,E2E_TARS=$(OLD_KAFKA_TAR))
-full-chaos: # Twenty minutes in which chance decides what goes wrong.
+full-chaos: # Twenty minutes of random faults.
 	$(call full_e2e,TestChaos)
 full-quick-start: images # The commands of docs/quick-start.md.
 	$(call test_release,v0.0.1)
@@ -357,7 +394,10 @@ full-helm: test-chart images # Install, upgrade, roll back and uninstall, while 
 	$(call test_release,v0.0.1)
 	$(call test_release,v0.0.2)
 	$(call on_empty_cluster,TestHelm)
-full-upgrade: images # From the last release, or FROM=tag, to what is here, while Kafka runs.
+full-upgrade: # From the last release, or FROM=commit, to this checkout, while Kafka runs. Older releases need Kubernetes 1.35.
+	@$(MAKE) --no-print-directory upgrade-test KAFKA_VERSION=$(OLD_KAFKA_VERSION) KUBERNETES_VERSION=newest
+.PHONY: upgrade-test
+upgrade-test: images
 	@rm -rf $(BIN)/previous; mkdir $(BIN)/previous; from=$(or $(FROM),$$(git describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^)) || \
 	  { echo 'This clone has no tags. Add FROM=commit: CHANGELOG.md names that of each version.'; exit 1; }; \
 	echo "upgrading from $$from"; git archive "$$from" | tar -x -C $(BIN)/previous
@@ -374,7 +414,7 @@ on_empty_cluster = @(cd dist/release && $(GO_TEST) -tags e2e -c -o $(BIN)/releas
   $(EMPTY_CLUSTER) down; [ -n "$${KEEP:-}" ] || trap '$(EMPTY_CLUSTER) down' EXIT; $(EMPTY_CLUSTER) up; \
   $(WITH_KUBECTL); export KUBECONFIG=$$($(EMPTY_CLUSTER) kubeconfig --path); cd dist/release; \
   BIN=$(BIN) HELM=$(HELM) KAFKA_VERSION=$(KAFKA_VERSION) ENVOY_VERSION=$(ENVOY_VERSION) KAFKA_CLIENT=$(KAFKA_CLIENT) \
-  $(EMPTY_CLUSTER) exec -- $(BIN)/release.test -test.v -test.timeout $(E2E_TIMEOUT) -test.run '^$(1)$$'
+  $(EMPTY_CLUSTER) exec -- $(call progress,still testing) $(BIN)/release.test -test.v -test.timeout $(E2E_TIMEOUT) -test.run '^$(1)$$'
 
 OLD_KAFKA_TAR = $(call image_tar,kafka-$(OLD_KAFKA_VERSION))
 .PHONY: old-kafka
@@ -387,21 +427,25 @@ $(BIN)/kafka-$(KAFKA_VERSION):
 	mv $@.new $@
 
 .PHONY: simulate
-simulate: ## Run Koperator in simulation, with other troubles in each run. FOR=10m sets the time, SEED=number one run, ABOUT=topics a subject, PILE_UPS=1 short runs.
+simulate: ## Simulate random faults. FOR=10m sets the duration, SEED=n replays a run, ABOUT=topics sets a focus, PILE_UPS=1 compounds faults.
 	@$(GO) build -buildvcs=false -o $(BIN)/simulate ./test/simulation/cmd
 	@$(BIN)/simulate $(if $(SEED),-seed $(SEED) -runs 1,-for $(or $(FOR),10m)) $(ABOUT:%=-about %) $(if $(PILE_UPS),-pile-ups) $(SIMULATE_FLAGS)
 
 .PHONY: bench
-bench: $(ASSETS_TOOL) ## Print how long things take, and how much memory they need.
+bench: $(ASSETS_TOOL) ## Run the benchmarks that need no Kafka.
 	$(call step,benchmarks)
 	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./controllers/... ./cruisecontrol/... ./envoy/... ./test/simulation
 
+.PHONY: bench-cluster
+bench-cluster: ## Measure a rolling restart, a crash and the proxy's overhead on the local Kubernetes.
+	$(call full_e2e,TestPerformance)
+
 .PHONY: bench-users
-bench-users: $(ASSETS_TOOL) $(BIN)/kafka-$(KAFKA_VERSION) ## Compare 2,000 KafkaUsers on a real Kafka with a program that only sends the same requests.
+bench-users: $(ASSETS_TOOL) $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark 2,000 KafkaUsers on a real Kafka against a plain client.
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$(BIN)/kafka-$(KAFKA_VERSION) $(GO_TEST) -tags e2e -run '^$$' -bench Users -benchtime 5x -timeout 30m ./controllers/kafkauser
 
 .PHONY: bench-topics
-bench-topics: $(ASSETS_TOOL) $(BIN)/kafka-$(KAFKA_VERSION) ## Compare KafkaTopics on a real Kafka with a program that only sends the same requests. TOPICS=10000 and BROKERS=3 say how many.
+bench-topics: $(ASSETS_TOOL) $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark KafkaTopics on a real Kafka against a plain client. TOPICS=10000 and BROKERS=3 set the size.
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$(BIN)/kafka-$(KAFKA_VERSION) $(GO_TEST) -tags e2e -run '^$$' -bench Topics -benchtime 5x -timeout 60m ./controllers/kafkatopic \
 	  -args $(if $(TOPICS),-topics $(TOPICS)) $(if $(BROKERS),-brokers $(BROKERS))
 
@@ -417,7 +461,7 @@ cluster-up: cluster-tool ## Start three Kubernetes nodes in three zones on this 
 	$(CLUSTER) up
 
 .PHONY: cluster-down
-cluster-down: cluster-tool ## Stop them and remove everything that they left.
+cluster-down: cluster-tool ## Stop the local Kubernetes and remove its data.
 	$(CLUSTER) down
 
 ##@ Your own Kubernetes: the current context of kubectl, or CONTEXT=name
@@ -427,7 +471,7 @@ install: ## Install Koperator. Needs BROKER_MANAGER_IMAGE, ENVOY_MANAGER_IMAGE a
 	@$(if $(CONTEXT),$(WITH_CONTEXT);) $(GO) run ./test/demo install
 
 .PHONY: uninstall
-uninstall: kubectl-koperator ## Remove Koperator. The CRDs and your Kafka clusters stay.
+uninstall: kubectl-koperator ## Remove Koperator. The CRDs and your Kafka clusters are kept.
 	@$(if $(CONTEXT),$(WITH_CONTEXT);) for program in $(PROGRAMS); do \
 	  $(KUBECTL) delete --ignore-not-found -k config/manager/$$program; $(KUBECTL) delete --ignore-not-found -k config/rbac/$$program; \
 	done; $(BIN)/kubectl-koperator release
@@ -442,18 +486,18 @@ push: need-REGISTRY release-images ## Push the images to REGISTRY=registry.examp
 	$(RELEASE_TOOL) push
 
 .PHONY: mirror
-mirror: need-REGISTRY ## Copy the official images of Kafka and Envoy, with all their platforms, to REGISTRY. KAFKA_VERSION chooses Kafka's.
+mirror: need-REGISTRY ## Copy the official Kafka and Envoy images, for all platforms, to REGISTRY. KAFKA_VERSION selects the Kafka image.
 	$(RELEASE_TOOL) -images 'apache/kafka:$(KAFKA_VERSION) envoyproxy/envoy:distroless-v$(ENVOY_VERSION)' mirror
 
 JAVA_IMAGE ?= eclipse-temurin:21-jre
 KAFKA_DOWNLOADS ?= https://archive.apache.org/dist/kafka
 
 .PHONY: push-kafka
-push-kafka: need-REGISTRY ## Make your own image of Kafka from Apache's download and JAVA_IMAGE, and push it to REGISTRY.
+push-kafka: need-REGISTRY ## Build your own Kafka image from Apache's download and JAVA_IMAGE, and push it to REGISTRY.
 	$(RELEASE_TOOL) -platforms '$(PLATFORMS)' -kafka-version $(KAFKA_VERSION) -java-image $(JAVA_IMAGE) -kafka-downloads $(KAFKA_DOWNLOADS) push-kafka
 
 .PHONY: release
-release: need-VERSION test-chart ## Build everything for VERSION=v1.2.3 into bin/release/. It pushes nothing, and makes no tag.
+release: need-VERSION test-chart ## Build everything for VERSION=v1.2.3 into bin/release/. It neither pushes nor tags.
 	@rm -rf $(RELEASE_DIR); $(MAKE) --no-print-directory release-images
 	$(call cross_build,$(PLUGIN_PLATFORMS),kubectl-koperator,./cmd/koperator)
 	$(RELEASE_TOOL) -platforms '$(PLUGIN_PLATFORMS)' plugin
