@@ -106,6 +106,18 @@ func TestDownScaleMovesLeastDataAndKeepsRacks(t *testing.T) {
 	w.requireBrokers(100, 102)
 }
 
+func TestCommandsThatMoveDataWorkWithTheBuiltInEngine(t *testing.T) {
+	for command, want := range map[string]string{
+		"downScale": "remove broker 101: InEffect", "rebalance": "rebalance: Started: see CruiseControlOperation orders-",
+	} {
+		t.Run(command, func(t *testing.T) {
+			w := newWorld(t)
+			w.edit("cruiseControl: null, rebalancing: {}")
+			w.require(w.send(w.alert(onBroker, "command: "+command)), want)
+		})
+	}
+}
+
 func TestDownScaleThatCannotEndIsRefused(t *testing.T) {
 	w := newWorld(t)
 	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})

@@ -282,6 +282,19 @@ func TestBuiltInEmptiesAndFillsVolumes(t *testing.T) {
 	}
 }
 
+// A volume is replaced in one edit, and the operation is faster than the restart that mounts the new one.
+func TestBuiltInWaitsForTheVolumeThatHasTheRoom(t *testing.T) {
+	w := newBuiltInWorld(t)
+	w.kafka.CreateTopic(w, "large", 4<<30, []int32{1}, []int32{1})
+	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[1].Volumes[1].Name = "c" })
+	op := w.start("empty", operationSpec{Type: v1beta1.RemoveDisks, Volumes: []v1beta1.BrokerVolumes{{Broker: 1, Names: []string{"b"}}}})
+	if op.Status.Phase != v1beta1.OperationQueued {
+		t.Fatalf("it is %s: %+v", op.Status.Phase, op.Status.Summary)
+	}
+	w.kafka.AddBroker(w, 1, "", cluster.LogDir("c"))
+	w.finish("empty", v1beta1.OperationSucceeded)
+}
+
 func TestBuiltInPlacesNewReplicasOnVolumesThatStay(t *testing.T) {
 	w := newBuiltInWorld(t)
 	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[1].Volumes = spec.NodeGroups[1].Volumes[:1] })

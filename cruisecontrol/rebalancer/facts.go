@@ -74,6 +74,18 @@ func (f Facts) HasCordonedVolume() bool {
 	return false
 }
 
+// HasUnmountedVolume reports whether a broker runs without one of the volumes in its spec.
+func (f Facts) HasUnmountedVolume() bool {
+	for id := range f.LogDirs {
+		for path := range f.Volumes[id] {
+			if f.dir(id, path) == nil {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // volume describes a log directory. Kafka reports its file system, which can be a shared disk that is much larger than the volume, or
 // partly filled by others: the smaller of the two limits counts.
 func (f Facts) volume(id int32, dir *kafka.LogDir) placement.Volume {

@@ -73,7 +73,7 @@ func (m *machine) isRefused(err error) bool {
 	switch {
 	case !errors.As(err, &refusal):
 		return false
-	case refusal.Reason == placement.BrokerUnavailable, refusal.Reason == placement.NotEnoughRoom && m.Cluster.Grows:
+	case refusal.Reason == placement.BrokerUnavailable, m.awaitsRoom(refusal.Reason):
 		m.say("%s", refusal.Message)
 		m.stepAside(whileBusy)
 	default:
@@ -82,6 +82,12 @@ func (m *machine) isRefused(err error) bool {
 	}
 	m.no(v1beta1.ConditionProposalReady, string(refusal.Reason), "%s", refusal.Message)
 	return true
+}
+
+// awaitsRoom reports whether a volume that is being added or enlarged may end a refusal.
+func (m *machine) awaitsRoom(reason placement.Reason) bool {
+	lacksRoom := reason == placement.NotEnoughRoom || reason == placement.TooFewVolumes
+	return lacksRoom && (m.Cluster.Grows || m.rebalancerFacts().HasUnmountedVolume())
 }
 
 // proposingBuiltIn reads the log directories, makes the proposal, and records it.
@@ -293,7 +299,7 @@ func (m *machine) send(step rebalancer.Step) {
 	case isBlocked && m.Now.Sub(m.lastAdvance()) > blockedTime:
 		m.abort(stopBlocked, problem)
 	case isBlocked:
-		m.wait(m.pollInterval(), "waiting: %s", problem)
+		m.wait(m.pollInterval(), "%s", cmp.Or(m.trouble, "waiting: "+problem))
 		m.no(v1beta1.ConditionExecuting, "Blocked", "%s", problem)
 	case step.Running == 0 && m.Now.Sub(m.lastAdvance()) > stalledAfter:
 		m.abort(stopBlocked, "Kafka accepts the moves, but does not make them")
