@@ -64,7 +64,7 @@ spec:
   diskBrake: {}
 
   # Cruise Control rebalances onto new brokers and volumes, and drains those that you remove. Without a rebalancing engine,
-  # you must reassign partitions manually. cruise-control.yaml shows all settings.
+  # you must reassign partitions manually. cruise-control.yaml shows all settings. Its metrics reporter needs Kafka 4.3 or earlier.
   # cruiseControl:
   #   image: registry.example.com/cruise-control:2.5.146
   #   automation: {replicationThrottle: 100Mi}
