@@ -19,12 +19,13 @@ func main() {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	fmt.Printf("No dead links. To read the site: python3 -m http.server --bind 127.0.0.1 --directory %s\n", *output)
+	fmt.Printf("All checks passed. To read the site: python3 -m http.server --bind 127.0.0.1 --directory %s\n", *output)
 }
 
 func build(zensical, output, version string) error {
-	sources, err := collect(os.DirFS("."))
-	if err != nil {
+	repository := os.DirFS(".")
+	sources, err := collect(repository)
+	if err := errors.Join(err, checkWording(repository), checkCoverage(repository)); err != nil {
 		return err
 	}
 	work, err := os.MkdirTemp("", "koperator-site-")

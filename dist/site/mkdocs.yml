@@ -67,8 +67,9 @@ nav:
     - Troubleshooting: troubleshooting.md
     - Runbooks: runbooks.md
     - Self-healing and recovery: repair.md
-- API reference:
-  - Overview: api.md
+- Reference:
+  - Reasons, annotations and flags: reference.md
+  - API overview: api.md
   - KafkaCluster: api/kafkaclusters.md
   - KafkaTopic: api/kafkatopics.md
   - KafkaUser: api/kafkausers.md

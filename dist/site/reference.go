@@ -2,7 +2,9 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"slices"
 	"strconv"
@@ -30,6 +32,33 @@ func reference(manifest []byte) (string, error) {
 		writeObject(&out, "", *root)
 	}
 	return out.String(), nil
+}
+
+// eachField visits every CRD's root, under the name of its kind, and all fields below it. It joins the errors.
+func eachField(repository fs.FS, visit func(crd, field string, s schema) error) error {
+	return eachFile(repository, crdFolder, func(name string) error {
+		manifest, err := fs.ReadFile(repository, name)
+		if err != nil {
+			return err
+		}
+		var crd apiextensionsv1.CustomResourceDefinition
+		if err := yaml.Unmarshal(manifest, &crd); err != nil {
+			return fmt.Errorf("reading %s: %w", name, err)
+		}
+		var faults []error
+		var walk func(at string, s schema)
+		walk = func(at string, s schema) {
+			faults = append(faults, visit(name, cmp.Or(at, crd.Spec.Names.Kind), s))
+			fields := element(s).Properties
+			for _, field := range slices.Sorted(maps.Keys(fields)) {
+				walk(strings.TrimPrefix(at+"."+field, "."), fields[field])
+			}
+		}
+		for _, version := range crd.Spec.Versions {
+			walk("", *version.Schema.OpenAPIV3Schema)
+		}
+		return errors.Join(faults...)
+	})
 }
 
 func writeObject(out *strings.Builder, at string, s schema) {

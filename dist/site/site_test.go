@@ -3,8 +3,10 @@ package main
 import (
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -79,6 +81,82 @@ func TestReferenceHasEveryRuleAndDefault(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// repositoryOf adds files to a repository that passes the checks of wording and coverage.
+func repositoryOf(files map[string]string) fs.FS {
+	all := map[string]string{"README.md": "", "CONTRIBUTING.md": "", "CHANGELOG.md": "", "config/samples/a.yaml": "", referencePage: ""}
+	for _, folder := range componentFolders {
+		all[folder+"/doc.go"] = "package p"
+	}
+	maps.Copy(all, files)
+	return folderOf(all)
+}
+
+const topicsCRD = crdFolder + "/kafka.koperator.dev_kafkatopics.yaml"
+
+// crdWith returns a CRD whose only field is spec.acls[].name.
+func crdWith(description string) string {
+	return fmt.Sprintf(`spec: {versions: [{schema: {openAPIV3Schema: {description: A topic., properties: {metadata: {type: object},
+  spec: {description: Its spec., properties: {acls: {items: {description: An ACL., properties: {name: {description: %q}}}}}}}}}}]}`, description)
+}
+
+func TestWording(t *testing.T) {
+	if err := checkWording(repositoryOf(map[string]string{
+		"docs/a.md": "Copyrights, `rights`, [a link](b.md#rights) and output:\n```\nsomebody has deleted it\n```",
+		topicsCRD:   crdWith("The name of the ACL."),
+	})); err != nil {
+		t.Fatal(err)
+	}
+	contains(t, checkWording(repositoryOf(map[string]string{
+		"README.md":             "Rights",
+		"CONTRIBUTING.md":       "a stand-in",
+		"CHANGELOG.md":          "a move of\ndata",
+		"docs/tutorials/a.md":   "```\ncode\n```\nBrokers announce it.",
+		"config/samples/a.yaml": "# a live\n# property",
+		topicsCRD:               crdWith("It stays for ever."),
+	})), `README.md:1: instead of "Rights", write "ACLs or permissions"`, "CONTRIBUTING.md:1:", `CHANGELOG.md:1: instead of "move of data"`,
+		"docs/tutorials/a.md:4:", "config/samples/a.yaml:1:", `the description of spec.acls.name: instead of "for ever"`)
+}
+
+func TestCoverage(t *testing.T) {
+	terms := []string{"OfConstant", "OfCode", "OfClass", "OfArgument", "OfEvent", "OfStruct", "OfField", "OfVariable", "--of-pointer", "--of-value"}
+	files := map[string]string{
+		"controllers/types.go": `package p
+			type verdict struct{ reason, message string }
+			func (s *scope) wait(action, reason string) {}`,
+		"controllers/a.go": `package p
+			const (
+				reasonA = "OfConstant"
+				CodeB = "OfCode"
+				C Class = "OfClass"
+				kind = "NotAReason"
+			)
+			func f() {
+				s.wait("NotAReason", "OfArgument")
+				s.Recorder.Eventf(a, nil, "Normal", "OfEvent", "NotAReason", "")
+				_ = verdict{"OfStruct", "NotAReason"}
+				_ = metav1.Condition{Type: "NotAReason", Reason: "OfField"}
+				c.Message, c.Reason = "NotAReason", "OfVariable"
+				reason := "a sentence is no reason"
+			}`,
+		"cmd/a/main.go":         `package p; var a = flag.String("of-value", "default", ""); func f() { flags.IntVar(&b, "of-pointer", 0, "") }`,
+		"controllers/a_test.go": `package p; const reasonA = "OfATest"`,
+		topicsCRD:               crdWith("The name."),
+	}
+	listing := func(terms []string) string { return "`" + strings.Join(terms, "`, `") + "`" }
+	files[referencePage] = listing(terms)
+	if err := checkCoverage(repositoryOf(files)); err != nil {
+		t.Fatal(err)
+	}
+	for i, term := range terms {
+		// Neither a longer name nor a mention outside code counts.
+		files[referencePage] = listing(slices.Concat(terms[:i], []string{term + "s"}, terms[i+1:])) + " " + term
+		contains(t, checkCoverage(repositoryOf(files)), ".go:", "`"+term+"` is missing in docs/reference.md")
+	}
+
+	files[referencePage], files[topicsCRD] = listing(terms), crdWith("")
+	contains(t, checkCoverage(repositoryOf(files)), "the field spec.acls.name has no description")
 }
 
 func TestVersionsStaySideBySide(t *testing.T) {

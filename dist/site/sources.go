@@ -33,10 +33,14 @@ func collect(repository fs.FS) (map[string]string, error) {
 		return nil, err
 	}
 	c := collector{repository, map[string]string{configFile: string(config)}}
-	for _, folder := range []string{"docs", crdFolder} {
-		err = errors.Join(err, eachFile(repository, folder, c.add))
+	return c.sources, eachFileIn(repository, []string{"docs", crdFolder}, c.add)
+}
+
+func eachFileIn(files fs.FS, folders []string, visit func(name string) error) (err error) {
+	for _, folder := range folders {
+		err = errors.Join(err, eachFile(files, folder, visit))
 	}
-	return c.sources, err
+	return err
 }
 
 // eachFile visits all files below a folder, and joins the errors.
