@@ -37,8 +37,9 @@ nav:
   - Scaling brokers: scaling.md
   - KRaft controllers: quorum.md
   - Rebalancing:
-    - Cruise Control: cruise-control.md
+    - Automatic rebalancing: rebalancing.md
     - Moving data: operations.md
+    - Cruise Control: cruise-control.md
     - Alert-driven autoscaling: alerts.md
 - Clients and security:
   - Connecting clients: clients.md
