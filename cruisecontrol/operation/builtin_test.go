@@ -532,3 +532,26 @@ func TestBuiltInRefusesBadInput(t *testing.T) {
 	}
 	w.wantReplicas([4]int{9, 9, 9, 1})
 }
+
+// Cruise Control's attempt is cleaned up, and its process has ended, before the built-in engine moves the rest.
+func TestBuiltInTakesOverFromCruiseControl(t *testing.T) {
+	inBubble(t, func(w *world) {
+		w.remove("down", throttled)
+		w.moving("down")
+		w.cc.Kill()
+		w.useBuiltIn()
+		w.nextInstance() // its Pod still runs
+		w.says("down", "waiting until Cruise Control has ended")
+		if engine := w.op("down").Status.Engine; engine != v1beta1.EngineCruiseControl {
+			t.Errorf("the engine is %q already", engine)
+		}
+		w.noInstance()
+		w.phase("down", v1beta1.OperationSucceeded, time.Hour)
+		if engine, left := w.op("down").Status.Engine, w.replicas()[0]; engine != v1beta1.EngineBuiltIn || left > 0 {
+			t.Errorf("engine %q has left %d replicas", engine, left)
+		}
+		if rates, topics := w.rates(); len(rates) > 0 || topics {
+			t.Error("a throttle is left")
+		}
+	})
+}
