@@ -14,7 +14,7 @@ const unknownImage = "unknown"
 // whyOtherImages finds a Pod that cannot get an image, and would have other default images if it were created now. The annotation is
 // compared instead of the containers, whose images a webhook may have rewritten.
 func (s *scope) whyOtherImages(m *member) string {
-	if m.pod == nil || !m.state.Stopped || !pods.LacksImage(m.pod) || s.JMXExporterImage == unknownImage {
+	if m.pod == nil || !m.state.Stopped || len(pods.WithoutImage(m.pod)) == 0 || s.JMXExporterImage == unknownImage {
 		return ""
 	}
 	next := &corev1.Pod{}
@@ -22,8 +22,12 @@ func (s *scope) whyOtherImages(m *member) string {
 		return ""
 	}
 	desired.SetDefaultImages(next, s.cluster, s.JMXExporterImage)
-	if images := next.Annotations[v1beta1.AnnotationDefaultImages]; images != "" && images != m.pod.Annotations[v1beta1.AnnotationDefaultImages] {
+	switch images := next.Annotations[v1beta1.AnnotationDefaultImages]; images {
+	case m.pod.Annotations[v1beta1.AnnotationDefaultImages]:
+		return ""
+	case "": // the spec names the default without its registry, which is the same intent
+		return "the image is now " + desired.KafkaOf(next).Image
+	default:
 		return "the default images are now " + images
 	}
-	return ""
 }

@@ -33,6 +33,20 @@ func (w *world) downgrade(name string) {
 	w.Must(w.Client.Update(w, config))
 }
 
+// refuseImage plays a kubelet that cannot get Kafka's image.
+func (w *world) refuseImage(name, reason, message string) *corev1.Pod {
+	w.Helper()
+	pod := w.pod(name)
+	w.ChangeStatus(pod, func() {
+		pod.Status.Conditions = nil
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+			Name: desired.KafkaContainer, State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}},
+		}}
+	})
+	w.stopInKafka(name)
+	return pod
+}
+
 func TestNewDefaultsArriveWithTheNextPod(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -63,18 +77,7 @@ func TestPodWithoutImageIsReplacedOnlyForOtherDefaults(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.started()
-	refuse := func() *corev1.Pod {
-		pod := w.pod("orders-100")
-		w.ChangeStatus(pod, func() {
-			pod.Status.Conditions = nil
-			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-				Name: desired.KafkaContainer, State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImageInspectError", Message: "short name"}},
-			}}
-		})
-		w.stopInKafka("orders-100")
-		return pod
-	}
-	pod := refuse()
+	pod := w.refuseImage("orders-100", "ImageInspectError", "short name")
 	pod.Spec.Containers[0].Image = "mirror.example.com/apache/kafka:4.3.1" // as a webhook would
 	w.Must(w.Client.Update(w, pod))
 	w.passUntilIdle("orders")
@@ -86,6 +89,23 @@ func TestPodWithoutImageIsReplacedOnlyForOtherDefaults(t *testing.T) {
 	w.play()
 	w.pass("orders")
 	if got := imagesOf(w.pod(pod.Name)); got != "docker.io/apache/kafka:4.3.1" {
+		t.Errorf("the Pod has the image %s", got)
+	}
+}
+
+// A runtime may resolve only short names to a mirror. Naming the image that way leaves the intent as it is.
+func TestPodWithoutImageGetsTheShortNameFromTheSpec(t *testing.T) {
+	t.Parallel()
+	const name, short = "orders-100", "apache/kafka:4.3.1"
+	w := newWorld(t)
+	w.started()
+	w.refuseImage(name, "ImagePullBackOff", "docker.io is unreachable")
+	w.passUntilIdle("orders")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Image = short })
+	w.pass("orders")
+	w.play()
+	w.pass("orders")
+	if got := imagesOf(w.pod(name)); got != short {
 		t.Errorf("the Pod has the image %s", got)
 	}
 }

@@ -122,18 +122,18 @@ func (s *scope) buildProxies() []proxies {
 	for _, fleet := range s.fleets {
 		from.Add(live[*appsv1.Deployment](s, fleet.Name()))
 	}
-	lacksImage := map[string]bool{}
+	withoutImage := map[string][]string{}
 	for _, pod := range s.pods {
-		if isOfProxies(pod) && pods.LacksImage(pod) {
-			lacksImage[pod.Labels[objects.LabelGroup]] = true
+		if group := pod.Labels[objects.LabelGroup]; isOfProxies(pod) {
+			withoutImage[group] = append(withoutImage[group], pods.WithoutImage(pod)...)
 		}
 	}
-	return s.memory.proxies.Of(fmt.Sprint(from, s.revision, s.Server, s.Image, lacksImage), func() []proxies {
+	return s.memory.proxies.Of(fmt.Sprint(from, s.revision, s.Server, s.Image, withoutImage), func() []proxies {
 		var all []proxies
 		for _, fleet := range s.fleets {
 			running := live[*appsv1.Deployment](s, fleet.Name())
 			deployment, problem := fleet.Deployment(objects.DeploymentInput{
-				Server: s.Server, Image: s.Image, Revision: s.revision, Running: running, LacksImage: lacksImage[fleet.Group],
+				Server: s.Server, Image: s.Image, Revision: s.revision, Running: running, WithoutImage: withoutImage[fleet.Group],
 			})
 			all = append(all, proxies{fleet.ServiceAccount(), fleet.ConfigMap(s.Server), fleet.Budget(), deployment, problem})
 		}

@@ -135,6 +135,33 @@ func TestProxiesKeepTheirImageWhileItCanBePulled(t *testing.T) {
 	}
 }
 
+// An upgrade has a new image of envoy-manager. That does not help a proxy while Docker Hub refuses Envoy's.
+func TestFailedPullOfAnUnchangedImageReplacesNoProxy(t *testing.T) {
+	const old = "envoy-manager:old"
+	w := newWorld(t)
+	w.started()
+	deployment := func() *appsv1.Deployment { return testenv.Get(w.World, "orders-envoy", &appsv1.Deployment{}) }
+	released := deployment()
+	released.Spec.Template.Spec.InitContainers[0].Image = old
+	w.Must(w.Client.Update(w, released))
+	w.restart()
+	pod := w.proxies()[0]
+	failure := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull"}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: objects.EnvoyContainer, State: failure}}
+	w.Must(w.Client.Status().Update(w, pod))
+	w.settle(orders)
+	if got := deployment().Spec.Template.Spec.InitContainers[0].Image; got != old {
+		t.Errorf("all proxies are replaced for %s", got)
+	}
+	pod = w.proxies()[0]
+	pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: objects.InstallContainer, State: failure}}
+	w.Must(w.Client.Status().Update(w, pod))
+	w.settle(orders)
+	if deployment().Spec.Template.Spec.InitContainers[0].Image == old {
+		t.Error("the proxies are stuck with an image that cannot be pulled")
+	}
+}
+
 // A Pod that admission refuses does not exist, so only its Deployment tells why. Other changes of that status start no pass.
 func TestConditionSaysWhyProxiesAreRefused(t *testing.T) {
 	w := newWorld(t)

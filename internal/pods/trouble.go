@@ -53,10 +53,17 @@ func WaitsForImage(container *corev1.ContainerStatus) bool {
 	return container.State.Waiting != nil && slices.Contains(imageFailures, container.State.Waiting.Reason)
 }
 
-// LacksImage reports whether any container or init container of a Pod waits for its image.
-func LacksImage(pod *corev1.Pod) bool {
-	waits := func(container corev1.ContainerStatus) bool { return WaitsForImage(&container) }
-	return slices.ContainsFunc(pod.Status.InitContainerStatuses, waits) || slices.ContainsFunc(pod.Status.ContainerStatuses, waits)
+// WithoutImage names the containers and init containers of a Pod that wait for their images.
+func WithoutImage(pod *corev1.Pod) []string {
+	var names []string
+	for _, statuses := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
+		for i := range statuses {
+			if WaitsForImage(&statuses[i]) {
+				names = append(names, statuses[i].Name)
+			}
+		}
+	}
+	return names
 }
 
 // lastWords is the last line of a log that is not a part of a stack trace: programs say there what they do not accept.

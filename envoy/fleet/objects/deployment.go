@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -40,8 +41,8 @@ type DeploymentInput struct {
 	Image string
 	// Running is the existing Deployment, nil if there is none.
 	Running *appsv1.Deployment
-	// LacksImage: a proxy cannot get one of its images, so those of Running are not worth keeping.
-	LacksImage bool
+	// WithoutImage names the containers whose image a proxy cannot get.
+	WithoutImage []string
 	// Revision of the templates of listeners.
 	Revision int32
 }
@@ -101,7 +102,7 @@ func (b Builder) mergeDeployment(deployment *appsv1ac.DeploymentApplyConfigurati
 
 // keepImages keeps the running images that Koperator chooses until something else in the template changes, so that an upgrade of
 // Koperator alone does not replace the proxies. intent is the hash of everything else. An image that the user chooses counts as
-// everything else. A lost hash is no change.
+// everything else. A lost hash is no change. A running image that a proxy cannot get is not kept.
 func (b Builder) keepImages(template *corev1ac.PodTemplateSpecApplyConfiguration, in DeploymentInput) (intent string, err error) {
 	images := map[string]string{InstallContainer: in.Image}
 	if b.kc.Spec.Envoy == nil || b.kc.Spec.Envoy.Image == "" {
@@ -116,10 +117,16 @@ func (b Builder) keepImages(template *corev1ac.PodTemplateSpecApplyConfiguration
 		return "", fmt.Errorf("marshaling the template: %w", err)
 	}
 	intent = hashOf(map[string]string{"template": string(text)})
-	if in.Running != nil && !in.LacksImage && cmp.Or(in.Running.Annotations[v1beta1.AnnotationIntent], intent) == intent {
-		running := in.Running.Spec.Template.Spec
+	if in.Running != nil && cmp.Or(in.Running.Annotations[v1beta1.AnnotationIntent], intent) == intent {
+		running, kept := in.Running.Spec.Template.Spec, maps.Clone(images)
 		for _, container := range slices.Concat(running.InitContainers, running.Containers) {
-			images[container.Name] = container.Image
+			kept[container.Name] = container.Image
+		}
+		newImageHelps := slices.ContainsFunc(chosen, func(c *corev1ac.ContainerApplyConfiguration) bool {
+			return slices.Contains(in.WithoutImage, *c.Name) && kept[*c.Name] != images[*c.Name]
+		})
+		if !newImageHelps {
+			images = kept
 		}
 	}
 	for _, container := range chosen {
