@@ -81,7 +81,7 @@ PLATFORMS ?= linux/amd64 linux/arm64
 PLUGIN_PLATFORMS ?= $(PLATFORMS) darwin/amd64 darwin/arm64
 RELEASE_BUILD_FLAGS ?= -trimpath
 RELEASE_DIR := $(BIN)/release
-RELEASE_TOOL = $(GO) -C dist/release run . -binaries $(BIN)/platforms -out $(RELEASE_DIR) $(VERSION:%=-version %) $(REGISTRY:%=-registry %)
+RELEASE_TOOL = $(call progress,still running) $(GO) -C dist/release run . -binaries $(BIN)/platforms -out $(RELEASE_DIR) $(VERSION:%=-version %) $(REGISTRY:%=-registry %)
 # Builds the program $(2) from the package $(3) for the platforms $(1).
 cross_build = for platform in $(1); do \
   GOOS=$$(dirname $$platform) GOARCH=$$(basename $$platform) $(call build_program,platforms/$$platform/$(2),$(RELEASE_BUILD_FLAGS) $(3)); done
@@ -274,11 +274,11 @@ test-api: $(ASSETS_TOOL) ## Test the CRDs and the admission policy on one API se
 
 .PHONY: test-chart
 test-chart: $(filter $(BUILT_HELM),$(HELM)) ## Lint the Helm chart, and compare it with config/.
-	$(HELM) lint --strict --kube-version=1.35.0 dist/chart
+	$(HELM) lint --strict --kube-version=$(OLDEST_KUBERNETES).0 dist/chart
 	cd dist/release && HELM=$(HELM) $(GO_TEST) -count=1 -tags full -run TestChart .
 
 $(BUILT_HELM):
-	GOBIN=$(@D) $(GO) install helm.sh/helm/v4/cmd/helm@$(HELM_VERSION)
+	GOBIN=$(@D) $(call progress,building Helm) $(GO) install helm.sh/helm/v4/cmd/helm@$(HELM_VERSION)
 
 $(BIN)/traefik-%/bin/traefik:
 	@command -v micromamba > /dev/null || { echo 'Install micromamba, or set TRAEFIK to the path of Traefik $*.'; exit 1; }
@@ -396,10 +396,12 @@ full-helm: test-chart images # Install, upgrade, roll back and uninstall, while 
 	$(call on_empty_cluster,TestHelm)
 full-upgrade: # From the last release, or FROM=commit, to this checkout, while Kafka runs. Older releases need Kubernetes 1.35.
 	@$(MAKE) --no-print-directory upgrade-test KAFKA_VERSION=$(OLD_KAFKA_VERSION) KUBERNETES_VERSION=newest
+# For a clone without tags: the first commit that CHANGELOG.md names.
+LAST_RELEASE = $(shell sed -n 's/^Commit `\([0-9a-f]*\)`.*/\1/p' CHANGELOG.md | head -n 1)
 .PHONY: upgrade-test
 upgrade-test: images
-	@rm -rf $(BIN)/previous; mkdir $(BIN)/previous; from=$(or $(FROM),$$(git describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^)) || \
-	  { echo 'This clone has no tags. Add FROM=commit: CHANGELOG.md names that of each version.'; exit 1; }; \
+	@rm -rf $(BIN)/previous; mkdir $(BIN)/previous; \
+	from=$(or $(FROM),$$(git describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^ 2> /dev/null || echo $(LAST_RELEASE))); \
 	echo "upgrading from $$from"; git archive "$$from" | tar -x -C $(BIN)/previous
 	$(call test_release,v0.0.1) -C $(BIN)/previous
 	@rm -rf $(BIN)/previous
@@ -422,7 +424,7 @@ old-kafka: cluster-tool
 	@mkdir -p $(BIN)/images; $(BIN)/cluster image kafka $(OLD_KAFKA_VERSION) --output $(OLD_KAFKA_TAR)
 
 $(BIN)/kafka-$(KAFKA_VERSION):
-	mvn --batch-mode --quiet --file test/cluster/internal/kafkaimage/files/pom.xml -Dkafka.version=$(KAFKA_VERSION) \
+	$(call progress,downloading Kafka) mvn --batch-mode --quiet --file test/cluster/internal/kafkaimage/files/pom.xml -Dkafka.version=$(KAFKA_VERSION) \
 	  dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory=$@.new/libs
 	mv $@.new $@
 
