@@ -28,7 +28,7 @@ func TestCruiseControlImageFitsThePods(t *testing.T) {
 		dir := t.TempDir()
 		run := func(script string, env ...string) string {
 			command := exec.Command("sh", "-c", script)
-			command.Dir, command.Env = dir, append(env, "PATH="+dir+":"+os.Getenv("PATH"))
+			command.Dir, command.Env = dir, append([]string{"PATH=" + dir + ":" + os.Getenv("PATH")}, env...)
 			output, err := command.CombinedOutput()
 			if err != nil {
 				t.Fatalf("%v: %s", err, output)
