@@ -258,7 +258,7 @@ func (r *run) outliveAlerts() {
 		}
 		r.Programs[1].Stop() // its timers would not notice the time that is left out
 		// One that is still loading would measure nothing in all that time.
-		r.Run(2*time.Minute, func() bool { return r.Cruise.RunsFor() > 2*time.Minute })
+		r.Run(2*time.Minute, func() bool { return r.engineRunsFor() > 2*time.Minute })
 		r.Skip(hours * time.Hour)
 		for _, w := range r.wishes { // the timer for the next attempt has stood still
 			w.refusals.last = w.refusals.last.Add(hours * time.Hour)

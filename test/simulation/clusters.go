@@ -73,6 +73,9 @@ func beginning(seed uint64, brokers int, random *rand.Rand) Story {
 		s.Begins = append(s.Begins, resources("1", "2Gi"))
 	}
 	s.Unguarded = seed%7 == 5
+	if usesBuiltIn(seed) {
+		return s.WithBuiltIn()
+	}
 	return s
 }
 
@@ -94,10 +97,13 @@ func newCluster(s Story) *v1beta1.KafkaCluster {
 			},
 			Listeners:     []v1beta1.Listener{{Name: "internal", Port: 9093}},
 			RackAwareness: &v1beta1.RackAwareness{NodeLabel: "topology.kubernetes.io/zone"},
-			CruiseControl: &v1beta1.CruiseControl{Image: "cruise-control:2.5.146", Automation: &v1beta1.Automation{Rebalance: &v1beta1.RebalanceAutomation{
+			CruiseControl: &v1beta1.CruiseControl{Image: cruiseControlImage, Automation: &v1beta1.Automation{Rebalance: &v1beta1.RebalanceAutomation{
 				OnGoalViolation: &v1beta1.GoalViolationAutomation{Cooldown: &metav1.Duration{Duration: 10 * time.Minute}},
 			}}},
 		},
+	}
+	if s.BuiltIn {
+		kc.Spec.Rebalancing, kc.Spec.CruiseControl = kc.Spec.CruiseControl.Automation, nil
 	}
 	if s.Outside {
 		kc.Spec.Listeners = append(kc.Spec.Listeners, v1beta1.Listener{Name: "public", Port: 9094, External: &v1beta1.ExternalAccess{Domain: "shop.example.com"}})
@@ -168,11 +174,19 @@ func aTopic(r *run, random *rand.Rand) (Event, bool) {
 		random.Shuffle(len(serving), func(i, j int) { serving[i], serving[j] = serving[j], serving[i] })
 		replicas = append(replicas, append([]int32{}, serving[:1+random.IntN(3)]...))
 	}
-	return Event{Kind: "Topic", Name: fmt.Sprintf("new-%d", len(r.story.Events)), Set: []Change{changeTo("replicas", replicas)}}, true
+	name := fmt.Sprintf("new-%d", len(r.story.Events))
+	if len(r.story.Events)%3 == 1 {
+		name = offsetsTopic
+	}
+	return Event{Kind: "Topic", Name: name, Set: []Change{changeTo("replicas", replicas)}}, true
 }
 
 func (r *run) createTopic(e Event) {
 	var replicas [][]int32
 	must(json.Unmarshal(e.Set[0].Value, &replicas))
+	if e.Name == offsetsTopic {
+		r.createOffsets(replicas)
+		return
+	}
 	r.Kafka.AddTopic(e.Name, 1, replicas...)
 }

@@ -58,10 +58,10 @@ func (r *run) holder() string {
 	return g.Holder
 }
 
-// executing is an operation that Cruise Control works on; nil if there is none.
+// executing is an operation that its engine works on; nil if there is none.
 func (r *run) executing() *v1beta1.CruiseControlOperation {
 	for _, op := range r.operations() {
-		if op.Status.Phase == v1beta1.OperationExecuting && r.Cruise.Runs() {
+		if op.Status.Phase == v1beta1.OperationExecuting && r.engineRuns(op) {
 			return op
 		}
 	}
@@ -78,10 +78,10 @@ func (r *run) needsGrant(pod *corev1.Pod) {
 	}
 }
 
-// movesWithGrant: Cruise Control moves replicas only while its operation has the grant.
+// movesWithGrant: an engine moves replicas only while its operation has the grant.
 func (r *run) movesWithGrant() {
 	kc := r.cluster()
-	if kc == nil || kc.Spec.CruiseControl == nil || r.Now().Sub(kc.CreationTimestamp.Time) < patience {
+	if kc == nil || !hasEngine(kc) || r.Now().Sub(kc.CreationTimestamp.Time) < patience {
 		return // the grant has gone with a former cluster
 	}
 	if op, holder := r.executing(), r.holder(); op != nil && holder != op.Name {
@@ -91,7 +91,9 @@ func (r *run) movesWithGrant() {
 
 // holdsGrant: an operation that cannot move anything lets others go on.
 func (r *run) holdsGrant() {
-	holder, isStuck := r.holder(), !r.Cruise.Runs() || r.Kafka.IsStuck()
+	holder := r.holder()
+	op, _ := r.API.KindOf(&v1beta1.CruiseControlOperation{}).Get(world.Key(holder)).(*v1beta1.CruiseControlOperation)
+	isStuck := !r.engineRuns(op) || r.Kafka.IsStuck()
 	if holder == "" || holder == grant.BrokerManager || !isStuck || r.Kafka.IsCopying() || r.Programs[1].CalmFor() == 0 {
 		r.idleSince = time.Time{}
 		return
@@ -100,7 +102,7 @@ func (r *run) holdsGrant() {
 		r.idleSince = r.Now()
 	}
 	limit := 15 * time.Minute
-	if r.Cruise.Runs() {
+	if r.engineRuns(op) {
 		limit = patience + 15*time.Minute // a broker is given that long to come back
 	}
 	if r.Now().Sub(r.idleSince) > limit {
@@ -110,7 +112,7 @@ func (r *run) holdsGrant() {
 
 // restartsCruiseControl: it would forget the operation that it works on.
 func (r *run) restartsCruiseControl() {
-	if op := r.executing(); op != nil && r.Programs[1].HeldUp() == 0 && r.Cruise.RunsFor() > 5*time.Minute {
+	if op := r.executing(); op != nil && op.Status.Engine != v1beta1.EngineBuiltIn && r.Programs[1].HeldUp() == 0 && r.Cruise.RunsFor() > 5*time.Minute {
 		r.breaks("Cruise Control is not restarted during an operation", "%s is being executed", op.Name)
 	}
 }
@@ -165,7 +167,7 @@ func (r *run) noteOffline() {
 		r.offlineSince, r.offlineUntil = r.Now(), r.Now()
 	case hasFailedDisk:
 		r.offlineUntil = r.Now()
-	case min(r.Now().Sub(r.offlineUntil), r.Programs[1].CalmFor()) > 3*time.Minute && r.Cruise.RunsFor() > 3*time.Minute:
+	case min(r.Now().Sub(r.offlineUntil), r.Programs[1].CalmFor()) > 3*time.Minute && r.engineRunsFor() > 3*time.Minute:
 		r.offlineSince = time.Time{}
 	}
 }
@@ -173,7 +175,7 @@ func (r *run) noteOffline() {
 // repairsInTime: replicas are created again only after they have had some minutes to come back.
 func (r *run) repairsInTime() {
 	kc := r.wanted()
-	if kc == nil || kc.Spec.CruiseControl == nil || kc.Spec.CruiseControl.Automation != nil && kc.Spec.CruiseControl.Automation.FixOfflineReplicas != nil {
+	if kc == nil || !hasEngine(kc) || cluster.Automation(kc).FixOfflineReplicas != nil {
 		return
 	}
 	const least = 4 * time.Minute

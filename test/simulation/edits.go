@@ -31,7 +31,7 @@ var edits = []kind{
 	{isEdited, anyField, (*run).edit},
 	{editsNode, aNodesConfig, (*run).edit},
 	{"is edited: roles", anotherRole, (*run).edit},
-	{"is edited: Cruise Control", withoutCruiseControl, (*run).edit},
+	{"is edited: Cruise Control", anotherEngine, (*run).edit},
 	{editsBrokers, otherIDs(1, 100, 12, 3), (*run).edit},
 	{editsBrokers, otherIDs(1, 100, 12, 3), (*run).edit},
 	{editsControllers, otherIDs(0, 0, 8, 1), (*run).edit},
@@ -88,19 +88,6 @@ func anotherRole(r *run, random *rand.Rand) (Event, bool) {
 	n, ok := pick(random, leaving)
 	e := Event{Set: []Change{changeTo("spec.nodeGroups.0.ids", append(slices.Clone(kc.Spec.NodeGroups[0].IDs), n.ID))}}
 	return e, ok && r.try(e) == nil
-}
-
-// withoutCruiseControl takes Cruise Control out of the spec, or puts it back.
-func withoutCruiseControl(r *run, _ *rand.Rand) (Event, bool) {
-	kc := r.cluster()
-	if kc == nil {
-		return Event{}, false
-	}
-	e := Event{Set: []Change{changeTo("spec.cruiseControl", nil)}}
-	if kc.Spec.CruiseControl == nil {
-		e.Set[0] = changeTo("spec.cruiseControl", map[string]any{"image": "cruise-control:2.5.146"})
-	}
-	return e, true
 }
 
 // anyField changes some field of the spec, or several at once, whatever the CRD has. The API server decides whether that is possible.

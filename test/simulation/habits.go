@@ -62,7 +62,7 @@ type chooser = func(*run, *rand.Rand) (Event, bool)
 func oneOf(changes ...Change) chooser {
 	return func(r *run, random *rand.Rand) (Event, bool) {
 		change, _ := pick(random, changes)
-		e := Event{Set: []Change{change}}
+		e := Event{Set: r.forEngine(change)}
 		return e, r.cluster() != nil && r.try(e) == nil
 	}
 }

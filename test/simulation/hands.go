@@ -179,10 +179,6 @@ func (r *run) beginsInWindow(op *v1beta1.CruiseControlOperation) {
 	}
 }
 
-func automationOf(kc *v1beta1.KafkaCluster) v1beta1.Automation {
-	return ptr.Deref(ptr.Deref(kc.Spec.CruiseControl, v1beta1.CruiseControl{}).Automation, v1beta1.Automation{})
-}
-
 func rebalancesOf(kc *v1beta1.KafkaCluster) v1beta1.RebalanceAutomation {
-	return ptr.Deref(automationOf(kc).Rebalance, v1beta1.RebalanceAutomation{})
+	return ptr.Deref(cluster.Automation(kc).Rebalance, v1beta1.RebalanceAutomation{})
 }

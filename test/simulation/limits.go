@@ -270,7 +270,7 @@ func (r *run) hasStarted(a *adjustment) bool {
 // cannotStart tells whether the spec may lack what an operation or a Job needs.
 func cannotStart(kc *v1beta1.KafkaCluster, a *adjustment) bool {
 	isEdited := kc.Spec.Alerts == nil || !reflect.DeepEqual(kc.Spec.Alerts.Actions, actions)
-	return a.Spec.Run != "" && isEdited || (a.Spec.Rebalance != nil || a.Spec.Run == "demote") && kc.Spec.CruiseControl == nil
+	return a.Spec.Run != "" && isEdited || (a.Spec.Rebalance != nil || a.Spec.Run == "demote") && !hasEngine(kc)
 }
 
 // leeway is how wrong cruisecontrol-manager can be about a time: it counts in seconds, by its own clock, and requests take a while.
@@ -356,7 +356,7 @@ func (r *run) delays(kc *v1beta1.KafkaCluster, a *adjustment) string {
 		return isExecuted(op) && r.Now().Sub(op.CreationTimestamp.Time) > time.Second+r.inFlight()
 	}
 	notices := kafkaNotices
-	if kc.Spec.CruiseControl == nil { // only broker-manager can ask Kafka
+	if !hasEngine(kc) { // only broker-manager can ask Kafka
 		notices = 2 * time.Minute
 	}
 	switch {
@@ -366,7 +366,7 @@ func (r *run) delays(kc *v1beta1.KafkaCluster, a *adjustment) string {
 		return ""
 	case r.hasOutage(kc, notices+r.inFlight()) || isRecent(r.outageAt, limits.StabilizationWindow, 10*time.Minute):
 		return "nothing is scaled because a broker is down"
-	case a.Spec.Resources == nil && kc.Spec.CruiseControl != nil && slices.ContainsFunc(r.operations(), isBusy):
+	case a.Spec.Resources == nil && hasEngine(kc) && slices.ContainsFunc(r.operations(), isBusy):
 		return "nothing is scaled while data moves"
 	}
 	return ""

@@ -29,6 +29,8 @@ type moving struct {
 	byHand map[*world.Partition]ownMove
 	// resized are the replicas of partitions that people have last given more or fewer.
 	resized map[*world.Partition][]int32
+	// offsets is the first partition of an offsets topic that Kafka has created itself.
+	offsets *world.Partition
 	// isThrottledByHand: a person has set a throttle, and nobody has removed it.
 	isThrottledByHand bool
 	// throttled are the operations that were sent to Cruise Control with a throttle.
@@ -53,7 +55,7 @@ func (r *run) watchMoves() {
 		beforeLoss: map[types.UID]*v1beta1.CruiseControlOperation{},
 		storedAt:   map[int64]time.Time{},
 	}
-	r.Kafka.Moving, r.Kafka.Cancelling = r.moves, r.cancels
+	r.Kafka.Moving, r.Kafka.Cancelling, r.Kafka.MovingWithin = r.moves, r.cancels, r.movesWithGrant
 }
 
 // noteTimes remembers when an operation was really planned and sent.
@@ -190,12 +192,12 @@ const outage = 45 * time.Minute
 func aLongOutage(r *run, random *rand.Rand) (Event, bool) {
 	e, ok := aMachine(r, random)
 	e.For = &metav1.Duration{Duration: outage}
-	return e, ok && r.cluster() != nil && r.cluster().Spec.CruiseControl != nil
+	return e, ok && r.cluster() != nil && hasEngine(r.cluster())
 }
 
 // goDownUnrepaired lets a machine go down while fixOfflineReplicas is off, and somebody wants a rebalance.
 func (r *run) goDownUnrepaired(e Event) {
-	r.hold(Event{Set: []Change{changeTo("spec.cruiseControl.automation.fixOfflineReplicas", map[string]any{"enabled": false})}, For: e.For})
+	r.hold(Event{Set: r.forEngine(changeTo("spec.cruiseControl.automation.fixOfflineReplicas", map[string]any{"enabled": false})), For: e.For})
 	r.happen(Event{What: goesDown, Name: e.Name, For: e.For})
 	r.goOnFor(e.For.Duration)
 	r.After(30*time.Second, func() {
@@ -208,7 +210,7 @@ func (r *run) isGivenUp(kc *v1beta1.KafkaCluster, id int32) bool {
 	if r.Now().Sub(r.Kafka.UnsteadyFrom(id)) < away {
 		return false
 	}
-	repair, noticed := automationOf(kc).FixOfflineReplicas, r.specChangedAt.Add(soon)
+	repair, noticed := cluster.Automation(kc).FixOfflineReplicas, r.specChangedAt.Add(soon)
 	if repair == nil || repair.Enabled == nil || *repair.Enabled || r.sentBefore(noticed) != nil {
 		return true
 	}

@@ -153,7 +153,7 @@ func (r *run) makeAgain(e Event) {
 // anOperation is one that a person wants.
 func anOperation(r *run, random *rand.Rand) (Event, bool) {
 	kc := r.cluster()
-	if kc == nil || kc.Spec.CruiseControl == nil {
+	if kc == nil || !hasEngine(kc) {
 		return Event{}, false
 	}
 	broker, ok := pick(random, cluster.Brokers(kc))
@@ -351,7 +351,7 @@ func (r *run) useEmptiedBrokers() {
 // addBroker follows the advice of the status if an edit has left fewer than three. Without Cruise Control, Kafka's tools would say so.
 func (r *run) addBroker() {
 	kc := r.cluster()
-	if kc == nil || len(cluster.Brokers(r.wanted())) >= 3 || kc.Spec.CruiseControl != nil && !strings.Contains(fmt.Sprint(kc.Status.Conditions), "would stay: add brokers") {
+	if kc == nil || len(cluster.Brokers(r.wanted())) >= 3 || hasEngine(kc) && !strings.Contains(fmt.Sprint(kc.Status.Conditions), "would stay: add brokers") {
 		return
 	}
 	r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.ids", append(slices.Clone(kc.Spec.NodeGroups[1].IDs), 200+int32(kc.Generation)))}})
@@ -458,7 +458,7 @@ func (r *run) deletePod(id int32) {
 
 // lookAfter does what only a person can: it approves what waits for that, moves data where there is no Cruise Control, and saves disks.
 func (r *run) lookAfter() {
-	if kc := r.wanted(); kc != nil && kc.Spec.CruiseControl == nil && kc.Status.ObservedGeneration == kc.Generation {
+	if kc := r.wanted(); kc != nil && !hasEngine(kc) && kc.Status.ObservedGeneration == kc.Generation {
 		for _, n := range kc.Status.Nodes {
 			if n.Phase == v1beta1.NodeDraining {
 				r.Kafka.Empty(n.ID, slices.DeleteFunc(cluster.Brokers(kc), func(id int32) bool { return id == n.ID }))

@@ -56,6 +56,9 @@ func aLeanCluster(seed uint64, random *rand.Rand) Story {
 	if s.Brokers >= 2 && random.IntN(4) == 0 {
 		s.Begins = append(s.Begins, changeTo("spec.nodeGroups.0.ids", []int32{0}))
 	}
+	if usesBuiltIn(seed) {
+		return s.WithBuiltIn()
+	}
 	return s
 }
 

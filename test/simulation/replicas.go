@@ -99,7 +99,7 @@ func (r *run) assigns(p *world.Partition, target []int32) {
 	switch {
 	case r.holder() != grant.BrokerManager:
 		why = "broker-manager does not hold the grant"
-	case kc.Spec.Paused || kc.Spec.CruiseControl != nil:
+	case kc.Spec.Paused || hasEngine(kc):
 		why = "that is not the task of broker-manager"
 	case p.IsMoving():
 		why = "it is moving already"
@@ -209,7 +209,7 @@ func (r *run) acceptsWrites() {
 	before := r.unwritable
 	r.unwritable = map[string]time.Time{}
 	tolerance := 40 * time.Second // Cruise Control can begin to copy when it has just been told to stop
-	if kc := r.cluster(); kc != nil && kc.Spec.CruiseControl == nil && r.hasNoticed(r.wantedAt) && !r.isRecent(r.wantedAt) {
+	if kc := r.cluster(); kc != nil && !hasEngine(kc) && r.hasNoticed(r.wantedAt) && !r.isRecent(r.wantedAt) {
 		tolerance = 0
 	}
 	for _, p := range r.Kafka.Partitions {

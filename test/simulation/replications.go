@@ -51,7 +51,7 @@ func (r *run) whyNeedless(op *v1beta1.CruiseControlOperation) string {
 func (r *run) withdraws() {
 	for _, op := range r.operations() {
 		topic, kc := r.whyNeedless(op), r.cluster()
-		isLate := topic != "" && kc != nil && kc.Spec.CruiseControl != nil && r.Programs[1].CalmFor() > recovery
+		isLate := topic != "" && kc != nil && hasEngine(kc) && r.Programs[1].CalmFor() > recovery
 		if r.lasts(isLate, fmt.Sprint("operation ", op.UID), time.Minute) {
 			r.breaks(withOperations, "%s goes on, although %s does not need it", op.Name, topic)
 		}
@@ -121,11 +121,11 @@ func isWithdrawn(op *v1beta1.CruiseControlOperation) bool {
 // lacksOperation tells whether a topic waits for an operation that could exist.
 func (r *run) lacksOperation(kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) bool {
 	factor := t.Status.DesiredReplicationFactor
-	return factor > 0 && kc.Spec.CruiseControl != nil && r.Programs[1].CalmFor() > recovery && r.notReady(kc) == "" && r.operationFor(nameInKafka(t), factor, "") == nil
+	return factor > 0 && hasEngine(kc) && r.Programs[1].CalmFor() > recovery && r.notReady(kc) == "" && r.operationFor(nameInKafka(t), factor, "") == nil
 }
 
 // hasFailedToReplicate tells whether the operation has ended that was to give a topic other replicas: only a person can go on from there.
 func (r *run) hasFailedToReplicate(kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) bool {
 	op := r.operationFor(nameInKafka(t), t.Status.DesiredReplicationFactor, "")
-	return kc.Spec.CruiseControl != nil && op != nil && op.Status.Phase.IsFinished() && op.Status.Phase != v1beta1.OperationSucceeded
+	return hasEngine(kc) && op != nil && op.Status.Phase.IsFinished() && op.Status.Phase != v1beta1.OperationSucceeded
 }

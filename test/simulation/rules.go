@@ -677,6 +677,7 @@ func (r *run) moves(p *world.Partition, target []int32) {
 		return
 	}
 	r.keepsFactor(p, target)
+	r.growsOffsets(p, target)
 	r.movesWithGrant()
 	r.keepsPace(kc, p, target)
 	if r.sentBefore(r.byHand[p].at) != nil {
@@ -726,7 +727,7 @@ func isExecuted(op *v1beta1.CruiseControlOperation) bool {
 // hasStopped: an execution that moves too much is stopped, if there is somebody to stop it, and something to be stopped.
 func (r *run) hasStopped(sent *v1beta1.CruiseControlOperation, how string) {
 	for _, op := range r.operations() {
-		if op.UID == sent.UID && isExecuted(op) && op.Status.Task.Attempt == sent.Status.Task.Attempt && r.Cruise.Runs() && r.Programs[1].Runs() {
+		if op.UID == sent.UID && isExecuted(op) && op.Status.Task.Attempt == sent.Status.Task.Attempt && r.engineRuns(op) && r.Programs[1].Runs() {
 			r.breaks(staysOnBroker, "%s, and %s still executes", how, op.Name)
 		}
 	}
@@ -745,7 +746,7 @@ func (r *run) wasPlanned(p *world.Partition, target []int32, before time.Time) b
 
 // outlivesSpec tells whether a Cruise Control that has left the spec may go on with an operation, until its process has ended.
 func (r *run) outlivesSpec(op *v1beta1.CruiseControlOperation) bool {
-	return op.Status.Phase == v1beta1.OperationCleaning && r.wanted().Spec.CruiseControl == nil
+	return op.Status.Phase == v1beta1.OperationCleaning && r.wanted().Spec.CruiseControl == nil && op.Status.Engine != v1beta1.EngineBuiltIn
 }
 
 // plannedFor are the replicas that the record of an operation has for a partition; nil if it has none.

@@ -92,6 +92,7 @@ var (
 func newRun(s Story, o Options) *run {
 	r := &run{World: world.New(s.Seed), Options: o, story: s}
 	r.Engine.Trace, r.Kubernetes.HasLocalVolumes = o.Trace, s.Local
+	r.Kafka.ReportsSizes = s.BuiltIn
 	r.Kafka.SetByHand(kafka.ClusterWide, foreign, "20000")
 	return r
 }
@@ -190,6 +191,7 @@ var Subjects = map[string]func(Story) bool{
 	"topics":    Story.isAboutTopics,
 	"users":     func(s Story) bool { return s.Tenants },
 	"alerts":    func(s Story) bool { return s.Alerted },
+	"built-in":  func(s Story) bool { return s.BuiltIn },
 	"local":     func(s Story) bool { return s.Local },
 	"outside":   func(s Story) bool { return s.Outside },
 	"unguarded": func(s Story) bool { return s.Unguarded },

@@ -25,7 +25,7 @@ func (r *run) unsettled() string {
 	if kc == nil {
 		return "there is no KafkaCluster"
 	}
-	for _, check := range []func(*v1beta1.KafkaCluster) string{r.notReady, r.notRunning, r.leftNodes, r.notInSync, r.leftBehind, r.leftRemoved, r.notRead, r.notGuarded, r.notServed, r.notAsWanted, r.leftLowered, r.wronglyBraked, r.notAdjusted, r.notQuiet} {
+	for _, check := range []func(*v1beta1.KafkaCluster) string{r.notReady, r.notRunning, r.leftNodes, r.notInSync, r.leftBehind, r.leftRemoved, r.notRead, r.notGuarded, r.notServed, r.notAsWanted, r.leftLowered, r.offsetsLackReplicas, r.wronglyBraked, r.notAdjusted, r.notQuiet} {
 		if problem := check(kc); problem != "" {
 			return problem
 		}
@@ -167,7 +167,7 @@ func (r *run) wronglyBraked(kc *v1beta1.KafkaCluster) string {
 func (r *run) leftBehind(kc *v1beta1.KafkaCluster) string {
 	for _, obj := range r.API.KindOf(&v1beta1.CruiseControlOperation{}).All() {
 		op := obj.(*v1beta1.CruiseControlOperation)
-		waits := kc.Spec.CruiseControl == nil && len(op.Finalizers) == 0 && op.Labels[v1beta1.LabelOrigin] == ""
+		waits := !hasEngine(kc) && len(op.Finalizers) == 0 && op.Labels[v1beta1.LabelOrigin] == ""
 		if !op.Status.Phase.IsFinished() && !waits && !r.waitsForAPerson(kc, op) || op.Status.Throttle != nil {
 			message := ""
 			if op.Status.Summary != nil {

@@ -16,6 +16,8 @@ type Story struct {
 	Seed uint64 `json:"seed"`
 	// Brokers is how many there are in the beginning, beside three controllers.
 	Brokers int `json:"brokers"`
+	// BuiltIn: the cluster begins with the built-in engine instead of Cruise Control.
+	BuiltIn bool `json:"builtIn,omitempty"`
 	// Outside clients reach the cluster through proxies.
 	Outside bool `json:"outside,omitempty"`
 	// Tenants use the cluster, each in a namespace of its own, with KafkaUsers.
@@ -135,6 +137,9 @@ func (s Story) Plot() string {
 // Tell writes the story as sentences.
 func (s Story) Tell() string {
 	lines := []string{fmt.Sprintf("three controllers and %d brokers", s.Brokers)}
+	if s.BuiltIn {
+		lines[0] += ", with the built-in engine"
+	}
 	if s.Outside {
 		lines[0] += ", reached from outside"
 	}

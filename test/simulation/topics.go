@@ -323,7 +323,7 @@ func (r *run) giveUpWideTopics() {
 	}
 	placed := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionDataPlaced)
 	for _, p := range slices.Clone(r.Kafka.Partitions) {
-		isKnown := kc.Spec.CruiseControl == nil || placed != nil && strings.Contains(placed.Message, "topic "+p.Topic+" needs")
+		isKnown := !hasEngine(kc) || placed != nil && strings.Contains(placed.Message, "topic "+p.Topic+" needs")
 		if isKnown && p.Factor() > max(3, len(cluster.Brokers(kc))) {
 			r.deleteByHand(p.Topic)
 		}

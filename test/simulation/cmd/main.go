@@ -34,6 +34,7 @@ type options struct {
 	events  int
 	about   string
 	pileUps bool
+	builtIn bool
 	ignore  string
 	stories string
 	replay  string
@@ -56,6 +57,7 @@ func main() {
 	flag.StringVar(&o.ignore, "ignore", "", "Rules that may be broken, separated by semicolons: each is the beginning of `rule: how`.")
 	flag.StringVar(&o.stories, "stories", "", "A folder for the stories that break a rule.")
 	flag.StringVar(&o.replay, "replay", "", "Replay the story in this file; with -runs, under so many seeds.")
+	flag.BoolVar(&o.builtIn, "built-in", false, "With -replay: use the built-in engine in place of Cruise Control.")
 	flag.IntVar(&o.workers, "workers", runtime.NumCPU(), "Runs at the same time.")
 	flag.BoolVar(&o.whole, "whole", false, "Do not look for what a story can do without.")
 	flag.BoolVar(&o.verbose, "v", false, "Print everything that happens.")
@@ -100,7 +102,7 @@ func run(o options) bool {
 		settings.Trace = func(line string) { fmt.Println(line) }
 	}
 	if o.replay != "" {
-		return replay(o.replay, max(1, o.runs), settings)
+		return replay(o.replay, max(1, o.runs), o.builtIn, settings)
 	}
 	h := &hunt{options: o, settings: settings, next: o.seed, began: time.Now(), found: map[string]int{}, told: map[string]bool{}}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -119,7 +121,7 @@ func run(o options) bool {
 }
 
 // replay tells a story under some seeds, beginning with its own. If it ends differently, its fault needs some luck.
-func replay(file string, runs int, settings simulation.Options) bool {
+func replay(file string, runs int, builtIn bool, settings simulation.Options) bool {
 	text, err := os.ReadFile(file)
 	story := simulation.Story{}
 	if err == nil {
@@ -128,6 +130,9 @@ func replay(file string, runs int, settings simulation.Options) bool {
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "reading the story:", err)
 		return false
+	}
+	if builtIn {
+		story = story.WithBuiltIn()
 	}
 	fmt.Println(story.Tell())
 	broken := 0

@@ -178,26 +178,6 @@ func (a admin) LogDirs(ctx context.Context, brokers []int32) (map[int32][]kafka.
 	return dirs, errors.Join(append(missing, err)...)
 }
 
-func (n *Node) describeDirs() []kafka.LogDir {
-	var dirs []kafka.LogDir
-	for _, path := range n.paths {
-		dir, d := kafka.LogDir{Path: path, Cordoned: n.isCordoned(path)}, n.dirs[path]
-		if d == nil || d.Failed {
-			dir.Err = kerr.KafkaStorageError
-		} else {
-			for _, p := range n.Partitions {
-				if d.replicas[p.partitionName] {
-					dir.Partitions = append(dir.Partitions, p.partitionName)
-				}
-			}
-			dir.Replicas = len(dir.Partitions)
-			dir.TotalBytes, dir.UsableBytes = d.Size, d.Size-d.Used
-		}
-		dirs = append(dirs, dir)
-	}
-	return dirs
-}
-
 // answers fails if a node, or any broker for kafka.ClusterWide, cannot be asked for its configuration.
 func (k *Kafka) answers(id int32) error {
 	if id == kafka.ClusterWide {
@@ -384,31 +364,6 @@ func (a admin) ElectLeaders(ctx context.Context, names []kafka.TopicPartition) e
 	})
 }
 
-// MoveReplicas moves at once, and ignores replicas that the broker does not have.
-func (a admin) MoveReplicas(ctx context.Context, id int32, dirs map[kafka.TopicPartition]string) error {
-	return a.ask(ctx, fmt.Sprintf("other log directories for %d replicas of broker %d", len(dirs), id), func() error {
-		n := a.Kafka.Nodes[id]
-		if !n.Answers() {
-			return errNobody
-		}
-		var refused error
-		for _, name := range slices.SortedFunc(maps.Keys(dirs), kafka.TopicPartition.Compare) {
-			switch to := n.dirs[dirs[name]]; {
-			case to == nil:
-				refused = kerr.LogDirNotFound
-			case to.Failed || n.isOffline(name):
-				refused = kerr.KafkaStorageError
-			case n.isCordoned(dirs[name]):
-				refused = kerr.InvalidReplicaAssignment
-			case n.has(name):
-				a.Kafka.drop(id, name)
-				to.replicas[name] = true
-			}
-		}
-		return refused
-	})
-}
-
 func (k *Kafka) electPreferred(partitions []*Partition) {
 	for _, p := range partitions {
 		if preferred := p.Replicas[0]; slices.Contains(p.ISR, preferred) && k.hasReplica(preferred, p) {
@@ -440,7 +395,7 @@ func (a admin) Reassign(ctx context.Context, targets map[kafka.TopicPartition][]
 		}
 		for _, name := range slices.SortedFunc(maps.Keys(targets), kafka.TopicPartition.Compare) {
 			if p := a.Kafka.partition(name); p != nil {
-				a.Kafka.Assigning(p, targets[name])
+				a.Kafka.Assigning(a.Name, p, targets[name])
 				a.Kafka.Reassign(p, targets[name])
 			}
 		}

@@ -38,7 +38,12 @@ type Kafka struct {
 	// Stray is called for a broker that runs, knows none of the controllers that do, and needs a new leader.
 	Stray func(id int32)
 	// Moving is called before Cruise Control gives a partition other replicas, and Assigning before a program does.
-	Moving, Assigning func(p *Partition, target []int32)
+	Moving    func(p *Partition, target []int32)
+	Assigning func(program string, p *Partition, target []int32)
+	// MovingWithin is called before a program moves a replica to another log directory.
+	MovingWithin func()
+	// ReportsSizes makes replicas take up room on their disks. Cruise Control has sizes of its own.
+	ReportsSizes bool
 	// Cancelling is called before a program cancels a reassignment, and Unvoting before it removes a voter.
 	Cancelling func(p *Partition)
 	Unvoting   func(id int32)
@@ -72,6 +77,8 @@ type Kafka struct {
 	electing  bool
 	electedAt time.Time
 	epoch     int32
+	// futures are the replicas that are moving to another log directory.
+	futures map[futureKey]*future
 	// copies is when replicas are copied again.
 	copies time.Time
 }
@@ -120,8 +127,9 @@ func newKafka(w *World) *Kafka {
 		metadataVersion: kafka.MetadataVersionOf("4.3"),
 		World:           w, Nodes: map[int32]*Node{}, Leader: -1, brokers: map[int32]*broker{}, configs: map[int32]map[string]string{},
 		topics: map[string]map[string]string{}, topicIDs: map[string][16]byte{}, initial: map[int32]bool{}, Traffic: map[string]Traffic{},
-		Moving: func(*Partition, []int32) {}, Assigning: func(*Partition, []int32) {}, Touching: func(string, string, string) {}, Stray: func(int32) {},
+		Moving: func(*Partition, []int32) {}, Assigning: func(string, *Partition, []int32) {}, Touching: func(string, string, string) {}, Stray: func(int32) {},
 		Refusing: func(string, string, error) {}, Cancelling: func(*Partition) {}, Unvoting: func(int32) {},
+		MovingWithin: func() {}, futures: map[futureKey]*future{},
 	}
 }
 
@@ -439,6 +447,11 @@ func (k *Kafka) canCopy(p *Partition, to int32) bool {
 
 // IsCopying tells whether a reassignment is on its way to its end.
 func (k *Kafka) IsCopying() bool {
+	for key := range k.futures {
+		if k.Serves(key.broker) {
+			return true
+		}
+	}
 	return slices.ContainsFunc(k.Partitions, func(p *Partition) bool { return p.IsMoving() && !k.isStuck(p) })
 }
 
@@ -531,6 +544,7 @@ func (k *Kafka) finish(p *Partition) {
 
 // drop deletes a replica from the disks of a broker.
 func (k *Kafka) drop(id int32, name partitionName) {
+	delete(k.futures, futureKey{id, name})
 	if n := k.Nodes[id]; n != nil {
 		for _, d := range n.dirs {
 			delete(d.replicas, name)

@@ -63,6 +63,8 @@ type Node struct {
 	// own are the certificates of listeners that have others, and keystores the files with them, by listener.
 	own       map[string]*x509.Certificate
 	keystores map[string]string
+	// preferred are the disks for replicas that it does not have yet. A process forgets them.
+	preferred map[partitionName]*Disk
 }
 
 // Runs tells whether the process runs and answers.
@@ -479,6 +481,11 @@ func (n *Node) isOffline(name partitionName) bool {
 // may assign replicas to a cordoned broker (KIP-1066; measured with Kafka 4.3.1).
 func (n *Node) place(name partitionName) {
 	if n.has(name) {
+		return
+	}
+	if d := n.preferred[name]; d != nil && !d.Failed {
+		delete(n.preferred, name)
+		d.replicas[name] = true
 		return
 	}
 	var best *Disk

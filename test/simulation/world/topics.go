@@ -223,7 +223,11 @@ func (a admin) DeleteTopics(ctx context.Context, topics map[string][16]byte) err
 // ConfigureTopic changes the properties that are set on a topic.
 func (k *Kafka) ConfigureTopic(name string, c kafka.ConfigChange) {
 	k.topics[name] = change(k.topics[name], c.Set, c.Remove)
-	minISR, _ := strconv.Atoi(k.topics[name]["min.insync.replicas"])
+	value := k.topics[name]["min.insync.replicas"]
+	if kafka.IsInternal(name) { // other topics set their own, or stories would depend on the number of brokers
+		value = cmp.Or(value, k.configs[kafka.ClusterWide]["min.insync.replicas"], "2")
+	}
+	minISR, _ := strconv.Atoi(value)
 	for _, p := range k.Partitions {
 		if p.Topic == name {
 			p.MinISR = max(minISR, 1)
