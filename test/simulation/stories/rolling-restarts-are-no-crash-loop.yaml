@@ -1,17 +1,12 @@
-# Koperator asks Kafka once a minute, so it takes many restarts until it has seen three.
+# While a broker waits to be drained, cruisecontrol-manager asks Kafka in every pass, and so sees each restart.
 seed: 1
-brokers: 3
+brokers: 4
+begins: [{path: spec.cruiseControl.automation.removeBrokers, value: false}]
 events:
-- {at: 0s, what: is asked to restart, node: 100}
-- {at: 70s, what: is asked to restart, node: 100}
-- {at: 140s, what: is asked to restart, node: 100}
-- {at: 210s, what: is asked to restart, node: 100}
-- {at: 280s, what: is asked to restart, node: 100}
-- {at: 350s, what: is asked to restart, node: 100}
-- {at: 420s, what: is asked to restart, node: 100}
-- {at: 490s, what: is asked to restart, node: 100}
-- {at: 560s, what: is asked to restart, node: 100}
-- {at: 630s, what: is asked to restart, node: 100}
-- {at: 11m30s, what: is started by a person, kind: CruiseControlOperation, name: x, set: [{path: spec.type, value: Rebalance}]}
-ends: 13m
-unaided: ['CruiseControlOperation x is created', 'Event Normal Executing']
+- {at: 0s, what: 'is edited: brokers', set: [{path: spec.nodeGroups.1.ids, value: [100, 101, 102]}]}
+- {at: 2m, what: is asked to restart, node: 100}
+- {at: 4m, what: is asked to restart, node: 100}
+- {at: 6m, what: is asked to restart, node: 100}
+- {at: 7m, what: is started by a person, kind: CruiseControlOperation, name: x, set: [{path: spec.type, value: RemoveBrokers}, {path: spec.brokers, value: [103]}]}
+- {at: 10m, what: is edited, set: [{path: spec.cruiseControl.automation.removeBrokers}]}
+unaided: ['CruiseControlOperation x is created', 'Event Normal Executing', 'the KafkaCluster is edited, with no']
