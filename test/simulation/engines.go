@@ -128,3 +128,25 @@ func (r *run) usableRacks() int {
 		return isExcluded || !r.Kafka.Serves(id) || r.Kafka.Nodes[id].HasFailedDisk() || r.Kafka.FullestDisk() >= 80 || r.sentBefore(r.Kafka.ServesSince(id)) != nil
 	})))
 }
+
+// giveUpRack follows the advice of the built-in engine when the last broker of a rack has left the spec.
+func (r *run) giveUpRack() {
+	kc := r.wanted()
+	if kc == nil || !strings.Contains(fmt.Sprint(kc.Status.Conditions), "that sets destinationBrokers") {
+		return
+	}
+	var draining []int32
+	for _, n := range kc.Status.Nodes {
+		if n.Phase == v1beta1.NodeDraining {
+			draining = append(draining, n.ID)
+		}
+	}
+	isAtWork := func(op *v1beta1.CruiseControlOperation) bool {
+		return len(op.Spec.DestinationBrokers) > 0 && !op.Status.Phase.IsFinished()
+	}
+	if len(draining) > 0 && !slices.ContainsFunc(r.operations(), isAtWork) {
+		r.startOperation(Event{Name: fmt.Sprint("give-up-rack-", int(r.Elapsed().Minutes())), Set: []Change{
+			changeTo("spec.type", v1beta1.RemoveBrokers), changeTo("spec.brokers", draining), changeTo("spec.destinationBrokers", cluster.Brokers(kc)),
+		}})
+	}
+}

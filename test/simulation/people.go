@@ -476,6 +476,7 @@ func (r *run) lookAfter() {
 	r.tryAgain(v1beta1.OperationCancelled) // which can take long after a person has cancelled it
 	r.removeThrottles()
 	r.useEmptiedBrokers()
+	r.giveUpRack()
 	r.restoreAuthority()
 	r.saveData()
 	r.giveUpLostTopics()
