@@ -269,6 +269,8 @@ func (e *executor) isSafe(m *Move, p *kafka.Partition) bool {
 	removed := without(m.Old, m.New)
 	down := slices.IndexFunc(removed, func(id int32) bool { return !e.Kafka.Serves(id) })
 	lagging := without(without(m.Old, removed), p.ISR)
+	// A broker that has just died stays in the ISR for some seconds, and Kafka deletes dropped replicas at once.
+	silent := slices.IndexFunc(m.New, func(id int32) bool { return e.locations[replica{m.TopicPartition, id}].dir == "" })
 	switch {
 	case p.Leader < 0:
 		e.block("%s has no leader", m.TopicPartition)
@@ -276,6 +278,8 @@ func (e *executor) isSafe(m *Move, p *kafka.Partition) bool {
 		e.block("broker %d is down", removed[down])
 	case len(m.New) < len(m.Old) && len(lagging) > 0:
 		e.block("the replica of %s on broker %d is not in sync", m.TopicPartition, lagging[0])
+	case len(m.New) < len(m.Old) && silent >= 0:
+		e.block("broker %d does not report its replica of %s", m.New[silent], m.TopicPartition)
 	default:
 		return true
 	}

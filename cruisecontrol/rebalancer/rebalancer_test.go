@@ -75,6 +75,13 @@ func TestNext(t *testing.T) {
 			},
 			starts: 5, total: 350, blocked: "t-0 on broker 1 is not in sync",
 		},
+		"the replica that stays is in the ISR, but its broker has just died": {
+			change: func(f Facts, moves []Move) {
+				moves[0].New, moves[0].Dirs = []int32{0}, nil
+				delete(f.LogDirs, 0)
+			},
+			starts: 5, total: 350, blocked: "broker 0 does not report its replica of t-0",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f, moves := example()
