@@ -98,7 +98,8 @@ func (p *planner) createForInternal(topics []internaltopics.Topic, last *operati
 			replication.ReplicationFactor, replication.Names = factor, append(replication.Names, t.Name)
 		}
 	}
-	if len(replication.Names) == 0 {
+	// AddBrokers waits for starting brokers too, and has to be created first: a broker with internal topics no longer looks new.
+	if len(replication.Names) == 0 || len(p.arriving()) > 0 {
 		return
 	}
 	before := ""

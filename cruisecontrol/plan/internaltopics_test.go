@@ -2,9 +2,11 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -57,6 +59,13 @@ func TestInternalTopicsGrow(t *testing.T) {
 		"the copy would block writes": {func(s *simulation) { s.kafka.Partitions[0].MinISR = 2 }, ""},
 		"paused":                      {func(s *simulation) { s.cluster.Spec.Paused = true }, ""},
 		"too few brokers serve":       {func(s *simulation) { delete(s.kafka.Brokers, 102); delete(s.kafka.Brokers, 103) }, ""},
+		"another broker is starting": {func(s *simulation) {
+			delete(s.kafka.Brokers, 103)
+			s.cluster.Status.Nodes = slices.DeleteFunc(s.cluster.Status.Nodes, func(n v1beta1.NodeStatus) bool { return n.ID == 103 })
+			s.cluster.Status.Nodes = append(s.cluster.Status.Nodes, v1beta1.NodeStatus{ID: 103, Phase: v1beta1.NodeJoining, Conditions: []metav1.Condition{
+				{Type: v1beta1.ConditionNodeHealthy, Status: metav1.ConditionFalse, LastTransitionTime: metav1.NewTime(s.now)},
+			}})
+		}, ""},
 		"a user reassigns it": {func(s *simulation) {
 			s.kafka.Reassignments = []kafka.Reassignment{{TopicPartition: kafka.TopicPartition{Topic: offsets}}}
 		}, ""},
