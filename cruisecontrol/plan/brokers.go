@@ -69,7 +69,24 @@ func (p *planner) whyTooFewStay() (code, message string) {
 	case replicas > len(open) || replicas > p.racks(open) && needsRacks:
 		return CodeTooFewBrokers, fmt.Sprintf("topic %s needs a broker that operation %s has emptied: delete that operation to use the broker again, or add another one", topic, emptier)
 	}
+	if wide := p.wouldLoseRack(racks); wide != nil {
+		return CodeTooFewBrokers, fmt.Sprintf("topic %s is in %d racks, and %d would stay: keep or add a broker in each rack, or give up a rack with a RemoveBrokers operation that sets destinationBrokers", wide.Topic, p.racks(wide.Replicas), racks)
+	}
 	return p.whyTooLittleRoom()
+}
+
+// wouldLoseRack is a partition in more racks than stay, which the built-in engine refuses to move; nil if there is none. While replicas
+// move, some count twice: then the engine decides.
+func (p *planner) wouldLoseRack(racks int) *kafka.Partition {
+	if !p.isBuiltIn() || p.isMoving() {
+		return nil
+	}
+	for i := range p.Kafka.Partitions {
+		if partition := &p.Kafka.Partitions[i]; len(partition.Replicas) > racks && p.racks(partition.Replicas) > racks {
+			return partition
+		}
+	}
+	return nil
 }
 
 // mustMeet tells whether Cruise Control rejects any proposal that violates a goal of the hard kind. Of one that runs elsewhere, nobody knows.

@@ -843,6 +843,23 @@ func TestRoomIsNotGuessedForBrokersThatWereNotAsked(t *testing.T) {
 	}
 }
 
+// The operation would fail, and not be repeated when the rack has a broker again. An alert would leave its broker draining.
+func TestBuiltInEngineKeepsEveryRack(t *testing.T) {
+	for id, want := range map[int32]string{101: "topic wide is in 3 racks, and 2 would stay", 103: ""} {
+		s := running(100, 101, 102, 103)
+		s.cluster.Spec.CruiseControl, s.cluster.Spec.Rebalancing = nil, &v1beta1.Automation{}
+		for id, broker := range s.kafka.Brokers {
+			broker.Rack = fmt.Sprintf("zone-%d", id%3)
+			s.kafka.Brokers[id] = broker
+		}
+		s.addTopic("wide", 4, 3)
+		s.dropBroker(id)
+		if _, why := WhyTooFewStay(s.facts()); !strings.HasPrefix(why, want) || want == "" && why != "" {
+			t.Errorf("without broker %d: got %q", id, why)
+		}
+	}
+}
+
 // With three racks and three replicas, the room in other racks is of no use.
 func TestTooLittleRoomInOneRack(t *testing.T) {
 	for _, test := range []struct {
