@@ -198,8 +198,25 @@ func (f Facts) model() placement.Cluster {
 	return model
 }
 
+// quickCopy is the size of a partition that is copied well before producers stop retrying.
+const quickCopy = 100 << 20
+
+// pinUnwritable keeps partitions with fewer replicas than min.insync.replicas out of a plan for balance, unless they are small. Kafka caps
+// that property at the number of replicas and counts a new one at once, so they would refuse acks=all writes until the copy is complete.
+func (f Facts) pinUnwritable(model placement.Cluster) {
+	for i := range model.Partitions {
+		if p := &model.Partitions[i]; len(p.Replicas) < int(f.Kafka.Partitions[i].MinISR) && p.Bytes > quickCopy {
+			p.Pinned = true
+		}
+	}
+}
+
 // ViolatedGoals names the goals that call for a rebalance, sorted.
-func ViolatedGoals(f Facts) []string { return goalsOf(placement.Violations(f.model(), nil)) }
+func ViolatedGoals(f Facts) []string {
+	model := f.model()
+	f.pinUnwritable(model)
+	return goalsOf(placement.Violations(model, nil))
+}
 
 func goalsOf(violations []placement.Violation) []string {
 	var goals []string

@@ -113,6 +113,12 @@ func Propose(f Facts, r Request) (Proposal, error) {
 		return proposalOf(placement.Plan{}, placement.Cluster{}), err
 	}
 	model := f.model()
+	if task.Type == placement.AddBrokers || task.Type == placement.Rebalance {
+		if err := f.checkInSync(); err != nil {
+			return Proposal{}, err
+		}
+		f.pinUnwritable(model)
+	}
 	plan, err := placement.Make(model, task)
 	if err != nil && task.Type == placement.FixOfflineReplicas { // a topic that needs every broker must not block the repair of others
 		task.BestEffort = true
@@ -120,7 +126,46 @@ func Propose(f Facts, r Request) (Proposal, error) {
 			plan, err = partial, nil
 		}
 	}
+	if err == nil {
+		plan.DiskMoves, err = f.possibleDiskMoves(plan.DiskMoves)
+	}
 	return proposalOf(plan, model), err
+}
+
+func unavailable(format string, args ...any) error {
+	return &placement.Refusal{Reason: placement.BrokerUnavailable, Message: fmt.Sprintf(format, args...)}
+}
+
+// checkInSync waits while brokers catch up with more than a few partitions. The planner does not move those for balance, so a plan
+// made just after a broker has returned would leave a new broker empty.
+func (f Facts) checkInSync() error {
+	var example replica
+	lagging := 0
+	for i := range f.Kafka.Partitions {
+		p := &f.Kafka.Partitions[i]
+		isBehind := func(id int32) bool {
+			return !slices.Contains(p.ISR, id) && !slices.Contains(p.Offline, id) && f.Kafka.Serves(id)
+		}
+		if j := slices.IndexFunc(p.Replicas, isBehind); j >= 0 && p.Leader >= 0 {
+			example, lagging = replica{nameOf(p), p.Replicas[j]}, lagging+1
+		}
+	}
+	if float64(lagging) <= placement.Tolerance*float64(len(f.Kafka.Partitions)) {
+		return nil
+	}
+	return unavailable("waiting until replicas have caught up, such as that of %s on broker %d", example.TopicPartition, example.broker)
+}
+
+// possibleDiskMoves leaves out the brokers with a failed volume, where Kafka starts no move between log directories
+// (LogManager.getOrCreateLog). If only those are left, the operation waits.
+func (f Facts) possibleDiskMoves(moves []placement.DiskMove) ([]placement.DiskMove, error) {
+	possible := slices.DeleteFunc(slices.Clone(moves), func(m placement.DiskMove) bool {
+		return slices.ContainsFunc(f.LogDirs[m.Broker], func(dir kafka.LogDir) bool { return dir.Err != nil })
+	})
+	if len(possible) == 0 && len(moves) > 0 {
+		return nil, unavailable("broker %d cannot move replicas between volumes while one has failed: repair it and restart the broker, or remove it from the spec", moves[0].Broker)
+	}
+	return possible, nil
 }
 
 func (r Request) task(f Facts) (task placement.Task, err error) {

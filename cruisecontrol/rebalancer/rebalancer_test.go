@@ -1,12 +1,14 @@
 package rebalancer
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/placement"
 )
 
 const mebibyte = 1 << 20
@@ -136,5 +138,65 @@ func TestHashChangesWithGrowth(t *testing.T) {
 	moves[0].Bytes += 42 * mebibyte
 	if (Proposal{Moves: moves}).hash() == before {
 		t.Error("a tenth more data keeps the hash")
+	}
+}
+
+var addBroker = Request{Spec: &v1beta1.CruiseControlOperationSpec{Type: v1beta1.AddBrokers, Brokers: []int32{2}}}
+
+func waits(err error) bool {
+	var refusal *placement.Refusal
+	return errors.As(err, &refusal) && refusal.Reason == placement.BrokerUnavailable
+}
+
+func TestAddingWaitsForABrokerThatCatchesUp(t *testing.T) {
+	f, _ := example()
+	for i := range f.Kafka.Partitions {
+		f.Kafka.Partitions[i].ISR = []int32{0}
+	}
+	if p, err := Propose(f, addBroker); !waits(err) {
+		t.Errorf("%d moves, %v", len(p.Moves), err)
+	}
+}
+
+func TestBalancingKeepsSingleReplicasWritable(t *testing.T) {
+	remove := Request{Spec: &v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{0}}}
+	for name, test := range map[string]struct {
+		request Request
+		minISR  int
+		size    int64
+		moves   bool
+	}{
+		"writes would stop":    {addBroker, 2, 120, false},
+		"only for a moment":    {addBroker, 2, 50, true},
+		"one copy is enough":   {addBroker, 1, 120, true},
+		"its broker has to go": {remove, 2, 120, true},
+	} {
+		f, _ := example()
+		f.LogDirs[0], f.LogDirs[1] = []kafka.LogDir{{Path: "/a"}}, []kafka.LogDir{{Path: "/a"}}
+		for i := range f.Kafka.Partitions {
+			p := &f.Kafka.Partitions[i]
+			p.Replicas, p.ISR, p.MinISR = []int32{0}, []int32{0}, test.minISR
+			store(f, 0, nameOf(p), test.size*mebibyte)
+		}
+		if p, err := Propose(f, test.request); err != nil || len(p.Moves) > 0 != test.moves || len(ViolatedGoals(f)) > 0 != (test.minISR == 1 || test.size == 50) {
+			t.Errorf("%s: %d moves, %v, violated: %v", name, len(p.Moves), err, ViolatedGoals(f))
+		}
+	}
+}
+
+func TestNothingMovesBetweenVolumesBesideAFailedOne(t *testing.T) {
+	f, _ := example()
+	for id := range int32(2) {
+		f.LogDirs[id], f.Volumes[id]["/b"] = append(f.LogDirs[id], kafka.LogDir{Path: "/b"}), 1000*mebibyte
+	}
+	request := Request{Spec: &v1beta1.CruiseControlOperationSpec{Type: v1beta1.RebalanceDisks}}
+	failed := kafka.LogDir{Path: "/c", Err: errors.New("offline")}
+	f.LogDirs[0] = append(f.LogDirs[0], failed)
+	if p, err := Propose(f, request); err != nil || len(p.Moves) == 0 || slices.ContainsFunc(p.Moves, func(m Move) bool { return m.Dirs[0] != "" }) {
+		t.Errorf("%+v, %v", p.Moves, err)
+	}
+	f.LogDirs[1] = append(f.LogDirs[1], failed)
+	if _, err := Propose(f, request); !waits(err) {
+		t.Errorf("with only such brokers: %v", err)
 	}
 }
