@@ -72,7 +72,7 @@ func (s scenario) quality(plan Plan) (moved, bytesOff, leadersOff float64) {
 
 func TestLargeCluster(t *testing.T) {
 	for _, sc := range scenarios {
-		s := sc.build(t, 20_000)
+		s := sc.build(t, 100_000)
 		_, plan := mustApply(t, s.cluster, s.task)
 		if moved, bytesOff, leadersOff := s.quality(plan); moved > 1.1 || bytesOff > Tolerance || leadersOff > Tolerance {
 			t.Errorf("%s moves %.2f times what must move, and leaves bytes %.2f and leaders %.2f off the mean", sc.name, moved, bytesOff, leadersOff)

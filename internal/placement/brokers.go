@@ -53,7 +53,7 @@ func (b *brokerPeers) connected(i, j int, replicas []replica) bool {
 	key := [2]int{i, to.rack}
 	reaches, known := b.reaches[key]
 	if !known {
-		reaches = slices.ContainsFunc(replicas, func(r replica) bool { return r.partition.keepsRacks(from, to) })
+		reaches = slices.ContainsFunc(replicas, func(r replica) bool { return !r.gone && r.partition.keepsRacks(from, to) })
 		b.reaches[key] = reaches
 	}
 	return reaches

@@ -22,15 +22,23 @@ func (m *model) newLeadership() *leadership {
 	return l
 }
 
-// balanceLeaders evens out the preferred leaders.
-func (m *model) balanceLeaders() {
+// passOverDemoted keeps a demoted broker from leading just because it has taken the place of a leader.
+func (m *model) passOverDemoted() {
+	if !slices.ContainsFunc(m.brokers, func(b *broker) bool { return b.Demoted }) {
+		return
+	}
 	l := m.newLeadership()
 	for i := range m.partitions {
-		// A demoted broker does not lead just because it has taken the place of a leader.
-		if p := &m.partitions[i]; p.now[0] != p.was[0] && !p.now[0].broker.mayLead {
+		if p := &m.partitions[i]; p.now[0] != p.was[0] && p.now[0].broker.Demoted {
 			l.handOver(p)
 		}
 	}
+}
+
+// balanceLeaders evens out the preferred leaders.
+func (m *model) balanceLeaders() {
+	m.passOverDemoted()
+	l := m.newLeadership()
 	leaders := slices.DeleteFunc(slices.Clone(m.brokers), func(b *broker) bool { return !b.mayLead })
 	tolerances, total := make([]float64, len(m.brokers)), 0
 	for _, b := range leaders {

@@ -3,6 +3,7 @@ package placement
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // topicWeight is how much fuller a broker looks for each share of a topic that it already holds.
@@ -108,7 +109,7 @@ func (m *model) fillAll(partitions []*partition, targets map[*partition][]*volum
 			if !m.task.BestEffort {
 				return err
 			}
-			m.skip(p, err.Error())
+			m.skip(p, strings.Replace(err.Error(), "partition "+p.String(), "it", 1))
 		}
 	}
 	return nil

@@ -59,6 +59,7 @@ func (m *model) run() (err error) {
 		}
 	case FixOfflineReplicas:
 		err = m.replace(func(v *volume, r Replica) bool { return v.broker.State == Failed || v.Failed || r.Offline })
+		m.passOverDemoted()
 	case ChangeReplicationFactor:
 		err = m.changeReplicationFactors()
 	case DemoteBrokers:

@@ -152,12 +152,14 @@ func inSyncCount(p Partition) int {
 	return len(slices.DeleteFunc(slices.Clone(p.Replicas), func(r Replica) bool { return !r.InSync }))
 }
 
-// eachPartition turns a rule for one partition into a check of a plan.
-func eachPartition(rule func(c Cluster, task Task, before, after Partition) string) func(Cluster, Task, Plan) error {
+// eachPartition turns rules for one partition into a check of a plan.
+func eachPartition(rules ...func(c Cluster, task Task, before, after Partition) string) func(Cluster, Task, Plan) error {
 	return func(c Cluster, task Task, plan Plan) error {
 		for i, after := range c.Apply(plan).Partitions {
-			if problem := rule(c, task, c.Partitions[i], after); problem != "" {
-				return fmt.Errorf("%s:\n%+v\n%+v", problem, c.Partitions[i], after)
+			for _, rule := range rules {
+				if problem := rule(c, task, c.Partitions[i], after); problem != "" {
+					return fmt.Errorf("%s:\n%+v\n%+v", problem, c.Partitions[i], after)
+				}
 			}
 		}
 		return nil
@@ -165,18 +167,11 @@ func eachPartition(rule func(c Cluster, task Task, before, after Partition) stri
 }
 
 func TestHardRules(t *testing.T) {
-	for name, check := range map[string]func(Cluster, Task, Plan) error{
-		"in-sync copies are kept":        eachPartition(keepsCopies),
-		"racks are kept":                 eachPartition(keepsItsRacks),
-		"brokers are respected":          eachPartition(respectsBrokers),
-		"exclusions are respected":       eachPartition(respectsExclusions),
-		"volumes stay below their limit": staysBelowLimit,
-		"the task is done":               isDone,
-		"the plan is deterministic":      isDeterministic,
-	} {
-		t.Run(name, func(t *testing.T) {
-			forRandomPlans(t, false, check)
-			forRandomPlans(t, true, check)
+	for _, tight := range []bool{false, true} {
+		forRandomPlans(t, tight, func(c Cluster, task Task, plan Plan) error {
+			return errors.Join(
+				eachPartition(keepsCopies, keepsItsRacks, respectsBrokers, respectsExclusions)(c, task, plan),
+				staysBelowLimit(c, task, plan), isDone(c, task, plan), isDeterministic(c, task, plan))
 		})
 	}
 }
