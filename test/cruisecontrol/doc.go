@@ -5,8 +5,8 @@
 // stop that is lost, reassignments and throttles that are left behind, a SIGTERM that hangs. Behind it is a Backend: a model
 // of a Kafka cluster whose time can be set, or a real cluster whose replicas it really moves.
 //
-// What it is not: it measures no load and has no samples, so that CPU and network are numbers out of the air; it plans for racks and
-// even counts of replicas only, whatever goals are named; it detects no anomalies; it has no access log, no user interface and no
+// What it is not: it measures no load and has no samples, so that CPU and network are numbers out of the air; it plans with package
+// placement, whatever goals are named; it detects no anomalies; it has no access log, no user interface and no
 // plain-text tables worth reading; partition_load, rightsize, bootstrap, train and two goals of the Kafka assigner are names only.
 // It must not be given a cluster that anybody needs.
 package cruisecontrol

@@ -256,7 +256,8 @@ func (o *operation) makePlan() (*plan, error) {
 		return &plan{disks: moves}, wrap(err)
 	}
 	if o.rebalanceDisk {
-		return &plan{disks: planner.EvenDisks(o.p.metadata)}, nil
+		moves, err := planner.EvenDisks(o.p.metadata)
+		return &plan{disks: moves}, wrap(err)
 	}
 	r, err := o.plannerRequest()
 	if err != nil {

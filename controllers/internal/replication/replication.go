@@ -1,13 +1,13 @@
-// Package replication decides which brokers get or lose replicas when topics get another replication factor. It is for clusters without
-// Cruise Control.
+// Package replication changes replication factors in clusters without a rebalancing engine. Package placement chooses the brokers;
+// this one decides which of its moves are safe to start now.
 package replication
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/placement"
 )
 
 // Facts are what a plan follows from.
@@ -35,156 +35,139 @@ type Plan struct {
 const (
 	// copiesPerBroker is how many replicas a broker receives at the same time. Nobody throttles them, and clients need the network too.
 	copiesPerBroker = 5
-	// mostAtOnce is how many partitions a plan has, and mostBusy how many find their next broker busy before it looks for no more: with
-	// hundreds of brokers, to look for each of 100,000 partitions takes many seconds.
-	mostAtOnce, mostBusy = 1000, 1000
+	// mostAtOnce is how many partitions a plan has. With hundreds of brokers, placing each of 100,000 partitions takes seconds.
+	mostAtOnce = 1000
 )
 
 type planner struct {
 	Facts
 	plan Plan
-	// replicas counts those of each broker, and copies those that it is receiving.
-	replicas, copies map[int32]int
-	// busy counts the partitions that wait for a broker which is receiving others.
-	busy int
+	// due are the partitions that this plan may change.
+	due map[placement.TopicPartition]*kafka.Partition
+	// copies counts the replicas that each broker is receiving.
+	copies map[int32]int
 }
 
 // Next returns what to do now. The next plan needs new facts.
 func Next(f Facts) Plan {
-	p := &planner{Facts: f, plan: Plan{Reassign: map[kafka.TopicPartition][]int32{}}, replicas: map[int32]int{}, copies: map[int32]int{}}
-	moving := map[kafka.TopicPartition]bool{}
+	p := &planner{
+		Facts: f, plan: Plan{Reassign: map[kafka.TopicPartition][]int32{}},
+		due: map[placement.TopicPartition]*kafka.Partition{}, copies: map[int32]int{},
+	}
 	for _, r := range f.Reassignments {
-		moving[r.TopicPartition] = true
 		for _, id := range r.Adding {
 			p.copies[id]++
 		}
 	}
-	for i := range f.Partitions {
-		for _, id := range f.Partitions[i].Replicas {
-			p.replicas[id]++
+	p.findDue()
+	if len(p.due) == 0 {
+		return p.plan
+	}
+	task := placement.Task{Type: placement.ChangeReplicationFactor, ReplicationFactors: map[string]int{}, BestEffort: true}
+	for name := range p.due {
+		task.ReplicationFactors[name.Topic] = int(f.Factors[name.Topic])
+	}
+	placed, err := placement.Make(p.cluster(), task)
+	if err != nil {
+		return Plan{Waits: err.Error()}
+	}
+	for _, skip := range placed.Skipped {
+		if p.due[skip.TopicPartition] != nil {
+			p.wait(skip.TopicPartition, skip.Why)
 		}
 	}
-	for i := range f.Partitions {
-		partition := &f.Partitions[i]
-		name, factor := kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}, int(f.Factors[partition.Topic])
-		if factor == 0 || moving[name] || len(p.plan.Reassign) == mostAtOnce {
-			continue
-		}
-		p.reassign(name, partition, factor)
+	for _, move := range placed.Moves {
+		p.start(move)
 	}
 	return p.plan
 }
 
-func (p *planner) reassign(name kafka.TopicPartition, partition *kafka.Partition, factor int) {
-	target, why := partition.Replicas, ""
-	switch {
-	case len(target) == factor:
-		return
-	case partition.Leader < 0:
-		why = "it has no leader"
-	case len(target) < factor:
-		target, why = p.more(partition, factor)
-	default:
-		target, why = p.fewer(partition, factor)
+// findDue limits only the partitions that can grow, so that those that have to wait do not crowd out the others.
+func (p *planner) findDue() {
+	moving := map[kafka.TopicPartition]bool{}
+	for _, r := range p.Reassignments {
+		moving[r.TopicPartition] = true
 	}
-	switch {
-	case why != "" && p.plan.Waits == "":
-		p.plan.Waits = fmt.Sprintf("partition %s keeps its replicas for now: %s", name, why)
-	case why == "" && target != nil:
-		p.plan.Reassign[name] = target
-		p.count(partition.Replicas, target)
-	}
-}
-
-// more adds brokers: those in racks without a replica first, then those with the fewest replicas. It returns nil if they are busy.
-func (p *planner) more(partition *kafka.Partition, factor int) ([]int32, string) {
-	if p.busy == mostBusy {
-		return nil, ""
-	}
-	target := slices.Clone(partition.Replicas)
-	var candidates []int32
+	receivers, growing := 0, 0
 	for id := range p.Brokers {
-		if p.Serves(id) && !p.Leaving[id] && !slices.Contains(target, id) {
-			candidates = append(candidates, id)
+		if p.stateOf(id) == placement.Up {
+			receivers++
 		}
 	}
-	if missing := factor - len(target); len(candidates) < missing {
-		return nil, fmt.Sprintf("%d more brokers are needed for %d replicas", missing-len(candidates), factor)
-	}
-	for len(target) < factor {
-		next := slices.MinFunc(candidates, func(a, b int32) int {
-			return cmp.Or(p.inRackOf(a, target)-p.inRackOf(b, target), p.replicas[a]-p.replicas[b], cmp.Compare(a, b))
-		})
-		if p.copies[next] >= copiesPerBroker {
-			p.busy++
-			return nil, ""
+	for i := range p.Partitions {
+		partition := &p.Partitions[i]
+		name, factor := kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}, int(p.Factors[partition.Topic])
+		if factor == 0 || factor == len(partition.Replicas) || moving[name] {
+			continue
 		}
-		target = append(target, next)
-		candidates = slices.DeleteFunc(candidates, func(id int32) bool { return id == next })
-	}
-	return target, ""
-}
-
-// fewer removes replicas: first those that are out of sync, then those that are about to be, then those on brokers that leave, then those
-// that share a rack, then those on brokers with the most replicas. The leader stays if another one can go. As many stay in sync as
-// producers need.
-func (p *planner) fewer(partition *kafka.Partition, factor int) ([]int32, string) {
-	if i := slices.IndexFunc(partition.ISR, func(id int32) bool { return p.Doubted[id] }); i >= 0 {
-		return nil, fmt.Sprintf("it is not certain yet whether broker %d stays in sync", partition.ISR[i])
-	}
-	target := slices.Clone(partition.Replicas)
-	for len(target) > factor {
-		last := slices.MaxFunc(target, func(a, b int32) int {
-			return cmp.Or(
-				compareBool(!slices.Contains(partition.ISR, a), !slices.Contains(partition.ISR, b)),
-				compareBool(!p.staysInSync(partition, a), !p.staysInSync(partition, b)),
-				compareBool(p.Leaving[a], p.Leaving[b]),
-				compareBool(a != partition.Leader, b != partition.Leader),
-				p.inRackOf(a, target)-p.inRackOf(b, target), p.replicas[a]-p.replicas[b], cmp.Compare(a, b))
-		})
-		target = slices.DeleteFunc(target, func(id int32) bool { return id == last })
-	}
-	inSync := slices.DeleteFunc(slices.Clone(target), func(id int32) bool { return !p.staysInSync(partition, id) })
-	if needed := min(partition.MinISR, factor); len(inSync) < needed {
-		return nil, fmt.Sprintf("only %d of the replicas that would stay are in sync on a broker that keeps running, and min.insync.replicas is %d", len(inSync), partition.MinISR)
-	}
-	return target, ""
-}
-
-// staysInSync tells whether a replica is in sync, and will be in a moment.
-func (p *planner) staysInSync(partition *kafka.Partition, id int32) bool {
-	return slices.Contains(partition.ISR, id) && !p.Stopping[id]
-}
-
-// inRackOf counts the replicas in the rack of a broker.
-func (p *planner) inRackOf(id int32, replicas []int32) int {
-	count := 0
-	for _, other := range replicas {
-		if p.Brokers[other].Rack == p.Brokers[id].Rack {
-			count++
+		if len(partition.Replicas) < factor && factor <= receivers && partition.Leader >= 0 {
+			if growing++; growing > mostAtOnce {
+				continue
+			}
 		}
-	}
-	return count
-}
-
-func (p *planner) count(before, after []int32) {
-	for _, id := range before {
-		p.replicas[id]--
-	}
-	for _, id := range after {
-		p.replicas[id]++
-		if !slices.Contains(before, id) {
-			p.copies[id]++
-		}
+		p.due[placement.TopicPartition(name)] = partition
 	}
 }
 
-func compareBool(a, b bool) int {
+func (p *planner) stateOf(id int32) placement.State {
 	switch {
-	case a == b:
-		return 0
-	case a:
-		return 1
+	case !p.Serves(id) || p.Stopping[id]:
+		return placement.Down
+	case p.Leaving[id]:
+		return placement.Draining
 	}
-	return -1
+	return placement.Up
+}
+
+// cluster has no sizes, so replicas are placed by rack and count.
+func (p *planner) cluster() placement.Cluster {
+	c := placement.Cluster{Partitions: make([]placement.Partition, len(p.Partitions))}
+	for id, b := range p.Brokers {
+		c.Brokers = append(c.Brokers, placement.Broker{ID: id, Rack: b.Rack, State: p.stateOf(id)})
+	}
+	for i, partition := range p.Partitions {
+		name := placement.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}
+		replicas := make([]placement.Replica, len(partition.Replicas))
+		for j, id := range partition.Replicas {
+			replicas[j] = placement.Replica{Broker: id, InSync: slices.Contains(partition.ISR, id)}
+		}
+		c.Partitions[i] = placement.Partition{TopicPartition: name, Replicas: replicas, Leader: partition.Leader, Pinned: p.due[name] == nil}
+	}
+	return c
+}
+
+// start adds a move to the plan, unless it is unsafe or one of its new brokers is busy.
+func (p *planner) start(move placement.Move) {
+	if len(move.To) < len(move.From) {
+		if why := p.whyNotShrink(p.due[move.TopicPartition], move.To); why != "" {
+			p.wait(move.TopicPartition, why)
+			return
+		}
+	}
+	busy := slices.ContainsFunc(move.Added, func(r placement.Replica) bool { return p.copies[r.Broker] >= copiesPerBroker })
+	if busy || len(p.plan.Reassign) == mostAtOnce {
+		return
+	}
+	for _, r := range move.Added {
+		p.copies[r.Broker]++
+	}
+	p.plan.Reassign[kafka.TopicPartition(move.TopicPartition)] = move.To
+}
+
+// whyNotShrink requires that as many replicas stay in sync as producers need.
+func (p *planner) whyNotShrink(partition *kafka.Partition, target []int32) string {
+	if i := slices.IndexFunc(partition.ISR, func(id int32) bool { return p.Doubted[id] }); i >= 0 {
+		return fmt.Sprintf("it is not certain yet whether broker %d stays in sync", partition.ISR[i])
+	}
+	inSync := slices.DeleteFunc(slices.Clone(target), func(id int32) bool { return !slices.Contains(partition.ISR, id) || p.Stopping[id] })
+	if len(inSync) < min(partition.MinISR, len(target)) {
+		return fmt.Sprintf("only %d of the replicas that would stay are in sync on a broker that keeps running, and min.insync.replicas is %d", len(inSync), partition.MinISR)
+	}
+	return ""
+}
+
+func (p *planner) wait(name placement.TopicPartition, why string) {
+	if p.plan.Waits == "" {
+		p.plan.Waits = fmt.Sprintf("partition %s keeps its replicas for now: %s", name, why)
+	}
 }

@@ -50,7 +50,7 @@ func TestNext(t *testing.T) {
 			factor: 3, want: [][]int32{{100, 104, 105}},
 		},
 		"more replicas than brokers wait": {
-			cluster: clusterOf(kafka.Partition{Leader: 100, Replicas: []int32{100}}), factor: 8, want: [][]int32{nil}, waits: "2 more brokers are needed",
+			cluster: clusterOf(kafka.Partition{Leader: 100, Replicas: []int32{100}}), factor: 8, want: [][]int32{nil}, waits: "it needs 8 brokers, but only 6 can hold it: add 2 brokers",
 		},
 		"the leader stays, and what is out of sync goes first": {
 			cluster: clusterOf(kafka.Partition{Leader: 102, Replicas: []int32{100, 101, 102}, ISR: []int32{100, 102}}), factor: 2, want: [][]int32{{100, 102}},

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"koperator.dev/koperator/internal/placement"
 	"koperator.dev/koperator/test/cruisecontrol/backend"
 )
 
@@ -53,28 +54,14 @@ func emptyDirs(b backend.Broker, remove []string, capacityMB func(int32, string)
 	if len(others) == 0 {
 		return nil, &Failure{"java.lang.IllegalArgumentException", fmt.Sprintf("No log dir remaining to move replicas to for broker %d.", b.ID)}
 	}
-	moves := spread(b, remove, others, dirs)
+	moves, err := placeOnDirs(b, placement.Task{Type: placement.RemoveDisks, Dirs: map[int32][]string{b.ID: remove}})
+	if err != nil {
+		return nil, err
+	}
 	if !fits(b.ID, moves, others, dirs, capacityMB) {
 		return nil, &Failure{"java.lang.IllegalArgumentException", fmt.Sprintf("Not enough remaining capacity to move replicas to for broker %d.", b.ID)}
 	}
 	return moves, nil
-}
-
-// spread gives each replica to the dir that has the fewest.
-func spread(b backend.Broker, remove, others []string, dirs map[string]backend.LogDir) []DiskMove {
-	count := map[string]int{}
-	for _, path := range others {
-		count[path] = len(dirs[path].Replicas)
-	}
-	var moves []DiskMove
-	for _, path := range remove {
-		for _, tp := range sorted(dirs[path].Replicas) {
-			to := slices.MinFunc(others, func(a, b string) int { return count[a] - count[b] })
-			count[to]++
-			moves = append(moves, DiskMove{tp, b.ID, path, to, dirs[path].Replicas[tp]})
-		}
-	}
-	return moves
 }
 
 func fits(id int32, moves []DiskMove, others []string, dirs map[string]backend.LogDir, capacityMB func(int32, string) float64) bool {
@@ -94,37 +81,37 @@ func fits(id int32, moves []DiskMove, others []string, dirs map[string]backend.L
 	return used <= capacity
 }
 
-func sorted(replicas map[backend.TopicPartition]int64) []backend.TopicPartition {
-	return slices.SortedFunc(maps.Keys(replicas), backend.TopicPartition.Compare)
-}
-
 // EvenDisks spreads the replicas of each broker over its log dirs.
-func EvenDisks(c backend.Cluster) []DiskMove {
+func EvenDisks(c backend.Cluster) ([]DiskMove, error) {
 	var moves []DiskMove
 	for _, id := range slices.Sorted(maps.Keys(c.Brokers)) {
-		moves = append(moves, evenDirs(c.Brokers[id])...)
+		ofBroker, err := placeOnDirs(c.Brokers[id], placement.Task{Type: placement.RebalanceDisks})
+		if err != nil {
+			return nil, err
+		}
+		moves = append(moves, ofBroker...)
 	}
-	return moves
+	return moves, nil
 }
 
-func evenDirs(b backend.Broker) []DiskMove {
-	alive := slices.DeleteFunc(slices.Clone(b.LogDirs), func(d backend.LogDir) bool { return d.Dead })
-	left := make([][]backend.TopicPartition, len(alive)) // what may still be moved away
-	count := make([]int, len(alive))
-	for i, d := range alive {
-		left[i], count[i] = sorted(d.Replicas), len(d.Replicas)
+// placeOnDirs plans a task for the log dirs of one broker.
+func placeOnDirs(b backend.Broker, task placement.Task) ([]DiskMove, error) {
+	c := placement.Cluster{Brokers: []placement.Broker{{ID: b.ID}}}
+	for _, d := range b.LogDirs {
+		c.Brokers[0].Volumes = append(c.Brokers[0].Volumes, placement.Volume{Dir: d.Path, Failed: d.Dead})
+		for _, tp := range slices.SortedFunc(maps.Keys(d.Replicas), backend.TopicPartition.Compare) {
+			c.Partitions = append(c.Partitions, placement.Partition{
+				TopicPartition: placement.TopicPartition(tp), Bytes: d.Replicas[tp], Replicas: []placement.Replica{{Broker: b.ID, Dir: d.Path}},
+			})
+		}
+	}
+	placed, err := placement.Make(c, task)
+	if err != nil {
+		return nil, &Failure{"java.lang.IllegalArgumentException", err.Error()}
 	}
 	var moves []DiskMove
-	for len(alive) > 1 {
-		from, to := slices.Index(count, slices.Max(count)), slices.Index(count, slices.Min(count))
-		if count[from]-count[to] < 2 || len(left[from]) == 0 {
-			break
-		}
-		tp := left[from][0]
-		left[from] = left[from][1:]
-		count[from]--
-		count[to]++
-		moves = append(moves, DiskMove{tp, b.ID, alive[from].Path, alive[to].Path, alive[from].Replicas[tp]})
+	for _, move := range placed.DiskMoves {
+		moves = append(moves, DiskMove{backend.TopicPartition(move.TopicPartition), b.ID, move.From, move.To, move.Bytes})
 	}
-	return moves
+	return moves, nil
 }

@@ -1,5 +1,5 @@
-// Package planner plans simply what Cruise Control plans well: no replica without need in the rack of another, and every
-// broker about as many. It is a function of what is seen of the cluster.
+// Package planner answers the requests of the Cruise Control test double. Package placement chooses the brokers and volumes; this
+// one adds Cruise Control's parameters and error messages.
 package planner
 
 import (
@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"koperator.dev/koperator/internal/placement"
 	"koperator.dev/koperator/test/cruisecontrol/backend"
 )
 
@@ -89,31 +90,23 @@ func optimizationFailure(goal, format string, args ...any) *Failure {
 type plan struct {
 	Request
 	partitions []backend.Partition
-	replicas   [][]int32 // of each partition, as planned so far
-	bySize     []int     // partitions, the largest first
-	count      map[int32]int
-	racks      map[int32]string
+	replicas   [][]int32        // of each partition, as planned so far
+	racks      map[int32]string // of the brokers that are alive
 }
 
 // Make plans. Proposals are sorted. Partitions without a leader stay where they are: Cruise Control leaves them out of its model
 // (populatePartitionLoad in its MonitorUtils).
 func Make(r Request) ([]Proposal, error) {
-	p := &plan{Request: r, count: map[int32]int{}, racks: map[int32]string{}}
+	if len(r.Cluster.Brokers) == 0 {
+		return nil, &Failure{"java.lang.IllegalStateException", "All brokers are dead in the cluster."}
+	}
+	p := &plan{Request: r, racks: map[int32]string{}}
 	p.partitions = slices.DeleteFunc(slices.Clone(r.Cluster.Partitions), func(partition backend.Partition) bool { return partition.Leader < 0 })
 	for id, b := range r.Cluster.Brokers {
 		p.racks[id] = cmp.Or(b.Rack, b.Host)
-		p.count[id] = 0
 	}
-	for i, partition := range p.partitions {
-		p.bySize = append(p.bySize, i)
+	for _, partition := range p.partitions {
 		p.replicas = append(p.replicas, slices.Clone(partition.Replicas))
-		for _, id := range partition.Replicas {
-			p.count[id]++
-		}
-	}
-	slices.SortStableFunc(p.bySize, func(a, b int) int { return cmp.Compare(p.partitions[b].Bytes, p.partitions[a].Bytes) })
-	if len(p.Cluster.Brokers) == 0 {
-		return nil, &Failure{"java.lang.IllegalStateException", "All brokers are dead in the cluster."}
 	}
 	if err := p.make(); err != nil {
 		return nil, err
@@ -121,22 +114,79 @@ func Make(r Request) ([]Proposal, error) {
 	return p.proposals(), nil
 }
 
-// make runs the steps that are asked for.
+// make runs the steps that are asked for. Like Cruise Control, every request but a demotion also empties dead brokers and disks.
 func (p *plan) make() error {
 	if p.demotes() {
 		p.demote()
 		return nil
 	}
-	for _, step := range []func() error{p.changeFactors, p.evacuate, p.fitsDisks, p.fill, p.even} {
-		if err := step(); err != nil {
+	for _, task := range []placement.Task{
+		{Type: placement.ChangeReplicationFactor, ReplicationFactors: p.ReplicationFactor},
+		{Type: placement.FixOfflineReplicas},
+	} {
+		if err := p.place(task); err != nil {
 			return err
 		}
 	}
-	p.avoidLeaders()
-	if p.Even || len(p.Add) > 0 {
-		p.evenLeaders()
+	if err := p.fitsDisks(); err != nil {
+		return err
+	}
+	receivers := slices.DeleteFunc(slices.Sorted(maps.Keys(p.racks)), func(id int32) bool { return !p.mayReceive(id) })
+	added := slices.DeleteFunc(slices.Clone(p.Add), func(id int32) bool { return !slices.Contains(receivers, id) })
+	if len(added) > 0 {
+		if err := p.place(placement.Task{Type: placement.AddBrokers, Brokers: added}); err != nil {
+			return err
+		}
+	}
+	if p.Even && len(receivers) > 0 {
+		return p.place(placement.Task{Type: placement.Rebalance, Destinations: receivers})
 	}
 	return nil
+}
+
+// place plans a task on top of the earlier ones.
+func (p *plan) place(task placement.Task) error {
+	task.BestEffort, task.AllowFewerRacks, task.Excluded = true, true, p.excluded
+	forced := task.Type == placement.ChangeReplicationFactor || task.Type == placement.FixOfflineReplicas
+	placed, err := placement.Make(p.cluster(forced), task)
+	if err != nil {
+		return &Failure{"java.lang.IllegalArgumentException", err.Error()}
+	}
+	index := map[placement.TopicPartition]int{}
+	for i, partition := range p.partitions {
+		index[placement.TopicPartition(partition.TopicPartition)] = i
+	}
+	if len(placed.Skipped) > 0 {
+		return p.noPlace(index[placed.Skipped[0].TopicPartition])
+	}
+	for _, move := range placed.Moves {
+		if forced && p.RackAware && slices.ContainsFunc(move.Added, func(r placement.Replica) bool { return p.sharesRack(r.Broker, move.To) }) {
+			return p.noPlace(index[move.TopicPartition])
+		}
+		p.replicas[index[move.TopicPartition]] = move.To
+	}
+	return nil
+}
+
+// cluster is the state so far. Like Cruise Control, it takes every replica on a live broker to be in sync. With drain, brokers that
+// may not receive replicas are draining; otherwise the task has to leave them out, and they still give replicas.
+func (p *plan) cluster(drain bool) placement.Cluster {
+	var c placement.Cluster
+	for id, rack := range p.racks {
+		b := placement.Broker{ID: id, Rack: rack, Demoted: slices.Contains(p.ExcludedForLeadership, id)}
+		if slices.Contains(p.Remove, id) || drain && !p.mayReceive(id) {
+			b.State = placement.Draining
+		}
+		c.Brokers = append(c.Brokers, b)
+	}
+	for i, partition := range p.partitions {
+		next := placement.Partition{TopicPartition: placement.TopicPartition(partition.TopicPartition), Leader: partition.Leader, Bytes: partition.Bytes}
+		for _, id := range p.replicas[i] {
+			next.Replicas = append(next.Replicas, placement.Replica{Broker: id, InSync: true, Offline: p.leaves(partition, id)})
+		}
+		c.Partitions = append(c.Partitions, next)
+	}
+	return c
 }
 
 // leaves tells whether a replica has to go: its broker is removed or dead, or its disk.
@@ -157,92 +207,42 @@ func (p *plan) excluded(topic string) bool {
 	return p.ExcludedTopics != nil && p.ExcludedTopics.MatchString(topic)
 }
 
-// evacuate replaces every replica that has to go.
-func (p *plan) evacuate() error {
-	for i, partition := range p.partitions {
-		for position, id := range p.replicas[i] {
-			if !p.leaves(partition, id) {
-				continue
-			}
-			to, err := p.place(i, id)
-			if err != nil {
-				return err
-			}
-			p.move(i, position, to)
-		}
-	}
-	return nil
-}
-
-func (p *plan) move(i, position int, to int32) {
-	p.count[p.replicas[i][position]]--
-	p.count[to]++
-	p.replicas[i][position] = to
-}
-
-// place finds a broker for a replica of a partition that leaves another one (or -1), the emptiest in a rack of its own.
-func (p *plan) place(i int, from int32) (int32, error) {
-	others := slices.DeleteFunc(slices.Clone(p.replicas[i]), func(id int32) bool { return id == from })
-	best, bestSameRack := int32(-1), int32(-1)
-	for _, id := range slices.Sorted(maps.Keys(p.racks)) {
-		if !p.mayReceive(id) || slices.Contains(p.replicas[i], id) {
-			continue
-		}
-		best, bestSameRack = p.better(id, best, others), p.emptier(id, bestSameRack)
-	}
-	if best >= 0 {
-		return best, nil
-	}
-	if bestSameRack >= 0 && !p.RackAware {
-		return bestSameRack, nil
-	}
-	return 0, p.noPlace(i, from)
-}
-
-// better returns id if it is emptier than best and in a rack that no other replica is in.
-func (p *plan) better(id, best int32, others []int32) int32 {
-	if p.sharesRack(id, others) {
-		return best
-	}
-	return p.emptier(id, best)
-}
-
-func (p *plan) emptier(id, best int32) int32 {
-	if best < 0 || p.count[id] < p.count[best] {
-		return id
-	}
-	return best
-}
-
-func (p *plan) sharesRack(id int32, others []int32) bool {
-	return slices.ContainsFunc(others, func(other int32) bool { return p.racks[other] == p.racks[id] })
+func (p *plan) sharesRack(id int32, replicas []int32) bool {
+	return slices.ContainsFunc(replicas, func(other int32) bool { return other != id && p.racks[id] != "" && p.racks[other] == p.racks[id] })
 }
 
 // noPlace says why a replica cannot go anywhere, as Cruise Control would.
-func (p *plan) noPlace(i int, from int32) error {
+func (p *plan) noPlace(i int) error {
 	racks := map[string]bool{}
 	for id, rack := range p.racks {
 		racks[rack] = racks[rack] || p.mayReceive(id)
 	}
 	maps.DeleteFunc(racks, func(_ string, usable bool) bool { return !usable })
-	needed := len(p.replicas[i])
+	needed := max(len(p.replicas[i]), p.ReplicationFactor[p.partitions[i].Topic])
 	if p.RackAware && p.someBrokerIsDead() {
 		return &Failure{"java.lang.IllegalArgumentException", "Excluded rack ids cannot contain an empty rack id."}
 	}
 	if p.RackAware && len(racks) < needed {
 		return optimizationFailure("RackAwareGoal", "Insufficient number of racks to distribute each replica (Current: %d, Needed: %d).", len(racks), needed)
 	}
+	from, count := int32(-1), 0
+	if j := slices.IndexFunc(p.replicas[i], func(id int32) bool { return p.leaves(p.partitions[i], id) }); j >= 0 {
+		from = p.replicas[i][j]
+	}
+	for _, replicas := range p.replicas {
+		if slices.Contains(replicas, from) {
+			count++
+		}
+	}
 	return optimizationFailure("RackAwareGoal", "Cannot remove Replica[isLeader=false,rack=%s,broker=%d,TopicPartition=%s-%d] from DEAD broker %d (has %d replicas).",
-		p.racks[from], from, p.partitions[i].Topic, p.partitions[i].Partition, from, p.count[from])
+		p.racks[from], from, p.partitions[i].Topic, p.partitions[i].Partition, from, count)
 }
 
 func (p *plan) someBrokerIsDead() bool {
-	for id := range p.count {
-		if _, alive := p.racks[id]; !alive {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(slices.Concat(p.replicas...), func(id int32) bool {
+		_, alive := p.racks[id]
+		return !alive
+	})
 }
 
 // fitsDisks compares what there is with what the disks of the brokers that stay can hold.
@@ -267,128 +267,6 @@ func (p *plan) fitsDisks() error {
 	missing := int(math.Ceil((used - allowed) / max(one*diskThreshold, 1)))
 	advice := fmt.Sprintf(" Add at least %d brokers with the same disk capacity (%.2f) as broker-%d.", missing, one, slices.Min(slices.Collect(maps.Keys(p.racks))))
 	return optimizationFailure("DiskCapacityGoal", "Insufficient capacity for disk (Utilization %.2f, Allowed Capacity %.2f, Threshold: %.2f).%s", used, allowed, diskThreshold, strings.Repeat(advice, 2))
-}
-
-// fill gives added brokers their share.
-func (p *plan) fill() error {
-	if len(p.Add) > 0 {
-		p.level(func(id int32) bool { return slices.Contains(p.Add, id) && p.mayReceive(id) })
-	}
-	return nil
-}
-
-func (p *plan) even() error {
-	if p.Even {
-		p.level(p.mayReceive)
-	}
-	return nil
-}
-
-// level moves replicas from full brokers to emptier ones until that changes nothing.
-func (p *plan) level(mayReceive func(int32) bool) {
-	for range len(p.partitions) * 8 {
-		if !p.levelOnce(mayReceive) {
-			return
-		}
-	}
-}
-
-func (p *plan) levelOnce(mayReceive func(int32) bool) bool {
-	byCount := slices.SortedFunc(maps.Keys(p.racks), func(a, b int32) int { return cmp.Or(p.count[b]-p.count[a], int(a-b)) })
-	for _, from := range byCount {
-		for _, to := range slices.Backward(byCount) {
-			if p.count[from]-p.count[to] < 2 {
-				break
-			}
-			if mayReceive(to) && p.moveOne(from, to) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// moveOne moves one replica from a broker to another, the largest one that may: who gets replicas should get data, too.
-func (p *plan) moveOne(from, to int32) bool {
-	for _, i := range p.bySize {
-		partition := p.partitions[i]
-		position := slices.Index(p.replicas[i], from)
-		if position < 0 || slices.Contains(p.replicas[i], to) || p.excluded(partition.Topic) {
-			continue
-		}
-		others := slices.DeleteFunc(slices.Clone(p.replicas[i]), func(id int32) bool { return id == from })
-		if p.sharesRack(to, others) && !p.sharesRack(from, others) {
-			continue
-		}
-		p.move(i, position, to)
-		return true
-	}
-	return false
-}
-
-// changeFactors adds and removes replicas.
-func (p *plan) changeFactors() error {
-	for i, partition := range p.partitions {
-		factor, wanted := p.ReplicationFactor[partition.Topic]
-		for wanted && len(p.replicas[i]) > factor {
-			p.count[p.replicas[i][len(p.replicas[i])-1]]--
-			p.replicas[i] = p.replicas[i][:len(p.replicas[i])-1]
-		}
-		for wanted && len(p.replicas[i]) < factor {
-			to, err := p.place(i, -1)
-			if err != nil {
-				return err
-			}
-			p.count[to]++
-			p.replicas[i] = append(p.replicas[i], to)
-		}
-	}
-	return nil
-}
-
-// avoidLeaders puts brokers that are excluded from leadership behind others, where they would newly lead.
-func (p *plan) avoidLeaders() {
-	for i, partition := range p.partitions {
-		first := p.replicas[i][0]
-		if first == partition.Leader || !slices.Contains(p.ExcludedForLeadership, first) {
-			continue
-		}
-		p.replicas[i] = last(p.replicas[i], func(id int32) bool { return slices.Contains(p.ExcludedForLeadership, id) })
-	}
-}
-
-// evenLeaders changes orders of replicas, so that each broker is the first one about as often.
-func (p *plan) evenLeaders() {
-	leads := map[int32]int{}
-	for i := range p.partitions {
-		leads[p.replicas[i][0]]++
-	}
-	for changed := true; changed; {
-		changed = false
-		for i := range p.partitions {
-			if p.passOn(i, leads) {
-				changed = true
-			}
-		}
-	}
-}
-
-// passOn lets another replica of a partition lead, if its broker leads less.
-func (p *plan) passOn(i int, leads map[int32]int) bool {
-	replicas := p.replicas[i]
-	if p.excluded(p.partitions[i].Topic) {
-		return false
-	}
-	for j, id := range replicas[1:] {
-		if leads[replicas[0]]-leads[id] < 2 || slices.Contains(p.ExcludedForLeadership, id) {
-			continue
-		}
-		leads[replicas[0]]--
-		leads[id]++
-		replicas[0], replicas[j+1] = id, replicas[0]
-		return true
-	}
-	return false
 }
 
 // last moves the replicas that it is told to the end.

@@ -195,7 +195,7 @@ func TestDisks(t *testing.T) {
 			t.Errorf("%s: %v", want, err)
 		}
 	}
-	if moves := EvenDisks(disks(6, 0, -1)); len(moves) != 3 || moves[0].From != "/a" || moves[0].To != "/b" {
+	if moves, err := EvenDisks(disks(6, 0, -1)); err != nil || len(moves) != 3 || moves[0].From != "/a" || moves[0].To != "/b" {
 		t.Errorf("got %v", moves)
 	}
 }
