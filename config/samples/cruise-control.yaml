@@ -1,5 +1,5 @@
-# A cluster with Cruise Control. Koperator rebalances onto new brokers and volumes, and drains removed ones before it
-# deletes them. To cancel a removal, restore the broker or volume in the spec.
+# A cluster that uses Cruise Control instead of the built-in rebalancer (rebalancing.yaml), to balance CPU and network
+# load as well.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:

@@ -44,3 +44,5 @@ spec:
   - {name: internal, port: 9093}
   # The worker node label that holds the rack name. Kafka spreads each partition's replicas across racks.
   rackAwareness: {nodeLabel: example.com/rack}
+  # Moves data when you add or remove brokers and volumes.
+  rebalancing: {}

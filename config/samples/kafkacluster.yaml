@@ -28,3 +28,5 @@ spec:
   listeners:
   - {name: internal, port: 9093}
   rackAwareness: {}
+  # Moves data when you add or remove brokers and volumes.
+  rebalancing: {}

@@ -15,6 +15,7 @@ resources:
 - node-ports.yaml
 - overlay
 - production.yaml
+- rebalancing.yaml
 - small.yaml
 - operation-demote.yaml
 - operation-rebalance.yaml

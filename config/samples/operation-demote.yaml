@@ -5,6 +5,6 @@ kind: CruiseControlOperation
 metadata:
   name: demote-101
 spec:
-  clusterRef: {name: balanced}
+  clusterRef: {name: rebalanced}
   type: DemoteBrokers
   brokers: [101]

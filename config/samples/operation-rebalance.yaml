@@ -8,7 +8,7 @@ kind: CruiseControlOperation
 metadata:
   name: rebalance
 spec:
-  clusterRef: {name: balanced}
+  clusterRef: {name: rebalanced}
   type: Rebalance
   approval: Manual
   # You can change this while data moves.

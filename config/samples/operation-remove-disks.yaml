@@ -7,7 +7,7 @@ kind: CruiseControlOperation
 metadata:
   name: empty-volumes
 spec:
-  clusterRef: {name: balanced}
+  clusterRef: {name: rebalanced}
   type: RemoveDisks
   volumes:
   - {broker: 100, names: [b]}

@@ -4,7 +4,7 @@ kind: CruiseControlOperation
 metadata:
   name: three-replicas
 spec:
-  clusterRef: {name: balanced}
+  clusterRef: {name: rebalanced}
   type: ChangeReplicationFactor
   topics: {names: [audit, orders-*], replicationFactor: 3}
   replicationThrottle: 50Mi

@@ -63,8 +63,7 @@ spec:
   # Throttles producers when a volume is 85% full, which buys time to expand it.
   diskBrake: {}
 
-  # Cruise Control rebalances onto new brokers and volumes, and drains those that you remove. Without a rebalancing engine,
-  # you must reassign partitions manually. cruise-control.yaml shows all settings. Its metrics reporter needs Kafka 4.3 or earlier.
-  # cruiseControl:
-  #   image: registry.example.com/cruise-control:2.5.146
-  #   automation: {replicationThrottle: 100Mi}
+  # Moves data onto new brokers and volumes, and drains those that you remove. The throttle, in bytes per second for each
+  # broker, leaves bandwidth for clients. rebalancing.yaml shows more settings.
+  rebalancing:
+    replicationThrottle: 100Mi
