@@ -120,9 +120,10 @@ func (m *machine) noteProgress(p, before *v1beta1.OperationProgress, parts ...pa
 	m.estimate(p)
 }
 
-// noteRate is the speed of late: what moved since something last had.
+// noteRate updates the moving average of the speed. The first few bytes are left out: nearly empty partitions finish first, and would give
+// an ETA of days.
 func (m *machine) noteRate(p, before *v1beta1.OperationProgress) {
-	if before.LastAdvance == nil || p.DataMoved <= before.DataMoved {
+	if before.LastAdvance == nil || p.DataMoved <= before.DataMoved || p.DataMoved < min(p.DataTotal/100, 16*megabyte) {
 		return
 	}
 	seconds := m.Now.Sub(before.LastAdvance.Time).Seconds()
