@@ -162,7 +162,7 @@ func TestFormerControllerIsUnregisteredForAnUpgrade(t *testing.T) {
 	w.Must(err)
 	s.quorum = &quorum
 	for id, isUnregistered := range map[int]bool{7: true, 2: false} {
-		err := s.handleRefusal(w, fmt.Errorf("Controller %d only supports versions 7-33", id)) //nolint:staticcheck // Kafka's words
+		err := s.handleRefusal(w, fmt.Errorf("Controller %d only supports versions 7-33", id))
 		if got := strings.Contains(fmt.Sprint(w.kafka.Changes()), fmt.Sprintf("UnregisterController(%d)", id)); got != isUnregistered || (err == nil) != isUnregistered {
 			t.Errorf("controller %d: %v, and Kafka was told %v", id, err, w.kafka.Changes())
 		}

@@ -205,7 +205,7 @@ const quickCopy = 100 << 20
 // that property at the number of replicas and counts a new one at once, so they would refuse acks=all writes until the copy is complete.
 func (f Facts) pinUnwritable(model placement.Cluster) {
 	for i := range model.Partitions {
-		if p := &model.Partitions[i]; len(p.Replicas) < int(f.Kafka.Partitions[i].MinISR) && p.Bytes > quickCopy {
+		if p := &model.Partitions[i]; len(p.Replicas) < f.Kafka.Partitions[i].MinISR && p.Bytes > quickCopy {
 			p.Pinned = true
 		}
 	}

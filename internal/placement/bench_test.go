@@ -14,7 +14,7 @@ func largeCluster(partitions int, skew float64) Cluster {
 	r := rand.New(rand.NewPCG(1, 2))
 	var c Cluster
 	for id := range int32(100) {
-		c.Brokers = append(c.Brokers, newBroker(id, string(rune('a'+id%4)), 1<<50))
+		c.Brokers = append(c.Brokers, newBroker(id, string('a'+id%4), 1<<50))
 	}
 	var topic string
 	var typical float64
