@@ -26,8 +26,8 @@ const (
 
 // ambushes are the events that wait for a request.
 type ambushes struct {
-	// waiting are those of a story that is replayed.
-	waiting []Event
+	// missed are the indexes of a replayed story's events that have not met their request yet, and waiting those of them that are due.
+	missed, waiting []int
 	// sent has the requests by their kind.
 	sent map[string]sent
 	// chance makes up new ones; nil in a replay.
@@ -85,10 +85,12 @@ func latest(a, b time.Time) time.Time {
 
 func (r *run) spring(request string) {
 	all := r.waiting
-	r.waiting = slices.DeleteFunc(slices.Clone(all), func(e Event) bool { return e.During == request })
-	for _, e := range all {
-		if e.During == request {
-			r.happen(e)
+	matches := func(i int) bool { return r.story.Events[i].During == request }
+	r.waiting = slices.DeleteFunc(slices.Clone(all), matches)
+	for _, i := range all {
+		if matches(i) {
+			r.missed = slices.DeleteFunc(r.missed, func(other int) bool { return other == i })
+			r.happen(r.story.Events[i])
 		}
 	}
 }

@@ -46,6 +46,8 @@ type Result struct {
 	Lasted time.Duration
 	// Reconciles counts the passes of all programs.
 	Reconciles int
+	// Missed are the indexes of the story's events that were never injected, because their request did not come.
+	Missed []int
 }
 
 // Options are for those who want to know more.
@@ -239,10 +241,13 @@ func Replay(s Story, o Options) Result {
 	r := begin(s, o)
 	r.expect(s.Unaided)
 	last := time.Duration(0)
-	for _, e := range s.Events {
+	for i, e := range s.Events {
+		if e.During != "" {
+			r.missed = append(r.missed, i)
+		}
 		r.After(e.At.Duration, func() {
 			if e.During != "" {
-				r.waiting = append(r.waiting, e)
+				r.waiting = append(r.waiting, i)
 				return
 			}
 			r.happen(e)
@@ -312,7 +317,7 @@ func (r *run) end() Result {
 	r.calmDown()
 	r.settle(6)
 	r.outliveAlerts()
-	result := Result{Story: r.story, Broken: r.broken, Lasted: r.Elapsed()}
+	result := Result{Story: r.story, Broken: r.broken, Lasted: r.Elapsed(), Missed: r.missed}
 	for _, p := range r.Programs {
 		result.Reconciles += p.Reconciles
 	}

@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -9,7 +10,9 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/internal/testenv"
@@ -129,25 +132,54 @@ func luck(story Story) int {
 	return 2
 }
 
+// checkStory replays a story under some seeds. Whether a request comes can depend on timing, so one replay that injects all faults is enough.
+func checkStory(story Story, seeds int) error {
+	var missed []string
+	isComplete := false
+	for range seeds {
+		result := Replay(story, Options{})
+		switch {
+		case result.Broken == nil:
+		case result.Broken.Rule == story.Breaks:
+			return nil
+		default:
+			return fmt.Errorf("seed %d: %s: %s\n%s", story.Seed, result.Broken.Rule, result.Broken.How, story.Tell())
+		}
+		isComplete = isComplete || len(result.Missed) == 0
+		for _, i := range result.Missed {
+			missed = append(missed, fmt.Sprintf("seed %d: %s", story.Seed, story.Events[i]))
+		}
+		story.Seed++
+	}
+	if !isComplete {
+		return fmt.Errorf("no replay injects all faults: correct `during` or `at` of these events, whose request never came\n%s", strings.Join(missed, "\n"))
+	}
+	if story.Breaks != "" {
+		return errors.New("the bug is fixed: remove `breaks` and `fault` from the story")
+	}
+	return nil
+}
+
 // A story of the past breaks no rule any more. One that is marked still breaks its rule, and no other.
 func TestStories(t *testing.T) {
 	for name, story := range readStories(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			for range luck(story) {
-				result := Replay(story, Options{})
-				switch {
-				case result.Broken == nil:
-					story.Seed++
-					continue
-				case result.Broken.Rule != story.Breaks:
-					t.Errorf("seed %d: %s: %s\n%s", story.Seed, result.Broken.Rule, result.Broken.How, story.Tell())
-				}
-				return
-			}
-			if story.Breaks != "" {
-				t.Errorf("the fault is mended: remove `breaks` and `fault` from stories/%s.yaml", name)
+			if err := checkStory(story, luck(story)); err != nil {
+				t.Error(err)
 			}
 		})
+	}
+}
+
+func TestStoryFailsIfAFaultIsNotInjected(t *testing.T) {
+	t.Parallel()
+	const sent, neverSent = "broker-manager: asks Kafka for its metadata", "broker-manager: get Nothing"
+	story := Story{Seed: 1, Brokers: 3, Ends: &metav1.Duration{Duration: 5 * time.Minute}}
+	for _, request := range []string{sent, neverSent} {
+		story.Events = append(story.Events, Event{What: hasBadRequest, Name: "broker-manager", How: "waits for", During: request})
+	}
+	if err := checkStory(story, 1); err == nil || !strings.Contains(err.Error(), neverSent) || strings.Contains(err.Error(), sent) {
+		t.Errorf("want an error that names only the request that is never sent, got: %v", err)
 	}
 }

@@ -81,11 +81,6 @@ events:
         schedule: '*/30 * * * *'
   what: 'is edited for a while: windows'
 - at: 31.564975883s
-  during: 'cruisecontrol-manager: delete ConfigMap cruise-control'
-  how: waits for
-  name: cruisecontrol-manager
-  what: has trouble with a request
-- at: 31.564975883s
   during: 'broker-manager: delete Pod'
   how: waits for
   name: broker-manager
@@ -106,16 +101,6 @@ events:
   kind: Pod
   name: orders-100
   what: is deleted by a person
-- at: 47.376711052s
-  during: 'cruisecontrol-manager: delete ServiceAccount cruise-control'
-  how: waits for
-  name: cruisecontrol-manager
-  what: has trouble with a request
-- at: 47.376711052s
-  during: 'cruisecontrol-manager: delete ServiceAccount cruise-control'
-  for: 21.830256672s
-  name: b1
-  what: is drained
 - at: 56.087848924s
   during: 'broker-manager: create Pod'
   how: is refused

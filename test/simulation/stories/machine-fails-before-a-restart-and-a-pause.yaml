@@ -58,11 +58,6 @@ events:
   for: 31m39.388384298s
   name: c2
   what: goes down
-- at: 6m55.36418874s
-  during: 'broker-manager: update Lease disruption'
-  for: 40m21.709298773s
-  name: c1
-  what: goes down
 - at: 28m18.781063276s
   for: 55m7.720482711s
   set:

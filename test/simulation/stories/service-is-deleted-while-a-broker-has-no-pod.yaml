@@ -140,26 +140,20 @@ events:
   how: waits for
   name: broker-manager
   what: has trouble with a request
-- at: 7m0.998577278s
-  during: 'broker-manager: apply *v1.SecretApplyConfiguration'
-  how: waits for
-  name: broker-manager
-  what: has trouble with a request
 - at: 8m51.766484718s
   node: 103
   what: is evicted by its kubelet
 - at: 8m58.904823214s
-  during: 'broker-manager: apply *v1.SecretApplyConfiguration'
+  during: 'broker-manager: create Pod'
   how: waits for
   name: broker-manager
   what: has trouble with a request
 - at: 8m58.904823214s
-  during: 'broker-manager: apply *v1.SecretApplyConfiguration'
   kind: Pod
   name: orders-2
   what: is deleted by a person
-- at: 9m2.962191828s
-  during: 'broker-manager: apply *v1.SecretApplyConfiguration'
+- at: 8m58.904823214s
+  during: 'broker-manager: create Pod'
   kind: Service
   name: orders-external-public
   what: is deleted by a person
