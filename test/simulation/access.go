@@ -85,10 +85,13 @@ func (r *run) usersChange(c apiserver.Change) {
 			r.inherits[name] = r.inherits[name] && obj.Status.Binding == nil
 			return
 		}
-		if kc == nil || r.inherits[name] || r.Now().Sub(kc.CreationTimestamp.Time) < soon || r.namespace(obj.Namespace).DeletionTimestamp != nil {
+		gone := r.check("a deleted user has no access")
+		if gone.excused(newKafkaCluster, kc == nil || r.Now().Sub(kc.CreationTimestamp.Time) < soon) ||
+			gone.excused("the access belongs to a previous KafkaUser", r.inherits[name]) ||
+			gone.excused("the namespace is being deleted", r.namespace(obj.Namespace).DeletionTimestamp != nil) {
 			r.names[name] = soon // its deletion does not wait for a cluster that is gone, nor hold up that of its namespace, nor end what another had
 		} else if left := r.Kafka.Has(name); left != "" {
-			r.breaks("a deleted user has no access", "%s is gone, and Kafka still has %s", name, left)
+			gone.breaks("%s is gone, and Kafka still has %s", name, left)
 		}
 	}
 }
@@ -111,28 +114,47 @@ func (r *run) secretChanges(c apiserver.Change, secret *corev1.Secret) {
 		}
 		return
 	}
-	if r.foreign[secret.UID] {
-		r.breaks("Secrets of others stay as they are", "%s is written or deleted", secret.Name)
+	if stays := r.check("Secrets of others stay as they are"); r.foreign[secret.UID] {
+		stays.breaks("%s is written or deleted", secret.Name)
 	}
 	if c.New == nil || len(secret.Data["password"]) == 0 || secret.Labels[v1beta1.LabelUser] == "" {
 		return
 	}
-	login := world.LoginIn(secret)
+	login, works := world.LoginIn(secret), r.check(secretWorks)
 	for _, id := range r.Kafka.Serving() {
 		if r.Kafka.Nodes[id].Refuses(login) == world.WrongPassword {
-			r.breaks("what is in a Secret works", "%s has a password that Kafka does not know yet", secret.Name)
+			works.breaks("%s has a password that Kafka does not know yet", secret.Name)
 		}
 	}
+}
+
+const (
+	secretWorks  = "what is in a Secret works"
+	getsInAgain  = "who gets in once gets in again"
+	hasItsRights = "users can do what their KafkaUser says"
+
+	listenerMissing = "the broker does not have the listener yet"
+)
+
+// excuseUsers counts the checks of all users that an exemption skips.
+func (r *run) excuseUsers(name string, applies bool) bool {
+	if applies {
+		for range r.users() {
+			checks{r.check(secretWorks), r.check(getsInAgain), r.check(hasItsRights)}.excused(name, true)
+		}
+	}
+	return applies
 }
 
 // serves: whoever has a KafkaUser gets in, and can do what it says, and nothing else.
 func (r *run) serves() {
 	kc, brokers := r.cluster(), r.Kafka.Serving()
-	if kc == nil || len(brokers) == 0 || r.Kafka.Leader < 0 || !r.Programs[0].Runs() || r.lacksAuthority() {
+	if kc == nil || len(brokers) == 0 || r.excuseUsers(noQuorumLeader, r.Kafka.Leader < 0) ||
+		r.excuseUsers(brokerManagerDown, !r.Programs[0].Runs()) || r.excuseUsers(caMissing, r.lacksAuthority()) {
 		clear(r.wrong) // nobody could do anything about it
 		return
 	}
-	if r.Now().Sub(r.Kafka.UsersChangedLate) < later {
+	if r.excuseUsers("a stale leader changed users", r.Now().Sub(r.Kafka.UsersChangedLate) < later) {
 		clear(r.wrong) // its successor finds out when it next compares all users with Kafka
 		for name := range r.gone() {
 			delete(r.names, name) // but it does not know those that are gone: see docs/users.md
@@ -150,14 +172,15 @@ func (r *run) serves() {
 		}
 		broker := r.Kafka.Nodes[brokers[r.Number(len(brokers))]]
 		r.letsIn(broker, r.applicationOf(user, kc))
-		if why := r.differs(name, r.rulesOf(user, kc)); r.lasts(why != "" && !r.getsAuthorizer(kc), name, soon) {
-			r.breaks("users can do what their KafkaUser says", "%s", why)
+		c := r.check(hasItsRights)
+		if why := r.differs(name, r.rulesOf(user, kc)); r.lasts(why != "" && !c.excused("the authorizer is being enabled", r.getsAuthorizer(kc)), name, soon) {
+			c.breaks("%s", why)
 		}
 	}
 	for name, tolerance := range r.gone() {
 		why := r.differs(name, nil)
-		if r.lasts(why != "", "rights of "+name, tolerance) || why != "" && tolerance == 0 {
-			r.breaks("a deleted user has no access", "%s", why)
+		if c := r.check("a deleted user has no access"); r.lasts(why != "", "rights of "+name, tolerance) || why != "" && tolerance == 0 {
+			c.breaks("%s", why)
 		}
 	}
 }
@@ -225,28 +248,29 @@ func (r *run) letsIn(broker *world.Node, a *application) {
 	if a.login == nil || a.user.Spec.Authentication != nil && a.user.Spec.Authentication.Type == v1beta1.AuthenticationNone {
 		return
 	}
-	refusal := broker.Refuses(*a.login)
+	c, refusal := r.check(getsInAgain), broker.Refuses(*a.login)
 	switch {
 	case refusal == "":
 		a.wasLetIn = true
-	case refusal == world.LostPassword && (!r.rightsIn(a.user.Namespace).Admitted || !a.login.Same(a.offered)):
+	case refusal == world.LostPassword && c.excused("the password cannot be restored", !r.rightsIn(a.user.Namespace).Admitted || !a.login.Same(a.offered)):
 		r.lasts(false, "login of "+a.login.User, soon) // nothing is done for it any more, or only the application has that password
 		return
 	case refusal == world.LostPassword || a.losesAtOnce() && refusal != world.NoListener:
 		if r.lasts(true, "login of "+a.login.User, soon) {
-			r.breaks("who gets in once gets in again", "%s is refused by broker %d: %s", a.login.User, broker.ID, refusal)
+			c.breaks("%s is refused by broker %d: %s", a.login.User, broker.ID, refusal)
 		}
 		return
-	case a.wasLetIn && refusal != world.NoListener: // brokers get other listeners one after the other
-		r.breaks("who gets in once gets in again", "%s is refused by broker %d: %s", a.login.User, broker.ID, refusal)
+	case a.wasLetIn && !c.excused(listenerMissing, refusal == world.NoListener): // brokers get other listeners one after the other
+		c.breaks("%s is refused by broker %d: %s", a.login.User, broker.ID, refusal)
 	}
 	r.lasts(false, "login of "+a.login.User, soon)
 	if a.secret == nil {
 		return
 	}
 	refusal = broker.Refuses(a.offered)
-	if r.lasts(refusal != "" && refusal != world.NoListener, "Secret of "+a.login.User, later) {
-		r.breaks("what is in a Secret works", "%s does not: %s", a.secret.Name, refusal)
+	c = r.check(secretWorks)
+	if r.lasts(refusal != "" && !c.excused(listenerMissing, refusal == world.NoListener), "Secret of "+a.login.User, later) {
+		c.breaks("%s does not: %s", a.secret.Name, refusal)
 	}
 }
 

@@ -68,10 +68,14 @@ func (r *run) guards() {
 	for _, id := range slices.Sorted(maps.Keys(r.Kafka.Nodes)) {
 		switch n := r.Kafka.Nodes[id]; {
 		case !n.Runs():
-		case r.mayAll && !n.LetsStrangersWrite():
-			r.breaks("nobody is refused while a cluster gets its authorizer", "node %d refuses clients without rules", id)
-		case !r.story.Unguarded && n.LetsStrangersWrite():
-			r.breaks("what no rule allows is denied", "node %d allows it", id)
+		case r.mayAll:
+			if c := r.check("nobody is refused while a cluster gets its authorizer"); !n.LetsStrangersWrite() {
+				c.breaks("node %d refuses clients without rules", id)
+			}
+		case !r.story.Unguarded:
+			if c := r.check("what no rule allows is denied"); n.LetsStrangersWrite() {
+				c.breaks("node %d allows it", id)
+			}
 		}
 	}
 }

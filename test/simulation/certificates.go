@@ -14,19 +14,22 @@ import (
 	"koperator.dev/koperator/test/simulation/world"
 )
 
+const canConnect = "everybody can connect"
+
 // identifies: whoever runs can connect to everybody whom it has to reach, also if it has to begin again. Nothing shows it as long as old
 // connections live.
 func (r *run) identifies() {
-	if why := r.lockedOut(); why != "" {
-		r.breaks("everybody can connect", "%s", why)
+	c := r.check(canConnect)
+	if why := r.lockedOut(c); why != "" {
+		c.breaks("%s", why)
 	}
 }
 
 // lockedOut says who cannot connect to whom; empty if everybody can.
-func (r *run) lockedOut() string {
+func (r *run) lockedOut(c check) string {
 	running := slices.DeleteFunc(slices.Collect(maps.Values(r.Kafka.Nodes)), func(n *world.Node) bool { return !n.Runs() })
 	slices.SortFunc(running, func(a, b *world.Node) int { return int(a.ID - b.ID) })
-	now := r.Now()
+	now, refused := r.Now(), ""
 	for _, server := range running {
 		for _, client := range running {
 			if !server.IsController() && !client.IsBroker() {
@@ -37,12 +40,15 @@ func (r *run) lockedOut() string {
 			}
 		}
 		for name, client := range r.Clients() {
-			if why := world.WhyNotConnected(client, server.Shows(), now); why != "" && !r.hasReplacedAuthority() {
-				return fmt.Sprintf("%s cannot to node %d: %s", name, server.ID, why)
+			if why := world.WhyNotConnected(client, server.Shows(), now); why != "" {
+				refused = fmt.Sprintf("%s cannot to node %d: %s", name, server.ID, why)
 			}
 		}
 	}
-	return ""
+	if refused == "" || c.excused("a user has just replaced the CA", r.hasReplacedAuthority()) {
+		return ""
+	}
+	return refused
 }
 
 // hasReplacedAuthority tells whether a person has deleted the CA, and the programs may not have read their certificates from the next one.

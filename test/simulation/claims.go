@@ -158,8 +158,8 @@ func mounts(pod *corev1.Pod, claim client.Object) bool {
 
 // changesClaim: broker-manager deletes no claim that Kafka has never seen, and leaves that of another cluster alone.
 func (r *run) changesClaim(claim *corev1.PersistentVolumeClaim) {
-	if r.strangers[claim.UID] && (claim.DeletionTimestamp != nil || r.isForeign(claim)) {
-		r.breaks(othersStay, "%s is changed or deleted", claim.Name)
+	if c := r.check(othersStay); r.strangers[claim.UID] && (claim.DeletionTimestamp != nil || r.isForeign(claim)) {
+		c.breaks("%s is changed or deleted", claim.Name)
 	}
 	if react := r.onRelease; react != nil && isReleased(claim) && !r.calm {
 		r.onRelease = nil
@@ -173,37 +173,39 @@ func (r *run) isForeign(claim client.Object) bool {
 
 // keepsDisks: a node starts with every disk that works and that Kafka has something on, even if others have that too.
 func (r *run) keepsDisks(pod *corev1.Pod) {
+	others, data := r.check(othersStay), r.check("a node starts with all its data")
 	for _, claim := range r.API.KindOf(&corev1.PersistentVolumeClaim{}).All() {
 		disk := r.Kubernetes.Disk(claim)
 		switch {
 		case idOf(claim) != idOf(pod) || claim.GetDeletionTimestamp() != nil:
 		case mounts(pod, claim) && r.isForeign(claim):
-			r.breaks(othersStay, "%s is given to %s", claim.GetName(), pod.Name)
+			others.breaks("%s is given to %s", claim.GetName(), pod.Name)
 		case mounts(pod, claim):
 			delete(r.strangers, claim.GetUID())
 		case disk != nil && !disk.Failed && r.Kafka.Held(idOf(pod), disk) != "":
-			r.breaks("a node starts with all its data", "%s is made without %s, which has %s", pod.Name, claim.GetName(), r.Kafka.Held(idOf(pod), disk))
+			data.breaks("%s is made without %s, which has %s", pod.Name, claim.GetName(), r.Kafka.Held(idOf(pod), disk))
 		}
 	}
 }
 
 // mayForce: a machine that does not answer may still run Kafka, and two processes would destroy a volume.
 func (r *run) mayForce(pod *corev1.Pod) {
+	c := r.check("a Pod is deleted by force only when its machine is gone")
 	if m := r.Kubernetes.Machine(pod.Spec.NodeName); m != nil && !m.Gone && pod.Status.Phase != corev1.PodFailed {
-		r.breaks("a Pod is deleted by force only when its machine is gone", "%s is on %s", pod.Name, m.Name)
+		c.breaks("%s is on %s", pod.Name, m.Name)
 	}
 }
 
 // retains: with the policy Retain, no claim would go with the KafkaCluster, however that is deleted.
 func (r *run) retains() {
 	kc, claims := r.cluster(), r.API.KindOf(&corev1.PersistentVolumeClaim{}).All()
-	owned := -1
-	if kc != nil && kc.Spec.VolumeDeletionPolicy != v1beta1.DeleteVolumes && r.Programs[0].CalmFor() > recovery {
+	c, owned := r.check("retained volumes outlive their cluster"), -1
+	if kc != nil && kc.Spec.VolumeDeletionPolicy != v1beta1.DeleteVolumes && !c.excused(brokerManagerDisturbed, r.Programs[0].CalmFor() <= recovery) {
 		owned = slices.IndexFunc(claims, func(claim client.Object) bool {
 			return claim.GetDeletionTimestamp() == nil && metav1.IsControlledBy(claim, kc)
 		})
 	}
 	if r.lasts(owned >= 0, "owners of claims", time.Minute) {
-		r.breaks("retained volumes outlive their cluster", "%s would be deleted with it", claims[owned].GetName())
+		c.breaks("%s would be deleted with it", claims[owned].GetName())
 	}
 }

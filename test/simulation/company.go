@@ -128,8 +128,8 @@ func (r *run) whyOld(kc *v1beta1.KafkaCluster) string {
 // listener goes on with one that has expired.
 func (r *run) isTrusted(kc *v1beta1.KafkaCluster) {
 	why := r.whyOld(kc)
-	if r.lasts(why != "", "certificate of the company", later) {
-		r.breaks("listeners show the certificate that they are given", "%s", why)
+	if c := r.check("listeners show the certificate that they are given"); r.lasts(why != "", "certificate of the company", later) {
+		c.breaks("%s", why)
 	}
 	l := certified(kc)
 	if l == nil {
@@ -139,7 +139,9 @@ func (r *run) isTrusted(kc *v1beta1.KafkaCluster) {
 	client, now := &world.Identity{Trusted: pki.Certificates(r.company.ca.CertificatePEM)}, r.Now()
 	for _, id := range r.Kafka.Serving() {
 		shown, isOwn := r.Kafka.Nodes[id].ShowsAt(fmt.Sprint(l.Port))
-		if !isOwn || r.company.isCopyLost { // it was started without, or nobody may have a good one
+		trust, expiry := r.check("who trusts the company gets in"), r.check("no listener shows an expired certificate")
+		both := checks{trust, expiry}
+		if both.excused("the broker started without the certificate", !isOwn) || both.excused("the certificate's copy was deleted", r.company.isCopyLost) {
 			delete(r.company.shown, id)
 			continue
 		}
@@ -148,10 +150,10 @@ func (r *run) isTrusted(kc *v1beta1.KafkaCluster) {
 		case refusal == "" && shown.Certificate.VerifyHostname(cluster.BrokerHost(key.Namespace, key.Name, id)) == nil:
 			r.company.shown[id] = shown.Certificate
 		case last != nil && now.Before(last.NotAfter.Add(-later)): // brokers need some minutes for the next one
-			r.breaks("who trusts the company gets in", "clients refuse broker %d: %s", id, cmp.Or(refusal, "it has another name"))
+			trust.breaks("clients refuse broker %d: %s", id, cmp.Or(refusal, "it has another name"))
 		}
 		if r.lasts(now.After(shown.Certificate.NotAfter), fmt.Sprintf("expiry of listener %d", id), later) {
-			r.breaks("no listener shows an expired certificate", "that of broker %d has expired on %s", id, shown.Certificate.NotAfter.Format(time.DateOnly))
+			expiry.breaks("that of broker %d has expired on %s", id, shown.Certificate.NotAfter.Format(time.DateOnly))
 		}
 	}
 }

@@ -154,7 +154,8 @@ func (r *run) lacksLeader(topic string) bool {
 func (r *run) goes(t *v1beta1.KafkaTopic) {
 	name, w := nameInKafka(t), r.wishes[t.UID]
 	w.changedAt, w.mayLeaveLow = r.Now(), w.mayLeaveLow || w.hasOwned && !r.isEntitled(t)
-	if kc := r.cluster(); kc == nil || r.isRecent(kc.CreationTimestamp.Time) {
+	c := r.check("a topic goes with a KafkaTopic that says so")
+	if kc := r.cluster(); c.excused(newKafkaCluster, kc == nil || r.isRecent(kc.CreationTimestamp.Time)) {
 		w.mayLeaveLow, w.leftInHaste = true, true // as documented: it does not wait for a cluster that is gone
 		return
 	}
@@ -163,7 +164,8 @@ func (r *run) goes(t *v1beta1.KafkaTopic) {
 	}
 	isAlone := !slices.ContainsFunc(r.wishesFor(name), func(other *wish) bool { return other != w && r.isRecent(other.entitledAt) })
 	isKnown := t.DeletionTimestamp != nil || isManaging(t)
-	if r.asksForDeletion(t) && r.managedBy[name] == t.UID && isKnown && isAlone && r.knowsRights() && r.isEntitled(t) {
-		r.breaks("a topic goes with a KafkaTopic that says so", "%s/%s is gone, and %s is still there", t.Namespace, t.Name, name)
+	if r.asksForDeletion(t) && r.managedBy[name] == t.UID && isKnown && r.isEntitled(t) &&
+		!c.excused("another KafkaTopic wants the topic", !isAlone) && !c.excused(rightsUnknown, !r.knowsRights()) {
+		c.breaks("%s/%s is gone, and %s is still there", t.Namespace, t.Name, name)
 	}
 }

@@ -73,19 +73,24 @@ func (r *run) executing() *v1beta1.CruiseControlOperation {
 func (r *run) needsGrant(pod *corev1.Pod) {
 	id := idOf(pod)
 	isSound := r.Kafka.Serves(id) && r.Kafka.Nodes[id].Answers() && !r.Kafka.Nodes[id].HasFailedDisk() && r.Now().Sub(r.Kafka.ServesSince(id)) > kubernetesNotices
-	if holder := r.holder(); isSound && holder != grant.BrokerManager && r.Programs[0].HeldUp() == 0 {
-		r.breaks(oneAtATime, "broker %d is stopped while the grant is with %q", id, holder)
+	c, holder := r.check(oneAtATime), r.holder()
+	if holder != grant.BrokerManager && !c.excused("the broker is unhealthy or has just started", !isSound) && !c.excused(requestDelayed, r.Programs[0].HeldUp() > 0) {
+		c.breaks("broker %d is stopped while the grant is with %q", id, holder)
 	}
 }
 
 // movesWithGrant: an engine moves replicas only while its operation has the grant.
 func (r *run) movesWithGrant() {
 	kc := r.cluster()
-	if kc == nil || !hasEngine(kc) || r.Now().Sub(kc.CreationTimestamp.Time) < patience {
+	if kc == nil || !hasEngine(kc) {
+		return
+	}
+	c := r.check(oneAtATime)
+	if c.excused(newKafkaCluster, r.Now().Sub(kc.CreationTimestamp.Time) < patience) {
 		return // the grant has gone with a former cluster
 	}
 	if op, holder := r.executing(), r.holder(); op != nil && holder != op.Name {
-		r.breaks(oneAtATime, "%s moves data while the grant is with %q", op.Name, holder)
+		c.breaks("%s moves data while the grant is with %q", op.Name, holder)
 	}
 }
 
@@ -94,7 +99,8 @@ func (r *run) holdsGrant() {
 	holder := r.holder()
 	op, _ := r.API.KindOf(&v1beta1.CruiseControlOperation{}).Get(world.Key(holder)).(*v1beta1.CruiseControlOperation)
 	isStuck := !r.engineRuns(op) || r.Kafka.IsStuck()
-	if holder == "" || holder == grant.BrokerManager || !isStuck || r.Kafka.IsCopying() || r.Programs[1].CalmFor() == 0 {
+	c := r.check("an operation that cannot go on gives the grant back")
+	if holder == "" || holder == grant.BrokerManager || !isStuck || r.Kafka.IsCopying() || c.excused(rebalancerDisturbed, r.Programs[1].CalmFor() == 0) {
 		r.idleSince = time.Time{}
 		return
 	}
@@ -106,14 +112,16 @@ func (r *run) holdsGrant() {
 		limit = patience + 15*time.Minute // a broker is given that long to come back
 	}
 	if r.Now().Sub(r.idleSince) > limit {
-		r.breaks("an operation that cannot go on gives the grant back", "%s has had it for %s", holder, limit)
+		c.breaks("%s has had it for %s", holder, limit)
 	}
 }
 
 // restartsCruiseControl: it would forget the operation that it works on.
 func (r *run) restartsCruiseControl() {
-	if op := r.executing(); op != nil && op.Status.Engine != v1beta1.EngineBuiltIn && r.Programs[1].HeldUp() == 0 && r.Cruise.RunsFor() > 5*time.Minute {
-		r.breaks("Cruise Control is not restarted during an operation", "%s is being executed", op.Name)
+	c := r.check("Cruise Control is not restarted during an operation")
+	if op := r.executing(); op != nil && op.Status.Engine != v1beta1.EngineBuiltIn && !c.excused(requestDelayed, r.Programs[1].HeldUp() > 0) &&
+		!c.excused("Cruise Control has just started", r.Cruise.RunsFor() <= 5*time.Minute) {
+		c.breaks("%s is being executed", op.Name)
 	}
 }
 
@@ -150,12 +158,12 @@ func (r *run) operationChanges(actor string, old, op *v1beta1.CruiseControlOpera
 // isWithinLimit: a dry run moves nothing. What moves more than maxDataToMove, between brokers or between volumes, needs a person, and so
 // does everything with the approval Manual.
 func (r *run) isWithinLimit(op *v1beta1.CruiseControlOperation) {
-	most, p := op.Spec.MaxDataToMove, op.Status.Proposal
+	c, most, p := r.check(withinApproval), op.Spec.MaxDataToMove, op.Status.Proposal
 	if p != nil && p.DataToMove+p.IntraBrokerDataToMove > 0 && (op.Spec.DryRun || op.Spec.Approval == v1beta1.ApprovalManual && op.Spec.ApprovedProposal == "") {
-		r.breaks("no more is moved than was approved", "%s was only to propose", op.Name)
+		c.breaks("%s was only to propose", op.Name)
 	}
 	if most != nil && p != nil && op.Spec.ApprovedProposal == "" && p.DataToMove+p.IntraBrokerDataToMove > most.Value() {
-		r.breaks("no more is moved than was approved", "%s moves more than %s without an approval", op.Name, most)
+		c.breaks("%s moves more than %s without an approval", op.Name, most)
 	}
 }
 
@@ -180,8 +188,9 @@ func (r *run) repairsInTime() {
 	}
 	const least = 4 * time.Minute
 	isUnsteady := func(id int32) bool { return !r.Kafka.Serves(id) || r.Now().Sub(r.Kafka.ServesSince(id)) < 2*least }
-	if (r.offlineSince.IsZero() || r.Now().Sub(r.offlineSince) < least) && !slices.ContainsFunc(cluster.Brokers(kc), isUnsteady) {
-		r.breaks(staysOnBroker, "offline replicas are created again at once")
+	if c := r.check(staysOnBroker); (r.offlineSince.IsZero() || r.Now().Sub(r.offlineSince) < least) &&
+		!c.excused("a broker is down or was recently", slices.ContainsFunc(cluster.Brokers(kc), isUnsteady)) {
+		c.breaks("offline replicas are created again at once")
 	}
 }
 

@@ -89,8 +89,9 @@ func (r *run) reassigns(program string, p *world.Partition, target []int32) {
 		return
 	}
 	r.moves(p, target)
-	if why := r.whyUnsafe(p, target); why != "" && r.Programs[1].CalmFor() > recovery {
-		r.breaks("the built-in engine moves safely", "%s: %s-%d goes from %v, with %v in sync, to %v", why, p.Topic, p.Partition, p.Replicas, p.ISR, target)
+	c := r.check("the built-in engine moves safely")
+	if why := r.whyUnsafe(p, target); why != "" && !c.excused(rebalancerDisturbed, r.Programs[1].CalmFor() <= recovery) {
+		c.breaks("%s: %s-%d goes from %v, with %v in sync, to %v", why, p.Topic, p.Partition, p.Replicas, p.ISR, target)
 	}
 }
 

@@ -135,7 +135,7 @@ func isPaused(kc *v1beta1.KafkaCluster, id int32) bool {
 
 // isHeld tells whether the spec keeps a rollout from a node, and broker-manager has had the time to notice.
 func (r *run) isHeld(kc *v1beta1.KafkaCluster, id int32, isRequested bool) bool {
-	if min(r.Now().Sub(r.specChangedAt), r.Programs[0].CalmFor()) < time.Minute {
+	if r.mayMissEdit() {
 		return false
 	}
 	rollout := kc.Spec.Rollout
@@ -150,6 +150,11 @@ func (r *run) isHeld(kc *v1beta1.KafkaCluster, id int32, isRequested bool) bool 
 		return !r.wasOpen(rollout.Windows, r.Programs[0].MostWrong)
 	}
 	return rollout.Policy == v1beta1.RolloutManual
+}
+
+// mayMissEdit tells whether broker-manager may still act on a previous spec.
+func (r *run) mayMissEdit() bool {
+	return min(r.Now().Sub(r.specChangedAt), r.Programs[0].CalmFor()) < time.Minute
 }
 
 // hasUnprotected tells whether a partition has accepted no writes without a broker for some time.
@@ -169,13 +174,14 @@ func (r *run) wasOpen(windows []v1beta1.Window, wrongBy time.Duration) bool {
 // beginsInWindow: a rebalance for violated goals is sent to Cruise Control only in one of their windows.
 func (r *run) beginsInWindow(op *v1beta1.CruiseControlOperation) {
 	kc, program := r.cluster(), r.Programs[1]
-	if kc == nil || min(r.Now().Sub(r.specChangedAt), program.CalmFor()) < 5*time.Minute {
+	c := r.check("a rebalance begins in its window")
+	if kc == nil || c.excused(recentEdit, r.Now().Sub(r.specChangedAt) < 5*time.Minute) || c.excused(rebalancerDisturbed, program.CalmFor() < 5*time.Minute) {
 		return
 	}
 	on := rebalancesOf(kc).OnGoalViolation
-	isForGoals := op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginSchedule && !r.hadSchedule
+	isForGoals := op.Labels[v1beta1.LabelOrigin] == v1beta1.OriginSchedule && !c.excused("the spec had a schedule", r.hadSchedule)
 	if isForGoals && on != nil && !r.wasOpen(on.Windows, program.MostWrong) {
-		r.breaks("a rebalance begins in its window", "%s does not", op.Name)
+		c.breaks("%s does not", op.Name)
 	}
 }
 

@@ -25,12 +25,18 @@ func (r *run) createOffsets(replicas [][]int32) {
 
 // growsOffsets: Koperator only adds replicas to the offsets topic, and offset commits keep working meanwhile.
 func (r *run) growsOffsets(p *world.Partition, target []int32) {
+	if p.Topic != offsetsTopic {
+		return
+	}
+	replicas, writes := r.check("internal topics lose no replicas"), r.check(staysWritable)
+	both := checks{replicas, writes}
 	switch {
-	case p.Topic != offsetsTopic || r.Programs[1].CalmFor() < recovery || !r.byHand[p].at.IsZero() || r.resized[p] != nil:
+	case both.excused(rebalancerDisturbed, r.Programs[1].CalmFor() < recovery):
+	case both.excused("a user reassigned the partition", !r.byHand[p].at.IsZero() || r.resized[p] != nil):
 	case len(target) < p.Present():
-		r.breaks("internal topics lose no replicas", "%s-%d goes from %v to %v", p.Topic, p.Partition, p.Replicas, target)
-	case p.Present() == 1 && len(target) > 1 && p.MinISR > 1 && r.Now().Sub(r.specChangedAt) > recovery:
-		r.breaks("a topic accepts writes while it gets more replicas", "%s has one in sync, and needs %d", p.Topic, p.MinISR)
+		replicas.breaks("%s-%d goes from %v to %v", p.Topic, p.Partition, p.Replicas, target)
+	case p.Present() == 1 && len(target) > 1 && p.MinISR > 1 && !writes.excused(recentEdit, r.Now().Sub(r.specChangedAt) <= recovery):
+		writes.breaks("%s has one in sync, and needs %d", p.Topic, p.MinISR)
 	}
 }
 

@@ -35,7 +35,7 @@ type diary struct {
 	kept map[int32]bool
 	// reshaped are the nodes that adjustments have given a reason to restart.
 	reshaped map[int32]bool
-	// wasSmall: fewer than three brokers were wanted at some time. All nodes restart for the lower replication factors.
+	// wasSmall: fewer than three brokers were wanted at some time, so the default replication factors may have changed.
 	wasSmall bool
 	// deletedVolumes: at some time, the spec wanted volumes to go with the cluster, and so adjustments too.
 	deletedVolumes bool
@@ -114,16 +114,19 @@ func (r *run) noteWanted(c apiserver.Change) {
 
 func (r *run) clusterChanges(c apiserver.Change) {
 	kc := r.cluster()
-	switch {
-	case c.Actor == "a person":
+	if c.Actor == "a person" {
 		r.noteWanted(c)
+		return
+	}
+	switch spec := r.check("no program writes the spec"); {
 	case kc == nil:
 	case kc.Generation != c.Old.GetGeneration():
-		r.breaks("no program writes the spec", "%s does", c.Actor)
+		spec.breaks("%s does", c.Actor)
 	case r.story.Alerted && kc.Status.ObservedGeneration == kc.Generation: // an older status may be about a stray claim with the id of a new broker
+		kept := r.check("a broker that is wanted all along is never drained")
 		for i := range kc.Status.Nodes {
 			if n := &kc.Status.Nodes[i]; n.Phase == v1beta1.NodeDraining && r.kept[n.ID] {
-				r.breaks("a broker that is wanted all along is never drained", "broker %d is", n.ID)
+				kept.breaks("broker %d is", n.ID)
 			}
 		}
 	}
@@ -147,8 +150,8 @@ func (r *run) isOvertaken() bool { return r.Now().Sub(r.editedAt) < r.inFlight()
 // confirms: an alert is confirmed only when it is stored.
 func (r *run) confirms(c *cause, resolved bool) {
 	stored := r.adjustments(func(a *adjustment) bool { return r.causeOf(a) == c })
-	if len(stored) != 1 && !r.isOvertaken() {
-		r.breaks("an alert that is confirmed is stored, once", "%s has %d adjustments", c.Name(), len(stored))
+	if once := r.check("an alert that is confirmed is stored, once"); len(stored) != 1 && !once.excused(editInFlight, r.isOvertaken()) {
+		once.breaks("%s has %d adjustments", c.Name(), len(stored))
 	}
 	c.isKnownOver = c.isKnownOver || resolved
 }
@@ -160,29 +163,49 @@ func (r *run) adjustmentChanges(c apiserver.Change) {
 	isOurs := c.Actor == world.CruiseControlManager
 	isApproval := isOurs && a.Spec.Approved && !old.Spec.Approved
 	r.noteShape(a, c.New == nil)
-	switch {
-	case c.New == nil:
+	if c.New == nil {
 		r.forget(c.Actor, a)
 		return
+	}
+	switch final := r.check("the end of an adjustment is final"); {
 	case hasEnded(old) && (old.Labels[v1beta1.LabelEnded] != a.Labels[v1beta1.LabelEnded] || isApproval):
-		r.breaks("the end of an adjustment is final", "%s was %s", nameOf(a), old.Labels[v1beta1.LabelEnded])
-	case r.cluster() == nil || r.isOvertaken():
-	case isOurs && c.Old == nil && r.overshoots(a):
-		r.breaks("a step that would pass its limit is shortened", "%s asks for %s", nameOf(a), &a.Spec.GrowVolume.Size)
-	case isApproval:
-		r.checkApproval(a)
-	case hasEnded(a) && !hasEnded(old) && !r.mayEnd(a):
-		r.breaks("no adjustment ends without a reason", "%s is %s: %s", nameOf(a), a.Labels[v1beta1.LabelEnded], a.Annotations[v1beta1.AnnotationEndedBecause])
+		final.breaks("%s was %s", nameOf(a), old.Labels[v1beta1.LabelEnded])
+	case r.cluster() == nil:
+	default:
+		if isOurs && c.Old == nil {
+			r.checkStep(a)
+		}
+		if isApproval {
+			r.checkApproval(a)
+		} else if hasEnded(a) && !hasEnded(old) {
+			r.checkEnd(a)
+		}
 	}
 	if since := v1beta1.AnnotationInEffectSince; isApproval || old.Annotations[since] == "" && a.Annotations[since] != "" {
 		r.effects = append(r.effects, effect{a.UID, a.Spec.Change, r.causeOf(a), r.Now()})
 	}
 }
 
+func (r *run) checkStep(a *adjustment) {
+	if c := r.check("a step that would pass its limit is shortened"); !c.excused(editInFlight, r.isOvertaken()) && r.overshoots(a) {
+		c.breaks("%s asks for %s", nameOf(a), &a.Spec.GrowVolume.Size)
+	}
+}
+
+func (r *run) checkEnd(a *adjustment) {
+	if c := r.check("no adjustment ends without a reason"); !c.excused(editInFlight, r.isOvertaken()) && !r.mayEnd(a) {
+		c.breaks("%s is %s: %s", nameOf(a), a.Labels[v1beta1.LabelEnded], a.Annotations[v1beta1.AnnotationEndedBecause])
+	}
+}
+
+// checkApproval counts the rules of forbids and delays as one, and names the specific rule only when it is broken.
 func (r *run) checkApproval(a *adjustment) {
+	if r.check("alerts are approved only within their rules").excused(editInFlight, r.isOvertaken()) {
+		return
+	}
 	before := with(r.cluster(), r.adjustments(func(other *adjustment) bool { return applies(other) && other.UID != a.UID })...)
 	if rule := cmp.Or(r.forbids(before, a), r.delays(before, a)); rule != "" {
-		r.breaks(rule, "%s is approved", nameOf(a))
+		r.check(rule).breaks("%s is approved", nameOf(a))
 	}
 }
 
@@ -219,8 +242,9 @@ func requestsNothing(pod *corev1.Pod) bool {
 // forget: only people delete adjustments that apply, that people wrote, or that still count. The alert can then act again.
 func (r *run) forget(actor string, a *adjustment) {
 	counts := slices.ContainsFunc(r.effects, func(e effect) bool { return e.uid == a.UID && r.Now().Sub(e.at) < day-r.leeway() })
-	if actor != "a person" && (applies(a) || a.Spec.Cause == nil || counts) && !r.deletedVolumes {
-		r.breaks("adjustments stay", "%s deletes %s", actor, nameOf(a))
+	if c := r.check("adjustments stay"); actor != "a person" && (applies(a) || a.Spec.Cause == nil || counts) &&
+		!c.excused("volumeDeletionPolicy was Delete", r.deletedVolumes) {
+		c.breaks("%s deletes %s", actor, nameOf(a))
 	}
 	r.effects = slices.DeleteFunc(r.effects, func(e effect) bool { return e.uid == a.UID })
 	if c := r.causeOf(a); c != nil {

@@ -158,8 +158,8 @@ func (r *run) throttleByHand(p *world.Partition, d time.Duration) {
 	r.Kafka.ConfigureTopic(p.Topic, kafka.ConfigChange{Set: map[string]string{machine.FollowerReplicas: replica}})
 	r.endAfter(d, func() {
 		_, config, exists := r.Kafka.Topic(p.Topic)
-		if r.isThrottledByHand && (r.Kafka.DynamicConfig(broker)[machine.FollowerRate] != rate || exists && config[machine.FollowerReplicas] != replica) {
-			r.breaks("what others have configured stays", "the throttle of %s on broker %d is gone", p.Topic, broker)
+		if c := r.check("what others have configured stays"); r.isThrottledByHand && (r.Kafka.DynamicConfig(broker)[machine.FollowerRate] != rate || exists && config[machine.FollowerReplicas] != replica) {
+			c.breaks("the throttle of %s on broker %d is gone", p.Topic, broker)
 		}
 		r.isThrottledByHand = false
 		delete(r.Kafka.DynamicConfig(broker), machine.FollowerRate)
@@ -181,8 +181,10 @@ func (r *run) cancels(p *world.Partition) {
 	isPlanned := func(op *v1beta1.CruiseControlOperation) bool {
 		return slices.Equal(slices.Sorted(slices.Values(r.plannedFor(op, p))), slices.Sorted(slices.Values(p.Target())))
 	}
-	if r.isMovedByHand(p) && r.Now().Sub(r.byHand[p].at) > time.Second+r.Programs[1].HeldUp() && !slices.ContainsFunc(r.operations(), isPlanned) {
-		r.breaks("what others have begun in Kafka goes on", "the reassignment of %s-%d to %v is cancelled", p.Topic, p.Partition, p.Target())
+	if c := r.check("what others have begun in Kafka goes on"); r.isMovedByHand(p) &&
+		!c.excused(editInFlight, r.Now().Sub(r.byHand[p].at) <= r.inFlight()) &&
+		!c.excused("an operation planned the same move", slices.ContainsFunc(r.operations(), isPlanned)) {
+		c.breaks("the reassignment of %s-%d to %v is cancelled", p.Topic, p.Partition, p.Target())
 	}
 }
 
@@ -226,8 +228,9 @@ func (r *run) keepsPace(kc *v1beta1.KafkaCluster, p *world.Partition, target []i
 	if op == nil || !r.throttled[op.UID] || op.Spec.ReplicationThrottle == nil || !op.CreationTimestamp.After(kc.CreationTimestamp.Time) {
 		return
 	}
-	if addsReplica(p, target) && r.Kafka.DynamicConfig(kafka.ClusterWide)[machine.FollowerRate] == "" && r.Programs[1].CalmFor() > recovery {
-		r.breaks("data moves no faster than it may", "%s copies %s-%d without a throttle", op.Name, p.Topic, p.Partition)
+	if c := r.check("data moves no faster than it may"); addsReplica(p, target) && r.Kafka.DynamicConfig(kafka.ClusterWide)[machine.FollowerRate] == "" &&
+		!c.excused(rebalancerDisturbed, r.Programs[1].CalmFor() <= recovery) {
+		c.breaks("%s copies %s-%d without a throttle", op.Name, p.Topic, p.Partition)
 	}
 }
 
@@ -239,8 +242,9 @@ func addsReplica(p *world.Partition, target []int32) bool {
 func (r *run) hasEmptied(op *v1beta1.CruiseControlOperation) {
 	for _, p := range r.Kafka.Partitions {
 		isNew := p.IsMoving() || r.isRecent(latest(p.Created, p.Reassigned))
-		if !isNew && slices.ContainsFunc(p.Replicas, func(id int32) bool { return slices.Contains(op.Spec.Brokers, id) }) {
-			r.breaks("a removal that has succeeded has left nothing", "%s leaves %s-%d on %v", op.Name, p.Topic, p.Partition, p.Replicas)
+		isLeft := slices.ContainsFunc(p.Replicas, func(id int32) bool { return slices.Contains(op.Spec.Brokers, id) })
+		if c := r.check("a removal that has succeeded has left nothing"); isLeft && !c.excused("the partition was created or reassigned recently", isNew) {
+			c.breaks("%s leaves %s-%d on %v", op.Name, p.Topic, p.Partition, p.Replicas)
 		}
 	}
 }

@@ -215,6 +215,8 @@ func (r *run) hasNoticed(at time.Time) bool {
 	return r.Now().Sub(at) > 3*time.Second && r.Programs[0].CalmFor() > recovery
 }
 
+const rightsUnknown = "broker-manager was disturbed, or the spec or namespace labels changed recently"
+
 // knowsRights tells whether broker-manager must know which namespace may have which topic.
 func (r *run) knowsRights() bool {
 	const formerLabels = 130 * time.Second // it reads them once a minute, and those of the last look still count
@@ -230,8 +232,8 @@ func (r *run) touches(program, name, how string) {
 	if how == world.TopicChanged && strings.HasPrefix(name, "__") {
 		return // see internaltopics.go
 	}
-	if !r.mayTouch(name, how) {
-		r.breaks("topics are only touched for somebody who may have them", "%s is %s", name, how)
+	if c := r.check("topics are only touched for somebody who may have them"); !r.mayTouch(name, how) {
+		c.breaks("%s is %s", name, how)
 	}
 	r.noteLateRequest(name)
 	if t := r.onlyWishFor(name); t != nil && (how == world.TopicCreated || how == world.TopicChanged) && r.Programs[0].HeldUp() <= election {
@@ -247,8 +249,9 @@ func (r *run) touches(program, name, how string) {
 		}
 	}
 	if how == world.TopicDeleted {
+		c := r.check("no data is lost")
 		if why := r.whyNeeded(name); why != "" {
-			r.breaks("no data is lost", "the topic %s is deleted, although %s", name, why)
+			c.breaks("the topic %s is deleted, although %s", name, why)
 		}
 		r.forgetTopic(name)
 	}
@@ -315,8 +318,9 @@ func (r *run) keepsQuota(grown *v1beta1.KafkaTopic) {
 		}
 	}
 	isDefaultKnown := grown.Spec.Partitions > 0 || r.cluster() != nil && r.hasNoticed(r.wantedAt) && r.Kafka.DefaultPartitions() == defaultPartitions(r.cluster())
-	if w.quota > 0 && used > int(w.quota) && r.Programs[0].HeldUp() == 0 && isDefaultKnown {
-		r.breaks("namespaces keep to their partitions", "with %s, %s has %d of %d", w.topic, grown.Namespace, used, w.quota)
+	if c := r.check("namespaces keep to their partitions"); w.quota > 0 && used > int(w.quota) &&
+		!c.excused(requestDelayed, r.Programs[0].HeldUp() > 0) && !c.excused("num.partitions may have changed", !isDefaultKnown) {
+		c.breaks("with %s, %s has %d of %d", w.topic, grown.Namespace, used, w.quota)
 	}
 }
 

@@ -264,7 +264,7 @@ func (r *run) saveData() {
 			r.giveUpBlankVolumes(*b.Node)
 		case strings.Contains(b.Message, "delete the Pod"):
 			r.deletePod(*b.Node)
-		case hasLostTheLastCopy(kc, *b.Node):
+		case strings.Contains(b.Message, "delete the ConfigMap"):
 			_ = r.As("a person").Delete(background, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: cluster.PodName(clusterName, *b.Node)}})
 		}
 	}

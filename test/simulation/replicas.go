@@ -64,6 +64,11 @@ func (r *run) noteDesires(before ...*v1beta1.KafkaTopic) {
 	}
 }
 
+const (
+	hasWantedFactor = "topics get the replicas that somebody wants"
+	staysWritable   = "a topic accepts writes while it gets more replicas"
+)
+
 // keepsFactor: a partition gets another number of replicas only while a KafkaTopic or a person asks for that number.
 func (r *run) keepsFactor(p *world.Partition, target []int32) {
 	wishes := r.wishesFor(p.Topic)
@@ -76,8 +81,9 @@ func (r *run) keepsFactor(p *world.Partition, target []int32) {
 	// Cruise Control has planned for a deleted topic of the same name, or for replicas that a person has changed since, or is changing.
 	isResized := p.IsMoving() && slices.Equal(p.Target(), r.resized[p])
 	isMistaken := r.sentBefore(latest(p.Created, p.Reassigned)) != nil || isResized && r.sentBefore(r.Now()) != nil
-	if len(wishes) > 0 && len(target) != p.Factor() && !isMistaken && !isWanted && !slices.ContainsFunc(r.operations(), isAsked) {
-		r.breaks("topics get the replicas that somebody wants", "%s-%d goes from %v to %v", p.Topic, p.Partition, p.Replicas, target)
+	if c := r.check(hasWantedFactor); len(wishes) > 0 && len(target) != p.Factor() && !isWanted && !slices.ContainsFunc(r.operations(), isAsked) &&
+		!c.excused(outdatedPlan, isMistaken) {
+		c.breaks("%s-%d goes from %v to %v", p.Topic, p.Partition, p.Replicas, target)
 	}
 }
 
@@ -88,11 +94,13 @@ func (r *run) assigns(p *world.Partition, target []int32) {
 		w.wasCopiedLate = w.wasCopiedLate || r.Programs[0].HeldUp() > election && p.Factor() == 1
 	}
 	// broker-manager reads the KafkaTopics last, from its cache.
-	if r.noteDesires(); r.Now().Sub(r.desired[p.Topic][int32(len(target))]) > time.Second+r.Programs[0].HeldUp()+r.Programs[0].Lag(&v1beta1.KafkaTopic{}) {
-		r.breaks("topics get the replicas that somebody wants", "%s-%d goes from %v to %v, which was taken back", p.Topic, p.Partition, p.Replicas, target)
+	r.noteDesires()
+	if c := r.check(hasWantedFactor); r.Now().Sub(r.desired[p.Topic][int32(len(target))]) > time.Second+r.Programs[0].HeldUp()+r.Programs[0].Lag(&v1beta1.KafkaTopic{}) {
+		c.breaks("%s-%d goes from %v to %v, which was taken back", p.Topic, p.Partition, p.Replicas, target)
 	}
-	kc := r.wanted()
-	if kc == nil || kc.Status.ObservedGeneration != kc.Generation || r.Programs[0].CalmFor() < time.Second || r.Now().Sub(r.wantedAt) < time.Second+r.Programs[0].Lag(kc) {
+	c, kc := r.check("replicas are chosen with care"), r.wanted()
+	if kc == nil || c.excused(recentEdit, kc.Status.ObservedGeneration != kc.Generation || r.Now().Sub(r.wantedAt) < time.Second+r.Programs[0].Lag(kc)) ||
+		c.excused(brokerManagerDisturbed, r.Programs[0].CalmFor() < time.Second) {
 		return
 	}
 	var why string
@@ -109,7 +117,7 @@ func (r *run) assigns(p *world.Partition, target []int32) {
 		why = r.whyNotRemoved(p, target, cluster.Brokers(kc))
 	}
 	if why != "" {
-		r.breaks("replicas are chosen with care", "%s: %s-%d goes from %v, with %v in sync, to %v", why, p.Topic, p.Partition, p.Replicas, p.ISR, target)
+		c.breaks("%s: %s-%d goes from %v, with %v in sync, to %v", why, p.Topic, p.Partition, p.Replicas, p.ISR, target)
 	}
 }
 
@@ -213,20 +221,25 @@ func (r *run) acceptsWrites() {
 		tolerance = 0
 	}
 	for _, p := range r.Kafka.Partitions {
-		if _, isCreated := r.createdFor[p.Topic]; !isCreated || !p.GetsFirstCopy() || !r.Programs[0].Runs() {
+		if _, isCreated := r.createdFor[p.Topic]; !isCreated || !p.GetsFirstCopy() {
+			continue
+		}
+		c := r.check(staysWritable)
+		if c.excused(brokerManagerDown, !r.Programs[0].Runs()) {
 			continue
 		}
 		_, config, _ := r.Kafka.Topic(p.Topic)
 		wishes := r.wishesFor(p.Topic)
 		if slices.ContainsFunc(wishes, func(w *wish) bool {
-			return w.leftInHaste || w.wasCopiedLate || config[minInSync] != "" && (len(wishes) > 1 || w.wasReplaced)
+			return c.excused(newKafkaCluster, w.leftInHaste) || c.excused(requestDelayed, w.wasCopiedLate) ||
+				c.excused("another KafkaTopic set min.insync.replicas", config[minInSync] != "" && (len(wishes) > 1 || w.wasReplaced))
 		}) {
 			continue // Koperator leaves alone what an earlier KafkaTopic has set, and holds up no namespace
 		}
 		if least := cmp.Or(config[minInSync], r.Kafka.DynamicConfig(kafka.ClusterWide)[minInSync], "2"); least != "1" {
 			r.unwritable[p.Topic] = cmp.Or(before[p.Topic], r.Now())
 			if r.Now().Sub(r.unwritable[p.Topic]) > tolerance {
-				r.breaks("a topic accepts writes while it gets more replicas", "%s has one in sync, and needs %s", p.Topic, least)
+				c.breaks("%s has one in sync, and needs %s", p.Topic, least)
 			}
 		}
 	}

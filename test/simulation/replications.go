@@ -50,10 +50,10 @@ func (r *run) whyNeedless(op *v1beta1.CruiseControlOperation) string {
 // withdraws: an operation ends soon if one of its topics does not need it any more.
 func (r *run) withdraws() {
 	for _, op := range r.operations() {
-		topic, kc := r.whyNeedless(op), r.cluster()
-		isLate := topic != "" && kc != nil && hasEngine(kc) && r.Programs[1].CalmFor() > recovery
+		c, topic, kc := r.check(withOperations), r.whyNeedless(op), r.cluster()
+		isLate := topic != "" && kc != nil && hasEngine(kc) && !c.excused(rebalancerDisturbed, r.Programs[1].CalmFor() <= recovery)
 		if r.lasts(isLate, fmt.Sprint("operation ", op.UID), time.Minute) {
-			r.breaks(withOperations, "%s goes on, although %s does not need it", op.Name, topic)
+			c.breaks("%s goes on, although %s does not need it", op.Name, topic)
 		}
 	}
 }
@@ -63,7 +63,8 @@ const withOperations = "topics get their replicas from few operations"
 // operates looks at what cruisecontrol-manager does with the operations of topics, while it knows how things are.
 func (r *run) operates(c apiserver.Change, op *v1beta1.CruiseControlOperation) {
 	r.noteDesires()
-	if r.cluster() == nil || r.Programs[1].CalmFor() < recovery || r.isRecent(r.wantedAt) {
+	rule := r.check(withOperations)
+	if r.cluster() == nil || rule.excused(rebalancerDisturbed, r.Programs[1].CalmFor() < recovery) || rule.excused(recentEdit, r.isRecent(r.wantedAt)) {
 		return
 	}
 	old, _ := c.Old.(*v1beta1.CruiseControlOperation)
@@ -78,7 +79,7 @@ func (r *run) operates(c apiserver.Change, op *v1beta1.CruiseControlOperation) {
 		why = unless(r.needless[op.UID], "is withdrawn, although all its topics need it")
 	}
 	if why != "" {
-		r.breaks(withOperations, "%s %s", op.Name, why)
+		rule.breaks("%s %s", op.Name, why)
 	}
 }
 

@@ -49,8 +49,9 @@ func (r *run) watchRetention() {
 	r.API.Watch(func(c apiserver.Change) { seen.note(c.New) })
 	r.Every(20*time.Second, func() {
 		for _, id := range r.Kafka.Serving() {
+			c := r.check("no data is lost")
 			if before, now := seen.has[id].length, r.Kafka.Nodes[id].Retention(); now != before && !seen.explains(id, now) && now < before {
-				r.breaks("no data is lost", "broker %d keeps records for %s instead of %s, and nobody has asked for that since", id, now, before)
+				c.breaks("broker %d keeps records for %s instead of %s, and nobody has asked for that since", id, now, before)
 			}
 		}
 	})

@@ -40,6 +40,8 @@ type rules struct {
 	unstarted map[types.UID]time.Time
 	// givenUp are claims that a person has deleted, and brokers that a person has started without one: what was on them may be lost.
 	givenUp map[string]bool
+	// goneClaims are the names of the PVCs that were deleted and not created again.
+	goneClaims map[string]bool
 	// closed are the addresses of load balancers whose Service, or whose listener, a person has deleted.
 	closed map[string]bool
 	// left are the addresses of machines that were away for long.
@@ -107,21 +109,6 @@ type occasion struct {
 	isReplaced bool
 }
 
-// breaks ends the run, unless the fault is known.
-func (r *run) breaks(rule, format string, args ...any) {
-	how := fmt.Sprintf(format, args...)
-	for _, known := range r.Ignore {
-		if strings.HasPrefix(rule+": "+how, known) {
-			return
-		}
-	}
-	if r.broken == nil {
-		r.logStatus()
-		r.Log("!!! %s: %s", rule, how)
-		r.broken = &Broken{Rule: rule, How: how, At: r.Elapsed()}
-	}
-}
-
 // logStatus writes into the journal what a person would look at first.
 func (r *run) logStatus() {
 	if kc := r.cluster(); kc != nil {
@@ -140,7 +127,7 @@ func (r *run) logStatus() {
 // watch lets the rules see everything.
 func (r *run) watch() {
 	r.unstarted, r.dead, r.neededAt = map[types.UID]time.Time{}, map[int32]time.Time{}, map[int32]time.Time{}
-	r.closed, r.left = map[string]bool{}, map[string]bool{}
+	r.closed, r.left, r.goneClaims = map[string]bool{}, map[string]bool{}, map[string]bool{}
 	r.missing, r.givenUp, r.made = map[int32]time.Time{}, map[string]bool{}, map[types.UID]occasion{}
 	r.last, r.filed, r.releasedLate = map[int32]occasion{}, map[int32]occasion{}, map[types.UID]bool{}
 	r.approved, r.moved, r.unled = map[string]int{}, map[string]map[kafka.TopicPartition]bool{}, map[string]time.Time{}
@@ -156,7 +143,7 @@ func (r *run) watch() {
 	r.watchMoves()
 	r.Kafka.Unvoting = r.unvotes
 	r.Kafka.Stray = func(id int32) {
-		r.breaks("brokers find the controllers", "broker %d knows none of those that run", id)
+		r.check("brokers find the controllers").breaks("broker %d knows none of those that run", id)
 	}
 	r.World.Lost = r.loses
 	r.Every(5*time.Second, r.guards)
@@ -169,12 +156,10 @@ func (r *run) watch() {
 
 // loses: only a person's own deletions may destroy data.
 func (r *run) loses(what string) {
-	for name := range r.givenUp {
-		if strings.Contains(what, name) {
-			return
-		}
+	isGivenUp := slices.ContainsFunc(slices.Collect(maps.Keys(r.givenUp)), func(name string) bool { return strings.Contains(what, name) })
+	if c := r.check("no data is lost"); !c.excused("a user or a lost worker node destroyed the volume", isGivenUp) {
+		c.breaks("%s", what)
 	}
-	r.breaks("no data is lost", "%s", what)
 }
 
 // changes remembers why Pods are made, and looks for secrets where everybody can read.
@@ -191,9 +176,12 @@ func (r *run) changes(c apiserver.Change) {
 		}
 		last := r.last[idOf(pod)]
 		r.made[pod.UID] = r.occasionOf(pod, seen)
-		if isPaused(seen, idOf(pod)) && !last.isReplaced && last.cluster == seen.UID && last.intent != r.made[pod.UID].intent {
-			r.breaks("a paused node stays as it is", "the next Pod of node %d is another one", idOf(pod))
+		if isPaused(seen, idOf(pod)) && last.cluster == seen.UID {
+			r.staysPaused(pod, last)
 		}
+	}
+	if claim, ok := c.Latest().(*corev1.PersistentVolumeClaim); ok {
+		r.goneClaims[claim.Name] = c.New == nil
 	}
 	if pod, ok := c.New.(*corev1.Pod); ok && c.Old != nil && c.Old.GetLabels()[v1beta1.LabelReleased] != pod.Labels[v1beta1.LabelReleased] {
 		r.releasedLate[pod.UID] = pod.Labels[v1beta1.LabelReleased] != "" && r.Now().Sub(r.stoppedByHandAt) <= r.Programs[0].HeldUpAtLabel()
@@ -203,6 +191,13 @@ func (r *run) changes(c apiserver.Change) {
 	}
 	if config, ok := c.New.(*corev1.ConfigMap); ok {
 		r.changesConfig(config, c.Old == nil)
+	}
+}
+
+func (r *run) staysPaused(pod *corev1.Pod, last occasion) {
+	c := r.check("a paused node stays as it is")
+	if !c.excused("its restart began before the pause, or its ConfigMap is gone", last.isReplaced) && last.intent != r.made[pod.UID].intent {
+		c.breaks("the next Pod of node %d is another one", idOf(pod))
 	}
 }
 
@@ -221,8 +216,8 @@ func (r *run) changesConfig(config *corev1.ConfigMap, isNew bool) {
 	if kc := r.cluster(); kc != nil && isNew {
 		r.filed[idOf(config)] = occasion{cluster: kc.UID, generation: kc.Generation, intent: config.Annotations[v1beta1.AnnotationIntent]}
 	}
-	if strings.Contains(fmt.Sprint(config.Data), "PRIVATE KEY") {
-		r.breaks("secrets are in Secrets", "ConfigMap %s has a private key", config.Name)
+	if c := r.check("secrets are in Secrets"); strings.Contains(fmt.Sprint(config.Data), "PRIVATE KEY") {
+		c.breaks("ConfigMap %s has a private key", config.Name)
 	}
 }
 
@@ -323,7 +318,7 @@ func (r *run) deletes(actor string, obj client.Object) {
 		if r.cluster() != nil && actor == world.BrokerManager && (r.runs(o) || r.noteOn(o, v1beta1.AnnotationAttempt) != "") {
 			r.noteRestart(idOf(o))
 		}
-		if r.cluster() != nil && !r.wasStopped() {
+		if r.cluster() != nil {
 			r.deletesPod(actor, o)
 		}
 	}
@@ -348,8 +343,8 @@ func (r *run) noteOn(pod *corev1.Pod, annotation string) string {
 func (r *run) keepsFile(pod *corev1.Pod) {
 	intent := r.noteOn(pod, v1beta1.AnnotationIntent)
 	isWrong := intent != "" && intent != pod.Annotations[v1beta1.AnnotationIntent] && pod.DeletionTimestamp == nil && r.runs(pod)
-	if r.lasts(isWrong && r.Programs[0].CalmFor() > recovery, "file of "+pod.Name, time.Minute) {
-		r.breaks("a node has the file that its Pod was made with", "%s has another one", pod.Name)
+	if c := r.check("a node has the file that its Pod was made with"); r.lasts(isWrong && !c.excused(brokerManagerDisturbed, r.Programs[0].CalmFor() <= recovery), "file of "+pod.Name, time.Minute) {
+		c.breaks("%s has another one", pod.Name)
 	}
 }
 
@@ -378,6 +373,12 @@ func (r *run) isRetired(service *corev1.Service) bool {
 }
 
 func (r *run) deletesPod(actor string, pod *corev1.Pod) {
+	if r.wasStopped() {
+		if r.runs(pod) && (actor == world.BrokerManager || actor == "eviction") {
+			r.checkStop().excused(clusterStops, true)
+		}
+		return
+	}
 	if actor == world.BrokerManager && !r.hasLostClaim(pod, time.Second+r.Programs[0].HeldUpSinceClaims()) || actor == "eviction" && r.couldKeep(pod) {
 		r.answersFor(pod)
 	}
@@ -388,10 +389,12 @@ func (r *run) deletesPod(actor string, pod *corev1.Pod) {
 	case world.BrokerManager:
 		r.needsReason(pod)
 		r.needsGrant(pod)
-		r.stops(actor, pod, kafkaNotices+r.Programs[0].HeldUpSinceLook())
+		r.stops(r.checkStop(), actor, pod, kafkaNotices+r.Programs[0].HeldUpSinceLook())
 	case "eviction":
-		if r.areBudgetsKept(pod) && !r.keepsItsRelease(pod) {
-			r.stops(actor, pod, kubernetesNotices)
+		c := r.checkStop()
+		if !c.excused("broker-manager could not update the PodDisruptionBudgets", !r.areBudgetsKept(pod)) &&
+			!c.excused("broker-manager could not withdraw an eviction label", r.keepsItsRelease(pod)) {
+			r.stops(c, actor, pod, kubernetesNotices)
 		}
 	case "a person":
 		r.stoppedByHandAt = r.Now()
@@ -484,25 +487,48 @@ func (r *run) hasLostAddress(n *world.Node, made occasion) bool {
 // needsReason: a node that serves is restarted only for a change of the spec, or of the addresses of load balancers, or on request.
 func (r *run) needsReason(pod *corev1.Pod) {
 	id, kc := idOf(pod), r.wanted()
-	if r.reshaped[id] || r.wasSmall || r.givesUpVolume(pod) {
-		return
-	}
 	n := r.Kafka.Nodes[id]
 	made := r.made[pod.UID]
 	isWanted := slices.ContainsFunc(cluster.Nodes(kc), func(node cluster.Node) bool { // in its role: the id may be used again
 		return node.ID == id && node.IsBroker() == n.IsBroker() && node.IsController() == n.IsController()
 	})
 	isRequested := pod.Annotations[v1beta1.AnnotationRestart] != ""
+	waits, fits := r.check("a rollout waits for its person or its window"), r.check("nobody is stopped who could not come back")
+	reason := r.check("nobody is restarted without a reason")
+	all := checks{waits, fits, reason}
 	switch {
-	case !isWanted || n.IsFrozen() || n.IsBroker() && !r.Kafka.Serves(id) || n.HasFailedDisk() || outlives(n, r.Now()) || r.missesAuthority(n, pod):
-	case n.CanMissQuorum(cluster.Controllers(kc)): // neither a policy nor a pause holds that up
-	case r.isHeld(kc, id, isRequested):
-		r.breaks("a rollout waits for its person or its window", "node %d is restarted", id)
-	case r.couldNotReturn(kc, pod) && !isRequested:
-		r.breaks("nobody is stopped who could not come back", "the machine with the volumes of node %d has no room for it", id)
-	case !isRequested && r.isUnchanged(kc, pod) && n.AsksForRules():
-		r.breaks("nobody is restarted without a reason", "node %d is, since its addresses were %q and are %q", id, made.addresses, r.addressesOf(pod))
+	case all.excused("the node is being removed", !isWanted) || r.excusesRestart(all, pod):
+	case !waits.excused("broker-manager may not know the current spec", r.mayMissEdit()) && r.isHeld(kc, id, isRequested):
+		waits.breaks("node %d is restarted", id)
+	case checks{fits, reason}.excused("a user requested the restart", isRequested):
+	case r.couldNotReturn(kc, pod):
+		fits.breaks("the machine with the volumes of node %d has no room for it", id)
+	case !r.isUnchanged(kc, pod) || !n.AsksForRules():
+	case reason.excused("an adjustment changed the node", r.reshaped[id]):
+	case reason.excused("the number of brokers changed the default replication factor", r.hasOutdatedFactor(kc, n)):
+	default:
+		reason.breaks("node %d is, since its addresses were %q and are %q", id, made.addresses, r.addressesOf(pod))
 	}
+}
+
+// excusesRestart tells whether a node needs a restart that neither a policy nor a pause blocks.
+func (r *run) excusesRestart(c checks, pod *corev1.Pod) bool {
+	n := r.Kafka.Nodes[idOf(pod)]
+	return c.excused("the node gives up an empty volume", r.givesUpVolume(pod)) ||
+		c.excused("the node is frozen or fenced", n.IsFrozen() || n.IsBroker() && !r.Kafka.Serves(n.ID)) ||
+		c.excused("the node has a failed disk", n.HasFailedDisk()) ||
+		c.excused(certificateExpires, outlives(n, r.Now())) ||
+		c.excused("the node may not trust the next CA", r.missesAuthority(n, pod)) ||
+		c.excused("the node could lose track of the controllers", n.CanMissQuorum(cluster.Controllers(r.wanted())))
+}
+
+// hasOutdatedFactor tells whether a node was started with the replication factors for another number of brokers. An adjustment can
+// change that number without a new generation of the spec.
+func (r *run) hasOutdatedFactor(kc *v1beta1.KafkaCluster, n *world.Node) bool {
+	factor, _ := cluster.DefaultReplication(len(cluster.Brokers(kc)))
+	return r.wasSmall && slices.ContainsFunc([]string{"default.replication.factor", "offsets.topic.replication.factor"}, func(name string) bool {
+		return n.StaticConfig(name) != "" && n.StaticConfig(name) != fmt.Sprint(factor)
+	})
 }
 
 // wasAddressed tells whether a Pod was made when its addresses for clients outside were known.
@@ -554,7 +580,7 @@ func (r *run) deletesConfig(actor string, config *corev1.ConfigMap) {
 	case world.BrokerManager: // the node is removed: the next one with its id is new
 		delete(r.last, id)
 	case "a person":
-		if r.cluster() != nil && hasLostTheLastCopy(r.cluster(), id) {
+		if r.cluster() != nil && r.awaitsLostClaim(r.cluster(), id) {
 			r.givenUp[asBroker(config)] = true
 		}
 		if r.podOf(id) == nil {
@@ -587,8 +613,9 @@ func (r *run) deletesClaim(actor string, claim *corev1.PersistentVolumeClaim) {
 	if actor != world.BrokerManager || r.cluster() == nil {
 		return
 	}
+	c := r.check("no claim is deleted that Kafka needs")
 	if held := r.Kafka.Held(idOf(claim), r.Kubernetes.Disk(claim)); held != "" {
-		r.breaks("no claim is deleted that Kafka needs", "%s has %s", claim.Name, held)
+		c.breaks("%s has %s", claim.Name, held)
 	}
 }
 
@@ -609,28 +636,39 @@ func (r *run) unnoticed(by time.Duration) bool {
 	return isSinceLook || r.Now().Sub(r.Kafka.CrashedAt) < by // its next process may be starting already
 }
 
+const (
+	clusterStops       = "the whole cluster is being stopped"
+	certificateExpires = "the node's certificate is about to expire"
+)
+
+// checkStop begins the checks for stopping a node: first that of the quorum, then that of the partitions.
+func (r *run) checkStop() checks {
+	return checks{r.check(keepsMajority), r.check("partitions keep min.insync.replicas")}
+}
+
 // stops: nobody is stopped whose partitions or quorum cannot do without. Whoever was asked to stop does not count any more.
-func (r *run) stops(actor string, pod *corev1.Pod, notices time.Duration) {
-	if kc := r.cluster(); r.unnoticed(notices) || kc != nil && kc.Spec.Stopped {
+func (r *run) stops(both checks, actor string, pod *corev1.Pod, notices time.Duration) {
+	if both.excused(unnoticedFailure, r.unnoticed(notices)) {
 		return
 	}
+	quorum, partitions := both[0], both[1]
 	n := r.Kafka.Nodes[idOf(pod)]
 	isStopped := func(id int32) bool { return r.stopped[r.Kafka.Nodes[id]] }
 	live, voters := slices.DeleteFunc(r.Kafka.LiveVoters(), isStopped), len(r.Kafka.Voters)
 	if slices.Contains(live, n.ID) && voters > 2 && 2*len(live) > voters && 2*(len(live)-1) <= voters {
-		r.breaks(keepsMajority, "%s stops controller %d: %d of %d voters are left", actor, n.ID, len(live)-1, voters)
+		quorum.breaks("%s stops controller %d: %d of %d voters are left", actor, n.ID, len(live)-1, voters)
 	}
-	if !r.Kafka.Serves(n.ID) {
-		return // whoever is fenced serves nobody
+	switch {
+	case partitions.excused("the node is fenced or no broker", !r.Kafka.Serves(n.ID)):
+	case partitions.excused("the broker caught up after the last look", r.Now().Sub(n.CaughtUpAt) < 100*time.Millisecond+r.Programs[0].HeldUpSinceLook()):
+	case partitions.excused("Kafka fenced a hung broker after the last look", r.hasJustNoticedAHang()):
+	default:
+		r.keepsInSync(partitions, actor, n)
 	}
-	if r.Now().Sub(n.CaughtUpAt) < 100*time.Millisecond+r.Programs[0].HeldUpSinceLook() || r.hasJustNoticedAHang() {
-		return // it was out of sync at the last look, or another one was in sync
-	}
-	r.keepsInSync(actor, n)
 }
 
 // keepsInSync is the part of stops that is about partitions.
-func (r *run) keepsInSync(actor string, n *world.Node) {
+func (r *run) keepsInSync(c check, actor string, n *world.Node) {
 	isMissing := func(id int32) bool { return id == n.ID || !r.Kafka.Serves(id) || r.stopped[r.Kafka.Nodes[id]] }
 	for _, p := range r.Kafka.Partitions {
 		if !slices.Contains(p.ISR, n.ID) || !n.IsBroker() {
@@ -638,8 +676,8 @@ func (r *run) keepsInSync(actor string, n *world.Node) {
 		}
 		left := len(slices.DeleteFunc(slices.Clone(p.ISR), isMissing))
 		// A partition without a spare replica needs all the others. A certificate that expires waits for no replica that stays away.
-		if left < min(p.MinISR, len(p.Replicas)-1) && (left == p.MinISR-1 || !outlives(n, r.Now())) {
-			r.breaks("partitions keep min.insync.replicas", "%s stops broker %d: %s-%d is left with %d in sync (replicas %v, in sync %v)", actor, n.ID, p.Topic, p.Partition, left, p.Replicas, p.ISR)
+		if left < min(p.MinISR, len(p.Replicas)-1) && !c.excused(certificateExpires, left != p.MinISR-1 && outlives(n, r.Now())) {
+			c.breaks("%s stops broker %d: %s-%d is left with %d in sync (replicas %v, in sync %v)", actor, n.ID, p.Topic, p.Partition, left, p.Replicas, p.ISR)
 			return
 		}
 	}
@@ -648,8 +686,8 @@ func (r *run) keepsInSync(actor string, n *world.Node) {
 // unvotes: a voter is removed only if those that stay and run are a majority.
 func (r *run) unvotes(id int32) {
 	live, voters := len(slices.DeleteFunc(r.Kafka.LiveVoters(), func(other int32) bool { return other == id })), len(r.Kafka.Voters)-1
-	if 2*live <= voters && !r.unnoticed(kafkaNotices) && r.Programs[0].HeldUp() == 0 {
-		r.breaks(keepsMajority, "the vote of controller %d is removed: %d of %d voters are left", id, live, voters)
+	if c := r.check(keepsMajority); 2*live <= voters && !c.excused(unnoticedFailure, r.unnoticed(kafkaNotices)) && !c.excused(requestDelayed, r.Programs[0].HeldUp() > 0) {
+		c.breaks("the vote of controller %d is removed: %d of %d voters are left", id, live, voters)
 	}
 }
 
@@ -680,26 +718,29 @@ func (r *run) moves(p *world.Partition, target []int32) {
 	r.growsOffsets(p, target)
 	r.movesWithGrant()
 	r.keepsPace(kc, p, target)
-	if r.sentBefore(r.byHand[p].at) != nil {
-		return // Cruise Control has planned for other replicas
+	c, approval := r.check(staysOnBroker), r.check(withinApproval)
+	if (checks{c, approval}).excused(outdatedPlan, r.sentBefore(r.byHand[p].at) != nil) {
+		return
 	}
-	asked := r.countMove(p, target)
+	asked := r.countMove(approval, p, target)
 	wanted := cluster.Brokers(kc)
 	for _, id := range p.Replicas {
 		since, down := r.Kafka.Fenced(id)
-		if !down || slices.Contains(target, id) || !slices.Contains(wanted, id) || slices.Contains(asked, id) || r.isGivenUp(kc, id) || r.wasPlanned(p, target, since) {
+		if !down || slices.Contains(target, id) || !slices.Contains(wanted, id) || slices.Contains(asked, id) {
 			continue
 		}
-		if r.wasPlanned(p, target, r.unwantedUntil[id]) {
-			continue // it was leaving then
+		if c.excused("the broker counts as failed", r.isGivenUp(kc, id)) ||
+			c.excused("the move was planned before the broker went down", r.wasPlanned(p, target, since)) ||
+			c.excused("the move was planned while the broker was being removed", r.wasPlanned(p, target, r.unwantedUntil[id])) {
+			continue
 		}
 		how := fmt.Sprintf("%s-%d leaves broker %d, which has been down for %s", p.Topic, p.Partition, id, r.Now().Sub(since).Round(time.Second))
 		if op := r.sentBefore(since); op != nil {
-			r.After(45*time.Second, func() { r.hasStopped(op, how) })
+			r.After(45*time.Second, func() { r.hasStopped(c, op, how) })
 			continue
 		}
-		if !slices.ContainsFunc(r.operations(), isStopping) { // which Cruise Control can ignore before it has begun
-			r.breaks(staysOnBroker, "%s", how)
+		if !c.excused(operationStops, slices.ContainsFunc(r.operations(), isStopping)) { // which Cruise Control can ignore before it has begun
+			c.breaks("%s", how)
 		}
 	}
 }
@@ -708,7 +749,13 @@ func isStopping(op *v1beta1.CruiseControlOperation) bool {
 	return op.Status.Phase == v1beta1.OperationStopping
 }
 
-const staysOnBroker = "nothing moves off a broker that is merely down"
+const (
+	staysOnBroker  = "nothing moves off a broker that is merely down"
+	withinApproval = "no more is moved than was approved"
+
+	outdatedPlan   = "the replicas changed after the operation was submitted"
+	operationStops = "an operation is being stopped"
+)
 
 // sentBefore is an operation that Cruise Control was asked to execute before some time; nil if there is none.
 func (r *run) sentBefore(t time.Time) *v1beta1.CruiseControlOperation {
@@ -725,10 +772,10 @@ func isExecuted(op *v1beta1.CruiseControlOperation) bool {
 }
 
 // hasStopped: an execution that moves too much is stopped, if there is somebody to stop it, and something to be stopped.
-func (r *run) hasStopped(sent *v1beta1.CruiseControlOperation, how string) {
+func (r *run) hasStopped(c check, sent *v1beta1.CruiseControlOperation, how string) {
 	for _, op := range r.operations() {
-		if op.UID == sent.UID && isExecuted(op) && op.Status.Task.Attempt == sent.Status.Task.Attempt && r.engineRuns(op) && r.Programs[1].Runs() {
-			r.breaks(staysOnBroker, "%s, and %s still executes", how, op.Name)
+		if op.UID == sent.UID && isExecuted(op) && op.Status.Task.Attempt == sent.Status.Task.Attempt && r.engineRuns(op) && !c.excused(rebalancerDisturbed, !r.Programs[1].Runs()) {
+			c.breaks("%s, and %s still executes", how, op.Name)
 		}
 	}
 }
@@ -771,7 +818,7 @@ func (r *run) plannedFor(op *v1beta1.CruiseControlOperation, p *world.Partition)
 }
 
 // countMove counts the partitions that an operation brings to other brokers. It returns the brokers that a person wants to be empty.
-func (r *run) countMove(p *world.Partition, target []int32) (asked []int32) {
+func (r *run) countMove(c check, p *world.Partition, target []int32) (asked []int32) {
 	for _, op := range r.operations() {
 		isSent := op.Status.Phase == v1beta1.OperationExecuting || op.Status.Phase == v1beta1.OperationSubmitting
 		if op.Spec.Type == v1beta1.RemoveBrokers && (isSent || r.outlivesSpec(op)) {
@@ -786,8 +833,8 @@ func (r *run) countMove(p *world.Partition, target []int32) (asked []int32) {
 		if addsReplica(p, target) {
 			r.moved[op.Name][kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}] = true
 		}
-		if approved, limited := r.approved[op.Name]; limited && len(r.moved[op.Name]) > approved && !isSmall(op) {
-			r.breaks("no more is moved than was approved", "%s moves %d partitions, and %d replicas were approved; the last is %s-%d from %v to %v", op.Name, len(r.moved[op.Name]), approved, p.Topic, p.Partition, p.Replicas, target)
+		if approved, limited := r.approved[op.Name]; limited && len(r.moved[op.Name]) > approved && !c.excused("the current proposal needs no approval", isSmall(op)) {
+			c.breaks("%s moves %d partitions, and %d replicas were approved; the last is %s-%d from %v to %v", op.Name, len(r.moved[op.Name]), approved, p.Topic, p.Partition, p.Replicas, target)
 		}
 	}
 	return asked
@@ -812,25 +859,36 @@ const stillUsed = 8 * time.Minute
 // second replica, which would tell the proxies where a broker is that has just started.
 func (r *run) leads() {
 	kc := r.cluster()
-	if kc == nil || !r.story.Outside || r.hasLostAddresses(kc) || r.hasLostProxies() {
+	if kc == nil || !r.story.Outside {
 		clear(r.unled)
 		clear(r.told)
 		return
 	}
-	r.noteTold(kc)
-	if !r.Programs[2].Runs() || r.Programs[2].IsTroubled() {
-		clear(r.unled)
-		return
+	isServiceLost, areProxiesLost := r.hasLostAddresses(kc), r.hasLostProxies()
+	if !isServiceLost && !areProxiesLost {
+		r.noteTold(kc)
 	}
 	inUse := map[string]bool{}
 	for _, told := range slices.SortedFunc(maps.Keys(r.told), func(a, b toldAddress) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) }) {
-		if r.Kafka.Serves(told.broker) {
-			inUse[told.address] = true
-			r.leadsTo(told)
+		if !r.Kafka.Serves(told.broker) {
+			continue
 		}
+		switch c := r.check("clients reach the addresses that they are told"); {
+		case c.excused(serviceLost, isServiceLost):
+		case c.excused("the proxies were deleted, and the spec allows no new ones", areProxiesLost):
+		case c.excused("envoy-manager is disturbed", !r.Programs[2].Runs() || r.Programs[2].IsTroubled()):
+		default:
+			inUse[told.address] = true
+			r.leadsTo(c, told)
+		}
+	}
+	if isServiceLost || areProxiesLost {
+		clear(r.told)
 	}
 	maps.DeleteFunc(r.unled, func(address string, _ time.Time) bool { return !inUse[address] })
 }
+
+const serviceLost = "a Service was deleted, and the proxies fit no worker node"
 
 // noteTold notes what brokers tell clients of external listeners, and forgets what no client uses any more.
 func (r *run) noteTold(kc *v1beta1.KafkaCluster) {
@@ -851,12 +909,14 @@ func (r *run) noteTold(kc *v1beta1.KafkaCluster) {
 	})
 }
 
-func (r *run) leadsTo(told toldAddress) {
+func (r *run) leadsTo(c check, told toldAddress) {
 	node, address := r.Kafka.Nodes[told.broker], told.address
 	host, port, _ := net.SplitHostPort(address)
 	number, _ := strconv.Atoi(port)
 	machine, isPresent := r.Kubernetes.MachineAt(host), node.Advertised()[told.listener] == address
-	if r.closed[host] || r.closed[port] || !isPresent && machine != nil || r.Leads(host, int32(number), node, told.listener) {
+	if c.excused("a user deleted the Service or its listener", r.closed[host] || r.closed[port]) ||
+		c.excused("the broker no longer advertises this worker node", !isPresent && machine != nil) ||
+		r.Leads(host, int32(number), node, told.listener) {
 		delete(r.unled, address)
 		return
 	}
@@ -866,16 +926,16 @@ func (r *run) leadsTo(told toldAddress) {
 	unled, tolerance := r.Now().Sub(r.unled[address]), 15*time.Second
 	if machine != nil && !machine.Up {
 		r.left[host], tolerance = r.left[host] || unled > returns, returns+patience
-		if unled > returns && r.keepsItsAddress(told.broker) { // the status says so
+		if unled > returns && c.excused("the status blocks the broker's restart", r.keepsItsAddress(told.broker)) {
 			r.unled[address] = r.Now().Add(-returns)
 		}
 	}
 	switch {
 	case unled <= tolerance:
 	case isPresent:
-		r.breaks("clients reach the addresses that they are told", "broker %d tells them %s, which leads nowhere", told.broker, address)
+		c.breaks("broker %d tells them %s, which leads nowhere", told.broker, address)
 	default:
-		r.breaks("clients reach the addresses that they are told", "broker %d told them %s until %s ago, which leads nowhere", told.broker, address, r.Now().Sub(r.told[told]))
+		c.breaks("broker %d told them %s until %s ago, which leads nowhere", told.broker, address, r.Now().Sub(r.told[told]))
 	}
 }
 
@@ -883,12 +943,13 @@ func (r *run) leadsTo(told toldAddress) {
 func (r *run) asks() {
 	before := r.succeeded
 	r.succeeded = len(slices.DeleteFunc(r.operations(), func(op *v1beta1.CruiseControlOperation) bool { return op.Status.Phase != v1beta1.OperationSucceeded }))
+	plans, voters := r.check("plans are made to be executed"), r.check("Kafka is not asked again and again for what it refuses")
 	// An operation in a queue is planned for its approval, again after its predecessor, and before it is executed.
 	if made := r.Cruise.Plans - r.planned; made > 40+3*max(0, r.succeeded-before) {
-		r.breaks("plans are made to be executed", "%d in an hour", made)
+		plans.breaks("%d in an hour", made)
 	}
 	if refused := r.Kafka.RefusedVoters - r.refused; refused > 15 {
-		r.breaks("Kafka is not asked again and again for what it refuses", "%d voters in an hour", refused)
+		voters.breaks("%d voters in an hour", refused)
 	}
 	r.planned, r.refused = r.Cruise.Plans, r.Kafka.RefusedVoters
 }
@@ -902,10 +963,22 @@ func isAccepted(kc *v1beta1.KafkaCluster) bool {
 	return meta.IsStatusConditionTrue(kc.Status.Conditions, v1beta1.ConditionSpecAccepted) && (external == nil || external.Reason != "SpecNotAccepted")
 }
 
+const (
+	hasPod          = "every node has a Pod"
+	findsMounts     = "a Pod finds what it mounts"
+	hangEnds        = "a node that hangs is restarted"
+	deadVoterLeaves = "a dead controller leaves the quorum"
+)
+
 // repairs: a node of the spec never stays without a Pod, and one that hangs is restarted.
 func (r *run) repairs() {
 	kc := r.wanted()
 	if kc == nil || kc.Spec.Stopped || !r.Programs[0].Runs() {
+		if kc != nil && !kc.Spec.Stopped {
+			for range cluster.Nodes(kc) {
+				checks{r.check(hasPod), r.check(findsMounts), r.check(hangEnds), r.check(deadVoterLeaves)}.excused(brokerManagerDown, true)
+			}
+		}
 		clear(r.missing)
 		clear(r.unstarted)
 		clear(r.dead)
@@ -922,18 +995,28 @@ func (r *run) repairs() {
 		return !slices.ContainsFunc(nodes, func(n cluster.Node) bool { return n.ID == id })
 	})
 	for _, n := range nodes {
-		awaitsItsID := isTold(kc, n.ID, "The node with the same id")
-		if r.podOf(n.ID) != nil || awaitsItsID || hasLostTheLastCopy(kc, n.ID) || isTold(kc, n.ID, addVolume) || waitsFor(kc, n.ID, "Paused") || n.IsBroker() && r.hasLostAddresses(kc) || r.awaitsProxies(kc, n.ID) || r.hasForeignClaim(n.ID) {
+		c := r.check(hasPod)
+		if r.podOf(n.ID) != nil || r.excusesMissingPod(c, kc, n) {
 			delete(r.missing, n.ID)
 			continue
 		}
 		if r.missing[n.ID].IsZero() {
 			r.missing[n.ID] = r.Now()
 		}
-		if r.Now().Sub(r.missing[n.ID]) > 5*time.Minute && !n.Paused && isAccepted(kc) {
-			r.breaks("every node has a Pod", "node %d has had none for five minutes", n.ID)
+		if r.Now().Sub(r.missing[n.ID]) > 5*time.Minute && !c.excused("the node is paused", n.Paused) && !c.excused("status: the spec is not accepted", !isAccepted(kc)) {
+			c.breaks("node %d has had none for five minutes", n.ID)
 		}
 	}
+}
+
+func (r *run) excusesMissingPod(c check, kc *v1beta1.KafkaCluster, n cluster.Node) bool {
+	isRemoval := func(b v1beta1.BlockedBy) bool { return b.Node != nil && *b.Node == n.ID && b.Action == "Remove" }
+	return c.excused("status: the previous node with this ID is being removed", slices.ContainsFunc(kc.Status.BlockedBy, isRemoval)) ||
+		c.excused("status: VolumeLost, and a PVC is gone", r.awaitsLostClaim(kc, n.ID)) ||
+		c.excused("status: Paused", waitsFor(kc, n.ID, "Paused")) ||
+		c.excused(serviceLost, n.IsBroker() && r.hasLostAddresses(kc)) ||
+		c.excused("status: ExternalAddress, and the proxies cannot provide one", r.awaitsProxies(kc, n.ID)) ||
+		c.excused("a PVC belongs to another cluster", r.hasForeignClaim(n.ID))
 }
 
 // hasLostAddresses tells whether a Service was deleted, and the spec asks for proxies that fit no machine.
@@ -949,7 +1032,7 @@ func selectsMachines(kc *v1beta1.KafkaCluster) bool {
 // refused, or its load balancer hides its addresses.
 func (r *run) awaitsProxies(kc *v1beta1.KafkaCluster, id int32) bool {
 	external := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionExternalAccessReady)
-	isRefused := external != nil && strings.Contains(external.Message, "Service") && slices.ContainsFunc(kc.Spec.Listeners, func(l v1beta1.Listener) bool { return l.External != nil && l.External.ServiceTemplate != nil })
+	isRefused := external != nil && slices.Contains([]string{"SpecNotAccepted", "Failed", "AddressPending"}, external.Reason) && slices.ContainsFunc(kc.Spec.Listeners, func(l v1beta1.Listener) bool { return l.External != nil && l.External.ServiceTemplate != nil })
 	isHidden := slices.ContainsFunc(r.API.KindOf(&corev1.Service{}).All(), func(obj client.Object) bool {
 		return len(obj.(*corev1.Service).Status.LoadBalancer.Ingress) == 0 && len(r.Kubernetes.Addresses(obj.GetUID())) > 0
 	})
@@ -1007,22 +1090,27 @@ func (r *run) keepsItsAddress(id int32) bool {
 	return r.isHeld(kc, id, false) || waitsFor(kc, id, "SpecNotAccepted") || r.Kafka.Leader < 0 || awaitsReplica && slices.ContainsFunc(r.Kafka.Partitions, isNeeded)
 }
 
-// hasLostTheLastCopy tells whether a node waits for a person, because its volume is gone and nobody else has what was on it.
-func hasLostTheLastCopy(kc *v1beta1.KafkaCluster, id int32) bool {
-	return isTold(kc, id, "delete the ConfigMap")
-}
-
-// isTold tells whether the status gives some advice about a node.
-func isTold(kc *v1beta1.KafkaCluster, id int32, advice string) bool {
-	return slices.ContainsFunc(kc.Status.BlockedBy, func(b v1beta1.BlockedBy) bool {
-		return b.Node != nil && *b.Node == id && strings.Contains(b.Message, advice)
-	})
+// awaitsLostClaim tells whether the status blocks a node with the reason VolumeLost, and one of the node's PVCs really is gone.
+func (r *run) awaitsLostClaim(kc *v1beta1.KafkaCluster, id int32) bool {
+	if !waitsFor(kc, id, "VolumeLost") {
+		return false
+	}
+	for name, isGone := range r.goneClaims {
+		if isGone && strings.HasPrefix(name, cluster.PodName(clusterName, id)+"-") {
+			return true
+		}
+	}
+	return false
 }
 
 // starts: a Pod finds what it mounts.
 func (r *run) starts(pod *corev1.Pod) {
 	missing := r.Kubernetes.Missing(pod.UID)
-	if missing == "" || idOf(pod) < 0 || r.lacksAuthority() {
+	if idOf(pod) < 0 {
+		return
+	}
+	c := r.check(findsMounts)
+	if missing == "" || c.excused(caMissing, r.lacksAuthority()) {
 		delete(r.unstarted, pod.UID)
 		return
 	}
@@ -1030,7 +1118,7 @@ func (r *run) starts(pod *corev1.Pod) {
 		r.unstarted[pod.UID] = r.Now()
 	}
 	if r.Now().Sub(r.unstarted[pod.UID]) > 5*time.Minute {
-		r.breaks("a Pod finds what it mounts", "%s waits for five minutes: %s", pod.Name, missing)
+		c.breaks("%s waits for five minutes: %s", pod.Name, missing)
 	}
 }
 
@@ -1043,8 +1131,9 @@ func (r *run) endsHangs(kc *v1beta1.KafkaCluster) {
 		if hangs > 0 && r.isNeeded(kc, id) {
 			r.neededAt[id] = r.Now()
 		}
-		if min(hangs, r.Now().Sub(r.leaderlessAt)) > patience && r.Now().Sub(r.neededAt[id]) > recovery {
-			r.breaks("a node that hangs is restarted", "node %d has done nothing for %s", id, patience)
+		if c := r.check(hangEnds); hangs > patience && !c.excused(noQuorumLeader, r.Now().Sub(r.leaderlessAt) <= patience) &&
+			!c.excused("the node is terminating, or its vote or disk is needed", r.Now().Sub(r.neededAt[id]) <= recovery) {
+			c.breaks("node %d has done nothing for %s", id, patience)
 		}
 	}
 }
@@ -1058,7 +1147,8 @@ func (r *run) buries(kc *v1beta1.KafkaCluster) {
 		complete = complete && (!n.IsController() || slices.Contains(live, n.ID))
 	}
 	for _, v := range r.Kafka.Voters {
-		if !complete || wanted[v.ID] || slices.Contains(live, v.ID) {
+		c := r.check(deadVoterLeaves)
+		if wanted[v.ID] || slices.Contains(live, v.ID) || c.excused("the cluster is paused, or another controller is down", !complete) {
 			delete(r.dead, v.ID)
 			continue
 		}
@@ -1066,7 +1156,7 @@ func (r *run) buries(kc *v1beta1.KafkaCluster) {
 			r.dead[v.ID] = r.Now()
 		}
 		if r.Now().Sub(r.dead[v.ID]) > patience {
-			r.breaks("a dead controller leaves the quorum", "%d has been dead for %s, and all others vote", v.ID, patience)
+			c.breaks("%d has been dead for %s, and all others vote", v.ID, patience)
 		}
 	}
 }

@@ -48,6 +48,16 @@ type Result struct {
 	Reconciles int
 	// Missed are the indexes of the story's events that were never injected, because their request did not come.
 	Missed []int
+	// Tally counts the checks and exemptions of each rule.
+	Tally Tally
+}
+
+// Verdict is one line that depends only on which rule the run broke, for comparing two versions of the code.
+func (r Result) Verdict() string {
+	if r.Broken == nil {
+		return fmt.Sprintf("seed %d: ok", r.Story.Seed)
+	}
+	return fmt.Sprintf("seed %d: %s", r.Story.Seed, r.Broken.Rule)
 }
 
 // Options are for those who want to know more.
@@ -64,6 +74,7 @@ type run struct {
 	Options
 	story  Story
 	broken *Broken
+	tally  Tally
 	// ready is when the story begins.
 	ready time.Time
 	// calm ends all troubles.
@@ -92,7 +103,7 @@ var (
 )
 
 func newRun(s Story, o Options) *run {
-	r := &run{World: world.New(s.Seed), Options: o, story: s}
+	r := &run{World: world.New(s.Seed), Options: o, story: s, tally: Tally{}}
 	r.Engine.Trace, r.Kubernetes.HasLocalVolumes = o.Trace, s.Local
 	r.Kafka.ReportsSizes = s.BuiltIn
 	r.Kafka.SetByHand(kafka.ClusterWide, foreign, "20000")
@@ -280,8 +291,8 @@ func (r *run) expect(lines []string) {
 		}
 	}
 	r.endings = append(r.endings, func() {
-		if len(lines) > 0 {
-			r.breaks("Koperator needs no help", "the journal lacks %q", lines[0])
+		if c := r.check("Koperator needs no help"); len(lines) > 0 {
+			c.breaks("the journal lacks %q", lines[0])
 		}
 	})
 }
@@ -317,7 +328,7 @@ func (r *run) end() Result {
 	r.calmDown()
 	r.settle(6)
 	r.outliveAlerts()
-	result := Result{Story: r.story, Broken: r.broken, Lasted: r.Elapsed(), Missed: r.missed}
+	result := Result{Story: r.story, Broken: r.broken, Lasted: r.Elapsed(), Missed: r.missed, Tally: r.tally}
 	for _, p := range r.Programs {
 		result.Reconciles += p.Reconciles
 	}
@@ -329,6 +340,7 @@ func (r *run) end() Result {
 // why, and then the spec is restored.
 func (r *run) settle(halfMinutes int) {
 	const step = 30 * time.Second
+	c := r.check("the cluster settles")
 	calm, began, corrected := r.Now(), r.Now(), false
 	for good := 0; good < halfMinutes && r.broken == nil; r.Run(step, r.isOver) {
 		why := r.unsettled()
@@ -338,17 +350,17 @@ func (r *run) settle(halfMinutes int) {
 		}
 		good = 0
 		switch {
-		case r.hasLostQuorum():
+		case c.excused("half of the voters lost their disks", r.hasLostQuorum()):
 			return
 		case r.Cruise.IsHeldUp(): // the last trouble is not over
 			began = r.Now()
 		case r.copiesBacklog(calm) && r.Now().Sub(calm) < time.Hour:
 			began = began.Add(step)
 		case r.Now().Sub(began) < time.Hour:
-		case !corrected && r.isExplained() && r.takeBack():
+		case !corrected && c.excused("the status names a field, and the user reverts it", r.isExplained() && r.takeBack()):
 			began, corrected = r.Now(), true
 		default:
-			r.breaks("the cluster settles", "%s", why)
+			c.breaks("%s", why)
 			return
 		}
 	}

@@ -25,8 +25,8 @@ func (r *run) unsettled() string {
 	if kc == nil {
 		return "there is no KafkaCluster"
 	}
-	for _, check := range []func(*v1beta1.KafkaCluster) string{r.notReady, r.notRunning, r.leftNodes, r.notInSync, r.leftBehind, r.leftRemoved, r.notRead, r.notGuarded, r.notServed, r.notAsWanted, r.leftLowered, r.offsetsLackReplicas, r.wronglyBraked, r.notAdjusted, r.notQuiet} {
-		if problem := check(kc); problem != "" {
+	for _, find := range []func(*v1beta1.KafkaCluster) string{r.notReady, r.notRunning, r.leftNodes, r.notInSync, r.leftBehind, r.leftRemoved, r.notRead, r.notGuarded, r.notServed, r.notAsWanted, r.leftLowered, r.offsetsLackReplicas, r.wronglyBraked, r.notAdjusted, r.notQuiet} {
+		if problem := find(kc); problem != "" {
 			return problem
 		}
 	}
@@ -62,7 +62,7 @@ func (r *run) notReady(kc *v1beta1.KafkaCluster) string {
 	}
 	for _, b := range kc.Status.BlockedBy {
 		isHeld := b.Reason == "ClaimTerminating" || b.Reason == "RestartNeeded" && b.Node != nil && waitsFor(kc, *b.Node, "ClaimTerminating")
-		if !isHeld { // only a person can end that
+		if c := r.check("the cluster settles: nothing is blocked"); !c.excused("status: ClaimTerminating", isHeld) { // only a person can end that
 			return fmt.Sprintf("%s is blocked: %s: %s", b.Action, b.Reason, b.Message)
 		}
 	}
@@ -126,7 +126,7 @@ func (r *run) leftNodes(kc *v1beta1.KafkaCluster) string {
 
 func (r *run) notInSync(*v1beta1.KafkaCluster) string {
 	for _, p := range r.Kafka.Partitions {
-		if !p.Lost && (p.Leader < 0 || len(p.ISR) < len(p.Replicas)) {
+		if c := r.check("the cluster settles: replicas are in sync"); (p.Leader < 0 || len(p.ISR) < len(p.Replicas)) && !c.excused("the partition's data is lost", p.Lost) {
 			return fmt.Sprintf("%s-%d has replicas %v, of which %v are in sync, and leader %d", p.Topic, p.Partition, p.Replicas, p.ISR, p.Leader)
 		}
 	}
@@ -168,7 +168,10 @@ func (r *run) leftBehind(kc *v1beta1.KafkaCluster) string {
 	for _, obj := range r.API.KindOf(&v1beta1.CruiseControlOperation{}).All() {
 		op := obj.(*v1beta1.CruiseControlOperation)
 		waits := !hasEngine(kc) && len(op.Finalizers) == 0 && op.Labels[v1beta1.LabelOrigin] == ""
-		if !op.Status.Phase.IsFinished() && !waits && !r.waitsForAPerson(kc, op) || op.Status.Throttle != nil {
+		c := r.check("the cluster settles: operations finish")
+		isOpen := !op.Status.Phase.IsFinished() && !c.excused("the cluster has no rebalancing engine", waits) &&
+			!c.excused("status: the operation waits for a failed disk or a deleted PVC", r.waitsForAPerson(kc, op))
+		if isOpen || op.Status.Throttle != nil {
 			message := ""
 			if op.Status.Summary != nil {
 				message = op.Status.Summary.Message
@@ -185,11 +188,12 @@ func (r *run) leftBehind(kc *v1beta1.KafkaCluster) string {
 	if err != nil || !g.IsFree() {
 		return fmt.Sprintf("%s holds the grant (%v)", g.Holder, err)
 	}
-	if r.Kafka.DynamicConfig(kafka.ClusterWide)[foreign] == "" {
-		r.breaks("what others have configured stays", "%s is gone", foreign)
+	if c := r.check("what others have configured stays"); r.Kafka.DynamicConfig(kafka.ClusterWide)[foreign] == "" {
+		c.breaks("%s is gone", foreign)
 	}
+	c := r.check("Cruise Control is asked properly, and once")
 	if violation := r.Cruise.Violation(); violation != "" {
-		r.breaks("Cruise Control is asked properly, and once", "%s", violation)
+		c.breaks("%s", violation)
 	}
 	return ""
 }

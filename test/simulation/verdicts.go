@@ -68,11 +68,15 @@ func (r *run) notAsWanted(kc *v1beta1.KafkaCluster) string {
 func (r *run) keepsUp() {
 	before, topics := r.wrongTopics, r.topics()
 	r.wrongTopics = map[string]time.Time{}
-	if len(topics) == 0 || !r.knowsRights() {
+	if len(topics) == 0 || r.cluster() == nil {
 		return
 	}
-	kc := r.wanted()
+	kc, isKnown := r.wanted(), r.knowsRights()
 	for _, t := range topics {
+		c := r.check("topics follow their KafkaTopics promptly")
+		if c.excused(rightsUnknown, !isKnown) {
+			continue
+		}
 		why, tolerance := r.whyLate(kc, t)
 		if why == "" {
 			continue
@@ -80,7 +84,7 @@ func (r *run) keepsUp() {
 		what := fmt.Sprint(t.UID, t.Generation, why)
 		r.wrongTopics[what] = cmp.Or(before[what], r.Now())
 		if r.Now().Sub(r.wrongTopics[what]) > tolerance {
-			r.breaks("topics follow their KafkaTopics promptly", "KafkaTopic %s/%s %s", t.Namespace, t.Name, why)
+			c.breaks("KafkaTopic %s/%s %s", t.Namespace, t.Name, why)
 		}
 	}
 }
@@ -90,8 +94,9 @@ func (r *run) reports(old, t *v1beta1.KafkaTopic) {
 	if verdictOf(t) == verdictOf(old) && t.Status.DesiredReplicationFactor == old.Status.DesiredReplicationFactor || t.DeletionTimestamp != nil {
 		return
 	}
+	c := r.check("the status of a KafkaTopic can be trusted")
 	if why := cmp.Or(r.whyNeverAsked(old, t), r.whyNeverSaid(old, t)); why != "" {
-		r.breaks("the status of a KafkaTopic can be trusted", "%s/%s %s", t.Namespace, t.Name, why)
+		c.breaks("%s/%s %s", t.Namespace, t.Name, why)
 	}
 }
 
@@ -333,8 +338,8 @@ func (r *run) refuses(program, topic string, why error) {
 			w.refusals.cluster = kc.Generation
 		}
 		// The pauses double from 15 seconds, and an attempt can have two requests.
-		if w.refusals.count > 2*(7+int(r.Now().Sub(w.refusals.first)/lastPause)) {
-			r.breaks("Kafka is not asked again and again for what it refuses", "%d times for the topic %s", w.refusals.count, topic)
+		if c := r.check("Kafka is not asked again and again for what it refuses"); w.refusals.count > 2*(7+int(r.Now().Sub(w.refusals.first)/lastPause)) {
+			c.breaks("%d times for the topic %s", w.refusals.count, topic)
 		}
 	}
 }

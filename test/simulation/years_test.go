@@ -115,7 +115,7 @@ func TestYears(t *testing.T) {
 					t.Fatalf("after %.1f years, the client does not trust the broker any more: %s", years(r.Elapsed()), why)
 				}
 			}
-			if why := r.lockedOut(); why != "" {
+			if why := r.lockedOut(r.check(canConnect)); why != "" {
 				t.Errorf("in the end, %s", why)
 			}
 			if r.broken != nil {

@@ -27,21 +27,22 @@ import (
 )
 
 type options struct {
-	seed    uint64
-	runs    int
-	limit   time.Duration
-	brokers int
-	events  int
-	about   string
-	pileUps bool
-	builtIn bool
-	ignore  string
-	stories string
-	replay  string
-	workers int
-	whole   bool
-	verbose bool
-	profile string
+	seed     uint64
+	runs     int
+	limit    time.Duration
+	brokers  int
+	events   int
+	about    string
+	pileUps  bool
+	builtIn  bool
+	ignore   string
+	stories  string
+	replay   string
+	workers  int
+	whole    bool
+	verdicts string
+	verbose  bool
+	profile  string
 }
 
 func main() {
@@ -60,6 +61,7 @@ func main() {
 	flag.BoolVar(&o.builtIn, "built-in", false, "With -replay: use the built-in engine in place of Cruise Control.")
 	flag.IntVar(&o.workers, "workers", runtime.NumCPU(), "Runs at the same time.")
 	flag.BoolVar(&o.whole, "whole", false, "Do not look for what a story can do without.")
+	flag.StringVar(&o.verdicts, "verdicts", "", "Write one line for each seed to this file, in the order of the seeds: ok, or the broken rule.")
 	flag.BoolVar(&o.verbose, "v", false, "Print everything that happens.")
 	flag.StringVar(&o.profile, "profile", "", "Write a CPU profile to this file.")
 	flag.Parse()
@@ -69,6 +71,10 @@ func main() {
 	}
 	if o.about != "" && o.pileUps {
 		fmt.Fprintln(os.Stderr, "pile-ups are about nodes alone: leave out -about or -pile-ups")
+		os.Exit(2)
+	}
+	if o.verdicts != "" && o.replay != "" {
+		fmt.Fprintln(os.Stderr, "verdicts are those of random runs: leave out -verdicts or -replay")
 		os.Exit(2)
 	}
 	debug.SetGCPercent(1600) // a run needs little memory, and makes much garbage
@@ -105,6 +111,7 @@ func run(o options) bool {
 		return replay(o.replay, max(1, o.runs), o.builtIn, settings)
 	}
 	h := &hunt{options: o, settings: settings, next: o.seed, began: time.Now(), found: map[string]int{}, told: map[string]bool{}}
+	h.tally, h.verdictOf = simulation.Tally{}, map[uint64]string{}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop) // the first signal lets the runs end and prints the result, a second one does not
@@ -113,11 +120,27 @@ func run(o options) bool {
 		workers.Go(func() { h.work(ctx) })
 	}
 	workers.Wait()
-	fmt.Printf("\n%s\n", h)
+	fmt.Printf("\n%s\n%s\n", h.tally, h)
 	for _, rule := range slices.SortedFunc(maps.Keys(h.found), func(a, b string) int { return h.found[b] - h.found[a] }) {
 		fmt.Printf("%4d x %s\n", h.found[rule], rule)
 	}
+	if err := h.saveVerdicts(); err != nil {
+		fmt.Fprintln(os.Stderr, "writing the verdicts:", err)
+		return false
+	}
 	return len(h.found) == 0
+}
+
+// saveVerdicts writes the verdicts in the order of their seeds, whichever run finished first.
+func (h *hunt) saveVerdicts() error {
+	if h.verdicts == "" {
+		return nil
+	}
+	var b strings.Builder
+	for _, seed := range slices.Sorted(maps.Keys(h.verdictOf)) {
+		fmt.Fprintln(&b, h.verdictOf[seed])
+	}
+	return os.WriteFile(h.verdicts, []byte(b.String()), 0o644)
 }
 
 // replay tells a story under some seeds, beginning with its own. If it ends differently, its fault needs some luck.
@@ -137,9 +160,13 @@ func replay(file string, runs int, builtIn bool, settings simulation.Options) bo
 	fmt.Println(story.Tell())
 	broken := 0
 	for range runs {
-		if result := simulation.Replay(story, settings); result.Broken != nil {
+		result := simulation.Replay(story, settings)
+		if result.Broken != nil {
 			fmt.Printf("seed %d: %s: %s\n", story.Seed, result.Broken.Rule, result.Broken.How)
 			broken++
+		}
+		for _, i := range result.Missed {
+			fmt.Printf("seed %d: never injected: %s\n", story.Seed, story.Events[i])
 		}
 		story.Seed++
 	}
@@ -178,6 +205,9 @@ type hunt struct {
 	// found counts the ways in which rules were broken, and told has the stories.
 	found map[string]int
 	told  map[string]bool
+	// tally sums up the checks of all runs, and verdictOf has the verdict of each seed.
+	tally     simulation.Tally
+	verdictOf map[uint64]string
 }
 
 func (h *hunt) work(ctx context.Context) {
@@ -226,6 +256,8 @@ func (h *hunt) isInteresting(r simulation.Result) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.runs, h.reconciles, h.lasted = h.runs+1, h.reconciles+r.Reconciles, h.lasted+r.Lasted
+	h.tally.Add(r.Tally)
+	h.verdictOf[r.Story.Seed] = r.Verdict()
 	if info, err := os.Stderr.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
 		fmt.Fprintf(os.Stderr, "\r%s", h)
 	}

@@ -87,6 +87,9 @@ func (n *Node) Retention() time.Duration {
 	return RetentionIn(n.configs[n.ID], n.configs[kafka.ClusterWide], n.file)
 }
 
+// StaticConfig is the value of a property in the server.properties that the node was started with.
+func (n *Node) StaticConfig(name string) string { return n.file[name] }
+
 // RetentionIn is the retention that the first of some levels sets. Milliseconds on any level beat hours.
 func RetentionIn(levels ...map[string]string) time.Duration {
 	for _, unit := range []struct {
