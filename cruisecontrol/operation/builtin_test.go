@@ -539,8 +539,7 @@ func TestBuiltInTakesOverFromCruiseControl(t *testing.T) {
 		w.remove("down", throttled)
 		w.moving("down")
 		w.cc.Kill()
-		w.useBuiltIn()
-		w.nextInstance() // its Pod still runs
+		w.chooseBuiltIn()
 		w.says("down", "waiting until Cruise Control has ended")
 		if engine := w.op("down").Status.Engine; engine != v1beta1.EngineCruiseControl {
 			t.Errorf("the engine is %q already", engine)
