@@ -87,11 +87,17 @@ func (w *world) unthrottledStory() {
 // useBuiltIn replaces Cruise Control with the built-in engine, and gives the brokers the volumes that they have in Kafka.
 func (w *world) useBuiltIn() {
 	w.Helper()
+	w.chooseBuiltIn()
+	w.noInstance()
+}
+
+// chooseBuiltIn changes only the spec. Cruise Control's Pod keeps running.
+func (w *world) chooseBuiltIn() {
+	w.Helper()
 	kc, size := w.get(), ptr.To(resource.MustParse("10Gi"))
 	kc.Spec.CruiseControl, kc.Spec.Rebalancing = nil, &v1beta1.Automation{}
 	kc.Spec.NodeGroups[0].Volumes = []v1beta1.Volume{{Name: "a", Size: size}, {Name: "b", Size: size}}
 	w.must(w.api.Update(w, kc))
-	w.noInstance()
 }
 
 // builtInStory is a throttled removal, during which nothing may move without the throttle and the grant.
