@@ -4,7 +4,9 @@ import (
 	"slices"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/testenv"
@@ -29,6 +31,9 @@ func TestExamplesAreQuiet(t *testing.T) {
 				}
 			}
 			w.Must(w.Client.Create(w, &v1beta1.KafkaCluster{ObjectMeta: metav1.ObjectMeta{Name: orders, Namespace: w.Namespace}, Spec: spec}))
+			defer func() { // the tests share the node ports
+				w.Must(w.Client.DeleteAllOf(w, &corev1.Service{}, client.InNamespace(w.Namespace)))
+			}()
 			w.playAll()
 			w.play(orders)
 			w.RequireQuiet(orders, v1beta1.ConditionExternalAccessDegraded)
