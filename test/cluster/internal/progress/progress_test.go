@@ -19,8 +19,10 @@ func TestPlainLines(t *testing.T) {
 		step.End(nil)
 		want := []string{
 			"building etcd (usually 2 minutes)",
-			"building etcd: 30s (usually 2 minutes)",
+			"building etcd: 20s (usually 2 minutes)",
+			"building etcd: 40s (usually 2 minutes)",
 			"building etcd: 1m0s, 7 packages (usually 2 minutes)",
+			"building etcd: 1m20s, 7 packages (usually 2 minutes)",
 			"building etcd: done in 1m25s",
 		}
 		if got := strings.TrimSpace(out.String()); got != strings.Join(want, "\n") {
