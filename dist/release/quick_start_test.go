@@ -40,10 +40,9 @@ done
 kubectl wait -n kafka pod/first-0 --for=create --timeout=1m
 kubectl wait -n kafka pod/first-0 kafkacluster/first --for=condition=Ready --timeout=5m
 kubectl port-forward -n kafka pod/first-0 19404:metrics &
-for file in ca.crt tls.crt tls.key; do kubectl get secret -n kafka first-admin -o "jsonpath={.data.${file/./\\.}}" | base64 -d > $file; done
-host=first-0.first-brokers.kafka.svc
-curl -fsS --retry 10 --retry-all-errors --noproxy '*' --cacert ca.crt --cert tls.crt --key tls.key --resolve $host:19404:127.0.0.1 \
-  -o metrics https://$host:19404/metrics
+for key in ca.crt username password; do kubectl get secret -n kafka first-jmx-exporter -o "jsonpath={.data.${key/./\\.}}" | base64 -d > $key; done
+curl -fsS --retry 10 --retry-delay 2 --retry-all-errors --noproxy '*' --cacert ca.crt --user "$(cat username):$(cat password)" \
+  --resolve first-jmx-exporter:19404:127.0.0.1 -o metrics https://first-jmx-exporter:19404/metrics
 kill $!
 grep -m1 '^kafka_server_' metrics`)
 	u.expectQuiet()
