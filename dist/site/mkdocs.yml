@@ -27,6 +27,7 @@ nav:
   - Evaluate:
     - Architecture and guarantees: architecture.md
     - Supported versions and platforms: supported-versions.md
+    - Performance: performance.md
     - Known limitations: limitations.md
     - Comparison with other operators: comparison.md
 - Clusters:
