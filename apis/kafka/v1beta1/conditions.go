@@ -39,6 +39,14 @@ const (
 	// ConditionCertificatesRenewed is False while certificates cannot be renewed, or a node cannot load the renewed
 	// ones.
 	ConditionCertificatesRenewed = "CertificatesRenewed"
+	// ConditionPartitionsAvailable is False while a partition is offline or below min.insync.replicas. A KafkaTopic
+	// has it too, but only while it is False.
+	ConditionPartitionsAvailable = "PartitionsAvailable"
+	// ConditionDiskSpaceAvailable is False while a volume is full or nearly full, or a Pod would start Kafka on a full
+	// volume.
+	ConditionDiskSpaceAvailable = "DiskSpaceAvailable"
+	// ConditionMetadataIntact is False if the metadata log has gone backwards, so that topics or users may be lost.
+	ConditionMetadataIntact = "MetadataIntact"
 )
 
 // Conditions that envoy-manager owns.
