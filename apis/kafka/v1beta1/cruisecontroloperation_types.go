@@ -83,7 +83,7 @@ const (
 // +kubebuilder:validation:XValidation:rule="!has(self.destinationBrokers) || self.type in ['RemoveBrokers', 'Rebalance']",fieldPath=".destinationBrokers",message="only RemoveBrokers and Rebalance take destinationBrokers: remove them"
 // +kubebuilder:validation:XValidation:rule="!has(self.destinationBrokers) || !has(self.brokers) || size(self.brokers + self.destinationBrokers) == size(self.brokers) + size(self.destinationBrokers)",fieldPath=".destinationBrokers",message="a broker that is removed cannot receive replicas: leave it out of destinationBrokers"
 // +kubebuilder:validation:XValidation:rule="self.type != 'RemoveDisks' || !has(self.concurrency)",fieldPath=".concurrency",message="Cruise Control chooses the concurrency of RemoveDisks itself: remove concurrency"
-// +kubebuilder:validation:XValidation:rule="!has(self.replicationThrottle) || !(self.type in ['DemoteBrokers', 'RebalanceDisks', 'RemoveDisks'])",fieldPath=".replicationThrottle",message="DemoteBrokers, RebalanceDisks and RemoveDisks copy nothing between brokers, and Kafka throttles nothing else: remove replicationThrottle"
+// +kubebuilder:validation:XValidation:rule="!has(self.replicationThrottle) || self.type != 'DemoteBrokers'",fieldPath=".replicationThrottle",message="DemoteBrokers copies no data: remove replicationThrottle"
 // +kubebuilder:validation:XValidation:rule="self.clusterRef == oldSelf.clusterRef && self.type == oldSelf.type && self.dryRun == oldSelf.dryRun && has(self.brokers) == has(oldSelf.brokers) && (!has(self.brokers) || self.brokers == oldSelf.brokers) && has(self.volumes) == has(oldSelf.volumes) && (!has(self.volumes) || self.volumes == oldSelf.volumes) && has(self.topics) == has(oldSelf.topics) && (!has(self.topics) || self.topics == oldSelf.topics) && has(self.goals) == has(oldSelf.goals) && (!has(self.goals) || self.goals == oldSelf.goals) && has(self.excludedTopics) == has(oldSelf.excludedTopics) && (!has(self.excludedTopics) || self.excludedTopics == oldSelf.excludedTopics) && has(self.destinationBrokers) == has(oldSelf.destinationBrokers) && (!has(self.destinationBrokers) || self.destinationBrokers == oldSelf.destinationBrokers)",message="only replicationThrottle, concurrency, approval, approvedProposal, maxDataToMove, cancel and ttlSecondsAfterFinished can change: cancel this operation and create another one"
 type CruiseControlOperationSpec struct {
 	// The target KafkaCluster, in the same namespace.
@@ -182,11 +182,15 @@ type CruiseControlOperationSpec struct {
 	TTLSecondsAfterFinished *int32 `json:"ttlSecondsAfterFinished,omitempty"`
 }
 
+// AnnotationInheritedThrottle records the replicationThrottle that an operation inherited from the automation, in
+// bytes per second, or "none". The operation follows the cluster's throttle while its own has this value.
+const AnnotationInheritedThrottle = "kafka.koperator.dev/inherited-throttle"
+
 // OperationPace holds the throttle and concurrency of a reassignment.
 type OperationPace struct {
-	// Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
-	// of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
-	// Unlimited by default.
+	// Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
+	// Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
+	// moves. Unlimited by default.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=20
@@ -360,7 +364,7 @@ const (
 	ConditionApproved = "Approved"
 	// ConditionExecuting is True while data moves.
 	ConditionExecuting = "Executing"
-	// ConditionStalled is True when no data has moved for a long time.
+	// ConditionStalled is True when a new replica is not catching up, or no data has moved for a long time.
 	ConditionStalled = "Stalled"
 	// ConditionClean is False while the operation has something to clean up in Kafka, such as a throttle.
 	ConditionClean = "Clean"
@@ -565,7 +569,7 @@ type OperationTask struct {
 	// When Cruise Control first reported the task as complete. Koperator waits for a second report.
 	// +optional
 	CompletedSeenAt *metav1.MicroTime `json:"completedSeenAt,omitempty"`
-	// Why the attempt was stopped: Cancelled, Stalled, Deadline or Failed.
+	// Why the attempt was stopped, such as Cancelled, Interrupted or Deadline.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	StopReason string `json:"stopReason,omitempty"`
@@ -593,10 +597,10 @@ type OperationProgress struct {
 	Phase string `json:"phase,omitempty"`
 	// Percentage complete across all phases. It reaches 100 when Kafka confirms the result.
 	Percent int32 `json:"percent"`
-	// Data moved, in bytes. Cruise Control counts a partition only after all its data has moved.
+	// Data moved, in bytes.
 	// +optional
 	DataMoved int64 `json:"dataMoved"`
-	// Total data to move, in bytes.
+	// Total data to move, in bytes. It follows the partitions' current sizes.
 	// +optional
 	DataTotal int64 `json:"dataTotal"`
 	// Number of partitions moved.
@@ -614,7 +618,7 @@ type OperationProgress struct {
 	// Total number of leaders to move.
 	// +optional
 	LeadersTotal int32 `json:"leadersTotal"`
-	// Current rate, in bytes per second.
+	// Rate at which the new replicas catch up, in bytes per second.
 	// +optional
 	Rate int64 `json:"rate"`
 	// Estimated seconds remaining at the current rate. Absent if unknown.
@@ -627,7 +631,7 @@ type OperationProgress struct {
 
 // OperationThrottle is the replication throttle currently set in Kafka.
 type OperationThrottle struct {
-	// Limit per broker, in bytes per second.
+	// Limit per broker, in bytes per second, not counting the moving partitions' own traffic.
 	Rate int64 `json:"rate"`
 	// Number of throttled topics.
 	// +optional

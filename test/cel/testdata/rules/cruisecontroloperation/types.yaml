@@ -170,13 +170,13 @@
   - name: concurrency
     create: {.: {clusterRef: {name: base}, type: RemoveDisks, volumes: [{broker: 100, names: [b]}], concurrency: {intraBroker: 2}}}
 
-- rule: DemoteBrokers, RebalanceDisks and RemoveDisks copy nothing between brokers
+- rule: DemoteBrokers copies no data
   at: [/spec]
-  accepted: *plain
-  refused:
-  - name: with DemoteBrokers
-    create: {.: {clusterRef: {name: base}, type: DemoteBrokers, brokers: [102], replicationThrottle: 1Mi}}
+  accepted:
   - name: with RebalanceDisks
     create: {.: {clusterRef: {name: base}, type: RebalanceDisks, replicationThrottle: 1Mi}}
   - name: with RemoveDisks
     create: {.: {clusterRef: {name: base}, type: RemoveDisks, volumes: [{broker: 100, names: [b]}], replicationThrottle: 1Mi}}
+  refused:
+  - name: with DemoteBrokers
+    create: {.: {clusterRef: {name: base}, type: DemoteBrokers, brokers: [102], replicationThrottle: 1Mi}}
