@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -29,9 +30,17 @@ func OperationsOf(ctx context.Context, reader client.Reader, cluster types.Names
 	return operations, nil
 }
 
-// Operations reconciles a KafkaCluster when one of its operations is created, is deleted or changes phase.
+// Operations reconciles a KafkaCluster when one of its operations is created, is deleted, changes phase, stalls or resumes.
 func Operations() Watch {
-	return Watch{Object: &v1beta1.CruiseControlOperation{}, Requests: Requests(clusterOfOperation).If(PhaseChanged)}
+	return Watch{Object: &v1beta1.CruiseControlOperation{}, Requests: Requests(clusterOfOperation).If(operationMatters)}
+}
+
+func operationMatters(old, obj client.Object) bool {
+	return PhaseChanged(old, obj) || isStalled(old) != isStalled(obj)
+}
+
+func isStalled(op client.Object) bool {
+	return meta.IsStatusConditionTrue(op.(*v1beta1.CruiseControlOperation).Status.Conditions, v1beta1.ConditionStalled)
 }
 
 // clusterOfOperation reads the spec, because user-created operations have no cluster label.

@@ -277,6 +277,10 @@ type CruiseControlStatus struct {
 	// When the next scheduled rebalance is due.
 	// +optional
 	NextRebalance *metav1.Time `json:"nextRebalance,omitempty"`
+	// Why the operation in progress has stalled. Absent while it advances.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	Stalled string `json:"stalled,omitempty"`
 }
 
 // CruiseControlPhase is the phase of Cruise Control.

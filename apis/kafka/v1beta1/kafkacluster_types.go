@@ -16,11 +16,11 @@ import (
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:printcolumn:name="Brokers",type=string,JSONPath=`.status.summary.brokers`,description="Ready and wanted brokers"
 // +kubebuilder:printcolumn:name="Controllers",type=string,JSONPath=`.status.summary.controllers`,priority=1,description="Ready and wanted controllers"
-// +kubebuilder:printcolumn:name="Version",type=string,JSONPath=`.spec.version`
+// +kubebuilder:printcolumn:name="Version",type=string,JSONPath=`.status.summary.version`
 // +kubebuilder:printcolumn:name="Cluster ID",type=string,JSONPath=`.status.clusterID`,priority=1
 // +kubebuilder:printcolumn:name="Rollout",type=string,JSONPath=`.status.summary.rollout`,priority=1,description="Nodes that need a restart, and why"
 // +kubebuilder:printcolumn:name="Bootstrap",type=string,JSONPath=`.status.externalListeners[0].bootstrap`,priority=1,description="Bootstrap address for clients outside the Kubernetes cluster"
-// +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.summary.message`,description="What the cluster is waiting for"
+// +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.summary.message`,description="The most urgent problem"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 40",message="metadata.name must have at most 40 characters, because it is part of the brokers' host names"
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must start with a letter and contain only lower-case letters, digits and '-', because it is part of the brokers' host names"

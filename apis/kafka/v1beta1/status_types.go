@@ -93,10 +93,14 @@ type ClusterSummary struct {
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Rollout string `json:"rollout,omitempty"`
-	// The first entry of blockedBy.
+	// The cluster's most urgent problem. Empty if there is none.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Message string `json:"message,omitempty"`
+	// Kafka versions that the Pods run, separated by commas. Without Pods, it is spec.version.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	Version string `json:"version,omitempty"`
 }
 
 // QuorumStatus is the metadata quorum (KIP-595, KIP-853).

@@ -13,8 +13,10 @@ type ClusterSummaryApplyConfiguration struct {
 	Controllers *string `json:"controllers,omitempty"`
 	// Nodes that need a restart, and why. Empty if there are none.
 	Rollout *string `json:"rollout,omitempty"`
-	// The first entry of blockedBy.
+	// The cluster's most urgent problem. Empty if there is none.
 	Message *string `json:"message,omitempty"`
+	// Kafka versions that the Pods run, separated by commas. Without Pods, it is spec.version.
+	Version *string `json:"version,omitempty"`
 }
 
 // ClusterSummaryApplyConfiguration constructs a declarative configuration of the ClusterSummary type for use with
@@ -52,5 +54,13 @@ func (b *ClusterSummaryApplyConfiguration) WithRollout(value string) *ClusterSum
 // If called multiple times, the Message field is set to the value of the last call.
 func (b *ClusterSummaryApplyConfiguration) WithMessage(value string) *ClusterSummaryApplyConfiguration {
 	b.Message = &value
+	return b
+}
+
+// WithVersion sets the Version field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Version field is set to the value of the last call.
+func (b *ClusterSummaryApplyConfiguration) WithVersion(value string) *ClusterSummaryApplyConfiguration {
+	b.Version = &value
 	return b
 }

@@ -24,6 +24,8 @@ type CruiseControlStatusApplyConfiguration struct {
 	Queued *int32 `json:"queued,omitempty"`
 	// When the next scheduled rebalance is due.
 	NextRebalance *v1.Time `json:"nextRebalance,omitempty"`
+	// Why the operation in progress has stalled. Absent while it advances.
+	Stalled *string `json:"stalled,omitempty"`
 }
 
 // CruiseControlStatusApplyConfiguration constructs a declarative configuration of the CruiseControlStatus type for use with
@@ -77,5 +79,13 @@ func (b *CruiseControlStatusApplyConfiguration) WithQueued(value int32) *CruiseC
 // If called multiple times, the NextRebalance field is set to the value of the last call.
 func (b *CruiseControlStatusApplyConfiguration) WithNextRebalance(value v1.Time) *CruiseControlStatusApplyConfiguration {
 	b.NextRebalance = &value
+	return b
+}
+
+// WithStalled sets the Stalled field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Stalled field is set to the value of the last call.
+func (b *CruiseControlStatusApplyConfiguration) WithStalled(value string) *CruiseControlStatusApplyConfiguration {
+	b.Stalled = &value
 	return b
 }
