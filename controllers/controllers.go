@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/selection"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -67,11 +68,15 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 	if err != nil {
 		return err
 	}
+	core, err := corev1client.NewForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
+	if err != nil {
+		return err
+	}
 	pool := &kafka.Pool{}
 	clusters := &kafkacluster.Reconciler{
 		Client: indexed, Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{}, Parallel: parallel,
 		Namespace: namespace, TokenKeys: tokenkeys.New(nil).Read, ServerClock: servertime.New(mgr.GetClient()), JMXExporterImage: o.JMXExporterImage,
-		DefaultRegistry: o.DefaultRegistry,
+		DefaultRegistry: o.DefaultRegistry, PodLog: podLogs{core}.read,
 	}
 	topics := &kafkatopic.Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{}, Parallel: parallel,

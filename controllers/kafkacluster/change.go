@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -138,5 +139,8 @@ func (s *change) returnLease(ctx context.Context) error {
 
 func (s *change) brakeProducers(ctx context.Context) (err error) {
 	s.results.DiskBrake, err = s.config().Brake(ctx)
+	if !slices.Equal(s.snap.NearlyFull, s.memory.config.NearlyFull()) {
+		s.retake(s.snap.Inputs)
+	}
 	return err
 }

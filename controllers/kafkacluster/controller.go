@@ -48,6 +48,8 @@ type Reconciler struct {
 	Parallel int
 	// TokenKeys reads the public keys that a token issuer publishes at a URL.
 	TokenKeys func(ctx context.Context, url string) (string, error)
+	// PodLog reads the log of a Pod's Kafka container. Without it, a full volume of a running broker counts as broken.
+	PodLog func(ctx context.Context, pod *corev1.Pod) ([]byte, error)
 	// ServerClock is the clock by which certificates are renewed.
 	ServerClock *servertime.Clock
 	// Namespace is that of Koperator's components, which alone may connect to the nodes' internal ports. Empty allows any.
@@ -87,6 +89,7 @@ var changeSteps = []reconcile.Step[*change]{
 	{Name: "applying the PodMonitor", Run: (*change).applyPodMonitor},
 	{Name: "asking Kafka", Run: (*change).observeKafka},
 	{Name: "guarding against evictions", Run: waiting((*change).allowEvictions)},
+	{Name: "finding full volumes", Run: (*change).findFilledVolumes},
 	{Name: "recording completed restarts", Run: (*change).endAttempts},
 	{Name: "recording formatted volumes", Run: (*change).markFormatted},
 	{Name: "finishing the adoption", Run: (*change).finishAdoption},

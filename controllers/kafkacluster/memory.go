@@ -35,6 +35,8 @@ type memory struct {
 	logging      reconcile.Kept[string]
 	// created has the Pods that this process has tried to create.
 	created reconcile.NodeCache[string, struct{}]
+	// filled has the volumes that were full at a broker's last disk failure.
+	filled reconcile.NodeCache[string, []string]
 
 	workerGone, voterUnheard reconcile.Timer[int32]
 	probedAt                 time.Time

@@ -5,7 +5,6 @@ package e2e
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -21,9 +20,70 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// kafkaSaid is what Kafka says of a full disk. Where a volume is memory, as in the local cluster, it may find out from the
-// kernel, with a signal, while it writes to a mapped file.
-var kafkaSaid = regexp.MustCompile(`(?i)no space left|unsafe memory access|log dir|IOException|InternalError`)
+// Full volumes are left alone for longer than any retry takes.
+func TestFullVolumesAreLeftAlone(t *testing.T) {
+	t.Parallel()
+	const alone = 5 * time.Minute
+	t.Run("OneNode", func(t *testing.T) {
+		t.Parallel()
+		startFilling(t, combinedCluster(t, 0), dataVolume).survivesFor(t, alone)
+	})
+	t.Run("ThreeCombinedNodes", func(t *testing.T) {
+		t.Parallel()
+		kc := combinedCluster(t, 0, 1, 2)
+		kc.Spec.Config["metadata.log.max.snapshot.interval.ms"] = "10000"
+		c := startFilling(t, kc, dataVolume)
+		waitFor(t, patience, "a metadata snapshot", func(ctx context.Context) (string, bool) {
+			out, err := c.shell(ctx, "ls /var/lib/kafka/a/kafka-logs/__cluster_metadata-0/*[1-9]*-*.checkpoint")
+			return fmt.Sprint(out, err), err == nil
+		})
+		c.survivesFor(t, alone)
+	})
+	t.Run("TwoVolumes", func(t *testing.T) {
+		t.Parallel()
+		kc := newCluster("shop", newNamespace(t), []int32{0}, []int32{100, 101})
+		kc.Spec.Config = v1beta1.Config{"min.insync.replicas": "2"}
+		kc.Spec.NodeGroups[1].MetadataVolume = dataVolume
+		kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "256Mi"), volume(extraVolume, smallVolume)}
+		startFilling(t, kc, extraVolume).survivesFor(t, alone)
+	})
+}
+
+// shell runs a command in the container of node 0.
+func (c *filling) shell(ctx context.Context, command string) (string, error) {
+	return kubectl(ctx, "exec", "--namespace", c.namespace, c.name+"-0", "--", "sh", "-c", command)
+}
+
+// The steps of docs/storage.md for a volume that cannot grow, while a producer keeps trying.
+func TestReserveIsReleased(t *testing.T) {
+	t.Parallel()
+	c := startFilling(t, combinedCluster(t, 0), dataVolume)
+	topic := c.createTopic(t, fillingTopic, v1beta1.KafkaTopicSpec{Partitions: 1})
+	waitTopic(t, topic, patience)
+	c.fill(t)
+	c.checkMessage(t)
+	producer := &flood{}
+	go producer.produce(t.Context(), c.dial(t, kgo.DefaultProduceTopic(fillingTopic), kgo.ProducerBatchCompression(kgo.NoCompression()),
+		kgo.MaxBufferedBytes(floodRate), kgo.ProducerBatchMaxBytes(4*floodRecord)))
+	if _, err := kubectl(t.Context(), "annotate", "pvc", "--namespace", c.namespace, c.name+"-0-a", "kafka.koperator.dev/release-reserve=yes"); err != nil {
+		t.Fatal(err)
+	}
+	c.waitRecovered(t)
+	holds(t, 45*time.Second, "Kafka to run on the reserve", c.isReady) // without the throttle, the reserve lasts for 21 seconds
+	t.Logf("%d KiB were written; MESSAGE: %s", producer.written.Load()>>10, c.mustGet(t).Status.Summary.Message)
+
+	modify(t, topic, func() { topic.Spec.Config = v1beta1.Config{"retention.ms": "5000", "segment.ms": "5000"} })
+	waitFor(t, patienceOfStart, "the reserve to be back, and the throttle gone", func(ctx context.Context) (string, bool) {
+		kc := c.mustGet(t)
+		if !isReady(kc) || kc.Status.DiskBrake != nil {
+			return describe(kc), false
+		}
+		_, err := c.shell(ctx, "test -s /var/lib/kafka/a/.koperator-reserve")
+		return fmt.Sprint(err), err == nil
+	})
+	c.waitRecovered(t)
+	c.requireRecords(t, idleTopic)
+}
 
 // The only disk of a broker is full: the cluster says which one, the other broker goes on, and with a larger disk the
 // broker is back with everything that it ever acknowledged.
@@ -42,9 +102,9 @@ func TestDiskIsFull(t *testing.T) {
 
 	acknowledged := c.fill(t, "fills")
 	t.Logf("%d records of 100 KiB were acknowledged before the disk was full", len(acknowledged))
-	status := c.waitBroker(t, small, 2*time.Minute, "reported as broken, with what Kafka said last", func(status v1beta1.NodeStatus) bool {
+	status := c.waitBroker(t, small, 2*time.Minute, "reported as full", func(status v1beta1.NodeStatus) bool {
 		healthy := healthOf(status)
-		return healthy.Status == metav1.ConditionFalse && kafkaSaid.MatchString(healthy.Message)
+		return healthy.Status == metav1.ConditionFalse && healthy.Reason == "VolumeFull"
 	})
 	t.Logf("%d: phase %s, %s: %s", small, status.Phase, healthOf(status).Reason, healthOf(status).Message)
 	c.waitEvent(t, "the full disk", func(e *eventsv1.Event) bool {
@@ -60,12 +120,7 @@ func TestDiskIsFull(t *testing.T) {
 	tr.waitForMore(t, 10*time.Second, "with the other broker's disk full")
 
 	c.changeNode(t, small, func(n *v1beta1.Node) { n.Volumes = []v1beta1.Volume{volume(dataVolume, "256Mi")} })
-	took, damaged := c.waitReadyOrDamaged(t, small)
-	if damaged {
-		t.Logf("KNOWN: Kafka 4.3.1 cannot read the metadata that it wrote while the disk was full; the broker has to be removed and another one added")
-		tr.end(t, c)
-		return
-	}
+	took := c.waitReady(t, 6*time.Minute)
 	t.Logf("from the larger size to Ready: %s", seconds(took))
 	requireAll(t, "fills", acknowledged, c.readAll(t, "fills"))
 	tr.end(t, c)
@@ -96,26 +151,6 @@ func TestBrokerGrows(t *testing.T) {
 	c.waitBroker(t, id, 2*patience, "healthy", func(status v1beta1.NodeStatus) bool { return len(status.Conditions) == 0 })
 	t.Logf("SPEED: from the larger size to a healthy broker: %s", seconds(time.Since(grown)))
 	requireAll(t, "fills", acknowledged, c.readAll(t, "fills"))
-}
-
-// metadataDamaged is how Kafka 4.3.1 ends at every start when the full disk has cut off the metadata log that it keeps as an
-// observer of the quorum. Nobody but Kafka may repair that, and it does not.
-const metadataDamaged = "Expected to be Follower, but the current state is UnattachedState"
-
-// waitReadyOrDamaged waits for the broker to be back, or to end twice for the reason that nobody can help.
-func (c *testCluster) waitReadyOrDamaged(t *testing.T, id int32) (took time.Duration, damaged bool) {
-	t.Helper()
-	took = waitFor(t, 6*time.Minute, "the broker to be back with a larger disk", func(ctx context.Context) (string, bool) {
-		kc, err := c.get(ctx)
-		if err != nil {
-			return err.Error(), false
-		}
-		status := brokerStatus(kc, id)
-		damaged = strings.Contains(healthOf(status).Message, metadataDamaged)
-		ready := conditionOf(kc, v1beta1.ConditionReady).Status == metav1.ConditionTrue
-		return fmt.Sprintf("%s: %s", status.Phase, healthOf(status).Message), damaged || ready
-	})
-	return took, damaged
 }
 
 // fill writes until nothing is acknowledged any more, and says what was.

@@ -56,6 +56,7 @@ func (c Checker) Render(n *snapshot.Node, wanted *corev1ac.PodApplyConfiguration
 	if err := semantic.Convert(template, pod); err != nil {
 		return nil, err
 	}
+	desired.Tune(pod, n.Broker)
 	desired.HideHeap(pod)
 	desired.KeepReporter(pod)
 	desired.SetDefaultImages(pod, c.API.Cluster, c.ExporterImage, c.Registry)
@@ -63,6 +64,7 @@ func (c Checker) Render(n *snapshot.Node, wanted *corev1ac.PodApplyConfiguration
 	if n.Broker {
 		guard(pod, n)
 	}
+	desired.RequireRoom(pod, n.Reserves(desired.VolumesOf(pod)))
 	desired.LinkLogDirs(pod, n.AdoptedVolumes(desired.VolumesOf(pod)))
 	return pod, nil
 }

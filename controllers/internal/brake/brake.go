@@ -1,6 +1,7 @@
 // Package brake plans the disk brake: the quotas that throttle producers while a volume is nearly full. It is pure.
 //
-// The quota starts at half the write rate, and is halved until one user would need an hour to fill the volume. A sudden cut
+// A quota applies to each user on each leader, so it says little about how fast a volume fills. It starts at half the write rate, and is
+// halved while the measured growth, or a single user, would fill a volume within an hour. A sudden cut
 // would stall clients for minutes: Kafka mutes a client until its 11-second average fits the quota, even if that is lifted.
 package brake
 
@@ -19,7 +20,9 @@ import (
 const (
 	// Step is the minimum interval between decisions. It is longer than Kafka's quota window.
 	Step = 15 * time.Second
-	// horizon is how long one user should need to fill what is left of a volume.
+	// NearlyFullPercent is the usage from which a volume is reported, with or without a brake.
+	NearlyFullPercent = 90
+	// horizon is how long it should take to fill what is left of a volume.
 	horizon = time.Hour
 	// slack is how many percentage points a volume has to be below the limit before the brake is released.
 	slack = 2
@@ -35,7 +38,24 @@ type Volume struct {
 	Size, Free int64
 
 	seen time.Time
+	// growth is in bytes per second, in the last sample and in the one before.
+	growth [2]int64
 }
+
+func (v Volume) String() string {
+	return fmt.Sprintf("volume %s of broker %d is %d%% full", v.Name, v.Broker, v.percent())
+}
+
+// HasRoom reports whether the volume is well below NearlyFullPercent.
+func (v Volume) HasRoom() bool { return v.percent() < NearlyFullPercent-slack }
+
+// budget is the growth at which the volume lasts until the horizon.
+func (v Volume) budget() int64 { return v.Free / int64(horizon.Seconds()) }
+
+func (v Volume) fillsSoon() bool { return v.growth[0] > v.budget() }
+
+// isNearBudget is false if twice the rate would leave a margin. It uses two samples, because throttled producers write in bursts.
+func (v Volume) isNearBudget() bool { return 4*slices.Max(v.growth[:]) > v.budget() }
 
 func (v Volume) used() int64 { return v.Size - v.Free }
 
@@ -72,13 +92,25 @@ func (g *Gauge) See(volumes []Volume, silent []int32, now time.Time) {
 			g.volumes = slices.Insert(g.volumes, at, v)
 		}
 		before := g.volumes[at]
-		gains[v.Broker] += max(v.used()-before.used(), 0) / int64(max(now.Sub(before.seen), Step).Seconds())
+		v.growth = [2]int64{max(v.used()-before.used(), 0) / int64(max(now.Sub(before.seen), Step).Seconds()), before.growth[0]}
+		gains[v.Broker] += v.growth[0]
 		most = max(most, gains[v.Broker])
 		g.volumes[at] = v
 	}
 	g.volumes = slices.DeleteFunc(g.volumes, func(v Volume) bool { return now.Sub(v.seen).Abs() > knownFor })
 	g.inflows = [2]int64{most, g.inflows[0]}
 	g.looks++
+}
+
+// NearlyFull returns the volumes that were nearly full in the latest sample, the fullest first.
+func (g *Gauge) NearlyFull() (found []Volume) {
+	for _, v := range g.volumes {
+		if v.seen.Equal(g.last) && v.percent() >= NearlyFullPercent {
+			found = append(found, v)
+		}
+	}
+	slices.SortStableFunc(found, func(a, b Volume) int { return cmp.Compare(b.percent(), a.percent()) })
+	return found
 }
 
 // Next returns the brake's next state, or nil to release it. rate is the current quota, or 0 if the brake is released.
@@ -100,26 +132,43 @@ func (g *Gauge) Next(spec *v1beta1.DiskBrake, rate int64) *v1beta1.DiskBrakeStat
 			"producers stay throttled for up to %.0f minutes, because broker %d is not reporting its disk usage", knownFor.Minutes(), g.unseen[0])}
 	}
 	v := slices.MinFunc(full, func(a, b Volume) int { return cmp.Compare(a.Free, b.Free) })
-	if rate = g.towards(max(roundUp(v.Free/int64(horizon.Seconds())), least), rate); rate == 0 {
+	if rate = g.step(full, max(roundUp(v.budget()), least), rate); rate == 0 {
 		return nil
 	}
-	rate = max(rate, least)
-	return &v1beta1.DiskBrakeStatus{ProducerByteRate: rate, Message: fmt.Sprintf(
-		"volume %s of broker %d is %d%% full, so producers are throttled to %s bytes per second: expand the volume, or move or delete data",
-		v.Name, v.Broker, v.percent(), resource.NewQuantity(rate, resource.BinarySI))}
+	effect := "so producers are throttled"
+	if rate < least && v.fillsSoon() {
+		effect = "and fills within an hour although producers are throttled"
+	}
+	return throttled(v.String()+", "+effect, max(rate, least), "raise its size, or move or delete data")
 }
 
-// towards is the rate after one step towards a target.
-func (g *Gauge) towards(target, rate int64) int64 {
+// ForReserve returns the brake's state while a volume lives on its reserve. There is no time for steps.
+func ForReserve(broker int32, volume string, bytes int64) *v1beta1.DiskBrakeStatus {
+	rate := min(max(roundUp(Volume{Free: bytes}.budget()), 16<<10), 512<<10)
+	return throttled(fmt.Sprintf("volume %s of broker %d is using its reserve, so producers are throttled", volume, broker), rate, "shorten retention, or delete a topic")
+}
+
+func throttled(cause string, rate int64, fix string) *v1beta1.DiskBrakeStatus {
+	return &v1beta1.DiskBrakeStatus{ProducerByteRate: rate, Message: fmt.Sprintf("%s to %s bytes per second: %s", cause, resource.NewQuantity(rate, resource.BinarySI), fix)}
+}
+
+// step returns the next rate. The ceiling is what a single user could be allowed.
+func (g *Gauge) step(full []Volume, ceiling, rate int64) int64 {
 	switch {
 	case g.looks <= len(g.inflows): // it is not known yet how fast producers are, or when the last step was
 		return rate
 	case rate == 0:
-		return max(target, roundUp(slices.Max(g.inflows[:])/2))
-	case target == 2*rate: // free space may swing around the border between two steps
+		return max(ceiling, roundUp(slices.Max(g.inflows[:])/2))
+	case slices.ContainsFunc(full, func(v Volume) bool { return v.seen.Equal(g.last) && v.fillsSoon() }):
+		return rate / 2
+	case rate > ceiling:
+		return max(ceiling, rate/2)
+	case ceiling <= 2*rate: // free space may swing around the border between two steps
+		return rate
+	case slices.ContainsFunc(full, Volume.isNearBudget):
 		return rate
 	}
-	return max(target, rate/2)
+	return 2 * rate
 }
 
 // roundUp rounds to a power of two, so that quotas do not change with every byte.

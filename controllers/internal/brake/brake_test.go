@@ -27,7 +27,7 @@ func TestSteps(t *testing.T) {
 		"nobody is stopped":                 {0, []int64{100, 100, 100, 100}, []int64{0, 0, 1, 1}},
 		"a new process takes no hasty step": {64, []int64{90, 90, 90}, []int64{64, 64, 32}},
 		"release is well below the limit":   {8, []int64{84, 83, 82, 84}, []int64{8, 8, 0, 0}},
-		"only much more room lifts a rate":  {1, []int64{97, 97, 96, 90}, []int64{1, 1, 1, 4}},
+		"only much more room lifts a rate":  {1, []int64{97, 97, 96, 90}, []int64{1, 1, 1, 2}},
 		"a broker is down for ten minutes":  {4, append([]int64{90}, slices.Repeat([]int64{down}, 41)...), append(slices.Repeat([]int64{4}, 41), 0)},
 	} {
 		gauge, now, rate := Gauge{}, time.Unix(0, 0), c.begins<<20
@@ -43,6 +43,24 @@ func TestSteps(t *testing.T) {
 		}
 		if !slices.Equal(rates, c.rates) {
 			t.Errorf("%s: got %v, want %v", name, rates, c.rates)
+		}
+	}
+}
+
+// Each of six brokers leads a sixth of what each user writes, and stores half of it.
+func TestBrakeFollowsMeasuredGrowth(t *testing.T) {
+	const total = 300 << 20
+	spec := &v1beta1.DiskBrake{UsedPercent: 85, MinProducerByteRate: resource.NewQuantity(16<<10, resource.BinarySI)}
+	for _, users := range []int64{1, 10, 100} {
+		gauge, now, rate := Gauge{}, time.Unix(0, 0), int64(0)
+		v := Volume{Broker: 100, Name: "a", Size: 1 << 40, Free: 16 << 40 / 100}
+		for range time.Hour / Step {
+			v.Free -= 3 * users * int64(Limit(float64(total/users/6), rate)*Step.Seconds())
+			gauge.See([]Volume{v}, nil, now)
+			rate, now = gauge.Next(spec, rate).Rate(), now.Add(Step)
+		}
+		if v.percent() > 95 || v.percent() < 89 {
+			t.Errorf("with %d users, after an hour %s: want it to fill slowly", users, v)
 		}
 	}
 }

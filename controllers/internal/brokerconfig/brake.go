@@ -2,58 +2,93 @@ package brokerconfig
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/brake"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/cluster"
 )
 
-// leftoverBrakeInterval is how often a cluster without spec.diskBrake is checked for a leftover quota.
-const leftoverBrakeInterval = 10 * time.Minute
+// How often a cluster without a brake is checked for a leftover quota, and for nearly full volumes.
+const (
+	leftoverBrakeInterval = 10 * time.Minute
+	idleSampleInterval    = time.Minute
+)
 
 // brakeMemory lacks the brake's rate, which is read from Kafka for each decision.
 type brakeMemory struct {
 	gauge brake.Gauge
 	// status is the result of the last decision.
-	status  *v1beta1.DiskBrakeStatus
-	decided time.Time
+	status            *v1beta1.DiskBrakeStatus
+	measured, decided time.Time
 	// isOff means that neither the spec nor Kafka has a brake.
 	isOff bool
 }
 
-// Brake throttles producers while a volume is nearly full. It returns the brake's status, which stays as it is until Kafka has been asked.
+// NearlyFull returns the volumes that were nearly full when they were last measured.
+func (m *Memory) NearlyFull() []brake.Volume { return m.brake.gauge.NearlyFull() }
+
+// Brake measures the volumes, and throttles producers while one is nearly full.
+// It returns the brake's status, which stays as it is until Kafka has been asked.
 func (p Pass) Brake(ctx context.Context) (_ *v1beta1.DiskBrakeStatus, err error) {
 	m := &p.Memory.brake
 	if m.decided.IsZero() {
 		m.status = p.Resource.Status.DiskBrake
 	}
-	if p.Kafka != nil && p.Any(isServingBroker) && p.isBrakeDue() {
-		err = p.adjustBrake(ctx)
+	switch reserve := p.reserveBrake(); {
+	case p.Kafka == nil || !p.Any(isServingBroker):
+	case p.isBrakeDue(reserve):
+		err = p.adjustBrake(ctx, reserve)
+	case p.API.Clock.Since(m.measured).Abs() >= idleSampleInterval, m.isOff && len(p.NearlyFull) > 0 && p.isStepOver(m.measured):
+		err = p.measureVolumes(ctx, false)
 	}
 	return m.status, err
 }
 
 func isServingBroker(n *snapshot.Node) bool { return n.Broker && n.State.Serves() }
 
-func (p Pass) isBrakeDue() bool {
-	since := p.API.Clock.Since(p.Memory.brake.decided).Abs()
-	if p.Memory.brake.isOff && p.Resource.Spec.DiskBrake == nil {
-		return since >= leftoverBrakeInterval
+// reserveBrake returns the strictest brake that a released reserve needs, or nil.
+func (p Pass) reserveBrake() (strictest *v1beta1.DiskBrakeStatus) {
+	for _, n := range p.Nodes {
+		for _, v := range n.Claimed {
+			if !n.Broker || !v.Reserve().Released {
+				continue
+			}
+			if status := brake.ForReserve(n.ID, v.Name, v.Reserve().Bytes); strictest == nil || status.Rate() < strictest.Rate() {
+				strictest = status
+			}
+		}
 	}
+	return strictest
+}
+
+func (p Pass) isBrakeDue(reserve *v1beta1.DiskBrakeStatus) bool {
+	switch m := &p.Memory.brake; {
+	case reserve != nil && (m.status == nil || m.status.Rate() > reserve.Rate()):
+		return true
+	case m.isOff && p.Resource.Spec.DiskBrake == nil:
+		return p.API.Clock.Since(m.decided).Abs() >= leftoverBrakeInterval
+	default:
+		return p.isStepOver(m.decided)
+	}
+}
+
+// isStepOver also asks for a pass at the end of the step.
+func (p Pass) isStepOver(begin time.Time) bool {
+	since := p.API.Clock.Since(begin).Abs()
 	if since < brake.Step {
 		p.API.Again(brake.Step - since)
 	}
 	return since >= brake.Step
 }
 
-func (p Pass) adjustBrake(ctx context.Context) error {
+func (p Pass) adjustBrake(ctx context.Context, reserve *v1beta1.DiskBrakeStatus) error {
 	m, spec := &p.Memory.brake, p.Resource.Spec.DiskBrake
-	if spec == nil {
-		m.gauge = brake.Gauge{}
-	} else if err := p.measureVolumes(ctx); err != nil {
+	if err := p.measureVolumes(ctx, spec != nil); err != nil {
 		return err
 	}
 	quotas, err := p.Admin.Quotas(ctx)
@@ -62,7 +97,10 @@ func (p Pass) adjustBrake(ctx context.Context) error {
 	}
 	before := brake.RateIn(quotas[desired.BrakeUser])
 	next := m.gauge.Next(spec, before)
-	m.decided, m.isOff = p.API.Clock.Now(), spec == nil && before == 0 // a change whose answer is lost may be a step too
+	if reserve != nil && (next == nil || reserve.Rate() <= next.Rate()) {
+		next = reserve
+	}
+	m.decided, m.isOff = p.API.Clock.Now(), spec == nil && before == 0 && next == nil // a change whose answer is lost may be a step too
 	if !m.isOff {
 		p.API.Again(brake.Step)
 	}
@@ -75,10 +113,11 @@ func (p Pass) adjustBrake(ctx context.Context) error {
 	return nil
 }
 
-// measureVolumes fails only if no broker answers, because the volumes of the others keep filling.
-func (p Pass) measureVolumes(ctx context.Context) error {
+// measureVolumes needs only one broker to answer, because the volumes of the others keep filling. Unless isRequired, it needs none.
+func (p Pass) measureVolumes(ctx context.Context, isRequired bool) error {
+	p.Memory.brake.measured = p.API.Clock.Now()
 	dirs, err := p.Admin.LogDirs(ctx, p.IDs(isServingBroker))
-	if len(dirs) == 0 {
+	if len(dirs) == 0 && isRequired {
 		return err
 	}
 	var volumes []brake.Volume
@@ -91,5 +130,18 @@ func (p Pass) measureVolumes(ctx context.Context) error {
 	}
 	silent := p.IDs(func(n *snapshot.Node) bool { _, hasAnswered := dirs[n.ID]; return n.Broker && !hasAnswered })
 	p.Memory.brake.gauge.See(volumes, silent, p.API.Clock.Now())
-	return nil
+	if len(p.Memory.NearlyFull()) > 0 {
+		p.API.Again(brake.Step)
+	}
+	return p.endReleases(ctx, volumes)
+}
+
+// endReleases ends the release of each reserve whose volume has room again.
+func (p Pass) endReleases(ctx context.Context, measured []brake.Volume) (failures error) {
+	for _, usage := range measured {
+		if v := p.Node(usage.Broker).Volume(usage.Name); v != nil && v.PVC != nil && v.Reserve().Released && usage.HasRoom() {
+			failures = errors.Join(failures, p.API.Annotate(ctx, v.PVC, inventory.AnnotationReleaseReserve, ""))
+		}
+	}
+	return failures
 }

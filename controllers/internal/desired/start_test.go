@@ -34,6 +34,8 @@ type machine struct {
 	root        string
 	shell       shell
 	environment []string
+	// prelude runs before the scripts.
+	prelude string
 }
 
 func newMachine(t *testing.T, sh shell) *machine {
@@ -74,7 +76,7 @@ func (m *machine) exists(name string) bool {
 
 // command runs the script as the container does, with every absolute path in the machine's directory.
 func (m *machine) command(output *bytes.Buffer) *exec.Cmd {
-	script := strings.NewReplacer("=/opt/", "="+m.root+"/opt/", "=/etc/", "="+m.root+"/etc/", "=/run/", "="+m.root+"/run/").Replace(adoptScript + guardScript + startScript)
+	script := strings.NewReplacer("=/opt/", "="+m.root+"/opt/", "=/etc/", "="+m.root+"/etc/", "=/run/", "="+m.root+"/run/").Replace(m.prelude + adoptScript + roomScript + guardScript + startScript)
 	command := exec.Command(m.shell.program, "-c", script)
 	command.Env = append([]string{"PATH=" + m.shell.path}, m.environment...)
 	command.Stdout, command.Stderr = output, output
@@ -391,7 +393,7 @@ func TestShellCheck(t *testing.T) {
 	if err != nil {
 		t.Skip("there is no shellcheck")
 	}
-	if output, err := exec.Command(program, "start.sh", "guard.sh").CombinedOutput(); err != nil {
+	if output, err := exec.Command(program, "start.sh", "guard.sh", "room.sh").CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, output)
 	}
 }

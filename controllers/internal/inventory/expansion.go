@@ -63,13 +63,21 @@ func (v *Volume) condition(kind corev1.PersistentVolumeClaimConditionType) *core
 // RemountDelay is how long the kubelet has to grow a mounted file system. Drivers that can do so report FileSystemResizePending too.
 const RemountDelay = 5 * time.Minute
 
-// WhyRemount names a volume whose file system grows only in a new Pod. A Pod that is newer than the expansion has had its try.
+// WhyRemount names a volume whose file system grows only in a new Pod.
 func (n *Node) WhyRemount(now time.Time) string {
 	for _, v := range n.Claimed {
-		pending := v.condition(corev1.PersistentVolumeClaimFileSystemResizePending)
-		if v.Mounted && pending != nil && now.Sub(pending.LastTransitionTime.Time) >= RemountDelay && n.Pod.CreationTimestamp.Before(&pending.LastTransitionTime) {
+		if pending := n.pendingResize(v); pending != nil && now.Sub(pending.LastTransitionTime.Time) >= RemountDelay {
 			return fmt.Sprintf("volume %s must be mounted again to grow", v.Name)
 		}
 	}
 	return ""
+}
+
+// pendingResize is set if a new mount would grow the file system. A Pod that is newer than the expansion has had its try.
+func (n *Node) pendingResize(v *Volume) *corev1.PersistentVolumeClaimCondition {
+	pending := v.condition(corev1.PersistentVolumeClaimFileSystemResizePending)
+	if v.Mounted && pending != nil && n.Pod.CreationTimestamp.Before(&pending.LastTransitionTime) {
+		return pending
+	}
+	return nil
 }

@@ -112,10 +112,8 @@ func (p *Planner) withPod(n *snapshot.Node) (Action, string) {
 		return Replace, fmt.Sprintf("it has ended (%s %s)", n.Pod.Status.Reason, n.Pod.Status.Message)
 	case n.State.Kind != nodestate.Broken:
 		return Keep, "it is starting"
-	case n.State.Reason == nodestate.ReasonCrashing && n.HasGrown():
-		return Replace, "a volume has grown"
-	case n.WhyRemount(p.survey.Now) != "":
-		return Replace, n.WhyRemount(p.survey.Now)
+	case p.whyMoreRoom(n) != "":
+		return Replace, p.whyMoreRoom(n)
 	case n.Running.FoundBlank && n.FormattedLogDirs(n.Running.Volumes) == "":
 		return Replace, "it may now start on an empty volume"
 	case n.Wanted == nil && n.Paused == "" && awaitsReplacedPVC(n):
@@ -126,6 +124,21 @@ func (p *Planner) withPod(n *snapshot.Node) (Action, string) {
 		return Replace, rollout.Requested
 	}
 	return Keep, "another Pod would do no better"
+}
+
+// whyMoreRoom says why another Pod would do better with the volumes of a broken node. A container that waits for room notices growth by
+// itself, but one in the kubelet's back-off can take minutes.
+func (p *Planner) whyMoreRoom(n *snapshot.Node) string {
+	isCrashing := n.State.Reason == nodestate.ReasonCrashing
+	switch isBackingOff := isCrashing || n.State.Reason == nodestate.ReasonVolumeFull && !nodestate.HasProcess(n.Pod); {
+	case isBackingOff && n.HasGrown():
+		return "a volume has grown"
+	case isCrashing && n.Running.LacksRoomCheck:
+		return "it would start Kafka even on a full volume"
+	case slices.ContainsFunc(n.FullVolumes(), n.GainsRoom):
+		return "a full volume gets room with its next Pod"
+	}
+	return n.WhyRemount(p.survey.Now)
 }
 
 // isChangeDecided reports whether an attempt gives the next Pod what the spec says. A pause overrules it, unless the node cannot return as
@@ -150,7 +163,7 @@ func (p *Planner) takesChange(n *snapshot.Node) bool {
 		return false
 	case p.survey.IsInitialVoter(n.Node):
 		return true
-	case nodestate.IsOver(n.Pod) && nodestate.HasRun(n.Pod), n.Running.FoundBlank:
+	case nodestate.IsOver(n.Pod) && nodestate.HasRun(n.Pod), n.Running.FoundBlank, n.State.Reason == nodestate.ReasonVolumeFull && len(n.Drained) == 0 && !n.Running.RestartRequested:
 		return false // its configuration is not why it stopped
 	case n.Pod.Spec.NodeName == "" && p.awaitsPolicy(n) && !mayFitElsewhere(n):
 		return false // when a stopped cluster starts, all of its Pods may be unschedulable at once

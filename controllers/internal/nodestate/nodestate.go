@@ -69,6 +69,7 @@ const (
 	ReasonNoContainer     = "ContainerNotCreated"
 	ReasonRefused         = "PodRefused"
 	ReasonContainer       = "ContainerNotReady"
+	ReasonVolumeFull      = "VolumeFull"
 )
 
 // Facts are what is known of a node.
@@ -148,7 +149,7 @@ func Of(f Facts) State {
 	case isLost(f):
 		return State{Lost, ReasonNodeLost, fmt.Sprintf("Kubernetes Node %s is not ready; %s", f.Pod.Spec.NodeName, outOfService), false}
 	}
-	return cmp.Or(hanging(f), onItsMachine(f))
+	return cmp.Or(awaitingRoom(f.Pod), hanging(f), onItsMachine(f))
 }
 
 // hanging is the state of a node that only a restart brings back; the zero value for any other.
@@ -167,6 +168,8 @@ func onItsMachine(f Facts) State {
 	switch state := notRunning(f.Pod); {
 	case isStillStarting(f):
 		return stillStarting(f.Pod)
+	case hasFoundRoom(f.Pod):
+		return State{Starting, ReasonStarting, "its volumes have room again, and Kafka is recovering its logs", false}
 	case !state.Stopped && !IsReady(f.Pod) && !HasProcess(f.Pod) && f.Now.Sub(awaitsContainerSince(f)) > containerTooLong:
 		return State{Broken, ReasonNoContainer, fmt.Sprintf("its container has not been created for more than %s: see the Events of Pod %s", containerTooLong, f.Pod.Name), true}
 	case state.Kind != "":

@@ -56,6 +56,7 @@ func (r *report) conditions() []metav1.Condition {
 	check(v1beta1.ConditionAuthorizationEnforced, r.checkAuthorizer())
 	check(v1beta1.ConditionListenersReady, listing("KeepsOldOnes", "", r.ListenerProblems, "; "))
 	check(v1beta1.ConditionStorageReady, r.checkStorage())
+	check(v1beta1.ConditionDiskSpaceAvailable, r.checkDiskSpace())
 	check(v1beta1.ConditionCertificatesRenewed, r.checkCertificates())
 	if trouble, isKnown := r.checkSpread(); isKnown {
 		check(v1beta1.ConditionWellSpread, trouble)

@@ -86,6 +86,8 @@ const emptyDiskFailed = "one of its disks has failed, and no replica is left on 
 // diskTrouble reports a failed disk until Kafka can tell that it works again.
 func (r *report) diskTrouble(n *snapshot.Node) verdict {
 	switch {
+	case n.StaysFull() != nil:
+		return verdict{v1beta1.ReasonDiskFailed, fmt.Sprintf("volume %s is full, and its replicas are offline: raise its size", n.StaysFull().Name)}
 	case n.Offline != nil:
 		message := fmt.Sprintf("one of its disks has failed, with %s-%d on it. If the volume is full, make it larger", n.Offline.Topic, n.Offline.Partition)
 		if n.Paused != "" {

@@ -30,6 +30,8 @@ func (s *Survey) HoldOf(n *snapshot.Node) Hold {
 		return Hold{WaitPVCDeleted, n.WhyDiskAtRisk()}
 	case s.WhyCopy() != "": // it would not get another Pod
 		return Hold{snapshot.ReasonForeign, s.WhyCopy()}
+	case fullHold(n).Code != "":
+		return fullHold(n)
 	case s.Refused[n.ID].OfAnyPod && n.State.Serves() && !need.Expires:
 		return s.refusalHold(n)
 	case need.TriesDisk, !need.Expires && s.goesLast(n): // it serves meanwhile

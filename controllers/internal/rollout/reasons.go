@@ -66,8 +66,11 @@ func (s *Survey) NeedOf(n *snapshot.Node) Need {
 		need.Reason = n.WhyRemount(s.Now)
 	case n.Running.HasStaleRack:
 		need.Reason = "its Pod was restored with the rack of another worker node"
-	case need.Reason == "" && n.Running.RestartRequested:
+	case need.Reason != "":
+	case n.Running.RestartRequested:
 		need.Reason = Requested
+	default:
+		need.Reason = s.whyUnprotected(n)
 	}
 	return need
 }
@@ -98,8 +101,10 @@ func (s *Survey) renewal(n *snapshot.Node) Need {
 // away, the broker serves with the others as before, and does not recreate its replicas (measured with Kafka 4.3.1).
 func (s *Survey) whyRetryDisk(n *snapshot.Node) string {
 	switch {
-	case n.Config == nil || n.Paused != "" || !s.LacksDisk(n):
+	case n.Config == nil || n.Paused != "" || !s.LacksDisk(n) || n.StaysFull() != nil:
 		return ""
+	case slices.ContainsFunc(n.FullVolumes(), n.GainsRoom):
+		return "a full volume gets room with its next Pod"
 	case n.HasGrown():
 		return "one of its disks has failed, and a volume has grown: Kafka uses the disk again only after a restart"
 	case n.OfflineFor < diskRetryDelay: // always so for a disk without replicas, which is not worth repeated restarts

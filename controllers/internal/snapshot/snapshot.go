@@ -20,6 +20,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/blueprint"
+	"koperator.dev/koperator/controllers/internal/brake"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
@@ -42,6 +43,8 @@ type Inputs struct {
 	Refusals map[int32]string
 	// VolumeWaits say why nodes cannot have the existing PVCs that their specs name.
 	VolumeWaits map[int32]string
+	// NearlyFull are the brokers' volumes that were nearly full when they were last measured, the fullest first.
+	NearlyFull []brake.Volume
 	// MetadataVersion is the cluster's metadata.version as far as it is known, even while Kafka is down.
 	MetadataVersion int16
 	// Window says when spec.rollout.windows are open. Those with WindowProblems never are.

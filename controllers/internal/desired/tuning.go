@@ -1,0 +1,57 @@
+package desired
+
+import (
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+const tuningVariable = "DEFAULT_PROPERTIES"
+
+// brokerTuning has the defaults that a busy broker needs.
+var brokerTuning = []string{
+	// The kernel then sizes the buffers. Kafka's fixed ones limit a connection between zones to some tens of MiB/s.
+	"socket.send.buffer.bytes=-1", "socket.receive.buffer.bytes=-1", "replica.socket.receive.buffer.bytes=-1",
+	// All clients reconnect at once after a restart.
+	"socket.listen.backlog.size=1024",
+	// Twice Kafka's defaults, and no more: a broker ignores all dynamic properties if one of them more than halves a thread count.
+	"num.replica.fetchers=2", "num.recovery.threads.per.data.dir=4",
+}
+
+// tuningScript reads server.properties at each start, because dynamic properties enter it while the Pod exists. After an
+// OutOfMemoryError, Kafka would keep sending heartbeats without the thread or the partition that the error has hit.
+const tuningScript = `tuning=
+for property in ${` + tuningVariable + `:-}; do
+  grep -q "^${property%%=*}=" ` + configPath + "/" + PropertiesKey + ` || tuning="$tuning --override $property"
+done
+export ` + heapVariable + `="-XX:+ExitOnOutOfMemoryError ${` + heapVariable + `:--Xmx1G -Xms1G}"
+`
+
+// Tune adds production defaults to a Pod that is about to be created. In server.properties, they would restart every existing node. The
+// user's config and JVM options override them. Call it before HideHeap.
+func Tune(pod *corev1.Pod, isBroker bool) {
+	if !HasStartScript(pod) {
+		return
+	}
+	kafka := KafkaOf(pod)
+	kafka.Command[2] = tuningScript + kafka.Command[2]
+	if isBroker {
+		kafka.Env = append(kafka.Env, corev1.EnvVar{Name: tuningVariable, Value: strings.Join(brokerTuning, " ")})
+		addArguments(kafka, "$tuning")
+	}
+}
+
+// TunedValue returns the value that a Pod gives a property which server.properties lacks, or "".
+func TunedValue(pod *corev1.Pod, key string) string {
+	for property := range strings.FieldsSeq(variableOf(pod, tuningVariable)) {
+		if value, found := strings.CutPrefix(property, key+"="); found {
+			return value
+		}
+	}
+	return ""
+}
+
+// addArguments extends the start script's last line, which starts Kafka.
+func addArguments(kafka *corev1.Container, arguments string) {
+	kafka.Command[2] = strings.TrimSuffix(kafka.Command[2], "\n") + " " + arguments + "\n"
+}

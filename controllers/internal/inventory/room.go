@@ -1,0 +1,92 @@
+package inventory
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	"koperator.dev/koperator/controllers/internal/desired"
+)
+
+const (
+	// AnnotationReleaseReserve on a PVC is a user's request to give up the volume's reserve. It is removed once the volume has room.
+	AnnotationReleaseReserve = "kafka.koperator.dev/release-reserve"
+	// AnnotationFilled on a Pod holds Filled as JSON.
+	AnnotationFilled = "kafka.koperator.dev/filled-volumes"
+)
+
+// Filled records the volumes that a running broker has taken offline because they were full. Only its log says so, and logs rotate.
+type Filled struct {
+	Process string `json:"process"`
+	// Capacities are those of the volumes at the time, by name.
+	Capacities map[string]int64 `json:"capacities"`
+}
+
+// parseFilled ignores the record of an earlier process.
+func parseFilled(annotation, process string) map[string]int64 {
+	var filled Filled
+	if annotation == "" || json.Unmarshal([]byte(annotation), &filled) != nil || filled.Process != process {
+		return nil
+	}
+	return filled.Capacities
+}
+
+// WithFilled returns the node with these volumes recorded as filled. Those that were recorded before keep their capacity.
+func (n *Node) WithFilled(names []string) *Node {
+	amended, running := *n, *n.Running
+	amended.Running, running.Filled = &running, map[string]int64{}
+	for _, v := range n.Claimed {
+		if slices.Contains(names, v.Name) {
+			running.Filled[v.Name] = cmp.Or(n.Running.Filled[v.Name], new(v.Capacity()).Value())
+		}
+	}
+	return &amended
+}
+
+// FullVolumes returns the volumes that Kafka cannot use until they have room.
+func (n *Node) FullVolumes() (full []*Volume) {
+	for _, v := range n.Claimed {
+		capacity, hasFilled := n.Running.Filled[v.Name]
+		if slices.Contains(n.Running.AwaitedVolumes, v.Name) || hasFilled && new(v.Capacity()).Value() <= capacity {
+			full = append(full, v)
+		}
+	}
+	return full
+}
+
+// GainsRoom reports whether a volume would have more room in the node's next Pod.
+func (n *Node) GainsRoom(v *Volume) bool {
+	return v.Reserve().Released && !slices.Contains(n.Running.ReleasedReserves, v.Name) || n.pendingResize(v) != nil
+}
+
+// StaysFull returns a volume that would keep the node's next Pod from starting Kafka, or nil.
+func (n *Node) StaysFull() *Volume {
+	for _, v := range n.FullVolumes() {
+		if !n.GainsRoom(v) && !slices.Contains(n.Drained, v) {
+			return v
+		}
+	}
+	return nil
+}
+
+// Reserve returns the reserve of a volume with a PVC: 2% of its size, up to 4 GiB. A volume that holds an hour of traffic then lasts
+// for a minute, while throttling the producers takes seconds.
+func (v *Volume) Reserve() desired.Reserve {
+	request := strings.ToLower(v.PVC.Annotations[AnnotationReleaseReserve])
+	isTrue, _ := strconv.ParseBool(request)
+	return desired.Reserve{Volume: v.Name, Bytes: min(new(v.Requested()).Value()/50, 4<<30), Released: isTrue || request == "yes"}
+}
+
+// Reserves returns the reserves of these volumes.
+func (n *Node) Reserves(names []string) []desired.Reserve {
+	reserves := make([]desired.Reserve, len(names))
+	for i, name := range names {
+		reserves[i].Volume = name
+		if v := n.Volume(name); v != nil && v.PVC != nil {
+			reserves[i] = v.Reserve()
+		}
+	}
+	return reserves
+}

@@ -1,0 +1,77 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/controllers/internal/snapshot"
+)
+
+func (r *report) checkDiskSpace() verdict {
+	return cmp.Or(r.checkFull(), r.checkNearlyFull(), r.checkRoomChecks())
+}
+
+func (r *report) checkFull() verdict {
+	var name, fix string
+	count := 0
+	for _, n := range r.Nodes {
+		for _, v := range n.FullVolumes() {
+			if count++; count == 1 {
+				name, fix = fmt.Sprintf("volume %s of %s", v.Name, n.Title()), howToMakeRoom(n, v)
+			}
+		}
+	}
+	if count == 0 {
+		return verdict{}
+	}
+	return verdict{nodestate.ReasonVolumeFull, name + " is full" + otherVolumes(count-1) + ": " + fix}
+}
+
+func howToMakeRoom(n *snapshot.Node, v *inventory.Volume) string {
+	switch {
+	case n.GainsRoom(v):
+		return "it gets room with the node's next Pod"
+	case v.CannotGrow(), v.Spec != nil && v.Spec.Size.Cmp(v.Requested()) > 0:
+		return "it has not grown, so see the condition " + v1beta1.ConditionStorageReady + " and docs/storage.md"
+	case v.IsGrowing():
+		return "it is growing to " + new(v.Requested()).String()
+	}
+	return "raise its size"
+}
+
+func otherVolumes(count int) string {
+	if count == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (and %d more)", count)
+}
+
+func (r *report) checkNearlyFull() verdict {
+	const reason = "VolumeNearlyFull"
+	switch {
+	case r.DiskBrake != nil:
+		return verdict{reason, r.DiskBrake.Message}
+	case len(r.NearlyFull) > 0:
+		return verdict{reason, r.NearlyFull[0].String() + otherVolumes(len(r.NearlyFull)-1) + ": raise its size, or shorten retention"}
+	}
+	return verdict{}
+}
+
+func (r *report) checkRoomChecks() verdict {
+	ids := r.IDs(func(n *snapshot.Node) bool { return n.Running.LacksRoomCheck && !n.Leaving })
+	if len(ids) == 0 {
+		return verdict{}
+	}
+	nodes := " --all"
+	if len(ids) < len(r.Nodes) && len(ids) <= 20 {
+		nodes = ""
+		for _, id := range ids {
+			nodes += fmt.Sprint(" ", id)
+		}
+	}
+	return verdict{"RestartRequired", fmt.Sprintf("a full volume can erase records until the nodes have restarted once: kubectl koperator restart -n %s %s%s",
+		r.Resource.Namespace, r.Resource.Name, nodes)}
+}

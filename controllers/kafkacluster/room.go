@@ -1,0 +1,71 @@
+package kafkacluster
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/controllers/internal/kube"
+	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/cluster"
+)
+
+// findFilledVolumes tells full volumes from broken ones, once for each failure. Kafka's API reports both alike, and without their sizes.
+// A volume whose cause stays unknown is retried like a broken one, and the next Pod then waits if it is full.
+func (s *change) findFilledVolumes(ctx context.Context) (failures error) {
+	var amended []*inventory.Node
+	for _, n := range s.snap.Nodes {
+		if s.reconciler.PodLog == nil || n.Running.Process == "" || !s.snap.LacksDisk(n) {
+			continue
+		}
+		failure := fmt.Sprint(n.Running.Process, s.snap.Kafka.Brokers[n.ID].WorkingLogDirs)
+		names, isKnown := s.memory.filled.Get(n.ID, failure)
+		if !isKnown {
+			var err error
+			if names, err = s.filledVolumes(ctx, n); err != nil {
+				log.FromContext(ctx).Error(err, "finding out why a disk has failed", "node", n.ID)
+				continue
+			}
+			s.memory.filled.Set(n.ID, failure, names)
+		}
+		if filled := n.WithFilled(names); len(filled.Running.Filled) > len(n.Running.Filled) {
+			amended, failures = append(amended, filled), errors.Join(failures, kube.Blame(n, recordFilled(ctx, s.api, filled)))
+		}
+	}
+	s.amend(amended)
+	return failures
+}
+
+// filledVolumes returns the offline volumes of a broker that has run out of room.
+func (s *change) filledVolumes(ctx context.Context, n *snapshot.Node) (names []string, _ error) {
+	text, err := s.reconciler.PodLog(ctx, n.Pod)
+	if !reportsNoRoom(text) {
+		return nil, err
+	}
+	dirs, err := s.admin.LogDirs(ctx, []int32{n.ID})
+	for _, dir := range dirs[n.ID] {
+		if dir.Err != nil {
+			names = append(names, cluster.VolumeOfLogDir(dir.Path))
+		}
+	}
+	return names, err
+}
+
+// reportsNoRoom looks for ENOSPC, and for EDQUOT in the words of glibc and musl.
+func reportsNoRoom(text []byte) bool {
+	has := func(words string) bool { return bytes.Contains(text, []byte(words)) }
+	return has("No space left on device") || has("Disk quota exceeded") || has("IOException: Quota exceeded")
+}
+
+func recordFilled(ctx context.Context, api *kube.API, n *inventory.Node) error {
+	record, err := json.Marshal(inventory.Filled{Process: n.Running.Process, Capacities: n.Running.Filled})
+	if err != nil {
+		return err
+	}
+	return api.Annotate(ctx, n.Pod, inventory.AnnotationFilled, string(record))
+}

@@ -1,0 +1,152 @@
+package kafkacluster
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	corev1 "k8s.io/api/core/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
+	"koperator.dev/koperator/internal/testenv"
+)
+
+// awaitRoom makes the container of broker 102 wait for room, or start Kafka after that.
+func (w *world) awaitRoom(hasStarted bool) {
+	w.Helper()
+	pod := w.pod("orders-102")
+	w.crashLoop(pod)
+	w.ChangeStatus(pod, func() {
+		status := &pod.Status.ContainerStatuses[0]
+		status.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: desired.ExitFull, Message: "koperator: volume a is full: ..."}
+		status.State, status.Started = corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}, &hasStarted
+	})
+	w.kafka.Stop(102)
+}
+
+// useVolume sets the usage of broker 102's volume, and lets the time for the next sample come.
+func (w *world) useVolume(percent int64) {
+	w.kafka.Edit(func(s *kafkafake.State) {
+		s.LogDirs[102] = []kafka.LogDir{{Path: cluster.LogDir(volumeA), TotalBytes: 100 << 20, UsableBytes: (100 - percent) << 20}}
+	})
+	w.Clock.Step(whileIdle)
+}
+
+// expectRoom runs two passes, and checks the condition DiskSpaceAvailable and which Pod stops.
+func (w *world) expectRoom(message, stopping string) {
+	w.Helper()
+	w.pass("orders")
+	w.pass("orders")
+	got := w.condition("orders", v1beta1.ConditionDiskSpaceAvailable).Message
+	if !strings.Contains(got, message) || (got == "") != (message == "") || strings.Join(w.stopping(), " ") != stopping {
+		w.Fatalf("got %q with %v stopping, want %q with [%s]\n%s", got, w.stopping(), message, stopping, w.waits())
+	}
+}
+
+func TestNodeWaitsForRoom(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.startedExpandable()
+	w.awaitRoom(false)
+	w.expectRoom("volume a of broker 102 is full: raise its size", "")
+
+	w.awaitRoom(true)
+	w.driverReports(corev1.PersistentVolumeClaimFileSystemResizePending, "", w.pod("orders-102").CreationTimestamp.Add(time.Second))
+	w.Clock.SetTime(w.pod("orders-102").CreationTimestamp.Add(time.Second))
+	w.expectRoom("", "")
+	if got := w.blockedBy("start of broker 102"); got.Reason != nodestate.ReasonStarting {
+		t.Errorf("a broker that recovers its logs is reported as %+v", got)
+	}
+
+	w.awaitRoom(false)
+	w.expectRoom("it gets room with the node's next Pod", "orders-102")
+}
+
+func TestFullVolumeIsNotRetried(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.startedExpandable()
+	w.grow(101, "15Gi") // that growth is used up
+	w.r.PodLog = func(context.Context, *corev1.Pod) ([]byte, error) {
+		return []byte("java.io.IOException: No space left on device"), nil
+	}
+	w.kafka.Edit(func(s *kafkafake.State) {
+		s.LogDirs[101] = []kafka.LogDir{{Path: cluster.LogDir(volumeA), Err: kerr.KafkaStorageError}}
+	})
+	w.failDisk(false)
+	w.expectRoom("volume a of broker 101 is full", "")
+
+	w.restart() // and the log has rotated
+	w.edit("orders", configOf(101, "num.partitions", "4"))
+	if got := w.restartsWithoutDisk(5*time.Minute, false); got != 0 {
+		t.Fatalf("restarted %d times", got)
+	}
+	w.grow(101, "20Gi")
+	w.expectRoom("", "orders-101")
+}
+
+func TestReserveIsReleasedAndRestored(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.awaitRoom(false)
+	pvc := testenv.Get(w.World, "orders-102-a", &corev1.PersistentVolumeClaim{})
+	pvc.Annotations[inventory.AnnotationReleaseReserve] = "yes"
+	w.Must(w.Client.Update(w, pvc))
+	w.expectRoom("next Pod", "orders-102")
+	w.play()
+	w.passAndPlay(1)
+	if got := desired.ReleasedReserves(w.pod("orders-102")); !slices.Equal(got, []string{volumeA}) {
+		t.Fatalf("the next Pod releases %v", got)
+	}
+	w.kafka.Start(102)
+	w.useVolume(98)
+	w.expectRoom("using its reserve, so producers are throttled to 64Ki", "")
+	w.useVolume(60)
+	w.pass("orders")
+	w.useVolume(60)
+	w.expectRoom("", "orders-102")
+}
+
+// dropRoomCheck gives broker 102 a Pod like those of v0.4.0.
+func (w *world) dropRoomCheck() {
+	w.Helper()
+	pod := w.pod("orders-102")
+	w.remove(pod)
+	container := desired.KafkaOf(pod)
+	container.Env = slices.DeleteFunc(container.Env, func(v corev1.EnvVar) bool { return v.Name == "VOLUME_RESERVES" })
+	pod.ResourceVersion, pod.UID, pod.DeletionTimestamp, pod.DeletionGracePeriodSeconds = "", "", nil, nil
+	w.Must(w.Client.Create(w, pod))
+	w.play()
+}
+
+func TestPodWithoutRoomCheck(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.dropRoomCheck()
+	w.useVolume(89)
+	command := "kubectl koperator restart -n " + w.Namespace + " orders 102"
+	w.expectRoom(command, "")
+	w.crashLoop(w.pod("orders-102"))
+	w.expectRoom(command, "orders-102")
+
+	w.dropRoomCheck()
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Rollout = &v1beta1.Rollout{Policy: v1beta1.RolloutManual} })
+	w.useVolume(91)
+	w.expectRoom("volume a of broker 102 is 91% full", "")
+	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Rollout = nil })
+	w.expectRoom("91% full", "orders-102")
+	w.play()
+	w.passAndPlay(1)
+	w.expectRoom("91% full", "")
+}
