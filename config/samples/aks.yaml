@@ -1,4 +1,4 @@
-# A cluster in three zones of Azure AKS, behind an internal load balancer. It has not been run there: see docs/aks.md.
+# A cluster in three zones of Azure AKS, behind an internal load balancer. It has not been run there: see docs/platforms.md.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
@@ -35,7 +35,7 @@ spec:
         loadBalancerSourceRanges: [10.0.0.0/16]
         externalTrafficPolicy: Local
         annotations:
-          service.beta.kubernetes.io/azure-load-balancer-internal: "true"
+          service.beta.kubernetes.io/azure-load-balancer-internal: "true"   # public otherwise
   rackAwareness: {}
   rebalancing: {}
 ---

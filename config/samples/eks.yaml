@@ -1,4 +1,4 @@
-# A cluster in three zones of Amazon EKS, behind an internal load balancer. It has not been run there: see docs/eks.md.
+# A cluster in three zones of Amazon EKS, behind an internal load balancer. It has not been run there: see docs/platforms.md.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
@@ -33,11 +33,14 @@ spec:
       domain: kafka.example.com
       service:
         loadBalancerSourceRanges: [10.0.0.0/16]
+        # Selects a Network Load Balancer (NLB) instead of a Classic one.
         loadBalancerClass: service.k8s.aws/nlb   # Auto Mode: eks.amazonaws.com/nlb
         annotations:
-          service.beta.kubernetes.io/aws-load-balancer-scheme: internal
+          service.beta.kubernetes.io/aws-load-balancer-scheme: internal   # or internet-facing
           service.beta.kubernetes.io/aws-load-balancer-nlb-target-type: ip
+          # With ip targets, an NLB otherwise hides client addresses.
           service.beta.kubernetes.io/aws-load-balancer-target-group-attributes: preserve_client_ip.enabled=true
+          # Two proxies cannot cover three zones.
           service.beta.kubernetes.io/aws-load-balancer-attributes: load_balancing.cross_zone.enabled=true
   envoy:
     drain: {deregistrationSeconds: 300}   # an NLB takes minutes to register a target

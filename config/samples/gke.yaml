@@ -1,4 +1,4 @@
-# A cluster in three zones of Google GKE, behind an internal load balancer. It has not been run there: see docs/gke.md.
+# A cluster in three zones of Google GKE, behind an internal load balancer. It has not been run there: see docs/platforms.md.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
@@ -35,6 +35,6 @@ spec:
         loadBalancerSourceRanges: [10.0.0.0/16]
         externalTrafficPolicy: Local
         annotations:
-          networking.gke.io/load-balancer-type: Internal
+          networking.gke.io/load-balancer-type: Internal   # public otherwise
   rackAwareness: {}
   rebalancing: {}

@@ -4,6 +4,7 @@ kind: Kustomization
 resources:
 - aks.yaml
 - cruise-control.yaml
+- development.yaml
 - different-broker.yaml
 - eks.yaml
 - external-access.yaml

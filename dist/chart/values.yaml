@@ -51,5 +51,5 @@ networkPolicies:
 # PodDisruptionBudgets for Koperator's own Pods.
 disruptionBudgets: true
 
-# Installs a ValidatingAdmissionPolicy that checks Kafka properties when you apply a KafkaCluster.
+# Installs ValidatingAdmissionPolicies that reject invalid Kafka properties, shrinking volumes and changed StorageClasses.
 admissionPolicy: true

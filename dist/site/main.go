@@ -14,18 +14,35 @@ func main() {
 	zensical := flag.String("zensical", "zensical", "the program that renders the pages")
 	output := flag.String("output", "bin/site", "the folder for all versions of the site")
 	version := flag.String("version", development, "the version to add or replace: dev, or a release such as v0.1.0")
+	api := flag.Bool("api", false, "write the API reference to "+apiFolder+" instead of building the site")
 	flag.Parse()
-	if err := build(*zensical, *output, *version); err != nil {
+	if *api {
+		exitOn(generateAPI())
+		return
+	}
+	exitOn(build(*zensical, *output, *version))
+	fmt.Printf("All checks passed. To read the site: python3 -m http.server --bind 127.0.0.1 --directory %s\n", *output)
+}
+
+func exitOn(err error) {
+	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
-	fmt.Printf("All checks passed. To read the site: python3 -m http.server --bind 127.0.0.1 --directory %s\n", *output)
+}
+
+func generateAPI() error {
+	pages, err := apiPages(os.DirFS("."))
+	if err != nil {
+		return err
+	}
+	return write(apiFolder, pages)
 }
 
 func build(zensical, output, version string) error {
 	repository := os.DirFS(".")
 	sources, err := collect(repository)
-	if err := errors.Join(err, checkWording(repository), checkCoverage(repository)); err != nil {
+	if err := errors.Join(err, checkWording(repository), checkCoverage(repository), checkAddresses(repository)); err != nil {
 		return err
 	}
 	work, err := os.MkdirTemp("", "koperator-site-")

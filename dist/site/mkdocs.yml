@@ -1,4 +1,4 @@
-# `make site` puts this file next to a copy of docs/, and generates the pages in api/ from the CRDs.
+# `make site` puts this file next to a copy of docs/.
 site_name: Koperator
 site_description: Apache Kafka on Kubernetes
 copyright: Apache Kafka is a trademark of the Apache Software Foundation, which does not endorse this project.
@@ -12,24 +12,18 @@ theme:
 extra:
   version: {provider: mike} # reads versions.json
 extra_css: [stylesheets/site.css]
-markdown_extensions: [attr_list, tables, pymdownx.details, pymdownx.highlight, pymdownx.superfences, {toc: {permalink: true, toc_depth: 3}}]
+markdown_extensions: [tables, pymdownx.highlight, pymdownx.superfences, {toc: {permalink: true, toc_depth: 3}}]
 nav:
 - Get started:
   - Overview: index.md
   - Quick start: quick-start.md
   - Installation: install.md
-  - Concepts: concepts.md
+  - Laptops and development: development.md
+  - Tutorial: tutorial.md
   - Adoption: adoption.md
   - Migration: migration.md
-  - Tutorials:
-    - tutorials/1-application.md
-    - tutorials/2-changes.md
-    - tutorials/3-brokers.md
   - Platforms:
-    - Amazon EKS: eks.md
-    - Google GKE: gke.md
-    - Azure AKS: aks.md
-    - OpenShift: openshift.md
+    - EKS, GKE, AKS and OpenShift: platforms.md
     - Admission policies and quotas: admission-policies.md
   - Evaluate:
     - Architecture and guarantees: architecture.md
@@ -44,11 +38,9 @@ nav:
   - Storage: storage.md
   - Tiered storage: tiered-storage.md
   - Plugins: plugins.md
-  - Scaling brokers: scaling.md
-  - KRaft controllers: quorum.md
+  - Scaling brokers and controllers: scaling.md
   - Rebalancing:
-    - Automatic rebalancing: rebalancing.md
-    - Moving data: operations.md
+    - Moving data: rebalancing.md
     - Cruise Control: cruise-control.md
     - Alert-driven autoscaling: alerts.md
 - Clients and security:
@@ -61,33 +53,24 @@ nav:
     - Security model: security.md
     - TLS certificates: tls.md
     - Authorization: authorization.md
-    - Network policies: network-policies.md
-    - Service meshes: service-meshes.md
-    - HTTPS endpoints: endpoints.md
+    - Network policies and meshes: network-policies.md
 - Operations:
   - Rolling restarts and drains: rolling-restarts.md
   - Upgrading: upgrading.md
+  - Older versions: older-versions.md
   - Backup and disaster recovery: backup.md
   - GitOps, Argo CD and Flux: gitops.md
   - kubectl plugin: kubectl.md
-  - Monitoring:
-    - Prometheus and Grafana: monitoring.md
-    - Status and metrics: status-and-metrics.md
-    - Consumer lag: consumer-lag.md
-    - Status page: status-page.md
+  - Monitoring: monitoring.md
   - Failures:
     - Troubleshooting: troubleshooting.md
     - Runbooks: runbooks.md
     - Self-healing and recovery: repair.md
 - Reference:
-  - Reasons, annotations and flags: reference.md
+  - Reasons, metrics and flags: reference.md
   - API overview: api.md
   - KafkaCluster: api/kafkaclusters.md
   - KafkaTopic: api/kafkatopics.md
   - KafkaUser: api/kafkausers.md
   - CruiseControlOperation: api/cruisecontroloperations.md
   - KafkaAdjustment: api/kafkaadjustments.md
-- Contributing:
-  - Local Kubernetes: local-cluster.md
-  - Simulation: simulation.md
-  - This site: site.md

@@ -72,7 +72,7 @@ func TestReferenceHasEveryRuleAndDefault(t *testing.T) {
 			return err
 		}
 		text, err := reference(crd)
-		for key, shown := range map[string]string{"rule": "??? rule", "default": "Default: `", "pattern": "Pattern: `", "enum": "One of `"} {
+		for key, shown := range map[string]string{"rule": "<summary>", "default": "Default: `", "pattern": "Pattern: ", "enum": "One of `"} {
 			if got, want := strings.Count(text, shown), len(regexp.MustCompile(`(?m)^[ -]+`+key+`:`).FindAll(crd, -1)); got != want {
 				t.Errorf("%s has %q %d times, and its page %d times", name, key, want, got)
 			}
@@ -80,6 +80,30 @@ func TestReferenceHasEveryRuleAndDefault(t *testing.T) {
 		return err
 	}); err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestAPIPagesRenderOnAGitHost(t *testing.T) {
+	pages, err := apiPages(os.DirFS("../.."))
+	if err != nil {
+		t.Fatal(err)
+	}
+	contains(t, pages["kafkaclusters.md"], "(#specnodegroups)", "\n### spec.nodeGroups\n")
+	for name, text := range pages {
+		for line := range strings.Lines(text) {
+			if strings.HasPrefix(line, "|") && strings.Count(line, "|") != 4 {
+				t.Errorf("%s: a pipe splits a cell: %s", name, line)
+			}
+		}
+	}
+}
+
+func TestAddresses(t *testing.T) {
+	files := map[string]string{"controllers/a.go": `"see docs/a.md#top" // https://example.com/docs/b.md`, "config/a.yaml": "docs/a.md"}
+	contains(t, checkAddresses(repositoryOf(files)), "controllers/a.go: docs/a.md does not exist", "config/a.yaml: docs/a.md")
+	files["docs/a.md"] = ""
+	if err := checkAddresses(repositoryOf(files)); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 const (
 	configFile = "mkdocs.yml"
 	crdFolder  = "config/crd/bases"
+	apiFolder  = "docs/api"
 	// linkedFolder is the part of the site that shows files from outside docs/. They are neither in the menu nor in the search.
 	linkedFolder = "repository/"
 	notSearched  = "---\nsearch: {exclude: true}\n---\n\n"
@@ -33,7 +34,7 @@ func collect(repository fs.FS) (map[string]string, error) {
 		return nil, err
 	}
 	c := collector{repository, map[string]string{configFile: string(config)}}
-	return c.sources, eachFileIn(repository, []string{"docs", crdFolder}, c.add)
+	return c.sources, eachFile(repository, "docs", c.add)
 }
 
 func eachFileIn(files fs.FS, folders []string, visit func(name string) error) (err error) {
@@ -59,10 +60,6 @@ func eachFile(files fs.FS, folder string, visit func(name string) error) error {
 func place(name string) string {
 	if inDocs, ok := strings.CutPrefix(name, "docs/"); ok {
 		return inDocs
-	}
-	if path.Dir(name) == crdFolder {
-		_, plural, _ := strings.Cut(strings.TrimSuffix(name, ".yaml"), "_")
-		return "api/" + plural + ".md"
 	}
 	// zensical leaves out names that begin with a dot, and takes those that end with .md for sources.
 	return linkedFolder + strings.ReplaceAll(name, ".", "-") + "/index.md"
@@ -94,10 +91,8 @@ func (c collector) render(name string) (string, error) {
 	switch {
 	case err != nil:
 		return "", err
-	case path.Ext(name) == ".md":
+	case path.Ext(name) == ".md" && path.Dir(name) != apiFolder: // an API page's patterns can look like links
 		return c.relink(name, string(content))
-	case path.Dir(name) == crdFolder:
-		return reference(content)
 	case strings.HasPrefix(name, "docs/"):
 		return string(content), nil
 	}

@@ -47,7 +47,8 @@ var (
 // checkWording finds the glossary's words in the manual, the samples and the descriptions of fields.
 func checkWording(repository fs.FS) error {
 	inFiles := eachFileIn(repository, proseFiles, func(name string) error {
-		if path.Ext(name) != ".md" && path.Ext(name) != ".yaml" {
+		// The API pages repeat the descriptions, which are checked below.
+		if path.Dir(name) == apiFolder || path.Ext(name) != ".md" && path.Ext(name) != ".yaml" {
 			return nil
 		}
 		content, err := fs.ReadFile(repository, name)

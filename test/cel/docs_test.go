@@ -3,7 +3,6 @@ package cel
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -20,20 +19,15 @@ func TestTutorials(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _, _ = kubectl(ctx, "", "delete", "-n", "kafka", "kc,kt,ku,pod", "--all", "--wait=false") }()
-	pages, err := filepath.Glob("../../docs/tutorials/*.md")
-	if err != nil || len(pages) == 0 {
-		t.Fatalf("no tutorials: %v", err)
+	const page = "../../docs/tutorial.md"
+	text := string(readFile(t, page))
+	commands := regexp.MustCompile(`(?m)^kubectl (.*) <<EOF\n((?s).*?)^EOF$`).FindAllStringSubmatch(text, -1)
+	if len(commands) != strings.Count(text, "kubectl apply")+strings.Count(text, "kubectl patch") {
+		t.Errorf("%s: this test only finds manifests between <<EOF and EOF", page)
 	}
-	for _, page := range pages {
-		text := string(readFile(t, page))
-		commands := regexp.MustCompile(`(?m)^kubectl (.*) <<EOF\n((?s).*?)^EOF$`).FindAllStringSubmatch(text, -1)
-		if len(commands) != strings.Count(text, "kubectl apply")+strings.Count(text, "kubectl patch") {
-			t.Errorf("%s: this test only finds manifests between <<EOF and EOF", page)
-		}
-		for _, command := range commands {
-			if out, err := kubectl(ctx, command[2], append(strings.Fields(command[1]), "--warnings-as-errors")...); err != nil || strings.Contains(out, "no change") {
-				t.Fatalf("%s: %v\n%s", page, err, out)
-			}
+	for _, command := range commands {
+		if out, err := kubectl(ctx, command[2], append(strings.Fields(command[1]), "--warnings-as-errors")...); err != nil || strings.Contains(out, "no change") {
+			t.Fatalf("%s: %v\n%s", page, err, out)
 		}
 	}
 }

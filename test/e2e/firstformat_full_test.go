@@ -49,12 +49,12 @@ resources: [crd, rbac/broker-manager, manager/broker-manager]
 images: [{name: koperator/broker-manager, newName: localhost/broker-manager, newTag: first-format}]
 `
 
-// TestFirstFormat follows docs/upgrading.md with a cluster that the broker-manager of commit c01fb40 has created. It replaces the CRDs,
+// TestFirstFormat follows docs/older-versions.md with a cluster that the broker-manager of commit c01fb40 has created. It replaces the CRDs,
 // so it must run alone.
 func TestFirstFormat(t *testing.T) {
 	needLocalCluster(t)
 	c := &testCluster{name: "orders", namespace: newNamespace(t)}
-	page := manualPage{"upgrading.md", t.TempDir(), c.namespace}
+	page := manualPage{"older-versions.md", t.TempDir(), c.namespace}
 	mustKubectl(t, "delete", "networkpolicy", lockedDown(c.namespace).Name, "-n", c.namespace) // that commit has no egress policies
 	installFirstFormat(t)
 	page.write(t, "first.yaml", fmt.Sprintf(firstFormatCluster, settings.oldVersion, settings.oldImage))

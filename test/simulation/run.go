@@ -7,7 +7,7 @@
 //  4. End the faults. A simulated user follows the advice in the status, and the cluster must converge within an hour.
 //  5. After a violation, Shrink reduces the scenario to the events that cause it.
 //
-// Event names and invariant names are stored in scenario files, so they must not change. See docs/simulation.md.
+// Event names and invariant names are stored in scenario files, so they must not change. See README.md.
 package simulation
 
 import (

@@ -180,6 +180,6 @@ func skipOperation(d *document) {
 	if d.get("spec", "schedule").exists() {
 		d.skip(LeftOut, "operations no longer have schedules: set spec.cruiseControl.automation.rebalance.schedule in the KafkaCluster")
 	} else {
-		d.skip(LeftOut, "it moves the old cluster's data: see docs/operations.md to create one for the new cluster")
+		d.skip(LeftOut, "it moves the old cluster's data: see docs/rebalancing.md to create one for the new cluster")
 	}
 }
