@@ -11,7 +11,7 @@ $(BIN)/traefik-%/bin/traefik:
 ##@ Test it at length
 
 # The parts of test-full. Each takes less than an hour and runs alone.
-PARTS := unit race security kafka cert-manager kubernetes e2e rebalancing tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots monitoring alerts lifecycle brake model fleet migration adoption recovery mishaps chaos quick-start helm olm upgrade first-format
+PARTS := unit race security kafka cert-manager kubernetes e2e busy rebalancing tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots monitoring alerts lifecycle brake model fleet migration adoption recovery mishaps chaos quick-start helm olm upgrade first-format
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
 
 .PHONY: test-full
@@ -50,6 +50,8 @@ full-kubernetes: cluster-tool # Validation on the oldest and the newest API serv
 	$(call full_e2e,TestOrders,KUBERNETES_VERSION=newest)
 full-e2e: # The short end-to-end tests that `make test` leaves out.
 	$(call full_e2e,TestCruiseControl|TestVolumes|TestUsers)
+full-busy: # Scaling, an eviction, a rolling restart and a crash, under writes of four times the throttle. Then a power cut.
+	$(call full_e2e,TestBusyInFull|TestPowerCut)
 full-rebalancing: # The built-in rebalancer adds and removes brokers and volumes under load, and is interrupted.
 	$(call full_e2e,TestRebalancing)
 full-tiered-storage: old-kafka kubectl-koperator $(BIN)/tiered-storage # Aiven's plugin offloads a topic, a broker is replaced, and plugins are misconfigured.
@@ -82,7 +84,7 @@ full-alerts: # A million fuzzed payloads, and real Prometheus alerts that scale 
 	$(GO_TEST) -run '^$$' -fuzz FuzzAlerts -fuzztime 1000000x ./cruisecontrol/alerts
 	$(call full_e2e,TestAlerts)
 full-lifecycle: old-kafka # Deletion, interrupted creation, a quorum that cannot form, and full disks.
-	$(call full_e2e,TestDeletionKeepsOrDeletesData|TestManagerIsKilledDuringCreation|TestQuorumCannotForm|TestDiskIsFull|TestBrokerGrows,E2E_TARS=$(OLD_KAFKA_TAR))
+	$(call full_e2e,TestDeletionKeepsOrDeletesData|TestManagerIsKilledDuringCreation|TestQuorumCannotForm|TestDiskIsFull|TestBrokerGrows|TestMetadataLoss,E2E_TARS=$(OLD_KAFKA_TAR))
 full-brake: # Producers try to fill a volume.
 	$(call full_e2e,TestDiskBrake)
 full-model: # The stories of the simulation, with the real Kafka.

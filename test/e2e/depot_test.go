@@ -91,6 +91,27 @@ func (d *depot) waitPlaced(t *testing.T, patience time.Duration) {
 	d.waitCondition(t, v1beta1.ConditionDataPlaced, patience)
 }
 
+// waitForReceiver returns a broker that a reassignment is adding to a partition.
+func (d *depot) waitForReceiver(t *testing.T) (id int32) {
+	t.Helper()
+	waitFor(t, patience, "a reassignment", func(ctx context.Context) (string, bool) {
+		response, err := kmsg.NewPtrListPartitionReassignmentsRequest().RequestWith(ctx, d.kafka)
+		if err != nil {
+			return err.Error(), false
+		}
+		for _, topic := range response.Topics {
+			for _, p := range topic.Partitions {
+				if len(p.AddingReplicas) > 0 {
+					id = p.AddingReplicas[0]
+					return "", true
+				}
+			}
+		}
+		return fmt.Sprintf("none, %v", kerr.ErrorForCode(response.ErrorCode)), false
+	})
+	return id
+}
+
 // brokerIDs are those of the brokers of the spec, in order.
 func (d *depot) brokerIDs(t *testing.T) []int32 {
 	t.Helper()
@@ -221,7 +242,8 @@ func (d *depot) requireNothingLeft(t *testing.T) {
 			dynamic := config.Source == kmsg.ConfigSourceDynamicTopicConfig || config.Source == kmsg.ConfigSourceDynamicBrokerConfig ||
 				config.Source == kmsg.ConfigSourceDynamicDefaultBrokerConfig
 			isCordon := config.Key == "cordoned.log.dirs" && config.MaybeValue() != ""
-			if dynamic && (isCordon || strings.Contains(config.Key, "replication.throttled")) {
+			isThrottle := strings.Contains(config.Key, "replication.throttled") || config.Key == "replica.alter.log.dirs.io.max.bytes.per.second"
+			if dynamic && (isCordon || isThrottle) {
 				t.Errorf("%s still has %s=%s", resource.Name, config.Key, config.MaybeValue())
 			}
 		}

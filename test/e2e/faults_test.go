@@ -17,6 +17,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func isLocal() bool { return len(settings.clusterTool) > 0 }
@@ -72,6 +74,12 @@ func (c *testCluster) cutNode(t *testing.T, node string) {
 	t.Helper()
 	c.undo = append(c.undo, func() { healNode(node) })
 	fault(t, "cut-node", node)
+}
+
+// evict asks to evict the Pod of a node, as a drain does.
+func (c *testCluster) evict(ctx context.Context, id int32) error {
+	name := metav1.ObjectMeta{Namespace: c.namespace, Name: fmt.Sprintf("%s-%d", c.name, id)}
+	return kube.SubResource("eviction").Create(ctx, &corev1.Pod{ObjectMeta: name}, &policyv1.Eviction{ObjectMeta: name})
 }
 
 // healNode undoes what a failed test has left. A node that is well stays so.

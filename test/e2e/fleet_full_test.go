@@ -39,7 +39,7 @@ func TestFleet(t *testing.T) {
 // for its first Produce request.
 func (f *fleet) rollsInFewSteps(t *testing.T) {
 	f.logZones(t)
-	cu := f.serve(t, "roll")
+	cu := f.keepBusy(t, "roll")
 	ofOne := cu.restartOne(t, 104)
 	before, watch := f.lives(t), f.observe(t)
 
@@ -89,7 +89,7 @@ func (c *testCluster) requireRestarted(t *testing.T, before map[int32]life) {
 func (f *fleet) machinesAreDrained(t *testing.T) {
 	f.haveMachinesAlone(t)
 	before := f.lives(t)
-	cu := f.serve(t, "drain")
+	cu := f.keepBusy(t, "drain")
 	machines := &corev1.NodeList{}
 	if err := kube.List(t.Context(), machines); err != nil {
 		t.Fatal(err)

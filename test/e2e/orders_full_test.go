@@ -14,9 +14,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
-	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -190,11 +188,6 @@ func (o *orders) podsAreEvicted(t *testing.T) {
 	o.waitReady(t, time.Minute)
 	waitInSync(t, o.kafka, tr.topic)
 	tr.end(t, o.testCluster)
-}
-
-func (o *orders) evict(ctx context.Context, id int32) error {
-	name := metav1.ObjectMeta{Namespace: o.namespace, Name: fmt.Sprintf("%s-%d", o.name, id)}
-	return kube.SubResource("eviction").Create(ctx, &corev1.Pod{ObjectMeta: name}, &policyv1.Eviction{ObjectMeta: name})
 }
 
 // A node of Kubernetes is cut off the network: what runs on it runs on, and nobody can see that. It is not replaced,

@@ -14,8 +14,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -45,7 +43,7 @@ func TestRebalancing(t *testing.T) {
 		r.load(t, topic)
 	}
 	r.waitPlaced(t, patience)
-	clients := r.serve(t, "rebalancing")
+	clients := r.keepBusy(t, "rebalancing")
 	r.tell(t,
 		story{"ThreeBrokersBecomeFiveAndTheManagerIsKilled", r.scaleUp},
 		story{"RemovalIsTakenBackHalfWay", r.takeRemovalBack},
@@ -80,7 +78,9 @@ func (r rebalanced) scaleUp(t *testing.T) {
 	r.requireProgressShown(t, op)
 	waitFor(t, time.Minute, "the throttle to be set", func(ctx context.Context) (string, bool) {
 		rate, err := tryBrokerConfig(ctx, r.kafka, op.Spec.Brokers[0], "follower.replication.throttled.rate")
-		return fmt.Sprintf("%q, %v", rate, err), rate == strconv.Itoa(rebalancingThrottle)
+		// Kafka's rate also covers the writes to the moving partitions.
+		bytes, _ := strconv.Atoi(rate)
+		return fmt.Sprintf("%q, %v", rate, err), bytes >= rebalancingThrottle && bytes <= (1+writesPerThrottle)*rebalancingThrottle
 	})
 	r.killManager(t)
 
@@ -167,27 +167,6 @@ func (r rebalanced) removeAndWaitForMove(t *testing.T, ids ...int32) {
 	r.removeBrokers(t, ids...)
 	r.waitForReceiver(t)
 	t.Logf("SPEED: from the edit that removes brokers to the first reassignment: %s", seconds(time.Since(begin)))
-}
-
-// waitForReceiver returns a broker that a reassignment is adding to a partition.
-func (r rebalanced) waitForReceiver(t *testing.T) (id int32) {
-	t.Helper()
-	waitFor(t, patience, "a reassignment", func(ctx context.Context) (string, bool) {
-		response, err := kmsg.NewPtrListPartitionReassignmentsRequest().RequestWith(ctx, r.kafka)
-		if err != nil {
-			return err.Error(), false
-		}
-		for _, topic := range response.Topics {
-			for _, p := range topic.Partitions {
-				if len(p.AddingReplicas) > 0 {
-					id = p.AddingReplicas[0]
-					return "", true
-				}
-			}
-		}
-		return fmt.Sprintf("none, %v", kerr.ErrorForCode(response.ErrorCode)), false
-	})
-	return id
 }
 
 // cargoLeaders counts the cargo partitions that each broker leads.

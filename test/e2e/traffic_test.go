@@ -20,6 +20,10 @@ import (
 // acknowledged. None of those may ever be missing.
 type traffic struct {
 	topic string
+	// padding is the key of every record.
+	padding []byte
+	// deliveryTimeout, if set, makes a slower write count as failed. The client itself retries indefinitely.
+	deliveryTimeout time.Duration
 	// stop ends the producer, and done is closed when it has its last answer.
 	stopped context.Context
 	stop    context.CancelFunc
@@ -100,7 +104,7 @@ func (tr *traffic) produce(cl *kgo.Client, pace time.Duration) {
 	for number := 0; ; number++ {
 		sent := time.Now()
 		// Not with tr.stopped: what has been sent is waited for.
-		cl.Produce(context.Background(), kgo.StringRecord(strconv.Itoa(number)), func(r *kgo.Record, err error) {
+		cl.Produce(context.Background(), kgo.KeySliceRecord(tr.padding, []byte(strconv.Itoa(number))), func(r *kgo.Record, err error) {
 			tr.acknowledged(number, r.Partition, sent, err)
 		})
 		select {
@@ -124,6 +128,9 @@ func (tr *traffic) failure() error {
 }
 
 func (tr *traffic) acknowledged(number int, partition int32, sent time.Time, err error) {
+	if waited := time.Since(sent); err == nil && tr.deliveryTimeout > 0 && waited > tr.deliveryTimeout {
+		err = fmt.Errorf("acknowledged only after %s", seconds(waited))
+	}
 	if err != nil {
 		tr.fail(fmt.Errorf("record %d: %w", number, err))
 		return
@@ -272,22 +279,41 @@ func (l *ledger) verify(t *testing.T, c *testCluster) {
 type reader struct {
 	mu    sync.Mutex
 	found map[int]bool
+	// next is the offset that each partition should deliver next. expired counts the records that retention deleted first.
+	next    map[int32]int64
+	expired int
 	// failed is the first error that the client did not get over by itself.
 	failed error
 }
 
 func readAlong(ctx context.Context, cl *kgo.Client) *reader {
-	r := &reader{found: map[int]bool{}}
+	r := &reader{found: map[int]bool{}, next: map[int32]int64{}}
 	go func() {
 		for ctx.Err() == nil {
 			fetches := cl.PollFetches(ctx)
-			fetches.EachRecord(func(record *kgo.Record) { r.see(string(record.Value)) })
+			fetches.EachRecord(r.consume)
 			if ctx.Err() == nil {
 				r.fail(fetches.Err())
 			}
 		}
 	}()
 	return r
+}
+
+func (r *reader) consume(record *kgo.Record) {
+	r.see(string(record.Value))
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if gap := record.Offset - r.next[record.Partition]; gap >= 0 {
+		r.expired += int(gap)
+		r.next[record.Partition] = record.Offset + 1
+	}
+}
+
+func (r *reader) countExpired() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.expired
 }
 
 func (r *reader) see(value string) {

@@ -1,8 +1,9 @@
-//go:build e2e && full
+//go:build e2e
 
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -30,22 +31,24 @@ func patient(kc *v1beta1.KafkaCluster) *v1beta1.KafkaCluster {
 	return kc
 }
 
-// startBusy starts a patient cluster that has a ledger.
+// startBusy starts a patient cluster that has a ledger, and is scaled down for keepBusy.
 func startBusy(t *testing.T, kc *v1beta1.KafkaCluster, partitions int32, replicas int16) *testCluster {
 	t.Helper()
+	kc.Spec.Config["log.retention.check.interval.ms"] = "5000"
+	kc.Spec.Config["replica.fetch.max.bytes"] = "131072" // Kafka overshoots a throttle by one fetch
 	c := start(t, patient(kc))
 	c.pace = paceOfCustomers
 	c.keepLedger(t, partitions, replicas)
 	return c
 }
 
-// customers use a cluster all the time. Each of their two topics has a producer with acks=all and a consumer group, and one
-// of the producers is idempotent.
+// customers use a cluster all the time. Each of their topics has a producer with acks=all and a consumer group.
 type customers struct {
 	*testCluster
 	kafka     *kgo.Client
 	streams   []*stream
 	inspector *inspector
+	stopped   context.Context
 	stop      context.CancelFunc
 }
 
@@ -54,34 +57,53 @@ type stream struct {
 	reader *reader
 	// isIdempotent tells that no record may be there twice.
 	isIdempotent bool
+	// isHot is true if retention deletes the records, so that only the consumer group sees all of them.
+	isHot bool
 }
 
-// serve lets customers come. Their topics have a partition for each broker, on three of them.
+// serve starts light traffic on two topics that keep their records. Each has a partition per broker, with three replicas.
 func (c *testCluster) serve(t *testing.T, story string) *customers {
 	t.Helper()
-	ctx, stop := context.WithCancel(context.Background())
-	t.Cleanup(stop)
-	cu := &customers{testCluster: c, kafka: c.dial(t), stop: stop}
-	partitions := int32(len(cluster.Brokers(c.mustGet(t))))
+	cu := &customers{testCluster: c, kafka: c.dial(t)}
+	cu.stopped, cu.stop = context.WithCancel(context.Background())
+	t.Cleanup(cu.stop)
 	cu.streams = []*stream{
-		cu.begin(ctx, t, story+"-at-least-once", partitions, kgo.DisableIdempotentWrite()),
-		cu.begin(ctx, t, story+"-exactly-once", partitions),
+		{traffic: newTraffic(t, story+"-at-least-once")},
+		{traffic: newTraffic(t, story+"-exactly-once"), isIdempotent: true},
 	}
-	cu.streams[1].isIdempotent = true
-	cu.waitInSync(t)
-	cu.inspector = inspect(ctx, cu.kafka)
+	for _, s := range cu.streams {
+		spreadTopic(t, cu.kafka, s.topic, int32(len(cluster.Brokers(c.mustGet(t)))), 3)
+		cu.begin(t, s, cmp.Or(c.pace, betweenRecords))
+	}
+	cu.warmUp(t)
+	cu.inspector = inspect(cu.stopped, cu.kafka)
 	return cu
 }
 
-func (cu *customers) begin(ctx context.Context, t *testing.T, topic string, partitions int32, options ...kgo.Opt) *stream {
+// begin starts a stream's producer and consumer group. The options apply to both.
+func (cu *customers) begin(t *testing.T, s *stream, pace time.Duration, options ...kgo.Opt) {
 	t.Helper()
-	spreadTopic(t, cu.kafka, topic, partitions, 3)
-	group := cu.dial(t, kgo.ConsumerGroup(topic), kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchMaxWait(200*time.Millisecond))
-	s := &stream{traffic: cu.startTraffic(t, topic, options...), reader: readAlong(ctx, group)}
-	waitFor(t, time.Minute, "the consumer group of "+topic+" to read", func(context.Context) (string, bool) {
-		return "it has nothing yet", s.reader.missing(s.traffic) < s.count()
-	})
-	return s
+	consumer := []kgo.Opt{kgo.ConsumerGroup(s.topic), kgo.ConsumeTopics(s.topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchMaxWait(time.Second)}
+	s.reader = readAlong(cu.stopped, cu.dial(t, append(consumer, options...)...))
+	producer := append(producing(s.topic), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	if !s.isIdempotent {
+		producer = append(producer, kgo.DisableIdempotentWrite())
+	}
+	s.begin(cu.dial(t, append(producer, options...)...), pace)
+}
+
+// warmUp waits until all streams flow, and discards the latency of their first records, which includes connecting.
+func (cu *customers) warmUp(t *testing.T) {
+	t.Helper()
+	for _, s := range cu.streams {
+		waitFor(t, patience, "the consumer group of "+s.topic+" to read", func(context.Context) (string, bool) {
+			return fmt.Sprintf("too few records (%v)", s.failure()), s.count()-s.reader.missing(s.traffic) >= 20
+		})
+	}
+	cu.waitInSync(t)
+	for _, s := range cu.streams {
+		s.takeWorst()
+	}
 }
 
 // takeWorst returns the longest time that a record of any producer waited since it was last asked for.
@@ -132,6 +154,10 @@ func (cu *customers) leave(t *testing.T) {
 	cu.waitInSync(t)
 	cu.inspector.end(t)
 	for _, s := range cu.streams {
+		if s.isHot {
+			cu.endHot(t, s)
+			continue
+		}
 		s.end(t, cu.testCluster)
 		waitFor(t, time.Minute, "the consumer group of "+s.topic+" to have read everything", func(context.Context) (string, bool) {
 			missing := s.reader.missing(s.traffic)
@@ -162,6 +188,7 @@ type inspector struct {
 	stop context.CancelFunc
 	done sync.WaitGroup
 
+	mu                sync.Mutex
 	looks, unanswered int
 	// short are the partitions that had fewer in-sync replicas than min.insync.replicas, which is 2.
 	short map[string]time.Time
@@ -187,6 +214,8 @@ func (in *inspector) look(ctx context.Context, cl *kgo.Client) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	metadata, err := describeTopics(ctx, cl)
+	in.mu.Lock()
+	defer in.mu.Unlock()
 	if err != nil {
 		in.unanswered++
 		return
@@ -203,6 +232,13 @@ func (in *inspector) look(ctx context.Context, cl *kgo.Client) {
 			}
 		}
 	}
+}
+
+// belowMinISR returns the partitions that have been below min.insync.replicas so far.
+func (in *inspector) belowMinISR() []string {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return sorted(in.short)
 }
 
 func (in *inspector) end(t *testing.T) {
