@@ -16,7 +16,6 @@ import (
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/report"
 	"koperator.dev/koperator/controllers/internal/workers"
-	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
 )
@@ -51,14 +50,14 @@ func (r *Reconciler) watches() []reconcile.Watch {
 	}
 }
 
-// clusterMatters ignores changes of the status, except its deletion, envoy-manager's part, and failures of Cruise Control.
+// clusterMatters ignores changes of the status, except its deletion, envoy-manager's part, and rebalancing problems.
 func clusterMatters(old, obj client.Object) bool {
 	before, _ := old.(*v1beta1.KafkaCluster)
 	after, _ := obj.(*v1beta1.KafkaCluster)
 	return reconcile.SpecChanged(old, obj) ||
 		len(report.Own(after.Status).Conditions) < len(report.Own(before.Status).Conditions) ||
 		!semantic.Equal(report.External(before.Status), report.External(after.Status)) ||
-		cluster.CruiseControlFailure(before) != cluster.CruiseControlFailure(after)
+		report.RebalancingProblem(before) != report.RebalancingProblem(after)
 }
 
 // workerMatters ignores heartbeats.

@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
 	ccclient "koperator.dev/koperator/cruisecontrol/client"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
 )
 
@@ -126,11 +128,20 @@ func (s *scope) cruiseControlStatus() *v1beta1.CruiseControlStatus {
 			status.Queued++
 		default:
 			if !phase.IsFinished() {
-				status.Operation = op.Name
+				status.Operation, status.Stalled = op.Name, cmp.Or(status.Stalled, stallOf(op))
 			}
 		}
 	}
 	return status
+}
+
+// stallOf is empty for an operation that advances.
+func stallOf(op *v1beta1.CruiseControlOperation) string {
+	stalled := meta.FindStatusCondition(op.Status.Conditions, v1beta1.ConditionStalled)
+	if stalled == nil || stalled.Status != metav1.ConditionTrue {
+		return ""
+	}
+	return reconcile.Shorten("operation "+op.Name+" has stalled: "+stalled.Message, reconcile.MaxMessage)
 }
 
 func (s *scope) phase() v1beta1.CruiseControlPhase {

@@ -14,6 +14,8 @@ import (
 	"koperator.dev/koperator/controllers/internal/snapshot"
 )
 
+const changedByAdmission = "admission or another controller has changed Kafka's Pods, and Koperator keeps the changes: "
+
 // admissionWarnings names heaps that do not fit, and sums up in one warning how the Pods differ from what Koperator has requested.
 func admissionWarnings(c *snapshot.Cluster) []string {
 	heaps := remarks{}
@@ -42,7 +44,7 @@ func admissionWarnings(c *snapshot.Cluster) []string {
 	if len(changes) == 0 {
 		return heaps.texts()
 	}
-	return append(heaps.texts(), "admission or another controller has changed Kafka's Pods, and Koperator keeps the changes: "+strings.Join(changes, ", and "))
+	return append(heaps.texts(), changedByAdmission+strings.Join(changes, ", and "))
 }
 
 func injected(n *snapshot.Node) string {

@@ -44,14 +44,15 @@ func (r *report) conditions() []metav1.Condition {
 		return trouble
 	}
 	spec := check(v1beta1.ConditionSpecAccepted, listing(nodestate.ReasonSpec, "", r.problems, "; "))
-	if warnings := append(Warnings(r.Cluster), r.Warnings...); spec.reason == "" && len(warnings) > 0 {
-		r.set(&conditions, v1beta1.ConditionSpecAccepted, true, listing("AcceptedWithWarnings", "", warnings, "; "))
+	if spec.reason == "" && len(r.specWarnings) > 0 {
+		r.set(&conditions, v1beta1.ConditionSpecAccepted, true, listing("AcceptedWithWarnings", "", r.specWarnings, "; "))
 	}
 	check(v1beta1.ConditionQuorumRecommended, r.checkQuorumSize())
 	reachable := check(v1beta1.ConditionKafkaReachable, r.checkKafka())
 	available := check(v1beta1.ConditionQuorumAvailable, r.checkQuorum())
 	nodes := check(v1beta1.ConditionNodesReady, r.checkNodes())
 	check(v1beta1.ConditionReplicasInSync, r.checkReplicas())
+	r.setPartitions(&conditions)
 	check(v1beta1.ConditionConfigurationApplied, r.checkConfiguration())
 	check(v1beta1.ConditionAuthorizationEnforced, r.checkAuthorizer())
 	check(v1beta1.ConditionListenersReady, listing("KeepsOldOnes", "", r.ListenerProblems, "; "))
@@ -75,7 +76,11 @@ func (r *report) conditions() []metav1.Condition {
 }
 
 func (r *report) set(conditions *[]metav1.Condition, kind string, isTrue bool, v verdict) {
-	c := reconcile.Conditions{List: conditions, Generation: r.Resource.Generation, Now: r.Now}.Set(kind, reconcile.StatusOf(isTrue), v.reason, v.message)
+	r.setStatus(conditions, kind, reconcile.StatusOf(isTrue), v)
+}
+
+func (r *report) setStatus(conditions *[]metav1.Condition, kind string, status metav1.ConditionStatus, v verdict) {
+	c := reconcile.Conditions{List: conditions, Generation: r.Resource.Generation, Now: r.Now}.Set(kind, status, v.reason, v.message)
 	c.LastTransitionTime = reconcile.NotInTheFuture(c.LastTransitionTime, r.Now)
 }
 

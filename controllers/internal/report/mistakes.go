@@ -36,5 +36,5 @@ func likelyMistakes(c *snapshot.Cluster) (warnings []string) {
 			ofNodes.add(n, p.String())
 		}
 	}
-	return append(warnings, ofNodes.texts()...)
+	return append(ofNodes.texts(), warnings...)
 }

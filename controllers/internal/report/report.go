@@ -1,7 +1,7 @@
 // Package report computes the status of a KafkaCluster from the last snapshot of a pass and the results of its steps. It is pure.
 //
 // Each node gets a phase, and each condition is the result of one check. Ready repeats the first failed condition that it depends on.
-// status.blockedBy lists causes before their consequences, and its first entry is the message of kubectl get.
+// status.blockedBy lists causes before their consequences. The message of kubectl get is the worst finding, as headline ranks them.
 package report
 
 import (
@@ -10,11 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/availability"
 	"koperator.dev/koperator/controllers/internal/blocked"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/rollout"
@@ -46,12 +45,20 @@ type Results struct {
 type report struct {
 	*rollout.Survey
 	Results
-	problems, pendingRestarts []string
+	problems, specWarnings, pendingRestarts []string
+	outage                                  availability.Outage
+}
+
+func newReport(s *rollout.Survey, results Results) *report {
+	return &report{
+		Survey: s, Results: results, outage: outageOf(s.Cluster),
+		problems: Problems(s.Cluster), specWarnings: append(Warnings(s.Cluster), results.Warnings...),
+	}
 }
 
 // Status returns the part of the status that broker-manager owns.
 func Status(s *rollout.Survey, results Results) *v1beta1.KafkaClusterStatus {
-	r := &report{Survey: s, Results: results, problems: Problems(s.Cluster)}
+	r := newReport(s, results)
 	status := &v1beta1.KafkaClusterStatus{
 		ObservedGeneration: s.Resource.Generation, ObservedAdjustments: cluster.Adjustments(s.Resource), ClusterID: s.ClusterID,
 		Quorum: quorumStatus(s.Quorum), Nodes: make([]v1beta1.NodeStatus, len(s.Nodes)), BlockedBy: r.blockedBy(), DiskBrake: r.DiskBrake,
@@ -68,9 +75,6 @@ func Status(s *rollout.Survey, results Results) *v1beta1.KafkaClusterStatus {
 	status.Summary = &v1beta1.ClusterSummary{
 		Brokers: r.countReady(inventory.IsBroker), Controllers: r.countReady(inventory.IsController),
 		Rollout: shorten(strings.Join(r.pendingRestarts, ", ")), Message: r.headline(status),
-	}
-	if failure := cluster.CruiseControlFailure(s.Resource); failure != "" { // Kafka itself stays Ready
-		status.Summary.Message = shorten(strings.TrimPrefix(status.Summary.Message+"; "+failure, "; "))
 	}
 	return status
 }
@@ -89,21 +93,6 @@ func quorumStatus(q *kafka.Quorum) *v1beta1.QuorumStatus {
 	}
 	slices.Sort(status.Voters)
 	return status
-}
-
-// headline says what is blocked, why the cluster is not ready, or why it is slow.
-func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
-	ready := meta.FindStatusCondition(status.Conditions, v1beta1.ConditionReady)
-	switch isReady := ready.Status == metav1.ConditionTrue; {
-	case len(status.BlockedBy) > 0 && (isReady || !isIntended(status.BlockedBy[0])):
-		first := status.BlockedBy[0]
-		return shorten(strings.TrimPrefix(blocked.Action(first.Action).Of(r.Node(ptr.Deref(first.Node, -1)))+": "+first.Message, ": "))
-	case !isReady:
-		return ready.Message
-	case status.DiskBrake != nil:
-		return status.DiskBrake.Message
-	}
-	return ""
 }
 
 func (r *report) countReady(hasRole func(*inventory.Node) bool) string {

@@ -1,0 +1,127 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/blocked"
+	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/cluster"
+)
+
+// headline is the MESSAGE of kubectl get: the worst problem for clients, on one line.
+func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
+	f := findings{r, status}
+	worst := cmp.Or(
+		// Data is lost, or clients fail.
+		f.failed(v1beta1.ConditionMetadataIntact),
+		f.fullVolume(),
+		f.failed(v1beta1.ConditionPartitionsAvailable),
+		f.unreachable(),
+		// Clients are throttled, or one more fault would reach them.
+		ptr.Deref(status.DiskBrake, v1beta1.DiskBrakeStatus{}).Message,
+		f.failed(v1beta1.ConditionDiskSpaceAvailable, "VolumeNearlyFull"),
+		f.notReady(),
+		f.firstNode(func(n *snapshot.Node) string { return r.diskTrouble(n).message }),
+		// A change does not advance.
+		f.blocker(func(b v1beta1.BlockedBy) bool { return blocked.Action(b.Action) == blocked.Reconcile }),
+		RebalancingProblem(r.Resource),
+		f.blocker(func(v1beta1.BlockedBy) bool { return true }),
+		// Warnings.
+		f.failed(v1beta1.ConditionCertificatesRenewed, "UnusableAuthority", "OldCertificates"),
+		f.failed(v1beta1.ConditionListenersReady),
+		f.failed(v1beta1.ConditionInternalTopicsReplicated),
+		f.specWarning(),
+		f.failed(v1beta1.ConditionDiskSpaceAvailable),
+	)
+	return shorten(strings.ReplaceAll(worst, "\n", "; "))
+}
+
+// findings has the candidates for the headline. Each is empty if it does not apply.
+type findings struct {
+	*report
+	status *v1beta1.KafkaClusterStatus
+}
+
+func (f findings) failed(kind string, reasons ...string) string {
+	return failure(f.status, kind, reasons...)
+}
+
+// failure returns the message of a condition that is False, for one of the reasons if any are given.
+func failure(status *v1beta1.KafkaClusterStatus, kind string, reasons ...string) string {
+	c := meta.FindStatusCondition(status.Conditions, kind)
+	if c == nil || c.Status != metav1.ConditionFalse || len(reasons) > 0 && !slices.Contains(reasons, c.Reason) {
+		return ""
+	}
+	return c.Message
+}
+
+// fullVolume takes a full volume for the cause of an outage.
+func (f findings) fullVolume() string {
+	full := f.failed(v1beta1.ConditionDiskSpaceAvailable, "VolumeFull")
+	if full == "" || f.outage.Reason == "" {
+		return full
+	}
+	return fmt.Sprintf("%s: %s", f.outage, full)
+}
+
+// unreachable says why the cluster is not ready, if clients may be unable to use it at all.
+func (f findings) unreachable() string {
+	if f.Kafka != nil && f.HasLeader() && f.checkExternalAccess().reason == "" {
+		return ""
+	}
+	return f.notReady()
+}
+
+func (f findings) notReady() string {
+	if meta.IsStatusConditionTrue(f.status.Conditions, v1beta1.ConditionReady) {
+		return ""
+	}
+	return cmp.Or(f.blocker(func(b v1beta1.BlockedBy) bool { return !isIntended(b) }), f.failed(v1beta1.ConditionReady))
+}
+
+// blocker describes the first entry of blockedBy, which is the root cause, if it matches.
+func (f findings) blocker(matches func(v1beta1.BlockedBy) bool) string {
+	if len(f.status.BlockedBy) == 0 || !matches(f.status.BlockedBy[0]) {
+		return ""
+	}
+	first := f.status.BlockedBy[0]
+	return strings.TrimPrefix(blocked.Action(first.Action).Of(f.Node(ptr.Deref(first.Node, -1)))+": "+first.Message, ": ")
+}
+
+func (f findings) firstNode(problemOf func(*snapshot.Node) string) string {
+	for _, n := range f.Nodes {
+		if problem := problemOf(n); problem != "" {
+			return n.Title() + ": " + problem
+		}
+	}
+	return ""
+}
+
+// specWarning leaves out what admission has changed, which is normal on many platforms and which no spec can undo.
+func (f findings) specWarning() string {
+	warnings := slices.DeleteFunc(slices.Clone(f.specWarnings), func(w string) bool { return strings.HasPrefix(w, changedByAdmission) })
+	if len(warnings) > 1 {
+		return fmt.Sprintf("%s (and %d more in the condition SpecAccepted)", warnings[0], len(warnings)-1)
+	}
+	return cmp.Or(warnings...)
+}
+
+// RebalancingProblem says why data does not move without a user's help, according to cruisecontrol-manager's part of the status.
+func RebalancingProblem(kc *v1beta1.KafkaCluster) string {
+	if cluster.Engine(kc) == "" {
+		return ""
+	}
+	return cmp.Or(
+		cluster.CruiseControlFailure(kc),
+		ptr.Deref(kc.Status.CruiseControl, v1beta1.CruiseControlStatus{}).Stalled,
+		failure(&kc.Status, v1beta1.ConditionDataPlaced, "OperationFailed", "ReassignmentStuck", "TooFewBrokers", "TooLittleRoom"),
+	)
+}
