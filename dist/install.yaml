@@ -253,9 +253,9 @@ spec:
                     >= 0'
               replicationThrottle:
                 description: |-
-                  Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
-                  of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
-                  Unlimited by default.
+                  Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
+                  Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
+                  moves. Unlimited by default.
                 maxLength: 20
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
@@ -388,10 +388,8 @@ spec:
                 remove concurrency'
               rule: self.type != 'RemoveDisks' || !has(self.concurrency)
             - fieldPath: .replicationThrottle
-              message: 'DemoteBrokers, RebalanceDisks and RemoveDisks copy nothing
-                between brokers, and Kafka throttles nothing else: remove replicationThrottle'
-              rule: '!has(self.replicationThrottle) || !(self.type in [''DemoteBrokers'',
-                ''RebalanceDisks'', ''RemoveDisks''])'
+              message: 'DemoteBrokers copies no data: remove replicationThrottle'
+              rule: '!has(self.replicationThrottle) || self.type != ''DemoteBrokers'''
             - message: 'only replicationThrottle, concurrency, approval, approvedProposal,
                 maxDataToMove, cancel and ttlSecondsAfterFinished can change: cancel
                 this operation and create another one'
@@ -561,12 +559,12 @@ spec:
                 description: How much data has moved.
                 properties:
                   dataMoved:
-                    description: Data moved, in bytes. Cruise Control counts a partition
-                      only after all its data has moved.
+                    description: Data moved, in bytes.
                     format: int64
                     type: integer
                   dataTotal:
-                    description: Total data to move, in bytes.
+                    description: Total data to move, in bytes. It follows the partitions'
+                      current sizes.
                     format: int64
                     type: integer
                   etaSeconds:
@@ -610,7 +608,8 @@ spec:
                     maxLength: 32
                     type: string
                   rate:
-                    description: Current rate, in bytes per second.
+                    description: Rate at which the new replicas catch up, in bytes
+                      per second.
                     format: int64
                     type: integer
                 required:
@@ -793,8 +792,8 @@ spec:
                     format: date-time
                     type: string
                   stopReason:
-                    description: 'Why the attempt was stopped: Cancelled, Stalled,
-                      Deadline or Failed.'
+                    description: Why the attempt was stopped, such as Cancelled, Interrupted
+                      or Deadline.
                     maxLength: 32
                     type: string
                   submittedAt:
@@ -812,7 +811,8 @@ spec:
                 description: The replication throttle currently set in Kafka.
                 properties:
                   rate:
-                    description: Limit per broker, in bytes per second.
+                    description: Limit per broker, in bytes per second, not counting
+                      the moving partitions' own traffic.
                     format: int64
                     type: integer
                   topics:
@@ -1264,7 +1264,7 @@ spec:
       name: Controllers
       priority: 1
       type: string
-    - jsonPath: .spec.version
+    - jsonPath: .status.summary.version
       name: Version
       type: string
     - jsonPath: .status.clusterID
@@ -1281,7 +1281,7 @@ spec:
       name: Bootstrap
       priority: 1
       type: string
-    - description: What the cluster is waiting for
+    - description: The most urgent problem
       jsonPath: .status.summary.message
       name: Message
       type: string
@@ -2020,9 +2020,9 @@ spec:
                         type: boolean
                       replicationThrottle:
                         description: |-
-                          Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
-                          of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
-                          Unlimited by default.
+                          Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
+                          Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
+                          moves. Unlimited by default.
                         maxLength: 20
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
@@ -4381,9 +4381,9 @@ spec:
                     type: boolean
                   replicationThrottle:
                     description: |-
-                      Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
-                      of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
-                      Unlimited by default.
+                      Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
+                      Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
+                      moves. Unlimited by default.
                     maxLength: 20
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -4963,6 +4963,11 @@ spec:
                     description: Number of CruiseControlOperations waiting to run.
                     format: int32
                     type: integer
+                  stalled:
+                    description: Why the operation in progress has stalled. Absent
+                      while it advances.
+                    maxLength: 1024
+                    type: string
                 type: object
               diskBrake:
                 description: Present while spec.diskBrake throttles producers.
@@ -5293,12 +5298,18 @@ spec:
                     maxLength: 32
                     type: string
                   message:
-                    description: The first entry of blockedBy.
+                    description: The cluster's most urgent problem. Empty if there
+                      is none.
                     maxLength: 1024
                     type: string
                   rollout:
                     description: Nodes that need a restart, and why. Empty if there
                       are none.
+                    maxLength: 1024
+                    type: string
+                  version:
+                    description: Kafka versions that the Pods run, separated by commas.
+                      Without Pods, it is spec.version.
                     maxLength: 1024
                     type: string
                 type: object
@@ -6538,6 +6549,12 @@ metadata:
     app.kubernetes.io/part-of: koperator
   name: koperator-broker-manager-secrets
 rules:
+- apiGroups:
+  - ""
+  resources:
+  - pods/log
+  verbs:
+  - get
 - apiGroups:
   - ""
   resources:

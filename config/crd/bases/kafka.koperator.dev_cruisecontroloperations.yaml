@@ -240,9 +240,9 @@ spec:
                     >= 0'
               replicationThrottle:
                 description: |-
-                  Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
-                  of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
-                  Unlimited by default.
+                  Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
+                  Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
+                  moves. Unlimited by default.
                 maxLength: 20
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
@@ -375,10 +375,8 @@ spec:
                 remove concurrency'
               rule: self.type != 'RemoveDisks' || !has(self.concurrency)
             - fieldPath: .replicationThrottle
-              message: 'DemoteBrokers, RebalanceDisks and RemoveDisks copy nothing
-                between brokers, and Kafka throttles nothing else: remove replicationThrottle'
-              rule: '!has(self.replicationThrottle) || !(self.type in [''DemoteBrokers'',
-                ''RebalanceDisks'', ''RemoveDisks''])'
+              message: 'DemoteBrokers copies no data: remove replicationThrottle'
+              rule: '!has(self.replicationThrottle) || self.type != ''DemoteBrokers'''
             - message: 'only replicationThrottle, concurrency, approval, approvedProposal,
                 maxDataToMove, cancel and ttlSecondsAfterFinished can change: cancel
                 this operation and create another one'
@@ -548,12 +546,12 @@ spec:
                 description: How much data has moved.
                 properties:
                   dataMoved:
-                    description: Data moved, in bytes. Cruise Control counts a partition
-                      only after all its data has moved.
+                    description: Data moved, in bytes.
                     format: int64
                     type: integer
                   dataTotal:
-                    description: Total data to move, in bytes.
+                    description: Total data to move, in bytes. It follows the partitions'
+                      current sizes.
                     format: int64
                     type: integer
                   etaSeconds:
@@ -597,7 +595,8 @@ spec:
                     maxLength: 32
                     type: string
                   rate:
-                    description: Current rate, in bytes per second.
+                    description: Rate at which the new replicas catch up, in bytes
+                      per second.
                     format: int64
                     type: integer
                 required:
@@ -780,8 +779,8 @@ spec:
                     format: date-time
                     type: string
                   stopReason:
-                    description: 'Why the attempt was stopped: Cancelled, Stalled,
-                      Deadline or Failed.'
+                    description: Why the attempt was stopped, such as Cancelled, Interrupted
+                      or Deadline.
                     maxLength: 32
                     type: string
                   submittedAt:
@@ -799,7 +798,8 @@ spec:
                 description: The replication throttle currently set in Kafka.
                 properties:
                   rate:
-                    description: Limit per broker, in bytes per second.
+                    description: Limit per broker, in bytes per second, not counting
+                      the moving partitions' own traffic.
                     format: int64
                     type: integer
                   topics:

@@ -31,7 +31,7 @@ spec:
       name: Controllers
       priority: 1
       type: string
-    - jsonPath: .spec.version
+    - jsonPath: .status.summary.version
       name: Version
       type: string
     - jsonPath: .status.clusterID
@@ -48,7 +48,7 @@ spec:
       name: Bootstrap
       priority: 1
       type: string
-    - description: What the cluster is waiting for
+    - description: The most urgent problem
       jsonPath: .status.summary.message
       name: Message
       type: string
@@ -769,9 +769,9 @@ spec:
                         type: boolean
                       replicationThrottle:
                         description: |-
-                          Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
-                          of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
-                          Unlimited by default.
+                          Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
+                          Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
+                          moves. Unlimited by default.
                         maxLength: 20
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
@@ -3130,9 +3130,9 @@ spec:
                     type: boolean
                   replicationThrottle:
                     description: |-
-                      Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
-                      of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
-                      Unlimited by default.
+                      Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
+                      Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
+                      moves. Unlimited by default.
                     maxLength: 20
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -3712,6 +3712,11 @@ spec:
                     description: Number of CruiseControlOperations waiting to run.
                     format: int32
                     type: integer
+                  stalled:
+                    description: Why the operation in progress has stalled. Absent
+                      while it advances.
+                    maxLength: 1024
+                    type: string
                 type: object
               diskBrake:
                 description: Present while spec.diskBrake throttles producers.
@@ -4042,12 +4047,18 @@ spec:
                     maxLength: 32
                     type: string
                   message:
-                    description: The first entry of blockedBy.
+                    description: The cluster's most urgent problem. Empty if there
+                      is none.
                     maxLength: 1024
                     type: string
                   rollout:
                     description: Nodes that need a restart, and why. Empty if there
                       are none.
+                    maxLength: 1024
+                    type: string
+                  version:
+                    description: Kafka versions that the Pods run, separated by commas.
+                      Without Pods, it is spec.version.
                     maxLength: 1024
                     type: string
                 type: object

@@ -399,6 +399,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: rollout
       type:
         scalar: string
+    - name: version
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.Consumption
   map:
     fields:
@@ -672,6 +675,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: queued
       type:
         scalar: numeric
+    - name: stalled
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.CustomAuthentication
   map:
     fields:

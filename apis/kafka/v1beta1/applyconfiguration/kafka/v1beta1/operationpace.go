@@ -11,9 +11,9 @@ import (
 //
 // OperationPace holds the throttle and concurrency of a reassignment.
 type OperationPaceApplyConfiguration struct {
-	// Replication throttle for traffic to and from each broker, in bytes per second, such as 50Mi. Normal replication
-	// of the affected topics counts against it, so set it well above that rate. You can change it while data moves.
-	// Unlimited by default.
+	// Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
+	// Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
+	// moves. Unlimited by default.
 	ReplicationThrottle *resource.Quantity `json:"replicationThrottle,omitempty"`
 	// Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
 	// engine moves 5 replicas per broker, and Cruise Control follows its own configuration.

@@ -16,9 +16,9 @@ type OperationProgressApplyConfiguration struct {
 	Phase *string `json:"phase,omitempty"`
 	// Percentage complete across all phases. It reaches 100 when Kafka confirms the result.
 	Percent *int32 `json:"percent,omitempty"`
-	// Data moved, in bytes. Cruise Control counts a partition only after all its data has moved.
+	// Data moved, in bytes.
 	DataMoved *int64 `json:"dataMoved,omitempty"`
-	// Total data to move, in bytes.
+	// Total data to move, in bytes. It follows the partitions' current sizes.
 	DataTotal *int64 `json:"dataTotal,omitempty"`
 	// Number of partitions moved.
 	PartitionsFinished *int32 `json:"partitionsFinished,omitempty"`
@@ -30,7 +30,7 @@ type OperationProgressApplyConfiguration struct {
 	LeadersFinished *int32 `json:"leadersFinished,omitempty"`
 	// Total number of leaders to move.
 	LeadersTotal *int32 `json:"leadersTotal,omitempty"`
-	// Current rate, in bytes per second.
+	// Rate at which the new replicas catch up, in bytes per second.
 	Rate *int64 `json:"rate,omitempty"`
 	// Estimated seconds remaining at the current rate. Absent if unknown.
 	ETASeconds *int64 `json:"etaSeconds,omitempty"`

@@ -39,7 +39,7 @@ type OperationTaskApplyConfiguration struct {
 	StopAskedAt *v1.MicroTime `json:"stopAskedAt,omitempty"`
 	// When Cruise Control first reported the task as complete. Koperator waits for a second report.
 	CompletedSeenAt *v1.MicroTime `json:"completedSeenAt,omitempty"`
-	// Why the attempt was stopped: Cancelled, Stalled, Deadline or Failed.
+	// Why the attempt was stopped, such as Cancelled, Interrupted or Deadline.
 	StopReason *string `json:"stopReason,omitempty"`
 	// Result of the attempt: Completed, NothingToDo, Incomplete, Stopped, Failed, TaskLost or Restarted. Empty until
 	// the attempt ends.

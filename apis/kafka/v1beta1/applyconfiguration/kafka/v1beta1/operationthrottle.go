@@ -7,7 +7,7 @@ package v1beta1
 //
 // OperationThrottle is the replication throttle currently set in Kafka.
 type OperationThrottleApplyConfiguration struct {
-	// Limit per broker, in bytes per second.
+	// Limit per broker, in bytes per second, not counting the moving partitions' own traffic.
 	Rate *int64 `json:"rate,omitempty"`
 	// Number of throttled topics.
 	Topics *int32 `json:"topics,omitempty"`
