@@ -26,7 +26,6 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.failed(v1beta1.ConditionPartitionsAvailable),
 		f.unreachable(),
 		// Clients are throttled, or one more fault would reach them.
-		ptr.Deref(status.DiskBrake, v1beta1.DiskBrakeStatus{}).Message,
 		f.failed(v1beta1.ConditionDiskSpaceAvailable, "VolumeNearlyFull"),
 		f.notReady(),
 		f.firstNode(func(n *snapshot.Node) string { return r.diskTrouble(n).message }),

@@ -8,9 +8,19 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/internal/snapshot/snapshottest"
 )
+
+// protected returns a healthy cluster whose Pods check for room before Kafka starts.
+func protected(t *testing.T, kc *v1beta1.KafkaCluster) *snapshottest.Cluster {
+	c := snapshottest.Running(t, kc)
+	for _, pod := range c.Pods {
+		desired.RequireRoom(pod, []desired.Reserve{{Volume: desired.VolumesOf(pod)[0]}})
+	}
+	return c
+}
 
 func statusOf(c *snapshottest.Cluster) *v1beta1.KafkaClusterStatus {
 	return Status(&rollout.Survey{Cluster: c.Snapshot()}, Results{})
@@ -25,7 +35,7 @@ func requireMatch(t *testing.T, got, pattern string) {
 
 // Each step adds a problem that is worse than all before it.
 func TestHeadlineNamesTheWorstProblem(t *testing.T) {
-	c := snapshottest.Running(t, snapshottest.Orders())
+	c := protected(t, snapshottest.Orders())
 	c.AddTopic("payments", 2, 101, 102)
 	c.Resource.Spec.Rebalancing = &v1beta1.Automation{}
 	var given []metav1.Condition
@@ -66,7 +76,7 @@ func TestHeadlineNamesTheWorstProblem(t *testing.T) {
 }
 
 func TestPartitionsOfRunningBrokers(t *testing.T) {
-	c := snapshottest.Running(t, snapshottest.Orders())
+	c := protected(t, snapshottest.Orders())
 	c.AddTopic("single", 2, 100)
 	c.AddTopic("payments", 2, 100, 101, 102)
 	p := &c.Kafka.Partitions[1]
