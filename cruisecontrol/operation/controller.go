@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/internal/progress"
 	"koperator.dev/koperator/cruisecontrol/operation/machine"
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/apply"
@@ -55,6 +56,11 @@ type memory struct {
 	writtenAt time.Time
 	// verified remembers that the record and the throttle were seen as they should be.
 	verified reconcile.Verified
+	// throttles are Kafka's throttles as last read, with our own changes since then.
+	throttles *machine.Throttles
+	// copies is the reading of the attempt and plan that measuredPlan names.
+	copies       progress.Reading
+	measuredPlan string
 	// outdated is what has changed since Cruise Control read its files.
 	outdated reconcile.Kept[string]
 }

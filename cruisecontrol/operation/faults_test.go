@@ -881,24 +881,6 @@ func TestFinalizerIsRemoved(t *testing.T) {
 	})
 }
 
-// No partition finishes for long: a condition says so, and the execution goes on.
-func TestStall(t *testing.T) {
-	inBubble(t, func(w *world) {
-		stalled := func() bool {
-			return meta.IsStatusConditionTrue(w.op("down").Status.Conditions, v1beta1.ConditionStalled)
-		}
-		w.kafka.Bandwidth = 80 << 10 // 42 minutes for a partition
-		w.remove("down", allAtOnce, throttled)
-		w.until("it is stalled", time.Hour, stalled)
-		w.until("it names the throttle", time.Minute, func() bool { return strings.Contains(w.op("down").Status.Summary.Message, "throttle of 2Mi") })
-		w.phase("down", v1beta1.OperationSucceeded, 5*time.Hour)
-		if s := w.op("down").Status; len(s.History) != 1 || stalled() {
-			t.Errorf("got %+v", s)
-		}
-		w.clean()
-	})
-}
-
 // A failure that may pass is tried again later and later, and not for ever.
 func TestRetries(t *testing.T) {
 	inBubble(t, func(w *world) {

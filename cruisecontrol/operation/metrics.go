@@ -2,6 +2,7 @@ package operation
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
@@ -22,6 +23,9 @@ var (
 	movedMetric = table.Gauge("koperator_operation_moved_bytes",
 		"Data that the current attempt of a CruiseControlOperation has moved.",
 		"namespace", "name", "cluster", "type")
+	stalledMetric = table.Gauge("koperator_operation_stalled",
+		"1 while a CruiseControlOperation's Stalled condition is True.",
+		"namespace", "name", "cluster", "type")
 	attemptsMetric = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "koperator_operation_requests_total",
 		Help: "Requests to Cruise Control to plan, or to plan and execute, by type of operation.",
@@ -40,6 +44,9 @@ func setMetrics(op *v1beta1.CruiseControlOperation) {
 	if p := op.Status.Progress; p != nil {
 		series.Add(progressMetric, float64(p.Percent)/100, cluster, kind)
 		series.Add(movedMetric, float64(p.DataMoved), cluster, kind)
+	}
+	if meta.IsStatusConditionTrue(op.Status.Conditions, v1beta1.ConditionStalled) {
+		series.Add(stalledMetric, 1, cluster, kind)
 	}
 	table.Set(types.NamespacedName{Namespace: op.Namespace, Name: op.Name}, series)
 }

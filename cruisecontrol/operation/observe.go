@@ -17,6 +17,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	cc "koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/cruisecontrol/deployment"
+	"koperator.dev/koperator/cruisecontrol/internal/progress"
 	"koperator.dev/koperator/cruisecontrol/operation/machine"
 	"koperator.dev/koperator/cruisecontrol/outage"
 	"koperator.dev/koperator/cruisecontrol/plan"
@@ -38,6 +39,8 @@ type scope struct {
 	session *session.Session
 	// processes are the running Cruise Control processes.
 	processes session.Processes
+	// hasReadThrottles is false if the throttles in the facts come from memory.
+	hasReadThrottles bool
 	// written is the status as it is in the API server.
 	written v1beta1.CruiseControlOperationStatus
 }
@@ -257,11 +260,12 @@ func (s *scope) forgetSeen() {
 	f := &s.facts
 	f.Seen, f.Kafka, f.KafkaError, f.Emptied = machine.Seen{}, nil, nil, nil
 	f.Throttles, f.ThrottlesError, f.LogDirs, f.LogDirsError = nil, nil, nil, nil
+	f.Copies = progress.Reading{}
 }
 
 // readQueue finds the head of the queue, using this pass's version of the operation instead of the cached one.
 func (s *scope) readQueue(ctx context.Context) error {
-	s.facts.Ahead = ""
+	s.facts.Ahead, s.facts.Queue = "", nil
 	if s.op().Status.Phase.IsFinished() || s.op().Spec.DryRun {
 		return nil
 	}
@@ -275,6 +279,7 @@ func (s *scope) readQueue(ctx context.Context) error {
 		}
 	}
 	queue := machine.Queue(all, s.facts.Cluster.LeavingVolumes, s.facts.Now)
+	s.facts.Queue = queue
 	if len(queue) > 0 && queue[0].Name != s.op().Name {
 		s.facts.Ahead = queue[0].Name
 	}
@@ -328,8 +333,12 @@ func (s *scope) askKafka(ctx context.Context, needs machine.Needs) {
 	if s.facts.Kafka == nil {
 		return
 	}
-	if needs.Throttles && s.facts.Throttles == nil && s.facts.ThrottlesError == nil {
+	switch {
+	case s.facts.Throttles != nil, s.facts.ThrottlesError != nil:
+	case needs.Throttles:
 		s.readThrottles(ctx)
+	case s.knowsThrottle():
+		s.facts.Throttles = s.memory.throttles
 	}
 	brokers := needs.LogDirs
 	if needs.AllLogDirs {
@@ -337,6 +346,7 @@ func (s *scope) askKafka(ctx context.Context, needs machine.Needs) {
 	}
 	if len(brokers) > 0 && s.facts.LogDirs == nil && s.facts.LogDirsError == nil {
 		s.facts.LogDirs, s.facts.LogDirsError = s.session.Kafka().LogDirs(ctx, brokers)
+		s.measure()
 	}
 }
 
@@ -344,7 +354,7 @@ func (s *scope) describeKafka(ctx context.Context) {
 	s.facts.Kafka, s.facts.KafkaError = nil, nil
 	cluster, err := s.session.Describe(ctx)
 	if err != nil {
-		s.facts.KafkaError = err
+		s.facts.KafkaError, s.facts.Copies = err, progress.Reading{}
 		return
 	}
 	s.facts.Kafka = &cluster

@@ -91,7 +91,7 @@ func TestNewTopicIsThrottled(t *testing.T) {
 		w.kafka.CreateTopic(w, "new", 400<<20, []int32{0, 1, 2}, []int32{1, 2, 0}, []int32{2, 0, 1}, []int32{2, 0, 1}, []int32{0, 1, 2}, []int32{1, 2, 0})
 		w.moving("up")
 		w.until("the new topic is throttled", time.Minute, func() bool {
-			return w.kafka.Configs(w)[backend.Resource{Topic: true, Name: "new"}][machine.FollowerReplicas] == machine.AllReplicas
+			return w.kafka.Configs(w)[backend.Resource{Topic: true, Name: "new"}][machine.FollowerReplicas] != ""
 		})
 		w.phase("up", v1beta1.OperationSucceeded, 3*time.Hour)
 		w.clean()

@@ -61,9 +61,9 @@ func (s *scope) call(ctx context.Context, action machine.Action) machine.Answer 
 	case machine.Stop:
 		return machine.Answer{Err: s.session.CruiseControl().StopProposalExecution(ctx, a.Token)}
 	case machine.SetThrottle:
-		return s.setThrottle(ctx, a.Throttle)
+		return s.setThrottle(ctx, a.Change)
 	case machine.RemoveThrottle:
-		return s.removeThrottle(ctx, a)
+		return s.removeThrottle(ctx, a.Change)
 	case machine.CancelReassignments:
 		return s.cancelReassignments(ctx, a.Partitions)
 	case machine.ReadLogDirs:

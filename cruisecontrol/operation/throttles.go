@@ -6,8 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/internal/throttle"
 	"koperator.dev/koperator/cruisecontrol/operation/machine"
 	"koperator.dev/koperator/internal/kafka"
 )
@@ -18,7 +19,10 @@ func (s *scope) knowsThrottle() bool {
 }
 
 func (s *scope) noteThrottle(step machine.Step) {
-	if step.Throttled {
+	switch {
+	case !step.Throttled:
+		delete(s.memory.verified, "throttle")
+	case s.hasReadThrottles:
 		s.memory.verified.Set("throttle", s.throttleHash(), s.facts.Now)
 	}
 }
@@ -33,15 +37,18 @@ func (s *scope) throttleHash() string {
 
 // readThrottles reads the dynamic properties of all brokers, and of the topics of the plan.
 func (s *scope) readThrottles(ctx context.Context) {
-	admin := s.session.Kafka()
-	found := &machine.Throttles{}
-	var err error
-	if found.Cluster, err = admin.DynamicConfig(ctx, kafka.ClusterWide); err == nil {
-		found.Topics, err = admin.TopicConfigs(ctx, s.throttledTopics())
-	}
+	found, err := readConfig(ctx, s.session.Kafka(), s.throttledTopics())
 	if s.facts.ThrottlesError = err; err == nil {
-		s.facts.Throttles = found
+		s.facts.Throttles = (*machine.Throttles)(&found)
+		s.memory.throttles, s.hasReadThrottles = s.facts.Throttles, true
 	}
+}
+
+func readConfig(ctx context.Context, admin kafka.Admin, topics []string) (found throttle.Config, err error) {
+	if found.Cluster, err = admin.DynamicConfig(ctx, kafka.ClusterWide); err == nil {
+		found.Topics, err = admin.TopicConfigs(ctx, topics)
+	}
+	return found, err
 }
 
 // throttledTopics are those that the plan moves, and those that are throttled.
@@ -62,32 +69,63 @@ func (s *scope) throttledTopics() []string {
 	return slices.Sorted(maps.Keys(topics))
 }
 
-// setThrottle sets a throttle and reads it back.
-func (s *scope) setThrottle(ctx context.Context, t machine.Throttle) machine.Answer {
-	admin, rate := s.session.Kafka(), strconv.FormatInt(t.Rate, 10)
-	changes := map[string]kafka.ConfigChange{}
-	for _, topic := range t.Topics {
-		changes[topic] = kafka.ConfigChange{Set: map[string]string{machine.LeaderReplicas: machine.AllReplicas, machine.FollowerReplicas: machine.AllReplicas}}
+// setThrottle changes the throttle. During an execution it does not wait to read the change back: brokers apply it no later than the
+// reassignments and elections that follow it in the metadata log.
+func (s *scope) setThrottle(ctx context.Context, change throttle.Change) machine.Answer {
+	err := s.changeThrottle(ctx, change)
+	if s.op().Status.Phase == v1beta1.OperationSubmitting {
+		s.readThrottles(ctx)
 	}
-	err := errors.Join(
-		admin.AlterDynamicConfig(ctx, kafka.ClusterWide, map[string]string{machine.LeaderRate: rate, machine.FollowerRate: rate}, nil),
-		admin.AlterTopicConfigs(ctx, changes),
-	)
+	return machine.Answer{Err: err}
+}
+
+// removeThrottle removes the throttle and reads back the rest.
+func (s *scope) removeThrottle(ctx context.Context, change throttle.Change) machine.Answer {
+	err := s.changeThrottle(ctx, change)
 	s.readThrottles(ctx)
 	return machine.Answer{Err: err}
 }
 
-// removeThrottle removes these properties and reads back the rest. Topics come first: without them, the rate has no effect.
-func (s *scope) removeThrottle(ctx context.Context, r machine.RemoveThrottle) machine.Answer {
-	admin := s.session.Kafka()
-	changes := map[string]kafka.ConfigChange{}
-	for topic, names := range r.Topics {
-		changes[topic] = kafka.ConfigChange{Remove: names}
+// changeThrottle alters the outdated properties, and updates the known ones. If those come from memory, it first rereads what it alters,
+// to keep what other clients have set since.
+func (s *scope) changeThrottle(ctx context.Context, change throttle.Change) (err error) {
+	admin, known := s.session.Kafka(), (*throttle.Config)(s.facts.Throttles)
+	rates, topics := change.Outdated(*known)
+	found := *known
+	if !s.hasReadThrottles {
+		if found, err = readConfig(ctx, admin, slices.Sorted(maps.Keys(topics))); err != nil {
+			return err
+		}
 	}
-	err := admin.AlterTopicConfigs(ctx, changes)
-	if len(r.Rates) > 0 {
-		err = errors.Join(err, admin.AlterDynamicConfig(ctx, kafka.ClusterWide, nil, r.Rates))
+	toCluster, toTopics := change.ToCluster(found), map[string]kafka.ConfigChange{}
+	for topic := range topics {
+		toTopics[topic] = change.ToTopic(found, topic)
 	}
-	s.readThrottles(ctx)
-	return machine.Answer{Err: err}
+	if len(topics) > 0 { // first, so that a lower rate never applies to a replica that has caught up
+		err = admin.AlterTopicConfigs(ctx, toTopics)
+	}
+	if len(rates) > 0 && len(toCluster.Set)+len(toCluster.Remove) > 0 {
+		err = errors.Join(err, admin.AlterDynamicConfig(ctx, kafka.ClusterWide, toCluster.Set, toCluster.Remove))
+	}
+	if err != nil {
+		delete(s.memory.verified, "throttle")
+		return err
+	}
+	if len(rates) > 0 {
+		known.Cluster = applied(found.Cluster, toCluster)
+	}
+	for topic, toTopic := range toTopics {
+		known.Topics[topic] = applied(found.Topics[topic], toTopic)
+	}
+	return nil
+}
+
+func applied(config map[string]string, change kafka.ConfigChange) map[string]string {
+	result := map[string]string{}
+	maps.Copy(result, config)
+	maps.Copy(result, change.Set)
+	for _, name := range change.Remove {
+		delete(result, name)
+	}
+	return result
 }

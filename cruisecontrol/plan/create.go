@@ -121,8 +121,11 @@ func (p *planner) operation(name, origin string, spec v1beta1.CruiseControlOpera
 		TypeMeta: metav1.TypeMeta{APIVersion: v1beta1.GroupVersion.String(), Kind: "CruiseControlOperation"},
 		ObjectMeta: metav1.ObjectMeta{
 			Name: name, Namespace: kc.Namespace,
-			Labels:      map[string]string{v1beta1.LabelCluster: kc.Name, v1beta1.LabelOrigin: origin, v1beta1.LabelManagedBy: "koperator"},
-			Annotations: map[string]string{v1beta1.AnnotationSequence: strconv.Itoa(last + 1), v1beta1.AnnotationConsent: consentOf(&spec)},
+			Labels: map[string]string{v1beta1.LabelCluster: kc.Name, v1beta1.LabelOrigin: origin, v1beta1.LabelManagedBy: "koperator"},
+			Annotations: map[string]string{
+				v1beta1.AnnotationSequence: strconv.Itoa(last + 1), v1beta1.AnnotationConsent: consentOf(&spec),
+				v1beta1.AnnotationInheritedThrottle: inheritedThrottle(spec.ReplicationThrottle),
+			},
 			OwnerReferences: []metav1.OwnerReference{{
 				APIVersion: v1beta1.GroupVersion.String(), Kind: "KafkaCluster", Name: kc.Name, UID: kc.UID, Controller: ptr.To(true),
 			}},
@@ -168,7 +171,7 @@ func (p *planner) nameWith(kind v1beta1.OperationType, suffix string) string {
 }
 
 // spec builds an operation's spec without the fields that have no effect, which the API rejects: Cruise Control chooses the
-// concurrency of RemoveDisks, and a throttle applies only between brokers.
+// concurrency of RemoveDisks.
 func (p *planner) spec(kind v1beta1.OperationType, targets []target) v1beta1.CruiseControlOperationSpec {
 	configured := p.automation()
 	automation := configured.DeepCopy()
@@ -181,10 +184,8 @@ func (p *planner) spec(kind v1beta1.OperationType, targets []target) v1beta1.Cru
 		for _, t := range targets {
 			spec.Brokers = append(spec.Brokers, t.broker)
 		}
-	case v1beta1.RebalanceDisks:
-		spec.ReplicationThrottle = nil
 	case v1beta1.RemoveDisks:
-		spec.OperationPace = v1beta1.OperationPace{}
+		spec.Concurrency = nil
 		spec.Volumes = volumesByBroker(targets)
 	}
 	return spec

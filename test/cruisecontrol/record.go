@@ -179,7 +179,7 @@ func (s *Server) Leftovers(ctx context.Context, ignore ...backend.Resource) ([]s
 		if err != nil {
 			return nil, err
 		}
-		for _, name := range []string{backend.LeaderRate, backend.FollowerRate, backend.LeaderReplicas, backend.FollowerReplicas} {
+		for _, name := range []string{backend.LeaderRate, backend.FollowerRate, backend.DiskRate, backend.LeaderReplicas, backend.FollowerReplicas} {
 			if config[name] != "" && !slices.Contains(ignore, r) {
 				found = append(found, fmt.Sprintf("%+v has %s=%s", r, name, config[name]))
 			}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -40,6 +41,8 @@ const (
 	stopSourceDown = "SourceDown"
 	// stopVolumeFailed: the plan needs a volume that has failed, and the next one will not.
 	stopVolumeFailed = "VolumeFailed"
+	// stopInterrupted: a FixOfflineReplicas goes first.
+	stopInterrupted = "Interrupted"
 	// stopBlocked: the built-in engine cannot make the moves that are left.
 	stopBlocked = "Blocked"
 )
@@ -52,6 +55,9 @@ func (m *machine) endAttempt(outcome string, failure *client.Error) {
 		m.failedWith(failure)
 	}
 	m.no(v1beta1.ConditionExecuting, outcome, "the attempt has ended")
+	if c := meta.FindStatusCondition(m.status.Conditions, v1beta1.ConditionStalled); c != nil && c.Reason == reasonNotCatchingUp {
+		m.no(v1beta1.ConditionStalled, outcome, "the attempt has ended")
+	}
 	m.to(v1beta1.OperationCleaning)
 	if outcome == outcomeRestarted {
 		m.to(v1beta1.OperationRecovering)

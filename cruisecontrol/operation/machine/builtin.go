@@ -245,6 +245,7 @@ func (m *machine) executingBuiltIn() {
 	var step rebalancer.Step
 	if m.Kafka != nil && m.hasProposal() {
 		step = rebalancer.Next(m.rebalancerFacts(), m.spec(), m.Record.Moves)
+		m.starting = step.Batch.Reassign
 		m.showProgress(step)
 	}
 	switch {
@@ -259,6 +260,8 @@ func (m *machine) executingBuiltIn() {
 		m.no(v1beta1.ConditionExecuting, "Unreachable", "Kafka is unreachable")
 	case step.IsDone():
 		m.finish(step)
+	case interruption(&m.Facts) != "":
+		m.abort(stopInterrupted, interruption(&m.Facts))
 	case m.adjustsThrottle():
 	default:
 		m.send(step)
@@ -332,6 +335,9 @@ func (m *machine) showProgress(step rebalancer.Step) {
 	p := m.progress(phase)
 	before := *p
 	p.DataMoved, p.DataTotal, p.PartitionsInProgress = step.Bytes.Done, step.Bytes.Total, int32(step.Running)
+	if isMeasured(&m.Facts) {
+		p.DataMoved, p.DataTotal = m.Copies.Copied, m.Copies.Total
+	}
 	p.PartitionsFinished, p.PartitionsTotal = int32(step.Reassignments.Done+step.DiskMoves.Done), int32(step.Reassignments.Total+step.DiskMoves.Total)
 	p.LeadersFinished, p.LeadersTotal = int32(step.Leaders.Done), int32(step.Leaders.Total)
 	m.noteProgress(p, &before,

@@ -134,7 +134,7 @@ func (m *machine) awaitOriginalReplicas(moving []kafka.Reassignment) {
 // movesBetweenVolumes waits for intra-broker moves, which cannot be cancelled. It skips brokers with a failed volume: their copies
 // resume only after a restart, which needs the grant.
 func (m *machine) movesBetweenVolumes() bool {
-	if t := m.spec().Type; t != v1beta1.RebalanceDisks && t != v1beta1.RemoveDisks || m.task().SubmittedAt == nil {
+	if !isForVolumes(m.Operation) || m.task().SubmittedAt == nil {
 		return false
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.LogDirs)) {
@@ -144,6 +144,7 @@ func (m *machine) movesBetweenVolumes() bool {
 		for _, dir := range m.LogDirs[id] {
 			if dir.Future > 0 {
 				m.unclean("Moving", "waiting until broker %d has moved %d replicas to %s", id, dir.Future, dir.Path)
+				m.adjustsThrottle()
 				return true
 			}
 		}
@@ -174,7 +175,7 @@ func (m *machine) isStillThrottled() bool {
 	if problem != "" {
 		m.unclean("Throttled", "%s", problem)
 		if m.Throttles != nil {
-			m.status.Leftovers.Throttles = int32(m.Record.Throttle.left(m.Throttles).Count())
+			m.status.Leftovers.Throttles = int32(throttleLeft(&m.Facts).Count())
 		}
 	}
 	return acts || problem != ""
@@ -247,7 +248,7 @@ func (m *machine) cleaned() {
 		m.endCancelled()
 	case t.StopReason == stopNoCopy:
 		m.end(v1beta1.OperationFailed, stopNoCopy, "the only copy of %s is on a failed volume", partitionsOf(m.ownReassignments()))
-	case slices.Contains([]string{stopChanged, stopExcess, stopRemoved, stopVolumeFailed, stopSourceDown}, t.StopReason):
+	case slices.Contains([]string{stopChanged, stopExcess, stopRemoved, stopVolumeFailed, stopSourceDown, stopInterrupted}, t.StopReason):
 		m.again(v1beta1.OperationQueued, m.Now)
 		m.status.RetryAt = nil
 	case t.StopReason == stopNoThrottle:

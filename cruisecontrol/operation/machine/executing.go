@@ -25,7 +25,12 @@ func (m *machine) executing() {
 		m.say("stopping the execution: %s", m.Record.Excess)
 	case m.isUnreachable() && m.adjustsThrottle():
 	case m.isLost():
-	case m.fetchesPlan(), m.adjustsConcurrency(), m.adjustsThrottle():
+	case m.fetchesPlan():
+	case m.isExecuted() && interruption(&m.Facts) != "":
+		m.task().ErrorMessage = interruption(&m.Facts)
+		m.stop(stopInterrupted)
+		m.say("stopping the execution: %s", m.task().ErrorMessage)
+	case m.adjustsConcurrency(), m.adjustsThrottle():
 	default:
 		m.follow()
 	}
@@ -209,6 +214,9 @@ func (m *machine) executes(plan *client.Plan) {
 
 // followWithoutPlan tracks an execution whose plan could not be fetched.
 func (m *machine) followWithoutPlan() {
+	if m.adjustsThrottle() {
+		return
+	}
 	if m.isExecuted() {
 		m.advance()
 		return
@@ -220,7 +228,7 @@ func (m *machine) followWithoutPlan() {
 // partition are in sync, even if Kafka has ended the reassignment, and gives up only when a destination is gone.
 func (m *machine) stopIfStuck() {
 	switch {
-	case !isTrue(m.status, v1beta1.ConditionStalled):
+	case m.Now.Sub(m.lastAdvance()) <= stalledAfter:
 	case m.lacksSources():
 		m.stop(stopNoCopy)
 	case m.awaitsSources():
@@ -301,12 +309,17 @@ func (m *machine) askToStop() {
 		return
 	}
 	m.wait(whileBusy, "waiting until Cruise Control has stopped (%s)", t.StopReason)
+	m.adjustsThrottle() // Cruise Control lets moves between volumes finish
 }
 
 // recovering lets Kafka finish the batch that Cruise Control left behind.
 func (m *machine) recovering() {
 	switch {
 	case (m.cancelled() || m.exceedsApproval()) && !m.mayStillExecute():
+		m.to(v1beta1.OperationCleaning)
+		return
+	case interruption(&m.Facts) != "" && !m.mayStillExecute():
+		m.task().StopReason, m.task().ErrorMessage = stopInterrupted, interruption(&m.Facts)
 		m.to(v1beta1.OperationCleaning)
 		return
 	case m.adjustsThrottle():
@@ -320,6 +333,7 @@ func (m *machine) recovering() {
 	moving := m.ownReassignments()
 	if len(moving) > 0 && m.mayFinish(moving) {
 		m.wait(whileBusy, "Cruise Control stopped or restarted; Kafka is still reassigning %d partitions", len(moving))
+		noteGain(m.status.Progress, m.Copies)
 		m.checkStalled(m.status.Progress)
 		return
 	}

@@ -14,6 +14,8 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
+	"koperator.dev/koperator/cruisecontrol/internal/progress"
+	"koperator.dev/koperator/cruisecontrol/internal/throttle"
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/kafka"
@@ -31,6 +33,8 @@ type Facts struct {
 	Windows []v1beta1.Window
 	// Ahead is the operation at the head of the queue; empty if this one may proceed.
 	Ahead string
+	// Queue are the cluster's runnable operations, which must not be modified.
+	Queue []*v1beta1.CruiseControlOperation
 	// Emptied are the brokers of the spec that other operations keep empty.
 	Emptied []int32
 	// Spared are the brokers that are down and keep their replicas, because a user cancelled their FixOfflineReplicas.
@@ -45,6 +49,8 @@ type Facts struct {
 	// LogDirs of the brokers whose volumes matter.
 	LogDirs      map[int32][]kafka.LogDir
 	LogDirsError error
+	// Copies is what the log sizes have shown during this attempt; zero if this pass has not read them.
+	Copies progress.Reading
 	// Throttles are the throttles set in Kafka; nil if they were not read.
 	Throttles *Throttles
 	// ThrottlesError says why they could not be read, although Kafka has described the cluster.
@@ -230,10 +236,14 @@ type (
 		Token string
 	}
 	// SetThrottle sets a throttle, RemoveThrottle removes what is left of one.
-	SetThrottle    struct{ Throttle Throttle }
+	SetThrottle struct {
+		Throttle Throttle
+		Change   throttle.Change
+	}
 	RemoveThrottle struct {
 		Rates  []string
 		Topics map[string][]string
+		Change throttle.Change
 	}
 	// CancelReassignments cancels the reassignments of just these partitions.
 	CancelReassignments struct{ Partitions []kafka.TopicPartition }

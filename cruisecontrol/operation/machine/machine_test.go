@@ -100,11 +100,11 @@ func TestOwnReassignments(t *testing.T) {
 
 // What somebody has changed since is not ours any more.
 func TestThrottleLeft(t *testing.T) {
-	throttle := (&Throttle{Rate: 9, Topics: []string{"a", "b"}}).with(&Throttle{Rate: 10})
-	left := throttle.left(&Throttles{
-		Cluster: map[string]string{LeaderRate: "9", FollowerRate: "11"},
+	record := &Record{Moves: []Move{move(0, 1, 2)}, Throttle: &Throttle{Rate: 1000, Earlier: []int64{900}, Topics: []string{"a", "b"}}}
+	left := throttleLeft(&Facts{Operation: &v1beta1.CruiseControlOperation{}, Record: record, Throttles: &Throttles{
+		Cluster: map[string]string{LeaderRate: "900", FollowerRate: "1100"},
 		Topics:  map[string]map[string]string{"a": {LeaderReplicas: "*", FollowerReplicas: "0:1"}, "c": {LeaderReplicas: "*"}},
-	})
+	}})
 	if left.Count() != 2 || !slices.Equal(left.Rates, []string{LeaderRate}) || len(left.Topics["a"]) != 1 {
 		t.Errorf("got %+v", left)
 	}

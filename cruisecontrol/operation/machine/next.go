@@ -10,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -44,15 +45,15 @@ func NeedsOf(op *v1beta1.CruiseControlOperation, record *Record, throttled bool)
 		return Needs{Kafka: true}
 	case v1beta1.OperationSubmitting:
 		return Needs{Kafka: true, Throttles: wantsThrottle(op, record), CruiseControl: true, MaxAge: time.Second}
-	case v1beta1.OperationExecuting:
-		throttles := !throttled && mayHaveThrottle(op, record)
-		return Needs{
-			Kafka: throttles || isTrue(status, v1beta1.ConditionStalled), Throttles: throttles, CruiseControl: true, MaxAge: whileEnding, Task: taskID(status),
+	case v1beta1.OperationExecuting, v1beta1.OperationStopping, v1beta1.OperationRecovering:
+		needs := Needs{
+			Kafka: status.Phase != v1beta1.OperationStopping || mayHaveThrottle(op, record), AllLogDirs: movesData(op),
+			Throttles: !throttled && mayHaveThrottle(op, record), CruiseControl: true, MaxAge: whileEnding,
 		}
-	case v1beta1.OperationStopping:
-		return Needs{CruiseControl: true, MaxAge: whileEnding, Task: taskID(status)}
-	case v1beta1.OperationRecovering:
-		return Needs{Kafka: true, Throttles: !throttled && mayHaveThrottle(op, record), CruiseControl: true, MaxAge: whileEnding}
+		if status.Phase != v1beta1.OperationRecovering {
+			needs.Task = taskID(status)
+		}
+		return needs
 	case v1beta1.OperationCleaning:
 		needs := Needs{Kafka: true, Throttles: record != nil && record.Throttle != nil, CruiseControl: true, MaxAge: time.Second}
 		needs.LogDirs, needs.AllLogDirs = brokersWithVolumes(op)
@@ -93,6 +94,9 @@ func Next(f Facts) Step {
 		m.status.Engine = v1beta1.EngineCruiseControl // the status is from a version that had no other engine
 	}
 	m.handle()
+	if m.step.Throttled && f.Copies.IsBusy {
+		m.step.After = min(m.step.After, m.pollInterval()) // under traffic, the throttle must follow each move closely
+	}
 	m.status.ObservedGeneration = m.Operation.Generation
 	m.status.Summary = m.summary()
 	m.step.Status = *m.status
@@ -107,6 +111,8 @@ type machine struct {
 	message string
 	// tuningError says why a throttle or concurrency change has not taken effect.
 	tuningError string
+	// starting are the reassignments that the built-in engine is about to send.
+	starting map[kafka.TopicPartition][]int32
 }
 
 // handlers decide, by phase.

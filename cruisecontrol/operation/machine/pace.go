@@ -3,73 +3,40 @@ package machine
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
-	"strconv"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
 )
 
-// The properties with which Kafka throttles replication.
-const (
-	LeaderRate       = "leader.replication.throttled.rate"
-	FollowerRate     = "follower.replication.throttled.rate"
-	LeaderReplicas   = "leader.replication.throttled.replicas"
-	FollowerReplicas = "follower.replication.throttled.replicas"
-	// AllReplicas throttles all replicas of a topic.
-	AllReplicas = "*"
-)
-
-var (
-	rates    = []string{LeaderRate, FollowerRate}
-	replicas = []string{LeaderReplicas, FollowerReplicas}
-)
-
-// Throttle is an operation's replication throttle: a cluster-wide rate, and the topics that it applies to. A cluster-wide default
-// needs no particular broker to respond, and offline brokers apply it when they return.
-type Throttle struct {
-	Rate int64 `json:"rate"`
-	// Earlier are the previous rates, one of which may still be set.
-	Earlier []int64  `json:"earlier,omitempty"`
-	Topics  []string `json:"topics"`
-}
-
-// wantsThrottle reports whether the plan of an operation is to be throttled.
-func wantsThrottle(op *v1beta1.CruiseControlOperation, record *Record) bool {
-	return op.Spec.ReplicationThrottle != nil && record != nil && len(record.Moves) > 0
-}
-
-// mayHaveThrottle reports whether a throttle is wanted, or may be left over.
-func mayHaveThrottle(op *v1beta1.CruiseControlOperation, record *Record) bool {
-	return wantsThrottle(op, record) || record != nil && record.Throttle != nil
-}
-
-// setsThrottle reconciles Kafka's throttle with the spec. It returns whether it requested an action, or what prevents one.
+// setsThrottle reconciles Kafka's throttle with the plan. It returns whether it requested an action, or what is wrong. Once set, the
+// throttle is updated even beside another client's, or it would hold back replicas that have joined the ISR.
 func (m *machine) setsThrottle() (acts bool, problem string) {
 	a, tried := answered[SetThrottle](m)
 	if tried && a.Err != nil {
 		return false, fmt.Sprintf("setting the throttle: %v", a.Err)
 	}
-	if m.Throttles == nil {
+	if m.Throttles == nil || m.Kafka == nil {
 		return false, m.unreadThrottles()
 	}
-	if foreign := m.foreignThrottle(); foreign != "" {
+	foreign, claim, change := foreignThrottle(&m.Facts), claimOf(&m.Facts), throttleChange(&m.Facts, m.starting)
+	record := *m.Record
+	record.Throttle = claim
+	switch isSet := change.IsApplied(m.Throttles.config()); {
+	case foreign != "" && m.Record.Throttle == nil:
 		return false, foreign
-	}
-	wanted := m.wantedThrottle()
-	switch {
-	case !m.Record.Throttle.covers(wanted):
-		record := *m.Record
-		record.Throttle = record.Throttle.with(wanted)
+	case !m.Record.Throttle.covers(claim):
 		m.do(KeepRecord{record})
-	case !wanted.isSet(m.Throttles) && tried:
+	case !isSet && tried:
 		return false, "waiting for Kafka to apply the throttle"
-	case !wanted.isSet(m.Throttles):
-		m.do(SetThrottle{*wanted})
+	case !isSet:
+		m.do(SetThrottle{Throttle: *claim, Change: change})
+	case claim.Plan != record.Hash && !record.MovesLost: // the entries of the previous plan are gone
+		claim.Plan = record.Hash
+		m.do(KeepRecord{record})
 	default:
-		m.status.Throttle = m.Record.Throttle.status()
-		return false, ""
+		m.status.Throttle = &v1beta1.OperationThrottle{Rate: claim.Rate, Topics: int32(change.Wanted.Topics())}
+		return false, foreign
 	}
 	return true, ""
 }
@@ -85,7 +52,7 @@ func (m *machine) removesThrottle() (acts bool, problem string) {
 	case m.Throttles == nil:
 		return false, m.unreadThrottles()
 	}
-	if left := m.Record.Throttle.left(m.Throttles); left.Count() > 0 {
+	if left := throttleLeft(&m.Facts); left.Count() > 0 {
 		if a, tried := answered[RemoveThrottle](m); tried {
 			return false, "removing the throttle: " + orElseText(a.Err, "it is still set")
 		}
@@ -103,13 +70,12 @@ func (m *machine) unreadThrottles() string {
 	return fmt.Sprintf("reading throttles: %v", cmp.Or(m.KafkaError, m.ThrottlesError))
 }
 
-// adjustsThrottle applies a throttle change during an execution, which is tracked even if the change fails. It removes the throttle
+// adjustsThrottle updates the throttle during an execution, which is tracked even if the update fails. It removes the throttle
 // when the KafkaCluster is deleted, because a new cluster on the same volumes could not tell who set it.
 func (m *machine) adjustsThrottle() (acts bool) {
 	var problem string
 	switch {
-	case m.Throttles == nil && m.KafkaError == nil && m.ThrottlesError == nil: // verified recently
-	case m.lacksMoves() && m.spec().ReplicationThrottle != nil && !m.Cluster.Ending: // the topics are unknown, so keep the throttle
+	case m.Throttles == nil && m.KafkaError == nil && m.ThrottlesError == nil: // there is none
 	case wantsThrottle(m.Operation, m.Record) && !m.Cluster.Ending:
 		acts, problem = m.setsThrottle()
 	default:
@@ -182,136 +148,11 @@ const reasonForeignThrottle = "ForeignThrottle"
 
 // awaitsThrottle waits until a conflicting throttle is removed.
 func (m *machine) awaitsThrottle() bool {
-	if !wantsThrottle(m.Operation, m.Record) || m.Throttles == nil || m.foreignThrottle() == "" {
+	if !wantsThrottle(m.Operation, m.Record) || m.Throttles == nil || foreignThrottle(&m.Facts) == "" {
 		return false
 	}
-	m.wait(whileWaiting, "waiting because %s", m.foreignThrottle())
+	m.wait(whileWaiting, "waiting because %s", foreignThrottle(&m.Facts))
 	return true
-}
-
-// foreignThrottle describes a cluster-wide or topic throttle that another client has set, and what to do. Per-broker rates are left
-// alone.
-func (m *machine) foreignThrottle() string {
-	const advice = "which this operation has not set: remove it, or remove replicationThrottle"
-	ours := m.Record.Throttle
-	for _, name := range rates {
-		if value := m.Throttles.Cluster[name]; value != "" && !ours.hadRate(value) {
-			return fmt.Sprintf("all brokers have %s=%s, %s", name, value, advice)
-		}
-	}
-	for _, topic := range topicsOf(m.Record.Moves) {
-		for _, name := range replicas {
-			if value := m.Throttles.Topics[topic][name]; value != "" && (ours == nil || value != AllReplicas) {
-				return fmt.Sprintf("topic %s has %s=%s, %s", topic, name, value, advice)
-			}
-		}
-	}
-	return ""
-}
-
-// wantedThrottle is the throttle of the plan.
-func (m *machine) wantedThrottle() *Throttle {
-	return &Throttle{Rate: m.spec().ReplicationThrottle.Value(), Topics: topicsOf(m.Record.Moves)}
-}
-
-// hadRate reports whether a rate is one that the throttle has or had.
-func (t *Throttle) hadRate(value string) bool {
-	if t == nil {
-		return false
-	}
-	rate, err := strconv.ParseInt(value, 10, 64)
-	return err == nil && (rate == t.Rate || slices.Contains(t.Earlier, rate))
-}
-
-// isSet reports whether a throttle is set as it should be. Topics that were deleted need none.
-func (t *Throttle) isSet(found *Throttles) bool {
-	rate := strconv.FormatInt(t.Rate, 10)
-	if found.Cluster[LeaderRate] != rate || found.Cluster[FollowerRate] != rate {
-		return false
-	}
-	for _, topic := range t.Topics {
-		config, exists := found.Topics[topic]
-		if exists && (config[LeaderReplicas] != AllReplicas || config[FollowerReplicas] != AllReplicas) {
-			return false
-		}
-	}
-	return true
-}
-
-// left returns the throttle's properties that still have a value that this operation set.
-func (t *Throttle) left(found *Throttles) RemoveThrottle {
-	left := RemoveThrottle{Topics: map[string][]string{}}
-	for _, name := range rates {
-		if t.hadRate(found.Cluster[name]) {
-			left.Rates = append(left.Rates, name)
-		}
-	}
-	for _, topic := range t.Topics {
-		for _, name := range replicas {
-			if found.Topics[topic][name] == AllReplicas {
-				left.Topics[topic] = append(left.Topics[topic], name)
-			}
-		}
-	}
-	return left
-}
-
-// Count is how many properties are left.
-func (r RemoveThrottle) Count() int {
-	count := len(r.Rates)
-	for _, names := range r.Topics {
-		count += len(names)
-	}
-	return count
-}
-
-// covers reports whether a throttle has the rate and the topics of another one.
-func (t *Throttle) covers(other *Throttle) bool { return t != nil && t.with(other).equal(t) }
-
-// with is a throttle with the rate of another one, on the topics of both.
-func (t *Throttle) with(other *Throttle) *Throttle {
-	if t == nil {
-		return other
-	}
-	both := &Throttle{Rate: other.Rate, Earlier: t.Earlier, Topics: union(t.Topics, other.Topics)}
-	if t.Rate != other.Rate {
-		both.Earlier = union(t.Earlier, []int64{t.Rate})
-	}
-	return both
-}
-
-func (t *Throttle) equal(other *Throttle) bool {
-	if t == nil || other == nil {
-		return t == other
-	}
-	return t.Rate == other.Rate && slices.Equal(t.Earlier, other.Earlier) && slices.Equal(t.Topics, other.Topics)
-}
-
-// status is what status shows of a throttle.
-func (t *Throttle) status() *v1beta1.OperationThrottle {
-	if t == nil {
-		return nil
-	}
-	return &v1beta1.OperationThrottle{Rate: t.Rate, Topics: int32(len(t.Topics))}
-}
-
-// RestoredRecord rebuilds a deleted record from a status with a throttle. The status has no plan, and only counts the throttled
-// topics. If Kafka has more, some belong to another client, so none is treated as ours. They have no effect without the rate.
-func RestoredRecord(status *v1beta1.CruiseControlOperationStatus, topics map[string]map[string]string) Record {
-	throttle := &Throttle{Rate: status.Throttle.Rate}
-	for _, topic := range slices.Sorted(maps.Keys(topics)) {
-		if topics[topic][LeaderReplicas] == AllReplicas && topics[topic][FollowerReplicas] == AllReplicas {
-			throttle.Topics = append(throttle.Topics, topic)
-		}
-	}
-	if len(throttle.Topics) > int(status.Throttle.Topics) {
-		throttle.Topics = nil
-	}
-	record := Record{Retries: status.Retries, Restarts: status.Restarts, MovesLost: true, Throttle: throttle}
-	if status.Task != nil {
-		record.Attempt, record.IncludeRemoved = status.Task.Attempt, status.Task.IncludeRecentlyRemoved
-	}
-	return record
 }
 
 func union[T cmp.Ordered](a, b []T) []T {

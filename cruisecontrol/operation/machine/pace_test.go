@@ -49,18 +49,3 @@ func TestPaceIsRefused(t *testing.T) {
 	}
 	t.Errorf("the pass does not end: %v", tried)
 }
-
-// A topic of the plan is deleted while its data moves. Nobody tries to throttle it again and again.
-func TestThrottleOfADeletedTopic(t *testing.T) {
-	throttle := &Throttle{Rate: 10, Topics: []string{"deleted", "t"}}
-	found := &Throttles{
-		Cluster: map[string]string{LeaderRate: "10", FollowerRate: "10"},
-		Topics:  map[string]map[string]string{"t": {LeaderReplicas: AllReplicas, FollowerReplicas: AllReplicas}},
-	}
-	if !throttle.isSet(found) {
-		t.Error("it is set again")
-	}
-	if found.Topics["deleted"] = map[string]string{}; throttle.isSet(found) {
-		t.Error("a topic that is there is not throttled")
-	}
-}

@@ -34,6 +34,8 @@ const (
 	logDirsTime = 5 * time.Minute
 	// obstructedPause is how long a blocked operation yields to others.
 	obstructedPause = time.Minute
+	// interruptionPause is how long an attempt runs before a recovery that could not start interrupts it again.
+	interruptionPause = 30 * time.Minute
 	// repairPause is how long a rebalance waits before it looks at a failed volume again.
 	repairPause = 5 * time.Minute
 

@@ -2,10 +2,12 @@ package machine
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
+	"koperator.dev/koperator/cruisecontrol/internal/progress"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -78,10 +80,15 @@ func (m *machine) count(p *v1beta1.OperationProgress, e *client.ExecutorState) {
 	leaders := part{weight: 0.1 * float64(proposal.LeaderMovements)}
 	switch p.Phase {
 	case "InterBroker":
-		inter = part{float64(e.TotalDataToMove) + float64(e.NumTotalPartitionMovements), float64(e.FinishedDataMovement) + float64(e.NumFinishedPartitionMovements)}
 		p.PartitionsTotal, p.PartitionsFinished = int32(e.NumTotalPartitionMovements), int32(e.NumFinishedPartitionMovements)
 		p.PartitionsInProgress = int32(e.NumInProgressPartitionMovements)
 		p.DataTotal, p.DataMoved = e.TotalDataToMove*megabyte+proposal.IntraBrokerDataToMove, e.FinishedDataMovement*megabyte
+		if isMeasured(&m.Facts) {
+			p.DataTotal, p.DataMoved = m.Copies.Total+proposal.IntraBrokerDataToMove, m.Copies.Copied
+		}
+		inter = part{
+			float64(p.DataTotal-proposal.IntraBrokerDataToMove)/megabyte + float64(p.PartitionsTotal), float64(p.DataMoved)/megabyte + float64(p.PartitionsFinished),
+		}
 	case "IntraBroker":
 		inter.done = inter.weight
 		intra = part{
@@ -113,17 +120,46 @@ func (m *machine) noteProgress(p, before *v1beta1.OperationProgress, parts ...pa
 	if whole.weight > 0 {
 		p.Percent = max(p.Percent, min(int32(100*whole.done/whole.weight), 99))
 	}
-	if p.DataMoved != before.DataMoved || p.PartitionsFinished != before.PartitionsFinished || p.LeadersFinished != before.LeadersFinished {
+	hasAdvanced := p.PartitionsFinished != before.PartitionsFinished || p.LeadersFinished != before.LeadersFinished
+	switch {
+	case !isMeasured(&m.Facts):
+		hasAdvanced = hasAdvanced || p.DataMoved != before.DataMoved
 		m.noteRate(p, before)
+	case !hasJustBegun(p):
+		p.Rate = m.Copies.Rate
+	}
+	if hasAdvanced {
 		p.LastAdvance = timeOf(m.Now)
+	}
+	if isMeasured(&m.Facts) {
+		noteGain(p, m.Copies)
 	}
 	m.estimate(p)
 }
 
-// noteRate updates the moving average of the speed. The first few bytes are left out: nearly empty partitions finish first, and would give
-// an ETA of days.
+// isMeasured reports whether the log sizes cover the whole plan. Otherwise, progress comes from the engine's counters.
+func isMeasured(f *Facts) bool {
+	if f.Copies.Total == 0 || len(f.Record.Moves) == 0 || f.Record.Moves[0].Old == nil {
+		return false
+	}
+	return f.Record.Engine == v1beta1.EngineBuiltIn || !isForVolumes(f.Operation)
+}
+
+// noteGain counts it as an advance when a copy gains on its source, but not when it merely grows.
+func noteGain(p *v1beta1.OperationProgress, copies progress.Reading) {
+	if p != nil && p.LastAdvance != nil && copies.GainedAt.After(p.LastAdvance.Time) {
+		p.LastAdvance = timeOf(copies.GainedAt)
+	}
+}
+
+// hasJustBegun is true for the first few bytes: nearly empty partitions finish first, and would give an ETA of days.
+func hasJustBegun(p *v1beta1.OperationProgress) bool {
+	return p.DataMoved < min(p.DataTotal/100, 16*megabyte)
+}
+
+// noteRate updates the moving average of the speed.
 func (m *machine) noteRate(p, before *v1beta1.OperationProgress) {
-	if before.LastAdvance == nil || p.DataMoved <= before.DataMoved || p.DataMoved < min(p.DataTotal/100, 16*megabyte) {
+	if before.LastAdvance == nil || p.DataMoved <= before.DataMoved || hasJustBegun(p) {
 		return
 	}
 	seconds := m.Now.Sub(before.LastAdvance.Time).Seconds()
@@ -141,20 +177,41 @@ func (m *machine) noteRate(p, before *v1beta1.OperationProgress) {
 // estimate sets the ETA, if the rate is known.
 func (m *machine) estimate(p *v1beta1.OperationProgress) {
 	p.ETASeconds = nil
-	if p.Rate > 0 && p.DataTotal >= p.DataMoved {
+	if p.Rate > 0 && m.Copies.Stalled == nil && p.DataTotal >= p.DataMoved {
 		seconds := (p.DataTotal - p.DataMoved) / p.Rate
 		p.ETASeconds = &seconds
 	}
 }
 
+const reasonNotCatchingUp = "NotCatchingUp"
+
 // checkStalled sets the Stalled condition.
 func (m *machine) checkStalled(p *v1beta1.OperationProgress) {
-	if m.Now.Sub(m.lastAdvance()) <= stalledAfter {
+	switch stalled := m.Copies.Stalled; {
+	case stalled != nil:
+		m.yes(v1beta1.ConditionStalled, reasonNotCatchingUp, "the copy of %s on broker %d is not catching up: %s",
+			stalled.TopicPartition, stalled.Broker, stallAdvice(&m.Facts, *stalled))
+	case m.Now.Sub(m.lastAdvance()) > stalledAfter:
+		m.yes(v1beta1.ConditionStalled, "NoAdvance", "no partition has finished moving since %s%s", clock(p.LastAdvance.Time), m.stallHints())
+	default:
 		m.no(v1beta1.ConditionStalled, "Advancing", "data is moving")
 		return
 	}
-	m.yes(v1beta1.ConditionStalled, "NoAdvance", "no partition has finished moving since %s%s", clock(p.LastAdvance.Time), m.stallHints())
 	m.say("%s", m.conditionMessage(v1beta1.ConditionStalled))
+}
+
+// stallAdvice says how to make a copy catch up.
+func stallAdvice(f *Facts, stalled progress.Replica) string {
+	const check = "check the brokers' logs, disks and network"
+	switch p, rate := progress.NewIndex(f.Kafka).Partition(stalled.TopicPartition), f.Operation.Spec.ReplicationThrottle; {
+	case p != nil && p.Leader < 0:
+		return "the partition has no leader, so recover one of its brokers"
+	case !f.Kafka.Serves(stalled.Broker), p != nil && slices.Contains(p.Offline, stalled.Broker):
+		return "it is offline, so recover the broker or its volume"
+	case rate != nil:
+		return fmt.Sprintf("raise the throttle of %s (replicationThrottle), or %s", rate, check)
+	}
+	return "reduce the topic's traffic, or " + check
 }
 
 // stallHints lists possible causes of a stall.
@@ -173,11 +230,7 @@ func (m *machine) stallHints() string {
 			behind++
 		}
 	}
-	hints := fmt.Sprintf("; offline brokers: %d, under-replicated partitions: %d", fenced, behind)
-	if rate := m.spec().ReplicationThrottle; rate != nil {
-		hints += fmt.Sprintf("; normal replication of the reassigned topics counts against the throttle of %s, and may use all of it", rate)
-	}
-	return hints
+	return fmt.Sprintf("; offline brokers: %d, under-replicated partitions: %d", fenced, behind)
 }
 
 func describeProgress(p *v1beta1.OperationProgress) string {

@@ -86,3 +86,31 @@ func trueFirst(a, b bool) int {
 func isCancelled(op *v1beta1.CruiseControlOperation) bool {
 	return op.Spec.Cancel || !op.DeletionTimestamp.IsZero()
 }
+
+// interruption says why the running attempt must make way for a FixOfflineReplicas; empty if it need not.
+func interruption(f *Facts) string {
+	if !isInterruptible(f) {
+		return ""
+	}
+	task := f.Operation.Status.Task
+	isRecent := task != nil && task.SubmittedAt != nil && f.Now.Sub(task.SubmittedAt.Time) < interruptionPause
+	for _, op := range f.Queue {
+		isWaiting := op.Spec.Type == v1beta1.FixOfflineReplicas && op.Status.Phase == v1beta1.OperationQueued && !isCancelled(op)
+		// Each interruption discards the running copies, so a recovery that has had its turn must not cause one every few seconds.
+		if hasSteppedAside := op.Status.RetryAt != nil; isWaiting && !(hasSteppedAside && isRecent) {
+			return "operation " + op.Name + " recovers offline replicas first"
+		}
+	}
+	return ""
+}
+
+// isInterruptible is false for an operation that ends quickly, or is a recovery itself, as is the removal of brokers that are down.
+func isInterruptible(f *Facts) bool {
+	switch spec := &f.Operation.Spec; spec.Type {
+	case v1beta1.FixOfflineReplicas, v1beta1.DemoteBrokers:
+		return false
+	case v1beta1.RemoveBrokers:
+		return f.Kafka != nil && slices.ContainsFunc(spec.Brokers, f.Kafka.Serves)
+	}
+	return true
+}

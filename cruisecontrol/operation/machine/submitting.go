@@ -170,7 +170,8 @@ func (m *machine) waitsForThrottle() bool {
 
 // hasMissedThrottle reports whether the plan has grown too old while the operation had the grant and tried to set the throttle.
 func (m *machine) hasMissedThrottle() bool {
-	return m.isPlanOld() && m.Granted && wantsThrottle(m.Operation, m.Record) && m.Throttles != nil && !m.wantedThrottle().isSet(m.Throttles)
+	return m.isPlanOld() && m.Granted && wantsThrottle(m.Operation, m.Record) && m.Throttles != nil &&
+		!throttleChange(&m.Facts, nil).IsApplied(m.Throttles.config())
 }
 
 // submit sends the request, once the intent is written.

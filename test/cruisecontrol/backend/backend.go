@@ -101,6 +101,7 @@ type Resource struct {
 const (
 	LeaderRate       = "leader.replication.throttled.rate"
 	FollowerRate     = "follower.replication.throttled.rate"
+	DiskRate         = "replica.alter.log.dirs.io.max.bytes.per.second"
 	LeaderReplicas   = "leader.replication.throttled.replicas"
 	FollowerReplicas = "follower.replication.throttled.replicas"
 )

@@ -39,7 +39,7 @@ func (m *Model) describe(id int32, b *broker) backend.Broker {
 		if !d.dead {
 			dir.Replicas, dir.Future = map[backend.TopicPartition]int64{}, map[backend.TopicPartition]int64{}
 			for tp := range d.replicas {
-				dir.Replicas[tp] = m.partitions[tp].bytes
+				dir.Replicas[tp] = m.partitions[tp].bytesOn(id)
 			}
 			for tp, left := range d.moving {
 				dir.Future[tp] = m.partitions[tp].bytes - left

@@ -59,6 +59,8 @@ type partition struct {
 	target, original []int32
 	// left are the bytes that the added replicas still have to fetch.
 	left int64
+	// traffic is how many bytes are written in a second.
+	traffic int64
 }
 
 var _ backend.Interface = (*Model)(nil)
@@ -139,6 +141,16 @@ func (m *Model) CreateTopic(ctx context.Context, topic string, bytes int64, repl
 	m.elect()
 }
 
+// Produce writes this many bytes a second to each partition of a topic from now on.
+func (m *Model) Produce(ctx context.Context, topic string, rate int64) {
+	defer m.lock(ctx)()
+	for tp, p := range m.partitions {
+		if tp.Topic == topic {
+			p.traffic = rate
+		}
+	}
+}
+
 // place puts a replica onto the log dir that was chosen for it, or else the one that has the fewest.
 func (m *Model) place(tp backend.TopicPartition, id int32) {
 	b := m.brokers[id]
@@ -217,6 +229,14 @@ func (p *partition) fetching(id int32) bool {
 	return p.target != nil && !slices.Contains(p.original, id)
 }
 
+// bytesOn is the size of a broker's replica.
+func (p *partition) bytesOn(id int32) int64 {
+	if p.fetching(id) {
+		return p.bytes - p.left
+	}
+	return p.bytes
+}
+
 // advance lets time pass until now: data moves, and brokers that were stopped are noticed.
 func (m *Model) advance(now time.Time) {
 	passed := now.Sub(m.now)
@@ -225,11 +245,15 @@ func (m *Model) advance(now time.Time) {
 	}
 	m.now = now
 	for tp, p := range m.partitions {
+		written := int64(passed.Seconds() * float64(p.traffic))
+		if p.bytes += written; p.target != nil {
+			p.left += written
+		}
 		m.fetch(tp, p, passed)
 	}
 	for id, b := range m.brokers {
 		if m.runs(id) {
-			m.moveBetweenDirs(b, passed)
+			m.moveBetweenDirs(id, b, passed)
 		}
 	}
 	m.elect()
@@ -271,13 +295,17 @@ func (m *Model) drop(tp backend.TopicPartition, id int32) {
 	}
 }
 
-func (m *Model) moveBetweenDirs(b *broker, passed time.Duration) {
+func (m *Model) moveBetweenDirs(id int32, b *broker, passed time.Duration) {
+	rate := m.Bandwidth
+	if throttled, ok := m.throttle(id, backend.DiskRate); ok {
+		rate = min(rate, throttled)
+	}
 	for _, d := range b.dirs {
 		for tp, left := range d.moving {
 			if from := b.dirOf(tp); from == nil || from.dead {
 				continue // Kafka keeps the half-made copy
 			}
-			if left -= int64(passed.Seconds() * float64(m.Bandwidth)); left > 0 {
+			if left -= int64(passed.Seconds() * float64(rate-m.partitions[tp].traffic)); left > 0 {
 				d.moving[tp] = left
 				continue
 			}

@@ -1,0 +1,161 @@
+// Package progress measures an operation's copies from the log sizes that brokers report. Between two samples:
+//   - the growth of the source log is the partition's traffic;
+//   - the growth of the copy beyond that is its gain.
+//
+// An interval in which a log shrank is skipped, so that retention and compaction count as neither.
+package progress
+
+import (
+	"cmp"
+	"math"
+	"time"
+
+	"koperator.dev/koperator/cruisecontrol/rebalancer"
+	"koperator.dev/koperator/internal/kafka"
+)
+
+const (
+	// StalledAfter is how long a copy may fail to gain on its source.
+	StalledAfter = 3 * time.Minute
+	// window evens out bursts. It is several times the 11 seconds over which Kafka enforces a throttle.
+	window = time.Minute
+	// trafficWindow is shorter, so that the throttle follows rising traffic quickly.
+	trafficWindow = 20 * time.Second
+)
+
+// Reading is what the samples of one attempt have shown. The zero value has seen none.
+type Reading struct {
+	// Copied and Total are bytes. A finished copy keeps the size that it had then.
+	Copied, Total int64
+	// Rate is how fast the copies gain on their sources, in bytes per second.
+	Rate int64
+	// GainedAt is when any copy last gained.
+	GainedAt time.Time
+	// Traffic is the write rate of each partition that is still to be copied, in bytes per second. It is nil until the second sample.
+	Traffic map[kafka.TopicPartition]float64
+	// IsBusy is true once any of those partitions has changed its size.
+	IsBusy bool
+	// Stalled is a copy that has not gained for StalledAfter; nil if there is none.
+	Stalled *Replica
+
+	at     time.Time
+	gain   average
+	copies map[Replica]history
+	trends map[Replica]trend
+}
+
+// history is the last sample of a copy, and the traffic of its partition.
+type history struct {
+	sample
+	traffic average
+}
+
+// Next returns the reading after another sample.
+func (r Reading) Next(now time.Time, moves []rebalancer.Move, cluster *kafka.Cluster, logDirs map[int32][]kafka.LogDir) Reading {
+	next := Reading{GainedAt: r.GainedAt, IsBusy: r.IsBusy, at: now, copies: map[Replica]history{}}
+	elapsed := max(now.Sub(r.at), 0)
+	traffic, gains, total := map[kafka.TopicPartition]float64{}, map[Replica]int64{}, int64(0)
+	for name, s := range samplesOf(moves, cluster, logDirs) {
+		last := r.copies[name]
+		h, gain := last.next(s, elapsed)
+		next.copies[name] = h
+		next.Copied += min(h.copied, h.size)
+		next.Total += h.size
+		next.IsBusy = next.IsBusy || h.continues(last.sample) && h.size != last.size
+		if !h.isDone {
+			traffic[name.TopicPartition] = max(traffic[name.TopicPartition], h.traffic.rate())
+		}
+		if gain > 0 {
+			next.GainedAt = now
+		}
+		gains[h.trendName(name)] += gain
+		total += gain
+	}
+	if !r.at.IsZero() {
+		next.Traffic, next.gain = traffic, r.gain.plus(total, elapsed, window)
+	}
+	next.Rate = max(int64(next.gain.rate()), 0)
+	next.trends, next.Stalled = trendsOf(next.copies, r.trends, gains, now)
+	return next
+}
+
+// next adds a sample, and returns the bytes that the copy has gained since the last one.
+func (h history) next(s sample, elapsed time.Duration) (next history, gain int64) {
+	if h.isDone && s.isDone {
+		return h, 0
+	}
+	if !s.isKnown {
+		s.size, s.copied = cmp.Or(h.size, s.size), h.copied
+	}
+	switch growth := s.size - h.size; {
+	case s.isDone:
+		s.copied, gain = s.size, max(h.size-h.copied, 0)
+	case s.continues(h.sample) && growth >= 0:
+		h.traffic = h.traffic.plus(growth, elapsed, trafficWindow)
+		if s.isRunning && s.copied >= h.copied {
+			gain = s.copied - h.copied - growth
+		}
+	}
+	return history{s, h.traffic}, gain
+}
+
+// continues reports whether two samples can be compared. Each broker's log has its own segments, and so its own size.
+func (s sample) continues(last sample) bool {
+	return s.isKnown && last.isKnown && s.source == last.source
+}
+
+// trendName is the same for all moves between one broker's volumes, because Kafka makes them take turns.
+func (s sample) trendName(name Replica) Replica {
+	if s.isBetweenVolumes {
+		return Replica{Broker: name.Broker}
+	}
+	return name
+}
+
+// trend tells whether a copy gains over whole windows.
+type trend struct {
+	gain                int64
+	checkedAt, gainedAt time.Time
+}
+
+// trendsOf updates the trends of the running copies, and returns the first stalled copy.
+func trendsOf(copies map[Replica]history, last map[Replica]trend, gains map[Replica]int64, now time.Time) (trends map[Replica]trend, stalled *Replica) {
+	trends = map[Replica]trend{}
+	for name, h := range copies {
+		if !h.isRunning {
+			continue
+		}
+		key := h.trendName(name)
+		trends[key] = last[key].plus(gains[key], now)
+		if trends[key].isStalled() && (stalled == nil || cmp.Or(name.Compare(stalled.TopicPartition), cmp.Compare(name.Broker, stalled.Broker)) < 0) {
+			stalled = &name
+		}
+	}
+	return trends, stalled
+}
+
+func (t trend) plus(gain int64, now time.Time) trend {
+	t.gain += gain
+	switch isDue := now.Sub(t.checkedAt) >= window; {
+	case t.checkedAt.IsZero(), isDue && t.gain > 0:
+		return trend{checkedAt: now, gainedAt: now}
+	case isDue:
+		if t.checkedAt = now; t.isStalled() {
+			t.gain = 0 // a fix shows in the next window, however far the copy has fallen behind
+		}
+	}
+	return t
+}
+
+func (t trend) isStalled() bool { return t.checkedAt.Sub(t.gainedAt) >= StalledAfter }
+
+// average is a rate in which older intervals fade exponentially.
+type average struct{ bytes, seconds float64 }
+
+func (a average) plus(bytes int64, elapsed, fade time.Duration) average {
+	kept := math.Exp(-elapsed.Seconds() / fade.Seconds())
+	return average{kept*a.bytes + float64(bytes), kept*a.seconds + elapsed.Seconds()}
+}
+
+// rate assumes at least a second, so that one record between two quick samples is no spike.
+func (a average) rate() float64 { return a.bytes / max(a.seconds, 1) }

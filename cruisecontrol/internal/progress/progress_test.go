@@ -1,0 +1,60 @@
+package progress
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"koperator.dev/koperator/cruisecontrol/rebalancer"
+	"koperator.dev/koperator/internal/kafka"
+)
+
+var first, second = kafka.TopicPartition{Topic: "t"}, kafka.TopicPartition{Topic: "t", Partition: 1}
+
+func TestTrafficAndStalls(t *testing.T) {
+	moves := []rebalancer.Move{{TopicPartition: first, Old: []int32{1}, New: []int32{2}}}
+	cluster := &kafka.Cluster{
+		Partitions:    []kafka.Partition{{Topic: "t", Leader: 1, Replicas: []int32{2, 1}, ISR: []int32{1}}},
+		Reassignments: []kafka.Reassignment{{TopicPartition: first, Adding: []int32{2}}},
+	}
+	for name, test := range map[string]struct {
+		sizes     func(seconds int64) (leader, copied int64)
+		traffic   float64
+		isStalled bool
+	}{
+		"a slow copy":                  {func(s int64) (int64, int64) { return 1e6, s }, 0, false},
+		"a copy that gains in bursts":  {func(s int64) (int64, int64) { return 1e6 + 100*s, s / 11 * 1300 }, 100, false},
+		"a copy that loses in bursts":  {func(s int64) (int64, int64) { return 1e6 + 100*s, s / 11 * 1000 }, 100, true},
+		"a copy that stops":            {func(s int64) (int64, int64) { return 1e6, min(s, 301) }, 0, true},
+		"retention on both brokers":    {func(s int64) (int64, int64) { return 1e6 + s%30*100, 110*s - s/40*3000 }, 100, false},
+		"retention overtakes the copy": {func(s int64) (int64, int64) { return 1e6 + s%30*100, s % 70 * 80 }, 100, true},
+	} {
+		var r Reading
+		for s := range int64(600) {
+			leader, copied := test.sizes(s)
+			r = r.Next(time.Unix(s, 0), moves, cluster, map[int32][]kafka.LogDir{
+				1: {{Partitions: []kafka.TopicPartition{first}, Sizes: []int64{leader}}},
+				2: {{Partitions: []kafka.TopicPartition{first}, Sizes: []int64{copied}}},
+			})
+		}
+		if math.Round(r.Traffic[first]) != test.traffic || (r.Stalled != nil) != test.isStalled {
+			t.Errorf("%s: traffic %v, stalled %v", name, r.Traffic, r.Stalled)
+		}
+	}
+}
+
+func TestMoveBetweenVolumesMayWaitForItsTurn(t *testing.T) {
+	var r Reading
+	for s := range int64(900) {
+		r = r.Next(time.Unix(s, 0), nil, &kafka.Cluster{}, map[int32][]kafka.LogDir{1: {
+			{Partitions: []kafka.TopicPartition{first, second}, Sizes: []int64{1e6, 1e6}},
+			{Incoming: map[kafka.TopicPartition]int64{first: min(s, 600), second: 0}},
+		}})
+		if s <= 600 && r.Stalled != nil {
+			t.Fatalf("%v is stalled after %d s", r.Stalled, s)
+		}
+	}
+	if r.Stalled == nil {
+		t.Error("neither has moved for five minutes, but none is stalled")
+	}
+}

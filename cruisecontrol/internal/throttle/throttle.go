@@ -1,0 +1,144 @@
+// Package throttle decides which replicas an operation throttles, and at what rate. It follows from how Kafka enforces its quotas:
+//   - A follower holds back a listed replica whose lag it does not know, as after every election, even in the ISR. So only new
+//     replicas are listed, until they join the ISR. Listing one before it exists is harmless.
+//   - A leader holds back every follower of a listed partition that is outside the ISR. So a partition is listed only while it moves,
+//     and not while one of its existing replicas has to catch up.
+//   - Both count all traffic of the listed partitions, including what a leader sends to its ISR. So that traffic is added to the rates.
+//
+// The rates are cluster-wide defaults, which need no particular broker to respond. They allow for the broker with the most traffic.
+package throttle
+
+import (
+	"fmt"
+	"slices"
+
+	"koperator.dev/koperator/cruisecontrol/internal/progress"
+	"koperator.dev/koperator/cruisecontrol/rebalancer"
+	"koperator.dev/koperator/internal/kafka"
+)
+
+// The properties with which Kafka throttles copies.
+const (
+	LeaderRate       = "leader.replication.throttled.rate"
+	FollowerRate     = "follower.replication.throttled.rate"
+	DiskRate         = "replica.alter.log.dirs.io.max.bytes.per.second"
+	LeaderReplicas   = "leader.replication.throttled.replicas"
+	FollowerReplicas = "follower.replication.throttled.replicas"
+	// AllReplicas is the list that earlier versions set.
+	AllReplicas = "*"
+)
+
+var lists = []string{LeaderReplicas, FollowerReplicas}
+
+// maxEntries keeps a list, at up to 18 characters an entry, within the 32,767 that a metadata record can hold.
+const maxEntries = 1800
+
+// Facts are what a throttle depends on.
+type Facts struct {
+	// Rate is the bandwidth for catching up.
+	Rate  int64
+	Moves []rebalancer.Move
+	// Starting are the reassignments that are about to be sent.
+	Starting map[kafka.TopicPartition][]int32
+	Kafka    *kafka.Cluster
+	LogDirs  map[int32][]kafka.LogDir
+	// Traffic is each partition's write rate; nil until it has been measured.
+	Traffic map[kafka.TopicPartition]float64
+	// Current are the cluster-wide properties.
+	Current map[string]string
+}
+
+// Wanted is the throttle that an operation needs now. The zero value is none.
+type Wanted struct {
+	rates map[string]string
+	lists map[list][]string
+}
+
+// list is one of a topic's two lists of throttled replicas.
+type list struct{ topic, name string }
+
+// For returns the throttle for the current state of a plan.
+func For(f Facts) Wanted {
+	w := Wanted{lists: map[list][]string{}}
+	index := progress.NewIndex(f.Kafka)
+	sent, received := map[int32]float64{}, map[int32]float64{}
+	var pending []progress.Replica
+	for _, m := range f.Moves {
+		p := index.Partition(m.TopicPartition)
+		if p == nil {
+			continue
+		}
+		var copies []int32
+		for _, id := range added(m) {
+			switch isMissing := !slices.Contains(p.Replicas, id); {
+			case index.IsCopying(p, id), isMissing && f.Starting[m.TopicPartition] != nil:
+				copies = append(copies, id)
+				received[id] += f.Traffic[m.TopicPartition]
+			case isMissing:
+				pending = append(pending, progress.Replica{TopicPartition: m.TopicPartition, Broker: id})
+			}
+		}
+		w.add(FollowerReplicas, m.TopicPartition, copies...)
+		if len(copies) > 0 && !hasLaggingReplica(p, m, copies) {
+			w.add(LeaderReplicas, m.TopicPartition, p.ISR...)
+			sent[p.Leader] += f.Traffic[m.TopicPartition] * float64(len(p.ISR)-1+len(copies))
+		}
+	}
+	for _, r := range pending { // last, in case a list is full
+		w.add(FollowerReplicas, r.TopicPartition, r.Broker)
+	}
+	w.rates = map[string]string{
+		LeaderRate: f.rate(LeaderRate, sent), FollowerRate: f.rate(FollowerRate, received), DiskRate: f.rate(DiskRate, f.diskTraffic()),
+	}
+	return w
+}
+
+func (w Wanted) add(name string, tp kafka.TopicPartition, brokers ...int32) {
+	for _, id := range brokers {
+		if key := (list{tp.Topic, name}); len(w.lists[key]) < maxEntries {
+			w.lists[key] = append(w.lists[key], fmt.Sprintf("%d:%d", tp.Partition, id))
+		}
+	}
+}
+
+// Topics counts the throttled topics.
+func (w Wanted) Topics() (count int) {
+	for key := range w.lists {
+		if key.name == FollowerReplicas {
+			count++
+		}
+	}
+	return count
+}
+
+// hasLaggingReplica reports whether an existing replica has to catch up. An offline one that the move replaces does not.
+func hasLaggingReplica(p *kafka.Partition, m rebalancer.Move, copies []int32) bool {
+	return slices.ContainsFunc(p.Replicas, func(id int32) bool {
+		isReplaced := slices.Contains(p.Offline, id) && !slices.Contains(m.New, id)
+		return !slices.Contains(p.ISR, id) && !slices.Contains(copies, id) && !isReplaced
+	})
+}
+
+// diskTraffic is, by broker, the traffic of the replicas that move between its volumes.
+func (f Facts) diskTraffic() map[int32]float64 {
+	traffic := map[int32]float64{}
+	for id, dirs := range f.LogDirs {
+		for i := range dirs {
+			for tp := range dirs[i].Incoming {
+				traffic[id] += f.Traffic[tp]
+			}
+		}
+	}
+	return traffic
+}
+
+func added(m rebalancer.Move) []int32 {
+	return slices.DeleteFunc(slices.Clone(m.New), func(id int32) bool { return slices.Contains(m.Old, id) })
+}
+
+// MovesBetweenVolumes reports whether a plan of the built-in engine moves a replica within its broker.
+func MovesBetweenVolumes(moves []rebalancer.Move) bool {
+	return slices.ContainsFunc(moves, func(m rebalancer.Move) bool {
+		return slices.ContainsFunc(m.Old, func(id int32) bool { return m.Dirs[id] != "" })
+	})
+}
