@@ -149,6 +149,8 @@ type memory struct {
 	settled map[types.UID]settled
 	// resync is when all users are compared with Kafka again.
 	resync time.Time
+	// nextPoll is when to look for deleted Secrets again.
+	nextPoll time.Time
 	// firstAsked is when this process first wanted to ask Kafka.
 	firstAsked time.Time
 	// overwritten are the PVC resourceVersions that our last write replaced.
@@ -237,6 +239,7 @@ func (r *Reconciler) observe(ctx context.Context, name types.NamespacedName) (*s
 		u.changed = s.unrevoked[u.name] || u.hasChanged(s.memory.settled, s.now)
 		u.lost = s.memory.settled[u.UID].lost
 	}
+	s.findDeletedSecrets(ctx)
 	s.isResync = s.cluster != nil && (len(s.started) > 0 || s.brakeHasChanged() || !s.now.Before(s.memory.resync))
 	s.users = slices.DeleteFunc(slices.Clone(s.all), func(u *user) bool { return !u.changed && !s.isResync })
 	for _, u := range s.users {
@@ -473,7 +476,7 @@ func (s *scope) settle() {
 		}
 	}
 	if len(s.all) > 0 {
-		s.Again(next.Sub(s.now))
+		s.Again(min(next.Sub(s.now), s.memory.nextPoll.Sub(s.now)))
 	}
 }
 
