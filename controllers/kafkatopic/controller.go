@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/availability"
 	"koperator.dev/koperator/controllers/internal/tenants"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
@@ -64,14 +65,15 @@ func topicMatters(old, obj client.Object) bool {
 		return true
 	}
 	before, after := &old.(*v1beta1.KafkaTopic).Status, &obj.(*v1beta1.KafkaTopic).Status
-	isRevised := before.ObservedGeneration == after.ObservedGeneration && (before.Partitions != after.Partitions ||
+	isRevised := before.ObservedGeneration == after.ObservedGeneration && (before.Partitions != after.Partitions || len(before.Conditions) != len(after.Conditions) ||
 		meta.IsStatusConditionTrue(before.Conditions, v1beta1.ConditionReady) && !meta.IsStatusConditionTrue(after.Conditions, v1beta1.ConditionReady))
 	return isRevised || before.ObservedGeneration != 0 && after.ObservedGeneration == 0
 }
 
 // clusterMatters ignores what topics do not depend on.
 func clusterMatters(old, obj client.Object) bool {
-	return pass.SpecChanged(old, obj) || isReachable(old.(*v1beta1.KafkaCluster)) != isReachable(obj.(*v1beta1.KafkaCluster))
+	return pass.SpecChanged(old, obj) || isReachable(old.(*v1beta1.KafkaCluster)) != isReachable(obj.(*v1beta1.KafkaCluster)) ||
+		isAvailable(old.(*v1beta1.KafkaCluster)) != isAvailable(obj.(*v1beta1.KafkaCluster))
 }
 
 func isReachable(kc *v1beta1.KafkaCluster) bool {
@@ -125,4 +127,6 @@ type memory struct {
 	// settled are the up-to-date topics, by Kafka name. They are valid for the broker count and permissions in settledUnder.
 	settled      map[string]settled
 	settledUnder string
+	// outages has the topics with unavailable partitions, by Kafka name.
+	outages map[string]availability.Outage
 }

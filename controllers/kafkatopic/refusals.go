@@ -1,9 +1,11 @@
 package kafkatopic
 
 import (
+	"errors"
 	"maps"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"k8s.io/apimachinery/pkg/types"
 
 	"koperator.dev/koperator/internal/kafka"
@@ -41,7 +43,7 @@ const (
 )
 
 func (s *scope) noteRefusal(t *topic, err error) {
-	r := refusal{of: s.specsOf(t), reason: explainTiering(kafka.ReasonOf(err), s.cluster.Spec.TieredStorage != nil), pause: firstPause, since: s.now}
+	r := refusal{of: s.specsOf(t), reason: s.explain(err), pause: firstPause, since: s.now}
 	if before, isKnown := s.memory.refusals[t.UID]; isKnown && before.of == r.of {
 		r.pause, r.since = min(2*before.pause, lastPause), before.since
 	}
@@ -51,6 +53,14 @@ func (s *scope) noteRefusal(t *topic, err error) {
 	}
 	s.memory.refusals[t.UID] = r
 	s.recall(t)
+}
+
+// explain adds the fix to a refusal that the cluster's settings have caused.
+func (s *scope) explain(err error) string {
+	if errors.Is(err, kerr.TopicDeletionDisabled) {
+		return "Topic deletion is disabled: set delete.topic.enable to true in the KafkaCluster, or keep the topic with deletionPolicy: Retain"
+	}
+	return explainTiering(kafka.ReasonOf(err), s.cluster.Spec.TieredStorage != nil)
 }
 
 // recallRefusals skips changes that are still backing off.

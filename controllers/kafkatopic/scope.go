@@ -144,6 +144,7 @@ func (r *Reconciler) observe(ctx context.Context, name types.NamespacedName) (*s
 		}
 		s.readPermissions(ctx)
 		s.askKafka(ctx)
+		s.readOutages(ctx)
 	}
 	if client.IgnoreNotFound(err) != nil {
 		return nil, err

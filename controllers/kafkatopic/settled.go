@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/availability"
 	"koperator.dev/koperator/internal/kafka"
 )
 
@@ -18,6 +19,7 @@ type settled struct {
 	uid     types.UID
 	version string
 	actual  kafka.Topic
+	outage  availability.Outage
 }
 
 // skipSettled chooses the topics of this pass. KafkaTopics that name the same topic are always handled together.
@@ -28,7 +30,8 @@ func (s *scope) skipSettled() {
 	changed := map[string]bool{}
 	for _, t := range s.all {
 		name := nameOf(t)
-		if before := s.memory.settled[name]; before.uid != t.UID || before.version != t.ResourceVersion || !before.actual.Equal(s.existing[name]) {
+		before := s.memory.settled[name]
+		if before.uid != t.UID || before.version != t.ResourceVersion || !before.actual.Equal(s.existing[name]) || before.outage != s.memory.outages[name] {
 			changed[name] = true
 			delete(s.memory.settled, name)
 		}
@@ -59,6 +62,6 @@ func (s *scope) forgetGone() {
 // noteSettled remembers a topic whose status is right, unless it waits for something.
 func (s *scope) noteSettled(t *topic) {
 	if t.actual != nil && t.problem.reason == "" && !t.fails && !t.isDeleted() && !t.isDue() && t.plan.replicas == 0 {
-		s.memory.settled[t.name] = settled{uid: t.UID, version: t.ResourceVersion, actual: *t.actual}
+		s.memory.settled[t.name] = settled{uid: t.UID, version: t.ResourceVersion, actual: *t.actual, outage: s.memory.outages[t.name]}
 	}
 }

@@ -111,6 +111,9 @@ func (s *scope) status(t *topic) v1beta1.KafkaTopicStatus {
 		isReady, reason, message = false, reasonChanging, s.howReplicasChange(t)
 	}
 	conditions := reconcile.Conditions{List: &status.Conditions, Generation: t.Generation, Now: s.now}
+	if outage := s.reportOutage(t, conditions); outage != "" && isReady { // kubectl get shows the message of Ready
+		message = outage
+	}
 	ready := conditions.Set(v1beta1.ConditionReady, reconcile.StatusOf(isReady), reason, message)
 	ready.LastTransitionTime = reconcile.NotInTheFuture(ready.LastTransitionTime, s.now)
 	t.reportLowered(conditions)

@@ -146,7 +146,8 @@ func TestDeletionIsRefused(t *testing.T) {
 	if changes := w.kafka.Changes(); len(changes) > 0 {
 		t.Errorf("it is tried again at once: %v", changes)
 	}
-	w.expect(topic, "RefusedByKafka", "Topic deletion is disabled")
+	w.expect(topic, "RefusedByKafka", "Topic deletion is disabled: set delete.topic.enable")
+	w.expect(topic, "RefusedByKafka", "deletionPolicy: Retain")
 	w.kafka.ClearFaults()
 	w.Clock.Step(firstPause)
 	w.pass()

@@ -1,0 +1,43 @@
+package kafkatopic
+
+import (
+	"context"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/availability"
+	"koperator.dev/koperator/internal/reconcile"
+)
+
+func isAvailable(kc *v1beta1.KafkaCluster) bool {
+	return meta.IsStatusConditionTrue(kc.Status.Conditions, v1beta1.ConditionPartitionsAvailable)
+}
+
+// readOutages costs a healthy cluster no request. If Kafka does not answer, the last outages stay.
+func (s *scope) readOutages(ctx context.Context) {
+	switch {
+	case isAvailable(s.cluster):
+		s.memory.outages = nil
+	case s.admin != nil:
+		if described, err := s.admin.Describe(ctx); err == nil {
+			s.memory.outages = availability.ByTopic(described.Partitions)
+		} else {
+			s.Again(whileUnreachable)
+		}
+	}
+}
+
+// reportOutage sets or removes the condition PartitionsAvailable, and returns its message.
+func (s *scope) reportOutage(t *topic, conditions reconcile.Conditions) string {
+	outage := s.memory.outages[t.name]
+	if outage.Reason == "" || !t.isOwner {
+		meta.RemoveStatusCondition(conditions.List, v1beta1.ConditionPartitionsAvailable)
+		return ""
+	}
+	message := fmt.Sprintf("%s: the KafkaCluster %s in namespace %s shows the cause", outage, s.name.Name, s.name.Namespace)
+	conditions.Set(v1beta1.ConditionPartitionsAvailable, metav1.ConditionFalse, outage.Reason, message)
+	return message
+}
