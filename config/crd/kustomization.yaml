@@ -9,6 +9,7 @@ resources:
 - bases/kafka.koperator.dev_kafkausers.yaml
 - config_policy.yaml
 - volume_policy.yaml
+- warning_policy.yaml
 patches:
 # Deleting a CRD deletes every resource of its kind, so Argo CD and Flux must leave that to a person.
 - target: {kind: CustomResourceDefinition}

@@ -40,9 +40,9 @@ type rendered struct {
 	Intent     *desired.Intent
 	// Configuration identifies the part of Intent that similar nodes share.
 	Configuration string
-	// Resources and Heap are Kafka's, after the podTemplate.
-	Resources corev1.ResourceRequirements
-	Heap      string
+	// Resources, Heap and Image are Kafka's, after the podTemplate.
+	Resources   corev1.ResourceRequirements
+	Heap, Image string
 	// HasOwnCommand means that a podTemplate has replaced the start script.
 	HasOwnCommand bool
 }
@@ -117,7 +117,8 @@ func render(pod *corev1ac.PodApplyConfiguration, config []properties.Property) (
 	marked := intent.Mark(pod)
 	return &rendered{
 		Pod: marked, bare: pod, Properties: config, Intent: intent, Configuration: marked.Annotations[v1beta1.AnnotationConfiguration],
-		Resources: desired.KafkaOf(typed).Resources, Heap: desired.HeapOf(typed), HasOwnCommand: !desired.HasStartScript(typed),
+		Resources: desired.KafkaOf(typed).Resources, Heap: desired.HeapOf(typed), Image: desired.KafkaOf(typed).Image,
+		HasOwnCommand: !desired.HasStartScript(typed),
 	}, nil
 }
 

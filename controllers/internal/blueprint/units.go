@@ -12,6 +12,9 @@ const leastHeap = 32 << 20
 
 // checkUnits refuses a Pod that could never start, so that the running one stays.
 func (r *rendered) checkUnits() error {
+	if desired.InitialHeap(r.Heap) > desired.MaxHeap(r.Heap) {
+		return fmt.Errorf("its initial heap exceeds its maximum (%s), so the JVM would not start: set jvm.heap instead of -Xms and -Xmx", r.Heap)
+	}
 	if err := units.Check(r.Pod.Spec, desired.KafkaContainer); err != nil || desired.MaxHeap(r.Heap) >= leastHeap {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"strconv"
+	"strings"
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -47,6 +48,9 @@ func (p Pass) raiseMetadataVersion(ctx context.Context) (blocked.List, error) {
 		return nil, err // the upgrade may just have been reverted
 	}
 	if err := p.Admin.UpgradeFeatures(ctx, levels); err != nil {
+		if p.Resource.Spec.Image != "" && strings.Contains(err.Error(), "only supports") {
+			err = fmt.Errorf("check that spec.image contains Kafka %s: %w", version, err)
+		}
 		return p.unblockUpgrade(ctx, err)
 	}
 	p.API.Event("MetadataUpgraded", "Upgrade", "raised metadata.version from %d to %d, that of Kafka %s", current, wanted, version)

@@ -1,13 +1,9 @@
 package desired
 
 import (
-	"cmp"
 	_ "embed"
 	"fmt"
-	"math"
 	"regexp"
-	"slices"
-	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -126,23 +122,6 @@ func KafkaOf(pod *corev1.Pod) *corev1.Container {
 		}
 	}
 	return &corev1.Container{}
-}
-
-// HeapOf is the options that set the size of Kafka's heap in a Pod.
-func HeapOf(pod *corev1.Pod) string {
-	return cmp.Or(variableOf(pod, serverHeapVariable), variableOf(pod, heapVariable))
-}
-
-var maxHeapOption = regexp.MustCompile(`.*-Xmx(\d+)([kKmMgG]?)\b`) // the last one counts
-
-// MaxHeap is the size in bytes that such options allow; math.MaxInt64 if they do not say.
-func MaxHeap(options string) int64 {
-	found := maxHeapOption.FindStringSubmatch(options)
-	if found == nil {
-		return math.MaxInt64
-	}
-	size, _ := strconv.ParseInt(found[1], 10, 64)
-	return size << (10 * slices.Index([]string{"", "k", "m", "g"}, strings.ToLower(found[2])))
 }
 
 // ClusterIDOf is the id of the Kafka cluster that a Pod was made for.

@@ -186,7 +186,7 @@ func (p *Planner) mayChange(n *snapshot.Node) bool {
 	if at, _ := p.survey.Index(n.ID); p.nodes != nil && rollout.FirstFailed(p.nodes, &p.nodes[at]) != nil {
 		return false
 	}
-	return n.HasPVCs() && n.Paused == "" && p.survey.WhyVersionTooOld() == ""
+	return n.HasPVCs() && n.Paused == "" && p.survey.WhyKafkaTooOld(n) == ""
 }
 
 // MayFallBackToSpec reports whether a node may get the spec's Pod after the API server has refused its previous one.

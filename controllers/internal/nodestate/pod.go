@@ -150,7 +150,7 @@ func HasFoundBlank(pod *corev1.Pod) bool {
 	return ended != nil && ended.ExitCode == desired.ExitBlank
 }
 
-// notRunning returns the state of a Pod whose containers cannot start or keep exiting, with the tail of Kafka's log.
+// notRunning returns the state of a Pod whose containers cannot start or keep exiting, with the cause.
 func notRunning(pod *corev1.Pod) State {
 	if state := notInitialized(pod); state.Kind != "" {
 		return state
@@ -172,14 +172,6 @@ func notRunning(pod *corev1.Pod) State {
 		return State{Broken, status.State.Waiting.Reason, status.State.Waiting.Message, true}
 	}
 	return State{}
-}
-
-// whyEnded returns the tail of Kafka's log, except after an OOM kill, which leaves no trace there.
-func whyEnded(pod *corev1.Pod, ended *corev1.ContainerStateTerminated) string {
-	if ended.Reason != "OOMKilled" {
-		return LastWords(ended.Message)
-	}
-	return cmp.Or(desired.MemoryOf(pod).Advice(), "it ran out of memory: set resources.requests.memory to twice its heap")
 }
 
 // endedWithMachine reports whether the exit reason is unknown, as containerd and the kubelet report after a reboot.

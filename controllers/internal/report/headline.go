@@ -12,6 +12,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/blocked"
+	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/cluster"
 )
@@ -34,6 +35,7 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		RebalancingProblem(r.Resource),
 		f.blocker(func(v1beta1.BlockedBy) bool { return true }),
 		// Warnings.
+		f.firstNode(func(n *snapshot.Node) string { return nodestate.RecentMemoryShortage(n.Pod, r.Now) }),
 		f.failed(v1beta1.ConditionCertificatesRenewed, "UnusableAuthority", "OldCertificates"),
 		f.failed(v1beta1.ConditionListenersReady),
 		f.failed(v1beta1.ConditionInternalTopicsReplicated),

@@ -20,7 +20,7 @@ import (
 )
 
 func (r *report) nodeStatus(n *snapshot.Node) v1beta1.NodeStatus {
-	status := v1beta1.NodeStatus{ID: n.ID, Phase: r.phaseOf(n), RestartReason: shorten(r.NeedOf(n).Reason), Rack: n.Running.Rack, Version: n.Running.Version}
+	status := v1beta1.NodeStatus{ID: n.ID, Phase: r.phaseOf(n), RestartReason: shorten(r.NeedOf(n).Reason), Rack: n.Running.Rack, Version: n.Release()}
 	if n.Pod != nil {
 		status.NodeName = n.Pod.Spec.NodeName
 	}

@@ -5,12 +5,14 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/availability"
@@ -75,6 +77,7 @@ func Status(s *rollout.Survey, results Results) *v1beta1.KafkaClusterStatus {
 	status.Summary = &v1beta1.ClusterSummary{
 		Brokers: r.countReady(inventory.IsBroker), Controllers: r.countReady(inventory.IsController),
 		Rollout: shorten(strings.Join(r.pendingRestarts, ", ")), Message: r.headline(status),
+		Version: cmp.Or(versionsOf(status.Nodes), s.Resource.Spec.Version),
 	}
 	return status
 }
@@ -93,6 +96,14 @@ func quorumStatus(q *kafka.Quorum) *v1beta1.QuorumStatus {
 	}
 	slices.Sort(status.Voters)
 	return status
+}
+
+func versionsOf(nodes []v1beta1.NodeStatus) string {
+	versions := sets.New[string]()
+	for i := range nodes {
+		versions.Insert(nodes[i].Version)
+	}
+	return shorten(strings.Join(sets.List(versions.Delete("")), ","))
 }
 
 func (r *report) countReady(hasRole func(*inventory.Node) bool) string {

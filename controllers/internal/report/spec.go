@@ -15,6 +15,7 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/metadata"
+	"koperator.dev/koperator/internal/speccheck"
 )
 
 // Problems says what is wrong with a spec. A node with a problem keeps its configuration, and other nodes are not affected.
@@ -38,7 +39,7 @@ func Problems(c *snapshot.Cluster) []string {
 
 // Warnings says what is questionable in a spec, starting with what clients are most likely to notice.
 func Warnings(c *snapshot.Cluster) (warnings []string) {
-	warnings = slices.Concat(likelyMistakes(c), admissionWarnings(c))
+	warnings = slices.Concat(likelyMistakes(c), speccheck.Warnings(c.Resource), admissionWarnings(c))
 	stillRuns := func(id int32) bool { return c.Node(id) != nil } // a leaving node starts with its entry
 	if unused := slices.DeleteFunc(cluster.Unused(c.Resource), stillRuns); len(unused) > 0 {
 		warnings = append(warnings, "spec.nodes has entries without effect, because no group has their ids: "+strings.Trim(fmt.Sprint(unused), "[]"))

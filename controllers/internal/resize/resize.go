@@ -10,11 +10,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -96,7 +98,7 @@ func (r resizer) resize(ctx context.Context) error {
 	case isRequested:
 		return r.elsewhere(ctx, noRoom)
 	case r.shrinksBelowHeap():
-		return fmt.Errorf("its heap of %s does not fit into the memory limit of %s, so %w: raise the limit or lower jvm.heap", new(r.Spec.Heap), r.Sizing.Resources.Limits.Memory(), errUnfit)
+		return fmt.Errorf("its heap of %s does not fit into the memory limit of %s, so %w: raise the limit or lower jvm.heap", r.heap(), r.Sizing.Resources.Limits.Memory(), errUnfit)
 	}
 	if tooSmall := r.whyTooSmall(); tooSmall != nil {
 		return r.elsewhere(ctx, tooSmall)
@@ -148,7 +150,15 @@ func (r resizer) whyTooSmall() error {
 func (r resizer) shrinksBelowHeap() bool {
 	limit, has := r.Sizing.Resources.Limits.Memory(), desired.KafkaOf(r.Pod).Resources.Limits.Memory()
 	shrinks := !limit.IsZero() && (has.IsZero() || limit.Cmp(*has) < 0)
-	return shrinks && limit.Cmp(r.Spec.Heap) <= 0
+	return shrinks && limit.Cmp(*r.heap()) <= 0
+}
+
+// heap prefers the JVM's options, which can override jvm.heap.
+func (r resizer) heap() *resource.Quantity {
+	if size := desired.MaxHeap(r.Wanted.Heap); size != math.MaxInt64 {
+		return resource.NewQuantity(size, resource.BinarySI)
+	}
+	return new(r.Spec.Heap)
 }
 
 // RestartsContainer reports whether the kubelet would restart Kafka to give it the wanted resources.

@@ -57,8 +57,8 @@ func (s *Survey) goesLast(n *snapshot.Node) bool {
 // ChangeHold says why a node keeps its configuration, even if it must restart for another reason.
 func (s *Survey) ChangeHold(n *snapshot.Node) Hold {
 	switch {
-	case s.WhyVersionTooOld() != "":
-		return Hold{snapshot.ReasonVersion, s.WhyVersionTooOld()}
+	case s.WhyKafkaTooOld(n) != "":
+		return Hold{snapshot.ReasonVersion, s.WhyKafkaTooOld(n)}
 	case n.Paused != "":
 		return Hold{nodestate.ReasonPaused, n.Paused}
 	case !n.HasPVCs():

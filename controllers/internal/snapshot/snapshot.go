@@ -196,8 +196,12 @@ func (c *Cluster) WhyVersionTooOld() string {
 	if level == 0 || level >= c.MetadataVersion {
 		return ""
 	}
-	return fmt.Sprintf("Kafka %s cannot read the metadata log, because metadata.version is already %d, and it supports only %d: set spec.version to a newer one",
-		c.Resource.Spec.Version, c.MetadataVersion, level)
+	fields := "spec.version"
+	if c.Resource.Spec.Image != "" {
+		fields += " and spec.image"
+	}
+	return fmt.Sprintf("Kafka %s cannot read the metadata log, because metadata.version is already %d, and it supports only %d: set %s to a newer one",
+		c.Resource.Spec.Version, c.MetadataVersion, level, fields)
 }
 
 // ExternalAccess returns envoy-manager's condition, which is Unknown until it reports. It is nil without external listeners.
