@@ -63,7 +63,7 @@ func TestNodeWaitsForRoom(t *testing.T) {
 	w.driverReports(corev1.PersistentVolumeClaimFileSystemResizePending, "", w.pod("orders-102").CreationTimestamp.Add(time.Second))
 	w.Clock.SetTime(w.pod("orders-102").CreationTimestamp.Add(time.Second))
 	w.expectRoom("", "")
-	if got := w.blockedBy("start of broker 102"); got.Reason != nodestate.ReasonStarting {
+	if got := w.nodeStatus("orders", 102).Conditions; len(got) != 1 || got[0].Reason != nodestate.ReasonStarting {
 		t.Errorf("a broker that recovers its logs is reported as %+v", got)
 	}
 

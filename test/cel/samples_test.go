@@ -91,6 +91,17 @@ func TestFirstCluster(t *testing.T) {
 	}
 }
 
+func TestSamplesHaveTheDiskBrake(t *testing.T) {
+	samples, _ := filepath.Glob(filepath.Join(samplesFolder, "*.yaml"))
+	for _, file := range append(samples, "../../README.md", filepath.Join(samplesFolder, "overlay/base/kafkacluster.yaml")) {
+		text := string(readFile(t, file))
+		isDemo := file == filepath.Join(samplesFolder, "kafkacluster.yaml")
+		if !isDemo && strings.Contains(text, "\nkind: KafkaCluster\n") && !strings.Contains(text, "\n  diskBrake:") {
+			t.Errorf("%s lacks diskBrake", file)
+		}
+	}
+}
+
 // applied creates a KafkaCluster and returns what the API server makes of it.
 func applied(t *testing.T, manifest string) *v1beta1.KafkaCluster {
 	t.Helper()
