@@ -38,6 +38,7 @@ spec:
           service.beta.kubernetes.io/azure-load-balancer-internal: "true"   # public otherwise
   rackAwareness: {}
   rebalancing: {}
+  diskBrake: {}
 ---
 apiVersion: storage.k8s.io/v1
 kind: StorageClass

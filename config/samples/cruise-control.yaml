@@ -68,3 +68,4 @@ spec:
     # Other Cruise Control properties.
     config:
       min.valid.partition.ratio: 0.9
+  diskBrake: {}

@@ -21,3 +21,4 @@ spec:
     auto.create.topics.enable: true
   # Deletes the data when the KafkaCluster is deleted.
   volumeDeletionPolicy: Delete
+  diskBrake: {}

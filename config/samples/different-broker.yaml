@@ -35,3 +35,4 @@ spec:
   - {name: internal, port: 9093}
   # Moves data when you add or remove brokers and volumes.
   rebalancing: {}
+  diskBrake: {}

@@ -46,6 +46,7 @@ spec:
     drain: {deregistrationSeconds: 300}   # an NLB takes minutes to register a target
   rackAwareness: {}
   rebalancing: {}
+  diskBrake: {}
 ---
 apiVersion: storage.k8s.io/v1
 kind: StorageClass

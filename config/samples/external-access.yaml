@@ -27,3 +27,4 @@ spec:
     port: 9095
     external: {mode: PortPerBroker, brokerPorts: {first: 9200}}
   rackAwareness: {}
+  diskBrake: {}

@@ -24,3 +24,4 @@ spec:
       port: 443
       gateway: {name: shared, namespace: infra}
   rackAwareness: {}
+  diskBrake: {}

@@ -38,3 +38,4 @@ spec:
           networking.gke.io/load-balancer-type: Internal   # public otherwise
   rackAwareness: {}
   rebalancing: {}
+  diskBrake: {}

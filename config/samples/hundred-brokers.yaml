@@ -46,3 +46,4 @@ spec:
   rackAwareness: {nodeLabel: example.com/rack}
   # Moves data when you add or remove brokers and volumes.
   rebalancing: {}
+  diskBrake: {}

@@ -31,3 +31,4 @@ spec:
           - {port: 9201, nodePort: 30021}
           - {port: 9202, nodePort: 30022}
   rackAwareness: {}
+  diskBrake: {}

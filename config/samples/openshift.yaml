@@ -30,3 +30,4 @@ spec:
       port: 443   # the router's port, which brokers advertise
       service: {type: ClusterIP}
   rebalancing: {}
+  diskBrake: {}

@@ -19,3 +19,4 @@ spec:
   rebalancing: {}
   # Deletes the data when the KafkaCluster is deleted. Do not use this in production.
   volumeDeletionPolicy: Delete
+  diskBrake: {}

@@ -43,3 +43,4 @@ spec:
     secretName: azure
     secretConfig:
       storage.azure.account.key: key
+  diskBrake: {}

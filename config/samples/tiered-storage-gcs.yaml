@@ -42,3 +42,4 @@ spec:
     secretName: gcs
     secretConfig:
       storage.gcs.credentials.json: key.json
+  diskBrake: {}

@@ -44,3 +44,4 @@ spec:
     secretConfig:
       storage.aws.access.key.id: id
       storage.aws.secret.access.key: key
+  diskBrake: {}

@@ -21,3 +21,4 @@ spec:
     config: {num.io.threads: 32}
   listeners:
   - {name: internal, port: 9093}
+  diskBrake: {}
