@@ -14,6 +14,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
@@ -219,6 +221,41 @@ func TestNextAuthorityWaitsAfterAnOutage(t *testing.T) {
 	}
 	if !isReplacedAfter(2 * time.Minute) {
 		t.Errorf("the CA stays: %+v", w.condition("orders", v1beta1.ConditionCertificatesRenewed))
+	}
+}
+
+// Another writer owns a field of the Secret, as after a restore or a rotation, so that applying it changes its version.
+func TestRotationAfterTheSecretWasEdited(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.showAll()
+	secret := testenv.Get(w.World, "orders-ca", &corev1.Secret{})
+	secret.Data["next-since"] = []byte(w.Clock.Now().Add(-48 * time.Hour).UTC().Format(time.RFC3339))
+	w.Must(w.Client.Update(w, secret))
+	isReplacedAfter := w.askForNextAuthority()
+	w.restart()
+	if !isReplacedAfter(time.Second) {
+		t.Errorf("the CA stays: %s", w.waits())
+	}
+}
+
+func TestRotationIsRetriedAfterAConflict(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.showAll()
+	w.askForNextAuthority()
+	w.Clock.Step(48 * time.Hour)
+	w.intercept(interceptor.Funcs{Patch: func(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
+		if obj.GetName() == "orders-ca" {
+			return apierrors.NewConflict(corev1.Resource("secrets"), obj.GetName(), errors.New("modified"))
+		}
+		return c.Patch(ctx, obj, patch, opts...)
+	}})
+	result, err := w.r.Repair(w, reconcile.Request{NamespacedName: w.Key("orders")})
+	if err != nil || result.RequeueAfter != time.Second {
+		t.Errorf("the next repair is due after %s: %v", result.RequeueAfter, err)
 	}
 }
 

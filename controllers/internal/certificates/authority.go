@@ -37,16 +37,21 @@ func (p Pass) ensureAuthority(ctx context.Context, now time.Time) error {
 	if err := p.dismissIssuer(ctx, secret); err != nil {
 		return err
 	}
+	plan := authority.NextIn(p.Cluster, facts, now)
+	if plan.Step != authority.Wait && plan.Step != authority.Refuse { // first, because it needs the version that was read
+		if secret, facts.Succession, err = p.rotate(ctx, secret, facts, plan); err != nil {
+			return err
+		}
+		p.Store.authorities.Store(&facts)
+	}
 	if err := p.applyAuthority(ctx, secret); err != nil {
 		return err
 	}
-	switch plan := authority.NextIn(p.Cluster, facts, now); {
+	switch {
 	case plan.Step == authority.Refuse:
 		return fmt.Errorf("reading secret %s: %s", name, plan.Reason)
 	case plan.Step != authority.Wait:
-		if facts.Succession, err = p.rotate(ctx, secret, facts, plan); err != nil {
-			return err
-		}
+		p.API.Again(time.Second)
 	case p.Store.WhyUnusable() != "":
 		p.API.Again(retryInterval)
 	case plan.Reason == "":
@@ -177,20 +182,20 @@ var rotationSteps = map[authority.Step]string{
 	authority.Replace:    "replaced the CA",
 }
 
-// rotate takes one step, unless the Secret has changed since it was read.
-func (p Pass) rotate(ctx context.Context, secret *corev1.Secret, facts authority.Facts, plan authority.Plan) (pki.Succession, error) {
+// rotate takes one step, unless the Secret has changed since it was read. It returns the new Secret.
+func (p Pass) rotate(ctx context.Context, secret *corev1.Secret, facts authority.Facts, plan authority.Plan) (*corev1.Secret, pki.Succession, error) {
 	after, err := authority.Take(plan.Step, facts, p.Resource.Name, rand.Reader)
 	if err != nil {
-		return after, fmt.Errorf("rotating the CA: %w", err)
+		return nil, after, fmt.Errorf("rotating the CA: %w", err)
 	}
 	metadata := map[string]any{"resourceVersion": secret.ResourceVersion}
 	if plan.Step == authority.Promote {
 		metadata["annotations"] = map[string]any{v1beta1.AnnotationRotate: nil}
 	}
-	if err := p.API.Patch(ctx, secret, map[string]any{"data": after.Replaces(secret.Data), "metadata": metadata}); err != nil {
-		return after, err
+	patched, err := reconcile.Patch(ctx, p.API.Client, secret, map[string]any{"data": after.Replaces(secret.Data), "metadata": metadata})
+	if err != nil {
+		return nil, after, err
 	}
 	p.API.Event("Authority"+string(plan.Step), "Secure", "%s: %s", rotationSteps[plan.Step], plan.Reason)
-	p.API.Again(time.Second)
-	return after, nil
+	return patched.(*corev1.Secret), after, nil
 }

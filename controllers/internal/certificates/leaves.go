@@ -49,7 +49,12 @@ func wantLeaf(authorities, secret string, request pki.Request) wantedLeaf {
 }
 
 // Issue maintains the CA, and issues or renews all certificates that it signs.
-func (p Pass) Issue(ctx context.Context) error {
+func (p Pass) Issue(ctx context.Context) (err error) {
+	defer func() {
+		if err != nil {
+			p.API.Again(time.Second) // a conflict is otherwise left to a watch, and Secrets have none
+		}
+	}()
 	p.API.Again(RenewInterval) // nothing else may start a pass in a quiet year
 	if p.Resource.Spec.Stopped && !p.isTrusted() {
 		return nil // a backup restores only Secrets that do not exist
