@@ -7,8 +7,6 @@ import (
 	"maps"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/api/resource"
-
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
@@ -31,29 +29,7 @@ type Facts struct {
 type Volumes map[int32]map[string]int64
 
 // VolumesOf reads the volume sizes from the spec, or from the status if the actual capacity differs.
-func VolumesOf(kc *v1beta1.KafkaCluster) Volumes {
-	volumes := Volumes{}
-	for _, node := range cluster.Nodes(kc) {
-		if !node.IsBroker() {
-			continue
-		}
-		volumes[node.ID] = map[string]int64{}
-		for _, volume := range node.Volumes {
-			volumes[node.ID][cluster.LogDir(volume.Name)] = volume.Size.Value()
-		}
-	}
-	for i := range kc.Status.Nodes {
-		node := &kc.Status.Nodes[i]
-		for _, volume := range node.Volumes {
-			dir := cluster.LogDir(volume.Name)
-			_, stays := volumes[node.ID][dir]
-			if size, err := resource.ParseQuantity(volume.Capacity); err == nil && stays {
-				volumes[node.ID][dir] = size.Value()
-			}
-		}
-	}
-	return volumes
-}
+func VolumesOf(kc *v1beta1.KafkaCluster) Volumes { return cluster.VolumeSizes(kc) }
 
 // Knows reports whether the spec or Kafka has a broker.
 func (f Facts) Knows(id int32) bool {
@@ -86,14 +62,10 @@ func (f Facts) HasUnmountedVolume() bool {
 	return false
 }
 
-// volume describes a log directory. Kafka reports its file system, which can be a shared disk that is much larger than the volume, or
-// partly filled by others: the smaller of the two limits counts.
+// volume describes a log directory.
 func (f Facts) volume(id int32, dir *kafka.LogDir) placement.Volume {
-	capacity, stays := f.Volumes[id][dir.Path]
-	if available := dir.Bytes + dir.UsableBytes; dir.TotalBytes > 0 && (capacity == 0 || available < capacity) {
-		capacity = max(available, 1) // zero would mean unknown
-	}
-	return placement.Volume{Dir: dir.Path, Capacity: capacity, Used: dir.Bytes, Cordoned: dir.Cordoned || !stays, Failed: dir.Err != nil}
+	size, stays := f.Volumes[id][dir.Path]
+	return placement.Volume{Dir: dir.Path, Capacity: dir.Capacity(size), Used: dir.Bytes, Cordoned: dir.Cordoned || !stays, Failed: dir.Err != nil}
 }
 
 func (f Facts) broker(id int32) placement.Broker {

@@ -84,6 +84,15 @@ func newLogDir(d kmsg.DescribeLogDirsResponseDir) LogDir {
 	return dir
 }
 
+// Capacity returns how many bytes of replicas fit on a volume of this size, or zero if that is unknown. Kafka reports the file system, which
+// can be a shared disk that is much larger than the volume, or partly filled by others: the smaller of the two limits counts.
+func (d *LogDir) Capacity(size int64) int64 {
+	if available := d.Bytes + d.UsableBytes; d.TotalBytes > 0 && (size == 0 || available < size) {
+		return max(available, 1)
+	}
+	return size
+}
+
 // MoveReplicas implements Admin.
 func (c *client) MoveReplicas(ctx context.Context, broker int32, dirs map[TopicPartition]string) error {
 	if len(dirs) == 0 {

@@ -261,7 +261,7 @@ func (p *partition) movable() bool {
 }
 
 func (m *model) skip(p *partition, why string) {
-	m.skipped = append(m.skipped, Skip{p.TopicPartition, why})
+	m.skipped = append(m.skipped, Skip{TopicPartition: p.TopicPartition, Why: why})
 }
 
 // position returns the index of a broker's replica, or -1.

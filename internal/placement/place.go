@@ -2,6 +2,7 @@ package placement
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 )
@@ -106,10 +107,11 @@ func (m *model) fillAll(partitions []*partition, targets map[*partition][]*volum
 	largestFirst(partitions)
 	for _, p := range partitions {
 		if err := m.fill(p, targets[p], s); err != nil {
-			if !m.task.BestEffort {
+			var refusal *Refusal
+			if !m.task.BestEffort || !errors.As(err, &refusal) {
 				return err
 			}
-			m.skip(p, strings.Replace(err.Error(), "partition "+p.String(), "it", 1))
+			m.skipped = append(m.skipped, Skip{p.TopicPartition, strings.Replace(refusal.Message, "partition "+p.String(), "it", 1), refusal.Reason})
 		}
 	}
 	return nil

@@ -43,6 +43,8 @@ type Skip struct {
 	TopicPartition
 	// Why is a clause, such as "it has no leader".
 	Why string
+	// Reason is that of the Refusal that BestEffort has turned into this Skip, if any.
+	Reason Reason
 }
 
 // IsEmpty reports whether the plan changes nothing.
