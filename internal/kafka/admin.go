@@ -124,6 +124,9 @@ type Admin interface {
 	// AwaitBrokers gives brokers half a second to apply all that the metadata quorum has committed by now, and returns those that are still
 	// behind then. One that does not answer is not among them.
 	AwaitBrokers(ctx context.Context, brokers []int32) ([]int32, error)
+	// CheckHistory asks the active controller whether the metadata log still has a record that was its end before the call. With the zero
+	// Position, it only finds the end. It never asks a broker, and fails instead of reporting a loss on a stale leader's word.
+	CheckHistory(ctx context.Context, record Position) (History, error)
 	// ReachesController tells whether a broker reaches the active controller. It fails if the broker itself does not answer, and
 	// with ErrVotersLost if it would not reach the next one.
 	ReachesController(ctx context.Context, broker int32) (bool, error)
@@ -185,6 +188,8 @@ type Cluster struct {
 	Reassignments []Reassignment
 	// MetadataVersion is the finalized level of metadata.version (KIP-584); zero if it is unknown.
 	MetadataVersion int16
+	// LastChange is the offset after which the metadata log has only no-op and control records; zero if it is unknown.
+	LastChange int64
 	// FromBroker means that the metadata log was unreadable. A broker silently omits topics that its authorizer denies.
 	FromBroker bool
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -46,9 +47,10 @@ type client struct {
 	serving     map[int32][]metadatalog.Endpoint // by broker, from the metadata log; nil if it cannot be read
 	quorum      *kgo.Client                      // the controllers; nil before it is needed
 
-	minISR  minISRCache
-	log     *metadataLog
-	watcher watcher
+	minISR     minISRCache
+	log        *metadataLog
+	watcher    watcher
+	descendant atomic.Pointer[descendant]
 }
 
 var _ Admin = (*client)(nil)

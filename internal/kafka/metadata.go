@@ -31,7 +31,8 @@ var (
 	// errPaused means that the log could not be read a short time ago.
 	errPaused = errors.New("backing off after a failure to read the metadata log")
 	// errOtherLog means that what was read so far is not the beginning of the log that there is now.
-	errOtherLog = errors.New("the metadata log has diverged or been replaced")
+	errOtherLog  = errors.New("the metadata log has diverged or been replaced")
+	errNewLeader = fmt.Errorf("%w: the new leader does not know yet what is committed", ErrUnreachable)
 )
 
 // metadataTopicID is the fixed id of the metadata log.
@@ -200,7 +201,7 @@ func (l *metadataLog) advance(ctx context.Context) (bool, error) {
 	case p.SnapshotID.EndOffset >= 0:
 		return false, l.loadSnapshot(ctx, p.SnapshotID)
 	case p.HighWatermark < 0:
-		return false, fmt.Errorf("%w: the new leader does not know yet what is committed", ErrUnreachable)
+		return false, errNewLeader
 	}
 	before := l.replica.Next
 	if err := l.replica.Read(p.RecordBatches, p.HighWatermark); err != nil {
@@ -245,21 +246,14 @@ func (l *metadataLog) ask(ctx context.Context, req kmsg.Request) (kmsg.Response,
 // fetch asks for what follows, without waiting for it. The epoch of the leader must be right, and Kafka says it if it is not.
 func (l *metadataLog) fetch(ctx context.Context) (*kmsg.FetchResponseTopicPartition, error) {
 	for range 2 {
-		resp, err := l.ask(ctx, l.fetchRequest())
+		resp, err := l.ask(ctx, fetchRequest(kmsg.StringPtr(l.clusterID), l.replica.Next, l.replica.Epoch, l.epoch))
 		if err != nil {
 			return nil, err
 		}
-		answer := resp.(*kmsg.FetchResponse)
-		if answer.ErrorCode == kerr.InconsistentClusterID.Code {
-			return nil, errOtherLog
-		}
-		if err := kafkaError(answer.ErrorCode, nil); err != nil {
+		p, err := fetchedPartition(resp.(*kmsg.FetchResponse))
+		if err != nil {
 			return nil, err
 		}
-		if len(answer.Topics) != 1 || len(answer.Topics[0].Partitions) != 1 {
-			return nil, fmt.Errorf("%w: response without %s", metadatalog.ErrUnreadable, metadataTopic)
-		}
-		p := &answer.Topics[0].Partitions[0]
 		if p.ErrorCode != kerr.FencedLeaderEpoch.Code {
 			return p, kafkaError(p.ErrorCode, nil)
 		}
@@ -268,15 +262,28 @@ func (l *metadataLog) fetch(ctx context.Context) (*kmsg.FetchResponseTopicPartit
 	return nil, kerr.FencedLeaderEpoch
 }
 
-func (l *metadataLog) fetchRequest() kmsg.Request {
+func fetchedPartition(answer *kmsg.FetchResponse) (*kmsg.FetchResponseTopicPartition, error) {
+	if answer.ErrorCode == kerr.InconsistentClusterID.Code {
+		return nil, errOtherLog
+	}
+	if err := kafkaError(answer.ErrorCode, nil); err != nil {
+		return nil, err
+	}
+	if len(answer.Topics) != 1 || len(answer.Topics[0].Partitions) != 1 {
+		return nil, fmt.Errorf("%w: response without %s", metadatalog.ErrUnreadable, metadataTopic)
+	}
+	return &answer.Topics[0].Partitions[0], nil
+}
+
+func fetchRequest(clusterID *string, offset int64, lastFetchedEpoch, leaderEpoch int32) kmsg.Request {
 	p := kmsg.NewFetchRequestTopicPartition()
-	p.FetchOffset, p.LastFetchedEpoch, p.CurrentLeaderEpoch = l.replica.Next, l.replica.Epoch, l.epoch
+	p.FetchOffset, p.LastFetchedEpoch, p.CurrentLeaderEpoch = offset, lastFetchedEpoch, leaderEpoch
 	p.PartitionMaxBytes = snapshotPiece
 	t := kmsg.NewFetchRequestTopic()
 	t.Topic, t.TopicID = metadataTopic, metadataTopicID
 	t.Partitions = append(t.Partitions, p)
 	req := kmsg.NewPtrFetchRequest()
-	req.ClusterID = kmsg.StringPtr(l.clusterID)
+	req.ClusterID = clusterID
 	req.Topics = append(req.Topics, t)
 	return req
 }

@@ -172,7 +172,7 @@ func (l *logStory) tells(change func() error) {
 // describe leaves out what only the log says.
 func (l *logStory) describe(admin kafka.Admin) string {
 	c, err := admin.Describe(l.t.Context())
-	c.MetadataVersion, c.FromBroker, c.Partitions, c.Brokers = 0, true, slices.Clone(c.Partitions), maps.Clone(c.Brokers)
+	c.MetadataVersion, c.LastChange, c.FromBroker, c.Partitions, c.Brokers = 0, 0, true, slices.Clone(c.Partitions), maps.Clone(c.Brokers)
 	for id, b := range c.Brokers {
 		b.WorkingLogDirs = 0
 		c.Brokers[id] = b

@@ -78,7 +78,10 @@ func (q *fakeQuorum) describeQuorum(node int32, req kmsg.Request) (kmsg.Response
 	if node != q.leader {
 		return notLeader(req), nil
 	}
-	return quorumResponse(req, node, nil, nil), nil
+	resp := quorumResponse(req, node, nil, nil)
+	p := &resp.(*kmsg.DescribeQuorumResponse).Topics[0].Partitions[0]
+	p.LeaderEpoch, p.HighWatermark = q.epoch, q.committed
+	return resp, nil
 }
 
 func (q *fakeQuorum) describeCluster(_ int32, req kmsg.Request) (kmsg.Response, error) {
@@ -105,7 +108,7 @@ func (q *fakeQuorum) fetch(node int32, req kmsg.Request) (kmsg.Response, error) 
 	case errors.As(q.refusal, &answer):
 		resp.ErrorCode = answer.Code
 		return resp, nil
-	case *asked.ClusterID != q.clusterID:
+	case asked.ClusterID != nil && *asked.ClusterID != q.clusterID:
 		resp.ErrorCode = kerr.InconsistentClusterID.Code
 		return resp, nil
 	case node != q.leader:

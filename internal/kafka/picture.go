@@ -28,6 +28,7 @@ func (l *metadataLog) cluster(ctx context.Context) Cluster {
 		l.answer.ID = l.clusterID
 		l.client.serve(l.replica.Brokers)
 	}
+	l.answer.LastChange = l.replica.LastChange
 	return l.answer
 }
 

@@ -95,6 +95,12 @@ const (
 	AnnotationAuthorizer = "kafka.koperator.dev/authorizer"
 	// AnnotationMetadataVersion on controller PVCs is the metadata.version level that Kafka last reported.
 	AnnotationMetadataVersion = "kafka.koperator.dev/metadata-version"
+	// AnnotationMetadataCheckpoint on controller PVCs identifies a committed record of the metadata log. A log without
+	// that record has lost metadata.
+	AnnotationMetadataCheckpoint = "kafka.koperator.dev/metadata-checkpoint"
+	// AnnotationAcceptMetadataLoss on a KafkaCluster lets broker-manager recreate topics and users after a loss of
+	// metadata. The MetadataIntact condition gives the value, which accepts only that loss.
+	AnnotationAcceptMetadataLoss = "kafka.koperator.dev/accept-metadata-loss"
 	// AnnotationOriginalMinISR on controller PVCs records the internal topics' min.insync.replicas from before their
 	// replication factor was increased.
 	AnnotationOriginalMinISR = "kafka.koperator.dev/original-min-insync-replicas"

@@ -21,6 +21,9 @@ import (
 type State struct {
 	kafka.Cluster
 	Quorum kafka.Quorum
+	// Log is the metadata log by offset. A snapshot has replaced the records before LogStart.
+	Log      []kafka.Position
+	LogStart int64
 	// Features are all but metadata.version, which is in Cluster.
 	Features map[string]kafka.Feature
 	// LogDirs by broker. What is in them is as the test sets it: it does not follow Partitions.
@@ -86,7 +89,7 @@ func (c Call) String() string {
 // IsChange says whether the call changes Kafka.
 func (c Call) IsChange() bool {
 	switch c.Method {
-	case "Describe", "Features", "Quorum", "LogDirs", "DynamicConfig", "Topics", "Uses", "Lags", "TopicConfigs", "Users", "Credentials", "Quotas", "AwaitBrokers", "ReachesController", "Close":
+	case "Describe", "Features", "Quorum", "LogDirs", "DynamicConfig", "Topics", "Uses", "Lags", "TopicConfigs", "Users", "Credentials", "Quotas", "AwaitBrokers", "CheckHistory", "ReachesController", "Close":
 		return false
 	}
 	return true

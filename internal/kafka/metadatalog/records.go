@@ -24,6 +24,7 @@ const (
 	removeTopic        = 9
 	featureLevel       = 12
 	registrationChange = 17
+	noOp               = 20
 	beginTransaction   = 23
 	endTransaction     = 24
 	abortTransaction   = 25

@@ -15,6 +15,8 @@ type Replica struct {
 	// the same.
 	Next  int64
 	Epoch int32
+	// LastChange is the offset of the last record that was neither a no-op nor a control record, or else of the last one in the snapshot.
+	LastChange int64
 }
 
 // NewReplica begins with nothing at the beginning of the log.
@@ -37,10 +39,25 @@ func (r *Replica) Read(batches []byte, highWatermark int64) error {
 			if err := r.Apply(record.Value); err != nil {
 				return fmt.Errorf("offset %d: %w", record.Offset, err)
 			}
+			if record.Value[1] != noOp { // Apply has checked the frame version before it
+				r.LastChange = record.Offset
+			}
 		}
 		r.Next, r.Epoch = record.Offset+1, record.LeaderEpoch
 	}
 	return nil
+}
+
+// RecordAt returns the record at the offset from which batches were fetched.
+func RecordAt(batches []byte, offset int64) (*kgo.Record, error) {
+	records, err := decode(batches, offset)
+	if err != nil {
+		return nil, err
+	}
+	if len(records) == 0 || records[0].Offset != offset {
+		return nil, fmt.Errorf("%w: nothing at offset %d", ErrUnreadable, offset)
+	}
+	return records[0], nil
 }
 
 // Snapshot is a snapshot that is being read, piece by piece.
@@ -84,7 +101,7 @@ func (s *Snapshot) Replica(end int64, epoch int32) (*Replica, error) {
 	if !s.ended || len(s.rest) > 0 {
 		return nil, fmt.Errorf("%w: incomplete snapshot", ErrUnreadable)
 	}
-	return &Replica{Image: s.image, Next: end, Epoch: epoch}, nil
+	return &Replica{Image: s.image, Next: end, Epoch: epoch, LastChange: max(end-1, 0)}, nil
 }
 
 // snapshotFooter is the type of the control record with which every snapshot ends (KIP-630).
