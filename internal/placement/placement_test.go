@@ -226,7 +226,7 @@ func TestSkipped(t *testing.T) {
 	c := clusterIn("---").with("t", 3, 1, 1, gib)
 	c.Partitions[0].Leader, c.Partitions[1].Pinned = -1, true
 	plan := mustMake(t, c, Task{Type: RemoveBrokers, Brokers: []int32{0}})
-	want := []Skip{{TopicPartition{"t", 0}, "it has no leader"}, {TopicPartition{"t", 1}, "it is already being reassigned"}}
+	want := []Skip{{TopicPartition{"t", 0}, "it has no leader", ""}, {TopicPartition{"t", 1}, "it is already being reassigned", ""}}
 	if len(plan.Moves) != 1 || !slices.Equal(plan.Skipped, want) {
 		t.Errorf("got %+v", plan)
 	}
