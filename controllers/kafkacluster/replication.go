@@ -2,6 +2,7 @@ package kafkacluster
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -27,10 +28,9 @@ func (s *change) changeReplication(ctx context.Context) (waits blocked.List, err
 	if !slices.ContainsFunc(topics, func(t *v1beta1.KafkaTopic) bool { return reconcile.DesiredFactor(t) > 0 }) {
 		return nil, err
 	}
-	plan := replication.Next(replication.FactsOf(s.snap, topics, s.pods.IsExempt))
-	if plan.Waits != "" {
-		waits.Add(nil, blocked.Replicate, "ReplicasWait", plan.Waits)
-	}
+	dirs, waits := s.logDirs(ctx, blocked.Replicate, func(n *snapshot.Node) bool { return s.snap.Kafka.Serves(n.ID) })
+	plan := replication.Next(replication.FactsOf(s.snap, topics, dirs, s.pods.IsExempt))
+	waits = append(waits, plan.Blocked()...)
 	if len(plan.Reassign) == 0 {
 		return waits, nil
 	}
@@ -46,12 +46,22 @@ func (s *change) changeReplication(ctx context.Context) (waits blocked.List, err
 				return false, nil
 			}
 			current, err := s.rereadTopics(ctx, topics, plan)
-			plan = replication.Next(replication.FactsOf(c, current, s.pods.IsExempt))
+			plan = replication.Next(replication.FactsOf(c, current, dirs, s.pods.IsExempt))
 			return len(plan.Reassign) > 0 && (!plan.Shrinks || kind == gate.ReplicaRemoval), err
 		},
-		Act: func() error { return s.admin.Reassign(ctx, plan.Reassign) },
+		Act: func() error { return s.reassign(ctx, plan) },
 	})
 	return append(waits, atGate...), err
+}
+
+// reassign first names the log directories of the new replicas, because a broker would choose by partition count.
+func (s *change) reassign(ctx context.Context, plan replication.Plan) error {
+	for _, id := range slices.Sorted(maps.Keys(plan.Dirs)) {
+		if err := s.admin.MoveReplicas(ctx, id, plan.Dirs[id]); err != nil {
+			return err
+		}
+	}
+	return s.admin.Reassign(ctx, plan.Reassign)
 }
 
 // rereadTopics reads the KafkaTopics of a plan past the cache. A topic whose change has been reverted would lose replicas, or accept no

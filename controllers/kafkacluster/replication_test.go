@@ -11,6 +11,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/gate"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
@@ -220,4 +221,26 @@ func (w *world) replicasAfterPass() []int32 {
 	cluster, err := w.kafka.Describe(w)
 	w.Must(err)
 	return cluster.Partitions[0].Replicas
+}
+
+func TestReplicationFactorWaitsForRoom(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.AddTopic("clicks", 1, []int32{100, 101})
+	w.desireReplicas("clicks", 3)
+	fill := func(bytes int64) {
+		w.kafka.Edit(func(s *kafkafake.State) {
+			dirs := []kafka.LogDir{{Path: cluster.LogDir(volumeA), Partitions: []kafka.TopicPartition{{Topic: "clicks"}}, Sizes: []int64{4 << 30}, Bytes: 4 << 30}}
+			s.LogDirs = map[int32][]kafka.LogDir{100: dirs, 101: dirs, 102: {{Path: cluster.LogDir(volumeA), Bytes: bytes}}}
+		})
+	}
+	fill(7 << 30)
+	if got := w.replicasAfterPass(); len(got) != 2 || w.blockedBy("change of a replication factor").Reason != "NotEnoughRoom" {
+		t.Errorf("without room, the replicas are %v: %s", got, w.waits())
+	}
+	fill(3 << 30)
+	if got := w.replicasAfterPass(); len(got) != 3 {
+		t.Errorf("with room, the replicas are %v: %s", got, w.waits())
+	}
 }

@@ -17,9 +17,11 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/availability"
+	"koperator.dev/koperator/controllers/internal/replication"
 	"koperator.dev/koperator/controllers/internal/tenants"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/semantic"
 )
 
 // Clients has the client of each Kafka cluster that the KafkaCluster's own controller has connected to.
@@ -72,8 +74,12 @@ func topicMatters(old, obj client.Object) bool {
 
 // clusterMatters ignores what topics do not depend on.
 func clusterMatters(old, obj client.Object) bool {
-	return pass.SpecChanged(old, obj) || isReachable(old.(*v1beta1.KafkaCluster)) != isReachable(obj.(*v1beta1.KafkaCluster)) ||
-		isAvailable(old.(*v1beta1.KafkaCluster)) != isAvailable(obj.(*v1beta1.KafkaCluster))
+	if pass.SpecChanged(old, obj) {
+		return true
+	}
+	before, after := old.(*v1beta1.KafkaCluster), obj.(*v1beta1.KafkaCluster)
+	return isReachable(before) != isReachable(after) || isAvailable(before) != isAvailable(after) ||
+		!semantic.Equal(replication.Reported(before), replication.Reported(after))
 }
 
 func isReachable(kc *v1beta1.KafkaCluster) bool {

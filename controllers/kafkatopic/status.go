@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/replication"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
@@ -140,11 +141,13 @@ func (t *topic) desiredFactor() int32 {
 	return t.plan.replicas
 }
 
-// howReplicasChange describes a replication factor change, and where to follow it.
+// howReplicasChange describes a replication factor change, and where to follow it or why it waits.
 func (s *scope) howReplicasChange(t *topic) string {
 	message := fmt.Sprintf("the replication factor is %d, and will be %d", otherFactor(t.actual, t.plan.replicas), t.plan.replicas)
 	if cluster.Engine(s.cluster) != "" {
 		message += ": see the CruiseControlOperations in namespace " + s.name.Namespace
+	} else if why := replication.WhyWaits(s.cluster, t.name); why != "" {
+		message = why
 	}
 	return message
 }

@@ -1,9 +1,11 @@
 // Package replication plans replication factor changes in clusters without a rebalancing engine. Package placement chooses the
-// brokers. Of its reassignments, Next keeps those that respect min.insync.replicas and a per-broker concurrency limit.
+// brokers. Of its reassignments, Next keeps those that respect min.insync.replicas and a per-broker concurrency limit. A topic gets
+// new replicas only if there is room for all of them.
 package replication
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"koperator.dev/koperator/internal/kafka"
@@ -15,6 +17,10 @@ type Facts struct {
 	kafka.Cluster
 	// Factors are the wanted numbers of replicas by topic.
 	Factors map[string]int32
+	// LogDirs are those of the brokers that have answered. Other brokers get no replicas.
+	LogDirs map[int32][]kafka.LogDir
+	// Sizes are those of the volumes that stay, by broker and log directory.
+	Sizes map[int32]map[string]int64
 	// Leaving are the brokers that get no replicas any more.
 	Leaving map[int32]bool
 	// Stopping are the brokers that are about to be away, though their replicas may still be in sync.
@@ -28,6 +34,10 @@ type Facts struct {
 type Plan struct {
 	// Reassign has the new replicas of partitions.
 	Reassign map[kafka.TopicPartition][]int32
+	// Dirs are the log directories with room for the new replicas, on brokers that have several.
+	Dirs map[int32]map[kafka.TopicPartition]string
+	// NoRoom are the topics whose new replicas do not fit, sorted.
+	NoRoom []string
 	// Shrinks means that one of them loses replicas.
 	Shrinks bool
 	// Waits says why a partition keeps its replicas for now; empty if none does for long.
@@ -39,6 +49,8 @@ const (
 	copiesPerBroker = 5
 	// mostAtOnce is how many partitions a plan has. With hundreds of brokers, placing each of 100,000 partitions takes seconds.
 	mostAtOnce = 1000
+	// singleRounds is how many topics without room are left out one at a time, so that a large topic does not block a small one.
+	singleRounds = 4
 )
 
 type planner struct {
@@ -52,8 +64,29 @@ type planner struct {
 
 // Next returns what to do now. The next plan needs new facts.
 func Next(f Facts) Plan {
+	f.Factors = maps.Clone(f.Factors)
+	model := f.model()
+	var noRoom []string
+	for {
+		plan := attempt(f, model)
+		if len(plan.NoRoom) == 0 {
+			plan.NoRoom = slices.Sorted(slices.Values(noRoom))
+			return plan
+		}
+		if len(noRoom) < singleRounds {
+			plan.NoRoom = plan.NoRoom[:1]
+		}
+		for _, topic := range plan.NoRoom {
+			delete(f.Factors, topic)
+		}
+		noRoom = append(noRoom, plan.NoRoom...)
+	}
+}
+
+// attempt plans for all topics, or else returns only those that lack room.
+func attempt(f Facts, model placement.Cluster) Plan {
 	p := &planner{
-		Facts: f, plan: Plan{Reassign: map[kafka.TopicPartition][]int32{}},
+		Facts: f, plan: Plan{Reassign: map[kafka.TopicPartition][]int32{}, Dirs: map[int32]map[kafka.TopicPartition]string{}},
 		due: map[placement.TopicPartition]*kafka.Partition{}, copies: map[int32]int{},
 	}
 	for _, r := range f.Reassignments {
@@ -69,9 +102,15 @@ func Next(f Facts) Plan {
 	for name := range p.due {
 		task.ReplicationFactors[name.Topic] = int(f.Factors[name.Topic])
 	}
-	placed, err := placement.Make(p.cluster(), task)
+	for i := range model.Partitions {
+		model.Partitions[i].Pinned = p.due[model.Partitions[i].TopicPartition] == nil
+	}
+	placed, err := placement.Make(model, task)
 	if err != nil {
 		return Plan{Waits: err.Error()}
+	}
+	if topics := withoutRoom(placed); len(topics) > 0 {
+		return Plan{NoRoom: topics}
 	}
 	for _, skip := range placed.Skipped {
 		if p.due[skip.TopicPartition] != nil {
@@ -102,7 +141,12 @@ func (p *planner) findDue() {
 		if factor == 0 || factor == len(partition.Replicas) || moving[name] {
 			continue
 		}
-		if len(partition.Replicas) < factor && factor <= receivers && partition.Leader >= 0 {
+		grows := len(partition.Replicas) < factor && partition.Leader >= 0
+		if grows && !slices.ContainsFunc(partition.ISR, p.isMeasured) {
+			p.wait(placement.TopicPartition(name), "no in-sync replica has reported its size")
+			continue
+		}
+		if grows && factor <= receivers {
 			if growing++; growing > mostAtOnce {
 				continue
 			}
@@ -111,31 +155,14 @@ func (p *planner) findDue() {
 	}
 }
 
-func (p *planner) stateOf(id int32) placement.State {
+func (f Facts) stateOf(id int32) placement.State {
 	switch {
-	case !p.Serves(id) || p.Stopping[id]:
+	case !f.Serves(id) || f.Stopping[id]:
 		return placement.Down
-	case p.Leaving[id]:
+	case f.Leaving[id]:
 		return placement.Draining
 	}
 	return placement.Up
-}
-
-// cluster has no sizes, so replicas are placed by rack and count.
-func (p *planner) cluster() placement.Cluster {
-	c := placement.Cluster{Partitions: make([]placement.Partition, len(p.Partitions))}
-	for id, b := range p.Brokers {
-		c.Brokers = append(c.Brokers, placement.Broker{ID: id, Rack: b.Rack, State: p.stateOf(id)})
-	}
-	for i, partition := range p.Partitions {
-		name := placement.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}
-		replicas := make([]placement.Replica, len(partition.Replicas))
-		for j, id := range partition.Replicas {
-			replicas[j] = placement.Replica{Broker: id, InSync: slices.Contains(partition.ISR, id)}
-		}
-		c.Partitions[i] = placement.Partition{TopicPartition: name, Replicas: replicas, Leader: partition.Leader, Pinned: p.due[name] == nil}
-	}
-	return c
 }
 
 // start adds a move to the plan, unless it is unsafe or one of its new brokers is busy.
@@ -152,6 +179,12 @@ func (p *planner) start(move placement.Move) {
 	}
 	for _, r := range move.Added {
 		p.copies[r.Broker]++
+		if len(p.LogDirs[r.Broker]) > 1 {
+			if p.plan.Dirs[r.Broker] == nil {
+				p.plan.Dirs[r.Broker] = map[kafka.TopicPartition]string{}
+			}
+			p.plan.Dirs[r.Broker][kafka.TopicPartition(move.TopicPartition)] = r.Dir
+		}
 	}
 	p.plan.Reassign[kafka.TopicPartition(move.TopicPartition)] = move.To
 	p.plan.Shrinks = p.plan.Shrinks || len(move.To) < len(move.From)

@@ -26,6 +26,15 @@ func clusterOf(partitions ...kafka.Partition) kafka.Cluster {
 	return c
 }
 
+// unlimited lets all brokers answer without any log directory, so that they have room for everything.
+func unlimited(f Facts) Facts {
+	f.LogDirs = map[int32][]kafka.LogDir{}
+	for id := range f.Brokers {
+		f.LogDirs[id] = nil
+	}
+	return f
+}
+
 func TestNext(t *testing.T) {
 	for name, c := range map[string]struct {
 		cluster kafka.Cluster
@@ -108,7 +117,7 @@ func TestNext(t *testing.T) {
 			if c.change != nil {
 				c.change(&f)
 			}
-			plan := Next(f)
+			plan := Next(unlimited(f))
 			for i, want := range c.want {
 				if got := plan.Reassign[kafka.TopicPartition{Topic: "orders", Partition: int32(i)}]; !slices.Equal(got, want) {
 					t.Errorf("partition %d gets %v, want %v", i, got, want)
@@ -129,7 +138,7 @@ func TestPace(t *testing.T) {
 	}
 	f := Facts{Cluster: clusterOf(partitions...), Factors: map[string]int32{"orders": 3}}
 	for round := 1; ; round++ {
-		plan := Next(f)
+		plan := Next(unlimited(f))
 		if len(plan.Reassign) == 0 {
 			break
 		}
@@ -174,6 +183,7 @@ func BenchmarkNext(b *testing.B) {
 		replicas := []int32{i % 500}
 		f.Partitions = append(f.Partitions, kafka.Partition{Topic: "orders", Partition: i, Leader: replicas[0], Replicas: replicas, ISR: replicas, MinISR: 1})
 	}
+	f = unlimited(f)
 	for b.Loop() {
 		Next(f)
 	}
