@@ -93,10 +93,11 @@ func (s *change) makeQuorumDynamic(ctx context.Context) (isDynamic bool, err err
 	return false, s.admin.UpgradeFeature(ctx, kafka.FeatureKRaft, 1)
 }
 
-// removing skips a step while an adoption holds removals back. finishAdoption reports that.
+// removing skips a step while an adoption holds removals back, which finishAdoption reports, and while metadata is lost: Kafka then
+// reports volumes as empty that still hold records.
 func removing(step func(*change, context.Context) (blocked.List, error)) func(*change, context.Context) error {
 	return waiting(func(s *change, ctx context.Context) (blocked.List, error) {
-		if len(adoption.Holds(s.snap)) > 0 {
+		if len(adoption.Holds(s.snap)) > 0 || s.results.Checkpoint.Blocks(s.snap.Resource) {
 			return nil, nil
 		}
 		return step(s, ctx)

@@ -253,6 +253,7 @@ func (s *scope) planChanges(ctx context.Context) error {
 			s.awaitTiering(ctx, t)
 		}
 	}
+	s.holdCreations(ctx)
 	s.recallRefusals()
 	s.limitPartitions()
 	// All steps are about the same topics, so that nothing counts as done that was left for the next pass.

@@ -124,6 +124,7 @@ var steps = []pass.Step[*scope]{
 	{Name: "registering finalizers", Run: (*scope).registerFinalizers},
 	{Name: "following the disk brake", Run: (*scope).followBrake},
 	{Name: "comparing ACLs and quotas", Run: (*scope).compare},
+	{Name: "checking the metadata log", Run: (*scope).holdCreations},
 	{Name: "changing ACLs", Run: (*scope).changeACLs},
 	{Name: "changing quotas", Run: (*scope).changeQuotas},
 	{Name: "reading Secrets", Run: (*scope).readSecrets},

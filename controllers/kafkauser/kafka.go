@@ -189,9 +189,9 @@ func (s *scope) awaitBrokers(ctx context.Context) error {
 	return nil
 }
 
-// active returns the users that are not being deleted and have a principal.
+// active returns the users that are neither being deleted nor held, and have a principal.
 func (s *scope) active() []*user {
-	return slices.DeleteFunc(slices.Clone(s.users), func(u *user) bool { return u.isDeleted() || u.lacksFinalizer || u.name == "" })
+	return slices.DeleteFunc(slices.Clone(s.users), func(u *user) bool { return u.isDeleted() || u.lacksFinalizer || u.isHeld || u.name == "" })
 }
 
 // recordError attributes a request's error to the users that Kafka rejected, or else to all of its users.

@@ -88,6 +88,8 @@ type user struct {
 	lost bool
 	// lacksFinalizer: the finalizer was not added. The user may already be gone, and nothing would revoke new access.
 	lacksFinalizer bool
+	// isHeld: Kafka may have lost the user with its metadata, so it is not recreated.
+	isHeld bool
 
 	// wanted is the access that the user gets, and kept what it only keeps if it has it already.
 	wanted, kept access
@@ -346,7 +348,7 @@ func (s *scope) inputs() string {
 	for _, l := range s.cluster.Status.ExternalListeners {
 		external = append(external, l.Name, l.Bootstrap)
 	}
-	return hashOf([]any{startsAuthorizer(&s.cluster.Status), s.withoutACLs, cluster.IsRevertible(s.cluster),
+	return hashOf([]any{startsAuthorizer(&s.cluster.Status), s.withoutACLs, cluster.IsRevertible(s.cluster), s.cluster.Annotations[v1beta1.AnnotationAcceptMetadataLoss],
 		s.cluster.Spec.Listeners, s.cluster.Spec.CommonMetadata, external, s.trusted, s.keepTrust, s.awaited, s.unopened, s.authorities.Signer.CertificatePEM, s.noAuthority})
 }
 

@@ -68,8 +68,13 @@ func (r *report) conditions() []metav1.Condition {
 	} else if r.Kafka != nil {
 		meta.RemoveStatusCondition(&conditions, v1beta1.ConditionInternalTopicsReplicated)
 	}
+	if r.Checkpoint.IsZero() {
+		meta.RemoveStatusCondition(&conditions, v1beta1.ConditionMetadataIntact)
+	} else {
+		check(v1beta1.ConditionMetadataIntact, r.checkMetadata())
+	}
 	// A pending restart does not make a cluster less ready.
-	trouble := cmp.Or(spec, nodes, available, reachable, r.checkVoters(), r.checkExternalAccess(), r.checkOpenListeners())
+	trouble := cmp.Or(r.checkMetadata(), spec, nodes, available, reachable, r.checkVoters(), r.checkExternalAccess(), r.checkOpenListeners())
 	running := r.Count(func(n *inventory.Node) bool { return !n.Leaving })
 	r.set(&conditions, v1beta1.ConditionReady, trouble.reason == "", cmp.Or(trouble, verdict{"AllNodesRunning", fmt.Sprintf("%d nodes run", running)}))
 	return conditions

@@ -17,6 +17,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/availability"
 	"koperator.dev/koperator/controllers/internal/blocked"
+	"koperator.dev/koperator/controllers/internal/checkpoint"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/internal/cluster"
@@ -31,6 +32,8 @@ type Results struct {
 	Failures []error
 	Waits    blocked.List
 	Warnings []string
+	// Checkpoint says whether metadata is lost.
+	Checkpoint checkpoint.Checkpoint
 	// Removing are the leaving nodes on which Kafka reports nothing any more.
 	Removing []int32
 	// Unconfigured names the nodes whose dynamic properties differ from the spec.
