@@ -40,7 +40,7 @@ func newBusy(t *testing.T) *busy {
 	kc.Spec.Config["leader.imbalance.check.interval.seconds"] = "3600" // so that only Koperator returns leaders
 	kc.Spec.Rebalancing = &v1beta1.Automation{OperationPace: v1beta1.OperationPace{ReplicationThrottle: resource.NewQuantity(busyThrottle, resource.BinarySI)}}
 	c := startBusy(t, kc, 3, 3)
-	c.pace = time.Second / hotRecordsPerSecond
+	c.pace = time.Second
 	b := &busy{depot: &depot{testCluster: c, kafka: c.dial(t), replicas: 3}}
 	b.clients = c.keepBusy(t, "busy")
 	b.waitPlaced(t, patience)

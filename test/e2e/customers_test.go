@@ -95,9 +95,10 @@ func (cu *customers) begin(t *testing.T, s *stream, pace time.Duration, options 
 // warmUp waits until all streams flow, and discards the latency of their first records, which includes connecting.
 func (cu *customers) warmUp(t *testing.T) {
 	t.Helper()
+	enough := 2 * len(cu.seeds(t))
 	for _, s := range cu.streams {
 		waitFor(t, patience, "the consumer group of "+s.topic+" to read", func(context.Context) (string, bool) {
-			return fmt.Sprintf("too few records (%v)", s.failure()), s.count()-s.reader.missing(s.traffic) >= 20
+			return fmt.Sprintf("too few records (%v)", s.failure()), s.count()-s.reader.missing(s.traffic) >= enough
 		})
 	}
 	cu.waitInSync(t)
