@@ -30,8 +30,8 @@ type Envoy struct {
 	// +optional
 	Autoscaled bool `json:"autoscaled,omitempty"`
 
-	// CPU and memory for the Envoy container. Envoy runs one worker thread per CPU in the limit (--concurrency), or two
-	// if there is no limit.
+	// CPU and memory for the Envoy container. Envoy runs one worker thread per CPU in the limit (--concurrency).
+	// Without a limit, it runs one per requested CPU, and at least two.
 	// +optional
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 

@@ -67,6 +67,7 @@ func (b Builder) Deployment(in DeploymentInput) (*appsv1ac.DeploymentApplyConfig
 	template, err = podtemplate.Complete(template, unchanged, func(pod *podtemplate.Template) {
 		if in.Namespace != nil {
 			podDefaults.AddToTemplate(pod, *in.Namespace, b.kc.Spec.CommonMetadata)
+			b.sizeFromRequests(pod, *in.Namespace)
 		}
 	})
 	if err != nil {

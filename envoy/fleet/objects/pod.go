@@ -31,7 +31,7 @@ const (
 	programDir = "/koperator"
 	runDir     = "/run/envoy"
 
-	// defaultConcurrency is the number of worker threads without a CPU limit. Envoy would start one per CPU of the worker node.
+	// defaultConcurrency is the minimum of worker threads without a CPU limit. Envoy would start one per CPU of the worker node.
 	defaultConcurrency = 2
 	// drainTime is how many seconds Envoy takes to close the connections of a listener that has changed or was removed. It closes a connection
 	// at random when it is used, so that clients do not reconnect all at once. The probability grows over time. Most connections are closed in
@@ -70,7 +70,7 @@ func (b Builder) envoyContainer() *corev1ac.ContainerApplyConfiguration {
 		WithName(EnvoyContainer).
 		WithImage(b.envoy.Image).
 		WithCommand(envoyBinary).
-		WithArgs(b.arguments()...).
+		WithArgs(b.arguments(b.concurrency())...).
 		WithEnv(corev1ac.EnvVar().WithName("POD_NAME").
 			WithValueFrom(corev1ac.EnvVarSource().
 				WithFieldRef(corev1ac.ObjectFieldSelector().WithAPIVersion("v1").WithFieldPath("metadata.name")))).
@@ -93,10 +93,10 @@ func (b Builder) envoyContainer() *corev1ac.ContainerApplyConfiguration {
 	return c
 }
 
-func (b Builder) arguments() []string {
+func (b Builder) arguments(threads int64) []string {
 	return []string{
 		"--config-path", configDir + "/" + bootstrapFile,
-		"--concurrency", fmt.Sprint(b.concurrency()),
+		"--concurrency", fmt.Sprint(threads),
 		// Hot restart needs shared memory, which a read-only root file system does not allow.
 		"--disable-hot-restart",
 		"--service-cluster", b.Key(),
