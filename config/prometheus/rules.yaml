@@ -357,6 +357,15 @@ spec:
         description: "Koperator adds a broker if spec.alerts allows: kubectl -n {{ $labels.namespace }} get ka"
         runbook: docs/runbooks.md#kafkaoverloaded
         command: upScale
+    # Uses the busiest thread: each listener has its own threads, so idle listeners hide a saturated one in Kafka's average.
+    - alert: KafkaNetworkThreadsBusy
+      expr: min by (namespace, kafka_cr, brokerId) (avg_over_time(kafka_network_processor_idlepercent{kafka_cr!=""}[5m])) < 0.2
+      for: 15m
+      labels: {severity: warning}
+      annotations:
+        summary: "A network thread of node {{ $labels.brokerId }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} is busy more than 80% of the time"
+        description: "These threads also do the TLS encryption. Raise num.network.threads, or add CPU."
+        runbook: docs/runbooks.md#kafkanetworkthreadsbusy
     - alert: KafkaMetricsDown
       expr: max by (namespace, kafka_cr, brokerId) (up{kafka_cr!="", brokerId!=""}) == 0
       for: 15m

@@ -12,6 +12,7 @@ includeObjectNames:
 - kafka.server:type=raft-metrics
 - kafka.server:type=group-coordinator-metrics,protocol=*
 - kafka.network:type=SocketServer,name=NetworkProcessorAvgIdlePercent
+- kafka.network:type=Processor,name=IdlePercent,networkProcessor=*
 - kafka.network:type=RequestChannel,name=RequestQueueSize
 - kafka.network:type=RequestMetrics,name=TotalTimeMs,request=Produce
 - kafka.network:type=RequestMetrics,name=TotalTimeMs,request=FetchConsumer
@@ -35,6 +36,9 @@ rules:
 - pattern: kafka.network<type=RequestMetrics, name=TotalTimeMs, request=(\w+)><>Count
   name: kafka_network_requestmetrics_totaltimems_count
   labels: {request: $1}
+- pattern: kafka.network<type=Processor, name=IdlePercent, networkProcessor=(\d+)><>Value
+  name: kafka_network_processor_idlepercent
+  labels: {networkProcessor: $1}
 - pattern: kafka.server<type=group-coordinator-metrics, protocol=(\w+)><>group-count
   name: kafka_server_group_coordinator_metrics_group_count
   labels: {protocol: $1}

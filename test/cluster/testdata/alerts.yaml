@@ -511,6 +511,18 @@ KafkaOverloaded:
     'kafka_server_kafkaserver_brokerstate{namespace="kafka", kafka_cr="orders", brokerId="1"}': 3+0x25
   fires: {namespace: kafka, kafka_cr: orders}
 
+KafkaNetworkThreadsBusy:
+- name: one listener is saturated, and the other is idle
+  at: 20m
+  series:
+    'kafka_network_processor_idlepercent{namespace="kafka", kafka_cr="orders", brokerId="1", networkProcessor="0"}': 1+0x20
+    'kafka_network_processor_idlepercent{namespace="kafka", kafka_cr="orders", brokerId="1", networkProcessor="1"}': 0.05+0x20
+  fires: {namespace: kafka, kafka_cr: orders, brokerId: "1"}
+- name: a burst of ten minutes
+  at: 20m
+  series:
+    'kafka_network_processor_idlepercent{namespace="kafka", kafka_cr="orders", brokerId="1", networkProcessor="1"}': 0.9+0x10 0.05+0x10
+
 KafkaMetricsDown:
 - name: it lasts
   at: 15m
