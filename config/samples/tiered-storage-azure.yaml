@@ -1,14 +1,14 @@
 # Tiered storage in Azure Blob Storage, with Aiven's plugin: see docs/tiered-storage.md. This sample follows the plugin's
 # documentation, and has not been run. First create the image and the Secret:
 #
-#   kubectl koperator plugin-image registry.example.com/kafka/tiered-storage-azure:1.0.0 core-1.0.0/ azure-1.0.0/
+#   kubectl koperator plugin-image registry.example.com/kafka/tiered-storage-azure:1.1.1 core-1.1.1/ azure-1.1.1/
 #   kubectl create secret generic azure --from-file=key
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
   name: tiered-azure
 spec:
-  version: 4.3.1 # version 1.0.0 of the plugin does not start on Kafka 4.4
+  version: 4.3.1 # the plugin, up to 1.1.1, does not start on Kafka 4.4
   nodeGroups:
   - name: controllers
     roles: [controller]
@@ -28,7 +28,7 @@ spec:
 
   plugins:
   - name: aiven
-    image: registry.example.com/kafka/tiered-storage-azure:1.0.0
+    image: registry.example.com/kafka/tiered-storage-azure:1.1.1
   tieredStorage:
     plugin: aiven
     className: io.aiven.kafka.tieredstorage.RemoteStorageManager
@@ -37,6 +37,9 @@ spec:
       # Without a cache, each fetch downloads its chunks again. This one takes 256 MiB of the heap.
       fetch.chunk.cache.class: io.aiven.kafka.tieredstorage.fetch.cache.MemoryChunkCache
       fetch.chunk.cache.size: 268435456
+      fetch.chunk.cache.prefetch.max.size: 16777216
+      # For each broker. Without a limit, tiering an existing topic uploads its backlog at full speed.
+      upload.rate.limit.bytes.per.second: 104857600
       storage.backend.class: io.aiven.kafka.tieredstorage.storage.azure.AzureBlobStorage
       storage.azure.account.name: myaccount
       storage.azure.container.name: my-container

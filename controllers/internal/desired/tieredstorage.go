@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/version"
 	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -123,6 +124,20 @@ func CheckTieredStorage(kc *v1beta1.KafkaCluster, node *Node) (problems []server
 		}
 	}
 	return problems
+}
+
+// TieredStorageWarnings warn of a Kafka version on which Aiven's plugin is known not to start. It is not refused, because the spec does not
+// say which version of the plugin an image has.
+func TieredStorageWarnings(kc *v1beta1.KafkaCluster) (warnings []string) {
+	tiered := kc.Spec.TieredStorage
+	if tiered == nil || !strings.HasPrefix(string(tiered.ClassName), "io.aiven.") {
+		return nil
+	}
+	if kafka, err := version.ParseGeneric(kc.Spec.Version); err == nil && kafka.AtLeast(version.MajorMinor(4, 4)) {
+		warnings = append(warnings, "spec.tieredStorage: Aiven's plugin, up to version 1.1.1, does not start on Kafka 4.4 or later: "+
+			"if a broker exits with NoClassDefFoundError, use Kafka 4.3 or a plugin version that supports 4.4")
+	}
+	return warnings
 }
 
 // AllowEgress opens ports at any address, if a policy restricts egress. A NetworkPolicy cannot name an object store's host.

@@ -24,6 +24,7 @@ func likelyMistakes(c *snapshot.Cluster) (warnings []string) {
 		warnings = append(warnings, m.Message)
 	}
 	warnings = append(warnings, desired.ClientCAWarnings(c.Resource)...)
+	warnings = append(warnings, desired.TieredStorageWarnings(c.Resource)...)
 	ofNodes, brokers := remarks{}, c.Count(func(n *inventory.Node) bool { return n.Broker && !n.Leaving })
 	for _, n := range c.Nodes {
 		if n.Leaving || n.Wanted == nil {
