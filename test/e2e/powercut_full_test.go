@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"slices"
@@ -56,6 +57,8 @@ func (c *testCluster) measurePowerCut(t *testing.T) {
 				tr := newTraffic(t, fmt.Sprint(kind, "-", i))
 				spreadTopic(t, admin, tr.topic, 3, 3)
 				tr.begin(c.plainProducer(t, bootstrap, tr.topic, options), time.Second)
+				// One at a time, because all TLS handshakes at once would overload the new JVMs.
+				waitFor(t, patience, "the first records of "+tr.topic, func(context.Context) (string, bool) { return "too few", tr.count() >= 3 })
 				producers[kind], all = append(producers[kind], tr), append(all, tr)
 			}
 		}
@@ -117,7 +120,7 @@ func (c *testCluster) nodeWithBrokerAndProxy(t *testing.T) string {
 	return ""
 }
 
-// stallLog prints where a producer has lost time. It is the producer's name.
+// stallLog prints the failures that have cost a producer time. It is the producer's name.
 type stallLog string
 
 func (l stallLog) OnBrokerConnect(broker kgo.BrokerMetadata, took time.Duration, _ net.Conn, err error) {
@@ -129,7 +132,7 @@ func (l stallLog) OnBrokerE2E(broker kgo.BrokerMetadata, key int16, request kgo.
 }
 
 func (l stallLog) print(what string, broker kgo.BrokerMetadata, took time.Duration, err error) {
-	if took > 2*time.Second {
+	if err != nil && took > time.Second {
 		fmt.Printf("%s %s: %s to %s took %s (%v)\n", time.Now().Format(time.TimeOnly), l, what, kgo.NodeName(broker.NodeID), seconds(took), err)
 	}
 }
