@@ -29,6 +29,8 @@ const (
 	turn = time.Minute
 	// crashTimeout is how long a drain waits for a crash-looping controller. After that, its worker may be the cause.
 	crashTimeout = 10 * time.Minute
+	// lagTimeout is how long drains wait for a lagging broker that rejoins no ISR. Some platforms force evictions after an hour.
+	lagTimeout = 30 * time.Minute
 )
 
 // Plan says which Pods may be evicted. The zero value allows none.
@@ -55,7 +57,7 @@ func budgets(s *rollout.Survey) Plan {
 	allowed := func(covers func(*inventory.Node) bool) int {
 		for _, n := range s.Nodes {
 			leavesVoters := n.Controller && n.Leaving && (s.Quorum == nil || s.IsVoter(n.ID)) // at any moment
-			if covers(n.Node) && (n.State.Kind != nodestate.Running || needed[n.ID] || leavesVoters || awaitsNeighbor(s, n)) {
+			if covers(n.Node) && (n.State.Kind != nodestate.Running && !isStuck(n) || needed[n.ID] || leavesVoters || awaitsNeighbor(s, n)) {
 				return 0
 			}
 		}
@@ -132,6 +134,8 @@ func asRestart(s *rollout.Survey, isEvicted func(*snapshot.Node) bool) rollout.P
 		// A broker that is catching up could be needed by the time it is evicted. The other brokers wait for it.
 		if isEvicted(n) && !s.CatchesUp(n) && !awaitsNeighbor(s, n) {
 			f.Reason = "its worker node is being drained"
+		} else if isStuck(n) {
+			f.State.Kind = nodestate.Running
 		}
 		if why := n.WhyDiskAtRisk(); why != "" {
 			f.Held = rollout.Hold{Code: rollout.WaitPVCDeleted, Message: why}
@@ -139,6 +143,9 @@ func asRestart(s *rollout.Survey, isEvicted func(*snapshot.Node) bool) rollout.P
 	}
 	return rollout.Next(facts)
 }
+
+// isStuck reports whether a broker has stopped catching up. It then blocks only the brokers that its partitions need.
+func isStuck(n *snapshot.Node) bool { return n.StalledFor >= lagTimeout }
 
 // awaitsNeighbor reports whether evicting a controller would end the quorum while a broker is left on the same cordoned worker. That
 // broker could then neither be exempted nor shut down.

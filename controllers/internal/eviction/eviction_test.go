@@ -114,6 +114,21 @@ var allStories = map[string]func(*story){
 		s.Wait(30 * time.Minute)
 		s.When("it has not caught up for 30 minutes")
 	},
+	"stuck-replica": func(s *story) {
+		s.AddTopic("refunds", 1, 100, 101)
+		s.Kafka.Partitions[0].ISR, s.Kafka.Partitions[1].ISR = []int32{100, 102}, []int32{100}
+		s.Cordon(102)
+		s.Given("a broker on a cordoned worker node, while another lags in two partitions")
+		s.Wait(20 * time.Minute)
+		s.Kafka.Partitions[0].ISR = []int32{100, 101, 102}
+		s.Wait(29 * time.Minute)
+		s.When("it rejoined one ISR 29 minutes ago")
+		s.Wait(time.Minute)
+		s.When("it has rejoined none for 30 minutes")
+		s.Workers["worker-102"].Spec.Unschedulable = false
+		s.Cordon(100)
+		s.When("the worker node with the last in-sync replica is cordoned instead")
+	},
 	"crashing-broker": func(s *story) {
 		s.CrashLoop(102, 1)
 		s.Cordon(102)

@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"errors"
+	"slices"
 	"strconv"
 	"time"
 
@@ -19,6 +20,9 @@ type History struct {
 	spec                                     reconcile.Timer[int64]
 	// leastLag is the smallest lag of each directory of a controller that is behind.
 	leastLag map[int32]map[string]int64
+	// stalled times each lagging broker since it was missing from the fewest ISRs, and leastMissing is that number.
+	stalled      reconcile.Timer[int32]
+	leastMissing map[int32]int
 	// lostVoters has the final result of probing each process.
 	lostVoters reconcile.NodeCache[string, bool]
 }
@@ -29,6 +33,9 @@ func (h *History) observeNode(c *Cluster, n *Node) {
 	if c.Kafka != nil && n.Pod != nil && n.Paused == "" {
 		n.OfflineFor = h.offline.Observe(n.ID, n.Offline != nil, c.Now)
 	}
+	if c.Kafka != nil {
+		n.StalledFor = h.stalledFor(c, n)
+	}
 	if n.Running.Process != "" {
 		n.LostVoters, _ = h.lostVoters.Get(n.ID, n.Running.Process)
 	}
@@ -36,6 +43,28 @@ func (h *History) observeNode(c *Cluster, n *Node) {
 		h.cutOff.Reset(n.ID)
 		n.CutOff = false
 	}
+}
+
+// stalledFor returns for how long a lagging broker has made no progress. A replica that keeps leaving and rejoining its ISR is none.
+func (h *History) stalledFor(c *Cluster, n *Node) time.Duration {
+	if n.State.Kind != nodestate.CatchingUp {
+		delete(h.leastMissing, n.ID)
+		return 0
+	}
+	missing := 0
+	for p := range c.PartitionsOn(n.ID) {
+		if !slices.Contains(p.ISR, n.ID) {
+			missing++
+		}
+	}
+	if h.leastMissing == nil {
+		h.leastMissing = map[int32]int{}
+	}
+	if least, isKnown := h.leastMissing[n.ID]; !isKnown || missing < least {
+		h.leastMissing[n.ID] = missing
+		h.stalled.Reset(n.ID)
+	}
+	return h.stalled.Observe(n.ID, true, c.Now)
 }
 
 func (h *History) observeCluster(c *Cluster) {

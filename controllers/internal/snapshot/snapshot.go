@@ -88,6 +88,8 @@ type Node struct {
 	Worker *corev1.Node
 	// Lag names a partition that the broker is not in sync with.
 	Lag string
+	// StalledFor is for how long a lagging broker has made no progress.
+	StalledFor time.Duration
 	// Offline is a partition on a failed disk of the broker, and OfflineFor is for how long there has been one.
 	Offline    *kafka.Partition
 	OfflineFor time.Duration
