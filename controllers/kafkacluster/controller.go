@@ -107,6 +107,7 @@ var changeSteps = []reconcile.Step[*change]{
 	{Name: "upgrading metadata.version", Run: waiting((*change).upgradeMetadata)},
 	{Name: "reloading certificates", Run: (*change).reloadCertificates},
 	{Name: "returning the Lease", Run: (*change).returnLease},
+	{Name: "returning leaders", Run: (*change).returnLeaders},
 	{Name: "setting the disk brake", Run: (*change).brakeProducers},
 }
 

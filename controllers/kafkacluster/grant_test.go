@@ -213,12 +213,12 @@ func TestNoElectionBesideAnOperation(t *testing.T) {
 	w.holdGrant("demote-101")
 	w.edit("orders", setConfig("num.partitions", "4"))
 	w.cycles(3)
-	if got := w.kafka.Changes(); slices.Contains(got, "ElectPreferredLeaders()") {
+	if got := w.kafka.Changes(); w.elections() > 0 {
 		t.Errorf("Kafka was told %v", got)
 	}
 	w.giveGrantBack("demote-101")
 	w.cycles(2)
-	if got := w.kafka.Changes(); !slices.Contains(got, "ElectPreferredLeaders()") {
+	if got := w.kafka.Changes(); w.elections() == 0 {
 		t.Errorf("Kafka was told %v", got)
 	}
 }
@@ -246,7 +246,7 @@ func TestLeadersSettleBeforeTheNextRestart(t *testing.T) {
 func TestLeadersSettleAfterAnElectionThatFailed(t *testing.T) {
 	t.Parallel()
 	w := withMisplacedLeader(t)
-	w.kafka.Inject(kafkafake.Fault{Method: "ElectPreferredLeaders", AfterEffect: true})
+	w.kafka.Inject(kafkafake.Fault{Method: "ElectLeaders", AfterEffect: true})
 	w.edit("orders", configOf(102, "queued.max.requests", "400"))
 	if _, err := w.tryPass("orders"); err == nil {
 		t.Fatal("the election has not failed")

@@ -39,12 +39,12 @@ events:
   name: orders-0
   what: is deleted by a person
 - at: 0s
-  during: 'broker-manager: asks Kafka for its preferred leaders'
+  during: 'broker-manager: asks Kafka for the preferred leaders of'
   how: does not get the answer to
   name: broker-manager
   what: has trouble with a request
 - at: 0s
-  during: 'broker-manager: asks Kafka for its preferred leaders'
+  during: 'broker-manager: asks Kafka for the preferred leaders of'
   kind: Secret
   name: orders-101-tls
   what: is deleted by a person

@@ -1,0 +1,50 @@
+package kafkacluster
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"koperator.dev/koperator/internal/kafka"
+)
+
+const (
+	// leadersSettle is how long the next restart or election waits after an election. Brokers and clients need seconds to act on it, and if
+	// the next brokers stopped meanwhile, both leader changes would add up to one long stall.
+	leadersSettle = 10 * time.Second
+	// electionBatch is the number of partitions in one request. Kafka refuses more than 10,000.
+	electionBatch = 1000
+)
+
+// returnLeaders gives brokers their partitions back once they have caught up, which Kafka does only every five minutes. An operation paces
+// its own leader changes, so beside one this covers only the brokers that have started since it began.
+func (s *change) returnLeaders(ctx context.Context) error {
+	var since time.Time
+	if !s.gate.Lease.IsFree() && !s.gate.HoldsLease() {
+		since = s.gate.Lease.Since
+	}
+	partitions := s.survey().ReturningLeaders(since)
+	if len(partitions) == 0 {
+		return nil
+	}
+	if s.Again(leadersSettle); s.areLeadersMoving() {
+		return nil
+	}
+	return s.elect(ctx, partitions)
+}
+
+func (s *change) elect(ctx context.Context, partitions []kafka.TopicPartition) error {
+	for batch := range slices.Chunk(partitions, electionBatch) {
+		err := s.admin.ElectLeaders(ctx, batch)
+		s.memory.electedAt = s.api.Clock.Now() // leaders may have moved even if it has failed
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// areLeadersMoving ignores an election that seems far in the future, because the clock has been set back.
+func (s *change) areLeadersMoving() bool {
+	return s.api.Clock.Since(s.memory.electedAt).Abs() < leadersSettle
+}
