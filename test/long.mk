@@ -11,7 +11,7 @@ $(BIN)/traefik-%/bin/traefik:
 ##@ Test it at length
 
 # The parts of test-full. Each takes less than an hour and runs alone.
-PARTS := unit race security kafka cert-manager kubernetes e2e busy rebalancing tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots monitoring alerts lifecycle brake model fleet migration adoption recovery mishaps chaos quick-start helm olm upgrade first-format
+PARTS := unit race security kafka cert-manager kubernetes e2e busy rebalancing tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle brake model fleet migration adoption recovery mishaps chaos quick-start helm olm upgrade first-format
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
 
 .PHONY: test-full
@@ -78,6 +78,8 @@ full-cruise-control: # Operations of Cruise Control are interrupted.
 	$(call full_e2e,TestCruiseControlIsInterrupted)
 full-reboots: # A Kubernetes node reboots during an operation of each type.
 	$(call full_e2e,TestReboots)
+full-outages: # A broker recovers its logs slowly, returns during its evacuation, and never catches up.
+	$(call full_e2e,TestOutages)
 full-monitoring: # Every panel and every rule has data in a real Prometheus.
 	$(call full_e2e,TestMonitoring)
 full-alerts: # A million fuzzed payloads, and real Prometheus alerts that scale a cluster managed in Git.

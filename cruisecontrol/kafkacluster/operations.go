@@ -26,6 +26,7 @@ import (
 // planOperations creates, withdraws and deletes operations. It creates first, so that observers never see a gap.
 func (s *scope) planOperations(ctx context.Context) error {
 	s.plan = plan.Of(s.planFacts())
+	s.memory.shortages = s.plan.Shortages
 	for place, holds := range s.plan.HoldsData {
 		s.memory.holdsData[place] = holds
 	}

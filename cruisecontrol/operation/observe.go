@@ -223,7 +223,7 @@ func (s *scope) look(ctx context.Context) error {
 	if needs.CruiseControl && !s.facts.Cluster.Removed {
 		s.askCruiseControl(ctx, needs)
 	}
-	s.facts.Away = s.session.Away()
+	s.facts.Away, s.facts.Recovering = s.session.Away(), s.session.Recovering()
 	s.noteChanges()
 	s.facts.Now = s.Clock.Now()
 	return errors.Join(s.findSpared(ctx), s.findDrained(ctx))

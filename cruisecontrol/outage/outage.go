@@ -34,6 +34,9 @@ type outage struct {
 	// crashes counts the unplanned outages in a row that it has returned from. first is when they began, and back when the last one ended.
 	crashes     int
 	first, back time.Time
+	// follows is true while it is down but follows the metadata quorum. failedRecoveries counts how often that has ended without its return.
+	follows          bool
+	failedRecoveries int
 }
 
 const (
@@ -107,7 +110,7 @@ func (o *outage) end(now time.Time) {
 	if !o.planned {
 		o.crashes, o.first, o.back = o.crashes+1, cmp.Or(o.first, o.down), now
 	}
-	o.down, o.planned = time.Time{}, false
+	o.down, o.planned, o.follows = time.Time{}, false, false
 }
 
 // Away are the brokers that are down or crash-looping, and since when.

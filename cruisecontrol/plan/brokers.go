@@ -195,6 +195,9 @@ func (p *planner) staysEmpty(fill v1beta1.OperationType, t target) bool {
 // wasEvacuated reports whether a broker's replicas were recreated elsewhere and nothing has been moved back since. A failed
 // FixOfflineReplicas counts too, because it may have failed on its last replica.
 func (p *planner) wasEvacuated(t target, filled *operation) bool {
+	if slices.ContainsFunc(p.after(filled), func(op *operation) bool { return op.hasPartlyEvacuated(t) }) {
+		return true
+	}
 	return slices.ContainsFunc(p.after(filled), func(op *operation) bool {
 		evacuates := op.ours && op.isForBrokersDown() || !op.ours && !outage.IsRepaired(p.Cluster) // without self-healing, users evacuate brokers this way
 		isForAll := op.Spec.Type == v1beta1.FixOfflineReplicas && evacuates && filled.allowsAnother()
@@ -289,10 +292,10 @@ func (p *planner) sparedBy(id int32) *operation {
 	return nil
 }
 
-// Spared returns the brokers in the spec that are down and whose FixOfflineReplicas a user has cancelled.
+// Spared returns the brokers in the spec that are down with a full volume, or whose FixOfflineReplicas a user has cancelled.
 func Spared(f Facts) []int32 {
 	p := newPlanner(f)
-	return slices.DeleteFunc(p.brokerIDs(), func(id int32) bool { return p.sparedBy(id) == nil })
+	return slices.DeleteFunc(p.brokerIDs(), func(id int32) bool { return p.sparedBy(id) == nil && !isFull(p.status[id]) })
 }
 
 // reportStuck tells the user what to do if a reassignment blocks recovery. An executing operation cancels its own reassignments.
@@ -314,7 +317,7 @@ func (p *planner) mayBeRecovered(t target) bool {
 }
 
 // withdrawStaleRecoveries withdraws failed or unapproved operations whose replicas are online again, so that the next outage starts
-// afresh.
+// afresh. A running one ends as soon as one of its brokers returns, and the others get a new operation.
 func (p *planner) withdrawStaleRecoveries() {
 	offline := p.offline()
 	isOffline := func(t target) bool {
@@ -324,7 +327,11 @@ func (p *planner) withdrawStaleRecoveries() {
 	for _, op := range p.operations {
 		isIdle := op.isUnsuccessful() || op.isLive() && op.Status.Phase == v1beta1.OperationAwaitingApproval
 		switch {
-		case !op.ours || op.Spec.Type != v1beta1.FixOfflineReplicas || !isIdle:
+		case !op.ours || op.Spec.Type != v1beta1.FixOfflineReplicas:
+		case !isIdle:
+			if back := returnedBrokers(p, op, isOffline); op.isLive() && len(back) > 0 {
+				p.withdraw(op, servingAgain+named(back))
+			}
 		case !slices.ContainsFunc(op.targets, isOffline):
 			p.withdraw(op, "online again: "+named(op.targets))
 		case op.Status.Phase == v1beta1.OperationFailed && p.isAnotherOutage(op):
@@ -369,6 +376,10 @@ func (p *planner) failedBrokers() []target {
 		}
 		if left := since.Add(outage.Limit(p.Cluster, outage.DefaultForBroker)).Sub(p.Now); left > 0 {
 			p.again(left)
+			continue
+		}
+		if why := whyExpectedBack(p, id); why != "" {
+			p.wait(CodeOffline, "broker %d %s", id, why)
 			continue
 		}
 		targets = append(targets, p.current(id))

@@ -332,7 +332,7 @@ func (p *planner) reportOwn() {
 		case !op.ours:
 		case !op.isFinished():
 			p.report(op)
-		case op.Status.Phase == v1beta1.OperationFailed && p.isOutstanding(op):
+		case op.Status.Phase == v1beta1.OperationFailed && !op.withdrawn && p.isOutstanding(op):
 			p.reportFailed(op)
 		}
 	}

@@ -3,7 +3,8 @@
 //  2. Recreate offline replicas, drain removed brokers and volumes until Kafka reports them empty, and rebalance once onto new ones.
 //  3. Delete old operations, raise the replication factor of internal topics, and report what is still pending.
 //
-// The package is pure: the operations are its only history. It does not repeat a failed operation, which has already used its retries.
+// The package is pure: the operations are its only history. A failed operation has used its retries, so it is repeated only if it lacked
+// brokers or room, and that has changed.
 package plan
 
 import (
@@ -30,6 +31,10 @@ type Facts struct {
 	OfflineSince time.Time
 	// Away maps the brokers in the spec that are down or crash-looping to the start of their outage.
 	Away map[int32]time.Time
+	// Recovering are those of Away that are recovering their logs.
+	Recovering []int32
+	// Shortages are those of the last plan.
+	Shortages Shortages
 	// HoldsData caches which brokers and volumes held data at the last query, so that they need not be queried again.
 	HoldsData map[string]bool
 	Now       time.Time
@@ -45,8 +50,9 @@ type Plan struct {
 	Waits []Wait
 	// Again is the requeue delay; zero for none.
 	Again time.Duration
-	// HoldsData is what this pass has learnt, for the next Facts.
+	// HoldsData and Shortages are what this pass has learnt, for the next Facts.
 	HoldsData map[string]bool
+	Shortages Shortages
 }
 
 // Creation is an operation to create.
@@ -92,7 +98,7 @@ const (
 	CodeKafkaUnreachable = "KafkaUnreachable"
 	// CodeNotRunning: a volume cannot be drained while its broker is down.
 	CodeNotRunning = "BrokerNotRunning"
-	// CodeOffline: a volume has failed, and may come back.
+	// CodeOffline: a volume or broker is offline, and may come back.
 	CodeOffline = "ReplicasOffline"
 	// CodeMoving: an operation is in progress.
 	CodeMoving = "Moving"
@@ -127,6 +133,7 @@ func Of(f Facts) Plan {
 	p.withdrawDisallowed()
 	switch {
 	case f.Kafka != nil:
+		retryShortages(p)
 		p.fixOfflineReplicas()
 		p.reportStuck()
 		p.removeBrokers()
@@ -168,7 +175,7 @@ func (p *planner) questions() Questions {
 			q.Kafka = q.Kafka || !p.isFirstSpec() || p.undo(v1beta1.AddBrokers, t) != ""
 		}
 	}
-	if p.isRemovalDue() {
+	if p.isRemovalDue() || len(shortOfCapacity(p)) > 0 {
 		for _, id := range p.brokerIDs() {
 			q.ask(id)
 		}

@@ -35,7 +35,7 @@ func newPlanner(f Facts) *planner {
 	p := &planner{
 		Facts: f, volumes: volumesOf(f.Cluster), status: map[int32]*v1beta1.NodeStatus{}, dirs: map[int32]map[string]*kafka.LogDir{},
 		replicas: map[int32]int{}, data: map[int32]int{}, kept: map[string]bool{},
-		plan: Plan{HoldsData: map[string]bool{}},
+		plan: Plan{HoldsData: map[string]bool{}, Shortages: f.Shortages},
 	}
 	for i := range f.Cluster.Status.Nodes {
 		node := &f.Cluster.Status.Nodes[i]

@@ -20,7 +20,8 @@ func (m *machine) isExpected(id int32) bool {
 	}
 	since, away := m.Away[id]
 	keepsReplicas := m.Cluster.KeepsReplicas || slices.Contains(m.Spared, id)
-	return !away || m.Now.Sub(since) < m.Cluster.Patience || keepsReplicas && m.spec().Type != v1beta1.FixOfflineReplicas
+	isReturning := m.Now.Sub(since) < m.Cluster.Patience || slices.Contains(m.Recovering, id)
+	return !away || isReturning || keepsReplicas && m.spec().Type != v1beta1.FixOfflineReplicas
 }
 
 // awaitsBroker waits for the brokers that must be running: the operation's targets, brokers that are temporarily down, and brokers

@@ -37,7 +37,7 @@ type Facts struct {
 	Queue []*v1beta1.CruiseControlOperation
 	// Emptied are the brokers of the spec that other operations keep empty.
 	Emptied []int32
-	// Spared are the brokers that are down and keep their replicas, because a user cancelled their FixOfflineReplicas.
+	// Spared are the brokers that are down and keep their replicas, because a volume is full or a user cancelled their FixOfflineReplicas.
 	Spared []int32
 	// Seen is Cruise Control's reported state.
 	Seen Seen
@@ -46,6 +46,8 @@ type Facts struct {
 	KafkaError error
 	// Away are the brokers of the spec that are down, and since when.
 	Away map[int32]time.Time
+	// Recovering are those of them that are recovering their logs.
+	Recovering []int32
 	// LogDirs of the brokers whose volumes matter.
 	LogDirs      map[int32][]kafka.LogDir
 	LogDirsError error
