@@ -492,9 +492,13 @@ func (x *executor) checkIntra() {
 	}
 }
 
+// diskState also ends the move of a replica that the broker no longer has, as Cruise Control's Executor does for a deleted topic.
 func diskState(cluster backend.Cluster, move planner.DiskMove) movementState {
 	b, alive := cluster.Brokers[move.Broker]
-	if !alive {
+	isAssigned := slices.ContainsFunc(cluster.Partitions, func(p backend.Partition) bool {
+		return p.TopicPartition == move.TopicPartition && slices.Contains(p.Replicas, move.Broker)
+	})
+	if !alive || !isAssigned {
 		return dead
 	}
 	state := inProgress
