@@ -84,6 +84,7 @@ func (r *run) engineRunsFor() time.Duration {
 
 // reassigns checks a reassignment against the invariants of the component that requests it.
 func (r *run) reassigns(program string, p *world.Partition, target []int32) {
+	r.checkCopyFits(p, target)
 	if program != world.CruiseControlManager {
 		r.assigns(p, target)
 		return

@@ -30,7 +30,7 @@ type kind struct {
 var kinds []kind
 
 func init() {
-	kinds = slices.Concat(machines, processes, storage, networks, userActions, teams, topicKinds, certificates, edits, commonEdits, interventions, claimKinds, moveKinds, alertKinds)
+	kinds = slices.Concat(machines, processes, storage, networks, userActions, teams, topicKinds, certificates, edits, commonEdits, interventions, claimKinds, moveKinds, alertKinds, loadKinds)
 }
 
 // pickKinds returns the kinds that happen in one run: about half of them, so that some things happen often in it, and others never. Tenants,

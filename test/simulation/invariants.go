@@ -146,12 +146,14 @@ func (r *run) watch() {
 	r.watchDisruptions()
 	r.watchClaims()
 	r.watchMoves()
+	r.Kafka.Opening = r.checkRoomToStart
 	r.Kafka.Unvoting = r.checkVoterRemoval
 	r.Kafka.Stray = func(id int32) {
 		r.check("brokers find the controllers").breaks("broker %d knows none of those that run", id)
 	}
 	r.World.Lost = r.loses
 	r.Every(5*time.Second, r.checkAuthorizer)
+	r.Every(20*time.Second, r.checkThrottles)
 	r.Every(20*time.Second, r.checkRecovery)
 	r.Every(20*time.Second, r.checkAddresses)
 	r.Every(20*time.Second, r.checkConnections)

@@ -33,6 +33,8 @@ type moving struct {
 	offsets *world.Partition
 	// isThrottledByHand means that a manual throttle is in place.
 	isThrottledByHand bool
+	// lastHeldBack is the replica that a throttle held back at the last check.
+	lastHeldBack string
 	// throttled are the operations that were sent to Cruise Control with a throttle.
 	throttled map[types.UID]bool
 	// storedAt is when the API server got the times in the status of operations that were still to come, by their microseconds.
@@ -209,7 +211,7 @@ func (r *run) goDownUnrepaired(e Event) {
 
 // isGivenUp reports whether an offline broker counts as failed, so that its replicas may be rebuilt elsewhere.
 func (r *run) isGivenUp(kc *v1beta1.KafkaCluster, id int32) bool {
-	if r.Now().Sub(r.Kafka.UnsteadyFrom(id)) < away {
+	if r.Now().Sub(r.Kafka.UnsteadyFrom(id)) < away || r.Kafka.Nodes[id].IsRecovering() {
 		return false
 	}
 	repair, noticed := cluster.Automation(kc).FixOfflineReplicas, r.specChangedAt.Add(soon)

@@ -149,7 +149,7 @@ func (k *Kafka) describeQuorum() kafka.Quorum {
 	for _, id := range slices.Sorted(maps.Keys(k.Nodes)) {
 		switch n := k.Nodes[id]; {
 		case k.isVoter(n), n.isFrozen:
-		case n.Runs() && n.findsLeader():
+		case (n.Runs() || n.IsRecovering()) && n.findsLeader():
 			quorum.Observers = append(quorum.Observers, kafka.QuorumReplica{ID: id, DirectoryID: n.directory, CaughtUpAgo: 300 * time.Millisecond})
 		case !n.Runs() && n.endedAt.After(k.electedAt) && k.Now().Sub(n.endedAt) < observerTimeout:
 			quorum.Observers = append(quorum.Observers, kafka.QuorumReplica{ID: id, DirectoryID: n.directory, CaughtUpAgo: k.Now().Sub(n.endedAt), Lag: 10})

@@ -107,6 +107,7 @@ const (
 func (w *World) AddBrokerManager() *Program {
 	return w.add(&Program{Name: BrokerManager, caches: controllers.CachedObjects(), controllers: func(l *life) []pass.Controller {
 		r := &kafkacluster.Reconciler{Client: l.client(true), Reader: l.client(false), Recorder: recorder{l}, Clients: clients{l}, Clock: l.clock(), ServerClock: servertime.New(l.client(true))}
+		r.PodLog = w.Kubernetes.podLog
 		topics := &kafkatopic.Reconciler{Client: r.Client, Reader: r.Reader, Recorder: r.Recorder, Clients: clients{l}, Clock: r.Clock}
 		w.Kafka.watchers = append(w.Kafka.watchers, func() {
 			for _, kc := range w.API.KindOf(&v1beta1.KafkaCluster{}).All() {

@@ -42,6 +42,8 @@ type Kafka struct {
 	Assigning func(p *Partition, target []int32)
 	// AssigningBy is Assigning with the name of the component.
 	AssigningBy func(program string, p *Partition, target []int32)
+	// Opening is called for each disk that a process starts on.
+	Opening func(d *Disk)
 	// MovingWithin is called before a component moves a replica to another log directory.
 	MovingWithin func()
 	// ReportsSizes makes replicas take up room on their disks. Cruise Control has sizes of its own.
@@ -132,7 +134,7 @@ func newKafka(w *World) *Kafka {
 		Moving: func(*Partition, []int32) {}, Assigning: func(*Partition, []int32) {},
 		AssigningBy: func(string, *Partition, []int32) {}, Touching: func(string, string, string) {}, Stray: func(int32) {},
 		Refusing: func(string, string, error) {}, Cancelling: func(*Partition) {}, Unvoting: func(int32) {},
-		MovingWithin: func() {}, futures: map[futureKey]*future{},
+		MovingWithin: func() {}, Opening: func(*Disk) {}, futures: map[futureKey]*future{},
 	}
 }
 
@@ -598,8 +600,13 @@ func (k *Kafka) survives(p *Partition) bool {
 // FailDisk breaks one of the disks of a broker for a while. Its replicas leave the in-sync ones; without the disk with the
 // metadata log, the broker ends (KIP-858; that the other disks serve on was measured with Kafka 4.3.1).
 func (k *Kafka) FailDisk(d *Disk, broken time.Duration) {
-	d.Broken, d.Failed = true, true
+	d.Broken = true
 	k.After(broken, func() { d.Broken = false })
+	k.takeOffline(d)
+}
+
+func (k *Kafka) takeOffline(d *Disk) {
+	d.Failed = true
 	for _, id := range slices.Sorted(maps.Keys(k.Nodes)) {
 		n := k.Nodes[id]
 		if !n.alive || !slices.Contains(slices.Collect(maps.Values(n.dirs)), d) {

@@ -39,6 +39,12 @@ type kubeletPod struct {
 	formatted bool
 	// stuck Pods have something that no process of Kafka gets past when it starts: a mount that does not answer, say.
 	stuck bool
+	// recoveredAt is when a long log recovery ends.
+	recoveredAt time.Time
+	// awaitsRoom is the mark of room.sh, which fails the startup probe.
+	awaitsRoom bool
+	// log is what the current process has said about full disks.
+	log string
 	// missing is an object that the Pod mounts but that does not exist.
 	missing string
 	// mounted says that the Pod has all its volumes, until the worker node restarts: the kubelet keeps what it has mounted.
@@ -92,6 +98,7 @@ func (p *kubeletPod) reportContainer(ready bool, state, last corev1.ContainerSta
 		}
 		s.ContainerStatuses = []corev1.ContainerStatus{{
 			Name: p.Spec.Containers[0].Name, ContainerID: string(p.UID) + "-" + strconv.Itoa(restarts), Ready: ready, State: state, LastTerminationState: last, RestartCount: int32(restarts),
+			Started: new(state.Running != nil && !p.awaitsRoom),
 		}}
 	})
 }
@@ -112,6 +119,9 @@ func terminated(code int32, reason, message string) corev1.ContainerState {
 func (p *kubeletPod) last() corev1.ContainerState {
 	if p.ends == 0 {
 		return corev1.ContainerState{}
+	}
+	if strings.HasPrefix(p.lastWords, fullPrefix) {
+		return terminated(exitFull, "Error", p.lastWords)
 	}
 	return terminated(1, "Error", p.lastWords)
 }
@@ -151,7 +161,10 @@ func (k *Kubernetes) start(uid types.UID) {
 		k.After(time.Second, func() { k.start(uid) })
 		return
 	}
-	p.startedAt = k.Now()
+	if p.waitForRoom() {
+		return
+	}
+	p.startedAt, p.log = k.Now(), ""
 	if dir := p.blankLogDir(); dir != "" {
 		p.exited(exitBlank, dir+" has lost its data")
 		return

@@ -163,7 +163,7 @@ func (k *Kafka) start(p *kubeletPod) *Node {
 	if n.recovers {
 		starting += k.Between(0, 90*time.Second)
 	}
-	k.After(starting, n.started)
+	k.After(starting+p.recoveryLeft(), n.started)
 	return n
 }
 
@@ -205,6 +205,7 @@ func (n *Node) prepare(config, env map[string]string) string {
 			delete(n.dirs, path)
 			return "there is nothing at " + path
 		}
+		n.Opening(n.dirs[path])
 		n.dirs[path].Failed = n.dirs[path].Broken
 		n.dirs[path].noteLogDirs(n.paths, env)
 		if other := n.dirs[path].clusterID; other != "" && other != env["CLUSTER_ID"] {
@@ -573,6 +574,17 @@ func (n *Node) StartForEver() {
 	n.pod.stuck = true
 	n.crash("killed")
 }
+
+// RecoverSlowly ends the process. The next one in the same Pod takes so long to recover its logs.
+func (n *Node) RecoverSlowly(d time.Duration) {
+	n.pod.recoveredAt = n.Now().Add(d)
+	n.crash("killed")
+}
+
+// IsRecovering reports whether the process is in a long log recovery, during which it follows the quorum (TestOutages in test/e2e).
+func (n *Node) IsRecovering() bool { return n != nil && n.alive && n.pod.recoveryLeft() > 0 }
+
+func (p *kubeletPod) recoveryLeft() time.Duration { return max(0, p.recoveredAt.Sub(p.Now())) }
 
 func (n *Node) crash(why string) {
 	if n.Runs() {
