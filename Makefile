@@ -225,7 +225,7 @@ test-oldest:
 	@if command -v micromamba > /dev/null; then KUBEBUILDER_ASSETS= $(MAKE) --no-print-directory test-api KUBERNETES_VERSION=$(OLDEST_KUBERNETES); \
 	else echo 'NOT TESTED: Kubernetes $(OLDEST_KUBERNETES), which needs micromamba. `make test-full PART=kubernetes` requires it.'; fi
 test-smoke:
-	@$(MAKE) --no-print-directory test-e2e E2E_FLAGS='-test.run "^(TestOrders|TestBusy)$$$$"'
+	@$(MAKE) --no-print-directory test-e2e E2E_FLAGS='-test.run "^(TestOrders|TestFullVolume|TestBusy)$$$$"'
 
 .PHONY: lint
 lint: ## Run the linters, which also enforce the import rules.

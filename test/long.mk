@@ -11,7 +11,7 @@ $(BIN)/traefik-%/bin/traefik:
 ##@ Test it at length
 
 # The parts of test-full. Each takes less than an hour and runs alone.
-PARTS := unit race security kafka cert-manager kubernetes e2e busy rebalancing tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle brake model fleet migration adoption recovery mishaps chaos quick-start helm olm upgrade first-format
+PARTS := unit race security kafka cert-manager kubernetes e2e busy rebalancing tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle full-volumes brake model fleet migration adoption recovery mishaps chaos quick-start helm olm upgrade first-format
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
 
 .PHONY: test-full
@@ -87,6 +87,8 @@ full-alerts: # A million fuzzed payloads, and real Prometheus alerts that scale 
 	$(call full_e2e,TestAlerts)
 full-lifecycle: old-kafka # Deletion, interrupted creation, a quorum that cannot form, and full disks.
 	$(call full_e2e,TestDeletionKeepsOrDeletesData|TestManagerIsKilledDuringCreation|TestQuorumCannotForm|TestDiskIsFull|TestBrokerGrows|TestMetadataLoss,E2E_TARS=$(OLD_KAFKA_TAR))
+full-full-volumes: # Volumes fill to the last block and are left alone for five minutes. One cannot grow.
+	$(call full_e2e,TestFullVolumesAreLeftAlone|TestReserveIsReleased)
 full-brake: # Producers try to fill a volume.
 	$(call full_e2e,TestDiskBrake)
 full-model: # The stories of the simulation, with the real Kafka.
