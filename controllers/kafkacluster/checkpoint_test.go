@@ -37,6 +37,14 @@ func (w *world) expectIntact(when string, want metav1.ConditionStatus) {
 	}
 }
 
+func (w *world) acceptLoss() {
+	w.Helper()
+	_, consent, _ := strings.Cut(w.condition("orders", v1beta1.ConditionReady).Message, v1beta1.AnnotationAcceptMetadataLoss+"=")
+	kc := w.Cluster("orders")
+	kc.Annotations = map[string]string{v1beta1.AnnotationAcceptMetadataLoss: consent}
+	w.Must(w.Client.Update(w, kc))
+}
+
 func TestMetadataLossNeedsConsent(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -56,10 +64,7 @@ func TestMetadataLossNeedsConsent(t *testing.T) {
 	w.commit(1, time.Minute)
 	w.expectIntact("after a snapshot", metav1.ConditionFalse)
 
-	_, consent, _ := strings.Cut(w.condition("orders", v1beta1.ConditionReady).Message, v1beta1.AnnotationAcceptMetadataLoss+"=")
-	kc := w.Cluster("orders")
-	kc.Annotations = map[string]string{v1beta1.AnnotationAcceptMetadataLoss: consent}
-	w.Must(w.Client.Update(w, kc))
+	w.acceptLoss()
 	w.commit(1, time.Minute)
 	w.expectIntact("after the consent", metav1.ConditionTrue)
 
@@ -74,13 +79,20 @@ func TestMetadataLossHoldsRemovals(t *testing.T) {
 	w.started()
 	w.commit(10, 0)
 	w.eraseMetadata()
-	w.kafka.Edit(func(s *kafkafake.State) { s.LogDirs[102] = []kafka.LogDir{{Path: "/var/lib/kafka/a/kafka-logs"}} })
+	w.reportSpecVolumes()
 	w.edit("orders", dropNode(102))
 	for range 4 {
 		w.commit(1, time.Minute)
 	}
 	if w.isStopped("orders-102") {
 		t.Error("a broker is removed whose replicas Kafka has forgotten")
+	}
+	w.acceptLoss()
+	for range 4 {
+		w.commit(1, time.Minute)
+	}
+	if !w.isStopped("orders-102") {
+		t.Errorf("the broker stays after the consent: %s", w.waits())
 	}
 }
 

@@ -17,11 +17,21 @@ import (
 	"koperator.dev/koperator/internal/testenv"
 )
 
+// reportSpecVolumes gives the fake brokers the log directory of the spec, because no other one receives replicas.
+func (w *world) reportSpecVolumes() {
+	w.kafka.Edit(func(s *kafkafake.State) {
+		for _, dirs := range s.LogDirs {
+			dirs[0].Path = cluster.LogDir(volumeA)
+		}
+	})
+}
+
 // Topics get the replicas that they should have. Where there is Cruise Control, that is its task.
 func TestReplicationFactorChanges(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.started()
+	w.reportSpecVolumes()
 	w.kafka.AddTopic("clicks", 1, []int32{100}, []int32{101})
 	w.kafka.AddTopic("views", 1, []int32{100})
 	topic := &v1beta1.KafkaTopic{
