@@ -85,6 +85,7 @@ var steps = []reconcile.Step[*scope]{
 	{Name: "rolling out Cruise Control", Run: (*scope).rollOut},
 	{Name: "deleting objects", Run: (*scope).deleteObjects},
 	{Name: "releasing the grant", Run: (*scope).releaseGrant},
+	{Name: "updating throttles", Run: (*scope).updateThrottles},
 	{Name: "planning operations", Run: (*scope).planOperations},
 	{Name: "changing replication factors", Run: (*scope).changeReplication},
 	{Name: "scheduling rebalances", Run: (*scope).scheduleRebalances},

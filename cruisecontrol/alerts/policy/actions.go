@@ -91,6 +91,7 @@ func objectFor(kc *v1beta1.KafkaCluster, a *v1beta1.KafkaAdjustment) (Object, er
 		if op.Spec, err = operationFor(action, labels); err != nil {
 			return nil, err
 		}
+		op.Annotations[v1beta1.AnnotationInheritedThrottle] = "" // the action sets its own throttle
 	}
 	if cluster.Engine(kc) == "" {
 		return nil, errNoEngine
