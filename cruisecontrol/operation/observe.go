@@ -344,6 +344,9 @@ func (s *scope) askKafka(ctx context.Context, needs machine.Needs) {
 	if needs.AllLogDirs {
 		brokers = running(s.facts.Kafka)
 	}
+	if needs.SkipsFenced {
+		brokers = slices.DeleteFunc(brokers, func(id int32) bool { return !s.facts.Kafka.Serves(id) })
+	}
 	if len(brokers) > 0 && s.facts.LogDirs == nil && s.facts.LogDirsError == nil {
 		s.facts.LogDirs, s.facts.LogDirsError = s.session.Kafka().LogDirs(ctx, brokers)
 		s.measure()
