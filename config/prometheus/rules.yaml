@@ -163,11 +163,12 @@ spec:
       expr: |
         max by (namespace, name, cluster, type) (koperator_operation_phase{phase="Executing"}) == 1
         unless on (namespace, name) max by (namespace, name) (changes(koperator_operation_moved_bytes[1h])) > 0
+        or max by (namespace, name, cluster, type) (koperator_operation_stalled) == 1
       for: 1h
       labels: {severity: warning}
       annotations:
-        summary: "CruiseControlOperation {{ $labels.namespace }}/{{ $labels.name }} ({{ $labels.type }}) of KafkaCluster {{ $labels.cluster }} has not moved any data for an hour"
-        description: "Possible causes are an offline broker or a low throttle: see the Stalled condition. A large partition counts as progress only after it has moved completely."
+        summary: "CruiseControlOperation {{ $labels.namespace }}/{{ $labels.name }} ({{ $labels.type }}) of KafkaCluster {{ $labels.cluster }} has made no progress for an hour"
+        description: "Possible causes are an offline broker or a low throttle: see the Stalled condition."
         runbook: docs/runbooks.md#cruisecontroloperationstalled
     - alert: CruiseControlOperationLeavesTraces
       expr: max by (namespace, name, cluster, type) (koperator_operation_phase{phase="Cleaning"}) == 1

@@ -24,7 +24,7 @@ var (
 		"Data that the current attempt of a CruiseControlOperation has moved.",
 		"namespace", "name", "cluster", "type")
 	stalledMetric = table.Gauge("koperator_operation_stalled",
-		"1 while a CruiseControlOperation's Stalled condition is True.",
+		"1 while an executing CruiseControlOperation is stalled.",
 		"namespace", "name", "cluster", "type")
 	attemptsMetric = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "koperator_operation_requests_total",
@@ -45,8 +45,13 @@ func setMetrics(op *v1beta1.CruiseControlOperation) {
 		series.Add(progressMetric, float64(p.Percent)/100, cluster, kind)
 		series.Add(movedMetric, float64(p.DataMoved), cluster, kind)
 	}
+	isMoving := op.Status.Phase == v1beta1.OperationExecuting || op.Status.Phase == v1beta1.OperationRecovering
+	var stalled float64
 	if meta.IsStatusConditionTrue(op.Status.Conditions, v1beta1.ConditionStalled) {
-		series.Add(stalledMetric, 1, cluster, kind)
+		stalled = 1
+	}
+	if isMoving {
+		series.Add(stalledMetric, stalled, cluster, kind)
 	}
 	table.Set(types.NamespacedName{Namespace: op.Namespace, Name: op.Name}, series)
 }

@@ -268,6 +268,13 @@ CruiseControlOperationStalled:
     'koperator_operation_phase{namespace="kafka", name="add", cluster="orders", type="AddBrokers", phase="Executing"}': 1+0x60
     'koperator_operation_moved_bytes{namespace="kafka", name="add", cluster="orders", type="AddBrokers"}': 5+0x60
   fires: {namespace: kafka, name: add, cluster: orders, type: AddBrokers}
+- name: a copy grows but falls behind
+  at: 1h
+  series:
+    'koperator_operation_phase{namespace="kafka", name="add", cluster="orders", type="AddBrokers", phase="Executing"}': 1+0x60
+    'koperator_operation_moved_bytes{namespace="kafka", name="add", cluster="orders", type="AddBrokers"}': 5+1x60
+    'koperator_operation_stalled{namespace="kafka", name="add", cluster="orders", type="AddBrokers"}': 1+0x60
+  fires: {namespace: kafka, name: add, cluster: orders, type: AddBrokers}
 - name: data moves slowly
   at: 2h
   series:
