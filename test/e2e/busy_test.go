@@ -50,6 +50,10 @@ func newBusy(t *testing.T) *busy {
 // evictDuringMove evicts a broker while an operation reassigns partitions, and waits until it is back.
 func (b *busy) evictDuringMove(t *testing.T, watch *operationWatch, id int32) {
 	t.Helper()
+	b.clients.waitWritable(t, patienceOfStart, "an operation to execute", func(context.Context) (string, bool) {
+		op, seen := watch.find(func(op *v1beta1.CruiseControlOperation) bool { return op.Status.Phase == v1beta1.OperationExecuting })
+		return seen, op != nil
+	})
 	b.waitForReceiver(t)
 	before := b.evictWhenAllowed(t, id)
 	if op, seen := watch.find(func(op *v1beta1.CruiseControlOperation) bool { return op.Status.Phase == v1beta1.OperationSucceeded }); op != nil {

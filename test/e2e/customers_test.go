@@ -19,6 +19,10 @@ import (
 // paceOfCustomers leaves something of two cores for the brokers.
 const paceOfCustomers = 50 * time.Millisecond
 
+// javaTimeouts add up to the 30 seconds of Kafka's own producer. With shorter ones, a slow machine makes clients reconnect, and their TLS
+// handshakes slow it further.
+var javaTimeouts = []kgo.Opt{kgo.ProduceRequestTimeout(15 * time.Second), kgo.RequestTimeoutOverhead(15 * time.Second)}
+
 // patient prepares a cluster for a machine with more to do than it can: there are fewer logs to load, and who is slow for seconds is not
 // taken for dead.
 func patient(kc *v1beta1.KafkaCluster) *v1beta1.KafkaCluster {
@@ -64,7 +68,7 @@ type stream struct {
 // serve starts light traffic on two topics that keep their records. Each has a partition per broker, with three replicas.
 func (c *testCluster) serve(t *testing.T, story string) *customers {
 	t.Helper()
-	cu := &customers{testCluster: c, kafka: c.dial(t)}
+	cu := &customers{testCluster: c, kafka: c.dial(t, javaTimeouts...)}
 	cu.stopped, cu.stop = context.WithCancel(context.Background())
 	t.Cleanup(cu.stop)
 	cu.streams = []*stream{
@@ -83,6 +87,7 @@ func (c *testCluster) serve(t *testing.T, story string) *customers {
 // begin starts a stream's producer and consumer group. The options apply to both.
 func (cu *customers) begin(t *testing.T, s *stream, pace time.Duration, options ...kgo.Opt) {
 	t.Helper()
+	options = append(options, javaTimeouts...)
 	consumer := []kgo.Opt{kgo.ConsumerGroup(s.topic), kgo.ConsumeTopics(s.topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchMaxWait(time.Second)}
 	s.reader = readAlong(cu.stopped, cu.dial(t, append(consumer, options...)...))
 	producer := append(producing(s.topic), kgo.ProducerBatchCompression(kgo.NoCompression()))
@@ -212,7 +217,7 @@ func inspect(ctx context.Context, cl *kgo.Client) *inspector {
 }
 
 func (in *inspector) look(ctx context.Context, cl *kgo.Client) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, patienceOfKafka)
 	defer cancel()
 	metadata, err := describeTopics(ctx, cl)
 	in.mu.Lock()
