@@ -88,7 +88,7 @@ full-alerts: # A million fuzzed payloads, and real Prometheus alerts that scale 
 full-lifecycle: old-kafka # Deletion, interrupted creation, a quorum that cannot form, and full disks.
 	$(call full_e2e,TestDeletionKeepsOrDeletesData|TestManagerIsKilledDuringCreation|TestQuorumCannotForm|TestDiskIsFull|TestBrokerGrows|TestMetadataLoss,E2E_TARS=$(OLD_KAFKA_TAR))
 full-full-volumes: # Volumes fill to the last block and are left alone for five minutes. One cannot grow.
-	$(call full_e2e,TestFullVolumesAreLeftAlone|TestReserveIsReleased)
+	$(call full_e2e,TestFullVolumeWith.*|TestReserveIsReleased)
 full-brake: # Producers try to fill a volume.
 	$(call full_e2e,TestDiskBrake)
 full-model: # The stories of the simulation, with the real Kafka.

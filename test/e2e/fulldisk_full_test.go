@@ -20,33 +20,33 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// Full volumes are left alone for longer than any retry takes.
-func TestFullVolumesAreLeftAlone(t *testing.T) {
+// leftAlone is longer than any retry of a full volume takes.
+const leftAlone = 5 * time.Minute
+
+func TestFullVolumeWithOneNode(t *testing.T) {
 	t.Parallel()
-	const alone = 5 * time.Minute
-	t.Run("OneNode", func(t *testing.T) {
-		t.Parallel()
-		startFilling(t, combinedCluster(t, 0), dataVolume).survivesFor(t, alone)
+	startFilling(t, combinedCluster(t, 0), dataVolume).survivesFor(t, leftAlone)
+}
+
+func TestFullVolumeWithThreeCombinedNodes(t *testing.T) {
+	t.Parallel()
+	kc := combinedCluster(t, 0, 1, 2)
+	kc.Spec.Config["metadata.log.max.snapshot.interval.ms"] = "10000"
+	c := startFilling(t, kc, dataVolume)
+	waitFor(t, patience, "a metadata snapshot", func(ctx context.Context) (string, bool) {
+		out, err := c.shell(ctx, "ls /var/lib/kafka/a/kafka-logs/__cluster_metadata-0/*[1-9]*-*.checkpoint")
+		return fmt.Sprint(out, err), err == nil
 	})
-	t.Run("ThreeCombinedNodes", func(t *testing.T) {
-		t.Parallel()
-		kc := combinedCluster(t, 0, 1, 2)
-		kc.Spec.Config["metadata.log.max.snapshot.interval.ms"] = "10000"
-		c := startFilling(t, kc, dataVolume)
-		waitFor(t, patience, "a metadata snapshot", func(ctx context.Context) (string, bool) {
-			out, err := c.shell(ctx, "ls /var/lib/kafka/a/kafka-logs/__cluster_metadata-0/*[1-9]*-*.checkpoint")
-			return fmt.Sprint(out, err), err == nil
-		})
-		c.survivesFor(t, alone)
-	})
-	t.Run("TwoVolumes", func(t *testing.T) {
-		t.Parallel()
-		kc := newCluster("shop", newNamespace(t), []int32{0}, []int32{100, 101})
-		kc.Spec.Config = v1beta1.Config{"min.insync.replicas": "2"}
-		kc.Spec.NodeGroups[1].MetadataVolume = dataVolume
-		kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "256Mi"), volume(extraVolume, smallVolume)}
-		startFilling(t, kc, extraVolume).survivesFor(t, alone)
-	})
+	c.survivesFor(t, leftAlone)
+}
+
+func TestFullVolumeWithTwoVolumes(t *testing.T) {
+	t.Parallel()
+	kc := newCluster("shop", newNamespace(t), []int32{0}, []int32{100, 101})
+	kc.Spec.Config = v1beta1.Config{"min.insync.replicas": "2"}
+	kc.Spec.NodeGroups[1].MetadataVolume = dataVolume
+	kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "256Mi"), volume(extraVolume, smallVolume)}
+	startFilling(t, kc, extraVolume).survivesFor(t, leftAlone)
 }
 
 // shell runs a command in the container of node 0.
