@@ -1229,8 +1229,8 @@ spec:
                     type: integer
                   resources:
                     description: |-
-                      CPU and memory for the Envoy container. Envoy runs one worker thread per CPU in the limit (--concurrency), or two
-                      if there is no limit.
+                      CPU and memory for the Envoy container. Envoy runs one worker thread per CPU in the limit (--concurrency).
+                      Without a limit, it runs one per requested CPU, and at least two.
                     properties:
                       claims:
                         description: |-

@@ -353,15 +353,15 @@ spec:
     - alert: CruiseControlOperationStalled
       annotations:
         description: 'Possible causes are an offline broker or a low throttle: see
-          the Stalled condition. A large partition counts as progress only after it
-          has moved completely.'
+          the Stalled condition.'
         runbook: docs/runbooks.md#cruisecontroloperationstalled
         summary: CruiseControlOperation {{ $labels.namespace }}/{{ $labels.name }}
-          ({{ $labels.type }}) of KafkaCluster {{ $labels.cluster }} has not moved
-          any data for an hour
+          ({{ $labels.type }}) of KafkaCluster {{ $labels.cluster }} has made no progress
+          for an hour
       expr: |
         max by (namespace, name, cluster, type) (koperator_operation_phase{phase="Executing"}) == 1
         unless on (namespace, name) max by (namespace, name) (changes(koperator_operation_moved_bytes[1h])) > 0
+        or max by (namespace, name, cluster, type) (koperator_operation_stalled) == 1
       for: 1h
       labels:
         severity: warning
@@ -599,6 +599,19 @@ spec:
           or (rate(kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total{kafka_cr!=""}[5m]) and kafka_server_kafkaserver_brokerstate)
         ) / 1e9 < 0.2
         unless max by (namespace, kafka_cr) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
+      for: 15m
+      labels:
+        severity: warning
+    - alert: KafkaNetworkThreadsBusy
+      annotations:
+        description: These threads also do the TLS encryption. Raise num.network.threads,
+          or add CPU.
+        runbook: docs/runbooks.md#kafkanetworkthreadsbusy
+        summary: A network thread of node {{ $labels.brokerId }} of KafkaCluster {{
+          $labels.namespace }}/{{ $labels.kafka_cr }} is busy more than 80% of the
+          time
+      expr: min by (namespace, kafka_cr, brokerId) (avg_over_time(kafka_network_processor_idlepercent{kafka_cr!=""}[5m]))
+        < 0.2
       for: 15m
       labels:
         severity: warning

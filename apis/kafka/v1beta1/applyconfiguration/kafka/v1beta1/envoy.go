@@ -23,8 +23,8 @@ type EnvoyApplyConfiguration struct {
 	// Set to true if an autoscaler, such as a HorizontalPodAutoscaler, manages the number of proxies. `replicas` is
 	// then only the initial count.
 	Autoscaled *bool `json:"autoscaled,omitempty"`
-	// CPU and memory for the Envoy container. Envoy runs one worker thread per CPU in the limit (--concurrency), or two
-	// if there is no limit.
+	// CPU and memory for the Envoy container. Envoy runs one worker thread per CPU in the limit (--concurrency).
+	// Without a limit, it runs one per requested CPU, and at least two.
 	Resources *v1.ResourceRequirements `json:"resources,omitempty"`
 	// Maximum number of open connections per proxy, across all listeners. Defaults to 50000.
 	MaxConnections *int64 `json:"maxConnections,omitempty"`
