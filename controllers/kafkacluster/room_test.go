@@ -94,10 +94,9 @@ func TestFullVolumeIsNotRetried(t *testing.T) {
 	w.expectRoom("", "orders-101")
 }
 
-func TestReserveIsReleasedAndRestored(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.started()
+// releaseReserve fills broker 102's volume, and starts the broker on its reserve.
+func (w *world) releaseReserve() {
+	w.Helper()
 	w.awaitRoom(false)
 	pvc := testenv.Get(w.World, "orders-102-a", &corev1.PersistentVolumeClaim{})
 	pvc.Annotations[inventory.AnnotationReleaseReserve] = "yes"
@@ -106,11 +105,31 @@ func TestReserveIsReleasedAndRestored(t *testing.T) {
 	w.play()
 	w.passAndPlay(1)
 	if got := desired.ReleasedReserves(w.pod("orders-102")); !slices.Equal(got, []string{volumeA}) {
-		t.Fatalf("the next Pod releases %v", got)
+		w.Fatalf("the next Pod releases %v", got)
 	}
 	w.kafka.Start(102)
 	w.useVolume(98)
 	w.expectRoom("using its reserve, so producers are throttled to 64Ki", "")
+}
+
+func TestSpentReserveEndsThrottle(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.releaseReserve()
+	w.awaitRoom(false)
+	w.useVolume(100)
+	w.expectRoom("it has no reserve left", "")
+	if got := testenv.Get(w.World, "orders", &v1beta1.KafkaCluster{}).Status.DiskBrake; got != nil {
+		t.Errorf("the other brokers' producers are still throttled: %s", got.Message)
+	}
+}
+
+func TestReserveIsReleasedAndRestored(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.releaseReserve()
 	w.useVolume(60)
 	w.pass("orders")
 	w.useVolume(60)

@@ -51,11 +51,11 @@ func (p Pass) Brake(ctx context.Context) (_ *v1beta1.DiskBrakeStatus, err error)
 
 func isServingBroker(n *snapshot.Node) bool { return n.Broker && n.State.Serves() }
 
-// reserveBrake returns the strictest brake that a released reserve needs, or nil.
+// reserveBrake returns the strictest brake that a released reserve needs, or nil. A spent one needs none: nothing writes to its volume.
 func (p Pass) reserveBrake() (strictest *v1beta1.DiskBrakeStatus) {
 	for _, n := range p.Nodes {
 		for _, v := range n.Claimed {
-			if !n.Broker || !v.Reserve().Released {
+			if !n.Broker || !v.Reserve().Released || n.HasSpentReserve(v) {
 				continue
 			}
 			if status := brake.ForReserve(n.ID, v.Name, v.Reserve().Bytes); strictest == nil || status.Rate() < strictest.Rate() {

@@ -61,6 +61,11 @@ func (n *Node) GainsRoom(v *Volume) bool {
 	return v.Reserve().Released && !slices.Contains(n.Running.ReleasedReserves, v.Name) || n.pendingResize(v) != nil
 }
 
+// HasSpentReserve reports whether a volume is full although its reserve, if it had one, has been released.
+func (n *Node) HasSpentReserve(v *Volume) bool {
+	return slices.Contains(n.Running.ReleasedReserves, v.Name) && slices.Contains(n.FullVolumes(), v)
+}
+
 // StaysFull returns a volume that would keep the node's next Pod from starting Kafka, or nil.
 func (n *Node) StaysFull() *Volume {
 	for _, v := range n.FullVolumes() {

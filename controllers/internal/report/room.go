@@ -38,6 +38,8 @@ func howToMakeRoom(n *snapshot.Node, v *inventory.Volume) string {
 		return "it has not grown, so see the condition " + v1beta1.ConditionStorageReady + " and docs/storage.md"
 	case v.IsGrowing():
 		return "it is growing to " + new(v.Requested()).String()
+	case n.HasSpentReserve(v):
+		return "it has no reserve left, so raise its size, or see docs/storage.md"
 	}
 	return "raise its size"
 }
