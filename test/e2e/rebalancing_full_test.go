@@ -22,6 +22,14 @@ import (
 // rebalancingThrottle, in bytes per second, makes a move last long enough to interrupt it: each broker holds 48 MiB of cargo.
 const rebalancingThrottle = 512 << 10
 
+const (
+	movesPerBroker = 2
+	// hotPartitionRate is what each partition of the two hot topics takes.
+	hotPartitionRate = writesPerThrottle * rebalancingThrottle / (2 * hotPartitions)
+	// maxFollowerRate adds the busiest broker's moving partitions to the throttle, with a quarter of headroom.
+	maxFollowerRate = rebalancingThrottle + movesPerBroker*hotPartitionRate*5/4
+)
+
 var rebalancedCargo = []string{cargoTopic, cargoTopic + "-2"}
 
 // rebalanced is a cluster with the built-in rebalancer.
@@ -34,8 +42,10 @@ func TestRebalancing(t *testing.T) {
 	kc := newCluster("rebalanced", newNamespace(t), []int32{0}, []int32{100, 101, 102})
 	kc.Spec.Rebalancing = &v1beta1.Automation{OperationPace: v1beta1.OperationPace{
 		ReplicationThrottle: resource.NewQuantity(rebalancingThrottle, resource.BinarySI),
-		Concurrency:         &v1beta1.OperationConcurrency{PerBroker: 2},
+		Concurrency:         &v1beta1.OperationConcurrency{PerBroker: movesPerBroker},
 	}}
+	// Kafka applies no retention for 30 seconds after a restart, so the hot topics more than double.
+	kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "512Mi")}
 	t.Logf("starting Kafka %s", kc.Spec.Version)
 	r := rebalanced{&depot{testCluster: startBusy(t, kc, 3, 3), replicas: 3}}
 	r.kafka = r.dial(t)
@@ -78,9 +88,8 @@ func (r rebalanced) scaleUp(t *testing.T) {
 	r.requireProgressShown(t, op)
 	waitFor(t, time.Minute, "the throttle to be set", func(ctx context.Context) (string, bool) {
 		rate, err := tryBrokerConfig(ctx, r.kafka, op.Spec.Brokers[0], "follower.replication.throttled.rate")
-		// Kafka's rate also covers the writes to the moving partitions.
 		bytes, _ := strconv.Atoi(rate)
-		return fmt.Sprintf("%q, %v", rate, err), bytes >= rebalancingThrottle && bytes <= (1+writesPerThrottle)*rebalancingThrottle
+		return fmt.Sprintf("%q, %v", rate, err), bytes >= rebalancingThrottle && bytes <= maxFollowerRate
 	})
 	r.killManager(t)
 
@@ -273,7 +282,7 @@ func (in *inflow) requireThrottled(t *testing.T) {
 	t.Helper()
 	in.stop()
 	in.done.Wait()
-	allowed := func(period time.Duration) int64 { return int64(rebalancingThrottle*(11+1.5*period.Seconds())) + 4<<20 }
+	allowed := func(period time.Duration) int64 { return int64(maxFollowerRate*(11+period.Seconds())) + 1<<20 }
 	for _, id := range sorted(in.samples) {
 		samples := in.samples[id]
 		if len(samples) == 0 || samples[len(samples)-1].bytes-samples[0].bytes <= allowed(0) {
