@@ -15,6 +15,7 @@ import (
 	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -32,6 +33,8 @@ func TestFullVolumeWithThreeCombinedNodes(t *testing.T) {
 	t.Parallel()
 	kc := combinedCluster(t, 0, 1, 2)
 	kc.Spec.Config["metadata.log.max.snapshot.interval.ms"] = "10000"
+	// When the cluster is deleted, the last node would wait five minutes for a quorum.
+	kc.Spec.PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec": {"terminationGracePeriodSeconds": 20}}`)}
 	c := startFilling(t, kc, dataVolume)
 	waitFor(t, patience, "a metadata snapshot", func(ctx context.Context) (string, bool) {
 		out, err := c.shell(ctx, "ls /var/lib/kafka/a/kafka-logs/__cluster_metadata-0/*[1-9]*-*.checkpoint")

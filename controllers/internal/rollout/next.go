@@ -14,6 +14,7 @@ import (
 func Next(facts Facts) Plan {
 	p := newPlanner(facts)
 	p.sweep()
+	p.breakDeadlock()
 	slices.SortStableFunc(p.candidates, func(a, b *state) int { return a.healingRank() - b.healingRank() })
 	for _, c := range p.candidates {
 		p.decide(c)

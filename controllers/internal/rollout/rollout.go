@@ -95,6 +95,8 @@ type Node struct {
 	Urgent bool
 	// TriesDisk: the restart is urgent only to retry a failed disk, so Facts.Protect still blocks it.
 	TriesDisk bool
+	// HasRoomAgain: that disk was merely full, and the restart brings it back.
+	HasRoomAgain bool
 	// Expires: the node's certificate expires within days, so its restart does not wait for nodes that stay down.
 	Expires bool
 

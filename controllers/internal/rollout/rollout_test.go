@@ -577,6 +577,30 @@ func TestBrokersThatWaitForEachOthersDisks(t *testing.T) {
 	}
 }
 
+func TestBrokersWhoseVolumesHaveFilledTogether(t *testing.T) {
+	for name, c := range map[string]struct {
+		change   func(*Facts)
+		restarts int
+	}{
+		"partitions refuse writes":  {func(*Facts) {}, 1},
+		"all partitions work":       {func(f *Facts) { f.Partitions[0].MinISR, f.Partitions[1].MinISR = 1, 1 }, 0},
+		"the spec forbids outages":  {func(f *Facts) { f.Protect = true }, 0},
+		"a third broker is lagging": {func(f *Facts) { f.partition(100, 2, list(100, 101, 102), list(100, 101)) }, 0},
+	} {
+		facts := healthy()
+		facts.partition(100, 2, list(100, 101), list(100))
+		facts.partition(101, 2, list(100, 101), list(101))
+		facts.Partitions[0].Offline, facts.Partitions[1].Offline = list(101), list(100)
+		for _, id := range list(100, 101) {
+			facts.node(id).Reason, facts.node(id).HasRoomAgain = "a volume has grown", true
+		}
+		c.change(&facts)
+		if plan := Next(facts); len(plan.Restart) != c.restarts {
+			t.Errorf("%s: got %+v", name, plan)
+		}
+	}
+}
+
 // Whoever evicts a Pod asks nobody but the disruption budget, which has to know what depends on the node.
 func TestNeededNodes(t *testing.T) {
 	facts := healthy()

@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"fmt"
+	"slices"
 
 	"koperator.dev/koperator/controllers/internal/brake"
 	"koperator.dev/koperator/controllers/internal/nodestate"
@@ -31,4 +32,33 @@ func fullHold(n *snapshot.Node) Hold {
 		return Hold{nodestate.ReasonVolumeFull, fmt.Sprintf("volume %s is full, so Kafka would not start again: raise its size", v.Name)}
 	}
 	return Hold{}
+}
+
+// breakDeadlock lets one broker restart whose full volume has room again, although others with a failed disk need its replicas. Volumes
+// tend to fill together, and a brief outage of those partitions is better than a permanent one of its own.
+func (p *planner) breakDeadlock() {
+	for _, c := range p.candidates {
+		if c.HasRoomAgain && c.Held.Code == "" && !p.Protect && p.waitsInACircle(c) && p.endsOutage(c) {
+			c.blocked, c.heals = tally{}, true
+			return
+		}
+	}
+}
+
+// endsOutage reports whether a partition on the broker's failed disk refuses writes, and only other failed disks make its stop harmful.
+func (p *planner) endsOutage(c *state) (ends bool) {
+	serves := func(id int32) bool { s := p.state(id); return s != nil && s.State.Serves() }
+	for i := range p.Partitions {
+		partition := &p.Partitions[i]
+		if !slices.Contains(partition.Replicas, c.ID) {
+			continue
+		}
+		live := p.liveISR(partition, noBroker)
+		harm := p.harm(partition, c, live == len(partition.Replicas))
+		if harm != "" && harm != unprotectedPartition && !slices.ContainsFunc(partition.Offline, serves) {
+			return false
+		}
+		ends = ends || slices.Contains(partition.Offline, c.ID) && (partition.Leader < 0 || live < minISR(partition))
+	}
+	return ends
 }
