@@ -184,6 +184,7 @@ func (c *Cluster) createPod(n *snapshot.Node) {
 		desired.Guard(pod, nil)
 		pod.Annotations[v1beta1.AnnotationFormattedLogDirs] = n.FormattedLogDirs(desired.VolumesOf(pod))
 	}
+	desired.RequireRoom(pod, n.Reserves(desired.VolumesOf(pod)))
 	pod.Annotations[v1beta1.AnnotationControllers] = nodestate.IDs(n.Spec.Controllers)
 	pod.Annotations[v1beta1.AnnotationCapacity] = strconv.FormatInt(n.Capacity(pod), 10)
 	pod.Annotations[v1beta1.AnnotationCertificate] = c.Now.AddDate(1, 0, 0).Format(time.RFC3339)
