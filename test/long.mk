@@ -118,8 +118,9 @@ full-helm: test-chart images # Install, upgrade, roll back and uninstall, while 
 	$(call on_empty_cluster,TestHelm)
 full-olm: # The OLM bundle passes the Operator Framework's validators.
 	cd dist/release && $(GO_TEST) -count=1 -tags full -run TestBundle .
-full-upgrade: # From the last release, or FROM=commit, to this checkout, while Kafka runs. Older releases need Kubernetes 1.35.
-	@$(MAKE) --no-print-directory upgrade-test KAFKA_VERSION=$(OLD_KAFKA_VERSION) KUBERNETES_VERSION=newest
+full-upgrade: # From the last release, or FROM=commit, to this checkout, while Kafka runs. Releases before v0.4.0 need Kubernetes 1.35 and Kafka 4.3.
+	@$(MAKE) --no-print-directory upgrade-test \
+	  $$(git merge-base --is-ancestor d448fa04 $(or $(FROM),HEAD) || echo KAFKA_VERSION=$(OLD_KAFKA_VERSION) KUBERNETES_VERSION=newest)
 full-first-format: old-kafka kubectl-koperator $(BIN)/first-format/image.tar # A cluster that commit c01fb40 has created is adopted.
 	$(call full_e2e,TestFirstFormat,E2E_TARS='$(OLD_KAFKA_TAR) $(BIN)/first-format/image.tar')
 $(BIN)/first-format/image.tar: | cluster-tool
