@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,7 +34,8 @@ func TestUpgrade(t *testing.T) {
 	publish(t, old, next)
 	t.Setenv("RELEASE", old.out)
 	u.follow("Install Koperator")
-	u.run("kubectl apply -f - <<'EOF'\n" + string(read(t, "testdata/upgrade.yaml")) + "EOF")
+	manifests := strings.Replace(string(read(t, "testdata/upgrade.yaml")), "4.3.1", os.Getenv("KAFKA_VERSION"), 1)
+	u.run("kubectl apply -f - <<'EOF'\n" + manifests + "EOF")
 	u.run("kubectl wait -n kafka kafkacluster/first kafkatopic/numbers kafkauser/counter --for=condition=Ready --timeout=10m")
 	u.awaitKoperator(old.version, "install")
 	u.run(saveCredentials)
@@ -52,7 +54,11 @@ func TestUpgrade(t *testing.T) {
 	if after := u.run(whatMustStay); after != before {
 		t.Errorf("the upgrade has changed\n%s\ninto\n%s", before, after)
 	}
-	u.expectQuiet()
+	var message string
+	if !strings.Contains(u.run(`kubectl get -n kafka pod/first-0 -o jsonpath='{.spec.containers[0].env[*].name}'`), "VOLUME_RESERVES") {
+		message = "a full volume can erase records until the nodes have restarted once: kubectl koperator restart -n kafka first --all"
+	}
+	u.expectMessage(message)
 }
 
 func (u user) produce(first, last int) {
