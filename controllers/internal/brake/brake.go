@@ -36,6 +36,8 @@ type Volume struct {
 	Broker     int32
 	Name       string
 	Size, Free int64
+	// Logs is the size of its replicas. XFS preallocates up to a file's size, so they can grow for minutes while Free stays the same.
+	Logs int64
 
 	seen time.Time
 	// growth is in bytes per second, in the last sample and in the one before.
@@ -92,7 +94,7 @@ func (g *Gauge) See(volumes []Volume, silent []int32, now time.Time) {
 			g.volumes = slices.Insert(g.volumes, at, v)
 		}
 		before := g.volumes[at]
-		v.growth = [2]int64{max(v.used()-before.used(), 0) / int64(max(now.Sub(before.seen), Step).Seconds()), before.growth[0]}
+		v.growth = [2]int64{max(v.used()-before.used(), v.Logs-before.Logs, 0) / int64(max(now.Sub(before.seen), Step).Seconds()), before.growth[0]}
 		gains[v.Broker] += v.growth[0]
 		most = max(most, gains[v.Broker])
 		g.volumes[at] = v

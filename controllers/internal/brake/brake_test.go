@@ -65,6 +65,19 @@ func TestBrakeFollowsMeasuredGrowth(t *testing.T) {
 	}
 }
 
+func TestPreallocationHidesNoGrowth(t *testing.T) {
+	const rate = 1 << 20
+	spec := &v1beta1.DiskBrake{UsedPercent: 85, MinProducerByteRate: resource.NewQuantity(16<<10, resource.BinarySI)}
+	gauge, now := Gauge{}, time.Unix(0, 0)
+	for i := range int64(3) {
+		gauge.See([]Volume{{Broker: 100, Name: "a", Size: 100 << 30, Free: 10 << 30, Logs: 80<<30 + i<<28}}, nil, now)
+		now = now.Add(Step)
+	}
+	if got := gauge.Next(spec, rate).Rate(); got != rate/2 {
+		t.Errorf("got a rate of %d, want %d: the logs fill the volume in ten minutes", got, rate/2)
+	}
+}
+
 // The whole cluster was down for an hour, and the broker with the full volume is the last to come back.
 func TestBrakeOutlastsAnOutage(t *testing.T) {
 	spec := &v1beta1.DiskBrake{UsedPercent: 85, MinProducerByteRate: resource.NewQuantity(1<<20, resource.BinarySI)}

@@ -124,7 +124,7 @@ func (p Pass) measureVolumes(ctx context.Context, isRequired bool) error {
 	for _, n := range p.Nodes {
 		for _, dir := range dirs[n.ID] {
 			if dir.Err == nil && dir.TotalBytes > 0 {
-				volumes = append(volumes, brake.Volume{Broker: n.ID, Name: cluster.VolumeOfLogDir(dir.Path), Size: dir.TotalBytes, Free: dir.UsableBytes})
+				volumes = append(volumes, brake.Volume{Broker: n.ID, Name: cluster.VolumeOfLogDir(dir.Path), Size: dir.TotalBytes, Free: dir.UsableBytes, Logs: dir.Bytes})
 			}
 		}
 	}
