@@ -70,13 +70,21 @@ func (r *run) notReady(kc *v1beta1.KafkaCluster) string {
 	return ""
 }
 
-// notQuiet: a cluster to which nothing has happened yet has no message, and no pass over it keeps failing.
+// notQuiet: a cluster to which nothing has happened yet has no message, and no pass over it keeps failing. If its alerts need an engine that
+// it lacks, the message must say so.
 func (r *run) notQuiet(kc *v1beta1.KafkaCluster) string {
 	if !r.ready.IsZero() {
 		return ""
 	}
-	if summary := kc.Status.Summary; summary != nil && summary.Message != "" {
-		return "the cluster has a message: " + summary.Message
+	message, alerts := "", kc.Spec.Alerts
+	if kc.Status.Summary != nil {
+		message = kc.Status.Summary.Message
+	}
+	switch lacksEngine := !hasEngine(kc) && alerts != nil && (alerts.DownScale != nil || alerts.Rebalance != nil); {
+	case !lacksEngine && message != "":
+		return "the cluster has a message: " + message
+	case lacksEngine && (!strings.Contains(message, "spec.rebalancing") || message != conditionOf(kc.Status.Conditions, v1beta1.ConditionSpecAccepted).Message):
+		return fmt.Sprintf("the message is %q, and should only warn that alerts need an engine", message)
 	}
 	for _, p := range r.Programs {
 		if failing := p.Failing(); len(failing) > 0 {
