@@ -16,7 +16,8 @@ import (
 )
 
 const (
-	connectTimeout = 5 * time.Second
+	// connectTimeout survives one lost SYN. All attempts at a dead broker end within the 10 seconds that clients allow by default.
+	connectTimeout = 2 * time.Second
 	// endpointsTimeout is how long a cluster waits for its endpoints. Everything else waits with it. The endpoints come in
 	// the same response, so in practice nothing waits.
 	endpointsTimeout = 5 * time.Second

@@ -6,13 +6,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/hosts/bootstrap.orders.example.com@e78ca14b
+    service_name: kafka/orders/hosts/bootstrap.orders.example.com@140f2b48
   ignore_health_on_host_removal: true
   lb_policy: LEAST_REQUEST
   name: kafka/orders/hosts/bootstrap.orders.example.com
@@ -36,13 +36,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/hosts/broker-1.orders.example.com@9499dc5f
+    service_name: kafka/orders/hosts/broker-1.orders.example.com@6287f68b
   ignore_health_on_host_removal: true
   name: kafka/orders/hosts/broker-1.orders.example.com
   per_connection_buffer_limit_bytes: 262144
@@ -65,13 +65,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/ports/bootstrap@bad4b8c5
+    service_name: kafka/orders/ports/bootstrap@2ceb0a9b
   ignore_health_on_host_removal: true
   lb_policy: LEAST_REQUEST
   name: kafka/orders/ports/bootstrap
@@ -95,13 +95,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/ports/broker-1@d423a8b3
+    service_name: kafka/orders/ports/broker-1@7589437c
   ignore_health_on_host_removal: true
   name: kafka/orders/ports/broker-1
   per_connection_buffer_limit_bytes: 262144

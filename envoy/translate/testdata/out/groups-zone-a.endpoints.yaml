@@ -1,6 +1,6 @@
 resources:
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/hosts/bootstrap.orders.example.com@e78ca14b
+  cluster_name: kafka/orders/hosts/bootstrap.orders.example.com@140f2b48
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -19,7 +19,7 @@ resources:
     locality:
       zone: zone-b
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/hosts/broker-1.orders.example.com@9499dc5f
+  cluster_name: kafka/orders/hosts/broker-1.orders.example.com@6287f68b
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -30,7 +30,7 @@ resources:
     locality:
       zone: zone-a
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/ports/bootstrap@bad4b8c5
+  cluster_name: kafka/orders/ports/bootstrap@2ceb0a9b
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -49,7 +49,7 @@ resources:
     locality:
       zone: zone-b
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/ports/broker-1@d423a8b3
+  cluster_name: kafka/orders/ports/broker-1@7589437c
   endpoints:
   - lb_endpoints:
     - endpoint:

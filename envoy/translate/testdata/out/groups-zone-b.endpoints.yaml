@@ -1,6 +1,6 @@
 resources:
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/hosts/bootstrap.orders.example.com@e78ca14b
+  cluster_name: kafka/orders/hosts/bootstrap.orders.example.com@140f2b48
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -11,7 +11,7 @@ resources:
     locality:
       zone: zone-b
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/hosts/broker-2.orders.example.com@dee61e35
+  cluster_name: kafka/orders/hosts/broker-2.orders.example.com@57995e52
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -22,7 +22,7 @@ resources:
     locality:
       zone: zone-b
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/ports/bootstrap@bad4b8c5
+  cluster_name: kafka/orders/ports/bootstrap@2ceb0a9b
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -33,7 +33,7 @@ resources:
     locality:
       zone: zone-b
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/ports/broker-2@188a366f
+  cluster_name: kafka/orders/ports/broker-2@ceb62e73
   endpoints:
   - lb_endpoints:
     - endpoint:

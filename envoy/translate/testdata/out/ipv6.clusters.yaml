@@ -6,13 +6,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/bootstrap.orders.example.com@afc9430c
+    service_name: kafka/orders/public/bootstrap.orders.example.com@1104881a
   ignore_health_on_host_removal: true
   lb_policy: LEAST_REQUEST
   name: kafka/orders/public/bootstrap.orders.example.com
@@ -36,13 +36,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/broker-1.orders.example.com@cfc049a2
+    service_name: kafka/orders/public/broker-1.orders.example.com@24adec4b
   ignore_health_on_host_removal: true
   name: kafka/orders/public/broker-1.orders.example.com
   per_connection_buffer_limit_bytes: 262144

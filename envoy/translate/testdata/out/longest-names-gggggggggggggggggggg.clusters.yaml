@@ -6,13 +6,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn/cccccccccccccccccccccccccccccccccccccccc/lllllllllllllll/bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb2147483647.dddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddd.eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee.ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff.a@ba390ca7
+    service_name: nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn/cccccccccccccccccccccccccccccccccccccccc/lllllllllllllll/bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb2147483647.dddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddd.eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee.ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff.a@da173b0d
   ignore_health_on_host_removal: true
   name: nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn/cccccccccccccccccccccccccccccccccccccccc/lllllllllllllll/bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb2147483647.dddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddd.eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee.ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff.a
   per_connection_buffer_limit_bytes: 262144
@@ -35,13 +35,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn/cccccccccccccccccccccccccccccccccccccccc/lllllllllllllll/bootstrap.dddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddd.eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee.ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff.a@caded0db
+    service_name: nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn/cccccccccccccccccccccccccccccccccccccccc/lllllllllllllll/bootstrap.dddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddd.eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee.ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff.a@f0f593b6
   ignore_health_on_host_removal: true
   lb_policy: LEAST_REQUEST
   name: nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn/cccccccccccccccccccccccccccccccccccccccc/lllllllllllllll/bootstrap.dddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddd.eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee.ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff.a

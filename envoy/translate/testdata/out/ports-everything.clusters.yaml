@@ -6,13 +6,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/bootstrap@33c3588b
+    service_name: kafka/orders/public/bootstrap@dd4dd577
   ignore_health_on_host_removal: true
   lb_policy: LEAST_REQUEST
   name: kafka/orders/public/bootstrap
@@ -36,13 +36,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/broker-1@c55300c6
+    service_name: kafka/orders/public/broker-1@5574427d
   ignore_health_on_host_removal: true
   name: kafka/orders/public/broker-1
   per_connection_buffer_limit_bytes: 262144

@@ -1,6 +1,6 @@
 resources:
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/bootstrap@33c3588b
+  cluster_name: kafka/orders/public/bootstrap@dd4dd577
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -9,7 +9,7 @@ resources:
             address: 10.0.1.11
             port_value: 9095
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/broker-1@c55300c6
+  cluster_name: kafka/orders/public/broker-1@5574427d
   endpoints:
   - lb_endpoints:
     - endpoint:

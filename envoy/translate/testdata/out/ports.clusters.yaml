@@ -6,13 +6,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/bootstrap@2a79e661
+    service_name: kafka/orders/public/bootstrap@88f353ee
   ignore_health_on_host_removal: true
   lb_policy: LEAST_REQUEST
   name: kafka/orders/public/bootstrap
@@ -36,13 +36,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/broker-0@759129eb
+    service_name: kafka/orders/public/broker-0@5dce7520
   ignore_health_on_host_removal: true
   name: kafka/orders/public/broker-0
   per_connection_buffer_limit_bytes: 262144
@@ -65,13 +65,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/broker-2147483647@dc24caba
+    service_name: kafka/orders/public/broker-2147483647@def1982a
   ignore_health_on_host_removal: true
   name: kafka/orders/public/broker-2147483647
   per_connection_buffer_limit_bytes: 262144
@@ -94,13 +94,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/broker-7@e7b44d0e
+    service_name: kafka/orders/public/broker-7@da1ac0ae
   ignore_health_on_host_removal: true
   name: kafka/orders/public/broker-7
   per_connection_buffer_limit_bytes: 262144

@@ -1,6 +1,6 @@
 resources:
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/bootstrap@2a79e661
+  cluster_name: kafka/orders/public/bootstrap@88f353ee
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -24,7 +24,7 @@ resources:
     locality:
       zone: zone-b
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/broker-0@759129eb
+  cluster_name: kafka/orders/public/broker-0@5dce7520
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -35,7 +35,7 @@ resources:
     locality:
       zone: zone-a
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/broker-2147483647@dc24caba
+  cluster_name: kafka/orders/public/broker-2147483647@def1982a
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -46,4 +46,4 @@ resources:
     locality:
       zone: zone-b
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/broker-7@e7b44d0e
+  cluster_name: kafka/orders/public/broker-7@da1ac0ae

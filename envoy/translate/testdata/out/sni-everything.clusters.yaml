@@ -6,13 +6,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/b101.orders.example.com@71a5fab7
+    service_name: kafka/orders/public/b101.orders.example.com@d74d956c
   ignore_health_on_host_removal: true
   name: kafka/orders/public/b101.orders.example.com
   per_connection_buffer_limit_bytes: 262144
@@ -35,13 +35,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/kafka.orders.example.com@45248246
+    service_name: kafka/orders/public/kafka.orders.example.com@f6040e85
   ignore_health_on_host_removal: true
   lb_policy: LEAST_REQUEST
   name: kafka/orders/public/kafka.orders.example.com
@@ -65,13 +65,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/special.eu.orders.example.com@64dffe2f
+    service_name: kafka/orders/public/special.eu.orders.example.com@63e6354f
   ignore_health_on_host_removal: true
   name: kafka/orders/public/special.eu.orders.example.com
   per_connection_buffer_limit_bytes: 262144

@@ -1,6 +1,6 @@
 resources:
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/b101.orders.example.com@71a5fab7
+  cluster_name: kafka/orders/public/b101.orders.example.com@d74d956c
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -9,7 +9,7 @@ resources:
             address: 10.0.1.11
             port_value: 9094
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/kafka.orders.example.com@45248246
+  cluster_name: kafka/orders/public/kafka.orders.example.com@f6040e85
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -23,7 +23,7 @@ resources:
             address: 10.0.2.12
             port_value: 9094
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/special.eu.orders.example.com@64dffe2f
+  cluster_name: kafka/orders/public/special.eu.orders.example.com@63e6354f
   endpoints:
   - lb_endpoints:
     - endpoint:

@@ -6,13 +6,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/bootstrap.orders.example.com@afc9430c
+    service_name: kafka/orders/public/bootstrap.orders.example.com@1104881a
   ignore_health_on_host_removal: true
   lb_policy: LEAST_REQUEST
   name: kafka/orders/public/bootstrap.orders.example.com
@@ -36,13 +36,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/broker-101.orders.example.com@886f4b61
+    service_name: kafka/orders/public/broker-101.orders.example.com@8f62a18a
   ignore_health_on_host_removal: true
   name: kafka/orders/public/broker-101.orders.example.com
   per_connection_buffer_limit_bytes: 262144
@@ -65,13 +65,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/broker-102.orders.example.com@44f8735b
+    service_name: kafka/orders/public/broker-102.orders.example.com@41c5443d
   ignore_health_on_host_removal: true
   name: kafka/orders/public/broker-102.orders.example.com
   per_connection_buffer_limit_bytes: 262144
@@ -94,13 +94,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/broker-103.orders.example.com@02ac0f0e
+    service_name: kafka/orders/public/broker-103.orders.example.com@0eab1572
   ignore_health_on_host_removal: true
   name: kafka/orders/public/broker-103.orders.example.com
   per_connection_buffer_limit_bytes: 262144
@@ -123,13 +123,13 @@ resources:
     - max_connections: 1000000000
       max_pending_requests: 1000000000
       max_requests: 1000000000
-  connect_timeout: 5s
+  connect_timeout: 2s
   eds_cluster_config:
     eds_config:
       ads: {}
       initial_fetch_timeout: 5s
       resource_api_version: V3
-    service_name: kafka/orders/public/broker-104.orders.example.com@b95e94d6
+    service_name: kafka/orders/public/broker-104.orders.example.com@c15ff809
   ignore_health_on_host_removal: true
   name: kafka/orders/public/broker-104.orders.example.com
   per_connection_buffer_limit_bytes: 262144

@@ -1,6 +1,6 @@
 resources:
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/bootstrap.orders.example.com@afc9430c
+  cluster_name: kafka/orders/public/bootstrap.orders.example.com@1104881a
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -19,7 +19,7 @@ resources:
     locality:
       zone: zone-c
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/broker-101.orders.example.com@886f4b61
+  cluster_name: kafka/orders/public/broker-101.orders.example.com@8f62a18a
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -30,7 +30,7 @@ resources:
     locality:
       zone: zone-a
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/broker-102.orders.example.com@44f8735b
+  cluster_name: kafka/orders/public/broker-102.orders.example.com@41c5443d
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -41,7 +41,7 @@ resources:
     locality:
       zone: zone-b
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/broker-103.orders.example.com@02ac0f0e
+  cluster_name: kafka/orders/public/broker-103.orders.example.com@0eab1572
   endpoints:
   - lb_endpoints:
     - endpoint:
@@ -52,4 +52,4 @@ resources:
     locality:
       zone: zone-c
 - '@type': type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment
-  cluster_name: kafka/orders/public/broker-104.orders.example.com@b95e94d6
+  cluster_name: kafka/orders/public/broker-104.orders.example.com@c15ff809
