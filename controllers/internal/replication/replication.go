@@ -173,6 +173,10 @@ func (p *planner) start(move placement.Move) {
 			return
 		}
 	}
+	if why := p.whyNotGrow(move); why != "" {
+		p.wait(move.TopicPartition, why)
+		return
+	}
 	busy := slices.ContainsFunc(move.Added, func(r placement.Replica) bool { return p.copies[r.Broker] >= copiesPerBroker })
 	if busy || len(p.plan.Reassign) == mostAtOnce {
 		return
@@ -188,6 +192,25 @@ func (p *planner) start(move placement.Move) {
 	}
 	p.plan.Reassign[kafka.TopicPartition(move.TopicPartition)] = move.To
 	p.plan.Shrinks = p.plan.Shrinks || len(move.To) < len(move.From)
+}
+
+// whyNotGrow waits for a silent broker if a new replica would share a rack without it, because nothing would spread the replicas later.
+func (p *planner) whyNotGrow(move placement.Move) string {
+	inRack := map[string]int{}
+	for _, id := range move.To {
+		if rack := p.Brokers[id].Rack; rack != "" {
+			inRack[rack]++
+		}
+	}
+	if !slices.ContainsFunc(move.Added, func(r placement.Replica) bool { return inRack[p.Brokers[r.Broker].Rack] > 1 }) {
+		return ""
+	}
+	for _, id := range slices.Sorted(maps.Keys(p.Brokers)) {
+		if p.stateOf(id) == placement.Up && !p.isMeasured(id) && inRack[p.Brokers[id].Rack] == 0 {
+			return fmt.Sprintf("it needs a replica in the rack of broker %d, which has not reported its free space", id)
+		}
+	}
+	return ""
 }
 
 // whyNotShrink requires that as many replicas stay in sync as producers need.

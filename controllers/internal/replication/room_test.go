@@ -61,3 +61,21 @@ func TestRoom(t *testing.T) {
 		})
 	}
 }
+
+func TestSilentBrokerDoesNotCostARack(t *testing.T) {
+	for _, c := range []struct{ answering, silent, want string }{
+		{"a", "b", "map[]"},
+		{"a", "a", "map[orders-0:[100 101]]"},
+		{"b", "c", "map[orders-0:[100 101]]"},
+		{"", "", "map[orders-0:[100 101]]"},
+	} {
+		f := Facts{
+			Cluster: kafka.Cluster{Brokers: map[int32]kafka.Broker{100: {Rack: "a"}, 101: {Rack: c.answering}, 102: {Rack: c.silent}}}, Factors: map[string]int32{},
+			LogDirs: map[int32][]kafka.LogDir{100: {{Path: "a"}}, 101: {{Path: "a"}}}, Sizes: map[int32]map[string]int64{100: {"a": 100}, 101: {"a": 100}},
+		}
+		f.grow("orders", 0, 50)
+		if plan := Next(f); fmt.Sprint(plan.Reassign) != c.want || len(plan.Reassign)+len(plan.Blocked()) == 0 {
+			t.Errorf("%+v: got %v, blocked by %v", c, plan.Reassign, plan.Blocked())
+		}
+	}
+}
