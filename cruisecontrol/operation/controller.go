@@ -22,6 +22,7 @@ import (
 	"koperator.dev/koperator/cruisecontrol/operation/machine"
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/apply"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -58,8 +59,9 @@ type memory struct {
 	verified reconcile.Verified
 	// throttles are Kafka's throttles as last read, with our own changes since then.
 	throttles *machine.Throttles
-	// copies is the reading of the attempt and plan that measuredPlan names.
+	// copies is the reading of the attempt and plan that measuredPlan names, and logDirs is its last sample.
 	copies       progress.Reading
+	logDirs      map[int32][]kafka.LogDir
 	measuredPlan string
 	// outdated is what has changed since Cruise Control read its files.
 	outdated reconcile.Kept[string]

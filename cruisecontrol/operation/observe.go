@@ -344,12 +344,12 @@ func (s *scope) askKafka(ctx context.Context, needs machine.Needs) {
 	if needs.AllLogDirs {
 		brokers = running(s.facts.Kafka)
 	}
-	if needs.SkipsFenced {
-		brokers = slices.DeleteFunc(brokers, func(id int32) bool { return !s.facts.Kafka.Serves(id) })
+	if needs.Copies {
+		involved := progress.Brokers(movesToMeasure(&s.facts), s.facts.Kafka).Insert(brokers...)
+		brokers = slices.DeleteFunc(running(s.facts.Kafka), func(id int32) bool { return !involved.Has(id) })
 	}
-	if len(brokers) > 0 && s.facts.LogDirs == nil && s.facts.LogDirsError == nil {
-		s.facts.LogDirs, s.facts.LogDirsError = s.session.Kafka().LogDirs(ctx, brokers)
-		s.measure()
+	if (len(brokers) > 0 || needs.Copies) && s.facts.LogDirs == nil && s.facts.LogDirsError == nil {
+		s.readLogDirs(ctx, brokers, needs.Copies)
 	}
 }
 

@@ -1,28 +1,38 @@
 package operation
 
 import (
+	"context"
 	"fmt"
 
 	"koperator.dev/koperator/cruisecontrol/internal/progress"
+	"koperator.dev/koperator/cruisecontrol/operation/machine"
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
 )
 
-// measure adds the log sizes that were just read to the attempt's reading.
-func (s *scope) measure() {
-	record, known := s.facts.Record, s.memory
-	if record == nil {
+// readLogDirs reads the log sizes, and adds them to the attempt's reading. With mayReuse, the last sample serves until the next is due.
+func (s *scope) readLogDirs(ctx context.Context, brokers []int32, mayReuse bool) {
+	f, known := &s.facts, s.memory
+	if f.Record == nil {
+		f.LogDirs, f.LogDirsError = s.session.Kafka().LogDirs(ctx, brokers)
 		return
 	}
-	if plan := fmt.Sprint(record.Attempt, record.Hash); known.measuredPlan != plan {
+	if plan := fmt.Sprint(f.Record.Attempt, f.Record.Hash); known.measuredPlan != plan {
 		known.measuredPlan, known.copies = plan, progress.Reading{}
 	}
-	moves := record.Moves
-	if record.MovesLost { // the throttle still needs the traffic of what moves
-		moves = nil
-		for _, r := range s.facts.Kafka.Reassignments {
-			moves = append(moves, rebalancer.Move{TopicPartition: r.TopicPartition, New: r.Adding})
-		}
+	if !mayReuse || known.copies.IsDue(s.Clock.Now(), len(brokers)) {
+		known.logDirs, f.LogDirsError = s.session.Kafka().LogDirs(ctx, brokers)
+		known.copies = known.copies.Next(s.Clock.Now(), movesToMeasure(f), f.Kafka, known.logDirs)
 	}
-	known.copies = known.copies.Next(s.Clock.Now(), moves, s.facts.Kafka, s.facts.LogDirs)
-	s.facts.Copies = known.copies
+	f.LogDirs, f.Copies = known.logDirs, known.copies
+}
+
+// movesToMeasure falls back on the running reassignments if the plan is lost, because the throttle still needs their traffic.
+func movesToMeasure(f *machine.Facts) (moves []rebalancer.Move) {
+	if !f.Record.MovesLost {
+		return f.Record.Moves
+	}
+	for _, r := range f.Kafka.Reassignments {
+		moves = append(moves, rebalancer.Move{TopicPartition: r.TopicPartition, New: r.Adding})
+	}
+	return moves
 }

@@ -3,6 +3,8 @@ package progress
 import (
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/kafka"
 )
@@ -79,6 +81,18 @@ func samplesOf(moves []rebalancer.Move, cluster *kafka.Cluster, logDirs map[int3
 		}
 	}
 	return samples
+}
+
+// Brokers returns those whose log sizes a sample needs: the leaders of the partitions that gain replicas, and the receivers of running copies.
+func Brokers(moves []rebalancer.Move, cluster *kafka.Cluster) sets.Set[int32] {
+	index, brokers := NewIndex(cluster), sets.New[int32]()
+	for _, m := range moves {
+		p := index.Partition(m.TopicPartition)
+		if p != nil && slices.ContainsFunc(m.New, func(id int32) bool { return !slices.Contains(m.Old, id) }) {
+			brokers.Insert(p.Leader).Insert(index.adding[m.TopicPartition]...)
+		}
+	}
+	return brokers
 }
 
 // Index looks up partitions and their reassignments.

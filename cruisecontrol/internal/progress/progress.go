@@ -21,6 +21,8 @@ const (
 	window = time.Minute
 	// trafficWindow is shorter, so that the throttle follows rising traffic quickly.
 	trafficWindow = 20 * time.Second
+	// A sample costs a request to each broker, so the pause between samples is this long for each of them.
+	idlePause, busyPause = 2500 * time.Millisecond, 200 * time.Millisecond
 )
 
 // Reading is what the samples of one attempt have shown. The zero value has seen none.
@@ -48,6 +50,16 @@ type Reading struct {
 type history struct {
 	sample
 	traffic average
+}
+
+// IsDue reports whether it is time for another sample of so many brokers. The pause is short while there may be traffic for a throttle to
+// follow, and never so long that a stall is noticed late.
+func (r Reading) IsDue(now time.Time, brokers int) bool {
+	pause := min(time.Duration(brokers)*idlePause, window)
+	if r.IsBusy || r.Traffic == nil {
+		pause = min(time.Duration(brokers)*busyPause, trafficWindow)
+	}
+	return now.Sub(r.at).Abs() >= pause
 }
 
 // Next returns the reading after another sample.

@@ -58,3 +58,17 @@ func TestMoveBetweenVolumesMayWaitForItsTurn(t *testing.T) {
 		t.Error("neither has moved for five minutes, but none is stalled")
 	}
 }
+
+func TestMoreBrokersAreSampledLessOften(t *testing.T) {
+	start := time.Unix(0, 0)
+	for _, test := range []struct {
+		brokers int
+		isBusy  bool
+		pause   time.Duration
+	}{{5, true, time.Second}, {1000, true, 20 * time.Second}, {4, false, 10 * time.Second}, {1000, false, time.Minute}} {
+		r := Reading{at: start, IsBusy: test.isBusy, Traffic: map[kafka.TopicPartition]float64{}}
+		if due := start.Add(test.pause); r.IsDue(due.Add(-time.Millisecond), test.brokers) || !r.IsDue(due, test.brokers) {
+			t.Errorf("%+v: the next sample is due at another time", test)
+		}
+	}
+}

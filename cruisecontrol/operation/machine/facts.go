@@ -51,7 +51,7 @@ type Facts struct {
 	// LogDirs of the brokers whose volumes matter.
 	LogDirs      map[int32][]kafka.LogDir
 	LogDirsError error
-	// Copies is what the log sizes have shown during this attempt; zero if this pass has not read them.
+	// Copies is what the log sizes have shown during this attempt; zero if this pass does not have them.
 	Copies progress.Reading
 	// Throttles are the throttles set in Kafka; nil if they were not read.
 	Throttles *Throttles

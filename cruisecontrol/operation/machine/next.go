@@ -7,7 +7,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/client"
@@ -23,8 +22,8 @@ type Needs struct {
 	// LogDirs of these brokers; AllLogDirs: of every one.
 	LogDirs    []int32
 	AllLogDirs bool
-	// SkipsFenced leaves fenced brokers out of LogDirs.
-	SkipsFenced bool
+	// Copies adds the brokers that send or receive a copy. LogDirs then omit fenced brokers, and may be from an earlier pass.
+	Copies bool
 	// Throttles that are set in Kafka.
 	Throttles bool
 	// CruiseControl: its state, no older than MaxAge, and the status of Task.
@@ -53,8 +52,10 @@ func NeedsOf(op *v1beta1.CruiseControlOperation, record *Record, throttled bool)
 			Kafka:     status.Phase != v1beta1.OperationStopping || mayHaveThrottle(op, record),
 			Throttles: !throttled && mayHaveThrottle(op, record), CruiseControl: true, MaxAge: whileEnding,
 		}
-		needs.LogDirs, needs.AllLogDirs = brokersToMeasure(op, record)
-		needs.SkipsFenced = true
+		if record != nil && movesData(op) {
+			needs.LogDirs, needs.AllLogDirs = brokersWithVolumes(op)
+			needs.Copies = true
+		}
 		if status.Phase != v1beta1.OperationRecovering {
 			needs.Task = taskID(status)
 		}
@@ -87,23 +88,6 @@ func brokersWithVolumes(op *v1beta1.CruiseControlOperation) (brokers []int32, al
 	}
 	slices.Sort(brokers)
 	return brokers, op.Spec.Type == v1beta1.RebalanceDisks
-}
-
-// brokersToMeasure returns the brokers whose log sizes show how Cruise Control's copies progress.
-func brokersToMeasure(op *v1beta1.CruiseControlOperation, record *Record) (brokers []int32, all bool) {
-	switch {
-	case record == nil, !movesData(op):
-		return nil, false
-	case isForVolumes(op):
-		return brokersWithVolumes(op)
-	case len(record.Moves) == 0, record.Moves[0].Old == nil: // the sources are unknown
-		return nil, true
-	}
-	involved := sets.New[int32]()
-	for i := range record.Moves {
-		involved.Insert(record.Moves[i].Old...).Insert(record.Moves[i].New...)
-	}
-	return sets.List(involved), false
 }
 
 // Next decides what is done next with an operation. If the phase changes, Next has to be asked again with what the new one needs.
