@@ -39,8 +39,8 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.failed(v1beta1.ConditionCertificatesRenewed, "UnusableAuthority", "OldCertificates"),
 		f.failed(v1beta1.ConditionListenersReady),
 		f.failed(v1beta1.ConditionInternalTopicsReplicated),
-		f.specWarning(),
 		f.failed(v1beta1.ConditionDiskSpaceAvailable),
+		f.specWarning(),
 	)
 	return shorten(strings.ReplaceAll(worst, "\n", "; "))
 }

@@ -49,9 +49,9 @@ func TestHeadlineNamesTheWorstProblem(t *testing.T) {
 		want   string
 	}{
 		{func() {}, "^$"},
-		{fail(v1beta1.ConditionDiskSpaceAvailable, "RestartRequired"), "^RestartRequired$"},
 		{func() { c.Resource.Spec.Config = v1beta1.Config{"offsets.topic.replication.factor": "4"} }, "use at most 3, or add brokers$"},
 		{func() { c.Resource.Spec.Config["retention.ms"] = "1" }, `add brokers \(and 1 more`},
+		{fail(v1beta1.ConditionDiskSpaceAvailable, "RestartRequired"), "^RestartRequired$"},
 		{fail(v1beta1.ConditionInternalTopicsReplicated, ReasonRebalancingOff), "^RebalancingOff$"},
 		{func() {
 			c.Resource.Status.Conditions = []metav1.Condition{{Type: v1beta1.ConditionDataPlaced, Status: metav1.ConditionFalse, Reason: "TooLittleRoom", Message: "no\nroom"}}
