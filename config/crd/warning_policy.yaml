@@ -4,7 +4,7 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
-  name: warnings.kafkaclusters.kafka.koperator.dev
+  name: spec.kafkaclusters.kafka.koperator.dev
 spec:
   failurePolicy: Ignore
   matchConstraints:
@@ -113,7 +113,7 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: warnings.kafkaclusters.kafka.koperator.dev
+  name: spec.kafkaclusters.kafka.koperator.dev
 spec:
-  policyName: warnings.kafkaclusters.kafka.koperator.dev
+  policyName: spec.kafkaclusters.kafka.koperator.dev
   validationActions: [Warn]
