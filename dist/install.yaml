@@ -7674,54 +7674,7 @@ kind: ValidatingAdmissionPolicy
 metadata:
   labels:
     app.kubernetes.io/part-of: koperator
-  name: volumes.kafkaclusters.kafka.koperator.dev
-spec:
-  failurePolicy: Ignore
-  matchConditions:
-  - expression: object.spec != oldObject.spec
-    name: spec-changes
-  - expression: oldObject.?status.?conditions.orValue([]).exists(c, c.type == 'StorageReady'
-      && c.status == 'True')
-    name: volumes-are-ready
-  matchConstraints:
-    resourceRules:
-    - apiGroups:
-      - kafka.koperator.dev
-      apiVersions:
-      - v1beta1
-      operations:
-      - UPDATE
-      resources:
-      - kafkaclusters
-  validations:
-  - expression: variables.edits.all(found, found.all(e, e[0].all(old, e[1].all(v,
-      v.name != old.name || !has(v.size) || !has(old.size) || quantity(v.size).compareTo(quantity(old.size))
-      >= 0))))
-    message: 'a volume cannot shrink: add a smaller one with another name, then remove
-      this one. If it holds the metadata log, add new ids in another group instead,
-      then remove the old ids'
-  - expression: oldObject.status.conditions.exists(c, c.type == 'SpecAccepted' &&
-      c.message.contains('keeps the StorageClass')) || variables.edits.all(found,
-      found.all(e, e[0].all(old, e[1].all(v, v.name != old.name || v.?storageClassName
-      == old.?storageClassName))))
-    message: 'the storageClassName of a volume cannot change: add a volume with another
-      name and the new class, then remove this one. If it holds the metadata log,
-      add new ids in another group instead, then remove the old ids'
-  variables:
-  - expression: oldObject.spec.?nodes.orValue([]).filter(n, has(n.volumes))
-    name: oldNodes
-  - expression: object.spec.nodeGroups.map(g, oldObject.spec.nodeGroups.map(o, o.name
-      == g.name && o.volumes != g.volumes, [dyn(o.volumes), dyn(g.volumes)])) + object.spec.?nodes.orValue([]).map(n,
-      has(n.volumes) && !(n in variables.oldNodes), variables.oldNodes.map(o, o.id
-      == n.id, [dyn(o.volumes), dyn(n.volumes)]))
-    name: edits
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  labels:
-    app.kubernetes.io/part-of: koperator
-  name: warnings.kafkaclusters.kafka.koperator.dev
+  name: spec.kafkaclusters.kafka.koperator.dev
 spec:
   failurePolicy: Ignore
   matchConditions:
@@ -7840,6 +7793,53 @@ spec:
     name: tooManyReplicas
 ---
 apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: koperator
+  name: volumes.kafkaclusters.kafka.koperator.dev
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: object.spec != oldObject.spec
+    name: spec-changes
+  - expression: oldObject.?status.?conditions.orValue([]).exists(c, c.type == 'StorageReady'
+      && c.status == 'True')
+    name: volumes-are-ready
+  matchConstraints:
+    resourceRules:
+    - apiGroups:
+      - kafka.koperator.dev
+      apiVersions:
+      - v1beta1
+      operations:
+      - UPDATE
+      resources:
+      - kafkaclusters
+  validations:
+  - expression: variables.edits.all(found, found.all(e, e[0].all(old, e[1].all(v,
+      v.name != old.name || !has(v.size) || !has(old.size) || quantity(v.size).compareTo(quantity(old.size))
+      >= 0))))
+    message: 'a volume cannot shrink: add a smaller one with another name, then remove
+      this one. If it holds the metadata log, add new ids in another group instead,
+      then remove the old ids'
+  - expression: oldObject.status.conditions.exists(c, c.type == 'SpecAccepted' &&
+      c.message.contains('keeps the StorageClass')) || variables.edits.all(found,
+      found.all(e, e[0].all(old, e[1].all(v, v.name != old.name || v.?storageClassName
+      == old.?storageClassName))))
+    message: 'the storageClassName of a volume cannot change: add a volume with another
+      name and the new class, then remove this one. If it holds the metadata log,
+      add new ids in another group instead, then remove the old ids'
+  variables:
+  - expression: oldObject.spec.?nodes.orValue([]).filter(n, has(n.volumes))
+    name: oldNodes
+  - expression: object.spec.nodeGroups.map(g, oldObject.spec.nodeGroups.map(o, o.name
+      == g.name && o.volumes != g.volumes, [dyn(o.volumes), dyn(g.volumes)])) + object.spec.?nodes.orValue([]).map(n,
+      has(n.volumes) && !(n in variables.oldNodes), variables.oldNodes.map(o, o.id
+      == n.id, [dyn(o.volumes), dyn(n.volumes)]))
+    name: edits
+---
+apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   labels:
@@ -7866,22 +7866,22 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   labels:
     app.kubernetes.io/part-of: koperator
-  name: volumes.kafkaclusters.kafka.koperator.dev
+  name: spec.kafkaclusters.kafka.koperator.dev
 spec:
-  policyName: volumes.kafkaclusters.kafka.koperator.dev
+  policyName: spec.kafkaclusters.kafka.koperator.dev
   validationActions:
-  - Deny
+  - Warn
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   labels:
     app.kubernetes.io/part-of: koperator
-  name: warnings.kafkaclusters.kafka.koperator.dev
+  name: volumes.kafkaclusters.kafka.koperator.dev
 spec:
-  policyName: warnings.kafkaclusters.kafka.koperator.dev
+  policyName: volumes.kafkaclusters.kafka.koperator.dev
   validationActions:
-  - Warn
+  - Deny
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
