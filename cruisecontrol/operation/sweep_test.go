@@ -215,7 +215,8 @@ func sweep(t *testing.T, crash bool) {
 				when := map[bool]string{false: "before", true: "after"}[after]
 				t.Run(fmt.Sprintf("%s, %s call %d, %s", name, when, at, names[at-1]), func(t *testing.T) {
 					inBubble(t, func(w *world) {
-						w.faults.at, w.faults.after, w.faults.crash = at, after, crash
+						w.faults.named, w.faults.at = names[at-1], occurrences(names[:at], names[at-1])
+						w.faults.after, w.faults.crash = after, crash
 						story(w)
 						if !w.faults.met {
 							t.Error("the fault has not happened")
