@@ -105,7 +105,9 @@ func (r *report) checkQuorumSize() verdict {
 	return verdict{"EvenNumberOfControllers", fmt.Sprintf("%d controllers tolerate no more failures than %d: use an odd number", controllers, controllers-1)}
 }
 
-func (r *report) whyUnreachable() string { return fmt.Sprint("Kafka could not be asked: ", r.Err) }
+func (r *report) whyUnreachable() string {
+	return "Kafka could not be asked: " + strings.Join(slices.Compact(strings.Split(fmt.Sprint(r.Err), "\n")), "; ")
+}
 
 func (r *report) checkKafka() verdict {
 	if r.Kafka != nil {
