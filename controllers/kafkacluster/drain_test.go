@@ -622,7 +622,8 @@ func TestEvictionHidesNoOutage(t *testing.T) {
 // Broker 102 stays out of sync with a partition that broker 100 has no part in.
 func TestDrainSaysThatABrokerLags(t *testing.T) {
 	t.Parallel()
-	for id, waited := range map[string]time.Duration{"100": 24 * time.Hour, "102": 20 * time.Minute} {
+	const waited = 20 * time.Minute
+	for _, id := range []string{"100", "102"} {
 		w := newWorld(t)
 		w.started()
 		w.kafka.AddTopic("logs", 1, []int32{101, 102})
@@ -634,6 +635,10 @@ func TestDrainSaysThatABrokerLags(t *testing.T) {
 		w.passUntilIdle("orders")
 		if b := w.blockedBy("eviction of broker " + id); b.Reason != "CatchingUp" {
 			t.Errorf("the drain has waited %s for broker %s, and the status says %+v", waited, id, b)
+		}
+		w.Clock.Step(waited)
+		if w.passUntilIdle("orders"); len(w.released()) != 1 {
+			t.Errorf("the drain of broker %s still waits for a replica that is stuck: %s", id, w.waits())
 		}
 	}
 }
