@@ -109,7 +109,11 @@ func (w *world) pass() reconcile.Result {
 // later lets time pass, and as many passes as come meanwhile.
 func (w *world) later(d time.Duration) {
 	w.Helper()
-	for end := w.Clock.Now().Add(d); ; {
+	end := w.Clock.Now().Add(d)
+	if d > time.Hour { // polling for deleted Secrets would take a pass for every minute of those days
+		w.r.memories.Of(w.Key("orders"), newMemory).nextPoll = end
+	}
+	for {
 		next := w.pass().RequeueAfter
 		if next <= 0 {
 			w.Fatal("no other pass comes")
