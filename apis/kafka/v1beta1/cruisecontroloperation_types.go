@@ -190,7 +190,7 @@ const AnnotationInheritedThrottle = "kafka.koperator.dev/inherited-throttle"
 type OperationPace struct {
 	// Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
 	// Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-	// moves. Unlimited by default.
+	// moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=20
@@ -199,7 +199,7 @@ type OperationPace struct {
 	ReplicationThrottle *resource.Quantity `json:"replicationThrottle,omitempty"`
 
 	// Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
-	// engine moves 5 replicas per broker, and Cruise Control follows its own configuration.
+	// engine moves 5 large replicas per broker or hundreds of small ones, and Cruise Control follows its own configuration.
 	// +optional
 	Concurrency *OperationConcurrency `json:"concurrency,omitempty"`
 }
