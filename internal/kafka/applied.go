@@ -19,11 +19,11 @@ const (
 )
 
 // AwaitBrokers implements Admin.
-func (c *client) AwaitBrokers(ctx context.Context, brokers []int32) ([]int32, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *quorumAdmin) AwaitBrokers(ctx context.Context, brokers []int32) ([]int32, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
 	var log *kmsg.DescribeQuorumResponseTopicPartition
-	err := c.viaBrokersOrControllers(ctx, repeatAlways, func(ctx context.Context, request requestFunc) (err error) {
+	err := c.router.viaBrokersOrControllers(ctx, repeatAlways, func(ctx context.Context, request requestFunc) (err error) {
 		log, err = metadataPartition(ctx, request)
 		return err
 	})
@@ -40,11 +40,11 @@ func (c *client) AwaitBrokers(ctx context.Context, brokers []int32) ([]int32, er
 }
 
 // staysBehind is false for a broker that does not answer.
-func (c *client) staysBehind(ctx context.Context, broker int32, offset int64) bool {
+func (c *quorumAdmin) staysBehind(ctx context.Context, broker int32, offset int64) bool {
 	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
 	defer cancel()
 	ask := func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
-		return c.askBroker(ctx, broker, req)
+		return c.router.askBroker(ctx, broker, req)
 	}
 	isApplied, err := awaitOffset(ctx, ask, offset, applyWithin)
 	return err == nil && !isApplied

@@ -9,11 +9,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+// brokerAdmin administers brokers and the replicas on them.
+type brokerAdmin struct{ router *router }
+
 // UnregisterBroker implements Admin.
-func (c *client) UnregisterBroker(ctx context.Context, id int32) error {
-	ctx, cancel := c.bounded(ctx)
+func (c *brokerAdmin) UnregisterBroker(ctx context.Context, id int32) error {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	err := c.viaBrokersOrControllers(ctx, repeatUnsent, func(ctx context.Context, request requestFunc) error {
+	err := c.router.viaBrokersOrControllers(ctx, repeatUnsent, func(ctx context.Context, request requestFunc) error {
 		req := kmsg.NewPtrUnregisterBrokerRequest()
 		req.BrokerID = id
 		resp, err := request(ctx, req)
@@ -30,10 +33,10 @@ func (c *client) UnregisterBroker(ctx context.Context, id int32) error {
 }
 
 // ElectPreferredLeaders implements Admin.
-func (c *client) ElectPreferredLeaders(ctx context.Context) error { return c.elect(ctx, nil) }
+func (c *brokerAdmin) ElectPreferredLeaders(ctx context.Context) error { return c.elect(ctx, nil) }
 
 // ElectLeaders implements Admin.
-func (c *client) ElectLeaders(ctx context.Context, partitions []TopicPartition) error {
+func (c *brokerAdmin) ElectLeaders(ctx context.Context, partitions []TopicPartition) error {
 	if len(partitions) == 0 {
 		return nil
 	}
@@ -41,10 +44,10 @@ func (c *client) ElectLeaders(ctx context.Context, partitions []TopicPartition) 
 }
 
 // elect elects the preferred leaders of some partitions, or of all if none is named.
-func (c *client) elect(ctx context.Context, partitions []TopicPartition) error {
-	ctx, cancel := c.bounded(ctx)
+func (c *brokerAdmin) elect(ctx context.Context, partitions []TopicPartition) error {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	resp, err := c.ask(ctx, repeatAlways, func(ctx context.Context) kmsg.Request {
+	resp, err := c.router.ask(ctx, repeatAlways, func(ctx context.Context) kmsg.Request {
 		req := kmsg.NewPtrElectLeadersRequest() // of type preferred
 		req.TimeoutMillis = millisLeft(ctx)
 		for topic, numbers := range byTopic(partitions) {

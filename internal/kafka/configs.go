@@ -13,9 +13,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+// configAdmin administers the dynamic configuration of nodes.
+type configAdmin struct {
+	router *router
+	minISR *minISRCache
+}
+
 // DynamicConfig implements Admin.
-func (c *client) DynamicConfig(ctx context.Context, node int32) (map[string]string, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *configAdmin) DynamicConfig(ctx context.Context, node int32) (map[string]string, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
 	config, err := c.describeConfig(ctx, node)
 	if err != nil {
@@ -25,15 +31,15 @@ func (c *client) DynamicConfig(ctx context.Context, node int32) (map[string]stri
 }
 
 // describeConfig asks where Kafka answers: a node answers for itself alone, and every broker for all of them.
-func (c *client) describeConfig(ctx context.Context, node int32) (map[string]string, error) {
+func (c *configAdmin) describeConfig(ctx context.Context, node int32) (map[string]string, error) {
 	if node == ClusterWide {
-		resp, err := c.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return describeConfigRequest(node) })
+		resp, err := c.router.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return describeConfigRequest(node) })
 		if err != nil {
 			return nil, err
 		}
 		return ownConfig(node, resp)
 	}
-	resp, err := c.askBroker(ctx, node, describeConfigRequest(node))
+	resp, err := c.router.askBroker(ctx, node, describeConfigRequest(node))
 	if err == nil {
 		return ownConfig(node, resp)
 	}
@@ -54,12 +60,12 @@ func describeConfigRequest(node int32) *kmsg.DescribeConfigsRequest {
 
 // controllerConfig reads the config of a controller, or fails with notFound if node is none. Which address is that node's
 // is not known before they answer: all others refuse (INVALID_REQUEST).
-func (c *client) controllerConfig(ctx context.Context, node int32, notFound error) (map[string]string, error) {
+func (c *configAdmin) controllerConfig(ctx context.Context, node int32, notFound error) (map[string]string, error) {
 	if _, err := c.leaderFor(ctx, node, notFound); err != nil {
 		return nil, err
 	}
 	var found atomic.Pointer[map[string]string]
-	errs, err := c.askControllers(ctx, func(ctx context.Context, request requestFunc) error {
+	errs, err := c.router.askControllers(ctx, func(ctx context.Context, request requestFunc) error {
 		resp, err := request(ctx, describeConfigRequest(node))
 		if err != nil {
 			return err
@@ -122,11 +128,11 @@ func setAt(source kmsg.ConfigSource, entries []kmsg.DescribeConfigsResponseResou
 }
 
 // AlterDynamicConfig implements Admin.
-func (c *client) AlterDynamicConfig(ctx context.Context, node int32, set map[string]string, remove []string) error {
+func (c *configAdmin) AlterDynamicConfig(ctx context.Context, node int32, set map[string]string, remove []string) error {
 	if len(set) == 0 && len(remove) == 0 {
 		return nil
 	}
-	ctx, cancel := c.bounded(ctx)
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
 	// Even a failed request may have been applied.
 	defer c.minISR.forget()
@@ -138,12 +144,12 @@ func (c *client) AlterDynamicConfig(ctx context.Context, node int32, set map[str
 
 // alterConfig sends the request to where Kafka accepts it: a broker for itself, any broker for all of them, and the active
 // controller for every controller.
-func (c *client) alterConfig(ctx context.Context, node int32, build func() kmsg.Request) error {
+func (c *configAdmin) alterConfig(ctx context.Context, node int32, build func() kmsg.Request) error {
 	if node == ClusterWide {
-		resp, err := c.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return build() })
+		resp, err := c.router.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return build() })
 		return alterationError(resp, err)
 	}
-	resp, err := c.askBroker(ctx, node, build())
+	resp, err := c.router.askBroker(ctx, node, build())
 	if !c.toController(err) {
 		return alterationError(resp, err)
 	}
@@ -155,15 +161,15 @@ func (c *client) alterConfig(ctx context.Context, node int32, build func() kmsg.
 }
 
 // toController says whether a node that was not found among the brokers may be a controller.
-func (c *client) toController(err error) bool {
+func (c *configAdmin) toController(err error) bool {
 	missed := errors.Is(err, errUnknownBroker) || errors.Is(err, errNoBrokers) || notSent(err)
-	return err != nil && missed && c.hasControllers()
+	return err != nil && missed && c.router.hasControllers()
 }
 
 // leaderFor returns the active controller if node is a controller, else notFound. The active controller would change the
 // config of a broker too, stopped or not, but only the broker itself checks whether it can live with it.
-func (c *client) leaderFor(ctx context.Context, node int32, notFound error) (requestFunc, error) {
-	leader, err := c.leader(ctx)
+func (c *configAdmin) leaderFor(ctx context.Context, node int32, notFound error) (requestFunc, error) {
+	leader, err := c.router.leader(ctx)
 	if err != nil {
 		return nil, err
 	}

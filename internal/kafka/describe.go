@@ -14,11 +14,19 @@ import (
 // every half second, and a partitioned one keeps serving stale metadata.
 const staleAfter = 5 * time.Second
 
+// describer reads and caches the cluster's metadata.
+type describer struct {
+	router  *router
+	log     *metadataLog
+	minISR  minISRCache
+	watcher watcher
+}
+
 // Describe implements Admin.
-func (c *client) Describe(ctx context.Context) (Cluster, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *describer) Describe(ctx context.Context) (Cluster, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	if !c.hasControllers() {
+	if !c.router.hasControllers() {
 		return c.describeByBroker(ctx)
 	}
 	cluster, at, logErr := c.log.describe(ctx)
@@ -34,9 +42,9 @@ func (c *client) Describe(ctx context.Context) (Cluster, error) {
 }
 
 // describeByBroker is the fallback when the metadata log is unreadable.
-func (c *client) describeByBroker(ctx context.Context) (Cluster, error) {
+func (c *describer) describeByBroker(ctx context.Context) (Cluster, error) {
 	var cluster Cluster
-	err := c.onBroker(ctx, repeatAlways, func(ctx context.Context, s *session, b broker) error {
+	err := c.router.onBroker(ctx, repeatAlways, func(ctx context.Context, s *session, b broker) error {
 		var err error
 		cluster, err = c.describe(ctx, s, b)
 		return err
@@ -48,7 +56,7 @@ func (c *client) describeByBroker(ctx context.Context) (Cluster, error) {
 }
 
 // describe asks one broker everything, so that the answers come from one view of the cluster.
-func (c *client) describe(ctx context.Context, s *session, b broker) (Cluster, error) {
+func (c *describer) describe(ctx context.Context, s *session, b broker) (Cluster, error) {
 	if err := checkFresh(ctx, b); err != nil {
 		return Cluster{}, err
 	}

@@ -238,7 +238,7 @@ func TestUseIsUnknownWithoutACoordinator(t *testing.T) {
 		f := newFakeCluster(t, 1, kfake.SeedTopics(1, "__consumer_offsets"))
 		admin := f.admin()
 		mustDescribe(t, admin)
-		known, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), admin.(*client).brokers.cl)
+		known, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), admin.(*client).router.brokers.cl)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -319,7 +319,7 @@ func TestRebalancingGroupStillReads(t *testing.T) {
 		mustDescribe(t, admin)
 		var offsets kadm.Offsets
 		offsets.AddOffset("a", 0, 0, -1)
-		cl := admin.(*client).brokers.cl
+		cl := admin.(*client).router.brokers.cl
 		if err := kadm.NewClient(cl).CommitAllOffsets(t.Context(), "billing", offsets); err != nil {
 			t.Fatal(err)
 		}

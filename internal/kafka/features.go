@@ -42,10 +42,10 @@ type Feature struct {
 }
 
 // Features implements Admin.
-func (c *client) Features(ctx context.Context) (map[string]Feature, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *quorumAdmin) Features(ctx context.Context) (map[string]Feature, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	resp, err := c.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return featuresRequest() })
+	resp, err := c.router.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return featuresRequest() })
 	if err == nil {
 		err = kafkaError(resp.(*kmsg.ApiVersionsResponse).ErrorCode, nil)
 	}
@@ -67,15 +67,15 @@ func featuresOf(answer *kmsg.ApiVersionsResponse) map[string]Feature {
 }
 
 // UpgradeFeature implements Admin.
-func (c *client) UpgradeFeature(ctx context.Context, name string, level int16) error {
+func (c *quorumAdmin) UpgradeFeature(ctx context.Context, name string, level int16) error {
 	return c.UpgradeFeatures(ctx, Levels{name: level})
 }
 
 // UpgradeFeatures implements Admin.
-func (c *client) UpgradeFeatures(ctx context.Context, levels Levels) error {
-	ctx, cancel := c.bounded(ctx)
+func (c *quorumAdmin) UpgradeFeatures(ctx context.Context, levels Levels) error {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	resp, err := c.ask(ctx, repeatAlways, func(ctx context.Context) kmsg.Request {
+	resp, err := c.router.ask(ctx, repeatAlways, func(ctx context.Context) kmsg.Request {
 		req := kmsg.NewPtrUpdateFeaturesRequest()
 		req.TimeoutMillis = millisLeft(ctx)
 		for name, level := range levels {

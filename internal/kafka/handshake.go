@@ -17,20 +17,20 @@ type Handshake struct {
 }
 
 // Handshake implements Admin.
-func (c *client) Handshake(ctx context.Context, address string) (Handshake, error) {
-	if c.tls == nil {
+func (c *brokerAdmin) Handshake(ctx context.Context, address string) (Handshake, error) {
+	if c.router.tls == nil {
 		return Handshake{}, errors.New("inspecting certificates: the connections are not encrypted")
 	}
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	var presented Handshake
-	conf := c.tls.Clone()
+	conf := c.router.tls.Clone()
 	conf.InsecureSkipVerify = true // no data is sent, and the caller wants to see any certificate
 	conf.GetClientCertificate = func(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {
 		presented.Authorities = request.AcceptableCAs
 		return &conf.Certificates[0], nil
 	}
-	conn, err := c.cfg.Dialer(ctx, "tcp", address)
+	conn, err := c.router.cfg.Dialer(ctx, "tcp", address)
 	if err != nil {
 		return Handshake{}, fmt.Errorf("%w: %w", ErrUnreachable, &dialError{address, err})
 	}

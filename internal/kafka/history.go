@@ -42,7 +42,7 @@ type History struct {
 type descendant struct{ ancestor, record Position }
 
 // CheckHistory implements Admin. It does not use the image, which is unavailable for a while after an outage.
-func (c *client) CheckHistory(ctx context.Context, record Position) (History, error) {
+func (c *quorumAdmin) CheckHistory(ctx context.Context, record Position) (History, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*fetchTimeout)
 	defer cancel()
 	history, err := c.checkHistory(ctx, record)
@@ -57,7 +57,7 @@ func (c *client) CheckHistory(ctx context.Context, record Position) (History, er
 	return history, nil
 }
 
-func (c *client) checkHistory(ctx context.Context, record Position) (h History, err error) {
+func (c *quorumAdmin) checkHistory(ctx context.Context, record Position) (h History, err error) {
 	log, err := c.leaderLog(ctx)
 	if err != nil {
 		return h, err
@@ -84,8 +84,8 @@ type leaderLog struct {
 	highWatermark, end int64
 }
 
-func (c *client) leaderLog(ctx context.Context) (leaderLog, error) {
-	leader, err := c.leader(ctx)
+func (c *quorumAdmin) leaderLog(ctx context.Context) (leaderLog, error) {
+	leader, err := c.router.leader(ctx)
 	if err != nil {
 		return leaderLog{}, err
 	}

@@ -20,14 +20,14 @@ type Lag struct {
 }
 
 // Lags implements Admin. kadm's own Lag asks for the members of each group in a way that only classic groups answer.
-func (c *client) Lags(ctx context.Context) ([]Lag, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *topicAdmin) Lags(ctx context.Context) ([]Lag, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	s, err := c.current()
+	s, err := c.router.current()
 	if err != nil {
 		return nil, err
 	}
-	c.refresh(ctx, s)
+	c.router.refresh(ctx, s)
 	admin := kadm.NewClient(s.cl)
 	lags, err := readLags(ctx, admin)
 	if err != nil && s.discoverOnce(ctx) == nil { // a broker has restarted since it was last asked, or is gone

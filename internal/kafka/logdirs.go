@@ -17,8 +17,8 @@ import (
 const logDirsConcurrency = 16
 
 // LogDirs implements Admin.
-func (c *client) LogDirs(ctx context.Context, brokers []int32) (map[int32][]LogDir, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *brokerAdmin) LogDirs(ctx context.Context, brokers []int32) (map[int32][]LogDir, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
 	var (
 		wg    sync.WaitGroup
@@ -44,8 +44,8 @@ func (c *client) LogDirs(ctx context.Context, brokers []int32) (map[int32][]LogD
 }
 
 // logDirs reads the log directories of one broker.
-func (c *client) logDirs(ctx context.Context, id int32) ([]LogDir, error) {
-	resp, err := c.askBroker(ctx, id, kmsg.NewPtrDescribeLogDirsRequest())
+func (c *brokerAdmin) logDirs(ctx context.Context, id int32) ([]LogDir, error) {
+	resp, err := c.router.askBroker(ctx, id, kmsg.NewPtrDescribeLogDirsRequest())
 	if err != nil {
 		return nil, fmt.Errorf("describing log dirs of broker %d: %w", id, err)
 	}
@@ -94,13 +94,13 @@ func (d *LogDir) Capacity(size int64) int64 {
 }
 
 // MoveReplicas implements Admin.
-func (c *client) MoveReplicas(ctx context.Context, broker int32, dirs map[TopicPartition]string) error {
+func (c *brokerAdmin) MoveReplicas(ctx context.Context, broker int32, dirs map[TopicPartition]string) error {
 	if len(dirs) == 0 {
 		return nil
 	}
-	ctx, cancel := c.bounded(ctx)
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	resp, err := c.askBroker(ctx, broker, alterLogDirs(dirs))
+	resp, err := c.router.askBroker(ctx, broker, alterLogDirs(dirs))
 	if err == nil {
 		err = moveError(resp.(*kmsg.AlterReplicaLogDirsResponse))
 	}

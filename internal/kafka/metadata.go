@@ -41,7 +41,7 @@ var metadataTopicID = [16]byte{15: 1}
 // metadataLog keeps an image of the cluster by following the log of the metadata quorum (KIP-500), as brokers do. It asks the
 // controllers, so it needs no broker.
 type metadataLog struct {
-	client *client
+	router *router
 	// turn lets one caller at a time read. Its holder may use the fields below.
 	turn chan struct{}
 
@@ -62,8 +62,8 @@ type revision struct {
 	changes int
 }
 
-func newMetadataLog(c *client) *metadataLog {
-	return &metadataLog{client: c, turn: make(chan struct{}, 1), replica: metadatalog.NewReplica()}
+func newMetadataLog(rt *router) *metadataLog {
+	return &metadataLog{router: rt, turn: make(chan struct{}, 1), replica: metadatalog.NewReplica()}
 }
 
 // describe catches up with the log, and returns the resulting cluster state.
@@ -221,7 +221,7 @@ func (l *metadataLog) findLeader(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
-	leader, err := l.client.leader(ctx)
+	leader, err := l.router.leader(ctx)
 	if err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ func (l *metadataLog) cluster(ctx context.Context) Cluster {
 	if now != l.answerOf {
 		l.answer, l.answerOf = clusterFromImage(l.replica.Image, now.minISR), now
 		l.answer.ID = l.clusterID
-		l.client.serve(l.replica.Brokers)
+		l.router.serve(l.replica.Brokers)
 	}
 	l.answer.LastChange = l.replica.LastChange
 	return l.answer
@@ -131,7 +131,7 @@ func (l *metadataLog) defaultMinISR(ctx context.Context) int {
 	}
 	ctx, cancel := context.WithTimeout(ctx, staticTimeout)
 	defer cancel()
-	if value, err := l.client.staticMinISR(ctx); err == nil {
+	if value, err := l.router.staticMinISR(ctx); err == nil {
 		l.static.value = value
 	}
 	l.static.due = time.Now().Add(minISRAge)
@@ -151,9 +151,9 @@ func anyUnfenced(brokers map[int32]metadatalog.Broker) bool {
 }
 
 // staticMinISR asks any broker for its own default, whatever is set dynamically.
-func (c *client) staticMinISR(ctx context.Context) (int, error) {
+func (rt *router) staticMinISR(ctx context.Context) (int, error) {
 	var value int
-	err := c.onBroker(ctx, repeatAlways, func(ctx context.Context, _ *session, b broker) error {
+	err := rt.onBroker(ctx, repeatAlways, func(ctx context.Context, _ *session, b broker) error {
 		req := describeConfigRequest(b.id)
 		req.Resources[0].ConfigNames, req.IncludeSynonyms = []string{MinInSyncReplicas}, true
 		resp, err := b.request(ctx, req)

@@ -4,12 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -21,12 +19,18 @@ const (
 	controllerEndpoints = 2
 )
 
+// quorumAdmin administers the metadata quorum and its feature levels.
+type quorumAdmin struct {
+	router     *router
+	descendant atomic.Pointer[descendant]
+}
+
 // Quorum implements Admin.
-func (c *client) Quorum(ctx context.Context) (Quorum, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *quorumAdmin) Quorum(ctx context.Context) (Quorum, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
 	var quorum Quorum
-	err := c.viaBrokersOrControllers(ctx, repeatAlways, func(ctx context.Context, request requestFunc) error {
+	err := c.router.viaBrokersOrControllers(ctx, repeatAlways, func(ctx context.Context, request requestFunc) error {
 		var err error
 		quorum, err = describeQuorum(ctx, request)
 		return err
@@ -44,11 +48,11 @@ func (c *client) Quorum(ctx context.Context) (Quorum, error) {
 const reachTimeout = 5 * time.Second
 
 // ReachesController implements Admin.
-func (c *client) ReachesController(ctx context.Context, broker int32) (bool, error) {
+func (c *quorumAdmin) ReachesController(ctx context.Context, broker int32) (bool, error) {
 	ask := func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
 		ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 		defer cancel()
-		return c.askBroker(ctx, broker, req)
+		return c.router.askBroker(ctx, broker, req)
 	}
 	if _, err := ask(ctx, describeConfigRequest(broker)); err != nil { // which it answers itself
 		return false, fmt.Errorf("asking broker %d: %w", broker, err)
@@ -128,14 +132,14 @@ func newQuorum(p kmsg.DescribeQuorumResponseTopicPartition, now time.Time) Quoru
 }
 
 // AddVoter implements Admin.
-func (c *client) AddVoter(ctx context.Context, voter Voter) error {
-	ctx, cancel := c.bounded(ctx)
+func (c *quorumAdmin) AddVoter(ctx context.Context, voter Voter) error {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
 	directory, err := parseDirectoryID(voter.DirectoryID)
 	if err != nil {
 		return fmt.Errorf("adding voter %d: %w", voter.ID, err)
 	}
-	err = c.viaBrokersOrControllers(ctx, repeatUnsent, func(ctx context.Context, request requestFunc) error {
+	err = c.router.viaBrokersOrControllers(ctx, repeatUnsent, func(ctx context.Context, request requestFunc) error {
 		req := kmsg.NewPtrAddRaftVoterRequest()
 		req.TimeoutMillis = millisLeft(ctx)
 		req.VoterID = voter.ID
@@ -157,14 +161,14 @@ func (c *client) AddVoter(ctx context.Context, voter Voter) error {
 }
 
 // RemoveVoter implements Admin.
-func (c *client) RemoveVoter(ctx context.Context, id int32, directoryID string) error {
-	ctx, cancel := c.bounded(ctx)
+func (c *quorumAdmin) RemoveVoter(ctx context.Context, id int32, directoryID string) error {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
 	directory, err := parseDirectoryID(directoryID)
 	if err != nil {
 		return fmt.Errorf("removing voter %d: %w", id, err)
 	}
-	err = c.viaBrokersOrControllers(ctx, repeatUnsent, func(ctx context.Context, request requestFunc) error {
+	err = c.router.viaBrokersOrControllers(ctx, repeatUnsent, func(ctx context.Context, request requestFunc) error {
 		req := kmsg.NewPtrRemoveRaftVoterRequest()
 		req.VoterID = id
 		req.VoterDirectoryID = directory
@@ -182,10 +186,10 @@ func (c *client) RemoveVoter(ctx context.Context, id int32, directoryID string) 
 }
 
 // UnregisterController implements Admin.
-func (c *client) UnregisterController(ctx context.Context, id int32) error {
-	ctx, cancel := c.bounded(ctx)
+func (c *quorumAdmin) UnregisterController(ctx context.Context, id int32) error {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	err := c.viaBrokersOrControllers(ctx, repeatAlways, func(ctx context.Context, request requestFunc) error {
+	err := c.router.viaBrokersOrControllers(ctx, repeatAlways, func(ctx context.Context, request requestFunc) error {
 		req := kmsg.NewPtrUnregisterControllerRequest()
 		req.ControllerID = id
 		resp, err := request(ctx, req)
@@ -199,143 +203,4 @@ func (c *client) UnregisterController(ctx context.Context, id int32) error {
 		return fmt.Errorf("unregistering controller %d: %w", id, err)
 	}
 	return nil
-}
-
-// errNoLeader means that every controller answered and none leads the quorum.
-var errNoLeader = errors.New("the metadata quorum has no leader")
-
-// viaBrokersOrControllers runs fn with a broker, or with the leader of the quorum itself if no broker can pass it on: none
-// answers, none is there yet, or they do not reach the controllers.
-func (c *client) viaBrokersOrControllers(ctx context.Context, r repeat, fn func(context.Context, requestFunc) error) error {
-	err := c.viaBrokers(ctx, r, fn)
-	if err == nil || !c.hasControllers() || !r.toControllers(err) {
-		return err
-	}
-	leader, leaderErr := c.leader(ctx)
-	if leaderErr != nil {
-		return fmt.Errorf("%w (and through a broker: %v)", leaderErr, err)
-	}
-	return classified(fn(ctx, leader))
-}
-
-func (c *client) viaBrokers(ctx context.Context, r repeat, fn func(context.Context, requestFunc) error) error {
-	if c.hasControllers() && r == repeatAlways {
-		var cancel context.CancelFunc
-		ctx, cancel = share(ctx)
-		defer cancel()
-	}
-	return c.onBroker(ctx, r, func(ctx context.Context, _ *session, b broker) error { return fn(ctx, b.request) })
-}
-
-// toControllers says whether the controllers are to be asked after brokers failed with err.
-func (r repeat) toControllers(err error) bool {
-	return r.after(err) || errors.Is(err, errNoBrokers)
-}
-
-func (c *client) hasControllers() bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return !c.closed && len(c.controllers) > 0
-}
-
-// controllerClient returns the client of the controllers. They do not know Metadata, so franz-go can neither discover
-// them nor retry: only requests to its seeds work.
-func (c *client) controllerClient() (*kgo.Client, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	switch {
-	case c.closed:
-		return nil, errClosed
-	case c.quorum != nil:
-		return c.quorum, nil
-	case len(c.controllers) == 0:
-		return nil, errNoControllers
-	}
-	var err error
-	c.quorum, err = newClient(c.cfg, c.tls, c.controllers)
-	return c.quorum, err
-}
-
-// askControllers runs the idempotent ask on all controllers concurrently, and returns their errors in order.
-func (c *client) askControllers(ctx context.Context, ask func(context.Context, requestFunc) error) ([]error, error) {
-	cl, err := c.controllerClient()
-	if err != nil {
-		return nil, err
-	}
-	seeds := cl.SeedBrokers()
-	errs := make([]error, len(seeds))
-	var wg sync.WaitGroup
-	for i, seed := range seeds {
-		wg.Go(func() { errs[i] = ask(ctx, requestFunc(seed.Request).reconnecting(repeatAlways)) })
-	}
-	wg.Wait()
-	return errs, nil
-}
-
-// leader finds the active controller: the one that describes the quorum.
-func (c *client) leader(ctx context.Context) (requestFunc, error) {
-	ctx, found := context.WithCancel(ctx)
-	defer found()
-	var mu sync.Mutex
-	var leader requestFunc
-	errs, err := c.askControllers(ctx, func(ctx context.Context, request requestFunc) error {
-		_, err := describeQuorum(ctx, request)
-		if err == nil {
-			mu.Lock()
-			leader = request
-			mu.Unlock()
-			found() // one that hangs need not be waited for
-		}
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	if leader != nil {
-		return leader, nil
-	}
-	return nil, noLeader(errs)
-}
-
-// controllerIDs lists the registered controllers, including observers (KIP-919).
-func controllerIDs(ctx context.Context, request requestFunc) ([]int32, error) {
-	answer, err := describeControllers(ctx, request)
-	if err != nil {
-		return nil, err
-	}
-	ids := make([]int32, 0, len(answer.Brokers))
-	for _, b := range answer.Brokers {
-		ids = append(ids, b.NodeID)
-	}
-	return ids, nil
-}
-
-// describeControllers asks a controller which cluster this is, and who its controllers are.
-func describeControllers(ctx context.Context, request requestFunc) (*kmsg.DescribeClusterResponse, error) {
-	req := kmsg.NewPtrDescribeClusterRequest()
-	req.EndpointType = controllerEndpoints
-	resp, err := request(ctx, req)
-	if err != nil {
-		return nil, err
-	}
-	answer := resp.(*kmsg.DescribeClusterResponse)
-	if err := kafkaError(answer.ErrorCode, answer.ErrorMessage); err != nil {
-		return nil, fmt.Errorf("describing controllers: %w", err)
-	}
-	return answer, nil
-}
-
-// errElecting means that some controllers answered, and none of them leads.
-var errElecting = errors.New("no reachable controller leads the quorum")
-
-// noLeader turns the errors of all controllers into one: only if each said that it does not lead, there is no leader.
-func noLeader(errs []error) error {
-	i := slices.IndexFunc(errs, func(err error) bool { return !errors.Is(err, kerr.NotLeaderForPartition) })
-	if i < 0 {
-		return fmt.Errorf("%w: %w", ErrUnreachable, errNoLeader)
-	}
-	if slices.ContainsFunc(errs, func(err error) bool { return errors.Is(err, kerr.NotLeaderForPartition) }) {
-		return fmt.Errorf("asking controllers: %w (%w)", classified(errs[i]), errElecting)
-	}
-	return fmt.Errorf("asking controllers: %w", classified(errs[i]))
 }

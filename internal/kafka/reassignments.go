@@ -62,7 +62,7 @@ func listReassignments(ctx context.Context, b broker) ([]Reassignment, error) {
 }
 
 // CancelReassignments implements Admin.
-func (c *client) CancelReassignments(ctx context.Context, partitions []TopicPartition) error {
+func (c *brokerAdmin) CancelReassignments(ctx context.Context, partitions []TopicPartition) error {
 	targets := make(map[TopicPartition][]int32, len(partitions))
 	for _, tp := range partitions {
 		targets[tp] = nil
@@ -74,7 +74,7 @@ func (c *client) CancelReassignments(ctx context.Context, partitions []TopicPart
 }
 
 // Reassign implements Admin.
-func (c *client) Reassign(ctx context.Context, targets map[TopicPartition][]int32) error {
+func (c *brokerAdmin) Reassign(ctx context.Context, targets map[TopicPartition][]int32) error {
 	if err := c.reassign(ctx, targets, kerr.UnknownTopicOrPartition); err != nil {
 		return fmt.Errorf("reassigning partitions: %w", err)
 	}
@@ -82,13 +82,13 @@ func (c *client) Reassign(ctx context.Context, targets map[TopicPartition][]int3
 }
 
 // reassign returns what went wrong with each partition, without what was expected.
-func (c *client) reassign(ctx context.Context, targets map[TopicPartition][]int32, expected ...error) error {
+func (c *brokerAdmin) reassign(ctx context.Context, targets map[TopicPartition][]int32, expected ...error) error {
 	if len(targets) == 0 {
 		return nil
 	}
-	ctx, cancel := c.bounded(ctx)
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	resp, err := c.ask(ctx, repeatAlways, func(ctx context.Context) kmsg.Request { return reassignment(ctx, targets) })
+	resp, err := c.router.ask(ctx, repeatAlways, func(ctx context.Context) kmsg.Request { return reassignment(ctx, targets) })
 	if err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ const iterations = 4096
 const revokedIterations = iterations + 1
 
 // SetPasswords implements Admin.
-func (c *client) SetPasswords(ctx context.Context, passwords []Password) error {
+func (c *userAdmin) SetPasswords(ctx context.Context, passwords []Password) error {
 	refused := Refusals{}
 	for _, round := range rounds(passwords) {
 		for batch := range slices.Chunk(round, maxPasswords) {
@@ -29,7 +29,7 @@ func (c *client) SetPasswords(ctx context.Context, passwords []Password) error {
 			if err != nil {
 				return fmt.Errorf("setting passwords: %w", err)
 			}
-			resp, err := c.sendIdempotent(ctx, func() kmsg.Request {
+			resp, err := c.router.sendIdempotent(ctx, func() kmsg.Request {
 				req := kmsg.NewPtrAlterUserSCRAMCredentialsRequest()
 				req.Upsertions = credentials
 				return req

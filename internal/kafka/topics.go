@@ -98,12 +98,18 @@ func isTooLarge(code int16, message *string) bool {
 	return code == kerr.PolicyViolation.Code && strings.Contains(deref(message), "excessively large")
 }
 
+// topicAdmin administers topics, and reads the offsets of their consumers.
+type topicAdmin struct {
+	router   *router
+	metadata *describer
+}
+
 // Topics implements Admin.
-func (c *client) Topics(ctx context.Context, names []string) (map[string]Topic, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *topicAdmin) Topics(ctx context.Context, names []string) (map[string]Topic, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	if c.hasControllers() {
-		topics, err := c.log.topics(ctx, names)
+	if c.router.hasControllers() {
+		topics, err := c.metadata.log.topics(ctx, names)
 		if err == nil {
 			return topics, nil
 		}
@@ -159,9 +165,9 @@ func (t *Topic) addReplicas(all, adding int) {
 }
 
 // topicsByBroker is the fallback when the metadata log is unreadable.
-func (c *client) topicsByBroker(ctx context.Context, names []string) (map[string]Topic, error) {
+func (c *topicAdmin) topicsByBroker(ctx context.Context, names []string) (map[string]Topic, error) {
 	topics := map[string]Topic{}
-	err := c.onBroker(ctx, repeatAlways, func(ctx context.Context, _ *session, b broker) error {
+	err := c.router.onBroker(ctx, repeatAlways, func(ctx context.Context, _ *session, b broker) error {
 		if err := checkFresh(ctx, b); err != nil {
 			return err
 		}
@@ -212,13 +218,13 @@ func (c *client) topicsByBroker(ctx context.Context, names []string) (map[string
 }
 
 // TopicConfigs implements Admin.
-func (c *client) TopicConfigs(ctx context.Context, topics []string) (map[string]map[string]string, error) {
+func (c *topicAdmin) TopicConfigs(ctx context.Context, topics []string) (map[string]map[string]string, error) {
 	if len(topics) == 0 {
 		return map[string]map[string]string{}, nil
 	}
-	ctx, cancel := c.bounded(ctx)
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	resp, err := c.ask(ctx, repeatAlways, func(context.Context) kmsg.Request {
+	resp, err := c.router.ask(ctx, repeatAlways, func(context.Context) kmsg.Request {
 		req := kmsg.NewPtrDescribeConfigsRequest()
 		for _, topic := range topics {
 			r := kmsg.NewDescribeConfigsRequestResource()
@@ -245,13 +251,13 @@ func (c *client) TopicConfigs(ctx context.Context, topics []string) (map[string]
 }
 
 // AlterTopicConfigs implements Admin.
-func (c *client) AlterTopicConfigs(ctx context.Context, changes map[string]ConfigChange) error {
+func (c *topicAdmin) AlterTopicConfigs(ctx context.Context, changes map[string]ConfigChange) error {
 	// Even a failed request may have been applied.
-	defer c.minISR.forget()
+	defer c.metadata.minISR.forget()
 	refused := Refusals{}
 	records := func(topic string) int { return len(changes[topic].Set) + len(changes[topic].Remove) }
 	err := inBatches(slices.Sorted(maps.Keys(changes)), records, func(topics []string) error {
-		resp, err := c.sendIdempotent(ctx, func() kmsg.Request {
+		resp, err := c.router.sendIdempotent(ctx, func() kmsg.Request {
 			req := kmsg.NewPtrIncrementalAlterConfigsRequest()
 			for _, topic := range topics {
 				req.Resources = append(req.Resources, resourceChange(kmsg.ConfigResourceTypeTopic, topic, changes[topic]))
@@ -278,7 +284,7 @@ func (c *client) AlterTopicConfigs(ctx context.Context, changes map[string]Confi
 }
 
 // CreateTopics implements Admin.
-func (c *client) CreateTopics(ctx context.Context, topics ...NewTopic) error {
+func (c *topicAdmin) CreateTopics(ctx context.Context, topics ...NewTopic) error {
 	refused, byName, names := Refusals{}, make(map[string]NewTopic, len(topics)), make([]string, len(topics))
 	for i, topic := range topics {
 		byName[topic.Name], names[i] = topic, topic.Name
@@ -300,10 +306,10 @@ func (c *client) CreateTopics(ctx context.Context, topics ...NewTopic) error {
 	return refused.orNil()
 }
 
-func (c *client) createTopics(ctx context.Context, names []string, topics map[string]NewTopic, refused Refusals) error {
-	ctx, cancel := c.bounded(ctx)
+func (c *topicAdmin) createTopics(ctx context.Context, names []string, topics map[string]NewTopic, refused Refusals) error {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	resp, err := c.ask(ctx, repeatUnsent, func(ctx context.Context) kmsg.Request {
+	resp, err := c.router.ask(ctx, repeatUnsent, func(ctx context.Context) kmsg.Request {
 		req := kmsg.NewPtrCreateTopicsRequest()
 		req.TimeoutMillis = millisLeft(ctx)
 		for _, name := range names {
@@ -360,12 +366,12 @@ func orDefault[T int16 | int32](n T) T {
 }
 
 // AddPartitions implements Admin.
-func (c *client) AddPartitions(ctx context.Context, counts map[string]int32) error {
+func (c *topicAdmin) AddPartitions(ctx context.Context, counts map[string]int32) error {
 	refused := Refusals{}
 	err := inBatches(slices.Sorted(maps.Keys(counts)), func(topic string) int { return int(counts[topic]) }, func(topics []string) error {
-		ctx, cancel := c.bounded(ctx)
+		ctx, cancel := c.router.bounded(ctx)
 		defer cancel()
-		resp, err := c.ask(ctx, repeatAlways, func(ctx context.Context) kmsg.Request {
+		resp, err := c.router.ask(ctx, repeatAlways, func(ctx context.Context) kmsg.Request {
 			req := kmsg.NewPtrCreatePartitionsRequest()
 			req.TimeoutMillis = millisLeft(ctx)
 			for _, topic := range topics {
@@ -390,15 +396,15 @@ func (c *client) AddPartitions(ctx context.Context, counts map[string]int32) err
 }
 
 // DeleteTopics implements Admin.
-func (c *client) DeleteTopics(ctx context.Context, topics map[string][16]byte) error {
+func (c *topicAdmin) DeleteTopics(ctx context.Context, topics map[string][16]byte) error {
 	refused, names := Refusals{}, make(map[[16]byte]string, len(topics))
 	for name, id := range topics {
 		names[id] = name
 	}
 	err := inBatches(slices.Sorted(maps.Keys(topics)), func(string) int { return 1 }, func(batch []string) error {
-		ctx, cancel := c.bounded(ctx)
+		ctx, cancel := c.router.bounded(ctx)
 		defer cancel()
-		resp, err := c.ask(ctx, repeatAlways, func(ctx context.Context) kmsg.Request {
+		resp, err := c.router.ask(ctx, repeatAlways, func(ctx context.Context) kmsg.Request {
 			req := kmsg.NewPtrDeleteTopicsRequest()
 			req.TimeoutMillis = millisLeft(ctx)
 			for _, name := range batch {

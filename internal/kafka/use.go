@@ -26,14 +26,14 @@ type Use struct {
 }
 
 // Uses implements Admin.
-func (c *client) Uses(ctx context.Context, topics []string) (map[string]Use, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *topicAdmin) Uses(ctx context.Context, topics []string) (map[string]Use, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
 	coordinators, err := c.countCoordinators(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("finding consumers: %w", err)
 	}
-	s, err := c.current()
+	s, err := c.router.current()
 	if err != nil {
 		return nil, err
 	}
@@ -64,8 +64,8 @@ func (c *client) Uses(ctx context.Context, topics []string) (map[string]Use, err
 }
 
 // countCoordinators fails if some groups have no coordinator. Kafka would leave them out of its lists without a word.
-func (c *client) countCoordinators(ctx context.Context) (int, error) {
-	cluster, err := c.Describe(ctx)
+func (c *topicAdmin) countCoordinators(ctx context.Context) (int, error) {
+	cluster, err := c.metadata.Describe(ctx)
 	count := 0
 	for i := range cluster.Partitions {
 		switch p := &cluster.Partitions[i]; {

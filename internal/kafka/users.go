@@ -121,9 +121,12 @@ const (
 	fewUsers = 8
 )
 
+// userAdmin administers ACLs, SCRAM credentials and quotas.
+type userAdmin struct{ router *router }
+
 // Users implements Admin.
-func (c *client) Users(ctx context.Context, names ...string) (map[string]User, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *userAdmin) Users(ctx context.Context, names ...string) (map[string]User, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
 	if len(names) > fewUsers {
 		names = nil
@@ -135,7 +138,7 @@ func (c *client) Users(ctx context.Context, names ...string) (map[string]User, e
 	var all sync.WaitGroup
 	all.Go(func() { acls, errs[0] = c.describeACLs(ctx, names) })
 	all.Go(func() {
-		resp, err := c.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return credentialsRequest(names) })
+		resp, err := c.router.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return credentialsRequest(names) })
 		mechanisms, errs[1] = mechanismsIn(resp, err)
 	})
 	all.Go(func() { quotas, errs[2] = c.describeQuotas(ctx, names) })
@@ -161,7 +164,7 @@ func (c *client) Users(ctx context.Context, names ...string) (map[string]User, e
 }
 
 // describeACLs reads the ACLs of the named users, or of all users.
-func (c *client) describeACLs(ctx context.Context, names []string) ([]ACL, error) {
+func (c *userAdmin) describeACLs(ctx context.Context, names []string) ([]ACL, error) {
 	if len(names) == 0 {
 		return c.describePrincipalACLs(ctx, nil)
 	}
@@ -179,7 +182,7 @@ func (c *client) describeACLs(ctx context.Context, names []string) ([]ACL, error
 
 // describePrincipalACLs queries the active controller, which has every change. Brokers lag, miss changes while partitioned, and
 // have no ACLs until their authorizer is enabled, which happens after the controllers'.
-func (c *client) describePrincipalACLs(ctx context.Context, principal *string) ([]ACL, error) {
+func (c *userAdmin) describePrincipalACLs(ctx context.Context, principal *string) ([]ACL, error) {
 	question := func(context.Context) kmsg.Request {
 		req := kmsg.NewPtrDescribeACLsRequest()
 		req.ResourceType, req.ResourcePatternType = kmsg.ACLResourceTypeAny, kmsg.ACLResourcePatternTypeAny
@@ -189,13 +192,13 @@ func (c *client) describePrincipalACLs(ctx context.Context, principal *string) (
 	}
 	var acls []ACL
 	var err error
-	if c.hasControllers() {
+	if c.router.hasControllers() {
 		var leader requestFunc
-		if leader, err = c.leader(ctx); err == nil {
+		if leader, err = c.router.leader(ctx); err == nil {
 			acls, err = aclsIn(leader(ctx, question(ctx)))
 		}
 	} else {
-		acls, err = aclsIn(c.ask(ctx, repeatAlways, question))
+		acls, err = aclsIn(c.router.ask(ctx, repeatAlways, question))
 	}
 	if errors.Is(err, kerr.SecurityDisabled) {
 		return nil, ErrNoAuthorizer
@@ -230,10 +233,10 @@ func aclsIn(resp kmsg.Response, err error) ([]ACL, error) {
 }
 
 // Credentials implements Admin.
-func (c *client) Credentials(ctx context.Context, broker int32) (map[string][]Mechanism, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *userAdmin) Credentials(ctx context.Context, broker int32) (map[string][]Mechanism, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	return mechanismsIn(c.askBroker(ctx, broker, credentialsRequest(nil)))
+	return mechanismsIn(c.router.askBroker(ctx, broker, credentialsRequest(nil)))
 }
 
 func credentialsRequest(names []string) kmsg.Request {
@@ -273,14 +276,14 @@ func mechanismsIn(resp kmsg.Response, err error) (map[string][]Mechanism, error)
 }
 
 // Quotas implements Admin.
-func (c *client) Quotas(ctx context.Context) (Quotas, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *userAdmin) Quotas(ctx context.Context) (Quotas, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
 	return c.describeQuotas(ctx, nil)
 }
 
 // describeQuotas reads the quotas of users without those of their client ids.
-func (c *client) describeQuotas(ctx context.Context, names []string) (Quotas, error) {
+func (c *userAdmin) describeQuotas(ctx context.Context, names []string) (Quotas, error) {
 	questions := []*string{nil}
 	if len(names) > 0 {
 		questions = nil
@@ -290,7 +293,7 @@ func (c *client) describeQuotas(ctx context.Context, names []string) (Quotas, er
 	}
 	quotas := Quotas{}
 	for _, name := range questions {
-		resp, err := c.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return quotaRequest(name) })
+		resp, err := c.router.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return quotaRequest(name) })
 		if err != nil {
 			return nil, fmt.Errorf("reading quotas: %w", err)
 		}
@@ -331,10 +334,10 @@ func quotaRequest(name *string) kmsg.Request {
 }
 
 // CreateACLs implements Admin.
-func (c *client) CreateACLs(ctx context.Context, acls []ACL) error {
+func (c *userAdmin) CreateACLs(ctx context.Context, acls []ACL) error {
 	refused := Refusals{}
 	for batch := range slices.Chunk(acls, maxCreations) {
-		resp, err := c.sendIdempotent(ctx, func() kmsg.Request {
+		resp, err := c.router.sendIdempotent(ctx, func() kmsg.Request {
 			req := kmsg.NewPtrCreateACLsRequest()
 			for _, acl := range batch {
 				req.Creations = append(req.Creations, acl.creation())
@@ -353,13 +356,6 @@ func (c *client) CreateACLs(ctx context.Context, acls []ACL) error {
 		}
 	}
 	return refused.orNil()
-}
-
-// sendIdempotent sends an idempotent change, with its own per-call timeout.
-func (c *client) sendIdempotent(ctx context.Context, build func() kmsg.Request) (kmsg.Response, error) {
-	ctx, cancel := c.bounded(ctx)
-	defer cancel()
-	return c.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return build() })
 }
 
 func (a ACL) creation() kmsg.CreateACLsRequestCreation {
@@ -393,7 +389,7 @@ func (a ACL) permission() kmsg.ACLPermissionType {
 }
 
 // DeleteACLs implements Admin.
-func (c *client) DeleteACLs(ctx context.Context, acls []ACL) error {
+func (c *userAdmin) DeleteACLs(ctx context.Context, acls []ACL) error {
 	var filters []kmsg.DeleteACLsRequestFilter
 	for _, acl := range acls {
 		filters = append(filters, acl.filter())
@@ -402,7 +398,7 @@ func (c *client) DeleteACLs(ctx context.Context, acls []ACL) error {
 }
 
 // DeleteUserACLs implements Admin.
-func (c *client) DeleteUserACLs(ctx context.Context, names []string) error {
+func (c *userAdmin) DeleteUserACLs(ctx context.Context, names []string) error {
 	refused := Refusals{}
 	for batch := range slices.Chunk(names, maxFilters) {
 		if err := c.deleteUserACLs(ctx, batch, refused); err != nil {
@@ -413,7 +409,7 @@ func (c *client) DeleteUserACLs(ctx context.Context, names []string) error {
 }
 
 // deleteUserACLs splits the batch if its users have too many ACLs for one request.
-func (c *client) deleteUserACLs(ctx context.Context, names []string, refused Refusals) error {
+func (c *userAdmin) deleteUserACLs(ctx context.Context, names []string, refused Refusals) error {
 	var filters []kmsg.DeleteACLsRequestFilter
 	for _, name := range names {
 		principal := principalType + name
@@ -442,7 +438,7 @@ func (c *client) deleteUserACLs(ctx context.Context, names []string, refused Ref
 }
 
 // deleteSurplus reduces a user's ACLs to what one request can delete. Deny ACLs go last.
-func (c *client) deleteSurplus(ctx context.Context, name string) error {
+func (c *userAdmin) deleteSurplus(ctx context.Context, name string) error {
 	acls, err := c.describeACLs(ctx, []string{name})
 	if err != nil || len(acls) <= maxDeletions {
 		return err
@@ -459,9 +455,9 @@ func (c *client) deleteSurplus(ctx context.Context, name string) error {
 	return c.DeleteACLs(ctx, acls[:len(acls)-maxDeletions])
 }
 
-func (c *client) deleteACLs(ctx context.Context, filters []kmsg.DeleteACLsRequestFilter) error {
+func (c *userAdmin) deleteACLs(ctx context.Context, filters []kmsg.DeleteACLsRequestFilter) error {
 	for batch := range slices.Chunk(filters, maxFilters) {
-		resp, err := c.sendIdempotent(ctx, func() kmsg.Request {
+		resp, err := c.router.sendIdempotent(ctx, func() kmsg.Request {
 			req := kmsg.NewPtrDeleteACLsRequest()
 			req.Filters = batch
 			return req
@@ -491,10 +487,10 @@ func deletionError(answer *kmsg.DeleteACLsResponse) error {
 }
 
 // AlterQuotas implements Admin.
-func (c *client) AlterQuotas(ctx context.Context, changes map[string]QuotaChange) error {
+func (c *userAdmin) AlterQuotas(ctx context.Context, changes map[string]QuotaChange) error {
 	refused := Refusals{}
 	for batch := range slices.Chunk(slices.Sorted(maps.Keys(changes)), maxQuotas) {
-		resp, err := c.sendIdempotent(ctx, func() kmsg.Request {
+		resp, err := c.router.sendIdempotent(ctx, func() kmsg.Request {
 			req := kmsg.NewPtrAlterClientQuotasRequest()
 			for _, name := range batch {
 				req.Entries = append(req.Entries, changes[name].entry(name))

@@ -15,7 +15,7 @@ const (
 
 // watcher polls the metadata log for changes.
 type watcher struct {
-	client   *client
+	log      *metadataLog
 	onChange func()
 
 	mu     sync.Mutex
@@ -50,9 +50,9 @@ func (w *watcher) watch(ctx context.Context, seen revision) {
 }
 
 func (w *watcher) poll(ctx context.Context) (revision, error) {
-	ctx, cancel := w.client.bounded(ctx)
+	ctx, cancel := w.log.router.bounded(ctx)
 	defer cancel()
-	return w.client.log.read(ctx)
+	return w.log.read(ctx)
 }
 
 // wanted says whether to go on. If not, the next keep begins another watch.
