@@ -192,6 +192,8 @@ type Cluster struct {
 	LastChange int64
 	// FromBroker means that the metadata log was unreadable. A broker silently omits topics that its authorizer denies.
 	FromBroker bool
+	// LogErr is why the metadata log was unreadable; nil if it was read, or if no controller is known.
+	LogErr error
 }
 
 // Serves reports whether a broker is registered and not fenced.

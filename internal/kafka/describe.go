@@ -38,6 +38,7 @@ func (c *describer) Describe(ctx context.Context) (Cluster, error) {
 	if err != nil {
 		return Cluster{}, fmt.Errorf("%w (and from the controllers: %v)", err, logErr)
 	}
+	cluster.LogErr = logErr
 	return cluster, nil
 }
 

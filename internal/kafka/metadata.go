@@ -28,8 +28,6 @@ const (
 )
 
 var (
-	// errPaused means that the log could not be read a short time ago.
-	errPaused = errors.New("backing off after a failure to read the metadata log")
 	// errOtherLog means that what was read so far is not the beginning of the log that there is now.
 	errOtherLog  = errors.New("the metadata log has diverged or been replaced")
 	errNewLeader = fmt.Errorf("%w: the new leader does not know yet what is committed", ErrUnreachable)
@@ -54,6 +52,7 @@ type metadataLog struct {
 	answerOf   answered
 	static     staticMinISR
 	pauseUntil time.Time
+	pauseCause error
 }
 
 // revision names a state of the image. Two are equal only if nothing changed in between.
@@ -111,7 +110,7 @@ func (l *metadataLog) release() { <-l.turn }
 // image is stale or discarded, and must not be used.
 func (l *metadataLog) catchUp(ctx context.Context) error {
 	if time.Now().Before(l.pauseUntil) {
-		return errPaused
+		return l.pauseCause
 	}
 	start := time.Now()
 	var cause error
@@ -161,6 +160,7 @@ func (l *metadataLog) recover(err error) bool {
 
 // rest backs off after a failure.
 func (l *metadataLog) rest(err error, lost time.Duration) {
+	l.pauseCause = err
 	switch {
 	case neverReadable(err):
 		l.pauseUntil = time.Now().Add(longPause)

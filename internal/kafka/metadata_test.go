@@ -374,11 +374,14 @@ func TestDescribeFallsBack(t *testing.T) {
 			change(test.broken)
 			admin := q.admin()
 			start := time.Now()
-			if got := mustDescribe(t, admin).Partitions; got[0].Topic != "known-to-brokers" || time.Since(start) > test.within {
+			first := mustDescribe(t, admin)
+			if got := first.Partitions; got[0].Topic != "known-to-brokers" || time.Since(start) > test.within {
 				t.Errorf("%s: got %+v after %v", name, got, time.Since(start))
 			}
 			q.forget()
-			mustDescribe(t, admin)
+			if again := mustDescribe(t, admin).LogErr; first.LogErr == nil || !errors.Is(again, errors.Unwrap(first.LogErr)) {
+				t.Errorf("%s: the cause is %v, and %v during the backoff", name, first.LogErr, again)
+			}
 			if n := len(q.sent(kmsg.Fetch)); n != 0 {
 				t.Errorf("%s: %d fetches right after", name, n)
 			}

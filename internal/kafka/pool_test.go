@@ -131,13 +131,22 @@ func TestPoolForgets(t *testing.T) {
 	})
 }
 
-func TestPoolIsSafeForConcurrentUse(t *testing.T) {
-	p := newPool()
+func TestPoolLeaksNoAdminUnderConcurrentUse(t *testing.T) {
+	const callers = 50
+	created := make(chan *closing, callers)
+	p := &Pool{New: func(Config) (Admin, error) {
+		admin := &closing{}
+		created <- admin
+		time.Sleep(time.Millisecond) // lets other callers overtake this one
+		return admin, nil
+	}}
 	var wg sync.WaitGroup
-	for i := range 50 {
+	for i := range callers {
 		wg.Go(func() {
 			key := fmt.Sprint(i % 5)
-			_, _ = p.For(key, Config{CA: []byte{byte(i % 3)}, Timeout: time.Millisecond})
+			if _, err := p.For(key, Config{CA: []byte{byte(i % 3)}, Timeout: time.Hour}); err != nil {
+				t.Error(err)
+			}
 			if i%10 == 0 {
 				p.Forget(key)
 			}
@@ -145,4 +154,10 @@ func TestPoolIsSafeForConcurrentUse(t *testing.T) {
 	}
 	wg.Wait()
 	p.Close()
+	close(created)
+	for admin := range created {
+		if !admin.isClosed() {
+			t.Fatal("an Admin is still open after the pool has closed")
+		}
+	}
 }
