@@ -83,6 +83,10 @@ type UpScaleLimits struct {
 	// +kubebuilder:validation:Maximum=1000
 	// +required
 	MaxBrokers int32 `json:"maxBrokers"`
+	// Adds one broker for each rack that the group spans, up to maxBrokers. A single broker relieves only its own rack
+	// if every rack holds a replica of each partition. Has no effect without spec.rackAwareness.
+	// +optional
+	PerRack bool `json:"perRack,omitempty"`
 }
 
 // DownScaleLimits limits the downScale command.

@@ -135,6 +135,11 @@ type AddNode struct {
 	// +kubebuilder:validation:MaxLength=40
 	// +required
 	Group string `json:"group"`
+	// Number of brokers to add, with consecutive IDs starting at node. Defaults to 1.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	// +optional
+	Count int32 `json:"count,omitempty"`
 }
 
 // RemoveNode is a broker to remove.
