@@ -16,7 +16,7 @@ import (
 )
 
 type adoption struct {
-	adopt.Options
+	adopt.Adopter
 	patchFile             string
 	yes, revert, finalize bool
 }
@@ -70,17 +70,15 @@ func (a *adoption) run(command *cobra.Command, k *kubernetes, name string) (err 
 	}
 	a.Name, a.Namespace = name, c.namespace
 	a.Migrate = migrate.Options{Validate: crdcheck.New(ctx), TopicObjectName: generatedName}
-	adopter := &adopt.Adopter{
-		Options: a.Options, Client: c.Client, Exec: c.exec, Clock: c.clock, Interval: 250 * time.Millisecond,
-		Out: command.OutOrStdout(), Log: log, Confirm: func() bool { return a.yes || confirm(ctx, in, log) },
-	}
+	a.Client, a.Exec, a.Clock, a.Out = c.Client, c.exec, c.clock, command.OutOrStdout()
+	a.Log, a.Interval, a.Confirm = log, 250*time.Millisecond, func() bool { return a.yes || confirm(ctx, in, log) }
 	switch {
 	case a.revert:
-		return adopter.Revert(ctx)
+		return a.Revert(ctx)
 	case a.finalize:
-		return adopter.Finalize(ctx)
+		return a.Finalize(ctx)
 	}
-	return adopter.Adopt(ctx)
+	return a.Adopt(ctx)
 }
 
 func readPatch(name string, in io.Reader) ([]byte, error) {

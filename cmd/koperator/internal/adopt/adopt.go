@@ -7,17 +7,15 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"io"
-	"strings"
-	"time"
 
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cmd/koperator/internal/migrate"
+	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 )
 
 // Options are the user's choices.
@@ -26,8 +24,6 @@ type Options struct {
 	From, Version, Image     string
 	// Patch is a JSON merge patch for the KafkaCluster.
 	Patch   []byte
-	DryRun  bool
-	Timeout time.Duration
 	Migrate migrate.Options
 	// AllowSASLLockout lets a SCRAM listener lose its other mechanisms.
 	AllowSASLLockout bool
@@ -40,14 +36,13 @@ func (o Options) command() string { return "kubectl koperator adopt " + o.Name +
 // Adopter runs the command.
 type Adopter struct {
 	Options
+	procedure.Runner
 	Client client.Client
 	// Exec runs a command in a Pod's Kafka container.
-	Exec     func(ctx context.Context, pod string, out io.Writer, command ...string) error
-	Confirm  func() bool
-	Clock    clock.PassiveClock
-	Interval time.Duration
-	// Out receives the manifests, and Log the plan and progress.
-	Out, Log io.Writer
+	Exec  func(ctx context.Context, pod string, out io.Writer, command ...string) error
+	Clock clock.PassiveClock
+	// Out receives the manifests.
+	Out io.Writer
 }
 
 // Adopt starts or resumes an adoption, and returns when all nodes serve.
@@ -64,7 +59,7 @@ func (a *Adopter) Adopt(ctx context.Context) error {
 		a.sayAdopted(j)
 		return j.printManifests(a.Out)
 	case j.Phase == preparing: // the old cluster has kept running, and may have changed
-		if ok, err := a.ask("An earlier attempt ended before Kafka stopped. Its KafkaCluster will be deleted, and the checks repeated."); !ok {
+		if ok, err := a.Ask("An earlier attempt ended before Kafka stopped. Its KafkaCluster will be deleted, and the checks repeated."); !ok {
 			return err
 		}
 		if err := a.discard(ctx, j); err != nil {
@@ -90,9 +85,9 @@ func (a *Adopter) begin(ctx context.Context) error {
 		}
 	}
 	if len(p.refusals) > 0 {
-		return refused(p.refusals...)
+		return procedure.Refused(p.refusals...)
 	}
-	if ok, err := a.ask(p.String()); !ok {
+	if ok, err := a.Ask(p.String()); !ok {
 		return err
 	}
 	if err := a.prepare(ctx, p); err != nil {
@@ -105,7 +100,7 @@ func (a *Adopter) resume(ctx context.Context, j *journal) error {
 	if err := j.printManifests(a.Out); err != nil {
 		return err
 	}
-	if ok, err := a.ask("The interrupted adoption will resume with its original options. To change them, edit KafkaCluster " + j.Cluster.Name + "."); !ok {
+	if ok, err := a.Ask("The interrupted adoption will resume with its original options. To change them, edit KafkaCluster " + j.Cluster.Name + "."); !ok {
 		return err
 	}
 	if err := a.requirePaused(ctx, j); err != nil {
@@ -117,29 +112,6 @@ func (a *Adopter) resume(ctx context.Context, j *journal) error {
 	return a.takeOver(ctx, j)
 }
 
-// ask shows what will happen, and reports whether to proceed.
-func (a *Adopter) ask(text string) (bool, error) {
-	a.say("%s", text)
-	if a.DryRun {
-		a.say("Dry run: nothing was changed.")
-		return false, nil
-	}
-	if !a.Confirm() {
-		return false, errors.New("not approved, so nothing was changed: answer y, or add --yes")
-	}
-	return true, nil
-}
-
-func (a *Adopter) say(format string, args ...any) { fmt.Fprintf(a.Log, format+"\n", args...) }
-
 func (a *Adopter) sayAdopted(j *journal) {
-	a.say("Adopted as KafkaCluster %s. Keep the old resources until you have decided:\n  go back:  %[2]s --revert\n  stay:     %[2]s --finalize", j.Cluster.Name, a.command())
-}
-
-func refused(reasons ...string) error {
-	return errors.New(section("refused before stopping anything", reasons))
-}
-
-func section(title string, items []string) string {
-	return title + ":\n  - " + strings.Join(items, "\n  - ")
+	a.Say("Adopted as KafkaCluster %s. Keep the old resources until you have decided:\n  go back:  %[2]s --revert\n  stay:     %[2]s --finalize", j.Cluster.Name, a.command())
 }

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 	"koperator.dev/koperator/internal/cluster"
 )
 
@@ -36,12 +37,12 @@ func (a *Adopter) Finalize(ctx context.Context) error {
 	dry := *a
 	dry.Client = client.NewDryRunClient(a.Client)
 	if err := dry.releaseOld(ctx, j); err != nil {
-		return refused(err.Error())
+		return procedure.Refused(err.Error())
 	}
 	if !isServing(kc) {
-		a.say("Warning: KafkaCluster %s is not ready. See kubectl koperator why %[1]s -n %s", kc.Name, kc.Namespace)
+		a.Say("Warning: KafkaCluster %s is not ready. See kubectl koperator why %[1]s -n %s", kc.Name, kc.Namespace)
 	}
-	if ok, err := a.ask("Koperator will upgrade Kafka's metadata and restart each node once. You cannot revert afterwards."); !ok {
+	if ok, err := a.Ask("Koperator will upgrade Kafka's metadata and restart each node once. You cannot revert afterwards."); !ok {
 		return err
 	}
 	if cluster.IsRevertible(kc) {
@@ -55,7 +56,7 @@ func (a *Adopter) Finalize(ctx context.Context) error {
 	if err := a.delete(ctx, a.journalRef()); err != nil {
 		return err
 	}
-	a.say("Finalized. To delete the old resources, see docs/adoption.md. Spell out their API group, because kafka alone means Koperator's kinds.")
+	a.Say("Finalized. To delete the old resources, see docs/adoption.md. Spell out their API group, because kafka alone means Koperator's kinds.")
 	return nil
 }
 

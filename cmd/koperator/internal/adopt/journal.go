@@ -2,10 +2,7 @@ package adopt
 
 import (
 	"bytes"
-	"compress/gzip"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 
@@ -15,6 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 )
 
 type phase string
@@ -26,10 +24,9 @@ const (
 	reverting phase = "Reverting"
 
 	journalType corev1.SecretType = "kafka.koperator.dev/adoption"
-	journalKey  string            = "journal.json.gz"
 )
 
-// journal has everything needed to resume or revert once the old Pods are gone. It is stored in a Secret, because it contains keys.
+// journal has everything needed to resume or revert once the old Pods are gone. Its field names are the stored format.
 type journal struct {
 	Phase phase
 	From  string
@@ -49,8 +46,7 @@ type journal struct {
 	// Leftovers are released from the old operator when the adoption is finalized.
 	Leftovers []ref
 
-	// version is the Secret's resourceVersion, which keeps two commands from taking different directions.
-	version string
+	store *procedure.Journal
 }
 
 // workload runs old Pods. It is deleted if it is Saved, and otherwise scaled to zero.
@@ -94,16 +90,15 @@ func (j *journal) printManifests(out io.Writer) error {
 
 func (a *Adopter) journalRef() ref { return ref{"v1", "Secret", a.Name + "-adoption"} }
 
+func (a *Adopter) store() *procedure.Journal {
+	return &procedure.Journal{Client: a.Client, Namespace: a.Namespace, Name: a.journalRef().Name, Type: journalType}
+}
+
 // loadJournal returns nil if there is none.
 func (a *Adopter) loadJournal(ctx context.Context) (*journal, error) {
-	secret := &corev1.Secret{}
-	if err := a.get(ctx, a.journalRef().Name, secret); err != nil {
-		return nil, client.IgnoreNotFound(err)
-	}
-	j := &journal{version: secret.ResourceVersion}
-	content, err := gzip.NewReader(bytes.NewReader(secret.Data[journalKey]))
-	if err != nil || json.NewDecoder(content).Decode(j) != nil || j.Cluster == nil {
-		return nil, fmt.Errorf("%s is not an adoption's journal: rename it, or restore it from a backup", a.journalRef())
+	j := &journal{store: a.store()}
+	if found, err := j.store.Load(ctx, j); !found {
+		return nil, err
 	}
 	if j.Phase != preparing {
 		return j, nil
@@ -121,25 +116,7 @@ func (a *Adopter) ownClaims(ctx context.Context, j *journal) ([]corev1.Persisten
 	return list.Items, err
 }
 
-func (a *Adopter) record(ctx context.Context, j *journal, next phase) (err error) {
+func (j *journal) record(ctx context.Context, next phase) error {
 	j.Phase = next
-	var content bytes.Buffer
-	compressor := gzip.NewWriter(&content)
-	if err := errors.Join(json.NewEncoder(compressor).Encode(j), compressor.Close()); err != nil {
-		return err
-	}
-	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: a.Namespace, Name: a.journalRef().Name, ResourceVersion: j.version},
-		Type:       journalType, Data: map[string][]byte{journalKey: content.Bytes()},
-	}
-	if j.version == "" {
-		err = a.Client.Create(ctx, secret)
-	} else {
-		err = a.Client.Update(ctx, secret)
-	}
-	if err != nil {
-		return fmt.Errorf("saving the journal: %w", err)
-	}
-	j.version = secret.ResourceVersion
-	return nil
+	return j.store.Save(ctx, j)
 }

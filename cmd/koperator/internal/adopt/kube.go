@@ -5,14 +5,12 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -117,32 +115,12 @@ func (a *Adopter) scale(ctx context.Context, r ref, replicas int32) error {
 	return a.patch(ctx, r, fmt.Sprintf(`{"spec":{"replicas":%d}}`, replicas))
 }
 
-// await polls until nothing is pending, and logs each change. It retries errors, because Kafka may be down meanwhile.
-func (a *Adopter) await(ctx context.Context, timeout time.Duration, pending func() (string, error)) error {
-	var last string
-	err := wait.PollUntilContextTimeout(ctx, a.Interval, timeout, true, func(context.Context) (bool, error) {
-		what, err := pending()
-		if err != nil {
-			what = "Kubernetes: " + err.Error()
-		}
-		if what != "" && what != last && ctx.Err() == nil {
-			last = what
-			a.say("  waiting for %s", what)
-		}
-		return what == "", nil
-	})
-	if err != nil && ctx.Err() == nil {
-		return fmt.Errorf("timed out after %s waiting for %s", timeout, last)
-	}
-	return err
-}
-
 // remove deletes objects and waits until they are gone.
 func (a *Adopter) remove(ctx context.Context, refs ...ref) error {
 	if err := a.delete(ctx, refs...); err != nil {
 		return err
 	}
-	return a.await(ctx, a.Timeout, func() (string, error) {
+	return a.Await(ctx, func() (string, error) {
 		for ; len(refs) > 0; refs = refs[1:] {
 			o, err := a.lookUp(ctx, refs[0])
 			if o != nil && o.GetDeletionTimestamp() == nil { // recreated by a controller with a stale cache

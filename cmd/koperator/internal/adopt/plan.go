@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 	"koperator.dev/koperator/internal/cluster"
 )
 
@@ -160,7 +161,7 @@ func (p *plan) String() string {
 		fmt.Sprintf("Create KafkaTopics (%d) and KafkaUsers (%d)", len(p.Topics), len(p.Users)),
 	}
 	return strings.Join([]string{
-		section(fmt.Sprintf("Plan for the %s cluster %s", p.From, p.options.Name), steps), section("Changes", p.changes), section("Risks", p.risks),
+		procedure.Section(fmt.Sprintf("Plan for the %s cluster %s", p.From, p.options.Name), steps), procedure.Section("Changes", p.changes), procedure.Section("Risks", p.risks),
 		"To go back afterwards: " + p.options.command() + " --revert",
 	}, "\n")
 }

@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 	"koperator.dev/koperator/internal/kafka/metadatalog"
 	"koperator.dev/koperator/internal/properties"
 )
@@ -72,9 +73,9 @@ func (a *Adopter) addNodes(ctx context.Context, s *source, group string, selecto
 func (a *Adopter) read(ctx context.Context) (*facts, error) {
 	switch err := a.get(ctx, a.newName(), &v1beta1.KafkaCluster{}); {
 	case err == nil:
-		return nil, refused("KafkaCluster " + a.newName() + " already exists: if it is another cluster, choose a different --name")
+		return nil, procedure.Refused("KafkaCluster " + a.newName() + " already exists: if it is another cluster, choose a different --name")
 	case meta.IsNoMatchError(err):
-		return nil, refused("Koperator is not installed: see docs/install.md")
+		return nil, procedure.Refused("Koperator is not installed: see docs/install.md")
 	case !apierrors.IsNotFound(err):
 		return nil, err
 	}
@@ -85,7 +86,7 @@ func (a *Adopter) read(ctx context.Context) (*facts, error) {
 	f := &facts{source: s}
 	for _, read := range []func(context.Context, *facts) error{a.readNodes, a.readQuorum, a.readObjects, a.readCompanions} {
 		if err := read(ctx, f); err != nil {
-			return nil, refused(append(s.obstacles, err.Error())...)
+			return nil, procedure.Refused(append(s.obstacles, err.Error())...)
 		}
 	}
 	a.readVersion(ctx, f)

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -28,7 +29,7 @@ func (a *Adopter) Revert(ctx context.Context) error {
 		return cmp.Or(err, fmt.Errorf("there is nothing to revert: namespace %s has no %s. Pass the old cluster's name. A finalized adoption cannot be reverted", a.Namespace, a.journalRef()))
 	}
 	if j.Phase == preparing {
-		if ok, err := a.ask("Kafka was never stopped. KafkaCluster " + j.Cluster.Name + " will be deleted."); !ok {
+		if ok, err := a.Ask("Kafka was never stopped. KafkaCluster " + j.Cluster.Name + " will be deleted."); !ok {
 			return err
 		}
 		return a.discard(ctx, j)
@@ -36,26 +37,26 @@ func (a *Adopter) Revert(ctx context.Context) error {
 	if err := a.checkRevert(ctx, j); err != nil {
 		return err
 	}
-	if ok, err := a.ask(revertPlan(j)); !ok {
+	if ok, err := a.Ask(revertPlan(j)); !ok {
 		return err
 	}
 	if err := a.checkRevert(ctx, j); err != nil { // the prompt may have been open for hours
 		return err
 	}
-	if err := a.record(ctx, j, reverting); err != nil {
+	if err := j.record(ctx, reverting); err != nil {
 		return err
 	}
-	if err := a.runSteps(ctx, j,
-		step{"Stopping KafkaCluster " + j.Cluster.Name, a.deleteCluster},
-		step{"Deleting its KafkaTopics and KafkaUsers", a.deleteApplications},
-		step{"Restoring the PVCs' metadata", a.restoreClaims},
-		step{"Restoring the Services", a.restoreServices},
-		step{"Starting the old cluster", a.startOld},
-		step{"Cleaning up", a.cleanUp},
-	); err != nil {
+	if err := a.Run(ctx, []procedure.Step{
+		{Title: "Stopping KafkaCluster " + j.Cluster.Name, Run: func(ctx context.Context) error { return a.deleteCluster(ctx, j) }},
+		{Title: "Deleting its KafkaTopics and KafkaUsers", Run: func(ctx context.Context) error { return a.deleteApplications(ctx, j) }},
+		{Title: "Restoring the PVCs' metadata", Run: func(ctx context.Context) error { return a.restoreClaims(ctx, j) }},
+		{Title: "Restoring the Services", Run: func(ctx context.Context) error { return a.restoreServices(ctx, j) }},
+		{Title: "Starting the old cluster", Run: func(ctx context.Context) error { return a.startOld(ctx, j) }},
+		{Title: "Cleaning up", Run: func(ctx context.Context) error { return a.cleanUp(ctx, j) }},
+	}); err != nil {
 		return fmt.Errorf("%w\nKafka may be down. Run the same command to resume", err)
 	}
-	a.say("Reverted. You can resume the old operator or release now.")
+	a.Say("Reverted. You can resume the old operator or release now.")
 	return nil
 }
 
@@ -67,7 +68,7 @@ func revertPlan(j *journal) string {
 	if !j.Cluster.Spec.Adoption.ACLsEnforced {
 		risks = append(risks, "The allow-all ACLs of User:* stay in Kafka: delete them if you enable an authorizer later")
 	}
-	return "Kafka will stop, and start again in its old Pods. KafkaCluster " + j.Cluster.Name + " will be deleted. Topics, ACLs and credentials stay in Kafka.\n" + section("Risks", risks)
+	return "Kafka will stop, and start again in its old Pods. KafkaCluster " + j.Cluster.Name + " will be deleted. Topics, ACLs and credentials stay in Kafka.\n" + procedure.Section("Risks", risks)
 }
 
 // pendingDeletions finds resources that were deleted while the old operator was stopped. It would catch up, and delete their topics.
@@ -89,7 +90,7 @@ func pendingDeletions(s *source) []string {
 func (a *Adopter) checkRevert(ctx context.Context, j *journal) error {
 	old, err := a.find(ctx, j.From)
 	if err != nil {
-		return refused("the old resources are needed to go back: " + err.Error())
+		return procedure.Refused("the old resources are needed to go back: " + err.Error())
 	}
 	claims := &corev1.PersistentVolumeClaimList{}
 	if err := a.list(ctx, claims); err != nil {
@@ -102,7 +103,7 @@ func (a *Adopter) checkRevert(ctx context.Context, j *journal) error {
 		return err
 	}
 	if len(obstacles) > 0 {
-		return refused(obstacles...)
+		return procedure.Refused(obstacles...)
 	}
 	return nil
 }
@@ -141,7 +142,7 @@ func (a *Adopter) storedObstacles(ctx context.Context, j *journal) []string {
 			})
 		}
 	}
-	a.say("No controller's metadata log is readable, so dynamic configuration was not checked.")
+	a.Say("No controller's metadata log is readable, so dynamic configuration was not checked.")
 	return nil
 }
 
@@ -222,7 +223,7 @@ func (a *Adopter) recreate(ctx context.Context, r ref, o client.Object) error {
 	o.SetUID("")
 	o.SetResourceVersion("")
 	o.SetManagedFields(nil)
-	if err := a.await(ctx, a.Timeout, func() (string, error) {
+	if err := a.Await(ctx, func() (string, error) {
 		if live, err := a.lookUp(ctx, r); live == nil || live.GetDeletionTimestamp() == nil {
 			return "", err
 		}
@@ -295,7 +296,7 @@ func (a *Adopter) restoreWorkload(ctx context.Context, w workload) error {
 }
 
 func (a *Adopter) awaitOld(ctx context.Context, j *journal) error {
-	return a.await(ctx, a.Timeout, func() (string, error) {
+	return a.Await(ctx, func() (string, error) {
 		pods := &corev1.PodList{}
 		err := a.list(ctx, pods)
 		for _, n := range j.Nodes {

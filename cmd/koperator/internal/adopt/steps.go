@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 )
 
 const (
@@ -28,40 +29,25 @@ const (
 	operatorTimeout = 2 * time.Minute
 )
 
-// step can be repeated.
-type step struct {
-	title string
-	run   func(context.Context, *journal) error
-}
-
-func (a *Adopter) runSteps(ctx context.Context, j *journal, steps ...step) error {
-	for _, s := range steps {
-		a.say("%s", s.title)
-		if err := s.run(ctx, j); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // prepare does all that is possible while the old cluster serves, which keeps the stop short.
 func (a *Adopter) prepare(ctx context.Context, p *plan) error {
 	j := &p.journal
-	if err := a.record(ctx, j, preparing); err != nil {
+	j.store = a.store()
+	if err := j.record(ctx, preparing); err != nil {
 		return err
 	}
-	err := a.runSteps(ctx, j,
-		step{"Creating KafkaCluster " + j.Cluster.Name, a.createCluster},
-		step{"Checking that the old cluster is unchanged", a.requireUnchanged},
-		step{"Checking that its users and properties are unchanged", func(ctx context.Context, _ *journal) error { return a.requireSameMetadata(ctx, p.old) }},
-	)
+	err := a.Run(ctx, []procedure.Step{
+		{Title: "Creating KafkaCluster " + j.Cluster.Name, Run: func(ctx context.Context) error { return a.createCluster(ctx, j) }},
+		{Title: "Checking that the old cluster is unchanged", Run: func(ctx context.Context) error { return a.requireUnchanged(ctx, j) }},
+		{Title: "Checking that its users and properties are unchanged", Run: func(ctx context.Context) error { return a.requireSameMetadata(ctx, p.old) }},
+	})
 	if err == nil {
 		return nil
 	}
 	if failure := a.discard(ctx, j); failure != nil {
 		return fmt.Errorf("%w. Kafka was not stopped. Run the command again, or clean up with %s --revert", err, a.command())
 	}
-	return refused(err.Error())
+	return procedure.Refused(err.Error())
 }
 
 func (a *Adopter) createCluster(ctx context.Context, j *journal) error {
@@ -69,7 +55,9 @@ func (a *Adopter) createCluster(ctx context.Context, j *journal) error {
 		return err
 	}
 	var rejection error
-	err := a.await(ctx, min(a.Timeout, operatorTimeout), func() (pending string, _ error) {
+	impatient := a.Runner
+	impatient.Timeout = min(a.Timeout, operatorTimeout)
+	err := impatient.Await(ctx, func() (pending string, _ error) {
 		kc := &v1beta1.KafkaCluster{}
 		err := a.get(ctx, j.Cluster.Name, kc)
 		pending, rejection = acceptance(kc.Status)
@@ -143,15 +131,15 @@ func (a *Adopter) requireSameMetadata(ctx context.Context, before *facts) error 
 }
 
 func (a *Adopter) takeOver(ctx context.Context, j *journal) error {
-	if err := a.record(ctx, j, switching); err != nil {
+	if err := j.record(ctx, switching); err != nil {
 		return err
 	}
-	err := a.runSteps(ctx, j,
-		step{"Stopping the old cluster", a.stopOld},
-		step{"Replacing its Services", a.deleteServices},
-		step{"Starting Kafka", a.awaitServing},
-		step{"Creating KafkaTopics and KafkaUsers", a.createApplications},
-	)
+	err := a.Run(ctx, []procedure.Step{
+		{Title: "Stopping the old cluster", Run: func(ctx context.Context) error { return a.stopOld(ctx, j) }},
+		{Title: "Replacing its Services", Run: func(ctx context.Context) error { return a.deleteServices(ctx, j) }},
+		{Title: "Starting Kafka", Run: func(ctx context.Context) error { return a.awaitServing(ctx, j) }},
+		{Title: "Creating KafkaTopics and KafkaUsers", Run: func(ctx context.Context) error { return a.createApplications(ctx, j) }},
+	})
 	if err != nil {
 		return fmt.Errorf("%w\nKafka may be down. Run the same command to resume, or go back: %s --revert", err, a.command())
 	}
@@ -204,7 +192,7 @@ func isServing(kc *v1beta1.KafkaCluster) bool {
 }
 
 func (a *Adopter) awaitServing(ctx context.Context, j *journal) error {
-	return a.await(ctx, a.Timeout, func() (string, error) {
+	return a.Await(ctx, func() (string, error) {
 		kc := &v1beta1.KafkaCluster{}
 		if err := a.get(ctx, j.Cluster.Name, kc); err != nil || isServing(kc) {
 			return "", err
@@ -217,5 +205,5 @@ func (a *Adopter) createApplications(ctx context.Context, j *journal) error {
 	if err := a.create(ctx, j.applications()...); err != nil {
 		return err
 	}
-	return a.record(ctx, j, adopted)
+	return j.record(ctx, adopted)
 }

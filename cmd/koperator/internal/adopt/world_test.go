@@ -33,6 +33,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cmd/koperator/internal/crdcheck"
 	"koperator.dev/koperator/cmd/koperator/internal/migrate"
+	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 	"koperator.dev/koperator/internal/kafka/metadatalog"
 	"koperator.dev/koperator/internal/kafka/metadatalog/encode"
 	"koperator.dev/koperator/internal/pki"
@@ -105,8 +106,9 @@ func newWorld(t *testing.T, from string) *world {
 	functions := template.FuncMap{"list": func(items ...string) []string { return items }}
 	w.Must(must(template.New("old.yaml.tmpl").Funcs(functions).ParseFiles("testdata/old.yaml.tmpl")).Execute(&text, w))
 	w.adopter = &Adopter{
-		Options: Options{Namespace: w.Namespace, Name: "old", Timeout: time.Minute, AllowSASLLockout: true, Migrate: migrate.Options{Validate: validate}},
-		Client:  w.Program(), Exec: w.exec, Confirm: func() bool { return true }, Clock: w.Clock, Interval: time.Millisecond, Out: &w.out, Log: w,
+		Options: Options{Namespace: w.Namespace, Name: "old", AllowSASLLockout: true, Migrate: migrate.Options{Validate: validate}},
+		Client:  w.Program(), Exec: w.exec, Clock: w.Clock, Out: &w.out,
+		Runner: procedure.Runner{Log: w, Confirm: func() bool { return true }, Interval: time.Millisecond, Timeout: time.Minute},
 	}
 	for _, manifest := range strings.Split(text.String(), "\n---\n")[1:] {
 		w.add(manifest)
