@@ -96,6 +96,9 @@ type Admin interface {
 	// Lags reads the lag of all consumer and share groups, in no order. If Kafka does not answer for a group or a partition, the lags that depend on
 	// it are missing, and the others come with the error.
 	Lags(ctx context.Context) ([]Lag, error)
+	// Offsets reads the end offsets and committed offsets of partitions, which must be sorted by topic. A partition whose leader has
+	// changed is left out. If a broker does not answer, the rest comes with the error.
+	Offsets(ctx context.Context, partitions []Partition) (map[TopicPartition]Offsets, error)
 	// AddPartitions raises the number of partitions of topics to these. What Kafka refuses is in the Refusals.
 	AddPartitions(ctx context.Context, counts map[string]int32) error
 	// DeleteTopics deletes topics and their data, by name with their ids: one that was created again meanwhile stays. Those that are

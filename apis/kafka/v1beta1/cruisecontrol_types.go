@@ -253,6 +253,14 @@ type GoalViolationAutomation struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+(s|m|h))+$')",message="cooldown must be a duration, such as 12h or 90m"
 	// +optional
 	Cooldown *metav1.Duration `json:"cooldown,omitempty"`
+	// More goals of the built-in engine that start a rebalance: TopicDistribution and TrafficDistribution. Every
+	// rebalance pursues both, and the Balanced condition reports them, even if they are not listed.
+	// +kubebuilder:validation:MaxItems=2
+	// +kubebuilder:validation:items:MaxLength=32
+	// +kubebuilder:validation:items:Enum=TopicDistribution;TrafficDistribution
+	// +listType=set
+	// +optional
+	AdditionalGoals []string `json:"additionalGoals,omitempty"`
 }
 
 // CruiseControlStatus is the state of the rebalancing engine, whether built-in or Cruise Control.

@@ -519,6 +519,37 @@ type OperationProposal struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	Report string `json:"report,omitempty"`
+	// Each broker's load before and after the operation. Only the built-in engine reports it.
+	// +kubebuilder:validation:MaxItems=1000
+	// +listType=atomic
+	// +optional
+	Brokers []BrokerLoadChange `json:"brokers,omitempty"`
+}
+
+// BrokerLoadChange is the effect of a proposal on one broker.
+type BrokerLoadChange struct {
+	// Broker ID.
+	ID int32 `json:"id"`
+	// Load when the proposal was computed.
+	Before BrokerLoad `json:"before"`
+	// Expected load after the operation.
+	After BrokerLoad `json:"after"`
+}
+
+// BrokerLoad is a broker's data and traffic. Traffic is absent until it has been measured.
+type BrokerLoad struct {
+	// Size of its replicas, in bytes.
+	Bytes int64 `json:"bytes"`
+	// Number of replicas.
+	Replicas int32 `json:"replicas"`
+	// Number of partitions that it leads.
+	Leaders int32 `json:"leaders"`
+	// Bytes per second that it receives from producers and from other leaders.
+	// +optional
+	BytesInPerSecond int64 `json:"bytesInPerSecond,omitempty"`
+	// Bytes per second that it sends to consumer groups and followers.
+	// +optional
+	BytesOutPerSecond int64 `json:"bytesOutPerSecond,omitempty"`
 }
 
 // OperationTask is one attempt of an operation.

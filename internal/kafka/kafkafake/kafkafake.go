@@ -44,6 +44,8 @@ type State struct {
 	Uses map[string]kafka.Use
 	// Lags are those of consumer groups.
 	Lags []kafka.Lag
+	// Offsets are those of partitions.
+	Offsets map[kafka.TopicPartition]kafka.Offsets
 	// Handshakes are what listeners present, by address. Other addresses are unreachable.
 	Handshakes map[string]kafka.Handshake
 	// Voters are not needed for anything but AddVoter: the endpoints that were told to it.
@@ -89,7 +91,7 @@ func (c Call) String() string {
 // IsChange says whether the call changes Kafka.
 func (c Call) IsChange() bool {
 	switch c.Method {
-	case "Describe", "Features", "Quorum", "LogDirs", "DynamicConfig", "Topics", "Uses", "Lags", "TopicConfigs", "Users", "Credentials", "Quotas", "AwaitBrokers", "CheckHistory", "ReachesController", "Close":
+	case "Describe", "Features", "Quorum", "LogDirs", "DynamicConfig", "Topics", "Uses", "Lags", "Offsets", "TopicConfigs", "Users", "Credentials", "Quotas", "AwaitBrokers", "CheckHistory", "ReachesController", "Close":
 		return false
 	}
 	return true

@@ -233,6 +233,15 @@ func (k *Kafka) Lags(ctx context.Context) (lags []kafka.Lag, err error) {
 	return lags, err
 }
 
+// Offsets implements kafka.Admin.
+func (k *Kafka) Offsets(ctx context.Context, _ []kafka.Partition) (offsets map[kafka.TopicPartition]kafka.Offsets, err error) {
+	err = k.call(ctx, "Offsets", "", func() error {
+		offsets = maps.Clone(k.state.Offsets)
+		return nil
+	})
+	return offsets, err
+}
+
 // AddPartitions implements kafka.Admin.
 func (k *Kafka) AddPartitions(ctx context.Context, counts map[string]int32) error {
 	names := slices.Sorted(maps.Keys(counts))

@@ -435,6 +435,11 @@ func (a admin) Lags(ctx context.Context) ([]kafka.Lag, error) {
 	return nil, a.ask(ctx, "the lag of groups", a.Kafka.atWork)
 }
 
+// Offsets knows none, because the model has no records. Traffic then follows from log sizes alone.
+func (a admin) Offsets(ctx context.Context, _ []kafka.Partition) (map[kafka.TopicPartition]kafka.Offsets, error) {
+	return nil, a.ask(ctx, "the offsets of partitions", a.Kafka.atWork)
+}
+
 // Users and what follows answer as in TestRealKafka, "users".
 func (a admin) Users(ctx context.Context, names ...string) (map[string]kafka.User, error) {
 	var users map[string]kafka.User
