@@ -1,6 +1,8 @@
 package v1beta1
 
 // Authorization configures client permissions.
+//
+// +kubebuilder:validation:XValidation:rule="!self.?allowAll.orValue(false) || !has(self.authorizer) || self.authorizer.?supportsACLs.orValue(false)",fieldPath=".allowAll",message="allowAll works through ACLs, which this authorizer ignores: remove allowAll or authorizer"
 type Authorization struct {
 	// Principals that bypass all ACLs, such as User:payments.admin. Koperator adds itself and the Kafka nodes. Changing
 	// the list triggers a rolling restart.
@@ -23,6 +25,11 @@ type Authorization struct {
 	// Class that derives principals on client listeners (principal.builder.class), from the Kafka image or spec.plugins.
 	// +optional
 	PrincipalBuilderClass JavaClass `json:"principalBuilderClass,omitempty"`
+
+	// Allows every client every operation, including administration, through allow-all ACLs. Unsetting it deletes those
+	// ACLs. Neither change restarts anything. It takes precedence over removeTransitionRules.
+	// +optional
+	AllowAll bool `json:"allowAll,omitempty"`
 }
 
 // Authorizer is a custom authorizer. Set its properties in spec.config.

@@ -21,7 +21,7 @@ const (
 	ConditionKafkaReachable = "KafkaReachable"
 	// ConditionConfigurationApplied is True when every node runs with the specified configuration.
 	ConditionConfigurationApplied = "ConfigurationApplied"
-	// ConditionAuthorizationEnforced is False while a cluster that ran without an authorizer still allows all access.
+	// ConditionAuthorizationEnforced is False while every client is allowed everything.
 	ConditionAuthorizationEnforced = "AuthorizationEnforced"
 	// ReasonAuthorizerStarting is the reason for AuthorizationEnforced while a topic's first ACL could lock out all
 	// other clients.

@@ -147,6 +147,11 @@ type ExternalAccess struct {
 	// Whether the proxies log a line of JSON for each connection when it closes.
 	// +optional
 	AccessLog bool `json:"accessLog,omitempty"`
+
+	// Allows external access while TLS is disabled. Anyone on the network can then read and modify the traffic.
+	// PortPerBroker mode only.
+	// +optional
+	AllowWithoutTLS bool `json:"allowWithoutTLS,omitempty"`
 }
 
 // BrokerPorts is a port range with one port per broker.

@@ -12,7 +12,7 @@ import (
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:resource:path=kafkaclusters,shortName=kc,categories=kafka
+// +kubebuilder:resource:path=kafkaclusters,shortName=kc;kopc,categories=kafka;koperator
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:printcolumn:name="Brokers",type=string,JSONPath=`.status.summary.brokers`,description="Ready and wanted brokers"
 // +kubebuilder:printcolumn:name="Controllers",type=string,JSONPath=`.status.summary.controllers`,priority=1,description="Ready and wanted controllers"
@@ -83,6 +83,7 @@ type KafkaClusterList struct {
 // +kubebuilder:validation:XValidation:rule="has(self.adoption) || !has(oldSelf.adoption) || oldSelf.adoption.?finalized.orValue(false) || !has(oldSelf.nodes) || oldSelf.nodes.all(n, !has(n.volumes) || n.volumes.all(v, !has(v.existing)))",fieldPath=".adoption",message="removing adoption would upgrade Kafka's metadata irreversibly: set adoption.finalized to true first"
 // +kubebuilder:validation:XValidation:rule="!has(self.adoption) || self.adoption.quorum != 'Static' || !self.version.startsWith('4.0.')",fieldPath=".version",message="Kafka 4.0 cannot make a static quorum dynamic: use 4.1 or later"
 // +kubebuilder:validation:XValidation:rule="!has(self.adoption) || !has(self.adoption.controllerPort) || self.adoption.?finalized.orValue(false) || self.adoption.controllerPort != 9091 && (!has(self.listeners) || self.listeners.all(l, l.port != self.adoption.controllerPort))",fieldPath=".adoption.controllerPort",message="controllerPort is in use until the adoption is finalized, so it must differ from 9091 and from the port of every listener"
+// +kubebuilder:validation:XValidation:rule="!self.?authorization.?allowAll.orValue(false) || !self.?adoption.?aclsEnforced.orValue(false) || self.adoption.?finalized.orValue(false)",fieldPath=".authorization.allowAll",message="allowAll would leave the previous cluster open after a revert: finalize the adoption first"
 type KafkaClusterSpec struct {
 	// Pauses changes to all nodes. Failed nodes are still recovered, and a certificate that is about to expire still
 	// triggers a restart.

@@ -4,10 +4,11 @@ package v1beta1
 // cluster's CA.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.external) || self.port != 19001",fieldPath=".port",message="the Envoy proxies use port 19001 for probes and metrics: choose another port for a listener with external"
-// +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".tls.enabled",message="a listener with external needs TLS: without it, everybody on the way can read the traffic, and in mode SNI the proxies find the broker in the TLS handshake. Remove enabled, or external"
+// +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled || self.external.mode == 'PortPerBroker' && self.external.?allowWithoutTLS.orValue(false)",fieldPath=".tls.enabled",message="a listener with external needs TLS, or anyone on the network can read the traffic: remove tls.enabled. To accept that risk, set external.allowWithoutTLS and use mode PortPerBroker, because mode SNI routes by the TLS handshake"
+// +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !has(self.authentication.plain) || self.?tls.?enabled.orValue(true) || self.authentication.plain.?allowWithoutTLS.orValue(false)",fieldPath=".authentication.plain",message="PLAIN needs TLS, or anyone on the network can read the passwords: remove tls.enabled. To accept that risk, set plain.allowWithoutTLS"
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || self.authentication.type != 'TLS' || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".authentication.type",message="type TLS needs encryption, because clients show their certificate in the TLS handshake: remove tls.enabled, or choose another type"
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !(self.authentication.type in ['OAuth', 'Custom']) || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".authentication.type",message="types OAuth and Custom need encryption, because whoever reads a token or a password can use it: remove tls.enabled, or choose another type"
-// +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(oldSelf.tls) || !has(oldSelf.tls.enabled) || oldSelf.tls.enabled",fieldPath=".external",message="a listener without TLS cannot get external, because clients outside would reach it before the brokers have restarted with TLS: add a listener, move the clients to it, then remove this one"
+// +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(oldSelf.tls) || !has(oldSelf.tls.enabled) || oldSelf.tls.enabled || !self.?tls.?enabled.orValue(true)",fieldPath=".external",message="a listener without TLS cannot get external access with TLS, because clients outside would reach it before the brokers have restarted with TLS: add a listener, move the clients to it, then remove this one"
 // +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(self.advertisedDomain)",fieldPath=".advertisedDomain",message="advertisedDomain is for clients inside Kubernetes: use external.domain"
 type Listener struct {
 	// Name of the listener, in lowercase. Kafka shows it in uppercase.
@@ -98,9 +99,10 @@ type ListenerCertificate struct {
 //
 // +kubebuilder:validation:XValidation:rule="has(self.oauth) == (self.type == 'OAuth')",fieldPath=".oauth",message="type OAuth needs oauth, with the issuer of the tokens; other types do not take it"
 // +kubebuilder:validation:XValidation:rule="has(self.custom) == (self.type == 'Custom')",fieldPath=".custom",message="type Custom needs custom, with the mechanism; other types do not take it"
+// +kubebuilder:validation:XValidation:rule="!has(self.plain) || self.type == 'SCRAM'",fieldPath=".plain",message="plain adds PLAIN to a SCRAM listener: set type to SCRAM, or remove plain"
 type ListenerAuthentication struct {
 	// TLS: a client certificate from the cluster's CA. SCRAM: a username and password. OAuth: an OAuth 2.0 / OIDC token
-	// (OAUTHBEARER). Custom: another SASL mechanism, such as PLAIN or GSSAPI. None: no authentication, so every client
+	// (OAUTHBEARER). Custom: another SASL mechanism, such as GSSAPI. None: no authentication, so every client
 	// is User:ANONYMOUS.
 	// +kubebuilder:validation:Enum=TLS;SCRAM;OAuth;Custom;None
 	// +required
@@ -113,6 +115,24 @@ type ListenerAuthentication struct {
 	// The custom SASL mechanism, and how brokers verify its credentials.
 	// +optional
 	Custom *CustomAuthentication `json:"custom,omitempty"`
+
+	// Offers SASL/PLAIN in addition to SCRAM, for the users in a Secret. Requires type SCRAM.
+	// +optional
+	Plain *PlainAuthentication `json:"plain,omitempty"`
+}
+
+// PlainAuthentication lists the users who can authenticate with SASL/PLAIN.
+type PlainAuthentication struct {
+	// Name of a Secret in the cluster's namespace. Each key is a username, and its value is the password. Changing the
+	// users triggers a rolling restart of the brokers.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +required
+	SecretName string `json:"secretName"`
+
+	// Allows PLAIN while TLS is disabled. Anyone on the network can then read the passwords.
+	// +optional
+	AllowWithoutTLS bool `json:"allowWithoutTLS,omitempty"`
 }
 
 // OAuth describes the signed JSON Web Tokens (JWTs) that a listener accepts.
