@@ -125,6 +125,33 @@ func ClaimName(cluster string, id int32, volume string) string {
 	return PodName(cluster, id) + "-" + volume
 }
 
+// NodeSecretName is the name of the Secret with the private key and certificate of a node.
+func NodeSecretName(cluster string, id int32) string { return PodName(cluster, id) + "-tls" }
+
+// AuthoritySecretName is the name of the Secret with the cluster's CA and its private key. No Pod mounts it.
+func AuthoritySecretName(cluster string) string { return cluster + "-ca" }
+
+// BootstrapServiceName is the name of the Service for bootstrap.servers.
+func BootstrapServiceName(cluster string) string { return cluster + "-bootstrap" }
+
+// ServiceAccountName is the name of the ServiceAccount of the cluster's Pods. It has no permissions.
+func ServiceAccountName(cluster string) string { return cluster + "-broker" }
+
+// BrokersName is the name of the PodDisruptionBudget and the NetworkPolicy of brokers.
+func BrokersName(cluster string) string { return cluster + "-brokers" }
+
+// ControllersName is the name of the PodDisruptionBudget and the NetworkPolicy of controllers.
+func ControllersName(cluster string) string { return cluster + "-controllers" }
+
+// DynamicConfigMapName is the name of the ConfigMap that lists the dynamic configuration keys that Koperator manages.
+func DynamicConfigMapName(cluster string) string { return cluster + "-dynamic-config" }
+
+// ListenersSecretName is the name of the Secret with the certificates that Koperator has not issued.
+func ListenersSecretName(cluster string) string { return cluster + "-listeners" }
+
+// LoginsSecretName is the name of the Secret with the JAAS configurations of listeners.
+func LoginsSecretName(cluster string) string { return cluster + "-logins" }
+
 // AdminSecretName is the name of the Secret with broker-manager's client certificate and key.
 func AdminSecretName(cluster string) string { return cluster + "-admin" }
 

@@ -18,31 +18,31 @@ import (
 
 const banzaiGroup = "kafka.banzaicloud.io"
 
-func (a *Adopter) findBanzai(ctx context.Context) (*source, error) {
-	all, err := a.listKind(ctx, banzaiGroup, "KafkaCluster")
-	old := named(all, a.Name)
+func (f finder) findBanzai(ctx context.Context) (*source, error) {
+	all, err := f.ns.listKind(ctx, banzaiGroup, "KafkaCluster")
+	old := named(all, f.name)
 	if old == nil {
 		return nil, err
 	}
 	deployments := &appsv1.DeploymentList{}
-	if err := a.Client.List(ctx, deployments); err != nil {
+	if err := f.ns.client.List(ctx, deployments); err != nil {
 		return nil, fmt.Errorf("checking that the old operator is stopped: %w", err)
 	}
 	s := &source{
 		resource: old, obstacles: banzaiObstacles(old, deployments.Items), propertiesFile: "/config/broker-config", home: "/opt/kafka",
-		companions: []string{a.Name + "-cruisecontrol"}, bootstrap: []string{a.Name + "-all-broker", a.Name + "-headless"}, sharesInterBroker: true,
+		companions: []string{f.name + "-cruisecontrol"}, bootstrap: []string{f.name + "-all-broker", f.name + "-headless"}, sharesInterBroker: true,
 		risks: []string{"The old operator must stay stopped while its KafkaCluster exists, or it starts a second Kafka on the volumes"},
 	}
 	if racks, _, _ := unstructured.NestedStringSlice(old.Object, "spec", "rackAwareness", "labels"); len(racks) == 1 {
 		s.rackLabel = racks[0]
 	}
-	if _, err := a.addNodes(ctx, s, "", client.MatchingLabels{"app": "kafka", "kafka_cr": a.Name}); err != nil {
+	if _, err := f.addNodes(ctx, s, "", client.MatchingLabels{"app": "kafka", "kafka_cr": f.name}); err != nil {
 		return nil, err
 	}
-	if s.topics, err = a.listBanzai(ctx, "KafkaTopic"); err != nil {
+	if s.topics, err = f.listBanzai(ctx, "KafkaTopic"); err != nil {
 		return nil, err
 	}
-	s.userResources, err = a.listBanzai(ctx, "KafkaUser")
+	s.userResources, err = f.listBanzai(ctx, "KafkaUser")
 	for _, o := range s.userResources {
 		if owner := metav1.GetControllerOf(&o); owner == nil || owner.UID != old.GetUID() { // not the brokers' or the operator's own
 			s.users = append(s.users, user{name: o.GetName(), principal: "CN=" + o.GetName()})
@@ -52,11 +52,11 @@ func (a *Adopter) findBanzai(ctx context.Context) (*source, error) {
 	return s, err
 }
 
-func (a *Adopter) listBanzai(ctx context.Context, kind string) ([]object, error) {
-	all, err := a.listKind(ctx, banzaiGroup, kind)
+func (f finder) listBanzai(ctx context.Context, kind string) ([]object, error) {
+	all, err := f.ns.listKind(ctx, banzaiGroup, kind)
 	return filtered(all, func(o object) bool {
 		target, _, _ := unstructured.NestedStringMap(o.Object, "spec", "clusterRef")
-		return target["name"] == a.Name && cmp.Or(target["namespace"], a.Namespace) == a.Namespace
+		return target["name"] == f.name && cmp.Or(target["namespace"], f.ns.name) == f.ns.name
 	}), err
 }
 

@@ -13,9 +13,9 @@ import (
 )
 
 // findBitnami works from the StatefulSets, because Argo CD leaves no Helm release behind.
-func (a *Adopter) findBitnami(ctx context.Context) (*source, error) {
+func (f finder) findBitnami(ctx context.Context) (*source, error) {
 	list := &appsv1.StatefulSetList{}
-	if err := a.list(ctx, list); err != nil {
+	if err := f.ns.list(ctx, list); err != nil {
 		return nil, err
 	}
 	s := &source{
@@ -25,7 +25,7 @@ func (a *Adopter) findBitnami(ctx context.Context) (*source, error) {
 	for _, set := range list.Items {
 		selector := set.Spec.Selector.MatchLabels // Argo CD may overwrite the StatefulSet's own instance label
 		role := map[string]string{"controller-eligible": "controller", "broker": "broker"}[selector[v1beta1.LabelComponent]]
-		if selector[v1beta1.LabelInstance] != a.Name {
+		if selector[v1beta1.LabelInstance] != f.name {
 			continue
 		}
 		if selector[v1beta1.LabelComponent] == "kafka" {
@@ -34,7 +34,7 @@ func (a *Adopter) findBitnami(ctx context.Context) (*source, error) {
 		if role == "" || selector["app.kubernetes.io/part-of"] != "kafka" {
 			continue
 		}
-		names, err := a.addNodes(ctx, s, role+"s", client.MatchingLabels(selector))
+		names, err := f.addNodes(ctx, s, role+"s", client.MatchingLabels(selector))
 		if err != nil {
 			return nil, err
 		}
@@ -45,7 +45,7 @@ func (a *Adopter) findBitnami(ctx context.Context) (*source, error) {
 	if len(s.workloads)+len(s.obstacles) == 0 {
 		return nil, nil
 	}
-	return s, a.readBitnamiUsers(ctx, s)
+	return s, f.readBitnamiUsers(ctx, s)
 }
 
 func retentionObstacles(set *appsv1.StatefulSet) []string {
@@ -57,7 +57,7 @@ func retentionObstacles(set *appsv1.StatefulSet) []string {
 	return []string{fmt.Sprintf("StatefulSet %s would delete its PVCs. Keep them: kubectl patch statefulset %[1]s -n %s --type=merge -p '%s'", set.Name, set.Namespace, retain)}
 }
 
-func (a *Adopter) readBitnamiUsers(ctx context.Context, s *source) error {
+func (f finder) readBitnamiUsers(ctx context.Context, s *source) error {
 	if len(s.nodes) == 0 {
 		return nil
 	}
@@ -77,7 +77,7 @@ func (a *Adopter) readBitnamiUsers(ctx context.Context, s *source) error {
 			secret = v.Projected.Sources[0].Secret.Name
 		}
 	}
-	data, err := a.secretData(ctx, secret)
+	data, err := f.ns.secretData(ctx, secret)
 	for i, password := range split(string(data["client-passwords"]), ",") {
 		if i < len(names) {
 			s.users = append(s.users, user{names[i], names[i], []byte(password)})

@@ -61,7 +61,7 @@ func (p *plan) issue(ca pki.Leaf) (pki.Leaf, error) {
 		return pki.Leaf{}, err
 	}
 	domain, names := p.parseHost(p.domain()), sets.New(p.old.extraNames...)
-	for _, service := range append([]string{domain.service, cluster.HeadlessServiceName(p.Cluster.Name), p.Cluster.Name + "-bootstrap"}, p.old.bootstrap...) {
+	for _, service := range append([]string{domain.service, cluster.HeadlessServiceName(p.Cluster.Name), cluster.BootstrapServiceName(p.Cluster.Name)}, p.old.bootstrap...) {
 		for _, name := range append(cluster.HostNames(p.Cluster, service), service+domain.suffix) {
 			if names.Insert(name); strings.Contains(name, ".svc") && !strings.HasSuffix(service, "-bootstrap") {
 				names.Insert("*." + name)

@@ -19,14 +19,14 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 )
 
-// Finalize closes the way back, and makes the old resources safe to delete.
+// Finalize makes the adoption permanent, and makes the old resources safe to delete.
 func (a *Adopter) Finalize(ctx context.Context) error {
 	j, err := a.journalToFinalize(ctx)
 	if err != nil {
 		return err
 	}
 	kc := &v1beta1.KafkaCluster{}
-	switch err := a.get(ctx, j.Cluster.Name, kc); {
+	switch err := a.ns().get(ctx, j.Cluster.Name, kc); {
 	case j.Phase != adopted:
 		return fmt.Errorf("the adoption is not complete: run %s first", a.command())
 	case err != nil:
@@ -34,9 +34,7 @@ func (a *Adopter) Finalize(ctx context.Context) error {
 	case kc.Spec.Adoption == nil && j.From == "":
 		return fmt.Errorf("KafkaCluster %s has no adoption to finalize", kc.Name)
 	}
-	dry := *a
-	dry.Client = client.NewDryRunClient(a.Client)
-	if err := dry.releaseOld(ctx, j); err != nil {
+	if err := releaseOld(ctx, a.ns().dryRun(), j); err != nil {
 		return procedure.Refused(err.Error())
 	}
 	if !isServing(kc) {
@@ -46,27 +44,27 @@ func (a *Adopter) Finalize(ctx context.Context) error {
 		return err
 	}
 	if cluster.IsRevertible(kc) {
-		if err := a.patch(ctx, refOf(j.Cluster), `{"spec":{"adoption":{"finalized":true}}}`); err != nil {
+		if err := a.ns().patch(ctx, refOf(j.Cluster), `{"spec":{"adoption":{"finalized":true}}}`); err != nil {
 			return err
 		}
 	}
-	if err := a.releaseOld(ctx, j); err != nil {
+	if err := releaseOld(ctx, a.ns(), j); err != nil {
 		return fmt.Errorf("%w\nThe adoption is finalized. Run the command again before you delete the old resources", err)
 	}
-	if err := a.delete(ctx, a.journalRef()); err != nil {
+	if err := a.ns().delete(ctx, j.ref()); err != nil {
 		return err
 	}
 	a.Say("Finalized. To delete the old resources, see docs/adoption.md. Spell out their API group, because kafka alone means Koperator's kinds.")
 	return nil
 }
 
-// journalToFinalize makes one up for a hand-written adoption.
+// journalToFinalize returns an empty journal if the adoption's manifest was written by hand.
 func (a *Adopter) journalToFinalize(ctx context.Context) (*journal, error) {
 	if j, err := a.loadJournal(ctx); j != nil || err != nil {
 		return j, err
 	}
 	journals := &corev1.SecretList{}
-	if err := a.list(ctx, journals, client.MatchingFields{"type": string(journalType)}); err != nil {
+	if err := a.ns().list(ctx, journals, client.MatchingFields{"type": string(journalType)}); err != nil {
 		return nil, err
 	}
 	for _, secret := range journals.Items {
@@ -76,16 +74,16 @@ func (a *Adopter) journalToFinalize(ctx context.Context) (*journal, error) {
 			return nil, cmp.Or(err, fmt.Errorf("pass the old cluster's name: %s --finalize", other.command()))
 		}
 	}
-	return &journal{Phase: adopted, Cluster: &v1beta1.KafkaCluster{TypeMeta: typeMeta("KafkaCluster"), ObjectMeta: metav1.ObjectMeta{Name: a.newName()}}}, nil
+	return &journal{store: a.store(), Phase: adopted, Cluster: &v1beta1.KafkaCluster{TypeMeta: typeMeta("KafkaCluster"), ObjectMeta: metav1.ObjectMeta{Name: a.newName()}}}, nil
 }
 
-func (a *Adopter) releaseOld(ctx context.Context, j *journal) error {
+func releaseOld(ctx context.Context, ns namespace, j *journal) error {
 	for _, r := range j.Leftovers {
-		if err := a.edit(ctx, r, release); err != nil {
+		if err := ns.edit(ctx, r, release); err != nil {
 			return fmt.Errorf("releasing the old %s: %w. If the stopped operator's webhook is the cause, delete its ValidatingWebhookConfiguration", r, err)
 		}
 	}
-	return errors.Join(mapped(j.Claims, func(claim metav1.ObjectMeta) error { return a.edit(ctx, claimRef(claim), unlabel) })...)
+	return errors.Join(mapped(j.Claims, func(claim metav1.ObjectMeta) error { return ns.edit(ctx, claimRef(claim), unlabel) })...)
 }
 
 // unlabel hides a PVC from Argo CD's pruning, and from the kubectl delete pvc -l that usually follows an uninstall.

@@ -88,10 +88,10 @@ func (j *journal) printManifests(out io.Writer) error {
 	return nil
 }
 
-func (a *Adopter) journalRef() ref { return ref{"v1", "Secret", a.Name + "-adoption"} }
+func (j *journal) ref() ref { return ref{"v1", "Secret", j.store.Name} }
 
 func (a *Adopter) store() *procedure.Journal {
-	return &procedure.Journal{Client: a.Client, Namespace: a.Namespace, Name: a.journalRef().Name, Type: journalType}
+	return &procedure.Journal{Client: a.Client, Namespace: a.Namespace, Name: a.Name + "-adoption", Type: journalType}
 }
 
 // loadJournal returns nil if there is none.
@@ -103,17 +103,11 @@ func (a *Adopter) loadJournal(ctx context.Context) (*journal, error) {
 	if j.Phase != preparing {
 		return j, nil
 	}
-	claims, err := a.ownClaims(ctx, j)
+	claims, err := a.ns().ownClaims(ctx, j.Cluster)
 	if len(claims) > 0 { // something else has stopped the old Pods, and Koperator has taken over
 		j.Phase = switching
 	}
 	return j, err
-}
-
-func (a *Adopter) ownClaims(ctx context.Context, j *journal) ([]corev1.PersistentVolumeClaim, error) {
-	list := &corev1.PersistentVolumeClaimList{}
-	err := a.list(ctx, list, client.MatchingLabels{v1beta1.LabelCluster: j.Cluster.Name}, client.HasLabels{v1beta1.LabelNodeID})
-	return list.Items, err
 }
 
 func (j *journal) record(ctx context.Context, next phase) error {

@@ -26,43 +26,43 @@ type tlsMaterial struct {
 }
 
 // readTLS leaves errors to the plan, because --patch can replace a listener whose stores are unreadable.
-func (a *Adopter) readTLS(ctx context.Context, f *facts) {
+func (r podReader) readTLS(ctx context.Context, f *facts) map[int32]*tlsMaterial {
 	first, all := f.brokers()[0], map[int32]*tlsMaterial{}
 	for _, l := range filtered(f.listenersOf(first), listener.isEncrypted) {
 		m := cmp.Or(f.tls[l.port], &tlsMaterial{})
 		if all[l.port] = m; m.trusted == nil {
-			m.trusted, m.trustErr = a.readTrustStore(ctx, first, l)
+			m.trusted, m.trustErr = r.readTrustStore(ctx, first, l)
 		}
 		if m.issuer != nil || m.pairs != nil {
 			continue
 		}
 		m.roots = m.trusted
 		for _, n := range f.brokers() {
-			pair, err := a.readKeyStore(ctx, n, l)
+			pair, err := r.readKeyStore(ctx, n, l)
 			m.pairs, m.keyErr = append(m.pairs, pair), cmp.Or(m.keyErr, err)
 		}
 	}
-	f.tls = all
+	return all
 }
 
-func (a *Adopter) readStore(ctx context.Context, n *node, location, inline string) ([]byte, error) {
+func (r podReader) readStore(ctx context.Context, n *node, location, inline string) ([]byte, error) {
 	if inline != "" || location == "" {
 		return []byte(inline), nil
 	}
-	content, err := a.output(ctx, n.pod.Name, "cat", location)
+	content, err := r.output(ctx, n.pod.Name, "cat", location)
 	return []byte(content), err
 }
 
-func (a *Adopter) readKeyStore(ctx context.Context, n *node, l listener) (pki.Leaf, error) {
-	content, err := a.readStore(ctx, n, n.setting(l, "ssl.keystore.location"), n.setting(l, "ssl.keystore.key")+n.setting(l, "ssl.keystore.certificate.chain"))
+func (r podReader) readKeyStore(ctx context.Context, n *node, l listener) (pki.Leaf, error) {
+	content, err := r.readStore(ctx, n, n.setting(l, "ssl.keystore.location"), n.setting(l, "ssl.keystore.key")+n.setting(l, "ssl.keystore.certificate.chain"))
 	if err != nil {
 		return pki.Leaf{}, err
 	}
 	return decodeKeyStore(content, n.setting(l, "ssl.keystore.password"), n.setting(l, "ssl.key.password"))
 }
 
-func (a *Adopter) readTrustStore(ctx context.Context, n *node, l listener) ([]byte, error) {
-	content, err := a.readStore(ctx, n, n.setting(l, "ssl.truststore.location"), n.setting(l, "ssl.truststore.certificates"))
+func (r podReader) readTrustStore(ctx context.Context, n *node, l listener) ([]byte, error) {
+	content, err := r.readStore(ctx, n, n.setting(l, "ssl.truststore.location"), n.setting(l, "ssl.truststore.certificates"))
 	if err != nil {
 		return nil, err
 	}

@@ -8,22 +8,38 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 )
 
 type object = unstructured.Unstructured
 
-func (a *Adopter) get(ctx context.Context, name string, into client.Object) error {
-	return a.Client.Get(ctx, client.ObjectKey{Namespace: a.Namespace, Name: name}, into)
+// namespace reads and writes objects. Every write is safe to repeat.
+type namespace struct {
+	procedure.Runner
+	client client.Client
+	name   string
+}
+
+func (ns namespace) dryRun() namespace {
+	ns.client = client.NewDryRunClient(ns.client)
+	return ns
+}
+
+func (ns namespace) get(ctx context.Context, name string, into client.Object) error {
+	return ns.client.Get(ctx, client.ObjectKey{Namespace: ns.name, Name: name}, into)
 }
 
 // listKind lists another operator's resources in their preferred version. There are none if the CRD is not installed.
-func (a *Adopter) listKind(ctx context.Context, group, kind string, options ...client.ListOption) ([]object, error) {
-	mapping, err := a.Client.RESTMapper().RESTMapping(schema.GroupKind{Group: group, Kind: kind})
+func (ns namespace) listKind(ctx context.Context, group, kind string, options ...client.ListOption) ([]object, error) {
+	mapping, err := ns.client.RESTMapper().RESTMapping(schema.GroupKind{Group: group, Kind: kind})
 	if meta.IsNoMatchError(err) {
 		return nil, nil
 	} else if err != nil {
@@ -31,18 +47,18 @@ func (a *Adopter) listKind(ctx context.Context, group, kind string, options ...c
 	}
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(mapping.GroupVersionKind.GroupVersion().WithKind(kind + "List"))
-	err = a.list(ctx, list, options...)
+	err = ns.list(ctx, list, options...)
 	return list.Items, err
 }
 
-func (a *Adopter) list(ctx context.Context, into client.ObjectList, options ...client.ListOption) error {
-	return a.Client.List(ctx, into, append(options, client.InNamespace(a.Namespace))...)
+func (ns namespace) list(ctx context.Context, into client.ObjectList, options ...client.ListOption) error {
+	return ns.client.List(ctx, into, append(options, client.InNamespace(ns.name))...)
 }
 
 // secretData is empty for a missing Secret.
-func (a *Adopter) secretData(ctx context.Context, name string) (map[string][]byte, error) {
+func (ns namespace) secretData(ctx context.Context, name string) (map[string][]byte, error) {
 	secret := &corev1.Secret{}
-	err := a.get(ctx, name, secret)
+	err := ns.get(ctx, name, secret)
 	return secret.Data, client.IgnoreNotFound(err)
 }
 
@@ -61,9 +77,9 @@ func (r ref) in(namespace string) *object {
 }
 
 // lookUp returns nil if the object does not exist.
-func (a *Adopter) lookUp(ctx context.Context, r ref) (*object, error) {
-	o := r.in(a.Namespace)
-	if err := a.get(ctx, r.Name, o); meta.IsNoMatchError(err) {
+func (ns namespace) lookUp(ctx context.Context, r ref) (*object, error) {
+	o := r.in(ns.name)
+	if err := ns.get(ctx, r.Name, o); meta.IsNoMatchError(err) {
 		return nil, nil
 	} else if err != nil {
 		return nil, client.IgnoreNotFound(err)
@@ -71,18 +87,18 @@ func (a *Adopter) lookUp(ctx context.Context, r ref) (*object, error) {
 	return o, nil
 }
 
-func (a *Adopter) create(ctx context.Context, objects ...client.Object) error {
+func (ns namespace) create(ctx context.Context, objects ...client.Object) error {
 	for _, o := range objects {
-		if err := a.Client.Create(ctx, o.DeepCopyObject().(client.Object)); client.IgnoreAlreadyExists(err) != nil {
+		if err := ns.client.Create(ctx, o.DeepCopyObject().(client.Object)); client.IgnoreAlreadyExists(err) != nil {
 			return fmt.Errorf("creating %s: %w", refOf(o), err)
 		}
 	}
 	return nil
 }
 
-func (a *Adopter) delete(ctx context.Context, refs ...ref) error {
+func (ns namespace) delete(ctx context.Context, refs ...ref) error {
 	for _, r := range refs {
-		if err := a.Client.Delete(ctx, r.in(a.Namespace)); client.IgnoreNotFound(err) != nil {
+		if err := ns.client.Delete(ctx, r.in(ns.name)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("deleting %s: %w", r, err)
 		}
 	}
@@ -90,9 +106,9 @@ func (a *Adopter) delete(ctx context.Context, refs ...ref) error {
 }
 
 // edit changes an object, if it exists.
-func (a *Adopter) edit(ctx context.Context, r ref, change func(*object)) error {
+func (ns namespace) edit(ctx context.Context, r ref, change func(*object)) error {
 	return retry.RetryOnConflict(retry.DefaultBackoff, func() error {
-		o, err := a.lookUp(ctx, r)
+		o, err := ns.lookUp(ctx, r)
 		if o == nil {
 			return err
 		}
@@ -100,31 +116,31 @@ func (a *Adopter) edit(ctx context.Context, r ref, change func(*object)) error {
 		if change(o); reflect.DeepEqual(before, o) {
 			return nil
 		}
-		return a.Client.Patch(ctx, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		return ns.client.Patch(ctx, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 	})
 }
 
-func (a *Adopter) patch(ctx context.Context, r ref, patch string) error {
-	if err := a.Client.Patch(ctx, r.in(a.Namespace), client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
+func (ns namespace) patch(ctx context.Context, r ref, patch string) error {
+	if err := ns.client.Patch(ctx, r.in(ns.name), client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
 		return fmt.Errorf("patching %s: %w", r, err)
 	}
 	return nil
 }
 
-func (a *Adopter) scale(ctx context.Context, r ref, replicas int32) error {
-	return a.patch(ctx, r, fmt.Sprintf(`{"spec":{"replicas":%d}}`, replicas))
+func (ns namespace) scale(ctx context.Context, r ref, replicas int32) error {
+	return ns.patch(ctx, r, fmt.Sprintf(`{"spec":{"replicas":%d}}`, replicas))
 }
 
 // remove deletes objects and waits until they are gone.
-func (a *Adopter) remove(ctx context.Context, refs ...ref) error {
-	if err := a.delete(ctx, refs...); err != nil {
+func (ns namespace) remove(ctx context.Context, refs ...ref) error {
+	if err := ns.delete(ctx, refs...); err != nil {
 		return err
 	}
-	return a.Await(ctx, func() (string, error) {
+	return ns.Await(ctx, func() (string, error) {
 		for ; len(refs) > 0; refs = refs[1:] {
-			o, err := a.lookUp(ctx, refs[0])
+			o, err := ns.lookUp(ctx, refs[0])
 			if o != nil && o.GetDeletionTimestamp() == nil { // recreated by a controller with a stale cache
-				err = a.delete(ctx, refs[0])
+				err = ns.delete(ctx, refs[0])
 			}
 			if o != nil || err != nil {
 				return refs[0].String() + " to terminate", err
@@ -171,4 +187,38 @@ func mapped[T, U any](items []T, convert func(T) U) (all []U) {
 
 func filtered[T any](items []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !keep(item) })
+}
+
+// recreate creates a saved object once its predecessor has terminated. It updates the owners' UIDs, or the garbage collector would
+// delete it again.
+func (ns namespace) recreate(ctx context.Context, r ref, o client.Object) error {
+	owners := o.GetOwnerReferences()
+	for i, owner := range owners {
+		live, err := ns.lookUp(ctx, ref{owner.APIVersion, owner.Kind, owner.Name})
+		if err != nil {
+			return err
+		}
+		if owners[i].UID = ""; live != nil {
+			owners[i].UID = live.GetUID()
+		}
+	}
+	o.SetOwnerReferences(filtered(owners, func(owner metav1.OwnerReference) bool { return owner.UID != "" }))
+	o.SetUID("")
+	o.SetResourceVersion("")
+	o.SetManagedFields(nil)
+	if err := ns.Await(ctx, func() (string, error) {
+		if live, err := ns.lookUp(ctx, r); live == nil || live.GetDeletionTimestamp() == nil {
+			return "", err
+		}
+		return r.String() + " to terminate", nil
+	}); err != nil {
+		return err
+	}
+	return ns.create(ctx, o)
+}
+
+func (ns namespace) ownClaims(ctx context.Context, kc *v1beta1.KafkaCluster) ([]corev1.PersistentVolumeClaim, error) {
+	list := &corev1.PersistentVolumeClaimList{}
+	err := ns.list(ctx, list, client.MatchingLabels{v1beta1.LabelCluster: kc.Name}, client.HasLabels{v1beta1.LabelNodeID})
+	return list.Items, err
 }

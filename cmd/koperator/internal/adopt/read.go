@@ -31,12 +31,18 @@ const (
 	usesZooKeeper = "the cluster uses ZooKeeper: finish its migration to KRaft first, or copy it to a new cluster with kubectl koperator migrate"
 )
 
-// finders return nil if their source has no cluster of that name.
-var finders = map[string]func(*Adopter, context.Context) (*source, error){
-	"strimzi": (*Adopter).findStrimzi, "bitnami": (*Adopter).findBitnami, "banzaicloud": (*Adopter).findBanzai,
+// finder looks for the old cluster's resources.
+type finder struct {
+	ns   namespace
+	name string
 }
 
-func (a *Adopter) find(ctx context.Context, from string) (found *source, _ error) {
+// finders return nil if their source has no cluster of that name.
+var finders = map[string]func(finder, context.Context) (*source, error){
+	"strimzi": finder.findStrimzi, "bitnami": finder.findBitnami, "banzaicloud": finder.findBanzai,
+}
+
+func (f finder) find(ctx context.Context, from string) (found *source, _ error) {
 	if from != "" && finders[from] == nil {
 		return nil, errors.New("--from must be strimzi, bitnami or banzaicloud")
 	}
@@ -44,26 +50,26 @@ func (a *Adopter) find(ctx context.Context, from string) (found *source, _ error
 		if from != "" && from != name {
 			continue
 		}
-		switch s, err := finders[name](a, ctx); {
+		switch s, err := finders[name](f, ctx); {
 		case err != nil:
 			return nil, fmt.Errorf("looking for a %s cluster (--from selects the source): %w", name, err)
 		case s != nil && found != nil:
-			return nil, fmt.Errorf("two clusters are named %s: add --from %s or --from %s", a.Name, found.from, name)
+			return nil, fmt.Errorf("two clusters are named %s: add --from %s or --from %s", f.name, found.from, name)
 		case s != nil:
 			found, s.from = s, name
 		}
 	}
 	if found == nil {
 		return nil, fmt.Errorf("namespace %s has no %s cluster named %s: pass the name of the Kafka resource, Helm release or old KafkaCluster, and check --namespace",
-			a.Namespace, cmp.Or(from, "Strimzi, Bitnami or Banzai Cloud"), a.Name)
+			f.ns.name, cmp.Or(from, "Strimzi, Bitnami or Banzai Cloud"), f.name)
 	}
 	return found, nil
 }
 
 // addNodes adds the selected Pods to a source, and returns their names.
-func (a *Adopter) addNodes(ctx context.Context, s *source, group string, selector client.ListOption) (names []string, _ error) {
+func (f finder) addNodes(ctx context.Context, s *source, group string, selector client.ListOption) (names []string, _ error) {
 	list := &corev1.PodList{}
-	err := a.list(ctx, list, selector)
+	err := f.ns.list(ctx, list, selector)
 	for _, pod := range list.Items {
 		s.nodes, names = append(s.nodes, &node{pod: &pod, group: group}), append(names, pod.Name)
 	}
@@ -71,7 +77,7 @@ func (a *Adopter) addNodes(ctx context.Context, s *source, group string, selecto
 }
 
 func (a *Adopter) read(ctx context.Context) (*facts, error) {
-	switch err := a.get(ctx, a.newName(), &v1beta1.KafkaCluster{}); {
+	switch err := a.ns().get(ctx, a.newName(), &v1beta1.KafkaCluster{}); {
 	case err == nil:
 		return nil, procedure.Refused("KafkaCluster " + a.newName() + " already exists: if it is another cluster, choose a different --name")
 	case meta.IsNoMatchError(err):
@@ -79,26 +85,28 @@ func (a *Adopter) read(ctx context.Context) (*facts, error) {
 	case !apierrors.IsNotFound(err):
 		return nil, err
 	}
-	s, err := a.find(ctx, strings.ToLower(a.From))
+	s, err := a.finder().find(ctx, strings.ToLower(a.From))
 	if err != nil {
 		return nil, err
 	}
 	f := &facts{source: s}
-	for _, read := range []func(context.Context, *facts) error{a.readNodes, a.readQuorum, a.readObjects, a.readCompanions} {
+	for _, read := range []func(context.Context, *facts) error{a.Exec.readNodes, a.Exec.readQuorum, a.ns().readObjects, a.ns().readCompanions} {
 		if err := read(ctx, f); err != nil {
 			return nil, procedure.Refused(append(s.obstacles, err.Error())...)
 		}
 	}
-	a.readVersion(ctx, f)
-	a.readTLS(ctx, f)
+	f.version, f.tls = a.Exec.readVersion(ctx, f.nodes[0], f.home), a.Exec.readTLS(ctx, f)
 	return f, nil
 }
 
-func (a *Adopter) readNodes(ctx context.Context, f *facts) error {
+// podReader reads Kafka's files by running a command in a Pod's Kafka container.
+type podReader func(ctx context.Context, pod string, out io.Writer, command ...string) error
+
+func (r podReader) readNodes(ctx context.Context, f *facts) error {
 	var group errgroup.Group
 	group.SetLimit(parallelReads)
 	for _, n := range f.nodes {
-		group.Go(func() error { return a.readNode(ctx, n, f.propertiesFile) })
+		group.Go(func() error { return r.readNode(ctx, n, f.propertiesFile) })
 	}
 	if err := group.Wait(); err != nil {
 		return err
@@ -116,11 +124,11 @@ func isReady(pod *corev1.Pod) bool {
 	})
 }
 
-func (a *Adopter) readNode(ctx context.Context, n *node, file string) (err error) {
+func (r podReader) readNode(ctx context.Context, n *node, file string) (err error) {
 	if !isReady(n.pod) {
-		return fmt.Errorf("the Pod %s is not ready. Find the cause: kubectl describe pod %[1]s -n %s", n.pod.Name, a.Namespace)
+		return fmt.Errorf("the Pod %s is not ready. Find the cause: kubectl describe pod %[1]s -n %s", n.pod.Name, n.pod.Namespace)
 	}
-	if n.properties, err = a.readProperties(ctx, n, file); err != nil {
+	if n.properties, err = r.readProperties(ctx, n, file); err != nil {
 		return err
 	}
 	if n.properties["process.roles"] == "" || strings.EqualFold(n.properties["zookeeper.metadata.migration.enable"], "true") {
@@ -134,13 +142,13 @@ func (a *Adopter) readNode(ctx context.Context, n *node, file string) (err error
 		dirs = n.logDirs()
 	}
 	for _, dir := range dirs {
-		identity, err := a.readProperties(ctx, n, dir+"/meta.properties")
+		identity, err := r.readProperties(ctx, n, dir+"/meta.properties")
 		if err != nil {
 			return err
 		}
 		n.dirs = append(n.dirs, logDir{dir, n.locate(dir), identity})
 	}
-	listing, err := a.output(ctx, n.pod.Name, "ls", "-ldn", n.metadataDir())
+	listing, err := r.output(ctx, n.pod.Name, "ls", "-ldn", n.metadataDir())
 	if err != nil {
 		return err
 	}
@@ -150,16 +158,16 @@ func (a *Adopter) readNode(ctx context.Context, n *node, file string) (err error
 	return nil
 }
 
-func (a *Adopter) output(ctx context.Context, pod string, command ...string) (string, error) {
+func (r podReader) output(ctx context.Context, pod string, command ...string) (string, error) {
 	var out strings.Builder
-	if err := a.Exec(ctx, pod, &out, command...); err != nil {
+	if err := r(ctx, pod, &out, command...); err != nil {
 		return "", err
 	}
 	return out.String(), nil
 }
 
-func (a *Adopter) readProperties(ctx context.Context, n *node, file string) (map[string]string, error) {
-	text, err := a.output(ctx, n.pod.Name, "cat", file)
+func (r podReader) readProperties(ctx context.Context, n *node, file string) (map[string]string, error) {
+	text, err := r.output(ctx, n.pod.Name, "cat", file)
 	if err != nil {
 		return nil, err
 	}
@@ -176,9 +184,9 @@ func (a *Adopter) readProperties(ctx context.Context, n *node, file string) (map
 // dynamicState matches the quorum-state file of kraft.version 1, which ignores controller.quorum.voters.
 var dynamicState = regexp.MustCompile(`"data_version"\s*:\s*1`)
 
-func (a *Adopter) readQuorum(ctx context.Context, f *facts) error {
+func (r podReader) readQuorum(ctx context.Context, f *facts) error {
 	n := f.controllers()[0]
-	state, err := a.output(ctx, n.pod.Name, "cat", n.metadataDir()+metadataLog+"quorum-state")
+	state, err := r.output(ctx, n.pod.Name, "cat", n.metadataDir()+metadataLog+"quorum-state")
 	if err != nil {
 		return err
 	}
@@ -186,17 +194,17 @@ func (a *Adopter) readQuorum(ctx context.Context, f *facts) error {
 	if dynamicState.MatchString(state) || n.properties["controller.quorum.voters"] == "" {
 		f.quorum = v1beta1.DynamicQuorum
 	}
-	f.metadata, err = a.readMetadata(ctx, n.pod.Name, n.metadataDir())
+	f.metadata, err = r.readMetadata(ctx, n.pod.Name, n.metadataDir())
 	return err
 }
 
-func (a *Adopter) readMetadata(ctx context.Context, pod, dir string) (*metadatalog.Image, error) {
-	listing, err := a.output(ctx, pod, "ls", dir+metadataLog)
+func (r podReader) readMetadata(ctx context.Context, pod, dir string) (*metadatalog.Image, error) {
+	listing, err := r.output(ctx, pod, "ls", dir+metadataLog)
 	if err != nil {
 		return nil, err
 	}
 	image, err := metadatalog.ReadDirectory(strings.Fields(listing), func(name string, to io.Writer) error {
-		return a.Exec(ctx, pod, to, "cat", dir+metadataLog+name)
+		return r(ctx, pod, to, "cat", dir+metadataLog+name)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("reading the metadata log of Pod %s: %w", pod, err)
@@ -209,18 +217,18 @@ var (
 	versionInTag = regexp.MustCompile(`:(?:[^/]*-)?([34]\.\d+\.\d+)[^/]*$`)
 )
 
-// readVersion leaves the version empty for an unusual image. The plan then asks for it.
-func (a *Adopter) readVersion(ctx context.Context, f *facts) {
-	n := f.nodes[0]
-	jars, _ := a.output(ctx, n.pod.Name, "ls", f.home+"/libs/")
+// readVersion returns nothing for an unusual image, and the plan then asks for the version.
+func (r podReader) readVersion(ctx context.Context, n *node, home string) string {
+	jars, _ := r.output(ctx, n.pod.Name, "ls", home+"/libs/")
 	if found := append(versionInJar.FindStringSubmatch(jars), versionInTag.FindStringSubmatch(n.container().Image)...); found != nil {
-		f.version = found[1]
+		return found[1]
 	}
+	return ""
 }
 
-func (a *Adopter) readObjects(ctx context.Context, f *facts) error {
+func (ns namespace) readObjects(ctx context.Context, f *facts) error {
 	pods, claims, services, policies := &corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &networkingv1.NetworkPolicyList{}
-	if err := errors.Join(a.list(ctx, pods), a.list(ctx, claims), a.list(ctx, services), a.list(ctx, policies)); err != nil {
+	if err := errors.Join(ns.list(ctx, pods), ns.list(ctx, claims), ns.list(ctx, services), ns.list(ctx, policies)); err != nil {
 		return err
 	}
 	f.pods, f.claims, f.services, f.policies = pods.Items, claims.Items, services.Items, policies.Items
@@ -229,7 +237,7 @@ func (a *Adopter) readObjects(ctx context.Context, f *facts) error {
 			continue
 		}
 		volume := &corev1.PersistentVolume{}
-		err := a.Client.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, volume) // often forbidden to a namespace's admin
+		err := ns.client.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, volume) // often forbidden to a namespace's admin
 		if err != nil || volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
 			f.unretained = append(f.unretained, claim.Spec.VolumeName)
 		}
@@ -237,10 +245,10 @@ func (a *Adopter) readObjects(ctx context.Context, f *facts) error {
 	return nil
 }
 
-func (a *Adopter) readCompanions(ctx context.Context, f *facts) error {
+func (ns namespace) readCompanions(ctx context.Context, f *facts) error {
 	for _, name := range f.companions {
 		d := &appsv1.Deployment{}
-		if err := a.get(ctx, name, d); err == nil {
+		if err := ns.get(ctx, name, d); err == nil {
 			f.workloads = append(f.workloads, workload{Ref: ref{"apps/v1", "Deployment", name}, Replicas: *d.Spec.Replicas})
 		} else if !apierrors.IsNotFound(err) {
 			return err

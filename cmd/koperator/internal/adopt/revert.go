@@ -26,13 +26,14 @@ import (
 func (a *Adopter) Revert(ctx context.Context) error {
 	j, err := a.loadJournal(ctx)
 	if j == nil || err != nil {
-		return cmp.Or(err, fmt.Errorf("there is nothing to revert: namespace %s has no %s. Pass the old cluster's name. A finalized adoption cannot be reverted", a.Namespace, a.journalRef()))
+		return cmp.Or(err, fmt.Errorf("there is nothing to revert: namespace %s has no Secret %s. Pass the old cluster's name. A finalized adoption cannot be reverted", a.Namespace, a.store().Name))
 	}
+	r := rollback{j, a.ns()}
 	if j.Phase == preparing {
 		if ok, err := a.Ask("Kafka was never stopped. KafkaCluster " + j.Cluster.Name + " will be deleted."); !ok {
 			return err
 		}
-		return a.discard(ctx, j)
+		return r.discard(ctx)
 	}
 	if err := a.checkRevert(ctx, j); err != nil {
 		return err
@@ -47,12 +48,12 @@ func (a *Adopter) Revert(ctx context.Context) error {
 		return err
 	}
 	if err := a.Run(ctx, []procedure.Step{
-		{Title: "Stopping KafkaCluster " + j.Cluster.Name, Run: func(ctx context.Context) error { return a.deleteCluster(ctx, j) }},
-		{Title: "Deleting its KafkaTopics and KafkaUsers", Run: func(ctx context.Context) error { return a.deleteApplications(ctx, j) }},
-		{Title: "Restoring the PVCs' metadata", Run: func(ctx context.Context) error { return a.restoreClaims(ctx, j) }},
-		{Title: "Restoring the Services", Run: func(ctx context.Context) error { return a.restoreServices(ctx, j) }},
-		{Title: "Starting the old cluster", Run: func(ctx context.Context) error { return a.startOld(ctx, j) }},
-		{Title: "Cleaning up", Run: func(ctx context.Context) error { return a.cleanUp(ctx, j) }},
+		{Title: "Stopping KafkaCluster " + j.Cluster.Name, Run: r.deleteCluster},
+		{Title: "Deleting its KafkaTopics and KafkaUsers", Run: r.deleteApplications},
+		{Title: "Restoring the PVCs' metadata", Run: r.restoreClaims},
+		{Title: "Restoring the Services", Run: r.restoreServices},
+		{Title: "Starting the old cluster", Run: r.startOld},
+		{Title: "Cleaning up", Run: r.cleanUp},
 	}); err != nil {
 		return fmt.Errorf("%w\nKafka may be down. Run the same command to resume", err)
 	}
@@ -88,12 +89,12 @@ func pendingDeletions(s *source) []string {
 }
 
 func (a *Adopter) checkRevert(ctx context.Context, j *journal) error {
-	old, err := a.find(ctx, j.From)
+	old, err := a.finder().find(ctx, j.From)
 	if err != nil {
 		return procedure.Refused("the old resources are needed to go back: " + err.Error())
 	}
 	claims := &corev1.PersistentVolumeClaimList{}
-	if err := a.list(ctx, claims); err != nil {
+	if err := a.ns().list(ctx, claims); err != nil {
 		return err
 	}
 	obstacles := append(claimObstacles(j, claims.Items), pendingDeletions(old)...)
@@ -136,7 +137,7 @@ func claimObstacles(j *journal, claims []corev1.PersistentVolumeClaim) (obstacle
 // A cluster that does not start cannot be checked, but must be revertible.
 func (a *Adopter) storedObstacles(ctx context.Context, j *journal) []string {
 	for _, n := range filtered(cluster.Nodes(j.Cluster), func(n cluster.Node) bool { return n.IsController() }) {
-		if image, err := a.readMetadata(ctx, cluster.PodName(j.Cluster.Name, n.ID), cluster.LogDir(n.MetadataVolume)); err == nil {
+		if image, err := a.Exec.readMetadata(ctx, cluster.PodName(j.Cluster.Name, n.ID), cluster.LogDir(n.MetadataVolume)); err == nil {
 			return dynamicObstacles(image, j.Cluster, func(key, _ string) bool {
 				return strings.HasSuffix(key, "store.location") && slices.ContainsFunc(j.Listeners, func(name string) bool { return strings.HasPrefix(key, listenerPrefix(name)) })
 			})
@@ -146,36 +147,42 @@ func (a *Adopter) storedObstacles(ctx context.Context, j *journal) []string {
 	return nil
 }
 
+// rollback has the steps that return the volumes to the old cluster.
+type rollback struct {
+	*journal
+	ns namespace
+}
+
 // discard undoes prepare.
-func (a *Adopter) discard(ctx context.Context, j *journal) error {
-	if claims, err := a.ownClaims(ctx, j); err != nil || len(claims) > 0 {
+func (r rollback) discard(ctx context.Context) error {
+	if claims, err := r.ns.ownClaims(ctx, r.Cluster); err != nil || len(claims) > 0 {
 		return cmp.Or(err, errors.New("the volumes have just been taken over: run the command again"))
 	}
-	if err := a.deleteCluster(ctx, j); err != nil {
+	if err := r.deleteCluster(ctx); err != nil {
 		return err
 	}
-	return a.cleanUp(ctx, j)
+	return r.cleanUp(ctx)
 }
 
 // deleteCluster lets Koperator stop the nodes in order. Pods remain only if a user has removed its finalizer.
-func (a *Adopter) deleteCluster(ctx context.Context, j *journal) error {
-	if err := a.remove(ctx, refOf(j.Cluster)); err != nil {
+func (r rollback) deleteCluster(ctx context.Context) error {
+	if err := r.ns.remove(ctx, refOf(r.Cluster)); err != nil {
 		return err
 	}
-	return a.remove(ctx, filtered(operatorObjects(j.Cluster), func(r ref) bool { return r.Kind == "Pod" })...)
+	return r.ns.remove(ctx, filtered(operatorObjects(r.Cluster), func(o ref) bool { return o.Kind == "Pod" })...)
 }
 
 // deleteApplications must follow deleteCluster, or Koperator would revoke the users' access. It must precede restoreClaims,
 // because Koperator can record deleted users on the PVCs.
-func (a *Adopter) deleteApplications(ctx context.Context, j *journal) error {
-	return a.remove(ctx, mapped(j.applications(), refOf)...)
+func (r rollback) deleteApplications(ctx context.Context) error {
+	return r.ns.remove(ctx, mapped(r.applications(), refOf)...)
 }
 
 func claimRef(claim metav1.ObjectMeta) ref { return ref{"v1", "PersistentVolumeClaim", claim.Name} }
 
-func (a *Adopter) restoreClaims(ctx context.Context, j *journal) error {
-	return errors.Join(mapped(j.Claims, func(saved metav1.ObjectMeta) error {
-		return a.edit(ctx, claimRef(saved), func(claim *object) {
+func (r rollback) restoreClaims(ctx context.Context) error {
+	return errors.Join(mapped(r.Claims, func(saved metav1.ObjectMeta) error {
+		return r.ns.edit(ctx, claimRef(saved), func(claim *object) {
 			current := claim.GetAnnotations()
 			maps.DeleteFunc(current, func(key, _ string) bool { return !strings.Contains(key, "kubernetes.io/") })
 			claim.SetAnnotations(labels.Merge(saved.Annotations, current))
@@ -184,13 +191,13 @@ func (a *Adopter) restoreClaims(ctx context.Context, j *journal) error {
 	})...)
 }
 
-func (a *Adopter) restoreServices(ctx context.Context, j *journal) error {
-	for _, saved := range j.Services {
-		live, err := a.lookUp(ctx, serviceRef(saved))
-		if live != nil && !isOwnedBy(live, j.Cluster) && live.GetDeletionTimestamp() == nil {
+func (r rollback) restoreServices(ctx context.Context) error {
+	for _, saved := range r.Services {
+		live, err := r.ns.lookUp(ctx, serviceRef(saved))
+		if live != nil && !isOwnedBy(live, r.Cluster) && live.GetDeletionTimestamp() == nil {
 			continue
 		} else if live != nil {
-			err = a.remove(ctx, serviceRef(saved))
+			err = r.ns.remove(ctx, serviceRef(saved))
 		}
 		if err != nil {
 			return err
@@ -199,76 +206,48 @@ func (a *Adopter) restoreServices(ctx context.Context, j *journal) error {
 		if s.Spec.ClusterIP != corev1.ClusterIPNone { // the address may be in use by now
 			s.Spec.ClusterIP, s.Spec.ClusterIPs = "", nil
 		}
-		if err := a.recreate(ctx, serviceRef(saved), s); err != nil {
+		if err := r.ns.recreate(ctx, serviceRef(saved), s); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// recreate creates a saved object once its predecessor has terminated. It updates the owners' UIDs, or the garbage collector would
-// delete it again.
-func (a *Adopter) recreate(ctx context.Context, r ref, o client.Object) error {
-	owners := o.GetOwnerReferences()
-	for i, owner := range owners {
-		live, err := a.lookUp(ctx, ref{owner.APIVersion, owner.Kind, owner.Name})
-		if err != nil {
-			return err
-		}
-		if owners[i].UID = ""; live != nil {
-			owners[i].UID = live.GetUID()
-		}
-	}
-	o.SetOwnerReferences(filtered(owners, func(owner metav1.OwnerReference) bool { return owner.UID != "" }))
-	o.SetUID("")
-	o.SetResourceVersion("")
-	o.SetManagedFields(nil)
-	if err := a.Await(ctx, func() (string, error) {
-		if live, err := a.lookUp(ctx, r); live == nil || live.GetDeletionTimestamp() == nil {
-			return "", err
-		}
-		return r.String() + " to terminate", nil
-	}); err != nil {
-		return err
-	}
-	return a.create(ctx, o)
-}
-
-func (a *Adopter) startOld(ctx context.Context, j *journal) (err error) {
+func (r rollback) startOld(ctx context.Context) (err error) {
 	scaled := sets.New[string]()
-	for _, w := range j.Workloads {
+	for _, w := range r.Workloads {
 		if w.Saved != nil {
-			err = a.restoreWorkload(ctx, w)
+			err = r.restoreWorkload(ctx, w)
 		} else {
 			scaled.Insert(w.Pods...)
-			err = client.IgnoreNotFound(a.scale(ctx, w.Ref, w.Replicas))
+			err = client.IgnoreNotFound(r.ns.scale(ctx, w.Ref, w.Replicas))
 		}
 		if err != nil {
 			return err
 		}
 	}
-	for _, n := range filtered(j.Nodes, func(n savedNode) bool { return !scaled.Has(n.Pod.Name) }) {
-		if err := a.restorePod(ctx, j, n); err != nil {
+	for _, n := range filtered(r.Nodes, func(n savedNode) bool { return !scaled.Has(n.Pod.Name) }) {
+		if err := r.restorePod(ctx, n); err != nil {
 			return err
 		}
 	}
-	return a.awaitOld(ctx, j)
+	return r.awaitOld(ctx)
 }
 
 // restorePod also replaces a Pod that has exited, because Banzai Cloud's never restart.
-func (a *Adopter) restorePod(ctx context.Context, j *journal, n savedNode) error {
+func (r rollback) restorePod(ctx context.Context, n savedNode) error {
 	pods := &corev1.PodList{}
-	if err := a.list(ctx, pods); err != nil || j.livePod(n, pods.Items) != nil {
+	if err := r.ns.list(ctx, pods); err != nil || r.livePod(n, pods.Items) != nil {
 		return err
 	}
 	if named(pods.Items, n.Pod.Name) != nil {
-		if err := a.delete(ctx, n.ref()); err != nil {
+		if err := r.ns.delete(ctx, n.ref()); err != nil {
 			return err
 		}
 	}
 	pod := n.Pod.DeepCopy()
 	pod.Spec.NodeName, pod.Spec.EphemeralContainers = "", nil
-	return a.recreate(ctx, n.ref(), pod)
+	return r.ns.recreate(ctx, n.ref(), pod)
 }
 
 // livePod finds a node by its volumes, because Banzai Cloud's operator gives each Pod a new name.
@@ -284,23 +263,23 @@ func (j *journal) livePod(n savedNode, pods []corev1.Pod) *corev1.Pod {
 }
 
 // restoreWorkload first removes Pods that an interrupted adoption has left to the garbage collector.
-func (a *Adopter) restoreWorkload(ctx context.Context, w workload) error {
-	live, err := a.lookUp(ctx, w.Ref)
+func (r rollback) restoreWorkload(ctx context.Context, w workload) error {
+	live, err := r.ns.lookUp(ctx, w.Ref)
 	if live == nil && err == nil {
-		err = a.remove(ctx, mapped(w.Pods, func(name string) ref { return ref{"v1", "Pod", name} })...)
+		err = r.ns.remove(ctx, mapped(w.Pods, func(name string) ref { return ref{"v1", "Pod", name} })...)
 	}
 	if err != nil {
 		return err
 	}
-	return a.recreate(ctx, w.Ref, w.Saved.DeepCopy())
+	return r.ns.recreate(ctx, w.Ref, w.Saved.DeepCopy())
 }
 
-func (a *Adopter) awaitOld(ctx context.Context, j *journal) error {
-	return a.Await(ctx, func() (string, error) {
+func (r rollback) awaitOld(ctx context.Context) error {
+	return r.ns.Await(ctx, func() (string, error) {
 		pods := &corev1.PodList{}
-		err := a.list(ctx, pods)
-		for _, n := range j.Nodes {
-			if !isReady(j.livePod(n, pods.Items)) {
+		err := r.ns.list(ctx, pods)
+		for _, n := range r.Nodes {
+			if !isReady(r.livePod(n, pods.Items)) {
 				return n.ref().String() + " to be ready", err
 			}
 		}
@@ -308,6 +287,6 @@ func (a *Adopter) awaitOld(ctx context.Context, j *journal) error {
 	})
 }
 
-func (a *Adopter) cleanUp(ctx context.Context, j *journal) error {
-	return a.delete(ctx, slices.Concat(retainedObjects(j.Cluster), mapped(objects(j.Secrets), refOf), []ref{a.journalRef()})...)
+func (r rollback) cleanUp(ctx context.Context) error {
+	return r.ns.delete(ctx, slices.Concat(retainedObjects(r.Cluster), mapped(objects(r.Secrets), refOf), []ref{r.ref()})...)
 }

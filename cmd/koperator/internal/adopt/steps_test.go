@@ -80,7 +80,7 @@ func TestInterruptions(t *testing.T) {
 				w.Must(a.Adopt(w))
 				w.requireState(after)
 
-				if w.interrupt(a.Revert, n) && w.live(a.journalRef()) != nil {
+				if w.interrupt(a.Revert, n) && w.Exists("old-adoption", &corev1.Secret{}) {
 					more = true
 					w.requireRefusal(a.Adopt, "a revert is in progress")
 					w.Must(a.Revert(w))
@@ -148,7 +148,7 @@ func TestRevertRefusals(t *testing.T) {
   spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}`)
 	w.requireRefusal(w.adopter.Revert, "new PVC extra")
 
-	w.Must(w.adopter.delete(w, ref{"v1", "PersistentVolumeClaim", "a-1"}))
+	w.Must(w.adopter.ns().delete(w, ref{"v1", "PersistentVolumeClaim", "a-1"}))
 	w.requireRefusal(w.adopter.Revert, "PVC a-1 was deleted")
 
 	w.patch(newCluster, "spec: {adoption: {finalized: true}}")
@@ -181,11 +181,11 @@ func TestAcceptanceWaitsWhileANodeHasAMistake(t *testing.T) {
 func TestRevertDoesNotCompleteDeletions(t *testing.T) {
 	w, topic := newWorld(t, "strimzi"), ref{oldKafka.APIVersion, "KafkaTopic", "orders"}
 	w.Must(w.adopter.Adopt(w))
-	w.Must(w.adopter.delete(w, topic))
+	w.Must(w.adopter.ns().delete(w, topic))
 	w.requireRefusal(w.adopter.Revert, "kubectl patch kafkatopics.kafka.strimzi.io orders")
 
 	w.patch(oldKafka, "metadata: {finalizers: [example.com/topics]}")
-	w.Must(w.adopter.delete(w, oldKafka))
+	w.Must(w.adopter.ns().delete(w, oldKafka))
 	w.requireRefusal(w.adopter.Revert, "Kafka old is being deleted")
 }
 

@@ -20,26 +20,26 @@ const (
 	strimziPause       = "strimzi.io/pause-reconciliation"
 )
 
-func (a *Adopter) findStrimzi(ctx context.Context) (*source, error) {
-	all, err := a.listKind(ctx, strimziGroup, "Kafka")
-	kafka := named(all, a.Name)
+func (f finder) findStrimzi(ctx context.Context) (*source, error) {
+	all, err := f.ns.listKind(ctx, strimziGroup, "Kafka")
+	kafka := named(all, f.name)
 	if kafka == nil {
 		return nil, err
 	}
 	s := &source{
 		resource: kafka, obstacles: strimziObstacles(kafka), propertiesFile: "/tmp/strimzi.properties", home: "/opt/kafka",
-		companions:    []string{a.Name + "-entity-operator", a.Name + "-cruise-control", a.Name + "-kafka-exporter"},
-		bootstrap:     []string{a.Name + "-kafka-bootstrap"},
+		companions:    []string{f.name + "-entity-operator", f.name + "-cruise-control", f.name + "-kafka-exporter"},
+		bootstrap:     []string{f.name + "-kafka-bootstrap"},
 		rackLabel:     textAt(kafka.Object, "spec", "kafka", "rack", "topologyKey"),
-		clientSecrets: []string{a.Name + "-cluster-ca", a.Name + "-cluster-ca-cert", a.Name + "-clients-ca", a.Name + "-clients-ca-cert"},
+		clientSecrets: []string{f.name + "-cluster-ca", f.name + "-cluster-ca-cert", f.name + "-clients-ca", f.name + "-clients-ca-cert"},
 		risks:         []string{"Strimzi must stay paused, or it starts a second Kafka on the volumes. Do not let Argo CD or Flux remove " + strimziPause},
 	}
-	s.topics, err = a.listKind(ctx, strimziGroup, "KafkaTopic", a.strimziLabel())
-	return s, errors.Join(err, a.readPodSets(ctx, s), a.readStrimziUsers(ctx, s), a.readStrimziTLS(ctx, s))
+	s.topics, err = f.ns.listKind(ctx, strimziGroup, "KafkaTopic", f.strimziLabel())
+	return s, errors.Join(err, f.readPodSets(ctx, s), f.readStrimziUsers(ctx, s), f.readStrimziTLS(ctx, s))
 }
 
-func (a *Adopter) strimziLabel() client.MatchingLabels {
-	return client.MatchingLabels{"strimzi.io/cluster": a.Name}
+func (f finder) strimziLabel() client.MatchingLabels {
+	return client.MatchingLabels{"strimzi.io/cluster": f.name}
 }
 
 func strimziObstacles(kafka *object) (obstacles []string) {
@@ -61,14 +61,14 @@ func strimziObstacles(kafka *object) (obstacles []string) {
 }
 
 // readPodSets saves the StrimziPodSets for deletion, because Strimzi recreates their Pods even while the Kafka is paused.
-func (a *Adopter) readPodSets(ctx context.Context, s *source) error {
-	podSets, err := a.listKind(ctx, "core.strimzi.io", "StrimziPodSet", a.strimziLabel())
+func (f finder) readPodSets(ctx context.Context, s *source) error {
+	podSets, err := f.ns.listKind(ctx, "core.strimzi.io", "StrimziPodSet", f.strimziLabel())
 	for _, set := range podSets {
 		selector, _, _ := unstructured.NestedStringMap(set.Object, "spec", "selector", "matchLabels")
-		if selector["strimzi.io/name"] != a.Name+"-kafka" { // ZooKeeper, or a KafkaConnect of the same name
+		if selector["strimzi.io/name"] != f.name+"-kafka" { // ZooKeeper, or a KafkaConnect of the same name
 			continue
 		}
-		names, err := a.addNodes(ctx, s, strings.TrimPrefix(set.GetName(), a.Name+"-"), client.MatchingLabels(selector))
+		names, err := f.addNodes(ctx, s, strings.TrimPrefix(set.GetName(), f.name+"-"), client.MatchingLabels(selector))
 		if err != nil {
 			return err
 		}
@@ -77,15 +77,15 @@ func (a *Adopter) readPodSets(ctx context.Context, s *source) error {
 	return err
 }
 
-func (a *Adopter) readStrimziUsers(ctx context.Context, s *source) (err error) {
-	s.userResources, err = a.listKind(ctx, strimziGroup, "KafkaUser", a.strimziLabel())
+func (f finder) readStrimziUsers(ctx context.Context, s *source) (err error) {
+	s.userResources, err = f.ns.listKind(ctx, strimziGroup, "KafkaUser", f.strimziLabel())
 	for _, o := range s.userResources {
 		u, secret := user{name: o.GetName(), principal: o.GetName()}, cmp.Or(textAt(o.Object, "status", "secret"), o.GetName())
 		switch textAt(o.Object, "spec", "authentication", "type") {
 		case "tls", "tls-external":
 			u.principal = "CN=" + u.name
 		case "scram-sha-512":
-			data, err := a.secretData(ctx, secret)
+			data, err := f.ns.secretData(ctx, secret)
 			if err != nil {
 				return err
 			}
@@ -97,15 +97,15 @@ func (a *Adopter) readStrimziUsers(ctx context.Context, s *source) (err error) {
 }
 
 // readStrimziTLS reads Secrets, because the Pods' key stores, if there are any, have a password that only Kafka's process knows.
-func (a *Adopter) readStrimziTLS(ctx context.Context, s *source) (failures error) {
+func (f finder) readStrimziTLS(ctx context.Context, s *source) (failures error) {
 	secret := func(name string) map[string][]byte {
-		data, err := a.secretData(ctx, name)
+		data, err := f.ns.secretData(ctx, name)
 		failures = errors.Join(failures, err)
 		return data
 	}
-	ca := pki.Leaf{CertificatePEM: secret(a.Name + "-cluster-ca-cert")["ca.crt"], KeyPEM: secret(a.Name + "-cluster-ca")["ca.key"]}
+	ca := pki.Leaf{CertificatePEM: secret(f.name + "-cluster-ca-cert")["ca.crt"], KeyPEM: secret(f.name + "-cluster-ca")["ca.key"]}
 	var clients []byte
-	for key, content := range secret(a.Name + "-clients-ca-cert") {
+	for key, content := range secret(f.name + "-clients-ca-cert") {
 		if strings.HasSuffix(key, ".crt") { // a replaced CA stays trusted as ca-DATE.crt
 			clients = pki.Merge(clients, pki.Normalize(content))
 		}

@@ -132,7 +132,7 @@ func (w *world) add(manifest string) {
 	w.created = append(w.created, o)
 }
 
-func (w *world) live(r ref) *object { return must(w.adopter.lookUp(w, r)) }
+func (w *world) live(r ref) *object { return must(w.adopter.ns().lookUp(w, r)) }
 
 func (w *world) patch(r ref, patch string) {
 	w.Must(w.Client.Patch(w, r.in(w.Namespace), client.RawPatch(types.MergePatchType, must(yaml.YAMLToJSON([]byte(patch))))))
@@ -202,7 +202,7 @@ func (w *world) Write(line []byte) (int, error) {
 
 func (w *world) pods() []corev1.Pod {
 	list := &corev1.PodList{}
-	w.Must(w.adopter.list(w, list))
+	w.Must(w.adopter.ns().list(w, list))
 	return list.Items
 }
 
@@ -251,7 +251,7 @@ func (w *world) state() string {
 		fmt.Fprintln(&text, refOf(o), o.GetLabels(), o.GetAnnotations(), o.GetFinalizers(), owners, o.Object["spec"])
 	}
 	for _, list := range []client.ObjectList{&corev1.SecretList{}, &v1beta1.KafkaClusterList{}, &v1beta1.KafkaTopicList{}, &v1beta1.KafkaUserList{}} {
-		w.Must(w.adopter.list(w, list))
+		w.Must(w.adopter.ns().list(w, list))
 		fmt.Fprintf(&text, "%T: %d\n", list, meta.LenList(list))
 	}
 	return text.String()
