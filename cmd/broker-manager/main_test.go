@@ -6,9 +6,7 @@ import (
 	"crypto/x509"
 	"io"
 	"net/http"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -19,6 +17,7 @@ import (
 	"koperator.dev/koperator/cmd/internal/setup"
 	"koperator.dev/koperator/controllers"
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/assets"
 	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
@@ -31,7 +30,7 @@ func TestEndpoints(t *testing.T) {
 	w := testenv.New(t)
 	admin := testenv.Kubeconfig(t, nil, envtest.User{Name: "admin", Groups: []string{"system:masters"}})
 	kubectl := func(args string) []byte {
-		command := exec.Command(filepath.Join(os.Getenv("KUBEBUILDER_ASSETS"), "kubectl"), append(strings.Fields(args), "--kubeconfig="+admin)...)
+		command := exec.Command(assets.Kubectl(), append(strings.Fields(args), "--kubeconfig="+admin)...)
 		command.Dir, command.Stderr = testenv.Root(), t.Output()
 		out, err := command.Output()
 		w.Must(err)

@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/testenv/assets"
 	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
@@ -40,10 +41,7 @@ type proxy struct {
 // readiness, and the address of envoy-manager are those of this machine.
 func (w *world) startProxy(name string, from *manager) *proxy {
 	w.Helper()
-	program := os.Getenv("ENVOY_BIN")
-	if program == "" {
-		w.Fatal("ENVOY_BIN is not set: run `export ENVOY_BIN=$(go run ./test/cluster envoy)` in the root of the repository, or `make test-unit`")
-	}
+	program := assets.Envoy(w.TB)
 	template := w.deployment().Spec.Template
 	pod := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
 	pod.Name, pod.Namespace = name, namespace

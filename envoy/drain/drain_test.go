@@ -19,6 +19,7 @@ import (
 
 	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/ir"
+	"koperator.dev/koperator/internal/testenv/assets"
 )
 
 // output is what a drain says, to be read while it goes on.
@@ -244,7 +245,7 @@ func TestBootstrapIsValid(t *testing.T) {
 		if err := os.WriteFile(file, bytes.ReplaceAll(text, []byte("/etc/envoy"), []byte(dir)), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		out, err := exec.Command(program(t), "--mode", "validate", "--config-path", file,
+		out, err := exec.Command(assets.Envoy(t), "--mode", "validate", "--config-path", file,
 			"--service-cluster", "kafka/orders-envoy", "--service-node", "x", "--disable-hot-restart").CombinedOutput()
 		if err != nil {
 			t.Errorf("%s: %v\n%s", golden, err, out)

@@ -19,18 +19,9 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/objects"
+	"koperator.dev/koperator/internal/testenv/assets"
 	"koperator.dev/koperator/internal/testenv/freeport"
 )
-
-// program is the real Envoy.
-func program(t *testing.T) string {
-	t.Helper()
-	path := os.Getenv("ENVOY_BIN")
-	if path == "" {
-		t.Fatal("ENVOY_BIN is not set: run `export ENVOY_BIN=$(go run ./test/cluster envoy)` in the root of the repository, or `make test-unit`")
-	}
-	return path
-}
 
 // proxy is a running Envoy with the bootstrap and the arguments of a fleet, and with a listener for clients instead of
 // what envoy-manager would tell it. Behind that is a server that echoes.
@@ -69,7 +60,7 @@ func prepare(t *testing.T, ipv6 bool, listenerOn func(port int) string) *proxy {
 	ops, clients := int(freeport.One(t)), int(freeport.One(t))
 	p := &proxy{TB: t, dir: writeFiles(t, ops, ipv6), ops: address(ops), clients: address(clients), log: &bytes.Buffer{}}
 	p.serveInstead(listenerOn(clients), echo(t))
-	p.process = exec.Command(program(t), p.arguments()...)
+	p.process = exec.Command(assets.Envoy(t), p.arguments()...)
 	p.process.Stdout, p.process.Stderr = p.log, p.log
 	return p
 }

@@ -6,17 +6,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
-)
 
-// envoyBinary is Envoy itself. A test that did without would let everything pass that only Envoy refuses.
-func envoyBinary(t *testing.T) string {
-	t.Helper()
-	program := os.Getenv("ENVOY_BIN")
-	if program == "" {
-		t.Fatal("this needs Envoy: set ENVOY_BIN=$(bin/cluster envoy), or run make test-unit")
-	}
-	return program
-}
+	"koperator.dev/koperator/internal/testenv/assets"
+)
 
 // adsOnly lets clusters get their endpoints over xDS. Nobody is asked in validation.
 const adsOnly = `{
@@ -101,7 +93,7 @@ func mustJSON(t *testing.T, value any) []byte {
 
 // TestEnvoyRefuses checks that the validation finds errors.
 func TestEnvoyRefuses(t *testing.T) {
-	program := envoyBinary(t)
+	program := assets.Envoy(t)
 	file := filepath.Join(t.TempDir(), "bootstrap.json")
 	if err := os.WriteFile(file, []byte(`{"static_resources": {"listeners": [{"name": "no address"}]}}`), 0o600); err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/ir"
+	"koperator.dev/koperator/internal/testenv/assets"
 	"koperator.dev/koperator/internal/testenv/golden"
 )
 
@@ -25,7 +26,7 @@ var goldenFiles = map[Type]string{TypeListener: "listeners", TypeCluster: "clust
 //
 // If a listener changes, Envoy closes the connections of all its clients: see TestListenersStay.
 func TestGolden(t *testing.T) {
-	envoy := envoyBinary(t)
+	envoy := assets.Envoy(t)
 	var written []string
 	for _, name := range cases(t) {
 		for _, fleet := range readFleets(t, filepath.Join("testdata", "in", name+".yaml")) {

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/envoy/ir"
+	"koperator.dev/koperator/internal/testenv/assets"
 	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
@@ -160,7 +161,7 @@ func run(t *testing.T, fleet ir.Config) io.Reader {
 		"static_resources": static(t, mustTranslate(t, fleet)),
 	})
 	var messages bytes.Buffer
-	cmd := exec.CommandContext(t.Context(), envoyBinary(t), "-c", config, "--disable-hot-restart", "--concurrency", "1", "-l", "warning")
+	cmd := exec.CommandContext(t.Context(), assets.Envoy(t), "-c", config, "--disable-hot-restart", "--concurrency", "1", "-l", "warning")
 	cmd.Stderr = &messages
 	log, err := cmd.StdoutPipe()
 	if err != nil {

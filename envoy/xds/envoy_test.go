@@ -17,20 +17,11 @@ import (
 	"text/template"
 
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/testenv/assets"
 )
 
 //go:embed testdata/*.yaml
 var testdata embed.FS
-
-// envoyBinary is Envoy itself. What it says and does is what this package is about: there is no test without it.
-func envoyBinary(t testing.TB) string {
-	t.Helper()
-	program := os.Getenv("ENVOY_BIN")
-	if program == "" {
-		t.Fatal("this needs Envoy: set ENVOY_BIN=$(bin/cluster envoy), or run make test-unit")
-	}
-	return program
-}
 
 // envoy is a process of Envoy.
 type envoy struct {
@@ -65,7 +56,7 @@ func startEnvoyWith(t testing.TB, node string, workers int, planes ...*controlPl
 	e.certificates(t, authority.leaf(t, proxyRequest(FleetURI(orders))), authority.CertificatePEM)
 	e.render(t, planes)
 
-	command := exec.Command(envoyBinary(t),
+	command := exec.Command(assets.Envoy(t),
 		"-c", filepath.Join(dir, "bootstrap.yaml"), "--service-cluster", orders, "--service-node", node,
 		"--disable-hot-restart", "--concurrency", strconv.Itoa(workers), "--drain-time-s", "2", "--drain-strategy", "gradual", "-l", "warning")
 	command.Stdout, command.Stderr = e.messages, e.messages

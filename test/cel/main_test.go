@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/assets"
 )
 
 // Folders of the repository, as seen from this one.
@@ -118,11 +119,7 @@ func waitForManual() error {
 
 // kubectl runs kubectl and returns what it says.
 func kubectl(ctx context.Context, stdin string, args ...string) (string, error) {
-	program := filepath.Join(os.Getenv("KUBEBUILDER_ASSETS"), "kubectl")
-	if _, err := os.Stat(program); err != nil {
-		program = "kubectl"
-	}
-	cmd := exec.CommandContext(ctx, program, append([]string{"--kubeconfig", kubeconfig}, args...)...)
+	cmd := exec.CommandContext(ctx, assets.Kubectl(), append([]string{"--kubeconfig", kubeconfig}, args...)...)
 	cmd.Stdin = strings.NewReader(stdin)
 	// kubectl keeps what it discovers in the home folder; a test of its own leaves none of it there.
 	cmd.Env = append(os.Environ(), "HOME="+filepath.Dir(kubeconfig), "KUBECACHEDIR="+filepath.Dir(kubeconfig))
