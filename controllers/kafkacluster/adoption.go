@@ -13,7 +13,6 @@ import (
 	"koperator.dev/koperator/controllers/internal/adoption"
 	"koperator.dev/koperator/controllers/internal/blocked"
 	"koperator.dev/koperator/controllers/internal/desired"
-	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 )
 
@@ -58,48 +57,25 @@ func (s *repair) awaitVolumes(waits map[int32]string) {
 	}
 }
 
-// finishAdoption records which adopted volumes have proved right, and turns the quorum of a finalized adoption into an ordinary one. The
-// nodes then differ from their blueprints, and restart.
-func (s *change) finishAdoption(ctx context.Context) (err error) {
-	s.results.Waits = append(s.results.Waits, adoption.Holds(s.snap)...)
-	for _, n := range s.snap.Nodes {
-		for _, v := range n.Claimed {
-			// A broker's volume passes from one guard to the other.
-			if v.IsUnverified() && v.Mounted && s.snap.Kafka != nil && n.State.Serves() && (v.IsFormatted() || !n.Broker) {
-				err = errors.Join(err, s.api.Annotate(ctx, v.PVC, desired.AnnotationUnverified, ""))
-			}
-		}
+// finishAdoption carries out the decisions of package adoption for a running cluster.
+func (s *change) finishAdoption(ctx context.Context) (blocked.List, error) {
+	err := s.annotateServing(ctx, desired.AnnotationUnverified, "", adoption.IsProven)
+	if adoption.CanFinalize(s.snap) {
+		err = errors.Join(err, s.finalizeQuorum(ctx))
 	}
-	kc, ordinary := s.snap.Resource, desired.PreviousQuorum{}
-	if s.snap.PreviousQuorum == ordinary || cluster.IsRevertible(kc) || kc.Spec.Paused || s.snap.Kafka == nil || !s.snap.HasLeader() {
-		return err
-	}
+	return adoption.Holds(s.snap), err
+}
+
+// finalizeQuorum makes the quorum dynamic (KIP-853), and drops its previous settings, which restarts the nodes.
+func (s *change) finalizeQuorum(ctx context.Context) error {
 	s.Again(whileWorking)
 	if s.snap.PreviousQuorum.IsStatic() {
-		if isDynamic, failure := s.makeQuorumDynamic(ctx); !isDynamic {
-			return errors.Join(err, failure)
+		if features, err := s.admin.Features(ctx); err != nil {
+			return err
+		} else if features[kafka.FeatureKRaft].Finalized == 0 {
+			return s.admin.UpgradeFeature(ctx, kafka.FeatureKRaft, 1) // refused until every voter has reported to the leader
 		}
 	}
 	s.api.Event("AdoptionFinalized", "Adopt", "the metadata quorum is dynamic, and nodes restart without their previous quorum settings")
-	return errors.Join(err, s.api.AnnotateControllers(ctx, s.snap, desired.AnnotationPreviousQuorum, ordinary.String()))
-}
-
-// makeQuorumDynamic raises kraft.version (KIP-853). Kafka refuses that until every voter has reported to the leader.
-func (s *change) makeQuorumDynamic(ctx context.Context) (isDynamic bool, err error) {
-	features, err := s.admin.Features(ctx)
-	if isDynamic = features[kafka.FeatureKRaft].Finalized > 0; err != nil || isDynamic {
-		return isDynamic, err
-	}
-	return false, s.admin.UpgradeFeature(ctx, kafka.FeatureKRaft, 1)
-}
-
-// removing skips a step while an adoption holds removals back, which finishAdoption reports, and while metadata is lost: Kafka then
-// reports volumes as empty that still hold records.
-func removing(step func(*change, context.Context) (blocked.List, error)) func(*change, context.Context) error {
-	return waiting(func(s *change, ctx context.Context) (blocked.List, error) {
-		if len(adoption.Holds(s.snap)) > 0 || s.results.Checkpoint.Blocks(s.snap.Resource) {
-			return nil, nil
-		}
-		return step(s, ctx)
-	})
+	return s.api.AnnotateControllers(ctx, s.snap, desired.AnnotationPreviousQuorum, desired.PreviousQuorum{}.String())
 }

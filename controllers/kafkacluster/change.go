@@ -34,7 +34,7 @@ type change struct {
 	rotation authority.Plan
 	// dynamic is the result of changeConfig, which decides whether volumes get a cordon.
 	dynamic brokerconfig.Result
-	// results are only read by report.
+	// results are for report. Their checkpoint also holds removals back.
 	results report.Results
 }
 

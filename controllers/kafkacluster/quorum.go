@@ -11,11 +11,15 @@ import (
 	"koperator.dev/koperator/controllers/internal/gate"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/quorum"
+	"koperator.dev/koperator/controllers/internal/removal"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 )
 
 // changeQuorum makes the controllers of the spec the voters, one change at a time (KIP-853).
 func (s *change) changeQuorum(ctx context.Context) (waits blocked.List, err error) {
+	if removal.IsHeld(s.snap, s.results.Checkpoint) {
+		return nil, nil
+	}
 	if !s.snap.Established && s.snap.HasLeader() {
 		return nil, s.establish(ctx)
 	}

@@ -20,6 +20,9 @@ import (
 
 // removeNodes carries out the decisions of package removal. A leaving node keeps running until Kafka itself reports nothing on it.
 func (s *change) removeNodes(ctx context.Context) (blocked.List, error) {
+	if removal.IsHeld(s.snap, s.results.Checkpoint) {
+		return nil, nil
+	}
 	dirs, unknown := s.logDirs(ctx, blocked.Remove, func(n *snapshot.Node) bool { return n.Leaving })
 	waits, err := s.eachNode(func(n *snapshot.Node) (blocked.List, error) {
 		switch {
@@ -56,9 +59,7 @@ func (s *change) removeNode(ctx context.Context, n *snapshot.Node, dirs []kafka.
 	case removal.Release:
 		err = s.markNodeEmpty(ctx, n, "without a Pod")
 	case removal.Unregister:
-		if err := s.admin.UnregisterBroker(ctx, n.ID); err != nil {
-			return waits, fmt.Errorf("unregistering: %w", err)
-		}
+		err = s.admin.UnregisterBroker(ctx, n.ID)
 	case removal.DeletePVCs:
 		for _, v := range n.Claimed {
 			if err := s.pvcs.Delete(ctx, n, v); err != nil {

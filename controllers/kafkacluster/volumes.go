@@ -9,6 +9,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/blocked"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/controllers/internal/removal"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/internal/storage"
 	"koperator.dev/koperator/internal/cluster"
@@ -16,25 +17,29 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 )
 
-// markFormatted marks the PVCs that brokers serve with. A ready Pod does not prove that, because a sidecar can answer its probe.
 func (s *change) markFormatted(ctx context.Context) error {
-	var unmarked []*inventory.Volume
+	return s.annotateServing(ctx, v1beta1.AnnotationFormatted, "true", func(n *snapshot.Node, v *inventory.Volume) bool { return n.Broker && !v.IsFormatted() })
+}
+
+// annotateServing annotates some of the PVCs that nodes serve with. A ready Pod does not prove that, because a sidecar can answer its probe.
+func (s *change) annotateServing(ctx context.Context, key, value string, which func(*snapshot.Node, *inventory.Volume) bool) error {
+	var due []*inventory.Volume
 	for _, n := range s.snap.Nodes {
-		serves := s.snap.Kafka != nil && n.Broker && n.State.Serves()
 		for _, v := range n.Claimed {
-			if serves && v.Mounted && !v.IsFormatted() {
-				unmarked = append(unmarked, v)
+			if s.snap.Kafka != nil && n.State.Serves() && v.Mounted && which(n, v) {
+				due = append(due, v)
 			}
 		}
 	}
-	return errors.Join(reconcile.Each(unmarked, s.api.Parallel, func(v *inventory.Volume) error {
-		return s.api.Annotate(ctx, v.PVC, v1beta1.AnnotationFormatted, "true")
-	})...)
+	return errors.Join(reconcile.Each(due, s.api.Parallel, func(v *inventory.Volume) error { return s.api.Annotate(ctx, v.PVC, key, value) })...)
 }
 
 // removeVolumes carries out the decisions of package storage. A volume that Kafka reports empty is Drained for the rest of this pass, which
 // gives its node a reason to restart. Only that restart marks the PVC.
 func (s *change) removeVolumes(ctx context.Context) (blocked.List, error) {
+	if removal.IsHeld(s.snap, s.results.Checkpoint) {
+		return nil, nil
+	}
 	dirs, unknown := s.logDirs(ctx, blocked.RemoveVolume, func(n *snapshot.Node) bool { return len(n.RemovedVolumes()) > 0 })
 	var amended []*inventory.Node
 	waits, err := s.eachNode(func(n *snapshot.Node) (blocked.List, error) {

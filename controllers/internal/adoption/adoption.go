@@ -198,3 +198,13 @@ func changes(have, want map[string]string) map[string]any {
 	}
 	return changed
 }
+
+// IsProven reports whether an adopted volume that a node serves with needs no more checks. A broker's must first be guarded as formatted.
+func IsProven(n *snapshot.Node, v *inventory.Volume) bool {
+	return v.IsUnverified() && (v.IsFormatted() || !n.Broker)
+}
+
+// CanFinalize reports whether the quorum should now give up the previous operator's settings, which cannot be undone.
+func CanFinalize(c *snapshot.Cluster) bool {
+	return c.PreviousQuorum != desired.PreviousQuorum{} && !cluster.IsRevertible(c.Resource) && !c.Resource.Spec.Paused && c.Kafka != nil && c.HasLeader()
+}

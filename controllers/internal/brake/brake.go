@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/inventory"
 )
 
 const (
@@ -47,9 +48,6 @@ type Volume struct {
 func (v Volume) String() string {
 	return fmt.Sprintf("volume %s of broker %d is %d%% full", v.Name, v.Broker, v.percent())
 }
-
-// HasRoom reports whether the volume is well below NearlyFullPercent.
-func (v Volume) HasRoom() bool { return v.percent() < NearlyFullPercent-slack }
 
 // budget is the growth at which the volume lasts until the horizon.
 func (v Volume) budget() int64 { return v.Free / int64(horizon.Seconds()) }
@@ -144,10 +142,31 @@ func (g *Gauge) Next(spec *v1beta1.DiskBrake, rate int64) *v1beta1.DiskBrakeStat
 	return throttled(v.String()+", "+effect, max(rate, least), "raise its size, or move or delete data")
 }
 
-// ForReserve returns the brake's state while a volume lives on its reserve. There is no time for steps.
-func ForReserve(broker int32, volume string, bytes int64) *v1beta1.DiskBrakeStatus {
-	rate := min(max(roundUp(Volume{Free: bytes}.budget()), 16<<10), 512<<10)
-	return throttled(fmt.Sprintf("volume %s of broker %d is using its reserve, so producers are throttled", volume, broker), rate, "shorten retention, or delete a topic")
+// ForReserves returns the strictest brake that a released reserve needs, or nil. There is no time for steps.
+func ForReserves(c *inventory.Cluster) (strictest *v1beta1.DiskBrakeStatus) {
+	for _, n := range c.Nodes {
+		for _, v := range n.Claimed {
+			if n.Broker && v.Reserve().Released && !n.HasSpentReserve(v) { // nothing writes to a spent one
+				rate := min(max(roundUp(Volume{Free: v.Reserve().Bytes}.budget()), 16<<10), 512<<10)
+				cause := fmt.Sprintf("volume %s of broker %d is using its reserve, so producers are throttled", v.Name, n.ID)
+				strictest = Stricter(strictest, throttled(cause, rate, "shorten retention, or delete a topic"))
+			}
+		}
+	}
+	return strictest
+}
+
+// EndsRelease reports whether a volume with a released reserve has room again.
+func EndsRelease(v *inventory.Volume, usage Volume) bool {
+	return v != nil && v.PVC != nil && v.Reserve().Released && usage.percent() < NearlyFullPercent-slack
+}
+
+// Stricter returns the brake with the lower rate, or a if they are equal. Nil is no brake.
+func Stricter(a, b *v1beta1.DiskBrakeStatus) *v1beta1.DiskBrakeStatus {
+	if a == nil || b != nil && b.Rate() < a.Rate() {
+		return b
+	}
+	return a
 }
 
 func throttled(cause string, rate int64, fix string) *v1beta1.DiskBrakeStatus {

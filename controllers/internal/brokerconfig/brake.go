@@ -39,7 +39,7 @@ func (p Pass) Brake(ctx context.Context) (_ *v1beta1.DiskBrakeStatus, err error)
 	if m.decided.IsZero() {
 		m.status = p.Resource.Status.DiskBrake
 	}
-	switch reserve := p.reserveBrake(); {
+	switch reserve := brake.ForReserves(p.Inputs.Cluster); {
 	case p.Kafka == nil || !p.Any(isServingBroker):
 	case p.isBrakeDue(reserve):
 		err = p.adjustBrake(ctx, reserve)
@@ -51,24 +51,9 @@ func (p Pass) Brake(ctx context.Context) (_ *v1beta1.DiskBrakeStatus, err error)
 
 func isServingBroker(n *snapshot.Node) bool { return n.Broker && n.State.Serves() }
 
-// reserveBrake returns the strictest brake that a released reserve needs, or nil. A spent one needs none: nothing writes to its volume.
-func (p Pass) reserveBrake() (strictest *v1beta1.DiskBrakeStatus) {
-	for _, n := range p.Nodes {
-		for _, v := range n.Claimed {
-			if !n.Broker || !v.Reserve().Released || n.HasSpentReserve(v) {
-				continue
-			}
-			if status := brake.ForReserve(n.ID, v.Name, v.Reserve().Bytes); strictest == nil || status.Rate() < strictest.Rate() {
-				strictest = status
-			}
-		}
-	}
-	return strictest
-}
-
 func (p Pass) isBrakeDue(reserve *v1beta1.DiskBrakeStatus) bool {
 	switch m := &p.Memory.brake; {
-	case reserve != nil && (m.status == nil || m.status.Rate() > reserve.Rate()):
+	case brake.Stricter(m.status, reserve) != m.status:
 		return true
 	case m.isOff && p.Resource.Spec.DiskBrake == nil:
 		return p.API.Clock.Since(m.decided).Abs() >= leftoverBrakeInterval
@@ -96,10 +81,7 @@ func (p Pass) adjustBrake(ctx context.Context, reserve *v1beta1.DiskBrakeStatus)
 		return err
 	}
 	before := brake.RateIn(quotas[desired.BrakeUser])
-	next := m.gauge.Next(spec, before)
-	if reserve != nil && (next == nil || reserve.Rate() <= next.Rate()) {
-		next = reserve
-	}
+	next := brake.Stricter(reserve, m.gauge.Next(spec, before))
 	m.decided, m.isOff = p.API.Clock.Now(), spec == nil && before == 0 && next == nil // a change whose answer is lost may be a step too
 	if !m.isOff {
 		p.API.Again(brake.Step)
@@ -114,7 +96,7 @@ func (p Pass) adjustBrake(ctx context.Context, reserve *v1beta1.DiskBrakeStatus)
 }
 
 // measureVolumes needs only one broker to answer, because the volumes of the others keep filling. Unless isRequired, it needs none.
-func (p Pass) measureVolumes(ctx context.Context, isRequired bool) error {
+func (p Pass) measureVolumes(ctx context.Context, isRequired bool) (failures error) {
 	p.Memory.brake.measured = p.API.Clock.Now()
 	dirs, err := p.Admin.LogDirs(ctx, p.IDs(isServingBroker))
 	if len(dirs) == 0 && isRequired {
@@ -133,13 +115,8 @@ func (p Pass) measureVolumes(ctx context.Context, isRequired bool) error {
 	if len(p.Memory.NearlyFull()) > 0 {
 		p.API.Again(brake.Step)
 	}
-	return p.endReleases(ctx, volumes)
-}
-
-// endReleases ends the release of each reserve whose volume has room again.
-func (p Pass) endReleases(ctx context.Context, measured []brake.Volume) (failures error) {
-	for _, usage := range measured {
-		if v := p.Node(usage.Broker).Volume(usage.Name); v != nil && v.PVC != nil && v.Reserve().Released && usage.HasRoom() {
+	for _, usage := range volumes {
+		if v := p.Node(usage.Broker).Volume(usage.Name); brake.EndsRelease(v, usage) {
 			failures = errors.Join(failures, p.API.Annotate(ctx, v.PVC, inventory.AnnotationReleaseReserve, ""))
 		}
 	}

@@ -1,10 +1,18 @@
 package removal
 
 import (
+	"koperator.dev/koperator/controllers/internal/adoption"
+	"koperator.dev/koperator/controllers/internal/checkpoint"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/kafka"
 )
+
+// IsHeld reports whether all nodes, volumes and voters must stay: reverting an adoption needs them, or Kafka has lost metadata, and would
+// report volumes as empty that still hold records. The status gives either reason.
+func IsHeld(c *snapshot.Cluster, metadata checkpoint.Checkpoint) bool {
+	return len(adoption.Holds(c)) > 0 || metadata.Blocks(c.Resource)
+}
 
 // FactsOf returns the facts about a leaving node. dirs is nil if the broker has not answered.
 func FactsOf(c *snapshot.Cluster, n *snapshot.Node, dirs []kafka.LogDir) Facts {
