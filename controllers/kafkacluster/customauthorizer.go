@@ -18,7 +18,7 @@ var errMayBeFiltered = errors.New("the metadata log cannot be read, and a custom
 func unfiltered(a snapshot.Answers, c *snapshot.Cluster) snapshot.Answers {
 	hasCustom := func(n *snapshot.Node) bool { return n.CustomAuthorizer() != "" }
 	if a.Kafka != nil && a.Kafka.FromBroker && (desired.CustomAuthorizer(c.Resource) != "" || c.Any(hasCustom)) {
-		a.Kafka, a.Err = nil, errors.Join(a.Err, errMayBeFiltered)
+		a.Kafka, a.Err = nil, errors.Join(a.Err, errMayBeFiltered, a.Kafka.LogErr)
 	}
 	return a
 }

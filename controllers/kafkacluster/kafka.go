@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"koperator.dev/koperator/controllers/internal/blocked"
 	"koperator.dev/koperator/controllers/internal/gate"
@@ -22,8 +23,19 @@ const probeInterval = 15 * time.Second
 
 func (s *change) observeKafka(ctx context.Context) error {
 	_, err := s.askKafka(ctx)
+	s.logFallback(ctx)
 	s.probeBrokers(ctx)
 	return err
+}
+
+// logFallback says why a broker has described the cluster, once for each cause.
+func (s *change) logFallback(ctx context.Context) {
+	if described := s.snap.Kafka; described != nil {
+		if described.LogErr != nil && described.LogErr.Error() != fmt.Sprint(s.memory.logErr) {
+			log.FromContext(ctx).Info("The metadata log is unreadable, so a broker describes the cluster", "error", described.LogErr)
+		}
+		s.memory.logErr = described.LogErr
+	}
 }
 
 // askKafka takes a snapshot with new answers. It is not an error if Kafka does not answer: nothing disruptive is planned then.

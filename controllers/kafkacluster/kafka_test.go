@@ -1,0 +1,26 @@
+package kafkacluster
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/go-logr/logr/funcr"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"koperator.dev/koperator/controllers/internal/snapshot/snapshottest"
+)
+
+func TestUnreadableMetadataLogIsLoggedOncePerOutage(t *testing.T) {
+	var logged strings.Builder
+	ctx := log.IntoContext(t.Context(), funcr.New(func(_, line string) { logged.WriteString(line) }, funcr.Options{}))
+	c := snapshottest.Running(t, snapshottest.Orders())
+	s := &change{pass: &pass{memory: newMemory(), snap: c.Snapshot()}}
+	for _, err := range []error{nil, errors.New("record type 99"), errors.New("record type 99"), nil, errors.New("record type 99")} {
+		c.Kafka.LogErr = err
+		s.logFallback(ctx)
+	}
+	if strings.Count(logged.String(), "record type 99") != 2 {
+		t.Errorf("got the log %s", &logged)
+	}
+}
