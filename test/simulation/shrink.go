@@ -1,15 +1,22 @@
 package simulation
 
 import (
+	"context"
 	"reflect"
 	"slices"
 )
 
 // Shrink removes whatever a scenario does not need to cause the same violation.
-func Shrink(result Result, o Options) Result {
+func Shrink(result Result, o Options) Result { return ShrinkContext(background, result, o) }
+
+// ShrinkContext is Shrink, but starts no replay once ctx is done, and returns the shortest scenario so far.
+func ShrinkContext(ctx context.Context, result Result, o Options) Result {
 	o.Trace = nil
 	kind := result.Broken.Kind()
 	try := func(s Story) {
+		if ctx.Err() != nil {
+			return
+		}
 		if again := Replay(s, o); again.Broken != nil && again.Broken.Kind() == kind {
 			result = again
 		}

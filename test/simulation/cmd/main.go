@@ -40,6 +40,7 @@ type options struct {
 	replay   string
 	workers  int
 	whole    bool
+	shrink   time.Duration
 	verdicts string
 	verbose  bool
 	profile  string
@@ -61,6 +62,7 @@ func main() {
 	flag.BoolVar(&o.builtIn, "built-in", false, "With -replay: use the built-in engine in place of Cruise Control.")
 	flag.IntVar(&o.workers, "workers", runtime.NumCPU(), "Runs at the same time.")
 	flag.BoolVar(&o.whole, "whole", false, "Do not shrink failing scenarios.")
+	flag.DurationVar(&o.shrink, "shrink-for", 2*time.Minute, "Stop shrinking a scenario after this time.")
 	flag.StringVar(&o.verdicts, "verdicts", "", "Write one line for each seed to this file, in the order of the seeds: ok, or the violated invariant.")
 	flag.BoolVar(&o.verbose, "v", false, "Print everything that happens.")
 	flag.StringVar(&o.profile, "profile", "", "Write a CPU profile to this file.")
@@ -224,7 +226,9 @@ func (h *search) work(ctx context.Context) {
 			continue
 		}
 		if !h.whole {
-			result = simulation.Shrink(result, h.settings)
+			shrinking, cancel := context.WithTimeout(ctx, h.shrink)
+			result = simulation.ShrinkContext(shrinking, result, h.settings)
+			cancel()
 		}
 		if h.isNew(result) {
 			fmt.Printf("\rseed %d: %s: %s\n%s\n\n", seed, result.Broken.Rule, result.Broken.How, result.Story.Tell())
