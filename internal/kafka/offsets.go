@@ -23,10 +23,10 @@ type Offsets struct {
 }
 
 // Offsets implements Admin. It asks the leaders directly, because kadm would first fetch the metadata of every topic.
-func (c *client) Offsets(ctx context.Context, partitions []Partition) (map[TopicPartition]Offsets, error) {
-	ctx, cancel := c.bounded(ctx)
+func (c *topicAdmin) Offsets(ctx context.Context, partitions []Partition) (map[TopicPartition]Offsets, error) {
+	ctx, cancel := c.router.bounded(ctx)
 	defer cancel()
-	s, err := c.current()
+	s, err := c.router.current()
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +46,7 @@ func (c *client) Offsets(ctx context.Context, partitions []Partition) (map[Topic
 	return offsets, nil
 }
 
-func (c *client) endOffsets(ctx context.Context, partitions []Partition) (map[TopicPartition]Offsets, error) {
+func (c *topicAdmin) endOffsets(ctx context.Context, partitions []Partition) (map[TopicPartition]Offsets, error) {
 	ctx, cancel := share(ctx)
 	defer cancel()
 	var (
@@ -57,7 +57,7 @@ func (c *client) endOffsets(ctx context.Context, partitions []Partition) (map[To
 	)
 	for leader, req := range listOffsets(partitions) {
 		wg.Go(func() {
-			resp, err := c.askBroker(ctx, leader, req)
+			resp, err := c.router.askBroker(ctx, leader, req)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
