@@ -15,6 +15,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/schedule"
 )
 
@@ -80,24 +81,48 @@ const (
 // Goals that a rebalance leaves violated are recorded on its operation until they are met. They start no further rebalance, which
 // would change nothing and repeat indefinitely.
 func BalanceOf(f Facts, check *GoalCheck, waits []Wait) (*Balance, error) {
-	p := newPlanner(f)
-	on := p.onGoalViolation()
+	on := onGoalViolation(f.Cluster)
 	if on == nil {
 		return nil, nil
 	}
-	windows, problems := schedule.WindowsAt(on.Windows, p.Now)
-	if len(problems) > 0 {
-		return nil, fmt.Errorf("spec.%s.rebalance.onGoalViolation: %w", p.automationPath(), errors.Join(problems...))
+	windows, problems := schedule.WindowsAt(on.Windows, f.Now)
+	if _, path := cluster.AutomationAndPath(f.Cluster); len(problems) > 0 {
+		return nil, fmt.Errorf("spec.%s.rebalance.onGoalViolation: %w", path, errors.Join(problems...))
 	}
-	if check == nil || !p.isConclusive(check) {
-		if p.isBuiltIn() {
-			return &Balance{Wait: Wait{CodeUnchecked, "the balance is checked once all brokers are reachable and no reassignment is in progress"}}, nil
-		}
-		return &Balance{Wait: Wait{CodeUnchecked, "Cruise Control has not checked its goals yet"}}, nil
+	v, h := read(f)
+	if check == nil || !isConclusive(v, h, check) {
+		return &Balance{Wait: Wait{CodeUnchecked, capabilitiesOf(f.Cluster).unchecked}}, nil
 	}
-	b := balancing{planner: p, on: on, check: check, waits: waits, windows: windows, last: p.lastRun()}
-	b.unmet = b.unmetSince()
-	return b.decide(), nil
+	last := lastRun(f)
+	unmet := unmetSince(last, h, check.Violated, f.Now)
+	balance, violated := &Balance{Note: noteFor(last, unmet)}, slices.Concat(check.Unfixable, check.Violated)
+	if len(violated) == 0 {
+		return balance, nil
+	}
+	held := cmp.Or(hold{Wait: whyFutile(check, last, unmet)}, hold{Wait: otherWork(v, h, waits)}, cooldown(on, h, last, f.Now))
+	if !windows.IsOpen {
+		held = cmp.Or(held, until(CodeWindow, windows.Next, f.Now))
+	}
+	why := "violated: " + strings.Join(violated, ", ")
+	if held.Code == "" {
+		minute := strconv.FormatInt(check.At.Unix()/60, 36) // short, so that the longest cluster name is not truncated
+		op := newOperation(f, nameWith(f.Cluster, v1beta1.Rebalance, minute+goalsSuffix), v1beta1.OriginSchedule, specFor(f.Cluster, v1beta1.Rebalance, nil))
+		op.Annotations[v1beta1.AnnotationViolatedGoals] = strings.Join(violated, ",")
+		balance.Create, held.Wait = &Creation{Operation: op, Why: why}, inProgress(op)
+	}
+	balance.Wait, balance.Again = Wait{held.Code, why + "; " + held.Message}, held.left
+	return balance, nil
+}
+
+// whyFutile says why a rebalance would not meet any violated goal; empty if it might.
+func whyFutile(check *GoalCheck, last *v1beta1.CruiseControlOperation, unmet []string) Wait {
+	switch {
+	case len(check.Unfixable) > 0:
+		return Wait{CodeUnfixable, "no reassignment can meet these goals: add brokers, racks or disk space"}
+	case len(unmet) == len(check.Violated):
+		return Wait{CodeUncured, fmt.Sprintf("operation %s did not help, so no rebalance starts until another goal is violated; to retry anyway, delete that operation", last.Name)}
+	}
+	return Wait{}
 }
 
 // checkEvery is how often the built-in engine checks its goals. Each check lists every replica of every broker.
@@ -105,27 +130,26 @@ const checkEvery = 5 * time.Minute
 
 // IsGoalCheckDue reports whether the built-in engine has to check its goals. last is nil if it has not done so yet.
 func IsGoalCheckDue(f Facts, last *GoalCheck) bool {
-	if p := (&planner{Facts: f}); !p.isBuiltIn() || p.onGoalViolation() == nil {
+	if !capabilitiesOf(f.Cluster).checksOnDemand || onGoalViolation(f.Cluster) == nil {
 		return false
 	}
-	return last == nil || f.Now.Sub(last.At) >= checkEvery || !newPlanner(f).isConclusive(last)
+	v, h := read(f)
+	return last == nil || f.Now.Sub(last.At) >= checkEvery || !isConclusive(v, h, last)
 }
 
 // CheckGoals is the check of the built-in engine. It is nil while replicas move, or a broker has not reported its log directories.
 func CheckGoals(f Facts) *GoalCheck {
-	p := newPlanner(f)
+	v, h := read(f)
 	isUnresponsive := func(id int32) bool { return f.LogDirs[id] == nil }
-	if f.Kafka == nil || p.isMoving() || slices.ContainsFunc(p.brokerIDs(), isUnresponsive) {
+	if f.Kafka == nil || v.isMoving() || slices.ContainsFunc(v.brokerIDs(), isUnresponsive) {
 		return nil
 	}
-	destinations, _ := p.eligibleBrokers()
-	facts := rebalancer.Facts{Kafka: f.Kafka, LogDirs: f.LogDirs, Volumes: rebalancer.VolumesOf(f.Cluster), Destinations: destinations}
-	return &GoalCheck{At: f.Now, Violated: rebalancer.ViolatedGoals(facts)}
+	return &GoalCheck{At: f.Now, Violated: rebalancer.ViolatedGoals(rebalancerFacts(v, h))}
 }
 
 // WindowsOf are the windows in which an operation may begin; none if it may at any time.
 func WindowsOf(kc *v1beta1.KafkaCluster, op *v1beta1.CruiseControlOperation) []v1beta1.Window {
-	on := (&planner{Facts: Facts{Cluster: kc}}).onGoalViolation()
+	on := onGoalViolation(kc)
 	if on == nil || !isForGoals(op) {
 		return nil
 	}
@@ -141,43 +165,8 @@ func isForGoals(op *v1beta1.CruiseControlOperation) bool {
 }
 
 // onGoalViolation is nil if violated goals start no rebalance.
-func (p *planner) onGoalViolation() *v1beta1.GoalViolationAutomation {
-	return ptr.Deref(p.automation().Rebalance, v1beta1.RebalanceAutomation{}).OnGoalViolation
-}
-
-// balancing holds the state of one BalanceOf call.
-type balancing struct {
-	*planner
-	on      *v1beta1.GoalViolationAutomation
-	check   *GoalCheck
-	waits   []Wait
-	windows schedule.Windows
-	// last is the latest finished automatic rebalance, and unmet are the goals that have been violated ever since.
-	last  *v1beta1.CruiseControlOperation
-	unmet []string
-}
-
-func (b *balancing) decide() *Balance {
-	decision := &Balance{Note: b.note()}
-	violated := slices.Concat(b.check.Unfixable, b.check.Violated)
-	if len(violated) == 0 {
-		return decision
-	}
-	for _, hold := range []func() Wait{b.isUnfixable, b.didNotHelp, b.otherWork, b.cooldown, b.window} {
-		if decision.Wait = hold(); decision.Wait.Code != "" {
-			break
-		}
-	}
-	if decision.Wait.Code == "" {
-		minute := strconv.FormatInt(b.check.At.Unix()/60, 36) // short, so that the longest cluster name is not truncated
-		op := b.operation(b.nameWith(v1beta1.Rebalance, minute+goalsSuffix), v1beta1.OriginSchedule, b.spec(v1beta1.Rebalance, nil))
-		op.Annotations[v1beta1.AnnotationViolatedGoals] = strings.Join(violated, ",")
-		decision.Create = &Creation{Operation: op, Why: "violated: " + strings.Join(violated, ", ")}
-		decision.Wait = inProgress(op)
-	}
-	decision.Wait.Message = fmt.Sprintf("violated: %s; %s", strings.Join(violated, ", "), decision.Wait.Message)
-	decision.Again = b.plan.Again
-	return decision
+func onGoalViolation(kc *v1beta1.KafkaCluster) *v1beta1.GoalViolationAutomation {
+	return ptr.Deref(cluster.Automation(kc).Rebalance, v1beta1.RebalanceAutomation{}).OnGoalViolation
 }
 
 func inProgress(op *v1beta1.CruiseControlOperation) Wait {
@@ -186,33 +175,23 @@ func inProgress(op *v1beta1.CruiseControlOperation) Wait {
 
 // isConclusive reports whether a check reflects the current cluster. Cruise Control gives no time for a check that found no violation,
 // so that result looks the same as no check at all.
-func (p *planner) isConclusive(check *GoalCheck) bool {
-	moved := p.lastEnd(func(*operation) bool { return true })
-	if p.isBuiltIn() { // it reads Kafka directly, and counts preferred leaders, which restarts do not change
+func isConclusive(v *view, h history, check *GoalCheck) bool {
+	moved := h.lastEnd(func(*operation) bool { return true })
+	if capabilitiesOf(v.Cluster).checksOnDemand { // it reads Kafka directly, and counts preferred leaders, which restarts do not change
 		return !check.At.Before(moved)
 	}
 	if !check.At.IsZero() {
-		nodes := meta.FindStatusCondition(p.Cluster.Status.Conditions, v1beta1.ConditionNodesReady)
+		nodes := meta.FindStatusCondition(v.Cluster.Status.Conditions, v1beta1.ConditionNodesReady)
 		isAfterRestart := nodes == nil || check.At.After(nodes.LastTransitionTime.Add(leaderRebalanceTime+metadataAge))
 		return isAfterRestart && check.At.After(moved.Add(metadataAge))
 	}
-	ready := meta.FindStatusCondition(p.Cluster.Status.Conditions, v1beta1.ConditionCruiseControlReady)
-	return ready != nil && ready.Status == metav1.ConditionTrue && p.Now.Sub(ready.LastTransitionTime.Time) >= fewChecks && p.Now.Sub(moved) >= fewChecks
+	ready := meta.FindStatusCondition(v.Cluster.Status.Conditions, v1beta1.ConditionCruiseControlReady)
+	return ready != nil && ready.Status == metav1.ConditionTrue && v.Now.Sub(ready.LastTransitionTime.Time) >= fewChecks && v.Now.Sub(moved) >= fewChecks
 }
 
-// lastEnd is when the last operation of a kind ended; zero if there was none.
-func (p *planner) lastEnd(isOf func(*operation) bool) time.Time {
-	var last time.Time
-	for _, op := range p.operations {
-		if end := op.Status.CompletionTime; end != nil && end.After(last) && isOf(op) {
-			last = end.Time
-		}
-	}
-	return last
-}
-
-func (p *planner) lastRun() *v1beta1.CruiseControlOperation {
-	for _, run := range slices.Backward(p.createdFor(v1beta1.OriginSchedule)) {
+// lastRun is the latest finished automatic rebalance, or nil.
+func lastRun(f Facts) *v1beta1.CruiseControlOperation {
+	for _, run := range slices.Backward(createdFor(f, v1beta1.OriginSchedule)) {
 		if run.Status.CompletionTime != nil && !isWithdrawn(run) {
 			return run
 		}
@@ -220,50 +199,37 @@ func (p *planner) lastRun() *v1beta1.CruiseControlOperation {
 	return nil
 }
 
-func (b *balancing) unmetSince() []string {
-	if b.last == nil {
+// unmetSince returns the goals that have been violated ever since the last rebalance.
+func unmetSince(last *v1beta1.CruiseControlOperation, h history, violated []string, now time.Time) []string {
+	if last == nil {
 		return nil
 	}
-	noted, isNoted := b.last.Annotations[v1beta1.AnnotationUnmetGoals]
-	end := b.last.Status.CompletionTime.Time
-	mayBeNew := b.Now.Sub(end) > noteWithin || b.lastEnd(func(op *operation) bool { return !op.Spec.DryRun }).After(end)
+	noted, isNoted := last.Annotations[v1beta1.AnnotationUnmetGoals]
+	end := last.Status.CompletionTime.Time
+	mayBeNew := now.Sub(end) > noteWithin || h.lastEnd(func(op *operation) bool { return !op.Spec.DryRun }).After(end)
 	// A user who cancels a goal-triggered rebalance does not want the next one either.
-	hasNotTried := b.last.Status.Phase == v1beta1.OperationFailed || b.last.Status.Phase == v1beta1.OperationCancelled && !isForGoals(b.last)
+	hasNotTried := last.Status.Phase == v1beta1.OperationFailed || last.Status.Phase == v1beta1.OperationCancelled && !isForGoals(last)
 	if !isNoted && (mayBeNew || hasNotTried) {
 		return nil
 	}
 	before := strings.Split(noted, ",")
-	return slices.DeleteFunc(slices.Sorted(slices.Values(b.check.Violated)), func(goal string) bool { return isNoted && !slices.Contains(before, goal) })
+	return slices.DeleteFunc(slices.Sorted(slices.Values(violated)), func(goal string) bool { return isNoted && !slices.Contains(before, goal) })
 }
 
-func (b *balancing) note() *Note {
-	if b.last == nil {
+func noteFor(last *v1beta1.CruiseControlOperation, goals []string) *Note {
+	if last == nil {
 		return nil
 	}
-	unmet := strings.Join(b.unmet, ",")
-	if noted, isNoted := b.last.Annotations[v1beta1.AnnotationUnmetGoals]; isNoted && noted == unmet {
+	unmet := strings.Join(goals, ",")
+	if noted, isNoted := last.Annotations[v1beta1.AnnotationUnmetGoals]; isNoted && noted == unmet {
 		return nil
 	}
-	return &Note{b.last, unmet}
-}
-
-func (b *balancing) isUnfixable() Wait {
-	if len(b.check.Unfixable) == 0 {
-		return Wait{}
-	}
-	return Wait{CodeUnfixable, "no reassignment can meet these goals: add brokers, racks or disk space"}
-}
-
-func (b *balancing) didNotHelp() Wait {
-	if len(b.unmet) < len(b.check.Violated) {
-		return Wait{}
-	}
-	return Wait{CodeUncured, fmt.Sprintf("operation %s did not help, so no rebalance starts until another goal is violated; to retry anyway, delete that operation", b.last.Name)}
+	return &Note{last, unmet}
 }
 
 // otherWork waits for anything that would conflict with a rebalance.
-func (b *balancing) otherWork() Wait {
-	for _, op := range b.operations {
+func otherWork(v *view, h history, waits []Wait) Wait {
+	for _, op := range h {
 		switch {
 		case op.isFinished():
 		case op.Spec.Type == v1beta1.Rebalance:
@@ -272,20 +238,15 @@ func (b *balancing) otherWork() Wait {
 			return Wait{CodeOtherWork, fmt.Sprintf("operation %s comes first", op.Name)}
 		}
 	}
-	var down []int32
-	for _, id := range b.brokerIDs() {
-		if _, runs := b.running(id); !runs || !b.Away[id].IsZero() {
-			down = append(down, id)
-		}
-	}
-	switch disruption := b.Cluster.Status.Disruption; {
-	case b.whyIdle() != "":
-		return Wait{CodeOtherWork, b.whyIdle()}
-	case len(b.waits) > 0:
-		return Wait{CodeOtherWork, "blocked by other work: " + b.waits[0].Message}
+	down := where(v.brokerIDs(), func(id int32) bool { return !v.isRunning(id) || !v.Away[id].IsZero() })
+	switch disruption := v.Cluster.Status.Disruption; {
+	case whyIdle(v.Cluster) != "":
+		return Wait{CodeOtherWork, whyIdle(v.Cluster)}
+	case len(waits) > 0:
+		return Wait{CodeOtherWork, "blocked by other work: " + waits[0].Message}
 	case len(down) > 0:
 		return Wait{CodeOtherWork, "waiting for " + namedBrokers(down)}
-	case b.isUnobserved():
+	case !cluster.IsObserved(v.Cluster):
 		return Wait{CodeOtherWork, "a spec change comes first"}
 	case disruption != nil:
 		return Wait{CodeOtherWork, "blocked by other work: " + cmp.Or(disruption.What, disruption.Holder)}
@@ -293,31 +254,20 @@ func (b *balancing) otherWork() Wait {
 	return Wait{}
 }
 
-func (b *balancing) cooldown() Wait {
-	cooldown := defaultCooldown
-	if b.on.Cooldown != nil {
-		cooldown = b.on.Cooldown.Duration
-	}
+func cooldown(on *v1beta1.GoalViolationAutomation, h history, last *v1beta1.CruiseControlOperation, now time.Time) hold {
+	pause := ptr.Deref(on.Cooldown, metav1.Duration{Duration: defaultCooldown}).Duration
 	counts := func(op *operation) bool { return op.Spec.Type == v1beta1.Rebalance && (!op.withdrawn || op.hasMoved()) }
-	wait := b.until(CodeCooldown, b.lastEnd(counts).Add(cooldown))
-	if wait.Code != "" && b.last != nil && b.last.Status.Phase == v1beta1.OperationFailed {
-		wait.Message += fmt.Sprintf("; operation %s has failed", b.last.Name)
+	wait := until(CodeCooldown, h.lastEnd(counts).Add(pause), now)
+	if wait.Code != "" && last != nil && last.Status.Phase == v1beta1.OperationFailed {
+		wait.Message += fmt.Sprintf("; operation %s has failed", last.Name)
 	}
 	return wait
 }
 
-func (b *balancing) window() Wait {
-	if b.windows.IsOpen {
-		return Wait{}
+// until holds a rebalance back unless a time has passed.
+func until(code string, at, now time.Time) hold {
+	if !at.After(now) {
+		return hold{}
 	}
-	return b.until(CodeWindow, b.windows.Next)
-}
-
-// until waits for a time in the future; the Wait is empty if that time has passed.
-func (b *balancing) until(code string, at time.Time) Wait {
-	if !at.After(b.Now) {
-		return Wait{}
-	}
-	b.again(at.Sub(b.Now))
-	return Wait{code, "a rebalance can start at " + at.UTC().Format(time.RFC3339)}
+	return hold{Wait{code, "a rebalance can start at " + at.UTC().Format(time.RFC3339)}, at.Sub(now)}
 }

@@ -76,7 +76,8 @@ func TestAllBrokersThatARepairHasEmptiedAreFilled(t *testing.T) {
 		}
 		repair.Status.Phase, repair.Status.Progress = phase, &v1beta1.OperationProgress{PartitionsFinished: 16}
 		s.kafka.Brokers[101] = kafka.Broker{ID: 101}
-		if f, _ := s.withAway(103); !newPlanner(f).isNeeded(&operation{CruiseControlOperation: repair}) {
+		f, _ := s.withAway(103)
+		if v, h := read(f); !isNeeded(v, h, &operation{CruiseControlOperation: repair}) {
 			t.Errorf("%s: the repair may be deleted before broker 103 is back", phase)
 		}
 		s.kafka.Brokers[103] = kafka.Broker{ID: 103}

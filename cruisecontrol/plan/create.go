@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 const (
@@ -31,24 +32,28 @@ type demand struct {
 	// isRepeated keeps the demand until Kafka reports it done, instead of running it once.
 	isRepeated bool
 	// hold says why a new operation must wait; empty if it need not.
-	hold func() (code, message string)
+	hold func(*view) hold
 }
 
 // fulfil creates one operation for all targets that no other operation takes care of.
-func (p *planner) fulfil(w demand) {
+func (w demand) fulfil(v *view, h history) (d decision) {
 	var left []target
 	for _, t := range w.targets {
-		if op := p.covering(w.kind, t); op != nil {
-			p.report(op)
+		if op := h.covering(w.kind, t); op != nil {
+			d.report(op)
 		} else {
 			left = append(left, t)
 		}
 	}
 	if w.isRepeated {
-		left = p.withoutFailed(w, left)
+		var blockers history
+		left, blockers = w.withoutFailed(h, left)
+		for _, op := range blockers {
+			d.report(op)
+		}
 	}
 	if len(left) == 0 {
-		return
+		return d
 	}
 	if along := onBrokersOf(left, w.along); len(along) > 0 {
 		left = append(left, along...)
@@ -56,65 +61,49 @@ func (p *planner) fulfil(w demand) {
 	}
 	why := w.why + ": " + named(left)
 	if w.hold != nil {
-		if code, message := w.hold(); code != "" {
-			p.wait(code, "%s; %s", why, message)
-			return
+		if held := w.hold(v); held.Code != "" {
+			d.wait(held.Code, "%s; %s", why, held.Message)
+			d.Again = held.left
+			return d
 		}
 	}
-	if field, isOn := p.switchOf(w.kind); !isOn {
-		p.wait(CodeAutomationOff, "%s; %s.%s is false, so create the operation yourself: %s", why, p.automationName(), field, p.hint(w.kind, left))
-		return
+	if field, isOn := switchOf(v.Cluster, w.kind); !isOn {
+		d.wait(CodeAutomationOff, "%s; %s.%s is false, so create the operation yourself: %s", why, automationName(v.Cluster), field, hint(v.Cluster, w.kind, left))
+		return d
 	}
 	if len(left) > maxTargets { // the volumes of a broker stay together
 		next := left[maxTargets].broker
 		left = slices.DeleteFunc(left[:maxTargets], func(t target) bool { return t.broker == next })
 	}
-	op := p.operation(p.name(w.kind, left), v1beta1.OriginPlanner, p.spec(w.kind, left))
+	op := newOperation(v.Facts, nextName(v.Cluster, h, w.kind, left), v1beta1.OriginPlanner, specFor(v.Cluster, w.kind, left))
 	op.Annotations[v1beta1.AnnotationTargets] = formatTargets(left)
-	p.plan.Create = append(p.plan.Create, Creation{Operation: op, Why: w.why + ": " + named(left)})
-	p.wait(CodeMoving, "operation %s %s (%s)", op.Name, purpose(w.kind, left), v1beta1.OperationPending)
+	d.create(op, left, w.why+": "+named(left))
+	return d
 }
 
 // withoutFailed drops the targets of a failed or cancelled operation, which would only fail again. They are retried once some of that
 // operation's targets are no longer wanted.
-func (p *planner) withoutFailed(w demand, targets []target) []target {
-	wanted, blocks := map[target]bool{}, map[*operation]bool{}
+func (w demand) withoutFailed(h history, targets []target) (left []target, blockers history) {
+	wanted, seen := map[target]bool{}, map[*operation]bool{}
 	for _, t := range slices.Concat(w.targets, w.along) {
 		wanted[t.incarnation()] = true
 	}
-	return slices.DeleteFunc(targets, func(t target) bool {
-		last := p.last(w.kind, t)
-		if last.allowsAnother() {
-			return false
+	isUnwanted := func(t target) bool { return !wanted[t.incarnation()] }
+	for _, t := range targets {
+		last := h.last(w.kind, t)
+		if !seen[last] && !last.allowsAnother() && !slices.ContainsFunc(last.targets, isUnwanted) && !h.hasMoreCapacityNow(last) {
+			blockers = append(blockers, last)
 		}
-		if _, known := blocks[last]; !known {
-			blocks[last] = last.isWithin(wanted) && !p.hasMoreCapacityNow(last)
-			switch {
-			case !blocks[last]:
-			case last.isFinished():
-				p.reportFailed(last)
-			default:
-				p.report(last)
-			}
+		if seen[last] = true; !slices.Contains(blockers, last) {
+			left = append(left, t)
 		}
-		return blocks[last]
-	})
-}
-
-// hasMoreCapacityNow reports whether brokers were added after a removal failed, the usual fix for too few racks or too little disk
-// space. A removal that a user cancels after it failed stays Failed and is not retried.
-func (p *planner) hasMoreCapacityNow(removal *operation) bool {
-	if removal.Spec.Type != v1beta1.RemoveBrokers || removal.Status.Phase != v1beta1.OperationFailed || removal.Spec.Cancel {
-		return false
 	}
-	return slices.ContainsFunc(p.operations[slices.Index(p.operations, removal):], func(op *operation) bool {
-		return op.Spec.Type == v1beta1.AddBrokers && op.Status.Phase == v1beta1.OperationSucceeded
-	})
+	return left, blockers
 }
 
-func (p *planner) operation(name, origin string, spec v1beta1.CruiseControlOperationSpec) *v1beta1.CruiseControlOperation {
-	kc, last := p.Cluster, 0
-	for _, op := range p.Operations {
+func newOperation(f Facts, name, origin string, spec v1beta1.CruiseControlOperationSpec) *v1beta1.CruiseControlOperation {
+	kc, last := f.Cluster, 0
+	for _, op := range f.Operations {
 		last = max(last, sequenceOf(op))
 	}
 	return &v1beta1.CruiseControlOperation{
@@ -146,44 +135,45 @@ var names = map[v1beta1.OperationType]string{
 	v1beta1.ChangeReplicationFactor: "change-replication-factor",
 }
 
-// name is the same in each pass until the cache shows the operation, so that none is created twice. It changes when the last
+// nextName is the same in each pass until the cache shows the operation, so that none is created twice. It changes when the last
 // operation for any of the targets is deleted, or when there is a new one.
-func (p *planner) name(kind v1beta1.OperationType, targets []target) string {
+func nextName(kc *v1beta1.KafkaCluster, h history, kind v1beta1.OperationType, targets []target) string {
 	before := ""
-	for _, op := range p.operations {
+	for _, op := range h {
 		if op.ours && op.Spec.Type == kind && slices.ContainsFunc(targets, func(t target) bool { return op.places[t.place()] }) {
 			before = string(op.UID)
 		}
 	}
-	return p.nameAfter(before, kind, targets)
+	return nameAfter(kc, before, kind, targets)
 }
 
 // nameAfter is the name of the operation that follows the one with the UID before, which is empty for the first.
-func (p *planner) nameAfter(before string, kind v1beta1.OperationType, targets []target) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%s/%s/%s", p.Cluster.UID, kind, formatTargets(targets), before))
-	return p.nameWith(kind, hex.EncodeToString(sum[:5]))
+func nameAfter(kc *v1beta1.KafkaCluster, before string, kind v1beta1.OperationType, targets []target) string {
+	return hashedName(kc, kind, fmt.Sprintf("%s/%s/%s", kind, formatTargets(targets), before))
 }
 
-func (p *planner) nameWith(kind v1beta1.OperationType, suffix string) string {
+func hashedName(kc *v1beta1.KafkaCluster, kind v1beta1.OperationType, key string) string {
+	sum := sha256.Sum256([]byte(string(kc.UID) + "/" + key))
+	return nameWith(kc, kind, hex.EncodeToString(sum[:5]))
+}
+
+func nameWith(kc *v1beta1.KafkaCluster, kind v1beta1.OperationType, suffix string) string {
 	suffix = "-" + names[kind] + "-" + suffix
-	prefix := p.Cluster.Name
-	return strings.TrimRight(prefix[:min(len(prefix), maxName-len(suffix))], "-.") + suffix
+	return strings.TrimRight(kc.Name[:min(len(kc.Name), maxName-len(suffix))], "-.") + suffix
 }
 
-// spec builds an operation's spec without the fields that have no effect, which the API rejects: Cruise Control chooses the
+// specFor builds an operation's spec without the fields that have no effect, which the API rejects: Cruise Control chooses the
 // concurrency of RemoveDisks.
-func (p *planner) spec(kind v1beta1.OperationType, targets []target) v1beta1.CruiseControlOperationSpec {
-	configured := p.automation()
+func specFor(kc *v1beta1.KafkaCluster, kind v1beta1.OperationType, targets []target) v1beta1.CruiseControlOperationSpec {
+	configured := cluster.Automation(kc)
 	automation := configured.DeepCopy()
 	spec := v1beta1.CruiseControlOperationSpec{
-		ClusterRef: v1beta1.ClusterReference{Name: p.Cluster.Name}, Type: kind,
+		ClusterRef: v1beta1.ClusterReference{Name: kc.Name}, Type: kind,
 		OperationPace: automation.OperationPace, Approval: automation.Approval, MaxDataToMove: automation.MaxDataToMove,
 	}
 	switch kind {
 	case v1beta1.AddBrokers, v1beta1.RemoveBrokers:
-		for _, t := range targets {
-			spec.Brokers = append(spec.Brokers, t.broker)
-		}
+		spec.Brokers = brokersOf(targets)
 	case v1beta1.RemoveDisks:
 		spec.Concurrency = nil
 		spec.Volumes = volumesByBroker(targets)
@@ -204,8 +194,8 @@ func volumesByBroker(targets []target) []v1beta1.BrokerVolumes {
 }
 
 // hint returns an operation for the user to create, as one line of YAML.
-func (p *planner) hint(kind v1beta1.OperationType, targets []target) string {
-	spec := p.spec(kind, targets)
+func hint(kc *v1beta1.KafkaCluster, kind v1beta1.OperationType, targets []target) string {
+	spec := specFor(kc, kind, targets)
 	which := ""
 	if len(spec.Brokers) > 0 {
 		which = fmt.Sprintf(", brokers: %s", strings.ReplaceAll(fmt.Sprint(spec.Brokers), " ", ", "))
@@ -218,5 +208,5 @@ func (p *planner) hint(kind v1beta1.OperationType, targets []target) string {
 		which = fmt.Sprintf(", volumes: [%s]", strings.Join(volumes, ", "))
 	}
 	return fmt.Sprintf("{apiVersion: %s, kind: CruiseControlOperation, metadata: {generateName: %s-, namespace: %s}, spec: {clusterRef: {name: %s}, type: %s%s}}",
-		v1beta1.GroupVersion, p.Cluster.Name, p.Cluster.Namespace, p.Cluster.Name, kind, which)
+		v1beta1.GroupVersion, kc.Name, kc.Namespace, kc.Name, kind, which)
 }

@@ -17,21 +17,20 @@ const offsets = "__consumer_offsets"
 
 // planInternal returns what the plan does for internal topics, and creates its operations.
 func (s *simulation) planInternal() string {
-	p := newPlanner(Facts{Cluster: s.cluster, Operations: s.operations, Kafka: &s.kafka, Now: s.now})
-	p.growInternalTopics()
+	d := growInternalTopics(read(Facts{Cluster: s.cluster, Operations: s.operations, Kafka: &s.kafka, Now: s.now}))
 	var steps []string
-	for _, creation := range p.plan.Create {
+	for _, creation := range d.Create {
 		creation.Operation.UID = types.UID(s.uid("op"))
 		s.operations = append(s.operations, creation.Operation)
 		steps = append(steps, fmt.Sprint("create ", *creation.Operation.Spec.Topics))
 	}
-	for range p.plan.Withdraw {
+	for range d.Withdraw {
 		steps = append(steps, "withdraw")
 	}
-	for range p.plan.Delete {
+	for range d.Delete {
 		steps = append(steps, "delete")
 	}
-	for _, wait := range p.plan.Waits {
+	for _, wait := range d.Waits {
 		steps = append(steps, wait.Code)
 	}
 	return strings.Join(steps, ", ")

@@ -3,6 +3,7 @@
 //  2. Recreate offline replicas, drain removed brokers and volumes until Kafka reports them empty, and rebalance once onto new ones.
 //  3. Delete old operations, raise the replication factor of internal topics, and report what is still pending.
 //
+// Each step reads a view of the cluster and the history of its operations, changes neither, and returns a decision.
 // The package is pure: the operations are its only history. A failed operation has used its retries, so it is repeated only if it lacked
 // brokers or room, and that has changed.
 package plan
@@ -118,41 +119,39 @@ var urgency = []string{
 const (
 	// startupGrace is how long a new operation waits in order to include a starting broker.
 	startupGrace = 2 * time.Minute
-	// history is how many finished operations are kept, besides those that are still needed.
-	history = 10
+	// historyLimit is how many finished operations are kept, besides those that are still needed.
+	historyLimit = 10
 )
 
 // Of is the plan for these facts.
 func Of(f Facts) Plan {
-	p := newPlanner(f)
+	v, h := read(f)
+	d := decision{Plan: Plan{HoldsData: map[string]bool{}, Shortages: f.Shortages}}
+	run := func(steps ...func(*view, history) decision) {
+		for _, step := range steps {
+			next := step(v, h)
+			d, h = d.and(next), h.with(next.Withdraw)
+		}
+	}
 	if cluster.Engine(f.Cluster) == "" {
-		p.withdrawAll()
-		return p.plan
+		run(withdrawAll)
+		return d.Plan
 	}
-	p.withdrawUnwanted()
-	p.withdrawDisallowed()
-	switch {
-	case f.Kafka != nil:
-		retryShortages(p)
-		p.fixOfflineReplicas()
-		p.reportStuck()
-		p.removeBrokers()
-		p.addBrokers()
-		p.removeVolumes()
-		p.rebalanceVolumes()
-		p.noteData()
-		p.deleteOld()
-	case p.questions().Kafka:
-		p.wait(CodeKafkaUnreachable, "Kafka is unreachable, so Koperator starts no reassignment until it can read the replica assignment")
-	default:
-		p.deleteOld()
+	run(withdrawUnwanted, withdrawDisallowed)
+	if f.Kafka != nil {
+		run(retryShortages, withdrawStaleRecoveries, fixOfflineReplicas, reportStuck, removeBrokers, addBrokers, removeVolumes, rebalanceVolumes)
+		d.HoldsData = holdsData(v)
 	}
-	p.growInternalTopics()
-	p.reportOwn()
-	slices.SortStableFunc(p.plan.Waits, func(a, b Wait) int {
+	if f.Kafka == nil && questions(v, h).Kafka {
+		d.wait(CodeKafkaUnreachable, "Kafka is unreachable, so Koperator starts no reassignment until it can read the replica assignment")
+	} else {
+		d.Delete = oldOperations(v, h, d.kept)
+	}
+	run(growInternalTopics, reportOwn)
+	slices.SortStableFunc(d.Waits, func(a, b Wait) int {
 		return cmp.Compare(slices.Index(urgency, a.Code), slices.Index(urgency, b.Code))
 	})
-	return p.plan
+	return d.Plan
 }
 
 // Questions are what a plan needs to know from Kafka.
@@ -164,31 +163,27 @@ type Questions struct {
 }
 
 // QuestionsOf says what Kafka must be asked for a plan. Kafka and LogDirs of the facts are ignored.
-func QuestionsOf(f Facts) Questions { return newPlanner(f).questions() }
+func QuestionsOf(f Facts) Questions { return questions(read(f)) }
 
 // questions skips brokers and volumes that hold data or have already been rebalanced onto.
-func (p *planner) questions() Questions {
+func questions(v *view, h history) Questions {
 	// A broker's uptime decides whether its next outage counts as a new one, so its return must be seen immediately.
-	q := Questions{Kafka: len(p.drainingBrokers()) > 0 || !p.OfflineSince.IsZero() || len(p.Away) > 0}
-	for _, id := range p.brokerIDs() {
-		if t, runs := p.running(id); runs && p.mayNeedData(v1beta1.AddBrokers, t) {
-			q.Kafka = q.Kafka || !p.isFirstSpec() || p.undo(v1beta1.AddBrokers, t) != ""
+	q := Questions{Kafka: len(v.drainingBrokers()) > 0 || !v.OfflineSince.IsZero() || len(v.Away) > 0}
+	for _, t := range v.runningBrokers() {
+		if mayNeedData(v, h, v1beta1.AddBrokers, t) {
+			q.Kafka = q.Kafka || !v.isFirstSpec() || h.undo(v1beta1.AddBrokers, t) != ""
 		}
 	}
-	if p.isRemovalDue() || len(shortOfCapacity(p)) > 0 {
-		for _, id := range p.brokerIDs() {
+	if slices.ContainsFunc(v.drainingBrokers(), h.isRemovalDue) || len(shortOfCapacity(v.Cluster, h)) > 0 {
+		for _, id := range append(v.brokerIDs(), brokersOf(v.drainingBrokers())...) {
 			q.ask(id)
 		}
-		for _, t := range p.drainingBrokers() {
-			q.ask(t.broker)
-		}
 	}
-	for _, t := range p.volumesIn(v1beta1.VolumeDraining) {
+	for _, t := range v.volumesIn(v1beta1.VolumeDraining) {
 		q.ask(t.broker)
 	}
-	for _, t := range p.volumesIn(v1beta1.VolumeInUse) {
-		_, runs := p.running(t.broker)
-		if runs && t.uid != "" && !p.isOnlyVolume(t) && p.mayNeedData(v1beta1.RebalanceDisks, t) {
+	for _, t := range v.volumesIn(v1beta1.VolumeInUse) {
+		if v.isRunning(t.broker) && t.uid != "" && !v.isOnlyVolume(t) && mayNeedData(v, h, v1beta1.RebalanceDisks, t) {
 			q.ask(t.broker)
 		}
 	}
@@ -203,26 +198,26 @@ func (q *Questions) ask(broker int32) {
 }
 
 // mayNeedData reports whether a broker or volume may need a rebalance onto it.
-func (p *planner) mayNeedData(kind v1beta1.OperationType, t target) bool {
-	if p.undo(kind, t) != "" {
+func mayNeedData(v *view, h history, kind v1beta1.OperationType, t target) bool {
+	if h.undo(kind, t) != "" {
 		return true
 	}
-	if last := p.last(kind, t); last != nil {
-		return p.isStillDue(last, t)
+	if last := h.last(kind, t); last != nil {
+		return h.isStillDue(last, t)
 	}
-	return !p.HoldsData[t.incarnation().String()]
+	return !v.HoldsData[t.incarnation().String()]
 }
 
-// noteData notes which brokers and volumes hold data.
-func (p *planner) noteData() {
-	for _, id := range p.brokerIDs() {
-		if t, runs := p.running(id); runs {
-			p.plan.HoldsData[t.incarnation().String()] = p.data[id] > 0 && !p.isNearlyEmpty(id)
+// holdsData returns which brokers and volumes hold data.
+func holdsData(v *view) map[string]bool {
+	holds := map[string]bool{}
+	for _, t := range v.runningBrokers() {
+		holds[t.incarnation().String()] = v.data[t.broker] > 0 && !v.isNearlyEmpty(t.broker)
+	}
+	for _, t := range v.volumesIn(v1beta1.VolumeInUse) {
+		if dir, _ := v.dirOf(t); dir != nil && t.uid != "" {
+			holds[t.incarnation().String()] = dir.Replicas > 0 && !v.isNearlyEmptyVolume(t)
 		}
 	}
-	for _, t := range p.volumesIn(v1beta1.VolumeInUse) {
-		if dir, _ := p.dirOf(t); dir != nil && t.uid != "" {
-			p.plan.HoldsData[t.incarnation().String()] = dir.Replicas > 0 && !p.isNearlyEmptyVolume(t)
-		}
-	}
+	return holds
 }

@@ -13,6 +13,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/placement"
 	"koperator.dev/koperator/internal/testenv/stories"
 )
 
@@ -550,8 +551,8 @@ func TestHistory(t *testing.T) {
 		s.dropBroker(105)
 		s.passes(t, 20)
 	}
-	if oldest := s.operations[0]; len(s.operations) != history || oldest.Spec.Brokers[0] != 104 {
-		t.Errorf("want %d operations, and what was done for broker 104 among them:\n%s", history, s)
+	if oldest := s.operations[0]; len(s.operations) != historyLimit || oldest.Spec.Brokers[0] != 104 {
+		t.Errorf("want %d operations, and what was done for broker 104 among them:\n%s", historyLimit, s)
 	}
 	s.now = s.now.Add(time.Hour)
 	s.holdsData = map[string]bool{}
@@ -766,11 +767,16 @@ func TestVolumeThatIsNotMountedIsNoRoom(t *testing.T) {
 	s.setVolumeSize("10Gi")
 	f := s.askedFacts()
 	f.LogDirs = map[int32][]kafka.LogDir{100: {{Path: cluster.LogDir("a")}}, 101: {{Path: cluster.LogDir("a")}}, 102: {{Path: cluster.LogDir("a")}}}
-	before := newPlanner(f).capacity([]int32{100, 101, 102})
+	f.Kafka = &s.kafka
+	capacity := func() float64 {
+		v, _ := read(f)
+		return placement.Capacity(modelOf(v, v.brokerIDs()))
+	}
+	before := capacity()
 	s.setVolumes("a", "b")
 	s.setVolumeSize("10Gi")
 	f.Cluster = s.cluster
-	if after := newPlanner(f).capacity([]int32{100, 101, 102}); after != before || before == 0 {
+	if after := capacity(); after != before || before == 0 {
 		t.Errorf("there was room for %.0f bytes, and is for %.0f", before, after)
 	}
 }

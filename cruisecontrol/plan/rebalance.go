@@ -2,13 +2,13 @@ package plan
 
 import (
 	"fmt"
-	"slices"
 	"time"
 	_ "time/tzdata" // the image may have no time zones
 
 	"github.com/robfig/cron/v3"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/schedule"
 )
 
@@ -42,25 +42,25 @@ const (
 
 // RebalancesOf says which rebalances to create and to delete. It needs only the cluster, the operations and the time.
 func RebalancesOf(f Facts, last *Schedule) (Rebalances, error) {
-	p := &planner{Facts: f}
-	automation := p.automation().Rebalance
-	runs := p.createdFor(v1beta1.OriginSchedule)
-	rebalances := Rebalances{Delete: oldRuns(runs), Schedule: &Schedule{Until: f.Now}}
+	settings, path := cluster.AutomationAndPath(f.Cluster)
+	automation := settings.Rebalance
+	runs := createdFor(f, v1beta1.OriginSchedule)
+	rebalances := Rebalances{Delete: finishedBeyond(rebalanceHistory, runs), Schedule: &Schedule{Until: f.Now}}
 	if automation == nil || automation.Schedule == "" {
 		return rebalances, nil
 	}
 	rebalances.Schedule.Times, rebalances.Schedule.TimeZone = automation.Schedule, automation.TimeZone
 	times, err := schedule.Parse(automation.Schedule, automation.TimeZone)
 	if err != nil {
-		return rebalances, fmt.Errorf("spec.%s.rebalance: %w", p.automationPath(), err)
+		return rebalances, fmt.Errorf("spec.%s.rebalance: %w", path, err)
 	}
 	rebalances.Next = times.Next(f.Now)
-	due := schedule.Last(times, p.handledUntil(times, last), f.Now)
+	due := schedule.Last(times, handledUntil(f, times, last), f.Now)
 	if due.IsZero() {
 		return rebalances, nil
 	}
-	name, when := p.nameWith(v1beta1.Rebalance, fmt.Sprint(due.Unix()/60)), due.UTC().Format(time.RFC3339)
-	if why := p.whyIdle(); why != "" {
+	name, when := nameWith(f.Cluster, v1beta1.Rebalance, fmt.Sprint(due.Unix()/60)), due.UTC().Format(time.RFC3339)
+	if why := whyIdle(f.Cluster); why != "" {
 		rebalances.Skipped = fmt.Sprintf("skipped the rebalance scheduled for %s because %s", when, why)
 		return rebalances, nil
 	}
@@ -70,17 +70,17 @@ func RebalancesOf(f Facts, last *Schedule) (Rebalances, error) {
 			return rebalances, nil
 		}
 	}
-	op := Rebalance(p.Cluster, name, v1beta1.OriginSchedule)
+	op := Rebalance(f.Cluster, name, v1beta1.OriginSchedule)
 	rebalances.Create = &Creation{Operation: op, Why: "scheduled for " + when}
 	return rebalances, nil
 }
 
 // whyIdle says why automatic rebalances are suspended; empty if they are not.
-func (p *planner) whyIdle() string {
+func whyIdle(kc *v1beta1.KafkaCluster) string {
 	switch {
-	case p.Cluster.Spec.Paused:
+	case kc.Spec.Paused:
 		return "spec.paused is true"
-	case p.Cluster.Spec.Stopped:
+	case kc.Spec.Stopped:
 		return "spec.stopped is true"
 	}
 	return ""
@@ -88,23 +88,22 @@ func (p *planner) whyIdle() string {
 
 // Rebalance builds a Rebalance operation with the cluster's throttle, concurrency and approval settings.
 func Rebalance(kc *v1beta1.KafkaCluster, name, origin string) *v1beta1.CruiseControlOperation {
-	p := &planner{Facts: Facts{Cluster: kc}}
-	return p.operation(name, origin, p.spec(v1beta1.Rebalance, nil))
+	return newOperation(Facts{Cluster: kc}, name, origin, specFor(kc, v1beta1.Rebalance, nil))
 }
 
 // handledUntil returns the time after which scheduled runs are still due. A schedule change discards past runs, and a restart resumes
 // from the status's nextRebalance. Existing operations are ignored, so that a deleted one is not recreated.
-func (p *planner) handledUntil(times *cron.SpecSchedule, last *Schedule) time.Time {
-	if now := p.automation().Rebalance; last != nil && last.Times == now.Schedule && last.TimeZone == now.TimeZone {
+func handledUntil(f Facts, times *cron.SpecSchedule, last *Schedule) time.Time {
+	if now := cluster.Automation(f.Cluster).Rebalance; last != nil && last.Times == now.Schedule && last.TimeZone == now.TimeZone {
 		return last.Until
 	}
-	status := p.Cluster.Status.CruiseControl
+	status := f.Cluster.Status.CruiseControl
 	switch {
 	case last != nil:
-		return p.Now
+		return f.Now
 	case status == nil || status.NextRebalance == nil:
-		recently := p.Now.Add(-restartTime)
-		if created := p.Cluster.CreationTimestamp.Time; created.After(recently) {
+		recently := f.Now.Add(-restartTime)
+		if created := f.Cluster.CreationTimestamp.Time; created.After(recently) {
 			return created
 		}
 		return recently
@@ -112,14 +111,7 @@ func (p *planner) handledUntil(times *cron.SpecSchedule, last *Schedule) time.Ti
 	if before := status.NextRebalance.Add(-time.Second); times.Next(before).Equal(status.NextRebalance.Time) {
 		return before
 	}
-	return p.Now // the schedule has changed
-}
-
-func oldRuns(runs []*v1beta1.CruiseControlOperation) []*v1beta1.CruiseControlOperation {
-	finished := slices.DeleteFunc(slices.Clone(runs), func(op *v1beta1.CruiseControlOperation) bool {
-		return !op.Status.Phase.IsFinished() || !op.DeletionTimestamp.IsZero()
-	})
-	return finished[:max(0, len(finished)-rebalanceHistory)]
+	return f.Now // the schedule has changed
 }
 
 // Expired are the finished operations whose ttlSecondsAfterFinished is over, and how long it takes until the next one expires;
@@ -127,9 +119,9 @@ func oldRuns(runs []*v1beta1.CruiseControlOperation) []*v1beta1.CruiseControlOpe
 func Expired(kc *v1beta1.KafkaCluster, all []*v1beta1.CruiseControlOperation, now time.Time) (expired []*v1beta1.CruiseControlOperation, next time.Duration) {
 	needed := map[string]bool{}
 	if kc != nil {
-		p := newPlanner(Facts{Cluster: kc, Operations: all})
-		for _, op := range p.operations {
-			needed[op.Name] = op.ours && p.isNeeded(op)
+		v, h := read(Facts{Cluster: kc, Operations: all})
+		for _, op := range h {
+			needed[op.Name] = op.ours && isNeeded(v, h, op)
 		}
 	}
 	for _, op := range all {
@@ -140,8 +132,8 @@ func Expired(kc *v1beta1.KafkaCluster, all []*v1beta1.CruiseControlOperation, no
 		left := end.Add(time.Duration(*ttl) * time.Second).Sub(now)
 		if left <= 0 {
 			expired = append(expired, op)
-		} else if next == 0 || left < next {
-			next = left
+		} else {
+			next = sooner(next, left)
 		}
 	}
 	return expired, next

@@ -2,8 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"slices"
 	"time"
@@ -42,7 +40,7 @@ const (
 
 // topicPlanner holds the state of one ReplicationsOf call.
 type topicPlanner struct {
-	*planner
+	Facts
 	// own are the operations that this planner has created, the oldest first.
 	own []*v1beta1.CruiseControlOperation
 	// last is the latest operation for each topic.
@@ -56,12 +54,8 @@ type topicPlanner struct {
 func ReplicationsOf(f Facts, topics []*v1beta1.KafkaTopic) Replications {
 	p := newTopicPlanner(f, topics)
 	plan := Replications{Withdraw: p.unwanted(), Delete: p.old()}
-	again := func(after time.Duration) {
-		if plan.Again == 0 || after < plan.Again {
-			plan.Again = after
-		}
-	}
-	byFactor, brokers := map[int32][]*v1beta1.KafkaTopic{}, p.runningBrokers()
+	v, _ := read(f)
+	byFactor, brokers := map[int32][]*v1beta1.KafkaTopic{}, len(v.runningBrokers())
 	for _, topic := range p.topics {
 		factor := reconcile.DesiredFactor(topic)
 		if factor == 0 || int(factor) > brokers {
@@ -70,7 +64,7 @@ func ReplicationsOf(f Facts, topics []*v1beta1.KafkaTopic) Replications {
 		if isCovered, until := p.isCovered(topic); !isCovered {
 			byFactor[factor] = append(byFactor[factor], topic)
 		} else if !until.IsZero() {
-			again(until.Sub(f.Now))
+			plan.Again = sooner(plan.Again, until.Sub(f.Now))
 		}
 	}
 	for factor := range int32(maxFactor + 1) {
@@ -79,7 +73,7 @@ func ReplicationsOf(f Facts, topics []*v1beta1.KafkaTopic) Replications {
 			continue
 		}
 		if left := gatherUntil(waiting).Sub(f.Now); left > 0 && left <= gatherLongest { // a longer wait means clock skew
-			again(left)
+			plan.Again = sooner(plan.Again, left)
 			continue
 		}
 		names := namesOf(waiting)
@@ -92,14 +86,14 @@ func ReplicationsOf(f Facts, topics []*v1beta1.KafkaTopic) Replications {
 }
 
 func newTopicPlanner(f Facts, topics []*v1beta1.KafkaTopic) *topicPlanner {
-	p := &topicPlanner{planner: newPlanner(f), last: map[string]*v1beta1.CruiseControlOperation{}, topics: map[string]*v1beta1.KafkaTopic{}}
+	p := &topicPlanner{Facts: f, last: map[string]*v1beta1.CruiseControlOperation{}, topics: map[string]*v1beta1.KafkaTopic{}}
 	for _, topic := range topics {
 		// If several KafkaTopics name one topic, only its owner reports a replication factor.
 		if factorOf(topic) > 0 {
 			p.topics[topic.Status.TopicName] = topic
 		}
 	}
-	for _, op := range p.createdFor(v1beta1.OriginTopics) {
+	for _, op := range createdFor(f, v1beta1.OriginTopics) {
 		if op.Spec.Topics == nil {
 			continue
 		}
@@ -121,22 +115,6 @@ func factorOf(topic *v1beta1.KafkaTopic) int32 {
 	return topic.Spec.ReplicationFactor
 }
 
-func isWithdrawn(op *v1beta1.CruiseControlOperation) bool {
-	_, is := op.Annotations[v1beta1.AnnotationWithdrawn]
-	return is
-}
-
-// runningBrokers counts the brokers of the spec that can have replicas.
-func (p *topicPlanner) runningBrokers() int {
-	count := 0
-	for _, id := range p.brokerIDs() {
-		if _, runs := p.running(id); runs {
-			count++
-		}
-	}
-	return count
-}
-
 // isCovered reports whether an operation for the topic's replication factor is running, has failed, or has just succeeded. A success
 // counts for statusLag.
 func (p *topicPlanner) isCovered(topic *v1beta1.KafkaTopic) (isCovered bool, until time.Time) {
@@ -151,20 +129,24 @@ func (p *topicPlanner) isCovered(topic *v1beta1.KafkaTopic) (isCovered bool, unt
 }
 
 func (p *topicPlanner) replication(factor int32, names []string) *v1beta1.CruiseControlOperation {
-	before := ""
-	if count := len(p.own); count > 0 {
-		before = string(p.own[count-1].UID)
-	}
 	count, bytes := 0, 0
 	for count < min(len(names), maxTopics) && bytes+len(names[count]) <= maxNames {
 		bytes += len(names[count])
 		count++
 	}
-	names = names[:count]
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%d/%s/%s", p.Cluster.UID, factor, names, before))
-	spec := p.spec(v1beta1.ChangeReplicationFactor, nil)
-	spec.Topics = &v1beta1.TopicReplication{Names: names, ReplicationFactor: factor}
-	return p.operation(p.nameWith(v1beta1.ChangeReplicationFactor, hex.EncodeToString(sum[:5])), v1beta1.OriginTopics, spec)
+	topics := v1beta1.TopicReplication{Names: names[:count], ReplicationFactor: factor}
+	return newReplication(p.Facts, v1beta1.OriginTopics, fmt.Sprintf("%d/%s", factor, topics.Names), topics, p.own)
+}
+
+// newReplication builds a ChangeReplicationFactor whose name depends on the key and on the last of the previous operations.
+func newReplication(f Facts, origin, key string, topics v1beta1.TopicReplication, previous []*v1beta1.CruiseControlOperation) *v1beta1.CruiseControlOperation {
+	before := ""
+	if len(previous) > 0 {
+		before = string(previous[len(previous)-1].UID)
+	}
+	spec := specFor(f.Cluster, v1beta1.ChangeReplicationFactor, nil)
+	spec.Topics = &topics
+	return newOperation(f, hashedName(f.Cluster, spec.Type, key+"/"+before), origin, spec)
 }
 
 // gatherUntil returns the end of batching: gatherTopics after the last change, but at most gatherLongest after the first.
@@ -181,11 +163,7 @@ func gatherUntil(topics []*v1beta1.KafkaTopic) time.Time {
 			}
 		}
 	}
-	soon, latest := last.Add(gatherTopics), first.Add(gatherLongest)
-	if soon.Before(latest) {
-		return soon
-	}
-	return latest
+	return slices.MinFunc([]time.Time{last.Add(gatherTopics), first.Add(gatherLongest)}, time.Time.Compare)
 }
 
 func namesOf(topics []*v1beta1.KafkaTopic) []string {
@@ -201,16 +179,14 @@ func namesOf(topics []*v1beta1.KafkaTopic) []string {
 // replicas, or reject writes while it gains some. The remaining topics get a new operation.
 func (p *topicPlanner) unwanted() []Withdrawal {
 	var withdrawals []Withdrawal
-	for _, op := range p.own {
-		if isWithdrawn(op) || op.Status.Phase.IsFinished() || op.Spec.Cancel || !op.DeletionTimestamp.IsZero() {
-			continue
-		}
+	for _, own := range p.own {
+		op := operation{CruiseControlOperation: own, withdrawn: isWithdrawn(own)}
 		isUnwanted := func(name string) bool {
 			topic := p.topics[name]
 			return topic == nil || factorOf(topic) != op.Spec.Topics.ReplicationFactor
 		}
-		if slices.ContainsFunc(op.Spec.Topics.Names, isUnwanted) {
-			withdrawals = append(withdrawals, Withdrawal{Operation: op, Delete: !(&operation{CruiseControlOperation: op}).hasBegun(), Why: "one of its topics no longer needs this replicationFactor"})
+		if op.isWithdrawable() && slices.ContainsFunc(op.Spec.Topics.Names, isUnwanted) {
+			withdrawals = append(withdrawals, op.withdrawal("one of its topics no longer needs this replicationFactor"))
 		}
 	}
 	return withdrawals
@@ -218,24 +194,10 @@ func (p *topicPlanner) unwanted() []Withdrawal {
 
 // old returns the finished operations to delete. It keeps the latest, and failed ones that a topic is still waiting for.
 func (p *topicPlanner) old() []*v1beta1.CruiseControlOperation {
-	finished := slices.DeleteFunc(slices.Clone(p.own), func(op *v1beta1.CruiseControlOperation) bool {
-		isOutstanding := op.Status.Phase != v1beta1.OperationSucceeded && slices.ContainsFunc(op.Spec.Topics.Names, func(name string) bool {
+	return finishedBeyond(historyLimit, slices.DeleteFunc(slices.Clone(p.own), func(op *v1beta1.CruiseControlOperation) bool {
+		return op.Status.Phase != v1beta1.OperationSucceeded && slices.ContainsFunc(op.Spec.Topics.Names, func(name string) bool {
 			topic := p.topics[name]
 			return p.last[name] == op && topic != nil && topic.Status.DesiredReplicationFactor == op.Spec.Topics.ReplicationFactor
 		})
-		return !op.Status.Phase.IsFinished() || !op.DeletionTimestamp.IsZero() || isOutstanding
-	})
-	return finished[:max(0, len(finished)-history)]
-}
-
-// createdFor are the operations that Koperator has created for a reason, the oldest first.
-func (p *planner) createdFor(origin string) []*v1beta1.CruiseControlOperation {
-	var operations []*v1beta1.CruiseControlOperation
-	for _, op := range p.Operations {
-		if op.Labels[v1beta1.LabelOrigin] == origin && belongsTo(op, p.Cluster) {
-			operations = append(operations, op)
-		}
-	}
-	slices.SortFunc(operations, oldestFirst)
-	return operations
+	}))
 }

@@ -199,7 +199,7 @@ func TestManyReplications(t *testing.T) {
 		r.end(v1beta1.OperationSucceeded)
 		r.after(2 * time.Minute)
 	}
-	if len(r.operations) > history+1 {
+	if len(r.operations) > historyLimit+1 {
 		t.Errorf("%d operations are kept", len(r.operations))
 	}
 	r.topics = nil

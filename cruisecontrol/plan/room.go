@@ -1,82 +1,138 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 
-	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/placement"
 )
 
-// How much of a volume Cruise Control fills, unless the spec says otherwise.
-const (
-	diskThreshold        = "disk.capacity.threshold"
-	defaultDiskThreshold = 0.8
-)
+// WhyTooFewStay says why the brokers of the spec could not hold all replicas; the code is empty if they could.
+func WhyTooFewStay(f Facts) (code, message string) { return whyTooFewStay(read(f)) }
 
-// whyTooLittleSpace refuses a removal if the remaining volumes cannot hold all replicas, or a rack's volumes cannot hold its share, as
-// DiskCapacityGoal would. During a reassignment some replicas count twice, so the decision is left to the engine.
-func (p *planner) whyTooLittleSpace() (code, message string) {
-	if !p.isBuiltIn() && !p.mustMeet("DiskCapacityGoal") || p.isMoving() {
+// whyTooFewStay refuses a removal that no proposal could achieve: each replica of a partition needs a broker of its own, and a rack of its
+// own as long as RackAwareGoal has to be met.
+func whyTooFewStay(v *view, h history) (code, message string) {
+	topic, replicas := highestFactor(v.Kafka)
+	engine := capabilitiesOf(v.Cluster)
+	brokers, racks := len(v.volumes), countRacks(v.Kafka, v.brokerIDs())
+	open, drainedBy := eligibleBrokers(v, h)
+	switch {
+	case replicas > brokers:
+		return CodeTooFewBrokers, fmt.Sprintf("topic %s needs %d brokers for its replicas, but %d would remain: add or keep a broker, or lower the replication factor first", topic, replicas, brokers)
+	case replicas > racks && engine.needsRackPerReplica:
+		return CodeTooFewBrokers, fmt.Sprintf("topic %s needs %d racks for its replicas, but %d would remain: keep a broker in each rack, or replace RackAwareGoal with RackAwareDistributionGoal in cruiseControl.goals", topic, replicas, racks)
+	case replicas > len(open) || replicas > countRacks(v.Kafka, open) && engine.needsRackPerReplica:
+		return CodeTooFewBrokers, fmt.Sprintf("topic %s needs a broker that operation %s has drained: delete that operation to use the broker again, or add another broker", topic, drainedBy)
+	case v.isMoving(): // some replicas count twice, so the engine decides
 		return "", ""
 	}
-	if why := p.whyNoSpace(p.bytes(), p.brokerIDs(), "the replicas take", "the remaining brokers"); why != "" {
-		return CodeTooLittleRoom, why
+	isWider := func(p kafka.Partition) bool {
+		return engine.keepsRacks && len(p.Replicas) > racks && countRacks(v.Kafka, p.Replicas) > racks
 	}
-	racks := p.byRack()
-	if !p.mustMeet("RackAwareGoal") || len(racks) < 2 {
+	if i := slices.IndexFunc(v.Kafka.Partitions, isWider); i >= 0 {
+		wide := v.Kafka.Partitions[i]
+		return CodeTooFewBrokers, fmt.Sprintf("topic %s spans %d racks, but %d would remain: keep or add a broker in each rack, or decommission a rack with a RemoveBrokers operation that sets destinationBrokers", wide.Topic, countRacks(v.Kafka, wide.Replicas), racks)
+	}
+	return whyTooLittleRoom(v, engine)
+}
+
+// highestFactor returns the highest replication factor and a topic that has it. Replicas that a reassignment is removing do not count.
+func highestFactor(k *kafka.Cluster) (topic string, replicas int) {
+	leaving := map[kafka.TopicPartition]int{}
+	for i := range k.Reassignments {
+		leaving[k.Reassignments[i].TopicPartition] = len(k.Reassignments[i].Removing)
+	}
+	for i := range k.Partitions {
+		partition := &k.Partitions[i]
+		stay := len(partition.Replicas) - leaving[kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}]
+		if stay > replicas {
+			topic, replicas = partition.Topic, stay
+		}
+	}
+	return topic, replicas
+}
+
+// countRacks counts the racks of some brokers. A broker without one, or that is down, is a rack of its own.
+func countRacks(k *kafka.Cluster, brokers []int32) int {
+	racks := map[string]bool{}
+	for _, id := range brokers {
+		racks[cmp.Or(k.Brokers[id].Rack, fmt.Sprint("broker ", id))] = true
+	}
+	return len(racks)
+}
+
+// whyTooLittleRoom refuses a removal if the remaining volumes cannot hold all replicas, or a rack's volumes cannot hold its share.
+func whyTooLittleRoom(v *view, engine capabilities) (code, message string) {
+	brokers, racks := modelOf(v, v.brokerIDs()), map[string][]placement.Broker{}
+	if why := placement.WhyNoRoom(totalBytes(v), brokers, "the remaining brokers", engine.maxUtilization); why != "" {
+		return CodeTooLittleRoom, "the replicas take " + why
+	}
+	for _, b := range brokers {
+		racks[b.Rack] = append(racks[b.Rack], b)
+	}
+	if !engine.needsRackPerReplica || len(racks) < 2 || racks[""] != nil {
 		return "", ""
 	}
-	data := p.bytesOfEachRack(len(racks))
+	bytes := bytesOfEachRack(v, len(racks))
 	for _, rack := range slices.Sorted(maps.Keys(racks)) {
-		if why := p.whyNoSpace(data, racks[rack], "each rack needs a copy of", "the remaining brokers in "+rack); why != "" {
-			return CodeTooLittleRoom, why
+		if why := placement.WhyNoRoom(bytes, racks[rack], "the remaining brokers in "+rack, engine.maxUtilization); why != "" {
+			return CodeTooLittleRoom, "each rack needs a copy of " + why
 		}
 	}
 	return "", ""
 }
 
-// whyNoSpace is empty if the brokers can hold data bytes.
-func (p *planner) whyNoSpace(data float64, brokers []int32, need, who string) string {
-	const gibibyte = 1 << 30
-	threshold, room := diskThresholdOf(p.Cluster.Spec.CruiseControl), p.capacity(brokers)
-	if room == 0 || data <= room*threshold {
-		return ""
+// modelOf describes brokers with the volume sizes of the spec, so pending expansions count. An unmounted volume counts as failed, because
+// it needs a restart that may be days away. The status supplies the rack of a broker that is down.
+func modelOf(v *view, ids []int32) (brokers []placement.Broker) {
+	for _, node := range where(cluster.Nodes(v.Cluster), func(n cluster.Node) bool { return slices.Contains(ids, n.ID) }) {
+		b := placement.Broker{ID: node.ID, Rack: v.Kafka.Brokers[node.ID].Rack}
+		if status := v.status[node.ID]; b.Rack == "" && status != nil {
+			b.Rack = status.Rack
+		}
+		for _, volume := range node.Volumes {
+			dir, hasAnswered := v.dirOf(target{broker: node.ID, volume: volume.Name})
+			b.Volumes = append(b.Volumes, placement.Volume{Capacity: volume.Size.Value(), Failed: hasAnswered && (dir == nil || dir.Err != nil)})
+		}
+		brokers = append(brokers, b)
 	}
-	return fmt.Sprintf("%s %.1f GiB, but %s can hold %.1f GiB (%.0f%% of their volumes): expand the volumes, or add or keep a broker",
-		need, data/gibibyte, who, room*threshold/gibibyte, 100*threshold)
+	return brokers
 }
 
-// byRack groups the spec's brokers by rack; nil if a rack is unknown. The status supplies the rack of a broker that is down.
-func (p *planner) byRack() map[string][]int32 {
-	racks := map[string][]int32{}
-	for _, id := range p.brokerIDs() {
-		rack := p.Kafka.Brokers[id].Rack
-		if node := p.status[id]; rack == "" && node != nil {
-			rack = node.Rack
+// totalBytes returns the total size of all replicas. Replicas on a remaining broker that is down count as average, so that a restart does
+// not lift a refusal. Other replicas of unknown size count as empty, because an overestimate would never be corrected.
+func totalBytes(v *view) float64 {
+	var sum int64
+	var known, guessed int
+	for id, dirs := range v.LogDirs {
+		known += v.replicas[id]
+		for i := range dirs {
+			sum += dirs[i].Bytes
 		}
-		if rack == "" {
-			return nil
-		}
-		racks[rack] = append(racks[rack], id)
 	}
-	return racks
+	for id := range v.volumes {
+		if _, hasAnswered := v.LogDirs[id]; !hasAnswered && !v.Kafka.Serves(id) {
+			guessed += v.replicas[id]
+		}
+	}
+	return float64(sum) * (1 + float64(guessed)/float64(max(known, 1)))
 }
 
 // bytesOfEachRack is the size of the partitions that have as many replicas as there are racks. Copies are made from the leader.
-func (p *planner) bytesOfEachRack(racks int) float64 {
+func bytesOfEachRack(v *view, racks int) float64 {
 	leaders := map[kafka.TopicPartition]int32{}
-	for i := range p.Kafka.Partitions {
-		if partition := &p.Kafka.Partitions[i]; len(partition.Replicas) == racks {
+	for i := range v.Kafka.Partitions {
+		if partition := &v.Kafka.Partitions[i]; len(partition.Replicas) == racks {
 			leaders[kafka.TopicPartition{Topic: partition.Topic, Partition: partition.Partition}] = partition.Leader
 		}
 	}
 	var sum int64
-	for id, dirs := range p.LogDirs {
+	for id, dirs := range v.LogDirs {
 		for i := range dirs {
 			for j, size := range dirs[i].Sizes {
 				if leader, isInEach := leaders[dirs[i].Partitions[j]]; isInEach && leader == id {
@@ -86,67 +142,4 @@ func (p *planner) bytesOfEachRack(racks int) float64 {
 		}
 	}
 	return float64(sum)
-}
-
-// isMoving reports whether replicas move, between brokers or between the volumes of one.
-func (p *planner) isMoving() bool {
-	for _, dirs := range p.LogDirs {
-		if slices.ContainsFunc(dirs, func(dir kafka.LogDir) bool { return dir.Future > 0 }) {
-			return true
-		}
-	}
-	return len(p.Kafka.Reassignments) > 0
-}
-
-func diskThresholdOf(cc *v1beta1.CruiseControl) float64 {
-	if cc == nil {
-		return placement.MaxUtilization
-	}
-	if threshold, err := strconv.ParseFloat(string(cc.Config[diskThreshold]), 64); err == nil {
-		return threshold
-	}
-	return defaultDiskThreshold
-}
-
-// bytes returns the total size of all replicas. Replicas on a remaining broker that is down count as average, so that a restart does
-// not lift a refusal. Other replicas of unknown size count as empty, because an overestimate would never be corrected.
-func (p *planner) bytes() float64 {
-	var sum int64
-	var known, guessed int
-	for id, dirs := range p.LogDirs {
-		known += p.replicas[id]
-		for i := range dirs {
-			sum += dirs[i].Bytes
-		}
-	}
-	for id := range p.volumes {
-		if _, hasAnswered := p.LogDirs[id]; !hasAnswered && !p.Kafka.Serves(id) {
-			guessed += p.replicas[id]
-		}
-	}
-	return float64(sum) * (1 + float64(guessed)/float64(max(known, 1)))
-}
-
-// capacity returns the total volume size of the brokers, including pending expansions. It excludes volumes that a broker reports as
-// missing or failed, because they need a restart that may be days away.
-func (p *planner) capacity(brokers []int32) float64 {
-	var sum int64
-	for _, node := range cluster.Nodes(p.Cluster) {
-		if slices.Contains(brokers, node.ID) {
-			for _, volume := range node.Volumes {
-				if dir, hasAnswered := p.dirOf(target{broker: node.ID, volume: volume.Name}); !hasAnswered || dir != nil && dir.Err == nil {
-					sum += volume.Size.Value()
-				}
-			}
-		}
-	}
-	return float64(sum)
-}
-
-// isRemovalDue reports whether a draining broker has no operation yet.
-func (p *planner) isRemovalDue() bool {
-	return slices.ContainsFunc(p.drainingBrokers(), func(t target) bool {
-		last := p.last(v1beta1.RemoveBrokers, t)
-		return p.covering(v1beta1.RemoveBrokers, t) == nil && (last == nil || last.withdrawn)
-	})
 }

@@ -29,9 +29,9 @@ var (
 )
 
 // shortOfCapacity returns the automatic operations that have failed for lack of brokers or room, unless a user has cancelled them since.
-func shortOfCapacity(p *planner) []*operation {
-	return slices.DeleteFunc(slices.Clone(p.operations), func(op *operation) bool {
-		isAutomatic := slices.Contains(retriedOrigins, op.Labels[v1beta1.LabelOrigin]) && belongsTo(op, p.Cluster)
+func shortOfCapacity(kc *v1beta1.KafkaCluster, h history) history {
+	return slices.DeleteFunc(slices.Clone(h), func(op *operation) bool {
+		isAutomatic := slices.Contains(retriedOrigins, op.Labels[v1beta1.LabelOrigin]) && belongsTo(op, kc)
 		isShort := op.Status.Phase == v1beta1.OperationFailed && op.Status.Task != nil && slices.Contains(shortageClasses, op.Status.Task.ErrorClass)
 		return !isAutomatic || !isShort || op.withdrawn || op.Spec.Cancel || !op.DeletionTimestamp.IsZero()
 	})
@@ -40,39 +40,44 @@ func shortOfCapacity(p *planner) []*operation {
 // retryShortages withdraws the failed operations that have become possible, so that they are planned again. A trial proposal of the
 // built-in engine decides. Cruise Control has more goals, so its operation is retried only if that trial used to fail too, or if capacity
 // has been added.
-func retryShortages(p *planner) {
-	failed := shortOfCapacity(p)
-	if len(failed) == 0 || !isAtRest(p) {
-		return
+func retryShortages(v *view, h history) (d decision) {
+	failed := shortOfCapacity(v.Cluster, h)
+	if len(failed) == 0 || !isAtRest(v) {
+		return d
 	}
-	destinations, _ := p.eligibleBrokers()
-	facts := rebalancer.Facts{Kafka: p.Kafka, LogDirs: p.LogDirs, Volumes: rebalancer.VolumesOf(p.Cluster), Destinations: destinations}
-	for id := range p.replicas {
-		if !p.Kafka.Serves(id) {
+	facts, engine := rebalancerFacts(v, h), capabilitiesOf(v.Cluster)
+	for id := range v.replicas {
+		if !v.Kafka.Serves(id) {
 			facts.Failed = append(facts.Failed, id)
 		}
 	}
-	capacity := p.capacity(slices.DeleteFunc(slices.Clone(destinations), p.isDead))
-	p.plan.Shortages = Shortages{}
+	capacity := placement.Capacity(modelOf(v, slices.DeleteFunc(slices.Clone(facts.Destinations), v.isDead)))
+	d.Shortages = Shortages{}
 	for _, op := range failed {
-		before, isKnown := p.Shortages[op.UID]
-		isRecent := op.Status.CompletionTime != nil && p.Now.Sub(op.Status.CompletionTime.Time).Abs() < shortagePause
+		before, isKnown := v.Shortages[op.UID]
+		isRecent := op.Status.CompletionTime != nil && v.Now.Sub(op.Status.CompletionTime.Time).Abs() < shortagePause
 		switch {
 		case !isPossible(facts, &op.Spec):
 			before = 0
-		case !isKnown && !p.isBuiltIn():
+		case !isKnown && !engine.matchesTrial:
 			before = capacity
-		case !isRecent && (p.isBuiltIn() || capacity > before):
-			p.withdraw(op, "the cluster has more brokers or room now")
+		case !isRecent && (engine.matchesTrial || capacity > before):
+			d.Withdraw = append(d.Withdraw, op.withdrawal("the cluster has more brokers or room now"))
 		}
-		p.plan.Shortages[op.UID] = before
+		d.Shortages[op.UID] = before
 	}
+	return d
+}
+
+func rebalancerFacts(v *view, h history) rebalancer.Facts {
+	destinations, _ := eligibleBrokers(v, h)
+	return rebalancer.Facts{Kafka: v.Kafka, LogDirs: v.LogDirs, Volumes: rebalancer.VolumesOf(v.Cluster), Destinations: destinations}
 }
 
 // isAtRest reports whether no replica is moving, and every broker has either reported its volumes or failed.
-func isAtRest(p *planner) bool {
-	return !p.isMoving() && !slices.ContainsFunc(p.brokerIDs(), func(id int32) bool {
-		return p.LogDirs[id] == nil && (!p.isDead(id) || whyExpectedBack(p, id) != "")
+func isAtRest(v *view) bool {
+	return !v.isMoving() && !slices.ContainsFunc(v.brokerIDs(), func(id int32) bool {
+		return v.LogDirs[id] == nil && (!v.isDead(id) || whyExpectedBack(v, id) != "")
 	})
 }
 

@@ -136,3 +136,10 @@ func namedBrokers(ids []int32) string {
 	}
 	return text
 }
+
+func brokersOf(targets []target) (ids []int32) {
+	for _, t := range targets {
+		ids = append(ids, t.broker)
+	}
+	return ids
+}
