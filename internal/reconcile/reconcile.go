@@ -59,17 +59,21 @@ func (p *Pass) pass() *Pass { return p }
 func Run[S interface{ pass() *Pass }](ctx context.Context, scope S, steps []Step[S]) error {
 	var failures []error
 	for _, step := range steps {
-		err := step.Run(scope, ctx)
-		if err == nil {
-			continue
-		}
-		err = fmt.Errorf("%s: %w", step.Name, err)
-		scope.pass().Failures = append(scope.pass().Failures, err)
-		if !isStale(err) {
-			failures = append(failures, err)
-		}
+		failures = append(failures, scope.pass().Record(step.Name, step.Run(scope, ctx)))
 	}
 	return errors.Join(failures...)
+}
+
+// Record adds a step's error to Failures, and returns it if it needs a retry with backoff.
+func (p *Pass) Record(step string, err error) error {
+	if err == nil {
+		return nil
+	}
+	err = fmt.Errorf("%s: %w", step, err)
+	if p.Failures = append(p.Failures, err); isStale(err) {
+		return nil
+	}
+	return err
 }
 
 // isStale reports whether an error only means that the cache lags. The cache update triggers the next pass.
