@@ -36,7 +36,7 @@ or omitted settings goes to standard error. Use - to read from standard input, a
 
 The command does not connect to Kubernetes or move any data. See docs/migration.md.`,
 		Example: `  kubectl koperator migrate kafka.yaml topics/*.yaml -n kafka-new > new.yaml
-  helm get values orders -o yaml | kubectl koperator migrate - --bitnami-release orders > new.yaml`,
+  helm get values orders -o yaml | kubectl koperator migrate - --bitnami-release orders --chart-version 32.4.3 > new.yaml`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, names []string) error {
 			m.Namespace, m.Validate = *k.Namespace, crdcheck.New(command.Context())
@@ -44,6 +44,7 @@ The command does not connect to Kubernetes or move any data. See docs/migration.
 		},
 	}
 	command.Flags().StringVar(&m.BitnamiRelease, "bitnami-release", "", "Read the input as Bitnami chart values, and use this as the cluster name")
+	command.Flags().StringVar(&m.ChartVersion, "chart-version", "", "Version of the Bitnami chart, as helm list shows it. It decides which values are in effect")
 	command.Flags().BoolVar(&m.acceptRisks, "accept-risks", false, "Write the manifests even if the new cluster may be less secure or lose data")
 	command.Flags().StringVar(&m.ValuesKey, "values-key", "", "Path of the Kafka chart's values in a parent chart, such as infra.kafka, or . for the top level. Detected by default")
 	command.Flags().BoolVar(&m.fullReport, "full-report", false, "List repeated report entries for each object")

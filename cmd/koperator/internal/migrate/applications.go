@@ -55,6 +55,7 @@ func (t *translation) writeUser(f *field, h home, name string, spec v1beta1.Kafk
 	if len(spec.ACLs) == 0 {
 		f.note(Changed, "the user has no ACLs: add produce, consume or acls")
 	}
+	t.logins.users = append(t.logins.users, userLogin{f, loginAt(h, spec.Authentication.Type)})
 	t.write(f, "KafkaUser", h.namespace, name, spec)
 }
 

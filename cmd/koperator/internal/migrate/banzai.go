@@ -21,6 +21,7 @@ func (t *translation) banzaiCluster(d *document) {
 	for _, broker := range f.get("brokers").items() {
 		addBanzaiBroker(&spec, broker, f)
 	}
+	spec.Rebalancing = rebalancingFor(f.get("cruiseControlConfig"))
 	t.writeCluster(d, spec)
 }
 

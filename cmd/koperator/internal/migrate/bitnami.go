@@ -16,21 +16,13 @@ func (t *translation) bitnami(d *document) {
 	d.namespace = cmp.Or(d.get("namespaceOverride").text(), d.namespace)
 	spec := v1beta1.KafkaClusterSpec{Version: versionOf(d.get("image", "tag")), NodeGroups: bitnamiGroups(d.field), Listeners: bitnamiListeners(d.field)}
 	spec.Config = takeCommonConfig(d, spec.NodeGroups)
+	addPullSecrets(&spec, d.get("global", "imagePullSecrets"), d.get("image", "pullSecrets"))
 	t.writeCluster(d, spec)
 	h := t.beside(d, d.name)
 	t.bitnamiTopics(d.get("provisioning"), h)
 	if slices.ContainsFunc(spec.Listeners, func(l v1beta1.Listener) bool { return l.Authentication.Type == v1beta1.AuthenticationSCRAM }) {
 		t.bitnamiUsers(d.get("sasl", "client"), h)
 	}
-}
-
-// bitnamiConfig follows the chart: a group's config replaces the common one, and all additions come on top of that.
-func bitnamiConfig(group, values *field) v1beta1.Config {
-	sources := []*field{group.get("config").or(values.get("config"))}
-	for _, f := range []*field{values, group} {
-		sources = append(sources, f.get("extraConfig"), f.get("extraConfigYaml"), f.get("overrideConfiguration"))
-	}
-	return configOf(forCluster, sources...)
 }
 
 // takeCommonConfig moves the properties on which all groups agree to the cluster.
@@ -154,7 +146,10 @@ func (t *translation) bitnamiTopics(provisioning *field, h home) {
 func (t *translation) bitnamiUsers(client *field, h home) {
 	client.get("passwords").replace("Koperator generates new passwords")
 	users := client.get("users")
-	names := users.texts()
+	var names []string
+	for _, user := range users.items() {
+		names = append(names, user.required().literal())
+	}
 	if users.value == nil {
 		names = []string{"user1"}
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -67,11 +68,17 @@ func (t *translation) writeCluster(d *document, spec v1beta1.KafkaClusterSpec) {
 		d.refuse("it has no brokers: if it has KafkaNodePools, add them to the input")
 		return
 	}
+	for _, n := range cluster.Nodes(kc) {
+		if slices.ContainsFunc(spec.NodeGroups, func(g v1beta1.NodeGroup) bool { return g.Name == n.Group && g.JVM == nil }) {
+			d.note(Changed, fmt.Sprintf("the group %s gets Koperator's default heap, %s: compare it with the old one, and set jvm.heap", n.Group, &n.Heap))
+		}
+	}
 	if len(cluster.Controllers(kc)) == 0 {
 		d.note(Changed, "the group kraft-controllers replaces ZooKeeper: set its resources, its StorageClass and where it runs")
 		spec.NodeGroups = append(spec.NodeGroups, controllersFor(brokers))
 	}
 	useFollowerFetching(&spec)
+	spec.Listeners = withLoginListener(d, spec.Listeners)
 	assignBrokerPorts(spec.Listeners, int32(len(brokers)))
 	for _, other := range otherDefaults {
 		if spec.Config[other.key] == "" && len(brokers) >= other.fromBrokers {
@@ -80,6 +87,7 @@ func (t *translation) writeCluster(d *document, spec v1beta1.KafkaClusterSpec) {
 	}
 	d.note(Changed, newClients)
 	h := t.beside(d, d.name)
+	t.logins.addListeners(h, spec.Listeners)
 	t.write(d.field, "KafkaCluster", h.namespace, h.cluster.Name, spec)
 }
 
@@ -122,12 +130,50 @@ func addVolume(g *v1beta1.NodeGroup, size, class *field, byDefault string) strin
 		v.Size = new(resource.MustParse(byDefault))
 	}
 	if class.exists() {
-		v.StorageClassName = new(strings.TrimPrefix(class.text(), "-")) // Charts write - for no class.
+		v.StorageClassName = new("")
+		if class.text() != "-" { // Charts write - for no class.
+			v.StorageClassName = new(objectName(class))
+		}
 	}
 	if g.Volumes = append(g.Volumes, v); len(g.Volumes) > 1 {
 		g.MetadataVolume = cmp.Or(g.MetadataVolume, g.Volumes[0].Name)
 	}
 	return v.Name
+}
+
+func objectName(f *field) string {
+	name := f.literal()
+	if len(validation.IsDNS1123Subdomain(name)) > 0 {
+		f.refuse("must be the name of a Kubernetes object: lower-case letters, digits, '-' and '.'")
+	}
+	return name
+}
+
+// addPullSecrets reads lists of names, or of references with a name.
+func addPullSecrets(spec *v1beta1.KafkaClusterSpec, lists ...*field) {
+	for _, list := range lists {
+		for _, f := range list.items() {
+			if f.isMap() {
+				f = f.get("name")
+			}
+			if !f.exists() || placeholder.MatchString(f.peek()) {
+				continue
+			}
+			list.note(Changed, "it is now spec.imagePullSecrets: copy the Secrets to the new namespace")
+			if ref := (corev1.LocalObjectReference{Name: objectName(f)}); !slices.Contains(spec.ImagePullSecrets, ref) {
+				spec.ImagePullSecrets = append(spec.ImagePullSecrets, ref)
+			}
+		}
+	}
+}
+
+// rebalancingFor replaces Cruise Control with the built-in engine.
+func rebalancingFor(cruiseControl *field) *v1beta1.Automation {
+	if !cruiseControl.exists() {
+		return nil
+	}
+	cruiseControl.skip(LeftOut, "the built-in engine (spec.rebalancing) replaces Cruise Control, and moves data when brokers are added or removed: see docs/rebalancing.md")
+	return &v1beta1.Automation{}
 }
 
 var maxHeap = regexp.MustCompile(`.*-Xmx(\d{1,12})([kKmMgG]?)\b`)
@@ -143,7 +189,7 @@ func heapOf(options string) *v1beta1.JVM {
 }
 
 func heapOptions(f *field) *v1beta1.JVM {
-	f.replace("only -Xmx is kept, as jvm.heap; by default the heap is half of the requested memory")
+	f.replace("only -Xmx is kept, as jvm.heap")
 	return heapOf(f.text())
 }
 
@@ -175,7 +221,7 @@ func (p *pod) add(f, labels *field) {
 func (f *field) decodeLabels(into *map[string]string) {
 	f.decode(into)
 	for _, label := range f.entries() {
-		if strings.Contains(label.peek(), "{{") {
+		if placeholder.MatchString(label.peek()) {
 			label.refuse("is a template: replace it with its value")
 		} else if len(validation.IsQualifiedName(label.key))+len(validation.IsValidLabelValue(label.peek())) > 0 {
 			label.refuse("is not a valid Kubernetes label")

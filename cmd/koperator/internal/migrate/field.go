@@ -118,6 +118,17 @@ func (f *field) text() string {
 	return f.peek()
 }
 
+// placeholder matches a Helm template, or a variable of envsubst, Flux or Terraform.
+var placeholder = regexp.MustCompile(`\{\{|\$\{[\w.]+(\}|:[-=])`)
+
+// literal reads a name, which cannot contain a placeholder.
+func (f *field) literal() string {
+	if placeholder.MatchString(f.peek()) {
+		f.refuse("is a template: replace it with its value")
+	}
+	return f.text()
+}
+
 func (f *field) texts() []string {
 	var all []string
 	for _, item := range f.items() {
@@ -255,6 +266,9 @@ var protective = regexp.MustCompile(`(?i)` + strings.Join([]string{
 	`secretconfig|existingconfig|envs?\b|envvars|extradeploy|provisioningcommands|(pre|post)script`,               // can contain any of these
 }, "|"))
 
+// harmless keys only tell Bitnami's chart which images and platforms to accept.
+var harmless = []string{"allowInsecureImages", "adaptSecurityContext"}
+
 func (f *field) mayProtect() bool {
 	if !f.exists() || f.isDisabled() {
 		return false
@@ -262,7 +276,7 @@ func (f *field) mayProtect() bool {
 	if slices.ContainsFunc(f.children, (*field).exists) {
 		return slices.ContainsFunc(f.children, (*field).mayProtect)
 	}
-	return protective.MatchString(f.path)
+	return protective.MatchString(f.path) && !slices.Contains(harmless, f.key)
 }
 
 func (f *field) contains(is func(*field) bool) bool {

@@ -68,10 +68,15 @@ func argoRelease(source *field, namespace string) release {
 	return r
 }
 
-var (
-	kafkaChart      = regexp.MustCompile(`(^|[/-])kafka/?$`)
-	oldChartVersion = regexp.MustCompile(`^[~^=v ]*(1?\d|2[0-3])(\.[\dxX*]+)*$`)
-)
+var kafkaChart = regexp.MustCompile(`(^|[/-])kafka/?$`)
+
+// chartMajor is the major version of Bitnami's chart, if the release pins it.
+func (r release) chartMajor() (major int, isPinned bool) {
+	if r.chart != "kafka" && !strings.HasSuffix(r.chart, "bitnamicharts/kafka") {
+		return 0, false
+	}
+	return majorOf(r.version.peek())
+}
 
 // kafkaRelease selects the release to translate, followed by its Kustomize patches, which name no chart.
 func (t *translation) kafkaRelease() []release {
@@ -142,7 +147,7 @@ func (t *translation) releaseValues(r release, values any) any {
 			f.note(Risk, "the old cluster may differ from its values: compare its actual settings with the output")
 		}
 	}
-	if r.chart == "kafka" && oldChartVersion.MatchString(r.version.peek()) {
+	if major, isPinned := r.chartMajor(); isPinned && major < oldestChart {
 		r.version.note(Risk, "the output has the defaults of chart 32, but this is "+oldChart)
 	}
 	return withParameters(merged(values, r.inline.values()), r.get("parameters"))

@@ -32,6 +32,8 @@ type Options struct {
 	BitnamiRelease string
 	// ValuesKey is the dotted path of the Kafka chart's values in a parent chart's, or "." for the top level. By default it is detected.
 	ValuesKey string
+	// ChartVersion is the version of Bitnami's chart. By default it comes from the Flux or Argo CD object, or is guessed.
+	ChartVersion string
 	// Validate checks a JSON manifest as the API server would.
 	Validate func(manifest []byte) (kfield.ErrorList, error)
 	// TopicObjectName makes a metadata.name for a topic whose own name Kubernetes would refuse.
@@ -46,6 +48,8 @@ type Result struct {
 
 const (
 	bitnamiValues = "values"
+	strimziKafka  = "kafka.strimzi.io/Kafka"
+	ownCluster    = "kafka.koperator.dev/KafkaCluster"
 	strimziPool   = "kafka.strimzi.io/KafkaNodePool"
 )
 
@@ -54,6 +58,7 @@ type document struct {
 	*field
 	kind, title     string
 	name, namespace string
+	chart           int // for values, the chart's major version, or 0 if the input does not state it
 	notes           []Note
 	sources         map[string][]*field // see addSource
 	err             error
@@ -67,6 +72,7 @@ type translation struct {
 	origins     map[string]string // the old namespace of each cluster that moves to Namespace
 	oldNames    map[string]string // the old name of each new cluster
 	valuesFiles []any
+	logins      logins
 	invalid     error // the first validation failure; a document's own error is more precise
 }
 
@@ -75,6 +81,10 @@ func Translate(files []File, options Options) (Result, error) {
 	t := &translation{Options: options, written: map[string]bool{}, origins: map[string]string{}, oldNames: map[string]string{}}
 	if t.Namespace != "" && len(validation.IsDNS1123Label(t.Namespace)) > 0 {
 		return Result{}, errors.New("--namespace must have at most 63 lower-case letters, digits and '-'")
+	}
+	t.ChartVersion = strings.TrimPrefix(t.ChartVersion, "kafka-") // as helm list shows it
+	if major, _ := majorOf(t.ChartVersion); t.ChartVersion != "" && major < oldestChart {
+		return Result{}, errors.New("--chart-version must be the chart's version, 24 or later, such as 32.4.3: see the CHART column of helm list")
 	}
 	for _, file := range files {
 		if err := t.read(file); err != nil {
@@ -90,6 +100,11 @@ func Translate(files []File, options Options) (Result, error) {
 		}
 		warnIfNotApplied(d)
 	}
+	t.logins.reportUnserved()
+	return t.result()
+}
+
+func (t *translation) result() (Result, error) {
 	var notes []Note
 	for _, d := range t.documents {
 		if d.err != nil {
@@ -115,7 +130,7 @@ func (t *translation) translate(d *document) {
 		t.banzaiTopic(d)
 	case "kafka.banzaicloud.io/KafkaUser":
 		t.banzaiUser(d)
-	case "kafka.strimzi.io/Kafka":
+	case strimziKafka:
 		t.strimziCluster(d)
 	case "kafka.strimzi.io/KafkaTopic":
 		t.strimziTopic(d)
@@ -124,7 +139,7 @@ func (t *translation) translate(d *document) {
 	case strimziPool: // with its Kafka
 	case bitnamiValues:
 		t.bitnami(d)
-	case "kafka.koperator.dev/KafkaCluster":
+	case ownCluster:
 		t.firstCluster(d)
 	case "kafka.koperator.dev/CruiseControlOperation":
 		skipOperation(d)
@@ -194,6 +209,8 @@ func (t *translation) add(content any) error {
 		t.documents = append(t.documents, newResource(kind, object))
 	case object["apiVersion"] != nil && (object["metadata"] != nil || object["version"] != nil):
 		return errors.New("a document has an apiVersion but no kind: add the kind, or leave the file out if it is a Chart.yaml")
+	case object["releases"] != nil || object["helmfiles"] != nil:
+		return errors.New("a helmfile is not read: pass the output of helmfile write-values or helm get values, with --bitnami-release and --chart-version")
 	case t.BitnamiRelease == "":
 		return errors.New("a document has no kind: if it contains Bitnami chart values, add --bitnami-release NAME")
 	default:

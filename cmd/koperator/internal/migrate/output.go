@@ -42,7 +42,20 @@ func (t *translation) write(f *field, kind, namespace, name string, spec any) {
 		p := slices.MinFunc(problems, func(a, b *kfield.Error) int { return cmp.Compare(a.Error(), b.Error()) })
 		t.invalid = fmt.Errorf("%s: change it, because the new %s would be invalid: %s: %s", sourceOf(f, p.Field), kind, p.Field, cmp.Or(p.Detail, p.ErrorBody()))
 	}
+	if d.kind != ownCluster { // Its podTemplate can contain scripts.
+		reportPlaceholders(f, string(text))
+	}
 	t.manifests.WriteString("---\n" + string(text))
+}
+
+// reportPlaceholders notes each unrendered variable that has reached a manifest.
+func reportPlaceholders(f *field, manifest string) {
+	if text, _ := f.value.(string); f.handled && placeholder.MatchString(text) && strings.Contains(manifest, text) {
+		f.note(Risk, "it is copied as an unrendered template: replace it with its value")
+	}
+	for _, c := range f.children {
+		reportPlaceholders(c, manifest)
+	}
 }
 
 func (t *translation) render(object any) ([]byte, kfield.ErrorList, error) {

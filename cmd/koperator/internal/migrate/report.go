@@ -108,10 +108,12 @@ func adviceOn(key string) string {
 		return "Kafka 4 has no ZooKeeper"
 	case "image", "clusterImage":
 		return "Koperator runs apache/kafka; spec.image takes another image with the same layout"
-	case "cruiseControl", "cruiseControlConfig":
-		return "spec.cruiseControl needs a custom image: see docs/cruise-control.md"
+	case "imagePullSecrets", "pullSecrets":
+		return "set spec.imagePullSecrets"
+	case "metadataVersion":
+		return "spec.metadataVersion takes a release of Kafka 4, and follows spec.version by default"
 	case "metrics", "metricsConfig", "monitoringConfig", "kafkaExporter":
-		return "see docs/monitoring.md"
+		return "spec.metrics enables a fixed set of metrics: see docs/monitoring.md"
 	case "logging", "log4j", "log4j2", "log4jConfig":
 		return "set levels in spec.logging"
 	case "entityOperator":

@@ -2,14 +2,21 @@ package migrate
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
+
+// maxStrimziHeap limits Strimzi's default heap.
+const maxStrimziHeap = 5 << 30
+
+var metadataRelease = regexp.MustCompile(`^4\.\d+`)
 
 func strimziOwner(d *document) *field {
 	return d.get("metadata", "labels", "strimzi.io/cluster").required()
@@ -23,6 +30,11 @@ func (t *translation) strimziCluster(d *document) {
 	if key := kafka.get("rack", "topologyKey"); key.exists() {
 		spec.RackAwareness = &v1beta1.RackAwareness{NodeLabel: key.text()}
 	}
+	if pinned := kafka.get("metadataVersion"); metadataRelease.MatchString(pinned.peek()) {
+		spec.MetadataVersion = metadataRelease.FindString(pinned.text())
+	}
+	addPullSecrets(&spec, kafka.get("template", "pod", "imagePullSecrets"))
+	spec.Rebalancing = rebalancingFor(d.get("spec", "cruiseControl"))
 	spec.Listeners = strimziListeners(kafka.get("listeners"))
 	strimziAuthorization(&spec, kafka.get("authorization"), builder)
 	strimziTieredStorage(&spec, kafka)
@@ -34,7 +46,7 @@ func (t *translation) strimziGroups(d *document, kafka *field) []v1beta1.NodeGro
 	var groups []v1beta1.NodeGroup
 	var next int32
 	for _, pool := range t.documents {
-		if pool.kind != strimziPool || pool.namespace != d.namespace || strimziOwner(pool).peek() != d.name {
+		if pool.kind != strimziPool || !t.isPoolOf(pool, d) {
 			continue
 		}
 		strimziOwner(pool).handled = true
@@ -48,16 +60,35 @@ func (t *translation) strimziGroups(d *document, kafka *field) []v1beta1.NodeGro
 	return groups
 }
 
+// isPoolOf lets a missing namespace match, as kubectl apply -n would, unless the input has two Kafkas of that name.
+func (t *translation) isPoolOf(pool, kafka *document) bool {
+	if strimziOwner(pool).peek() != kafka.name {
+		return false
+	}
+	hasNamesake := slices.ContainsFunc(t.documents, func(d *document) bool { return d != kafka && d.kind == strimziKafka && d.name == kafka.name })
+	return pool.namespace == kafka.namespace || (pool.namespace == "" || kafka.namespace == "") && !hasNamesake
+}
+
+// strimziHeap keeps Strimzi's default, half of the memory limit, because Koperator's follows the request.
+func strimziHeap(options *field, resources *corev1.ResourceRequirements) *v1beta1.JVM {
+	if heap := options.get("-Xmx"); heap.exists() {
+		jvm := heapOf("-Xmx" + heap.peek())
+		heap.handled = jvm != nil
+		return jvm
+	}
+	if resources == nil || resources.Limits.Memory().IsZero() || options.get("-XX", "MaxRAMPercentage").exists() {
+		return nil
+	}
+	return &v1beta1.JVM{Heap: resource.NewQuantity(min(resources.Limits.Memory().Value()/2, maxStrimziHeap)>>20<<20, resource.BinarySI)}
+}
+
 // strimziGroup translates a pool, which inherits from spec.kafka what it does not have itself.
 func strimziGroup(name string, roles []v1beta1.Role, firstID int32, pool, kafka *field) v1beta1.NodeGroup {
 	kafka.doc.addSource("nodeGroups", pool)
 	inherited := func(keys ...string) *field { return pool.get(keys...).or(kafka.get(keys...)) }
 	g := v1beta1.NodeGroup{Name: nameOf(name, maxGroupName), Roles: roles, IDs: idsOf(firstID, pool.get("replicas").required(), 0)}
 	inherited("resources").decodeResources(&g.Resources)
-	heap := inherited("jvmOptions").get("-Xmx")
-	if g.JVM = heapOf("-Xmx" + heap.peek()); g.JVM != nil {
-		heap.handled = true
-	}
+	g.JVM = strimziHeap(inherited("jvmOptions"), g.Resources)
 	p, template := pod{}, inherited("template", "pod")
 	p.add(template, template.get("metadata", "labels"))
 	g.PodTemplate = p.template()

@@ -25,6 +25,9 @@ var (
 		existingLog4j2ConfigMap heapOpts brokerRackAwareness brokerRackAssignment interBrokerProtocolVersion sasl tls extraInit extraEnvVars
 		extraEnvVarsCM extraEnvVarsSecret extraVolumes extraVolumeMounts sidecars initContainers dnsPolicy dnsConfig defaultInitContainers
 		service externalAccess networkPolicy volumePermissions serviceAccount rbac metrics provisioning zookeeper externalZookeeper`)
+	// removedKeys are common in values that were written before version 24.
+	removedKeys = strings.Fields(`persistence resources podSecurityContext containerSecurityContext logRetentionHours logRetentionBytes
+		logRetentionCheckIntervalMs deleteTopicEnable authorizerClassName allowEveryoneIfNoAclFound superUsers`)
 	chartKeys = slices.Concat(layoutKeys, kafkaKeys, otherKeys)
 )
 
@@ -35,8 +38,15 @@ func (t *translation) collectValues() {
 		values = merged(values, file)
 	}
 	d := &document{kind: bitnamiValues, title: "Values of " + t.BitnamiRelease, name: t.BitnamiRelease}
+	var installed release
 	for _, r := range t.kafkaRelease() {
 		values, d.namespace = t.releaseValues(r, values), cmp.Or(r.namespace, d.namespace)
+		if installed.chart = cmp.Or(installed.chart, r.chart); installed.version == nil || r.version.exists() { // A patch can change it.
+			installed.version = r.version
+		}
+	}
+	if d.chart, _ = majorOf(t.ChartVersion); d.chart == 0 {
+		d.chart, _ = installed.chartMajor()
 	}
 	if values == nil {
 		return
@@ -45,6 +55,7 @@ func (t *translation) collectValues() {
 	if chart := t.chartValues(d.field); chart != d.field {
 		own := merged(chart.value, map[string]any{"global": merged(chart.get("global").value, d.get("global").or(chart.get("global")).value)})
 		d.title += ", under " + chart.path
+		d.chart, _ = majorOf(t.ChartVersion) // The release has the parent's version.
 		d.field = newField(d, "", "", own)
 		d.note(LeftOut, "the parent chart's other values and its templates are not read")
 	}
@@ -113,15 +124,15 @@ func checkLayout(values *field) {
 	if enabled := values.get("enabled"); enabled.exists() && !enabled.isTrue() {
 		enabled.note(Risk, "the chart is disabled, so these values may not describe the running cluster")
 	}
-	isCurrent := hasLayout(values)
+	isCurrent := hasLayout(values) || values.doc.chart >= oldestChart
 	for _, f := range values.entries() {
 		isOld := f.key == "replicaCount" || f.key == "auth" || f.key == "listeners" && !f.isMap()
 		switch {
 		case !f.exists():
 		case isOld && !isCurrent:
 			f.refuse("belongs to " + oldChart + ". For a parent chart, add --values-key")
-		case isOld || isCurrent && (f.key == "persistence" || f.key == "resources"):
-			f.leaveOut("chart 24 and later ignore it")
+		case isOld || isCurrent && slices.Contains(removedKeys, f.key):
+			f.skip(LeftOut, "chart 24 and later ignore it")
 		case f.key == "kafka" && f.isMap():
 			f.skip(Risk, "left out: if these are a parent chart's values, add --values-key kafka")
 		case !isCurrent && !slices.Contains(chartKeys, f.key) && !f.isDisabled():

@@ -83,7 +83,7 @@ func TestWhichValuesAreRisks(t *testing.T) {
 		"{broker: {url: a}, kafka: {sasl: {a: b}}}":                        true,
 		"architecture: replication":                                        true,
 		"kafka: {enabled: false}":                                          true,
-		fiveNodes + "\n---\nauth: {clientProtocol: tls}":                   true,
+		fiveNodes + "\n---\nauth: {clientProtocol: tls}":                   false, // The chart ignores it.
 		flux("a", "kafka", "valuesFrom: [{kind: Secret, name: v}]"):        true,
 		flux("a", "kafka", "valuesFrom: [{targetPath: a}]") + "{}":         true,
 		flux("a", "kafka", "postRenderers: [{kustomize: {}}]"):             true,

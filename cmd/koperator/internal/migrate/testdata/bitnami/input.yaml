@@ -19,7 +19,7 @@ controller:
 broker:
   replicaCount: 2
   heapOpts: -Xmx1024m
-  extraConfig: num.io.threads=4
+  overrideConfiguration: {num.io.threads: 4}
   persistence: {enabled: false}
 externalAccess:
   enabled: true
