@@ -23,6 +23,7 @@ spec:
   names:
     categories:
     - kafka
+    - koperator
     kind: CruiseControlOperation
     listKind: CruiseControlOperationList
     plural: cruisecontroloperations
@@ -158,7 +159,7 @@ spec:
               concurrency:
                 description: |-
                   Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
-                  engine moves 5 replicas per broker, and Cruise Control follows its own configuration.
+                  engine moves 5 large replicas per broker or hundreds of small ones, and Cruise Control follows its own configuration.
                 properties:
                   cluster:
                     description: Maximum concurrent replica movements in the cluster.
@@ -255,7 +256,7 @@ spec:
                 description: |-
                   Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
                   Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-                  moves. Unlimited by default.
+                  moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
                 maxLength: 20
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
@@ -628,6 +629,85 @@ spec:
                       100.
                     maxLength: 16
                     type: string
+                  brokers:
+                    description: Each broker's load before and after the operation.
+                      Only the built-in engine reports it.
+                    items:
+                      description: BrokerLoadChange is the effect of a proposal on
+                        one broker.
+                      properties:
+                        after:
+                          description: Expected load after the operation.
+                          properties:
+                            bytes:
+                              description: Size of its replicas, in bytes.
+                              format: int64
+                              type: integer
+                            bytesInPerSecond:
+                              description: Bytes per second that it receives from
+                                producers and from other leaders.
+                              format: int64
+                              type: integer
+                            bytesOutPerSecond:
+                              description: Bytes per second that it sends to consumer
+                                groups and followers.
+                              format: int64
+                              type: integer
+                            leaders:
+                              description: Number of partitions that it leads.
+                              format: int32
+                              type: integer
+                            replicas:
+                              description: Number of replicas.
+                              format: int32
+                              type: integer
+                          required:
+                          - bytes
+                          - leaders
+                          - replicas
+                          type: object
+                        before:
+                          description: Load when the proposal was computed.
+                          properties:
+                            bytes:
+                              description: Size of its replicas, in bytes.
+                              format: int64
+                              type: integer
+                            bytesInPerSecond:
+                              description: Bytes per second that it receives from
+                                producers and from other leaders.
+                              format: int64
+                              type: integer
+                            bytesOutPerSecond:
+                              description: Bytes per second that it sends to consumer
+                                groups and followers.
+                              format: int64
+                              type: integer
+                            leaders:
+                              description: Number of partitions that it leads.
+                              format: int32
+                              type: integer
+                            replicas:
+                              description: Number of replicas.
+                              format: int32
+                              type: integer
+                          required:
+                          - bytes
+                          - leaders
+                          - replicas
+                          type: object
+                        id:
+                          description: Broker ID.
+                          format: int32
+                          type: integer
+                      required:
+                      - after
+                      - before
+                      - id
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
                   computedAt:
                     description: When the proposal was computed.
                     format: date-time
@@ -850,6 +930,7 @@ spec:
   names:
     categories:
     - kafka
+    - koperator
     kind: KafkaAdjustment
     listKind: KafkaAdjustmentList
     plural: kafkaadjustments
@@ -917,6 +998,13 @@ spec:
               addNode:
                 description: Adds a broker.
                 properties:
+                  count:
+                    description: Number of brokers to add, with consecutive IDs starting
+                      at node. Defaults to 1.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
                   group:
                     description: Node group that the broker joins. It must be a broker-only
                       group.
@@ -1243,11 +1331,13 @@ spec:
   names:
     categories:
     - kafka
+    - koperator
     kind: KafkaCluster
     listKind: KafkaClusterList
     plural: kafkaclusters
     shortNames:
     - kc
+    - kopc
     singular: kafkacluster
   scope: Namespaced
   versions:
@@ -1560,6 +1650,11 @@ spec:
                         maximum: 1000
                         minimum: 1
                         type: integer
+                      perRack:
+                        description: |-
+                          Adds one broker for each rack that the group spans, up to maxBrokers. A single broker relieves only its own rack
+                          if every rack holds a replica of each partition. Has no effect without spec.rackAwareness.
+                        type: boolean
                     required:
                     - maxBrokers
                     type: object
@@ -1643,6 +1738,11 @@ spec:
                 description: Client permissions. Kafka denies anything that no ACL
                   allows.
                 properties:
+                  allowAll:
+                    description: |-
+                      Allows every client every operation, including administration, through allow-all ACLs. Unsetting it deletes those
+                      ACLs. Neither change restarts anything. It takes precedence over removeTransitionRules.
+                    type: boolean
                   authorizer:
                     description: A custom authorizer, such as OPA's or Keycloak's,
                       instead of Kafka's StandardAuthorizer. It must honor super.users.
@@ -1695,6 +1795,12 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .allowAll
+                  message: 'allowAll works through ACLs, which this authorizer ignores:
+                    remove allowAll or authorizer'
+                  rule: '!self.?allowAll.orValue(false) || !has(self.authorizer) ||
+                    self.authorizer.?supportsACLs.orValue(false)'
               bootstrapAliases:
                 description: Names of further bootstrap Services, such as the one
                   that clients used before an adoption.
@@ -1846,7 +1952,7 @@ spec:
                       concurrency:
                         description: |-
                           Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
-                          engine moves 5 replicas per broker, and Cruise Control follows its own configuration.
+                          engine moves 5 large replicas per broker or hundreds of small ones, and Cruise Control follows its own configuration.
                         properties:
                           cluster:
                             description: Maximum concurrent replica movements in the
@@ -1924,6 +2030,19 @@ spec:
                               above 30%. A goal that a rebalance fails to meet triggers no further rebalance until it has been met. Adding or
                               removing this field restarts Cruise Control.
                             properties:
+                              additionalGoals:
+                                description: |-
+                                  More goals of the built-in engine that start a rebalance: TopicDistribution and TrafficDistribution. Every
+                                  rebalance pursues both, and the Balanced condition reports them, even if they are not listed.
+                                items:
+                                  enum:
+                                  - TopicDistribution
+                                  - TrafficDistribution
+                                  maxLength: 32
+                                  type: string
+                                maxItems: 2
+                                type: array
+                                x-kubernetes-list-type: set
                               cooldown:
                                 description: Minimum time between the last rebalance
                                   and the next, such as 12h. Defaults to 24h.
@@ -2022,7 +2141,7 @@ spec:
                         description: |-
                           Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
                           Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-                          moves. Unlimited by default.
+                          moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
                         maxLength: 20
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
@@ -2904,10 +3023,28 @@ spec:
                           - issuer
                           - jwksURL
                           type: object
+                        plain:
+                          description: Offers SASL/PLAIN in addition to SCRAM, for
+                            the users in a Secret. Requires type SCRAM.
+                          properties:
+                            allowWithoutTLS:
+                              description: Allows PLAIN while TLS is disabled. Anyone
+                                on the network can then read the passwords.
+                              type: boolean
+                            secretName:
+                              description: |-
+                                Name of a Secret in the cluster's namespace. Each key is a username, and its value is the password. Changing the
+                                users triggers a rolling restart of the brokers.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                          required:
+                          - secretName
+                          type: object
                         type:
                           description: |-
                             TLS: a client certificate from the cluster's CA. SCRAM: a username and password. OAuth: an OAuth 2.0 / OIDC token
-                            (OAUTHBEARER). Custom: another SASL mechanism, such as PLAIN or GSSAPI. None: no authentication, so every client
+                            (OAUTHBEARER). Custom: another SASL mechanism, such as GSSAPI. None: no authentication, so every client
                             is User:ANONYMOUS.
                           enum:
                           - TLS
@@ -2928,6 +3065,10 @@ spec:
                         message: type Custom needs custom, with the mechanism; other
                           types do not take it
                         rule: has(self.custom) == (self.type == 'Custom')
+                      - fieldPath: .plain
+                        message: 'plain adds PLAIN to a SCRAM listener: set type to
+                          SCRAM, or remove plain'
+                        rule: '!has(self.plain) || self.type == ''SCRAM'''
                     external:
                       description: |-
                         Exposes the listener outside the Kubernetes cluster, through one load balancer for all brokers. If unset, only
@@ -2936,6 +3077,11 @@ spec:
                         accessLog:
                           description: Whether the proxies log a line of JSON for
                             each connection when it closes.
+                          type: boolean
+                        allowWithoutTLS:
+                          description: |-
+                            Allows external access while TLS is disabled. Anyone on the network can then read and modify the traffic.
+                            PortPerBroker mode only.
                           type: boolean
                         allowedSources:
                           description: |-
@@ -3442,11 +3588,18 @@ spec:
                       choose another port for a listener with external'
                     rule: '!has(self.external) || self.port != 19001'
                   - fieldPath: .tls.enabled
-                    message: 'a listener with external needs TLS: without it, everybody
-                      on the way can read the traffic, and in mode SNI the proxies
-                      find the broker in the TLS handshake. Remove enabled, or external'
+                    message: 'a listener with external needs TLS, or anyone on the
+                      network can read the traffic: remove tls.enabled. To accept
+                      that risk, set external.allowWithoutTLS and use mode PortPerBroker,
+                      because mode SNI routes by the TLS handshake'
                     rule: '!has(self.external) || !has(self.tls) || !has(self.tls.enabled)
-                      || self.tls.enabled'
+                      || self.tls.enabled || self.external.mode == ''PortPerBroker''
+                      && self.external.?allowWithoutTLS.orValue(false)'
+                  - fieldPath: .authentication.plain
+                    message: 'PLAIN needs TLS, or anyone on the network can read the
+                      passwords: remove tls.enabled. To accept that risk, set plain.allowWithoutTLS'
+                    rule: '!has(self.authentication) || !has(self.authentication.plain)
+                      || self.?tls.?enabled.orValue(true) || self.authentication.plain.?allowWithoutTLS.orValue(false)'
                   - fieldPath: .authentication.type
                     message: 'type TLS needs encryption, because clients show their
                       certificate in the TLS handshake: remove tls.enabled, or choose
@@ -3461,12 +3614,12 @@ spec:
                       in [''OAuth'', ''Custom'']) || !has(self.tls) || !has(self.tls.enabled)
                       || self.tls.enabled'
                   - fieldPath: .external
-                    message: 'a listener without TLS cannot get external, because
-                      clients outside would reach it before the brokers have restarted
-                      with TLS: add a listener, move the clients to it, then remove
-                      this one'
+                    message: 'a listener without TLS cannot get external access with
+                      TLS, because clients outside would reach it before the brokers
+                      have restarted with TLS: add a listener, move the clients to
+                      it, then remove this one'
                     rule: '!has(self.external) || !has(oldSelf.tls) || !has(oldSelf.tls.enabled)
-                      || oldSelf.tls.enabled'
+                      || oldSelf.tls.enabled || !self.?tls.?enabled.orValue(true)'
                   - fieldPath: .advertisedDomain
                     message: 'advertisedDomain is for clients inside Kubernetes: use
                       external.domain'
@@ -4210,7 +4363,7 @@ spec:
                   concurrency:
                     description: |-
                       Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
-                      engine moves 5 replicas per broker, and Cruise Control follows its own configuration.
+                      engine moves 5 large replicas per broker or hundreds of small ones, and Cruise Control follows its own configuration.
                     properties:
                       cluster:
                         description: Maximum concurrent replica movements in the cluster.
@@ -4286,6 +4439,19 @@ spec:
                           above 30%. A goal that a rebalance fails to meet triggers no further rebalance until it has been met. Adding or
                           removing this field restarts Cruise Control.
                         properties:
+                          additionalGoals:
+                            description: |-
+                              More goals of the built-in engine that start a rebalance: TopicDistribution and TrafficDistribution. Every
+                              rebalance pursues both, and the Balanced condition reports them, even if they are not listed.
+                            items:
+                              enum:
+                              - TopicDistribution
+                              - TrafficDistribution
+                              maxLength: 32
+                              type: string
+                            maxItems: 2
+                            type: array
+                            x-kubernetes-list-type: set
                           cooldown:
                             description: Minimum time between the last rebalance and
                               the next, such as 12h. Defaults to 24h.
@@ -4383,7 +4549,7 @@ spec:
                     description: |-
                       Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
                       Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-                      moves. Unlimited by default.
+                      moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
                     maxLength: 20
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -4827,6 +4993,11 @@ spec:
                 self.adoption.?finalized.orValue(false) || self.adoption.controllerPort
                 != 9091 && (!has(self.listeners) || self.listeners.all(l, l.port !=
                 self.adoption.controllerPort))'
+            - fieldPath: .authorization.allowAll
+              message: 'allowAll would leave the previous cluster open after a revert:
+                finalize the adoption first'
+              rule: '!self.?authorization.?allowAll.orValue(false) || !self.?adoption.?aclsEnforced.orValue(false)
+                || self.adoption.?finalized.orValue(false)'
           status:
             description: 'Observed state of the cluster. It is safe to delete at any
               time: Koperator rebuilds it.'
@@ -5344,11 +5515,13 @@ spec:
   names:
     categories:
     - kafka
+    - koperator
     kind: KafkaTopic
     listKind: KafkaTopicList
     plural: kafkatopics
     shortNames:
     - kt
+    - kopt
     singular: kafkatopic
   scope: Namespaced
   versions:
@@ -5613,11 +5786,13 @@ spec:
   names:
     categories:
     - kafka
+    - koperator
     kind: KafkaUser
     listKind: KafkaUserList
     plural: kafkausers
     shortNames:
     - ku
+    - kopu
     singular: kafkauser
   scope: Namespaced
   versions:

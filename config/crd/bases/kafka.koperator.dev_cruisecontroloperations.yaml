@@ -10,6 +10,7 @@ spec:
   names:
     categories:
     - kafka
+    - koperator
     kind: CruiseControlOperation
     listKind: CruiseControlOperationList
     plural: cruisecontroloperations
@@ -145,7 +146,7 @@ spec:
               concurrency:
                 description: |-
                   Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
-                  engine moves 5 replicas per broker, and Cruise Control follows its own configuration.
+                  engine moves 5 large replicas per broker or hundreds of small ones, and Cruise Control follows its own configuration.
                 properties:
                   cluster:
                     description: Maximum concurrent replica movements in the cluster.
@@ -242,7 +243,7 @@ spec:
                 description: |-
                   Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
                   Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-                  moves. Unlimited by default.
+                  moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
                 maxLength: 20
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
@@ -615,6 +616,85 @@ spec:
                       100.
                     maxLength: 16
                     type: string
+                  brokers:
+                    description: Each broker's load before and after the operation.
+                      Only the built-in engine reports it.
+                    items:
+                      description: BrokerLoadChange is the effect of a proposal on
+                        one broker.
+                      properties:
+                        after:
+                          description: Expected load after the operation.
+                          properties:
+                            bytes:
+                              description: Size of its replicas, in bytes.
+                              format: int64
+                              type: integer
+                            bytesInPerSecond:
+                              description: Bytes per second that it receives from
+                                producers and from other leaders.
+                              format: int64
+                              type: integer
+                            bytesOutPerSecond:
+                              description: Bytes per second that it sends to consumer
+                                groups and followers.
+                              format: int64
+                              type: integer
+                            leaders:
+                              description: Number of partitions that it leads.
+                              format: int32
+                              type: integer
+                            replicas:
+                              description: Number of replicas.
+                              format: int32
+                              type: integer
+                          required:
+                          - bytes
+                          - leaders
+                          - replicas
+                          type: object
+                        before:
+                          description: Load when the proposal was computed.
+                          properties:
+                            bytes:
+                              description: Size of its replicas, in bytes.
+                              format: int64
+                              type: integer
+                            bytesInPerSecond:
+                              description: Bytes per second that it receives from
+                                producers and from other leaders.
+                              format: int64
+                              type: integer
+                            bytesOutPerSecond:
+                              description: Bytes per second that it sends to consumer
+                                groups and followers.
+                              format: int64
+                              type: integer
+                            leaders:
+                              description: Number of partitions that it leads.
+                              format: int32
+                              type: integer
+                            replicas:
+                              description: Number of replicas.
+                              format: int32
+                              type: integer
+                          required:
+                          - bytes
+                          - leaders
+                          - replicas
+                          type: object
+                        id:
+                          description: Broker ID.
+                          format: int32
+                          type: integer
+                      required:
+                      - after
+                      - before
+                      - id
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
                   computedAt:
                     description: When the proposal was computed.
                     format: date-time

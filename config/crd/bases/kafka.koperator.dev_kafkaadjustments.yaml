@@ -10,6 +10,7 @@ spec:
   names:
     categories:
     - kafka
+    - koperator
     kind: KafkaAdjustment
     listKind: KafkaAdjustmentList
     plural: kafkaadjustments
@@ -77,6 +78,13 @@ spec:
               addNode:
                 description: Adds a broker.
                 properties:
+                  count:
+                    description: Number of brokers to add, with consecutive IDs starting
+                      at node. Defaults to 1.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
                   group:
                     description: Node group that the broker joins. It must be a broker-only
                       group.

@@ -10,11 +10,13 @@ spec:
   names:
     categories:
     - kafka
+    - koperator
     kind: KafkaTopic
     listKind: KafkaTopicList
     plural: kafkatopics
     shortNames:
     - kt
+    - kopt
     singular: kafkatopic
   scope: Namespaced
   versions:

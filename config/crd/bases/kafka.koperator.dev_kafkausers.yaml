@@ -10,11 +10,13 @@ spec:
   names:
     categories:
     - kafka
+    - koperator
     kind: KafkaUser
     listKind: KafkaUserList
     plural: kafkausers
     shortNames:
     - ku
+    - kopu
     singular: kafkauser
   scope: Namespaced
   versions:

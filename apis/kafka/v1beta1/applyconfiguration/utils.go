@@ -42,6 +42,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.BindingReferenceApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("BlockedBy"):
 		return &kafkav1beta1.BlockedByApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("BrokerLoad"):
+		return &kafkav1beta1.BrokerLoadApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("BrokerLoadChange"):
+		return &kafkav1beta1.BrokerLoadChangeApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("BrokerPorts"):
 		return &kafkav1beta1.BrokerPortsApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("BrokerVolumes"):
@@ -210,6 +214,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.PeerRequirementApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("PeerSelector"):
 		return &kafkav1beta1.PeerSelectorApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("PlainAuthentication"):
+		return &kafkav1beta1.PlainAuthenticationApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("Plugin"):
 		return &kafkav1beta1.PluginApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("QuorumStatus"):

@@ -51,6 +51,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: dev.koperator.koperator.apis.kafka.v1beta1.AddNode
   map:
     fields:
+    - name: count
+      type:
+        scalar: numeric
     - name: group
       type:
         scalar: string
@@ -221,6 +224,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: dev.koperator.koperator.apis.kafka.v1beta1.Authorization
   map:
     fields:
+    - name: allowAll
+      type:
+        scalar: boolean
     - name: authorizer
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.Authorizer
@@ -315,6 +321,36 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: since
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+- name: dev.koperator.koperator.apis.kafka.v1beta1.BrokerLoad
+  map:
+    fields:
+    - name: bytes
+      type:
+        scalar: numeric
+    - name: bytesInPerSecond
+      type:
+        scalar: numeric
+    - name: bytesOutPerSecond
+      type:
+        scalar: numeric
+    - name: leaders
+      type:
+        scalar: numeric
+    - name: replicas
+      type:
+        scalar: numeric
+- name: dev.koperator.koperator.apis.kafka.v1beta1.BrokerLoadChange
+  map:
+    fields:
+    - name: after
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.BrokerLoad
+    - name: before
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.BrokerLoad
+    - name: id
+      type:
+        scalar: numeric
 - name: dev.koperator.koperator.apis.kafka.v1beta1.BrokerPorts
   map:
     fields:
@@ -869,6 +905,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: accessLog
       type:
         scalar: boolean
+    - name: allowWithoutTLS
+      type:
+        scalar: boolean
     - name: allowedSources
       type:
         list:
@@ -1075,6 +1114,12 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: dev.koperator.koperator.apis.kafka.v1beta1.GoalViolationAutomation
   map:
     fields:
+    - name: additionalGoals
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
     - name: cooldown
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
@@ -1666,6 +1711,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: oauth
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.OAuth
+    - name: plain
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.PlainAuthentication
     - name: type
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.AuthenticationType
@@ -2112,6 +2160,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: balancednessBefore
       type:
         scalar: string
+    - name: brokers
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.BrokerLoadChange
+          elementRelationship: atomic
     - name: computedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -2281,6 +2335,15 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             namedType: dev.koperator.koperator.apis.kafka.v1beta1.LabelValue
+- name: dev.koperator.koperator.apis.kafka.v1beta1.PlainAuthentication
+  map:
+    fields:
+    - name: allowWithoutTLS
+      type:
+        scalar: boolean
+    - name: secretName
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.Plugin
   map:
     fields:
@@ -2459,6 +2522,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: maxBrokers
       type:
         scalar: numeric
+    - name: perRack
+      type:
+        scalar: boolean
 - name: dev.koperator.koperator.apis.kafka.v1beta1.UserAuthentication
   map:
     fields:

@@ -11,6 +11,8 @@ type AddNodeApplyConfiguration struct {
 	Node *int32 `json:"node,omitempty"`
 	// Node group that the broker joins. It must be a broker-only group.
 	Group *string `json:"group,omitempty"`
+	// Number of brokers to add, with consecutive IDs starting at node. Defaults to 1.
+	Count *int32 `json:"count,omitempty"`
 }
 
 // AddNodeApplyConfiguration constructs a declarative configuration of the AddNode type for use with
@@ -32,5 +34,13 @@ func (b *AddNodeApplyConfiguration) WithNode(value int32) *AddNodeApplyConfigura
 // If called multiple times, the Group field is set to the value of the last call.
 func (b *AddNodeApplyConfiguration) WithGroup(value string) *AddNodeApplyConfiguration {
 	b.Group = &value
+	return b
+}
+
+// WithCount sets the Count field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Count field is set to the value of the last call.
+func (b *AddNodeApplyConfiguration) WithCount(value int32) *AddNodeApplyConfiguration {
+	b.Count = &value
 	return b
 }

@@ -21,6 +21,9 @@ type AuthorizationApplyConfiguration struct {
 	Authorizer *AuthorizerApplyConfiguration `json:"authorizer,omitempty"`
 	// Class that derives principals on client listeners (principal.builder.class), from the Kafka image or spec.plugins.
 	PrincipalBuilderClass *kafkav1beta1.JavaClass `json:"principalBuilderClass,omitempty"`
+	// Allows every client every operation, including administration, through allow-all ACLs. Unsetting it deletes those
+	// ACLs. Neither change restarts anything. It takes precedence over removeTransitionRules.
+	AllowAll *bool `json:"allowAll,omitempty"`
 }
 
 // AuthorizationApplyConfiguration constructs a declarative configuration of the Authorization type for use with
@@ -60,5 +63,13 @@ func (b *AuthorizationApplyConfiguration) WithAuthorizer(value *AuthorizerApplyC
 // If called multiple times, the PrincipalBuilderClass field is set to the value of the last call.
 func (b *AuthorizationApplyConfiguration) WithPrincipalBuilderClass(value kafkav1beta1.JavaClass) *AuthorizationApplyConfiguration {
 	b.PrincipalBuilderClass = &value
+	return b
+}
+
+// WithAllowAll sets the AllowAll field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the AllowAll field is set to the value of the last call.
+func (b *AuthorizationApplyConfiguration) WithAllowAll(value bool) *AuthorizationApplyConfiguration {
+	b.AllowAll = &value
 	return b
 }

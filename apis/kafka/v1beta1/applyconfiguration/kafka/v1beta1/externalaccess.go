@@ -71,6 +71,9 @@ type ExternalAccessApplyConfiguration struct {
 	Keepalive *KeepaliveApplyConfiguration `json:"keepalive,omitempty"`
 	// Whether the proxies log a line of JSON for each connection when it closes.
 	AccessLog *bool `json:"accessLog,omitempty"`
+	// Allows external access while TLS is disabled. Anyone on the network can then read and modify the traffic.
+	// PortPerBroker mode only.
+	AllowWithoutTLS *bool `json:"allowWithoutTLS,omitempty"`
 }
 
 // ExternalAccessApplyConfiguration constructs a declarative configuration of the ExternalAccess type for use with
@@ -211,5 +214,13 @@ func (b *ExternalAccessApplyConfiguration) WithKeepalive(value *KeepaliveApplyCo
 // If called multiple times, the AccessLog field is set to the value of the last call.
 func (b *ExternalAccessApplyConfiguration) WithAccessLog(value bool) *ExternalAccessApplyConfiguration {
 	b.AccessLog = &value
+	return b
+}
+
+// WithAllowWithoutTLS sets the AllowWithoutTLS field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the AllowWithoutTLS field is set to the value of the last call.
+func (b *ExternalAccessApplyConfiguration) WithAllowWithoutTLS(value bool) *ExternalAccessApplyConfiguration {
+	b.AllowWithoutTLS = &value
 	return b
 }

@@ -18,6 +18,9 @@ type GoalViolationAutomationApplyConfiguration struct {
 	Windows []WindowApplyConfiguration `json:"windows,omitempty"`
 	// Minimum time between the last rebalance and the next, such as 12h. Defaults to 24h.
 	Cooldown *v1.Duration `json:"cooldown,omitempty"`
+	// More goals of the built-in engine that start a rebalance: TopicDistribution and TrafficDistribution. Every
+	// rebalance pursues both, and the Balanced condition reports them, even if they are not listed.
+	AdditionalGoals []string `json:"additionalGoals,omitempty"`
 }
 
 // GoalViolationAutomationApplyConfiguration constructs a declarative configuration of the GoalViolationAutomation type for use with
@@ -44,5 +47,15 @@ func (b *GoalViolationAutomationApplyConfiguration) WithWindows(values ...*Windo
 // If called multiple times, the Cooldown field is set to the value of the last call.
 func (b *GoalViolationAutomationApplyConfiguration) WithCooldown(value v1.Duration) *GoalViolationAutomationApplyConfiguration {
 	b.Cooldown = &value
+	return b
+}
+
+// WithAdditionalGoals adds the given value to the AdditionalGoals field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the AdditionalGoals field.
+func (b *GoalViolationAutomationApplyConfiguration) WithAdditionalGoals(values ...string) *GoalViolationAutomationApplyConfiguration {
+	for i := range values {
+		b.AdditionalGoals = append(b.AdditionalGoals, values[i])
+	}
 	return b
 }

@@ -12,13 +12,15 @@ import (
 // ListenerAuthentication configures how a listener authenticates clients.
 type ListenerAuthenticationApplyConfiguration struct {
 	// TLS: a client certificate from the cluster's CA. SCRAM: a username and password. OAuth: an OAuth 2.0 / OIDC token
-	// (OAUTHBEARER). Custom: another SASL mechanism, such as PLAIN or GSSAPI. None: no authentication, so every client
+	// (OAUTHBEARER). Custom: another SASL mechanism, such as GSSAPI. None: no authentication, so every client
 	// is User:ANONYMOUS.
 	Type *kafkav1beta1.AuthenticationType `json:"type,omitempty"`
 	// Which OAuth 2.0 / OIDC tokens the listener accepts.
 	OAuth *OAuthApplyConfiguration `json:"oauth,omitempty"`
 	// The custom SASL mechanism, and how brokers verify its credentials.
 	Custom *CustomAuthenticationApplyConfiguration `json:"custom,omitempty"`
+	// Offers SASL/PLAIN in addition to SCRAM, for the users in a Secret. Requires type SCRAM.
+	Plain *PlainAuthenticationApplyConfiguration `json:"plain,omitempty"`
 }
 
 // ListenerAuthenticationApplyConfiguration constructs a declarative configuration of the ListenerAuthentication type for use with
@@ -48,5 +50,13 @@ func (b *ListenerAuthenticationApplyConfiguration) WithOAuth(value *OAuthApplyCo
 // If called multiple times, the Custom field is set to the value of the last call.
 func (b *ListenerAuthenticationApplyConfiguration) WithCustom(value *CustomAuthenticationApplyConfiguration) *ListenerAuthenticationApplyConfiguration {
 	b.Custom = value
+	return b
+}
+
+// WithPlain sets the Plain field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Plain field is set to the value of the last call.
+func (b *ListenerAuthenticationApplyConfiguration) WithPlain(value *PlainAuthenticationApplyConfiguration) *ListenerAuthenticationApplyConfiguration {
+	b.Plain = value
 	return b
 }

@@ -37,6 +37,8 @@ type OperationProposalApplyConfiguration struct {
 	ProvisionRecommendation *string `json:"provisionRecommendation,omitempty"`
 	// Name of the ConfigMap that lists every movement.
 	Report *string `json:"report,omitempty"`
+	// Each broker's load before and after the operation. Only the built-in engine reports it.
+	Brokers []BrokerLoadChangeApplyConfiguration `json:"brokers,omitempty"`
 }
 
 // OperationProposalApplyConfiguration constructs a declarative configuration of the OperationProposal type for use with
@@ -148,5 +150,18 @@ func (b *OperationProposalApplyConfiguration) WithProvisionRecommendation(value 
 // If called multiple times, the Report field is set to the value of the last call.
 func (b *OperationProposalApplyConfiguration) WithReport(value string) *OperationProposalApplyConfiguration {
 	b.Report = &value
+	return b
+}
+
+// WithBrokers adds the given value to the Brokers field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Brokers field.
+func (b *OperationProposalApplyConfiguration) WithBrokers(values ...*BrokerLoadChangeApplyConfiguration) *OperationProposalApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithBrokers")
+		}
+		b.Brokers = append(b.Brokers, *values[i])
+	}
 	return b
 }

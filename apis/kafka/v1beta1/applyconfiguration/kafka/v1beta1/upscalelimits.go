@@ -12,6 +12,9 @@ type UpScaleLimitsApplyConfiguration struct {
 	Group *string `json:"group,omitempty"`
 	// Maximum number of brokers in the cluster.
 	MaxBrokers *int32 `json:"maxBrokers,omitempty"`
+	// Adds one broker for each rack that the group spans, up to maxBrokers. A single broker relieves only its own rack
+	// if every rack holds a replica of each partition. Has no effect without spec.rackAwareness.
+	PerRack *bool `json:"perRack,omitempty"`
 }
 
 // UpScaleLimitsApplyConfiguration constructs a declarative configuration of the UpScaleLimits type for use with
@@ -33,5 +36,13 @@ func (b *UpScaleLimitsApplyConfiguration) WithGroup(value string) *UpScaleLimits
 // If called multiple times, the MaxBrokers field is set to the value of the last call.
 func (b *UpScaleLimitsApplyConfiguration) WithMaxBrokers(value int32) *UpScaleLimitsApplyConfiguration {
 	b.MaxBrokers = &value
+	return b
+}
+
+// WithPerRack sets the PerRack field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PerRack field is set to the value of the last call.
+func (b *UpScaleLimitsApplyConfiguration) WithPerRack(value bool) *UpScaleLimitsApplyConfiguration {
+	b.PerRack = &value
 	return b
 }
