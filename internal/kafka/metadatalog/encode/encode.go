@@ -1,4 +1,4 @@
-// Package encode writes the metadata log as Kafka does, for tests.
+// Package encode writes the metadata log as Kafka does, for tests and for the recovery of a lost quorum.
 package encode
 
 import (
@@ -118,18 +118,25 @@ func NoOp() []byte { return Record(20, 0) }
 
 // Batch is a batch of records from an offset on.
 func Batch(offset int64, epoch int32, values ...[]byte) []byte {
-	return batch(offset, epoch, 0, nil, values...)
+	return Append(nil, &metadatalog.End{Offset: offset, Epoch: epoch}, nil, values...)
 }
 
 // Control is a batch with one control record: 2 for a new leader, 3 and 4 for the ends of a snapshot.
 func Control(offset int64, epoch int32, kind uint16) []byte {
-	return batch(offset, epoch, 0x20, binary.BigEndian.AppendUint16([]byte{0, 0}, kind), nil)
+	return Append(nil, &metadatalog.End{Offset: offset, Epoch: epoch}, ControlKey(kind), nil)
 }
 
-func batch(offset int64, epoch int32, attributes int16, key []byte, values ...[]byte) []byte {
+// ControlKey is the key of a kind of control record.
+func ControlKey(kind uint16) []byte { return binary.BigEndian.AppendUint16([]byte{0, 0}, kind) }
+
+// Append appends a batch to a log, and advances its end. Only control records have a key.
+func Append(log []byte, end *metadatalog.End, key []byte, values ...[]byte) []byte {
 	b := kmsg.RecordBatch{
-		FirstOffset: offset, PartitionLeaderEpoch: epoch, Magic: 2, Attributes: attributes,
+		FirstOffset: end.Offset, PartitionLeaderEpoch: end.Epoch, Magic: 2, FirstTimestamp: end.Timestamp, MaxTimestamp: end.Timestamp,
 		LastOffsetDelta: int32(len(values) - 1), NumRecords: int32(len(values)), ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1,
+	}
+	if key != nil {
+		b.Attributes = 0x20
 	}
 	for i, value := range values {
 		r := kmsg.Record{OffsetDelta: int32(i), Key: key, Value: value}
@@ -139,5 +146,6 @@ func batch(offset int64, epoch int32, attributes int16, key []byte, values ...[]
 	encoded := b.AppendTo(nil)
 	binary.BigEndian.PutUint32(encoded[8:], uint32(len(encoded)-12))
 	binary.BigEndian.PutUint32(encoded[17:], crc32.Checksum(encoded[21:], crc32.MakeTable(crc32.Castagnoli)))
-	return encoded
+	end.Offset += int64(len(values))
+	return append(log, encoded...)
 }
