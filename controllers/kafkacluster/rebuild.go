@@ -14,8 +14,8 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/rebuild"
 	"koperator.dev/koperator/controllers/internal/snapshot"
-	"koperator.dev/koperator/controllers/internal/workers"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/workers"
 )
 
 // rebuildNodes carries out the decisions of package rebuild.

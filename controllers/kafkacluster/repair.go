@@ -17,9 +17,9 @@ import (
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/resize"
 	"koperator.dev/koperator/controllers/internal/snapshot"
-	"koperator.dev/koperator/controllers/internal/workers"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/networkpolicy"
+	"koperator.dev/koperator/internal/workers"
 )
 
 // repair is one pass of Reconciler.Repair.

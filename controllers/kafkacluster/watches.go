@@ -15,9 +15,9 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/report"
-	"koperator.dev/koperator/controllers/internal/workers"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
+	"koperator.dev/koperator/internal/workers"
 )
 
 // Controllers lists the reconcilers and everything that starts a pass.

@@ -21,7 +21,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/internal/snapshot"
-	"koperator.dev/koperator/controllers/internal/workers"
+	"koperator.dev/koperator/internal/workers"
 )
 
 const (

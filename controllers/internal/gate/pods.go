@@ -16,9 +16,9 @@ import (
 	"koperator.dev/koperator/controllers/internal/kube"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
-	"koperator.dev/koperator/controllers/internal/workers"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/workers"
 )
 
 // stopping guards the deletion or exemption of a Pod. By the time that a late request arrives, other nodes may have stopped. So no other

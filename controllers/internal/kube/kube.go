@@ -21,12 +21,12 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/snapshot"
-	"koperator.dev/koperator/controllers/internal/workers"
 	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/metadata"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/servertime"
+	"koperator.dev/koperator/internal/workers"
 )
 
 // API serves one pass over one cluster.

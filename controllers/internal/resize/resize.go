@@ -24,9 +24,9 @@ import (
 	"koperator.dev/koperator/controllers/internal/blueprint"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/snapshot"
-	"koperator.dev/koperator/controllers/internal/workers"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/workers"
 )
 
 // RoomTimeout is how long a worker has to make room for a Pod that grows.

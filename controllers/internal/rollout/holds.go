@@ -8,7 +8,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
-	"koperator.dev/koperator/controllers/internal/workers"
+	"koperator.dev/koperator/internal/workers"
 )
 
 // Codes of a Hold. Only a user or the time ends a hold.
