@@ -10,13 +10,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// latestOffset is the timestamp that asks ListOffsets for the high watermark.
-const latestOffset = -1
+// These timestamps ask ListOffsets for the high watermark, and for the first offset on local storage (KIP-405).
+const latestOffset, earliestLocalOffset = -1, -4
 
 // Offsets are the counters from which a partition's traffic follows.
 type Offsets struct {
-	// End is the high watermark.
-	End int64
+	// Start is the first offset on local storage, and End the high watermark.
+	Start, End int64
 	// Committed is the sum of the offsets that consumer groups have committed, and Groups their number.
 	Committed int64
 	Groups    int
@@ -30,32 +30,39 @@ func (c *topicAdmin) Offsets(ctx context.Context, partitions []Partition) (map[T
 	if err != nil {
 		return nil, err
 	}
-	offsets, endErr := c.endOffsets(ctx, partitions)
+	ends, endErr := c.offsetsAt(ctx, partitions, latestOffset)
+	starts, startErr := c.offsetsAt(ctx, partitions, earliestLocalOffset)
+	offsets := make(map[TopicPartition]Offsets, len(ends))
+	for tp, end := range ends {
+		if start, isKnown := starts[tp]; isKnown {
+			offsets[tp] = Offsets{Start: start, End: end}
+		}
+	}
 	commits, err := readCommits(ctx, kadm.NewClient(s.cl))
 	for _, group := range commits {
 		group.Fetched.Each(func(commit kadm.OffsetResponse) {
 			tp := TopicPartition{Topic: commit.Topic, Partition: commit.Partition}
 			if o, isKnown := offsets[tp]; isKnown && commit.Err == nil && commit.At >= 0 {
-				offsets[tp] = Offsets{End: o.End, Committed: o.Committed + commit.At, Groups: o.Groups + 1}
+				offsets[tp] = Offsets{Start: o.Start, End: o.End, Committed: o.Committed + commit.At, Groups: o.Groups + 1}
 			}
 		})
 	}
-	if err := cmp.Or(endErr, err, commits.Error()); err != nil {
+	if err := cmp.Or(endErr, startErr, err, commits.Error()); err != nil {
 		return offsets, classified(fmt.Errorf("reading offsets: %w", err))
 	}
 	return offsets, nil
 }
 
-func (c *topicAdmin) endOffsets(ctx context.Context, partitions []Partition) (map[TopicPartition]Offsets, error) {
+func (c *topicAdmin) offsetsAt(ctx context.Context, partitions []Partition, timestamp int64) (map[TopicPartition]int64, error) {
 	ctx, cancel := share(ctx)
 	defer cancel()
 	var (
 		wg      sync.WaitGroup
 		mu      sync.Mutex
 		failure error
-		offsets = make(map[TopicPartition]Offsets, len(partitions))
+		offsets = make(map[TopicPartition]int64, len(partitions))
 	)
-	for leader, req := range listOffsets(partitions) {
+	for leader, req := range listOffsets(partitions, timestamp) {
 		wg.Go(func() {
 			resp, err := c.router.askBroker(ctx, leader, req)
 			mu.Lock()
@@ -67,7 +74,7 @@ func (c *topicAdmin) endOffsets(ctx context.Context, partitions []Partition) (ma
 			for _, t := range resp.(*kmsg.ListOffsetsResponse).Topics {
 				for _, p := range t.Partitions {
 					if p.ErrorCode == 0 {
-						offsets[TopicPartition{Topic: t.Topic, Partition: p.Partition}] = Offsets{End: p.Offset}
+						offsets[TopicPartition{Topic: t.Topic, Partition: p.Partition}] = p.Offset
 					}
 				}
 			}
@@ -78,7 +85,7 @@ func (c *topicAdmin) endOffsets(ctx context.Context, partitions []Partition) (ma
 }
 
 // listOffsets builds a request for each leader.
-func listOffsets(partitions []Partition) map[int32]*kmsg.ListOffsetsRequest {
+func listOffsets(partitions []Partition, timestamp int64) map[int32]*kmsg.ListOffsetsRequest {
 	requests := map[int32]*kmsg.ListOffsetsRequest{}
 	for i := range partitions {
 		p := &partitions[i]
@@ -94,7 +101,7 @@ func listOffsets(partitions []Partition) map[int32]*kmsg.ListOffsetsRequest {
 			req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: p.Topic})
 		}
 		topic, partition := &req.Topics[len(req.Topics)-1], kmsg.NewListOffsetsRequestTopicPartition()
-		partition.Partition, partition.Timestamp = p.Partition, latestOffset
+		partition.Partition, partition.Timestamp = p.Partition, timestamp
 		topic.Partitions = append(topic.Partitions, partition)
 	}
 	return requests
