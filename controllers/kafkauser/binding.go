@@ -111,7 +111,8 @@ func listenerOf(authentication v1beta1.UserAuthentication, listeners []v1beta1.L
 	}
 	i := slices.IndexFunc(listeners, suits)
 	if i < 0 && authentication.Type == v1beta1.AuthenticationNone && len(listeners) > 0 {
-		return 0 // for example with a certificate from another CA
+		// A PLAIN user, or else one with a certificate from another CA, for example.
+		return max(0, slices.IndexFunc(listeners, func(l v1beta1.Listener) bool { return desired.OffersPlain(&l) }))
 	}
 	return i
 }

@@ -72,7 +72,7 @@ func build(c *inventory.Cluster, n *inventory.Node, exporterImage string, last *
 	if last != nil && semantic.Equal(&last.inputs, &in) {
 		return last, nil
 	}
-	if err := cmp.Or(jmxexporter.CheckImage(kc, exporterImage), validate(kc, n.Spec), desired.CheckAliases(kc, n.Spec), desired.CheckAdoption(kc, n.Spec, n.Leaving)); err != nil {
+	if err := cmp.Or(jmxexporter.CheckImage(kc, exporterImage), validate(kc, n.Spec), desired.CheckPlainSecrets(kc), desired.CheckAliases(kc, n.Spec), desired.CheckAdoption(kc, n.Spec, n.Leaving)); err != nil {
 		return nil, err
 	}
 	pod, err := desired.Pod(kc, n.Spec, in.Pod)
@@ -95,7 +95,7 @@ func build(c *inventory.Cluster, n *inventory.Node, exporterImage string, last *
 
 func inputsOf(c *inventory.Cluster, n *inventory.Node) inputs {
 	volumes, pod := n.NextVolumes(), desired.PodInput{ClusterID: c.ClusterID}
-	pod.CredentialsVersion = c.RemoteCredentials.Version
+	pod.CredentialsVersion, pod.PlainRevision = c.RemoteCredentials.Version, c.PlainRevision
 	if c.IsInitialVoter(n) {
 		pod.InitialControllers = c.InitialControllers
 	}

@@ -24,6 +24,8 @@ import (
 //  3. The controllers restart again, and deny whatever no ACL allows.
 //  4. A user gives each client its own ACLs, and approves the deletion of the allow-all ACLs.
 //
+// spec.authorization.allowAll keeps or recreates the allow-all ACLs. Its stage is stored first, so that they never outlast the setting.
+//
 // Under an authorizer without ACLs, those in the metadata log are dormant, and cannot be changed.
 func (p Pass) Authorize(ctx context.Context) error {
 	if !p.mayChange() || !p.Established {
@@ -39,11 +41,13 @@ func (p Pass) Authorize(ctx context.Context) error {
 	if desired.IgnoresACLs(p.Resource) || p.Any(func(n *snapshot.Node) bool { return n.Controller && p.AwaitsAuthorizer(n) }) {
 		return nil
 	}
-	return p.grantCruiseControl(ctx)
+	if next == inventory.AuthorizerOpened && desired.AllowsAll(p.Resource) {
+		err = p.grant(ctx, everyone, AllowAllACLs())
+	}
+	return errors.Join(err, p.grant(ctx, desired.CruiseControlUser, cruiseControlACLs(p.Resource)))
 }
 
 func (p Pass) advanceAuthorizer(ctx context.Context) (inventory.AuthorizerStage, error) {
-	isApproved := p.Resource.Spec.Authorization != nil && p.Resource.Spec.Authorization.RemoveTransitionRules && !desired.IgnoresACLs(p.Resource)
 	switch stage, adoption := p.Authorizer, p.Resource.Spec.Adoption; {
 	case stage == inventory.AuthorizerAbsent && adoption != nil && adoption.ACLsEnforced: // the user has corrected it, and its ACLs will do
 		return inventory.AuthorizerPrepared, nil
@@ -58,10 +62,13 @@ func (p Pass) advanceAuthorizer(ctx context.Context) (inventory.AuthorizerStage,
 		return inventory.AuthorizerPrepared, nil
 	case stage == inventory.AuthorizerPrepared && p.allRun(func(n *snapshot.Node) bool { return n.Sets(desired.AuthorizerProperty) }):
 		return inventory.AuthorizerAllowsAll, nil
-	case stage == inventory.AuthorizerAllowsAll && isApproved && p.allRun(func(n *snapshot.Node) bool { return !n.Sets(desired.OpenProperty) && !p.AwaitsAuthorizer(n) }):
+	case stage.RunsEverywhere() && desired.AllowsAll(p.Resource):
+		return inventory.AuthorizerOpened, nil
+	case p.mayEnforce():
 		if isCurrent, err := p.API.IsSpecCurrent(ctx); !isCurrent {
 			return stage, err // this cannot be undone, and the approval may just have been withdrawn
 		}
+		delete(p.Memory.verified, "acls/"+everyone)
 		if err := p.Admin.DeleteACLs(ctx, AllowAllACLs()); err != nil {
 			return stage, fmt.Errorf("deleting the allow-all ACLs: %w", err)
 		}
@@ -69,6 +76,14 @@ func (p Pass) advanceAuthorizer(ctx context.Context) (inventory.AuthorizerStage,
 		return inventory.AuthorizerEnforced, nil
 	}
 	return p.Authorizer, nil
+}
+
+// mayEnforce reports whether the allow-all ACLs are to be deleted now, given that allowAll is unset.
+func (p Pass) mayEnforce() bool {
+	spec := p.Resource.Spec.Authorization
+	isApproved := p.Authorizer == inventory.AuthorizerOpened || p.Authorizer == inventory.AuthorizerAllowsAll && spec != nil && spec.RemoveTransitionRules
+	return isApproved && !desired.IgnoresACLs(p.Resource) &&
+		p.allRun(func(n *snapshot.Node) bool { return !n.Sets(desired.OpenProperty) && !p.AwaitsAuthorizer(n) })
 }
 
 // checkAdoptedACLs distrusts the claim that an adopted cluster was open if it has ACLs. Allow-all ACLs would outlast a revert.
@@ -90,6 +105,9 @@ func (p Pass) allRun(with func(*snapshot.Node) bool) bool {
 	return !p.Any(func(n *snapshot.Node) bool { return (n.Pod != nil || n.Config != nil && n.NeedsPod()) && !with(n) })
 }
 
+// everyone is the user in an ACL that matches all principals.
+const everyone = "*"
+
 // AllowAllACLs allow every principal every operation.
 func AllowAllACLs() (acls []kafka.ACL) {
 	for _, resource := range []kmsg.ACLResourceType{
@@ -100,7 +118,7 @@ func AllowAllACLs() (acls []kafka.ACL) {
 		if resource == kmsg.ACLResourceTypeCluster {
 			name = kafka.ClusterName
 		}
-		acls = append(acls, kafka.ACL{User: "*", Resource: resource, Name: name, Operation: kmsg.ACLOperationAll, Host: kafka.AnyHost})
+		acls = append(acls, kafka.ACL{User: everyone, Resource: resource, Name: name, Operation: kmsg.ACLOperationAll, Host: kafka.AnyHost})
 	}
 	return acls
 }
@@ -123,26 +141,25 @@ func cruiseControlACLs(kc *v1beta1.KafkaCluster) (acls []kafka.ACL) {
 	return acls
 }
 
-// grantCruiseControl also deletes the ACLs of a Cruise Control that has left the spec.
-func (p Pass) grantCruiseControl(ctx context.Context) error {
-	const what = "acls/cruise-control"
-	wanted := cruiseControlACLs(p.Resource)
+// grant gives a user these ACLs and deletes its others. Those for everyone stay, because administrators create them too.
+func (p Pass) grant(ctx context.Context, user string, wanted []kafka.ACL) error {
+	what := "acls/" + user
 	if p.Memory.verified.Has(what, fmt.Sprint(wanted), p.Now) {
 		return nil
 	}
-	users, err := p.Admin.Users(ctx, desired.CruiseControlUser)
+	users, err := p.Admin.Users(ctx, user)
 	if errors.Is(err, kafka.ErrNoAuthorizer) || errors.Is(err, kafka.ErrUnreachable) {
 		return nil // no broker serves yet, or this one is about to get its authorizer
 	}
-	has := users[desired.CruiseControlUser].ACLs
+	has := users[user].ACLs
 	if missing := without(wanted, has); err == nil && len(missing) > 0 {
 		err = p.Admin.CreateACLs(ctx, missing)
 	}
-	if surplus := without(has, wanted); err == nil && len(surplus) > 0 {
+	if surplus := without(has, wanted); err == nil && len(surplus) > 0 && user != everyone {
 		err = p.Admin.DeleteACLs(ctx, surplus)
 	}
 	if err != nil {
-		return fmt.Errorf("setting the ACLs of Cruise Control: %w", err)
+		return fmt.Errorf("setting the ACLs of User:%s: %w", user, err)
 	}
 	p.Memory.verified.Set(what, fmt.Sprint(wanted), p.Now)
 	return nil

@@ -131,6 +131,8 @@ type Memory struct {
 	usesExporter reconcile.Kept[bool]
 	sources      map[string]source
 	outdated     reconcile.Timer[string]
+	// plainRevision is that of the logins Secret.
+	plainRevision int
 }
 
 // NewMemory returns an empty memory.

@@ -30,6 +30,11 @@ func CustomAuthorizerIn(data map[string]string) string {
 	return ""
 }
 
+// AllowsAll reports whether the spec allows every client everything.
+func AllowsAll(kc *v1beta1.KafkaCluster) bool {
+	return kc.Spec.Authorization != nil && kc.Spec.Authorization.AllowAll
+}
+
 // IgnoresACLs reports whether the spec's authorizer neither stores nor enforces ACLs.
 func IgnoresACLs(kc *v1beta1.KafkaCluster) bool {
 	return CustomAuthorizer(kc) != "" && !kc.Spec.Authorization.Authorizer.SupportsACLs

@@ -35,7 +35,7 @@ func hasGivenLogin(l *v1beta1.Listener) bool {
 }
 
 func readsLogins(kc *v1beta1.KafkaCluster, node *Node) bool {
-	return node.IsBroker() && len(GivenLogins(kc)) > 0
+	return node.IsBroker() && len(GivenLogins(kc)) > 0 || readsPlainUsers(kc, node)
 }
 
 // DefaultLogin returns the JAAS configuration for a listener that needs no options, or whose options are not available
@@ -103,6 +103,9 @@ func providerProperties(kc *v1beta1.KafkaCluster, node *Node) []properties.Prope
 	}
 	if readsLogins(kc, node) {
 		paths, origin = append(paths, loginsPath), "spec.listeners[].authentication.custom"
+	}
+	if readsPlainUsers(kc, node) {
+		origin = authenticationOrigin
 	}
 	if len(paths) == 0 {
 		return nil

@@ -127,7 +127,7 @@ func (l *listener) securityProperties(kc *v1beta1.KafkaCluster, node *Node) []pr
 	}
 	switch l.authentication() {
 	case v1beta1.AuthenticationSCRAM:
-		all = append(all, scramProperties(prefix)...)
+		all = append(all, scramProperties(prefix, l.client)...)
 	case v1beta1.AuthenticationOAuth:
 		all = append(all, oauthProperties(prefix, l.client)...)
 	case v1beta1.AuthenticationCustom:
@@ -201,13 +201,19 @@ func oauthProperties(prefix string, client *v1beta1.Listener) []properties.Prope
 
 // scramProperties enable both SCRAM mechanisms. A user has a password for each, so one can be rotated while the other
 // is in use.
-func scramProperties(prefix string) []properties.Property {
+func scramProperties(prefix string, client *v1beta1.Listener) []properties.Property {
 	const origin, login = authenticationOrigin, "org.apache.kafka.common.security.scram.ScramLoginModule required;"
-	return []properties.Property{
-		own(prefix+"sasl.enabled.mechanisms", "SCRAM-SHA-512,SCRAM-SHA-256", origin),
+	mechanisms := "SCRAM-SHA-512,SCRAM-SHA-256"
+	var all []properties.Property
+	if OffersPlain(client) {
+		mechanisms += ",PLAIN"
+		all = append(all, own(prefix+"plain.sasl.jaas.config", loginIn(PlainFile(client)), origin))
+	}
+	return append(all,
+		own(prefix+"sasl.enabled.mechanisms", mechanisms, origin),
 		own(prefix+"scram-sha-512.sasl.jaas.config", login, origin),
 		own(prefix+"scram-sha-256.sasl.jaas.config", login, origin),
-	}
+	)
 }
 
 // loginPeriod is the SASL re-authentication interval. Without it, a deleted user's connections would stay open

@@ -157,6 +157,7 @@ const (
 	AuthorizerPrepared  AuthorizerStage = "RulesWritten"    // the allow-all ACLs exist
 	AuthorizerAllowsAll AuthorizerStage = "EverybodyMayAll" // all nodes run the authorizer
 	AuthorizerEnforced  AuthorizerStage = "Enforced"        // the allow-all ACLs are gone
+	AuthorizerOpened    AuthorizerStage = "AllowAll"        // they may exist because of allowAll; unsetting it leads back to AuthorizerEnforced
 )
 
 // findAuthorizer returns the latest stage on any PVC. If the annotations are lost, a cluster that enforces ACLs must not open again.
@@ -165,7 +166,7 @@ func (c *Cluster) findAuthorizer() AuthorizerStage {
 		return AuthorizerEnforced
 	}
 	stored := c.annotations(v1beta1.AnnotationAuthorizer)
-	for _, stage := range []AuthorizerStage{AuthorizerEnforced, AuthorizerAllowsAll, AuthorizerPrepared} {
+	for _, stage := range []AuthorizerStage{AuthorizerOpened, AuthorizerEnforced, AuthorizerAllowsAll, AuthorizerPrepared} {
 		if slices.Contains(stored, string(stage)) {
 			return stage
 		}
@@ -186,7 +187,7 @@ func (c *Cluster) findAuthorizer() AuthorizerStage {
 
 // RunsEverywhere reports whether all nodes have the authorizer.
 func (s AuthorizerStage) RunsEverywhere() bool {
-	return s == AuthorizerEnforced || s == AuthorizerAllowsAll
+	return s == AuthorizerEnforced || s == AuthorizerAllowsAll || s == AuthorizerOpened
 }
 
 func (s AuthorizerStage) phaseOf(n *Node) desired.AuthorizerPhase {

@@ -45,6 +45,8 @@ type Cluster struct {
 	// Tiering is nil until a broker has served with spec.tieredStorage. Before that, no record can be in remote storage.
 	Tiering           *Tiering
 	RemoteCredentials desired.RemoteCredentials
+	// PlainRevision counts the changes to the listeners' PLAIN users.
+	PlainRevision int
 	// shared are the objects that belong to no node.
 	shared map[objectKey]reconcile.Object
 }
@@ -85,6 +87,7 @@ func (cache *Cache) Take(kc *v1beta1.KafkaCluster, objects []reconcile.Object) *
 	}
 	c.BrokerAddresses, c.ControllerAddresses = c.addresses(IsBroker, cluster.ReplicationPort), c.addresses(IsController, desired.ControllerPort)
 	c.readTiering()
+	c.readPlainRevision()
 	cache.last.Store(c)
 	return c
 }

@@ -11,6 +11,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/authority"
+	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/quorum"
@@ -194,12 +195,18 @@ func (r *report) checkOpenListeners() verdict {
 }
 
 func (r *report) checkAuthorizer() verdict {
+	if r.Authorizer.RunsEverywhere() && desired.AllowsAll(r.Resource) {
+		return verdict{"EverybodyAllowed", "every client may do anything, because spec.authorization.allowAll is set: see docs/hardening.md"}
+	}
 	switch r.Authorizer {
 	case inventory.AuthorizerEnforced:
 		return verdict{}
-	case inventory.AuthorizerAllowsAll:
+	case inventory.AuthorizerAllowsAll, inventory.AuthorizerOpened:
 		if r.AreACLsDormant() {
 			return verdict{}
+		}
+		if r.Authorizer == inventory.AuthorizerOpened {
+			return verdict{"EverybodyAllowed", "the allow-all ACLs have not been deleted yet" + r.pauseHint()}
 		}
 		return verdict{"EverybodyAllowed", "allow-all ACLs exist, because this cluster ran without authorization before: see docs/authorization.md for who needs them, then set spec.authorization.removeTransitionRules to true"}
 	}

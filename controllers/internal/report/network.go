@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/networkpolicy"
@@ -60,6 +61,19 @@ func policyWarnings(kc *v1beta1.KafkaCluster) (warnings []string) {
 	}
 	if !networkpolicy.IsEnabled(kc) && kc.Spec.NetworkPolicies.Egress {
 		warnings = append(warnings, "networkPolicies.egress"+disabled)
+	}
+	return warnings
+}
+
+// plaintextWarnings names the risks that allowWithoutTLS has accepted.
+func plaintextWarnings(kc *v1beta1.KafkaCluster) (warnings []string) {
+	for _, l := range kc.Spec.Listeners {
+		if !cluster.IsEncrypted(l) && desired.OffersPlain(&l) {
+			warnings = append(warnings, "listener "+l.Name+" receives PLAIN passwords without TLS: see docs/hardening.md")
+		}
+		if !cluster.IsEncrypted(l) && l.External != nil {
+			warnings = append(warnings, "listener "+l.Name+" is exposed outside Kubernetes without TLS: see docs/hardening.md")
+		}
 	}
 	return warnings
 }

@@ -57,7 +57,8 @@ func Warnings(c *snapshot.Cluster) (warnings []string) {
 			ofNodes.add(n, "its podTemplate replaces the command, so it can lead with an empty log after it has lost a volume: remove the command")
 		}
 	}
-	return slices.Concat(warnings, hiddenSources(c), policyWarnings(c.Resource), desired.CruiseControlWarnings(c.Resource), versionWarnings(c), ofNodes.texts())
+	return slices.Concat(warnings, hiddenSources(c), policyWarnings(c.Resource), desired.CruiseControlWarnings(c.Resource), versionWarnings(c), ofNodes.texts(),
+		plaintextWarnings(c.Resource)) // last, because they are deliberate
 }
 
 // remarks has the nodes that each text is about, so that it is reported only once.

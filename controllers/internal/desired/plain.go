@@ -1,0 +1,42 @@
+package desired
+
+import (
+	"fmt"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+)
+
+const (
+	// AnnotationPlainRevision counts the changes to PLAIN users. It is written with the users to the logins Secret, and then to the
+	// controllers' PVCs, because blueprints depend on it and Secrets are not watched. A hash would help to guess a weak password.
+	AnnotationPlainRevision = "kafka.koperator.dev/plain-users-revision"
+	// plainRevisionVariable makes the revision part of the intent, because Kafka reads the users only at startup.
+	plainRevisionVariable = "PLAIN_USERS_REVISION"
+)
+
+// OffersPlain reports whether a listener offers PLAIN in addition to SCRAM.
+func OffersPlain(l *v1beta1.Listener) bool {
+	return l.Authentication != nil && l.Authentication.Plain != nil
+}
+
+// PlainListeners are the listeners that offer PLAIN in addition to SCRAM.
+func PlainListeners(kc *v1beta1.KafkaCluster) []*v1beta1.Listener {
+	return listenersWith(kc, OffersPlain)
+}
+
+// PlainFile is the key of a listener's PLAIN users in the logins Secret. The suffix keeps a former custom login module out of it.
+func PlainFile(l *v1beta1.Listener) string { return l.Name + ".plain" }
+
+func readsPlainUsers(kc *v1beta1.KafkaCluster, node *Node) bool {
+	return node.IsBroker() && len(PlainListeners(kc)) > 0
+}
+
+// CheckPlainSecrets keeps brokers from mounting the user's own Secret, whose content would reach them unchecked.
+func CheckPlainSecrets(kc *v1beta1.KafkaCluster) error {
+	for _, l := range PlainListeners(kc) {
+		if name := l.Authentication.Plain.SecretName; name == LoginsSecretName(kc.Name) {
+			return fmt.Errorf("listener %s: Koperator needs the name %s for its own Secret: give yours another one", l.Name, name)
+		}
+	}
+	return nil
+}
