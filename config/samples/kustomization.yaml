@@ -3,6 +3,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - aks.yaml
+- connect.yaml
 - cruise-control.yaml
 - development.yaml
 - different-broker.yaml
@@ -22,6 +23,7 @@ resources:
 - production.yaml
 - rebalancing.yaml
 - small.yaml
+- streams.yaml
 - tiered-storage-azure.yaml
 - tiered-storage-gcs.yaml
 - tiered-storage-s3.yaml

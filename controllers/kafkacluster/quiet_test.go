@@ -85,7 +85,11 @@ func (w *world) mustSettleQuietly(spec v1beta1.KafkaClusterSpec) {
 	w.Clock.Step(whileIdle)
 	w.passUntilIdle("orders")
 
-	w.RequireQuiet("orders", v1beta1.ConditionQuorumRecommended, v1beta1.ConditionWellSpread) // this world has one worker
+	mayBeFalse := []string{v1beta1.ConditionQuorumRecommended, v1beta1.ConditionWellSpread} // this world has one worker
+	if spec.Authorization != nil && spec.Authorization.AllowAll {
+		mayBeFalse = append(mayBeFalse, v1beta1.ConditionAuthorizationEnforced)
+	}
+	w.RequireQuiet("orders", mayBeFalse...)
 	if ready := w.condition("orders", v1beta1.ConditionReady); ready.Status != metav1.ConditionTrue {
 		w.Errorf("the cluster is not ready: %+v", ready)
 	}

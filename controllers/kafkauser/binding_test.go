@@ -190,3 +190,11 @@ func TestPKCS12(t *testing.T) {
 		t.Errorf("the trust store has %d certificates, %v", len(trusted), err)
 	}
 }
+
+func TestListenerOfPlainUser(t *testing.T) {
+	listeners := bindingCluster.DeepCopy().Spec.Listeners[:2]
+	listeners[1].Authentication.Plain = &v1beta1.PlainAuthentication{}
+	if got := listenerOf(v1beta1.UserAuthentication{Type: v1beta1.AuthenticationNone, Principal: "alice"}, listeners); got != 1 {
+		t.Errorf("got listener %d", got)
+	}
+}

@@ -53,3 +53,7 @@ disruptionBudgets: true
 
 # Installs ValidatingAdmissionPolicies that reject invalid Kafka properties, shrinking volumes and changed StorageClasses.
 admissionPolicy: true
+
+crds:
+  # Set to false alongside Strimzi, to remove the category kafka and the short names kc, kt and ku, which it uses too.
+  sharedNames: true

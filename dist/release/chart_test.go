@@ -81,8 +81,10 @@ programs:
 monitoring: {prometheus: true, labels: {release: prometheus}}
 networkPolicies: {ingress: false}
 admissionPolicy: false
+crds: {sharedNames: false}
 `)
 	for key, parts := range map[string][]string{
+		"CustomResourceDefinition//kafkaclusters.kafka.koperator.dev": {"categories:[koperator]", "shortNames:[kopc]"},
 		"Deployment/ops/broker-manager": {
 			"image:example.com:5000/team/broker-manager:mine ", "imagePullSecrets:[map[name:login]]", "replicas:0",
 			"resources:map[limits:map[memory:2Gi]]", "--leader-elect", "--tls-cert-dir=/certificate --zap-log-level=debug]",

@@ -29,3 +29,18 @@ func TestLoginPattern(t *testing.T) {
 		}
 	}
 }
+
+func TestReservedUsers(t *testing.T) {
+	t.Parallel()
+	for options, want := range map[string]bool{
+		`a=b "user_ koperator-admin"="x"`:  true,
+		`'user_\40koperator-node' = x`:     true,
+		`"\165ser_ koperator-node"=x`:      true,
+		`user_a="user_ b" "user_c d"="\\"`: false,
+		`"user_CORP\\alice"="'user_ a'=b"`: false,
+	} {
+		if got := hasReservedUser("a.Login required " + options + ";"); got != want {
+			t.Errorf("%s: got %t", options, got)
+		}
+	}
+}

@@ -46,8 +46,10 @@ type source struct {
 	content, problem string
 }
 
+// errSkipped accompanies content that is usable, but incomplete.
+var errSkipped = errors.New("skipped")
+
 // read reads something that a listener needs, at most every few minutes. If that fails, it returns the last content from the same place.
-// fetch returns both content and an error if a part is usable.
 func (c *copier) read(l *v1beta1.Listener, what, from string, fetch func() (string, error)) string {
 	key := what + "/" + l.Name
 	known := c.Memory.sources[key]
@@ -57,7 +59,7 @@ func (c *copier) read(l *v1beta1.Listener, what, from string, fetch func() (stri
 	if left := known.expires.Sub(c.Now); left <= 0 || left > SourceInterval { // more is left if the clock was set back
 		if content, err := fetch(); err == nil {
 			known = source{from, c.Now.Add(SourceInterval), content, ""}
-		} else if content != "" {
+		} else if errors.Is(err, errSkipped) {
 			known = source{from, c.Now.Add(retryInterval), content, fmt.Sprintf("listener %s: %v", l.Name, err)}
 		} else {
 			known = source{from, c.Now.Add(retryInterval), known.content, fmt.Sprintf("listener %s gets no new %s: %v", l.Name, what, err)}

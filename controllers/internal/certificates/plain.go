@@ -26,7 +26,7 @@ func (c *copier) readPlainUsers(ctx context.Context, name string) (string, error
 	}
 	jaas, skipped := plainusers.JAAS(data)
 	if len(skipped) > 0 {
-		return jaas, fmt.Errorf("these users of Secret %s cannot authenticate: %s", name, strings.Join(skipped, ", "))
+		return jaas, fmt.Errorf("%w these PLAIN users of Secret %s: %s", errSkipped, name, strings.Join(skipped, ", "))
 	}
 	return jaas, nil
 }

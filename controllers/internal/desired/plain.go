@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 const (
@@ -34,7 +35,7 @@ func readsPlainUsers(kc *v1beta1.KafkaCluster, node *Node) bool {
 // CheckPlainSecrets keeps brokers from mounting the user's own Secret, whose content would reach them unchecked.
 func CheckPlainSecrets(kc *v1beta1.KafkaCluster) error {
 	for _, l := range PlainListeners(kc) {
-		if name := l.Authentication.Plain.SecretName; name == LoginsSecretName(kc.Name) {
+		if name := l.Authentication.Plain.SecretName; name == cluster.LoginsSecretName(kc.Name) {
 			return fmt.Errorf("listener %s: Koperator needs the name %s for its own Secret: give yours another one", l.Name, name)
 		}
 	}

@@ -26,6 +26,12 @@
     {{- if eq $kind "CustomResourceDefinition" }}
       {{- /* Deleting a CRD deletes every Kafka cluster, so no value changes this. */}}
       {{- $_ := set $object.metadata.annotations "helm.sh/resource-policy" "keep" }}
+      {{- /* An upgrade with --reuse-values lacks crds. */}}
+      {{- if eq ($.Values.crds).sharedNames false }}
+        {{- $names := $object.spec.names }}
+        {{- $_ := set $names "categories" (without $names.categories "kafka") }}
+        {{- $_ := set $names "shortNames" (without $names.shortNames "kc" "kt" "ku") }}
+      {{- end }}
     {{- else if eq $kind "Deployment" }}
       {{- include "koperator.changeDeployment" (dict "spec" $object.spec "program" $program "Values" $.Values) }}
     {{- else if and (eq $file "prometheus") $.Values.monitoring.labels }}

@@ -1,0 +1,116 @@
+package kafkacluster
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/certificates"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
+	"koperator.dev/koperator/internal/testenv"
+)
+
+func (w *world) withPlainUsers(secret string) (*v1beta1.KafkaCluster, *corev1.Secret) {
+	w.Helper()
+	kc := w.orders()
+	kc.Spec.Listeners[0].TLS = &v1beta1.ListenerTLS{Enabled: new(false)}
+	kc.Spec.Listeners[0].Authentication = &v1beta1.ListenerAuthentication{
+		Type: v1beta1.AuthenticationSCRAM, Plain: &v1beta1.PlainAuthentication{SecretName: secret, AllowWithoutTLS: true},
+	}
+	users := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: secret, Namespace: w.Namespace}, StringData: map[string]string{"alice": "a", "bob": "b"}}
+	w.Must(w.Client.Create(w, users))
+	return kc, users
+}
+
+func TestPlainUsers(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc, users := w.withPlainUsers("users")
+	w.start(kc)
+	give := func(data map[string]string) {
+		users.Data, users.StringData = nil, data
+		w.Must(w.Client.Update(w, users))
+	}
+	expect := func(options, problem string, restarts bool) {
+		t.Helper()
+		w.Clock.Step(certificates.SourceInterval)
+		w.pass("orders")
+		w.restart()
+		w.pass("orders")
+		if got := string(testenv.Get(w.World, "orders-logins", &corev1.Secret{}).Data["internal.plain"]); !strings.HasSuffix(got, "required "+options+";") {
+			t.Errorf("the brokers have %s, want %s", got, options)
+		}
+		if c := w.condition("orders", v1beta1.ConditionListenersReady); (c.Message == "") != (problem == "") || !strings.Contains(c.Message, problem) {
+			t.Errorf("got %q, want %q", c.Message, problem)
+		}
+		if c := w.condition("orders", v1beta1.ConditionConfigurationApplied); strings.Contains(c.Message, "the PLAIN users changed") != restarts {
+			t.Fatalf("got %q, want restarts: %t", c.Message, restarts)
+		}
+	}
+	const both = `user_alice="a" user_bob="b"`
+	expect(both, "", false)
+	if got := w.file("orders-100")["listener.name.internal.sasl.enabled.mechanisms"]; got != "SCRAM-SHA-512,SCRAM-SHA-256,PLAIN" {
+		t.Errorf("got the mechanisms %s", got)
+	}
+	if c := w.condition("orders", v1beta1.ConditionSpecAccepted); strings.Count(c.Message, "PLAIN passwords without TLS") != 1 {
+		t.Errorf("got %q, want one warning", c.Message)
+	}
+	give(map[string]string{"username": "carol", "password": "c"})
+	expect(both, "use each username as a key", false)
+
+	give(map[string]string{"alice": "a", "payments.billing": "c"})
+	expect(`user_alice="a"`, "payments.billing (names of the form", true)
+	if order := w.roll(); !slices.Equal(order, []string{"orders-100", "orders-101", "orders-102"}) {
+		t.Errorf("restarted %v", order)
+	}
+	expect(`user_alice="a"`, "payments.billing", false)
+
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-logins", &corev1.Secret{})))
+	give(map[string]string{"alice": "new"})
+	expect(`user_alice="new"`, "", true)
+}
+
+func TestPlainUsersAreNeverMountedUnchecked(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc, users := w.withPlainUsers("orders-logins")
+	w.create(kc)
+	w.pass("orders")
+	w.pass("orders")
+	if c := w.condition("orders", v1beta1.ConditionSpecAccepted); !strings.Contains(c.Message, "needs the name orders-logins") || len(w.pods()) > 0 {
+		t.Errorf("got %q and %d Pods", c.Message, len(w.pods()))
+	}
+	if testenv.Get(w.World, users.Name, &corev1.Secret{}).ResourceVersion != users.ResourceVersion {
+		t.Error("the user's Secret was changed")
+	}
+}
+
+func TestAllowAll(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	public := kafka.ACL{User: "*", Resource: kmsg.ACLResourceTypeTopic, Name: "public", Operation: kmsg.ACLOperationRead, Host: kafka.AnyHost}
+	w.kafka.Edit(func(s *kafkafake.State) { w.Must(s.Users.Create([]kafka.ACL{public})) })
+	for i, spec := range []v1beta1.Authorization{{AllowAll: true}, {}, {AllowAll: true, RemoveTransitionRules: true}, {}} {
+		if i == 3 {
+			w.restart()
+		}
+		w.edit("orders", func(s *v1beta1.KafkaClusterSpec) { s.Authorization = &spec })
+		w.passUntilIdle("orders")
+		c := w.condition("orders", v1beta1.ConditionAuthorizationEnforced)
+		if w.everybodyMayWrite() != spec.AllowAll || (c.Status == metav1.ConditionFalse) != spec.AllowAll || w.Cluster("orders").Status.Summary.Rollout != "" {
+			t.Errorf("step %d: open is %t, with %+v", i, w.everybodyMayWrite(), c)
+		}
+	}
+	w.kafka.Edit(func(s *kafkafake.State) {
+		if !s.Users.May("*", public.Operation, public.Resource, public.Name) {
+			t.Error("an administrator's ACL was deleted")
+		}
+	})
+}
