@@ -53,6 +53,7 @@ nav:
     - Security model: security.md
     - TLS certificates: tls.md
     - Authorization: authorization.md
+    - Securing an open cluster: hardening.md
     - Network policies and meshes: network-policies.md
 - Operations:
   - Rolling restarts and drains: rolling-restarts.md
