@@ -11,7 +11,7 @@ $(BIN)/traefik-%/bin/traefik:
 ##@ Test it at length
 
 # The parts of test-full. Each takes less than an hour and runs alone.
-PARTS := unit race security kafka cert-manager kubernetes e2e busy rebalancing tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle full-volumes brake model fleet migration adoption recovery mishaps chaos quick-start helm olm upgrade first-format
+PARTS := unit race security kafka cert-manager kubernetes e2e busy rebalancing tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle full-volumes brake model fleet hardening connect migration adoption recovery mishaps chaos quick-start helm olm upgrade first-format
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
 
 .PHONY: test-full
@@ -95,6 +95,10 @@ full-model: # The stories of the simulation, with the real Kafka.
 	$(call full_e2e,TestModel)
 full-fleet: # Nine busy brokers restart, and their Kubernetes nodes are drained.
 	$(call full_e2e,TestFleet)
+full-hardening: # The development sample, and the way from an open cluster to TLS and ACLs.
+	$(call full_e2e,TestDevelopment|TestHardening)
+full-connect: old-kafka # The samples for Kafka Connect and Kafka Streams.
+	$(call full_e2e,TestConnectAndStreams,E2E_TARS=$(OLD_KAFKA_TAR))
 full-migration: # Fuzzed manifests are translated, and translated clusters become Ready.
 	$(GO_TEST) -run '^$$' -fuzz FuzzTranslate -fuzztime 30s -fuzzminimizetime 10x ./cmd/koperator/internal/migrate
 	$(call full_e2e,TestMigration)

@@ -59,7 +59,7 @@
   </dependencyManagement>
 
   <profiles>
-    <!-- Only this version has MirrorMaker 2, so the image that most tests load stays small. -->
+    <!-- Only this version has Connect, MirrorMaker 2 and Streams, so the image that most tests load stays small. -->
     <profile>
       <id>mirror-maker</id>
       <activation>
@@ -72,6 +72,16 @@
         <dependency>
           <groupId>org.apache.kafka</groupId>
           <artifactId>connect-mirror</artifactId>
+          <version>${kafka.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>connect-file</artifactId>
+          <version>${kafka.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka-streams-examples</artifactId>
           <version>${kafka.version}</version>
         </dependency>
       </dependencies>
