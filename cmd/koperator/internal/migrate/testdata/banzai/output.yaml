@@ -95,6 +95,7 @@ spec:
     id: 1
   rackAwareness:
     nodeLabel: topology.kubernetes.io/zone
+  rebalancing: {}
   version: 4.4.0
 ---
 apiVersion: kafka.koperator.dev/v1beta1

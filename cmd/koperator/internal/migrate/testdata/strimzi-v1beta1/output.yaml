@@ -32,6 +32,10 @@ spec:
       type: None
     name: tls
     port: 9093
+  - authentication:
+      type: TLS
+    name: mtls-9095
+    port: 9095
   nodeGroups:
   - ids:
     - 0

@@ -23,6 +23,7 @@ spec:
       type: SCRAM
     name: scram
     port: 9094
+  metadataVersion: "4.3"
   nodeGroups:
   - ids:
     - 0
@@ -69,6 +70,7 @@ spec:
       size: 20Gi
   rackAwareness:
     nodeLabel: topology.kubernetes.io/zone
+  rebalancing: {}
   version: 4.3.1
 ---
 apiVersion: kafka.koperator.dev/v1beta1
