@@ -199,7 +199,8 @@ type inspector struct {
 	// short are the partitions that had fewer in-sync replicas than min.insync.replicas, which is 2.
 	short map[string]time.Time
 	// fewest is the smallest number of in-sync replicas of a partition.
-	fewest int
+	fewest   int
+	laggards laggards
 }
 
 func inspect(ctx context.Context, cl *kgo.Client) *inspector {
@@ -224,9 +225,11 @@ func (in *inspector) look(ctx context.Context, cl *kgo.Client) {
 	defer in.mu.Unlock()
 	if err != nil {
 		in.unanswered++
+		in.laggards.inSyncSince = nil // a broker may restart unseen
 		return
 	}
 	in.looks++
+	in.laggards.observe(metadata)
 	for _, topic := range metadata.Topics {
 		for _, p := range topic.Partitions {
 			if len(p.Replicas) < 3 {

@@ -102,12 +102,15 @@ func (cu *customers) endHot(t *testing.T, s *stream) {
 	t.Logf("%s: %d records acknowledged, of which %d expired unread; the slowest took %s", s.topic, s.count(), s.reader.countExpired(), seconds(s.takeWorst()))
 }
 
-// waitWritable is waitFor, but ends the test as soon as a write has failed or a partition has been below its minimum ISR.
+// waitWritable is waitFor, but ends the test as soon as a write fails, a partition is below its minimum ISR, or an in-sync replica is held back.
 func (cu *customers) waitWritable(t *testing.T, limit time.Duration, what string, see look) time.Duration {
 	t.Helper()
 	return waitFor(t, limit, what, func(ctx context.Context) (string, bool) {
 		if partitions := cu.inspector.belowMinISR(); len(partitions) > 0 {
 			t.Fatalf("waiting for %s: below min.insync.replicas: %q", what, partitions)
+		}
+		if replicas := cu.inspector.heldBack(); len(replicas) > 0 {
+			t.Fatalf("waiting for %s: dropped from the ISR while their brokers were up: %q", what, replicas)
 		}
 		for _, s := range cu.streams {
 			if err := s.failure(); err != nil {
