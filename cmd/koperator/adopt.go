@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/client-go/discovery"
 
 	"koperator.dev/koperator/cmd/koperator/internal/adopt"
 	"koperator.dev/koperator/cmd/koperator/internal/crdcheck"
@@ -68,7 +69,11 @@ func (a *adoption) run(command *cobra.Command, k *kubernetes, name string) (err 
 	if err != nil {
 		return err
 	}
-	a.Name, a.Namespace = name, c.namespace
+	apis, err := discovery.NewDiscoveryClientForConfig(c.config)
+	if err != nil {
+		return err
+	}
+	a.Name, a.Namespace, a.Discover = name, c.namespace, apis.ServerPreferredResources
 	a.Migrate = migrate.Options{Validate: crdcheck.New(ctx), TopicObjectName: generatedName}
 	a.Client, a.Exec, a.Clock, a.Out = c.Client, c.exec, c.clock, command.OutOrStdout()
 	a.Log, a.Interval, a.Confirm = log, 250*time.Millisecond, func() bool { return a.yes || confirm(ctx, in, log) }

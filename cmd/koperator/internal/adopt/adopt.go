@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/clock"
@@ -32,7 +33,7 @@ type Options struct {
 	// Patch is a JSON merge patch for the KafkaCluster.
 	Patch   []byte
 	Migrate migrate.Options
-	// AllowSASLLockout lets a SCRAM listener lose its other mechanisms.
+	// AllowSASLLockout drops a SCRAM listener's other mechanisms.
 	AllowSASLLockout bool
 }
 
@@ -46,7 +47,9 @@ type Adopter struct {
 	procedure.Runner
 	Client client.Client
 	Exec   podReader
-	Clock  clock.PassiveClock
+	// Discover lists the API resources.
+	Discover func() ([]*metav1.APIResourceList, error)
+	Clock    clock.PassiveClock
 	// Out receives the manifests.
 	Out io.Writer
 }

@@ -31,6 +31,10 @@ func (f finder) findBanzai(ctx context.Context) (*source, error) {
 	s := &source{
 		resource: old, obstacles: banzaiObstacles(old, deployments.Items), propertiesFile: "/config/broker-config", home: "/opt/kafka",
 		companions: []string{f.name + "-cruisecontrol"}, bootstrap: []string{f.name + "-all-broker", f.name + "-headless"}, sharesInterBroker: true,
+		configField: "spec.clusterWideConfig",
+		enforcedConfig: func(file map[string]string) map[string]string {
+			return merged(file, configAt(old.Object, "spec", "readOnlyConfig"), configAt(old.Object, "spec", "clusterWideConfig"))
+		},
 		risks: []string{"The old operator must stay stopped while its KafkaCluster exists, or it starts a second Kafka on the volumes"},
 	}
 	if racks, _, _ := unstructured.NestedStringSlice(old.Object, "spec", "rackAwareness", "labels"); len(racks) == 1 {
@@ -44,20 +48,25 @@ func (f finder) findBanzai(ctx context.Context) (*source, error) {
 	}
 	s.userResources, err = f.listBanzai(ctx, "KafkaUser")
 	for _, o := range s.userResources {
-		if owner := metav1.GetControllerOf(&o); owner == nil || owner.UID != old.GetUID() { // not the brokers' or the operator's own
+		if owner := metav1.GetControllerOf(&o); o.GetNamespace() == f.ns.name && (owner == nil || owner.UID != old.GetUID()) { // not the brokers' or the operator's own
 			s.users = append(s.users, user{name: o.GetName(), principal: "CN=" + o.GetName()})
 		}
-		s.clientSecrets = append(s.clientSecrets, cmp.Or(textAt(o.Object, "spec", "secretName"), o.GetName()))
+		s.clientSecrets = append(s.clientSecrets, secretIn(o.GetNamespace(), cmp.Or(textAt(o.Object, "spec", "secretName"), o.GetName())))
 	}
 	return s, err
 }
 
+// listBanzai looks in all namespaces, because a resource can refer to a cluster in another one.
 func (f finder) listBanzai(ctx context.Context, kind string) ([]object, error) {
-	all, err := f.ns.listKind(ctx, banzaiGroup, kind)
+	all, err := f.ns.other(metav1.NamespaceAll).listKind(ctx, banzaiGroup, kind)
+	return referringTo(f.ns.name, f.name, all), err
+}
+
+func referringTo(namespace, cluster string, all []object) []object {
 	return filtered(all, func(o object) bool {
 		target, _, _ := unstructured.NestedStringMap(o.Object, "spec", "clusterRef")
-		return target["name"] == f.name && cmp.Or(target["namespace"], f.ns.name) == f.ns.name
-	}), err
+		return target["name"] == cluster && cmp.Or(target["namespace"], o.GetNamespace()) == namespace
+	})
 }
 
 func banzaiObstacles(old *object, deployments []appsv1.Deployment) (obstacles []string) {

@@ -38,7 +38,7 @@ func (f finder) findBitnami(ctx context.Context) (*source, error) {
 		if err != nil {
 			return nil, err
 		}
-		s.workloads = append(s.workloads, workload{Ref: ref{"apps/v1", "StatefulSet", set.Name}, Replicas: *set.Spec.Replicas, Pods: names})
+		s.workloads = append(s.workloads, workload{Ref: ref{"apps/v1", "StatefulSet", set.Name}, Replicas: *set.Spec.Replicas, Pods: names, ManagedFields: set.ManagedFields})
 		s.bootstrap = []string{strings.TrimSuffix(set.Name, "-"+role)}
 		s.obstacles = append(s.obstacles, retentionObstacles(&set)...)
 	}

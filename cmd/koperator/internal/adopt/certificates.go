@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
@@ -82,4 +83,15 @@ func (p *plan) clientCAsOf(l listener) *v1beta1.ClientCAs {
 	}
 	p.risk("Koperator does not renew existing client certificates: give each client a new KafkaUser before its certificate expires")
 	return &v1beta1.ClientCAs{SecretName: p.addSecret(l.newName()+"-client-ca", corev1.SecretTypeOpaque, map[string][]byte{"ca.crt": m.trusted})}
+}
+
+// checkTrust warns of listeners that lose their certificate, such as those with new addresses.
+func (p *plan) checkTrust() {
+	for _, old := range filtered(p.old.listenersOf(p.old.brokers()[0]), listener.isEncrypted) {
+		for _, l := range p.Cluster.Spec.Listeners {
+			if tls := ptr.Deref(l.TLS, v1beta1.ListenerTLS{}); (l.Port == old.port || l.Name == old.newName()) && ptr.Deref(tls.Enabled, true) && tls.Certificate == nil {
+				p.risk("Listener %s gets its certificate from the new cluster's CA: add that CA to its clients' trust stores, or set tls.certificate", l.Name)
+			}
+		}
+	}
 }

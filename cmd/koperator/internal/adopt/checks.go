@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/utils/ptr"
@@ -165,7 +166,10 @@ func (p *plan) checkAuthorization() {
 		return
 	}
 	p.change("The cluster has no authorizer. Koperator enables one with allow-all ACLs, in rolling restarts after the adoption: see docs/authorization.md")
-	if count := len(p.old.metadata.Access.ACLs); count > 0 {
+	restricts := func(acl metadatalog.ACL) bool { // a revert leaves Koperator's allow-all ACLs behind
+		return acl.Principal != "User:*" || acl.Permission != kmsg.ACLPermissionTypeAllow || acl.Operation != kmsg.ACLOperationAll
+	}
+	if count := len(filtered(slices.Collect(maps.Values(p.old.metadata.Access.ACLs)), restricts)); count > 0 {
 		p.risk("Kafka stores %d ACLs from an earlier authorizer. They take effect again, including any that deny", count)
 	}
 }
@@ -197,9 +201,9 @@ func (p *plan) checkDynamicConfig() {
 	})...)
 }
 
-func dynamicObstacles(image *metadatalog.Image, kc *v1beta1.KafkaCluster, breaks func(key, value string) bool) (obstacles []string) {
+func dynamicObstacles(stored dynamicConfig, kc *v1beta1.KafkaCluster, breaks func(key, value string) bool) (obstacles []string) {
 	check := func(id, bootstrap, entity string) {
-		config := image.BrokerConfig(id)
+		config := stored.BrokerConfig(id)
 		if keys := filtered(slices.Sorted(maps.Keys(config)), func(key string) bool { return breaks(key, config[key]) }); len(keys) > 0 {
 			obstacles = append(obstacles, fmt.Sprintf("dynamic configuration would break the nodes at their next start. Delete it: "+
 				"kafka-configs.sh %s HOST:PORT --alter --entity-type brokers %s --delete-config %s", bootstrap, entity, strings.Join(keys, ",")))
@@ -244,5 +248,23 @@ func (p *plan) checkPods() {
 		if spec.Affinity != nil && (spec.Affinity.PodAntiAffinity != nil || spec.Affinity.PodAffinity != nil) || len(spec.TopologySpreadConstraints) > 0 {
 			p.change("Koperator's own spreading replaces Pod affinities and spread constraints: add stricter rules to spec.podTemplate")
 		}
+	}
+}
+
+// checkKubectlNames warns if a command that is meant for another operator's resources can reach Koperator's.
+func (p *plan) checkKubectlNames() {
+	own, others := sets.New[string](), sets.New[string]()
+	for _, api := range p.old.apis {
+		for _, r := range api.APIResources {
+			if api.GroupVersion == v1beta1.GroupVersion.String() {
+				own.Insert(r.Categories...).Insert(r.ShortNames...)
+			} else {
+				others.Insert(r.Categories...).Insert(r.ShortNames...).Insert(r.Name, r.SingularName)
+			}
+		}
+	}
+	if shared := sets.List(own.Intersection(others)); len(shared) > 0 {
+		p.risk("Koperator shares kubectl names with another operator (%s), so kubectl delete %s --all can delete the new resources. "+
+			"Spell out API groups, or install without those names: see docs/install.md#alongside-strimzi", strings.Join(shared, ", "), shared[0])
 	}
 }

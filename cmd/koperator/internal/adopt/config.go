@@ -71,7 +71,7 @@ func (p *plan) configOf(n *node) v1beta1.Config {
 }
 
 // effective returns a node's static properties with their dynamic values, which Koperator would otherwise overwrite. It adds a
-// broker's own dynamic properties: that is how Strimzi applies an edit, and a new broker would otherwise lack, for example, the retention.
+// broker's other dynamic properties, because that is how Strimzi applies an edit.
 func (f *facts) effective(n *node) map[string]string {
 	values := map[string]string{}
 	if n.isBroker() {
@@ -83,8 +83,8 @@ func (f *facts) effective(n *node) map[string]string {
 	maps.Copy(values, n.properties)
 	for _, id := range []string{"", fmt.Sprint(n.id)} {
 		for key, value := range f.metadata.BrokerConfig(id) {
-			isOwn := id != "" && n.isBroker() && !throttle.MatchString(key) && migrate.Objection(key, value) == ""
-			if _, isSet := values[key]; isSet || isOwn {
+			isWanted := n.isBroker() && !throttle.MatchString(key) && migrate.Objection(key, value) == ""
+			if _, isSet := values[key]; isSet || isWanted {
 				values[key] = value
 			}
 		}

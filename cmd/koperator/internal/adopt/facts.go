@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
@@ -33,10 +34,16 @@ type source struct {
 	// sharesInterBroker is set if clients also use the inter-broker listener.
 	sharesInterBroker bool
 
+	// enforcedConfig returns the properties that the operator gives a broker with this file, overwriting dynamic ones. They come
+	// from the resource's configField.
+	enforcedConfig func(file map[string]string) map[string]string
+	configField    string
+
+	// topics and userResources include those in other namespaces.
 	topics, userResources []object
 	users                 []user
 	// clientSecrets are mounted by applications, and must outlive the old resources.
-	clientSecrets []string
+	clientSecrets []leftover
 	// tls is by listener port. What the source does not know is read from the Pods.
 	tls map[int32]*tlsMaterial
 }
@@ -56,6 +63,7 @@ type facts struct {
 	claims   []corev1.PersistentVolumeClaim
 	services []corev1.Service
 	policies []networkingv1.NetworkPolicy
+	apis     []*metav1.APIResourceList
 	// unretained are the PersistentVolumes that are not known to outlive their PVCs.
 	unretained []string
 }

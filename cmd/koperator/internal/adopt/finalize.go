@@ -54,7 +54,7 @@ func (a *Adopter) Finalize(ctx context.Context) error {
 	if err := a.ns().delete(ctx, j.ref()); err != nil {
 		return err
 	}
-	a.Say("Finalized. To delete the old resources, see docs/adoption.md. Spell out their API group, because kafka alone means Koperator's kinds.")
+	a.Say("Finalized. To delete the old resources, see docs/adoption.md. Spell out their API group, because kafka alone can mean Koperator's kinds.")
 	return nil
 }
 
@@ -79,7 +79,7 @@ func (a *Adopter) journalToFinalize(ctx context.Context) (*journal, error) {
 
 func releaseOld(ctx context.Context, ns namespace, j *journal) error {
 	for _, r := range j.Leftovers {
-		if err := ns.edit(ctx, r, release); err != nil {
+		if err := ns.other(cmp.Or(r.Namespace, ns.name)).edit(ctx, r.ref, release); err != nil {
 			return fmt.Errorf("releasing the old %s: %w. If the stopped operator's webhook is the cause, delete its ValidatingWebhookConfiguration", r, err)
 		}
 	}
@@ -95,9 +95,10 @@ func unlabel(claim *object) {
 	claim.SetLabels(labels)
 }
 
-// release lets a Secret outlive its old owner, and an old resource be deleted without its operator, which would delete the topic too.
+// release detaches a Secret, or a Service that selects the new Pods, from its old owner. It also removes the old finalizers, so that
+// deleting a resource does not need its operator, which would delete the topic too.
 func release(o *object) {
-	if o.GetKind() == "Secret" {
+	if o.GetKind() == "Secret" || o.GetKind() == "Service" && textAt(o.Object, "spec", "selector", v1beta1.LabelCluster) != "" {
 		o.SetOwnerReferences(filtered(o.GetOwnerReferences(), func(owner metav1.OwnerReference) bool {
 			return !slices.Contains([]string{strimziGroup, banzaiGroup}, path.Dir(owner.APIVersion))
 		}))

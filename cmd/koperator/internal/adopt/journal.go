@@ -43,19 +43,30 @@ type journal struct {
 	Services  []*corev1.Service
 	Claims    []metav1.ObjectMeta
 	Listeners []string
+	// Retention has the retention properties in each node's file, by node ID.
+	Retention map[int32]map[string]string
 	// Leftovers are released from the old operator when the adoption is finalized.
-	Leftovers []ref
+	Leftovers []leftover
 
 	store *procedure.Journal
 }
 
 // workload runs old Pods. It is deleted if it is Saved, and otherwise scaled to zero.
 type workload struct {
-	Ref      ref
-	Replicas int32
-	Saved    *object
-	Pods     []string
+	Ref           ref
+	Replicas      int32
+	Saved         *object
+	Pods          []string
+	ManagedFields []metav1.ManagedFieldsEntry
 }
+
+// leftover is in the cluster's namespace, unless it names one.
+type leftover struct {
+	ref
+	Namespace string
+}
+
+func secretIn(namespace, name string) leftover { return leftover{ref{"v1", "Secret", name}, namespace} }
 
 type savedNode struct {
 	Pod                    *corev1.Pod

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -28,6 +29,11 @@ type namespace struct {
 	name   string
 }
 
+func (ns namespace) other(name string) namespace {
+	ns.name = name
+	return ns
+}
+
 func (ns namespace) dryRun() namespace {
 	ns.client = client.NewDryRunClient(ns.client)
 	return ns
@@ -37,7 +43,7 @@ func (ns namespace) get(ctx context.Context, name string, into client.Object) er
 	return ns.client.Get(ctx, client.ObjectKey{Namespace: ns.name, Name: name}, into)
 }
 
-// listKind lists another operator's resources in their preferred version. There are none if the CRD is not installed.
+// listKind lists custom resources in their preferred version. There are none if the CRD is not installed.
 func (ns namespace) listKind(ctx context.Context, group, kind string, options ...client.ListOption) ([]object, error) {
 	mapping, err := ns.client.RESTMapper().RESTMapping(schema.GroupKind{Group: group, Kind: kind})
 	if meta.IsNoMatchError(err) {
@@ -74,6 +80,12 @@ func (r ref) String() string { return r.Kind + " " + r.Name }
 
 func (r ref) in(namespace string) *object {
 	return &object{Object: map[string]any{"apiVersion": r.APIVersion, "kind": r.Kind, "metadata": map[string]any{"name": r.Name, "namespace": namespace}}}
+}
+
+// kubectlName names objects of one kind and namespace. It spells out the API group, because Koperator's names may be the same.
+func kubectlName(all ...*object) string {
+	kind := all[0].GroupVersionKind()
+	return fmt.Sprintf("%ss.%s %s -n %s", strings.ToLower(kind.Kind), kind.Group, strings.Join(mapped(all, (*object).GetName), " "), all[0].GetNamespace())
 }
 
 // lookUp returns nil if the object does not exist.

@@ -3,6 +3,8 @@ package adopt
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -73,9 +75,29 @@ func (p *plan) addServices() {
 			p.Cluster.Spec.BootstrapAliases = append(p.Cluster.Spec.BootstrapAliases, s.Name)
 			p.replaceService(&s)
 		case slices.ContainsFunc(p.old.brokers(), isSelected):
-			p.risk("Service %s selects the old Pods. If clients use it, change its selector to %s=%s,%s=true afterwards", s.Name, v1beta1.LabelCluster, p.Cluster.Name, v1beta1.LabelBroker)
+			p.adviseRedirect(&s, filtered(p.old.brokers(), isSelected))
 		}
 	}
+}
+
+// adviseRedirect prints a patch that points a Service at the new Pods, whose ports have other names.
+func (p *plan) adviseRedirect(s *corev1.Service, selected []*node) {
+	selector := fmt.Sprintf(`%q:%q,%q:"true"`, v1beta1.LabelCluster, p.Cluster.Name, v1beta1.LabelBroker)
+	namesPod := slices.Contains(slices.Collect(maps.Values(s.Spec.Selector)), selected[0].pod.Name)
+	if len(selected) == 1 && (namesPod || len(p.old.brokers()) > 1) {
+		selector += fmt.Sprintf(`,%q:"%d"`, v1beta1.LabelNodeID, selected[0].id)
+	}
+	patch := []string{`{"op":"replace","path":"/spec/selector","value":{` + selector + `}}`}
+	for i, port := range s.Spec.Ports {
+		if number := selected[0].portOf(port.TargetPort); number != 0 {
+			patch = append(patch, fmt.Sprintf(`{"op":"replace","path":"/spec/ports/%d/targetPort","value":%d}`, i, number))
+		}
+	}
+	p.risk("Service %s selects the old Pods. If clients use it, redirect it before you finalize: kubectl patch service %[1]s -n %s --type=json -p '[%s]'", s.Name, s.Namespace, strings.Join(patch, ","))
+	if s.Labels[v1beta1.LabelManagedBy] == "Helm" {
+		p.risk("helm uninstall deletes the release's Services, even redirected ones: move their clients first")
+	}
+	p.Leftovers = append(p.Leftovers, leftover{ref: serviceRef(s)})
 }
 
 func (p *plan) replaceService(s *corev1.Service) {

@@ -40,6 +40,7 @@ func newPlan(f *facts, options Options, now time.Time, random io.Reader) *plan {
 	if len(p.refusals) == 0 { // otherwise no manifest describes the cluster
 		run(p.addCluster, p.addNodes, p.addListeners, p.addServices, p.addEgress, p.addConfig, p.addUsers, p.addTopics, p.applyPatch, p.saveOld)
 		run(p.checkClaims, p.checkVersions, p.checkQuorum, p.checkAuthorization, p.checkPlugins, p.checkDynamicConfig, p.checkRetention, p.checkPods)
+		run(p.checkStoredCredentials, p.checkTrust, p.checkKubectlNames)
 	}
 	p.refusals = slices.Concat(f.obstacles, p.refusals)
 	return p
@@ -132,8 +133,9 @@ func layoutOf(kc *v1beta1.KafkaCluster) (layout []string) {
 
 // saveOld records what the steps stop, and what a revert restores.
 func (p *plan) saveOld() {
-	p.From, p.Workloads = p.old.from, p.old.workloads
+	p.From, p.Workloads, p.Retention = p.old.from, p.old.workloads, map[int32]map[string]string{}
 	for _, n := range p.old.nodes {
+		p.Retention[n.id] = retentionOf(n.properties)
 		p.Nodes = append(p.Nodes, savedNode{Pod: n.pod, IsBroker: n.isBroker(), IsController: n.isController()})
 		for _, dir := range n.dirs {
 			p.Claims = append(p.Claims, named(p.old.claims, dir.ClaimName).ObjectMeta)
@@ -142,12 +144,12 @@ func (p *plan) saveOld() {
 			addOnce(&p.Listeners, name)
 		}
 	}
-	p.Leftovers = mapped(p.old.clientSecrets, func(name string) ref { return ref{"v1", "Secret", name} })
+	p.Leftovers = append(p.Leftovers, p.old.clientSecrets...)
 	for _, o := range slices.Concat(p.old.topics, p.old.userResources) {
-		p.Leftovers = append(p.Leftovers, refOf(&o))
+		p.Leftovers = append(p.Leftovers, leftover{refOf(&o), o.GetNamespace()})
 	}
 	if p.old.resource != nil {
-		p.Leftovers = append(p.Leftovers, refOf(p.old.resource))
+		p.Leftovers = append(p.Leftovers, leftover{ref: refOf(p.old.resource)})
 	}
 }
 

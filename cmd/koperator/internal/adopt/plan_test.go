@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"crypto/rand"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"path"
 	"regexp"
@@ -18,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/kafka/metadatalog"
 	"koperator.dev/koperator/internal/kafka/metadatalog/encode"
 	"koperator.dev/koperator/internal/pki"
 )
@@ -34,8 +36,13 @@ func (w *world) setProperties(lines ...string) {
 func TestFindings(t *testing.T) {
 	const (
 		saslOverTLS = "listener.security.protocol.map=SASL:SASL_SSL,TLS-9093:SSL "
+		noSASL      = "listener.security.protocol.map=SASL:PLAINTEXT,TLS-9093:SSL"
 		unmanaged   = "change: .*get no KafkaUser: .*User:shop"
 	)
+	userWith := func(password string) []byte {
+		key := storedKey(scramHashes[metadatalog.SHA256], []byte(password), metadatalog.Credential{Salt: []byte("salt"), Iterations: 4096})
+		return encode.Record(11, 0, "user", metadatalog.SHA256, "salt", string(key), "server key", int32(4096))
+	}
 	policy := func(text string) func(*facts) {
 		return func(f *facts) { f.policies = parse[[]networkingv1.NetworkPolicy]("- spec: " + text) }
 	}
@@ -49,6 +56,7 @@ func TestFindings(t *testing.T) {
 	files := w.files
 	for _, c := range []struct {
 		want, properties, patch string
+		lockout                 bool
 		record                  []byte
 		change                  func(*facts)
 	}{
@@ -87,7 +95,22 @@ func TestFindings(t *testing.T) {
 		{want: "refusal: .*mapping.rules", properties: "ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/"},
 		{want: "refusal: .*requested", properties: "ssl.client.auth=requested"},
 		{want: "risk: Your patch .*requested", properties: "ssl.client.auth=requested", patch: "spec: {listeners: [{name: a, port: 9093}]}"},
-		{want: "refusal: .*uses SASL PLAIN", properties: "sasl.enabled.mechanisms=PLAIN"},
+		{want: "risk: Listener a gets its certificate from the new cluster's CA", patch: "spec: {listeners: [{name: a, port: 9093}]}"},
+		{want: "refusal: .*advertises b.*only one host name", properties: "advertised.listeners=SASL://a." + w.Namespace + ".svc:9092,TLS-9093://b." + w.Namespace + ".svc:9093"},
+		{want: `"message.max.bytes":"5000000"`, record: encode.Config(4, "", "message.max.bytes", "5000000")},
+		{want: `risk: .*kubectl names .*\(kafka, kc\)`, change: func(f *facts) {
+			f.apis = slices.Concat(f.apis, parse[[]*metav1.APIResourceList]("- resources: [{name: kafkaconnects, shortNames: [kc]}]"))
+		}},
+		{want: `"type":"SCRAM","plain":{"secretName":"old-adopted-sasl-plain","allowWithoutTLS":true}`},
+		{want: `"plain":{"secretName":"old-adopted-sasl-plain"}`, properties: saslOverTLS},
+		{want: `(?s)accepts both SCRAM.*"allowWithoutTLS":true`, properties: "sasl.enabled.mechanisms=PLAIN"},
+		{want: `(?s)risk: Listener SASL keeps only SCRAM.*{"type":"SCRAM"}`, lockout: true},
+		{want: "refusal: .*SCRAM-SHA-512 passwords of shop", properties: "sasl.enabled.mechanisms=PLAIN", record: scramRecord(2, "00")},
+		{want: "refusal: .*uses SASL PLAIN", properties: "sasl.enabled.mechanisms=PLAIN listener.name.sasl.plain.sasl.server.callback.handler.class=com.Ldap"},
+		{want: "refusal: .*do not share a readable list.*locked out", change: func(f *facts) { f.nodes[2].properties["listener.name.sasl.plain.sasl.jaas.config"] = "" }},
+		{want: "refusal: .*default password.*--entity-name user --delete-config SCRAM-SHA-256\n", properties: noSASL, record: userWith("bitnami")},
+		{want: "risk: Kafka stores SCRAM passwords .*: shop, user", properties: noSASL, record: userWith("changed")},
+		{want: "risk: Kafka stores 4 ACLs", properties: "authorizer.class.name=", record: aclRecord(9, 2, "*", 3, "User:*", 2, 3)},
 		{want: `"saslMechanism":"PLAIN"`, properties: saslOverTLS + "sasl.enabled.mechanisms=PLAIN listener.name.sasl.plain.sasl.jaas.config=user_a=" + password},
 		{want: "refusal: .*both a client certificate and SASL", properties: saslOverTLS + "listener.name.sasl.ssl.client.auth=required"},
 		{want: "refusal: .*needs one certificate.*password", properties: "ssl.keystore.password=wrong"},
@@ -100,14 +123,14 @@ func TestFindings(t *testing.T) {
 		{want: "risk: Kafka ran as root", change: func(f *facts) { f.nodes[1].uid = 0 }},
 		{want: `"name":"brokers-2"`, change: func(f *facts) { f.nodes[2].pod.Spec.NodeSelector = nil }},
 		{want: "change: KafkaTopic orders is not translated: spec.config", change: func(f *facts) {
-			f.topics = parse[[]object](`[{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: orders, labels: {strimzi.io/cluster: old}},
+			f.topics = parse[[]object](`[{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: orders, namespace: ` + w.Namespace + `, labels: {strimzi.io/cluster: old}},
   spec: {config: {remote.storage.enable: true}}}]`)
 		}},
 		{want: `(?s)change: The heap of 1Gi.*"heap":"576Mi"`, change: heap("-Xmx1024m -Xms1024m")},
 		{want: `"heap":"384Mi"`, change: heap("-XX:InitialRAMPercentage=25 -XX:MaxRAMPercentage=50.0")},
 		{want: `"heap":"700Mi"`, change: heap("-Xmx700m -XX:MaxRAMPercentage=50")},
 		{want: "refusal: .*compaction.lag.ms cannot be copied", properties: "log.cleaner.min.compaction.lag.ms=${env:LAG}"},
-		{want: "risk: SCRAM does not accept .* user shop", record: scramRecord(2, "00")},
+		{want: "risk: SCRAM does not accept .* user shop", lockout: true, record: scramRecord(2, "00")},
 		{want: "refusal: .*SCRAM-SHA-256 passwords of shop", properties: "sasl.enabled.mechanisms=SCRAM-SHA-512", record: scramRecord(1, "00")},
 		{want: unmanaged, record: scramRecord(1, "00")},
 		{want: unmanaged, record: aclRecord(9, 3, "literal*", 3, "User:shop", 3, 3)},
@@ -126,6 +149,7 @@ func TestFindings(t *testing.T) {
 			if c.change != nil {
 				c.change(f)
 			}
+			options.AllowSASLLockout = c.lockout
 			options.Patch = must(yaml.YAMLToJSON([]byte(cmp.Or(c.patch, "{}"))))
 			p, got := newPlan(f, options, w.Clock.Now(), rand.Reader), ""
 			for kind, findings := range map[string][]string{"refusal": p.refusals, "risk": p.risks, "change": p.changes} {
@@ -147,7 +171,8 @@ func TestClientsTrustTheCertificate(t *testing.T) {
 		if from == "strimzi" {
 			hosts = append(hosts, "old-kafka-bootstrap", "old-7."+p.domain())
 		}
-		server, clients := p.Secrets[0].Data, p.Secrets[1].Data
+		secrets := mapped(p.Secrets, func(s *corev1.Secret) corev1.Secret { return *s })
+		server, clients := named(secrets, "old-adopted-tls-certificate").Data, named(secrets, "old-adopted-tls-client-ca").Data
 		must(pki.GivenKeystore(server["tls.crt"], server["tls.key"], hosts, w.Clock.Now()))
 		if ca := w.CA.CertificatePEM; !pki.IsSignedByOneOf(pki.Certificates(server["tls.crt"])[0], ca) || !bytes.Equal(server["ca.crt"], ca) || !bytes.Equal(clients["ca.crt"], ca) {
 			t.Errorf("%s: the Secrets do not have the old CA", from)
@@ -162,5 +187,20 @@ func TestBrokersOwnDynamicConfig(t *testing.T) {
 	spec := newPlan(must(w.adopter.read(w)), w.adopter.Options, w.Clock.Now(), rand.Reader).Cluster.Spec
 	if spec.Config[key] != "compact" || spec.Nodes[1].Config[key] != "compact" {
 		t.Errorf("a new broker gets %v, and broker 1 %v", spec.Config, spec.Nodes[1].Config)
+	}
+}
+
+func TestPlainUsers(t *testing.T) {
+	for options, want := range map[string]string{
+		`username="a" password="x" user_a="b c;" user_d='e' user_f = g`: "map[a:b c; d:e f:g] <nil>",
+		`user_a="b\" user_c=\"d\\"`:                                     `map[a:b" user_c="d\] <nil>`,
+		`user_a="b" /* user_c="d" */`:                                   "readable list",
+		`user_a="\101"`:                                                 "readable list",
+		`user_a="b" user_shop.billing="c"`:                              "user shop.billing: names of the form",
+	} {
+		users, err := plainUsers("org.apache.kafka.common.security.plain.PlainLoginModule required " + options + ";")
+		if got := fmt.Sprintf("%s %v", users, err); !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %s", options, got, want)
+		}
 	}
 }

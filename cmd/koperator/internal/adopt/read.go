@@ -95,6 +95,7 @@ func (a *Adopter) read(ctx context.Context) (*facts, error) {
 			return nil, procedure.Refused(append(s.obstacles, err.Error())...)
 		}
 	}
+	f.apis, _ = a.Discover() // an unavailable API, such as metrics, fails only its own part
 	f.version, f.tls = a.Exec.readVersion(ctx, f.nodes[0], f.home), a.Exec.readTLS(ctx, f)
 	return f, nil
 }

@@ -10,16 +10,12 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cmd/koperator/internal/procedure"
-	"koperator.dev/koperator/internal/cluster"
-	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Revert returns the volumes to the old cluster, and waits until its Pods are ready.
@@ -53,6 +49,7 @@ func (a *Adopter) Revert(ctx context.Context) error {
 		{Title: "Restoring the PVCs' metadata", Run: r.restoreClaims},
 		{Title: "Restoring the Services", Run: r.restoreServices},
 		{Title: "Starting the old cluster", Run: r.startOld},
+		{Title: "Restoring field managers", Run: r.restoreManagers},
 		{Title: "Cleaning up", Run: r.cleanUp},
 	}); err != nil {
 		return fmt.Errorf("%w\nKafka may be down. Run the same command to resume", err)
@@ -62,89 +59,17 @@ func (a *Adopter) Revert(ctx context.Context) error {
 }
 
 func revertPlan(j *journal) string {
-	risks := []string{"Dynamic configuration from spec.config, such as retention, overrides the old properties until you delete it with kafka-configs.sh"}
-	if j.From != "bitnami" {
-		risks = append(risks, "The old KafkaTopics and KafkaUsers take effect again, which can shorten retention, and delete or restore ACLs and passwords: update them first")
+	risks := []string{"Static properties, such as offsets.retention.minutes, and PLAIN users return to their old values"}
+	if j.From == "bitnami" {
+		risks = append(risks, "Dynamic configuration from spec.config, such as retention, overrides the old properties until you delete it with kafka-configs.sh")
+	} else {
+		risks = append(risks, "The old operator overwrites dynamic configuration once it resumes: copy your changes from spec.config to its resource first",
+			"The old KafkaTopics and KafkaUsers take effect again, which can reset topic settings, and delete or restore ACLs and passwords: update them first")
 	}
 	if !j.Cluster.Spec.Adoption.ACLsEnforced {
 		risks = append(risks, "The allow-all ACLs of User:* stay in Kafka: delete them if you enable an authorizer later")
 	}
 	return "Kafka will stop, and start again in its old Pods. KafkaCluster " + j.Cluster.Name + " will be deleted. Topics, ACLs and credentials stay in Kafka.\n" + procedure.Section("Risks", risks)
-}
-
-// pendingDeletions finds resources that were deleted while the old operator was stopped. It would catch up, and delete their topics.
-func pendingDeletions(s *source) []string {
-	if s.resource == nil {
-		return nil
-	}
-	if s.resource.GetDeletionTimestamp() != nil {
-		return []string{"the old " + refOf(s.resource).String() + " is being deleted, and its operator would delete the topics: keep that operator stopped, and use --finalize"}
-	}
-	deleted := filtered(s.topics, func(o object) bool { return o.GetDeletionTimestamp() != nil })
-	if len(deleted) == 0 {
-		return nil
-	}
-	return []string{fmt.Sprintf(`the old operator would delete the topics of deleted KafkaTopics. Keep the topics: kubectl patch kafkatopics.%s %s -n %s --type=merge -p '{"metadata":{"finalizers":null}}'`,
-		s.resource.GroupVersionKind().Group, strings.Join(mapped(deleted, func(o object) string { return o.GetName() }), " "), s.resource.GetNamespace())}
-}
-
-func (a *Adopter) checkRevert(ctx context.Context, j *journal) error {
-	old, err := a.finder().find(ctx, j.From)
-	if err != nil {
-		return procedure.Refused("the old resources are needed to go back: " + err.Error())
-	}
-	claims := &corev1.PersistentVolumeClaimList{}
-	if err := a.ns().list(ctx, claims); err != nil {
-		return err
-	}
-	obstacles := append(claimObstacles(j, claims.Items), pendingDeletions(old)...)
-	if kc, err := reconcile.ReadCluster(ctx, a.Client, client.ObjectKeyFromObject(j.Cluster)); err == nil {
-		obstacles = slices.Concat(specObstacles(j, kc), obstacles, a.storedObstacles(ctx, j))
-	} else if !apierrors.IsNotFound(err) {
-		return err
-	}
-	if len(obstacles) > 0 {
-		return procedure.Refused(obstacles...)
-	}
-	return nil
-}
-
-func specObstacles(j *journal, kc *v1beta1.KafkaCluster) []string {
-	if !cluster.IsRevertible(kc) {
-		return []string{"the adoption is finalized, so the old cluster may no longer read Kafka's metadata"}
-	}
-	if !slices.Equal(layoutOf(kc), layoutOf(j.Cluster)) {
-		return []string{"nodes or volumes have changed since the adoption: restore them in the KafkaCluster, and wait until their data has moved back"}
-	}
-	return nil
-}
-
-func claimObstacles(j *journal, claims []corev1.PersistentVolumeClaim) (obstacles []string) {
-	for _, saved := range j.Claims {
-		if claim := named(claims, saved.Name); claim == nil || claim.UID != saved.UID || claim.DeletionTimestamp != nil {
-			obstacles = append(obstacles, "PVC "+saved.Name+" was deleted or replaced, so the old cluster would start without its data")
-		}
-	}
-	for _, claim := range claims {
-		if claim.Labels[v1beta1.LabelCluster] == j.Cluster.Name && claim.Labels[v1beta1.LabelNodeID] != "" && named(j.Claims, claim.Name) == nil {
-			obstacles = append(obstacles, "the old cluster would not mount the new PVC "+claim.Name+": remove its node or volume, and wait until Koperator has deleted it")
-		}
-	}
-	return obstacles
-}
-
-// storedObstacles finds key store paths that Koperator has stored to reload certificates, and that the old Pods do not have.
-// A cluster that does not start cannot be checked, but must be revertible.
-func (a *Adopter) storedObstacles(ctx context.Context, j *journal) []string {
-	for _, n := range filtered(cluster.Nodes(j.Cluster), func(n cluster.Node) bool { return n.IsController() }) {
-		if image, err := a.Exec.readMetadata(ctx, cluster.PodName(j.Cluster.Name, n.ID), cluster.LogDir(n.MetadataVolume)); err == nil {
-			return dynamicObstacles(image, j.Cluster, func(key, _ string) bool {
-				return strings.HasSuffix(key, "store.location") && slices.ContainsFunc(j.Listeners, func(name string) bool { return strings.HasPrefix(key, listenerPrefix(name)) })
-			})
-		}
-	}
-	a.Say("No controller's metadata log is readable, so dynamic configuration was not checked.")
-	return nil
 }
 
 // rollback has the steps that return the volumes to the old cluster.
@@ -285,6 +210,22 @@ func (r rollback) awaitOld(ctx context.Context) error {
 		}
 		return "", nil
 	})
+}
+
+// restoreManagers returns the fields that the revert has written to their owners, or Helm's next server-side apply would conflict.
+func (r rollback) restoreManagers(ctx context.Context) (err error) {
+	restore := func(target ref, saved []metav1.ManagedFieldsEntry) {
+		if len(saved) > 0 {
+			err = errors.Join(err, r.ns.edit(ctx, target, func(o *object) { o.SetManagedFields(saved) }))
+		}
+	}
+	for _, s := range r.Services {
+		restore(serviceRef(s), s.ManagedFields)
+	}
+	for _, w := range r.Workloads {
+		restore(w.Ref, w.ManagedFields)
+	}
+	return err
 }
 
 func (r rollback) cleanUp(ctx context.Context) error {

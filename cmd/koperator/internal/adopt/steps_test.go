@@ -3,6 +3,8 @@ package adopt
 import (
 	"context"
 	"errors"
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -108,7 +111,7 @@ func TestRefusalsStopNothing(t *testing.T) {
 		{"strimzi", "credentials.* have changed", duringPrompt(scramRecord(2, "00"))},
 		{"strimzi", "ACLs.* have changed", duringPrompt(aclRecord(9, 2, "new", 3, "User:shop", 3, 3))},
 		{"strimzi", "properties have changed", duringPrompt(encode.Config(4, "", "log.retention.ms", "5000"))},
-		{"bitnami", "PLAIN are locked out.*--allow-sasl-lockout", func(w *world) { w.adopter.AllowSASLLockout = false }},
+		{"bitnami", "OAUTHBEARER are locked out.*--allow-sasl-lockout", func(w *world) { w.setProperties("sasl.enabled.mechanisms=SCRAM-SHA-512,OAUTHBEARER") }},
 		{"banzaicloud", "ZooKeeper", patch(ref{banzaiGroup + "/v1", "KafkaCluster", "old"}, "spec: {kRaft: false}")},
 		{"banzaicloud", "kubectl scale deployment operator", patch(ref{"apps/v1", "Deployment", "operator"}, "spec: {replicas: 1}")},
 		{"bitnami", "kubectl patch statefulset", patch(ref{"apps/v1", "StatefulSet", "old-kafka-broker"}, "spec: {persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}}")},
@@ -191,7 +194,7 @@ func TestRevertDoesNotCompleteDeletions(t *testing.T) {
 
 func TestRevertNamesWhatStaysInKafka(t *testing.T) {
 	text := revertPlan(&journal{From: "strimzi", Cluster: parse[*v1beta1.KafkaCluster]("spec: {adoption: {aclsEnforced: false}}")})
-	if !strings.Contains(text, "allow-all") || !strings.Contains(text, "shorten retention") {
+	if !strings.Contains(text, "allow-all") || !strings.Contains(text, "reset topic settings") || strings.Contains(text, "overrides the old properties") {
 		t.Error(text)
 	}
 }
@@ -239,5 +242,26 @@ func TestFinalizeMakesCleanupSafe(t *testing.T) {
 	w.Must(w.adopter.Finalize(w))
 	if l := w.live(claim).GetLabels(); l[v1beta1.LabelInstance]+l["strimzi.io/name"] != "" || l["team"] == "" || l[v1beta1.LabelCluster] == "" {
 		t.Errorf("the PVC has the labels %v", l)
+	}
+}
+
+func TestRedirectedServicesOutliveTheOldResources(t *testing.T) {
+	w := newWorld(t, "strimzi")
+	for name, selector := range map[string]string{"all": "old: kafka", "one": "pod: old-broker-2", "unused": "old: kafka"} {
+		w.add(fmt.Sprintf(`{apiVersion: v1, kind: Service, metadata: {name: %s, ownerReferences: [{apiVersion: kafka.strimzi.io/v1, kind: Kafka, name: old}]},
+  spec: {clusterIP: None, selector: {%s}, ports: [{port: 443, targetPort: tcp-tls}]}}`, name, selector))
+	}
+	w.Must(w.adopter.Adopt(w))
+	for _, advice := range regexp.MustCompile(`kubectl patch service (all|one) .* --type=json -p '(.*)'`).FindAllStringSubmatch(w.log.String(), -1) {
+		w.Must(w.Client.Patch(w, ref{"v1", "Service", advice[1]}.in(w.Namespace), client.RawPatch(types.JSONPatchType, []byte(advice[2]))))
+	}
+	w.Must(w.adopter.Finalize(w))
+	for name, want := range map[string]string{
+		"all": "map[broker:true cluster:old] 9093, 0 owners", "one": "map[broker:true cluster:old node-id:2] 9093, 0 owners", "unused": "map[old:kafka] tcp-tls, 1 owners",
+	} {
+		s := testenv.Get(w.World, name, &corev1.Service{})
+		if got := fmt.Sprintf("%v %s, %d owners", s.Spec.Selector, &s.Spec.Ports[0].TargetPort, len(s.OwnerReferences)); strings.ReplaceAll(got, "kafka.koperator.dev/", "") != want {
+			t.Errorf("Service %s has %s, want %s", name, got, want)
+		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -28,14 +27,29 @@ func (f finder) findStrimzi(ctx context.Context) (*source, error) {
 	}
 	s := &source{
 		resource: kafka, obstacles: strimziObstacles(kafka), propertiesFile: "/tmp/strimzi.properties", home: "/opt/kafka",
-		companions:    []string{f.name + "-entity-operator", f.name + "-cruise-control", f.name + "-kafka-exporter"},
-		bootstrap:     []string{f.name + "-kafka-bootstrap"},
-		rackLabel:     textAt(kafka.Object, "spec", "kafka", "rack", "topologyKey"),
-		clientSecrets: []string{f.name + "-cluster-ca", f.name + "-cluster-ca-cert", f.name + "-clients-ca", f.name + "-clients-ca-cert"},
-		risks:         []string{"Strimzi must stay paused, or it starts a second Kafka on the volumes. Do not let Argo CD or Flux remove " + strimziPause},
+		companions:     []string{f.name + "-entity-operator", f.name + "-cruise-control", f.name + "-kafka-exporter"},
+		bootstrap:      []string{f.name + "-kafka-bootstrap"},
+		rackLabel:      textAt(kafka.Object, "spec", "kafka", "rack", "topologyKey"),
+		configField:    "spec.kafka.config",
+		enforcedConfig: func(map[string]string) map[string]string { return configAt(kafka.Object, "spec", "kafka", "config") },
+		risks:          []string{"Strimzi must stay paused, or it starts a second Kafka on the volumes. Do not let Argo CD or Flux remove " + strimziPause},
 	}
-	s.topics, err = f.ns.listKind(ctx, strimziGroup, "KafkaTopic", f.strimziLabel())
+	for _, suffix := range []string{"-cluster-ca", "-cluster-ca-cert", "-clients-ca", "-clients-ca-cert"} {
+		s.clientSecrets = append(s.clientSecrets, secretIn(f.ns.name, f.name+suffix))
+	}
+	s.topics, err = f.listWatched(ctx, kafka, "topicOperator", "KafkaTopic")
 	return s, errors.Join(err, f.readPodSets(ctx, s), f.readStrimziUsers(ctx, s), f.readStrimziTLS(ctx, s))
+}
+
+// listWatched lists resources in the cluster's namespace, and in the one that the Topic or User Operator watches.
+func (f finder) listWatched(ctx context.Context, kafka *object, operator, kind string) ([]object, error) {
+	own, err := f.ns.listKind(ctx, strimziGroup, kind, f.strimziLabel())
+	watched := textAt(kafka.Object, "spec", "entityOperator", operator, "watchedNamespace")
+	if err != nil || watched == "" || watched == f.ns.name {
+		return own, err
+	}
+	others, err := f.ns.other(watched).listKind(ctx, strimziGroup, kind, f.strimziLabel())
+	return append(own, others...), err
 }
 
 func (f finder) strimziLabel() client.MatchingLabels {
@@ -50,7 +64,7 @@ func strimziObstacles(kafka *object) (obstacles []string) {
 	isPaused := slices.ContainsFunc(mapsAt(kafka.Object, "status", "conditions"), func(c map[string]any) bool {
 		return c["type"] == "ReconciliationPaused" && c["status"] == "True"
 	})
-	target := fmt.Sprintf("kafkas.%s %s -n %s", strimziGroup, kafka.GetName(), kafka.GetNamespace()) // "kafka" is Koperator's category
+	target := kubectlName(kafka)
 	if !strings.EqualFold(kafka.GetAnnotations()[strimziPause], "true") {
 		return append(obstacles, "Strimzi still reconciles the cluster. Pause it: kubectl annotate "+target+" --overwrite "+strimziPause+"=true")
 	}
@@ -78,9 +92,12 @@ func (f finder) readPodSets(ctx context.Context, s *source) error {
 }
 
 func (f finder) readStrimziUsers(ctx context.Context, s *source) (err error) {
-	s.userResources, err = f.ns.listKind(ctx, strimziGroup, "KafkaUser", f.strimziLabel())
+	s.userResources, err = f.listWatched(ctx, s.resource, "userOperator", "KafkaUser")
 	for _, o := range s.userResources {
 		u, secret := user{name: o.GetName(), principal: o.GetName()}, cmp.Or(textAt(o.Object, "status", "secret"), o.GetName())
+		if s.clientSecrets = append(s.clientSecrets, secretIn(o.GetNamespace(), secret)); o.GetNamespace() != f.ns.name {
+			continue
+		}
 		switch textAt(o.Object, "spec", "authentication", "type") {
 		case "tls", "tls-external":
 			u.principal = "CN=" + u.name
@@ -91,7 +108,7 @@ func (f finder) readStrimziUsers(ctx context.Context, s *source) (err error) {
 			}
 			u.password = data["password"]
 		}
-		s.users, s.clientSecrets = append(s.users, u), append(s.clientSecrets, secret)
+		s.users = append(s.users, u)
 	}
 	return err
 }

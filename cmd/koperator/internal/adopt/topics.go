@@ -12,7 +12,7 @@ import (
 	"koperator.dev/koperator/cmd/koperator/internal/migrate"
 )
 
-// addTopics translates the old KafkaTopics. They lack spec.adopt, so Koperator only reports a topic that differs from its spec.
+// addTopics translates this namespace's old KafkaTopics. They lack spec.adopt, so Koperator only reports a topic that differs from its spec.
 func (p *plan) addTopics() {
 	unmanaged := sets.New[string]()
 	for _, topic := range p.old.metadata.Topics {
@@ -20,7 +20,7 @@ func (p *plan) addTopics() {
 			unmanaged.Insert(topic.Name)
 		}
 	}
-	for _, old := range p.old.topics {
+	for _, old := range filtered(p.old.topics, func(o object) bool { return o.GetNamespace() == p.options.Namespace }) {
 		topic, err := p.topicOf(&old)
 		if err != nil {
 			p.change("KafkaTopic %s is not translated: %v", old.GetName(), err)

@@ -26,6 +26,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/yaml"
@@ -67,6 +68,7 @@ type world struct {
 
 var (
 	installCRDs sync.Once
+	discover    func() ([]*metav1.APIResourceList, error)
 	validate    = crdcheck.New(context.Background())
 )
 
@@ -95,6 +97,7 @@ func parse[T any](text string) (value T) {
 func newWorld(t *testing.T, from string) *world {
 	installCRDs.Do(func() {
 		must(envtest.InstallCRDs(testenv.APIServer(t), envtest.CRDInstallOptions{CRDs: oldCRDs(), MaxTime: 2 * time.Minute}))
+		discover = sync.OnceValues(must(discovery.NewDiscoveryClientForConfig(testenv.APIServer(t))).ServerPreferredResources)
 	})
 	w := &world{World: testenv.New(t), From: from, records: oldRecords()}
 	// The default client remembers answers by Go type, which all unstructured kinds share.
@@ -106,8 +109,8 @@ func newWorld(t *testing.T, from string) *world {
 	functions := template.FuncMap{"list": func(items ...string) []string { return items }}
 	w.Must(must(template.New("old.yaml.tmpl").Funcs(functions).ParseFiles("testdata/old.yaml.tmpl")).Execute(&text, w))
 	w.adopter = &Adopter{
-		Options: Options{Namespace: w.Namespace, Name: "old", AllowSASLLockout: true, Migrate: migrate.Options{Validate: validate}},
-		Client:  w.Program(), Exec: w.exec, Clock: w.Clock, Out: &w.out,
+		Options: Options{Namespace: w.Namespace, Name: "old", Migrate: migrate.Options{Validate: validate}},
+		Client:  w.Program(), Exec: w.exec, Discover: discover, Clock: w.Clock, Out: &w.out,
 		Runner: procedure.Runner{Log: w, Confirm: func() bool { return true }, Interval: time.Millisecond, Timeout: time.Minute},
 	}
 	for _, manifest := range strings.Split(text.String(), "\n---\n")[1:] {
