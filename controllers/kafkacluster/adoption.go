@@ -13,13 +13,14 @@ import (
 	"koperator.dev/koperator/controllers/internal/adoption"
 	"koperator.dev/koperator/controllers/internal/blocked"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/kafka"
 )
 
 // adoptVolumes carries out the plan of package adoption. It fails closed: without facts, no node gets a PVC or a Pod.
 func (s *repair) adoptVolumes(ctx context.Context) error {
 	if !adoption.IsDue(s.snap) {
-		s.awaitVolumes(nil)
+		s.awaitVolumes(snapshot.VolumeWaits{})
 		return nil
 	}
 	claims, all, namespace := &corev1.PersistentVolumeClaimList{}, &corev1.PodList{}, client.InNamespace(s.snap.Resource.Namespace)
@@ -28,7 +29,7 @@ func (s *repair) adoptVolumes(ctx context.Context) error {
 		for _, n := range s.snap.Nodes {
 			waits[n.ID] = "its PVCs could not be checked"
 		}
-		s.awaitVolumes(waits)
+		s.awaitVolumes(snapshot.VolumeWaits{ByNode: waits})
 		return fmt.Errorf("listing PVCs and Pods: %w", err)
 	}
 	plan := adoption.Decide(s.snap, adoption.Facts{PVCs: claims.Items, Pods: all.Items})
@@ -46,11 +47,11 @@ func (s *repair) adoptVolumes(ctx context.Context) error {
 }
 
 // awaitVolumes shows the waits to later steps and to the status. No watch reports the objects that they are about.
-func (s *repair) awaitVolumes(waits map[int32]string) {
-	if len(waits) > 0 {
+func (s *repair) awaitVolumes(waits snapshot.VolumeWaits) {
+	if len(waits.ByNode) > 0 {
 		s.Again(time.Second)
 	}
-	if !maps.Equal(waits, s.snap.VolumeWaits) {
+	if !maps.Equal(waits.ByNode, s.snap.VolumeWaits.ByNode) { // InUse follows from it
 		s.shared.volumeWaits.Store(&waits)
 		s.retake(s.snap.Inputs)
 		s.reconciler.KafkaChanged.Start(client.ObjectKeyFromObject(s.snap.Resource).String())

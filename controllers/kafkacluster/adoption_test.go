@@ -86,7 +86,7 @@ func TestAdoptionIsAllOrNothing(t *testing.T) {
 	for want, spoil := range map[string]func(*world, *spec){
 		"Pod old mounts its PVC":        func(w *world, _ *spec) { w.previousPod("data-old-101") },
 		"also mounts PVC second":        func(w *world, _ *spec) { w.previousPod("data-old-101", "second") },
-		"names no existing PVC":         func(_ *world, s *spec) { s.Nodes = s.Nodes[1:] },
+		"names no existing PVC":         func(w *world, s *spec) { w.previousPod("data-old-101"); s.Nodes = s.Nodes[1:] },
 		"PVC typo does not exist":       func(_ *world, s *spec) { s.Nodes[4].Volumes[0].Existing.ClaimName = "typo" },
 		"for several volumes":           func(_ *world, s *spec) { s.Nodes[4].Volumes = s.Nodes[3].Volumes },
 		"need spec.adoption":            func(_ *world, s *spec) { s.Adoption = nil },
@@ -105,6 +105,9 @@ func TestAdoptionIsAllOrNothing(t *testing.T) {
 			w.passUntilIdle("orders")
 			if waits := w.waits(); !strings.Contains(waits, want) || !strings.Contains(waits, snapshot.ReasonAwaiting) {
 				t.Errorf("the status says:\n%s", waits)
+			}
+			if waits := w.waits(); strings.Contains(waits, "VolumesInUse") != strings.Contains(want, "mounts") {
+				t.Errorf("VolumesInUse must mean that only the previous Pods are in the way:\n%s", waits)
 			}
 			if kc.Spec.Adoption != nil && w.Exists("orders-bootstrap", &corev1.Service{}) {
 				t.Error("a Service of the running cluster could have been overwritten")

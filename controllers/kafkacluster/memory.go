@@ -69,7 +69,7 @@ type shared struct {
 	// repairFailures are those of the last repair, or nil before the first.
 	repairFailures atomic.Pointer[[]error]
 	// volumeWaits are those that the last repair has found.
-	volumeWaits atomic.Pointer[map[int32]string]
+	volumeWaits atomic.Pointer[snapshot.VolumeWaits]
 
 	mu sync.Mutex
 	// refused says why the API server has refused the Pod or a PVC of a node.

@@ -45,7 +45,7 @@ type pass struct {
 func (p *pass) retake(in snapshot.Inputs) {
 	in.ServerNow, _ = p.api.ServerClock.At(in.Now)
 	in.MetadataVersion, in.Refusals = max(in.StoredMetadataVersion, int16(p.shared.metadataVersion.Load())), p.shared.refusals()
-	in.VolumeWaits = ptr.Deref(p.shared.volumeWaits.Load(), nil)
+	in.VolumeWaits = ptr.Deref(p.shared.volumeWaits.Load(), snapshot.VolumeWaits{})
 	in.NearlyFull = p.memory.config.NearlyFull()
 	p.snap = snapshot.Take(in, &p.memory.history)
 }

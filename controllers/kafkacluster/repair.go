@@ -78,7 +78,7 @@ func (s *repair) restoreLabels(ctx context.Context) (err error) {
 }
 
 func (s *repair) applyPVCs(ctx context.Context) error {
-	s.pvcs.VolumeWaits = s.snap.VolumeWaits
+	s.pvcs.VolumeWaits = s.snap.VolumeWaits.ByNode
 	return s.pvcs.Ensure(ctx, s.snap.Nodes, &s.memory.pvcs, s.shared.setRefusal)
 }
 

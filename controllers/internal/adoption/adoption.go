@@ -31,8 +31,7 @@ type Facts struct {
 // Plan has the PVCs to adopt now.
 type Plan struct {
 	Adopt []Patch
-	// Waits says why nodes get neither a PVC nor a Pod.
-	Waits map[int32]string
+	Waits snapshot.VolumeWaits
 }
 
 // Patch is the metadata to add to a PVC.
@@ -62,25 +61,28 @@ type planner struct {
 
 // Decide returns the next step.
 func Decide(c *snapshot.Cluster, facts Facts) Plan {
-	p, plan := newPlanner(c, facts), Plan{Waits: map[int32]string{}}
+	p, plan := newPlanner(c, facts), Plan{Waits: snapshot.VolumeWaits{ByNode: map[int32]string{}}}
 	var first string
 	for _, n := range c.Nodes {
-		if why := p.whyWaits(n); why != "" {
-			plan.Waits[n.ID], first = why, cmp.Or(first, n.Title()+": "+why)
+		if why := cmp.Or(p.mistake(n), p.whyInUse(n)); why != "" {
+			plan.Waits.ByNode[n.ID], first = why, cmp.Or(first, n.Title()+": "+why)
 		} else if patches := p.patches(n); len(patches) > 0 {
-			plan.Adopt, plan.Waits[n.ID] = append(plan.Adopt, patches...), beingAdopted
+			plan.Adopt, plan.Waits.ByNode[n.ID] = append(plan.Adopt, patches...), beingAdopted
 		}
 	}
-	if !p.isFirstStart || len(plan.Waits) == 0 {
+	if !p.isFirstStart || len(plan.Waits.ByNode) == 0 {
 		return plan
+	}
+	if !c.Any(func(n *snapshot.Node) bool { return p.mistake(n) != "" }) {
+		plan.Waits.InUse = first
 	}
 	others := beingAdopted
 	if first != "" {
 		plan.Adopt, others = nil, "it waits for "+first
 	}
 	for _, n := range c.Nodes {
-		if why := plan.Waits[n.ID]; why == "" || why == beingAdopted {
-			plan.Waits[n.ID] = others
+		if why := plan.Waits.ByNode[n.ID]; why == "" || why == beingAdopted {
+			plan.Waits.ByNode[n.ID] = others
 		}
 	}
 	return plan

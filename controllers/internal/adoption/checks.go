@@ -15,15 +15,19 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 )
 
-// whyWaits returns the first reason why a node cannot have its volumes, if any. Mistakes come before the previous Pods, so that they show
-// while the previous cluster still runs: `kubectl koperator adopt` stops it once all messages say "mounts its PVC".
-func (p *planner) whyWaits(n *snapshot.Node) string {
+// mistake returns the first obstacle that a user can fix while the previous cluster still runs.
+func (p *planner) mistake(n *snapshot.Node) string {
 	why := p.whyUnfit(n)
 	for _, v := range n.Volumes {
 		if p.isCandidate(n, v) {
 			why = cmp.Or(why, p.whyNotAdoptable(n, v))
 		}
 	}
+	return why
+}
+
+// whyInUse must keep the words "mounts its PVC", which earlier versions of the kubectl plugin look for.
+func (p *planner) whyInUse(n *snapshot.Node) (why string) {
 	for _, v := range n.Volumes {
 		name := n.ExistingPVC(v.Name)
 		mayBeShared := p.isCandidate(n, v) || n.Pod == nil && name == v.PVCName && cluster.IsRevertible(p.Resource)

@@ -27,6 +27,9 @@ func (r *report) blockedBy() []v1beta1.BlockedBy {
 	for _, failure := range r.Failures {
 		all.Add(nil, blocked.Reconcile, "Error", failure.Error())
 	}
+	if why := r.VolumeWaits.InUse; why != "" { // kubectl koperator adopt stops the previous cluster on this reason
+		all.Add(nil, blocked.Start, "VolumesInUse", why)
+	}
 	all = slices.Concat(all, r.unhealthy(), r.unopenedListeners(), r.Waits)
 	slices.SortStableFunc(all, func(a, b v1beta1.BlockedBy) int { return rankOf(a) - rankOf(b) })
 	all, old := all[:min(len(all), maxBlockedBy)], slices.Clone(r.Resource.Status.BlockedBy)

@@ -42,7 +42,7 @@ type Inputs struct {
 	// Refusals say why the API server has refused the Pod or a PVC of a node.
 	Refusals map[int32]string
 	// VolumeWaits say why nodes cannot have the existing PVCs that their specs name.
-	VolumeWaits map[int32]string
+	VolumeWaits VolumeWaits
 	// NearlyFull are the brokers' volumes that were nearly full when they were last measured, the fullest first.
 	NearlyFull []brake.Volume
 	// MetadataVersion is the cluster's metadata.version as far as it is known, even while Kafka is down.

@@ -21,6 +21,13 @@ const (
 	ReasonExpired    = "CertificateExpired"
 )
 
+// VolumeWaits say why nodes get neither a PVC nor a Pod.
+type VolumeWaits struct {
+	ByNode map[int32]string
+	// InUse is set if only the previous cluster's Pods block the first start.
+	InUse string
+}
+
 // AddressAdvice ends messages about missing external addresses.
 const AddressAdvice = "see the condition " + v1beta1.ConditionExternalAccessReady + ", and whether envoy-manager runs"
 
@@ -73,8 +80,8 @@ func (c *Cluster) WhyIdle(n *Node) nodestate.Idle {
 		return nodestate.Idle{Reason: nodestate.ReasonStopped, Message: "spec.stopped is true"}
 	case !n.NeedsPod():
 		return nodestate.Idle{Reason: nodestate.ReasonRemoved, Message: "the node is being removed"}
-	case c.VolumeWaits[n.ID] != "":
-		return nodestate.Idle{Reason: ReasonAwaiting, Message: c.VolumeWaits[n.ID]}
+	case c.VolumeWaits.ByNode[n.ID] != "":
+		return nodestate.Idle{Reason: ReasonAwaiting, Message: c.VolumeWaits.ByNode[n.ID]}
 	case n.Foreign != "":
 		return nodestate.Idle{Reason: ReasonForeign, Message: "one of its volumes belongs to another Kafka cluster"}
 	case c.WouldGuessID(n.Node):

@@ -174,7 +174,7 @@ func TestFinalize(t *testing.T) {
 
 func TestAcceptanceWaitsWhileANodeHasAMistake(t *testing.T) {
 	pending, _ := acceptance(v1beta1.KafkaClusterStatus{BlockedBy: []v1beta1.BlockedBy{
-		{Reason: awaitingVolumes, Message: "Pod a mounts its PVC b"}, {Reason: awaitingVolumes, Message: "its podTemplate replaces the command"},
+		{Reason: "AwaitingVolumes", Message: "Pod a mounts its PVC b"}, {Reason: "AwaitingVolumes", Message: "its podTemplate replaces the command"},
 	}})
 	if !strings.Contains(pending, "podTemplate") {
 		t.Errorf("got %q", pending)

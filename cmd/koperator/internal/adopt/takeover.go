@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,12 +14,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 )
 
 const (
-	awaitingVolumes = "AwaitingVolumes"
-	// stillMounted is in that reason's message if only an old Pod is in the way. Other messages report mistakes.
-	stillMounted = " mounts its PVC "
+	// volumesInUse is the reason in status.blockedBy if only the old Pods are in the way.
+	volumesInUse = "VolumesInUse"
 	// operatorTimeout is how long a running operator may take to look at a new cluster.
 	operatorTimeout = 2 * time.Minute
 )
@@ -53,14 +52,13 @@ func acceptance(status v1beta1.KafkaClusterStatus) (pending string, rejection er
 			return "", fmt.Errorf("the new KafkaCluster is not accepted: %s. Correct it with --patch", c.Message)
 		}
 	}
-	pending = progressOf(status)
-	for _, b := range filtered(status.BlockedBy, func(b v1beta1.BlockedBy) bool { return b.Reason == awaitingVolumes }) {
-		if !strings.Contains(b.Message, stillMounted) {
-			return "Koperator: " + b.Message, nil
-		}
-		pending = ""
+	if slices.ContainsFunc(status.BlockedBy, func(b v1beta1.BlockedBy) bool { return b.Reason == volumesInUse }) {
+		return "", nil
 	}
-	return pending, nil
+	if reasons := mapped(status.BlockedBy, func(b v1beta1.BlockedBy) string { return b.Message }); len(reasons) > 0 {
+		return procedure.Section("Koperator, which must be at least as new as this plugin. Leave the old Pods running", reasons), nil
+	}
+	return progressOf(status), nil
 }
 
 func progressOf(status v1beta1.KafkaClusterStatus) string {

@@ -227,7 +227,7 @@ func (w *world) play() {
 
 func (w *world) koperator(kc *v1beta1.KafkaCluster) {
 	if len(w.pods()) > 0 {
-		kc.Status.BlockedBy = []v1beta1.BlockedBy{{Action: "Start", Reason: awaitingVolumes, Message: "Pod a mounts its PVC b", Since: metav1.Now()}}
+		kc.Status.BlockedBy = []v1beta1.BlockedBy{{Action: "Start", Reason: volumesInUse, Since: metav1.Now()}}
 		return
 	}
 	for _, n := range kc.Spec.Nodes {
