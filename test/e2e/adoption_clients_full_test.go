@@ -121,7 +121,9 @@ func (a *adoptee) allow(t *testing.T, principal, prefix string) {
 func (a *adoptee) startClient(t *testing.T, principal string, options ...kgo.Opt) {
 	t.Helper()
 	c := &oldClient{name: strings.TrimPrefix(principal, "CN="), options: options}
-	a.allow(t, principal, c.name)
+	if !a.old.Defaults {
+		a.allow(t, principal, c.name)
+	}
 	spreadTopic(t, a.oldAdmin, c.name, 3, int16(a.oldBrokers))
 	c.producer, c.traffic = dialEagerly(t, options, producing(c.name)...), newTraffic(t, c.name)
 	admin := kadm.NewClient(c.producer)
@@ -168,7 +170,7 @@ func (r *reader) hasFirst(count int) error {
 }
 
 // verify connects again with the old configuration, and finds every record, offset and denial.
-func (c *oldClient) verify(t *testing.T, clusterID string) {
+func (c *oldClient) verify(t *testing.T, old *oldLayout) {
 	t.Helper()
 	cl := dialEagerly(t, c.options, kgo.ConsumeTopics(c.name))
 	defer cl.Close()
@@ -176,8 +178,8 @@ func (c *oldClient) verify(t *testing.T, clusterID string) {
 	defer cancel()
 	produced, again := c.traffic.count(), readAlong(ctx, cl)
 	waitNoError(t, "every record of "+c.name, func(context.Context) error { return again.hasFirst(produced) })
-	if id := kafkaClusterID(t, cl); id != clusterID {
-		t.Errorf("the cluster ID is %s, and was %s", id, clusterID)
+	if id := kafkaClusterID(t, cl); id != old.ClusterID {
+		t.Errorf("the cluster ID is %s, and was %s", id, old.ClusterID)
 	}
 	var offsets kadm.OffsetResponses
 	waitNoError(t, "the offsets of "+c.name, func(ctx context.Context) (err error) {
@@ -191,7 +193,7 @@ func (c *oldClient) verify(t *testing.T, clusterID string) {
 	})
 	request := kmsg.NewPtrMetadataRequest()
 	request.Topics = []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr("__consumer_offsets")}}
-	if err := kerr.ErrorForCode(ask[*kmsg.MetadataResponse](t, cl, request).Topics[0].ErrorCode); !errors.Is(err, kerr.TopicAuthorizationFailed) {
+	if err := kerr.ErrorForCode(ask[*kmsg.MetadataResponse](t, cl, request).Topics[0].ErrorCode); errors.Is(err, kerr.TopicAuthorizationFailed) == old.Defaults {
 		t.Errorf("%s asked for a topic without an ACL, and got the error %v", c.name, err)
 	}
 	t.Logf("%s found its %d records and its offsets", c.name, produced)

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -25,8 +26,8 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// TestAdoptStrimzi adopts a static quorum with two volumes for each node. It goes back, and the second adoption is killed twice
-// and resumes.
+// TestAdoptStrimzi adopts a static quorum with two volumes for each node. Two reverts that would delete records are refused, and
+// the third succeeds. The second adoption is killed twice, and resumes.
 func TestAdoptStrimzi(t *testing.T) {
 	const bootstrap, ca = "my-cluster-kafka-bootstrap", "my-cluster-cluster-ca-cert"
 	old := layOut(t, "strimzi", "4.3.1", "q1Sh-9_ISia_zwGINzRvyQ")
@@ -47,6 +48,7 @@ func TestAdoptStrimzi(t *testing.T) {
 	a.kubectl(t, "wait", "kafkas.kafka.strimzi.io/my-cluster", "--for=condition=ReconciliationPaused")
 
 	logDowntime(t, a.adopt(t), restart)
+	a.tryLosingReverts(t)
 	a.revert(t)
 	a.killAdoption(t, "an old Pod to stop", func(pod corev1.Pod) bool { return kafkaStatus(&pod) != nil && pod.DeletionTimestamp != nil })
 	a.killAdoption(t, "a new Pod", func(pod corev1.Pod) bool { return pod.Labels[v1beta1.LabelCluster] != "" })
@@ -74,6 +76,59 @@ func TestAdoptBitnami(t *testing.T) {
 	logDowntime(t, a.adopt(t), restart)
 	a.finalize(t, 2, 0)
 	a.replaceNodeZero(t, 1, 2)
+}
+
+// TestAdoptBitnamiDefaults keeps a client with PLAIN and no TLS working, also while Koperator enables the authorizer.
+func TestAdoptBitnamiDefaults(t *testing.T) {
+	old := layOut(t, "bitnami-defaults", "4.0.0", "Zt4mK8wQx2LbN7cVr5HdJ3")
+	options := []kgo.Opt{old.seed("kafka", 9092), kgo.SASL(plain.Auth{User: "orders", Pass: old.Password}.AsMechanism())}
+	a := waitAdoptee(t, old, "kafka", 3, options...)
+	a.startClient(t, "orders", options...)
+
+	a.adopt(t)
+	a.revert(t)
+	a.adopt(t)
+	a.waitAllReady(t, "kafkausers", &v1beta1.KafkaUserList{}, 2)
+}
+
+// tryLosingReverts expects two refusals, and applies the fix that each names.
+func (a *adoptee) tryLosingReverts(t *testing.T) {
+	t.Helper()
+	before := a.podList(t)
+	refusal := func(pattern string) string {
+		messages, err := a.command(t.Context(), t, "--revert")
+		found := regexp.MustCompile(pattern).FindString(messages)
+		if err == nil || found == "" || strings.Contains(messages, "No controller's metadata log") {
+			t.Fatalf("want a refusal that is based on Kafka's metadata and says %q, got %v", pattern, err)
+		}
+		return found
+	}
+	patchKafka := func(spec string) {
+		a.kubectl(t, "patch", "kafkas.kafka.strimzi.io", a.name, "--type=merge", `--patch={"spec":`+spec+`}`)
+	}
+	a.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Config["log.retention.ms"] = "-1" })
+	waitFor(t, time.Minute, "a dry run to notice the new retention", func(context.Context) (string, bool) {
+		messages, err := a.command(t.Context(), t, "--revert", "--dry-run")
+		return messages, err != nil
+	})
+	refusal("log.retention.ms from -1 to 604800000.*spec.kafka.config")
+	patchKafka(`{"kafka":{"config":{"log.retention.ms":-1}}}`)
+
+	watched, topic := &corev1.Namespace{}, a.old.object("KafkaTopic", "orders")
+	watched.Name = a.namespace + "-topics"
+	topic.SetNamespace(watched.Name)
+	topic.SetResourceVersion("")
+	topic.SetFinalizers([]string{"strimzi.io/topic-operator"})
+	if err := errors.Join(kube.Create(t.Context(), watched), kube.Create(t.Context(), topic), kube.Delete(t.Context(), topic), kube.Delete(t.Context(), watched)); err != nil {
+		t.Fatal(err)
+	}
+	patchKafka(`{"entityOperator":{"topicOperator":{"watchedNamespace":"` + watched.Name + `"}}}`)
+	if _, err := run(t.Context(), "sh", "-c", refusal("kubectl patch kafkatopics.kafka.strimzi.io orders -n "+watched.Name+" .*")); err != nil {
+		t.Fatal(err)
+	}
+	if !maps.EqualFunc(before, a.podList(t), func(was, is *corev1.Pod) bool { return was.UID == is.UID && is.DeletionTimestamp == nil }) {
+		t.Fatal("a refused revert has stopped a Pod")
+	}
 }
 
 // TestAdoptBanzaicloud adopts Kafka 3.9 from the older Koperator, whose KafkaCluster owns the PVCs and whose Pods run as root.
@@ -144,7 +199,6 @@ func (a *adoptee) kubectl(t *testing.T, args ...string) {
 func (a *adoptee) command(ctx context.Context, t *testing.T, flags ...string) (string, error) {
 	if len(flags) == 0 {
 		flags = []string{"--kafka-version", settings.version, "--image", settings.image, "--patch", filepath.Join(settings.root, layoutDir, "patch.yaml")}
-		flags = append(flags, "--allow-sasl-lockout") // Bitnami's listener also has PLAIN
 	}
 	cmd := exec.CommandContext(ctx, filepath.Join(settings.root, "bin", "kubectl-koperator"),
 		append([]string{"adopt", a.name, "--namespace", a.namespace, "--yes"}, flags...)...)
@@ -215,6 +269,11 @@ func (a *adoptee) adopt(t *testing.T) time.Duration {
 	a.mustCommand(t)
 	stop := a.verifyClients(t)
 	t.Logf("SPEED: the adoption stopped producers for %s", seconds(stop))
+	if a.old.Defaults {
+		a.kubectl(t, "wait", "kafkaclusters.kafka.koperator.dev/"+a.name, "--timeout="+patienceOfStart.String(),
+			`--for=jsonpath={.status.conditions[?(@.type=="AuthorizationEnforced")].reason}=EverybodyAllowed`)
+		defer a.verifyClients(t)
+	}
 	a.waitReady(t, patience)
 	for _, c := range a.clients {
 		c.reachesOldAddresses(t)
@@ -240,7 +299,7 @@ func (a *adoptee) verifyClients(t *testing.T) (stop time.Duration) {
 	t.Helper()
 	for _, c := range a.clients {
 		stop = max(stop, c.catchUp(t))
-		c.verify(t, a.old.ClusterID)
+		c.verify(t, a.old)
 	}
 	return stop
 }

@@ -29,6 +29,8 @@ const layoutDir = "test/e2e/testdata/adoption"
 // not run: a template in layoutDir has the objects that they would create. Exported names are for the templates.
 type oldLayout struct {
 	Namespace, Version, Image, ClusterID, Password string
+	// Defaults selects the source's default values, which have no TLS and no authorizer.
+	Defaults bool
 
 	t       *testing.T
 	objects []*unstructured.Unstructured
@@ -70,6 +72,7 @@ func layOut(t *testing.T, source, version, clusterID string) *oldLayout {
 	t.Helper()
 	needLocalCluster(t)
 	l := &oldLayout{t: t, Version: version, Image: "localhost/kafka:" + version, ClusterID: clusterID, Password: "p" + rand.Text()}
+	source, l.Defaults = strings.CutSuffix(source, "-defaults")
 	t.Cleanup(l.removeCRDs) // after the namespace's cleanup, which collects the old Pods' logs
 	l.Namespace = newNamespace(t)
 	l.enforce("baseline")
