@@ -18,11 +18,15 @@ import (
 
 // exec runs a command in a Pod's Kafka container, over WebSocket or else SPDY.
 func (c *connection) exec(ctx context.Context, pod string, out io.Writer, command ...string) error {
+	return c.execWithInput(ctx, pod, nil, out, command...)
+}
+
+func (c *connection) execWithInput(ctx context.Context, pod string, in io.Reader, out io.Writer, command ...string) error {
 	core, err := typedcorev1.NewForConfig(c.config)
 	if err != nil {
 		return err
 	}
-	options := &corev1.PodExecOptions{Container: cluster.KafkaContainer, Command: command, Stdout: true, Stderr: true}
+	options := &corev1.PodExecOptions{Container: cluster.KafkaContainer, Command: command, Stdin: in != nil, Stdout: true, Stderr: true}
 	url := core.RESTClient().Post().Resource("pods").Namespace(c.namespace).Name(pod).SubResource("exec").VersionedParams(options, scheme.ParameterCodec).URL()
 	overWebSocket, err := remotecommand.NewWebSocketExecutor(c.config, http.MethodGet, url.String())
 	if err != nil {
@@ -39,9 +43,13 @@ func (c *connection) exec(ctx context.Context, pod string, out io.Writer, comman
 		return err
 	}
 	var stderr strings.Builder
-	err = executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdout: out, Stderr: &stderr})
+	err = executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdin: in, Stdout: out, Stderr: &stderr})
 	if err == nil || ctx.Err() != nil { // after a cancellation, the stream may still be writing
 		return err
 	}
-	return fmt.Errorf("running %s in Pod %s: %w%s", strings.Join(command, " "), pod, err, strings.TrimRight(": "+stderr.String(), ": \n"))
+	what := strings.Join(command, " ")
+	if strings.Contains(what, "\n") {
+		what = "a script"
+	}
+	return fmt.Errorf("running %s in Pod %s: %w%s", what, pod, err, strings.TrimRight(": "+stderr.String(), ": \n"))
 }
