@@ -62,7 +62,7 @@ func TestControllersThatEndTogetherKeepTheirDisks(t *testing.T) {
 	if pods := w.pods(); len(pods) != 6 {
 		t.Errorf("only these are left: %v", pods)
 	}
-	if b := w.blockedBy("rebuild of controller 1"); !strings.Contains(b.Message, "the whole cluster is lost") {
+	if b := w.blockedBy("rebuild of controller 1"); !strings.Contains(b.Message, "the quorum is lost") {
 		t.Errorf("nobody is warned against deleting the Pods: %s", b.Message)
 	}
 }

@@ -64,6 +64,9 @@ func (c Checker) Render(n *snapshot.Node, wanted *corev1ac.PodApplyConfiguration
 	if n.Broker {
 		guard(pod, n)
 	}
+	if n.Controller {
+		desired.RefuseRetired(pod, c.Inventory.RetiredVoters())
+	}
 	desired.RequireRoom(pod, n.Reserves(desired.VolumesOf(pod)))
 	desired.LinkLogDirs(pod, n.AdoptedVolumes(desired.VolumesOf(pod)))
 	return pod, nil

@@ -13,7 +13,7 @@ import (
 // whyNeeded says what would be lost with the volumes of a node. It ignores partitions with fewer than minReplicas.
 func whyNeeded(c *snapshot.Cluster, n *snapshot.Node, minReplicas int) string {
 	if why := whyQuorumNeeds(c, n); why != "" && n.Controller {
-		return why + " (if half of the controllers lose their volumes, the whole cluster is lost)"
+		return why + " (if half of the controllers lose their volumes, the quorum is lost)"
 	} else if why != "" {
 		return why
 	}

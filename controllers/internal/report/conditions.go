@@ -50,7 +50,7 @@ func (r *report) conditions() []metav1.Condition {
 	}
 	check(v1beta1.ConditionQuorumRecommended, r.checkQuorumSize())
 	reachable := check(v1beta1.ConditionKafkaReachable, r.checkKafka())
-	available := check(v1beta1.ConditionQuorumAvailable, r.checkQuorum())
+	available := check(v1beta1.ConditionQuorumAvailable, cmp.Or(r.checkQuorumLoss(), r.checkQuorum()))
 	nodes := check(v1beta1.ConditionNodesReady, r.checkNodes())
 	check(v1beta1.ConditionReplicasInSync, r.checkReplicas())
 	r.setPartitions(&conditions)
@@ -75,7 +75,7 @@ func (r *report) conditions() []metav1.Condition {
 		check(v1beta1.ConditionMetadataIntact, r.checkMetadata())
 	}
 	// A pending restart does not make a cluster less ready.
-	trouble := cmp.Or(r.checkMetadata(), spec, nodes, available, reachable, r.checkVoters(), r.checkExternalAccess(), r.checkOpenListeners())
+	trouble := cmp.Or(r.checkQuorumLoss(), r.checkMetadata(), spec, nodes, available, reachable, r.checkVoters(), r.checkExternalAccess(), r.checkOpenListeners())
 	running := r.Count(func(n *inventory.Node) bool { return !n.Leaving })
 	r.set(&conditions, v1beta1.ConditionReady, trouble.reason == "", cmp.Or(trouble, verdict{"AllNodesRunning", fmt.Sprintf("%d nodes run", running)}))
 	return conditions
@@ -123,7 +123,7 @@ func (r *report) checkQuorum() verdict {
 	}
 	message := r.whyUnreachable()
 	if r.Quorum != nil {
-		message = "the voters have no leader: a majority of them must run and reach one another (delete the Pod of one that hangs)"
+		message = "the voters have no leader: a majority of them must run with their data and reach one another (delete the Pod of one that hangs)"
 	}
 	var down []string
 	for _, n := range r.Nodes {

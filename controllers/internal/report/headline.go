@@ -22,6 +22,7 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 	f := findings{r, status}
 	worst := cmp.Or(
 		// Data is lost, or clients fail.
+		f.failed(v1beta1.ConditionQuorumAvailable, v1beta1.ReasonQuorumLost),
 		f.failed(v1beta1.ConditionMetadataIntact),
 		f.fullVolume(),
 		f.failed(v1beta1.ConditionPartitionsAvailable),
