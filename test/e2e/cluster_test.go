@@ -39,6 +39,8 @@ type testCluster struct {
 	undo []func()
 	// pace is how long a producer waits between two records; zero for betweenRecords.
 	pace time.Duration
+	// plannedOutage extends the delivery timeout of keepBusy, for a test that stops the whole cluster.
+	plannedOutage time.Duration
 }
 
 // create makes the KafkaCluster in the API and does not wait for it.

@@ -45,7 +45,7 @@ func (c *testCluster) keepBusy(t *testing.T, story string) *customers {
 		waitInSync(t, cu.kafka, user.Name)
 		s := &stream{traffic: newTraffic(t, user.Name), isIdempotent: true, isHot: true}
 		s.padding = make([]byte, writesPerThrottle*int(rate)/len(users)/hotRecordsPerSecond)
-		s.deliveryTimeout = javaDeliveryTimeout
+		s.deliveryTimeout = javaDeliveryTimeout + c.plannedOutage
 		cu.begin(t, s, time.Second/hotRecordsPerSecond, kgo.Dialer(secret.dial))
 		cu.streams = append(cu.streams, s)
 	}
