@@ -150,6 +150,23 @@ linters:
           list-mode: strict
           files: ["**/cruisecontrol/client/**", "!$test"]
           allow: [$gostd, github.com/cenkalti/backoff/v4, github.com/go-resty/resty/v2, k8s.io/utils/clock]
+        # An operation's lifecycle knows no engine, and neither engine knows the other.
+        lifecycle:
+          files: ["${config-path}/cruisecontrol/internal/{lifecycle,queue,steps,verify}/*.go"]
+          deny:
+          - {pkg: koperator.dev/koperator/cruisecontrol/client, desc: only engine/remote knows Cruise Control}
+          - {pkg: koperator.dev/koperator/cruisecontrol/internal/engine, desc: use lifecycle.Engine}
+          - {pkg: koperator.dev/koperator/cruisecontrol/rebalancer, desc: only engine/builtin runs the rebalancer}
+        builtin-engine:
+          files: ["${config-path}/cruisecontrol/internal/engine/builtin/*.go"]
+          deny:
+          - {pkg: koperator.dev/koperator/cruisecontrol/client, desc: only engine/remote knows Cruise Control}
+          - {pkg: koperator.dev/koperator/cruisecontrol/internal/engine, desc: shared code belongs in steps}
+        remote-engine:
+          files: ["${config-path}/cruisecontrol/internal/engine/remote/*.go"]
+          deny:
+          - {pkg: koperator.dev/koperator/cruisecontrol/internal/engine, desc: shared code belongs in steps}
+          - {pkg: koperator.dev/koperator/cruisecontrol/rebalancer, desc: only engine/builtin runs the rebalancer}
         controllers:
           files: ["**/controllers/**"]
           deny:
@@ -223,6 +240,10 @@ linters:
       linters: [forbidigo]
     - path: ^(cmd/[^/]+/main\.go|internal/kafka/|internal/testenv/)
       linters: [forbidigo]
+    # The simulation cannot import cruisecontrol/internal.
+    - path: ^test/simulation/
+      linters: [staticcheck]
+      text: "SA1019: .*operation/machine"
     # The API's comments are the manual; elsewhere one comment can do for a group.
     - path-except: ^apis/
       linters: [revive]

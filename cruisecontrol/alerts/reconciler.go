@@ -19,7 +19,8 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/alerts/policy"
-	"koperator.dev/koperator/cruisecontrol/operation/machine"
+	"koperator.dev/koperator/cruisecontrol/internal/decision"
+	"koperator.dev/koperator/cruisecontrol/internal/queue"
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/metadata"
@@ -106,13 +107,13 @@ func (s *scope) decide(ctx context.Context, reader client.Reader, name types.Nam
 	} else if err != nil {
 		return fmt.Errorf("reading KafkaCluster: %w", err)
 	}
-	var leaving []machine.Volume
+	var leaving []decision.Volume
 	if s.facts.Cluster != nil {
-		leaving = machine.LeavingVolumes(s.facts.Cluster)
+		leaving = queue.LeavingVolumes(s.facts.Cluster)
 	}
 	s.facts.Now, s.facts.StepsAside = s.Clock.Now(), map[string]bool{}
 	for _, op := range s.facts.Operations {
-		s.facts.StepsAside[op.Name] = machine.StepsAside(op, leaving, s.facts.Now)
+		s.facts.StepsAside[op.Name] = queue.StepsAside(op, leaving, s.facts.Now)
 	}
 	s.makePlan(ctx)
 	return nil

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/cruisecontrol/operation/machine"
+	"koperator.dev/koperator/cruisecontrol/internal/decision"
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
@@ -170,9 +170,9 @@ func TestOnARealAPIServer(t *testing.T) {
 	w.operation("up")
 	executing := w.until("up", "executing", phaseIs(v1beta1.OperationExecuting))
 	if !slices.Contains(executing.Finalizers, v1beta1.FinalizerOperation) || w.holder() != "up" {
-		t.Errorf("finalizers %v, the grant is %q's", executing.Finalizers, w.holder())
+		t.Errorf("finalizers %v, the Lease is %q's", executing.Finalizers, w.holder())
 	}
-	record := testenv.Get(w.World, machine.RecordName(executing.UID), &corev1.ConfigMap{})
+	record := testenv.Get(w.World, decision.RecordName(executing.UID), &corev1.ConfigMap{})
 	if !metav1.IsControlledBy(record, executing) || len(record.BinaryData[planKey]) == 0 {
 		t.Errorf("the record is %+v", record)
 	}
@@ -182,7 +182,7 @@ func TestOnARealAPIServer(t *testing.T) {
 	w.operation("again")
 	done := w.until("again", "succeeded", phaseIs(v1beta1.OperationSucceeded))
 	if len(done.Finalizers) > 0 || w.holder() != "" {
-		t.Errorf("finalizers %v, the grant is %q's", done.Finalizers, w.holder())
+		t.Errorf("finalizers %v, the Lease is %q's", done.Finalizers, w.holder())
 	}
 	for _, entry := range done.ManagedFields {
 		if entry.Subresource == "status" && entry.Manager != v1beta1.OwnerCruiseControl {

@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/cruisecontrol/operation/machine"
+	"koperator.dev/koperator/cruisecontrol/internal/throttle"
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
@@ -209,7 +209,7 @@ func (w *builtInWorld) wantMessage(op *operation, words string) {
 }
 
 func (w *builtInWorld) rate() string {
-	return w.kafka.Configs(w)[backend.Resource{}][machine.FollowerRate]
+	return w.kafka.Configs(w)[backend.Resource{}][throttle.FollowerRate]
 }
 
 // slowRemoval moves the eight replicas of broker 0, two at a time and 20 seconds each.
@@ -495,7 +495,7 @@ func TestBuiltInWaitsForOthers(t *testing.T) {
 	w.wantMessage(w.start("next", operationSpec{Type: v1beta1.Rebalance}), "waiting for operation down")
 	w.Must(grant.Release(w, w.Client, w.Key("orders"), grant.BrokerManager))
 
-	w.Must(w.kafka.AlterConfig(w, backend.Resource{}, map[string]string{machine.FollowerRate: "7"}, nil))
+	w.Must(w.kafka.AlterConfig(w, backend.Resource{}, map[string]string{throttle.FollowerRate: "7"}, nil))
 	op, _ := w.pass("down")
 	if w.wantMessage(op, "which this operation has not set"); len(w.moving()) > 0 || w.rate() != "7" {
 		t.Errorf("moving: %v, rate: %q", w.moving(), w.rate())

@@ -1,5 +1,5 @@
-// Package operation runs CruiseControlOperations. Each pass loops: read what the current phase needs, ask package machine for the next
-// step, write the status if needed, and perform the step's action. It ends when the machine has to wait.
+// Package operation runs CruiseControlOperations. Each pass loops: read what the current phase needs, ask the lifecycle for the next
+// step, write the status if needed, and perform the step's action. It ends when the operation has to wait.
 package operation
 
 import (
@@ -18,8 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/internal/decision"
+	"koperator.dev/koperator/cruisecontrol/internal/engine"
 	"koperator.dev/koperator/cruisecontrol/internal/progress"
-	"koperator.dev/koperator/cruisecontrol/operation/machine"
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/kafka"
@@ -46,19 +47,19 @@ type memory struct {
 	// version is the resourceVersion of our last write. An older cached object is ignored.
 	version string
 	// record is the operation's persisted state once read is true, and parts are its overflow ConfigMaps.
-	record *machine.Record
+	record *decision.Record
 	parts  []string
 	read   bool
 	// recordVersion is the resourceVersion of the head ConfigMap.
 	recordVersion string
-	// granted says that the operation has the grant of its cluster.
-	granted bool
+	// holdsLease means that the operation holds its cluster's Lease.
+	holdsLease bool
 	// writtenAt is when status was last written.
 	writtenAt time.Time
 	// verified remembers that the record and the throttle were seen as they should be.
 	verified reconcile.Verified
 	// throttles are Kafka's throttles as last read, with our own changes since then.
-	throttles *machine.Throttles
+	throttles *decision.Throttles
 	// copies is the reading of the attempt and plan that measuredPlan names, and logDirs is its last sample.
 	copies       progress.Reading
 	logDirs      map[int32][]kafka.LogDir
@@ -114,14 +115,14 @@ func (r *Reconciler) noteEnd(ctx context.Context, op *v1beta1.CruiseControlOpera
 // maxDecisions bounds one pass, which then requeues.
 const maxDecisions = 32
 
-// run does what the machine decides until there is nothing to do now. Each phase decides on what was read for it.
+// run does what the lifecycle decides until there is nothing to do now. Each phase decides on what was read for it.
 func (s *scope) run(ctx context.Context) (ctrl.Result, error) {
 	for range maxDecisions {
 		if err := s.look(ctx); err != nil {
 			return ctrl.Result{}, err
 		}
 		before := s.op().Status.Phase
-		step := machine.Next(s.facts)
+		step := engine.Next(s.facts)
 		s.op().Status, s.facts.Answer = step.Status, nil
 		waits := step.Action == nil && step.Status.Phase == before
 		if waits || needsEventNow(step.Status.Phase, before) {
@@ -140,7 +141,7 @@ func (s *scope) run(ctx context.Context) (ctrl.Result, error) {
 		case step.Status.Phase != before:
 			s.forgetSeen()
 		case before == v1beta1.OperationSubmitting && step.Status.Task.IntentAt == nil:
-			s.facts.Kafka = nil // a broker can go down while the grant is acquired or the throttle is set
+			s.facts.Kafka = nil // a broker can go down while the Lease is acquired or the throttle is set
 		}
 	}
 	return ctrl.Result{RequeueAfter: atOnce}, nil
@@ -153,7 +154,7 @@ func needsEventNow(phase, before v1beta1.OperationPhase) bool {
 
 // act performs a step's action, and reports whether that deleted the operation. If the action fails, the next pass repeats the
 // decisions that led to it.
-func (s *scope) act(ctx context.Context, step machine.Step) (gone bool, err error) {
+func (s *scope) act(ctx context.Context, step decision.Step) (gone bool, err error) {
 	if step.Action == nil {
 		return false, nil
 	}
@@ -168,7 +169,7 @@ func (s *scope) act(ctx context.Context, step machine.Step) (gone bool, err erro
 	}
 	answer.To = step.Action
 	s.facts.Answer = &answer
-	_, unprotected := step.Action.(machine.Unprotect)
+	_, unprotected := step.Action.(decision.Unprotect)
 	return unprotected && !s.op().DeletionTimestamp.IsZero(), nil
 }
 
@@ -187,7 +188,7 @@ const (
 	resyncEvery = time.Minute
 )
 
-func requeueAfter(step machine.Step) time.Duration {
+func requeueAfter(step decision.Step) time.Duration {
 	switch {
 	case step.After > 0:
 		return max(step.After, atOnce)

@@ -6,7 +6,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// An operation that waits for the grant learns at once that it is free.
+// An operation that waits for the Lease learns at once that it is free.
 func TestEndOfDisruptionMatters(t *testing.T) {
 	t.Parallel()
 	free := &v1beta1.KafkaCluster{}

@@ -193,7 +193,7 @@ func TestApprovalIsWithdrawn(t *testing.T) {
 				}
 				giveBack := w.restartsBrokers()
 				mode(w, v1beta1.ApprovalAutomatic, approved)
-				w.until("only the grant is missing", 10*time.Minute, func() bool {
+				w.until("only the Lease is missing", 10*time.Minute, func() bool {
 					s := w.op("up").Status.Summary
 					return s != nil && strings.Contains(s.Message, "waiting for broker-manager")
 				})
@@ -209,7 +209,7 @@ func TestApprovalIsWithdrawn(t *testing.T) {
 	}
 }
 
-// restartsBrokers is broker-manager, which has the grant until it gives it back.
+// restartsBrokers is broker-manager, which has the Lease until it gives it back.
 func (w *world) restartsBrokers() (giveBack func()) {
 	w.Helper()
 	name := types.NamespacedName{Namespace: namespace, Name: "orders"}
@@ -704,7 +704,7 @@ func TestThrottlesCannotBeRead(t *testing.T) {
 		w.says("up", "reading throttles")
 		time.Sleep(10 * time.Minute)
 		if g := w.grant(); w.plans() > 1 || !g.IsFree() {
-			t.Errorf("%d plans were made, and %q has the grant", w.plans(), g.Holder)
+			t.Errorf("%d plans were made, and %q has the Lease", w.plans(), g.Holder)
 		}
 		w.hang()
 		w.phase("up", v1beta1.OperationSucceeded, time.Hour)
@@ -712,16 +712,16 @@ func TestThrottlesCannotBeRead(t *testing.T) {
 	})
 }
 
-// Kafka takes no throttle. Restarts of nodes, which may be the cure, get the grant between two attempts.
+// Kafka takes no throttle. Restarts of nodes, which may be the cure, get the Lease between two attempts.
 func TestThrottleCannotBeSet(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.keepFailing("Kafka AlterTopicConfigs")
 		w.add("up", throttled)
 		w.says("up", "setting the throttle")
-		w.until("the grant is free", 3*time.Minute, func() bool { return w.grant().IsFree() })
+		w.until("the Lease is free", 3*time.Minute, func() bool { return w.grant().IsFree() })
 		time.Sleep(45 * time.Second)
 		if said := w.op("up").Status.Summary.Message; !w.grant().IsFree() || !strings.Contains(said, "setting the throttle") {
-			t.Errorf("%q has the grant, and the operation says %q", w.grant().Holder, said)
+			t.Errorf("%q has the Lease, and the operation says %q", w.grant().Holder, said)
 		}
 		w.keepFailing("")
 		w.phase("up", v1beta1.OperationSucceeded, time.Hour)

@@ -17,8 +17,10 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	cc "koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/cruisecontrol/deployment"
+	"koperator.dev/koperator/cruisecontrol/internal/decision"
+	"koperator.dev/koperator/cruisecontrol/internal/engine"
 	"koperator.dev/koperator/cruisecontrol/internal/progress"
-	"koperator.dev/koperator/cruisecontrol/operation/machine"
+	"koperator.dev/koperator/cruisecontrol/internal/queue"
 	"koperator.dev/koperator/cruisecontrol/outage"
 	"koperator.dev/koperator/cruisecontrol/plan"
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
@@ -33,7 +35,7 @@ import (
 // scope is one pass over one operation.
 type scope struct {
 	*Reconciler
-	facts   machine.Facts
+	facts   decision.Facts
 	memory  *memory
 	cluster *v1beta1.KafkaCluster
 	session *session.Session
@@ -84,8 +86,8 @@ func (r *Reconciler) read(ctx context.Context, name types.NamespacedName) (*v1be
 
 // observe reads what matters in every phase.
 func (r *Reconciler) observe(ctx context.Context, op *v1beta1.CruiseControlOperation) (*scope, error) {
-	s := &scope{Reconciler: r, memory: r.remember(op), written: *op.Status.DeepCopy(), facts: machine.Facts{Operation: op}}
-	s.facts.Granted = s.memory.granted
+	s := &scope{Reconciler: r, memory: r.remember(op), written: *op.Status.DeepCopy(), facts: decision.Facts{Operation: op}}
+	s.facts.HoldsLease = s.memory.holdsLease
 	if err := s.readRecord(ctx); err != nil {
 		return nil, err
 	}
@@ -100,7 +102,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	kc, err := reconcile.ReadCluster(ctx, s.Client, s.clusterName())
 	switch {
 	case apierrors.IsNotFound(err):
-		s.facts.Cluster = machine.Cluster{Gone: true, Problem: fmt.Sprintf("there is no KafkaCluster %s in this namespace: create it, or create another operation with the right clusterRef", s.clusterName().Name)}
+		s.facts.Cluster = decision.Cluster{Gone: true, Problem: fmt.Sprintf("there is no KafkaCluster %s in this namespace: create it, or create another operation with the right clusterRef", s.clusterName().Name)}
 		return nil
 	case err != nil:
 		return fmt.Errorf("reading KafkaCluster: %w", err)
@@ -122,7 +124,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	if s.facts.Cluster.Former, err = s.findPrevious(ctx); err != nil {
 		return err
 	}
-	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), machine.LeavingVolumes(kc)
+	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), queue.LeavingVolumes(kc)
 	s.facts.Cluster.Patience, s.facts.Cluster.KeepsReplicas = outage.Limit(kc, outage.DefaultForBroker), !outage.IsRepaired(kc)
 	s.facts.Cluster.SharesRacks = s.op().Spec.Type == v1beta1.ChangeReplicationFactor && !deployment.HasGoal(kc, s.op().Spec.Goals, "RackAwareGoal")
 	s.facts.Cluster.Healthy = healthy(kc)
@@ -210,8 +212,8 @@ func (s *scope) look(ctx context.Context) error {
 		return err
 	}
 	s.restoreRecord(ctx)
-	needs := machine.NeedsOf(s.op(), s.facts.Record, s.knowsThrottle())
-	if err := s.readGrant(ctx, needs.Grant); err != nil {
+	needs := engine.NeedsOf(s.op(), s.facts.Record, s.knowsThrottle())
+	if err := s.readLease(ctx, needs.Grant); err != nil {
 		return err
 	}
 	if !needs.Kafka && !needs.CruiseControl || !s.connect(ctx) {
@@ -258,7 +260,7 @@ func (s *scope) findDrained(ctx context.Context) error {
 // forgetSeen discards the observations, so that the next phase reads them again.
 func (s *scope) forgetSeen() {
 	f := &s.facts
-	f.Seen, f.Kafka, f.KafkaError, f.Emptied = machine.Seen{}, nil, nil, nil
+	f.Seen, f.Kafka, f.KafkaError, f.Emptied = decision.Seen{}, nil, nil, nil
 	f.Throttles, f.ThrottlesError, f.LogDirs, f.LogDirsError = nil, nil, nil, nil
 	f.Copies = progress.Reading{}
 }
@@ -278,23 +280,22 @@ func (s *scope) readQueue(ctx context.Context) error {
 			all[i] = *s.op()
 		}
 	}
-	queue := machine.Queue(all, s.facts.Cluster.LeavingVolumes, s.facts.Now)
-	s.facts.Queue = queue
-	if len(queue) > 0 && queue[0].Name != s.op().Name {
-		s.facts.Ahead = queue[0].Name
+	s.facts.Queue = queue.Runnable(all, s.facts.Cluster.LeavingVolumes, s.facts.Now)
+	if q := s.facts.Queue; len(q) > 0 && q[0].Name != s.op().Name {
+		s.facts.Ahead = q[0].Name
 	}
 	return nil
 }
 
-// readGrant checks whether the grant has another holder.
-func (s *scope) readGrant(ctx context.Context, matters bool) (err error) {
-	s.facts.Disturbed = grant.Grant{}
+// readLease checks whether the Lease has another holder.
+func (s *scope) readLease(ctx context.Context, matters bool) (err error) {
+	s.facts.LeaseHolder = grant.Grant{}
 	if !matters {
 		return nil
 	}
 	holder, err := grant.Read(ctx, s.Reader, s.clusterName())
 	if holder.Holder != s.op().Name {
-		s.facts.Disturbed = holder
+		s.facts.LeaseHolder = holder
 	}
 	return err
 }
@@ -326,7 +327,7 @@ func (s *scope) connect(ctx context.Context) bool {
 }
 
 // askKafka runs the queries that the phase needs, and records failures in the facts.
-func (s *scope) askKafka(ctx context.Context, needs machine.Needs) {
+func (s *scope) askKafka(ctx context.Context, needs decision.Needs) {
 	if s.facts.Kafka == nil && s.facts.KafkaError == nil {
 		s.describeKafka(ctx)
 	}
@@ -365,27 +366,21 @@ func (s *scope) describeKafka(ctx context.Context) {
 
 // running are the brokers that are not fenced.
 func running(cluster *kafka.Cluster) []int32 {
-	var ids []int32
-	for _, id := range slices.Sorted(maps.Keys(cluster.Brokers)) {
-		if !cluster.Brokers[id].Fenced {
-			ids = append(ids, id)
-		}
-	}
-	return ids
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(cluster.Brokers)), func(id int32) bool { return !cluster.Serves(id) })
 }
 
 // askCruiseControl reads Cruise Control's state, reusing a recent response.
-func (s *scope) askCruiseControl(ctx context.Context, needs machine.Needs) {
+func (s *scope) askCruiseControl(ctx context.Context, needs decision.Needs) {
 	known := &s.facts.Seen
 	if !known.At.IsZero() && (needs.Task == "" || needs.Task == known.Asked) {
 		return
 	}
 	if err := s.processes.Ambiguity(); err != nil {
-		s.facts.Seen = machine.Seen{Err: err}
+		s.facts.Seen = decision.Seen{Err: err}
 		return
 	}
 	seen := s.session.Look(ctx, needs.MaxAge, needs.Task)
-	s.facts.Seen = machine.Seen{
+	s.facts.Seen = decision.Seen{
 		At: seen.At, Instance: seen.Instance, Executor: seen.Executor, Monitor: seen.Monitor, Asked: seen.Asked, Task: seen.Task, Complete: seen.Complete, Err: seen.Err,
 	}
 }
@@ -394,8 +389,7 @@ func (s *scope) askCruiseControl(ctx context.Context, needs machine.Needs) {
 func (s *scope) noteChanges() {
 	var executing *bool
 	if e := s.facts.Seen.Executor; e != nil {
-		is := e.Phase != cc.NoTaskInProgress
-		executing = &is
+		executing = new(e.Phase != cc.NoTaskInProgress)
 	}
 	var failedBrokers []int32
 	for id, since := range s.facts.Away {

@@ -418,7 +418,7 @@ func TestCruiseControlIsReplacedByASilentOne(t *testing.T) {
 		w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
 		w.phase("down", v1beta1.OperationCancelled, 10*time.Minute)
 		if !w.isGrantFree() {
-			t.Error("the operation keeps the grant")
+			t.Error("the operation keeps the Lease")
 		}
 	})
 }
@@ -450,7 +450,7 @@ func (w *world) use(cruiseControl *v1beta1.CruiseControl) {
 	w.must(w.api.Update(w, kc))
 }
 
-// requireGrant checks that operation down still has the grant after a while, and says why.
+// requireGrant checks that operation down still has the Lease after a while, and says why.
 func (w *world) requireGrant(why string) {
 	w.Helper()
 	time.Sleep(10 * time.Minute)
@@ -532,7 +532,7 @@ func TestOnlyCopyIsOnARemovedBroker(t *testing.T) {
 }
 
 // A broker that has just emptied a volume goes down for long. The broker may itself wait for others that cannot begin before the operation
-// gives back the grant.
+// gives back the Lease.
 func TestBrokerGoesDownAfterItsVolumeIsEmpty(t *testing.T) {
 	for name, runsWithout := range map[string]bool{"it comes back": false, "it comes back without the volume": true} {
 		t.Run(name, func(t *testing.T) {
@@ -688,7 +688,7 @@ func TestVolumeOfADestinationFails(t *testing.T) {
 	}
 }
 
-// A volume fails while it is being emptied. The copy on the other volume cannot be finished before the broker restarts, which needs the grant.
+// A volume fails while it is being emptied. The copy on the other volume cannot be finished before the broker restarts, which needs the Lease.
 func TestVolumeFailsWhileItIsEmptied(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.slow()
@@ -789,7 +789,7 @@ func TestRemovalWithoutADestinationHoldsUpNobody(t *testing.T) {
 	})
 }
 
-// A Cruise Control that does not answer may still begin its next batch. So the operation keeps the grant, and says how to go on.
+// A Cruise Control that does not answer may still begin its next batch. So the operation keeps the Lease, and says how to go on.
 func TestCruiseControlStaysSilent(t *testing.T) {
 	for name, isReportedLate := range map[string]bool{"while it executes": false, "it had restarted before it got the task": true} {
 		t.Run(name, func(t *testing.T) {
@@ -804,7 +804,7 @@ func TestCruiseControlStaysSilent(t *testing.T) {
 				}
 				time.Sleep(3 * time.Hour)
 				if held, err := grant.Read(w, w.api, clusterOf(w.op("down"))); err != nil || held.Holder != "down" {
-					t.Errorf("%q has the grant: %v", held.Holder, err)
+					t.Errorf("%q has the Lease: %v", held.Holder, err)
 				}
 				if message := w.op("down").Status.Summary.Message; !strings.Contains(message, "restart Cruise Control") {
 					t.Errorf("it names no way out: %s", message)
@@ -878,9 +878,9 @@ func TestNextCruiseControlStaysSilent(t *testing.T) {
 		w.nextInstance()
 		time.Sleep(7 * time.Minute)
 		if w.isGrantFree() {
-			t.Error("the grant is free while Kafka moves the last batch")
+			t.Error("the Lease is free while Kafka moves the last batch")
 		}
-		w.until("the grant is free", time.Hour, w.isGrantFree)
+		w.until("the Lease is free", time.Hour, w.isGrantFree)
 		w.noLeftovers()
 		w.killCruiseControl(time.Minute)
 		w.phase("down", v1beta1.OperationSucceeded, 3*time.Hour)
@@ -916,7 +916,7 @@ func TestSecondCruiseControlEndsNoExecution(t *testing.T) {
 	})
 }
 
-// Cruise Control loads its samples from Kafka, perhaps from a broker that can be restarted only with the grant.
+// Cruise Control loads its samples from Kafka, perhaps from a broker that can be restarted only with the Lease.
 func TestCruiseControlLoadsForHours(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.slow()
@@ -924,7 +924,7 @@ func TestCruiseControlLoadsForHours(t *testing.T) {
 		w.moving("down")
 		w.cc.Configure(func(c *cruisecontrol.Config) { c.LoadingTime = 2 * time.Hour })
 		w.killCruiseControl(time.Minute)
-		w.until("the grant is free", time.Hour, w.isGrantFree)
+		w.until("the Lease is free", time.Hour, w.isGrantFree)
 		w.noLeftovers()
 		w.phase("down", v1beta1.OperationSucceeded, 5*time.Hour)
 		w.clean()
@@ -946,7 +946,7 @@ func TestCruiseControlDoesNotForget(t *testing.T) {
 		w.cc.Inject(cruisecontrol.Fault{Kind: cruisecontrol.FaultResetBefore, Endpoint: "admin", Times: -1})
 		w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true })
 		w.phase("down", v1beta1.OperationCleaning, time.Hour)
-		w.until("the grant is free", 5*time.Minute, w.isGrantFree)
+		w.until("the Lease is free", 5*time.Minute, w.isGrantFree)
 		w.phase("down", v1beta1.OperationCleaning, time.Second)
 		w.cc.Heal()
 		w.phase("down", v1beta1.OperationCancelled, time.Minute)
@@ -954,7 +954,7 @@ func TestCruiseControlDoesNotForget(t *testing.T) {
 	})
 }
 
-// Kafka counts the broker as a member, and it does not say what is on its volumes. Its restart needs the grant.
+// Kafka counts the broker as a member, and it does not say what is on its volumes. Its restart needs the Lease.
 func TestBrokerHangsAfterItsVolumeIsEmpty(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.operation("disk", v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveDisks, Volumes: []v1beta1.BrokerVolumes{{Broker: 0, Names: []string{"b"}}}})
@@ -994,7 +994,7 @@ func TestCancelledRepairHoldsBackARebalance(t *testing.T) {
 	})
 }
 
-// Kafka counts the broker as a member, and it does not say whether replicas still move between its volumes. Its restart needs the grant.
+// Kafka counts the broker as a member, and it does not say whether replicas still move between its volumes. Its restart needs the Lease.
 func TestBrokerHangsAfterItsVolumesAreBalanced(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.kafka.AddBroker(w, 1, "b", cluster.LogDir("c"))
@@ -1006,7 +1006,7 @@ func TestBrokerHangsAfterItsVolumesAreBalanced(t *testing.T) {
 		if time.Sleep(4 * time.Minute); isFree() {
 			t.Error("the broker has had no time to answer")
 		}
-		w.until("the grant is free", 30*time.Minute, isFree)
+		w.until("the Lease is free", 30*time.Minute, isFree)
 		w.hang()
 		w.phase("disks", v1beta1.OperationSucceeded, time.Hour)
 		w.clean()

@@ -10,7 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/cruisecontrol/operation/machine"
+	"koperator.dev/koperator/cruisecontrol/internal/throttle"
 	"koperator.dev/koperator/test/cruisecontrol"
 	"koperator.dev/koperator/test/cruisecontrol/backend"
 )
@@ -25,7 +25,7 @@ func (w *world) rates() (rates []string, topics bool) {
 	for r, config := range w.kafka.Configs(w) {
 		topics = topics || r.Topic
 		if !r.Topic {
-			rates = append(rates, config[machine.LeaderRate])
+			rates = append(rates, config[throttle.LeaderRate])
 		}
 	}
 	slices.Sort(rates)
@@ -91,7 +91,7 @@ func TestNewTopicIsThrottled(t *testing.T) {
 		w.kafka.CreateTopic(w, "new", 400<<20, []int32{0, 1, 2}, []int32{1, 2, 0}, []int32{2, 0, 1}, []int32{2, 0, 1}, []int32{0, 1, 2}, []int32{1, 2, 0})
 		w.moving("up")
 		w.until("the new topic is throttled", time.Minute, func() bool {
-			return w.kafka.Configs(w)[backend.Resource{Topic: true, Name: "new"}][machine.FollowerReplicas] != ""
+			return w.kafka.Configs(w)[backend.Resource{Topic: true, Name: "new"}][throttle.FollowerReplicas] != ""
 		})
 		w.phase("up", v1beta1.OperationSucceeded, 3*time.Hour)
 		w.clean()
@@ -140,7 +140,7 @@ func TestThrottleWaitsForAnother(t *testing.T) {
 		w.moving("down")
 		w.throttledAt("2097152")
 		isNamed := func() bool {
-			return strings.Contains(w.op("down").Status.Summary.Message, "all brokers have "+machine.LeaderRate+"=77")
+			return strings.Contains(w.op("down").Status.Summary.Message, "all brokers have "+throttle.LeaderRate+"=77")
 		}
 		w.must(w.kafka.AlterConfig(w, backend.Resource{}, map[string]string{backend.LeaderRate: "77"}, nil))
 		w.until("it is named", 15*time.Minute, isNamed)

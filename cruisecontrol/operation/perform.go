@@ -15,7 +15,8 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	cc "koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/cruisecontrol/deployment"
-	"koperator.dev/koperator/cruisecontrol/operation/machine"
+	"koperator.dev/koperator/cruisecontrol/internal/decision"
+	"koperator.dev/koperator/cruisecontrol/internal/engine/remote"
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
@@ -24,21 +25,21 @@ import (
 )
 
 // perform runs an action. Cruise Control and Kafka errors go into the answer, and API server errors are returned.
-func (s *scope) perform(ctx context.Context, action machine.Action) (machine.Answer, error) {
+func (s *scope) perform(ctx context.Context, action decision.Action) (decision.Answer, error) {
 	switch a := action.(type) {
-	case machine.KeepRecord:
-		return machine.Answer{}, s.keepRecord(ctx, a.Record)
-	case machine.Protect:
-		return machine.Answer{}, s.protect(ctx, true)
-	case machine.Unprotect:
-		return machine.Answer{}, s.protect(ctx, false)
-	case machine.TakeGrant:
-		return s.takeGrant(ctx, a)
-	case machine.ReleaseGrant:
-		return machine.Answer{}, s.releaseGrant(ctx)
+	case decision.KeepRecord:
+		return decision.Answer{}, s.keepRecord(ctx, a.Record)
+	case decision.Protect:
+		return decision.Answer{}, s.protect(ctx, true)
+	case decision.Unprotect:
+		return decision.Answer{}, s.protect(ctx, false)
+	case decision.AcquireLease:
+		return s.acquireLease(ctx, a)
+	case decision.ReleaseLease:
+		return decision.Answer{}, s.releaseLease(ctx)
 	}
 	if s.session == nil {
-		return machine.Answer{Err: errNoCluster}, nil
+		return decision.Answer{Err: errNoCluster}, nil
 	}
 	answer := s.call(ctx, action)
 	if errors.Is(answer.Err, cc.Unauthorized) {
@@ -48,33 +49,33 @@ func (s *scope) perform(ctx context.Context, action machine.Action) (machine.Ans
 }
 
 // call runs an action against Cruise Control or Kafka.
-func (s *scope) call(ctx context.Context, action machine.Action) machine.Answer {
+func (s *scope) call(ctx context.Context, action decision.Action) decision.Answer {
 	switch a := action.(type) {
-	case machine.Plan:
+	case decision.Plan:
 		return s.plan(ctx, a)
-	case machine.Submit:
+	case decision.Submit:
 		return s.submit(ctx, a)
-	case machine.Fetch:
+	case decision.Fetch:
 		return s.fetch(ctx, a)
-	case machine.Find:
+	case decision.Find:
 		return s.find(ctx, a)
-	case machine.Stop:
-		return machine.Answer{Err: s.session.CruiseControl().StopProposalExecution(ctx, a.Token)}
-	case machine.SetThrottle:
+	case decision.Stop:
+		return decision.Answer{Err: s.session.CruiseControl().StopProposalExecution(ctx, a.Token)}
+	case decision.SetThrottle:
 		return s.setThrottle(ctx, a.Change)
-	case machine.RemoveThrottle:
+	case decision.RemoveThrottle:
 		return s.removeThrottle(ctx, a.Change)
-	case machine.CancelReassignments:
+	case decision.CancelReassignments:
 		return s.cancelReassignments(ctx, a.Partitions)
-	case machine.ReadLogDirs:
+	case decision.ReadLogDirs:
 		dirs, err := s.session.Kafka().LogDirs(ctx, a.Brokers)
-		return machine.Answer{LogDirs: dirs, Err: err}
-	case machine.Send:
-		return machine.Answer{Err: sendBatch(ctx, s.session.Kafka(), a.Batch)}
-	case machine.Admin:
-		return machine.Answer{Err: s.session.CruiseControl().Admin(ctx, a.Token, a.AdminParameters)}
+		return decision.Answer{LogDirs: dirs, Err: err}
+	case decision.Send:
+		return decision.Answer{Err: sendBatch(ctx, s.session.Kafka(), a.Batch)}
+	case decision.Admin:
+		return decision.Answer{Err: s.session.CruiseControl().Admin(ctx, a.Token, a.AdminParameters)}
 	}
-	return machine.Answer{Err: fmt.Errorf("unknown action %T", action)}
+	return decision.Answer{Err: fmt.Errorf("unknown action %T", action)}
 }
 
 // sendBatch sends as much of a batch as it can. A broker that has not accepted the log directory of a new replica does not get that replica,
@@ -100,10 +101,10 @@ func sendBatch(ctx context.Context, admin kafka.Admin, batch rebalancer.Batch) e
 }
 
 // cancelReassignments cancels reassignments and describes Kafka again.
-func (s *scope) cancelReassignments(ctx context.Context, partitions []kafka.TopicPartition) machine.Answer {
+func (s *scope) cancelReassignments(ctx context.Context, partitions []kafka.TopicPartition) decision.Answer {
 	err := s.session.Kafka().CancelReassignments(ctx, partitions)
 	s.describeKafka(ctx)
-	return machine.Answer{Err: err}
+	return decision.Answer{Err: err}
 }
 
 // protect adds or removes the operation's finalizer.
@@ -131,10 +132,10 @@ func (s *scope) protect(ctx context.Context, wanted bool) error {
 
 // +kubebuilder:rbac:groups=coordination.k8s.io,resources=leases,verbs=get;create;update
 
-// takeGrant acquires the cluster's grant if it is free.
-func (s *scope) takeGrant(ctx context.Context, a machine.TakeGrant) (machine.Answer, error) {
+// acquireLease acquires the cluster's Lease if it is free.
+func (s *scope) acquireLease(ctx context.Context, a decision.AcquireLease) (decision.Answer, error) {
 	if s.cluster == nil {
-		return machine.Answer{Err: errNoCluster}, nil
+		return decision.Answer{Err: errNoCluster}, nil
 	}
 	g, err := grant.Take(ctx, grant.PastCache(s.Client, s.Reader), grant.Request{
 		Extra:   metadata.Of(s.cluster.Spec.CommonMetadata),
@@ -144,26 +145,26 @@ func (s *scope) takeGrant(ctx context.Context, a machine.TakeGrant) (machine.Ans
 		Holder:  s.op().Name, What: a.What,
 	}, s.Clock.Now())
 	if err != nil {
-		return machine.Answer{}, err
+		return decision.Answer{}, err
 	}
-	s.facts.Granted = g.Holder == s.op().Name
+	s.facts.HoldsLease = g.Holder == s.op().Name
 	s.facts.Released = false
-	s.memory.granted = s.facts.Granted
-	return machine.Answer{Grant: g}, nil
+	s.memory.holdsLease = s.facts.HoldsLease
+	return decision.Answer{Grant: g}, nil
 }
 
-// releaseGrant releases the cluster's grant.
-func (s *scope) releaseGrant(ctx context.Context) error {
+// releaseLease releases the cluster's Lease.
+func (s *scope) releaseLease(ctx context.Context) error {
 	if err := grant.Release(ctx, grant.PastCache(s.Client, s.Reader), s.clusterName(), s.op().Name); err != nil {
 		return err
 	}
-	s.facts.Granted, s.facts.Released = false, true
-	s.memory.granted = false
+	s.facts.HoldsLease, s.facts.Released = false, true
+	s.memory.holdsLease = false
 	return nil
 }
 
 // plan starts or polls a dry run.
-func (s *scope) plan(ctx context.Context, a machine.Plan) machine.Answer {
+func (s *scope) plan(ctx context.Context, a decision.Plan) decision.Answer {
 	submission := cc.DryRun(a.Token)
 	if a.Task != "" {
 		submission = submission.Continue(a.Task)
@@ -174,13 +175,13 @@ func (s *scope) plan(ctx context.Context, a machine.Plan) machine.Answer {
 }
 
 // submit asks Cruise Control to compute and execute a plan.
-func (s *scope) submit(ctx context.Context, a machine.Submit) machine.Answer {
+func (s *scope) submit(ctx context.Context, a decision.Submit) decision.Answer {
 	attemptsMetric.WithLabelValues(string(s.op().Spec.Type), "execution").Inc()
 	return s.send(ctx, cc.Execute(a.Token), a.Request)
 }
 
 // fetch asks for the plan of what was submitted.
-func (s *scope) fetch(ctx context.Context, a machine.Fetch) machine.Answer {
+func (s *scope) fetch(ctx context.Context, a decision.Fetch) decision.Answer {
 	return s.send(ctx, cc.Execute(a.Token).Continue(a.Task), a.Request)
 }
 
@@ -197,13 +198,13 @@ var endpoints = map[v1beta1.OperationType]string{
 }
 
 // find lists the tasks among which one of this operation would be.
-func (s *scope) find(ctx context.Context, a machine.Find) machine.Answer {
+func (s *scope) find(ctx context.Context, a decision.Find) decision.Answer {
 	tasks, err := s.session.CruiseControl().UserTasks(ctx, cc.UserTasksParameters{Endpoints: []string{strings.ToLower(endpoints[a.Type])}})
-	return machine.Answer{Tasks: tasks, Err: err}
+	return decision.Answer{Tasks: tasks, Err: err}
 }
 
 // send sends a request.
-func (s *scope) send(ctx context.Context, submission cc.Submission, r machine.Request) machine.Answer {
+func (s *scope) send(ctx context.Context, submission cc.Submission, r decision.Request) decision.Answer {
 	cruise, spec, p := s.session.CruiseControl(), r.Spec, planParameters(r, deployment.AllowsEstimates(s.cluster))
 	var answer cc.Answer[cc.Plan]
 	var err error
@@ -227,17 +228,17 @@ func (s *scope) send(ctx context.Context, submission cc.Submission, r machine.Re
 		answer, err = cruise.FixOfflineReplicas(ctx, submission, p)
 	case v1beta1.ChangeReplicationFactor:
 		answer, err = cruise.TopicConfiguration(ctx, submission, cc.TopicConfigurationParameters{
-			Topics: machine.TopicPattern(spec.Topics.Names), ReplicationFactor: int(spec.Topics.ReplicationFactor), PlanParameters: p,
+			Topics: decision.TopicPattern(spec.Topics.Names), ReplicationFactor: int(spec.Topics.ReplicationFactor), PlanParameters: p,
 			SkipRackAwarenessCheck: r.SharesRacks,
 		})
 	}
-	return machine.Answer{Plan: answer, Err: err}
+	return decision.Answer{Plan: answer, Err: err}
 }
 
-func planParameters(r machine.Request, allowEstimates bool) cc.PlanParameters {
+func planParameters(r decision.Request, allowEstimates bool) cc.PlanParameters {
 	p := cc.PlanParameters{
 		ExcludedTopics: r.Spec.ExcludedTopics, ExcludeRecentlyRemovedBrokers: !r.IncludeRemoved, AllowCapacityEstimation: allowEstimates,
-		Concurrency: machine.ConcurrencyOf(r.Concurrency),
+		Concurrency: remote.ConcurrencyOf(r.Concurrency),
 	}
 	for _, goal := range r.Spec.Goals {
 		p.Goals = append(p.Goals, cc.Goal(goal))

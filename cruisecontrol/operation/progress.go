@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"koperator.dev/koperator/cruisecontrol/internal/decision"
 	"koperator.dev/koperator/cruisecontrol/internal/progress"
-	"koperator.dev/koperator/cruisecontrol/operation/machine"
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
 )
 
@@ -27,7 +27,7 @@ func (s *scope) readLogDirs(ctx context.Context, brokers []int32, mayReuse bool)
 }
 
 // movesToMeasure falls back on the running reassignments if the plan is lost, because the throttle still needs their traffic.
-func movesToMeasure(f *machine.Facts) (moves []rebalancer.Move) {
+func movesToMeasure(f *decision.Facts) (moves []rebalancer.Move) {
 	if !f.Record.MovesLost {
 		return f.Record.Moves
 	}

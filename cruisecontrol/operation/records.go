@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/cruisecontrol/operation/machine"
+	"koperator.dev/koperator/cruisecontrol/internal/decision"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/metadata"
 )
@@ -40,7 +40,7 @@ const (
 
 // recordFile is what record.json holds.
 type recordFile struct {
-	machine.Record
+	decision.Record
 	Parts []string `json:"parts,omitempty"`
 }
 
@@ -95,18 +95,18 @@ func (s *scope) restoreRecord(ctx context.Context) {
 		s.facts.Kafka, s.facts.KafkaError = nil, err
 		return
 	}
-	record := machine.RestoredRecord(&s.op().Status, configs)
+	record := decision.RestoredRecord(&s.op().Status, configs)
 	record.SharesRacks = s.facts.Cluster.SharesRacks
 	s.memory.record, s.facts.Record = &record, &record
 	_ = s.keepRecord(ctx, record) // if that fails, readRecord writes it
 }
 
-func (s *scope) fetchRecord(ctx context.Context) (*machine.Record, []string, error) {
+func (s *scope) fetchRecord(ctx context.Context) (*decision.Record, []string, error) {
 	head := &corev1.ConfigMap{}
-	err := s.Reader.Get(ctx, s.objectName(machine.RecordName(s.op().UID)), head)
+	err := s.Reader.Get(ctx, s.objectName(decision.RecordName(s.op().UID)), head)
 	s.memory.recordVersion = head.ResourceVersion
 	if previous := types.UID(s.op().Annotations[v1beta1.AnnotationRecord]); apierrors.IsNotFound(err) && previous != "" && previous != s.op().UID {
-		err = s.Reader.Get(ctx, s.objectName(machine.RecordName(previous)), head)
+		err = s.Reader.Get(ctx, s.objectName(decision.RecordName(previous)), head)
 		if len(head.OwnerReferences) > 0 { // a restore drops owners: this operation is a copy, and the record is the original's
 			return nil, nil, nil
 		}
@@ -145,10 +145,10 @@ func (s *scope) objectName(name string) types.NamespacedName {
 }
 
 // keepRecord writes the record: the parts first, then the head that refers to them.
-func (s *scope) keepRecord(ctx context.Context, record machine.Record) error {
+func (s *scope) keepRecord(ctx context.Context, record decision.Record) error {
 	packer := pack
 	if record.Engine == v1beta1.EngineBuiltIn { // it executes the record, and needs all of it
-		packer = func(moves []machine.Move) ([]byte, error) { return packed(moves, true) }
+		packer = func(moves []decision.Move) ([]byte, error) { return packed(moves, true) }
 	}
 	plan, err := packer(record.Moves)
 	if err != nil {
@@ -162,7 +162,7 @@ func (s *scope) keepRecord(ctx context.Context, record machine.Record) error {
 	room := min(len(plan), max(partSize-len(head), 0)) // the throttled topics alone can fill a ConfigMap
 	first, rest := plan[:room], plan[room:]
 	for part := range slices.Chunk(rest, partSize) {
-		name := fmt.Sprintf("%s-%s", machine.RecordName(s.op().UID), shortHash(part))
+		name := fmt.Sprintf("%s-%s", decision.RecordName(s.op().UID), shortHash(part))
 		file.Parts = append(file.Parts, name)
 		if err := s.keepPart(ctx, name, part); err != nil {
 			return err
@@ -186,7 +186,7 @@ func (s *scope) keepRecord(ctx context.Context, record machine.Record) error {
 
 // keepHead writes the head ConfigMap, unless another process has changed it since it was read.
 func (s *scope) keepHead(ctx context.Context, record string, plan []byte) error {
-	head := s.configMap(machine.RecordName(s.op().UID), plan)
+	head := s.configMap(decision.RecordName(s.op().UID), plan)
 	head.Data = map[string]string{recordKey: record}
 	known := s.memory.recordVersion
 	var err error
@@ -242,7 +242,7 @@ func (s *scope) dropParts(ctx context.Context, old, wanted []string) error {
 }
 
 // pack compresses a plan. An oversized plan omits the original replicas, which the cleanup does not need.
-func pack(moves []machine.Move) ([]byte, error) {
+func pack(moves []decision.Move) ([]byte, error) {
 	if len(moves) == 0 {
 		return nil, nil
 	}
@@ -253,9 +253,9 @@ func pack(moves []machine.Move) ([]byte, error) {
 	return packed, err
 }
 
-func packedWithoutOld(moves []machine.Move) ([]byte, error) { return packed(moves, false) }
+func packedWithoutOld(moves []decision.Move) ([]byte, error) { return packed(moves, false) }
 
-func packed(moves []machine.Move, withOld bool) ([]byte, error) {
+func packed(moves []decision.Move, withOld bool) ([]byte, error) {
 	file := planFile{}
 	for i := range moves {
 		move := moveFile{Partition: moves[i].Partition, New: moves[i].New, Dirs: moves[i].Dirs, Bytes: moves[i].Bytes, Elect: moves[i].Elect}
@@ -271,7 +271,7 @@ func packed(moves []machine.Move, withOld bool) ([]byte, error) {
 }
 
 // unpack is the inverse of pack.
-func unpack(plan []byte) ([]machine.Move, error) {
+func unpack(plan []byte) ([]decision.Move, error) {
 	if len(plan) == 0 {
 		return nil, nil
 	}
@@ -287,17 +287,17 @@ func unpack(plan []byte) ([]machine.Move, error) {
 	if err := json.Unmarshal(text, &file); err != nil {
 		return nil, err
 	}
-	var moves []machine.Move
+	var moves []decision.Move
 	for topic, list := range file {
 		for _, move := range list {
-			moves = append(moves, machine.Move{
+			moves = append(moves, decision.Move{
 				TopicPartition: kafka.TopicPartition{Topic: topic, Partition: move.Partition},
 				Old:            move.Old, New: move.New, Dirs: move.Dirs, Bytes: move.Bytes, Elect: move.Elect,
 			})
 		}
 	}
 	// Stable, because a plan for disks can name a partition once for each broker.
-	slices.SortStableFunc(moves, func(a, b machine.Move) int { return a.Compare(b.TopicPartition) })
+	slices.SortStableFunc(moves, func(a, b decision.Move) int { return a.Compare(b.TopicPartition) })
 	return moves, nil
 }
 

@@ -17,17 +17,18 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/cruisecontrol/operation/machine"
+	"koperator.dev/koperator/cruisecontrol/internal/decision"
+	"koperator.dev/koperator/cruisecontrol/internal/throttle"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
 // movesOf has moves of many partitions, to brokers at random.
-func movesOf(partitions int) []machine.Move {
+func movesOf(partitions int) []decision.Move {
 	r := rand.New(rand.NewPCG(1, 1))
-	var moves []machine.Move
+	var moves []decision.Move
 	for i := range int32(partitions) {
-		moves = append(moves, machine.Move{
+		moves = append(moves, decision.Move{
 			TopicPartition: kafka.TopicPartition{Topic: "t", Partition: i},
 			Old:            []int32{r.Int32N(500), r.Int32N(500), r.Int32N(500)}, New: []int32{r.Int32N(500), r.Int32N(500), r.Int32N(500)},
 		})
@@ -57,14 +58,14 @@ func TestLargeRecord(t *testing.T) {
 		w.killManager()
 		w.add("up")
 		known := r.remember(w.op("up"))
-		keep := func(record machine.Record) *machine.Record {
-			s := &scope{Reconciler: r, memory: known, facts: machine.Facts{Operation: w.op("up")}}
+		keep := func(record decision.Record) *decision.Record {
+			s := &scope{Reconciler: r, memory: known, facts: decision.Facts{Operation: w.op("up")}}
 			w.must(s.keepRecord(w, record))
 			read, _, err := s.fetchRecord(w)
 			w.must(err)
 			return read
 		}
-		large := machine.Record{Attempt: 3, Hash: "h", Moves: movesOf(150_000), Throttle: &machine.Throttle{Rate: 5, Topics: []string{"t"}}}
+		large := decision.Record{Attempt: 3, Hash: "h", Moves: movesOf(150_000), Throttle: &decision.Throttle{Rate: 5, Topics: []string{"t"}}}
 		if got := keep(large); !reflect.DeepEqual(got, &large) {
 			t.Errorf("attempt %d with %d moves", got.Attempt, len(got.Moves))
 		}
@@ -78,7 +79,7 @@ func TestLargeRecord(t *testing.T) {
 				t.Errorf("a part of %d bytes", n)
 			}
 		}
-		small := machine.Record{Attempt: 4, Hash: "i", Moves: movesOf(3)}
+		small := decision.Record{Attempt: 4, Hash: "i", Moves: movesOf(3)}
 		if got := keep(small); !reflect.DeepEqual(got, &small) {
 			t.Errorf("got %+v", got)
 		}
@@ -98,17 +99,17 @@ func TestRecordOfASuccessor(t *testing.T) {
 				w.killManager()
 				w.add("up")
 				process := func() *scope {
-					s := &scope{Reconciler: r, memory: &memory{apply: r.remember(w.op("up")).apply, verified: reconcile.Verified{}}, facts: machine.Facts{Operation: w.op("up")}}
+					s := &scope{Reconciler: r, memory: &memory{apply: r.remember(w.op("up")).apply, verified: reconcile.Verified{}}, facts: decision.Facts{Operation: w.op("up")}}
 					w.must(s.readRecord(w))
 					return s
 				}
 				if kept > 0 {
-					w.must(process().keepRecord(w, machine.Record{Attempt: kept}))
+					w.must(process().keepRecord(w, decision.Record{Attempt: kept}))
 				}
 				old, successor := process(), process()
-				w.must(successor.keepRecord(w, machine.Record{Attempt: 3}))
-				w.must(successor.keepRecord(w, machine.Record{Attempt: 4}))
-				if err := old.keepRecord(w, machine.Record{Attempt: 2}); err == nil {
+				w.must(successor.keepRecord(w, decision.Record{Attempt: 3}))
+				w.must(successor.keepRecord(w, decision.Record{Attempt: 4}))
+				if err := old.keepRecord(w, decision.Record{Attempt: 2}); err == nil {
 					t.Error("it was overwritten")
 				}
 				w.must(old.readRecord(w))
@@ -165,16 +166,16 @@ func TestRecordIsDeletedBeforeARestart(t *testing.T) {
 
 // Without its record, an operation cannot tell its topics from one that somebody else has throttled alike. It removes only its rate.
 func TestRestoredRecordTakesNoTopicOfOthers(t *testing.T) {
-	all := map[string]string{machine.LeaderReplicas: machine.AllReplicas, machine.FollowerReplicas: machine.AllReplicas}
+	all := map[string]string{throttle.LeaderReplicas: throttle.AllReplicas, throttle.FollowerReplicas: throttle.AllReplicas}
 	status := &v1beta1.CruiseControlOperationStatus{Throttle: &v1beta1.OperationThrottle{Rate: 5, Topics: 1}}
-	got := machine.RestoredRecord(status, map[string]map[string]string{"ours": all, "theirs": all}).Throttle
-	if !reflect.DeepEqual(got, &machine.Throttle{Rate: 5}) {
+	got := decision.RestoredRecord(status, map[string]map[string]string{"ours": all, "theirs": all}).Throttle
+	if !reflect.DeepEqual(got, &decision.Throttle{Rate: 5}) {
 		t.Errorf("it would remove %+v", got)
 	}
 }
 
 func (w *world) record(operation string) *corev1.ConfigMap {
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: machine.RecordName(w.op(operation).UID)}}
+	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: decision.RecordName(w.op(operation).UID)}}
 }
 
 // A namespace that is deleted takes no new objects, and everything in it is deleted at once. The KafkaCluster goes last.
@@ -205,14 +206,14 @@ func TestRecordOfManyTopics(t *testing.T) {
 		r := w.manager.r
 		w.killManager()
 		w.add("up")
-		record := machine.Record{Attempt: 1, Hash: "h", Moves: movesOf(100_000), Throttle: &machine.Throttle{Rate: 5}}
+		record := decision.Record{Attempt: 1, Hash: "h", Moves: movesOf(100_000), Throttle: &decision.Throttle{Rate: 5}}
 		for i := range record.Moves {
 			record.Moves[i].Topic = fmt.Sprintf("a-topic-with-a-rather-long-name-%05d", i/10)
 		}
 		for i := range 10_000 {
 			record.Throttle.Topics = append(record.Throttle.Topics, record.Moves[10*i].Topic)
 		}
-		s := &scope{Reconciler: r, memory: r.remember(w.op("up")), facts: machine.Facts{Operation: w.op("up")}}
+		s := &scope{Reconciler: r, memory: r.remember(w.op("up")), facts: decision.Facts{Operation: w.op("up")}}
 		w.must(s.keepRecord(w, record))
 		if read, _, err := s.fetchRecord(w); err != nil || !reflect.DeepEqual(read, &record) {
 			t.Errorf("it is not the same (%v)", err)
@@ -305,7 +306,7 @@ func (w *world) restoreWhileMoving(name string) {
 	w.moving(name)
 	w.killManager()
 	backup, record := w.op(name), &corev1.ConfigMap{}
-	w.must(w.api.Get(w, client.ObjectKey{Namespace: namespace, Name: machine.RecordName(backup.UID)}, record))
+	w.must(w.api.Get(w, client.ObjectKey{Namespace: namespace, Name: decision.RecordName(backup.UID)}, record))
 	record.OwnerReferences = nil
 	w.must(w.api.Update(w, record))
 	w.edit(name, func(op *v1beta1.CruiseControlOperation) { op.Finalizers = nil })

@@ -14,7 +14,7 @@ import (
 	"koperator.dev/koperator/internal/testenv"
 )
 
-// sweepStory is a throttled removal: it takes the grant, sets and removes a throttle, moves data and is verified.
+// sweepStory is a throttled removal: it takes the Lease, sets and removes a throttle, moves data and is verified.
 func (w *world) sweepStory() {
 	w.Helper()
 	w.remove("down", func(spec *v1beta1.CruiseControlOperationSpec) {
@@ -100,7 +100,7 @@ func (w *world) chooseBuiltIn() {
 	w.must(w.api.Update(w, kc))
 }
 
-// builtInStory is a throttled removal, during which nothing may move without the throttle and the grant.
+// builtInStory is a throttled removal, during which nothing may move without the throttle and the Lease.
 func (w *world) builtInStory() {
 	w.Helper()
 	w.useBuiltIn()
@@ -173,7 +173,7 @@ func TestFreezeSweep(t *testing.T) {
 	}
 }
 
-// The program dies when it has the grant and has set the throttle. Before another one runs, the operation gets a reason not to go on.
+// The program dies when it has the Lease and has set the throttle. Before another one runs, the operation gets a reason not to go on.
 func TestNothingIsKeptOfAnAttemptThatWasOnlyPrepared(t *testing.T) {
 	var names []string
 	inBubble(t, func(w *world) {

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/internal/decision"
 	"koperator.dev/koperator/cruisecontrol/internal/throttle"
-	"koperator.dev/koperator/cruisecontrol/operation/machine"
 	"koperator.dev/koperator/internal/kafka"
 )
 
@@ -18,7 +18,7 @@ func (s *scope) knowsThrottle() bool {
 	return !s.facts.Cluster.Ending && s.memory.verified.Has("throttle", s.throttleHash(), s.facts.Now)
 }
 
-func (s *scope) noteThrottle(step machine.Step) {
+func (s *scope) noteThrottle(step decision.Step) {
 	switch {
 	case !step.Throttled:
 		delete(s.memory.verified, "throttle")
@@ -39,7 +39,7 @@ func (s *scope) throttleHash() string {
 func (s *scope) readThrottles(ctx context.Context) {
 	found, err := readConfig(ctx, s.session.Kafka(), s.throttledTopics())
 	if s.facts.ThrottlesError = err; err == nil {
-		s.facts.Throttles = (*machine.Throttles)(&found)
+		s.facts.Throttles = &found
 		s.memory.throttles, s.hasReadThrottles = s.facts.Throttles, true
 	}
 }
@@ -71,25 +71,25 @@ func (s *scope) throttledTopics() []string {
 
 // setThrottle changes the throttle. During an execution it does not wait to read the change back: brokers apply it no later than the
 // reassignments and elections that follow it in the metadata log.
-func (s *scope) setThrottle(ctx context.Context, change throttle.Change) machine.Answer {
+func (s *scope) setThrottle(ctx context.Context, change throttle.Change) decision.Answer {
 	err := s.changeThrottle(ctx, change)
 	if s.op().Status.Phase == v1beta1.OperationSubmitting {
 		s.readThrottles(ctx)
 	}
-	return machine.Answer{Err: err}
+	return decision.Answer{Err: err}
 }
 
 // removeThrottle removes the throttle and reads back the rest.
-func (s *scope) removeThrottle(ctx context.Context, change throttle.Change) machine.Answer {
+func (s *scope) removeThrottle(ctx context.Context, change throttle.Change) decision.Answer {
 	err := s.changeThrottle(ctx, change)
 	s.readThrottles(ctx)
-	return machine.Answer{Err: err}
+	return decision.Answer{Err: err}
 }
 
 // changeThrottle alters the outdated properties, and updates the known ones. If those come from memory, it first rereads what it alters,
 // to keep what other clients have set since.
 func (s *scope) changeThrottle(ctx context.Context, change throttle.Change) (err error) {
-	admin, known := s.session.Kafka(), (*throttle.Config)(s.facts.Throttles)
+	admin, known := s.session.Kafka(), s.facts.Throttles
 	rates, topics := change.Outdated(*known)
 	found := *known
 	if !s.hasReadThrottles {

@@ -1,0 +1,78 @@
+package steps
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/internal/decision"
+	"koperator.dev/koperator/cruisecontrol/internal/throttle"
+	"koperator.dev/koperator/internal/kafka"
+)
+
+func move(partition int32, to ...int32) decision.Move {
+	return decision.Move{TopicPartition: kafka.TopicPartition{Topic: "t", Partition: partition}, New: to}
+}
+
+func TestDataSizes(t *testing.T) {
+	if small, large := DataSize(39<<20), DataFraction(5<<30, 17<<30+800<<20); small != "39.0 MiB" || large != "5.0/17.8 GiB" {
+		t.Errorf("got %s and %s", small, large)
+	}
+}
+
+func TestOwnReassignmentsMatchPartitionAndTarget(t *testing.T) {
+	to := func(partition, broker int32) kafka.Reassignment {
+		return kafka.Reassignment{TopicPartition: move(partition).TopicPartition, Replicas: []int32{broker, 1, 2}, Adding: []int32{broker}, Removing: []int32{1}}
+	}
+	own := OwnReassignments(&decision.Facts{
+		Record: &decision.Record{Moves: []decision.Move{move(0, 3, 2), move(1, 3, 2)}},
+		Kafka:  &kafka.Cluster{Reassignments: []kafka.Reassignment{to(0, 3), to(1, 4), to(2, 3)}},
+	})
+	if len(own) != 1 || own[0].Partition != 0 {
+		t.Errorf("got %v", own)
+	}
+}
+
+func TestThrottleThatAnotherClientChangedIsKept(t *testing.T) {
+	record := &decision.Record{Moves: []decision.Move{move(0, 1, 2)}, Throttle: &decision.Throttle{Rate: 1000, Earlier: []int64{900}, Topics: []string{"a", "b"}}}
+	f := &decision.Facts{Operation: &v1beta1.CruiseControlOperation{}, Record: record, Throttles: &decision.Throttles{
+		Cluster: map[string]string{throttle.LeaderRate: "900", throttle.FollowerRate: "1100"},
+		Topics:  map[string]map[string]string{"a": {throttle.LeaderReplicas: "*", throttle.FollowerReplicas: "0:1"}, "c": {throttle.LeaderReplicas: "*"}},
+	}}
+	left := Throttler{State: &decision.State{Facts: f}}.left()
+	if left.Count() != 2 || !slices.Equal(left.Rates, []string{throttle.LeaderRate}) || len(left.Topics["a"]) != 1 {
+		t.Errorf("got %+v", left)
+	}
+}
+
+func TestLowerReplicationFactorWaitsForTheISR(t *testing.T) {
+	for factor, waits := range map[int32]bool{1: true, 2: true, 3: false, 4: false} {
+		op := &v1beta1.CruiseControlOperation{}
+		op.Spec.Type, op.Spec.Topics = v1beta1.ChangeReplicationFactor, &v1beta1.TopicReplication{Names: []string{"t*"}, ReplicationFactor: factor}
+		f := &decision.Facts{Operation: op, Kafka: &kafka.Cluster{Partitions: []kafka.Partition{
+			{Topic: "other", Leader: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1}},
+			{Topic: "t1", Leader: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 3}},
+		}}}
+		if d := AwaitBrokers(f, Hints{}); (d != nil) != waits {
+			t.Errorf("replication factor %d: got %+v", factor, d)
+		}
+	}
+}
+
+func TestNearlyEmptyPartitionsGiveNoETA(t *testing.T) {
+	s := &decision.State{Facts: &decision.Facts{Now: time.Unix(1000, 0)}, Status: &v1beta1.CruiseControlOperationStatus{}}
+	p := EnterStage(s, "InterBroker")
+	p.DataTotal = 22 * Megabyte
+	advance := func(bytes int64) {
+		before := *p
+		s.Now, p.DataMoved = s.Now.Add(2*time.Second), p.DataMoved+bytes
+		NoteProgress(s, &before, false)
+	}
+	if advance(300); p.ETASeconds != nil {
+		t.Errorf("after 300 bytes, the ETA is %d s", *p.ETASeconds)
+	}
+	if advance(2 * Megabyte); p.ETASeconds == nil || *p.ETASeconds != 19 {
+		t.Errorf("at 1 MiB/s, got %+v, want an ETA of 19 s", p)
+	}
+}
