@@ -8,11 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/testenv/golden"
 )
 
-// Stories as a reviewer reads them: each phase with what is said in it, and what is done to the world in between.
+// A trace lists each phase with its messages, and the writes to Kubernetes, Kafka and Cruise Control in between.
 func TestGoldenStories(t *testing.T) {
 	for name, story := range map[string]func(*world){
 		"a broker is removed, throttled": func(w *world) {
@@ -44,18 +46,65 @@ func TestGoldenStories(t *testing.T) {
 			w.phase("down", v1beta1.OperationFailed, time.Hour)
 		},
 	} {
+		t.Run(name, func(t *testing.T) { trace(t, name, story) })
+	}
+}
+
+func TestGoldenStoriesOfTheBuiltInEngine(t *testing.T) {
+	pace := func(spec *operationSpec) {
+		spec.ReplicationThrottle, spec.Concurrency = new(resource.MustParse("100Mi")), &v1beta1.OperationConcurrency{PerBroker: 5}
+	}
+	for name, story := range map[string]func(*world){
+		"a broker is removed, throttled": func(w *world) {
+			w.remove("down", pace)
+			w.phase("down", v1beta1.OperationSucceeded, time.Hour)
+		},
+		"cancelled while data moves": func(w *world) {
+			w.remove("down", pace)
+			w.phase("down", v1beta1.OperationExecuting, time.Hour)
+			w.edit("down", func(op *operation) { op.Spec.Cancel = true })
+			w.phase("down", v1beta1.OperationCancelled, time.Hour)
+		},
+		"the destination is down for minutes": func(w *world) {
+			w.remove("down")
+			w.phase("down", v1beta1.OperationExecuting, time.Hour)
+			w.kafka.StopBroker(w, 3)
+			w.until("the attempt has ended", time.Hour, func() bool { return len(w.op("down").Status.History) > 0 })
+			w.kafka.StartBroker(w, 3)
+			w.phase("down", v1beta1.OperationSucceeded, time.Hour)
+		},
+		"approved by a user": func(w *world) {
+			w.remove("down", manual)
+			w.phase("down", v1beta1.OperationAwaitingApproval, time.Hour)
+			w.edit("down", func(op *operation) { op.Spec.ApprovedProposal = op.Status.Proposal.Hash })
+			w.phase("down", v1beta1.OperationSucceeded, time.Hour)
+		},
+		"too few racks": func(w *world) {
+			w.operation("down", operationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{1}})
+			w.phase("down", v1beta1.OperationFailed, time.Hour)
+		},
+	} {
 		t.Run(name, func(t *testing.T) {
-			inBubble(t, func(w *world) {
-				w.slow()
+			trace(t, "built-in "+name, func(w *world) {
+				w.useBuiltIn()
+				w.kafka.Bandwidth = 100 << 20
+				time.Sleep(time.Second / 2) // so that the test acts between two passes
 				story(w)
-				time.Sleep(10 * time.Second)
-				w.clean()
-				w.faults.mu.Lock()
-				defer w.faults.mu.Unlock()
-				compare(t, name, w.faults.told)
 			})
 		})
 	}
+}
+
+func trace(t *testing.T, name string, story func(*world)) {
+	inBubble(t, func(w *world) {
+		w.slow()
+		story(w)
+		time.Sleep(10 * time.Second)
+		w.clean()
+		w.faults.mu.Lock()
+		defer w.faults.mu.Unlock()
+		compare(t, name, w.faults.told)
+	})
 }
 
 var clockTime = regexp.MustCompile(`\d\d:\d\d:\d\d`)
