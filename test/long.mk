@@ -103,7 +103,7 @@ full-migration: # Fuzzed manifests are translated, and translated clusters becom
 	$(GO_TEST) -run '^$$' -fuzz FuzzTranslate -fuzztime 30s -fuzzminimizetime 10x ./cmd/koperator/internal/migrate
 	$(call full_e2e,TestMigration)
 full-adoption: adopted-kafkas kubectl-koperator # Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.
-	$(call full_e2e,TestAdopt($(or $(LAYOUT),Strimzi|Bitnami|Banzaicloud)),E2E_TARS='$(foreach version,$(ADOPTED_VERSIONS),$(call image_tar,kafka-$(version)))')
+	$(call full_e2e,TestAdopt($(or $(LAYOUT),Strimzi|Bitnami|BitnamiDefaults|Banzaicloud)),E2E_TARS='$(foreach version,$(ADOPTED_VERSIONS),$(call image_tar,kafka-$(version)))')
 full-quorum-loss: kubectl-koperator # Most or all controllers of a busy cluster lose their volumes, and are rebuilt.
 	$(call full_e2e,TestQuorumLoss.*)
 full-mishaps: old-kafka # An interrupted upgrade, everything deleted once, and nodes that freeze.
