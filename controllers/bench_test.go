@@ -41,6 +41,7 @@ import (
 	"koperator.dev/koperator/controllers"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/kafkacluster"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/metadatalog"
 	"koperator.dev/koperator/internal/kafka/metadatalog/encode"
@@ -138,7 +139,7 @@ func (w *benchWorld) writeAgain(b *testing.B, how string, prepare func(*testing.
 	b.Helper()
 	namespace := w.key.Namespace + "-" + how
 	w.must(b, w.client.Create(b.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}))
-	w.must(b, w.client.Create(b.Context(), &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: desired.ServiceAccountName(w.key.Name)}}))
+	w.must(b, w.client.Create(b.Context(), &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: cluster.ServiceAccountName(w.key.Name)}}))
 	var writes []func() error
 	for _, list := range []client.ObjectList{&corev1.SecretList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ConfigMapList{}, &corev1.PodList{}} {
 		w.must(b, w.client.List(b.Context(), list, client.InNamespace(w.key.Namespace), client.HasLabels{v1beta1.LabelCluster}))

@@ -16,9 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/rollout"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
@@ -111,7 +111,7 @@ func TestCordonedMachineHoldsUpNoDrain(t *testing.T) {
 	}
 	w.cordon("zone-c")
 	w.pass("orders")
-	if got := w.left(desired.BrokersName("orders")); got != 2 || len(w.released()) > 0 {
+	if got := w.left(cluster.BrokersName("orders")); got != 2 || len(w.released()) > 0 {
 		t.Fatalf("%d brokers must be left and %v are let go, want any one broker to be let go", got, w.released())
 	}
 	w.crashLoop(w.pod("orders-2")) // somebody is away, and cannot come back soon
@@ -176,7 +176,7 @@ func TestNobodyIsEvictedBesideARestart(t *testing.T) {
 	if !slices.Equal(w.stopping(), []string{"orders-102"}) {
 		t.Fatalf("%v stop, want orders-102", w.stopping())
 	}
-	if got := w.left(desired.BrokersName("orders")); got != 3 || len(w.released()) > 0 {
+	if got := w.left(cluster.BrokersName("orders")); got != 3 || len(w.released()) > 0 {
 		t.Errorf("%v may be evicted, and %d brokers must be left, want all", w.released(), got)
 	}
 }
@@ -237,7 +237,7 @@ func TestBudgetIsClosedForWhoIsNeeded(t *testing.T) {
 	w.started()
 	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
 	w.pass("orders")
-	if brokers, controllers := w.left(desired.BrokersName("orders")), w.left(desired.ControllersName("orders")); brokers != 2 || controllers != 2 {
+	if brokers, controllers := w.left(cluster.BrokersName("orders")), w.left(cluster.ControllersName("orders")); brokers != 2 || controllers != 2 {
 		t.Errorf("%d brokers and %d controllers must be left, want 2 of each", brokers, controllers)
 	}
 	w.kafka.Edit(func(s *kafkafake.State) {
@@ -245,7 +245,7 @@ func TestBudgetIsClosedForWhoIsNeeded(t *testing.T) {
 		s.Quorum.Voters[2].CaughtUpAgo = time.Hour
 	})
 	w.pass("orders")
-	if brokers, controllers := w.left(desired.BrokersName("orders")), w.left(desired.ControllersName("orders")); brokers != 3 || controllers != 3 {
+	if brokers, controllers := w.left(cluster.BrokersName("orders")), w.left(cluster.ControllersName("orders")); brokers != 3 || controllers != 3 {
 		t.Errorf("%d brokers and %d controllers must be left, want all", brokers, controllers)
 	}
 }
@@ -259,7 +259,7 @@ func TestBudgetIsClosedWhileABrokerCatchesUp(t *testing.T) {
 	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
 	left := func() int {
 		w.pass("orders")
-		return w.left(desired.BrokersName("orders"))
+		return w.left(cluster.BrokersName("orders"))
 	}
 	if got := left(); got != 2 {
 		t.Errorf("%d brokers must be left by an eviction, want 2", got)
@@ -313,7 +313,7 @@ func TestNoBrokerIsEvictedBesideANewController(t *testing.T) {
 	w.replace("orders-0")
 	for _, want := range []int{3, 2} {
 		w.pass("orders")
-		if left := w.left(desired.BrokersName("orders")); left != want {
+		if left := w.left(cluster.BrokersName("orders")); left != want {
 			t.Errorf("%d brokers have to stay, want %d", left, want)
 		}
 		w.Clock.Step(2 * defaultSession)
@@ -399,7 +399,7 @@ func TestBudgetStaysClosedAfterARelease(t *testing.T) {
 	w.moveTo("zone-b", "orders-100")
 	w.cordon("zone-b")
 	w.pass("orders")
-	if left := w.left(desired.BrokersName("orders")); left != 3 || len(w.released()) != 1 {
+	if left := w.left(cluster.BrokersName("orders")); left != 3 || len(w.released()) != 1 {
 		t.Errorf("%v are let go, and %d brokers have to stay", w.released(), left)
 	}
 }
@@ -561,7 +561,7 @@ func TestDrainTakesTheOnlyControllerLast(t *testing.T) {
 	w.moveTo("zone-b", "orders-0")
 	w.moveTo("zone-b", "orders-100")
 	w.Clock.Step(time.Minute)
-	if w.passUntilIdle("orders"); w.left(desired.ControllersName("orders")) != 0 {
+	if w.passUntilIdle("orders"); w.left(cluster.ControllersName("orders")) != 0 {
 		t.Error("the budget is closed, so no autoscaler would begin to empty the machine")
 	}
 	w.cordon("zone-b")
@@ -569,7 +569,7 @@ func TestDrainTakesTheOnlyControllerLast(t *testing.T) {
 		t.Fatal("the broker does not go first")
 	}
 	w.Must(w.Client.Delete(w, w.pod("orders-100")))
-	if w.pass("orders"); w.left(desired.ControllersName("orders")) != 1 || inventory.IsEvictable(w.pod("orders-0")) {
+	if w.pass("orders"); w.left(cluster.ControllersName("orders")) != 1 || inventory.IsEvictable(w.pod("orders-0")) {
 		t.Error("the controller may go while the broker needs it to shut down")
 	}
 	w.remove(w.pod("orders-100"))

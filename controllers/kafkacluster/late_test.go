@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -96,7 +96,7 @@ func TestLateReleaseTakesNoVolumeAway(t *testing.T) {
 func retainedObjects() map[string]client.Object {
 	return map[string]client.Object{
 		"orders-102-" + volumeA:               &corev1.PersistentVolumeClaim{},
-		desired.AuthoritySecretName("orders"): &corev1.Secret{},
+		cluster.AuthoritySecretName("orders"): &corev1.Secret{},
 	}
 }
 

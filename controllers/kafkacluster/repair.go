@@ -52,11 +52,11 @@ func (s *repair) applyNetwork(ctx context.Context) error {
 		return s.api.Applier.Optional(ctx, networkpolicy.IsEnabled(kc), wanted, live, kc)
 	}
 	return errors.Join(
-		apply(desired.ServiceAccount(kc), inventory.Object[*corev1.ServiceAccount](c, desired.ServiceAccountName(kc.Name))),
+		apply(desired.ServiceAccount(kc), inventory.Object[*corev1.ServiceAccount](c, cluster.ServiceAccountName(kc.Name))),
 		apply(desired.HeadlessService(kc), inventory.Object[*corev1.Service](c, cluster.HeadlessServiceName(kc.Name))),
-		apply(desired.BootstrapService(kc, open), inventory.Object[*corev1.Service](c, desired.BootstrapServiceName(kc.Name))),
-		policy(desired.AllowEgress(brokers, c.RemoteStoragePorts()), inventory.Object[*networkingv1.NetworkPolicy](c, desired.BrokersName(kc.Name))),
-		policy(controllers, inventory.Object[*networkingv1.NetworkPolicy](c, desired.ControllersName(kc.Name))),
+		apply(desired.BootstrapService(kc, open), inventory.Object[*corev1.Service](c, cluster.BootstrapServiceName(kc.Name))),
+		policy(desired.AllowEgress(brokers, c.RemoteStoragePorts()), inventory.Object[*networkingv1.NetworkPolicy](c, cluster.BrokersName(kc.Name))),
+		policy(controllers, inventory.Object[*networkingv1.NetworkPolicy](c, cluster.ControllersName(kc.Name))),
 	)
 }
 

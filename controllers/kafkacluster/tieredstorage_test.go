@@ -15,6 +15,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -129,7 +130,7 @@ func TestTieredStorageIsSwitchedOff(t *testing.T) {
 	}
 	expect := func(want bool) {
 		w.Helper()
-		policy := testenv.Get(w.World, desired.BrokersName("orders"), &networkingv1.NetworkPolicy{})
+		policy := testenv.Get(w.World, cluster.BrokersName("orders"), &networkingv1.NetworkPolicy{})
 		pvc := testenv.Get(w.World, desired.ClaimOf(w.pod("orders-0"), "metadata"), &corev1.PersistentVolumeClaim{})
 		for what, got := range map[string]bool{
 			"plugin":      len(w.pod("orders-100").Spec.InitContainers) > 0,

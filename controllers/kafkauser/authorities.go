@@ -34,7 +34,7 @@ func (s *scope) readAuthorities(ctx context.Context) {
 // authoritiesInUse rejects a CA Secret restored from the wrong backup. The admin certificate shows which CA the cluster uses.
 func (s *scope) authoritiesInUse(ctx context.Context) (authority.Authorities, error) {
 	secret, admin := &corev1.Secret{}, &corev1.Secret{}
-	if err := s.Reader.Get(ctx, client.ObjectKey{Namespace: s.name.Namespace, Name: desired.AuthoritySecretName(s.name.Name)}, secret); err != nil {
+	if err := s.Reader.Get(ctx, client.ObjectKey{Namespace: s.name.Namespace, Name: cluster.AuthoritySecretName(s.name.Name)}, secret); err != nil {
 		return authority.Authorities{}, err
 	}
 	if err := s.Reader.Get(ctx, client.ObjectKey{Namespace: s.name.Namespace, Name: cluster.AdminSecretName(s.name.Name)}, admin); client.IgnoreNotFound(err) != nil {
@@ -90,7 +90,7 @@ func (s *scope) customCertificate(ctx context.Context, l *v1beta1.Listener) cust
 	secret, listeners := &corev1.Secret{}, &corev1.Secret{}
 	err := errors.Join(
 		s.Reader.Get(ctx, client.ObjectKey{Namespace: s.name.Namespace, Name: name}, secret),
-		s.Reader.Get(ctx, client.ObjectKey{Namespace: s.name.Namespace, Name: desired.ListenersSecretName(s.name.Name)}, listeners))
+		s.Reader.Get(ctx, client.ObjectKey{Namespace: s.name.Namespace, Name: cluster.ListenersSecretName(s.name.Name)}, listeners))
 	chain, presented := pki.Certificates(secret.Data[corev1.TLSCertKey]), pki.Certificates(listeners.Data[desired.ListenerKeystore(l)])
 	if pair, err := pki.GivenPair(secret.Data[corev1.TLSCertKey], secret.Data[corev1.TLSPrivateKeyKey]); err == nil {
 		chain = pki.Certificates(pair.CertificatePEM) // the file may start with the root

@@ -22,6 +22,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/pki"
@@ -52,7 +53,7 @@ func newWorld(t testing.TB) *world {
 	w.authority, err = pki.NewAuthority("orders", w.Clock.Now(), rand.Reader)
 	w.Must(err)
 	w.Must(w.Client.Create(w, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: desired.AuthoritySecretName("orders"), Namespace: w.Namespace},
+		ObjectMeta: metav1.ObjectMeta{Name: cluster.AuthoritySecretName("orders"), Namespace: w.Namespace},
 		Data:       map[string][]byte{corev1.TLSCertKey: w.authority.CertificatePEM, corev1.TLSPrivateKeyKey: w.authority.KeyPEM},
 	}))
 	return w
@@ -261,7 +262,7 @@ func (w *world) give(name, ca, certificate string) {
 // show has a listener show a certificate, as the controller of the KafkaCluster does if it is good.
 func (w *world) show(name, certificate string) {
 	w.Helper()
-	w.write(desired.ListenersSecretName("orders"), map[string][]byte{name + ".pem": []byte(certificate)})
+	w.write(cluster.ListenersSecretName("orders"), map[string][]byte{name + ".pem": []byte(certificate)})
 }
 
 // write adds data to a Secret.

@@ -262,7 +262,7 @@ func (d *dynamic) title(level int32) string {
 }
 
 func (p Pass) recordConfigMap() *corev1.ConfigMap {
-	return inventory.Object[*corev1.ConfigMap](p.Inputs.Cluster, desired.DynamicConfigMapName(p.Resource.Name))
+	return inventory.Object[*corev1.ConfigMap](p.Inputs.Cluster, cluster.DynamicConfigMapName(p.Resource.Name))
 }
 
 func (p Pass) storedRecord() liveconfig.Record {

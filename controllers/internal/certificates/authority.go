@@ -16,6 +16,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -24,7 +25,7 @@ import (
 // never replaced, because clients trust it.
 func (p Pass) ensureAuthority(ctx context.Context, now time.Time) error {
 	kc := p.Resource
-	name := desired.AuthoritySecretName(kc.Name)
+	name := cluster.AuthoritySecretName(kc.Name)
 	hash := fmt.Sprint(kc.Spec.VolumeDeletionPolicy, kc.UID, ptr.Deref(kc.Spec.CertificateAuthority, v1beta1.CertificateAuthority{}).SecretName, desired.Issuer(kc))
 	if p.Store.Authorities() != nil && p.Memory.verified.Has(name, hash, p.Now) {
 		return nil
@@ -84,7 +85,7 @@ func (p Pass) readAuthority(ctx context.Context, name string, now time.Time) (se
 
 // ApplyDeletionPolicy gives an existing CA the owner that spec.volumeDeletionPolicy asks for.
 func (p Pass) ApplyDeletionPolicy(ctx context.Context) error {
-	secret, err := p.API.Secret(ctx, desired.AuthoritySecretName(p.Resource.Name))
+	secret, err := p.API.Secret(ctx, cluster.AuthoritySecretName(p.Resource.Name))
 	if secret == nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/plainusers"
 )
 
@@ -42,7 +43,7 @@ func (c *copier) copyJAAS(ctx context.Context) error {
 }
 
 func (c *copier) writeJAAS(ctx context.Context, given, defaults map[string]string) error {
-	name := desired.LoginsSecretName(c.Resource.Name)
+	name := cluster.LoginsSecretName(c.Resource.Name)
 	if c.isInPlace(name, hashOf(given)) {
 		return nil
 	}

@@ -18,6 +18,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/pki"
 )
 
@@ -61,7 +62,7 @@ func (c *copier) copyStores(ctx context.Context) error {
 	if len(trusting) > 0 {
 		hash += hashOf(clientCAs) + inventory.Fingerprints(clusterCAs)
 	}
-	name, data := desired.ListenersSecretName(c.Resource.Name), map[string][]byte{}
+	name, data := cluster.ListenersSecretName(c.Resource.Name), map[string][]byte{}
 	if c.isAwaited(listeners, trusting) {
 		c.API.Again(retryInterval)
 	} else if c.isInPlace(name, hash) {

@@ -44,7 +44,7 @@ func CheckAliases(kc *v1beta1.KafkaCluster, node *Node) error {
 		switch {
 		case alias.Namespace != kc.Namespace:
 			return fmt.Errorf("its alias %s is outside the namespace %s: correct alias or advertisedDomain", name, kc.Namespace)
-		case alias.Service == cluster.HeadlessServiceName(kc.Name) && alias.Host != cluster.PodName(kc.Name, node.ID), alias.Service == BootstrapServiceName(kc.Name):
+		case alias.Service == cluster.HeadlessServiceName(kc.Name) && alias.Host != cluster.PodName(kc.Name, node.ID), alias.Service == cluster.BootstrapServiceName(kc.Name):
 			return fmt.Errorf("its alias %s needs the Service %s, which the cluster has already: give the KafkaCluster another name", name, alias.Service)
 		case slices.ContainsFunc(kc.Spec.Nodes, collides), alias.Host == "" && slices.Contains(kc.Spec.BootstrapAliases, alias.Service):
 			return fmt.Errorf("its alias %s would resolve to other nodes too: give each node its own", name)
@@ -72,7 +72,7 @@ func aliasNames(kc *v1beta1.KafkaCluster, node *Node) (names []string) {
 // Service, so its clients start from the first brokers.
 func BootstrapServers(kc *v1beta1.KafkaCluster, l *v1beta1.Listener) string {
 	if l.AdvertisedDomain == "" || !hasGivenCertificate(l) {
-		return fmt.Sprintf("%s:%d", cluster.ServiceHost(kc, BootstrapServiceName(kc.Name)), l.Port)
+		return fmt.Sprintf("%s:%d", cluster.ServiceHost(kc, cluster.BootstrapServiceName(kc.Name)), l.Port)
 	}
 	var servers []string
 	brokers := cluster.Brokers(kc)
@@ -121,7 +121,7 @@ func AliasServices(kc *v1beta1.KafkaCluster, nodes []AliasedNode, open map[strin
 			}
 		}
 	}
-	delete(all, BootstrapServiceName(kc.Name))
+	delete(all, cluster.BootstrapServiceName(kc.Name))
 	delete(all, cluster.HeadlessServiceName(kc.Name))
 	return all
 }

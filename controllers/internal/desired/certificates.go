@@ -24,7 +24,7 @@ func CertificateSubject(kc *v1beta1.KafkaCluster, node *Node) string {
 func CertificateNames(kc *v1beta1.KafkaCluster, node *Node) []string {
 	names := cluster.HostNames(kc, cluster.PodName(kc.Name, node.ID)+"."+cluster.HeadlessServiceName(kc.Name))
 	if node.IsBroker() {
-		names = append(names, cluster.HostNames(kc, BootstrapServiceName(kc.Name))...)
+		names = append(names, cluster.HostNames(kc, cluster.BootstrapServiceName(kc.Name))...)
 	}
 	external, _ := externalHosts(kc, node)
 	return slices.Concat(names, external, aliasNames(kc, node))
@@ -47,7 +47,7 @@ const (
 // AuthoritySecret contains the cluster's CA with its private key. It is retained together with the volumes, so that clients
 // still trust a cluster that is created again.
 func AuthoritySecret(kc *v1beta1.KafkaCluster, data map[string][]byte) *corev1ac.SecretApplyConfiguration {
-	secret := corev1ac.Secret(AuthoritySecretName(kc.Name), kc.Namespace).
+	secret := corev1ac.Secret(cluster.AuthoritySecretName(kc.Name), kc.Namespace).
 		WithLabels(retained(ClusterLabels(kc))).
 		WithType(corev1.SecretTypeTLS).
 		WithData(data)

@@ -132,13 +132,10 @@ func wantsRack(kc *v1beta1.KafkaCluster, node *Node) bool {
 	return kc.Spec.RackAwareness != nil && node.IsBroker()
 }
 
-// DynamicConfigMapName is the name of the ConfigMap that lists the dynamic configuration keys that Koperator manages.
-func DynamicConfigMapName(cluster string) string { return cluster + "-dynamic-config" }
-
 // DynamicConfigMap lists the dynamic configuration keys that Koperator manages, by level. It omits the values, which
 // may be secret. Kafka stores dynamic configuration on its volumes, so this ConfigMap is retained with them.
 func DynamicConfigMap(kc *v1beta1.KafkaCluster, keys map[string]string) *corev1ac.ConfigMapApplyConfiguration {
-	config := corev1ac.ConfigMap(DynamicConfigMapName(kc.Name), kc.Namespace).
+	config := corev1ac.ConfigMap(cluster.DynamicConfigMapName(kc.Name), kc.Namespace).
 		WithLabels(retained(ClusterLabels(kc))).
 		WithData(keys)
 	if kc.Spec.VolumeDeletionPolicy == v1beta1.DeleteVolumes {

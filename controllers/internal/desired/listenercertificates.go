@@ -15,9 +15,6 @@ const (
 	listenersPath   = "/etc/kafka/listeners"
 )
 
-// ListenersSecretName is the name of the Secret with the certificates that Koperator has not issued.
-func ListenersSecretName(kafkaCluster string) string { return kafkaCluster + "-listeners" }
-
 // ListenerRoots is the key of the Secret with the CAs of a listener's certificate, for its users. It is empty for a public CA.
 func ListenerRoots(l *v1beta1.Listener) string { return l.Name + ".ca" }
 
@@ -26,7 +23,7 @@ func ListenerKeystore(l *v1beta1.Listener) string { return l.Name + ".pem" }
 
 // ListenersSecret contains the key stores of listeners with a custom certificate, and the trust stores of those with client CAs.
 func ListenersSecret(kc *v1beta1.KafkaCluster, data map[string][]byte) *corev1ac.SecretApplyConfiguration {
-	return corev1ac.Secret(ListenersSecretName(kc.Name), kc.Namespace).
+	return corev1ac.Secret(cluster.ListenersSecretName(kc.Name), kc.Namespace).
 		WithLabels(ClusterLabels(kc)).
 		WithOwnerReferences(cluster.OwnerReference(kc)).
 		WithType(corev1.SecretTypeOpaque).
@@ -59,7 +56,7 @@ func readsListenersSecret(kc *v1beta1.KafkaCluster, node *Node) bool {
 
 // ListenerHosts are the hosts that clients of a listener connect to, as far as they are known.
 func ListenerHosts(kc *v1beta1.KafkaCluster, nodes []*Node, l *v1beta1.Listener) []string {
-	bootstrap := cluster.ServiceHost(kc, BootstrapServiceName(kc.Name))
+	bootstrap := cluster.ServiceHost(kc, cluster.BootstrapServiceName(kc.Name))
 	if isExternal(*l) {
 		bootstrap = bootstrapHost(kc, l.Name)
 	} else if l.AdvertisedDomain != "" {

@@ -7,6 +7,7 @@ import (
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/properties"
 )
 
@@ -17,12 +18,9 @@ const (
 	loginsProvider = "koperator"
 )
 
-// LoginsSecretName is the name of the Secret with the JAAS configurations of listeners.
-func LoginsSecretName(kafkaCluster string) string { return kafkaCluster + "-logins" }
-
 // LoginsSecret contains the JAAS configurations of listeners, by the name of the listener. Brokers do not start without it.
 func LoginsSecret(kc *v1beta1.KafkaCluster, data map[string][]byte) *corev1ac.SecretApplyConfiguration {
-	return opaqueSecret(kc, LoginsSecretName(kc.Name), data)
+	return opaqueSecret(kc, cluster.LoginsSecretName(kc.Name), data)
 }
 
 // GivenLogins are the listeners with a JAAS configuration in a Secret.

@@ -18,28 +18,8 @@ const ControllerPort = 9090
 // ConfigMapName is the name of the ConfigMap of a node.
 func ConfigMapName(kafkaCluster string, id int32) string { return cluster.PodName(kafkaCluster, id) }
 
-// NodeSecretName is the name of the Secret with the private key and certificate of a node.
-func NodeSecretName(kafkaCluster string, id int32) string {
-	return cluster.PodName(kafkaCluster, id) + "-tls"
-}
-
-// AuthoritySecretName is the name of the Secret with the cluster's CA and its private key. No Pod mounts it.
-func AuthoritySecretName(kafkaCluster string) string { return kafkaCluster + "-ca" }
-
 // IssuedAuthorityName is the name of the Certificate that cert-manager issues a CA for, and of the Secret that it puts the CA into.
 func IssuedAuthorityName(kafkaCluster string) string { return kafkaCluster + "-ca-issued" }
-
-// BootstrapServiceName is the name of the Service for bootstrap.servers.
-func BootstrapServiceName(kafkaCluster string) string { return kafkaCluster + "-bootstrap" }
-
-// ServiceAccountName is the name of the ServiceAccount of the cluster's Pods. It has no permissions.
-func ServiceAccountName(kafkaCluster string) string { return kafkaCluster + "-broker" }
-
-// BrokersName is the name of the PodDisruptionBudget and the NetworkPolicy of brokers.
-func BrokersName(kafkaCluster string) string { return kafkaCluster + "-brokers" }
-
-// ControllersName is the name of the PodDisruptionBudget and the NetworkPolicy of controllers.
-func ControllersName(kafkaCluster string) string { return kafkaCluster + "-controllers" }
 
 const (
 	applicationName = "kafka"

@@ -90,7 +90,7 @@ func podLabels(kc *v1beta1.KafkaCluster, node *Node) map[string]string {
 func podSpec(kc *v1beta1.KafkaCluster, node *Node, in PodInput) *corev1ac.PodSpecApplyConfiguration {
 	kafka := container(kc, node, in)
 	spec := corev1ac.PodSpec().
-		WithServiceAccountName(ServiceAccountName(kc.Name)).
+		WithServiceAccountName(cluster.ServiceAccountName(kc.Name)).
 		WithAutomountServiceAccountToken(false).
 		WithEnableServiceLinks(false).
 		WithTerminationGracePeriodSeconds(gracePeriod).

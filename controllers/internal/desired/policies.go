@@ -21,7 +21,7 @@ import (
 //
 // Network policies are additive. Users can allow more with their own, for example a sidecar's port.
 func ControllersNetworkPolicy(kc *v1beta1.KafkaCluster, programsNamespace string) *networkingv1ac.NetworkPolicyApplyConfiguration {
-	return networkPolicy(kc, ControllersName(kc.Name), v1beta1.RoleController, insiders(kc, ControllerPort, programsNamespace))
+	return networkPolicy(kc, cluster.ControllersName(kc.Name), v1beta1.RoleController, insiders(kc, ControllerPort, programsNamespace))
 }
 
 // BrokersNetworkPolicy restricts the replication listener like the controller listener. Proxied listeners accept only
@@ -46,7 +46,7 @@ func BrokersNetworkPolicy(kc *v1beta1.KafkaCluster, programsNamespace string, op
 			rules = append(rules, clientPorts(kc, open, isThis, networkpolicy.Peers(*l.AllowedPeers)...))
 		}
 	}
-	return networkPolicy(kc, BrokersName(kc.Name), v1beta1.RoleBroker, rules...)
+	return networkPolicy(kc, cluster.BrokersName(kc.Name), v1beta1.RoleBroker, rules...)
 }
 
 func networkPolicy(kc *v1beta1.KafkaCluster, name string, role v1beta1.Role, rules ...*networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration) *networkingv1ac.NetworkPolicyApplyConfiguration {
@@ -114,7 +114,7 @@ func proxies(kc *v1beta1.KafkaCluster) *networkingv1ac.NetworkPolicyPeerApplyCon
 
 // ServiceAccount is the identity of the cluster's Pods. It has no permissions, and no token is mounted.
 func ServiceAccount(kc *v1beta1.KafkaCluster) *corev1ac.ServiceAccountApplyConfiguration {
-	return corev1ac.ServiceAccount(ServiceAccountName(kc.Name), kc.Namespace).
+	return corev1ac.ServiceAccount(cluster.ServiceAccountName(kc.Name), kc.Namespace).
 		WithLabels(ClusterLabels(kc)).
 		WithOwnerReferences(cluster.OwnerReference(kc)).
 		WithAutomountServiceAccountToken(false)
@@ -126,7 +126,7 @@ func ControllersBudget(kc *v1beta1.KafkaCluster, minAvailable int) *policyv1ac.P
 	selector := metav1ac.LabelSelector().
 		WithMatchLabels(roleSelector(kc.Name, v1beta1.RoleController)).
 		WithMatchExpressions(without(v1beta1.LabelReleased))
-	return budget(kc, ControllersName(kc.Name), selector, minAvailable)
+	return budget(kc, cluster.ControllersName(kc.Name), selector, minAvailable)
 }
 
 // BrokersBudget says how many brokers must be left by an eviction, except for combined nodes.
@@ -134,7 +134,7 @@ func BrokersBudget(kc *v1beta1.KafkaCluster, minAvailable int) *policyv1ac.PodDi
 	selector := metav1ac.LabelSelector().
 		WithMatchLabels(roleSelector(kc.Name, v1beta1.RoleBroker)).
 		WithMatchExpressions(without(v1beta1.LabelController), without(v1beta1.LabelReleased))
-	return budget(kc, BrokersName(kc.Name), selector, minAvailable)
+	return budget(kc, cluster.BrokersName(kc.Name), selector, minAvailable)
 }
 
 func without(label string) *metav1ac.LabelSelectorRequirementApplyConfiguration {

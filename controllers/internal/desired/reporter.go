@@ -109,7 +109,7 @@ const reporterServers = serverproperties.ReporterPrefix + "bootstrap.servers"
 // startup, and a new Pod's name may not be in DNS yet. The Service's name exists before any Pod.
 func reporterAddresses(kc *v1beta1.KafkaCluster, node *Node) string {
 	return fmt.Sprintf("%s:%d,%s:%[2]d",
-		cluster.NodeHost(kc, node.ID), cluster.ReplicationPort, cluster.ServiceHost(kc, BootstrapServiceName(kc.Name)))
+		cluster.NodeHost(kc, node.ID), cluster.ReplicationPort, cluster.ServiceHost(kc, cluster.BootstrapServiceName(kc.Name)))
 }
 
 // forgetReporterFallback keeps only the first address of Koperator's reporter in an intent. The others matter only at startup.

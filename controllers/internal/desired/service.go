@@ -51,7 +51,7 @@ func BootstrapService(kc *v1beta1.KafkaCluster, open map[string][]int32) *corev1
 			}
 		}
 	}
-	return service(kc, BootstrapServiceName(kc.Name)).WithSpec(corev1ac.ServiceSpec().
+	return service(kc, cluster.BootstrapServiceName(kc.Name)).WithSpec(corev1ac.ServiceSpec().
 		WithType(corev1.ServiceTypeClusterIP).
 		WithSelector(roleSelector(kc.Name, v1beta1.RoleBroker)).
 		WithPorts(ports...))

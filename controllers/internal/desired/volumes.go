@@ -39,7 +39,7 @@ func volumes(kc *v1beta1.KafkaCluster, node *Node, claimed []ClaimedVolume) []*c
 			WithName(ConfigMapName(kc.Name, node.ID)).
 			WithItems(keyToPath(PropertiesKey), keyToPath(LoggingKey))),
 		volume(tlsVolume).WithSecret(corev1ac.SecretVolumeSource().
-			WithSecretName(NodeSecretName(kc.Name, node.ID)).
+			WithSecretName(cluster.NodeSecretName(kc.Name, node.ID)).
 			WithDefaultMode(secretMode)),
 		volume(stateVolume).WithEmptyDir(corev1ac.EmptyDirVolumeSource()),
 		volume(temporaryVolume).WithEmptyDir(corev1ac.EmptyDirVolumeSource()),
@@ -54,10 +54,10 @@ func volumes(kc *v1beta1.KafkaCluster, node *Node, claimed []ClaimedVolume) []*c
 		all = append(all, volume(tokenKeysVolume).WithConfigMap(corev1ac.ConfigMapVolumeSource().WithName(TokenKeysName(kc.Name))))
 	}
 	if readsListenersSecret(kc, node) {
-		all = append(all, volume(listenersVolume).WithSecret(corev1ac.SecretVolumeSource().WithSecretName(ListenersSecretName(kc.Name)).WithDefaultMode(secretMode)))
+		all = append(all, volume(listenersVolume).WithSecret(corev1ac.SecretVolumeSource().WithSecretName(cluster.ListenersSecretName(kc.Name)).WithDefaultMode(secretMode)))
 	}
 	if readsLogins(kc, node) {
-		all = append(all, volume(loginsVolume).WithSecret(corev1ac.SecretVolumeSource().WithSecretName(LoginsSecretName(kc.Name)).WithDefaultMode(secretMode)))
+		all = append(all, volume(loginsVolume).WithSecret(corev1ac.SecretVolumeSource().WithSecretName(cluster.LoginsSecretName(kc.Name)).WithDefaultMode(secretMode)))
 	}
 	for _, v := range claimed {
 		all = append(all, volume(dataPrefix+v.Name).

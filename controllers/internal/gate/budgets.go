@@ -101,7 +101,7 @@ func (p *Pods) applyEvictions(ctx context.Context, plan eviction.Plan) error {
 
 // deleteOthers deletes unwanted budgets, once the wanted ones are seen to select their Pods. Until then, Kubernetes evicts no Pod that has two.
 func (p *Pods) deleteOthers(ctx context.Context, wanted []budget) (err error) {
-	names := []string{desired.BrokersName(p.api.Cluster.Name), desired.ControllersName(p.api.Cluster.Name)}
+	names := []string{cluster.BrokersName(p.api.Cluster.Name), cluster.ControllersName(p.api.Cluster.Name)}
 	for _, b := range wanted {
 		if b.live == nil || b.live.Spec.Selector == nil || !maps.Equal(b.live.Spec.Selector.MatchLabels, b.wanted.Spec.Selector.MatchLabels) {
 			return nil

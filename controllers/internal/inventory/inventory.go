@@ -116,7 +116,7 @@ func (c *Cluster) assign(objects []reconcile.Object, cache *Cache) {
 }
 
 func (c *Cluster) newNode(id int32) *Node {
-	return &Node{ID: id, Running: notRunning, SecretName: desired.NodeSecretName(c.Resource.Name, id)}
+	return &Node{ID: id, Running: notRunning, SecretName: cluster.NodeSecretName(c.Resource.Name, id)}
 }
 
 // nodeOf returns the node that an object belongs to. Users copy objects with their labels, so a Pod or ConfigMap must also have the
