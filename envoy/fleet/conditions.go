@@ -13,7 +13,6 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/addresses"
-	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/pods"
 	"koperator.dev/koperator/internal/reconcile"
@@ -41,130 +40,95 @@ const (
 // ackTimeout is how long proxies may take to accept a change before the Degraded condition reports it.
 const ackTimeout = time.Minute
 
-// check finds one kind of problem. The reason is empty if there is none.
-type check func(*scope, []v1beta1.ExternalListenerStatus) (reason, message string)
+// finding is the reason and message of a condition. It is zero if nothing is wrong.
+type finding struct{ reason, message string }
 
-// readyChecks are ordered from cause to symptom.
-var readyChecks = []check{
-	(*scope).hasFailed,
-	(*scope).isNotRouted,
-	(*scope).isNotServed,
-	(*scope).hasNoPort,
-	(*scope).hasNoProxy,
-	(*scope).isRejected,
-	(*scope).isNotAccepted,
-	(*scope).hasNoAddress,
-	(*scope).advertisesLostAddress,
-	(*scope).sharesDomain,
-}
-
-var degradedChecks = []check{
-	(*scope).isRejected,
-	(*scope).isOverdue,
-}
-
-func (s *scope) conditions(old []metav1.Condition, listeners []v1beta1.ExternalListenerStatus) []metav1.Condition {
-	list := slices.Clone(old)
-	conditions := reconcile.Conditions{List: &list, Generation: s.kc.Generation, Now: s.now}
-	s.rememberPending(listeners)
-	reason, message := first(readyChecks, s, listeners)
-	conditions.Set(v1beta1.ConditionExternalAccessReady, reconcile.StatusOf(reason == ""), cmp.Or(reason, reasonAsWanted), message)
-	reason, message = first(degradedChecks, s, listeners)
-	conditions.Set(v1beta1.ConditionExternalAccessDegraded, reconcile.StatusOf(reason != ""), cmp.Or(reason, reasonAsWanted), message)
+// conditions derives the conditions for the listeners behind the proxies. overdue are the ACKs that have timed out.
+func (r *report) conditions(listeners []v1beta1.ExternalListenerStatus, overdue []string) []metav1.Condition {
+	var failed finding
+	failed.reason, failed.message = reconcile.Explain(r.failures, reasonFailed)
+	rejected := found(reasonRejected, rejections(listeners))
+	unready := cmp.Or( // from cause to symptom
+		failed,
+		found(reasonNotRouted, r.routing.wrong),
+		found(reasonRoutePending, r.routing.waiting),
+		found(reasonNotServed, r.unserved()),
+		found(reasonNoPort, r.ports.exhausted),
+		found(reasonNoProxy, r.missingProxies()),
+		rejected,
+		found(reasonPending, pendingAcks(listeners)),
+		found(reasonNoAddress, missingAddresses(listeners, r.addresses)),
+		found(reasonLost, lostAddresses(r.inv.listeners, r.addresses)),
+		found(reasonShared, sharedDomains(r.inv.listeners, r.inv.cluster.Owned)),
+	)
+	degraded, list := cmp.Or(rejected, found(reasonPending, overdue)), ownStatusOf(&r.inv.kc.Status).conditions
+	conditions := reconcile.Conditions{List: &list, Generation: r.inv.kc.Generation, Now: r.inv.now}
+	conditions.Set(v1beta1.ConditionExternalAccessReady, reconcile.StatusOf(unready.reason == ""), cmp.Or(unready.reason, reasonAsWanted), unready.message)
+	conditions.Set(v1beta1.ConditionExternalAccessDegraded, reconcile.StatusOf(degraded.reason != ""), cmp.Or(degraded.reason, reasonAsWanted), degraded.message)
 	return list
 }
 
-func first(checks []check, s *scope, listeners []v1beta1.ExternalListenerStatus) (reason, message string) {
-	for _, check := range checks {
-		if reason, message = check(s, listeners); reason != "" {
-			return reason, message
-		}
+func (r *report) unserved() []string {
+	if r.unpublished != nil {
+		return []string{"the proxies keep their old configuration: " + r.unpublished.Error()}
 	}
-	return "", ""
-}
-
-func (s *scope) hasFailed([]v1beta1.ExternalListenerStatus) (string, string) {
-	return reconcile.Explain(s.Failures, reasonFailed)
-}
-
-func (s *scope) isNotServed([]v1beta1.ExternalListenerStatus) (string, string) {
-	if err := s.Publisher.Err(s.kc); err != nil {
-		return reasonNotServed, "the proxies keep their old configuration: " + err.Error()
-	}
-	problems := slices.Clone(s.refused)
-	for _, fleet := range s.fleets {
-		if published := s.tallies[fleet.Group].published; published != nil {
+	problems := slices.Concat(r.ports.refused, r.routing.refused)
+	for _, fleet := range r.inv.fleets {
+		if published := r.tallies[fleet.Group].published; published != nil {
 			problems = append(problems, published.Config.Problems...)
 		}
 	}
-	return reasonIf(reasonNotServed, problems)
+	return problems
 }
 
-func (s *scope) hasNoPort([]v1beta1.ExternalListenerStatus) (string, string) {
-	var problems []string
-	for _, listener := range s.listeners {
-		if without := s.ports.Without[listener.Name]; len(without) > 0 && !s.ports.Held {
-			problems = append(problems, noPortLeft(listener.Name, without))
-		}
-	}
-	return reasonIf(reasonNoPort, problems)
-}
-
-func noPortLeft(listener string, without []int32) string {
-	return fmt.Sprintf("listener %s: no port is left for %s: raise external.brokerPorts.count", listener, addresses.NameBrokers(without))
-}
-
-func (s *scope) hasNoAddress(listeners []v1beta1.ExternalListenerStatus) (string, string) {
-	var problems []string
+func missingAddresses(listeners []v1beta1.ExternalListenerStatus, planned map[string]addresses.Decision) (problems []string) {
 	for _, listener := range listeners {
-		plan := s.addresses[listener.Name]
+		plan := planned[listener.Name]
 		problems = append(problems, plan.Waits...)
 		isIncomplete := plan.Bootstrap == "" || slices.ContainsFunc(listener.Brokers, func(b v1beta1.ExternalBrokerStatus) bool { return b.Host == "" })
 		if len(plan.Waits) == 0 && isIncomplete {
 			problems = append(problems, fmt.Sprintf("listener %s: the Service does not have all ports yet", listener.Name))
 		}
 	}
-	return reasonIf(reasonNoAddress, problems)
+	return problems
 }
 
-// advertisesLostAddress finds brokers that are unreachable until a restart, which may be blocked.
-func (s *scope) advertisesLostAddress([]v1beta1.ExternalListenerStatus) (string, string) {
-	var problems []string
-	for _, listener := range s.listeners {
+// lostAddresses finds brokers that are unreachable until a restart, which may be blocked.
+func lostAddresses(listeners []v1beta1.Listener, planned map[string]addresses.Decision) (problems []string) {
+	for _, listener := range listeners {
 		holder := "load balancer"
 		if ir.AdvertisesNodes(listener) {
 			holder = "ready worker node"
 		}
-		if ids := s.addresses[listener.Name].Lost; len(ids) > 0 {
+		if ids := planned[listener.Name].Lost; len(ids) > 0 {
 			problems = append(problems, fmt.Sprintf("listener %s: no %s has the address of %s, and only a restart changes it: "+
 				"if none follows, see status.blockedBy, and whether the spec is accepted", listener.Name, holder, addresses.NameBrokers(ids)))
 		}
 	}
-	return reasonIf(reasonLost, problems)
+	return problems
 }
 
-func (s *scope) hasNoProxy([]v1beta1.ExternalListenerStatus) (string, string) {
-	var problems []string
-	for _, fleet := range s.fleets {
-		if s.tallies[fleet.Group].proxies == 0 {
-			problems = append(problems, fmt.Sprintf("no proxy of %s is ready%s", fleet.Name(), s.whyNotReady(fleet.Fleet)))
+func (r *report) missingProxies() (problems []string) {
+	for _, fleet := range r.inv.fleets {
+		if r.tallies[fleet.Group].proxies == 0 {
+			problems = append(problems, fmt.Sprintf("no proxy of %s is ready%s", fleet.Name(), r.inv.whyNotReady(fleet.Fleet)))
 		}
 	}
-	return reasonIf(reasonNoProxy, problems)
+	return problems
 }
 
 // whyNotReady returns the problem that Kubernetes reports for a group's proxies, if any.
-func (s *scope) whyNotReady(fleet ir.Fleet) string {
+func (inv *inventory) whyNotReady(fleet ir.Fleet) string {
 	var problems []string
-	for _, pod := range s.pods {
-		if problem := pods.Trouble(pod); belongsToProxies(pod) && pod.Labels[objects.LabelGroup] == fleet.Group && problem != "" {
+	for _, pod := range inv.proxies[fleet.Group] {
+		if problem := pods.Trouble(pod); problem != "" {
 			problems = append(problems, fmt.Sprintf(": Pod %s: %s", pod.Name, problem))
 		}
 	}
 	if len(problems) > 0 {
 		return slices.Min(problems) // the same one in each pass
 	}
-	if deployment := live[*appsv1.Deployment](s, fleet.Name()); deployment != nil && replicaFailure(deployment) != "" {
+	if deployment := live[*appsv1.Deployment](inv, fleet.Name()); deployment != nil && replicaFailure(deployment) != "" {
 		return ": " + replicaFailure(deployment)
 	}
 	return ""
@@ -180,78 +144,66 @@ func replicaFailure(deployment *appsv1.Deployment) string {
 	return ""
 }
 
-func (s *scope) isRejected(listeners []v1beta1.ExternalListenerStatus) (string, string) {
-	var problems []string
+func rejections(listeners []v1beta1.ExternalListenerStatus) (problems []string) {
 	for _, listener := range listeners {
 		for _, rejected := range listener.Rejected {
 			problems = append(problems, fmt.Sprintf("%d proxies reject %s: %s", rejected.Proxies, rejected.Resource, rejected.Message))
 		}
 	}
 	slices.Sort(problems)
-	return reasonIf(reasonRejected, slices.Compact(problems))
+	return slices.Compact(problems)
 }
 
-func (s *scope) isNotAccepted(listeners []v1beta1.ExternalListenerStatus) (string, string) {
-	var problems []string
+func pendingAcks(listeners []v1beta1.ExternalListenerStatus) (problems []string) {
 	for _, listener := range listeners {
 		if isPending(listener) {
 			problems = append(problems, fmt.Sprintf("listener %s: %d of %d ready proxies have accepted the configuration", listener.Name, listener.AcceptedBy, listener.Proxies))
 		}
 	}
-	return reasonIf(reasonPending, problems)
+	return problems
 }
 
 func isPending(listener v1beta1.ExternalListenerStatus) bool {
 	return listener.AcceptedBy < max(listener.Proxies, 1)
 }
 
-// isOverdue finds what proxies have not accepted in time.
-func (s *scope) isOverdue(listeners []v1beta1.ExternalListenerStatus) (string, string) {
-	var problems []string
+// overdueAcks finds what proxies have not accepted in time, and how long they have left for the rest.
+func overdueAcks(listeners []v1beta1.ExternalListenerStatus, pendingSince map[string]time.Time, now time.Time) (problems []string, deadlines []time.Duration) {
 	for _, listener := range listeners {
-		if since, pending := s.memory.pendingSince[listener.Name]; pending && s.isDue(since) {
+		if since, pending := pendingSince[listener.Name]; pending && now.Sub(since) >= ackTimeout {
 			problems = append(problems, fmt.Sprintf("listener %s: not all proxies have accepted the configuration since %s", listener.Name, since.UTC().Format(time.RFC3339)))
+		} else if pending {
+			deadlines = append(deadlines, ackTimeout-now.Sub(since))
 		}
 		var overdue []int32
 		for _, broker := range listener.Brokers {
-			if broker.PendingSince != nil && s.isDue(broker.PendingSince.Time) {
+			if since := broker.PendingSince; since != nil && now.Sub(since.Time) >= ackTimeout {
 				overdue = append(overdue, broker.ID)
+			} else if since != nil {
+				deadlines = append(deadlines, ackTimeout-now.Sub(since.Time))
 			}
 		}
 		if len(overdue) > 0 {
 			problems = append(problems, fmt.Sprintf("listener %s: not all proxies have accepted %s: broker restarts no longer wait for them", listener.Name, addresses.NameBrokers(overdue)))
 		}
 	}
-	return reasonIf(reasonPending, problems)
+	return problems, deadlines
 }
 
-// isDue reports whether ackTimeout has run out, and otherwise requeues for that moment.
-func (s *scope) isDue(since time.Time) bool {
-	left := since.Add(ackTimeout).Sub(s.now)
-	if left > 0 {
-		s.Again(left)
-	}
-	return left <= 0
-}
-
-// rememberPending records when each listener became pending. The status stores that time only for brokers.
-func (s *scope) rememberPending(listeners []v1beta1.ExternalListenerStatus) {
-	before := s.memory.pendingSince
-	s.memory.pendingSince = map[string]time.Time{}
+// pendingSince returns when each listener became pending. The status stores that time only for brokers.
+func pendingSince(listeners []v1beta1.ExternalListenerStatus, before map[string]time.Time, now time.Time) map[string]time.Time {
+	since := map[string]time.Time{}
 	for _, listener := range listeners {
-		if !isPending(listener) {
-			continue
-		}
-		s.memory.pendingSince[listener.Name] = s.now.Truncate(time.Second)
-		if since, known := before[listener.Name]; known {
-			s.memory.pendingSince[listener.Name] = since
+		if isPending(listener) {
+			since[listener.Name] = cmp.Or(before[listener.Name], now.Truncate(time.Second))
 		}
 	}
+	return since
 }
 
-func reasonIf(reason string, problems []string) (string, string) {
+func found(reason string, problems []string) finding {
 	if len(problems) == 0 {
-		return "", ""
+		return finding{}
 	}
-	return reason, strings.Join(problems, "; ")
+	return finding{reason, strings.Join(problems, "; ")}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -12,33 +13,32 @@ import (
 	"koperator.dev/koperator/envoy/ir"
 )
 
-// sharesDomain finds listeners with PortPerBroker that want one DNS record for different load balancers. The API cannot refuse them,
+// sharedDomains finds listeners with PortPerBroker that want one DNS record for different load balancers. The API cannot refuse them,
 // because Services can share an address.
-func (s *scope) sharesDomain([]v1beta1.ExternalListenerStatus) (string, string) {
-	var problems []string
-	for i, listener := range s.listeners {
-		for _, other := range s.listeners[:i] {
-			if s.competeForDomain(listener, other) {
+func sharedDomains(listeners []v1beta1.Listener, services []*corev1.Service) (problems []string) {
+	for i, listener := range listeners {
+		for _, other := range listeners[:i] {
+			if competeForDomain(listener, other, services) {
 				problems = append(problems, fmt.Sprintf("listeners %s and %s have the same domain %s, but its DNS record can resolve to only one of their "+
 					"load balancers: give each listener its own domain", other.Name, listener.Name, listener.External.Domain))
 			}
 		}
 	}
-	return reasonIf(reasonShared, problems)
+	return problems
 }
 
-func (s *scope) competeForDomain(a, b v1beta1.Listener) bool {
+func competeForDomain(a, b v1beta1.Listener, services []*corev1.Service) bool {
 	if !ir.UsesBalancerPorts(a) || !ir.UsesBalancerPorts(b) || a.External.Domain != b.External.Domain {
 		return false
 	}
-	ofA, ofB := s.domainTargets(a), s.domainTargets(b)
+	ofA, ofB := domainTargets(a, services), domainTargets(b, services)
 	return ofA.Len() > 0 && ofB.Len() > 0 && ofA.Intersection(ofB).Len() == 0
 }
 
 // domainTargets returns the addresses that the Services of a listener want in the DNS record of its domain.
-func (s *scope) domainTargets(listener v1beta1.Listener) sets.Set[string] {
+func domainTargets(listener v1beta1.Listener, services []*corev1.Service) sets.Set[string] {
 	targets := sets.New[string]()
-	for _, service := range s.services() {
+	for _, service := range services {
 		if service.Labels[objects.LabelListener] == listener.Name && slices.Contains(objects.HostNamesOf(service), listener.External.Domain) {
 			for _, ingress := range service.Status.LoadBalancer.Ingress {
 				targets.Insert(cmp.Or(ingress.IP, ingress.Hostname))

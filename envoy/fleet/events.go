@@ -10,10 +10,6 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 )
 
-func (s *scope) events() reconcile.Events {
-	return reconcile.Events{Recorder: s.Recorder, Regarding: s.kc}
-}
-
 // eventPolicies keep quiet about problems that come with routine changes. Proxies that take too long to accept their configuration
 // still cause a Warning, through the Degraded condition.
 var eventPolicies = map[string]reconcile.EventPolicy{
@@ -22,17 +18,17 @@ var eventPolicies = map[string]reconcile.EventPolicy{
 }
 
 // announce emits Events for changes in the status.
-func (s *scope) announce(before, after ownStatus) {
+func (w writer) announce(before, after ownStatus) {
 	for _, listener := range after.listeners {
-		s.announceAddresses(listenerStatus(s.kc, listener.Name), listener)
+		w.announceAddresses(listenerStatus(w.kc, listener.Name), listener)
 	}
 	for _, condition := range after.conditions {
-		s.events().Announce(before.conditions, condition, eventPolicies[condition.Type])
+		w.events.Announce(before.conditions, condition, eventPolicies[condition.Type])
 	}
 }
 
 // announceAddresses warns that brokers must restart, because Kafka cannot change an advertised listener dynamically.
-func (s *scope) announceAddresses(before, after v1beta1.ExternalListenerStatus) {
+func (w writer) announceAddresses(before, after v1beta1.ExternalListenerStatus) {
 	old := map[int32]string{}
 	for _, broker := range before.Brokers {
 		if broker.Host != "" {
@@ -49,7 +45,7 @@ func (s *scope) announceAddresses(before, after v1beta1.ExternalListenerStatus) 
 		}
 	}
 	if len(changed) > 0 {
-		s.events().Emit(corev1.EventTypeWarning, "AddressChanged", "Address", "Listener %s: the address of %s has changed (%s). Brokers restart to advertise a new address",
+		w.events.Emit(corev1.EventTypeWarning, "AddressChanged", "Address", "Listener %s: the address of %s has changed (%s). Brokers restart to advertise a new address",
 			after.Name, addresses.NameBrokers(changed), example)
 	}
 }

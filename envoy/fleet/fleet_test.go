@@ -1019,13 +1019,13 @@ func TestCopyOfAPodGetsNoClients(t *testing.T) {
 
 // A cache lists in any order, and each new message would start another pass.
 func TestTroubleOfProxiesInAnyOrder(t *testing.T) {
-	s := &scope{}
+	inv := &inventory{proxies: map[string][]*corev1.Pod{}}
 	for _, name := range []string{"b", "a"} {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{v1beta1.LabelComponent: v1beta1.ComponentEnvoy}}}
 		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "no room"}}
-		s.pods = append(s.pods, pod)
+		inv.proxies[""] = append(inv.proxies[""], pod)
 	}
-	if got := s.whyNotReady(ir.Fleet{}); got != ": Pod a: no room" {
+	if got := inv.whyNotReady(ir.Fleet{}); got != ": Pod a: no room" {
 		t.Errorf("the message is %q", got)
 	}
 }

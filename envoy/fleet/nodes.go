@@ -3,6 +3,7 @@ package fleet
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -10,12 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	utilnet "k8s.io/utils/net"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/addresses"
-	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/semantic"
 )
@@ -23,16 +23,16 @@ import (
 // +kubebuilder:rbac:groups="",resources=nodes,verbs=get;list;watch
 
 // readNodes lists the worker nodes if brokers advertise them.
-func (s *scope) readNodes(ctx context.Context) error {
-	if !advertisesNodes(s.kc) {
+func (inv *inventory) readNodes(ctx context.Context, reader client.Reader, m *memory) error {
+	if !advertisesNodes(inv.kc) {
 		return nil
 	}
 	nodes := &corev1.NodeList{}
-	if err := s.Client.List(ctx, nodes, client.UnsafeDisableDeepCopy); err != nil {
+	if err := reader.List(ctx, nodes, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("listing Nodes: %w", err)
 	}
-	s.nodes = pointers(nodes.Items)
-	s.memory.nodeAddresses = keepNodeAddresses(s.nodes, s.memory.nodeAddresses)
+	inv.nodes = pointers(nodes.Items)
+	m.nodeAddresses = keepNodeAddresses(inv.nodes, m.nodeAddresses)
 	return nil
 }
 
@@ -54,16 +54,18 @@ func advertisesNodes(kc *v1beta1.KafkaCluster) bool {
 }
 
 // nodesFor returns the Nodes with the addresses that a listener uses.
-func (s *scope) nodesFor(listener v1beta1.Listener) []addresses.Node {
+func (inv *inventory) nodesFor(listener v1beta1.Listener) []addresses.Node {
 	proxies := map[string][]string{}
-	for _, pod := range s.pods {
-		if belongsToProxies(pod) && pod.DeletionTimestamp.IsZero() {
-			proxies[pod.Spec.NodeName] = append(proxies[pod.Spec.NodeName], pod.Labels[objects.LabelGroup])
+	for _, group := range slices.Sorted(maps.Keys(inv.proxies)) {
+		for _, pod := range inv.proxies[group] {
+			if pod.DeletionTimestamp.IsZero() {
+				proxies[pod.Spec.NodeName] = append(proxies[pod.Spec.NodeName], group)
+			}
 		}
 	}
 	var nodes []addresses.Node
-	families := s.familiesOf(listener)
-	for _, node := range s.nodes {
+	families := inv.familiesOf(listener)
+	for _, node := range inv.nodes {
 		address := addressOf(node, listener.External.NodeAddressType, families)
 		fact := addresses.Node{Address: address.Address, IsInternal: address.Type == corev1.NodeInternalIP, Proxies: proxies[node.Name], Cordoned: node.Spec.Unschedulable}
 		if ready := readiness(node); ready.Status != corev1.ConditionTrue {
@@ -75,9 +77,9 @@ func (s *scope) nodesFor(listener v1beta1.Listener) []addresses.Node {
 }
 
 // readyNodes returns addresses of all types, because the previous ones still work after nodeAddressType changes.
-func (s *scope) readyNodes() sets.Set[string] {
+func (inv *inventory) readyNodes() sets.Set[string] {
 	ready := sets.New[string]()
-	for _, node := range s.nodes {
+	for _, node := range inv.nodes {
 		for _, address := range node.Status.Addresses {
 			if readiness(node).Status == corev1.ConditionTrue {
 				ready.Insert(address.Address)
@@ -91,21 +93,22 @@ func (s *scope) readyNodes() sets.Set[string] {
 const placementTime = time.Minute
 
 // placing returns each group's deadline for its new proxies to be scheduled.
-func (s *scope) placing() map[string]time.Time {
+func (inv *inventory) placing() map[string]time.Time {
 	until := map[string]time.Time{}
-	for _, pod := range s.pods {
-		group, then := pod.Labels[objects.LabelGroup], pod.CreationTimestamp.Add(placementTime)
-		if belongsToProxies(pod) && pod.Spec.NodeName == "" && then.After(until[group]) {
-			until[group] = then
+	for group, proxies := range inv.proxies {
+		for _, pod := range proxies {
+			if then := pod.CreationTimestamp.Add(placementTime); pod.Spec.NodeName == "" && then.After(until[group]) {
+				until[group] = then
+			}
 		}
 	}
 	return until
 }
 
 // familiesOf returns the IP families in which the node ports of a listener are open; nil as long as it has no Service.
-func (s *scope) familiesOf(listener v1beta1.Listener) []corev1.IPFamily {
-	for _, fleet := range s.fleets {
-		if service := live[*corev1.Service](s, fleet.ServiceName(listener.Name)); service != nil {
+func (inv *inventory) familiesOf(listener v1beta1.Listener) []corev1.IPFamily {
+	for _, fleet := range inv.fleets {
+		if service := live[*corev1.Service](inv, fleet.ServiceName(listener.Name)); service != nil {
 			return service.Spec.IPFamilies
 		}
 	}
@@ -149,15 +152,15 @@ func nodeMatters(old, obj client.Object) bool {
 }
 
 // clustersOnNodes starts a pass over each KafkaCluster whose brokers advertise Nodes.
-func (r *Reconciler) clustersOnNodes(ctx context.Context, _, _ client.Object) []reconcile.Request {
+func (r *Reconciler) clustersOnNodes(ctx context.Context, _, _ client.Object) []ctrl.Request {
 	clusters := &v1beta1.KafkaClusterList{}
 	if err := r.Client.List(ctx, clusters, client.UnsafeDisableDeepCopy); err != nil {
 		return nil // only a cache that has not started fails, and then every cluster is reconciled anyway
 	}
-	var requests []reconcile.Request
+	var requests []ctrl.Request
 	for i := range clusters.Items {
 		if advertisesNodes(&clusters.Items[i]) {
-			requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&clusters.Items[i])})
+			requests = append(requests, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(&clusters.Items[i])})
 		}
 	}
 	return requests

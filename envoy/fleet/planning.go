@@ -1,7 +1,7 @@
 package fleet
 
 import (
-	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -10,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/addresses"
+	"koperator.dev/koperator/envoy/fleet/gateway"
 	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/fleet/ports"
 	"koperator.dev/koperator/envoy/ir"
@@ -17,30 +18,50 @@ import (
 	"koperator.dev/koperator/internal/pods"
 )
 
-// allocatePorts assigns proxy ports to listeners and brokers. Both the status and the Services record them, in case one is lost.
-func (s *scope) allocatePorts(context.Context) error {
-	var listeners []ports.Listener
-	for _, listener := range s.listeners {
-		listeners = append(listeners, s.wantedPorts(listener, listener.Port, s.portsOnServices(listener)))
-	}
-	s.ports = ports.Allocate(listeners, s.brokerIDs(), []int32{ir.OpsPort})
-	if s.ports.Held {
-		s.Again(statusInterval)
-	}
-	for _, listener := range s.listeners {
-		s.settlePort(listener, s.ports)
-	}
-	return nil
+// allocation has the ports of all listeners behind the proxies, or of all behind Gateways.
+type allocation struct {
+	ports.Plan
+	// listeners have another bootstrap port than in the spec while a broker has that one.
+	listeners []v1beta1.Listener
+	// services record the previous settings of each listener that clients may still use.
+	services []*corev1.Service
+	previous map[string][]v1beta1.ExternalAccess
+	// refused are the spec changes that must wait for those clients. exhausted are the listeners' shortages of ports.
+	refused, exhausted []string
 }
 
-// wantedPorts is the port planner's input for a listener. own is its preferred port, and onServices are the ports on its Services.
-func (s *scope) wantedPorts(listener v1beta1.Listener, own int32, onServices map[int32]int32) ports.Listener {
-	wanted := ports.Listener{
-		Name: listener.Name, Port: own, Reserved: []int32{listener.External.Port},
-		Status: proxyPorts(s.kc)[listener.Name], Services: onServices, Brokers: addresses.AdvertisedPorts(listener, s.brokers),
+// allocatePorts assigns ports to listeners and brokers. Both the status and the Services record them, in case one is lost.
+func allocatePorts(inv *inventory, listeners []v1beta1.Listener, services []*corev1.Service, reserved ...int32) allocation {
+	a := allocation{services: services, previous: previousAccess(listeners, services, inv.brokers)}
+	var wanted []ports.Listener
+	for _, listener := range listeners {
+		wanted = append(wanted, wantedPorts(inv, listener, a.previous[listener.Name]))
 	}
-	for _, previous := range s.previous[listener.Name] {
-		wanted.Reserved = append(wanted.Reserved, previous.Port)
+	a.Plan = ports.Allocate(wanted, ir.IDs(inv.brokers), reserved)
+	for _, listener := range listeners {
+		if port, problem := addresses.BootstrapPort(listener, a.previous[listener.Name], a.Ports[listener.Name]); problem != "" {
+			listener.External = new(*listener.External)
+			listener.External.Port, a.refused = port, append(a.refused, problem)
+		}
+		if without := a.Without[listener.Name]; len(without) > 0 && !a.Held {
+			a.exhausted = append(a.exhausted, fmt.Sprintf("listener %s: no port is left for %s: raise external.brokerPorts.count", listener.Name, addresses.NameBrokers(without)))
+		}
+		a.listeners = append(a.listeners, listener)
+	}
+	return a
+}
+
+// wantedPorts is the port planner's input for a listener.
+func wantedPorts(inv *inventory, listener v1beta1.Listener, previous []v1beta1.ExternalAccess) ports.Listener {
+	wanted := ports.Listener{
+		Name: listener.Name, Port: listener.Port, Reserved: []int32{listener.External.Port},
+		Status: proxyPorts(inv.kc)[listener.Name], Services: inv.portsOnServices(listener), Brokers: addresses.AdvertisedPorts(listener, inv.brokers),
+	}
+	if listener.External.Gateway != nil {
+		wanted.Port = listener.External.Port
+	}
+	for _, access := range previous {
+		wanted.Reserved = append(wanted.Reserved, access.Port)
 	}
 	if ir.IsPortPerBroker(listener) {
 		wanted.First, wanted.Count = listener.External.BrokerPorts.First, listener.External.BrokerPorts.Count
@@ -49,14 +70,17 @@ func (s *scope) wantedPorts(listener v1beta1.Listener, own int32, onServices map
 }
 
 // portsOnServices includes Services left by an earlier cluster of this name, which this one adopts.
-func (s *scope) portsOnServices(listener v1beta1.Listener) map[int32]int32 {
+func (inv *inventory) portsOnServices(listener v1beta1.Listener) map[int32]int32 {
+	if listener.External.Gateway != nil {
+		return gateway.PortsOf(listener.Name, inv.backendServices())
+	}
 	all := map[int32]int32{}
-	for _, fleet := range s.fleets {
-		if service := live[*corev1.Service](s, fleet.ServiceName(listener.Name)); service != nil {
+	for _, fleet := range inv.fleets {
+		if service := live[*corev1.Service](inv, fleet.ServiceName(listener.Name)); service != nil {
 			maps.Copy(all, objects.PortsOf(service))
 		}
 	}
-	for _, service := range s.services() {
+	for _, service := range inv.services() {
 		if service.Labels[objects.LabelListener] == listener.Name {
 			maps.Copy(all, objects.PortsOf(service))
 		}
@@ -64,57 +88,42 @@ func (s *scope) portsOnServices(listener v1beta1.Listener) map[int32]int32 {
 	return all
 }
 
-// settlePort replaces a listener's bootstrap port for this pass if a broker already has it.
-func (s *scope) settlePort(listener v1beta1.Listener, allocated ports.Plan) {
-	if port, problem := addresses.BootstrapPort(listener, s.previous[listener.Name], allocated.Ports[listener.Name]); problem != "" {
-		listener.External.Port, s.refused = port, append(s.refused, problem)
-	}
-}
-
-// planAddresses runs the address planner for each listener behind the proxies.
-func (s *scope) planAddresses(context.Context) error {
-	for _, listener := range s.listeners {
-		s.planListener(listener, nil)
-	}
-	return nil
-}
-
-// planListener plans one listener. stuck are the fleets whose Service this pass has failed to update.
-func (s *scope) planListener(listener v1beta1.Listener, stuck []ir.Fleet) {
-	in := s.addressInput(listener, s.ports, s.memory.services)
-	in.Facts.Fleets, in.Facts.Nodes, in.Facts.Placing, in.Stuck = ir.Fleets(s.kc), s.nodesFor(listener), s.placing(), stuck
-	s.addresses[listener.Name] = addresses.Decide(in)
-	if next := s.addresses[listener.Name].Next; next > 0 {
-		s.Again(next)
-	}
+// planAddresses plans a listener behind the proxies. stuck are the fleets whose Service this pass has failed to update.
+func planAddresses(inv *inventory, a allocation, listener v1beta1.Listener, stuck []ir.Fleet) addresses.Decision {
+	in := addressInput(inv, a, listener)
+	in.Facts.Fleets, in.Facts.Nodes, in.Facts.Placing, in.Stuck = ir.Fleets(inv.kc), inv.nodesFor(listener), inv.placing(), stuck
+	return addresses.Decide(in)
 }
 
 // addressInput has the facts that listeners behind proxies and behind Gateways have in common.
-func (s *scope) addressInput(listener v1beta1.Listener, allocated ports.Plan, services []*corev1.Service) addresses.Input {
-	return addresses.Input{Cluster: s.cluster, Known: addresses.KnownReaches(listener, services, s.brokers), Facts: addresses.Facts{
-		Listener: listener, Groups: s.groups, Ports: allocated.Ports[listener.Name], Former: s.previous[listener.Name],
-		Status: listenerStatus(s.kc, listener.Name), Now: s.now, DomainSuffix: cluster.Qualify(s.kc, ""),
+func addressInput(inv *inventory, a allocation, listener v1beta1.Listener) addresses.Input {
+	return addresses.Input{Cluster: inv.cluster, Known: addresses.KnownReaches(listener, a.services, inv.brokers), Facts: addresses.Facts{
+		Listener: listener, Groups: inv.groups, Ports: a.Ports[listener.Name], Former: a.previous[listener.Name],
+		Status: listenerStatus(inv.kc, listener.Name), Now: inv.now, DomainSuffix: cluster.Qualify(inv.kc, ""),
 	}}
 }
 
-func (s *scope) clusterFacts() addresses.Cluster {
+func (inv *inventory) clusterFacts() addresses.Cluster {
 	c := addresses.Cluster{
-		Brokers: s.brokers, Owned: s.services(), Retired: retiredGroups(s.kc, s.services()), ReadyNodes: s.readyNodes(),
+		Brokers: inv.brokers, Owned: inv.services(), Retired: retiredGroups(inv.kc, inv.services()), ReadyNodes: inv.readyNodes(),
 		Existing: map[string]*corev1.Service{}, Registered: map[string]time.Time{},
 	}
-	for _, obj := range s.objects {
+	for _, obj := range inv.objects {
 		if service, ok := obj.(*corev1.Service); ok {
 			c.Existing[service.Name] = service
 		}
 	}
-	for group, ready := range s.ready {
-		since := s.now
-		for _, pod := range s.pods {
-			if slices.Contains(ready, pod.Name) && pods.ReadySince(pod).Before(since) {
+	for group, proxies := range inv.proxies {
+		if !slices.ContainsFunc(proxies, isReady) {
+			continue
+		}
+		since := inv.now
+		for _, pod := range proxies {
+			if isReady(pod) && pods.ReadySince(pod).Before(since) {
 				since = pods.ReadySince(pod)
 			}
 		}
-		c.Registered[group] = since.Add(time.Duration(objects.Retired(s.kc, group).RegistrationSeconds()) * time.Second) // the same for all groups
+		c.Registered[group] = since.Add(time.Duration(objects.Retired(inv.kc, group).RegistrationSeconds()) * time.Second) // the same for all groups
 	}
 	return c
 }

@@ -13,6 +13,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -28,6 +29,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/objects"
+	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/serving"
@@ -110,19 +112,6 @@ func deploymentMatters(old, obj client.Object) bool {
 	return reconcile.SpecChanged(old, obj) || replicaFailure(old.(*appsv1.Deployment)) != replicaFailure(obj.(*appsv1.Deployment))
 }
 
-// steps are a pass, in order.
-var steps = []reconcile.Step[*scope]{
-	{Name: "issuing certificates", Run: (*scope).issueCertificates},
-	{Name: "allocating ports", Run: (*scope).allocatePorts},
-	{Name: "planning addresses", Run: (*scope).planAddresses},
-	{Name: "applying objects", Run: (*scope).applyObjects},
-	{Name: "retiring proxies", Run: (*scope).retireProxies},
-	{Name: "keeping Services", Run: (*scope).keepServices},
-	{Name: "deleting objects", Run: (*scope).deleteObjects},
-	{Name: "routing through Gateways", Run: (*scope).routeThroughGateways},
-	{Name: "counting what proxies have accepted", Run: (*scope).countAccepted},
-}
-
 // resyncInterval is the resync interval. No watch reports that a certificate is due for renewal.
 const resyncInterval = 10 * time.Minute
 
@@ -140,15 +129,61 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if !kc.DeletionTimestamp.IsZero() {
 		return ctrl.Result{}, nil // the garbage collector deletes the proxies after the brokers
 	}
-	s, err := r.observe(ctx, kc)
+	m := r.memories.Of(req.NamespacedName, r.newMemory)
+	inv, err := r.observe(ctx, kc, m)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	s.Again(resyncInterval)
-	err = errors.Join(s.restoreLabels(ctx), reconcile.Run(ctx, s, steps))
-	s.rememberAbsent()
-	err = errors.Join(err, s.writeStatus(ctx))
-	return s.Result(err)
+	w := writer{kc: kc, client: r.Client, applier: m.apply, events: reconcile.Events{Recorder: r.Recorder, Regarding: kc}}
+	pass := &reconcile.Pass{}
+	outcome, err := r.runSteps(ctx, pass, inv, w, m)
+	status, pending, delays := outcome.status(m.pendingSince)
+	m.pendingSince = pending
+	setMetrics(req.NamespacedName, status)
+	wait, unwritten := writeStatus(ctx, w, m, status, inv.now)
+	for _, decision := range outcome.addresses {
+		delays = append(delays, decision.Next)
+	}
+	for _, delay := range append(delays, wait, outcome.routing.again, resyncInterval) {
+		if delay > 0 {
+			pass.Again(delay)
+		}
+	}
+	return pass.Result(errors.Join(err, unwritten))
+}
+
+// runSteps runs every step, even if an earlier one fails.
+func (r *Reconciler) runSteps(ctx context.Context, pass *reconcile.Pass, inv *inventory, w writer, m *memory) (*report, error) {
+	failures := []error{restoreLabels(ctx, r.Client, inv.unlabelled)}
+	record := func(step string, err error) { failures = append(failures, pass.Record(step, err)) }
+
+	certificates := issuer{writer: w, authority: r.Authority, verified: m.verified}
+	record("issuing certificates", certificates.issueCertificates(ctx, inv))
+	allocated := allocatePorts(inv, inv.listeners, m.services, ir.OpsPort)
+	if allocated.Held {
+		pass.Again(statusInterval)
+	}
+	d := deployer{writer: w, issuer: certificates, server: r.Server, ports: allocated}
+	built, unread := r.buildProxies(ctx, inv, &m.proxies)
+	result, err := d.applyObjects(ctx, inv, built)
+	record("applying objects", errors.Join(unread, err))
+	m.absent = maps.Clone(inv.absent)
+	maps.DeleteFunc(m.absent, func(key string, _ bool) bool { return result.wanted[key] }) // these may exist now
+
+	retired, err := d.retireProxies(ctx, inv, result.addresses)
+	record("retiring proxies", err)
+	needed, obsolete := triage(inv, result.wanted, retired)
+	record("keeping Services", d.keepServices(ctx, needed))
+	record("deleting objects", d.deleteObjects(ctx, inv, obsolete, len(pass.Failures) > 0))
+
+	routed, err := router{writer: w, reader: r.GatewayAPI}.route(ctx, inv)
+	record("routing through Gateways", err)
+	tallies, err := r.countAccepted(ctx, inv)
+	record("counting what proxies have accepted", err)
+	return &report{
+		inv: inv, ports: allocated, addresses: result.addresses, routing: routed, tallies: tallies,
+		failures: pass.Failures, unpublished: r.Publisher.Err(inv.kc),
+	}, errors.Join(failures...)
 }
 
 func (r *Reconciler) newMemory() *memory {

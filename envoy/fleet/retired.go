@@ -3,7 +3,7 @@ package fleet
 import (
 	"context"
 	"errors"
-	"fmt"
+	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -11,7 +11,6 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -21,85 +20,119 @@ import (
 	"koperator.dev/koperator/internal/networkpolicy"
 )
 
-// retireProxies keeps the proxies of groups that have left the spec, until clients have moved to the new ones.
-func (s *scope) retireProxies(ctx context.Context) error {
+// retireProxies keeps the proxies of groups that have left the spec, until clients have moved to the new ones. It returns the
+// groups that it keeps.
+func (d deployer) retireProxies(ctx context.Context, inv *inventory, planned map[string]addresses.Decision) (map[string]bool, error) {
+	retired := map[string]bool{}
 	var failures []error
-	isReplaced := !slices.ContainsFunc(s.listeners, func(l v1beta1.Listener) bool { return !s.addresses[l.Name].ReplacesRetired })
-	for _, group := range s.cluster.Retired {
-		fleet := objects.Retired(s.kc, group)
-		deployment := live[*appsv1.Deployment](s, fleet.Name())
-		if len(s.fleets) == 0 || deployment == nil || !s.isOurs(deployment) {
+	isReplaced := !slices.ContainsFunc(inv.listeners, func(l v1beta1.Listener) bool { return !planned[l.Name].ReplacesRetired })
+	for _, group := range inv.cluster.Retired {
+		fleet := objects.Retired(inv.kc, group)
+		deployment := live[*appsv1.Deployment](inv, fleet.Name())
+		if len(inv.fleets) == 0 || deployment == nil || !inv.isOurs(deployment) {
 			continue
 		}
-		since, left := addresses.Unused(objects.RetiringOf(deployment).Proxies, isReplaced, s.now)
-		s.retired[group] = left > 0
-		failures = append(failures, s.recordUnused(ctx, deployment, since))
+		since, left := addresses.Unused(objects.RetiringOf(deployment).Proxies, isReplaced, inv.now)
+		retired[group] = left > 0
+		failures = append(failures, d.recordUnused(ctx, deployment, since))
 		if left > 0 {
-			failures = append(failures, s.keepRetired(ctx, fleet))
+			failures = append(failures, d.keepRetired(ctx, inv, fleet))
 		}
-		for _, listener := range s.listeners {
-			if changes := s.addresses[listener.Name].RetiredNames[group]; len(changes) > 0 {
-				failures = append(failures, s.annotate(ctx, live[*corev1.Service](s, fleet.ServiceName(listener.Name)), changes))
+		for _, listener := range inv.listeners {
+			if changes := planned[listener.Name].RetiredNames[group]; len(changes) > 0 {
+				failures = append(failures, d.writer.annotate(ctx, live[*corev1.Service](inv, fleet.ServiceName(listener.Name)), changes))
 			}
 		}
 	}
-	for _, fleet := range s.fleets { // a group may return to the spec
-		if deployment := live[*appsv1.Deployment](s, fleet.Name()); deployment != nil {
-			failures = append(failures, s.recordUnused(ctx, deployment, nil))
+	for _, fleet := range inv.fleets { // a group may return to the spec
+		if deployment := live[*appsv1.Deployment](inv, fleet.Name()); deployment != nil {
+			failures = append(failures, d.recordUnused(ctx, deployment, nil))
 		}
 	}
-	return errors.Join(failures...)
+	return retired, errors.Join(failures...)
 }
 
 // keepRetired maintains the objects that retired proxies depend on. They serve until their replacements do, even if their deletion had
 // begun.
-func (s *scope) keepRetired(ctx context.Context, fleet objects.Builder) error {
+func (d deployer) keepRetired(ctx context.Context, inv *inventory, fleet objects.Builder) error {
 	name := fleet.Name()
 	failures := []error{
-		s.applyIf(ctx, networkpolicy.IsEnabled(s.kc), fleet.NetworkPolicy(s.Server, s.ports.Ports), live[*networkingv1.NetworkPolicy](s, name)),
-		s.apply(ctx, fleet.ServiceAccount(), live[*corev1.ServiceAccount](s, name)),
-		s.applyIf(ctx, cluster.HasBudgets(s.kc), fleet.Budget(), live[*policyv1.PodDisruptionBudget](s, name)),
+		d.writer.applyIf(ctx, networkpolicy.IsEnabled(inv.kc), fleet.NetworkPolicy(d.server, d.ports.Ports), live[*networkingv1.NetworkPolicy](inv, name)),
+		d.writer.apply(ctx, fleet.ServiceAccount(), live[*corev1.ServiceAccount](inv, name)),
+		d.writer.applyIf(ctx, cluster.HasBudgets(inv.kc), fleet.Budget(), live[*policyv1.PodDisruptionBudget](inv, name)),
 	}
-	if live[*corev1.ConfigMap](s, name) == nil { // an existing ConfigMap matches the Deployment, which no longer changes
-		failures = append(failures, s.apply(ctx, fleet.ConfigMap(s.Server), nil))
+	if live[*corev1.ConfigMap](inv, name) == nil { // an existing ConfigMap matches the Deployment, which no longer changes
+		failures = append(failures, d.writer.apply(ctx, fleet.ConfigMap(d.server), nil))
 	}
-	if authorities := s.Authority.Current(); authorities != nil { // otherwise issueCertificates has reported the error
-		failures = append(failures, s.ensureCertificate(ctx, fleet, authorities))
+	if authorities := d.issuer.authority.Current(); authorities != nil { // otherwise issueCertificates has reported the error
+		failures = append(failures, d.issuer.ensureCertificate(ctx, inv, fleet, authorities))
 	}
 	return errors.Join(failures...)
 }
 
-func (s *scope) recordUnused(ctx context.Context, deployment *appsv1.Deployment, since *metav1.Time) error {
+func (d deployer) recordUnused(ctx context.Context, deployment *appsv1.Deployment, since *metav1.Time) error {
 	if since.Equal(objects.RetiringOf(deployment).Proxies) {
 		return nil
 	}
 	const key = objects.AnnotationUnusedSince
-	return s.annotate(ctx, deployment, map[string]string{key: objects.Retiring{Proxies: since}.Annotations()[key]})
+	return d.writer.annotate(ctx, deployment, map[string]string{key: objects.Retiring{Proxies: since}.Annotations()[key]})
 }
 
-// annotate patches annotations, because the spec no longer describes the rest of a retired object. An empty value removes one.
-func (s *scope) annotate(ctx context.Context, obj client.Object, changes map[string]string) error {
-	annotations := labels.Merge(obj.GetAnnotations(), changes)
-	for key, value := range changes {
-		if value == "" {
-			delete(annotations, key)
+// triage returns the Services that clients need, and the objects of removed groups and listeners.
+func triage(inv *inventory, wanted, retiredGroups map[string]bool) (needed, obsolete []client.Object) {
+	for _, key := range slices.Sorted(maps.Keys(inv.objects)) {
+		obj := inv.objects[key]
+		_, isService := obj.(*corev1.Service)
+		switch isNeeded := wanted[key] || retiredGroups[obj.GetLabels()[objects.LabelGroup]] && !inv.isOfRemovedListener(obj); {
+		case !inv.isOurs(obj):
+		case isNeeded && isService:
+			needed = append(needed, obj)
+		case !isNeeded && obj.GetDeletionTimestamp().IsZero():
+			obsolete = append(obsolete, obj)
 		}
 	}
-	changed := obj.DeepCopyObject().(client.Object)
-	changed.SetAnnotations(annotations)
-	if err := s.Client.Patch(ctx, changed, client.MergeFrom(obj)); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("annotating %T %s: %w", obj, obj.GetName(), err)
+	return needed, obsolete
+}
+
+// keepServices cancels the deletion of Services that are needed again. New ones would get other addresses.
+func (d deployer) keepServices(ctx context.Context, services []client.Object) (err error) {
+	for _, service := range services {
+		err = errors.Join(err, client.IgnoreNotFound(d.writer.cancelDeletion(ctx, service)))
 	}
-	return nil
+	return err
 }
 
-// isRetired reports whether an object belongs to proxies that clients may still use.
-func (s *scope) isRetired(obj client.Object) bool {
-	return !s.isOfRemovedListener(obj) && s.retired[obj.GetLabels()[objects.LabelGroup]]
+// deleteObjects deletes the objects of removed groups and listeners. After a failure it keeps a group's objects, whose replacements may be
+// missing. It always deletes a removed listener's Service, because another listener may need the ports.
+func (d deployer) deleteObjects(ctx context.Context, inv *inventory, obsolete []client.Object, hasFailed bool) (err error) {
+	for _, obj := range obsolete {
+		if !hasFailed || inv.isOfRemovedListener(obj) {
+			err = errors.Join(err, d.delete(ctx, obj))
+		}
+	}
+	return err
 }
 
-// isOfRemovedListener reports whether an object is the Service of a listener that the proxies no longer have.
-func (s *scope) isOfRemovedListener(obj client.Object) bool {
-	listener, isService := obj.GetLabels()[objects.LabelListener]
-	return isService && !slices.ContainsFunc(s.listeners, func(l v1beta1.Listener) bool { return l.Name == listener })
+// delete deletes an object, and first the fleet's Secret. Secrets are never listed, so only the Deployment or, if a user has deleted that,
+// the ServiceAccount shows that one exists.
+func (d deployer) delete(ctx context.Context, obj client.Object) (err error) {
+	switch obj.(type) {
+	case *appsv1.Deployment, *corev1.ServiceAccount:
+		if err := d.issuer.deleteCertificate(ctx, obj.GetName()); err != nil {
+			return err
+		}
+	}
+	switch obj.(type) {
+	case *appsv1.Deployment: // a retired one cannot be recreated, and recordUnused changes its version if clients need it again
+		if err = d.writer.remove(ctx, obj, obj.GetResourceVersion()); err == nil {
+			d.writer.events.Emit(corev1.EventTypeNormal, "ProxiesRemoved", "Remove", "Removed the proxies %s, because no client needs them any more", obj.GetName())
+		}
+	case *corev1.Service:
+		if err = d.writer.markAndRemove(ctx, obj); err == nil {
+			d.writer.events.Emit(corev1.EventTypeNormal, "ServiceRemoved", "Remove", "Removed Service %s, because no client needs it any more", obj.GetName())
+		}
+	default:
+		err = d.writer.remove(ctx, obj, "")
+	}
+	return err
 }

@@ -1,7 +1,9 @@
 package fleet
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"net"
 	"slices"
 	"strconv"
@@ -10,7 +12,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
@@ -47,44 +48,34 @@ func (o ownStatus) equals(other ownStatus) bool {
 	return semantic.Equal(o.listeners, other.listeners) && semantic.Equal(o.conditions, other.conditions)
 }
 
-// writeStatus writes the status once, at the end of the pass, if it has changed.
-func (s *scope) writeStatus(ctx context.Context) error {
-	before, after := ownStatusOf(&s.kc.Status), ownStatus{}
-	isExternal := len(s.fleets)+len(s.routed) > 0
-	if isExternal {
-		after = s.status(before)
-	}
-	setMetrics(client.ObjectKeyFromObject(s.kc), after)
+// writeStatus writes the status if it has changed, or returns how long that must wait.
+func writeStatus(ctx context.Context, w writer, m *memory, after ownStatus, now time.Time) (time.Duration, error) {
+	before := ownStatusOf(&w.kc.Status)
 	if before.equals(after) {
-		s.memory.waitingSince = time.Time{}
-		return nil
+		m.waitingSince = time.Time{}
+		return 0, nil
 	}
-	if !isExternal && s.isOnlyOwner() {
-		s.Again(time.Minute)
-		return nil
+	if len(after.conditions) == 0 && isOnlyOwner(w.kc) {
+		return time.Minute, nil
 	}
-	if wait := s.waitForAcks(before, after); wait > 0 && wait <= statusInterval { // more if the clock was set back
-		s.Again(wait)
-		return nil
+	wait := m.statusWritten.Add(statusInterval).Sub(now)
+	if len(before.listeners) > 0 && after.pending() > before.pending() { // most proxies ACK within milliseconds
+		m.waitingSince = cmp.Or(m.waitingSince, now)
+		wait = max(wait, m.waitingSince.Add(ackDelay).Sub(now))
 	}
-	if err := s.applyStatus(ctx, after); err != nil {
-		return err
+	if wait > 0 && wait <= statusInterval { // more if the clock was set back
+		return wait, nil
 	}
-	s.memory.statusWritten, s.memory.waitingSince = s.now, time.Time{}
-	s.announce(before, after)
-	return nil
-}
-
-// waitForAcks returns how long to delay a status write, because most proxies ACK within milliseconds.
-func (s *scope) waitForAcks(before, after ownStatus) time.Duration {
-	wait := s.memory.statusWritten.Add(statusInterval).Sub(s.now)
-	if len(before.listeners) == 0 || after.pending() <= before.pending() {
-		return wait
+	wanted := &kafkaac.KafkaClusterStatusApplyConfiguration{}
+	if err := semantic.Convert(v1beta1.KafkaClusterStatus{ExternalListeners: after.listeners, Conditions: after.conditions}, wanted); err != nil {
+		return 0, err
 	}
-	if s.memory.waitingSince.IsZero() {
-		s.memory.waitingSince = s.now
+	if err := w.applier.Status(ctx, kafkaac.KafkaCluster(w.kc.Name, w.kc.Namespace).WithStatus(wanted)); err != nil {
+		return 0, err
 	}
-	return max(wait, s.memory.waitingSince.Add(ackDelay).Sub(s.now))
+	m.statusWritten, m.waitingSince = now, time.Time{}
+	w.announce(before, after)
+	return 0, nil
 }
 
 // pending counts the listeners and brokers that some proxies have not accepted.
@@ -101,8 +92,8 @@ func (o ownStatus) pending() int {
 
 // isOnlyOwner reports whether no other component has written to the status. Our part must then stay, because server-side apply would leave
 // a null status, which the API server rejects.
-func (s *scope) isOnlyOwner() bool {
-	others := s.kc.Status.DeepCopy()
+func isOnlyOwner(kc *v1beta1.KafkaCluster) bool {
+	others := kc.Status.DeepCopy()
 	others.ExternalListeners = nil
 	for _, condition := range ownStatusOf(others).conditions {
 		meta.RemoveStatusCondition(&others.Conditions, condition.Type)
@@ -110,37 +101,44 @@ func (s *scope) isOnlyOwner() bool {
 	return semantic.Equal(others, &v1beta1.KafkaClusterStatus{})
 }
 
-func (s *scope) applyStatus(ctx context.Context, own ownStatus) error {
-	wanted := &kafkaac.KafkaClusterStatusApplyConfiguration{}
-	if err := semantic.Convert(v1beta1.KafkaClusterStatus{ExternalListeners: own.listeners, Conditions: own.conditions}, wanted); err != nil {
-		return err
-	}
-	return s.memory.apply.Status(ctx, kafkaac.KafkaCluster(s.kc.Name, s.kc.Namespace).WithStatus(wanted))
+// report computes the status from the outcomes of a pass.
+type report struct {
+	inv       *inventory
+	ports     allocation
+	addresses map[string]addresses.Decision
+	routing   routing
+	tallies   map[string]tally
+	failures  []error
+	// unpublished is why the proxies have not been sent the current configuration.
+	unpublished error
 }
 
-func (s *scope) status(before ownStatus) ownStatus {
-	after := ownStatus{}
-	for _, listener := range s.listeners {
-		after.listeners = append(after.listeners, s.listenerStatus(listener))
+// status also returns the next value of memory.pendingSince, and the times left for pending ACKs.
+func (r *report) status(pending map[string]time.Time) (ownStatus, map[string]time.Time, []time.Duration) {
+	if len(r.inv.fleets)+len(r.routing.listeners) == 0 {
+		return ownStatus{}, pending, nil
 	}
-	after.conditions = s.conditions(before.conditions, after.listeners)
-	for _, listener := range s.routed {
-		after.listeners = append(after.listeners, listener.status(s.addresses[listener.Listener.Name].Plan))
+	var proxied []v1beta1.ExternalListenerStatus
+	for _, listener := range r.ports.listeners {
+		proxied = append(proxied, r.listenerStatus(listener))
 	}
-	slices.SortFunc(after.listeners, func(a, b v1beta1.ExternalListenerStatus) int { return strings.Compare(a.Name, b.Name) })
-	return after
+	pending = pendingSince(proxied, pending, r.inv.now)
+	overdue, deadlines := overdueAcks(proxied, pending, r.inv.now)
+	own := ownStatus{listeners: slices.Concat(proxied, r.routing.listeners), conditions: r.conditions(proxied, overdue)}
+	slices.SortFunc(own.listeners, func(a, b v1beta1.ExternalListenerStatus) int { return strings.Compare(a.Name, b.Name) })
+	return own, pending, deadlines
 }
 
-func (s *scope) listenerStatus(listener v1beta1.Listener) v1beta1.ExternalListenerStatus {
+func (r *report) listenerStatus(listener v1beta1.Listener) v1beta1.ExternalListenerStatus {
 	status := v1beta1.ExternalListenerStatus{
-		Name: listener.Name, Bootstrap: s.addresses[listener.Name].Bootstrap, TemplateRevision: s.revision, ProxyPort: s.ports.Ports[listener.Name][ir.Own],
+		Name: listener.Name, Bootstrap: r.addresses[listener.Name].Bootstrap, TemplateRevision: r.inv.revision, ProxyPort: r.ports.Ports[listener.Name][ir.Own],
 	}
 	var rejected [][]v1beta1.RejectedResource
-	for _, fleet := range s.fleets {
-		if !addresses.IsReached(fleet.Fleet, listener, s.groups, s.ports.Ports[listener.Name]) {
+	for _, fleet := range r.inv.fleets {
+		if !addresses.IsReached(fleet.Fleet, listener, r.inv.groups, r.ports.Ports[listener.Name]) {
 			continue
 		}
-		counted := s.tallies[fleet.Group]
+		counted := r.tallies[fleet.Group]
 		status.Proxies += counted.proxies
 		if counted.Tally != nil {
 			status.AcceptedBy += counted.Listener(listener.Name)
@@ -148,26 +146,26 @@ func (s *scope) listenerStatus(listener v1beta1.Listener) v1beta1.ExternalListen
 		}
 	}
 	status.Rejected = acks.Merge(rejected...)
-	status.Brokers = s.brokerStatuses(listener)
+	status.Brokers = r.brokerStatuses(listener)
 	return status
 }
 
 // brokerStatuses has the brokers with an address or at least a port.
-func (s *scope) brokerStatuses(listener v1beta1.Listener) []v1beta1.ExternalBrokerStatus {
-	before := make(map[int32]v1beta1.ExternalBrokerStatus, len(s.brokers))
-	for _, broker := range listenerStatus(s.kc, listener.Name).Brokers {
+func (r *report) brokerStatuses(listener v1beta1.Listener) []v1beta1.ExternalBrokerStatus {
+	before := make(map[int32]v1beta1.ExternalBrokerStatus, len(r.inv.brokers))
+	for _, broker := range listenerStatus(r.inv.kc, listener.Name).Brokers {
 		before[broker.ID] = broker
 	}
-	endpoints := s.endpoints(listener.Name)
+	endpoints := r.endpoints(listener.Name)
 	var statuses []v1beta1.ExternalBrokerStatus
-	for _, id := range s.brokerIDs() {
-		address, known := s.addresses[listener.Name].Brokers[id]
-		port := s.ports.Ports[listener.Name][id]
+	for _, id := range ir.IDs(r.inv.brokers) {
+		address, known := r.addresses[listener.Name].Brokers[id]
+		port := r.ports.Ports[listener.Name][id]
 		if !known && port == 0 {
 			continue
 		}
 		status := v1beta1.ExternalBrokerStatus{ID: id, Host: address.Host, Port: address.Port, ProxyPort: port, Endpoint: endpoints[id]}
-		s.setAccepted(&status, listener.Name, before[id])
+		r.setAccepted(&status, listener.Name, before[id])
 		statuses = append(statuses, status)
 	}
 	return statuses
@@ -175,8 +173,8 @@ func (s *scope) brokerStatuses(listener v1beta1.Listener) []v1beta1.ExternalBrok
 
 // setAccepted sets how many proxies have accepted a broker. PendingSince stays as long as they have to accept the same
 // endpoint. A broker without any proxy is pending, too.
-func (s *scope) setAccepted(status *v1beta1.ExternalBrokerStatus, listener string, before v1beta1.ExternalBrokerStatus) {
-	counted := s.tallies[s.groups[status.ID]]
+func (r *report) setAccepted(status *v1beta1.ExternalBrokerStatus, listener string, before v1beta1.ExternalBrokerStatus) {
+	counted := r.tallies[r.inv.groups[status.ID]]
 	if counted.Tally != nil {
 		status.AcceptedBy = counted.Broker(listener, status.ID)
 	}
@@ -184,7 +182,7 @@ func (s *scope) setAccepted(status *v1beta1.ExternalBrokerStatus, listener strin
 		return
 	}
 	// The API stores whole seconds. A more precise time would look like a change in every pass.
-	now := metav1.NewTime(s.now.Truncate(time.Second))
+	now := metav1.NewTime(r.inv.now.Truncate(time.Second))
 	status.PendingSince = &now
 	if before.PendingSince != nil && before.Endpoint == status.Endpoint {
 		status.PendingSince = before.PendingSince
@@ -192,9 +190,9 @@ func (s *scope) setAccepted(status *v1beta1.ExternalBrokerStatus, listener strin
 }
 
 // endpoints returns the published endpoints of brokers.
-func (s *scope) endpoints(listener string) map[int32]string {
-	endpoints := make(map[int32]string, len(s.brokers))
-	for _, counted := range s.tallies {
+func (r *report) endpoints(listener string) map[int32]string {
+	endpoints := make(map[int32]string, len(r.inv.brokers))
+	for _, counted := range r.tallies {
 		if counted.published == nil {
 			continue
 		}
@@ -207,4 +205,28 @@ func (s *scope) endpoints(listener string) map[int32]string {
 		}
 	}
 	return endpoints
+}
+
+// tally says what the ready proxies of a fleet have accepted. Tally is nil if nothing was published for the fleet.
+type tally struct {
+	*acks.Tally
+	proxies   int32
+	published *Published
+}
+
+// countAccepted counts the ready proxies that have accepted what was published.
+func (r *Reconciler) countAccepted(ctx context.Context, inv *inventory) (map[string]tally, error) {
+	tallies := map[string]tally{}
+	var failures []error
+	for _, fleet := range inv.fleets {
+		ready := namesOf(inv.proxies[fleet.Group], isReady)
+		counted := tally{proxies: int32(len(ready)), published: r.Publisher.Published(fleet.Fleet)}
+		if counted.published != nil {
+			reports, err := r.Exchange.Reports(ctx, fleet.Fleet)
+			failures = append(failures, err)
+			counted.Tally = acks.Count(counted.published.Resources, ready, reports...)
+		}
+		tallies[fleet.Group] = counted
+	}
+	return tallies, errors.Join(failures...)
 }
