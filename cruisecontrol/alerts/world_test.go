@@ -68,6 +68,7 @@ type world struct {
 	leaving []v1beta1.VolumeStatus
 	// troubles are the conditions of nodes.
 	troubles map[int32][]metav1.Condition
+	racks    map[int32]string
 }
 
 // anybody lets everybody do everything.
@@ -155,7 +156,7 @@ func (w *world) playBrokerManager() {
 		kc.Status.ObservedGeneration, kc.Status.ObservedAdjustments, kc.Status.Nodes = kc.Generation, cluster.Adjustments(adjusted), nil
 		ready := metav1.Condition{Type: v1beta1.ConditionNodesReady, Status: metav1.ConditionTrue, Reason: "Played", LastTransitionTime: metav1.NewTime(w.Clock.Now())}
 		for _, node := range cluster.Nodes(adjusted) {
-			status := v1beta1.NodeStatus{ID: node.ID, Phase: v1beta1.NodeRunning, Conditions: w.troubles[node.ID]}
+			status := v1beta1.NodeStatus{ID: node.ID, Phase: v1beta1.NodeRunning, Conditions: w.troubles[node.ID], Rack: w.racks[node.ID]}
 			if node.IsBroker() && node.ID == w.down {
 				status.Phase, ready.Status = v1beta1.NodeFailed, metav1.ConditionFalse
 			}

@@ -38,14 +38,34 @@ func Adjust(kc *v1beta1.KafkaCluster, all []*v1beta1.KafkaAdjustment) (adjusted 
 	o, digest := overlay{kc.DeepCopy()}, fnv.New64a()
 	misfits = map[string]error{}
 	for _, a := range inForce {
-		if err := o.apply(a); err != nil {
-			misfits[a.Name] = err
-		} else {
-			_, _ = digest.Write([]byte(a.UID))
+		parts, isNew := Parts(a.Spec.Change), !HasTakenEffect(a)
+		if isNew && len(parts) > 1 { // all or none; later, a broker that no longer fits must not displace the others
+			if err := (overlay{o.DeepCopy()}).tryAll(parts); err != nil {
+				misfits[a.Name] = err
+				continue
+			}
+		}
+		for _, part := range parts {
+			if err := o.apply(part, isNew); err != nil {
+				misfits[a.Name] = err
+			} else {
+				_, _ = digest.Write([]byte(a.UID))
+			}
 		}
 	}
 	metav1.SetMetaDataAnnotation(&o.ObjectMeta, annotationAdjustments, strconv.FormatUint(digest.Sum64(), 36))
 	return o.KafkaCluster, misfits
+}
+
+// Parts splits a change into changes of at most one node each.
+func Parts(c v1beta1.Change) (parts []v1beta1.Change) {
+	if c.AddNode == nil {
+		return []v1beta1.Change{c}
+	}
+	for i := range max(c.AddNode.Count, 1) {
+		parts = append(parts, v1beta1.Change{AddNode: &v1beta1.AddNode{Node: c.AddNode.Node + i, Group: c.AddNode.Group}})
+	}
+	return parts
 }
 
 // Adjustments identifies the adjustments that overlay a spec; empty if there are none.
@@ -109,8 +129,8 @@ type overlay struct{ *v1beta1.KafkaCluster }
 
 // apply makes one change. Only a new change must respect the schema's limits, so that a later spec edit cannot displace
 // a broker or volume that holds data.
-func (o overlay) apply(a *v1beta1.KafkaAdjustment) error {
-	switch c, isNew := a.Spec.Change, !HasTakenEffect(a); {
+func (o overlay) apply(c v1beta1.Change, isNew bool) error {
+	switch {
 	case c.AddNode != nil:
 		return o.addNode(c.AddNode, isNew)
 	case c.RemoveNode != nil:
@@ -125,7 +145,17 @@ func (o overlay) apply(a *v1beta1.KafkaAdjustment) error {
 	return errors.New("this Koperator version does not support the change")
 }
 
+func (o overlay) tryAll(parts []v1beta1.Change) (err error) {
+	for i := 0; i < len(parts) && err == nil; i++ {
+		err = o.apply(parts[i], true)
+	}
+	return err
+}
+
 func (o overlay) addNode(add *v1beta1.AddNode, isNew bool) error {
+	if add.Node < 0 {
+		return errors.New("a broker ID would exceed 2147483647: lower node or count")
+	}
 	if group := groupOf(o.KafkaCluster, add.Node); group != nil {
 		if !IsScalable(*group) {
 			return fmt.Errorf("the spec has a controller with the id %d, but the roles of a node cannot change", add.Node)

@@ -39,6 +39,8 @@ func Describe(c v1beta1.Change) string {
 		return fmt.Sprintf("grow volume %s of node %d to %s", c.GrowVolume.Name, c.GrowVolume.Node, &c.GrowVolume.Size)
 	case c.AddVolume != nil:
 		return fmt.Sprintf("add volume %s (%s) to broker %d", c.AddVolume.Name, &c.AddVolume.Size, c.AddVolume.Node)
+	case c.AddNode != nil && c.AddNode.Count > 1:
+		return fmt.Sprintf("add brokers %d to %d", c.AddNode.Node, int64(c.AddNode.Node)+int64(c.AddNode.Count)-1)
 	case c.AddNode != nil:
 		return fmt.Sprintf("add broker %d", c.AddNode.Node)
 	case c.RemoveNode != nil:

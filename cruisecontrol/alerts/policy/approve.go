@@ -186,6 +186,7 @@ func (r *review) limit(command string) (isListed bool, exceeded string) {
 	switch {
 	case command == upScale && l.UpScale != nil && c.AddNode != nil:
 		return true, cmp.Or(unless(brokers <= l.UpScale.MaxBrokers, "maxBrokers", l.UpScale.MaxBrokers),
+			unless(c.AddNode.Count <= 1 || l.UpScale.PerRack, "perRack", l.UpScale.PerRack),
 			unless(cmp.Or(l.UpScale.Group, c.AddNode.Group) == c.AddNode.Group, "group", l.UpScale.Group))
 	case command == downScale && l.DownScale != nil && c.RemoveNode != nil:
 		return true, unless(brokers >= l.DownScale.MinBrokers, "minBrokers", l.DownScale.MinBrokers)

@@ -16,8 +16,16 @@ import (
 )
 
 // whySuperseded says why an adjustment is no longer needed; empty if it is.
-func (d *decider) whySuperseded(a *v1beta1.KafkaAdjustment) string {
-	c := a.Spec.Change
+func (d *decider) whySuperseded(a *v1beta1.KafkaAdjustment) (why string) {
+	for _, part := range cluster.Parts(a.Spec.Change) {
+		if why = d.whyPartSuperseded(a, part); why == "" {
+			break
+		}
+	}
+	return why
+}
+
+func (d *decider) whyPartSuperseded(a *v1beta1.KafkaAdjustment, c v1beta1.Change) string {
 	id := nodeOf(c)
 	if id == nil {
 		return ""
@@ -49,7 +57,8 @@ func (d *decider) whySuperseded(a *v1beta1.KafkaAdjustment) string {
 
 func (d *decider) isAdded(id int32) bool {
 	return slices.ContainsFunc(d.Adjustments, func(a *v1beta1.KafkaAdjustment) bool {
-		return a.Spec.AddNode != nil && a.Spec.AddNode.Node == id && cluster.IsInForce(a, d.Cluster)
+		add := a.Spec.AddNode
+		return add != nil && id >= add.Node && id-add.Node < max(add.Count, 1) && cluster.IsInForce(a, d.Cluster)
 	})
 }
 
@@ -82,17 +91,19 @@ func isWithin(amount, limit *resource.Quantity) bool {
 // progress says how far an adjustment is. One that was complete stays so when its node restarts for another reason. No decision rests
 // on this.
 func (d *decider) progress(a *v1beta1.KafkaAdjustment) *Verdict {
-	if why := d.whyIncomplete(a); why != "" && !meta.IsStatusConditionTrue(a.Status.Conditions, v1beta1.ConditionReady) {
-		return &Verdict{Phase: v1beta1.AdjustmentInEffect, Reason: "Progressing", Message: why}
+	for _, part := range cluster.Parts(a.Spec.Change) {
+		if why := d.whyIncomplete(a, part); why != "" && !meta.IsStatusConditionTrue(a.Status.Conditions, v1beta1.ConditionReady) {
+			return &Verdict{Phase: v1beta1.AdjustmentInEffect, Reason: "Progressing", Message: why}
+		}
 	}
 	return &Verdict{Phase: v1beta1.AdjustmentInEffect, Reason: "Complete", Message: "since " + a.Annotations[v1beta1.AnnotationInEffectSince], Complete: true}
 }
 
-func (d *decider) whyIncomplete(a *v1beta1.KafkaAdjustment) string {
+func (d *decider) whyIncomplete(a *v1beta1.KafkaAdjustment, c v1beta1.Change) string {
 	if !cluster.IsObserved(d.adjusted) {
 		return "broker-manager has not observed the change yet"
 	}
-	c, id := a.Spec.Change, *nodeOf(a.Spec.Change)
+	id := *nodeOf(c)
 	status := cluster.StatusOf(&d.Cluster.Status, id)
 	switch {
 	case status == nil:

@@ -119,7 +119,8 @@ func (p proposal) addNode() (*v1beta1.AddNode, error) {
 	name := cmp.Or(ptr.Deref(p.limits.UpScale, v1beta1.UpScaleLimits{}).Group, p.alert.Annotations["brokerConfigGroup"])
 	for _, group := range p.adjusted.Spec.NodeGroups {
 		if cluster.IsScalable(group) && (name == "" || name == group.Name) {
-			return &v1beta1.AddNode{Node: p.freeID(group), Group: group.Name}, nil
+			count := p.perRack(group)
+			return &v1beta1.AddNode{Node: p.freeID(group, max(count, 1)), Group: group.Name, Count: count}, nil
 		}
 	}
 	if name == "" {
@@ -128,22 +129,42 @@ func (p proposal) addNode() (*v1beta1.AddNode, error) {
 	return nil, fmt.Errorf("spec.nodeGroups has no broker-only group %.40q", name)
 }
 
-// freeID returns the first ID above the group's IDs that is neither in use nor recently used.
-func (p proposal) freeID(group v1beta1.NodeGroup) int32 {
+// perRack is how many brokers upScale.perRack adds; zero if it does not apply. Only the group's own racks count, because it may be
+// pinned to them. The scheduler spreads the new Pods.
+func (p proposal) perRack(group v1beta1.NodeGroup) int32 {
+	if p.limits.UpScale == nil || !p.limits.UpScale.PerRack {
+		return 0
+	}
+	brokers, racks := cluster.Brokers(p.adjusted), map[string]bool{}
+	for _, id := range brokers {
+		if node := cluster.StatusOf(&p.Cluster.Status, id); node != nil && node.Rack != "" && (len(group.IDs) == 0 || slices.Contains(group.IDs, id)) {
+			racks[node.Rack] = true
+		}
+	}
+	if room := p.limits.UpScale.MaxBrokers - int32(len(brokers)); room > 0 {
+		return min(int32(len(racks)), room)
+	}
+	return int32(len(racks)) // refused until maxBrokers is raised
+}
+
+// freeID returns the first of count consecutive IDs above the group's IDs that are neither in use nor recently used.
+func (p proposal) freeID(group v1beta1.NodeGroup, count int32) int32 {
 	used := slices.Concat(cluster.Brokers(p.Cluster), cluster.Controllers(p.Cluster), cluster.Unused(p.Cluster))
 	for i := range p.Cluster.Status.Nodes {
 		used = append(used, p.Cluster.Status.Nodes[i].ID)
 	}
 	for _, a := range p.Adjustments {
-		if id := nodeOf(a.Spec.Change); id != nil && a.Spec.Approved {
-			used = append(used, *id)
+		for _, part := range cluster.Parts(a.Spec.Change) {
+			if id := nodeOf(part); id != nil && a.Spec.Approved {
+				used = append(used, *id)
+			}
 		}
 	}
 	id := slices.Max(used)
 	if len(group.IDs) > 0 {
 		id = slices.Max(group.IDs)
 	}
-	for slices.Contains(used, id) {
+	for slices.ContainsFunc(used, func(other int32) bool { return other >= id && other-id < count }) {
 		id = max(id+1, 0)
 	}
 	return id
