@@ -15,8 +15,6 @@ import (
 	"koperator.dev/koperator/internal/schedule"
 )
 
-// An automatic operation can wait for hours, so the spec must still allow it when it starts.
-
 // beforeExecution are the phases in which Cruise Control has nothing to execute.
 var beforeExecution = []v1beta1.OperationPhase{
 	"", v1beta1.OperationPending, v1beta1.OperationQueued, v1beta1.OperationWaitingForMonitor, v1beta1.OperationSettling,
@@ -30,6 +28,7 @@ func (o *operation) awaitsExecution() bool {
 }
 
 // withdrawDisallowed withdraws automatic operations that may no longer start. They are recreated if needed once the spec allows them.
+// An automatic operation can wait for hours, so the spec must still allow it when it starts.
 func withdrawDisallowed(v *view, h history) decision {
 	return where(h, (*operation).awaitsExecution).withdrawals(func(op *operation) string { return whyDisallowed(v.Cluster, op, v.Now) })
 }

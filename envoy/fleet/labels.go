@@ -80,7 +80,7 @@ func (inv *inventory) withLabels(obj client.Object, wanted labels.Set) client.Ob
 	return labelled
 }
 
-// restoreLabels is not a step, because nothing is deleted after a step has failed.
+// restoreLabels is not recorded as a step, because its failure must not block deletions.
 func restoreLabels(ctx context.Context, c client.Writer, changes []relabelling) error {
 	var failures []error
 	for _, change := range changes {
