@@ -17,13 +17,6 @@ const (
 	minISR          = "min.insync.replicas"
 )
 
-// readOnly are properties that Kafka refuses to change without a restart, as far as tests may want to try.
-var readOnly = []string{
-	"advertised.listeners", "auto.create.topics.enable", "broker.rack", "broker.session.timeout.ms",
-	"controller.quorum.bootstrap.servers", "default.replication.factor", "inter.broker.listener.name", "log.dirs", "node.id",
-	"num.partitions", "process.roles", "remote.log.manager.thread.pool.size", "ssl.principal.mapping.rules",
-}
-
 // DynamicConfig implements kafka.Admin.
 func (k *Kafka) DynamicConfig(ctx context.Context, node int32) (map[string]string, error) {
 	config := map[string]string{}
@@ -46,13 +39,8 @@ func (k *Kafka) AlterDynamicConfig(ctx context.Context, node int32, set map[stri
 		if err := k.canConfigure(node); err != nil {
 			return err
 		}
-		for _, name := range slices.Sorted(maps.Keys(set)) {
-			if err := k.checkProperty(node, name, set[name]); err != nil {
-				return err
-			}
-		}
-		if node == kafka.ClusterWide && slices.Contains(remove, minISR) {
-			return fmt.Errorf("%w (Cluster-level min.insync.replicas cannot be removed while ELR is enabled.)", kerr.InvalidConfig)
+		if err := CheckDynamicConfig(node, set, remove); err != nil {
+			return err
 		}
 		config := maps.Clone(k.state.Configs[node])
 		if config == nil {
@@ -87,23 +75,6 @@ func (k *Kafka) canConfigure(node int32) error {
 	}
 	if !ok {
 		return fmt.Errorf("%w: node %s does not serve", kafka.ErrUnreachable, nodeName(node))
-	}
-	return nil
-}
-
-// checkProperty refuses what Kafka refuses.
-func (k *Kafka) checkProperty(node int32, name, value string) error {
-	switch {
-	case slices.Contains(readOnly, name):
-		return fmt.Errorf("%w (Cannot update these configs dynamically: [%s])", kerr.InvalidRequest, name)
-	case strings.HasPrefix(name, "ssl.keystore.") || strings.HasPrefix(name, "ssl.truststore."):
-		return fmt.Errorf("%w (These security configs can be dynamically updated only per-listener using the listener prefix: [%s])", kerr.InvalidRequest, name)
-	case name == minISR && node != kafka.ClusterWide:
-		return fmt.Errorf("%w (Broker-level min.insync.replicas cannot be altered while ELR is enabled.)", kerr.InvalidConfig)
-	case node == kafka.ClusterWide && (name == cordonedLogDirs || name == "listeners" || strings.HasPrefix(name, "listener.name.")):
-		return fmt.Errorf("%w (Cannot update these configs at default cluster level, broker id must be specified: [%s])", kerr.InvalidRequest, name)
-	case name == cordonedLogDirs:
-		return k.checkCordon(node, value)
 	}
 	return nil
 }

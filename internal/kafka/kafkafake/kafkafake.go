@@ -106,6 +106,7 @@ type Kafka struct {
 	calls      []Call
 	faults     []*fault
 	violations []string
+	created    int // topics, for their IDs
 }
 
 var _ kafka.Admin = (*Kafka)(nil)
@@ -203,18 +204,17 @@ func (k *Kafka) stop(id int32, planned bool) {
 	}
 }
 
-// shrinkISR takes a broker out of the ISR. Kafka keeps the last one as the only replica that may lead again.
+// shrinkISR takes a broker out of the ISR. The last one stays eligible to lead (KIP-966).
 func shrinkISR(p *kafka.Partition, id int32) {
-	if len(p.ISR) > 1 {
-		p.ISR = slices.DeleteFunc(slices.Clone(p.ISR), func(r int32) bool { return r == id })
-	}
-	if p.Leader != id {
-		return
-	}
-	p.Leader = -1
-	if !slices.Contains(p.ISR, id) {
+	if p.ISR = without(p.ISR, id); len(p.ISR) == 0 {
+		p.Leader, p.Eligible = -1, append(slices.Clone(p.Eligible), id)
+	} else if p.Leader == id {
 		p.Leader = p.ISR[0]
 	}
+}
+
+func without(ids []int32, others ...int32) []int32 {
+	return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return slices.Contains(others, id) })
 }
 
 // Start is the end of Stop and of Crash: the broker is unfenced and in sync again. It leads only what has no leader.
@@ -228,7 +228,7 @@ func (k *Kafka) Start(id int32) {
 			continue
 		}
 		if !slices.Contains(p.ISR, id) {
-			p.ISR = append(slices.Clone(p.ISR), id)
+			p.ISR, p.Eligible = append(slices.Clone(p.ISR), id), without(p.Eligible, id)
 		}
 		if p.Leader < 0 {
 			p.Leader = id
@@ -365,6 +365,7 @@ func (k *Kafka) Describe(ctx context.Context) (kafka.Cluster, error) {
 		for i := range cluster.Partitions {
 			p := &cluster.Partitions[i]
 			p.Replicas, p.ISR = slices.Clone(p.Replicas), slices.Clone(p.ISR)
+			p.Offline = slices.Concat(p.Offline, slices.DeleteFunc(without(p.Replicas, p.Offline...), k.serving))
 		}
 		cluster.Reassignments = slices.Clone(cluster.Reassignments)
 		sortPartitions(cluster.Partitions)
@@ -491,8 +492,11 @@ func (k *Kafka) MoveReplicas(ctx context.Context, broker int32, dirs map[kafka.T
 			return kafka.ErrUnreachable
 		}
 		for _, path := range dirs {
-			if !slices.ContainsFunc(k.state.LogDirs[broker], func(dir kafka.LogDir) bool { return dir.Path == path }) {
+			switch at := slices.IndexFunc(k.state.LogDirs[broker], func(dir kafka.LogDir) bool { return dir.Path == path }); {
+			case at < 0:
 				return kerr.LogDirNotFound
+			case k.state.LogDirs[broker][at].Cordoned:
+				return kerr.InvalidReplicaAssignment
 			}
 		}
 		return nil
@@ -513,6 +517,9 @@ func (k *Kafka) AwaitBrokers(ctx context.Context, brokers []int32) ([]int32, err
 func (k *Kafka) ReachesController(ctx context.Context, broker int32) (bool, error) {
 	reaches := false
 	err := k.call(ctx, "ReachesController", fmt.Sprint(broker), func() error {
+		if !k.serving(broker) {
+			return kafka.ErrUnreachable
+		}
 		if k.state.VotersLost[broker] {
 			return kafka.ErrVotersLost
 		}

@@ -62,9 +62,9 @@ func TestStopAndStart(t *testing.T) {
 	if v := k.Violations(); len(v) != 0 {
 		t.Errorf("got %v", v)
 	}
-	k.Crash(3) // the only replica of a-0 stays in its ISR, without a leader
+	k.Crash(3) // the only replica of a-0 stays eligible to lead
 	c = describe(t, k)
-	if p := c.Partitions[0]; p.Leader != -1 || !slices.Equal(p.ISR, []int32{3}) {
+	if p := c.Partitions[0]; p.Leader != -1 || len(p.ISR) > 0 || !slices.Equal(p.Eligible, []int32{3}) {
 		t.Errorf("got %+v", p)
 	}
 	if v := k.Violations(); len(v) != 0 {

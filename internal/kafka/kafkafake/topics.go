@@ -1,10 +1,12 @@
 package kafkafake
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -26,25 +28,36 @@ func (k *Kafka) CancelReassignments(ctx context.Context, partitions []kafka.Topi
 	})
 }
 
-// Reassign implements kafka.Admin. It is done at once.
+// Reassign implements kafka.Admin. It is done at once, or never if it adds a broker that is down.
 func (k *Kafka) Reassign(ctx context.Context, targets map[kafka.TopicPartition][]int32) error {
-	return k.call(ctx, "Reassign", fmt.Sprint(targets), func() error {
+	return k.call(ctx, "Reassign", fmt.Sprint(targets), func() (refused error) {
 		for i := range k.state.Partitions {
 			p := &k.state.Partitions[i]
-			target, isAsked := targets[kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}]
-			if !isAsked {
-				continue
-			}
-			if slices.ContainsFunc(target, func(id int32) bool { _, isRegistered := k.state.Brokers[id]; return !isRegistered }) {
-				return kerr.InvalidReplicaAssignment
-			}
-			p.Replicas, p.ISR = slices.Clone(target), slices.Clone(target)
-			if !slices.Contains(target, p.Leader) {
-				p.Leader = target[0]
+			if target, isAsked := targets[kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}]; isAsked {
+				refused = cmp.Or(refused, k.reassign(p, target))
 			}
 		}
-		return nil
+		return refused
 	})
+}
+
+func (k *Kafka) reassign(p *kafka.Partition, target []int32) error {
+	if err := CheckAssignment(target, k.state.Brokers); err != nil {
+		return err
+	}
+	adding, removing := without(target, p.Replicas...), without(p.Replicas, target...)
+	if len(without(adding, k.servingBrokers()...)) > 0 {
+		p.Replicas = slices.Concat(target, removing)
+		k.state.Reassignments = append(k.state.Reassignments, kafka.Reassignment{
+			TopicPartition: kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}, Replicas: p.Replicas, Adding: adding, Removing: removing,
+		})
+		return nil
+	}
+	p.Replicas, p.ISR = slices.Clone(target), slices.Clone(target)
+	if !slices.Contains(target, p.Leader) {
+		p.Leader = target[0]
+	}
+	return nil
 }
 
 func (k *Kafka) withoutReplicas(tp kafka.TopicPartition, ids []int32) {
@@ -79,22 +92,36 @@ func (k *Kafka) AlterTopicConfigs(ctx context.Context, changes map[string]kafka.
 		args = append(args, topic+": "+propertyArgs(changes[topic].Set, changes[topic].Remove))
 	}
 	return k.call(ctx, "AlterTopicConfigs", strings.Join(args, "; "), func() error {
-		for topic, change := range changes {
-			if !k.hasTopic(topic) {
-				continue
-			}
-			config := maps.Clone(k.state.TopicConfigs[topic])
-			if config == nil {
-				config = map[string]string{}
-			}
-			maps.Copy(config, change.Set)
-			for _, name := range change.Remove {
-				delete(config, name)
-			}
-			k.state.TopicConfigs[topic] = config
-		}
-		return nil
+		return refusals(slices.Collect(maps.Keys(changes)), func(topic string) (string, error) { return topic, k.configure(topic, changes[topic]) })
 	})
+}
+
+func (k *Kafka) configure(topic string, change kafka.ConfigChange) error {
+	if !k.hasTopic(topic) {
+		return nil
+	}
+	if err := CheckTopicConfig(change.Set); err != nil {
+		return err
+	}
+	config := map[string]string{}
+	maps.Copy(config, k.state.TopicConfigs[topic])
+	maps.Copy(config, change.Set)
+	for _, name := range change.Remove {
+		delete(config, name)
+	}
+	isNewMinISR := config[minISR] != k.state.TopicConfigs[topic][minISR]
+	k.state.TopicConfigs[topic] = config
+	for i := range k.state.Partitions {
+		if p := &k.state.Partitions[i]; p.Topic == topic && isNewMinISR {
+			p.MinISR = k.minISROf(topic)
+		}
+	}
+	return nil
+}
+
+func (k *Kafka) minISROf(topic string) int {
+	value, _ := strconv.Atoi(cmp.Or(k.state.TopicConfigs[topic][minISR], k.state.Configs[kafka.ClusterWide][minISR]))
+	return max(value, 1)
 }
 
 // Topics implements kafka.Admin.
@@ -157,34 +184,21 @@ func refusals[T any](topics []T, do func(T) (string, error)) error {
 
 func (k *Kafka) createTopic(topic kafka.NewTopic) error {
 	for _, p := range k.state.Partitions {
-		switch {
-		case p.Topic == topic.Name:
-			return kafka.Answer{Code: kerr.TopicAlreadyExists, Reason: fmt.Sprintf("Topic '%s' already exists.", topic.Name)}
-		case strings.ReplaceAll(p.Topic, ".", "_") == strings.ReplaceAll(topic.Name, ".", "_"):
-			return kafka.Answer{Code: kerr.InvalidTopicException, Reason: fmt.Sprintf("Topic '%s' collides with existing topic: %s", topic.Name, p.Topic)}
+		if err := CheckTopicName(topic.Name, p.Topic); err != nil {
+			return err
 		}
 	}
-	if err := refusedConfig(topic.Config); err != nil {
+	if err := CheckTopicConfig(topic.Config); err != nil {
 		return err
 	}
-	serving := k.servingBrokers()
 	replicas := int(max(topic.ReplicationFactor, 1))
-	if replicas > len(serving) {
-		return kafka.Answer{Code: kerr.InvalidReplicationFactor, Reason: fmt.Sprintf("Unable to replicate the partition %d time(s): The target replication factor of %d cannot be reached because only %d broker(s) are registered.", replicas, replicas, len(serving))}
+	if replicas > len(k.state.Brokers) || !k.anyServing() {
+		return kafka.Answer{Code: kerr.InvalidReplicationFactor, Reason: fmt.Sprintf("Unable to replicate the partition %d time(s): The target replication factor of %d cannot be reached because only %d broker(s) are registered.", replicas, replicas, len(k.state.Brokers))}
 	}
-	k.state.TopicIDs[topic.Name] = [16]byte{0: 1, 15: byte(len(k.calls))}
+	k.created++
+	k.state.TopicIDs[topic.Name] = [16]byte{0: 1, 14: byte(k.created >> 8), 15: byte(k.created)}
 	k.state.TopicConfigs[topic.Name] = maps.Clone(topic.Config)
 	k.addPartitions(topic.Name, 0, max(topic.Partitions, 1), replicas)
-	return nil
-}
-
-// refusedConfig is what Kafka says of properties that it does not know.
-func refusedConfig(config map[string]string) error {
-	for _, name := range slices.Sorted(maps.Keys(config)) {
-		if !strings.Contains(name, ".") {
-			return kafka.Answer{Code: kerr.InvalidConfig, Reason: fmt.Sprintf("Unknown topic config name: %s", name)}
-		}
-	}
 	return nil
 }
 
@@ -194,13 +208,11 @@ func (k *Kafka) servingBrokers() []int32 {
 
 func (k *Kafka) addPartitions(topic string, from, to int32, replicas int) {
 	serving := k.servingBrokers()
+	fenced := without(slices.Sorted(maps.Keys(k.state.Brokers)), serving...)
 	for i := from; i < to; i++ {
-		var ids []int32
-		for r := range replicas {
-			ids = append(ids, serving[(int(i)+r)%len(serving)])
-		}
+		ids := Place(int(i), replicas, serving, fenced)
 		k.state.Partitions = append(k.state.Partitions, kafka.Partition{
-			Topic: topic, Partition: i, Leader: ids[0], Replicas: ids, ISR: slices.Clone(ids), MinISR: 1,
+			Topic: topic, Partition: i, Leader: ids[0], Replicas: ids, ISR: without(ids, fenced...), MinISR: k.minISROf(topic),
 		})
 	}
 	sortPartitions(k.state.Partitions)

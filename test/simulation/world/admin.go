@@ -208,7 +208,7 @@ func (k *Kafka) alter(id int32, set map[string]string, remove []string) error {
 	if err := k.answers(id); err != nil {
 		return err
 	}
-	if err := checkConfig(set); err != nil {
+	if err := cmp.Or(checkConfig(set), kafkafake.CheckDynamicConfig(id, set, remove)); err != nil {
 		return err
 	}
 	if id != kafka.ClusterWide { // and then Kafka looks at all its files
@@ -354,7 +354,7 @@ func (a admin) UpgradeFeature(ctx context.Context, name string, level int16) err
 		switch {
 		case a.Kafka.Leader < 0:
 			return errNobody
-		case name == kafka.FeatureMetadata:
+		case name == kafka.FeatureMetadata && level >= a.Kafka.metadataVersion:
 			a.Kafka.metadataVersion = level
 		case name != kafka.FeatureKRaft || level != 1:
 			return kerr.InvalidUpdateVersion
@@ -419,14 +419,21 @@ func (a admin) Reassign(ctx context.Context, targets map[kafka.TopicPartition][]
 		if err := a.Kafka.atWork(); err != nil {
 			return err
 		}
+		var refused error
 		for _, name := range slices.SortedFunc(maps.Keys(targets), kafka.TopicPartition.Compare) {
-			if p := a.Kafka.partition(name); p != nil {
-				a.Kafka.Assigning(p, targets[name])
-				a.Kafka.AssigningBy(a.Name, p, targets[name])
-				a.Kafka.Reassign(p, targets[name])
+			p := a.Kafka.partition(name)
+			if p == nil {
+				continue
 			}
+			if err := kafkafake.CheckAssignment(targets[name], a.Kafka.brokers); err != nil {
+				refused = err
+				continue
+			}
+			a.Kafka.Assigning(p, targets[name])
+			a.Kafka.AssigningBy(a.Name, p, targets[name])
+			a.Kafka.Reassign(p, targets[name])
 		}
-		return nil
+		return refused
 	})
 }
 

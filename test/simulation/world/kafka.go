@@ -175,7 +175,9 @@ func (k *Kafka) addPartitions(name string, from, minISR int, replicas [][]int32)
 		p := &Partition{partitionName: partitionName{Topic: name, Partition: int32(from + i)}, Leader: ids[0], Replicas: ids, ISR: slices.Clone(ids), MinISR: minISR, Created: k.Now()}
 		k.Partitions = append(k.Partitions, p)
 		for _, id := range ids {
-			if n := k.Nodes[id]; n != nil && n.alive {
+			if id != p.Leader && !k.Serves(id) {
+				p.ISR = without(p.ISR, []int32{id})
+			} else if n := k.Nodes[id]; n != nil && n.alive {
 				n.place(p.partitionName)
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
 )
 
 // TopicConfigs and AlterTopicConfigs answer as in TestRealKafka, "config of topics".
@@ -33,7 +34,7 @@ func (a admin) AlterTopicConfigs(ctx context.Context, changes map[string]kafka.C
 		if _, exists := a.Kafka.topics[topic]; !exists {
 			return nil
 		}
-		if err := checkConfig(changes[topic].Set); err != nil {
+		if err := cmp.Or(checkConfig(changes[topic].Set), kafkafake.CheckTopicConfig(changes[topic].Set)); err != nil {
 			return err
 		}
 		a.Kafka.Touching(a.Name, topic, TopicChanged)
@@ -105,24 +106,25 @@ func (a admin) CreateTopics(ctx context.Context, topics ...kafka.NewTopic) error
 	})
 }
 
-// CreateTopic avoids brokers all of whose log directories are cordoned (KIP-1066; measured with Kafka 4.3.1).
+// CreateTopic creates a topic, unless Kafka would refuse it.
 func (k *Kafka) CreateTopic(topic kafka.NewTopic) error {
 	if err := k.atWork(); err != nil {
 		return err
 	}
-	if k.topics[topic.Name] != nil {
-		return kerr.TopicAlreadyExists
+	for existing := range k.topics {
+		if err := kafkafake.CheckTopicName(topic.Name, existing); err != nil {
+			return err
+		}
 	}
-	if err := checkConfig(topic.Config); err != nil {
+	if err := cmp.Or(checkConfig(topic.Config), kafkafake.CheckTopicConfig(topic.Config)); err != nil {
 		return err
 	}
-	brokers := k.open()
-	factor := max(int(topic.ReplicationFactor), 1)
-	if len(brokers) < factor {
-		return kerr.InvalidReplicationFactor
+	replicas, err := k.spread(0, cmp.Or(int(topic.Partitions), k.DefaultPartitions()), max(int(topic.ReplicationFactor), 1))
+	if err != nil {
+		return err
 	}
 	minISR, _ := strconv.Atoi(topic.Config["min.insync.replicas"])
-	k.AddTopic(topic.Name, max(minISR, 1), spread(brokers, 0, cmp.Or(int(topic.Partitions), k.DefaultPartitions()), factor)...)
+	k.AddTopic(topic.Name, max(minISR, 1), replicas...)
 	k.topics[topic.Name] = change(nil, topic.Config, nil)
 	k.tell()
 	return nil
@@ -136,17 +138,17 @@ func (k *Kafka) DefaultPartitions() int {
 	return 0
 }
 
-// spread places the replicas of partitions on brokers, one after the other.
-func spread(brokers []int32, from, to, factor int) [][]int32 {
-	var replicas [][]int32
-	for i := from; i < to; i++ {
-		var ids []int32
-		for j := range factor {
-			ids = append(ids, brokers[(i+j)%len(brokers)])
-		}
-		replicas = append(replicas, ids)
+// spread places new partitions. It avoids brokers all of whose log directories are cordoned (KIP-1066; measured with Kafka 4.3.1).
+func (k *Kafka) spread(from, to, factor int) (replicas [][]int32, _ error) {
+	open := slices.DeleteFunc(slices.Sorted(maps.Keys(k.brokers)), func(id int32) bool { return k.configs[id]["cordoned.log.dirs"] == "*" })
+	down := without(open, k.Serving())
+	if len(open) < factor || len(down) == len(open) {
+		return nil, kerr.InvalidReplicationFactor
 	}
-	return replicas
+	for i := from; i < to; i++ {
+		replicas = append(replicas, kafkafake.Place(i, factor, without(open, down), down))
+	}
+	return replicas, nil
 }
 
 // Traffic is a time in which producers write to a topic, or a group reads it.
@@ -169,6 +171,9 @@ func (t Traffic) at(now time.Time) kafka.Use {
 func (a admin) Uses(ctx context.Context, topics []string) (map[string]kafka.Use, error) {
 	uses := map[string]kafka.Use{}
 	err := a.askForEach(ctx, "who uses topics", topics, func(topic string) error {
+		if len(a.Kafka.PartitionsOf(topic)) == 0 {
+			return kerr.UnknownTopicOrPartition
+		}
 		if slices.ContainsFunc(a.Kafka.PartitionsOf(topic), func(p *Partition) bool { return p.Leader < 0 && !p.Lost }) {
 			return kerr.LeaderNotAvailable
 		}
@@ -193,23 +198,20 @@ func (k *Kafka) GrowTopic(topic string, count int) error {
 	if err := k.atWork(); err != nil {
 		return err
 	}
-	present, brokers := k.PartitionsOf(topic), k.open()
+	present := k.PartitionsOf(topic)
 	switch {
 	case len(present) == 0:
 		return kerr.UnknownTopicOrPartition
 	case len(present) >= count:
 		return kerr.InvalidPartitions
-	case len(brokers) < present[0].Factor():
-		return kerr.InvalidReplicationFactor
 	}
-	k.addPartitions(topic, len(present), present[0].MinISR, spread(brokers, len(present), count, present[0].Factor()))
+	replicas, err := k.spread(len(present), count, present[0].Factor())
+	if err != nil {
+		return err
+	}
+	k.addPartitions(topic, len(present), present[0].MinISR, replicas)
 	k.tell()
 	return nil
-}
-
-// open are the brokers that new replicas can be on.
-func (k *Kafka) open() []int32 {
-	return slices.DeleteFunc(k.Serving(), func(id int32) bool { return k.configs[id]["cordoned.log.dirs"] == "*" })
 }
 
 func (a admin) DeleteTopics(ctx context.Context, topics map[string][16]byte) error {
