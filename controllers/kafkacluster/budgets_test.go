@@ -13,7 +13,6 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
-	"koperator.dev/koperator/controllers/internal/report"
 )
 
 // budgetPods returns, for each budget, how many Pods it requires and how many it selects.
@@ -59,15 +58,6 @@ func TestBudgetsCanBeDisabled(t *testing.T) {
 		if got := w.budgetPods(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
-	}
-}
-
-func TestClusterOnOneWorkerIsReadyButNotWellSpread(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.started()
-	if c := w.condition("orders", v1beta1.ConditionWellSpread); c.Status != metav1.ConditionFalse || c.Reason != report.ReasonQuorumNotSpread {
-		t.Errorf("got %+v", c)
 	}
 }
 

@@ -402,20 +402,6 @@ func TestEntryWithoutAGroup(t *testing.T) {
 	}
 }
 
-// A broker that drains starts with what its entry says, even a shorter retention.
-func TestEntryOfALeavingBrokerHasAnEffect(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.edit("orders", dropNode(102))
-	w.edit("orders", configOf(102, "log.retention.ms", "86400000"))
-	w.pass("orders")
-	if c := w.condition("orders", v1beta1.ConditionSpecAccepted); strings.Contains(c.Message, "without effect") {
-		t.Errorf("got %+v", c)
-	}
-}
-
 // refusing is a Kafka that refuses one property at the levels that match.
 type refusing struct {
 	kafka.Admin

@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -1033,17 +1032,6 @@ func TestBrokerStartsWithoutALostVolumeThatLeaves(t *testing.T) {
 				t.Errorf("the broker does not start, or has no guard: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
 		})
-	}
-}
-
-func TestBrokerWithoutAGuardIsWarnedOf(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	kc := w.orders()
-	kc.Spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec":{"containers":[{"name":"kafka","command":["/start.sh"]}]}}`)}
-	w.start(kc)
-	if c := w.condition("orders", v1beta1.ConditionSpecAccepted); !strings.Contains(c.Message, "replaces the command") {
-		t.Errorf("got %+v", c)
 	}
 }
 

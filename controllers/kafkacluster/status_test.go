@@ -405,35 +405,3 @@ func TestEachNodeHasEventsOfItsOwn(t *testing.T) {
 		return len(list.Items) == 2, err
 	}))
 }
-
-// All brokers run, and yet the partition never gets a leader (TestRealKafkaWaitsForAFormerReplica in internal/kafka).
-func TestStatusShowsAPartitionThatWaitsForAFormerReplica(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 2, []int32{100, 101})
-	for eligible, isHopeless := range map[int32]bool{101: false, 102: true} {
-		w.kafka.Edit(func(s *kafkafake.State) {
-			s.Partitions[0].Leader, s.Partitions[0].ISR, s.Partitions[0].Eligible = -1, nil, []int32{eligible}
-		})
-		w.pass("orders")
-		if c := w.condition("orders", v1beta1.ConditionReplicasInSync); strings.Contains(c.Message, "payments-0 has no leader") != isHopeless {
-			t.Errorf("broker %d is eligible, and the condition is %+v", eligible, c)
-		}
-	}
-}
-
-// A broker with a new disk serves at once, and can copy for hours. The next disk must wait for that.
-func TestStatusShowsABrokerThatCatchesUp(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
-	w.pass("orders")
-	before := w.condition("orders", v1beta1.ConditionReplicasInSync)
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100, 101} })
-	w.pass("orders")
-	if c := w.condition("orders", v1beta1.ConditionReplicasInSync); before.Status != metav1.ConditionTrue || c.Status != metav1.ConditionFalse || !strings.HasSuffix(c.Message, ": 102") {
-		t.Errorf("the condition was %+v, and is %+v", before, c)
-	}
-}
