@@ -123,6 +123,7 @@ func TestAdoptionIsAllOrNothing(t *testing.T) {
 }
 
 func TestStaticQuorumBecomesDynamicOnRequest(t *testing.T) {
+	t.Parallel()
 	const voters = "controller.quorum.voters"
 	w := newWorld(t)
 	w.adopt(w.previous())
@@ -155,6 +156,7 @@ func TestStaticQuorumBecomesDynamicOnRequest(t *testing.T) {
 
 // A quorum whose addresses all change at once elects no leader, so even a finalized adoption starts with the previous ones.
 func TestDynamicQuorumStartsWithItsStoredAddresses(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kc := w.previous()
 	kc.Spec.Adoption = &v1beta1.Adoption{ClusterID: previousID, Quorum: v1beta1.DynamicQuorum, ControllerPort: 9095, Finalized: true}
@@ -173,6 +175,7 @@ func TestDynamicQuorumStartsWithItsStoredAddresses(t *testing.T) {
 }
 
 func TestAdoptedNodeNeverStartsBesideThePreviousOne(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.adopt(w.previous())
 	old := w.previousPod("data-old-101")
@@ -189,6 +192,7 @@ func TestAdoptedNodeNeverStartsBesideThePreviousOne(t *testing.T) {
 }
 
 func TestAliases(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kc := w.orders()
 	domain := "old." + w.Namespace + ".svc"
@@ -234,6 +238,7 @@ func TestAliases(t *testing.T) {
 }
 
 func TestStaticVoterIsRebuiltOnlyBehindAMajority(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.adopt(w.previous())
 	lag := func(by time.Duration) {
@@ -256,6 +261,7 @@ func TestStaticVoterIsRebuiltOnlyBehindAMajority(t *testing.T) {
 }
 
 func TestNodesStayUntilTheAdoptionIsFinalized(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kc := w.previous()
 	kc.Spec.Adoption.Quorum = v1beta1.DynamicQuorum
@@ -274,6 +280,7 @@ func TestNodesStayUntilTheAdoptionIsFinalized(t *testing.T) {
 }
 
 func TestAdoptedACLsAreNotOverridden(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kc, acl := w.previous(), brokerconfig.AllowAllACLs()[0]
 	kc.Spec.Adoption.ACLsEnforced, acl.User = false, "admin"

@@ -54,6 +54,7 @@ func (w *world) everybodyMayWrite() bool {
 // A cluster that ran without authorizer gets it: controllers first, then rules for everybody, then brokers, then controllers again, which
 // deny what no rule allows. Everybody may go on until a person has the rules deleted.
 func TestRunningClusterGetsItsAuthorizer(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.startedBefore()
 	controllers, brokers := []string{"orders-1", "orders-2", "orders-0"}, []string{"orders-100", "orders-101", "orders-102"}
@@ -104,6 +105,7 @@ func TestRunningClusterGetsItsAuthorizer(t *testing.T) {
 
 // Repair gives such a node a Pod like its last one.
 func TestAuthorizerWaitsForNodesWithoutAPod(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.startedBefore()
 	for _, name := range []string{"orders-0", "orders-1"} {
@@ -121,6 +123,7 @@ func TestAuthorizerWaitsForNodesWithoutAPod(t *testing.T) {
 
 // Whoever takes the notes away from a cluster does not open it to everybody.
 func TestAuthorizerWithoutItsNotes(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.strip(v1beta1.AnnotationAuthorizer)
@@ -133,6 +136,7 @@ func TestAuthorizerWithoutItsNotes(t *testing.T) {
 
 // Cruise Control gets exactly the rights that it needs, and loses them when it goes.
 func TestRightsOfCruiseControl(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	const user = desired.CruiseControlUser

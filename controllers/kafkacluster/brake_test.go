@@ -16,6 +16,7 @@ import (
 )
 
 func TestDiskBrake(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	look := func(freeMiB, want int64) {
@@ -60,6 +61,7 @@ func TestDiskBrake(t *testing.T) {
 
 // A new broker-manager has never seen the volume that is nearly full.
 func TestDiskBrakeHoldsWhileItsBrokerIsDown(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.DiskBrake = &v1beta1.DiskBrake{} })

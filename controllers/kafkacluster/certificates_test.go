@@ -30,6 +30,7 @@ func (w *world) deleteSecret(name string) {
 
 // While nodes run that trust the cluster's CA, it is never replaced: they would not talk to those that start later.
 func TestLostAuthorityIsNotReplaced(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	authority := testenv.Get(w.World, "orders-ca", &corev1.Secret{}).Data[corev1.TLSCertKey]
@@ -66,6 +67,7 @@ func TestLostAuthorityIsNotReplaced(t *testing.T) {
 
 // A node's Secret that was deleted or damaged is made again, signed by the same authority, and restarts nothing.
 func TestLostCertificateIsIssuedAgain(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	pods := w.pods()
@@ -90,6 +92,7 @@ func TestLostCertificateIsIssuedAgain(t *testing.T) {
 
 // A Pod that cannot start without its certificate does not wait until it is looked for again.
 func TestNewPodFindsItsCertificate(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.deleteSecret("orders-100-tls")
@@ -173,6 +176,7 @@ func TestSecretsOfAClusterThatIsCreatedAgain(t *testing.T) {
 
 // Keys are in Secrets only.
 func TestNoKeyOutsideSecrets(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	for _, list := range []client.ObjectList{&corev1.PodList{}, &corev1.ConfigMapList{}, &v1beta1.KafkaClusterList{}} {

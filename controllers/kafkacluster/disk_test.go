@@ -62,6 +62,7 @@ func TestFailedDiskIsTriedAgain(t *testing.T) {
 
 // broker-manager's clock was hours ahead when the disk was last tried.
 func TestFailedDiskIsTriedAgainAfterTheClockWasWrong(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.Clock.Step(5 * time.Hour)
@@ -77,6 +78,7 @@ func TestFailedDiskIsTriedAgainAfterTheClockWasWrong(t *testing.T) {
 
 // A restart that waits for nobody brings no change along that has to wait.
 func TestRestartThatIsNeededChangesNothingElse(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
@@ -96,6 +98,7 @@ func TestRestartThatIsNeededChangesNothingElse(t *testing.T) {
 
 // Somebody cordons the machine of the failed disk. A broker that is stopped there cannot come back, and it serves with its other disks.
 func TestFailedDiskIsNotTriedOnCordonedMachine(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.cordon("zone-a")
@@ -109,6 +112,7 @@ func TestFailedDiskIsNotTriedOnCordonedMachine(t *testing.T) {
 
 // The last look before a restart finds that the broker is needed. Its disk has not been tried, and does not wait for another half an hour.
 func TestDiskIsTriedAfterARestartThatWasCalledOff(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.failDisk(false)
@@ -134,6 +138,7 @@ func TestDiskIsTriedAfterARestartThatWasCalledOff(t *testing.T) {
 // A change has broken the first broker that got it. A restart that another one needs does not wait until somebody corrects that, and does
 // not bring the change along.
 func TestRestartThatIsNeededLeavesOutWhatFailed(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.crashing = "orders-100"
@@ -172,6 +177,7 @@ func (w *world) grow(id int32, size string) {
 
 // The disk was tried in vain a moment ago, while it was still full.
 func TestFullDiskIsTakenBackWhenItHasGrown(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.startedExpandable()
 	w.restartsWithoutDisk(5*time.Minute, false)
@@ -213,6 +219,7 @@ func (w *world) passWithDisks(working int) {
 
 // Cruise Control has made the replicas of a failed disk again on other brokers, so none is offline any more.
 func TestFailedDiskWithoutReplicasIsStillReported(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.startedWithTwoDisks()
 	if w.passWithDisks(2); len(w.nodeStatus("orders", 101).Conditions) > 0 {
@@ -232,6 +239,7 @@ func TestFailedDiskWithoutReplicasIsStillReported(t *testing.T) {
 
 // The broker serves with its other disks. Without a Pod, it would serve nobody.
 func TestDiskIsNotTriedWithARefusedPod(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Name: "pods", Namespace: w.Namespace}}
@@ -247,6 +255,7 @@ func TestDiskIsNotTriedWithARefusedPod(t *testing.T) {
 
 // While the metadata log cannot be read, a broker describes the cluster, and does not say how many disks work.
 func TestFailedDiskIsNotForgottenWithoutTheMetadataLog(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.startedWithTwoDisks()
 	for _, step := range []struct{ working, conditions int }{{0, 0}, {1, 1}, {0, 1}, {2, 0}} {

@@ -147,6 +147,7 @@ func (w *world) namesOf(secret string) []string {
 
 // A broker is told its address outside when it starts, and only then: its first start waits for it. Controllers do not.
 func TestFirstStartWaitsForExternalAddress(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kc := w.orders()
 	kc.Spec.Listeners = append(kc.Spec.Listeners, externalListenerOf("public", 9094))
@@ -180,6 +181,7 @@ func TestFirstStartWaitsForExternalAddress(t *testing.T) {
 
 // The condition of envoy-manager decides, with its own words, whether the cluster is Ready.
 func TestReadyNeedsExternalAccess(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.reached()
 	w.envoy.accepted = nil
@@ -196,6 +198,7 @@ func TestReadyNeedsExternalAccess(t *testing.T) {
 // Status is lost while brokers run: none is restarted, no certificate is replaced by one with fewer names, and a Pod that
 // is lost at the same time comes back at once, telling its clients what it told them before.
 func TestLostAddressesRestartNothing(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.reached()
 	before, secret := w.pods(), testenv.Get(w.World, "orders-101-tls", &corev1.Secret{}).ResourceVersion
@@ -267,6 +270,7 @@ func TestLostAddressesAndConfigMapRestartNothing(t *testing.T) {
 
 // What envoy-manager does not do stops nothing else: without it, a changed property is rolled out, a minute late.
 func TestRolloutWithoutEnvoyManager(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.reached()
 	w.envoy = nil
@@ -289,6 +293,7 @@ func TestRolloutWithoutEnvoyManager(t *testing.T) {
 
 // A listener that is new has no addresses yet. Running brokers go on without it, and restart once, when they have them.
 func TestNewListenerOpensWithItsAddresses(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.reached()
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
@@ -323,6 +328,7 @@ func TestNewListenerOpensWithItsAddresses(t *testing.T) {
 
 // An address that changes is a reason for a restart like any other, of brokers alone, and one at a time.
 func TestChangedAddressIsRolledOut(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.reached()
 	w.envoy.port = 443
@@ -338,6 +344,7 @@ func TestChangedAddressIsRolledOut(t *testing.T) {
 
 // Clients use the names that a broker had before until they have learnt the new ones. The certificate is for both.
 func TestCertificateKeepsFormerNames(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.reached()
 	w.Clock.Step(time.Hour)
@@ -394,6 +401,7 @@ func TestRolloutWaitsForProxies(t *testing.T) {
 
 // With several groups of proxies, those of one lead to a broker, and the others are not waited for.
 func TestRolloutWaitsForTheBrokersOwnProxies(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.reached()
 	w.envoy.elsewhere = 2
@@ -444,6 +452,7 @@ func TestRolloutDoesNotWaitAgainForAStuckProxy(t *testing.T) {
 
 // What proxies have accepted for a Pod that is gone does not count.
 func TestRolloutWaitsForThePresentEndpoint(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.reached()
 	w.changeTwo()
@@ -469,6 +478,7 @@ func TestRolloutWaitsForThePresentEndpoint(t *testing.T) {
 
 // What each program writes into status stays when the other one writes, and only the other one's is worth a pass.
 func TestStatusHasTwoWriters(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.reached()
 	before := w.Cluster("orders")
@@ -505,6 +515,7 @@ func TestStatusHasTwoWriters(t *testing.T) {
 // Clients begin with any broker. Those that still use the former bootstrap name find it in the certificate of each, also of one that
 // has long restarted, until the last one has.
 func TestCertificatesKeepFormerBootstrapNameTogether(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.reached()
 	w.Clock.Step(time.Hour)

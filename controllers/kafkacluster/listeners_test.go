@@ -43,6 +43,7 @@ func (w *world) give(hosts ...string) []byte {
 // A listener shows a certificate that others have issued. While that is missing or wrong, a condition says so, and the listener keeps what it
 // has. A new one needs no restart.
 func TestListenerWithGivenCertificate(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kc := w.orders()
 	kc.Spec.Listeners[0].TLS = &v1beta1.ListenerTLS{Certificate: &v1beta1.ListenerCertificate{SecretName: "given"}}
@@ -263,6 +264,7 @@ func TestBrokerDoesNotWaitForTheSecretOfItsListener(t *testing.T) {
 
 // The keys that tokens are signed with reach the brokers, and stay when their issuer is down.
 func TestKeysForTokens(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	keys, failure := "", errors.New("connection refused")
 	read := func(_ context.Context, url string) (string, error) { return url + keys, failure }

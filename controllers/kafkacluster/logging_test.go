@@ -12,6 +12,7 @@ import (
 
 // Kafka reads its log levels again while it runs.
 func TestLogLevelsRestartNobody(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	before := w.pods()

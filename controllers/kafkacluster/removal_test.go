@@ -30,6 +30,7 @@ const claim102 = "orders-102-a"
 // A broker that the spec no longer has runs on, with its volumes, until Kafka itself reports nothing on it: whatever status
 // says, and also if status says nothing.
 func TestRemovedBrokerIsKeptWhileItHoldsData(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.kafka.AddTopic("payments", 1, []int32{102, 100})
@@ -59,6 +60,7 @@ func TestRemovedBrokerIsKeptWhileItHoldsData(t *testing.T) {
 }
 
 func TestBrokerPutBackIntoSpecIsNotRemoved(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kc := w.started()
 	uid := w.pod("orders-102").UID
@@ -97,6 +99,7 @@ func TestBrokerComesBackWhileItIsTakenAway(t *testing.T) {
 
 // The order is: empty, stopped, fenced, unregistered, and only then its volumes go.
 func TestEmptyBrokerIsRemovedInOrder(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.edit("orders", dropNode(102))
@@ -205,6 +208,7 @@ func TestNoControllerIsReleasedWhileAVoterIsRemoved(t *testing.T) {
 
 // A controller that the spec no longer has stops voting before it stops.
 func TestRemovedControllerStopsVotingFirst(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.withFiveVoters()
 	uid := w.pod("orders-4").UID
@@ -250,6 +254,7 @@ func TestRemovedControllerIsUnregistered(t *testing.T) {
 
 // What happens to data when the KafkaCluster goes is what the policy says at that time, also if it was another before.
 func TestVolumeDeletionPolicy(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	owned := func() bool {
@@ -268,6 +273,7 @@ func TestVolumeDeletionPolicy(t *testing.T) {
 }
 
 func TestShutdownStopsBrokersFirst(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kc := w.started()
 	w.Must(w.Client.Delete(w, kc))
@@ -309,6 +315,7 @@ func TestShutdownStopsCombinedNodesBeforeControllers(t *testing.T) {
 
 // A KafkaCluster made again over retained volumes is the same Kafka cluster.
 func TestRecreatedClusterTakesItsVolumesOver(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	before := w.started()
 	authority := testenv.Get(w.World, "orders-ca", &corev1.Secret{}).Data[corev1.TLSCertKey]
@@ -388,6 +395,7 @@ func (w *world) collectGarbage() {
 
 // A volume that the spec no longer has is kept in Kafka's configuration and mounted.
 func TestRemovedVolumeIsKept(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.setVolumes(102, volumeB)
@@ -455,6 +463,7 @@ func TestForeignVolumeHoldsNobodyUp(t *testing.T) {
 
 // A volume of another Kafka cluster is neither used nor deleted: this cluster cannot say what is on it.
 func TestForeignVolumeIsNotTouched(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	foreign := w.foreignClaim()
@@ -655,6 +664,7 @@ func TestClaimLosesTheLabelOfOneRole(t *testing.T) {
 
 // The proxies of a cluster "a" with a group "102" have a Secret of the same name as broker 102 of a cluster "a-envoy".
 func TestSecretOfAnotherClusterStays(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	secret := testenv.Get(w.World, "orders-102-tls", &corev1.Secret{})

@@ -28,6 +28,7 @@ import (
 
 // A Pod that is missing is made again in the very next pass, also while Kafka cannot be asked and another node is broken.
 func TestRepairWaitsForNothing(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.kafka.SetDown(true)
@@ -90,6 +91,7 @@ func TestCacheWithoutTheNewestPods(t *testing.T) {
 }
 
 func TestEvictedPodIsReplaced(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	uid := w.pod("orders-101").UID
@@ -151,6 +153,7 @@ func TestForceDeletionNeedsProof(t *testing.T) {
 
 // One node that cannot run has a condition of its own that says why, and the others are worked on.
 func TestBrokenBrokerStopsNobodyElse(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
@@ -181,6 +184,7 @@ func TestBrokenBrokerStopsNobodyElse(t *testing.T) {
 
 // A running broker whose new configuration is wrong keeps the one it has, and is started again with it if it dies.
 func TestWrongPropertyOfARunningBroker(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	uid, hash := w.pod("orders-101").UID, w.pod("orders-101").Annotations[v1beta1.AnnotationIntent]
@@ -233,6 +237,7 @@ func TestDeletedConfigMapApprovesNothing(t *testing.T) {
 
 // A broker that has died is started again also if the spec wants a volume of it that nobody can create.
 func TestRepairWithoutAWantedVolume(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
@@ -248,6 +253,7 @@ func TestRepairWithoutAWantedVolume(t *testing.T) {
 
 // Kafka cannot be told a live property while that very property keeps it from starting: it gets a new file.
 func TestLivePropertyThatEndsKafka(t *testing.T) {
+	t.Parallel()
 	const key, tooMuch = "log.index.size.max.bytes", "2000000000"
 	w := newWorld(t)
 	kc := w.orders()
@@ -294,6 +300,7 @@ func (w *world) crashLoop(pod *corev1.Pod) {
 
 // What Kafka said last before it ended is in the status: nobody has to find the logs of a container that is gone.
 func TestCrashIsExplained(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.crashLoop(w.pod("orders-102"))
@@ -390,6 +397,7 @@ func (c startsBeforeDeletion) Delete(ctx context.Context, obj client.Object, opt
 
 // A node that cannot run because its volume is full starts again as soon as the volume has grown.
 func TestGrownVolumeEndsTheWait(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.startedExpandable()
 	uid := w.pod("orders-102").UID
@@ -411,6 +419,7 @@ func TestGrownVolumeEndsTheWait(t *testing.T) {
 // A pass over a cluster that is as it should be writes nothing, and nor does the one after a restart of broker-manager
 // change anything.
 func TestIdlePassWritesNothing(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.Writes = nil
@@ -446,6 +455,7 @@ func (w *world) versions() map[string]string {
 // A Node that does not answer is reported first, and its Pods are marked not ready a moment later. The cluster is not
 // Ready in between.
 func TestLostNodeIsNotReady(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kc := w.started()
 	node := testenv.Get(w.World, w.pod("orders-100").Spec.NodeName, &corev1.Node{})

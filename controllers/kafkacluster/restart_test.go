@@ -98,6 +98,7 @@ func idOf(name string) int32 {
 // A changed property restarts every node once, one at a time, controllers first and the active one as the last of them,
 // and takes no partition below its min.insync.replicas.
 func TestConfigChangeRollsOneByOne(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102}, []int32{101, 102, 100})
@@ -117,6 +118,7 @@ func TestConfigChangeRollsOneByOne(t *testing.T) {
 
 // What waits is in status before anything is restarted, with why.
 func TestPendingRestartIsShown(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
@@ -141,6 +143,7 @@ func TestPendingRestartIsShown(t *testing.T) {
 // A configuration that breaks the first node that gets it is not given to a second one, and is taken back when the spec
 // is corrected.
 func TestBadConfigurationStopsAtItsFirstVictim(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.edit("orders", setConfig("some.plugin.class", "not.there"))
@@ -232,6 +235,7 @@ func TestBadConfigurationHasNoSecondVictim(t *testing.T) {
 
 // A broker that runs, was a member and is none any more is restarted after a while.
 func TestFencedBrokerIsRestarted(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.kafka.Edit(func(s *kafkafake.State) {
@@ -252,6 +256,7 @@ func TestFencedBrokerIsRestarted(t *testing.T) {
 
 // Nobody is restarted while Kafka cannot be asked.
 func TestNoRestartWithoutKafka(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.started()
 	w.kafka.SetDown(true)

@@ -28,6 +28,7 @@ func environment(pod *corev1.Pod, name string) string {
 // A controller's blank volume is formatted as that of an initial voter at the first start of its cluster and never again:
 // with it, a voter whose volume is lost would come back with an empty log as if nothing had happened.
 func TestOnlyTheFirstStartFormatsInitialVoters(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kc := w.orders()
 	w.create(kc)
@@ -76,6 +77,7 @@ func TestOnlyTheFirstStartFormatsInitialVoters(t *testing.T) {
 
 // Nothing restarts after the first start is over: the voters are no part of what a Pod was made from.
 func TestEndOfFirstStartRestartsNothing(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kc := w.started()
 	for _, broker := range kc.Status.Nodes {
@@ -86,6 +88,7 @@ func TestEndOfFirstStartRestartsNothing(t *testing.T) {
 }
 
 func TestClusterIDComesFromTheVolumes(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	before := w.started()
 	w.dropStatus("orders")

@@ -369,6 +369,7 @@ func TestPaceBesideABrokenNode(t *testing.T) {
 
 // Broker-manager starts again, with a new version of it, say. That is no news about the cluster.
 func TestStartChangesNoStatus(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	before := w.started()
 	w.restart()

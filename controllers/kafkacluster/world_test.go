@@ -2,6 +2,7 @@ package kafkacluster
 
 import (
 	"cmp"
+	"context"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -310,7 +311,10 @@ func (w *world) node(zone string) string {
 	w.Helper()
 	name := fmt.Sprintf("%s-%s", w.Namespace, zone)
 	if !w.Exists(name, &corev1.Node{}) {
-		w.Must(w.Client.Create(w, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelTopologyZone: zone}}}))
+		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelTopologyZone: zone}}}
+		w.Must(w.Client.Create(w, node))
+		// Nodes have no namespace, so each pass of every later test would list it.
+		w.Cleanup(func() { w.Must(client.IgnoreNotFound(w.Client.Delete(context.WithoutCancel(w), node))) })
 	}
 	return name
 }
