@@ -21,6 +21,7 @@ import (
 	"koperator.dev/koperator/cruisecontrol/internal/decision"
 	"koperator.dev/koperator/cruisecontrol/internal/engine"
 	"koperator.dev/koperator/cruisecontrol/internal/progress"
+	"koperator.dev/koperator/cruisecontrol/internal/throttle"
 	"koperator.dev/koperator/cruisecontrol/session"
 	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/kafka"
@@ -64,6 +65,8 @@ type memory struct {
 	copies       progress.Reading
 	logDirs      map[int32][]kafka.LogDir
 	measuredPlan string
+	// backoff lasts for one execution.
+	backoff throttle.Backoff
 	// outdated is what has changed since Cruise Control read its files.
 	outdated reconcile.Kept[string]
 }

@@ -21,6 +21,7 @@ import (
 	"koperator.dev/koperator/cruisecontrol/internal/engine"
 	"koperator.dev/koperator/cruisecontrol/internal/progress"
 	"koperator.dev/koperator/cruisecontrol/internal/queue"
+	"koperator.dev/koperator/cruisecontrol/internal/throttle"
 	"koperator.dev/koperator/cruisecontrol/outage"
 	"koperator.dev/koperator/cruisecontrol/plan"
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
@@ -87,7 +88,7 @@ func (r *Reconciler) read(ctx context.Context, name types.NamespacedName) (*v1be
 // observe reads what matters in every phase.
 func (r *Reconciler) observe(ctx context.Context, op *v1beta1.CruiseControlOperation) (*scope, error) {
 	s := &scope{Reconciler: r, memory: r.remember(op), written: *op.Status.DeepCopy(), facts: decision.Facts{Operation: op}}
-	s.facts.HoldsLease = s.memory.holdsLease
+	s.facts.HoldsLease, s.facts.SpareRate = s.memory.holdsLease, s.memory.backoff.Rate()
 	if err := s.readRecord(ctx); err != nil {
 		return nil, err
 	}
@@ -212,7 +213,7 @@ func (s *scope) look(ctx context.Context) error {
 		return err
 	}
 	s.restoreRecord(ctx)
-	needs := engine.NeedsOf(s.op(), s.facts.Record, s.knowsThrottle())
+	needs := engine.NeedsOf(&s.facts, s.knowsThrottle())
 	if err := s.readLease(ctx, needs.Grant); err != nil {
 		return err
 	}
@@ -262,7 +263,7 @@ func (s *scope) forgetSeen() {
 	f := &s.facts
 	f.Seen, f.Kafka, f.KafkaError, f.Emptied = decision.Seen{}, nil, nil, nil
 	f.Throttles, f.ThrottlesError, f.LogDirs, f.LogDirsError = nil, nil, nil, nil
-	f.Copies = progress.Reading{}
+	f.Copies, f.SpareRate, s.memory.backoff = progress.Reading{}, 0, throttle.Backoff{}
 }
 
 // readQueue finds the head of the queue, using this pass's version of the operation instead of the cached one.
@@ -350,7 +351,7 @@ func (s *scope) askKafka(ctx context.Context, needs decision.Needs) {
 		brokers = slices.DeleteFunc(running(s.facts.Kafka), func(id int32) bool { return !involved.Has(id) })
 	}
 	if (len(brokers) > 0 || needs.Copies) && s.facts.LogDirs == nil && s.facts.LogDirsError == nil {
-		s.readLogDirs(ctx, brokers, needs.Copies)
+		s.readLogDirs(ctx, brokers, needs)
 	}
 }
 

@@ -32,7 +32,7 @@ func (s *scope) throttleHash() string {
 	if s.facts.Record == nil {
 		return ""
 	}
-	return fmt.Sprint(s.op().Spec.ReplicationThrottle, s.facts.Record.Hash, s.facts.Record.Attempt)
+	return fmt.Sprintln(s.facts.Rate(), s.facts.Record.Hash, s.facts.Record.Attempt)
 }
 
 // readThrottles reads the dynamic properties of all brokers, and of the topics of the plan.

@@ -1,12 +1,9 @@
 package rebalancer
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
-
-	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
@@ -71,32 +68,6 @@ func (s Step) IsDone() bool {
 	return s.Reassignments.IsComplete() && s.DiskMoves.IsComplete() && s.Leaders.IsComplete()
 }
 
-// limitsOf fills in the defaults, which are those of Cruise Control.
-func limitsOf(wanted *v1beta1.OperationConcurrency) v1beta1.OperationConcurrency {
-	c := ptr.Deref(wanted, v1beta1.OperationConcurrency{})
-	return v1beta1.OperationConcurrency{
-		PerBroker: cmp.Or(c.PerBroker, 5), Cluster: cmp.Or(c.Cluster, 1250), IntraBroker: cmp.Or(c.IntraBroker, 2),
-		Leaders: cmp.Or(c.Leaders, 1000), LeadersPerBroker: cmp.Or(c.LeadersPerBroker, 250),
-	}
-}
-
-// slots limits how many things run at once, in the cluster and on each broker.
-type slots struct {
-	perBroker, inCluster int32
-	used                 map[int32]int32
-}
-
-func (s *slots) areFree(brokers ...int32) bool {
-	return s.inCluster > 0 && !slices.ContainsFunc(brokers, func(id int32) bool { return s.used[id] >= s.perBroker })
-}
-
-func (s *slots) take(brokers ...int32) {
-	s.inCluster--
-	for _, id := range brokers {
-		s.used[id]++
-	}
-}
-
 // volumeName names a log directory.
 type volumeName struct {
 	broker int32
@@ -113,25 +84,32 @@ type executor struct {
 	reserved               map[volumeName]int64
 	copies, disks, leaders slots
 	step                   Step
+	pace                   Pace
+	// inflows are the write rates of the large copies that each broker receives.
+	inflows map[int32][]float64
 	// starts are tried once all running moves have taken their slots.
 	starts []func()
 }
 
 func newExecutor(f Facts, spec *v1beta1.CruiseControlOperationSpec) *executor {
-	limits := limitsOf(spec.Concurrency)
-	return &executor{
-		Facts: f, kind: spec.Type, locations: f.locations(), targets: f.targets(), reserved: map[volumeName]int64{},
-		copies:  slots{limits.PerBroker, limits.Cluster, map[int32]int32{}},
-		disks:   slots{limits.IntraBroker, limits.Cluster, map[int32]int32{}},
-		leaders: slots{limits.LeadersPerBroker, limits.Leaders, map[int32]int32{}},
-		step:    Step{Batch: Batch{Reassign: map[kafka.TopicPartition][]int32{}}},
+	e := &executor{
+		Facts: f, kind: spec.Type, locations: f.locations(), targets: f.targets(), reserved: map[volumeName]int64{}, inflows: map[int32][]float64{},
+		step: Step{Batch: Batch{Reassign: map[kafka.TopicPartition][]int32{}}},
 	}
+	e.copies, e.disks, e.leaders = slotsOf(spec.Concurrency)
+	return e
+}
+
+// Next is Pace.Next without a throttle.
+func Next(f Facts, spec *v1beta1.CruiseControlOperationSpec, moves []Move) Step {
+	return Pace{}.Next(f, spec, moves)
 }
 
 // Next finds out how far the moves are, and chooses the next batch from them.
-func Next(f Facts, spec *v1beta1.CruiseControlOperationSpec, moves []Move) Step {
+func (p Pace) Next(f Facts, spec *v1beta1.CruiseControlOperationSpec, moves []Move) Step {
 	e := newExecutor(f, spec)
-	for i := range moves {
+	e.pace = p
+	for _, i := range interleaved(moves) {
 		e.visit(&moves[i])
 	}
 	for _, start := range e.starts {
@@ -228,7 +206,7 @@ func (e *executor) fits(m *Move, brokers ...int32) bool {
 // follow counts a reassignment that is running.
 func (e *executor) follow(m *Move, p *kafka.Partition) {
 	added := m.added()
-	e.copies.take(append(without(added, []int32{p.Leader}), p.Leader)...)
+	e.takeSlots(p, without(added, []int32{p.Leader}))
 	for _, id := range added {
 		e.noteCopied(m, id, e.locations[replica{m.TopicPartition, id}].bytes)
 	}
@@ -251,11 +229,10 @@ func (e *executor) noteCopied(m *Move, id int32, bytes int64) {
 // reassign starts a reassignment, if that is safe and there is a slot. Kafka removes old replicas only when the new ones are in sync.
 func (e *executor) reassign(m *Move, p *kafka.Partition) {
 	added := m.added()
-	brokers := append(slices.Clone(added), p.Leader) // the leader sends the data
-	if !e.isSafe(m, p) || !e.haveSpace(m, p, added...) || !e.copies.areFree(brokers...) {
+	if !e.isSafe(m, p) || !e.haveSpace(m, p, added...) || !e.hasSlots(p, added) {
 		return
 	}
-	e.copies.take(brokers...)
+	e.takeSlots(p, added)
 	for _, id := range added {
 		e.noteCopied(m, id, 0)
 		if len(e.LogDirs[id]) > 1 && m.Dirs[id] != "" {
@@ -263,6 +240,33 @@ func (e *executor) reassign(m *Move, p *kafka.Partition) {
 		}
 	}
 	e.step.Batch.Reassign[m.TopicPartition] = m.New
+}
+
+// weightOf assumes that a partition is large unless its leader has reported the size.
+func (e *executor) weightOf(p *kafka.Partition) int32 {
+	if source, isKnown := e.locations[replica{nameOf(p), p.Leader}]; isKnown {
+		return e.pace.slotsFor(source.bytes)
+	}
+	return slotsPerLargeCopy
+}
+
+// hasSlots reports whether a partition's leader can send another copy, and these brokers can receive it.
+func (e *executor) hasSlots(p *kafka.Partition, receivers []int32) bool {
+	weight := e.weightOf(p)
+	isCrowded := func(id int32) bool {
+		return weight == slotsPerLargeCopy && !e.pace.canShare(append(e.inflows[id], e.pace.Traffic[nameOf(p)]))
+	}
+	return e.copies.areFree(weight, append(receivers, p.Leader)...) && !slices.ContainsFunc(receivers, isCrowded)
+}
+
+func (e *executor) takeSlots(p *kafka.Partition, receivers []int32) {
+	weight := e.weightOf(p)
+	e.copies.take(weight, append(receivers, p.Leader)...)
+	for _, id := range receivers {
+		if weight == slotsPerLargeCopy {
+			e.inflows[id] = append(e.inflows[id], e.pace.Traffic[nameOf(p)])
+		}
+	}
 }
 
 func (e *executor) isSafe(m *Move, p *kafka.Partition) bool {
@@ -332,7 +336,7 @@ func (e *executor) visitDisks(m *Move) (isLeft bool) {
 			e.drop("the replica of %s on broker %d is offline", m.TopicPartition, id)
 			continue
 		case isRunning:
-			e.disks.take(id)
+			e.disks.take(1, id)
 			e.noteCopied(m, id, copied)
 			e.step.Running++
 		case !e.fits(m, id):
@@ -356,8 +360,8 @@ func (f Facts) incoming(m *Move, id int32) (bytes int64, isRunning bool) {
 }
 
 func (e *executor) moveDisk(m *Move, id int32) {
-	if e.haveSpace(m, e.partition(m.TopicPartition), id) && e.disks.areFree(id) {
-		e.disks.take(id)
+	if e.haveSpace(m, e.partition(m.TopicPartition), id) && e.disks.areFree(1, id) {
+		e.disks.take(1, id)
 		e.noteCopied(m, id, 0)
 		e.step.Batch.setDir(id, m.TopicPartition, m.Dirs[id])
 	}
@@ -377,8 +381,8 @@ func (e *executor) visitLeader(m *Move, p *kafka.Partition) (isLeft bool) {
 		return false
 	}
 	e.step.Leaders.Total++
-	if e.leaders.areFree(p.Leader, preferred) {
-		e.leaders.take(p.Leader, preferred)
+	if e.leaders.areFree(1, p.Leader, preferred) {
+		e.leaders.take(1, p.Leader, preferred)
 		if reorders {
 			e.step.Batch.Reassign[m.TopicPartition] = m.New
 		} else {

@@ -26,6 +26,8 @@ type Needs struct {
 	AllLogDirs bool
 	// Copies adds the brokers that send or receive a copy. LogDirs then omit fenced brokers, and may be from an earlier pass.
 	Copies bool
+	// SpareRate asks the controller to watch for replicas that fall behind.
+	SpareRate bool
 	// Throttles that are set in Kafka.
 	Throttles bool
 	// CruiseControl asks for its state, no older than MaxAge, and the status of Task.
@@ -66,6 +68,8 @@ type Facts struct {
 	LogDirsError error
 	// Copies is what the log sizes have shown during this attempt; zero if this pass does not have them.
 	Copies progress.Reading
+	// SpareRate limits the copies since other replicas have fallen behind; 0 if none has.
+	SpareRate int64
 	// Throttles are the throttles set in Kafka; nil if they were not read.
 	Throttles *Throttles
 	// ThrottlesError says why they could not be read, although Kafka has described the cluster.
@@ -155,6 +159,14 @@ func (f *Facts) IsCancelled() bool { return f.Spec().Cancel || !f.Operation.Dele
 // HasFinalizer reports whether the operation is protected from deletion.
 func (f *Facts) HasFinalizer() bool {
 	return slices.Contains(f.Operation.Finalizers, v1beta1.FinalizerOperation)
+}
+
+// Rate returns the lower of the user's throttle and SpareRate, or 0 if there is neither.
+func (f *Facts) Rate() int64 {
+	if limit := f.Spec().ReplicationThrottle; limit != nil && (f.SpareRate == 0 || limit.Value() < f.SpareRate) {
+		return limit.Value()
+	}
+	return f.SpareRate
 }
 
 // MovesData is false for a demotion, which has to work while a broker is too slow to report its log directories.

@@ -17,8 +17,8 @@ func named(name v1beta1.Engine) lifecycle.Engine {
 }
 
 // NeedsOf says what to read before Next. throttled means that the throttle was verified recently.
-func NeedsOf(op *v1beta1.CruiseControlOperation, record *decision.Record, throttled bool) decision.Needs {
-	return named(op.Status.Engine).Needs(&decision.Facts{Operation: op, Record: record}, throttled)
+func NeedsOf(f *decision.Facts, throttled bool) decision.Needs {
+	return named(f.Operation.Status.Engine).Needs(f, throttled)
 }
 
 // Next decides an operation's next step.

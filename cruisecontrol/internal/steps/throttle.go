@@ -27,7 +27,7 @@ type Throttler struct {
 // WantsThrottle reports whether the recorded proposal is to be throttled. A proposal for volumes need not list its moves.
 func WantsThrottle(f *decision.Facts) bool {
 	r := f.Record
-	return f.Spec().ReplicationThrottle != nil && r != nil && (len(r.Moves) > 0 || f.IsForVolumes() || r.MovesLost && r.Throttle != nil)
+	return f.Rate() > 0 && r != nil && (len(r.Moves) > 0 || f.IsForVolumes() || r.MovesLost && r.Throttle != nil)
 }
 
 // ClaimsThrottle reports whether the operation may have set a throttle.
@@ -60,9 +60,12 @@ func (t Throttler) Apply() (action decision.Action, problem string) {
 	conflict, last, claim, change := t.conflict(), t.Record.Throttle, t.claim(), t.Change()
 	record := *t.Record
 	record.Throttle = claim
+	if t.Spec().ReplicationThrottle != nil { // a mere backoff defers to the other throttle, and blocks nothing
+		problem = conflict
+	}
 	switch isSet := change.IsApplied(*t.Throttles); {
 	case conflict != "" && last == nil:
-		return nil, conflict
+		return nil, problem
 	case last == nil || last.Rate != claim.Rate || !slices.Equal(last.Topics, claim.Topics):
 		return decision.KeepRecord{Record: record}, ""
 	case !isSet && hasTried:
@@ -74,7 +77,7 @@ func (t Throttler) Apply() (action decision.Action, problem string) {
 		return decision.KeepRecord{Record: record}, ""
 	}
 	t.Status.Throttle = &v1beta1.OperationThrottle{Rate: claim.Rate, Topics: int32(change.Wanted.Topics())}
-	return nil, conflict
+	return nil, problem
 }
 
 // remove removes the operation's own throttle from Kafka, and then the claim from the record.
@@ -145,7 +148,7 @@ func (t Throttler) owner() (owner throttle.Owner) {
 
 // claim extends the recorded claim to the current rate, and to the plan's topics that have no other throttle.
 func (t Throttler) claim() *decision.Throttle {
-	rate := t.Spec().ReplicationThrottle.Value()
+	rate := t.Rate()
 	claim := ptr.Deref(t.Record.Throttle, decision.Throttle{Rate: rate, Plan: t.Record.Hash, KeepsDiskRate: t.Throttles.Cluster[throttle.DiskRate] != ""})
 	if claim.Rate != rate {
 		claim.Rate, claim.Earlier = rate, union(claim.Earlier, []int64{claim.Rate})
@@ -164,7 +167,7 @@ func (t Throttler) Change() throttle.Change {
 		moves = throttle.ListedMoves(*t.Throttles, owner.Topics, t.Kafka.Reassignments)
 	}
 	return throttle.Change{Owner: owner, Wanted: throttle.For(throttle.Facts{
-		Rate: t.Spec().ReplicationThrottle.Value(), Moves: moves, Starting: t.Starting,
+		Rate: t.Rate(), Moves: moves, Starting: t.Starting,
 		Kafka: t.Kafka, LogDirs: t.LogDirs, Traffic: t.Copies.Traffic, Current: t.Throttles.Cluster,
 	})}
 }

@@ -91,7 +91,7 @@ func Next(f Facts) Step {
 }
 
 func NeedsOf(op *v1beta1.CruiseControlOperation, record *Record, throttled bool) Needs {
-	return engine.NeedsOf(op, record, throttled)
+	return engine.NeedsOf(&decision.Facts{Operation: op, Record: record}, throttled)
 }
 
 func Queue(all []v1beta1.CruiseControlOperation, leavingVolumes []Volume, now time.Time) []*v1beta1.CruiseControlOperation {

@@ -50,6 +50,7 @@ type dir struct {
 }
 
 type partition struct {
+	lags     bool // its followers are outside the ISR
 	replicas []int32
 	isr      []int32
 	leader   int32
@@ -204,12 +205,19 @@ func (m *Model) online(tp backend.TopicPartition, id int32) bool {
 	return d != nil && !d.dead
 }
 
+// Lag takes a partition's followers out of the ISR, or lets them catch up.
+func (m *Model) Lag(ctx context.Context, tp backend.TopicPartition, lags bool) {
+	defer m.lock(ctx)()
+	m.partitions[tp].lags = lags
+	m.elect()
+}
+
 // elect brings ISR and leaders up to date.
 func (m *Model) elect() {
 	for tp, p := range m.partitions {
 		var isr []int32
 		for _, id := range p.replicas {
-			if m.online(tp, id) && !p.fetching(id) {
+			if m.online(tp, id) && !p.fetching(id) && (!p.lags || id == p.leader) {
 				isr = append(isr, id)
 			}
 		}

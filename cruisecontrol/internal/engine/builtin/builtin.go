@@ -27,7 +27,7 @@ func (Engine) Needs(f *decision.Facts, throttled bool) decision.Needs {
 	case v1beta1.OperationSubmitting:
 		return decision.Needs{Kafka: wants, Throttles: wants}
 	case v1beta1.OperationExecuting:
-		return decision.Needs{Kafka: true, AllLogDirs: f.MovesData(), Throttles: !throttled && (wants || claims)}
+		return decision.Needs{Kafka: true, AllLogDirs: f.MovesData(), SpareRate: true, Throttles: !throttled && (wants || claims)}
 	case v1beta1.OperationCleaning:
 		return decision.Needs{Kafka: true, AllLogDirs: f.MovesData(), Throttles: claims}
 	case v1beta1.OperationVerifying:

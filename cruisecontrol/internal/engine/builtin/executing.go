@@ -58,7 +58,7 @@ func start(s *decision.State) *decision.Decision {
 func execute(s *decision.State) *decision.Decision {
 	var step rebalancer.Step
 	if s.Kafka != nil && hasProposal(s) {
-		step = rebalancer.Next(rebalancerFacts(s), s.Spec(), s.Record.Moves)
+		step = rebalancer.Pace{Rate: s.Rate(), Traffic: s.Copies.Traffic}.Next(rebalancerFacts(s), s.Spec(), s.Record.Moves)
 		showProgress(s, step)
 	}
 	switch interruption := queue.Interruption(s.Facts); {
@@ -110,7 +110,14 @@ func send(s *decision.State, step rebalancer.Step) *decision.Decision {
 	p := s.Status.Progress
 	p.PartitionsInProgress = int32(min(int64(step.Running+step.Batch.Size()), int64(p.PartitionsTotal-p.PartitionsFinished)))
 	s.SetTrue(v1beta1.ConditionExecuting, p.Phase, "the built-in engine is executing the proposal")
-	return steps.WaitForMoves(s, steps.PollInterval(s.Facts), steps.DescribeProgress(p), problem)
+	return steps.WaitForMoves(s, steps.PollInterval(s.Facts), steps.DescribeProgress(p), cmp.Or(problem, describeBackoff(s)))
+}
+
+func describeBackoff(s *decision.State) string {
+	if set := s.Status.Throttle; set == nil || set.Rate != s.SpareRate {
+		return ""
+	}
+	return "limited to " + steps.DataSize(s.SpareRate) + "/s because other replicas fell behind"
 }
 
 // showProgress copies the rebalancer's counters into the status.
