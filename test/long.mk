@@ -11,7 +11,7 @@ $(BIN)/traefik-%/bin/traefik:
 ##@ Test it at length
 
 # The parts of test-full. Each takes less than an hour and runs alone.
-PARTS := unit race security kafka cert-manager kubernetes e2e busy rebalancing tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle full-volumes brake model fleet hardening connect migration adoption recovery quorum-loss mishaps chaos quick-start helm olm upgrade first-format
+PARTS := unit race security kafka cert-manager kubernetes e2e busy rebalancing pace tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle full-volumes brake model fleet hardening connect migration adoption recovery quorum-loss mishaps chaos quick-start helm olm upgrade first-format
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
 
 .PHONY: test-full
@@ -54,6 +54,8 @@ full-busy: # Scaling, an eviction, a rolling restart and a crash, under writes o
 	$(call full_e2e,TestBusyInFull|TestPowerCut)
 full-rebalancing: # The built-in rebalancer adds and removes brokers and volumes under load, and is interrupted.
 	$(call full_e2e,TestRebalancing)
+full-pace: # Draining 250 nearly empty replicas, against submitting them all at once.
+	$(call full_e2e,TestSmallPartitions)
 full-tiered-storage: old-kafka kubectl-koperator $(BIN)/tiered-storage # Aiven's plugin offloads a topic, a broker is replaced, and plugins are misconfigured.
 	$(BIN)/kubectl-koperator plugin-image localhost/tiered-storage:test $(BIN)/tiered-storage --output $(BIN)/tiered-storage.tar
 	$(call full_e2e,TestTieredStorage,E2E_TARS='$(OLD_KAFKA_TAR) $(BIN)/tiered-storage.tar')

@@ -29,7 +29,6 @@ spec:
   rebalancing:
     # Bytes per second for each broker, to leave bandwidth for clients.
     replicationThrottle: 100Mi
-    concurrency: {perBroker: 5}
     # Proposals that move more data than this need approval.
     maxDataToMove: 500Gi
     rebalance:
