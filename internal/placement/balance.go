@@ -1,240 +1,186 @@
 package placement
 
 import (
-	"cmp"
-	"iter"
 	"math"
-	"math/rand/v2"
 	"slices"
-	"sort"
 )
 
 const (
-	// shortlist is how many suitable replicas are compared for one move.
-	shortlist = 16
-	// A peer with more than manyMoves to go compares only roughShortlist replicas: its later moves make up for a poor choice.
-	manyMoves, roughShortlist = 64, 4
+	// shortlist is how many items are compared for one move, if one of them suits.
+	shortlist = 32
+	// noticeable is the fraction of a share from which a single item matters.
+	noticeable = 0.01
 )
 
-// peers are what a search balances, by index: brokers, or the volumes of one broker.
-type peers interface {
-	// connected reports whether any replica might move. It is a shortcut, whose answers may be kept until forget.
-	connected(from, to int, replicas []replica) bool
-	forget()
-	allows(p *partition, from, to int) bool
-	// benefit is how much a move spreads the partition's topic, roughly between -1 and 1.
-	benefit(p *partition, from, to int) float64
-	move(p *partition, from, to int)
-}
-
-// search is the local search for an even load.
-type search struct {
-	peers
-	scale
-	bins []bin
-	// exhausted marks the pairs, as from × len(bins) + to, that have nothing to trade in this round.
-	exhausted []bool
-	// scatter has a fixed seed, so plans are deterministic.
-	scatter *rand.Rand
-	// found is told why a peer moves something. It may be nil.
-	found func(peer int, goal Goal)
-}
-
-// bin is the state of a peer in a search.
-type bin struct {
-	*load
-	// tolerance is infinite for a peer that only trades when another one asks.
-	tolerance float64
-	movable   []replica
-	sorted    bool
-	gone      int
-}
-
-// replica repeats what it is sorted by, to keep sorting in the CPU's cache.
-type replica struct {
-	bytes  int64
-	number int32
-	// gone marks a replica that has left, until remove deletes it.
-	gone      bool
-	partition *partition
-}
-
-func replicaOf(p *partition) replica {
-	return replica{bytes: p.Bytes, number: p.Partition.Partition, partition: p}
-}
-
-// compare puts the partition number before the topic, so that a shortlist of equal sizes covers many topics.
-func (r replica) compare(other replica) int {
-	if r.bytes != other.bytes {
-		return cmp.Compare(r.bytes, other.bytes)
-	}
-	if r.number != other.number {
-		return cmp.Compare(r.number, other.number)
-	}
-	return cmp.Compare(r.partition.Topic, other.partition.Topic)
-}
-
-func (b *bin) bySize() []replica {
-	if !b.sorted {
-		slices.SortFunc(b.movable, replica.compare)
-		b.sorted = true
-	}
-	return b.movable
-}
-
-// remove deletes in batches, so that neither shifting the list nor passing over gaps takes long.
-func (b *bin) remove(i int) {
-	b.movable[i].gone = true
-	if b.gone++; b.gone > len(b.movable)/256 {
-		b.movable, b.gone = slices.DeleteFunc(b.movable, func(r replica) bool { return r.gone }), 0
-	}
-}
-
-func newSearch(p peers, loads []*load, tolerance float64) *search {
-	s := &search{peers: p, scale: scaleOf(loads, 0, 0), exhausted: make([]bool, len(loads)*len(loads)), scatter: rand.New(rand.NewPCG(1, 1))}
-	for _, l := range loads {
-		s.bins = append(s.bins, bin{load: l, tolerance: tolerance, movable: make([]replica, 0, l.replicas)})
-	}
-	return s
-}
-
-// run searches until a whole round finds no move. Peers take turns, so that none gets the pick of the replicas.
-func (s *search) run() {
-	for moved := true; moved; {
-		moved = false
+// even trades items until no bin that is too far from its share finds a trade. Bins take turns, so that none gets the pick of the items.
+func (s *search) even() {
+	for by := range measures {
 		clear(s.exhausted)
-		s.forget()
-		waiting := make([]int, len(s.bins))
-		for i := range waiting {
-			waiting[i] = i
-		}
-		for len(waiting) > 0 {
-			waiting = slices.DeleteFunc(waiting, func(i int) bool {
-				return !s.improve(i, DataDistribution, s.bytesOff) && !s.improve(i, ReplicaDistribution, s.replicasOff)
+		for waiting := slices.Clone(s.bins); len(waiting) > 0; {
+			waiting = slices.DeleteFunc(waiting, func(b *bin) bool {
+				steps := s.improvement(b, by, s.tolerance(b, by), (*trade).findMove, (*trade).findSwap, (*trade).findRelay)
+				for _, st := range steps {
+					s.take(st)
+					b.settling = b.settling || by != byTraffic
+				}
+				return steps == nil
 			})
-			moved = moved || len(waiting) > 0
 		}
 	}
 }
 
-// improve makes one move for a peer that is too far from its share, if there is one.
-func (s *search) improve(i int, goal Goal, off func(*load) float64) bool {
-	b := &s.bins[i]
-	deviation := off(b.load)
-	if math.Abs(deviation) <= b.tolerance {
-		return false
+// tolerance is how far a bin may be from its share. AddBrokers fills the new brokers, and relieves the others only of traffic.
+func (s *search) tolerance(b *bin, by measure) float64 {
+	adds := s.model.task.Type == AddBrokers && !s.free
+	switch {
+	case adds && b.closed && by != byTraffic:
+		return math.Inf(1)
+	case !s.underway():
+		return Tolerance
+	case by != byTraffic && (b.settling || adds):
+		return settled
+	case by == byTraffic || s.free:
+		return Tolerance / 2
 	}
-	sign := math.Copysign(1, deviation)
-	// With replicas of this size, the peer reaches its share of bytes and of replicas together.
-	toGo := max(sign*s.replicasOff(b.load)*s.replicas*b.weight, 1)
-	ideal := max(sign*s.bytesOff(b.load)*s.unit*b.weight, 0) / toGo
-	for {
-		from, to, ok := s.opposite(i, sign, off)
-		if !ok {
-			return false
-		}
-		if r := s.choose(from, to, ideal, toGo > manyMoves); r >= 0 {
-			if s.found != nil {
-				s.found(i, goal)
+	return Tolerance
+}
+
+// improvement returns a trade for a bin that is too far from its share, or nil. Too little traffic is no reason for one.
+func (s *search) improvement(b *bin, by measure, tolerance float64, finders ...func(*trade)) []step {
+	off := s.off(&b.load, by)
+	if math.Abs(off) <= tolerance || by == byTraffic && off < 0 {
+		return nil
+	}
+	for t := s.opposite(b, by, tolerance); t.from != nil; t = s.opposite(b, by, tolerance) {
+		for _, find := range finders {
+			if find(t); t.best != nil {
+				return t.best
 			}
-			s.transfer(r, from, to)
-			b.tolerance = settled
-			return true
 		}
-		s.exhausted[from*len(s.bins)+to] = true
+		s.exhausted[s.pair(t.from.index, t.to.index)] = true
+	}
+	return nil
+}
+
+// opposite pairs a bin with the one that differs most from it, by more than the tolerance: bins that are equally far off, like the
+// brokers of a small rack, are left alone.
+func (s *search) opposite(b *bin, by measure, tolerance float64) *trade {
+	t, own := &trade{search: s, by: by, gap: tolerance}, s.off(&b.load, by)
+	for _, other := range s.bins {
+		from, to, gap := b, other, own-s.off(&other.load, by)
+		if own < 0 {
+			from, to, gap = other, b, -gap
+		}
+		if gap > t.gap && !s.exhausted[s.pair(from.index, to.index)] && s.connected(from, to) {
+			t.from, t.to, t.gap = from, to, gap
+		}
+	}
+	return t
+}
+
+// trade looks for the best steps to narrow the gap between two bins in one measure.
+type trade struct {
+	*search
+	from, to *bin
+	by       measure
+	gap      float64
+
+	best  []step
+	score float64
+}
+
+// useful returns the bounds, both exclusive, of what is worth shifting. A broker with one hot partition gains nothing by shedding idle ones.
+func (t *trade) useful() (least, most int64) {
+	if t.by == byTraffic {
+		least = min(int64(noticeable/t.perUnit[byTraffic]), t.from.held[byTraffic]/max(t.from.held[byCount], 1)/2)
+		if t.underway() {
+			least /= 2
+		}
+	}
+	return least, int64(math.Ceil(0.999 * 2 * t.gap / (1/t.from.weight + 1/t.to.weight) / t.perUnit[t.by]))
+}
+
+// mayClump reports whether the trade may worsen the spread of a topic, as it must to make up for a hot partition.
+func (t *trade) mayClump(g *group) bool { return t.by == byTraffic && g.isBusy() }
+
+// findMove looks for a single item. For traffic it compares all of them, because a few often carry most of it.
+func (t *trade) findMove() {
+	least, most := t.useful()
+	from := t.from
+	for seen := range from.movable {
+		if seen >= shortlist && t.best != nil && t.by != byTraffic {
+			return
+		}
+		from.cursor = (from.cursor + 1) % len(from.movable)
+		it := from.movable[from.cursor]
+		value := it.amount[t.by]
+		if value > least && value < most && (it.group.gap(from, t.to) > 0 || t.mayClump(it.group)) && t.canMove(it, t.to) {
+			t.consider(step{it, t.to})
+		}
 	}
 }
 
-// opposite pairs a peer with the one that differs most from it in bytes and replicas together. In the measure at hand, they must
-// differ by more than the tolerance: peers that are equally far off, like the brokers of a small rack, are left alone.
-func (s *search) opposite(i int, sign float64, off func(*load) float64) (from, to int, ok bool) {
-	own, most := off(s.bins[i].load), math.Inf(-1)
-	for j := range s.bins {
-		giver, taker := i, j
-		if sign < 0 {
-			giver, taker = j, i
+// findSwap looks for a heavy item to exchange for a lighter one of the same topic.
+func (t *trade) findSwap() {
+	if t.by == byCount {
+		return
+	}
+	offers := map[*group][]*item{}
+	for _, it := range t.from.movable {
+		if t.fraction(it.amount[t.by], t.by) >= noticeable && t.canMove(it, t.to) {
+			offers[it.group] = append(offers[it.group], it)
 		}
-		other := s.bins[j].load
-		if s.exhausted[giver*len(s.bins)+taker] || sign*(own-off(other)) <= s.bins[i].tolerance {
+	}
+	if len(offers) == 0 {
+		return
+	}
+	least, most := t.useful()
+	for _, light := range t.to.movable {
+		for _, heavy := range offers[light.group] {
+			net := heavy.amount[t.by] - light.amount[t.by]
+			differs := float64(net) > t.noise()*float64(heavy.amount[t.by]+light.amount[t.by])
+			if differs && net > least && net < most && t.canMove(light, t.from) {
+				t.consider(step{heavy, t.to}, step{light, t.from})
+			}
+		}
+	}
+}
+
+// findRelay looks for a hot item for which the taker can make room, by passing one of its own on to a third bin. A leader has only
+// its followers to choose from, and they may be busy too.
+func (t *trade) findRelay() {
+	if t.by != byTraffic || !t.free || !t.underway() {
+		return
+	}
+	isHot := func(it *item) bool { return it.group.isBusy() && t.fraction(it.amount[byTraffic], byTraffic) >= Tolerance/2 }
+	for _, first := range t.from.movable {
+		if !isHot(first) || !t.canMove(first, t.to) {
 			continue
 		}
-		if contrast := -sign * (2*s.bytesOff(other) + s.replicasOff(other)); contrast > most {
-			from, to, most, ok = giver, taker, contrast, true
-		}
-	}
-	return from, to, ok
-}
-
-// choose returns the index of the replica to move, or -1. It looks outward from the ideal size.
-func (s *search) choose(from, to int, ideal float64, rough bool) int {
-	smallest, largest, ok := s.worthMoving(s.bins[from].load, s.bins[to].load)
-	if !ok || !s.connected(from, to, s.bins[from].movable) {
-		return -1
-	}
-	ideal = max(min(ideal, (smallest+largest)/2), smallest, 0)
-	replicas := s.bins[from].bySize()
-	replicas = replicas[:atLeast(replicas, largest)]
-	first, start, compared := atLeast(replicas, smallest), atLeast(replicas, ideal), shortlist
-	if rough && first < len(replicas) {
-		start, compared = s.scatterStart(replicas, first, start), roughShortlist
-		ideal = float64(replicas[start].bytes)
-	}
-	best, bestScore := -1, math.Inf(-1)
-	for i := range outward(replicas, first, start, ideal) {
-		r := replicas[i]
-		if r.gone || !s.allows(r.partition, from, to) {
-			continue
-		}
-		if score := s.benefit(r.partition, from, to) - math.Abs(float64(r.bytes)-ideal)/(Tolerance*s.unit); score > bestScore {
-			best, bestScore = i, score
-		}
-		if compared--; compared == 0 {
-			break
-		}
-	}
-	return best
-}
-
-// scatterStart varies where a search begins. Replicas that cannot move would pile up around a fixed start, and every search would
-// have to pass them. It stays clear of the few replicas that are far larger than the rest.
-func (s *search) scatterStart(replicas []replica, first, start int) int {
-	start = min(start, len(replicas)-1)
-	reach, typical := len(replicas)/3, max(replicas[start].bytes, replicas[len(replicas)/2].bytes)
-	low, high := max(start-reach, first), min(start+reach+1, atLeast(replicas, 3*float64(typical)+1))
-	return low + s.scatter.IntN(high-low)
-}
-
-// atLeast returns the index of the first replica of at least a size.
-func atLeast(replicas []replica, size float64) int {
-	return sort.Search(len(replicas), func(i int) bool { return float64(replicas[i].bytes) >= size })
-}
-
-// outward yields the indexes from first on, beginning at start, in the order of their distance from a size.
-func outward(replicas []replica, first, start int, size float64) iter.Seq[int] {
-	return func(yield func(int) bool) {
-		for below, above := start-1, start; below >= first || above < len(replicas); {
-			next := above
-			if above == len(replicas) || below >= first && size-float64(replicas[below].bytes) < float64(replicas[above].bytes)-size {
-				next = below
-				below--
-			} else {
-				above++
+		for _, second := range t.to.movable {
+			if !isHot(second) {
+				continue
 			}
-			if !yield(next) {
-				return
+			for _, third := range t.bins {
+				if third != t.to && t.canMove(second, third) {
+					t.consider(step{first, t.to}, step{second, third})
+				}
 			}
 		}
 	}
 }
 
-func (s *search) transfer(i, from, to int) {
-	giver, taker := &s.bins[from], &s.bins[to]
-	r := giver.movable[i]
-	giver.remove(i)
-	at := len(taker.movable)
-	if taker.sorted {
-		at, _ = slices.BinarySearchFunc(taker.movable, r, replica.compare)
+// consider keeps the steps that gain most. For traffic, that is the most gain for the bytes copied.
+func (t *trade) consider(steps ...step) {
+	score := t.gain(steps...)
+	if t.by == byTraffic {
+		var copied float64
+		for _, st := range steps {
+			copied += t.copied(st)
+		}
+		score /= noticeable + max(copied, 0)
 	}
-	taker.movable = slices.Insert(taker.movable, at, r)
-	s.move(r.partition, from, to)
+	if score > t.score {
+		t.best, t.score = append(t.best[:0], steps...), score
+	}
 }

@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 )
 
 // largeCluster has 100 brokers in four racks, and partitions of three replicas in topics of 50. Sizes are log-normal, between
-// topics and within each: the median is 100 MiB, and the largest have 50 GiB. With skew, low broker IDs hold more.
+// topics and within each: the median is 100 MiB, and the largest have 50 GiB. Retention is an hour, a day or a week.
+// With skew, low broker IDs hold more.
 func largeCluster(partitions int, skew float64) Cluster {
 	r := rand.New(rand.NewPCG(1, 2))
 	var c Cluster
@@ -27,6 +29,7 @@ func largeCluster(partitions int, skew float64) Cluster {
 			ids = append(ids, int32(rack+4*int(25*math.Pow(r.Float64(), 1+skew))))
 		}
 		c.Partitions = append(c.Partitions, newPartition(topic, i%50, min(int64(typical*math.Exp(r.NormFloat64())), 50*gib), ids...))
+		c.Partitions[i].WriteRate = c.Partitions[i].Bytes / []int64{3600, 86400, 7 * 86400}[i/50%3]
 	}
 	return c
 }
@@ -53,9 +56,13 @@ var scenarios = []struct {
 	}},
 	{"Rebalance", func(_ testing.TB, partitions int) scenario {
 		s := scenario{cluster: largeCluster(partitions, 0.3), task: Task{Type: Rebalance}}
-		bytes := tally(s.cluster).bytes
-		for _, held := range bytes {
-			s.must += max(held-mean(bytes), 0)
+		for topic := range slices.Chunk(s.cluster.Partitions, 50) { // each broker must end up with one or two of its 150 replicas
+			held := tally(Cluster{Brokers: s.cluster.Brokers, Partitions: topic})
+			var over, under float64
+			for _, n := range held.replicas {
+				over, under = over+max(n-2, 0), under+max(1-n, 0)
+			}
+			s.must += max(over, under) * mean(held.bytes) / mean(held.replicas)
 		}
 		return s
 	}},

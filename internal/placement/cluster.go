@@ -63,9 +63,14 @@ type Partition struct {
 	Leader int32
 	// Bytes is the local size of one replica.
 	Bytes int64
+	// WriteRate and ReadRate are the bytes per second that producers write and consumers read, or zero if they are unknown.
+	WriteRate, ReadRate int64
 	// Pinned partitions count as load but stay as they are, for example because they are already being reassigned.
 	Pinned bool
 }
+
+// LeaderRate is the bytes per second that the leader sends to followers and consumers.
+func (p *Partition) LeaderRate() int64 { return p.WriteRate*int64(len(p.Replicas)-1) + p.ReadRate }
 
 // Replica is one copy of a partition.
 type Replica struct {

@@ -62,35 +62,35 @@ func (m *model) rebalanceDisks() {
 	for before := -1; before != m.changes; {
 		before = m.changes
 		m.relieve((*partition).movableBetweenVolumes, func(p *partition, from *volume) *volume { return from.broker.cheapestVolume(p) })
-		m.balanceVolumes()
+		m.balanceVolumes(false)
 	}
 }
 
 // movableBetweenVolumes asks less than movable, because the broker copies from its own replica.
 func (p *partition) movableBetweenVolumes() bool { return !p.Pinned && !p.topic.excluded }
 
-func (m *model) balanceVolumes() {
-	var searches []*search
-	bins := map[*volume]*bin{}
+// balanceVolumes balances replicas over the volumes of each broker. If free is set, it only redirects the copies that the plan already makes.
+func (m *model) balanceVolumes(free bool) {
+	searches := make([]*search, len(m.brokers))
 	for _, b := range m.active {
 		if len(b.open) > 1 {
-			s := newSearch(volumePeers{m, b}, loadsOf(b.open), m.tolerance)
-			for i, v := range b.open {
-				bins[v] = &s.bins[i]
+			searches[b.index] = &search{model: m, peers: volumePeers{m, b}, free: free}
+			for _, v := range b.open {
+				searches[b.index].addBin(nil, v.capacity)
 			}
-			searches = append(searches, s)
 		}
 	}
-	for i := range m.partitions {
-		p := &m.partitions[i]
+	for p := range m.byTopic {
 		for _, v := range p.now {
-			if bin := bins[v]; bin != nil && p.movableBetweenVolumes() {
-				bin.movable = append(bin.movable, replicaOf(p))
+			if s, i := searches[v.broker.index], slices.Index(v.broker.open, v); s != nil && i >= 0 {
+				s.put(s.bins[i], p, p.asReplica(), !slices.Contains(p.was, v) || !free && p.movableBetweenVolumes())
 			}
 		}
 	}
 	for _, s := range searches {
-		s.run()
+		if s != nil {
+			s.prepare().run()
+		}
 	}
 }
 
@@ -100,16 +100,12 @@ type volumePeers struct {
 	broker *broker
 }
 
-func (volumePeers) forget()                            {}
-func (volumePeers) connected(int, int, []replica) bool { return true }
-
 func (v volumePeers) allows(p *partition, _, to int) bool { return v.broker.open[to].hasRoom(p) }
 
-func (v volumePeers) benefit(p *partition, from, _ int) float64 {
-	if slices.Contains(p.was, v.broker.open[from]) {
-		return 0
-	}
-	return 1 // it is being copied anyway
+func (volumePeers) reaches(*partition, int, int) bool { return true }
+
+func (v volumePeers) copies(p *partition, i int) bool {
+	return !slices.Contains(p.was, v.broker.open[i])
 }
 
 func (v volumePeers) move(p *partition, _, to int) {

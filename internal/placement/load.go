@@ -1,30 +1,60 @@
 package placement
 
-import "math"
+import (
+	"cmp"
+	"slices"
+)
+
+// measure is something that a plan evens out.
+type measure int
 
 const (
-	// bytesWeight is how much more a deviation in bytes costs than the same deviation in replicas.
-	bytesWeight = 20
-	// price is the difference in bytes, relative to a share, that is not worth copying anything.
-	price = 0.02
-	// minShare is the least that a deviation in bytes is compared with, so that replicas decide in a nearly empty cluster.
-	minShare = 100 << 20
+	byTraffic measure = iota // bytes per second
+	bySize                   // bytes
+	byCount                  // replicas or leaders
+	measures
 )
+
+// amount has a value for each measure.
+type amount [measures]int64
+
+var (
+	// importance is what a deviation costs in each measure.
+	importance = [measures]float64{byTraffic: 60, bySize: 20, byCount: 1}
+	// minShare is the least that a deviation is compared with, so that counts decide in a nearly idle or empty cluster.
+	minShare = [measures]float64{byTraffic: 100 << 10, bySize: 100 << 20, byCount: 1}
+)
+
+// comfortable is the utilization up to which capacity has no effect on a share. It leaves room for Tolerance below MaxUtilization.
+const comfortable = 0.7
+
+// stored is the amount of one replica, without its traffic.
+func stored(bytes int64) amount { return amount{bySize: bytes, byCount: 1} }
+
+func (a *amount) add(other amount, times int64) {
+	for by := range measures {
+		a[by] += times * other[by]
+	}
+}
 
 // load is what a broker or a volume holds.
 type load struct {
-	// weight is its capacity relative to the mean of its peers.
-	weight   float64
-	bytes    int64
-	replicas int
-}
-
-func (l *load) add(bytes int64, n int) {
-	l.bytes += int64(n) * bytes
-	l.replicas += n
+	held amount
+	// capacity is zero if it is unknown.
+	capacity int64
+	// weight is its share relative to the mean of its peers. scaleOf sets it.
+	weight float64
 }
 
 func (l *load) self() *load { return l }
+
+// utilization is how full it is with some more bytes, or zero if that is unknown.
+func (l *load) utilization(more int64) float64 {
+	if l.capacity <= 0 {
+		return 0
+	}
+	return float64(l.held[bySize]+more) / float64(l.capacity)
+}
 
 func loadsOf[T interface{ self() *load }](peers []T) []*load {
 	loads := make([]*load, len(peers))
@@ -34,62 +64,70 @@ func loadsOf[T interface{ self() *load }](peers []T) []*load {
 	return loads
 }
 
-// weigh turns capacities into weights with a mean of 1. An unknown capacity counts as the mean.
-func weigh(peers []*load) {
+// meanCapacity leaves out the capacities that are unknown.
+func meanCapacity(peers []*load) float64 {
 	var sum, known float64
 	for _, l := range peers {
-		if l.weight > 0 {
-			sum += l.weight
+		if l.capacity > 0 {
+			sum += float64(l.capacity)
 			known++
 		}
 	}
-	for _, l := range peers {
-		if l.weight > 0 {
-			l.weight *= known / sum
-		} else {
+	return sum / max(known, 1)
+}
+
+// weigh gives peers equal shares, because traffic follows data. Only a peer that is too small for the mean size gets less, and the
+// others share the rest.
+func weigh(peers []*load, mean float64) {
+	typical := meanCapacity(peers)
+	if typical == 0 || mean == 0 {
+		for _, l := range peers {
 			l.weight = 1
 		}
+		return
+	}
+	fits := func(l *load) float64 {
+		return cmp.Or(float64(l.capacity), typical) / min(mean/comfortable, typical)
+	}
+	left := float64(len(peers))
+	for i, l := range slices.SortedStableFunc(slices.Values(peers), func(a, b *load) int { return cmp.Compare(fits(a), fits(b)) }) {
+		l.weight = min(fits(l), left/float64(len(peers)-i))
+		left -= l.weight
 	}
 }
 
-// scale is the share of a peer of weight 1. Replicas are shared by capacity like bytes, because empty partitions grow.
+// scale rates the loads of peers.
 type scale struct {
-	bytes, replicas float64
-	// unit is what deviations in bytes are divided by.
-	unit float64
+	// share is that of a peer of weight 1, and perUnit turns a value into a fraction of it.
+	share, perUnit [measures]float64
 }
 
-// scaleOf returns the scale of peers that are about to receive more.
-func scaleOf(peers []*load, bytes int64, replicas int) scale {
+// scaleOf weighs peers that are about to receive more, and returns their scale.
+func scaleOf(peers []*load, more amount) *scale {
 	for _, l := range peers {
-		bytes += l.bytes
-		replicas += l.replicas
+		more.add(l.held, 1)
 	}
-	n := float64(max(len(peers), 1))
-	return scale{bytes: float64(bytes) / n, replicas: float64(max(replicas, 1)) / n, unit: max(float64(bytes)/n, minShare)}
+	s := &scale{}
+	for by := range measures {
+		s.share[by] = float64(more[by]) / float64(max(len(peers), 1))
+		s.perUnit[by] = 1 / max(s.share[by], minShare[by])
+	}
+	weigh(peers, s.share[bySize])
+	return s
 }
 
-// bytesOff and replicasOff are relative deviations from a share: 0.1 is 10 % too much.
-func (s scale) bytesOff(l *load) float64    { return (float64(l.bytes)/l.weight - s.bytes) / s.unit }
-func (s scale) replicasOff(l *load) float64 { return float64(l.replicas)/l.weight/s.replicas - 1 }
+func (s *scale) fraction(value int64, by measure) float64 { return float64(value) * s.perUnit[by] }
 
-// costOfAdding is by how much one more replica raises the cost, weight × (bytesWeight × bytesOff² + replicasOff²).
-func (s scale) costOfAdding(l *load, bytes int64) float64 {
-	size, one := float64(bytes)/s.unit, 1/s.replicas
-	return bytesWeight*size*(2*s.bytesOff(l)+size/l.weight) + one*(2*s.replicasOff(l)+one/l.weight)
+// off is the relative deviation from a share: 0.1 is 10 % too much.
+func (s *scale) off(l *load, by measure) float64 {
+	return (float64(l.held[by])/l.weight - s.share[by]) * s.perUnit[by]
 }
 
-// worthMoving returns the range of sizes for which moving a replica lowers the cost by more than its price. The gain is a
-// parabola in the size, so the range lies between its roots, and the middle gains most.
-func (s scale) worthMoving(from, to *load) (smallest, largest float64, ok bool) {
-	one, h := 1/s.replicas, 1/from.weight+1/to.weight
-	// The margin keeps rounding from turning an even trade into a gain.
-	replicaGain := one * (2*(s.replicasOff(from)-s.replicasOff(to)) - 1.001*one*h)
-	best := (s.bytesOff(from) - s.bytesOff(to) - price) / h
-	squared := best*best + replicaGain/(bytesWeight*h)
-	if squared <= 0 {
-		return 0, 0, false
+// costOfAdding is by how much an amount raises the cost, which is the sum of weight × importance × off² over the measures.
+func (s *scale) costOfAdding(l *load, a amount) (cost float64) {
+	perWeight := 1 / l.weight
+	for by := range measures {
+		cost += importance[by] * s.fraction(a[by], by) * (float64(2*l.held[by]+a[by])*perWeight - 2*s.share[by]) * s.perUnit[by]
 	}
-	radius := math.Sqrt(squared)
-	return (best - radius) * s.unit, (best + radius) * s.unit, best+radius > 0
+	return cost
 }

@@ -43,3 +43,13 @@ func size[T int64 | float64](bytes T) string {
 	}
 	return fmt.Sprintf("%.1f %s", n, units[0])
 }
+
+func (by measure) format(value float64) string {
+	switch by {
+	case byTraffic:
+		return size(value) + "/s"
+	case bySize:
+		return size(value)
+	}
+	return fmt.Sprintf("%.0f", value)
+}

@@ -9,8 +9,9 @@ import (
 
 // model is the cluster as planned so far.
 type model struct {
-	task       Task
-	tolerance  float64
+	task Task
+	// leniency widens the gaps in the spread of a topic that are left alone.
+	leniency   float64
 	brokers    []*broker // sorted by ID
 	byID       map[int32]*broker
 	active     []*broker // those that share the load
@@ -19,7 +20,7 @@ type model struct {
 	topics     []*topic
 
 	changes int
-	cause   *Violation
+	cause   Violation
 	skipped []Skip
 	unmet   []Violation
 }
@@ -59,7 +60,7 @@ type partition struct {
 }
 
 func newModel(c Cluster, task Task) *model {
-	m := &model{task: task, tolerance: Tolerance, byID: map[int32]*broker{}}
+	m := &model{task: task, leniency: 1, byID: map[int32]*broker{}}
 	for _, b := range c.Brokers {
 		m.addBroker(b)
 	}
@@ -75,11 +76,10 @@ func newModel(c Cluster, task Task) *model {
 		m.brokers = append(m.brokers, b)
 		m.assignRole(b)
 		for _, v := range b.volumes {
-			v.other = max(v.Used-v.bytes, 0)
+			v.other = max(v.Used-v.held[bySize], 0)
 			v.peak = v.used()
 		}
 	}
-	weigh(loadsOf(m.active))
 	return m
 }
 
@@ -93,8 +93,8 @@ func (m *model) addBroker(from Broker) *broker {
 		}
 		b.volumes = append(b.volumes, v)
 		if !v.Cordoned && !v.Failed && !slices.Contains(m.task.Dirs[b.ID], v.Dir) {
-			v.weight = float64(v.Capacity)
-			b.weight += v.weight
+			v.capacity = max(v.Capacity, 0)
+			b.capacity += v.capacity
 			b.open = append(b.open, v)
 		}
 	}
@@ -102,9 +102,8 @@ func (m *model) addBroker(from Broker) *broker {
 		b.open = []*volume{b.unlisted}
 	}
 	if slices.ContainsFunc(b.open, func(v *volume) bool { return v.Capacity <= 0 }) {
-		b.weight = 0
+		b.capacity = 0
 	}
-	weigh(loadsOf(b.open))
 	m.byID[b.ID] = b
 	return b
 }
@@ -150,7 +149,6 @@ func (m *model) addPartitions(partitions []Partition) {
 		was := slices.Clip(places[start:])
 		m.partitions = append(m.partitions, partition{Partition: from, topic: t, was: was, now: was})
 		t.partitions = append(t.partitions, &m.partitions[len(m.partitions)-1])
-		t.replicaCount += len(was)
 	}
 }
 
@@ -168,12 +166,12 @@ func (m *model) volumeOf(r Replica) *volume {
 }
 
 // hold adds replicas to a volume and its broker, or takes them away if n is negative.
-func (v *volume) hold(bytes int64, n int) {
-	v.add(bytes, n)
-	v.broker.add(bytes, n)
+func (v *volume) hold(bytes, n int64) {
+	v.held.add(stored(bytes), n)
+	v.broker.held.add(stored(bytes), n)
 }
 
-func (v *volume) used() int64 { return v.other + v.bytes }
+func (v *volume) used() int64 { return v.other + v.held[bySize] }
 
 // hasRoom reports whether a volume can take a replica. One that returns to where it was is not copied.
 func (v *volume) hasRoom(p *partition) bool {
@@ -188,7 +186,7 @@ func (b *broker) hasRoom(p *partition) bool {
 	if i := position(p.was, b); i >= 0 {
 		return p.was[i].hasRoom(p)
 	}
-	return slices.ContainsFunc(b.open, func(v *volume) bool { return v.hasRoom(p) })
+	return slices.ContainsFunc(b.open, func(v *volume) bool { return v.peak+p.Bytes <= v.limit })
 }
 
 // volumeFor returns the volume on which a broker with room takes a replica.
@@ -196,14 +194,17 @@ func (b *broker) volumeFor(p *partition) *volume {
 	if i := position(p.was, b); i >= 0 {
 		return p.was[i]
 	}
+	if len(b.open) == 1 {
+		return b.open[0]
+	}
 	return b.cheapestVolume(p)
 }
 
 // cheapestVolume returns the open volume with room on which a replica adds the least cost, or nil.
 func (b *broker) cheapestVolume(p *partition) (best *volume) {
-	s := scaleOf(loadsOf(b.open), p.Bytes, 1)
+	s := scaleOf(loadsOf(b.open), stored(p.Bytes))
 	for _, v := range b.open {
-		if v.hasRoom(p) && (best == nil || s.costOfAdding(&v.load, p.Bytes) < s.costOfAdding(&best.load, p.Bytes)) {
+		if v.hasRoom(p) && (best == nil || s.costOfAdding(&v.load, stored(p.Bytes)) < s.costOfAdding(&best.load, stored(p.Bytes))) {
 			best = v
 		}
 	}
@@ -225,14 +226,13 @@ func (m *model) moveReplica(p *partition, from *broker, to *volume) {
 	m.assign(p, replicas)
 }
 
-func (p *partition) count(n int) {
+func (p *partition) count(n int64) {
 	for _, v := range p.now {
 		v.hold(p.Bytes, n)
 		if !slices.Contains(p.was, v) {
-			v.peak += int64(n) * p.Bytes
+			v.peak += n * p.Bytes
 		}
 	}
-	p.topic.count(p, n)
 }
 
 // inSync reports whether the replica on a broker is in sync once the plan is complete.

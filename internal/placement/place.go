@@ -7,9 +7,6 @@ import (
 	"strings"
 )
 
-// topicWeight is how much fuller a broker looks for each share of a topic that it already holds.
-const topicWeight = 0.1
-
 // replace finds other brokers for the replicas that have to leave.
 func (m *model) replace(leaves func(*volume, Replica) bool) error {
 	targets := map[*partition][]*volume{}
@@ -40,7 +37,7 @@ func (m *model) replace(leaves func(*volume, Replica) bool) error {
 func (m *model) changeReplicationFactors() error {
 	targets := map[*partition][]*volume{}
 	var growing []*partition
-	s := scaleOf(loadsOf(m.active), 0, 0)
+	s := scaleOf(loadsOf(m.active), amount{})
 	for _, t := range m.topics {
 		factor, wanted := m.task.ReplicationFactors[t.name]
 		if !wanted {
@@ -66,12 +63,12 @@ func (m *model) changeReplicationFactors() error {
 
 // shrink drops replicas: first those that are out of sync, then those on brokers that are down or draining, then followers that
 // share a rack, then those on the fullest brokers.
-func (m *model) shrink(p *partition, factor int, s scale) {
+func (m *model) shrink(p *partition, factor int, s *scale) {
 	fullness := func(b *broker) float64 {
 		if !b.active {
 			return 0
 		}
-		return s.costOfAdding(&b.load, p.Bytes)
+		return s.costOfAdding(&b.load, stored(p.Bytes))
 	}
 	keep := slices.Clone(p.now)
 	for len(keep) > factor {
@@ -93,17 +90,15 @@ func (m *model) shrink(p *partition, factor int, s scale) {
 
 // fillAll finds brokers for the gaps (nil) in the targets of partitions.
 func (m *model) fillAll(partitions []*partition, targets map[*partition][]*volume) error {
-	var bytes int64
-	gaps := 0
+	var incoming amount
 	for _, p := range partitions {
 		for _, v := range targets[p] {
 			if v == nil {
-				bytes += p.Bytes
-				gaps++
+				incoming.add(stored(p.Bytes), 1)
 			}
 		}
 	}
-	s := scaleOf(loadsOf(m.active), bytes, gaps)
+	s := scaleOf(loadsOf(m.active), incoming)
 	largestFirst(partitions)
 	for _, p := range partitions {
 		if err := m.fill(p, targets[p], s); err != nil {
@@ -114,10 +109,13 @@ func (m *model) fillAll(partitions []*partition, targets map[*partition][]*volum
 			m.skipped = append(m.skipped, Skip{p.TopicPartition, strings.Replace(refusal.Message, "partition "+p.String(), "it", 1), refusal.Reason})
 		}
 	}
+	if len(partitions) > 0 {
+		m.replicaSearch(true).run()
+	}
 	return nil
 }
 
-func (m *model) fill(p *partition, target []*volume, s scale) error {
+func (m *model) fill(p *partition, target []*volume, s *scale) error {
 	gaps, possible := m.prospects(p, target)
 	if gaps > 0 {
 		return m.tooFewBrokers(p, len(target), gaps)
@@ -187,7 +185,7 @@ func (m *model) remainingRacks(target []*volume) int {
 }
 
 // cheapestBroker returns the best receiver for one more replica beside the given ones, or nil.
-func (m *model) cheapestBroker(p *partition, beside []*volume, s scale, suits func(*broker) bool) (best *broker) {
+func (m *model) cheapestBroker(p *partition, beside []*volume, s *scale, suits func(*broker) bool) (best *broker) {
 	var bestSharing int
 	var bestCost float64
 	for _, b := range m.receivers {
@@ -198,7 +196,7 @@ func (m *model) cheapestBroker(p *partition, beside []*volume, s scale, suits fu
 		if slices.ContainsFunc(beside, func(v *volume) bool { return v != nil && v.broker == b }) || !suits(b) || !b.hasRoom(p) {
 			continue
 		}
-		cost := s.costOfAdding(&b.load, p.Bytes) + 2*topicWeight*m.topicLevel(p.topic, b, 0)/s.replicas
+		cost := s.costOfAdding(&b.load, stored(p.Bytes))
 		if best == nil || sharing < bestSharing || cost < bestCost {
 			best, bestSharing, bestCost = b, sharing, cost
 		}

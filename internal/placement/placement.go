@@ -1,16 +1,18 @@
 // Package placement plans where replicas and leaders go, by greedy placement followed by local search.
 //
-// One cost function rates brokers and volumes: the squared deviation of their bytes and of their replica count from their share,
-// which is proportional to capacity. Bytes weigh more (load.go). A task runs some of these steps, in this order:
+// One cost function rates brokers and volumes: the squared deviation of their traffic, bytes and replica count from their share.
+// Shares are equal, unless a disk is too small for that (load.go). A task runs some of these steps, in this order:
 //
 //  1. Replicas that need a new place go, largest first, to the rack with the fewest copies of the partition, and there to the
 //     broker where they add the least cost (place.go, disks.go).
 //  2. Replicas leave racks that they share without need, and volumes that are too full (repair.go).
-//  3. A broker or volume that is more than Tolerance from its share trades replicas with its opposite, one at a time, until it is
-//     close to its share. A move must lower the cost by more than a price per byte, so the search ends and copies little. Among
-//     replicas of a suitable size, it takes the one that spreads its topic best (balance.go).
-//  4. Preferred leadership passes along shortest paths from brokers that lead many partitions to brokers that lead few. That only
-//     reorders replicas (leaders.go).
+//  3. One search (search.go) balances replicas over brokers, then preferred leaders over brokers, then replicas over volumes. After
+//     step 1, it only redirects the replicas that are copied anyway.
+//
+// The search first gives each peer its share of each topic, within one, which needs no measurement (spread.go). Then a peer that is
+// more than Tolerance from its share trades with its opposite until it is close to its share (balance.go). A trade must lower the
+// cost by more than a price per byte, so the search ends and copies little. It keeps topics spread, except that a busy topic gives
+// way to even traffic. What leaders send is evened out by leadership alone, which copies nothing.
 //
 // Every step keeps the hard rules. A replica is replaced in one reassignment, so Kafka drops it only when the new one is in sync. No
 // partition ends up in fewer racks, unless the task allows it. Only brokers that are Up receive anything, and nothing leaves a Down
@@ -41,6 +43,9 @@ func Make(c Cluster, task Task) (Plan, error) {
 	}
 	if err := m.run(); err != nil {
 		return Plan{}, err
+	}
+	if task.Type != RebalanceDisks {
+		m.balanceVolumes(true)
 	}
 	return m.plan(), nil
 }
@@ -85,7 +90,7 @@ func (m *model) rebalance(repairs ...func()) {
 		if round > 0 && m.changes == before {
 			break
 		}
-		m.balanceBrokers()
+		m.replicaSearch(false).run()
 	}
 	m.balanceLeaders()
 }

@@ -53,6 +53,14 @@ func (c Cluster) changed(change func(*Cluster)) Cluster {
 	return c
 }
 
+// writing sets the write rate of the partitions with these indexes.
+func (c Cluster) writing(rate int64, indexes ...int) Cluster {
+	for _, i := range indexes {
+		c.Partitions[i].WriteRate = rate
+	}
+	return c
+}
+
 func mustMake(tb testing.TB, c Cluster, task Task) Plan {
 	tb.Helper()
 	plan, err := Make(c, task)
@@ -98,6 +106,8 @@ func deviation(values []float64) float64 {
 	return max(slices.Max(values)/mean(values)-1, 1-slices.Min(values)/mean(values))
 }
 
+func span(values []float64) float64 { return slices.Max(values) - slices.Min(values) }
+
 func TestSmallClusters(t *testing.T) {
 	add := func(ids ...int32) Task { return Task{Type: AddBrokers, Brokers: ids} }
 	rebalance := Task{Type: Rebalance}
@@ -132,16 +142,24 @@ func TestSmallClusters(t *testing.T) {
 			cluster: clusterIn("aabc").with("t", 12, 3, 3, gib), task: add(3),
 			replicas: []float64{6, 6, 12, 12}, leaders: []float64{3, 3, 3, 3}, copies: 12,
 		},
-		"a broker of twice the size holds twice as much": {
+		"a larger disk attracts nothing": {
 			cluster: clusterIn("---").with("t", 24, 1, 2, gib).changed(func(c *Cluster) { c.Brokers[2].Volumes[0].Capacity *= 2 }), task: rebalance,
-			replicas: []float64{6, 6, 12}, leaders: []float64{6, 6, 12}, copies: 12,
+			replicas: []float64{8, 8, 8}, leaders: []float64{8, 8, 8}, copies: 8,
+		},
+		"a larger disk takes what would fill the others": {
+			cluster: clusterIn("---").with("t", 48, 1, 3, 5*gib).changed(func(c *Cluster) { c.Brokers[2].Volumes[0].Capacity *= 4 }), task: rebalance,
+			replicas: []float64{14, 14, 20}, leaders: []float64{14, 14, 20}, copies: 4,
+		},
+		"a new broker takes only its share of clumped topics": {
+			cluster: clusterIn("----").with("t", 12, 1, 1, gib), task: add(3),
+			replicas: []float64{9, 0, 0, 3}, leaders: []float64{9, 0, 0, 3}, copies: 3,
 		},
 		"one huge partition stays, and the rest is spread": {
 			cluster: clusterIn("----").with("huge", 1, 3, 3, 50*gib).with("t", 23, 3, 3, 1000), task: add(3),
 			replicas: []float64{18, 18, 18, 18}, leaders: []float64{6, 6, 6, 6}, copies: 18,
 		},
 		"within the tolerance nothing moves": {
-			cluster: clusterIn("---").with("t", 60, 1, 3, gib).with("u", 2, 1, 1, gib), task: rebalance,
+			cluster: clusterIn("---").with("t", 60, 1, 3, gib).with("u", 1, 1, 1, gib).with("v", 1, 1, 1, gib), task: rebalance,
 			replicas: []float64{22, 20, 20}, leaders: []float64{22, 20, 20},
 		},
 		"a removed broker's replicas are shared": {
@@ -181,7 +199,7 @@ func TestNewBrokerGetsItsShareOfEachTopic(t *testing.T) {
 		c := clusterIn("----").with("__consumer_offsets", 50, 3, 3, 0).with("orders", 12, 3, 3, bytes).with("users", 8, 3, 3, bytes)
 		after, _ := mustApply(t, c, Task{Type: AddBrokers, Brokers: []int32{3}})
 		for _, topic := range []string{"__consumer_offsets", "orders", "users"} {
-			if got := tally(after, topic); deviation(got.replicas) > 0.35 || got.leaders[3] == 0 {
+			if got := tally(after, topic); span(got.replicas) > 1 || span(got.leaders) > 1 {
 				t.Errorf("%s of %d bytes: got replicas %v and leaders %v", topic, bytes, got.replicas, got.leaders)
 			}
 		}
@@ -212,11 +230,11 @@ func TestVolumes(t *testing.T) {
 	for _, bytes := range []int64{0, gib} {
 		c := Cluster{Brokers: []Broker{newBroker(0, "", 100*gib, 100*gib, 200*gib)}}.with("t", 12, 1, 1, bytes)
 		after, plan := mustApply(t, c, Task{Type: RebalanceDisks})
-		if got := onVolumes(after); !reflect.DeepEqual(got, map[string]int{"/a": 3, "/b": 3, "/c": 6}) || plan.DiskBytes() != 9*bytes {
+		if got := onVolumes(after); !reflect.DeepEqual(got, map[string]int{"/a": 4, "/b": 4, "/c": 4}) || plan.DiskBytes() != 8*bytes {
 			t.Errorf("RebalanceDisks of %d bytes each: got %v", bytes, got)
 		}
 		after, _ = mustApply(t, c, Task{Type: RemoveDisks, Dirs: map[int32][]string{0: {"/a"}}})
-		if got := onVolumes(after); !reflect.DeepEqual(got, map[string]int{"/b": 4, "/c": 8}) {
+		if got := onVolumes(after); !reflect.DeepEqual(got, map[string]int{"/b": 6, "/c": 6}) {
 			t.Errorf("RemoveDisks of %d bytes each: got %v", bytes, got)
 		}
 	}
@@ -235,8 +253,11 @@ func TestSkipped(t *testing.T) {
 func TestViolations(t *testing.T) {
 	for want, c := range map[Violation]Cluster{
 		{RackAwareness, "partition t-0 has 2 replicas in rack a, and none in another rack"}:          clusterIn("aabb").with("t", 4, 2, 4, gib),
-		{DataDistribution, "broker 0 holds 6.0 GiB, and its share is 4.0 GiB"}:                       clusterIn("---").with("t", 12, 1, 2, gib),
-		{ReplicaDistribution, "broker 0 holds 6 replicas, and its share is 4"}:                       clusterIn("---").with("t", 12, 1, 2, 0),
+		{DataDistribution, "broker 0 holds 6.0 GiB, and its share is 4.0 GiB"}:                       clusterIn("---").with("t", 6, 1, 2, gib).with("u", 6, 1, 2, gib),
+		{ReplicaDistribution, "broker 0 holds 6 replicas, and its share is 4"}:                       clusterIn("---").with("t", 6, 1, 2, 0).with("u", 6, 1, 2, 0),
+		{TopicDistribution, "broker 0 holds 4 replicas of topic u, and broker 1 has 0"}:              clusterIn("--").with("t", 16, 1, 2, gib).with("u", 4, 1, 1, gib),
+		{TrafficDistribution, "broker 0 receives 2.0 MiB/s, and its share is 1.0 MiB/s"}:             clusterIn("--").with("t", 4, 1, 2, gib).writing(mib, 0, 2),
+		{TrafficDistribution, "broker 0 sends 2.0 MiB/s, and its share is 1.0 MiB/s"}:                clusterIn("--").with("t", 4, 2, 2, gib).writing(mib, 0, 2),
 		{LeaderDistribution, "broker 0 is the preferred leader of 2 partitions, and its share is 1"}: clusterIn("--").with("t", 1, 2, 2, 0).with("u", 1, 2, 2, 0),
 		{DiskCapacity, "volume /a of broker 0 is 90% full"}: clusterIn("--").with("t", 20, 1, 2, gib).changed(func(c *Cluster) {
 			c.Brokers[0].Volumes[0].Used = 90 * gib
@@ -246,9 +267,75 @@ func TestViolations(t *testing.T) {
 			t.Errorf("got %v, want %v", got, want)
 		}
 	}
-	uneven := clusterIn("--").with("t", 16, 1, 2, gib).with("u", 4, 1, 1, gib)
-	if got := Violations(uneven, nil); got != nil || mustMake(t, uneven, Task{Type: Rebalance}).IsEmpty() {
+	uneven := clusterIn("--").with("t", 16, 1, 2, gib).with("u", 2, 1, 1, gib).with("v", 2, 1, 1, gib)
+	if got := Violations(uneven, nil); len(got) > 0 || mustMake(t, uneven, Task{Type: Rebalance}).IsEmpty() {
 		t.Errorf("20%% off is worth a Rebalance but is no violation, got %v", got)
+	}
+}
+
+// Earlier releases shared data by capacity. That must not violate the goals that start a rebalance by default.
+func TestDataInProportionToCapacity(t *testing.T) {
+	c := clusterIn("--").with("t", 10, 1, 2, gib).with("u", 10, 1, 1, gib)
+	c.Brokers[0].Volumes[0].Capacity *= 3
+	if got := Violations(c, nil); len(got) != 1 || got[0].Goal != TopicDistribution {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestUnevenRacks(t *testing.T) {
+	for racks, want := range map[string]string{
+		"abca":    "rack b has 1 broker and rack a has 2, so some brokers must hold 33% more replicas than the mean: give each rack the same number of brokers",
+		"abcdaaa": "rack b has 1 broker and rack a has 4, so some brokers must hold 56% more replicas than the mean: give each rack the same number of brokers",
+		"abcabc":  "", "abcdabc": "", "aba": "", "----": "",
+	} {
+		var got string
+		for _, violation := range UnevenRacks(clusterIn(racks).with("t", 12, 3, 3, gib)) {
+			got = violation.Message
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", racks, got, want)
+		}
+	}
+}
+
+func TestReadsAreEvenedOutByLeadersAlone(t *testing.T) {
+	c := clusterIn("----").with("t", 16, 3, 4, gib)
+	for i := 0; i < 16; i += 4 {
+		c.Partitions[i].ReadRate = 10 * mib
+	}
+	after, plan := mustApply(t, c, Task{Type: Rebalance})
+	if _, leaders := peaks(after); plan.Bytes() > 0 || leaders > 2 {
+		t.Errorf("copied %d bytes, and the busiest leader sends %.2f times the mean", plan.Bytes(), leaders)
+	}
+}
+
+func TestBusyTopicMakesUpForAHotPartition(t *testing.T) {
+	c := clusterIn("---").with("hot", 1, 1, 1, mib).with("t", 30, 1, 3, mib)
+	for i := range c.Partitions {
+		c.writing(mib, i)
+	}
+	after, _ := mustApply(t, c.writing(9*mib, 0), Task{Type: Rebalance})
+	if writes, _ := peaks(after); writes > 1+Tolerance {
+		t.Errorf("the busiest broker receives %.2f times the mean", writes)
+	}
+}
+
+func TestTopicsAreSpreadOverVolumes(t *testing.T) {
+	for id, task := range map[int32]Task{0: {Type: RebalanceDisks}, 3: {Type: AddBrokers, Brokers: []int32{3}}} {
+		w, _ := resize{3, 6}.build("HotAndCold", 0)
+		w.Brokers[id] = newBroker(id, "a", 100<<40, 400<<40)
+		after, _ := mustApply(t, w.measured(false), task)
+		gaps := map[string]int{}
+		for _, p := range after.Partitions {
+			if i := indexOf(p.Replicas, id); i >= 0 {
+				gaps[p.Topic] += map[string]int{"/a": 1, "/b": -1}[p.Replicas[i].Dir]
+			}
+		}
+		for topic, gap := range gaps {
+			if max(gap, -gap) > 1 {
+				t.Fatalf("%s: the volumes differ by %d replicas of %s", task.Type, gap, topic)
+			}
+		}
 	}
 }
 

@@ -15,7 +15,7 @@ const (
 	gib = int64(1) << 30
 )
 
-// randomCluster mixes racks, capacities, JBOD, broker states, replication factors and sizes. A tight one has volumes near or
+// randomCluster mixes racks, capacities, JBOD, broker states, replication factors, sizes and rates. A tight one has volumes near or
 // above the limit.
 func randomCluster(r *rand.Rand, tight bool) Cluster {
 	var c Cluster
@@ -53,6 +53,13 @@ func randomCluster(r *rand.Rand, tight bool) Cluster {
 				}
 			}
 			c.Partitions = append(c.Partitions, p)
+		}
+	}
+	if r.IntN(2) == 0 {
+		for i := range c.Partitions {
+			p := &c.Partitions[i]
+			p.WriteRate = int64(float64(mib>>(2*(p.Topic[1]-'0'))) * math.Exp(r.NormFloat64()))
+			p.ReadRate = p.WriteRate * r.Int64N(3)
 		}
 	}
 	if tight {

@@ -21,7 +21,7 @@ func (m *model) spreadOverRacks() {
 		}
 	}
 	largestFirst(crowded)
-	s := scaleOf(loadsOf(m.active), 0, 0)
+	s := scaleOf(loadsOf(m.active), amount{})
 	for _, p := range crowded {
 		for from := p.crowding(s); from != nil; from = p.crowding(s) {
 			to := m.cheapestBroker(p, p.now, s, func(b *broker) bool { return inRack(p.now, b.rack) == 0 })
@@ -35,10 +35,10 @@ func (m *model) spreadOverRacks() {
 }
 
 // crowding returns the fullest broker whose replica shares a rack, or nil.
-func (p *partition) crowding(s scale) (fullest *broker) {
+func (p *partition) crowding(s *scale) (fullest *broker) {
 	for _, v := range p.now {
 		b := v.broker
-		if b.active && inRack(p.now, b.rack) > 1 && (fullest == nil || s.costOfAdding(&b.load, p.Bytes) > s.costOfAdding(&fullest.load, p.Bytes)) {
+		if b.active && inRack(p.now, b.rack) > 1 && (fullest == nil || s.costOfAdding(&b.load, stored(p.Bytes)) > s.costOfAdding(&fullest.load, stored(p.Bytes))) {
 			fullest = b
 		}
 	}
@@ -47,7 +47,7 @@ func (p *partition) crowding(s scale) (fullest *broker) {
 
 // relieveVolumes moves replicas from volumes that are too full to other brokers.
 func (m *model) relieveVolumes() {
-	s := scaleOf(loadsOf(m.active), 0, 0)
+	s := scaleOf(loadsOf(m.active), amount{})
 	m.relieve((*partition).movable, func(p *partition, from *volume) *volume {
 		others := slices.DeleteFunc(slices.Clone(p.now), func(v *volume) bool { return v == from })
 		if to := m.cheapestBroker(p, others, s, func(b *broker) bool { return b != from.broker && p.keepsRacks(from.broker, b) }); to != nil {
