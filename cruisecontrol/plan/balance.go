@@ -25,6 +25,8 @@ type GoalCheck struct {
 	At time.Time
 	// Violated are the goals that moving replicas can meet, and Unfixable those that it cannot.
 	Violated, Unfixable []string
+	// Advice is about the violations that start no rebalance.
+	Advice Wait
 }
 
 // Balance is the plan for rebalance.onGoalViolation.
@@ -45,8 +47,12 @@ type Note struct {
 	Unmet     string
 }
 
-// Codes of Balance.Wait. The first two need user action.
+// Codes of Balance.Wait. The first four need user action.
 const (
+	// CodeRecommended: a rebalance would help, but the violated goals start none.
+	CodeRecommended = "RebalanceRecommended"
+	// CodeUnevenRacks: racks of different sizes make an even load impossible.
+	CodeUnevenRacks = "UnevenRacks"
 	// CodeUnfixable: no reassignment can meet a hard goal.
 	CodeUnfixable = "GoalsCannotBeMet"
 	// CodeUncured: the last rebalance has left the goals violated, and another one would do the same.
@@ -95,7 +101,7 @@ func BalanceOf(f Facts, check *GoalCheck, waits []Wait) (*Balance, error) {
 	}
 	last := lastRun(f)
 	unmet := unmetSince(last, h, check.Violated, f.Now)
-	balance, violated := &Balance{Note: noteFor(last, unmet)}, slices.Concat(check.Unfixable, check.Violated)
+	balance, violated := &Balance{Wait: check.Advice, Note: noteFor(last, unmet)}, slices.Concat(check.Unfixable, check.Violated)
 	if len(violated) == 0 {
 		return balance, nil
 	}
@@ -144,7 +150,8 @@ func CheckGoals(f Facts) *GoalCheck {
 	if f.Kafka == nil || v.isMoving() || slices.ContainsFunc(v.brokerIDs(), isUnresponsive) {
 		return nil
 	}
-	return &GoalCheck{At: f.Now, Violated: rebalancer.ViolatedGoals(rebalancerFacts(v, h))}
+	violations, racks := rebalancer.Violations(rebalancerFacts(v, h))
+	return checkOf(f, violations, racks)
 }
 
 // WindowsOf are the windows in which an operation may begin; none if it may at any time.

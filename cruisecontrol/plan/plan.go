@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/internal/traffic"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 )
@@ -28,6 +29,8 @@ type Facts struct {
 	Kafka *kafka.Cluster
 	// LogDirs are the log directories of the brokers that were asked and answered in this pass.
 	LogDirs map[int32][]kafka.LogDir
+	// Traffic is empty until the built-in engine has measured it.
+	Traffic traffic.Rates
 	// OfflineSince is when Kafka began to report offline replicas on running brokers; zero if it reports none.
 	OfflineSince time.Time
 	// Away maps the brokers in the spec that are down or crash-looping to the start of their outage.

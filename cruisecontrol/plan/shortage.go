@@ -71,7 +71,7 @@ func retryShortages(v *view, h history) (d decision) {
 
 func rebalancerFacts(v *view, h history) rebalancer.Facts {
 	destinations, _ := eligibleBrokers(v, h)
-	return rebalancer.Facts{Kafka: v.Kafka, LogDirs: v.LogDirs, Volumes: rebalancer.VolumesOf(v.Cluster), Destinations: destinations}
+	return rebalancer.Facts{Kafka: v.Kafka, LogDirs: v.LogDirs, Volumes: rebalancer.VolumesOf(v.Cluster), Destinations: destinations, Traffic: v.Traffic}
 }
 
 // isAtRest reports whether no replica is moving, and every broker has either reported its volumes or failed.

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cruisecontrol/internal/traffic"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/placement"
@@ -23,6 +24,8 @@ type Facts struct {
 	Destinations []int32
 	// Failed are the brokers that are down and not expected back.
 	Failed []int32
+	// Traffic is empty until it has been measured.
+	Traffic traffic.Rates
 }
 
 // Volumes are the sizes of the volumes that stay, by broker and log directory.
@@ -150,9 +153,10 @@ func (f Facts) model() placement.Cluster {
 		if !isMoving {
 			replicas = p.Replicas
 		}
+		rate := f.Traffic.Of[nameOf(p)]
 		partition := placement.Partition{
 			TopicPartition: placement.TopicPartition(nameOf(p)), Leader: p.Leader, Bytes: sizeOf(p, locations), Pinned: isMoving,
-			Replicas: make([]placement.Replica, len(replicas)),
+			Replicas: make([]placement.Replica, len(replicas)), WriteRate: rate.Write, ReadRate: rate.Read,
 		}
 		for j, id := range replicas {
 			partition.Replicas[j] = placement.Replica{
@@ -185,9 +189,15 @@ func (f Facts) pinUnwritable(model placement.Cluster) {
 
 // ViolatedGoals names the goals that call for a rebalance, sorted.
 func ViolatedGoals(f Facts) []string {
+	violations, _ := Violations(f)
+	return goalsOf(violations)
+}
+
+// Violations returns those that a rebalance can improve, and those that take other racks.
+func Violations(f Facts) (fixable, racks []placement.Violation) {
 	model := f.model()
 	f.pinUnwritable(model)
-	return goalsOf(placement.Violations(model, nil))
+	return placement.Violations(model, nil), placement.UnevenRacks(model)
 }
 
 func goalsOf(violations []placement.Violation) []string {

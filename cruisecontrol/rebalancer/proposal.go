@@ -129,6 +129,9 @@ func Propose(f Facts, r Request) (Proposal, error) {
 	if err == nil {
 		plan.DiskMoves, err = f.possibleDiskMoves(plan.DiskMoves)
 	}
+	if task.Type == placement.AddBrokers || task.Type == placement.Rebalance {
+		plan.Unmet = append(plan.Unmet, placement.UnevenRacks(model)...)
+	}
 	return proposalOf(plan, model), err
 }
 

@@ -1,0 +1,102 @@
+package traffic
+
+import (
+	"math"
+	"time"
+
+	"koperator.dev/koperator/internal/kafka"
+)
+
+// reading is the state of a partition on its leader.
+type reading struct {
+	kafka.Offsets
+	at         time.Duration // since the first sample
+	size       int64
+	broker     int32
+	hasOffsets bool
+}
+
+// ratio is a moving average. Both sums decay, so it is accurate from the first value on.
+type ratio struct{ sum, per float64 }
+
+func (r *ratio) add(sum, per, decay float64) { r.sum, r.per = r.sum*decay+sum, r.per*decay+per }
+
+func (r *ratio) value() float64 {
+	if r.per == 0 {
+		return 0
+	}
+	return r.sum / r.per
+}
+
+// history is what is known of one partition.
+type history struct {
+	leader  int32
+	hasLast bool
+	last    reading
+	// writes are bytes per second, recordSize bytes per record, and fanOut the records read per record written.
+	writes, recordSize, fanOut ratio
+	// retainedSize stands in for recordSize while retention deletes something between all samples.
+	retainedSize float64
+	// age is the time that writes covers.
+	age time.Duration
+	// peaks are those of this cycle and the last.
+	peaks [2]Rate
+}
+
+func (h *history) add(now reading) {
+	last := h.last
+	if isRecreated := now.hasOffsets && now.End < last.End/2; !h.hasLast || isRecreated {
+		*h = history{leader: h.leader, hasLast: true, last: now}
+		return
+	}
+	h.last = now
+	elapsed := now.at - last.at
+	decay := math.Exp(-float64(elapsed) / float64(window))
+	// The average begins with the first write, so that a new topic has its rate at once.
+	if bytes, isKnown := h.written(last, now, decay); isKnown && (bytes > 0 || h.age > 0) {
+		h.writes.add(bytes, elapsed.Seconds(), decay)
+		h.age += elapsed
+	}
+	if now.Groups > 0 && now.Groups == last.Groups && now.Committed >= last.Committed {
+		h.fanOut.add(float64(now.Committed-last.Committed), float64(max(now.End-last.End, 0)), decay)
+	}
+	if now.at/Cycle != last.at/Cycle {
+		h.peaks = [2]Rate{{}, h.peaks[0]}
+	}
+	if h.age >= window { // a shorter average would keep its noise as the peak
+		h.peaks[0] = higher(h.peaks[0], h.average())
+	}
+}
+
+// written returns the bytes appended between two readings: the growth of the log, or, if that has also lost data or is on another
+// broker, the new records times their size.
+func (h *history) written(last, now reading, decay float64) (bytes float64, isKnown bool) {
+	growth, isSameLog := float64(now.size-last.size), now.broker == last.broker
+	if !now.hasOffsets || !last.hasOffsets {
+		return growth, isSameLog && growth >= 0
+	}
+	records, hasGrown := float64(now.End-last.End), isSameLog && growth > 0
+	switch {
+	case records <= 0:
+		return 0, true
+	case hasGrown && now.Start == last.Start:
+		h.recordSize.add(growth, records, decay)
+		return growth, true
+	case h.recordSize.per > 0:
+		return records * h.recordSize.value(), true
+	case isSameLog && !hasGrown && now.Start > last.Start && now.End > now.Start:
+		// Only just after segments were deleted: with DeleteRecords, the start offset runs far ahead of them.
+		h.retainedSize = float64(now.size) / float64(now.End-now.Start)
+	}
+	return records * h.retainedSize, h.retainedSize > 0
+}
+
+// average counts each group as at most one reader, because catching up is no lasting load.
+func (h *history) average() Rate {
+	write := h.writes.value()
+	return Rate{Write: int64(write), Read: int64(write * min(h.fanOut.value(), float64(h.last.Groups)))}
+}
+
+func (h *history) rate() Rate { return higher(h.average(), higher(h.peaks[0], h.peaks[1])) }
+
+func higher(a, b Rate) Rate { return Rate{max(a.Write, b.Write), max(a.Read, b.Read)} }

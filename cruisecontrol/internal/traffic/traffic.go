@@ -1,0 +1,87 @@
+// Package traffic derives the byte rates of partitions from log sizes and offsets, which Kafka's admin API reports. It does not see
+// consumers that commit no offsets, and attributes all reads to the leader.
+package traffic
+
+import (
+	"time"
+
+	"koperator.dev/koperator/internal/kafka"
+)
+
+const (
+	// Cycle is the period of the load that a rate covers, once it has been measured for that long.
+	Cycle = 24 * time.Hour
+	// window is the time constant of the moving averages.
+	window = 30 * time.Minute
+)
+
+// Rate is the traffic of a partition in bytes per second: the peak of its moving average in this Cycle and the last. It follows new
+// load within the hour, but not the time of day.
+type Rate struct{ Write, Read int64 }
+
+// Rates are those of a cluster. The zero value means that nothing has been measured.
+type Rates struct {
+	// Of leaves out idle partitions, and must not be modified.
+	Of map[kafka.TopicPartition]Rate
+	// Span is the time from the first sample to the last.
+	Span time.Duration
+}
+
+// Sample is what Kafka reports at one time. Anything may be missing from LogDirs and Offsets.
+type Sample struct {
+	At         time.Time
+	Partitions []kafka.Partition
+	LogDirs    map[int32][]kafka.LogDir
+	Offsets    map[kafka.TopicPartition]kafka.Offsets
+}
+
+// Interval is the least time between samples. It grows with their cost.
+func Interval(partitions int) time.Duration {
+	return 30 * time.Second * time.Duration(1+partitions/25_000)
+}
+
+// Meter turns samples into rates. The zero value is ready to use.
+type Meter struct {
+	first time.Time
+	logs  map[kafka.TopicPartition]*history
+}
+
+// Add takes a sample, and returns the rates so far.
+func (m *Meter) Add(s Sample) Rates {
+	if m.first.IsZero() {
+		m.first = s.At
+	}
+	rates := Rates{Of: map[kafka.TopicPartition]Rate{}, Span: s.At.Sub(m.first)}
+	m.track(s.Partitions)
+	for id, dirs := range s.LogDirs {
+		for i := range dirs {
+			for j, size := range dirs[i].Sizes {
+				tp := dirs[i].Partitions[j]
+				if h := m.logs[tp]; h != nil && h.leader == id {
+					offsets, hasOffsets := s.Offsets[tp]
+					h.add(reading{at: rates.Span, size: size, Offsets: offsets, broker: id, hasOffsets: hasOffsets})
+				}
+			}
+		}
+	}
+	for tp, h := range m.logs {
+		if rate := h.rate(); rate != (Rate{}) {
+			rates.Of[tp] = rate
+		}
+	}
+	return rates
+}
+
+// track notes the leaders, and forgets deleted partitions.
+func (m *Meter) track(partitions []kafka.Partition) {
+	logs := make(map[kafka.TopicPartition]*history, len(partitions))
+	for i := range partitions {
+		tp := kafka.TopicPartition{Topic: partitions[i].Topic, Partition: partitions[i].Partition}
+		h := m.logs[tp]
+		if h == nil {
+			h = &history{}
+		}
+		logs[tp], h.leader = h, partitions[i].Leader
+	}
+	m.logs = logs
+}

@@ -1,0 +1,46 @@
+package session
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"koperator.dev/koperator/cruisecontrol/internal/traffic"
+)
+
+// sampleTimeout keeps a broker that hangs from blocking the caller.
+const sampleTimeout = 10 * time.Second
+
+// SampleTraffic takes a sample if one is due. Partitions that Kafka does not answer for keep their rates.
+func (s *Session) SampleTraffic(ctx context.Context) {
+	if !s.sampling.TryLock() {
+		return
+	}
+	defer s.sampling.Unlock()
+	clock := s.sessions.opts.Clock
+	if clock.Now().Before(s.nextSample) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
+	defer cancel()
+	described, err := s.Kafka().Describe(ctx)
+	sample := traffic.Sample{At: clock.Now(), Partitions: described.Partitions}
+	if s.nextSample = sample.At.Add(traffic.Interval(len(sample.Partitions))); err != nil {
+		return
+	}
+	serving := slices.DeleteFunc(slices.Sorted(maps.Keys(described.Brokers)), func(id int32) bool { return !described.Serves(id) })
+	sample.LogDirs, _ = s.Kafka().LogDirs(ctx, serving)
+	sample.Offsets, _ = s.Kafka().Offsets(ctx, sample.Partitions)
+	rates := s.meter.Add(sample)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.rates = rates
+}
+
+// Traffic returns the rates as of the last sample.
+func (s *Session) Traffic() traffic.Rates {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.rates
+}
