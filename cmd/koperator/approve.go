@@ -73,7 +73,7 @@ func confirm(ctx context.Context, in io.Reader, out io.Writer) bool {
 // approval is what the user is shown, and the patch that approves exactly that.
 type approval struct {
 	of    client.Object
-	shown tree
+	shown string
 	step  patchStep
 }
 
@@ -96,7 +96,12 @@ func (c *connection) approvalOfOperation(ctx context.Context, name string) (*app
 	if op.Status.Phase != v1beta1.OperationAwaitingApproval || p == nil {
 		return nil, fmt.Errorf("operation %s is not awaiting approval: it is %s", name, cmp.Or(op.Status.Phase, v1beta1.OperationPending))
 	}
-	shown := tree{text: fmt.Sprintf("operation %s: %s in %s", name, op.Spec.Type, op.Spec.ClusterRef.Name)}
+	return &approval{op, describeProposal(op), patchStep{"add", "/spec/approvedProposal", p.Hash}}, nil
+}
+
+func describeProposal(op *v1beta1.CruiseControlOperation) string {
+	p := op.Status.Proposal
+	shown := tree{text: fmt.Sprintf("operation %s: %s in %s", op.Name, op.Spec.Type, op.Spec.ClusterRef.Name)}
 	if len(op.Spec.Brokers) > 0 {
 		shown.text += ", " + formatNodes(op.Spec.Brokers)
 	}
@@ -109,11 +114,16 @@ func (c *connection) approvalOfOperation(ctx context.Context, name string) (*app
 	if len(op.Spec.DestinationBrokers) > 0 {
 		shown.add("only to %s", formatNodes(op.Spec.DestinationBrokers))
 	}
-	shown.add("moves %d replicas with %s, and %d leaders", p.ReplicaMovements+p.IntraBrokerReplicaMovements, statuspage.ByteSize(p.DataToMove+p.IntraBrokerDataToMove), p.LeaderMovements)
+	replicas, bytes := p.ReplicaMovements+p.IntraBrokerReplicaMovements, p.DataToMove+p.IntraBrokerDataToMove
+	if replicas == 0 && bytes == 0 && p.LeaderMovements == 0 {
+		shown.add("nothing to move")
+	} else {
+		shown.add("moves %d replicas with %s, and %d leaders", replicas, statuspage.ByteSize(bytes), p.LeaderMovements)
+	}
 	if len(p.ViolatedGoals) > 0 {
 		shown.add("violated goals: %s", strings.Join(p.ViolatedGoals, ", "))
 	}
-	return &approval{op, shown, patchStep{"add", "/spec/approvedProposal", p.Hash}}, nil
+	return shown.String() + statuspage.LoadsOf(op).String()
 }
 
 func (c *connection) approvalOfAdjustment(ctx context.Context, name string) (*approval, error) {
@@ -131,5 +141,5 @@ func (c *connection) approvalOfAdjustment(ctx context.Context, name string) (*ap
 	shown := tree{text: fmt.Sprintf("%s: %s", a.Spec.ClusterRef.Name, change)}
 	(&statusTree{now: c.clock.Now()}).addAdjustments(&shown, []*v1beta1.KafkaAdjustment{a})
 	shown.add("your approval overrides the limits in spec.alerts")
-	return &approval{a, shown, patchStep{"add", "/spec/approved", true}}, nil
+	return &approval{a, shown.String(), patchStep{"add", "/spec/approved", true}}, nil
 }

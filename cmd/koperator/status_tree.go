@@ -227,24 +227,11 @@ func (s *statusTree) addOperations(root *tree, operations []v1beta1.CruiseContro
 		if op.Namespace != s.kc.Namespace || op.Spec.ClusterRef.Name != s.kc.Name || op.Status.Phase.IsFinished() {
 			continue
 		}
-		branch := root.add("operation %s: %s, %s", op.Name, op.Spec.Type, cmp.Or(op.Status.Phase, v1beta1.OperationPending))
+		branch := root.add("operation %s: %s, %s", op.Name, op.Spec.Type, describeProgress(op))
 		if progress := op.Status.Progress; progress != nil {
 			branch.percent = ptr.To(int(progress.Percent))
 		}
-		summary := op.Status.Summary
-		if summary == nil {
-			continue
-		}
-		if summary.Progress != "" {
-			branch.text += " " + summary.Progress
-		}
-		if summary.Moved != "" {
-			branch.text += ", moved " + summary.Moved
-		}
-		if summary.ETA != "" {
-			branch.text += ", " + summary.ETA + " left"
-		}
-		if summary.Message != "" {
+		if summary := op.Status.Summary; summary != nil && summary.Message != "" {
 			branch.add("%s", summary.Message)
 		}
 	}

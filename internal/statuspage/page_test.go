@@ -151,6 +151,7 @@ func TestBusyCluster(t *testing.T) {
 		"scratch-0", "Offline", "sessions-0", "Under min ISR", "payments-0", "At min ISR", "clicks-0", "Under-replicated",
 		"Add brokers 105 Executing 42% · 210.0/500.0 GiB moved · 31m left", "Rebalance Succeeded",
 		"Restart · node 103 for 4m", "Proposed KafkaOutOfMemory", "waits for approval", "add broker 105 In effect KafkaBrokersOverloaded Request threads",
+		"before and after orders-add-105", "Traffic out 100 520 GiB 120 45 → 40 51 MiB/s 70 MiB/s → 52 MiB/s",
 	).hides("other-nightly", "moving-0", "scratch-1", "missing")
 	w.open("").shows(http.StatusOK, "no KafkaClusters that you may list")
 	w.open("?name=gone&namespace="+w.Namespace).shows(http.StatusNotFound, "not found")

@@ -18,6 +18,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/statuspage"
 )
 
 const (
@@ -90,10 +91,14 @@ func (d *demo) moveData(ctx context.Context) error {
 			return err
 		}
 		say("%s", step.what)
-		if err := d.watchOperation(ctx, step.kind); err != nil {
+		loads, err := d.watchOperation(ctx, step.kind)
+		if err != nil {
 			return err
 		}
 		say("the partitions are reassigned, %s", seconds(time.Since(begin)))
+		for row := range strings.Lines(loads.String()) {
+			fmt.Print("    ", row)
+		}
 	}
 	d.hasMovedData = true
 	return d.change(ctx, func(kc *v1beta1.KafkaCluster) {
@@ -183,10 +188,10 @@ func (d *demo) operations(ctx context.Context) ([]v1beta1.CruiseControlOperation
 }
 
 // watchOperation shows the newest operation of a type until the cluster has settled, as `kubectl get cco -w` would.
-func (d *demo) watchOperation(ctx context.Context, kind v1beta1.OperationType) error {
+func (d *demo) watchOperation(ctx context.Context, kind v1beta1.OperationType) (loads statuspage.LoadTable, err error) {
 	view := newView(os.Stdout, time.Now(), usualMove)
 	defer view.end()
-	return d.await(ctx, "data to move", func(kc *v1beta1.KafkaCluster) (string, bool) {
+	err = d.await(ctx, "data to move", func(kc *v1beta1.KafkaCluster) (string, bool) {
 		operations, err := d.operations(ctx)
 		if err != nil {
 			return err.Error(), false
@@ -196,7 +201,7 @@ func (d *demo) watchOperation(ctx context.Context, kind v1beta1.OperationType) e
 		for i := range operations {
 			if op := &operations[i]; op.Spec.Type == kind {
 				lines = []line{describeOperation(op), describeGuest(kc)}
-				seen, finished = lines[0].text, op.Status.Phase.IsFinished()
+				seen, finished, loads = lines[0].text, op.Status.Phase.IsFinished(), statuspage.LoadsOf(op)
 			}
 		}
 		view.print(lines, time.Now())
@@ -204,6 +209,7 @@ func (d *demo) watchOperation(ctx context.Context, kind v1beta1.OperationType) e
 		settled := len(kc.Status.Nodes) == len(cluster.Nodes(kc)) && isReady(kc) && placed
 		return seen + "; " + why, finished && settled
 	})
+	return loads, err
 }
 
 // describeGuest says where the broker is that comes or goes.

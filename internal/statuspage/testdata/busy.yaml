@@ -61,6 +61,19 @@ status:
   phase: Executing
   progress: {percent: 42}
   summary: {progress: 42%, moved: 210.0/500.0 GiB, eta: 31m}
+  proposal:
+    hash: a1
+    computedAt: "2027-01-12T09:36:00Z"
+    brokers:
+    - id: 100
+      before: {bytes: 558345748480, replicas: 120, leaders: 45, bytesInPerSecond: 53477376, bytesOutPerSecond: 73400320}
+      after: {bytes: 558345748480, replicas: 120, leaders: 40, bytesInPerSecond: 53477376, bytesOutPerSecond: 54525952}
+    - id: 102
+      before: {bytes: 1095216660480, replicas: 240, leaders: 75, bytesInPerSecond: 104857600, bytesOutPerSecond: 89128960}
+      after: {bytes: 558345748480, replicas: 120, leaders: 40, bytesInPerSecond: 51380224, bytesOutPerSecond: 53477376}
+    - id: 105
+      before: {bytes: 0, replicas: 0, leaders: 0, bytesInPerSecond: 0, bytesOutPerSecond: 0}
+      after: {bytes: 536870912000, replicas: 120, leaders: 40, bytesInPerSecond: 53477376, bytesOutPerSecond: 54525952}
 ---
 apiVersion: kafka.koperator.dev/v1beta1
 kind: CruiseControlOperation
