@@ -197,7 +197,7 @@ func (c *tiered) exportMetrics(t *testing.T) {
 	}
 }
 
-func (c *tiered) scrape(t *testing.T, id int32) string {
+func (c *testCluster) scrape(t *testing.T, id int32) string {
 	secret := &corev1.Secret{}
 	succeed(t, kube.Get(t.Context(), client.ObjectKey{Namespace: c.namespace, Name: jmxexporter.SecretName(c.name)}, secret))
 	config := &tls.Config{RootCAs: x509.NewCertPool(), ServerName: secret.Name}
