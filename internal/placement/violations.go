@@ -77,11 +77,18 @@ func (s *search) violates(b *bin, by measure) bool {
 		return s.improvement(b, by, trafficViolationFactor*Tolerance, (*trade).findMove, (*trade).findSwap) != nil
 	}
 	const tolerance = violationFactor * Tolerance
-	byCapacity := b.load
-	if b.capacity > 0 {
-		byCapacity.weight = float64(b.capacity) / meanCapacity(loadsOf(s.bins))
+	off := func(b *bin) float64 {
+		byCapacity := b.load
+		if b.capacity > 0 {
+			byCapacity.weight = float64(b.capacity) / meanCapacity(loadsOf(s.bins))
+		}
+		return s.off(&byCapacity, by)
 	}
-	return s.off(&byCapacity, by)*math.Copysign(1, s.off(&b.load, by)) > tolerance && s.improvement(b, by, tolerance, (*trade).findMove) != nil
+	return math.Abs(off(b)) > tolerance && s.improvement(b, by, tolerance, func(t *trade) {
+		if off(t.from)-off(t.to) > tolerance {
+			t.findMove()
+		}
+	}) != nil
 }
 
 // clumped names a topic that is far from spread.
