@@ -241,7 +241,10 @@ func TestBuiltInAddsBrokersAndElectsLeaders(t *testing.T) {
 func TestBuiltInRebalancesOnce(t *testing.T) {
 	w := newBuiltInWorld(t)
 	w.start("first", operationSpec{Type: v1beta1.Rebalance})
-	w.finish("first", v1beta1.OperationSucceeded)
+	loads := w.finish("first", v1beta1.OperationSucceeded).Status.Proposal.Brokers
+	if len(loads) != 4 || loads[3].Before.Replicas != 0 || loads[3].After.Replicas != 6 {
+		t.Errorf("the proposal shows %+v", loads)
+	}
 	w.wantReplicas([4]int{6, 6, 6, 6})
 	w.wantMessage(w.start("second", operationSpec{Type: v1beta1.Rebalance}), "there was nothing to do")
 }

@@ -227,6 +227,7 @@ func (s *scope) look(ctx context.Context) error {
 		s.askCruiseControl(ctx, needs)
 	}
 	s.facts.Away, s.facts.Recovering = s.session.Away(), s.session.Recovering()
+	s.facts.Traffic = s.session.Traffic()
 	s.noteChanges()
 	s.facts.Now = s.Clock.Now()
 	return errors.Join(s.findSpared(ctx), s.findDrained(ctx))

@@ -11,6 +11,7 @@ import (
 	"koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/cruisecontrol/internal/progress"
 	"koperator.dev/koperator/cruisecontrol/internal/throttle"
+	"koperator.dev/koperator/cruisecontrol/internal/traffic"
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/kafka"
@@ -59,6 +60,8 @@ type Facts struct {
 	// Kafka is nil if it was not queried, or if the query failed with KafkaError.
 	Kafka      *kafka.Cluster
 	KafkaError error
+	// Traffic is empty until the built-in engine has measured it.
+	Traffic traffic.Rates
 	// Away says since when each of the spec's brokers has been down.
 	Away map[int32]time.Time
 	// Recovering lists the brokers that are recovering their logs.

@@ -21,7 +21,7 @@ const uncordonTime = 30 * time.Second
 
 // rebalancerFacts returns the rebalancer's input. A manually drained broker receives replicas only if the operation names it.
 func rebalancerFacts(s *decision.State) rebalancer.Facts {
-	f := rebalancer.Facts{Kafka: s.Kafka, LogDirs: s.LogDirs, Volumes: s.Cluster.Volumes}
+	f := rebalancer.Facts{Kafka: s.Kafka, LogDirs: s.LogDirs, Volumes: s.Cluster.Volumes, Traffic: s.Traffic}
 	for _, id := range s.Cluster.Destinations {
 		if !slices.Contains(s.Emptied, id) || slices.Contains(s.Spec().Brokers, id) || slices.Contains(s.Spec().DestinationBrokers, id) {
 			f.Destinations = append(f.Destinations, id)
@@ -138,6 +138,7 @@ func proposalFor(s *decision.State, f rebalancer.Facts) (rebalancer.Proposal, er
 func keep(s *decision.State, f rebalancer.Facts, proposal rebalancer.Proposal) *decision.Decision {
 	shown := proposal.Status()
 	shown.ComputedAt, shown.Report = *decision.TimeOf(s.Now), decision.RecordName(s.Operation.UID)
+	shown.Brokers = rebalancer.Loads(f, proposal.Moves)
 	steps.NoteProposal(s, shown)
 	if len(proposal.Moves) == 0 && !s.Spec().DryRun {
 		return &decision.Decision{Phase: v1beta1.OperationVerifying, Outcome: decision.OutcomeNothingToDo}
