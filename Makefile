@@ -1,7 +1,7 @@
-# `make help` lists the targets. You only need Go, and root for the targets that start a Kubernetes on this machine.
+# `make help` lists the targets, and `make doctor` says which of them this machine can run.
 
-SHELL := bash
-.SHELLFLAGS := -eu -o pipefail -c
+# The make 3.81 of macOS ignores .SHELLFLAGS.
+SHELL := /usr/bin/env bash -eu -o pipefail
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 
@@ -14,10 +14,13 @@ export CGO_ENABLED := 0
 # when it is time for the next one.
 export GOTOOLCHAIN := go1.26.10
 GO ?= go
+DOCTOR := $(CURDIR)/test/doctor.sh
+SUDO := $(if $(filter 0,$(shell id -u)),,sudo)
+SHA256SUM := $(if $(shell command -v sha256sum),sha256sum,shasum -a 256)
 # Goes before a command that can be silent for long. $(1) says what it does.
 progress = $(CURDIR)/test/progress.sh '$(1)'
 TOOL := $(call progress,still running) $(GO) tool -modfile=go.tools.mod
-# `make lint` runs go vet, so tests need not. With GOGC=400, they take less time and more memory.
+# `make lint` runs go vet, so tests need not. With GOGC=400, tests and the compiler take less time and more memory.
 GO_TEST := GOGC=400 $(call progress,still testing) $(GO) test -vet=off -timeout=40m $(TEST_FLAGS)
 
 # Programs and images for the tests and the demo.
@@ -33,8 +36,8 @@ PROGRAMS := broker-manager envoy-manager cruisecontrol-manager
 STAND_IN := cruise-control-stand-in
 MONITORING := prometheus alertmanager jmx-exporter
 # The tag of an image is a hash of its program, so that only a changed program restarts.
-tag_of = $$(sha256sum $(BIN)/$(1) | cut -c1-12)
-build_program = $(call progress,building $(1)) $(GO) build -buildvcs=false -ldflags '-s -w$(if $(VERSION), -X koperator.dev/koperator/cmd/internal/version.Version=$(VERSION))' -o $(BIN)/$(1) $(2)
+tag_of = $$($(SHA256SUM) $(BIN)/$(1) | cut -c1-12)
+build_program = GOGC=400 $(call progress,building $(1)) $(GO) build -buildvcs=false -ldflags '-s -w$(if $(VERSION), -X koperator.dev/koperator/cmd/internal/version.Version=$(VERSION))' -o $(BIN)/$(1) $(2)
 make_image = $(call progress,making the image of $(1)) $(BIN)/cluster image $(2) --output $(call image_tar,$(1))
 build_image = $(BIN)/cluster image program $(1) $(BIN)/$(1) --tag $(call tag_of,$(1)) --output $(BIN)/images/$(1).tar
 # The images on the local clusters, for the demo and the end-to-end tests.
@@ -59,19 +62,19 @@ E2E_TAGS ?= e2e
 RUN_E2E = $(call progress,still testing) $(BIN)/e2e.test -test.v -test.parallel 8 -test.timeout $(E2E_TIMEOUT) $(E2E_FLAGS) | tee $(BIN)/e2e.log || \
   { awk -f test/e2e/failures.awk $(BIN)/e2e.log; exit 1; }
 
-# The Kubernetes of the demo and the tests: 1.32, 1.33, 1.34 or newest. The default is 1.34, prebuilt, if micromamba is installed. Otherwise
-# it is the newest, which is built from source.
+# The Kubernetes of the demo and the tests: 1.32, 1.33, 1.34 or newest. The default is 1.34, prebuilt. Without micromamba, the local
+# Kubernetes is the newest, built from source.
 export KUBERNETES_VERSION
 OLDEST_KUBERNETES := 1.32
 # Each of these is fetched or built when a recipe first uses it. KUBEBUILDER_ASSETS and ENVOY_BIN replace them.
-ASSETS = $${KUBEBUILDER_ASSETS:-$$($(BIN)/cluster assets)}
-WITH_ASSETS = assets=$(ASSETS); envoy=$${ENVOY_BIN:-$$($(BIN)/cluster envoy)}; export KUBEBUILDER_ASSETS=$$assets ENVOY_BIN=$$envoy
-ASSETS_TOOL = $(if $(and $(KUBEBUILDER_ASSETS),$(ENVOY_BIN)),,cluster-tool)
+FETCH = $(GO) -C $(CURDIR)/test/cluster run ./assets
+ASSETS = $${KUBEBUILDER_ASSETS:-$$($(FETCH) kubernetes)}
+WITH_ASSETS = assets=$(ASSETS); envoy=$${ENVOY_BIN:-$$($(FETCH) envoy)}; export KUBEBUILDER_ASSETS=$$assets ENVOY_BIN=$$envoy
 KUBECTL ?= kubectl
 # Adds a kubectl for those who have none.
-WITH_KUBECTL = assets=$(ASSETS); export PATH="$$PATH:$$assets"
+WITH_KUBECTL = command -v kubectl > /dev/null || { assets=$(ASSETS); export PATH="$$PATH:$$assets"; }
 # Limits a recipe to the Kubernetes cluster of CONTEXT.
-WITH_CONTEXT = config=$$(mktemp); trap 'rm -f "$$config"' EXIT; \
+WITH_CONTEXT = $(WITH_KUBECTL); config=$$(mktemp); trap 'rm -f "$$config"' EXIT; \
   $(KUBECTL) config view --raw --flatten --minify --context='$(CONTEXT)' > "$$config"; export KUBECONFIG="$$config"
 
 # Only the command line sets these two. Their defaults are in dist/release/names.go.
@@ -97,26 +100,19 @@ help: ## List the targets.
 
 ##@ Try it
 
+.PHONY: doctor
+doctor: ## Say what this machine can run, what is missing, and how to get it.
+	@$(DOCTOR)
+
 .PHONY: demo
-demo: ## Start Kubernetes and Kafka on this machine, send records, and scale. CONTEXT=name uses your own Kubernetes.
-ifdef CONTEXT
-	@$(WITH_CONTEXT); $(GO) run ./test/demo up
-else
-	@$(MAKE) --no-print-directory cluster-up demo-images
-	@$(call progress,loading images) $(CLUSTER) load $(DEMO_TARS)
-	$(call step,demo)
-	@$(call build_program,demo-program,./test/demo)
-	@$(WITH_KUBECTL); export KUBECONFIG=$$($(CLUSTER) kubeconfig --path); \
-	  $(DEMO_IMAGES) KAFKA_CLIENT=$(KAFKA_CLIENT) DEMO_OUTSIDE='$(CLUSTER) exec -- $(BIN)/demo-program outside' $(BIN)/demo-program up
-endif
+demo: ## Start Kubernetes and Kafka, send records, and scale. DEMO_ON=kind or local chooses where; CONTEXT=name REGISTRY=host/team uses your own.
+	@$(CHECK_DEMO_ON)place=$(or $(DEMO_ON),$$($(DOCTOR) demo)); \
+	trap 'echo "The demo did not finish. To remove what it has started, run: $(strip make demo-down $(DEMO_ARGUMENTS))"' EXIT; \
+	$(MAKE) --no-print-directory demo-on-$$place; trap - EXIT
 
 .PHONY: demo-down
 demo-down: ## Remove everything that the demo created. CONTEXT=name removes it from your own Kubernetes.
-ifdef CONTEXT
-	@$(WITH_CONTEXT); $(GO) run ./test/demo down
-else
-	@$(MAKE) --no-print-directory cluster-down
-endif
+	@$(CHECK_DEMO_ON)$(if $(DEMO_ON),$(MAKE) --no-print-directory demo-off-$(DEMO_ON),echo 'No demo is running.')
 
 ##@ Change it
 
@@ -148,7 +144,7 @@ generate: ## Generate deep copies, apply configurations, CRDs, roles, dashboards
 	$(call progress,still running) $(GO) -C dist/release run . manifests
 
 .PHONY: update-golden
-update-golden: $(ASSETS_TOOL) ## Update all golden files. Review the diff: a changed Pod restarts every broker.
+update-golden: ## Update all golden files. Review the diff: a changed Pod restarts every broker.
 	$(WITH_ASSETS); $(GO_TEST) $(GOLDEN) -update
 	cd test/cluster && $(GO_TEST) ./internal/loadbalancer -update
 
@@ -176,7 +172,7 @@ images: demo-images build ## Build container images in bin/images/, without a co
 endif
 
 .PHONY: demo-images
-demo-images: cluster-tool programs
+demo-images: cluster-packages cluster-tool programs
 	$(call step,images)
 	@mkdir -p $(BIN)/images
 	@$(foreach program,$(PROGRAMS),$(call build_image,$(program));)
@@ -186,11 +182,12 @@ demo-images: cluster-tool programs
 	@$(foreach image,$(MONITORING),$(call make_image,$(image),$(image) $(if $(filter jmx-exporter,$(image)),--shell $(BIN)/exporter-shell));)
 	@$(MAKE) --no-print-directory $(KAFKA_CLIENT)
 
-# Each layer of an image is a tar in its tar.
+# Each layer of an image is a tar in its tar. The image's Java may need a newer C library than this machine has, so the machine's runs the tools.
 $(KAFKA_CLIENT): $(call image_tar,kafka-$(KAFKA_VERSION))
-	@rm -rf $@ $@.new; mkdir -p $@.new; \
+	@rm -rf $@ $@.new; mkdir -p $@.new/opt/java; \
+	ln -s "$$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java.home = //p')" $@.new/opt/java/openjdk; \
 	for layer in $$(tar -xOf $< manifest.json | grep -o '[0-9a-f]*\.tar'); do \
-	  if tar -xOf $< $$layer | tar -t | grep -c '^opt/' > /dev/null; then tar -xOf $< $$layer | tar -x -C $@.new opt; fi; \
+	  if tar -xOf $< $$layer | tar -t | grep -c '^opt/kafka/' > /dev/null; then tar -xOf $< $$layer | tar -x -C $@.new opt/kafka; fi; \
 	done; \
 	mv $@.new $@
 
@@ -201,7 +198,7 @@ clean: ## Remove bin/. Caches in your home directory are kept.
 ##@ Test it
 
 # Runs targets in order, and prints how long each took.
-timed = @begin=$$SECONDS; times=; \
+timed = begin=$$SECONDS; times=; \
   for target in $(1); do \
     now=$$SECONDS; $(MAKE) --no-print-directory $$target; \
     times+=$$(printf '%s %d:%02d, ' $$target $$(((SECONDS-now)/60)) $$(((SECONDS-now)%60))); \
@@ -209,12 +206,22 @@ timed = @begin=$$SECONDS; times=; \
   done
 
 .PHONY: check
-check: ## The inner loop: lint, generated files, and the tests that need no API server.
-	$(call timed,lint verify-generated test-quick)
+check: ## The inner loop: lint, generated files, the tests that need no API server, and a macOS build.
+	@$(call timed,lint verify-generated test-quick verify-macos)
+
+# The tests of test/cluster need Linux, but no root.
+ON_LINUX := $(filter Linux,$(shell uname))
+PORTABLE_TESTS := lint verify-generated verify-api site test-unit test-race test-oldest $(if $(ON_LINUX),test-cluster)
+CLUSTER_TESTS := $(if $(ON_LINUX),,test-cluster )test-smoke
 
 .PHONY: test
 test: ## Everything that must pass before a merge. CI runs this.
-	$(call timed,lint verify-generated site test-unit test-oldest test-cluster test-smoke)
+	@$(DOCTOR) report 'tests cluster'
+	@if reason=$$($(DOCTOR) check cluster 2>&1); then $(DOCTOR) install cluster; \
+	elif [ "$${CI:-}" = true ]; then echo "$$reason With CI=true, no test may be left out."; exit 1; fi; \
+	$(DOCTOR) install tests; \
+	$(call timed,$(PORTABLE_TESTS) $$([ -n "$$reason" ] || echo $(CLUSTER_TESTS))); \
+	[ -z "$$reason" ] || echo "NOT TESTED: $(CLUSTER_TESTS). $$reason"
 
 .PHONY: test-quick test-oldest test-smoke
 test-quick:
@@ -222,8 +229,7 @@ test-quick:
 	@$(GO_TEST) $$($(GO) list -test -f '{{$$test := .ImportPath}}{{$$test}}{{range .Deps}} {{.}}{{end}} ' ./... | \
 	  grep -v -e ' koperator.dev/koperator/internal/testenv ' -e ' koperator.dev/koperator/test/simulation ' -e '^koperator.dev/koperator/envoy/' | sed -n 's/^\([^ ]*\)\.test .*/\1/p')
 test-oldest:
-	@if command -v micromamba > /dev/null; then KUBEBUILDER_ASSETS= $(MAKE) --no-print-directory test-api KUBERNETES_VERSION=$(OLDEST_KUBERNETES); \
-	else echo 'NOT TESTED: Kubernetes $(OLDEST_KUBERNETES), which needs micromamba. `make test-full PART=kubernetes` requires it.'; fi
+	@KUBEBUILDER_ASSETS= $(MAKE) --no-print-directory test-api KUBERNETES_VERSION=$(OLDEST_KUBERNETES)
 test-smoke:
 	@$(MAKE) --no-print-directory test-e2e E2E_FLAGS='-test.run "^(TestOrders|TestFullVolume|TestBusy)$$$$"'
 
@@ -232,9 +238,32 @@ lint: ## Run the linters, which also enforce the import rules.
 	$(call step,lint (the first run builds the linter and all libraries))
 	$(TOOL) golangci-lint run --allow-parallel-runners ./...
 	linter=$$($(TOOL) -n golangci-lint); for module in dist/release test/cluster; do \
-	  (cd $$module && $(call progress,still running) "$$linter" run --allow-parallel-runners --config $(CURDIR)/.golangci.yml ./...); \
+	  (cd $$module && GOOS=linux $(call progress,still running) "$$linter" run --allow-parallel-runners --config $(CURDIR)/.golangci.yml ./...); \
 	done
 	out=$$(find . -name '*.sh' -not -path './bin/*' -exec bash -n {} \; 2>&1); [ -z "$$out" ] || { echo "$$out"; exit 1; }
+	$(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 .github/workflows/*.yaml
+
+.PHONY: verify-macos
+verify-macos:
+	$(call step,compiling for macOS)
+	@export GOOS=darwin GOARCH=arm64 GOGC=400; for packages in '. list -export -test ./...' 'dist/release build ./...' 'test/cluster list -export ./assets'; do \
+	  $(call progress,still compiling) $(GO) -C $$packages > /dev/null; \
+	done
+
+# The first commit that CHANGELOG.md names. A clone need not have tags.
+LAST_RELEASE := $(shell sed -n '/^Commit `/{s/^Commit `\([0-9a-f]*\)`.*/\1/p;q;}' CHANGELOG.md)
+APIDIFF := GOGC=400 $(call progress,still running) $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f -m
+
+.PHONY: verify-api
+verify-api: $(BIN)/api-$(LAST_RELEASE) ## Fail if the exported Go API is incompatible with the last release.
+	$(call step,Go API)
+	@changes=$$($(APIDIFF) -incompatible $< koperator.dev/koperator 2> >(grep -v '^Ignoring internal' >&2)); \
+	[ -z "$$changes" ] || { echo "$$changes"; echo 'These changes break code that imports $(LAST_RELEASE). Add new names instead.'; exit 1; }
+
+$(BIN)/api-%:
+	@git cat-file -e $* || { echo 'This clone lacks the last release: run `git fetch --unshallow`.'; exit 1; }
+	@mkdir -p $(@D); old=$$(mktemp -d); trap 'rm -rf "$$old"' EXIT; git archive $* | tar -x -C "$$old"; \
+	cd "$$old"; $(APIDIFF) -w api koperator.dev/koperator; mv api $@
 
 .PHONY: verify-generated
 verify-generated: ## Fail if generated files are out of date.
@@ -255,19 +284,27 @@ site: $(ZENSICAL)/installed ## Build docs/ as a site in bin/site. Fail on dead l
 	@$(call progress,still running) $(GO) run ./dist/site -zensical $(ZENSICAL)/bin/zensical -output '$(SITE)' -version '$(SITE_VERSION)'
 
 $(ZENSICAL)/installed: dist/site/requirements.txt
-	python3 -c 'import ensurepip' || { apt-get -q update && apt-get -q -y --no-install-recommends install python3-venv; }
+	python3 -c 'import ensurepip' || $(DOCTOR) install tests
 	python3 -m venv --clear $(ZENSICAL)
 	$(call progress,installing the site generator) $(ZENSICAL)/bin/pip install --quiet --disable-pip-version-check --no-compile --no-deps --only-binary :all: --requirement $<
 	@touch $@
 
 .PHONY: test-unit
-test-unit: $(ASSETS_TOOL) ## Run all tests that need no cluster, including controllers and CRDs on a real API server.
+test-unit: ## Run all tests that need no cluster, including controllers and CRDs on a real API server.
 	$(call step,unit tests)
-	$(WITH_ASSETS); $(GO_TEST) ./...
+	$(WITH_ASSETS); $(GO_TEST) $(COVERAGE:%=-coverprofile=%) ./...
 	cd dist/release && $(GO_TEST) .
 
+# A package that imports Kubernetes' client makes a new machine compile it all again. `make test-full PART=race` covers those.
+RACE_PACKAGES ?= ./internal/kafka/... ./cruisecontrol/client
+
+.PHONY: test-race
+test-race: ## Test the Kafka and Cruise Control clients, or RACE_PACKAGES, with the race detector.
+	$(call step,race detector)
+	CGO_ENABLED=1 $(GO_TEST) -race $(RACE_PACKAGES)
+
 .PHONY: test-api
-test-api: $(ASSETS_TOOL) ## Test the CRDs and the admission policy on one API server, for example with KUBERNETES_VERSION=1.32.
+test-api: ## Test the CRDs and the admission policy on one API server, for example with KUBERNETES_VERSION=1.32.
 	$(call step,validation on Kubernetes $(KUBERNETES_VERSION))
 	$(WITH_ASSETS); $(GO_TEST) ./test/cel
 
@@ -280,8 +317,8 @@ $(BUILT_HELM):
 	GOBIN=$(@D) $(call progress,building Helm) $(GO) install helm.sh/helm/v4/cmd/helm@$(HELM_VERSION)
 
 .PHONY: assets
-assets: cluster-tool ## Print the directory for KUBEBUILDER_ASSETS: export KUBEBUILDER_ASSETS=$(make -s assets)
-	@$(BIN)/cluster assets
+assets: ## Fetch the API server of the tests, and print its directory.
+	@$(FETCH) kubernetes
 
 .PHONY: test-cluster
 test-cluster: ## Run the unit tests of the local Kubernetes.
@@ -296,22 +333,26 @@ ifdef CONTEXT
 	@$(WITH_CONTEXT); $(RUN_E2E)
 else
 	@$(MAKE) --no-print-directory images
-	@[ -n "$${KEEP:-}" ] || $(E2E_CLUSTER) status > /dev/null 2>&1 || trap '$(E2E_CLUSTER) down' EXIT; \
+	@# The tests read the nodes' files, so they run as root.
+	@down=; [ -n "$${KEEP:-}" ] || $(E2E_CLUSTER) status > /dev/null 2>&1 || down='$(E2E_CLUSTER) down'; \
+	trap '$(if $(SUDO),sudo chown -R --from=0 $$UID $(BIN);) $$down' EXIT; \
 	$(E2E_CLUSTER) up; \
 	$(call progress,loading images) $(E2E_CLUSTER) load $(OUR_TARS) $(E2E_TARS); \
 	$(WITH_KUBECTL); export KUBECONFIG=$$($(E2E_CLUSTER) kubeconfig --path); \
 	KOPERATOR_CLUSTER='$(E2E_CLUSTER)' $(OUR_IMAGES) KAFKA_CLIENT=$(KAFKA_CLIENT) \
-	  $(E2E_CLUSTER) exec -- $(RUN_E2E)
+	  KUBECACHEDIR=$(BIN)/kubectl-cache $(E2E_CLUSTER) exec --root -- $(RUN_E2E)
 endif
 
 ##@ Local Kubernetes
 
-.PHONY: cluster-tool
+.PHONY: cluster-packages cluster-tool
+cluster-packages:
+	@$(DOCTOR) install cluster
 cluster-tool:
-	@cd test/cluster && $(call progress,building the tool for the local Kubernetes) $(GO) build -buildvcs=false -o $(BIN)/cluster .
+	@cd test/cluster && GOGC=400 $(call progress,building the tool for the local Kubernetes) $(GO) build -buildvcs=false -o $(BIN)/cluster .
 
 .PHONY: cluster-up
-cluster-up: cluster-tool ## Start three Kubernetes nodes in three zones on this machine.
+cluster-up: cluster-packages cluster-tool ## Start three Kubernetes nodes in three zones on this machine.
 	$(call step,local Kubernetes)
 	$(CLUSTER) up
 
@@ -331,4 +372,4 @@ uninstall: kubectl-koperator ## Remove Koperator. The CRDs and your Kafka cluste
 	  $(KUBECTL) delete --ignore-not-found -k config/manager/$$program; $(KUBECTL) delete --ignore-not-found -k config/rbac/$$program; \
 	done; $(BIN)/kubectl-koperator release
 
-include test/long.mk dist/release/release.mk
+include test/demo/demo.mk test/long.mk dist/release/release.mk

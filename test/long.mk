@@ -11,23 +11,28 @@ $(BIN)/traefik-%/bin/traefik:
 ##@ Test it at length
 
 # The parts of test-full. Each takes less than an hour and runs alone.
-PARTS := unit race security kafka cert-manager kubernetes e2e busy rebalancing pace tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle full-volumes brake model fleet hardening connect migration adoption recovery quorum-loss mishaps chaos quick-start helm olm upgrade first-format
+PARTS := unit race security kafka cert-manager kubernetes local-cluster e2e busy rebalancing pace tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle full-volumes brake model fleet hardening connect migration adoption recovery quorum-loss mishaps chaos quick-start helm olm upgrade first-format
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
 
 .PHONY: test-full
-test-full: ## Run the long tests, or one part of them with PART=name. `make test-full PART=list` lists the parts.
-	@for part in $(or $(PART),$(PARTS)); do $(MAKE) --no-print-directory full-$$part; done
+test-full: ## Run the long tests, or some with PART='name ...'. PART=list lists the parts, and RESUME=1 skips those that have passed.
+ifeq ($(PART),list)
+	@$(MAKE) --no-print-directory full-list
+else
+	$(foreach part,$(filter-out $(PARTS),$(PART)),$(error There is no part $(part): see `make test-full PART=list`))
+	@MAKE='$(MAKE)' test/parts.sh $(BIN)/test-full $(or $(PART),$(PARTS))
+endif
 
 .PHONY: $(addprefix full-,list $(PARTS))
 full-list:
 	@awk '/^full-[a-z0-9-]+:.* # / {name = substr($$1, 6, length($$1) - 6); sub(/.* # /, ""); printf "  %-16s %s\n", name, $$0}' $(MAKEFILE_LIST)
-full-unit: $(ASSETS_TOOL) # Components crash at every write instead of some, and stories run with more seeds.
+full-unit: # Components crash at every write instead of some, and stories run with more seeds.
 	$(call step,unit tests in full)
 	$(WITH_ASSETS); KOPERATOR_TEST_FULL=1 $(GO_TEST) -timeout 55m ./...
-full-race: $(ASSETS_TOOL) # The unit tests with the race detector.
+full-race: # The unit tests with the race detector.
 	$(call step,race detector)
 	$(WITH_ASSETS); CGO_ENABLED=1 $(GO_TEST) -race -timeout 55m ./...
-full-security: $(ASSETS_TOOL) # Known vulnerabilities in Go and the libraries, and mistakes in the manifests.
+full-security: # Known vulnerabilities in Go and the libraries, and mistakes in the manifests.
 	$(call step,known vulnerabilities)
 	@database=$$($(GO) mod download -json golang.org/x/vulndb@latest | sed -n 's/.*"Dir": "\(.*\)".*/\1/p'); \
 	$(GO) run golang.org/x/vulndb/cmd/indexdb@latest -vulns "$$database/data/osv" -out $(BIN)/vulndb
@@ -39,15 +44,18 @@ full-security: $(ASSETS_TOOL) # Known vulnerabilities in Go and the libraries, a
 	@# and the images set the user ID.
 	$(BIN)/checkov/bin/checkov --file $(BIN)/default.yaml --framework kubernetes --compact --quiet --skip-download \
 	  --skip-check CKV_K8S_11,CKV_K8S_15,CKV_K8S_38,CKV_K8S_40,CKV_K8S_43
-full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(ASSETS_TOOL) # Our client and the Cruise Control test double against Kafka's own processes.
+full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) # Our client and the Cruise Control test double against Kafka's own processes.
 	$(call step,against Kafka)
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< $(GO_TEST) -tags e2e -run TestRealKafka -v ./internal/kafka ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka
-full-cert-manager: $(ASSETS_TOOL) # cert-manager issues the CAs. Building it (test/certmanager) takes minutes.
+full-cert-manager: # cert-manager issues the CAs. Building it (test/certmanager) takes minutes.
 	$(WITH_ASSETS); $(GO_TEST) -tags e2e -run TestCertManager -v ./controllers/kafkacluster
 full-kubernetes: cluster-tool # Validation on the oldest and the newest API server, and one cluster on the newest Kubernetes.
 	@for version in $(OLDEST_KUBERNETES) newest; do KUBEBUILDER_ASSETS= $(MAKE) --no-print-directory test-api KUBERNETES_VERSION=$$version; done
 	KUBEBUILDER_ASSETS=$$(KUBERNETES_VERSION=newest $(BIN)/cluster assets) $(GO_TEST) -run TestAdmission ./controllers/kafkacluster
 	$(call full_e2e,TestOrders,KUBERNETES_VERSION=newest)
+full-local-cluster: cluster-packages # The local Kubernetes survives its faults and cleans up, and its Kafka and Envoy images work.
+	cd test/cluster && $(GO_TEST) -count=1 -p 1 -tags e2e -exec "$(SUDO) env 'PATH=$$PATH' KOPERATOR_TEST_CLUSTER=1" \
+	  -run 'TestLifeOfACluster|TestImage|TestRealImage' . ./internal/envoy ./internal/kafkaimage
 full-e2e: # The short end-to-end tests that `make test` leaves out.
 	$(call full_e2e,TestCruiseControl|TestVolumes|TestUsers)
 full-busy: # Scaling, an eviction, a rolling restart and a crash, under writes of four times the throttle. Then a power cut.
@@ -72,7 +80,7 @@ full-node-ports: # Clients connect to node ports, and one Kubernetes node leaves
 full-gateway: $(TRAEFIK) # Clients connect through a real Gateway.
 	$(call full_e2e,TestGateway,TRAEFIK=$(abspath $<))
 full-platforms: # A cluster under the admission policies of OpenShift and other platforms, with Routes through HAProxy.
-	command -v haproxy || { apt-get -q update && apt-get -q -y --no-install-recommends install haproxy; }
+	command -v haproxy || { $(SUDO) apt-get -q update && $(SUDO) apt-get -q -y --no-install-recommends install haproxy; }
 	$(call full_e2e,TestPlatforms,KUBERNETES_VERSION=newest)
 full-rotation: # All certificates and the CA are replaced, under clients of every kind.
 	$(call full_e2e,TestRotation)
@@ -111,7 +119,7 @@ full-quorum-loss: kubectl-koperator # Most or all controllers of a busy cluster 
 full-mishaps: old-kafka # An interrupted upgrade, everything deleted once, and nodes that freeze.
 	$(call full_e2e,TestMishaps|TestDeletions|TestNodesFreeze,E2E_TARS=$(OLD_KAFKA_TAR))
 full-recovery: old-kafka # The commands of docs/backup.md: a restore into a new Kubernetes, and a failover to a standby.
-	command -v jq || { apt-get -q update && apt-get -q -y --no-install-recommends install jq; }
+	command -v jq || { $(SUDO) apt-get -q update && $(SUDO) apt-get -q -y --no-install-recommends install jq; }
 	$(call full_e2e,TestBackup)
 	$(E2E_CLUSTER) down
 	$(call full_e2e,TestRestore|TestStandby,E2E_TARS=$(OLD_KAFKA_TAR))
@@ -135,8 +143,6 @@ $(BIN)/first-format/image.tar: | cluster-tool
 	@mkdir -p $(@D); git archive c01fb40 | tar -x -C $(@D)
 	@cd $(@D); $(call build_program,first-format/broker-manager,./cmd/broker-manager)
 	@$(BIN)/cluster image program broker-manager $(@D)/broker-manager --tag first-format --output $@
-# For a clone without tags: the first commit that CHANGELOG.md names.
-LAST_RELEASE = $(shell sed -n 's/^Commit `\([0-9a-f]*\)`.*/\1/p' CHANGELOG.md | head -n 1)
 .PHONY: upgrade-test
 upgrade-test: images
 	@rm -rf $(BIN)/previous; mkdir $(BIN)/previous; \
@@ -159,13 +165,13 @@ on_empty_cluster = @(cd dist/release && $(GO_TEST) -tags e2e -c -o $(BIN)/releas
 
 OLD_KAFKA_TAR = $(call image_tar,kafka-$(OLD_KAFKA_VERSION))
 .PHONY: old-kafka
-old-kafka: cluster-tool
+old-kafka: cluster-packages cluster-tool
 	@mkdir -p $(BIN)/images; $(BIN)/cluster image kafka $(OLD_KAFKA_VERSION) --output $(OLD_KAFKA_TAR)
 
 # The versions of Kafka that the three layouts run before their adoption.
 ADOPTED_VERSIONS := 4.3.1 4.0.0 3.9.1
 .PHONY: adopted-kafkas
-adopted-kafkas: cluster-tool
+adopted-kafkas: cluster-packages cluster-tool
 	@mkdir -p $(BIN)/images; $(foreach version,$(ADOPTED_VERSIONS),$(call make_image,kafka-$(version),kafka $(version));)
 
 $(BIN)/kafka-$(KAFKA_VERSION):
@@ -184,7 +190,7 @@ simulate: ## Simulate random faults. FOR=10m sets the duration, SEED=n replays a
 	@$(BIN)/simulate $(if $(SEED),-seed $(SEED) -runs 1,-for $(or $(FOR),10m)) $(ABOUT:%=-about %) $(if $(PILE_UPS),-pile-ups) $(SIMULATE_FLAGS)
 
 .PHONY: bench
-bench: $(ASSETS_TOOL) ## Run the benchmarks that need no Kafka.
+bench: ## Run the benchmarks that need no Kafka.
 	$(call step,benchmarks)
 	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./controllers/... ./cruisecontrol/... ./envoy/... ./test/simulation
 
@@ -193,10 +199,10 @@ bench-cluster: ## Measure a rolling restart, a crash and the proxy's overhead on
 	$(call full_e2e,TestPerformance)
 
 .PHONY: bench-users
-bench-users: $(ASSETS_TOOL) $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark 2,000 KafkaUsers on a real Kafka against a plain client.
+bench-users: $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark 2,000 KafkaUsers on a real Kafka against a plain client.
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$(BIN)/kafka-$(KAFKA_VERSION) $(GO_TEST) -tags e2e -run '^$$' -bench Users -benchtime 5x -timeout 30m ./controllers/kafkauser
 
 .PHONY: bench-topics
-bench-topics: $(ASSETS_TOOL) $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark KafkaTopics on a real Kafka against a plain client. TOPICS=10000 and BROKERS=3 set the size.
+bench-topics: $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark KafkaTopics on a real Kafka against a plain client. TOPICS=10000 and BROKERS=3 set the size.
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$(BIN)/kafka-$(KAFKA_VERSION) $(GO_TEST) -tags e2e -run '^$$' -bench Topics -benchtime 5x -timeout 60m ./controllers/kafkatopic \
 	  -args $(if $(TOPICS),-topics $(TOPICS)) $(if $(BROKERS),-brokers $(BROKERS))

@@ -15,7 +15,7 @@ cross_build = for platform in $(1); do \
 .PHONY: push
 push: need-REGISTRY release-images ## Push the images to REGISTRY=registry.example.com/team. bin/release/ then has manifests and a chart for them.
 	@# The files of `make release` name images by digest. With other code, platforms or names, those would never be pushed.
-	@cd $(RELEASE_DIR); [ ! -e SHA256SUMS ] || sha256sum --check --quiet SHA256SUMS || \
+	@cd $(RELEASE_DIR); [ ! -e SHA256SUMS ] || $(SHA256SUM) --check --quiet SHA256SUMS || \
 	  { echo 'These images are not those of `make release`. Run it again with the same settings, or remove $(RELEASE_DIR).'; exit 1; }
 	$(RELEASE_TOOL) push
 
@@ -39,7 +39,7 @@ release: need-VERSION test-chart ## Build everything for VERSION=v1.2.3 into bin
 	$(HELM) package $(RELEASE_DIR)/chart --destination $(RELEASE_DIR)
 	cp CHANGELOG.md $(RELEASE_DIR)
 	cp dist/cruise-control/Dockerfile $(RELEASE_DIR)/cruise-control.Dockerfile
-	cd $(RELEASE_DIR) && sha256sum *.* > SHA256SUMS
+	cd $(RELEASE_DIR) && $(SHA256SUM) *.* > SHA256SUMS
 
 # The JMX exporter comes from Maven Central, or from the mirror at the URL MAVEN_REPOSITORY.
 .PHONY: release-images

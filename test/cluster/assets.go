@@ -16,15 +16,7 @@ func newAssetsCommand() *cobra.Command {
 		Short: "Get what envtest needs, and print the folder for KUBEBUILDER_ASSETS",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			builder, err := build.New(progress.New(os.Stderr))
-			if err != nil {
-				return err
-			}
-			kubernetes, err := build.ChooseKubernetes()
-			if err != nil {
-				return err
-			}
-			dir, err := builder.Build(cmd.Context(), kubernetes)
+			dir, err := build.APIServer(cmd.Context(), progress.New(os.Stderr))
 			if err != nil {
 				return err
 			}

@@ -8,7 +8,6 @@ import (
 	"koperator.dev/koperator/test/cluster/internal/cleanup"
 	"koperator.dev/koperator/test/cluster/internal/layout"
 	"koperator.dev/koperator/test/cluster/internal/progress"
-	"koperator.dev/koperator/test/cluster/internal/requirements"
 )
 
 func newDownCommand(named clusterFunc) *cobra.Command {
@@ -27,9 +26,6 @@ func newDownCommand(named clusterFunc) *cobra.Command {
 }
 
 func down(cluster layout.Cluster, reporter *progress.Reporter) error {
-	if err := requirements.Root(); err != nil {
-		return err
-	}
 	release, err := lockClusters(reporter)
 	if err != nil {
 		return err

@@ -1,18 +1,22 @@
 package main
 
 import (
+	"os"
+
 	"github.com/spf13/cobra"
 
 	"koperator.dev/koperator/test/cluster/internal/outside"
-	"koperator.dev/koperator/test/cluster/internal/requirements"
+	"koperator.dev/koperator/test/cluster/internal/sudo"
 )
 
 func newExecCommand(named clusterFunc) *cobra.Command {
-	return &cobra.Command{
+	var callerFile string
+	var root bool
+	cmd := &cobra.Command{
 		Use:   "exec -- COMMAND [ARGUMENT...]",
 		Short: "Run a command on the cluster's network",
 		Long: `Run a command on the cluster's network, as a client that is outside of the cluster: Pods, Services and load balancers
-can be reached, their names are known, and nothing else is there. Files, the current folder and the environment are the
+can be reached, their names are known, and nothing else is there. The user, files, folder and environment are the
 caller's; KUBECONFIG is set if it was not, and proxies are not.`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -20,10 +24,32 @@ caller's; KUBECONFIG is set if it was not, and proxies are not.`,
 			if err != nil {
 				return err
 			}
-			if err := requirements.Root(); err != nil {
-				return err
+			if sudo.Needed() {
+				return execThroughSudo()
 			}
-			return outside.Exec(cluster, args)
+			var caller *sudo.Caller
+			if callerFile != "" {
+				if caller, err = sudo.RestoreCaller(callerFile); err != nil {
+					return err
+				}
+			}
+			if root {
+				caller = nil
+			}
+			return outside.Exec(cluster, args, caller)
 		},
 	}
+	cmd.Flags().BoolVar(&root, "root", false, "run the command as root")
+	cmd.Flags().StringVar(&callerFile, "caller", "", "")
+	cmd.Flag("caller").Hidden = true
+	return cmd
+}
+
+func execThroughSudo() error {
+	file, err := sudo.SaveCaller()
+	if err != nil {
+		return err
+	}
+	defer os.Remove(file)
+	return sudo.Exec(append([]string{"--caller=" + file}, os.Args[1:]...)...)
 }

@@ -31,7 +31,7 @@ func newFaultCommands(named clusterFunc) []*cobra.Command {
 			long: "The volumes are there again, and empty. A node that was killed has them when it is healed; of one that runs, all files\nare removed.",
 		},
 	} {
-		commands = append(commands, &cobra.Command{
+		commands = append(commands, asRoot(&cobra.Command{
 			Use:   c.use + " NODE",
 			Short: c.short,
 			Long:  c.short + ". " + c.long,
@@ -47,7 +47,7 @@ func newFaultCommands(named clusterFunc) []*cobra.Command {
 				}
 				return supervisor.NewClient(cluster).Inflict(cmd.Context(), node, c.fault)
 			},
-		})
+		}))
 	}
 	return commands
 }

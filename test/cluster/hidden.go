@@ -1,12 +1,49 @@
 package main
 
 import (
+	"encoding/json"
+	"errors"
+	"os"
+
 	"github.com/spf13/cobra"
 
+	"koperator.dev/koperator/test/cluster/internal/kafkaimage"
 	"koperator.dev/koperator/test/cluster/internal/layout"
 	"koperator.dev/koperator/test/cluster/internal/machine"
+	"koperator.dev/koperator/test/cluster/internal/progress"
 	"koperator.dev/koperator/test/cluster/internal/supervisor"
 )
+
+const startCommand = "start"
+
+// newStartCommand is the part of up that needs root.
+func newStartCommand(named clusterFunc) *cobra.Command {
+	return &cobra.Command{
+		Use:    startCommand + " PARTS",
+		Hidden: true,
+		Args:   cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var p parts
+			cluster, err := named()
+			if err := errors.Join(err, json.Unmarshal([]byte(args[0]), &p)); err != nil {
+				return err
+			}
+			return start(cmd.Context(), cluster, &p, progress.New(os.Stderr))
+		},
+	}
+}
+
+// newArchiveCommand is the part of building a Kafka image that needs root.
+func newArchiveCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    kafkaimage.ArchiveCommand + " VERSION OUTPUT LAYER...",
+		Hidden: true,
+		Args:   cobra.MinimumNArgs(3),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return kafkaimage.WriteArchive(cmd.Context(), args[0], args[1], args[2:], progress.New(os.Stderr))
+		},
+	}
+}
 
 // newSuperviseCommand is how this program is started in the background.
 func newSuperviseCommand() *cobra.Command {

@@ -35,7 +35,7 @@ func newKafkaImageCommand() *cobra.Command {
 		Short: "Make the test image of a version of Kafka",
 		Long: `Make the test image of a version of Kafka, localhost/kafka:VERSION, and print the path of its tar.
 
-The first time takes about a minute and needs root and a network; from then on the tar is taken from the cache.`,
+The first time takes about a minute and needs sudo and a network; from then on the tar is taken from the cache.`,
 		Args:      cobra.MatchAll(cobra.ExactArgs(1), cobra.OnlyValidArgs),
 		ValidArgs: kafkaimage.AllVersions,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"koperator.dev/koperator/test/cluster/internal/layout"
+	"koperator.dev/koperator/test/cluster/internal/sudo"
 )
 
 func main() {
@@ -35,20 +36,30 @@ func newRootCommand() *cobra.Command {
 	named := func() (layout.Cluster, error) { return layout.New(*name) }
 	root.AddCommand(
 		newUpCommand(named),
-		newDownCommand(named),
-		newStatusCommand(named),
-		newLoadCommand(named),
+		asRoot(newDownCommand(named)),
+		asRoot(newStatusCommand(named)),
+		asRoot(newLoadCommand(named)),
 		newKubeconfigCommand(named),
 		newExecCommand(named),
-		newNodeRunCommand(named),
+		asRoot(newNodeRunCommand(named)),
 		newAssetsCommand(),
 		newEnvoyCommand(),
 		newImageCommand(),
+		newStartCommand(named),
+		newArchiveCommand(),
 		newSuperviseCommand(),
 		newMachineInitCommand(),
 	)
 	root.AddCommand(newFaultCommands(named)...)
 	return root
+}
+
+// asRoot makes a command run itself again through sudo.
+func asRoot(cmd *cobra.Command) *cobra.Command {
+	if sudo.Needed() {
+		cmd.RunE = func(*cobra.Command, []string) error { return sudo.Exec(os.Args[1:]...) }
+	}
+	return cmd
 }
 
 // clusterFunc returns the cluster that the user means.

@@ -14,7 +14,6 @@ import (
 	"koperator.dev/koperator/test/cluster/internal/layout"
 	"koperator.dev/koperator/test/cluster/internal/machine"
 	"koperator.dev/koperator/test/cluster/internal/node"
-	"koperator.dev/koperator/test/cluster/internal/requirements"
 	"koperator.dev/koperator/test/cluster/internal/supervisor"
 )
 
@@ -32,9 +31,6 @@ talks to the node's containerd: node-run 1 -- ctr containers list`,
 			}
 			n, err := layout.ParseNode(args[0])
 			if err != nil {
-				return err
-			}
-			if err := requirements.Root(); err != nil {
 				return err
 			}
 			status, err := supervisor.NewClient(cluster).Status(cmd.Context())

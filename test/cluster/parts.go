@@ -16,9 +16,12 @@ import (
 
 // parts is what a cluster is made from.
 type parts struct {
-	// programs are folders.
-	programs []string
-	config   supervisor.Config
+	// Programs are folders.
+	Programs []string
+	Runc     string
+	Config   supervisor.Config
+	// Owner is the user who can read the kubeconfig.
+	Owner int
 }
 
 // install makes the folder of a cluster. Programs are there under the cluster's own name: so their processes are found
@@ -29,10 +32,13 @@ func (p *parts) install(cluster layout.Cluster) error {
 			return err
 		}
 	}
-	for _, dir := range p.programs {
+	for _, dir := range p.Programs {
 		if err := installPrograms(dir, cluster.Programs()); err != nil {
 			return err
 		}
+	}
+	if err := copyProgram(p.Runc, cluster.Program("runc")); err != nil {
+		return err
 	}
 	self, err := os.Executable()
 	if err != nil {
@@ -41,7 +47,7 @@ func (p *parts) install(cluster layout.Cluster) error {
 	if err := linkOrCopy(self, cluster.Program(supervisor.ProgramName)); err != nil {
 		return err
 	}
-	return supervisor.WriteConfig(cluster, p.config)
+	return supervisor.WriteConfig(cluster, p.Config)
 }
 
 func installPrograms(from, to string) error {

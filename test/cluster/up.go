@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +20,7 @@ import (
 	"koperator.dev/koperator/test/cluster/internal/node"
 	"koperator.dev/koperator/test/cluster/internal/progress"
 	"koperator.dev/koperator/test/cluster/internal/requirements"
+	"koperator.dev/koperator/test/cluster/internal/sudo"
 	"koperator.dev/koperator/test/cluster/internal/supervisor"
 )
 
@@ -29,7 +32,7 @@ func newUpCommand(named clusterFunc) *cobra.Command {
 		Short: "Start the cluster, if it is not running",
 		Long: `Start the cluster, if it is not running: three nodes, each in a zone of its own.
 
-The first start on a machine downloads Kubernetes if micromamba is installed, and builds everything else.
+The first start on a machine downloads Kubernetes and containerd if micromamba is installed, and otherwise builds them.
 KUBERNETES_VERSION chooses 1.32, 1.33, 1.34 or newest. The remains of a crashed cluster are removed first.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -42,16 +45,25 @@ KUBERNETES_VERSION chooses 1.32, 1.33, 1.34 or newest. The remains of a crashed 
 	}
 }
 
+// up gathers the parts as the user, and starts them as root.
 func up(ctx context.Context, cluster layout.Cluster, reporter *progress.Reporter) error {
-	if err := requirements.Root(); err != nil {
-		return err
-	}
-	begun := time.Now()
-	if err := requirements.EnsureKernel(reporter); err != nil {
-		return err
-	}
 	parts, err := makeParts(ctx, reporter)
 	if err != nil {
+		return err
+	}
+	if !sudo.Needed() {
+		return start(ctx, cluster, parts, reporter)
+	}
+	encoded, err := json.Marshal(parts)
+	if err != nil {
+		return err
+	}
+	return sudo.Exec("--name", cluster.Name, startCommand, string(encoded))
+}
+
+func start(ctx context.Context, cluster layout.Cluster, parts *parts, reporter *progress.Reporter) error {
+	begun := time.Now()
+	if err := requirements.EnsureKernel(reporter); err != nil {
 		return err
 	}
 	release, err := lockClusters(reporter)
@@ -76,6 +88,9 @@ func up(ctx context.Context, cluster layout.Cluster, reporter *progress.Reporter
 	if err := follow(ctx, cluster, supervisorEnded, reporter); err != nil {
 		return err
 	}
+	if err := os.Chown(cluster.Kubeconfig(), parts.Owner, -1); err != nil {
+		return err
+	}
 	reporter.Say("cluster %s is ready after %s; kubectl needs: export KUBECONFIG=%s",
 		cluster.Name, time.Since(begun).Round(100*time.Millisecond), cluster.Kubeconfig())
 	return nil
@@ -91,33 +106,25 @@ func makeParts(ctx context.Context, reporter *progress.Reporter) (*parts, error)
 	if err != nil {
 		return nil, err
 	}
-	programs := build.Cluster(kubernetes)
-	building, err := anyMissing(builder, programs)
-	if err != nil {
+	if err := requirements.Ensure(ctx, filepath.Join(builder.Sources, "..", "..", "doctor.sh")); err != nil {
 		return nil, err
 	}
-	if err := requirements.Ensure(ctx, building, reporter); err != nil {
+	p := &parts{Owner: os.Getuid()}
+	if p.Config.CNIPlugins, err = requirements.CNIPlugins(); err != nil {
 		return nil, err
 	}
-	p := &parts{config: supervisor.Config{CNIPlugins: requirements.CNIPlugins()}}
-	for _, program := range programs {
+	if p.Runc, err = requirements.Runc(); err != nil {
+		return nil, err
+	}
+	for _, program := range build.Cluster(kubernetes) {
 		dir, err := builder.Build(ctx, program)
 		if err != nil {
 			return nil, err
 		}
-		p.programs = append(p.programs, dir)
+		p.Programs = append(p.Programs, dir)
 	}
-	p.config.PauseImage, err = makePauseImage(ctx, builder)
+	p.Config.PauseImage, err = makePauseImage(ctx, builder)
 	return p, err
-}
-
-func anyMissing(builder *build.Builder, programs []build.Program) (bool, error) {
-	for _, program := range programs {
-		if built, err := builder.Built(program); err != nil || !built {
-			return true, err
-		}
-	}
-	return false, nil
 }
 
 func makePauseImage(ctx context.Context, builder *build.Builder) (string, error) {

@@ -31,6 +31,7 @@ var (
 // letAlertsAct fills a volume, and then sends many records. Nobody edits the nodes of the cluster this time.
 func (d *demo) letAlertsAct(ctx context.Context) error {
 	if isMonitored, err := d.isMonitored(ctx); !isMonitored {
+		say("left out: Prometheus, and the alerts that grow a volume and add a broker")
 		return err
 	}
 	err := d.change(ctx, func(kc *v1beta1.KafkaCluster) {

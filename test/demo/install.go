@@ -141,6 +141,19 @@ func (d *demo) makeNamespace(ctx context.Context) error {
 	return err
 }
 
+// fitToZones turns rack awareness off if no worker node has a zone, because brokers would wait for one.
+func (d *demo) fitToZones(ctx context.Context, kc *unstructured.Unstructured) error {
+	nodes := &corev1.NodeList{}
+	if err := d.kube.List(ctx, nodes, client.HasLabels{corev1.LabelTopologyZone}); err != nil {
+		return fmt.Errorf("listing worker nodes: %w", err)
+	}
+	if len(nodes.Items) == 0 {
+		say("left out: rack awareness, because no worker node has the label %s", corev1.LabelTopologyZone)
+		unstructured.RemoveNestedField(kc.Object, "spec", "rackAwareness")
+	}
+	return nil
+}
+
 var versionTag = regexp.MustCompile(`:(4\.\d+\.\d+)$`)
 
 // applyCluster applies the sample, with the image that this cluster has. One that is there already may have been changed
@@ -169,7 +182,7 @@ func (d *demo) applyCluster(ctx context.Context) error {
 		spec["version"] = tag[1]
 	}
 	egress := unstructured.SetNestedField(kc.Object, d.denies, "spec", "networkPolicies", "egress")
-	if err := errors.Join(egress, d.addExternalListeners(kc), d.addRebalancing(kc), addMetrics(kc)); err != nil {
+	if err := errors.Join(egress, d.addExternalListeners(kc), d.addRebalancing(kc), addMetrics(kc), d.fitToZones(ctx, kc)); err != nil {
 		return err
 	}
 	kc.SetName(clusterName)

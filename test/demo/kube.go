@@ -118,13 +118,8 @@ func (d *demo) requireImage(variable, image string) error {
 	if image != "" {
 		return nil
 	}
-	return fmt.Errorf(`%s is not set: name an image that the nodes of the cluster at %s can pull, for example
-
-  make demo CONTEXT=my-cluster BROKER_MANAGER_IMAGE=registry.example.com/broker-manager:dev \
-            ENVOY_MANAGER_IMAGE=registry.example.com/envoy-manager:dev \
-            CRUISECONTROL_MANAGER_IMAGE=registry.example.com/cruisecontrol-manager:dev KAFKA_IMAGE=docker.io/apache/kafka:4.4.0
-
-(Without CONTEXT, make demo starts a cluster on this machine.)`, variable, d.host)
+	return fmt.Errorf("%s is not set: name an image that the cluster at %s can pull, or let "+
+		"`make demo CONTEXT=name REGISTRY=registry.example.com/team` build and push it", variable, d.host)
 }
 
 // kubectl does what a user would do by hand, and returns what it says.

@@ -29,7 +29,7 @@ It uses the Kubernetes cluster that kubectl uses. These variables name images th
   ENVOY_MANAGER_IMAGE          envoy-manager, built from this repository
   CRUISECONTROL_MANAGER_IMAGE  cruisecontrol-manager, built from this repository
   KAFKA_IMAGE                  Kafka, with the layout of the official image
-  ENVOY_IMAGE                  Envoy, with the layout of the official image; without it, no external access
+  ENVOY_IMAGE                  Envoy, behind a load balancer; without it, the official image, behind a ClusterIP Service
   CRUISE_CONTROL_IMAGE         Cruise Control; without it, the built-in rebalancer moves the data
   PROMETHEUS_IMAGE             Prometheus; without it or the next two, no metrics and no alerts
   ALERTMANAGER_IMAGE           Alertmanager

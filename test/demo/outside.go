@@ -21,13 +21,16 @@ import (
 	"koperator.dev/koperator/test/clients"
 )
 
-const recordsOutside = 100
+const (
+	recordsOutside  = 100
+	proxiedListener = "proxied"
+)
 
 // addExternalListeners gives the sample the listeners of another sample: one load balancer for clients outside the
 // Kubernetes cluster, in both modes. A cluster of the user's own may have no load balancers; the local one has.
 func (d *demo) addExternalListeners(kc *unstructured.Unstructured) error {
 	if d.envoyImage == "" {
-		return nil
+		return addProxiedListener(kc)
 	}
 	content, err := os.ReadFile(filepath.Join(d.root, "config", "samples", "external-access.yaml"))
 	if err != nil {
@@ -55,11 +58,41 @@ func (d *demo) addExternalListeners(kc *unstructured.Unstructured) error {
 	return unstructured.SetNestedField(kc.Object, d.envoyImage, "spec", "envoy", "image")
 }
 
+// addProxiedListener puts the default Envoy behind a ClusterIP Service, which every Kubernetes can provide.
+func addProxiedListener(kc *unstructured.Unstructured) error {
+	listeners, _, err := unstructured.NestedSlice(kc.Object, "spec", "listeners")
+	if err != nil {
+		return fmt.Errorf("reading the sample: %w", err)
+	}
+	return unstructured.SetNestedSlice(kc.Object, append(listeners, map[string]any{
+		"name": proxiedListener, "port": int64(9095),
+		"external": map[string]any{
+			"mode": "PortPerBroker", "domain": fmt.Sprintf("%s-external-%s.%s.svc", clusterName, proxiedListener, namespace),
+			"brokerPorts": map[string]any{"first": int64(9200)}, "service": map[string]any{"type": "ClusterIP"},
+		},
+	}), "spec", "listeners")
+}
+
+// sendThroughProxies uses the listener of addProxiedListener, if the cluster has it.
+func (d *demo) sendThroughProxies(ctx context.Context) error {
+	kc, err := d.cluster(ctx)
+	if err != nil {
+		return err
+	}
+	for _, listener := range kc.Status.ExternalListeners {
+		if listener.Name == proxiedListener {
+			say("left out: a load balancer and external clients. A Pod connects to the proxies instead")
+			return d.runClient(ctx, "BOOTSTRAP="+listener.Bootstrap+"\n"+recordsScript, "through Envoy at "+listener.Bootstrap)
+		}
+	}
+	return nil
+}
+
 // sendFromOutside runs the command outside where clients are, if it is told how.
 func (d *demo) sendFromOutside(ctx context.Context) error {
 	program := strings.Fields(os.Getenv("DEMO_OUTSIDE"))
 	if len(program) == 0 {
-		return nil
+		return d.sendThroughProxies(ctx)
 	}
 	cmd := exec.CommandContext(ctx, program[0], program[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = d.root, os.Stdout, os.Stderr

@@ -40,7 +40,10 @@ func (d *demo) show(ctx context.Context) error {
 
 func (d *demo) nextSteps() string {
 	text := "To try next:\n\n"
-	if path := os.Getenv("KUBECONFIG"); path != "" {
+	// With CONTEXT, make passes a kubeconfig that it deletes afterwards.
+	if name := os.Getenv("CONTEXT"); name != "" {
+		text += fmt.Sprintf("  kubectl config use-context %s\n", name)
+	} else if path := os.Getenv("KUBECONFIG"); path != "" {
 		text += fmt.Sprintf("  export KUBECONFIG=%s\n", path)
 	}
 	return text + fmt.Sprintf(`  kubectl -n %[1]s delete pod %[2]s-101              # it is back in seconds
@@ -49,10 +52,10 @@ func (d *demo) nextSteps() string {
   kubectl -n %[1]s get kc %[2]s -o yaml              # status.blockedBy lists every pending change
   kubectl -n %[1]s get configmap %[2]s-101 -o yaml   # one broker's server.properties, with the source of each line
   kubectl explain kafkacluster.spec.nodeGroups
-  make demo                                      # a second run only checks the cluster and sends records
-  make demo-down
+  make demo %-36[3]s # a second run only checks the cluster and sends records
+  make demo-down %[3]s
 
-`, namespace, clusterName)
+`, namespace, clusterName, os.Getenv("DEMO_ARGUMENTS"))
 }
 
 // pods are the Pods of the demo with what tells one life of a process from the next.

@@ -1,5 +1,5 @@
 // Package build puts the programs of a cluster into the user's cache, once for each version. It builds them from Go modules, or
-// downloads them from conda-forge.
+// downloads them prebuilt.
 package build
 
 import (
@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strings"
 
+	"koperator.dev/koperator/test/cluster/internal/debian"
 	"koperator.dev/koperator/test/cluster/internal/lock"
 	"koperator.dev/koperator/test/cluster/internal/progress"
 )
@@ -62,13 +63,10 @@ func findSources() (string, error) {
 	return "", errors.New("the programs' sources are not here: run this in the root folder of the repository")
 }
 
-// Built tells whether a program is in the cache.
-func (b *Builder) Built(p Program) (bool, error) {
+// has reports whether a program is in the cache.
+func (b *Builder) has(p Program) bool {
 	dir, err := b.dir(p)
-	if err != nil {
-		return false, err
-	}
-	return exists(dir), nil
+	return err == nil && exists(dir)
 }
 
 // Build returns the folder of a program, which it builds if it is not in the cache.
@@ -91,7 +89,7 @@ func (b *Builder) Build(ctx context.Context, p Program) (string, error) {
 		return dir, nil
 	}
 	verb := "building "
-	if p.Conda != nil {
+	if p.isPrebuilt() {
 		verb = "downloading "
 	}
 	step := b.Progress.Start(verb+p.Name, p.Usual)
@@ -102,15 +100,15 @@ func (b *Builder) Build(ctx context.Context, p Program) (string, error) {
 
 // dir is named after all that the program is made from.
 func (b *Builder) dir(p Program) (string, error) {
-	if p.Conda != nil {
-		return filepath.Join(b.Cache, fmt.Sprintf("%s-%.6x", p.Name, sha256.Sum256(fmt.Append(nil, p.Conda, p.Links)))), nil
+	if p.isPrebuilt() {
+		return filepath.Join(b.Cache, fmt.Sprintf("%s-%.6x", p.Name, sha256.Sum256(fmt.Append(nil, p.Conda, p.Debian, debian.Release, p.Links)))), nil
 	}
 	goMod, arguments, err := b.prepare(p)
 	if err != nil {
 		return "", err
 	}
 	sum := sha256.New()
-	fmt.Fprintln(sum, runtime.Version(), runtime.GOARCH, p.Static, arguments, p.Packages, p.Links)
+	fmt.Fprintln(sum, runtime.Version(), runtime.GOARCH, arguments, p.Packages, p.Links)
 	fmt.Fprintln(sum, goMod)
 	for _, file := range []string{"go.sum", "main.go"} {
 		content, err := os.ReadFile(filepath.Join(b.Sources, p.Name, file))
@@ -141,7 +139,7 @@ func (b *Builder) build(ctx context.Context, p Program, dir string, step *progre
 	if err := os.Chmod(work, 0o755); err != nil {
 		return err
 	}
-	if p.Conda != nil {
+	if p.isPrebuilt() {
 		err = download(ctx, p, work)
 	} else {
 		err = b.compileAll(ctx, p, work, step)
@@ -174,11 +172,7 @@ func (b *Builder) compile(ctx context.Context, p Program, arguments []string, st
 	cmd := exec.CommandContext(ctx, "go", arguments...)
 	cmd.Dir = filepath.Join(b.Sources, p.Name)
 	// These modules are not in the repository's workspace, and settings of the caller must not change what is built.
-	cgo := "1"
-	if p.Static {
-		cgo = "0"
-	}
-	cmd.Env = append(os.Environ(), "GOWORK=off", "GOFLAGS=", "CGO_ENABLED="+cgo)
+	cmd.Env = append(os.Environ(), "GOWORK=off", "GOFLAGS=", "CGO_ENABLED=0", "GOGC=400")
 	output, err := cmd.StderrPipe()
 	if err != nil {
 		return err

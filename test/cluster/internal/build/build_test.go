@@ -107,9 +107,7 @@ func TestModulesKeepUpWithTheProduct(t *testing.T) {
 	}
 	product, modules := versionsOf("."), []string{"test/cluster", "dist/release"}
 	for _, p := range Cluster(Kubernetes) {
-		if p.Static {
-			modules = append(modules, "test/cluster/programs/"+p.Name)
-		}
+		modules = append(modules, "test/cluster/programs/"+p.Name)
 	}
 	for _, module := range modules {
 		for library, has := range versionsOf(module) {

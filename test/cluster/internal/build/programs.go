@@ -11,13 +11,11 @@ type Program struct {
 	Name string
 	// Packages are built, each into a file of its key's name.
 	Packages map[string]string
-	// Conda are packages of conda-forge that are downloaded instead. Such a program has no folder in "programs".
-	Conda []string
-	// Links are other names of the file of the program's own name, or the executables of the Conda packages.
+	// Without Packages, the program is downloaded: as packages of conda-forge and Debian, or as a release of envtest.
+	Conda           []string
+	Debian, Envtest string
+	// Links are other names of the file of the program's own name, or the executables of a download.
 	Links []string
-	// Tags and Static are how it is built. Static programs share compiled libraries with the product.
-	Tags   string
-	Static bool
 	// Version is the module whose version is linked into the program, if any.
 	Version string
 	// Usual is how long a build takes, on two cores: from nothing, and when Go's own cache is warm.
@@ -30,7 +28,6 @@ var (
 		Name:     "kubernetes",
 		Packages: map[string]string{"kubernetes": "."},
 		Links:    []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl"},
-		Static:   true,
 		Version:  "k8s.io/kubernetes",
 		Usual:    "7 to 12 minutes from scratch, 1 minute with a warm cache",
 	}
@@ -41,46 +38,43 @@ var (
 			"containerd-shim-runc-v2": "github.com/containerd/containerd/v2/cmd/containerd-shim-runc-v2",
 			"ctr":                     "github.com/containerd/containerd/v2/cmd/ctr",
 		},
-		Static: true,
-		Usual:  "1.5 minutes",
+		Usual: "1.5 minutes",
 	}
-	runc = Program{
-		Name:     "runc",
-		Packages: map[string]string{"runc": "github.com/opencontainers/runc"},
-		Tags:     "seccomp",
-		Usual:    "15 seconds",
+	// prebuiltContainerd is 1.7. The newest Kubernetes gets the newest containerd.
+	prebuiltContainerd = Program{
+		Name:   "containerd",
+		Debian: "containerd",
+		Links:  []string{"containerd", "containerd-shim-runc-v2", "ctr"},
+		Usual:  "10 seconds",
 	}
 	coreDNS = Program{
 		Name:     "coredns",
 		Packages: map[string]string{"coredns": "."},
-		Static:   true,
 		Usual:    "1.5 minutes",
 	}
 	kubeRouter = Program{
 		Name:     "kube-router",
 		Packages: map[string]string{"kube-router": "."},
-		Static:   true,
 		Usual:    "10 seconds",
 	}
 	// Pause is what holds a Pod's namespaces. It runs in an image without any library.
 	Pause = Program{
 		Name:     "pause",
 		Packages: map[string]string{"pause": "."},
-		Static:   true,
 		Usual:    "1 second",
 	}
 )
 
 // Cluster is all that runs in a cluster, but for what is in images.
 func Cluster(kubernetes Program) []Program {
-	return []Program{kubernetes, containerd, runc, coreDNS, kubeRouter}
+	if kubernetes.isPrebuilt() {
+		return []Program{kubernetes, prebuiltContainerd, coreDNS, kubeRouter}
+	}
+	return []Program{kubernetes, containerd, coreDNS, kubeRouter}
 }
 
 func (p Program) arguments(goMod string) ([]string, error) {
 	arguments := []string{"build", "-v", "-mod=readonly", "-buildvcs=false"}
-	if p.Tags != "" {
-		arguments = append(arguments, "-tags="+p.Tags)
-	}
 	version, err := p.versionFlags(goMod)
 	if err != nil {
 		return nil, err

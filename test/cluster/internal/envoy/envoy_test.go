@@ -15,7 +15,6 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 
-	"koperator.dev/koperator/test/cluster/internal/image"
 	"koperator.dev/koperator/test/cluster/internal/progress"
 )
 
@@ -87,21 +86,10 @@ func TestWithoutPip(t *testing.T) {
 	}
 }
 
-func TestLibraries(t *testing.T) {
-	files, err := withLibraries("/bin/sh")
-	if err != nil {
-		t.Fatal(err)
-	}
-	libc := func(file string) bool { return filepath.Base(file) == "libc.so.6" }
-	if !slices.ContainsFunc(files, libc) || !strings.HasPrefix(filepath.Base(files[1]), "ld-linux") {
-		t.Errorf("got %v", files)
-	}
-}
-
 // TestImage makes one with a small program in Envoy's place.
 func TestImage(t *testing.T) {
-	file, err := Tar(t.Context(), "/bin/sh", image.Cache{Dir: t.TempDir()})
-	if err != nil {
+	file := filepath.Join(t.TempDir(), "image.tar")
+	if err := writeImage("/bin/sh", t.TempDir(), file); err != nil {
 		t.Fatal(err)
 	}
 	img, err := tarball.ImageFromPath(file, nil)

@@ -2,13 +2,14 @@ package envoy
 
 import (
 	"context"
-	"debug/elf"
-	"fmt"
+	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
+	"koperator.dev/koperator/test/cluster/internal/debian"
 	"koperator.dev/koperator/test/cluster/internal/image"
 )
 
@@ -21,42 +22,33 @@ const (
 	user = "65532:65532"
 )
 
-// libraryDirs are where systems have their C library. In the image it is where it was: the loader looks there.
-var libraryDirs = []string{"/lib/x86_64-linux-gnu", "/usr/lib/x86_64-linux-gnu", "/lib64", "/usr/lib64", "/lib", "/usr/lib"}
-
 // Tar returns the path of the image's tar in the cache.
 //
-// The image has the layout of the official distroless one as far as Koperator needs it: the program, and the C library
-// of this machine. No shell, no certificate authorities.
+// The image has the layout of the official distroless one as far as Koperator needs it: the program, and Debian's C library.
+// No shell, no certificate authorities.
 func Tar(ctx context.Context, program string, cache image.Cache) (string, error) {
-	files, err := withLibraries(program)
+	content, err := os.ReadFile(program)
 	if err != nil {
-		return "", fmt.Errorf("finding what Envoy needs to run: %w", err)
+		return "", err
 	}
-	inputs := []string{"envoy image 1", Image}
-	for _, file := range files {
-		content, err := os.ReadFile(file)
-		if err != nil {
-			return "", err
+	key := image.Key("envoy image 2", Image, debian.Release, string(content))
+	return cache.File(ctx, "envoy-"+Version, key, func(ctx context.Context, file string) error {
+		libc := filepath.Join(filepath.Dir(file), "libc")
+		if err := debian.Unpack(ctx, libc, "libc6"); err != nil {
+			return err
 		}
-		inputs = append(inputs, file, string(content))
-	}
-	return cache.File(ctx, "envoy-"+Version, image.Key(inputs...), func(_ context.Context, file string) error {
-		return writeImage(program, files, file)
+		return writeImage(program, libc, file)
 	})
 }
 
-func writeImage(program string, files []string, file string) error {
+func writeImage(program, libc, file string) error {
 	layer := image.NewLayer()
-	for _, from := range files {
-		to := from
-		if from == program {
-			to = inImage
-		}
-		if err := layer.HostFile(to, 0o755, from); err != nil {
-			return err
-		}
+	if err := errors.Join(layer.Tree("/", libc), layer.HostFile(inImage, 0o755, program)); err != nil {
+		return err
 	}
+	layer.Remove(regexp.MustCompile(`^usr/share|/gconv`).MatchString)
+	layer.Symlink("lib", "usr/lib")
+	layer.Symlink("lib64", "usr/lib64")
 	layer.File("etc/passwd", 0o644, []byte("root:x:0:0:root:/root:/sbin/nologin\nnonroot:x:65532:65532:nonroot:/home/nonroot:/sbin/nologin\n"))
 	layer.Dir("etc/envoy", 0o755, image.Root)
 	layer.Dir("tmp", 0o1777, image.Root)
@@ -80,56 +72,4 @@ func config() v1.Config {
 			"dev.koperator.test-image":             "true",
 		},
 	}
-}
-
-// withLibraries are the program, its loader, and the libraries that it is linked with.
-func withLibraries(program string) ([]string, error) {
-	binary, err := elf.Open(program)
-	if err != nil {
-		return nil, err
-	}
-	defer binary.Close()
-	loader, err := loaderOf(binary)
-	if err != nil {
-		return nil, err
-	}
-	files := []string{program, loader}
-	needed, err := binary.ImportedLibraries()
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range needed {
-		if name == filepath.Base(loader) {
-			continue
-		}
-		library, err := findLibrary(name)
-		if err != nil {
-			return nil, err
-		}
-		files = append(files, library)
-	}
-	return files, nil
-}
-
-func loaderOf(binary *elf.File) (string, error) {
-	for _, part := range binary.Progs {
-		if part.Type != elf.PT_INTERP {
-			continue
-		}
-		path := make([]byte, part.Filesz)
-		if _, err := part.ReadAt(path, 0); err != nil {
-			return "", err
-		}
-		return string(path[:len(path)-1]), nil // without the zero at its end
-	}
-	return "", fmt.Errorf("the program has no loader")
-}
-
-func findLibrary(name string) (string, error) {
-	for _, dir := range libraryDirs {
-		if path := filepath.Join(dir, name); exists(path) {
-			return path, nil
-		}
-	}
-	return "", fmt.Errorf("no %s in %v: a machine with the GNU C library is needed", name, libraryDirs)
 }

@@ -162,27 +162,18 @@ func TestLayerIsSortedWithParentsFirst(t *testing.T) {
 	}
 }
 
-func TestLayerTakesTheChosenPartOfATar(t *testing.T) {
-	from := NewLayer()
-	from.File("keep/file", 0o644, []byte("content"))
-	from.File("drop/file", 0o644, nil)
-	to := NewLayer()
-	err := to.Tar(write(t, from), func(name string) bool { return strings.HasPrefix(name, "keep") })
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := len(headers(t, write(t, to))); got != 2 {
+func TestLayerRemovesMatchingEntries(t *testing.T) {
+	layer := NewLayer()
+	layer.File("keep/file", 0o644, []byte("content"))
+	layer.File("/drop/file", 0o644, nil)
+	layer.Remove(func(name string) bool { return strings.HasPrefix(name, "drop") })
+	if got := len(headers(t, write(t, layer))); got != 2 {
 		t.Errorf("the layer has %d entries instead of the folder and the file", got)
 	}
 }
 
 func TestLayerRefusesDevices(t *testing.T) {
-	var device bytes.Buffer
-	w := tar.NewWriter(&device)
-	if err := errors.Join(w.WriteHeader(&tar.Header{Typeflag: tar.TypeChar, Name: "dev/null"}), w.Close()); err != nil {
-		t.Fatal(err)
-	}
-	if err := NewLayer().Tar(&device, func(string) bool { return true }); err == nil {
+	if err := NewLayer().Tree("dev/null", os.DevNull); err == nil {
 		t.Error("a device was taken")
 	}
 }

@@ -103,42 +103,9 @@ func (l *Layer) hostEntry(name, file string, d fs.DirEntry) error {
 	return fmt.Errorf("%s is neither a file, a folder nor a link", file)
 }
 
-// Tar adds what keep chooses of a tar's folders, files and links, with their modes and owners.
-// Names are given to keep without a leading slash. All of it is held in memory.
-func (l *Layer) Tar(r io.Reader, keep func(name string) bool) error {
-	for in := tar.NewReader(r); ; {
-		h, err := in.Next()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if !keep(clean(h.Name)) {
-			continue
-		}
-		if err := l.tarEntry(h, in); err != nil {
-			return err
-		}
-	}
-}
-
-func (l *Layer) tarEntry(h *tar.Header, content io.Reader) error {
-	switch h.Typeflag {
-	case tar.TypeDir:
-		l.Dir(h.Name, h.Mode, Owner{h.Uid, h.Gid})
-	case tar.TypeSymlink:
-		l.Symlink(h.Name, h.Linkname)
-	case tar.TypeReg:
-		b, err := io.ReadAll(content)
-		if err != nil {
-			return err
-		}
-		l.File(h.Name, h.Mode, b)
-	default:
-		return fmt.Errorf("%s has the type %q, which no layer of ours needs", h.Name, h.Typeflag)
-	}
-	return nil
+// Remove drops the entries whose names match. Names have no leading slash.
+func (l *Layer) Remove(matches func(name string) bool) {
+	maps.DeleteFunc(l.entries, func(name string, _ entry) bool { return matches(name) })
 }
 
 func (l *Layer) add(h tar.Header, open func() (io.ReadCloser, error)) {

@@ -9,8 +9,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 
 	"koperator.dev/koperator/test/cluster/internal/image"
+	"koperator.dev/koperator/test/cluster/internal/progress"
+	"koperator.dev/koperator/test/cluster/internal/sudo"
 )
 
 const (
@@ -22,18 +25,31 @@ const (
 	newArchive = "/tmp/kafka.jsa"
 )
 
-// makeArchive writes the archive of classes for the image unpacked in root: those that the server and the tools load
+// ArchiveCommand is the command of this program that calls WriteArchive.
+const ArchiveCommand = "archive-classes"
+
+// WriteArchive writes the archive of classes for the image of these layers: those that the server and the tools load
 // while they do what test clusters do. Loading them from the archive halves the processor time of a start.
 //
 // It is one static archive: it serves the server and the tools under any garbage collector, and makes Java's own
 // archive superfluous. That the training works shows that the image does, too.
-func (b *builder) makeArchive(ctx context.Context, root, file string) error {
+func WriteArchive(ctx context.Context, version, file string, layers []string, reporter *progress.Reporter) error {
+	if sudo.Needed() {
+		return sudo.Run(ctx, append([]string{ArchiveCommand, version, file}, layers...)...)
+	}
+	// The user must be able to read the archive, and could not remove the root file system.
+	defer syscall.Umask(syscall.Umask(0o022))
+	root := file + ".root"
+	defer os.RemoveAll(root)
+	if err := unpack(layers, root); err != nil {
+		return err
+	}
 	return inSandbox(root, appUser, func(s *sandbox) error {
-		err := step(b.reporter, "training: creating, using and stopping a small cluster", usualTrain, func() error { return s.train(ctx, b.version) })
+		err := step(reporter, "training: creating, using and stopping a small cluster", usualTrain, func() error { return s.train(ctx, version) })
 		if err != nil {
 			return fmt.Errorf("training: %w", err)
 		}
-		return step(b.reporter, "writing the archive of classes", usualArchive, func() error { return s.dump(ctx, file) })
+		return step(reporter, "writing the archive of classes", usualArchive, func() error { return s.dump(ctx, file) })
 	})
 }
 
@@ -123,7 +139,9 @@ func mergeList(merged *strings.Builder, seen map[string]bool, list string) error
 	lines := bufio.NewScanner(f)
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {
-		if line := lines.Text(); !seen[line] {
+		// Each list numbers its classes on its own. Only classes of custom loaders, which have a source, need the numbers.
+		line, rest, _ := strings.Cut(lines.Text(), " id: ")
+		if !seen[line] && !strings.Contains(rest, " source: ") {
 			seen[line] = true
 			merged.WriteString(line + "\n")
 		}

@@ -3,12 +3,12 @@ package kafkaimage
 import (
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"runtime"
 	"strings"
 
+	"koperator.dev/koperator/test/cluster/internal/debian"
 	"koperator.dev/koperator/test/cluster/internal/image"
 )
 
@@ -44,34 +44,21 @@ var baseFiles = map[string]string{
 }
 
 func baseKey() string {
-	return image.Key("base 1", runtime.GOARCH, hostSuite(), fmt.Sprint(packages), unwanted.String(), fmt.Sprint(baseFiles))
+	return image.Key("base 2", runtime.GOARCH, debian.Release, fmt.Sprint(packages), unwanted.String(), fmt.Sprint(baseFiles))
 }
 
 // writeBase writes the layer of the minimal Debian.
 func writeBase(ctx context.Context, file string) error {
-	raw := filepath.Join(filepath.Dir(file), "debian.tar")
-	err := run(ctx, "mmdebstrap", "--variant=extract", "--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr",
-		"--include="+strings.Join(packages, ","), hostSuite(), raw)
-	if err != nil {
+	root := filepath.Join(filepath.Dir(file), "root")
+	if err := debian.UnpackWithDependencies(ctx, root, packages...); err != nil {
 		return err
 	}
-	layer, err := baseLayer(raw)
-	if err != nil {
-		return fmt.Errorf("reading what mmdebstrap wrote: %w", err)
-	}
-	return layer.WriteFile(file)
-}
-
-func baseLayer(raw string) (*image.Layer, error) {
-	in, err := os.Open(raw)
-	if err != nil {
-		return nil, err
-	}
-	defer in.Close()
 	layer := image.NewLayer()
-	if err := layer.Tar(in, func(name string) bool { return !unwanted.MatchString(name) }); err != nil {
-		return nil, err
+	if err := layer.Tree("/", root); err != nil {
+		return err
 	}
+	layer.Remove(unwanted.MatchString)
+	layer.Dir("tmp", 0o1777, image.Root)
 	for name, content := range baseFiles {
 		layer.File(name, 0o644, []byte(content))
 	}
@@ -82,19 +69,5 @@ func baseLayer(raw string) (*image.Layer, error) {
 	for _, dir := range []string{"dev", "proc", "sys", "etc/kafka/secrets", "mnt/shared/config"} {
 		layer.Dir(dir, 0o755, image.Root)
 	}
-	return layer, nil
-}
-
-// hostSuite is the release of Debian on this machine: Java is taken from here, so the libraries below it have to be of
-// the same release or a later one.
-func hostSuite() string {
-	release, err := os.ReadFile("/etc/os-release")
-	if err != nil {
-		return ""
-	}
-	m := regexp.MustCompile(`(?m)^VERSION_CODENAME="?([a-z]+)"?$`).FindSubmatch(release)
-	if m == nil || !regexp.MustCompile(`(?m)^ID="?debian"?$`).Match(release) {
-		return ""
-	}
-	return string(m[1])
+	return layer.WriteFile(file)
 }

@@ -21,7 +21,7 @@ import (
 	"koperator.dev/koperator/test/cluster/internal/progress"
 )
 
-// TestImage unpacks the images and runs Kafka in them: root, Debian and, when the images are not in the cache yet, a
+// TestImage unpacks the images and runs Kafka in them: root and, when the images are not in the cache yet, a
 // network are needed.
 func TestImage(t *testing.T) {
 	cache, err := image.UserCache(os.Stderr)
@@ -76,7 +76,7 @@ func testServes(t *testing.T, root string, user image.Owner) {
 		if err != nil {
 			return err
 		}
-		if err := k.start(t.Context(), "KAFKA_OPTS=-Xlog:class+load:file=/tmp/classes.log", "KAFKA_JMX_PORT=9999"); err != nil {
+		if err := k.start(t.Context(), "KAFKA_OPTS=-Xlog:class+load:file=/tmp/classes.log", "JMX_PORT=9999"); err != nil {
 			return err
 		}
 		err = errors.Join(checkHandshake(k), checkListens("127.0.0.1:9999"), k.roundTrip(t.Context(), "e2e"))

@@ -2,74 +2,52 @@ package kafkaimage
 
 import (
 	"context"
-	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
-	"strings"
 
+	"koperator.dev/koperator/test/cluster/internal/debian"
 	"koperator.dev/koperator/test/cluster/internal/image"
 )
 
-// modules of Java that the server, the tools and Prometheus' JMX agent load. java.desktop is in because log4j uses
-// java.beans, jdk.crypto.ec because of elliptic curves in TLS.
-var modules = []string{
-	"java.base", "java.desktop", "java.instrument", "java.logging", "java.management", "java.naming", "java.net.http",
-	"java.rmi", "java.security.jgss", "java.security.sasl", "java.sql", "java.xml",
-	"jdk.crypto.ec", "jdk.httpserver", "jdk.management", "jdk.management.agent", "jdk.unsupported", "jdk.zipfs",
-}
-
-// jlinkOptions leave classes uncompressed: unpacking them would cost at every start what it saves once at an import.
-var jlinkOptions = []string{"--strip-debug", "--no-header-files", "--no-man-pages"}
+// javaVersion is that of the official image.
+const javaVersion = "21"
 
 func javaKey() string {
-	jdk, _ := findJDK()
-	return image.Key("java 1", runtime.GOARCH, jdk.release, fmt.Sprint(modules, jlinkOptions))
+	return image.Key("java 2", runtime.GOARCH, debian.Release, javaVersion)
 }
 
-// writeJava writes the layer of a Java that has only the modules Kafka needs.
+// writeJava writes the layer with Debian's Java runtime, at the official image's path.
 func writeJava(ctx context.Context, file string) error {
-	jdk, err := findJDK()
-	if err != nil {
+	root := filepath.Join(filepath.Dir(file), "root")
+	if err := debian.Unpack(ctx, root, "openjdk-"+javaVersion+"-jre-headless"); err != nil {
 		return err
 	}
-	linked := filepath.Join(filepath.Dir(file), "java")
-	options := append([]string{"--add-modules", strings.Join(modules, ","), "--output", linked}, jlinkOptions...)
-	if err := run(ctx, filepath.Join(jdk.home, "bin", "jlink"), options...); err != nil {
+	home := filepath.Join(root, "usr/lib/jvm/java-"+javaVersion+"-openjdk-"+runtime.GOARCH)
+	if err := inlineLinks(root, home); err != nil {
 		return err
 	}
 	layer := image.NewLayer()
-	if err := layer.Tree(javaHome, linked); err != nil {
-		return fmt.Errorf("reading what jlink wrote: %w", err)
+	if err := layer.Tree(javaHome, home); err != nil {
+		return err
 	}
 	return layer.WriteFile(file)
 }
 
-// jdk is a Java 17 on this machine from which another can be linked.
-type jdk struct {
-	home string
-	// release is the content of the file that says which build it is.
-	release string
-}
-
-var java17 = regexp.MustCompile(`(?m)^JAVA_VERSION="17[."]`)
-
-func findJDK() (jdk, error) {
-	homes, err := filepath.Glob("/usr/lib/jvm/*")
-	if err != nil {
-		return jdk{}, err
-	}
-	for _, home := range append([]string{os.Getenv("JAVA_HOME")}, homes...) {
-		release, err := os.ReadFile(filepath.Join(home, "release"))
-		if err == nil && java17.Match(release) && isFile(filepath.Join(home, "bin", "jlink")) && isFile(filepath.Join(home, "jmods", "java.base.jmod")) {
-			return jdk{home: home, release: string(release)}, nil
+// inlineLinks replaces the absolute links below home with the files of root that they name: Debian keeps Java's settings in /etc.
+func inlineLinks(root, home string) error {
+	return filepath.WalkDir(home, func(link string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.Type() != fs.ModeSymlink {
+			return err
 		}
-	}
-	return jdk{}, fmt.Errorf("no JDK 17 with jlink and jmods in JAVA_HOME or /usr/lib/jvm")
-}
-
-func isFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
+		target, err := os.Readlink(link)
+		if err != nil || !filepath.IsAbs(target) {
+			return err
+		}
+		if err = os.Rename(filepath.Join(root, target), link); os.IsNotExist(err) {
+			return os.Remove(link)
+		}
+		return err
+	})
 }

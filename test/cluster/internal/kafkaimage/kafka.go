@@ -92,12 +92,8 @@ func (b *builder) writeKafka(ctx context.Context, below []string, file string) e
 	if err := layer.WriteFile(file); err != nil {
 		return err
 	}
-	root := filepath.Join(work, "root")
-	if err := unpack(slices.Concat(below, []string{file}), root); err != nil {
-		return err
-	}
 	archive := filepath.Join(work, "kafka.jsa")
-	if err := b.makeArchive(ctx, root, archive); err != nil {
+	if err := WriteArchive(ctx, b.version, archive, slices.Concat(below, []string{file}), b.reporter); err != nil {
 		return fmt.Errorf("archiving classes: %w", err)
 	}
 	if err := layer.HostFile(archivePath, 0o644, archive); err != nil {
@@ -154,10 +150,6 @@ func addScripts(layer *image.Layer, version string) error {
 
 // resolveJars lets Maven collect Kafka's jars in a new folder.
 func resolveJars(ctx context.Context, version, jars string) error {
-	jdk, err := findJDK()
-	if err != nil {
-		return err
-	}
 	pom, err := files.ReadFile("files/pom.xml")
 	if err != nil {
 		return err
@@ -166,6 +158,6 @@ func resolveJars(ctx context.Context, version, jars string) error {
 	if err := os.WriteFile(filepath.Join(work, "pom.xml"), pom, 0o644); err != nil {
 		return err
 	}
-	return runIn(ctx, work, []string{"JAVA_HOME=" + jdk.home}, "mvn", "--batch-mode", "--no-transfer-progress",
+	return run(ctx, work, "mvn", "--batch-mode", "--no-transfer-progress",
 		"-Dkafka.version="+version, "dependency:copy-dependencies", "-DincludeScope=runtime", "-DoutputDirectory="+jars)
 }

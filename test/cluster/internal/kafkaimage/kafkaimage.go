@@ -40,7 +40,7 @@ func Name(version string) string {
 	return "localhost/kafka:" + version
 }
 
-// Tar returns the path of the image's tar in the cache. Building it takes about a minute and needs root.
+// Tar returns the path of the image's tar in the cache. Building it takes about a minute and needs sudo.
 func Tar(ctx context.Context, version string, cache image.Cache, reporter *progress.Reporter) (string, error) {
 	if !slices.Contains(AllVersions, version) {
 		return "", fmt.Errorf("no image of Kafka %s: it has to be one of %s", version, strings.Join(AllVersions, ", "))
@@ -56,20 +56,9 @@ type builder struct {
 }
 
 func (b *builder) image(ctx context.Context) (string, error) {
-	// The build of Java is part of the key.
-	if _, err := findJDK(); err != nil {
-		if err := requireTools(ctx, b.reporter); err != nil {
-			return "", err
-		}
-	}
 	// The number is to be counted up when the code makes something else of the same inputs, here and in the other keys.
 	key := image.Key("kafka image 1", b.version, baseKey(), javaKey(), kafkaKey(b.version))
-	return b.cache.File(ctx, "kafka-"+b.version, key, func(ctx context.Context, file string) error {
-		if err := requireTools(ctx, b.reporter); err != nil {
-			return err
-		}
-		return b.write(ctx, file)
-	})
+	return b.cache.File(ctx, "kafka-"+b.version, key, b.write)
 }
 
 func (b *builder) write(ctx context.Context, file string) error {
@@ -78,7 +67,7 @@ func (b *builder) write(ctx context.Context, file string) error {
 		return err
 	}
 	java, err := b.cache.File(ctx, "layer-java", javaKey(), func(ctx context.Context, file string) error {
-		return step(b.reporter, "linking Java", usualJava, func() error { return writeJava(ctx, file) })
+		return step(b.reporter, "unpacking Java", usualJava, func() error { return writeJava(ctx, file) })
 	})
 	if err != nil {
 		return err
@@ -93,9 +82,6 @@ func (b *builder) write(ctx context.Context, file string) error {
 // base is the layer below all others.
 func (b *builder) base(ctx context.Context) (string, error) {
 	return b.cache.File(ctx, "layer-debian", baseKey(), func(ctx context.Context, file string) error {
-		if err := requireTools(ctx, b.reporter); err != nil {
-			return err
-		}
 		return step(b.reporter, "extracting a minimal Debian", usualBase, func() error { return writeBase(ctx, file) })
 	})
 }

@@ -56,7 +56,7 @@ func TestToolMovedBetweenVersions(t *testing.T) {
 func TestMergedListsNameAClassOnce(t *testing.T) {
 	dir := t.TempDir()
 	server, tool := filepath.Join(dir, "server"), filepath.Join(dir, "tool")
-	if err := errors.Join(os.WriteFile(server, []byte("A\nB\n"), 0o644), os.WriteFile(tool, []byte("B\nC\n"), 0o644)); err != nil {
+	if err := errors.Join(os.WriteFile(server, []byte("A id: 0\nB id: 1\n"), 0o644), os.WriteFile(tool, []byte("B id: 0\nC id: 1\nD id: 2 super: 0 source: /d.jar\n"), 0o644)); err != nil {
 		t.Fatal(err)
 	}
 	got, err := mergeLists([]string{server, tool})
@@ -86,12 +86,12 @@ func TestScripts(t *testing.T) {
 			script: "kafka-server-start.sh",
 			env: []string{"KAFKA_HEAP_OPTS=-Xmx128m", "KAFKA_JVM_PERFORMANCE_OPTS=-XX:+UseSerialGC", "KAFKA_LOG4J_OPTS=-Dlog4j2.configurationFile=/mine.yaml",
 				"KAFKA_OPTS=-Da=b -Dc=d", "CLASSPATH=/more.jar"},
-			want: []string{"-Xmx128m -XX:+UseSerialGC", "-Dlog4j2.configurationFile=/mine.yaml", "b.jar:/more.jar -Da=b -Dc=d kafka.Kafka"},
+			want: []string{"-Xmx128m -XX:+UseSerialGC", "-Dlog4j2.configurationFile=/mine.yaml", "-cp /more.jar:HOME/libs/a.jar:HOME/libs/b.jar -Da=b -Dc=d kafka.Kafka"},
 			hate: []string{"-Xmx1G", "UseG1GC", "HOME/config/log4j2.yaml"},
 		},
 		"JMX on one port": {
 			script: "kafka-server-start.sh",
-			env:    []string{"KAFKA_JMX_PORT=9999"},
+			env:    []string{"JMX_PORT=9999"},
 			want:   []string{"jmxremote.port=9999", "jmxremote.rmi.port=9999", "jmxremote.ssl=false"},
 		},
 		"the archive is used": {

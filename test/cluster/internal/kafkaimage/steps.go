@@ -4,7 +4,6 @@ import "koperator.dev/koperator/test/cluster/internal/progress"
 
 // What the steps take on two busy cores with a fast network, to tell the user what to expect.
 const (
-	usualInstall = "1m30s"
 	usualBase    = "10s"
 	usualJava    = "10s"
 	usualJars    = "10s"

@@ -3,7 +3,6 @@ package monitoring
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"os"
 	"os/exec"
@@ -11,6 +10,7 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
+	"koperator.dev/koperator/test/cluster/internal/debian"
 	"koperator.dev/koperator/test/cluster/internal/image"
 	"koperator.dev/koperator/test/cluster/internal/kafkaimage"
 	"koperator.dev/koperator/test/cluster/internal/progress"
@@ -24,52 +24,36 @@ type Image struct {
 
 	source string
 	// fetch unpacks the source into a new folder.
-	fetch func(ctx context.Context, source, dir string, reporter *progress.Reporter) error
+	fetch func(ctx context.Context, source, dir string) error
 	// paths are the files and folders of the source that the image gets.
 	paths      []string
 	entrypoint string
 }
 
-const (
-	exporterFolder = "/opt/jmx-exporter"
-	// release is Debian 13, because the Prometheus of Debian 12 cannot discover Pods. Its programs also run on Debian 12.
-	release = "/trixie"
-)
-
-//go:embed extract.sh
-var extract string
+const exporterFolder = "/opt/jmx-exporter"
 
 // Images are all of them.
 var Images = []Image{
-	debian("prometheus", "prometheus"),
-	debian("alertmanager", "prometheus-alertmanager"),
+	packaged("prometheus", "prometheus"),
+	packaged("alertmanager", "prometheus-alertmanager"),
 	{Name: "jmx-exporter", source: "io.prometheus.jmx:jmx_prometheus_javaagent:1.0.1", fetch: fromMaven, paths: []string{exporterFolder}, entrypoint: "/bin/sh"},
 }
 
-func debian(name, source string) Image {
+func packaged(name, source string) Image {
 	program := "/usr/bin/" + source
-	return Image{Name: name, source: source + release, fetch: fromDebian, paths: []string{program, "/usr/share/prometheus"}, entrypoint: program}
+	return Image{Name: name, source: source + "/" + debian.Release, fetch: fromDebian, paths: []string{program, "/usr/share/prometheus"}, entrypoint: program}
 }
 
-func fromDebian(ctx context.Context, source, dir string, _ *progress.Reporter) error {
-	cmd := exec.CommandContext(ctx, "sh", "-c", extract, "extract.sh", source, dir)
-	cmd.Dir = filepath.Dir(dir)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("getting Debian's package %s: %w\n%s", source, err, out)
-	}
-	return nil
+func fromDebian(ctx context.Context, source, dir string) error {
+	return debian.Unpack(ctx, dir, source)
 }
 
-func fromMaven(ctx context.Context, source, dir string, reporter *progress.Reporter) error {
-	java, err := kafkaimage.FindJavac(ctx, reporter)
-	if err != nil {
-		return err
-	}
+func fromMaven(ctx context.Context, source, dir string) error {
 	folder := filepath.Join(dir, exporterFolder)
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return err
 	}
-	return java.Download(ctx, source, folder)
+	return kafkaimage.Download(ctx, source, folder)
 }
 
 // Reference is the image's full name.
@@ -81,7 +65,7 @@ func (i Image) Tar(ctx context.Context, cache image.Cache, reporter *progress.Re
 	if err != nil {
 		return "", fmt.Errorf("making the base: %w", err)
 	}
-	layer, err := i.layer(ctx, cache, reporter)
+	layer, err := i.layer(ctx, cache)
 	if err != nil {
 		return "", err
 	}
@@ -107,10 +91,10 @@ func (i Image) base(ctx context.Context, cache image.Cache, reporter *progress.R
 	})
 }
 
-func (i Image) layer(ctx context.Context, cache image.Cache, reporter *progress.Reporter) (string, error) {
+func (i Image) layer(ctx context.Context, cache image.Cache) (string, error) {
 	return cache.File(ctx, "layer-"+i.Name, image.Key(i.source, fmt.Sprint(i.paths)), func(ctx context.Context, file string) error {
 		root := filepath.Join(filepath.Dir(file), "root")
-		if err := i.fetch(ctx, i.source, root, reporter); err != nil {
+		if err := i.fetch(ctx, i.source, root); err != nil {
 			return err
 		}
 		layer := image.NewLayer()
@@ -129,9 +113,9 @@ func Promtool(ctx context.Context, cache image.Cache) (string, error) {
 	if installed, err := exec.LookPath(name); err == nil {
 		return installed, nil
 	}
-	return cache.File(ctx, name, image.Key(release), func(ctx context.Context, file string) error {
+	return cache.File(ctx, name, image.Key(debian.Release), func(ctx context.Context, file string) error {
 		root := filepath.Join(filepath.Dir(file), "root")
-		if err := fromDebian(ctx, name+release, root, nil); err != nil {
+		if err := debian.Unpack(ctx, root, name); err != nil {
 			return err
 		}
 		return os.Rename(filepath.Join(root, "usr", "bin", name), file)

@@ -15,11 +15,12 @@ import (
 	"koperator.dev/koperator/test/cluster/internal/layout"
 	"koperator.dev/koperator/test/cluster/internal/machine"
 	"koperator.dev/koperator/test/cluster/internal/netns"
+	"koperator.dev/koperator/test/cluster/internal/sudo"
 )
 
 // Exec replaces this process by the command. It keeps its process ID, standard streams, folder and terminal: signals and
-// the exit code need no passing on.
-func Exec(cluster layout.Cluster, command []string) error {
+// the exit code need no passing on. It runs as the caller, or as root if that is nil.
+func Exec(cluster layout.Cluster, command []string, caller *sudo.Caller) error {
 	if !netns.Exists(cluster.Namespace(layout.Outside)) {
 		return fmt.Errorf("cluster %s is not running: start it with the command up", cluster.Name)
 	}
@@ -40,6 +41,11 @@ func Exec(cluster layout.Cluster, command []string) error {
 	}
 	if err := machine.ReplaceResolvConf(cluster.ResolvConf()); err != nil {
 		return err
+	}
+	if caller != nil {
+		if err := caller.Become(); err != nil {
+			return fmt.Errorf("giving up root: %w", err)
+		}
 	}
 	if err := unix.Exec(path, command, environment(os.Environ(), cluster.Kubeconfig())); err != nil {
 		return fmt.Errorf("running %s: %w", path, err)

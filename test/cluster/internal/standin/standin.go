@@ -65,7 +65,7 @@ func (i Image) Tar(ctx context.Context, cache image.Cache, reporter *progress.Re
 	if err != nil {
 		return "", fmt.Errorf("making the base: %w", err)
 	}
-	jar, err := reporterLayer(ctx, cache, reporter)
+	jar, err := reporterLayer(ctx, cache)
 	if err != nil {
 		return "", fmt.Errorf("making the metrics reporter: %w", err)
 	}
@@ -102,15 +102,11 @@ func config() v1.Config {
 }
 
 // reporterLayer has the jar that brokers load.
-func reporterLayer(ctx context.Context, cache image.Cache, reporter *progress.Reporter) (string, error) {
-	javac, err := kafkaimage.FindJavac(ctx, reporter)
-	if err != nil {
-		return "", err
-	}
+func reporterLayer(ctx context.Context, cache image.Cache) (string, error) {
 	clients := kafkaimage.Versions[len(kafkaimage.Versions)-1] // the oldest: what is compiled with it works with the others
-	key := image.Key("metrics reporter 2", source, manifest, reporterJar, clients, javac.Release)
+	key := image.Key("metrics reporter 2", source, manifest, reporterJar, clients)
 	return cache.File(ctx, "layer-metrics-reporter", key, func(ctx context.Context, file string) error {
-		class, err := javac.Compile(ctx, filepath.Dir(file), className, source, "org.apache.kafka:kafka-clients:"+clients)
+		class, err := kafkaimage.Compile(ctx, filepath.Dir(file), className, source, "org.apache.kafka:kafka-clients:"+clients)
 		if err != nil {
 			return err
 		}

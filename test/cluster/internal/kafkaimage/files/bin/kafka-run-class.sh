@@ -4,6 +4,7 @@
 # KAFKA_HEAP_OPTS, KAFKA_JVM_PERFORMANCE_OPTS, KAFKA_OPTS  options of the JVM
 # KAFKA_LOG4J_OPTS                                         where the configuration of log4j is
 # KAFKA_JMX_OPTS                                           options of the JVM's own JMX agent
+# JMX_PORT                                                 opens that agent, by default without TLS and passwords
 # CLASSPATH                                                more jars
 
 home=/opt/kafka
@@ -13,12 +14,17 @@ if [ $# -eq 0 ]; then
   exit 1
 fi
 
-# Sorted by the shell, and what is added comes last: the archive of classes is of use only below one and the same class path.
-class_path=
+# CLASSPATH comes first, as in Kafka's own script. The archive of classes then no longer fits.
+class_path=${CLASSPATH:-}
 for jar in "$home"/libs/*.jar; do
   class_path=$class_path${class_path:+:}$jar
 done
-class_path=$class_path${CLASSPATH:+:$CLASSPATH}
+
+if [ -n "${JMX_PORT:-}" ]; then
+  jmx=-Dcom.sun.management.jmxremote
+  # One port for both of the agent's connections, or the second one would be a random port.
+  KAFKA_JMX_OPTS="${KAFKA_JMX_OPTS:-$jmx.authenticate=false $jmx.ssl=false} $jmx.port=$JMX_PORT $jmx.rmi.port=$JMX_PORT"
+fi
 
 heap=${KAFKA_HEAP_OPTS:--Xmx256M}
 performance=${KAFKA_JVM_PERFORMANCE_OPTS:--XX:+UseG1GC -XX:MaxGCPauseMillis=20 -Djava.awt.headless=true}
@@ -28,7 +34,7 @@ log=${KAFKA_LOG4J_OPTS:--Dlog4j2.configurationFile=$home/config/tools-log4j2.yam
 archive=
 case " $heap $performance ${KAFKA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} " in
   *-XX:SharedArchiveFile=* | *-XX:ArchiveClassesAtExit=*) ;;
-  *) [ -f "$home/kafka.jsa" ] && archive=-XX:SharedArchiveFile=$home/kafka.jsa ;;
+  *) [ -f "$home/kafka.jsa" ] && [ -z "${CLASSPATH:-}" ] && archive=-XX:SharedArchiveFile=$home/kafka.jsa ;;
 esac
 
 # Unquoted on purpose: each variable holds several options.

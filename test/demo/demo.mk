@@ -1,0 +1,60 @@
+# The demo on each kind of Kubernetes. The root Makefile includes this file and defines the shared variables.
+
+KIND_VERSION := v0.33.0
+KIND ?= $(GO) run sigs.k8s.io/kind@$(KIND_VERSION)
+KIND_CONFIG = $(BIN)/kind-$(CLUSTER_NAME).kubeconfig
+# The demo leaves the user's own kubeconfig alone.
+WITH_KIND = engine=$$($(DOCTOR) engine) || $(DOCTOR) check kind; \
+  export KIND_EXPERIMENTAL_PROVIDER=$$engine KIND_CLUSTER_NAME=$(CLUSTER_NAME) KUBECONFIG=$(KIND_CONFIG)
+# Where the demo already is, if anywhere.
+DEMO_ON ?= $(if $(CONTEXT),context,$(if $(wildcard $(KIND_CONFIG)),kind,$(if $(wildcard /var/lib/koperator/clusters/$(CLUSTER_NAME)),local)))
+CHECK_DEMO_ON = $(if $(filter-out local kind $(if $(CONTEXT),context),$(DEMO_ON)),$(error DEMO_ON must be local or kind))
+# What a later `make demo` or `make demo-down` has to repeat.
+DEMO_ARGUMENTS = $(strip $(CONTEXT:%=CONTEXT=%) $(REGISTRY:%=REGISTRY=%) $(filter-out %=koperator,CLUSTER_NAME=$(CLUSTER_NAME)))
+DEMO = DEMO_ARGUMENTS='$(DEMO_ARGUMENTS)' $(BIN)/demo-program
+OFFICIAL_KAFKA = KAFKA_IMAGE=$${KAFKA_IMAGE:-$(firstword $(UPSTREAM_IMAGES))}
+# Exports $(1) as the image of $$program, for example as BROKER_MANAGER_IMAGE.
+export_image = export "$$(echo $$program | tr a-z- A-Z_)_IMAGE=$(1)"
+
+.PHONY: demo-program $(foreach place,local kind context,demo-on-$(place) demo-off-$(place))
+demo-program:
+	@$(call build_program,demo-program,./test/demo)
+
+demo-on-local:
+	@$(DOCTOR) report cluster
+	@$(MAKE) --no-print-directory demo-images demo-program cluster-up
+	@$(call progress,loading images) $(CLUSTER) load $(DEMO_TARS)
+	$(call step,demo)
+	@$(WITH_KUBECTL); export KUBECONFIG=$$($(CLUSTER) kubeconfig --path); \
+	  $(DEMO_IMAGES) KAFKA_CLIENT=$(KAFKA_CLIENT) DEMO_OUTSIDE='$(CLUSTER) exec -- $(BIN)/demo-program outside' $(DEMO) up
+demo-off-local: cluster-down
+
+demo-on-kind:
+	@$(DOCTOR) check kind
+	@echo 'The demo runs on kind, which needs 8 GiB of memory and installs nothing. On Linux, DEMO_ON=local shows more.'
+	@$(foreach program,$(PROGRAMS),GOOS=linux $(call build_program,linux/$(program),./cmd/$(program));)
+	@$(MAKE) --no-print-directory demo-program
+	@$(WITH_KUBECTL); $(WITH_KIND); \
+	$(KIND) export kubeconfig 2> /dev/null || $(KIND) create cluster --config test/demo/kind.yaml --wait 5m; \
+	for program in $(PROGRAMS); do \
+	  tag=$(call tag_of,linux/$$program); image=$$($(FETCH) image $$program $$tag $(BIN)/linux/$$program); \
+	  $(KIND) load image-archive "$$image"; $(call export_image,localhost/$$program:$$tag); \
+	done; \
+	$(OFFICIAL_KAFKA) $(DEMO) up
+demo-off-kind:
+	@$(WITH_KIND); $(KIND) delete cluster; rm -f $(KIND_CONFIG)
+
+demo-on-context:
+ifdef REGISTRY
+	@$(WITH_CONTEXT); \
+	platforms=$$($(KUBECTL) get nodes -o 'jsonpath={range .items[*]}linux/{.status.nodeInfo.architecture}{"\n"}{end}' | sort -u | xargs); \
+	$(MAKE) --no-print-directory push demo-program PLATFORMS="$$platforms" RELEASE_DIR=$(BIN)/demo-release RELEASE_BUILD_FLAGS=; \
+	for program in $(PROGRAMS); do \
+	  image=$$(grep -m 1 -o "$(REGISTRY)/$$program[:@].*" $(BIN)/demo-release/install.yaml); $(call export_image,$$image); \
+	done; \
+	$(OFFICIAL_KAFKA) $(DEMO) up
+else
+	@$(WITH_CONTEXT); $(MAKE) --no-print-directory demo-program; $(OFFICIAL_KAFKA) $(DEMO) up
+endif
+demo-off-context: demo-program
+	@$(WITH_CONTEXT); $(DEMO) down

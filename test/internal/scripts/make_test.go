@@ -1,0 +1,96 @@
+package scripts
+
+import (
+	"io/fs"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+func TestDemoChoosesItsKubernetes(t *testing.T) {
+	m := newMachine(t)
+	const demo = "make demo BIN=$HOME MAKE=echo"
+	m.expect(demo, "demo-on-local exit 0")
+	m.expect(demo+" CONTEXT=mine", "demo-on-context exit 0")
+	m.expect(demo+" DEMO_ON=docker", "must be local or kind", "exit 2")
+	m.mock("podman", "")
+	m.expect(demo, "demo-on-kind exit 0")
+	m.mock("id", "echo 0")
+	m.expect(demo, "demo-on-local exit 0")
+	m.mock("uname", "echo Darwin arm64")
+	m.expect(demo, "demo-on-kind exit 0")
+	m.remove("podman")
+	m.expect(demo, "needs Linux", "neither Docker nor Podman", "exit 2")
+}
+
+func TestFailedDemoSaysHowToCleanUp(t *testing.T) {
+	newMachine(t).expect("make demo MAKE=false CONTEXT=mine", "run: make demo-down CONTEXT=mine CLUSTER_NAME=mock", "exit 2")
+}
+
+func TestDemoOnKind(t *testing.T) {
+	m := newMachine(t)
+	m.remove("sudo")
+	m.mock("podman", "")
+	m.mock("sha256sum", "echo 0123456789abcdef")
+	m.mock("kind", `[ $1 != export ] && echo $KIND_EXPERIMENTAL_PROVIDER $KIND_CLUSTER_NAME "$@" && : > $KUBECONFIG`)
+	m.mock("demo-program", `echo $1 $ENVOY_MANAGER_IMAGE $KAFKA_IMAGE`)
+	const settings = " BIN=$HOME/bin KIND=kind FETCH=echo"
+	m.expect("make demo"+settings, "podman mock create cluster", "load image-archive image envoy-manager 0123456789ab",
+		"up localhost/envoy-manager:0123456789ab docker.io/apache/kafka:4", "exit 0")
+	m.expect("make demo-down"+settings, "podman mock delete cluster exit 0")
+	m.expect("make demo-down"+settings, "No demo is running. exit 0")
+}
+
+func TestMakeTestNamesWhatItLeavesOut(t *testing.T) {
+	m := newMachine(t)
+	m.expect("make test MAKE=echo CI=true", "verify-api", "test-race", "directory test-smoke", "exit 0")
+	m.expect("make test MAKE=false", "exit 2")
+	m.remove("sudo")
+	m.expect("make test MAKE=echo", "test-unit", "NOT TESTED: test-smoke.", "needs sudo or root. exit 0")
+	m.expect("make test MAKE=echo CI=true", "no test may be left out", "exit 2")
+}
+
+func TestLongTestsContinueAndResume(t *testing.T) {
+	m := newMachine(t)
+	const full = "make test-full BIN=$HOME MAKE=part PART='unit race kafka'"
+	m.mock("part", `[ $2 != full-race ]`)
+	m.expect(full, "unit passed", "race FAILED", "kafka passed", "RESUME=1", "exit 2")
+	m.mock("part", `[ $2 = full-race ]`)
+	m.expect(full+" RESUME=1", "unit passed", "race passed", "kafka passed", "exit 0")
+	m.expect(full, "unit FAILED", "exit 2")
+	m.mock("part", `kill $PPID`)
+	m.expect(full, "unit interrupted race not run", "exit 2")
+	m.expect(full+" PART=typo", "no part typo", "exit 2")
+}
+
+// A test behind a build tag runs only if a target names it.
+func TestEveryTaggedTestHasATarget(t *testing.T) {
+	makefiles := read(t, repository+"/Makefile") + read(t, repository+"/test/long.mk")
+	patterns := []string{"TestMain$"}
+	for _, match := range regexp.MustCompile(`(-run )?(Test[A-Z][\w.*]*)(\(?)`).FindAllStringSubmatch(makefiles, -1) {
+		if isPrefix := match[1]+match[3] != ""; !isPrefix {
+			match[2] += "$"
+		}
+		patterns = append(patterns, match[2])
+	}
+	named := regexp.MustCompile("^(" + strings.Join(patterns, "|") + ")")
+	tagged, test := regexp.MustCompile(`^//go:build (e2e|full)`), regexp.MustCompile(`(?m)^func (Test\w+)`)
+	err := filepath.WalkDir(repository, func(file string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() && (entry.Name() == "bin" || entry.Name() == ".git") {
+			return fs.SkipDir
+		}
+		if !strings.HasSuffix(file, "_test.go") || !tagged.MatchString(read(t, file)) {
+			return err
+		}
+		for _, match := range test.FindAllStringSubmatch(read(t, file), -1) {
+			if !named.MatchString(match[1]) {
+				t.Errorf("no target runs %s of %s: add it to a part in test/long.mk", match[1], file)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}

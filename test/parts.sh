@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# parts.sh DIRECTORY PART...: runs `make full-PART` for each part, continues after a failure, and ends with a table.
+# DIRECTORY keeps each part's log and result. RESUME=1 skips the parts that have passed.
+set -u -o pipefail
+dir=$1
+shift
+parts=("$@")
+mkdir -p "$dir"
+
+has_passed() { grep -qs '^passed' "$dir/$1.result"; }
+
+run() {
+  local result=passed begin=$SECONDS commit
+  commit=$(git describe --always --dirty 2> /dev/null)
+  echo interrupted > "$dir/$1.result"
+  printf '\n==> part %s\n' "$1"
+  # With -i, tee outlives Ctrl-C, so that the part can still report while it cleans up.
+  "${MAKE:-make}" --no-print-directory "full-$1" 2>&1 | tee -i "$dir/$1.log" || result=FAILED
+  printf '%s %3d:%02d  %s\n' $result $(((SECONDS - begin) / 60)) $(((SECONDS - begin) % 60)) "$commit" > "$dir/$1.result"
+}
+
+finish() {
+  local part status=0
+  printf '\n%-18s RESULT   TIME  COMMIT\n' PART
+  for part in "${parts[@]}"; do
+    printf '%-18s %s\n' "$part" "$(cat "$dir/$part.result" 2> /dev/null || echo not run)"
+    has_passed "$part" || status=1
+  done
+  ((status == 0)) || echo "Logs are in $dir. Add RESUME=1 to run only the parts that have not passed."
+  exit $status
+}
+
+trap finish INT TERM
+[ "${RESUME:-0}" != 0 ] || for part; do rm -f "$dir/$part.result"; done
+for part; do has_passed "$part" || run "$part"; done
+finish
