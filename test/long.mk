@@ -11,7 +11,7 @@ $(BIN)/traefik-%/bin/traefik:
 ##@ Test it at length
 
 # The parts of test-full. Each takes less than an hour and runs alone.
-PARTS := unit race security kafka cert-manager kubernetes local-cluster e2e busy rebalancing pace tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle full-volumes brake model fleet hardening connect migration adoption recovery quorum-loss mishaps chaos quick-start helm olm upgrade first-format
+PARTS := unit race security kafka cert-manager kubernetes local-cluster e2e busy relief rebalancing pace tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle full-volumes brake model fleet hardening connect migration adoption recovery quorum-loss mishaps chaos quick-start helm olm upgrade first-format
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
 
 .PHONY: test-full
@@ -60,6 +60,8 @@ full-e2e: # The short end-to-end tests that `make test` leaves out.
 	$(call full_e2e,TestCruiseControl|TestVolumes|TestUsers)
 full-busy: # Scaling, an eviction, a rolling restart and a crash, under writes of four times the throttle. Then a power cut.
 	$(call full_e2e,TestBusyInFull|TestPowerCut)
+full-relief: kubectl-koperator # Three brokers with a skewed hot topic become five, and their byte counters even out.
+	$(call full_e2e,TestBusiestBrokerIsRelieved)
 full-rebalancing: # The built-in rebalancer adds and removes brokers and volumes under load, and is interrupted.
 	$(call full_e2e,TestRebalancing)
 full-pace: # Draining 250 nearly empty replicas, against submitting them all at once.
@@ -192,7 +194,7 @@ simulate: ## Simulate random faults. FOR=10m sets the duration, SEED=n replays a
 .PHONY: bench
 bench: ## Run the benchmarks that need no Kafka.
 	$(call step,benchmarks)
-	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./controllers/... ./cruisecontrol/... ./envoy/... ./test/simulation
+	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./controllers/... ./cruisecontrol/... ./envoy/... ./internal/placement ./test/simulation
 
 .PHONY: bench-cluster
 bench-cluster: ## Measure a rolling restart, a crash and the proxy's overhead on the local Kubernetes.
