@@ -67,6 +67,7 @@ nav:
     - Troubleshooting: troubleshooting.md
     - Runbooks: runbooks.md
     - Self-healing and recovery: repair.md
+    - My controllers are gone: quorum-recovery.md
 - Reference:
   - Reasons, metrics and flags: reference.md
   - API overview: api.md
