@@ -236,8 +236,8 @@ test-smoke:
 .PHONY: lint
 lint: ## Run the linters, which also enforce the import rules.
 	$(call step,lint (the first run builds the linter and all libraries))
-	$(TOOL) golangci-lint run --allow-parallel-runners ./...
-	linter=$$($(TOOL) -n golangci-lint); for module in dist/release test/cluster; do \
+	@# The end-to-end tests and the local Kubernetes compile only for Linux.
+	linter=$$($(TOOL) -n golangci-lint); for module in . dist/release test/cluster; do \
 	  (cd $$module && GOOS=linux $(call progress,still running) "$$linter" run --allow-parallel-runners --config $(CURDIR)/.golangci.yml ./...); \
 	done
 	out=$$(find . -name '*.sh' -not -path './bin/*' -exec bash -n {} \; 2>&1); [ -z "$$out" ] || { echo "$$out"; exit 1; }

@@ -31,6 +31,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/child"
 	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
@@ -141,7 +142,7 @@ func (w *world) start() *exec.Cmd {
 		"--health-probe-bind-address="+health, "--metrics-bind-address=0", "--alerts-bind-address=127.0.0.1:0", "--pod-namespace="+system)
 	process.Env = append(os.Environ(), asProgram+"=yes")
 	process.Stdout, process.Stderr = log, log
-	process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	process.SysProcAttr = child.DiesWithParent()
 	w.must(process.Start())
 	w.Cleanup(func() {
 		if process.ProcessState == nil {

@@ -23,6 +23,7 @@ import (
 
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/testenv/child"
 	"koperator.dev/koperator/internal/testenv/freeport"
 )
 
@@ -167,7 +168,7 @@ func (k *Kafka) java(main string, args ...string) *exec.Cmd {
 	}, args...)
 	cmd := exec.Command("java", args...)
 	// Should the test be killed, its processes go with it.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	cmd.SysProcAttr = child.DiesWithParent()
 	return cmd
 }
 
