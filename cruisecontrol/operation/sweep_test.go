@@ -218,6 +218,7 @@ func sweep(t *testing.T, crash bool) {
 						w.faults.named, w.faults.at = names[at-1], occurrences(names[:at], names[at-1])
 						w.faults.after, w.faults.crash = after, crash
 						story(w)
+						time.Sleep(2 * time.Second) // the next pass annotates the finished operation
 						if !w.faults.met {
 							t.Error("the fault has not happened")
 						}
