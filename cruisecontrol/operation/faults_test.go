@@ -745,7 +745,9 @@ func TestRequestsDoNotGrowWithBrokers(t *testing.T) {
 		{Type: v1beta1.RemoveDisks, Volumes: []v1beta1.BrokerVolumes{{Broker: 0, Names: []string{"b"}}}},
 		{Type: v1beta1.ChangeReplicationFactor, Topics: &v1beta1.TopicReplication{Names: []string{"t"}, ReplicationFactor: 2}},
 		{Type: v1beta1.FixOfflineReplicas},
-		{Type: v1beta1.Rebalance},
+		// An unrestricted rebalance has more to move in the large cluster. These two have the same work in both.
+		{Type: v1beta1.Rebalance, DestinationBrokers: []int32{3}},
+		{Type: v1beta1.Rebalance, ExcludedTopics: "t"},
 	} {
 		t.Run(string(spec.Type), func(t *testing.T) {
 			if spec.Type != v1beta1.DemoteBrokers && spec.Type != v1beta1.RemoveDisks {
