@@ -44,9 +44,9 @@ full-security: # Known vulnerabilities in Go and the libraries, and mistakes in 
 	@# and the images set the user ID.
 	$(BIN)/checkov/bin/checkov --file $(BIN)/default.yaml --framework kubernetes --compact --quiet --skip-download \
 	  --skip-check CKV_K8S_11,CKV_K8S_15,CKV_K8S_38,CKV_K8S_40,CKV_K8S_43
-full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) # Our client and the Cruise Control test double against Kafka's own processes.
+full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(BIN)/kafka-$(OLD_KAFKA_VERSION) # Our client and the Cruise Control test double against Kafka's own processes.
 	$(call step,against Kafka)
-	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< $(GO_TEST) -tags e2e -run TestRealKafka -v ./internal/kafka ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka
+	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< KOPERATOR_OLD_KAFKA_HOME=$(BIN)/kafka-$(OLD_KAFKA_VERSION) $(GO_TEST) -tags e2e -run TestRealKafka -v ./internal/kafka ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka
 full-cert-manager: # cert-manager issues the CAs. Building it (test/certmanager) takes minutes.
 	$(WITH_ASSETS); $(GO_TEST) -tags e2e -run TestCertManager -v ./controllers/kafkacluster
 full-kubernetes: cluster-tool # Validation on the oldest and the newest API server, and one cluster on the newest Kubernetes.
@@ -176,8 +176,8 @@ ADOPTED_VERSIONS := 4.3.1 4.0.0 3.9.1
 adopted-kafkas: cluster-packages cluster-tool
 	@mkdir -p $(BIN)/images; $(foreach version,$(ADOPTED_VERSIONS),$(call make_image,kafka-$(version),kafka $(version));)
 
-$(BIN)/kafka-$(KAFKA_VERSION):
-	$(call progress,downloading Kafka) mvn --batch-mode --quiet --file test/cluster/internal/kafkaimage/files/pom.xml -Dkafka.version=$(KAFKA_VERSION) \
+$(addprefix $(BIN)/kafka-,$(sort $(KAFKA_VERSION) $(OLD_KAFKA_VERSION))): $(BIN)/kafka-%:
+	$(call progress,downloading Kafka) mvn --batch-mode --quiet --file test/cluster/internal/kafkaimage/files/pom.xml -Dkafka.version=$* \
 	  dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory=$@.new/libs
 	mv $@.new $@
 

@@ -18,9 +18,10 @@ import (
 	"koperator.dev/koperator/internal/testenv/realkafka"
 )
 
-// A broker that truncates the beginning of the metadata log loses the voters until it is restarted. If this test fails with a new version
-// of Kafka, that bug may be fixed.
+// A broker that truncates the beginning of the metadata log loses the voters until it is restarted. This stages that bug as it occurs
+// in Kafka 4.3.1, whose directory KOPERATOR_OLD_KAFKA_HOME names.
 func TestRealKafkaLosesTheVoters(t *testing.T) {
+	t.Setenv("KOPERATOR_KAFKA_HOME", os.Getenv("KOPERATOR_OLD_KAFKA_HOME"))
 	k := realkafka.New(t)
 	k.SetLogLevel("INFO")
 	k.AddController(0, true)
