@@ -16,9 +16,10 @@ func TestRebalance(t *testing.T) {
 	w := newOnCall(t, "{}")
 	w.types("rebalance orders", "", `Error: .*add "rebalancing: {}"`)
 	w.edit("{rebalancing: {replicationThrottle: 5Mi}}")
+	admin := w.as("admin", "system:masters") // the world's own client would not notice its writes
 	operations := func() []v1beta1.CruiseControlOperation {
 		list := &v1beta1.CruiseControlOperationList{}
-		w.Must(w.Client.List(w, list, client.InNamespace(w.Namespace)))
+		w.Must(admin.List(w, list, client.InNamespace(w.Namespace)))
 		return list.Items
 	}
 	proposal := &v1beta1.OperationProposal{Hash: strings.Repeat("a", 64), ComputedAt: metav1.Now(), ReplicaMovements: 1, Brokers: []v1beta1.BrokerLoadChange{
@@ -37,7 +38,7 @@ func TestRebalance(t *testing.T) {
 		{phases: "ProposalOnly", dryRun: true, want: table + "<nil>"},
 	} {
 		var out strings.Builder
-		target, err := w.as("admin", "system:masters").find(w, []string{"orders"}, &out)
+		target, err := admin.find(w, []string{"orders"}, &out)
 		w.Must(err)
 		r := &rebalance{target: target, dryRun: c.dryRun, isConfirmed: func() bool { return c.yes }}
 		fmt.Fprint(&out, r.run(w, func(yield func() bool) {
@@ -46,7 +47,8 @@ func TestRebalance(t *testing.T) {
 				if op.Spec.Approval != v1beta1.ApprovalManual || op.Spec.ReplicationThrottle.String() != "5Mi" || op.Spec.DryRun != c.dryRun {
 					t.Fatalf("%s: got %+v", c.phases, op.Spec)
 				}
-				w.ChangeStatus(op, func() { op.Status.Phase, op.Status.Proposal = v1beta1.OperationPhase(phase), proposal })
+				op.Status.Phase, op.Status.Proposal = v1beta1.OperationPhase(phase), proposal.DeepCopy()
+				w.Must(admin.Status().Update(w, op))
 				if !yield() {
 					return
 				}
