@@ -6,8 +6,10 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"maps"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -75,18 +77,34 @@ func TestQuorumLossCombined(t *testing.T) {
 	retired := q.voters(t)[2]
 
 	q.loseQuorum(t, 1, 2)
+	idempotent := q.streams[1]
+	beforeStop := idempotent.acknowledgedSoFar()
 	q.recoverQuorum(t, "--dry-run", "ALL RECORDS of partitions that have no replica left: single-0", false)
 	q.recoverQuorum(t, "--yes", "The quorum is recovered", false)
 	q.waitReady(t, patience)
 	q.requireIntact(t)
 	waitInSync(t, q.kafka, "single")
+	afterStart := slices.Max(idempotent.acknowledgedSoFar())
 
 	// To the start script, this is the old volume coming back.
 	q.shell(t, 2, "sed -i s/^directory.id=.*/directory.id="+retired.Base64()+"/ meta.properties")
 	killProcess(t, q.pod(t, 2), cluster.KafkaContainer, "kafka.Kafka")
 	q.waitBroker(t, 2, patience, "refused", func(s v1beta1.NodeStatus) bool { return strings.Contains(healthOf(s).Message, "second quorum") })
 	q.replaceController(t, 2)
+
+	// The survivor appended batches that it could not acknowledge. Its producer snapshots have only the last one, so after any restart
+	// the retries of the others are duplicated. No other record may be.
+	idempotent.isIdempotent = false
 	q.end(t)
+	found := q.readAll(t, idempotent.topic)
+	maps.DeleteFunc(found, func(number, _ int) bool { return number < afterStart && !slices.Contains(beforeStop, number) })
+	requireOnce(t, idempotent.topic, found)
+}
+
+func (tr *traffic) acknowledgedSoFar() []int {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	return sorted(tr.acked)
 }
 
 const (

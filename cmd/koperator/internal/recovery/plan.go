@@ -125,7 +125,7 @@ func (p *plan) checkQuorum() {
 	case p.source.end.Offset == 0:
 		p.refuse("no node has a usable copy of the metadata log: %s", restoreBackup)
 	case len(p.source.log.Voters) == 0:
-		p.refuse("the quorum is static, so its voters cannot be replaced: %s", restoreBackup)
+		p.refuse("the quorum is static, so its voters cannot be replaced: bring back a majority of them, or %s", restoreBackup)
 	case !slices.ContainsFunc(p.nodes, (*node).isVoter):
 		p.refuse("all controllers are changing their roles: revert that change of the spec")
 	}
@@ -260,7 +260,7 @@ func (p *plan) describe() string {
 		stop,
 		fmt.Sprintf("Choose again, and rebuild controllers %v from the newest copy, now that of node %d", slices.Sorted(maps.Keys(p.voters)), p.source.ID),
 		"Keep whatever is replaced on its volume, in " + backupName(p.epoch),
-		"Start the cluster",
+		"Start the cluster. Producers may duplicate writes that are unacknowledged now, even if they are idempotent",
 	}) + "\n" + describeLosses("What may be lost", p.losses)
 }
 

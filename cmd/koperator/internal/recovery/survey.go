@@ -116,7 +116,7 @@ func newSurvey(o objects) *survey {
 	case !o.kc.DeletionTimestamp.IsZero():
 		s.refuse("the KafkaCluster is being deleted: create it again over its PVCs first")
 	case cluster.IsRevertible(o.kc):
-		s.refuse("the cluster's adoption is not finalized, so its voters cannot change: %s", restoreBackup)
+		s.refuse("the cluster's adoption is not finalized, so its voters cannot change: bring back a majority of the controllers, or %s", restoreBackup)
 	}
 	return s
 }
