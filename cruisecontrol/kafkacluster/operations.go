@@ -240,10 +240,10 @@ func (r *Reconciler) expire(ctx context.Context, kc *v1beta1.KafkaCluster, opera
 	return next, errors.Join(failures...)
 }
 
-// releaseGrant releases the grant of an operation that finished or was deleted before it could do so itself.
-func (s *scope) releaseGrant(ctx context.Context) error {
-	holder := s.grant.Holder
-	if s.grant.IsFree() || holder == grant.BrokerManager {
+// releaseLease releases the Lease of an operation that finished or was deleted before it could do so itself.
+func (s *scope) releaseLease(ctx context.Context) error {
+	holder := s.lease.Holder
+	if s.lease.IsFree() || holder == grant.BrokerManager {
 		return nil
 	}
 	op := &v1beta1.CruiseControlOperation{}
@@ -252,7 +252,7 @@ func (s *scope) releaseGrant(ctx context.Context) error {
 	case apierrors.IsNotFound(err):
 	case err != nil:
 		return fmt.Errorf("reading operation %s: %w", holder, err)
-	case len(op.Finalizers) == 0 && s.grant.Since.Before(op.CreationTimestamp.Time): // both are from a backup
+	case len(op.Finalizers) == 0 && s.lease.Since.Before(op.CreationTimestamp.Time): // both are from a backup
 	case op.Spec.ClusterRef.Name == s.kc.Name && !op.Status.Phase.IsFinished():
 		return nil
 	}

@@ -84,7 +84,7 @@ var steps = []reconcile.Step[*scope]{
 	{Name: "applying objects", Run: (*scope).applyObjects},
 	{Name: "rolling out Cruise Control", Run: (*scope).rollOut},
 	{Name: "deleting objects", Run: (*scope).deleteObjects},
-	{Name: "releasing the grant", Run: (*scope).releaseGrant},
+	{Name: "releasing the grant", Run: (*scope).releaseLease},
 	{Name: "updating throttles", Run: (*scope).updateThrottles},
 	{Name: "planning operations", Run: (*scope).planOperations},
 	{Name: "changing replication factors", Run: (*scope).changeReplication},
