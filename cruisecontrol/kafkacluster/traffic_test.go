@@ -74,3 +74,29 @@ func TestUnevenRacksAreReported(t *testing.T) {
 	w.checkGoalsAfter(time.Minute)
 	w.requireCondition(v1beta1.ConditionBalanced, metav1.ConditionFalse, plan.CodeUnevenRacks, "rack b has 1 broker and rack a has 2")
 }
+
+func TestRestartKeepsLeadersThatMakeUpForAHotPartition(t *testing.T) {
+	w := newWorld(t)
+	w.startedBuiltIn(v1beta1.Automation{})
+	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions = nil })
+	// Broker 100 leads one partition, which is as busy as the four that each other broker leads.
+	others := slices.Repeat([][]int32{{101, 102, 103, 100}, {102, 103, 100, 101}, {103, 100, 101, 102}}, 4)
+	w.kafka.AddTopic("clicks", 1, append(others, []int32{100, 101, 102, 103})...)
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Rebalancing.Rebalance = &v1beta1.RebalanceAutomation{OnGoalViolation: &v1beta1.GoalViolationAutomation{}}
+	})
+	w.restart()
+	for minute := range int64(3) {
+		w.kafka.Edit(func(s *kafkafake.State) {
+			for _, dirs := range s.LogDirs {
+				dirs[0].Partitions, dirs[0].Sizes = nil, append(slices.Repeat([]int64{minute << 22}, len(others)), minute<<24)
+				for _, p := range s.Partitions {
+					dirs[0].Partitions = append(dirs[0].Partitions, kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition})
+				}
+			}
+		})
+		w.Clock.Step(time.Minute)
+		w.settle()
+	}
+	w.requireCondition(v1beta1.ConditionBalanced, metav1.ConditionTrue, reasonBalanced, "")
+}

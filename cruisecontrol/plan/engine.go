@@ -29,7 +29,7 @@ func capabilitiesOf(kc *v1beta1.KafkaCluster) capabilities {
 	if cluster.Engine(kc) == v1beta1.EngineBuiltIn {
 		return capabilities{
 			keepsRacks: true, maxUtilization: placement.MaxUtilization, matchesTrial: true, checksOnDemand: true,
-			unchecked: "the balance is checked once all brokers are reachable and no reassignment is in progress",
+			unchecked: "the balance is checked once traffic has been measured, all brokers are reachable and no reassignment is in progress",
 		}
 	}
 	// The goals of an external Cruise Control are unknown.
