@@ -132,7 +132,7 @@ func (tr *traffic) acknowledged(number int, partition int32, sent time.Time, err
 		err = fmt.Errorf("acknowledged only after %s", seconds(waited))
 	}
 	if err != nil {
-		tr.fail(fmt.Errorf("record %d: %w", number, err))
+		tr.fail(fmt.Errorf("record %d, sent to partition %d at %s: %w", number, partition, sent.Format(time.TimeOnly), err))
 		return
 	}
 	tr.mu.Lock()
