@@ -250,6 +250,17 @@ func TestSkipped(t *testing.T) {
 	}
 }
 
+func TestTrafficViolatesOnlyItsOwnGoal(t *testing.T) {
+	c := clusterIn("--").with("t", 4, 1, 2, mib).writing(mib, 0, 2)
+	for i, topic := range []string{"a", "b", "c", "d"} {
+		c.Partitions[i].Topic = topic
+	}
+	c.Partitions[0].Bytes = 10 * gib // no move can even that out
+	if got := Violations(c, nil); len(got) != 1 || got[0].Goal != TrafficDistribution {
+		t.Errorf("got %v, want only TrafficDistribution", got)
+	}
+}
+
 func TestViolations(t *testing.T) {
 	for want, c := range map[Violation]Cluster{
 		{RackAwareness, "partition t-0 has 2 replicas in rack a, and none in another rack"}:          clusterIn("aabb").with("t", 4, 2, 4, gib),

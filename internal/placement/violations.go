@@ -44,12 +44,28 @@ func Violations(c Cluster, excluded func(topic string) bool) []Violation {
 	m := newModel(c, task)
 	m.leniency = violationFactor
 	replicas, leaders := m.replicaSearch(false), m.leaderSearch()
-	all = append(all,
-		cmp.Or(replicas.uneven(DataDistribution, bySize, "holds %s"), replicas.uneven(ReplicaDistribution, byCount, "holds %s replicas")),
+	storage := replicas.unevenStorage()
+	// A move that only traffic justifies belongs to TrafficDistribution, which users opt into.
+	if storage.Goal != "" && replicas.share[byTraffic] > 0 {
+		storage = newModel(c.withoutTraffic(), task).replicaSearch(false).unevenStorage()
+	}
+	all = append(all, storage,
 		leaders.uneven(LeaderDistribution, byCount, "is the preferred leader of %s partitions"),
 		cmp.Or(replicas.clumped("holds %d replicas"), leaders.clumped("leads %d partitions")),
 		cmp.Or(replicas.uneven(TrafficDistribution, byTraffic, "receives %s"), leaders.uneven(TrafficDistribution, byTraffic, "sends %s")))
 	return slices.DeleteFunc(all, func(v Violation) bool { return v.Goal == "" })
+}
+
+func (c Cluster) withoutTraffic() Cluster {
+	c.Partitions = slices.Clone(c.Partitions)
+	for i := range c.Partitions {
+		c.Partitions[i].WriteRate, c.Partitions[i].ReadRate = 0, 0
+	}
+	return c
+}
+
+func (s *search) unevenStorage() Violation {
+	return cmp.Or(s.uneven(DataDistribution, bySize, "holds %s"), s.uneven(ReplicaDistribution, byCount, "holds %s replicas"))
 }
 
 // because records the reason for the first repair.
