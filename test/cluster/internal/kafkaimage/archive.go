@@ -37,10 +37,15 @@ func WriteArchive(ctx context.Context, version, file string, layers []string, re
 	if sudo.Needed() {
 		return sudo.Run(ctx, append([]string{ArchiveCommand, version, file}, layers...)...)
 	}
-	// The user must be able to read the archive, and could not remove the root file system.
+	// The user must be able to read the archive.
 	defer syscall.Umask(syscall.Umask(0o022))
-	root := file + ".root"
-	defer os.RemoveAll(root)
+	// Outside the cache, because the user could not remove what a killed build leaves.
+	work, err := os.MkdirTemp("", "koperator-kafka-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(work)
+	root := filepath.Join(work, "root")
 	if err := unpack(layers, root); err != nil {
 		return err
 	}
