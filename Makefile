@@ -258,6 +258,7 @@ APIDIFF := GOGC=400 $(call progress,still running) $(GO) run golang.org/x/exp/cm
 verify-api: $(BIN)/api-$(LAST_RELEASE) ## Fail if the exported Go API is incompatible with the last release.
 	$(call step,Go API)
 	@changes=$$($(APIDIFF) -incompatible $< koperator.dev/koperator 2> >(grep -v '^Ignoring internal' >&2)); \
+	changes=$$(grep -vxFf test/apidiff-accepted.txt <<< "$$changes" || [ $$? = 1 ]); \
 	[ -z "$$changes" ] || { echo "$$changes"; echo 'These changes break code that imports $(LAST_RELEASE). Add new names instead.'; exit 1; }
 
 $(BIN)/api-%:
