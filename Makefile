@@ -262,7 +262,7 @@ verify-api: $(BIN)/api-$(LAST_RELEASE) ## Fail if the exported Go API is incompa
 	[ -z "$$changes" ] || { echo "$$changes"; echo 'These changes break code that imports $(LAST_RELEASE). Add new names instead.'; exit 1; }
 
 $(BIN)/api-%:
-	@git cat-file -e $* || { echo 'This clone lacks the last release: run `git fetch --unshallow`.'; exit 1; }
+	@git cat-file -e $* 2> /dev/null || { echo 'This clone lacks the last release. Fetching its history.'; git fetch --quiet --unshallow; }
 	@mkdir -p $(@D); old=$$(mktemp -d); trap 'rm -rf "$$old"' EXIT; git archive $* | tar -x -C "$$old"; \
 	cd "$$old"; $(APIDIFF) -w api koperator.dev/koperator; mv api $@
 
