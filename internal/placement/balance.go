@@ -152,7 +152,9 @@ func (t *trade) findRelay() {
 	if t.by != byTraffic || !t.free || !t.underway() {
 		return
 	}
-	isHot := func(it *item) bool { return it.group.isBusy() && t.fraction(it.amount[byTraffic], byTraffic) >= Tolerance/2 }
+	isHot := func(it *item) bool {
+		return it.group.isBusy() && t.fraction(it.amount[byTraffic], byTraffic) >= Tolerance/2
+	}
 	for _, first := range t.from.movable {
 		if !isHot(first) || !t.canMove(first, t.to) {
 			continue

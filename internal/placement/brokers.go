@@ -43,7 +43,9 @@ func (b *brokerPeers) allows(p *partition, i, j int) bool {
 	return !b.mustLeave && to.hasRoom(p)
 }
 
-func (b *brokerPeers) reaches(p *partition, i, j int) bool { return p.keepsRacks(b.active[i], b.active[j]) }
+func (b *brokerPeers) reaches(p *partition, i, j int) bool {
+	return p.keepsRacks(b.active[i], b.active[j])
+}
 
 func (b *brokerPeers) copies(p *partition, i int) bool { return position(p.was, b.active[i]) < 0 }
 

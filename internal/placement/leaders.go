@@ -60,7 +60,9 @@ func (l *leaderPeers) allows(p *partition, _, to int) bool {
 	return position(p.now, l.brokers[to]) >= 0
 }
 
-func (l *leaderPeers) reaches(p *partition, _, to int) bool { return inRack(p.now[1:], l.brokers[to].rack) > 0 }
+func (l *leaderPeers) reaches(p *partition, _, to int) bool {
+	return inRack(p.now[1:], l.brokers[to].rack) > 0
+}
 
 func (*leaderPeers) copies(*partition, int) bool    { return false }
 func (l *leaderPeers) move(p *partition, _, to int) { l.model.promote(p, l.brokers[to]) }

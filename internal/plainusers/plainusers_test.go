@@ -21,8 +21,9 @@ func TestPasswordsStayText(t *testing.T) {
 }
 
 func TestInvalidUsersAreSkipped(t *testing.T) {
+	const padded = " koperator-node"
 	for name, password := range map[string]string{
-		" koperator-node": "hunter2", "koperator-admin": "hunter2", "ANONYMOUS": "hunter2", "payments.billing": "hunter2", "CN=boss": "hunter2",
+		padded: "hunter2", "koperator-admin": "hunter2", "ANONYMOUS": "hunter2", "payments.billing": "hunter2", "CN=boss": "hunter2",
 		"empty": "\n", "nul": "hunter2\x00", "binary": "hunter2\xff",
 	} {
 		got, skipped := JAAS(map[string][]byte{name: []byte(password), "alice": []byte("a")})

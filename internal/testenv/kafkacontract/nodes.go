@@ -58,7 +58,7 @@ func keepsVoters(s suite) {
 		s.Fatalf("got %+v, want a leader that votes, and the brokers as observers", quorum)
 	}
 	otherDirectory := quorum.Observers[0].DirectoryID
-	s.fails(s.AddVoter(ctx, kafka.Voter{ID: quorum.Leader, DirectoryID: otherDirectory, Host: "127.0.0.1", Port: int32(freeport.One(s))}), kerr.DuplicateVoter)
+	s.fails(s.AddVoter(ctx, kafka.Voter{ID: quorum.Leader, DirectoryID: otherDirectory, Host: "127.0.0.1", Port: freeport.One(s)}), kerr.DuplicateVoter)
 	s.fails(s.RemoveVoter(ctx, quorum.Leader, otherDirectory), kerr.VoterNotFound)
 	s.sees(true, func() (any, error) { return s.ReachesController(ctx, s.Brokers[0]) })
 }
