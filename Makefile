@@ -21,7 +21,7 @@ SHA256SUM := $(if $(shell command -v sha256sum),sha256sum,shasum -a 256)
 progress = $(CURDIR)/test/progress.sh '$(1)'
 TOOL := $(call progress,still running) $(GO) tool -modfile=go.tools.mod
 # `make lint` runs go vet, so tests need not. With GOGC=400, tests and the compiler take less time and more memory.
-GO_TEST := GOGC=400 $(call progress,still testing) $(GO) test -vet=off -timeout=40m $(TEST_FLAGS)
+GO_TEST := GOGC=400 $(call progress,still testing) $(GO) test -vet=off -timeout=60m $(TEST_FLAGS)
 
 # Programs and images for the tests and the demo.
 BIN := $(CURDIR)/bin

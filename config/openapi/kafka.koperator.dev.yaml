@@ -66,6 +66,16 @@ definitions:
             x-kubernetes-patch-strategy: merge
           cruiseControl:
             properties:
+              automation:
+                properties:
+                  rebalance:
+                    properties:
+                      onGoalViolation:
+                        properties:
+                          additionalGoals:
+                            items: null
+                            type: array
+                            x-kubernetes-patch-strategy: merge
               goals:
                 items: null
                 type: array
@@ -195,6 +205,16 @@ definitions:
             x-kubernetes-patch-strategy: merge
           podTemplate:
             $ref: '#/definitions/io.k8s.api.core.v1.PodTemplateSpec'
+          rebalancing:
+            properties:
+              rebalance:
+                properties:
+                  onGoalViolation:
+                    properties:
+                      additionalGoals:
+                        items: null
+                        type: array
+                        x-kubernetes-patch-strategy: merge
           resources:
             properties:
               claims:
