@@ -143,3 +143,21 @@ func TestBuiltInEngineReplacesCruiseControl(t *testing.T) {
 	}
 	w.requireCondition(v1beta1.ConditionDataPlaced, metav1.ConditionTrue, reasonPlaced, "")
 }
+
+func TestEvacuationEndsSoonAfterTheBrokerReturns(t *testing.T) {
+	w := newWorld(t)
+	w.startedBuiltIn(v1beta1.Automation{FixOfflineReplicas: &v1beta1.FixOfflineReplicasAutomation{After: &metav1.Duration{Duration: time.Minute}}})
+	w.kafka.Crash(101)
+	for range 4 {
+		w.Clock.Step(time.Minute)
+		w.pass()
+	}
+	w.setPhase(w.requireOperation(v1beta1.FixOfflineReplicas), v1beta1.OperationExecuting)
+	wait := w.pass().RequeueAfter
+	w.kafka.Start(101)
+	w.Clock.Step(wait)
+	w.pass()
+	if why := w.requireOperation(v1beta1.FixOfflineReplicas).Annotations[v1beta1.AnnotationWithdrawn]; why == "" || wait > 15*time.Second {
+		t.Errorf("after %s, the reason for the withdrawal is %q", wait, why)
+	}
+}

@@ -152,4 +152,4 @@ spec:
       rebalance:
         schedule: '0 3 * * 6'
         timeZone: Europe/Budapest
-        onGoalViolation: {windows: [{schedule: '0 1 * * *', duration: 4h, timeZone: Europe/Budapest}], cooldown: 12h}
+        onGoalViolation: {windows: [{schedule: '0 1 * * *', duration: 4h, timeZone: Europe/Budapest}], cooldown: 12h, additionalGoals: [TopicDistribution]}
