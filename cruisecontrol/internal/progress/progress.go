@@ -62,6 +62,18 @@ func (r Reading) IsDue(now time.Time, brokers int) bool {
 	return now.Sub(r.at).Abs() >= pause
 }
 
+// LargestBacklog returns the most bytes that any one broker has yet to fetch from others.
+func (r Reading) LargestBacklog() (largest int64) {
+	backlogs := map[int32]int64{}
+	for name, h := range r.copies {
+		if !h.isBetweenVolumes {
+			backlogs[name.Broker] += max(h.size-h.copied, 0)
+			largest = max(largest, backlogs[name.Broker])
+		}
+	}
+	return largest
+}
+
 // Next returns the reading after another sample.
 func (r Reading) Next(now time.Time, moves []rebalancer.Move, cluster *kafka.Cluster, logDirs map[int32][]kafka.LogDir) Reading {
 	next := Reading{GainedAt: r.GainedAt, IsBusy: r.IsBusy, at: now, copies: map[Replica]history{}}

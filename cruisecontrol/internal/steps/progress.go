@@ -73,7 +73,11 @@ func NoteProgress(s *decision.State, before *v1beta1.OperationProgress, isMeasur
 	}
 	p.ETASeconds = nil
 	if p.Rate > 0 && s.Copies.Stalled == nil && p.DataTotal >= p.DataMoved {
-		p.ETASeconds = new((p.DataTotal - p.DataMoved) / p.Rate)
+		eta := (p.DataTotal - p.DataMoved) / p.Rate
+		if isMeasured && s.Rate() > 0 { // the throttle applies to each broker, so the total rate drops as the others finish
+			eta = max(eta, s.Copies.LargestBacklog()/s.Rate())
+		}
+		p.ETASeconds = &eta
 	}
 }
 

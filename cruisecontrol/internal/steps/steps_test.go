@@ -5,9 +5,12 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/internal/decision"
 	"koperator.dev/koperator/cruisecontrol/internal/throttle"
+	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/kafka"
 )
 
@@ -57,6 +60,22 @@ func TestLowerReplicationFactorWaitsForTheISR(t *testing.T) {
 		if d := AwaitBrokers(f, Hints{}); (d != nil) != waits {
 			t.Errorf("replication factor %d: got %+v", factor, d)
 		}
+	}
+}
+
+func TestETAAllowsForTheBusiestReceiver(t *testing.T) {
+	op := &v1beta1.CruiseControlOperation{}
+	op.Spec.ReplicationThrottle = new(resource.MustParse("1Mi"))
+	s := &decision.State{Facts: &decision.Facts{Now: time.Unix(1000, 0), Operation: op}, Status: &op.Status}
+	moves := []rebalancer.Move{
+		{TopicPartition: kafka.TopicPartition{Topic: "t"}, New: []int32{2}, Bytes: 90 * Megabyte},
+		{TopicPartition: kafka.TopicPartition{Topic: "t", Partition: 1}, New: []int32{3}, Bytes: 10 * Megabyte},
+	}
+	s.Copies = s.Copies.Next(s.Now, moves, &kafka.Cluster{Partitions: []kafka.Partition{{Topic: "t"}, {Topic: "t", Partition: 1}}}, nil)
+	p := EnterStage(s, "InterBroker")
+	p.DataMoved, p.DataTotal, s.Copies.Rate = 20*Megabyte, 120*Megabyte, 2*Megabyte
+	if NoteProgress(s, p, true); *p.ETASeconds != 90 {
+		t.Errorf("the ETA is %d s, but broker 2 needs 90", *p.ETASeconds)
 	}
 }
 
