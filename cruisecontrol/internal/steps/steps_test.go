@@ -10,7 +10,6 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/internal/decision"
 	"koperator.dev/koperator/cruisecontrol/internal/throttle"
-	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/kafka"
 )
 
@@ -67,7 +66,7 @@ func TestETAAllowsForTheBusiestReceiver(t *testing.T) {
 	op := &v1beta1.CruiseControlOperation{}
 	op.Spec.ReplicationThrottle = new(resource.MustParse("1Mi"))
 	s := &decision.State{Facts: &decision.Facts{Now: time.Unix(1000, 0), Operation: op}, Status: &op.Status}
-	moves := []rebalancer.Move{
+	moves := []decision.Move{
 		{TopicPartition: kafka.TopicPartition{Topic: "t"}, New: []int32{2}, Bytes: 90 * Megabyte},
 		{TopicPartition: kafka.TopicPartition{Topic: "t", Partition: 1}, New: []int32{3}, Bytes: 10 * Megabyte},
 	}
