@@ -42,7 +42,7 @@ See docs/adoption.md.`,
 	f := command.Flags()
 	f.StringVar(&a.From, "from", "", "What runs the cluster: strimzi, bitnami or banzaicloud. Detected by default")
 	f.StringVar(&a.NewName, "name", "", "Name of the new KafkaCluster. Defaults to NAME")
-	f.StringVar(&a.Version, "kafka-version", "", "Kafka version to run. Defaults to the running version, if Koperator is tested with it")
+	f.StringVar(&a.Version, "kafka-version", "", "Kafka version to run. Defaults to the running version, if that is 4.2 or later")
 	f.StringVar(&a.Image, "image", "", "Kafka image, with the layout of apache/kafka")
 	f.StringVar(&a.patchFile, "patch", "", "File with a JSON merge patch, in YAML, for the new KafkaCluster")
 	f.DurationVar(&a.Timeout, "timeout", 15*time.Minute, "How long to wait for each step")
