@@ -65,14 +65,14 @@ func validate(t *testing.T, envoy string, bootstrap any) {
 	}
 }
 
-func writeJSON(t *testing.T, file string, value any) {
+func writeJSON(t testing.TB, file string, value any) {
 	t.Helper()
 	if err := os.WriteFile(file, mustJSON(t, value), 0o600); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func withoutType(t *testing.T, text []byte) json.RawMessage {
+func withoutType(t testing.TB, text []byte) json.RawMessage {
 	t.Helper()
 	fields := map[string]json.RawMessage{}
 	if err := json.Unmarshal(text, &fields); err != nil {
@@ -82,7 +82,7 @@ func withoutType(t *testing.T, text []byte) json.RawMessage {
 	return mustJSON(t, fields)
 }
 
-func mustJSON(t *testing.T, value any) []byte {
+func mustJSON(t testing.TB, value any) []byte {
 	t.Helper()
 	text, err := json.Marshal(value)
 	if err != nil {

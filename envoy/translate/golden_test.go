@@ -108,7 +108,7 @@ func toYAML(t *testing.T, resources *Resources, of Type) string {
 	return string(text)
 }
 
-func toJSON(t *testing.T, resource *Resource) []byte {
+func toJSON(t testing.TB, resource *Resource) []byte {
 	t.Helper()
 	text, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(&anypb.Any{TypeUrl: resource.Type.URL(), Value: resource.Bytes})
 	if err != nil {

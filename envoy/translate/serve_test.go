@@ -125,7 +125,7 @@ func TestEnvoyRoutesByPort(t *testing.T) {
 func TestEnvoyLogsAccess(t *testing.T) {
 	fleet := byPort(t)
 	fleet.Listeners[0].AccessLog = true
-	log := run(t, fleet)
+	_, log := run(t, fleet)
 	expect(t, ask(fleet.Listeners[0].Brokers[1].Port, ""), "1")
 	line := map[string]any{}
 	if err := json.NewDecoder(log).Decode(&line); err != nil {
@@ -138,7 +138,7 @@ func TestEnvoyLogsAccess(t *testing.T) {
 }
 
 // byPort has a broker of its own at the end of each port.
-func byPort(t *testing.T) ir.Config {
+func byPort(t testing.TB) ir.Config {
 	t.Helper()
 	fleet := threeBrokers("ports")
 	listener := &fleet.Listeners[0]
@@ -151,8 +151,8 @@ func byPort(t *testing.T) ir.Config {
 	return fleet
 }
 
-// run starts Envoy with the resources of a fleet, waits until it is ready, and returns its standard output.
-func run(t *testing.T, fleet ir.Config) io.Reader {
+// run starts Envoy with the resources of a fleet, waits until it is ready, and returns its process and standard output.
+func run(t testing.TB, fleet ir.Config) (*exec.Cmd, io.Reader) {
 	t.Helper()
 	admin := filepath.Join(t.TempDir(), "admin.sock")
 	config := filepath.Join(t.TempDir(), "bootstrap.json")
@@ -174,7 +174,7 @@ func run(t *testing.T, fleet ir.Config) io.Reader {
 	if err := awaitReady(t.Context(), admin); err != nil {
 		t.Fatalf("%v\n%s", err, messages.String())
 	}
-	return log
+	return cmd, log
 }
 
 func awaitReady(ctx context.Context, admin string) error {
@@ -204,7 +204,7 @@ func awaitReady(ctx context.Context, admin string) error {
 }
 
 // static has the endpoints in the clusters themselves.
-func static(t *testing.T, resources *Resources) map[string]any {
+func static(t testing.TB, resources *Resources) map[string]any {
 	t.Helper()
 	var listeners, clusters []json.RawMessage
 	for name, resource := range resources.Of(TypeCluster) {
@@ -225,7 +225,7 @@ func static(t *testing.T, resources *Resources) map[string]any {
 	return map[string]any{"listeners": listeners, "clusters": clusters}
 }
 
-func endpointOf(t *testing.T, listener net.Listener) *ir.Endpoint {
+func endpointOf(t testing.TB, listener net.Listener) *ir.Endpoint {
 	t.Helper()
 	address, err := netip.ParseAddrPort(listener.Addr().String())
 	if err != nil {
@@ -235,7 +235,17 @@ func endpointOf(t *testing.T, listener net.Listener) *ir.Endpoint {
 }
 
 // broker answers each line with its name, and nothing more.
-func broker(t *testing.T, name string) *ir.Endpoint {
+func broker(t testing.TB, name string) *ir.Endpoint {
+	t.Helper()
+	return accept(t, func(connection net.Conn) {
+		for lines := bufio.NewScanner(connection); lines.Scan(); {
+			_, _ = io.WriteString(connection, name)
+		}
+	})
+}
+
+// accept serves each connection to a new port until the test ends.
+func accept(t testing.TB, serve func(net.Conn)) *ir.Endpoint {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -250,9 +260,7 @@ func broker(t *testing.T, name string) *ir.Endpoint {
 			}
 			go func() {
 				defer connection.Close()
-				for lines := bufio.NewScanner(connection); lines.Scan(); {
-					_, _ = io.WriteString(connection, name)
-				}
+				serve(connection)
 			}()
 		}
 	}()
@@ -266,7 +274,7 @@ func tlsBroker(t *testing.T, name string) *ir.Endpoint {
 	return endpointOf(t, server.Listener)
 }
 
-func dial(t *testing.T, port int32) net.Conn {
+func dial(t testing.TB, port int32) net.Conn {
 	t.Helper()
 	connection, err := net.DialTimeout("tcp", loopback(port), ackTimeout)
 	if err != nil {

@@ -108,7 +108,7 @@ func TestOf(t *testing.T) {
 	}
 }
 
-func serviceOf(t *testing.T, resources *Resources, cluster string) string {
+func serviceOf(t testing.TB, resources *Resources, cluster string) string {
 	t.Helper()
 	resource := resources.Of(TypeCluster)[cluster]
 	if resource == nil {
