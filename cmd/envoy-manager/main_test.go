@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -62,6 +63,9 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("each process needs its own loopback address, which only Linux provides by default")
+	}
 	env, config, err := testenv.Start(testenv.CRDs())
 	if err != nil {
 		t.Fatal(err)

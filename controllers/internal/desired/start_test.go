@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -21,6 +22,9 @@ type shell struct{ program, path string }
 
 // withEachShell runs a test with this machine's tools, and with those of busybox.
 func withEachShell(t *testing.T, test func(*testing.T, shell)) {
+	if runtime.GOOS != "linux" {
+		t.Skip("the scripts need the stat command of a Linux image")
+	}
 	t.Run("host", func(t *testing.T) { test(t, shell{"/bin/sh", os.Getenv("PATH")}) })
 	t.Run("busybox", func(t *testing.T) {
 		tools := busybox.Tools(t)
