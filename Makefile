@@ -18,7 +18,7 @@ DOCTOR := $(CURDIR)/test/doctor.sh
 SUDO := $(if $(filter 0,$(shell id -u)),,sudo)
 SHA256SUM := $(if $(shell command -v sha256sum),sha256sum,shasum -a 256)
 # Goes before a command that can be silent for long. $(1) says what it does.
-progress = $(CURDIR)/test/progress.sh '$(1)'
+progress = $(CURDIR)/test/progress.sh "$(1)"
 TOOL := $(call progress,still running) $(GO) tool -modfile=go.tools.mod
 # `make lint` runs go vet, so tests need not. With GOGC=400, tests and the compiler take less time and more memory.
 GO_TEST := GOGC=400 $(call progress,still testing) $(GO) test -vet=off -timeout=60m $(TEST_FLAGS)
@@ -72,7 +72,8 @@ ASSETS = $${KUBEBUILDER_ASSETS:-$$($(FETCH) kubernetes)}
 WITH_ASSETS = assets=$(ASSETS); envoy=$${ENVOY_BIN:-$$($(FETCH) envoy)}; export KUBEBUILDER_ASSETS=$$assets ENVOY_BIN=$$envoy
 KUBECTL ?= kubectl
 # Adds a kubectl for those who have none.
-WITH_KUBECTL = command -v kubectl > /dev/null || { assets=$(ASSETS); export PATH="$$PATH:$$assets"; }
+WITH_KUBECTL = command -v kubectl > /dev/null || { assets=$(ASSETS); export PATH="$$PATH:$$assets"; \
+  echo "kubectl is not installed. To use the downloaded one: export PATH=\"\$$PATH:$$assets\"" >&2; }
 # Limits a recipe to the Kubernetes cluster of CONTEXT.
 WITH_CONTEXT = $(WITH_KUBECTL); config=$$(mktemp); trap 'rm -f "$$config"' EXIT; \
   $(KUBECTL) config view --raw --flatten --minify --context='$(CONTEXT)' > "$$config"; export KUBECONFIG="$$config"
@@ -106,13 +107,13 @@ doctor: ## Say what this machine can run, what is missing, and how to get it.
 
 .PHONY: demo
 demo: ## Start Kubernetes and Kafka, send records, and scale. DEMO_ON=kind or local chooses where; CONTEXT=name REGISTRY=host/team uses your own.
-	@$(CHECK_DEMO_ON)place=$(or $(DEMO_ON),$$($(DOCTOR) demo)); \
+	@$(CHECK_DEMO_ON)place=$(or $(firstword $(DEMO_ON)),$$($(DOCTOR) demo)); \
 	trap 'echo "The demo did not finish. To remove what it has started, run: $(strip make demo-down $(DEMO_ARGUMENTS))"' EXIT; \
 	$(MAKE) --no-print-directory demo-on-$$place; trap - EXIT
 
 .PHONY: demo-down
 demo-down: ## Remove everything that the demo created. CONTEXT=name removes it from your own Kubernetes.
-	@$(CHECK_DEMO_ON)$(if $(DEMO_ON),$(MAKE) --no-print-directory demo-off-$(DEMO_ON),echo 'No demo is running.')
+	@$(CHECK_DEMO_ON)$(if $(DEMO_ON),$(MAKE) --no-print-directory $(DEMO_ON:%=demo-off-%),echo 'No demo is running.')
 
 ##@ Change it
 

@@ -33,7 +33,9 @@ engine() {
     has $name || continue
     # An engine that is still starting does not answer, and macOS has no timeout command.
     read -r -t $engine_timeout status < <(exec 2> /dev/null; $name version > /dev/null; echo $?) || continue
-    [ "$status" = 0 ] && echo $name && return
+    [ "$status" = 0 ] || continue
+    # Podman can be installed as docker, but kind must know which of them it drives.
+    if [ $name = podman ] || [[ $(docker -v 2> /dev/null) = Docker* ]]; then echo $name; return; fi
   done
   return 1
 }

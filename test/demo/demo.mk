@@ -3,11 +3,12 @@
 KIND_VERSION := v0.33.0
 KIND ?= $(GO) run sigs.k8s.io/kind@$(KIND_VERSION)
 KIND_CONFIG = $(BIN)/kind-$(CLUSTER_NAME).kubeconfig
-# The demo leaves the user's own kubeconfig alone.
+# The demo leaves the user's own kubeconfig alone, and a kind cluster that they have named after the project.
 WITH_KIND = engine=$$($(DOCTOR) engine) || $(DOCTOR) check kind; \
-  export KIND_EXPERIMENTAL_PROVIDER=$$engine KIND_CLUSTER_NAME=$(CLUSTER_NAME) KUBECONFIG=$(KIND_CONFIG)
-# Where the demo already is, if anywhere.
-DEMO_ON ?= $(if $(CONTEXT),context,$(if $(wildcard $(KIND_CONFIG)),kind,$(if $(wildcard /var/lib/koperator/clusters/$(CLUSTER_NAME)),local)))
+  export KIND_EXPERIMENTAL_PROVIDER=$$engine KIND_CLUSTER_NAME=$(CLUSTER_NAME)-demo KUBECONFIG=$(KIND_CONFIG)
+LOCAL_DIR = /var/lib/koperator/clusters/$(CLUSTER_NAME)
+# Where the demo already is. After trouble with one Kubernetes, it can be on both.
+DEMO_ON ?= $(if $(CONTEXT),context,$(strip $(if $(wildcard $(LOCAL_DIR)),local) $(if $(wildcard $(KIND_CONFIG)),kind)))
 CHECK_DEMO_ON = $(if $(filter-out local kind $(if $(CONTEXT),context),$(DEMO_ON)),$(error DEMO_ON must be local or kind))
 # What a later `make demo` or `make demo-down` has to repeat.
 DEMO_ARGUMENTS = $(strip $(CONTEXT:%=CONTEXT=%) $(REGISTRY:%=REGISTRY=%) $(filter-out %=koperator,CLUSTER_NAME=$(CLUSTER_NAME)))
@@ -34,6 +35,8 @@ demo-on-kind:
 	@echo 'The demo runs on kind, which needs 8 GiB of memory and installs nothing. On Linux, DEMO_ON=local shows more.'
 	@$(foreach program,$(PROGRAMS),GOOS=linux $(call build_program,linux/$(program),./cmd/$(program));)
 	@$(MAKE) --no-print-directory demo-program
+	@# kind writes the kubeconfig last, but `make demo-down` must also find a cluster whose creation was interrupted.
+	@umask 077; : >> $(KIND_CONFIG)
 	@$(WITH_KUBECTL); $(WITH_KIND); \
 	$(KIND) export kubeconfig 2> /dev/null || $(KIND) create cluster --config test/demo/kind.yaml --wait 5m; \
 	for program in $(PROGRAMS); do \

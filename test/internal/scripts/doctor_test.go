@@ -30,3 +30,11 @@ func TestDoctorInstallsOnlyWhatIsMissing(t *testing.T) {
 	m.mock("apt-get", `echo "$@" >&2; cp ~/bin/git ~/bin/nft`)
 	m.expect("test/doctor.sh install cluster", "installing with sudo apt-get: nftables", "install nftables exit 0")
 }
+
+func TestDoctorRecognizesPodmanNamedDocker(t *testing.T) {
+	m := newMachine(t)
+	m.mock("docker podman", "echo podman version 5.4.2")
+	m.expect("test/doctor.sh engine", "podman exit 0")
+	m.mock("docker", "echo Docker version 28.2.2")
+	m.expect("test/doctor.sh engine", "docker exit 0")
+}

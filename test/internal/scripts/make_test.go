@@ -36,10 +36,41 @@ func TestDemoOnKind(t *testing.T) {
 	m.mock("kind", `[ $1 != export ] && echo $KIND_EXPERIMENTAL_PROVIDER $KIND_CLUSTER_NAME "$@" && : > $KUBECONFIG`)
 	m.mock("demo-program", `echo $1 $ENVOY_MANAGER_IMAGE $KAFKA_IMAGE`)
 	const settings = " BIN=$HOME/bin KIND=kind FETCH=echo"
-	m.expect("make demo"+settings, "podman mock create cluster", "load image-archive image envoy-manager 0123456789ab",
+	m.expect("make demo"+settings, "podman mock-demo create cluster", "load image-archive image envoy-manager 0123456789ab",
 		"up localhost/envoy-manager:0123456789ab docker.io/apache/kafka:4", "exit 0")
-	m.expect("make demo-down"+settings, "podman mock delete cluster exit 0")
+	m.expect("make demo-down"+settings, "podman mock-demo delete cluster exit 0")
 	m.expect("make demo-down"+settings, "No demo is running. exit 0")
+}
+
+func TestInterruptedKindIsRemoved(t *testing.T) {
+	m := newMachine(t)
+	m.mock("podman", "")
+	m.mock("kind", `[ $1 = delete ] && echo "$@"`)
+	m.expect("make demo BIN=$HOME KIND=kind", "run: make demo-down", "exit 2")
+	m.expect("make demo-down BIN=$HOME KIND=kind", "delete cluster exit 0")
+}
+
+func TestDemoDownRemovesBothClusters(t *testing.T) {
+	m := newMachine(t)
+	m.write("kind-mock.kubeconfig", "")
+	const down = "make demo-down BIN=$HOME LOCAL_DIR=$HOME MAKE=echo"
+	m.expect(down, "demo-off-local demo-off-kind exit 0")
+	m.expect(down+" DEMO_ON=kind", "directory demo-off-kind exit 0")
+	m.expect(down+" CONTEXT=mine", "directory demo-off-context exit 0")
+}
+
+func TestFetchedKubectlIsNamed(t *testing.T) {
+	m := newMachine(t)
+	m.remove("kubectl")
+	m.mock("podman kind sha256sum demo-program", "")
+	m.expect("make demo BIN=$HOME/bin KIND=kind KUBEBUILDER_ASSETS=/assets", `export PATH="$PATH:/assets"`, "exit 0")
+}
+
+func TestSlowCommandReportsProgress(t *testing.T) {
+	m := newMachine(t)
+	m.mock("slow", `for i in 1 2 3 4 5 6 7 8 9; do [ -s ~/log ] || sleep 1; done`)
+	m.write("bash-3.2", `read() { builtin read "$@" || return 1; }`)
+	m.expect("BASH_ENV=~/bash-3.2 PROGRESS_SECONDS=1 test/progress.sh waiting slow 2> ~/log; cat ~/log", "waiting: 0:")
 }
 
 func TestMakeTestNamesWhatItLeavesOut(t *testing.T) {
