@@ -133,7 +133,7 @@ func (a *application) saw(line []byte) {
 		if _, err := fmt.Sscan(event.Value, &number); err != nil || event.Exception != "" {
 			failure = fmt.Errorf("%s: %s %w", event.Exception, event.Message, err)
 		}
-		a.traffic.acknowledged(number, event.Partition, time.Now(), failure)
+		a.traffic.acknowledged(number, position{partition: event.Partition}, time.Now(), failure)
 	case "record_data":
 		a.reader.see(event.Value)
 	}

@@ -96,10 +96,10 @@ func (cu *customers) endHot(t *testing.T, s *stream) {
 		t.Errorf("writes to %s failed: %s", s.topic, shorten(err.Error()))
 	}
 	waitFor(t, time.Minute, "the consumer group of "+s.topic+" to have read everything", func(context.Context) (string, bool) {
-		lost := s.reader.missing(s.traffic) - s.reader.countExpired()
+		lost := s.reader.missing(s.traffic) - s.reader.countExpired(s.traffic)
 		return fmt.Sprintf("%d acknowledged records are LOST", lost), lost == 0
 	})
-	t.Logf("%s: %d records acknowledged, of which %d expired unread; the slowest took %s", s.topic, s.count(), s.reader.countExpired(), seconds(s.takeWorst()))
+	t.Logf("%s: %d records acknowledged, of which %d expired unread; the slowest took %s", s.topic, s.count(), s.reader.countExpired(s.traffic), seconds(s.takeWorst()))
 }
 
 // waitWritable is waitFor, but ends the test as soon as a write fails, a partition is below its minimum ISR, or an in-sync replica is held back.

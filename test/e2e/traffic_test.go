@@ -30,12 +30,18 @@ type traffic struct {
 	done    chan struct{}
 
 	mu     sync.Mutex
-	acked  map[int]bool
+	acked  map[int]position
 	failed error
 	// worst is the longest time that one record waited for its acknowledgement, worstAt when it was sent, and worstOn its partition.
 	worst   time.Duration
 	worstAt time.Time
 	worstOn int32
+}
+
+// position is where Kafka stored a record.
+type position struct {
+	partition int32
+	offset    int64
 }
 
 const betweenRecords = 10 * time.Millisecond
@@ -62,7 +68,7 @@ func producing(topic string) []kgo.Opt {
 }
 
 func newTraffic(t *testing.T, topic string) *traffic {
-	tr := &traffic{topic: topic, done: make(chan struct{}), acked: map[int]bool{}}
+	tr := &traffic{topic: topic, done: make(chan struct{}), acked: map[int]position{}}
 	tr.stopped, tr.stop = context.WithCancel(context.Background())
 	t.Cleanup(tr.stop)
 	return tr
@@ -105,7 +111,7 @@ func (tr *traffic) produce(cl *kgo.Client, pace time.Duration) {
 		sent := time.Now()
 		// Not with tr.stopped: what has been sent is waited for.
 		cl.Produce(context.Background(), kgo.KeySliceRecord(tr.padding, []byte(strconv.Itoa(number))), func(r *kgo.Record, err error) {
-			tr.acknowledged(number, r.Partition, sent, err)
+			tr.acknowledged(number, position{r.Partition, r.Offset}, sent, err)
 		})
 		select {
 		case <-tr.stopped.Done():
@@ -127,19 +133,19 @@ func (tr *traffic) failure() error {
 	return tr.failed
 }
 
-func (tr *traffic) acknowledged(number int, partition int32, sent time.Time, err error) {
+func (tr *traffic) acknowledged(number int, at position, sent time.Time, err error) {
 	if waited := time.Since(sent); err == nil && tr.deliveryTimeout > 0 && waited > tr.deliveryTimeout {
 		err = fmt.Errorf("acknowledged only after %s", seconds(waited))
 	}
 	if err != nil {
-		tr.fail(fmt.Errorf("record %d, sent to partition %d at %s: %w", number, partition, sent.Format(time.TimeOnly), err))
+		tr.fail(fmt.Errorf("record %d, sent to partition %d at %s: %w", number, at.partition, sent.Format(time.TimeOnly), err))
 		return
 	}
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
-	tr.acked[number] = true
+	tr.acked[number] = at
 	if waited := time.Since(sent); waited > tr.worst {
-		tr.worst, tr.worstAt, tr.worstOn = waited, sent, partition
+		tr.worst, tr.worstAt, tr.worstOn = waited, sent, at.partition
 	}
 }
 
@@ -279,15 +285,15 @@ func (l *ledger) verify(t *testing.T, c *testCluster) {
 type reader struct {
 	mu    sync.Mutex
 	found map[int]bool
-	// next is the offset that each partition should deliver next. expired counts the records that retention deleted first.
+	// next is the offset that each partition should deliver next. expired are those that retention deleted first.
 	next    map[int32]int64
-	expired int
+	expired map[position]bool
 	// failed is the first error that the client did not get over by itself.
 	failed error
 }
 
 func readAlong(ctx context.Context, cl *kgo.Client) *reader {
-	r := &reader{found: map[int]bool{}, next: map[int32]int64{}}
+	r := &reader{found: map[int]bool{}, next: map[int32]int64{}, expired: map[position]bool{}}
 	go func() {
 		for ctx.Err() == nil {
 			fetches := cl.PollFetches(ctx)
@@ -304,16 +310,25 @@ func (r *reader) consume(record *kgo.Record) {
 	r.see(string(record.Value))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if gap := record.Offset - r.next[record.Partition]; gap >= 0 {
-		r.expired += int(gap)
-		r.next[record.Partition] = record.Offset + 1
+	for offset := r.next[record.Partition]; offset < record.Offset; offset++ {
+		r.expired[position{record.Partition, offset}] = true
 	}
+	r.next[record.Partition] = max(r.next[record.Partition], record.Offset+1)
 }
 
-func (r *reader) countExpired() int {
+// countExpired counts the unread records whose offsets were skipped. Two at one offset count once, because the first was lost.
+func (r *reader) countExpired(tr *traffic) int {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.expired
+	expired := map[position]bool{}
+	for number, at := range tr.acked {
+		if !r.found[number] && r.expired[at] {
+			expired[at] = true
+		}
+	}
+	return len(expired)
 }
 
 func (r *reader) see(value string) {
