@@ -39,7 +39,7 @@ const (
 	noResources      = "the old defaults for CPU and memory no longer apply: set resources"
 )
 
-// recentKafka matches 4.2, the oldest release that Koperator is tested with, and later ones.
+// recentKafka matches 4.2, the oldest release that Koperator accepts without a warning, and later ones.
 var recentKafka = regexp.MustCompile(`^4\.([2-9]|\d\d)\.\d+`)
 
 func versionOf(f *field) string {
