@@ -80,6 +80,7 @@ type Topic struct {
 type Partition struct {
 	Number        int32
 	Leader        int32 // -1 without one
+	LeaderEpoch   int32
 	Replicas, ISR []int32
 	// Directories hold the replicas, in their order. None: not known.
 	Directories []UUID

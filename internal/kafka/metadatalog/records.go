@@ -180,8 +180,7 @@ func (i *Image) setPartition(r *kbin.Reader, version uint32) error {
 	}
 	var rare Rare
 	p.Replicas, p.ISR, rare.Removing, rare.Adding = int32s(r), int32s(r), int32s(r), int32s(r)
-	p.Leader = r.Int32()
-	r.Int32() // leader epoch
+	p.Leader, p.LeaderEpoch = r.Int32(), r.Int32()
 	r.Int32() // partition epoch
 	if version >= 1 {
 		p.Directories = uuids(r)
@@ -227,6 +226,7 @@ func (p *Partition) change(rare *Rare, tag uint32, field *kbin.Reader) {
 		p.ISR = int32s(field)
 	case 1:
 		p.Leader = field.Int32()
+		p.LeaderEpoch++
 	case 2:
 		p.Replicas = int32s(field)
 	case 3:

@@ -57,12 +57,14 @@ type replica struct {
 	name string
 	partitionID
 	leaderEpoch int32
+	// highWatermark is from Kafka's checkpoint, and so a few seconds old.
+	highWatermark int64
 	// isFuture marks the incomplete copy of a replica that is moving between volumes.
 	isFuture bool
 }
 
 func parseDisk(text string) (disk, error) {
-	d := disk{files: map[string]int64{}}
+	d, watermarks := disk{files: map[string]int64{}}, map[string]int64{}
 	if !strings.HasSuffix(text, "\nend\n") {
 		return d, errors.New("the listing was cut off")
 	}
@@ -82,6 +84,8 @@ func parseDisk(text string) (disk, error) {
 			d.election = int32(number(f[1]))
 		case "active":
 			d.activeBytes += number(f[1])
+		case "watermark":
+			watermarks[f[1]+"-"+f[2]] = number(f[3])
 		case "replica":
 			name := path.Base(f[1])
 			stem, isFuture := strings.CutSuffix(name, "-future")
@@ -89,7 +93,7 @@ func parseDisk(text string) (disk, error) {
 				stem = strings.TrimSuffix(stem, path.Ext(stem))
 			}
 			id := partitionID{parseUUID(f[3]), int32(number(stem[strings.LastIndex(stem, "-")+1:]))}
-			d.replicas = append(d.replicas, replica{name, id, int32(number(f[2])), isFuture})
+			d.replicas = append(d.replicas, replica{name, id, int32(number(f[2])), watermarks[name], isFuture})
 		}
 	}
 	if !strings.HasSuffix(text, "\nempty\nend\n") && (d.clusterID == "" || d.directory == metadatalog.UUID{}) {

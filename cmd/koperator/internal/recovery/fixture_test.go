@@ -129,7 +129,7 @@ func (f *fixture) log(id int32, tail ...[]byte) {
 
 func (f *fixture) replica(id int32, name string, topic metadatalog.UUID) {
 	f.write(id, name+"/partition.metadata", []byte("version: 0\ntopic_id: "+topic.Base64()))
-	f.write(id, name+"/leader-epoch-checkpoint", []byte("0\n1\n3 0\n"))
+	f.write(id, name+"/leader-epoch-checkpoint", []byte("0\n1\n0 0\n"))
 	f.write(id, name+"/00000000000000000000.log", fmt.Append(nil, "records of ", name, " on ", id))
 }
 

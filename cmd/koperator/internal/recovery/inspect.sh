@@ -21,6 +21,9 @@ done
 if [ -f __cluster_metadata-0/quorum-state ]; then
   echo "election $(sed -n 's/.*"leaderEpoch":\([0-9]*\).*/\1/p' __cluster_metadata-0/quorum-state)"
 fi
+if [ -f replication-offset-checkpoint ]; then
+  printf '%s\n' "$(sed 's/^/watermark /' replication-offset-checkpoint)"
+fi
 
 # Retention may have deleted a segment meanwhile.
 measure() {

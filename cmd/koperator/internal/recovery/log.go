@@ -44,9 +44,11 @@ func (p *plan) files(endpointOf endpoint) map[string][]byte {
 	records = append(records, encode.Record(producerIDsRecord, 0, int32(-1), int64(-1), log.NextProducerID+producerIDGap))
 	for _, e := range p.elections {
 		const isr, leader, eligible, lastKnownEligible = 0, 1, 6, 7
-		records = append(records, encode.Record(partitionChangeRecord, 2, e.number, e.topic,
+		change := encode.Record(partitionChangeRecord, 2, e.number, e.topic,
 			encode.Tag{Number: isr, Value: e.isr}, encode.Tag{Number: leader, Value: e.leader},
-			encode.Tag{Number: eligible, Value: []int32{}}, encode.Tag{Number: lastKnownEligible, Value: []int32{}}))
+			encode.Tag{Number: eligible, Value: []int32{}}, encode.Tag{Number: lastKnownEligible, Value: []int32{}})
+		// Each record raises the leader epoch by one. Followers and clients reject a leader whose epoch has gone back.
+		records = append(records, slices.Repeat([][]byte{change}, 1+e.missedEpochs)...)
 	}
 	for batch := range slices.Chunk(records, 1000) {
 		segment = encode.Append(segment, &end, nil, batch...)

@@ -20,18 +20,39 @@ type partitionID struct {
 // It might elect an empty replica, and the others would truncate their logs to match.
 type election struct {
 	partitionID
-	leader int32
-	isr    []int32
+	leader       int32
+	isr          []int32
+	missedEpochs int
 }
 
-// holders are the brokers that have a partition on disk, with the latest leader epoch of each.
-type holders map[int32]int32
+// holders are the brokers that have a partition on disk.
+type holders map[int32]replica
 
 func (h holders) among(ids []int32) []int32 {
 	return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { _, has := h[id]; return !has })
 }
 
-func (p *plan) planElections(serving []int32) {
+// missedEpochs counts the leader epochs that are on disk, but not in the metadata.
+func (h holders) missedEpochs(p metadatalog.Partition) (missed int) {
+	for _, r := range h {
+		missed = max(missed, int(r.leaderEpoch-p.LeaderEpoch))
+	}
+	return missed
+}
+
+// mostAdvanced needs at least one replica. Other things being equal, one that was still being added has probably copied less.
+func (h holders) mostAdvanced(p metadatalog.Partition) int32 {
+	if _, has := h[p.Leader]; has && h.missedEpochs(p) == 0 {
+		return p.Leader
+	}
+	adding := ptr.Deref(p.Rare, metadatalog.Rare{}).Adding
+	return slices.MaxFunc(h.among(p.Replicas), func(a, b int32) int {
+		return cmp.Or(cmp.Compare(h[a].leaderEpoch, h[b].leaderEpoch), cmp.Compare(h[a].highWatermark, h[b].highWatermark),
+			cmp.Compare(slices.Index(adding, b), slices.Index(adding, a)))
+	})
+}
+
+func (p *plan) findHolders() map[partitionID]holders {
 	found := map[partitionID]holders{}
 	for _, n := range p.nodes {
 		for _, v := range n.volumes {
@@ -40,19 +61,40 @@ func (p *plan) planElections(serving []int32) {
 					found[r.partitionID] = holders{}
 				}
 				if !r.isFuture {
-					found[r.partitionID][n.ID] = r.leaderEpoch
+					found[r.partitionID][n.ID] = r
 				}
 			}
 		}
 	}
+	return found
+}
+
+// isOutdated reports whether the metadata has missed an election. It may then have missed a change of any ISR, which leaves no trace on disk.
+func (p *plan) isOutdated(found map[partitionID]holders) bool {
+	for topicID, topic := range p.source.log.Topics {
+		for _, partition := range topic.Partitions {
+			if found[partitionID{topicID, partition.Number}].missedEpochs(partition) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (p *plan) planElections(serving []int32) {
+	found := p.findHolders()
+	isOutdated := p.isOutdated(found)
 	for topicID, topic := range p.source.log.Topics {
 		for _, partition := range topic.Partitions {
 			id := partitionID{topicID, partition.Number}
 			isr, lost := survivingISR(partition, found[id], serving)
-			if slices.Contains(isr, partition.Leader) {
-				p.elections = append(p.elections, election{id, partition.Leader, isr})
+			if isOutdated && lost != lossTotal {
+				isr, lost = []int32{found[id].mostAdvanced(partition)}, cmp.Or(lost, lossOutdated)
+			}
+			if missed := found[id].missedEpochs(partition); slices.Contains(isr, partition.Leader) {
+				p.elections = append(p.elections, election{id, partition.Leader, isr, missed})
 			} else if len(isr) > 0 {
-				p.elections, lost = append(p.elections, election{id, isr[0], isr}), cmp.Or(lost, lossLeader)
+				p.elections, lost = append(p.elections, election{id, isr[0], isr, missed}), cmp.Or(lost, lossLeader)
 			}
 			if len(isr) > 0 && len(found[id].among(partition.Replicas)) < len(partition.Replicas) && p.electsUncleanly(topic.Name) {
 				lost = lossElection
@@ -89,11 +131,7 @@ func survivingISR(p metadatalog.Partition, found holders, serving []int32) (isr 
 	case eligible >= 0:
 		return []int32{left[eligible]}, ""
 	}
-	// Within an epoch, a replica that was still being added has probably copied less.
-	best := slices.MaxFunc(left, func(a, b int32) int {
-		return cmp.Or(cmp.Compare(found[a], found[b]), cmp.Compare(slices.Index(rare.Adding, b), slices.Index(rare.Adding, a)))
-	})
-	return []int32{best}, lossUnclean
+	return []int32{found.mostAdvanced(p)}, lossUnclean
 }
 
 // findStrays applies the rule of Kafka's LogManager: the topic ID is unknown, or the partition is not assigned to the broker.

@@ -60,6 +60,7 @@ const (
 	lossStray      = "Partition directories that the metadata does not assign to their broker. They are set aside, or Kafka would discard them"
 	lossLeader     = "Records that only a lost or stopped leader had. An in-sync replica takes over with everything that it holds"
 	lossUnclean    = "ACKNOWLEDGED RECORDS of partitions that have no in-sync replica left. The survivor keeps what it holds"
+	lossOutdated   = "ACKNOWLEDGED RECORDS that the most advanced replica lacks. The metadata is older than the partitions, so their ISRs are unknown"
 	lossElection   = "ALL RECORDS of partitions with unclean.leader.election.enable, if an empty replica starts first"
 	lossTotal      = "ALL RECORDS of partitions that have no replica left"
 )
@@ -266,7 +267,7 @@ func (p *plan) describe() string {
 
 func describeLosses(title string, losses []loss) string {
 	var lines []string
-	for _, kind := range []string{lossRecent, lossLeader, lossCheckpoint, lossDamaged, lossStray, lossUnclean, lossElection, lossTotal} {
+	for _, kind := range []string{lossRecent, lossLeader, lossCheckpoint, lossDamaged, lossStray, lossOutdated, lossUnclean, lossElection, lossTotal} {
 		var subjects []string
 		for _, l := range losses {
 			if l.kind == kind {
@@ -274,7 +275,7 @@ func describeLosses(title string, losses []loss) string {
 			}
 		}
 		// These can be most of a cluster's partitions, and would bury the rest.
-		if slices.Sort(subjects); kind == lossLeader && len(subjects) > 10 {
+		if slices.Sort(subjects); (kind == lossLeader || kind == lossOutdated) && len(subjects) > 10 {
 			subjects = append(subjects[:10], fmt.Sprintf("and %d more", len(subjects)-10))
 		}
 		if len(subjects) > 0 {

@@ -168,22 +168,65 @@ func TestSurvivingISR(t *testing.T) {
 		found              holders
 		lost               string
 	}{
-		"nothing is lost":          {isr: all, serving: all, found: holders{1: 0, 2: 0, 3: 0}},
-		"all are down":             {isr: all, found: holders{1: 0, 2: 0, 3: 0}},
-		"one is down":              {isr: all, serving: ids{2, 3}, found: holders{1: 0, 2: 0, 3: 0}, want: ids{2, 3}},
-		"two are empty":            {isr: all, serving: all, found: holders{3: 0}, want: ids{3}},
-		"in sync beats serving":    {isr: ids{1, 2}, serving: ids{3}, found: holders{2: 0, 3: 0}, want: ids{2}},
-		"an empty one is eligible": {isr: ids{1}, rare: metadatalog.Rare{Eligible: ids{2}}, found: holders{1: 0, 3: 0}, want: ids{1}},
-		"an eligible one is left":  {isr: ids{1}, rare: metadatalog.Rare{Eligible: ids{3}}, found: holders{2: 0, 3: 0}, want: ids{3}},
-		"only lagging ones":        {isr: ids{1}, found: holders{2: 4, 3: 5}, want: ids{3}, lost: lossUnclean},
-		"one was being added":      {isr: ids{1}, rare: metadatalog.Rare{Adding: ids{2}}, found: holders{2: 5, 3: 5}, want: ids{3}, lost: lossUnclean},
-		"only a stray":             {isr: all, found: holders{4: 0}, lost: lossTotal},
+		"nothing is lost":          {isr: all, serving: all, found: holders{1: {}, 2: {}, 3: {}}},
+		"all are down":             {isr: all, found: holders{1: {}, 2: {}, 3: {}}},
+		"one is down":              {isr: all, serving: ids{2, 3}, found: holders{1: {}, 2: {}, 3: {}}, want: ids{2, 3}},
+		"two are empty":            {isr: all, serving: all, found: holders{3: {}}, want: ids{3}},
+		"in sync beats serving":    {isr: ids{1, 2}, serving: ids{3}, found: holders{2: {}, 3: {}}, want: ids{2}},
+		"an empty one is eligible": {isr: ids{1}, rare: metadatalog.Rare{Eligible: ids{2}}, found: holders{1: {}, 3: {}}, want: ids{1}},
+		"an eligible one is left":  {isr: ids{1}, rare: metadatalog.Rare{Eligible: ids{3}}, found: holders{2: {}, 3: {}}, want: ids{3}},
+		"only lagging ones":        {isr: ids{1}, found: holders{2: {leaderEpoch: 4}, 3: {leaderEpoch: 5}}, want: ids{3}, lost: lossUnclean},
+		"one lags less":            {isr: ids{1}, found: holders{2: {}, 3: {highWatermark: 1}}, want: ids{3}, lost: lossUnclean},
+		"one was being added":      {isr: ids{1}, rare: metadatalog.Rare{Adding: ids{2}}, found: holders{2: {}, 3: {}}, want: ids{3}, lost: lossUnclean},
+		"only a stray":             {isr: all, found: holders{4: {}}, lost: lossTotal},
 	} {
 		isr, lost := survivingISR(metadatalog.Partition{Replicas: all, ISR: tc.isr, Rare: &tc.rare}, tc.found, tc.serving)
 		if !slices.Equal(isr, tc.want) || lost != tc.lost {
 			t.Errorf("%s: ISR %v, loss %q", name, isr, lost)
 		}
 	}
+}
+
+// The metadata has broker 100 leading t-0 in epoch 0, with 101 in sync. Whichever is elected, the other truncates its log to match.
+func TestMetadataBehindPartitions(t *testing.T) {
+	for name, tc := range map[string]struct {
+		epochs, highWatermarks [2]int
+		otherEpoch             int
+		want                   string
+	}{
+		"the leader was replaced":    {epochs: [2]int{0, 3}, want: "leader 101 of [101] in epoch 4"},
+		"it then fell behind":        {epochs: [2]int{3, 3}, highWatermarks: [2]int{9, 10}, want: "leader 101 of [101] in epoch 4"},
+		"another partition's was":    {otherEpoch: 1, highWatermarks: [2]int{9, 10}, want: "leader 100 of [100] in epoch 1"},
+		"the metadata is the latest": {want: "leader 100 of [100 101] in epoch 0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t)
+			f.lose(1, 2)
+			f.log(0, encode.Batch(4, 1, encode.Partition(topicID, 1, 101, 100)))
+			for i, id := range []int32{100, 101} {
+				f.replica(id, "t-1", topicID)
+				f.write(id, "t-0/leader-epoch-checkpoint", fmt.Appendf(nil, "0\n1\n%d 0\n", tc.epochs[i]))
+				f.write(id, "replication-offset-checkpoint", fmt.Appendf(nil, "0\n2\nt 0 %d\nt 1 0\n", tc.highWatermarks[i]))
+			}
+			f.write(100, "t-1/leader-epoch-checkpoint", fmt.Appendf(nil, "0\n1\n%d 0\n", tc.otherEpoch))
+			out, err := f.run()
+			f.must(err)
+			p := f.readLog("orders-1-a", path.Base(firstSegment)).Topics[topicID].Partitions[0]
+			got := fmt.Sprintf("leader %d of %v in epoch %d", p.Leader, p.ISR, p.LeaderEpoch)
+			if got != tc.want || strings.Contains(out, "ACKNOWLEDGED RECORDS") != (len(p.ISR) == 1) {
+				t.Errorf("want %s, got %s:\n%s", tc.want, got, out)
+			}
+		})
+	}
+}
+
+func (f *fixture) readLog(claim string, names ...string) *metadatalog.Copy {
+	log, err := metadatalog.ReadCopy(names, func(name string, to io.Writer) error {
+		_, err := io.WriteString(to, f.files()[claim+"/kafka-logs/__cluster_metadata-0/"+name])
+		return err
+	})
+	f.must(err)
+	return log
 }
 
 // newDisaster loses controller 1 and broker 100 with their PVCs, and controller 2 with its worker node. The newest log is that of
@@ -231,11 +274,7 @@ func (f *fixture) requireRecovered(before map[string]string) {
 		}
 	}
 	for id, claim := range []string{"orders-0-a", "orders-1-a", "orders-2-a-2"} {
-		log, err := metadatalog.ReadCopy([]string{path.Base(snapshotFile), "00000000000000000004.log"}, func(name string, to io.Writer) error {
-			_, err := io.WriteString(to, after[claim+"/kafka-logs/__cluster_metadata-0/"+name])
-			return err
-		})
-		f.must(err)
+		log := f.readLog(claim, path.Base(snapshotFile), "00000000000000000004.log")
 		p, directory := log.Topics[topicID].Partitions[0], log.Voters[int32(id)]
 		got := fmt.Sprintf("epoch %d, %d voters, %d topics, leader %d of %v, producer %d", log.End.Epoch, len(log.Voters), len(log.Topics), p.Leader, p.ISR, log.NextProducerID)
 		if got != "epoch 1002, 3 voters, 2 topics, leader 101 of [101], producer 1002000" {
