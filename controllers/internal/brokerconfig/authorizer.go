@@ -64,6 +64,8 @@ func (p Pass) advanceAuthorizer(ctx context.Context) (inventory.AuthorizerStage,
 		return inventory.AuthorizerAllowsAll, nil
 	case stage.RunsEverywhere() && desired.AllowsAll(p.Resource):
 		return inventory.AuthorizerOpened, nil
+	case stage == inventory.AuthorizerEnforced && p.AuthorizerGuessed && !desired.IgnoresACLs(p.Resource):
+		return p.stageInKafka(ctx)
 	case p.mayEnforce():
 		if isCurrent, err := p.API.IsSpecCurrent(ctx); !isCurrent {
 			return stage, err // this cannot be undone, and the approval may just have been withdrawn
@@ -76,6 +78,18 @@ func (p Pass) advanceAuthorizer(ctx context.Context) (inventory.AuthorizerStage,
 		return inventory.AuthorizerEnforced, nil
 	}
 	return p.Authorizer, nil
+}
+
+// stageInKafka finds allow-all ACLs that have outlived the controllers' annotations, as after a quorum recovery.
+func (p Pass) stageInKafka(ctx context.Context) (inventory.AuthorizerStage, error) {
+	users, err := p.Admin.Users(ctx, everyone)
+	if err != nil {
+		return p.Authorizer, fmt.Errorf("looking for allow-all ACLs: %w", err)
+	}
+	if len(without(AllowAllACLs(), users[everyone].ACLs)) == 0 {
+		return inventory.AuthorizerAllowsAll, nil
+	}
+	return inventory.AuthorizerEnforced, nil
 }
 
 // mayEnforce reports whether the allow-all ACLs are to be deleted now, given that allowAll is unset.

@@ -26,6 +26,8 @@ type Identity struct {
 	StoredMetadataVersion int16
 	Authorizer            AuthorizerStage
 	PreviousQuorum        desired.PreviousQuorum
+	// AuthorizerGuessed means that no PVC of an established cluster records its stage.
+	AuthorizerGuessed bool
 }
 
 func (c *Cluster) readIdentity() {
@@ -45,6 +47,7 @@ func (c *Cluster) readIdentity() {
 		}
 	}
 	c.Authorizer, c.MetadataLost = c.findAuthorizer(), c.Established && !isFromControllers
+	c.AuthorizerGuessed = c.Established && len(c.annotations(v1beta1.AnnotationAuthorizer)) == 0
 	c.PreviousQuorum = c.findPreviousQuorum()
 	if c.InitialControllers == "" {
 		c.InitialControllers = desired.InitialControllers(c.Resource, id)
