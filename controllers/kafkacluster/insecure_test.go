@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/brokerconfig"
 	"koperator.dev/koperator/controllers/internal/certificates"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
@@ -53,16 +54,13 @@ func TestPlainUsers(t *testing.T) {
 			t.Fatalf("got %q, want restarts: %t", c.Message, restarts)
 		}
 	}
-	const both = `user_alice="a" user_bob="b"`
-	expect(both, "", false)
+	expect(`user_alice="a" user_bob="b"`, "", false)
 	if got := w.file("orders-100")["listener.name.internal.sasl.enabled.mechanisms"]; got != "SCRAM-SHA-512,SCRAM-SHA-256,PLAIN" {
 		t.Errorf("got the mechanisms %s", got)
 	}
 	if c := w.condition("orders", v1beta1.ConditionSpecAccepted); strings.Count(c.Message, "PLAIN passwords without TLS") != 1 {
 		t.Errorf("got %q, want one warning", c.Message)
 	}
-	give(map[string]string{"username": "carol", "password": "c"})
-	expect(both, "use each username as a key", false)
 
 	give(map[string]string{"alice": "a", "payments.billing": "c"})
 	expect(`user_alice="a"`, "payments.billing (names of the form", true)
@@ -70,6 +68,10 @@ func TestPlainUsers(t *testing.T) {
 		t.Errorf("restarted %v", order)
 	}
 	expect(`user_alice="a"`, "payments.billing", false)
+	for _, login := range []map[string]string{{"user": "carol", "password": "c"}, {"KAFKA_USERNAME": "carol", "KAFKA_PASSWORD": "c"}} {
+		give(login)
+		expect(`user_alice="a"`, "use each username as a key", false)
+	}
 
 	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-logins", &corev1.Secret{})))
 	give(map[string]string{"alice": "new"})
@@ -113,4 +115,23 @@ func TestAllowAll(t *testing.T) {
 			t.Error("an administrator's ACL was deleted")
 		}
 	})
+}
+
+// A quorum recovery or a restore can bring back Kafka's ACLs without the controllers' annotations.
+func TestAllowAllACLsWithoutTheirAnnotation(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.started()
+	w.kafka.Edit(func(s *kafkafake.State) { w.Must(s.Users.Create(brokerconfig.AllowAllACLs())) })
+	w.strip(v1beta1.AnnotationAuthorizer)
+	for _, remove := range []bool{false, true} {
+		w.edit("orders", func(s *v1beta1.KafkaClusterSpec) {
+			s.Authorization = &v1beta1.Authorization{RemoveTransitionRules: remove}
+		})
+		w.passUntilIdle("orders")
+		c := w.condition("orders", v1beta1.ConditionAuthorizationEnforced)
+		if w.everybodyMayWrite() == remove || (c.Status == metav1.ConditionTrue) != remove {
+			t.Errorf("removeTransitionRules %t: open is %t, with %+v", remove, w.everybodyMayWrite(), c)
+		}
+	}
 }

@@ -3,6 +3,7 @@ package certificates
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,8 +22,10 @@ func (c *copier) readPlainUsers(ctx context.Context, name string) (string, error
 	if err != nil {
 		return "", err
 	}
-	if data[corev1.BasicAuthUsernameKey] != nil && data[corev1.BasicAuthPasswordKey] != nil { // the username would become a password
-		return "", fmt.Errorf("the Secret %s has the keys username and password: use each username as a key, and its password as the value", name)
+	for _, key := range slices.Sorted(maps.Keys(data)) {
+		if strings.HasSuffix(strings.ToLower(key), "password") { // the username beside it would become a password
+			return "", fmt.Errorf("the Secret %s has the key %s: use each username as a key, and its password as the value", name, key)
+		}
 	}
 	jaas, skipped := plainusers.JAAS(data)
 	if len(skipped) > 0 {
