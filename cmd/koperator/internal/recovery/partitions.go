@@ -32,6 +32,14 @@ func (h holders) among(ids []int32) []int32 {
 	return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { _, has := h[id]; return !has })
 }
 
+// caughtUp leaves out the followers with a lower high watermark, because the metadata may have missed their removal from the ISR. One
+// whose checkpoint is merely older rejoins when it starts.
+func (h holders) caughtUp(isr []int32, leader int32) []int32 {
+	return slices.DeleteFunc(slices.Clone(isr), func(id int32) bool {
+		return id != leader && slices.ContainsFunc(isr, func(other int32) bool { return h[other].highWatermark > h[id].highWatermark })
+	})
+}
+
 // missedEpochs counts the leader epochs that are on disk, but not in the metadata.
 func (h holders) missedEpochs(p metadatalog.Partition) (missed int) {
 	for _, r := range h {
@@ -69,7 +77,7 @@ func (p *plan) findHolders() map[partitionID]holders {
 	return found
 }
 
-// isOutdated reports whether the metadata has missed an election. It may then have missed a change of any ISR, which leaves no trace on disk.
+// isOutdated reports whether the metadata has missed an election. It may then have missed a change of any ISR.
 func (p *plan) isOutdated(found map[partitionID]holders) bool {
 	for topicID, topic := range p.source.log.Topics {
 		for _, partition := range topic.Partitions {
@@ -120,6 +128,7 @@ func survivingISR(p metadatalog.Partition, found holders, serving []int32) (isr 
 	if up := slices.DeleteFunc(slices.Clone(isr), func(id int32) bool { return !slices.Contains(serving, id) }); len(up) > 0 {
 		isr = up
 	}
+	isr = found.caughtUp(isr, p.Leader)
 	eligible := slices.IndexFunc(left, func(id int32) bool { return slices.Contains(rare.Eligible, id) })
 	switch {
 	case len(left) == 0:

@@ -194,10 +194,12 @@ func TestMetadataBehindPartitions(t *testing.T) {
 		otherEpoch             int
 		want                   string
 	}{
-		"the leader was replaced":    {epochs: [2]int{0, 3}, want: "leader 101 of [101] in epoch 4"},
-		"it then fell behind":        {epochs: [2]int{3, 3}, highWatermarks: [2]int{9, 10}, want: "leader 101 of [101] in epoch 4"},
-		"another partition's was":    {otherEpoch: 1, highWatermarks: [2]int{9, 10}, want: "leader 100 of [100] in epoch 1"},
-		"the metadata is the latest": {want: "leader 100 of [100 101] in epoch 0"},
+		"the leader was replaced":          {epochs: [2]int{0, 3}, want: "leader 101 of [101] in epoch 4"},
+		"it then fell behind":              {epochs: [2]int{3, 3}, highWatermarks: [2]int{9, 10}, want: "leader 101 of [101] in epoch 4"},
+		"another partition's was":          {otherEpoch: 1, highWatermarks: [2]int{9, 10}, want: "leader 100 of [100] in epoch 1"},
+		"only the ISR has shrunk":          {highWatermarks: [2]int{10, 9}, want: "leader 100 of [100] in epoch 1"},
+		"the leader's checkpoint is older": {highWatermarks: [2]int{9, 10}, want: "leader 100 of [100 101] in epoch 0"},
+		"the metadata is the latest":       {want: "leader 100 of [100 101] in epoch 0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
@@ -213,7 +215,7 @@ func TestMetadataBehindPartitions(t *testing.T) {
 			f.must(err)
 			p := f.readLog("orders-1-a", path.Base(firstSegment)).Topics[topicID].Partitions[0]
 			got := fmt.Sprintf("leader %d of %v in epoch %d", p.Leader, p.ISR, p.LeaderEpoch)
-			if got != tc.want || strings.Contains(out, "ACKNOWLEDGED RECORDS") != (len(p.ISR) == 1) {
+			if got != tc.want || strings.Contains(out, "ACKNOWLEDGED RECORDS") != (tc.epochs[1]+tc.otherEpoch > 0) {
 				t.Errorf("want %s, got %s:\n%s", tc.want, got, out)
 			}
 		})
