@@ -37,6 +37,8 @@ type history struct {
 	writes, recordSize, fanOut ratio
 	// retainedSize stands in for recordSize while retention deletes something between all samples.
 	retainedSize float64
+	// groups is the higher of the last two counts: a group is missing from one sample when its coordinator moves.
+	groups int
 	// age is the time that writes covers.
 	age time.Duration
 	// peaks are those of this cycle and the last.
@@ -49,7 +51,7 @@ func (h *history) add(now reading) {
 		*h = history{leader: h.leader, hasLast: true, last: now}
 		return
 	}
-	h.last = now
+	h.last, h.groups = now, max(last.Groups, now.Groups)
 	elapsed := now.at - last.at
 	decay := math.Exp(-float64(elapsed) / float64(window))
 	// The average begins with the first write, so that a new topic has its rate at once.
@@ -94,7 +96,7 @@ func (h *history) written(last, now reading, decay float64) (bytes float64, isKn
 // average counts each group as at most one reader, because catching up is no lasting load.
 func (h *history) average() Rate {
 	write := h.writes.value()
-	return Rate{Write: int64(write), Read: int64(write * min(h.fanOut.value(), float64(h.last.Groups)))}
+	return Rate{Write: int64(write), Read: int64(write * min(h.fanOut.value(), float64(h.groups)))}
 }
 
 func (h *history) rate() Rate { return higher(h.average(), higher(h.peaks[0], h.peaks[1])) }

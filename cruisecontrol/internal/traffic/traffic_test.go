@@ -59,6 +59,7 @@ func TestRates(t *testing.T) {
 		"a leader with a longer log": everyThird(func(p *partition) { p.leader, p.size = p.leader+1, p.size+1<<30 }),
 		"a group skips ahead":        everyThird(func(p *partition) { p.Committed += 1 << 30 }),
 		"a group rewinds":            everyThird(func(p *partition) { p.Committed -= 1 << 30 }),
+		"the coordinator has moved":  everyThird(func(p *partition) { p.Groups = 0 }),
 		"DeleteRecords": func(p *partition) {
 			p.Start = p.End - 100
 			everyThird(func(p *partition) { p.size = 100 * recordSize })(p)
