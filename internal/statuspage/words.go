@@ -41,6 +41,9 @@ func words(name any) string {
 
 // ByteSize formats a size, such as 17.8 GiB.
 func ByteSize(bytes int64) string {
+	if bytes < 1024 {
+		return fmt.Sprintf("%d B", bytes)
+	}
 	size, units := float64(bytes)/1024, "KMGTPE"
 	for size >= 999.5 {
 		size, units = size/1024, units[1:]
