@@ -31,8 +31,8 @@ const wanderer int32 = 102
 // TestExternalAccess tells what happens to clients outside the Kubernetes cluster, which reach all brokers through one
 // load balancer for each listener.
 func TestExternalAccess(t *testing.T) {
-	namespace := newNamespace(t)
-	s := &shop{testCluster: start(t, shopSpec(namespace))}
+	needLocalCluster(t)
+	s := &shop{testCluster: start(t, shopSpec(newNamespace(t)))}
 	s.keepLedger(t, 3, 3)
 	s.tell(t,
 		story{"AdminIsReachedInItsPodOnly", s.adminIsReachedInItsPodOnly},
@@ -163,14 +163,15 @@ func (s *shop) adminIsReachedInItsPodOnly(t *testing.T) {
 	}
 }
 
-// requireOnlyKnownPorts tries every port of a proxy's Pod.
+// requireOnlyKnownPorts checks all ports that a proxy's Pod listens on.
 func (s *shop) requireOnlyKnownPorts(t *testing.T, pod *corev1.Pod) {
 	t.Helper()
 	known := map[int]bool{opsPort: true, sniPort: true, portPort: true}
 	for _, b := range s.external(t, portListener).Brokers {
 		known[int(b.ProxyPort)] = true
 	}
-	open := openPorts(t.Context(), pod.Status.PodIP)
+	open, err := listeningPorts(processOf(t, pod))
+	succeed(t, err)
 	for _, port := range open {
 		if !known[port] {
 			t.Errorf("proxy %s listens on port %d, too", pod.Name, port)
@@ -181,39 +182,6 @@ func (s *shop) requireOnlyKnownPorts(t *testing.T, pod *corev1.Pod) {
 	}
 }
 
-// openPorts are all that take a connection. A port that nobody listens on refuses it at once.
-func openPorts(ctx context.Context, ip string) []int {
-	ports, open := make(chan int), make(chan int, 65536)
-	done := make(chan struct{})
-	const dialers = 64
-	for range dialers {
-		go func() {
-			defer func() { done <- struct{}{} }()
-			for port := range ports {
-				dialer := net.Dialer{Timeout: 2 * time.Second}
-				if conn, err := dialer.DialContext(ctx, "tcp", net.JoinHostPort(ip, fmt.Sprint(port))); err == nil {
-					conn.Close()
-					open <- port
-				}
-			}
-		}()
-	}
-	for port := 1; port < 65536; port++ {
-		ports <- port
-	}
-	close(ports)
-	for range dialers {
-		<-done
-	}
-	close(open)
-	var found []int
-	for port := range open {
-		found = append(found, port)
-	}
-	slices.Sort(found)
-	return found
-}
-
 // Brokers are added, restarted and removed while clients write to all of them and read from all of them. No proxy
 // restarts, nothing that is acknowledged is lost, and connections to the other brokers stay.
 func (s *shop) brokersComeAndGo(t *testing.T) {
@@ -222,7 +190,7 @@ func (s *shop) brokersComeAndGo(t *testing.T) {
 
 	begin := time.Now()
 	s.addBrokers(t, []int32{103, 104})
-	s.waitReady(t, 3*time.Minute)
+	s.waitReady(t, patience)
 	t.Logf("from 3 to 5 brokers that are reachable: %s", seconds(time.Since(begin)))
 	watched.requireStill(t, "3 brokers became 5", 100, 101, 102)
 	added := s.watchConnections(t, "on-new-brokers", 103, 104)
@@ -245,13 +213,13 @@ func (s *shop) brokersComeAndGo(t *testing.T) {
 	watched.requireStill(t, "broker 104 was removed", 100, 101, 102)
 
 	s.deletePod(t, 101)
-	s.waitReady(t, 2*time.Minute)
+	s.waitReady(t, patience)
 	s.waitAccepted(t, time.Minute, 101)
 	watched.requireStill(t, "broker 101 got another address", 100, 102)
 	watched.end(t)
 	s.requireSameProxies(t, proxies)
 	s.removeBrokers(t, 103)
-	s.waitReady(t, 2*time.Minute)
+	s.waitReady(t, patience)
 }
 
 // A broker moves to another node with its disk, as it does when its node is drained. It tells clients the same address, and
@@ -267,7 +235,7 @@ func (s *shop) brokerMovesToAnotherNode(t *testing.T) {
 	if now := s.pod(t, wanderer).Spec.NodeName; now == was {
 		t.Fatalf("broker %d is on %s again", wanderer, now)
 	}
-	s.waitReady(t, 2*time.Minute)
+	s.waitReady(t, patience)
 	s.waitAccepted(t, time.Minute, wanderer)
 	watched.requireStill(t, fmt.Sprintf("broker %d moved", wanderer), 100, 101)
 	watched.requireAgain(t, 30*time.Second, fmt.Sprintf("broker %d moved", wanderer))
@@ -295,7 +263,7 @@ func (s *shop) deletePod(t *testing.T, id int32) {
 	if err := kube.Delete(t.Context(), was.DeepCopy()); err != nil {
 		t.Fatalf("deleting Pod %s: %v", was.Name, err)
 	}
-	waitFor(t, 2*time.Minute, fmt.Sprintf("the next Pod of %d to be ready", id), func(context.Context) (string, bool) {
+	waitFor(t, patience, fmt.Sprintf("the next Pod of %d to be ready", id), func(context.Context) (string, bool) {
 		pod := s.podList(t)[id]
 		if pod == nil {
 			return "no Pod", false
@@ -353,7 +321,7 @@ func (s *shop) listenerIsBroken(t *testing.T) {
 	s.change(t, func(spec *v1beta1.KafkaClusterSpec) {
 		spec.Listeners = slices.DeleteFunc(spec.Listeners, func(l v1beta1.Listener) bool { return l.Name == broken })
 	})
-	s.waitReady(t, 4*time.Minute) // brokers restart, because their listeners have changed
+	s.waitReady(t, patienceOfStart) // brokers restart, because their listeners have changed
 	watched.end(t)
 }
 
@@ -417,7 +385,8 @@ func (s *shop) nodeOfABrokerIsLost(t *testing.T) {
 	t.Logf("clients of broker %d noticed %s after its node had died", lost, seconds(took))
 	watched.requireStill(t, "the node of another broker died", others...)
 	fault(t, "heal-node", nodeName)
-	s.waitReady(t, 3*time.Minute)
+	waitMachineBack(t, nodeName)
+	s.waitReady(t, patience)
 	watched.end(t)
 }
 

@@ -3,6 +3,8 @@
 package e2e
 
 import (
+	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +12,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
@@ -36,11 +39,16 @@ func (s *shop) machineLeaves(t *testing.T) {
 	watched, before := s.watchConnections(t, "machine-leaves", shopBrokers...), s.external(t, portListener)
 	lost := before.Brokers[0].Host
 	machine := machineAt(t, lost)
+	s.undo = append(s.undo, func() {
+		healNode(machine) // its kubelet registers the Node again
+		waitMachineBack(t, machine)
+		cordonNode(t, machine, false)
+	})
 	if _, err := kubectl(t.Context(), "drain", machine, "--ignore-daemonsets", "--delete-emptydir-data", "--timeout=8m"); err != nil {
 		t.Fatal(err)
 	}
 	s.waitReady(t, patience)
-	s.killNode(t, machine)
+	fault(t, "kill-node", machine)
 	if _, err := kubectl(t.Context(), "delete", "node", machine); err != nil {
 		t.Fatal(err)
 	}
@@ -54,6 +62,16 @@ func (s *shop) machineLeaves(t *testing.T) {
 	}
 	watched.end(t) // its reader began with the former addresses
 	s.startCallers(t).end(t)
+}
+
+// waitMachineBack waits until a Node exists and is ready.
+func waitMachineBack(t *testing.T, name string) {
+	t.Helper()
+	waitFor(t, patience, "Node "+name+" to be ready", func(ctx context.Context) (string, bool) {
+		node := &corev1.Node{}
+		err := kube.Get(ctx, client.ObjectKey{Name: name}, node)
+		return fmt.Sprint(err), err == nil && nodeIsReady(node)
+	})
 }
 
 // machineAt is the name of the Node with an address.
