@@ -28,13 +28,13 @@ const (
 // TestGateway reaches the brokers through a real Gateway: Traefik, with TLSRoutes for one listener and TCPRoutes for the other.
 func TestGateway(t *testing.T) {
 	needLocalCluster(t)
+	installGatewayAPI(t) // first, so that the CRDs outlive the cluster
 	kc := shopSpec(newNamespace(t))
 	kc.Spec.Envoy = nil
 	for _, listener := range externalListeners {
 		accessOf(&kc.Spec, listener).Gateway = &v1beta1.GatewayReference{Name: gatewayName}
 	}
 	accessOf(&kc.Spec, portListener).Domain = "ports.example.com"
-	installGatewayAPI(t)
 	startGateway(t, kc.Namespace, sniPort, portPort, firstBrokerPort, firstBrokerPort+1, firstBrokerPort+2, firstBrokerPort+3)
 	s := &shop{testCluster: start(t, kc)}
 	s.pace = paceOfCustomers
@@ -66,11 +66,9 @@ func installGatewayAPI(t *testing.T) {
 		t.Fatal(err)
 	}
 	crds := filepath.Join(strings.TrimSpace(module), "config", "crd", "experimental")
-	for _, args := range [][]string{{"apply", "--server-side", "-k", crds}, {"wait", "--for=condition=Established", "crd", "--all"}} {
-		if _, err := kubectl(t.Context(), args...); err != nil {
-			t.Fatal(err)
-		}
-	}
+	t.Cleanup(func() { runKubectl(t, "delete", "--ignore-not-found", "--timeout=2m", "-k", crds) })
+	runKubectl(t, "apply", "--server-side", "-k", crds)
+	runKubectl(t, "wait", "--for=condition=Established", "crd", "--all")
 }
 
 // startGateway runs Traefik beside the tests, behind a load balancer that has all names under example.com.

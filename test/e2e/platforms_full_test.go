@@ -43,6 +43,7 @@ type platform struct {
 // so it runs alone.
 func TestPlatforms(t *testing.T) {
 	needLocalCluster(t)
+	t.Cleanup(func() { succeed(t, installPrograms()) })
 	runKubectl(t, "apply", "-f", platformFiles+"policies.yaml")
 	t.Cleanup(func() { runKubectl(t, "delete", "-f", platformFiles+"policies.yaml") })
 	namespace := newNamespace(t)
