@@ -80,6 +80,7 @@ func applyTopics(t *testing.T, manifest string) {
 func (c *catalogue) waitTopics(t *testing.T, limit time.Duration) time.Duration {
 	t.Helper()
 	return waitFor(t, limit, "all topics to be ready", func(ctx context.Context) (string, bool) {
+		time.Sleep(time.Second) // listing them all more often would slow down the API server
 		topics := &v1beta1.KafkaTopicList{}
 		if err := kube.List(ctx, topics, client.InNamespace(c.team)); err != nil {
 			return err.Error(), false
