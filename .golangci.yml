@@ -233,7 +233,7 @@ linters:
     presets: [std-error-handling]
     rules:
     # Tests are stories and tables, long and with their own clock; they may stop.
-    - path: _test\.go$
+    - path: (_test\.go$|/internal/harness/)
       linters: [errorlint, forbidigo, funlen, gocyclo, unparam]
     # The clock and printing are forbidden to what Koperator's programs are made of.
     - path-except: ^(controllers|envoy|cruisecontrol|cmd|internal)/

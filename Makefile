@@ -294,7 +294,7 @@ $(ZENSICAL)/installed: dist/site/requirements.txt
 .PHONY: test-unit
 test-unit: ## Run all tests that need no cluster, including controllers and CRDs on a real API server.
 	$(call step,unit tests)
-	$(WITH_ASSETS); $(GO_TEST) $(COVERAGE:%=-coverprofile=%) ./...
+	$(WITH_ASSETS); $(GO_TEST) $(COVERAGE:%=-coverprofile=% -coverpkg=./...) ./...
 	cd dist/release && $(GO_TEST) .
 
 # A package that imports Kubernetes' client makes a new machine compile it all again. `make test-full PART=race` covers those.

@@ -48,10 +48,10 @@ full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(BIN)/kafka-$(OLD_KAFKA_VERSION) # Ou
 	$(call step,against Kafka)
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< KOPERATOR_OLD_KAFKA_HOME=$(BIN)/kafka-$(OLD_KAFKA_VERSION) $(GO_TEST) -tags e2e -run TestRealKafka -v ./internal/kafka ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka
 full-cert-manager: # cert-manager issues the CAs. Building it (test/certmanager) takes minutes.
-	$(WITH_ASSETS); $(GO_TEST) -tags e2e -run TestCertManager -v ./controllers/kafkacluster
+	$(WITH_ASSETS); $(GO_TEST) -tags e2e -run TestCertManager -v ./controllers/kafkacluster/internal/suites/security
 full-kubernetes: cluster-tool # Validation on the oldest and the newest API server, and one cluster on the newest Kubernetes.
 	@for version in $(OLDEST_KUBERNETES) newest; do KUBEBUILDER_ASSETS= $(MAKE) --no-print-directory test-api KUBERNETES_VERSION=$$version; done
-	KUBEBUILDER_ASSETS=$$(KUBERNETES_VERSION=newest $(BIN)/cluster assets) $(GO_TEST) -run TestAdmission ./controllers/kafkacluster
+	KUBEBUILDER_ASSETS=$$(KUBERNETES_VERSION=newest $(BIN)/cluster assets) $(GO_TEST) -run TestAdmission ./controllers/kafkacluster/internal/suites/security
 	$(call full_e2e,TestOrders,KUBERNETES_VERSION=newest)
 full-local-cluster: cluster-packages # The local Kubernetes survives its faults and cleans up, and its Kafka and Envoy images work.
 	cd test/cluster && $(GO_TEST) -count=1 -p 1 -tags e2e -exec "$(SUDO) env 'PATH=$$PATH' KOPERATOR_TEST_CLUSTER=1" \

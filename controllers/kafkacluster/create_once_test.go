@@ -1,4 +1,4 @@
-package kafkacluster
+package kafkacluster_test
 
 import (
 	"context"
@@ -13,9 +13,9 @@ import (
 func TestPodThatTheCacheLacksIsNotCreatedAgain(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.freezeCache(&corev1.PodList{})
-	w.r.Client = interceptor.NewClient(w.r.Client.(client.WithWatch), interceptor.Funcs{
+	w.Started()
+	w.FreezeCache(&corev1.PodList{})
+	w.Reconciler.Client = interceptor.NewClient(w.Reconciler.Client.(client.WithWatch), interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, obj client.Object, options ...client.CreateOption) error {
 			if _, isPod := obj.(*corev1.Pod); isPod && len((&client.CreateOptions{}).ApplyOptions(options).DryRun) == 0 {
 				t.Errorf("Pod %s is created again", obj.GetName())
@@ -23,5 +23,5 @@ func TestPodThatTheCacheLacksIsNotCreatedAgain(t *testing.T) {
 			return c.Create(ctx, obj, options...)
 		},
 	})
-	_, _ = w.tryPass("orders")
+	_, _ = w.TryPass("orders")
 }

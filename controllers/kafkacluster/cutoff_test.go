@@ -1,4 +1,4 @@
-package kafkacluster
+package kafkacluster_test
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 )
 
@@ -16,27 +17,27 @@ import (
 func TestBrokerIsCutOffFromTheControllers(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.orders()
-	w.kafka.Edit(func(s *kafkafake.State) { s.CutOff = map[int32]bool{101: true} })
-	w.start(kc)
-	before := w.pods()
-	w.kafka.ResetCalls()
-	w.pass("orders")
-	for _, call := range w.kafka.Calls() {
+	kc := w.Orders()
+	w.Kafka.Edit(func(s *kafkafake.State) { s.CutOff = map[int32]bool{101: true} })
+	w.Start(kc)
+	before := w.Pods()
+	w.Kafka.ResetCalls()
+	w.Pass("orders")
+	for _, call := range w.Kafka.Calls() {
 		if call.Method == "ReachesController" && call.Args != "101" {
 			t.Errorf("broker %s was asked again", call.Args)
 		}
 	}
 	for range 3 {
-		w.Clock.Step(cutOffAfter)
-		w.pass("orders")
+		w.Clock.Step(harness.CutOffAfter)
+		w.Pass("orders")
 	}
-	w.kafka.Edit(func(s *kafkafake.State) { s.CutOff = nil })
+	w.Kafka.Edit(func(s *kafkafake.State) { s.CutOff = nil })
 	for range 5 {
 		w.Clock.Step(time.Minute)
-		w.cycles(1)
+		w.Cycles(1)
 	}
-	for name, uid := range w.pods() {
+	for name, uid := range w.Pods() {
 		if isRestarted := before[name] != uid; isRestarted != strings.HasSuffix(name, "-101") {
 			t.Errorf("%s was restarted: %t", name, isRestarted)
 		}
@@ -47,14 +48,14 @@ func TestBrokerIsCutOffFromTheControllers(t *testing.T) {
 func TestBrokersThatCannotBeAskedAreNotRestarted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.kafka.Inject(kafkafake.Fault{Method: "ReachesController"})
-	w.start(w.orders())
-	before := w.pods()
+	w.Kafka.Inject(kafkafake.Fault{Method: "ReachesController"})
+	w.Start(w.Orders())
+	before := w.Pods()
 	for range 8 {
 		w.Clock.Step(time.Minute)
-		w.cycles(1)
+		w.Cycles(1)
 	}
-	if after := w.pods(); !maps.Equal(before, after) {
+	if after := w.Pods(); !maps.Equal(before, after) {
 		t.Errorf("%v were restarted: %v", before, after)
 	}
 }
@@ -72,23 +73,23 @@ func TestBrokersHaveLostTheVoters(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
-			w.kafka.Inject(kafkafake.Fault{Method: "ReachesController"})
-			w.start(w.orders())
-			w.kafka.ClearFaults()
-			w.kafka.Edit(func(s *kafkafake.State) { s.VotersLost = map[int32]bool{101: true, 102: true} })
-			w.edit("orders", func(s *v1beta1.KafkaClusterSpec) { s.Config = test.config })
+			w.Kafka.Inject(kafkafake.Fault{Method: "ReachesController"})
+			w.Start(w.Orders())
+			w.Kafka.ClearFaults()
+			w.Kafka.Edit(func(s *kafkafake.State) { s.VotersLost = map[int32]bool{101: true, 102: true} })
+			w.Edit("orders", func(s *v1beta1.KafkaClusterSpec) { s.Config = test.config })
 			var restarted []int32
 			for range 15 {
-				w.Clock.Step(probeInterval)
-				w.pass("orders")
-				stopping := w.stopping()
+				w.Clock.Step(harness.ProbeInterval)
+				w.Pass("orders")
+				stopping := w.Stopping()
 				for _, id := range []int32{0, 1, 2, 100, 101, 102} {
 					if slices.Contains(stopping, fmt.Sprintf("orders-%d", id)) {
 						restarted = append(restarted, id)
-						w.kafka.Edit(func(s *kafkafake.State) { delete(s.VotersLost, id) })
+						w.Kafka.Edit(func(s *kafkafake.State) { delete(s.VotersLost, id) })
 					}
 				}
-				w.cycle()
+				w.Cycle()
 			}
 			if !slices.Equal(restarted, test.want) {
 				t.Errorf("restarted %v, want %v", restarted, test.want)

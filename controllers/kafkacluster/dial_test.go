@@ -1,4 +1,4 @@
-package kafkacluster
+package kafkacluster_test
 
 import (
 	"fmt"
@@ -13,16 +13,16 @@ import (
 func TestNodesAreFoundWithoutDNS(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	address := func(id int32) string { return fmt.Sprintf("%s:9091", cluster.BrokerHost(w.Namespace, "orders", id)) }
-	pod := w.pod("orders-100")
+	pod := w.Pod("orders-100")
 	pod.Status.PodIP, pod.Status.PodIPs = "10.1.2.3", []corev1.PodIP{{IP: "10.1.2.3"}}
 	w.Must(w.Client.Status().Update(w, pod))
-	if got := w.r.podAddress(w, address(100)); got != "10.1.2.3:9091" {
+	if got := w.Reconciler.PodAddress(w, address(100)); got != "10.1.2.3:9091" {
 		t.Errorf("broker 100 is at %s", got)
 	}
 	for _, unknown := range []string{address(999), "localhost:9092"} {
-		if got := w.r.podAddress(w, unknown); got != unknown {
+		if got := w.Reconciler.PodAddress(w, unknown); got != unknown {
 			t.Errorf("%s becomes %s", unknown, got)
 		}
 	}

@@ -1,4 +1,4 @@
-package kafkacluster
+package kafkacluster_test
 
 import (
 	"strings"
@@ -11,12 +11,12 @@ import (
 func TestLongEventIsShortened(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	pod := w.pod("orders-100")
+	w.Started()
+	pod := w.Pod("orders-100")
 	w.ChangeStatus(pod, func() {
 		pod.Status.Phase, pod.Status.Message = corev1.PodFailed, strings.Repeat("tr\u00e8s long ", 200)
 	})
-	w.pass("orders")
+	w.Pass("orders")
 	told := w.Told("PodReplaced")
 	if len(told) != 1 || len(strings.TrimPrefix(told[0], "Warning PodReplaced ")) > 1024 {
 		t.Errorf("got %q", told)

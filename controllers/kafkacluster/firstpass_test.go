@@ -1,4 +1,4 @@
-package kafkacluster
+package kafkacluster_test
 
 import (
 	"context"
@@ -29,16 +29,16 @@ func (c appliesSeen) Apply(ctx context.Context, obj runtime.ApplyConfiguration, 
 func TestRestartedOperatorWritesOnlyWhatHasChanged(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.pass("orders")
+	w.Started()
+	w.Pass("orders")
 	pvc := testenv.Get(w.World, "orders-100-a", &corev1.PersistentVolumeClaim{})
 	surplus, err := corev1ac.ExtractPersistentVolumeClaim(pvc, v1beta1.OwnerBroker)
 	w.Must(err)
 	w.Must(w.Client.Apply(w, surplus.WithLabels(map[string]string{"old": "true"}), client.FieldOwner(v1beta1.OwnerBroker)))
-	w.restart()
+	w.RestartManager()
 	var kinds []string
-	w.r.Client = appliesSeen{w.r.Client, &kinds}
-	w.pass("orders")
+	w.Reconciler.Client = appliesSeen{w.Reconciler.Client, &kinds}
+	w.Pass("orders")
 	if applied := fmt.Sprint(kinds); strings.Count(applied, "PersistentVolumeClaim") != 1 || strings.Contains(applied, "Secret") {
 		t.Errorf("applied %s", applied)
 	}

@@ -1,4 +1,4 @@
-package kafkacluster
+package kafkacluster_test
 
 import (
 	"maps"
@@ -9,34 +9,21 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
 )
 
 var claimsOfControllers = []string{"orders-0-metadata", "orders-1-metadata", "orders-2-metadata"}
 
-// strip removes a label or an annotation from some claims, or from all.
-func (w *world) strip(key string, names ...string) {
-	w.Helper()
-	claims := &corev1.PersistentVolumeClaimList{}
-	w.Must(w.Client.List(w, claims, client.InNamespace(w.Namespace)))
-	for i := range claims.Items {
-		if claim := &claims.Items[i]; len(names) == 0 || slices.Contains(names, claim.Name) {
-			delete(claim.Labels, key)
-			delete(claim.Annotations, key)
-			w.Must(w.Client.Update(w, claim))
-		}
-	}
-}
-
 // restoreWith follows the steps for a restore from a backup, in which something is wrong with the claims.
 func (w *world) restoreWith(damage func()) {
 	w.Helper()
 	setStopped := func(isStopped bool) {
-		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = isStopped })
+		w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = isStopped })
 		for range 4 {
-			w.pass("orders")
-			w.play()
+			w.Pass("orders")
+			w.Play()
 		}
 	}
 	setStopped(true)
@@ -48,9 +35,9 @@ func (w *world) restoreWith(damage func()) {
 func TestRestoreWithoutTheNoteOfTheAuthorizer(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.restoreWith(func() { w.strip(v1beta1.AnnotationAuthorizer) })
-	if w.everybodyMayWrite() {
+	w.Started()
+	w.restoreWith(func() { w.Strip(v1beta1.AnnotationAuthorizer) })
+	if w.EverybodyMayWrite() {
 		t.Error("everybody may write")
 	}
 }
@@ -59,16 +46,16 @@ func TestRestoreWithoutTheNoteOfTheAuthorizer(t *testing.T) {
 func TestRestoreWithoutTheNoteOfTheFirstStart(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	w.restoreWith(func() {
 		for _, name := range claimsOfControllers[1:] {
 			w.Must(w.Client.Delete(w, testenv.Get(w.World, name, &corev1.PersistentVolumeClaim{})))
 		}
-		w.finishClaims()
-		w.kafka.SetDown(true)
-		w.strip(v1beta1.AnnotationQuorumEstablished)
+		w.FinishClaims()
+		w.Kafka.SetDown(true)
+		w.Strip(v1beta1.AnnotationQuorumEstablished)
 	})
-	if environment(w.pod("orders-1"), initialControllers) != "" {
+	if harness.Environment(w.Pod("orders-1"), harness.InitialControllers) != "" {
 		t.Error("a blank controller is an initial voter")
 	}
 }
@@ -76,12 +63,12 @@ func TestRestoreWithoutTheNoteOfTheFirstStart(t *testing.T) {
 func TestRestoreWithoutTheLabelOfADrainingVolume(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.withSecondVolume()
-	w.place(volumeB)
-	w.setVolumes(102)
-	w.cycles(2)
-	w.restoreWith(func() { w.strip(v1beta1.LabelVolume, "orders-102-b") })
-	if !mounts(w.pod("orders-102"), volumeB) {
+	w.WithSecondVolume()
+	w.Place(harness.VolumeB)
+	w.SetVolumes(102)
+	w.Cycles(2)
+	w.restoreWith(func() { w.Strip(v1beta1.LabelVolume, "orders-102-b") })
+	if !harness.Mounts(w.Pod("orders-102"), harness.VolumeB) {
 		t.Error("the broker runs without a volume that has data")
 	}
 }
@@ -90,28 +77,28 @@ func TestRestoreWithoutTheLabelOfADrainingVolume(t *testing.T) {
 func TestClaimsGetBackWhatTheyLose(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("scratch", 1, []int32{102})
-	w.recreateWithout(w.orders())
-	w.edit("orders", dropNode(102))
-	w.cycles(20) // all restart, for the replication factors of two brokers
+	w.Started()
+	w.Kafka.AddTopic("scratch", 1, []int32{102})
+	w.recreateWithout(w.Orders())
+	w.Edit("orders", harness.DropNode(102))
+	w.Cycles(20) // all restart, for the replication factors of two brokers
 	for _, key := range []string{v1beta1.LabelController, v1beta1.LabelVolume, v1beta1.LabelNodeID, v1beta1.LabelCluster, v1beta1.AnnotationClusterID} {
 		values := func() (all []string) {
-			for _, name := range []string{claimsOfControllers[0], "orders-100-a", claim102} {
+			for _, name := range []string{claimsOfControllers[0], "orders-100-a", harness.Claim102} {
 				claim := testenv.Get(w.World, name, &corev1.PersistentVolumeClaim{})
 				all = append(all, claim.Labels[key]+claim.Annotations[key])
 			}
 			return all
 		}
-		before, pods := values(), w.pods()
-		w.strip(key)
-		w.cycles(2)
-		if now := values(); !slices.Equal(now, before) || len(w.replaced(pods)) > 0 {
-			t.Fatalf("%s was %q and is %q; restarted: %v", key, before, now, w.replaced(pods))
+		before, pods := values(), w.Pods()
+		w.Strip(key)
+		w.Cycles(2)
+		if now := values(); !slices.Equal(now, before) || len(w.Replaced(pods)) > 0 {
+			t.Fatalf("%s was %q and is %q; restarted: %v", key, before, now, w.Replaced(pods))
 		}
 	}
-	w.restoreWith(func() { w.strip(v1beta1.AnnotationClusterID) })
-	if id := w.claimOf(volumeA).Annotations[v1beta1.AnnotationClusterID]; id != "" {
+	w.restoreWith(func() { w.Strip(v1beta1.AnnotationClusterID) })
+	if id := w.ClaimOf(harness.VolumeA).Annotations[v1beta1.AnnotationClusterID]; id != "" {
 		t.Errorf("nothing tells the id of the cluster, and a claim gets %s", id)
 	}
 }
@@ -120,26 +107,26 @@ func TestClaimsGetBackWhatTheyLose(t *testing.T) {
 func TestLostLabelIsNoConsent(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
-	w.remove(w.pod("orders-102"))
-	w.kafka.Stop(102)
-	w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
-	w.finishClaims()
-	w.passUntilIdle("orders")
+	w.Started()
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.Remove(w.Pod("orders-102"))
+	w.Kafka.Stop(102)
+	w.Must(w.Client.Delete(w, w.ClaimOf(harness.VolumeA)))
+	w.FinishClaims()
+	w.PassUntilIdle("orders")
 	for _, label := range []string{v1beta1.LabelNodeID, v1beta1.LabelCluster} {
 		config := testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})
 		delete(config.Labels, label)
 		w.Must(w.Client.Update(w, config))
-		w.passUntilIdle("orders")
-		if w.claimOf(volumeA) != nil || testenv.Get(w.World, config.Name, config).Labels[label] == "" {
+		w.PassUntilIdle("orders")
+		if w.ClaimOf(harness.VolumeA) != nil || testenv.Get(w.World, config.Name, config).Labels[label] == "" {
 			t.Fatalf("without %s, the last replica in sync gets a blank volume, or the label stays away", label)
 		}
 	}
-	w.strip(v1beta1.LabelVolume)
-	w.passUntilIdle("orders")
-	if w.claimOf(volumeA) != nil {
+	w.Strip(v1beta1.LabelVolume)
+	w.PassUntilIdle("orders")
+	if w.ClaimOf(harness.VolumeA) != nil {
 		t.Error("it gets a blank volume while the other claims lack a label")
 	}
 }
@@ -148,14 +135,14 @@ func TestLostLabelIsNoConsent(t *testing.T) {
 func TestPodGetsItsSelectorsBack(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	pod := w.pod("orders-100")
+	w.Started()
+	pod := w.Pod("orders-100")
 	before := maps.Clone(pod.Labels)
 	delete(pod.Labels, v1beta1.LabelBroker)
 	delete(pod.Labels, v1beta1.LabelName)
 	w.Must(w.Client.Update(w, pod))
-	w.pass("orders")
-	if now := w.pod(pod.Name).Labels; !maps.Equal(now, before) {
+	w.Pass("orders")
+	if now := w.Pod(pod.Name).Labels; !maps.Equal(now, before) {
 		t.Errorf("it has the labels %v", now)
 	}
 }
@@ -163,12 +150,12 @@ func TestPodGetsItsSelectorsBack(t *testing.T) {
 func TestComponentGivesNoOtherRole(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	claim := w.claimOf(volumeA)
+	w.Started()
+	claim := w.ClaimOf(harness.VolumeA)
 	claim.Labels[v1beta1.LabelComponent] = "controller"
 	w.Must(w.Client.Update(w, claim))
-	w.pass("orders")
-	if phase := w.nodeStatus("orders", 102).Phase; phase != v1beta1.NodeRunning {
+	w.Pass("orders")
+	if phase := w.NodeStatus("orders", 102).Phase; phase != v1beta1.NodeRunning {
 		t.Errorf("the broker is %s", phase)
 	}
 }
@@ -177,11 +164,11 @@ func TestComponentGivesNoOtherRole(t *testing.T) {
 func TestClaimOfAStoppedNodeStaysWithoutLabels(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	w.restoreWith(func() {
-		w.strip(v1beta1.LabelVolume, claim102)
-		w.pass("orders")
-		if w.claimOf(volumeA).Labels[v1beta1.LabelVolume] != "" {
+		w.Strip(v1beta1.LabelVolume, harness.Claim102)
+		w.Pass("orders")
+		if w.ClaimOf(harness.VolumeA).Labels[v1beta1.LabelVolume] != "" {
 			t.Error("it has its label again, and the snapshot would not be used")
 		}
 	})
@@ -194,15 +181,15 @@ func TestRestoreWithoutLabelsGivesNoBlankVolume(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
-			w.started()
-			w.kafka.AddTopic("payments", 1, []int32{102, 100})
+			w.Started()
+			w.Kafka.AddTopic("payments", 1, []int32{102, 100})
 			w.restoreWith(func() {
-				w.kafka.SetDown(true)
-				w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
-				w.finishClaims()
-				w.strip(v1beta1.LabelVolume, claims...)
+				w.Kafka.SetDown(true)
+				w.Must(w.Client.Delete(w, w.ClaimOf(harness.VolumeA)))
+				w.FinishClaims()
+				w.Strip(v1beta1.LabelVolume, claims...)
 			})
-			if w.claimOf(volumeA) != nil {
+			if w.ClaimOf(harness.VolumeA) != nil {
 				t.Error("the broker gets a blank volume, and nobody knows whether others have its data")
 			}
 		})
@@ -213,14 +200,14 @@ func TestRestoreWithoutLabelsGivesNoBlankVolume(t *testing.T) {
 func TestRestoredClaimIsNotReleased(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.withSecondVolume()
-	w.place(volumeB)
+	w.WithSecondVolume()
+	w.Place(harness.VolumeB)
 	w.restoreWith(func() {
-		claim := w.claimOf(volumeB)
+		claim := w.ClaimOf(harness.VolumeB)
 		claim.Annotations[v1beta1.AnnotationReleased] = "a-pod/the-original-claim"
 		w.Must(w.Client.Update(w, claim))
 	})
-	if !mounts(w.pod("orders-102"), volumeB) {
+	if !harness.Mounts(w.Pod("orders-102"), harness.VolumeB) {
 		t.Error("the broker runs without a volume that has data")
 	}
 }

@@ -1,4 +1,4 @@
-package kafkacluster
+package kafkacluster_test
 
 import (
 	"context"
@@ -15,6 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/kafkacluster"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -44,8 +46,8 @@ func (l *formerLeader) send(text string, request func() error) error {
 func (w *world) standStillAt(words ...string) (arrive func()) {
 	w.Helper()
 	leader := &formerLeader{words: words}
-	w.r = &Reconciler{Reader: w.Client, Recorder: w.Events, Clients: w, Clock: w.Clock}
-	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+	w.Reconciler = &kafkacluster.Reconciler{Reader: w.Client, Recorder: w.Events, Clients: w, Clock: w.Clock}
+	w.Reconciler.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
 		Apply: func(_ context.Context, c client.WithWatch, obj runtime.ApplyConfiguration, options ...client.ApplyOption) error {
 			body, _ := json.Marshal(obj)
 			return leader.send("apply "+string(body), func() error { return c.Apply(w, obj, options...) })
@@ -55,15 +57,15 @@ func (w *world) standStillAt(words ...string) (arrive func()) {
 			return leader.send("patch "+string(body), func() error { return c.Patch(w, obj, patch, options...) })
 		},
 		Delete: func(_ context.Context, c client.WithWatch, obj client.Object, options ...client.DeleteOption) error {
-			return leader.send("delete "+kindAndName(obj), func() error { return c.Delete(w, obj, options...) })
+			return leader.send("delete "+harness.KindAndName(obj), func() error { return c.Delete(w, obj, options...) })
 		},
 	})
 	for passes := 0; leader.held == nil; passes++ {
-		if _, err := w.tryPass("orders"); passes == 10 {
+		if _, err := w.TryPass("orders"); passes == 10 {
 			w.Fatalf("no request has %q: %v", words, err)
 		}
 	}
-	w.restart()
+	w.RestartManager()
 	return func() {
 		if err := leader.held(); !apierrors.IsConflict(err) {
 			w.Must(err)
@@ -74,20 +76,20 @@ func (w *world) standStillAt(words ...string) (arrive func()) {
 func TestLateReleaseTakesNoVolumeAway(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.withSecondVolume()
-	w.place(volumeA)
-	w.setVolumes(102)
+	w.WithSecondVolume()
+	w.Place(harness.VolumeA)
+	w.SetVolumes(102)
 	arrive := w.standStillAt("patch", v1beta1.AnnotationReleased)
-	w.setVolumes(102, volumeB)
-	w.cycles(4)
-	w.place(volumeB)
-	w.edit("orders", configOf(102, "queued.max.requests", "600"))
-	if w.passUntilIdle("orders"); w.pod("orders-102").DeletionTimestamp.IsZero() {
+	w.SetVolumes(102, harness.VolumeB)
+	w.Cycles(4)
+	w.Place(harness.VolumeB)
+	w.Edit("orders", harness.ConfigOf(102, "queued.max.requests", "600"))
+	if w.PassUntilIdle("orders"); w.Pod("orders-102").DeletionTimestamp.IsZero() {
 		t.Fatalf("the broker is not restarted: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
-	w.remove(w.pod("orders-102"))
+	w.Remove(w.Pod("orders-102"))
 	arrive()
-	if w.pass("orders"); !mounts(w.pod("orders-102"), volumeB) {
+	if w.Pass("orders"); !harness.Mounts(w.Pod("orders-102"), harness.VolumeB) {
 		t.Error("the broker starts without a volume that has data")
 	}
 }
@@ -95,7 +97,7 @@ func TestLateReleaseTakesNoVolumeAway(t *testing.T) {
 // retainedObjects are a claim and the CA, by name.
 func retainedObjects() map[string]client.Object {
 	return map[string]client.Object{
-		"orders-102-" + volumeA:               &corev1.PersistentVolumeClaim{},
+		"orders-102-" + harness.VolumeA:       &corev1.PersistentVolumeClaim{},
 		cluster.AuthoritySecretName("orders"): &corev1.Secret{},
 	}
 }
@@ -106,12 +108,12 @@ func TestLateOwnerReachesNothingThatIsRetained(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
-			w.started()
-			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.DeleteVolumes })
+			w.Started()
+			w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.DeleteVolumes })
 			arrive := w.standStillAt("apply", `"name":"`+name+`"`, "ownerReferences")
-			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.RetainVolumes })
+			w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.RetainVolumes })
 			w.Must(w.Client.Delete(w, w.Cluster("orders")))
-			if w.cycles(5); w.Exists("orders", &v1beta1.KafkaCluster{}) {
+			if w.Cycles(5); w.Exists("orders", &v1beta1.KafkaCluster{}) {
 				t.Fatal("the KafkaCluster stays")
 			}
 			arrive()
@@ -125,11 +127,11 @@ func TestLateOwnerReachesNothingThatIsRetained(t *testing.T) {
 func TestCacheThatLagsGivesNoOwner(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.DeleteVolumes })
+	w.Started()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.DeleteVolumes })
 	cached := w.Cluster("orders")
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.RetainVolumes })
-	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.RetainVolumes })
+	w.Reconciler.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
 		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, options ...client.GetOption) error {
 			if kc, ok := obj.(*v1beta1.KafkaCluster); ok {
 				cached.DeepCopyInto(kc)
@@ -138,8 +140,8 @@ func TestCacheThatLagsGivesNoOwner(t *testing.T) {
 			return c.Get(ctx, key, obj, options...)
 		},
 	})
-	w.r.forget(w.Key("orders"))
-	_, _ = w.tryPass("orders")
+	w.Reconciler.Forget(w.Key("orders"))
+	_, _ = w.TryPass("orders")
 	for name, obj := range retainedObjects() {
 		if owners := testenv.Get(w.World, name, obj).GetOwnerReferences(); len(owners) > 0 {
 			t.Errorf("%s would be deleted with the cluster: %v", name, owners)
@@ -150,11 +152,11 @@ func TestCacheThatLagsGivesNoOwner(t *testing.T) {
 func TestLateStopOfTheClusterRestartsNobody(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
+	w.Started()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
 	arrive := w.standStillAt("delete", "Pod/orders-100")
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = false })
-	w.pass("orders")
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = false })
+	w.Pass("orders")
 	arrive()
 	if pod := (&corev1.Pod{}); !w.Exists("orders-100", pod) || !pod.DeletionTimestamp.IsZero() {
 		t.Error("the broker is stopped")

@@ -1,4 +1,4 @@
-package kafkacluster
+package kafkacluster_test
 
 import (
 	"testing"
@@ -9,9 +9,9 @@ import (
 func TestMetricsLastAsLongAsTheCluster(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("drafts", 1, []int32{100}, []int32{101}, []int32{101, 102})
-	w.pass("orders")
+	w.Started()
+	w.Kafka.AddTopic("drafts", 1, []int32{100}, []int32{101}, []int32{101, 102})
+	w.Pass("orders")
 	for _, want := range []string{
 		`unprotected_partitions{name="orders",.*} 2$`, // before any restart is due
 		`condition{name="orders",.*status="True",type="Ready"} 1$`,
@@ -28,7 +28,7 @@ func TestMetricsLastAsLongAsTheCluster(t *testing.T) {
 	kc.Finalizers = nil
 	w.Must(w.Client.Update(w, kc))
 	w.Must(w.Client.Delete(w, kc))
-	w.pass("orders")
+	w.Pass("orders")
 	if got := testenv.Scrape(t, w.Namespace, ""); len(got) > 0 {
 		t.Errorf("after the cluster: %q", got)
 	}

@@ -1,14 +1,12 @@
-package kafkacluster
+package kafkacluster_test
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -19,90 +17,42 @@ import (
 	"koperator.dev/koperator/controllers/internal/rebuild"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
 )
 
-// localVolume makes the volume of broker 102 one of a machine.
-func (w *world) localVolume(label, machine string) {
-	w.Helper()
-	w.volumeOn(corev1.NodeSelectorTerm{MatchExpressions: oneOf(label, machine)})
-}
-
-func oneOf(key string, values ...string) []corev1.NodeSelectorRequirement {
-	return []corev1.NodeSelectorRequirement{{Key: key, Operator: corev1.NodeSelectorOpIn, Values: values}}
-}
-
-// volumeOn gives broker 102 a volume that only the Nodes can use that match one of these terms.
-func (w *world) volumeOn(terms ...corev1.NodeSelectorTerm) {
-	w.Helper()
-	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace + "-102"}}
-	volume.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
-	volume.Spec.Capacity = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("10Gi")}
-	volume.Spec.Local = &corev1.LocalVolumeSource{Path: "/disk"}
-	volume.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: terms}}
-	w.Must(w.Client.Create(w, volume))
-	claim := testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})
-	claim.Spec.VolumeName = volume.Name
-	w.Must(w.Client.Update(w, claim))
-}
-
-// loseMachine makes the volume of broker 102 one of a machine that is gone, on which its next Pod waits in vain.
-func (w *world) loseMachine() {
-	w.Helper()
-	w.localVolume(corev1.LabelHostname, w.Namespace+"-gone")
-	w.findNoMachine()
-}
-
-// findNoMachine ends broker 102, and lets its next Pod wait.
-func (w *world) findNoMachine() {
-	w.Helper()
-	w.remove(w.pod("orders-102"))
-	w.kafka.Stop(102)
-	w.pass("orders")
-	w.unschedulable("orders-102")
-}
-
-// unschedulable finds no machine for a Pod.
-func (w *world) unschedulable(name string) {
-	w.Helper()
-	pod := w.pod(name)
-	w.ChangeStatus(pod, func() {
-		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: "0/3 nodes are available"}}
-	})
-}
-
 // A broker whose machine does not come back is rebuilt from the other replicas. It is announced before, and the old claim stays.
 func TestNodeIsRebuiltWhenItsMachineIsGone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.orders()
+	kc := w.Orders()
 	kc.Spec.VolumeDeletionPolicy = v1beta1.DeleteVolumes
-	w.start(kc)
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.loseMachine()
-	w.pass("orders")
-	if b := w.blockedBy("rebuild of broker 102"); b.Reason != snapshot.ReasonVolumeLost || !strings.Contains(b.Message, "unless it comes back") {
+	w.Start(kc)
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.LoseWorker()
+	w.Pass("orders")
+	if b := w.BlockedBy("rebuild of broker 102"); b.Reason != snapshot.ReasonVolumeLost || !strings.Contains(b.Message, "unless it comes back") {
 		t.Errorf("it is not announced: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 	w.Clock.Step(2 * rebuild.WorkerTimeout)
 	for range 4 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
-	old := testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})
+	old := testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{})
 	if !old.DeletionTimestamp.IsZero() || old.Annotations[v1beta1.AnnotationReplaced] == "" || len(old.OwnerReferences) > 0 {
 		t.Errorf("the old claim is not kept: %+v", old.ObjectMeta)
 	}
-	w.play() // what stops is gone
-	w.pass("orders")
-	if pod := w.pod("orders-102"); !isMounted(pod, claim102+"-2") || isMounted(pod, claim102) {
-		t.Fatalf("the broker has no blank volume: %+v, %+v", w.Cluster("orders").Status.BlockedBy, w.pods())
+	w.Play() // what stops is gone
+	w.Pass("orders")
+	if pod := w.Pod("orders-102"); !harness.IsMounted(pod, harness.Claim102+"-2") || harness.IsMounted(pod, harness.Claim102) {
+		t.Fatalf("the broker has no blank volume: %+v, %+v", w.Cluster("orders").Status.BlockedBy, w.Pods())
 	}
-	w.play()
-	w.kafka.Start(102)
-	w.passUntilIdle("orders")
-	if ready := w.condition("orders", v1beta1.ConditionReady); ready.Status != metav1.ConditionTrue {
+	w.Play()
+	w.Kafka.Start(102)
+	w.PassUntilIdle("orders")
+	if ready := w.Condition("orders", v1beta1.ConditionReady); ready.Status != metav1.ConditionTrue {
 		t.Errorf("the cluster is not Ready: %s", ready.Message)
 	}
 }
@@ -119,26 +69,26 @@ func TestWhichVolumesAreLostWithAMachine(t *testing.T) {
 		terms  terms
 		isLost bool
 	}{
-		"TopoLVM":                         {terms{{MatchExpressions: oneOf(topoLVM, "gone")}}, true},
-		"OpenEBS by name":                 {terms{{MatchExpressions: oneOf("openebs.io/nodename", "gone")}}, true},
-		"OpenEBS by id":                   {terms{{MatchExpressions: oneOf(nodeID, "gone")}}, true},
-		"the name of the Node":            {terms{{MatchFields: oneOf(metav1.ObjectNameField, "gone")}}, true},
-		"a Node that exists":              {terms{{MatchFields: oneOf(metav1.ObjectNameField, existing)}}, false},
-		"a driver that has yet to start":  {terms{{MatchExpressions: oneOf(topoLVM, existing)}}, false},
-		"an id that is not a Node's name": {terms{{MatchExpressions: oneOf(nodeID, itsID)}}, false},
-		"a zone without Nodes":            {terms{{MatchExpressions: oneOf(corev1.LabelTopologyZone, "gone")}}, false},
-		"a machine or a zone":             {terms{{MatchExpressions: oneOf(topoLVM, "gone")}, {MatchExpressions: oneOf("topology.ebs.csi.aws.com/zone", "gone")}}, false},
+		"TopoLVM":                         {terms{{MatchExpressions: harness.OneOf(topoLVM, "gone")}}, true},
+		"OpenEBS by name":                 {terms{{MatchExpressions: harness.OneOf("openebs.io/nodename", "gone")}}, true},
+		"OpenEBS by id":                   {terms{{MatchExpressions: harness.OneOf(nodeID, "gone")}}, true},
+		"the name of the Node":            {terms{{MatchFields: harness.OneOf(metav1.ObjectNameField, "gone")}}, true},
+		"a Node that exists":              {terms{{MatchFields: harness.OneOf(metav1.ObjectNameField, existing)}}, false},
+		"a driver that has yet to start":  {terms{{MatchExpressions: harness.OneOf(topoLVM, existing)}}, false},
+		"an id that is not a Node's name": {terms{{MatchExpressions: harness.OneOf(nodeID, itsID)}}, false},
+		"a zone without Nodes":            {terms{{MatchExpressions: harness.OneOf(corev1.LabelTopologyZone, "gone")}}, false},
+		"a machine or a zone":             {terms{{MatchExpressions: harness.OneOf(topoLVM, "gone")}, {MatchExpressions: harness.OneOf("topology.ebs.csi.aws.com/zone", "gone")}}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
-			w.started()
-			w.volumeOn(test.terms...)
-			w.findNoMachine()
-			w.pass("orders")
+			w.Started()
+			w.VolumeOn(test.terms...)
+			w.FindNoWorker()
+			w.Pass("orders")
 			w.Clock.Step(2 * rebuild.WorkerTimeout)
-			w.pass("orders")
-			if isLost := testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{}).Annotations[v1beta1.AnnotationReplaced] != ""; isLost != test.isLost {
+			w.Pass("orders")
+			if isLost := testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{}).Annotations[v1beta1.AnnotationReplaced] != ""; isLost != test.isLost {
 				t.Errorf("replaced: %t, want %t", isLost, test.isLost)
 			}
 		})
@@ -148,17 +98,17 @@ func TestWhichVolumesAreLostWithAMachine(t *testing.T) {
 func TestOnlyCopyIsNotGivenUp(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("scratch", 1, []int32{102})
-	w.loseMachine()
+	w.Started()
+	w.Kafka.AddTopic("scratch", 1, []int32{102})
+	w.LoseWorker()
 	w.Clock.Step(2 * rebuild.WorkerTimeout)
 	for range 3 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
-	if old := testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{}); old.Annotations[v1beta1.AnnotationReplaced] != "" {
+	if old := testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{}); old.Annotations[v1beta1.AnnotationReplaced] != "" {
 		t.Error("the only copy of a partition is given up")
 	}
-	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "scratch-0 has no other replica") || !strings.Contains(b.Message, "without that data: "+claim102) {
+	if b := w.BlockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "scratch-0 has no other replica") || !strings.Contains(b.Message, "without that data: "+harness.Claim102) {
 		t.Errorf("it is not told what would be lost: %+v", b)
 	}
 }
@@ -167,13 +117,13 @@ func TestOnlyCopyIsNotGivenUp(t *testing.T) {
 func TestRebuildWaitsForNoOtherNode(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.loseMachine()
-	w.remove(w.pod("orders-101"))
-	w.pass("orders")
-	w.unschedulable("orders-101")
-	w.pass("orders")
-	if b := w.blockedBy("rebuild of broker 102"); b.Reason != snapshot.ReasonVolumeLost {
+	w.Started()
+	w.LoseWorker()
+	w.Remove(w.Pod("orders-101"))
+	w.Pass("orders")
+	w.Unschedulable("orders-101")
+	w.Pass("orders")
+	if b := w.BlockedBy("rebuild of broker 102"); b.Reason != snapshot.ReasonVolumeLost {
 		t.Errorf("it is not announced: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
@@ -181,12 +131,12 @@ func TestRebuildWaitsForNoOtherNode(t *testing.T) {
 // deleteVolume deletes the claim of broker 102 and then its Pod, which ends the claim.
 func (w *world) deleteVolume() {
 	w.Helper()
-	w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
-	w.remove(w.pod("orders-102"))
-	w.finishClaims()
-	w.kafka.Stop(102)
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{})))
+	w.Remove(w.Pod("orders-102"))
+	w.FinishClaims()
+	w.Kafka.Stop(102)
 	for range 3 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
 }
 
@@ -194,11 +144,11 @@ func (w *world) deleteVolume() {
 func TestDeletedVolumeIsReplaced(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.AddTopic("scratch", 1, []int32{102}) // nobody can bring that back
+	w.Started()
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Kafka.AddTopic("scratch", 1, []int32{102}) // nobody can bring that back
 	w.deleteVolume()
-	if !w.Exists("orders-102", &corev1.Pod{}) || !w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+	if !w.Exists("orders-102", &corev1.Pod{}) || !w.Exists(harness.Claim102, &corev1.PersistentVolumeClaim{}) {
 		t.Errorf("the broker does not come back: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
@@ -208,15 +158,15 @@ func TestLastInSyncReplicaDoesNotStartBlank(t *testing.T) {
 	t.Parallel()
 	w := lastInSync(t)
 	w.deleteVolume()
-	if w.Exists("orders-102", &corev1.Pod{}) || w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+	if w.Exists("orders-102", &corev1.Pod{}) || w.Exists(harness.Claim102, &corev1.PersistentVolumeClaim{}) {
 		t.Fatal("the broker starts on a blank volume")
 	}
-	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync (broker 100 has an older one, and can lead with it after an unclean election; it loses that if this node starts empty first). Restore the PVC, or delete the ConfigMap orders-102") {
+	if b := w.BlockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync (broker 100 has an older one, and can lead with it after an unclean election; it loses that if this node starts empty first). Restore the PVC, or delete the ConfigMap orders-102") {
 		t.Errorf("it is not told what to do: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 	w.deleteConfigMap()
-	w.pass("orders")
-	w.pass("orders")
+	w.Pass("orders")
+	w.Pass("orders")
 	if !w.Exists("orders-102", &corev1.Pod{}) {
 		t.Errorf("the broker does not start, although a person wants it to: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
@@ -226,9 +176,9 @@ func TestLastInSyncReplicaDoesNotStartBlank(t *testing.T) {
 func lastInSync(t *testing.T) *world {
 	t.Helper()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.Started()
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
 	return w
 }
 
@@ -240,7 +190,7 @@ func (w *world) deleteConfigMap() {
 // Who deletes the ConfigMap of a broker before the status has said what that costs gives nothing up. Only the next ConfigMap does.
 func TestConfigMapThatGoesUnaskedGivesNothingUp(t *testing.T) {
 	pause := func(w *world, isPaused bool) {
-		w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = isPaused })
+		w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = isPaused })
 	}
 	for name, lose := range map[string]func(*world){
 		"with the claim": func(w *world) {
@@ -254,35 +204,29 @@ func TestConfigMapThatGoesUnaskedGivesNothingUp(t *testing.T) {
 			pause(w, false)
 		},
 		"while the broker leaves": func(w *world) {
-			w.edit("orders", dropNode(102))
-			w.pass("orders")
+			w.Edit("orders", harness.DropNode(102))
+			w.Pass("orders")
 			w.deleteConfigMap()
 			w.deleteVolume()
-			w.edit("orders", addNodes(1, 102))
+			w.Edit("orders", harness.AddNodes(1, 102))
 		},
 		"under the backup of another cluster": func(w *world) {
-			claim := w.claimOf(volumeA)
+			claim := w.ClaimOf(harness.VolumeA)
 			claim.Annotations[v1beta1.AnnotationClusterID] = "anotherKafkaClusterAAA"
 			w.Must(w.Client.Update(w, claim))
-			w.remove(w.pod("orders-102"))
-			w.kafka.Stop(102)
+			w.Remove(w.Pod("orders-102"))
+			w.Kafka.Stop(102)
 			w.deleteConfigMap()
-			w.pass("orders")
-			w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
-			w.finishClaims()
+			w.Pass("orders")
+			w.Must(w.Client.Delete(w, w.ClaimOf(harness.VolumeA)))
+			w.FinishClaims()
 		},
 		"while the cache still shows it": func(w *world) {
-			w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
-			w.remove(w.pod("orders-102"))
-			w.finishClaims()
-			w.kafka.Stop(102)
-			p, err := w.r.begin(w, w.Key("orders"), &w.r.changes)
-			w.Must(err)
-			s, err := newChange(w, p)
-			w.Must(err)
-			w.deleteConfigMap()
-			_, err = s.rebuildNodes(w)
-			w.Must(err)
+			w.Must(w.Client.Delete(w, w.ClaimOf(harness.VolumeA)))
+			w.Remove(w.Pod("orders-102"))
+			w.FinishClaims()
+			w.Kafka.Stop(102)
+			w.Must(w.Reconciler.RebuildNodes(w, w.Key("orders"), w.deleteConfigMap))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -290,14 +234,14 @@ func TestConfigMapThatGoesUnaskedGivesNothingUp(t *testing.T) {
 			w := lastInSync(t)
 			lose(w)
 			for range 3 {
-				w.pass("orders")
+				w.Pass("orders")
 			}
-			if w.Exists("orders-102", &corev1.Pod{}) || w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+			if w.Exists("orders-102", &corev1.Pod{}) || w.Exists(harness.Claim102, &corev1.PersistentVolumeClaim{}) {
 				t.Fatal("the broker starts on a blank volume")
 			}
 			w.deleteConfigMap()
-			w.pass("orders")
-			w.pass("orders")
+			w.Pass("orders")
+			w.Pass("orders")
 			if !w.Exists("orders-102", &corev1.Pod{}) {
 				t.Errorf("the broker does not start, although a person wants it to: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
@@ -309,10 +253,10 @@ func TestConfigMapThatGoesUnaskedGivesNothingUp(t *testing.T) {
 func TestNobodyIsToldToDeleteAMissingConfigMap(t *testing.T) {
 	t.Parallel()
 	w := lastInSync(t)
-	w.edit("orders", configOf(102, "min.insync.replicas", "2"))
+	w.Edit("orders", harness.ConfigOf(102, "min.insync.replicas", "2"))
 	w.deleteConfigMap()
 	w.deleteVolume()
-	if b := w.blockedBy("rebuild of broker 102"); b.Reason != snapshot.ReasonVolumeLost || strings.Contains(b.Message, "delete the ConfigMap") {
+	if b := w.BlockedBy("rebuild of broker 102"); b.Reason != snapshot.ReasonVolumeLost || strings.Contains(b.Message, "delete the ConfigMap") {
 		t.Errorf("got %+v", b)
 	}
 }
@@ -330,23 +274,23 @@ func TestRecreatedBrokerDoesNotStartBlank(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
-			w.started()
-			w.kafka.AddTopic("payments", 1, []int32{102, 100})
-			w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = test.isr })
-			w.recreateWithout(w.orders(), claim102)
-			if w.Exists("orders-102", &corev1.Pod{}) != test.starts || w.Exists(claim102, &corev1.PersistentVolumeClaim{}) != test.starts {
+			w.Started()
+			w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+			w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = test.isr })
+			w.recreateWithout(w.Orders(), harness.Claim102)
+			if w.Exists("orders-102", &corev1.Pod{}) != test.starts || w.Exists(harness.Claim102, &corev1.PersistentVolumeClaim{}) != test.starts {
 				t.Fatalf("the broker starts: %t; %+v", !test.starts, w.Cluster("orders").Status.BlockedBy)
 			}
 			if test.starts {
 				return
 			}
-			if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "delete the ConfigMap orders-102") {
+			if b := w.BlockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "delete the ConfigMap orders-102") {
 				t.Errorf("it is not told what to do: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
-			w.recreateWithout(w.orders()) // once more
+			w.recreateWithout(w.Orders()) // once more
 			w.deleteConfigMap()
-			w.pass("orders")
-			w.pass("orders")
+			w.Pass("orders")
+			w.Pass("orders")
 			if !w.Exists("orders-102", &corev1.Pod{}) {
 				t.Errorf("the broker does not start, although a person wants it to: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
@@ -358,17 +302,17 @@ func TestRecreatedBrokerDoesNotStartBlank(t *testing.T) {
 func TestWaitingBrokerKeepsItsCertificate(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.orders()
+	kc := w.Orders()
 	brokers := &kc.Spec.NodeGroups[1]
 	again := kc.DeepCopy()
-	brokers.Volumes, brokers.MetadataVolume = append(brokers.Volumes, volumeOf(volumeB, "10Gi")), volumeA
-	w.start(kc)
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	brokers.Volumes, brokers.MetadataVolume = append(brokers.Volumes, harness.VolumeOf(harness.VolumeB, "10Gi")), harness.VolumeA
+	w.Start(kc)
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
 	w.recreateWithout(again, "orders-102-a", "orders-102-b")
 	before := testenv.Get(w.World, "orders-102-tls", &corev1.Secret{}).ResourceVersion
 	w.Clock.Step(certificates.RenewInterval)
-	if w.pass("orders"); testenv.Get(w.World, "orders-102-tls", &corev1.Secret{}).ResourceVersion != before {
+	if w.Pass("orders"); testenv.Get(w.World, "orders-102-tls", &corev1.Secret{}).ResourceVersion != before {
 		t.Error("the certificate is issued again")
 	}
 }
@@ -376,7 +320,7 @@ func TestWaitingBrokerKeepsItsCertificate(t *testing.T) {
 // The new manifest does not name a lost volume that still had data, or not even its broker, which has more on its other volume.
 func TestRecreatedBrokerDoesNotStartWithoutWhatLeaves(t *testing.T) {
 	for leaving, leave := range map[string]func(*v1beta1.KafkaClusterSpec){
-		"the node": dropNode(102),
+		"the node": harness.DropNode(102),
 		"volume b": func(spec *v1beta1.KafkaClusterSpec) {
 			spec.NodeGroups[1].Volumes, spec.NodeGroups[1].MetadataVolume = spec.NodeGroups[1].Volumes[:1], ""
 		},
@@ -384,23 +328,23 @@ func TestRecreatedBrokerDoesNotStartWithoutWhatLeaves(t *testing.T) {
 		t.Run(leaving, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
-			kc := w.orders()
+			kc := w.Orders()
 			brokers := &kc.Spec.NodeGroups[1]
-			brokers.Volumes, brokers.MetadataVolume = append(brokers.Volumes, volumeOf(volumeB, "10Gi")), volumeA
+			brokers.Volumes, brokers.MetadataVolume = append(brokers.Volumes, harness.VolumeOf(harness.VolumeB, "10Gi")), harness.VolumeA
 			again := kc.DeepCopy()
 			leave(&again.Spec)
-			w.start(kc)
-			w.kafka.AddTopic("payments", 1, []int32{102, 100})
-			w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+			w.Start(kc)
+			w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+			w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
 			w.recreateWithout(again, "orders-102-b")
-			if b := w.blockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "add "+leaving+" to the spec again") {
+			if b := w.BlockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "add "+leaving+" to the spec again") {
 				t.Fatalf("the broker starts without a volume that others need: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
-			w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })
+			w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })
 			for range 3 {
-				w.pass("orders")
+				w.Pass("orders")
 			}
-			if pod := w.pod("orders-102"); isMounted(pod, "orders-102-b") || !isMounted(pod, "orders-102-a") {
+			if pod := w.Pod("orders-102"); harness.IsMounted(pod, "orders-102-b") || !harness.IsMounted(pod, "orders-102-a") {
 				t.Errorf("the broker has other volumes: %+v", pod.Spec.Volumes)
 			}
 		})
@@ -411,15 +355,15 @@ func TestRecreatedBrokerDoesNotStartWithoutWhatLeaves(t *testing.T) {
 func TestRecreatedClusterKnowsWhatALeavingBrokerHadLost(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.withSecondVolume()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { dropNode(102)(spec); spec.Nodes = nil })
-	w.Must(w.Client.Delete(w, w.claimOf(volumeB)))
-	w.remove(w.pod("orders-102"))
-	w.finishClaims()
-	w.pass("orders")
-	again := w.orders()
+	w.WithSecondVolume()
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { harness.DropNode(102)(spec); spec.Nodes = nil })
+	w.Must(w.Client.Delete(w, w.ClaimOf(harness.VolumeB)))
+	w.Remove(w.Pod("orders-102"))
+	w.FinishClaims()
+	w.Pass("orders")
+	again := w.Orders()
 	again.Spec = *w.Cluster("orders").Spec.DeepCopy()
 	w.recreateWithout(again)
 	if w.Exists("orders-102", &corev1.Pod{}) {
@@ -431,15 +375,15 @@ func TestRecreatedClusterKnowsWhatALeavingBrokerHadLost(t *testing.T) {
 func TestLeavingBrokerHasLostTheOnlyCopy(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("drafts", 1, []int32{102})
-	w.edit("orders", dropNode(102))
-	w.pass("orders")
-	w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
-	w.remove(w.pod("orders-102"))
-	w.stopInKafka("orders-102")
-	w.finishClaims()
-	w.passUntilIdle("orders")
+	w.Started()
+	w.Kafka.AddTopic("drafts", 1, []int32{102})
+	w.Edit("orders", harness.DropNode(102))
+	w.Pass("orders")
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{})))
+	w.Remove(w.Pod("orders-102"))
+	w.StopInKafka("orders-102")
+	w.FinishClaims()
+	w.PassUntilIdle("orders")
 	if blocked := fmt.Sprint(w.Cluster("orders").Status.BlockedBy); !strings.Contains(blocked, "no other broker has drafts-0: bring the volume back, or delete the topic") {
 		t.Errorf("it is not told what to do: %s", blocked)
 	}
@@ -451,12 +395,12 @@ func TestRecreatedClusterRemovesABrokerWithoutClaims(t *testing.T) {
 	forgotten := func(t *testing.T) *world {
 		t.Helper()
 		w := newWorld(t)
-		w.started()
-		w.kafka.AddTopic("payments", 1, []int32{102, 100})
-		w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
-		for _, claims := range [][]string{{claim102}, nil} {
-			again := w.orders()
-			dropNode(102)(&again.Spec)
+		w.Started()
+		w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+		w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+		for _, claims := range [][]string{{harness.Claim102}, nil} {
+			again := w.Orders()
+			harness.DropNode(102)(&again.Spec)
 			w.recreateWithout(again, claims...)
 		}
 		return w
@@ -464,12 +408,12 @@ func TestRecreatedClusterRemovesABrokerWithoutClaims(t *testing.T) {
 	t.Run("it stays until its replicas have moved", func(t *testing.T) {
 		t.Parallel()
 		w := forgotten(t)
-		if node := w.nodeStatus("orders", 102); node.Phase != v1beta1.NodeDraining || !strings.Contains(fmt.Sprint(w.Cluster("orders").Status.BlockedBy), "payments-0 has no leader") {
+		if node := w.NodeStatus("orders", 102); node.Phase != v1beta1.NodeDraining || !strings.Contains(fmt.Sprint(w.Cluster("orders").Status.BlockedBy), "payments-0 has no leader") {
 			t.Fatalf("nobody knows of the broker: %+v", w.Cluster("orders").Status)
 		}
-		w.kafka.Edit(func(s *kafkafake.State) { s.Partitions = nil })
-		w.cycles(4)
-		w.kafka.Edit(func(s *kafkafake.State) {
+		w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions = nil })
+		w.Cycles(4)
+		w.Kafka.Edit(func(s *kafkafake.State) {
 			if _, isRegistered := s.Brokers[102]; isRegistered || len(w.Cluster("orders").Status.Nodes) != 5 {
 				t.Errorf("the broker stays: %+v", w.Cluster("orders").Status)
 			}
@@ -478,9 +422,9 @@ func TestRecreatedClusterRemovesABrokerWithoutClaims(t *testing.T) {
 	t.Run("it does not start blank if it comes back", func(t *testing.T) {
 		t.Parallel()
 		w := forgotten(t)
-		w.edit("orders", addNodes(1, 102))
+		w.Edit("orders", harness.AddNodes(1, 102))
 		for range 3 {
-			w.pass("orders")
+			w.Pass("orders")
 		}
 		if w.Exists("orders-102", &corev1.Pod{}) {
 			t.Error("the broker leads with a blank volume")
@@ -491,18 +435,18 @@ func TestRecreatedClusterRemovesABrokerWithoutClaims(t *testing.T) {
 func TestClaimIsLostWhileARecreatedClusterIsStopped(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
-	again := w.orders()
+	w.Started()
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	again := w.Orders()
 	again.Spec.Stopped = true
 	w.recreateWithout(again)
-	w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
-	w.finishClaims()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = false })
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{})))
+	w.FinishClaims()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = false })
 	for range 3 {
-		w.pass("orders")
-		w.play()
+		w.Pass("orders")
+		w.Play()
 	}
 	if w.Exists("orders-102", &corev1.Pod{}) {
 		t.Error("the broker leads with a blank volume")
@@ -513,14 +457,14 @@ func TestClaimIsLostWhileARecreatedClusterIsStopped(t *testing.T) {
 func TestJoiningReplicaIsNoOlderCopy(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) {
+	w.Started()
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Kafka.Edit(func(s *kafkafake.State) {
 		s.Partitions[0].ISR = []int32{102}
 		s.Reassignments = []kafka.Reassignment{{TopicPartition: kafka.TopicPartition{Topic: "payments"}, Replicas: []int32{102, 100}, Adding: []int32{100}}}
 	})
 	w.deleteVolume()
-	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync. Restore the PVC") {
+	if b := w.BlockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync. Restore the PVC") {
 		t.Errorf("got %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
@@ -528,12 +472,12 @@ func TestJoiningReplicaIsNoOlderCopy(t *testing.T) {
 func TestLeavingBrokerWithoutClaimsNamesAnOlderCopy(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.Started()
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
 	w.deleteVolume()
-	w.edit("orders", dropNode(102))
-	w.pass("orders")
+	w.Edit("orders", harness.DropNode(102))
+	w.Pass("orders")
 	if got := fmt.Sprint(w.Cluster("orders").Status.BlockedBy); !strings.Contains(got, "its PVCs are gone, and payments-0 has no leader (broker 100 has an older one") {
 		t.Errorf("got %s", got)
 	}
@@ -543,17 +487,17 @@ func TestLeavingBrokerWithoutClaimsNamesAnOlderCopy(t *testing.T) {
 func TestRecreatedBrokerGetsARemovedVolumeAgain(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.withSecondVolume()
-	again := w.orders()
+	w.WithSecondVolume()
+	again := w.Orders()
 	again.Spec = *w.Cluster("orders").Spec.DeepCopy()
-	w.place(volumeA)
-	w.setVolumes(102)
-	w.cycles(12)
+	w.Place(harness.VolumeA)
+	w.SetVolumes(102)
+	w.Cycles(12)
 	if w.Exists("orders-102-b", &corev1.PersistentVolumeClaim{}) {
 		t.Fatalf("the volume stays: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
-	w.kafka.AddTopic("orders", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[len(s.Partitions)-1].ISR = []int32{102} })
+	w.Kafka.AddTopic("orders", 1, []int32{102, 100})
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[len(s.Partitions)-1].ISR = []int32{102} })
 	w.recreateWithout(again)
 	if !w.Exists("orders-102", &corev1.Pod{}) {
 		t.Errorf("the broker does not start: %+v", w.Cluster("orders").Status.BlockedBy)
@@ -565,20 +509,20 @@ func (w *world) recreateWithout(again *v1beta1.KafkaCluster, claims ...string) {
 	w.Helper()
 	w.Must(w.Client.Delete(w, w.Cluster("orders")))
 	for range 4 {
-		w.pass("orders")
-		w.play()
+		w.Pass("orders")
+		w.Play()
 	}
-	w.collectGarbage()
+	w.CollectGarbage()
 	for _, name := range claims {
 		w.Must(w.Client.Delete(w, testenv.Get(w.World, name, &corev1.PersistentVolumeClaim{})))
 	}
-	w.finishClaims()
-	w.kafka.Stop(102)
+	w.FinishClaims()
+	w.Kafka.Stop(102)
 	w.Must(w.Client.Create(w, again))
-	w.restart()
+	w.RestartManager()
 	for range 4 {
-		w.pass("orders")
-		w.play()
+		w.Pass("orders")
+		w.Play()
 	}
 }
 
@@ -586,29 +530,29 @@ func (w *world) recreateWithout(again *v1beta1.KafkaCluster, claims ...string) {
 func TestLeavingBrokerDoesNotStartBlank(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.orders()
+	kc := w.Orders()
 	brokers := &kc.Spec.NodeGroups[1]
-	brokers.Volumes, brokers.MetadataVolume = append(brokers.Volumes, volumeOf("b", "10Gi")), volumeA
-	w.start(kc)
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
-	w.edit("orders", dropNode(102))
-	w.pass("orders")
+	brokers.Volumes, brokers.MetadataVolume = append(brokers.Volumes, harness.VolumeOf("b", "10Gi")), harness.VolumeA
+	w.Start(kc)
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.Edit("orders", harness.DropNode(102))
+	w.Pass("orders")
 	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-102-b", &corev1.PersistentVolumeClaim{})))
-	w.remove(w.pod("orders-102"))
-	w.finishClaims()
-	w.kafka.Stop(102)
+	w.Remove(w.Pod("orders-102"))
+	w.FinishClaims()
+	w.Kafka.Stop(102)
 	for range 3 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
-	if b := w.blockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "payments-0 has no other replica in sync") {
+	if b := w.BlockedBy("rebuild of broker 102"); w.Exists("orders-102", &corev1.Pod{}) || !strings.Contains(b.Message, "payments-0 has no other replica in sync") {
 		t.Fatalf("the broker starts without a volume that others need: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })
 	for range 3 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
-	if pod := w.pod("orders-102"); isMounted(pod, "orders-102-b") || !isMounted(pod, "orders-102-a") {
+	if pod := w.Pod("orders-102"); harness.IsMounted(pod, "orders-102-b") || !harness.IsMounted(pod, "orders-102-a") {
 		t.Errorf("the broker has other volumes: %+v", pod.Spec.Volumes)
 	}
 }
@@ -617,31 +561,31 @@ func TestLeavingBrokerDoesNotStartBlank(t *testing.T) {
 func TestDiskOutlivesItsClaim(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("scratch", 1, []int32{102})
-	claim := testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})
+	w.Started()
+	w.Kafka.AddTopic("scratch", 1, []int32{102})
+	claim := testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{})
 	claim.Finalizers = nil
 	w.Must(w.Client.Update(w, claim))
 	w.Must(w.Client.Delete(w, claim))
-	w.edit("orders", configOf(102, "num.partitions", "4"))
+	w.Edit("orders", harness.ConfigOf(102, "num.partitions", "4"))
 	for range 3 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
-	if stopping := w.stopping(); len(stopping) > 0 {
+	if stopping := w.Stopping(); len(stopping) > 0 {
 		t.Fatalf("%v is restarted, and loses the only copy of scratch", stopping)
 	}
-	if b := w.blockedBy("restart of broker 102"); b.Reason != rollout.WaitPVCDeleted || !strings.Contains(b.Message, "give the node another id") {
+	if b := w.BlockedBy("restart of broker 102"); b.Reason != rollout.WaitPVCDeleted || !strings.Contains(b.Message, "give the node another id") {
 		t.Errorf("it is not told what to do: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
-	w.edit("orders", dropNode(102))
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions, s.LogDirs[102] = nil, nil }) // the data has moved away
-	w.cycles(20)
+	w.Edit("orders", harness.DropNode(102))
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions, s.LogDirs[102] = nil, nil }) // the data has moved away
+	w.Cycles(20)
 	if w.Exists("orders-102", &corev1.Pod{}) {
 		t.Fatalf("the broker does not leave: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
-	w.edit("orders", addNodes(1, 102))
-	w.cycles(4)
-	if !isMounted(w.pod("orders-102"), claim102) || !w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+	w.Edit("orders", harness.AddNodes(1, 102))
+	w.Cycles(4)
+	if !harness.IsMounted(w.Pod("orders-102"), harness.Claim102) || !w.Exists(harness.Claim102, &corev1.PersistentVolumeClaim{}) {
 		t.Errorf("the broker does not come back with another disk: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
@@ -659,26 +603,26 @@ func TestPodThatOnlyKeepsADeletedClaim(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
-			w.started()
-			w.kafka.AddTopic("payments", 1, []int32{102, 100})
-			w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = test.isr })
-			w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
-			pod := w.pod("orders-102")
+			w.Started()
+			w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+			w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = test.isr })
+			w.Must(w.Client.Delete(w, testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{})))
+			pod := w.Pod("orders-102")
 			w.ChangeStatus(pod, func() { pod.Status.Phase, pod.Status.Reason = corev1.PodFailed, "Evicted" })
-			w.kafka.Stop(102)
-			w.pass("orders")
-			if _, isKept := w.pods()["orders-102"]; isKept == test.isOver {
+			w.Kafka.Stop(102)
+			w.Pass("orders")
+			if _, isKept := w.Pods()["orders-102"]; isKept == test.isOver {
 				t.Fatalf("the Pod is kept: %t; %+v", isKept, w.Cluster("orders").Status.BlockedBy)
 			}
 			if test.isOver {
 				return
 			}
-			if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync (broker 100 has an older one, and can lead with it after an unclean election; it loses that if this node starts empty first). Set persistentVolumeReclaimPolicy: Retain") {
+			if b := w.BlockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync (broker 100 has an older one, and can lead with it after an unclean election; it loses that if this node starts empty first). Set persistentVolumeReclaimPolicy: Retain") {
 				t.Errorf("it is not told what to do: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
-			w.edit("orders", configOf(101, "num.partitions", "4"))
-			w.passElections()
-			if stopping := w.stopping(); len(stopping) != 1 {
+			w.Edit("orders", harness.ConfigOf(101, "num.partitions", "4"))
+			w.PassElections()
+			if stopping := w.Stopping(); len(stopping) != 1 {
 				t.Errorf("the others wait for the broker: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
 		})
@@ -695,35 +639,35 @@ func TestDrainingVolumeIsNotGivenUp(t *testing.T) {
 
 func loseDrainingVolume(t *testing.T, attempt string) {
 	w := newWorld(t)
-	w.withSecondVolume()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
-	w.place(volumeB)
-	w.setVolumes(102)
-	w.pass("orders")
+	w.WithSecondVolume()
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.Place(harness.VolumeB)
+	w.SetVolumes(102)
+	w.Pass("orders")
 	config := testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})
 	config.Annotations[v1beta1.AnnotationAttempt] = attempt
 	w.Must(w.Client.Update(w, config))
-	w.Must(w.Client.Delete(w, w.claimOf(volumeB)))
-	w.remove(w.pod("orders-102"))
-	w.kafka.Stop(102)
-	w.pass("orders") // Kubernetes has not ended the claim yet
-	w.unschedulable("orders-102")
-	w.finishClaims()
+	w.Must(w.Client.Delete(w, w.ClaimOf(harness.VolumeB)))
+	w.Remove(w.Pod("orders-102"))
+	w.Kafka.Stop(102)
+	w.Pass("orders") // Kubernetes has not ended the claim yet
+	w.Unschedulable("orders-102")
+	w.FinishClaims()
 	for range 3 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
-	if !mounts(w.pod("orders-102"), volumeB) {
+	if !harness.Mounts(w.Pod("orders-102"), harness.VolumeB) {
 		t.Fatal("the broker starts without a volume that others need")
 	}
-	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync") {
+	if b := w.BlockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "payments-0 has no other replica in sync") {
 		t.Errorf("it is not told what would be lost: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{100} })
 	for range 3 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
-	if mounts(w.pod("orders-102"), volumeB) || w.claimOf(volumeB) != nil {
+	if harness.Mounts(w.Pod("orders-102"), harness.VolumeB) || w.ClaimOf(harness.VolumeB) != nil {
 		t.Errorf("the broker does not start without the volume: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
@@ -732,59 +676,46 @@ func loseDrainingVolume(t *testing.T, attempt string) {
 func TestRebuildCountsFromWhenTheMachineIsGone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.localVolume(corev1.LabelHostname, w.node("zone-b"))
-	w.cordon("zone-b")
-	w.remove(w.pod("orders-102"))
-	w.kafka.Stop(102)
-	w.pass("orders")
-	w.unschedulable("orders-102")
+	w.Started()
+	w.LocalVolume(corev1.LabelHostname, w.Node("zone-b"))
+	w.Cordon("zone-b")
+	w.Remove(w.Pod("orders-102"))
+	w.Kafka.Stop(102)
+	w.Pass("orders")
+	w.Unschedulable("orders-102")
 	for range 2 {
 		w.Clock.Step(2 * rebuild.WorkerTimeout)
-		w.pass("orders")
-		w.Must(w.Client.Delete(w, testenv.Get(w.World, w.node("zone-b"), &corev1.Node{})))
-		w.pass("orders")
-		if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "unless it comes back") {
-			t.Fatalf("the machine gets no time to come back: %v", testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{}).Annotations)
+		w.Pass("orders")
+		w.Must(w.Client.Delete(w, testenv.Get(w.World, w.Node("zone-b"), &corev1.Node{})))
+		w.Pass("orders")
+		if b := w.BlockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "unless it comes back") {
+			t.Fatalf("the machine gets no time to come back: %v", testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{}).Annotations)
 		}
-		w.cordon("zone-b") // it is back
+		w.Cordon("zone-b") // it is back
 	}
-}
-
-// beforeSecondLook lets something happen when the Pods are read past the cache, just before a disruptive step.
-type beforeSecondLook struct {
-	client.Reader
-	happen func()
-}
-
-func (r beforeSecondLook) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
-	if _, isPods := list.(*corev1.PodList); isPods {
-		r.happen()
-	}
-	return r.Reader.List(ctx, list, options...)
 }
 
 // If the others stopped, that broker would be the last one in sync, on a disk that goes with its Pod.
 func TestNobodyStopsIfAClaimHasJustBeenDeleted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
-	s, err := w.r.begin(w, w.Key("orders"), &w.r.repairs)
+	w.Started()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
+	repairPods, err := w.Reconciler.BeginRepair(w, w.Key("orders"))
 	w.Must(err)
-	w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
-	if err := (&repair{s}).repairPods(w); err == nil || len(w.stopping()) > 0 {
-		t.Errorf("%v stop (%v)", w.stopping(), err)
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{})))
+	if err := repairPods(w); err == nil || len(w.Stopping()) > 0 {
+		t.Errorf("%v stop (%v)", w.Stopping(), err)
 	}
 }
 
 func TestPauseSaysThatAVolumeIsGone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+	w.Started()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
 	w.deleteVolume()
-	if b := w.blockedBy("rebuild of broker 102"); b.Reason != nodestate.ReasonPaused || !strings.Contains(b.Message, claim102) {
+	if b := w.BlockedBy("rebuild of broker 102"); b.Reason != nodestate.ReasonPaused || !strings.Contains(b.Message, harness.Claim102) {
 		t.Errorf("it is not told why: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
@@ -792,20 +723,20 @@ func TestPauseSaysThatAVolumeIsGone(t *testing.T) {
 func TestClusterDoesNotStopWithADeletedClaim(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("scratch", 1, []int32{102})
-	w.Must(w.Client.Delete(w, testenv.Get(w.World, claim102, &corev1.PersistentVolumeClaim{})))
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
-	w.pass("orders")
-	if got := w.stopping(); len(got) > 0 {
+	w.Started()
+	w.Kafka.AddTopic("scratch", 1, []int32{102})
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{})))
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
+	w.Pass("orders")
+	if got := w.Stopping(); len(got) > 0 {
 		t.Errorf("%v stop", got)
 	}
 	if blocked := w.Cluster("orders").Status.BlockedBy; !slices.ContainsFunc(blocked, func(b v1beta1.BlockedBy) bool { return strings.Contains(b.Message, "no node stops") }) {
 		t.Errorf("it is not told why: %+v", blocked)
 	}
-	w.Must(w.Client.Delete(w, w.pod("orders-102")))
-	w.pass("orders")
-	if got := w.stopping(); len(got) < 2 {
+	w.Must(w.Client.Delete(w, w.Pod("orders-102")))
+	w.Pass("orders")
+	if got := w.Stopping(); len(got) < 2 {
 		t.Errorf("a person has given up the data, and only %v stop", got)
 	}
 }
@@ -814,15 +745,15 @@ func TestClusterDoesNotStopWithADeletedClaim(t *testing.T) {
 func TestMachineOutOfServiceIsGone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	node := testenv.Get(w.World, w.node("zone-b"), &corev1.Node{})
+	w.Started()
+	node := testenv.Get(w.World, w.Node("zone-b"), &corev1.Node{})
 	node.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService, Effect: corev1.TaintEffectNoExecute}}
 	node.Labels[corev1.LabelHostname] = node.Name
 	w.Must(w.Client.Update(w, node))
-	w.localVolume(corev1.LabelHostname, node.Name)
-	w.findNoMachine()
-	w.pass("orders")
-	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "the node is rebuilt on empty ones at") {
+	w.LocalVolume(corev1.LabelHostname, node.Name)
+	w.FindNoWorker()
+	w.Pass("orders")
+	if b := w.BlockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "the node is rebuilt on empty ones at") {
 		t.Errorf("got %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
@@ -831,18 +762,18 @@ func TestMachineOutOfServiceIsGone(t *testing.T) {
 func TestCopyInAnotherNamespaceDoesNotStart(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	for _, name := range []string{"orders-0-metadata", "orders-1-metadata", "orders-2-metadata"} {
 		claim := testenv.Get(w.World, name, &corev1.PersistentVolumeClaim{})
 		claim.Annotations[v1beta1.AnnotationInitialControllers] = strings.ReplaceAll(claim.Annotations[v1beta1.AnnotationInitialControllers], "."+w.Namespace+".", ".production.")
 		w.Must(w.Client.Update(w, claim))
 	}
-	w.askFor("orders-100")
-	if w.pass("orders"); len(w.stopping()) > 0 {
-		t.Errorf("%v stop, and would not come back", w.stopping())
+	w.RequestRestart("orders-100")
+	if w.Pass("orders"); len(w.Stopping()) > 0 {
+		t.Errorf("%v stop, and would not come back", w.Stopping())
 	}
-	w.remove(w.pod("orders-0"))
-	w.pass("orders")
+	w.Remove(w.Pod("orders-0"))
+	w.Pass("orders")
 	if blocked := fmt.Sprint(w.Cluster("orders").Status.BlockedBy); w.Exists("orders-0", &corev1.Pod{}) || !strings.Contains(blocked, "another namespace") {
 		t.Errorf("it starts, or nobody is told why not: %s", blocked)
 	}
@@ -851,12 +782,12 @@ func TestCopyInAnotherNamespaceDoesNotStart(t *testing.T) {
 func TestStoppedClusterGetsNoBlankVolumes(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
-	w.cycles(4)
+	w.Started()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
+	w.Cycles(4)
 	w.Must(w.Client.DeleteAllOf(w, &corev1.PersistentVolumeClaim{}, client.InNamespace(w.Namespace)))
-	w.cycles(3)
-	if w.Exists("orders-0-metadata", &corev1.PersistentVolumeClaim{}) || w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+	w.Cycles(3)
+	if w.Exists("orders-0-metadata", &corev1.PersistentVolumeClaim{}) || w.Exists(harness.Claim102, &corev1.PersistentVolumeClaim{}) {
 		t.Error("a backup could not be restored")
 	}
 }
@@ -865,30 +796,28 @@ func TestStoppedClusterGetsNoBlankVolumes(t *testing.T) {
 func TestRecreatedClusterFormsNoSecondQuorum(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.recreateWithout(w.orders())
+	w.Started()
+	w.recreateWithout(w.Orders())
 	for _, name := range []string{"orders-0", "orders-1", "orders-2"} {
 		w.Must(w.Client.Delete(w, testenv.Get(w.World, name+"-metadata", &corev1.PersistentVolumeClaim{})))
-		w.remove(w.pod(name))
+		w.Remove(w.Pod(name))
 	}
-	w.finishClaims()
-	w.pass("orders")
-	w.pass("orders")
+	w.FinishClaims()
+	w.Pass("orders")
+	w.Pass("orders")
 	if w.Exists("orders-0-metadata", &corev1.PersistentVolumeClaim{}) {
 		t.Error("the controllers begin another cluster")
 	}
 }
 
-var controllerClaims = []string{"orders-0-metadata", "orders-1-metadata", "orders-2-metadata"}
-
 func TestRetainedBrokersWithOtherIDsHoldNobodyUp(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	again := w.orders()
+	w.Started()
+	again := w.Orders()
 	again.Spec.NodeGroups[1].IDs = []int32{200, 201, 202}
-	if w.recreateWithout(again, controllerClaims...); !w.Exists("orders-0", &corev1.Pod{}) || w.Exists("orders-102", &corev1.Pod{}) {
-		t.Errorf("got %v", w.pods())
+	if w.recreateWithout(again, harness.ControllerClaims...); !w.Exists("orders-0", &corev1.Pod{}) || w.Exists("orders-102", &corev1.Pod{}) {
+		t.Errorf("got %v", w.Pods())
 	}
 }
 
@@ -896,32 +825,32 @@ func TestRetainedBrokersWithOtherIDsHoldNobodyUp(t *testing.T) {
 func TestRetainedBrokersWaitForTheirControllers(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	var claims []*corev1.PersistentVolumeClaim
-	for _, name := range controllerClaims {
+	for _, name := range harness.ControllerClaims {
 		claims = append(claims, restoredFrom(testenv.Get(w.World, name, &corev1.PersistentVolumeClaim{})))
 	}
-	again := w.orders()
+	again := w.Orders()
 	again.Spec.VolumeDeletionPolicy = v1beta1.DeleteVolumes
-	w.recreateWithout(again, controllerClaims...)
-	w.pass("orders")
-	if w.Exists(controllerClaims[0], &corev1.PersistentVolumeClaim{}) {
+	w.recreateWithout(again, harness.ControllerClaims...)
+	w.Pass("orders")
+	if w.Exists(harness.ControllerClaims[0], &corev1.PersistentVolumeClaim{}) {
 		t.Fatal("the controllers begin another cluster")
 	}
-	if len(w.pods()) > 0 {
-		t.Errorf("nobody knows yet which volumes these must have: %v", w.pods())
+	if len(w.Pods()) > 0 {
+		t.Errorf("nobody knows yet which volumes these must have: %v", w.Pods())
 	}
-	if len(w.claimOf(volumeA).OwnerReferences) > 0 {
+	if len(w.ClaimOf(harness.VolumeA).OwnerReferences) > 0 {
 		t.Error("who deletes the cluster to start over would lose the data")
 	}
-	if got := w.condition("orders", v1beta1.ConditionSpecAccepted).Message; !strings.Contains(got, "restore the controllers' PVCs") {
+	if got := w.Condition("orders", v1beta1.ConditionSpecAccepted).Message; !strings.Contains(got, "restore the controllers' PVCs") {
 		t.Errorf("nobody is told what to do: %s", got)
 	}
 	for _, claim := range claims {
 		w.Must(w.Client.Create(w, claim))
 	}
-	w.pass("orders")
-	if pod := w.pod("orders-0"); desired.ClusterIDOf(pod) != desired.ClusterIDOf(w.pod("orders-102")) {
+	w.Pass("orders")
+	if pod := w.Pod("orders-0"); desired.ClusterIDOf(pod) != desired.ClusterIDOf(w.Pod("orders-102")) {
 		t.Error("the restored controller belongs to another cluster")
 	}
 }
@@ -930,10 +859,10 @@ func TestRetainedBrokersWaitForTheirControllers(t *testing.T) {
 func TestClusterThatAwaitsItsBackupMakesNoAuthority(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.orders()
+	kc := w.Orders()
 	kc.Spec.Stopped = true
-	w.create(kc)
-	w.pass("orders")
+	w.Create(kc)
+	w.Pass("orders")
 	if w.Exists("orders-ca", &corev1.Secret{}) {
 		t.Error("the CA that clients trust cannot be restored")
 	}
@@ -943,26 +872,26 @@ func TestClusterThatAwaitsItsBackupMakesNoAuthority(t *testing.T) {
 func TestRebuiltBrokerDoesNotGetACopy(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", configOf(102, "min.insync.replicas", "2"))
-	w.loseMachine()
-	w.pass("orders")
+	w.Started()
+	w.Edit("orders", harness.ConfigOf(102, "min.insync.replicas", "2"))
+	w.LoseWorker()
+	w.Pass("orders")
 	w.Clock.Step(2 * rebuild.WorkerTimeout)
 	for range 4 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
-	w.play()
-	w.pass("orders")
-	claim := testenv.Get(w.World, claim102+"-2", &corev1.PersistentVolumeClaim{})
-	for _, name := range []string{"backup-" + claim.Name, claim102 + "-1st-backup", claim102 + "-1231", claim102 + "-1"} {
+	w.Play()
+	w.Pass("orders")
+	claim := testenv.Get(w.World, harness.Claim102+"-2", &corev1.PersistentVolumeClaim{})
+	for _, name := range []string{"backup-" + claim.Name, harness.Claim102 + "-1st-backup", harness.Claim102 + "-1231", harness.Claim102 + "-1"} {
 		w.Must(w.Client.Create(w, &corev1.PersistentVolumeClaim{
 			ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: name, Labels: claim.Labels, Annotations: claim.Annotations},
 			Spec:       corev1.PersistentVolumeClaimSpec{AccessModes: claim.Spec.AccessModes, Resources: claim.Spec.Resources},
 		}))
 	}
-	w.remove(w.pod("orders-102"))
-	w.pass("orders")
-	if !isMounted(w.pod("orders-102"), claim.Name) {
+	w.Remove(w.Pod("orders-102"))
+	w.Pass("orders")
+	if !harness.IsMounted(w.Pod("orders-102"), claim.Name) {
 		t.Error("it does not come back on its own claim")
 	}
 }
@@ -971,16 +900,16 @@ func TestRebuiltBrokerDoesNotGetACopy(t *testing.T) {
 func TestNoBlankClaimWhileKafkaCountsTheBroker(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.Must(w.Client.Delete(w, w.claimOf(volumeA)))
-	w.remove(w.pod("orders-102"))
-	w.finishClaims()
-	if w.pass("orders"); w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+	w.Started()
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Must(w.Client.Delete(w, w.ClaimOf(harness.VolumeA)))
+	w.Remove(w.Pod("orders-102"))
+	w.FinishClaims()
+	if w.Pass("orders"); w.Exists(harness.Claim102, &corev1.PersistentVolumeClaim{}) {
 		t.Fatal("a broker that counts as in sync gets a blank volume")
 	}
-	w.kafka.Crash(102)
-	if w.pass("orders"); !w.Exists(claim102, &corev1.PersistentVolumeClaim{}) {
+	w.Kafka.Crash(102)
+	if w.Pass("orders"); !w.Exists(harness.Claim102, &corev1.PersistentVolumeClaim{}) {
 		t.Errorf("the broker does not come back: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 }
@@ -988,16 +917,16 @@ func TestNoBlankClaimWhileKafkaCountsTheBroker(t *testing.T) {
 // withTwoVolumes has brokers with the volumes a and b, and a topic on the brokers 102 and 100.
 func withTwoVolumes(t *testing.T) *world {
 	w := newWorld(t)
-	kc := w.orders()
-	kc.Spec.NodeGroups[1].Volumes = append(kc.Spec.NodeGroups[1].Volumes, volumeOf("b", "10Gi"))
-	kc.Spec.NodeGroups[1].MetadataVolume = volumeA
-	w.start(kc)
-	w.kafka.AddTopic("payments", 2, []int32{102, 100})
+	kc := w.Orders()
+	kc.Spec.NodeGroups[1].Volumes = append(kc.Spec.NodeGroups[1].Volumes, harness.VolumeOf("b", "10Gi"))
+	kc.Spec.NodeGroups[1].MetadataVolume = harness.VolumeA
+	w.Start(kc)
+	w.Kafka.AddTopic("payments", 2, []int32{102, 100})
 	return w
 }
 
 func (w *world) leaveAloneInSync() {
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].ISR = []int32{102} })
 }
 
 func onlyVolumeA(spec *v1beta1.KafkaClusterSpec) {
@@ -1007,12 +936,12 @@ func onlyVolumeA(spec *v1beta1.KafkaClusterSpec) {
 // loseVolumeB ends broker 102 and one of its claims.
 func (w *world) loseVolumeB() {
 	w.Helper()
-	w.Must(w.Client.Delete(w, w.claimOf("b")))
-	w.remove(w.pod("orders-102"))
-	w.kafka.Crash(102)
-	w.finishClaims()
-	w.passUntilIdle("orders")
-	w.passUntilIdle("orders")
+	w.Must(w.Client.Delete(w, w.ClaimOf("b")))
+	w.Remove(w.Pod("orders-102"))
+	w.Kafka.Crash(102)
+	w.FinishClaims()
+	w.PassUntilIdle("orders")
+	w.PassUntilIdle("orders")
 }
 
 func (w *world) startsWithoutB() bool {
@@ -1023,12 +952,12 @@ func (w *world) startsWithoutB() bool {
 // The topic is below min.insync.replicas until the broker is back. Only the guard keeps it from leading with an empty log.
 func TestBrokerStartsWithoutALostVolumeThatLeaves(t *testing.T) {
 	t.Parallel()
-	for leaving, change := range map[string]func(*v1beta1.KafkaClusterSpec){"volume": onlyVolumeA, "node": dropNode(102)} {
+	for leaving, change := range map[string]func(*v1beta1.KafkaClusterSpec){"volume": onlyVolumeA, "node": harness.DropNode(102)} {
 		t.Run(leaving, func(t *testing.T) {
 			t.Parallel()
 			w := withTwoVolumes(t)
-			w.edit("orders", change)
-			if w.loseVolumeB(); !w.startsWithoutB() || !desired.IsGuarded(w.pod("orders-102")) {
+			w.Edit("orders", change)
+			if w.loseVolumeB(); !w.startsWithoutB() || !desired.IsGuarded(w.Pod("orders-102")) {
 				t.Errorf("the broker does not start, or has no guard: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
 		})
@@ -1039,17 +968,17 @@ func TestConfigMapIsDeletedWhileAClaimTerminates(t *testing.T) {
 	t.Parallel()
 	w := withTwoVolumes(t)
 	w.leaveAloneInSync()
-	w.edit("orders", onlyVolumeA)
-	w.pass("orders")
-	w.Must(w.Client.Delete(w, w.claimOf("b")))
+	w.Edit("orders", onlyVolumeA)
+	w.Pass("orders")
+	w.Must(w.Client.Delete(w, w.ClaimOf("b")))
 	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})))
-	w.remove(w.pod("orders-102"))
-	w.kafka.Crash(102)
-	if w.repair(); w.startsWithoutB() {
+	w.Remove(w.Pod("orders-102"))
+	w.Kafka.Crash(102)
+	if w.Repair(); w.startsWithoutB() {
 		t.Error("the broker starts without the volume")
 	}
-	w.finishClaims()
-	if w.passUntilIdle("orders"); w.startsWithoutB() {
+	w.FinishClaims()
+	if w.PassUntilIdle("orders"); w.startsWithoutB() {
 		t.Error("the broker starts without the volume when its claim is gone")
 	}
 }
@@ -1065,14 +994,14 @@ func TestRestoredClaimThatLeavesBeforeItIsBound(t *testing.T) {
 	t.Parallel()
 	w := withTwoVolumes(t)
 	w.leaveAloneInSync()
-	b := restoredFrom(w.claimOf("b"))
-	w.edit("orders", onlyVolumeA)
+	b := restoredFrom(w.ClaimOf("b"))
+	w.Edit("orders", onlyVolumeA)
 	w.loseVolumeB()
 	w.Must(w.Client.Create(w, b))
-	w.passUntilIdle("orders")
-	w.unschedulable("orders-102")
+	w.PassUntilIdle("orders")
+	w.Unschedulable("orders-102")
 	for range 3 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
 	if w.startsWithoutB() {
 		t.Error("the broker starts without the volume")
@@ -1083,20 +1012,20 @@ func TestRestoredClaimOfAnotherNameIsDeletedAgain(t *testing.T) {
 	t.Parallel()
 	w := withTwoVolumes(t)
 	w.leaveAloneInSync()
-	b := restoredFrom(w.claimOf("b"))
+	b := restoredFrom(w.ClaimOf("b"))
 	b.Name, b.Finalizers = b.Name+"-restored", []string{"example.com/slow"}
-	w.edit("orders", onlyVolumeA)
-	w.Must(w.Client.Delete(w, w.claimOf("b")))
-	w.remove(w.pod("orders-102"))
-	w.kafka.Crash(102)
-	w.pass("orders")
-	w.unschedulable("orders-102")
-	w.finishClaims()
-	w.passUntilIdle("orders")
+	w.Edit("orders", onlyVolumeA)
+	w.Must(w.Client.Delete(w, w.ClaimOf("b")))
+	w.Remove(w.Pod("orders-102"))
+	w.Kafka.Crash(102)
+	w.Pass("orders")
+	w.Unschedulable("orders-102")
+	w.FinishClaims()
+	w.PassUntilIdle("orders")
 	w.Must(w.Client.Create(w, b))
 	w.Must(w.Client.Delete(w, b))
 	for range 3 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
 	if w.startsWithoutB() {
 		t.Error("the broker starts without the volume")
@@ -1107,21 +1036,21 @@ func TestRestoredClaimOfAnotherNameIsDeletedAgain(t *testing.T) {
 func TestRebuildWaitsQuietlyForABrokerThatRunsOn(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.localVolume(corev1.LabelHostname, w.Namespace+"-gone")
-	w.remove(w.pod("orders-102"))
-	w.pass("orders")
-	w.unschedulable("orders-102")
-	w.pass("orders")
+	w.Started()
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.LocalVolume(corev1.LabelHostname, w.Namespace+"-gone")
+	w.Remove(w.Pod("orders-102"))
+	w.Pass("orders")
+	w.Unschedulable("orders-102")
+	w.Pass("orders")
 	w.Clock.Step(2 * rebuild.WorkerTimeout)
-	w.pass("orders")
-	w.pass("orders")
+	w.Pass("orders")
+	w.Pass("orders")
 	before := len(w.Writes)
-	if w.pass("orders"); len(w.Writes) > before {
+	if w.Pass("orders"); len(w.Writes) > before {
 		t.Errorf("every pass writes, and starts the next one: %v", w.Writes[before:])
 	}
-	if b := w.blockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "shut down the worker node") {
+	if b := w.BlockedBy("rebuild of broker 102"); !strings.Contains(b.Message, "shut down the worker node") {
 		t.Errorf("nobody is told what to do: %s", b.Message)
 	}
 }

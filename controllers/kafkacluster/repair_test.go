@@ -1,4 +1,4 @@
-package kafkacluster
+package kafkacluster_test
 
 import (
 	"context"
@@ -13,7 +13,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -22,6 +21,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -30,22 +30,22 @@ import (
 func TestRepairWaitsForNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.SetDown(true)
-	w.crashLoop(w.pod("orders-102"))
-	w.remove(w.pod("orders-100"))
-	w.pass("orders")
-	w.pod("orders-100")
+	w.Started()
+	w.Kafka.SetDown(true)
+	w.CrashLoop(w.Pod("orders-102"))
+	w.Remove(w.Pod("orders-100"))
+	w.Pass("orders")
+	w.Pod("orders-100")
 }
 
 // Without its budget, a drain would evict all brokers of a machine before Kafka has answered.
 func TestRepairRestoresABudget(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	w.Must(w.Client.Delete(w, testenv.Get(w.World, "orders-brokers", &policyv1.PodDisruptionBudget{})))
-	w.repair()
-	if got := w.left("orders-brokers"); got != 3 {
+	w.Repair()
+	if got := w.MinAvailable("orders-brokers"); got != 3 {
 		t.Errorf("%d of three brokers have to stay", got)
 	}
 }
@@ -54,26 +54,26 @@ func TestRepairRestoresABudget(t *testing.T) {
 func TestCopyOfAPodIsNoBroker(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	pod := w.pod("orders-102")
+	w.Started()
+	pod := w.Pod("orders-102")
 	for _, name := range []string{"a-copy", "z-copy"} {
 		again := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: pod.Namespace, Labels: pod.Labels}, Spec: *pod.Spec.DeepCopy()}
 		again.Spec.NodeName = ""
 		w.Must(w.Client.Create(w, again))
 	}
-	w.remove(pod)
-	w.pass("orders")
-	w.pod("orders-102")
+	w.Remove(pod)
+	w.Pass("orders")
+	w.Pod("orders-102")
 }
 
 // A pass that does not see the Pods of the pass before makes no second ones, and this is no error that a user would be told of.
 func TestCacheWithoutTheNewestPods(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.create(w.orders())
-	w.pass("orders") // claims
-	w.pass("orders") // Pods
-	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+	w.Create(w.Orders())
+	w.Pass("orders") // claims
+	w.Pass("orders") // Pods
+	w.Reconciler.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
 			if _, ok := list.(*corev1.PodList); ok {
 				return nil
@@ -81,11 +81,11 @@ func TestCacheWithoutTheNewestPods(t *testing.T) {
 			return c.List(ctx, list, opts...)
 		},
 	})
-	w.pass("orders")
+	w.Pass("orders")
 	if kc := testenv.Get(w.World, "orders", &v1beta1.KafkaCluster{}); strings.Contains(kc.Status.Summary.Message, "already exists") {
 		t.Errorf("the message is %q", kc.Status.Summary.Message)
 	}
-	if pods := len(w.pods()); pods != 6 {
+	if pods := len(w.Pods()); pods != 6 {
 		t.Errorf("there are %d Pods", pods)
 	}
 }
@@ -93,24 +93,12 @@ func TestCacheWithoutTheNewestPods(t *testing.T) {
 func TestEvictedPodIsReplaced(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	uid := w.pod("orders-101").UID
-	w.evictByKubelet("orders-101")
-	if w.pod("orders-101").UID == uid {
+	w.Started()
+	uid := w.Pod("orders-101").UID
+	w.EvictByKubelet("orders-101")
+	if w.Pod("orders-101").UID == uid {
 		t.Fatal("the evicted Pod is still there")
 	}
-}
-
-// evictByKubelet ends the processes of a Pod, as a kubelet does that runs out of memory, and lets the next Pod run.
-func (w *world) evictByKubelet(name string) {
-	w.Helper()
-	pod := w.pod(name)
-	pod.Status.Phase, pod.Status.Reason = corev1.PodFailed, "Evicted"
-	w.Must(w.Client.Status().Update(w, pod))
-	w.pass("orders") // deletes it
-	w.pass("orders") // makes it again
-	w.play()
-	w.passUntilIdle("orders")
 }
 
 // A Pod that cannot stop is deleted by force only where its Node is gone or declared out of service. That a Node does not
@@ -132,17 +120,17 @@ func TestForceDeletionNeedsProof(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
-			w.started()
-			pod := w.pod("orders-100")
+			w.Started()
+			pod := w.Pod("orders-100")
 			w.Must(w.Client.Delete(w, pod)) // the kubelet, which would end it, is not there
 			test.breakNode(w, testenv.Get(w.World, pod.Spec.NodeName, &corev1.Node{}))
-			w.pass("orders")
+			w.Pass("orders")
 			gone := !w.Exists("orders-100", &corev1.Pod{})
 			if gone != test.forced {
 				t.Fatalf("the Pod is deleted by force: %v, want %v", gone, test.forced)
 			}
 			if !test.forced {
-				broker := w.nodeStatus("orders", 100)
+				broker := w.NodeStatus("orders", 100)
 				if !strings.Contains(broker.Conditions[0].Message, "out-of-service") {
 					t.Errorf("the status does not say what a person can do: %+v", broker.Conditions)
 				}
@@ -155,29 +143,29 @@ func TestForceDeletionNeedsProof(t *testing.T) {
 func TestBrokenBrokerStopsNobodyElse(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-		addNodes(1, 103, 104)(spec)
-		configOf(103, "num.io.threads", "abc")(spec)
+	w.Started()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		harness.AddNodes(1, 103, 104)(spec)
+		harness.ConfigOf(103, "num.io.threads", "abc")(spec)
 	})
-	w.pass("orders")
-	w.pass("orders")
-	w.pod("orders-104")
+	w.Pass("orders")
+	w.Pass("orders")
+	w.Pod("orders-104")
 	if w.Exists("orders-103", &corev1.Pod{}) {
 		t.Fatal("a broker was started with a property that ends it")
 	}
-	broker := w.nodeStatus("orders", 103)
+	broker := w.NodeStatus("orders", 103)
 	if broker.Phase != v1beta1.NodeFailed || broker.Conditions[0].Status != metav1.ConditionFalse || !strings.Contains(broker.Conditions[0].Message, "num.io.threads") {
 		t.Fatalf("the status of the broker does not name the property: %+v", broker)
 	}
-	if c := w.condition("orders", v1beta1.ConditionSpecAccepted); c.Status != metav1.ConditionFalse || !strings.Contains(c.Message, "broker 103") {
+	if c := w.Condition("orders", v1beta1.ConditionSpecAccepted); c.Status != metav1.ConditionFalse || !strings.Contains(c.Message, "broker 103") {
 		t.Fatalf("the cluster does not name the broker: %+v", c)
 	}
 
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes = nil })
-	w.pass("orders")
-	w.pod("orders-103")
-	if c := w.condition("orders", v1beta1.ConditionSpecAccepted); c.Status != metav1.ConditionTrue {
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes = nil })
+	w.Pass("orders")
+	w.Pod("orders-103")
+	if c := w.Condition("orders", v1beta1.ConditionSpecAccepted); c.Status != metav1.ConditionTrue {
 		t.Fatalf("the condition did not heal: %+v", c)
 	}
 }
@@ -186,16 +174,16 @@ func TestBrokenBrokerStopsNobodyElse(t *testing.T) {
 func TestWrongPropertyOfARunningBroker(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	uid, hash := w.pod("orders-101").UID, w.pod("orders-101").Annotations[v1beta1.AnnotationIntent]
-	w.edit("orders", configOf(101, "num.network.threads", "many"))
-	w.passUntilIdle("orders")
-	if w.pod("orders-101").UID != uid {
+	w.Started()
+	uid, hash := w.Pod("orders-101").UID, w.Pod("orders-101").Annotations[v1beta1.AnnotationIntent]
+	w.Edit("orders", harness.ConfigOf(101, "num.network.threads", "many"))
+	w.PassUntilIdle("orders")
+	if w.Pod("orders-101").UID != uid {
 		t.Fatal("the broker was stopped for a configuration that it cannot start with")
 	}
-	w.remove(w.pod("orders-101"))
-	w.pass("orders")
-	if again := w.pod("orders-101").Annotations[v1beta1.AnnotationIntent]; again != hash {
+	w.Remove(w.Pod("orders-101"))
+	w.Pass("orders")
+	if again := w.Pod("orders-101").Annotations[v1beta1.AnnotationIntent]; again != hash {
 		t.Fatalf("the broker was not started with what it had: %s, want %s", again, hash)
 	}
 }
@@ -207,28 +195,28 @@ func TestDeletedConfigMapApprovesNothing(t *testing.T) {
 			spec.Rollout = &v1beta1.Rollout{Policy: v1beta1.RolloutManual}
 		},
 		"the cluster is paused":    func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true },
-		"the node leaves the spec": dropNode(101),
+		"the node leaves the spec": harness.DropNode(101),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
-			w.started()
-			w.kafka.AddTopic("payments", 1, []int32{101})
-			hash, config := w.pod("orders-101").Annotations[v1beta1.AnnotationIntent], testenv.Get(w.World, "orders-101", &corev1.ConfigMap{})
-			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-				setConfig("num.partitions", "4")(spec)
+			w.Started()
+			w.Kafka.AddTopic("payments", 1, []int32{101})
+			hash, config := w.Pod("orders-101").Annotations[v1beta1.AnnotationIntent], testenv.Get(w.World, "orders-101", &corev1.ConfigMap{})
+			w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+				harness.SetConfig("num.partitions", "4")(spec)
 				wait(spec)
 			})
-			w.pass("orders")
+			w.Pass("orders")
 			w.Must(w.Client.Delete(w, config))
-			w.restart() // nobody remembers anything
-			w.pass("orders")
+			w.RestartManager() // nobody remembers anything
+			w.Pass("orders")
 			if restored := testenv.Get(w.World, "orders-101", &corev1.ConfigMap{}); !maps.Equal(restored.Data, config.Data) || !maps.Equal(restored.Labels, config.Labels) {
 				t.Errorf("the ConfigMap is another one:\n%v\n%v", restored, config)
 			}
-			w.remove(w.pod("orders-101"))
-			w.pass("orders")
-			if again := w.pod("orders-101").Annotations[v1beta1.AnnotationIntent]; again != hash {
+			w.Remove(w.Pod("orders-101"))
+			w.Pass("orders")
+			if again := w.Pod("orders-101").Annotations[v1beta1.AnnotationIntent]; again != hash {
 				t.Errorf("the broker comes back with a change that nobody has approved")
 			}
 		})
@@ -239,14 +227,14 @@ func TestDeletedConfigMapApprovesNothing(t *testing.T) {
 func TestRepairWithoutAWantedVolume(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-		ownEntry(spec, 101).Volumes = []v1beta1.Volume{{Name: "metadata"}} // another group has it, so the schema accepts no size
+	w.Started()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		harness.OwnEntry(spec, 101).Volumes = []v1beta1.Volume{{Name: "metadata"}} // another group has it, so the schema accepts no size
 	})
-	w.passUntilIdle("orders")
-	w.remove(w.pod("orders-101"))
-	w.pass("orders")
-	if !isMounted(w.pod("orders-101"), "orders-101-a") {
+	w.PassUntilIdle("orders")
+	w.Remove(w.Pod("orders-101"))
+	w.Pass("orders")
+	if !harness.IsMounted(w.Pod("orders-101"), "orders-101-a") {
 		t.Error("the broker was started without its volume")
 	}
 }
@@ -256,61 +244,47 @@ func TestLivePropertyThatEndsKafka(t *testing.T) {
 	t.Parallel()
 	const key, tooMuch = "log.index.size.max.bytes", "2000000000"
 	w := newWorld(t)
-	kc := w.orders()
-	configOf(102, key, tooMuch)(&kc.Spec)
-	w.create(kc)
-	w.crashing = "orders-102"
+	kc := w.Orders()
+	harness.ConfigOf(102, key, tooMuch)(&kc.Spec)
+	w.Create(kc)
+	w.Crashing = "orders-102"
 	for range 4 {
-		w.pass("orders")
-		w.play()
+		w.Pass("orders")
+		w.Play()
 	}
-	uid := w.pod("orders-102").UID
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes = nil })
-	w.pass("orders")
+	uid := w.Pod("orders-102").UID
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes = nil })
+	w.Pass("orders")
 	for range 4 {
-		w.play()
-		w.pass("orders")
+		w.Play()
+		w.Pass("orders")
 	}
-	corrected := w.pod("orders-102").UID
-	if corrected == uid || w.file("orders-102")[key] != "" {
-		t.Fatalf("the broker still starts with %s=%s", key, w.file("orders-102")[key])
+	corrected := w.Pod("orders-102").UID
+	if corrected == uid || w.File("orders-102")[key] != "" {
+		t.Fatalf("the broker still starts with %s=%s", key, w.File("orders-102")[key])
 	}
 	for range 3 {
-		w.play()
-		w.pass("orders")
+		w.Play()
+		w.Pass("orders")
 	}
-	if w.pod("orders-102").UID != corrected {
+	if w.Pod("orders-102").UID != corrected {
 		t.Error("a Pod that crashes for another reason is made again and again")
 	}
-}
-
-// crashLoop makes a Pod end again and again.
-func (w *world) crashLoop(pod *corev1.Pod) {
-	w.Helper()
-	w.ChangeStatus(pod, func() {
-		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(w.Clock.Now())}}
-		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-			Name:                 desired.KafkaContainer,
-			RestartCount:         7,
-			State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
-			LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error", Message: "org.apache.kafka.common.config.ConfigException: no"}},
-		}}
-	})
 }
 
 // What Kafka said last before it ended is in the status: nobody has to find the logs of a container that is gone.
 func TestCrashIsExplained(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.crashLoop(w.pod("orders-102"))
-	w.pass("orders")
-	broker := w.nodeStatus("orders", 102)
+	w.Started()
+	w.CrashLoop(w.Pod("orders-102"))
+	w.Pass("orders")
+	broker := w.NodeStatus("orders", 102)
 	if broker.Phase != v1beta1.NodeFailed || !strings.Contains(broker.Conditions[0].Message, "ConfigException") {
 		t.Fatalf("status does not explain the crash: %+v", broker)
 	}
 	kc := w.Cluster("orders")
-	if len(kc.Status.BlockedBy) == 0 || inWords(kc.Status.BlockedBy[0]) != "broker 102" || !strings.HasPrefix(kc.Status.Summary.Message, "broker 102: ") {
+	if len(kc.Status.BlockedBy) == 0 || harness.InWords(kc.Status.BlockedBy[0]) != "broker 102" || !strings.HasPrefix(kc.Status.Summary.Message, "broker 102: ") {
 		t.Fatalf("the cluster's first message is not the crash: %+v %+v", kc.Status.BlockedBy, kc.Status.Summary)
 	}
 }
@@ -319,19 +293,19 @@ func TestCrashIsExplained(t *testing.T) {
 func TestPodThatHasStartedMeanwhileIsNotReplaced(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.crashLoop(w.pod("orders-102"))
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+	w.Started()
+	w.CrashLoop(w.Pod("orders-102"))
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		spec.Config = map[string]v1beta1.ConfigValue{"queued.max.requests": "400"}
 	})
 	tried := false
-	w.r.Client = startsBeforeDeletion{w.r.Client, func() {
-		pod := w.pod("orders-102")
-		w.ChangeStatus(pod, func() { w.run(pod) })
+	w.Reconciler.Client = startsBeforeDeletion{w.Reconciler.Client, func() {
+		pod := w.Pod("orders-102")
+		w.ChangeStatus(pod, func() { w.Run(pod) })
 		tried = true
 	}}
-	_, _ = w.r.Repair(w, ctrl.Request{NamespacedName: w.Key("orders")})
-	if got := w.stopping(); !tried || len(got) > 0 {
+	_, _ = w.Reconciler.Repair(w, ctrl.Request{NamespacedName: w.Key("orders")})
+	if got := w.Stopping(); !tried || len(got) > 0 {
 		t.Errorf("a deletion was tried: %t; %v stop", tried, got)
 	}
 }
@@ -339,24 +313,24 @@ func TestPodThatHasStartedMeanwhileIsNotReplaced(t *testing.T) {
 func TestCorrectionRestartsANodeThatHangsInItsStart(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", configOf(100, "queued.max.requests", "1"))
-	w.pass("orders")
-	w.remove(w.pod("orders-100"))
-	w.pass("orders")
-	pod := w.pod("orders-100")
-	w.playPod(pod)
-	pod = w.pod("orders-100")
+	w.Started()
+	w.Edit("orders", harness.ConfigOf(100, "queued.max.requests", "1"))
+	w.Pass("orders")
+	w.Remove(w.Pod("orders-100"))
+	w.Pass("orders")
+	pod := w.Pod("orders-100")
+	w.PlayPod(pod)
+	pod = w.Pod("orders-100")
 	w.ChangeStatus(pod, func() {
-		w.run(pod)
+		w.Run(pod)
 		pod.Status.ContainerStatuses[0].Ready = false
 		pod.Status.Conditions = slices.DeleteFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady })
 	})
-	w.kafka.Stop(100)
-	w.pass("orders")
-	w.edit("orders", configOf(100, "queued.max.requests", "400"))
-	w.passElections()
-	if got := w.stopping(); !slices.Equal(got, []string{"orders-100"}) {
+	w.Kafka.Stop(100)
+	w.Pass("orders")
+	w.Edit("orders", harness.ConfigOf(100, "queued.max.requests", "400"))
+	w.PassElections()
+	if got := w.Stopping(); !slices.Equal(got, []string{"orders-100"}) {
 		t.Errorf("%v stop: %+v", got, w.Cluster("orders").Status.BlockedBy)
 	}
 }
@@ -367,18 +341,18 @@ func TestPauseStopsAPassThatHasNotSeenIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
-			w.started()
+			w.Started()
 			if isCrashing {
-				w.crashLoop(w.pod("orders-102"))
+				w.CrashLoop(w.Pod("orders-102"))
 			}
-			w.edit("orders", configOf(102, "queued.max.requests", "400"))
-			w.r.Client = staleCluster{w.r.Client, w.Cluster("orders")}
-			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
-			for range maxElections + 1 {
-				_, _ = w.tryPass("orders")
-				w.Clock.Step(leadersSettle)
+			w.Edit("orders", harness.ConfigOf(102, "queued.max.requests", "400"))
+			w.Reconciler.Client = harness.StaleCluster{Client: w.Reconciler.Client, Cluster: w.Cluster("orders")}
+			w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+			for range harness.MaxElections + 1 {
+				_, _ = w.TryPass("orders")
+				w.Clock.Step(harness.LeadersSettle)
 			}
-			if got := w.stopping(); len(got) > 0 {
+			if got := w.Stopping(); len(got) > 0 {
 				t.Errorf("%v stop", got)
 			}
 		})
@@ -399,19 +373,19 @@ func (c startsBeforeDeletion) Delete(ctx context.Context, obj client.Object, opt
 func TestGrownVolumeEndsTheWait(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.startedExpandable()
-	uid := w.pod("orders-102").UID
-	w.crashLoop(w.pod("orders-102"))
-	w.pass("orders")
-	w.pass("orders")
-	if w.pod("orders-102").UID != uid || !w.pod("orders-102").DeletionTimestamp.IsZero() {
+	w.StartedExpandable()
+	uid := w.Pod("orders-102").UID
+	w.CrashLoop(w.Pod("orders-102"))
+	w.Pass("orders")
+	w.Pass("orders")
+	if w.Pod("orders-102").UID != uid || !w.Pod("orders-102").DeletionTimestamp.IsZero() {
 		t.Fatal("a Pod that crashes is made again and again, which the kubelet does better")
 	}
-	w.crashing = "orders-102"
-	w.grow(102, "20Gi")
-	w.restart()
-	w.pass("orders")
-	if w.pod("orders-102").DeletionTimestamp.IsZero() {
+	w.Crashing = "orders-102"
+	w.Grow(102, "20Gi")
+	w.RestartManager()
+	w.Pass("orders")
+	if w.Pod("orders-102").DeletionTimestamp.IsZero() {
 		t.Fatal("the Pod waits for the kubelet's next try")
 	}
 }
@@ -421,35 +395,24 @@ func TestGrownVolumeEndsTheWait(t *testing.T) {
 func TestIdlePassWritesNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	w.Writes = nil
-	w.pass("orders")
+	w.Pass("orders")
 	if len(w.Writes) > 0 {
 		t.Errorf("an idle pass writes: %v", w.Writes)
 	}
 
-	versions := w.versions()
-	w.restart()
-	w.passUntilIdle("orders")
-	for name, version := range w.versions() {
+	versions := w.ResourceVersions()
+	w.RestartManager()
+	w.PassUntilIdle("orders")
+	for name, version := range w.ResourceVersions() {
 		if versions[name] != version {
 			t.Errorf("%s was changed by a restart of broker-manager", name)
 		}
 	}
-	if changes := w.kafka.Changes(); len(changes) > 0 {
+	if changes := w.Kafka.Changes(); len(changes) > 0 {
 		t.Errorf("Kafka was told something: %v", changes)
 	}
-}
-
-// versions are the resource versions of all objects in the namespace.
-func (w *world) versions() map[string]string {
-	w.Helper()
-	versions := map[string]string{}
-	for _, list := range []client.ObjectList{&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ConfigMapList{}, &corev1.ServiceList{}, &corev1.SecretList{}, &v1beta1.KafkaClusterList{}} {
-		w.Must(w.Client.List(w, list, client.InNamespace(w.Namespace)))
-		w.Must(eachItem(list, func(obj client.Object) { versions[kindAndName(obj)] = obj.GetResourceVersion() }))
-	}
-	return versions
 }
 
 // A Node that does not answer is reported first, and its Pods are marked not ready a moment later. The cluster is not
@@ -457,16 +420,16 @@ func (w *world) versions() map[string]string {
 func TestLostNodeIsNotReady(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.started()
-	node := testenv.Get(w.World, w.pod("orders-100").Spec.NodeName, &corev1.Node{})
+	kc := w.Started()
+	node := testenv.Get(w.World, w.Pod("orders-100").Spec.NodeName, &corev1.Node{})
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
 	w.Must(w.Client.Status().Update(w, node))
-	w.pass(kc.Name)
+	w.Pass(kc.Name)
 
-	if ready := w.condition(kc.Name, v1beta1.ConditionReady); ready.Status != metav1.ConditionFalse {
+	if ready := w.Condition(kc.Name, v1beta1.ConditionReady); ready.Status != metav1.ConditionFalse {
 		t.Errorf("Ready is %s (%s) while a node does not answer", ready.Status, ready.Message)
 	}
-	if health := w.nodeStatus(kc.Name, 100).Conditions; len(health) != 1 || !strings.Contains(health[0].Message, node.Name) {
+	if health := w.NodeStatus(kc.Name, 100).Conditions; len(health) != 1 || !strings.Contains(health[0].Message, node.Name) {
 		t.Errorf("the condition of broker 100 does not name the node: %+v", health)
 	}
 	if !w.Exists("orders-100", &corev1.Pod{}) {
@@ -478,12 +441,12 @@ func TestLostNodeIsNotReady(t *testing.T) {
 func TestRefusedPod(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	w.requireRefused("PriorityClass", func(node *v1beta1.Node) {
 		node.PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec":{"priorityClassName":"missing"}}`)}
 	})
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes = nil })
-	w.pass("orders")
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes = nil })
+	w.Pass("orders")
 	if !w.Exists("orders-103", &corev1.Pod{}) {
 		t.Error("the broker does not start with the corrected spec")
 	}
@@ -496,24 +459,24 @@ func TestRefusedPodIsCorrected(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
 			class := &schedulingv1.PriorityClass{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace}}
-			kc := w.orders()
+			kc := w.Orders()
 			kc.Spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"spec":{"priorityClassName":%q}}`, class.Name)}
 			if isNew {
-				w.create(kc)
+				w.Create(kc)
 			} else {
 				w.Must(w.Client.Create(w, class))
-				w.start(kc)
+				w.Start(kc)
 				w.Must(w.Client.Delete(w, class))
-				w.remove(w.pod("orders-100"))
+				w.Remove(w.Pod("orders-100"))
 			}
 			for range 3 {
-				_, _ = w.tryPass("orders")
+				_, _ = w.TryPass("orders")
 			}
 			if w.Exists("orders-100", &corev1.Pod{}) {
 				t.Fatal("the Pod is not refused")
 			}
-			w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[1].PodTemplate = nil })
-			w.pass("orders")
+			w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeGroups[1].PodTemplate = nil })
+			w.Pass("orders")
 			if !w.Exists("orders-100", &corev1.Pod{}) {
 				t.Errorf("the broker does not start with the corrected spec: %+v", w.Cluster("orders").Status.BlockedBy)
 			}
@@ -526,13 +489,13 @@ func TestPodGetsItsLabelsBack(t *testing.T) {
 	t.Parallel()
 	for _, label := range []string{v1beta1.LabelCluster, v1beta1.LabelNodeID} {
 		w := newWorld(t)
-		w.started()
-		pod := w.pod("orders-100")
+		w.Started()
+		pod := w.Pod("orders-100")
 		delete(pod.Labels, label)
 		w.Must(w.Client.Update(w, pod))
-		w.pass("orders")
-		w.passUntilIdle("orders")
-		if ready := w.condition("orders", v1beta1.ConditionReady); ready.Status != metav1.ConditionTrue || w.pod("orders-100").UID != pod.UID {
+		w.Pass("orders")
+		w.PassUntilIdle("orders")
+		if ready := w.Condition("orders", v1beta1.ConditionReady); ready.Status != metav1.ConditionTrue || w.Pod("orders-100").UID != pod.UID {
 			t.Errorf("without %s the broker is lost: %s", label, ready.Message)
 		}
 	}
@@ -542,10 +505,10 @@ func TestPodGetsItsLabelsBack(t *testing.T) {
 func TestRefusedVolumeHoldsNobodyUp(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.limitVolumes()
+	w.Started()
+	w.LimitVolumes()
 	w.requireRefused("maximum storage", func(node *v1beta1.Node) {
-		node.Volumes = []v1beta1.Volume{volumeOf(volumeA, "20Gi")}
+		node.Volumes = []v1beta1.Volume{harness.VolumeOf(harness.VolumeA, "20Gi")}
 	})
 }
 
@@ -553,44 +516,36 @@ func TestRefusedVolumeHoldsNobodyUp(t *testing.T) {
 // must not wait.
 func (w *world) requireRefused(why string, change func(*v1beta1.Node)) {
 	w.Helper()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-		addNodes(1, 103)(spec)
-		change(ownEntry(spec, 103))
-		setConfig("num.partitions", "4")(spec)
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		harness.AddNodes(1, 103)(spec)
+		change(harness.OwnEntry(spec, 103))
+		harness.SetConfig("num.partitions", "4")(spec)
 	})
 	for range 4 {
-		_, _ = w.tryPass("orders")
+		_, _ = w.TryPass("orders")
 	}
-	if conditions := w.nodeStatus("orders", 103).Conditions; len(conditions) == 0 || !strings.Contains(conditions[0].Message, why) {
+	if conditions := w.NodeStatus("orders", 103).Conditions; len(conditions) == 0 || !strings.Contains(conditions[0].Message, why) {
 		w.Errorf("the status does not say what is wrong: %+v", conditions)
 	}
-	if len(w.stopping()) != 1 {
+	if len(w.Stopping()) != 1 {
 		w.Errorf("the change of the others waits: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
-}
-
-// limitVolumes has the API server refuse volumes above 10Gi.
-func (w *world) limitVolumes() {
-	w.Helper()
-	limits := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Name: "volumes", Namespace: w.Namespace}}
-	limits.Spec.Limits = []corev1.LimitRangeItem{{Type: corev1.LimitTypePersistentVolumeClaim, Max: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("10Gi")}}}
-	w.Must(w.Client.Create(w, limits))
 }
 
 // A broker is not stopped for a volume that it does not get.
 func TestRefusedVolumeStopsNobody(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.limitVolumes()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-		spec.NodeGroups[1].Volumes = append(spec.NodeGroups[1].Volumes, volumeOf("b", "20Gi"))
-		spec.NodeGroups[1].MetadataVolume = volumeA
+	w.Started()
+	w.LimitVolumes()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.NodeGroups[1].Volumes = append(spec.NodeGroups[1].Volumes, harness.VolumeOf("b", "20Gi"))
+		spec.NodeGroups[1].MetadataVolume = harness.VolumeA
 	})
 	for range 4 {
-		_, _ = w.tryPass("orders")
+		_, _ = w.TryPass("orders")
 	}
-	if stopping := w.stopping(); len(stopping) > 0 {
+	if stopping := w.Stopping(); len(stopping) > 0 {
 		t.Errorf("%v is stopped, and does not start without the volume", stopping)
 	}
 }
@@ -599,13 +554,13 @@ func TestRefusedVolumeStopsNobody(t *testing.T) {
 func TestOverwrittenConfigMapIsRestored(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
+	w.Started()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Paused = true })
 	config := testenv.Get(w.World, "orders-101", &corev1.ConfigMap{})
 	late := config.DeepCopy()
 	late.Annotations[v1beta1.AnnotationIntent], late.Data[desired.PropertiesKey] = "another", "log.dirs=/gone"
 	w.Must(w.Client.Update(w, late))
-	w.pass("orders")
+	w.Pass("orders")
 	if restored := testenv.Get(w.World, "orders-101", &corev1.ConfigMap{}); !maps.Equal(restored.Data, config.Data) {
 		t.Errorf("the ConfigMap has %v", restored.Data[desired.PropertiesKey])
 	}
@@ -615,18 +570,18 @@ func TestOverwrittenConfigMapIsRestored(t *testing.T) {
 func TestNobodyStopsForARefusedPod(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+	w.Started()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec":{"priorityClassName":"missing"}}`)}
 	})
-	w.mustStop("")
-	if b := w.blockedBy("restart of broker 101"); b.Reason != "PodRefused" || !strings.Contains(b.Message, "no PriorityClass") {
+	w.MustStop("")
+	if b := w.BlockedBy("restart of broker 101"); b.Reason != "PodRefused" || !strings.Contains(b.Message, "no PriorityClass") {
 		t.Errorf("status says %+v", b)
 	}
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec":{"priorityClassName":"system-cluster-critical"}}`)}
 	})
-	w.mustStop("orders-100")
+	w.MustStop("orders-100")
 }
 
 // Kyverno names no code when it denies a request, and the API server then answers 400.
@@ -639,15 +594,15 @@ func TestWebhookRefuses(t *testing.T) {
 func TestCopyOfAConfigMapIsNoNodes(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	image := desired.KafkaOf(w.pod("orders-102")).Image
+	w.Started()
+	image := desired.KafkaOf(w.Pod("orders-102")).Image
 	config := testenv.Get(w.World, "orders-102", &corev1.ConfigMap{})
 	config.ObjectMeta = metav1.ObjectMeta{Name: "orders-102-backup", Namespace: w.Namespace, Labels: config.Labels, Annotations: map[string]string{v1beta1.AnnotationIntent: "older"}}
 	config.Data[desired.PodKey] = strings.ReplaceAll(config.Data[desired.PodKey], image, "kafka:older")
 	w.Must(w.Client.Create(w, config))
-	w.remove(w.pod("orders-102"))
-	w.pass("orders")
-	if got := desired.KafkaOf(w.pod("orders-102")).Image; got != image {
+	w.Remove(w.Pod("orders-102"))
+	w.Pass("orders")
+	if got := desired.KafkaOf(w.Pod("orders-102")).Image; got != image {
 		t.Errorf("the broker comes back with %s", got)
 	}
 }
@@ -656,18 +611,18 @@ func TestCopyOfAConfigMapIsNoNodes(t *testing.T) {
 func TestPodWithoutASchedulerGetsNoHeldChange(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+	w.Started()
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		spec.Rollout = &v1beta1.Rollout{Policy: v1beta1.RolloutManual}
-		setConfig("num.partitions", "4")(spec)
+		harness.SetConfig("num.partitions", "4")(spec)
 	})
-	w.remove(w.pod("orders-101"))
-	w.pass("orders")
-	waiting := w.pod("orders-101")
+	w.Remove(w.Pod("orders-101"))
+	w.Pass("orders")
+	waiting := w.Pod("orders-101")
 	w.Clock.SetTime(waiting.CreationTimestamp.Add(16 * time.Minute))
-	w.pass("orders")
-	w.pass("orders")
-	if w.pod("orders-101").UID != waiting.UID || w.file("orders-101")["num.partitions"] == "4" {
+	w.Pass("orders")
+	w.Pass("orders")
+	if w.Pod("orders-101").UID != waiting.UID || w.File("orders-101")["num.partitions"] == "4" {
 		t.Error("the broker gets a change that nobody has approved")
 	}
 }
@@ -675,11 +630,11 @@ func TestPodWithoutASchedulerGetsNoHeldChange(t *testing.T) {
 func TestNoForceDeletionOnAWorkerThatTheCacheLacks(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.Must(w.Client.Delete(w, w.pod("orders-100")))
-	w.restart()
-	w.freezeCache(&corev1.NodeList{})
-	if w.pass("orders"); !slices.Contains(w.stopping(), "orders-100") {
+	w.Started()
+	w.Must(w.Client.Delete(w, w.Pod("orders-100")))
+	w.RestartManager()
+	w.FreezeCache(&corev1.NodeList{})
+	if w.Pass("orders"); !slices.Contains(w.Stopping(), "orders-100") {
 		t.Error("a Pod that is terminating on a healthy worker node was force-deleted")
 	}
 }

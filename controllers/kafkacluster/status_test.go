@@ -1,4 +1,4 @@
-package kafkacluster
+package kafkacluster_test
 
 import (
 	"context"
@@ -10,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -25,6 +24,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/gate"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/rollout"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
@@ -34,8 +34,8 @@ import (
 func TestStatusOfAHealthyNode(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.started()
-	node := w.nodeStatus("orders", 101)
+	kc := w.Started()
+	node := w.NodeStatus("orders", 101)
 	if len(node.Conditions) > 0 || len(node.Volumes) != 1 || node.Phase != v1beta1.NodeRunning || node.UID == "" || node.Version != "4.3.1" {
 		t.Errorf("got %+v", node)
 	}
@@ -51,11 +51,11 @@ func TestStatusOfAHealthyNode(t *testing.T) {
 func TestStatusDuringAnElection(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	if kc := w.started(); kc.Status.Quorum == nil || len(kc.Status.Quorum.Voters) != 3 {
+	if kc := w.Started(); kc.Status.Quorum == nil || len(kc.Status.Quorum.Voters) != 3 {
 		t.Fatalf("got %+v", kc.Status.Quorum)
 	}
-	w.kafka.Edit(func(s *kafkafake.State) { s.Quorum = kafka.Quorum{Leader: -1} })
-	w.pass("orders")
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Quorum = kafka.Quorum{Leader: -1} })
+	w.Pass("orders")
 	if kc := testenv.Get(w.World, "orders", &v1beta1.KafkaCluster{}); kc.Status.Quorum != nil {
 		t.Errorf("got %+v", kc.Status.Quorum)
 	}
@@ -65,25 +65,25 @@ func TestStatusDuringAnElection(t *testing.T) {
 func TestStatusThatTakesLongToWrite(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.restart()
-	w.r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
+	w.Started()
+	w.RestartManager()
+	w.Reconciler.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
 		SubResourceApply: func(ctx context.Context, c client.Client, name string, obj runtime.ApplyConfiguration, opts ...client.SubResourceApplyOption) error {
 			w.Clock.Step(100 * time.Millisecond)
 			return c.SubResource(name).Apply(ctx, obj, opts...)
 		},
 	})
-	reports := func(id int32) bool { return w.nodeStatus("orders", id).Phase != v1beta1.NodeRunning }
-	w.remove(w.pod("orders-100"))
-	if w.pass("orders"); !reports(100) {
+	reports := func(id int32) bool { return w.NodeStatus("orders", id).Phase != v1beta1.NodeRunning }
+	w.Remove(w.Pod("orders-100"))
+	if w.Pass("orders"); !reports(100) {
 		t.Error("the first change is not reported at once")
 	}
-	w.remove(w.pod("orders-101"))
-	if next := w.pass("orders"); reports(101) || next.RequeueAfter > time.Second {
+	w.Remove(w.Pod("orders-101"))
+	if next := w.Pass("orders"); reports(101) || next.RequeueAfter > time.Second {
 		t.Errorf("the second change is reported at once, or too late: the next pass comes after %s", next.RequeueAfter)
 	}
 	w.Clock.Step(time.Second)
-	if w.pass("orders"); !reports(101) {
+	if w.Pass("orders"); !reports(101) {
 		t.Error("the second change is not reported")
 	}
 }
@@ -93,22 +93,22 @@ func TestStatusThatTakesLongToWrite(t *testing.T) {
 func TestVolumeThatWouldShrink(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	kc := w.orders()
-	kc.Spec.Nodes = []v1beta1.Node{{ID: 101, Volumes: []v1beta1.Volume{volumeOf(volumeA, "20Gi")}}}
-	w.start(kc)
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes = nil })
-	w.passUntilIdle("orders")
+	kc := w.Orders()
+	kc.Spec.Nodes = []v1beta1.Node{{ID: 101, Volumes: []v1beta1.Volume{harness.VolumeOf(harness.VolumeA, "20Gi")}}}
+	w.Start(kc)
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes = nil })
+	w.PassUntilIdle("orders")
 	claim := testenv.Get(w.World, "orders-101-a", &corev1.PersistentVolumeClaim{})
 	if got := claim.Spec.Resources.Requests.Storage().String(); got != "20Gi" {
 		t.Errorf("the claim asks for %s", got)
 	}
-	if v := w.nodeStatus("orders", 101).Volumes[0]; v.Capacity != "20Gi" || v.Phase != v1beta1.VolumeInUse {
+	if v := w.NodeStatus("orders", 101).Volumes[0]; v.Capacity != "20Gi" || v.Phase != v1beta1.VolumeInUse {
 		t.Errorf("got %+v", v)
 	}
-	if v := w.nodeStatus("orders", 100).Volumes[0]; v.Capacity != "" {
+	if v := w.NodeStatus("orders", 100).Volumes[0]; v.Capacity != "" {
 		t.Errorf("a volume as large as in the spec has a capacity: %+v", v)
 	}
-	if c := w.condition("orders", v1beta1.ConditionStorageReady); c.Status != metav1.ConditionTrue {
+	if c := w.Condition("orders", v1beta1.ConditionStorageReady); c.Status != metav1.ConditionTrue {
 		t.Errorf("got %+v", c)
 	}
 }
@@ -117,12 +117,12 @@ func TestVolumeThatWouldShrink(t *testing.T) {
 func TestClaimWithAnotherName(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.Must(w.Client.Create(w, w.claimNamed("restored-from-backup", "101", volumeA)))
-	w.started()
+	w.Must(w.Client.Create(w, w.ClaimNamed("restored-from-backup", "101", harness.VolumeA)))
+	w.Started()
 	if w.Exists("orders-101-a", &corev1.PersistentVolumeClaim{}) {
 		t.Error("a second claim was made for the same volume")
 	}
-	if !isMounted(w.pod("orders-101"), "restored-from-backup") || isMounted(w.pod("orders-100"), "restored-from-backup") {
+	if !harness.IsMounted(w.Pod("orders-101"), "restored-from-backup") || harness.IsMounted(w.Pod("orders-100"), "restored-from-backup") {
 		t.Error("the claim is not used by its node, or by another one too")
 	}
 }
@@ -131,21 +131,21 @@ func TestClaimWithAnotherName(t *testing.T) {
 func TestTwoClaimsOfAVolume(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	pods := w.pods()
+	w.Started()
+	pods := w.Pods()
 	for _, name := range []string{"a-copy", "z-copy"} {
-		w.Must(w.Client.Create(w, w.claimNamed(name, "101", volumeA)))
+		w.Must(w.Client.Create(w, w.ClaimNamed(name, "101", harness.VolumeA)))
 	}
-	w.play()
-	w.restart()
+	w.Play()
+	w.RestartManager()
 	for range 4 {
-		w.pass("orders")
+		w.Pass("orders")
 	}
-	if reason := w.nodeStatus("orders", 101).RestartReason; reason != "" || w.pod("orders-101").UID != pods["orders-101"] {
+	if reason := w.NodeStatus("orders", 101).RestartReason; reason != "" || w.Pod("orders-101").UID != pods["orders-101"] {
 		t.Errorf("the node is given another volume: %s", reason)
 	}
-	w.replace("orders-101")
-	if !isMounted(w.pod("orders-101"), "orders-101-a") {
+	w.Replace("orders-101")
+	if !harness.IsMounted(w.Pod("orders-101"), "orders-101-a") {
 		t.Error("a lost Pod comes back with another volume")
 	}
 }
@@ -154,8 +154,8 @@ func TestTwoClaimsOfAVolume(t *testing.T) {
 func TestExactCopyOfAClaim(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.Must(w.Client.Create(w, w.claimNamed("restored", "101", volumeA)))
-	w.started()
+	w.Must(w.Client.Create(w, w.ClaimNamed("restored", "101", harness.VolumeA)))
+	w.Started()
 	for _, original := range []string{"restored", "orders-102-a"} {
 		claim := testenv.Get(w.World, original, &corev1.PersistentVolumeClaim{})
 		w.Must(w.Client.Create(w, &corev1.PersistentVolumeClaim{
@@ -163,9 +163,9 @@ func TestExactCopyOfAClaim(t *testing.T) {
 			Spec:       corev1.PersistentVolumeClaimSpec{AccessModes: claim.Spec.AccessModes, Resources: claim.Spec.Resources},
 		}))
 	}
-	w.replace("orders-101")
-	w.replace("orders-102")
-	if !isMounted(w.pod("orders-101"), "restored") || !isMounted(w.pod("orders-102"), "orders-102-a") {
+	w.Replace("orders-101")
+	w.Replace("orders-102")
+	if !harness.IsMounted(w.Pod("orders-101"), "restored") || !harness.IsMounted(w.Pod("orders-102"), "orders-102-a") {
 		t.Error("a broker that was lost for a moment came back on a copy of its volume")
 	}
 }
@@ -174,9 +174,9 @@ func TestExactCopyOfAClaim(t *testing.T) {
 func TestClaimThatHasLostALabel(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.Must(w.Client.Create(w, w.claimNamed("restored", "101", volumeA)))
-	w.started()
-	before := w.pods()
+	w.Must(w.Client.Create(w, w.ClaimNamed("restored", "101", harness.VolumeA)))
+	w.Started()
+	before := w.Pods()
 	for _, label := range []string{v1beta1.LabelVolume, v1beta1.LabelNodeID, v1beta1.LabelCluster} {
 		for _, name := range []string{"restored", "orders-102-a"} {
 			claim := testenv.Get(w.World, name, &corev1.PersistentVolumeClaim{})
@@ -184,8 +184,8 @@ func TestClaimThatHasLostALabel(t *testing.T) {
 			w.Must(w.Client.Update(w, claim))
 		}
 		for range 4 {
-			w.pass("orders")
-			w.play()
+			w.Pass("orders")
+			w.Play()
 		}
 		for _, name := range []string{"restored", "orders-102-a"} {
 			if testenv.Get(w.World, name, &corev1.PersistentVolumeClaim{}).Labels[label] == "" {
@@ -193,7 +193,7 @@ func TestClaimThatHasLostALabel(t *testing.T) {
 			}
 		}
 	}
-	if now := w.pods(); !maps.Equal(now, before) || w.Exists("orders-101-a", &corev1.PersistentVolumeClaim{}) {
+	if now := w.Pods(); !maps.Equal(now, before) || w.Exists("orders-101-a", &corev1.PersistentVolumeClaim{}) {
 		t.Error("a node was restarted, or given another volume")
 	}
 }
@@ -202,33 +202,21 @@ func TestClaimThatHasLostALabel(t *testing.T) {
 func TestClaimWithoutAVolume(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	for _, id := range []string{"102", "7"} {
-		claim := w.claimNamed("backup-of-"+id, id, "")
+		claim := w.ClaimNamed("backup-of-"+id, id, "")
 		delete(claim.Labels, v1beta1.LabelVolume)
 		w.Must(w.Client.Create(w, claim))
 	}
-	before := w.pods()
-	w.cycles(6)
+	before := w.Pods()
+	w.Cycles(6)
 	for _, name := range []string{"backup-of-102", "backup-of-7"} {
 		if claim := testenv.Get(w.World, name, &corev1.PersistentVolumeClaim{}); !claim.DeletionTimestamp.IsZero() {
 			t.Errorf("claim %s was deleted", name)
 		}
 	}
-	if kc := w.Cluster("orders"); !maps.Equal(w.pods(), before) || len(kc.Status.Nodes) != 6 {
+	if kc := w.Cluster("orders"); !maps.Equal(w.Pods(), before) || len(kc.Status.Nodes) != 6 {
 		t.Errorf("it counts as a volume: %+v", kc.Status.Nodes)
-	}
-}
-
-func (w *world) claimNamed(name, id, volume string) *corev1.PersistentVolumeClaim {
-	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: w.Namespace, Labels: map[string]string{
-			v1beta1.LabelCluster: "orders", v1beta1.LabelNodeID: id, v1beta1.LabelVolume: volume, v1beta1.LabelBroker: "true",
-		}},
-		Spec: corev1.PersistentVolumeClaimSpec{
-			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
-			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("10Gi")}},
-		},
 	}
 }
 
@@ -236,12 +224,12 @@ func (w *world) claimNamed(name, id, volume string) *corev1.PersistentVolumeClai
 func TestCausesComeFirst(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.holdGrant("move-data")
-	w.edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+	w.Started()
+	w.HoldLease("move-data")
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		spec.NodeGroups[0].Config = v1beta1.Config{"num.partitions": "4"}
 	})
-	w.pass("orders")
+	w.Pass("orders")
 	blocked := w.Cluster("orders").Status.BlockedBy
 	if b := blocked[0]; b.Action != "Restart" || *b.Node != 1 || b.Reason != gate.ReasonDisruption || !strings.HasPrefix(b.Message, "move-data comes first") {
 		t.Errorf("the first entry is %+v", b)
@@ -252,13 +240,13 @@ func TestCausesComeFirst(t *testing.T) {
 
 	since := blocked[0].Since
 	w.Clock.Step(time.Minute)
-	w.crashLoop(w.pod("orders-102"))
-	w.pass("orders")
+	w.CrashLoop(w.Pod("orders-102"))
+	w.Pass("orders")
 	status := w.Cluster("orders").Status
 	if b := status.BlockedBy[0]; b.Action != "Start" || *b.Node != 102 || b.Reason != nodestate.ReasonCrashing || !strings.HasPrefix(status.Summary.Message, "broker 102: Kafka exited") {
 		t.Errorf("the crash is not the first entry: %+v, %s", b, status.Summary.Message)
 	}
-	if b := w.blockedBy("restart of controller 1"); !b.Since.Equal(&since) {
+	if b := w.BlockedBy("restart of controller 1"); !b.Since.Equal(&since) {
 		t.Errorf("blocked since %s, and not since %s", b.Since, since)
 	}
 }
@@ -267,17 +255,17 @@ func TestCausesComeFirst(t *testing.T) {
 func TestEveryBlockedChangeIsShown(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.setVolumes(102, "b", "c")
-	w.cycles(8)
-	w.place("b")
-	w.kafka.Edit(func(s *kafkafake.State) {
+	w.Started()
+	w.SetVolumes(102, "b", "c")
+	w.Cycles(8)
+	w.Place("b")
+	w.Kafka.Edit(func(s *kafkafake.State) {
 		for i := range s.LogDirs[102] {
 			s.LogDirs[102][i].Replicas = 1
 		}
 	})
-	w.setVolumes(102)
-	w.cycles(2)
+	w.SetVolumes(102)
+	w.Cycles(2)
 	var messages []string
 	for _, b := range w.Cluster("orders").Status.BlockedBy {
 		if b.Action == "RemoveVolume" && ptr.Deref(b.Node, 0) == 102 {
@@ -294,59 +282,59 @@ func TestEveryBlockedChangeIsShown(t *testing.T) {
 func TestPaceOfPasses(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	for _, topic := range []string{"payments", "logs"} {
-		w.kafka.AddTopic(topic, 1, []int32{102, 100})
+		w.Kafka.AddTopic(topic, 1, []int32{102, 100})
 	}
-	w.edit("orders", dropNode(102))
+	w.Edit("orders", harness.DropNode(102))
 	for range 12 { // the others are restarted
-		w.passUntilIdle("orders")
-		w.play()
+		w.PassUntilIdle("orders")
+		w.Play()
 	}
 	check := func(when string, want time.Duration) {
 		t.Helper()
-		if result := w.pass("orders"); result.RequeueAfter != want {
+		if result := w.Pass("orders"); result.RequeueAfter != want {
 			t.Errorf("%s, the next pass comes after %s, not after %s", when, result.RequeueAfter, want)
 		}
 	}
-	check("at first", whileWorking)
+	check("at first", harness.WhileWorking)
 	w.Clock.Step(100 * time.Second)
 	check("after 100 seconds", 10*time.Second)
 	w.Clock.Step(time.Hour)
-	check("after an hour", whileWaiting)
-	w.restart()
-	check("in a new process", whileWorking)
+	check("after an hour", harness.WhileWaiting)
+	w.RestartManager()
+	check("in a new process", harness.WhileWorking)
 	w.Clock.Step(time.Hour)
-	w.kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Replicas, s.Partitions[0].ISR = []int32{100}, []int32{100} })
-	check("when data has moved", whileWorking)
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions[0].Replicas, s.Partitions[0].ISR = []int32{100}, []int32{100} })
+	check("when data has moved", harness.WhileWorking)
 }
 
 // The status of a large cluster is the most expensive write, and a drain can move replicas for hours.
 func TestStatusIsNotWrittenForEachReplicaThatMoves(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	const moves = 30
-	w.kafka.AddTopic("payments", 1, slices.Repeat([][]int32{{102, 100}}, moves+1)...)
-	w.edit("orders", dropNode(102))
+	w.Kafka.AddTopic("payments", 1, slices.Repeat([][]int32{{102, 100}}, moves+1)...)
+	w.Edit("orders", harness.DropNode(102))
 	for range 12 { // the others are restarted
-		w.passUntilIdle("orders")
-		w.play()
+		w.PassUntilIdle("orders")
+		w.Play()
 	}
 	w.Writes = nil
 	for i := range moves {
-		w.kafka.Edit(func(s *kafkafake.State) {
+		w.Kafka.Edit(func(s *kafkafake.State) {
 			s.Partitions[i].Replicas, s.Partitions[i].ISR, s.Partitions[i].Leader = []int32{100}, []int32{100}, 100
 		})
-		w.Clock.Step(whileWorking)
-		w.pass("orders")
+		w.Clock.Step(harness.WhileWorking)
+		w.Pass("orders")
 	}
-	if most := int(moves * whileWorking / whileWaiting); len(w.Writes) > most {
+	if most := int(moves * harness.WhileWorking / harness.WhileWaiting); len(w.Writes) > most {
 		t.Errorf("%d writes in a minute, want at most %d: %v", len(w.Writes), most, w.Writes)
 	}
-	w.Clock.Step(whileWaiting)
-	w.pass("orders")
-	if b := w.blockedBy("removal of broker 102"); !strings.Contains(b.Message, "(1 left)") {
+	w.Clock.Step(harness.WhileWaiting)
+	w.Pass("orders")
+	if b := w.BlockedBy("removal of broker 102"); !strings.Contains(b.Message, "(1 left)") {
 		t.Errorf("the count does not follow: %+v", b)
 	} else if !strings.Contains(b.Message, "add `rebalancing: {}` to the spec") {
 		t.Errorf("nothing would move the replicas, and the status does not say how to change that: %+v", b)
@@ -357,12 +345,12 @@ func TestStatusIsNotWrittenForEachReplicaThatMoves(t *testing.T) {
 func TestPaceBesideABrokenNode(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
-	w.kafka.AddTopic("payments", 1, []int32{102, 100})
-	w.crashing = "orders-101"
-	w.play()
-	w.edit("orders", dropNode(102))
-	if result := w.pass("orders"); result.RequeueAfter != whileWorking {
+	w.Started()
+	w.Kafka.AddTopic("payments", 1, []int32{102, 100})
+	w.Crashing = "orders-101"
+	w.Play()
+	w.Edit("orders", harness.DropNode(102))
+	if result := w.Pass("orders"); result.RequeueAfter != harness.WhileWorking {
 		t.Errorf("the next look at the data of 102 comes after %s", result.RequeueAfter)
 	}
 }
@@ -371,16 +359,16 @@ func TestPaceBesideABrokenNode(t *testing.T) {
 func TestStartChangesNoStatus(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	before := w.started()
-	w.restart()
+	before := w.Started()
+	w.RestartManager()
 	request := reconcile.Request{NamespacedName: w.Key("orders")}
 	for range 2 {
-		_, err := w.r.Change(w, request) // both begin at the same time, and this one can be faster
+		_, err := w.Reconciler.Change(w, request) // both begin at the same time, and this one can be faster
 		w.Must(err)
-		if ready := w.condition("orders", v1beta1.ConditionReady); ready.Status != metav1.ConditionTrue {
+		if ready := w.Condition("orders", v1beta1.ConditionReady); ready.Status != metav1.ConditionTrue {
 			t.Fatalf("the cluster is not ready any more: %s", ready.Message)
 		}
-		_, err = w.r.Repair(w, request)
+		_, err = w.Reconciler.Repair(w, request)
 		w.Must(err)
 	}
 	if after := w.Cluster("orders"); after.ResourceVersion != before.ResourceVersion {
@@ -392,14 +380,14 @@ func TestStartChangesNoStatus(t *testing.T) {
 func TestEachNodeHasEventsOfItsOwn(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.started()
+	w.Started()
 	broadcaster := events.NewBroadcaster(&events.EventSinkImpl{Interface: kubernetes.NewForConfigOrDie(testenv.APIServer(t)).EventsV1()})
 	w.Must(broadcaster.StartRecordingToSinkWithContext(t.Context()))
 	defer broadcaster.Shutdown()
-	w.r.Recorder = broadcaster.NewRecorder(testenv.Scheme(), "broker-manager")
-	w.evictByKubelet("orders-100")
-	w.evictByKubelet("orders-101")
-	w.pass("orders")
+	w.Reconciler.Recorder = broadcaster.NewRecorder(testenv.Scheme(), "broker-manager")
+	w.EvictByKubelet("orders-100")
+	w.EvictByKubelet("orders-101")
+	w.Pass("orders")
 	w.Must(wait.PollUntilContextTimeout(w, 20*time.Millisecond, 30*time.Second, true, func(ctx context.Context) (bool, error) {
 		list := &eventsv1.EventList{}
 		err := w.Client.List(ctx, list, client.InNamespace(w.Namespace), client.MatchingFields{"reason": "PodReplaced"})

@@ -1,0 +1,36 @@
+package kafkacluster
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/types"
+)
+
+var ClusterMatters = clusterMatters
+
+func (r *Reconciler) Forget(name types.NamespacedName) { r.forget(name) }
+
+func (r *Reconciler) PodAddress(ctx context.Context, address string) string {
+	return r.podAddress(ctx, address)
+}
+
+// RebuildNodes runs that step alone, on a snapshot from before meanwhile.
+func (r *Reconciler) RebuildNodes(ctx context.Context, name types.NamespacedName, meanwhile func()) error {
+	p, err := r.begin(ctx, name, &r.changes)
+	if err != nil {
+		return err
+	}
+	s, err := newChange(ctx, p)
+	if err != nil {
+		return err
+	}
+	meanwhile()
+	_, err = s.rebuildNodes(ctx)
+	return err
+}
+
+// BeginRepair takes a snapshot, and returns the step that repairs Pods from it.
+func (r *Reconciler) BeginRepair(ctx context.Context, name types.NamespacedName) (repairPods func(context.Context) error, err error) {
+	p, err := r.begin(ctx, name, &r.repairs)
+	return (&repair{p}).repairPods, err
+}

@@ -1,0 +1,32 @@
+package harness
+
+import (
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/kube"
+	"koperator.dev/koperator/internal/grant"
+)
+
+func (h *Harness) HoldLease(holder string) {
+	h.Helper()
+	kc := h.Cluster("orders")
+	got, err := grant.Take(h, h.Client, grant.Request{
+		Cluster: h.Key("orders"), Owner: (&kube.API{Cluster: kc}).Owner(), Labels: map[string]string{v1beta1.LabelCluster: kc.Name},
+		Holder: holder, What: "moving data",
+	}, h.Clock.Now())
+	h.Must(err)
+	if got.Holder != holder {
+		h.Fatalf("somebody else holds it: %+v", got)
+	}
+}
+
+func (h *Harness) ReturnLease(holder string) {
+	h.Helper()
+	h.Must(grant.Release(h, h.Client, h.Key("orders"), holder))
+}
+
+func (h *Harness) LeaseHolder() string {
+	h.Helper()
+	got, err := grant.Read(h, h.Client, h.Key("orders"))
+	h.Must(err)
+	return got.Holder
+}
