@@ -44,7 +44,7 @@ func New(t testing.TB) *World {
 	if err != nil {
 		t.Fatal(err)
 	}
-	seen := &answers{byKind: map[string]map[string]answer{}}
+	seen := newAnswers()
 	w := &World{TB: t, Context: t.Context(), Client: seen.remember(c), answers: seen, Clock: clocktesting.NewFakeClock(time.Now()), Events: events.NewFakeRecorder(10_000)}
 	w.Namespace = w.NewNamespace("test-")
 	return w
