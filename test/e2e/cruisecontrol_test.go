@@ -259,6 +259,9 @@ func (d *depot) addVolumeAndReplace(t *testing.T, others ...v1beta1.Volume) {
 	d.changeNode(t, id, func(n *v1beta1.Node) { n.Volumes = others })
 	watch.only(t, v1beta1.RemoveDisks)
 	d.waitReady(t, patience)
+	for _, v := range others { // DataPlaced can be True before the planner has seen that the volume is in use
+		waitFor(t, patience, "volume "+v.Name+" to have replicas", func(context.Context) (string, bool) { return "none", d.replicasIn(t, id, v.Name) > 0 })
+	}
 	d.waitPlaced(t, patience)
 	waitFor(t, patience, "the claim of the removed volume to be gone", func(ctx context.Context) (string, bool) {
 		left, err := d.claimsOf(ctx, id, extraVolume)

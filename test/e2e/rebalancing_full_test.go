@@ -84,7 +84,7 @@ func (r rebalanced) scaleUp(t *testing.T) {
 	before, watch, inflow := r.lives(t), r.watchOperations(t), r.watchInflow(t, added)
 	t.Logf("adding brokers %v", added)
 	r.addBrokers(t, added)
-	op := watch.wait(t, patience, v1beta1.AddBrokers, "to move data", movedAtLeast(20))
+	op := watch.wait(t, patienceOfStart, v1beta1.AddBrokers, "to move data", movedAtLeast(20))
 	r.requireProgressShown(t, op)
 	waitFor(t, time.Minute, "the throttle to be set", func(ctx context.Context) (string, bool) {
 		rate, err := tryBrokerConfig(ctx, r.kafka, op.Spec.Brokers[0], "follower.replication.throttled.rate")
@@ -94,6 +94,7 @@ func (r rebalanced) scaleUp(t *testing.T) {
 	r.killManager(t)
 
 	r.waitReady(t, patience)
+	watch.waitSucceeded(t, v1beta1.AddBrokers)
 	watch.requireProgress(t, watch.only(t, v1beta1.AddBrokers))
 	inflow.requireThrottled(t)
 	waitFor(t, time.Minute, "the new brokers to lead partitions with data", func(ctx context.Context) (string, bool) {
@@ -111,6 +112,7 @@ func (r rebalanced) takeRemovalBack(t *testing.T) {
 	t.Logf("putting broker %d back at %d%%", leaving, op.Status.Progress.Percent)
 	r.addBrokers(t, []int32{leaving})
 	watch.waitPhase(t, patience, op.Name, v1beta1.OperationCancelled)
+	watch.waitSucceeded(t, v1beta1.AddBrokers) // the broker gets its data back
 	r.waitReady(t, patience)
 	r.requireSameLives(t, before)
 	for name, uid := range r.claims(t) {
@@ -129,6 +131,7 @@ func (r rebalanced) scaleDown(t *testing.T) {
 	t.Logf("killing broker %d while it receives a replica", receiver)
 	killProcess(t, r.pod(t, receiver), "kafka", "kafka.Kafka")
 
+	watch.waitSucceeded(t, v1beta1.RemoveBrokers)
 	watch.requireProgress(t, watch.only(t, v1beta1.RemoveBrokers))
 	r.waitReady(t, patience)
 	guard.end(t)
@@ -136,6 +139,12 @@ func (r rebalanced) scaleDown(t *testing.T) {
 		r.requireGone(t, id)
 	}
 	r.requireSameLives(t, before, append(leaving, receiver)...)
+}
+
+// waitSucceeded allows for minutes of throttled copying, and for an interruption.
+func (w *operationWatch) waitSucceeded(t *testing.T, kind v1beta1.OperationType) {
+	t.Helper()
+	w.wait(t, 2*patience, kind, "to succeed", inPhase(v1beta1.OperationSucceeded))
 }
 
 func movedAtLeast(percent int32) func(*v1beta1.CruiseControlOperation) bool {
