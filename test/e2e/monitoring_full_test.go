@@ -81,7 +81,8 @@ func (w *watched) twoAlertmanagersGrowAVolumeOnce(t *testing.T) {
 		series, err := w.prometheus.Query(ctx, `sum(koperator_alerts_received_total{result="stored"}) >= 2`)
 		return fmt.Sprint(err), len(series) > 0
 	})
-	w.waitAdjustment(t, "HasCargo")
+	w.waitAdjustment(t, "HasCargo InEffect since")
+	w.waitAdjustment(t, "HasCargo") // there is no second one
 	w.requireCapacity(t, 100, "384Mi")
 }
 
