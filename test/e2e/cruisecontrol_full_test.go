@@ -45,14 +45,15 @@ func (d *depot) drainIsCancelledHalfWay(t *testing.T) {
 	tr := d.trafficOn(t, "drain-is-cancelled")
 	watch := d.watchOperations(t)
 	d.removeBrokers(t, leaving)
-	op := watch.wait(t, 2*time.Minute, v1beta1.RemoveBrokers, "to be half-way", func(op *v1beta1.CruiseControlOperation) bool {
+	op := watch.wait(t, patience, v1beta1.RemoveBrokers, "to be half-way", func(op *v1beta1.CruiseControlOperation) bool {
 		return op.Status.Progress != nil && op.Status.Phase == v1beta1.OperationExecuting && op.Status.Progress.Percent > 0
 	})
 	t.Logf("putting broker %d back at %d %%", leaving, op.Status.Progress.Percent)
 	d.addBrokers(t, []int32{leaving})
-	watch.waitPhase(t, time.Minute, op.Name, v1beta1.OperationCancelled)
-	d.waitReady(t, time.Minute)
-	d.waitPlaced(t, time.Minute)
+	watch.waitPhase(t, patience, op.Name, v1beta1.OperationCancelled)
+	watch.waitSucceeded(t, v1beta1.AddBrokers)
+	d.waitReady(t, patience)
+	d.waitPlaced(t, patience)
 	d.requireSameLives(t, before)
 	if now := d.claims(t); len(now) != len(claims) {
 		t.Errorf("the claims were %v and are %v now", sorted(claims), sorted(now))
@@ -67,7 +68,7 @@ func (d *depot) noOperationDeletesABroker(t *testing.T) {
 	before, claims := d.lives(t), d.claims(t)
 	watch, guard := d.watchOperations(t), d.guard(t, leaving)
 	d.removeBrokers(t, leaving)
-	first := watch.wait(t, 2*time.Minute, v1beta1.RemoveBrokers, "to move data", func(op *v1beta1.CruiseControlOperation) bool {
+	first := watch.wait(t, patience, v1beta1.RemoveBrokers, "to move data", func(op *v1beta1.CruiseControlOperation) bool {
 		return op.Status.Phase == v1beta1.OperationExecuting
 	})
 	// From now on no plan can be made: the next operation fails for good.
@@ -75,16 +76,16 @@ func (d *depot) noOperationDeletesABroker(t *testing.T) {
 	if err := kube.Delete(t.Context(), first); err != nil {
 		t.Fatal(err)
 	}
-	watch.waitGone(t, time.Minute, first)
+	watch.waitGone(t, patience, first)
 	d.requireNothingLeft(t)
-	second := watch.wait(t, 3*time.Minute, v1beta1.RemoveBrokers, "to fail", func(op *v1beta1.CruiseControlOperation) bool {
+	second := watch.wait(t, patience, v1beta1.RemoveBrokers, "to fail", func(op *v1beta1.CruiseControlOperation) bool {
 		return op.UID != first.UID && op.Status.Phase == v1beta1.OperationFailed
 	})
 	t.Logf("%s: %s", second.Name, second.Status.Summary.Message)
 	if !strings.Contains(second.Status.Summary.Message, "RackAwareGoal") {
 		t.Errorf("the operation does not say what Cruise Control said: %q", second.Status.Summary.Message)
 	}
-	waitFor(t, time.Minute, "the cluster to say that data is not where it should be", func(ctx context.Context) (string, bool) {
+	waitFor(t, patience, "the cluster to say that data is not where it should be", func(ctx context.Context) (string, bool) {
 		kc, err := d.get(ctx)
 		if err != nil {
 			return err.Error(), false
@@ -97,8 +98,8 @@ func (d *depot) noOperationDeletesABroker(t *testing.T) {
 
 	d.standIn.heal(t)
 	d.addBrokers(t, []int32{leaving})
-	d.waitReady(t, time.Minute)
-	d.waitPlaced(t, time.Minute)
+	d.waitReady(t, patience)
+	d.waitPlaced(t, patience)
 	d.requireSameLives(t, before)
 	if now := d.claims(t); len(now) != len(claims) {
 		t.Errorf("the claims were %v and are %v now", sorted(claims), sorted(now))
@@ -128,7 +129,7 @@ func moving(op *v1beta1.CruiseControlOperation) bool {
 // killManager ends the process of cruisecontrol-manager that does the work.
 func (d *depot) killManager(t *testing.T) {
 	t.Helper()
-	waitFor(t, time.Minute, "a cruisecontrol-manager to kill", func(ctx context.Context) (string, bool) {
+	waitFor(t, patience, "a cruisecontrol-manager to kill", func(ctx context.Context) (string, bool) {
 		name, err := killProgram(ctx, cruiseControlManager)
 		if err == nil {
 			t.Logf("killed the process of Pod %s", name)
@@ -146,7 +147,7 @@ func (d *depot) killCruiseControl(t *testing.T) {
 func (d *depot) killEach(t *testing.T, watch *operationWatch, kind v1beta1.OperationType, victims ...victim) {
 	t.Helper()
 	for _, v := range victims {
-		op := watch.wait(t, 3*time.Minute, kind, "to be "+v.when, v.is)
+		op := watch.wait(t, patience, kind, "to be "+v.when, v.is)
 		t.Logf("%s is %s: %v", op.Name, v.when, stepOf(op))
 		for _, kill := range v.kill {
 			kill(d, t)
@@ -168,9 +169,9 @@ func (d *depot) bothAreKilled(t *testing.T) {
 		victim{"being sent", inPhase(v1beta1.OperationSubmitting), []func(*depot, *testing.T){manager}},
 		victim{"moving data", moving, []func(*depot, *testing.T){manager, cruiseControl}},
 	)
-	d.waitReady(t, 2*time.Minute)
+	d.waitReady(t, patience)
 	op := watch.only(t, v1beta1.AddBrokers)
-	d.waitPlaced(t, time.Minute)
+	d.waitPlaced(t, patience)
 	d.standIn.requireAttempts(t, op)
 	if count := d.replicasOn(t, 105)[105]; count == 0 {
 		t.Error("broker 105 has no replica")
@@ -197,8 +198,8 @@ func (d *depot) managerIsKilledAtEachStep(t *testing.T) {
 				op.Status.Phase == v1beta1.OperationVerifying || op.Status.Phase.IsFinished()
 		}, manager},
 	)
-	d.waitReady(t, 4*time.Minute)
-	d.waitPlaced(t, time.Minute)
+	d.waitReady(t, patience)
+	d.waitPlaced(t, patience)
 	op := watch.only(t, v1beta1.RemoveBrokers)
 	d.standIn.requireAttempts(t, op)
 	if op.Status.Task.Attempt != 1 {
@@ -224,9 +225,9 @@ func (d *depot) cruiseControlIsKilledWhileItPlans(t *testing.T) {
 	d.killEach(t, watch, v1beta1.AddBrokers,
 		victim{"being sent", inPhase(v1beta1.OperationSubmitting), cruiseControl},
 	)
-	d.waitReady(t, 2*time.Minute)
+	d.waitReady(t, patience)
 	watch.only(t, v1beta1.AddBrokers)
-	d.waitPlaced(t, time.Minute)
+	d.waitPlaced(t, patience)
 	d.requireWhole(t, cargoTopic)
 }
 
@@ -239,8 +240,9 @@ func (d *depot) bothAreKilledAtOnce(t *testing.T) {
 	d.killEach(t, watch, v1beta1.RemoveBrokers,
 		victim{"moving data", moving, []func(*depot, *testing.T){(*depot).killManager, (*depot).killCruiseControl}},
 	)
-	d.waitReady(t, 5*time.Minute)
-	d.waitPlaced(t, time.Minute)
+	watch.waitSucceeded(t, v1beta1.RemoveBrokers)
+	d.waitReady(t, patience)
+	d.waitPlaced(t, patience)
 	op := watch.only(t, v1beta1.RemoveBrokers)
 	d.standIn.requireAttempts(t, op)
 	guard.end(t)
