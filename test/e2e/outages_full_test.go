@@ -123,7 +123,9 @@ func (o outages) returnLate(t *testing.T) {
 	o.whileFrozen(t, func() {
 		waitFor(t, patience, "the evacuation", o.partition(t, func(p partitionState) bool { return slices.Contains(p.Replicas, 102) }))
 	})
-	took := waitFor(t, time.Minute, "the move to be cancelled", o.partition(t, staysInPlace))
+	// Kafka only drops the new replica, so the one that was to leave remains last (PartitionReassignmentRevert).
+	isReverted := func(p partitionState) bool { return slices.Equal(p.Replicas, []int32{100, 101}) }
+	took := waitFor(t, time.Minute, "the move to be cancelled", o.partition(t, isReverted))
 	t.Logf("SPEED: from the return to the cancellation: %s", seconds(took))
 	o.waitPlaced(t, patience)
 }
