@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -51,8 +52,17 @@ func TestBackup(t *testing.T) {
 	page := manualPage{"backup.md", backupDir(), c.namespace}
 	page.follow(t, `"stopped": true`)
 	page.follow(t, "save()")
+	// The export covers all namespaces, and the page says to remove what belongs to other clusters.
+	ours := fmt.Sprintf("select(.metadata.namespace | IN(%q, %q))", before.Namespace, before.Team)
+	for _, file := range []string{"secrets.json", "topics-and-users.json"} {
+		kept, err := run(t.Context(), "jq", ours, filepath.Join(page.dir, file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		page.write(t, file, kept)
+	}
 	for pvc := range c.claims(t) {
-		page.write(t, pvc+".tgz", c.tarVolume(t, pvc, "--create --sparse .", ""))
+		page.write(t, pvc+".tgz", c.tarVolume(t, pvc, "--create --sparse --exclude=.koperator-reserve .", ""))
 	}
 	facts, err := json.Marshal(before)
 	if err != nil {
