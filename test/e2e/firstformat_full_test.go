@@ -53,6 +53,11 @@ images: [{name: koperator/broker-manager, newName: localhost/broker-manager, new
 // so it must run alone.
 func TestFirstFormat(t *testing.T) {
 	needLocalCluster(t)
+	t.Cleanup(func() { // after the namespace's cleanup, which may need the old broker-manager
+		if t.Failed() && !settings.keep {
+			upgradeKoperator(t)
+		}
+	})
 	c := &testCluster{name: "orders", namespace: newNamespace(t)}
 	page := manualPage{"older-versions.md", t.TempDir(), c.namespace}
 	mustKubectl(t, "delete", "networkpolicy", lockedDown(c.namespace).Name, "-n", c.namespace) // that commit has no egress policies
@@ -117,6 +122,12 @@ func (c *testCluster) upgradeTooEarly(t *testing.T, page manualPage) {
 		return mustKubectl(t, "get", "pods,pvc,secrets,configmaps,services,networkpolicies", "-n", c.namespace,
 			"-o=custom-columns=NAME:.metadata.name,VERSION:.metadata.resourceVersion")
 	}
+	defer func() {
+		if t.Failed() && !settings.keep {
+			collect(t, c.namespace)
+			installFirstFormat(t) // only the old broker-manager can delete this cluster
+		}
+	}()
 	before := objects()
 	// The old broker-manager meets the new CRDs while the new image is pulled: see config/crd/first_format.yaml.
 	mustKubectl(t, "apply", "-k", "config/crd")
@@ -148,7 +159,7 @@ func installFirstFormat(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte(firstFormatInstallation), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	mustKubectl(t, "delete", "deployment", "-n", managerNamespace, envoyManager, cruiseControlManager)
+	mustKubectl(t, "delete", "deployment", "--ignore-not-found", "-n", managerNamespace, envoyManager, cruiseControlManager)
 	mustKubectl(t, "apply", "-k", dir)
 	waitFor(t, patience, "the old broker-manager", managerLeads)
 }
