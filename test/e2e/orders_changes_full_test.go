@@ -71,7 +71,7 @@ func (o *orders) brokenBrokersHarmNobody(t *testing.T) {
 	o.changeNode(t, badImage, func(n *v1beta1.Node) { n.PodTemplate = nil })
 	o.changeNode(t, badProperty, func(n *v1beta1.Node) { n.Config["num.io.threads"] = "6" })
 	copyDefaultClass(t, className)
-	took := o.waitReady(t, 3*time.Minute)
+	took := o.waitReady(t, patience)
 	t.Logf("from the corrections to nine nodes Ready: %s", seconds(took))
 	o.waitProperty(t, badProperty, "num.io.threads", "6")
 	o.requireSameLives(t, before)

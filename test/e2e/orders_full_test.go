@@ -44,7 +44,7 @@ func (o *orders) volumeIsAdded(t *testing.T) {
 	before := o.lives(t)
 	tr := o.trafficOn(t, "volume-is-added")
 	o.changeNode(t, 101, func(n *v1beta1.Node) { n.Volumes = append(n.Volumes, volume(laterVolume, "128Mi")) })
-	took := o.waitReady(t, 3*time.Minute)
+	took := o.waitReady(t, patience)
 	t.Logf("from the change to the volume in use: %s", seconds(took))
 
 	dirs := sorted(logDirs(t, o.kafka, 101))
@@ -121,7 +121,7 @@ func (o *orders) podIsDeleted(t *testing.T) {
 	if err := kube.Delete(t.Context(), pod); err != nil {
 		t.Fatal(err)
 	}
-	took := waitFor(t, 90*time.Second, "a new Pod to be ready", func(ctx context.Context) (string, bool) {
+	took := waitFor(t, patience, "a new Pod to be ready", func(ctx context.Context) (string, bool) {
 		now := &corev1.Pod{}
 		if err := kube.Get(ctx, client.ObjectKeyFromObject(pod), now); err != nil {
 			return err.Error(), false
@@ -153,7 +153,7 @@ func (o *orders) volumeLosesItsData(t *testing.T) {
 	o.waitEvent(t, "the blank volume", func(e *eventsv1.Event) bool {
 		return strings.Contains(e.Note, "starts on a volume that has lost its data")
 	})
-	o.waitReady(t, 3*time.Minute)
+	o.waitReady(t, patience)
 	o.requireSameLives(t, before, victim)
 	waitInSync(t, o.kafka, o.ledger.topic)
 	tr.end(t, o.testCluster)
@@ -176,7 +176,7 @@ func (o *orders) podsAreEvicted(t *testing.T) {
 		}
 	}
 	for _, id := range []int32{2, 102} {
-		waitFor(t, 90*time.Second, fmt.Sprintf("%d to be back", id), func(context.Context) (string, bool) {
+		waitFor(t, patience, fmt.Sprintf("%d to be back", id), func(context.Context) (string, bool) {
 			pod := o.podList(t)[id]
 			if pod == nil {
 				return "no Pod", false
@@ -249,7 +249,7 @@ func (o *orders) nodeIsOutOfService(t *testing.T) {
 
 	fault(t, "heal-node", name)
 	o.taint(t, name, false)
-	took := o.waitReady(t, 3*time.Minute)
+	took := o.waitReady(t, patience)
 	t.Logf("from the power being back to all six Ready: %s", seconds(took))
 	o.requireSameLives(t, before, lost...)
 }
