@@ -34,7 +34,7 @@ func TestFullVolumeWithThreeCombinedNodes(t *testing.T) {
 	kc := combinedCluster(t, 0, 1, 2)
 	kc.Spec.Config["metadata.log.max.snapshot.interval.ms"] = "10000"
 	// When the cluster is deleted, the last node would wait five minutes for a quorum.
-	kc.Spec.PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec": {"terminationGracePeriodSeconds": 20}}`)}
+	kc.Spec.PodTemplate = withGracePeriod(20 * time.Second)
 	c := startFilling(t, kc, dataVolume)
 	waitFor(t, patience, "a metadata snapshot", func(ctx context.Context) (string, bool) {
 		out, err := c.shell(ctx, "ls /var/lib/kafka/a/kafka-logs/__cluster_metadata-0/*[1-9]*-*.checkpoint")
@@ -50,6 +50,11 @@ func TestFullVolumeWithTwoVolumes(t *testing.T) {
 	kc.Spec.NodeGroups[1].MetadataVolume = dataVolume
 	kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "256Mi"), volume(extraVolume, smallVolume)}
 	startFilling(t, kc, extraVolume).survivesFor(t, leftAlone)
+}
+
+// withGracePeriod is a podTemplate that limits how long Kafka may take to stop.
+func withGracePeriod(grace time.Duration) *runtime.RawExtension {
+	return &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"spec": {"terminationGracePeriodSeconds": %.0f}}`, grace.Seconds())}
 }
 
 // shell runs a command in the container of node 0.
@@ -96,8 +101,7 @@ func TestDiskIsFull(t *testing.T) {
 	const small, other = int32(101), int32(100)
 	spec := alone(newCluster("tight", namespace, []int32{0}, []int32{other, small}))
 	spec.Spec.Nodes = []v1beta1.Node{{ID: small, Volumes: []v1beta1.Volume{volume(dataVolume, "32Mi")}}}
-	c := create(t, spec)
-	c.waitReady(t, 4*time.Minute)
+	c := start(t, spec)
 	cl := c.dial(t)
 	createTopic(t, cl, "elsewhere", []int32{other})
 	createTopic(t, cl, "fills", []int32{small})

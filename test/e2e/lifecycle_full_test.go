@@ -27,8 +27,7 @@ func TestDeletionKeepsOrDeletesData(t *testing.T) {
 	t.Parallel()
 	namespace := newNamespace(t)
 	spec := alone(oldVersion(newCluster("phoenix", namespace, []int32{0}, []int32{100})))
-	first := create(t, spec)
-	first.waitReady(t, 4*time.Minute)
+	first := start(t, spec)
 	first.keepLedger(t, 3, 1)
 	id, claims := first.mustGet(t).Status.ClusterID, first.claims(t)
 	if id == "" || len(claims) != 2 {
@@ -40,8 +39,7 @@ func TestDeletionKeepsOrDeletesData(t *testing.T) {
 		t.Fatalf("the policy is Retain; the claims were %v and are %v", sorted(claims), sorted(left))
 	}
 
-	second := create(t, spec)
-	second.waitReady(t, 4*time.Minute)
+	second := start(t, spec)
 	if now := second.mustGet(t).Status.ClusterID; now != id {
 		t.Errorf("the cluster id was %s and is %s", id, now)
 	}
@@ -51,11 +49,11 @@ func TestDeletionKeepsOrDeletesData(t *testing.T) {
 	first.ledger.verify(t, second)
 
 	second.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.VolumeDeletionPolicy = v1beta1.DeleteVolumes })
+	second.waitAllOwned(t)
 	second.deleteAndWatch(t)
 	second.waitNothingLeft(t)
 
-	third := create(t, spec)
-	third.waitReady(t, 4*time.Minute)
+	third := start(t, spec)
 	cl := third.dial(t)
 	if now := kafkaClusterID(t, cl); now == id || now != third.mustGet(t).Status.ClusterID {
 		t.Errorf("Kafka says the cluster id is %s, status says %s; the deleted cluster had %s", now, third.mustGet(t).Status.ClusterID, id)
@@ -64,6 +62,16 @@ func TestDeletionKeepsOrDeletesData(t *testing.T) {
 	if err = errors.Join(err, topics.Error()); !errors.Is(err, kerr.UnknownTopicOrPartition) {
 		t.Errorf("the topic of the deleted cluster is still there: %v, %v", topics, err)
 	}
+}
+
+// waitAllOwned waits until the policy Delete has taken effect. Koperator adds no owner once the deletion has begun.
+func (c *testCluster) waitAllOwned(t *testing.T) {
+	t.Helper()
+	waitFor(t, time.Minute, "the retained objects to get an owner", func(ctx context.Context) (string, bool) {
+		out, err := kubectl(ctx, "get", "pvc,configmaps,secrets", "--namespace="+c.namespace, "--selector="+v1beta1.LabelCluster+"="+c.name,
+			"--output=go-template={{range .items}}{{if not .metadata.ownerReferences}}{{.metadata.name}} {{end}}{{end}}")
+		return fmt.Sprint(out, err), err == nil && out == ""
+	})
 }
 
 // deleteAndWatch deletes the KafkaCluster and waits until it and its Pods are gone, controllers last.
@@ -103,8 +111,9 @@ func (c *testCluster) waitNothingLeft(t *testing.T) {
 }
 
 // broker-manager dies just when it has made the first Pods. It comes back, and there is one cluster, and not two halves.
+//
+// It runs alone, because all tests share broker-manager.
 func TestManagerIsKilledDuringCreation(t *testing.T) {
-	t.Parallel()
 	namespace := newNamespace(t)
 	manager, err := managerPod(t.Context())
 	if err != nil {
@@ -117,7 +126,7 @@ func TestManagerIsKilledDuringCreation(t *testing.T) {
 	})
 	killProcess(t, manager, managerName, managerName)
 	t.Logf("Pods at the moment of death: %v", sorted(c.podList(t)))
-	c.waitReady(t, 4*time.Minute)
+	c.waitReady(t, patience)
 
 	if pods := sorted(c.podList(t)); !slices.Equal(pods, []int32{0, 1, 2, 100}) {
 		t.Errorf("the nodes with Pods are %v", pods)
@@ -159,6 +168,8 @@ func TestQuorumCannotForm(t *testing.T) {
 		broken := v1beta1.NodeTemplate{PodTemplate: withImage(t, "localhost/kafka:no-such-tag")}
 		spec.Spec.Nodes = append(spec.Spec.Nodes, v1beta1.Node{ID: id, NodeTemplate: broken})
 	}
+	starting.Lock()
+	defer starting.Unlock()
 	c := create(t, spec)
 	var kc *v1beta1.KafkaCluster
 	waitFor(t, time.Minute, "the missing quorum to be reported", func(ctx context.Context) (string, bool) {
@@ -178,6 +189,6 @@ func TestQuorumCannotForm(t *testing.T) {
 	for _, id := range []int32{0, 1} {
 		c.changeNode(t, id, func(n *v1beta1.Node) { n.PodTemplate = nil })
 	}
-	took := c.waitReady(t, 3*time.Minute)
+	took := c.waitReady(t, patience)
 	t.Logf("from the correction to Ready: %s", seconds(took))
 }
