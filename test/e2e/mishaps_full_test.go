@@ -49,15 +49,19 @@ func TestMishaps(t *testing.T) {
 
 // TestDeletions needs three controllers: without the only one, brokers are fenced while they look for the next.
 func TestDeletions(t *testing.T) {
-	v := &veteran{startBusy(t, newCluster("victim", newNamespace(t), []int32{0, 1, 2}, ordersBrokers), 12, 1)}
+	kc := newCluster("victim", newNamespace(t), []int32{0, 1, 2}, ordersBrokers)
+	kc.Spec.PodTemplate = withGracePeriod(time.Minute) // a broker without controllers would take five minutes to stop
+	v := &veteran{startBusy(t, kc, 12, 1)}
 	v.tell(t, story{"EverythingIsDeletedOnce", v.everythingIsDeletedOnce}, story{"ClaimsAreDeleted", v.claimsAreDeleted})
 	t.Run("NamespaceIsDeleted", v.namespaceIsDeleted)
 }
 
-// TestNodesFreeze stops the processes of the active controller and of a broker without ending them. Their Pods soon look as if they were
-// starting. Both are restarted, and nobody else is.
+// TestNodesFreeze stops the processes of the active controller and of a broker without ending them. The controller's Pod soon looks as if
+// it were starting. Both are restarted, and nobody else is.
 func TestNodesFreeze(t *testing.T) {
-	v := &veteran{startBusy(t, newCluster("frozen", newNamespace(t), []int32{0, 1, 2}, ordersBrokers), 12, 3)}
+	kc := newCluster("frozen", newNamespace(t), []int32{0, 1, 2}, ordersBrokers)
+	kc.Spec.PodTemplate = withGracePeriod(30 * time.Second) // a frozen process ignores SIGTERM
+	v := &veteran{startBusy(t, kc, 12, 3)}
 	v.tell(t, story{"AndAreRestarted", func(t *testing.T) {
 		before, leader := v.lives(t), describeQuorum(t, v.dial(t)).LeaderID
 		frozen := []*corev1.Pod{v.pod(t, ordersBrokers[0]), v.pod(t, leader)}
@@ -65,7 +69,7 @@ func TestNodesFreeze(t *testing.T) {
 			t.Cleanup(freezeKafka(t, pod))
 		}
 		for _, pod := range frozen {
-			v.waitBack(t, pod, 15*time.Minute) // it does not answer SIGTERM either
+			v.waitBack(t, pod, 15*time.Minute)
 		}
 		v.waitReady(t, patience)
 		v.requireSameLives(t, before, leader, ordersBrokers[0])
@@ -80,7 +84,6 @@ func (v *veteran) namespaceIsDeleted(t *testing.T) {
 	if err := kube.Delete(t.Context(), namespace); err != nil {
 		t.Fatal(err)
 	}
-	// A broker without controllers takes five minutes to stop.
 	took := waitFor(t, 12*time.Minute, "the namespace to be gone", func(ctx context.Context) (string, bool) {
 		err := kube.Get(ctx, client.ObjectKeyFromObject(namespace), namespace)
 		return fmt.Sprint(namespace.Status.Phase, err), apierrors.IsNotFound(err)
@@ -278,7 +281,7 @@ func (v *veteran) clusterIsCreatedAgain(t *testing.T) {
 	cu.waitInSync(t)
 	cu.inspector = inspect(t.Context(), cu.kafka)
 	v.addBrokers(t, []int32{missing})
-	v.waitReady(t, 3*time.Minute)
+	v.waitReady(t, patience) // a third broker raises default replication factors, which restarts the brokers
 	cu.leave(t)
 }
 
