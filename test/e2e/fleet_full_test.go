@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -135,6 +136,13 @@ func (f *fleet) machineIsGoneForGood(t *testing.T) {
 	}
 	before, lost, cu := f.lives(t), whoRunsOn(t, pods, machine), f.serve(t, "gone")
 	f.killNode(t, machine)
+	// Kafka is Ready without this worker, but the next test needs it.
+	f.undo = append(f.undo, func() {
+		waitFor(t, patience, machine+" to register again", func(ctx context.Context) (string, bool) {
+			err := checkNodes(ctx)
+			return fmt.Sprint(err), err == nil
+		})
+	})
 	fault(t, "lose-disks", machine)
 	if out, err := kubectl(t.Context(), "delete", "node", machine); err != nil {
 		t.Fatalf("%v\n%s", err, out)
