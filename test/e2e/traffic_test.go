@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
@@ -44,7 +45,11 @@ type position struct {
 	offset    int64
 }
 
-const betweenRecords = 10 * time.Millisecond
+const (
+	betweenRecords = 10 * time.Millisecond
+	// linger batches the records. With a request for each, small brokers use a whole core, and others take minutes to start.
+	linger = 200 * time.Millisecond
+)
 
 // startTraffic writes to a topic, a hundred records a second, until the traffic is ended.
 func (c *testCluster) startTraffic(t *testing.T, topic string, options ...kgo.Opt) *traffic {
@@ -56,7 +61,7 @@ func (c *testCluster) startTraffic(t *testing.T, topic string, options ...kgo.Op
 func (c *testCluster) startTrafficThrough(t *testing.T, topic string, seeds []string, options ...kgo.Opt) *traffic {
 	t.Helper()
 	tr := newTraffic(t, topic)
-	tr.begin(c.dialAt(t, seeds, append(producing(topic), options...)...), cmp.Or(c.pace, betweenRecords))
+	tr.begin(c.dialAt(t, seeds, slices.Concat(producing(topic), []kgo.Opt{kgo.ProducerLinger(linger)}, options)...), cmp.Or(c.pace, betweenRecords))
 	tr.waitForMore(t, patience, "before the story begins")
 	tr.takeWorst() // The first record also waits for connections.
 	return tr
