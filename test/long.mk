@@ -10,8 +10,13 @@ $(BIN)/traefik-%/bin/traefik:
 
 ##@ Test it at length
 
-# The parts of test-full. Each takes less than an hour and runs alone.
-PARTS := unit race security kafka cert-manager kubernetes local-cluster e2e busy relief rebalancing pace tiered-storage orders topics outside addresses node-ports gateway platforms rotation cruise-control reboots outages monitoring alerts lifecycle full-volumes brake model fleet hardening connect migration adoption recovery quorum-loss mishaps chaos quick-start helm olm upgrade first-format
+# The parts of test-full. Each takes less than an hour and runs alone. Those in SHARING_PARTS take over the previous one's Kubernetes.
+SHARING_PARTS := e2e busy relief rebalancing pace tiered-storage orders topics outside addresses node-ports gateway rotation cruise-control \
+  reboots outages monitoring alerts lifecycle full-volumes brake model fleet hardening connect migration adoption first-format quorum-loss \
+  mishaps chaos recovery
+PARTS := unit race security kafka cert-manager kubernetes platforms local-cluster $(SHARING_PARTS) quick-start helm olm upgrade
+# A running cluster keeps its version, so this one needs another name.
+ON_NEWEST := KUBERNETES_VERSION=newest E2E_NAME=max-$(E2E_NAME)
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
 
 .PHONY: test-full
@@ -20,7 +25,7 @@ ifeq ($(PART),list)
 	@$(MAKE) --no-print-directory full-list
 else
 	$(foreach part,$(filter-out $(PARTS),$(PART)),$(error There is no part $(part): see `make test-full PART=list`))
-	@MAKE='$(MAKE)' test/parts.sh $(BIN)/test-full $(or $(PART),$(PARTS))
+	@MAKE='$(MAKE)' SHARING='$(SHARING_PARTS)' SHARED_CLUSTER='$(E2E_CLUSTER)' test/parts.sh $(BIN)/test-full $(or $(PART),$(PARTS))
 endif
 
 .PHONY: $(addprefix full-,list $(PARTS))
@@ -52,7 +57,7 @@ full-cert-manager: # cert-manager issues the CAs. Building it (test/certmanager)
 full-kubernetes: cluster-tool # Validation on the oldest and the newest API server, and one cluster on the newest Kubernetes.
 	@for version in $(OLDEST_KUBERNETES) newest; do KUBEBUILDER_ASSETS= $(MAKE) --no-print-directory test-api KUBERNETES_VERSION=$$version; done
 	KUBEBUILDER_ASSETS=$$(KUBERNETES_VERSION=newest $(BIN)/cluster assets) $(GO_TEST) -run TestAdmission ./controllers/kafkacluster/internal/suites/security
-	$(call full_e2e,TestOrders,KUBERNETES_VERSION=newest)
+	$(call full_e2e,TestOrders,$(ON_NEWEST))
 full-local-cluster: cluster-packages # The local Kubernetes survives its faults and cleans up, and its Kafka and Envoy images work.
 	cd test/cluster && $(GO_TEST) -count=1 -p 1 -tags e2e -exec "$(SUDO) env 'PATH=$$PATH' KOPERATOR_TEST_CLUSTER=1" \
 	  -run 'TestLifeOfACluster|TestImage|TestRealImage' . ./internal/envoy ./internal/kafkaimage
@@ -83,7 +88,7 @@ full-gateway: $(TRAEFIK) # Clients connect through a real Gateway.
 	$(call full_e2e,TestGateway,TRAEFIK=$(abspath $<))
 full-platforms: # A cluster under the admission policies of OpenShift and other platforms, with Routes through HAProxy.
 	command -v haproxy || { $(SUDO) apt-get -q update && $(SUDO) apt-get -q -y --no-install-recommends install haproxy; }
-	$(call full_e2e,TestPlatforms,KUBERNETES_VERSION=newest)
+	$(call full_e2e,TestPlatforms,$(ON_NEWEST))
 full-rotation: # All certificates and the CA are replaced, under clients of every kind.
 	$(call full_e2e,TestRotation)
 full-cruise-control: # Operations of Cruise Control are interrupted.

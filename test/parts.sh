@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # parts.sh DIRECTORY PART...: runs `make full-PART` for each part, continues after a failure, and ends with a table.
 # DIRECTORY keeps each part's log and result. RESUME=1 skips the parts that have passed.
+# Consecutive parts that SHARING lists use one Kubernetes, which the command SHARED_CLUSTER manages.
 set -u -o pipefail
 dir=$1
 shift
@@ -9,18 +10,36 @@ mkdir -p "$dir"
 
 has_passed() { grep -qs '^passed' "$dir/$1.result"; }
 
+is_running() { $SHARED_CLUSTER status > /dev/null 2>&1; }
+
+# Only a cluster that these parts have started is stopped.
+started=
+stop_cluster() {
+  [ -z "$started" ] || $SHARED_CLUSTER down
+  started=
+}
+
 run() {
-  local result=passed begin=$SECONDS commit
+  local result=passed begin=$SECONDS commit keep=${KEEP:-}
+  if [[ " $SHARING " == *" $1 "* ]]; then
+    [ -n "$keep${CONTEXT:-}" ] || is_running || started=1
+    keep=1
+  else
+    stop_cluster
+  fi
   commit=$(git describe --always --dirty 2> /dev/null)
   echo interrupted > "$dir/$1.result"
   printf '\n==> part %s\n' "$1"
   # With -i, tee outlives Ctrl-C, so that the part can still report while it cleans up.
-  "${MAKE:-make}" --no-print-directory "full-$1" 2>&1 | tee -i "$dir/$1.log" || result=FAILED
+  "${MAKE:-make}" --no-print-directory "full-$1" "KEEP=$keep" 2>&1 | tee -i "$dir/$1.log" || result=FAILED
   printf '%s %3d:%02d  %s\n' $result $(((SECONDS - begin) / 60)) $(((SECONDS - begin) % 60)) "$commit" > "$dir/$1.result"
+  # A failed part may have left a node or the operator broken.
+  has_passed "$1" || stop_cluster
 }
 
 finish() {
   local part status=0
+  stop_cluster
   printf '\n%-18s RESULT   TIME  COMMIT\n' PART
   for part in "${parts[@]}"; do
     printf '%-18s %s\n' "$part" "$(cat "$dir/$part.result" 2> /dev/null || echo not run)"

@@ -21,7 +21,7 @@ type machine struct {
 func newMachine(t *testing.T) machine {
 	m := machine{t, t.TempDir()}
 	// Go's test cache only knows the files that the test itself reads.
-	for _, file := range []string{"Makefile", "test/demo/demo.mk", "test/doctor.sh", "test/parts.sh", "test/progress.sh"} {
+	for _, file := range []string{"Makefile", "test/demo/demo.mk", "test/doctor.sh", "test/long.mk", "test/parts.sh", "test/progress.sh"} {
 		read(t, filepath.Join(repository, file))
 	}
 	m.write("etc/os-release", "ID=ubuntu")

@@ -95,6 +95,20 @@ func TestLongTestsContinueAndResume(t *testing.T) {
 	m.expect(full+" PART=typo", "no part typo", "exit 2")
 }
 
+func TestLongTestsShareACluster(t *testing.T) {
+	m := newMachine(t)
+	m.mock("part", `echo $2 $3 >> $HOME/calls; [ $2 != full-pace ]`)
+	run := func(arguments, want string) {
+		m.expect("make test-full BIN=$HOME/bin MAKE=part "+arguments+"; echo calls:; cat $HOME/calls; rm $HOME/calls", "calls: "+want+" exit")
+	}
+	m.mock("cluster", `[ $3 = down ] && echo down >> $HOME/calls`)
+	run("PART='busy pace relief unit brake'",
+		"full-busy KEEP=1 full-pace KEEP=1 down full-relief KEEP=1 down full-unit KEEP= full-brake KEEP=1 down")
+	run("PART=pace KEEP=1", "full-pace KEEP=1")
+	m.mock("cluster", `[ $3 = status ] || echo down >> $HOME/calls`) // it was already running
+	run("PART=pace", "full-pace KEEP=1")
+}
+
 // A test behind a build tag runs only if a target names it.
 func TestEveryTaggedTestHasATarget(t *testing.T) {
 	makefiles := read(t, repository+"/Makefile") + read(t, repository+"/test/long.mk")
