@@ -31,12 +31,14 @@ endif
 .PHONY: $(addprefix full-,list $(PARTS))
 full-list:
 	@awk '/^full-[a-z0-9-]+:.* # / {name = substr($$1, 6, length($$1) - 6); sub(/.* # /, ""); printf "  %-16s %s\n", name, $$0}' $(MAKEFILE_LIST)
+# The tests that do more if testenv.IsFull. `make test` has the others.
+THOROUGH_TESTS := CrashAtEveryWrite|^Test(CrashSweep|FaultSweep|Random|Stories|Interruptions|ExamplesAreQuiet)$$
 full-unit: # Components crash at every write instead of some, and stories run with more seeds.
 	$(call step,unit tests in full)
-	$(WITH_ASSETS); KOPERATOR_TEST_FULL=1 $(GO_TEST) -timeout 55m ./...
-full-race: # The unit tests with the race detector.
+	$(WITH_ASSETS); KOPERATOR_TEST_FULL=1 $(GO_TEST) -run '$(THOROUGH_TESTS)' ./...
+full-race: # The unit tests with the race detector, except the simulation, which runs one coroutine at a time.
 	$(call step,race detector)
-	$(WITH_ASSETS); CGO_ENABLED=1 $(GO_TEST) -race -timeout 55m ./...
+	$(WITH_ASSETS); CGO_ENABLED=1 $(GO_TEST) -race $$($(GO) list ./... | grep -v /test/simulation)
 full-security: # Known vulnerabilities in Go and the libraries, and mistakes in the manifests.
 	$(call step,known vulnerabilities)
 	@database=$$($(GO) mod download -json golang.org/x/vulndb@latest | sed -n 's/.*"Dir": "\(.*\)".*/\1/p'); \

@@ -42,7 +42,7 @@ func (c *Crash) write(do func() error) error {
 	return ErrCrash
 }
 
-// IsFull tells whether tests have the time of `make test-full`.
+// IsFull tells whether tests have the time of `make test-full`. A test that depends on it belongs in THOROUGH_TESTS, in test/long.mk.
 func IsFull() bool { return os.Getenv("KOPERATOR_TEST_FULL") != "" }
 
 // Stride is how many writes a test of crashes advances from one crash to the next: each crash costs a whole story on a real API
