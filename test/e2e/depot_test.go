@@ -51,14 +51,10 @@ const cargoRecord = 64 << 10
 func (d *depot) requireWhole(t *testing.T, topic string) {
 	t.Helper()
 	waitInSync(t, d.kafka, topic)
-	ctx, cancel := context.WithTimeout(t.Context(), patienceOfKafka)
-	defer cancel()
-	offsets, err := kadm.NewClient(d.kafka).ListEndOffsets(ctx, topic)
-	if err = errors.Join(err, offsets.Error()); err != nil {
-		t.Fatalf("reading the ends of %s: %v", topic, err)
-	}
 	records := int64(0)
-	offsets.Each(func(o kadm.ListedOffset) { records += o.Offset })
+	for _, end := range endOffsets(t.Context(), t, d.kafka, topic) {
+		records += end
+	}
 	if wanted := int64(cargoPartitions * cargoOfOne / cargoRecord); records != wanted {
 		t.Errorf("%s has %d records, and %d were written", topic, records, wanted)
 	}

@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -19,8 +18,9 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// rebalancingThrottle, in bytes per second, makes a move last long enough to interrupt it: each broker holds 48 MiB of cargo.
-const rebalancingThrottle = 512 << 10
+// rebalancingThrottle, in bytes per second, makes a move last long enough to interrupt it: each broker holds 24 MiB of cargo.
+// Producers write four times as much, and at 2 MiB/s, two cores would be the limit instead of the throttle.
+const rebalancingThrottle = 128 << 10
 
 const (
 	movesPerBroker = 2
@@ -29,8 +29,6 @@ const (
 	// maxFollowerRate adds the busiest broker's moving partitions to the throttle, with a quarter of headroom.
 	maxFollowerRate = rebalancingThrottle + movesPerBroker*hotPartitionRate*5/4
 )
-
-var rebalancedCargo = []string{cargoTopic, cargoTopic + "-2"}
 
 // rebalanced is a cluster with the built-in rebalancer.
 type rebalanced struct{ *depot }
@@ -48,10 +46,8 @@ func TestRebalancing(t *testing.T) {
 	kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "512Mi")}
 	t.Logf("starting Kafka %s", kc.Spec.Version)
 	r := rebalanced{&depot{testCluster: startBusy(t, kc, 3, 3), replicas: 3}}
-	r.kafka = r.dial(t)
-	for _, topic := range rebalancedCargo {
-		r.load(t, topic)
-	}
+	r.kafka, r.pace = r.dial(t), time.Second
+	r.load(t, cargoTopic)
 	r.waitPlaced(t, patience)
 	clients := r.keepBusy(t, "rebalancing")
 	r.tell(t,
@@ -71,9 +67,7 @@ func (r rebalanced) tell(t *testing.T, stories ...story) {
 			s.tell(t)
 			r.waitPlaced(t, patience)
 			r.requireNothingLeft(t)
-			for _, topic := range rebalancedCargo {
-				r.requireWhole(t, topic)
-			}
+			r.requireWhole(t, cargoTopic)
 		}
 	}
 	r.testCluster.tell(t, stories...)
@@ -195,7 +189,7 @@ func (r rebalanced) cargoLeaders(ctx context.Context) (map[int32]int, error) {
 	}
 	leads := map[int32]int{}
 	for _, topic := range metadata.Topics {
-		if slices.Contains(rebalancedCargo, *topic.Topic) {
+		if *topic.Topic == cargoTopic {
 			for _, p := range topic.Partitions {
 				leads[p.Leader]++
 			}
@@ -278,7 +272,7 @@ func (r rebalanced) cargoOn(ctx context.Context, id int32) (bytes int64, err err
 	defer cancel()
 	dirs, err := kadm.NewClient(r.kafka).DescribeBrokerLogDirs(ctx, id, nil)
 	dirs.EachPartition(func(p kadm.DescribedLogDirPartition) {
-		if strings.HasPrefix(p.Topic, cargoTopic) {
+		if p.Topic == cargoTopic {
 			bytes += p.Size
 		}
 	})
