@@ -76,7 +76,9 @@ func handshake(ctx context.Context, network, address string, config *tls.Config)
 	own := config.Clone()
 	own.ServerName, _, _ = net.SplitHostPort(address)
 	secure := tls.Client(conn, own)
-	if err := secure.HandshakeContext(ctx); err != nil {
+	// The kernel of a frozen broker still accepts connections, and a producer's context never ends.
+	err = errors.Join(conn.SetDeadline(time.Now().Add(30*time.Second)), secure.HandshakeContext(ctx), conn.SetDeadline(time.Time{}))
+	if err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
 	return secure, nil
