@@ -11,10 +11,12 @@ $(BIN)/traefik-%/bin/traefik:
 ##@ Test it at length
 
 # The parts of test-full. Each takes less than an hour and runs alone. Those in SHARING_PARTS take over the previous one's Kubernetes.
-SHARING_PARTS := e2e busy relief rebalancing pace tiered-storage orders topics outside addresses node-ports gateway rotation cruise-control \
+SHARING_PARTS := e2e busy relief rebalancing pace tiered-storage orders topics outside node-ports gateway rotation cruise-control \
   reboots outages monitoring alerts lifecycle full-volumes brake model fleet hardening connect migration adoption first-format quorum-loss \
   mishaps chaos recovery
 PARTS := unit race security kafka cert-manager kubernetes platforms local-cluster $(SHARING_PARTS) quick-start helm olm upgrade
+# Other names that PART accepts.
+ALIASES := addresses
 # A running cluster keeps its version, so this one needs another name.
 ON_NEWEST := KUBERNETES_VERSION=newest E2E_NAME=max-$(E2E_NAME)
 full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
@@ -24,11 +26,11 @@ test-full: ## Run the long tests, or some with PART='name ...'. PART=list lists 
 ifeq ($(PART),list)
 	@$(MAKE) --no-print-directory full-list
 else
-	$(foreach part,$(filter-out $(PARTS),$(PART)),$(error There is no part $(part): see `make test-full PART=list`))
+	$(foreach part,$(filter-out $(PARTS) $(ALIASES),$(PART)),$(error There is no part $(part): see `make test-full PART=list`))
 	@MAKE='$(MAKE)' SHARING='$(SHARING_PARTS)' SHARED_CLUSTER='$(E2E_CLUSTER)' test/parts.sh $(BIN)/test-full $(or $(PART),$(PARTS))
 endif
 
-.PHONY: $(addprefix full-,list $(PARTS))
+.PHONY: $(addprefix full-,list $(PARTS) $(ALIASES))
 full-list:
 	@awk '/^full-[a-z0-9-]+:.* # / {name = substr($$1, 6, length($$1) - 6); sub(/.* # /, ""); printf "  %-16s %s\n", name, $$0}' $(MAKEFILE_LIST)
 # The tests that do more if testenv.IsFull. `make test` has the others.
@@ -80,10 +82,9 @@ full-orders: # Changes and faults on a cluster of six nodes.
 	$(call full_e2e,TestOrdersInFull)
 full-topics: kubectl-koperator # A thousand topics, with Kafka down, and with their namespace deleted.
 	$(call full_e2e,TestTopicsInFull)
-full-outside: # External access, while brokers and proxies change.
+full-outside: # External access, while brokers, proxies, domains and ports change.
 	$(call full_e2e,TestExternalAccess)
-full-addresses: # Domains, host names, ports and groups of proxies change, with a client at every broker.
-	$(call full_e2e,TestAddressesChange)
+full-addresses: full-outside
 full-node-ports: # Clients connect to node ports, and one Kubernetes node leaves.
 	$(call full_e2e,TestNodePorts)
 full-gateway: $(TRAEFIK) # Clients connect through a real Gateway.
@@ -126,7 +127,7 @@ full-adoption: adopted-kafkas kubectl-koperator # Clusters in the layouts of Str
 full-quorum-loss: kubectl-koperator # Most or all controllers of a busy cluster lose their volumes, and are rebuilt.
 	$(call full_e2e,TestQuorumLoss.*)
 full-mishaps: old-kafka # An interrupted upgrade, everything deleted once, and nodes that freeze.
-	$(call full_e2e,TestMishaps|TestDeletions|TestNodesFreeze,E2E_TARS=$(OLD_KAFKA_TAR))
+	$(call full_e2e,TestMishaps|TestFreezesAndDeletions,E2E_TARS=$(OLD_KAFKA_TAR))
 full-recovery: old-kafka # The commands of docs/backup.md: a restore into a new Kubernetes, and a failover to a standby.
 	command -v jq || { $(SUDO) apt-get -q update && $(SUDO) apt-get -q -y --no-install-recommends install jq; }
 	$(call full_e2e,TestBackup)

@@ -28,12 +28,9 @@ var (
 	externalListeners = []string{sniListener, portListener}
 )
 
-// TestAddressesChange changes where clients outside find the brokers, while clients are connected to each of them.
-func TestAddressesChange(t *testing.T) {
-	needLocalCluster(t)
-	s := &shop{testCluster: start(t, shopSpec(newNamespace(t)))}
+// addressesChange changes where clients outside find the brokers, while clients are connected to each of them.
+func (s *shop) addressesChange(t *testing.T) {
 	s.pace = paceOfCustomers
-	s.keepLedger(t, 3, 3)
 	s.tell(t,
 		story{"WhatCannotBeServedIsRefused", s.whatCannotBeServedIsRefused},
 		story{"Domains", s.serves(func(spec *v1beta1.KafkaClusterSpec) {

@@ -44,6 +44,7 @@ func TestExternalAccess(t *testing.T) {
 		story{"ProxyPodIsDeleted", s.proxyPodIsDeleted},
 		story{"NodeOfABrokerIsLost", s.nodeOfABrokerIsLost},
 	)
+	t.Run("AddressesChange", s.addressesChange)
 }
 
 func shopSpec(namespace string) *v1beta1.KafkaCluster {
