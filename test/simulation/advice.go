@@ -139,6 +139,17 @@ func (r *run) addBroker() {
 	r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.ids", append(slices.Clone(kc.Spec.NodeGroups[1].IDs), 200+int32(kc.Generation)))}})
 }
 
+// growCombinedNodes enlarges their small volume if a removal has failed for lack of room, as the status says.
+func (r *run) growCombinedNodes() {
+	lacksRoom := slices.ContainsFunc(r.operations(), func(op *v1beta1.CruiseControlOperation) bool {
+		return op.Spec.Type == v1beta1.RemoveBrokers &&
+			slices.ContainsFunc(op.Status.Conditions, func(c metav1.Condition) bool { return c.Reason == "NotEnoughRoom" })
+	})
+	if kc := r.cluster(); kc != nil && lacksRoom && slices.Contains(kc.Spec.NodeGroups[0].Roles, v1beta1.RoleBroker) {
+		r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.0.volumes.0.size", "20Gi")}})
+	}
+}
+
 // lacksBrokers reports whether the status refuses a removal for a topic with more than this many replicas.
 func (r *run) lacksBrokers(replicas int) bool {
 	return slices.ContainsFunc(r.Kafka.Partitions, func(p *world.Partition) bool { return p.Factor() > replicas && blocksRemoval(r.cluster(), p.Topic) })
@@ -291,6 +302,7 @@ func (r *run) followAdvice() {
 	r.restartFrozen()
 	r.keepBrokers()
 	r.addBroker()
+	r.growCombinedNodes()
 	r.saveStranded()
 	r.giveUpWideTopics()
 	r.endTransition()

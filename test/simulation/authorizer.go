@@ -73,18 +73,24 @@ func (r *run) checkAuthorizer() {
 				c.breaks("node %d refuses clients without ACLs", id)
 			}
 		default:
-			if c := r.check("what no rule allows is denied"); n.LetsStrangersWrite() && !c.excused("the cluster began without an authorizer", r.scenario.Unguarded) {
+			if c := r.check("what no rule allows is denied"); n.LetsStrangersWrite() &&
+				!c.excused("the cluster began without an authorizer", r.scenario.Unguarded) && !c.excused("a user set allowAll", r.wasOpened) {
 				c.breaks("node %d allows it", id)
 			}
 		}
 	}
 }
 
-// notGuarded requires that every node denies whatever no ACL allows.
+func allowsAll(kc *v1beta1.KafkaCluster) bool {
+	return kc.Spec.Authorization != nil && kc.Spec.Authorization.AllowAll
+}
+
+// notGuarded requires that every node denies whatever no ACL allows, unless allowAll is still set.
 func (r *run) notGuarded(kc *v1beta1.KafkaCluster) string {
 	for _, node := range cluster.Nodes(kc) {
 		c := r.check("the cluster settles: ACLs are enforced")
-		if n := r.Kafka.Nodes[node.ID]; (n.LetsStrangersWrite() || !n.AsksForRules()) && !c.excused(claimTerminating, isBlockedFor(kc, "ClaimTerminating")) {
+		if n := r.Kafka.Nodes[node.ID]; (n.LetsStrangersWrite() && !allowsAll(kc) || !n.AsksForRules()) &&
+			!c.excused(claimTerminating, isBlockedFor(kc, "ClaimTerminating")) {
 			return fmt.Sprintf("node %d allows what no ACL allows", node.ID)
 		}
 	}

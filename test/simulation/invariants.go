@@ -89,6 +89,8 @@ type invariants struct {
 	succeeded int
 	// mayAll means that the cluster ran without an authorizer, and that enforcing ACLs is not approved yet.
 	mayAll bool
+	// wasOpened means that a user has set allowAll at some point.
+	wasOpened bool
 	pvcState
 	moving
 	ownership
@@ -241,6 +243,7 @@ func (r *run) noteEdits(old, kc *v1beta1.KafkaCluster) {
 		}
 	}
 	r.mayAll = r.mayAll && !ptr.Deref(kc.Spec.Authorization, v1beta1.Authorization{}).RemoveTransitionRules
+	r.wasOpened = r.wasOpened || allowsAll(kc)
 	if rebalancesOf(old).Schedule != "" {
 		r.scheduledAt = r.Now()
 	}

@@ -137,7 +137,8 @@ const mostCopies = 5
 func (r *run) whyNotAdded(c check, p *world.Partition, target, brokers []int32) string {
 	inRack := r.countRacks(target)
 	isRackLeftOut := slices.ContainsFunc(brokers, func(id int32) bool {
-		return r.Kafka.Serves(id) && !r.isRecent(r.Kafka.ServesSince(id)) && inRack[r.Kafka.RackOf(id)] == 0
+		return r.Kafka.Serves(id) && !r.isRecent(r.Kafka.ServesSince(id)) && inRack[r.Kafka.RackOf(id)] == 0 &&
+			!c.excused(claimTerminating, waitsFor(r.wanted(), id, "ClaimTerminating")) // a replica there would be lost with the Pod
 	})
 	for _, id := range target {
 		since, isFenced := r.Kafka.Fenced(id)
