@@ -54,7 +54,7 @@ func TestRebalancing(t *testing.T) {
 		story{"ThreeBrokersBecomeFiveAndTheManagerIsKilled", r.scaleUp},
 		story{"RemovalIsTakenBackHalfWay", r.takeRemovalBack},
 		story{"TwoBrokersAreRemovedAndAnotherIsKilled", r.scaleDown},
-		story{"VolumesAreAddedAndRemoved", r.volumeIsReplaced},
+		story{"VolumesAreAddedAndRemoved", r.replaceVolume},
 	)
 	r.requireAllShown(t)
 	clients.leave(t)
@@ -133,6 +133,14 @@ func (r rebalanced) scaleDown(t *testing.T) {
 		r.requireGone(t, id)
 	}
 	r.requireSameLives(t, before, append(leaving, receiver)...)
+}
+
+// replaceVolume raises the throttle first: one broker copies its data three times, and nothing interrupts it.
+func (r rebalanced) replaceVolume(t *testing.T) {
+	r.change(t, func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Rebalancing.ReplicationThrottle = resource.NewQuantity(4*rebalancingThrottle, resource.BinarySI)
+	})
+	r.volumeIsReplaced(t)
 }
 
 // waitSucceeded allows for minutes of throttled copying, and for an interruption.
