@@ -22,7 +22,7 @@ var (
 	// the site builds without compiling the controllers.
 	componentFolders = []string{"apis", "cmd", "controllers", "cruisecontrol", "envoy", "internal"}
 	// skipped is code that users see no reason of. Package pki has a type Reason, but reports it as a sentence.
-	skipped = regexp.MustCompile(`_test\.go$|/testdata/|/snapshottest/|/applyconfiguration/|^cmd/koperator/|^internal/(testenv|pki)/`)
+	skipped = regexp.MustCompile(`_test\.go$|/testdata/|/snapshottest/|/harness/|/applyconfiguration/|^cmd/koperator/|^internal/(testenv|pki)/`)
 
 	reasonConstant = regexp.MustCompile(`^([rR]eason|[cC]ode|Wait|outcome)[A-Z]`)
 	reasonType     = regexp.MustCompile(`^(Reason|Class)$`)
