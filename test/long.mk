@@ -127,7 +127,7 @@ full-adoption: adopted-kafkas kubectl-koperator # Clusters in the layouts of Str
 full-quorum-loss: kubectl-koperator # Most or all controllers of a busy cluster lose their volumes, and are rebuilt.
 	$(call full_e2e,TestQuorumLoss.*)
 full-mishaps: old-kafka # An interrupted upgrade, everything deleted once, and nodes that freeze.
-	$(call full_e2e,TestMishaps|TestFreezesAndDeletions,E2E_TARS=$(OLD_KAFKA_TAR))
+	$(call full_e2e,TestMishaps|TestDeletions|TestNodesFreeze,E2E_TARS=$(OLD_KAFKA_TAR))
 full-recovery: old-kafka # The commands of docs/backup.md: a restore into a new Kubernetes, and a failover to a standby.
 	command -v jq || { $(SUDO) apt-get -q update && $(SUDO) apt-get -q -y --no-install-recommends install jq; }
 	$(call full_e2e,TestBackup)

@@ -47,32 +47,33 @@ func TestMishaps(t *testing.T) {
 	)
 }
 
-// TestFreezesAndDeletions needs three controllers: without the only one, brokers are fenced while they look for the next.
-func TestFreezesAndDeletions(t *testing.T) {
+// TestDeletions needs three controllers: without the only one, brokers are fenced while they look for the next.
+func TestDeletions(t *testing.T) {
 	kc := newCluster("victim", newNamespace(t), []int32{0, 1, 2}, ordersBrokers)
 	kc.Spec.PodTemplate = withGracePeriod(time.Minute) // a broker without controllers would take five minutes to stop
 	v := &veteran{startBusy(t, kc, 12, 1)}
-	v.tell(t,
-		story{"NodesFreeze", v.nodesFreeze},
-		story{"EverythingIsDeletedOnce", v.everythingIsDeletedOnce},
-		story{"ClaimsAreDeleted", v.claimsAreDeleted},
-	)
+	v.tell(t, story{"EverythingIsDeletedOnce", v.everythingIsDeletedOnce}, story{"ClaimsAreDeleted", v.claimsAreDeleted})
 	t.Run("NamespaceIsDeleted", v.namespaceIsDeleted)
 }
 
-// nodesFreeze stops the processes of the active controller and of a broker without ending them. The controller's Pod soon looks as if
+// TestNodesFreeze stops the processes of the active controller and of a broker without ending them. The controller's Pod soon looks as if
 // it were starting. Both are restarted, and nobody else is.
-func (v *veteran) nodesFreeze(t *testing.T) {
-	before, leader := v.lives(t), describeQuorum(t, v.dial(t)).LeaderID
-	frozen := []*corev1.Pod{v.pod(t, ordersBrokers[0]), v.pod(t, leader)}
-	for _, pod := range frozen {
-		t.Cleanup(freezeKafka(t, pod))
-	}
-	for _, pod := range frozen {
-		v.waitBack(t, pod, 15*time.Minute)
-	}
-	v.waitReady(t, patience)
-	v.requireSameLives(t, before, leader, ordersBrokers[0])
+func TestNodesFreeze(t *testing.T) {
+	kc := newCluster("frozen", newNamespace(t), []int32{0, 1, 2}, ordersBrokers)
+	kc.Spec.PodTemplate = withGracePeriod(30 * time.Second) // a frozen process ignores SIGTERM
+	v := &veteran{startBusy(t, kc, 12, 3)}
+	v.tell(t, story{"AndAreRestarted", func(t *testing.T) {
+		before, leader := v.lives(t), describeQuorum(t, v.dial(t)).LeaderID
+		frozen := []*corev1.Pod{v.pod(t, ordersBrokers[0]), v.pod(t, leader)}
+		for _, pod := range frozen {
+			t.Cleanup(freezeKafka(t, pod))
+		}
+		for _, pod := range frozen {
+			v.waitBack(t, pod, 15*time.Minute)
+		}
+		v.waitReady(t, patience)
+		v.requireSameLives(t, before, leader, ordersBrokers[0])
+	}})
 }
 
 // Kubernetes stops all Pods at once, and takes Koperator's right to Secrets away. No finalizer keeps the namespace.

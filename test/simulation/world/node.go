@@ -607,7 +607,7 @@ func (n *Node) Hang() {
 	})
 }
 
-// Freeze stops the whole process. The others elect another leader, and its probe fails after a minute or so (measured by TestFreezesAndDeletions).
+// Freeze stops the whole process. The others elect another leader, and its probe fails after a minute or so (measured by TestNodesFreeze).
 func (n *Node) Freeze() {
 	if n.isFrozen {
 		return
