@@ -1,17 +1,21 @@
 package kafka
 
 import (
+	"context"
 	"errors"
 	"io"
 	"maps"
+	"net"
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -423,4 +427,33 @@ func TestLogDirs(t *testing.T) {
 			}
 		}
 	})
+}
+
+// Kafka answers the requests of one connection in order, so the probe must not wait behind another forwarded request.
+func TestCutOffBrokerIsFoundBesideOtherRequests(t *testing.T) {
+	for name, isConcurrent := range map[string]bool{"after": false, "during": true} {
+		synctest.Test(t, func(t *testing.T) {
+			f, quorum := newFakeCluster(t, 1), newFakeCluster(t, 1, kfake.Ports(9190))
+			f.answer(kmsg.DescribeQuorum.Int16(), func(int32, kmsg.Request) (kmsg.Response, error) { return nil, errSilence })
+			controllers(quorum, 0)
+			admin := f.admin(func(c *Config) {
+				c.Controllers, c.Timeout = quorum.ListenAddrs(), time.Minute
+				c.Dialer = func(ctx context.Context, network, address string) (net.Conn, error) {
+					if slices.Contains(c.Controllers, address) {
+						return quorum.dial(ctx, network, address)
+					}
+					return f.dial(ctx, network, address)
+				}
+			})
+			var others sync.WaitGroup
+			defer others.Wait()
+			others.Go(func() { _, _ = admin.Quorum(t.Context()) })
+			if synctest.Wait(); !isConcurrent {
+				others.Wait()
+			}
+			if reaches, err := admin.ReachesController(t.Context(), 0); reaches || err != nil {
+				t.Errorf("%s another request: got %t, %v", name, reaches, err)
+			}
+		})
+	}
 }

@@ -47,12 +47,19 @@ func (c *quorumAdmin) Quorum(ctx context.Context) (Quorum, error) {
 // reachTimeout bounds each request to the broker, including forwarded ones.
 const reachTimeout = 5 * time.Second
 
-// ReachesController implements Admin.
+// ReachesController implements Admin. It has its own connection: on a shared one, Kafka would answer nothing while another forwarded
+// request hangs, and the broker would look unreachable instead of cut off.
 func (c *quorumAdmin) ReachesController(ctx context.Context, broker int32) (bool, error) {
+	cl, err := c.router.dedicatedClient(ctx, broker)
+	if err != nil {
+		return false, fmt.Errorf("asking broker %d: %w", broker, err)
+	}
+	defer cl.Close()
 	ask := func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
 		ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 		defer cancel()
-		return c.router.askBroker(ctx, broker, req)
+		resp, err := cl.SeedBrokers()[0].Request(ctx, req)
+		return resp, classified(err)
 	}
 	if _, err := ask(ctx, describeConfigRequest(broker)); err != nil { // which it answers itself
 		return false, fmt.Errorf("asking broker %d: %w", broker, err)

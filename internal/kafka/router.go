@@ -226,6 +226,17 @@ func (rt *router) askBroker(ctx context.Context, id int32, req kmsg.Request) (km
 	return resp, classified(err)
 }
 
+// dedicatedClient returns a new client whose only seed is one broker. The caller closes it.
+func (rt *router) dedicatedClient(ctx context.Context, id int32) (*kgo.Client, error) {
+	ctx, cancel := rt.bounded(ctx)
+	defer cancel()
+	s, err := rt.sessionWith(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	return newClient(rt.cfg, rt.tls, []string{s.addressOf(id)})
+}
+
 // sessionWith returns a session that knows the broker.
 func (rt *router) sessionWith(ctx context.Context, id int32) (*session, error) {
 	s, err := rt.current()

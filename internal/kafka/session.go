@@ -5,7 +5,9 @@ import (
 	"crypto/tls"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"slices"
+	"strconv"
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -154,10 +156,18 @@ func sortedBrokers(brokers []kmsg.MetadataResponseBroker) []kmsg.MetadataRespons
 }
 
 // knows says whether id was among the brokers of the last metadata.
-func (s *session) knows(id int32) bool {
+func (s *session) knows(id int32) bool { return s.addressOf(id) != "" }
+
+// addressOf returns a broker's address in the last metadata, or "".
+func (s *session) addressOf(id int32) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.ContainsFunc(s.known, func(b kmsg.MetadataResponseBroker) bool { return b.NodeID == id })
+	for _, b := range s.known {
+		if b.NodeID == id {
+			return net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+		}
+	}
+	return ""
 }
 
 // order returns the known brokers, the preferred one first and the others at random.
