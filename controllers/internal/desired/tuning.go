@@ -16,6 +16,9 @@ var brokerTuning = []string{
 	"socket.listen.backlog.size=1024",
 	// Twice Kafka's defaults, and no more: a broker ignores all dynamic properties if one of them more than halves a thread count.
 	"num.replica.fetchers=2", "num.recovery.threads.per.data.dir=4",
+	// A follower that learns of an election before the new leader pauses the partition for this long, and its writes with it. Each failed
+	// fetch from a dead leader logs a stack trace: 25 KB a second with this value, and 130 with 50 ms.
+	"replica.fetch.backoff.ms=250",
 }
 
 // tuningScript reads server.properties at each start, because dynamic properties enter it while the Pod exists. After an
