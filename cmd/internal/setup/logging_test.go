@@ -33,9 +33,12 @@ func TestLogIsJSON(t *testing.T) {
 	}
 	said := map[string]bool{}
 	for line := range bytes.Lines(log.Bytes()) {
-		var entry struct{ Msg string }
+		var entry struct{ Msg, Stacktrace string }
 		if err := json.Unmarshal(line, &entry); err != nil {
 			t.Errorf("%v: %s", err, line)
+		}
+		if entry.Stacktrace != "" {
+			t.Errorf("a line has a stack trace: %s", line)
 		}
 		said[entry.Msg] = true
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"go.uber.org/zap/zapcore"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -80,6 +81,7 @@ func (o *Options) BindFlags(flags *flag.FlagSet) {
 	flags.StringVar(&o.PodNamespace, "pod-namespace", os.Getenv("POD_NAMESPACE"), "Namespace of this Pod. NetworkPolicies admit Koperator's components only from this namespace, or from any namespace if it is empty.")
 	flags.Func("labels", "Comma-separated KEY=VALUE labels for the objects that the component creates in its own namespace. Can be repeated.", o.addLabels)
 	flags.BoolFunc("version", "Print the version and exit.", printVersion)
+	o.logging.StacktraceLevel = zapcore.DPanicLevel // an error is about the cluster, and its stack would only show the logging code
 	o.logging.BindFlags(flags)
 }
 
