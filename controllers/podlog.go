@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -10,6 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"koperator.dev/koperator/controllers/internal/diskfault"
+	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/kafkacluster"
 	"koperator.dev/koperator/internal/cluster"
 )
@@ -20,24 +23,35 @@ import (
 // podLogs reads the logs of Kafka's containers.
 type podLogs struct{ corev1client.PodsGetter }
 
-// read returns the first line that reports a full volume, if any. It streams the log, because a limit on its bytes would drop the newest lines.
+// Limits of what read keeps. A JSON line has a whole stack trace.
+const (
+	mostLines   = 100
+	longestLine = 32 << 10
+)
+
+// read returns the first line that reports a full volume, or else the first lines about other faults of a volume. It streams the log,
+// because a limit on its bytes would drop the newest lines.
 func (l podLogs) read(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	options := &corev1.PodLogOptions{Container: cluster.KafkaContainer, TailLines: new(int64(100_000))}
+	options := &corev1.PodLogOptions{Container: cluster.KafkaContainer, TailLines: new(int64(100_000)), Previous: nodestate.LastCrash(pod) != nil}
 	stream, err := l.Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer stream.Close()
-	for lines := bufio.NewReader(stream); ; {
-		switch line, err := lines.ReadBytes('\n'); {
-		case kafkacluster.ReportsNoRoom(line):
+	var kept [][]byte
+	for lines := bufio.NewReader(stream); err == nil; {
+		var line []byte
+		if line, err = lines.ReadBytes('\n'); kafkacluster.ReportsNoRoom(line) {
 			return line, nil
-		case errors.Is(err, io.EOF):
-			return nil, nil
-		case err != nil:
-			return nil, err
+		}
+		if len(kept) < mostLines && diskfault.IsRelevant(line) {
+			kept = append(kept, bytes.Clone(line[:min(len(line), longestLine)]))
 		}
 	}
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return bytes.Join(kept, []byte("\n")), err
 }

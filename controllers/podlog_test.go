@@ -35,3 +35,19 @@ func TestLongLogKeepsItsNewestLines(t *testing.T) {
 		}
 	}
 }
+
+func TestCrashedContainerIsRead(t *testing.T) {
+	const cause = "java.io.IOException: Could not read file /var/lib/kafka/a/kafka-logs/x-0/0.log\n"
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Query().Get("previous") == "true" {
+			_, _ = io.WriteString(w, "password=secret\n"+cause+strings.Repeat("Error while shutting down\n", 10_000))
+		}
+	}))
+	t.Cleanup(server.Close)
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "kafka", Name: "orders-100"}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "kafka", LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}}}
+	text, err := podLogs{corev1client.NewForConfigOrDie(&rest.Config{Host: server.URL})}.read(t.Context(), pod)
+	if err != nil || !strings.HasPrefix(string(text), cause) || len(text) > 10_000 {
+		t.Errorf("got %d bytes and %v: %.200s", len(text), err, text)
+	}
+}

@@ -140,6 +140,7 @@ func (s *change) returnLease(ctx context.Context) error {
 
 func (s *change) brakeProducers(ctx context.Context) (err error) {
 	s.results.DiskBrake, err = s.config().Brake(ctx)
+	s.results.Unmeasured = s.memory.config.Unmeasured()
 	if !slices.Equal(s.snap.NearlyFull, s.memory.config.NearlyFull()) {
 		s.retake(s.snap.Inputs)
 	}

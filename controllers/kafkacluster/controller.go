@@ -48,7 +48,7 @@ type Reconciler struct {
 	Parallel int
 	// TokenKeys reads the public keys that a token issuer publishes at a URL.
 	TokenKeys func(ctx context.Context, url string) (string, error)
-	// PodLog reads the log of a Pod's Kafka container. Without it, a full volume of a running broker counts as broken.
+	// PodLog reads the log of a Pod's Kafka container, or of its last crash. Without it, a full volume of a running broker counts as broken.
 	PodLog func(ctx context.Context, pod *corev1.Pod) ([]byte, error)
 	// ServerClock is the clock by which certificates are renewed.
 	ServerClock *servertime.Clock
@@ -91,6 +91,7 @@ var changeSteps = []reconcile.Step[*change]{
 	{Name: "asking Kafka", Run: (*change).observeKafka},
 	{Name: "guarding against evictions", Run: waiting((*change).allowEvictions)},
 	{Name: "finding full volumes", Run: (*change).findFilledVolumes},
+	{Name: "finding faulty volumes", Run: (*change).findDiskFaults},
 	{Name: "checking the metadata log", Run: (*change).checkMetadata},
 	{Name: "recording completed restarts", Run: (*change).endAttempts},
 	{Name: "recording formatted volumes", Run: (*change).markFormatted},

@@ -37,6 +37,8 @@ type memory struct {
 	created reconcile.NodeCache[string, struct{}]
 	// filled has the volumes that were full at a broker's last disk failure.
 	filled reconcile.NodeCache[string, []string]
+	// logReadings has the cause of each Pod's last failure.
+	logReadings reconcile.NodeCache[types.UID, logReading]
 
 	workerGone, voterUnheard reconcile.Timer[int32]
 	probedAt                 time.Time
@@ -49,6 +51,8 @@ type memory struct {
 	// pace follows the changes of the status, and statusRest spaces its writes.
 	pace       reconcile.Pace
 	statusRest reconcile.Rest
+	// written is the last status that was written. The cache may still have an older one.
+	written *v1beta1.KafkaClusterStatus
 	// replicaCounts are the messages that say how many replicas a leaving broker has.
 	replicaCounts reconcile.NodeCache[int64, string]
 }

@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -61,6 +62,7 @@ func (s *change) writeStatus(ctx context.Context, status *v1beta1.KafkaClusterSt
 		return err
 	}
 	s.memory.statusRest.After(clock.Since(begin), clock.Now(), whileWorking)
+	before, s.memory.written = cmp.Or(s.memory.written, before), status
 	if before.ObservedGeneration == 0 { // no Event needs to say that a new cluster does not run yet
 		s.api.Events(nil).LogConditions(nil, status.Conditions)
 		return nil

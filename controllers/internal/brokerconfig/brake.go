@@ -10,6 +10,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // How often a cluster without a brake is checked for a leftover quota, and for nearly full volumes.
@@ -27,7 +28,12 @@ type brakeMemory struct {
 	measured, decided time.Time
 	// isOff means that neither the spec nor Kafka has a brake.
 	isOff bool
+	// unmeasured are the brokers that were serving, and reported no usage, when it was last measured.
+	unmeasured []int32
 }
+
+// Unmeasured returns the serving brokers whose disk usage is unknown.
+func (m *Memory) Unmeasured() []int32 { return m.brake.unmeasured }
 
 // NearlyFull returns the volumes that were nearly full when they were last measured.
 func (m *Memory) NearlyFull() []brake.Volume { return m.brake.gauge.NearlyFull() }
@@ -103,6 +109,8 @@ func (p Pass) measureVolumes(ctx context.Context, isRequired bool) (failures err
 	m := &p.Memory.brake
 	m.measured = p.API.Clock.Now() // the time of the sample, because a dead broker delays the result but not the others' answers
 	dirs, err := p.Admin.LogDirs(ctx, p.IDs(isServingBroker))
+	reconcile.LogOutcome(ctx, "measuring volumes", err)
+	m.unmeasured = p.IDs(func(n *snapshot.Node) bool { _, hasAnswered := dirs[n.ID]; return isServingBroker(n) && !hasAnswered })
 	if len(dirs) == 0 && isRequired {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/diskfault"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -34,9 +35,18 @@ var (
 )
 
 // whyEnded explains an exit of Kafka on one line.
-func whyEnded(pod *corev1.Pod, ended *corev1.ContainerStateTerminated) string {
-	return cmp.Or(memoryShortage(pod, ended), spaceShortage(ended.Message), lastError(ended.Message),
-		fmt.Sprintf("see kubectl logs --previous %s -c %s", pod.Name, desired.KafkaContainer))
+func whyEnded(pod *corev1.Pod, ended *corev1.ContainerStateTerminated, fault diskfault.Fault) string {
+	return cmp.Or(memoryShortage(pod, ended), spaceShortage(ended.Message), fault.Advice(), diskfault.In(ended.Message).Advice(),
+		lastError(ended.Message), fmt.Sprintf("see kubectl logs --previous %s -c %s", pod.Name, desired.KafkaContainer))
+}
+
+// LastCrash returns the previous exit of a Kafka that has not been ready since, or nil.
+func LastCrash(pod *corev1.Pod) *corev1.ContainerStateTerminated {
+	status := kafkaStatus(pod)
+	if status == nil || status.Ready {
+		return nil
+	}
+	return lastFailure(status)
 }
 
 // RecentMemoryShortage reports an exit for lack of memory within the last hour. Kafka is back within seconds, which would hide the cause.

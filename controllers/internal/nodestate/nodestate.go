@@ -8,6 +8,9 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"koperator.dev/koperator/controllers/internal/diskfault"
+	"koperator.dev/koperator/controllers/internal/timeouts"
 )
 
 // Kind is a state as one word.
@@ -92,6 +95,8 @@ type Facts struct {
 	Member *Member
 	// SilentFor is how long a started controller has neither followed the quorum leader nor made progress catching up.
 	SilentFor time.Duration
+	// DiskFault is what the log of the last crash blames on a volume.
+	DiskFault diskfault.Fault
 }
 
 // Idle is why a node is not to run, as one word and as a sentence.
@@ -106,13 +111,6 @@ type Member struct {
 	// Lag describes the partitions whose ISR the broker is missing from; empty if there are none.
 	Lag string
 }
-
-// fencedTooLong is how long a running broker may stay fenced before it counts as hanging. This excludes log recovery,
-// during which a broker has not opened its port yet.
-const fencedTooLong = 3 * time.Minute
-
-// silentTooLong is the same for a controller. It leaves time to fetch a large snapshot of the metadata.
-const silentTooLong = 5 * time.Minute
 
 // containerTooLong is how long other nodes wait for a container that the kubelet cannot create. A disk may still be
 // attached to another worker node, a Secret may be missing, and a large image takes minutes to pull.
@@ -154,18 +152,18 @@ func Of(f Facts) State {
 
 // hanging is the state of a node that only a restart brings back; the zero value for any other.
 func hanging(f Facts) State {
-	isFenced := f.Member != nil && f.Member.Fenced && f.Member.FencedFor > fencedTooLong && !IsAlwaysReady(f.Pod)
+	isFenced := f.Member != nil && f.Member.Fenced && f.Member.FencedFor > timeouts.Fenced && !IsAlwaysReady(f.Pod)
 	switch {
-	case !isFenced && f.SilentFor <= silentTooLong, !HasBeenReady(f.Pod):
+	case !isFenced && f.SilentFor <= timeouts.Silent, !HasBeenReady(f.Pod):
 		return State{}
 	case isFenced:
-		return State{Hanging, ReasonFenced, fmt.Sprintf("Kafka is running, but has been fenced for more than %s", fencedTooLong), false}
+		return State{Hanging, ReasonFenced, fmt.Sprintf("Kafka is running, but has been fenced for more than %s", timeouts.Fenced), false}
 	}
-	return State{Hanging, ReasonSilent, fmt.Sprintf("Kafka is running, but has not followed the quorum leader for more than %s", silentTooLong), false}
+	return State{Hanging, ReasonSilent, fmt.Sprintf("Kafka is running, but has not followed the quorum leader for more than %s", timeouts.Silent), false}
 }
 
 func onItsMachine(f Facts) State {
-	switch state := notRunning(f.Pod); {
+	switch state := notRunning(f.Pod, f.DiskFault); {
 	case isStillStarting(f):
 		return stillStarting(f.Pod)
 	case hasFoundRoom(f.Pod):

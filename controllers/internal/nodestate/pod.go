@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/diskfault"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/pods"
 )
@@ -151,7 +152,7 @@ func HasFoundBlank(pod *corev1.Pod) bool {
 }
 
 // notRunning returns the state of a Pod whose containers cannot start or keep exiting, with the cause.
-func notRunning(pod *corev1.Pod) State {
+func notRunning(pod *corev1.Pod, fault diskfault.Fault) State {
 	if state := notInitialized(pod); state.Kind != "" {
 		return state
 	}
@@ -162,7 +163,7 @@ func notRunning(pod *corev1.Pod) State {
 	waits := cannotStart(status)
 	if ended := lastFailure(status); ended != nil && !status.Ready && (waits || !endedWithMachine(ended)) {
 		state := State{Starting, ReasonCrashing, fmt.Sprintf("Kafka exited with code %d (%s), %d restarts: %s",
-			ended.ExitCode, ended.Reason, status.RestartCount, whyEnded(pod, ended)), waits}
+			ended.ExitCode, ended.Reason, status.RestartCount, whyEnded(pod, ended, fault)), waits}
 		if waits || status.RestartCount >= endlessCrashes && ended.FinishedAt.Sub(ended.StartedAt.Time) < steadyRun {
 			state.Kind = Broken
 		}

@@ -17,10 +17,8 @@ import (
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/internal/timeouts"
 )
-
-// WorkerTimeout is how long a node waits for its worker, which may return under the same name.
-const WorkerTimeout = 10 * time.Minute
 
 // Action is one step of a rebuild.
 type Action string
@@ -157,8 +155,8 @@ func forLostWorker(c *snapshot.Cluster, n *snapshot.Node, stranded Stranded) Ste
 			pvcs = append(pvcs, v.PVCName)
 		}
 		return wait(n, "%s, and %s. Bring it back, or delete these PVCs to start without that data: %s", workerGone, risk, strings.Join(pvcs, ", "))
-	case stranded.For < WorkerTimeout:
-		return wait(n, "%s: unless it comes back, the node is rebuilt on empty ones at %s", workerGone, c.Now.Add(WorkerTimeout-stranded.For).UTC().Format(time.RFC3339))
+	case stranded.For < timeouts.Worker:
+		return wait(n, "%s: unless it comes back, the node is rebuilt on empty ones at %s", workerGone, c.Now.Add(timeouts.Worker-stranded.For).UTC().Format(time.RFC3339))
 	}
 	return afterFencing(c, n, SetAside)
 }

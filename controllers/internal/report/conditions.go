@@ -58,7 +58,7 @@ func (r *report) conditions() []metav1.Condition {
 	check(v1beta1.ConditionAuthorizationEnforced, r.checkAuthorizer())
 	check(v1beta1.ConditionListenersReady, cmp.Or(r.checkFallback(), listing("KeepsOldOnes", "", r.ListenerProblems, "; ")))
 	check(v1beta1.ConditionStorageReady, r.checkStorage())
-	check(v1beta1.ConditionDiskSpaceAvailable, r.checkDiskSpace())
+	r.setDiskSpace(&conditions)
 	check(v1beta1.ConditionCertificatesRenewed, r.checkCertificates())
 	check(v1beta1.ConditionCertificatesValid, cmp.Or(r.checkAuthority(), r.checkFallback(), r.checkExpiry()))
 	if trouble, isKnown := r.checkSpread(); isKnown {

@@ -48,6 +48,8 @@ type Results struct {
 	Expiries   Certificates
 	Lease      grant.Grant
 	DiskBrake  *v1beta1.DiskBrakeStatus
+	// Unmeasured are the brokers that did not report their disk usage when they were last asked.
+	Unmeasured []int32
 }
 
 type report struct {

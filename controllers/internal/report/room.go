@@ -3,12 +3,41 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 )
+
+// ReasonUsageUnknown is that of the condition DiskSpaceAvailable while a volume could fill unnoticed.
+const ReasonUsageUnknown = "UsageUnknown"
+
+func (r *report) setDiskSpace(conditions *[]metav1.Condition) {
+	status, found := metav1.ConditionTrue, verdict{reason: "AsWanted"}
+	switch trouble, unknown := r.checkDiskSpace(), r.checkMeasured(); {
+	case trouble.reason != "":
+		status, found = metav1.ConditionFalse, trouble
+	case unknown.reason != "":
+		status, found = metav1.ConditionUnknown, unknown
+	}
+	r.setStatus(conditions, v1beta1.ConditionDiskSpaceAvailable, status, found)
+}
+
+// checkMeasured leaves out brokers that are down, since nothing writes to their volumes.
+func (r *report) checkMeasured() verdict {
+	if r.Kafka == nil {
+		return verdict{reason: r.checkKafka().reason}
+	}
+	ids := r.IDs(func(n *snapshot.Node) bool { return n.State.Serves() && slices.Contains(r.Unmeasured, n.ID) })
+	if len(ids) == 0 {
+		return verdict{}
+	}
+	return verdict{ReasonUsageUnknown, "these brokers do not report their disk usage, so their volumes could fill unnoticed: " + nodestate.IDs(ids)}
+}
 
 func (r *report) checkDiskSpace() verdict {
 	return cmp.Or(r.checkFull(), r.checkNearlyFull(), r.checkRoomChecks())

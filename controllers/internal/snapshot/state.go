@@ -32,7 +32,7 @@ type VolumeWaits struct {
 const AddressAdvice = "see the condition " + v1beta1.ConditionExternalAccessReady + ", and whether envoy-manager runs"
 
 func (c *Cluster) stateOf(n *Node, h *History) nodestate.State {
-	facts := nodestate.Facts{Now: c.Now, Pod: n.Pod}
+	facts := nodestate.Facts{Now: c.Now, Pod: n.Pod, DiskFault: c.DiskFaults[n.ID]}
 	if c.Kafka != nil && n.Broker {
 		isFenced := !c.Kafka.Serves(n.ID)
 		facts.Member = &nodestate.Member{Fenced: isFenced, Lag: n.Lag, FencedFor: h.fenced.Observe(n.ID, isFenced && c.isPastRecovery(n), c.Now)}

@@ -1,0 +1,5 @@
+//go:build !shorttimeouts
+
+package timeouts
+
+const speedup = 1

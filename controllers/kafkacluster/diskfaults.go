@@ -1,0 +1,60 @@
+package kafkacluster
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"koperator.dev/koperator/controllers/internal/diskfault"
+	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/reconcile"
+)
+
+// logReading is what a Pod's log has said about one failure.
+type logReading struct {
+	failure string
+	fault   diskfault.Fault
+}
+
+// findDiskFaults looks in the logs for why nodes crash or lack a disk, once for each failure. It reads one log in each pass, because a
+// kubelet may not answer. Until its turn, a Pod keeps the cause of its previous failure.
+func (s *change) findDiskFaults(ctx context.Context) error {
+	faults, hasRead := map[int32]diskfault.Fault{}, false
+	for _, n := range s.snap.Nodes {
+		failure := s.failureOf(n)
+		if failure == "" || s.reconciler.PodLog == nil {
+			continue
+		}
+		reading, _ := s.memory.logReadings.Get(n.ID, n.Pod.UID)
+		switch {
+		case reading.failure == failure:
+		case hasRead:
+			s.api.Again(time.Second)
+		default:
+			text, err := s.reconciler.PodLog(ctx, n.Pod)
+			reconcile.LogOutcome(ctx, "reading the log of "+n.Title(), err)
+			reading, hasRead = logReading{failure, diskfault.In(string(text))}, true
+			s.memory.logReadings.Set(n.ID, n.Pod.UID, reading)
+		}
+		if reading.fault.Kind != 0 {
+			faults[n.ID] = reading.fault
+		}
+	}
+	if in := s.snap.Inputs; len(faults) > 0 {
+		in.DiskFaults = faults
+		s.retake(in)
+	}
+	return nil
+}
+
+// failureOf identifies a node's crash or the failure of one of its disks. It is empty if there is neither.
+func (s *change) failureOf(n *snapshot.Node) string {
+	switch {
+	case n.State.Reason == nodestate.ReasonCrashing:
+		return fmt.Sprint("crash of ", nodestate.LastCrash(n.Pod).ContainerID)
+	case n.Running.Process != "" && s.snap.LacksDisk(n):
+		return fmt.Sprint(n.Running.Process, s.snap.Kafka.Brokers[n.ID].WorkingLogDirs)
+	}
+	return ""
+}
