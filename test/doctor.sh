@@ -177,7 +177,7 @@ advise() {
     echo 'Note: the demo and the tests need about 8 GiB of memory.'
   fi
   if [ "$(uname -sm)" = 'Linux x86_64' ] && ! has micromamba; then
-    echo 'Note: with micromamba (https://mamba.readthedocs.io), the local Kubernetes is downloaded instead of built, which saves ten minutes.'
+    echo 'Note: with micromamba (https://mamba.readthedocs.io), the local Kubernetes is downloaded instead of built, which saves up to 25 minutes.'
   fi
 }
 
