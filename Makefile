@@ -48,7 +48,7 @@ tag_of = $$($(SHA256SUM) $(BIN)/$(1) | cut -c1-12)
 # Images need static programs. Turning cgo off would compile most libraries again, so where Go uses it, the C library is linked in.
 LINKS_STATICALLY = $(shell [ '$(shell $(GO) env GOOS CGO_ENABLED)' = 'linux 1' ] && \
   echo 'int main(void) { return 0; }' | $$($(GO) env CC) -static -x c -o /dev/null - 2> /dev/null && echo yes)
-go_build = GOGC=400 $(call quietly,building $(1)) $(GO) build -buildvcs=false -o $(BIN)/$(1) \
+go_build = GOGC=400 $(call quietly,building $(1)) $(GO) build -buildvcs=false $(BUILD_TAGS:%=-tags %) -o $(BIN)/$(1) \
   -ldflags '-s -w$(if $(VERSION), -X koperator.dev/koperator/cmd/internal/version.Version=$(VERSION)) $(3)' $(2)
 # Both build the program $(1) from the package $(2). Releases and other platforms take the first.
 build_pure_program = CGO_ENABLED=0 $(call go_build,$(1),$(2))

@@ -10,29 +10,66 @@ $(BIN)/traefik-%/bin/traefik:
 
 ##@ Test it at length
 
-# The parts of test-full. Each takes less than an hour and runs alone. Those in SHARING_PARTS take over the previous one's Kubernetes.
-SHARING_PARTS := e2e busy relief rebalancing pace tiered-storage orders topics outside node-ports gateway rotation cruise-control \
-  reboots outages monitoring alerts lifecycle full-volumes brake model fleet hardening connect migration adoption first-format quorum-loss \
-  mishaps chaos recovery
-PARTS := unit api-server macos race security kafka cert-manager kubernetes platforms local-cluster $(SHARING_PARTS) quick-start helm olm upgrade
-# Other names that PART accepts.
-ALIASES := addresses
+# Each part runs alone. Those of the release tier prove the README's claims, together with `make test`.
+RELEASE_PARTS := nodes traffic operations external storage adoption installation
+NIGHTLY_PARTS := unit api-server macos race fuzz security kafka cert-manager olm kubernetes platforms local-cluster \
+  moves routes applications quorum-loss model timeouts chaos older-formats
+# Other names that PART accepts. Each selects some tests of the tiers or of bench-cluster.
+SELECTIONS := e2e busy relief rebalancing pace tiered-storage orders topics outside addresses node-ports gateway rotation cruise-control \
+  reboots outages monitoring alerts lifecycle full-volumes brake fleet hardening connect migration first-format mishaps recovery
+RELEASE_TESTS := quick-start helm upgrade
+# These take over the Kubernetes of the part before.
+SHARING_PARTS := nodes traffic operations external storage adoption moves routes applications quorum-loss model timeouts chaos $(SELECTIONS)
 # A running cluster keeps its version, so this one needs another name.
 ON_NEWEST := KUBERNETES_VERSION=newest E2E_NAME=max-$(E2E_NAME)
-full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "^($(1))$$$$"' $(2)
+# STORY is a test, or a test and one of its stories.
+story = $(word $(1),$(subst /, ,$(STORY)))
+STORY_PATTERN = $(if $(STORY),^$(call story,1)$$$$$(if $(call story,2),/^Cluster$$$$/^$(call story,2)$$$$))
+# Runs the end-to-end tests $(1) with the settings $(2). Two cores carry about four small clusters at a time.
+full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full \
+  E2E_FLAGS='-test.parallel 4 -test.run "$(or $(STORY_PATTERN),^($(1))$$$$)"' $(2)
+PLUGIN_TAR := $(BIN)/tiered-storage.tar
+WITH_OLD_KAFKA = E2E_TARS=$(OLD_KAFKA_TAR)
+install_package = command -v $(1) > /dev/null || { $(SUDO) apt-get -q update && $(SUDO) apt-get -q -y --no-install-recommends install $(1); }
 
-.PHONY: test-full
-test-full: ## Run the long tests, or some with PART='name ...'. PART=list lists the parts, and RESUME=1 skips those that have passed.
+.PHONY: test-release test-nightly test-full
+test-release: ## Prove the README's claims on real Kafka. PART=list lists the parts, PART=name runs one, and RESUME=1 skips those that have passed.
+	$(call run_parts,$(RELEASE_PARTS))
+test-nightly: ## Run the other long tests. It takes the same variables.
+	$(call run_parts,$(NIGHTLY_PARTS))
+test-full: ## Run both tiers. With PART=name, STORY=TestName/StoryName runs one story of that part.
+	$(call run_parts,$(RELEASE_PARTS) $(NIGHTLY_PARTS))
+
+ALL_PARTS := $(RELEASE_PARTS) $(NIGHTLY_PARTS) $(SELECTIONS) $(RELEASE_TESTS)
 ifeq ($(PART),list)
-	@$(MAKE) --no-print-directory full-list
+run_parts = @for part in $(1); do printf '  %-16s %s\n' $$part "$$(sed -n "s/^full-$$part:.* \# //p" test/long.mk)"; done
 else
-	$(foreach part,$(filter-out $(PARTS) $(ALIASES),$(PART)),$(error There is no part $(part): see `make test-full PART=list`))
-	@MAKE='$(MAKE)' SHARING='$(SHARING_PARTS)' SHARED_CLUSTER='$(E2E_CLUSTER)' test/parts.sh $(BIN)/test-full $(or $(PART),$(PARTS))
+run_parts = @$(foreach part,$(filter-out $(ALL_PARTS),$(PART)),$(error There is no part $(part): see `make test-full PART=list`)) \
+  MAKE='$(MAKE)' SHARING='$(SHARING_PARTS)' SHARED_CLUSTER='$(E2E_CLUSTER)' test/parts.sh $(BIN)/test-full $(or $(PART),$(1))
 endif
+.PHONY: $(ALL_PARTS:%=full-%)
 
-.PHONY: $(addprefix full-,list $(PARTS) $(ALIASES))
-full-list:
-	@awk '/^full-[a-z0-9-]+:.* # / {name = substr($$1, 6, length($$1) - 6); sub(/.* # /, ""); printf "  %-16s %s\n", name, $$0}' $(MAKEFILE_LIST)
+# The release tier.
+full-nodes: # Evictions, lost worker nodes, broken brokers, every object deleted once, and parallel restarts of nine brokers.
+	$(call full_e2e,TestOrdersInFull|TestDeletions|TestFleet)
+full-traffic: old-kafka # Under writes of four times the throttle: a Kafka upgrade, restarts, the disk brake, and the built-in rebalancer.
+	$(call full_e2e,TestMishaps|TestBusyInFull|TestRebalancing,$(WITH_OLD_KAFKA))
+full-operations: kubectl-koperator # Cruise Control's operations, alerts that scale, dashboards, topics and users.
+	$(call full_e2e,TestCruiseControl|TestVolumes|TestAlerts|TestMonitoring|TestTopicsInFull|TestUsers)
+full-external: # Clients behind the load balancer, while brokers, proxies, addresses, certificates and signing keys change.
+	$(call full_e2e,TestExternalAccess|TestRotation|TestOAuth)
+full-storage: old-kafka jq # Small clusters side by side: full, damaged and deleted volumes, lost metadata, and expiring certificates.
+	$(call full_e2e,$(FULL_VOLUME_TESTS)|$(LIFECYCLE_TESTS)|TestDiskBrake|TestUnusableVolume|TestAllPVCsAreDeleted|TestListenerCertificateExpires|TestCustomCAExpires,$(WITH_OLD_KAFKA))
+FULL_VOLUME_TESTS := TestFullVolumeWith.*|TestReserveIsReleased
+LIFECYCLE_TESTS := TestDeletionKeepsOrDeletesData|TestManagerIsKilledDuringCreation|TestQuorumCannotForm|TestDiskIsFull|TestBrokerGrows|TestMetadataLoss
+full-adoption: adopted-kafkas kubectl-koperator # Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.
+	$(call full_e2e,TestAdopt($(or $(LAYOUT),Strimzi|Bitnami|BitnamiDefaults|Banzaicloud)),E2E_TARS='$(foreach version,$(ADOPTED_VERSIONS),$(call image_tar,kafka-$(version)))')
+full-installation: full-quick-start full-helm # The quick start, Helm, upgrades from the last two releases, and a restore into a new Kubernetes.
+	@$(MAKE) --no-print-directory full-upgrade FROM=$(LAST_RELEASE)
+	@$(MAKE) --no-print-directory full-upgrade FROM=d448fa04
+	@$(MAKE) --no-print-directory full-restore
+
+# The nightly tier.
 # The tests that do more if testenv.IsFull. `make test` has the others.
 THOROUGH_TESTS := ^Test(Random|Stories|Interruptions|ExamplesAreQuiet)$$
 full-unit: # Stories run with more seeds, and the largest example too.
@@ -69,76 +106,65 @@ full-kubernetes: cluster-tool # Validation on the oldest and the newest API serv
 full-local-cluster: cluster-packages # The local Kubernetes survives its faults and cleans up, and its Kafka and Envoy images work.
 	cd test/cluster && $(GO_TEST) -count=1 -p 1 -tags e2e -exec "$(SUDO) env 'PATH=$$PATH' KOPERATOR_TEST_CLUSTER=1" \
 	  -run 'TestLifeOfACluster|TestImage|TestRealImage' . ./internal/envoy ./internal/kafkaimage
-full-e2e: # The short end-to-end tests that `make test` leaves out.
-	$(call full_e2e,TestCruiseControl|TestVolumes|TestUsers)
-full-busy: # Scaling, an eviction, a rolling restart and a crash, under writes of four times the throttle. Then a power cut.
-	$(call full_e2e,TestBusyInFull|TestPowerCut)
-full-relief: kubectl-koperator # Three brokers with a skewed hot topic become five, and their byte counters even out.
-	$(call full_e2e,TestBusiestBrokerIsRelieved)
-full-rebalancing: # The built-in rebalancer adds and removes brokers and volumes under load, and is interrupted.
-	$(call full_e2e,TestRebalancing)
-full-pace: # Draining 250 nearly empty replicas, against submitting them all at once.
-	$(call full_e2e,TestSmallPartitions)
-full-tiered-storage: old-kafka kubectl-koperator $(BIN)/tiered-storage # Aiven's plugin offloads a topic, a broker is replaced, and plugins are misconfigured.
-	$(BIN)/kubectl-koperator plugin-image localhost/tiered-storage:test $(BIN)/tiered-storage --output $(BIN)/tiered-storage.tar
-	$(call full_e2e,TestTieredStorage,E2E_TARS='$(OLD_KAFKA_TAR) $(BIN)/tiered-storage.tar')
-full-orders: # Changes and faults on a cluster of six nodes.
-	$(call full_e2e,TestOrdersInFull)
-full-topics: kubectl-koperator # A thousand topics, with Kafka down, and with their namespace deleted.
-	$(call full_e2e,TestTopicsInFull)
-full-outside: # External access, while brokers, proxies, domains and ports change.
-	$(call full_e2e,TestExternalAccess)
-full-addresses: full-outside
-full-node-ports: # Clients connect to node ports, and one Kubernetes node leaves.
-	$(call full_e2e,TestNodePorts)
-full-gateway: $(TRAEFIK) # Clients connect through a real Gateway.
-	$(call full_e2e,TestGateway,TRAEFIK=$(abspath $<))
-full-platforms: # A cluster under the admission policies of OpenShift and other platforms, with Routes through HAProxy.
-	command -v haproxy || { $(SUDO) apt-get -q update && $(SUDO) apt-get -q -y --no-install-recommends install haproxy; }
-	$(call full_e2e,TestPlatforms,$(ON_NEWEST))
-full-rotation: # All certificates and the CA are replaced, under clients of every kind.
-	$(call full_e2e,TestRotation)
-full-cruise-control: # Operations of Cruise Control are interrupted.
-	$(call full_e2e,TestCruiseControlIsInterrupted)
-full-reboots: # A Kubernetes node reboots during an operation of each type.
-	$(call full_e2e,TestReboots)
-full-outages: # A broker recovers its logs slowly, returns during its evacuation, and never catches up.
-	$(call full_e2e,TestOutages)
-full-monitoring: # Every panel and every rule has data in a real Prometheus.
-	$(call full_e2e,TestMonitoring)
-full-alerts: # A million fuzzed payloads, and real Prometheus alerts that scale a cluster managed in Git.
+full-olm: # The OLM bundle passes the Operator Framework's validators.
+	cd dist/release && $(GO_TEST) -count=1 -tags full -run TestBundle .
+full-fuzz: # Fuzzed alert payloads, and fuzzed manifests for migrate.
 	$(GO_TEST) -run '^$$' -fuzz FuzzAlerts -fuzztime 1000000x ./cruisecontrol/alerts
-	$(call full_e2e,TestAlerts)
-full-lifecycle: old-kafka # Deletion, interrupted creation, a quorum that cannot form, and full disks.
-	$(call full_e2e,TestDeletionKeepsOrDeletesData|TestManagerIsKilledDuringCreation|TestQuorumCannotForm|TestDiskIsFull|TestBrokerGrows|TestMetadataLoss,E2E_TARS=$(OLD_KAFKA_TAR))
-full-full-volumes: # Volumes fill to the last block and are left alone for five minutes. One cannot grow.
-	$(call full_e2e,TestFullVolumeWith.*|TestReserveIsReleased)
-full-brake: # Producers try to fill a volume.
-	$(call full_e2e,TestDiskBrake)
-full-model: # The stories of the simulation, with the real Kafka.
-	$(call full_e2e,TestModel)
-full-fleet: # Nine busy brokers restart, and their Kubernetes nodes are drained.
-	$(call full_e2e,TestFleet)
-full-hardening: # The development sample, and the way from an open cluster to TLS and ACLs.
-	$(call full_e2e,TestDevelopment|TestHardening)
-full-connect: old-kafka # The samples for Kafka Connect and Kafka Streams.
-	$(call full_e2e,TestConnectAndStreams,E2E_TARS=$(OLD_KAFKA_TAR))
-full-migration: # Fuzzed manifests are translated, and translated clusters become Ready.
 	$(GO_TEST) -run '^$$' -fuzz FuzzTranslate -fuzztime 30s -fuzzminimizetime 10x ./cmd/koperator/internal/migrate
-	$(call full_e2e,TestMigration)
-full-adoption: adopted-kafkas kubectl-koperator # Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.
-	$(call full_e2e,TestAdopt($(or $(LAYOUT),Strimzi|Bitnami|BitnamiDefaults|Banzaicloud)),E2E_TARS='$(foreach version,$(ADOPTED_VERSIONS),$(call image_tar,kafka-$(version)))')
+full-platforms: haproxy # A cluster under the admission policies of OpenShift and other platforms, with Routes through HAProxy.
+	$(call full_e2e,TestPlatforms,$(ON_NEWEST))
+full-moves: kubectl-koperator # A skewed load evens out, and operations meet slow, returning and rebooting brokers.
+	$(call full_e2e,TestBusiestBrokerIsRelieved|TestOutages|TestReboots)
+full-routes: $(TRAEFIK) # Clients connect through a real Gateway, and to node ports while a worker node leaves.
+	$(call full_e2e,TestGateway|TestNodePorts,TRAEFIK=$(abspath $<))
+full-applications: old-kafka jq $(PLUGIN_TAR) # Connect, Streams, MirrorMaker, tiered storage, translated manifests, and securing an open cluster.
+	$(call full_e2e,TestConnectAndStreams|TestStandby|TestTieredStorage|TestMigration|TestDevelopment|TestHardening,E2E_TARS='$(OLD_KAFKA_TAR) $(PLUGIN_TAR)')
 full-quorum-loss: kubectl-koperator # Most or all controllers of a busy cluster lose their volumes, and are rebuilt.
 	$(call full_e2e,TestQuorumLoss.*)
-full-mishaps: old-kafka # An interrupted upgrade, everything deleted once, and nodes that freeze.
-	$(call full_e2e,TestMishaps|TestDeletions|TestNodesFreeze,E2E_TARS=$(OLD_KAFKA_TAR))
-full-recovery: old-kafka # The commands of docs/backup.md: a restore into a new Kubernetes, and a failover to a standby.
-	command -v jq || { $(SUDO) apt-get -q update && $(SUDO) apt-get -q -y --no-install-recommends install jq; }
+full-model: # The stories of the simulation, with the real Kafka.
+	$(call full_e2e,TestModel)
+full-timeouts: # Nodes freeze, and a worker node is gone for good. broker-manager is built with shorter timeouts.
+	$(call full_e2e,TestTimeouts,BUILD_TAGS=shorttimeouts)
+full-chaos: # Ten kinds of faults and edits, in a random order.
+	$(call full_e2e,TestChaos)
+full-older-formats: full-first-format # A cluster of commit c01fb40 is adopted, and one of commit d68fc8cf is upgraded.
+	@$(MAKE) --no-print-directory full-upgrade FROM=d68fc8cf
+
+# The selections.
+full-e2e: ; $(call full_e2e,TestCruiseControl|TestVolumes|TestUsers)
+full-busy: ; $(call full_e2e,TestBusyInFull|TestPowerCut)
+full-relief: kubectl-koperator ; $(call full_e2e,TestBusiestBrokerIsRelieved)
+full-rebalancing: ; $(call full_e2e,TestRebalancing)
+full-pace: ; $(call full_e2e,TestSmallPartitions)
+full-tiered-storage: old-kafka $(PLUGIN_TAR) ; $(call full_e2e,TestTieredStorage,E2E_TARS='$(OLD_KAFKA_TAR) $(PLUGIN_TAR)')
+full-orders: ; $(call full_e2e,TestOrdersInFull)
+full-topics: kubectl-koperator ; $(call full_e2e,TestTopicsInFull)
+full-outside full-addresses: ; $(call full_e2e,TestExternalAccess)
+full-node-ports: ; $(call full_e2e,TestNodePorts)
+full-gateway: $(TRAEFIK) ; $(call full_e2e,TestGateway,TRAEFIK=$(abspath $<))
+full-rotation: ; $(call full_e2e,TestRotation)
+full-cruise-control: ; $(call full_e2e,TestCruiseControl)
+full-reboots: ; $(call full_e2e,TestReboots)
+full-outages: ; $(call full_e2e,TestOutages)
+full-monitoring: ; $(call full_e2e,TestMonitoring)
+full-alerts: ; $(call full_e2e,TestAlerts)
+full-lifecycle: old-kafka ; $(call full_e2e,$(LIFECYCLE_TESTS),$(WITH_OLD_KAFKA))
+full-full-volumes: ; $(call full_e2e,$(FULL_VOLUME_TESTS))
+full-brake: ; $(call full_e2e,TestDiskBrake)
+full-fleet: ; $(call full_e2e,TestFleet)
+full-hardening: ; $(call full_e2e,TestDevelopment|TestHardening)
+full-connect: old-kafka ; $(call full_e2e,TestConnectAndStreams,$(WITH_OLD_KAFKA))
+full-migration: ; $(call full_e2e,TestMigration)
+full-mishaps: old-kafka ; $(call full_e2e,TestMishaps|TestDeletions,$(WITH_OLD_KAFKA))
+full-recovery: full-restore old-kafka ; $(call full_e2e,TestStandby,$(WITH_OLD_KAFKA))
+
+.PHONY: full-restore jq haproxy
+jq haproxy:
+	@$(call install_package,$@)
+full-restore: jq
 	$(call full_e2e,TestBackup)
 	$(E2E_CLUSTER) down
-	$(call full_e2e,TestRestore|TestStandby,E2E_TARS=$(OLD_KAFKA_TAR))
-full-chaos: # Twenty minutes of random faults.
-	$(call full_e2e,TestChaos)
+	$(call full_e2e,TestRestore)
 full-quick-start: images # The commands of docs/quick-start.md.
 	$(call test_release,v0.0.1)
 	$(call on_empty_cluster,TestQuickStart)
@@ -146,8 +172,6 @@ full-helm: test-chart images # Install, upgrade, roll back and uninstall, while 
 	$(call test_release,v0.0.1)
 	$(call test_release,v0.0.2)
 	$(call on_empty_cluster,TestHelm)
-full-olm: # The OLM bundle passes the Operator Framework's validators.
-	cd dist/release && $(GO_TEST) -count=1 -tags full -run TestBundle .
 full-upgrade: # From the last release, or FROM=commit, to this checkout, while Kafka runs. Releases before v0.4.0 need Kubernetes 1.35 and Kafka 4.3.
 	@$(MAKE) --no-print-directory upgrade-test \
 	  $$(git merge-base --is-ancestor d448fa04 $(or $(FROM),HEAD) || echo KAFKA_VERSION=$(OLD_KAFKA_VERSION) KUBERNETES_VERSION=newest)
@@ -193,6 +217,8 @@ $(addprefix $(BIN)/kafka-,$(sort $(KAFKA_VERSION) $(OLD_KAFKA_VERSION))): $(BIN)
 	  dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory=$@.new/libs
 	mv $@.new $@
 
+$(PLUGIN_TAR): $(BIN)/tiered-storage kubectl-koperator
+	$(BIN)/kubectl-koperator plugin-image localhost/tiered-storage:test $< --output $@
 $(BIN)/tiered-storage: test/e2e/testdata/tiered-storage-pom.xml
 	rm -rf $@ $@.new
 	$(call progress,downloading the plugin) mvn --batch-mode --quiet --file $< dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory=$@.new
@@ -209,8 +235,8 @@ bench: ## Run the benchmarks that need no Kafka.
 	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./controllers/... ./cruisecontrol/... ./envoy/... ./internal/placement ./test/simulation
 
 .PHONY: bench-cluster
-bench-cluster: ## Measure a rolling restart, a crash and the proxy's overhead on the local Kubernetes.
-	$(call full_e2e,TestPerformance)
+bench-cluster: ## Measure a rolling restart, a crash, a power cut, many small moves and the proxy's overhead on the local Kubernetes.
+	$(call full_e2e,TestPerformance|TestPowerCut|TestSmallPartitions)
 
 .PHONY: bench-jvm
 bench-jvm: $(BIN)/kafka-$(KAFKA_VERSION) ## Compare the CPU time of a real Kafka with the JVM options of the tests and with others.

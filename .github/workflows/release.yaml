@@ -5,7 +5,11 @@ on:
 permissions:
   contents: read
 jobs:
+  verify:
+    uses: ./.github/workflows/parts.yaml
+    with: {target: test-release}
   release:
+    needs: verify
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     # It has the variables REGISTRY and REGISTRY_USER, and the secret REGISTRY_PASSWORD.

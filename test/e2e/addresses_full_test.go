@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"path"
 	"strconv"
 	"strings"
 	"sync"
@@ -29,10 +30,8 @@ var (
 )
 
 // addressesChange changes where clients outside find the brokers, while clients are connected to each of them.
-func (s *shop) addressesChange(t *testing.T) {
-	s.pace = paceOfCustomers
-	s.tell(t,
-		story{"WhatCannotBeServedIsRefused", s.whatCannotBeServedIsRefused},
+func (s *shop) addressesChange() story {
+	return s.inOrder("AddressesChange",
 		story{"Domains", s.serves(func(spec *v1beta1.KafkaClusterSpec) {
 			accessOf(spec, sniListener).Domain = "store.example.com"
 			accessOf(spec, portListener).Domain = "ports.example.com"
@@ -85,7 +84,7 @@ func (s *shop) whatCannotBeServedIsRefused(t *testing.T) {
 // address. Whenever a broker runs, both addresses lead to it: the one that clients knew before, and the one that Kafka tells them now.
 func (s *shop) serves(edit func(*v1beta1.KafkaClusterSpec)) func(*testing.T) {
 	return func(t *testing.T) {
-		watched := s.watchConnections(t, strings.ReplaceAll(t.Name(), "/", "."), shopBrokers...)
+		watched := s.watchConnections(t, path.Base(t.Name()), shopBrokers...)
 		before, restarts, callers := s.published(t), s.observe(t), s.startCallers(t)
 		s.change(t, edit)
 		took := waitFor(t, 10*time.Minute, "all brokers to announce new addresses", func(ctx context.Context) (string, bool) {

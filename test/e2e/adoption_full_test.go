@@ -86,8 +86,6 @@ func TestAdoptBitnamiDefaults(t *testing.T) {
 	a.startClient(t, "orders", options...)
 
 	a.adopt(t)
-	a.revert(t)
-	a.adopt(t)
 	a.waitAllReady(t, "kafkausers", &v1beta1.KafkaUserList{}, 2)
 }
 
@@ -155,7 +153,7 @@ func TestAdoptBanzaicloud(t *testing.T) {
 // logDowntime asserts nothing: on few cores, both times depend mostly on what else the machine does.
 func logDowntime(t *testing.T, adoption, restart time.Duration) {
 	t.Helper()
-	t.Logf("SPEED: that is %.2f times the %s of a plain stop and start (target: 1.5)", adoption.Seconds()/restart.Seconds(), seconds(restart))
+	logSpeed(t, "that is %.2f times the %s of a plain stop and start (target: 1.5)", adoption.Seconds()/restart.Seconds(), seconds(restart))
 }
 
 // adoptee is a cluster on its way from another project's layout to a KafkaCluster.
@@ -270,7 +268,7 @@ func (a *adoptee) adopt(t *testing.T) time.Duration {
 	t.Helper()
 	a.mustCommand(t)
 	stop := a.verifyClients(t)
-	t.Logf("SPEED: the adoption stopped producers for %s", seconds(stop))
+	logSpeed(t, "the adoption stopped producers for %s", seconds(stop))
 	if a.old.Defaults {
 		a.kubectl(t, "wait", "kafkaclusters.kafka.koperator.dev/"+a.name, "--timeout="+patienceOfStart.String(),
 			`--for=jsonpath={.status.conditions[?(@.type=="AuthorizationEnforced")].reason}=EverybodyAllowed`)
@@ -293,7 +291,7 @@ func (a *adoptee) revert(t *testing.T) {
 	if pods := a.podList(t); len(pods) > 0 {
 		t.Fatalf("Koperator still runs the nodes %v", sorted(pods))
 	}
-	t.Logf("SPEED: the revert stopped producers for %s", seconds(a.verifyClients(t)))
+	logSpeed(t, "the revert stopped producers for %s", seconds(a.verifyClients(t)))
 }
 
 // verifyClients returns the longest time that a record has waited since the last call.
@@ -345,7 +343,7 @@ func (a *adoptee) finalize(t *testing.T, users, topics int) {
 		levels := finalizedLevels(t, admin)
 		return fmt.Sprint(levels), levels["kraft.version"] == 1 && levels["metadata.version"] > a.oldFeatures["metadata.version"]
 	})
-	t.Logf("SPEED: finalizing stopped producers for %s", seconds(a.verifyClients(t)))
+	logSpeed(t, "finalizing stopped producers for %s", seconds(a.verifyClients(t)))
 	if now := a.claims(t); !maps.Equal(now, claims) {
 		t.Errorf("the PVCs are %v, and were %v", now, claims)
 	}

@@ -28,38 +28,39 @@ type alerted struct {
 
 // TestAlerts runs a real Prometheus, and two Alertmanagers that both post every alert.
 func TestAlerts(t *testing.T) {
-	kc := alone(depotSpec(newNamespace(t), []int32{100, 101}))
-	kc.Spec.Alerts = &v1beta1.Alerts{
-		Mode: v1beta1.AlertsManual, MaxChangesPerDay: 3, StabilizationWindow: &metav1.Duration{Duration: 45 * time.Second},
-		UpScale: &v1beta1.UpScaleLimits{MaxBrokers: 3}, ResizePvc: &v1beta1.VolumeLimits{MaxSize: resource.MustParse("1Gi")},
-		Resources: &v1beta1.ResourceLimits{MaxCPU: new(resource.MustParse("1"))},
-	}
-	upScale := map[string]string{"command": "upScale"}
-	monitor(t, kc, 2,
-		monitoring.Rule{Alert: "BrokerDown", Expr: "kafka_controller_kafkacontroller_fencedbrokercount > 0 and on () " + trafficOf(cargoTopic), Annotations: upScale},
-		monitoring.Rule{Alert: "Rush", Expr: trafficOf("rush"), Annotations: upScale},
-		monitoring.Rule{
-			Alert: "FillsUp", Expr: `kubelet_volume_stats_used_bytes{persistentvolumeclaim="depot-100-a"} > 8e6`,
-			Annotations: map[string]string{"command": "resizePvc", "incrementBy": "50%"},
-		},
-	)
-	a := &alerted{depot: startDepot(t, kc, 1), manifest: filepath.Join(t.TempDir(), "depot.yaml")}
-	kc.SetGroupVersionKind(v1beta1.GroupVersion.WithKind("KafkaCluster"))
-	kc.Spec.Alerts.Mode = v1beta1.AlertsAutomatic
-	text, err := yaml.Marshal(kc)
-	if err := errors.Join(err, os.WriteFile(a.manifest, text, 0o600)); err != nil {
-		t.Fatal(err)
-	}
-	a.testCluster.tell(t,
-		story{"ReceiverDiesBetweenAcceptingAndActing", a.receiverDiesBetweenAcceptingAndActing},
-		story{"BrokerIsMerelyDown", a.brokerIsMerelyDown},
-		story{"LoadAddsABroker", a.loadAddsABroker},
-		story{"LimitsHold", a.limitsHold},
-		story{"GitUndoesNothing", a.gitUndoesNothing},
-		story{"ClusterIsCreatedAgain", a.clusterIsCreatedAgain},
-		story{"GitTakesOver", a.gitTakesOver},
-	)
-	t.Log("\n" + mustKubectl(t, "get", "ka", "--namespace="+a.namespace))
+	tell(t, func(t *testing.T) series {
+		kc := alone(depotSpec(newNamespace(t), []int32{100, 101}))
+		kc.Spec.Alerts = &v1beta1.Alerts{
+			Mode: v1beta1.AlertsManual, MaxChangesPerDay: 3, StabilizationWindow: &metav1.Duration{Duration: 45 * time.Second},
+			UpScale: &v1beta1.UpScaleLimits{MaxBrokers: 3}, ResizePvc: &v1beta1.VolumeLimits{MaxSize: resource.MustParse("1Gi")},
+			Resources: &v1beta1.ResourceLimits{MaxCPU: new(resource.MustParse("1"))},
+		}
+		upScale := map[string]string{"command": "upScale"}
+		monitor(t, kc, 2,
+			monitoring.Rule{Alert: "BrokerDown", Expr: "kafka_controller_kafkacontroller_fencedbrokercount > 0 and on () " + trafficOf(cargoTopic), Annotations: upScale},
+			monitoring.Rule{Alert: "Rush", Expr: trafficOf("rush"), Annotations: upScale},
+			monitoring.Rule{
+				Alert: "FillsUp", Expr: `kubelet_volume_stats_used_bytes{persistentvolumeclaim="depot-100-a"} > 8e6`,
+				Annotations: map[string]string{"command": "resizePvc", "incrementBy": "50%"},
+			},
+		)
+		a := &alerted{depot: startDepot(t, kc, 1), manifest: filepath.Join(t.TempDir(), "depot.yaml")}
+		kc.SetGroupVersionKind(v1beta1.GroupVersion.WithKind("KafkaCluster"))
+		kc.Spec.Alerts.Mode = v1beta1.AlertsAutomatic
+		text, err := yaml.Marshal(kc)
+		if err := errors.Join(err, os.WriteFile(a.manifest, text, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		return a.testCluster.series(a.inOrder("AlertsScaleAClusterFromGit",
+			story{"ReceiverDiesBetweenAcceptingAndActing", a.receiverDiesBetweenAcceptingAndActing},
+			story{"BrokerIsMerelyDown", a.brokerIsMerelyDown},
+			story{"LoadAddsABroker", a.loadAddsABroker},
+			story{"LimitsHold", a.limitsHold},
+			story{"GitUndoesNothing", a.gitUndoesNothing},
+			story{"ClusterIsCreatedAgain", a.clusterIsCreatedAgain},
+			story{"GitTakesOver", a.gitTakesOver},
+		))
+	})
 }
 
 func trafficOf(topic string) string {

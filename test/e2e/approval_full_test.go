@@ -23,11 +23,12 @@ import (
 // before it is approved, the approval of the old plan moves nothing, and the new plan is shown; approved, it is executed.
 func (d *depot) operationFromGitIsApproved(t *testing.T) {
 	const name = "even-out"
+	d.haveFiveBrokers(t)
 	ids := d.brokerIDs(t)
 	d.skewedTopic(t, "skewed", 6, ids[0], ids[1])
 	watch := d.watchOperations(t)
 	d.applyRebalance(t, name, "")
-	first := watch.waitPhase(t, patience, name, v1beta1.OperationAwaitingApproval)
+	first := watch.waitPhase(t, 2*time.Minute, name, v1beta1.OperationAwaitingApproval)
 	d.requireProposal(t, first)
 
 	others := d.replicasOn(t, ids[2:]...)
@@ -39,7 +40,7 @@ func (d *depot) operationFromGitIsApproved(t *testing.T) {
 	})
 	placed := d.replicasOn(t, ids...)
 	d.applyRebalance(t, name, first.Status.Proposal.Hash)
-	second := watch.wait(t, patience, v1beta1.Rebalance, "to ask again", func(op *v1beta1.CruiseControlOperation) bool {
+	second := watch.wait(t, 2*time.Minute, v1beta1.Rebalance, "to ask again", func(op *v1beta1.CruiseControlOperation) bool {
 		return op.Status.Phase == v1beta1.OperationAwaitingApproval && op.Status.Proposal.Hash != first.Status.Proposal.Hash
 	})
 	d.requireProposal(t, second)
@@ -48,7 +49,7 @@ func (d *depot) operationFromGitIsApproved(t *testing.T) {
 	}
 
 	d.applyRebalance(t, name, second.Status.Proposal.Hash)
-	done := watch.waitPhase(t, patience, name, v1beta1.OperationSucceeded)
+	done := watch.waitPhase(t, 3*time.Minute, name, v1beta1.OperationSucceeded)
 	d.standIn.requireAttempts(t, done)
 	now := d.replicasOn(t, ids...)
 	if spread(now) >= spread(placed) {

@@ -8,9 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -37,7 +35,7 @@ func TestBackup(t *testing.T) {
 	}
 	before := beforeBackup{Kubernetes: kubernetesUID(t), Namespace: newNamespace(t), Team: newNamespace(t)}
 	kc := alone(newCluster("orders", before.Namespace, []int32{0}, []int32{100}))
-	kc.Spec.Listeners = append(kc.Spec.Listeners, v1beta1.Listener{Name: "scram", Port: 9094, Authentication: &v1beta1.ListenerAuthentication{Type: v1beta1.AuthenticationSCRAM}})
+	kc.Spec.Listeners = append(kc.Spec.Listeners, scramListener())
 	kc.Spec.AllowedNamespaces = []v1beta1.AllowedNamespaces{{Owns: []v1beta1.NamePrefix{"billing."}}}
 	kc.Spec.VolumeDeletionPolicy = "Delete" // gives the PVCs and the CA an owner, which the new Kubernetes does not have
 	c := start(t, kc)
@@ -62,7 +60,7 @@ func TestBackup(t *testing.T) {
 		page.write(t, file, kept)
 	}
 	for pvc := range c.claims(t) {
-		page.write(t, pvc+".tgz", c.tarVolume(t, pvc, "--create --sparse --exclude=.koperator-reserve .", ""))
+		page.write(t, pvc+".tgz", c.onVolume(t, pvc, "tar --gzip --numeric-owner --create --sparse --exclude=.koperator-reserve .", ""))
 	}
 	facts, err := json.Marshal(before)
 	if err != nil {
@@ -92,7 +90,7 @@ func TestRestore(t *testing.T) {
 		// The scheduler would do this for a Pod that unpacks the archive.
 		mustKubectl(t, "annotate", "pvc", pvc, "-n", c.namespace, "volume.kubernetes.io/selected-node="+workers[i])
 		mustKubectl(t, "wait", "pvc", pvc, "-n", c.namespace, "--for=jsonpath={.status.phase}=Bound", "--timeout="+patience.String())
-		c.tarVolume(t, pvc, "--extract", fileText(t, page.dir, pvc+".tgz"))
+		c.onVolume(t, pvc, "tar --gzip --numeric-owner --extract", fileText(t, page.dir, pvc+".tgz"))
 	}
 	page.follow(t, `"stopped": null`)
 	page.follow(t, "create -f topics-and-users.json")
@@ -123,19 +121,4 @@ func TestRestore(t *testing.T) {
 func kubernetesUID(t *testing.T) string {
 	t.Helper()
 	return mustKubectl(t, "get", "namespace", "kube-system", "-o=jsonpath={.metadata.uid}")
-}
-
-// tarVolume runs tar in the root of a volume. It does so on the worker node, because no test image has tar.
-func (c *testCluster) tarVolume(t *testing.T, pvc, args, stdin string) string {
-	t.Helper()
-	pv := mustKubectl(t, "get", "pvc", pvc, "-n", c.namespace, "-o=jsonpath={.spec.volumeName}")
-	worker, path, _ := strings.Cut(mustKubectl(t, "get", "pv", pv, "-o=jsonpath={.spec.nodeAffinity..values[0]} {.spec.local.path}"), " ")
-	command := slices.Concat(settings.clusterTool, []string{"node-run", worker, "--", "tar", "--gzip", "--numeric-owner", "--directory=" + path}, strings.Fields(args))
-	cmd := exec.CommandContext(t.Context(), command[0], command[1:]...)
-	cmd.Stdin, cmd.Stderr = strings.NewReader(stdin), t.Output()
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("running tar on %s: %v", pvc, err)
-	}
-	return string(out)
 }

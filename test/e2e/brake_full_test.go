@@ -45,8 +45,8 @@ func TestDiskBrake(t *testing.T) {
 	c := &flooded{testCluster: start(t, kc)}
 	c.kafka = c.dial(t)
 	createTopic(t, c.kafka, floodTopic, []int32{100, floodedBroker})
-	c.flood(t, "plain", nil)
-	c.flood(t, "limited", &v1beta1.UserQuotas{ProducerByteRate: resource.NewQuantity(10*floodRate, resource.BinarySI)})
+	quota := &v1beta1.UserQuotas{ProducerByteRate: resource.NewQuantity(10*floodRate, resource.BinarySI)}
+	c.floods = []*flood{c.startFlood(t, "plain", nil), c.startFlood(t, "limited", quota)}
 	for range 10 { // without the brake, the volume is full after 128 seconds
 		c.speeds(t, 15*time.Second)
 	}
@@ -61,7 +61,7 @@ func TestDiskBrake(t *testing.T) {
 			t.Fatal("the producers are not back at full speed two minutes after the volume has grown")
 		}
 	}
-	t.Logf("SPEED: from the larger size to ten seconds at full speed: %s", seconds(time.Since(grown)))
+	logSpeed(t, "from the larger size to ten seconds at full speed: %s", seconds(time.Since(grown)))
 	for _, f := range c.floods {
 		longest := time.Duration(f.longest.Load())
 		t.Logf("the slowest record took %s", seconds(longest))
@@ -94,10 +94,13 @@ func (c *flooded) speeds(t *testing.T, while time.Duration) (slower, faster int6
 }
 
 // flood counts the bytes that a producer has written, the records that have failed, and the nanoseconds of the slowest one.
-type flood struct{ written, failed, longest atomic.Int64 }
+type flood struct {
+	written, failed, longest atomic.Int64
+	stop                     context.CancelFunc
+}
 
-// flood starts a producer with a KafkaUser of its own. It waits while its buffer is full.
-func (c *flooded) flood(t *testing.T, name string, quotas *v1beta1.UserQuotas) {
+// startFlood starts a producer with a KafkaUser of its own. It waits while its buffer is full.
+func (c *testCluster) startFlood(t *testing.T, name string, quotas *v1beta1.UserQuotas) *flood {
 	t.Helper()
 	user := &v1beta1.KafkaUser{Spec: v1beta1.KafkaUserSpec{
 		ClusterRef: v1beta1.NamespacedClusterReference{Name: c.name}, Produce: []v1beta1.TopicPattern{floodTopic}, Quotas: quotas,
@@ -107,10 +110,11 @@ func (c *flooded) flood(t *testing.T, name string, quotas *v1beta1.UserQuotas) {
 		t.Fatal(err)
 	}
 	waitUser(t, user)
-	f := &flood{}
-	c.floods = append(c.floods, f)
-	go f.produce(t.Context(), dialAs(t, user, kgo.DefaultProduceTopic(floodTopic), kgo.ProducerBatchCompression(kgo.NoCompression()),
+	ctx, stop := context.WithCancel(t.Context())
+	f := &flood{stop: stop}
+	go f.produce(ctx, dialAs(t, user, kgo.DefaultProduceTopic(floodTopic), kgo.ProducerBatchCompression(kgo.NoCompression()),
 		kgo.MaxBufferedBytes(2*floodRate), kgo.ProducerBatchMaxBytes(4*floodRecord), kgo.RecordDeliveryTimeout(deliveryTimeout)))
+	return f
 }
 
 func (f *flood) produce(ctx context.Context, cl *kgo.Client) {

@@ -19,7 +19,7 @@ type busy struct {
 	clients *customers
 }
 
-// TestBusy adds a broker under load, and evicts another during the reassignment. It is the short form of TestBusyInFull.
+// TestBusy adds a broker under load, and evicts another during the reassignment.
 func TestBusy(t *testing.T) {
 	b := newBusy(t)
 	watch := b.watchOperations(t)
@@ -101,6 +101,6 @@ func (b *busy) finish(t *testing.T, watch *operationWatch, kind v1beta1.Operatio
 	b.waitPlaced(t, patience)
 	b.clients.waitWritable(t, patience, "the cluster to be Ready", b.isReady)
 	b.requireNothingLeft(t)
-	t.Logf("SPEED: the slowest record during %s: %s", kind, seconds(b.clients.takeWorst(t)))
+	logSpeed(t, "the slowest record during %s: %s", kind, seconds(b.clients.takeWorst(t)))
 	return op
 }

@@ -18,12 +18,8 @@ import (
 	"koperator.dev/koperator/internal/grant"
 )
 
-const (
-	// chaosLasts is how long things go wrong.
-	chaosLasts = 20 * time.Minute
-	// mostBrokers is how many fit on the machines of the local cluster beside everything else.
-	mostBrokers = 6
-)
+// mostBrokers is how many fit on the machines of the local cluster beside everything else.
+const mostBrokers = 6
 
 // chaos is a cluster to which chance does what happens to others in a year.
 type chaos struct{ *depot }
@@ -31,12 +27,14 @@ type chaos struct{ *depot }
 // TestChaos leaves it to chance what goes wrong, and when, while a cluster is used and people change it.
 func TestChaos(t *testing.T) {
 	needLocalCluster(t)
-	kc := depotSpec(newNamespace(t), []int32{100, 101, 102, 103, 104})
-	kc.Spec.NodeGroups[0].IDs = []int32{0, 1, 2}
-	openToOutside(kc)
-	c := &chaos{startDepot(t, patient(kc), 3)}
-	c.pace = paceOfCustomers
-	c.depot.tell(t, story{"EverythingGoesWrong", c.everythingGoesWrong})
+	tell(t, func(t *testing.T) series {
+		kc := depotSpec(newNamespace(t), []int32{100, 101, 102, 103, 104})
+		kc.Spec.NodeGroups[0].IDs = []int32{0, 1, 2}
+		openToOutside(kc)
+		c := &chaos{startDepot(t, patient(kc), 3)}
+		c.pace = paceOfCustomers
+		return c.depot.series(story{"EverythingGoesWrong", c.everythingGoesWrong})
+	})
 }
 
 // Machines lose their power, processes are killed, Pods are deleted, brokers come and go and are configured anew, all at random. Then
@@ -63,13 +61,11 @@ func (c *chaos) everythingGoesWrong(t *testing.T) {
 		{"the configuration changes", c.changeConfig},
 		{"the host names of brokers change", c.changeHostNames},
 	}
-	for end := time.Now().Add(chaosLasts); time.Now().Before(end); {
-		rand.Shuffle(len(deeds), func(i, j int) { deeds[i], deeds[j] = deeds[j], deeds[i] })
-		for _, deed := range deeds {
-			t.Log(time.Now().Format(time.TimeOnly), deed.name)
-			deed.do(t)
-			pause(t, 45*time.Second)
-		}
+	rand.Shuffle(len(deeds), func(i, j int) { deeds[i], deeds[j] = deeds[j], deeds[i] })
+	for _, deed := range deeds {
+		t.Log(time.Now().Format(time.TimeOnly), deed.name)
+		deed.do(t)
+		pause(t, 45*time.Second)
 	}
 	for _, tr := range producers {
 		tr.waitForMore(t, 5*time.Minute, "when all is over")
@@ -84,7 +80,7 @@ func (c *chaos) everythingGoesWrong(t *testing.T) {
 		return fmt.Sprintf("%s: %s; %+v", placed.Reason, placed.Message, kc.Status.Disruption),
 			placed.Status == "True" && placed.ObservedGeneration == kc.Generation && kc.Status.Disruption == nil
 	})
-	t.Logf("SPEED: from the last trouble to a cluster that has nothing left to do: %s", seconds(took))
+	logSpeed(t, "from the last trouble to a cluster that has nothing left to do: %s", seconds(took))
 	waitFor(t, patience, "all operations to end, and the grant to be free", c.isNothingHeld)
 	c.requireWhole(t, cargoTopic)
 	c.waitCondition(t, v1beta1.ConditionExternalAccessReady, patience)

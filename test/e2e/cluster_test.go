@@ -21,6 +21,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -33,8 +34,6 @@ type testCluster struct {
 	name, namespace string
 	// ledger holds records that were written when the cluster was new, to be found at any later time.
 	ledger *ledger
-	// brokenBy is the story that left the cluster unhealthy.
-	brokenBy string
 	// undo is what is done at the end of the present story, whatever becomes of it.
 	undo []func()
 	// pace is how long a producer waits between two records; zero for betweenRecords.
@@ -59,61 +58,20 @@ var starting sync.Mutex
 // start makes a KafkaCluster and waits until it is Ready.
 func start(t *testing.T, kc *v1beta1.KafkaCluster) *testCluster {
 	t.Helper()
+	return startAfter(t, kc, func() {})
+}
+
+// startAfter calls prepare when it is the cluster's turn to start.
+func startAfter(t *testing.T, kc *v1beta1.KafkaCluster, prepare func()) *testCluster {
+	t.Helper()
 	starting.Lock()
 	defer starting.Unlock()
+	prepare()
 	applied := time.Now()
 	c := create(t, kc)
 	c.waitReady(t, patienceOfStart)
-	t.Logf("SPEED: from apply to %d nodes Ready: %s", len(c.podList(t)), seconds(time.Since(applied)))
+	logSpeed(t, "from apply to %d nodes Ready: %s", len(c.podList(t)), seconds(time.Since(applied)))
 	return c
-}
-
-// story is something that happens to a cluster.
-type story struct {
-	name string
-	tell func(t *testing.T)
-}
-
-// tell tells stories one after the other. Each begins with a healthy cluster and leaves one, with everything in its ledger.
-func (c *testCluster) tell(t *testing.T, stories ...story) {
-	for _, s := range stories {
-		t.Run(s.name, func(t *testing.T) { c.tellOne(t, s) })
-	}
-}
-
-func (c *testCluster) tellOne(t *testing.T, s story) {
-	if c.brokenBy != "" {
-		t.Skipf("the story %s left the cluster unhealthy", c.brokenBy)
-	}
-	begin := time.Now()
-	defer func() {
-		if t.Failed() {
-			collect(t, c.namespace) // as it failed, and not as it is healed
-		} else {
-			t.Cleanup(func() { collectIfFailed(t, c.namespace) })
-		}
-		for _, undo := range c.undo {
-			undo()
-		}
-		c.undo, c.brokenBy = nil, t.Name()
-		c.waitReady(t, patience)
-		c.ledger.verify(t, c)
-		c.brokenBy = ""
-		t.Logf("the story took %s", seconds(time.Since(begin)))
-	}()
-	s.tell(t)
-}
-
-// together is a story of several that do not disturb one another and are told at the same time.
-func together(name string, stories ...story) story {
-	return story{name, func(t *testing.T) {
-		// This inner Run returns when all of them have ended.
-		t.Run("Together", func(t *testing.T) {
-			for _, s := range stories {
-				t.Run(s.name, func(t *testing.T) { t.Parallel(); s.tell(t) })
-			}
-		})
-	}}
 }
 
 func (c *testCluster) get(ctx context.Context) (*v1beta1.KafkaCluster, error) {
@@ -304,6 +262,25 @@ func conditionOf(kc *v1beta1.KafkaCluster, kind string) metav1.Condition {
 		return *condition
 	}
 	return metav1.Condition{}
+}
+
+// waitMessage waits until the MESSAGE of kubectl get contains a text, and returns it.
+func (c *testCluster) waitMessage(t *testing.T, patience time.Duration, text string) (message string) {
+	t.Helper()
+	waitFor(t, patience, "MESSAGE to say: "+text, func(context.Context) (string, bool) {
+		message = ptr.Deref(c.mustGet(t).Status.Summary, v1beta1.ClusterSummary{}).Message
+		return message, strings.Contains(message, text)
+	})
+	t.Logf("MESSAGE: %s", message)
+	return message
+}
+
+func (c *testCluster) waitReason(t *testing.T, patience time.Duration, kind, reason string) {
+	t.Helper()
+	waitFor(t, patience, kind+" to have the reason "+reason, func(context.Context) (string, bool) {
+		condition := conditionOf(c.mustGet(t), kind)
+		return condition.Reason + ": " + condition.Message, condition.Reason == reason
+	})
 }
 
 // waitEvent waits for an Event about the cluster.

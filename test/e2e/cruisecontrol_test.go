@@ -42,32 +42,22 @@ type depot struct {
 	replicas int16
 }
 
-// TestCruiseControl tells how data moves when brokers come and go. The part of Cruise Control is played by the stand-in, which
-// moves the replicas of the real Kafka. It runs alone, like TestOrders.
-func TestCruiseControl(t *testing.T) {
-	d := newDepot(t, []int32{100, 101, 102}, 3)
-	d.tell(t,
-		story{"ReplicationFactorsChange", d.replicationFactorsChange},
-		story{"BrokersAreAddedAndFilled", d.brokersAreAddedAndFilled},
-		story{"BrokersAreRemovedFromTheMiddle", d.brokersAreRemovedFromTheMiddle},
-		story{"SecretsStaySecret", d.secretsStaySecret},
-	)
-}
-
-// TestVolumes tells the same of volumes. One broker is enough for that.
+// TestVolumes tells how data moves between the volumes of one broker. The stand-in plays the part of Cruise Control.
 func TestVolumes(t *testing.T) {
 	t.Parallel()
-	d := newDepot(t, []int32{100}, 3)
-	d.tell(t,
-		story{"PodsConnectToWhatTheyNeed", d.podsConnectToWhatTheyNeed},
-		story{"StrangersGetInNowhere", d.strangersGetInNowhere},
-		story{"VolumeComesAndGoes", d.volumeComesAndGoes},
-		story{"AlertGrowsAVolume", d.alertGrowsAVolume},
-		story{"PageShowsTheCluster", d.pageShowsTheCluster},
-	)
+	tell(t, func(t *testing.T) series {
+		d := newDepot(t, []int32{100}, 3)
+		return d.series(
+			story{"PodsConnectToWhatTheyNeed", d.podsConnectToWhatTheyNeed},
+			story{"StrangersGetInNowhere", d.strangersGetInNowhere},
+			story{"VolumeIsReplaced", d.volumeIsReplaced},
+			d.inOrder("AlertIsShown", story{"AlertGrowsAVolume", d.alertGrowsAVolume}, story{"PageShowsTheCluster", d.pageShowsTheCluster}),
+		)
+	})
 }
 
-func (d *depot) tell(t *testing.T, stories ...story) {
+// series checks after each story that no throttle or reassignment is left, and what was sent to Cruise Control.
+func (d *depot) series(stories ...story) series {
 	for i, s := range stories {
 		stories[i].tell = func(t *testing.T) {
 			d.standIn.begin(t)
@@ -76,7 +66,7 @@ func (d *depot) tell(t *testing.T, stories ...story) {
 			d.standIn.requireManners(t)
 		}
 	}
-	d.testCluster.tell(t, stories...)
+	return d.testCluster.series(stories...)
 }
 
 // newDepot makes a cluster of one controller and some brokers, with Cruise Control and with data. At most so many replicas
@@ -170,7 +160,7 @@ func (d *depot) brokersAreAddedAndFilled(t *testing.T) {
 	d.waitReady(t, patience)
 	op := watch.only(t, v1beta1.AddBrokers)
 	d.waitPlaced(t, patience)
-	t.Logf("SPEED: from two more ids in the spec to their data: %s", seconds(time.Since(begin)))
+	logSpeed(t, "from two more ids in the spec to their data: %s", seconds(time.Since(begin)))
 	if !slices.Equal(op.Spec.Brokers, []int32{103, 104}) {
 		t.Errorf("the operation adds %v, wanted 103 and 104", op.Spec.Brokers)
 	}
@@ -216,7 +206,7 @@ func (d *depot) brokersAreRemovedFromTheMiddle(t *testing.T) {
 		seen, ready := d.isReady(ctx)
 		return seen, ready
 	})
-	t.Logf("SPEED: from two ids less in the spec to their volumes being gone: %s", seconds(time.Since(begin)))
+	logSpeed(t, "from two ids less in the spec to their volumes being gone: %s", seconds(time.Since(begin)))
 
 	op := watch.only(t, v1beta1.RemoveBrokers)
 	if !slices.Equal(slices.Sorted(slices.Values(op.Spec.Brokers)), leaving) {
@@ -236,12 +226,9 @@ func (d *depot) brokersAreRemovedFromTheMiddle(t *testing.T) {
 	})
 }
 
-// One broker gets another volume, and that is removed again.
-func (d *depot) volumeComesAndGoes(t *testing.T) { d.addVolumeAndReplace(t) }
-
-// addVolumeAndReplace gives one broker another volume, which gets its share of the data, and then others in its place: what
-// was on it is on those that stay, the new ones included, and its claim is gone. Nobody else is restarted.
-func (d *depot) addVolumeAndReplace(t *testing.T, others ...v1beta1.Volume) {
+// One broker gets another volume, which gets its share of the data, and then a third in its place: what
+// was on it is on those that stay, the new one included, and its claim is gone. Nobody else is restarted.
+func (d *depot) volumeIsReplaced(t *testing.T) {
 	id := d.brokerIDs(t)[0]
 	before := d.lives(t)
 	watch := d.watchOperations(t)
@@ -253,28 +240,24 @@ func (d *depot) addVolumeAndReplace(t *testing.T, others ...v1beta1.Volume) {
 	if on := d.replicasIn(t, id, extraVolume); on == 0 {
 		t.Errorf("the new volume of broker %d has no replica", id)
 	}
-	t.Logf("SPEED: from another volume in the spec to its data: %s", seconds(time.Since(begin)))
+	logSpeed(t, "from another volume in the spec to its data: %s", seconds(time.Since(begin)))
 
 	begin = time.Now()
-	d.changeNode(t, id, func(n *v1beta1.Node) { n.Volumes = others })
+	d.changeNode(t, id, func(n *v1beta1.Node) { n.Volumes = []v1beta1.Volume{volume(laterVolume, "256Mi")} })
 	watch.only(t, v1beta1.RemoveDisks)
 	d.waitReady(t, patience)
-	for _, v := range others { // DataPlaced can be True before the planner has seen that the volume is in use
-		waitFor(t, patience, "volume "+v.Name+" to have replicas", func(context.Context) (string, bool) { return "none", d.replicasIn(t, id, v.Name) > 0 })
-	}
+	// DataPlaced can be True before the planner has seen that the volume is in use.
+	waitFor(t, patience, "the third volume to have replicas", func(context.Context) (string, bool) { return "none", d.replicasIn(t, id, laterVolume) > 0 })
 	d.waitPlaced(t, patience)
 	waitFor(t, patience, "the claim of the removed volume to be gone", func(ctx context.Context) (string, bool) {
 		left, err := d.claimsOf(ctx, id, extraVolume)
 		return fmt.Sprintf("claims %v, %v", left, err), err == nil && len(left) == 0
 	})
-	t.Logf("SPEED: from a volume less in the spec to its claim being gone: %s", seconds(time.Since(begin)))
-	wanted := []string{cluster.LogDir(dataVolume)}
-	for _, v := range others {
-		wanted = append(wanted, cluster.LogDir(v.Name))
-		if on := d.replicasIn(t, id, v.Name); on == 0 {
-			t.Errorf("the newest volume of broker %d has no replica", id)
-		}
+	logSpeed(t, "from a volume less in the spec to its claim being gone: %s", seconds(time.Since(begin)))
+	if on := d.replicasIn(t, id, laterVolume); on == 0 {
+		t.Errorf("the newest volume of broker %d has no replica", id)
 	}
+	wanted := []string{cluster.LogDir(dataVolume), cluster.LogDir(laterVolume)}
 	if dirs := sorted(logDirs(t, d.kafka, id)); !slices.Equal(dirs, wanted) {
 		t.Errorf("broker %d has the log directories %v, wanted %v", id, dirs, wanted)
 	}

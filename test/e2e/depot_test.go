@@ -50,12 +50,18 @@ const cargoRecord = 64 << 10
 // requireWhole fails if a topic has fewer records than were written, or is not in sync.
 func (d *depot) requireWhole(t *testing.T, topic string) {
 	t.Helper()
+	d.requireLoads(t, topic, 1)
+}
+
+// requireLoads does so for a topic that was loaded several times.
+func (d *depot) requireLoads(t *testing.T, topic string, loads int) {
+	t.Helper()
 	waitInSync(t, d.kafka, topic)
 	records := int64(0)
 	for _, end := range endOffsets(t.Context(), t, d.kafka, topic) {
 		records += end
 	}
-	if wanted := int64(cargoPartitions * cargoOfOne / cargoRecord); records != wanted {
+	if wanted := int64(loads * cargoPartitions * cargoOfOne / cargoRecord); records != wanted {
 		t.Errorf("%s has %d records, and %d were written", topic, records, wanted)
 	}
 }
@@ -114,10 +120,23 @@ func (d *depot) brokerIDs(t *testing.T) []int32 {
 	return cluster.Brokers(d.mustGet(t))
 }
 
+// haveFiveBrokers adds the brokers that an earlier story has not.
+func (d *depot) haveFiveBrokers(t *testing.T) {
+	t.Helper()
+	ids := d.brokerIDs(t)
+	if len(ids) >= 5 {
+		return
+	}
+	d.addBrokers(t, []int32{slices.Max(ids) + 1, slices.Max(ids) + 2}[:5-len(ids)])
+	d.waitReady(t, patience)
+	d.waitPlaced(t, 2*patience)
+}
+
 // twoToRemove are two brokers that are not the last one and without which there are still three zones: replicas of a partition
 // are in different ones. The second one is as new as can be: the newest have most of the data.
 func (d *depot) twoToRemove(t *testing.T) []int32 {
 	t.Helper()
+	d.haveFiveBrokers(t)
 	kc, ids := d.mustGet(t), d.brokerIDs(t)
 	for i, second := range slices.Backward(ids[:len(ids)-1]) {
 		for _, first := range ids[:i] {

@@ -1,15 +1,16 @@
 // Package e2e tests Koperator as its users see it: Kafka on a real Kubernetes, with power cuts and all.
 //
-// `make test-e2e` starts a Kubernetes on this machine and runs four tests, each with one Kafka cluster. A test
-// tells its stories one after the other, and each story leaves the cluster healthy, with nothing lost. `make test-full` runs
-// the long tests, which have the build tag full. `make test-e2e CONTEXT=name` uses a Kubernetes that exists, with three nodes
+// `make test-e2e` starts a Kubernetes on this machine and runs the short tests. A test
+// tells its stories on one Kafka cluster, and each story leaves it healthy, with nothing lost. `make test-release` and
+// `make test-nightly` run the long tests, which have the build tag full.
+// `make test-e2e CONTEXT=name` uses a Kubernetes that exists, with three nodes
 // in three zones, and skips what only the local one can do.
 //
 // These variables name what is tested. The Makefile sets them for the local Kubernetes.
 //
 //	BROKER_MANAGER_IMAGE, ENVOY_MANAGER_IMAGE, CRUISECONTROL_MANAGER_IMAGE
 //	                      images of our programs; without them, Koperator is tested as it is installed
-//	CRUISE_CONTROL_IMAGE  the stand-in for Cruise Control; without it, TestCruiseControl is skipped
+//	CRUISE_CONTROL_IMAGE  the stand-in for Cruise Control; without it, the tests that use it are skipped
 //	KAFKA_IMAGE, OLD_KAFKA_IMAGE
 //	                      Kafka, and the older one that upgrades start from; by default the official images
 //	KAFKA_VERSION, OLD_KAFKA_VERSION

@@ -32,19 +32,23 @@ const wanderer int32 = 102
 // load balancer for each listener.
 func TestExternalAccess(t *testing.T) {
 	needLocalCluster(t)
-	s := &shop{testCluster: start(t, shopSpec(newNamespace(t)))}
-	s.keepLedger(t, 3, 3)
-	s.tell(t,
-		story{"AdminIsReachedInItsPodOnly", s.adminIsReachedInItsPodOnly},
-		story{"BrokersComeAndGo", s.brokersComeAndGo},
-		story{"BrokerMovesToAnotherNode", s.brokerMovesToAnotherNode},
-		story{"EnvoyManagerIsAway", s.envoyManagerIsAway},
-		story{"ListenerIsBroken", s.listenerIsBroken},
-		story{"ProxyIsKilled", s.proxyIsKilled},
-		story{"ProxyPodIsDeleted", s.proxyPodIsDeleted},
-		story{"NodeOfABrokerIsLost", s.nodeOfABrokerIsLost},
-	)
-	t.Run("AddressesChange", s.addressesChange)
+	tell(t, func(t *testing.T) series {
+		s := &shop{testCluster: start(t, shopSpec(newNamespace(t)))}
+		s.pace = paceOfCustomers
+		s.keepLedger(t, 3, 3)
+		return s.series(
+			story{"AdminIsReachedInItsPodOnly", s.adminIsReachedInItsPodOnly},
+			story{"BrokersComeAndGo", s.brokersComeAndGo},
+			story{"BrokerMovesToAnotherNode", s.brokerMovesToAnotherNode},
+			story{"EnvoyManagerIsAway", s.envoyManagerIsAway},
+			story{"ListenerIsBroken", s.listenerIsBroken},
+			story{"ProxyIsKilled", s.proxyIsKilled},
+			story{"ProxyPodIsDeleted", s.proxyPodIsDeleted},
+			story{"NodeOfABrokerIsLost", s.nodeOfABrokerIsLost},
+			story{"WhatCannotBeServedIsRefused", s.whatCannotBeServedIsRefused},
+			s.addressesChange(),
+		)
+	})
 }
 
 func shopSpec(namespace string) *v1beta1.KafkaCluster {

@@ -50,6 +50,24 @@ func newCluster(name, namespace string, controllerIDs, brokerIDs []int32) *v1bet
 	return kc
 }
 
+// oneNode is a cluster of one combined node.
+func oneNode(name, namespace string, id int32) *v1beta1.KafkaCluster {
+	kc := combined(alone(newCluster(name, namespace, nil, []int32{id})))
+	kc.Spec.Config["offsets.topic.num.partitions"] = "1"
+	return kc
+}
+
+// combined makes the brokers the controllers, too.
+func combined(kc *v1beta1.KafkaCluster) *v1beta1.KafkaCluster {
+	kc.Spec.NodeGroups = kc.Spec.NodeGroups[1:]
+	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}
+	return kc
+}
+
+func scramListener() v1beta1.Listener {
+	return v1beta1.Listener{Name: "scram", Port: 9094, Authentication: &v1beta1.ListenerAuthentication{Type: v1beta1.AuthenticationSCRAM}}
+}
+
 // oldVersion makes a cluster run the older version of Kafka.
 func oldVersion(kc *v1beta1.KafkaCluster) *v1beta1.KafkaCluster {
 	kc.Spec.Version, kc.Spec.Image = settings.oldVersion, settings.oldImage

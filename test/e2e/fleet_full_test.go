@@ -4,12 +4,10 @@ package e2e
 
 import (
 	"context"
-	"fmt"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
@@ -23,14 +21,15 @@ var fleetBrokers = []int32{100, 101, 102, 103, 104, 105, 106, 107, 108}
 
 // TestFleet does to nine brokers what is done to every cluster again and again, while it is used.
 func TestFleet(t *testing.T) {
-	kc := newCluster("fleet", newNamespace(t), []int32{0, 1, 2}, fleetBrokers)
-	kc.Spec.Rollout = &v1beta1.Rollout{MaxUnavailable: ptr.To(intstr.FromInt32(3))}
-	f := &fleet{startBusy(t, kc, 9, 3)}
-	f.tell(t,
-		story{"RollsInFewSteps", f.rollsInFewSteps},
-		story{"MachinesAreDrained", f.machinesAreDrained},
-		story{"MachineIsGoneForGood", f.machineIsGoneForGood},
-	)
+	tell(t, func(t *testing.T) series {
+		kc := newCluster("fleet", newNamespace(t), []int32{0, 1, 2}, fleetBrokers)
+		kc.Spec.Rollout = &v1beta1.Rollout{MaxUnavailable: ptr.To(intstr.FromInt32(3))}
+		f := &fleet{startBusy(t, kc, 9, 3)}
+		return f.series(
+			story{"RollsInFewSteps", f.rollsInFewSteps},
+			story{"MachinesAreDrained", f.machinesAreDrained},
+		)
+	})
 }
 
 // Nine brokers get a new configuration in four steps: one alone, and then as many of a zone as may go together. For those who
@@ -51,7 +50,7 @@ func (f *fleet) rollsInFewSteps(t *testing.T) {
 	ofControllers := cu.takeWorst(t)
 	took += f.waitReady(t, 15*time.Minute)
 	ofAll, steps := cu.takeWorst(t), watch.stepsOf(fleetBrokers)
-	t.Logf("SPEED: rolling restart of twelve nodes: %s; the brokers went in %d steps: %v", seconds(took), len(steps), steps)
+	logSpeed(t, "rolling restart of twelve nodes: %s; the brokers went in %d steps: %v", seconds(took), len(steps), steps)
 	t.Logf("STALL: the longest wait of a record was %s with one broker restarted, %s with all controllers, and %s with all brokers",
 		seconds(ofOne), seconds(ofControllers), seconds(ofAll))
 
@@ -115,54 +114,6 @@ func (f *fleet) drain(t *testing.T, machine string) {
 		"--ignore-daemonsets", "--delete-emptydir-data", "--timeout=10m"); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	t.Logf("SPEED: %s was drained of %v in %s", machine, ids, seconds(time.Since(begin)))
+	logSpeed(t, "%s was drained of %v in %s", machine, ids, seconds(time.Since(begin)))
 	uncordon()
-}
-
-// A machine burns down with its disks, on which were a controller and some brokers. All that a person does is to delete its Node. The
-// nodes of Kafka are rebuilt on the other machines, and nobody who uses Kafka loses anything.
-func (f *fleet) machineIsGoneForGood(t *testing.T) {
-	f.haveMachinesAlone(t)
-	manager, err := managerPod(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	pods := f.podList(t)
-	machine := ""
-	for _, id := range []int32{0, 1} { // controllers are on different machines
-		if machine == "" || machine == manager.Spec.NodeName {
-			machine = pods[id].Spec.NodeName
-		}
-	}
-	before, lost, cu := f.lives(t), whoRunsOn(t, pods, machine), f.serve(t, "gone")
-	f.killNode(t, machine)
-	// Kafka is Ready without this worker, but the next test needs it.
-	f.undo = append(f.undo, func() {
-		waitFor(t, patience, machine+" to register again", func(ctx context.Context) (string, bool) {
-			err := checkNodes(ctx)
-			return fmt.Sprint(err), err == nil
-		})
-	})
-	fault(t, "lose-disks", machine)
-	if out, err := kubectl(t.Context(), "delete", "node", machine); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	waitFor(t, 3*time.Minute, "the loss to be noticed", func(ctx context.Context) (string, bool) {
-		kc, err := f.get(ctx)
-		if err != nil {
-			return err.Error(), false
-		}
-		ready := conditionOf(kc, v1beta1.ConditionReady)
-		return ready.Message, ready.Status == metav1.ConditionFalse
-	})
-	took := f.waitReady(t, 25*time.Minute)
-	cu.waitInSync(t)
-	t.Logf("SPEED: %v were rebuilt after %s; the longest wait of a record was %s", lost, seconds(took), seconds(cu.takeWorst(t)))
-	f.requireSameLives(t, before, lost...)
-	for id, pod := range f.podList(t) {
-		if pod.Spec.NodeName == machine {
-			t.Errorf("node %d runs on %s, which is gone", id, machine)
-		}
-	}
-	cu.leave(t)
 }

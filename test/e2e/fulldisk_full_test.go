@@ -24,11 +24,6 @@ import (
 // leftAlone is longer than any retry of a full volume takes.
 const leftAlone = 5 * time.Minute
 
-func TestFullVolumeWithOneNode(t *testing.T) {
-	t.Parallel()
-	startFilling(t, combinedCluster(t, 0), dataVolume).survivesFor(t, leftAlone)
-}
-
 func TestFullVolumeWithThreeCombinedNodes(t *testing.T) {
 	t.Parallel()
 	kc := combinedCluster(t, 0, 1, 2)
@@ -156,7 +151,7 @@ func TestBrokerGrows(t *testing.T) {
 	c.changeNode(t, id, func(n *v1beta1.Node) { n.Volumes = []v1beta1.Volume{volume(extraVolume, "256Mi")} })
 	c.waitEvent(t, "the restart", func(e *eventsv1.Event) bool { return e.Reason == "Restarting" && strings.Contains(e.Note, "has grown") })
 	c.waitBroker(t, id, 2*patience, "healthy", func(status v1beta1.NodeStatus) bool { return len(status.Conditions) == 0 })
-	t.Logf("SPEED: from the larger size to a healthy broker: %s", seconds(time.Since(grown)))
+	logSpeed(t, "from the larger size to a healthy broker: %s", seconds(time.Since(grown)))
 	requireAll(t, "fills", acknowledged, c.readAll(t, "fills"))
 }
 

@@ -36,9 +36,8 @@ func TestFullVolume(t *testing.T) {
 }
 
 func combinedCluster(t *testing.T, ids ...int32) *v1beta1.KafkaCluster {
-	kc := newCluster("shop", newNamespace(t), nil, ids)
-	kc.Spec.Config, kc.Spec.NodeGroups = v1beta1.Config{}, kc.Spec.NodeGroups[1:]
-	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}
+	kc := combined(newCluster("shop", newNamespace(t), nil, ids))
+	kc.Spec.Config = v1beta1.Config{}
 	kc.Spec.NodeGroups[0].Volumes = []v1beta1.Volume{volume(dataVolume, smallVolume)}
 	return kc
 }
@@ -73,7 +72,7 @@ func (c *filling) survivesFor(t *testing.T, alone time.Duration) {
 		volumes := spec.NodeGroups[len(spec.NodeGroups)-1].Volumes
 		volumes[len(volumes)-1] = volume(c.volume, "256Mi")
 	})
-	t.Logf("SPEED: from the larger size to all replicas in sync: %s", seconds(c.waitRecovered(t)))
+	logSpeed(t, "from the larger size to all replicas in sync: %s", seconds(c.waitRecovered(t)))
 	c.requireRecords(t, idleTopic, fillingTopic)
 }
 

@@ -29,23 +29,25 @@ const (
 func TestGateway(t *testing.T) {
 	needLocalCluster(t)
 	installGatewayAPI(t) // first, so that the CRDs outlive the cluster
-	kc := shopSpec(newNamespace(t))
-	kc.Spec.Envoy = nil
-	for _, listener := range externalListeners {
-		accessOf(&kc.Spec, listener).Gateway = &v1beta1.GatewayReference{Name: gatewayName}
-	}
-	accessOf(&kc.Spec, portListener).Domain = "ports.example.com"
-	startGateway(t, kc.Namespace, sniPort, portPort, firstBrokerPort, firstBrokerPort+1, firstBrokerPort+2, firstBrokerPort+3)
-	s := &shop{testCluster: start(t, kc)}
-	s.pace = paceOfCustomers
-	s.keepLedger(t, 3, 3)
-	s.tell(t,
-		story{"Domains", s.serves(func(spec *v1beta1.KafkaClusterSpec) {
-			accessOf(spec, sniListener).Domain = "store.example.com"
-			accessOf(spec, portListener).Domain = "more-ports.example.com"
-		})},
-		story{"BrokerIsAdded", s.brokerIsAddedBehindGateway},
-	)
+	tell(t, func(t *testing.T) series {
+		kc := shopSpec(newNamespace(t))
+		kc.Spec.Envoy = nil
+		for _, listener := range externalListeners {
+			accessOf(&kc.Spec, listener).Gateway = &v1beta1.GatewayReference{Name: gatewayName}
+		}
+		accessOf(&kc.Spec, portListener).Domain = "ports.example.com"
+		startGateway(t, kc.Namespace, sniPort, portPort, firstBrokerPort, firstBrokerPort+1, firstBrokerPort+2, firstBrokerPort+3)
+		s := &shop{testCluster: start(t, kc)}
+		s.pace = paceOfCustomers
+		s.keepLedger(t, 3, 3)
+		return s.series(
+			story{"Domains", s.serves(func(spec *v1beta1.KafkaClusterSpec) {
+				accessOf(spec, sniListener).Domain = "store.example.com"
+				accessOf(spec, portListener).Domain = "more-ports.example.com"
+			})},
+			story{"BrokerIsAdded", s.brokerIsAddedBehindGateway},
+		)
+	})
 }
 
 // Clients reach a new broker, and keep their connections to the others.

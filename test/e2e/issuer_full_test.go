@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -26,13 +27,19 @@ import (
 )
 
 // issuer is an identity provider: it signs tokens, and shows its public key to whoever asks.
-type issuer struct{ key *ecdsa.PrivateKey }
+type issuer struct{ key atomic.Pointer[signingKey] }
+
+type signingKey struct {
+	*ecdsa.PrivateKey
+	id string
+}
+
+func (i *issuer) replaceKey(t *testing.T) { i.key.Store(&signingKey{newKey(t), rand.Text()}) }
 
 const (
 	issuerAddress = outsideAddress + ":443"
 	issuerURL     = "https://" + issuerAddress
 	audience      = "kafka"
-	keyID         = "1"
 )
 
 // startIssuer starts an identity provider of a company that has a CA of its own, which broker-manager gets to know.
@@ -50,7 +57,8 @@ func startIssuer(t *testing.T) *issuer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	i := &issuer{newKey(t)}
+	i := &issuer{}
+	i.replaceKey(t)
 	listener, err := tls.Listen("tcp", issuerAddress, &tls.Config{Certificates: []tls.Certificate{certificate}})
 	if err != nil {
 		t.Fatal(err)
@@ -90,18 +98,19 @@ func letManagerTrust(t *testing.T, ca []byte) {
 
 // ServeHTTP answers with the public key.
 func (i *issuer) ServeHTTP(answer http.ResponseWriter, _ *http.Request) {
-	point, err := i.key.PublicKey.Bytes() // 4, x and y
+	key := i.key.Load()
+	point, err := key.PublicKey.Bytes() // 4, x and y
 	if err != nil {
 		http.Error(answer, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	_, _ = fmt.Fprintf(answer, `{"keys":[{"kty":"EC","crv":"P-256","use":"sig","alg":"ES256","kid":%q,"x":%q,"y":%q}]}`, keyID, encode(point[1:33]), encode(point[33:]))
+	_, _ = fmt.Fprintf(answer, `{"keys":[{"kty":"EC","crv":"P-256","use":"sig","alg":"ES256","kid":%q,"x":%q,"y":%q}]}`, key.id, encode(point[1:33]), encode(point[33:]))
 }
 
 // token says who somebody is.
 func (i *issuer) token(subject string, validity time.Duration) (string, error) {
-	now := time.Now()
-	header, err := json.Marshal(map[string]string{"alg": "ES256", "kid": keyID, "typ": "JWT"})
+	now, key := time.Now(), i.key.Load()
+	header, err := json.Marshal(map[string]string{"alg": "ES256", "kid": key.id, "typ": "JWT"})
 	if err != nil {
 		return "", err
 	}
@@ -111,7 +120,7 @@ func (i *issuer) token(subject string, validity time.Duration) (string, error) {
 	}
 	content := encode(header) + "." + encode(claims)
 	digest := sha256.Sum256([]byte(content))
-	r, s, err := ecdsa.Sign(rand.Reader, i.key, digest[:])
+	r, s, err := ecdsa.Sign(rand.Reader, key.PrivateKey, digest[:])
 	if err != nil {
 		return "", err
 	}

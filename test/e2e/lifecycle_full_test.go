@@ -126,7 +126,7 @@ func TestManagerIsKilledDuringCreation(t *testing.T) {
 	})
 	killProcess(t, manager, managerName, managerName)
 	t.Logf("Pods at the moment of death: %v", sorted(c.podList(t)))
-	c.waitReady(t, patience)
+	c.waitReady(t, 4*time.Minute)
 
 	if pods := sorted(c.podList(t)); !slices.Equal(pods, []int32{0, 1, 2, 100}) {
 		t.Errorf("the nodes with Pods are %v", pods)
@@ -189,6 +189,6 @@ func TestQuorumCannotForm(t *testing.T) {
 	for _, id := range []int32{0, 1} {
 		c.changeNode(t, id, func(n *v1beta1.Node) { n.PodTemplate = nil })
 	}
-	took := c.waitReady(t, patience)
+	took := c.waitReady(t, 3*time.Minute)
 	t.Logf("from the correction to Ready: %s", seconds(took))
 }

@@ -55,6 +55,7 @@ var settings = struct {
 func TestMain(m *testing.M) {
 	flag.Parse()
 	ctrl.SetLogger(logr.Discard())
+	go cpu.record()
 	if err := setUp(); err != nil {
 		fmt.Fprintf(os.Stderr, "end to end tests cannot start: %v\n", err)
 		os.Exit(1)

@@ -21,20 +21,30 @@ type manualPage struct {
 
 var shellBlock = regexp.MustCompile("(?ms)^( *)```sh(\n.*?)^ *```")
 
-// follow runs the one shell block that contains a text.
-func (p manualPage) follow(t *testing.T, containing string) {
+// block returns the one shell block that contains a text.
+func (p manualPage) block(t *testing.T, containing string) string {
 	t.Helper()
 	var scripts []string
 	for _, block := range shellBlock.FindAllStringSubmatch(fileText(t, settings.root, "docs", p.file), -1) {
 		if indent, script := block[1], block[2]; strings.Contains(script, containing) {
-			scripts = append(scripts, strings.NewReplacer("\n"+indent, "\n", "-n kafka", "-n "+p.namespace).Replace(script))
+			scripts = append(scripts, strings.NewReplacer("\n"+indent, "\n", "-n kafka", "-n "+p.namespace, "NS=kafka", "NS="+p.namespace).Replace(script))
 		}
 	}
 	if len(scripts) != 1 {
 		t.Fatalf("%s has %d shell blocks with %q, want one", p.file, len(scripts), containing)
 	}
-	t.Log(scripts[0])
-	cmd := exec.CommandContext(t.Context(), "bash", "-euo", "pipefail", "-c", scripts[0])
+	return scripts[0]
+}
+
+// follow runs the shell blocks that contain some texts, in one shell.
+func (p manualPage) follow(t *testing.T, containing ...string) {
+	t.Helper()
+	script := ""
+	for _, text := range containing {
+		script += p.block(t, text)
+	}
+	t.Log(script)
+	cmd := exec.CommandContext(t.Context(), "bash", "-euo", "pipefail", "-c", script)
 	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), "PATH="+filepath.Join(settings.root, "bin")+":"+os.Getenv("PATH"))
 	cmd.Stdout = t.Output()
 	cmd.Stderr = cmd.Stdout

@@ -26,9 +26,7 @@ import (
 func TestMetadataLoss(t *testing.T) {
 	needLocalCluster(t)
 	const reason = "MetadataRolledBack"
-	kc := alone(newCluster("shop", newNamespace(t), nil, []int32{0}))
-	kc.Spec.NodeGroups = kc.Spec.NodeGroups[1:]
-	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}
+	kc := oneNode("shop", newNamespace(t), 0)
 	c := start(t, kc)
 	topic := c.createTopic(t, "keep", v1beta1.KafkaTopicSpec{Partitions: 1})
 	user := &v1beta1.KafkaUser{

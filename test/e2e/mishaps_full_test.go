@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -32,48 +33,31 @@ type veteran struct{ *testCluster }
 
 // TestMishaps does to a cluster what people do by mistake, while it is used.
 func TestMishaps(t *testing.T) {
-	kc := oldVersion(newCluster("veteran", newNamespace(t), []int32{0}, ordersBrokers))
-	kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "128Mi"), volume(extraVolume, "128Mi")}
-	kc.Spec.NodeGroups[1].MetadataVolume = dataVolume
-	kc.Spec.MetadataVersion = "4.1"
-	v := &veteran{startBusy(t, kc, 12, 1)}
-	if level := metadataVersion(t, v.dial(t)); level != kafka.MetadataVersionOf("4.1") {
-		t.Errorf("metadata.version is %d, and the cluster was created with spec.metadataVersion 4.1", level)
-	}
-	v.tell(t,
-		story{"UpgradeIsInterrupted", v.upgradeIsInterrupted},
-		story{"ValueIsRefused", v.valueIsRefused},
-		story{"ClusterIsCreatedAgain", v.clusterIsCreatedAgain},
-	)
+	tell(t, func(t *testing.T) series {
+		kc := oldVersion(newCluster("veteran", newNamespace(t), []int32{0}, ordersBrokers))
+		kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "128Mi"), volume(extraVolume, "128Mi")}
+		kc.Spec.NodeGroups[1].MetadataVolume = dataVolume
+		kc.Spec.MetadataVersion = "4.1"
+		v := &veteran{startBusy(t, kc, 12, 1)}
+		if level := metadataVersion(t, v.dial(t)); level != kafka.MetadataVersionOf("4.1") {
+			t.Errorf("metadata.version is %d, and the cluster was created with spec.metadataVersion 4.1", level)
+		}
+		return v.series(
+			story{"UpgradeIsInterrupted", v.upgradeIsInterrupted},
+			story{"ValueIsRefused", v.valueIsRefused},
+			story{"ClusterIsCreatedAgain", v.clusterIsCreatedAgain},
+		)
+	})
 }
 
 // TestDeletions needs three controllers: without the only one, brokers are fenced while they look for the next.
 func TestDeletions(t *testing.T) {
-	kc := newCluster("victim", newNamespace(t), []int32{0, 1, 2}, ordersBrokers)
-	kc.Spec.PodTemplate = withGracePeriod(time.Minute) // a broker without controllers would take five minutes to stop
-	v := &veteran{startBusy(t, kc, 12, 1)}
-	v.tell(t, story{"EverythingIsDeletedOnce", v.everythingIsDeletedOnce}, story{"ClaimsAreDeleted", v.claimsAreDeleted})
-	t.Run("NamespaceIsDeleted", v.namespaceIsDeleted)
-}
-
-// TestNodesFreeze stops the processes of the active controller and of a broker without ending them. The controller's Pod soon looks as if
-// it were starting. Both are restarted, and nobody else is.
-func TestNodesFreeze(t *testing.T) {
-	kc := newCluster("frozen", newNamespace(t), []int32{0, 1, 2}, ordersBrokers)
-	kc.Spec.PodTemplate = withGracePeriod(30 * time.Second) // a frozen process ignores SIGTERM
-	v := &veteran{startBusy(t, kc, 12, 3)}
-	v.tell(t, story{"AndAreRestarted", func(t *testing.T) {
-		before, leader := v.lives(t), describeQuorum(t, v.dial(t)).LeaderID
-		frozen := []*corev1.Pod{v.pod(t, ordersBrokers[0]), v.pod(t, leader)}
-		for _, pod := range frozen {
-			t.Cleanup(freezeKafka(t, pod))
-		}
-		for _, pod := range frozen {
-			v.waitBack(t, pod, 15*time.Minute)
-		}
-		v.waitReady(t, patience)
-		v.requireSameLives(t, before, leader, ordersBrokers[0])
-	}})
+	tell(t, func(t *testing.T) series {
+		kc := newCluster("victim", newNamespace(t), []int32{0, 1, 2}, ordersBrokers)
+		kc.Spec.PodTemplate = withGracePeriod(time.Minute) // a broker without controllers would take five minutes to stop
+		v := &veteran{startBusy(t, kc, 12, 1)}
+		return v.series(story{"EverythingIsDeletedOnce", v.everythingIsDeletedOnce}, story{"ClaimsAreDeleted", v.claimsAreDeleted}).endingWith(v.namespaceIsDeleted)
+	})
 }
 
 // Kubernetes stops all Pods at once, and takes Koperator's right to Secrets away. No finalizer keeps the namespace.
@@ -109,7 +93,7 @@ func (v *veteran) upgradeIsInterrupted(t *testing.T) {
 	}
 	killProcess(t, manager, managerName, managerName)
 	took := v.waitReady(t, 10*time.Minute)
-	t.Logf("SPEED: from the death of broker-manager to the end of the upgrade: %s; %v", seconds(took), watch)
+	logSpeed(t, "from the death of broker-manager to the end of the upgrade: %s; %v", seconds(took), watch)
 	if down, _, _, _ := watch.story(); !slices.Equal(slices.Sorted(slices.Values(down)), []int32{0, 100, 101, 102}) {
 		t.Errorf("nodes went down in the order %v; wanted each of them once", down)
 	}
@@ -134,10 +118,7 @@ func (v *veteran) valueIsRefused(t *testing.T) {
 	const key = "max.connections.per.ip"
 	v.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Config[key] = "0" })
 	defer v.change(t, func(spec *v1beta1.KafkaClusterSpec) { delete(spec.Config, key) })
-	waitFor(t, time.Minute, "the refusal", func(context.Context) (string, bool) {
-		message := v.mustGet(t).Status.Summary.Message
-		return message, strings.Contains(message, key)
-	})
+	v.waitMessage(t, time.Minute, key)
 	pod := v.pod(t, ordersBrokers[0])
 	if err := kube.Delete(t.Context(), pod); err != nil {
 		t.Fatal(err)
@@ -167,7 +148,7 @@ func metadataVersion(t *testing.T, cl *kgo.Client) int16 {
 func (v *veteran) everythingIsDeletedOnce(t *testing.T) {
 	cu := v.serve(t, "deletions")
 	cu.restartOne(t, ordersBrokers[0]) // which needs the Lease
-	objects := v.created(t)
+	objects, claims := v.created(t), v.claims(t)
 	for _, obj := range objects {
 		if err := kube.Delete(t.Context(), obj); err != nil {
 			t.Fatal(err)
@@ -184,10 +165,14 @@ func (v *veteran) everythingIsDeletedOnce(t *testing.T) {
 		}
 	}
 	t.Logf("%d objects were deleted; the longest wait of a record was %s", len(objects), seconds(cu.takeWorst(t)))
+	restartPrograms(t, managerName) // which looks for them at once
 	for _, obj := range objects {
 		if _, isSecret := obj.(*corev1.Secret); isSecret {
-			v.waitBack(t, obj, 12*time.Minute)
+			v.waitBack(t, obj, time.Minute)
 		}
+	}
+	if now := v.claims(t); !maps.Equal(now, claims) {
+		t.Errorf("the PVCs were %v and are %v now", claims, now)
 	}
 	cu.leave(t)
 }
@@ -266,7 +251,7 @@ func (v *veteran) clusterIsCreatedAgain(t *testing.T) {
 		}
 	})
 	took := v.waitReady(t, 5*time.Minute)
-	t.Logf("SPEED: from a manifest in another order to Ready: %s", seconds(took))
+	logSpeed(t, "from a manifest in another order to Ready: %s", seconds(took))
 	v.requireSameCluster(t, id)
 
 	const missing = 102

@@ -87,12 +87,7 @@ type happening struct {
 
 func (m *model) tell(t *testing.T, story simulation.Model) {
 	m.prepare(t)
-	defer func() {
-		for _, undo := range m.undo {
-			undo()
-		}
-		m.undo = nil
-	}()
+	defer m.undoFaults()
 	w := &simulation.Witness{Kafka: m.admin, Kubernetes: kube, Cluster: client.ObjectKey{Namespace: m.namespace, Name: m.name}}
 	w.Look(t.Context(), time.Now())
 	var plan []happening

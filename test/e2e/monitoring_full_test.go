@@ -41,21 +41,25 @@ type watched struct {
 // TestMonitoring runs what config/prometheus and config/grafana contain against a cluster that has a bit of everything.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
-	kc := depotSpec(newNamespace(t), []int32{100})
-	kc.Spec.Config["offsets.topic.num.partitions"] = "1"
-	openToOutside(kc)
-	kc.Spec.Alerts = &v1beta1.Alerts{ResizePvc: &v1beta1.VolumeLimits{MaxSize: resource.MustParse("1Gi")}}
-	w := &watched{prometheus: monitor(t, kc, 2, monitoring.Rule{
-		Alert:       "HasCargo",
-		Expr:        `max by (namespace, persistentvolumeclaim) (max_over_time(kubelet_volume_stats_used_bytes{persistentvolumeclaim="depot-100-a"}[1h])) > 20e6`,
-		Annotations: map[string]string{"command": "resizePvc", "incrementBy": "50%"},
-	})}
-	w.depot = startDepot(t, kc, 1)
-	t.Run("StrangersGetNoMetrics", w.strangersGetNoMetrics)
-	t.Run("ToolsRunBesideTheAgent", w.toolsRunBesideTheAgent)
-	t.Run("TwoAlertmanagersGrowAVolumeOnce", w.twoAlertmanagersGrowAVolumeOnce)
-	t.Run("PanelsAndRulesHaveData", w.panelsAndRulesHaveData)
-	t.Run("TopicsAreChosenWithoutRestart", w.topicsAreChosenWithoutRestart)
+	tell(t, func(t *testing.T) series {
+		kc := depotSpec(newNamespace(t), []int32{100})
+		kc.Spec.Config["offsets.topic.num.partitions"] = "1"
+		openToOutside(kc)
+		kc.Spec.Alerts = &v1beta1.Alerts{ResizePvc: &v1beta1.VolumeLimits{MaxSize: resource.MustParse("1Gi")}}
+		w := &watched{prometheus: monitor(t, kc, 2, monitoring.Rule{
+			Alert:       "HasCargo",
+			Expr:        `max by (namespace, persistentvolumeclaim) (max_over_time(kubelet_volume_stats_used_bytes{persistentvolumeclaim="depot-100-a"}[1h])) > 20e6`,
+			Annotations: map[string]string{"command": "resizePvc", "incrementBy": "50%"},
+		})}
+		w.depot = startDepot(t, kc, 1)
+		return w.testCluster.series(
+			story{"StrangersGetNoMetrics", w.strangersGetNoMetrics},
+			story{"ToolsRunBesideTheAgent", w.toolsRunBesideTheAgent},
+			story{"TwoAlertmanagersGrowAVolumeOnce", w.twoAlertmanagersGrowAVolumeOnce},
+			story{"PanelsAndRulesHaveData", w.panelsAndRulesHaveData},
+			story{"TopicsAreChosenWithoutRestart", w.topicsAreChosenWithoutRestart},
+		)
+	})
 }
 
 func (w *watched) strangersGetNoMetrics(t *testing.T) {

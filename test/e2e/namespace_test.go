@@ -24,7 +24,8 @@ import (
 // connections are denied by default. It goes with the test, and what can explain a failure is kept.
 func newNamespace(t *testing.T) string {
 	t.Helper()
-	return namedNamespace(t, "e2e-"+strings.ToLower(strings.TrimPrefix(t.Name(), "Test"))+"-"+rand.String(4))
+	test, _, _ := strings.Cut(t.Name(), "/")
+	return namedNamespace(t, "e2e-"+strings.ToLower(strings.TrimPrefix(test, "Test"))+"-"+rand.String(4))
 }
 
 func namedNamespace(t *testing.T, name string) string {
@@ -101,7 +102,7 @@ func collect(t *testing.T, namespace string) {
 		t.Logf("keeping artifacts: %v", err)
 		return
 	}
-	t.Logf("what can explain the failure is kept in %s", dir)
+	t.Logf("what can explain the failure is kept in %s (%s)", dir, cpu.use(time.Minute))
 	keep := func(file string, tail int, args ...string) {
 		out, err := kubectl(ctx, args...)
 		if err != nil {

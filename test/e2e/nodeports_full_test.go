@@ -20,17 +20,19 @@ import (
 // TestNodePorts reaches the brokers without DNS and without a load balancer, at the addresses of machines.
 func TestNodePorts(t *testing.T) {
 	needLocalCluster(t)
-	kc := shopSpec(newNamespace(t))
-	kc.Spec.Nodes = nil
-	for i := range kc.Spec.NodeGroups { // every node can move to another machine
-		kc.Spec.NodeGroups[i].Volumes[0].StorageClassName = new("network")
-	}
-	kc.Spec.RackAwareness = nil
-	accessOf(&kc.Spec, portListener).Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
-	s := &shop{testCluster: start(t, kc)}
-	s.pace = paceOfCustomers
-	s.keepLedger(t, 3, 3)
-	s.tell(t, story{"MachineLeaves", s.machineLeaves})
+	tell(t, func(t *testing.T) series {
+		kc := shopSpec(newNamespace(t))
+		kc.Spec.Nodes = nil
+		for i := range kc.Spec.NodeGroups { // every node can move to another machine
+			kc.Spec.NodeGroups[i].Volumes[0].StorageClassName = new("network")
+		}
+		kc.Spec.RackAwareness = nil
+		accessOf(&kc.Spec, portListener).Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
+		s := &shop{testCluster: start(t, kc)}
+		s.pace = paceOfCustomers
+		s.keepLedger(t, 3, 3)
+		return s.series(story{"MachineLeaves", s.machineLeaves})
+	})
 }
 
 // A machine is drained and deleted, as by an autoscaler. The brokers that announced it get another one, and the others keep their address.
@@ -54,7 +56,7 @@ func (s *shop) machineLeaves(t *testing.T) {
 	}
 	s.waitEvent(t, "the loss of the address", func(e *eventsv1.Event) bool { return e.Reason == "AddressLost" && strings.HasPrefix(e.Note, "Ready") })
 	took := s.waitReady(t, 5*time.Minute)
-	t.Logf("SPEED: from the deletion of a Node until brokers announce others: %s", seconds(took))
+	logSpeed(t, "from the deletion of a Node until brokers announce others: %s", seconds(took))
 	for _, was := range before.Brokers {
 		if now := externalBrokerOf(s.external(t, portListener), was.ID); now.Port != was.Port || (now.Host == was.Host) == (was.Host == lost) {
 			t.Errorf("broker %d was at %s:%d, and is at %s:%d", was.ID, was.Host, was.Port, now.Host, now.Port)

@@ -17,7 +17,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/cluster"
 )
 
 // Three brokers are added, each broken in another way. Conditions and Events say what is wrong with each, the others go on
@@ -117,10 +116,6 @@ func (o *orders) brokerIsDrainedAndRemoved(t *testing.T) {
 	createTopic(t, o.kafka, topic, []int32{leaving, 100, 101})
 	before := o.lives(t)
 	tr := o.startTraffic(t, topic)
-	if !slices.Contains(cluster.Brokers(o.mustGet(t)), leaving) {
-		t.Fatalf("broker %d is not in the spec: the story before did not get so far", leaving)
-	}
-
 	o.removeBrokers(t, leaving)
 	o.waitDraining(t, leaving)
 	holds(t, 5*time.Second, "that the broker stays", o.isDraining(leaving))

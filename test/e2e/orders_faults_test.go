@@ -38,7 +38,7 @@ func (o *orders) brokerProcessIsKilled(t *testing.T) {
 			pod := o.pod(t, victim)
 			return describePod(pod), podIsReady(pod) && lifeOf(pod).restarts == before[victim].restarts+1
 		})
-		t.Logf("SPEED: from the crash of a broker to its process running again: %s, to serving again: %s", seconds(running), seconds(ready))
+		logSpeed(t, "from the crash of a broker to its process running again: %s, to serving again: %s", seconds(running), seconds(ready))
 		if running > 5*time.Second {
 			t.Logf("this is more than the 5 s that are aimed at")
 		}

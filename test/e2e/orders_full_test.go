@@ -24,38 +24,21 @@ import (
 
 // TestOrdersInFull tells what TestOrders has no time for.
 func TestOrdersInFull(t *testing.T) {
-	o := newOrders(t)
-	o.tell(t,
-		story{"StatusIsDeleted", o.statusIsDeleted},
-		story{"OperatorIsUpgraded", o.operatorIsUpgraded},
-		story{"PodIsDeleted", o.podIsDeleted},
-		story{"VolumeLosesItsData", o.volumeLosesItsData},
-		story{"PodsAreEvicted", o.podsAreEvicted},
-		story{"VolumeIsAdded", o.volumeIsAdded},
-		story{"NodeIsCutOff", o.nodeIsCutOff},
-		story{"NodeIsOutOfService", o.nodeIsOutOfService},
-		story{"BrokenBrokersHarmNobody", o.brokenBrokersHarmNobody},
-		story{"BrokerIsDrainedAndRemoved", o.brokerIsDrainedAndRemoved},
-	)
-}
-
-// A volume is added to a running broker: that broker alone restarts, and Kafka uses the volume.
-func (o *orders) volumeIsAdded(t *testing.T) {
-	before := o.lives(t)
-	tr := o.trafficOn(t, "volume-is-added")
-	o.changeNode(t, 101, func(n *v1beta1.Node) { n.Volumes = append(n.Volumes, volume(laterVolume, "128Mi")) })
-	took := o.waitReady(t, patience)
-	t.Logf("from the change to the volume in use: %s", seconds(took))
-
-	dirs := sorted(logDirs(t, o.kafka, 101))
-	if wanted := []string{cluster.LogDir(dataVolume), cluster.LogDir(laterVolume)}; !slices.Equal(dirs, wanted) {
-		t.Errorf("broker 101 has the log directories %v, wanted %v", dirs, wanted)
-	}
-	o.requireSameLives(t, before, 101)
-	if after := o.lives(t)[101]; after.pod == before[101].pod && after.container == before[101].container {
-		t.Error("broker 101 was not restarted: its new volume cannot be in use")
-	}
-	tr.end(t, o.testCluster)
+	tell(t, func(t *testing.T) series {
+		o := newOrders(t)
+		return o.series(
+			story{"StatusIsDeleted", o.statusIsDeleted},
+			story{"OperatorIsUpgraded", o.operatorIsUpgraded},
+			story{"VolumeLosesItsData", o.volumeLosesItsData},
+			story{"PodsAreEvicted", o.podsAreEvicted},
+			story{"NodeIsCutOff", o.nodeIsCutOff},
+			story{"NodeIsOutOfService", o.nodeIsOutOfService},
+			o.inOrder("BrokersComeAndGo",
+				story{"BrokenBrokersHarmNobody", o.brokenBrokersHarmNobody},
+				story{"BrokerIsDrainedAndRemoved", o.brokerIsDrainedAndRemoved},
+			),
+		)
+	})
 }
 
 // Somebody deletes the whole status: it is written again, the cluster is the same one, and nothing is restarted.
@@ -110,32 +93,6 @@ func (o *orders) operatorIsUpgraded(t *testing.T) {
 	waitFor(t, patience, "the new broker-manager to write status", o.isReady)
 	holds(t, 5*time.Second, "that nothing changes", o.isReady)
 	o.requireSameLives(t, before)
-}
-
-// A broker's Pod is deleted: it comes back with the same id, name, address and data.
-func (o *orders) podIsDeleted(t *testing.T) {
-	const victim = 101
-	before, claims := o.lives(t), o.claims(t)
-	tr := o.trafficOn(t, "pod-is-deleted")
-	pod := o.pod(t, victim)
-	if err := kube.Delete(t.Context(), pod); err != nil {
-		t.Fatal(err)
-	}
-	took := waitFor(t, patience, "a new Pod to be ready", func(ctx context.Context) (string, bool) {
-		now := &corev1.Pod{}
-		if err := kube.Get(ctx, client.ObjectKeyFromObject(pod), now); err != nil {
-			return err.Error(), false
-		}
-		return describePod(now), now.UID != pod.UID && podIsReady(now)
-	})
-	t.Logf("from the deletion of a Pod to a new one that serves: %s", seconds(took))
-	o.waitReady(t, time.Minute)
-	o.requireSameLives(t, before, victim)
-	if now := o.claims(t); !maps.Equal(now, claims) {
-		t.Errorf("the claims were %v and are %v now", claims, now)
-	}
-	waitInSync(t, o.kafka, o.ledger.topic)
-	tr.end(t, o.testCluster)
 }
 
 // A volume loses its data under a broker that still has its first Pod. Kafka ends, and starts blank only when broker-manager has seen that

@@ -39,32 +39,34 @@ type orders struct {
 //
 // It runs alone. Beside other clusters on two cores, its nodes miss heartbeats, and the order of a restart cannot be told any more.
 func TestOrders(t *testing.T) {
-	o := newOrders(t)
-	if isLocal() {
-		t.Logf("MEMORY: %s", managerMemory(t))
-	}
-	outside := &shop{o.testCluster}
-	o.tell(t,
-		together("IsAsItShouldBe",
-			story{"IsShownByKubectl", o.isShownByKubectl},
-			story{"IsSpreadOverZones", o.isSpreadOverZones},
-			story{"OneBrokerHasItsOwnVolumeAndConfig", o.oneBrokerHasItsOwnVolumeAndConfig},
-			story{"StrangersGetInNowhere", o.strangersGetInNowhere},
-			story{"OnlyProxiesAreConfigured", o.onlyProxiesAreConfigured},
-			story{"PodsConnectToWhatTheyNeed", o.podsConnectToWhatTheyNeed},
-			story{"AddressesAreInStatus", outside.addressesAreInStatus},
-			story{"EveryClientSpeaksThroughTheLoadBalancer", outside.everyClientSpeaks},
-		),
-		together("NothingRestarts",
-			story{"DynamicPropertiesAreChanged", o.dynamicPropertiesRestartNothing},
-			story{"LogLevelsAreChanged", o.logLevelsRestartNothing},
-			story{"TopicsAreResources", o.topicsAreResources},
-		),
-		story{"BrokerProcessIsKilled", o.brokerProcessIsKilled},
-		story{"ConfigChangeRollsTheCluster", o.configChangeRollsTheCluster},
-		story{"NodeLosesPower", o.nodeLosesPower},
-		story{"SecretsStaySecret", o.secretsStaySecret},
-	)
+	tell(t, func(t *testing.T) series {
+		o := newOrders(t)
+		if isLocal() {
+			t.Logf("MEMORY: %s", managerMemory(t))
+		}
+		outside := &shop{o.testCluster}
+		return o.series(
+			together("IsAsItShouldBe",
+				story{"IsShownByKubectl", o.isShownByKubectl},
+				story{"IsSpreadOverZones", o.isSpreadOverZones},
+				story{"OneBrokerHasItsOwnVolumeAndConfig", o.oneBrokerHasItsOwnVolumeAndConfig},
+				story{"StrangersGetInNowhere", o.strangersGetInNowhere},
+				story{"OnlyProxiesAreConfigured", o.onlyProxiesAreConfigured},
+				story{"PodsConnectToWhatTheyNeed", o.podsConnectToWhatTheyNeed},
+				story{"AddressesAreInStatus", outside.addressesAreInStatus},
+				story{"EveryClientSpeaksThroughTheLoadBalancer", outside.everyClientSpeaks},
+			),
+			together("NothingRestarts",
+				story{"DynamicPropertiesAreChanged", o.dynamicPropertiesRestartNothing},
+				story{"LogLevelsAreChanged", o.logLevelsRestartNothing},
+				story{"TopicsAreResources", o.topicsAreResources},
+			),
+			story{"BrokerProcessIsKilled", o.brokerProcessIsKilled},
+			story{"ConfigChangeRollsTheCluster", o.configChangeRollsTheCluster},
+			story{"NodeLosesPower", o.nodeLosesPower},
+			story{"SecretsStaySecret", o.secretsStaySecret},
+		)
+	})
 }
 
 func newOrders(t *testing.T) *orders {
@@ -201,7 +203,7 @@ func (o *orders) configChangeRollsTheCluster(t *testing.T) {
 		return kc.Status.Summary.Rollout, strings.Contains(kc.Status.Summary.Rollout, restartingProperty)
 	})
 	o.waitReady(t, 10*time.Minute)
-	t.Logf("SPEED: rolling restart of six nodes: %s", seconds(time.Since(begin)))
+	logSpeed(t, "rolling restart of six nodes: %s", seconds(time.Since(begin)))
 
 	for id, was := range before {
 		if is := o.lives(t)[id]; is.pod == was.pod && is.container == was.container {
@@ -281,7 +283,7 @@ func (o *orders) logLevelsRestartNothing(t *testing.T) {
 		out, err := kubectl(ctx, "logs", "--namespace="+o.namespace, o.pod(t, 100).Name, "--container=kafka", "--since-time="+begin.UTC().Format(time.RFC3339))
 		return fmt.Sprintf("%d bytes, %v", len(out), err), strings.Contains(out, "DEBUG") && strings.Contains(out, "("+logger+")")
 	})
-	t.Logf("SPEED: from the edit to the first line of the new level: %s", seconds(took))
+	logSpeed(t, "from the edit to the first line of the new level: %s", seconds(took))
 	o.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Logging = nil })
 	o.requireSameLives(t, before)
 }

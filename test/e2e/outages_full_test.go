@@ -36,19 +36,23 @@ const (
 // TestOutages has brokers that seem lost, and are not.
 func TestOutages(t *testing.T) {
 	needLocalCluster(t)
-	kc := alone(newCluster("outages", newNamespace(t), []int32{0}, []int32{100, 101, 102}))
-	kc.Spec.Config["replication.quota.window.num"] = "120" // a throttle lets one fetch through in that many seconds
-	kc.Spec.Rebalancing = &v1beta1.Automation{
-		OperationPace:      v1beta1.OperationPace{ReplicationThrottle: new(resource.MustParse("64Ki"))},
-		FixOfflineReplicas: &v1beta1.FixOfflineReplicasAutomation{After: &metav1.Duration{Duration: outageLimit}},
-	}
-	o := outages{&depot{testCluster: start(t, kc)}}
-	o.kafka = o.dial(t, kgo.ProducerBatchCompression(kgo.NoCompression()))
-	createTopic(t, o.kafka, outageTopic, []int32{101, 100})
-	o.write(t)
-	t.Run("RecoveringBrokerKeepsItsReplicas", o.recoverSlowly)
-	t.Run("EvacuationEndsWhenTheBrokerReturns", o.returnLate)
-	t.Run("StuckReplicaBlocksNoOtherDrain", o.drainBesideStuckReplica)
+	tell(t, func(t *testing.T) series {
+		kc := alone(newCluster("outages", newNamespace(t), []int32{0}, []int32{100, 101, 102}))
+		kc.Spec.Config["replication.quota.window.num"] = "120" // a throttle lets one fetch through in that many seconds
+		kc.Spec.Rebalancing = &v1beta1.Automation{
+			OperationPace:      v1beta1.OperationPace{ReplicationThrottle: new(resource.MustParse("64Ki"))},
+			FixOfflineReplicas: &v1beta1.FixOfflineReplicasAutomation{After: &metav1.Duration{Duration: outageLimit}},
+		}
+		o := outages{&depot{testCluster: start(t, kc)}}
+		o.kafka = o.dial(t, kgo.ProducerBatchCompression(kgo.NoCompression()))
+		createTopic(t, o.kafka, outageTopic, []int32{101, 100})
+		o.write(t)
+		return o.testCluster.series(
+			story{"RecoveringBrokerKeepsItsReplicas", o.recoverSlowly},
+			story{"EvacuationEndsWhenTheBrokerReturns", o.returnLate},
+			story{"DrainWaitsForAStuckReplica", o.drainBesideStuckReplica},
+		)
+	})
 }
 
 // write produces 50 MiB, which takes 13 minutes to copy.
@@ -107,7 +111,7 @@ func (o outages) recoverSlowly(t *testing.T) {
 	succeed(t, errors.Join(err, pipe.Close()))
 	waitFor(t, patience, "broker 101 to catch up", o.partition(t, func(p partitionState) bool { return slices.Contains(p.ISR, 101) }))
 	took := waitFor(t, 30*time.Second, "broker 101 to lead", o.partition(t, func(p partitionState) bool { return p.Leader == 101 }))
-	t.Logf("SPEED: from the ISR to leadership: %s", seconds(took))
+	logSpeed(t, "from the ISR to leadership: %s", seconds(took))
 }
 
 // whileFrozen stops broker 101 until it is fenced, and do has returned.
@@ -126,10 +130,11 @@ func (o outages) returnLate(t *testing.T) {
 	// Kafka only drops the new replica, so the one that was to leave remains last (PartitionReassignmentRevert).
 	isReverted := func(p partitionState) bool { return slices.Equal(p.Replicas, []int32{100, 101}) }
 	took := waitFor(t, time.Minute, "the move to be cancelled", o.partition(t, isReverted))
-	t.Logf("SPEED: from the return to the cancellation: %s", seconds(took))
+	logSpeed(t, "from the return to the cancellation: %s", seconds(took))
 	o.waitPlaced(t, patience)
 }
 
+// The drain continues after half an hour, which the eviction planner's tests step through.
 func (o outages) drainBesideStuckReplica(t *testing.T) {
 	admin := kadm.NewClient(o.kafka)
 	_, err := admin.AlterBrokerConfigs(t.Context(), []kadm.AlterConfig{{Name: "leader.replication.throttled.rate", Value: new("1")}}, 100)
@@ -146,6 +151,5 @@ func (o outages) drainBesideStuckReplica(t *testing.T) {
 		wait, _ := blocked(o.mustGet(t), 102)
 		return wait.Message, wait.Reason == "CatchingUp" && !isEvictable()
 	})
-	waitFor(t, 32*time.Minute, "broker 102 to be evictable", func(context.Context) (string, bool) { return "its budget protects it", isEvictable() })
 	holds(t, time.Second, "the replica to be stuck still", o.partition(t, func(p partitionState) bool { return !slices.Contains(p.ISR, 101) }))
 }

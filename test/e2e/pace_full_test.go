@@ -43,10 +43,10 @@ func TestSmallPartitions(t *testing.T) {
 	const rounds = 3
 	for range rounds {
 		drain, atOnce := d.drainSmall(t, 100, 101), d.reassignAllAtOnce(t, 100)
-		t.Logf("SPEED: %d nearly empty replicas: %s with an operation, %s all at once", smallPartitions, seconds(drain), seconds(atOnce))
+		logSpeed(t, "%d nearly empty replicas: %s with an operation, %s all at once", smallPartitions, seconds(drain), seconds(atOnce))
 		operator, baseline = operator+drain, baseline+atOnce
 	}
-	t.Logf("SPEED: an operation takes %.2f times as long (target: 2)", operator.Seconds()/baseline.Seconds())
+	logSpeed(t, "an operation takes %.2f times as long (target: 2)", operator.Seconds()/baseline.Seconds())
 }
 
 func (d *depot) reassignAllAtOnce(t *testing.T, to int32) time.Duration {

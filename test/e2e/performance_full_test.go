@@ -23,18 +23,20 @@ const (
 // TestPerformance is the benchmark behind the end-to-end figures of docs/performance.md. It logs times, and never fails because of them.
 func TestPerformance(t *testing.T) {
 	needLocalCluster(t)
-	kc := ordersSpec(newNamespace(t))
-	kc.Spec.NodeGroups[1].Volumes[0] = volume(dataVolume, "1Gi")
-	kc.Spec.Nodes = nil
-	o := &orders{testCluster: start(t, kc)}
-	o.kafka = o.dial(t)
-	o.keepLedger(t, 6, 3)
-	t.Logf("MEMORY: %s", managerMemory(t))
-	o.tell(t,
-		story{"ProxyOverhead", o.measureProxyOverhead},
-		story{"Crash", o.brokerProcessIsKilled},
-		story{"RollingRestart", o.configChangeRollsTheCluster},
-	)
+	tell(t, func(t *testing.T) series {
+		kc := ordersSpec(newNamespace(t))
+		kc.Spec.NodeGroups[1].Volumes[0] = volume(dataVolume, "1Gi")
+		kc.Spec.Nodes = nil
+		o := &orders{testCluster: start(t, kc)}
+		o.kafka = o.dial(t)
+		o.keepLedger(t, 6, 3)
+		t.Logf("MEMORY: %s", managerMemory(t))
+		return o.series(
+			story{"ProxyOverhead", o.measureProxyOverhead},
+			story{"Crash", o.brokerProcessIsKilled},
+			story{"RollingRestart", o.configChangeRollsTheCluster},
+		)
+	})
 }
 
 // measureProxyOverhead produces the same records directly and through the load balancer and Envoy, over mutual TLS with acks=all.
@@ -56,7 +58,7 @@ func (o *orders) measureProxyOverhead(t *testing.T) {
 	for i, name := range []string{"direct", "through Envoy"} {
 		slices.Sort(latencies[i])
 		slices.Sort(rates[i])
-		t.Logf("SPEED: %s: latency p50 %s, p99 %s; throughput %.1f MiB/s (rounds: %.1f)",
+		logSpeed(t, "%s: latency p50 %s, p99 %s; throughput %.1f MiB/s (rounds: %.1f)",
 			name, latencies[i][len(latencies[i])/2], latencies[i][len(latencies[i])*99/100], rates[i][proxyRounds/2], rates[i])
 	}
 	want, written := int64((proxyRounds+1)*len(paths)*(latencyRecords+throughputRecords)), int64(0)

@@ -211,14 +211,14 @@ func writesSince(t *testing.T, since time.Time) []auditEvent {
 }
 
 func (p *platform) nothingIsWritten(t *testing.T) {
-	const settled, quiet = 20 * time.Second, 5 * time.Minute
+	const settled = 20 * time.Second
 	waitFor(t, 2*time.Minute, "the restart's last writes", func(context.Context) (string, bool) {
 		time.Sleep(time.Second) // the audit log is long
 		writes := writesSince(t, time.Now().Add(-settled))
 		return fmt.Sprint(len(writes), " recent writes"), len(writes) == 0
 	})
 	lives, begin := p.lives(t), time.Now()
-	holds(t, quiet, "Ready", p.isReady)
+	holds(t, longerThanAnyInterval, "Ready", p.isReady)
 	for _, write := range writesSince(t, begin) {
 		t.Errorf("unexpected write: %v", write)
 	}

@@ -34,16 +34,18 @@ var clientTimeouts = map[string][]kgo.Opt{
 // balancer with each traffic policy. It fails only if a record is refused or lost.
 func TestPowerCut(t *testing.T) {
 	needLocalCluster(t)
-	kc := newCluster("powercut", newNamespace(t), []int32{0}, ordersBrokers)
-	kc.Spec.Envoy = &v1beta1.Envoy{Image: settings.envoyImage, ImagePullPolicy: corev1.PullIfNotPresent, Replicas: new(int32(3))}
-	for i, policy := range []string{"Cluster", "Local"} {
-		name := strings.ToLower(policy)
-		kc.Spec.Listeners = append(kc.Spec.Listeners, v1beta1.Listener{Name: name, Port: sniPort + int32(i), External: &v1beta1.ExternalAccess{
-			Domain: name + ".example.com", Service: &v1beta1.ExternalService{ExternalTrafficPolicy: policy},
-		}})
-	}
-	c := start(t, kc)
-	c.tell(t, story{"BrokerAndProxy", c.measurePowerCut})
+	tell(t, func(t *testing.T) series {
+		kc := newCluster("powercut", newNamespace(t), []int32{0}, ordersBrokers)
+		kc.Spec.Envoy = &v1beta1.Envoy{Image: settings.envoyImage, ImagePullPolicy: corev1.PullIfNotPresent, Replicas: new(int32(3))}
+		for i, policy := range []string{"Cluster", "Local"} {
+			name := strings.ToLower(policy)
+			kc.Spec.Listeners = append(kc.Spec.Listeners, v1beta1.Listener{Name: name, Port: sniPort + int32(i), External: &v1beta1.ExternalAccess{
+				Domain: name + ".example.com", Service: &v1beta1.ExternalService{ExternalTrafficPolicy: policy},
+			}})
+		}
+		c := start(t, kc)
+		return c.series(story{"BrokerAndProxy", c.measurePowerCut})
+	})
 }
 
 func (c *testCluster) measurePowerCut(t *testing.T) {
@@ -78,7 +80,7 @@ func (c *testCluster) measurePowerCut(t *testing.T) {
 			slowest = append(slowest, tr.takeWorst().Seconds())
 		}
 		slices.Sort(slowest)
-		t.Logf("SPEED: the slowest record of each %s producer: %.1f s", kind, slowest)
+		logSpeed(t, "the slowest record of each %s producer: %.1f s", kind, slowest)
 	}
 	fault(t, "heal-node", node)
 	c.waitReady(t, patience)

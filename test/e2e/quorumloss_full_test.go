@@ -37,9 +37,8 @@ func TestQuorumLossDedicated(t *testing.T) {
 	q.replaceController(t, 0)
 
 	began := time.Now()
-	q.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
-	waitFor(t, 2*patience, "the cluster to stop", func(context.Context) (string, bool) { return "Pods are left", len(q.podList(t)) == 0 })
-	q.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = false })
+	q.stopAll(t)
+	q.resume(t)
 	q.waitReady(t, patience)
 	plain := time.Since(began)
 	q.waitInSync(t)
@@ -49,7 +48,7 @@ func TestQuorumLossDedicated(t *testing.T) {
 	q.recoverQuorum(t, "--yes", "The quorum is recovered", false)
 	q.waitReady(t, patience)
 	took := time.Since(began)
-	if t.Logf("SPEED: a plain stop and start: %s; the recovery: %s", seconds(plain), seconds(took)); took > 3*plain {
+	if logSpeed(t, "a plain stop and start: %s; the recovery: %s", seconds(plain), seconds(took)); took > 3*plain {
 		t.Error("the recovery took more than three times as long")
 	}
 	q.requireIntact(t)
@@ -66,10 +65,7 @@ func TestQuorumLossDedicated(t *testing.T) {
 
 // Two of three combined nodes lose their volumes. The survivor is in every ISR, so it has every acknowledged record.
 func TestQuorumLossCombined(t *testing.T) {
-	kc := newCluster("vault", newNamespace(t), nil, []int32{0, 1, 2})
-	kc.Spec.NodeGroups = kc.Spec.NodeGroups[1:]
-	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}
-	q := newQuorumLoss(t, kc, dataVolume)
+	q := newQuorumLoss(t, combined(newCluster("vault", newNamespace(t), nil, []int32{0, 1, 2})), dataVolume)
 	q.recoverQuorum(t, "--yes", "the quorum has a leader", false)
 	q.replaceController(t, 0)
 	createTopic(t, q.kafka, "single", []int32{1})

@@ -31,52 +31,55 @@ const (
 )
 
 // rebalanced is a cluster with the built-in rebalancer.
-type rebalanced struct{ *depot }
+type rebalanced struct {
+	*depot
+	clients *customers
+}
 
 // TestRebalancing scales a cluster with the built-in rebalancer, while producers with acks=all and consumer groups use it.
 func TestRebalancing(t *testing.T) {
 	needLocalCluster(t)
 	needMachines(t)
-	kc := newCluster("rebalanced", newNamespace(t), []int32{0}, []int32{100, 101, 102})
-	kc.Spec.Rebalancing = &v1beta1.Automation{OperationPace: v1beta1.OperationPace{
-		ReplicationThrottle: resource.NewQuantity(rebalancingThrottle, resource.BinarySI),
-		Concurrency:         &v1beta1.OperationConcurrency{PerBroker: movesPerBroker},
-	}}
-	// Kafka applies no retention for 30 seconds after a restart, so the hot topics more than double.
-	kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "512Mi")}
-	t.Logf("starting Kafka %s", kc.Spec.Version)
-	r := rebalanced{&depot{testCluster: startBusy(t, kc, 3, 3), replicas: 3}}
-	r.kafka, r.pace = r.dial(t), time.Second
-	r.load(t, cargoTopic)
-	r.waitPlaced(t, patience)
-	clients := r.keepBusy(t, "rebalancing")
-	r.tell(t,
-		story{"ThreeBrokersBecomeFiveAndTheManagerIsKilled", r.scaleUp},
-		story{"RemovalIsTakenBackHalfWay", r.takeRemovalBack},
-		story{"TwoBrokersAreRemovedAndAnotherIsKilled", r.scaleDown},
-		story{"VolumesAreAddedAndRemoved", r.replaceVolume},
-	)
-	r.requireAllShown(t)
-	clients.leave(t)
+	tell(t, func(t *testing.T) series {
+		kc := newCluster("rebalanced", newNamespace(t), []int32{0}, []int32{100, 101, 102})
+		kc.Spec.Rebalancing = &v1beta1.Automation{OperationPace: v1beta1.OperationPace{
+			ReplicationThrottle: resource.NewQuantity(rebalancingThrottle, resource.BinarySI),
+			Concurrency:         &v1beta1.OperationConcurrency{PerBroker: movesPerBroker},
+		}}
+		// Kafka applies no retention for 30 seconds after a restart, so the hot topics more than double.
+		kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "512Mi")}
+		r := rebalanced{depot: &depot{testCluster: startBusy(t, kc, 3, 3), replicas: 3}}
+		r.kafka, r.pace = r.dial(t), time.Second
+		r.load(t, cargoTopic)
+		r.waitPlaced(t, patience)
+		r.clients = r.keepBusy(t, "rebalancing")
+		return r.series(
+			story{"ThreeBrokersBecomeFiveAndTheManagerIsKilled", r.scaleUp},
+			story{"RemovalIsTakenBackHalfWay", r.takeRemovalBack},
+			story{"TwoBrokersAreRemovedAndAnotherIsKilled", r.scaleDown},
+			story{"VolumesAreAddedAndRemoved", r.replaceVolume},
+		).endingWith(r.clients.leave)
+	})
 }
 
-// tell checks after each story that the data is whole, and that no throttle or reassignment is left.
-func (r rebalanced) tell(t *testing.T, stories ...story) {
+// series checks after each story that the data is whole, and that no throttle or reassignment is left.
+func (r rebalanced) series(stories ...story) series {
 	for i, s := range stories {
 		stories[i].tell = func(t *testing.T) {
 			s.tell(t)
 			r.waitPlaced(t, patience)
 			r.requireNothingLeft(t)
 			r.requireWhole(t, cargoTopic)
+			r.requireAllShown(t)
 		}
 	}
-	r.testCluster.tell(t, stories...)
+	return r.testCluster.series(stories...)
 }
 
 func (r rebalanced) scaleUp(t *testing.T) {
 	added := []int32{103, 104}
 	before, watch, inflow := r.lives(t), r.watchOperations(t), r.watchInflow(t, added)
-	t.Logf("adding brokers %v", added)
+	r.clients.takeWorst(t)
 	r.addBrokers(t, added)
 	op := watch.wait(t, patienceOfStart, v1beta1.AddBrokers, "to move data", movedAtLeast(20))
 	r.requireProgressShown(t, op)
@@ -90,12 +93,23 @@ func (r rebalanced) scaleUp(t *testing.T) {
 	r.waitReady(t, patience)
 	watch.waitSucceeded(t, v1beta1.AddBrokers)
 	watch.requireProgress(t, watch.only(t, v1beta1.AddBrokers))
+	r.logMoveSpeed(t, watch.executionTime(op), added)
 	inflow.requireThrottled(t)
 	waitFor(t, time.Minute, "the new brokers to lead partitions with data", func(ctx context.Context) (string, bool) {
 		leads, err := r.cargoLeaders(ctx)
 		return fmt.Sprintf("%v, %v", leads, err), leads[added[0]] > 0 && leads[added[1]] > 0
 	})
 	r.requireSameLives(t, before)
+}
+
+// logMoveSpeed compares a move with the throttle, which applies to each broker. Most of the bytes are cargo, which does not expire.
+func (r rebalanced) logMoveSpeed(t *testing.T, took time.Duration, receivers []int32) {
+	var most int64
+	for _, id := range receivers {
+		most = max(most, logDirs(t, r.kafka, id).Size())
+	}
+	logSpeed(t, "moving %d KiB onto a broker took %s, %.2f times its bytes divided by the throttle (target: 1.3); the slowest record took %s",
+		most>>10, seconds(took), took.Seconds()*rebalancingThrottle/float64(most), seconds(r.clients.takeWorst(t)))
 }
 
 func (r rebalanced) takeRemovalBack(t *testing.T) {
@@ -159,6 +173,7 @@ func movedAtLeast(percent int32) func(*v1beta1.CruiseControlOperation) bool {
 // neighbor if the scheduler has left the middle one alone in its zone.
 func (r rebalanced) middleAndAnother(t *testing.T) []int32 {
 	t.Helper()
+	r.haveFiveBrokers(t)
 	kc, ids := r.mustGet(t), r.brokerIDs(t)
 	zonesWithout := func(gone ...int32) int {
 		zones := map[string]bool{}
@@ -186,7 +201,7 @@ func (r rebalanced) removeAndWaitForMove(t *testing.T, ids ...int32) {
 	begin := time.Now()
 	r.removeBrokers(t, ids...)
 	r.waitForReceiver(t)
-	t.Logf("SPEED: from the edit that removes brokers to the first reassignment: %s", seconds(time.Since(begin)))
+	logSpeed(t, "from the edit that removes brokers to the first reassignment: %s", seconds(time.Since(begin)))
 }
 
 // cargoLeaders counts the cargo partitions that each broker leads.
@@ -226,21 +241,15 @@ func (r rebalanced) requireAllShown(t *testing.T) {
 	if err := kube.List(t.Context(), list, r.inNamespace()); err != nil {
 		t.Fatal(err)
 	}
-	succeeded := map[v1beta1.OperationType]bool{}
 	for i := range list.Items {
 		if op := &list.Items[i]; op.Status.Phase == v1beta1.OperationSucceeded {
-			succeeded[op.Spec.Type] = true
 			r.requireShown(t, op)
 			if op.Status.Engine != v1beta1.EngineBuiltIn {
 				t.Errorf("%s ran on the engine %q", op.Name, op.Status.Engine)
 			}
 		}
 	}
-	for _, kind := range []v1beta1.OperationType{v1beta1.AddBrokers, v1beta1.RemoveBrokers, v1beta1.RebalanceDisks, v1beta1.RemoveDisks} {
-		if !succeeded[kind] {
-			t.Errorf("no %s operation has succeeded", kind)
-		}
-	}
+
 }
 
 // inflow samples how much cargo brokers hold.

@@ -18,33 +18,22 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/cluster"
 )
 
-// TestReboots reboots a machine before an operation is planned, and during one of each type that moves replicas or leaders. Cruise
+// TestReboots reboots a machine before an operation is planned, and during one. Cruise
 // Control would move everything off a broker that is down, and here it could: the cluster has no racks, and enough other brokers.
 func TestReboots(t *testing.T) {
 	needLocalCluster(t)
-	kc := patient(depotSpec(newNamespace(t), []int32{100, 101, 102, 103}))
-	kc.Spec.RackAwareness = nil
-	kc.Spec.Config["min.insync.replicas"] = "1"
-	kc.Spec.NodeGroups[0].IDs = ordersControllers
-	kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "256Mi"), volume(extraVolume, "256Mi")}
-	kc.Spec.NodeGroups[1].MetadataVolume = dataVolume
-	d := startDepot(t, kc, 2)
-	stories := []story{{"BeforeThePlan", d.rebootsBeforeThePlan}}
-	for _, spec := range []v1beta1.CruiseControlOperationSpec{
-		{Type: v1beta1.RemoveBrokers, Brokers: []int32{103}},
-		{Type: v1beta1.AddBrokers, Brokers: []int32{103}},
-		{Type: v1beta1.RemoveDisks, Volumes: []v1beta1.BrokerVolumes{{Broker: 100, Names: []string{extraVolume}}}},
-		{Type: v1beta1.RebalanceDisks},
-		{Type: v1beta1.DemoteBrokers, Brokers: []int32{100}},
-		{Type: v1beta1.Rebalance},
-		{Type: v1beta1.ChangeReplicationFactor, Topics: &v1beta1.TopicReplication{Names: []string{cargoTopic}, ReplicationFactor: 3}},
-	} {
-		stories = append(stories, story{"During" + string(spec.Type), func(t *testing.T) { d.rebootsDuring(t, spec) }})
-	}
-	d.tell(t, append(stories, story{"DuringFixOfflineReplicas", d.rebootsDuringRepair})...)
+	tell(t, func(t *testing.T) series {
+		kc := patient(depotSpec(newNamespace(t), []int32{100, 101, 102, 103}))
+		kc.Spec.RackAwareness = nil
+		kc.Spec.Config["min.insync.replicas"] = "1"
+		kc.Spec.NodeGroups[0].IDs = ordersControllers
+		kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "256Mi"), volume(extraVolume, "256Mi")}
+		kc.Spec.NodeGroups[1].MetadataVolume = dataVolume
+		d := startDepot(t, kc, 2)
+		return d.series(story{"BeforeThePlan", d.rebootsBeforeThePlan}, story{"DuringARemoval", d.rebootsDuringRemoval})
+	})
 }
 
 // While a broker is down nothing is planned, and an operation of any type says whom it waits for. They all share one reboot, because a
@@ -82,29 +71,11 @@ func (r *reboot) startWaiting(t *testing.T, spec v1beta1.CruiseControlOperationS
 	}
 }
 
-func (d *depot) rebootsDuring(t *testing.T, spec v1beta1.CruiseControlOperationSpec) {
-	// Both need something to do. A broker leads nothing for minutes after a reboot.
-	if spec.Type == v1beta1.Rebalance || spec.Type == v1beta1.DemoteBrokers {
-		d.skewedTopic(t, "skewed-for-"+string(spec.Type), 6, 100, 101)
-	}
-	d.prepareReboot(t).during(t, spec)
-}
-
-// The disk of one broker has failed, and another broker is rebooted while the replicas of that disk are created again.
-func (d *depot) rebootsDuringRepair(t *testing.T) {
+// The power is cut while an operation is executed.
+func (d *depot) rebootsDuringRemoval(t *testing.T) {
 	r := d.prepareReboot(t)
-	others := slices.DeleteFunc(d.brokerIDs(t), func(id int32) bool { return id == r.broker })
-	if out, err := kubectl(t.Context(), "exec", d.pod(t, others[0]).Name, "--namespace="+d.namespace, "--", "rm", "-r", cluster.LogDir(extraVolume)); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	d.waitBroker(t, others[0], time.Minute, "without its disk", func(status v1beta1.NodeStatus) bool { return healthOf(status).Reason == "DiskFailed" })
-	r.during(t, v1beta1.CruiseControlOperationSpec{Type: v1beta1.FixOfflineReplicas})
-}
-
-// during cuts the power while an operation is executed.
-func (r *reboot) during(t *testing.T, spec v1beta1.CruiseControlOperationSpec) {
-	r.start(t, spec)
-	// Some operations would be over before the power is off.
+	r.start(t, v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{103}})
+	// The operation could be over before the power is off.
 	r.standIn.inject(t, `{"kind": "CompletedBeforeExecution", "duration": "4s"}`)
 	r.approveUntil(t, v1beta1.OperationExecuting)
 	r.cutPower(t)

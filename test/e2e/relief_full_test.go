@@ -131,6 +131,6 @@ func (b *busy) countTraffic(t *testing.T) (in, out byteRates) {
 	if in, out = rates["in"], rates["out"]; in.mean() == 0 || out.mean() == 0 {
 		t.Fatalf("the brokers count no traffic:\n%s", b.scrape(t, ids[0]))
 	}
-	t.Logf("SPEED: brokers %v receive %.0f KiB/s (peak %.2f), and send %.0f KiB/s (peak %.2f)", ids, in, in.peak(), out, out.peak())
+	logSpeed(t, "brokers %v receive %.0f KiB/s (peak %.2f), and send %.0f KiB/s (peak %.2f)", ids, in, in.peak(), out, out.peak())
 	return in, out
 }

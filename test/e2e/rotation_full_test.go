@@ -35,16 +35,24 @@ type vault struct {
 // restarted, and none of them has a request that fails.
 func TestRotation(t *testing.T) {
 	needLocalCluster(t)
-	v := &vault{issuer: startIssuer(t)}
-	v.testCluster = start(t, v.spec(newNamespace(t)))
-	v.kafka = v.dial(t)
-	v.keepLedger(t, 3, 3)
-	v.startApplications(t)
-	v.tell(t,
-		story{"EveryCertificateIsRenewed", v.everyCertificateIsRenewed},
-		story{"NextAuthorityTakesOver", v.nextAuthorityTakesOver},
-		story{"NodesRestartForAnotherAuthority", v.nodesRestartForAnotherAuthority},
-	)
+	issuer := startIssuer(t)
+	tell(t, func(t *testing.T) series {
+		v := &vault{issuer: issuer}
+		v.testCluster = start(t, v.spec(newNamespace(t)))
+		v.kafka = v.dial(t)
+		v.keepLedger(t, 3, 3)
+		v.startApplications(t)
+		return v.series(
+			story{"EveryCertificateIsRenewed", v.everyCertificateIsRenewed},
+			v.inOrder("AuthorityIsReplaced",
+				story{"NextAuthorityTakesOver", v.nextAuthorityTakesOver},
+				story{"NodesRestartForAnotherAuthority", v.nodesRestartForAnotherAuthority},
+			),
+		).endingWith(v.endApplications)
+	})
+}
+
+func (v *vault) endApplications(t *testing.T) {
 	for _, a := range v.applications {
 		t.Run("EndOf/"+a.name, func(t *testing.T) { a.end(t, v.testCluster) })
 	}
@@ -265,7 +273,7 @@ func (v *vault) waitRenewed(t *testing.T, before map[string]string) {
 		}
 		return "not yet: " + strings.Join(old, ", "), len(old) == 0
 	})
-	t.Logf("SPEED: %d certificates were renewed in %s", len(before), seconds(took))
+	logSpeed(t, "%d certificates were renewed in %s", len(before), seconds(took))
 }
 
 // requireShown waits until every node shows the certificate in its Secret at every port.
@@ -285,7 +293,7 @@ func (v *vault) requireShown(t *testing.T) {
 		}
 		return "", true
 	})
-	t.Logf("SPEED: all listeners showed the new certificates after %s", seconds(took))
+	logSpeed(t, "all listeners showed the new certificates after %s", seconds(took))
 }
 
 func (v *vault) requireIssuer(t *testing.T, ca *x509.Certificate) {

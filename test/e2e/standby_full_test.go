@@ -48,10 +48,7 @@ func TestStandby(t *testing.T) {
 // startInvoiceCluster starts one combined node in its own namespace, with the topic and a user.
 func startInvoiceCluster(t *testing.T) (*testCluster, binding) {
 	t.Helper()
-	kc := alone(newCluster("orders", newNamespace(t), nil, []int32{0}))
-	kc.Spec.NodeGroups = kc.Spec.NodeGroups[1:]
-	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}
-	c := start(t, kc)
+	c := start(t, oneNode("orders", newNamespace(t), 0))
 	c.createTopic(t, invoiceTopic, v1beta1.KafkaTopicSpec{Partitions: invoicePartitions})
 	return c, c.invoiceUser(t, c.namespace, v1beta1.AuthenticationTLS)
 }

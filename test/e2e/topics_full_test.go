@@ -32,21 +32,23 @@ type catalogue struct {
 	team  string
 }
 
-// TestTopicsInFull tells what happens to a team that has all of its topics in Git.
+// TestTopicsInFull tells what happens to a team that has all of its topics in Git. It stops broker-manager, so it runs alone.
 func TestTopicsInFull(t *testing.T) {
-	t.Parallel()
-	kc := alone(newCluster("catalogue", newNamespace(t), []int32{0}, []int32{100}))
-	kc.Spec.AllowedNamespaces = []v1beta1.AllowedNamespaces{{Owns: []v1beta1.NamePrefix{"payments."}}}
-	c := &catalogue{testCluster: start(t, kc), team: newNamespace(t)}
-	c.kafka = c.dial(t)
-	c.tell(t,
-		story{"ThousandTopicsAreApplied", c.thousandTopicsAreApplied},
-		story{"KafkaIsAwayForFiveMinutes", c.kafkaIsAwayForFiveMinutes},
-		story{"NamespaceIsDeleted", c.namespaceIsDeleted},
-		story{"ExportedTopicIsTakenOver", c.exportedTopicIsTakenOver},
-		story{"KoperatorIsUninstalledFirst", c.koperatorIsUninstalledFirst},
-	)
-	c.clusterIsDeleted(t)
+	tell(t, func(t *testing.T) series {
+		kc := alone(newCluster("catalogue", newNamespace(t), []int32{0}, []int32{100}))
+		kc.Spec.AllowedNamespaces = []v1beta1.AllowedNamespaces{{Owns: []v1beta1.NamePrefix{"payments."}}}
+		c := &catalogue{testCluster: start(t, kc), team: newNamespace(t)}
+		c.kafka = c.dial(t)
+		return c.series(
+			c.inOrder("ThousandTopics",
+				story{"AreApplied", c.thousandTopicsAreApplied},
+				story{"KafkaIsAway", c.kafkaIsAway},
+				story{"NamespaceIsDeleted", c.namespaceIsDeleted},
+				story{"ExportedTopicIsTakenOver", c.exportedTopicIsTakenOver},
+			),
+			story{"KoperatorIsUninstalledFirst", c.koperatorIsUninstalledFirst},
+		).endingWith(c.clusterIsDeleted)
+	})
 }
 
 func (c *catalogue) thousandTopicsAreApplied(t *testing.T) {
@@ -61,8 +63,8 @@ spec: {clusterRef: {name: %s, namespace: %s}, config: {retention.ms: 3600000}, d
 	}
 	begin := time.Now()
 	applyTopics(t, manifest.String())
-	t.Logf("SPEED: kubectl apply took %s", seconds(time.Since(begin)))
-	t.Logf("SPEED: all of %d topics are ready after another %s", manyTopics, seconds(c.waitTopics(t, 10*time.Minute)))
+	logSpeed(t, "kubectl apply took %s", seconds(time.Since(begin)))
+	logSpeed(t, "all of %d topics are ready after another %s", manyTopics, seconds(c.waitTopics(t, 10*time.Minute)))
 }
 
 func applyTopics(t *testing.T, manifest string) {
@@ -98,19 +100,15 @@ func (c *catalogue) waitTopics(t *testing.T, limit time.Duration) time.Duration 
 	})
 }
 
-func (c *catalogue) kafkaIsAwayForFiveMinutes(t *testing.T) {
+func (c *catalogue) kafkaIsAway(t *testing.T) {
 	topic := &v1beta1.KafkaTopic{ObjectMeta: metav1.ObjectMeta{Namespace: c.team, Name: "payments.t7"}}
-	c.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
-	waitFor(t, patience, "Kafka to stop", func(context.Context) (string, bool) { return "it has Pods", len(c.podList(t)) == 0 })
+	c.stopAll(t)
 	modify(t, topic, func() { topic.Spec.Partitions, topic.Spec.Config = 3, v1beta1.Config{"retention.ms": "7200000"} })
 	waitTopicReason(t, topic, "KafkaUnreachable", patience)
-	select {
-	case <-t.Context().Done():
-	case <-time.After(5 * time.Minute):
-	}
-	c.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = false })
+	time.Sleep(longerThanAnyInterval)
+	c.resume(t)
 	c.waitReady(t, patienceOfStart)
-	t.Logf("SPEED: from a cluster that is ready again to all of its topics: %s", seconds(c.waitTopics(t, 5*time.Minute)))
+	logSpeed(t, "from a cluster that is ready again to all of its topics: %s", seconds(c.waitTopics(t, 5*time.Minute)))
 	if waitTopic(t, topic, patience); topic.Status.Partitions != 3 {
 		t.Errorf("the topic has %d partitions", topic.Status.Partitions)
 	}
@@ -126,7 +124,7 @@ func (c *catalogue) namespaceIsDeleted(t *testing.T) {
 		err := kube.Get(ctx, client.ObjectKeyFromObject(namespace), namespace)
 		return fmt.Sprint(err), apierrors.IsNotFound(err)
 	})
-	t.Logf("SPEED: a namespace with %d topics is gone after %s", manyTopics, seconds(took))
+	logSpeed(t, "a namespace with %d topics is gone after %s", manyTopics, seconds(took))
 	topics, err := kadm.NewClient(c.kafka).ListTopics(t.Context())
 	if err != nil || len(topics) < manyTopics {
 		t.Errorf("Kafka has %d topics left (%v)", len(topics), err)

@@ -28,7 +28,7 @@ func (c *testCluster) createTopic(t *testing.T, name string, spec v1beta1.KafkaT
 	if err := kube.Create(t.Context(), topic); err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("SPEED: from a KafkaTopic to its topic: %s", seconds(waitTopic(t, topic, patience)))
+	logSpeed(t, "from a KafkaTopic to its topic: %s", seconds(waitTopic(t, topic, patience)))
 	return topic
 }
 
@@ -56,7 +56,7 @@ func (o *orders) topicsAreResources(t *testing.T) {
 	})
 	tr := o.startTraffic(t, topic.Name)
 	modify(t, topic, func() { topic.Spec.Partitions, topic.Spec.ReplicationFactor = 4, 3 })
-	t.Logf("SPEED: from one to three replicas: %s", seconds(waitTopic(t, topic, patience)))
+	logSpeed(t, "from one to three replicas: %s", seconds(waitTopic(t, topic, patience)))
 	table := strings.Join(strings.Fields(mustKubectl(t, "get", "kafkatopic", topic.Name, "--namespace="+o.namespace)), " ")
 	if !strings.HasPrefix(table, "NAME READY PARTITIONS REPLICAS MESSAGE AGE clicks True 4 3 ") {
 		t.Errorf("kubectl get shows: %s", table)
@@ -71,7 +71,7 @@ func (o *orders) topicsAreResources(t *testing.T) {
 		now, err := topicConfig(ctx, admin, topic.Name, "retention.ms")
 		return fmt.Sprint(now, err), now == "3600000"
 	})
-	t.Logf("SPEED: from a change in Kafka to its correction: %s", seconds(took))
+	logSpeed(t, "from a change in Kafka to its correction: %s", seconds(took))
 
 	if err := kube.Delete(t.Context(), topic); err != nil {
 		t.Fatal(err)

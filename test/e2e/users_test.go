@@ -33,7 +33,7 @@ func TestUsers(t *testing.T) {
 	t.Parallel()
 	kc := alone(newCluster("users", newNamespace(t), []int32{0}, []int32{100}))
 	kc.Spec.JVM.Options = jvm.WithDefaultCiphers()
-	kc.Spec.Listeners = append(kc.Spec.Listeners, v1beta1.Listener{Name: "scram", Port: 9094, Authentication: &v1beta1.ListenerAuthentication{Type: v1beta1.AuthenticationSCRAM}})
+	kc.Spec.Listeners = append(kc.Spec.Listeners, scramListener())
 	kc.Spec.AllowedNamespaces = []v1beta1.AllowedNamespaces{{Owns: []v1beta1.NamePrefix{"payments."}}}
 	team := newNamespace(t)
 	c := start(t, kc)
@@ -63,7 +63,7 @@ func TestUsers(t *testing.T) {
 			err := application.ProduceSync(ctx, &kgo.Record{Topic: "payments.in", Value: []byte(user.Name)}).FirstErr()
 			return fmt.Sprint(err), err == nil
 		})
-		t.Logf("SPEED: from a KafkaUser that is ready to its first record: %s", seconds(took))
+		logSpeed(t, "from a KafkaUser that is ready to its first record: %s", seconds(took))
 		if err := application.ProduceSync(t.Context(), &kgo.Record{Topic: "secrets", Value: []byte(user.Name)}).FirstErr(); !errors.Is(err, kerr.TopicAuthorizationFailed) {
 			t.Errorf("%s writes to another topic: %v", user.Name, err)
 		}
@@ -76,7 +76,7 @@ func TestUsers(t *testing.T) {
 
 		modify(t, user, func() { user.Spec.Produce = nil })
 		took = waitRefused(t, application, "payments.in")
-		t.Logf("SPEED: from the removal of a right to its end on an open connection: %s", seconds(took))
+		logSpeed(t, "from the removal of a right to its end on an open connection: %s", seconds(took))
 		if took > time.Second {
 			t.Logf("this is more than the second that is aimed at")
 		}

@@ -17,6 +17,8 @@ const (
 	patience = 5 * time.Minute
 	// patienceOfStart is for the first start of a cluster, which takes half a minute on a machine that does nothing else.
 	patienceOfStart = 10 * time.Minute
+	// longerThanAnyInterval lets every controller make its periodic pass.
+	longerThanAnyInterval = 70 * time.Second
 )
 
 // look says what is seen, for people, and whether that is what is waited for.
@@ -46,7 +48,7 @@ func await(ctx context.Context, limit time.Duration, what string, see look, say 
 		case done:
 			return took, nil
 		case ctx.Err() != nil || took > limit:
-			return took, fmt.Errorf("waited %s for %s; last seen: %s", seconds(took), what, seen)
+			return took, fmt.Errorf("waited %s for %s (%s); last seen: %s", seconds(took), what, cpu.use(took), seen)
 		case took > talkAfter && seen != said:
 			say("waiting for %s, %s so far: %s", what, seconds(took), seen)
 			said = seen

@@ -95,6 +95,29 @@ func TestLongTestsContinueAndResume(t *testing.T) {
 	m.expect(full+" PART=typo", "no part typo", "exit 2")
 }
 
+func TestTiersHaveTheirParts(t *testing.T) {
+	m := newMachine(t)
+	m.mock("part", `echo "    --- PASS: TestA/Cluster/Story (61.50s)"`)
+	m.expect("make test-release BIN=$HOME MAKE=part; cat $HOME/test-full/nodes.times", "CPU", "nodes passed", "installation passed", "PASS 61s TestA/Cluster/Story")
+	m.expect("make test-nightly PART=list", "unit Stories run", "chaos Ten kinds", "exit 0")
+	m.expect("make test-full PART=list", "nodes Evictions", "unit Stories run", "exit 0")
+	m.expect("make full-fleet MAKE=echo STORY=TestFleet/RollsInFewSteps", `-test.run "^TestFleet$$/^Cluster$$/^RollsInFewSteps$$"`)
+}
+
+func TestReleasedPartsStillExist(t *testing.T) {
+	const released = "unit race security kafka cert-manager kubernetes platforms local-cluster e2e busy relief rebalancing pace tiered-storage " +
+		"orders topics outside node-ports gateway rotation cruise-control reboots outages monitoring alerts lifecycle full-volumes brake model " +
+		"fleet hardening connect migration adoption first-format quorum-loss mishaps chaos recovery quick-start helm olm upgrade addresses"
+	m, rules := newMachine(t), read(t, repository+"/test/long.mk")
+	m.mock("part", "")
+	m.expect("make test-full BIN=$HOME MAKE=part PART='"+released+"'", "exit 0")
+	for part := range strings.FieldsSeq(released) {
+		if !regexp.MustCompile(`(?m)^(full-\S+ )?full-` + part + `[: ]`).MatchString(rules) {
+			t.Errorf("part %s has no rule", part)
+		}
+	}
+}
+
 func TestLongTestsShareACluster(t *testing.T) {
 	m := newMachine(t)
 	m.mock("part", `echo $2 $3 >> $HOME/calls; [ $2 != full-pace ]`)

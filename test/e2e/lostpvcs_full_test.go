@@ -1,0 +1,82 @@
+//go:build e2e && full
+
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+)
+
+// TestAllPVCsAreDeleted prunes every PVC twice. The first time, the PersistentVolumes are retained, and docs/repair.md brings all back.
+func TestAllPVCsAreDeleted(t *testing.T) {
+	t.Parallel()
+	needLocalCluster(t)
+	tell(t, func(t *testing.T) series {
+		kc := alone(newCluster("orders", newNamespace(t), ordersControllers, []int32{100}))
+		kc.Spec.Config["offsets.topic.num.partitions"] = "1"
+		kc.Spec.Listeners = append(kc.Spec.Listeners, scramListener())
+		kc.Spec.PodTemplate = withGracePeriod(20 * time.Second) // a broker without controllers would take five minutes to stop
+		c := start(t, kc)
+		c.waitCondition(t, v1beta1.ConditionMetadataIntact, 15*time.Second) // True once there is a checkpoint
+		return c.series(story{"WhileItRuns", c.retainedVolumesComeBack}, story{"WhileItIsStopped", c.lossIsAccepted})
+	})
+}
+
+func (c *testCluster) retainedVolumesComeBack(t *testing.T) {
+	spreadTopic(t, c.dial(t), invoiceTopic, invoicePartitions, 1)
+	app, id := c.invoiceUser(t, c.namespace, v1beta1.AuthenticationSCRAM), c.mustGet(t).Status.ClusterID
+	app.writeInvoices(t, 0, 600)
+	app.readInvoices(t, invoiceGroup, 0, 600)
+	app.writeInvoices(t, 600, 1000)
+	volumes := strings.Fields(mustKubectl(t, "get", "pvc", "-n", c.namespace, "-o=jsonpath={.items[*].spec.volumeName}"))
+	reclaim := func(policy string) {
+		mustKubectl(t, append([]string{"patch", "pv", `--patch={"spec": {"persistentVolumeReclaimPolicy": "` + policy + `"}}`}, volumes...)...)
+	}
+
+	mustKubectl(t, "delete", "pvc", "--all", "--wait=false", "-n", c.namespace)
+	reclaim("Retain")
+	mustKubectl(t, "delete", "pods", "--all", "-n", c.namespace)
+	c.requireNoStart(t)
+
+	manualPage{"repair.md", t.TempDir(), c.namespace}.follow(t, `"stopped": true`, "status.clusterID", "CONTROLLERS=", `"stopped": null`)
+	reclaim("Delete")
+	app.readInvoices(t, invoiceGroup, 600, 1000)
+	app.readInvoices(t, "billing.audit", 0, 1000)
+	if now := kafkaClusterID(t, c.dial(t)); now != id {
+		t.Errorf("the cluster ID is %s, and was %s", now, id)
+	}
+}
+
+func (c *testCluster) lossIsAccepted(t *testing.T) {
+	spreadTopic(t, c.dial(t), "lost", 1, 1)
+	c.stopAll(t)
+	mustKubectl(t, "delete", "pvc", "--all", "-n", c.namespace)
+	c.resume(t)
+
+	_, consent, _ := strings.Cut(c.requireNoStart(t), "kubectl ")
+	mustKubectl(t, strings.Fields(consent)...)
+	c.waitReady(t, patienceOfStart)
+	if topics, err := kadm.NewClient(c.dial(t)).ListTopics(t.Context()); err != nil || topics.Has("lost") {
+		t.Errorf("the empty cluster has the topics %v (%v)", topics.Names(), err)
+	}
+}
+
+// requireNoStart returns the MESSAGE of a cluster that waits for its volumes.
+func (c *testCluster) requireNoStart(t *testing.T) string {
+	t.Helper()
+	message := c.waitMessage(t, patience, "all PVCs are gone")
+	isEmpty := func(context.Context) (string, bool) {
+		claims, pods := sorted(c.claims(t)), sorted(c.podList(t))
+		return fmt.Sprintf("PVCs %v, Pods %v", claims, pods), len(claims)+len(pods) == 0
+	}
+	waitFor(t, time.Minute, "the last PVC and Pod to be gone", isEmpty)
+	holds(t, 10*time.Second, "that nothing is created", isEmpty)
+	return message
+}
