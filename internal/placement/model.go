@@ -256,8 +256,14 @@ func (p *partition) stuck() string {
 
 // movable reports whether a partition may change for the sake of balance. One that is under-replicated has enough to do.
 func (p *partition) movable() bool {
-	return p.stuck() == "" && !p.topic.excluded &&
-		!slices.ContainsFunc(p.now, func(v *volume) bool { return v.broker.State >= Down || !p.inSync(v.broker) })
+	holdsBack := func(v *volume) bool { return v.broker.State >= Down || !p.inSync(v.broker) || v.broker.isCordoned() }
+	return p.stuck() == "" && !p.topic.excluded && !slices.ContainsFunc(p.now, holdsBack)
+}
+
+// isCordoned reports whether all volumes of a broker are. Kafka 4.4 refuses any reassignment that lists such a broker,
+// even if it already has the replica (KAFKA-20832).
+func (b *broker) isCordoned() bool {
+	return b.State == Draining && len(b.volumes) > 0 && !slices.ContainsFunc(b.volumes, func(v *volume) bool { return !v.Cordoned })
 }
 
 func (m *model) skip(p *partition, why string) {

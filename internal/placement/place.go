@@ -101,6 +101,9 @@ func (m *model) fillAll(partitions []*partition, targets map[*partition][]*volum
 	s := scaleOf(loadsOf(m.active), incoming)
 	largestFirst(partitions)
 	for _, p := range partitions {
+		if m.fillWithoutCordoned(p, targets[p], s) {
+			continue
+		}
 		if err := m.fill(p, targets[p], s); err != nil {
 			var refusal *Refusal
 			if !m.task.BestEffort || !errors.As(err, &refusal) {
@@ -113,6 +116,21 @@ func (m *model) fillAll(partitions []*partition, targets map[*partition][]*volum
 		m.replicaSearch(true).run()
 	}
 	return nil
+}
+
+// fillWithoutCordoned also replaces a partition's replicas on cordoned brokers, if it has any and that is possible.
+func (m *model) fillWithoutCordoned(p *partition, target []*volume, s *scale) bool {
+	isCordoned := func(v *volume) bool { return v != nil && v.broker.isCordoned() }
+	if !slices.ContainsFunc(target, isCordoned) {
+		return false
+	}
+	open := slices.Clone(target)
+	for i, v := range open {
+		if isCordoned(v) {
+			open[i] = nil
+		}
+	}
+	return m.fill(p, open, s) == nil
 }
 
 func (m *model) fill(p *partition, target []*volume, s *scale) error {

@@ -201,3 +201,15 @@ func (w *operationWatch) requireProgress(t *testing.T, op *v1beta1.CruiseControl
 		t.Errorf("%s: the progress was %v; wanted it to grow in steps to 100", op.Name, percents)
 	}
 }
+
+// requireNoMessage fails if any operation has ever reported a text.
+func (w *operationWatch) requireNoMessage(t *testing.T, text string) {
+	t.Helper()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for uid, steps := range w.steps {
+		if i := slices.IndexFunc(steps, func(s operationStep) bool { return strings.Contains(s.message, text) }); i >= 0 {
+			t.Errorf("%s: %v", w.seen[uid].Name, steps[i])
+		}
+	}
+}

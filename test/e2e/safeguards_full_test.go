@@ -131,6 +131,7 @@ func (b *busy) topicTriplesDuringItsMove(t *testing.T) {
 	b.changeNode(t, receiver, func(n *v1beta1.Node) { n.Volumes = []v1beta1.Volume{volume(dataVolume, "512Mi")} })
 	throttleTo(64 * busyThrottle)
 	b.finish(t, watch, v1beta1.RemoveBrokers)
+	watch.requireNoMessage(t, "INVALID_REPLICA_ASSIGNMENT") // while the removal backs off, an AddBrokers runs beside the cordoned broker
 	b.requireGone(t, leaving)
 	b.requireSameLives(t, lives, leaving)
 	b.requireLoads(t, cargoTopic, 3)
