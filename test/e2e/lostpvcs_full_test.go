@@ -5,11 +5,13 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	corev1 "k8s.io/api/core/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
@@ -68,15 +70,17 @@ func (c *testCluster) lossIsAccepted(t *testing.T) {
 	}
 }
 
-// requireNoStart returns the MESSAGE of a cluster that waits for its volumes.
+// requireNoStart returns the MESSAGE of a cluster that waits for its volumes. A Pod that was created while its PVC was still terminating
+// stays, but cannot be scheduled.
 func (c *testCluster) requireNoStart(t *testing.T) string {
 	t.Helper()
 	message := c.waitMessage(t, patience, "all PVCs are gone")
-	isEmpty := func(context.Context) (string, bool) {
-		claims, pods := sorted(c.claims(t)), sorted(c.podList(t))
-		return fmt.Sprintf("PVCs %v, Pods %v", claims, pods), len(claims)+len(pods) == 0
+	isIdle := func(context.Context) (string, bool) {
+		claims, pods := c.claims(t), c.podList(t)
+		maps.DeleteFunc(pods, func(_ int32, pod *corev1.Pod) bool { return pod.Spec.NodeName == "" })
+		return fmt.Sprintf("PVCs %v, scheduled Pods %v", sorted(claims), sorted(pods)), len(claims)+len(pods) == 0
 	}
-	waitFor(t, time.Minute, "the last PVC and Pod to be gone", isEmpty)
-	holds(t, 10*time.Second, "that nothing is created", isEmpty)
+	waitFor(t, time.Minute, "the last PVC and scheduled Pod to be gone", isIdle)
+	holds(t, 10*time.Second, "that nothing starts", isIdle)
 	return message
 }
