@@ -124,7 +124,7 @@ spec:
                 description: |-
                   Approves the proposal with this hash, from status.proposal.hash. The built-in engine executes that proposal,
                   unless it has become unsafe or grown by more than 10%. Cruise Control recomputes the proposal, and needs a new
-                  approval if it differs by more than 10%.
+                  approval if its data or its movements per broker differ by more than 10%.
                 maxLength: 64
                 type: string
                 x-kubernetes-validations:
@@ -2255,18 +2255,17 @@ spec:
                     type: string
                   metricsReporter:
                     default: {}
-                    description: The broker plugin that reports load metrics to Cruise
-                      Control.
+                    description: How the brokers' load is reported to Cruise Control.
                     properties:
                       enabled:
                         default: true
                         description: |-
-                          Whether brokers run the reporter. If false, configure Cruise Control to read metrics from another source, such as
-                          Prometheus. A change restarts the brokers. Defaults to true.
+                          Whether the load is reported. If false, supply it yourself, with your own sampler or your own producer for the
+                          topic __CruiseControlMetrics. Defaults to true.
                         type: boolean
                       image:
-                        description: Image that contains the reporter. Defaults to
-                          the Cruise Control image.
+                        description: Image that contains the plugin. Defaults to the
+                          Cruise Control image.
                         maxLength: 512
                         type: string
                       jar:
@@ -2279,6 +2278,15 @@ spec:
                         - message: jar must be the absolute path of a .jar file; it
                             can contain '*'
                           rule: self.matches('^/[-A-Za-z0-9._/*]+[.]jar$')
+                      type:
+                        description: |-
+                          Plugin: each broker runs Cruise Control's metrics reporter, so adding or removing it restarts the brokers.
+                          BuiltIn: Koperator measures and reports the load, and CPU goals require spec.metrics. Defaults to BuiltIn where
+                          the plugin is known not to work, as with Cruise Control 2.5.146 on Kafka 4.4, and to Plugin otherwise.
+                        enum:
+                        - Plugin
+                        - BuiltIn
+                        type: string
                     type: object
                   networkCapacity:
                     description: Network bandwidth of each broker. If unset, Cruise
@@ -2378,8 +2386,8 @@ spec:
                     type: object
                   version:
                     description: |-
-                      Cruise Control version in the image. Koperator checks that it is compatible with the Kafka version. Defaults to
-                      2.5.146.
+                      Cruise Control version in the image. With the Kafka version, it decides the default of metricsReporter.type.
+                      Defaults to 2.5.146.
                     maxLength: 32
                     type: string
                     x-kubernetes-validations:
@@ -2402,9 +2410,10 @@ spec:
                     || has(self.resources) || has(self.podTemplate))'
                 - fieldPath: .metricsReporter
                   message: 'with external, the metrics reporter needs an image to
-                    be copied from: set metricsReporter.image, or set metricsReporter.enabled
-                    to false'
-                  rule: '!has(self.external) || !self.metricsReporter.enabled || has(self.metricsReporter.image)'
+                    be copied from: set metricsReporter.image, or set metricsReporter.type
+                    to BuiltIn, or metricsReporter.enabled to false'
+                  rule: '!has(self.external) || !self.metricsReporter.enabled || has(self.metricsReporter.image)
+                    || self.metricsReporter.?type.orValue(''Plugin'') == ''BuiltIn'''
                 - fieldPath: .hardGoals
                   message: every entry of hardGoals must also be in goals
                   rule: '!has(self.hardGoals) || (has(self.goals) && self.hardGoals.all(g,
@@ -4950,13 +4959,13 @@ spec:
                 m.name == l.name + ''-'' + g.name))))'
             - fieldPath: .version
               message: 'the metrics reporter of Cruise Control 2.5.146 and earlier,
-                and of 3.0.x, prevents Kafka 4.4 and later from starting: stay on
-                Kafka 4.3, remove cruiseControl, set cruiseControl.metricsReporter.enabled
-                to false, or use a release whose reporter supports your Kafka version
-                and name it in cruiseControl.version'
-              rule: '!has(self.cruiseControl) || !self.cruiseControl.metricsReporter.enabled
-                || !self.version.matches(''^4[.]([4-9]|[1-9][0-9]+)[.]'') || (has(self.cruiseControl.version)
-                && !self.cruiseControl.version.matches(''^([01][.]|2[.][0-4][.]|2[.]5[.]([0-9]{1,2}|1[0-3][0-9]|14[0-6])$|3[.]0[.])''))'
+                and of 3.0.x, prevents Kafka 4.4 and later from starting: set cruiseControl.metricsReporter
+                to {type: BuiltIn}, or use a release whose reporter supports your
+                Kafka version, such as 3.1.0, and name it in cruiseControl.version'
+              rule: '!has(self.cruiseControl) || [self.cruiseControl.metricsReporter].all(r,
+                !r.enabled || (has(r.type) ? r.type == ''BuiltIn'' : !has(r.image)
+                && !has(r.jar))) || !self.version.matches(''^4[.]([4-9]|[1-9][0-9]+)[.]'')
+                || (has(self.cruiseControl.version) && !self.cruiseControl.version.matches(''^([01][.]|2[.][0-4][.]|2[.]5[.]([0-9]{1,2}|1[0-3][0-9]|14[0-6])$|3[.]0[.])''))'
             - fieldPath: .clusterDomain
               message: 'clusterDomain cannot be added, changed or removed, because
                 Kafka''s metadata log stores the controllers'' host names: set it
@@ -7955,6 +7964,14 @@ spec:
       r.enabled || !has(r.image) && !has(r.jar))'
     message: 'the image and jar of spec.cruiseControl.metricsReporter have no effect
       while it is disabled: remove them'
+  - expression: '!has(object.spec.cruiseControl) || [object.spec.cruiseControl.metricsReporter].all(r,
+      r.enabled || !has(r.type))'
+    message: 'spec.cruiseControl.metricsReporter.type has no effect while it is disabled:
+      remove type or enabled'
+  - expression: '!has(object.spec.cruiseControl) || [object.spec.cruiseControl.metricsReporter].all(r,
+      r.?type.orValue('''') != ''BuiltIn'' || !has(r.image) && !has(r.jar))'
+    message: 'the image and jar of spec.cruiseControl.metricsReporter have no effect
+      with the type BuiltIn: remove them'
   variables:
   - expression: '[dyn(object.spec)] + object.spec.nodeGroups + object.spec.?nodes.orValue([])'
     name: levels

@@ -15,7 +15,7 @@ RELEASE_PARTS := nodes traffic operations external storage adoption installation
 NIGHTLY_PARTS := unit api-server macos race fuzz security kafka cert-manager olm kubernetes platforms local-cluster \
   moves routes applications quorum-loss model timeouts chaos older-formats
 # Other names that PART accepts. Each selects some tests of the tiers or of bench-cluster.
-SELECTIONS := e2e busy relief rebalancing pace tiered-storage orders topics outside addresses node-ports gateway rotation cruise-control \
+SELECTIONS := e2e busy relief rebalancing pace tiered-storage orders topics outside addresses node-ports gateway rotation cruise-control reporter \
   reboots outages monitoring alerts lifecycle full-volumes brake fleet hardening connect migration first-format mishaps recovery
 RELEASE_TESTS := quick-start helm upgrade
 # These take over the Kubernetes of the part before.
@@ -55,7 +55,7 @@ full-nodes: # Evictions, lost worker nodes, broken brokers, every object deleted
 full-traffic: old-kafka # Under writes of four times the throttle: a Kafka upgrade, restarts, the disk brake, and the built-in rebalancer.
 	$(call full_e2e,TestMishaps|TestBusyInFull|TestRebalancing,$(WITH_OLD_KAFKA))
 full-operations: kubectl-koperator # Cruise Control's operations, alerts that scale, dashboards, topics and users.
-	$(call full_e2e,TestCruiseControl|TestVolumes|TestAlerts|TestMonitoring|TestTopicsInFull|TestUsers)
+	$(call full_e2e,TestCruiseControl|TestBuiltInReporter|TestVolumes|TestAlerts|TestMonitoring|TestTopicsInFull|TestUsers)
 full-external: # Clients behind the load balancer, while brokers, proxies, addresses, certificates and signing keys change.
 	$(call full_e2e,TestExternalAccess|TestRotation|TestOAuth)
 full-storage: old-kafka jq # Small clusters side by side: full, damaged and deleted volumes, lost metadata, and expiring certificates.
@@ -144,6 +144,10 @@ full-node-ports: ; $(call full_e2e,TestNodePorts)
 full-gateway: $(TRAEFIK) ; $(call full_e2e,TestGateway,TRAEFIK=$(abspath $<))
 full-rotation: ; $(call full_e2e,TestRotation)
 full-cruise-control: ; $(call full_e2e,TestCruiseControl)
+# REAL_CRUISE_CONTROL is the output of `docker save`. It replaces the mock, and adds the stories that need real plans.
+full-reporter: $(if $(REAL_CRUISE_CONTROL),jq) ; $(call full_e2e,TestBuiltInReporter,$(if $(REAL_CRUISE_CONTROL),$(WITH_REAL_CRUISE_CONTROL)))
+WITH_REAL_CRUISE_CONTROL = E2E_TARS=$(abspath $(REAL_CRUISE_CONTROL)) \
+  REAL_CRUISE_CONTROL_IMAGE=$$(tar -xOf $(REAL_CRUISE_CONTROL) manifest.json | jq -r '.[0].RepoTags[0]')
 full-reboots: ; $(call full_e2e,TestReboots)
 full-outages: ; $(call full_e2e,TestOutages)
 full-monitoring: ; $(call full_e2e,TestMonitoring)

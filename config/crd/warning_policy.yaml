@@ -114,6 +114,13 @@ spec:
   - expression: >-
       !has(object.spec.cruiseControl) || [object.spec.cruiseControl.metricsReporter].all(r, r.enabled || !has(r.image) && !has(r.jar))
     message: "the image and jar of spec.cruiseControl.metricsReporter have no effect while it is disabled: remove them"
+  - expression: >-
+      !has(object.spec.cruiseControl) || [object.spec.cruiseControl.metricsReporter].all(r, r.enabled || !has(r.type))
+    message: "spec.cruiseControl.metricsReporter.type has no effect while it is disabled: remove type or enabled"
+  - expression: >-
+      !has(object.spec.cruiseControl) ||
+      [object.spec.cruiseControl.metricsReporter].all(r, r.?type.orValue('') != 'BuiltIn' || !has(r.image) && !has(r.jar))
+    message: "the image and jar of spec.cruiseControl.metricsReporter have no effect with the type BuiltIn: remove them"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

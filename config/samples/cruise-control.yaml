@@ -5,7 +5,7 @@ kind: KafkaCluster
 metadata:
   name: balanced
 spec:
-  version: 4.3.1   # the metrics reporter of Cruise Control 2.5.146 does not start with Kafka 4.4
+  version: 4.4.0
   nodeGroups:
   - name: controllers
     roles: [controller]

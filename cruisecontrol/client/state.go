@@ -15,6 +15,8 @@ const (
 type StateParameters struct {
 	// Substates that are read. Empty: all of them.
 	Substates []Substate
+	// Verbose adds the monitor's windows, and every movement of an execution.
+	Verbose bool
 	// Task is an earlier state request to poll.
 	Task TaskID
 }
@@ -86,14 +88,20 @@ const (
 	MonitorTraining      MonitorPhase = "TRAINING"
 )
 
-// MonitorState is what Cruise Control has seen of the cluster's load. How many of the windows are valid is not said.
+// MonitorState is what Cruise Control has seen of the cluster's load. Its count of windows includes invalid ones.
 type MonitorState struct {
 	Phase                 MonitorPhase `json:"state"`
 	NumMonitoredWindows   int          `json:"numMonitoredWindows"`
 	NumValidPartitions    int          `json:"numValidPartitions"`
 	NumTotalPartitions    int          `json:"numTotalPartitions"` // 0 before the first window
 	MonitoringCoveragePct Float        `json:"monitoringCoveragePct"`
+	// Windows are only in a verbose response.
+	Windows *Windows `json:"monitoredWindows,omitempty"`
 }
+
+// Windows map the end of each finished window, in epoch milliseconds, to the share of partitions that it covers. They are replaced only
+// when new samples arrive.
+type Windows map[int64]Float
 
 // AnomalyDetectorState is what Cruise Control has found when it checked its goals. It does so every few minutes, and forgets
 // everything when it restarts.
@@ -121,7 +129,7 @@ func (c *client) State(ctx context.Context, p StateParameters) (Answer[State], e
 		substates = []Substate{SubstateExecutor, SubstateMonitor, SubstateAnomalyDetector}
 	}
 	words(params, "substates", substates)
-	params.bool("verbose", false)
+	params.bool("verbose", p.Verbose)
 	params.bool("super_verbose", false)
 	r := get("state", params)
 	r.task = p.Task

@@ -29,6 +29,7 @@ const (
 	unknownDisk = "1000000"
 	// wholeCPU is the capacity of a CPU in percent if the number of cores is not known.
 	wholeCPU = "100"
+	coresKey = "num.cores"
 )
 
 // capacities is capacity.json: what each broker has. All values are strings, or Cruise Control does not start.
@@ -235,7 +236,7 @@ func cpuOf(resources corev1.ResourceRequirements) *resource.Quantity {
 }
 
 func cores(cpu resource.Quantity) any {
-	return map[string]string{"num.cores": strconv.FormatFloat(float64(cpu.MilliValue())/1000, 'f', -1, 64)}
+	return map[string]string{coresKey: strconv.FormatFloat(float64(cpu.MilliValue())/1000, 'f', -1, 64)}
 }
 
 // inUnits is a quantity in whole units, and at least one of them.

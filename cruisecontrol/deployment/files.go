@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
@@ -29,17 +30,31 @@ const (
 //go:embed log4j2.properties
 var logging string
 
+// quietBrokerSamples is for the built-in reporter, which measures no request latencies. Plans do not need them.
+const quietBrokerSamples = `
+# It would warn of missing request metrics for each broker and sample.
+logger.sampling.name=com.linkedin.kafka.cruisecontrol.monitor.sampling.SamplingUtils
+logger.sampling.level=ERROR
+`
+
+func loggingOf(kc *v1beta1.KafkaCluster) string {
+	if hasBuiltInReporter(kc) {
+		return logging + quietBrokerSamples
+	}
+	return logging
+}
+
 // filesOf are the files that Cruise Control reads when it starts. If nothing that matters has changed, they are those that it
 // runs with, byte for byte, and reason is empty.
 func filesOf(kc *v1beta1.KafkaCluster, running *corev1.ConfigMap) (files map[string]string, reason string, err error) {
-	if err := cmp.Or(checkConfig(kc.Spec.CruiseControl.Config), checkSampling(kc)); err != nil {
+	if err := cmp.Or(checkConfig(kc.Spec.CruiseControl.Config), checkSampling(kc), CheckCPUGoals(kc, goalsOf(kc.Spec.CruiseControl).wanted)); err != nil {
 		return nil, "", err
 	}
 	capacity, err := capacitiesOf(kc).render()
 	if err != nil {
 		return nil, "", fmt.Errorf("writing %s: %w", CapacityKey, err)
 	}
-	files = map[string]string{PropertiesKey: Properties(kc), CapacityKey: capacity, LoggingKey: logging}
+	files = map[string]string{PropertiesKey: Properties(kc), CapacityKey: capacity, LoggingKey: loggingOf(kc)}
 	if running == nil {
 		return files, "", nil
 	}
@@ -80,7 +95,7 @@ func fileReason(kc *v1beta1.KafkaCluster, have map[string]string) string {
 	if id, found := changedBroker(kc, have[CapacityKey]); found {
 		return fmt.Sprintf("the volumes, CPU or network of broker %d changed", id)
 	}
-	if have[LoggingKey] != logging {
+	if strings.TrimSuffix(have[LoggingKey], quietBrokerSamples) != logging { // a quieter log is not worth a restart
 		return LoggingKey + " changed"
 	}
 	return ""

@@ -107,7 +107,7 @@ func defaultProperties() []properties.Property {
 		"min.samples.per.partition.metrics.window", "1",
 		"num.broker.metrics.windows", strconv.Itoa(brokerWindows),
 		"min.samples.per.broker.metrics.window", "1",
-		"min.valid.partition.ratio", "0.95",
+		"min.valid.partition.ratio", fmt.Sprint(defaultMinCoverage),
 		// Precomputed proposals are never used, and cost a CPU core.
 		"num.proposal.precompute.threads", "0",
 		"execution.progress.check.interval.ms", "10000",

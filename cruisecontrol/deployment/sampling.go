@@ -47,8 +47,7 @@ func samplingProperties(kc *v1beta1.KafkaCluster) []properties.Property {
 // checkSampling refuses to sample more often than by default while brokers do not report that often.
 func checkSampling(kc *v1beta1.KafkaCluster) error {
 	config := kc.Spec.CruiseControl.Config
-	sampler := cmp.Or(config["metric.sampler.class"], "CruiseControlMetricsReporterSampler")
-	if !strings.HasSuffix(string(sampler), "CruiseControlMetricsReporterSampler") || config[reportingKey] != "" {
+	if cluster.HasCustomSampler(kc.Spec.CruiseControl) || hasBuiltInReporter(kc) || config[reportingKey] != "" {
 		return nil
 	}
 	sampling, reporting := parseMilliseconds(string(config[samplingKey])), reportingInterval(kc)

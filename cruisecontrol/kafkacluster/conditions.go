@@ -10,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	ccclient "koperator.dev/koperator/cruisecontrol/client"
+	"koperator.dev/koperator/cruisecontrol/internal/samples"
 	"koperator.dev/koperator/cruisecontrol/plan"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/pods"
@@ -28,7 +29,7 @@ const (
 	reasonSecret      = "CertificatePending"
 	reasonNotRunning  = "NotRunning"
 	reasonUnreachable = "NotAnswering"
-	reasonLoading     = "Loading"
+	reasonLoading     = samples.Loading
 	reasonPlaced      = "Placed"
 	reasonBalanced    = "GoalsMet"
 )
@@ -64,10 +65,8 @@ func (s *scope) notReady() verdict {
 		return verdict{reasonNotRunning, s.notRunning()}
 	case s.answer.At.IsZero():
 		return verdict{reasonUnreachable, s.notAnswering()}
-	case !isExecuting(s.answer.Executor) && !canPlan(s.answer.Monitor):
-		return verdict{reasonLoading, "Cruise Control is still sampling the brokers' load"}
 	}
-	return verdict{}
+	return s.loadProblem()
 }
 
 func failureOf(failures []error) verdict {

@@ -117,12 +117,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	err = reconcile.Run(ctx, s, steps)
 	err = errors.Join(err, s.writeStatus(ctx))
-	if s.isBuiltIn() && s.session != nil && !kc.Spec.Stopped {
-		s.session.SampleTraffic(ctx) // last, so that it delays no decision
-		if again := s.session.Traffic().Again; again > 0 {
-			s.Again(again)
-		}
-	}
+	s.measureLoad(ctx) // last, so that it delays no decision
 	return s.Result(err)
 }
 

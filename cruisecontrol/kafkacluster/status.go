@@ -10,7 +10,6 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
-	ccclient "koperator.dev/koperator/cruisecontrol/client"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
 )
@@ -156,20 +155,8 @@ func (s *scope) phase() v1beta1.CruiseControlPhase {
 		return v1beta1.CruiseControlNotReady
 	case isExecuting(s.answer.Executor):
 		return v1beta1.CruiseControlBusy
-	case !canPlan(s.answer.Monitor):
+	case s.loadProblem().reason != "":
 		return v1beta1.CruiseControlLoading
 	}
 	return v1beta1.CruiseControlReady
-}
-
-// canPlan reports whether Cruise Control may have enough load samples for a proposal. Only a request can tell for sure.
-func canPlan(monitor *ccclient.MonitorState) bool {
-	if monitor == nil || monitor.NumTotalPartitions == 0 || monitor.NumMonitoredWindows == 0 {
-		return false
-	}
-	switch monitor.Phase {
-	case ccclient.MonitorNotStarted, ccclient.MonitorLoading, ccclient.MonitorBootstrapping, ccclient.MonitorTraining:
-		return false
-	}
-	return true
 }

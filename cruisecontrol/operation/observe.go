@@ -127,6 +127,9 @@ func (s *scope) readCluster(ctx context.Context) error {
 	s.facts.Cluster.Destinations, s.facts.Cluster.LeavingVolumes = staying(kc), queue.LeavingVolumes(kc)
 	s.facts.Cluster.Patience, s.facts.Cluster.KeepsReplicas = outage.Limit(kc, outage.DefaultForBroker), !outage.IsRepaired(kc)
 	s.facts.Cluster.SharesRacks = s.op().Spec.Type == v1beta1.ChangeReplicationFactor && !deployment.HasGoal(kc, s.op().Spec.Goals, "RackAwareGoal")
+	if err := deployment.CheckOperation(kc, &s.op().Spec); err != nil {
+		s.facts.Cluster.Refusal = err.Error()
+	}
 	s.facts.Cluster.Healthy = healthy(kc)
 	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, gainsCapacity)
 	s.facts.Windows = plan.WindowsOf(kc, s.op())
@@ -227,9 +230,21 @@ func (s *scope) look(ctx context.Context) error {
 	}
 	s.facts.Away, s.facts.Recovering = s.session.Away(), s.session.Recovering()
 	s.facts.Traffic = s.session.Traffic()
+	if s.namesCPUGoal() {
+		s.facts.WithoutCPU = s.session.LastReport().WithoutCPU
+	}
 	s.noteChanges()
 	s.facts.Now = s.Clock.Now()
 	return errors.Join(s.findSpared(ctx), s.findDrained(ctx))
+}
+
+// namesCPUGoal reports whether the operation itself asks for CPU figures of the built-in reporter.
+func (s *scope) namesCPUGoal() bool {
+	goals := s.op().Spec.Goals
+	if len(goals) == 0 || cluster.MetricsReporter(s.cluster) != v1beta1.MetricsReporterBuiltIn {
+		return false
+	}
+	return deployment.UsesCPU(s.cluster, goals)
 }
 
 // findSpared finds the brokers that no proposal may drain, however long they are down.

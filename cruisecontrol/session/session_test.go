@@ -282,3 +282,10 @@ func TestInstance(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestTerminatingPodIsNoStray(t *testing.T) {
+	processes := Processes{{Pod: "old", IsTerminating: true}, {Pod: "new"}}
+	if got := processes.Ambiguity().Error(); got != "the previous Cruise Control Pod, old, is still terminating" {
+		t.Error(got)
+	}
+}

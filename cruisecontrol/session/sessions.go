@@ -150,6 +150,8 @@ type Process struct {
 	Instance  string
 	Pod       string
 	StartedAt time.Time
+	// IsTerminating means that its Pod has been deleted.
+	IsTerminating bool
 }
 
 // Processes are the running processes, oldest first.
@@ -170,6 +172,9 @@ func (p Processes) Ambiguity() error {
 	}
 	var pods []string
 	for _, process := range p {
+		if process.IsTerminating {
+			return fmt.Errorf("the previous Cruise Control Pod, %s, is still terminating", process.Pod)
+		}
 		pods = append(pods, process.Pod)
 	}
 	return fmt.Errorf("several Cruise Control Pods are running (%s): if this persists, delete the Pods that its Deployment does not own", strings.Join(pods, ", "))
@@ -198,7 +203,10 @@ func (s *Sessions) InPods(ctx context.Context, kc *v1beta1.KafkaCluster) (Proces
 		}
 		for _, container := range list.Items[i].Status.ContainerStatuses {
 			if container.Name == v1beta1.ComponentCruiseControl && container.State.Running != nil {
-				running = append(running, Process{string(list.Items[i].UID) + "/" + container.ContainerID, list.Items[i].Name, container.State.Running.StartedAt.Time})
+				running = append(running, Process{
+					Instance: string(list.Items[i].UID) + "/" + container.ContainerID, Pod: list.Items[i].Name,
+					StartedAt: container.State.Running.StartedAt.Time, IsTerminating: list.Items[i].DeletionTimestamp != nil,
+				})
 			}
 		}
 	}

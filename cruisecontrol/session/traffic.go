@@ -22,23 +22,26 @@ func (s *Session) SampleTraffic(ctx context.Context) {
 		return
 	}
 	defer s.sampling.Unlock()
-	clock := s.sessions.opts.Clock
-	if clock.Now().Before(s.nextSample) {
+	if s.sessions.opts.Clock.Now().Before(s.nextSample) {
 		return
 	}
+	_, err := s.sample(ctx)
+	reconcile.LogOutcome(ctx, sampling, err)
+}
+
+// sample feeds the meter, and schedules the next sample. What Kafka has answered comes with the error. The caller holds s.sampling.
+func (s *Session) sample(ctx context.Context) (traffic.Sample, error) {
 	ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
 	defer cancel()
 	described, err := s.Kafka().Describe(ctx)
-	sample := traffic.Sample{At: clock.Now(), Partitions: described.Partitions}
+	sample := traffic.Sample{At: s.sessions.opts.Clock.Now(), Partitions: described.Partitions}
 	if s.nextSample = sample.At.Add(traffic.Interval(len(sample.Partitions))); err != nil {
-		reconcile.LogOutcome(ctx, sampling, err)
-		return
+		return sample, err
 	}
 	serving := slices.DeleteFunc(slices.Sorted(maps.Keys(described.Brokers)), func(id int32) bool { return !described.Serves(id) })
 	var dirsErr, offsetsErr error
 	sample.LogDirs, dirsErr = s.Kafka().LogDirs(ctx, serving)
 	sample.Offsets, offsetsErr = s.Kafka().Offsets(ctx, sample.Partitions)
-	reconcile.LogOutcome(ctx, sampling, errors.Join(dirsErr, offsetsErr))
 	rates := s.meter.Add(sample)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -46,6 +49,7 @@ func (s *Session) SampleTraffic(ctx context.Context) {
 	if rates.Again > 0 {
 		s.nextSample = sample.At.Add(rates.Again)
 	}
+	return sample, errors.Join(dirsErr, offsetsErr)
 }
 
 // Traffic returns the rates as of the last sample.

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 )
@@ -99,6 +100,8 @@ type Admin interface {
 	// Offsets reads the end offsets and committed offsets of partitions, which must be sorted by topic. A partition whose leader has
 	// changed is left out. If a broker does not answer, the rest comes with the error.
 	Offsets(ctx context.Context, partitions []Partition) (map[TopicPartition]Offsets, error)
+	// Produce writes records without keys, all with one timestamp. The leader alone acknowledges them, and a retry can duplicate them.
+	Produce(ctx context.Context, topic string, at time.Time, values iter.Seq[[]byte]) error
 	// AddPartitions raises the number of partitions of topics to these. What Kafka refuses is in the Refusals.
 	AddPartitions(ctx context.Context, counts map[string]int32) error
 	// DeleteTopics deletes topics and their data, by name with their ids: one that was created again meanwhile stays. Those that are

@@ -30,8 +30,8 @@ type session struct {
 }
 
 // newClient creates a franz-go client without connecting.
-func newClient(cfg Config, conf *tls.Config, seeds []string) (*kgo.Client, error) {
-	cl, err := kgo.NewClient(
+func newClient(cfg Config, conf *tls.Config, seeds []string, more ...kgo.Opt) (*kgo.Client, error) {
+	opts := []kgo.Opt{
 		kgo.SeedBrokers(seeds...),
 		kgo.ClientID(cfg.ClientID),
 		kgo.Dialer(dialer(cfg, conf)),
@@ -43,7 +43,8 @@ func newClient(cfg Config, conf *tls.Config, seeds []string) (*kgo.Client, error
 		kgo.MetadataMaxAge(maxMetadataAge),
 		// KIP-714 would push the operator's client metrics to the brokers that it manages.
 		kgo.DisableClientMetrics(),
-	)
+	}
+	cl, err := kgo.NewClient(append(opts, more...)...)
 	if err != nil {
 		return nil, fmt.Errorf("creating client: %w", err)
 	}

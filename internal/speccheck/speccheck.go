@@ -112,6 +112,7 @@ func rebalancingWarnings(kc *v1beta1.KafkaCluster) []string {
 	alerts := ptr.Deref(kc.Spec.Alerts, v1beta1.Alerts{})
 	cc := ptr.Deref(kc.Spec.CruiseControl, v1beta1.CruiseControl{})
 	reporter := ptr.Deref(cc.MetricsReporter, v1beta1.MetricsReporter{})
+	isDisabled, namesPlugin := !ptr.Deref(reporter.Enabled, true), reporter.Image != "" || reporter.Jar != ""
 	return slices.Concat(
 		when(cluster.Engine(kc) == "" && (alerts.DownScale != nil || alerts.Rebalance != nil),
 			"spec.alerts cannot remove brokers or rebalance without an engine: add spec.rebalancing"),
@@ -121,7 +122,11 @@ func rebalancingWarnings(kc *v1beta1.KafkaCluster) []string {
 			"maxDataToMove has no effect, because approval is Manual for every proposal: remove one of them"),
 		when(cc.External != nil && len(cc.Command) > 0,
 			"spec.cruiseControl.command has no effect on an external Cruise Control: remove it"),
-		when(!ptr.Deref(reporter.Enabled, true) && (reporter.Image != "" || reporter.Jar != ""),
+		when(isDisabled && namesPlugin,
 			"the image and jar of spec.cruiseControl.metricsReporter have no effect while it is disabled: remove them"),
+		when(isDisabled && reporter.Type != "",
+			"spec.cruiseControl.metricsReporter.type has no effect while it is disabled: remove type or enabled"),
+		when(reporter.Type == v1beta1.MetricsReporterBuiltIn && namesPlugin,
+			"the image and jar of spec.cruiseControl.metricsReporter have no effect with the type BuiltIn: remove them"),
 	)
 }

@@ -81,6 +81,8 @@ func TestWarningPolicy(t *testing.T) {
 		{"cruiseControl: {image: a, automation: {approval: Manual, maxDataToMove: 1Gi}}", "maxDataToMove"},
 		{"cruiseControl: {external: {url: 'https://example.com'}, command: [a], metricsReporter: {enabled: false}}", "command"},
 		{"cruiseControl: {image: a, metricsReporter: {enabled: false, image: b}}", "metricsReporter"},
+		{"cruiseControl: {image: a, metricsReporter: {enabled: false, type: BuiltIn}}", "metricsReporter.type"},
+		{"cruiseControl: {image: a, metricsReporter: {type: BuiltIn, jar: /b.jar}}", "BuiltIn"},
 	}
 	// The status has its own versions of these, which name the node or listener.
 	policyOnly := []warningCase{

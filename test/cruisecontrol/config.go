@@ -29,6 +29,7 @@ type Config struct {
 	ConcurrentLeaderMovements               int           // num.concurrent.leader.movements
 	ConcurrentLeaderMovementsPerBroker      int           // num.concurrent.leader.movements.per.broker
 	DefaultReplicationThrottle              int64         // default.replication.throttle; 0: none
+	MaxClusterMovements                     int           // max.num.cluster.movements
 	PartitionMetricsWindow                  time.Duration // partition.metrics.window.ms
 	NumPartitionMetricsWindows              int           // num.partition.metrics.windows
 	RemovalHistoryRetention                 time.Duration // removal.history.retention.time.ms
@@ -52,6 +53,8 @@ type Config struct {
 	// PlanningTime is how long a plan takes, InitializingTime how long from there to its execution, LoadingTime how long
 	// samples are loaded after a start.
 	PlanningTime, InitializingTime, LoadingTime time.Duration
+	// Unreported is the share of the partitions whose load does not reach Cruise Control.
+	Unreported float64
 }
 
 // Role is what a user may do.
@@ -93,6 +96,7 @@ func DefaultConfig() Config {
 		MinExecutionProgressCheckInterval:       5 * time.Second,
 		ConcurrentPartitionMovementsPerBroker:   5,
 		MaxClusterPartitionMovements:            1250,
+		MaxClusterMovements:                     1250,
 		ConcurrentIntraBrokerPartitionMovements: 2,
 		ConcurrentLeaderMovements:               1000,
 		ConcurrentLeaderMovementsPerBroker:      250,
@@ -200,6 +204,7 @@ func (c *Config) numbers() map[string]*int {
 		"num.concurrent.intra.broker.partition.movements": &c.ConcurrentIntraBrokerPartitionMovements,
 		"num.concurrent.leader.movements":                 &c.ConcurrentLeaderMovements,
 		"num.concurrent.leader.movements.per.broker":      &c.ConcurrentLeaderMovementsPerBroker,
+		"max.num.cluster.movements":                       &c.MaxClusterMovements,
 		"num.partition.metrics.windows":                   &c.NumPartitionMetricsWindows,
 	}
 }

@@ -9,9 +9,10 @@ import (
 	"koperator.dev/koperator/test/cruisecontrol/internal/javajson"
 )
 
-// interval is a time in which something was so.
+// interval is a time in which the load of a share of the partitions was measured.
 type interval struct {
 	from, to time.Time
+	coverage float64
 }
 
 // samplingPeriod is how often it is noted that measuring goes on.
@@ -20,20 +21,31 @@ const samplingPeriod = 5 * time.Second
 // samples are the times in which Kafka's load was measured.
 type samples []interval
 
-func (s *samples) add(from, to time.Time) {
-	*s = append(*s, interval{from, to})
+// extend adds an interval, or lengthens the last one if it continues that.
+func (s *samples) extend(from, to time.Time, coverage float64) {
+	if last := len(*s) - 1; last >= 0 && (*s)[last].to.Equal(from) && (*s)[last].coverage == coverage {
+		(*s)[last].to = to
+		return
+	}
+	*s = append(*s, interval{from, to, coverage})
 }
 
-// in tells whether anything was measured in a time.
-func (s samples) in(from, to time.Time) bool {
-	return slices.ContainsFunc(s, func(i interval) bool { return i.from.Before(to) && i.to.After(from) })
+// coverage is the largest share of the partitions that was measured in a time.
+func (s samples) coverage(from, to time.Time) float64 {
+	most := 0.0
+	for _, i := range s {
+		if i.from.Before(to) && i.to.After(from) {
+			most = max(most, i.coverage)
+		}
+	}
+	return most
 }
 
 // monitor is Cruise Control's load monitor.
 type monitor struct {
 	p       *process
 	started time.Time
-	// since is when measuring began, or zero while nothing is measured.
+	// since is when measuring was last noted, or zero while nothing is measured.
 	since time.Time
 	// paused, and why it was or is no longer.
 	paused bool
@@ -53,8 +65,11 @@ func (m *monitor) loading() bool {
 // measures tells whether partitions are measured now. They are not while replicas move, and not for any broker as long as the
 // capacity of one is unknown.
 func (m *monitor) measures() bool {
-	return !m.loading() && !m.paused && !m.p.executor.moving() && m.unknownBroker() < 0
+	isSuspended := m.loading() || m.paused || m.p.executor.moving()
+	return !isSuspended && m.coverage() > 0 && m.unknownBroker() < 0
 }
+
+func (m *monitor) coverage() float64 { return 1 - m.p.opts.Config.Unreported }
 
 // unknownBroker is a broker without capacity, or -1.
 func (m *monitor) unknownBroker() int32 {
@@ -73,11 +88,8 @@ func (m *monitor) update() {
 	case measures && m.since.IsZero():
 		m.since = m.p.now
 	case measures:
-		if len(m.p.samples) > 0 && m.p.samples[len(m.p.samples)-1].from.Equal(m.since) {
-			m.p.samples[len(m.p.samples)-1].to = m.p.now
-		} else {
-			m.p.samples.add(m.since, m.p.now)
-		}
+		m.p.samples.extend(m.since, m.p.now, m.coverage())
+		m.since = m.p.now
 	default:
 		m.since = time.Time{}
 	}
@@ -86,18 +98,31 @@ func (m *monitor) update() {
 // stop keeps what was measured until a death.
 func (m *monitor) stop() { m.update() }
 
-// validWindows are those of the last ones that are over in which something was measured.
-func (m *monitor) validWindows() int {
-	window := m.p.opts.Config.PartitionMetricsWindow
-	end := m.p.now.Truncate(window)
-	valid := 0
-	for range m.p.opts.Config.NumPartitionMetricsWindows {
-		if m.p.samples.in(end.Add(-window), end) {
-			valid++
-		}
-		end = end.Add(-window)
+// window is a finished window, with the share of the partitions that it covers.
+type window struct {
+	end      time.Time
+	coverage float64
+}
+
+// windows are newest first. Only a sample finishes a window, so they outlast any silence.
+func (m *monitor) windows() []window {
+	samples, length := m.p.samples, m.p.opts.Config.PartitionMetricsWindow
+	if len(samples) == 0 {
+		return nil
 	}
-	return valid
+	var all []window
+	end := samples[len(samples)-1].to.Truncate(length)
+	for ; len(all) < m.p.opts.Config.NumPartitionMetricsWindows && end.After(samples[0].from); end = end.Add(-length) {
+		all = append(all, window{end, samples.coverage(end.Add(-length), end)})
+	}
+	return all
+}
+
+// minCoverage is min.valid.partition.ratio, as Koperator sets it.
+const minCoverage = 0.95
+
+func (m *monitor) validWindows() int {
+	return len(slices.DeleteFunc(m.windows(), func(w window) bool { return w.coverage < minCoverage }))
 }
 
 // wrapped is an exception as it comes out of a plan.
@@ -156,9 +181,9 @@ func (m *monitor) phase() string {
 
 // state is MonitorState.
 func (m *monitor) state(verbose bool) javajson.Object {
-	phase, windows := m.phase(), m.validWindows()
+	phase, windows := m.phase(), m.windows()
 	state := javajson.Object{
-		"state": phase, "trained": false, "trainingPct": 0.0, "numMonitoredWindows": windows, "numFlawedPartitions": 0,
+		"state": phase, "trained": false, "trainingPct": 0.0, "numMonitoredWindows": len(windows), "numFlawedPartitions": 0,
 		"numValidPartitions": 0, "numTotalPartitions": 0, "monitoringCoveragePct": 0.0,
 	}
 	switch phase {
@@ -168,16 +193,15 @@ func (m *monitor) state(verbose bool) javajson.Object {
 	case "RUNNING", "PAUSED":
 		state["reasonOfLatestPauseOrResume"] = m.reason
 	}
-	if windows > 0 && phase != "LOADING" {
+	monitored, best := javajson.Object{}, 0.0
+	for _, w := range windows {
+		monitored[strconv.FormatInt(w.end.UnixMilli(), 10)], best = w.coverage, max(best, w.coverage)
+	}
+	if best > 0 && phase != "LOADING" {
 		n := len(m.p.metadata.Partitions)
-		state["numValidPartitions"], state["numTotalPartitions"], state["monitoringCoveragePct"] = n, n, 100.0
+		state["numValidPartitions"], state["numTotalPartitions"], state["monitoringCoveragePct"] = int(best*float64(n)), n, 100*best
 	}
 	if verbose {
-		monitored := javajson.Object{}
-		end := m.p.now.Truncate(m.p.opts.Config.PartitionMetricsWindow)
-		for i := range windows {
-			monitored[strconv.FormatInt(end.Add(-time.Duration(i)*m.p.opts.Config.PartitionMetricsWindow).UnixMilli(), 10)] = 1.0
-		}
 		state["monitoredWindows"] = monitored
 	}
 	return state

@@ -43,6 +43,7 @@ func TestWindows(t *testing.T) {
 	w.pass(10 * time.Minute)
 	w.stop()
 	w.idle()
+	w.pass(10 * time.Second)
 	_, err = w.add(client.DryRun("d"), 3)
 	wantClass(t, err, client.NotReady)
 	w.pass(2 * time.Minute)
@@ -59,9 +60,10 @@ func TestPause(t *testing.T) {
 		t.Errorf("got %+v", m)
 	}
 	w.pass(10 * time.Minute)
+	ask[struct{}](t, w, http.MethodPost, "resume_sampling?json=true&reason=done")
+	w.pass(10 * time.Second) // the first sample replaces all windows
 	_, err := w.add(client.DryRun("a"), 3)
 	wantClass(t, err, client.NotReady)
-	ask[struct{}](t, w, http.MethodPost, "resume_sampling?json=true&reason=done")
 	w.pass(2 * time.Minute)
 	must[client.Answer[client.Plan]](t)(w.add(client.DryRun("b"), 3))
 }

@@ -195,6 +195,10 @@ func (o *operation) plan() {
 
 // checkExecution is what is found wrong only after planning.
 func (o *operation) checkExecution() error {
+	if most := o.p.opts.Config.MaxClusterMovements; o.limits.inCluster > most {
+		return errText("%sjava.lang.IllegalArgumentException: Attempt to set max inter-broker partition movements [%d] to greater than the maximum number of allowed movements in cluster [%d].",
+			wrapped, o.limits.inCluster, most)
+	}
 	minimum := o.p.opts.Config.MinExecutionProgressCheckInterval.Milliseconds()
 	if o.checkInterval != nil && *o.checkInterval < minimum {
 		return errText("%sjava.lang.IllegalArgumentException: Attempt to set execution progress check interval [%dms] to smaller than the minimum execution progress check interval in cluster [%dms].",

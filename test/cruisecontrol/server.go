@@ -65,7 +65,7 @@ func New(ctx context.Context, opts Options) *Server {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !opts.Config.NoSamples {
-		s.samples.add(time.Time{}, s.clock.Now())
+		s.samples.extend(time.Time{}, s.clock.Now(), 1)
 	}
 	s.process = newProcess(s)
 	return s

@@ -102,7 +102,7 @@ func depotSpec(namespace string, brokerIDs []int32) *v1beta1.KafkaCluster {
 	}
 	kc.Spec.CruiseControl = &v1beta1.CruiseControl{
 		Image: settings.cruiseControl, ImagePullPolicy: corev1.PullIfNotPresent,
-		// The default version is refused with Kafka 4.4 because of its metrics reporter. The mock has its own.
+		// With this version, brokers get the plugin from the mock's image. TestBuiltInReporter has the default.
 		Version: "3.1.0",
 		// Progress is looked at each second, to be seen in the short time that a test takes.
 		Config: v1beta1.Config{"execution.progress.check.interval.ms": "1000", "min.execution.progress.check.interval.ms": "500"},

@@ -28,6 +28,12 @@ import (
 func (d *depot) load(t *testing.T, topic string) {
 	t.Helper()
 	spreadTopic(t, d.kafka, topic, cargoPartitions, d.replicas)
+	d.fill(t, topic, cargoPartitions)
+}
+
+// fill writes cargoOfOne bytes to each partition.
+func (d *depot) fill(t *testing.T, topic string, partitions int) {
+	t.Helper()
 	cl := d.dial(t, kgo.DefaultProduceTopic(topic), kgo.RequiredAcks(kgo.AllISRAcks()), kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
 		// A slow broker never answers one large request in a few seconds, and each repetition makes it slower.
@@ -37,8 +43,8 @@ func (d *depot) load(t *testing.T, topic string) {
 	defer cancel()
 	value := []byte(strings.Repeat("0", cargoRecord))
 	var records []*kgo.Record
-	for i := range cargoPartitions * cargoOfOne / cargoRecord {
-		records = append(records, &kgo.Record{Partition: int32(i % cargoPartitions), Value: value})
+	for i := range partitions * cargoOfOne / cargoRecord {
+		records = append(records, &kgo.Record{Partition: int32(i % partitions), Value: value})
 	}
 	if err := cl.ProduceSync(ctx, records...).FirstErr(); err != nil {
 		t.Fatalf("writing to %s: %v", topic, err)

@@ -11,6 +11,8 @@
 //	BROKER_MANAGER_IMAGE, ENVOY_MANAGER_IMAGE, CRUISECONTROL_MANAGER_IMAGE
 //	                      images of our programs; without them, Koperator is tested as it is installed
 //	CRUISE_CONTROL_IMAGE  the stand-in for Cruise Control; without it, the tests that use it are skipped
+//	REAL_CRUISE_CONTROL_IMAGE
+//	                      a real Cruise Control, for the tests that inject no faults into it
 //	KAFKA_IMAGE, OLD_KAFKA_IMAGE
 //	                      Kafka, and the older one that upgrades start from; by default the official images
 //	KAFKA_VERSION, OLD_KAFKA_VERSION

@@ -165,16 +165,20 @@ func (o *orders) onlyProxiesAreConfigured(t *testing.T) {
 
 // send sends a request from the network of a process, and returns the status of the answer.
 func send(within int, config *tls.Config, request *http.Request) (int, error) {
-	transport := &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: true, DisableKeepAlives: true, DialContext: func(ctx context.Context, network, address string) (conn net.Conn, err error) {
-		failed := inNetworkOf(within, func() { conn, err = (&net.Dialer{Timeout: 5 * time.Second}).DialContext(ctx, network, address) })
-		return conn, errors.Join(err, failed)
-	}}
-	defer transport.CloseIdleConnections()
-	answer, err := (&http.Client{Transport: transport, Timeout: patienceOfKafka}).Do(request)
+	answer, err := httpClientIn(within, config).Do(request)
 	if err != nil {
 		return 0, err
 	}
 	return answer.StatusCode, answer.Body.Close()
+}
+
+// httpClientIn connects from the network of a process.
+func httpClientIn(within int, config *tls.Config) *http.Client {
+	transport := &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: true, DisableKeepAlives: true, DialContext: func(ctx context.Context, network, address string) (conn net.Conn, err error) {
+		failed := inNetworkOf(within, func() { conn, err = (&net.Dialer{Timeout: 5 * time.Second}).DialContext(ctx, network, address) })
+		return conn, errors.Join(err, failed)
+	}}
+	return &http.Client{Transport: transport, Timeout: patienceOfKafka}
 }
 
 // knock sends the first request that every client of Kafka sends.

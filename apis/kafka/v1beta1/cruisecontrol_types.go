@@ -13,7 +13,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="has(self.image) || has(self.external)",message="cruiseControl needs either an image of Cruise Control, or external with the address of a running one"
 // +kubebuilder:validation:XValidation:rule="!(has(self.image) && has(self.external))",message="image is for a Cruise Control that Koperator runs, external for one that already runs: remove one of them"
 // +kubebuilder:validation:XValidation:rule="!has(self.external) || !(has(self.imagePullPolicy) || has(self.config) || has(self.goals) || has(self.hardGoals) || has(self.networkCapacity) || has(self.resources) || has(self.podTemplate))",message="Koperator does not configure an external Cruise Control: remove imagePullPolicy, config, goals, hardGoals, networkCapacity, resources and podTemplate"
-// +kubebuilder:validation:XValidation:rule="!has(self.external) || !self.metricsReporter.enabled || has(self.metricsReporter.image)",fieldPath=".metricsReporter",message="with external, the metrics reporter needs an image to be copied from: set metricsReporter.image, or set metricsReporter.enabled to false"
+// +kubebuilder:validation:XValidation:rule="!has(self.external) || !self.metricsReporter.enabled || has(self.metricsReporter.image) || self.metricsReporter.?type.orValue('Plugin') == 'BuiltIn'",fieldPath=".metricsReporter",message="with external, the metrics reporter needs an image to be copied from: set metricsReporter.image, or set metricsReporter.type to BuiltIn, or metricsReporter.enabled to false"
 // +kubebuilder:validation:XValidation:rule="!has(self.hardGoals) || (has(self.goals) && self.hardGoals.all(g, g in self.goals))",fieldPath=".hardGoals",message="every entry of hardGoals must also be in goals"
 // +kubebuilder:validation:XValidation:rule="has(self.networkCapacity) || !has(self.goals) || !self.goals.exists(g, g.contains('Network') || g == 'PotentialNwOutGoal')",fieldPath=".goals",message="goals about the network need networkCapacity: set it, or remove the goals with Network or Nw in their names"
 type CruiseControl struct {
@@ -29,8 +29,8 @@ type CruiseControl struct {
 	// +optional
 	ImagePullPolicy corev1.PullPolicy `json:"imagePullPolicy,omitempty"`
 
-	// Cruise Control version in the image. Koperator checks that it is compatible with the Kafka version. Defaults to
-	// 2.5.146.
+	// Cruise Control version in the image. With the Kafka version, it decides the default of metricsReporter.type.
+	// Defaults to 2.5.146.
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:XValidation:rule="self.matches('^(0|[1-9][0-9]{0,3})([.](0|[1-9][0-9]{0,3})){2}$')",message="version must be a version of Cruise Control, such as 2.5.146"
 	// +optional
@@ -76,7 +76,7 @@ type CruiseControl struct {
 	// +optional
 	NetworkCapacity *NetworkCapacity `json:"networkCapacity,omitempty"`
 
-	// The broker plugin that reports load metrics to Cruise Control.
+	// How the brokers' load is reported to Cruise Control.
 	// +kubebuilder:default={}
 	// +optional
 	MetricsReporter *MetricsReporter `json:"metricsReporter,omitempty"`
@@ -136,15 +136,19 @@ type NetworkCapacity struct {
 	Outbound resource.Quantity `json:"outbound"`
 }
 
-// MetricsReporter is the broker plugin that reports load metrics to Cruise Control. An init container copies it
-// from an image into each broker Pod.
+// MetricsReporter configures how the brokers' load is reported to Cruise Control.
 type MetricsReporter struct {
-	// Whether brokers run the reporter. If false, configure Cruise Control to read metrics from another source, such as
-	// Prometheus. A change restarts the brokers. Defaults to true.
+	// Whether the load is reported. If false, supply it yourself, with your own sampler or your own producer for the
+	// topic __CruiseControlMetrics. Defaults to true.
 	// +kubebuilder:default=true
 	// +optional
 	Enabled *bool `json:"enabled,omitempty"`
-	// Image that contains the reporter. Defaults to the Cruise Control image.
+	// Plugin: each broker runs Cruise Control's metrics reporter, so adding or removing it restarts the brokers.
+	// BuiltIn: Koperator measures and reports the load, and CPU goals require spec.metrics. Defaults to BuiltIn where
+	// the plugin is known not to work, as with Cruise Control 2.5.146 on Kafka 4.4, and to Plugin otherwise.
+	// +optional
+	Type MetricsReporterType `json:"type,omitempty"`
+	// Image that contains the plugin. Defaults to the Cruise Control image.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	Image string `json:"image,omitempty"`
@@ -154,6 +158,17 @@ type MetricsReporter struct {
 	// +optional
 	Jar string `json:"jar,omitempty"`
 }
+
+// MetricsReporterType selects what reports the brokers' load.
+// +kubebuilder:validation:Enum=Plugin;BuiltIn
+type MetricsReporterType string
+
+const (
+	// MetricsReporterPlugin is Cruise Control's own reporter, which an init container copies into each broker Pod.
+	MetricsReporterPlugin MetricsReporterType = "Plugin"
+	// MetricsReporterBuiltIn is part of cruisecontrol-manager, and needs nothing in the brokers.
+	MetricsReporterBuiltIn MetricsReporterType = "BuiltIn"
+)
 
 // Automation configures the partition reassignments that Koperator starts automatically, each as a
 // CruiseControlOperation. It does not apply to operations that you create.

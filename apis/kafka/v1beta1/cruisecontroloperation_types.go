@@ -151,7 +151,7 @@ type CruiseControlOperationSpec struct {
 
 	// Approves the proposal with this hash, from status.proposal.hash. The built-in engine executes that proposal,
 	// unless it has become unsafe or grown by more than 10%. Cruise Control recomputes the proposal, and needs a new
-	// approval if it differs by more than 10%.
+	// approval if its data or its movements per broker differ by more than 10%.
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9a-f]{64}$')",message="approvedProposal must be the hash from status.proposal.hash"
 	// +optional

@@ -29,7 +29,7 @@ spec:
     matchLabels: {app.kubernetes.io/part-of: koperator, kafka.koperator.dev/client: "true"}
   policyTypes: [Egress]
   egress:
-  # Kafka and Cruise Control.
+  # Kafka, Cruise Control, and the JMX exporter, which has the brokers' CPU use.
   - to:
     - namespaceSelector: {}
       podSelector:
@@ -37,6 +37,7 @@ spec:
     ports:
     - {port: 9090}
     - {port: 9091}
+    - {port: 9404}
   # Broker listeners, to check which certificate they present.
   - to:
     - namespaceSelector: {}

@@ -111,7 +111,7 @@ spec:
                 description: |-
                   Approves the proposal with this hash, from status.proposal.hash. The built-in engine executes that proposal,
                   unless it has become unsafe or grown by more than 10%. Cruise Control recomputes the proposal, and needs a new
-                  approval if it differs by more than 10%.
+                  approval if its data or its movements per broker differ by more than 10%.
                 maxLength: 64
                 type: string
                 x-kubernetes-validations:

@@ -7,10 +7,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 )
 
-// knownCruiseControl is the default version, and the only one that is known to start with Koperator's configuration.
-const knownCruiseControl = "2.5.146"
+// knownCruiseControl is the only version that is known to start with Koperator's configuration.
+const knownCruiseControl = cluster.DefaultCruiseControlVersion
 
 // CruiseControlWarnings warn of a version of Cruise Control that is not known to start. The API server refuses those that are known not to.
 func CruiseControlWarnings(kc *v1beta1.KafkaCluster) []string {
@@ -20,8 +21,8 @@ func CruiseControlWarnings(kc *v1beta1.KafkaCluster) []string {
 	}
 	warning := fmt.Sprintf("spec.cruiseControl.version: Cruise Control %s is untested, only %s is known to start", cc.Version, knownCruiseControl)
 	if kafka, err := version.ParseGeneric(kc.Spec.Version); err == nil && kafka.AtLeast(version.MajorMinor(4, 4)) && reporterImage(kc) != "" {
-		warning += "; no metrics reporter is known to work with Kafka 4.4 or later: if a broker exits with NoClassDefFoundError, " +
-			"set spec.cruiseControl.metricsReporter.enabled to false"
+		warning += "; its metrics reporter is expected to work with Kafka 4.4 from 3.1.0 on: if a broker exits with NoClassDefFoundError, " +
+			"set spec.cruiseControl.metricsReporter.type to BuiltIn"
 	}
 	return []string{warning}
 }

@@ -50,15 +50,11 @@ func HasReporter(kc *v1beta1.KafkaCluster, node *Node) bool {
 }
 
 func reporterImage(kc *v1beta1.KafkaCluster) string {
+	if cluster.MetricsReporter(kc) != v1beta1.MetricsReporterPlugin {
+		return ""
+	}
 	cc := kc.Spec.CruiseControl
-	switch {
-	case cc == nil:
-		return ""
-	case cc.MetricsReporter == nil:
-		return cc.Image
-	case cc.MetricsReporter.Enabled != nil && !*cc.MetricsReporter.Enabled:
-		return ""
-	case cc.MetricsReporter.Image != "":
+	if cc.MetricsReporter != nil && cc.MetricsReporter.Image != "" {
 		return cc.MetricsReporter.Image
 	}
 	return cc.Image

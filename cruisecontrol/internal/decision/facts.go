@@ -62,6 +62,8 @@ type Facts struct {
 	KafkaError error
 	// Traffic is empty until the built-in engine has measured it.
 	Traffic traffic.Rates
+	// WithoutCPU lists the brokers whose CPU use the operation's goals need, and that the built-in reporter could not measure.
+	WithoutCPU []int32
 	// Away says since when each of the spec's brokers has been down.
 	Away map[int32]time.Time
 	// Recovering lists the brokers that are recovering their logs.
@@ -126,6 +128,8 @@ type Cluster struct {
 	LeavingVolumes []Volume
 	// Grows means that a volume is expanding or about to be mounted, which adds capacity.
 	Grows bool
+	// Refusal says why Cruise Control cannot run this operation; empty if it can.
+	Refusal string
 	// Outdated says why Cruise Control has to restart before it plans; empty if it does not.
 	Outdated string
 }

@@ -3,6 +3,7 @@ package lifecycle
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -88,7 +89,7 @@ func succeed(s *decision.State, engine Traits) *decision.Decision {
 	if p := s.Status.Progress; p != nil {
 		p.Percent, p.DataMoved, p.ETASeconds = 100, p.DataTotal, nil
 		if p.DataTotal > 0 {
-			message = fmt.Sprintf("done: %s moved", steps.DataSize(p.DataTotal))
+			message = fmt.Sprintf("done: %s moved%s", steps.DataSize(p.DataTotal), afterEarlierAttempts(s))
 		}
 	}
 	switch outcome := s.Task().Outcome; {
@@ -163,4 +164,12 @@ func abandon(s *decision.State) *decision.Decision {
 		d.Action = decision.Unprotect{}
 	}
 	return d
+}
+
+// afterEarlierAttempts qualifies a count of bytes, because the progress starts again with each attempt.
+func afterEarlierAttempts(s *decision.State) string {
+	if slices.ContainsFunc(s.Status.History, func(a v1beta1.OperationAttempt) bool { return a.Start != nil }) {
+		return " in the last attempt"
+	}
+	return ""
 }

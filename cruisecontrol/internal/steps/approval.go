@@ -72,6 +72,13 @@ func NoteProposal(s *decision.State, p *v1beta1.OperationProposal) {
 	s.SetTrue(v1beta1.ConditionProposalReady, "Planned", DescribeProposal(p))
 }
 
+// Refuse fails an operation for which the engine can make no proposal.
+func Refuse(s *decision.State, reason, message string) *decision.Decision {
+	s.Task().ErrorClass = reason
+	s.SetError(message)
+	return decision.Fail(reason, "%s", message).Unmet(v1beta1.ConditionProposalReady, reason)
+}
+
 // SeekApproval chooses the next phase once the proposal is recorded.
 func SeekApproval(s *decision.State) *decision.Decision {
 	approved := s.Condition(v1beta1.ConditionApproved)

@@ -109,6 +109,11 @@ func AwaitBrokers(f *decision.Facts, hints Hints) *decision.Decision {
 	if p := Uncopyable(f); p != nil {
 		return decision.Wait(decision.WhileBusy, "waiting until %s-%d has a leader to copy from: none of its replicas on brokers %v is eligible", p.Topic, p.Partition, p.Replicas)
 	}
+	return AwaitReturn(f, hints)
+}
+
+// AwaitReturn waits for brokers with replicas that are temporarily down.
+func AwaitReturn(f *decision.Facts, hints Hints) *decision.Decision {
 	for _, id := range slices.Sorted(maps.Keys(f.Away)) {
 		switch {
 		case !f.IsExpected(id), !f.HasReplicas(id):

@@ -43,6 +43,8 @@ type history struct {
 	briefRecordSize ratio
 	// groups is the higher of the last two counts: a group is missing from one sample when its coordinator moves.
 	groups int
+	// current is the bytes per second in the last interval for which they are known.
+	current float64
 	// age is the time that writes covers.
 	age time.Duration
 	// peaks are those of this cycle and the last.
@@ -61,6 +63,7 @@ func (h *history) add(now reading) {
 	// The average begins with the first write, so that a new topic has its rate at once.
 	if bytes, isKnown := h.written(last, now, decay); isKnown && (bytes > 0 || h.age > 0) {
 		h.writes.add(bytes, elapsed.Seconds(), decay)
+		h.current = bytes / max(elapsed, time.Second).Seconds()
 		h.age += elapsed
 	}
 	if now.Groups > 0 && now.Groups == last.Groups && now.Committed >= last.Committed {
@@ -121,9 +124,10 @@ func (h *history) needsBriefInterval() bool {
 	return h.isCompacted && h.writes.value() >= leastRate
 }
 
-// average counts each group as at most one reader, because catching up is no lasting load.
-func (h *history) average() Rate {
-	write := h.writes.value()
+func (h *history) average() Rate { return h.withReads(h.writes.value()) }
+
+// withReads counts each group as at most one reader, because catching up is no lasting load.
+func (h *history) withReads(write float64) Rate {
 	return Rate{Write: int64(write), Read: int64(write * min(h.fanOut.value(), float64(h.groups)))}
 }
 

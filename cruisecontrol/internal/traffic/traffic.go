@@ -81,6 +81,15 @@ func (m *Meter) Add(s Sample) Rates {
 	return rates
 }
 
+// Current returns the traffic of a partition between the last two samples, instead of its peak.
+func (m *Meter) Current(tp kafka.TopicPartition) Rate {
+	h := m.logs[tp]
+	if h == nil {
+		return Rate{}
+	}
+	return h.withReads(h.current)
+}
+
 // track notes the leaders, and forgets deleted partitions.
 func (m *Meter) track(partitions []kafka.Partition) {
 	logs := make(map[kafka.TopicPartition]*history, len(partitions))

@@ -46,6 +46,8 @@ type State struct {
 	Lags []kafka.Lag
 	// Offsets are those of partitions.
 	Offsets map[kafka.TopicPartition]kafka.Offsets
+	// Produced are the values that Produce has written, by topic.
+	Produced map[string][][]byte
 	// Handshakes are what listeners present, by address. Other addresses are unreachable.
 	Handshakes map[string]kafka.Handshake
 	// Voters are not needed for anything but AddVoter: the endpoints that were told to it.
@@ -124,6 +126,7 @@ func New() *Kafka {
 		TopicIDs:     map[string][16]byte{},
 		Uses:         map[string]kafka.Use{},
 		Voters:       map[int32]kafka.Voter{},
+		Produced:     map[string][][]byte{},
 	}
 	return k
 }

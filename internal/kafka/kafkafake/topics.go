@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -252,6 +254,14 @@ func (k *Kafka) Offsets(ctx context.Context, _ []kafka.Partition) (offsets map[k
 		return nil
 	})
 	return offsets, err
+}
+
+// Produce implements kafka.Admin.
+func (k *Kafka) Produce(ctx context.Context, topic string, _ time.Time, values iter.Seq[[]byte]) error {
+	return k.call(ctx, "Produce", topic, func() error {
+		k.state.Produced[topic] = slices.AppendSeq(k.state.Produced[topic], values)
+		return nil
+	})
 }
 
 // AddPartitions implements kafka.Admin.

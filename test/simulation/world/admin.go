@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"strconv"
@@ -445,6 +446,11 @@ func (a admin) Lags(ctx context.Context) ([]kafka.Lag, error) {
 // Offsets knows none, because the model has no records. Traffic then follows from log sizes alone.
 func (a admin) Offsets(ctx context.Context, _ []kafka.Partition) (map[kafka.TopicPartition]kafka.Offsets, error) {
 	return nil, a.ask(ctx, "the offsets of partitions", a.Kafka.atWork)
+}
+
+// Produce keeps nothing, because the mock of Cruise Control reads no records.
+func (a admin) Produce(ctx context.Context, topic string, _ time.Time, _ iter.Seq[[]byte]) error {
+	return a.ask(ctx, "a write to "+topic, a.Kafka.atWork)
 }
 
 // Users and what follows answer as in TestRealKafka, "users".

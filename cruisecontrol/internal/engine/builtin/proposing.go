@@ -59,11 +59,8 @@ func mayBeGone(s *decision.State) bool {
 	return origin != "" && origin != v1beta1.OriginAlerts || len(s.Status.History) > 0
 }
 
-// refuse fails an operation that can have no proposal.
 func refuse(s *decision.State, reason placement.Reason, message string) *decision.Decision {
-	s.Task().ErrorClass = string(reason)
-	s.SetError(message)
-	return decision.Fail(string(reason), "%s", message).Unmet(v1beta1.ConditionProposalReady, string(reason))
+	return steps.Refuse(s, string(reason), message)
 }
 
 // awaitQuiet waits for whatever would make a proposal wrong or outdated.

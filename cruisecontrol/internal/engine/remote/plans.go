@@ -82,21 +82,6 @@ func countMoves(moves []decision.Move) int {
 	return count
 }
 
-// drift is the number of missing, new or redirected moves, as a percentage of the approved plan's moves.
-func drift(approved, now []decision.Move) float64 {
-	was := decision.Targets(approved)
-	differences := 0
-	for tp, target := range decision.Targets(now) {
-		before, known := was[tp]
-		if !known || !slices.Equal(before, target) {
-			differences++
-		}
-		delete(was, tp)
-	}
-	differences += len(was)
-	return 100 * float64(differences) / float64(max(len(approved), 1))
-}
-
 // keepExecutedPlan compares the executing plan with the approved one, and returns the action that records it, if one is needed.
 func keepExecutedPlan(s *decision.State, plan *client.Plan) decision.Action {
 	t, shown := s.Task(), proposalOf(s.Facts, plan)

@@ -19,7 +19,7 @@ func discardStaleDryRun(s *decision.State) *decision.Decision {
 	}
 	noteChange(s)
 	isStale := t.ProposalTaskID != "" && t.ProposingSince != nil && t.ProposingSince.Time.Before(settledAt(s))
-	if isStale || s.Now.Before(settledAt(s)) || steps.AwaitBrokers(s.Facts, hints) != nil || steps.AwaitReplacement(s.Facts) != nil {
+	if isStale || s.Now.Before(settledAt(s)) || awaitBrokers(s.Facts) != nil || steps.AwaitReplacement(s.Facts) != nil {
 		t.ProposalTaskID = ""
 		return decision.Enter(v1beta1.OperationSettling)
 	}

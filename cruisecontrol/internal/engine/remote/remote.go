@@ -52,7 +52,10 @@ func (Engine) Needs(f *decision.Facts, throttled bool) decision.Needs {
 	return decision.Needs{}
 }
 
-func (Engine) Begin(*decision.State) *decision.Decision {
+func (Engine) Begin(s *decision.State) *decision.Decision {
+	if s.Cluster.Refusal != "" {
+		return steps.Refuse(s, string(client.InvalidSpec), s.Cluster.Refusal)
+	}
 	return decision.Enter(v1beta1.OperationWaitingForMonitor)
 }
 

@@ -35,7 +35,7 @@ func TestTokens(t *testing.T) {
 }
 
 func move(partition int32, to ...int32) decision.Move {
-	return decision.Move{TopicPartition: kafka.TopicPartition{Topic: "t", Partition: partition}, New: to}
+	return decision.Move{TopicPartition: kafka.TopicPartition{Topic: "t", Partition: partition}, Old: []int32{0, 2}, New: to}
 }
 
 func TestDrift(t *testing.T) {
@@ -44,11 +44,14 @@ func TestDrift(t *testing.T) {
 		now  []decision.Move
 		want float64
 	}{
-		"the same":        {approved, 0},
-		"one more":        {append([]decision.Move{move(9, 1)}, approved...), 25},
-		"one less":        {approved[1:], 25},
-		"one elsewhere":   {append([]decision.Move{move(0, 3, 2)}, approved[1:]...), 25},
-		"nothing is left": {nil, 100},
+		"the same":         {approved, 0},
+		"one more":         {append([]decision.Move{move(9, 1, 2)}, approved...), 25},
+		"one less":         {approved[1:], 25},
+		"one elsewhere":    {append([]decision.Move{move(0, 3, 2)}, approved[1:]...), 25},
+		"nothing is left":  {nil, 100},
+		"other partitions": {[]decision.Move{move(4, 1, 2), move(5, 2, 1), move(6, 1, 2), move(0, 1, 2)}, 0},
+		"another source":   {append([]decision.Move{move(0, 1, 0)}, approved[1:]...), 25},
+		"one more leader":  {append([]decision.Move{move(9, 2, 0)}, approved...), 25},
 	} {
 		if got := drift(approved, test.now); got != test.want {
 			t.Errorf("%s: %v, want %v", name, got, test.want)

@@ -22,6 +22,14 @@ var hints = steps.Hints{
 	Down:    ": Cruise Control would reassign all its replicas",
 }
 
+// awaitBrokers holds dry runs too while a broker is temporarily down: their proposal would drain it, or fail for lack of racks.
+func awaitBrokers(f *decision.Facts) *decision.Decision {
+	if d := steps.AwaitBrokers(f, hints); d != nil || !f.MovesData() {
+		return d
+	}
+	return steps.AwaitReturn(f, hints)
+}
+
 // awaitMonitor waits until Cruise Control is reachable and its load monitor is running.
 func awaitMonitor(s *decision.State) *decision.Decision {
 	switch {
@@ -36,6 +44,9 @@ func awaitMonitor(s *decision.State) *decision.Decision {
 	case s.Seen.Monitor.Phase != client.MonitorRunning && s.Seen.Monitor.Phase != client.MonitorSampling:
 		s.SetFalse(v1beta1.ConditionMonitorReady, "Loading", "Cruise Control's load monitor is "+string(s.Seen.Monitor.Phase))
 		return decision.Wait(decision.WhileBusy, "waiting for Cruise Control, whose load monitor is %s", s.Seen.Monitor.Phase)
+	case len(s.WithoutCPU) > 0:
+		why := fmt.Sprintf("the goals need the CPU use of brokers %v, which their JMX exporters have not reported", s.WithoutCPU)
+		return stepAside(decision.WhileWaiting, why).Unmet(v1beta1.ConditionMonitorReady, "Loading")
 	}
 	s.Status.RetryAt = nil
 	return decision.Enter(v1beta1.OperationSettling)
@@ -63,7 +74,7 @@ func awaitReassignments(s *decision.State) *decision.Decision {
 
 // awaitQuiet waits for whatever would make a plan useless.
 func awaitQuiet(s *decision.State) (d *decision.Decision) {
-	brokers, replacement := steps.AwaitBrokers(s.Facts, hints), steps.AwaitReplacement(s.Facts)
+	brokers, replacement := awaitBrokers(s.Facts), steps.AwaitReplacement(s.Facts)
 	switch conflict := throttler(s).AwaitOthers(); {
 	case !s.LeaseHolder.IsFree():
 		d = steps.WaitForLease(s.LeaseHolder) // the proposal would be too old by the time the Lease is free

@@ -1799,6 +1799,11 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: jar
       type:
         scalar: string
+    - name: type
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.MetricsReporterType
+- name: dev.koperator.koperator.apis.kafka.v1beta1.MetricsReporterType
+  scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.NamePrefix
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.NamespaceSelector

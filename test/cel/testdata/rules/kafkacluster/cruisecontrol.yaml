@@ -10,42 +10,51 @@
   - name: Kafka 4.4 without the metrics reporter
     create: {version: 4.4.0, cruiseControl/metricsReporter: {enabled: false}}
   - name: Kafka 4.4 with the next Cruise Control
-    create: {version: 4.4.0, cruiseControl/version: 2.5.147}
+    create: {version: 4.4.0, cruiseControl/version: 2.5.147, cruiseControl/metricsReporter: {type: Plugin}}
   - name: Kafka 4.10 with Cruise Control 2.6
-    create: {version: 4.10.0, cruiseControl/version: 2.6.0}
+    create: {version: 4.10.0, cruiseControl/version: 2.6.0, cruiseControl/metricsReporter: {type: Plugin}}
   - name: Kafka 4.4 with Cruise Control 2.10
-    create: {version: 4.4.0, cruiseControl/version: 2.10.0}
+    create: {version: 4.4.0, cruiseControl/version: 2.10.0, cruiseControl/metricsReporter: {type: Plugin}}
   - name: Kafka 4.4 with Cruise Control 3.1
-    create: {version: 4.4.0, cruiseControl/version: 3.1.0}
+    create: {version: 4.4.0, cruiseControl/version: 3.1.0, cruiseControl/metricsReporter: {type: Plugin}}
   - name: Kafka 4.4 with a four-digit patch release
-    create: {version: 4.4.0, cruiseControl/version: 2.5.1000}
+    create: {version: 4.4.0, cruiseControl/version: 2.5.1000, cruiseControl/metricsReporter: {type: Plugin}}
   - name: Kafka 4.3 with Cruise Control 3.0
-    create: {version: 4.3.1, cruiseControl/version: 3.0.4}
+    create: {version: 4.3.1, cruiseControl/version: 3.0.4, cruiseControl/metricsReporter: {type: Plugin}}
   - name: an upgrade of Kafka without Cruise Control
     create: {cruiseControl: null}
     update: {version: 4.4.0}
-  refused:
-  - name: Kafka 4.4 with the default Cruise Control
-    create: {version: 4.4.0}
-  - name: an upgrade to Kafka 4.4
+  - name: an upgrade to Kafka 4.4, with the default reporter
+    create: {cruiseControl/metricsReporter: {}}
     update: {version: 4.4.0}
-  - name: Kafka 4.10
-    create: {version: 4.10.1}
-  - name: Cruise Control 2.5.146 by name
-    create: {version: 4.4.0, cruiseControl/version: 2.5.146}
-  - name: Cruise Control 2.5.139
-    create: {version: 4.4.0, cruiseControl/version: 2.5.139}
-  - name: Cruise Control 3.0, which is older than its number
-    create: {version: 4.4.0, cruiseControl/version: 3.0.4}
-  - name: an older Cruise Control of the same line
-    create: {version: 4.4.0, cruiseControl/version: 2.5.20}
-  - name: an older line of Cruise Control
-    create: {version: 4.4.0, cruiseControl/version: 2.4.999}
-  - name: the metrics reporter of another image, for an external Cruise Control
-    create: {version: 4.4.0, cruiseControl: {external: {url: 'https://cc.example.com/kafkacruisecontrol'}, metricsReporter: {image: reporter}}}
+  - name: the built-in reporter
+    create: {version: 4.4.0, cruiseControl/metricsReporter: {type: BuiltIn}}
   - name: Cruise Control for a cluster that runs Kafka 4.4
     create: {version: 4.4.0, cruiseControl: null}
     update: {cruiseControl: {image: cruise-control}}
+  refused:
+  - name: an upgrade to Kafka 4.4 with the plugin's jar
+    create: {cruiseControl/metricsReporter: {jar: /reporter.jar}}
+    update: {version: 4.4.0}
+  - name: Kafka 4.10
+    create: {version: 4.10.1, cruiseControl/metricsReporter: {type: Plugin}}
+{{- range $version := list "2.5.146" "2.5.139" "3.0.4" "2.5.20" "2.4.999"}}
+  - name: the plugin of Cruise Control {{$version}}
+    create: {version: 4.4.0, cruiseControl/version: {{$version}}, cruiseControl/metricsReporter: {type: Plugin}}
+{{- end}}
+  - name: the metrics reporter of another image, for an external Cruise Control
+    create: {version: 4.4.0, cruiseControl: {external: {url: 'https://cc.example.com/kafkacruisecontrol'}, metricsReporter: {image: reporter}}}
+
+- rule: enum
+  at: [/spec/cruiseControl/metricsReporter/type]
+  accepted:
+  - name: Plugin
+    create: {.: Plugin}
+  - name: BuiltIn
+    create: {.: BuiltIn}
+  refused:
+  - name: builtin
+    create: {.: builtin}
 
 - rule: cruiseControl needs either an image
   at: [/spec/cruiseControl]
@@ -87,6 +96,8 @@
   accepted:
   - name: an image with it
     create: {.: {external: {url: 'https://cc.example.com/kafkacruisecontrol'}, metricsReporter: {image: reporter}}}
+  - name: the built-in reporter
+    create: {.: {external: {url: 'https://cc.example.com/kafkacruisecontrol'}, metricsReporter: {type: BuiltIn}}}
   - name: no metrics reporter
     create: {.: *external}
   - name: the image of Cruise Control

@@ -19,8 +19,8 @@ type CruiseControlApplyConfiguration struct {
 	Image *string `json:"image,omitempty"`
 	// Image pull policy. Defaults to Always for the latest tag, and to IfNotPresent otherwise.
 	ImagePullPolicy *v1.PullPolicy `json:"imagePullPolicy,omitempty"`
-	// Cruise Control version in the image. Koperator checks that it is compatible with the Kafka version. Defaults to
-	// 2.5.146.
+	// Cruise Control version in the image. With the Kafka version, it decides the default of metricsReporter.type.
+	// Defaults to 2.5.146.
 	Version *string `json:"version,omitempty"`
 	// Command that starts Cruise Control. Koperator appends the path to cruisecontrol.properties. Defaults to
 	// /opt/cruise-control/kafka-cruise-control-start.sh.
@@ -39,7 +39,7 @@ type CruiseControlApplyConfiguration struct {
 	HardGoals []kafkav1beta1.Goal `json:"hardGoals,omitempty"`
 	// Network bandwidth of each broker. If unset, Cruise Control ignores network load.
 	NetworkCapacity *NetworkCapacityApplyConfiguration `json:"networkCapacity,omitempty"`
-	// The broker plugin that reports load metrics to Cruise Control.
+	// How the brokers' load is reported to Cruise Control.
 	MetricsReporter *MetricsReporterApplyConfiguration `json:"metricsReporter,omitempty"`
 	// Which partition reassignments Koperator starts automatically, when, and with what throttle and concurrency. These
 	// are the same settings as spec.rebalancing: use only one of the two.

@@ -41,7 +41,7 @@ type CruiseControlOperationSpecApplyConfiguration struct {
 	Approval *kafkav1beta1.ApprovalMode `json:"approval,omitempty"`
 	// Approves the proposal with this hash, from status.proposal.hash. The built-in engine executes that proposal,
 	// unless it has become unsafe or grown by more than 10%. Cruise Control recomputes the proposal, and needs a new
-	// approval if it differs by more than 10%.
+	// approval if its data or its movements per broker differ by more than 10%.
 	ApprovedProposal *string `json:"approvedProposal,omitempty"`
 	// Proposals that move more data than this, such as 500Gi, always require approval.
 	MaxDataToMove *resource.Quantity `json:"maxDataToMove,omitempty"`

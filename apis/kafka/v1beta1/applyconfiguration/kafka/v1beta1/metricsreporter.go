@@ -2,16 +2,23 @@
 
 package v1beta1
 
+import (
+	kafkav1beta1 "koperator.dev/koperator/apis/kafka/v1beta1"
+)
+
 // MetricsReporterApplyConfiguration represents a declarative configuration of the MetricsReporter type for use
 // with apply.
 //
-// MetricsReporter is the broker plugin that reports load metrics to Cruise Control. An init container copies it
-// from an image into each broker Pod.
+// MetricsReporter configures how the brokers' load is reported to Cruise Control.
 type MetricsReporterApplyConfiguration struct {
-	// Whether brokers run the reporter. If false, configure Cruise Control to read metrics from another source, such as
-	// Prometheus. A change restarts the brokers. Defaults to true.
+	// Whether the load is reported. If false, supply it yourself, with your own sampler or your own producer for the
+	// topic __CruiseControlMetrics. Defaults to true.
 	Enabled *bool `json:"enabled,omitempty"`
-	// Image that contains the reporter. Defaults to the Cruise Control image.
+	// Plugin: each broker runs Cruise Control's metrics reporter, so adding or removing it restarts the brokers.
+	// BuiltIn: Koperator measures and reports the load, and CPU goals require spec.metrics. Defaults to BuiltIn where
+	// the plugin is known not to work, as with Cruise Control 2.5.146 on Kafka 4.4, and to Plugin otherwise.
+	Type *kafkav1beta1.MetricsReporterType `json:"type,omitempty"`
+	// Image that contains the plugin. Defaults to the Cruise Control image.
 	Image *string `json:"image,omitempty"`
 	// Path to the jar in the image. It can contain the * wildcard. Defaults to where the Cruise Control build puts it.
 	Jar *string `json:"jar,omitempty"`
@@ -28,6 +35,14 @@ func MetricsReporter() *MetricsReporterApplyConfiguration {
 // If called multiple times, the Enabled field is set to the value of the last call.
 func (b *MetricsReporterApplyConfiguration) WithEnabled(value bool) *MetricsReporterApplyConfiguration {
 	b.Enabled = &value
+	return b
+}
+
+// WithType sets the Type field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Type field is set to the value of the last call.
+func (b *MetricsReporterApplyConfiguration) WithType(value kafkav1beta1.MetricsReporterType) *MetricsReporterApplyConfiguration {
+	b.Type = &value
 	return b
 }
 
