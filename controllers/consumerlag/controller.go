@@ -52,11 +52,16 @@ func (r *Reconciler) Controller() pass.Controller {
 
 // Reconcile replaces the measurement of a cluster.
 func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-	if err := r.Client.Get(ctx, request.NamespacedName, &v1beta1.KafkaCluster{}); apierrors.IsNotFound(err) {
+	kc := &v1beta1.KafkaCluster{}
+	if err := r.Client.Get(ctx, request.NamespacedName, kc); apierrors.IsNotFound(err) {
 		r.measurements.Delete(request.NamespacedName)
 		return reconcile.Result{}, nil
 	}
-	r.measurements.Store(request.NamespacedName, r.measure(ctx, r.Clients.Present(request.String())))
+	var measured measurement
+	if !kc.Spec.Stopped {
+		measured = r.measure(ctx, r.Clients.Present(request.String()))
+	}
+	r.measurements.Store(request.NamespacedName, measured)
 	return reconcile.Result{RequeueAfter: interval}, nil
 }
 

@@ -59,6 +59,12 @@ func TestSeriesAreBoundedAndNeverStale(t *testing.T) {
 	expect("with too many groups", `lag{group="billing",…,topic="b"} 7`, `lag{group="search",…,topic="a"} 900`, "lag_complete{…} 1", "lag_omitted_series{…} 3")
 	fake.SetDown(true)
 	expect("while Kafka is down", "lag_complete{…} 0", "lag_omitted_series{…} 0")
+	kc.Spec.Stopped = true
+	w.Must(w.Client.Update(w, kc))
+	fake.ResetCalls()
+	if expect("while it is stopped", "lag_complete{…} 0", "lag_omitted_series{…} 0"); len(fake.Calls()) > 0 {
+		t.Errorf("a stopped cluster is asked: %v", fake.Calls())
+	}
 	w.Must(w.Client.Delete(w, kc))
 	expect("after the cluster")
 }

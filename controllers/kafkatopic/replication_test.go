@@ -21,7 +21,7 @@ func TestTopicSaysWhyItsReplicasWait(t *testing.T) {
 	if !clusterMatters(before, kc) {
 		t.Error("the wait starts no pass")
 	}
-	for name, message := range map[string]string{"clicks-eu": "beyond 80%: grow the volumes", "clicks-2": "no leader", "clicks": "is 2, and will be 3"} {
+	for name, message := range map[string]string{"clicks-eu": "beyond 80%: expand the volumes", "clicks-2": "no leader", "clicks": "is 2, and will be 3"} {
 		w.kafka.AddTopic(name, 1, []int32{100, 101})
 		topic := w.create(name, func(t *v1beta1.KafkaTopic) { t.Spec.ReplicationFactor, t.Spec.Adopt = 3, true })
 		w.pass()

@@ -39,6 +39,7 @@ type (
 type builtInWorld struct {
 	*testenv.World
 	kafka     *model.Model
+	server    *fakekafka.Cluster
 	addresses []string
 	r         *Reconciler
 }
@@ -58,7 +59,7 @@ func newBuiltInWorld(t *testing.T, racks ...string) *builtInWorld {
 	server, err := fakekafka.New(context.WithoutCancel(w), w.kafka, 4)
 	w.Must(err)
 	w.Cleanup(server.Close)
-	w.addresses = server.ListenAddrs()
+	w.server, w.addresses = server, server.ListenAddrs()
 
 	size := ptr.To(resource.MustParse("10Gi"))
 	w.Must(w.Client.Create(w, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "orders-cruisecontrol-manager"}}))

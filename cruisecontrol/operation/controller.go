@@ -68,6 +68,8 @@ type memory struct {
 	// backoff and allowances last for one execution.
 	backoff    throttle.Backoff
 	allowances throttle.Allowances
+	// failedRequest is the last change of reassignments, if it has failed.
+	failedRequest decision.Action
 	// outdated is what has changed since Cruise Control read its files.
 	outdated reconcile.Kept[string]
 }

@@ -1,9 +1,13 @@
 package operation
 
 import (
+	"context"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/labels"
 
 	"koperator.dev/koperator/cruisecontrol/internal/decision"
 	"koperator.dev/koperator/internal/kafka"
@@ -14,12 +18,27 @@ func (s *scope) events() reconcile.Events {
 	return reconcile.Events{Recorder: s.Recorder, Regarding: s.op()}
 }
 
-// logMoves logs the requests that move data. One that has failed may have taken effect in part, so it is logged too.
-func (s *scope) logMoves(action decision.Action, err error) {
-	events, why := s.events(), fmt.Sprintf(" for %s of KafkaCluster %s", s.op().Spec.Type, s.op().Spec.ClusterRef.Name)
-	if err != nil {
-		why += fmt.Sprintf(", which failed: %v", err)
+// logMoves logs the requests that move data. One that has failed may have taken effect in part, so it is logged too, but not each time
+// that it fails again.
+func (s *scope) logMoves(ctx context.Context, action decision.Action, err error) {
+	switch action.(type) {
+	case decision.Send, decision.CancelReassignments:
+	default:
+		return
 	}
+	reconcile.LogOutcome(ctx, "changing reassignments", err)
+	lastFailed := s.memory.failedRequest
+	if s.memory.failedRequest = nil; err == nil {
+		s.logRequest(action, "")
+		return
+	}
+	if s.memory.failedRequest = action; !reflect.DeepEqual(action, lastFailed) {
+		s.logRequest(action, ", which failed at least in part")
+	}
+}
+
+func (s *scope) logRequest(action decision.Action, outcome string) {
+	events, why := s.events(), fmt.Sprintf(" for %s of KafkaCluster %s%s", s.op().Spec.Type, s.op().Spec.ClusterRef.Name, outcome)
 	switch a := action.(type) {
 	case decision.Send:
 		var moves, placements []string
@@ -50,7 +69,7 @@ func partitionNames(partitions []kafka.TopicPartition) (names []string) {
 func (s *scope) logThrottle(rates kafka.ConfigChange, topics map[string]kafka.ConfigChange) {
 	events, kind := s.events(), s.op().Spec.Type
 	if len(rates.Set) > 0 {
-		events.Log("ThrottleSet", "throttling the moves of %s, in bytes per second: %v", kind, rates.Set)
+		events.Log("ThrottleSet", "throttling the moves of %s, in bytes per second: %s", kind, labels.Set(rates.Set))
 	}
 	if len(rates.Remove) > 0 {
 		events.Log("ThrottleRemoved", "removed %v, which %s no longer needs", rates.Remove, kind)

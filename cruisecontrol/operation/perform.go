@@ -42,7 +42,7 @@ func (s *scope) perform(ctx context.Context, action decision.Action) (decision.A
 		return decision.Answer{Err: errNoCluster}, nil
 	}
 	answer := s.call(ctx, action)
-	s.logMoves(action, answer.Err)
+	s.logMoves(ctx, action, answer.Err)
 	if errors.Is(answer.Err, cc.Unauthorized) {
 		s.session.Refresh()
 	}

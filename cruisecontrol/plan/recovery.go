@@ -189,7 +189,7 @@ func whyExpectedBack(v *view, id int32) string {
 	case slices.Contains(v.Recovering, id):
 		return "is recovering its logs, and keeps its replicas for up to " + strings.TrimSuffix(outage.MaxRecovery.String(), "0m0s")
 	case isFull(v.status[id]):
-		return "has a full volume, and keeps its replicas: expand the volume"
+		return "has a full volume, and keeps its replicas: expand the volume, or free space on its disk if it shares one"
 	}
 	return ""
 }

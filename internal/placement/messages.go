@@ -24,9 +24,12 @@ func (m *model) tooFewRacks(p *partition, possible, before int) error {
 	return refuse(TooFewRacks, "partition %s would be in %s instead of %d: %s", p.TopicPartition, plural(possible, "rack"), before, fix)
 }
 
+// HowToMakeRoom ends each message about too little room. Volumes on a shared disk cannot grow, and other files may have filled it.
+const HowToMakeRoom = "expand the volumes (or free space on their disk, if they share one), add a broker, or delete data"
+
 func notEnoughRoom(p *partition, where string) error {
-	return refuse(NotEnoughRoom, "no broker%s has room for partition %s (%s) without filling a volume beyond %.0f%%: add a broker, grow the volumes, or delete data",
-		where, p.TopicPartition, size(p.Bytes), 100*MaxUtilization)
+	return refuse(NotEnoughRoom, "no broker%s has room for partition %s (%s) without filling a volume beyond %.0f%%: %s",
+		where, p.TopicPartition, size(p.Bytes), 100*MaxUtilization, HowToMakeRoom)
 }
 
 func plural(n int, noun string) string {

@@ -22,6 +22,6 @@ func WhyNoRoom(bytes float64, brokers []Broker, who string, maxUtilization float
 	if room == 0 || bytes <= room {
 		return ""
 	}
-	return fmt.Sprintf("%.1f GiB, but %s can hold %.1f GiB (%.0f%% of their volumes): expand the volumes, or add or keep a broker",
+	return fmt.Sprintf("%.1f GiB, but %s can hold %.1f GiB (%.0f%% of their volumes): expand the volumes (or free space on their disk, if they share one), or add or keep a broker",
 		bytes/gibibyte, who, room/gibibyte, 100*maxUtilization)
 }

@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// newTextAfter limits the lines for an error whose text changes with each attempt, for example because it names a port.
+	// newTextAfter limits the lines for an error whose text changes with each attempt, for example because it names a port. The
+	// pause doubles with each line, up to forgetAfter.
 	newTextAfter = time.Minute
 	// forgetAfter drops the error of an activity that is no longer attempted.
 	forgetAfter = time.Hour
@@ -83,7 +84,8 @@ func (l *errorLog) observe(logger logr.Logger, key errorKey, err error) {
 		known.since = now
 	}
 	text := Shorten(err.Error(), maxErrorText)
-	if isNews := text != known.text && now.Sub(known.logged) >= newTextAfter; isNews {
+	pause := min(max(known.logged.Sub(known.since), newTextAfter), forgetAfter)
+	if isNews := text != known.text && now.Sub(known.logged) >= pause; isNews {
 		logger.Error(errors.New(text), key.activity+" fails", "reason", "ErrorBegan")
 		known.text, known.logged = text, now
 	} else {

@@ -75,6 +75,15 @@ func (g *Gauge) See(volumes []Volume, silent []int32, now time.Time) {
 	g.looks++
 }
 
+// ForgetRemoved drops the volumes that have left the cluster. Their last sample would hold the brake, like that of a broker that is down.
+func (g *Gauge) ForgetRemoved(c *inventory.Cluster) {
+	nodes := make(map[int32]*inventory.Node, len(c.Nodes))
+	for _, n := range c.Nodes {
+		nodes[n.ID] = n
+	}
+	g.volumes = slices.DeleteFunc(g.volumes, func(v Volume) bool { return nodes[v.Broker] == nil || nodes[v.Broker].Volume(v.Name) == nil })
+}
+
 // NearlyFull returns the volumes that were nearly full in the latest sample, the fullest first.
 func (g *Gauge) NearlyFull() (found []Volume) {
 	for _, v := range g.volumes {
@@ -146,7 +155,11 @@ func ForReserves(c *inventory.Cluster) (strictest *v1beta1.DiskBrakeStatus) {
 			if n.Broker && v.Reserve().Released && !n.HasSpentReserve(v) { // nothing writes to a spent one
 				rate := min(max(roundUp(Volume{Free: v.Reserve().Bytes}.budget()), 16<<10), 512<<10)
 				cause := fmt.Sprintf("volume %s of broker %d is using its reserve, so producers are throttled", v.Name, n.ID)
-				strictest = Stricter(strictest, throttled(cause, rate, "shorten retention, or delete a topic"))
+				fix := "shorten retention, or delete a topic"
+				if n.IsOnSharedDisk(v) {
+					fix = n.HowToMakeRoom(v) + ", " + fix
+				}
+				strictest = Stricter(strictest, throttled(cause, rate, fix))
 			}
 		}
 	}

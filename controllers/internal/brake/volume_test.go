@@ -6,6 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/brake"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/snapshot/snapshottest"
@@ -37,6 +40,40 @@ func TestVolumeOnASharedDisk(t *testing.T) {
 		if ends := brake.EndsRelease(n.Volume("a"), v); warning != test.warning || ends != (warning == "") {
 			t.Errorf("%s: got the warning %q, and the release ends: %t", name, warning, ends)
 		}
+	}
+}
+
+func TestRemovedVolumesHoldNoBrake(t *testing.T) {
+	c := snapshottest.Running(t, snapshottest.Orders())
+	spec := &v1beta1.DiskBrake{UsedPercent: 85, MinProducerByteRate: resource.NewQuantity(16<<10, resource.BinarySI)}
+	for name, test := range map[string]struct {
+		broker int32
+		volume string
+		holds  bool
+	}{
+		"a broker that is down": {100, "a", true},
+		"a removed broker":      {199, "a", false},
+		"a removed volume":      {100, "old", false},
+	} {
+		gauge := brake.Gauge{}
+		gauge.See([]brake.Volume{{Broker: test.broker, Name: test.volume, Size: 100, Free: 5}}, nil, c.Now)
+		gauge.See(nil, nil, c.Now.Add(brake.Step))
+		gauge.ForgetRemoved(c.Snapshot().Cluster)
+		if got := gauge.Next(spec, 1<<20); (got != nil) != test.holds {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
+// A released brake would let the producers fill the disk, and engage again.
+func TestSharedDiskIsReleasedStepByStep(t *testing.T) {
+	spec := &v1beta1.DiskBrake{UsedPercent: 85, MinProducerByteRate: resource.NewQuantity(16<<10, resource.BinarySI)}
+	gauge := brake.Gauge{}
+	for i := range 3 {
+		gauge.See([]brake.Volume{{Name: "a", Size: 500 << 30, Free: 48 << 30, Shared: brake.Share{Worker: "w", Claimed: 1 << 30}}}, nil, time.Unix(int64(15*i), 0))
+	}
+	if got := gauge.Next(spec, 16<<10).Rate(); got != 32<<10 {
+		t.Errorf("the quota is %d", got)
 	}
 }
 

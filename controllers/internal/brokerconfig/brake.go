@@ -125,6 +125,7 @@ func (p Pass) measureVolumes(ctx context.Context, isRequired bool) (failures err
 	}
 	silent := p.IDs(func(n *snapshot.Node) bool { _, hasAnswered := dirs[n.ID]; return n.Broker && !hasAnswered })
 	m.gauge.See(volumes, silent, m.measured)
+	m.gauge.ForgetRemoved(p.Cluster.Cluster)
 	if len(p.Memory.NearlyFull()) > 0 {
 		p.API.Again(brake.Step)
 	}

@@ -21,7 +21,7 @@ const (
 func (p Plan) Blocked() (waits blocked.List) {
 	for _, topic := range p.NoRoom[:min(len(p.NoRoom), mostReported)] {
 		waits.Add(nil, blocked.Replicate, reasonNoRoom, fmt.Sprintf(
-			"topic %s gets no more replicas, because they would fill a volume beyond %.0f%%: grow the volumes, add a broker, or delete data", topic, 100*placement.MaxUtilization))
+			"topic %s gets no more replicas, because they would fill a volume beyond %.0f%%: %s", topic, 100*placement.MaxUtilization, placement.HowToMakeRoom))
 	}
 	if p.Waits != "" {
 		waits.Add(nil, blocked.Replicate, reasonWaits, p.Waits)

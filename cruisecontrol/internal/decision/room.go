@@ -5,6 +5,7 @@ import (
 
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/placement"
 )
 
 // WhyGiveWay says why the attempt must stop before its copies fill a volume beyond a limit; empty if it need not.
@@ -20,5 +21,5 @@ func (f *Facts) WhyGiveWay(limit float64) string {
 	if why == "" {
 		return ""
 	}
-	return why + ". The copies are cancelled and planned again: if that recurs, expand the volume or add a broker"
+	return why + ". The copies are cancelled and planned again: if that recurs, " + placement.HowToMakeRoom
 }

@@ -46,7 +46,7 @@ func applyToAttempt(s *decision.State, d decision.Decision) {
 	case decision.Yields:
 		s.Status.RetryAt = decision.TimeOf(s.Now.Add(d.After))
 	case decision.EndsAttempt:
-		s.SetFalse(v1beta1.ConditionExecuting, d.Outcome, "the attempt has ended")
+		s.SetFalse(v1beta1.ConditionExecuting, d.Outcome, describeEnd(t))
 		if s.Condition(v1beta1.ConditionStalled).Reason == steps.ReasonNotCatchingUp {
 			s.SetFalse(v1beta1.ConditionStalled, d.Outcome, "the attempt has ended")
 		}
@@ -63,6 +63,13 @@ func applyToAttempt(s *decision.State, d decision.Decision) {
 	if d.WaitsFor != "" {
 		s.SetError(d.WaitsFor)
 	}
+}
+
+func describeEnd(t *v1beta1.OperationTask) string {
+	if t == nil || t.StopReason == "" {
+		return "the attempt has ended"
+	}
+	return reconcile.Shorten("the attempt was stopped: "+cmp.Or(t.ErrorMessage, t.StopReason), decision.MaxSummary)
 }
 
 func ensureTask(s *decision.State, attempt int32) {

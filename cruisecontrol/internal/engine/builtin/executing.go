@@ -2,7 +2,10 @@ package builtin
 
 import (
 	"cmp"
+	"errors"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/internal/decision"
@@ -97,12 +100,14 @@ func send(s *decision.State, step rebalancer.Step) *decision.Decision {
 	a, isSent := decision.Answered[decision.Send](s)
 	failure := cmp.Or(unthrottled, decision.ErrorOr(a.Err, ""))
 	isBlocked, problem := step.Running == 0 && (failure != "" || step.Batch.IsEmpty()), cmp.Or(failure, step.Blocked)
+	// Only a new proposal helps, for example after a broker that keeps a replica has been cordoned (KAFKA-20832).
+	isOutdated := errors.Is(a.Err, kerr.InvalidReplicaAssignment)
 	switch {
 	case action != nil:
 		return decision.Do(action)
 	case !isSent && unthrottled == "" && !step.Batch.IsEmpty():
 		return decision.Do(decision.Send{Batch: step.Batch})
-	case isBlocked && steps.SinceAdvance(s) > blockedTime:
+	case isBlocked && (isOutdated || steps.SinceAdvance(s) > blockedTime):
 		return abort(s, stopBlocked, problem)
 	case isBlocked:
 		s.SetFalse(v1beta1.ConditionExecuting, "Blocked", problem)
