@@ -10,8 +10,8 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/deployment"
-	"koperator.dev/koperator/cruisecontrol/internal/cpu"
 	"koperator.dev/koperator/cruisecontrol/internal/loadreport"
+	"koperator.dev/koperator/cruisecontrol/session/internal/cpu"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/reconcile"

@@ -81,6 +81,9 @@ func (c *brokerAdmin) Reassign(ctx context.Context, targets map[TopicPartition][
 	return nil
 }
 
+// IsInvalidAssignment reports whether Reassign has failed because a partition may not have these replicas.
+func IsInvalidAssignment(err error) bool { return errors.Is(err, kerr.InvalidReplicaAssignment) }
+
 // reassign returns what went wrong with each partition, without what was expected.
 func (c *brokerAdmin) reassign(ctx context.Context, targets map[TopicPartition][]int32, expected ...error) error {
 	if len(targets) == 0 {

@@ -2,10 +2,7 @@ package builtin
 
 import (
 	"cmp"
-	"errors"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kerr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/internal/decision"
@@ -101,7 +98,7 @@ func send(s *decision.State, step rebalancer.Step) *decision.Decision {
 	failure := cmp.Or(unthrottled, decision.ErrorOr(a.Err, ""))
 	isBlocked, problem := step.Running == 0 && (failure != "" || step.Batch.IsEmpty()), cmp.Or(failure, step.Blocked)
 	// Only a new proposal helps, for example after a broker that keeps a replica has been cordoned (KAFKA-20832).
-	isOutdated := errors.Is(a.Err, kerr.InvalidReplicaAssignment)
+	isOutdated := kafka.IsInvalidAssignment(a.Err)
 	switch {
 	case action != nil:
 		return decision.Do(action)
