@@ -53,7 +53,7 @@ linters:
           - "!$test"
           # These packages do I/O. Add each to `deny` below, too.
           - "!${config-path}/controllers/internal/{admission,brokerconfig,certificates,gate,kube,pvcs,resize,tenants}/*.go"
-          - "!${config-path}/cruisecontrol/{alerts,client,kafkacluster,operation,session}/*.go"
+          - "!${config-path}/cruisecontrol/{alerts,client,kafkacluster,operation,session,session/internal/cpu}/*.go"
           - "!${config-path}/internal/{adminconfig,apply,gauges,grant,namespaces,reconcile,servertime,serving,standstill,statuspage,tokenkeys}/*.go"
           - "!${config-path}/internal/{kafka,testenv}/**"
           - "!${config-path}/envoy/fleet/gateway/*.go" # has its own rule
