@@ -26,7 +26,7 @@ func (m *model) removeDisks() error {
 			default:
 				to := from.broker.cheapestVolume(p)
 				if to == nil {
-					return refuse(NotEnoughRoom, "the other volumes of broker %d have no room for partition %s (%s) below %.0f%%: grow one, add one, or delete data",
+					return refuse(NotEnoughRoom, "the other volumes of broker %d have no room for partition %s (%s) below %.0f%%: grow one (or free space on its disk, if it shares one), add one, or delete data",
 						from.broker.ID, p.TopicPartition, size(p.Bytes), 100*MaxUtilization)
 				}
 				m.moveReplica(p, from.broker, to)

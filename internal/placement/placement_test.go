@@ -388,7 +388,7 @@ func TestRefusals(t *testing.T) {
 		{three("---"), disk(0, "/x"), Refusal{UnknownVolume, "broker 0 has no log directory /x: correct the name of the volume"}},
 		{three("---"), disk(0, "/a"), Refusal{TooFewVolumes, "broker 0 would have no usable volume left: add a volume first, or remove the broker"}},
 		{three("---").changed(func(c *Cluster) { c.Brokers[0] = newBroker(0, "", 100*gib, 30*gib) }), disk(0, "/a"), Refusal{NotEnoughRoom,
-			"the other volumes of broker 0 have no room for partition orders-2 (10.0 GiB) below 80%: grow one, add one, or delete data"}},
+			"the other volumes of broker 0 have no room for partition orders-2 (10.0 GiB) below 80%: grow one (or free space on its disk, if it shares one), add one, or delete data"}},
 		{three("---"), factor(0), Refusal{InvalidTask, "topic orders cannot have 0 replicas: choose a replication factor of at least 1"}},
 		{three("---"), Task{Type: "Shuffle"}, Refusal{InvalidTask, `the operation type "Shuffle" is unknown: use one that the CruiseControlOperation API lists`}},
 	} {
