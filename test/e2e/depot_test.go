@@ -41,9 +41,9 @@ func (d *depot) fill(t *testing.T, topic string, partitions int) {
 	defer cl.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	value := []byte(strings.Repeat("0", cargoRecord))
 	var records []*kgo.Record
 	for i := range partitions * cargoOfOne / cargoRecord {
+		value := fmt.Appendf(nil, "%0*d", cargoRecord, -1-i) // a number that no traffic has
 		records = append(records, &kgo.Record{Partition: int32(i % partitions), Value: value})
 	}
 	if err := cl.ProduceSync(ctx, records...).FirstErr(); err != nil {

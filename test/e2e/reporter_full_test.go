@@ -183,7 +183,7 @@ func (b *busy) approveLate(t *testing.T) {
 	first := b.brokerIDs(t)[0]
 	createTopic(t, b.kafka, topic, slices.Repeat([][]int32{{first}}, partitions)...)
 	b.fill(t, topic, partitions)
-	s := &stream{traffic: newTraffic(t, topic)} // not idempotent: each record of the filling would count as a duplicate of number 0
+	s := &stream{traffic: newTraffic(t, topic), isIdempotent: true}
 	s.padding, s.deliveryTimeout = make([]byte, 1<<10), javaDeliveryTimeout
 	b.clients.begin(t, s, time.Second/5, kgo.RecordPartitioner(kgo.RoundRobinPartitioner()))
 	b.clients.streams = append(b.clients.streams, s)
