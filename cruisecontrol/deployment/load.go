@@ -28,12 +28,15 @@ const (
 
 	defaultMinCoverage = 0.95
 	defaultMovements   = 1250
+	// upstreamWindow is Cruise Control's own default.
+	upstreamWindow = time.Hour
 )
 
-// LimitsOf returns the limits of a cluster's Cruise Control. For an external one, they are those of the project's sample configuration.
+// LimitsOf returns the limits of a cluster's Cruise Control. For an external one they are lenient guesses, so that a healthy one is not
+// called stale while it has only its first window.
 func LimitsOf(kc *v1beta1.KafkaCluster) Limits {
 	if !IsManaged(kc) {
-		return Limits{Window: defaultWindow, MinCoverage: defaultMinCoverage}
+		return Limits{Window: upstreamWindow, MinCoverage: defaultMinCoverage}
 	}
 	values := properties.Values(propertiesOf(kc))
 	// Cruise Control does not start with a malformed number, and says why.

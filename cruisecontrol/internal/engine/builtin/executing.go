@@ -99,12 +99,13 @@ func send(s *decision.State, step rebalancer.Step) *decision.Decision {
 	isBlocked, problem := step.Running == 0 && (failure != "" || step.Batch.IsEmpty()), cmp.Or(failure, step.Blocked)
 	// Only a new proposal helps, for example after a broker that keeps a replica has been cordoned (KAFKA-20832).
 	isOutdated := kafka.IsInvalidAssignment(a.Err)
+	givesUp := isOutdated || steps.SinceAdvance(s) > blockedTime
 	switch {
 	case action != nil:
 		return decision.Do(action)
 	case !isSent && unthrottled == "" && !step.Batch.IsEmpty():
 		return decision.Do(decision.Send{Batch: step.Batch})
-	case isBlocked && (isOutdated || steps.SinceAdvance(s) > blockedTime):
+	case isBlocked && givesUp:
 		return abort(s, stopBlocked, problem)
 	case isBlocked:
 		s.SetFalse(v1beta1.ConditionExecuting, "Blocked", problem)
