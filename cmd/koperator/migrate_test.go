@@ -18,6 +18,7 @@ func TestMigrateWritesNothingUntilRisksAreAccepted(t *testing.T) {
 		{strimzi + " -n New", "", "--namespace must"},
 		{"- --bitnami-release events --values-key bus", "", "bus is missing"},
 		{"- --bitnami-release kafka.prod --accept-risks --full-report", "name: kafka-prod", "is called kafka-prod"},
+		{strimzi + " --keep-usernames", "principal: checkout", "keeps its name"},
 		{"-", "", "add --bitnami-release"},
 		{"- --bitnami-release events", "", "add --accept-risks"},
 		{"- --bitnami-release events --accept-risks", "name: events", "networkPolicy"},

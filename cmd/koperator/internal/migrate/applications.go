@@ -2,7 +2,6 @@ package migrate
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"path"
 	"regexp"
@@ -41,21 +40,12 @@ func (t *translation) writeTopic(f *field, h home, name string, spec v1beta1.Kaf
 
 func (t *translation) writeUser(f *field, h home, name string, spec v1beta1.KafkaUserSpec) {
 	spec.ClusterRef = h.cluster
-	if len(name) > validation.DNS1123LabelMaxLength || len(validation.IsDNS1123Subdomain(name)) > 0 {
-		suffix := fmt.Sprintf("-%.4x", sha256.Sum256([]byte(name))) // keeps similar names apart
-		name = nameOf(name, validation.DNS1123LabelMaxLength-len(suffix)) + suffix
+	if valid := userObjectName(name); valid != name {
+		name = valid
 		f.doc.get("metadata", "name").note(Changed, "it is too long or has invalid characters, so the KafkaUser is called "+name)
 	}
-	if spec.Authentication.Principal == "" {
-		message := func(name string) string {
-			return "the user's name in Kafka is now " + cmp.Or(h.namespace, "NAMESPACE") + "." + name + ", and its credentials are in the Secret " + name + "-kafka"
-		}
-		f.doc.notes = append(f.doc.notes, Note{Changed, f.doc.title, f.path, message(name), message("NAME")})
-	}
-	if len(spec.ACLs) == 0 {
-		f.note(Changed, "the user has no ACLs: add produce, consume or acls")
-	}
-	t.logins.users = append(t.logins.users, userLogin{f, loginAt(h, spec.Authentication.Type)})
+	reportUsername(f, h.namespace, name, spec.Authentication)
+	t.logins.users = append(t.logins.users, userLogin{f, len(spec.ACLs) > 0, loginAt(h, spec.Authentication.Type)})
 	t.write(f, "KafkaUser", h.namespace, name, spec)
 }
 

@@ -88,6 +88,7 @@ func banzaiGroup(roles []v1beta1.Role, shared, own *field) v1beta1.NodeGroup {
 		f.get("resourceRequirements").decodeResources(&g.Resources)
 		p.add(f, f.get("brokerLabels"))
 	}
+	p.addBanzaiPlacement(shared, own)
 	if g.Resources == nil {
 		shared.or(own).get("resourceRequirements").note(Changed, noResources)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -17,11 +18,13 @@ func (t *translation) bitnami(d *document) {
 	spec := v1beta1.KafkaClusterSpec{Version: versionOf(d.get("image", "tag")), NodeGroups: bitnamiGroups(d.field), Listeners: bitnamiListeners(d.field)}
 	spec.Config = takeCommonConfig(d, spec.NodeGroups)
 	addPullSecrets(&spec, d.get("global", "imagePullSecrets"), d.get("image", "pullSecrets"))
+	spec.CommonMetadata = metadataOf(d.get("commonLabels"), d.get("commonAnnotations"))
+	spec.Metrics, spec.ConsumerLag = bitnamiMetrics(d.get("metrics")), bitnamiConsumerLag(d.get("metrics", "kafka"))
 	t.writeCluster(d, spec)
 	h := t.beside(d, d.name)
 	t.bitnamiTopics(d.get("provisioning"), h)
 	if slices.ContainsFunc(spec.Listeners, func(l v1beta1.Listener) bool { return l.Authentication.Type == v1beta1.AuthenticationSCRAM }) {
-		t.bitnamiUsers(d.get("sasl", "client"), h)
+		t.bitnamiUsers(d.get("sasl"), h)
 	}
 }
 
@@ -62,7 +65,7 @@ func bitnamiGroups(values *field) []v1beta1.NodeGroup {
 			groups = append(groups, g)
 			f.doc.addSource("nodeGroups", f)
 		} else {
-			f.replace("it has no replicas, so there is no group for it")
+			f.unused = "its section has no replicas"
 		}
 	}
 	roles := []v1beta1.Role{v1beta1.RoleController}
@@ -75,8 +78,10 @@ func bitnamiGroups(values *field) []v1beta1.NodeGroup {
 }
 
 func bitnamiGroup(f, values *field) v1beta1.NodeGroup {
-	g, p := v1beta1.NodeGroup{Name: f.key + "s"}, pod{}
+	g, p := v1beta1.NodeGroup{Name: f.key + "s"}, pod{annotations: copyEntries[string](f.get("podAnnotations"), againstPodAnnotation)}
 	p.add(f, f.get("podLabels"))
+	p.addChartPlacement(f)
+	p.addDNS(values.get("dnsPolicy"), values.get("dnsConfig"), f.get("hostAliases"))
 	g.PodTemplate, g.JVM = p.template(), heapOptions(f.get("heapOpts"))
 	g.Config = bitnamiConfig(f, values)
 	if f.get("resources").decodeResources(&g.Resources); g.Resources == nil {
@@ -87,50 +92,56 @@ func bitnamiGroup(f, values *field) v1beta1.NodeGroup {
 		enabled.replace(alwaysPersistent)
 	}
 	addVolume(&g, disk.get("size"), global.get("storageClass").or(disk.get("storageClass")).or(global.get("defaultStorageClass")), "8Gi")
+	g.Volumes[0].Metadata = metadataOf(disk.get("labels"), disk.get("annotations"))
 	return g
 }
 
 func bitnamiListeners(values *field) []v1beta1.Listener {
 	var all []v1beta1.Listener
-	add := func(f *field, port int32, service *v1beta1.ExternalService) {
-		l := listener{name: cmp.Or(f.get("name").text(), f.key), port: f.get("containerPort").number(port), service: service}
+	add := func(f *field, port int32, l listener) {
+		l.name, l.port = cmp.Or(f.get("name").text(), f.key), f.get("containerPort").number(port)
 		clientAuth := f.get("sslClientAuth").or(values.get("tls", "sslClientAuth"))
 		l.secureAs(f.get("protocol"), clientAuth)
+		if own := f.get("sslClientAuth"); strings.EqualFold(f.get("protocol").peek(), "SASL_SSL") && own.peek() == "required" {
+			own.leaveOut("the listener asks for a password, but no longer for a certificate too")
+		}
 		all = append(all, l.translate(f))
 	}
 	listeners := values.get("listeners")
-	listeners.get("controller").replace(ownListeners)
-	listeners.get("interbroker").replace(ownListeners)
-	add(listeners.get("client"), 9092, nil)
+	add(listeners.get("client"), 9092, listener{})
 	if access := values.get("externalAccess"); access.get("enabled").isTrue() {
 		nodes := "controller"
 		if values.get("broker", "replicaCount").number(0) > 0 {
 			nodes = "broker"
 		}
 		add(listeners.get("external"), 9095, bitnamiService(access.get(nodes, "service")))
+	} else {
+		access.unused = sectionDisabled
 	}
 	for _, f := range listeners.get("extraListeners").items() {
-		add(f, f.get("containerPort").required().number(0), nil)
+		add(f, f.get("containerPort").required().number(0), listener{})
 	}
 	return all
 }
 
-func bitnamiService(f *field) *v1beta1.ExternalService {
+// bitnamiService returns a listener with only its external access.
+func bitnamiService(f *field) listener {
 	kind := f.get("type").oneOf("LoadBalancer", "NodePort", "ClusterIP")
 	if kind == "ClusterIP" {
 		f.get("type").replace(staysInside)
-		return nil
+		return listener{}
 	}
 	service := nodePortOrBalancer(kind, f.get("annotations"), f.get("loadBalancerSourceRanges"))
 	if service.Type == v1beta1.ExternalLoadBalancer {
 		service.LoadBalancerClass = f.get("loadBalancerClass").text()
 	}
-	return service
+	return listener{service: service, serviceTemplate: serviceTemplateOf(service, f, f.get("labels"))}
 }
 
 func (t *translation) bitnamiTopics(provisioning *field, h home) {
 	if !provisioning.get("enabled").isTrue() {
-		provisioning.replace("it is not enabled, so there are no KafkaTopics")
+		provisioning.unused = sectionDisabled
+		provisioning.get("topics").replace("provisioning is not enabled, so there are no KafkaTopics")
 		return
 	}
 	for _, f := range provisioning.get("topics").items() {
@@ -143,9 +154,8 @@ func (t *translation) bitnamiTopics(provisioning *field, h home) {
 	}
 }
 
-func (t *translation) bitnamiUsers(client *field, h home) {
-	client.get("passwords").replace("Koperator generates new passwords")
-	users := client.get("users")
+func (t *translation) bitnamiUsers(sasl *field, h home) {
+	users, mechanism := sasl.get("client", "users"), onlyMechanism(sasl.get("enabledMechanisms").propertyValue())
 	var names []string
 	for _, user := range users.items() {
 		names = append(names, user.required().literal())
@@ -154,6 +164,7 @@ func (t *translation) bitnamiUsers(client *field, h home) {
 		names = []string{"user1"}
 	}
 	for _, name := range names {
-		t.writeUser(users, h, nameOf(name, validation.DNS1123LabelMaxLength), v1beta1.KafkaUserSpec{Authentication: &v1beta1.UserAuthentication{Type: v1beta1.AuthenticationSCRAM}})
+		credentials := &v1beta1.UserAuthentication{Type: v1beta1.AuthenticationSCRAM, Mechanism: mechanism, Principal: t.keptUsername(name)}
+		t.writeUser(users, h, nameOf(name, validation.DNS1123LabelMaxLength), v1beta1.KafkaUserSpec{Authentication: credentials})
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
@@ -172,7 +173,12 @@ func rebalancingFor(cruiseControl *field) *v1beta1.Automation {
 	if !cruiseControl.exists() {
 		return nil
 	}
-	cruiseControl.skip(LeftOut, "the built-in engine (spec.rebalancing) replaces Cruise Control, and moves data when brokers are added or removed: see docs/rebalancing.md")
+	const message = "the built-in engine (spec.rebalancing) replaces Cruise Control, and moves data when brokers are added or removed: see docs/rebalancing.md"
+	if tableOf(cruiseControl.doc) == nil {
+		cruiseControl.skip(LeftOut, message)
+	} else { // The table has rows for its settings.
+		cruiseControl.note(Changed, message)
+	}
 	return &v1beta1.Automation{}
 }
 
@@ -195,8 +201,8 @@ func heapOptions(f *field) *v1beta1.JVM {
 
 // pod collects scheduling settings, for which all three sources use the Kubernetes field names.
 type pod struct {
-	labels map[string]string
-	spec   corev1ac.PodSpecApplyConfiguration
+	labels, annotations map[string]string
+	spec                corev1ac.PodSpecApplyConfiguration
 }
 
 func (p *pod) add(f, labels *field) {
@@ -211,9 +217,6 @@ func (p *pod) add(f, labels *field) {
 	if affinity := f.get("affinity", "nodeAffinity"); affinity.exists() {
 		p.spec.Affinity = corev1ac.Affinity()
 		affinity.decode(&p.spec.Affinity.NodeAffinity)
-	}
-	for _, rule := range []*field{f.get("affinity", "podAntiAffinity"), f.get("topologySpreadConstraints")} {
-		rule.leaveOut("it selects the labels of the old Pods: Koperator spreads Pods over zones, and podTemplate takes stricter rules")
 	}
 }
 
@@ -231,12 +234,16 @@ func (f *field) decodeLabels(into *map[string]string) {
 
 func (p *pod) template() *runtime.RawExtension {
 	template := map[string]any{}
-	if len(p.labels) > 0 {
-		template["metadata"] = map[string]any{"labels": p.labels}
+	if len(p.labels)+len(p.annotations) > 0 {
+		template["metadata"] = metav1ac.ObjectMeta().WithLabels(p.labels).WithAnnotations(p.annotations)
 	}
 	if !reflect.ValueOf(p.spec).IsZero() {
 		template["spec"] = p.spec
 	}
+	return rawTemplate(template)
+}
+
+func rawTemplate(template map[string]any) *runtime.RawExtension {
 	if len(template) == 0 {
 		return nil
 	}

@@ -26,6 +26,7 @@ type field struct {
 	value     any // nil if the document does not have the field
 	children  []*field
 	handled   bool
+	unused    string // why the settings in it have no effect, unless they are read
 }
 
 func newField(doc *document, key, path string, value any) *field {
@@ -86,6 +87,22 @@ func (f *field) get(keys ...string) *field {
 		}
 	}
 	return f
+}
+
+// find is get for a field that may be a template instead of a map.
+func (f *field) find(key string) *field {
+	if !f.isMap() {
+		return f.child(key, nil)
+	}
+	return f.get(key)
+}
+
+// listItems is items for a field that may be a template instead of a list.
+func (f *field) listItems() []*field {
+	if f.isMap() {
+		return nil
+	}
+	return f.children
 }
 
 func (f *field) entries() []*field { return childrenOf[map[string]any](f, "a map") }
@@ -209,12 +226,21 @@ func (f *field) decodeAs(value, into any) {
 		return
 	}
 	f.handled = true
-	if raw, err := json.Marshal(value); err == nil && patch.CheckQuantities(raw) == nil {
-		if unknown, err := kjson.UnmarshalStrict(raw, into); err == nil && len(unknown) == 0 {
-			return
-		}
+	if !unmarshalStrictly(value, into) {
+		f.refuse("does not match the Kubernetes schema: check the field names, and quote strings that look like numbers or booleans")
 	}
-	f.refuse("does not match the Kubernetes schema: check the field names, and quote strings that look like numbers or booleans")
+}
+
+// fits is decode for a field that can be left out. It does not count the field as translated.
+func (f *field) fits(into any) bool { return unmarshalStrictly(f.value, into) }
+
+func unmarshalStrictly(value, into any) bool {
+	raw, err := json.Marshal(value)
+	if err != nil || patch.CheckQuantities(raw) != nil {
+		return false
+	}
+	unknown, err := kjson.UnmarshalStrict(raw, into)
+	return err == nil && len(unknown) == 0
 }
 
 func (f *field) required() *field {
@@ -246,12 +272,16 @@ func (f *field) replace(message string) {
 	}
 }
 
-// leaveOut reports a field that the output does not have.
+// leaveOut reports each leaf of a field that the output does not have. A list is one leaf.
 func (f *field) leaveOut(message string) {
 	if f.handled = true; !f.exists() {
 		return
 	}
-	if f.mayProtect() {
+	if f.isMap() && slices.ContainsFunc(f.children, (*field).exists) {
+		for _, c := range f.children {
+			c.leaveOut(message)
+		}
+	} else if f.mayProtect() {
 		f.note(Risk, "left out: "+message)
 	} else {
 		f.note(LeftOut, message)
@@ -266,9 +296,6 @@ var protective = regexp.MustCompile(`(?i)` + strings.Join([]string{
 	`secretconfig|existingconfig|envs?\b|envvars|extradeploy|provisioningcommands|(pre|post)script`,               // can contain any of these
 }, "|"))
 
-// harmless keys only tell Bitnami's chart which images and platforms to accept.
-var harmless = []string{"allowInsecureImages", "adaptSecurityContext"}
-
 func (f *field) mayProtect() bool {
 	if !f.exists() || f.isDisabled() {
 		return false
@@ -276,15 +303,19 @@ func (f *field) mayProtect() bool {
 	if slices.ContainsFunc(f.children, (*field).exists) {
 		return slices.ContainsFunc(f.children, (*field).mayProtect)
 	}
-	return protective.MatchString(f.path) && !slices.Contains(harmless, f.key)
+	return protective.MatchString(f.path)
 }
 
 func (f *field) contains(is func(*field) bool) bool {
 	return f.exists() && (is(f) || slices.ContainsFunc(f.children, func(c *field) bool { return c.contains(is) }))
 }
 
-// reportRest reports the largest parts of which nothing was read.
+// reportRest reports what was not read.
 func (f *field) reportRest() {
+	if table := tableOf(f.doc); table != nil {
+		table.report(f, "")
+		return
+	}
 	if f.handled {
 		return
 	}
@@ -292,11 +323,7 @@ func (f *field) reportRest() {
 		f.leaveOut(adviceOn(f.key))
 		return
 	}
-	isDisabled := f.isDisabled()
 	for _, c := range f.children {
-		if isDisabled && c.exists() && !c.handled {
-			c.skip(LeftOut, "its section is disabled")
-		}
 		c.reportRest()
 	}
 }

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
@@ -24,6 +27,9 @@ type listener struct {
 	authentication v1beta1.ListenerAuthentication
 	service        *v1beta1.ExternalService
 	peers          *[]v1beta1.Peer
+	// serviceTemplate and nodeAddressType apply only with a service.
+	serviceTemplate *runtime.RawExtension
+	nodeAddressType corev1.NodeAddressType
 }
 
 // translate may add encryption, but never removes it.
@@ -40,17 +46,21 @@ func (l listener) translate(f *field) v1beta1.Listener {
 		f.note(Changed, fmt.Sprintf("the new listener is %s on port %d", out.Name, out.Port))
 	}
 	if l.service != nil {
-		out.External = &v1beta1.ExternalAccess{Mode: v1beta1.ExternalPortPerBroker, Service: l.service}
+		out.External = &v1beta1.ExternalAccess{Mode: v1beta1.ExternalPortPerBroker, Service: l.service, ServiceTemplate: l.serviceTemplate, NodeAddressType: l.nodeAddressType}
 		f.note(Risk, "a new Service exposes this listener externally, possibly to the internet, on different ports: check external.service and your firewalls")
+		f.note(Changed, newAddresses)
 	}
 	isAnonymous := l.authentication.Type == v1beta1.AuthenticationNone
 	if isAnonymous {
-		f.note(Changed, "its clients can do nothing until a KafkaUser with the principal ANONYMOUS allows it")
+		f.note(Changed, "its clients can do nothing until a KafkaUser with the principal ANONYMOUS allows it. To add ACLs later, set authorization.allowAll: see docs/hardening.md")
 	}
+	worksWithoutTLS := isAnonymous || l.authentication.Type == v1beta1.AuthenticationSCRAM
 	switch {
 	case l.encrypted:
-	case l.service == nil && (isAnonymous || l.authentication.Type == v1beta1.AuthenticationSCRAM):
+	case worksWithoutTLS && l.service == nil:
 		out.TLS = &v1beta1.ListenerTLS{Enabled: new(false)}
+	case worksWithoutTLS:
+		f.note(Changed, "its clients now need TLS. To add it later, set tls.enabled to false, and external.allowWithoutTLS: see docs/hardening.md")
 	default:
 		f.note(Changed, "its clients now need TLS")
 	}
@@ -97,6 +107,27 @@ func nodePortOrBalancer(kind string, annotations, ranges *field) *v1beta1.Extern
 		s.LoadBalancerSourceRanges = ranges.texts()
 	}
 	return s
+}
+
+// serviceTemplateOf translates the Service settings that external.service lacks. Both sources use the Kubernetes field names.
+func serviceTemplateOf(s *v1beta1.ExternalService, f, labels *field) *runtime.RawExtension {
+	spec, template := map[string]any{}, map[string]any{}
+	if policy := f.get("ipFamilyPolicy"); policy.exists() {
+		spec["ipFamilyPolicy"] = policy.text()
+	}
+	if families := f.get("ipFamilies"); families.exists() {
+		spec["ipFamilies"] = families.texts()
+	}
+	if s.Type == v1beta1.ExternalLoadBalancer && f.get("allocateLoadBalancerNodePorts").oneOf("true", "false") == "false" {
+		spec["allocateLoadBalancerNodePorts"] = false
+	}
+	if len(spec) > 0 {
+		template["spec"] = spec
+	}
+	if copied := labelsOf(labels); len(copied) > 0 {
+		template["metadata"] = map[string]any{"labels": copied}
+	}
+	return rawTemplate(template)
 }
 
 // assignBrokerPorts gives each external listener a range that contains no port of another.

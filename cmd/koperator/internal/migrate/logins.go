@@ -44,7 +44,8 @@ func (l login) hasClusterOf(other login) bool {
 }
 
 type userLogin struct {
-	source *field
+	source  *field
+	hasACLs bool
 	login
 }
 
@@ -57,6 +58,14 @@ type logins struct {
 func (l *logins) addListeners(h home, listeners []v1beta1.Listener) {
 	for _, listener := range listeners {
 		l.offered = append(l.offered, loginAt(h, listener.Authentication.Type))
+	}
+}
+
+func (l *logins) reportPowerless() {
+	for _, user := range l.users {
+		if !user.hasACLs && !user.source.doc.isSuperUser {
+			user.source.note(Changed, "the user has no ACLs: add produce, consume or acls")
+		}
 	}
 }
 

@@ -150,7 +150,7 @@ func TestRepeatsAreSummedUp(t *testing.T) {
 	result := resultOf(t, input)
 	for text, want := range map[string]int{
 		"4 KafkaUser objects, including a and b": 2, "labels.team": 1, "Secret NAME-kafka": 1, "KafkaUser last": 0,
-		"topics[*].x: no counterpart in the output (3 times)": 1, "--full-report": 1,
+		"topics[*].x: unknown key: check its spelling and indentation (3 times)": 1, "--full-report": 1,
 	} {
 		if strings.Count(result.Report(), text) != want {
 			t.Errorf("want %q %d times in:\n%s", text, want, result.Report())

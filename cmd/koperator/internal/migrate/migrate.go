@@ -15,7 +15,6 @@ import (
 	kfield "k8s.io/apimachinery/pkg/util/validation/field"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/cmd/koperator/internal/yamlfile"
 )
 
 // File is YAML or JSON, with any number of documents.
@@ -34,6 +33,8 @@ type Options struct {
 	ValuesKey string
 	// ChartVersion is the version of Bitnami's chart. By default it comes from the Flux or Argo CD object, or is guessed.
 	ChartVersion string
+	// KeepUsernames lets SCRAM users keep their names in Kafka, instead of NAMESPACE.NAME.
+	KeepUsernames bool
 	// Validate checks a JSON manifest as the API server would.
 	Validate func(manifest []byte) (kfield.ErrorList, error)
 	// TopicObjectName makes a metadata.name for a topic whose own name Kubernetes would refuse.
@@ -51,7 +52,19 @@ const (
 	strimziKafka  = "kafka.strimzi.io/Kafka"
 	ownCluster    = "kafka.koperator.dev/KafkaCluster"
 	strimziPool   = "kafka.strimzi.io/KafkaNodePool"
+	strimziTopic  = "kafka.strimzi.io/KafkaTopic"
+	strimziUser   = "kafka.strimzi.io/KafkaUser"
 )
+
+const staysWithStrimzi = "it still uses the old cluster. Strimzi can run it against the new one: see docs/migration.md#kafka-connect-and-mirrormaker-with-strimzi"
+
+// otherStrimziKinds says what to do with the kinds that are not translated.
+var otherStrimziKinds = map[string]string{
+	"kafka.strimzi.io/KafkaConnect": staysWithStrimzi, "kafka.strimzi.io/KafkaConnectS2I": staysWithStrimzi, "kafka.strimzi.io/KafkaConnector": staysWithStrimzi,
+	"kafka.strimzi.io/KafkaMirrorMaker": staysWithStrimzi, "kafka.strimzi.io/KafkaMirrorMaker2": staysWithStrimzi, "kafka.strimzi.io/KafkaBridge": staysWithStrimzi,
+	"kafka.strimzi.io/KafkaRebalance": "run kubectl koperator rebalance on the new cluster: see docs/rebalancing.md",
+	"access.strimzi.io/KafkaAccess":   "each KafkaUser's Secret has the connection settings: see docs/clients.md",
+}
 
 // document is one object of the input.
 type document struct {
@@ -59,6 +72,7 @@ type document struct {
 	kind, title     string
 	name, namespace string
 	chart           int // for values, the chart's major version, or 0 if the input does not state it
+	isSuperUser     bool
 	notes           []Note
 	sources         map[string][]*field // see addSource
 	err             error
@@ -101,6 +115,7 @@ func Translate(files []File, options Options) (Result, error) {
 		warnIfNotApplied(d)
 	}
 	t.logins.reportUnserved()
+	t.logins.reportPowerless()
 	return t.result()
 }
 
@@ -132,9 +147,9 @@ func (t *translation) translate(d *document) {
 		t.banzaiUser(d)
 	case strimziKafka:
 		t.strimziCluster(d)
-	case "kafka.strimzi.io/KafkaTopic":
+	case strimziTopic:
 		t.strimziTopic(d)
-	case "kafka.strimzi.io/KafkaUser":
+	case strimziUser:
 		t.strimziUser(d)
 	case strimziPool: // with its Kafka
 	case bitnamiValues:
@@ -156,7 +171,7 @@ func (t *translation) translate(d *document) {
 	case "networking.k8s.io/NetworkPolicy":
 		d.skip(Risk, adviceOn("networkPolicy"))
 	default:
-		d.skip(LeftOut, "this kind is not translated")
+		d.skip(LeftOut, cmp.Or(otherStrimziKinds[d.kind], otherKind))
 	}
 }
 
@@ -179,7 +194,7 @@ func warnIfNotApplied(d *document) {
 }
 
 func (t *translation) read(file File) error {
-	documents, err := yamlfile.Read(file.Content, yamlfile.RejectDuplicates)
+	documents, err := readYAML(file.Content)
 	if err != nil {
 		return err
 	}
@@ -246,11 +261,18 @@ func (t *translation) beside(d *document, cluster string) home {
 	return home{t.newNamespace(d, cluster, d.namespace), v1beta1.NamespacedClusterReference{Name: t.clusterName(d, cluster)}}
 }
 
-// clusterName adapts a name that cannot be part of the brokers' host names.
-func (t *translation) clusterName(d *document, old string) string {
-	name := old
+// newClusterName adapts a name that cannot be part of the brokers' host names.
+func newClusterName(old string) string {
 	if len(old) > maxClusterName || len(validation.IsDNS1035Label(old)) > 0 {
-		name = nameOf(old, maxClusterName)
+		return nameOf(old, maxClusterName)
+	}
+	return old
+}
+
+// clusterName also reports a new name, and keeps two clusters from getting the same one.
+func (t *translation) clusterName(d *document, old string) string {
+	name := newClusterName(old)
+	if name != old {
 		d.note(Changed, "the new cluster is called "+name+", because its name is part of host names")
 	}
 	if t.oldNames[name] = cmp.Or(t.oldNames[name], old); t.oldNames[name] != old {

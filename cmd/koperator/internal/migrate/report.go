@@ -18,9 +18,11 @@ const (
 	Changed
 	// LeftOut means that the output does not have a field.
 	LeftOut
+	// Harmless means that a field is a default, or has no effect on the new cluster.
+	Harmless
 )
 
-var headings = [...]string{Risk: "May weaken security or lose data", Changed: "Changed", LeftOut: "Not translated"}
+var headings = [...]string{Risk: "May weaken security or lose data", Changed: "Changed", LeftOut: "Not translated", Harmless: "Defaults, or without effect"}
 
 // Note is a difference between input and output. It names a field, but never its value, which may be secret.
 type Note struct {
@@ -47,8 +49,37 @@ const maxRepeats = 2
 
 var listIndex = regexp.MustCompile(`\[\d+\]`)
 
-// Report formats the notes as text, with one entry for a note that repeats across objects or list items.
+// Report formats the notes as text. It sums up harmless settings, unrelated objects, and notes that repeat.
 func (r Result) Report() string {
+	notes := slices.DeleteFunc(slices.Clone(r.Notes), func(n Note) bool { return n.Kind == Harmless })
+	text := Result{Notes: sumUpOtherKinds(notes)}.reportWithoutRepeats()
+	if harmless := len(r.Notes) - len(notes); harmless > 0 {
+		text += fmt.Sprintf("Settings that are defaults or have no effect on the new cluster: %d. --full-report lists them.\n", harmless)
+	}
+	return text
+}
+
+const otherKind = "this kind is not translated"
+
+func sumUpOtherKinds(notes []Note) []Note {
+	var kinds []string
+	var rest []Note
+	for _, n := range notes {
+		if kind, _, _ := strings.Cut(n.Object, " "); n.Message == otherKind {
+			kinds = append(kinds, kind)
+		} else {
+			rest = append(rest, n)
+		}
+	}
+	if len(kinds) < 2 {
+		return notes
+	}
+	object := fmt.Sprint(len(kinds), " other objects")
+	return sortedNotes(append(rest, Note{Kind: LeftOut, Object: object, Message: "these kinds are not translated: " + strings.Join(slices.Compact(kinds), ", ")}))
+}
+
+// reportWithoutRepeats has one entry for a note that repeats across objects or list items.
+func (r Result) reportWithoutRepeats() string {
 	repeats := map[Note][]Note{}
 	for _, n := range r.Notes {
 		kind, _, _ := strings.Cut(n.Object, " ")
@@ -101,45 +132,33 @@ func (r Result) FullReport() string {
 	return text.String()
 }
 
-// adviceOn says what to do about a field that was not translated.
+// adviceOn says what to do about a field that was not translated, for the sources without a keyTable.
 func adviceOn(key string) string {
 	switch key {
-	case "zookeeper", "zkAddresses", "zkPath":
-		return "Kafka 4 has no ZooKeeper"
+	case "zkAddresses", "zkPath":
+		return noZooKeeper
 	case "image", "clusterImage":
-		return "Koperator runs apache/kafka; spec.image takes another image with the same layout"
-	case "imagePullSecrets", "pullSecrets":
+		return ownImage
+	case "imagePullSecrets":
 		return "set spec.imagePullSecrets"
-	case "metadataVersion":
-		return "spec.metadataVersion takes a release of Kafka 4, and follows spec.version by default"
-	case "metrics", "metricsConfig", "monitoringConfig", "kafkaExporter":
-		return "spec.metrics enables a fixed set of metrics: see docs/monitoring.md"
-	case "logging", "log4j", "log4j2", "log4jConfig":
+	case "metrics", "monitoringConfig":
+		return "set spec.metrics, and see " + dashboardsPage
+	case "logging", "log4jConfig":
 		return "set levels in spec.logging"
-	case "entityOperator":
-		return "Koperator manages topics and users itself"
-	case "rollingUpgradeConfig", "disruptionBudget", "podDisruptionBudget", "pdb", "maintenanceTimeWindows":
+	case "rollingUpgradeConfig", "disruptionBudget", "podDisruptionBudget":
 		return "see docs/rolling-restarts.md"
 	case "alertManagerConfig":
 		return "see docs/alerts.md"
-	case "networkPolicy", "networkPolicyPeers":
+	case "networkPolicy":
 		return "see docs/network-policies.md for who can connect"
-	case "clusterCa", "clientsCa", "sslSecrets", "pkiBackendSpec", "brokerCertChainAndKey", "serverSSLCertSecret":
+	case "sslSecrets", "pkiBackendSpec", "serverSSLCertSecret":
 		return "all certificates come from a new CA: see docs/tls.md to bring your own"
-	case "envs", "extraEnvVars", "kafkaContainer", "containers", "sidecars", "initContainers", "podAnnotations", "brokerAnnotations":
-		return "it can contain secrets: add what you need to podTemplate"
-	case "heapOpts":
-		return "the chart uses only heapOpts of controller and broker: set jvm.heap"
-	case "tieredStorage":
-		return noTieredStorage
-	case "brokerRackAwareness":
-		return "set spec.rackAwareness"
+	case "envs", "containers", "initContainers", "podAnnotations", "brokerAnnotations":
+		return mayHaveSecrets
 	case "mountPath":
 		return "Koperator mounts volumes in /var/lib/kafka"
-	case "oneBrokerPerNode", "podAntiAffinityPreset":
-		return "to keep brokers on different worker nodes, add a podAntiAffinity to podTemplate"
-	case "deleteClaim":
-		return "volumes outlive the cluster, unless you set spec.volumeDeletionPolicy"
+	case "oneBrokerPerNode":
+		return "an affinity overrides it"
 	}
 	return "no counterpart in the output"
 }

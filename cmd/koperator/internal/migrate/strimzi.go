@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
@@ -24,7 +25,8 @@ func strimziOwner(d *document) *field {
 
 func (t *translation) strimziCluster(d *document) {
 	kafka := d.get("spec", "kafka")
-	spec := v1beta1.KafkaClusterSpec{Version: versionOf(kafka.get("version")), NodeGroups: t.strimziGroups(d, kafka)}
+	pools := t.poolsOf(d)
+	spec := v1beta1.KafkaClusterSpec{Version: versionOf(kafka.get("version")), NodeGroups: strimziGroups(d, pools)}
 	builder := strimziPrincipalBuilder(kafka)
 	spec.Config = configOf(forCluster, kafka.get("config"))
 	if key := kafka.get("rack", "topologyKey"); key.exists() {
@@ -34,39 +36,56 @@ func (t *translation) strimziCluster(d *document) {
 		spec.MetadataVersion = metadataRelease.FindString(pinned.text())
 	}
 	addPullSecrets(&spec, kafka.get("template", "pod", "imagePullSecrets"))
+	for _, pool := range pools {
+		addPullSecrets(&spec, pool.get("spec", "template", "pod", "imagePullSecrets"))
+	}
+	spec.Logging = strimziLogging(kafka.get("logging"))
+	spec.Metrics, spec.ConsumerLag = strimziMetrics(d.name, kafka), strimziConsumerLag(d.name, d.get("spec", "kafkaExporter"))
 	spec.Rebalancing = rebalancingFor(d.get("spec", "cruiseControl"))
 	spec.Listeners = strimziListeners(kafka.get("listeners"))
 	strimziAuthorization(&spec, kafka.get("authorization"), builder)
 	strimziTieredStorage(&spec, kafka)
-	kafka.get("authorization", "superUsers").replace("user names have changed: add the new names to spec.authorization.superUsers")
+	t.addSuperUsers(&spec, d)
 	t.writeCluster(d, spec)
 }
 
-func (t *translation) strimziGroups(d *document, kafka *field) []v1beta1.NodeGroup {
+func (t *translation) poolsOf(kafka *document) (pools []*document) {
+	for _, d := range t.documents {
+		if d.kind == strimziPool && t.belongsTo(d, kafka) {
+			strimziOwner(d).handled = true
+			pools = append(pools, d)
+		}
+	}
+	return pools
+}
+
+func strimziGroups(d *document, pools []*document) []v1beta1.NodeGroup {
+	kafka, labels := d.get("spec", "kafka"), strimziLabels(d, pools)
+	if len(pools) == 0 && d.get("spec", "zookeeper").exists() {
+		return []v1beta1.NodeGroup{strimziGroup("brokers", []v1beta1.Role{v1beta1.RoleBroker}, 0, kafka, kafka, labels)}
+	}
 	var groups []v1beta1.NodeGroup
 	var next int32
-	for _, pool := range t.documents {
-		if pool.kind != strimziPool || !t.isPoolOf(pool, d) {
-			continue
-		}
-		strimziOwner(pool).handled = true
+	for _, pool := range pools {
 		roles := rolesOf(pool.get("spec", "roles").required().items())
-		g := strimziGroup(pool.name, roles, next, pool.get("spec"), kafka)
+		g := strimziGroup(pool.name, roles, next, pool.get("spec"), kafka, labels)
 		groups, next = append(groups, g), next+int32(len(g.IDs))
 	}
-	if len(groups) == 0 && d.get("spec", "zookeeper").exists() {
-		groups = append(groups, strimziGroup("brokers", []v1beta1.Role{v1beta1.RoleBroker}, 0, kafka, kafka))
+	for _, path := range [][]string{{"storage"}, {"jvmOptions"}, {"template", "pod"}, {"template", "kafkaContainer"}} {
+		if !slices.ContainsFunc(pools, func(pool *document) bool { return !pool.get("spec").get(path...).exists() }) {
+			kafka.get(path...).unused = "every node pool overrides it"
+		}
 	}
 	return groups
 }
 
-// isPoolOf lets a missing namespace match, as kubectl apply -n would, unless the input has two Kafkas of that name.
-func (t *translation) isPoolOf(pool, kafka *document) bool {
-	if strimziOwner(pool).peek() != kafka.name {
+// belongsTo lets a missing namespace match, as kubectl apply -n would, unless the input has two Kafkas of that name.
+func (t *translation) belongsTo(member, kafka *document) bool {
+	if strimziOwner(member).peek() != kafka.name {
 		return false
 	}
 	hasNamesake := slices.ContainsFunc(t.documents, func(d *document) bool { return d != kafka && d.kind == strimziKafka && d.name == kafka.name })
-	return pool.namespace == kafka.namespace || (pool.namespace == "" || kafka.namespace == "") && !hasNamesake
+	return member.namespace == kafka.namespace || (member.namespace == "" || kafka.namespace == "") && !hasNamesake
 }
 
 // strimziHeap keeps Strimzi's default, half of the memory limit, because Koperator's follows the request.
@@ -83,20 +102,28 @@ func strimziHeap(options *field, resources *corev1.ResourceRequirements) *v1beta
 }
 
 // strimziGroup translates a pool, which inherits from spec.kafka what it does not have itself.
-func strimziGroup(name string, roles []v1beta1.Role, firstID int32, pool, kafka *field) v1beta1.NodeGroup {
+func strimziGroup(name string, roles []v1beta1.Role, firstID int32, pool, kafka *field, labels podLabels) v1beta1.NodeGroup {
 	kafka.doc.addSource("nodeGroups", pool)
 	inherited := func(keys ...string) *field { return pool.get(keys...).or(kafka.get(keys...)) }
 	g := v1beta1.NodeGroup{Name: nameOf(name, maxGroupName), Roles: roles, IDs: idsOf(firstID, pool.get("replicas").required(), 0)}
 	inherited("resources").decodeResources(&g.Resources)
 	g.JVM = strimziHeap(inherited("jvmOptions"), g.Resources)
-	p, template := pod{}, inherited("template", "pod")
-	p.add(template, template.get("metadata", "labels"))
-	g.PodTemplate = p.template()
-	strimziStorage(&g, pool.get("storage").required())
+	g.PodTemplate = strimziPod(inherited("template", "pod"), labels)
+	pvc := inherited("template", "persistentVolumeClaim").get("metadata")
+	strimziStorage(&g, pool.get("storage").required(), metadataOf(pvc.get("labels"), pvc.get("annotations")))
 	return g
 }
 
-func strimziStorage(g *v1beta1.NodeGroup, storage *field) {
+func strimziPod(f *field, labels podLabels) *runtime.RawExtension {
+	p := pod{annotations: copyEntries[string](f.get("metadata", "annotations"), againstPodAnnotation)}
+	p.add(f, f.get("metadata", "labels"))
+	p.addPlacement(f, labels)
+	p.addDNS(f.get("dnsPolicy"), f.get("dnsConfig"), f.get("hostAliases"))
+	f.get("hostUsers").decode(&p.spec.HostUsers)
+	return p.template()
+}
+
+func strimziStorage(g *v1beta1.NodeGroup, storage *field, pvc *v1beta1.Metadata) {
 	volumes := []*field{storage}
 	if storage.get("type").text() == "jbod" {
 		volumes = storage.get("volumes").required().items()
@@ -111,6 +138,11 @@ func strimziStorage(g *v1beta1.NodeGroup, storage *field) {
 			v.get("type").replace(alwaysPersistent)
 		}
 		name := addVolume(g, v.get("size").or(v.get("sizeLimit")), v.get("class"), defaultSize)
+		added := &g.Volumes[len(g.Volumes)-1]
+		added.Metadata = pvc
+		if class := v.get("volumeAttributesClass"); class.exists() {
+			added.VolumeAttributesClassName = new(objectName(class))
+		}
 		v.get("id").handled = name == "data"+v.get("id").peek()
 		if i == metadata {
 			v.get("kraftMetadata").oneOf("shared")
@@ -168,7 +200,10 @@ func strimziListener(f *field) v1beta1.Listener {
 		l.service = nodePortOrBalancer(kind.oneOf("LoadBalancer", "NodePort"), c.get("bootstrap", "annotations"), c.get("loadBalancerSourceRanges"))
 		if l.service.Type == v1beta1.ExternalLoadBalancer {
 			l.service.LoadBalancerClass, l.service.ExternalTrafficPolicy = c.get("class").text(), c.get("externalTrafficPolicy").text()
+		} else if address := c.get("preferredNodePortAddressType"); strings.HasSuffix(address.peek(), "IP") {
+			l.nodeAddressType = corev1.NodeAddressType(address.text())
 		}
+		l.serviceTemplate = serviceTemplateOf(l.service, c, c.get("bootstrap", "labels"))
 	default:
 		kind.replace(staysInside)
 	}
@@ -189,7 +224,7 @@ func strimziAuthentication(f *field) v1beta1.ListenerAuthentication {
 			JWKSURL: f.get("jwksEndpointUri").text(), UserClaim: f.get("userNameClaim").text(),
 		}}
 	case kind != "tls":
-		f.leaveOut("the new listener requires a client certificate instead: see docs/listeners.md for OAuth and custom SASL")
+		f.get("type").or(f).leaveOut("the new listener requires a client certificate instead: see docs/listeners.md for OAuth and custom SASL")
 	}
 	return v1beta1.ListenerAuthentication{Type: v1beta1.AuthenticationTLS}
 }
@@ -210,8 +245,10 @@ func (t *translation) strimziTopic(d *document) {
 
 func (t *translation) strimziUser(d *document) {
 	f := d.get("spec")
-	spec := v1beta1.KafkaUserSpec{Authentication: strimziCredentials(f.get("authentication"), d.name)}
+	spec := v1beta1.KafkaUserSpec{Authentication: t.strimziCredentials(f.get("authentication"), d.name)}
 	spec.PKCS12 = spec.Authentication.Type == v1beta1.AuthenticationTLS // as in Strimzi's Secrets
+	secret := f.get("template", "secret", "metadata")
+	spec.SecretTemplate = metadataOf(secret.get("labels"), secret.get("annotations"))
 	f.get("authorization", "type").oneOf("simple")
 	for _, rule := range f.get("authorization", "acls").items() {
 		addACL(&spec, rule, strimziACL(rule))
@@ -244,7 +281,7 @@ func quotaOf(f *field) int32 {
 	return f.number(0)
 }
 
-func strimziCredentials(f *field, name string) *v1beta1.UserAuthentication {
+func (t *translation) strimziCredentials(f *field, name string) *v1beta1.UserAuthentication {
 	if !f.exists() {
 		return &v1beta1.UserAuthentication{Type: v1beta1.AuthenticationNone, Principal: name}
 	}
@@ -253,7 +290,7 @@ func strimziCredentials(f *field, name string) *v1beta1.UserAuthentication {
 	case "tls-external":
 		f.get("type").replace("Koperator issues the certificate")
 	case "scram-sha-512":
-		credentials.Type = v1beta1.AuthenticationSCRAM
+		credentials.Type, credentials.Mechanism, credentials.Principal = v1beta1.AuthenticationSCRAM, scramSHA512, t.keptUsername(name)
 		if ref := f.get("password", "valueFrom", "secretKeyRef"); ref.exists() {
 			credentials.Password = &v1beta1.PasswordSource{SecretName: ref.get("name").text(), Key: ref.get("key").text()}
 		}

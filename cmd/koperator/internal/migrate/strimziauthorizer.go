@@ -40,13 +40,14 @@ func strimziAuthorization(spec *v1beta1.KafkaClusterSpec, f *field, builder v1be
 	case "opa":
 		strimziOPA(spec, f)
 	case "keycloak":
-		f.leaveOut("Keycloak's authorizer also needs Strimzi's OAuth library on the listeners, so Kafka's ACLs apply instead: see docs/authorization.md")
+		kind.leaveOut("Keycloak's authorizer also needs Strimzi's OAuth library on the listeners, so Kafka's ACLs apply instead: see docs/authorization.md")
 	}
 }
 
 func strimziOPA(spec *v1beta1.KafkaClusterSpec, f *field) {
 	if strings.ContainsAny(f.get("url").required().peek(), "@?$") {
-		f.leaveOut("its url may contain a secret, so Kafka's ACLs apply instead: see docs/authorization.md")
+		f.get("type").handled = true
+		f.get("url").leaveOut("it may contain a secret, so Kafka's ACLs apply instead: see docs/authorization.md")
 		return
 	}
 	f.get("type").skip(Risk, needsAuthorizer)

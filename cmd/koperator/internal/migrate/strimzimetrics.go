@@ -11,13 +11,16 @@ func StrimziMetrics(name string, spec map[string]any) (*v1beta1.Metrics, *v1beta
 
 func strimziMetrics(name string, kafka *field) *v1beta1.Metrics {
 	config := kafka.get("metricsConfig")
-	if !config.exists() {
+	if !config.or(kafka.get("metrics")).exists() {
 		return nil
 	}
 	metrics := &v1beta1.Metrics{Relabelings: strimziRelabelings(name)}
 	ref := config.get("valueFrom", "configMapKeyRef")
 	if config.get("type").text() == "jmxPrometheusExporter" && ref.get("name").exists() {
 		metrics.Rules = &v1beta1.MetricsRules{ConfigMapName: ref.get("name").text(), Key: ref.get("key").text()}
+		ref.get("name").note(Changed, keepRules)
+	} else {
+		config.get("type").replace(lostRules)
 	}
 	return metrics
 }
@@ -36,6 +39,8 @@ func strimziConsumerLag(name string, exporter *field) *v1beta1.ConsumerLag {
 	if !exporter.exists() {
 		return nil
 	}
+	exporter.note(Changed, lagIsBuiltIn)
+	exporter.handled = len(exporter.entries()) == 0
 	return &v1beta1.ConsumerLag{
 		GroupRegex: exporter.get("groupRegex").text(), GroupExcludeRegex: exporter.get("groupExcludeRegex").text(),
 		TopicRegex: exporter.get("topicRegex").text(), TopicExcludeRegex: exporter.get("topicExcludeRegex").text(),

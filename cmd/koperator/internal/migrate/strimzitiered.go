@@ -63,10 +63,10 @@ func isStorageSecret(key, value string) bool {
 // forTopicOf is forTopic, except that a topic stays tiered if its cluster does.
 func (t *translation) forTopicOf(topic *document) func(key, value string) string {
 	isTieredOwner := func(d *document) bool {
-		return d.kind == "kafka.strimzi.io/Kafka" && d.namespace == topic.namespace && d.name == strimziOwner(topic).peek() && canTier(d.get("spec", "kafka"))
+		return d.kind == strimziKafka && d.namespace == topic.namespace && d.name == strimziOwner(topic).peek() && canTier(d.get("spec", "kafka"))
 	}
 	return func(key, value string) string {
-		if key == "remote.storage.enable" && topic.kind == "kafka.strimzi.io/KafkaTopic" && slices.ContainsFunc(t.documents, isTieredOwner) {
+		if key == "remote.storage.enable" && topic.kind == strimziTopic && slices.ContainsFunc(t.documents, isTieredOwner) {
 			return ""
 		}
 		return forTopic(key, value)

@@ -25,9 +25,10 @@ var (
 		existingLog4j2ConfigMap heapOpts brokerRackAwareness brokerRackAssignment interBrokerProtocolVersion sasl tls extraInit extraEnvVars
 		extraEnvVarsCM extraEnvVarsSecret extraVolumes extraVolumeMounts sidecars initContainers dnsPolicy dnsConfig defaultInitContainers
 		service externalAccess networkPolicy volumePermissions serviceAccount rbac metrics provisioning zookeeper externalZookeeper`)
-	// removedKeys are common in values that were written before version 24.
-	removedKeys = strings.Fields(`persistence resources podSecurityContext containerSecurityContext logRetentionHours logRetentionBytes
-		logRetentionCheckIntervalMs deleteTopicEnable authorizerClassName allowEveryoneIfNoAclFound superUsers`)
+	// recordKeys protect records before version 24.
+	recordKeys = map[string]struct{ property, kafkasDefault string }{
+		"logRetentionHours": {"log.retention.hours", "168"}, "logRetentionBytes": {"log.retention.bytes", "-1"}, "deleteTopicEnable": {"delete.topic.enable", "true"},
+	}
 	chartKeys = slices.Concat(layoutKeys, kafkaKeys, otherKeys)
 )
 
@@ -131,14 +132,19 @@ func checkLayout(values *field) {
 		case !f.exists():
 		case isOld && !isCurrent:
 			f.refuse("belongs to " + oldChart + ". For a parent chart, add --values-key")
-		case isOld || isCurrent && slices.Contains(removedKeys, f.key):
-			f.skip(LeftOut, "chart 24 and later ignore it")
+		case values.doc.chart < oldestChart && changesRecords(f):
+			f.skip(Risk, "left out: it is in effect before chart 24. If helm list shows a later one, add --chart-version. Otherwise set "+recordKeys[f.key].property+" in spec.config")
 		case f.key == "kafka" && f.isMap():
 			f.skip(Risk, "left out: if these are a parent chart's values, add --values-key kafka")
 		case !isCurrent && !slices.Contains(chartKeys, f.key) && !f.isDisabled():
 			f.skip(Risk, "not recognized, so the output has the chart's defaults. For a parent chart, add --values-key. Otherwise it belongs to "+oldChart)
 		}
 	}
+}
+
+func changesRecords(f *field) bool {
+	key, isRecordKey := recordKeys[f.key]
+	return isRecordKey && f.peek() != key.kafkasDefault
 }
 
 // isDisabled reports a section of values with enabled: false. The chart has no such switch for its main sections.

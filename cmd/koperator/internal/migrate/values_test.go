@@ -91,8 +91,8 @@ func TestWhichValuesAreRisks(t *testing.T) {
 		argo("source: {chart: kafka, helm: {valueFiles: [a, b]}}") + "{}":  true,
 		argo("source: {path: charts/kafka, helm: {}}"):                     true,
 		"tls: {enabled: false, existingSecret: a}":                         true, // The chart has no such switch.
-		"metrics: {jmx: {enabled: true, securityContext: {runAsUser: 1}}}": true,
-		"metrics: {jmx: {enabled: no, securityContext: {runAsUser: 1}}}":   false,
+		"provisioning: {enabled: true, postScript: a}":                     true,
+		"provisioning: {enabled: no, postScript: a}":                       false,
 		"networkPolicy: {enabled: false, allowExternal: false}":            false,
 		"externalAccess: {enabled: false, broker: {loadBalancerIPs: [a]}}": false,
 	} {

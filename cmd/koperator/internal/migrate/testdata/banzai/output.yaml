@@ -40,6 +40,14 @@ spec:
         labels:
           team: finance
       spec:
+        affinity:
+          podAntiAffinity:
+            requiredDuringSchedulingIgnoredDuringExecution:
+            - labelSelector:
+                matchLabels:
+                  kafka.koperator.dev/broker: "true"
+                  kafka.koperator.dev/cluster: ledger
+              topologyKey: kubernetes.io/hostname
         tolerations:
         - key: dedicated
           value: kafka
@@ -64,6 +72,14 @@ spec:
         labels:
           team: finance
       spec:
+        affinity:
+          podAntiAffinity:
+            requiredDuringSchedulingIgnoredDuringExecution:
+            - labelSelector:
+                matchLabels:
+                  kafka.koperator.dev/broker: "true"
+                  kafka.koperator.dev/cluster: ledger
+              topologyKey: kubernetes.io/hostname
         tolerations:
         - key: dedicated
           value: kafka

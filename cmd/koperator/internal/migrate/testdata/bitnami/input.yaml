@@ -25,7 +25,6 @@ externalAccess:
   enabled: true
   broker: {service: {type: LoadBalancer, loadBalancerSourceRanges: [192.0.2.0/24]}}
 networkPolicy: {allowExternal: false}
-metrics: {jmx: {enabled: true}}
 provisioning:
   enabled: true
   numPartitions: 2

@@ -95,6 +95,7 @@ metadata:
   namespace: old
 spec:
   authentication:
+    mechanism: SCRAM-SHA-512
     password:
       key: kafka
       secretName: vault

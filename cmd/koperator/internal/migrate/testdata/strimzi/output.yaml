@@ -55,6 +55,13 @@ spec:
               - matchExpressions:
                 - key: dedicated
                   operator: Exists
+          podAntiAffinity:
+            requiredDuringSchedulingIgnoredDuringExecution:
+            - labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: kafka
+                  kafka.koperator.dev/cluster: shop
+              topologyKey: kubernetes.io/hostname
         priorityClassName: high
     resources:
       requests:
@@ -114,6 +121,7 @@ spec:
     - Describe
     resource: Cluster
   authentication:
+    mechanism: SCRAM-SHA-512
     type: SCRAM
   clusterRef:
     name: shop
