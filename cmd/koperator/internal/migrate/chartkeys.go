@@ -21,7 +21,7 @@ var chartKeyTable = &keyTable{
 var chartDefaultRows = []row{
 	{Harmless, isDefault, keys(`clusterDomain=cluster.local heapOpts={-Xmx1024m*, -XX:InitialRAMPercentage=75*} image.{registry=docker.io, repository=bitnami*/kafka}
 		{controller, broker}.{{hostNetwork, hostIPC, automountServiceAccountToken}=false, enableServiceLinks=*, minReadySeconds=0, updateStrategy.type=RollingUpdate,
-			pdb.create=*, persistentVolumeClaimRetentionPolicy.{enabled=*, when*=Retain}}
+			pdb.{create=*, maxUnavailable=1}, persistentVolumeClaimRetentionPolicy.{enabled=*, when*=Retain}}
 		networkPolicy.{enabled, allowExternal, allowExternalEgress, addExternalClientAccess}=true tls.endpointIdentificationAlgorithm=https
 		service.{type=ClusterIP, ports.client=9092, externalTrafficPolicy=Cluster, sessionAffinity=None, allocateLoadBalancerNodePorts=true}
 		externalAccess.*.service.{ports.external=9094, {publishNotReadyAddresses, useHostIPs, usePodIPs}=false}

@@ -51,7 +51,7 @@ func bitnamiConsumerLag(exporter *field) *v1beta1.ConsumerLag {
 	exporter.get("enabled").note(Changed, lagIsBuiltIn)
 	flags := exporter.get("extraFlags")
 	return &v1beta1.ConsumerLag{
-		GroupRegex: flags.get("group.filter").text(), GroupExcludeRegex: flags.get("group.exclude").text(),
-		TopicRegex: flags.get("topic.filter").text(), TopicExcludeRegex: flags.get("topic.exclude").text(),
+		GroupRegex: flags.find("group.filter").text(), GroupExcludeRegex: flags.find("group.exclude").text(),
+		TopicRegex: flags.find("topic.filter").text(), TopicExcludeRegex: flags.find("topic.exclude").text(),
 	}
 }

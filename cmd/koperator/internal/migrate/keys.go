@@ -33,24 +33,24 @@ var (
 // keys compiles patterns that are separated by spaces. They have {a, b} and * as in a shell, and no list indexes. A
 // pattern covers everything below its key, but KEY=VALUE covers only that value.
 func keys(patterns string) keyPattern {
-	compile := sync.OnceValues(func() (byKey, byValue *regexp.Regexp) {
-		var plain, withValue []string
+	compile := sync.OnceValues(func() (byKey, byValue []*regexp.Regexp) {
 		for pattern := range strings.FieldsSeq(spaceAfterComma.ReplaceAllString(patterns, ",")) {
-			if strings.Contains(pattern, "=") {
-				withValue = append(withValue, patternToRegexp.Replace(pattern))
+			if expression := "^" + patternToRegexp.Replace(pattern); strings.Contains(pattern, "=") {
+				byValue = append(byValue, regexp.MustCompile(expression+"$"))
 			} else {
-				plain = append(plain, patternToRegexp.Replace(pattern))
+				byKey = append(byKey, regexp.MustCompile(expression+`(?:\.|$)`))
 			}
 		}
-		return regexp.MustCompile(`^(?:` + strings.Join(plain, "|") + `)(?:\.|$)`), regexp.MustCompile(`^(?:` + strings.Join(withValue, "|") + `)$`)
+		return byKey, byValue
 	})
 	return func(key, value string) bool {
-		if key == "" {
-			return false
-		}
 		byKey, byValue := compile()
-		return byKey.MatchString(key) || byValue.MatchString(key+"="+value)
+		return matchesAny(byKey, key) || matchesAny(byValue, key+"="+value)
 	}
+}
+
+func matchesAny(expressions []*regexp.Regexp, text string) bool {
+	return slices.ContainsFunc(expressions, func(e *regexp.Regexp) bool { return e.MatchString(text) })
 }
 
 // find returns the row of a setting that the translation has not read.

@@ -1,6 +1,6 @@
 // Package migrate converts Strimzi and Banzai Cloud Koperator resources, Bitnami chart values, and Koperator's own first format.
 // It parses each document into a tree of fields, marks those that it translates, validates the output, and reports every field
-// that is changed or unread. It does no I/O.
+// that is changed or unread. A keyTable has the consequence of each unread one. It does no I/O.
 package migrate
 
 import (
