@@ -126,7 +126,7 @@ func addLag(mgr ctrl.Manager, pool *kafka.Pool, maxSeries int) error {
 		return nil
 	}
 	lag := &consumerlag.Reconciler{Client: mgr.GetClient(), Clients: pool, MaxSeries: maxSeries}
-	return errors.Join(metrics.Registry.Register(lag), lag.Controller().AddTo(mgr))
+	return errors.Join(metrics.Registry.Register(lag), metrics.Registry.Register(lag.Details()), lag.Controller().AddTo(mgr))
 }
 
 // CachedObjects limits what is kept in memory: only objects that belong to a KafkaCluster or have its topics and users, and of Nodes

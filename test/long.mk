@@ -96,7 +96,7 @@ full-security: # Known vulnerabilities in Go and the libraries, and mistakes in 
 	  --skip-check CKV_K8S_11,CKV_K8S_15,CKV_K8S_38,CKV_K8S_40,CKV_K8S_43
 full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(BIN)/kafka-$(OLD_KAFKA_VERSION) # Our client and the Cruise Control test double against Kafka's own processes.
 	$(call step,against Kafka)
-	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< KOPERATOR_OLD_KAFKA_HOME=$(BIN)/kafka-$(OLD_KAFKA_VERSION) $(GO_TEST) -p 1 -tags e2e -run TestRealKafka -v ./internal/kafka ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka ./internal/testenv/realkafka
+	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< KOPERATOR_OLD_KAFKA_HOME=$(BIN)/kafka-$(OLD_KAFKA_VERSION) $(GO_TEST) -p 1 -tags e2e -run TestRealKafka -v ./internal/kafka ./internal/jmxexporter ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka ./internal/testenv/realkafka
 full-cert-manager: # cert-manager issues the CAs. Building it (test/certmanager) takes minutes.
 	$(WITH_ASSETS); $(GO_TEST) -tags e2e -run TestCertManager -v ./controllers/kafkacluster
 full-kubernetes: cluster-tool # Validation on the oldest and the newest API server, and one cluster on the newest Kubernetes.

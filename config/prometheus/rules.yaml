@@ -279,6 +279,24 @@ spec:
         summary: "Consumer group {{ $labels.group }} keeps falling behind on topic {{ $labels.topic }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
         description: "Its lag is {{ $value | humanize }} records. It will miss any that retention deletes before it reads them."
         runbook: docs/runbooks.md#kafkaconsumerlaggrows
+    - alert: KafkaUnreadRecordsExpire
+      expr: |
+        max by (namespace, name, group, topic) (koperator_consumer_group_retention_used_ratio) > 0.75
+      for: 2m
+      labels: {severity: warning}
+      annotations:
+        summary: "Kafka will soon delete records of topic {{ $labels.topic }} that group {{ $labels.group }} has not read, in KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
+        description: "They have used {{ $value | humanizePercentage }} of their retention. Raise it, then let the consumers catch up."
+        runbook: docs/runbooks.md#kafkaunreadrecordsexpire
+    - alert: KafkaConsumerLagSeriesOmitted
+      expr: |
+        max by (namespace, name) (koperator_consumer_lag_series_over_limit) > 0
+      for: 15m
+      labels: {severity: info}
+      annotations:
+        summary: "KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} leaves out {{ $value }} series of consumer lag"
+        description: "Choose fewer groups or topics in spec.consumerLag, or raise its maxSeries."
+        runbook: docs/runbooks.md#kafkaconsumerlagseriesomitted
     - alert: KafkaProducersSlowed
       expr: |
         max by (namespace, name) (koperator_cluster_disk_brake_bytes_per_second) > 0

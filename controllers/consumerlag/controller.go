@@ -10,19 +10,17 @@ import (
 	"unicode/utf8"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/lag"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
 )
 
-const (
-	interval = 30 * time.Second
-	// longestGroup limits what a client can put into a label. Kafka allows 32 KiB.
-	longestGroup = 255
-)
+const interval = 30 * time.Second
 
 // Reconciler measures each cluster at intervals, so that a scrape never waits for Kafka. It is a prometheus.Collector.
 type Reconciler struct {
@@ -31,6 +29,8 @@ type Reconciler struct {
 	Clients *kafka.Pool
 	// MaxSeries is the limit for each cluster.
 	MaxSeries int
+	// Clock defaults to the real one.
+	Clock clock.PassiveClock
 
 	measurements sync.Map // by client.ObjectKey
 }
@@ -40,6 +40,7 @@ type measurement struct {
 	lags       []kafka.Lag
 	omitted    int
 	isComplete bool
+	details    []gauge
 }
 
 // Controller starts to measure when a cluster appears, and stops when it is gone.
@@ -59,25 +60,37 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	}
 	var measured measurement
 	if !kc.Spec.Stopped {
-		measured = r.measure(ctx, r.Clients.Present(request.String()))
+		measured = r.measure(ctx, kc, r.Clients.Present(request.String()))
 	}
 	r.measurements.Store(request.NamespacedName, measured)
 	return reconcile.Result{RequeueAfter: interval}, nil
 }
 
-func (r *Reconciler) measure(ctx context.Context, admin kafka.Admin) measurement {
+func (r *Reconciler) measure(ctx context.Context, kc *v1beta1.KafkaCluster, admin kafka.Admin) measurement {
 	if admin == nil {
 		return measurement{}
 	}
 	all, err := admin.Lags(ctx)
 	pass.LogOutcome(ctx, "measuring consumer lag", err)
 	kept := largest(all, r.MaxSeries)
-	return measurement{lags: kept, omitted: len(all) - len(kept), isComplete: err == nil}
+	m := measurement{lags: kept, omitted: len(all) - len(kept), isComplete: err == nil}
+	if kc.Spec.ConsumerLag != nil {
+		details, isComplete := r.measureDetails(ctx, kc, admin)
+		m.details, m.isComplete = details, m.isComplete && isComplete
+	}
+	return m
+}
+
+func (r *Reconciler) now() time.Time {
+	if r.Clock == nil {
+		return time.Now()
+	}
+	return r.Clock.Now()
 }
 
 // largest chooses the lags that get a series. Among equal ones, it chooses the same each time.
 func largest(all []kafka.Lag, limit int) []kafka.Lag {
-	lags := slices.DeleteFunc(slices.Clone(all), func(l kafka.Lag) bool { return len(l.Group) > longestGroup || !utf8.ValidString(l.Group) })
+	lags := slices.DeleteFunc(slices.Clone(all), func(l kafka.Lag) bool { return len(l.Group) > lag.LongestGroup || !utf8.ValidString(l.Group) })
 	slices.SortFunc(lags, func(a, b kafka.Lag) int {
 		return cmp.Or(cmp.Compare(b.Records, a.Records), cmp.Compare(a.Group, b.Group), cmp.Compare(a.Topic, b.Topic))
 	})

@@ -3,10 +3,8 @@ package kafkacluster
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/controllers/internal/authority"
@@ -21,7 +19,6 @@ import (
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/internaltopics"
-	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/kafka"
 )
 
@@ -78,28 +75,6 @@ func (s *change) prepareListeners(ctx context.Context) (err error) {
 	s.results.ListenerProblems, err = s.secrets().PrepareListeners(ctx, s.reconciler.TokenKeys)
 	s.results.Expiries = s.secrets().Expiries(ctx)
 	return err
-}
-
-// +kubebuilder:rbac:groups=monitoring.coreos.com,roleName=koperator-broker-manager-secrets,resources=podmonitors,verbs=create;patch;delete
-
-// applyPodMonitor tells the Prometheus operator about the cluster, if it is installed. A failure does not affect Kafka, and is a warning.
-func (s *change) applyPodMonitor(ctx context.Context) (err error) {
-	const what = "PodMonitor"
-	kc := s.snap.Resource
-	if !s.secrets().UsesExporter() || s.memory.verified.Has(what, fmt.Sprint(kc.Spec.Metrics), s.snap.Now) {
-		return nil
-	}
-	if monitor := jmxexporter.PodMonitor(kc); kc.Spec.Metrics == nil {
-		err = s.api.Client.Delete(ctx, monitor)
-	} else {
-		err = s.api.Applier.Unstructured(ctx, monitor)
-	}
-	if client.IgnoreNotFound(err) == nil || meta.IsNoMatchError(err) {
-		s.memory.verified.Set(what, fmt.Sprint(kc.Spec.Metrics), s.snap.Now)
-	} else {
-		s.results.Warnings = append(s.results.Warnings, "spec.metrics: "+err.Error())
-	}
-	return nil
 }
 
 func (s *change) allowEvictions(ctx context.Context) (blocked.List, error) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -254,6 +255,22 @@ func TestUntestedCruiseControlGetsAWarning(t *testing.T) {
 		c := w.Condition("orders", v1beta1.ConditionSpecAccepted)
 		if c.Status != metav1.ConditionTrue || strings.Contains(c.Message, "is untested") != step.isUntested || strings.Contains(c.Message, "NoClassDefFoundError") != step.maybeCrashes {
 			t.Errorf("%+v: got %+v", step, c)
+		}
+	}
+}
+
+func TestCordonWaitsForALowerReplicationFactor(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.StartWithTopic(1, 100, 101, 102)
+	w.Edit("orders", harness.DropNode(102))
+	for _, step := range []struct{ reason, cordon string }{{"Moving", "*"}, {"TooFewBrokers", ""}, {"Moving", "*"}} {
+		kc := w.Cluster("orders")
+		meta.SetStatusCondition(&kc.Status.Conditions, metav1.Condition{Type: v1beta1.ConditionDataPlaced, Status: metav1.ConditionFalse, Reason: step.reason})
+		w.Must(w.Client.Status().Update(w, kc))
+		w.Cycles(3)
+		if got := w.DynamicConfig(102)[harness.CordonedLogDirs]; got != step.cordon {
+			t.Errorf("with the reason %s, the cordon is %q", step.reason, got)
 		}
 	}
 }

@@ -88,3 +88,56 @@ func TestPodMonitor(t *testing.T) {
 		t.Error("it stays without spec.metrics")
 	}
 }
+
+func TestCustomRulesApplyWithoutRestart(t *testing.T) {
+	testenv.NeedsAPIServer(t, "the Prometheus Operator's CRD")
+	t.Parallel()
+	installKind(t, "monitoring.coreos.com", "PrometheusRule")
+	w := startWithMetrics(t)
+	rules := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "mine"}}
+	recorded := jmxexporter.PrometheusRule(w.Cluster("orders"), nil)
+	expect := func(name, warning string) {
+		t.Helper()
+		w.Clock.Step(certificates.SourceInterval)
+		w.PassAndPlay(2)
+		config := string(testenv.Get(w.World, exporterName, &corev1.Secret{}).Data[string(jmxexporter.Kafka)])
+		if isApplied := name != ""; strings.Contains(config, "my_leaders") != isApplied || !strings.Contains(config, name) || w.Exists(exporterName, recorded) != isApplied {
+			t.Errorf("want the rule %q and its PrometheusRule, got:\n%s", name, config)
+		}
+		message := w.Condition("orders", v1beta1.ConditionSpecAccepted).Message
+		if strings.Contains(message, "spec.metrics.rules") != (warning != "") || !strings.Contains(message, warning) {
+			t.Errorf("got %q, want the warning %q", message, warning)
+		}
+		if reason := w.NodeStatus("orders", 100).RestartReason; reason != "" {
+			t.Errorf("a broker restarts: %s", reason)
+		}
+	}
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Metrics.Rules = &v1beta1.MetricsRules{ConfigMapName: "mine"}
+	})
+	expect("", "ConfigMap mine does not exist")
+	rules.Data = map[string]string{"a.yml": "{lowercaseOutputName: true, rules: [{pattern: name=LeaderCount, name: my_leaders}]}"}
+	w.Must(w.Client.Create(w, rules))
+	expect("my_leaders", "")
+	rules.Data["a.yml"] = strings.Replace(rules.Data["a.yml"], "name=", "(name=", 1)
+	w.Must(w.Client.Update(w, rules))
+	expect("my_leaders", "rule 1: its pattern is invalid")
+	rules.Data["b.yml"] = "{lowercaseOutputName: true, rules: [{pattern: name=LeaderCount, name: my_leaders_2}]}"
+	w.Must(w.Client.Update(w, rules))
+	expect("my_leaders", "[a.yml, b.yml]")
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Metrics.Rules.Key = "b.yml" })
+	expect("my_leaders_2", "")
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Metrics.Rules = nil })
+	expect("", "")
+}
+
+func TestInvalidLagSelectionIsReported(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.Orders()
+	kc.Spec.ConsumerLag = &v1beta1.ConsumerLag{TopicExcludeRegex: "*-dlq"}
+	w.Start(kc)
+	if c := w.Condition("orders", v1beta1.ConditionSpecAccepted); !strings.Contains(c.Message, "correct topicExcludeRegex") {
+		t.Errorf("got %q", c.Message)
+	}
+}

@@ -98,12 +98,13 @@ const (
 	whyRequested = "the annotation " + v1beta1.AnnotationRotate + " requests a rotation"
 	whyAge       = "a rotation is due according to spec.rotation"
 	whyChanged   = "the user-supplied password has changed"
+	whyMechanism = "spec.authentication.mechanism has changed"
 )
 
 // decide returns the Secret's desired credentials, the passwords to set in Kafka first, and the reason for any rotation.
 //
-// A user has at most one password for each of the two SCRAM mechanisms. A new password takes the other mechanism, so that it and the
-// previous one both work until the overlap ends. The previous password is then overwritten with an unknown one, because a credential
+// A user has at most one password for each of the two SCRAM mechanisms. Unless the spec fixes one, a new password takes the other,
+// so that it and the previous one both work until the overlap ends. The previous password is then overwritten with an unknown one, because a credential
 // is never deleted (see kafka.Admin).
 func (r renewal) decide() (credentials, []kafka.Password, string, error) {
 	next, why, err := r.next()
@@ -126,8 +127,9 @@ func (r renewal) decide() (credentials, []kafka.Password, string, error) {
 		passwords = append(passwords, r.has.of(r.name)...) // clients already use the restored password
 	}
 	previous := slices.DeleteFunc(slices.Clone(allMechanisms), func(m kafka.Mechanism) bool { return m == next.mechanism })
+	isReplacedInPlace := r.fixedMechanism() != 0 && r.has.mechanism == next.mechanism
 	switch {
-	case why != "" || !r.exists || r.has.mechanism != next.mechanism:
+	case why != "" && !isReplacedInPlace, !r.exists, r.has.mechanism != next.mechanism:
 		next.previousUntil = time.Time{}
 		if slices.ContainsFunc(previous, func(m kafka.Mechanism) bool { return m == r.has.mechanism || slices.Contains(r.knows, m) }) {
 			next.previousUntil = r.now.Add(r.overlap())
@@ -174,7 +176,9 @@ func (r renewal) next() (credentials, string, error) {
 		why := r.whyNewPassword()
 		if why != "" {
 			next.mechanism, next.password, next.issued = r.newMechanism(), r.own, r.nextIssue()
-			if r.own == "" {
+			if why == whyMechanism {
+				next.password = r.has.password
+			} else if r.own == "" {
 				next.password = r.newPassword(next.mechanism)
 			}
 		}
@@ -204,7 +208,7 @@ func (r renewal) whyNewLeaf() string {
 func (r renewal) whyNewPassword() string {
 	switch {
 	case r.own != "":
-		if r.own != r.has.password || r.has.mechanism != kafka.SHA512 {
+		if r.own != r.has.password || r.has.mechanism != r.newMechanism() {
 			return whyChanged
 		}
 		return ""
@@ -213,12 +217,22 @@ func (r renewal) whyNewPassword() string {
 	case r.isPostponed():
 		return ""
 	}
-	return r.whyNow()
+	why := r.whyNow()
+	if fixed := r.fixedMechanism(); why == "" && fixed != 0 && fixed != r.has.mechanism {
+		return whyMechanism
+	}
+	return why
+}
+
+// fixedMechanism is zero unless the spec names one.
+func (r renewal) fixedMechanism() kafka.Mechanism {
+	return mechanismNamed(authenticationOf(r.user).Mechanism)
 }
 
 // isPostponed reports whether a rotation must wait, because it would overwrite a previous password that clients may still use.
 func (r renewal) isPostponed() bool {
-	return r.has.mechanism != 0 && r.own == "" && r.now.Before(r.has.previousUntil) && r.overlap() > 0
+	alternates := r.own == "" && r.fixedMechanism() == 0
+	return r.has.mechanism != 0 && alternates && r.now.Before(r.has.previousUntil) && r.overlap() > 0
 }
 
 // whyNow is why credentials that work are replaced.
@@ -237,6 +251,8 @@ func (r renewal) whyNow() string {
 // Clients may still use the password of a deleted Secret, and if Kafka has two, only the status identifies it.
 func (r renewal) newMechanism() kafka.Mechanism {
 	switch last := cmp.Or(r.has.mechanism, mechanismNamed(r.user.Status.SASLMechanism)); {
+	case r.fixedMechanism() != 0:
+		return r.fixedMechanism()
 	case r.own != "":
 		return kafka.SHA512
 	case last != 0:

@@ -71,6 +71,7 @@ nav:
     - My controllers are gone: quorum-recovery.md
 - Reference:
   - Reasons, metrics and flags: reference.md
+  - Kafka's metrics: kafka-metrics.md
   - API overview: api.md
   - KafkaCluster: api/kafkaclusters.md
   - KafkaTopic: api/kafkatopics.md

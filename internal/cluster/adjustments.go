@@ -187,6 +187,9 @@ func (o overlay) checkRoomForBroker() error {
 		if l.External != nil && l.External.BrokerPorts != nil && int(l.External.BrokerPorts.Count) <= brokers {
 			return fmt.Errorf("listener %s has no port for another broker: raise external.brokerPorts.count", l.Name)
 		}
+		if l.Direct != nil && len(l.Direct.Brokers) <= brokers {
+			return fmt.Errorf("listener %s has no address for another broker: add one to direct.brokers", l.Name)
+		}
 	}
 	return nil
 }

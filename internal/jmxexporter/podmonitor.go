@@ -1,9 +1,12 @@
 package jmxexporter
 
 import (
+	"encoding/json"
+
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
@@ -11,36 +14,65 @@ import (
 // PodMonitor tells the Prometheus operator how to scrape the agents of a cluster. For a cluster without metrics it only has its name.
 // config/prometheus/scrape_configs.yaml says the same to a plain Prometheus.
 func PodMonitor(kc *v1beta1.KafkaCluster) *unstructured.Unstructured {
-	monitor := &unstructured.Unstructured{Object: object{"apiVersion": "monitoring.coreos.com/v1", "kind": "PodMonitor"}}
-	monitor.SetNamespace(kc.Namespace)
-	monitor.SetName(SecretName(kc.Name))
+	monitor := monitoringObject(kc, "PodMonitor")
 	if kc.Spec.Metrics == nil {
 		return monitor
+	}
+	monitor.Object["spec"] = object{
+		"selector":            object{"matchLabels": object{v1beta1.LabelCluster: kc.Name}},
+		"podMetricsEndpoints": []any{endpoint(SecretName(kc.Name), kc.Spec.Metrics)},
+	}
+	return monitor
+}
+
+// PrometheusRule gives a rule file to the Prometheus operator. It has no spec if there are no rules.
+func PrometheusRule(kc *v1beta1.KafkaCluster, file []byte) *unstructured.Unstructured {
+	rule, spec := monitoringObject(kc, "PrometheusRule"), object{}
+	if json.Unmarshal(file, &spec) == nil {
+		rule.Object["spec"] = spec
+	}
+	return rule
+}
+
+func monitoringObject(kc *v1beta1.KafkaCluster, kind string) *unstructured.Unstructured {
+	o := &unstructured.Unstructured{Object: object{"apiVersion": "monitoring.coreos.com/v1", "kind": kind}}
+	o.SetNamespace(kc.Namespace)
+	o.SetName(SecretName(kc.Name))
+	if kc.Spec.Metrics == nil {
+		return o
 	}
 	labels := map[string]string{}
 	for name, value := range kc.Spec.Metrics.PodMonitorLabels {
 		labels[name] = string(value)
 	}
 	labels[v1beta1.LabelCluster] = kc.Name
-	monitor.SetLabels(labels)
-	monitor.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(kc, v1beta1.GroupVersion.WithKind("KafkaCluster"))})
-	monitor.Object["spec"] = object{
-		"selector":            object{"matchLabels": object{v1beta1.LabelCluster: kc.Name}},
-		"podMetricsEndpoints": []any{endpoint(SecretName(kc.Name))},
-	}
-	return monitor
+	o.SetLabels(labels)
+	o.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(kc, v1beta1.GroupVersion.WithKind("KafkaCluster"))})
+	return o
 }
 
-func endpoint(secret string) object {
+func steps(relabelings []v1beta1.Relabeling) (all []any) {
+	for i := range relabelings {
+		step, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&relabelings[i]) // it has only strings
+		all = append(all, step)
+	}
+	return all
+}
+
+func endpoint(secret string, metrics *v1beta1.Metrics) object {
 	key := func(key string) object { return object{"name": secret, "key": key} }
 	label := func(from, to string) object {
 		return object{"action": "replace", "sourceLabels": []any{"__meta_kubernetes_pod_label_kafka_koperator_dev_" + from}, "targetLabel": to}
 	}
-	return object{
+	e := object{
 		"port":        portName,
 		"scheme":      "https",
 		"tlsConfig":   object{"serverName": secret, "ca": object{"secret": key(authorityKey)}},
 		"basicAuth":   object{"username": key(corev1.BasicAuthUsernameKey), "password": key(corev1.BasicAuthPasswordKey)},
-		"relabelings": []any{label("cluster", "kafka_cr"), label("node_id", "brokerId")},
+		"relabelings": append([]any{label("cluster", "kafka_cr"), label("node_id", "brokerId")}, steps(metrics.Relabelings)...),
 	}
+	if len(metrics.MetricRelabelings) > 0 {
+		e["metricRelabelings"] = steps(metrics.MetricRelabelings)
+	}
+	return e
 }

@@ -1,10 +1,8 @@
 package jmxexporter
 
 import (
-	"embed"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"regexp"
@@ -12,16 +10,19 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/yaml"
 	"software.sslmate.com/src/go-pkcs12"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/jmxrules"
 	"koperator.dev/koperator/internal/pki"
 )
 
 const (
 	authorityKey = "ca.crt"
 	keystoreKey  = "keystore.p12"
+	// customKey has the user's last valid rules, and recordingKey a rule file for Prometheus that goes with them.
+	customKey    = "custom-rules.yaml"
+	recordingKey = "recording-rules.yaml"
 	// keystorePassword protects nothing: Java asks for one, and it is in the same Secret as the key store.
 	keystorePassword = "jmx-exporter"
 	// keystoreAlias is what Java calls the first entry that has no name.
@@ -32,17 +33,21 @@ const (
 	renewBefore = 2 * pki.LeafValidity
 )
 
-//go:embed *.yaml
-var rules embed.FS
-
 // usablePassword excludes characters that make the agent crash the JVM, such as spaces, or expand a variable.
 var usablePassword = regexp.MustCompile(`^[-A-Za-z0-9_.+/=]{16,256}$`)
 
 // SecretName is the name of the Secret, and the name in the agent's certificate.
 func SecretName(kafkaCluster string) string { return kafkaCluster + "-jmx-exporter" }
 
-// SecretData returns the Secret's content. It keeps the current credentials if usable, because agents do not reload them.
-func SecretData(kc *v1beta1.KafkaCluster, current map[string][]byte, now time.Time, random io.Reader) (map[string][]byte, error) {
+// Content is the data of the Secret, with what the user should know about it.
+type Content struct {
+	Data     map[string][]byte
+	Warnings []string
+}
+
+// SecretContent keeps the current credentials if usable, because agents do not reload them. custom is the text that spec.metrics.rules
+// refers to, or nil if it cannot be read.
+func SecretContent(kc *v1beta1.KafkaCluster, custom []byte, current map[string][]byte, now time.Time, random io.Reader) (*Content, error) {
 	password, err := passwordOf(current, random)
 	if err != nil {
 		return nil, fmt.Errorf("generating a password: %w", err)
@@ -51,14 +56,58 @@ func SecretData(kc *v1beta1.KafkaCluster, current map[string][]byte, now time.Ti
 	if err != nil {
 		return nil, fmt.Errorf("issuing a certificate: %w", err)
 	}
-	kafka, kafkaErr := Kafka.configuration(password, topicBeans(kc.Spec.Metrics))
-	cruiseControl, cruiseControlErr := CruiseControl.configuration(password, nil)
-	return map[string][]byte{
+	c := &Content{Data: map[string][]byte{
 		corev1.BasicAuthUsernameKey: []byte(username), corev1.BasicAuthPasswordKey: []byte(password),
 		keystoreKey: keystore, authorityKey: authorities,
-		string(Kafka): kafka, string(CruiseControl): cruiseControl,
-	}, errors.Join(kafkaErr, cruiseControlErr)
+	}}
+	if err := c.addKafka(kc, c.chooseRules(kc.Spec.Metrics, custom, current[customKey])); err != nil {
+		return nil, err
+	}
+	cruiseControl, err := CruiseControl.rules()
+	if err != nil {
+		return nil, err
+	}
+	return c, c.addConfiguration(CruiseControl, cruiseControl)
 }
+
+// chooseRules returns the user's rules if they are valid, or else the last valid ones. It is nil if there are none.
+func (c *Content) chooseRules(metrics *v1beta1.Metrics, wanted, last []byte) *jmxrules.Config {
+	if metrics == nil || metrics.Rules == nil {
+		return nil
+	}
+	config, err := ParseCustom(wanted, metrics)
+	if err == nil {
+		c.Data[customKey] = wanted
+		return config
+	}
+	if wanted != nil {
+		c.Warnings = append(c.Warnings, fmt.Sprintf("ConfigMap %s is not applied: %v", metrics.Rules.ConfigMapName, err))
+	}
+	if config, err = ParseCustom(last, metrics); err != nil {
+		return nil
+	}
+	c.Data[customKey] = last
+	return config
+}
+
+func (c *Content) addKafka(kc *v1beta1.KafkaCluster, custom *jmxrules.Config) error {
+	config, err := kafkaRules(kc.Spec.Metrics, custom)
+	if err != nil {
+		return err
+	}
+	if err := c.addConfiguration(Kafka, config); err != nil || custom == nil {
+		return err
+	}
+	recorded, warnings, err := recordingRules(kc, custom)
+	if c.Warnings = append(c.Warnings, warnings...); err != nil || len(recorded) == 0 {
+		return err
+	}
+	c.Data[recordingKey], err = json.MarshalIndent(object{"groups": []object{{"name": SecretName(kc.Name), "rules": recorded}}}, "", "  ")
+	return err
+}
+
+// RecordingRules returns a Prometheus rule file, or nil if none is needed.
+func (c *Content) RecordingRules() []byte { return c.Data[recordingKey] }
 
 func passwordOf(current map[string][]byte, random io.Reader) (string, error) {
 	if password := current[corev1.BasicAuthPasswordKey]; usablePassword.Match(password) {
@@ -91,38 +140,33 @@ func certificateOf(name string, current map[string][]byte, now time.Time, random
 	return keystore, slices.Concat(authority.CertificatePEM, authorities), err
 }
 
-// topicBeans are the MBeans with the traffic of single topics.
-func topicBeans(metrics *v1beta1.Metrics) []any {
-	if metrics == nil {
-		return nil
-	}
-	var beans []any
-	for _, topic := range metrics.Topics {
-		for _, name := range []string{"BytesInPerSec", "BytesOutPerSec", "MessagesInPerSec"} {
-			beans = append(beans, "kafka.server:type=BrokerTopicMetrics,name="+name+",topic="+topic)
-		}
-	}
-	return beans
-}
-
 type object = map[string]any
 
-func (p Program) configuration(password string, moreBeans []any) ([]byte, error) {
-	config := object{}
-	text, err := rules.ReadFile(string(p))
-	if err := errors.Join(err, yaml.Unmarshal(text, &config)); err != nil {
-		return nil, fmt.Errorf("reading %s: %w", p, err)
-	}
-	beans, _ := config["includeObjectNames"].([]any)
-	config["includeObjectNames"] = append(beans, moreBeans...)
-	config["lowercaseOutputName"] = true
-	config["httpServer"] = object{
-		"authentication": object{"basic": object{"username": username, "password": password}},
+func (c *Content) addConfiguration(p Program, config *jmxrules.Config) (err error) {
+	server := object{
+		"authentication": object{"basic": object{"username": username, "password": string(c.Data[corev1.BasicAuthPasswordKey])}},
 		"ssl": object{
 			"keyStore":    object{"filename": configDir + "/" + keystoreKey, "password": keystorePassword},
 			"certificate": object{"alias": keystoreAlias},
 		},
 	}
 	// JSON is YAML with every string in quotes, so that the agent takes no password for a number.
-	return json.MarshalIndent(config, "", "  ")
+	text, err := json.MarshalIndent(struct {
+		*jmxrules.Config
+		HTTPServer object `json:"httpServer"`
+	}{config, server}, "", "  ")
+	c.Data[string(p)] = escapeNonASCII(text)
+	return err
+}
+
+// escapeNonASCII keeps characters that Java's YAML parser refuses, or reads as line breaks, out of a JSON text.
+func escapeNonASCII(text []byte) (escaped []byte) {
+	for _, r := range string(text) {
+		if r <= '~' {
+			escaped = append(escaped, byte(r))
+		} else {
+			escaped = fmt.Appendf(escaped, `\U%08x`, r)
+		}
+	}
+	return escaped
 }

@@ -20,11 +20,11 @@ func secretAt(t *testing.T, current map[string][]byte, now time.Time) map[string
 	t.Helper()
 	kc := &v1beta1.KafkaCluster{}
 	kc.Name = "orders"
-	data, err := SecretData(kc, current, now, rand.Reader)
+	content, err := SecretContent(kc, nil, current, now, rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return data
+	return content.Data
 }
 
 // requireScrape fails unless a Prometheus with one version of the Secret can scrape an agent that started with another.

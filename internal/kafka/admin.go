@@ -97,6 +97,14 @@ type Admin interface {
 	// Lags reads the lag of all consumer and share groups, in no order. If Kafka does not answer for a group or a partition, the lags that depend on
 	// it are missing, and the others come with the error.
 	Lags(ctx context.Context) ([]Lag, error)
+	// Groups reads the commits and counts the members of the chosen consumer groups. If a coordinator does not answer, the rest comes
+	// with the error.
+	Groups(ctx context.Context, isChosen func(group string) bool) (map[string]*Group, error)
+	// OffsetsAt finds the first record with at least this timestamp, or LogStart or LogEnd, in partitions that are sorted by topic. A
+	// partition whose leader has changed is left out. If a broker does not answer, the rest comes with the error.
+	OffsetsAt(ctx context.Context, partitions []Partition, timestamp int64) (map[TopicPartition]Mark, error)
+	// EffectiveConfigs reads these properties of topics, defaults included. Topics that cannot be read are left out.
+	EffectiveConfigs(ctx context.Context, topics []string, names ...string) (map[string]map[string]string, error)
 	// Offsets reads the end offsets and committed offsets of partitions, which must be sorted by topic. A partition whose leader has
 	// changed is left out. If a broker does not answer, the rest comes with the error.
 	Offsets(ctx context.Context, partitions []Partition) (map[TopicPartition]Offsets, error)

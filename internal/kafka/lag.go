@@ -53,16 +53,10 @@ func readLags(ctx context.Context, admin *kadm.Client) ([]Lag, error) {
 	return append(lags, shared...), cmp.Or(err, shareErr)
 }
 
-// position is a commit, without the fields that take most of its memory.
-type position struct {
-	partition int32
-	offset    int64
-}
-
 // subscription is what a group has committed in one topic.
 type subscription struct {
-	group     string
-	positions []position
+	group   string
+	commits []Commit
 }
 
 func consumerLags(ctx context.Context, admin *kadm.Client) ([]Lag, error) {
@@ -70,12 +64,16 @@ func consumerLags(ctx context.Context, admin *kadm.Client) ([]Lag, error) {
 	if len(byTopic) == 0 { // that would ask for all topics
 		return nil, failure
 	}
-	ends, err := admin.ListEndOffsets(ctx, slices.Collect(maps.Keys(byTopic))...)
-	failure = cmp.Or(failure, err)
+	topics := slices.Collect(maps.Keys(byTopic))
+	listing, cancel := share(ctx)
+	defer cancel()
+	starts, startErr := admin.ListStartOffsets(listing, topics...)
+	ends, endErr := admin.ListEndOffsets(ctx, topics...)
+	failure = cmp.Or(failure, startErr, endErr)
 	var lags []Lag
 	for topic, subscriptions := range byTopic {
 		for _, s := range subscriptions {
-			records, err := behind(topic, s.positions, ends[topic])
+			records, err := behind(topic, s.commits, starts[topic], ends[topic])
 			if err == nil {
 				lags = append(lags, Lag{Group: s.group, Topic: topic, Records: records})
 			}
@@ -91,9 +89,9 @@ func readSubscriptions(ctx context.Context, admin *kadm.Client) (map[string][]su
 	var failure error
 	err := eachGroup(ctx, admin, func(group string, commits kadm.OffsetResponses) {
 		for topic, offsets := range commits {
-			positions, err := positionsOf(offsets)
+			committed, err := commitsOf(offsets)
 			if err == nil {
-				byTopic[topic] = append(byTopic[topic], subscription{group, positions})
+				byTopic[topic] = append(byTopic[topic], subscription{group, committed})
 			}
 			failure = cmp.Or(failure, err)
 		}
@@ -101,31 +99,20 @@ func readSubscriptions(ctx context.Context, admin *kadm.Client) (map[string][]su
 	return byTopic, cmp.Or(err, failure)
 }
 
-func positionsOf(commits map[int32]kadm.OffsetResponse) ([]position, error) {
-	positions := make([]position, 0, len(commits))
-	for partition, commit := range commits {
-		if commit.Err != nil {
-			return nil, fmt.Errorf("%s-%d: %w", commit.Topic, partition, commit.Err)
-		}
-		positions = append(positions, position{partition, commit.At})
-	}
-	return positions, nil
-}
-
 // behind fails unless it knows every partition: a part of the sum would look as if the group had caught up.
-func behind(topic string, positions []position, ends map[int32]kadm.ListedOffset) (int64, error) {
+func behind(topic string, commits []Commit, starts, ends map[int32]kadm.ListedOffset) (int64, error) {
 	var records int64
-	for _, at := range positions {
-		end, isKnown := ends[at.partition]
-		if !isKnown {
-			end.Err = kerr.LeaderNotAvailable
+	for _, c := range commits {
+		start, hasStart := starts[c.Partition]
+		end, hasEnd := ends[c.Partition]
+		err := cmp.Or(start.Err, end.Err)
+		if !hasStart || !hasEnd {
+			err = kerr.LeaderNotAvailable
 		}
-		if end.Err != nil {
-			return 0, fmt.Errorf("%s-%d: %w", topic, at.partition, end.Err)
+		if err != nil {
+			return 0, fmt.Errorf("%s-%d: %w", topic, c.Partition, err)
 		}
-		if at.offset >= 0 {
-			records += max(0, end.Offset-at.offset)
-		}
+		records += c.Unread(start.Offset, end.Offset)
 	}
 	return records, nil
 }

@@ -51,6 +51,7 @@ func TestRealKafkaLags(t *testing.T) {
 	produce("safe", 0, 1, 1)
 	all := []kafka.Lag{{Group: "classic", Topic: "fragile"}, {Group: "modern", Topic: "safe", Records: 3}, {Group: "classic", Topic: "safe", Records: 5}}
 	s.expectLags(true, all...)
+	s.expectDetails()
 
 	k.Stop(2, syscall.SIGTERM)
 	s.expectLags(false, all[1:]...)
@@ -67,4 +68,26 @@ func (s *topicStory) expectLags(isComplete bool, want ...kafka.Lag) {
 		slices.SortFunc(got, func(a, b kafka.Lag) int { return cmp.Compare(a.Records, b.Records) })
 		return slices.Equal(got, want) && isComplete == (err == nil)
 	})
+}
+
+// expectDetails checks the requests behind spec.consumerLag, for both group protocols.
+func (s *topicStory) expectDetails() {
+	groups, err := s.log.Groups(s, func(string) bool { return true })
+	s.must(err)
+	if classic, modern := groups["classic"], groups["modern"]; classic.Members != 0 || modern.Members != 1 || len(classic.Commits["fragile"]) != 2 {
+		s.Errorf("got the groups %+v and %+v", classic, modern)
+	}
+	cluster, err := s.log.Describe(s)
+	s.must(err)
+	for timestamp, want := range map[int64]int64{kafka.LogStart: 0, kafka.LogEnd: 4, 1: 0, time.Now().Add(time.Hour).UnixMilli(): -1} {
+		marks, err := s.log.OffsetsAt(s, cluster.Partitions, timestamp)
+		s.must(err)
+		if got := marks[kafka.TopicPartition{Topic: "safe", Partition: 1}]; got.Offset != want || (got.Timestamp > 0) != (timestamp == 1) {
+			s.Errorf("at %d: got %+v, want the offset %d", timestamp, got, want)
+		}
+	}
+	configs, err := s.log.EffectiveConfigs(s, []string{"safe", "missing"}, "retention.ms")
+	if len(configs) != 1 || len(configs["safe"]) != 1 || configs["safe"]["retention.ms"] != "604800000" {
+		s.Errorf("got the properties %v, %v", configs, err)
+	}
 }

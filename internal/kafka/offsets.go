@@ -13,6 +13,12 @@ import (
 // These timestamps ask ListOffsets for the high watermark, and for the first offset on local storage (KIP-405).
 const latestOffset, earliestLocalOffset = -1, -4
 
+// LogEnd and LogStart ask OffsetsAt for the high watermark, and for the first offset that is not deleted.
+const LogEnd, LogStart int64 = latestOffset, -2
+
+// Mark is a record's offset and its timestamp in milliseconds. Both are -1 if there is no such record.
+type Mark struct{ Offset, Timestamp int64 }
+
 // Offsets are the counters from which a partition's traffic follows.
 type Offsets struct {
 	// Start is the first offset on local storage, and End the high watermark.
@@ -35,7 +41,7 @@ func (c *topicAdmin) Offsets(ctx context.Context, partitions []Partition) (map[T
 	offsets := make(map[TopicPartition]Offsets, len(ends))
 	for tp, end := range ends {
 		if start, isKnown := starts[tp]; isKnown {
-			offsets[tp] = Offsets{Start: start, End: end}
+			offsets[tp] = Offsets{Start: start.Offset, End: end.Offset}
 		}
 	}
 	commitErr := eachGroup(ctx, kadm.NewClient(s.cl), func(_ string, commits kadm.OffsetResponses) {
@@ -52,14 +58,25 @@ func (c *topicAdmin) Offsets(ctx context.Context, partitions []Partition) (map[T
 	return offsets, nil
 }
 
-func (c *topicAdmin) offsetsAt(ctx context.Context, partitions []Partition, timestamp int64) (map[TopicPartition]int64, error) {
+// OffsetsAt implements Admin.
+func (c *topicAdmin) OffsetsAt(ctx context.Context, partitions []Partition, timestamp int64) (map[TopicPartition]Mark, error) {
+	ctx, cancel := c.router.bounded(ctx)
+	defer cancel()
+	marks, err := c.offsetsAt(ctx, partitions, timestamp)
+	if err != nil {
+		return marks, classified(fmt.Errorf("listing offsets: %w", err))
+	}
+	return marks, nil
+}
+
+func (c *topicAdmin) offsetsAt(ctx context.Context, partitions []Partition, timestamp int64) (map[TopicPartition]Mark, error) {
 	ctx, cancel := share(ctx)
 	defer cancel()
 	var (
 		wg      sync.WaitGroup
 		mu      sync.Mutex
 		failure error
-		offsets = make(map[TopicPartition]int64, len(partitions))
+		offsets = make(map[TopicPartition]Mark, len(partitions))
 	)
 	for leader, req := range listOffsets(partitions, timestamp) {
 		wg.Go(func() {
@@ -73,7 +90,7 @@ func (c *topicAdmin) offsetsAt(ctx context.Context, partitions []Partition, time
 			for _, t := range resp.(*kmsg.ListOffsetsResponse).Topics {
 				for _, p := range t.Partitions {
 					if p.ErrorCode == 0 {
-						offsets[TopicPartition{Topic: t.Topic, Partition: p.Partition}] = p.Offset
+						offsets[TopicPartition{Topic: t.Topic, Partition: p.Partition}] = Mark{Offset: p.Offset, Timestamp: p.Timestamp}
 					}
 				}
 			}

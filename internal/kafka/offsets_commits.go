@@ -15,7 +15,11 @@ const groupsPerRequest, coordinatorsAtOnce = 100, 8
 // eachGroup visits the commits of every group, one group at a time. It continues after errors, and returns the first. A coordinator that
 // hangs delays no other, and leaves time for the next question.
 func eachGroup(ctx context.Context, admin *kadm.Client, visit func(group string, commits kadm.OffsetResponses)) error {
-	groups, failure := listCommitters(ctx, admin)
+	groups, err := listCommitters(ctx, admin)
+	return cmp.Or(err, eachOf(ctx, admin, groups, visit))
+}
+
+func eachOf(ctx context.Context, admin *kadm.Client, groups kadm.ListedGroups, visit func(group string, commits kadm.OffsetResponses)) (failure error) {
 	byCoordinator := map[int32][]string{}
 	for name, group := range groups {
 		byCoordinator[group.Coordinator] = append(byCoordinator[group.Coordinator], name)

@@ -17,7 +17,7 @@ func (f *fakeCluster) answerOffsets(groups int) {
 	f.answer(kmsg.ListOffsets.Int16(), func(_ int32, req kmsg.Request) (kmsg.Response, error) {
 		resp, topic := req.ResponseKind().(*kmsg.ListOffsetsResponse), kmsg.ListOffsetsResponseTopic{Topic: "a"}
 		for _, p := range req.(*kmsg.ListOffsetsRequest).Topics[0].Partitions {
-			offset := map[int64]int64{earliestLocalOffset: 10, latestOffset: 50}[p.Timestamp]
+			offset := map[int64]int64{LogStart: 25, earliestLocalOffset: 10, latestOffset: 50}[p.Timestamp]
 			topic.Partitions = append(topic.Partitions, kmsg.ListOffsetsResponseTopicPartition{Partition: p.Partition, Offset: offset})
 		}
 		resp.Topics = append(resp.Topics, topic)
@@ -84,7 +84,7 @@ func TestLagsReadCommitsInBatches(t *testing.T) {
 		mustDescribe(t, admin)
 		f.answerOffsets(250)
 		lags, err := admin.Lags(t.Context())
-		if err == nil || len(lags) != 250 || lags[0].Records != 30 {
+		if err == nil || len(lags) != 250 || lags[0].Records != 25 { // five unread records are deleted
 			t.Errorf("got %d lags, starting with %+v, %v", len(lags), lags[:min(len(lags), 1)], err)
 		}
 		f.requireSmallOffsetFetches(t)

@@ -120,10 +120,17 @@ func (a *adoptee) allow(t *testing.T, principal, prefix string) {
 
 func (a *adoptee) startClient(t *testing.T, principal string, options ...kgo.Opt) {
 	t.Helper()
-	c := &oldClient{name: strings.TrimPrefix(principal, "CN="), options: options}
+	name := strings.TrimPrefix(principal, "CN=")
 	if !a.old.Defaults {
-		a.allow(t, principal, c.name)
+		a.allow(t, principal, name)
 	}
+	a.startClientOn(t, name, options...)
+}
+
+// startClientOn starts a client that is already allowed to use a topic.
+func (a *adoptee) startClientOn(t *testing.T, topic string, options ...kgo.Opt) {
+	t.Helper()
+	c := &oldClient{name: topic, options: options}
 	spreadTopic(t, a.oldAdmin, c.name, 3, int16(a.oldBrokers))
 	c.producer, c.traffic = dialEagerly(t, options, producing(c.name)...), newTraffic(t, c.name)
 	admin := kadm.NewClient(c.producer)

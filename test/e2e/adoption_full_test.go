@@ -36,6 +36,7 @@ func TestAdoptStrimzi(t *testing.T) {
 	a.addSCRAMUser(t, "orders")
 	a.startClient(t, "orders", old.seed(bootstrap, 9094), old.trusting(ca), old.scramLogin("orders"))
 	a.startClient(t, "CN=payments", old.seed(bootstrap, 9093), old.trusting(ca, old.keyPair("payments", "user")))
+	a.startClientOn(t, "orders-outside", old.externalSeed("my-cluster-kafka-outside-bootstrap"), old.trustingAs(ca, bootstrap), old.scramLogin("orders"))
 
 	podSet := old.object("StrimziPodSet", "my-cluster-dual-role")
 	a.kubectl(t, "delete", "strimzipodsets", podSet.GetName(), "--cascade=foreground")
@@ -64,6 +65,7 @@ func TestAdoptBitnami(t *testing.T) {
 	login := plain.Auth{User: "inter_broker_user", Pass: string(old.secret("kafka-user-passwords", "inter-broker-password"))}
 	a := waitAdoptee(t, old, "kafka", 3, old.seed("kafka-controller-headless", 9094), kgo.SASL(login.AsMechanism()))
 	a.startClient(t, "orders", old.seed("kafka", 9092), old.trusting("kafka-tls"), old.scramLogin("orders"))
+	a.startClientOn(t, "orders-outside", old.externalSeed("kafka-controller-1-external"), old.scramLogin("orders"))
 
 	a.kubectl(t, "scale", "statefulset/kafka-controller", "--replicas=0")
 	a.kubectl(t, "wait", "pods", "--all", "--for=delete", "--timeout="+patience.String())
@@ -364,6 +366,7 @@ func (a *adoptee) waitAllReady(t *testing.T, resource string, list client.Object
 func (a *adoptee) replaceNodeZero(t *testing.T, otherVoters ...int32) {
 	t.Helper()
 	const controller, broker = 10, 110
+	a.exposeBroker(t, broker)
 	a.change(t, func(spec *v1beta1.KafkaClusterSpec) {
 		for _, group := range newCluster(a.name, a.namespace, []int32{controller}, []int32{broker}).Spec.NodeGroups {
 			group.Name = "new-" + group.Name

@@ -21,6 +21,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
+
+	"koperator.dev/koperator/internal/cluster"
 )
 
 const layoutDir = "test/e2e/testdata/adoption"
@@ -34,6 +36,8 @@ type oldLayout struct {
 
 	t       *testing.T
 	objects []*unstructured.Unstructured
+	// text is the template's output so far.
+	text strings.Builder
 }
 
 var layoutFuncs = template.FuncMap{
@@ -76,19 +80,31 @@ func layOut(t *testing.T, source, version, clusterID string) *oldLayout {
 	t.Cleanup(l.removeCRDs) // after the namespace's cleanup, which collects the old Pods' logs
 	l.Namespace = newNamespace(t)
 	l.enforce("baseline")
-	var text strings.Builder
 	file := source + ".yaml.tmpl"
-	if err := template.Must(template.New(file).Funcs(layoutFuncs).ParseFiles(filepath.Join(settings.root, layoutDir, file))).Execute(&text, l); err != nil {
+	if err := template.Must(template.New(file).Funcs(layoutFuncs).ParseFiles(filepath.Join(settings.root, layoutDir, file))).Execute(&l.text, l); err != nil {
 		t.Fatal(err)
 	}
-	for _, manifest := range strings.Split(text.String(), "\n---\n")[1:] {
+	l.text.WriteString("\n---\n")
+	l.createComplete()
+	return l
+}
+
+// createComplete creates the objects that the template has finished since the last call.
+func (l *oldLayout) createComplete() {
+	manifests := strings.Split(l.text.String(), "\n---\n")
+	for _, manifest := range manifests[1+len(l.objects) : len(manifests)-1] {
 		object := &unstructured.Unstructured{}
 		if err := yaml.Unmarshal([]byte(manifest), object); err != nil {
-			t.Fatalf("%v in:\n%s", err, manifest)
+			l.t.Fatalf("%v in:\n%s", err, manifest)
 		}
 		l.create(object)
 	}
-	return l
+}
+
+// Exposed returns the external address of a Service that is earlier in the template.
+func (l *oldLayout) Exposed(service string) cluster.Address {
+	l.createComplete()
+	return exposedAt(l.t, l.Namespace, service)
 }
 
 // enforce sets the namespace's Pod Security Standard.
@@ -143,6 +159,9 @@ func (l *oldLayout) removeCRDs() {
 func (l *oldLayout) uninstall() {
 	for _, object := range l.objects {
 		if len(object.GetOwnerReferences()) > 0 || slices.Contains([]string{"CustomResourceDefinition", "PersistentVolumeClaim"}, object.GetKind()) {
+			continue
+		}
+		if strings.HasSuffix(object.GetName(), "-external") { // docs/adoption.md says how to keep them
 			continue
 		}
 		if err := kube.Delete(l.t.Context(), object); client.IgnoreNotFound(err) != nil {

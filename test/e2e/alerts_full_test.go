@@ -152,6 +152,16 @@ func (a *alerted) gitTakesOver(t *testing.T) {
 	a.requireSameLives(t, before)
 	guard := a.guard(t, 102)
 	mustKubectl(t, "apply", "-f", a.manifest)
+	// The third broker gave the internal topics a third replica. docs/scaling.md says how to go back.
+	if err := kube.Create(t.Context(), &v1beta1.CruiseControlOperation{
+		ObjectMeta: metav1.ObjectMeta{Namespace: a.namespace, Name: "fewer-replicas"},
+		Spec: v1beta1.CruiseControlOperationSpec{
+			ClusterRef: v1beta1.ClusterReference{Name: a.name}, Type: v1beta1.ChangeReplicationFactor,
+			Topics: &v1beta1.TopicReplication{Names: []string{"__*"}, ReplicationFactor: 2},
+		},
+	}); err != nil {
+		t.Fatal(err)
+	}
 	a.waitReady(t, patienceOfStart)
 	guard.end(t)
 	a.requireGone(t, 102)

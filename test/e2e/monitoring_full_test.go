@@ -5,13 +5,20 @@ package e2e
 import (
 	"context"
 	"crypto/tls"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/jmxexporter"
@@ -44,6 +51,7 @@ func TestMonitoring(t *testing.T) {
 	tell(t, func(t *testing.T) series {
 		kc := depotSpec(newNamespace(t), []int32{100})
 		kc.Spec.Config["offsets.topic.num.partitions"] = "1"
+		kc.Spec.ConsumerLag = &v1beta1.ConsumerLag{TopicExcludeRegex: "^__"}
 		openToOutside(kc)
 		kc.Spec.Alerts = &v1beta1.Alerts{ResizePvc: &v1beta1.VolumeLimits{MaxSize: resource.MustParse("1Gi")}}
 		w := &watched{prometheus: monitor(t, kc, 2, monitoring.Rule{
@@ -58,6 +66,8 @@ func TestMonitoring(t *testing.T) {
 			story{"TwoAlertmanagersGrowAVolumeOnce", w.twoAlertmanagersGrowAVolumeOnce},
 			story{"PanelsAndRulesHaveData", w.panelsAndRulesHaveData},
 			story{"TopicsAreChosenWithoutRestart", w.topicsAreChosenWithoutRestart},
+			story{"CustomRulesApplyWithoutRestart", w.customRulesApplyWithoutRestart},
+			story{"PausedConsumerLagsInSeconds", w.pausedConsumerLagsInSeconds},
 		)
 	})
 }
@@ -138,7 +148,62 @@ func (w *watched) topicsAreChosenWithoutRestart(t *testing.T) {
 			topics[labels["topic"]] = true
 		}
 		delete(topics, "")
-		return fmt.Sprintf("%d series, of the topics %v (%v)", len(series), sorted(topics), err), len(topics) == 1 && topics["chosen"] && len(series) < 250
+		return fmt.Sprintf("%d series, of the topics %v (%v)", len(series), sorted(topics), err), len(topics) == 1 && topics["chosen"] && len(series) < 350
 	})
 	w.requireSameLives(t, before)
+}
+
+func (w *watched) waitSeries(t *testing.T, expr string) {
+	t.Helper()
+	waitFor(t, 2*patience, expr, func(ctx context.Context) (string, bool) {
+		series, err := w.prometheus.Query(ctx, expr)
+		return fmt.Sprint("no series: ", err), len(series) > 0
+	})
+}
+
+func (w *watched) customRulesApplyWithoutRestart(t *testing.T) {
+	before := w.lives(t)
+	rules := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "rules"}, Data: map[string]string{"rules.yml": `
+lowercaseOutputName: true
+rules:
+- {pattern: 'kafka.log<type=Log, name=Size, topic=(.+), partition=(.+)><>Value', name: my_log_size, labels: {topic: $1, partition: $2}}
+- {pattern: 'name=IdlePercent, networkProcessor=(.+)><>Value', name: my_idle, labels: {thread: $1}, valueFactor: 100}`}}
+	if err := kube.Create(t.Context(), rules); err != nil {
+		t.Fatal(err)
+	}
+	w.change(t, func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Metrics.Rules = &v1beta1.MetricsRules{ConfigMapName: rules.Name}
+	})
+	w.waitSeries(t, `my_log_size{topic="`+cargoTopic+`"} and on (pod) kafka_server_replicamanager_leadercount`)
+
+	secret := &corev1.Secret{}
+	var file struct {
+		Groups []struct{ Rules []struct{ Expr string } }
+	}
+	if err := kube.Get(t.Context(), client.ObjectKey{Namespace: w.namespace, Name: jmxexporter.SecretName(w.name)}, secret); err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal(secret.Data["recording-rules.yaml"], &file); err != nil {
+		t.Fatal(err)
+	}
+	w.waitSeries(t, `sum by (thread) (`+file.Groups[0].Rules[0].Expr+`) and on (thread) label_replace(vector(1), "thread", "0", "", "")`)
+	w.requireSameLives(t, before)
+}
+
+func (w *watched) pausedConsumerLagsInSeconds(t *testing.T) {
+	const topic, lag = "paused", `koperator_consumer_group_lag_seconds{group="paused"}`
+	defer w.trafficOn(t, topic).end(t, w.testCluster)
+	admin := kadm.NewClient(w.dial(t))
+	ends, err := admin.ListEndOffsets(t.Context(), topic)
+	pausedAt := time.Now()
+	if err := errors.Join(err, admin.CommitAllOffsets(t.Context(), "paused", ends.Offsets())); err != nil {
+		t.Fatal(err)
+	}
+	w.waitSeries(t, lag+" > 30")
+	// The figure is up to one measurement and one scrape old.
+	paused := time.Since(pausedAt).Seconds()
+	if series, err := w.prometheus.Query(t.Context(), fmt.Sprintf("%s < %f > %f", lag, paused+5, paused-45)); len(series) == 0 {
+		t.Errorf("the lag is not about %.0f seconds (%v)", paused, err)
+	}
+	w.waitSeries(t, `kafka_consumergroup_lag{consumergroup="paused", topic="paused", partition="0"} > 0`)
 }

@@ -155,6 +155,10 @@ type KafkaClusterSpec struct {
 	// +optional
 	Metrics *Metrics `json:"metrics,omitempty"`
 
+	// Exports consumer lag per partition and in seconds, in place of Kafka Exporter. Changes need no restart.
+	// +optional
+	ConsumerLag *ConsumerLag `json:"consumerLag,omitempty"`
+
 	// Client listeners. Koperator adds two internal listeners for traffic between nodes, on ports 9090 and 9091.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=map

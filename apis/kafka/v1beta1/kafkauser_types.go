@@ -45,6 +45,7 @@ type KafkaUserList struct {
 // KafkaUserSpec defines a user's authentication and permissions.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.rotation) || !has(self.authentication) || self.authentication.type != 'None' && !has(self.authentication.password)",fieldPath=".rotation",message="only credentials that Koperator makes are rotated: remove rotation. A password of your own changes with its Secret"
+// +kubebuilder:validation:XValidation:rule="!has(self.rotation) || !self.?authentication.?mechanism.hasValue() || self.rotation.?overlapDays.orValue(1) == 0",fieldPath=".rotation",message="with a fixed mechanism, a new password replaces the previous one at once: set rotation.overlapDays to 0, or remove authentication.mechanism"
 // +kubebuilder:validation:XValidation:rule="(has(self.authentication) && has(self.authentication.principal)) == (has(oldSelf.authentication) && has(oldSelf.authentication.principal)) && (!(has(self.authentication) && has(self.authentication.principal)) || self.authentication.principal == oldSelf.authentication.principal)",fieldPath=".authentication",message="the principal of a user cannot change: create another KafkaUser, and delete this one"
 type KafkaUserSpec struct {
 	// The KafkaCluster that the user belongs to. Immutable: create another KafkaUser for another cluster.
@@ -127,6 +128,7 @@ func (r NamespacedClusterReference) From(namespace string) types.NamespacedName 
 // UserAuthentication configures how a user authenticates.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.password) || self.type == 'SCRAM'",fieldPath=".password",message="only a user with type SCRAM has a password: change type, or remove password"
+// +kubebuilder:validation:XValidation:rule="!has(self.mechanism) || self.type == 'SCRAM'",fieldPath=".mechanism",message="only a user with type SCRAM has a mechanism: change type, or remove mechanism"
 // +kubebuilder:validation:XValidation:rule="!has(self.principal) || self.type != 'TLS'",fieldPath=".principal",message="Koperator issues certificates only for the name NAMESPACE.NAME: set type to None or SCRAM, or remove principal"
 // +kubebuilder:validation:XValidation:rule="!oldSelf.?reservePrincipal.orValue(false) || self.?reservePrincipal.orValue(false)",fieldPath=".reservePrincipal",message="reservePrincipal cannot be unset: delete the KafkaUser to release its principal"
 type UserAuthentication struct {
@@ -141,6 +143,13 @@ type UserAuthentication struct {
 	// +kubebuilder:validation:MaxLength=15
 	// +optional
 	Listener string `json:"listener,omitempty"`
+
+	// Fixes the SASL mechanism, for clients that name it in their own configuration. Kafka keeps one password per
+	// mechanism, so a new password then replaces the previous one at once. By default, each new password takes the
+	// other mechanism, and both work for a while.
+	// +kubebuilder:validation:Enum=SCRAM-SHA-512;SCRAM-SHA-256
+	// +optional
+	Mechanism string `json:"mechanism,omitempty"`
 
 	// An existing password to use. By default, Koperator generates one.
 	// +optional

@@ -10,6 +10,9 @@ package v1beta1
 // +kubebuilder:validation:XValidation:rule="!has(self.authentication) || !(self.authentication.type in ['OAuth', 'Custom']) || !has(self.tls) || !has(self.tls.enabled) || self.tls.enabled",fieldPath=".authentication.type",message="types OAuth and Custom need encryption, because whoever reads a token or a password can use it: remove tls.enabled, or choose another type"
 // +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(oldSelf.tls) || !has(oldSelf.tls.enabled) || oldSelf.tls.enabled || !self.?tls.?enabled.orValue(true)",fieldPath=".external",message="a listener without TLS cannot get external access with TLS, because clients outside would reach it before the brokers have restarted with TLS: add a listener, move the clients to it, then remove this one"
 // +kubebuilder:validation:XValidation:rule="!has(self.external) || !has(self.advertisedDomain)",fieldPath=".advertisedDomain",message="advertisedDomain is for clients inside Kubernetes: use external.domain"
+// +kubebuilder:validation:XValidation:rule="!has(self.direct) || !has(self.external) && !has(self.advertisedDomain)",fieldPath=".direct",message="a broker advertises one address per listener: use only one of direct, external and advertisedDomain"
+// +kubebuilder:validation:XValidation:rule="!has(self.direct) || self.?tls.?enabled.orValue(true) || self.direct.?allowWithoutTLS.orValue(false)",fieldPath=".tls.enabled",message="a listener with direct needs TLS, or anyone on the network can read the traffic: remove tls.enabled. To accept that risk, set direct.allowWithoutTLS"
+// +kubebuilder:validation:XValidation:rule="!(has(self.direct) && has(oldSelf.external)) && !(has(self.external) && has(oldSelf.direct))",message="a listener cannot change between direct and external, because its clients would lose their addresses: add another listener, move the clients to it, then remove this one"
 type Listener struct {
 	// Name of the listener, in lowercase. Kafka shows it in uppercase.
 	// +kubebuilder:validation:MaxLength=15
@@ -38,10 +41,15 @@ type Listener struct {
 	// +optional
 	AdvertisedDomain string `json:"advertisedDomain,omitempty"`
 
-	// Exposes the listener outside the Kubernetes cluster, through one load balancer for all brokers. If unset, only
-	// in-cluster clients can connect.
+	// Exposes the listener outside the Kubernetes cluster, through one load balancer for all brokers. Without it or
+	// direct, only in-cluster clients can connect.
 	// +optional
 	External *ExternalAccess `json:"external,omitempty"`
+
+	// Exposes the listener through Services that you manage, with an address for each broker and no proxy. It lets an
+	// adopted cluster keep its load balancers or node ports. For a new listener, prefer external.
+	// +optional
+	Direct *DirectAccess `json:"direct,omitempty"`
 
 	// TLS settings. By default, the listener uses certificates from the cluster's CA.
 	// +optional

@@ -30,4 +30,107 @@ type Metrics struct {
 	// +kubebuilder:validation:MaxProperties=16
 	// +optional
 	PodMonitorLabels map[string]LabelValue `json:"podMonitorLabels,omitempty"`
+
+	// Your own rules for Kafka's JMX exporter. They add to Koperator's series. Changes need no restart.
+	// +optional
+	Rules *MetricsRules `json:"rules,omitempty"`
+
+	// Prometheus relabeling steps for the PodMonitor's targets, applied after Koperator's own.
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=atomic
+	// +optional
+	Relabelings []Relabeling `json:"relabelings,omitempty"`
+
+	// Prometheus relabeling steps for the scraped series, for example to drop some.
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=atomic
+	// +optional
+	MetricRelabelings []Relabeling `json:"metricRelabelings,omitempty"`
+}
+
+// MetricsRules refers to a JMX exporter configuration in a ConfigMap.
+type MetricsRules struct {
+	// Name of the ConfigMap, in the cluster's namespace. If it is missing or invalid, the last valid rules stay in use.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +required
+	ConfigMapName string `json:"configMapName"`
+
+	// Key of the configuration. Defaults to the ConfigMap's only key.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	Key string `json:"key,omitempty"`
+}
+
+// Relabeling is a step of Prometheus' relabel_config, in the format of a PodMonitor.
+type Relabeling struct {
+	// What the step does. Defaults to replace.
+	// +kubebuilder:validation:Enum=replace;keep;drop;labelmap;labeldrop;labelkeep;lowercase;uppercase;keepequal;dropequal
+	// +optional
+	Action string `json:"action,omitempty"`
+
+	// Labels whose values are joined and matched against regex.
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=256
+	// +listType=atomic
+	// +optional
+	SourceLabels []string `json:"sourceLabels,omitempty"`
+
+	// Joins the values of sourceLabels. Defaults to a semicolon.
+	// +kubebuilder:validation:MaxLength=16
+	// +optional
+	Separator *string `json:"separator,omitempty"`
+
+	// Regular expression that must match the whole value. Defaults to (.*).
+	// +kubebuilder:validation:MaxLength=4096
+	// +optional
+	Regex string `json:"regex,omitempty"`
+
+	// Label that receives the result.
+	// +kubebuilder:validation:MaxLength=256
+	// +optional
+	TargetLabel string `json:"targetLabel,omitempty"`
+
+	// The result, in which $1 is the first group of regex. Defaults to $1.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	Replacement *string `json:"replacement,omitempty"`
+}
+
+// ConsumerLag exports offsets and lag per partition, with the names and labels of Kafka Exporter. It also exports
+// each group's lag in seconds, and how close its unread records are to their deletion.
+type ConsumerLag struct {
+	// Regular expression (RE2) for the consumer groups to export. It can match any part of a name. Defaults to all groups.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	GroupRegex string `json:"groupRegex,omitempty"`
+
+	// Regular expression for the consumer groups to leave out.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	GroupExcludeRegex string `json:"groupExcludeRegex,omitempty"`
+
+	// Regular expression for the topics to export. It can match any part of a name. Defaults to all topics.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	TopicRegex string `json:"topicRegex,omitempty"`
+
+	// Regular expression for the topics to leave out.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	TopicExcludeRegex string `json:"topicExcludeRegex,omitempty"`
+
+	// Labels to add to Kafka Exporter's series, such as those that your dashboards select by.
+	// +kubebuilder:validation:MaxProperties=8
+	// +kubebuilder:validation:XValidation:rule="self.all(k, k.matches('^[a-zA-Z][a-zA-Z0-9_]{0,62}$'))",message="a label name must start with a letter, and contain only letters, digits and '_'"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(k, k in ['namespace', 'kafka_cr', 'consumergroup', 'topic', 'partition', 'id', 'address'])",message="Koperator sets the labels namespace, kafka_cr, consumergroup, topic, partition, id and address: choose another name"
+	// +optional
+	Labels map[string]LabelValue `json:"labels,omitempty"`
+
+	// Limits the number of series: two for each committed offset, and seven for each partition. The groups with the
+	// largest lag come first. Defaults to 50000.
+	// +kubebuilder:validation:Minimum=100
+	// +kubebuilder:validation:Maximum=500000
+	// +optional
+	MaxSeries int32 `json:"maxSeries,omitempty"`
 }

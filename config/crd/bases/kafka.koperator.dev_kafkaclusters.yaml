@@ -587,6 +587,57 @@ spec:
                 maxProperties: 256
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              consumerLag:
+                description: Exports consumer lag per partition and in seconds, in
+                  place of Kafka Exporter. Changes need no restart.
+                properties:
+                  groupExcludeRegex:
+                    description: Regular expression for the consumer groups to leave
+                      out.
+                    maxLength: 1024
+                    type: string
+                  groupRegex:
+                    description: Regular expression (RE2) for the consumer groups
+                      to export. It can match any part of a name. Defaults to all
+                      groups.
+                    maxLength: 1024
+                    type: string
+                  labels:
+                    additionalProperties:
+                      description: LabelValue is the value of a label.
+                      maxLength: 63
+                      pattern: ^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$
+                      type: string
+                    description: Labels to add to Kafka Exporter's series, such as
+                      those that your dashboards select by.
+                    maxProperties: 8
+                    type: object
+                    x-kubernetes-validations:
+                    - message: a label name must start with a letter, and contain
+                        only letters, digits and '_'
+                      rule: self.all(k, k.matches('^[a-zA-Z][a-zA-Z0-9_]{0,62}$'))
+                    - message: 'Koperator sets the labels namespace, kafka_cr, consumergroup,
+                        topic, partition, id and address: choose another name'
+                      rule: '!self.exists(k, k in [''namespace'', ''kafka_cr'', ''consumergroup'',
+                        ''topic'', ''partition'', ''id'', ''address''])'
+                  maxSeries:
+                    description: |-
+                      Limits the number of series: two for each committed offset, and seven for each partition. The groups with the
+                      largest lag come first. Defaults to 50000.
+                    format: int32
+                    maximum: 500000
+                    minimum: 100
+                    type: integer
+                  topicExcludeRegex:
+                    description: Regular expression for the topics to leave out.
+                    maxLength: 1024
+                    type: string
+                  topicRegex:
+                    description: Regular expression for the topics to export. It can
+                      match any part of a name. Defaults to all topics.
+                    maxLength: 1024
+                    type: string
+                type: object
               cruiseControl:
                 description: |-
                   Uses Cruise Control as the rebalancing engine instead of the built-in one. Cruise Control also balances CPU and
@@ -1739,10 +1790,75 @@ spec:
                         message: 'plain adds PLAIN to a SCRAM listener: set type to
                           SCRAM, or remove plain'
                         rule: '!has(self.plain) || self.type == ''SCRAM'''
+                    direct:
+                      description: |-
+                        Exposes the listener through Services that you manage, with an address for each broker and no proxy. It lets an
+                        adopted cluster keep its load balancers or node ports. For a new listener, prefer external.
+                      properties:
+                        allowWithoutTLS:
+                          description: Allows external access while TLS is disabled.
+                            Anyone on the network can then read and modify the traffic.
+                          type: boolean
+                        bootstrap:
+                          description: 'The clients'' bootstrap.servers: one or more
+                            HOST:PORT, separated by commas. KafkaUser Secrets contain
+                            it.'
+                          maxLength: 1024
+                          type: string
+                          x-kubernetes-validations:
+                          - message: bootstrap must be HOST:PORT, or several of them
+                              separated by commas without spaces, such as kafka.example.com:9094
+                            rule: self.matches('^(([-a-zA-Z0-9.]+|[[][0-9a-fA-F:]+[]]):[0-9]{1,5}(,|$))+$')
+                              && !self.endsWith(',')
+                        brokers:
+                          description: The address of each broker. A new broker starts
+                            only when it has an entry. A changed address restarts
+                            its broker.
+                          items:
+                            description: DirectAddress is the address that routes
+                              to one broker.
+                            properties:
+                              host:
+                                description: |-
+                                  Host name or IP address to advertise. For a node port, leave it out: the broker then advertises the primary IP
+                                  address of the worker node that it runs on.
+                                maxLength: 253
+                                type: string
+                                x-kubernetes-validations:
+                                - message: host must be an IP address, or a DNS name
+                                    in lower case and without a port, such as broker-1.example.com
+                                  rule: isIP(self) || self.matches('^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?([.][a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*$')
+                                    && !self.matches('(^|[.])[0-9]+$')
+                              id:
+                                description: ID of the broker.
+                                format: int32
+                                minimum: 0
+                                type: integer
+                              port:
+                                description: 'Port to advertise: the load balancer''s
+                                  port, or the node port.'
+                                format: int32
+                                maximum: 65535
+                                minimum: 1
+                                type: integer
+                            required:
+                            - id
+                            - port
+                            type: object
+                          maxItems: 128
+                          minItems: 1
+                          type: array
+                          x-kubernetes-list-map-keys:
+                          - id
+                          x-kubernetes-list-type: map
+                      required:
+                      - bootstrap
+                      - brokers
+                      type: object
                     external:
                       description: |-
-                        Exposes the listener outside the Kubernetes cluster, through one load balancer for all brokers. If unset, only
-                        in-cluster clients can connect.
+                        Exposes the listener outside the Kubernetes cluster, through one load balancer for all brokers. Without it or
+                        direct, only in-cluster clients can connect.
                       properties:
                         accessLog:
                           description: Whether the proxies log a line of JSON for
@@ -2294,6 +2410,21 @@ spec:
                     message: 'advertisedDomain is for clients inside Kubernetes: use
                       external.domain'
                     rule: '!has(self.external) || !has(self.advertisedDomain)'
+                  - fieldPath: .direct
+                    message: 'a broker advertises one address per listener: use only
+                      one of direct, external and advertisedDomain'
+                    rule: '!has(self.direct) || !has(self.external) && !has(self.advertisedDomain)'
+                  - fieldPath: .tls.enabled
+                    message: 'a listener with direct needs TLS, or anyone on the network
+                      can read the traffic: remove tls.enabled. To accept that risk,
+                      set direct.allowWithoutTLS'
+                    rule: '!has(self.direct) || self.?tls.?enabled.orValue(true) ||
+                      self.direct.?allowWithoutTLS.orValue(false)'
+                  - message: 'a listener cannot change between direct and external,
+                      because its clients would lose their addresses: add another
+                      listener, move the clients to it, then remove this one'
+                    rule: '!(has(self.direct) && has(oldSelf.external)) && !(has(self.external)
+                      && has(oldSelf.direct))'
                 maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:
@@ -2374,6 +2505,59 @@ spec:
                     - message: jar must be the absolute path of a .jar file; it can
                         contain '*'
                       rule: self.matches('^/[-A-Za-z0-9._/*]+[.]jar$')
+                  metricRelabelings:
+                    description: Prometheus relabeling steps for the scraped series,
+                      for example to drop some.
+                    items:
+                      description: Relabeling is a step of Prometheus' relabel_config,
+                        in the format of a PodMonitor.
+                      properties:
+                        action:
+                          description: What the step does. Defaults to replace.
+                          enum:
+                          - replace
+                          - keep
+                          - drop
+                          - labelmap
+                          - labeldrop
+                          - labelkeep
+                          - lowercase
+                          - uppercase
+                          - keepequal
+                          - dropequal
+                          type: string
+                        regex:
+                          description: Regular expression that must match the whole
+                            value. Defaults to (.*).
+                          maxLength: 4096
+                          type: string
+                        replacement:
+                          description: The result, in which $1 is the first group
+                            of regex. Defaults to $1.
+                          maxLength: 1024
+                          type: string
+                        separator:
+                          description: Joins the values of sourceLabels. Defaults
+                            to a semicolon.
+                          maxLength: 16
+                          type: string
+                        sourceLabels:
+                          description: Labels whose values are joined and matched
+                            against regex.
+                          items:
+                            maxLength: 256
+                            type: string
+                          maxItems: 16
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        targetLabel:
+                          description: Label that receives the result.
+                          maxLength: 256
+                          type: string
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
                   podMonitorLabels:
                     additionalProperties:
                       description: LabelValue is the value of a label.
@@ -2384,6 +2568,78 @@ spec:
                       Labels that your Prometheus uses to select PodMonitors. Koperator creates a PodMonitor if the Prometheus Operator
                       is installed.
                     maxProperties: 16
+                    type: object
+                  relabelings:
+                    description: Prometheus relabeling steps for the PodMonitor's
+                      targets, applied after Koperator's own.
+                    items:
+                      description: Relabeling is a step of Prometheus' relabel_config,
+                        in the format of a PodMonitor.
+                      properties:
+                        action:
+                          description: What the step does. Defaults to replace.
+                          enum:
+                          - replace
+                          - keep
+                          - drop
+                          - labelmap
+                          - labeldrop
+                          - labelkeep
+                          - lowercase
+                          - uppercase
+                          - keepequal
+                          - dropequal
+                          type: string
+                        regex:
+                          description: Regular expression that must match the whole
+                            value. Defaults to (.*).
+                          maxLength: 4096
+                          type: string
+                        replacement:
+                          description: The result, in which $1 is the first group
+                            of regex. Defaults to $1.
+                          maxLength: 1024
+                          type: string
+                        separator:
+                          description: Joins the values of sourceLabels. Defaults
+                            to a semicolon.
+                          maxLength: 16
+                          type: string
+                        sourceLabels:
+                          description: Labels whose values are joined and matched
+                            against regex.
+                          items:
+                            maxLength: 256
+                            type: string
+                          maxItems: 16
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        targetLabel:
+                          description: Label that receives the result.
+                          maxLength: 256
+                          type: string
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  rules:
+                    description: Your own rules for Kafka's JMX exporter. They add
+                      to Koperator's series. Changes need no restart.
+                    properties:
+                      configMapName:
+                        description: Name of the ConfigMap, in the cluster's namespace.
+                          If it is missing or invalid, the last valid rules stay in
+                          use.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      key:
+                        description: Key of the configuration. Defaults to the ConfigMap's
+                          only key.
+                        maxLength: 253
+                        type: string
+                    required:
+                    - configMapName
                     type: object
                   topics:
                     description: |-

@@ -175,6 +175,15 @@ spec:
                       preferring encrypted ones.
                     maxLength: 15
                     type: string
+                  mechanism:
+                    description: |-
+                      Fixes the SASL mechanism, for clients that name it in their own configuration. Kafka keeps one password per
+                      mechanism, so a new password then replaces the previous one at once. By default, each new password takes the
+                      other mechanism, and both work for a while.
+                    enum:
+                    - SCRAM-SHA-512
+                    - SCRAM-SHA-256
+                    type: string
                   password:
                     description: An existing password to use. By default, Koperator
                       generates one.
@@ -226,6 +235,10 @@ spec:
                   message: 'only a user with type SCRAM has a password: change type,
                     or remove password'
                   rule: '!has(self.password) || self.type == ''SCRAM'''
+                - fieldPath: .mechanism
+                  message: 'only a user with type SCRAM has a mechanism: change type,
+                    or remove mechanism'
+                  rule: '!has(self.mechanism) || self.type == ''SCRAM'''
                 - fieldPath: .principal
                   message: 'Koperator issues certificates only for the name NAMESPACE.NAME:
                     set type to None or SCRAM, or remove principal'
@@ -428,6 +441,11 @@ spec:
                 rotation. A password of your own changes with its Secret'
               rule: '!has(self.rotation) || !has(self.authentication) || self.authentication.type
                 != ''None'' && !has(self.authentication.password)'
+            - fieldPath: .rotation
+              message: 'with a fixed mechanism, a new password replaces the previous
+                one at once: set rotation.overlapDays to 0, or remove authentication.mechanism'
+              rule: '!has(self.rotation) || !self.?authentication.?mechanism.hasValue()
+                || self.rotation.?overlapDays.orValue(1) == 0'
             - fieldPath: .authentication
               message: 'the principal of a user cannot change: create another KafkaUser,
                 and delete this one'

@@ -93,11 +93,20 @@ var cluster = board{"cluster", "Cluster", clusterAnd(), []panel{
 
 func byNode(expr string) line { return line{"{{brokerId}}", expr} }
 
+func produceTime(part, legend string) line {
+	return line{legend, highest("kafka_network_requestmetrics_"+part+"timems", ofNodes+`, request="Produce", quantile="0.99"`, "request")}
+}
+
 var broker = board{"broker", "Broker", clusterAnd(someOf("node", "koperator_cluster_volume_info{"+ofPods+"}", "brokerId")), []panel{
 	graph("Bytes in", throughput, byNode(rate(bytesIn, ofNodes+allTopics, "brokerId"))),
 	graph("Bytes out", throughput, byNode(rate(bytesOut, ofNodes+allTopics, "brokerId"))),
 	graph("Time to produce, 99th percentile", milliseconds,
 		byNode(highest("kafka_network_requestmetrics_totaltimems", ofNodes+`, request="Produce", quantile="0.99"`, "brokerId"))),
+	graph("Parts of the time to produce, 99th percentile", milliseconds, produceTime("requestqueue", "waiting for a thread"), produceTime("local", "writing"),
+		produceTime("remote", "waiting for replicas"), produceTime("throttle", "throttled"), produceTime("responsesend", "responding")),
+	graph("Request errors", perSecond, line{"{{request}} {{error}}", rate("kafka_network_requestmetrics_errors_total", ofNodes+`, error!="NONE"`, "request, error")}),
+	graph("Failed authentications", perSecond, line{"{{listener}}", rate("kafka_server_socket_server_metrics_failed_authentication_total", ofNodes, "listener")}),
+	graph("Connections that a quota throttles", count, line{"{{quota}}", sum("kafka_server_quota_throttled_connections", ofNodes, "quota")}),
 	graph("Requests in the queue", count, byNode(sum("kafka_network_requestchannel_requestqueuesize", ofNodes, "brokerId"))),
 	graph("Busy request threads", ratio, byNode("1 - ("+rate(idleOfBroker, ofNodes, "brokerId")+" or "+rate(idleOfNode, ofNodes, "brokerId")+") / 1e9")),
 	graph("Busy network threads", ratio, byNode("1 - "+highest("kafka_network_socketserver_networkprocessoravgidlepercent", ofNodes, "brokerId"))),
@@ -134,6 +143,8 @@ var topic = board{"topic", "Topic", clusterAnd(someOf("topic", bytesIn+"{"+ofPod
 	graph("Records in (spec.metrics.topics)", perSecond, line{"{{topic}}", "topk(20, " + rate(recordsIn, ofTopics, "topic") + ")"}),
 	graph("Consumer lag in records", count,
 		line{"{{group}} on {{topic}}", "topk(20, " + highest("koperator_consumer_group_lag", ofCluster+`, topic=~"$topic"`, "group, topic") + ")"}),
+	graph("Consumer lag in time (spec.consumerLag)", seconds,
+		line{"{{group}} on {{topic}}", "topk(20, " + highest("koperator_consumer_group_lag_seconds", ofCluster+`, topic=~"$topic"`, "group, topic") + ")"}),
 }}
 
 var externalAccess = board{"external-access", "External access", clusterAnd(), []panel{

@@ -186,6 +186,7 @@ rules:
   - monitoring.coreos.com
   resources:
   - podmonitors
+  - prometheusrules
   verbs:
   - create
   - delete

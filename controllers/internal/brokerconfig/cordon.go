@@ -9,7 +9,9 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 
+	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/blocked"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/liveconfig"
@@ -56,6 +58,13 @@ func dirsToCordon(n *snapshot.Node) string {
 		}
 	}
 	return strings.Join(dirs, ",")
+}
+
+// tooFewBrokersRemain reports whether a removal waits for a lower replication factor. The broker gets no cordon meanwhile, or Kafka would
+// refuse each of those reassignments that keeps a replica on it (KAFKA-20832).
+func tooFewBrokersRemain(kc *v1beta1.KafkaCluster) bool {
+	placed := meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionDataPlaced)
+	return placed != nil && placed.Reason == "TooFewBrokers"
 }
 
 // needsOwnRetention reports whether a broker must do without a cordon. A directory stays cordoned while the broker restarts without it, and

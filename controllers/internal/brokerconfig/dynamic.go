@@ -178,6 +178,9 @@ func (d *dynamic) nodeConfig(n *snapshot.Node) map[string]string {
 			d.uncordonable[n.ID] = true
 		}
 	}
+	if n.Leaving && tooFewBrokersRemain(d.Resource) {
+		return config
+	}
 	if dirs := dirsToCordon(n); dirs != "" && d.CanCordon(n) {
 		config[cordonedLogDirs] = dirs
 	}

@@ -24,7 +24,8 @@ func (p Pass) IssueExporter(ctx context.Context) error {
 	if !p.UsesExporter() {
 		return nil
 	}
-	name, hash := jmxexporter.SecretName(p.Resource.Name), fmt.Sprint(p.Resource.Spec.Metrics)
+	custom := p.customRules(ctx)
+	name, hash := jmxexporter.SecretName(p.Resource.Name), fmt.Sprintln(p.Resource.Generation, custom.version, custom.problem)
 	isAwaited := p.Any(func(n *snapshot.Node) bool { return n.NeedsPod() && !n.Running.IsReady })
 	if isAwaited {
 		p.API.Again(AwaitedInterval)
@@ -37,8 +38,16 @@ func (p Pass) IssueExporter(ctx context.Context) error {
 		return err
 	}
 	return p.rewrite(ctx, name, hash, func(existing map[string][]byte) (*corev1ac.SecretApplyConfiguration, error) {
-		data, err := jmxexporter.SecretData(p.Resource, existing, now, rand.Reader)
-		return desired.ExporterSecret(p.Resource, data), err
+		content, err := jmxexporter.SecretContent(p.Resource, custom.text, existing, now, rand.Reader)
+		if err != nil {
+			return nil, err
+		}
+		facts := ExporterFacts{RecordingRules: content.RecordingRules(), Warnings: content.Warnings}
+		if custom.problem != "" {
+			facts.Warnings = append(facts.Warnings, custom.problem)
+		}
+		p.Store.exporter.Store(&facts)
+		return desired.ExporterSecret(p.Resource, content.Data), nil
 	})
 }
 

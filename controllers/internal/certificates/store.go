@@ -36,6 +36,7 @@ type Store struct {
 	admin       atomic.Pointer[pki.Leaf]
 	unusable    atomic.Pointer[string]
 	trust       atomic.Pointer[map[string]truststore]
+	exporter    atomic.Pointer[ExporterFacts]
 
 	mu sync.Mutex
 	// contents are by Secret, or by file for the key store of a listener.
@@ -131,6 +132,7 @@ type Memory struct {
 	found        map[string]*x509.Certificate
 	leaves       reconcile.NodeCache[leafInputs, wantedLeaf]
 	usesExporter reconcile.Kept[bool]
+	customRules  customRules
 	sources      map[string]source
 	outdated     reconcile.Timer[string]
 	// plainRevision is that of the logins Secret.

@@ -68,9 +68,12 @@ func aliasNames(kc *v1beta1.KafkaCluster, node *Node) (names []string) {
 	return slices.Compact(names)
 }
 
-// BootstrapServers returns bootstrap.servers for an internal listener. A certificate for an advertisedDomain need not cover any bootstrap
+// BootstrapServers returns bootstrap.servers for a listener without proxies. A certificate for an advertisedDomain need not cover any bootstrap
 // Service, so its clients start from the first brokers.
 func BootstrapServers(kc *v1beta1.KafkaCluster, l *v1beta1.Listener) string {
+	if l.Direct != nil {
+		return l.Direct.Bootstrap
+	}
 	if l.AdvertisedDomain == "" || !hasGivenCertificate(l) {
 		return fmt.Sprintf("%s:%d", cluster.ServiceHost(kc, cluster.BootstrapServiceName(kc.Name)), l.Port)
 	}

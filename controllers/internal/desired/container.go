@@ -45,7 +45,7 @@ func container(kc *v1beta1.KafkaCluster, node *Node, in PodInput) *corev1ac.Cont
 	c := corev1ac.Container().
 		WithName(KafkaContainer).
 		WithImage(image(kc)).
-		WithCommand("/bin/sh", "-c", withFirstRelease(script(kc), kc, node, in)).
+		WithCommand("/bin/sh", "-c", withFirstRelease(script(kc, node), kc, node, in)).
 		WithEnv(environment(kc, node, in)...).
 		WithPorts(containerPorts(kc, node)...).
 		WithReadinessProbe(readiness(node)).
@@ -58,6 +58,19 @@ func container(kc *v1beta1.KafkaCluster, node *Node, in PodInput) *corev1ac.Cont
 	}
 	podtemplate.SetResources(c, &node.Resources)
 	return c
+}
+
+// script returns a node's start script. Optional steps come just before the final exec, so they apply only to the server.
+func script(kc *v1beta1.KafkaCluster, node *Node) string {
+	last := strings.LastIndex(startScript, "exec ")
+	steps := startScript[:last]
+	if node.advertisesWorkerNode() {
+		steps += advertiseWorkerNode
+	}
+	if kc.Spec.Metrics != nil {
+		steps += enableExporter
+	}
+	return steps + startScript[last:]
 }
 
 // firstFormat is how the script formats an initial voter.
@@ -101,6 +114,9 @@ func environment(kc *v1beta1.KafkaCluster, node *Node, in PodInput) []*corev1ac.
 	}
 	if len(node.JVMOptions) > 0 {
 		env = append(env, variable("KAFKA_JVM_PERFORMANCE_OPTS", strings.Join(node.JVMOptions, " ")))
+	}
+	if node.advertisesWorkerNode() {
+		env = append(env, workerNodeIP())
 	}
 	if in.isInitialVoter(node) {
 		// The kubelet resolves the annotation at each container start, so it can be removed from a running Pod.

@@ -56,17 +56,19 @@ func readsListenersSecret(kc *v1beta1.KafkaCluster, node *Node) bool {
 
 // ListenerHosts are the hosts that clients of a listener connect to, as far as they are known.
 func ListenerHosts(kc *v1beta1.KafkaCluster, nodes []*Node, l *v1beta1.Listener) []string {
-	bootstrap := cluster.ServiceHost(kc, cluster.BootstrapServiceName(kc.Name))
-	if isExternal(*l) {
-		bootstrap = bootstrapHost(kc, l.Name)
-	} else if l.AdvertisedDomain != "" {
-		bootstrap = "" // see BootstrapServers
+	var hosts []string
+	switch {
+	case isExternal(*l):
+		hosts = bootstrapHosts(kc, l)
+	case l.Direct != nil && !followsWorkerNodes(l.Direct):
+		hosts = bootstrapHosts(kc, l)
+	case l.Direct == nil && l.AdvertisedDomain == "": // see BootstrapServers
+		hosts = []string{cluster.ServiceHost(kc, cluster.BootstrapServiceName(kc.Name))}
 	}
-	hosts := []string{bootstrap}
 	for _, node := range nodes {
 		host := cluster.AdvertisedHost(kc, l, node.ID)
-		if isExternal(*l) {
-			host = node.Addresses[l.Name].Host
+		if isExposed(*l) {
+			host = node.fixedHost(l.Name)
 		}
 		if node.IsBroker() {
 			hosts = append(hosts, host)

@@ -59,7 +59,7 @@ func HasExternalListeners(kc *v1beta1.KafkaCluster) bool {
 
 func isExternal(l v1beta1.Listener) bool { return l.External != nil }
 
-// allocated returns the addresses in status that envoy-manager has assigned, by listener and broker. A listener needs a
+// allocated returns the addresses that envoy-manager or listeners[].direct has assigned, by listener and broker. A listener needs a
 // bootstrap host too: the broker's certificate covers both, and is read only when the broker starts.
 type allocated map[string]map[int32]cluster.Address
 
@@ -77,6 +77,11 @@ func allocatedAddresses(kc *v1beta1.KafkaCluster) allocated {
 			}
 		}
 	}
+	for _, l := range kc.Spec.Listeners {
+		if l.Direct != nil {
+			addresses[l.Name] = directAddresses(l.Direct)
+		}
+	}
 	return addresses
 }
 
@@ -87,7 +92,7 @@ func (n *Node) addAddresses(listeners []v1beta1.Listener, addresses allocated) {
 	}
 	n.Addresses = map[string]cluster.Address{}
 	for _, l := range listeners {
-		if address, ok := addresses[l.Name][n.ID]; ok && isExternal(l) {
+		if address, ok := addresses[l.Name][n.ID]; ok && isExposed(l) {
 			n.Addresses[l.Name] = address
 		}
 	}
@@ -97,7 +102,7 @@ func (n *Node) addAddresses(listeners []v1beta1.Listener, addresses allocated) {
 func (n *Node) Unaddressed(kc *v1beta1.KafkaCluster) []string {
 	var missing []string
 	for _, l := range kc.Spec.Listeners {
-		if _, ok := n.Addresses[l.Name]; !ok && n.IsBroker() && isExternal(l) {
+		if _, ok := n.Addresses[l.Name]; !ok && n.IsBroker() && isExposed(l) {
 			missing = append(missing, l.Name)
 		}
 	}
@@ -111,23 +116,26 @@ func (n *Node) WithFormerAddresses(kc *v1beta1.KafkaCluster, started *Intent) *N
 	told := cluster.ParseListeners(started.properties["advertised.listeners"])
 	for _, l := range kc.Spec.Listeners {
 		address, ok := told[cluster.ListenerName(l)]
-		if _, known := n.Addresses[l.Name]; ok && !known && n.IsBroker() && isExternal(l) {
+		if _, known := n.Addresses[l.Name]; ok && !known && n.IsBroker() && isExposed(l) {
 			complete.Addresses[l.Name] = address
 		}
 	}
 	return &complete
 }
 
-// bootstrapHost returns an external listener's bootstrap host. It is "" until envoy-manager has set it, and if
-// bootstrap.servers lists individual brokers.
-func bootstrapHost(kc *v1beta1.KafkaCluster, listener string) string {
+// bootstrapHosts returns the hosts in an exposed listener's bootstrap.servers. With proxies, the host is "" until envoy-manager has
+// set it, and if bootstrap.servers lists individual brokers.
+func bootstrapHosts(kc *v1beta1.KafkaCluster, l *v1beta1.Listener) []string {
+	if l.Direct != nil {
+		return directBootstrapHosts(l.Direct)
+	}
 	for i := range kc.Status.ExternalListeners {
-		if kc.Status.ExternalListeners[i].Name == listener {
+		if kc.Status.ExternalListeners[i].Name == l.Name {
 			host, _, _ := net.SplitHostPort(kc.Status.ExternalListeners[i].Bootstrap)
-			return host
+			return []string{host}
 		}
 	}
-	return ""
+	return nil
 }
 
 // advertised returns the address of a node on a listener, as clients see it.
@@ -144,10 +152,10 @@ func advertised(kc *v1beta1.KafkaCluster, node *Node, l listener) cluster.Addres
 // externalHosts returns all hosts in external clients' bootstrap.servers and advertised listeners for a node, by kind.
 func externalHosts(kc *v1beta1.KafkaCluster, node *Node) (names []string, addresses []netip.Addr) {
 	for _, l := range kc.Spec.Listeners {
-		if !isExternal(l) || !node.IsBroker() {
+		if !isExposed(l) || !node.IsBroker() {
 			continue
 		}
-		for _, host := range []string{node.Addresses[l.Name].Host, bootstrapHost(kc, l.Name)} {
+		for _, host := range append(bootstrapHosts(kc, &l), node.fixedHost(l.Name)) {
 			if ip, err := netip.ParseAddr(host); err == nil {
 				addresses = append(addresses, ip)
 			} else if host != "" {

@@ -188,7 +188,7 @@ func listenersOf(kc *v1beta1.KafkaCluster, node *Node) []listener {
 	listeners = append(listeners, listener{name: replicationListener, port: cluster.ReplicationPort})
 	for i, l := range kc.Spec.Listeners {
 		client := listener{name: cluster.ListenerName(l), port: l.Port, client: &kc.Spec.Listeners[i]}
-		if isExternal(l) {
+		if isExposed(l) {
 			address, ok := node.Addresses[l.Name]
 			if !ok {
 				continue

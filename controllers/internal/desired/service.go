@@ -24,7 +24,7 @@ const (
 func HeadlessService(kc *v1beta1.KafkaCluster) *corev1ac.ServiceApplyConfiguration {
 	ports := append([]*corev1ac.ServicePortApplyConfiguration{servicePort(controllerPortName, ControllerPort)}, brokerPorts(kc)...)
 	for _, listener := range kc.Spec.Listeners {
-		if isExternal(listener) {
+		if isExposed(listener) {
 			ports = append(ports, servicePort(listener.Name, listener.Port))
 		}
 	}
@@ -66,8 +66,8 @@ func service(kc *v1beta1.KafkaCluster, name string) *corev1ac.ServiceApplyConfig
 func brokerPorts(kc *v1beta1.KafkaCluster) []*corev1ac.ServicePortApplyConfiguration {
 	ports := []*corev1ac.ServicePortApplyConfiguration{servicePort(replicationPortName, cluster.ReplicationPort)}
 	for _, listener := range kc.Spec.Listeners {
-		if isExternal(listener) {
-			continue // it advertises external addresses, and the proxies connect to the Pods directly
+		if isExposed(listener) {
+			continue // it advertises external addresses, and the proxies or the user's Services connect to the Pods directly
 		}
 		ports = append(ports, servicePort(listener.Name, listener.Port))
 	}

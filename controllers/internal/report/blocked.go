@@ -97,7 +97,7 @@ func (r *report) unopenedListeners() (all blocked.List) {
 	for _, l := range r.Resource.Spec.Listeners {
 		if ids := r.IDs(func(n *snapshot.Node) bool { return !n.AwaitsAddresses && slices.Contains(n.Unaddressed, l.Name) }); len(ids) > 0 {
 			all.Add(nil, blocked.OpenListener, nodestate.ReasonExternalAddress,
-				fmt.Sprintf("brokers %s run without the listener %s until envoy-manager has allocated their addresses; %s", strings.ReplaceAll(nodestate.IDs(ids), ",", ", "), l.Name, snapshot.AddressAdvice))
+				fmt.Sprintf("brokers %s run without the listener %s until they have external addresses; %s", strings.ReplaceAll(nodestate.IDs(ids), ",", ", "), l.Name, r.AddressAdvice(l.Name)))
 		}
 	}
 	return all

@@ -185,7 +185,7 @@ func (r *report) checkExternalAccess() verdict {
 func (r *report) checkOpenListeners() verdict {
 	for _, n := range r.Nodes {
 		if len(n.Unaddressed) > 0 && !n.AwaitsAddresses {
-			return verdict{nodestate.ReasonExternalAddress, fmt.Sprintf("%s runs without the listener %s, because it has no external address there yet; %s", n.Title(), strings.Join(n.Unaddressed, ", "), snapshot.AddressAdvice)}
+			return verdict{nodestate.ReasonExternalAddress, fmt.Sprintf("%s runs without the listener %s, because it has no external address there yet; %s", n.Title(), strings.Join(n.Unaddressed, ", "), r.AddressAdvice(n.Unaddressed...))}
 		}
 	}
 	return verdict{}

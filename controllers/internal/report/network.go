@@ -71,7 +71,7 @@ func plaintextWarnings(kc *v1beta1.KafkaCluster) (warnings []string) {
 		if !cluster.IsEncrypted(l) && desired.OffersPlain(&l) {
 			warnings = append(warnings, "listener "+l.Name+" receives PLAIN passwords without TLS: see docs/hardening.md")
 		}
-		if !cluster.IsEncrypted(l) && l.External != nil {
+		if isExposed := l.External != nil || l.Direct != nil; isExposed && !cluster.IsEncrypted(l) {
 			warnings = append(warnings, "listener "+l.Name+" is exposed outside Kubernetes without TLS: see docs/hardening.md")
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/lag"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
@@ -45,6 +46,11 @@ func Warnings(c *snapshot.Cluster) (warnings []string) {
 		warnings = append(warnings, "spec.nodes has entries without effect, because no group has their ids: "+strings.Trim(fmt.Sprint(unused), "[]"))
 	}
 	warnings = slices.Concat(warnings, volumeWarnings(c), metadata.Problems("spec.commonMetadata", c.Resource.Spec.CommonMetadata))
+	if spec := c.Resource.Spec.ConsumerLag; spec != nil {
+		if _, err := lag.Select(spec); err != nil {
+			warnings = append(warnings, err.Error())
+		}
+	}
 	ofNodes := remarks{}
 	for _, n := range c.Nodes {
 		if n.Leaving || n.Wanted == nil {
@@ -80,6 +86,9 @@ func (r remarks) texts() (texts []string) {
 // sharedAddresses finds brokers with the same external address. That would exceed the cost limit of a CEL rule.
 func sharedAddresses(kc *v1beta1.KafkaCluster) (problems []string) {
 	for _, l := range kc.Spec.Listeners {
+		if l.Direct != nil {
+			problems = append(problems, sharedDirectAddresses(l)...)
+		}
 		if l.External == nil {
 			continue
 		}
@@ -97,6 +106,18 @@ func sharedAddresses(kc *v1beta1.KafkaCluster) (problems []string) {
 			}
 			owners[address] = b.ID
 		}
+	}
+	return problems
+}
+
+func sharedDirectAddresses(l v1beta1.Listener) (problems []string) {
+	owners := map[cluster.Address]int32{}
+	for _, b := range l.Direct.Brokers {
+		address := cluster.Address{Host: b.Host, Port: b.Port}
+		if other, isTaken := owners[address]; isTaken {
+			problems = append(problems, fmt.Sprintf("spec.listeners[%s].direct.brokers: %d and %d have the same address, %s: give each its own", l.Name, other, b.ID, address))
+		}
+		owners[address] = b.ID
 	}
 	return problems
 }

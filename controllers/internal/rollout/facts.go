@@ -82,7 +82,7 @@ func (s *Survey) whyUnreached(n *snapshot.Node) string {
 		return ""
 	}
 	for _, l := range s.Resource.Spec.Listeners {
-		if _, isAdvertised := n.Spec.Addresses[l.Name]; isAdvertised {
+		if _, isAdvertised := n.Spec.Addresses[l.Name]; isAdvertised && l.External != nil {
 			if why := s.whyUnrouted(l, n); why != "" {
 				return fmt.Sprintf("listener %s: %s", l.Name, why)
 			}

@@ -28,8 +28,15 @@ type VolumeWaits struct {
 	InUse string
 }
 
-// AddressAdvice ends messages about missing external addresses.
-const AddressAdvice = "see the condition " + v1beta1.ConditionExternalAccessReady + ", and whether envoy-manager runs"
+// AddressAdvice ends messages about missing external addresses on these listeners.
+func (c *Cluster) AddressAdvice(listeners ...string) string {
+	for _, l := range c.Resource.Spec.Listeners {
+		if l.Direct != nil && slices.Contains(listeners, l.Name) {
+			return fmt.Sprintf("create a Service for each new broker, and add its address to spec.listeners[%s].direct.brokers", l.Name)
+		}
+	}
+	return "see the condition " + v1beta1.ConditionExternalAccessReady + ", and whether envoy-manager runs"
+}
 
 func (c *Cluster) stateOf(n *Node, h *History) nodestate.State {
 	facts := nodestate.Facts{Now: c.Now, Pod: n.Pod, DiskFault: c.DiskFaults[n.ID]}
@@ -40,7 +47,7 @@ func (c *Cluster) stateOf(n *Node, h *History) nodestate.State {
 	if n.Pod == nil {
 		facts.Idle, facts.Problem = c.WhyIdle(n), n.Problem
 		if n.AwaitsAddresses {
-			facts.Awaits = fmt.Sprintf("it has no external address on %s yet, which envoy-manager allocates; %s", strings.Join(n.Unaddressed, ", "), AddressAdvice)
+			facts.Awaits = fmt.Sprintf("it has no external address on %s yet; %s", strings.Join(n.Unaddressed, ", "), c.AddressAdvice(n.Unaddressed...))
 		}
 		// Other nodes keep waiting for a node that has run before: their own Pods might be refused too.
 		if c.hasNeverRun(n) {

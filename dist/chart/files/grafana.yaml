@@ -156,12 +156,32 @@ data:
           "id": 4,
           "targets": [
             {
-              "expr": "sum by (brokerId) (kafka_network_requestchannel_requestqueuesize{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
-              "legendFormat": "{{brokerId}}",
+              "expr": "max by (request) (kafka_network_requestmetrics_requestqueuetimems{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", request=\"Produce\", quantile=\"0.99\"})",
+              "legendFormat": "waiting for a thread",
               "refId": "A"
+            },
+            {
+              "expr": "max by (request) (kafka_network_requestmetrics_localtimems{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", request=\"Produce\", quantile=\"0.99\"})",
+              "legendFormat": "writing",
+              "refId": "B"
+            },
+            {
+              "expr": "max by (request) (kafka_network_requestmetrics_remotetimems{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", request=\"Produce\", quantile=\"0.99\"})",
+              "legendFormat": "waiting for replicas",
+              "refId": "C"
+            },
+            {
+              "expr": "max by (request) (kafka_network_requestmetrics_throttletimems{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", request=\"Produce\", quantile=\"0.99\"})",
+              "legendFormat": "throttled",
+              "refId": "D"
+            },
+            {
+              "expr": "max by (request) (kafka_network_requestmetrics_responsesendtimems{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", request=\"Produce\", quantile=\"0.99\"})",
+              "legendFormat": "responding",
+              "refId": "E"
             }
           ],
-          "title": "Requests in the queue",
+          "title": "Parts of the time to produce, 99th percentile",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -188,7 +208,7 @@ data:
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "short",
+              "unit": "ms",
               "min": 0,
               "custom": {}
             },
@@ -200,12 +220,12 @@ data:
           "id": 5,
           "targets": [
             {
-              "expr": "1 - (sum by (brokerId) (rate(kafka_server_kafkarequesthandlerpool_brokerrequesthandleravgidlepercent_total{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}[$__rate_interval])) or sum by (brokerId) (rate(kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}[$__rate_interval]))) / 1e9",
-              "legendFormat": "{{brokerId}}",
+              "expr": "sum by (request, error) (rate(kafka_network_requestmetrics_errors_total{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", error!=\"NONE\"}[$__rate_interval]))",
+              "legendFormat": "{{request}} {{error}}",
               "refId": "A"
             }
           ],
-          "title": "Busy request threads",
+          "title": "Request errors",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -232,7 +252,7 @@ data:
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "percentunit",
+              "unit": "cps",
               "min": 0,
               "custom": {}
             },
@@ -244,12 +264,12 @@ data:
           "id": 6,
           "targets": [
             {
-              "expr": "1 - max by (brokerId) (kafka_network_socketserver_networkprocessoravgidlepercent{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
-              "legendFormat": "{{brokerId}}",
+              "expr": "sum by (listener) (rate(kafka_server_socket_server_metrics_failed_authentication_total{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}[$__rate_interval]))",
+              "legendFormat": "{{listener}}",
               "refId": "A"
             }
           ],
-          "title": "Busy network threads",
+          "title": "Failed authentications",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -276,7 +296,7 @@ data:
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "percentunit",
+              "unit": "cps",
               "min": 0,
               "custom": {}
             },
@@ -288,12 +308,12 @@ data:
           "id": 7,
           "targets": [
             {
-              "expr": "sum by (brokerId) (kafka_server_replicamanager_partitioncount{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
-              "legendFormat": "{{brokerId}}",
+              "expr": "sum by (quota) (kafka_server_quota_throttled_connections{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
+              "legendFormat": "{{quota}}",
               "refId": "A"
             }
           ],
-          "title": "Replicas",
+          "title": "Connections that a quota throttles",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -332,12 +352,12 @@ data:
           "id": 8,
           "targets": [
             {
-              "expr": "sum by (brokerId) (kafka_server_replicamanager_leadercount{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
+              "expr": "sum by (brokerId) (kafka_network_requestchannel_requestqueuesize{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
               "legendFormat": "{{brokerId}}",
               "refId": "A"
             }
           ],
-          "title": "Leaders",
+          "title": "Requests in the queue",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -376,12 +396,12 @@ data:
           "id": 9,
           "targets": [
             {
-              "expr": "(max by (persistentvolumeclaim, brokerId, volume) (koperator_cluster_volume_info{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}) * on (persistentvolumeclaim) group_left () max by (persistentvolumeclaim) (kubelet_volume_stats_used_bytes{namespace=\"$namespace\"})) / ((max by (persistentvolumeclaim, brokerId, volume) (koperator_cluster_volume_info{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}) * on (persistentvolumeclaim) group_left () max by (persistentvolumeclaim) (kubelet_volume_stats_used_bytes{namespace=\"$namespace\"})) + (max by (persistentvolumeclaim, brokerId, volume) (koperator_cluster_volume_info{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}) * on (persistentvolumeclaim) group_left () max by (persistentvolumeclaim) (kubelet_volume_stats_available_bytes{namespace=\"$namespace\"})))",
-              "legendFormat": "{{brokerId}} {{volume}}",
+              "expr": "1 - (sum by (brokerId) (rate(kafka_server_kafkarequesthandlerpool_brokerrequesthandleravgidlepercent_total{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}[$__rate_interval])) or sum by (brokerId) (rate(kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}[$__rate_interval]))) / 1e9",
+              "legendFormat": "{{brokerId}}",
               "refId": "A"
             }
           ],
-          "title": "Used share of volumes",
+          "title": "Busy request threads",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -420,12 +440,12 @@ data:
           "id": 10,
           "targets": [
             {
-              "expr": "(max by (persistentvolumeclaim, brokerId, volume) (koperator_cluster_volume_info{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}) * on (persistentvolumeclaim) group_left () max by (persistentvolumeclaim) (kubelet_volume_stats_available_bytes{namespace=\"$namespace\"}))",
-              "legendFormat": "{{brokerId}} {{volume}}",
+              "expr": "1 - max by (brokerId) (kafka_network_socketserver_networkprocessoravgidlepercent{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
+              "legendFormat": "{{brokerId}}",
               "refId": "A"
             }
           ],
-          "title": "Free space on volumes",
+          "title": "Busy network threads",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -452,7 +472,7 @@ data:
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "bytes",
+              "unit": "percentunit",
               "min": 0,
               "custom": {}
             },
@@ -464,12 +484,12 @@ data:
           "id": 11,
           "targets": [
             {
-              "expr": "max by (brokerId) (kafka_server_replicafetchermanager_maxlag{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
+              "expr": "sum by (brokerId) (kafka_server_replicamanager_partitioncount{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
               "legendFormat": "{{brokerId}}",
               "refId": "A"
             }
           ],
-          "title": "Records that a follower is behind",
+          "title": "Replicas",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -508,12 +528,12 @@ data:
           "id": 12,
           "targets": [
             {
-              "expr": "max by (brokerId) (kafka_server_broker_metadata_metrics_last_applied_record_lag_ms{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
+              "expr": "sum by (brokerId) (kafka_server_replicamanager_leadercount{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
               "legendFormat": "{{brokerId}}",
               "refId": "A"
             }
           ],
-          "title": "Age of metadata",
+          "title": "Leaders",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -540,7 +560,7 @@ data:
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "ms",
+              "unit": "short",
               "min": 0,
               "custom": {}
             },
@@ -552,12 +572,12 @@ data:
           "id": 13,
           "targets": [
             {
-              "expr": "sum by (brokerId) (rate(process_cpu_seconds_total{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}[$__rate_interval]))",
-              "legendFormat": "{{brokerId}}",
+              "expr": "(max by (persistentvolumeclaim, brokerId, volume) (koperator_cluster_volume_info{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}) * on (persistentvolumeclaim) group_left () max by (persistentvolumeclaim) (kubelet_volume_stats_used_bytes{namespace=\"$namespace\"})) / ((max by (persistentvolumeclaim, brokerId, volume) (koperator_cluster_volume_info{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}) * on (persistentvolumeclaim) group_left () max by (persistentvolumeclaim) (kubelet_volume_stats_used_bytes{namespace=\"$namespace\"})) + (max by (persistentvolumeclaim, brokerId, volume) (koperator_cluster_volume_info{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}) * on (persistentvolumeclaim) group_left () max by (persistentvolumeclaim) (kubelet_volume_stats_available_bytes{namespace=\"$namespace\"})))",
+              "legendFormat": "{{brokerId}} {{volume}}",
               "refId": "A"
             }
           ],
-          "title": "CPU cores",
+          "title": "Used share of volumes",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -584,7 +604,7 @@ data:
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "short",
+              "unit": "percentunit",
               "min": 0,
               "custom": {}
             },
@@ -596,12 +616,12 @@ data:
           "id": 14,
           "targets": [
             {
-              "expr": "sum by (brokerId) (jvm_memory_used_bytes{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", area=\"heap\"})",
-              "legendFormat": "{{brokerId}}",
+              "expr": "(max by (persistentvolumeclaim, brokerId, volume) (koperator_cluster_volume_info{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}) * on (persistentvolumeclaim) group_left () max by (persistentvolumeclaim) (kubelet_volume_stats_available_bytes{namespace=\"$namespace\"}))",
+              "legendFormat": "{{brokerId}} {{volume}}",
               "refId": "A"
             }
           ],
-          "title": "Heap",
+          "title": "Free space on volumes",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -640,12 +660,12 @@ data:
           "id": 15,
           "targets": [
             {
-              "expr": "sum by (brokerId) (rate(jvm_gc_collection_seconds_sum{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}[$__rate_interval]))",
+              "expr": "max by (brokerId) (kafka_server_replicafetchermanager_maxlag{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
               "legendFormat": "{{brokerId}}",
               "refId": "A"
             }
           ],
-          "title": "Time in garbage collection",
+          "title": "Records that a follower is behind",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -672,7 +692,7 @@ data:
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "percentunit",
+              "unit": "short",
               "min": 0,
               "custom": {}
             },
@@ -682,6 +702,182 @@ data:
         {
           "type": "timeseries",
           "id": 16,
+          "targets": [
+            {
+              "expr": "max by (brokerId) (kafka_server_broker_metadata_metrics_last_applied_record_lag_ms{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
+              "legendFormat": "{{brokerId}}",
+              "refId": "A"
+            }
+          ],
+          "title": "Age of metadata",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 12,
+            "y": 56
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "",
+              "sort": ""
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "ms",
+              "min": 0,
+              "custom": {}
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 17,
+          "targets": [
+            {
+              "expr": "sum by (brokerId) (rate(process_cpu_seconds_total{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}[$__rate_interval]))",
+              "legendFormat": "{{brokerId}}",
+              "refId": "A"
+            }
+          ],
+          "title": "CPU cores",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 0,
+            "y": 64
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "",
+              "sort": ""
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0,
+              "custom": {}
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 18,
+          "targets": [
+            {
+              "expr": "sum by (brokerId) (jvm_memory_used_bytes{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", area=\"heap\"})",
+              "legendFormat": "{{brokerId}}",
+              "refId": "A"
+            }
+          ],
+          "title": "Heap",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 12,
+            "y": 64
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "",
+              "sort": ""
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "bytes",
+              "min": 0,
+              "custom": {}
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 19,
+          "targets": [
+            {
+              "expr": "sum by (brokerId) (rate(jvm_gc_collection_seconds_sum{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"}[$__rate_interval]))",
+              "legendFormat": "{{brokerId}}",
+              "refId": "A"
+            }
+          ],
+          "title": "Time in garbage collection",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 0,
+            "y": 72
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "",
+              "sort": ""
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "percentunit",
+              "min": 0,
+              "custom": {}
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 20,
           "targets": [
             {
               "expr": "sum by (brokerId) (process_open_fds{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\"})",
@@ -699,7 +895,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 12,
-            "y": 56
+            "y": 72
           },
           "repeatDirection": "h",
           "options": {
@@ -731,14 +927,14 @@ data:
             "h": 1,
             "w": 24,
             "x": 0,
-            "y": 64
+            "y": 80
           },
-          "id": 17,
+          "id": 21,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 18,
+          "id": 22,
           "targets": [
             {
               "expr": "sum by (brokerId) (kafka_server_brokertopicmetrics_remotecopylagbytes{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", topic=\"\"})",
@@ -756,7 +952,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 0,
-            "y": 65
+            "y": 81
           },
           "repeatDirection": "h",
           "options": {
@@ -782,7 +978,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 19,
+          "id": 23,
           "targets": [
             {
               "expr": "sum by (brokerId) (rate(kafka_server_brokertopicmetrics_remotecopyerrorspersec_total{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", topic=\"\"}[$__rate_interval]))",
@@ -810,7 +1006,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 12,
-            "y": 65
+            "y": 81
           },
           "repeatDirection": "h",
           "options": {
@@ -836,7 +1032,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 20,
+          "id": 24,
           "targets": [
             {
               "expr": "sum by (brokerId) (rate(kafka_server_brokertopicmetrics_remotecopybytespersec_total{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", topic=\"\"}[$__rate_interval]))",
@@ -859,7 +1055,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 0,
-            "y": 73
+            "y": 89
           },
           "repeatDirection": "h",
           "options": {
@@ -885,7 +1081,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 21,
+          "id": 25,
           "targets": [
             {
               "expr": "sum by (brokerId) (kafka_server_brokertopicmetrics_remotelogsizebytes{namespace=\"$namespace\", kafka_cr=\"$cluster\", brokerId=~\"$node\", topic=\"\"})",
@@ -903,7 +1099,7 @@ data:
             "h": 8,
             "w": 12,
             "x": 12,
-            "y": 73
+            "y": 89
           },
           "repeatDirection": "h",
           "options": {
@@ -3192,6 +3388,50 @@ data:
           "fieldConfig": {
             "defaults": {
               "unit": "short",
+              "min": 0,
+              "custom": {}
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 5,
+          "targets": [
+            {
+              "expr": "topk(20, max by (group, topic) (koperator_consumer_group_lag_seconds{namespace=\"$namespace\", name=\"$cluster\", topic=~\"$topic\"}))",
+              "legendFormat": "{{group}} on {{topic}}",
+              "refId": "A"
+            }
+          ],
+          "title": "Consumer lag in time (spec.consumerLag)",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 0,
+            "y": 16
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "",
+              "sort": ""
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
               "min": 0,
               "custom": {}
             },

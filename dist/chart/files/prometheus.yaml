@@ -496,6 +496,31 @@ spec:
       for: 30m
       labels:
         severity: warning
+    - alert: KafkaUnreadRecordsExpire
+      annotations:
+        description: They have used {{ $value | humanizePercentage }} of their retention.
+          Raise it, then let the consumers catch up.
+        runbook: docs/runbooks.md#kafkaunreadrecordsexpire
+        summary: Kafka will soon delete records of topic {{ $labels.topic }} that
+          group {{ $labels.group }} has not read, in KafkaCluster {{ $labels.namespace
+          }}/{{ $labels.name }}
+      expr: |
+        max by (namespace, name, group, topic) (koperator_consumer_group_retention_used_ratio) > 0.75
+      for: 2m
+      labels:
+        severity: warning
+    - alert: KafkaConsumerLagSeriesOmitted
+      annotations:
+        description: Choose fewer groups or topics in spec.consumerLag, or raise its
+          maxSeries.
+        runbook: docs/runbooks.md#kafkaconsumerlagseriesomitted
+        summary: KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} leaves out
+          {{ $value }} series of consumer lag
+      expr: |
+        max by (namespace, name) (koperator_consumer_lag_series_over_limit) > 0
+      for: 15m
+      labels:
+        severity: info
     - alert: KafkaProducersSlowed
       annotations:
         description: A volume is nearly full, so each user can write only {{ $value

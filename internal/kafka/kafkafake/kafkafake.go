@@ -44,6 +44,10 @@ type State struct {
 	Uses map[string]kafka.Use
 	// Lags are those of consumer groups.
 	Lags []kafka.Lag
+	// Groups are the consumer groups.
+	Groups map[string]*kafka.Group
+	// Timestamps are those of the records of partitions, by offset. Zero stands for a deleted record.
+	Timestamps map[kafka.TopicPartition][]int64
 	// Offsets are those of partitions.
 	Offsets map[kafka.TopicPartition]kafka.Offsets
 	// Produced are the values that Produce has written, by topic.
@@ -93,7 +97,8 @@ func (c Call) String() string {
 // IsChange says whether the call changes Kafka.
 func (c Call) IsChange() bool {
 	switch c.Method {
-	case "Describe", "Features", "Quorum", "LogDirs", "DynamicConfig", "Topics", "Uses", "Lags", "Offsets", "TopicConfigs", "Users", "Credentials", "Quotas", "AwaitBrokers", "CheckHistory", "ReachesController", "Close":
+	case "Describe", "Features", "Quorum", "LogDirs", "DynamicConfig", "Topics", "Uses", "Lags", "Offsets", "Groups", "OffsetsAt", "EffectiveConfigs",
+		"TopicConfigs", "Users", "Credentials", "Quotas", "AwaitBrokers", "CheckHistory", "ReachesController", "Close":
 		return false
 	}
 	return true

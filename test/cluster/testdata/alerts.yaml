@@ -442,6 +442,28 @@ KafkaConsumerLagGrows:
   series:
     'koperator_consumer_group_lag{namespace="kafka", name="orders", group="billing", topic="payments"}': 90000+0x60
 
+KafkaUnreadRecordsExpire:
+- name: a quarter of the retention is left
+  at: 85m
+  series:
+    'koperator_consumer_group_retention_used_ratio{namespace="kafka", name="orders", group="billing", topic="payments"}': 0+0.01x90
+  fires: {namespace: kafka, name: orders, group: billing, topic: payments}
+- name: half of it is left
+  at: 50m
+  series:
+    'koperator_consumer_group_retention_used_ratio{namespace="kafka", name="orders", group="billing", topic="payments"}': 0+0.01x90
+
+KafkaConsumerLagSeriesOmitted:
+- name: the limit is reached
+  at: 20m
+  series:
+    'koperator_consumer_lag_series_over_limit{namespace="kafka", name="orders"}': 700+0x20
+  fires: {namespace: kafka, name: orders}
+- name: all fit
+  at: 20m
+  series:
+    'koperator_consumer_lag_series_over_limit{namespace="kafka", name="orders"}': 0+0x20
+
 KafkaProducersSlowed:
 - name: the brake tightens
   at: 3m

@@ -443,6 +443,21 @@ func (a admin) Lags(ctx context.Context) ([]kafka.Lag, error) {
 	return nil, a.ask(ctx, "the lag of groups", a.Kafka.atWork)
 }
 
+// Groups finds no consumer groups.
+func (a admin) Groups(ctx context.Context, _ func(string) bool) (map[string]*kafka.Group, error) {
+	return nil, a.ask(ctx, "the consumer groups", a.Kafka.atWork)
+}
+
+// OffsetsAt knows none, because the model has no records.
+func (a admin) OffsetsAt(ctx context.Context, _ []kafka.Partition, _ int64) (map[kafka.TopicPartition]kafka.Mark, error) {
+	return nil, a.ask(ctx, "the offsets of partitions", a.Kafka.atWork)
+}
+
+// EffectiveConfigs knows none, because only consumer lag needs them.
+func (a admin) EffectiveConfigs(ctx context.Context, _ []string, _ ...string) (map[string]map[string]string, error) {
+	return nil, a.ask(ctx, "the properties of topics", a.Kafka.atWork)
+}
+
 // Offsets knows none, because the model has no records. Traffic then follows from log sizes alone.
 func (a admin) Offsets(ctx context.Context, _ []kafka.Partition) (map[kafka.TopicPartition]kafka.Offsets, error) {
 	return nil, a.ask(ctx, "the offsets of partitions", a.Kafka.atWork)

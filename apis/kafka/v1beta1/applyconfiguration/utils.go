@@ -62,6 +62,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.ClusterReferenceApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("ClusterSummary"):
 		return &kafkav1beta1.ClusterSummaryApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("ConsumerLag"):
+		return &kafkav1beta1.ConsumerLagApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("Consumption"):
 		return &kafkav1beta1.ConsumptionApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("CredentialRotation"):
@@ -78,6 +80,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.CruiseControlStatusApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("CustomAuthentication"):
 		return &kafkav1beta1.CustomAuthenticationApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("DirectAccess"):
+		return &kafkav1beta1.DirectAccessApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("DirectAddress"):
+		return &kafkav1beta1.DirectAddressApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("DiskBrake"):
 		return &kafkav1beta1.DiskBrakeApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("DiskBrakeStatus"):
@@ -166,6 +172,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.MetricsApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("MetricsReporter"):
 		return &kafkav1beta1.MetricsReporterApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("MetricsRules"):
+		return &kafkav1beta1.MetricsRulesApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("NamespacedClusterReference"):
 		return &kafkav1beta1.NamespacedClusterReferenceApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("NamespaceSelector"):
@@ -226,6 +234,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.RebalanceAutomationApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("RejectedResource"):
 		return &kafkav1beta1.RejectedResourceApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("Relabeling"):
+		return &kafkav1beta1.RelabelingApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("RemoveNode"):
 		return &kafkav1beta1.RemoveNodeApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("ResourceLimits"):

@@ -190,7 +190,7 @@ func (a *Adopter) takeOver(ctx context.Context, j *journal) error {
 	t := takeover{j, a.ns()}
 	err := a.Run(ctx, []procedure.Step{
 		{Title: "Stopping the old cluster", Run: t.stopOld},
-		{Title: "Replacing its Services", Run: t.deleteServices},
+		{Title: "Replacing its Services", Run: t.switchServices},
 		{Title: "Starting Kafka", Run: t.awaitServing},
 		{Title: "Creating KafkaTopics and KafkaUsers", Run: t.createApplications},
 	})

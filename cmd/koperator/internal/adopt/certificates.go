@@ -3,6 +3,7 @@ package adopt
 import (
 	"cmp"
 	"errors"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -17,9 +18,14 @@ import (
 )
 
 // certificateOf gives a listener one certificate for all brokers, which its clients already trust.
-func (p *plan) certificateOf(l listener) *v1beta1.ListenerCertificate {
+func (p *plan) certificateOf(l listener, direct *v1beta1.DirectAccess) *v1beta1.ListenerCertificate {
 	m := p.old.tls[l.port]
-	pair, err := p.sharedPair(m)
+	hosts, external := mapped(p.old.brokers(), p.aliasOf), []string(nil)
+	if direct != nil {
+		hosts = filtered(mapped(direct.Brokers, func(b v1beta1.DirectAddress) string { return b.Host }), func(host string) bool { return host != "" })
+		external = p.hostsOf(l, direct)
+	}
+	pair, err := p.sharedPair(m, hosts, external)
 	if err != nil {
 		p.lose(l, "needs one certificate for all brokers (%v)", err)
 		return nil
@@ -30,19 +36,20 @@ func (p *plan) certificateOf(l listener) *v1beta1.ListenerCertificate {
 	}
 	secret, certificate := p.addSecret(l.newName()+"-certificate", corev1.SecretTypeTLS, data), pki.Certificates(pair.CertificatePEM)[0]
 	p.risk("The certificate of listener %s expires on %s, and nothing renews it: replace it in Secret %s before then", l.name, certificate.NotAfter.Format(time.DateOnly), secret)
-	if !slices.Contains(certificate.DNSNames, "*."+p.domain()) {
+	if direct == nil && !slices.Contains(certificate.DNSNames, "*."+p.domain()) {
 		p.risk("The certificate of listener %s does not cover *.%s: replace it before you add a broker", l.name, p.domain())
 	}
 	return &v1beta1.ListenerCertificate{SecretName: secret}
 }
 
-func (p *plan) sharedPair(m *tlsMaterial) (pki.Leaf, error) {
+// sharedPair finds a certificate that covers the brokers' hosts, or else issues one that covers the external hosts too.
+func (p *plan) sharedPair(m *tlsMaterial, hosts, external []string) (pki.Leaf, error) {
 	if m.issuer != nil {
-		return p.issue(*m.issuer)
+		return p.issue(*m.issuer, external)
 	}
 	failure := m.keyErr
 	for _, pair := range m.pairs {
-		store, err := pki.GivenKeystore(pair.CertificatePEM, pair.KeyPEM, mapped(p.old.brokers(), p.aliasOf), p.now)
+		store, err := pki.GivenKeystore(pair.CertificatePEM, pair.KeyPEM, hosts, p.now)
 		if err == nil {
 			return pki.LeafIn(store), nil
 		}
@@ -52,7 +59,7 @@ func (p *plan) sharedPair(m *tlsMaterial) (pki.Leaf, error) {
 }
 
 // issue signs a certificate for the old and new names, which is valid for as long as the old CA.
-func (p *plan) issue(ca pki.Leaf) (pki.Leaf, error) {
+func (p *plan) issue(ca pki.Leaf, external []string) (pki.Leaf, error) {
 	pair, err := pki.GivenPair(ca.CertificatePEM, ca.KeyPEM)
 	if err != nil {
 		return pki.Leaf{}, errors.New("the cluster CA's Secrets lack a matching ca.crt and ca.key")
@@ -70,7 +77,15 @@ func (p *plan) issue(ca pki.Leaf) (pki.Leaf, error) {
 		}
 	}
 	names.Insert(mapped(p.old.brokers(), p.aliasOf)...)
-	leaf, err := authority.Issue(pki.Request{CommonName: p.Cluster.Name + "-adopted", DNSNames: sets.List(names), Server: true, Validity: pki.AuthorityValidity}, p.now, p.random)
+	request := pki.Request{CommonName: p.Cluster.Name + "-adopted", Server: true, Validity: pki.AuthorityValidity}
+	for _, name := range sets.List(names.Insert(external...)) {
+		if ip, err := netip.ParseAddr(name); err == nil {
+			request.IPAddresses = append(request.IPAddresses, ip)
+		} else {
+			request.DNSNames = append(request.DNSNames, name)
+		}
+	}
+	leaf, err := authority.Issue(request, p.now, p.random)
 	leaf.CertificatePEM = pki.Merge(leaf.CertificatePEM, pki.Parents(leaf.CertificatePEM, pki.Normalize(ca.CertificatePEM)))
 	return leaf, err
 }

@@ -236,7 +236,7 @@ func (p *plan) checkRetention() {
 }
 
 func (p *plan) checkPods() {
-	p.change("Metrics, logging, Cruise Control, JVM options, and the Pods' labels, annotations, environment and ServiceAccount are not carried over: add what you need with --patch")
+	p.change("Logging, Cruise Control, JVM options, and the Pods' labels, annotations, environment and ServiceAccount are not carried over: add what you need with --patch")
 	for _, n := range p.old.nodes {
 		spec := n.pod.Spec
 		p.change("Jars that were added to %s are gone, unless you list them in spec.plugins", n.container().Image)

@@ -41,6 +41,7 @@ type journal struct {
 	Workloads []workload
 	Nodes     []savedNode
 	Services  []*corev1.Service
+	Redirects []redirect
 	Claims    []metav1.ObjectMeta
 	Listeners []string
 	// Retention has the retention properties in each node's file, by node ID.

@@ -42,13 +42,13 @@ func (p *plan) addListeners() {
 			p.lose(l, "uses port %d, which Koperator reserves", l.port)
 		}
 		out := v1beta1.Listener{Name: l.newName(), Port: l.port, Authentication: p.authenticationOf(first, l), AllowedPeers: p.peersOf(first, l), TLS: &v1beta1.ListenerTLS{}}
-		if p.keepsAddresses(l) {
+		if out.Direct = p.directOf(l); out.Direct == nil && p.keepsAddresses(l) {
 			out.AdvertisedDomain = p.domain() // also without TLS: after a revert, clients can resolve only the old names
 		}
 		if !l.isEncrypted() {
 			out.TLS.Enabled = new(false)
-		} else if out.AdvertisedDomain != "" {
-			out.TLS.Certificate = p.certificateOf(l)
+		} else if out.AdvertisedDomain != "" || out.Direct != nil {
+			out.TLS.Certificate = p.certificateOf(l, out.Direct)
 		}
 		if l.protocol == "SSL" && out.Authentication.Type == v1beta1.AuthenticationTLS {
 			out.TLS.ClientCAs = p.clientCAsOf(l)
@@ -59,9 +59,9 @@ func (p *plan) addListeners() {
 
 func (p *plan) keepsAddresses(l listener) bool {
 	for _, n := range p.old.brokers() {
-		address := n.addresses("advertised.listeners")[l.name]
+		address := p.old.advertised(n, l)
 		if host := p.parseHost(address.Host); host.service == "" {
-			p.lose(l, "advertises the external address %s, which cannot be kept: see docs/external-access.md", address)
+			p.lose(l, "advertises the external address %s, which can be kept only with a load balancer or node port for each broker: see docs/adoption.md#external-clients", address)
 			return false
 		} else if host.local() != p.parseHost(p.aliasOf(n)).local() || address.Port != l.port {
 			p.lose(l, "advertises %s, but a broker keeps only one host name, %s, with the listener's own port", address, p.aliasOf(n))

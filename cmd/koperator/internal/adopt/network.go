@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -65,17 +64,27 @@ func (p *plan) domain() string {
 func (p *plan) addServices() {
 	aliases := mapped(p.old.nodes, func(n *node) string { return p.parseHost(p.aliasOf(n)).service })
 	for _, s := range p.old.services {
-		isSelected := func(n *node) bool {
-			return len(s.Spec.Selector) > 0 && labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(n.pod.Labels))
-		}
 		switch {
 		case slices.Contains(aliases, s.Name):
 			p.replaceService(&s)
-		case slices.Contains(p.old.bootstrap, s.Name):
+		case slices.Contains(p.old.bootstrap, s.Name) && !p.isKept(&s):
 			p.Cluster.Spec.BootstrapAliases = append(p.Cluster.Spec.BootstrapAliases, s.Name)
 			p.replaceService(&s)
-		case slices.ContainsFunc(p.old.brokers(), isSelected):
-			p.adviseRedirect(&s, filtered(p.old.brokers(), isSelected))
+		}
+	}
+}
+
+// addExternalServices decides on the other Services that select brokers. It follows the patch, which can replace a listener.
+func (p *plan) addExternalServices() {
+	for _, s := range p.old.services {
+		selected := p.brokersBehind(&s)
+		isReplaced := slices.ContainsFunc(p.Services, func(other *corev1.Service) bool { return other.Name == s.Name })
+		switch {
+		case isReplaced || len(selected) == 0:
+		case p.isKept(&s):
+			p.keepService(&s)
+		default:
+			p.adviseRedirect(&s, selected)
 		}
 	}
 }
@@ -83,8 +92,7 @@ func (p *plan) addServices() {
 // adviseRedirect prints a patch that points a Service at the new Pods, whose ports have other names.
 func (p *plan) adviseRedirect(s *corev1.Service, selected []*node) {
 	selector := fmt.Sprintf(`%q:%q,%q:"true"`, v1beta1.LabelCluster, p.Cluster.Name, v1beta1.LabelBroker)
-	namesPod := slices.Contains(slices.Collect(maps.Values(s.Spec.Selector)), selected[0].pod.Name)
-	if len(selected) == 1 && (namesPod || len(p.old.brokers()) > 1) {
+	if p.isForOneBroker(s, selected) {
 		selector += fmt.Sprintf(`,%q:"%d"`, v1beta1.LabelNodeID, selected[0].id)
 	}
 	patch := []string{`{"op":"replace","path":"/spec/selector","value":{` + selector + `}}`}
@@ -102,7 +110,7 @@ func (p *plan) adviseRedirect(s *corev1.Service, selected []*node) {
 
 func (p *plan) replaceService(s *corev1.Service) {
 	p.Services = append(p.Services, s)
-	if s.Spec.Type == corev1.ServiceTypeLoadBalancer || s.Spec.Type == corev1.ServiceTypeNodePort {
+	if isExposed(s) {
 		p.risk("Service %s becomes a ClusterIP Service and loses its external address, which a revert may not get back", s.Name)
 	}
 	broker := p.old.brokers()[0]

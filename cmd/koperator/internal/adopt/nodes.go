@@ -41,6 +41,13 @@ func (p *plan) addCluster() {
 			p.risk("broker.rack becomes the worker node's zone, which consumers' client.rack must match: set spec.rackAwareness.nodeLabel to use another label")
 		}
 	}
+	if p.old.from == "strimzi" {
+		old, _ := p.old.resource.Object["spec"].(map[string]any)
+		spec.Metrics, spec.ConsumerLag = migrate.StrimziMetrics(p.options.Name, old)
+	}
+	if spec.Metrics == nil || spec.Metrics.Rules == nil {
+		p.change("The old JMX rules, if any, are not carried over: to keep dashboards and alerts, add spec.metrics.rules with --patch")
+	}
 	p.Cluster = &v1beta1.KafkaCluster{TypeMeta: typeMeta("KafkaCluster"), ObjectMeta: p.objectMeta(p.options.newName()), Spec: spec}
 }
 

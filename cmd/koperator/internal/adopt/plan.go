@@ -38,7 +38,7 @@ func newPlan(f *facts, options Options, now time.Time, random io.Reader) *plan {
 	p := &plan{old: f, options: options, now: now, random: random, risks: slices.Clone(f.risks)}
 	run(p.checkIdentities, p.checkMembers, p.checkLayout)
 	if len(p.refusals) == 0 { // otherwise no manifest describes the cluster
-		run(p.addCluster, p.addNodes, p.addListeners, p.addServices, p.addEgress, p.addConfig, p.addUsers, p.addTopics, p.applyPatch, p.saveOld)
+		run(p.addCluster, p.addNodes, p.addListeners, p.addServices, p.addEgress, p.addConfig, p.addUsers, p.addTopics, p.applyPatch, p.addExternalServices, p.saveOld)
 		run(p.checkClaims, p.checkVersions, p.checkQuorum, p.checkAuthorization, p.checkPlugins, p.checkDynamicConfig, p.checkRetention, p.checkPods)
 		run(p.checkStoredCredentials, p.checkTrust, p.checkKubectlNames)
 	}
@@ -155,10 +155,14 @@ func (p *plan) saveOld() {
 
 func (p *plan) String() string {
 	stopped := append(mapped(p.Workloads, func(w workload) string { return w.Ref.String() }), fmt.Sprint(len(p.Nodes), " Pods"))
+	services := "Replace the Services " + abridged(mapped(p.Services, (*corev1.Service).GetName))
+	if len(p.Redirects) > 0 {
+		services += ". Keep " + abridged(mapped(p.Redirects, func(r redirect) string { return r.Name })) + ", and point them at the new Pods"
+	}
 	steps := []string{
 		"Create " + abridged(mapped(p.foundation(), func(o client.Object) string { return refOf(o).String() })) + ", and wait until Koperator accepts them",
 		"Stop " + strings.Join(stopped, ", ") + ". Kafka is unavailable from here",
-		"Replace the Services " + abridged(mapped(p.Services, (*corev1.Service).GetName)),
+		services,
 		fmt.Sprintf("Start Kafka %s on the same %d PVCs, and wait until all nodes serve", p.Cluster.Spec.Version, len(p.Claims)),
 		fmt.Sprintf("Create KafkaTopics (%d) and KafkaUsers (%d)", len(p.Topics), len(p.Users)),
 	}

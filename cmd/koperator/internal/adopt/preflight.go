@@ -45,7 +45,7 @@ func preflight(ctx context.Context, ns namespace, p *plan) {
 	}
 	check(dry.stopWorkloads(ctx, p.Workloads))
 	check(dry.ns.delete(ctx, mapped(p.Nodes, savedNode.ref)...))
-	check(dry.deleteServices(ctx))
+	check(dry.switchServices(ctx))
 	check(dry.ns.patch(ctx, claimRef(p.Claims[0]), "{}"))
 }
 

@@ -135,7 +135,7 @@ func (r rollback) restoreServices(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return r.undoRedirects(ctx)
 }
 
 func (r rollback) startOld(ctx context.Context) (err error) {
@@ -221,6 +221,9 @@ func (r rollback) restoreManagers(ctx context.Context) (err error) {
 	}
 	for _, s := range r.Services {
 		restore(serviceRef(s), s.ManagedFields)
+	}
+	for _, s := range r.Redirects {
+		restore(ref{"v1", "Service", s.Name}, s.ManagedFields)
 	}
 	for _, w := range r.Workloads {
 		restore(w.Ref, w.ManagedFields)

@@ -97,6 +97,10 @@ func (t takeover) stopWorkloads(ctx context.Context, workloads []workload) error
 
 func serviceRef(s *corev1.Service) ref { return ref{"v1", "Service", s.Name} }
 
+func (t takeover) switchServices(ctx context.Context) error {
+	return errors.Join(t.deleteServices(ctx), t.redirectServices(ctx))
+}
+
 // deleteServices skips those that Koperator has already replaced.
 func (t takeover) deleteServices(ctx context.Context) error {
 	return errors.Join(mapped(t.Services, func(s *corev1.Service) error {

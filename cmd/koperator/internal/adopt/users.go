@@ -66,7 +66,7 @@ func (p *plan) userOf(u user, stored []metadatalog.ACL) (*v1beta1.KafkaUser, boo
 		return nil, false
 	}
 	if u.password != nil {
-		authentication.Type = v1beta1.AuthenticationSCRAM
+		authentication.Type, authentication.Mechanism = v1beta1.AuthenticationSCRAM, onlyMechanism(u, access)
 		authentication.Password = &v1beta1.PasswordSource{SecretName: p.Cluster.Name + "-adopted-passwords", Key: name}
 	}
 	acls, areExact := aclsOf(stored)
@@ -80,6 +80,19 @@ func (p *plan) userOf(u user, stored []metadatalog.ACL) (*v1beta1.KafkaUser, boo
 	}
 	problems, err := p.options.Migrate.Validate(manifest)
 	return out, areExact && areWhole && err == nil && len(problems) == 0
+}
+
+// onlyMechanism is empty if Kafka has the user's password under both mechanisms.
+func onlyMechanism(u user, access *metadatalog.Access) string {
+	_, has256 := access.Credentials[metadatalog.Login{User: u.principal, Mechanism: metadatalog.SHA256}]
+	_, has512 := access.Credentials[metadatalog.Login{User: u.principal, Mechanism: metadatalog.SHA512}]
+	switch {
+	case has256 && has512:
+		return ""
+	case has256:
+		return "SCRAM-SHA-256"
+	}
+	return "SCRAM-SHA-512"
 }
 
 var scramHashes = map[int8]func() hash.Hash{metadatalog.SHA256: sha256.New, metadatalog.SHA512: sha512.New}

@@ -38,10 +38,11 @@ func mockExporter(t *testing.T) Scraper {
 	t.Helper()
 	kc := &v1beta1.KafkaCluster{}
 	kc.Name = "orders"
-	data, err := jmxexporter.SecretData(kc, nil, time.Now(), rand.Reader)
+	content, err := jmxexporter.SecretContent(kc, nil, nil, time.Now(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
+	data := content.Data
 	key, certificate, err := pkcs12.Decode(data["keystore.p12"], "jmx-exporter")
 	if err != nil {
 		t.Fatal(err)

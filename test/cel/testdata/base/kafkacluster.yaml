@@ -12,7 +12,14 @@ spec:
     windows: [{schedule: 0 2 * * 6, duration: 4h, timeZone: Europe/Budapest}]
     maxUnavailable: 10%
     unprotectedPartitions: Allow
-  metrics: {image: jmx-exporter, topics: [orders], podMonitorLabels: {release: prometheus}}
+  metrics:
+    image: jmx-exporter
+    topics: [orders]
+    podMonitorLabels: {release: prometheus}
+    rules: {configMapName: rules}
+    relabelings: [{sourceLabels: [a], targetLabel: b}]
+    metricRelabelings: [{sourceLabels: [a], action: drop}]
+  consumerLag: {labels: {team: a}}
   logging: {root: INFO, loggers: {kafka: INFO}}
   config:
     num.partitions: 3
@@ -114,6 +121,9 @@ spec:
     authentication:
       type: Custom
       custom: {saslMechanism: PLAIN, callbackHandlerClass: com.example.Login, jaasConfig: {secretName: logins, key: jaas}}
+  - name: direct # 6
+    port: 9600
+    direct: {bootstrap: "kafka.example.com:9094", brokers: [{id: 100, host: a.example.com, port: 9094}]}
   alerts:
     upScale: {maxBrokers: 9}
     downScale: {minBrokers: 3}

@@ -438,6 +438,29 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: version
       type:
         scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.ConsumerLag
+  map:
+    fields:
+    - name: groupExcludeRegex
+      type:
+        scalar: string
+    - name: groupRegex
+      type:
+        scalar: string
+    - name: labels
+      type:
+        map:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.LabelValue
+    - name: maxSeries
+      type:
+        scalar: numeric
+    - name: topicExcludeRegex
+      type:
+        scalar: string
+    - name: topicRegex
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.Consumption
   map:
     fields:
@@ -726,6 +749,35 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: saslMechanism
       type:
         scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.DirectAccess
+  map:
+    fields:
+    - name: allowWithoutTLS
+      type:
+        scalar: boolean
+    - name: bootstrap
+      type:
+        scalar: string
+    - name: brokers
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.DirectAddress
+          elementRelationship: associative
+          keys:
+          - id
+- name: dev.koperator.koperator.apis.kafka.v1beta1.DirectAddress
+  map:
+    fields:
+    - name: host
+      type:
+        scalar: string
+    - name: id
+      type:
+        scalar: numeric
+    - name: port
+      type:
+        scalar: numeric
 - name: dev.koperator.koperator.apis.kafka.v1beta1.DiskBrake
   map:
     fields:
@@ -1313,6 +1365,9 @@ var schemaYAML = typed.YAMLObject(`types:
               elementType:
                 namedType: __untyped_deduced_
               elementRelationship: separable
+    - name: consumerLag
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.ConsumerLag
     - name: cruiseControl
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.CruiseControl
@@ -1690,6 +1745,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: authentication
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.ListenerAuthentication
+    - name: direct
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.DirectAccess
     - name: external
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.ExternalAccess
@@ -1775,11 +1833,26 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: jar
       type:
         scalar: string
+    - name: metricRelabelings
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.Relabeling
+          elementRelationship: atomic
     - name: podMonitorLabels
       type:
         map:
           elementType:
             namedType: dev.koperator.koperator.apis.kafka.v1beta1.LabelValue
+    - name: relabelings
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.Relabeling
+          elementRelationship: atomic
+    - name: rules
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.MetricsRules
     - name: topics
       type:
         list:
@@ -1804,6 +1877,15 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.MetricsReporterType
 - name: dev.koperator.koperator.apis.kafka.v1beta1.MetricsReporterType
   scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.MetricsRules
+  map:
+    fields:
+    - name: configMapName
+      type:
+        scalar: string
+    - name: key
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.NamePrefix
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.NamespaceSelector
@@ -2413,6 +2495,30 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: resource
       type:
         scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.Relabeling
+  map:
+    fields:
+    - name: action
+      type:
+        scalar: string
+    - name: regex
+      type:
+        scalar: string
+    - name: replacement
+      type:
+        scalar: string
+    - name: separator
+      type:
+        scalar: string
+    - name: sourceLabels
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: targetLabel
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.RemoveNode
   map:
     fields:
@@ -2534,6 +2640,9 @@ var schemaYAML = typed.YAMLObject(`types:
   map:
     fields:
     - name: listener
+      type:
+        scalar: string
+    - name: mechanism
       type:
         scalar: string
     - name: password

@@ -245,3 +245,33 @@
   - name: another principal
     create: {authentication: {type: None, principal: ANONYMOUS}, rotation: null}
     update: {authentication/principal: CN=billing}
+
+- rule: enum
+  at: [/spec/authentication/mechanism]
+  accepted:
+  - name: SCRAM-SHA-256
+    create: {.: SCRAM-SHA-256, /spec/rotation: null}
+  refused:
+  - name: Strimzi's spelling
+    create: {.: scram-sha-512, /spec/rotation: null}
+    says: SCRAM-SHA-512
+
+- rule: only a user with type SCRAM has a mechanism
+  at: [/spec/authentication]
+  accepted:
+  - name: SCRAM
+    create: {mechanism: SCRAM-SHA-512, /spec/rotation: null}
+  refused:
+  - name: TLS
+    create: {type: TLS, mechanism: SCRAM-SHA-512, /spec/rotation: null}
+
+- rule: with a fixed mechanism
+  at: [/spec]
+  accepted:
+  - name: no overlap
+    create: {authentication/mechanism: SCRAM-SHA-512, rotation/overlapDays: 0}
+  refused:
+  - name: an overlap
+    create: {authentication/mechanism: SCRAM-SHA-512}
+  - name: the default overlap
+    create: {authentication/mechanism: SCRAM-SHA-512, rotation/overlapDays: null}

@@ -48,6 +48,8 @@ type KafkaClusterSpecApplyConfiguration struct {
 	// Exposes Prometheus metrics for Kafka and Cruise Control on port 9404, protected by TLS and a password. Adding or
 	// removing this field triggers a rolling restart.
 	Metrics *MetricsApplyConfiguration `json:"metrics,omitempty"`
+	// Exports consumer lag per partition and in seconds, in place of Kafka Exporter. Changes need no restart.
+	ConsumerLag *ConsumerLagApplyConfiguration `json:"consumerLag,omitempty"`
 	// Client listeners. Koperator adds two internal listeners for traffic between nodes, on ports 9090 and 9091.
 	Listeners []ListenerApplyConfiguration `json:"listeners,omitempty"`
 	// Names of further bootstrap Services, such as the one that clients used before an adoption.
@@ -242,6 +244,14 @@ func (b *KafkaClusterSpecApplyConfiguration) WithLogging(value *LoggingApplyConf
 // If called multiple times, the Metrics field is set to the value of the last call.
 func (b *KafkaClusterSpecApplyConfiguration) WithMetrics(value *MetricsApplyConfiguration) *KafkaClusterSpecApplyConfiguration {
 	b.Metrics = value
+	return b
+}
+
+// WithConsumerLag sets the ConsumerLag field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ConsumerLag field is set to the value of the last call.
+func (b *KafkaClusterSpecApplyConfiguration) WithConsumerLag(value *ConsumerLagApplyConfiguration) *KafkaClusterSpecApplyConfiguration {
+	b.ConsumerLag = value
 	return b
 }
 

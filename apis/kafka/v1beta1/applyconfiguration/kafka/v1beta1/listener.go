@@ -17,9 +17,12 @@ type ListenerApplyConfiguration struct {
 	// Domain of a headless Service that Koperator creates, such as kafka-headless.NAMESPACE.svc.cluster.local. If set, each
 	// broker advertises its alias on this listener, or else POD.DOMAIN. It lets an adopted cluster keep its certificate.
 	AdvertisedDomain *string `json:"advertisedDomain,omitempty"`
-	// Exposes the listener outside the Kubernetes cluster, through one load balancer for all brokers. If unset, only
-	// in-cluster clients can connect.
+	// Exposes the listener outside the Kubernetes cluster, through one load balancer for all brokers. Without it or
+	// direct, only in-cluster clients can connect.
 	External *ExternalAccessApplyConfiguration `json:"external,omitempty"`
+	// Exposes the listener through Services that you manage, with an address for each broker and no proxy. It lets an
+	// adopted cluster keep its load balancers or node ports. For a new listener, prefer external.
+	Direct *DirectAccessApplyConfiguration `json:"direct,omitempty"`
 	// TLS settings. By default, the listener uses certificates from the cluster's CA.
 	TLS *ListenerTLSApplyConfiguration `json:"tls,omitempty"`
 	// How clients authenticate. Defaults to a client certificate from the cluster's CA, or to no authentication if TLS
@@ -82,6 +85,14 @@ func (b *ListenerApplyConfiguration) WithAdvertisedDomain(value string) *Listene
 // If called multiple times, the External field is set to the value of the last call.
 func (b *ListenerApplyConfiguration) WithExternal(value *ExternalAccessApplyConfiguration) *ListenerApplyConfiguration {
 	b.External = value
+	return b
+}
+
+// WithDirect sets the Direct field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Direct field is set to the value of the last call.
+func (b *ListenerApplyConfiguration) WithDirect(value *DirectAccessApplyConfiguration) *ListenerApplyConfiguration {
+	b.Direct = value
 	return b
 }
 

@@ -23,6 +23,12 @@ type MetricsApplyConfiguration struct {
 	// Labels that your Prometheus uses to select PodMonitors. Koperator creates a PodMonitor if the Prometheus Operator
 	// is installed.
 	PodMonitorLabels map[string]kafkav1beta1.LabelValue `json:"podMonitorLabels,omitempty"`
+	// Your own rules for Kafka's JMX exporter. They add to Koperator's series. Changes need no restart.
+	Rules *MetricsRulesApplyConfiguration `json:"rules,omitempty"`
+	// Prometheus relabeling steps for the PodMonitor's targets, applied after Koperator's own.
+	Relabelings []RelabelingApplyConfiguration `json:"relabelings,omitempty"`
+	// Prometheus relabeling steps for the scraped series, for example to drop some.
+	MetricRelabelings []RelabelingApplyConfiguration `json:"metricRelabelings,omitempty"`
 }
 
 // MetricsApplyConfiguration constructs a declarative configuration of the Metrics type for use with
@@ -67,6 +73,40 @@ func (b *MetricsApplyConfiguration) WithPodMonitorLabels(entries map[string]kafk
 	}
 	for k, v := range entries {
 		b.PodMonitorLabels[k] = v
+	}
+	return b
+}
+
+// WithRules sets the Rules field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Rules field is set to the value of the last call.
+func (b *MetricsApplyConfiguration) WithRules(value *MetricsRulesApplyConfiguration) *MetricsApplyConfiguration {
+	b.Rules = value
+	return b
+}
+
+// WithRelabelings adds the given value to the Relabelings field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Relabelings field.
+func (b *MetricsApplyConfiguration) WithRelabelings(values ...*RelabelingApplyConfiguration) *MetricsApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithRelabelings")
+		}
+		b.Relabelings = append(b.Relabelings, *values[i])
+	}
+	return b
+}
+
+// WithMetricRelabelings adds the given value to the MetricRelabelings field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the MetricRelabelings field.
+func (b *MetricsApplyConfiguration) WithMetricRelabelings(values ...*RelabelingApplyConfiguration) *MetricsApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithMetricRelabelings")
+		}
+		b.MetricRelabelings = append(b.MetricRelabelings, *values[i])
 	}
 	return b
 }

@@ -17,6 +17,10 @@ type UserAuthenticationApplyConfiguration struct {
 	// Name of the listener that the user connects to. Defaults to the first listener that accepts the credentials,
 	// preferring encrypted ones.
 	Listener *string `json:"listener,omitempty"`
+	// Fixes the SASL mechanism, for clients that name it in their own configuration. Kafka keeps one password per
+	// mechanism, so a new password then replaces the previous one at once. By default, each new password takes the
+	// other mechanism, and both work for a while.
+	Mechanism *string `json:"mechanism,omitempty"`
 	// An existing password to use. By default, Koperator generates one.
 	Password *PasswordSourceApplyConfiguration `json:"password,omitempty"`
 	// Name of the user in Kafka, instead of NAMESPACE.NAME: a SCRAM username, a token or certificate subject, or
@@ -47,6 +51,14 @@ func (b *UserAuthenticationApplyConfiguration) WithType(value kafkav1beta1.Authe
 // If called multiple times, the Listener field is set to the value of the last call.
 func (b *UserAuthenticationApplyConfiguration) WithListener(value string) *UserAuthenticationApplyConfiguration {
 	b.Listener = &value
+	return b
+}
+
+// WithMechanism sets the Mechanism field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Mechanism field is set to the value of the last call.
+func (b *UserAuthenticationApplyConfiguration) WithMechanism(value string) *UserAuthenticationApplyConfiguration {
+	b.Mechanism = &value
 	return b
 }
 

@@ -1,0 +1,161 @@
+package consumerlag
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/lag"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
+	pass "koperator.dev/koperator/internal/reconcile"
+)
+
+const defaultMaxSeries = 50_000
+
+const (
+	brokers    lag.Metric = "kafka_brokers"
+	brokerInfo lag.Metric = "kafka_broker_info"
+	omitted    lag.Metric = "koperator_consumer_lag_series_over_limit"
+)
+
+var descriptions = describe(map[lag.Metric]string{
+	brokers:               "Number of brokers that serve.",
+	brokerInfo:            "1 for each broker that serves.",
+	omitted:               "Series that are left out because of spec.consumerLag.maxSeries.",
+	lag.TopicPartitions:   "Number of partitions of a topic.",
+	lag.EndOffset:         "High watermark of a partition.",
+	lag.StartOffset:       "First offset of a partition that is not deleted.",
+	lag.Leader:            "ID of a partition's leader, or -1.",
+	lag.LeaderIsPreferred: "1 if a partition's first replica leads it.",
+	lag.Replicas:          "Number of replicas of a partition.",
+	lag.InSyncReplicas:    "Number of in-sync replicas of a partition.",
+	lag.UnderReplicated:   "1 if a replica of a partition is out of sync.",
+	lag.Members:           "Number of members of a consumer group.",
+	lag.Committed:         "Offset that a consumer group has committed for a partition.",
+	lag.CommittedSum:      "Sum of the offsets that a consumer group has committed for a topic.",
+	lag.Records:           "Records of a partition that a consumer group has yet to read.",
+	lag.RecordsSum:        "Records of a topic that a consumer group has yet to read.",
+	lag.Seconds:           "Age of the oldest record of a topic that a consumer group has yet to read.",
+	lag.RetentionUsed:     "How close a consumer group's unread records are to their deletion, which is due at 1.",
+})
+
+func describe(help map[lag.Metric]string) map[lag.Metric]*prometheus.Desc {
+	all := map[lag.Metric]*prometheus.Desc{}
+	for name, text := range help {
+		all[name] = prometheus.NewDesc(string(name), text, nil, nil)
+	}
+	return all
+}
+
+// gauge shares its labels with others, which a constant metric would copy.
+type gauge struct {
+	desc   *prometheus.Desc
+	labels []*dto.LabelPair
+	value  float64
+}
+
+func (g *gauge) Desc() *prometheus.Desc { return g.desc }
+
+func (g *gauge) Write(out *dto.Metric) error {
+	out.Label, out.Gauge = g.labels, &dto.Gauge{Value: &g.value}
+	return nil
+}
+
+type label struct{ name, value string }
+
+// gauges builds the series of one cluster.
+type gauges struct {
+	// own are the labels of Koperator's metrics, and exporter those of Kafka Exporter's.
+	own, exporter []label
+	pairs         map[label]*dto.LabelPair
+	all           []gauge
+}
+
+func newGauges(kc *v1beta1.KafkaCluster) *gauges {
+	g := &gauges{
+		own:      []label{{"namespace", kc.Namespace}, {"name", kc.Name}},
+		exporter: []label{{"namespace", kc.Namespace}, {"kafka_cr", kc.Name}},
+		pairs:    map[label]*dto.LabelPair{},
+	}
+	for name, value := range kc.Spec.ConsumerLag.Labels {
+		g.exporter = append(g.exporter, label{name, string(value)})
+	}
+	return g
+}
+
+// add leaves out empty labels.
+func (g *gauges) add(metric lag.Metric, value float64, common []label, more ...label) {
+	pairs := make([]*dto.LabelPair, 0, len(common)+len(more))
+	for _, l := range slices.Concat(common, more) {
+		if l.value == "" {
+			continue
+		}
+		if g.pairs[l] == nil {
+			g.pairs[l] = &dto.LabelPair{Name: new(l.name), Value: new(l.value)}
+		}
+		pairs = append(pairs, g.pairs[l])
+	}
+	slices.SortFunc(pairs, func(a, b *dto.LabelPair) int { return cmp.Compare(a.GetName(), b.GetName()) })
+	g.all = append(g.all, gauge{descriptions[metric], pairs, value})
+}
+
+func (g *gauges) addSeries(s lag.Series) {
+	if strings.HasPrefix(string(s.Metric), "koperator_") {
+		g.add(s.Metric, s.Value, g.own, label{"group", s.Group}, label{"topic", s.Topic})
+		return
+	}
+	partition := label{name: "partition"}
+	if s.Partition != lag.Whole {
+		partition.value = strconv.Itoa(int(s.Partition))
+	}
+	g.add(s.Metric, s.Value, g.exporter, label{"consumergroup", s.Group}, label{"topic", s.Topic}, partition)
+}
+
+// measureDetails returns the series of spec.consumerLag, and whether Kafka has answered for all of them.
+func (r *Reconciler) measureDetails(ctx context.Context, kc *v1beta1.KafkaCluster, admin kafka.Admin) (details []gauge, isComplete bool) {
+	chosen, err := lag.Select(kc.Spec.ConsumerLag)
+	if err != nil { // the status has a warning
+		return nil, false
+	}
+	ctx, cancel := context.WithTimeout(ctx, interval)
+	defer cancel()
+	s := &survey{admin: admin, Facts: lag.Facts{Now: r.now()}}
+	s.read(ctx, chosen)
+	pass.LogOutcome(ctx, "measuring consumer lag per partition", s.err)
+	if s.Topics == nil {
+		return nil, false
+	}
+	g := newGauges(kc)
+	g.add(brokers, float64(len(s.brokers)), g.exporter)
+	for _, id := range s.brokers {
+		address := cluster.Address{Host: cluster.NodeHost(kc, id), Port: cluster.ReplicationPort}
+		g.add(brokerInfo, 1, g.exporter, label{"id", fmt.Sprint(id)}, label{"address", address.String()})
+	}
+	overLimit := s.Export(int(cmp.Or(kc.Spec.ConsumerLag.MaxSeries, defaultMaxSeries)), g.addSeries)
+	g.add(omitted, float64(overLimit), g.own)
+	return g.all, s.err == nil
+}
+
+// Details collects the series of spec.consumerLag. It describes none, because their labels differ by cluster.
+func (r *Reconciler) Details() prometheus.Collector { return detailsCollector{r} }
+
+type detailsCollector struct{ reconciler *Reconciler }
+
+func (detailsCollector) Describe(chan<- *prometheus.Desc) {}
+
+func (c detailsCollector) Collect(out chan<- prometheus.Metric) {
+	for _, value := range c.reconciler.measurements.Range {
+		details := value.(measurement).details
+		for i := range details {
+			out <- &details[i]
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package desired
+
+import (
+	"cmp"
+	"maps"
+	"net"
+	"slices"
+	"strings"
+
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
+)
+
+const (
+	// workerNodeHost stands for the worker node's IP address in advertised.listeners, until the start script replaces it.
+	workerNodeHost     = "worker-node.invalid"
+	workerNodeVariable = "WORKER_NODE_IP"
+
+	advertiseWorkerNode = `case $` + workerNodeVariable + ` in *:*) ` + workerNodeVariable + `="[$` + workerNodeVariable + `]" ;; esac
+set -- "$@" --override "$(sed -n "/^advertised\.listeners=/s|//` + workerNodeHost + `:|//$` + workerNodeVariable + `:|gp" "$properties")"
+`
+)
+
+// isExposed reports whether each broker needs an external address for a listener, with or without proxies.
+func isExposed(l v1beta1.Listener) bool { return isExternal(l) || l.Direct != nil }
+
+// directAddresses returns the brokers' addresses on a listener without proxies.
+func directAddresses(direct *v1beta1.DirectAccess) map[int32]cluster.Address {
+	addresses := map[int32]cluster.Address{}
+	for _, b := range direct.Brokers {
+		addresses[b.ID] = cluster.Address{Host: cmp.Or(b.Host, workerNodeHost), Port: b.Port}
+	}
+	return addresses
+}
+
+func directBootstrapHosts(direct *v1beta1.DirectAccess) (hosts []string) {
+	for server := range strings.SplitSeq(direct.Bootstrap, ",") {
+		host, _, _ := net.SplitHostPort(server)
+		hosts = append(hosts, strings.ToLower(host))
+	}
+	return hosts
+}
+
+// followsWorkerNodes reports whether a listener advertises addresses that no certificate can name, so that its clients verify none.
+func followsWorkerNodes(direct *v1beta1.DirectAccess) bool {
+	return slices.ContainsFunc(direct.Brokers, func(b v1beta1.DirectAddress) bool { return b.Host == "" })
+}
+
+// fixedHost returns the host that a broker advertises on an exposed listener, or "" if it is not known before the Pod starts.
+func (n *Node) fixedHost(listener string) string {
+	if host := n.Addresses[listener].Host; host != workerNodeHost {
+		return host
+	}
+	return ""
+}
+
+func (n *Node) advertisesWorkerNode() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(n.Addresses)), func(a cluster.Address) bool { return a.Host == workerNodeHost })
+}
+
+func workerNodeIP() *corev1ac.EnvVarApplyConfiguration {
+	return corev1ac.EnvVar().WithName(workerNodeVariable).
+		WithValueFrom(corev1ac.EnvVarSource().WithFieldRef(corev1ac.ObjectFieldSelector().WithFieldPath("status.hostIP")))
+}

@@ -1,0 +1,138 @@
+package jmxexporter
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/jmxrules"
+)
+
+// The exporter makes one series of each attribute. Where a user's rule matches an attribute that Koperator exports too, a recording
+// rule copies Koperator's series to the user's name.
+
+type recordingRule struct {
+	Record string            `json:"record"`
+	Expr   string            `json:"expr"`
+	Labels map[string]string `json:"labels,omitempty"`
+}
+
+// overlap is an attribute that both sets of rules export.
+type overlap struct {
+	own, custom *jmxrules.Series
+	// familyLabels are the labels of any series with own's name.
+	familyLabels map[string]bool
+}
+
+func overlaps(metrics *v1beta1.Metrics, custom *jmxrules.Config) (all []overlap, err error) {
+	own, err := Kafka.rules()
+	if err != nil {
+		return nil, err
+	}
+	own.IncludeObjectNames, own.LowercaseOutputLabelNames = nil, custom.LowercaseOutputLabelNames
+	families := map[string]map[string]bool{}
+	for _, a := range ownAttributes(metrics) {
+		o := overlap{own: own.SeriesOf(a), custom: custom.SeriesOf(a)}
+		if families[o.own.Name] == nil {
+			families[o.own.Name] = map[string]bool{}
+		}
+		o.familyLabels = families[o.own.Name]
+		for name := range o.own.Labels {
+			o.familyLabels[name] = true
+		}
+		if o.custom != nil {
+			all = append(all, o)
+		}
+	}
+	return all, nil
+}
+
+// recordingRules also returns a warning for the series that no rule can copy.
+func recordingRules(kc *v1beta1.KafkaCluster, custom *jmxrules.Config) (recorded []recordingRule, warnings []string, err error) {
+	all, err := overlaps(kc.Spec.Metrics, custom)
+	var lost []string
+	for _, o := range all {
+		switch {
+		case o.custom.Name == o.own.Name:
+		case !o.isCopyable():
+			lost = append(lost, o.own.Name)
+		default:
+			if rule := o.copy(kc); !slices.ContainsFunc(recorded, func(other recordingRule) bool { return reflect.DeepEqual(rule, other) }) {
+				recorded = append(recorded, rule)
+			}
+		}
+	}
+	if len(lost) > 0 {
+		warnings = []string{"some attributes are exported only under Koperator's names, because their rules compute a value, or " +
+			"put a topic or listener into a name: query " + strings.Join(slices.Compact(slices.Sorted(slices.Values(lost))), ", ")}
+	}
+	return recorded, warnings, err
+}
+
+// varies reports whether a text has a placeholder in it, in any spelling that a rule can give it.
+func varies(text string) bool {
+	plain := strings.NewReplacer("-", "_", `"`, "")
+	return slices.ContainsFunc(slices.Collect(maps.Values(placeholders)), func(placeholder string) bool {
+		return strings.Contains(plain.Replace(strings.ToUpper(text)), plain.Replace(placeholder))
+	})
+}
+
+// source returns the label of Koperator's series that has a value, or "".
+func (o overlap) source(value string) string {
+	for _, name := range slices.Sorted(maps.Keys(o.own.Labels)) {
+		if o.own.Labels[name] == strings.Trim(value, `"`) {
+			return name
+		}
+	}
+	return ""
+}
+
+func (o overlap) isCopyable() bool {
+	for name, value := range o.custom.Labels {
+		if varies(name) || varies(value) && o.source(value) == "" {
+			return false
+		}
+	}
+	return o.custom.Rule.Value == "" && !varies(o.custom.Name)
+}
+
+// copy keeps the labels of Koperator's series, and adds those of the user's rule.
+func (o overlap) copy(kc *v1beta1.KafkaCluster) recordingRule {
+	matchers := []string{fmt.Sprintf("namespace=%q", kc.Namespace), fmt.Sprintf("kafka_cr=%q", kc.Name)}
+	if !maps.Equal(o.own.Labels, o.custom.Labels) {
+		matchers = append(matchers, o.seriesMatchers()...)
+	}
+	rule := recordingRule{Record: o.custom.Name, Expr: o.own.Name + "{" + strings.Join(matchers, ",") + "}"}
+	for _, name := range slices.Sorted(maps.Keys(o.custom.Labels)) {
+		switch value := o.custom.Labels[name]; {
+		case value == o.own.Labels[name]:
+		case varies(value):
+			rule.Expr = fmt.Sprintf(`label_replace(%s, %q, %q, %q, "(.*)")`, rule.Expr, name, strings.Replace(value, strings.Trim(value, `"`), "$1", 1), o.source(value))
+		case rule.Labels == nil:
+			rule.Labels = map[string]string{name: value}
+		default:
+			rule.Labels[name] = value
+		}
+	}
+	if factor, err := strconv.ParseFloat(string(o.custom.Rule.ValueFactor), 64); err == nil && factor != 1 && !math.IsInf(factor, 0) {
+		rule.Expr += fmt.Sprintf(" * %g", factor)
+	}
+	return rule
+}
+
+// seriesMatchers tell this attribute's series from others with the same name.
+func (o overlap) seriesMatchers() (matchers []string) {
+	for _, name := range slices.Sorted(maps.Keys(o.familyLabels)) {
+		if value := o.own.Labels[name]; varies(value) {
+			matchers = append(matchers, name+`!=""`)
+		} else {
+			matchers = append(matchers, fmt.Sprintf("%s=%q", name, value))
+		}
+	}
+	return matchers
+}

@@ -1,0 +1,107 @@
+package jmxexporter
+
+import (
+	"embed"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/jmxrules"
+)
+
+//go:embed *.yaml
+var rules embed.FS
+
+// attributeList has what kafka.yaml exports from a real Kafka, with placeholders for values that vary. TestRealKafkaAttributes writes it.
+//
+//go:embed attributes.txt
+var attributeList string
+
+// placeholders stand for these properties of an MBean in attributeList.
+var placeholders = map[string]string{
+	"topic": "SOME-TOPIC", "listener": "SOME-LISTENER", "networkProcessor": "987654", "logDirectory": `"SOME-DIRECTORY"`,
+	"error": "SOME_ERROR", "request": "SOME_REQUEST",
+}
+
+// ownAttributes returns the attributes that Koperator's rules claim in a cluster.
+func ownAttributes(metrics *v1beta1.Metrics) (all []jmxrules.Attribute) {
+	for line := range strings.Lines(attributeList) {
+		if len(metrics.Topics) > 0 || !strings.Contains(line, placeholders["topic"]) {
+			all = append(all, jmxrules.ParseAttribute(strings.TrimSpace(line)))
+		}
+	}
+	return all
+}
+
+func (p Program) rules() (*jmxrules.Config, error) {
+	text, err := rules.ReadFile(string(p))
+	if err != nil {
+		return nil, err
+	}
+	config, err := jmxrules.Parse(text)
+	if err != nil {
+		return nil, fmt.Errorf("reading %s: %w", p, err)
+	}
+	config.LowercaseOutputName = true
+	return config, nil
+}
+
+// ParseCustom reads a user's configuration. It refuses one that would take Koperator's own series away.
+func ParseCustom(text []byte, metrics *v1beta1.Metrics) (*jmxrules.Config, error) {
+	custom, err := jmxrules.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	if !custom.LowercaseOutputName {
+		return nil, errors.New("set lowercaseOutputName to true, because it applies to Koperator's own series too")
+	}
+	for _, a := range ownAttributes(metrics) {
+		if i := slices.IndexFunc(custom.ExcludeObjectNames, func(name jmxrules.ObjectName) bool { return name.Selects(a) }); i >= 0 {
+			return nil, fmt.Errorf("excluding %s would hide %s from Koperator: narrow it, or drop series with spec.metrics.metricRelabelings", custom.ExcludeObjectNames[i], a)
+		}
+	}
+	return custom, nil
+}
+
+// kafkaRules puts Koperator's rules before the user's, which may be nil.
+func kafkaRules(metrics *v1beta1.Metrics, custom *jmxrules.Config) (*jmxrules.Config, error) {
+	config, err := Kafka.rules()
+	if err != nil || metrics == nil {
+		return config, err
+	}
+	config.IncludeObjectNames = append(config.IncludeObjectNames, topicBeans(metrics.Topics)...)
+	if custom == nil {
+		return config, nil
+	}
+	for i := range config.Rules { // other topics are left to the user's rules
+		config.Rules[i].Pattern = strings.Replace(config.Rules[i].Pattern, "topic=(.+)", "topic=("+topicPattern(metrics.Topics)+")", 1)
+	}
+	config.Rules = append(config.Rules, custom.Rules...)
+	config.LowercaseOutputLabelNames, config.ExcludeObjectNames = custom.LowercaseOutputLabelNames, custom.ExcludeObjectNames
+	config.IncludeObjectNames = append(config.IncludeObjectNames, custom.IncludeObjectNames...)
+	if custom.IncludeObjectNames == nil {
+		config.IncludeObjectNames = nil
+	}
+	return config, nil
+}
+
+// topicBeans are the MBeans with the traffic of single topics.
+func topicBeans(topics []string) (beans []jmxrules.ObjectName) {
+	for _, topic := range topics {
+		for _, name := range []string{"BytesInPerSec", "BytesOutPerSec", "MessagesInPerSec"} {
+			beans = append(beans, jmxrules.ObjectName("kafka.server:type=BrokerTopicMetrics,name="+name+",topic="+topic))
+		}
+	}
+	return beans
+}
+
+func topicPattern(topics []string) string {
+	patterns := make([]string, len(topics))
+	for i, topic := range topics {
+		patterns[i] = strings.ReplaceAll(regexp.QuoteMeta(topic), `\*`, "[^,>]*")
+	}
+	return strings.Join(patterns, "|")
+}

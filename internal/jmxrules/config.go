@@ -1,0 +1,152 @@
+// Package jmxrules reads configurations of the Prometheus JMX exporter, and predicts the series that they give. It is pure.
+//
+// The agent stops the JVM if it cannot load its configuration at startup. So this package accepts only what Java is known to accept.
+package jmxrules
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+)
+
+// Limits of one configuration.
+const (
+	maxBytes = 256 << 10
+	maxRules = 1000
+)
+
+// Config is the part of the exporter's configuration that selects and names metrics.
+type Config struct {
+	LowercaseOutputName       bool `json:"lowercaseOutputName,omitempty"`
+	LowercaseOutputLabelNames bool `json:"lowercaseOutputLabelNames,omitempty"`
+	// IncludeObjectNames is nil for all MBeans.
+	IncludeObjectNames []ObjectName `json:"includeObjectNames,omitempty"`
+	ExcludeObjectNames []ObjectName `json:"excludeObjectNames,omitempty"`
+	Rules              []Rule       `json:"rules"`
+}
+
+// Rule names the attributes that its pattern matches. Only the first matching rule applies.
+type Rule struct {
+	Pattern string `json:"pattern,omitempty"`
+	// Name is nil for the exporter's default format. An empty one drops the attribute.
+	Name              *string         `json:"name,omitempty"`
+	Labels            map[string]Text `json:"labels,omitempty"`
+	Value             Text            `json:"value,omitempty"`
+	ValueFactor       Text            `json:"valueFactor,omitempty"`
+	Help              string          `json:"help,omitempty"`
+	Type              string          `json:"type,omitempty"`
+	AttrNameSnakeCase bool            `json:"attrNameSnakeCase,omitempty"`
+	Cache             bool            `json:"cache,omitempty"`
+
+	matcher *regexp.Regexp
+}
+
+// Text is a string that YAML may have written as a number or a Boolean.
+type Text string
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (t *Text) UnmarshalJSON(data []byte) error {
+	if bytes.ContainsAny(data[:1], `"[{n`) {
+		return json.Unmarshal(data, (*string)(t))
+	}
+	*t = Text(data)
+	return nil
+}
+
+// connectionKeys say how the exporter reaches the JVM, and how it is reached. Koperator decides both.
+var connectionKeys = []string{"startDelaySeconds", "hostPort", "jmxUrl", "username", "password", "ssl", "httpServer"}
+
+var renamedKeys = map[string]string{"whitelistObjectNames": "includeObjectNames", "blacklistObjectNames": "excludeObjectNames"}
+
+// Parse reads a configuration, and checks all of it.
+func Parse(text []byte) (*Config, error) {
+	if len(text) > maxBytes {
+		return nil, fmt.Errorf("it is larger than %d KiB", maxBytes>>10)
+	}
+	c, err := decode(text)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(c.Rules) > maxRules:
+		return nil, fmt.Errorf("it has more than %d rules", maxRules)
+	case c.Rules == nil:
+		c.Rules = []Rule{{}}
+	}
+	for _, name := range slices.Concat(c.IncludeObjectNames, c.ExcludeObjectNames) {
+		if !name.isValid() {
+			return nil, fmt.Errorf("%q is not an MBean name, such as kafka.server:type=ReplicaManager,*", name)
+		}
+	}
+	for i := range c.Rules {
+		if err := c.Rules[i].compile(); err != nil {
+			return nil, fmt.Errorf("rule %d: %w", i+1, err)
+		}
+	}
+	return c, nil
+}
+
+func decode(text []byte) (*Config, error) {
+	var keys map[string]json.RawMessage
+	if err := yaml.Unmarshal(text, &keys); err != nil || len(keys) == 0 {
+		return nil, notAConfiguration(err)
+	}
+	for _, key := range connectionKeys {
+		delete(keys, key)
+	}
+	for old, current := range renamedKeys {
+		if keys[current] == nil && keys[old] != nil {
+			keys[current] = keys[old]
+		}
+		delete(keys, old)
+	}
+	content, err := json.Marshal(keys)
+	if err != nil {
+		return nil, err
+	}
+	c, decoder := &Config{}, json.NewDecoder(bytes.NewReader(content))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(c); err != nil {
+		return nil, fmt.Errorf("%s: correct or remove it", strings.TrimPrefix(err.Error(), "json: "))
+	}
+	return c, nil
+}
+
+func notAConfiguration(err error) error {
+	if err != nil && strings.Contains(err.Error(), "yaml:") {
+		return fmt.Errorf("it is not valid YAML: %s", err.Error()[strings.Index(err.Error(), "yaml:")+len("yaml: "):])
+	}
+	return errors.New("it is not a YAML mapping with the key rules")
+}
+
+func (r *Rule) compile() error {
+	switch {
+	case r.Name == nil && (r.Labels != nil || r.Help != ""):
+		return errors.New("labels and help need a name")
+	case r.Pattern == "" && (r.Name != nil || r.Value != ""):
+		return errors.New("name and value need a pattern")
+	}
+	var err error
+	if r.matcher, err = compilePattern(r.Pattern); err != nil {
+		return err
+	}
+	templates := []string{r.Help, string(r.Value)}
+	if r.Name != nil {
+		templates = append(templates, *r.Name)
+	}
+	for name, value := range r.Labels {
+		templates = append(templates, name, string(value))
+	}
+	slices.Sort(templates)
+	for _, template := range templates {
+		if _, ok := expand(template, make([]string, r.matcher.NumSubexp()+1)); !ok {
+			return fmt.Errorf("%q refers to a group that the pattern does not have: it has %d", template, r.matcher.NumSubexp())
+		}
+	}
+	return nil
+}
