@@ -83,7 +83,7 @@ func (r *Reconciler) measure(ctx context.Context, kc *v1beta1.KafkaCluster, admi
 
 func (r *Reconciler) now() time.Time {
 	if r.Clock == nil {
-		return time.Now()
+		return clock.RealClock{}.Now()
 	}
 	return r.Clock.Now()
 }

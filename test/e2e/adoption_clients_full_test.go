@@ -134,7 +134,7 @@ func (a *adoptee) startClientOn(t *testing.T, topic string, options ...kgo.Opt) 
 	spreadTopic(t, a.oldAdmin, c.name, 3, int16(a.oldBrokers))
 	c.producer, c.traffic = dialEagerly(t, options, producing(c.name)...), newTraffic(t, c.name)
 	admin := kadm.NewClient(c.producer)
-	waitNoError(t, "all leaders to accept "+principal, func(ctx context.Context) error {
+	waitNoError(t, "all leaders to accept "+topic, func(ctx context.Context) error {
 		ends, err := admin.ListEndOffsets(ctx, c.name)
 		return errors.Join(err, ends.Error())
 	})

@@ -70,7 +70,8 @@ func (b *busy) addCruiseControl(t *testing.T) {
 	b.requireSameLives(t, before)
 }
 
-// reportsAgree reads the records that were written while the brokers' counters were watched.
+// reportsAgree reads the reports about the time in which the brokers' counters were watched. The first one is about the time before,
+// in which the topics may have been created.
 func (b *busy) reportsAgree(t *testing.T) {
 	began := time.Now()
 	in, out := b.countTraffic(t)
@@ -79,6 +80,9 @@ func (b *busy) reportsAgree(t *testing.T) {
 	var gotIn, gotOut byteRates
 	for _, id := range b.brokerIDs(t) {
 		of := reports[id]
+		for kind := range of {
+			of[kind] = of[kind][1:]
+		}
 		gotIn = append(gotIn, (of[bytesIn].mean()+of[replicationIn].mean())/1024)
 		gotOut = append(gotOut, (of[bytesOut].mean()+of[replicationOut].mean())/1024)
 		if of[cpuUse].mean() <= 0 {

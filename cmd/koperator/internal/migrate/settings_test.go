@@ -227,7 +227,7 @@ func TestReportNamesLeavesAndOnlyRealRisks(t *testing.T) {
 		"a CA's default":       {input: besideKafka(strimzi("", ""), "clusterCa: {generateCertificateAuthority: true, validityDays: 365}"), conceal: "clusterCa"},
 		"a CA of the user":     {input: besideKafka(strimzi("", ""), "clusterCa: {generateCertificateAuthority: false}"), reports: all("spec.certificateAuthority"), isRisk: true},
 		"Cruise Control":       {input: besideKafka(strimzi("", ""), "cruiseControl: {config: {goals: a}, image: b}"), reports: all("cruiseControl.config.goals: "), conceal: "cruiseControl.image"},
-		"a typo":               {input: strimzi("tempalte: {pod: {a: b, c: d}}", ""), reports: all("tempalte.pod.a: unknown key", "tempalte.pod.c: unknown key")},
+		"a typo":               {input: strimzi("templat: {pod: {a: b, c: d}}", ""), reports: all("templat.pod.a: unknown key", "templat.pod.c: unknown key")},
 		"a protective typo":    {input: withListener("type: internal, tls: true, authentcation: {type: tls}"), reports: all("authentcation.type: left out: unknown key"), isRisk: true},
 		"Kafka Connect":        {input: object("kafka.strimzi.io/v1", "KafkaConnect"), reports: all("docs/migration.md#kafka-connect-and-mirrormaker-with-strimzi")},
 		"a rebalance":          {input: object("kafka.strimzi.io/v1", "KafkaRebalance"), reports: all("docs/rebalancing.md")},
