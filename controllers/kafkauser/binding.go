@@ -52,6 +52,9 @@ type endpoint struct {
 	alike map[string]string
 	// trusted are the certificates of the CAs; nil without encryption, and for a public CA, which all systems know.
 	trusted []byte
+	// hasUnnamedHosts means that the brokers' certificates cannot name the addresses that they advertise. It is false with a
+	// public CA, which would vouch for any host.
+	hasUnnamedHosts bool
 }
 
 // endpointOf returns where a user connects to, or what is wrong with its listener. trusted are the CAs for each listener.
@@ -73,7 +76,7 @@ func endpointOf(user *v1beta1.KafkaUser, kc *v1beta1.KafkaCluster, trusted map[s
 		return endpoint{}, fmt.Sprintf("the listener %s of the KafkaCluster %s has no address yet", listener.Name, kc.Name)
 	}
 	if cluster.IsEncrypted(listener) {
-		e.trusted = trusted[listener.Name]
+		e.trusted, e.hasUnnamedHosts = trusted[listener.Name], desired.FollowsWorkerNodes(listener.Direct) && len(trusted[listener.Name]) > 0
 	}
 	for _, other := range kc.Spec.Listeners {
 		if other.Name != listener.Name && protocolOf(other) == e.protocol && cluster.AuthenticationOf(other) == cluster.AuthenticationOf(listener) {
@@ -203,6 +206,9 @@ func clientProperties(name string, c credentials, e endpoint) string {
 	values := map[string]string{"bootstrap.servers": e.bootstrap, "security.protocol": e.protocol}
 	if len(e.trusted) > 0 {
 		values["ssl.truststore.type"], values["ssl.truststore.certificates"] = "PEM", string(e.trusted)
+	}
+	if e.hasUnnamedHosts {
+		values["ssl.endpoint.identification.algorithm"] = ""
 	}
 	if c.mechanism != 0 {
 		values["sasl.mechanism"] = c.mechanism.String()

@@ -34,6 +34,7 @@ type agents struct {
 	file      string
 	addresses []string
 	reloads   int
+	builtIn   []string
 }
 
 func (a *agents) must(err error) {
@@ -87,7 +88,13 @@ func (a *agents) scrape(config *jmxrules.Config) (all []*dto.MetricFamily) {
 		}
 		all = append(all, slices.Collect(maps.Values(families))...)
 	}
-	return slices.DeleteFunc(all, func(f *dto.MetricFamily) bool { return !strings.HasPrefix(f.GetName(), "kafka_") })
+	return slices.DeleteFunc(all, func(f *dto.MetricFamily) bool {
+		isBuiltIn := !strings.HasPrefix(f.GetName(), "kafka_")
+		if isBuiltIn {
+			a.builtIn = append(a.builtIn, strings.TrimSuffix(strings.TrimSuffix(f.GetName(), "_total"), "_info")+"\n")
+		}
+		return isBuiltIn
+	})
 }
 
 // attributes returns all numeric attributes of Kafka.
@@ -144,10 +151,14 @@ func TestRealKafkaAttributes(t *testing.T) {
 	a.must(err)
 	a.requirePredicted(own, attributes)
 
+	text, err := json.Marshal(must(kafkaRules(withRules().Spec.Metrics, must(jmxrules.Parse([]byte(untyped))))))
+	a.must(err)
+	a.requirePredicted(must(jmxrules.Parse(text)), attributes)
+
 	custom, err := jmxrules.Parse([]byte(`{lowercaseOutputName: true, rules: [{pattern: 'kafka.log<type=Log, name=(\w+), (.+)=(.+), partition=(\d+)><>Value',
   name: kafka_mine_$1, labels: {$2: $3, partition: $4}, type: COUNTER, valueFactor: 2, cache: true}]}`))
 	a.must(err)
-	text, err := json.Marshal(must(kafkaRules(withRules("orders").Spec.Metrics, custom)))
+	text, err = json.Marshal(must(kafkaRules(withRules("orders").Spec.Metrics, custom)))
 	a.must(err)
 	both := must(jmxrules.Parse(text))
 	a.requirePredicted(both, attributes)
@@ -164,6 +175,8 @@ func TestRealKafkaAttributes(t *testing.T) {
 		}
 	}
 	slices.Sort(claimed)
+	slices.Sort(a.builtIn)
+	golden.Compare(t, "builtin.txt", strings.Join(slices.Compact(a.builtIn), ""))
 	golden.Compare(t, "attributes.txt", strings.Join(slices.Compact(claimed), ""))
 }
 

@@ -1,6 +1,7 @@
 package jmxexporter
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -30,14 +31,14 @@ type overlap struct {
 }
 
 func overlaps(metrics *v1beta1.Metrics, custom *jmxrules.Config) (all []overlap, err error) {
-	own, err := Kafka.rules()
-	if err != nil {
+	own, ownErr := ownClaims(metrics, custom)
+	more, moreErr := intruders(metrics, custom)
+	if err := cmp.Or(ownErr, moreErr); err != nil {
 		return nil, err
 	}
-	own.IncludeObjectNames, own.LowercaseOutputLabelNames = nil, custom.LowercaseOutputLabelNames
 	families := map[string]map[string]bool{}
-	for _, a := range ownAttributes(metrics) {
-		o := overlap{own: own.SeriesOf(a), custom: custom.SeriesOf(a)}
+	for _, c := range slices.Concat(own, more) {
+		o := overlap{own: c.series, custom: custom.SeriesOf(c.attribute)}
 		if families[o.own.Name] == nil {
 			families[o.own.Name] = map[string]bool{}
 		}

@@ -36,6 +36,24 @@ func ownAttributes(metrics *v1beta1.Metrics) (all []jmxrules.Attribute) {
 	return all
 }
 
+// claim is an attribute that Koperator exports.
+type claim struct {
+	attribute jmxrules.Attribute
+	series    *jmxrules.Series
+}
+
+func ownClaims(metrics *v1beta1.Metrics, custom *jmxrules.Config) (all []claim, err error) {
+	own, err := Kafka.rules()
+	if err != nil {
+		return nil, err
+	}
+	own.IncludeObjectNames, own.LowercaseOutputLabelNames = nil, custom.LowercaseOutputLabelNames
+	for _, a := range ownAttributes(metrics) {
+		all = append(all, claim{a, own.SeriesOf(a)})
+	}
+	return all, nil
+}
+
 func (p Program) rules() (*jmxrules.Config, error) {
 	text, err := rules.ReadFile(string(p))
 	if err != nil {
@@ -63,7 +81,10 @@ func ParseCustom(text []byte, metrics *v1beta1.Metrics) (*jmxrules.Config, error
 			return nil, fmt.Errorf("excluding %s would hide %s from Koperator: narrow it, or drop series with spec.metrics.metricRelabelings", custom.ExcludeObjectNames[i], a)
 		}
 	}
-	return custom, nil
+	if _, err := intruders(metrics, custom); err != nil {
+		return nil, err
+	}
+	return custom, checkBuiltIn(custom)
 }
 
 // kafkaRules puts Koperator's rules before the user's, which may be nil.
@@ -79,13 +100,17 @@ func kafkaRules(metrics *v1beta1.Metrics, custom *jmxrules.Config) (*jmxrules.Co
 	for i := range config.Rules { // other topics are left to the user's rules
 		config.Rules[i].Pattern = strings.Replace(config.Rules[i].Pattern, "topic=(.+)", "topic=("+topicPattern(metrics.Topics)+")", 1)
 	}
+	claimed, err := intruders(metrics, custom)
+	for _, c := range claimed {
+		config.Rules = append(config.Rules, c.rule())
+	}
 	config.Rules = append(config.Rules, custom.Rules...)
 	config.LowercaseOutputLabelNames, config.ExcludeObjectNames = custom.LowercaseOutputLabelNames, custom.ExcludeObjectNames
 	config.IncludeObjectNames = append(config.IncludeObjectNames, custom.IncludeObjectNames...)
 	if custom.IncludeObjectNames == nil {
 		config.IncludeObjectNames = nil
 	}
-	return config, nil
+	return config, err
 }
 
 // topicBeans are the MBeans with the traffic of single topics.

@@ -63,13 +63,34 @@ func TestOwnSeriesStayBesideCustomOnes(t *testing.T) {
 	}
 }
 
+// untyped names per-topic counters like Koperator's totals, but gives them no type.
+const untyped = `{lowercaseOutputName: true, excludeObjectNames: ["kafka.log:type=Log,*"],
+  rules: [{pattern: 'kafka.(\w+)<type=(Log|BrokerTopicMetrics), name=(\w+), topic=([^,]+).*><>(Count|Value)', name: kafka_$1_$2_$3, labels: {topic: $4}}]}`
+
+func TestUntypedRulesLeaveCountersIntact(t *testing.T) {
+	const name = "kafka_server_brokertopicmetrics_totalfetchrequestspersec"
+	content := contentOf(t, withRules(), []byte(untyped), nil)
+	if got := nameOf(t, content, "kafka.server<type=BrokerTopicMetrics, name=TotalFetchRequestsPerSec, topic=a><>Count"); got != name+"_total" {
+		t.Errorf("the exporter calls it %s", got)
+	}
+	if recorded := string(content.RecordingRules()); !strings.Contains(recorded, `"record": "`+name+`"`) {
+		t.Errorf("the user's name is lost:\n%s", recorded)
+	}
+	if got := nameOf(t, content, logSize); got != "" {
+		t.Errorf("an excluded MBean is exported as %s", got)
+	}
+}
+
 func TestLastValidRulesStay(t *testing.T) {
 	kc := withRules()
 	valid := contentOf(t, kc, []byte(everything), nil)
 	for text, want := range map[string]string{
 		"":                      "not a YAML mapping",
 		"rules: [{pattern: (}]": "rule 1",
-		"rules: []":             "set lowercaseOutputName",
+		`{lowercaseOutputName: true, rules: [{pattern: Open, name: process_open_fds}]}`:                                  "its own series process_open_fds",
+		`{lowercaseOutputName: true, rules: [{pattern: (Cur), name: JVM-threads_$1}]}`:                                   "its own series jvm_threads_",
+		`{lowercaseOutputName: true, rules: [{pattern: 'type=(\w+), name=(\w+)><>MeanRate', name: kafka_server_$1_$2}]}`: "would change Koperator's counter",
+		"rules: []": "set lowercaseOutputName",
 		`{lowercaseOutputName: true, excludeObjectNames: ["kafka.controller:*"]}`: "would hide kafka.controller<",
 	} {
 		next := contentOf(t, kc, []byte(text), valid.Data)

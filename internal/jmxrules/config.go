@@ -5,9 +5,11 @@ package jmxrules
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -84,7 +86,7 @@ func Parse(text []byte) (*Config, error) {
 		}
 	}
 	for i := range c.Rules {
-		if err := c.Rules[i].compile(); err != nil {
+		if err := cmp.Or(c.Rules[i].compile(), c.checkLabels(&c.Rules[i])); err != nil {
 			return nil, fmt.Errorf("rule %d: %w", i+1, err)
 		}
 	}
@@ -147,6 +149,22 @@ func (r *Rule) compile() error {
 		if _, ok := expand(template, make([]string, r.matcher.NumSubexp()+1)); !ok {
 			return fmt.Errorf("%q refers to a group that the pattern does not have: it has %d", template, r.matcher.NumSubexp())
 		}
+	}
+	return nil
+}
+
+// checkLabels refuses names that would make every scrape fail.
+func (c *Config) checkLabels(r *Rule) error {
+	written := map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(r.Labels)) {
+		exported := safeName(strings.ReplaceAll(name, "$", ":"), c.LowercaseOutputLabelNames)
+		if strings.Contains(name, ":") {
+			return fmt.Errorf("the label name %q cannot have a colon", name)
+		}
+		if other, isTaken := written[exported]; isTaken {
+			return fmt.Errorf("the labels %q and %q get the same name: rename one", other, name)
+		}
+		written[exported] = name
 	}
 	return nil
 }

@@ -14,21 +14,22 @@ const (
 
 // portable matches the longest prefix of a regular expression that means the same in Go and in Java.
 var portable = regexp.MustCompile(`^(?:` + strings.Join([]string{
-	portableEscape, portableClass, `\{\d+(?:,\d*)?\}`, `\(\?(?::|i\)|i:)`, `\(`, `[^\\\[{(]`,
+	portableEscape, portableClass, `\{\d+(?:,\d*)?\}`, `\(\?i?:`, `\(`, `[^\\\[{(]`,
 }, "|") + `)*`)
 
 // otherGroup finds lookarounds, named groups and flags. An escaped parenthesis is consumed first.
-var otherGroup = regexp.MustCompile(`^(?:\\.|` + portableClass + `|[^\\\[])*?(\(\?(?:[^:i]|i[^:)]))`)
+var otherGroup = regexp.MustCompile(`^(?:\\.|` + portableClass + `|[^\\\[])*?(\(\?(?:[^:i]|i[^:]))`)
 
 func compilePattern(pattern string) (*regexp.Regexp, error) {
-	rest := pattern[len(portable.FindString(pattern)):]
-	if found := otherGroup.FindStringSubmatch(pattern); found != nil {
+	body := strings.TrimPrefix(pattern, "(?i)") // elsewhere, Go lets a quantifier follow this flag, and Java does not
+	rest := body[len(portable.FindString(body)):]
+	if found := otherGroup.FindStringSubmatch(body); found != nil {
 		rest = found[1]
 	}
 	if rest != "" {
 		return nil, fmt.Errorf("its pattern is invalid or unsupported at %.20q: avoid lookarounds, named groups and backreferences, and escape a literal bracket", rest)
 	}
-	if _, err := regexp.Compile(pattern); err != nil {
+	if _, err := regexp.Compile(body); err != nil {
 		return nil, fmt.Errorf("its pattern is invalid: %s", strings.TrimPrefix(err.Error(), "error parsing regexp: "))
 	}
 	return regexp.Compile(`^.*(?:` + pattern + `).*$`) // as the exporter does

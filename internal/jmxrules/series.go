@@ -33,6 +33,24 @@ type Series struct {
 	Rule   *Rule
 }
 
+// Family is the name without a counter's suffix. The exporter gives all series of a family one type, or else none.
+func (s *Series) Family() string { return strings.TrimSuffix(s.Name, "_total") }
+
+// IsCounter reports whether the rule has the type COUNTER.
+func (s *Series) IsCounter() bool { return s.Rule.Type == "COUNTER" }
+
+var groupReference = regexp.MustCompile(`(\\\$\d+)+`)
+
+// MayName reports whether a rule can give a series of a family. It is false for a name that begins with a group, which can be anything.
+func (r *Rule) MayName(family string) bool {
+	if r.Name == nil || strings.HasPrefix(*r.Name, "$") {
+		return false
+	}
+	name := reservedSuffixes.ReplaceAllString(strings.ToLower(strings.NewReplacer("-", "_", ".", "_").Replace(*r.Name)), "")
+	matches, _ := regexp.MatchString("^"+groupReference.ReplaceAllString(regexp.QuoteMeta(name), ".*")+"$", family)
+	return matches
+}
+
 // SeriesOf returns the series of an attribute, or nil if it is not exported.
 func (c *Config) SeriesOf(a Attribute) *Series {
 	selects := func(name ObjectName) bool { return name.Selects(a) }
@@ -97,7 +115,7 @@ func (c *Config) finish(raw *Series) *Series {
 		return nil
 	}
 	s := &Series{Name: reservedSuffixes.ReplaceAllString(safeName(raw.Name, c.LowercaseOutputName), ""), Labels: map[string]string{}, Rule: raw.Rule}
-	if s.Rule.Type == "COUNTER" {
+	if s.IsCounter() {
 		s.Name += "_total"
 	}
 	for name, value := range raw.Labels {

@@ -43,9 +43,9 @@ func directBootstrapHosts(direct *v1beta1.DirectAccess) (hosts []string) {
 	return hosts
 }
 
-// followsWorkerNodes reports whether a listener advertises addresses that no certificate can name, so that its clients verify none.
-func followsWorkerNodes(direct *v1beta1.DirectAccess) bool {
-	return slices.ContainsFunc(direct.Brokers, func(b v1beta1.DirectAddress) bool { return b.Host == "" })
+// FollowsWorkerNodes reports whether a listener advertises addresses that no certificate can name, so that its clients verify none.
+func FollowsWorkerNodes(direct *v1beta1.DirectAccess) bool {
+	return direct != nil && slices.ContainsFunc(direct.Brokers, func(b v1beta1.DirectAddress) bool { return b.Host == "" })
 }
 
 // fixedHost returns the host that a broker advertises on an exposed listener, or "" if it is not known before the Pod starts.

@@ -60,7 +60,7 @@ func ListenerHosts(kc *v1beta1.KafkaCluster, nodes []*Node, l *v1beta1.Listener)
 	switch {
 	case isExternal(*l):
 		hosts = bootstrapHosts(kc, l)
-	case l.Direct != nil && !followsWorkerNodes(l.Direct):
+	case l.Direct != nil && !FollowsWorkerNodes(l.Direct):
 		hosts = bootstrapHosts(kc, l)
 	case l.Direct == nil && l.AdvertisedDomain == "": // see BootstrapServers
 		hosts = []string{cluster.ServiceHost(kc, cluster.BootstrapServiceName(kc.Name))}

@@ -11,7 +11,6 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
-	"koperator.dev/koperator/controllers/internal/lag"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
@@ -46,11 +45,7 @@ func Warnings(c *snapshot.Cluster) (warnings []string) {
 		warnings = append(warnings, "spec.nodes has entries without effect, because no group has their ids: "+strings.Trim(fmt.Sprint(unused), "[]"))
 	}
 	warnings = slices.Concat(warnings, volumeWarnings(c), metadata.Problems("spec.commonMetadata", c.Resource.Spec.CommonMetadata))
-	if spec := c.Resource.Spec.ConsumerLag; spec != nil {
-		if _, err := lag.Select(spec); err != nil {
-			warnings = append(warnings, err.Error())
-		}
-	}
+	warnings = append(warnings, metricsWarnings(&c.Resource.Spec)...)
 	ofNodes := remarks{}
 	for _, n := range c.Nodes {
 		if n.Leaving || n.Wanted == nil {
