@@ -18,6 +18,7 @@ func TestCheck(t *testing.T) {
 	}{
 		"no window":                     {reason: Loading, says: "still sampling"},
 		"a fresh window":                {windows: client.Windows{ago(4): 1}},
+		"an old and a fresh window":     {windows: client.Windows{ago(4): 1, ago(19): 1, ago(24): 1}},
 		"exactly enough":                {windows: client.Windows{ago(4): client.Float(float32(0.95))}},
 		"one of three brokers reports":  {windows: client.Windows{ago(4): 0.39, ago(9): 0.39}, reason: Loading, says: "39% of the partitions, and needs 95%"},
 		"one incomplete window":         {windows: client.Windows{ago(4): 0.5, ago(9): 1}},

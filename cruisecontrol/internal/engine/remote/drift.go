@@ -38,8 +38,11 @@ func countMissing(counts map[int32]int, brokers, from []int32) {
 // drift is how many movements are missing, new or concern other brokers, as a percentage of the approved plan's movements.
 func drift(approved, now []decision.Move) float64 {
 	was, is := flowsOf(approved), flowsOf(now)
-	differences := max(distance(was.arrivals, is.arrivals), distance(was.departures, is.departures)) + distance(was.leaderships, is.leaderships)
-	movements := max(excess(was.arrivals, nil), excess(was.departures, nil)) + excess(was.leaderships, nil)
+	differences := max(distance(was.arrivals, is.arrivals), distance(was.departures, is.departures))
+	movements := max(excess(was.arrivals, nil), excess(was.departures, nil))
+	if movements == 0 { // beside copies, leader moves do not count: they cost no data, and follow the noise in the CPU figures
+		differences, movements = differences+distance(was.leaderships, is.leaderships), excess(was.leaderships, nil)
+	}
 	return 100 * float64(differences) / float64(max(movements, 1))
 }
 

@@ -47,7 +47,7 @@ var reactions = map[client.Class]struct {
 	client.KafkaDown:           {waits, 15 * time.Second, "waiting for Kafka"},
 	client.NothingToDo:         {verifies, 0, ""},
 	client.EmptyRack:           {widens, 0, "planning again with recently removed brokers"},
-	client.OfflineReplicas:     {waits, 30 * time.Second, "create an operation of type FixOfflineReplicas first"},
+	client.OfflineReplicas:     {waits, 30 * time.Second, "waiting for offline replicas. If their broker or volume is lost, create an operation of type FixOfflineReplicas first"},
 	client.Transient:           {retries, 0, ""},
 	client.Unauthorized:        {waits, 30 * time.Second, "reading the credentials again"},
 	client.Unreachable:         {waits, 10 * time.Second, "waiting until Cruise Control is reachable"},
@@ -199,6 +199,7 @@ func reasonOf(err error) string {
 
 // advice tells the user what to do if no proposal can meet a goal.
 var advice = map[string]string{
+	"[CpuCapacityGoal]":  "the brokers use more than 70 % of their CPU limit, or of their request if they have no limit: raise it, add brokers, or remove CpuCapacityGoal from cruiseControl.goals",
 	"[DiskCapacityGoal]": "the brokers lack the disk space for all replicas: expand their volumes, or add brokers",
 	"[RackAwareGoal]":    "there are too few racks: keep a broker in each rack, or replace RackAwareGoal with RackAwareDistributionGoal in cruiseControl.goals",
 }

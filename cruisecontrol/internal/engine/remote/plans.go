@@ -59,12 +59,12 @@ func userVerdict(s *decision.State, plan *decision.Record) (steps.Verdict, basel
 		b = baseline{approved, last.ApprovedMoves, last.ApprovedDataMB, b.drift + last.Drift}
 	}
 	switch moves := countMoves(plan.Moves); {
+	case b.dataMB > 0 && plan.DataMB > b.dataMB+max(b.dataMB*maxDrift/100, 1): // a few large partitions may have replaced small ones
+		verdict.Why = fmt.Sprintf("the proposal moves %s, and the approved one moves %s", steps.DataSize(plan.DataMB*steps.Megabyte), steps.DataSize(b.dataMB*steps.Megabyte))
 	case b.drift > maxDrift:
 		verdict.Why = fmt.Sprintf("the proposal differs by %.0f %% from the approved one, and the limit is %d %%", b.drift, maxDrift)
 	case moves > b.moves:
 		verdict.Why = fmt.Sprintf("the proposal moves %d partitions, and the approved one moves %d", moves, b.moves)
-	case b.dataMB > 0 && plan.DataMB > b.dataMB+max(b.dataMB*maxDrift/100, 1): // a few large partitions may have replaced small ones
-		verdict.Why = fmt.Sprintf("the proposal moves %s, and the approved one moves %s", steps.DataSize(plan.DataMB*steps.Megabyte), steps.DataSize(b.dataMB*steps.Megabyte))
 	default:
 		return steps.Verdict{OK: true, Why: fmt.Sprintf("the proposal differs by %.0f %% from the approved one", b.drift)}, b
 	}

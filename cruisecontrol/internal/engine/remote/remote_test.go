@@ -51,11 +51,25 @@ func TestDrift(t *testing.T) {
 		"nothing is left":  {nil, 100},
 		"other partitions": {[]decision.Move{move(4, 1, 2), move(5, 2, 1), move(6, 1, 2), move(0, 1, 2)}, 0},
 		"another source":   {append([]decision.Move{move(0, 1, 0)}, approved[1:]...), 25},
-		"one more leader":  {append([]decision.Move{move(9, 2, 0)}, approved...), 25},
+		"one more leader":  {append([]decision.Move{move(9, 2, 0)}, approved...), 0},
 	} {
 		if got := drift(approved, test.now); got != test.want {
 			t.Errorf("%s: %v, want %v", name, got, test.want)
 		}
+	}
+}
+
+func TestDriftOfAPlanThatCopiesNothing(t *testing.T) {
+	approved := []decision.Move{move(0, 2, 0), move(1, 2, 0)}
+	if leader, copied := drift(approved, approved[1:]), drift(approved, append(approved, move(2, 1, 2))); leader != 50 || copied != 50 {
+		t.Errorf("one leader less drifts by %v, and a copy by %v", leader, copied)
+	}
+}
+
+func TestTooLittleCPUHasAdvice(t *testing.T) {
+	failure := &client.Error{Message: "OptimizationFailureException: [CpuCapacityGoal] Insufficient capacity for cpu (Utilization 18.81, Allowed Capacity 7.00)"}
+	if got := advised(&decision.Facts{Operation: &v1beta1.CruiseControlOperation{}}, failure).Message; !strings.HasPrefix(got, "the brokers use more than 70 %") {
+		t.Error(got)
 	}
 }
 
