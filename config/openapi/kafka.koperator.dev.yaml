@@ -128,6 +128,13 @@ definitions:
           listeners:
             items:
               properties:
+                direct:
+                  properties:
+                    brokers:
+                      items: null
+                      type: array
+                      x-kubernetes-patch-merge-key: id
+                      x-kubernetes-patch-strategy: merge
                 external:
                   properties:
                     allowedSources:

@@ -20,41 +20,6 @@ import (
 
 const defaultMaxSeries = 50_000
 
-const (
-	brokers    lag.Metric = "kafka_brokers"
-	brokerInfo lag.Metric = "kafka_broker_info"
-	omitted    lag.Metric = "koperator_consumer_lag_series_over_limit"
-)
-
-var descriptions = describe(map[lag.Metric]string{
-	brokers:               "Number of brokers that serve.",
-	brokerInfo:            "1 for each broker that serves.",
-	omitted:               "Series that are left out because of spec.consumerLag.maxSeries.",
-	lag.TopicPartitions:   "Number of partitions of a topic.",
-	lag.EndOffset:         "High watermark of a partition.",
-	lag.StartOffset:       "First offset of a partition that is not deleted.",
-	lag.Leader:            "ID of a partition's leader, or -1.",
-	lag.LeaderIsPreferred: "1 if a partition's first replica leads it.",
-	lag.Replicas:          "Number of replicas of a partition.",
-	lag.InSyncReplicas:    "Number of in-sync replicas of a partition.",
-	lag.UnderReplicated:   "1 if a replica of a partition is out of sync.",
-	lag.Members:           "Number of members of a consumer group.",
-	lag.Committed:         "Offset that a consumer group has committed for a partition.",
-	lag.CommittedSum:      "Sum of the offsets that a consumer group has committed for a topic.",
-	lag.Records:           "Records of a partition that a consumer group has yet to read.",
-	lag.RecordsSum:        "Records of a topic that a consumer group has yet to read.",
-	lag.Seconds:           "Age of the oldest record of a topic that a consumer group has yet to read.",
-	lag.RetentionUsed:     "How close a consumer group's unread records are to their deletion, which is due at 1.",
-})
-
-func describe(help map[lag.Metric]string) map[lag.Metric]*prometheus.Desc {
-	all := map[lag.Metric]*prometheus.Desc{}
-	for name, text := range help {
-		all[name] = prometheus.NewDesc(string(name), text, nil, nil)
-	}
-	return all
-}
-
 // gauge shares its labels with others, which a constant metric would copy.
 type gauge struct {
 	desc   *prometheus.Desc

@@ -50,7 +50,7 @@
     create: {/spec/allowedNamespaces: [{selector: {}, owns: [payments.]}], .: pay*}
 
 - rule: pattern
-  at: [/spec/metrics/podMonitorLabels/release]
+  at: [/spec/metrics/podMonitorLabels/release, /spec/consumerLag/labels/team]
   accepted:
   - name: a name
     create: {.: prometheus}
