@@ -155,7 +155,7 @@ func TestManualApproval(t *testing.T) {
 			if len(w.executions()) > 0 {
 				t.Fatal("executed what was not approved")
 			}
-			if s := w.op("up").Status.Summary; !strings.Contains(s.Message, "differs by") {
+			if s := w.op("up").Status.Summary; !strings.Contains(s.Message, "moves 1.5 GiB, and the approved one moves 1.2 GiB") {
 				t.Errorf("got %q", s.Message)
 			}
 			approve(w, "up")
