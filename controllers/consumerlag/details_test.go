@@ -1,6 +1,7 @@
 package consumerlag
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"math"
@@ -205,6 +206,37 @@ func TestLimitKeepsTotalsAndTheLargestLags(t *testing.T) {
 		"kafka_consumergroup_lag{consumergroup=ahead,…,partition=0,topic=a}":  absent,
 		"koperator_consumer_lag_series_over_limit{…}":                         4 + 15,
 	})
+}
+
+// partial is a fake Kafka that leaves parts of an answer out without an error, as a real one does for a leader that has changed.
+type partial struct {
+	*kafkafake.Kafka
+	lacksConfigs bool
+}
+
+func (p partial) OffsetsAt(ctx context.Context, partitions []kafka.Partition, timestamp int64) (map[kafka.TopicPartition]kafka.Mark, error) {
+	if timestamp > 0 && !p.lacksConfigs {
+		partitions = nil
+	}
+	return p.Kafka.OffsetsAt(ctx, partitions, timestamp)
+}
+
+func (p partial) EffectiveConfigs(ctx context.Context, topics []string, names ...string) (map[string]map[string]string, error) {
+	if p.lacksConfigs {
+		topics = nil
+	}
+	return p.Kafka.EffectiveConfigs(ctx, topics, names...)
+}
+
+func TestUnknownExpiryIsNotComplete(t *testing.T) {
+	for _, lacksConfigs := range []bool{false, true} {
+		m := newMeter(t, v1beta1.ConsumerLag{})
+		m.topic("a", steady(10, time.Second, 0))
+		m.commit("g", "a", 1)
+		if m.reconciler.measure(t.Context(), m.kc, partial{m.Kafka, lacksConfigs}).isComplete {
+			t.Errorf("it is complete (retention unknown: %t)", lacksConfigs)
+		}
+	}
 }
 
 // BenchmarkDetails measures and scrapes 1,000 groups with 100 commits each, on 10,000 partitions. Kafka is a fake, so the requests

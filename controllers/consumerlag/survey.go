@@ -3,6 +3,7 @@ package consumerlag
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -92,6 +93,9 @@ func (s *survey) oldestUnread() map[*lag.Log]int64 {
 func (s *survey) readRetention(ctx context.Context) {
 	configs, err := s.admin.EffectiveConfigs(ctx, slices.Collect(maps.Keys(s.Topics)), lag.RetentionKeys...)
 	s.note(err)
+	if len(configs) < len(s.Topics) {
+		s.note(errors.New("the retention of some topics cannot be read"))
+	}
 	for topic, config := range configs {
 		s.Topics[topic].Retention = new(lag.RetentionOf(config))
 	}
@@ -139,6 +143,9 @@ func (s *survey) probe(ctx context.Context, oldest map[*lag.Log]int64) {
 func (s *survey) probeAt(ctx context.Context, after time.Time, pending []kafka.Partition, oldest map[*lag.Log]int64) []kafka.Partition {
 	marks, err := s.admin.OffsetsAt(ctx, pending, after.UnixMilli())
 	s.note(err)
+	if len(marks) < len(pending) {
+		s.note(errors.New("some partitions have not answered for the age of their records"))
+	}
 	return slices.DeleteFunc(pending, func(p kafka.Partition) bool {
 		mark, hasAnswered := marks[kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}]
 		if !hasAnswered {

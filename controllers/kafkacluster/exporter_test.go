@@ -96,6 +96,15 @@ func TestCustomRulesApplyWithoutRestart(t *testing.T) {
 	w := startWithMetrics(t)
 	rules := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "mine"}}
 	recorded := jmxexporter.PrometheusRule(w.Cluster("orders"), nil)
+	theirs := jmxexporter.PrometheusRule(w.Cluster("orders"), []byte("{}"))
+	theirs.SetOwnerReferences(nil)
+	w.Must(w.Client.Create(w, theirs))
+	w.Clock.Step(certificates.RenewInterval)
+	w.PassAndPlay(2)
+	if !w.Exists(exporterName, recorded) {
+		t.Fatal("a user's PrometheusRule is deleted")
+	}
+	w.Must(w.Client.Delete(w, theirs))
 	expect := func(name, warning string) {
 		t.Helper()
 		w.Clock.Step(certificates.SourceInterval)

@@ -31,7 +31,11 @@ func (s *change) applyPodMonitor(ctx context.Context) error {
 	for _, warning := range exporter.Warnings {
 		s.results.Warnings = append(s.results.Warnings, "spec.metrics.rules: "+warning)
 	}
-	s.applyMonitoring(ctx, jmxexporter.PrometheusRule(kc, exporter.RecordingRules))
+	// A cluster that has had no recording rules may have a user's PrometheusRule of that name.
+	rule := jmxexporter.PrometheusRule(kc, exporter.RecordingRules)
+	if _, wasApplied := s.memory.verified[rule.GetKind()]; wasApplied || exporter.RecordingRules != nil {
+		s.applyMonitoring(ctx, rule)
+	}
 	return nil
 }
 
