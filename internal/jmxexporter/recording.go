@@ -95,7 +95,8 @@ func (o overlap) source(value string) string {
 
 func (o overlap) isCopyable() bool {
 	for name, value := range o.custom.Labels {
-		if varies(name) || varies(value) && o.source(value) == "" {
+		lacksSource := varies(value) && o.source(value) == ""
+		if varies(name) || lacksSource {
 			return false
 		}
 	}

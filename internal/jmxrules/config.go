@@ -127,10 +127,11 @@ func notAConfiguration(err error) error {
 }
 
 func (r *Rule) compile() error {
+	needsName, needsPattern := r.Labels != nil || r.Help != "", r.Name != nil || r.Value != ""
 	switch {
-	case r.Name == nil && (r.Labels != nil || r.Help != ""):
+	case needsName && r.Name == nil:
 		return errors.New("labels and help need a name")
-	case r.Pattern == "" && (r.Name != nil || r.Value != ""):
+	case needsPattern && r.Pattern == "":
 		return errors.New("name and value need a pattern")
 	}
 	var err error

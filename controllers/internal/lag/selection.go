@@ -41,7 +41,8 @@ func newFilter(kind, include, exclude string) (f filter, err error) {
 }
 
 func (f filter) matches(name string) bool {
-	return f.include.MatchString(name) && (f.exclude == nil || !f.exclude.MatchString(name))
+	isExcluded := f.exclude != nil && f.exclude.MatchString(name)
+	return !isExcluded && f.include.MatchString(name)
 }
 
 // HasGroup is false for a name that does not fit into a label.
