@@ -52,14 +52,16 @@ linters:
           - "${config-path}/{cmd/koperator/internal/migrate,cmd/koperator/internal/yamlfile,envoy/ir}/**"
           - "!$test"
           # These packages do I/O. Add each to `deny` below, too.
-          - "!${config-path}/controllers/internal/{admission,brokerconfig,certificates,gate,kube,pvcs,resize,tenants}/*.go"
+          - "!${config-path}/controllers/internal/{admission,brokerconfig,certificates,gate,kafkabackup,kube,pvcs,resize,tenants}/*.go"
           - "!${config-path}/cruisecontrol/{alerts,client,kafkacluster,operation,session,session/internal/cpu}/*.go"
           - "!${config-path}/internal/{adminconfig,apply,gauges,grant,namespaces,reconcile,servertime,serving,standstill,statuspage,tokenkeys}/*.go"
+          - "!${config-path}/internal/backup/{archive,kafkaclient,restore,runner,segments,store,worker}/*.go"
           - "!${config-path}/internal/{kafka,testenv}/**"
           - "!${config-path}/envoy/fleet/gateway/*.go" # has its own rule
           allow:
           - $gostd
           - github.com/robfig/cron/v3
+          - github.com/twmb/franz-go/pkg/kmsg
           - go.yaml.in/yaml/v3
           - k8s.io/api
           - k8s.io/apimachinery
@@ -88,6 +90,7 @@ linters:
           - {pkg: koperator.dev/koperator/controllers/internal/brokerconfig, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/certificates, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/gate, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/internal/kafkabackup, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/kube, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/pvcs, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/resize, desc: it does I/O}
@@ -98,6 +101,13 @@ linters:
           - {pkg: koperator.dev/koperator/cruisecontrol/session, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/adminconfig, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/apply, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/backup/archive, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/backup/kafkaclient, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/backup/restore, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/backup/runner, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/backup/segments, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/backup/store, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/backup/worker, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/gauges, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/namespaces, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/servertime, desc: it does I/O}

@@ -24,6 +24,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/consumerlag"
+	"koperator.dev/koperator/controllers/internal/kafkabackup"
 	"koperator.dev/koperator/controllers/kafkacluster"
 	"koperator.dev/koperator/controllers/kafkatopic"
 	"koperator.dev/koperator/controllers/kafkauser"
@@ -48,6 +49,8 @@ type Options struct {
 	PageAddress      string
 	JMXExporterImage string
 	DefaultRegistry  string
+	// BackupImage is the image of backup workers; empty for that of the Pod named PodName.
+	BackupImage, PodName string
 }
 
 // BindFlags adds the flags of broker-manager.
@@ -55,6 +58,8 @@ func (o *Options) BindFlags(flags *flag.FlagSet) {
 	flags.StringVar(&o.PageAddress, "page-bind-address", ":8443", "Address of the status page, or 0 to disable it.")
 	flags.StringVar(&o.JMXExporterImage, jmxexporter.ImageFlag, os.Getenv(jmxexporter.ImageVariable), jmxexporter.ImageUsage)
 	flags.StringVar(&o.DefaultRegistry, podtemplate.RegistryFlag, os.Getenv(podtemplate.RegistryVariable), podtemplate.RegistryUsage)
+	flags.StringVar(&o.BackupImage, "backup-image", "", "The broker-manager image that backup workers run. Defaults to this Pod's image.")
+	flags.StringVar(&o.PodName, "pod-name", os.Getenv("POD_NAME"), "Name of this Pod.")
 	flags.IntVar(&o.MaxLagSeries, "max-lag-series", 1000, "Maximum number of consumer lag series per cluster, or 0 to disable lag measurement.")
 }
 
@@ -89,7 +94,12 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{}, Parallel: parallel,
 		Namespace: namespace, ServerClock: servertime.New(mgr.GetClient()),
 	}
-	for _, c := range append(clusters.Controllers(), topics.Controller(), users.Controller()) {
+	image := &ownImage{reader: mgr.GetAPIReader(), pod: client.ObjectKey{Namespace: namespace, Name: o.PodName}, image: o.BackupImage}
+	backups := &kafkabackup.Reconciler{
+		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clock: clock.RealClock{},
+		Image: image.read, Log: podLogs{core}.ofWorker,
+	}
+	for _, c := range append(clusters.Controllers(), topics.Controller(), users.Controller(), backups.Controller()) {
 		if err := c.AddTo(mgr); err != nil {
 			return err
 		}

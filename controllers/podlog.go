@@ -14,13 +14,14 @@ import (
 	"koperator.dev/koperator/controllers/internal/diskfault"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/kafkacluster"
+	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/cluster"
 )
 
 // Logs can hold secrets, so this permission is bound only in namespaces with a KafkaCluster.
 // +kubebuilder:rbac:groups="",roleName=koperator-broker-manager-secrets,resources=pods/log,verbs=get
 
-// podLogs reads the logs of Kafka's containers.
+// podLogs reads the logs of Kafka's containers, and of backup workers.
 type podLogs struct{ corev1client.PodsGetter }
 
 // Limits of what read keeps. A JSON line has a whole stack trace.
@@ -54,4 +55,11 @@ func (l podLogs) read(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
 		err = nil
 	}
 	return bytes.Join(kept, []byte("\n")), err
+}
+
+// ofWorker returns the end of a backup worker's log.
+func (l podLogs) ofWorker(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	return l.Pods(pod.Namespace).GetLogs(pod.Name, &corev1.PodLogOptions{Container: task.Container, TailLines: new(int64(5))}).DoRaw(ctx)
 }

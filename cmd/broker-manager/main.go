@@ -1,4 +1,5 @@
-// Command broker-manager runs Kafka: brokers, the KRaft quorum, rolling restarts, storage and certificates.
+// Command broker-manager runs Kafka: brokers, the KRaft quorum, rolling restarts, storage and certificates. The same binary runs in the
+// Pods that back up and restore.
 package main
 
 import (
@@ -10,9 +11,17 @@ import (
 
 	"koperator.dev/koperator/cmd/internal/setup"
 	"koperator.dev/koperator/controllers"
+	"koperator.dev/koperator/internal/backup/runner"
+	"koperator.dev/koperator/internal/backup/task"
 )
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == task.Command {
+		if runner.Main(ctrl.SetupSignalHandler(), os.Args[2:], os.Stdout) != nil {
+			os.Exit(1)
+		}
+		return
+	}
 	var own controllers.Options
 	own.BindFlags(flag.CommandLine)
 	options := setup.ParseFlags()

@@ -28,3 +28,11 @@ func (c *connection) checkPermissions(ctx context.Context, permissions []authori
 	}
 	return errors.New("you lack these RBAC permissions: " + strings.Join(missing, "; ") + ". Request them, or ask an administrator to run this command")
 }
+
+// withVerbs returns a permission once for each of these verbs, which are separated by spaces.
+func withVerbs(verbs string, p authorizationv1.ResourceAttributes) (all []authorizationv1.ResourceAttributes) {
+	for p.Verb = range strings.FieldsSeq(verbs) {
+		all = append(all, p)
+	}
+	return all
+}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -51,11 +50,7 @@ See docs/quorum-recovery.md.`,
 }
 
 func recoveryPermissions(namespace string) (all []authorizationv1.ResourceAttributes) {
-	add := func(verbs string, p authorizationv1.ResourceAttributes) {
-		for p.Verb = range strings.FieldsSeq(verbs) {
-			all = append(all, p)
-		}
-	}
+	add := func(verbs string, p authorizationv1.ResourceAttributes) { all = append(all, withVerbs(verbs, p)...) }
 	type on = authorizationv1.ResourceAttributes
 	add("get patch", on{Namespace: namespace, Group: v1beta1.GroupVersion.Group, Resource: "kafkaclusters"})
 	add("list create delete", on{Namespace: namespace, Resource: "pods"})

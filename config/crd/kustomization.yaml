@@ -4,6 +4,7 @@ kind: Kustomization
 resources:
 - bases/kafka.koperator.dev_cruisecontroloperations.yaml
 - bases/kafka.koperator.dev_kafkaadjustments.yaml
+- bases/kafka.koperator.dev_kafkabackups.yaml
 - bases/kafka.koperator.dev_kafkaclusters.yaml
 - bases/kafka.koperator.dev_kafkatopics.yaml
 - bases/kafka.koperator.dev_kafkausers.yaml

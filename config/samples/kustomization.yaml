@@ -13,6 +13,7 @@ resources:
 - gke.yaml
 - hundred-brokers.yaml
 - kafkaadjustment.yaml
+- kafkabackup.yaml
 - kafkacluster.yaml
 - kafkatopic.yaml
 - kafkauser.yaml

@@ -271,7 +271,7 @@ func (s *scope) planOf(ctx context.Context, t *topic) plan {
 				known = ownership{isManaged: true, isLowered: true, keys: []string{minInSync}}
 			}
 		}
-		p := planFor(t.name, &t.Spec, t.actual, known, s.brokers)
+		p := planFor(t.name, s.specOf(t), t.actual, known, s.brokers)
 		if t.isLosing && p.lowers && !t.actual.IsCopying { // soon no KafkaTopic could restore min.insync.replicas
 			p = planToLeave(&t.Spec, t.actual, known, true)
 			p.problem = verdict{reasonChanging, "no replicas are added because the namespace is losing permission to manage the topic: check the namespace's labels"}

@@ -112,6 +112,8 @@ func (s *scope) status(t *topic) v1beta1.KafkaTopicStatus {
 		reason, message = "Paused", "Koperator does not reconcile the topic because spec.paused is true"
 	case t.plan.replicas > 0:
 		isReady, reason, message = false, reasonChanging, s.howReplicasChange(t)
+	case s.holdsRetention(t):
+		reason, message = "RetentionHeld", fmt.Sprintf("a restore holds retention.ms until you run kubectl koperator restore %s -n %s --release-retention", s.name.Name, s.name.Namespace)
 	}
 	conditions := reconcile.Conditions{List: &status.Conditions, Generation: t.Generation, Now: s.now}
 	if outage := s.reportOutage(t, conditions); outage != "" && isReady { // kubectl get shows the message of Ready

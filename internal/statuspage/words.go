@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"koperator.dev/koperator/internal/bytesize"
 )
 
 // tone is a class in style.css.
@@ -40,13 +42,4 @@ func words(name any) string {
 }
 
 // ByteSize formats a size, such as 17.8 GiB.
-func ByteSize(bytes int64) string {
-	if bytes < 1024 {
-		return fmt.Sprintf("%d B", bytes)
-	}
-	size, units := float64(bytes)/1024, "KMGTPE"
-	for size >= 999.5 {
-		size, units = size/1024, units[1:]
-	}
-	return fmt.Sprintf("%.3g %ciB", size, units[0])
-}
+func ByteSize(bytes int64) string { return bytesize.Format(bytes) }

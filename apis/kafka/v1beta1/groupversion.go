@@ -22,7 +22,7 @@ var (
 func addKnownTypes(scheme *runtime.Scheme) error {
 	scheme.AddKnownTypes(GroupVersion,
 		&KafkaCluster{}, &KafkaClusterList{}, &KafkaUser{}, &KafkaUserList{}, &KafkaTopic{}, &KafkaTopicList{}, &CruiseControlOperation{}, &CruiseControlOperationList{},
-		&KafkaAdjustment{}, &KafkaAdjustmentList{})
+		&KafkaAdjustment{}, &KafkaAdjustmentList{}, &KafkaBackup{}, &KafkaBackupList{})
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil
 }

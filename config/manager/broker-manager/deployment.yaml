@@ -44,6 +44,7 @@ spec:
         - --health-probe-bind-address=:8081
         - --metrics-bind-address=:8080
         env:
+        - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
         - {name: RELATED_IMAGE_JMX_EXPORTER, value: ""} # the default of spec.metrics.image; a release fills it in
         - {name: GOGC, value: "40"} # so that 10,000 KafkaTopics need about the memory that is requested

@@ -71,6 +71,16 @@ rules:
   verbs:
   - get
 - apiGroups:
+  - apps
+  resources:
+  - deployments
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
+- apiGroups:
   - coordination.k8s.io
   resources:
   - leases
@@ -106,9 +116,25 @@ rules:
 - apiGroups:
   - kafka.koperator.dev
   resources:
+  - kafkabackups
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - kafka.koperator.dev
+  resources:
+  - kafkabackups/status
+  - kafkaclusters/status
+  - kafkatopics/status
+  - kafkausers/status
+  verbs:
+  - patch
+- apiGroups:
+  - kafka.koperator.dev
+  resources:
   - kafkaclusters
   - kafkatopics
-  - kafkausers
   verbs:
   - get
   - list
@@ -125,11 +151,13 @@ rules:
 - apiGroups:
   - kafka.koperator.dev
   resources:
-  - kafkaclusters/status
-  - kafkatopics/status
-  - kafkausers/status
+  - kafkausers
   verbs:
+  - create
+  - get
+  - list
   - patch
+  - watch
 - apiGroups:
   - networking.k8s.io
   resources:
@@ -215,3 +243,9 @@ rules:
   verbs:
   - get
   - patch
+- apiGroups:
+  - ""
+  resources:
+  - pods
+  verbs:
+  - get

@@ -38,6 +38,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.AuthorizerApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("Automation"):
 		return &kafkav1beta1.AutomationApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("BackupDestination"):
+		return &kafkav1beta1.BackupDestinationApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("BindingReference"):
 		return &kafkav1beta1.BindingReferenceApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("BlockedBy"):
@@ -136,6 +138,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.KafkaAdjustmentSpecApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("KafkaAdjustmentStatus"):
 		return &kafkav1beta1.KafkaAdjustmentStatusApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("KafkaBackup"):
+		return &kafkav1beta1.KafkaBackupApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("KafkaBackupSpec"):
+		return &kafkav1beta1.KafkaBackupSpecApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("KafkaBackupStatus"):
+		return &kafkav1beta1.KafkaBackupStatusApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("KafkaCluster"):
 		return &kafkav1beta1.KafkaClusterApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("KafkaClusterSpec"):
@@ -242,6 +250,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.ResourceLimitsApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("Rollout"):
 		return &kafkav1beta1.RolloutApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("S3Destination"):
+		return &kafkav1beta1.S3DestinationApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("TieredStorage"):
 		return &kafkav1beta1.TieredStorageApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("TopicReplication"):
@@ -254,6 +264,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.UserQuotasApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("Volume"):
 		return &kafkav1beta1.VolumeApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("VolumeDestination"):
+		return &kafkav1beta1.VolumeDestinationApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("VolumeLimits"):
 		return &kafkav1beta1.VolumeLimitsApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("VolumeStatus"):

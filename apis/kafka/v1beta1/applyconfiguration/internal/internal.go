@@ -297,6 +297,17 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: __untyped_deduced_
           elementRelationship: separable
+- name: dev.koperator.koperator.apis.kafka.v1beta1.BackupDestination
+  map:
+    fields:
+    - name: s3
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.S3Destination
+    - name: volume
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.VolumeDestination
+- name: dev.koperator.koperator.apis.kafka.v1beta1.BackupPath
+  scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.BindingReference
   map:
     fields:
@@ -1301,6 +1312,113 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: phase
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.AdjustmentPhase
+- name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaBackup
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaBackupSpec
+    - name: status
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaBackupStatus
+- name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaBackupSpec
+  map:
+    fields:
+    - name: clusterRef
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.ClusterReference
+    - name: consumerByteRate
+      type:
+        scalar: untyped
+        list:
+          elementType:
+            namedType: __untyped_atomic_
+          elementRelationship: atomic
+        map:
+          elementType:
+            namedType: __untyped_deduced_
+          elementRelationship: separable
+    - name: destination
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.BackupDestination
+    - name: excludeTopics
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.TopicGlob
+          elementRelationship: associative
+    - name: intervalSeconds
+      type:
+        scalar: numeric
+    - name: listener
+      type:
+        scalar: string
+    - name: podTemplate
+      type:
+        map:
+          elementType:
+            scalar: untyped
+            list:
+              elementType:
+                namedType: __untyped_atomic_
+              elementRelationship: atomic
+            map:
+              elementType:
+                namedType: __untyped_deduced_
+              elementRelationship: separable
+    - name: retentionDays
+      type:
+        scalar: numeric
+    - name: topics
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.TopicGlob
+          elementRelationship: associative
+    - name: workers
+      type:
+        scalar: numeric
+- name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaBackupStatus
+  map:
+    fields:
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: lastGap
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: observedGeneration
+      type:
+        scalar: numeric
+    - name: recoverableFrom
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: recoverableUntil
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: size
+      type:
+        scalar: string
+    - name: sizeBytes
+      type:
+        scalar: numeric
+    - name: topics
+      type:
+        scalar: numeric
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaCluster
   map:
     fields:
@@ -2568,6 +2686,27 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: atomic
 - name: dev.koperator.koperator.apis.kafka.v1beta1.RolloutPolicy
   scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.S3Destination
+  map:
+    fields:
+    - name: bucket
+      type:
+        scalar: string
+    - name: endpoint
+      type:
+        scalar: string
+    - name: prefix
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.BackupPath
+    - name: region
+      type:
+        scalar: string
+    - name: secretName
+      type:
+        scalar: string
+    - name: serviceAccountName
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.SecretKey
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.TieredStorage
@@ -2607,6 +2746,8 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.TopicDeletionPolicy
+  scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.TopicGlob
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.TopicPattern
   scalar: string
@@ -2711,6 +2852,15 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.VolumeDeletionPolicy
   scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.VolumeDestination
+  map:
+    fields:
+    - name: claimName
+      type:
+        scalar: string
+    - name: path
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.BackupPath
 - name: dev.koperator.koperator.apis.kafka.v1beta1.VolumeLimits
   map:
     fields:

@@ -1,0 +1,235 @@
+package v1beta1
+
+import (
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+)
+
+// KafkaBackup continuously copies a cluster's topics to S3 or a PVC, with their settings, consumer group offsets, ACLs
+// and quotas. `kubectl koperator restore` restores them.
+//
+// Create it in the KafkaCluster's namespace. Whoever can create one can read all of the cluster's data. Deleting it
+// stops the backup, and keeps what was copied.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:subresource:status
+// +kubebuilder:resource:path=kafkabackups,shortName=kopb,categories=kafka;koperator
+// +kubebuilder:printcolumn:name="Cluster",type=string,JSONPath=`.spec.clusterRef.name`
+// +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
+// +kubebuilder:printcolumn:name="From",type=string,JSONPath=`.status.recoverableFrom`,description="Earliest time that can be restored"
+// +kubebuilder:printcolumn:name="Until",type=string,JSONPath=`.status.recoverableUntil`,description="Latest time that can be restored"
+// +kubebuilder:printcolumn:name="Lag",type=date,JSONPath=`.status.recoverableUntil`,description="Age of the latest checkpoint"
+// +kubebuilder:printcolumn:name="Size",type=string,JSONPath=`.status.size`
+// +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`,description="What is wrong"
+// +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 48",message="metadata.name must have at most 48 characters, because it is part of the names of the workers and their KafkaUser"
+type KafkaBackup struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	// What to copy, and where to.
+	// +required
+	Spec KafkaBackupSpec `json:"spec"`
+
+	// Observed state of the backup. It is safe to delete at any time: Koperator rebuilds it.
+	// +optional
+	Status KafkaBackupStatus `json:"status,omitempty"`
+}
+
+// KafkaBackupList is a list of KafkaBackups.
+// +kubebuilder:object:root=true
+type KafkaBackupList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+	Items           []KafkaBackup `json:"items"`
+}
+
+// KafkaBackupSpec defines what to copy, and where to.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.destination.volume) || self.?workers.orValue(1) == 1",fieldPath=".workers",message="only one worker can write to a PVC: remove workers, or use an S3 destination"
+type KafkaBackupSpec struct {
+	// The KafkaCluster to back up, in the same namespace. Immutable.
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a backup cannot move to another cluster: create another KafkaBackup with its own destination"
+	// +required
+	ClusterRef ClusterReference `json:"clusterRef"`
+
+	// Where the backup is stored. Each KafkaBackup needs its own prefix or path.
+	// +required
+	Destination BackupDestination `json:"destination"`
+
+	// Topics to copy. A `*` matches any characters. Defaults to all topics, except the internal ones of Kafka and
+	// Cruise Control.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=100
+	// +listType=set
+	// +optional
+	Topics []TopicGlob `json:"topics,omitempty"`
+
+	// Topics to leave out, such as `*-repartition`.
+	// +kubebuilder:validation:MaxItems=100
+	// +listType=set
+	// +optional
+	ExcludeTopics []TopicGlob `json:"excludeTopics,omitempty"`
+
+	// How many days back a restore can go. The latest checkpoint never expires. Defaults to 7.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=366
+	// +optional
+	RetentionDays int32 `json:"retentionDays,omitempty"`
+
+	// Seconds between checkpoints, which are the times that can be restored. Defaults to 30.
+	// +kubebuilder:validation:Minimum=5
+	// +kubebuilder:validation:Maximum=900
+	// +optional
+	IntervalSeconds int32 `json:"intervalSeconds,omitempty"`
+
+	// Number of Pods that share the partitions. Defaults to 1.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=32
+	// +optional
+	Workers int32 `json:"workers,omitempty"`
+
+	// Bytes per second that the workers may read from each broker, such as 20Mi. By default, there is no limit.
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 1024 : !self.matches('[eE][-+0-9]') && isQuantity(self) && quantity(self).compareTo(quantity('1Ki')) >= 0",message="consumerByteRate must be a quantity of bytes per second, such as 10Mi"
+	// +optional
+	ConsumerByteRate *resource.Quantity `json:"consumerByteRate,omitempty"`
+
+	// Name of the listener that the workers connect to. Defaults to an internal listener with TLS or SCRAM
+	// authentication.
+	// +kubebuilder:validation:MaxLength=15
+	// +optional
+	Listener string `json:"listener,omitempty"`
+
+	// A partial Pod, merged into each worker as a strategic merge patch. The container is named backup.
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:Type=object
+	// +kubebuilder:pruning:PreserveUnknownFields
+	// +optional
+	PodTemplate *runtime.RawExtension `json:"podTemplate,omitempty"`
+}
+
+// TopicGlob is a topic name in which `*` matches any characters.
+// +kubebuilder:validation:MaxLength=249
+// +kubebuilder:validation:XValidation:rule="self.matches('^[a-zA-Z0-9._*-]+$') && !self.startsWith('.*')",message="a topic pattern has only letters, digits, '.', '_', '-' and '*', which matches any characters. It is not a regular expression"
+type TopicGlob string
+
+// BackupDestination is where a backup is stored.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.s3) != has(self.volume)",message="set either s3 or volume"
+type BackupDestination struct {
+	// A bucket in Amazon S3 or a compatible service.
+	// +optional
+	S3 *S3Destination `json:"s3,omitempty"`
+
+	// An existing PVC. It is lost with its namespace, so prefer S3 in production.
+	// +optional
+	Volume *VolumeDestination `json:"volume,omitempty"`
+}
+
+// S3Destination is a prefix in a bucket.
+type S3Destination struct {
+	// Name of an existing bucket.
+	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9][a-z0-9._-]+[a-z0-9]$')",message="bucket must be only the bucket's name, without s3:// or a path: put the path into prefix"
+	// +required
+	Bucket string `json:"bucket"`
+
+	// Path in the bucket, such as kafka/orders. Defaults to its root.
+	// +optional
+	Prefix BackupPath `json:"prefix,omitempty"`
+
+	// URL of the service, such as https://s3.example.com. Defaults to Amazon S3.
+	// +kubebuilder:validation:MaxLength=512
+	// +kubebuilder:validation:XValidation:rule="self.matches('^https?://[^/@?# ]+/?$')",message="endpoint must be a URL without a path or credentials, such as https://s3.example.com"
+	// +optional
+	Endpoint string `json:"endpoint,omitempty"`
+
+	// Region of the bucket. By default, the service is asked for it.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Region string `json:"region,omitempty"`
+
+	// Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally the endpoint's CA in ca.crt.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	SecretName string `json:"secretName,omitempty"`
+
+	// ServiceAccount with a workload identity (IRSA or EKS Pod Identity), instead of keys in a Secret.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	ServiceAccountName string `json:"serviceAccountName,omitempty"`
+}
+
+// VolumeDestination is a directory on a PVC.
+type VolumeDestination struct {
+	// Name of the PVC, in the same namespace.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +required
+	ClaimName string `json:"claimName"`
+
+	// Directory on the volume. Defaults to its root.
+	// +optional
+	Path BackupPath `json:"path,omitempty"`
+}
+
+// BackupPath is a path in a bucket or on a volume. Slashes at its beginning and end are ignored.
+// +kubebuilder:validation:MaxLength=256
+// +kubebuilder:validation:XValidation:rule="self.matches('^/?([a-zA-Z0-9_=-][a-zA-Z0-9._=-]*(/|$))*$')",message="a path has only letters, digits, '.', '_', '=' and '-' between single slashes, and no part begins with '.'"
+type BackupPath string
+
+// KafkaBackupStatus is the observed state of a backup.
+type KafkaBackupStatus struct {
+	// Generation of the spec that this status describes.
+	// +optional
+	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+
+	// Time of the oldest checkpoint.
+	// +optional
+	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
+
+	// Time of the latest checkpoint. Later records would be lost in a restore.
+	// +optional
+	RecoverableUntil *metav1.Time `json:"recoverableUntil,omitempty"`
+
+	// Size of the backup in its destination, such as 1.5 GiB.
+	// +kubebuilder:validation:MaxLength=20
+	// +optional
+	Size string `json:"size,omitempty"`
+
+	// The same size in bytes.
+	// +optional
+	SizeBytes int64 `json:"sizeBytes,omitempty"`
+
+	// Number of topics in the latest checkpoint.
+	// +optional
+	Topics int32 `json:"topics,omitempty"`
+
+	// When the latest gap in the recoverable window was found.
+	// +optional
+	LastGap *metav1.Time `json:"lastGap,omitempty"`
+
+	// Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap.
+	// +kubebuilder:validation:MaxItems=8
+	// +listType=map
+	// +listMapKey=type
+	// +optional
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+const (
+	// ConditionContinuous of a KafkaBackup is False if Kafka removed records before they were copied, or a partition
+	// was offline at the latest checkpoint.
+	ConditionContinuous = "Continuous"
+
+	// LabelBackup names the KafkaBackup that an object belongs to.
+	LabelBackup = "kafka.koperator.dev/backup"
+
+	// AnnotationRetentionHeld on a KafkaCluster lists the restored topics, separated by spaces, or is * for all.
+	// KafkaTopics do not change their retention.ms until `kubectl koperator restore --release-retention` removes it.
+	AnnotationRetentionHeld = "kafka.koperator.dev/retention-held"
+)

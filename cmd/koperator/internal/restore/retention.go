@@ -1,0 +1,84 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/plan"
+	"koperator.dev/koperator/internal/kafka"
+)
+
+// hold records the topics whose retention the running restore suspends.
+func (r *Restore) hold(held map[string]string) {
+	if r.state.Held == nil {
+		r.state.Held = map[string]string{}
+	}
+	maps.Copy(r.state.Held, held)
+	r.state.HoldsAll = r.state.HoldsAll || r.state.Running.Topic == ""
+}
+
+// annotateHeld tells broker-manager which topics are held. A whole cluster's names may not fit into an annotation.
+func (r *Restore) annotateHeld(ctx context.Context) error {
+	var value *string
+	switch {
+	case len(r.state.Held) == 0:
+	case r.state.HoldsAll:
+		value = new("*")
+	default:
+		value = new(strings.Join(slices.Sorted(maps.Keys(r.state.Held)), " "))
+	}
+	return r.patchCluster(ctx, map[string]any{"metadata": map[string]any{"annotations": map[string]any{v1beta1.AnnotationRetentionHeld: value}}})
+}
+
+// ReleaseRetention gives the restored topics their retention back, except where it has been changed since.
+func (r *Restore) ReleaseRetention(ctx context.Context) error {
+	if err := r.load(ctx); err != nil {
+		return err
+	}
+	if r.state.Running != nil {
+		return errors.New("a restore is unfinished: resume it, or end it with --abandon")
+	}
+	if len(r.state.Held) == 0 {
+		r.Say("No topic's retention is held.")
+		if r.DryRun {
+			return nil
+		}
+		return r.annotateHeld(ctx)
+	}
+	if ok, err := r.Ask(fmt.Sprintf("%d restored topics get their retention back. Kafka will then delete the records that are older.", len(r.state.Held))); !ok {
+		return err
+	}
+	if err := r.withKafka(ctx, r.release); err != nil {
+		return fmt.Errorf("releasing retention: %w", err)
+	}
+	r.state.Held, r.state.HoldsAll = nil, false
+	if err := r.annotateHeld(ctx); err != nil {
+		return err
+	}
+	r.Say("Retention applies again.")
+	return r.save(ctx)
+}
+
+func (r *Restore) release(ctx context.Context, admin kafka.Admin) error {
+	configs, err := admin.TopicConfigs(ctx, slices.Collect(maps.Keys(r.state.Held)))
+	if err != nil {
+		return err
+	}
+	changes := map[string]kafka.ConfigChange{}
+	for topic, original := range r.state.Held {
+		switch {
+		case configs[topic][format.RetentionMs] != plan.Unlimited:
+		case original == "":
+			changes[topic] = kafka.ConfigChange{Remove: []string{format.RetentionMs}}
+		default:
+			changes[topic] = kafka.ConfigChange{Set: map[string]string{format.RetentionMs: original}}
+		}
+	}
+	return admin.AlterTopicConfigs(ctx, changes)
+}

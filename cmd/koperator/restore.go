@@ -1,0 +1,106 @@
+package main
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/spf13/cobra"
+	authorizationv1 "k8s.io/api/authorization/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/restore"
+)
+
+type restoreOptions struct {
+	backupSource
+	time, topic, into             string
+	dryRun, yes, release, abandon bool
+}
+
+func restoreCommand(k *kubernetes) *cobra.Command {
+	var o restoreOptions
+	command := &cobra.Command{
+		Use:   "restore CLUSTER",
+		Short: "Restore a backup into an empty cluster, or one topic into a running cluster",
+		Long: `Restore a backup into an empty cluster, or one topic into a running cluster.
+
+The command shows its plan first. A whole cluster stops once, its records keep their offsets, and
+its groups continue where they were. One topic's records get new offsets. Records that exist are
+never overwritten. Run the command again to resume. See docs/restore.md.`,
+		Example: `  kubectl koperator restore orders --from s3://kafka-backups/orders --secret backup-s3 -n kafka
+  kubectl koperator restore orders --backup orders --topic payments --time 2027-03-01T14:05:00Z -n kafka
+  kubectl koperator restore orders --release-retention -n kafka`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(command *cobra.Command, args []string) error { return o.run(command, k, args[0]) },
+	}
+	o.addFlags(command)
+	f := command.Flags()
+	f.StringVar(&o.backup, "backup", "", "The KafkaBackup to restore from, in the cluster's namespace")
+	f.StringVar(&o.time, "time", "", "Restore the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest")
+	f.StringVar(&o.topic, "topic", "", "Restore only this topic, by producing its committed records")
+	f.StringVar(&o.into, "into", "", "Name of the new or empty topic that --topic is restored into. Defaults to the same name")
+	f.BoolVar(&o.release, "release-retention", false, "Let retention apply to the restored topics again")
+	f.BoolVar(&o.abandon, "abandon", false, "Give up an unfinished restore, and admit clients again")
+	f.BoolVar(&o.dryRun, "dry-run", false, "Only show the plan. A temporary Pod reads the backup")
+	f.BoolVarP(&o.yes, "yes", "y", false, "Skip the confirmation prompt")
+	for _, other := range []string{"backup", "from", "time", "topic"} {
+		command.MarkFlagsMutuallyExclusive("release-retention", "abandon", other)
+	}
+	return command
+}
+
+func (o *restoreOptions) run(command *cobra.Command, k *kubernetes, name string) error {
+	// An unset shell variable must not turn one topic into the whole cluster, or a time into the latest.
+	for _, flag := range []string{"time", "topic", "into"} {
+		if f := command.Flags().Lookup(flag); f.Changed && f.Value.String() == "" {
+			return errors.New("--" + flag + " is empty")
+		}
+	}
+	at, err := restore.ParseTime(o.time)
+	if err := errors.Join(err, restore.CheckTopics(o.topic, o.into)); err != nil {
+		return err
+	}
+	c, err := k.connect()
+	if err != nil {
+		return err
+	}
+	ctx, r := command.Context(), &restore.Restore{Cluster: name, Kafka: c.kafkaOf}
+	if r.Tasks, err = o.tasks(c, command); err != nil {
+		return err
+	}
+	r.Request.Time, r.Request.Topic, r.Request.Into, r.DryRun = at, o.topic, o.into, o.dryRun
+	r.Confirm = func() bool { return o.yes || confirm(ctx, command.InOrStdin(), r.Log) }
+	if err := c.checkPermissions(ctx, restorePermissions(c.namespace)); err != nil {
+		return err
+	}
+	switch {
+	case o.release:
+		return r.ReleaseRetention(ctx)
+	case o.abandon:
+		return r.Abandon(ctx)
+	}
+	if _, err := o.locate(ctx, c, &r.Tasks); err != nil {
+		return err
+	}
+	return r.Restore(ctx)
+}
+
+// taskPermissions are needed to run a Pod that reads a backup.
+func taskPermissions(namespace string) []authorizationv1.ResourceAttributes {
+	return slices.Concat(
+		withVerbs("get list create delete", authorizationv1.ResourceAttributes{Namespace: namespace, Resource: "pods"}),
+		withVerbs("get", authorizationv1.ResourceAttributes{Namespace: namespace, Resource: "pods", Subresource: "log"}),
+		withVerbs("get", authorizationv1.ResourceAttributes{Namespace: namespace, Resource: "persistentvolumeclaims"}),
+	)
+}
+
+func restorePermissions(namespace string) []authorizationv1.ResourceAttributes {
+	type on = authorizationv1.ResourceAttributes
+	return slices.Concat(
+		taskPermissions(namespace),
+		withVerbs("get patch", on{Namespace: namespace, Group: v1beta1.GroupVersion.Group, Resource: "kafkaclusters"}),
+		withVerbs("create", on{Namespace: namespace, Resource: "pods", Subresource: "portforward"}),
+		withVerbs("get create update delete", on{Namespace: namespace, Resource: "secrets"}),
+		withVerbs("get", on{Namespace: namespace, Resource: "configmaps"}),
+	)
+}

@@ -1,0 +1,144 @@
+// Package backups builds a KafkaBackup's workers and their KafkaUser, and derives its status from the workers' reports.
+package backups
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
+	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	v1beta1ac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
+	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/networkpolicy"
+	"koperator.dev/koperator/internal/podtemplate"
+)
+
+// LabelWorker is a worker's index.
+const LabelWorker = "kafka.koperator.dev/backup-worker"
+
+// Name is that of the KafkaUser and the NetworkPolicy.
+func Name(b *v1beta1.KafkaBackup) string { return b.Name + "-backup" }
+
+func WorkerName(b *v1beta1.KafkaBackup, index int) string { return fmt.Sprint(Name(b), "-", index) }
+
+func Workers(b *v1beta1.KafkaBackup) int { return int(cmp.Or(b.Spec.Workers, 1)) }
+
+func interval(b *v1beta1.KafkaBackup) time.Duration {
+	return time.Duration(cmp.Or(b.Spec.IntervalSeconds, 30)) * time.Second
+}
+
+// Selector selects all objects of a backup.
+func Selector(b *v1beta1.KafkaBackup) labels.Set { return labels.Set{v1beta1.LabelBackup: b.Name} }
+
+func labelsOf(b *v1beta1.KafkaBackup) labels.Set {
+	return labels.Merge(Selector(b), labels.Set{v1beta1.LabelManagedBy: "koperator", v1beta1.LabelComponent: task.Container})
+}
+
+func ownerOf(b *v1beta1.KafkaBackup) *metav1ac.OwnerReferenceApplyConfiguration {
+	return metav1ac.OwnerReference().WithAPIVersion(v1beta1.GroupVersion.String()).WithKind("KafkaBackup").WithName(b.Name).WithUID(b.UID).WithController(true)
+}
+
+// listenerOf chooses a client listener. The reserved ones would need a restart to accept another principal.
+func listenerOf(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster) (v1beta1.Listener, error) {
+	usable := slices.DeleteFunc(slices.Clone(kc.Spec.Listeners), func(l v1beta1.Listener) bool {
+		isOther := b.Spec.Listener != "" && l.Name != b.Spec.Listener
+		return isOther || !slices.Contains([]v1beta1.AuthenticationType{v1beta1.AuthenticationTLS, v1beta1.AuthenticationSCRAM, v1beta1.AuthenticationNone}, cluster.AuthenticationOf(l))
+	})
+	switch {
+	case len(usable) > 0:
+		return slices.MinFunc(usable, func(a, b v1beta1.Listener) int { return drawbacks(a) - drawbacks(b) }), nil
+	case b.Spec.Listener != "":
+		return v1beta1.Listener{}, fmt.Errorf("the KafkaCluster %s has no listener %s with TLS or SCRAM authentication: correct or remove spec.listener", kc.Name, b.Spec.Listener)
+	}
+	return v1beta1.Listener{}, fmt.Errorf("the KafkaCluster %s has no listener with TLS or SCRAM authentication: add one to its spec.listeners", kc.Name)
+}
+
+// drawbacks weighs a listener's shortcomings, the worst first.
+func drawbacks(l v1beta1.Listener) (weight int) {
+	for _, has := range []bool{cluster.AuthenticationOf(l) == v1beta1.AuthenticationNone, l.External != nil || l.Direct != nil, l.AllowedPeers != nil, !cluster.IsEncrypted(l)} {
+		if weight *= 2; has {
+			weight++
+		}
+	}
+	return weight
+}
+
+// User can only read and describe. On a listener without authentication its ACLs do not apply, and it only supplies the address.
+func User(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster) (*v1beta1ac.KafkaUserApplyConfiguration, error) {
+	listener, err := listenerOf(b, kc)
+	if err != nil {
+		return nil, err
+	}
+	spec := v1beta1ac.KafkaUserSpec().
+		WithClusterRef(v1beta1ac.NamespacedClusterReference().WithName(kc.Name)).
+		WithAuthentication(v1beta1ac.UserAuthentication().WithType(cluster.AuthenticationOf(listener)).WithListener(listener.Name)).
+		WithSecretName(Name(b)+"-kafka").
+		WithACLs(
+			v1beta1ac.ACL().WithResource(v1beta1.ResourceCluster).WithOperations(v1beta1.OperationDescribe, v1beta1.OperationDescribeConfigs),
+			v1beta1ac.ACL().WithResource(v1beta1.ResourceGroup).WithName("*").WithOperations(v1beta1.OperationDescribe),
+		)
+	for _, name := range aclNames(b.Spec.Topics) {
+		spec.WithACLs(v1beta1ac.ACL().WithResource(v1beta1.ResourceTopic).WithName(name).WithOperations(v1beta1.OperationRead, v1beta1.OperationDescribeConfigs))
+	}
+	if rate := b.Spec.ConsumerByteRate; rate != nil {
+		spec.WithQuotas(v1beta1ac.UserQuotas().WithConsumerByteRate(*rate))
+	}
+	return v1beta1ac.KafkaUser(Name(b), b.Namespace).WithLabels(labelsOf(b)).WithOwnerReferences(ownerOf(b)).WithSpec(spec), nil
+}
+
+// aclNames widens each pattern to a prefix, which is all that an ACL can express.
+func aclNames(globs []v1beta1.TopicGlob) (names []string) {
+	for _, glob := range globs {
+		name, _, hasWildcard := strings.Cut(string(glob), "*")
+		if hasWildcard {
+			name += "*"
+		}
+		names = append(names, name)
+	}
+	if len(names) == 0 {
+		return []string{"*"}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// NetworkPolicy admits no connection to the workers.
+func NetworkPolicy(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster) *networkingv1ac.NetworkPolicyApplyConfiguration {
+	spec := networkingv1ac.NetworkPolicySpec().WithPodSelector(metav1ac.LabelSelector().WithMatchLabels(Selector(b))).WithPolicyTypes(networkingv1.PolicyTypeIngress)
+	return networkingv1ac.NetworkPolicy(Name(b), b.Namespace).WithLabels(labelsOf(b)).WithOwnerReferences(ownerOf(b)).
+		WithSpec(networkpolicy.RestrictEgress(spec, kc, networkpolicy.ToCluster(kc)))
+}
+
+// Deployment runs one worker. Each has its own, because the replicas of a Deployment cannot tell which share is theirs.
+func Deployment(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster, index int, image string, namespace podtemplate.Namespace) (*appsv1ac.DeploymentApplyConfiguration, error) {
+	t := task.Task{Kind: task.Copy, Destination: b.Spec.Destination, Worker: task.Worker{
+		Namespace: b.Namespace, Name: b.Name, Index: index, Count: Workers(b), Interval: interval(b),
+		Topics:    task.Selection{Include: b.Spec.Topics, Exclude: b.Spec.ExcludeTopics},
+		Retention: time.Duration(cmp.Or(b.Spec.RetentionDays, 7)) * 24 * time.Hour,
+	}}
+	pod, err := t.Pod("", "", task.Options{Image: image, KafkaSecret: Name(b) + "-kafka", Template: b.Spec.PodTemplate, Cluster: kc, Namespace: namespace})
+	if err != nil {
+		return nil, err
+	}
+	selector := labels.Merge(Selector(b), labels.Set{LabelWorker: fmt.Sprint(index)})
+	replicas := int32(1)
+	if kc.Spec.Stopped {
+		replicas = 0
+	}
+	return appsv1ac.Deployment(WorkerName(b, index), b.Namespace).WithLabels(labelsOf(b)).WithOwnerReferences(ownerOf(b)).
+		WithSpec(appsv1ac.DeploymentSpec().WithReplicas(replicas).WithRevisionHistoryLimit(1).
+			WithStrategy(appsv1ac.DeploymentStrategy().WithType(appsv1.RecreateDeploymentStrategyType)).
+			WithSelector(metav1ac.LabelSelector().WithMatchLabels(selector)).
+			WithTemplate(corev1ac.PodTemplateSpec().WithLabels(pod.Labels).WithLabels(selector).WithAnnotations(pod.Annotations).WithSpec(pod.Spec))), nil
+}

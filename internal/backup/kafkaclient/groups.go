@@ -1,0 +1,67 @@
+package kafkaclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"koperator.dev/koperator/internal/backup/format"
+)
+
+const groupsPerRequest = 200
+
+// Groups reads every consumer group's offsets in the selected topics.
+func (c *Client) Groups(ctx context.Context, isSelected func(topic string) bool) (groups []format.Group, _ error) {
+	listed, err := c.Admin.ListGroups(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("listing consumer groups: %w", err)
+	}
+	for names := range slices.Chunk(listed.Groups(), groupsPerRequest) {
+		fetched := c.Admin.FetchManyOffsets(ctx, names...)
+		for _, name := range names {
+			group, err := groupOf(name, fetched[name], isSelected)
+			if err != nil {
+				return nil, fmt.Errorf("reading the offsets of group %s: %w", name, err)
+			}
+			if len(group.Offsets) > 0 {
+				groups = append(groups, group)
+			}
+		}
+	}
+	return groups, nil
+}
+
+func groupOf(name string, response kadm.FetchOffsetsResponse, isSelected func(topic string) bool) (format.Group, error) {
+	group := format.Group{Name: name}
+	if errors.Is(response.Err, kerr.GroupIDNotFound) { // a share group, or one that was just deleted
+		return group, nil
+	}
+	for _, o := range response.Fetched.Sorted() {
+		if !isSelected(o.Topic) {
+			continue
+		}
+		if o.Err != nil {
+			return group, o.Err
+		}
+		if o.At >= 0 {
+			group.Offsets = append(group.Offsets, format.Offset{Topic: o.Topic, Partition: o.Partition, Offset: o.At, Metadata: o.Metadata})
+		}
+	}
+	return group, response.Err
+}
+
+// Commit sets a group's offsets. They get no leader epoch, because a consumer would take the new cluster's lower one for a truncation.
+func (c *Client) Commit(ctx context.Context, group format.Group) error {
+	var offsets kadm.Offsets
+	for _, o := range group.Offsets {
+		offsets.Add(kadm.Offset{Topic: o.Topic, Partition: o.Partition, At: o.Offset, LeaderEpoch: -1, Metadata: o.Metadata})
+	}
+	if err := c.Admin.CommitAllOffsets(ctx, group.Name, offsets); err != nil {
+		return fmt.Errorf("committing the offsets of group %s: %w", group.Name, err)
+	}
+	return nil
+}

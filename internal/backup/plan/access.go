@@ -1,0 +1,69 @@
+package plan
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"k8s.io/utils/ptr"
+
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/kafka"
+)
+
+// The users of Koperator's components, whose ACLs and quotas each cluster manages itself.
+const (
+	ownUsers = " koperator-"
+	// brakeUser has quotas while the disk brake throttles producers.
+	brakeUser = ownUsers + "brake"
+)
+
+// ACLs returns those to restore.
+func ACLs(c *format.Checkpoint) []format.ACL {
+	return slices.DeleteFunc(slices.Clone(c.ACLs), func(a format.ACL) bool { return strings.HasPrefix(a.Principal, "User:"+ownUsers) || isBlanket(a) })
+}
+
+// isBlanket finds the ACLs of spec.authorization.allowAll, which would open the target unnoticed, and those of a running restore.
+func isBlanket(a format.ACL) bool {
+	isEverything := a.ResourceName == kafka.AnyName || a.ResourceType == int8(kmsg.ACLResourceTypeCluster)
+	return a.Principal == "User:*" && a.Operation == int8(kmsg.ACLOperationAll) && isEverything
+}
+
+// Quotas returns those to restore. An entity that has quotas in the target keeps them.
+func Quotas(c *format.Checkpoint, existing []format.Quota) (quotas []format.Quota) {
+	userOf := func(q format.Quota) string { return ptr.Deref(q.Entity["user"], "") }
+	wasBraking := slices.ContainsFunc(c.Quotas, func(q format.Quota) bool { return userOf(q) == brakeUser })
+	for _, q := range c.Quotas {
+		exists := slices.ContainsFunc(existing, func(e format.Quota) bool { return reflect.DeepEqual(e.Entity, q.Entity) })
+		if q.Values = maps.Clone(q.Values); wasBraking {
+			delete(q.Values, kafka.ProducerByteRate)
+		}
+		if len(q.Values) > 0 && !exists && !strings.HasPrefix(userOf(q), ownUsers) {
+			quotas = append(quotas, q)
+		}
+	}
+	return quotas
+}
+
+// Groups returns the offsets to commit. None is beyond its partition's end, where a consumer would reset it.
+func Groups(c *format.Checkpoint) (groups []format.Group) {
+	partitions := map[string][]format.Partition{}
+	for _, t := range c.Topics {
+		partitions[t.Name] = t.Partitions
+	}
+	for _, g := range c.Groups {
+		restored := format.Group{Name: g.Name}
+		for _, o := range g.Offsets {
+			if o.Partition >= 0 && int(o.Partition) < len(partitions[o.Topic]) {
+				o.Offset = min(o.Offset, partitions[o.Topic][o.Partition].End)
+				restored.Offsets = append(restored.Offsets, o)
+			}
+		}
+		if len(restored.Offsets) > 0 {
+			groups = append(groups, restored)
+		}
+	}
+	return groups
+}

@@ -1,0 +1,72 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/bytesize"
+)
+
+func (p *Plan) addNotes() {
+	note := func(text string, applies func(Topic) bool) {
+		var names []string
+		for _, t := range p.Topics {
+			if applies(t) {
+				names = append(names, t.Name)
+			}
+		}
+		if len(names) > 0 {
+			p.Notes = append(p.Notes, text+": "+listOf(names))
+		}
+	}
+	note("These topics exist and are empty, and keep the settings that they have", func(t Topic) bool { return t.Existing > 0 })
+	note("These topics have more partitions than in the backup, so keys map to other partitions", func(t Topic) bool { return t.Existing > len(t.Sizes) })
+	note("These topics get fewer replicas than they had", func(t Topic) bool { return t.ReplicationFactor < t.Source.ReplicationFactor })
+	note("These tiered topics are restored to local volumes, without tiering", func(t Topic) bool { return t.Source.Config["remote.storage.enable"] == "true" })
+	note("A partition was offline at this checkpoint, and may lack its last records", func(t Topic) bool {
+		return slices.ContainsFunc(t.Source.Partitions, func(p format.Partition) bool { return p.Offline })
+	})
+	note("Retention is held until you release it, because it would delete old records at once", func(t Topic) bool {
+		_, isHeld := p.Held[t.Name]
+		return isHeld
+	})
+	if p.isWholeCluster() && slices.ContainsFunc(p.checkpoint.ACLs, isBlanket) {
+		p.Notes = append(p.Notes, "ACLs that allow or deny everything to every user are not restored: see spec.authorization.allowAll")
+	}
+}
+
+// Describe returns what a user approves. checkpoint is its time, and window the range of all checkpoints.
+func (p *Plan) Describe(checkpoint, window string) string {
+	var text strings.Builder
+	say := func(line string, args ...any) { fmt.Fprintf(&text, line+"\n", args...) }
+	var partitions int
+	var names []string
+	for _, t := range p.Topics {
+		partitions, names = partitions+len(t.Sizes), append(names, t.Name)
+	}
+	once, replicated := p.bytes()
+	say("Backup:      %s", p.checkpoint.Owner)
+	say("Window:      %s", window)
+	say("Checkpoint:  %s", checkpoint)
+	if len(p.Topics) == 0 {
+		return text.String()
+	}
+	say("Topics:      %s", listOf(names))
+	say("Partitions:  %d, with %s of records (%s with all replicas)", partitions, bytesize.Format(once), bytesize.Format(replicated))
+	if p.isWholeCluster() {
+		say("Groups:      %d", len(Groups(p.checkpoint)))
+		say("ACLs:        %d", len(ACLs(p.checkpoint)))
+		say("Quotas:      %d", len(Quotas(p.checkpoint, nil)))
+		say("\nThe cluster stops while its volumes are written, and clients are denied until the restore is complete.")
+		say("Records keep their offsets. Transactions that were open at the checkpoint are aborted.")
+	} else {
+		say("\nThe committed records of %s are produced into %s, which denies clients meanwhile. The cluster keeps running.", p.request.Topic, names[0])
+		say("The records get NEW OFFSETS, so no group offsets or ACLs are restored.")
+	}
+	for _, note := range p.Notes {
+		say("%s.", note)
+	}
+	return text.String()
+}

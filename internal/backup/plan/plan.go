@@ -1,0 +1,203 @@
+// Package plan decides what a restore creates in its target cluster, what it tells the user, and why it refuses.
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/bytesize"
+	"koperator.dev/koperator/internal/kafka"
+)
+
+// Unlimited is the retention.ms of a topic whose retention is held.
+const Unlimited = "-1"
+
+// Target is the cluster to restore into.
+type Target struct {
+	Brokers int
+	// Topics are those that exist, with their Config and their partitions' End.
+	Topics map[string]format.Topic
+	// Defaults are the effective properties of a new topic.
+	Defaults map[string]string
+	Volumes  []Volume
+}
+
+// Volume is a broker's log directory.
+type Volume struct {
+	Broker        int32
+	Path          string
+	Total, Usable int64
+	Replicas      []kafka.TopicPartition
+}
+
+// Topic is a topic to restore.
+type Topic struct {
+	Source format.Topic
+	Name   string
+	// Existing is the number of partitions that the target already has, or 0.
+	Existing          int
+	ReplicationFactor int16
+	// Config is what to set before the records are restored.
+	Config map[string]string
+	// Sizes are the bytes of each partition.
+	Sizes []int64
+}
+
+// Plan is valid only without refusals.
+type Plan struct {
+	Topics []Topic
+	// Held is that of task.Proposal.
+	Held            map[string]string
+	Notes, Refusals []string
+
+	checkpoint *format.Checkpoint
+	request    task.Restore
+}
+
+// Sources returns the topics of a checkpoint that a request is about.
+func Sources(c *format.Checkpoint, request task.Restore) []format.Topic {
+	return slices.DeleteFunc(slices.Clone(c.Topics), func(t format.Topic) bool { return request.Topic != "" && t.Name != request.Topic })
+}
+
+func New(c *format.Checkpoint, request task.Restore, sizes map[format.Stream]int64, target Target) *Plan {
+	p := &Plan{Held: map[string]string{}, checkpoint: c, request: request}
+	for _, source := range Sources(c, request) {
+		p.addTopic(source, sizes, target)
+	}
+	p.checkTopics(target)
+	p.checkRoom(target)
+	p.addNotes()
+	return p
+}
+
+func (p *Plan) isWholeCluster() bool { return p.request.Topic == "" }
+
+func (p *Plan) refuse(text string, args ...any) {
+	p.Refusals = append(p.Refusals, fmt.Sprintf(text, args...))
+}
+
+func (p *Plan) addTopic(source format.Topic, sizes map[format.Stream]int64, target Target) {
+	t := Topic{Source: source, Name: cmp.Or(p.request.Into, source.Name), ReplicationFactor: int16(min(int(source.ReplicationFactor), target.Brokers))}
+	for i := range source.Partitions {
+		t.Sizes = append(t.Sizes, sizes[source.Stream(i)])
+	}
+	t.Config = portable(source, target.Defaults)
+	if !p.isWholeCluster() {
+		maps.DeleteFunc(t.Config, func(key, _ string) bool { return IsAboutTimestamps(key) })
+	}
+	existing, exists := target.Topics[t.Name]
+	if exists {
+		t.Existing, t.ReplicationFactor = len(existing.Partitions), existing.ReplicationFactor
+	}
+	// What an existing topic sets itself, probably through a KafkaTopic, stays.
+	own := maps.Clone(t.Config)
+	maps.Copy(own, existing.Config)
+	maps.DeleteFunc(t.Config, func(key, _ string) bool { return existing.Config[key] != "" })
+	setting := func(key string) string { return cmp.Or(own[key], target.Defaults[key]) }
+	if strings.Contains(setting(format.CleanupPolicy), "delete") && setting(format.RetentionMs) != Unlimited {
+		p.Held[t.Name], t.Config[format.RetentionMs] = own[format.RetentionMs], Unlimited
+	}
+	p.Topics = append(p.Topics, t)
+}
+
+// IsAboutTimestamps reports whether a property would replace or reject the timestamps of old records that are produced again.
+func IsAboutTimestamps(key string) bool { return strings.HasPrefix(key, "message.timestamp.") }
+
+// portable returns a topic's own properties without those about the old cluster, and with the old defaults that the target lacks.
+func portable(source format.Topic, defaults map[string]string) map[string]string {
+	config := map[string]string{}
+	for key, value := range source.Config {
+		isTiering := strings.HasPrefix(key, "remote.") || strings.HasPrefix(key, "local.retention.")
+		if !isTiering && !slices.Contains(kafka.ThrottledReplicas, key) {
+			config[key] = value
+		}
+	}
+	for key, value := range source.Effective {
+		if value != defaults[key] {
+			config[key] = value
+		}
+	}
+	return config
+}
+
+func (p *Plan) checkTopics(target Target) {
+	hasRecords := func(name string) bool {
+		return slices.ContainsFunc(target.Topics[name].Partitions, func(p format.Partition) bool { return p.End > 0 })
+	}
+	var used []string
+	for _, name := range slices.Sorted(maps.Keys(target.Topics)) {
+		if hasRecords(name) {
+			used = append(used, name)
+		}
+	}
+	switch {
+	case len(p.Topics) == 0 && p.isWholeCluster():
+		p.refuse("this checkpoint has no topics: choose an earlier one with --time")
+	case len(p.Topics) == 0:
+		p.refuse("this checkpoint has no topic %s: if it was deleted, choose an earlier one with --time", p.request.Topic)
+	case p.isWholeCluster() && len(used) > 0:
+		p.refuse("the cluster has records in %s: restore into a new KafkaCluster, or restore one topic with --topic", listOf(used))
+	case !p.isWholeCluster() && hasRecords(p.Topics[0].Name):
+		p.refuse("topic %s has records: choose a new name with --into, or delete the topic", p.Topics[0].Name)
+	}
+}
+
+// maxFill keeps a restored volume below the level at which the disk brake throttles producers.
+const maxFill = 0.8
+
+func (v Volume) room() int64 { return max(0, v.Usable-int64(float64(v.Total)*(1-maxFill))) }
+
+func (p *Plan) bytes() (once, replicated int64) {
+	for _, t := range p.Topics {
+		for _, size := range t.Sizes {
+			once, replicated = once+size, replicated+size*int64(t.ReplicationFactor)
+		}
+	}
+	return once, replicated
+}
+
+func (p *Plan) checkRoom(target Target) {
+	var room int64
+	for _, v := range target.Volumes {
+		room += v.room()
+	}
+	if _, needed := p.bytes(); needed > room {
+		p.refuse("the replicas need %s, but the volumes have room for %s before they are %.0f%% full: grow them, or add brokers",
+			bytesize.Format(needed), bytesize.Format(room), 100*maxFill)
+	}
+}
+
+// Overfull returns a refusal for each volume that has no room for the replicas that Kafka has placed on it.
+func (p *Plan) Overfull(volumes []Volume) (refusals []string) {
+	sizes := map[kafka.TopicPartition]int64{}
+	for _, t := range p.Topics {
+		for i, size := range t.Sizes {
+			sizes[kafka.TopicPartition{Topic: t.Name, Partition: int32(i)}] = size
+		}
+	}
+	for _, v := range volumes {
+		var needed int64
+		for _, replica := range v.Replicas {
+			needed += sizes[replica]
+		}
+		if needed > v.room() {
+			refusals = append(refusals, fmt.Sprintf("the replicas in %s of broker %d need %s, but it has room for %s: grow that volume",
+				v.Path, v.Broker, bytesize.Format(needed), bytesize.Format(v.room())))
+		}
+	}
+	return refusals
+}
+
+// listOf names a few items, and counts the others.
+func listOf(names []string) string {
+	const most = 5
+	if len(names) <= most {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+}

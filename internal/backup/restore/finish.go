@@ -1,0 +1,78 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"golang.org/x/sync/errgroup"
+
+	"koperator.dev/koperator/internal/backup/kafkaclient"
+	"koperator.dev/koperator/internal/backup/plan"
+)
+
+// Finish checks the restarted cluster's logs against the checkpoint, and restores everything that is not in them.
+func (r *Restore) Finish(ctx context.Context) error {
+	if err := r.await(ctx, patience, func() error { return r.checkLogs(ctx) }); err != nil {
+		return err
+	}
+	groups := plan.Groups(r.Checkpoint)
+	r.Say("committing the offsets of %d groups", len(groups))
+	var commits errgroup.Group
+	commits.SetLimit(16)
+	for _, group := range groups {
+		commits.Go(func() error { return r.await(ctx, patience, func() error { return r.Kafka.Commit(ctx, group) }) })
+	}
+	if err := commits.Wait(); err != nil {
+		return err
+	}
+	existing, err := r.Kafka.Quotas(ctx)
+	if err != nil {
+		return err
+	}
+	if err := r.Kafka.SetQuotas(ctx, plan.Quotas(r.Checkpoint, existing)); err != nil {
+		return err
+	}
+	err = r.Kafka.CreateACLs(ctx, plan.ACLs(r.Checkpoint))
+	if errors.Is(err, kerr.SecurityDisabled) { // a cluster without an authorizer cannot have any
+		return nil
+	}
+	return err
+}
+
+// checkLogs also hides records that were deleted from the middle of a first batch.
+func (r *Restore) checkLogs(ctx context.Context) error {
+	m, err := r.readLogs(ctx)
+	if err != nil {
+		return err
+	}
+	restored := map[string]kafkaclient.Topic{}
+	for _, t := range m.Topics {
+		restored[t.Name] = t
+	}
+	var starts kadm.Offsets
+	for _, t := range r.Checkpoint.Topics {
+		got := restored[t.Name]
+		if len(got.Partitions) < len(t.Partitions) {
+			return fmt.Errorf("topic %s has %d partitions instead of %d", t.Name, len(got.Partitions), len(t.Partitions))
+		}
+		for i, want := range t.Partitions {
+			if placed := got.Placement[i]; len(placed.ISR) < len(placed.Replicas) {
+				return fmt.Errorf("%s-%d has %d of %d replicas in sync", t.Name, i, len(placed.ISR), len(placed.Replicas))
+			}
+			if end := got.Partitions[i].End; end < want.End {
+				return fmt.Errorf("%s-%d ends at offset %d instead of %d", t.Name, i, end, want.End)
+			}
+			if got.Partitions[i].Start < want.Start && got.Deletes() {
+				starts.AddOffset(t.Name, int32(i), want.Start, -1)
+			}
+		}
+	}
+	if len(starts) == 0 {
+		return nil
+	}
+	responses, err := r.Kafka.Admin.DeleteRecords(ctx, starts)
+	return errors.Join(err, responses.Error())
+}

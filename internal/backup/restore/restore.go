@@ -1,0 +1,199 @@
+// Package restore runs the tasks of a restore that talk to the target cluster. Each can be repeated.
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/utils/ptr"
+
+	"koperator.dev/koperator/internal/backup/archive"
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/kafkaclient"
+	"koperator.dev/koperator/internal/backup/plan"
+	"koperator.dev/koperator/internal/backup/task"
+)
+
+// ErrRefused means that the target is unsuitable.
+var ErrRefused = errors.New("refused")
+
+// Restore is one checkpoint and its target.
+type Restore struct {
+	task.Restore
+	Archive    archive.Archive
+	Checkpoint *format.Checkpoint
+	Window     archive.Window
+	// Kafka has an administrator's permissions.
+	Kafka *kafkaclient.Client
+	// Say reports progress.
+	Say func(format string, args ...any)
+}
+
+// Open reads the checkpoint that a request chooses.
+func Open(ctx context.Context, a archive.Archive, request task.Restore) (*Restore, error) {
+	checkpoints, err := a.Checkpoints(ctx)
+	if err != nil {
+		return nil, err
+	}
+	file, err := archive.Choose(checkpoints, request.Time)
+	if err != nil {
+		return nil, err
+	}
+	c, err := a.Checkpoint(ctx, file)
+	return &Restore{Restore: request, Archive: a, Checkpoint: c, Window: archive.WindowOf(checkpoints)}, err
+}
+
+func (r *Restore) plan(ctx context.Context) (*plan.Plan, error) {
+	r.Say("reading the backup's indexes")
+	sizes, err := r.Archive.Sizes(ctx, archive.RangesOf(plan.Sources(r.Checkpoint, r.Restore)...))
+	if err != nil {
+		return nil, err
+	}
+	var target plan.Target
+	err = r.await(ctx, time.Minute, func() (err error) {
+		target, err = r.readTarget(ctx)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return plan.New(r.Checkpoint, r.Restore, sizes, target), nil
+}
+
+// Propose changes nothing.
+func (r *Restore) Propose(ctx context.Context) (*task.Proposal, error) {
+	p, err := r.plan(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.createTopics(ctx, p, true); err != nil {
+		p.Refusals = append(p.Refusals, err.Error())
+	}
+	return &task.Proposal{Checkpoint: r.Checkpoint.Time, Text: p.Describe(archive.Stamp(r.Checkpoint.Time), r.Window.String()), Refusals: p.Refusals, Held: p.Held}, nil
+}
+
+func refused(reasons []string) error {
+	if len(reasons) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w: %s", ErrRefused, strings.Join(reasons, "; "))
+}
+
+// Prepare creates the topics, and returns once every replica exists and has room.
+func (r *Restore) Prepare(ctx context.Context) error {
+	p, err := r.plan(ctx)
+	if err != nil {
+		return err
+	}
+	if err := refused(p.Refusals); err != nil {
+		return err
+	}
+	r.Say("creating %d topics", len(p.Topics))
+	if err := r.createTopics(ctx, p, false); err != nil {
+		return err
+	}
+	for _, t := range p.Topics {
+		if err := r.adjustExisting(ctx, t); err != nil {
+			return err
+		}
+	}
+	var volumes []plan.Volume
+	err = r.await(ctx, patience, func() (err error) {
+		volumes, err = r.placed(ctx, p)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return refused(p.Overfull(volumes))
+}
+
+// partitionsPerRequest stays below the 10,000 records that the controller accepts in one operation.
+const partitionsPerRequest = 1000
+
+func (r *Restore) createTopics(ctx context.Context, p *plan.Plan, validateOnly bool) error {
+	for topics := p.Topics; len(topics) > 0; {
+		request := kmsg.NewPtrCreateTopicsRequest()
+		request.ValidateOnly = validateOnly
+		for size := 0; len(topics) > 0 && size < partitionsPerRequest; topics = topics[1:] {
+			if t := topics[0]; t.Existing == 0 {
+				request.Topics, size = append(request.Topics, creationOf(t)), size+len(t.Sizes)+len(t.Config)
+			}
+		}
+		if len(request.Topics) == 0 {
+			continue
+		}
+		response, err := request.RequestWith(ctx, r.Kafka)
+		if err != nil {
+			return fmt.Errorf("creating topics: %w", err)
+		}
+		for _, t := range response.Topics {
+			if err := kerr.ErrorForCode(t.ErrorCode); err != nil {
+				return fmt.Errorf("the cluster rejects topic %s: %s", t.Topic, ptr.Deref(t.ErrorMessage, err.Error()))
+			}
+		}
+	}
+	return nil
+}
+
+func creationOf(t plan.Topic) kmsg.CreateTopicsRequestTopic {
+	creation := kmsg.CreateTopicsRequestTopic{Topic: t.Name, NumPartitions: int32(len(t.Sizes)), ReplicationFactor: t.ReplicationFactor}
+	for key, value := range t.Config {
+		creation.Configs = append(creation.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: key, Value: &value})
+	}
+	return creation
+}
+
+func (r *Restore) adjustExisting(ctx context.Context, t plan.Topic) error {
+	if t.Existing == 0 {
+		return nil
+	}
+	if t.Existing < len(t.Sizes) {
+		responses, err := r.Kafka.Admin.UpdatePartitions(ctx, len(t.Sizes), t.Name)
+		if err := errors.Join(err, responses.Error()); err != nil {
+			return fmt.Errorf("adding partitions to topic %s: %w", t.Name, err)
+		}
+	}
+	return r.configure(ctx, t.Name, t.Config)
+}
+
+func (r *Restore) configure(ctx context.Context, topic string, config map[string]string) error {
+	if len(config) == 0 {
+		return nil
+	}
+	var changes []kadm.AlterConfig
+	for key, value := range config {
+		changes = append(changes, kadm.AlterConfig{Op: kadm.SetConfig, Name: key, Value: &value})
+	}
+	responses, err := r.Kafka.Admin.AlterTopicConfigs(ctx, changes, topic)
+	for _, response := range responses {
+		if response.Err != nil {
+			err = fmt.Errorf("%w %s", response.Err, response.ErrMessage)
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("configuring topic %s: %w", topic, err)
+	}
+	return nil
+}
+
+// patience is for a cluster that has just started, or has just created many partitions.
+const patience = 5 * time.Minute
+
+// await retries until a check passes, and otherwise returns its last error.
+func (r *Restore) await(ctx context.Context, limit time.Duration, check func() error) (last error) {
+	_ = wait.PollUntilContextTimeout(ctx, 500*time.Millisecond, limit, true, func(context.Context) (bool, error) {
+		if last = check(); last != nil {
+			r.Say("waiting: %v", last)
+		}
+		return last == nil, nil
+	})
+	return last
+}

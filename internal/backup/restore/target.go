@@ -1,0 +1,126 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/kafkaclient"
+	"koperator.dev/koperator/internal/backup/plan"
+	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/kafka"
+)
+
+// concerns reports whether a topic of the target matters to this restore.
+func (r *Restore) concerns(topic string) bool {
+	if r.Topic == "" {
+		return task.Selection{}.Has(topic)
+	}
+	return topic == r.Into
+}
+
+// readLogs returns the topics with their settings and offsets. It fails while a partition is offline.
+func (r *Restore) readLogs(ctx context.Context) (kafkaclient.Metadata, error) {
+	m, err := r.Kafka.Metadata(ctx, r.concerns)
+	if err != nil {
+		return m, err
+	}
+	led := kafkaclient.Led(m.Topics)
+	starts, startsErr := r.Kafka.Offsets(ctx, led, kafka.LogStart)
+	ends, endsErr := r.Kafka.Offsets(ctx, led, kafka.LogEnd)
+	if err := errors.Join(startsErr, endsErr, r.Kafka.ReadConfigs(ctx, m.Topics)); err != nil {
+		return m, err
+	}
+	for i, t := range m.Topics {
+		for _, p := range t.Placement {
+			id := kafka.TopicPartition{Topic: t.Name, Partition: p.Partition}
+			if p.Leader < 0 {
+				return m, fmt.Errorf("%s-%d has no leader", t.Name, p.Partition)
+			}
+			m.Topics[i].Partitions = append(m.Topics[i].Partitions, format.Partition{Start: starts[id].Offset, End: ends[id].Offset})
+		}
+	}
+	return m, nil
+}
+
+func (r *Restore) readTarget(ctx context.Context) (plan.Target, error) {
+	m, err := r.readLogs(ctx)
+	if err != nil {
+		return plan.Target{}, err
+	}
+	target := plan.Target{Brokers: m.Brokers, Topics: map[string]format.Topic{}}
+	for _, t := range m.Topics {
+		target.Topics[t.Name] = t.Topic
+	}
+	if target.Defaults, err = r.readDefaults(ctx); err != nil {
+		return target, err
+	}
+	target.Volumes, err = r.readVolumes(ctx)
+	return target, err
+}
+
+// readDefaults asks what a new topic would get, without creating one.
+func (r *Restore) readDefaults(ctx context.Context) (map[string]string, error) {
+	responses, err := r.Kafka.Admin.ValidateCreateTopics(ctx, 1, 1, nil, "koperator-restore-"+r.ID)
+	if err != nil {
+		return nil, fmt.Errorf("reading the cluster's topic defaults: %w", err)
+	}
+	// If a policy rejects the probe, all defaults are unknown, and each topic gets its old values explicitly.
+	defaults := map[string]string{}
+	for _, response := range responses {
+		for key, config := range response.Configs {
+			defaults[key] = config.MaybeValue()
+		}
+	}
+	return defaults, nil
+}
+
+func (r *Restore) readVolumes(ctx context.Context) (volumes []plan.Volume, _ error) {
+	described, err := r.Kafka.Admin.DescribeAllLogDirs(ctx, nil)
+	if err != nil {
+		return nil, fmt.Errorf("reading the brokers' volumes: %w", err)
+	}
+	for _, dir := range described.Sorted() {
+		if dir.Err != nil {
+			return nil, fmt.Errorf("reading %s of broker %d: %w", dir.Dir, dir.Broker, dir.Err)
+		}
+		v := plan.Volume{Broker: dir.Broker, Path: dir.Dir, Total: dir.TotalBytes, Usable: dir.UsableBytes}
+		dir.Topics.Each(func(p kadm.DescribedLogDirPartition) {
+			v.Replicas = append(v.Replicas, kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition})
+		})
+		volumes = append(volumes, v)
+	}
+	return volumes, nil
+}
+
+// placed returns the volumes once the brokers have created all replicas. One without a directory would stay empty.
+func (r *Restore) placed(ctx context.Context, p *plan.Plan) ([]plan.Volume, error) {
+	m, metadataErr := r.Kafka.Metadata(ctx, r.concerns)
+	volumes, err := r.readVolumes(ctx)
+	if err := errors.Join(metadataErr, err); err != nil {
+		return nil, err
+	}
+	created := map[kafka.TopicPartition]int{}
+	for _, v := range volumes {
+		for _, replica := range v.Replicas {
+			created[replica]++
+		}
+	}
+	assigned := map[kafka.TopicPartition]int{}
+	for _, t := range m.Topics {
+		for _, placed := range t.Placement {
+			assigned[kafka.TopicPartition{Topic: t.Name, Partition: placed.Partition}] = len(placed.Replicas)
+		}
+	}
+	for _, t := range p.Topics {
+		for i := range t.Sizes {
+			if id := (kafka.TopicPartition{Topic: t.Name, Partition: int32(i)}); assigned[id] == 0 || created[id] != assigned[id] {
+				return nil, fmt.Errorf("%s-%d has %d of its %d replicas", t.Name, i, created[id], max(assigned[id], int(t.ReplicationFactor)))
+			}
+		}
+	}
+	return volumes, nil
+}

@@ -1,0 +1,89 @@
+package task
+
+import (
+	"cmp"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/podtemplate"
+)
+
+const (
+	// Container is also the value of the component label.
+	Container = "backup"
+
+	// KafkaDir has the Secret of a KafkaUser or the cluster's admin, S3Dir that of the bucket, and VolumeDir the destination's PVC.
+	KafkaDir  = "/etc/koperator/kafka"
+	S3Dir     = "/etc/koperator/s3"
+	VolumeDir = "/var/lib/koperator/backup"
+
+	// ServerPort is where a Serve task listens.
+	ServerPort = 8443
+
+	userID = 65532
+)
+
+var defaults = podtemplate.Defaults{Containers: []string{Container}, CPU: "100m", Memory: "256Mi", UserID: userID}
+
+// Options are what a task's Pod depends on. Only Image is required.
+type Options struct {
+	// Image is broker-manager's.
+	Image       string
+	KafkaSecret string
+	// Template is a KafkaBackup's spec.podTemplate.
+	Template *runtime.RawExtension
+	// Cluster supplies image pull Secrets and common metadata.
+	Cluster   *v1beta1.KafkaCluster
+	Namespace podtemplate.Namespace
+}
+
+// Pod returns a Pod that runs the task.
+func (t Task) Pod(name, namespace string, o Options) (_ *corev1ac.PodApplyConfiguration, err error) {
+	pod, kc := t.basePod(name, namespace, o.Image, o.KafkaSecret), cmp.Or(o.Cluster, &v1beta1.KafkaCluster{})
+	for _, secret := range kc.Spec.ImagePullSecrets {
+		pod.Spec.WithImagePullSecrets(corev1ac.LocalObjectReference().WithName(secret.Name))
+	}
+	if o.Template != nil {
+		if pod, err = podtemplate.Merge(pod, o.Template.Raw, Container); err != nil {
+			return nil, fmt.Errorf("spec.podTemplate: %w", err)
+		}
+	}
+	template := corev1ac.PodTemplateSpec().WithLabels(pod.Labels).WithAnnotations(pod.Annotations).WithSpec(pod.Spec)
+	defaults.AddToTemplate(template, o.Namespace, kc.Spec.CommonMetadata)
+	pod.Labels, pod.Annotations = template.Labels, template.Annotations
+	return pod, nil
+}
+
+func (t Task) basePod(name, namespace, image, kafkaSecret string) *corev1ac.PodApplyConfiguration {
+	container := corev1ac.Container().WithName(Container).WithImage(image).WithImagePullPolicy(corev1.PullIfNotPresent).
+		WithArgs(Command, t.Argument()).
+		WithTerminationMessagePolicy(corev1.TerminationMessageFallbackToLogsOnError).
+		WithSecurityContext(podtemplate.ContainerSecurity())
+	spec := corev1ac.PodSpec().WithAutomountServiceAccountToken(false).WithEnableServiceLinks(false).WithTerminationGracePeriodSeconds(5).
+		WithSecurityContext(podtemplate.PodSecurity(userID).WithFSGroupChangePolicy(corev1.FSGroupChangeOnRootMismatch))
+	mount := func(volume *corev1ac.VolumeApplyConfiguration, path string, isReadOnly bool) {
+		spec.WithVolumes(volume)
+		container.WithVolumeMounts(corev1ac.VolumeMount().WithName(*volume.Name).WithMountPath(path).WithReadOnly(isReadOnly))
+	}
+	if kafkaSecret != "" {
+		mount(podtemplate.SecretVolume("kafka", kafkaSecret), KafkaDir, true)
+	}
+	if s3 := t.Destination.S3; s3 != nil && s3.SecretName != "" {
+		secret := podtemplate.SecretVolume("s3", s3.SecretName)
+		secret.Secret.WithOptional(true) // so that the task can say what is missing
+		mount(secret, S3Dir, true)
+	}
+	if s3 := t.Destination.S3; s3 != nil && s3.ServiceAccountName != "" {
+		spec.WithServiceAccountName(s3.ServiceAccountName)
+	}
+	if volume := t.Destination.Volume; volume != nil && t.Server == "" {
+		claim := corev1ac.PersistentVolumeClaimVolumeSource().WithClaimName(volume.ClaimName)
+		mount(corev1ac.Volume().WithName("backup").WithPersistentVolumeClaim(claim), VolumeDir, t.Kind != Copy)
+	}
+	labels := map[string]string{v1beta1.LabelName: "kafka-backup", v1beta1.LabelManagedBy: "koperator", v1beta1.LabelComponent: Container}
+	return corev1ac.Pod(name, namespace).WithLabels(labels).WithSpec(spec.WithContainers(container))
+}

@@ -1,0 +1,75 @@
+package task
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"time"
+)
+
+// Report is a line of a Pod's log. The last one is the Pod's state.
+type Report struct {
+	Time    time.Time `json:"time"`
+	Message string    `json:"msg"`
+	// Problem is what fails at the moment, and Reason its kind.
+	Problem string `json:"error,omitempty"`
+	Reason  string `json:"reason,omitempty"`
+	// Backup is set by a KafkaBackup's first worker.
+	Backup *BackupState `json:"backup,omitempty"`
+	// Proposal is the result of Plan.
+	Proposal *Proposal `json:"plan,omitempty"`
+}
+
+// Serving is the message of a Serve task that accepts connections.
+const Serving = "serving"
+
+// Reasons of a Problem.
+const (
+	ReasonDestination = "DestinationFailed"
+	ReasonTaken       = "DestinationTaken"
+	ReasonKafka       = "KafkaFailed"
+	// ReasonRefused means that a restore has refused its target.
+	ReasonRefused = "Refused"
+)
+
+// BackupState is what a destination contains.
+type BackupState struct {
+	From   time.Time `json:"from,omitzero"`
+	Until  time.Time `json:"until,omitzero"`
+	Bytes  int64     `json:"bytes"`
+	Topics int       `json:"topics"`
+	// Missing is what the next checkpoint waits for.
+	Missing string `json:"missing,omitempty"`
+	// Gap describes the latest gap, which was found at GapTime.
+	Gap     string    `json:"gap,omitempty"`
+	GapTime time.Time `json:"gapTime,omitzero"`
+	// Offline is a partition that had no leader at the latest checkpoint.
+	Offline string `json:"offline,omitempty"`
+}
+
+// Proposal is the plan of a restore.
+type Proposal struct {
+	// Checkpoint is the time of the chosen checkpoint.
+	Checkpoint time.Time `json:"checkpoint"`
+	Text       string    `json:"text"`
+	Refusals   []string  `json:"refusals,omitempty"`
+	// Held has the retention.ms that each held topic gets upon release, or an empty one for the cluster's default.
+	Held map[string]string `json:"held,omitempty"`
+}
+
+// Line returns the report as a line of JSON.
+func (r Report) Line() []byte {
+	line, _ := json.Marshal(r) // it has no type that can fail
+	return append(line, '\n')
+}
+
+// LastReport finds the last whole report in a log. It is zero if there is none.
+func LastReport(log []byte) Report {
+	for _, line := range slices.Backward(bytes.Split(log, []byte("\n"))) {
+		var r Report
+		if json.Unmarshal(line, &r) == nil && !r.Time.IsZero() {
+			return r
+		}
+	}
+	return Report{}
+}

@@ -1,0 +1,195 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/kafkaclient"
+	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/kafka"
+)
+
+// A cut is a checkpoint whose records may not be copied yet. It is taken at the start of each interval, and workers upload a few steps later.
+
+func (s *session) cutRegularly(ctx context.Context, cuts chan<- *format.Checkpoint) error {
+	for s.sleep(ctx, s.untilSlot(0)) == nil {
+		c, err := s.cut(ctx)
+		if errors.Is(err, kerr.ClusterAuthorizationFailed) {
+			err = fmt.Errorf("the worker is not authorized: set spec.listener to a listener with TLS or SCRAM authentication, or let a custom authorizer allow its KafkaUser (%w)", err)
+		}
+		if ctx.Err() != nil {
+			break
+		}
+		if s.status.note(ofCheckpoints, ofKafka(err)); err != nil {
+			continue
+		}
+		select {
+		case cuts <- c:
+		case <-ctx.Done():
+		}
+	}
+	return ctx.Err()
+}
+
+func (s *session) cut(ctx context.Context) (_ *format.Checkpoint, err error) {
+	ctx, cancel := context.WithTimeout(ctx, max(s.Interval, requestTimeout))
+	defer cancel()
+	before, err := s.kafka.Metadata(ctx, s.Topics.Has)
+	if err != nil {
+		return nil, err
+	}
+	c := &format.Checkpoint{Version: format.Version, Owner: s.owner}
+	// Groups are read before the partitions' ends, so that none is ahead of its records.
+	if c.Groups, err = s.kafka.Groups(ctx, s.Topics.Has); err != nil {
+		return nil, err
+	}
+	// A transaction that has committed those offsets needs a moment to write its markers to all its partitions.
+	settled := s.Clock.Now().Add(s.step())
+	if err := s.readSettings(ctx, c, before.Topics); err != nil {
+		return nil, err
+	}
+	if err := s.sleep(ctx, settled.Sub(s.Clock.Now())); err != nil {
+		return nil, err
+	}
+	if c.Topics, err = s.readOffsets(ctx, before.Topics); err != nil {
+		return nil, err
+	}
+	c.Time = s.Clock.Now().UTC()
+	after, err := s.kafka.Metadata(ctx, s.Topics.Has)
+	if err != nil {
+		return nil, err
+	}
+	return c, s.checkIdentity(before, after)
+}
+
+// readSettings fails without permission to describe the cluster. So a worker that has lost its ACLs does not back up an empty cluster.
+func (s *session) readSettings(ctx context.Context, c *format.Checkpoint, topics []kafkaclient.Topic) (err error) {
+	if c.ACLs, err = s.kafka.ACLs(ctx); err != nil {
+		return err
+	}
+	if c.Quotas, err = s.kafka.Quotas(ctx); err != nil {
+		return err
+	}
+	return s.kafka.ReadConfigs(ctx, topics)
+}
+
+func (s *session) readOffsets(ctx context.Context, topics []kafkaclient.Topic) (all []format.Topic, _ error) {
+	led := kafkaclient.Led(topics)
+	starts, err := s.kafka.Offsets(ctx, led, kafka.LogStart)
+	if err != nil {
+		return nil, err
+	}
+	ends, err := s.kafka.Offsets(ctx, led, kafka.LogEnd)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range topics {
+		for i := range t.Placement {
+			id := kafka.TopicPartition{Topic: t.Name, Partition: int32(i)}
+			end, isLed := ends[id]
+			t.Partitions = append(t.Partitions, format.Partition{Start: min(starts[id].Offset, end.Offset), End: end.Offset, LeaderEpoch: end.LeaderEpoch, Offline: !isLed})
+		}
+		all = append(all, t.Topic)
+	}
+	return all, nil
+}
+
+// checkIdentity is needed because offsets are read by topic name.
+func (s *session) checkIdentity(before, after kafkaclient.Metadata) error {
+	if before.ClusterID != s.owner.ClusterID || after.ClusterID != s.owner.ClusterID {
+		return errOtherCluster
+	}
+	for _, t := range before.Topics {
+		i, exists := slices.BinarySearchFunc(after.Topics, t.Name, func(t kafkaclient.Topic, name string) int { return strings.Compare(t.Name, name) })
+		if !exists || after.Topics[i].ID != t.ID {
+			return fmt.Errorf("topic %s was deleted during a checkpoint", t.Name)
+		}
+	}
+	return nil
+}
+
+var errOtherCluster = errors.New("the brokers now have another cluster ID")
+
+// completeCuts writes each cut as soon as the objects have its records.
+func (s *session) completeCuts(ctx context.Context, p *progress, cuts <-chan *format.Checkpoint) error {
+	for {
+		poll := s.Clock.NewTimer(2 * s.step())
+		select {
+		case c := <-cuts:
+			if !s.pending.IsEmpty() {
+				s.status.say("waiting for records")
+			}
+			s.pending.Add(c)
+			p.ledger.NameGaps(c.Topics)
+		case <-poll.C():
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+		if poll.Stop(); s.pending.IsEmpty() {
+			continue
+		}
+		if err := s.complete(ctx, p); err != nil {
+			return err
+		}
+	}
+}
+
+func (s *session) complete(ctx context.Context, p *progress) error {
+	size, err := p.follow(ctx)
+	if err != nil {
+		return err
+	}
+	for {
+		c, missing := s.pending.Take(p.ledger)
+		state := s.status.update(func(b *task.BackupState) {
+			b.Bytes, b.Missing = b.Bytes+size, missing
+			describeGaps(b, p.ledger.Gaps)
+		})
+		if c == nil {
+			return nil
+		}
+		p.ledger.NameGaps(c.Topics)
+		p.ledger.Complete(c, state.From)
+		packed, err := format.Pack(c)
+		if err != nil {
+			return err
+		}
+		if err := s.store.Write(ctx, format.CheckpointKey(c.Time), packed); err != nil {
+			return err
+		}
+		size = 0
+		s.status.update(func(b *task.BackupState) {
+			b.Bytes += int64(len(packed))
+			describe(b, c)
+		})
+		s.status.note(ofSession, nil)
+		s.status.say("wrote a checkpoint")
+	}
+}
+
+// describe takes over what the latest checkpoint says.
+func describe(b *task.BackupState, c *format.Checkpoint) {
+	if b.Until, b.Topics, b.Offline = c.Time, len(c.Topics), ""; b.From.IsZero() {
+		b.From = c.Time
+	}
+	for _, t := range c.Topics {
+		if i := slices.IndexFunc(t.Partitions, func(p format.Partition) bool { return p.Offline }); i >= 0 {
+			b.Offline = fmt.Sprintf("%s-%d", t.Name, i)
+		}
+	}
+	describeGaps(b, c.Progress.Gaps)
+}
+
+func describeGaps(b *task.BackupState, gaps []format.Gap) {
+	b.Gap, b.GapTime = "", time.Time{}
+	if len(gaps) > 0 {
+		b.Gap, b.GapTime = gaps[len(gaps)-1].String(), gaps[len(gaps)-1].Time
+	}
+}

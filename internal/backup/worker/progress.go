@@ -1,0 +1,109 @@
+package worker
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"koperator.dev/koperator/internal/backup/archive"
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/ledger"
+	"koperator.dev/koperator/internal/backup/store"
+	"koperator.dev/koperator/internal/backup/task"
+)
+
+// lookBack is how much older than the newest key an object can be when it appears. Its key is chosen before its upload.
+const lookBack = 2 * store.RequestTimeout
+
+// progress follows the objects of all workers.
+type progress struct {
+	archive archive.Archive
+	ledger  *ledger.Ledger
+	// seen has the keys within lookBack that the ledger knows.
+	seen map[string]bool
+}
+
+// load reads the latest intact checkpoint, and the objects since.
+func (s *session) load(ctx context.Context) (*progress, error) {
+	p := &progress{archive: archive.Archive{Reader: s.store}, seen: map[string]bool{}}
+	checkpoints, err := p.archive.Checkpoints(ctx)
+	if err != nil {
+		return nil, err
+	}
+	latest := &format.Checkpoint{}
+	for _, file := range slices.Backward(checkpoints) {
+		c, err := p.archive.Checkpoint(ctx, file)
+		if err == nil {
+			latest = c
+			break
+		}
+		if !archive.IsLost(err) {
+			return nil, err
+		}
+	}
+	p.ledger = ledger.New(latest.Progress)
+	if _, err := p.follow(ctx); err != nil || s.Index != 0 {
+		return p, err
+	}
+	objects, err := p.archive.Objects(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	s.status.update(func(b *task.BackupState) {
+		b.From, b.Bytes = archive.WindowOf(checkpoints).From, archive.SizeOf(checkpoints)+archive.SizeOf(objects)
+		describe(b, latest)
+	})
+	s.status.say("resuming")
+	return p, nil
+}
+
+// follow applies the new objects, and returns their size.
+func (p *progress) follow(ctx context.Context) (size int64, _ error) {
+	after := format.KeyAt(format.ObjectsDir, format.TimeOf(p.ledger.LastObject).Add(-lookBack))
+	if p.ledger.LastObject == "" {
+		after = ""
+	}
+	files, err := p.archive.Objects(ctx, after)
+	if err != nil {
+		return 0, err
+	}
+	maps.DeleteFunc(p.seen, func(key string, _ bool) bool { return key < after })
+	err = p.archive.Scan(ctx, slices.DeleteFunc(files, func(f store.File) bool { return p.seen[f.Key] }), func(o archive.Object) error {
+		p.ledger.Apply(o.Key, o.Chunks)
+		p.seen[o.Key] = true
+		size += o.Size
+		return nil
+	})
+	return size, err
+}
+
+// expire runs until ctx ends. Each round reads the index of every object before the window, so rounds are rare.
+func (w *Worker) expire(ctx context.Context) {
+	for {
+		var e archive.Expired
+		destination, err := w.Store()
+		if err == nil {
+			e, err = archive.Expire(ctx, destination, w.Clock.Now().Add(-w.Retention))
+		}
+		if ctx.Err() != nil {
+			return
+		}
+		w.status.update(func(b *task.BackupState) {
+			if b.Bytes -= e.Bytes; !e.Oldest.IsZero() {
+				b.From = e.Oldest
+			}
+		})
+		if e.Files > 0 {
+			w.status.say(fmt.Sprintf("deleted %d files, which no checkpoint in the window needs", e.Files))
+		}
+		pause := min(w.Retention/8, 24*time.Hour)
+		if w.status.note(ofExpiry, err); err != nil {
+			pause = 10 * w.Interval
+		}
+		if w.sleep(ctx, pause) != nil {
+			return
+		}
+	}
+}

@@ -1,0 +1,153 @@
+// Package worker copies a share of a cluster's partitions into a destination. The first worker also writes checkpoints, and expires old ones.
+//
+// Workers meet only in the destination, and keep no other state. A session reads from it where the copies end, and continues there. Any
+// failure of the destination ends the session, so recovery from an error is the same as recovery from a crash.
+package worker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/utils/clock"
+
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/kafkaclient"
+	"koperator.dev/koperator/internal/backup/ledger"
+	"koperator.dev/koperator/internal/backup/store"
+	"koperator.dev/koperator/internal/backup/task"
+)
+
+const (
+	// sessionLength is how long renewed credentials can go unread.
+	sessionLength = time.Hour
+	// requestTimeout bounds a Kafka request, with its retries.
+	requestTimeout = 20 * time.Second
+)
+
+// Worker runs a Copy task.
+type Worker struct {
+	task.Worker
+	// Kafka and Store connect, and read the credentials again each time.
+	Kafka  func() (*kafkaclient.Client, error)
+	Store  func() (store.Store, error)
+	Clock  clock.Clock
+	Report func(task.Report)
+
+	status status
+	// pending outlasts sessions, because a first copy can.
+	pending ledger.Pending
+	expiry  sync.Once
+}
+
+// step is a fraction of the interval: one second by default.
+func (w *Worker) step() time.Duration { return min(time.Second, w.Interval/10) }
+
+// untilSlot is the time until a point in the next interval. All workers' intervals begin together.
+func (w *Worker) untilSlot(offset time.Duration) time.Duration {
+	now := w.Clock.Now()
+	return now.Add(-offset).Truncate(w.Interval).Add(w.Interval + offset).Sub(now)
+}
+
+func (w *Worker) sleep(ctx context.Context, d time.Duration) error {
+	timer := w.Clock.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C():
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Run returns when ctx ends.
+func (w *Worker) Run(ctx context.Context) {
+	var background sync.WaitGroup
+	defer background.Wait()
+	w.status.clock, w.status.report = w.Clock, w.Report
+	for ctx.Err() == nil {
+		err := w.session(ctx, func() { background.Go(func() { w.expire(ctx) }) })
+		if errors.Is(err, errSessionOver) || ctx.Err() != nil {
+			continue
+		}
+		w.status.note(ofSession, err)
+		_ = w.sleep(ctx, 5*w.step())
+	}
+}
+
+var errSessionOver = errors.New("the session is over")
+
+// session is one connection to Kafka and the destination.
+type session struct {
+	*Worker
+	kafka *kafkaclient.Client
+	store store.Store
+	owner format.Owner
+}
+
+func (w *Worker) session(ctx context.Context, startExpiry func()) (err error) {
+	s := &session{Worker: w}
+	if s.store, err = w.Store(); err != nil {
+		return err
+	}
+	if s.kafka, err = w.Kafka(); err != nil {
+		return ofKafka(err)
+	}
+	defer s.kafka.Close()
+	if err := s.claim(ctx); err != nil {
+		return err
+	}
+	progress, err := s.load(ctx)
+	if err != nil {
+		return err
+	}
+	all, ctx := errgroup.WithContext(ctx)
+	copier := newCopier(s, ledger.New(progress.ledger.Progress()))
+	all.Go(func() error { return copier.run(ctx) })
+	all.Go(func() error { return copier.upload(ctx) })
+	if w.Index == 0 {
+		w.expiry.Do(startExpiry)
+		cuts := make(chan *format.Checkpoint)
+		all.Go(func() error { return s.cutRegularly(ctx, cuts) })
+		all.Go(func() error { return s.completeCuts(ctx, progress, cuts) })
+	}
+	all.Go(func() error {
+		_ = w.sleep(ctx, sessionLength)
+		_ = w.sleep(ctx, w.untilSlot(w.Interval/2)) // between two checkpoints
+		return errSessionOver
+	})
+	return all.Wait()
+}
+
+// claim makes sure that no other backup uses the destination. Each would expire the other's objects.
+func (s *session) claim(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	m, err := s.kafka.Metadata(ctx, func(string) bool { return false })
+	if err != nil {
+		return ofKafka(err)
+	}
+	s.owner = format.Owner{ClusterID: m.ClusterID, Namespace: s.Namespace, Name: s.Name}
+	// A claim is checked again after it is written, in case two arrive together.
+	for {
+		owners, err := s.store.List(ctx, format.OwnersDir, "")
+		if err != nil {
+			return err
+		}
+		if i := slices.IndexFunc(owners, func(f store.File) bool { return f.Key != s.owner.Key() }); i >= 0 {
+			taken := fmt.Errorf("the destination belongs to %s, and this cluster's ID is %s: choose another prefix or path. Nothing was overwritten",
+				format.OwnerOf(owners[i].Key), s.owner.ClusterID)
+			return reasoned{task.ReasonTaken, taken}
+		}
+		if len(owners) > 0 {
+			return nil
+		}
+		if err := errors.Join(s.store.Write(ctx, s.owner.Key()), ctx.Err()); err != nil {
+			return err
+		}
+	}
+}
