@@ -60,10 +60,13 @@ nav:
   - Rolling restarts and drains: rolling-restarts.md
   - Upgrading: upgrading.md
   - Older versions: older-versions.md
-  - Backup and disaster recovery: backup.md
   - GitOps, Argo CD and Flux: gitops.md
   - kubectl plugin: kubectl.md
   - Monitoring: monitoring.md
+  - Backup and recovery:
+    - Backup: backup.md
+    - Restore: restore.md
+    - Disaster recovery: disaster-recovery.md
   - Failures:
     - Troubleshooting: troubleshooting.md
     - Runbooks: runbooks.md
@@ -72,9 +75,11 @@ nav:
 - Reference:
   - Reasons, metrics and flags: reference.md
   - Kafka's metrics: kafka-metrics.md
+  - Backup format: backup-format.md
   - API overview: api.md
   - KafkaCluster: api/kafkaclusters.md
   - KafkaTopic: api/kafkatopics.md
   - KafkaUser: api/kafkausers.md
+  - KafkaBackup: api/kafkabackups.md
   - CruiseControlOperation: api/cruisecontroloperations.md
   - KafkaAdjustment: api/kafkaadjustments.md
