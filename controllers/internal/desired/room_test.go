@@ -157,10 +157,28 @@ func TestTuningYieldsToTheConfig(t *testing.T) {
 		for option, want := range map[string]bool{
 			"--override num.replica.fetchers=2": true, "--override replica.socket.receive.buffer.bytes=-1": true,
 			"--override replica.fetch.backoff.ms=250": true,
-			"--override socket.receive.buffer.bytes":  false, "| -XX:+ExitOnOutOfMemoryError -Xmx1g": true,
+			"--override socket.receive.buffer.bytes":  false, " -XX:+ExitOnOutOfMemoryError -Xmx1g": true,
 		} {
 			if strings.Contains(calls, option) != want {
 				t.Errorf("want %q: %t; got %s (%v)", option, want, calls, err)
+			}
+		}
+	})
+}
+
+// A restarted controller has a new IP address, and fences the brokers that have not found it within broker.session.timeout.ms.
+func TestNodesResolveNamesAgainWithinASession(t *testing.T) {
+	withEachShell(t, func(t *testing.T, sh shell) {
+		for _, isBroker := range []bool{true, false} {
+			m := newMachine(t, sh)
+			pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: KafkaContainer, Command: []string{"sh", "-c", startScript}}}}}
+			Tune(pod, isBroker)
+			m.prelude = strings.ReplaceAll(KafkaOf(pod).Command[2], " /etc/", " "+m.root+"/etc/")
+			calls, _, err := m.run()
+			_, server, _ := strings.Cut(calls, "kafka-server-start.sh")
+			// It must come first: the JVM uses the last value, which is then the user's.
+			if want := "| -Dsun.net.inetaddr.ttl=5 "; !strings.Contains(server, want) {
+				t.Errorf("broker: %t: want %q; got %s (%v)", isBroker, want, calls, err)
 			}
 		}
 	})

@@ -21,13 +21,21 @@ var brokerTuning = []string{
 	"replica.fetch.backoff.ms=250",
 }
 
-// tuningScript reads server.properties at each start, because dynamic properties enter it while the Pod exists. After an
-// OutOfMemoryError, Kafka would keep sending heartbeats without the thread or the partition that the error has hit.
+const (
+	// A restarted node has a new IP address. The JVM's default would keep the old one for 30 seconds, which is longer than a broker's
+	// session with the controller, and as long as a follower may lag.
+	shortDNSCache = "-Dsun.net.inetaddr.ttl=5"
+	// After an OutOfMemoryError, Kafka would keep sending heartbeats without the thread or the partition that the error has hit.
+	exitOnOutOfMemory = "-XX:+ExitOnOutOfMemoryError"
+)
+
+// tuningScript reads server.properties at each start, because dynamic properties enter it while the Pod exists. Its JVM options go in
+// the heap's variable, which precedes the user's options on the command line.
 const tuningScript = `tuning=
 for property in ${` + tuningVariable + `:-}; do
   grep -q "^${property%%=*}=" ` + configPath + "/" + PropertiesKey + ` || tuning="$tuning --override $property"
 done
-export ` + heapVariable + `="-XX:+ExitOnOutOfMemoryError ${` + heapVariable + `:--Xmx1G -Xms1G}"
+export ` + heapVariable + `="` + shortDNSCache + " " + exitOnOutOfMemory + ` ${` + heapVariable + `:--Xmx1G -Xms1G}"
 `
 
 // Tune adds production defaults to a Pod that is about to be created. In server.properties, they would restart every existing node. The
