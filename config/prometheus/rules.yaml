@@ -307,6 +307,36 @@ spec:
         summary: "The disk brake of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} is throttling producers"
         description: "A volume is nearly full, so each user can write only {{ $value | humanize1024 }}B per second to each broker. status.diskBrake names the volume."
         runbook: docs/runbooks.md#kafkaproducersslowed
+    # Ready is Unknown for a stopped cluster and during the first copy. It is True with a checkpoint from an hour ago only if
+    # broker-manager has stopped updating it.
+    - alert: KafkaBackupFailing
+      expr: |
+        max by (namespace, name) (koperator_backup_condition{type="Ready", status="False"}) == 1
+        or (
+          max by (namespace, name) (koperator_backup_condition{type="Ready", status="True"}) == 1
+          and time() - max by (namespace, name) (koperator_backup_recoverable_until_timestamp_seconds) > 3600
+        )
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        summary: "KafkaBackup {{ $labels.namespace }}/{{ $labels.name }} is failing"
+        description: "A restore could lose recent records. To see the cause, run kubectl -n {{ $labels.namespace }} get kafkabackup {{ $labels.name }}."
+        runbook: docs/runbooks.md#kafkabackupfailing
+    # Continuous stays False for days after a gap, so it counts only without one: then a partition is offline.
+    - alert: KafkaBackupGap
+      expr: |
+        time() - max by (namespace, name) (koperator_backup_last_gap_timestamp_seconds) < 3600
+        or (
+          max by (namespace, name) (koperator_backup_condition{type="Continuous", status="False"}) == 1
+          unless on (namespace, name) koperator_backup_last_gap_timestamp_seconds
+          unless on (namespace, name) koperator_backup_condition{type="Ready", status="Unknown"} == 1
+        )
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: "KafkaBackup {{ $labels.namespace }}/{{ $labels.name }} is missing records"
+        description: "Kafka removed them before they were copied, or their partition is offline. The Continuous condition names the partition."
+        runbook: docs/runbooks.md#kafkabackupgap
   # These rules need kubelet metrics. They remember which cluster owns a PVC, so they keep working while broker-manager is down.
   - name: kafka-volumes
     rules:

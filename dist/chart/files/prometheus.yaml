@@ -535,6 +535,38 @@ spec:
       for: 2m
       labels:
         severity: critical
+    - alert: KafkaBackupFailing
+      annotations:
+        description: A restore could lose recent records. To see the cause, run kubectl
+          -n {{ $labels.namespace }} get kafkabackup {{ $labels.name }}.
+        runbook: docs/runbooks.md#kafkabackupfailing
+        summary: KafkaBackup {{ $labels.namespace }}/{{ $labels.name }} is failing
+      expr: |
+        max by (namespace, name) (koperator_backup_condition{type="Ready", status="False"}) == 1
+        or (
+          max by (namespace, name) (koperator_backup_condition{type="Ready", status="True"}) == 1
+          and time() - max by (namespace, name) (koperator_backup_recoverable_until_timestamp_seconds) > 3600
+        )
+      for: 10m
+      labels:
+        severity: warning
+    - alert: KafkaBackupGap
+      annotations:
+        description: Kafka removed them before they were copied, or their partition
+          is offline. The Continuous condition names the partition.
+        runbook: docs/runbooks.md#kafkabackupgap
+        summary: KafkaBackup {{ $labels.namespace }}/{{ $labels.name }} is missing
+          records
+      expr: |
+        time() - max by (namespace, name) (koperator_backup_last_gap_timestamp_seconds) < 3600
+        or (
+          max by (namespace, name) (koperator_backup_condition{type="Continuous", status="False"}) == 1
+          unless on (namespace, name) koperator_backup_last_gap_timestamp_seconds
+          unless on (namespace, name) koperator_backup_condition{type="Ready", status="Unknown"} == 1
+        )
+      for: 5m
+      labels:
+        severity: warning
   - name: kafka-volumes
     rules:
     - alert: KafkaVolumeFillsUp

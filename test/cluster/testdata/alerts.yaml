@@ -765,3 +765,65 @@ KafkaRemoteUploadLagGrows:
   at: 90m
   series:
     'kafka_server_brokertopicmetrics_remotecopylagbytes{namespace="kafka", kafka_cr="orders", brokerId="100"}': 0+0x90
+
+KafkaBackupFailing:
+- name: it lasts
+  at: 10m
+  series:
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="False"}': 1+0x10
+  fires: {namespace: kafka, name: orders}
+- name: it has just begun
+  at: 20m
+  series:
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="False"}': 0+0x10 1+0x10
+- name: it is ready, but its checkpoint is old
+  at: 75m
+  series:
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="True"}': 1+0x75
+    'koperator_backup_recoverable_until_timestamp_seconds{namespace="kafka", name="orders"}': 0+0x75
+  fires: {namespace: kafka, name: orders}
+- name: checkpoints are written
+  at: 75m
+  series:
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="True"}': 1+0x75
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="False"}': 0+0x75
+    'koperator_backup_recoverable_until_timestamp_seconds{namespace="kafka", name="orders"}': 0+60x75
+- name: the cluster is stopped
+  at: 75m
+  series:
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="True"}': 0+0x75
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="Unknown"}': 1+0x75
+    'koperator_backup_recoverable_until_timestamp_seconds{namespace="kafka", name="orders"}': 0+0x75
+- name: the first copy takes long
+  at: 75m
+  series:
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="True"}': 0+0x75
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="Unknown"}': 1+0x75
+
+KafkaBackupGap:
+- name: a gap was found
+  at: 5m
+  series:
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Continuous", status="False"}': 1+0x5
+    'koperator_backup_last_gap_timestamp_seconds{namespace="kafka", name="orders"}': 0+0x5
+  fires: {namespace: kafka, name: orders}
+- name: it was found over an hour ago
+  at: 61m
+  series:
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Continuous", status="False"}': 1+0x61
+    'koperator_backup_last_gap_timestamp_seconds{namespace="kafka", name="orders"}': 0+0x61
+- name: a partition stays offline
+  at: 5m
+  series:
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Continuous", status="False"}': 1+0x5
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="Unknown"}': 0+0x5
+  fires: {namespace: kafka, name: orders}
+- name: it has just gone offline
+  at: 10m
+  series:
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Continuous", status="False"}': 0+0x5 1+0x5
+- name: it went offline as the cluster stopped
+  at: 10m
+  series:
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Continuous", status="False"}': 1+0x10
+    'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="Unknown"}': 1+0x10
