@@ -1512,7 +1512,7 @@ spec:
                   x-kubernetes-validations:
                   - message: a topic pattern has only letters, digits, '.', '_', '-'
                       and '*', which matches any characters. It is not a regular expression
-                    rule: self.matches('^[a-zA-Z0-9._*-]+$') && !self.startsWith('.*')
+                    rule: self.matches('^[a-zA-Z0-9._*-]+$') && !self.matches('(^|[_-])[.][*]')
                 maxItems: 100
                 type: array
                 x-kubernetes-list-type: set
@@ -1553,7 +1553,7 @@ spec:
                   x-kubernetes-validations:
                   - message: a topic pattern has only letters, digits, '.', '_', '-'
                       and '*', which matches any characters. It is not a regular expression
-                    rule: self.matches('^[a-zA-Z0-9._*-]+$') && !self.startsWith('.*')
+                    rule: self.matches('^[a-zA-Z0-9._*-]+$') && !self.matches('(^|[_-])[.][*]')
                 maxItems: 100
                 minItems: 1
                 type: array

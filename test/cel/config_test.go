@@ -13,6 +13,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -45,6 +46,7 @@ func TestKustomizationsBuild(t *testing.T) {
 func TestInstall(t *testing.T) {
 	ctx := context.Background()
 	install(t, defaultFolder)
+	bindEditRole(t, "tenant")
 	install(t, "../../config/namespaces/kafka")
 	checkDeployment(t, brokerManagerName)
 	checkDeployment(t, envoyManagerName)
@@ -107,6 +109,13 @@ func TestInstall(t *testing.T) {
 		checkRights(t, cruiseControlManagerName, "", map[string]bool{"list nodes": false, "list namespaces": false, "get secrets": false})
 	})
 
+	t.Run("the edit role", func(t *testing.T) {
+		checkRights(t, "tenant", "default", map[string]bool{
+			"create kafkatopics.kafka.koperator.dev": true, "get kafkabackups.kafka.koperator.dev": true,
+			"create kafkabackups.kafka.koperator.dev": false, "patch kafkabackups.kafka.koperator.dev": false, "update kafkabackups.kafka.koperator.dev": false,
+		})
+	})
+
 	t.Run("few namespaces", func(t *testing.T) {
 		if _, err := kubectl(ctx, "", "delete", "clusterrolebinding", "koperator-broker-manager", "koperator-envoy-manager", "koperator-cruisecontrol-manager"); err != nil {
 			t.Fatal(err)
@@ -126,6 +135,20 @@ func TestInstall(t *testing.T) {
 		}
 		checkRights(t, envoyManagerName, "koperator-system", map[string]bool{"create secrets": true, "list configmaps": true, "watch configmaps": true, "get pods": true})
 	})
+}
+
+// bindEditRole binds each role that Kubernetes would aggregate into edit, because no controller does that here.
+func bindEditRole(t *testing.T, account string) {
+	t.Helper()
+	roles := &rbacv1.ClusterRoleList{}
+	if err := api.List(t.Context(), roles, client.MatchingLabels{"rbac.authorization.k8s.io/aggregate-to-edit": "true"}); err != nil {
+		t.Fatal(err)
+	}
+	for _, role := range roles.Items {
+		if _, err := kubectl(t.Context(), "", "create", "rolebinding", role.Name, "--clusterrole="+role.Name, "--serviceaccount=koperator-system:"+account); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 // install applies a kustomization. Applied again, it would change nothing.

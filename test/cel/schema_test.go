@@ -33,6 +33,7 @@ var foreign = []string{
 // The kinds, by the names that kubectl has for them.
 const (
 	kafkaAdjustment        = "kafkaadjustment"
+	kafkaBackup            = "kafkabackup"
 	kafkaCluster           = "kafkacluster"
 	cruiseControlOperation = "cruisecontroloperation"
 	kafkaTopic             = "kafkatopic"

@@ -114,7 +114,7 @@ type KafkaBackupSpec struct {
 
 // TopicGlob is a topic name in which `*` matches any characters.
 // +kubebuilder:validation:MaxLength=249
-// +kubebuilder:validation:XValidation:rule="self.matches('^[a-zA-Z0-9._*-]+$') && !self.startsWith('.*')",message="a topic pattern has only letters, digits, '.', '_', '-' and '*', which matches any characters. It is not a regular expression"
+// +kubebuilder:validation:XValidation:rule="self.matches('^[a-zA-Z0-9._*-]+$') && !self.matches('(^|[_-])[.][*]')",message="a topic pattern has only letters, digits, '.', '_', '-' and '*', which matches any characters. It is not a regular expression"
 type TopicGlob string
 
 // BackupDestination is where a backup is stored.

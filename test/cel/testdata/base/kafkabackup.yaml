@@ -1,0 +1,11 @@
+# The object that every case begins with. It is accepted as it is.
+apiVersion: kafka.koperator.dev/v1beta1
+kind: KafkaBackup
+metadata:
+  name: base
+spec:
+  clusterRef: {name: orders}
+  destination:
+    s3: {bucket: kafka-backups, prefix: orders, secretName: backup-s3}
+  topics: [payments]
+  excludeTopics: ["*-repartition"]
