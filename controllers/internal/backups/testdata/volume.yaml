@@ -1,0 +1,137 @@
+- apiVersion: kafka.koperator.dev/v1beta1
+  kind: KafkaUser
+  metadata:
+    labels:
+      app.kubernetes.io/component: backup
+      app.kubernetes.io/managed-by: koperator
+      kafka.koperator.dev/backup: nightly
+    name: nightly-backup
+    namespace: kafka
+    ownerReferences:
+    - apiVersion: kafka.koperator.dev/v1beta1
+      controller: true
+      kind: KafkaBackup
+      name: nightly
+      uid: uid
+  spec:
+    acls:
+    - operations:
+      - Describe
+      - DescribeConfigs
+      resource: Cluster
+    - name: '*'
+      operations:
+      - Describe
+      resource: Group
+    - name: '*'
+      operations:
+      - Read
+      - DescribeConfigs
+      resource: Topic
+    authentication:
+      listener: tls
+      type: TLS
+    clusterRef:
+      name: orders
+    secretName: nightly-backup-kafka
+- apiVersion: networking.k8s.io/v1
+  kind: NetworkPolicy
+  metadata:
+    labels:
+      app.kubernetes.io/component: backup
+      app.kubernetes.io/managed-by: koperator
+      kafka.koperator.dev/backup: nightly
+    name: nightly-backup
+    namespace: kafka
+    ownerReferences:
+    - apiVersion: kafka.koperator.dev/v1beta1
+      controller: true
+      kind: KafkaBackup
+      name: nightly
+      uid: uid
+  spec:
+    podSelector:
+      matchLabels:
+        kafka.koperator.dev/backup: nightly
+    policyTypes:
+    - Ingress
+- apiVersion: apps/v1
+  kind: Deployment
+  metadata:
+    labels:
+      app.kubernetes.io/component: backup
+      app.kubernetes.io/managed-by: koperator
+      kafka.koperator.dev/backup: nightly
+    name: nightly-backup-0
+    namespace: kafka
+    ownerReferences:
+    - apiVersion: kafka.koperator.dev/v1beta1
+      controller: true
+      kind: KafkaBackup
+      name: nightly
+      uid: uid
+  spec:
+    replicas: 1
+    revisionHistoryLimit: 1
+    selector:
+      matchLabels:
+        kafka.koperator.dev/backup: nightly
+        kafka.koperator.dev/backup-worker: "0"
+    strategy:
+      type: Recreate
+    template:
+      metadata:
+        annotations:
+          cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: ""
+          kubectl.kubernetes.io/default-container: backup
+        labels:
+          app.kubernetes.io/component: backup
+          app.kubernetes.io/managed-by: koperator
+          app.kubernetes.io/name: kafka-backup
+          kafka.koperator.dev/backup: nightly
+          kafka.koperator.dev/backup-worker: "0"
+      spec:
+        automountServiceAccountToken: false
+        containers:
+        - args:
+          - backup
+          - '{"Kind":"Copy","Destination":{"volume":{"claimName":"backup"}},"Worker":{"Namespace":"kafka","Name":"nightly","Index":0,"Count":1,"Topics":{},"Interval":30000000000,"Retention":604800000000000}}'
+          image: broker-manager:test
+          imagePullPolicy: IfNotPresent
+          name: backup
+          resources:
+            requests:
+              cpu: 100m
+              memory: 256Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+          - mountPath: /etc/koperator/kafka
+            name: kafka
+            readOnly: true
+          - mountPath: /var/lib/koperator/backup
+            name: backup
+            readOnly: false
+        enableServiceLinks: false
+        securityContext:
+          fsGroup: 65532
+          fsGroupChangePolicy: OnRootMismatch
+          runAsGroup: 65532
+          runAsNonRoot: true
+          runAsUser: 65532
+          seccompProfile:
+            type: RuntimeDefault
+        terminationGracePeriodSeconds: 5
+        volumes:
+        - name: kafka
+          secret:
+            defaultMode: 288
+            secretName: nightly-backup-kafka
+        - name: backup
+          persistentVolumeClaim:
+            claimName: backup
