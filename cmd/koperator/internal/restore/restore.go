@@ -201,7 +201,9 @@ func (r *Restore) advance(ctx context.Context) error {
 		if err := r.Run(ctx, steps[a.Step:a.Step+1]); err != nil {
 			return err
 		}
-		a.Step++
+		if a.Step++; a.Step == len(steps) {
+			break // not recorded, so that a resumed restore removes its NetworkPolicy again
+		}
 		if err := r.save(ctx); err != nil {
 			return err
 		}

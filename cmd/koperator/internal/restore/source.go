@@ -12,6 +12,7 @@ import (
 )
 
 var (
+	validName     = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]*$`)
 	validPath     = regexp.MustCompile(`^([a-zA-Z0-9_=-][a-zA-Z0-9._=-]*(/|$))*$`)
 	validEndpoint = regexp.MustCompile(`^https?://[^/@?# ]+/?$`)
 	validTopic    = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,249}$`)
@@ -23,7 +24,7 @@ func ParseSource(from string, access v1beta1.S3Destination) (v1beta1.BackupDesti
 	name, dir, _ := strings.Cut(rest, "/")
 	dir = strings.Trim(dir, "/")
 	switch {
-	case name == "" || scheme != "s3" && scheme != "pvc" || !validPath.MatchString(dir):
+	case !validName.MatchString(name) || scheme != "s3" && scheme != "pvc" || !validPath.MatchString(dir):
 		return v1beta1.BackupDestination{}, fmt.Errorf("--from %q must be s3://BUCKET/PREFIX or pvc://CLAIM/PATH", from)
 	case scheme == "pvc" && access != v1beta1.S3Destination{}:
 		return v1beta1.BackupDestination{}, errors.New("--endpoint, --region, --secret and --service-account apply only to s3://")
@@ -55,12 +56,11 @@ func ParseTime(text string) (time.Time, error) {
 	if bare, isUTC := strings.CutSuffix(normal, " UTC"); isUTC {
 		normal = bare + "Z"
 	}
-	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05 Z0700", "2006-01-02T15:04:05 Z07:00"} {
-		if at, err := time.Parse(layout, strings.Replace(normal, " ", "T", 1)); err == nil {
-			return at, nil
-		}
-		if at, err := time.Parse(layout, normal); err == nil {
-			return at, nil
+	for _, clock := range []string{"15:04:05Z07:00", "15:04Z07:00", "15:04:05Z0700", "15:04:05Z07", "15:04:05 Z0700", "15:04:05 Z07:00"} {
+		for _, date := range []string{"2006-01-02T", "2006-01-02 "} {
+			if at, err := time.Parse(date+clock, normal); err == nil && !at.IsZero() {
+				return at, nil
+			}
 		}
 	}
 	return time.Time{}, fmt.Errorf("--time %q must be a date and time with its zone, such as 2027-03-01T14:05:00Z or 2027-03-01T15:05:00+01:00", text)
