@@ -16,7 +16,7 @@ NIGHTLY_PARTS := unit api-server macos race fuzz security kafka cert-manager olm
   moves routes applications quorum-loss model timeouts chaos older-formats
 # Other names that PART accepts. Each selects some tests of the tiers or of bench-cluster.
 SELECTIONS := e2e busy relief rebalancing pace tiered-storage orders topics outside addresses node-ports gateway rotation cruise-control reporter \
-  reboots outages monitoring alerts lifecycle full-volumes brake fleet hardening connect migration first-format mishaps recovery
+  reboots outages monitoring alerts lifecycle full-volumes brake fleet hardening connect migration first-format mishaps recovery backup-volume
 RELEASE_TESTS := quick-start helm upgrade
 # These take over the Kubernetes of the part before.
 SHARING_PARTS := nodes traffic operations external storage adoption moves routes applications quorum-loss model timeouts chaos $(SELECTIONS)
@@ -58,8 +58,8 @@ full-operations: kubectl-koperator # Cruise Control's operations, alerts that sc
 	$(call full_e2e,TestCruiseControl|TestBuiltInReporter|TestVolumes|TestAlerts|TestMonitoring|TestTopicsInFull|TestUsers)
 full-external: # Clients behind the load balancer, while brokers, proxies, addresses, certificates and signing keys change.
 	$(call full_e2e,TestExternalAccess|TestRotation|TestOAuth)
-full-storage: old-kafka jq # Small clusters side by side: full, damaged and deleted volumes, lost metadata, and expiring certificates.
-	$(call full_e2e,$(FULL_VOLUME_TESTS)|$(LIFECYCLE_TESTS)|TestDiskBrake|TestUnusableVolume|TestAllPVCsAreDeleted|TestListenerCertificateExpires|TestCustomCAExpires,$(WITH_OLD_KAFKA))
+full-storage: old-kafka jq kubectl-koperator # Small clusters side by side: full, damaged and deleted volumes, lost metadata, expiring certificates, and a backup to a PVC.
+	$(call full_e2e,$(FULL_VOLUME_TESTS)|$(LIFECYCLE_TESTS)|TestDiskBrake|TestUnusableVolume|TestAllPVCsAreDeleted|TestListenerCertificateExpires|TestCustomCAExpires|TestBackupToVolume,$(WITH_OLD_KAFKA))
 FULL_VOLUME_TESTS := TestFullVolumeWith.*|TestReserveIsReleased
 LIFECYCLE_TESTS := TestDeletionKeepsOrDeletesData|TestManagerIsKilledDuringCreation|TestQuorumCannotForm|TestDiskIsFull|TestBrokerGrows|TestMetadataLoss
 full-adoption: adopted-kafkas kubectl-koperator # Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.
@@ -160,6 +160,7 @@ full-hardening: ; $(call full_e2e,TestDevelopment|TestHardening)
 full-connect: old-kafka ; $(call full_e2e,TestConnectAndStreams,$(WITH_OLD_KAFKA))
 full-migration: ; $(call full_e2e,TestMigration)
 full-mishaps: old-kafka ; $(call full_e2e,TestMishaps|TestDeletions,$(WITH_OLD_KAFKA))
+full-backup-volume: kubectl-koperator ; $(call full_e2e,TestBackupToVolume)
 full-recovery: full-restore old-kafka ; $(call full_e2e,TestStandby,$(WITH_OLD_KAFKA))
 
 .PHONY: full-restore jq haproxy
