@@ -8,18 +8,26 @@ $(BIN)/traefik-%/bin/traefik:
 	@command -v micromamba > /dev/null || { echo 'Install micromamba, or set TRAEFIK to the path of Traefik $*.'; exit 1; }
 	micromamba create --yes --quiet --prefix $(BIN)/traefik-$* --override-channels --channel conda-forge traefik=$*
 
+# The S3 server of the tests. It comes from conda-forge, unless WEED is the path of your own.
+SEAWEEDFS_VERSION := 4.18
+WEED ?= $(BIN)/seaweedfs-$(SEAWEEDFS_VERSION)/bin/weed
+
+$(BIN)/seaweedfs-%/bin/weed:
+	@command -v micromamba > /dev/null || { echo 'Install micromamba, or set WEED to the path of weed from SeaweedFS $*.'; exit 1; }
+	micromamba create --yes --quiet --prefix $(BIN)/seaweedfs-$* --override-channels --channel conda-forge seaweedfs=$*
+
 ##@ Test it at length
 
 # Each part runs alone. Those of the release tier prove the README's claims, together with `make test`.
 RELEASE_PARTS := nodes traffic operations external storage adoption installation
 NIGHTLY_PARTS := unit api-server macos race fuzz security kafka cert-manager olm kubernetes platforms local-cluster \
-  moves routes applications quorum-loss model timeouts chaos older-formats
+  moves routes applications quorum-loss backup model timeouts chaos older-formats
 # Other names that PART accepts. Each selects some tests of the tiers or of bench-cluster.
 SELECTIONS := e2e busy relief rebalancing pace tiered-storage orders topics outside addresses node-ports gateway rotation cruise-control reporter \
   reboots outages monitoring alerts lifecycle full-volumes brake fleet hardening connect migration first-format mishaps recovery backup-volume
 RELEASE_TESTS := quick-start helm upgrade
 # These take over the Kubernetes of the part before.
-SHARING_PARTS := nodes traffic operations external storage adoption moves routes applications quorum-loss model timeouts chaos $(SELECTIONS)
+SHARING_PARTS := nodes traffic operations external storage adoption moves routes applications quorum-loss backup model timeouts chaos $(SELECTIONS)
 # A running cluster keeps its version, so this one needs another name.
 ON_NEWEST := KUBERNETES_VERSION=newest E2E_NAME=max-$(E2E_NAME)
 # STORY is a test, or a test and one of its stories.
@@ -121,6 +129,8 @@ full-applications: old-kafka jq $(PLUGIN_TAR) # Connect, Streams, MirrorMaker, t
 	$(call full_e2e,TestConnectAndStreams|TestStandby|TestTieredStorage|TestMigration|TestDevelopment|TestHardening,E2E_TARS='$(OLD_KAFKA_TAR) $(PLUGIN_TAR)')
 full-quorum-loss: kubectl-koperator # Most or all controllers of a busy cluster lose their volumes, and are rebuilt.
 	$(call full_e2e,TestQuorumLoss.*)
+full-backup: $(WEED) kubectl-koperator # A busy cluster is backed up to S3, loses a topic and its namespace, and is restored twice.
+	$(call full_e2e,TestContinuousBackup,WEED=$(abspath $<))
 full-model: # The stories of the simulation, with the real Kafka.
 	$(call full_e2e,TestModel)
 full-timeouts: # Nodes freeze, and a worker node is gone for good. broker-manager is built with shorter timeouts.
