@@ -43,6 +43,24 @@ definitions:
     - group: kafka.koperator.dev
       kind: KafkaAdjustment
       version: v1beta1
+  dev.koperator.kafka.v1beta1.KafkaBackup:
+    properties:
+      spec:
+        properties:
+          excludeTopics:
+            items: null
+            type: array
+            x-kubernetes-patch-strategy: merge
+          podTemplate:
+            $ref: '#/definitions/io.k8s.api.core.v1.PodTemplateSpec'
+          topics:
+            items: null
+            type: array
+            x-kubernetes-patch-strategy: merge
+    x-kubernetes-group-version-kind:
+    - group: kafka.koperator.dev
+      kind: KafkaBackup
+      version: v1beta1
   dev.koperator.kafka.v1beta1.KafkaCluster:
     properties:
       spec:
