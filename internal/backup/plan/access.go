@@ -22,13 +22,23 @@ const (
 
 // ACLs returns those to restore.
 func ACLs(c *format.Checkpoint) []format.ACL {
-	return slices.DeleteFunc(slices.Clone(c.ACLs), func(a format.ACL) bool { return strings.HasPrefix(a.Principal, "User:"+ownUsers) || isBlanket(a) })
+	return slices.DeleteFunc(slices.Clone(c.ACLs), func(a format.ACL) bool {
+		return strings.HasPrefix(a.Principal, "User:"+ownUsers) || isBlanket(a) || locksTopic(a)
+	})
 }
 
 // isBlanket finds the ACLs of spec.authorization.allowAll, which would open the target unnoticed, and those of a running restore.
 func isBlanket(a format.ACL) bool {
 	isEverything := a.ResourceName == kafka.AnyName || a.ResourceType == int8(kmsg.ACLResourceTypeCluster)
 	return a.Principal == "User:*" && a.Operation == int8(kmsg.ACLOperationAll) && isEverything
+}
+
+// locksTopic finds the ACL with which the restore of one topic denies its clients, the backup's workers among them.
+func locksTopic(a format.ACL) bool {
+	return a == format.ACL{
+		Principal: "User:*", Host: kafka.AnyHost, ResourceType: int8(kmsg.ACLResourceTypeTopic), ResourceName: a.ResourceName,
+		PatternType: int8(kmsg.ACLResourcePatternTypeLiteral), Operation: int8(kmsg.ACLOperationAll), Permission: int8(kmsg.ACLPermissionTypeDeny),
+	}
 }
 
 // Quotas returns those to restore. An entity that has quotas in the target keeps them.

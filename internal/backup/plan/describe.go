@@ -32,6 +32,11 @@ func (p *Plan) addNotes() {
 		_, isHeld := p.Held[t.Name]
 		return isHeld
 	})
+	for _, acl := range p.checkpoint.ACLs {
+		if locksTopic(acl) {
+			p.Notes = append(p.Notes, fmt.Sprintf("Topic %s denied every user at this checkpoint, as during a restore, so neither it nor that ACL is restored", acl.ResourceName))
+		}
+	}
 	if p.isWholeCluster() && slices.ContainsFunc(p.checkpoint.ACLs, isBlanket) {
 		p.Notes = append(p.Notes, "ACLs that allow or deny everything to every user are not restored: see spec.authorization.allowAll")
 	}

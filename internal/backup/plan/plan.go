@@ -147,10 +147,8 @@ func (p *Plan) checkTopics(target Target) {
 	}
 }
 
-// maxFill keeps a restored volume below the level at which the disk brake throttles producers.
-const maxFill = 0.8
-
-func (v Volume) room() int64 { return max(0, v.Usable-int64(float64(v.Total)*(1-maxFill))) }
+// room leaves a fifth of a volume free for new records, or half of what is free on one that is already fuller.
+func (v Volume) room() int64 { return max(v.Usable-v.Total/5, v.Usable/2) }
 
 func (p *Plan) bytes() (once, replicated int64) {
 	for _, t := range p.Topics {
@@ -167,8 +165,7 @@ func (p *Plan) checkRoom(target Target) {
 		room += v.room()
 	}
 	if _, needed := p.bytes(); needed > room {
-		p.refuse("the replicas need %s, but the volumes have room for %s before they are %.0f%% full: grow them, or add brokers",
-			bytesize.Format(needed), bytesize.Format(room), 100*maxFill)
+		p.refuse("the replicas need %s, but the volumes can spare only %s: grow them, or add brokers", bytesize.Format(needed), bytesize.Format(room))
 	}
 }
 
@@ -186,7 +183,7 @@ func (p *Plan) Overfull(volumes []Volume) (refusals []string) {
 			needed += sizes[replica]
 		}
 		if needed > v.room() {
-			refusals = append(refusals, fmt.Sprintf("the replicas in %s of broker %d need %s, but it has room for %s: grow that volume",
+			refusals = append(refusals, fmt.Sprintf("the replicas in %s of broker %d need %s, but it can spare only %s: grow that volume",
 				v.Path, v.Broker, bytesize.Format(needed), bytesize.Format(v.room())))
 		}
 	}

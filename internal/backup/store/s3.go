@@ -92,7 +92,11 @@ func transportOf(isSecure bool, ca string) (http.RoundTripper, error) {
 
 func (s *S3) List(ctx context.Context, dir, after string) ([]File, error) {
 	var files []File
-	for object := range s.client.ListObjectsIter(ctx, s.bucket, minio.ListObjectsOptions{Prefix: s.prefix + dir, StartAfter: s.prefix + max(dir, after)}) {
+	options := minio.ListObjectsOptions{Prefix: s.prefix + dir}
+	if after != "" { // SeaweedFS lists nothing after a directory's own name
+		options.StartAfter = s.prefix + after
+	}
+	for object := range s.client.ListObjectsIter(ctx, s.bucket, options) {
 		if object.Err != nil {
 			return nil, s.explain("listing "+dir, object.Err)
 		}

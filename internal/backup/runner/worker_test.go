@@ -1,0 +1,186 @@
+package runner_test
+
+import (
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"koperator.dev/koperator/internal/backup/task"
+)
+
+// startFake runs franz-go's test double of Kafka.
+func startFake(t testing.TB, volume string, options ...kfake.Opt) (*site, *kfake.Cluster) {
+	cluster, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(2)}, options...)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(cluster.Close)
+	secret := map[string]string{"bootstrapServers": strings.Join(cluster.ListenAddrs(), ","), "securityProtocol": "PLAINTEXT"}
+	s := newSite(t, volume, secret, func(options ...kgo.Opt) *kgo.Client {
+		client, err := kgo.NewClient(append(options, kgo.SeedBrokers(cluster.ListenAddrs()...))...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(client.Close)
+		return client
+	})
+	s.interval = 200 * time.Millisecond
+	return s, cluster
+}
+
+// produceAgain restores one topic, and returns its records.
+func (s *site) produceAgain(topic, into string, at time.Time) map[int32][]string {
+	s.Helper()
+	request := task.Restore{ID: into, Time: at, Topic: topic, Into: into}
+	s.succeed(task.Task{Kind: task.Prepare, Restore: request})
+	s.succeed(task.Task{Kind: task.Produce, Restore: request})
+	return contents(s.committed(into))
+}
+
+func (s *site) waitProblem(w workers, reason, text string) {
+	s.Helper()
+	s.eventually(reason+": "+text, func() bool { return w.last().Reason == reason && strings.Contains(w.last().Problem, text) })
+}
+
+func TestWorkersResumeInAnyNumber(t *testing.T) {
+	t.Parallel()
+	s, cluster := startFake(t, t.TempDir())
+	s.createTopic("orders", 5, 1)
+	producer, states := s.producer(), map[time.Time]map[int32][]string{}
+	for _, count := range []int{1, 3, 2} {
+		w := s.startWorkers(count)
+		cluster.ShufflePartitionLeaders()
+		for partition := range int32(5) {
+			s.produce(producer, "orders", partition, "copied", 2)
+		}
+		states[s.nextCheckpoint(w)] = contents(s.committed("orders"))
+		s.produce(producer, "orders", 0, "under way", 1)
+		w.kill()
+	}
+	s.succeed(task.Task{Kind: task.Verify})
+	for at, want := range states {
+		if got := s.produceAgain("orders", at.Format("at-05.000000"), at); !reflect.DeepEqual(got, want) {
+			t.Errorf("at %s: got %v, want %v", at, got, want)
+		}
+	}
+}
+
+func TestRecordsThatExpireFirstAreAGap(t *testing.T) {
+	t.Parallel()
+	s, _ := startFake(t, t.TempDir())
+	s.createTopic("orders", 1, 1)
+	producer, w := s.producer(), s.startWorkers(1)
+	s.produce(producer, "orders", 0, "copied", 2)
+	s.nextCheckpoint(w)
+	w.kill()
+	s.produce(producer, "orders", 0, "expired", 3)
+	s.produce(producer, "orders", 0, "kept", 1)
+	s.deleteRecords("orders", 0, 5)
+	w = s.startWorkers(1)
+	at := s.nextCheckpoint(w)
+	if gap := w.last().Backup.Gap; !strings.HasPrefix(gap, "orders-0") || !strings.Contains(gap, "offsets 2 to 4") {
+		t.Errorf("the gap is %q", gap)
+	}
+	if got, want := s.produceAgain("orders", "again", at), contents(s.committed("orders")); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestARecreatedTopicHasAHistoryOfItsOwn(t *testing.T) {
+	t.Parallel()
+	s, _ := startFake(t, t.TempDir())
+	w, states := s.startWorkers(1), map[time.Time]map[int32][]string{}
+	for _, value := range []string{"first", "second"} {
+		s.createTopic("orders", 1, 1)
+		s.produce(s.producer(), "orders", 0, value, 2)
+		states[s.nextCheckpoint(w)] = contents(s.committed("orders"))
+		_, err := s.admin.DeleteTopic(t.Context(), "orders")
+		s.must(err)
+	}
+	s.nextCheckpoint(w)
+	if p := s.succeed(task.Task{Kind: task.Plan, Restore: task.Restore{Topic: "orders", Into: "orders"}}).Proposal; len(p.Refusals) != 1 || !strings.Contains(p.Refusals[0], "earlier one") {
+		t.Errorf("the latest checkpoint: %+v", p)
+	}
+	for at, want := range states {
+		if got := s.produceAgain("orders", at.Format("at-05.000000"), at); !reflect.DeepEqual(got, want) {
+			t.Errorf("at %s: got %v, want %v", at, got, want)
+		}
+	}
+}
+
+func TestAnotherClusterLeavesTheDestinationAlone(t *testing.T) {
+	t.Parallel()
+	s, _ := startFake(t, t.TempDir())
+	w := s.startWorkers(1)
+	s.nextCheckpoint(w)
+	w.kill()
+	before, _ := filepath.Glob(filepath.Join(s.volume, "*", "*"))
+	other, _ := startFake(t, s.volume, kfake.ClusterID("other"))
+	other.waitProblem(other.startWorkers(1), task.ReasonTaken, "belongs to KafkaBackup kafka/orders")
+	if after, _ := filepath.Glob(filepath.Join(s.volume, "*", "*")); !reflect.DeepEqual(after, before) {
+		t.Errorf("the files %v are now %v", before, after)
+	}
+}
+
+func TestAFailingDestinationLosesNothing(t *testing.T) {
+	t.Parallel()
+	s, _ := startFake(t, t.TempDir())
+	s.createTopic("orders", 1, 1)
+	w, uploads := s.startWorkers(1), filepath.Join(s.volume, "uploads")
+	s.nextCheckpoint(w)
+	s.eventually("uploads to fail", func() bool { return os.Remove(uploads) == nil && os.WriteFile(uploads, nil, 0o600) == nil })
+	s.produce(s.producer(), "orders", 0, "meanwhile", 2)
+	s.waitProblem(w, task.ReasonDestination, "not a directory")
+	s.must(os.Remove(uploads))
+	at := s.nextCheckpoint(w)
+	if got := s.produceAgain("orders", "again", at); len(got[0]) != 2 || w.last().Reason == task.ReasonDestination {
+		t.Errorf("got %v, and the problem %q", got, w.last().Problem)
+	}
+}
+
+func TestAWorkerWithoutACLsWritesNoEmptyCheckpoint(t *testing.T) {
+	t.Parallel()
+	s, cluster := startFake(t, t.TempDir())
+	cluster.ControlKey(kmsg.DescribeACLs.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		response := request.ResponseKind().(*kmsg.DescribeACLsResponse)
+		response.ErrorCode = kerr.ClusterAuthorizationFailed.Code
+		return response, nil, true
+	})
+	s.waitProblem(s.startWorkers(1), task.ReasonKafka, "not authorized")
+	if report := s.run(task.Task{Kind: task.Verify}); !strings.Contains(report.Problem, "no checkpoint") {
+		t.Errorf("got %+v", report)
+	}
+}
+
+func TestProducingResumes(t *testing.T) {
+	t.Parallel()
+	s, _ := startFake(t, t.TempDir())
+	s.createTopic("orders", 1, 1)
+	transactional := s.producer(kgo.TransactionalID("shop"))
+	for _, commits := range []kgo.TransactionEndTry{kgo.TryCommit, kgo.TryAbort, kgo.TryCommit} {
+		s.transact(transactional, "orders", 0, "first", commits)
+	}
+	w := s.startWorkers(1)
+	half := s.nextCheckpoint(w)
+	s.transact(transactional, "orders", 0, "second", kgo.TryCommit)
+	s.must(transactional.BeginTransaction())
+	s.produce(transactional, "orders", 0, "open", 1)
+	request := task.Restore{Time: s.nextCheckpoint(w), Topic: "orders", Into: "again"}
+	s.produceAgain("orders", "again", half) // what an interrupted attempt leaves
+	if report := s.run(task.Task{Kind: task.Prepare, Restore: request}); report.Reason != task.ReasonRefused {
+		t.Errorf("a new restore into a topic with records: %+v", report)
+	}
+	s.succeed(task.Task{Kind: task.Produce, Restore: request})
+	if got, want := contents(s.committed("again")), contents(s.committed("orders")); !reflect.DeepEqual(got, want) || len(got[0]) != 9 {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
