@@ -104,7 +104,7 @@ full-security: # Known vulnerabilities in Go and the libraries, and mistakes in 
 	  --skip-check CKV_K8S_11,CKV_K8S_15,CKV_K8S_38,CKV_K8S_40,CKV_K8S_43
 full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(BIN)/kafka-$(OLD_KAFKA_VERSION) # Our client and the Cruise Control test double against Kafka's own processes.
 	$(call step,against Kafka)
-	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< KOPERATOR_OLD_KAFKA_HOME=$(BIN)/kafka-$(OLD_KAFKA_VERSION) $(GO_TEST) -p 1 -tags e2e -run TestRealKafka -v ./internal/kafka ./internal/jmxexporter ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka ./internal/testenv/realkafka
+	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< KOPERATOR_OLD_KAFKA_HOME=$(BIN)/kafka-$(OLD_KAFKA_VERSION) $(GO_TEST) -p 1 -tags e2e -run TestRealKafka -v ./internal/kafka ./internal/jmxexporter ./internal/backup/runner ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka ./internal/testenv/realkafka
 full-cert-manager: # cert-manager issues the CAs. Building it (test/certmanager) takes minutes.
 	$(WITH_ASSETS); $(GO_TEST) -tags e2e -run TestCertManager -v ./controllers/kafkacluster
 full-kubernetes: cluster-tool # Validation on the oldest and the newest API server, and one cluster on the newest Kubernetes.
@@ -116,7 +116,8 @@ full-local-cluster: cluster-packages # The local Kubernetes survives its faults 
 	  -run 'TestLifeOfACluster|TestImage|TestRealImage' . ./internal/envoy ./internal/kafkaimage
 full-olm: # The OLM bundle passes the Operator Framework's validators.
 	cd dist/release && $(GO_TEST) -count=1 -tags full -run TestBundle .
-full-fuzz: # Fuzzed alert payloads, and fuzzed manifests for migrate.
+full-fuzz: # Fuzzed alert payloads, backup files, and manifests for migrate.
+	$(GO_TEST) -run '^$$' -fuzz FuzzFormat -fuzztime 30s -fuzzminimizetime 10x ./internal/backup/format
 	$(GO_TEST) -run '^$$' -fuzz FuzzAlerts -fuzztime 1000000x ./cruisecontrol/alerts
 	$(GO_TEST) -run '^$$' -fuzz FuzzTranslate -fuzztime 30s -fuzzminimizetime 10x ./cmd/koperator/internal/migrate
 full-platforms: haproxy # A cluster under the admission policies of OpenShift and other platforms, with Routes through HAProxy.
@@ -247,7 +248,7 @@ simulate: ## Simulate random faults. FOR=10m sets the duration, SEED=n replays a
 .PHONY: bench
 bench: ## Run the benchmarks that need no Kafka.
 	$(call step,benchmarks)
-	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./controllers/... ./cruisecontrol/... ./envoy/... ./internal/placement ./test/simulation
+	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./controllers/... ./cruisecontrol/... ./envoy/... ./internal/backup/runner ./internal/placement ./test/simulation
 
 .PHONY: bench-cluster
 bench-cluster: ## Measure a rolling restart, a crash, a power cut, many small moves and the proxy's overhead on the local Kubernetes.
@@ -256,6 +257,10 @@ bench-cluster: ## Measure a rolling restart, a crash, a power cut, many small mo
 .PHONY: bench-jvm
 bench-jvm: $(BIN)/kafka-$(KAFKA_VERSION) ## Compare the CPU time of a real Kafka with the JVM options of the tests and with others.
 	KOPERATOR_KAFKA_HOME=$< $(GO_TEST) -tags e2e -run '^$$' -bench JVM -benchtime 1x ./internal/testenv/realkafka
+
+.PHONY: bench-backup
+bench-backup: $(BIN)/kafka-$(KAFKA_VERSION) $(WEED) ## Benchmark backup and restore on a real Kafka against a plain consumer and a download.
+	KOPERATOR_KAFKA_HOME=$< WEED=$(abspath $(WEED)) $(GO_TEST) -tags e2e -run '^$$' -bench . -benchtime 1x ./internal/backup/runner
 
 .PHONY: bench-users
 bench-users: $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark 2,000 KafkaUsers on a real Kafka against a plain client.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
@@ -103,23 +104,25 @@ func (r *Restore) placed(ctx context.Context, p *plan.Plan) ([]plan.Volume, erro
 	if err := errors.Join(metadataErr, err); err != nil {
 		return nil, err
 	}
-	created := map[kafka.TopicPartition]int{}
+	hosts := map[kafka.TopicPartition][]int32{}
 	for _, v := range volumes {
 		for _, replica := range v.Replicas {
-			created[replica]++
+			hosts[replica] = append(hosts[replica], v.Broker)
 		}
 	}
-	assigned := map[kafka.TopicPartition]int{}
+	partitions := map[string]int{}
 	for _, t := range m.Topics {
+		partitions[t.Name] = len(t.Placement)
 		for _, placed := range t.Placement {
-			assigned[kafka.TopicPartition{Topic: t.Name, Partition: placed.Partition}] = len(placed.Replicas)
+			has := hosts[kafka.TopicPartition{Topic: t.Name, Partition: placed.Partition}]
+			if i := slices.IndexFunc(placed.Replicas, func(id int32) bool { return !slices.Contains(has, id) }); i >= 0 {
+				return nil, fmt.Errorf("broker %d has not created %s-%d", placed.Replicas[i], t.Name, placed.Partition)
+			}
 		}
 	}
 	for _, t := range p.Topics {
-		for i := range t.Sizes {
-			if id := (kafka.TopicPartition{Topic: t.Name, Partition: int32(i)}); assigned[id] == 0 || created[id] != assigned[id] {
-				return nil, fmt.Errorf("%s-%d has %d of its %d replicas", t.Name, i, created[id], max(assigned[id], int(t.ReplicationFactor)))
-			}
+		if partitions[t.Name] < len(t.Sizes) {
+			return nil, fmt.Errorf("topic %s has %d of its %d partitions", t.Name, partitions[t.Name], len(t.Sizes))
 		}
 	}
 	return volumes, nil

@@ -60,8 +60,8 @@ func (s *realSite) logDirs(id int32) (dirs []string) {
 	return dirs
 }
 
-// restore does what the kubectl plugin does. It returns the time that writing the volumes took.
-func (s *realSite) restore(at time.Time) time.Duration {
+// restore does what the kubectl plugin does. It returns the times that writing the volumes and starting the brokers took.
+func (s *realSite) restore(at time.Time) (writing, starting time.Duration) {
 	request := task.Restore{ID: "test", Time: at}
 	if p := s.succeed(task.Task{Kind: task.Plan, Restore: request}).Proposal; len(p.Refusals) > 0 {
 		s.Fatal(p.Refusals)
@@ -74,12 +74,12 @@ func (s *realSite) restore(at time.Time) time.Duration {
 	for _, id := range s.brokers {
 		s.succeed(task.Task{Kind: task.Write, Restore: request, LogDirs: s.logDirs(id)})
 	}
-	took := time.Since(begin)
+	writing, begin = time.Since(begin), time.Now()
 	for _, id := range s.brokers {
 		s.kafka.Start(id)
 	}
 	s.succeed(task.Task{Kind: task.Finish, Restore: request})
-	return took
+	return writing, time.Since(begin)
 }
 
 // TestRealKafkaRestores covers the logs that a restore has to reproduce, and the truncation that a backup has to notice.

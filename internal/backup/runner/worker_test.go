@@ -16,9 +16,9 @@ import (
 	"koperator.dev/koperator/internal/backup/task"
 )
 
-// startFake runs franz-go's test double of Kafka.
+// startFake runs franz-go's test double of Kafka. It reports a volume only if it has a topic.
 func startFake(t testing.TB, volume string, options ...kfake.Opt) (*site, *kfake.Cluster) {
-	cluster, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(2)}, options...)...)
+	cluster, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(2), kfake.SeedTopics(1, "other")}, options...)...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,64 @@
+package runner_test
+
+import (
+	"crypto/rand"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"koperator.dev/koperator/internal/testenv/child"
+)
+
+// workerVariable makes the test binary a worker. It has the directories of the Secret and the backup.
+const workerVariable = "KOPERATOR_TEST_WORKER"
+
+// BenchmarkTenThousandPartitions measures the peak memory of a worker in its own process. Kafka is a test double. Every partition gets
+// records in each of five intervals, after a backlog of 1 GiB.
+func BenchmarkTenThousandPartitions(b *testing.B) {
+	if dirs := strings.Fields(os.Getenv(workerVariable)); len(dirs) == 2 {
+		s := &site{secret: dirs[0], volume: dirs[1], interval: 5 * time.Second}
+		r, _ := s.runner(s.copyTask(0, 1))
+		r.Log = os.Stdout
+		b.Fatal(r.Run(b.Context()))
+	}
+	var topics []string
+	for i := range 1000 {
+		topics = append(topics, fmt.Sprint("topic-", i))
+	}
+	s, _ := startFake(b, b.TempDir(), kfake.NumBrokers(6), kfake.SeedTopics(10, topics...))
+	producer := s.producer(kgo.ProducerBatchCompression(kgo.NoCompression()))
+	write := func(size int) {
+		value := make([]byte, size)
+		_, _ = rand.Read(value)
+		for i := range 10_000 {
+			producer.Produce(b.Context(), &kgo.Record{Topic: topics[i/10], Partition: int32(i % 10), Value: value}, nil)
+		}
+		s.must(producer.Flush(b.Context()))
+	}
+	for range 10 {
+		write(11 << 10)
+	}
+	w, process := workers{podLog: &podLog{}}, exec.CommandContext(b.Context(), os.Args[0], "-test.run=^$", "-test.bench=TenThousand")
+	process.Env = append(os.Environ(), workerVariable+"="+s.secret+" "+s.volume, "GOGC=100")
+	process.Stdout, process.SysProcAttr = w.podLog, child.DiesWithParent()
+	s.must(process.Start())
+	b.Cleanup(func() { _ = process.Wait() })
+	for range 5 {
+		s.nextCheckpoint(w)
+		write(100)
+	}
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", process.Process.Pid))
+	s.must(err)
+	peak, err := strconv.ParseFloat(string(regexp.MustCompile(`VmHWM:\s*(\d+)`).FindSubmatch(status)[1]), 64)
+	s.must(err)
+	b.ReportMetric(peak/1024, "peak-MiB")
+	b.ReportMetric(0, "ns/op")
+}
