@@ -46,6 +46,7 @@ func TestBackupToVolume(t *testing.T) {
 
 	kc = twoBrokers("restored", namespace)
 	group := &kc.Spec.NodeGroups[1]
+	group.MetadataVolume = group.Volumes[0].Name
 	group.Volumes = append(group.Volumes, volume(extraVolume, "256Mi"))
 	group.PodTemplate = &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"spec": {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
 		{"topologyKey": %q, "labelSelector": {"matchExpressions": [{"key": %q, "operator": "In", "values": ["10", "11"]}]}}]}}}}`, corev1.LabelHostname, v1beta1.LabelNodeID)}

@@ -177,6 +177,8 @@ func (c *copier) upload(ctx context.Context) error {
 				return err
 			}
 		}
-		c.status.note(ofSession, nil)
+		if len(objects) > 0 || c.Index != 0 { // otherwise the next checkpoint shows whether the destination works
+			c.status.note(ofSession, nil)
+		}
 	}
 }
