@@ -132,6 +132,7 @@ func (r *Runner) run(ctx context.Context) (task.Report, error) {
 	if err != nil {
 		return task.Report{}, err
 	}
+	reader = store.Retrying{Reader: reader, Patience: time.Minute, Notify: func(err error) { r.say("retrying: %v", err) }}
 	switch r.Kind {
 	case task.Verify:
 		return r.verify(ctx, archive.Archive{Reader: reader})

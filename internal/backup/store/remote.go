@@ -103,7 +103,7 @@ func (r *Remote) get(ctx context.Context, path string, query url.Values) (io.Rea
 	}
 	response, err := r.client.Do(request)
 	if err != nil {
-		return nil, fmt.Errorf("the Pod with the backup's volume is unreachable: check that NetworkPolicies allow the connection (%w)", err)
+		return nil, transient{fmt.Errorf("the Pod with the backup's volume is unreachable: check that NetworkPolicies allow the connection (%w)", err)}
 	}
 	if response.StatusCode == http.StatusOK {
 		return response.Body, nil

@@ -162,8 +162,12 @@ func (s *S3) explain(action string, err error) error {
 		advice = fmt.Sprintf("the certificate of %s is not trusted: add its CA to the Secret as %s", s.client.EndpointURL().Host, caKey)
 	case response.StatusCode == 0:
 		advice = fmt.Sprintf("%s is unreachable: check the endpoint, and that NetworkPolicies allow the connection", s.client.EndpointURL())
+		err = transient{err}
+	case response.StatusCode >= http.StatusInternalServerError:
+		advice = fmt.Sprintf("S3 answers with HTTP %d: check the service's health and free space", response.StatusCode)
+		err = transient{err}
 	default:
-		advice = fmt.Sprintf("S3 answers with HTTP %d: check the bucket's region, quota and free space", response.StatusCode)
+		advice = fmt.Sprintf("S3 answers with HTTP %d: check the bucket's region and quota", response.StatusCode)
 	}
 	return fmt.Errorf("%s (%s: %w)", advice, action, err)
 }

@@ -37,7 +37,7 @@ type Store interface {
 func readExactly(from io.Reader, key string, size int64) ([]byte, error) {
 	data := make([]byte, size)
 	if _, err := io.ReadFull(from, data); err != nil {
-		return nil, fmt.Errorf("reading %s: %w", key, err)
+		return nil, transient{fmt.Errorf("reading %s: %w", key, err)}
 	}
 	return data, nil
 }

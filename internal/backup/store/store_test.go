@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -86,7 +87,7 @@ func TestS3ErrorsNameTheFix(t *testing.T) {
 		{plain.URL, "SignatureDoesNotMatch", "correct AWS_ACCESS_KEY_ID"},
 		{plain.URL, "NoSuchBucket", "bucket backups does not exist"},
 		{plain.URL, "AccessDenied", "allow ListBucket"},
-		{plain.URL, "QuotaExceeded", "quota and free space"},
+		{plain.URL, "QuotaExceeded", "region and quota"},
 		{secure.URL, "", "add its CA to the Secret"},
 		{closed.URL, "", "is unreachable"},
 	} {
@@ -102,5 +103,23 @@ func TestS3ErrorsNameTheFix(t *testing.T) {
 	t.Setenv("AWS_CONTAINER_CREDENTIALS_FULL_URI", "")
 	if _, err := store.NewS3(&v1beta1.S3Destination{Endpoint: plain.URL, SecretName: "keys"}, t.TempDir()); err == nil || !strings.Contains(err.Error(), "create Secret keys") {
 		t.Errorf("without credentials: %v", err)
+	}
+}
+
+func TestOnlyTransientFailuresAreRetried(t *testing.T) {
+	dir, ours := store.Dir(t.TempDir()), certificate(t)
+	var requests, retries atomic.Int32
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if requests.Add(1) == 1 {
+			panic(http.ErrAbortHandler)
+		}
+		store.Handler(dir).ServeHTTP(w, r)
+	}))
+	server.TLS = store.PinnedTLS(ours)
+	server.StartTLS()
+	defer server.Close()
+	reader := store.Retrying{Reader: store.NewRemote(server.Listener.Addr().String(), ours), Patience: time.Minute, Notify: func(error) { retries.Add(1) }}
+	if _, err := reader.Read(t.Context(), "data/gone", 0, 1); !errors.Is(err, store.ErrNotFound) || retries.Load() != 1 {
+		t.Errorf("got %v after %d retries", err, retries.Load())
 	}
 }
