@@ -47,6 +47,9 @@ type Worker struct {
 // stallLimit allows for a rolling restart, and for a worker that moves to another node.
 func stallLimit(b *v1beta1.KafkaBackup) time.Duration { return 2*time.Minute + 3*interval(b) }
 
+// firstCopyLimit is when a first copy counts as stalled, so that one that never ends raises an alert.
+const firstCopyLimit = 24 * time.Hour
+
 // Status keeps the last known window while the first worker does not report.
 func Status(b *v1beta1.KafkaBackup, f Facts, now time.Time) v1beta1.KafkaBackupStatus {
 	status := *b.Status.DeepCopy()
@@ -106,7 +109,7 @@ func readiness(b *v1beta1.KafkaBackup, f Facts, until *metav1.Time, missing stri
 	switch {
 	case isCurrent:
 		return metav1.ConditionTrue, v1beta1.ConditionReady, ""
-	case until == nil && missing != "":
+	case until == nil && missing != "" && now.Sub(b.CreationTimestamp.Time) <= firstCopyLimit:
 		return metav1.ConditionUnknown, ReasonFirstCopy, missing
 	case until == nil && now.Sub(b.CreationTimestamp.Time) <= stallLimit(b):
 		return metav1.ConditionUnknown, ReasonFirstCopy, "waiting for the first checkpoint"

@@ -43,6 +43,7 @@ func TestReady(t *testing.T) {
 		"behind":                  {facts: reporting(task.BackupState{Until: old.Until, Missing: "9 records"}), want: "False Stalled: 9 records: if this does not shrink"},
 		"just created":            {age: limit, want: "Unknown FirstCopy: waiting"},
 		"never reported":          {age: limit + time.Second, want: "False Stalled"},
+		"endless first copy":      {facts: reporting(task.BackupState{Missing: "9 records"}), age: 25 * time.Hour, want: "False Stalled: 9 records"},
 		"long first copy":         {facts: reporting(task.BackupState{Missing: "9 records"}), age: 24 * time.Hour, want: "Unknown FirstCopy: 9 records"},
 		"stopped":                 {facts: Facts{IsStopped: true, Reason: ReasonUserNotReady}, want: "Unknown Stopped"},
 		"not deployed":            {facts: Facts{Reason: ReasonNoListener, Message: "add one"}, want: "False NoListener: add one"},

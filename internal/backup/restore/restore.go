@@ -21,7 +21,7 @@ import (
 	"koperator.dev/koperator/internal/backup/task"
 )
 
-// ErrRefused means that the target is unsuitable.
+// ErrRefused means that the target is unsuitable, and was not changed.
 var ErrRefused = errors.New("refused")
 
 // Restore is one checkpoint and its target.
@@ -79,21 +79,14 @@ func (r *Restore) Propose(ctx context.Context) (*task.Proposal, error) {
 	return &task.Proposal{Checkpoint: r.Checkpoint.Time, Text: p.Describe(archive.Stamp(r.Checkpoint.Time), r.Window.String()), Refusals: p.Refusals, Held: p.Held}, nil
 }
 
-func refused(reasons []string) error {
-	if len(reasons) == 0 {
-		return nil
-	}
-	return fmt.Errorf("%w: %s", ErrRefused, strings.Join(reasons, "; "))
-}
-
 // Prepare creates the topics, and returns once every replica exists and has room.
 func (r *Restore) Prepare(ctx context.Context) error {
 	p, err := r.plan(ctx)
 	if err != nil {
 		return err
 	}
-	if err := refused(p.Refusals); err != nil {
-		return err
+	if len(p.Refusals) > 0 {
+		return fmt.Errorf("%w: %s", ErrRefused, strings.Join(p.Refusals, "; "))
 	}
 	r.Say("creating %d topics", len(p.Topics))
 	if err := r.createTopics(ctx, p, false); err != nil {
@@ -112,7 +105,10 @@ func (r *Restore) Prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return refused(p.Overfull(volumes))
+	if overfull := p.Overfull(volumes); len(overfull) > 0 {
+		return errors.New(strings.Join(overfull, "; "))
+	}
+	return nil
 }
 
 // partitionsPerRequest stays below the 10,000 records that the controller accepts in one operation.

@@ -100,6 +100,15 @@ var restored = map[string]string{
 	"orders-2/partition.metadata":       "new ID",
 }
 
+// tearLastSegment leaves half a batch, as a crash can.
+func (b *broker) tearLastSegment() {
+	staged, _ := filepath.Glob(filepath.Join(b.dirs[0], "..", ".koperator-restore", "orders-0", "*.log"))
+	for _, path := range staged[max(0, len(staged)-1):] {
+		data, _ := os.ReadFile(path)
+		b.put(path, string(data)+"torn")
+	}
+}
+
 // failing cannot read the records of one object.
 type failing struct {
 	store.Reader
@@ -121,6 +130,7 @@ func TestAnInterruptedWriteChangesNothingAndResumes(t *testing.T) {
 			if err := b.write(failing{b.backup, b.objects[interrupted]}, saveEvery, func() { visited++ }); err == nil || !maps.Equal(b.files(), empty) {
 				t.Fatalf("after %v, Kafka would find %v", err, b.files())
 			}
+			b.tearLastSegment()
 			for range 2 {
 				if err := b.write(b.backup, saveEvery, func() { visited++ }); err != nil || !maps.Equal(b.files(), restored) {
 					t.Fatalf("object %d, saving every %d bytes: %v, with %v", interrupted, saveEvery, err, b.files())

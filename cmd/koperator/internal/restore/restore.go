@@ -46,7 +46,7 @@ type state struct {
 	Cluster types.UID
 	// Running is nil between restores.
 	Running *attempt
-	// Held is that of task.Proposal, for all restores since the last release. HoldsAll is set if one was of the whole cluster.
+	// Held is that of all ended restores since the last release. HoldsAll is set if one was of the whole cluster.
 	Held     map[string]string
 	HoldsAll bool
 }
@@ -58,6 +58,8 @@ type attempt struct {
 	Asked time.Time
 	// Step is the number of steps that are done.
 	Step int
+	// Held is that of task.Proposal.
+	Held map[string]string
 }
 
 func (a *attempt) String() string {
@@ -77,7 +79,8 @@ func (r *Restore) load(ctx context.Context) (err error) {
 		return err
 	}
 	if r.state.Cluster != r.kc.UID {
-		r.state.Cluster, r.state.Running = r.kc.UID, nil
+		r.state = r.state.ended()
+		r.state.Cluster = r.kc.UID
 	}
 	return nil
 }
@@ -108,7 +111,7 @@ func (r *Restore) Restore(ctx context.Context) error {
 	if err := r.advance(ctx); err != nil {
 		return r.advise(ctx, err)
 	}
-	r.state.Running = nil
+	r.state = r.state.ended()
 	if err := r.save(ctx); err != nil {
 		return err
 	}
@@ -157,8 +160,7 @@ func (r *Restore) propose(ctx context.Context) (bool, error) {
 	if ok, err := r.Ask(p.Text); !ok {
 		return false, err
 	}
-	a.Time, r.state.Running = p.Checkpoint, a
-	r.hold(p.Held)
+	a.Time, a.Held, r.state.Running = p.Checkpoint, p.Held, a
 	return true, r.save(ctx)
 }
 
@@ -213,10 +215,15 @@ func (r *Restore) advance(ctx context.Context) error {
 
 // advise says how to continue. Clients must not stay denied because a topic has received records since the plan.
 func (r *Restore) advise(ctx context.Context, err error) error {
-	if errors.As(err, &refusal{}) {
-		return errors.Join(err, r.abandon(ctx))
+	if !errors.As(err, &refusal{}) {
+		return errors.Join(err, fmt.Errorf("clients are denied until the restore ends: run the command again to resume, or abandon it with kubectl koperator restore %s -n %s --abandon", r.Cluster, r.Namespace))
 	}
-	return errors.Join(err, fmt.Errorf("clients are denied until the restore ends: run the command again to resume, or abandon it with kubectl koperator restore %s -n %s --abandon", r.Cluster, r.Namespace))
+	// Those records are not ours, so a release must not give them the backup's retention.
+	r.state.Running.Held = nil
+	if failure := r.annotateHeld(ctx); failure != nil {
+		return errors.Join(err, failure)
+	}
+	return errors.Join(err, r.abandon(ctx))
 }
 
 // Abandon ends an unfinished restore. It deletes no records, so what is restored so far stays.
@@ -245,7 +252,7 @@ func (r *Restore) abandon(ctx context.Context) error {
 	if err := r.admit(ctx); err != nil {
 		return err
 	}
-	r.state.Running = nil
+	r.state = r.state.ended()
 	if len(r.state.Held) > 0 {
 		r.Say("Retention stays held until you run:\n  kubectl koperator restore %s -n %s --release-retention", r.Cluster, r.Namespace)
 	}

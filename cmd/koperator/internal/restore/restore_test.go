@@ -119,14 +119,11 @@ func TestRefusalChangesNothing(t *testing.T) {
 	w.requireState(untouched)
 }
 
-// A client can write between the plan and the denial.
-func TestLateRefusalAdmitsClients(t *testing.T) {
-	for _, kind := range []task.Kind{task.Prepare, task.Write} {
-		w := newWorld(t)
-		w.failures = map[task.Kind]task.Report{kind: {Reason: task.ReasonRefused, Problem: "topic payments has records"}}
-		w.requireError(w.restore(), "topic payments has records")
-		w.requireState(restored)
-	}
+func TestLateRefusalAdmitsClientsAndHoldsNothing(t *testing.T) {
+	w := newWorld(t)
+	w.failures = map[task.Kind]task.Report{task.Prepare: {Reason: task.ReasonRefused, Problem: "topic payments has records"}}
+	w.requireError(w.restore(), "topic payments has records")
+	w.requireState(untouched)
 }
 
 // newUnfinished has a restore whose writers have failed.

@@ -14,24 +14,28 @@ import (
 	"koperator.dev/koperator/internal/kafka"
 )
 
-// hold records the topics whose retention the running restore suspends.
-func (r *Restore) hold(held map[string]string) {
-	if r.state.Held == nil {
-		r.state.Held = map[string]string{}
+// ended returns the state after the running restore, with the topics that it holds.
+func (s state) ended() state {
+	a := s.Running
+	if s.Running = nil; a == nil || len(a.Held) == 0 {
+		return s
 	}
-	maps.Copy(r.state.Held, held)
-	r.state.HoldsAll = r.state.HoldsAll || r.state.Running.Topic == ""
+	held := map[string]string{}
+	maps.Copy(held, s.Held)
+	maps.Copy(held, a.Held)
+	s.Held, s.HoldsAll = held, s.HoldsAll || a.Topic == ""
+	return s
 }
 
 // annotateHeld tells broker-manager which topics are held. A whole cluster's names may not fit into an annotation.
 func (r *Restore) annotateHeld(ctx context.Context) error {
 	var value *string
-	switch {
-	case len(r.state.Held) == 0:
-	case r.state.HoldsAll:
+	switch s := r.state.ended(); {
+	case len(s.Held) == 0:
+	case s.HoldsAll:
 		value = new("*")
 	default:
-		value = new(strings.Join(slices.Sorted(maps.Keys(r.state.Held)), " "))
+		value = new(strings.Join(slices.Sorted(maps.Keys(s.Held)), " "))
 	}
 	return r.patchCluster(ctx, map[string]any{"metadata": map[string]any{"annotations": map[string]any{v1beta1.AnnotationRetentionHeld: value}}})
 }
