@@ -29,6 +29,9 @@ type realSite struct {
 func startReal(t testing.TB, volume string, dirs int, brokers ...int32) *realSite {
 	k := realkafka.New(t)
 	k.Heap = "256m"
+	if _, isBenchmark := t.(*testing.B); isBenchmark {
+		k.Heap, k.Options = "1g", nil // with the tests' options, the broker's TLS would be the limit
+	}
 	k.Start(k.AddController(0, true).ID)
 	for _, id := range brokers {
 		k.Configure(k.AddBroker(id, "a", dirs), fmt.Sprintf("offsets.topic.replication.factor=%d\ntransaction.state.log.replication.factor=%[1]d\n", len(brokers))+
