@@ -24,7 +24,7 @@ type settled struct {
 
 // skipSettled chooses the topics of this pass. KafkaTopics that name the same topic are always handled together.
 func (s *scope) skipSettled() {
-	if under := fmt.Sprint(s.brokers, s.permissions, s.heldTopics()); under != s.memory.settledUnder {
+	if under := fmt.Sprint(s.brokers, s.permissions, s.noted(v1beta1.AnnotationRetentionHeld), "/", s.noted(v1beta1.AnnotationRestoring)); under != s.memory.settledUnder {
 		s.memory.settled, s.memory.settledUnder = map[string]settled{}, under
 	}
 	changed := map[string]bool{}

@@ -36,7 +36,7 @@ func TestEveryFormatIsRestored(t *testing.T) {
 			t.Errorf("format %d gives\n%s\nwant\n%s", version, got, want)
 		}
 		p := plan.New(job.Checkpoint, task.Restore{}, nil, plan.Target{Brokers: 1})
-		if got := fmt.Sprint(plan.Groups(job.Checkpoint), p.Held, p.Topics[1].Config["cleanup.policy"]); got != "[{billing [{orders 0 4 }]}] map[orders:172800000]compact" {
+		if got := fmt.Sprint(plan.Groups(job.Checkpoint), p.Held, p.Topics[1].Config["cleanup.policy"]); got != "[{billing [{orders 0 4 }] false}] map[orders:172800000]compact" {
 			t.Errorf("format %d has the groups and settings %s", version, got)
 		}
 	}

@@ -25,6 +25,7 @@ const (
 const (
 	magic = 2
 
+	codecMask         = 0x07
 	flagTransactional = 0x10
 	flagControl       = 0x20
 
@@ -87,6 +88,9 @@ func (b Batch) End() int64 { return b.First() + int64(b.int32At(atLastDelta)) + 
 
 // Count is the number of records.
 func (b Batch) Count() int64 { return int64(b.int32At(atCount)) }
+
+// Codec is Kafka's number of the compression codec, from 0 to 7.
+func (b Batch) Codec() int { return int(order.Uint16(b[atAttributes:]) & codecMask) }
 
 // IsCompacted reports whether the log cleaner has removed records from the batch.
 func (b Batch) IsCompacted() bool { return b.Count() < b.End()-b.First() }

@@ -26,6 +26,7 @@ type Cursor struct {
 	confirmedEpoch int32
 	gap            format.GapReason
 	began          time.Time
+	size           int64
 	// caughtUp is when the stream last had the whole log; zero if it never had.
 	caughtUp time.Time
 }
@@ -71,7 +72,7 @@ func fresh(s format.Stream, now time.Time) *Cursor {
 }
 
 func resume(c format.Copy) *Cursor {
-	cursor := &Cursor{Stream: c.Stream, Next: c.To, BatchEpoch: c.BatchEpoch, confirmedEpoch: c.LeaderEpoch, began: time.Unix(c.Began, 0)}
+	cursor := &Cursor{Stream: c.Stream, Next: c.To, BatchEpoch: c.BatchEpoch, confirmedEpoch: c.LeaderEpoch, began: time.Unix(c.Began, 0), size: c.Size}
 	if c.Used != 0 {
 		cursor.caughtUp = time.Unix(c.Used, 0)
 	}
@@ -80,11 +81,20 @@ func resume(c format.Copy) *Cursor {
 
 func (p *Partition) newest() *Cursor { return p.Cursors[len(p.Cursors)-1] }
 
-// Refresh starts a fresh copy of a compacted partition in the second half of a period, so that deleted keys leave the backup.
-func (p *Partition) Refresh(period time.Duration, now time.Time) {
+const (
+	// maxGrowth is how many times larger than the log a compacted partition's copy may get. A restore writes the whole copy.
+	maxGrowth = 2
+	// maxRefreshes limits the generations in one period, each of which every checkpoint lists.
+	maxRefreshes = 48
+)
+
+// Refresh starts a fresh copy of a compacted partition in the second half of a period, so that deleted keys leave the backup, or earlier
+// if the copy has outgrown the log. logSize is 0 if it is unknown.
+func (p *Partition) Refresh(period time.Duration, logSize int64, now time.Time) {
 	c := p.newest()
-	stagger := period / 2000 * time.Duration(hashOf(c.TopicID+strconv.Itoa(int(c.Partition)))%1000)
-	if len(p.Cursors) == 1 && now.Sub(c.began) > period-stagger {
+	age, stagger := now.Sub(c.began), period/2000*time.Duration(hashOf(c.TopicID+strconv.Itoa(int(c.Partition)))%1000)
+	isOutgrown := logSize > 0 && c.size > maxGrowth*logSize && age > period/maxRefreshes
+	if len(p.Cursors) == 1 && (isOutgrown || age > period-stagger) {
 		p.Cursors = append(p.Cursors, c.successor(now))
 	}
 }
@@ -144,6 +154,7 @@ func (p *Partition) Accept(c *Cursor, r Response, tombstoneLife time.Duration, n
 	}
 	isNews := len(data) > 0 || c.gap != "" || r.LeaderEpoch != c.confirmedEpoch
 	c.Next, c.BatchEpoch, c.confirmedEpoch, c.gap = chunk.To, chunk.BatchEpoch, r.LeaderEpoch, ""
+	c.size += int64(len(data))
 	if c.Next >= r.HighWatermark {
 		c.caughtUp = now
 		p.Cursors = p.Cursors[slices.Index(p.Cursors, c):]

@@ -87,11 +87,11 @@ func TestCompactionIsNoted(t *testing.T) {
 
 func TestAFreshCopyRunsBesideTheOldOne(t *testing.T) {
 	p := cursor.Resume(id, []format.Copy{copyOf(1, 9, now)}, now)
-	if p.Refresh(8*day, now.Add(4*day)); len(p.Cursors) != 1 {
+	if p.Refresh(8*day, 0, now.Add(4*day)); len(p.Cursors) != 1 {
 		t.Fatal("it starts in the first half of the period")
 	}
-	p.Refresh(8*day, now.Add(9*day))
-	if p.Refresh(8*day, now.Add(30*day)); len(p.Cursors) != 2 {
+	p.Refresh(8*day, 0, now.Add(9*day))
+	if p.Refresh(8*day, 0, now.Add(30*day)); len(p.Cursors) != 2 {
 		t.Fatalf("there are %d cursors", len(p.Cursors))
 	}
 	p = cursor.Resume(id, []format.Copy{copyOf(1, 3, now), copyOf(2, 9, now), copyOf(3, 4, time.Time{})}, now)
@@ -101,6 +101,22 @@ func TestAFreshCopyRunsBesideTheOldOne(t *testing.T) {
 	}
 	if accept(t, p, 1, cursor.Response{Data: batches.Plain(8, 9), HighWatermark: 9}); len(p.Cursors) != 1 || p.Cursors[0].Generation != 3 {
 		t.Errorf("the old copy continues: %+v", p.Cursors[0])
+	}
+}
+
+func TestACopyThatOutgrowsItsLogIsReplaced(t *testing.T) {
+	for _, c := range []struct {
+		logSize int64
+		age     time.Duration
+		cursors int
+	}{{99, 5 * time.Hour, 2}, {100, 5 * time.Hour, 1}, {0, 5 * time.Hour, 1}, {1, 3 * time.Hour, 1}} {
+		resumed, b := copyOf(1, 9, now), batches.Plain(9, 10)
+		resumed.Size = 200 - int64(len(b))
+		p := cursor.Resume(id, []format.Copy{resumed}, now)
+		accept(t, p, 0, cursor.Response{Data: b})
+		if p.Refresh(8*day, c.logSize, now.Add(c.age)); len(p.Cursors) != c.cursors {
+			t.Errorf("%+v: got %d cursors", c, len(p.Cursors))
+		}
 	}
 }
 

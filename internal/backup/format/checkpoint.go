@@ -79,6 +79,8 @@ func (p Partition) IsEmpty() bool { return p.Start >= p.End }
 type Group struct {
 	Name    string   `json:"name"`
 	Offsets []Offset `json:"offsets"`
+	// Stale means that the group's coordinator was unavailable, so the offsets are those of an earlier checkpoint.
+	Stale bool `json:"stale,omitempty"`
 }
 
 type Offset struct {
@@ -120,6 +122,8 @@ type Copy struct {
 	BatchEpoch    int32 `json:"batchEpoch"`
 	LeaderEpoch   int32 `json:"leaderEpoch"`
 	CompactedUpTo int64 `json:"compactedUpTo,omitempty"`
+	// Size is the bytes of its chunks.
+	Size int64 `json:"size,omitempty"`
 	// Start is the log's start offset in the last checkpoint that refers to the stream.
 	Start int64 `json:"start,omitempty"`
 	// Began, Written and Used are Unix times: of the first chunk, the last chunk, and the last checkpoint that refers to the stream.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -33,6 +34,34 @@ func (c *Client) Groups(ctx context.Context, isSelected func(topic string) bool)
 		}
 	}
 	return groups, nil
+}
+
+// Unlisted returns the previous groups that still exist, although they are not in the current list. Kafka silently omits a group while
+// its coordinator is offline. Such a group keeps its previous offsets.
+func (c *Client) Unlisted(ctx context.Context, previous, current []format.Group, isSelected func(topic string) bool) (groups []format.Group) {
+	missing := map[string]format.Group{}
+	for _, g := range previous {
+		missing[g.Name] = g
+	}
+	for _, g := range current {
+		delete(missing, g.Name)
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	names := slices.Sorted(maps.Keys(missing))
+	fetched := c.Admin.FetchManyOffsets(ctx, names...)
+	for _, name := range names {
+		response, isAnswered := fetched[name]
+		group, err := groupOf(name, response, isSelected)
+		if err != nil || !isAnswered {
+			group = format.Group{Name: name, Offsets: missing[name].Offsets, Stale: true}
+		}
+		if len(group.Offsets) > 0 {
+			groups = append(groups, group)
+		}
+	}
+	return groups
 }
 
 func groupOf(name string, response kadm.FetchOffsetsResponse, isSelected func(topic string) bool) (format.Group, error) {

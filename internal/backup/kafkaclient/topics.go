@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"k8s.io/utils/ptr"
@@ -150,4 +151,24 @@ func (c *Client) Offsets(ctx context.Context, partitions []kafka.TopicPartition,
 		return offsets, fmt.Errorf("reading offsets: %w", cmp.Or(failure, errors.New("the response is incomplete")))
 	}
 	return offsets, nil
+}
+
+// Sizes returns the bytes of each partition's largest replica. Brokers that do not answer are left out.
+func (c *Client) Sizes(ctx context.Context, topics []Topic) map[kafka.TopicPartition]int64 {
+	var wanted kadm.TopicsSet
+	for _, p := range Led(topics) {
+		wanted.Add(p.Topic, p.Partition)
+	}
+	sizes := map[kafka.TopicPartition]int64{}
+	if len(wanted) == 0 {
+		return sizes
+	}
+	described, _ := c.Admin.DescribeAllLogDirs(ctx, wanted)
+	for _, dirs := range described {
+		dirs.EachPartition(func(p kadm.DescribedLogDirPartition) {
+			id := kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}
+			sizes[id] = max(sizes[id], p.Size)
+		})
+	}
+	return sizes
 }

@@ -71,6 +71,9 @@ func (l *Ledger) apply(at time.Time, chunk format.Chunk) {
 		return
 	}
 	c.Written, c.CompactedUpTo = max(c.Written, at.Unix()), max(c.CompactedUpTo, chunk.CompactedUpTo)
+	if chunk.To > c.To {
+		c.Size += chunk.Size
+	}
 	if chunk.To >= c.To {
 		c.To, c.BatchEpoch, c.LeaderEpoch = chunk.To, chunk.BatchEpoch, max(c.LeaderEpoch, chunk.LeaderEpoch)
 	}

@@ -110,7 +110,7 @@ func TestExpiry(t *testing.T) {
 	latest := cut(begin.Add(2*day), format.Partition{Start: 9, End: 10})
 	l.Complete(latest, oldest.Time)
 	expiry := ledger.NewExpiry(oldest, latest)
-	for c, isNeeded := range map[format.Chunk]bool{chunk(1, 0, 5): false, chunk(2, 0, 4): false, chunk(2, 4, 5): true, chunk(3, 0, 1): true} {
+	for c, isNeeded := range map[format.Chunk]bool{chunk(1, 0, 5): false, chunk(2, 0, 4): false, chunk(2, 3, 5): true, chunk(3, 0, 1): true} {
 		if expiry.Needs([]format.Chunk{chunk(1, 0, 1), c}) != isNeeded {
 			t.Errorf("%+v: want needed = %v", c, isNeeded)
 		}

@@ -32,6 +32,15 @@ func (p *Plan) addNotes() {
 		_, isHeld := p.Held[t.Name]
 		return isHeld
 	})
+	var stale []string
+	for _, g := range p.checkpoint.Groups {
+		if g.Stale && p.isWholeCluster() {
+			stale = append(stale, g.Name)
+		}
+	}
+	if len(stale) > 0 {
+		p.Notes = append(p.Notes, "These groups' coordinator was offline at this checkpoint, so they get earlier offsets: "+listOf(stale))
+	}
 	for _, acl := range p.checkpoint.ACLs {
 		if locksTopic(acl) {
 			p.Notes = append(p.Notes, fmt.Sprintf("Topic %s denied every user at this checkpoint, as during a restore, so neither it nor that ACL is restored", acl.ResourceName))

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -51,8 +52,8 @@ type Topic struct {
 // Plan is valid only without refusals.
 type Plan struct {
 	Topics []Topic
-	// Held is that of task.Proposal.
-	Held            map[string]string
+	// Held and Suspended are those of task.Proposal.
+	Held, Suspended map[string]string
 	Notes, Refusals []string
 
 	checkpoint *format.Checkpoint
@@ -65,7 +66,7 @@ func Sources(c *format.Checkpoint, request task.Restore) []format.Topic {
 }
 
 func New(c *format.Checkpoint, request task.Restore, sizes map[format.Stream]int64, target Target) *Plan {
-	p := &Plan{Held: map[string]string{}, checkpoint: c, request: request}
+	p := &Plan{Held: map[string]string{}, Suspended: map[string]string{}, checkpoint: c, request: request}
 	for _, source := range Sources(c, request) {
 		p.addTopic(source, sizes, target)
 	}
@@ -87,9 +88,6 @@ func (p *Plan) addTopic(source format.Topic, sizes map[format.Stream]int64, targ
 		t.Sizes = append(t.Sizes, sizes[source.Stream(i)])
 	}
 	t.Config = portable(source, target.Defaults)
-	if !p.isWholeCluster() {
-		maps.DeleteFunc(t.Config, func(key, _ string) bool { return IsAboutTimestamps(key) })
-	}
 	existing, exists := target.Topics[t.Name]
 	if exists {
 		t.Existing, t.ReplicationFactor = len(existing.Partitions), existing.ReplicationFactor
@@ -102,11 +100,18 @@ func (p *Plan) addTopic(source format.Topic, sizes map[format.Stream]int64, targ
 	if strings.Contains(setting(format.CleanupPolicy), "delete") && setting(format.RetentionMs) != Unlimited {
 		p.Held[t.Name], t.Config[format.RetentionMs] = own[format.RetentionMs], Unlimited
 	}
+	if !p.isWholeCluster() {
+		for key, value := range anyTimestamp {
+			p.Suspended[key], t.Config[key] = own[key], value
+		}
+	}
 	p.Topics = append(p.Topics, t)
 }
 
-// IsAboutTimestamps reports whether a property would replace or reject the timestamps of old records that are produced again.
-func IsAboutTimestamps(key string) bool { return strings.HasPrefix(key, "message.timestamp.") }
+// anyTimestamp keeps Kafka from replacing or rejecting the timestamps of records that are produced again.
+var anyTimestamp = map[string]string{
+	"message.timestamp.type": "CreateTime", "message.timestamp.before.max.ms": fmt.Sprint(math.MaxInt64), "message.timestamp.after.max.ms": fmt.Sprint(math.MaxInt64),
+}
 
 // portable returns a topic's own properties without those about the old cluster, and with the old defaults that the target lacks.
 func portable(source format.Topic, defaults map[string]string) map[string]string {

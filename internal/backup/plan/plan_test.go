@@ -35,7 +35,6 @@ func checkpoint(topics ...format.Topic) *format.Checkpoint { return &format.Chec
 func TestTopicSettings(t *testing.T) {
 	for name, c := range map[string]struct {
 		own, inherited, existing config
-		isOneTopic               bool
 		want, held               config
 	}{
 		"default retention":      {want: config{"retention.ms": "-1"}, held: config{"a": ""}},
@@ -47,19 +46,27 @@ func TestTopicSettings(t *testing.T) {
 			own:  config{"remote.storage.enable": "true", "local.retention.ms": "1", "leader.replication.throttled.replicas": "*", "message.timestamp.type": "LogAppendTime"},
 			want: config{"message.timestamp.type": "LogAppendTime", "retention.ms": "-1"}, held: config{"a": ""},
 		},
-		"produced again": {own: config{"message.timestamp.type": "LogAppendTime"}, isOneTopic: true, want: config{"retention.ms": "-1"}, held: config{"a": ""}},
 	} {
 		into, request := target(), task.Restore{}
 		if c.existing != nil {
 			into = target(format.Topic{Name: "a", ReplicationFactor: 2, Config: c.existing, Partitions: make([]format.Partition, 1)})
 		}
-		if c.isOneTopic {
-			request.Topic = "a"
-		}
 		p := plan.New(checkpoint(topic("a", c.own, c.inherited)), request, nil, into)
 		if got := p.Topics[0]; !maps.Equal(got.Config, c.want) || !maps.Equal(p.Held, c.held) || got.ReplicationFactor != 2 || len(p.Refusals) > 0 {
 			t.Errorf("%s: %d replicas with %v, holding %v, refusing %v", name, got.ReplicationFactor, got.Config, p.Held, p.Refusals)
 		}
+	}
+}
+
+func TestAProducedTopicAcceptsAnyTimestampUntilItIsComplete(t *testing.T) {
+	const kind, before, after, unlimited = "message.timestamp.type", "message.timestamp.before.max.ms", "message.timestamp.after.max.ms", "9223372036854775807"
+	recreated := format.Topic{Name: "a", Config: config{kind: "LogAppendTime"}, Partitions: make([]format.Partition, 2)}
+	p := plan.New(checkpoint(topic("a", config{after: "7"}, nil)), task.Restore{Topic: "a", Into: "a"}, nil, target(recreated))
+	if got := p.Topics[0].Config; !maps.Equal(got, config{kind: "CreateTime", before: unlimited, after: unlimited, "retention.ms": "-1"}) {
+		t.Errorf("meanwhile: %v", got)
+	}
+	if !maps.Equal(p.Suspended, config{kind: "LogAppendTime", before: "", after: "7"}) {
+		t.Errorf("afterwards: %v", p.Suspended)
 	}
 }
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -27,6 +27,23 @@ type source struct {
 	count, skip int64
 }
 
+// sizeByCodec has a topic's bytes, indexed by Kafka's number of their compression codec.
+type sizeByCodec [8]int64
+
+func (s sizeByCodec) total() (sum int64) {
+	for _, size := range s {
+		sum += size
+	}
+	return sum
+}
+
+// commonest gives the restored topic about the planned size, and a codec that its consumers can read.
+func (s sizeByCodec) commonest() kgo.CompressionCodec {
+	codecs := []kgo.CompressionCodec{kgo.NoCompression(), kgo.GzipCompression(), kgo.SnappyCompression(), kgo.Lz4Compression(), kgo.ZstdCompression()}
+	known := s[:len(codecs)]
+	return codecs[slices.Index(known, slices.Max(known))]
+}
+
 // Produce writes one topic's committed records into the prepared topic. No client can write to it, so each partition's end offset
 // says where an interrupted attempt has stopped.
 func (r *Restore) Produce(ctx context.Context) error {
@@ -35,7 +52,7 @@ func (r *Restore) Produce(ctx context.Context) error {
 		return fmt.Errorf("the checkpoint has no topic %s", r.Topic)
 	}
 	topic := topics[0]
-	sources, total, err := r.findAborted(ctx, topic)
+	sources, size, err := r.findAborted(ctx, topic)
 	if err != nil {
 		return err
 	}
@@ -46,7 +63,7 @@ func (r *Restore) Produce(ctx context.Context) error {
 	for i, s := range sources {
 		s.skip = target.Partitions[i].End
 	}
-	if err := r.produce(ctx, topic, target, sources, total); err != nil {
+	if err := r.produce(ctx, topic, target, sources, size); err != nil {
 		return err
 	}
 	if target, err = r.readInto(ctx, len(sources)); err != nil {
@@ -57,9 +74,7 @@ func (r *Restore) Produce(ctx context.Context) error {
 			return fmt.Errorf("%s-%d has %d records instead of %d, so another client has written to it: delete the topic, and restore it again", r.Into, i, end, s.count)
 		}
 	}
-	postponed := maps.Clone(topic.Config)
-	maps.DeleteFunc(postponed, func(key, _ string) bool { return !plan.IsAboutTimestamps(key) || target.Config[key] != "" })
-	return r.configure(ctx, r.Into, postponed)
+	return nil
 }
 
 func (r *Restore) readInto(ctx context.Context, partitions int) (target format.Topic, _ error) {
@@ -78,20 +93,22 @@ func (r *Restore) readInto(ctx context.Context, partitions int) (target format.T
 }
 
 // findAborted reads the whole topic, so damage shows before anything is produced. It also returns the topic's size.
-func (r *Restore) findAborted(ctx context.Context, topic format.Topic) (sources []*source, total int64, _ error) {
+func (r *Restore) findAborted(ctx context.Context, topic format.Topic) (sources []*source, size sizeByCodec, _ error) {
 	for range topic.Partitions {
 		sources = append(sources, &source{aborted: map[int64]bool{}, open: batch.Transactions{}})
 	}
 	err := r.Archive.Replay(ctx, archive.RangesOf(topic), "", func(_ store.File, pieces []archive.Piece) error {
 		for _, p := range pieces {
-			total += p.Size
 			for _, b := range p.Batches {
+				if !b.IsControl() {
+					size[b.Codec()] += int64(len(b))
+				}
 				if t, isAborted := sources[p.Partition].open.Track(b); isAborted {
 					sources[p.Partition].aborted[t.First] = true
 				}
 			}
 		}
-		r.Say("verified %s", bytesize.Format(total))
+		r.Say("verified %s", bytesize.Format(size.total()))
 		return nil
 	})
 	for _, s := range sources {
@@ -100,12 +117,12 @@ func (r *Restore) findAborted(ctx context.Context, topic format.Topic) (sources 
 		}
 		clear(s.open)
 	}
-	return sources, total, err
+	return sources, size, err
 }
 
-func (r *Restore) produce(ctx context.Context, topic, target format.Topic, sources []*source, total int64) error {
+func (r *Restore) produce(ctx context.Context, topic, target format.Topic, sources []*source, size sizeByCodec) error {
 	limit := min(max(target.Number(format.MaxMessageBytes, 0), 1024), 1<<29)
-	producer, err := r.Kafka.With(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DefaultProduceTopic(r.Into), kgo.ProducerBatchCompression(kgo.Lz4Compression()),
+	producer, err := r.Kafka.With(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DefaultProduceTopic(r.Into), kgo.ProducerBatchCompression(size.commonest()),
 		kgo.ProducerBatchMaxBytes(int32(limit)), kgo.BrokerMaxWriteBytes(1<<30), kgo.MaxBufferedBytes(int(max(32<<20, 2*limit))), kgo.StopProducerOnDataLossDetected())
 	if err != nil {
 		return err
@@ -133,7 +150,7 @@ func (r *Restore) produce(ctx context.Context, topic, target format.Topic, sourc
 			}
 			done += p.Size
 		}
-		r.Say("produced %s of %s", bytesize.Format(done), bytesize.Format(total))
+		r.Say("produced %s of %s", bytesize.Format(min(done, size.total())), bytesize.Format(size.total()))
 		return ctx.Err()
 	})
 	if err == nil {

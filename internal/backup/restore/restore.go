@@ -76,7 +76,8 @@ func (r *Restore) Propose(ctx context.Context) (*task.Proposal, error) {
 	if err := r.createTopics(ctx, p, true); err != nil {
 		p.Refusals = append(p.Refusals, err.Error())
 	}
-	return &task.Proposal{Checkpoint: r.Checkpoint.Time, Text: p.Describe(archive.Stamp(r.Checkpoint.Time), r.Window.String()), Refusals: p.Refusals, Held: p.Held}, nil
+	text := p.Describe(archive.Stamp(r.Checkpoint.Time), r.Window.String())
+	return &task.Proposal{Checkpoint: r.Checkpoint.Time, Text: text, Refusals: p.Refusals, Held: p.Held, Suspended: p.Suspended}, nil
 }
 
 // Prepare creates the topics, and returns once every replica exists and has room.

@@ -139,6 +139,7 @@ func TestRealKafkaRestores(t *testing.T) {
 		}
 	}
 
+	target.createTopic("payments-again", 1, 2, "message.timestamp.type=LogAppendTime")
 	request := task.Restore{ID: "one", Time: at, Topic: "payments", Into: "payments-again"}
 	target.succeed(task.Task{Kind: task.Prepare, Restore: request})
 	target.succeed(task.Task{Kind: task.Produce, Restore: request})

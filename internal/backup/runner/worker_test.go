@@ -5,9 +5,11 @@ import (
 	"path/filepath"
 	"reflect"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -94,6 +96,32 @@ func TestRecordsThatExpireFirstAreAGap(t *testing.T) {
 	}
 }
 
+func TestCompactedKeysLeaveTheBackup(t *testing.T) {
+	t.Parallel()
+	s, cluster := startFake(t, t.TempDir())
+	s.createTopic("balances", 1, 1, "cleanup.policy=compact")
+	producer, w := s.producer(), s.startWorkers(1)
+	for range 5 {
+		s.produce(producer, "balances", 0, strings.Repeat("x", 100), 1)
+	}
+	before := s.nextCheckpoint(w)
+	w.kill()
+	cluster.Compact()
+	s.retention = 2 * time.Minute // the copy may be replaced after 2.5 seconds, because it has outgrown the log
+	w = s.startWorkers(1)
+	var after time.Time
+	s.eventually("a fresh copy", func() bool {
+		after = s.nextCheckpoint(w)
+		return s.checkpoint(after).Topics[0].Partitions[0].Generation == 2
+	})
+	if after.Sub(before) > s.retention/2 {
+		t.Error("the copy was replaced only for its age")
+	}
+	if old, fresh := s.produceAgain("balances", "old", before), s.produceAgain("balances", "fresh", after); len(old[0]) != 5 || len(fresh[0]) > 2 {
+		t.Errorf("the old copy has %d records, and the fresh one %d", len(old[0]), len(fresh[0]))
+	}
+}
+
 func TestARecreatedTopicHasAHistoryOfItsOwn(t *testing.T) {
 	t.Parallel()
 	s, _ := startFake(t, t.TempDir())
@@ -161,13 +189,44 @@ func TestAWorkerWithoutACLsWritesNoEmptyCheckpoint(t *testing.T) {
 	}
 }
 
+func TestAGroupKeepsItsOffsetsWhileItsCoordinatorIsOffline(t *testing.T) {
+	t.Parallel()
+	s, cluster := startFake(t, t.TempDir())
+	var offsets kadm.Offsets
+	offsets.AddOffset("other", 0, 0, -1)
+	s.must(s.admin.CommitAllOffsets(t.Context(), "billing", offsets))
+	w := s.startWorkers(1)
+	s.nextCheckpoint(w)
+	w.kill()
+	var isOffline atomic.Bool
+	isOffline.Store(true)
+	cluster.ControlKey(kmsg.ListGroups.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		return request.ResponseKind(), nil, isOffline.Load()
+	})
+	cluster.ControlKey(kmsg.FindCoordinator.Int16(), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		response := request.ResponseKind().(*kmsg.FindCoordinatorResponse)
+		response.Coordinators = []kmsg.FindCoordinatorResponseCoordinator{{Key: "billing", ErrorCode: kerr.CoordinatorNotAvailable.Code}}
+		return response, nil, isOffline.Load()
+	})
+	w = s.startWorkers(1)
+	if groups := s.checkpoint(s.nextCheckpoint(w)).Groups; len(groups) != 1 || !groups[0].Stale || !strings.Contains(w.last().Backup.Offline, "billing") {
+		t.Errorf("the checkpoint has %+v, and the report %+v", groups, w.last().Backup)
+	}
+	isOffline.Store(false)
+	_, err := s.admin.DeleteGroup(t.Context(), "billing")
+	s.must(err)
+	s.eventually("the deleted group to leave the checkpoints", func() bool { return len(s.checkpoint(s.nextCheckpoint(w)).Groups) == 0 })
+}
+
 func TestProducingResumes(t *testing.T) {
 	t.Parallel()
 	s, _ := startFake(t, t.TempDir())
 	s.createTopic("orders", 1, 1)
-	transactional := s.producer(kgo.TransactionalID("shop"))
+	transactional := s.producer(kgo.TransactionalID("shop"), kgo.ProducerBatchCompression(kgo.GzipCompression()))
 	for _, commits := range []kgo.TransactionEndTry{kgo.TryCommit, kgo.TryAbort, kgo.TryCommit} {
-		s.transact(transactional, "orders", 0, "first", commits)
+		s.transact(transactional, "orders", 0, strings.Repeat("first", 100), commits)
 	}
 	w := s.startWorkers(1)
 	half := s.nextCheckpoint(w)
@@ -182,5 +241,8 @@ func TestProducingResumes(t *testing.T) {
 	s.succeed(task.Task{Kind: task.Produce, Restore: request})
 	if got, want := contents(s.committed("again")), contents(s.committed("orders")); !reflect.DeepEqual(got, want) || len(got[0]) != 9 {
 		t.Errorf("got %v, want %v", got, want)
+	}
+	if first := s.client(kgo.ConsumeTopics("again")).PollRecords(t.Context(), 1).Records()[0]; first.Attrs.CompressionType() != uint8(kgo.CodecGzip) {
+		t.Errorf("the codec is %d, want the original's", first.Attrs.CompressionType())
 	}
 }

@@ -2,6 +2,7 @@ package runner_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -28,11 +29,11 @@ type site struct {
 	testing.TB
 	secret, volume string
 	// s3 replaces the volume.
-	s3       *v1beta1.S3Destination
-	s3Secret string
-	client   func(...kgo.Opt) *kgo.Client
-	admin    *kadm.Client
-	interval time.Duration
+	s3                  *v1beta1.S3Destination
+	s3Secret            string
+	client              func(...kgo.Opt) *kgo.Client
+	admin               *kadm.Client
+	interval, retention time.Duration
 }
 
 func newSite(t testing.TB, volume string, secret map[string]string, client func(...kgo.Opt) *kgo.Client) *site {
@@ -116,7 +117,7 @@ type workers struct {
 }
 
 func (s *site) copyTask(index, count int) task.Task {
-	return task.Task{Kind: task.Copy, Worker: task.Worker{Namespace: "kafka", Name: "orders", Index: index, Count: count, Interval: s.interval, Retention: 24 * time.Hour}}
+	return task.Task{Kind: task.Copy, Worker: task.Worker{Namespace: "kafka", Name: "orders", Index: index, Count: count, Interval: s.interval, Retention: cmp.Or(s.retention, 24*time.Hour)}}
 }
 
 func (s *site) startWorkers(count int) workers {

@@ -32,13 +32,13 @@ type broker struct {
 
 func newBroker(t *testing.T) *broker {
 	topic := format.Topic{Name: "orders", ID: "id", Effective: map[string]string{format.SegmentBytes: "160"}, Partitions: []format.Partition{
-		{Start: 1, End: 6}, {Start: 7, End: 7}, {Start: 0, End: far + 1}, {End: 1},
+		{Start: 1, End: 6}, {Start: 7, End: 7}, {Start: 0, End: far + 3}, {End: 1},
 	}}
 	b := &broker{T: t, backup: store.Dir(t.TempDir()), checkpoint: &format.Checkpoint{Time: time.Unix(9, 0), Topics: []format.Topic{topic}}}
 	for i, chunk := range []batches.Chunk{
 		batches.NewChunk(topic.Stream(0), 1, batches.Plain(0, 2)),
 		batches.NewChunk(topic.Stream(0), 2, batches.Transactional(2, 3, 1), batches.Transactional(3, 4, 2)),
-		batches.NewChunk(topic.Stream(2), 0, batches.Plain(5, 6), batches.Plain(far, far+1)),
+		batches.NewChunk(topic.Stream(2), 0, batches.Plain(5, 6), batches.Plain(far, far+1), batches.Plain(far+5, far+6)),
 		batches.NewChunk(topic.Stream(0), 4, batches.Commit(4, 1), batches.Plain(5, 6), batches.Commit(6, 2)),
 	} {
 		b.objects = append(b.objects, batches.WriteObject(t, b.backup, time.Unix(int64(i+1), 0), chunk))
@@ -95,6 +95,7 @@ var restored = map[string]string{
 	"orders-1/00000000000000000007.log": "",
 	"orders-2/00000000000000000000.log": "[5 epoch 0 producer -1 control false]",
 	"orders-2/00000000004294967296.log": "[4294967296 epoch 0 producer -1 control false]",
+	"orders-2/00000000004294967299.log": "",
 	"orders-0/partition.metadata":       "new ID",
 	"orders-1/partition.metadata":       "new ID",
 	"orders-2/partition.metadata":       "new ID",

@@ -43,7 +43,7 @@ type BackupState struct {
 	// Gap describes the latest gap, which was found at GapTime.
 	Gap     string    `json:"gap,omitempty"`
 	GapTime time.Time `json:"gapTime,omitzero"`
-	// Offline is a partition that had no leader at the latest checkpoint.
+	// Offline names a partition or a group coordinator that was offline at the latest checkpoint.
 	Offline string `json:"offline,omitempty"`
 }
 
@@ -55,6 +55,8 @@ type Proposal struct {
 	Refusals   []string  `json:"refusals,omitempty"`
 	// Held has the retention.ms that each held topic gets upon release, or an empty one for the cluster's default.
 	Held map[string]string `json:"held,omitempty"`
+	// Suspended has the properties that a single topic gets once its records are produced, likewise.
+	Suspended map[string]string `json:"suspended,omitempty"`
 }
 
 // Line returns the report as a line of JSON.

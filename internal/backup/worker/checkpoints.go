@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -47,7 +48,7 @@ func (s *session) cut(ctx context.Context) (_ *format.Checkpoint, err error) {
 	}
 	c := &format.Checkpoint{Version: format.Version, Owner: s.owner}
 	// Groups are read before the partitions' ends, so that none is ahead of its records.
-	if c.Groups, err = s.kafka.Groups(ctx, s.Topics.Has); err != nil {
+	if c.Groups, err = s.readGroups(ctx); err != nil {
 		return nil, err
 	}
 	// A transaction that has committed those offsets needs a moment to write its markers to all its partitions.
@@ -67,6 +68,17 @@ func (s *session) cut(ctx context.Context) (_ *format.Checkpoint, err error) {
 		return nil, err
 	}
 	return c, s.checkIdentity(before, after)
+}
+
+func (s *session) readGroups(ctx context.Context) ([]format.Group, error) {
+	groups, err := s.kafka.Groups(ctx, s.Topics.Has)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.step()) // the client would retry an offline coordinator for long
+	defer cancel()
+	s.groups = append(groups, s.kafka.Unlisted(ctx, s.groups, groups, s.Topics.Has)...)
+	return s.groups, nil
 }
 
 // readSettings fails without permission to describe the cluster. So a worker that has lost its ACLs does not back up an empty cluster.
@@ -183,6 +195,9 @@ func describe(b *task.BackupState, c *format.Checkpoint) {
 		if i := slices.IndexFunc(t.Partitions, func(p format.Partition) bool { return p.Offline }); i >= 0 {
 			b.Offline = fmt.Sprintf("%s-%d", t.Name, i)
 		}
+	}
+	if i := slices.IndexFunc(c.Groups, func(g format.Group) bool { return g.Stale }); i >= 0 {
+		b.Offline = cmp.Or(b.Offline, "the coordinator of group "+c.Groups[i].Name)
 	}
 	describeGaps(b, c.Progress.Gaps)
 }

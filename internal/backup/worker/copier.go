@@ -10,6 +10,7 @@ import (
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/kafkaclient"
 	"koperator.dev/koperator/internal/backup/ledger"
+	"koperator.dev/koperator/internal/kafka"
 )
 
 const (
@@ -27,7 +28,9 @@ type copier struct {
 
 	topics      map[string]kafkaclient.Topic
 	configsRead time.Time
-	partitions  map[format.PartitionID]*partition
+	// sizes are those of the compacted partitions, as of configsRead.
+	sizes      map[kafka.TopicPartition]int64
+	partitions map[format.PartitionID]*partition
 	// byLeader has the order of each broker's next fetch.
 	byLeader map[int32][]*partition
 
@@ -114,7 +117,7 @@ func (c *copier) refresh(ctx context.Context) error {
 			}
 			p := c.partitionOf(id)
 			if p.leaderEpoch, p.hasFailed = placed.LeaderEpoch, false; c.topics[t.ID].IsCompacted() {
-				p.Refresh(c.Retention, c.Clock.Now())
+				p.Refresh(c.Retention, c.sizes[kafka.TopicPartition{Topic: t.Name, Partition: id.Partition}], c.Clock.Now())
 			}
 			c.byLeader[placed.Leader] = append(c.byLeader[placed.Leader], p)
 		}
@@ -141,7 +144,9 @@ func (c *copier) updateTopics(ctx context.Context, topics []kafkaclient.Topic) e
 		c.topics[t.ID] = t
 	}
 	if isOutdated {
-		c.configsRead = c.Clock.Now()
+		ctx, cancel := context.WithTimeout(ctx, 3*c.step())
+		defer cancel()
+		c.configsRead, c.sizes = c.Clock.Now(), c.kafka.Sizes(ctx, slices.DeleteFunc(unread, func(t kafkaclient.Topic) bool { return !t.IsCompacted() }))
 	}
 	return nil
 }

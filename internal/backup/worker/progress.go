@@ -43,7 +43,7 @@ func (s *session) load(ctx context.Context) (*progress, error) {
 			return nil, err
 		}
 	}
-	p.ledger = ledger.New(latest.Progress)
+	p.ledger, s.groups = ledger.New(latest.Progress), latest.Groups
 	if _, err := p.follow(ctx); err != nil || s.Index != 0 {
 		return p, err
 	}

@@ -87,6 +87,8 @@ type session struct {
 	kafka *kafkaclient.Client
 	store store.Store
 	owner format.Owner
+	// groups are those of the last cut.
+	groups []format.Group
 }
 
 func (w *Worker) session(ctx context.Context, startExpiry func()) (err error) {

@@ -58,8 +58,8 @@ type attempt struct {
 	Asked time.Time
 	// Step is the number of steps that are done.
 	Step int
-	// Held is that of task.Proposal.
-	Held map[string]string
+	// Held and Suspended are those of task.Proposal.
+	Held, Suspended map[string]string
 }
 
 func (a *attempt) String() string {
@@ -160,7 +160,7 @@ func (r *Restore) propose(ctx context.Context) (bool, error) {
 	if ok, err := r.Ask(p.Text); !ok {
 		return false, err
 	}
-	a.Time, a.Held, r.state.Running = p.Checkpoint, p.Held, a
+	a.Time, a.Held, a.Suspended, r.state.Running = p.Checkpoint, p.Held, p.Suspended, a
 	return true, r.save(ctx)
 }
 
@@ -218,8 +218,8 @@ func (r *Restore) advise(ctx context.Context, err error) error {
 	if !errors.As(err, &refusal{}) {
 		return errors.Join(err, fmt.Errorf("clients are denied until the restore ends: run the command again to resume, or abandon it with kubectl koperator restore %s -n %s --abandon", r.Cluster, r.Namespace))
 	}
-	// Those records are not ours, so a release must not give them the backup's retention.
-	r.state.Running.Held = nil
+	// Those records are not ours, so they must not get the backup's retention or other settings.
+	r.state.Running.Held, r.state.Running.Suspended = nil, nil
 	if failure := r.annotateHeld(ctx); failure != nil {
 		return errors.Join(err, failure)
 	}

@@ -214,3 +214,21 @@ func TestVerifyRemovesItsPod(t *testing.T) {
 	w.requireError(w.run(func(r *Restore, ctx context.Context) error { return r.Verify(ctx, nil) }), "a checksum is wrong")
 	w.requireState(untouched)
 }
+
+func TestSuspendedPropertiesComeBack(t *testing.T) {
+	w := newWorld(t)
+	w.Must(w.kafka.CreateTopics(w, kafka.NewTopic{Name: "payments", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{
+		"message.timestamp.type": "CreateTime", "message.timestamp.after.max.ms": "9223372036854775807",
+	}}))
+	w.wanted.Topic, w.proposal.Suspended = "payments", map[string]string{"message.timestamp.type": "LogAppendTime", "message.timestamp.after.max.ms": ""}
+	w.failures = map[task.Kind]task.Report{task.Produce: {Problem: "interrupted"}}
+	w.requireError(w.restore(), "interrupted")
+	meanwhile := w.Cluster("orders").Annotations[v1beta1.AnnotationRestoring]
+	w.failures = nil
+	w.Must(w.restore())
+	configs, err := w.kafka.TopicConfigs(w, []string{"payments"})
+	w.Must(err)
+	if got := fmt.Sprint(meanwhile, configs["payments"], w.Cluster("orders").Annotations[v1beta1.AnnotationRestoring]); got != "paymentsmap[message.timestamp.type:LogAppendTime]" {
+		t.Errorf("got %s", got)
+	}
+}

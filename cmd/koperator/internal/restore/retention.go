@@ -37,7 +37,7 @@ func (r *Restore) annotateHeld(ctx context.Context) error {
 	default:
 		value = new(strings.Join(slices.Sorted(maps.Keys(s.Held)), " "))
 	}
-	return r.patchCluster(ctx, map[string]any{"metadata": map[string]any{"annotations": map[string]any{v1beta1.AnnotationRetentionHeld: value}}})
+	return r.annotate(ctx, v1beta1.AnnotationRetentionHeld, value)
 }
 
 // ReleaseRetention gives the restored topics their retention back, except where it has been changed since.
@@ -76,13 +76,22 @@ func (r *Restore) release(ctx context.Context, admin kafka.Admin) error {
 	}
 	changes := map[string]kafka.ConfigChange{}
 	for topic, original := range r.state.Held {
-		switch {
-		case configs[topic][format.RetentionMs] != plan.Unlimited:
-		case original == "":
-			changes[topic] = kafka.ConfigChange{Remove: []string{format.RetentionMs}}
-		default:
-			changes[topic] = kafka.ConfigChange{Set: map[string]string{format.RetentionMs: original}}
+		if configs[topic][format.RetentionMs] == plan.Unlimited {
+			changes[topic] = changeTo(map[string]string{format.RetentionMs: original})
 		}
 	}
 	return admin.AlterTopicConfigs(ctx, changes)
+}
+
+// changeTo removes the properties with an empty value, and sets the others.
+func changeTo(values map[string]string) kafka.ConfigChange {
+	change := kafka.ConfigChange{Set: map[string]string{}}
+	for key, value := range values {
+		if value == "" {
+			change.Remove = append(change.Remove, key)
+			continue
+		}
+		change.Set[key] = value
+	}
+	return change
 }

@@ -94,6 +94,11 @@ func (r *Restore) prepare(ctx context.Context) error {
 	if err := r.annotateHeld(ctx); err != nil {
 		return err
 	}
+	if into := r.state.Running.Into; into != "" {
+		if err := r.annotate(ctx, v1beta1.AnnotationRestoring, &into); err != nil {
+			return err
+		}
+	}
 	return r.task(task.Prepare)(ctx)
 }
 
@@ -102,11 +107,28 @@ func (r *Restore) admit(ctx context.Context) error {
 		return err
 	}
 	return r.withKafka(ctx, func(ctx context.Context, admin kafka.Admin) error {
+		if err := r.endSuspension(ctx, admin); err != nil {
+			return err
+		}
 		if _, err := admin.Users(ctx, "*"); errors.Is(err, kafka.ErrNoAuthorizer) || ignoresACLs(r.kc) {
 			return nil
 		}
 		return admin.DeleteACLs(ctx, r.state.Running.denials())
 	})
+}
+
+// endSuspension gives a single topic the properties that would have changed its records' timestamps.
+func (r *Restore) endSuspension(ctx context.Context, admin kafka.Admin) error {
+	a := r.state.Running
+	if a.Topic == "" {
+		return nil
+	}
+	if len(a.Suspended) > 0 {
+		if err := admin.AlterTopicConfigs(ctx, map[string]kafka.ConfigChange{a.Into: changeTo(a.Suspended)}); err != nil {
+			return fmt.Errorf("configuring topic %s: %w", a.Into, err)
+		}
+	}
+	return r.annotate(ctx, v1beta1.AnnotationRestoring, nil)
 }
 
 func ignoresACLs(kc *v1beta1.KafkaCluster) bool {
@@ -122,6 +144,11 @@ func (r *Restore) patchCluster(ctx context.Context, changes map[string]any) erro
 		return err
 	}
 	return r.Client.Patch(ctx, r.kc.DeepCopy(), client.RawPatch(types.MergePatchType, patch))
+}
+
+// annotate removes the annotation for nil.
+func (r *Restore) annotate(ctx context.Context, key string, value *string) error {
+	return r.patchCluster(ctx, map[string]any{"metadata": map[string]any{"annotations": map[string]any{key: value}}})
 }
 
 // setStopped removes spec.stopped for nil.

@@ -51,7 +51,7 @@ func (r *Restore) stop(ctx context.Context) error {
 		if len(list.Items) == 0 {
 			return "", err
 		}
-		return fmt.Sprintf("Kafka to stop (%d Pods left)", len(list.Items)), err
+		return fmt.Sprintf("Kafka to stop (%d left)", len(list.Items)), err
 	})
 }
 

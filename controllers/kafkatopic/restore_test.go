@@ -43,3 +43,20 @@ func TestHeldRetention(t *testing.T) {
 	hold("")
 	expect("ab", "60000", reasonReady)
 }
+
+func TestARestoreSuspendsTimestampProperties(t *testing.T) {
+	const kind = "message.timestamp.type"
+	w := newWorld(t)
+	w.Must(w.kafka.CreateTopics(w, kafka.NewTopic{Name: "a", Partitions: 1, ReplicationFactor: 3, Config: map[string]string{kind: "CreateTime"}}))
+	w.create("a", func(k *v1beta1.KafkaTopic) { k.Spec.Adopt, k.Spec.Config = true, config(kind, "LogAppendTime") })
+	for _, c := range []struct{ restoring, want string }{{"a", "CreateTime"}, {"other", "LogAppendTime"}} {
+		kc := w.Cluster("orders")
+		kc.Annotations = map[string]string{v1beta1.AnnotationRestoring: c.restoring}
+		w.Must(w.Client.Update(w, kc))
+		w.pass()
+		w.pass()
+		if got := w.actual("a").Config[kind]; got != c.want {
+			t.Errorf("while %s is restored, the type is %s, want %s", c.restoring, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,44 @@
+package kafkatopic
+
+import (
+	"slices"
+	"strings"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+)
+
+const retentionMs = "retention.ms"
+
+// noted returns an annotation that a restore has put on the cluster.
+func (s *scope) noted(annotation string) string {
+	if s.cluster == nil {
+		return ""
+	}
+	return s.cluster.Annotations[annotation]
+}
+
+// holdsRetention reports whether the spec's retention must wait. It would delete the restored records at once.
+func (s *scope) holdsRetention(t *topic) bool {
+	wanted, isSet := t.Spec.Config[retentionMs]
+	if !isSet || wanted == "-1" || t.actual == nil || t.actual.Config[retentionMs] != "-1" {
+		return false
+	}
+	held := strings.Fields(s.noted(v1beta1.AnnotationRetentionHeld))
+	return slices.Contains(held, "*") || slices.Contains(held, t.name)
+}
+
+// specOf returns the spec to reconcile, which accepts the properties that a restore has set for a while.
+func (s *scope) specOf(t *topic) *v1beta1.KafkaTopicSpec {
+	isRestoring := t.actual != nil && s.noted(v1beta1.AnnotationRestoring) == t.name
+	if !isRestoring && !s.holdsRetention(t) {
+		return &t.Spec
+	}
+	spec := t.Spec.DeepCopy()
+	for key := range spec.Config {
+		isSuspended := isRestoring && strings.HasPrefix(key, "message.timestamp.") || key == retentionMs && s.holdsRetention(t)
+		if actual, isSet := t.actual.Config[key]; isSet && isSuspended {
+			spec.Config[key] = v1beta1.ConfigValue(actual)
+		}
+	}
+	return spec
+}
