@@ -13,6 +13,7 @@ import (
 
 type restoreOptions struct {
 	backupSource
+	exclude                       []string
 	time, topic, into             string
 	dryRun, yes, release, abandon bool
 }
@@ -39,11 +40,13 @@ never overwritten. Run the command again to resume. See docs/restore.md.`,
 	f.StringVar(&o.time, "time", "", "Restore the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest")
 	f.StringVar(&o.topic, "topic", "", "Restore only this topic, by producing its committed records")
 	f.StringVar(&o.into, "into", "", "Name of the new or empty topic that --topic is restored into. Defaults to the same name")
+	f.StringSliceVar(&o.exclude, "exclude-topic", nil, "Restore the cluster without this topic, for example because its copy is damaged. Can be repeated")
 	f.BoolVar(&o.release, "release-retention", false, "Let retention apply to the restored topics again")
 	f.BoolVar(&o.abandon, "abandon", false, "Give up an unfinished restore, and admit clients again")
 	f.BoolVar(&o.dryRun, "dry-run", false, "Only show the plan. A temporary Pod reads the backup")
 	f.BoolVarP(&o.yes, "yes", "y", false, "Skip the confirmation prompt")
-	for _, other := range []string{"backup", "from", "time", "topic"} {
+	command.MarkFlagsMutuallyExclusive("topic", "exclude-topic")
+	for _, other := range []string{"backup", "from", "time", "topic", "exclude-topic"} {
 		command.MarkFlagsMutuallyExclusive("release-retention", "abandon", other)
 	}
 	return command
@@ -69,6 +72,7 @@ func (o *restoreOptions) run(command *cobra.Command, k *kubernetes, name string)
 		return err
 	}
 	r.Request.Time, r.Request.Topic, r.Request.Into, r.DryRun = at, o.topic, o.into, o.dryRun
+	r.Request.Exclude = slices.Sorted(slices.Values(o.exclude))
 	r.Confirm = func() bool { return o.yes || confirm(ctx, command.InOrStdin(), r.Log) }
 	if err := c.checkPermissions(ctx, restorePermissions(c.namespace)); err != nil {
 		return err

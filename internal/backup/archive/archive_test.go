@@ -11,7 +11,9 @@ import (
 
 	"koperator.dev/koperator/internal/backup/archive"
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/restore"
 	"koperator.dev/koperator/internal/backup/store"
+	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/testenv/batches"
 )
 
@@ -134,6 +136,16 @@ func TestChoose(t *testing.T) {
 		file, err := archive.Choose(files, at)
 		if !format.TimeOf(file.Key).Equal(want) || want.IsZero() && !strings.Contains(fmt.Sprint(err), "2027-01-01T00:00:01Z to 2027-01-01T00:00:31Z") {
 			t.Errorf("%s: got %s, %v", at, file.Key, err)
+		}
+	}
+}
+
+func TestADamagedTopicCanBeLeftOut(t *testing.T) {
+	b := newBackup(t)
+	for exclude, want := range map[string]string{"orders": "0 <nil>", "order": "no topic order"} {
+		job, err := restore.Open(t.Context(), b.Archive, task.Restore{Exclude: []string{exclude}})
+		if got := fmt.Sprint(len(job.Checkpoint.Topics), err); !strings.Contains(got, want) {
+			t.Errorf("without %s: got %s, want %s", exclude, got, want)
 		}
 	}
 }

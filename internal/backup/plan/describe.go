@@ -32,6 +32,9 @@ func (p *Plan) addNotes() {
 		_, isHeld := p.Held[t.Name]
 		return isHeld
 	})
+	if len(p.request.Exclude) > 0 {
+		p.Notes = append(p.Notes, "These topics and their group offsets are left out: "+listOf(p.request.Exclude))
+	}
 	var stale []string
 	for _, g := range p.checkpoint.Groups {
 		if g.Stale && p.isWholeCluster() {

@@ -65,6 +65,17 @@ func Sources(c *format.Checkpoint, request task.Restore) []format.Topic {
 	return slices.DeleteFunc(slices.Clone(c.Topics), func(t format.Topic) bool { return request.Topic != "" && t.Name != request.Topic })
 }
 
+// Exclude removes topics from a checkpoint.
+func Exclude(c *format.Checkpoint, names []string) error {
+	for _, name := range names {
+		if !slices.ContainsFunc(c.Topics, func(t format.Topic) bool { return t.Name == name }) {
+			return fmt.Errorf("this checkpoint has no topic %s: correct --exclude-topic", name)
+		}
+	}
+	c.Topics = slices.DeleteFunc(c.Topics, func(t format.Topic) bool { return slices.Contains(names, t.Name) })
+	return nil
+}
+
 func New(c *format.Checkpoint, request task.Restore, sizes map[format.Stream]int64, target Target) *Plan {
 	p := &Plan{Held: map[string]string{}, Suspended: map[string]string{}, checkpoint: c, request: request}
 	for _, source := range Sources(c, request) {
@@ -145,6 +156,8 @@ func (p *Plan) checkTopics(target Target) {
 		p.refuse("this checkpoint has no topics: choose an earlier one with --time")
 	case len(p.Topics) == 0:
 		p.refuse("this checkpoint has no topic %s: if it was deleted, choose an earlier one with --time", p.request.Topic)
+	case !p.isWholeCluster() && !slices.ContainsFunc(p.Topics[0].Source.Partitions, func(p format.Partition) bool { return !p.IsEmpty() }):
+		p.refuse("topic %s is empty at this checkpoint: if it was deleted and created again, choose an earlier one with --time", p.request.Topic)
 	case p.isWholeCluster() && len(used) > 0:
 		p.refuse("the cluster has records in %s: restore into a new KafkaCluster, or restore one topic with --topic", listOf(used))
 	case !p.isWholeCluster() && hasRecords(p.Topics[0].Name):

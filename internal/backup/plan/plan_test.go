@@ -85,8 +85,9 @@ func TestRefusals(t *testing.T) {
 		{task.Restore{Topic: "a", Into: "other"}, target(other), 0, "topic other has records"},
 		{task.Restore{Topic: "a", Into: "new"}, target(a), 0, ""},
 		{task.Restore{Topic: "b"}, target(), 0, "no topic b"},
+		{task.Restore{Topic: "recreated"}, target(), 0, "topic recreated is empty"},
 	} {
-		got := strings.Join(plan.New(checkpoint(a), c.request, map[format.Stream]int64{a.Stream(0): c.size}, c.target).Refusals, "; ")
+		got := strings.Join(plan.New(checkpoint(a, format.Topic{Name: "recreated", Partitions: make([]format.Partition, 1)}), c.request, map[format.Stream]int64{a.Stream(0): c.size}, c.target).Refusals, "; ")
 		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%+v: got %q, want %q", c.request, got, c.want)
 		}
@@ -100,12 +101,12 @@ func TestRefusals(t *testing.T) {
 
 func TestThePlanSaysWhatChanges(t *testing.T) {
 	c := checkpoint(topic("a", config{"remote.storage.enable": "true"}, nil))
-	for request, wanted := range map[task.Restore][]string{
+	for request, wanted := range map[*task.Restore][]string{
 		{}:                      {"keep their offsets", "fewer replicas than they had: a", "without tiering: a", "Retention is held"},
 		{Topic: "a", Into: "b"}: {"of a are produced into b", "NEW OFFSETS"},
 	} {
 		for _, want := range wanted {
-			if text := plan.New(c, request, nil, target()).Describe("", ""); !strings.Contains(text, want) {
+			if text := plan.New(c, *request, nil, target()).Describe("", ""); !strings.Contains(text, want) {
 				t.Errorf("%q is not in:\n%s", want, text)
 			}
 		}

@@ -47,7 +47,10 @@ func Open(ctx context.Context, a archive.Archive, request task.Restore) (*Restor
 		return nil, err
 	}
 	c, err := a.Checkpoint(ctx, file)
-	return &Restore{Restore: request, Archive: a, Checkpoint: c, Window: archive.WindowOf(checkpoints)}, err
+	if err != nil {
+		return nil, err
+	}
+	return &Restore{Restore: request, Archive: a, Checkpoint: c, Window: archive.WindowOf(checkpoints)}, plan.Exclude(c, request.Exclude)
 }
 
 func (r *Restore) plan(ctx context.Context) (*plan.Plan, error) {

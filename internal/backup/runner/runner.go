@@ -64,7 +64,7 @@ func (r *Runner) Run(ctx context.Context) error {
 	case errors.Is(err, restore.ErrRefused):
 		failure.Reason = task.ReasonRefused
 	case archive.IsLost(err):
-		failure.Problem += ". Bring the file back if you can, or find an intact checkpoint with kubectl koperator backup verify"
+		failure.Problem += ". Bring the file back if you can. Otherwise restore without the topic (--exclude-topic), or find an intact checkpoint with kubectl koperator backup verify"
 	case errors.Is(err, syscall.ENOSPC):
 		failure.Problem += ". Grow the broker's PVC"
 	}

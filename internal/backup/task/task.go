@@ -68,6 +68,8 @@ type Restore struct {
 	Time time.Time `json:",omitzero"`
 	// Topic is the one topic to restore under the name Into, or empty for the whole cluster.
 	Topic, Into string `json:",omitempty"`
+	// Exclude are the topics that a whole cluster is restored without.
+	Exclude []string `json:",omitempty"`
 }
 
 // Selection has the patterns of spec.topics and spec.excludeTopics.

@@ -9,6 +9,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -66,6 +68,9 @@ func (a *attempt) String() string {
 	what := "the cluster"
 	if a.Topic != "" {
 		what = fmt.Sprintf("topic %s into %s", a.Topic, a.Into)
+	}
+	if len(a.Exclude) > 0 {
+		what += " without " + strings.Join(a.Exclude, ", ")
 	}
 	return fmt.Sprintf("%s from %s at %s", what, a.Location, archive.Stamp(a.Time))
 }
@@ -125,7 +130,8 @@ func (r *Restore) Restore(ctx context.Context) error {
 func (r *Restore) resume(context.Context) (bool, error) {
 	a, want := r.state.Running, r.Request
 	isSameTime := want.Time.IsZero() || want.Time.Equal(a.Asked) || want.Time.Equal(format.RoundUp(a.Time))
-	if a.Location != locationOf(r.Destination) || a.Topic != want.Topic || a.Into != want.Into || !isSameTime {
+	isSameTopics := a.Topic == want.Topic && a.Into == want.Into && slices.Equal(a.Exclude, want.Exclude)
+	if a.Location != locationOf(r.Destination) || !isSameTopics || !isSameTime {
 		return false, fmt.Errorf("the restore of %s is unfinished: repeat its command to resume it, or abandon it with kubectl koperator restore %s -n %s --abandon", a, r.Cluster, r.Namespace)
 	}
 	return r.Ask(fmt.Sprintf("The interrupted restore of %s will resume.", a))

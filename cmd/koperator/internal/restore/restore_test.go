@@ -141,7 +141,7 @@ const unfinished = `0 brokers, denied [GROUP:* TOPIC:*], held "*", left [orders-
 
 func TestOnlyTheSameRequestResumes(t *testing.T) {
 	w := newUnfinished(t)
-	for _, w.wanted = range []task.Restore{{Topic: "payments"}, {Time: checkpoint.Add(time.Hour)}} {
+	for _, w.wanted = range []task.Restore{{Topic: "payments"}, {Exclude: []string{"payments"}}, {Time: checkpoint.Add(time.Hour)}} {
 		w.requireError(w.restore(), "is unfinished")
 	}
 	w.from, w.wanted = volume, task.Restore{}
