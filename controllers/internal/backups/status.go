@@ -63,7 +63,7 @@ func Status(b *v1beta1.KafkaBackup, f Facts, now time.Time) v1beta1.KafkaBackupS
 		isContinuous, reason, message := continuity(state)
 		conditions.Set(v1beta1.ConditionContinuous, reconcile.StatusOf(isContinuous), reason, message)
 	}
-	ready, reason, message := readiness(b, f, status.RecoverableUntil, state.Missing, now)
+	ready, reason, message := readiness(b, f, status.RecoverableUntil, state, now)
 	if ready == metav1.ConditionTrue && status.Topics == 0 {
 		message = "no topic is copied: the cluster has none that spec.topics and spec.excludeTopics select"
 	}
@@ -88,7 +88,7 @@ func continuity(state *task.BackupState) (isContinuous bool, reason, message str
 	return true, v1beta1.ConditionContinuous, ""
 }
 
-func readiness(b *v1beta1.KafkaBackup, f Facts, until *metav1.Time, missing string, now time.Time) (_ metav1.ConditionStatus, reason, message string) {
+func readiness(b *v1beta1.KafkaBackup, f Facts, until *metav1.Time, state *task.BackupState, now time.Time) (_ metav1.ConditionStatus, reason, message string) {
 	if f.IsStopped {
 		return metav1.ConditionUnknown, ReasonStopped, "the KafkaCluster is stopped"
 	}
@@ -106,12 +106,13 @@ func readiness(b *v1beta1.KafkaBackup, f Facts, until *metav1.Time, missing stri
 			return metav1.ConditionFalse, cmp.Or(w.Report.Reason, ReasonFailed), w.Report.Problem
 		}
 	}
+	missing, age := state.Missing, now.Sub(cmp.Or(state.Since, b.CreationTimestamp.Time))
 	switch {
 	case isCurrent:
 		return metav1.ConditionTrue, v1beta1.ConditionReady, ""
-	case until == nil && missing != "" && now.Sub(b.CreationTimestamp.Time) <= firstCopyLimit:
+	case until == nil && missing != "" && age <= firstCopyLimit:
 		return metav1.ConditionUnknown, ReasonFirstCopy, missing
-	case until == nil && now.Sub(b.CreationTimestamp.Time) <= stallLimit(b):
+	case until == nil && age <= stallLimit(b):
 		return metav1.ConditionUnknown, ReasonFirstCopy, "waiting for the first checkpoint"
 	case missing != "":
 		return metav1.ConditionFalse, ReasonStalled, missing + ": if this does not shrink, raise spec.workers or spec.consumerByteRate"

@@ -15,7 +15,11 @@ import (
 )
 
 // Archive is a backup in its destination.
-type Archive struct{ store.Reader }
+type Archive struct {
+	store.Reader
+	// Since hides earlier objects. They belong to a previous claim, whose streams had the same names.
+	Since time.Time
+}
 
 // Object is a file with its index. Err is set instead if the index cannot be read.
 type Object struct {
@@ -35,7 +39,7 @@ func (a Archive) Checkpoints(ctx context.Context) ([]store.File, error) {
 }
 
 func (a Archive) Objects(ctx context.Context, after string) ([]store.File, error) {
-	return a.list(ctx, format.ObjectsDir, after)
+	return a.list(ctx, format.ObjectsDir, max(after, format.KeyAt(format.ObjectsDir, a.Since)))
 }
 
 func (a Archive) list(ctx context.Context, dir, after string) ([]store.File, error) {

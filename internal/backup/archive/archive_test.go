@@ -149,3 +149,18 @@ func TestADamagedTopicCanBeLeftOut(t *testing.T) {
 		}
 	}
 }
+
+func TestACheckpointUsesNoObjectOfAnEarlierClaim(t *testing.T) {
+	b := newBackup(t)
+	again := batches.NewChunk(topic(0, 0).Stream(0), 0, batches.Plain(0, 8))
+	batches.WriteObject(t, b.dir, day(5), again)
+	batches.WriteCheckpoint(t, b.dir, &format.Checkpoint{Time: day(6), Since: day(5), Topics: []format.Topic{topic(0, 8)}})
+	job, err := restore.Open(t.Context(), b.Archive, task.Restore{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.Archive = job.Archive
+	if got, err := b.replay(t, 0, 8); err != nil || !slices.Equal(got, []int64{0}) {
+		t.Errorf("got batches at %v (%v), want the one of the new claim", got, err)
+	}
+}

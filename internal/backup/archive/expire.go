@@ -19,7 +19,7 @@ type Expired struct {
 
 // Expire deletes the checkpoints before a window, and then the objects that no other checkpoint needs. The result is valid after an error too.
 func Expire(ctx context.Context, s store.Store, windowStart time.Time) (e Expired, _ error) {
-	a := Archive{s}
+	a := Archive{Reader: s}
 	checkpoints, err := a.Checkpoints(ctx)
 	if err != nil || len(checkpoints) == 0 {
 		return e, err

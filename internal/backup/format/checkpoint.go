@@ -13,10 +13,12 @@ type Checkpoint struct {
 	Version int       `json:"version"`
 	Owner   Owner     `json:"owner"`
 	Time    time.Time `json:"time"`
-	Topics  []Topic   `json:"topics"`
-	Groups  []Group   `json:"groups,omitempty"`
-	ACLs    []ACL     `json:"acls,omitempty"`
-	Quotas  []Quota   `json:"quotas,omitempty"`
+	// Since is the time of the owner's claim. The checkpoint uses no earlier object.
+	Since  time.Time `json:"since,omitzero"`
+	Topics []Topic   `json:"topics"`
+	Groups []Group   `json:"groups,omitempty"`
+	ACLs   []ACL     `json:"acls,omitempty"`
+	Quotas []Quota   `json:"quotas,omitempty"`
 	// Progress is for workers. A restore does not need it.
 	Progress Progress `json:"progress"`
 }

@@ -37,7 +37,10 @@ type Owner struct {
 	Name      string `json:"name"`
 }
 
-// Key is the name of an empty file that claims a destination.
+// ClaimTime is the layout of the time in an owner's file.
+const ClaimTime = keyTime
+
+// Key is the name of the file that claims a destination.
 func (o Owner) Key() string { return OwnersDir + o.Namespace + "_" + o.Name + "_" + o.ClusterID }
 
 // OwnerOf is the inverse of Key.

@@ -117,6 +117,9 @@ func (l *Ledger) Missing(c *format.Checkpoint) string {
 	if partitions == 0 {
 		return ""
 	}
+	if offsets == 0 { // compaction or a new leader has made the copy unfit for this checkpoint
+		return fmt.Sprintf("%d partitions need a later checkpoint, for example %s", partitions, first)
+	}
 	return fmt.Sprintf("%d records in %d partitions are not copied yet, for example in %s", offsets, partitions, first)
 }
 

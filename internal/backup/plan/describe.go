@@ -21,13 +21,14 @@ func (p *Plan) addNotes() {
 			p.Notes = append(p.Notes, text+": "+listOf(names))
 		}
 	}
-	note("These topics exist and are empty, and keep the settings that they have", func(t Topic) bool { return t.Existing > 0 })
+	note("These topics exist, and keep the settings that they have", func(t Topic) bool { return t.Existing > 0 })
 	note("These topics have more partitions than in the backup, so keys map to other partitions", func(t Topic) bool { return t.Existing > len(t.Sizes) })
 	note("These topics get fewer replicas than they had", func(t Topic) bool { return t.ReplicationFactor < t.Source.ReplicationFactor })
 	note("These tiered topics are restored to local volumes, without tiering", func(t Topic) bool { return t.Source.Config["remote.storage.enable"] == "true" })
 	note("A partition was offline at this checkpoint, and may lack its last records", func(t Topic) bool {
 		return slices.ContainsFunc(t.Source.Partitions, func(p format.Partition) bool { return p.Offline })
 	})
+	note("These topics have unlimited retention in the backup, and keep it", func(t Topic) bool { return t.Source.Deletes() && t.Source.Config[format.RetentionMs] == Unlimited })
 	note("Retention is held until you release it, because it would delete old records at once", func(t Topic) bool {
 		_, isHeld := p.Held[t.Name]
 		return isHeld
@@ -45,7 +46,7 @@ func (p *Plan) addNotes() {
 		p.Notes = append(p.Notes, "These groups' coordinator was offline at this checkpoint, so they get earlier offsets: "+listOf(stale))
 	}
 	for _, acl := range p.checkpoint.ACLs {
-		if locksTopic(acl) {
+		if locksTopic(acl) && (p.isWholeCluster() || acl.ResourceName == p.request.Topic) {
 			p.Notes = append(p.Notes, fmt.Sprintf("Topic %s denied every user at this checkpoint, as during a restore, so neither it nor that ACL is restored", acl.ResourceName))
 		}
 	}

@@ -155,7 +155,7 @@ func (p *Plan) checkTopics(target Target) {
 	case len(p.Topics) == 0 && p.isWholeCluster():
 		p.refuse("this checkpoint has no topics: choose an earlier one with --time")
 	case len(p.Topics) == 0:
-		p.refuse("this checkpoint has no topic %s: if it was deleted, choose an earlier one with --time", p.request.Topic)
+		p.refuse("this checkpoint has no topic %s: if it was deleted, choose an earlier one with --time. Otherwise check the KafkaBackup's topics and excludeTopics", p.request.Topic)
 	case !p.isWholeCluster() && !slices.ContainsFunc(p.Topics[0].Source.Partitions, func(p format.Partition) bool { return !p.IsEmpty() }):
 		p.refuse("topic %s is empty at this checkpoint: if it was deleted and created again, choose an earlier one with --time", p.request.Topic)
 	case p.isWholeCluster() && len(used) > 0:

@@ -100,9 +100,9 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestThePlanSaysWhatChanges(t *testing.T) {
-	c := checkpoint(topic("a", config{"remote.storage.enable": "true"}, nil))
+	c := checkpoint(topic("a", config{"remote.storage.enable": "true"}, nil), topic("u", config{"retention.ms": "-1"}, nil))
 	for request, wanted := range map[*task.Restore][]string{
-		{}:                      {"keep their offsets", "fewer replicas than they had: a", "without tiering: a", "Retention is held"},
+		{}:                      {"keep their offsets", "fewer replicas than they had: a", "without tiering: a", "and keep it: u", "Retention is held"},
 		{Topic: "a", Into: "b"}: {"of a are produced into b", "NEW OFFSETS"},
 	} {
 		for _, want := range wanted {

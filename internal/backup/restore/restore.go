@@ -50,6 +50,7 @@ func Open(ctx context.Context, a archive.Archive, request task.Restore) (*Restor
 	if err != nil {
 		return nil, err
 	}
+	a.Since = c.Since
 	return &Restore{Restore: request, Archive: a, Checkpoint: c, Window: archive.WindowOf(checkpoints)}, plan.Exclude(c, request.Exclude)
 }
 

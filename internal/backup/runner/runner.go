@@ -198,7 +198,7 @@ func (r *Runner) restore(ctx context.Context, a archive.Archive) (result task.Re
 		return result, err
 	}
 	if result.Message = "done"; r.Kind == task.Write {
-		w := &segments.Writer{Archive: a, Checkpoint: job.Checkpoint, ID: job.ID, LogDirs: r.LogDirs, SaveEvery: 1 << 30, Progress: r.progress("wrote")}
+		w := &segments.Writer{Archive: job.Archive, Checkpoint: job.Checkpoint, ID: job.ID, LogDirs: r.LogDirs, SaveEvery: 1 << 30, Progress: r.progress("wrote")}
 		return result, w.Write(ctx)
 	}
 	if job.Kafka, err = r.kafka(); err != nil {

@@ -174,6 +174,28 @@ func TestAFailingDestinationLosesNothing(t *testing.T) {
 	}
 }
 
+func TestAnEmptiedDestinationIsFilledAgain(t *testing.T) {
+	t.Parallel()
+	s, _ := startFake(t, t.TempDir())
+	s.createTopic("orders", 2, 1)
+	producer, w := s.producer(), s.startWorkers(2)
+	write := func() {
+		s.produce(producer, "orders", 0, "a", 2)
+		s.produce(producer, "orders", 1, "b", 2)
+	}
+	write()
+	s.nextCheckpoint(w)
+	// As with `aws s3 rm --recursive`, checkpoints continue until the last directory has gone.
+	for _, dir := range []string{"checkpoints", "data", "owners"} {
+		s.eventually("the deletion", func() bool { return os.RemoveAll(filepath.Join(s.volume, dir)) == nil })
+		write()
+		s.nextCheckpoint(w)
+	}
+	if got, want := s.produceAgain("orders", "again", s.nextCheckpoint(w)), contents(s.committed("orders")); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
 func TestAWorkerWithoutACLsWritesNoEmptyCheckpoint(t *testing.T) {
 	t.Parallel()
 	s, cluster := startFake(t, t.TempDir())

@@ -34,6 +34,8 @@ const (
 
 // BackupState is what a destination contains.
 type BackupState struct {
+	// Since is when the first copy into the destination began.
+	Since  time.Time `json:"since,omitzero"`
 	From   time.Time `json:"from,omitzero"`
 	Until  time.Time `json:"until,omitzero"`
 	Bytes  int64     `json:"bytes"`

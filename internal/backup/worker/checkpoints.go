@@ -46,7 +46,7 @@ func (s *session) cut(ctx context.Context) (_ *format.Checkpoint, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &format.Checkpoint{Version: format.Version, Owner: s.owner}
+	c := &format.Checkpoint{Version: format.Version, Owner: s.owner, Since: s.since}
 	// Groups are read before the partitions' ends, so that none is ahead of its records.
 	if c.Groups, err = s.readGroups(ctx); err != nil {
 		return nil, err
@@ -166,6 +166,9 @@ func (s *session) complete(ctx context.Context, p *progress) error {
 		})
 		if c == nil {
 			return nil
+		}
+		if err := s.checkClaim(ctx); err != nil {
+			return err
 		}
 		p.ledger.NameGaps(c.Topics)
 		p.ledger.Complete(c, state.From)

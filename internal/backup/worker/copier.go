@@ -65,7 +65,7 @@ func newCopier(s *session, resumed *ledger.Ledger) *copier {
 }
 
 func (c *copier) run(ctx context.Context) error {
-	refresh, flush := c.Clock.NewTimer(0), c.Clock.NewTimer(c.untilSlot(3*c.step()))
+	refresh, flush := c.Clock.NewTimer(0), c.Clock.NewTimer(c.untilSlot(c.uploadOffset()))
 	defer refresh.Stop()
 	defer flush.Stop()
 	for {
@@ -76,7 +76,7 @@ func (c *copier) run(ctx context.Context) error {
 			}
 		case <-flush.C():
 			c.flush(ctx)
-			flush.Reset(c.untilSlot(3 * c.step()))
+			flush.Reset(c.untilSlot(c.uploadOffset()))
 		case <-refresh.C():
 			// The next session reads the credentials again, which may be the cause.
 			if err := c.refresh(ctx); err != nil {
@@ -161,13 +161,19 @@ func (c *copier) flush(ctx context.Context) {
 
 // upload writes one object at a time, so a stream's chunks appear in order.
 func (c *copier) upload(ctx context.Context) error {
-	last := format.TimeOf(c.resumed.LastObject)
+	last, checked := format.TimeOf(max(c.resumed.LastObject, format.ObjectKey(c.since, 0))), time.Time{}
 	for {
 		var objects []cursor.Object
 		select {
 		case objects = <-c.uploads:
 		case <-ctx.Done():
 			return ctx.Err()
+		}
+		if c.Clock.Since(checked) > c.step() {
+			if err := c.checkClaim(ctx); err != nil {
+				return err
+			}
+			checked = c.Clock.Now()
 		}
 		for _, o := range objects {
 			// Keys must rise, even if the previous worker's clock was ahead.

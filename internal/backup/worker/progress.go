@@ -27,12 +27,13 @@ type progress struct {
 
 // load reads the latest intact checkpoint, and the objects since.
 func (s *session) load(ctx context.Context) (*progress, error) {
-	p := &progress{archive: archive.Archive{Reader: s.store}, seen: map[string]bool{}}
+	p := &progress{archive: archive.Archive{Reader: s.store, Since: s.since}, seen: map[string]bool{}}
 	checkpoints, err := p.archive.Checkpoints(ctx)
 	if err != nil {
 		return nil, err
 	}
-	latest := &format.Checkpoint{}
+	bytes, latest := archive.SizeOf(checkpoints), &format.Checkpoint{}
+	checkpoints = slices.DeleteFunc(checkpoints, func(f store.File) bool { return format.TimeOf(f.Key).Before(s.since) })
 	for _, file := range slices.Backward(checkpoints) {
 		c, err := p.archive.Checkpoint(ctx, file)
 		if err == nil {
@@ -47,12 +48,12 @@ func (s *session) load(ctx context.Context) (*progress, error) {
 	if _, err := p.follow(ctx); err != nil || s.Index != 0 {
 		return p, err
 	}
-	objects, err := p.archive.Objects(ctx, "")
+	objects, err := archive.Archive{Reader: s.store}.Objects(ctx, "")
 	if err != nil {
 		return nil, err
 	}
 	s.status.update(func(b *task.BackupState) {
-		b.From, b.Bytes = archive.WindowOf(checkpoints).From, archive.SizeOf(checkpoints)+archive.SizeOf(objects)
+		b.Since, b.From, b.Bytes = s.since, archive.WindowOf(checkpoints).From, bytes+archive.SizeOf(objects)
 		describe(b, latest)
 	})
 	s.status.say("resuming")
@@ -62,9 +63,6 @@ func (s *session) load(ctx context.Context) (*progress, error) {
 // follow applies the new objects, and returns their size.
 func (p *progress) follow(ctx context.Context) (size int64, _ error) {
 	after := format.KeyAt(format.ObjectsDir, format.TimeOf(p.ledger.LastObject).Add(-lookBack))
-	if p.ledger.LastObject == "" {
-		after = ""
-	}
 	files, err := p.archive.Objects(ctx, after)
 	if err != nil {
 		return 0, err

@@ -7,8 +7,6 @@ package worker
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -39,13 +37,17 @@ type Worker struct {
 	Report func(task.Report)
 
 	status status
-	// pending outlasts sessions, because a first copy can.
-	pending ledger.Pending
-	expiry  sync.Once
+	// pending outlasts sessions, because a first copy can. It belongs to the claim of pendingSince.
+	pending      ledger.Pending
+	pendingSince time.Time
+	expiry       sync.Once
 }
 
 // step is a fraction of the interval: one second by default.
 func (w *Worker) step() time.Duration { return min(time.Second, w.Interval/10) }
+
+// uploadOffset is how long after the start of an interval the workers upload. A cut that takes longer waits for the next upload.
+func (w *Worker) uploadOffset() time.Duration { return min(max(w.Interval/4, 3*w.step()), 10*w.step()) }
 
 // untilSlot is the time until a point in the next interval. All workers' intervals begin together.
 func (w *Worker) untilSlot(offset time.Duration) time.Duration {
@@ -87,6 +89,8 @@ type session struct {
 	kafka *kafkaclient.Client
 	store store.Store
 	owner format.Owner
+	// since is the time in the destination's claim.
+	since time.Time
 	// groups are those of the last cut.
 	groups []format.Group
 }
@@ -102,6 +106,9 @@ func (w *Worker) session(ctx context.Context, startExpiry func()) (err error) {
 	defer s.kafka.Close()
 	if err := s.claim(ctx); err != nil {
 		return err
+	}
+	if !s.since.Equal(w.pendingSince) {
+		w.pending, w.pendingSince = ledger.Pending{}, s.since
 	}
 	progress, err := s.load(ctx)
 	if err != nil {
@@ -123,33 +130,4 @@ func (w *Worker) session(ctx context.Context, startExpiry func()) (err error) {
 		return errSessionOver
 	})
 	return all.Wait()
-}
-
-// claim makes sure that no other backup uses the destination. Each would expire the other's objects.
-func (s *session) claim(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	m, err := s.kafka.Metadata(ctx, func(string) bool { return false })
-	if err != nil {
-		return ofKafka(err)
-	}
-	s.owner = format.Owner{ClusterID: m.ClusterID, Namespace: s.Namespace, Name: s.Name}
-	// A claim is checked again after it is written, in case two arrive together.
-	for {
-		owners, err := s.store.List(ctx, format.OwnersDir, "")
-		if err != nil {
-			return err
-		}
-		if i := slices.IndexFunc(owners, func(f store.File) bool { return f.Key != s.owner.Key() }); i >= 0 {
-			taken := fmt.Errorf("the destination belongs to %s, and this cluster's ID is %s: choose another prefix or path. Nothing was overwritten",
-				format.OwnerOf(owners[i].Key), s.owner.ClusterID)
-			return reasoned{task.ReasonTaken, taken}
-		}
-		if len(owners) > 0 {
-			return nil
-		}
-		if err := errors.Join(s.store.Write(ctx, s.owner.Key()), ctx.Err()); err != nil {
-			return err
-		}
-	}
 }

@@ -1,0 +1,67 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/store"
+	"koperator.dev/koperator/internal/backup/task"
+)
+
+// The claim is a destination's first file, and has the time when it was written. If it disappears, the files after it may have gone too.
+// So workers build only on what was written since the present claim.
+
+// claim makes sure that no other backup uses the destination. Each would expire the other's objects.
+func (s *session) claim(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	m, err := s.kafka.Metadata(ctx, func(string) bool { return false })
+	if err != nil {
+		return ofKafka(err)
+	}
+	s.owner = format.Owner{ClusterID: m.ClusterID, Namespace: s.Namespace, Name: s.Name}
+	if s.since, err = s.readClaim(ctx); !errors.Is(err, errClaimLost) {
+		return err
+	}
+	if err := s.store.Write(ctx, s.owner.Key(), s.Clock.Now().UTC().AppendFormat(nil, format.ClaimTime)); err != nil {
+		return err
+	}
+	s.since, err = s.readClaim(ctx) // another may have arrived at the same time
+	return err
+}
+
+var errClaimLost = errors.New("files were deleted from the destination, so everything is copied again")
+
+func (s *session) readClaim(ctx context.Context) (time.Time, error) {
+	owners, err := s.store.List(ctx, format.OwnersDir, "")
+	if err != nil {
+		return time.Time{}, err
+	}
+	if i := slices.IndexFunc(owners, func(f store.File) bool { return f.Key != s.owner.Key() }); i >= 0 {
+		taken := fmt.Errorf("the destination belongs to %s, and this cluster's ID is %s: choose another prefix or path. Nothing was overwritten",
+			format.OwnerOf(owners[i].Key), s.owner.ClusterID)
+		return time.Time{}, reasoned{task.ReasonTaken, taken}
+	}
+	if len(owners) == 0 {
+		return time.Time{}, errClaimLost
+	}
+	text, err := s.store.Read(ctx, owners[0].Key, 0, min(owners[0].Size, int64(len(format.ClaimTime))))
+	since, _ := time.Parse(format.ClaimTime, string(text)) // without a time, all files count
+	return since, err
+}
+
+// checkClaim ends the session if the destination was emptied.
+func (s *session) checkClaim(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	since, err := s.readClaim(ctx)
+	if err != nil || since.Equal(s.since) {
+		return err
+	}
+	// Another worker has written the claim again, or has started together with this one.
+	return errSessionOver
+}
