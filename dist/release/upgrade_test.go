@@ -52,7 +52,7 @@ func TestUpgrade(t *testing.T) {
 	u.expectRecords("-C -t numbers -o beginning -e", 1, 2000)
 	u.run("kubectl wait -n kafka kafkatopic/numbers kafkauser/counter --for=condition=Ready --timeout=1m")
 	time.Sleep(30 * time.Second) // for restarts that come late
-	if after := u.run(whatMustStay); after != before {
+	if after := withoutNewCRDs(u.run(whatMustStay), before); after != before {
 		t.Errorf("the upgrade has changed\n%s\ninto\n%s", before, after)
 	}
 	var message string
@@ -83,4 +83,16 @@ func (u user) expectRecords(arguments string, first, last int) {
 	if got := strings.Fields(string(read(u.T, u.home, "records"))); !slices.Equal(got, want) {
 		u.Errorf("kcat %s: got %d records, want exactly those from %d to %d", arguments, len(got), first, last)
 	}
+}
+
+// withoutNewCRDs drops the CRDs that a release adds. One that was replaced still differs.
+func withoutNewCRDs(after, before string) (kept string) {
+	for line := range strings.Lines(after) {
+		fields := strings.Fields(line)
+		isNewCRD := len(fields) > 1 && fields[0] == "CustomResourceDefinition" && !strings.Contains(before, " "+fields[1]+" ")
+		if !isNewCRD {
+			kept += line
+		}
+	}
+	return kept
 }

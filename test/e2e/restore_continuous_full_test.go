@@ -273,7 +273,7 @@ func (c *testCluster) killRestore(t *testing.T, flags []string, what string, isD
 		return lastLines(output, 1), isDue(ctx, output)
 	})
 	succeed(t, command.Process.Kill())
-	<-ended
+	t.Logf("the restore has ended: %v", <-ended)
 }
 
 // requireStreams fails unless each partition of the busy topics ends at the checkpoint, and has every acknowledged record up to there.

@@ -34,9 +34,8 @@ func New(p format.Progress) *Ledger {
 func (l *Ledger) Copies(id format.PartitionID) []format.Copy { return l.copies[id] }
 
 func (l *Ledger) add(c format.Copy) {
-	copies := append(l.copies[c.PartitionID], c)
-	slices.SortFunc(copies, func(a, b format.Copy) int { return cmp.Compare(a.Generation, b.Generation) })
-	l.copies[c.PartitionID] = copies
+	l.copies[c.PartitionID] = append(l.copies[c.PartitionID], c)
+	slices.SortFunc(l.copies[c.PartitionID], func(a, b format.Copy) int { return cmp.Compare(a.Generation, b.Generation) })
 }
 
 func (l *Ledger) find(s format.Stream) *format.Copy {

@@ -77,7 +77,7 @@ func (s *session) readGroups(ctx context.Context) ([]format.Group, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.step()) // the client would retry an offline coordinator for long
 	defer cancel()
-	s.groups = append(groups, s.kafka.Unlisted(ctx, s.groups, groups, s.Topics.Has)...)
+	s.groups = slices.Concat(groups, s.kafka.Unlisted(ctx, s.groups, groups, s.Topics.Has))
 	return s.groups, nil
 }
 
