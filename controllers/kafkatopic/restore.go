@@ -35,8 +35,10 @@ func (s *scope) specOf(t *topic) *v1beta1.KafkaTopicSpec {
 	}
 	spec := t.Spec.DeepCopy()
 	for key := range spec.Config {
-		isSuspended := isRestoring && strings.HasPrefix(key, "message.timestamp.") || key == retentionMs && s.holdsRetention(t)
-		if actual, isSet := t.actual.Config[key]; isSet && isSuspended {
+		actual, isSet := t.actual.Config[key]
+		isSuspended := isSet && isRestoring && strings.HasPrefix(key, "message.timestamp.")
+		isHeld := key == retentionMs && s.holdsRetention(t)
+		if isSuspended || isHeld {
 			spec.Config[key] = v1beta1.ConfigValue(actual)
 		}
 	}

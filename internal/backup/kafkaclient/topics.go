@@ -153,7 +153,7 @@ func (c *Client) Offsets(ctx context.Context, partitions []kafka.TopicPartition,
 	return offsets, nil
 }
 
-// Sizes returns the bytes of each partition's largest replica. Brokers that do not answer are left out.
+// Sizes returns the bytes of each partition's largest replica. Brokers that do not answer are left out, which only postpones a fresh copy.
 func (c *Client) Sizes(ctx context.Context, topics []Topic) map[kafka.TopicPartition]int64 {
 	var wanted kadm.TopicsSet
 	for _, p := range Led(topics) {

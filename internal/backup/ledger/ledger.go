@@ -128,7 +128,9 @@ func resolve(p format.Partition, copies []format.Copy) (_ format.Partition, isCo
 		if p.Offline && c.Used != 0 {
 			return format.Partition{Generation: c.Generation, Start: c.Start, End: c.To, LeaderEpoch: c.LeaderEpoch, Offline: true}, true
 		}
-		if p.Generation = c.Generation; !p.Offline && (p.IsEmpty() || covers(c, p)) {
+		p.Generation = c.Generation
+		isCopied := p.IsEmpty() || covers(c, p)
+		if isCopied && !p.Offline {
 			return p, true
 		}
 		if c.Used != 0 { // expiry assumes that checkpoints never return to an older generation

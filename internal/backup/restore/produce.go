@@ -175,7 +175,8 @@ var decompressor = kgo.DefaultDecompressor()
 func (s *source) emit(p archive.Piece, send func(*kgo.Record) error) error {
 	for _, b := range p.Batches {
 		t, _ := s.open.Track(b)
-		if b.IsControl() || b.IsTransactional() && s.aborted[t.First] {
+		isAborted := b.IsTransactional() && s.aborted[t.First]
+		if b.IsControl() || isAborted {
 			continue
 		}
 		options := kgo.ProcessFetchPartitionOpts{Offset: p.Next, DisableCRCValidation: true} // it is verified

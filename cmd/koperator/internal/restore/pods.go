@@ -105,7 +105,8 @@ type running struct {
 }
 
 func (r *running) isDone() bool {
-	return r.pod != nil && r.pod.Status.Phase == corev1.PodSucceeded || r.report.Message == task.Serving
+	hasSucceeded := r.pod != nil && r.pod.Status.Phase == corev1.PodSucceeded
+	return hasSucceeded || r.report.Message == task.Serving
 }
 
 // run waits until all Pods have succeeded, or one has failed. A task can take any time, but its Pod must start within the timeout.

@@ -138,7 +138,8 @@ func (r *Restore) resume(context.Context) (bool, error) {
 }
 
 func (r *Restore) propose(ctx context.Context) (bool, error) {
-	if pending := notReady(r.kc); r.kc.Spec.Stopped || pending != "" && r.Request.Topic == "" {
+	lacksBrokers := r.Request.Topic == "" && notReady(r.kc) != ""
+	if r.kc.Spec.Stopped || lacksBrokers {
 		return false, fmt.Errorf("the KafkaCluster %s is not ready: see kubectl koperator why %[1]s -n %s", r.Cluster, r.Namespace)
 	}
 	a := &attempt{Restore: r.Request, Location: locationOf(r.Destination), Asked: r.Request.Time}

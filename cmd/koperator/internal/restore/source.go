@@ -23,8 +23,9 @@ func ParseSource(from string, access v1beta1.S3Destination) (v1beta1.BackupDesti
 	scheme, rest, _ := strings.Cut(from, "://")
 	name, dir, _ := strings.Cut(rest, "/")
 	dir = strings.Trim(dir, "/")
+	isKnownScheme := scheme == "s3" || scheme == "pvc"
 	switch {
-	case !validName.MatchString(name) || scheme != "s3" && scheme != "pvc" || !validPath.MatchString(dir):
+	case !validName.MatchString(name) || !isKnownScheme || !validPath.MatchString(dir):
 		return v1beta1.BackupDestination{}, fmt.Errorf("--from %q must be s3://BUCKET/PREFIX or pvc://CLAIM/PATH", from)
 	case scheme == "pvc" && access != v1beta1.S3Destination{}:
 		return v1beta1.BackupDestination{}, errors.New("--endpoint, --region, --secret and --service-account apply only to s3://")
