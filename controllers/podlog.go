@@ -13,6 +13,7 @@ import (
 
 	"koperator.dev/koperator/controllers/internal/diskfault"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/controllers/internal/registration"
 	"koperator.dev/koperator/controllers/kafkacluster"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/cluster"
@@ -30,8 +31,8 @@ const (
 	longestLine = 32 << 10
 )
 
-// read returns the first line that reports a full volume, or else the first lines about other faults of a volume. It streams the log,
-// because a limit on its bytes would drop the newest lines.
+// read returns the first line that reports a full volume, or else the first lines about other faults of a volume, and those about a
+// failed registration. It streams the log, because a limit on its bytes would drop the newest lines.
 func (l podLogs) read(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
@@ -42,11 +43,13 @@ func (l podLogs) read(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
 	}
 	defer stream.Close()
 	var kept [][]byte
+	var unregistered registration.Excerpt
 	for lines := bufio.NewReader(stream); err == nil; {
 		var line []byte
 		if line, err = lines.ReadBytes('\n'); kafkacluster.ReportsNoRoom(line) {
 			return line, nil
 		}
+		unregistered.Add(line)
 		if len(kept) < mostLines && diskfault.IsRelevant(line) {
 			kept = append(kept, bytes.Clone(line[:min(len(line), longestLine)]))
 		}
@@ -54,7 +57,7 @@ func (l podLogs) read(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
 	if errors.Is(err, io.EOF) {
 		err = nil
 	}
-	return bytes.Join(kept, []byte("\n")), err
+	return bytes.Join(append(kept, unregistered.Bytes()), []byte("\n")), err
 }
 
 // ofWorker returns the end of a backup worker's log.

@@ -13,6 +13,7 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 
+	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/kafkacluster"
 )
 
@@ -49,5 +50,19 @@ func TestCrashedContainerIsRead(t *testing.T) {
 	text, err := podLogs{corev1client.NewForConfigOrDie(&rest.Config{Host: server.URL})}.read(t.Context(), pod)
 	if err != nil || !strings.HasPrefix(string(text), cause) || len(text) > 10_000 {
 		t.Errorf("got %d bytes and %v: %.200s", len(text), err, text)
+	}
+}
+
+func TestFailedLookupsHideNothing(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, strings.Repeat("java.net.UnknownHostException: orders-0\n", 10*mostLines)+
+			"/var/lib/kafka/a/kafka-logs/.lock: Read-only file system\nwe were unable to register with the controller quorum\n")
+	}))
+	t.Cleanup(server.Close)
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "kafka", Name: "orders-100"}}
+	text, err := podLogs{corev1client.NewForConfigOrDie(&rest.Config{Host: server.URL})}.read(t.Context(), pod)
+	causes := nodestate.CausesIn(text)
+	if err != nil || causes.Disk.Volume != "a" || !strings.Contains(causes.Registration, "orders-0") {
+		t.Errorf("got %+v and %v", causes, err)
 	}
 }

@@ -91,7 +91,7 @@ var changeSteps = []reconcile.Step[*change]{
 	{Name: "asking Kafka", Run: (*change).observeKafka},
 	{Name: "guarding against evictions", Run: waiting((*change).allowEvictions)},
 	{Name: "finding full volumes", Run: (*change).findFilledVolumes},
-	{Name: "finding faulty volumes", Run: (*change).findDiskFaults},
+	{Name: "reading the logs of failed nodes", Run: (*change).readLogs},
 	{Name: "checking the metadata log", Run: (*change).checkMetadata},
 	{Name: "recording completed restarts", Run: (*change).endAttempts},
 	{Name: "recording formatted volumes", Run: (*change).markFormatted},

@@ -39,7 +39,7 @@ func TestFirstStartWaitsForExternalAddress(t *testing.T) {
 			t.Errorf("Pod %s exists: %v", name, exists)
 		}
 	}
-	if b := w.BlockedBy("broker 100"); b.Reason != "ExternalAddress" || !strings.Contains(b.Message, "envoy-manager") {
+	if b := w.BlockedBy("broker 100"); b.Reason != "ExternalAddress" || !strings.Contains(b.Message, "a short wait is normal. If it lasts, check envoy-manager") {
 		t.Errorf("status does not say what broker 100 waits for: %+v", w.Cluster("orders").Status.BlockedBy)
 	}
 	w.Envoy = harness.NewEnvoyManager()

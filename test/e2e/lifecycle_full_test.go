@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -191,4 +192,26 @@ func TestQuorumCannotForm(t *testing.T) {
 	}
 	took := c.waitReady(t, 3*time.Minute)
 	t.Logf("from the correction to Ready: %s", seconds(took))
+}
+
+// The namespace denies egress, so the nodes have no DNS. The status says so, and the cluster starts once egress is allowed.
+func TestNetworkIsBroken(t *testing.T) {
+	t.Parallel()
+	needLocalCluster(t)
+	kc := alone(newCluster("offline", newNamespace(t), []int32{0, 1, 2}, []int32{100}))
+	kc.Spec.NetworkPolicies.Egress = false
+	starting.Lock()
+	defer starting.Unlock()
+	c := create(t, kc)
+	var summary v1beta1.ClusterSummary
+	waitFor(t, patience, "the failed lookup to be reported", func(context.Context) (string, bool) {
+		summary = ptr.Deref(c.mustGet(t).Status.Summary, summary)
+		return summary.Message, strings.Contains(summary.Message, "it cannot resolve the controller offline-")
+	})
+	t.Logf("controllers %s, MESSAGE: %s", summary.Controllers, summary.Message)
+	if summary.Controllers != "0/3" || !strings.HasPrefix(summary.Message, "the controllers have no quorum") {
+		t.Error("wanted no ready controller, and the missing quorum first")
+	}
+	c.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.NetworkPolicies.Egress = true })
+	c.waitReady(t, patience)
 }

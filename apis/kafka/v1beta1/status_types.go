@@ -85,7 +85,7 @@ type ClusterSummary struct {
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Brokers string `json:"brokers,omitempty"`
-	// Ready and desired controllers, such as 3/3.
+	// Ready and desired controllers, such as 3/3. None counts as ready unless the quorum answers and has a leader.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Controllers string `json:"controllers,omitempty"`

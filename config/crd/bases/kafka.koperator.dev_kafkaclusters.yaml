@@ -4391,7 +4391,8 @@ spec:
                     maxLength: 32
                     type: string
                   controllers:
-                    description: Ready and desired controllers, such as 3/3.
+                    description: Ready and desired controllers, such as 3/3. None
+                      counts as ready unless the quorum answers and has a leader.
                     maxLength: 32
                     type: string
                   message:

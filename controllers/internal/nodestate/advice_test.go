@@ -8,8 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"koperator.dev/koperator/controllers/internal/diskfault"
 )
 
 func TestOOMKillNamesHeapAndLimit(t *testing.T) {
@@ -19,7 +17,7 @@ func TestOOMKillNamesHeapAndLimit(t *testing.T) {
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
 		Name: "kafka", LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "OOMKilled"}},
 	}}
-	if said := notRunning(pod, diskfault.Fault{}).Message; !strings.Contains(said, "heap of 1Gi leaves too little of the memory limit of 512Mi") {
+	if said := notRunning(pod, LoggedCauses{}).Message; !strings.Contains(said, "heap of 1Gi leaves too little of the memory limit of 512Mi") {
 		t.Error(said)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/diskfault"
+	"koperator.dev/koperator/controllers/internal/registration"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -34,10 +35,22 @@ var (
 	outOfHeap = regexp.MustCompile(`OutOfMemoryError(: (Java heap|GC overhead|Cannot reserve)|\s*$)`)
 )
 
+// LoggedCauses are the causes of a failure that come too early in Kafka's log for the termination message.
+type LoggedCauses struct {
+	Disk diskfault.Fault
+	// Registration says why a broker could not register with the controllers.
+	Registration string
+}
+
+// CausesIn returns the zero value if a log names none.
+func CausesIn(log []byte) LoggedCauses {
+	return LoggedCauses{Disk: diskfault.In(string(log)), Registration: registration.Failure(log)}
+}
+
 // whyEnded explains an exit of Kafka on one line.
-func whyEnded(pod *corev1.Pod, ended *corev1.ContainerStateTerminated, fault diskfault.Fault) string {
-	return cmp.Or(memoryShortage(pod, ended), spaceShortage(ended.Message), fault.Advice(), diskfault.In(ended.Message).Advice(),
-		lastError(ended.Message), fmt.Sprintf("see kubectl logs --previous %s -c %s", pod.Name, desired.KafkaContainer))
+func whyEnded(pod *corev1.Pod, ended *corev1.ContainerStateTerminated, logged LoggedCauses) string {
+	return cmp.Or(memoryShortage(pod, ended), spaceShortage(ended.Message), logged.Disk.Advice(), diskfault.In(ended.Message).Advice(),
+		logged.Registration, lastError(ended.Message), fmt.Sprintf("see kubectl logs --previous %s -c %s", pod.Name, desired.KafkaContainer))
 }
 
 // LastCrash returns the previous exit of a Kafka that has not been ready since, or nil.

@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"koperator.dev/koperator/controllers/internal/diskfault"
 	"koperator.dev/koperator/controllers/internal/timeouts"
 )
 
@@ -95,8 +94,8 @@ type Facts struct {
 	Member *Member
 	// SilentFor is how long a started controller has neither followed the quorum leader nor made progress catching up.
 	SilentFor time.Duration
-	// DiskFault is what the log of the last crash blames on a volume.
-	DiskFault diskfault.Fault
+	// Logged is what the log of the last crash says about it.
+	Logged LoggedCauses
 }
 
 // Idle is why a node is not to run, as one word and as a sentence.
@@ -163,7 +162,7 @@ func hanging(f Facts) State {
 }
 
 func onItsMachine(f Facts) State {
-	switch state := notRunning(f.Pod, f.DiskFault); {
+	switch state := notRunning(f.Pod, f.Logged); {
 	case isStillStarting(f):
 		return stillStarting(f.Pod)
 	case hasFoundRoom(f.Pod):

@@ -11,7 +11,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/controllers/internal/desired"
-	"koperator.dev/koperator/controllers/internal/diskfault"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/pods"
 )
@@ -152,7 +151,7 @@ func HasFoundBlank(pod *corev1.Pod) bool {
 }
 
 // notRunning returns the state of a Pod whose containers cannot start or keep exiting, with the cause.
-func notRunning(pod *corev1.Pod, fault diskfault.Fault) State {
+func notRunning(pod *corev1.Pod, logged LoggedCauses) State {
 	if state := notInitialized(pod); state.Kind != "" {
 		return state
 	}
@@ -163,7 +162,7 @@ func notRunning(pod *corev1.Pod, fault diskfault.Fault) State {
 	waits := cannotStart(status)
 	if ended := lastFailure(status); ended != nil && !status.Ready && (waits || !endedWithMachine(ended)) {
 		state := State{Starting, ReasonCrashing, fmt.Sprintf("Kafka exited with code %d (%s), %d restarts: %s",
-			ended.ExitCode, ended.Reason, status.RestartCount, whyEnded(pod, ended, fault)), waits}
+			ended.ExitCode, ended.Reason, status.RestartCount, whyEnded(pod, ended, logged)), waits}
 		if waits || status.RestartCount >= endlessCrashes && ended.FinishedAt.Sub(ended.StartedAt.Time) < steadyRun {
 			state.Kind = Broken
 		}

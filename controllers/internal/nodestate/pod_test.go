@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-
-	"koperator.dev/koperator/controllers/internal/diskfault"
 )
 
 func TestLastWordsAreTheErrorAndNotItsStack(t *testing.T) {
@@ -45,7 +43,7 @@ func TestContainersThatCannotStart(t *testing.T) {
 		"a sidecar beside it": {crashing, running, State{}},
 	} {
 		pod := &corev1.Pod{Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{test.init}, ContainerStatuses: []corev1.ContainerStatus{test.kafka}}}
-		if got := notRunning(pod, diskfault.Fault{}); got != test.want {
+		if got := notRunning(pod, LoggedCauses{}); got != test.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, test.want)
 		}
 	}

@@ -120,7 +120,7 @@ func (r *report) checkQuorum() verdict {
 	}
 	message := r.whyUnreachable()
 	if r.Quorum != nil {
-		message = "the voters have no leader: a majority of them must run with their data and reach one another (delete the Pod of one that hangs)"
+		message = "the voters have no leader: a majority of them must run with their data and reach one another (check DNS and NetworkPolicies, and delete the Pod of one that hangs)"
 	}
 	var down []string
 	for _, n := range r.Nodes {

@@ -82,7 +82,25 @@ func (f findings) unreachable() string {
 	if f.Kafka != nil && f.HasLeader() && f.checkExternalAccess().reason == "" {
 		return ""
 	}
-	return f.notReady()
+	problem, cause := f.notReady(), f.missingQuorum()
+	if cause == "" || problem == f.failed(v1beta1.ConditionQuorumAvailable) {
+		return problem
+	}
+	return cause + "; " + problem
+}
+
+// missingQuorum goes before a node's own problem, which is often its consequence. Controllers are also silent while the cluster starts or
+// is stopped, so their silence counts only once a broker has given up on them.
+func (f findings) missingQuorum() string {
+	switch {
+	case f.HasLeader():
+		return ""
+	case f.Quorum != nil:
+		return "the controllers have no quorum"
+	case f.Any(func(n *snapshot.Node) bool { return f.Logged[n.ID].Registration != "" }):
+		return "the controller quorum does not answer"
+	}
+	return ""
 }
 
 func (f findings) notReady() string {

@@ -59,7 +59,7 @@ func TestHeadlineNamesTheWorstProblem(t *testing.T) {
 		{func() { c.Resource.Status.CruiseControl = &v1beta1.CruiseControlStatus{Stalled: "stalled"} }, "^stalled$"},
 		{func() { c.CrashLoop(100, 1) }, "^broker 100: Kafka exited"},
 		{fail(v1beta1.ConditionDiskSpaceAvailable, "VolumeNearlyFull"), "^VolumeNearlyFull$"},
-		{func() { c.Quorum.Leader = -1 }, "^broker 100: Kafka exited"},
+		{func() { c.Quorum.Leader = -1 }, "^the controllers have no quorum; broker 100: Kafka exited"},
 		{func() { c.CrashLoop(102, 1) }, "^partitions are below min.insync.replicas: broker 102: Kafka exited"},
 		{func() { c.CrashLoop(101, 1) }, "^1 partition is offline: broker 101: Kafka exited"},
 		{fail(v1beta1.ConditionDiskSpaceAvailable, "VolumeFull"), "^1 partition is offline: VolumeFull$"},

@@ -88,8 +88,8 @@ func (r *report) diskTrouble(n *snapshot.Node) verdict {
 	switch {
 	case n.StaysFull() != nil:
 		return verdict{v1beta1.ReasonDiskFailed, fmt.Sprintf("volume %s is full, and its replicas are offline: %s", n.StaysFull().Name, n.HowToMakeRoom(n.StaysFull()))}
-	case r.LacksDisk(n) && r.DiskFaults[n.ID].Kind != 0:
-		return verdict{v1beta1.ReasonDiskFailed, "one of its disks has failed, because " + r.DiskFaults[n.ID].Advice()}
+	case r.LacksDisk(n) && r.Logged[n.ID].Disk.Kind != 0:
+		return verdict{v1beta1.ReasonDiskFailed, "one of its disks has failed, because " + r.Logged[n.ID].Disk.Advice()}
 	case n.Offline != nil:
 		message := fmt.Sprintf("one of its disks has failed, with %s-%d on it. If the volume is full, make it larger", n.Offline.Topic, n.Offline.Partition)
 		if n.Paused != "" {

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/rebuild"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/internal/snapshot/snapshottest"
@@ -60,5 +61,26 @@ func TestQuorumDownOrLost(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestMissingQuorumIsNamedFirst(t *testing.T) {
+	c := protected(t, snapshottest.Orders())
+	var logged nodestate.LoggedCauses
+	for _, step := range []struct {
+		happen func()
+		want   string
+	}{
+		{func() {}, "^3/3 $"},
+		{func() { c.Quorum.Leader = -1 }, "^0/3 the voters have no leader.*DNS"},
+		{func() { c.CrashLoop(100, 1) }, "^0/3 the controllers have no quorum; broker 100: Kafka exited"},
+		{func() { c.Kafka, c.Quorum = nil, nil }, "^0/3 broker 100: Kafka exited"},
+		{func() { logged.Registration = "it gave up" }, "^0/3 the controller quorum does not answer; broker 100: Kafka exited"},
+	} {
+		step.happen()
+		s := c.Snapshot()
+		s.Logged = map[int32]nodestate.LoggedCauses{100: logged}
+		summary := Status(&rollout.Survey{Cluster: s}, Results{}).Summary
+		requireMatch(t, summary.Controllers+" "+summary.Message, step.want)
 	}
 }

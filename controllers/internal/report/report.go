@@ -83,7 +83,7 @@ func Status(s *rollout.Survey, results Results) *v1beta1.KafkaClusterStatus {
 	}
 	status.Conditions = r.conditions()
 	status.Summary = &v1beta1.ClusterSummary{
-		Brokers: r.countReady(inventory.IsBroker), Controllers: r.countReady(inventory.IsController),
+		Brokers: r.countBrokers(), Controllers: r.countControllers(),
 		Rollout: shorten(strings.Join(r.pendingRestarts, ", ")), Message: r.headline(status),
 		Version: cmp.Or(versionsOf(status.Nodes), s.Resource.Spec.Version),
 	}
@@ -114,8 +114,21 @@ func versionsOf(nodes []v1beta1.NodeStatus) string {
 	return shorten(strings.Join(sets.List(versions.Delete("")), ","))
 }
 
-func (r *report) countReady(hasRole func(*inventory.Node) bool) string {
-	ready, wanted := 0, 0
+func (r *report) countBrokers() string {
+	ready, wanted := r.countReady(inventory.IsBroker)
+	return fmt.Sprintf("%d/%d", ready, wanted)
+}
+
+// countControllers counts none without a quorum, because a controller's Pod is ready as soon as its port is open.
+func (r *report) countControllers() string {
+	ready, wanted := r.countReady(inventory.IsController)
+	if !r.HasLeader() {
+		ready = 0
+	}
+	return fmt.Sprintf("%d/%d", ready, wanted)
+}
+
+func (r *report) countReady(hasRole func(*inventory.Node) bool) (ready, wanted int) {
 	for _, n := range r.Nodes {
 		if hasRole(n.Node) && !n.Leaving {
 			if wanted++; n.State.Serves() {
@@ -123,7 +136,7 @@ func (r *report) countReady(hasRole func(*inventory.Node) bool) string {
 			}
 		}
 	}
-	return fmt.Sprintf("%d/%d", ready, wanted)
+	return ready, wanted
 }
 
 func shorten(text string) string { return reconcile.Shorten(text, reconcile.MaxMessage) }

@@ -22,7 +22,6 @@ import (
 	"koperator.dev/koperator/controllers/internal/blueprint"
 	"koperator.dev/koperator/controllers/internal/brake"
 	"koperator.dev/koperator/controllers/internal/desired"
-	"koperator.dev/koperator/controllers/internal/diskfault"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/kafka"
@@ -46,8 +45,8 @@ type Inputs struct {
 	VolumeWaits VolumeWaits
 	// NearlyFull are the brokers' volumes that were nearly full when they were last measured, the fullest first.
 	NearlyFull []brake.Volume
-	// DiskFaults say why nodes crash or lack a disk, if their logs blame a volume.
-	DiskFaults map[int32]diskfault.Fault
+	// Logged says why nodes crash or lack a disk, as far as their logs tell.
+	Logged map[int32]nodestate.LoggedCauses
 	// MetadataVersion is the cluster's metadata.version as far as it is known, even while Kafka is down.
 	MetadataVersion int16
 	// Window says when spec.rollout.windows are open. Those with WindowProblems never are.

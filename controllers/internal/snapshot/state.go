@@ -35,11 +35,11 @@ func (c *Cluster) AddressAdvice(listeners ...string) string {
 			return fmt.Sprintf("create a Service for each new broker, and add its address to spec.listeners[%s].direct.brokers", l.Name)
 		}
 	}
-	return "see the condition " + v1beta1.ConditionExternalAccessReady + ", and whether envoy-manager runs"
+	return "a short wait is normal. If it lasts, check envoy-manager and the condition " + v1beta1.ConditionExternalAccessReady
 }
 
 func (c *Cluster) stateOf(n *Node, h *History) nodestate.State {
-	facts := nodestate.Facts{Now: c.Now, Pod: n.Pod, DiskFault: c.DiskFaults[n.ID]}
+	facts := nodestate.Facts{Now: c.Now, Pod: n.Pod, Logged: c.Logged[n.ID]}
 	if c.Kafka != nil && n.Broker {
 		isFenced := !c.Kafka.Serves(n.ID)
 		facts.Member = &nodestate.Member{Fenced: isFenced, Lag: n.Lag, FencedFor: h.fenced.Observe(n.ID, isFenced && c.isPastRecovery(n), c.Now)}

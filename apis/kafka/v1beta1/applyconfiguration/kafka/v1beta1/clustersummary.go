@@ -9,7 +9,7 @@ package v1beta1
 type ClusterSummaryApplyConfiguration struct {
 	// Ready and desired brokers, such as 2/3.
 	Brokers *string `json:"brokers,omitempty"`
-	// Ready and desired controllers, such as 3/3.
+	// Ready and desired controllers, such as 3/3. None counts as ready unless the quorum answers and has a leader.
 	Controllers *string `json:"controllers,omitempty"`
 	// Nodes that need a restart, and why. Empty if there are none.
 	Rollout *string `json:"rollout,omitempty"`

@@ -63,6 +63,16 @@ func TestCrashIsExplainedByItsLog(t *testing.T) {
 	w.expectHealth(101, "ConfigException")
 }
 
+func TestUnresolvedControllerIsNamed(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.Started()
+	w.serveLog("java.net.UnknownHostException: orders-0.orders-brokers.shop.svc\nwe were unable to register with the controller quorum")
+	w.crashAs(101, "orders-101", "first")
+	w.Pass("orders")
+	w.expectHealth(101, "it cannot resolve the controller orders-0.orders-brokers.shop.svc")
+}
+
 func TestFailedDiskIsExplainedByItsLog(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

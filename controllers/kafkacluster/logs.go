@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"koperator.dev/koperator/controllers/internal/diskfault"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/reconcile"
@@ -14,13 +13,13 @@ import (
 // logReading is what a Pod's log has said about one failure.
 type logReading struct {
 	failure string
-	fault   diskfault.Fault
+	causes  nodestate.LoggedCauses
 }
 
-// findDiskFaults looks in the logs for why nodes crash or lack a disk, once for each failure. It reads one log in each pass, because a
+// readLogs looks in the logs for why nodes crash or lack a disk, once for each failure. It reads one log in each pass, because a
 // kubelet may not answer. Until its turn, a Pod keeps the cause of its previous failure.
-func (s *change) findDiskFaults(ctx context.Context) error {
-	faults, hasRead := map[int32]diskfault.Fault{}, false
+func (s *change) readLogs(ctx context.Context) error {
+	logged, hasRead := map[int32]nodestate.LoggedCauses{}, false
 	for _, n := range s.snap.Nodes {
 		failure := s.failureOf(n)
 		if failure == "" || s.reconciler.PodLog == nil {
@@ -34,15 +33,15 @@ func (s *change) findDiskFaults(ctx context.Context) error {
 		default:
 			text, err := s.reconciler.PodLog(ctx, n.Pod)
 			reconcile.LogOutcome(ctx, "reading the log of "+n.Title(), err)
-			reading, hasRead = logReading{failure, diskfault.In(string(text))}, true
+			reading, hasRead = logReading{failure, nodestate.CausesIn(text)}, true
 			s.memory.logReadings.Set(n.ID, n.Pod.UID, reading)
 		}
-		if reading.fault.Kind != 0 {
-			faults[n.ID] = reading.fault
+		if reading.causes != (nodestate.LoggedCauses{}) {
+			logged[n.ID] = reading.causes
 		}
 	}
-	if in := s.snap.Inputs; len(faults) > 0 {
-		in.DiskFaults = faults
+	if in := s.snap.Inputs; len(logged) > 0 {
+		in.Logged = logged
 		s.retake(in)
 	}
 	return nil
