@@ -87,7 +87,7 @@ ASSETS = $${KUBEBUILDER_ASSETS:-$$($(FETCH) kubernetes)}
 WITH_ASSETS = assets=$(ASSETS); envoy=$${ENVOY_BIN:-$$($(FETCH) envoy)}; export KUBEBUILDER_ASSETS=$$assets ENVOY_BIN=$$envoy
 KUBECTL ?= kubectl
 # Adds a kubectl for those who have none.
-WITH_KUBECTL = command -v kubectl > /dev/null || { assets=$(ASSETS); export PATH="$$PATH:$$assets"; \
+WITH_KUBECTL = command -v kubectl > /dev/null || { assets=$(ASSETS); export PATH="$$PATH:$$assets" FETCHED_KUBECTL_DIR="$$assets"; \
   echo "kubectl is not installed. To use the downloaded one: export PATH=\"\$$PATH:$$assets\"" >&2; }
 # Limits a recipe to the Kubernetes cluster of CONTEXT.
 WITH_CONTEXT = $(WITH_KUBECTL); config=$$(mktemp); trap 'rm -f "$$config"' EXIT; \
@@ -128,7 +128,7 @@ demo: ## Start Kubernetes and Kafka, send records, and scale. DEMO_ON=kind or lo
 
 .PHONY: demo-down
 demo-down: ## Remove everything that the demo created. CONTEXT=name removes it from your own Kubernetes.
-	@$(CHECK_DEMO_ON)$(if $(DEMO_ON),$(MAKE) --no-print-directory $(DEMO_ON:%=demo-off-%),echo 'No demo is running.')
+	@$(CHECK_DEMO_ON)$(if $(DEMO_ON),$(MAKE) --no-print-directory $(DEMO_ON:%=demo-off-%),echo 'No demo is running.'; $(DOCTOR) silent-engines)
 
 ##@ Change it
 
@@ -188,7 +188,7 @@ check: ## The inner loop: lint, generated files, and the tests of planners and b
 # The tests of test/cluster need Linux, but no root.
 ON_LINUX := $(filter Linux,$(shell uname))
 PORTABLE_TESTS := lint verify-generated verify-api test-site test-unit test-race test-oldest $(if $(ON_LINUX),test-cluster test-cgroup-v2)
-CLUSTER_TESTS := $(if $(ON_LINUX),,test-cluster )test-smoke
+CLUSTER_TESTS := $(if $(ON_LINUX),,test-cluster )test-demo test-smoke
 
 .PHONY: test
 test: ## Everything that must pass before a merge. CI runs this.

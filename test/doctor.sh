@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Checks this machine before anything compiles. It must work with the Bash 3.2 of macOS.
 #
-#   doctor.sh               report on everything
-#   doctor.sh check WHAT    fail, with the reason, if WHAT cannot run here: tests, site, cluster or kind
-#   doctor.sh install WHAT  check, and install the missing packages
-#   doctor.sh demo          print where the demo should run: local or kind
-#   doctor.sh engine        print the container engine that is running
+#   doctor.sh                 report on everything
+#   doctor.sh check WHAT      fail, with the reason, if WHAT cannot run here: tests, site, cluster or kind
+#   doctor.sh install WHAT    check, and install the missing packages
+#   doctor.sh demo            print where the demo should run: local or kind
+#   doctor.sh engine          print the container engine that is running
+#   doctor.sh engine-of NAME  print the container engine that has the nodes of a kind cluster
+#   doctor.sh silent-engines  name the installed engines that cannot be asked for such nodes
 set -u
 
 # Tests describe other machines with a root directory of their own.
@@ -40,16 +42,47 @@ ask() {
 }
 
 status_of() { "$@" > /dev/null; echo $?; }
+output_of() { "$@" 2>&1; }
 
-engine() {
+# Podman can be installed as docker, but kind must know which of them it drives.
+installed_engines() {
+  if has docker && [[ $(docker -v 2> /dev/null) = Docker* ]]; then echo docker; fi
+  if has podman; then echo podman; fi
+}
+
+answers() { [ "$(ask status_of "$1" version)" = 0 ]; }
+has_nodes() { [ -n "$(ask "$1" ps --all --quiet --filter "label=io.x-k8s.kind.cluster=$2")" ]; }
+
+# engine_that CHECK [ARGUMENT] prints the first engine that passes the check.
+engine_that() {
   local name
-  for name in docker podman; do
-    has $name || continue
-    [ "$(ask status_of $name version)" = 0 ] || continue
-    # Podman can be installed as docker, but kind must know which of them it drives.
-    if [ $name = podman ] || [[ $(docker -v 2> /dev/null) = Docker* ]]; then echo $name; return; fi
+  for name in $(installed_engines); do
+    if "$1" $name "${2:-}"; then echo $name; return; fi
   done
   return 1
+}
+
+engine() { engine_that answers; }
+
+silent_engines() {
+  local name
+  for name in $(installed_engines); do
+    answers $name || echo "Note: $name does not answer. If the demo has run on kind, repeat this command once it does."
+  done
+}
+
+why_no_engine() {
+  if has docker && [[ $(ask output_of docker ps) = *'permission denied'* ]]; then
+    echo "you may not use Docker's socket; run \`sudo usermod -aG docker $(id -un)\`, and log in again"
+  else
+    echo 'neither Docker nor Podman answers; install or start one'
+  fi
+}
+
+has_cgroup_v1() {
+  local field=.CgroupVersion
+  [ "$engine" = docker ] || field=.Host.CgroupsVersion
+  [[ $(ask "$engine" info --format "{{$field}}") =~ ^v?1$ ]]
 }
 
 # On macOS, and with Docker Desktop, containers run in a virtual machine that has less memory than the host.
@@ -63,12 +96,16 @@ engine_is_below() { [ -n "$engine_mib" ] && ((engine_mib < $1)); }
 
 too_little_memory() {
   local fix="raise the memory limit of its virtual machine, in Docker Desktop under Settings, Resources"
-  [ "$engine" = docker ] || fix='run: podman machine stop; podman machine set --memory 8192; podman machine start'
+  [ "$engine" = docker ] || fix='run `podman machine stop; podman machine set --memory 8192; podman machine start`'
   echo "$engine has $engine_mib MiB of memory, and the demo needs about 8 GiB; $fix"
 }
 
 check_kind() {
-  engine=$(engine) || { reason='neither Docker nor Podman answers; install or start one'; return; }
+  engine=$(engine) || { reason=$(why_no_engine); return; }
+  if [ "${KUBERNETES_VERSION:-}" = newest ] && has_cgroup_v1; then
+    reason="$engine uses cgroup v1, which the newest Kubernetes refuses; leave KUBERNETES_VERSION unset"
+    return
+  fi
   engine_mib=$(engine_mib)
   ! engine_is_below $least_mib || reason=$(too_little_memory)
 }
@@ -189,5 +226,7 @@ case ${1:-report} in
     ;;
   check) require "$2" && advise_on_kind >&2 ;;
   install | demo | engine) "$@" ;;
+  engine-of) engine_that has_nodes "$2" ;;
+  silent-engines) silent_engines ;;
   *) echo "doctor.sh: unknown command $1" >&2; exit 2 ;;
 esac

@@ -1,17 +1,24 @@
 # The demo on each kind of Kubernetes. The root Makefile includes this file and defines the shared variables.
 
 KIND_VERSION := v0.33.0
-KIND ?= $(GO) run sigs.k8s.io/kind@$(KIND_VERSION)
+BUILT_KIND := $(BIN)/kind-$(KIND_VERSION)/kind
+KIND ?= $(BUILT_KIND)
 KIND_CONFIG = $(BIN)/kind-$(CLUSTER_NAME).kubeconfig
 # The demo leaves the user's own kubeconfig alone, and a kind cluster that they have named after the project.
-WITH_KIND = engine=$$($(DOCTOR) engine) || $(DOCTOR) check kind; \
-  export KIND_EXPERIMENTAL_PROVIDER=$$engine KIND_CLUSTER_NAME=$(CLUSTER_NAME)-demo KUBECONFIG=$(KIND_CONFIG)
+KIND_NAME = $(CLUSTER_NAME)-demo
+WITH_KIND = engine=$$($(DOCTOR) engine-of $(KIND_NAME) || $(DOCTOR) engine) || $(DOCTOR) check kind; \
+  export KIND_EXPERIMENTAL_PROVIDER=$$engine KIND_CLUSTER_NAME=$(KIND_NAME) KUBECONFIG=$(KIND_CONFIG)
 LOCAL_DIR = /var/lib/koperator/clusters/$(CLUSTER_NAME)
+CHOSEN_PLACE := $(DEMO_ON)
+# `make clean` deletes the kubeconfig, so the container engine is asked too. That can take seconds, which other targets need not wait.
+ifneq ($(filter demo demo-down,$(MAKECMDGOALS)),)
+IS_ON_KIND := $(if $(CHOSEN_PLACE)$(CONTEXT),,$(or $(wildcard $(KIND_CONFIG)),$(shell $(DOCTOR) engine-of $(KIND_NAME))))
+endif
 # Where the demo already is. After trouble with one Kubernetes, it can be on both.
-DEMO_ON ?= $(if $(CONTEXT),context,$(strip $(if $(wildcard $(LOCAL_DIR)),local) $(if $(wildcard $(KIND_CONFIG)),kind)))
+DEMO_ON ?= $(if $(CONTEXT),context,$(strip $(if $(wildcard $(LOCAL_DIR)),local) $(if $(IS_ON_KIND),kind)))
 CHECK_DEMO_ON = $(if $(filter-out local kind $(if $(CONTEXT),context),$(DEMO_ON)),$(error DEMO_ON must be local or kind))
 # What a later `make demo` or `make demo-down` has to repeat.
-DEMO_ARGUMENTS = $(strip $(CONTEXT:%=CONTEXT=%) $(REGISTRY:%=REGISTRY=%) $(filter-out %=koperator,CLUSTER_NAME=$(CLUSTER_NAME)))
+DEMO_ARGUMENTS = $(strip $(CONTEXT:%=CONTEXT=%) $(REGISTRY:%=REGISTRY=%) $(filter-out %=koperator,CLUSTER_NAME=$(CLUSTER_NAME)) $(CHOSEN_PLACE:%=DEMO_ON=%))
 DEMO = DEMO_ARGUMENTS='$(DEMO_ARGUMENTS)' $(BIN)/demo-program
 OFFICIAL_KAFKA = KAFKA_IMAGE=$${KAFKA_IMAGE:-$(firstword $(UPSTREAM_IMAGES))}
 # The tags of two managers are not known until the demo has had them built.
@@ -49,19 +56,18 @@ demo-on-kind:
 	@echo 'The demo runs on kind, which needs 8 GiB of memory and installs nothing. On Linux, DEMO_ON=local shows more.'
 	$(call step,Compiling Koperator and the demo)
 	@$(foreach program,$(PROGRAMS),GOOS=linux $(call build_program,linux/$(program),./cmd/$(program));)
-	@$(MAKE) --no-print-directory demo-program fetch-tool
+	@$(MAKE) --no-print-directory demo-program fetch-tool $(filter $(BUILT_KIND),$(KIND))
 	$(call step,Starting kind)
-	@# kind writes the kubeconfig last, but `make demo-down` must also find a cluster whose creation was interrupted.
-	@umask 077; : >> $(KIND_CONFIG)
-	@$(WITH_KUBECTL); $(WITH_KIND); $(call quietly,building kind) $(KIND) version; \
-	test/demo/kind-up.sh $(KIND); \
+	@$(WITH_KUBECTL); $(WITH_KIND); DEMO_ARGUMENTS='$(DEMO_ARGUMENTS)' test/demo/kind-up.sh $(KIND); \
 	for program in $(PROGRAMS); do \
 	  tag=$(call tag_of,linux/$$program); image=$$($(FETCH) image $$program $$tag $(BIN)/linux/$$program); \
 	  $(KIND) load image-archive "$$image"; $(call export_image,localhost/$$program:$$tag); \
 	done; \
 	$(OFFICIAL_KAFKA) $(DEMO) up
 demo-off-kind:
-	@$(WITH_KIND); $(KIND) delete cluster; rm -f $(KIND_CONFIG)
+	@$(WITH_KIND); test/demo/kind-down.sh; rm -f $(KIND_CONFIG)
+$(BUILT_KIND):
+	@GOBIN=$(@D) $(call quietly,building kind) $(GO) install sigs.k8s.io/kind@$(KIND_VERSION)
 
 demo-on-context:
 ifdef REGISTRY
@@ -80,3 +86,14 @@ else
 endif
 demo-off-context: demo-program
 	@$(WITH_CONTEXT); $(DEMO) down
+
+##@ Test the demo
+
+# The test starts afresh, because a second run leaves out most chapters.
+TEST_DEMO_NAME = demo-$(E2E_NAME)
+make_test_demo = $(MAKE) --no-print-directory $(1) CLUSTER_NAME=$(TEST_DEMO_NAME) CONTEXT= REGISTRY= DEMO_ON=local
+.PHONY: test-demo
+test-demo: ## Run `make demo` and `make demo-down` on a cluster of their own.
+	@$(call make_test_demo,demo-down)
+	@trap '$(call make_test_demo,demo-down)' EXIT; $(call make_test_demo,demo); trap - EXIT
+	@$(call make_test_demo,demo-down)

@@ -2,14 +2,19 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"errors"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -185,5 +190,36 @@ func TestLaterImages(t *testing.T) {
 	}
 	if err := d.imageOf(envoyManager).awaitBuild(t.Context()); err == nil || !strings.Contains(err.Error(), "compiling envoy-manager") {
 		t.Errorf("got %v, want the log of the failed build", err)
+	}
+}
+
+func TestUnevenMoveIsExplainedOnlyByThreeZones(t *testing.T) {
+	for zones, want := range map[string]string{"a,b,c,b": "broker 101, the other one in b", "a,b,c,d": "", "a,b,a,b": "", ",,,": "", "a,b,c": ""} {
+		kc := &v1beta1.KafkaCluster{}
+		for i, zone := range strings.Split(zones, ",") {
+			kc.Status.Nodes = append(kc.Status.Nodes, v1beta1.NodeStatus{ID: 100 + int32(i), Rack: zone})
+		}
+		if _, got, _ := strings.Cut(whyUneven(kc), "takes data only from "); got != want {
+			t.Errorf("%s: got %q, want %q", zones, got, want)
+		}
+	}
+}
+
+func TestStartingBrokerIsAwaited(t *testing.T) {
+	mock := kfake.MustCluster(kfake.NumBrokers(1))
+	defer mock.Close()
+	var dials atomic.Int32
+	kafka, err := kgo.NewClient(kgo.SeedBrokers(mock.ListenAddrs()...), kgo.Dialer(func(ctx context.Context, network, address string) (net.Conn, error) {
+		if dials.Add(1) == 1 {
+			return nil, errors.New("the broker is starting")
+		}
+		return new(net.Dialer).DialContext(ctx, network, address)
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer kafka.Close()
+	if err := awaitBrokers(t.Context(), kafka); err != nil || dials.Load() < 2 {
+		t.Errorf("got %v after %d connections", err, dials.Load())
 	}
 }

@@ -54,7 +54,7 @@ func (d *demo) restartControllers(ctx context.Context) error {
 		labels.Set(controllers).String(), v1beta1.AnnotationRestart+"=demo"); err != nil {
 		return err
 	}
-	say("requested a restart of all controllers: kubectl annotate pod NAME %s=yes", v1beta1.AnnotationRestart)
+	say("requested a restart of all controllers, with the annotation %s on their Pods", v1beta1.AnnotationRestart)
 	view := newView(os.Stdout, begin, usualRoll)
 	view.showsChangesOnly = true
 	err := d.await(ctx, "the controllers to restart", func(kc *v1beta1.KafkaCluster) (string, bool) {

@@ -162,7 +162,8 @@ func (d *demo) runs(program string) func(context.Context) (string, bool) {
 		if status.ObservedGeneration >= deployment.Generation && status.UpdatedReplicas == wanted && status.AvailableReplicas >= 1 {
 			return "", true
 		}
-		return fmt.Sprintf("%d of %d replicas are available; kubectl -n %s describe pods says more", status.AvailableReplicas, wanted, systemNamespace), false
+		hint := kubectlHint("-n %s describe pods", systemNamespace)
+		return fmt.Sprintf("%d of %d replicas are available. For details, run: %s", status.AvailableReplicas, wanted, hint), false
 	}
 }
 

@@ -47,6 +47,8 @@ type demo struct {
 	denies bool
 	// hasAddedListeners: it was this run that restarted the brokers for external access.
 	hasAddedListeners bool
+	// hasLeftConsumerBehind: it was this run that started the lagging consumer.
+	hasLeftConsumerBehind bool
 }
 
 const (
@@ -170,7 +172,7 @@ func await(ctx context.Context, limit time.Duration, what string, done func(cont
 		select {
 		case <-ctx.Done():
 			if errors.Is(ctx.Err(), context.Canceled) {
-				return errors.New("interrupted: make demo continues, and make demo-down removes everything")
+				return errors.New("interrupted. To continue, run: " + makeHint("demo"))
 			}
 			return fmt.Errorf("waited %s for %s: %s", limit, what, said)
 		case <-time.After(time.Second):

@@ -89,8 +89,8 @@ func (d *demo) up(ctx context.Context) error {
 		d.installLater(cruiseControlManager), d.moveData,
 		chapter("Connecting through Envoy"),
 		d.installLater(envoyManager), d.startMonitoring, d.addExternalListeners, d.sendFromOutside,
-		chapter("Scaling on alerts"),
-		d.letAlertsAct, d.checkDashboards, d.allowByDefault,
+		chapter("Monitoring, and scaling on alerts"),
+		d.leaveConsumerBehind, d.letAlertsAct, d.showLag, d.checkDashboards, d.allowByDefault,
 		chapter("The cluster is yours"),
 		d.show,
 	}

@@ -67,7 +67,7 @@ func (d *demo) moveData(ctx context.Context) error {
 		return nil
 	}
 	if kc.Annotations[movedAnnotation] != "" {
-		say("an earlier run already added and removed a broker: kubectl -n %s get cco", namespace)
+		say("an earlier run already added and removed a broker")
 		return nil
 	}
 	if err := d.withKafka(ctx, fill); err != nil {
@@ -99,10 +99,35 @@ func (d *demo) moveData(ctx context.Context) error {
 		for row := range strings.Lines(loads.String()) {
 			fmt.Print("    ", row)
 		}
+		if kc, err = d.cluster(ctx); err != nil {
+			return err
+		}
+		if why := whyUneven(kc); why != "" {
+			say("%s", why)
+		}
 	}
 	return d.change(ctx, func(kc *v1beta1.KafkaCluster) {
 		metav1.SetMetaDataAnnotation(&kc.ObjectMeta, movedAnnotation, "true")
 	})
+}
+
+// whyUneven explains why the new broker relieves only one other. It is empty unless each of three zones had one broker.
+func whyUneven(kc *v1beta1.KafkaCluster) string {
+	added := cluster.StatusOf(&kc.Status, guest)
+	if added == nil {
+		return ""
+	}
+	zones := map[string][]int32{}
+	for i := range kc.Status.Nodes {
+		if node := &kc.Status.Nodes[i]; node.ID != guest && node.Rack != "" {
+			zones[node.Rack] = append(zones[node.Rack], node.ID)
+		}
+	}
+	neighbors := zones[added.Rack]
+	if len(zones) != 3 || len(neighbors) != 1 {
+		return ""
+	}
+	return fmt.Sprintf("each partition keeps one replica in each zone, so broker %d takes data only from broker %d, the other one in %s", guest, neighbors[0], added.Rack)
 }
 
 // invite adds a broker to the first group of brokers, unless an interrupted run has done so.

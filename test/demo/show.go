@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -33,28 +32,8 @@ func (d *demo) show(ctx context.Context) error {
 		}
 		fmt.Printf("$ kubectl %s\n%s\n", args, out)
 	}
-	fmt.Print(d.nextSteps())
+	fmt.Println(nextSteps())
 	return nil
-}
-
-func (d *demo) nextSteps() string {
-	text := "To try next:\n\n"
-	// With CONTEXT, make passes a kubeconfig that it deletes afterwards.
-	if name := os.Getenv("CONTEXT"); name != "" {
-		text += fmt.Sprintf("  kubectl config use-context %s\n", name)
-	} else if path := os.Getenv("KUBECONFIG"); path != "" {
-		text += fmt.Sprintf("  export KUBECONFIG=%s\n", path)
-	}
-	return text + fmt.Sprintf(`  kubectl -n %[1]s delete pod %[2]s-101              # it is back in seconds
-  kubectl -n %[1]s edit kc %[2]s                     # change a property, add a volume or a broker
-  kubectl -n %[1]s get cco -w                       # watch the partition reassignments
-  kubectl -n %[1]s get kc %[2]s -o yaml              # status.blockedBy lists every pending change
-  kubectl -n %[1]s get configmap %[2]s-101 -o yaml   # one broker's server.properties, with the source of each line
-  kubectl explain kafkacluster.spec.nodeGroups
-  make demo %-36[3]s # a second run only checks the cluster and sends records
-  make demo-down %[3]s
-
-`, namespace, clusterName, os.Getenv("DEMO_ARGUMENTS"))
 }
 
 // pods are the Pods of the demo with what tells one life of a process from the next.

@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -15,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/internal/cluster"
@@ -34,7 +36,7 @@ const (
 type traffic func(context.Context, *kgo.Client) error
 
 // withKafka connects as the administrator through `kubectl port-forward`, which needs no image and works on every Kubernetes.
-func (d *demo) withKafka(ctx context.Context, do traffic) error {
+func (d *demo) withKafka(ctx context.Context, do traffic, options ...kgo.Opt) error {
 	kc, err := d.cluster(ctx)
 	if err != nil {
 		return err
@@ -53,9 +55,10 @@ func (d *demo) withKafka(ctx context.Context, do traffic) error {
 	}
 	var forwards portforward.Forwards
 	defer forwards.Close()
-	kafka, err := kgo.NewClient(kgo.SeedBrokers(seeds...), kgo.Dialer(dialer(&forwards, config)), kgo.DisableClientMetrics(),
+	options = append(options, kgo.SeedBrokers(seeds...), kgo.Dialer(dialer(&forwards, config)), kgo.DisableClientMetrics(),
 		kgo.UnknownTopicRetries(-1), kgo.MetadataMinAge(250*time.Millisecond),
 		kgo.RecordPartitioner(kgo.RoundRobinPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	kafka, err := kgo.NewClient(options...)
 	if err != nil {
 		return fmt.Errorf("making a client: %w", err)
 	}
@@ -65,7 +68,8 @@ func (d *demo) withKafka(ctx context.Context, do traffic) error {
 	done := make(chan error, 1)
 	go func() { done <- do(ctx, kafka) }()
 	// A producer can outlast its context while a request is in flight.
-	if err := await(ctx, limit, "Kafka's answers", func(context.Context) (string, bool) { return "check that `kubectl port-forward` works", len(done) > 0 }); err != nil {
+	advice := "port forwarding may be blocked, or a broker down. For details, run: " + kubectlHint("-n %s get kc,pods", namespace)
+	if err := await(ctx, limit, "Kafka's answers", func(context.Context) (string, bool) { return advice, len(done) > 0 }); err != nil {
 		return err
 	}
 	return <-done
@@ -99,6 +103,9 @@ func (d *demo) administrator(ctx context.Context) (clients.Identity, error) {
 // sendRecords makes a topic, writes records and reads them back.
 func (d *demo) sendRecords(ctx context.Context) error {
 	return d.withKafka(ctx, func(ctx context.Context, kafka *kgo.Client) error {
+		if err := awaitBrokers(ctx, kafka); err != nil {
+			return err
+		}
 		if err := createTopic(ctx, kafka, topic, 3); err != nil {
 			return err
 		}
@@ -126,6 +133,26 @@ func (d *demo) sendRecords(ctx context.Context) error {
 		say("read the same records back, %s after the demo began", minutes(time.Since(d.begin)))
 		return nil
 	})
+}
+
+// awaitBrokers asks the brokers themselves, because after a reboot the status says Ready until broker-manager is back.
+func awaitBrokers(ctx context.Context, kafka *kgo.Client) error {
+	explain := sync.OnceFunc(func() {
+		say("a broker does not answer yet. After a reboot, the status above is out of date while Kafka starts")
+	})
+	for _, broker := range kafka.SeedBrokers() {
+		err := wait.PollUntilContextCancel(ctx, time.Second, true, func(ctx context.Context) (bool, error) {
+			_, err := broker.Request(ctx, kmsg.NewPtrMetadataRequest())
+			if err != nil {
+				explain()
+			}
+			return err == nil, nil
+		})
+		if err != nil {
+			return fmt.Errorf("waiting for the brokers: %w", err)
+		}
+	}
+	return nil
 }
 
 // fill writes the data that later moves.

@@ -40,7 +40,7 @@ func (d *demo) watchCluster(ctx context.Context) error {
 	})
 	view.end()
 	if err != nil {
-		return fmt.Errorf("%w\n\nWhat there is: kubectl -n %s get kc,pods,pvc,events", err, namespace)
+		return fmt.Errorf("%w\n\nFor details, run: %s", err, kubectlHint("-n %s get kc,pods,pvc,events", namespace))
 	}
 	say("the KafkaCluster is ready, %s", seconds(time.Since(view.begin)))
 	return nil

@@ -9,28 +9,49 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
-// Query returns the labels of the series that an expression has now. It asks through the API server.
-func (s *Stack) Query(ctx context.Context, expr string) ([]map[string]string, error) {
+// sample is a series in Prometheus' answer, with its time and value.
+type sample struct {
+	Metric map[string]string
+	Value  [2]any
+}
+
+// samples evaluates an expression now. It asks through the API server.
+func (s *Stack) samples(ctx context.Context, expr string) ([]sample, error) {
 	body, err := s.Clientset.CoreV1().Services(s.Namespace).ProxyGet("http", "prometheus", "web", "/api/v1/query", map[string]string{"query": expr}).DoRaw(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("asking Prometheus for %s: %w %s", expr, err, body)
 	}
-	var answer struct {
-		Data struct {
-			Result []struct{ Metric map[string]string }
-		}
-	}
+	var answer struct{ Data struct{ Result []sample } }
 	if err := json.Unmarshal(body, &answer); err != nil {
 		return nil, fmt.Errorf("reading the answer of Prometheus: %w", err)
 	}
+	return answer.Data.Result, nil
+}
+
+// Query returns the labels of the series that an expression has now.
+func (s *Stack) Query(ctx context.Context, expr string) ([]map[string]string, error) {
+	samples, err := s.samples(ctx, expr)
 	var series []map[string]string
-	for _, result := range answer.Data.Result {
+	for _, result := range samples {
 		series = append(series, result.Metric)
 	}
-	return series, nil
+	return series, err
+}
+
+// Value returns the current value of an expression that has one series.
+func (s *Stack) Value(ctx context.Context, expr string) (float64, error) {
+	samples, err := s.samples(ctx, expr)
+	if err != nil {
+		return 0, err
+	}
+	if len(samples) != 1 {
+		return 0, fmt.Errorf("%s has %d series instead of one", expr, len(samples))
+	}
+	return strconv.ParseFloat(fmt.Sprint(samples[0].Value[1]), 64)
 }
 
 // Empty returns those of the expressions that have had no number during the last half hour.

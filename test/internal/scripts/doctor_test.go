@@ -84,3 +84,17 @@ func TestDoctorRecognizesPodmanNamedDocker(t *testing.T) {
 	m.mock("docker", "echo Docker version 28.2.2")
 	m.expect("test/doctor.sh engine", "docker exit 0")
 }
+
+func TestDoctorNamesAForbiddenDockerSocket(t *testing.T) {
+	m := newMachine(t)
+	m.mock("docker", `[ $1 != -v ] || { echo Docker; exit; }; echo permission denied while trying to connect to the Docker daemon socket >&2; exit 1`)
+	m.expect("test/doctor.sh check kind", "sudo usermod -aG docker", "exit 1")
+}
+
+func TestDoctorRefusesTheNewestKindOnCgroupV1(t *testing.T) {
+	m := newMachine(t)
+	m.mock("podman", `[ "$3" != '{{.Host.CgroupsVersion}}' ] || echo $CGROUP`)
+	m.expect("CGROUP=v1 KUBERNETES_VERSION=newest test/doctor.sh check kind", "cgroup v1", "exit 1")
+	m.expect("CGROUP=v2 KUBERNETES_VERSION=newest test/doctor.sh check kind", "exit 0")
+	m.expect("CGROUP=v1 test/doctor.sh check kind", "exit 0")
+}

@@ -53,19 +53,3 @@ func TestCgroupV2SelectsTestsThatExist(t *testing.T) {
 		}
 	}
 }
-
-func TestKindStartsStoppedNodes(t *testing.T) {
-	const up = "KIND_EXPERIMENTAL_PROVIDER=podman KIND_CLUSTER_NAME=demo test/demo/kind-up.sh kind"
-	m := newMachine(t)
-	m.mock("kind", `echo kind "$@"`)
-	m.mock("podman sleep", "")
-	m.expect(up, "kind create cluster --config test/demo/kind.yaml", "exit 0")
-
-	m.mock("podman", `case "$*" in ps*--all*cluster=demo) echo a; echo b ;; *) echo podman "$@" >&2 ;; esac`)
-	m.mock("kubectl", `[ -e $HOME/asked ] || { : > $HOME/asked; exit 1; }`)
-	m.expect(up, "podman start a b kind export kubeconfig Waiting for the nodes", "exit 0")
-	m.mock("kubectl", "exit 1")
-	m.expect(up, "do not become ready", "make demo-down", "exit 1")
-	m.mock("kind", "exit 1")
-	m.expect(up, "creation did not finish", "make demo-down", "exit 1")
-}

@@ -8,64 +8,6 @@ import (
 	"testing"
 )
 
-func TestDemoChoosesItsKubernetes(t *testing.T) {
-	m := newMachine(t)
-	const demo = "make demo BIN=$HOME MAKE=echo"
-	m.expect(demo, "demo-on-local exit 0")
-	m.expect(demo+" CONTEXT=mine", "demo-on-context exit 0")
-	m.expect(demo+" DEMO_ON=docker", "must be local or kind", "exit 2")
-	m.mock("podman", "")
-	m.expect(demo, "demo-on-kind exit 0")
-	m.mock("id", "echo 0")
-	m.expect(demo, "demo-on-local exit 0")
-	m.mock("uname", "echo Darwin arm64")
-	m.expect(demo, "demo-on-kind exit 0")
-	m.remove("podman")
-	m.expect(demo, "needs Linux", "neither Docker nor Podman", "exit 2")
-}
-
-func TestFailedDemoSaysHowToCleanUp(t *testing.T) {
-	newMachine(t).expect("make demo MAKE=false CONTEXT=mine", "run: make demo-down CONTEXT=mine CLUSTER_NAME=mock", "exit 2")
-}
-
-func TestDemoOnKind(t *testing.T) {
-	m := newMachine(t)
-	m.remove("sudo")
-	m.mock("podman", "")
-	m.mock("sha256sum", "echo 0123456789abcdef")
-	m.mock("kind", `[ $1 != export ] && echo $KIND_EXPERIMENTAL_PROVIDER $KIND_CLUSTER_NAME "$@" && : > $KUBECONFIG`)
-	m.mock("demo-program", `echo $1 $ENVOY_MANAGER_IMAGE $KAFKA_IMAGE`)
-	const settings = " BIN=$HOME/bin KIND=kind FETCH=echo"
-	m.expect("make demo"+settings, "podman mock-demo create cluster", "load image-archive image envoy-manager 0123456789ab",
-		"up localhost/envoy-manager:0123456789ab docker.io/apache/kafka:4", "exit 0")
-	m.expect("make demo-down"+settings, "podman mock-demo delete cluster exit 0")
-	m.expect("make demo-down"+settings, "No demo is running. exit 0")
-}
-
-func TestInterruptedKindIsRemoved(t *testing.T) {
-	m := newMachine(t)
-	m.mock("podman", "")
-	m.mock("kind", `[ $1 = delete ] && echo "$@"`)
-	m.expect("make demo BIN=$HOME KIND=kind", "run: make demo-down", "exit 2")
-	m.expect("make demo-down BIN=$HOME KIND=kind", "delete cluster exit 0")
-}
-
-func TestDemoDownRemovesBothClusters(t *testing.T) {
-	m := newMachine(t)
-	m.write("kind-mock.kubeconfig", "")
-	const down = "make demo-down BIN=$HOME LOCAL_DIR=$HOME MAKE=echo"
-	m.expect(down, "demo-off-local demo-off-kind exit 0")
-	m.expect(down+" DEMO_ON=kind", "directory demo-off-kind exit 0")
-	m.expect(down+" CONTEXT=mine", "directory demo-off-context exit 0")
-}
-
-func TestFetchedKubectlIsNamed(t *testing.T) {
-	m := newMachine(t)
-	m.remove("kubectl")
-	m.mock("podman kind sha256sum demo-program", "")
-	m.expect("make demo BIN=$HOME/bin KIND=kind KUBEBUILDER_ASSETS=/assets", `export PATH="$PATH:/assets"`, "exit 0")
-}
-
 func TestSlowCommandReportsProgress(t *testing.T) {
 	m := newMachine(t)
 	m.mock("slow", `for i in 1 2 3 4 5 6 7 8 9; do [ -s ~/log ] || sleep 1; done`)
@@ -75,10 +17,10 @@ func TestSlowCommandReportsProgress(t *testing.T) {
 
 func TestMakeTestNamesWhatItLeavesOut(t *testing.T) {
 	m := newMachine(t)
-	m.expect("make test MAKE=echo CI=true", "verify-api", "test-race", "directory test-smoke", "exit 0")
+	m.expect("make test MAKE=echo CI=true", "verify-api", "test-race", "directory test-demo", "directory test-smoke", "exit 0")
 	m.expect("make test MAKE=false", "exit 2")
 	m.remove("sudo")
-	m.expect("make test MAKE=echo", "test-unit", "NOT TESTED: test-smoke.", "needs sudo or root. exit 0")
+	m.expect("make test MAKE=echo", "test-unit", "NOT TESTED: test-demo test-smoke.", "needs sudo or root. exit 0")
 	m.expect("make test MAKE=echo CI=true", "no test may be left out", "exit 2")
 }
 
