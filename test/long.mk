@@ -58,8 +58,8 @@ endif
 .PHONY: $(ALL_PARTS:%=full-%)
 
 # The release tier.
-full-nodes: # Evictions, lost worker nodes, broken brokers, every object deleted once, and parallel restarts of nine brokers.
-	$(call full_e2e,TestOrdersInFull|TestDeletions|TestFleet)
+full-nodes: # Evictions, lost worker nodes, broken brokers, every object deleted once, and serial and parallel restarts.
+	$(call full_e2e,TestClientsAndRestart|TestOrdersInFull|TestDeletions|TestFleet)
 full-traffic: old-kafka # Under writes of four times the throttle: a Kafka upgrade, restarts, the disk brake, and the built-in rebalancer.
 	$(call full_e2e,TestMishaps|TestBusyInFull|TestRebalancing,$(WITH_OLD_KAFKA))
 full-operations: kubectl-koperator # Cruise Control's operations, alerts that scale, dashboards, topics and users.
@@ -69,12 +69,12 @@ full-external: # Clients behind the load balancer, while brokers, proxies, addre
 full-storage: old-kafka jq kubectl-koperator # Small clusters side by side: full, damaged and deleted volumes, lost metadata, expiring certificates, and a backup to a PVC.
 	$(call full_e2e,$(FULL_VOLUME_TESTS)|$(LIFECYCLE_TESTS)|TestDiskBrake|TestUnusableVolume|TestAllPVCsAreDeleted|TestListenerCertificateExpires|TestCustomCAExpires|TestBackupToVolume,$(WITH_OLD_KAFKA))
 FULL_VOLUME_TESTS := TestFullVolumeWith.*|TestReserveIsReleased
-LIFECYCLE_TESTS := TestDeletionKeepsOrDeletesData|TestManagerIsKilledDuringCreation|TestQuorumCannotForm|TestDiskIsFull|TestBrokerGrows|TestMetadataLoss
+LIFECYCLE_TESTS := TestDeletionKeepsOrDeletesData|TestManagerIsKilledDuringCreation|TestQuorumCannotForm|TestNetworkIsBroken|TestDiskIsFull|TestBrokerGrows|TestMetadataLoss
 full-adoption: adopted-kafkas kubectl-koperator # Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.
 	$(call full_e2e,TestAdopt($(or $(LAYOUT),Strimzi|Bitnami|BitnamiDefaults|Banzaicloud)),E2E_TARS='$(foreach version,$(ADOPTED_VERSIONS),$(call image_tar,kafka-$(version)))')
 full-installation: full-quick-start full-helm # The quick start, Helm, upgrades from the last two releases, and a restore into a new Kubernetes.
 	@$(MAKE) --no-print-directory full-upgrade FROM=$(LAST_RELEASE)
-	@$(MAKE) --no-print-directory full-upgrade FROM=d448fa04
+	@$(MAKE) --no-print-directory full-upgrade FROM=3420bb17
 	@$(MAKE) --no-print-directory full-restore
 
 # The nightly tier.
@@ -107,10 +107,10 @@ full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(BIN)/kafka-$(OLD_KAFKA_VERSION) # Ou
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< KOPERATOR_OLD_KAFKA_HOME=$(BIN)/kafka-$(OLD_KAFKA_VERSION) $(GO_TEST) -p 1 -tags e2e -run TestRealKafka -v ./internal/kafka ./internal/jmxexporter ./internal/backup/runner ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka ./internal/testenv/realkafka
 full-cert-manager: # cert-manager issues the CAs. Building it (test/certmanager) takes minutes.
 	$(WITH_ASSETS); $(GO_TEST) -tags e2e -run TestCertManager -v ./controllers/kafkacluster
-full-kubernetes: cluster-tool # Validation on the oldest and the newest API server, and one cluster on the newest Kubernetes.
+full-kubernetes: cluster-tool # Validation on the oldest and the newest API server, and two clusters on the newest Kubernetes.
 	@for version in $(OLDEST_KUBERNETES) newest; do KUBEBUILDER_ASSETS= $(MAKE) --no-print-directory test-api KUBERNETES_VERSION=$$version; done
 	KUBEBUILDER_ASSETS=$$(KUBERNETES_VERSION=newest $(BIN)/cluster assets) $(GO_TEST) -run TestAdmission ./controllers/kafkacluster
-	$(call full_e2e,TestOrders,$(ON_NEWEST))
+	$(call full_e2e,TestOrders|TestClientsAndRestart,$(ON_NEWEST))
 full-local-cluster: cluster-packages # The local Kubernetes survives its faults and cleans up, and its Kafka and Envoy images work.
 	cd test/cluster && $(GO_TEST) -count=1 -p 1 -tags e2e -exec "$(SUDO) env 'PATH=$$PATH' KOPERATOR_TEST_CLUSTER=1" \
 	  -run 'TestLifeOfACluster|TestImage|TestRealImage' . ./internal/envoy ./internal/kafkaimage
@@ -138,8 +138,9 @@ full-timeouts: # Nodes freeze, and a worker node is gone for good. broker-manage
 	$(call full_e2e,TestTimeouts,BUILD_TAGS=shorttimeouts)
 full-chaos: # Ten kinds of faults and edits, in a random order.
 	$(call full_e2e,TestChaos)
-full-older-formats: full-first-format # A cluster of commit c01fb40 is adopted, and one of commit d68fc8cf is upgraded.
+full-older-formats: full-first-format # A cluster of commit c01fb40 is adopted, and those of commits d68fc8cf and d448fa04 are upgraded.
 	@$(MAKE) --no-print-directory full-upgrade FROM=d68fc8cf
+	@$(MAKE) --no-print-directory full-upgrade FROM=d448fa04
 
 # The selections.
 full-e2e: ; $(call full_e2e,TestCruiseControl|TestVolumes|TestUsers)
@@ -148,7 +149,7 @@ full-relief: kubectl-koperator ; $(call full_e2e,TestBusiestBrokerIsRelieved)
 full-rebalancing: ; $(call full_e2e,TestRebalancing)
 full-pace: ; $(call full_e2e,TestSmallPartitions)
 full-tiered-storage: old-kafka $(PLUGIN_TAR) ; $(call full_e2e,TestTieredStorage,E2E_TARS='$(OLD_KAFKA_TAR) $(PLUGIN_TAR)')
-full-orders: ; $(call full_e2e,TestOrdersInFull)
+full-orders: ; $(call full_e2e,TestClientsAndRestart|TestOrdersInFull)
 full-topics: kubectl-koperator ; $(call full_e2e,TestTopicsInFull)
 full-outside full-addresses: ; $(call full_e2e,TestExternalAccess)
 full-node-ports: ; $(call full_e2e,TestNodePorts)

@@ -21,6 +21,7 @@ type busy struct {
 
 // TestBusy adds a broker under load, and evicts another during the reassignment.
 func TestBusy(t *testing.T) {
+	t.Parallel() // beside TestFullVolume, whose one node mostly waits
 	b := newBusy(t)
 	watch := b.watchOperations(t)
 	b.addBrokers(t, []int32{103})

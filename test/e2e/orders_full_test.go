@@ -22,6 +22,18 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 )
 
+// TestClientsAndRestart checks in detail what the demo shows before each merge.
+func TestClientsAndRestart(t *testing.T) {
+	tell(t, func(t *testing.T) series {
+		o := newOrders(t)
+		outside := &shop{o.testCluster}
+		return o.series(
+			story{"EveryClientSpeaksThroughTheLoadBalancer", outside.everyClientSpeaks},
+			story{"ConfigChangeRollsTheCluster", o.configChangeRollsTheCluster},
+		)
+	})
+}
+
 // TestOrdersInFull tells what TestOrders has no time for.
 func TestOrdersInFull(t *testing.T) {
 	tell(t, func(t *testing.T) series {

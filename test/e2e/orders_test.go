@@ -54,7 +54,6 @@ func TestOrders(t *testing.T) {
 				story{"OnlyProxiesAreConfigured", o.onlyProxiesAreConfigured},
 				story{"PodsConnectToWhatTheyNeed", o.podsConnectToWhatTheyNeed},
 				story{"AddressesAreInStatus", outside.addressesAreInStatus},
-				story{"EveryClientSpeaksThroughTheLoadBalancer", outside.everyClientSpeaks},
 			),
 			together("NothingRestarts",
 				story{"DynamicPropertiesAreChanged", o.dynamicPropertiesRestartNothing},
@@ -62,7 +61,6 @@ func TestOrders(t *testing.T) {
 				story{"TopicsAreResources", o.topicsAreResources},
 			),
 			story{"BrokerProcessIsKilled", o.brokerProcessIsKilled},
-			story{"ConfigChangeRollsTheCluster", o.configChangeRollsTheCluster},
 			story{"NodeLosesPower", o.nodeLosesPower},
 			story{"SecretsStaySecret", o.secretsStaySecret},
 		)
