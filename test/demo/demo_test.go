@@ -84,6 +84,15 @@ func TestTableStaysInItsPlace(t *testing.T) {
 	}
 }
 
+func TestTableShowsALongMessageWhole(t *testing.T) {
+	var out bytes.Buffer
+	v := &view{out: &out, isTerminal: true}
+	v.print([]line{{text: strings.Repeat("word ", 30) + strings.Repeat("x", 150) + " the fix"}}, time.Time{})
+	if got := out.String(); !strings.HasSuffix(got, "the fix\n") || strings.Count(got, "x") != 151 || v.drawn != 5 {
+		t.Errorf("got %d rows: %q", v.drawn, got)
+	}
+}
+
 func TestIsReady(t *testing.T) {
 	kc := kafkaCluster(v1beta1.NodeRunning)
 	if isReady(kc) {

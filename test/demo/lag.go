@@ -13,7 +13,7 @@ import (
 
 const (
 	slowGroup   = "demo-slow"
-	slowRecords = 100
+	slowRecords = 100 // of each partition
 )
 
 // leaveConsumerBehind stops a consumer early, and has Koperator export its lag. It does so once in the life of a cluster.
@@ -32,19 +32,27 @@ func (d *demo) leaveConsumerBehind(ctx context.Context) error {
 		return err
 	}
 	d.hasLeftConsumerBehind = true
-	say("consumer group %s read %d records of topic %s and stopped, and spec.consumerLag exports its lag", slowGroup, slowRecords, topic)
+	say("consumer group %s stopped after %d records of topic %s, and spec.consumerLag exports its lag", slowGroup, topicPartitions*slowRecords, topic)
 	return nil
 }
 
+// readSome reads the first records of every partition, because a group has lag only where it has committed an offset.
 func readSome(ctx context.Context, kafka *kgo.Client) error {
-	for left := slowRecords; left > 0; {
-		fetches := kafka.PollRecords(ctx, left)
+	read := map[int32]int{}
+	var last []*kgo.Record
+	for len(last) < topicPartitions {
+		fetches := kafka.PollFetches(ctx)
 		if err := fetches.Err(); err != nil {
 			return fmt.Errorf("reading %s as group %s: %w", topic, slowGroup, err)
 		}
-		left -= fetches.NumRecords()
+		fetches.EachRecord(func(r *kgo.Record) {
+			read[r.Partition]++
+			if read[r.Partition] == slowRecords {
+				last = append(last, r)
+			}
+		})
 	}
-	if err := kafka.CommitUncommittedOffsets(ctx); err != nil {
+	if err := kafka.CommitRecords(ctx, last...); err != nil {
 		return fmt.Errorf("committing the offsets of group %s: %w", slowGroup, err)
 	}
 	return nil

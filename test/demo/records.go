@@ -18,9 +18,10 @@ import (
 )
 
 const (
-	topic   = "demo"
-	records = 1000
-	podName = clusterName + "-records"
+	topic           = "demo"
+	topicPartitions = 3
+	records         = 1000
+	podName         = clusterName + "-records"
 	// clientPort is that of the sample's listener.
 	clientPort = 9093
 	// kafkaUser is the user of the official image.

@@ -106,10 +106,10 @@ func (d *demo) sendRecords(ctx context.Context) error {
 		if err := awaitBrokers(ctx, kafka); err != nil {
 			return err
 		}
-		if err := createTopic(ctx, kafka, topic, 3); err != nil {
+		if err := createTopic(ctx, kafka, topic, topicPartitions); err != nil {
 			return err
 		}
-		say("topic %s: 3 partitions, replication factor 3", topic)
+		say("topic %s: %d partitions, replication factor 3", topic, topicPartitions)
 		run, unread := time.Now().UTC().Format(time.RFC3339Nano), map[string]bool{}
 		var batch []*kgo.Record
 		for i := range records {

@@ -86,7 +86,7 @@ func (v *view) print(lines []line, now time.Time) {
 	if v.isTerminal {
 		table := []string{v.clock(now)}
 		for _, l := range lines {
-			table = append(table, l.text)
+			table = append(table, wrap(l.text)...)
 		}
 		v.redraw(table)
 		return
@@ -102,6 +102,20 @@ func (v *view) print(lines []line, now time.Time) {
 	}
 }
 
+// wrap breaks a text at spaces, so that redraw knows how many rows it takes. A message often ends with its cause or fix.
+func wrap(text string) (rows []string) {
+	const width, indent = 110, "  "
+	for len(text) > width {
+		end := strings.LastIndex(text[:width], " ")
+		if end <= len(indent) {
+			end = width
+		}
+		rows = append(rows, text[:end])
+		text = indent + strings.TrimSpace(text[end:])
+	}
+	return append(rows, text)
+}
+
 func (v *view) clock(now time.Time) string {
 	return fmt.Sprintf("%s (usually %s)", minutes(now.Sub(v.begin)), minutes(v.usual))
 }
@@ -111,7 +125,7 @@ func (v *view) redraw(lines []string) {
 		fmt.Fprintf(v.out, "\033[%dA", v.drawn)
 	}
 	for _, line := range lines {
-		fmt.Fprintf(v.out, "\033[2K    %.110s\n", line)
+		fmt.Fprintf(v.out, "\033[2K    %s\n", line)
 	}
 	// A table that has become shorter leaves nothing of the longer one.
 	for range v.drawn - len(lines) {
