@@ -63,13 +63,18 @@ func (o *orders) topicsAreResources(t *testing.T) {
 	}
 
 	admin := kadm.NewClient(o.kafka)
+	// A broker that has not seen the change yet also has the right retention. The marker tells them apart, because Koperator leaves it.
+	// A shorter retention would let Kafka delete records before the correction.
+	const marker, marked = "delete.retention.ms", "12345678"
+	drift := []kadm.AlterConfig{{Name: "retention.ms", Value: ptr.To("7200000")}, {Name: marker, Value: ptr.To(marked)}}
 	waitFor(t, patience, "the retention to be changed in Kafka", func(ctx context.Context) (string, bool) {
-		_, err := admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Name: "retention.ms", Value: ptr.To("1")}}, topic.Name)
+		_, err := admin.AlterTopicConfigs(ctx, drift, topic.Name)
 		return fmt.Sprint(err), err == nil
 	})
 	took := waitFor(t, patience, "the retention to be corrected", func(ctx context.Context) (string, bool) {
-		now, err := topicConfig(ctx, admin, topic.Name, "retention.ms")
-		return fmt.Sprint(now, err), now == "3600000"
+		now, err := topicConfigs(ctx, admin, topic.Name)
+		seen := fmt.Sprintf("retention %s, marker %s, %v", now["retention.ms"], now[marker], err)
+		return seen, now[marker] == marked && now["retention.ms"] == "3600000"
 	})
 	logSpeed(t, "from a change in Kafka to its correction: %s", seconds(took))
 
@@ -89,20 +94,21 @@ func (o *orders) topicsAreResources(t *testing.T) {
 }
 
 func topicConfig(ctx context.Context, admin *kadm.Client, topic, property string) (string, error) {
+	values, err := topicConfigs(ctx, admin, topic)
+	return values[property], err
+}
+
+func topicConfigs(ctx context.Context, admin *kadm.Client, topic string) (map[string]string, error) {
 	configs, err := admin.DescribeTopicConfigs(ctx, topic)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	config, err := configs.On(topic, nil)
-	if err != nil {
-		return "", err
-	}
+	values := map[string]string{}
 	for _, c := range config.Configs {
-		if c.Key == property {
-			return c.MaybeValue(), nil
-		}
+		values[c.Key] = c.MaybeValue()
 	}
-	return "", nil
+	return values, err
 }
 
 // One operation of Cruise Control gives all topics the replicas that they want.
