@@ -98,14 +98,3 @@ func waitForPending(t *testing.T, producers ...*traffic) {
 		})
 	}
 }
-
-// executionTime is how long an operation took from Executing to Succeeded.
-func (w *operationWatch) executionTime(op *v1beta1.CruiseControlOperation) time.Duration {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	began := map[v1beta1.OperationPhase]time.Duration{}
-	for _, step := range slices.Backward(w.steps[op.UID]) {
-		began[step.phase] = step.at
-	}
-	return began[v1beta1.OperationSucceeded] - began[v1beta1.OperationExecuting]
-}

@@ -102,6 +102,7 @@ func (b *busy) finish(t *testing.T, watch *operationWatch, kind v1beta1.Operatio
 	b.waitPlaced(t, patience)
 	b.clients.waitWritable(t, patience, "the cluster to be Ready", b.isReady)
 	b.requireNothingLeft(t)
-	logSpeed(t, "the slowest record during %s: %s", kind, seconds(b.clients.takeWorst(t)))
+	b.clients.logSlowestRecords(t, watch, op)
+	b.clients.takeWorst(t) // so that the next story starts from zero
 	return op
 }

@@ -4,57 +4,57 @@ package e2e
 
 import (
 	"fmt"
-	"os"
-	"slices"
 	"sync"
 	"testing"
 	"time"
+
+	"koperator.dev/koperator/test/internal/cputime"
 )
 
 // cpu tells a starved machine from a slow product.
 var cpu cpuHistory
 
-// cpuSample has the ticks of all cores since the machine has started.
-type cpuSample struct {
-	at        time.Time
-	idle, all float64
-}
+// Above this CPU use, a figure says more about the machine than about Koperator.
+const starved = 0.8
 
 type cpuHistory struct {
 	mu      sync.Mutex
-	samples []cpuSample
+	samples []cputime.Sample
 }
 
-// record runs for as long as the process, or until it finds no /proc/stat.
+// record runs for as long as the process.
 func (h *cpuHistory) record() {
 	for ; ; time.Sleep(time.Second) {
-		text, err := os.ReadFile("/proc/stat")
-		if err != nil {
-			return
-		}
-		var user, nice, system, idle, ioWait, irq, softIRQ, stolen float64
-		if _, err := fmt.Sscanf(string(text), "cpu %f %f %f %f %f %f %f %f", &user, &nice, &system, &idle, &ioWait, &irq, &softIRQ, &stolen); err != nil {
-			return
-		}
 		h.mu.Lock()
-		h.samples = append(h.samples, cpuSample{time.Now(), idle + ioWait, user + nice + system + idle + ioWait + irq + softIRQ + stolen})
+		h.samples = append(h.samples, cputime.Read())
 		h.mu.Unlock()
 	}
 }
 
-// use describes how busy the machine has been in the last period.
-func (h *cpuHistory) use(period time.Duration) string {
+// during returns the CPU use between the samples that enclose a period.
+func (h *cpuHistory) during(p period) cputime.Use {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	first := slices.IndexFunc(h.samples, func(s cpuSample) bool { return time.Since(s.at) <= max(period, 3*time.Second) })
-	if first < 0 || first == len(h.samples)-1 {
-		return "CPU use unknown"
+	from, to := h.samples[0], cputime.Read()
+	for _, sample := range h.samples {
+		if sample.At.Before(p.from) {
+			from = sample
+		}
+		if sample.At.After(p.to) {
+			to = sample
+			break
+		}
 	}
-	from, to := h.samples[first], h.samples[len(h.samples)-1]
-	return fmt.Sprintf("CPU %.0f%% busy in the last %.0f s", 100*(1-(to.idle-from.idle)/(to.all-from.all)), to.at.Sub(from.at).Seconds())
+	return to.UseSince(from)
 }
 
-// logSpeed logs a figure that depends on the machine. Above 80% of CPU, it says more about the machine than about Koperator.
+// use describes how busy the machine has been until now.
+func (h *cpuHistory) use(last time.Duration) string {
+	now := time.Now()
+	return fmt.Sprintf("CPU use %s in the last %.0f s", h.during(period{now.Add(-last), now}), last.Seconds())
+}
+
+// logSpeed logs a figure that depends on the machine.
 func logSpeed(t *testing.T, format string, args ...any) {
 	t.Helper()
 	t.Logf("SPEED: %s (%s)", fmt.Sprintf(format, args...), cpu.use(time.Minute))

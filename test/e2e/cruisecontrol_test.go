@@ -42,7 +42,7 @@ type depot struct {
 	replicas int16
 }
 
-// TestVolumes tells how data moves between the volumes of one broker. The stand-in plays the part of Cruise Control.
+// TestVolumes checks the NetworkPolicies of one broker, and grows its volume. The stand-in plays the part of Cruise Control.
 func TestVolumes(t *testing.T) {
 	t.Parallel()
 	tell(t, func(t *testing.T) series {
@@ -50,9 +50,17 @@ func TestVolumes(t *testing.T) {
 		return d.series(
 			story{"PodsConnectToWhatTheyNeed", d.podsConnectToWhatTheyNeed},
 			story{"StrangersGetInNowhere", d.strangersGetInNowhere},
-			story{"VolumeIsReplaced", d.volumeIsReplaced},
 			d.inOrder("AlertIsShown", story{"AlertGrowsAVolume", d.alertGrowsAVolume}, story{"PageShowsTheCluster", d.pageShowsTheCluster}),
 		)
+	})
+}
+
+// TestVolumeIsReplaced has the mock of Cruise Control move data between the volumes of one broker.
+func TestVolumeIsReplaced(t *testing.T) {
+	t.Parallel()
+	tell(t, func(t *testing.T) series {
+		d := newDepot(t, []int32{100}, 3)
+		return d.series(story{"VolumeIsReplaced", d.volumeIsReplaced})
 	})
 }
 

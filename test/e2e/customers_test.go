@@ -39,7 +39,9 @@ func patient(kc *v1beta1.KafkaCluster) *v1beta1.KafkaCluster {
 func startBusy(t *testing.T, kc *v1beta1.KafkaCluster, partitions int32, replicas int16) *testCluster {
 	t.Helper()
 	kc.Spec.Config["log.retention.check.interval.ms"] = "5000"
-	kc.Spec.Config["replica.fetch.max.bytes"] = "131072" // Kafka overshoots a throttle by one fetch
+	// Kafka overshoots a throttle by one fetch, so fetches are small. Two records of 64 KiB must fit with their headers: a follower
+	// discards a truncated batch, which still counts against the throttle.
+	kc.Spec.Config["replica.fetch.max.bytes"] = "132096"
 	c := start(t, patient(kc))
 	c.pace = paceOfCustomers
 	c.keepLedger(t, partitions, replicas)

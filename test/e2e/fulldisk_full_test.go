@@ -128,13 +128,11 @@ func TestDiskIsFull(t *testing.T) {
 	tr.end(t, c)
 }
 
-// A broker gets more CPU and memory while it runs. Then its second volume is full, and it writes there again soon after that has grown.
+// A broker gets more CPU and memory while it runs.
 func TestBrokerGrows(t *testing.T) {
 	t.Parallel()
 	const id = int32(100)
-	kc := alone(newCluster("grows", newNamespace(t), []int32{0}, []int32{id}))
-	kc.Spec.Nodes = []v1beta1.Node{{ID: id, Volumes: []v1beta1.Volume{volume(extraVolume, "32Mi")}}}
-	c := start(t, kc)
+	c := start(t, alone(newCluster("grows", newNamespace(t), []int32{0}, []int32{id})))
 	lives := c.lives(t)
 	more := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("450Mi")}
 	c.changeNode(t, id, func(n *v1beta1.Node) { n.Resources = &corev1.ResourceRequirements{Requests: more} })
@@ -143,7 +141,15 @@ func TestBrokerGrows(t *testing.T) {
 		return fmt.Sprint(has.Cpu(), has.Memory()), has.Cpu().Equal(*more.Cpu()) && has.Memory().Equal(*more.Memory())
 	})
 	c.requireSameLives(t, lives)
+}
 
+// A broker's second volume is full, and the broker writes there again soon after it has grown.
+func TestSecondVolumeGrows(t *testing.T) {
+	t.Parallel()
+	const id = int32(100)
+	kc := alone(newCluster("grows", newNamespace(t), []int32{0}, []int32{id}))
+	kc.Spec.Nodes = []v1beta1.Node{{ID: id, Volumes: []v1beta1.Volume{volume(extraVolume, "32Mi")}}}
+	c := start(t, kc)
 	createTopic(t, c.dial(t), "fills", []int32{id}, []int32{id}) // one partition on each volume
 	acknowledged := c.fill(t, "fills")
 	c.waitBroker(t, id, patience, "reported without its disk", func(status v1beta1.NodeStatus) bool { return healthOf(status).Reason == "DiskFailed" })

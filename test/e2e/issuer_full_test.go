@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -73,7 +74,8 @@ func startIssuer(t *testing.T) *issuer {
 // letManagerTrust gives broker-manager another CA, as docs/listeners.md says.
 func letManagerTrust(t *testing.T, ca []byte) {
 	t.Helper()
-	const name = "trusted"
+	// With the name that an earlier test used, that test's Pod could stay, and it would trust the earlier CA.
+	name := "trusted-" + strings.ToLower(rand.Text())
 	file := &corev1.ConfigMap{Data: map[string]string{"ca.crt": string(ca)}}
 	file.Name, file.Namespace = name, managerNamespace
 	if err := kube.Create(t.Context(), file); err != nil {

@@ -50,13 +50,22 @@ func TestMishaps(t *testing.T) {
 	})
 }
 
-// TestDeletions needs three controllers: without the only one, brokers are fenced while they look for the next.
-func TestDeletions(t *testing.T) {
+func TestDeletions(t *testing.T) { testDeletions(t, 0, 100) }
+
+// In the end, none of the volumes that received the first records is left.
+func TestDeletionsOnEveryNode(t *testing.T) { testDeletions(t, 0, 1, 2, 100, 101, 102) }
+
+// testDeletions deletes the Pods and PVCs of the victims, and all other objects. It needs three controllers: without the only one,
+// brokers are fenced while they look for the next.
+func testDeletions(t *testing.T, victims ...int32) {
 	tell(t, func(t *testing.T) series {
 		kc := newCluster("victim", newNamespace(t), []int32{0, 1, 2}, ordersBrokers)
 		kc.Spec.PodTemplate = withGracePeriod(time.Minute) // a broker without controllers would take five minutes to stop
 		v := &veteran{startBusy(t, kc, 12, 1)}
-		return v.series(story{"EverythingIsDeletedOnce", v.everythingIsDeletedOnce}, story{"ClaimsAreDeleted", v.claimsAreDeleted}).endingWith(v.namespaceIsDeleted)
+		return v.series(
+			story{"EverythingIsDeletedOnce", func(t *testing.T) { v.everythingIsDeletedOnce(t, victims) }},
+			story{"ClaimsAreDeleted", func(t *testing.T) { v.claimsAreDeleted(t, victims) }},
+		).endingWith(v.namespaceIsDeleted)
 	})
 }
 
@@ -145,10 +154,15 @@ func metadataVersion(t *testing.T, cl *kgo.Client) int16 {
 
 // Somebody deletes everything that Koperator has made for the cluster, one object after the other. It all comes back, and Pods last:
 // they start with what has come back.
-func (v *veteran) everythingIsDeletedOnce(t *testing.T) {
+func (v *veteran) everythingIsDeletedOnce(t *testing.T, victims []int32) {
 	cu := v.serve(t, "deletions")
 	cu.restartOne(t, ordersBrokers[0]) // which needs the Lease
-	objects, claims := v.created(t), v.claims(t)
+	claims := v.claims(t)
+	objects := slices.DeleteFunc(v.created(t), func(obj client.Object) bool {
+		_, isPod := obj.(*corev1.Pod)
+		node, _ := idOf(obj)
+		return isPod && !slices.Contains(victims, node)
+	})
 	for _, obj := range objects {
 		if err := kube.Delete(t.Context(), obj); err != nil {
 			t.Fatal(err)
@@ -177,9 +191,8 @@ func (v *veteran) everythingIsDeletedOnce(t *testing.T) {
 	cu.leave(t)
 }
 
-// One node after the other loses its claim, and then the Pod that keeps it. In the end no disk is left of those that the first records were
-// written to, and the records are still there.
-func (v *veteran) claimsAreDeleted(t *testing.T) {
+// One victim after the other loses its PVC, and then the Pod that uses it. No replicated record is lost.
+func (v *veteran) claimsAreDeleted(t *testing.T, victims []int32) {
 	v.ledger = nil // what has one replica goes with its disk
 	cu, id := v.serve(t, "claims"), v.mustGet(t).Status.ClusterID
 	claims := &corev1.PersistentVolumeClaimList{}
@@ -188,6 +201,9 @@ func (v *veteran) claimsAreDeleted(t *testing.T) {
 	}
 	for i := range claims.Items {
 		node, _ := idOf(&claims.Items[i])
+		if !slices.Contains(victims, node) {
+			continue
+		}
 		before, pod := v.lives(t), v.pod(t, node)
 		if err := errors.Join(kube.Delete(t.Context(), &claims.Items[i]), kube.Delete(t.Context(), pod)); err != nil {
 			t.Fatal(err)

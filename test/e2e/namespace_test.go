@@ -127,6 +127,7 @@ func collect(t *testing.T, namespace string) {
 	for _, program := range sorted(programs()) {
 		keepLogsOf(ctx, program, keep)
 	}
+	keep("all-pods.log", 0, "logs", in, "--selector="+v1beta1.LabelCluster, "--all-containers", "--prefix", "--ignore-errors", "--tail=5000")
 	for _, name := range unwellPods(ctx, namespace) {
 		keep(name+".txt", 0, "describe", "pod", in, name)
 		keep(name+".log", 20, "logs", in, name, "--all-containers", "--tail=2000")

@@ -39,7 +39,6 @@ func TestOrdersInFull(t *testing.T) {
 	tell(t, func(t *testing.T) series {
 		o := newOrders(t)
 		return o.series(
-			story{"StatusIsDeleted", o.statusIsDeleted},
 			story{"OperatorIsUpgraded", o.operatorIsUpgraded},
 			story{"VolumeLosesItsData", o.volumeLosesItsData},
 			story{"PodsAreEvicted", o.podsAreEvicted},
@@ -50,6 +49,13 @@ func TestOrdersInFull(t *testing.T) {
 				story{"BrokerIsDrainedAndRemoved", o.brokerIsDrainedAndRemoved},
 			),
 		)
+	})
+}
+
+func TestStatusIsDeleted(t *testing.T) {
+	tell(t, func(t *testing.T) series {
+		o := newOrders(t)
+		return o.series(story{"StatusIsDeleted", o.statusIsDeleted})
 	})
 }
 
@@ -101,9 +107,7 @@ func (o *orders) operatorIsUpgraded(t *testing.T) {
 		leader, err := managerPod(ctx)
 		return seen, leads && err == nil && leader.UID != old.UID
 	})
-	o.deleteStatus(t)
-	waitFor(t, patience, "the new broker-manager to write status", o.isReady)
-	holds(t, 5*time.Second, "that nothing changes", o.isReady)
+	o.statusIsDeleted(t)
 	o.requireSameLives(t, before)
 }
 

@@ -79,7 +79,6 @@ func (r rebalanced) series(stories ...story) series {
 func (r rebalanced) scaleUp(t *testing.T) {
 	added := []int32{103, 104}
 	before, watch, inflow := r.lives(t), r.watchOperations(t), r.watchInflow(t, added)
-	r.clients.takeWorst(t)
 	r.addBrokers(t, added)
 	op := watch.wait(t, patienceOfStart, v1beta1.AddBrokers, "to move data", movedAtLeast(20))
 	r.requireProgressShown(t, op)
@@ -93,7 +92,8 @@ func (r rebalanced) scaleUp(t *testing.T) {
 	r.waitReady(t, patience)
 	watch.waitSucceeded(t, v1beta1.AddBrokers)
 	watch.requireProgress(t, watch.only(t, v1beta1.AddBrokers))
-	r.logMoveSpeed(t, watch.executionTime(op), added)
+	r.checkMoveSpeed(t, watch.execution(op), added)
+	r.clients.logSlowestRecords(t, watch, op)
 	inflow.requireThrottled(t)
 	waitFor(t, time.Minute, "the new brokers to lead partitions with data", func(ctx context.Context) (string, bool) {
 		leads, err := r.cargoLeaders(ctx)
@@ -102,14 +102,18 @@ func (r rebalanced) scaleUp(t *testing.T) {
 	r.requireSameLives(t, before)
 }
 
-// logMoveSpeed compares a move with the throttle, which applies to each broker. Most of the bytes are cargo, which does not expire.
-func (r rebalanced) logMoveSpeed(t *testing.T, took time.Duration, receivers []int32) {
+// checkMoveSpeed compares a move with the throttle, which applies to each broker. Most of the bytes are cargo, which does not expire.
+func (r rebalanced) checkMoveSpeed(t *testing.T, move period, receivers []int32) {
 	var most int64
 	for _, id := range receivers {
 		most = max(most, logDirs(t, r.kafka, id).Size())
 	}
-	logSpeed(t, "moving %d KiB onto a broker took %s, %.2f times its bytes divided by the throttle (target: 1.3); the slowest record took %s",
-		most>>10, seconds(took), took.Seconds()*rebalancingThrottle/float64(most), seconds(r.clients.takeWorst(t)))
+	ratio, use := move.length().Seconds()*rebalancingThrottle/float64(most), cpu.during(move)
+	t.Logf("SPEED: moving %d KiB onto a broker took %s, %.2f times its bytes divided by the throttle (target: 1.3), with CPU use %s",
+		most>>10, seconds(move.length()), ratio, use)
+	if ratio > 1.5 && use < starved {
+		t.Error("the move took over 1.5 times as long as the throttle requires, although the machine had CPU to spare")
+	}
 }
 
 func (r rebalanced) takeRemovalBack(t *testing.T) {

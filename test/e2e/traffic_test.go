@@ -33,6 +33,8 @@ type traffic struct {
 	mu     sync.Mutex
 	acked  map[int]position
 	failed error
+	// waits has the time from sending each record to its acknowledgement.
+	waits []period
 	// worst is the longest time that one record waited for its acknowledgement, worstAt when it was sent, and worstOn its partition.
 	worst   time.Duration
 	worstAt time.Time
@@ -149,6 +151,7 @@ func (tr *traffic) acknowledged(number int, at position, sent time.Time, err err
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	tr.acked[number] = at
+	tr.waits = append(tr.waits, period{sent, time.Now()})
 	if waited := time.Since(sent); waited > tr.worst {
 		tr.worst, tr.worstAt, tr.worstOn = waited, sent, at.partition
 	}
