@@ -158,6 +158,7 @@ generate: ## Generate deep copies, apply configurations, CRDs, roles, dashboards
 	$(call progress,still running) $(GO) run ./config/grafana/generate config/grafana
 	$(call progress,still running) $(GO) run ./dist/site -api
 	$(call progress,still running) $(GO) -C dist/release run . manifests
+	@$(LONG_TESTS) generate
 
 .PHONY: update-golden
 update-golden: ## Update all golden files. Review the diff: a changed Pod restarts every broker.
@@ -253,6 +254,7 @@ $(BIN)/api-%:
 .PHONY: verify-generated
 verify-generated: ## Fail if generated files are out of date.
 	$(call step,generated files)
+	@$(LONG_TESTS) check
 	@before=$$(mktemp -d); trap 'rm -rf "$$before"' EXIT; cp -R apis config dist docs/api "$$before"; \
 	$(MAKE) --no-print-directory generate; \
 	diff -r "$$before/apis" apis && diff -r "$$before/config" config && diff -r "$$before/dist" dist && diff -r "$$before/api" docs/api || \
@@ -266,6 +268,7 @@ ZENSICAL := $(BIN)/zensical
 .PHONY: site
 site: $(ZENSICAL)/installed ## Build docs/ as a site in bin/site. Fail on dead links, unlisted pages and gaps in the reference.
 	$(call step,documentation site)
+	@$(LONG_TESTS) check
 	@$(call progress,still running) $(GO) run ./dist/site -zensical $(ZENSICAL)/bin/zensical -output '$(SITE)' -version '$(SITE_VERSION)'
 
 $(ZENSICAL)/installed: dist/site/requirements.txt
@@ -296,7 +299,7 @@ test-api: ## Test the CRDs and the admission policy on one API server, for examp
 .PHONY: test-chart
 test-chart: $(filter $(BUILT_HELM),$(HELM)) ## Lint the Helm chart, and compare it with config/.
 	$(HELM) lint --strict --kube-version=$(OLDEST_KUBERNETES).0 dist/chart
-	cd dist/release && HELM=$(HELM) $(GO_TEST) -count=1 -tags full -run TestChart .
+	cd dist/release && HELM=$(HELM) $(GO_TEST) -count=1 -tags full -v -run TestChart .
 
 $(BUILT_HELM):
 	GOBIN=$(@D) $(call progress,building Helm) $(GO) install helm.sh/helm/v4/cmd/helm@$(HELM_VERSION)

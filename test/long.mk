@@ -18,79 +18,66 @@ $(BIN)/seaweedfs-%/bin/weed:
 
 ##@ Test it at length
 
-# Each part runs alone. Those of the release tier prove the README's claims, together with `make test`.
-RELEASE_PARTS := nodes traffic operations external storage adoption installation
-NIGHTLY_PARTS := unit api-server macos race fuzz security kafka cert-manager olm kubernetes platforms local-cluster \
-  moves routes applications quorum-loss backup model timeouts chaos older-formats
-# Other names that PART accepts. Each selects some tests of the tiers or of bench-cluster.
-SELECTIONS := e2e busy relief rebalancing pace tiered-storage orders topics outside addresses node-ports gateway rotation cruise-control reporter \
-  reboots outages monitoring alerts lifecycle full-volumes brake fleet hardening connect migration first-format mishaps recovery backup-volume
-RELEASE_TESTS := quick-start helm upgrade
-# These take over the Kubernetes of the part before.
-SHARING_PARTS := nodes traffic operations external storage adoption moves routes applications quorum-loss backup model timeouts chaos $(SELECTIONS)
+# test/internal/longtests lists the tests and schedules them. It calls the recipes below.
+LONG_TESTS = $(GO) build -buildvcs=false -o $(BIN)/long-tests ./test/internal/longtests/cmd; \
+  MAKE='$(MAKE)' SHARED_CLUSTER='$(E2E_CLUSTER)' LOGS='$(or $(E2E_ARTIFACTS),$(BIN)/test-full)' $(BIN)/long-tests
 # A running cluster keeps its version, so this one needs another name.
 ON_NEWEST := KUBERNETES_VERSION=newest E2E_NAME=max-$(E2E_NAME)
-# STORY is a test, or a test and one of its stories.
-story = $(word $(1),$(subst /, ,$(STORY)))
-STORY_PATTERN = $(if $(STORY),^$(call story,1)$$$$$(if $(call story,2),/^Cluster$$$$/^$(call story,2)$$$$))
-# Runs the end-to-end tests $(1) with the settings $(2). Two cores carry about four small clusters at a time.
-full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full \
-  E2E_FLAGS='-test.parallel 4 -test.run "$(or $(STORY_PATTERN),^($(1))$$$$)"' $(2)
+# STORY is a test, or a test and one of its stories. Most tests have the subtest Cluster between the two.
+story = $(addprefix ^,$(addsuffix $$$$,$(word $(1),$(filter-out Cluster,$(subst /, ,$(STORY))))))
+STORY_PATTERN = $(call story,1)$(if $(call story,2),/$(call story,2)|$(call story,1)/^Cluster$$$$/$(call story,2))
+# Runs the end-to-end tests $(1) with the settings $(2).
+full_e2e = @$(MAKE) --no-print-directory test-e2e E2E_TAGS=e2e,full E2E_FLAGS='-test.run "$(or $(STORY_PATTERN),^($(1))$$$$)"' $(2)
 PLUGIN_TAR := $(BIN)/tiered-storage.tar
-WITH_OLD_KAFKA = E2E_TARS=$(OLD_KAFKA_TAR)
 install_package = command -v $(1) > /dev/null || { $(SUDO) apt-get -q update && $(SUDO) apt-get -q -y --no-install-recommends install $(1); }
 
-.PHONY: test-release test-nightly test-full
-test-release: ## Prove the README's claims on real Kafka. PART=list lists the parts, PART=name runs one, and RESUME=1 skips those that have passed.
-	$(call run_parts,$(RELEASE_PARTS))
+.PHONY: test-release test-nightly test-full test-stale test-status
+test-release: ## Prove the README's claims on real Kafka. PART=list lists the parts, PART=name runs one, and RESUME=1 skips what has passed.
 test-nightly: ## Run the other long tests. It takes the same variables.
-	$(call run_parts,$(NIGHTLY_PARTS))
-test-full: ## Run both tiers. With PART=name, STORY=TestName/StoryName runs one story of that part.
-	$(call run_parts,$(RELEASE_PARTS) $(NIGHTLY_PARTS))
+test-full: ## Run both tiers. STORY=TestName/StoryName runs one story.
+test-stale: ## For MINUTES=n, run the long tests that have never run, then those that have failed, then the oldest.
+test-status: ## Show how many long tests have passed, failed and never run.
+test-release test-nightly test-full test-stale test-status:
+	@$(LONG_TESTS) $(@:test-%=%)
+full-%:
+	@export PART=$*; $(LONG_TESTS) full
 
-ALL_PARTS := $(RELEASE_PARTS) $(NIGHTLY_PARTS) $(SELECTIONS) $(RELEASE_TESTS)
-ifeq ($(PART),list)
-run_parts = @for part in $(1); do printf '  %-16s %s\n' $$part "$$(sed -n "s/^full-$$part:.* \# //p" test/long.mk)"; done
-else
-run_parts = @$(foreach part,$(filter-out $(ALL_PARTS),$(PART)),$(error There is no part $(part): see `make test-full PART=list`)) \
-  MAKE='$(MAKE)' SHARING='$(SHARING_PARTS)' SHARED_CLUSTER='$(E2E_CLUSTER)' test/parts.sh $(BIN)/test-full $(or $(PART),$(1))
+# Runs TESTS, after the targets in NEEDS. Some of those make images.
+.PHONY: long-e2e traefik seaweedfs tiered-storage-plugin real-cruise-control jq haproxy
+long-e2e: $(NEEDS)
+	$(call full_e2e,$(TESTS),E2E_TARS='$(foreach need,$(NEEDS),$(tars.$(need)))' $(foreach need,$(NEEDS),$(settings.$(need))))
+tars.old-kafka = $(OLD_KAFKA_TAR)
+tars.adopted-kafkas = $(foreach version,$(ADOPTED_VERSIONS),$(call image_tar,kafka-$(version)))
+traefik: $(TRAEFIK)
+settings.traefik = TRAEFIK=$(abspath $(TRAEFIK))
+seaweedfs: $(WEED)
+settings.seaweedfs = WEED=$(abspath $(WEED))
+tiered-storage-plugin: $(PLUGIN_TAR)
+tars.tiered-storage-plugin = $(PLUGIN_TAR)
+# REAL_CRUISE_CONTROL is the output of `docker save`. It replaces the mock, and adds the stories that need real plans.
+ifdef REAL_CRUISE_CONTROL
+real-cruise-control: jq
+tars.real-cruise-control = $(abspath $(REAL_CRUISE_CONTROL))
+settings.real-cruise-control = REAL_CRUISE_CONTROL_IMAGE=$$(tar -xOf $(REAL_CRUISE_CONTROL) manifest.json | jq -r '.[0].RepoTags[0]')
 endif
-.PHONY: $(ALL_PARTS:%=full-%)
+jq haproxy:
+	@$(call install_package,$@)
 
-# The release tier.
-full-nodes: # Evictions, lost worker nodes, broken brokers, every object deleted once, and serial and parallel restarts.
-	$(call full_e2e,TestClientsAndRestart|TestOrdersInFull|TestDeletions|TestFleet)
-full-traffic: old-kafka # Under writes of four times the throttle: a Kafka upgrade, restarts, the disk brake, and the built-in rebalancer.
-	$(call full_e2e,TestMishaps|TestBusyInFull|TestRebalancing,$(WITH_OLD_KAFKA))
-full-operations: kubectl-koperator # Cruise Control's operations, alerts that scale, dashboards, topics and users.
-	$(call full_e2e,TestCruiseControl|TestBuiltInReporter|TestVolumes|TestAlerts|TestMonitoring|TestTopicsInFull|TestUsers)
-full-external: # Clients behind the load balancer, while brokers, proxies, addresses, certificates and signing keys change.
-	$(call full_e2e,TestExternalAccess|TestRotation|TestOAuth)
-full-storage: old-kafka jq kubectl-koperator # Small clusters side by side: full, damaged and deleted volumes, lost metadata, expiring certificates, and a backup to a PVC.
-	$(call full_e2e,$(FULL_VOLUME_TESTS)|$(LIFECYCLE_TESTS)|TestDiskBrake|TestUnusableVolume|TestAllPVCsAreDeleted|TestListenerCertificateExpires|TestCustomCAExpires|TestBackupToVolume,$(WITH_OLD_KAFKA))
-FULL_VOLUME_TESTS := TestFullVolumeWith.*|TestReserveIsReleased
-LIFECYCLE_TESTS := TestDeletionKeepsOrDeletesData|TestManagerIsKilledDuringCreation|TestQuorumCannotForm|TestNetworkIsBroken|TestDiskIsFull|TestBrokerGrows|TestMetadataLoss
-full-adoption: adopted-kafkas kubectl-koperator # Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.
-	$(call full_e2e,TestAdopt($(or $(LAYOUT),Strimzi|Bitnami|BitnamiDefaults|Banzaicloud)),E2E_TARS='$(foreach version,$(ADOPTED_VERSIONS),$(call image_tar,kafka-$(version)))')
-full-installation: full-quick-start full-helm # The quick start, Helm, upgrades from the last two releases, and a restore into a new Kubernetes.
-	@$(MAKE) --no-print-directory full-upgrade FROM=$(LAST_RELEASE)
-	@$(MAKE) --no-print-directory full-upgrade FROM=3420bb17
-	@$(MAKE) --no-print-directory full-restore
-
-# The nightly tier.
+.PHONY: $(addprefix full-,unit api-server macos race security kafka cert-manager kubernetes local-cluster olm fuzz platforms \
+  restore quick-start helm upgrade first-format)
 # The tests that do more if testenv.IsFull. `make test` has the others.
 THOROUGH_TESTS := ^Test(Random|Stories|Interruptions|ExamplesAreQuiet)$$
-full-unit: # Stories run with more seeds, and the largest example too.
+full-unit:
 	$(call step,unit tests in full)
-	$(WITH_ASSETS); KOPERATOR_TEST_FULL=1 $(GO_TEST) -run '$(THOROUGH_TESTS)' ./...
-full-api-server: # The controller tests on a real API server.
+	$(WITH_ASSETS); KOPERATOR_TEST_FULL=1 $(GO_TEST) -v -run '$(THOROUGH_TESTS)' ./...
+full-api-server:
 	$(call step,controllers on a real API server)
 	$(WITH_ASSETS); KOPERATOR_TEST_API=real $(GO_TEST) ./cmd/koperator ./controllers/... ./cruisecontrol/... ./envoy/fleet ./internal/...
-full-macos: verify-macos # Everything compiles for macOS.
-full-race: # The unit tests with the race detector, except the simulation, which runs one coroutine at a time.
+full-macos: verify-macos
+full-race: # The simulation runs one coroutine at a time.
 	$(call step,race detector)
 	$(WITH_ASSETS); CGO_ENABLED=1 $(GO_TEST) -race $$($(GO) list ./... | grep -v /test/simulation)
-full-security: # Known vulnerabilities in Go and the libraries, and mistakes in the manifests.
+full-security:
 	$(call step,known vulnerabilities)
 	@database=$$($(GO) mod download -json golang.org/x/vulndb@latest | sed -n 's/.*"Dir": "\(.*\)".*/\1/p'); \
 	$(GO) run golang.org/x/vulndb/cmd/indexdb@latest -vulns "$$database/data/osv" -out $(BIN)/vulndb
@@ -102,82 +89,26 @@ full-security: # Known vulnerabilities in Go and the libraries, and mistakes in 
 	@# and the images set the user ID.
 	$(BIN)/checkov/bin/checkov --file $(BIN)/default.yaml --framework kubernetes --compact --quiet --skip-download \
 	  --skip-check CKV_K8S_11,CKV_K8S_15,CKV_K8S_38,CKV_K8S_40,CKV_K8S_43
-full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(BIN)/kafka-$(OLD_KAFKA_VERSION) # Our client and the Cruise Control test double against Kafka's own processes.
+full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(BIN)/kafka-$(OLD_KAFKA_VERSION)
 	$(call step,against Kafka)
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< KOPERATOR_OLD_KAFKA_HOME=$(BIN)/kafka-$(OLD_KAFKA_VERSION) $(GO_TEST) -p 1 -tags e2e -run TestRealKafka -v ./internal/kafka ./internal/jmxexporter ./internal/backup/runner ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka ./internal/testenv/realkafka
-full-cert-manager: # cert-manager issues the CAs. Building it (test/certmanager) takes minutes.
+full-cert-manager:
 	$(WITH_ASSETS); $(GO_TEST) -tags e2e -run TestCertManager -v ./controllers/kafkacluster
-full-kubernetes: cluster-tool # Validation on the oldest and the newest API server, and two clusters on the newest Kubernetes.
+full-kubernetes: cluster-tool
 	@for version in $(OLDEST_KUBERNETES) newest; do KUBEBUILDER_ASSETS= $(MAKE) --no-print-directory test-api KUBERNETES_VERSION=$$version; done
-	KUBEBUILDER_ASSETS=$$(KUBERNETES_VERSION=newest $(BIN)/cluster assets) $(GO_TEST) -run TestAdmission ./controllers/kafkacluster
+	KUBEBUILDER_ASSETS=$$(KUBERNETES_VERSION=newest $(BIN)/cluster assets) $(GO_TEST) -v -run TestAdmission ./controllers/kafkacluster
 	$(call full_e2e,TestOrders|TestClientsAndRestart,$(ON_NEWEST))
-full-local-cluster: cluster-packages # The local Kubernetes survives its faults and cleans up, and its Kafka and Envoy images work.
+full-local-cluster: cluster-packages
 	cd test/cluster && $(GO_TEST) -count=1 -p 1 -tags e2e -exec "$(SUDO) env 'PATH=$$PATH' KOPERATOR_TEST_CLUSTER=1" \
-	  -run 'TestLifeOfACluster|TestImage|TestRealImage' . ./internal/envoy ./internal/kafkaimage
-full-olm: # The OLM bundle passes the Operator Framework's validators.
-	cd dist/release && $(GO_TEST) -count=1 -tags full -run TestBundle .
-full-fuzz: # Fuzzed alert payloads, backup files, and manifests for migrate.
-	$(GO_TEST) -run '^$$' -fuzz FuzzFormat -fuzztime 30s -fuzzminimizetime 10x ./internal/backup/format
-	$(GO_TEST) -run '^$$' -fuzz FuzzAlerts -fuzztime 1000000x ./cruisecontrol/alerts
-	$(GO_TEST) -run '^$$' -fuzz FuzzTranslate -fuzztime 30s -fuzzminimizetime 10x ./cmd/koperator/internal/migrate
-full-platforms: haproxy # A cluster under the admission policies of OpenShift and other platforms, with Routes through HAProxy.
+	  -v -run 'TestLifeOfACluster|TestImage|TestRealImage' . ./internal/envoy ./internal/kafkaimage
+full-olm:
+	cd dist/release && $(GO_TEST) -count=1 -tags full -v -run TestBundle .
+full-fuzz:
+	$(GO_TEST) -v -run '^$$' -fuzz FuzzFormat -fuzztime 30s -fuzzminimizetime 10x ./internal/backup/format
+	$(GO_TEST) -v -run '^$$' -fuzz FuzzAlerts -fuzztime 1000000x ./cruisecontrol/alerts
+	$(GO_TEST) -v -run '^$$' -fuzz FuzzTranslate -fuzztime 30s -fuzzminimizetime 10x ./cmd/koperator/internal/migrate
+full-platforms: haproxy
 	$(call full_e2e,TestPlatforms,$(ON_NEWEST))
-full-moves: kubectl-koperator # A skewed load evens out, and operations meet slow, returning and rebooting brokers.
-	$(call full_e2e,TestBusiestBrokerIsRelieved|TestOutages|TestReboots)
-full-routes: $(TRAEFIK) # Clients connect through a real Gateway, and to node ports while a worker node leaves.
-	$(call full_e2e,TestGateway|TestNodePorts,TRAEFIK=$(abspath $<))
-full-applications: old-kafka jq $(PLUGIN_TAR) # Connect, Streams, MirrorMaker, tiered storage, translated manifests, and securing an open cluster.
-	$(call full_e2e,TestConnectAndStreams|TestStandby|TestTieredStorage|TestMigration|TestDevelopment|TestHardening,E2E_TARS='$(OLD_KAFKA_TAR) $(PLUGIN_TAR)')
-full-quorum-loss: kubectl-koperator # Most or all controllers of a busy cluster lose their volumes, and are rebuilt.
-	$(call full_e2e,TestQuorumLoss.*)
-full-backup: $(WEED) kubectl-koperator # A busy cluster is backed up to S3, loses a topic and its namespace, and is restored twice.
-	$(call full_e2e,TestContinuousBackup,WEED=$(abspath $<))
-full-model: # The stories of the simulation, with the real Kafka.
-	$(call full_e2e,TestModel)
-full-timeouts: # Nodes freeze, and a worker node is gone for good. broker-manager is built with shorter timeouts.
-	$(call full_e2e,TestTimeouts,BUILD_TAGS=shorttimeouts)
-full-chaos: # Ten kinds of faults and edits, in a random order.
-	$(call full_e2e,TestChaos)
-full-older-formats: full-first-format # A cluster of commit c01fb40 is adopted, and those of commits d68fc8cf and d448fa04 are upgraded.
-	@$(MAKE) --no-print-directory full-upgrade FROM=d68fc8cf
-	@$(MAKE) --no-print-directory full-upgrade FROM=d448fa04
-
-# The selections.
-full-e2e: ; $(call full_e2e,TestCruiseControl|TestVolumes|TestUsers)
-full-busy: ; $(call full_e2e,TestBusyInFull|TestPowerCut)
-full-relief: kubectl-koperator ; $(call full_e2e,TestBusiestBrokerIsRelieved)
-full-rebalancing: ; $(call full_e2e,TestRebalancing)
-full-pace: ; $(call full_e2e,TestSmallPartitions)
-full-tiered-storage: old-kafka $(PLUGIN_TAR) ; $(call full_e2e,TestTieredStorage,E2E_TARS='$(OLD_KAFKA_TAR) $(PLUGIN_TAR)')
-full-orders: ; $(call full_e2e,TestClientsAndRestart|TestOrdersInFull)
-full-topics: kubectl-koperator ; $(call full_e2e,TestTopicsInFull)
-full-outside full-addresses: ; $(call full_e2e,TestExternalAccess)
-full-node-ports: ; $(call full_e2e,TestNodePorts)
-full-gateway: $(TRAEFIK) ; $(call full_e2e,TestGateway,TRAEFIK=$(abspath $<))
-full-rotation: ; $(call full_e2e,TestRotation)
-full-cruise-control: ; $(call full_e2e,TestCruiseControl)
-# REAL_CRUISE_CONTROL is the output of `docker save`. It replaces the mock, and adds the stories that need real plans.
-full-reporter: $(if $(REAL_CRUISE_CONTROL),jq) ; $(call full_e2e,TestBuiltInReporter,$(if $(REAL_CRUISE_CONTROL),$(WITH_REAL_CRUISE_CONTROL)))
-WITH_REAL_CRUISE_CONTROL = E2E_TARS=$(abspath $(REAL_CRUISE_CONTROL)) \
-  REAL_CRUISE_CONTROL_IMAGE=$$(tar -xOf $(REAL_CRUISE_CONTROL) manifest.json | jq -r '.[0].RepoTags[0]')
-full-reboots: ; $(call full_e2e,TestReboots)
-full-outages: ; $(call full_e2e,TestOutages)
-full-monitoring: ; $(call full_e2e,TestMonitoring)
-full-alerts: ; $(call full_e2e,TestAlerts)
-full-lifecycle: old-kafka ; $(call full_e2e,$(LIFECYCLE_TESTS),$(WITH_OLD_KAFKA))
-full-full-volumes: ; $(call full_e2e,$(FULL_VOLUME_TESTS))
-full-brake: ; $(call full_e2e,TestDiskBrake)
-full-fleet: ; $(call full_e2e,TestFleet)
-full-hardening: ; $(call full_e2e,TestDevelopment|TestHardening)
-full-connect: old-kafka ; $(call full_e2e,TestConnectAndStreams,$(WITH_OLD_KAFKA))
-full-migration: ; $(call full_e2e,TestMigration)
-full-mishaps: old-kafka ; $(call full_e2e,TestMishaps|TestDeletions,$(WITH_OLD_KAFKA))
-full-backup-volume: kubectl-koperator ; $(call full_e2e,TestBackupToVolume)
-full-recovery: full-restore old-kafka ; $(call full_e2e,TestStandby,$(WITH_OLD_KAFKA))
-
-.PHONY: full-restore jq haproxy
-jq haproxy:
-	@$(call install_package,$@)
 full-restore: jq
 	$(call full_e2e,TestBackup)
 	$(E2E_CLUSTER) down

@@ -25,6 +25,4 @@ jobs:
       if: failure()
       with:
         name: real-cruise-control
-        path: |
-          bin/test-full
-          bin/e2e-artifacts
+        path: bin/test-full

@@ -14,6 +14,7 @@ jobs:
     steps:
     - uses: actions/checkout@v5
       with: {persist-credentials: false}
+    - uses: ./.github/actions/setup
     - id: list
       run: echo "parts=$(make -s "$TARGET" PART=list | jq -Rnc '[inputs | match("[^ ]+").string]')" >> "$GITHUB_OUTPUT"
       env:
@@ -35,6 +36,4 @@ jobs:
       if: failure()
       with:
         name: ${{ matrix.part }}
-        path: |
-          bin/test-full
-          bin/e2e-artifacts
+        path: bin/test-full

@@ -1,0 +1,136 @@
+package longtests
+
+// Part is a group of tests that PART selects, and that one CI job runs.
+type Part struct {
+	Name, About string
+	tests       []Test
+}
+
+// Targets that end-to-end tests need.
+const (
+	oldKafka      = "old-kafka"
+	adoptedKafkas = "adopted-kafkas"
+	plugin        = "kubectl-koperator"
+)
+
+// The release tier proves the README's claims, together with `make test`.
+var releaseTier = []Part{
+	{"nodes", "Evictions, lost worker nodes, broken brokers, deleted objects, and serial and parallel restarts.", []Test{
+		e2e("TestClientsAndRestart"), e2e("TestOrdersInFull"), e2e("TestDeletions"), e2e("TestFleet"),
+	}},
+	{"traffic", "Under writes of four times the throttle: a Kafka upgrade, restarts, the disk brake, and the built-in rebalancer.", []Test{
+		e2e("TestMishaps", oldKafka), e2e("TestBusyInFull"), e2e("TestRebalancing"),
+	}},
+	{"operations", "Cruise Control's operations, alerts that scale, dashboards, topics and users.", []Test{
+		e2e("TestCruiseControl"), e2e("TestBuiltInReporter", "real-cruise-control"), e2e("TestAlerts"), e2e("TestTopicsInFull", plugin),
+		parallel("TestVolumes"), parallel("TestMonitoring"), parallel("TestUsers"),
+	}},
+	{"external", "Clients behind the load balancer, while brokers, proxies, addresses, certificates and signing keys change.", []Test{
+		e2e("TestExternalAccess"), e2e("TestOAuth"), e2e("TestRotation"),
+	}},
+	{"storage", "Small clusters side by side: full, damaged and deleted volumes, lost metadata, expiring certificates, and a backup to a PVC.", []Test{
+		parallel("TestFullVolumeWithThreeCombinedNodes"), parallel("TestFullVolumeWithTwoVolumes"), parallel("TestReserveIsReleased"),
+		parallel("TestDiskBrake"), parallel("TestListenerCertificateExpires"), parallel("TestCustomCAExpires"),
+		parallel("TestUnusableVolume", "jq"), parallel("TestBackupToVolume", plugin), parallel("TestAllPVCsAreDeleted", "jq"),
+		parallel("TestDeletionKeepsOrDeletesData", oldKafka), parallel("TestQuorumCannotForm"), parallel("TestNetworkIsBroken"),
+		parallel("TestBrokerGrows"), e2e("TestManagerIsKilledDuringCreation"), e2e("TestMetadataLoss"),
+	}},
+	{"backup", "A busy cluster is backed up to S3, loses a topic and its namespace, and is restored twice.", []Test{
+		e2e("TestContinuousBackup", plugin, "seaweedfs"),
+	}},
+	{"adoption", "Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.", []Test{
+		e2e("TestAdoptStrimzi", plugin, adoptedKafkas), e2e("TestAdoptBitnami", plugin, adoptedKafkas),
+		e2e("TestAdoptBitnamiDefaults", plugin, adoptedKafkas), e2e("TestAdoptBanzaicloud", plugin, adoptedKafkas),
+	}},
+	{"installation", "The quick start, Helm, upgrades from the last two releases, and a restore into a new Kubernetes.", []Test{
+		target("quick-start", "TestQuickStart"), target("helm", "TestChart*", "TestHelm"),
+		upgrade("v0.6.0", "d0b0840c"), upgrade("v0.5.0", "3420bb17"), target("restore", "TestBackup", "TestRestore"),
+	}},
+}
+
+var nightlyTier = []Part{
+	single("unit", "Stories run with more seeds, and the largest example too.", "TestRandom", "TestStories", "TestInterruptions", "TestExamplesAreQuiet"),
+	single("api-server", "The controller tests on a real API server."),
+	single("macos", "Everything compiles for macOS."),
+	single("race", "The unit tests with the race detector."),
+	single("fuzz", "Fuzzed alert payloads, backup files, and manifests for migrate.", "FuzzFormat", "FuzzAlerts", "FuzzTranslate"),
+	single("security", "Known vulnerabilities in Go and the libraries, and mistakes in the manifests."),
+	single("kafka", "Our client and the Cruise Control test double against Kafka's own processes.", "TestRealKafka*"),
+	single("cert-manager", "cert-manager issues the CAs. Building it (test/certmanager) takes minutes.", "TestCertManager"),
+	single("olm", "The OLM bundle passes the Operator Framework's validators.", "TestBundlePassesItsValidator"),
+	single("kubernetes", "Validation on the oldest and the newest API server, and two clusters on the newest Kubernetes.",
+		"TestAdmission*", "TestOrders", "TestClientsAndRestart"),
+	single("platforms", "A cluster under the admission policies of OpenShift and other platforms, with Routes through HAProxy.", "TestPlatforms"),
+	single("local-cluster", "The local Kubernetes survives its faults and cleans up, and its Kafka and Envoy images work.",
+		"TestLifeOfACluster", "TestImage", "TestRealImage"),
+	{"moves", "A skewed load evens out, and operations meet slow, returning and rebooting brokers.", []Test{
+		e2e("TestBusiestBrokerIsRelieved", plugin), e2e("TestOutages"), e2e("TestReboots"),
+	}},
+	{"routes", "Clients connect through a real Gateway, and to node ports while a worker node leaves.", []Test{
+		e2e("TestGateway", "traefik"), e2e("TestNodePorts"),
+	}},
+	{"applications", "Connect, Streams, MirrorMaker, tiered storage, translated manifests, and securing an open cluster.", []Test{
+		e2e("TestConnectAndStreams", oldKafka), e2e("TestStandby", oldKafka, "jq"), e2e("TestTieredStorage", oldKafka, "tiered-storage-plugin"),
+		e2e("TestMigration"), e2e("TestDevelopment"), e2e("TestHardening"),
+	}},
+	{"quorum-loss", "Most or all controllers of a busy cluster lose their volumes, and are rebuilt.", []Test{
+		e2e("TestQuorumLossDedicated", plugin), e2e("TestQuorumLossCombined", plugin),
+	}},
+	{"model", "The stories of the simulation, with the real Kafka.", []Test{e2e("TestModel")}},
+	{"timeouts", "Nodes freeze, and a worker node is gone for good. broker-manager is built with shorter timeouts.", []Test{
+		e2e("TestTimeouts").with("BUILD_TAGS=shorttimeouts"),
+	}},
+	{"chaos", "Ten kinds of faults and edits, in a random order.", []Test{e2e("TestChaos")}},
+	{"variations", "Near-duplicates of release tests: more full volumes, deletions on every node, and more reverted adoptions.", []Test{
+		parallel("TestDiskIsFull"), parallel("TestSecondVolumeGrows"), parallel("TestVolumeIsReplaced"),
+		e2e("TestStatusIsDeleted"), e2e("TestDeletionsOnEveryNode"),
+		e2e("TestRevertBitnami", plugin, adoptedKafkas), e2e("TestRevertBanzaicloud", plugin, adoptedKafkas),
+	}},
+	{"older-formats", "A cluster of commit c01fb40 is adopted, and those of v0.3.0 and v0.4.0 are upgraded.", []Test{
+		target("first-format", "TestFirstFormat"), upgrade("v0.3.0", "d68fc8cf"), upgrade("v0.4.0", "d448fa04"),
+	}},
+}
+
+// outsideTiers are two tests of `make bench-cluster`, and the upgrade from any commit.
+var outsideTiers = []Test{e2e("TestPowerCut"), e2e("TestSmallPartitions"), target("upgrade", "TestUpgrade")}
+
+// aliases are more names that PART accepts.
+var aliases = map[string][]string{
+	"addresses":      {"TestExternalAccess"},
+	"alerts":         {"TestAlerts"},
+	"backup-volume":  {"TestBackupToVolume"},
+	"brake":          {"TestDiskBrake"},
+	"busy":           {"TestBusyInFull", "TestPowerCut"},
+	"connect":        {"TestConnectAndStreams"},
+	"cruise-control": {"TestCruiseControl"},
+	"e2e":            {"TestCruiseControl", "TestVolumes", "TestUsers", "TestVolumeIsReplaced"},
+	"fleet":          {"TestFleet"},
+	"full-volumes":   {"TestFullVolumeWithThreeCombinedNodes", "TestFullVolumeWithTwoVolumes", "TestReserveIsReleased"},
+	"gateway":        {"TestGateway"},
+	"hardening":      {"TestDevelopment", "TestHardening"},
+	"lifecycle": {
+		"TestDeletionKeepsOrDeletesData", "TestManagerIsKilledDuringCreation", "TestQuorumCannotForm", "TestNetworkIsBroken",
+		"TestDiskIsFull", "TestBrokerGrows", "TestSecondVolumeGrows", "TestMetadataLoss",
+	},
+	"migration":      {"TestMigration"},
+	"mishaps":        {"TestMishaps", "TestDeletionsOnEveryNode"},
+	"monitoring":     {"TestMonitoring"},
+	"node-ports":     {"TestNodePorts"},
+	"orders":         {"TestClientsAndRestart", "TestOrdersInFull", "TestStatusIsDeleted"},
+	"outages":        {"TestOutages"},
+	"outside":        {"TestExternalAccess"},
+	"pace":           {"TestSmallPartitions"},
+	"rebalancing":    {"TestRebalancing"},
+	"reboots":        {"TestReboots"},
+	"recovery":       {"restore", "TestStandby"},
+	"relief":         {"TestBusiestBrokerIsRelieved"},
+	"reporter":       {"TestBuiltInReporter"},
+	"rotation":       {"TestRotation"},
+	"tiered-storage": {"TestTieredStorage"},
+	"topics":         {"TestTopicsInFull"},
+}
+
+// single is a part whose only test has a recipe of its own.
+func single(name, about string, goTests ...string) Part {
+	return Part{name, about, []Test{target(name, goTests...)}}
+}
