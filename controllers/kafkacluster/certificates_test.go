@@ -66,6 +66,25 @@ func TestLostAuthorityIsNotReplaced(t *testing.T) {
 	}
 }
 
+// Until the CA's Secret is back, a restart of broker-manager loses the CA permanently.
+func TestOneDeletedSecretHasAllChecked(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.Started()
+	secrets := []string{"orders-ca", "orders-admin", "orders-100-tls", "orders-101-tls"}
+	for _, name := range secrets {
+		w.deleteSecret(name)
+	}
+	w.Remove(w.Pod("orders-100"))
+	w.Pass("orders")
+	w.Pass("orders")
+	for _, name := range secrets {
+		if !w.Exists(name, &corev1.Secret{}) {
+			t.Errorf("Secret %s is still missing", name)
+		}
+	}
+}
+
 // A node's Secret that was deleted or damaged is made again, signed by the same authority, and restarts nothing.
 func TestLostCertificateIsIssuedAgain(t *testing.T) {
 	t.Parallel()

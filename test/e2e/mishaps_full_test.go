@@ -169,7 +169,7 @@ func (v *veteran) everythingIsDeletedOnce(t *testing.T, victims []int32) {
 		}
 		switch obj.(type) {
 		case *coordinationv1.Lease: // it comes back with the next disruption
-		case *corev1.Secret: // Koperator looks for those of nodes that run every ten minutes
+		case *corev1.Secret: // they all come back when a new Pod needs one
 		case *corev1.Pod:
 			v.waitBack(t, obj, 3*time.Minute)
 			v.waitReady(t, 3*time.Minute)
@@ -179,12 +179,12 @@ func (v *veteran) everythingIsDeletedOnce(t *testing.T, victims []int32) {
 		}
 	}
 	t.Logf("%d objects were deleted; the longest wait of a record was %s", len(objects), seconds(cu.takeWorst(t)))
-	restartPrograms(t, managerName) // which looks for them at once
 	for _, obj := range objects {
 		if _, isSecret := obj.(*corev1.Secret); isSecret {
 			v.waitBack(t, obj, time.Minute)
 		}
 	}
+	restartPrograms(t, managerName) // which now depends on the restored CA
 	if now := v.claims(t); !maps.Equal(now, claims) {
 		t.Errorf("the PVCs were %v and are %v now", claims, now)
 	}

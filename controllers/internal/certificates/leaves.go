@@ -187,6 +187,10 @@ func (p Pass) ensureLeaf(ctx context.Context, wanted wantedLeaf) (_ *pki.Leaf, e
 	if err := p.API.ReplaceSecret(ctx, desired.LeafSecret(p.Resource, wanted.secret, leaf.CertificatePEM, leaf.KeyPEM, leaf.KeystorePEM(), next.trusted), secret); err != nil {
 		return nil, err
 	}
+	wasDeleted := secret == nil && p.Store.get(wanted.secret).certificate != nil
+	if wasDeleted {
+		p.recheckSecrets()
+	}
 	p.Store.set(wanted.secret, current, next.trusted)
 	if next.isPartial {
 		p.API.Again(reloadInterval)
@@ -194,6 +198,13 @@ func (p Pass) ensureLeaf(ctx context.Context, wanted wantedLeaf) (_ *pki.Leaf, e
 		p.Memory.locked(func() { p.Memory.verified.Set(wanted.secret, wanted.hash, p.Now) })
 	}
 	return &leaf, nil
+}
+
+// recheckSecrets has the next pass read all Secrets, because they are often deleted together. If the CA's is among them, this process
+// holds the only copy of its key.
+func (p Pass) recheckSecrets() {
+	p.Memory.locked(func() { clear(p.Memory.verified) })
+	p.API.Again(time.Second)
 }
 
 // renewal is the next change of a Secret: another certificate if there is a reason, and the CAs to trust.
