@@ -71,7 +71,7 @@ func TestTable(t *testing.T) {
 		"| | Passed | x | `unit`, `kafka` |":    "| Pending |",
 		"| | Passed | x | `fuzz` |":             "| Pending |",
 		"| | Passed | x | `kafka`, `race` |":    "| **Failed** |",
-		"| | By hand | x | |":                   "| By hand |",
+		"| | Run once | x | |":                  "| Run once |",
 		"| | Passed | x | |":                    ":3: name the row's tests",
 		"| | Passed | x |":                      "four cells",
 		"| | Passed | x | `TestTypo` |":         "no part TestTypo",

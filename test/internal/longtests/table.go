@@ -22,7 +22,7 @@ const (
 
 var (
 	// otherResults are those of rows without a long test.
-	otherResults = []string{"Every merge", "By hand", "Untested"}
+	otherResults = []string{"Every merge", "Run once", "Untested"}
 	testName     = regexp.MustCompile("[^`, ]+")
 )
 
