@@ -42,7 +42,7 @@ func TestRealKafkaLosesTheVoters(t *testing.T) {
 	k.Stop(1, syscall.SIGTERM)
 	leaveUncommittedBatch(t, filepath.Join(broker.Dirs[0], "__cluster_metadata-0"))
 	k.Signal(0, syscall.SIGSTOP) // so that the broker notes its address before it truncates
-	k.StartUntil(1, "heartbeat-channel-manager]: Recorded new")
+	k.StartUntil(1, "heartbeat-channel-manager] Recorded new")
 	k.Signal(0, syscall.SIGCONT)
 	await("the broker has lost the voters", kafka.ErrVotersLost)
 

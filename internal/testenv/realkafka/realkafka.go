@@ -83,7 +83,7 @@ func (k *Kafka) SetLogLevel(level string) {
 	k.Helper()
 	k.write("log4j2.yaml", `Configuration:
   Appenders:
-    Console: {name: C, PatternLayout: {pattern: "%d %p %m (%c)%n"}}
+    Console: {name: C, PatternLayout: {pattern: "%d %p [%t] %m (%c)%n"}}
   Loggers:
     Root: {level: `+level+`, AppenderRef: [{ref: C}]}
     Logger: {name: state.change.logger, level: "OFF"}
