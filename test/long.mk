@@ -105,7 +105,7 @@ full-olm:
 	cd dist/release && $(GO_TEST) -count=1 -tags full -v -run TestBundle .
 full-fuzz:
 	$(GO_TEST) -v -run '^$$' -fuzz FuzzFormat -fuzztime 30s -fuzzminimizetime 10x ./internal/backup/format
-	$(GO_TEST) -v -run '^$$' -fuzz FuzzAlerts -fuzztime 5m -fuzzminimizetime 10x ./cruisecontrol/alerts
+	$(GO_TEST) -v -run '^$$' -fuzz FuzzAlerts -fuzztime 1000000x ./cruisecontrol/alerts
 	$(GO_TEST) -v -run '^$$' -fuzz FuzzTranslate -fuzztime 30s -fuzzminimizetime 10x ./cmd/koperator/internal/migrate
 full-platforms: haproxy
 	$(call full_e2e,TestPlatforms,$(ON_NEWEST))
