@@ -14,6 +14,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -22,6 +23,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/semantic"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -154,16 +156,27 @@ func (w *world) succession() pki.Succession {
 func (w *world) awaitNext(first pki.Authority, what string, renews bool) {
 	w.Helper()
 	w.awaitIn(what, func() bool {
+		wasIssued := w.isIssued()
 		w.Clock.Step(11 * time.Minute)
 		w.Pass("orders")
 		w.showAll() // or the status would blame the nodes after so much time
 		w.Pass("orders")
 		next := w.succession().Next
-		return !next.IsZero() && next.Renews(first) == renews
+		return wasIssued && !next.IsZero() && next.Renews(first) == renews
 	})
 	if c := w.Condition("orders", v1beta1.ConditionCertificatesRenewed); c.Reason != "RotationPending" || c.Status != metav1.ConditionFalse {
 		w.Errorf("the status does not announce %s: %+v", what, c)
 	}
+}
+
+// isIssued reports whether cert-manager has finished. It writes the Secret first, and the Certificate's conditions afterwards.
+func (w *world) isIssued() bool {
+	w.Helper()
+	certificate := desired.Certificate(w.Cluster("orders"))
+	w.Must(w.Client.Get(w, client.ObjectKeyFromObject(certificate), certificate))
+	var status struct{ Conditions []metav1.Condition }
+	w.Must(semantic.Convert(certificate.Object["status"], &status))
+	return meta.IsStatusConditionTrue(status.Conditions, "Ready") && !meta.IsStatusConditionTrue(status.Conditions, "Issuing")
 }
 
 func (w *world) awaitIn(what string, is func() bool) {

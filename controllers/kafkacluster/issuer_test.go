@@ -79,6 +79,18 @@ func TestIssuer(t *testing.T) {
 		t.Error("nobody trusts the CA that cert-manager has issued")
 	}
 
+	// cert-manager updates the Certificate after the Secret, so a pass can fall between the two.
+	if w.unusable() == "" {
+		t.Error("the status is ahead of the Certificate")
+	}
+	w.Must(unstructured.SetNestedSlice(certificate.Object, []any{map[string]any{"type": "Ready", "status": "True"}}, "status", "conditions"))
+	w.Must(w.Client.Status().Update(w, certificate))
+	w.Clock.Step(time.Minute)
+	w.Pass("orders")
+	if why := w.unusable(); why != "" {
+		t.Errorf("the Certificate is ready, but the status says: %s", why)
+	}
+
 	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.CertificateAuthority = nil })
 	w.PassUntilIdle("orders")
 	if w.Exists("orders-ca-issued", certificate) || w.Exists("orders-ca-issued", &corev1.Secret{}) {
