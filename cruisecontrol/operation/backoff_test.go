@@ -14,7 +14,7 @@ var bystander = backend.TopicPartition{Topic: "bystander"}
 // overload starts an unthrottled removal at 5 MiB/s, beside which a replica falls behind.
 func (w *world) overload() {
 	w.useBuiltIn()
-	w.kafka.Bandwidth = 5 << 20
+	w.kafka.SetBandwidth(5 << 20)
 	w.kafka.CreateTopic(w, bystander.Topic, 0, []int32{1, 2})
 	w.remove("down", func(spec *operationSpec) { spec.Concurrency = &v1beta1.OperationConcurrency{PerBroker: 1} })
 	w.moving("down")

@@ -265,7 +265,7 @@ func TestBuiltInDemotesBrokers(t *testing.T) {
 func TestBuiltInEmptiesAndFillsVolumes(t *testing.T) {
 	w := newBuiltInWorld(t)
 	onB := func() int { return len(w.state().Brokers[1].LogDirs[1].Replicas) }
-	w.kafka.Bandwidth = 20 << 20
+	w.kafka.SetBandwidth(20 << 20)
 	w.start("empty", operationSpec{Type: v1beta1.RemoveDisks, Volumes: []v1beta1.BrokerVolumes{{Broker: 1, Names: []string{"b"}}}})
 	op := w.until("empty", func(op *operation) bool { return op.Status.Progress.DataMoved > 0 })
 	if p := op.Status.Progress; w.futureReplicas() != 2 || p.Phase != "IntraBroker" || p.PartitionsFinished != 0 {

@@ -26,7 +26,7 @@ import (
 )
 
 // slow makes the data of a story move for minutes.
-func (w *world) slow() { w.kafka.Bandwidth = 2 << 20 }
+func (w *world) slow() { w.kafka.SetBandwidth(2 << 20) }
 
 func (w *world) add(name string, change ...func(*v1beta1.CruiseControlOperationSpec)) {
 	w.Helper()
@@ -260,7 +260,7 @@ func TestCruiseControlDies(t *testing.T) {
 	})
 	t.Run("while a large partition moves", func(t *testing.T) {
 		inBubble(t, func(w *world) {
-			w.kafka.Bandwidth = 50 << 10 // 68 minutes for a partition
+			w.kafka.SetBandwidth(50 << 10) // 68 minutes for a partition
 			w.add("up", allAtOnce)
 			w.moving("up")
 			time.Sleep(20 * time.Minute)

@@ -87,7 +87,7 @@ func TestGoldenStoriesOfTheBuiltInEngine(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			trace(t, "built-in "+name, func(w *world) {
 				w.useBuiltIn()
-				w.kafka.Bandwidth = 100 << 20
+				w.kafka.SetBandwidth(100 << 20)
 				time.Sleep(time.Second / 2) // so that the test acts between two passes
 				story(w)
 			})

@@ -373,7 +373,7 @@ func TestCruiseControlIsRemoved(t *testing.T) {
 // The external Cruise Control knows nothing of the spec, and goes on with its execution.
 func TestExternalCruiseControlIsReplaced(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		w.kafka.SetBandwidth(400 << 10) // 8 minutes for a partition
 		external := w.startExternal()
 		w.use(external)
 		w.remove("down", throttled)
@@ -392,7 +392,7 @@ func TestExternalCruiseControlIsReplaced(t *testing.T) {
 // Our Cruise Control goes on with its execution until its Pod has ended.
 func TestCruiseControlIsReplacedByAnExternalOne(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		w.kafka.SetBandwidth(400 << 10) // 8 minutes for a partition
 		external := w.startExternal()
 		w.remove("down", throttled)
 		w.moving("down")
@@ -409,7 +409,7 @@ func TestCruiseControlIsReplacedByAnExternalOne(t *testing.T) {
 // The external Cruise Control has never had the task, so its silence holds up nothing.
 func TestCruiseControlIsReplacedByASilentOne(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		w.kafka.SetBandwidth(400 << 10) // 8 minutes for a partition
 		w.remove("down", throttled)
 		w.moving("down")
 		w.use(externalAt("127.0.0.1:9080"))
@@ -426,7 +426,7 @@ func TestCruiseControlIsReplacedByASilentOne(t *testing.T) {
 // A Pod has reported a restart late: the process that has the task is not the one that it was meant for.
 func TestCruiseControlIsReplacedAfterALateReport(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		w.kafka.SetBandwidth(400 << 10) // 8 minutes for a partition
 		external, started := w.startExternal(), time.Now()
 		w.remove("down", throttled)
 		w.moving("down")
@@ -824,7 +824,7 @@ func TestCruiseControlStaysSilent(t *testing.T) {
 // A Pod reports a restart so late that the new process has the task. Nothing stops it while it does not answer, not a cancel either.
 func TestCancelWaitsForACruiseControlThatMayGoOn(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		w.kafka.SetBandwidth(400 << 10) // 8 minutes for a partition
 		before := time.Now()
 		w.remove("down", throttled)
 		w.moving("down")
@@ -851,7 +851,7 @@ func TestExecutionThatWasTakenForLostIsStopped(t *testing.T) {
 	for name, knowsTask := range map[string]bool{"its task is known": true, "the answer was lost": false} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(w *world) {
-				w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+				w.kafka.SetBandwidth(400 << 10) // 8 minutes for a partition
 				before := time.Now()
 				w.remove("down", throttled)
 				w.moving("down")
@@ -875,7 +875,7 @@ func TestExecutionThatWasTakenForLostIsStopped(t *testing.T) {
 // The task is lost with its process. The next one may never answer, and knows nothing that is worth holding up restarts for.
 func TestNextCruiseControlStaysSilent(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		w.kafka.SetBandwidth(400 << 10) // 8 minutes for a partition
 		w.remove("down", throttled)
 		w.moving("down")
 		w.cc.Kill()
@@ -895,7 +895,7 @@ func TestNextCruiseControlStaysSilent(t *testing.T) {
 // Somebody has copied the Pod. The first process goes on, and nobody knows which one answers.
 func TestSecondCruiseControlEndsNoExecution(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 400 << 10 // 8 minutes for a partition
+		w.kafka.SetBandwidth(400 << 10) // 8 minutes for a partition
 		w.remove("down", throttled)
 		w.moving("down")
 		second := &corev1.Pod{}

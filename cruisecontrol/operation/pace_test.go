@@ -57,7 +57,7 @@ func (w *world) throttledAt(rate string) {
 // The throttle is added, changed and removed while data moves, also when the program dies in between.
 func TestThrottleIsChanged(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 100 << 10 // half an hour for a partition
+		w.kafka.SetBandwidth(100 << 10) // half an hour for a partition
 		w.remove("down", allAtOnce)
 		w.moving("down")
 		w.throttledAt("")
@@ -101,7 +101,7 @@ func TestNewTopicIsThrottled(t *testing.T) {
 // While Cruise Control is away, Kafka goes on with what it was told last, and obeys a changed throttle.
 func TestThrottleIsChangedWithoutCruiseControl(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 100 << 10
+		w.kafka.SetBandwidth(100 << 10)
 		w.remove("down", throttled, allAtOnce)
 		w.moving("down")
 		w.cc.Kill()
@@ -121,7 +121,7 @@ func TestThrottleIsChangedWithoutCruiseControl(t *testing.T) {
 // A rate that somebody has changed in Kafka is set again. The throttle of somebody else is left alone, and named.
 func TestThrottleIsSetAgain(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 100 << 10
+		w.kafka.SetBandwidth(100 << 10)
 		w.remove("down", throttled, allAtOnce)
 		w.moving("down")
 		w.throttledAt("2097152")
@@ -135,7 +135,7 @@ func TestThrottleIsSetAgain(t *testing.T) {
 // A rate that somebody else has set is named for as long as it is there. Then the throttle is set at once.
 func TestThrottleWaitsForAnother(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 100 << 10
+		w.kafka.SetBandwidth(100 << 10)
 		w.remove("down", throttled, allAtOnce)
 		w.moving("down")
 		w.throttledAt("2097152")
@@ -157,7 +157,7 @@ func TestThrottleWaitsForAnother(t *testing.T) {
 // The concurrency is changed while data moves: once for each change, also when the answer or the program is lost.
 func TestConcurrencyIsChanged(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 1 << 20 // three minutes for a partition
+		w.kafka.SetBandwidth(1 << 20) // three minutes for a partition
 		moving := func() int {
 			all, err := w.kafka.Reassignments(w)
 			w.must(err)

@@ -124,7 +124,7 @@ func TestRecordOfASuccessor(t *testing.T) {
 // Somebody deletes the record while data moves. It is written again, and the next process knows what to clean.
 func TestRecordIsDeleted(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 500 << 10
+		w.kafka.SetBandwidth(500 << 10)
 		w.remove("down", throttled)
 		w.moving("down")
 		w.must(w.api.Delete(w, w.record("down")))
@@ -144,7 +144,7 @@ func TestRecordIsDeletedBeforeARestart(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(w *world) {
-				w.kafka.Bandwidth = 500 << 10
+				w.kafka.SetBandwidth(500 << 10)
 				w.remove("down", throttled)
 				w.moving("down")
 				w.killManager()
@@ -232,7 +232,7 @@ func TestRecordOfManyTopics(t *testing.T) {
 // knows the plan, and the throttle stays meanwhile.
 func TestPartOfRecordIsDeleted(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 500 << 10
+		w.kafka.SetBandwidth(500 << 10)
 		w.remove("down", throttled)
 		w.moving("down")
 		w.killManager()
@@ -252,7 +252,7 @@ func TestPartOfRecordIsDeleted(t *testing.T) {
 // Without Cruise Control nobody knows the plan. The operation goes on with a new one, and leaves no throttle.
 func TestPartOfRecordIsDeletedWithCruiseControl(t *testing.T) {
 	inBubble(t, func(w *world) {
-		w.kafka.Bandwidth = 500 << 10
+		w.kafka.SetBandwidth(500 << 10)
 		w.remove("down", throttled)
 		w.moving("down")
 		w.killManager()

@@ -38,7 +38,7 @@ func (w *world) fullestVolume(id int32) (most int64) {
 // Each volume of broker 3 is to get 1200 of its 2048 MiB. The topic then triples within 200 seconds.
 func TestTopicThatTriplesDuringItsMoveFillsNoVolume(t *testing.T) {
 	withBothEngines(t, func(w *world) {
-		w.kafka.Bandwidth = 5 << 19
+		w.kafka.SetBandwidth(5 << 19)
 		w.resizeVolumes("2Gi")
 		w.remove("down", allAtOnce)
 		w.moving("down")
@@ -65,7 +65,7 @@ func TestTopicThatTriplesDuringItsMoveFillsNoVolume(t *testing.T) {
 func TestMoveThatGaveWayContinuesOnALargerVolume(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.useBuiltIn()
-		w.kafka.Bandwidth = 5 << 19
+		w.kafka.SetBandwidth(5 << 19)
 		w.resizeVolumes("2Gi")
 		w.remove("down", allAtOnce)
 		w.moving("down")
@@ -84,7 +84,7 @@ func TestMoveThatGaveWayContinuesOnALargerVolume(t *testing.T) {
 
 func TestRatesAreLoweredRarely(t *testing.T) {
 	withBothEngines(t, func(w *world) {
-		w.kafka.Bandwidth = 1 << 20
+		w.kafka.SetBandwidth(1 << 20)
 		w.remove("down", throttled, allAtOnce)
 		w.moving("down")
 		w.kafka.Produce(w, "t", 512<<10)

@@ -51,7 +51,7 @@ func (w *world) paceStory() {
 		spec.Concurrency = &v1beta1.OperationConcurrency{PerBroker: 1}
 	})
 	w.moving("down")
-	w.faults.begin = len(w.faults.names)
+	w.faults.begin = len(w.faults.calls())
 	w.edit("down", func(op *v1beta1.CruiseControlOperation) {
 		op.Spec.ReplicationThrottle, op.Spec.Concurrency = ptr.To(resource.MustParse("3Mi")), &v1beta1.OperationConcurrency{PerBroker: 4}
 	})
@@ -69,12 +69,12 @@ func (w *world) paceStory() {
 // unthrottledStory removes the throttle while data moves and a broker is down, which keeps its part until it is back.
 func (w *world) unthrottledStory() {
 	w.Helper()
-	w.kafka.Bandwidth = 1 << 20
+	w.kafka.SetBandwidth(1 << 20)
 	w.remove("down", throttled, allAtOnce)
 	w.moving("down")
 	w.kafka.StopBroker(w, 1)
 	time.Sleep(5 * time.Second)
-	w.faults.begin = len(w.faults.names)
+	w.faults.begin = len(w.faults.calls())
 	w.throttle("down", "")
 	w.until("no topic is throttled", 10*time.Minute, func() bool { _, topics := w.rates(); return !topics })
 	w.kafka.StartBroker(w, 1)
@@ -152,7 +152,7 @@ func TestFreezeSweep(t *testing.T) {
 	var names []string
 	inBubble(t, func(w *world) {
 		w.sweepStory()
-		names = w.faults.names
+		names = w.faults.calls()
 	})
 	for i, name := range names {
 		if strings.Contains(name, "apply") || strings.Contains(name, "patch") || strings.Contains(name, "ConfigMap") {
@@ -178,7 +178,7 @@ func TestNothingIsKeptOfAnAttemptThatWasOnlyPrepared(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.remove("down", throttled)
 		w.moving("down")
-		names = w.faults.names
+		names = w.faults.calls()
 	})
 	for name, meanwhile := range map[string]func(*world){
 		"it is cancelled":    func(w *world) { w.edit("down", func(op *v1beta1.CruiseControlOperation) { op.Spec.Cancel = true }) },
@@ -207,7 +207,7 @@ func sweep(t *testing.T, crash bool) {
 		var begin int
 		inBubble(t, func(w *world) {
 			story(w)
-			names, begin = w.faults.names, w.faults.begin
+			names, begin = w.faults.calls(), w.faults.begin
 		})
 		for _, at := range points(names, begin) {
 			for _, after := range []bool{false, true} {
@@ -218,7 +218,7 @@ func sweep(t *testing.T, crash bool) {
 						w.faults.after, w.faults.crash = after, crash
 						story(w)
 						time.Sleep(2 * time.Second) // the next pass annotates the finished operation
-						if !w.faults.met {
+						if !w.faults.hasHappened() {
 							t.Error("the fault has not happened")
 						}
 					})

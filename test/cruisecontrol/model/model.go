@@ -21,7 +21,7 @@ import (
 type Model struct {
 	// SessionTimeout is how long a stopped broker still looks alive (broker.session.timeout.ms). Set it first.
 	SessionTimeout time.Duration
-	// Bandwidth is how many bytes of one replica move in a second. Set it first.
+	// Bandwidth is how many bytes of one replica move in a second. Once the model is in use, call SetBandwidth.
 	Bandwidth int64
 
 	clock clock.PassiveClock
@@ -85,6 +85,13 @@ func (m *Model) lock(ctx context.Context) func() {
 	}
 	m.advance(now)
 	return m.mu.Unlock
+}
+
+// SetBandwidth changes Bandwidth while other goroutines use the model.
+func (m *Model) SetBandwidth(bytesPerSecond int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.Bandwidth = bytesPerSecond
 }
 
 // AddBroker starts a broker with log dirs, blank ones, or one more dir for a broker that is there.
