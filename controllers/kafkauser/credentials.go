@@ -11,7 +11,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/authority"
@@ -126,19 +125,10 @@ func (r renewal) decide() (credentials, []kafka.Password, string, error) {
 	if r.user.Status.CredentialsIssuedAt == nil && authenticates && r.has.mechanism != next.mechanism {
 		passwords = append(passwords, r.has.of(r.name)...) // clients already use the restored password
 	}
-	previous := slices.DeleteFunc(slices.Clone(allMechanisms), func(m kafka.Mechanism) bool { return m == next.mechanism })
-	isReplacedInPlace := r.fixedMechanism() != 0 && r.has.mechanism == next.mechanism
-	switch {
-	case why != "" && !isReplacedInPlace, !r.exists, r.has.mechanism != next.mechanism:
-		next.previousUntil = time.Time{}
-		if slices.ContainsFunc(previous, func(m kafka.Mechanism) bool { return m == r.has.mechanism || slices.Contains(r.knows, m) }) {
-			next.previousUntil = r.now.Add(r.overlap())
-		}
-	case !next.previousUntil.IsZero() && !r.now.Before(next.previousUntil):
-		for _, mechanism := range previous {
-			passwords = append(passwords, kafka.Password{User: r.name, Mechanism: mechanism})
-		}
-		next.previousUntil = time.Time{}
+	var revoked []kafka.Mechanism
+	next.previousUntil, revoked = r.planOverlap(next, why != "")
+	for _, mechanism := range revoked {
+		passwords = append(passwords, kafka.Password{User: r.name, Mechanism: mechanism})
 	}
 	return next, passwords, why, nil
 }
@@ -191,9 +181,9 @@ func (r renewal) next() (credentials, string, error) {
 
 func (r renewal) request() pki.Request {
 	request := pki.Request{CommonName: r.name, Unit: cluster.UserUnit, Client: true}
-	if rotation := r.user.Spec.Rotation; rotation != nil {
+	if r.interval() > 0 {
 		// A certificate is renewed with a third of its validity left, and must not outlive the trust in a retired CA.
-		request.Validity = min(time.Duration(rotation.EveryDays)*day*3/2, pki.LeafValidity)
+		request.Validity = min(r.interval()*3/2, pki.LeafValidity)
 	}
 	return request
 }
@@ -237,11 +227,11 @@ func (r renewal) isPostponed() bool {
 
 // whyNow is why credentials that work are replaced.
 func (r renewal) whyNow() string {
-	rotation, request := r.user.Spec.Rotation, r.user.Annotations[v1beta1.AnnotationRotate]
+	request := r.user.Annotations[v1beta1.AnnotationRotate]
 	switch {
 	case request != "" && request != r.has.madeFor:
 		return whyRequested
-	case rotation != nil && !r.now.Before(r.has.issued.Add(time.Duration(rotation.EveryDays)*day)):
+	case r.interval() > 0 && !r.now.Before(r.has.issued.Add(r.interval())):
 		return whyAge
 	}
 	return ""
@@ -282,7 +272,7 @@ func (r renewal) nextIssue() time.Time {
 // newPassword derives a password from the previous one's issue time and the CA's private key. Every writer thus computes the same
 // password and locks no client out, even a delayed request, a stale leader, or a pass that finds no Secret and an outdated status.
 func (r renewal) newPassword(mechanism kafka.Mechanism) string {
-	previous := r.has.password
+	previous := cmp.Or(r.has.password, r.firstSeed())
 	if issued := r.lastIssue(); !issued.IsZero() {
 		previous = issued.UTC().String()
 	}
@@ -291,16 +281,19 @@ func (r renewal) newPassword(mechanism kafka.Mechanism) string {
 	return base64.RawURLEncoding.EncodeToString(hash.Sum(nil))
 }
 
-func (r renewal) overlap() time.Duration {
-	rotation := r.user.Spec.Rotation
-	if rotation == nil {
-		return usualOverlap
+// firstSeed stands in for the predecessor of a first password. It changes with each rotation, or the loss of both the Secret and the
+// status would bring the first password back.
+func (r renewal) firstSeed() string {
+	days := int64(r.now.Sub(r.user.CreationTimestamp.Time) / day)
+	return fmt.Sprintf("%d %s", days, r.user.Annotations[v1beta1.AnnotationRotate])
+}
+
+// interval is the time between scheduled rotations, or zero without a schedule.
+func (r renewal) interval() time.Duration {
+	if r.user.Spec.Rotation == nil {
+		return 0
 	}
-	usual := min(usualOverlap, time.Duration(rotation.EveryDays)*day/2)
-	if rotation.OverlapDays == nil {
-		return usual
-	}
-	return time.Duration(ptr.Deref(rotation.OverlapDays, 0)) * day
+	return time.Duration(r.user.Spec.Rotation.EveryDays) * day
 }
 
 // nextChange returns the time of the next automatic rotation or expiry.
@@ -309,8 +302,8 @@ func (r renewal) nextChange(c credentials) time.Time {
 	if !c.previousUntil.IsZero() {
 		next = c.previousUntil
 	}
-	if rotation := r.user.Spec.Rotation; rotation != nil && !c.issued.IsZero() && !r.isPostponed() {
-		if due := c.issued.Add(time.Duration(rotation.EveryDays) * day); due.Before(next) {
+	if r.interval() > 0 && !c.issued.IsZero() && !r.isPostponed() {
+		if due := c.issued.Add(r.interval()); due.Before(next) {
 			next = due
 		}
 	}

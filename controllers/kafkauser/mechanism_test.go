@@ -63,7 +63,7 @@ func TestFixingTheMechanismKeepsThePassword(t *testing.T) {
 	w.later(6 * day)
 	w.edit("billing", rotateNow("leaked"))
 	w.later(time.Minute)
-	expectWorking("after a rotation during the overlap", map[*corev1.Secret]bool{after: false, w.secretOf("billing"): true})
+	expectWorking("after a rotation during the overlap", map[*corev1.Secret]bool{before: false, after: false, w.secretOf("billing"): true})
 	w.later(day)
 	expectWorking("after the overlap", map[*corev1.Secret]bool{before: false, w.secretOf("billing"): true})
 }

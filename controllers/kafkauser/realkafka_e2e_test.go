@@ -75,10 +75,35 @@ func TestRealKafka(t *testing.T) {
 		t.Errorf("with the next password, shipping cannot write: %v\n%s", err, out)
 	}
 
+	n.revokesLeakedPassword()
+
 	w.Must(w.Client.Delete(w, testenv.Get(w.World, "shipping", &v1beta1.KafkaUser{})))
 	w.pass()
 	if out, _ := n.write("shipping", "payments"); !strings.Contains(out, "Authentication failed") {
 		t.Errorf("shipping is deleted, and writes:\n%s", out)
+	}
+}
+
+// revokesLeakedPassword follows docs/users.md while a change of mechanism has left the password valid under both.
+func (n *node) revokesLeakedPassword() {
+	keep := func(name string) { n.world.write(name+"-kafka", n.secretOf("shipping").Data) }
+	keep("sha256")
+	n.edit("shipping", fixed("SCRAM-SHA-512"))
+	n.pass()
+	keep("sha512")
+	if out, err := n.write("sha256", "payments"); err != nil || strings.Contains(out, "ERROR") {
+		n.Errorf("the previous mechanism has no overlap: %v\n%s", err, out)
+	}
+	n.edit("shipping", rotated(0, new(int32(0))))
+	n.edit("shipping", rotateNow("leaked"))
+	n.pass()
+	for _, leaked := range []string{"sha256", "sha512"} {
+		if out, _ := n.write(leaked, "payments"); !strings.Contains(out, "Authentication failed") {
+			n.Errorf("the leaked password works with %s:\n%s", leaked, out)
+		}
+	}
+	if out, err := n.write("shipping", "payments"); err != nil || strings.Contains(out, "ERROR") {
+		n.Errorf("the new password does not work: %v\n%s", err, out)
 	}
 }
 

@@ -116,8 +116,8 @@ func (u *user) renew(r renewal) error {
 		passwords = next.of(u.name)
 	}
 	u.passwords, u.why, u.next, u.again = passwords, why, next, r.nextChange(next)
-	if r.own != "" {
-		u.again = r.now.Add(ownPasswordEvery)
+	if poll := r.now.Add(ownPasswordEvery); r.own != "" && poll.Before(u.again) {
+		u.again = poll
 	}
 	return nil
 }

@@ -44,7 +44,7 @@ type KafkaUserList struct {
 
 // KafkaUserSpec defines a user's authentication and permissions.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.rotation) || !has(self.authentication) || self.authentication.type != 'None' && !has(self.authentication.password)",fieldPath=".rotation",message="only credentials that Koperator makes are rotated: remove rotation. A password of your own changes with its Secret"
+// +kubebuilder:validation:XValidation:rule="!self.?rotation.?everyDays.hasValue() || !has(self.authentication) || self.authentication.type != 'None' && !has(self.authentication.password)",fieldPath=".rotation",message="only credentials that Koperator makes are rotated: remove rotation.everyDays. A password of your own changes with its Secret"
 // +kubebuilder:validation:XValidation:rule="!has(self.rotation) || !self.?authentication.?mechanism.hasValue() || self.rotation.?overlapDays.orValue(1) == 0",fieldPath=".rotation",message="with a fixed mechanism, a new password replaces the previous one at once: set rotation.overlapDays to 0, or remove authentication.mechanism"
 // +kubebuilder:validation:XValidation:rule="(has(self.authentication) && has(self.authentication.principal)) == (has(oldSelf.authentication) && has(oldSelf.authentication.principal)) && (!(has(self.authentication) && has(self.authentication.principal)) || self.authentication.principal == oldSelf.authentication.principal)",fieldPath=".authentication",message="the principal of a user cannot change: create another KafkaUser, and delete this one"
 type KafkaUserSpec struct {
@@ -185,16 +185,18 @@ type PasswordSource struct {
 
 // CredentialRotation configures how often credentials are rotated.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.overlapDays) || self.overlapDays < self.everyDays",fieldPath=".overlapDays",message="overlapDays must be smaller than everyDays, because at most two passwords can be valid at the same time"
+// +kubebuilder:validation:XValidation:rule="has(self.everyDays) || has(self.overlapDays)",message="set everyDays to rotate on a schedule, or overlapDays to limit how long a previous password works"
+// +kubebuilder:validation:XValidation:rule="!has(self.overlapDays) || !has(self.everyDays) || self.overlapDays < self.everyDays",fieldPath=".overlapDays",message="overlapDays must be smaller than everyDays, because at most two passwords can be valid at the same time"
 type CredentialRotation struct {
-	// Days between rotations.
+	// Days between rotations. By default, a password is rotated only on request.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=365
-	// +required
-	EveryDays int32 `json:"everyDays"`
+	// +optional
+	EveryDays int32 `json:"everyDays,omitempty"`
 
 	// Days that the previous password stays valid, so that clients have time to restart. Defaults to 7, or half of
-	// everyDays if that is less. A previous certificate stays valid until it expires, half of everyDays later.
+	// everyDays if that is less. Set it to 0 to revoke the previous password now. A previous certificate stays valid
+	// until it expires, half of everyDays later.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=364
 	// +optional

@@ -18,7 +18,7 @@
     create: {.: null}
 
 - rule: required
-  at: [/spec/clusterRef, /spec/clusterRef/name, /spec/authentication/type, /spec/rotation/everyDays]
+  at: [/spec/clusterRef, /spec/clusterRef/name, /spec/authentication/type]
   accepted:
   - name: a value
   refused:
@@ -70,6 +70,8 @@
   accepted:
   - name: a certificate, by default
     create: {authentication: null}
+  - name: a supplied password that ends the overlap of a generated one
+    create: {rotation: {overlapDays: 0}, authentication/password: {secretName: vault}}
   - name: a password of one's own that is not rotated
     create: {rotation: null, authentication/password: {secretName: vault}}
   refused:
@@ -166,6 +168,15 @@
     create: {.: ' koperator-node', /spec/authentication/type: None, /spec/rotation: null}
   - name: as Kafka writes it
     create: {.: 'User:ANONYMOUS', /spec/authentication/type: None, /spec/rotation: null}
+
+- rule: set everyDays to rotate on a schedule
+  at: [/spec/rotation]
+  accepted:
+  - name: no schedule
+    create: {everyDays: null, overlapDays: 0}
+  refused:
+  - name: empty
+    create: {everyDays: null, overlapDays: null}
 
 - rule: overlapDays must be smaller than everyDays
   at: [/spec/rotation]
