@@ -73,7 +73,6 @@ func (s *change) config() brokerconfig.Pass {
 
 func (s *change) prepareListeners(ctx context.Context) (err error) {
 	s.results.ListenerProblems, err = s.secrets().PrepareListeners(ctx, s.reconciler.TokenKeys)
-	s.results.Expiries = s.secrets().Expiries(ctx)
 	return err
 }
 
@@ -103,6 +102,7 @@ func (s *change) reloadCertificates(ctx context.Context) (err error) {
 	if s.admin != nil {
 		s.results.Overdue, err = s.secrets().Reload(ctx, s.admin)
 	}
+	s.results.Expiries = s.secrets().Expiries(ctx)
 	return err
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/certificates"
+	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/testenv"
@@ -55,6 +56,14 @@ func (w *world) acceptClientsOf(bundle []byte, ids ...int32) {
 	for _, id := range ids {
 		w.answer(id, 9093, answer)
 	}
+}
+
+// loadClientCAs lets all brokers load their listener's trust store.
+func (w *world) loadClientCAs() {
+	file := desired.ListenerTruststore(&w.Cluster("orders").Spec.Listeners[0])
+	w.acceptClientsOf(testenv.Get(w.World, "orders-listeners", &corev1.Secret{}).Data[file], 100, 101, 102)
+	w.Clock.Step(5 * time.Minute)
+	w.Pass("orders")
 }
 
 // Repair creates the Pods, so it cannot leave their first stores to a later pass.

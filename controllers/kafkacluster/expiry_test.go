@@ -18,6 +18,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/chaintest"
 	"koperator.dev/koperator/internal/testenv/logtest"
 )
 
@@ -88,11 +89,53 @@ func TestListenerCertificateIsServedToItsEnd(t *testing.T) {
 	w.RestartManager()
 	w.mustSayAfter(time.Minute, "FallbackCertificate .*the certificate expired")
 
+	w.loadGiven(100, 101, 102)
 	renewed := w.giveForAll()
-	w.mustSayAfter(time.Minute, "^AllNodesRunning AsWanted $")
+	w.mustSayAfter(time.Minute, "FallbackCertificate .*locked out of listener internal")
 	if !presents(renewed) {
 		t.Error("the replacement is not noticed within a minute")
 	}
+	w.loadGiven(100, 101, 102)
+	w.mustSayAfter(0, "^AllNodesRunning AsWanted $")
+}
+
+// loadGiven makes brokers serve their listener's key store, and lets a pass see that.
+func (w *world) loadGiven(ids ...int32) {
+	w.Helper()
+	for _, id := range ids {
+		w.showGiven(id)
+	}
+	w.Pass("orders")
+}
+
+func TestRenewedIntermediateCountsOnceItIsServed(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	chain := chaintest.New(t, w.Clock.Now(), "*.orders-brokers."+w.Namespace+".svc", "orders-bootstrap."+w.Namespace+".svc")
+	old, renewed := chain.Secret(5), chain.Secret(300)
+	w.provide("given", old)
+	kc := w.Orders()
+	kc.Spec.Listeners[0].TLS = &v1beta1.ListenerTLS{Certificate: &v1beta1.ListenerCertificate{SecretName: "given"}}
+	w.Start(kc)
+	w.loadGiven(100, 101, 102)
+	const unchanged, replaced = `Expiring .*"CN=intermediate" in Secret given expires`, `Expiring .*may still use the certificate "CN=intermediate"`
+	w.mustSayAfter(0, unchanged)
+
+	old["ca.crt"] = renewed[corev1.TLSCertKey] // brokers do not serve this key
+	w.provide("given", old)
+	w.mustSayAfter(time.Minute, unchanged)
+
+	w.provide("given", renewed)
+	w.Kafka.ResetCalls()
+	w.mustSayAfter(time.Minute, replaced)
+	if got := w.asked(); got != 3 {
+		t.Errorf("%d brokers are asked to load the new chain", got)
+	}
+	w.loadGiven(100, 101)
+	w.RestartManager()
+	w.mustSayAfter(time.Minute, replaced)
+	w.loadGiven(102)
+	w.mustSayAfter(0, "^AllNodesRunning AsWanted $")
 }
 
 func TestExpiredAuthorityIsAnOutage(t *testing.T) {
@@ -147,6 +190,10 @@ func TestTrustedCAsWarnBeforeTheyExpire(t *testing.T) {
 			w.mustSayAfter(0, "^AllNodesRunning CustomCertificateExpiring .*Secret trusted expires")
 			w.mustExport(`custom_certificate_not_after.*kind="` + kind)
 			w.expiringCA("trusted", pki.AuthorityValidity)
+			if kind == "ClientCA" {
+				w.mustSayAfter(time.Minute, "CustomCertificateExpiring .*may still use")
+				w.loadClientCAs()
+			}
 			w.mustSayAfter(time.Minute, "^AllNodesRunning AsWanted")
 		})
 	}

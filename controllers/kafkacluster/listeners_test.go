@@ -102,7 +102,8 @@ func (w *world) giveForAll() []byte {
 func (w *world) showGiven(id int32) {
 	w.Helper()
 	keystore := testenv.Get(w.World, "orders-listeners", &corev1.Secret{}).Data["internal.pem"]
-	w.answer(id, 9093, kafka.Handshake{Certificate: pki.Certificates(keystore)[0]})
+	chain := pki.Certificates(keystore)
+	w.answer(id, 9093, kafka.Handshake{Certificate: chain[0], Issuers: chain[1:]})
 }
 
 // asked counts how often brokers were asked to read their certificates since the calls were last reset.

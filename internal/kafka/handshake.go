@@ -12,6 +12,8 @@ import (
 type Handshake struct {
 	// Certificate is the server certificate, even if it has expired.
 	Certificate *x509.Certificate
+	// Issuers are the certificates that the server sends after its own.
+	Issuers []*x509.Certificate
 	// Authorities are the DER-encoded subjects of the CAs that it accepts for client certificates.
 	Authorities [][]byte
 }
@@ -40,7 +42,8 @@ func (c *brokerAdmin) Handshake(ctx context.Context, address string) (Handshake,
 		return Handshake{}, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
 	if s, ok := secured.(*tls.Conn); ok {
-		presented.Certificate = s.ConnectionState().PeerCertificates[0]
+		chain := s.ConnectionState().PeerCertificates
+		presented.Certificate, presented.Issuers = chain[0], chain[1:]
 	}
 	return presented, nil
 }

@@ -8,6 +8,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,18 +18,20 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/testenv/chaintest"
 )
 
 // noticedWithin is the manual's minute, and the pass that writes the status.
 const noticedWithin = 70 * time.Second
 
-// A listener serves its custom certificate to the end, warns before that, and announces its fallback.
+// A listener serves its custom certificate to the end, warns before that, and announces its fallback. It also loads a chain in which only
+// the intermediate is new.
 func TestListenerCertificateExpires(t *testing.T) {
 	t.Parallel()
 	const port = 9097
 	kc, company := oneNode("shop", newNamespace(t), 0), authorityUntil(t, time.Now().AddDate(1, 0, 0))
+	hosts := []string{"shop-bootstrap." + kc.Namespace + ".svc", "*.shop-brokers." + kc.Namespace + ".svc"}
 	issue := func(validity time.Duration) map[string][]byte {
-		hosts := []string{"shop-bootstrap." + kc.Namespace + ".svc", "*.shop-brokers." + kc.Namespace + ".svc"}
 		leaf, err := company.Issue(pki.Request{CommonName: "shop", DNSNames: hosts, Server: true, Validity: validity}, time.Now(), rand.Reader)
 		succeed(t, err)
 		return map[string][]byte{corev1.TLSCertKey: leaf.CertificatePEM, corev1.TLSPrivateKeyKey: leaf.KeyPEM}
@@ -57,8 +60,21 @@ func TestListenerCertificateExpires(t *testing.T) {
 	c.waitMessage(t, time.Second, "locked out")
 
 	modify(t, secret, func() { secret.Data = issue(0) })
-	c.waitCondition(t, v1beta1.ConditionCertificatesValid, noticedWithin)
-	logSpeed(t, "from the status to a trusted listener: %s", seconds(waitFor(t, 2*time.Minute, "the new certificate", isTrusted)))
+	c.waitCondition(t, v1beta1.ConditionCertificatesValid, noticedWithin+2*time.Minute)
+	holds(t, time.Second, "that the status is not ahead of the listener", isTrusted)
+
+	chain := chaintest.New(t, time.Now(), hosts...)
+	modify(t, secret, func() { secret.Data = chain.Secret(5) })
+	trust.RootCAs.AddCert(pki.Certificates(secret.Data[corev1.TLSCertKey])[2])
+	c.waitMessage(t, noticedWithin, "CN=intermediate")
+	trust.Time = func() time.Time { return time.Now().AddDate(0, 0, 6) }
+	waitFor(t, 2*time.Minute, "a chain that expires within six days", func(ctx context.Context) (string, bool) {
+		why, _ := isTrusted(ctx)
+		return why, strings.Contains(why, "expired")
+	})
+	modify(t, secret, func() { secret.Data = chain.Secret(300) })
+	c.waitCondition(t, v1beta1.ConditionCertificatesValid, noticedWithin+2*time.Minute)
+	holds(t, time.Second, "that the listener serves the renewed intermediate", isTrusted)
 	c.requireSameLives(t, lives)
 }
 

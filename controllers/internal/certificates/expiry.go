@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
+	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
@@ -11,7 +12,7 @@ import (
 	"koperator.dev/koperator/internal/pki"
 )
 
-// Expiries returns the state of the certificates that users provide. Call it after PrepareListeners.
+// Expiries returns the state of the certificates that users provide. Call it after Reload.
 func (p Pass) Expiries(ctx context.Context) report.Certificates {
 	var all report.Certificates
 	now := cmp.Or(p.ServerNow, p.Now)
@@ -26,16 +27,7 @@ func (p Pass) Expiries(ctx context.Context) report.Certificates {
 			add(report.KindAuthority, "", p.customAuthorityName(), pki.FirstInChain(given.CertificatePEM, given.ParentsPEM, authorities.Parents))
 		}
 	}
-	for _, l := range desired.GivenCertificates(p.Resource) {
-		presented := p.Store.presented(l)
-		if presented.isFallback {
-			all.Fallbacks = append(all.Fallbacks, l.Name)
-		}
-		add(report.KindListener, l.Name, l.TLS.Certificate.SecretName, presented.firstToExpire)
-	}
-	for _, l := range desired.ClientCAListeners(p.Resource) {
-		add(report.KindClientCA, l.Name, l.TLS.ClientCAs.SecretName, pki.FirstInBundle(p.Store.truststores()[l.Name].clientCAs, now))
-	}
+	p.addListenerStores(&all, now)
 	for _, l := range desired.OAuthListeners(p.Resource) {
 		if name := l.Authentication.OAuth.CASecretName; name != "" {
 			add(report.KindTokenIssuerCA, l.Name, name, pki.FirstInBundle(p.readBundle(ctx, "issuer CAs/"+l.Name, name), now))
@@ -48,6 +40,29 @@ func (p Pass) Expiries(ctx context.Context) report.Certificates {
 		p.API.Again(next.Sub(now))
 	}
 	return all
+}
+
+// addListenerStores adds the certificates and client CAs that brokers may be using.
+func (p Pass) addListenerStores(all *report.Certificates, now time.Time) {
+	add := func(c report.CustomCertificate, current, inUse storeFacts) {
+		if inUse.isFallback {
+			all.Fallbacks = append(all.Fallbacks, c.Listener)
+		}
+		if inUse.firstToExpire != nil {
+			c.Certificate, c.IsReplaced = inUse.firstToExpire, !current.isFallback && !inUse.firstToExpire.Equal(current.firstToExpire)
+			all.Custom = append(all.Custom, c)
+		}
+	}
+	for _, l := range desired.GivenCertificates(p.Resource) {
+		current := p.Store.presented(l)
+		inUse := p.inUse(keystoreKey(l), current, p.isAwaited([]*v1beta1.Listener{l}, nil))
+		add(report.CustomCertificate{Kind: report.KindListener, Listener: l.Name, Secret: l.TLS.Certificate.SecretName}, current, inUse)
+	}
+	for _, l := range desired.ClientCAListeners(p.Resource) {
+		current := storeFacts{firstToExpire: pki.FirstInBundle(p.Store.truststores()[l.Name].clientCAs, now)}
+		inUse := p.inUse(desired.ListenerTruststore(l), current, p.isAwaited(nil, []*v1beta1.Listener{l}))
+		add(report.CustomCertificate{Kind: report.KindClientCA, Listener: l.Name, Secret: l.TLS.ClientCAs.SecretName}, current, inUse)
+	}
 }
 
 func cruiseControlSecret(kc *v1beta1.KafkaCluster) string {

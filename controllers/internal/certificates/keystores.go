@@ -84,7 +84,7 @@ func (c *copier) copyStores(ctx context.Context) error {
 		return err
 	}
 	for _, l := range listeners {
-		c.Store.set(keystoreKey(l), certificateOf(pki.LeafIn(data[desired.ListenerKeystore(l)])), nil)
+		c.Store.set(keystoreKey(l), nil, pki.Certificates(data[desired.ListenerKeystore(l)])...)
 		c.Store.setPresented(l, c.factsOf(l, data))
 	}
 	c.Store.setTruststores(trusting, data, c.Now)
@@ -99,49 +99,43 @@ func (c *copier) presentsExpired(listeners []*v1beta1.Listener, now time.Time) b
 	})
 }
 
-// keystoreFacts describe a listener's key store in the listeners' Secret.
-type keystoreFacts struct {
-	isFallback bool
-	// firstToExpire is in the chain of the custom certificate. It is nil for a fallback, which Koperator renews.
-	firstToExpire *x509.Certificate
-}
-
-func (c *copier) factsOf(l *v1beta1.Listener, data map[string][]byte) keystoreFacts {
+func (c *copier) factsOf(l *v1beta1.Listener, data map[string][]byte) storeFacts {
 	keystore := data[desired.ListenerKeystore(l)]
-	if c.isFallback(l, certificateOf(pki.LeafIn(keystore))) {
-		return keystoreFacts{isFallback: true}
+	served := c.factsOfChain(l, pki.Certificates(keystore))
+	if served.isFallback {
+		return served
 	}
-	return keystoreFacts{firstToExpire: pki.FirstInChain(keystore, data[desired.ListenerRoots(l)])}
+	return served.orWorse(storeFacts{firstToExpire: pki.FirstInChain(keystore, data[desired.ListenerRoots(l)])})
 }
 
-func (s *Store) setPresented(l *v1beta1.Listener, facts keystoreFacts) {
+func (s *Store) setPresented(l *v1beta1.Listener, facts storeFacts) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.keystores == nil {
-		s.keystores = map[string]keystoreFacts{}
+		s.keystores = map[string]storeFacts{}
 	}
 	s.keystores[keystoreKey(l)] = facts
 }
 
-func (s *Store) presented(l *v1beta1.Listener) keystoreFacts {
+func (s *Store) presented(l *v1beta1.Listener) storeFacts {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.keystores[keystoreKey(l)]
 }
 
-func (c *copier) fallbackName(l *v1beta1.Listener) string {
-	return c.Resource.Name + "-listener-" + l.Name
+func (p Pass) fallbackName(l *v1beta1.Listener) string {
+	return p.Resource.Name + "-listener-" + l.Name
 }
 
-func (c *copier) isFallback(l *v1beta1.Listener, certificate *x509.Certificate) bool {
-	return certificate != nil && certificate.Subject.String() == "CN="+c.fallbackName(l)+",O=koperator"
+func (p Pass) isFallback(l *v1beta1.Listener, certificate *x509.Certificate) bool {
+	return certificate != nil && certificate.Subject.String() == "CN="+p.fallbackName(l)+",O=koperator"
 }
 
 // isAwaited reports whether a broker has yet to load a custom certificate or client CAs. The copy may have been deleted before it arrived.
-func (c *copier) isAwaited(listeners, trusting []*v1beta1.Listener) bool {
-	return c.Any(func(n *snapshot.Node) bool {
+func (p Pass) isAwaited(listeners, trusting []*v1beta1.Listener) bool {
+	return p.Any(func(n *snapshot.Node) bool {
 		isUnconfirmed := func(e endpoint) bool { return e.isCustom() && !e.isConfirmed(n.Pod) }
-		return canReload(n) && (slices.ContainsFunc(c.endpointsOf(n, listeners), isUnconfirmed) || len(c.unconfirmedTrust(n, trusting)) > 0)
+		return canReload(n) && (slices.ContainsFunc(p.endpointsOf(n, listeners), isUnconfirmed) || len(p.unconfirmedTrust(n, trusting)) > 0)
 	})
 }
 

@@ -191,7 +191,7 @@ func (p Pass) ensureLeaf(ctx context.Context, wanted wantedLeaf) (_ *pki.Leaf, e
 	if wasDeleted {
 		p.recheckSecrets()
 	}
-	p.Store.set(wanted.secret, current, next.trusted)
+	p.Store.set(wanted.secret, next.trusted, current)
 	if next.isPartial {
 		p.API.Again(reloadInterval)
 	} else {

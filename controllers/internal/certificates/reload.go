@@ -3,6 +3,7 @@ package certificates
 import (
 	"bytes"
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"slices"
@@ -54,7 +55,8 @@ func (p Pass) reloadNode(ctx context.Context, admin kafka.Admin, n *snapshot.Nod
 		if e.isConfirmed(n.Pod) {
 			continue
 		}
-		if answer, failure := handshake(ctx, admin, e.address); failure == nil && e.isPresentedIn(answer) {
+		isLoaded := p.inspect(ctx, admin, e)
+		if isLoaded {
 			err = p.API.Annotate(ctx, n.Pod, e.annotation, e.identity.String())
 		} else if outdated = append(outdated, e.title); e.isCustom() && n.Pod.Annotations[e.annotation] != "" {
 			err = p.API.Annotate(ctx, n.Pod, e.annotation, "") // the user may restore the previous certificate while the broker loads this one
@@ -72,6 +74,20 @@ func (p Pass) reloadNode(ctx context.Context, admin kafka.Admin, n *snapshot.Nod
 	return outdated, nil
 }
 
+// inspect reports whether an endpoint presents its content. It notes any custom chain that it sees.
+func (p Pass) inspect(ctx context.Context, admin kafka.Admin, e endpoint) bool {
+	answer, err := handshake(ctx, admin, e.address)
+	if err != nil {
+		return false
+	}
+	if !e.isCustom() {
+		return e.isPresentedIn(answer)
+	}
+	chain := append([]*x509.Certificate{answer.Certificate}, answer.Issuers...)
+	p.Memory.noteInUse(keystoreKey(e.listener), p.factsOfChain(e.listener, chain))
+	return chainIdentity(chain) == e.identity.Certificate
+}
+
 // handshake logs its failure, because the status says only that the listener is outdated.
 func handshake(ctx context.Context, admin kafka.Admin, address string) (kafka.Handshake, error) {
 	answer, err := admin.Handshake(ctx, address)
@@ -85,9 +101,11 @@ type endpoint struct {
 	content
 	// annotation is where the Pod records what the listener was last seen to present.
 	annotation string
+	// listener is nil for the inter-node listener.
+	listener *v1beta1.Listener
 }
 
-func (e endpoint) isCustom() bool { return e.trusted == nil }
+func (e endpoint) isCustom() bool { return e.listener != nil }
 
 func (e endpoint) isConfirmed(pod *corev1.Pod) bool {
 	return pod.Annotations[e.annotation] == e.identity.String()
@@ -101,16 +119,16 @@ func (e endpoint) isPresentedIn(answer kafka.Handshake) bool {
 	}
 	slices.SortFunc(trusted, bytes.Compare)
 	acceptsThem := slices.EqualFunc(trusted, slices.SortedFunc(slices.Values(answer.Authorities), bytes.Compare), bytes.Equal)
-	return pki.Fingerprint(answer.Certificate) == e.identity.Certificate && (e.isCustom() || acceptsThem)
+	return pki.Fingerprint(answer.Certificate) == e.identity.Certificate && acceptsThem
 }
 
 // endpointsOf returns the inter-node listener, which stands for all that use the node's certificate, and those with a custom one.
 func (p Pass) endpointsOf(n *snapshot.Node, custom []*v1beta1.Listener) []endpoint {
 	id := fmt.Sprint(n.ID)
-	all := []endpoint{{id, desired.InsideAddress(p.Resource, n.Spec), p.Store.get(n.SecretName), v1beta1.AnnotationServes}}
+	all := []endpoint{{id, desired.InsideAddress(p.Resource, n.Spec), p.Store.get(n.SecretName), v1beta1.AnnotationServes, nil}}
 	for _, l := range custom {
 		if readsFile(n, desired.ListenerKeystore(l)) {
-			all = append(all, endpoint{id + " (listener " + l.Name + ")", p.addressOf(n, l), p.Store.get(keystoreKey(l)), v1beta1.AnnotationServes + "-" + l.Name})
+			all = append(all, endpoint{id + " (listener " + l.Name + ")", p.addressOf(n, l), p.Store.get(keystoreKey(l)), v1beta1.AnnotationServes + "-" + l.Name, l})
 		}
 	}
 	return slices.DeleteFunc(all, func(e endpoint) bool { return e.certificate == nil }) // not read yet

@@ -10,6 +10,7 @@
 package certificates
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"sync"
@@ -42,7 +43,7 @@ type Store struct {
 	// contents are by Secret, or by file for the key store of a listener.
 	contents map[string]content
 	// keystores are by file.
-	keystores map[string]keystoreFacts
+	keystores map[string]storeFacts
 }
 
 type content struct {
@@ -52,8 +53,8 @@ type content struct {
 	identity inventory.TLSIdentity
 }
 
-func (s *Store) set(name string, certificate *x509.Certificate, trusted []byte) {
-	c := content{certificate, trusted, inventory.TLSIdentity{Certificate: pki.Fingerprint(certificate), Trusts: inventory.Fingerprints(trusted)}}
+func (s *Store) set(name string, trusted []byte, chain ...*x509.Certificate) {
+	c := content{cmp.Or(chain...), trusted, inventory.TLSIdentity{Certificate: chainIdentity(chain), Trusts: inventory.Fingerprints(trusted)}}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.contents == nil {
@@ -123,11 +124,13 @@ const (
 
 // Memory is what one reconciler keeps between passes.
 type Memory struct {
-	// mu guards verified, awaited and found, because nodes are worked on concurrently.
+	// mu guards verified, awaited, inUse and found, because nodes are worked on concurrently.
 	mu       sync.Mutex
 	verified reconcile.Verified
 	// awaited is when a Secret was last read because its Pod was not ready.
 	awaited map[string]time.Time
+	// inUse describes what brokers may have loaded, by store.
+	inUse map[string]storeFacts
 	// found has the certificates that were in the Secrets before they were last renewed.
 	found        map[string]*x509.Certificate
 	leaves       reconcile.NodeCache[leafInputs, wantedLeaf]
@@ -141,7 +144,10 @@ type Memory struct {
 
 // NewMemory returns an empty memory.
 func NewMemory() *Memory {
-	return &Memory{verified: reconcile.Verified{}, awaited: map[string]time.Time{}, found: map[string]*x509.Certificate{}, sources: map[string]source{}}
+	return &Memory{
+		verified: reconcile.Verified{}, awaited: map[string]time.Time{}, found: map[string]*x509.Certificate{}, sources: map[string]source{},
+		inUse: map[string]storeFacts{},
+	}
 }
 
 // isVerified reports whether a Secret was recently seen with this content. A Pod does not start without its Secret, so an awaited one is

@@ -37,6 +37,8 @@ type CustomCertificate struct {
 	// Listener is empty if the certificate is for the whole cluster.
 	Listener, Secret string
 	*x509.Certificate
+	// IsReplaced means that the Secret has changed, but some broker has yet to load it.
+	IsReplaced bool
 }
 
 // Certificates is the state of the certificates that Koperator cannot renew by itself.
@@ -66,6 +68,10 @@ func (c CustomCertificate) describe(hasExpired bool) string {
 	verb := "expires"
 	if hasExpired {
 		verb = "expired"
+	}
+	if c.IsReplaced {
+		return fmt.Sprintf("listener %s may still use the certificate %q, which %s at %s: waiting for the brokers to load its replacement from Secret %s",
+			c.Listener, c.Subject, verb, c.NotAfter.UTC().Format(time.RFC3339), c.Secret)
 	}
 	var effect string
 	switch c.Kind {
