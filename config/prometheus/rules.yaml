@@ -288,6 +288,14 @@ spec:
         summary: "Kafka will soon delete records of topic {{ $labels.topic }} that group {{ $labels.group }} has not read, in KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
         description: "They have used {{ $value | humanizePercentage }} of their retention. Raise it, then let the consumers catch up."
         runbook: docs/runbooks.md#kafkaunreadrecordsexpire
+    - alert: KafkaUnreadRecordsExpired
+      expr: |
+        max by (namespace, name, group, topic) (max_over_time(koperator_consumer_group_expired_records[1h])) > 0
+      labels: {severity: warning}
+      annotations:
+        summary: "Kafka has deleted records of topic {{ $labels.topic }} that group {{ $labels.group }} had not read, in KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
+        description: "The group has missed {{ $value | humanize }} records. Raise the retention, and replay them from their source or a backup."
+        runbook: docs/runbooks.md#kafkaunreadrecordsexpired
     - alert: KafkaConsumerLagSeriesOmitted
       expr: |
         max by (namespace, name) (koperator_consumer_lag_series_over_limit) > 0

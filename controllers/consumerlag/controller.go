@@ -41,6 +41,8 @@ type measurement struct {
 	omitted    int
 	isComplete bool
 	details    []gauge
+	// topics keep their probes for the next measurement.
+	topics map[string]*lag.Topic
 }
 
 // Controller starts to measure when a cluster appears, and stops when it is gone.
@@ -75,8 +77,8 @@ func (r *Reconciler) measure(ctx context.Context, kc *v1beta1.KafkaCluster, admi
 	kept := largest(all, r.MaxSeries)
 	m := measurement{lags: kept, omitted: len(all) - len(kept), isComplete: err == nil}
 	if kc.Spec.ConsumerLag != nil {
-		details, isComplete := r.measureDetails(ctx, kc, admin)
-		m.details, m.isComplete = details, m.isComplete && isComplete
+		more := r.measureDetails(ctx, kc, admin)
+		m.details, m.topics, m.isComplete = more.details, more.topics, m.isComplete && more.isComplete
 	}
 	return m
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/lag"
@@ -85,18 +86,21 @@ func (g *gauges) addSeries(s lag.Series) {
 }
 
 // measureDetails returns the series of spec.consumerLag, and whether Kafka has answered for all of them.
-func (r *Reconciler) measureDetails(ctx context.Context, kc *v1beta1.KafkaCluster, admin kafka.Admin) (details []gauge, isComplete bool) {
+func (r *Reconciler) measureDetails(ctx context.Context, kc *v1beta1.KafkaCluster, admin kafka.Admin) measurement {
 	chosen, err := lag.Select(kc.Spec.ConsumerLag)
 	if err != nil { // the status has a warning
-		return nil, false
+		return measurement{}
 	}
 	ctx, cancel := context.WithTimeout(ctx, interval)
 	defer cancel()
 	s := &survey{admin: admin, Facts: lag.Facts{Now: r.now()}}
+	if last, exists := r.measurements.Load(client.ObjectKeyFromObject(kc)); exists {
+		s.previous.Topics = last.(measurement).topics
+	}
 	s.read(ctx, chosen)
 	pass.LogOutcome(ctx, "measuring consumer lag per partition", s.err)
 	if s.Topics == nil {
-		return nil, false
+		return measurement{}
 	}
 	g := newGauges(kc)
 	g.add(brokers, float64(len(s.brokers)), g.exporter)
@@ -106,7 +110,7 @@ func (r *Reconciler) measureDetails(ctx context.Context, kc *v1beta1.KafkaCluste
 	}
 	overLimit := s.Export(int(cmp.Or(kc.Spec.ConsumerLag.MaxSeries, defaultMaxSeries)), g.addSeries)
 	g.add(omitted, float64(overLimit), g.own)
-	return g.all, s.err == nil
+	return measurement{details: g.all, topics: s.Topics, isComplete: s.err == nil}
 }
 
 // Details collects the series of spec.consumerLag. It describes none, because their labels differ by cluster.

@@ -33,10 +33,13 @@ type meter struct {
 	reconciler *Reconciler
 	registry   *prometheus.Registry
 	kc         *v1beta1.KafkaCluster
+	// admin replaces Kafka in measurements.
+	admin kafka.Admin
 }
 
 func newMeter(t testing.TB, spec v1beta1.ConsumerLag) *meter {
-	m := &meter{t, kafkafake.New(), &Reconciler{MaxSeries: 1, Clock: clocktesting.NewFakeClock(now)}, prometheus.NewPedanticRegistry(), &v1beta1.KafkaCluster{}}
+	m := &meter{t, kafkafake.New(), &Reconciler{MaxSeries: 1, Clock: clocktesting.NewFakeClock(now)}, prometheus.NewPedanticRegistry(), &v1beta1.KafkaCluster{}, nil}
+	m.admin = m.Kafka
 	m.kc.Namespace, m.kc.Name, m.kc.Spec.ConsumerLag = "kafka", "orders", &spec
 	m.registry.MustRegister(m.reconciler, m.reconciler.Details())
 	m.Edit(func(s *kafkafake.State) {
@@ -76,7 +79,7 @@ func (m *meter) commit(group, topic string, offsets ...int64) {
 }
 
 func (m *meter) measure() {
-	m.reconciler.measurements.Store(client.ObjectKeyFromObject(m.kc), m.reconciler.measure(m.Context(), m.kc, m.Kafka))
+	m.reconciler.measurements.Store(client.ObjectKeyFromObject(m.kc), m.reconciler.measure(m.Context(), m.kc, m.admin))
 }
 
 // series measures, and returns the values by series, without the cluster's labels.
@@ -196,7 +199,7 @@ func TestRetentionUsed(t *testing.T) {
 }
 
 func TestLimitKeepsTotalsAndTheLargestLags(t *testing.T) {
-	m := newMeter(t, v1beta1.ConsumerLag{MaxSeries: 15})
+	m := newMeter(t, v1beta1.ConsumerLag{MaxSeries: 17})
 	m.topic("a", steady(10, time.Second, 0), steady(10, time.Second, 0))
 	m.commit("ahead", "a", 9, 9)
 	m.commit("behind", "a", 1, 1)

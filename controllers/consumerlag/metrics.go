@@ -40,6 +40,7 @@ var descriptions = describe(map[lag.Metric]string{
 	lag.Records:           "Records of a partition that a consumer group has yet to read.",
 	lag.RecordsSum:        "Records of a topic that a consumer group has yet to read.",
 	lag.Seconds:           "Age of the oldest record of a topic that a consumer group has yet to read.",
+	lag.Expired:           "Records of a topic that were deleted before a consumer group read them.",
 	lag.RetentionUsed:     "How close a consumer group's unread records are to their deletion, which is due at 1.",
 })
 

@@ -16,8 +16,10 @@ import (
 // survey reads what spec.consumerLag needs. It continues after errors, and keeps the first.
 type survey struct {
 	lag.Facts
-	admin   kafka.Admin
-	brokers []int32
+	// previous has the logs of the last survey.
+	previous lag.Facts
+	admin    kafka.Admin
+	brokers  []int32
 	// partitions are the chosen ones, sorted by topic.
 	partitions []kafka.Partition
 	err        error
@@ -25,16 +27,18 @@ type survey struct {
 
 func (s *survey) note(err error) { s.err = cmp.Or(s.err, err) }
 
-// read takes the commits before the ends of the logs, so that no commit is beyond its log.
+// read takes the commits after the starts of the logs and before their ends, so that no commit merely seems to be outside its log.
 func (s *survey) read(ctx context.Context, chosen lag.Selection) {
 	cluster, err := s.admin.Describe(ctx)
 	if s.note(err); err != nil {
 		return
 	}
 	s.addMetadata(cluster, chosen)
+	starts, err := s.admin.OffsetsAt(ctx, s.partitions, kafka.LogStart)
+	s.note(err)
 	s.Groups, err = s.admin.Groups(ctx, chosen.HasGroup)
 	s.note(err)
-	s.readBounds(ctx)
+	s.readBounds(ctx, starts)
 	oldest := s.oldestUnread()
 	s.readRetention(ctx)
 	s.readSizes(ctx, oldest)
@@ -59,10 +63,9 @@ func (s *survey) addMetadata(cluster kafka.Cluster, chosen lag.Selection) {
 	}
 }
 
-func (s *survey) readBounds(ctx context.Context) {
-	starts, startErr := s.admin.OffsetsAt(ctx, s.partitions, kafka.LogStart)
-	ends, endErr := s.admin.OffsetsAt(ctx, s.partitions, kafka.LogEnd)
-	s.note(cmp.Or(startErr, endErr))
+func (s *survey) readBounds(ctx context.Context, starts map[kafka.TopicPartition]kafka.Mark) {
+	ends, err := s.admin.OffsetsAt(ctx, s.partitions, kafka.LogEnd)
+	s.note(err)
 	for tp, end := range ends {
 		start, hasStart := starts[tp]
 		log := s.Topics[tp.Topic].Logs[tp.Partition]
@@ -127,32 +130,52 @@ func (s *survey) readSizes(ctx context.Context, unread map[*lag.Log]int64) {
 
 // probe asks for offsets ever further back in time, until it has passed each log's oldest unread record.
 func (s *survey) probe(ctx context.Context, oldest map[*lag.Log]int64) {
-	pending := slices.DeleteFunc(slices.Clone(s.partitions), func(p kafka.Partition) bool {
-		_, isUnread := oldest[s.Log(p.Topic, p.Partition)]
-		return !isUnread
-	})
-	for _, age := range lag.ProbeAges() {
-		if len(pending) == 0 {
-			return
+	var pending []*lag.Log
+	for _, p := range s.partitions {
+		log := s.Log(p.Topic, p.Partition)
+		if _, isUnread := oldest[log]; isUnread {
+			pending = append(pending, log)
 		}
-		pending = s.probeAt(ctx, s.Now.Add(-age), pending, oldest)
+	}
+	for _, at := range s.ProbeTimes() {
+		silent := s.probeAt(ctx, at.After, s.reuseProbes(at, pending))
+		pending = slices.DeleteFunc(pending, func(log *lag.Log) bool { return silent[log] || log.Reaches(oldest[log]) })
 	}
 }
 
-// probeAt returns the partitions that need an earlier probe.
-func (s *survey) probeAt(ctx context.Context, after time.Time, pending []kafka.Partition, oldest map[*lag.Log]int64) []kafka.Partition {
-	marks, err := s.admin.OffsetsAt(ctx, pending, after.UnixMilli())
+// reuseProbes takes what it can from the last survey, and returns the partitions that Kafka must be asked about.
+func (s *survey) reuseProbes(at lag.ProbeTime, logs []*lag.Log) (unknown []kafka.Partition) {
+	for _, log := range logs {
+		if !at.IsFor(s.Topics[log.Topic]) {
+			continue
+		}
+		if mark, isKnown := log.Recall(s.previous.Log(log.Topic, log.Partition.Partition), at.After); isKnown {
+			log.AddProbe(at.After, mark)
+		} else {
+			unknown = append(unknown, log.Partition)
+		}
+	}
+	return unknown
+}
+
+// probeAt returns the logs whose leaders have not answered.
+func (s *survey) probeAt(ctx context.Context, after time.Time, partitions []kafka.Partition) map[*lag.Log]bool {
+	if len(partitions) == 0 {
+		return nil
+	}
+	marks, err := s.admin.OffsetsAt(ctx, partitions, after.UnixMilli())
 	s.note(err)
-	if len(marks) < len(pending) {
+	silent := map[*lag.Log]bool{}
+	for _, p := range partitions {
+		log := s.Log(p.Topic, p.Partition)
+		if mark, hasAnswered := marks[kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}]; hasAnswered {
+			log.AddProbe(after, mark)
+		} else {
+			silent[log] = true
+		}
+	}
+	if len(silent) > 0 {
 		s.note(errors.New("some partitions have not answered for the age of their records"))
 	}
-	return slices.DeleteFunc(pending, func(p kafka.Partition) bool {
-		mark, hasAnswered := marks[kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}]
-		if !hasAnswered {
-			return true
-		}
-		log := s.Log(p.Topic, p.Partition)
-		log.AddProbe(after, mark)
-		return log.Reaches(oldest[log])
-	})
+	return silent
 }

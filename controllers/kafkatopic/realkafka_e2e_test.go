@@ -99,6 +99,11 @@ func (w *world) waitsForStreams(k *realkafka.Kafka, cfg kafka.Config) {
 			Subtopologies: []kmsg.StreamsGroupHeartbeatRequestTopologySubtopology{{SubtopologyID: "0", SourceTopics: []string{"streams"}}},
 		},
 	})
+	groups, err := k.Admin(cfg).Groups(w, func(name string) bool { return name == "of-streams" })
+	w.Must(err)
+	if group := groups["of-streams"]; group == nil || group.Members != 1 {
+		w.Errorf("the member is not counted: %+v", group)
+	}
 	w.delete("streams")
 	w.pass()
 	w.expect(topic, "InUse", "the consumer group of-streams reads the topic")

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Group is a consumer group with its committed offsets.
@@ -49,7 +50,8 @@ func (c *topicAdmin) Groups(ctx context.Context, isChosen func(group string) boo
 			}
 		}
 	})
-	if err := cmp.Or(listErr, fetchErr, commitErr, countMembers(ctx, admin, groups)); err != nil {
+	memberErr := cmp.Or(countMembers(ctx, admin, groups), c.countStreamsMembers(ctx, listed, groups))
+	if err := cmp.Or(listErr, fetchErr, commitErr, memberErr); err != nil {
 		return groups, classified(fmt.Errorf("reading consumer groups: %w", err))
 	}
 	return groups, nil
@@ -89,6 +91,29 @@ func countMembers(ctx context.Context, admin *kadm.Client, groups map[string]*Gr
 		for name, g := range described {
 			if g.Err == nil {
 				groups[name].Members = len(g.Members)
+			}
+		}
+	}
+	return failure
+}
+
+// countStreamsMembers asks the coordinators directly, because franz-go does not route StreamsGroupDescribe (KIP-1071).
+func (c *topicAdmin) countStreamsMembers(ctx context.Context, listed kadm.ListedGroups, groups map[string]*Group) (failure error) {
+	byCoordinator := map[int32][]string{}
+	for name := range groups {
+		if group := listed[name]; group.ProtocolType == "streams" {
+			byCoordinator[group.Coordinator] = append(byCoordinator[group.Coordinator], name)
+		}
+	}
+	for coordinator, names := range byCoordinator {
+		resp, err := c.router.askBroker(ctx, coordinator, &kmsg.StreamsGroupDescribeRequest{Groups: names})
+		if err != nil {
+			failure = cmp.Or(failure, err)
+			continue
+		}
+		for _, g := range resp.(*kmsg.StreamsGroupDescribeResponse).Groups {
+			if g.ErrorCode == 0 && groups[g.Group] != nil {
+				groups[g.Group].Members = len(g.Members)
 			}
 		}
 	}

@@ -20,36 +20,8 @@ type Log struct {
 	Probes []Probe
 }
 
-// Probe is the first record that was written after a time. Its offset is the log's end if there is none.
-type Probe struct {
-	After time.Time
-	kafka.Mark
-}
-
-// ProbeAges are how far back Kafka is asked for offsets. Each is twice the last, up to about a year, so a group that keeps up costs one
-// request, and one that is a week behind costs 19.
-func ProbeAges() (ages []time.Duration) {
-	for age := 4 * time.Second; age < 2*365*24*time.Hour; age *= 2 {
-		ages = append(ages, age)
-	}
-	return ages
-}
-
-// AddProbe records Kafka's answer for a time before those of earlier probes.
-func (l *Log) AddProbe(after time.Time, first kafka.Mark) {
-	if first.Offset < 0 || first.Offset > l.End {
-		first.Offset = l.End
-	}
-	l.Probes = append(l.Probes, Probe{after, first})
-}
-
-// Reaches reports whether the probes go back to a record.
-func (l *Log) Reaches(offset int64) bool {
-	return len(l.Probes) > 0 && l.Probes[len(l.Probes)-1].Offset <= max(offset, l.Start)
-}
-
 // Age estimates how long the first unread record has waited. It is exact if a probe has found that record. Otherwise it assumes
-// steady traffic between two probes, and is wrong by at most a factor of two.
+// steady traffic between two probes, and can be wrong by about a factor of two.
 func (l *Log) Age(commit kafka.Commit, now time.Time) (age time.Duration, isKnown bool) {
 	if commit.Unread(l.Start, l.End) == 0 {
 		return 0, true
@@ -63,13 +35,22 @@ func (l *Log) Age(commit kafka.Commit, now time.Time) (age time.Duration, isKnow
 		}
 		later = p
 	}
-	if len(l.Probes) < len(ProbeAges()) { // the leader has stopped answering
+	if now.Sub(later.After) < oldestProbe { // the leader has stopped answering
 		return 0, false
 	}
 	if later.Timestamp < 0 { // all records are older than the last probe, or have no timestamps
 		return 0, false
 	}
 	return max(0, now.Sub(time.UnixMilli(later.Timestamp))), true // compaction has removed the record, and this is the next
+}
+
+// Expired counts the records that were deleted before a group read them.
+func (l *Log) Expired(commit kafka.Commit) int64 {
+	expired := l.Start - commit.Offset
+	if expired <= 1 { // see Used
+		return 0
+	}
+	return expired
 }
 
 // RetentionKeys are the properties that Retention is made of.

@@ -21,4 +21,5 @@ const (
 
 	Seconds       Metric = "koperator_consumer_group_lag_seconds"
 	RetentionUsed Metric = "koperator_consumer_group_retention_used_ratio"
+	Expired       Metric = "koperator_consumer_group_expired_records"
 )

@@ -87,6 +87,9 @@ func (f *Facts) Export(limit int, emit func(Series)) (omitted int) {
 	for _, name := range slices.Sorted(maps.Keys(f.Topics)) {
 		b.add(f.partitions(name))
 	}
+	for _, s := range subscriptions {
+		b.add(f.uncommitted(s))
+	}
 	return b.omitted
 }
 
@@ -113,7 +116,7 @@ func (f *Facts) subscriptions() (all []subscription) {
 
 // totals leaves out what depends on an unknown partition, which would look like progress.
 func (f *Facts) totals(s subscription) []Series {
-	var committed, used float64
+	var committed, used, expired float64
 	var oldest time.Duration
 	subject, retention, isAgeKnown := Subject{s.group, s.topic, Whole}, f.Topics[s.topic].Retention, true
 	for _, c := range f.Groups[s.group].Commits[s.topic] {
@@ -121,13 +124,14 @@ func (f *Facts) totals(s subscription) []Series {
 		if log == nil {
 			return nil
 		}
+		expired += float64(log.Expired(c))
 		age, isKnown := log.Age(c, f.Now)
 		committed, oldest, isAgeKnown = committed+float64(c.Offset), max(oldest, age), isAgeKnown && isKnown
 		if retention != nil {
 			used = max(used, retention.Used(log, c, age))
 		}
 	}
-	block := []Series{{RecordsSum, subject, float64(s.records)}, {CommittedSum, subject, committed}}
+	block := []Series{{RecordsSum, subject, float64(s.records)}, {CommittedSum, subject, committed}, {Expired, subject, expired}}
 	if isAgeKnown {
 		block = append(block, Series{Seconds, subject, oldest.Seconds()})
 	}
@@ -144,6 +148,23 @@ func (f *Facts) commits(s subscription) (block []Series) {
 		if log := f.Log(s.topic, c.Partition); log != nil {
 			block = append(block, Series{Records, subject, float64(c.Unread(log.Start, log.End))})
 		}
+	}
+	return block
+}
+
+// uncommitted marks the partitions without a commit with -1, as Kafka Exporter does.
+func (f *Facts) uncommitted(s subscription) (block []Series) {
+	commits, logs := f.Groups[s.group].Commits[s.topic], f.Topics[s.topic].Logs
+	if len(commits) == len(logs) {
+		return nil
+	}
+	logs = maps.Clone(logs)
+	for _, c := range commits {
+		delete(logs, c.Partition)
+	}
+	for partition := range logs {
+		subject := Subject{s.group, s.topic, partition}
+		block = append(block, Series{Committed, subject, -1}, Series{Records, subject, -1})
 	}
 	return block
 }

@@ -453,6 +453,17 @@ KafkaUnreadRecordsExpire:
   series:
     'koperator_consumer_group_retention_used_ratio{namespace="kafka", name="orders", group="billing", topic="payments"}': 0+0.01x90
 
+KafkaUnreadRecordsExpired:
+- name: the consumers have skipped the gap
+  at: 40m
+  series:
+    'koperator_consumer_group_expired_records{namespace="kafka", name="orders", group="billing", topic="payments"}': 0 1500 0+0x90
+  fires: {namespace: kafka, name: orders, group: billing, topic: payments}
+- name: that was over an hour ago
+  at: 70m
+  series:
+    'koperator_consumer_group_expired_records{namespace="kafka", name="orders", group="billing", topic="payments"}': 0 1500 0+0x90
+
 KafkaConsumerLagSeriesOmitted:
 - name: the limit is reached
   at: 20m
