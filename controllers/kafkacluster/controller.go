@@ -88,6 +88,7 @@ var changeSteps = []reconcile.Step[*change]{
 	{Name: "preparing listeners", Run: (*change).prepareListeners},
 	{Name: "copying the credentials for tiered storage", Run: (*change).copyRemoteCredentials},
 	{Name: "applying the PodMonitor", Run: (*change).applyPodMonitor},
+	{Name: "checking direct addresses", Run: (*change).checkDirectAddresses},
 	{Name: "asking Kafka", Run: (*change).observeKafka},
 	{Name: "guarding against evictions", Run: waiting((*change).allowEvictions)},
 	{Name: "finding full volumes", Run: (*change).findFilledVolumes},

@@ -33,6 +33,7 @@ type memory struct {
 	pvcs         pvcs.Settled
 	verified     reconcile.Verified
 	logging      reconcile.Kept[string]
+	services     userServices
 	// created has the Pods that this process has tried to create.
 	created reconcile.NodeCache[string, struct{}]
 	// filled has the volumes that were full at a broker's last disk failure.

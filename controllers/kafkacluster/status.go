@@ -87,7 +87,8 @@ func (s *change) announce(before, after *v1beta1.KafkaClusterStatus) {
 	}
 	for _, condition := range after.Conditions {
 		policy := eventPolicy
-		policy.LogOnly = condition.Type == v1beta1.ConditionReplicasInSync // it changes with every restart
+		policy.LogOnly = condition.Type == v1beta1.ConditionReplicasInSync    // it changes with every restart
+		policy.LogsMessages = condition.Type == v1beta1.ConditionSpecAccepted // one reason covers many findings
 		s.api.Events(nil).Announce(before.Conditions, condition, policy)
 	}
 	s.api.Events(nil).LogRemoved(before.Conditions, after.Conditions)

@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -43,6 +44,8 @@ type EventPolicy struct {
 	WarningsOnly bool
 	// LogOnly omits all Events.
 	LogOnly bool
+	// LogsMessages also logs a change of the message alone.
+	LogsMessages bool
 }
 
 // Announce logs a change of a condition's status or reason. It emits a Warning when the condition starts to report a problem or changes its
@@ -52,6 +55,9 @@ func (e Events) Announce(previous []metav1.Condition, c metav1.Condition, policy
 	bad, good := StatusOf(policy.Negative), StatusOf(!policy.Negative)
 	startsWell := before == nil && c.Status == good
 	if startsWell || !hasChanged(before, c) {
+		if hasNewMessage := c.Message != cmp.Or(before, &metav1.Condition{}).Message; hasNewMessage && policy.LogsMessages {
+			e.logCondition(c)
+		}
 		return
 	}
 	e.logCondition(c)

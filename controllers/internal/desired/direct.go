@@ -26,12 +26,15 @@ set -- "$@" --override "$(sed -n "/^advertised\.listeners=/s|//` + workerNodeHos
 // isExposed reports whether each broker needs an external address for a listener, with or without proxies.
 func isExposed(l v1beta1.Listener) bool { return isExternal(l) || l.Direct != nil }
 
-// directAddresses returns the brokers' addresses on a listener without proxies.
+// directAddresses returns the brokers' addresses on a listener without proxies. It leaves out any that brokers share, so that a
+// running broker keeps its current address and a new one waits.
 func directAddresses(direct *v1beta1.DirectAccess) map[int32]cluster.Address {
-	addresses := map[int32]cluster.Address{}
+	addresses, uses := map[int32]cluster.Address{}, map[cluster.Address]int{}
 	for _, b := range direct.Brokers {
 		addresses[b.ID] = cluster.Address{Host: cmp.Or(b.Host, workerNodeHost), Port: b.Port}
+		uses[addresses[b.ID]]++
 	}
+	maps.DeleteFunc(addresses, func(_ int32, address cluster.Address) bool { return uses[address] > 1 })
 	return addresses
 }
 

@@ -32,6 +32,8 @@ type Results struct {
 	Failures []error
 	Waits    blocked.List
 	Warnings []string
+	// Unrouted are the warnings about direct addresses, which clients notice first.
+	Unrouted []string
 	// Checkpoint says whether metadata is lost.
 	Checkpoint checkpoint.Checkpoint
 	// WhyUnverified says why the metadata log cannot be compared with it.
@@ -62,7 +64,7 @@ type report struct {
 func newReport(s *rollout.Survey, results Results) *report {
 	return &report{
 		Survey: s, Results: results, outage: outageOf(s.Cluster),
-		problems: Problems(s.Cluster), specWarnings: append(Warnings(s.Cluster), results.Warnings...),
+		problems: Problems(s.Cluster), specWarnings: slices.Concat(results.Unrouted, Warnings(s.Cluster), results.Warnings),
 	}
 }
 

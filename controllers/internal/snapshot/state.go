@@ -32,7 +32,7 @@ type VolumeWaits struct {
 func (c *Cluster) AddressAdvice(listeners ...string) string {
 	for _, l := range c.Resource.Spec.Listeners {
 		if l.Direct != nil && slices.Contains(listeners, l.Name) {
-			return fmt.Sprintf("create a Service for each new broker, and add its address to spec.listeners[%s].direct.brokers", l.Name)
+			return fmt.Sprintf("create a Service for each new broker, and add its own address to spec.listeners[%s].direct.brokers", l.Name)
 		}
 	}
 	return "a short wait is normal. If it lasts, check envoy-manager and the condition " + v1beta1.ConditionExternalAccessReady
