@@ -123,7 +123,9 @@ func (s *scope) create(ctx context.Context) error {
 	if len(wanted) == 0 {
 		return nil
 	}
-	return s.recordError(topics, s.admin.CreateTopics(ctx, wanted...))
+	err := s.admin.CreateTopics(ctx, wanted...)
+	s.logCreations(wanted, err)
+	return s.recordError(topics, err)
 }
 
 func (s *scope) addPartitions(ctx context.Context) error {
@@ -135,7 +137,9 @@ func (s *scope) addPartitions(ctx context.Context) error {
 	if len(counts) == 0 {
 		return nil
 	}
-	return s.recordError(topics, s.admin.AddPartitions(ctx, counts))
+	err := s.admin.AddPartitions(ctx, counts)
+	s.logPartitions(counts, err)
+	return s.recordError(topics, err)
 }
 
 // changeConfig alters topic configs. A min.insync.replicas change waits while a partition is leaderless. Other properties do not,
@@ -161,7 +165,9 @@ func (s *scope) changeConfig(ctx context.Context) error {
 	if len(changes) == 0 {
 		return nil
 	}
-	return s.recordError(topics, s.admin.AlterTopicConfigs(ctx, changes))
+	err = s.admin.AlterTopicConfigs(ctx, changes)
+	s.logConfigs(changes, err)
+	return s.recordError(topics, err)
 }
 
 func (t *topic) changesMinInSync() bool {

@@ -223,3 +223,17 @@ func TestPropertyThatIsTakenBackDuringAPass(t *testing.T) {
 		t.Errorf("the topic has a retention of %s after the next pass", got)
 	}
 }
+
+func TestTopicNoticesItsClusterBeforeKafkaIsUp(t *testing.T) {
+	w := newWorld(t)
+	kc := w.Cluster("orders")
+	w.Must(w.Client.Delete(w, kc))
+	w.absent = true
+	topic := w.create("events")
+	w.pass()
+	w.expect(topic, "ClusterNotFound", "create the cluster")
+	kc.ResourceVersion, kc.UID = "", ""
+	w.Must(w.Client.Create(w, kc))
+	w.pass()
+	w.expect(topic, reasonUnreachable, "the cluster is not ready")
+}

@@ -40,7 +40,7 @@ func (s *scope) writeStatus(ctx context.Context) error {
 		switch {
 		case t.isChanging():
 			s.Again(whileChanging) // the next pass reports the result
-		case t.isOwner && s.now.Before(s.memory.unreachableSince.Add(connectGrace)):
+		case t.isOwner && !t.wasRefused() && s.now.Before(s.memory.unreachableSince.Add(connectGrace)):
 		case !isSame(s.status(t), t.Status):
 			changed = append(changed, t)
 		default:
@@ -88,7 +88,9 @@ func (s *scope) report(ctx context.Context, t *topic) error {
 }
 
 func (s *scope) status(t *topic) v1beta1.KafkaTopicStatus {
-	if s.admin == nil && t.problem.reason == reasonUnreachable && !t.isDeleted() && t.Status.ObservedGeneration == t.Generation {
+	isOutage := s.admin == nil && t.problem.reason == reasonUnreachable
+	isStatusCurrent := !t.isDeleted() && t.Status.ObservedGeneration == t.Generation && !t.wasRefused()
+	if isOutage && isStatusCurrent {
 		return t.Status // the KafkaCluster reports the outage, instead of ten thousand topics
 	}
 	status := v1beta1.KafkaTopicStatus{ObservedGeneration: t.Generation, TopicName: t.name, Conditions: slices.Clone(t.Status.Conditions)}
@@ -123,6 +125,12 @@ func (s *scope) status(t *topic) v1beta1.KafkaTopicStatus {
 	ready.LastTransitionTime = reconcile.NotInTheFuture(ready.LastTransitionTime, s.now)
 	t.reportLowered(conditions)
 	return status
+}
+
+// wasRefused reports whether the status has a reason from assignOwners, which can end while Kafka is unreachable.
+func (t *topic) wasRefused() bool {
+	ready := meta.FindStatusCondition(t.Status.Conditions, v1beta1.ConditionReady)
+	return ready != nil && slices.Contains([]string{"ClusterNotFound", "NamespaceNotAllowed", "NameNotAllowed", "TopicTaken"}, ready.Reason)
 }
 
 // reportLowered keeps the condition until the property is known to be back.

@@ -94,6 +94,7 @@ type renewal struct {
 // Reasons for new credentials.
 const (
 	whyMissing   = "there was no password"
+	whyDeleted   = "its Secret was deleted"
 	whyRequested = "the annotation " + v1beta1.AnnotationRotate + " requests a rotation"
 	whyAge       = "a rotation is due according to spec.rotation"
 	whyChanged   = "the user-supplied password has changed"

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/audit"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -105,12 +106,16 @@ func (s *scope) changeACLs(ctx context.Context) error {
 		create, remove = append(create, u.difference.create...), append(remove, u.difference.remove...)
 	}
 	if len(create) > 0 {
-		if err := s.recordError(s.admin.CreateACLs(ctx, create), usersOf(create)); err != nil {
+		err := s.admin.CreateACLs(ctx, create)
+		audit.ACLs(create).Log(s.cluster, "ACLsCreated", "created ACLs that KafkaUsers specify", err)
+		if err := s.recordError(err, usersOf(create)); err != nil {
 			return err
 		}
 	}
 	if len(remove) > 0 {
-		return s.recordError(s.admin.DeleteACLs(ctx, remove), usersOf(remove))
+		err := s.admin.DeleteACLs(ctx, remove)
+		audit.ACLs(remove).Log(s.cluster, "ACLsDeleted", "deleted ACLs that their KafkaUsers do not specify, or may not have", err)
+		return s.recordError(err, usersOf(remove))
 	}
 	return nil
 }
@@ -133,25 +138,39 @@ func (s *scope) changeQuotas(ctx context.Context) error {
 	if len(changes) == 0 {
 		return nil
 	}
-	return s.recordError(s.admin.AlterQuotas(ctx, changes), users)
+	err := s.admin.AlterQuotas(ctx, changes)
+	audit.Quotas(changes).Log(s.cluster, "QuotasChanged", "changed quotas to follow their KafkaUsers and the disk brake", err)
+	return s.recordError(err, users)
 }
 
 func (s *scope) setPasswords(ctx context.Context) error {
 	var passwords []kafka.Password
-	users := map[string]bool{}
+	users, changes := map[string]bool{}, audit.Changes{}
 	for _, u := range s.active() {
 		if due := u.duePasswords(); len(due) > 0 {
 			passwords, users[u.name] = append(passwords, due...), true
+			u.describePasswords(changes, due)
 		}
 	}
 	if len(passwords) == 0 {
 		return nil
 	}
 	err := s.admin.SetPasswords(ctx, passwords)
+	changes.Log(s.cluster, "PasswordsChanged", "changed the passwords of KafkaUsers", err)
 	for _, u := range s.active() {
 		u.lost = u.lost && (err != nil || !users[u.name])
 	}
 	return s.recordError(err, users)
+}
+
+func (u *user) describePasswords(changes audit.Changes, due []kafka.Password) {
+	for _, p := range due {
+		if p.Password == "" {
+			changes.Add(u.name, "revoked %s, because it was replaced", p.Mechanism)
+		} else {
+			changes.Add(u.name, "set %s, because %s", p.Mechanism, cmp.Or(u.why, "Kafka may lack the password in the Secret"))
+		}
+	}
 }
 
 // duePasswords returns the passwords to set in Kafka. A locked user gets no new password, but the one in its Secret must work.

@@ -67,6 +67,7 @@ func (s *scope) deleteLeftovers(ctx context.Context) error {
 	if err := s.admin.DeleteUserACLs(ctx, slices.Sorted(maps.Keys(s.leftovers))); err != nil {
 		return err
 	}
+	reconcile.Events{Regarding: s.cluster}.LogItems("ACLsDeleted", "deleted all ACLs of users that were deleted under a custom authorizer", slices.Collect(maps.Keys(s.leftovers)))
 	for name := range s.leftovers {
 		known := s.known[name]
 		known.ACLs = nil

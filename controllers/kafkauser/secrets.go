@@ -115,6 +115,9 @@ func (u *user) renew(r renewal) error {
 		// The Secret was edited, possibly including its password.
 		passwords = next.of(u.name)
 	}
+	if wasDeleted := !r.exists && u.Status.Binding != nil; wasDeleted && why != "" {
+		why = whyDeleted
+	}
 	u.passwords, u.why, u.next, u.again = passwords, why, next, r.nextChange(next)
 	if poll := r.now.Add(ownPasswordEvery); r.own != "" && poll.Before(u.again) {
 		u.again = poll
@@ -206,6 +209,9 @@ func (s *scope) writeSecrets(ctx context.Context) error {
 			if err := s.explain(u, s.Client.Create(ctx, u.binding, client.FieldOwner(v1beta1.OwnerBroker))); err != nil || u.locked {
 				return wrap("creating the Secret", err)
 			}
+			if u.Status.Binding != nil {
+				s.announceCredentials(u)
+			}
 			return s.deletePrevious(ctx, u)
 		}
 		changed := u.secret.DeepCopy()
@@ -220,11 +226,15 @@ func (s *scope) writeSecrets(ctx context.Context) error {
 		if err := s.explain(u, s.patch(ctx, changed, u.secret)); err != nil || u.locked {
 			return wrap("writing the Secret", err)
 		}
-		if u.why != "" {
-			s.event(u, corev1.EventTypeNormal, "CredentialsRenewed", "new credentials are in the Secret %s: %s", u.binding.Name, u.why)
-		}
+		s.announceCredentials(u)
 		return s.deletePrevious(ctx, u)
 	})
+}
+
+func (s *scope) announceCredentials(u *user) {
+	if u.why != "" {
+		s.event(u, corev1.EventTypeNormal, "CredentialsRenewed", "new credentials are in the Secret %s: %s", u.binding.Name, u.why)
+	}
 }
 
 // deletePrevious deletes the Secret with the previous spec.secretName.

@@ -67,7 +67,11 @@ func (s *scope) createTopics(ctx context.Context) error {
 		if _, exists := existing[topic.Name]; err != nil || exists {
 			continue
 		}
-		if err = s.session.Kafka().CreateTopics(ctx, topic); errors.Is(err, kerr.TopicAlreadyExists) {
+		err = s.session.Kafka().CreateTopics(ctx, topic)
+		if err == nil {
+			reconcile.Events{Regarding: s.kc}.LogItems("TopicsCreated", "created a topic for Cruise Control", []string{topic.Name})
+		}
+		if errors.Is(err, kerr.TopicAlreadyExists) {
 			err = nil // the answer to an earlier request was lost
 		}
 	}

@@ -206,7 +206,7 @@ func requeueAfter(step decision.Step) time.Duration {
 
 // Controller lists everything that starts a pass.
 func (r *Reconciler) Controller() reconcile.Controller {
-	return reconcile.Controller{Name: "operation", Reconciler: r, Watches: []reconcile.Watch{
+	return reconcile.Controller{Name: "operation", Kind: "CruiseControlOperation", Reconciler: r, Watches: []reconcile.Watch{
 		{Object: &v1beta1.CruiseControlOperation{}, Requests: reconcile.Requests(reconcile.Itself).If(operationMatters)},
 		{Object: &v1beta1.CruiseControlOperation{}, Requests: r.othersOf},
 		{Object: &v1beta1.KafkaCluster{}, Requests: reconcile.Requests(r.ofCluster).If(clusterMatters)},

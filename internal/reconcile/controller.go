@@ -26,6 +26,8 @@ type Controller struct {
 	Name       string
 	Reconciler reconcile.Reconciler
 	Watches    []Watch
+	// Kind is what a pass is about, for the log. It defaults to KafkaCluster.
+	Kind string
 	// Sources trigger passes for events outside Kubernetes.
 	Sources []source.Source
 	// OnEveryReplica runs the controller on every replica, not only on the leader.
@@ -66,7 +68,7 @@ const (
 func (c Controller) AddTo(mgr ctrl.Manager) error {
 	added, err := controller.New(c.Name, mgr, controller.Options{
 		Reconciler:              loggingErrors(c.Reconciler, clock.RealClock{}),
-		LogConstructor:          passLogger(mgr.GetLogger(), c.Name),
+		LogConstructor:          passLogger(mgr.GetLogger(), c),
 		MaxConcurrentReconciles: concurrency,
 		NeedLeaderElection:      ptr.To(!c.OnEveryReplica),
 		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](FirstRetry, LastRetry),

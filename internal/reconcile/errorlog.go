@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -123,16 +124,16 @@ type loggedError struct{ error }
 func (e loggedError) Unwrap() error { return e.error }
 
 // passLogger returns the constructor of a controller's loggers. They drop controller-runtime's line for each retry of a logged error.
-func passLogger(base logr.Logger, controller string) func(*reconcile.Request) logr.Logger {
+func passLogger(base logr.Logger, c Controller) func(*reconcile.Request) logr.Logger {
 	if sink := base.GetSink(); sink != nil {
 		base = base.WithSink(withoutRepeats{sink})
 	}
-	base = base.WithValues("controller", controller)
+	base = base.WithValues("controller", c.Name)
 	return func(request *reconcile.Request) logr.Logger {
 		if request == nil {
 			return base
 		}
-		return base.WithValues("namespace", request.Namespace, "name", request.Name)
+		return base.WithValues("kind", cmp.Or(c.Kind, "KafkaCluster"), "namespace", request.Namespace, "name", request.Name)
 	}
 }
 

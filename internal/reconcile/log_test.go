@@ -117,7 +117,7 @@ func TestDeletionsAreLoggedWithoutContent(t *testing.T) {
 func TestLastingErrorIsLoggedWhenItBeginsAndEnds(t *testing.T) {
 	clock := clocktesting.NewFakeClock(time.Now())
 	var lines []string
-	loggerFor := passLogger(funcr.New(func(_, line string) { lines = append(lines, line) }, funcr.Options{}), "test")
+	loggerFor := passLogger(funcr.New(func(_, line string) { lines = append(lines, line) }, funcr.Options{}), Controller{Name: "test"})
 	var returned, swallowed error
 	reconciler := loggingErrors(reconcile.Func(func(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
 		LogOutcome(ctx, "sampling", swallowed)
@@ -134,7 +134,7 @@ func TestLastingErrorIsLoggedWhenItBeginsAndEnds(t *testing.T) {
 		{object: "a", returned: refused, want: `"reconciling fails" "error"="refused"`},
 		{after: 5 * time.Minute, object: "a", returned: refused},
 		{object: "b"},
-		{object: "b", swallowed: refused, want: `"sampling fails"`},
+		{object: "b", swallowed: refused, want: `"sampling fails" "error"="refused" "controller"="test" "kind"="KafkaCluster"`},
 		{object: "a", returned: timeout, want: `"timeout"`},
 		{after: time.Second, object: "a", returned: refused},
 		{after: 2 * time.Minute, object: "a", returned: refused},

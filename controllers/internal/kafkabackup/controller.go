@@ -41,7 +41,7 @@ type Reconciler struct {
 
 // Controller is the reconciler and everything that starts a pass.
 func (r *Reconciler) Controller() pass.Controller {
-	return pass.Controller{Name: "kafkabackup", Reconciler: r, Watches: []pass.Watch{
+	return pass.Controller{Name: "kafkabackup", Kind: "KafkaBackup", Reconciler: r, Watches: []pass.Watch{
 		{Object: &v1beta1.KafkaBackup{}, Requests: pass.Requests(pass.Itself).If(pass.SpecChanged)},
 		{Object: &v1beta1.KafkaUser{}, Requests: itsBackup},
 	}}

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/validation"
-
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
@@ -20,11 +18,17 @@ func (t *translation) bitnami(d *document) {
 	addPullSecrets(&spec, d.get("global", "imagePullSecrets"), d.get("image", "pullSecrets"))
 	spec.CommonMetadata = metadataOf(d.get("commonLabels"), d.get("commonAnnotations"))
 	spec.Metrics, spec.ConsumerLag = bitnamiMetrics(d.get("metrics")), bitnamiConsumerLag(d.get("metrics", "kafka"))
+	var users []string
+	hasSCRAM := slices.ContainsFunc(spec.Listeners, func(l v1beta1.Listener) bool { return l.Authentication.Type == v1beta1.AuthenticationSCRAM })
+	if hasSCRAM {
+		users = bitnamiUsernames(d.get("sasl", "client", "users"))
+	}
+	superUsers := t.takeAuthorization(d, &spec, cmp.Or(t.Namespace, d.namespace), users)
 	t.writeCluster(d, spec)
 	h := t.beside(d, d.name)
 	t.bitnamiTopics(d.get("provisioning"), h)
-	if slices.ContainsFunc(spec.Listeners, func(l v1beta1.Listener) bool { return l.Authentication.Type == v1beta1.AuthenticationSCRAM }) {
-		t.bitnamiUsers(d.get("sasl"), h)
+	if hasSCRAM {
+		t.bitnamiUsers(d.get("sasl"), h, users, superUsers)
 	}
 }
 
@@ -154,17 +158,21 @@ func (t *translation) bitnamiTopics(provisioning *field, h home) {
 	}
 }
 
-func (t *translation) bitnamiUsers(sasl *field, h home) {
-	users, mechanism := sasl.get("client", "users"), onlyMechanism(sasl.get("enabledMechanisms").propertyValue())
-	var names []string
+func bitnamiUsernames(users *field) (names []string) {
 	for _, user := range users.items() {
 		names = append(names, user.required().literal())
 	}
 	if users.value == nil {
-		names = []string{"user1"}
+		return []string{"user1"}
 	}
+	return names
+}
+
+func (t *translation) bitnamiUsers(sasl *field, h home, names, superUsers []string) {
+	mechanism := onlyMechanism(sasl.get("enabledMechanisms").propertyValue())
 	for _, name := range names {
 		credentials := &v1beta1.UserAuthentication{Type: v1beta1.AuthenticationSCRAM, Mechanism: mechanism, Principal: t.keptUsername(name)}
-		t.writeUser(users, h, nameOf(name, validation.DNS1123LabelMaxLength), v1beta1.KafkaUserSpec{Authentication: credentials})
+		t.writeUser(sasl.get("client", "users"), h, chartUserObjectName(name), v1beta1.KafkaUserSpec{Authentication: credentials})
+		t.logins.users[len(t.logins.users)-1].hasACLs = slices.Contains(superUsers, name) // a super user needs none
 	}
 }

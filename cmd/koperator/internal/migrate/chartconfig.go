@@ -76,7 +76,11 @@ func bitnamiConfig(group, values *field) v1beta1.Config {
 			applied[i] = asYAML(f)
 		}
 	}
-	return configOf(forCluster, applied...)
+	config := configOf(forChart, applied...)
+	for key := range defaultAuthorization {
+		delete(config, key)
+	}
+	return config
 }
 
 // reportChartVersion notes properties that the chart ignores, or whose effect depends on a version that the input does not state.

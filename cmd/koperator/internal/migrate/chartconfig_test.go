@@ -19,3 +19,28 @@ func TestChartVersionOption(t *testing.T) {
 		}
 	}
 }
+
+func TestChartAuthorization(t *testing.T) {
+	const (
+		users    = "sasl: {client: {users: [ops]}}\n"
+		standard = users + `overrideConfiguration: {authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer,
+  allow.everyone.if.no.acl.found: "false", super.users: "User:ops"}`
+	)
+	options := Options{BitnamiRelease: "orders", ChartVersion: "32.4.3", Namespace: "kafka"}
+	checkOutcomes(t, options, map[string]outcome{
+		"Koperator's own settings": {input: standard, has: all("superUsers:[User:kafka.ops]"), conceal: "no ACLs"},
+		"a stranger":               {input: users + `config: {super.users: "User:admin; User:ops;"}`, has: all("superUsers:[User:kafka.ops]"), reports: all("User:admin")},
+		"an override":              {input: users + "config: {super.users: 'User:ops'}\noverrideConfiguration: {super.users: 'User:admin'}", lacks: "superUsers", reports: all("no ACLs")},
+		"only on some nodes":       {input: users + "broker: {replicaCount: 3, config: {super.users: 'User:ops'}}", lacks: "superUsers", reports: all("super.users")},
+		"another authorizer":       {input: "config: {authorizer.class.name: com.example.Authorizer}", isRisk: true},
+		"open without ACLs":        {input: "config: {allow.everyone.if.no.acl.found: true}", isRisk: true},
+		"a fixed node port": {
+			input:   withListener("type: nodeport, tls: true, configuration: {bootstrap: {nodePort: 32100}}"),
+			reports: all("external.serviceTemplate"), isRisk: true,
+		},
+	})
+	options.KeepUsernames = true
+	checkOutcomes(t, options, map[string]outcome{"a kept name": {input: standard, has: all("superUsers:[User:ops]")}})
+	options.KeepUsernames, options.Namespace = false, ""
+	checkOutcomes(t, options, map[string]outcome{"no namespace": {input: standard, lacks: "superUsers", reports: all("--namespace")}})
+}

@@ -156,6 +156,7 @@ const (
 	notOnObjects    = "the new objects lack it: add it to spec.commonMetadata if they need it"
 	notOnService    = "the new Service lacks it: set it in external.serviceTemplate if it is needed"
 	mayKeepPrivate  = "it may keep the load balancer off the internet: add it to the listener's external.service"
+	newNodePorts    = "the new Service gets other node ports: fix them in external.serviceTemplate, as spec.ports[].nodePort. Only adopt keeps the old Services"
 	newAddresses    = "clients get new addresses: set external.domain or external.brokers. Only adopt keeps the old ones, as direct: see docs/adoption.md#external-clients"
 	ownCertificate  = "the listener presents a certificate from the new CA: name one that covers the new addresses in tls.certificate"
 	lostPlacement   = "Pods may share a worker node or a zone: add the rule to podTemplate, with the labels of the new Pods"

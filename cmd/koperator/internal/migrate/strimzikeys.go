@@ -82,7 +82,8 @@ var strimziListenerRows = []row{
 	{Risk, ownCertificate, keys(`kafka.listeners.configuration.brokerCertChainAndKey`)},
 	{Risk, "connections are not limited: set external.limits, or the max.connection properties in spec.config", keys(`kafka.listeners.configuration.maxConnection*`)},
 	{LeftOut, newAddresses, keys(`kafka.listeners.{configuration, overrides}.{*{h, H}ostTemplate, advertisedPortTemplate, {bootstrap, brokers}.{broker, host,
-		address, alternativeNames, advertised*, nodePort, loadBalancerIP, externalIPs}}`)},
+		address, alternativeNames, advertised*, loadBalancerIP, externalIPs}}`)},
+	{LeftOut, newNodePorts, keys(`kafka.listeners.{configuration, overrides}.{bootstrap, brokers}.nodePort`)},
 	{Risk, mayKeepPrivate, keys(`kafka.listeners.configuration.{brokers.annotations, perBrokerAnnotationsTemplate} kafka.listeners.*.*.dnsAnnotations
 		kafka.template.{externalBootstrapService, perPodService}.{metadata.annotations, loadBalancerSourceRanges}`)},
 	{LeftOut, "node ports are advertised with an ExternalIP or else an InternalIP: set external.nodeAddressType or external.domain",

@@ -1,0 +1,61 @@
+// Package audit logs the changes that broker-manager makes to topics, passwords, ACLs and quotas. Unlike the lines about single
+// KafkaTopics and KafkaUsers, these are never rate-limited.
+package audit
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
+)
+
+// Changes describes one request, by topic or user. It must contain no secret.
+type Changes map[string][]string
+
+// Add describes a change to a topic or user.
+func (c Changes) Add(name, format string, args ...any) {
+	c[name] = append(c[name], name+": "+reconcile.Shorten(fmt.Sprintf(format, args...), 200))
+}
+
+// Log takes the request's error. It leaves out what Kafka has refused, and says if the outcome is unknown: a change whose answer is lost
+// may never be requested again.
+func (c Changes) Log(kc *v1beta1.KafkaCluster, reason, message string, err error) {
+	var refused kafka.Refusals
+	isPart := errors.As(err, &refused)
+	if err != nil && !isPart {
+		message = "the request failed, but may have " + message
+	}
+	var items []string
+	for name, changes := range c {
+		if refused[name] == nil {
+			items = append(items, changes...)
+		}
+	}
+	reconcile.Events{Regarding: kc}.LogItems(reason, message, items)
+}
+
+// ACLs describes created or deleted ACLs.
+func ACLs(acls []kafka.ACL) Changes {
+	c := Changes{}
+	for _, acl := range acls {
+		c[acl.User] = append(c[acl.User], acl.String())
+	}
+	return c
+}
+
+// Quotas describes changed quotas.
+func Quotas(changes map[string]kafka.QuotaChange) Changes {
+	c := Changes{}
+	for user, change := range changes {
+		for key, value := range change.Set {
+			c.Add(user, "%s=%s", key, strconv.FormatFloat(value, 'f', -1, 64))
+		}
+		for _, key := range change.Remove {
+			c.Add(user, "removed %s", key)
+		}
+	}
+	return c
+}
