@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/controllers/internal/certificates"
+	"koperator.dev/koperator/controllers/internal/report"
 	"koperator.dev/koperator/internal/jmxexporter"
 )
 
@@ -30,6 +31,9 @@ func (s *change) applyPodMonitor(ctx context.Context) error {
 	}
 	for _, warning := range exporter.Warnings {
 		s.results.Warnings = append(s.results.Warnings, "spec.metrics.rules: "+warning)
+	}
+	for _, note := range exporter.Notes {
+		s.results.Warnings = append(s.results.Warnings, report.NotePrefix+"spec.metrics.rules: "+note)
 	}
 	// A cluster that has had no recording rules may have a user's PrometheusRule of that name.
 	rule := jmxexporter.PrometheusRule(kc, exporter.RecordingRules)

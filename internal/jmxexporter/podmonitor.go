@@ -74,5 +74,11 @@ func endpoint(secret string, metrics *v1beta1.Metrics) object {
 	if len(metrics.MetricRelabelings) > 0 {
 		e["metricRelabelings"] = steps(metrics.MetricRelabelings)
 	}
+	if metrics.Interval != "" {
+		e["interval"] = string(metrics.Interval)
+	}
+	if metrics.ScrapeTimeout != "" {
+		e["scrapeTimeout"] = string(metrics.ScrapeTimeout)
+	}
 	return e
 }

@@ -53,26 +53,45 @@ func overlaps(metrics *v1beta1.Metrics, custom *jmxrules.Config) (all []overlap,
 	return all, nil
 }
 
-// recordingRules also returns a warning for the series that no rule can copy.
-func recordingRules(kc *v1beta1.KafkaCluster, custom *jmxrules.Config) (recorded []recordingRule, warnings []string, err error) {
+// recording is how the user's rules get the attributes that Koperator exports.
+type recording struct {
+	rules []recordingRule
+	// sources are the series that the rules read.
+	sources []string
+	// substitutes name Koperator's series for each of the user's that no rule can complete.
+	substitutes []string
+}
+
+func recordingOf(kc *v1beta1.KafkaCluster, custom *jmxrules.Config) (r recording, err error) {
 	all, err := overlaps(kc.Spec.Metrics, custom)
-	var lost []string
 	for _, o := range all {
 		switch {
 		case o.custom.Name == o.own.Name:
 		case !o.isCopyable():
-			lost = append(lost, o.own.Name)
+			r.substitutes = append(r.substitutes, o.own.Name+" for "+o.customName())
 		default:
-			if rule := o.copy(kc); !slices.ContainsFunc(recorded, func(other recordingRule) bool { return reflect.DeepEqual(rule, other) }) {
-				recorded = append(recorded, rule)
+			if rule := o.copy(kc); !slices.ContainsFunc(r.rules, func(other recordingRule) bool { return reflect.DeepEqual(rule, other) }) {
+				r.rules, r.sources = append(r.rules, rule), append(r.sources, o.own.Name)
 			}
 		}
 	}
-	if len(lost) > 0 {
-		warnings = []string{"some attributes are exported only under Koperator's names, because their rules compute a value, or " +
-			"put a topic or listener into a name: query " + strings.Join(slices.Compact(slices.Sorted(slices.Values(lost))), ", ")}
+	return r, err
+}
+
+func (r recording) notes() []string {
+	if len(r.substitutes) == 0 {
+		return nil
 	}
-	return recorded, warnings, err
+	return []string{"some of your series lack the attributes that Koperator exports itself, because no recording rule can rebuild their " +
+		"name, labels or value: query " + strings.Join(slices.Compact(slices.Sorted(slices.Values(r.substitutes))), ", ")}
+}
+
+// customName is the user's name for the series, or its template if that would show a placeholder.
+func (o overlap) customName() string {
+	if template := o.custom.Rule.Name; template != nil && varies(o.custom.Name) {
+		return *template
+	}
+	return o.custom.Name
 }
 
 // varies reports whether a text has a placeholder in it, in any spelling that a rule can give it.

@@ -74,7 +74,7 @@ func ParseCustom(text []byte, metrics *v1beta1.Metrics) (*jmxrules.Config, error
 		return nil, err
 	}
 	if !custom.LowercaseOutputName {
-		return nil, errors.New("set lowercaseOutputName to true, because it applies to Koperator's own series too")
+		return nil, errors.New("set lowercaseOutputName to true. Koperator's series need it, and it also renames yours to lower case, so update your queries")
 	}
 	for _, a := range ownAttributes(metrics) {
 		if i := slices.IndexFunc(custom.ExcludeObjectNames, func(name jmxrules.ObjectName) bool { return name.Selects(a) }); i >= 0 {

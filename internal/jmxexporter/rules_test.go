@@ -90,7 +90,9 @@ func TestLastValidRulesStay(t *testing.T) {
 		`{lowercaseOutputName: true, rules: [{pattern: Open, name: process_open_fds}]}`:                                  "its own series process_open_fds",
 		`{lowercaseOutputName: true, rules: [{pattern: (Cur), name: JVM-threads_$1}]}`:                                   "its own series jvm_threads_",
 		`{lowercaseOutputName: true, rules: [{pattern: 'type=(\w+), name=(\w+)><>MeanRate', name: kafka_server_$1_$2}]}`: "would change Koperator's counter",
-		"rules: []": "set lowercaseOutputName",
+		"rules: []":                              "set lowercaseOutputName to true.",
+		"rules: [{}, {labels: null, topic: $1}]": `rule 2: unknown field "topic"`,
+		"rules: [{}, {}, {labels: [a]}]":         "rule 3",
 		`{lowercaseOutputName: true, excludeObjectNames: ["kafka.controller:*"]}`: "would hide kafka.controller<",
 	} {
 		next := contentOf(t, kc, []byte(text), valid.Data)
@@ -122,8 +124,9 @@ func TestRecordingRulesCopyWhatBothExport(t *testing.T) {
 		`{pattern: "name=(BytesIn)PerSec.*<>Count", name: $1, type: COUNTER}`:                                        `bytesin_total = kafka_server_brokertopicmetrics_bytesinpersec_total` + of + `} map[]`,
 		`{pattern: "name=TotalTimeMs, request=(Produce)><>99th", name: slow, valueFactor: 0.001, labels: {api: $1}}`: `slow = kafka_network_requestmetrics_totaltimems` + of + `,quantile="0.99",request="Produce"} * 0.001 map[api:Produce]`,
 		`{pattern: "Offline, logDirectory=(.+)><>", name: offline, labels: {dir: $1}}`:                               `offline = label_replace(kafka_log_logmanager_logdirectoryoffline` + of + `,logDirectory!=""}, "dir", "\"$1\"", "logDirectory", "(.*)") map[]`,
-		`{pattern: "networkProcessor=(.+)><>Value", name: idle_$1}`:                                                  "query kafka_network_processor_idlepercent",
-		`{pattern: "name=BrokerState><>Value: (.+)", name: state, value: 1}`:                                         "query kafka_server_kafkaserver_brokerstate",
+		`{pattern: "networkProcessor=(.+)><>Value", name: idle_$1}`:                                                  "query kafka_network_processor_idlepercent for idle_$1",
+		`{pattern: "name=BrokerState><>Value: (.+)", name: state, value: 1}`:                                         "query kafka_server_kafkaserver_brokerstate for state",
+		`{pattern: "name=ErrorsPerSec, request=(.+)><>Count", name: shop_responses, labels: {request: $1}}`:          "query kafka_network_requestmetrics_errors_total for shop_responses",
 	} {
 		content := contentOf(t, withRules(), []byte("{lowercaseOutputName: true, rules: ["+rule+"]}"), nil)
 		var file struct {
@@ -131,7 +134,7 @@ func TestRecordingRulesCopyWhatBothExport(t *testing.T) {
 		}
 		_ = json.Unmarshal(content.RecordingRules(), &file) // there may be none
 		var got []string
-		for _, warning := range content.Warnings {
+		for _, warning := range content.Notes {
 			got = append(got, warning[strings.LastIndex(warning, ": ")+2:])
 		}
 		for _, group := range file.Groups {
@@ -149,8 +152,10 @@ func TestPodMonitorEndsWithCustomRelabelings(t *testing.T) {
 	kc := withRules()
 	kc.Spec.Metrics.Relabelings = []v1beta1.Relabeling{{TargetLabel: "team", Replacement: new("")}}
 	kc.Spec.Metrics.MetricRelabelings = []v1beta1.Relabeling{{Action: "drop", SourceLabels: []string{"__name__"}, Regex: "jvm_.*"}}
+	kc.Spec.Metrics.Interval, kc.Spec.Metrics.ScrapeTimeout = "1m", "45s"
 	text, err := json.Marshal(PodMonitor(kc).DeepCopy())
 	for _, want := range []string{
+		`"interval":"1m"`, `"scrapeTimeout":"45s"`,
 		`"targetLabel":"brokerId"},{"replacement":"","targetLabel":"team"}]`, `"metricRelabelings":[{"action":"drop","regex":"jvm_.*","sourceLabels":["__name__"]}]`,
 	} {
 		if !strings.Contains(string(text), want) {

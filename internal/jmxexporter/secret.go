@@ -43,6 +43,8 @@ func SecretName(kafkaCluster string) string { return kafkaCluster + "-jmx-export
 type Content struct {
 	Data     map[string][]byte
 	Warnings []string
+	// Notes describe limits of valid rules.
+	Notes []string
 }
 
 // SecretContent keeps the current credentials if usable, because agents do not reload them. custom is the text that spec.metrics.rules
@@ -98,11 +100,13 @@ func (c *Content) addKafka(kc *v1beta1.KafkaCluster, custom *jmxrules.Config) er
 	if err := c.addConfiguration(Kafka, config); err != nil || custom == nil {
 		return err
 	}
-	recorded, warnings, err := recordingRules(kc, custom)
-	if c.Warnings = append(c.Warnings, warnings...); err != nil || len(recorded) == 0 {
+	recorded, err := recordingOf(kc, custom)
+	c.Notes = recorded.notes()
+	if err != nil || len(recorded.rules) == 0 {
 		return err
 	}
-	c.Data[recordingKey], err = json.MarshalIndent(object{"groups": []object{{"name": SecretName(kc.Name), "rules": recorded}}}, "", "  ")
+	c.Warnings = append(c.Warnings, recorded.warnings(kc.Spec.Metrics.MetricRelabelings)...)
+	c.Data[recordingKey], err = json.MarshalIndent(object{"groups": []object{{"name": SecretName(kc.Name), "rules": recorded.rules}}}, "", "  ")
 	return err
 }
 

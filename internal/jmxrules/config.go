@@ -111,12 +111,24 @@ func decode(text []byte) (*Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, decoder := &Config{}, json.NewDecoder(bytes.NewReader(content))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(c); err != nil {
-		return nil, fmt.Errorf("%s: correct or remove it", strings.TrimPrefix(err.Error(), "json: "))
+	var rules []json.RawMessage
+	_ = json.Unmarshal(keys["rules"], &rules) // anything but a list is reported below
+	for i, rule := range rules {
+		if err := decodeStrictly(rule, &Rule{}); err != nil {
+			return nil, fmt.Errorf("rule %d: %w", i+1, err)
+		}
 	}
-	return c, nil
+	c := &Config{}
+	return c, decodeStrictly(content, c)
+}
+
+func decodeStrictly(content []byte, into any) error {
+	decoder := json.NewDecoder(bytes.NewReader(content))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(into); err != nil {
+		return fmt.Errorf("%s: check its spelling and indentation, or remove it", strings.TrimPrefix(err.Error(), "json: "))
+	}
+	return nil
 }
 
 func notAConfiguration(err error) error {

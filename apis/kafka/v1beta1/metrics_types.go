@@ -2,6 +2,8 @@ package v1beta1
 
 // Metrics exposes Prometheus metrics for Kafka and Cruise Control through the JMX exporter's Java agent. An init
 // container copies the agent from an image.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.scrapeTimeout) || has(self.interval) && duration(self.scrapeTimeout) <= duration(self.interval)",fieldPath=".interval",message="set interval to at least scrapeTimeout, or the Prometheus operator may reject the PodMonitor"
 type Metrics struct {
 	// Image with a shell and the agent's jar, version 1.0.1 or later. Defaults to the image installed with Koperator. A
 	// new default restarts no Kafka node: each node picks it up when its Pod is next recreated.
@@ -31,6 +33,15 @@ type Metrics struct {
 	// +optional
 	PodMonitorLabels map[string]LabelValue `json:"podMonitorLabels,omitempty"`
 
+	// Time between scrapes in the PodMonitor, such as 1m. Defaults to that of your Prometheus.
+	// +optional
+	Interval ScrapeDuration `json:"interval,omitempty"`
+
+	// Time that a scrape may take, such as 45s. It needs an interval that is at least as long. Defaults to that of your
+	// Prometheus, usually 10s.
+	// +optional
+	ScrapeTimeout ScrapeDuration `json:"scrapeTimeout,omitempty"`
+
 	// Your own rules for Kafka's JMX exporter. They add to Koperator's series. Changes need no restart.
 	// +optional
 	Rules *MetricsRules `json:"rules,omitempty"`
@@ -47,6 +58,11 @@ type Metrics struct {
 	// +optional
 	MetricRelabelings []Relabeling `json:"metricRelabelings,omitempty"`
 }
+
+// ScrapeDuration is at most two minutes, because Koperator's alerts need two samples in any five.
+// +kubebuilder:validation:MaxLength=8
+// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+m|[0-9]+s|[0-9]+m[0-9]+s)$') && duration(self) >= duration('1s') && duration(self) <= duration('2m')",message="must be whole minutes or seconds from 1s to 2m, such as 45s or 1m30s"
+type ScrapeDuration string
 
 // MetricsRules refers to a JMX exporter configuration in a ConfigMap.
 type MetricsRules struct {

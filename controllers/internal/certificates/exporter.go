@@ -42,7 +42,7 @@ func (p Pass) IssueExporter(ctx context.Context) error {
 		if err != nil {
 			return nil, err
 		}
-		facts := ExporterFacts{RecordingRules: content.RecordingRules(), Warnings: content.Warnings}
+		facts := ExporterFacts{RecordingRules: content.RecordingRules(), Warnings: content.Warnings, Notes: content.Notes}
 		if custom.problem != "" {
 			facts.Warnings = append(facts.Warnings, custom.problem)
 		}

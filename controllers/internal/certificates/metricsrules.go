@@ -17,8 +17,8 @@ import (
 // ExporterFacts are what follows from spec.metrics.rules, besides the exporter's Secret.
 type ExporterFacts struct {
 	// RecordingRules is a rule file for Prometheus, or nil.
-	RecordingRules []byte
-	Warnings       []string
+	RecordingRules  []byte
+	Warnings, Notes []string
 }
 
 // Exporter is nil until the exporter's Secret has been checked.

@@ -128,9 +128,14 @@ func (f findings) firstNode(problemOf func(*snapshot.Node) string) string {
 	return ""
 }
 
-// specWarning leaves out what admission has changed, which is normal on many platforms and which no spec can undo.
+// NotePrefix starts a warning that may need no action, and so stays out of the headline.
+const NotePrefix = "note: "
+
+// specWarning leaves out notes, and what admission has changed, which is normal on many platforms and which no spec can undo.
 func (f findings) specWarning() string {
-	warnings := slices.DeleteFunc(slices.Clone(f.specWarnings), func(w string) bool { return strings.HasPrefix(w, changedByAdmission) })
+	warnings := slices.DeleteFunc(slices.Clone(f.specWarnings), func(w string) bool {
+		return strings.HasPrefix(w, changedByAdmission) || strings.HasPrefix(w, NotePrefix)
+	})
 	if len(warnings) > 1 {
 		return fmt.Sprintf("%s (and %d more in the condition SpecAccepted)", warnings[0], len(warnings)-1)
 	}

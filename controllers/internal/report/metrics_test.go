@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"sigs.k8s.io/yaml"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
@@ -14,6 +16,42 @@ func TestInvalidRelabelingsAreNamed(t *testing.T) {
 		MetricRelabelings: []v1beta1.Relabeling{{Action: "drop", Regex: "("}},
 	}})
 	if !regexp.MustCompile(`^spec.metrics.relabelings\[1\] .*targetLabel\nspec.metrics.metricRelabelings\[0\] .*missing closing.*$`).MatchString(strings.Join(got, "\n")) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestRelabelingsThatBreakMonitoring(t *testing.T) {
+	for text, want := range map[string]string{
+		`{action: labeldrop, regex: pod, sourceLabels: [a]}`:                   "reject.*only regex",
+		`{action: labelkeep, regex: ".*", targetLabel: a}`:                     "reject.*only regex",
+		`{action: labeldrop, regex: pod, replacement: $1, separator: ";"}`:     "^$",
+		`{action: lowercase, targetLabel: a, replacement: b}`:                  "reject.*remove replacement",
+		`{action: keepequal, targetLabel: a, regex: b}`:                        "reject.*only sourceLabels and targetLabel",
+		`{action: dropequal, targetLabel: a, regex: (.*)}`:                     "^$",
+		`{action: labelmap, replacement: ""}`:                                  "reject.*replacement",
+		`{action: labelmap, replacement: "k8s_${1}"}`:                          "^$",
+		`{targetLabel: my-team}`:                                               `^note: .*"my-team".*Prometheus 3`,
+		`{action: keep, sourceLabels: [__name__], regex: shop_.*}`:             `\[0] drops kafka_\w+, which Koperator's alerts need`,
+		`{action: keep, sourceLabels: [__name__], regex: shop_.*|kafka_.*}`:    "^$",
+		`{action: drop, sourceLabels: [__name__], regex: .*brokerstate}`:       "drops kafka_server_kafkaserver_brokerstate",
+		`{action: drop, sourceLabels: [__name__], regex: kafka|jvm_.*}`:        "^$",
+		`{action: drop, sourceLabels: [__name__, topic], regex: "kafka.*;.+"}`: "^$",
+		`{sourceLabels: [__name__], targetLabel: __name__, replacement: a_$1}`: "renames kafka_",
+		`{action: labeldrop, regex: kafka_.*}`:                                 "drops the label kafka_cr",
+	} {
+		var step v1beta1.Relabeling
+		if err := yaml.UnmarshalStrict([]byte(text), &step); err != nil {
+			t.Fatal(err)
+		}
+		got := metricsWarnings(&v1beta1.KafkaClusterSpec{Metrics: &v1beta1.Metrics{MetricRelabelings: []v1beta1.Relabeling{step}}})
+		if !regexp.MustCompile(want).MatchString(strings.Join(got, "\n")) {
+			t.Errorf("%s: got %q, want %s", text, got, want)
+		}
+	}
+}
+
+func TestNotesStayOutOfTheHeadline(t *testing.T) {
+	if got := (findings{report: &report{specWarnings: []string{"note: harmless", "harmful"}}}).specWarning(); got != "harmful" {
 		t.Errorf("got %q", got)
 	}
 }

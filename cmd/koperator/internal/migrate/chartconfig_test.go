@@ -44,3 +44,10 @@ func TestChartAuthorization(t *testing.T) {
 	options.KeepUsernames, options.Namespace = false, ""
 	checkOutcomes(t, options, map[string]outcome{"no namespace": {input: standard, lacks: "superUsers", reports: all("--namespace")}})
 }
+
+func TestKeepListThatSilencesAlerts(t *testing.T) {
+	checkOutcomes(t, Options{BitnamiRelease: "orders"}, map[string]outcome{"it is kept and reported": {
+		input: "metrics: {jmx: {enabled: true}, serviceMonitor: {enabled: true, metricRelabelings: [{action: keep, sourceLabels: [__name__], regex: shop_.*}]}}",
+		has:   all("regex:shop_.*"), reports: all("Koperator's alerts need"),
+	}})
+}

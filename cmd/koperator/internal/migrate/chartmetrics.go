@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/jmxexporter"
 )
 
 const (
@@ -27,6 +28,9 @@ func bitnamiMetrics(f *field) *v1beta1.Metrics {
 	if monitor.get("enabled").isTrue() {
 		metrics.PodMonitorLabels = labelsOf(monitor.get("labels"))
 		metrics.MetricRelabelings = relabelingsOf(monitor.get("metricRelabelings"))
+		if why := jmxexporter.WhyAlertsStarve(metrics.MetricRelabelings); why != "" {
+			monitor.get("metricRelabelings").note(Changed, why)
+		}
 	}
 	return metrics
 }

@@ -218,3 +218,58 @@
   refused:
   - name: 500001
     create: {.: 500001}
+
+- rule: set interval to at least scrapeTimeout
+  at: [/spec/metrics]
+  accepted:
+  - name: as long
+    create: {interval: 1m, scrapeTimeout: 60s}
+  - name: no timeout
+    create: {interval: 5s}
+  refused:
+  - name: shorter
+    create: {interval: 1m, scrapeTimeout: 61s}
+  - name: no interval
+    create: {scrapeTimeout: 45s}
+
+- rule: must be whole minutes or seconds
+  at: [/spec/metrics/interval]
+  accepted:
+  - name: both units
+    create: {.: 1m30s}
+  refused:
+  - name: zero
+    create: {.: 0s}
+  - name: a fraction
+    create: {.: 1.5m}
+  - name: too long
+    create: {.: 121s}
+
+- rule: maxLength
+  at: [/spec/metrics/interval]
+  accepted:
+  - name: eight characters
+    create: {.: 0000001s}
+  refused:
+  - name: one more
+    create: {.: 00000001s}
+
+- rule: must be whole minutes or seconds
+  at: [/spec/metrics/scrapeTimeout]
+  accepted:
+  - name: both units
+    create: {.: 1m30s, /spec/metrics/interval: 2m}
+  refused:
+  - name: zero
+    create: {.: 0s, /spec/metrics/interval: 2m}
+  - name: a fraction
+    create: {.: 1.5m, /spec/metrics/interval: 2m}
+
+- rule: maxLength
+  at: [/spec/metrics/scrapeTimeout]
+  accepted:
+  - name: eight characters
+    create: {.: 0000001s, /spec/metrics/interval: 2m}
+  refused:
+  - name: one more
+    create: {.: 00000001s, /spec/metrics/interval: 2m}
