@@ -3,6 +3,7 @@ package cel
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -144,4 +145,32 @@ func holds(t *testing.T, expression string, obj map[string]any) bool {
 		t.Fatal(err)
 	}
 	return result.Value() == true
+}
+
+func TestToolsPassPodSecurity(t *testing.T) {
+	if _, err := kubectl(t.Context(), "", "apply", "-f", "../../config/namespaces/kafka/namespace.yaml"); err != nil {
+		t.Fatal(err)
+	}
+	documented := regexp.MustCompile(`(?m)^securityContext:\n(  .*\n)+`).FindString(string(readFile(t, "../../docs/tools.md")))
+	create := func(settings string) error {
+		pod := "apiVersion: v1\nkind: Pod\nmetadata: {name: tool}\nspec:\n  containers:\n  - name: tool\n    image: tool" + strings.ReplaceAll("\n"+settings, "\n", "\n    ")
+		_, err := kubectl(t.Context(), pod, "create", "-n", "kafka", "--dry-run=server", "-f", "-")
+		return err
+	}
+	if with, without := create(documented), create(""); with != nil || without == nil {
+		t.Errorf("with the security context: %v; without it: %v", with, without)
+	}
+}
+
+func TestProceduresThatStopKafkaSuspendTheSync(t *testing.T) {
+	pages, err := filepath.Glob("../../docs/*.md")
+	if err != nil || len(pages) == 0 {
+		t.Fatalf("there are no pages: %v", err)
+	}
+	stops := regexp.MustCompile(`"stopped": true|(?m)^ *(\$ )?kubectl koperator (restore|recover-quorum) `)
+	for _, page := range pages {
+		if text := string(readFile(t, page)); stops.MatchString(text) && !strings.Contains(text, "gitops.md#suspending-the-sync") {
+			t.Errorf("%s stops Kafka, but does not say to suspend Argo CD or Flux", page)
+		}
+	}
 }

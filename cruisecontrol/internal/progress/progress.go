@@ -21,6 +21,8 @@ const (
 	window = time.Minute
 	// trafficWindow is shorter, so that the throttle follows rising traffic quickly.
 	trafficWindow = 20 * time.Second
+	// settledAfter outlasts the start of the fetchers, and the burst that a new throttle allows.
+	settledAfter = 20 * time.Second
 	// A sample costs a request to each broker, so the pause between samples is this long for each of them.
 	idlePause, busyPause = 2500 * time.Millisecond, 200 * time.Millisecond
 )
@@ -40,7 +42,9 @@ type Reading struct {
 	// Stalled is a copy that has not gained for StalledAfter; nil if there is none.
 	Stalled *Replica
 
-	at     time.Time
+	at time.Time
+	// moving is the time since the sample before the first gain.
+	moving time.Duration
 	gain   average
 	copies map[Replica]history
 	trends map[Replica]trend
@@ -62,14 +66,20 @@ func (r Reading) IsDue(now time.Time, brokers int) bool {
 	return now.Sub(r.at).Abs() >= pause
 }
 
-// LargestBacklog returns the most bytes that any one broker has yet to fetch from others.
+// IsSettled reports whether data has moved for long enough that Rate says something about the rest.
+func (r Reading) IsSettled() bool { return r.moving >= settledAfter }
+
+// LargestBacklog returns the most bytes that any one broker has yet to fetch from others, or to send to them.
 func (r Reading) LargestBacklog() (largest int64) {
-	backlogs := map[int32]int64{}
+	toFetch, toSend := map[int32]int64{}, map[int32]int64{}
 	for name, h := range r.copies {
-		if !h.isBetweenVolumes {
-			backlogs[name.Broker] += max(h.size-h.copied, 0)
-			largest = max(largest, backlogs[name.Broker])
+		if h.isBetweenVolumes {
+			continue
 		}
+		left := max(h.size-h.copied, 0)
+		toFetch[name.Broker] += left
+		toSend[h.source] += left
+		largest = max(largest, toFetch[name.Broker], toSend[h.source])
 	}
 	return largest
 }
@@ -96,7 +106,10 @@ func (r Reading) Next(now time.Time, moves []rebalancer.Move, cluster *kafka.Clu
 		total += gain
 	}
 	if !r.at.IsZero() {
-		next.Traffic, next.gain = traffic, r.gain.plus(total, elapsed, window)
+		next.Traffic = traffic
+		if !next.GainedAt.IsZero() { // the wait for the first bytes says nothing about the rate
+			next.gain, next.moving = r.gain.plus(total, elapsed, window), r.moving+elapsed
+		}
 	}
 	next.Rate = max(int64(next.gain.rate()), 0)
 	next.trends, next.Stalled = trendsOf(next.copies, r.trends, gains, now)

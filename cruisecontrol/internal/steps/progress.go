@@ -72,7 +72,8 @@ func NoteProgress(s *decision.State, before *v1beta1.OperationProgress, isMeasur
 		p.Rate = averageRate(before, p.DataMoved, s.Now)
 	}
 	p.ETASeconds = nil
-	if p.Rate > 0 && s.Copies.Stalled == nil && p.DataTotal >= p.DataMoved {
+	isRateKnown := p.Rate > 0 && (!isMeasured || s.Copies.IsSettled())
+	if isRateKnown && s.Copies.Stalled == nil && p.DataTotal >= p.DataMoved {
 		eta := (p.DataTotal - p.DataMoved) / p.Rate
 		if isMeasured && s.Rate() > 0 { // the throttle applies to each broker, so the total rate drops as the others finish
 			eta = max(eta, s.Copies.LargestBacklog()/s.Rate())

@@ -9,6 +9,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/internal/decision"
+	"koperator.dev/koperator/cruisecontrol/internal/progress"
 	"koperator.dev/koperator/cruisecontrol/internal/throttle"
 	"koperator.dev/koperator/internal/kafka"
 )
@@ -62,20 +63,47 @@ func TestLowerReplicationFactorWaitsForTheISR(t *testing.T) {
 	}
 }
 
-func TestETAAllowsForTheBusiestReceiver(t *testing.T) {
-	op := &v1beta1.CruiseControlOperation{}
-	op.Spec.ReplicationThrottle = new(resource.MustParse("1Mi"))
-	s := &decision.State{Facts: &decision.Facts{Now: time.Unix(1000, 0), Operation: op}, Status: &op.Status}
-	moves := []decision.Move{
-		{TopicPartition: kafka.TopicPartition{Topic: "t"}, New: []int32{2}, Bytes: 90 * Megabyte},
-		{TopicPartition: kafka.TopicPartition{Topic: "t", Partition: 1}, New: []int32{3}, Bytes: 10 * Megabyte},
+// Two partitions of 200 MiB are copied with a throttle of 1 MiB/s, each at that rate for now.
+func TestETAAllowsForTheBusiestBroker(t *testing.T) {
+	for name, c := range map[string]struct {
+		from, to [2]int32
+		want     int64
+	}{
+		"one receiver":            {[2]int32{1, 2}, [2]int32{3, 3}, 340},
+		"one sender":              {[2]int32{1, 1}, [2]int32{2, 3}, 340},
+		"each sends and receives": {[2]int32{1, 2}, [2]int32{2, 1}, 170},
+	} {
+		op := &v1beta1.CruiseControlOperation{}
+		op.Spec.ReplicationThrottle = new(resource.MustParse("1Mi"))
+		s := &decision.State{Facts: &decision.Facts{Operation: op}, Status: &op.Status}
+		p := EnterStage(s, "InterBroker")
+		for second := range int64(31) {
+			s.Copies = sampleCopies(s.Copies, second, c.from, c.to)
+			p.DataMoved, p.DataTotal = s.Copies.Copied, s.Copies.Total
+			NoteProgress(s, p, true)
+			if second < 20 && p.ETASeconds != nil {
+				t.Fatalf("%s: there is an ETA after %d s", name, second)
+			}
+		}
+		if *p.ETASeconds != c.want {
+			t.Errorf("%s: the ETA is %d s, want %d", name, *p.ETASeconds, c.want)
+		}
 	}
-	s.Copies = s.Copies.Next(s.Now, moves, &kafka.Cluster{Partitions: []kafka.Partition{{Topic: "t"}, {Topic: "t", Partition: 1}}}, nil)
-	p := EnterStage(s, "InterBroker")
-	p.DataMoved, p.DataTotal, s.Copies.Rate = 20*Megabyte, 120*Megabyte, 2*Megabyte
-	if NoteProgress(s, p, true); *p.ETASeconds != 90 {
-		t.Errorf("the ETA is %d s, but broker 2 needs 90", *p.ETASeconds)
+}
+
+func sampleCopies(last progress.Reading, second int64, from, to [2]int32) progress.Reading {
+	var moves []decision.Move
+	cluster, dirs := &kafka.Cluster{}, map[int32][]kafka.LogDir{}
+	for i := range int32(2) {
+		tp := kafka.TopicPartition{Topic: "t", Partition: i}
+		moves = append(moves, decision.Move{TopicPartition: tp, Old: []int32{from[i]}, New: []int32{to[i]}})
+		cluster.Partitions = append(cluster.Partitions, kafka.Partition{Topic: "t", Partition: i, Leader: from[i]})
+		cluster.Reassignments = append(cluster.Reassignments, kafka.Reassignment{TopicPartition: tp, Adding: []int32{to[i]}})
+		for broker, size := range map[int32]int64{from[i]: 200, to[i]: second} {
+			dirs[broker] = append(dirs[broker], kafka.LogDir{Partitions: []kafka.TopicPartition{tp}, Sizes: []int64{size * Megabyte}})
+		}
 	}
+	return last.Next(time.Unix(second, 0), moves, cluster, dirs)
 }
 
 func TestNearlyEmptyPartitionsGiveNoETA(t *testing.T) {
