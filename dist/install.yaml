@@ -4202,6 +4202,16 @@ spec:
                     maxLength: 512
                     minLength: 1
                     type: string
+                  interval:
+                    description: Time between scrapes in the PodMonitor, such as 1m.
+                      Defaults to that of your Prometheus.
+                    maxLength: 8
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be whole minutes or seconds from 1s to 2m, such
+                        as 45s or 1m30s
+                      rule: self.matches('^([0-9]+m|[0-9]+s|[0-9]+m[0-9]+s)$') &&
+                        duration(self) >= duration('1s') && duration(self) <= duration('2m')
                   jar:
                     description: Path to the jar in the image. It can contain the
                       * wildcard. Defaults to /opt/jmx-exporter/*.jar.
@@ -4347,6 +4357,17 @@ spec:
                     required:
                     - configMapName
                     type: object
+                  scrapeTimeout:
+                    description: |-
+                      Time that a scrape may take, such as 45s. It needs an interval that is at least as long. Defaults to that of your
+                      Prometheus, usually 10s.
+                    maxLength: 8
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be whole minutes or seconds from 1s to 2m, such
+                        as 45s or 1m30s
+                      rule: self.matches('^([0-9]+m|[0-9]+s|[0-9]+m[0-9]+s)$') &&
+                        duration(self) >= duration('1s') && duration(self) <= duration('2m')
                   topics:
                     description: |-
                       Topics to export per-topic traffic metrics for, at three series per topic and broker. Names can contain the *
@@ -4359,6 +4380,12 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .interval
+                  message: set interval to at least scrapeTimeout, or the Prometheus
+                    operator may reject the PodMonitor
+                  rule: '!has(self.scrapeTimeout) || has(self.interval) && duration(self.scrapeTimeout)
+                    <= duration(self.interval)'
               networkPolicies:
                 description: The cluster's NetworkPolicies.
                 properties:
@@ -6780,7 +6807,8 @@ spec:
                   To rotate immediately, set the kafka.koperator.dev/rotate annotation to a new value.
                 properties:
                   everyDays:
-                    description: Days between rotations.
+                    description: Days between rotations. By default, a password is
+                      rotated only on request.
                     format: int32
                     maximum: 365
                     minimum: 1
@@ -6788,19 +6816,22 @@ spec:
                   overlapDays:
                     description: |-
                       Days that the previous password stays valid, so that clients have time to restart. Defaults to 7, or half of
-                      everyDays if that is less. A previous certificate stays valid until it expires, half of everyDays later.
+                      everyDays if that is less. Set it to 0 to revoke the previous password now. A previous certificate stays valid
+                      until it expires, half of everyDays later.
                     format: int32
                     maximum: 364
                     minimum: 0
                     type: integer
-                required:
-                - everyDays
                 type: object
                 x-kubernetes-validations:
+                - message: set everyDays to rotate on a schedule, or overlapDays to
+                    limit how long a previous password works
+                  rule: has(self.everyDays) || has(self.overlapDays)
                 - fieldPath: .overlapDays
                   message: overlapDays must be smaller than everyDays, because at
                     most two passwords can be valid at the same time
-                  rule: '!has(self.overlapDays) || self.overlapDays < self.everyDays'
+                  rule: '!has(self.overlapDays) || !has(self.everyDays) || self.overlapDays
+                    < self.everyDays'
               secretName:
                 description: Name of the credentials Secret. Defaults to NAME-kafka.
                 maxLength: 253
@@ -6847,9 +6878,9 @@ spec:
             x-kubernetes-validations:
             - fieldPath: .rotation
               message: 'only credentials that Koperator makes are rotated: remove
-                rotation. A password of your own changes with its Secret'
-              rule: '!has(self.rotation) || !has(self.authentication) || self.authentication.type
-                != ''None'' && !has(self.authentication.password)'
+                rotation.everyDays. A password of your own changes with its Secret'
+              rule: '!self.?rotation.?everyDays.hasValue() || !has(self.authentication)
+                || self.authentication.type != ''None'' && !has(self.authentication.password)'
             - fieldPath: .rotation
               message: 'with a fixed mechanism, a new password replaces the previous
                 one at once: set rotation.overlapDays to 0, or remove authentication.mechanism'

@@ -2496,6 +2496,16 @@ spec:
                     maxLength: 512
                     minLength: 1
                     type: string
+                  interval:
+                    description: Time between scrapes in the PodMonitor, such as 1m.
+                      Defaults to that of your Prometheus.
+                    maxLength: 8
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be whole minutes or seconds from 1s to 2m, such
+                        as 45s or 1m30s
+                      rule: self.matches('^([0-9]+m|[0-9]+s|[0-9]+m[0-9]+s)$') &&
+                        duration(self) >= duration('1s') && duration(self) <= duration('2m')
                   jar:
                     description: Path to the jar in the image. It can contain the
                       * wildcard. Defaults to /opt/jmx-exporter/*.jar.
@@ -2641,6 +2651,17 @@ spec:
                     required:
                     - configMapName
                     type: object
+                  scrapeTimeout:
+                    description: |-
+                      Time that a scrape may take, such as 45s. It needs an interval that is at least as long. Defaults to that of your
+                      Prometheus, usually 10s.
+                    maxLength: 8
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be whole minutes or seconds from 1s to 2m, such
+                        as 45s or 1m30s
+                      rule: self.matches('^([0-9]+m|[0-9]+s|[0-9]+m[0-9]+s)$') &&
+                        duration(self) >= duration('1s') && duration(self) <= duration('2m')
                   topics:
                     description: |-
                       Topics to export per-topic traffic metrics for, at three series per topic and broker. Names can contain the *
@@ -2653,6 +2674,12 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .interval
+                  message: set interval to at least scrapeTimeout, or the Prometheus
+                    operator may reject the PodMonitor
+                  rule: '!has(self.scrapeTimeout) || has(self.interval) && duration(self.scrapeTimeout)
+                    <= duration(self.interval)'
               networkPolicies:
                 description: The cluster's NetworkPolicies.
                 properties:

@@ -371,7 +371,8 @@ spec:
                   To rotate immediately, set the kafka.koperator.dev/rotate annotation to a new value.
                 properties:
                   everyDays:
-                    description: Days between rotations.
+                    description: Days between rotations. By default, a password is
+                      rotated only on request.
                     format: int32
                     maximum: 365
                     minimum: 1
@@ -379,19 +380,22 @@ spec:
                   overlapDays:
                     description: |-
                       Days that the previous password stays valid, so that clients have time to restart. Defaults to 7, or half of
-                      everyDays if that is less. A previous certificate stays valid until it expires, half of everyDays later.
+                      everyDays if that is less. Set it to 0 to revoke the previous password now. A previous certificate stays valid
+                      until it expires, half of everyDays later.
                     format: int32
                     maximum: 364
                     minimum: 0
                     type: integer
-                required:
-                - everyDays
                 type: object
                 x-kubernetes-validations:
+                - message: set everyDays to rotate on a schedule, or overlapDays to
+                    limit how long a previous password works
+                  rule: has(self.everyDays) || has(self.overlapDays)
                 - fieldPath: .overlapDays
                   message: overlapDays must be smaller than everyDays, because at
                     most two passwords can be valid at the same time
-                  rule: '!has(self.overlapDays) || self.overlapDays < self.everyDays'
+                  rule: '!has(self.overlapDays) || !has(self.everyDays) || self.overlapDays
+                    < self.everyDays'
               secretName:
                 description: Name of the credentials Secret. Defaults to NAME-kafka.
                 maxLength: 253
@@ -438,9 +442,9 @@ spec:
             x-kubernetes-validations:
             - fieldPath: .rotation
               message: 'only credentials that Koperator makes are rotated: remove
-                rotation. A password of your own changes with its Secret'
-              rule: '!has(self.rotation) || !has(self.authentication) || self.authentication.type
-                != ''None'' && !has(self.authentication.password)'
+                rotation.everyDays. A password of your own changes with its Secret'
+              rule: '!self.?rotation.?everyDays.hasValue() || !has(self.authentication)
+                || self.authentication.type != ''None'' && !has(self.authentication.password)'
             - fieldPath: .rotation
               message: 'with a fixed mechanism, a new password replaces the previous
                 one at once: set rotation.overlapDays to 0, or remove authentication.mechanism'

@@ -509,6 +509,18 @@ spec:
       for: 2m
       labels:
         severity: warning
+    - alert: KafkaUnreadRecordsExpired
+      annotations:
+        description: The group has missed {{ $value | humanize }} records. Raise the
+          retention, and replay them from their source or a backup.
+        runbook: docs/runbooks.md#kafkaunreadrecordsexpired
+        summary: Kafka has deleted records of topic {{ $labels.topic }} that group
+          {{ $labels.group }} had not read, in KafkaCluster {{ $labels.namespace }}/{{
+          $labels.name }}
+      expr: |
+        max by (namespace, name, group, topic) (max_over_time(koperator_consumer_group_expired_records[1h])) > 0
+      labels:
+        severity: warning
     - alert: KafkaConsumerLagSeriesOmitted
       annotations:
         description: Choose fewer groups or topics in spec.consumerLag, or raise its

@@ -1948,6 +1948,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: image
       type:
         scalar: string
+    - name: interval
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.ScrapeDuration
     - name: jar
       type:
         scalar: string
@@ -1971,6 +1974,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: rules
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.MetricsRules
+    - name: scrapeTimeout
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.ScrapeDuration
     - name: topics
       type:
         list:
@@ -2707,6 +2713,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: serviceAccountName
       type:
         scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.ScrapeDuration
+  scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.SecretKey
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.TieredStorage

@@ -7,10 +7,11 @@ package v1beta1
 //
 // CredentialRotation configures how often credentials are rotated.
 type CredentialRotationApplyConfiguration struct {
-	// Days between rotations.
+	// Days between rotations. By default, a password is rotated only on request.
 	EveryDays *int32 `json:"everyDays,omitempty"`
 	// Days that the previous password stays valid, so that clients have time to restart. Defaults to 7, or half of
-	// everyDays if that is less. A previous certificate stays valid until it expires, half of everyDays later.
+	// everyDays if that is less. Set it to 0 to revoke the previous password now. A previous certificate stays valid
+	// until it expires, half of everyDays later.
 	OverlapDays *int32 `json:"overlapDays,omitempty"`
 }
 

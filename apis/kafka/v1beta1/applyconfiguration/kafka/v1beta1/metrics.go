@@ -23,6 +23,11 @@ type MetricsApplyConfiguration struct {
 	// Labels that your Prometheus uses to select PodMonitors. Koperator creates a PodMonitor if the Prometheus Operator
 	// is installed.
 	PodMonitorLabels map[string]kafkav1beta1.LabelValue `json:"podMonitorLabels,omitempty"`
+	// Time between scrapes in the PodMonitor, such as 1m. Defaults to that of your Prometheus.
+	Interval *kafkav1beta1.ScrapeDuration `json:"interval,omitempty"`
+	// Time that a scrape may take, such as 45s. It needs an interval that is at least as long. Defaults to that of your
+	// Prometheus, usually 10s.
+	ScrapeTimeout *kafkav1beta1.ScrapeDuration `json:"scrapeTimeout,omitempty"`
 	// Your own rules for Kafka's JMX exporter. They add to Koperator's series. Changes need no restart.
 	Rules *MetricsRulesApplyConfiguration `json:"rules,omitempty"`
 	// Prometheus relabeling steps for the PodMonitor's targets, applied after Koperator's own.
@@ -74,6 +79,22 @@ func (b *MetricsApplyConfiguration) WithPodMonitorLabels(entries map[string]kafk
 	for k, v := range entries {
 		b.PodMonitorLabels[k] = v
 	}
+	return b
+}
+
+// WithInterval sets the Interval field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Interval field is set to the value of the last call.
+func (b *MetricsApplyConfiguration) WithInterval(value kafkav1beta1.ScrapeDuration) *MetricsApplyConfiguration {
+	b.Interval = &value
+	return b
+}
+
+// WithScrapeTimeout sets the ScrapeTimeout field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ScrapeTimeout field is set to the value of the last call.
+func (b *MetricsApplyConfiguration) WithScrapeTimeout(value kafkav1beta1.ScrapeDuration) *MetricsApplyConfiguration {
+	b.ScrapeTimeout = &value
 	return b
 }
 
