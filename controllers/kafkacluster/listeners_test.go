@@ -74,6 +74,8 @@ func TestListenerWithGivenCertificate(t *testing.T) {
 
 	before := w.Pods()
 	certificate := w.giveForAll()
+	expect("presents a fallback certificate")
+	w.loadGiven(100, 101, 102)
 	expect("")
 	if !bytes.Contains(shown(), certificate) {
 		t.Error("the listener does not get the new certificate")

@@ -26,7 +26,8 @@ func TestChartAuthorization(t *testing.T) {
 		standard = users + `overrideConfiguration: {authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer,
   allow.everyone.if.no.acl.found: "false", super.users: "User:ops"}`
 	)
-	options := Options{BitnamiRelease: "orders", ChartVersion: "32.4.3", Namespace: "kafka"}
+	options := options
+	options.ChartVersion, options.Namespace = "32.4.3", "kafka"
 	checkOutcomes(t, options, map[string]outcome{
 		"Koperator's own settings": {input: standard, has: all("superUsers:[User:kafka.ops]"), conceal: "no ACLs"},
 		"a stranger":               {input: users + `config: {super.users: "User:admin; User:ops;"}`, has: all("superUsers:[User:kafka.ops]"), reports: all("User:admin")},
@@ -46,7 +47,7 @@ func TestChartAuthorization(t *testing.T) {
 }
 
 func TestKeepListThatSilencesAlerts(t *testing.T) {
-	checkOutcomes(t, Options{BitnamiRelease: "orders"}, map[string]outcome{"it is kept and reported": {
+	checkOutcomes(t, options, map[string]outcome{"it is kept and reported": {
 		input: "metrics: {jmx: {enabled: true}, serviceMonitor: {enabled: true, metricRelabelings: [{action: keep, sourceLabels: [__name__], regex: shop_.*}]}}",
 		has:   all("regex:shop_.*"), reports: all("Koperator's alerts need"),
 	}})
