@@ -36,7 +36,7 @@ func TestEachChangeIsLoggedOnce(t *testing.T) {
 	if told := w.Told("CredentialsRenewed"); len(told) != 1 {
 		t.Errorf("the Events about the replaced Secret are %q", told)
 	}
-	if leaks := logtest.Lines(loginIn(first).password + "|" + loginIn(w.secretOf("billing")).password); len(leaks) > 0 {
+	if leaks := logtest.Lines(passwordIn(first).password + "|" + passwordIn(w.secretOf("billing")).password); len(leaks) > 0 {
 		t.Errorf("a password is in the log: %q", leaks)
 	}
 }

@@ -16,24 +16,24 @@ import (
 	"koperator.dev/koperator/internal/testenv"
 )
 
-type login struct{ mechanism, password string }
+type credential struct{ mechanism, password string }
 
-func loginIn(secret *corev1.Secret) login {
-	return login{string(secret.Data[mechanismKey]), string(secret.Data[passwordKey])}
+func passwordIn(secret *corev1.Secret) credential {
+	return credential{string(secret.Data[mechanismKey]), string(secret.Data[passwordKey])}
 }
 
 // promise is what docs/users.md says about passwords: the current one works, and so does at most one previous one, until its overlap ends.
 type promise struct {
-	current, previous login
+	current, previous credential
 	until             time.Time
 }
 
-func (p *promise) replace(next login, overlapEnds time.Time) {
+func (p *promise) replace(next credential, overlapEnds time.Time) {
 	if next != p.current && p.current.password != "" {
 		p.previous, p.until = p.current, overlapEnds
 	}
 	if p.previous.mechanism == next.mechanism {
-		p.previous = login{}
+		p.previous = credential{}
 	}
 	if overlapEnds.Before(p.until) {
 		p.until = overlapEnds
@@ -41,7 +41,7 @@ func (p *promise) replace(next login, overlapEnds time.Time) {
 	p.current = next
 }
 
-func (p *promise) admits(l login, now time.Time) bool {
+func (p *promise) admits(l credential, now time.Time) bool {
 	return l == p.current || l == p.previous && now.Before(p.until)
 }
 
@@ -82,7 +82,7 @@ func (h *history) step() string {
 		"use a certificate": func() { h.authenticateBy(v1beta1.UserAuthentication{Type: v1beta1.AuthenticationTLS}) },
 		"delete the Secret": func() {
 			h.Must(h.Client.Delete(h, h.secretOf("billing")))
-			h.previous = login{}
+			h.previous = credential{}
 		},
 		"no overlap":           func() { h.setOverlap(0) },
 		"overlap for 5 days":   func() { h.setOverlap(5) },
@@ -93,7 +93,7 @@ func (h *history) step() string {
 	steps[name]()
 	h.restart()
 	h.later(time.Minute)
-	h.replace(loginIn(h.secretOf("billing")), h.Clock.Now().Add(h.overlap))
+	h.replace(passwordIn(h.secretOf("billing")), h.Clock.Now().Add(h.overlap))
 	return name
 }
 
@@ -103,13 +103,13 @@ func TestExactlyThePromisedPasswordsWork(t *testing.T) {
 			h := &history{world: newWorld(t), random: rand.New(rand.NewPCG(seed, 0)), overlap: usualOverlap}
 			h.user("billing", scram)
 			h.pass()
-			h.current = loginIn(h.secretOf("billing"))
+			h.current = passwordIn(h.secretOf("billing"))
 			seen, story := []*corev1.Secret{h.secretOf("billing")}, []string{"create"}
 			for range 30 {
 				story = append(story, h.step())
 				seen = append(seen, h.secretOf("billing"))
 				for i, secret := range seen {
-					l := loginIn(secret)
+					l := passwordIn(secret)
 					if want := h.admits(l, h.Clock.Now()); l.password != "" && h.authenticates("billing", secret) != want {
 						t.Fatalf("the password of step %d should work: %t, after: %s", i, want, strings.Join(story, ", "))
 					}
