@@ -291,6 +291,7 @@ spec:
     - alert: KafkaUnreadRecordsExpired
       expr: |
         max by (namespace, name, group, topic) (max_over_time(koperator_consumer_group_expired_records[1h])) > 0
+      for: 1m
       labels: {severity: warning}
       annotations:
         summary: "Kafka has deleted records of topic {{ $labels.topic }} that group {{ $labels.group }} had not read, in KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"

@@ -112,13 +112,13 @@ func TestAbandonedGroupRarelyReadsTheRemoteTier(t *testing.T) {
 }
 
 func TestAgeFollowsAChangedLog(t *testing.T) {
-	recent := steady(10, time.Millisecond, 37*time.Hour)
+	recent := steady(10, time.Millisecond, 47*time.Hour)
 	for name, changed := range map[string][]int64{"recreated": recent, "trimmed": append(make([]int64, 90), recent...)} {
 		t.Run(name, func(t *testing.T) {
 			m := withLog(t, steady(100, time.Millisecond, 50*time.Hour), 0)
 			m.expect(map[string]float64{usedSeries: 50.0 / 72})
 			m.Edit(func(s *kafkafake.State) { s.Timestamps[kafka.TopicPartition{Topic: "a"}] = changed })
-			m.expect(map[string]float64{usedSeries: 37.0 / 72})
+			m.expect(map[string]float64{usedSeries: 47.0 / 72})
 		})
 	}
 }
