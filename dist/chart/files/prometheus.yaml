@@ -519,6 +519,7 @@ spec:
           $labels.name }}
       expr: |
         max by (namespace, name, group, topic) (max_over_time(koperator_consumer_group_expired_records[1h])) > 0
+      for: 1m
       labels:
         severity: warning
     - alert: KafkaConsumerLagSeriesOmitted
