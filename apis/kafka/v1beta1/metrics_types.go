@@ -143,8 +143,8 @@ type ConsumerLag struct {
 	// +optional
 	Labels map[string]LabelValue `json:"labels,omitempty"`
 
-	// Limits the number of series: two for each committed offset, and seven for each partition. The groups with the
-	// largest lag come first. Defaults to 50000.
+	// Limits the number of series: seven for each partition, and two more for each group that reads its topic. The
+	// groups with the largest lag come first. Defaults to 50000.
 	// +kubebuilder:validation:Minimum=100
 	// +kubebuilder:validation:Maximum=500000
 	// +optional

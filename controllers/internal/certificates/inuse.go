@@ -24,7 +24,10 @@ func (f storeFacts) orWorse(other storeFacts) storeFacts {
 
 // earlier returns the certificate that expires first. Either can be nil.
 func earlier(a, b *x509.Certificate) *x509.Certificate {
-	if a == nil || b != nil && b.NotAfter.Before(a.NotAfter) {
+	if a == nil {
+		return b
+	}
+	if b != nil && b.NotAfter.Before(a.NotAfter) {
 		return b
 	}
 	return a

@@ -29,7 +29,10 @@ type ProbeTime struct {
 
 // IsFor reports whether a topic needs the probe.
 func (p ProbeTime) IsFor(t *Topic) bool {
-	return p.retention == 0 || t.Retention != nil && t.Retention.Time == p.retention
+	if p.retention == 0 {
+		return true
+	}
+	return t.Retention != nil && t.Retention.Time == p.retention
 }
 
 // ProbeTimes starts with the latest. The times are rounded, so that successive measurements can reuse most answers: with tiered storage,

@@ -72,7 +72,8 @@ func NoteProgress(s *decision.State, before *v1beta1.OperationProgress, isMeasur
 		p.Rate = averageRate(before, p.DataMoved, s.Now)
 	}
 	p.ETASeconds = nil
-	isRateKnown := p.Rate > 0 && (!isMeasured || s.Copies.IsSettled())
+	isSettling := isMeasured && !s.Copies.IsSettled()
+	isRateKnown := p.Rate > 0 && !isSettling
 	if isRateKnown && s.Copies.Stalled == nil && p.DataTotal >= p.DataMoved {
 		eta := (p.DataTotal - p.DataMoved) / p.Rate
 		if isMeasured && s.Rate() > 0 { // the throttle applies to each broker, so the total rate drops as the others finish

@@ -2328,8 +2328,8 @@ spec:
                         ''topic'', ''partition'', ''id'', ''address''])'
                   maxSeries:
                     description: |-
-                      Limits the number of series: two for each committed offset, and seven for each partition. The groups with the
-                      largest lag come first. Defaults to 50000.
+                      Limits the number of series: seven for each partition, and two more for each group that reads its topic. The
+                      groups with the largest lag come first. Defaults to 50000.
                     format: int32
                     maximum: 500000
                     minimum: 100

@@ -20,7 +20,8 @@ var defaultAuthorization = map[string]string{
 // forChart also lets through the authorization properties that need no report.
 func forChart(key, value string) string {
 	standard, hasDefault := defaultAuthorization[key]
-	if key == superUsersProperty || hasDefault && strings.EqualFold(value, standard) {
+	isDefault := hasDefault && strings.EqualFold(value, standard)
+	if key == superUsersProperty || isDefault {
 		return ""
 	}
 	return forCluster(key, value)

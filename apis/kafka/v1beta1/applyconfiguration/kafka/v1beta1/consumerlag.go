@@ -22,8 +22,8 @@ type ConsumerLagApplyConfiguration struct {
 	TopicExcludeRegex *string `json:"topicExcludeRegex,omitempty"`
 	// Labels to add to Kafka Exporter's series, such as those that your dashboards select by.
 	Labels map[string]kafkav1beta1.LabelValue `json:"labels,omitempty"`
-	// Limits the number of series: two for each committed offset, and seven for each partition. The groups with the
-	// largest lag come first. Defaults to 50000.
+	// Limits the number of series: seven for each partition, and two more for each group that reads its topic. The
+	// groups with the largest lag come first. Defaults to 50000.
 	MaxSeries *int32 `json:"maxSeries,omitempty"`
 }
 
