@@ -52,10 +52,11 @@ linters:
           - "${config-path}/{cmd/koperator/internal/migrate,cmd/koperator/internal/yamlfile,envoy/ir}/**"
           - "!$test"
           # These packages do I/O. Add each to `deny` below, too.
-          - "!${config-path}/controllers/internal/{admission,brokerconfig,certificates,gate,kafkabackup,kube,pvcs,resize,tenants}/*.go"
+          - "!${config-path}/controllers/internal/{admission,brokerconfig,certificates,gate,kafkabackup,kafkarestore,kube,pvcs,resize,tenants}/*.go"
           - "!${config-path}/cruisecontrol/{alerts,client,kafkacluster,operation,session,session/internal/cpu}/*.go"
           - "!${config-path}/internal/{adminconfig,apply,gauges,grant,namespaces,reconcile,servertime,serving,standstill,statuspage,tokenkeys}/*.go"
-          - "!${config-path}/internal/backup/{archive,kafkaclient,restore,runner,segments,store,worker}/*.go"
+          - "!${config-path}/internal/backup/{archive,kafkaclient,restore,runner,segments,store,taskpod,worker}/*.go"
+          - "!${config-path}/internal/backup/batch/records.go" # for the codecs of the Kafka client
           - "!${config-path}/internal/{kafka,testenv}/**"
           - "!${config-path}/envoy/fleet/gateway/*.go" # has its own rule
           allow:
@@ -91,6 +92,7 @@ linters:
           - {pkg: koperator.dev/koperator/controllers/internal/certificates, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/gate, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/kafkabackup, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/internal/kafkarestore, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/kube, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/pvcs, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/resize, desc: it does I/O}
@@ -107,6 +109,7 @@ linters:
           - {pkg: koperator.dev/koperator/internal/backup/runner, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/backup/segments, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/backup/store, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/backup/taskpod, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/backup/worker, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/gauges, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/namespaces, desc: it does I/O}

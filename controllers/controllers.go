@@ -25,6 +25,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/consumerlag"
 	"koperator.dev/koperator/controllers/internal/kafkabackup"
+	"koperator.dev/koperator/controllers/internal/kafkarestore"
 	"koperator.dev/koperator/controllers/kafkacluster"
 	"koperator.dev/koperator/controllers/kafkatopic"
 	"koperator.dev/koperator/controllers/kafkauser"
@@ -97,9 +98,13 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 	image := &ownImage{reader: mgr.GetAPIReader(), pod: client.ObjectKey{Namespace: namespace, Name: o.PodName}, image: o.BackupImage}
 	backups := &kafkabackup.Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clock: clock.RealClock{},
-		Image: image.read, Log: podLogs{core}.ofWorker,
+		Image: image.read, Log: podLogs{core}.ofTask,
 	}
-	for _, c := range append(clusters.Controllers(), topics.Controller(), users.Controller(), backups.Controller()) {
+	restores := &kafkarestore.Reconciler{
+		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{},
+		Image: image.read, Log: podLogs{core}.ofTask,
+	}
+	for _, c := range append(clusters.Controllers(), topics.Controller(), users.Controller(), backups.Controller(), restores.Controller()) {
 		if err := c.AddTo(mgr); err != nil {
 			return err
 		}

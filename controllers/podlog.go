@@ -60,9 +60,13 @@ func (l podLogs) read(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
 	return bytes.Join(append(kept, unregistered.Bytes()), []byte("\n")), err
 }
 
-// ofWorker returns the end of a backup worker's log.
-func (l podLogs) ofWorker(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
+// ofTask returns the end of the log of a backup's or a restore's Pod.
+func (l podLogs) ofTask(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	return l.Pods(pod.Namespace).GetLogs(pod.Name, &corev1.PodLogOptions{Container: task.Container, TailLines: new(int64(5))}).DoRaw(ctx)
+	lines := int64(5)
+	if task.PhaseOf(pod) == corev1.PodSucceeded {
+		lines = 1000 // the kubelet counts each 16 KiB of a plan as a line
+	}
+	return l.Pods(pod.Namespace).GetLogs(pod.Name, &corev1.PodLogOptions{Container: task.Container, TailLines: &lines}).DoRaw(ctx)
 }

@@ -130,11 +130,12 @@ $(BIN)/first-format/image.tar: | cluster-tool
 	@cd $(@D); $(call build_program,first-format/broker-manager,./cmd/broker-manager)
 	@$(BIN)/cluster image program broker-manager $(@D)/broker-manager --tag first-format --output $@
 .PHONY: upgrade-test
-upgrade-test: images
+upgrade-test: images kubectl-koperator
 	@rm -rf $(BIN)/previous; mkdir $(BIN)/previous; \
 	from=$(or $(FROM),$$(git describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^ 2> /dev/null || echo $(LAST_RELEASE))); \
 	echo "upgrading from $$from"; git archive "$$from" | tar -x -C $(BIN)/previous
 	$(call test_release,v0.0.1) -C $(BIN)/previous
+	@$(GO) -C $(BIN)/previous build -o $(BIN)/test-releases/previous-plugin ./cmd/koperator
 	@rm -rf $(BIN)/previous
 	$(call test_release,v0.0.2)
 	$(call on_empty_cluster,TestUpgrade)

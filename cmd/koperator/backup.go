@@ -5,16 +5,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 	appsv1 "k8s.io/api/apps/v1"
+	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 	"koperator.dev/koperator/cmd/koperator/internal/restore"
+	"koperator.dev/koperator/cmd/koperator/internal/verify"
 	"koperator.dev/koperator/internal/backup/task"
 )
 
@@ -33,43 +37,32 @@ func (s *backupSource) addFlags(command *cobra.Command) {
 	f.StringVar(&s.access.SecretName, "secret", "", "Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 	f.StringVar(&s.access.ServiceAccountName, "service-account", "", "ServiceAccount with a workload identity, instead of --secret")
 	f.StringVar(&s.image, "image", "", "The broker-manager image for the Pods that read the backup. Defaults to the installed one")
-	f.DurationVar(&s.timeout, "timeout", 15*time.Minute, "How long to wait for a Pod or the cluster to start or stop")
+	f.DurationVar(&s.timeout, "timeout", 15*time.Minute, "How long to wait while nothing advances, for example for a Pod that cannot start")
 }
 
-// tasks returns a runner without a destination.
-func (s *backupSource) tasks(c *connection, command *cobra.Command) (restore.Tasks, error) {
+func (s *backupSource) runner(command *cobra.Command) (procedure.Runner, error) {
 	if s.timeout <= 0 {
-		return restore.Tasks{}, errors.New("--timeout must be positive, such as 15m")
+		return procedure.Runner{}, errors.New("--timeout must be positive, such as 15m")
 	}
-	core, err := typedcorev1.NewForConfig(c.config)
-	t := restore.Tasks{Client: c.Client, Clock: c.clock, Namespace: c.namespace}
-	t.Log, t.Interval, t.Timeout = printableWriter{command.OutOrStdout()}, 500*time.Millisecond, s.timeout
-	t.PodLog = func(ctx context.Context, pod string) ([]byte, error) {
-		return core.Pods(c.namespace).GetLogs(pod, &corev1.PodLogOptions{Container: task.Container, TailLines: new(int64(1000))}).DoRaw(ctx)
-	}
-	return t, err
+	return procedure.Runner{Log: printableWriter{command.OutOrStdout()}, Interval: 500 * time.Millisecond, Timeout: s.timeout}, nil
 }
 
-// locate adds the destination and the image. It returns the KafkaBackup's cluster name, if there is one.
-func (s *backupSource) locate(ctx context.Context, c *connection, t *restore.Tasks) (cluster string, err error) {
+// locate returns the spec of the KafkaBackup, or one with only the destination of --from.
+func (s *backupSource) locate(ctx context.Context, c *connection) (spec v1beta1.KafkaBackupSpec, err error) {
 	switch {
 	case (s.backup == "") == (s.from == ""):
-		return "", errors.New("name either a KafkaBackup or, with --from, its destination")
+		return spec, errors.New("name either a KafkaBackup or, with --from, its destination")
 	case s.from != "":
-		t.Destination, err = restore.ParseSource(s.from, s.access)
+		spec.Destination, err = restore.ParseSource(s.from, s.access)
+		return spec, err
 	case s.access != v1beta1.S3Destination{}:
-		return "", errors.New("--endpoint, --region, --secret and --service-account apply only to --from")
-	default:
-		backup := &v1beta1.KafkaBackup{}
-		if err := c.Get(ctx, c.key(s.backup), backup); err != nil {
-			return "", fmt.Errorf("reading KafkaBackup in namespace %s: %w. Without one, use --from", c.namespace, err)
-		}
-		t.Destination, t.Template, cluster = backup.Spec.Destination, backup.Spec.PodTemplate, backup.Spec.ClusterRef.Name
+		return spec, errors.New("--endpoint, --region, --secret and --service-account apply only to --from")
 	}
-	if t.Image = s.image; err == nil && t.Image == "" {
-		t.Image, err = c.managerImage(ctx)
+	backup := &v1beta1.KafkaBackup{}
+	if err := c.Get(ctx, c.key(s.backup), backup); err != nil {
+		return spec, fmt.Errorf("reading KafkaBackup in namespace %s: %w. Without one, use --from", c.namespace, err)
 	}
-	return cluster, err
+	return backup.Spec, nil
 }
 
 // managerImage asks a backup worker first, because the user may have no access to broker-manager's namespace.
@@ -121,20 +114,47 @@ func (s *backupSource) verify(command *cobra.Command, k *kubernetes) error {
 	if err != nil {
 		return err
 	}
-	t, err := s.tasks(c, command)
+	runner, err := s.runner(command)
 	if err != nil {
 		return err
 	}
-	if err := c.checkPermissions(ctx, taskPermissions(c.namespace)); err != nil {
+	if err := c.checkPermissions(ctx, verifyPermissions(c.namespace)); err != nil {
 		return err
 	}
-	name, err := s.locate(ctx, c, &t)
+	backup, err := s.locate(ctx, c)
 	if err != nil {
 		return err
 	}
-	kc := &v1beta1.KafkaCluster{}
-	if name == "" || c.Get(ctx, c.key(name), kc) != nil { // it only supplies image pull Secrets and labels
-		kc = nil
+	options, err := s.podOptions(ctx, c, backup)
+	if err != nil {
+		return err
 	}
-	return t.Verify(ctx, kc)
+	core, err := typedcorev1.NewForConfig(c.config)
+	if err != nil {
+		return err
+	}
+	v := verify.Verification{Runner: runner, Client: c.Client, Namespace: c.namespace, Destination: backup.Destination, Options: options}
+	v.PodLog = func(ctx context.Context, pod string) ([]byte, error) {
+		return core.Pods(c.namespace).GetLogs(pod, &corev1.PodLogOptions{Container: task.Container, TailLines: new(int64(10))}).DoRaw(ctx)
+	}
+	return v.Run(ctx)
+}
+
+func (s *backupSource) podOptions(ctx context.Context, c *connection, backup v1beta1.KafkaBackupSpec) (o task.Options, err error) {
+	o = task.Options{Image: s.image, Template: backup.PodTemplate, Cluster: &v1beta1.KafkaCluster{}}
+	if name := backup.ClusterRef.Name; name != "" {
+		_ = c.Get(ctx, c.key(name), o.Cluster) // it only supplies image pull Secrets and labels
+	}
+	if o.Image == "" {
+		o.Image, err = c.managerImage(ctx)
+	}
+	return o, err
+}
+
+func verifyPermissions(namespace string) []authorizationv1.ResourceAttributes {
+	return slices.Concat(
+		withVerbs("get list create delete", authorizationv1.ResourceAttributes{Namespace: namespace, Resource: "pods"}),
+		withVerbs("get", authorizationv1.ResourceAttributes{Namespace: namespace, Resource: "pods", Subresource: "log"}),
+		withVerbs("get", authorizationv1.ResourceAttributes{Namespace: namespace, Resource: "persistentvolumeclaims"}),
+	)
 }

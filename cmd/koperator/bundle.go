@@ -137,7 +137,7 @@ func (b *bundle) collect(ctx context.Context) error {
 	if err := b.take(ctx, ours+"KafkaCluster", nil, client.InNamespace(b.namespace), client.MatchingFields{"metadata.name": b.kc.Name}); err != nil {
 		return fmt.Errorf("reading KafkaCluster: %w", err)
 	}
-	for _, kind := range []string{"CruiseControlOperation", "KafkaAdjustment", "KafkaBackup", "KafkaTopic", "KafkaUser"} {
+	for _, kind := range []string{"CruiseControlOperation", "KafkaAdjustment", "KafkaBackup", "KafkaRestore", "KafkaTopic", "KafkaUser"} {
 		if err := b.take(ctx, ours+kind, b.refersToCluster); err != nil {
 			b.note(kind+" in other namespaces", err)
 			b.note(kind, b.take(ctx, ours+kind, b.refersToCluster, client.InNamespace(b.namespace)))

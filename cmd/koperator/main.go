@@ -39,7 +39,7 @@ func newCommand() *cobra.Command {
 	k.AddFlags(command.PersistentFlags())
 
 	export := &cobra.Command{Use: "export", Short: "Export existing Kafka resources as manifests"}
-	export.AddCommand(exportTopicsCommand(k))
+	export.AddCommand(exportTopicsCommand(k), exportSecretsCommand(k))
 
 	command.AddCommand(statusCommand(k), pageCommand(k), export, migrateCommand(k), adoptCommand(k), releaseCommand(k))
 	command.AddCommand(whyCommand(k), diffCommand(k), logsCommand(k), bundleCommand(k))

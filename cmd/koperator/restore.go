@@ -3,9 +3,11 @@ package main
 import (
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 	authorizationv1 "k8s.io/api/authorization/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cmd/koperator/internal/restore"
@@ -27,7 +29,10 @@ func restoreCommand(k *kubernetes) *cobra.Command {
 
 The command shows its plan first. A whole cluster stops once, its records keep their offsets, and
 its groups continue where they were. One topic's records get new offsets. Records that exist are
-never overwritten. Run the command again to resume. See docs/restore.md.`,
+never overwritten.
+
+The command creates a KafkaRestore, which continues if the command is interrupted. Run the command
+again to follow it. See docs/restore.md.`,
 		Example: `  kubectl koperator restore orders --from s3://kafka-backups/orders --secret backup-s3 -n kafka
   kubectl koperator restore orders --backup orders --topic payments --time 2027-03-01T14:05:00Z -n kafka
   kubectl koperator restore orders --release-retention -n kafka`,
@@ -67,12 +72,13 @@ func (o *restoreOptions) run(command *cobra.Command, k *kubernetes, name string)
 	if err != nil {
 		return err
 	}
-	ctx, r := command.Context(), &restore.Restore{Cluster: name, Kafka: c.kafkaOf}
-	if r.Tasks, err = o.tasks(c, command); err != nil {
+	ctx := command.Context()
+	r := restore.Command{Client: c.Client, Clock: c.clock, Cluster: c.key(name)}
+	r.Runner, err = o.runner(command)
+	if err != nil {
 		return err
 	}
-	r.Request.Time, r.Request.Topic, r.Request.Into, r.DryRun = at, o.topic, o.into, o.dryRun
-	r.Request.Exclude = slices.Sorted(slices.Values(o.exclude))
+	r.DryRun = o.dryRun
 	r.Confirm = func() bool { return o.yes || confirm(ctx, command.InOrStdin(), r.Log) }
 	if err := c.checkPermissions(ctx, restorePermissions(c.namespace)); err != nil {
 		return err
@@ -83,28 +89,33 @@ func (o *restoreOptions) run(command *cobra.Command, k *kubernetes, name string)
 	case o.abandon:
 		return r.Abandon(ctx)
 	}
-	if _, err := o.locate(ctx, c, &r.Tasks); err != nil {
+	backup, err := o.locate(ctx, c)
+	if err != nil {
 		return err
 	}
-	return r.Restore(ctx)
+	return r.Restore(ctx, o.spec(backup.Destination, at))
 }
 
-// taskPermissions are needed to run a Pod that reads a backup.
-func taskPermissions(namespace string) []authorizationv1.ResourceAttributes {
-	return slices.Concat(
-		withVerbs("get list create delete", authorizationv1.ResourceAttributes{Namespace: namespace, Resource: "pods"}),
-		withVerbs("get", authorizationv1.ResourceAttributes{Namespace: namespace, Resource: "pods", Subresource: "log"}),
-		withVerbs("get", authorizationv1.ResourceAttributes{Namespace: namespace, Resource: "persistentvolumeclaims"}),
-	)
+func (o *restoreOptions) spec(destination v1beta1.BackupDestination, at time.Time) v1beta1.KafkaRestoreSpec {
+	spec := v1beta1.KafkaRestoreSpec{
+		From: v1beta1.RestoreSource{BackupName: o.backup}, Topic: v1beta1.RestoredTopic(o.topic), Into: v1beta1.RestoredTopic(o.into), Image: o.image,
+	}
+	if o.backup == "" {
+		spec.From.Destination = &destination
+	}
+	if !at.IsZero() {
+		spec.Time = at.UTC().Format(time.RFC3339Nano)
+	}
+	for _, topic := range sets.List(sets.New(o.exclude...)) {
+		spec.ExcludeTopics = append(spec.ExcludeTopics, v1beta1.RestoredTopic(topic))
+	}
+	return spec
 }
 
 func restorePermissions(namespace string) []authorizationv1.ResourceAttributes {
 	type on = authorizationv1.ResourceAttributes
 	return slices.Concat(
-		taskPermissions(namespace),
 		withVerbs("get patch", on{Namespace: namespace, Group: v1beta1.GroupVersion.Group, Resource: "kafkaclusters"}),
-		withVerbs("create", on{Namespace: namespace, Resource: "pods", Subresource: "portforward"}),
-		withVerbs("get create update delete", on{Namespace: namespace, Resource: "secrets"}),
-		withVerbs("get", on{Namespace: namespace, Resource: "configmaps"}),
+		withVerbs("get list create patch delete", on{Namespace: namespace, Group: v1beta1.GroupVersion.Group, Resource: "kafkarestores"}),
 	)
 }

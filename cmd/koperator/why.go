@@ -49,6 +49,7 @@ func (t *target) why(ctx context.Context) error {
 	if !cluster.IsObserved(t.kc) {
 		root.add("broker-manager has not processed the spec yet. If this persists: kubectl koperator logs %s --of operator", t.kc.Name)
 	}
+	q.addUnfinished(ctx, &root)
 	q.status.addBlocked(&root, q.status.blocked(nil))
 	ids := t.ids
 	if len(ids) == 0 {
@@ -67,9 +68,30 @@ func (t *target) why(ctx context.Context) error {
 	return err
 }
 
+// addUnfinished adds the procedures that have begun, and the restores that wait to.
+func (q *inquiry) addUnfinished(ctx context.Context, root *tree) {
+	for _, text := range []string{cluster.UnfinishedRecovery(q.kc), cluster.UnfinishedRestore(q.kc), cluster.HeldRetention(q.kc)} {
+		if text != "" {
+			root.add("%s", text)
+		}
+	}
+	list := &v1beta1.KafkaRestoreList{}
+	_ = q.List(ctx, list, client.InNamespace(q.namespace)) // the lines above name a running one
+	for _, r := range list.Items {
+		ready := meta.FindStatusCondition(r.Status.Conditions, v1beta1.ConditionReady)
+		isUnfinished := ready != nil && ready.Status != metav1.ConditionTrue
+		if r.Spec.ClusterRef.Name == q.kc.Name && isUnfinished {
+			root.add("KafkaRestore %s (%s): %s", r.Name, r.Status.Phase, ready.Message)
+		}
+	}
+}
+
 // addCluster adds what is wrong apart from nodes.
 func (q *inquiry) addCluster(ctx context.Context, root *tree) {
-	if ready := meta.FindStatusCondition(q.kc.Status.Conditions, v1beta1.ConditionReady); ready != nil && ready.Status != metav1.ConditionTrue {
+	ready := meta.FindStatusCondition(q.kc.Status.Conditions, v1beta1.ConditionReady)
+	isNotReady := ready != nil && ready.Status != metav1.ConditionTrue
+	isExplained := isNotReady && cluster.IsRestoring(q.kc) && ready.Message == cluster.UnfinishedRestore(q.kc)
+	if isNotReady && !isExplained {
 		root.add("%s", readiness(q.kc.Status.Conditions, ready.ObservedGeneration))
 	}
 	if brake := q.kc.Status.DiskBrake; brake != nil {

@@ -9,7 +9,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [kafka.koperator.dev]
-  resources: [cruisecontroloperations, kafkaadjustments, kafkabackups, kafkaclusters, kafkatopics, kafkausers]
+  resources: [cruisecontroloperations, kafkaadjustments, kafkabackups, kafkaclusters, kafkarestores, kafkatopics, kafkausers]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -31,5 +31,5 @@ metadata:
   name: koperator-admin
 rules:
 - apiGroups: [kafka.koperator.dev]
-  resources: [cruisecontroloperations, kafkaadjustments, kafkabackups, kafkaclusters, kafkatopics, kafkausers]
+  resources: [cruisecontroloperations, kafkaadjustments, kafkabackups, kafkaclusters, kafkarestores, kafkatopics, kafkausers]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]

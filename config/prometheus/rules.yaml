@@ -346,6 +346,16 @@ spec:
         summary: "KafkaBackup {{ $labels.namespace }}/{{ $labels.name }} is missing records"
         description: "Kafka removed them before they were copied, or their partition is offline. The Continuous condition names the partition."
         runbook: docs/runbooks.md#kafkabackupgap
+    # A restore is not blocked while it retries a failed task, so the alert goes by the share of time.
+    - alert: KafkaRestoreBlocked
+      expr: |
+        max by (namespace, name, restore) (avg_over_time(koperator_restore_blocked[10m]) and koperator_restore_blocked) > 0.3
+      for: 10m
+      labels: {severity: critical}
+      annotations:
+        summary: "KafkaRestore {{ $labels.namespace }}/{{ $labels.restore }} needs help"
+        description: "Clients of KafkaCluster {{ $labels.name }} may be denied. To see the cause, run kubectl -n {{ $labels.namespace }} get kafkarestore {{ $labels.restore }}."
+        runbook: docs/runbooks.md#kafkarestoreblocked
   # These rules need kubelet metrics. They remember which cluster owns a PVC, so they keep working while broker-manager is down.
   - name: kafka-volumes
     rules:

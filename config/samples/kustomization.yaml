@@ -15,6 +15,7 @@ resources:
 - kafkaadjustment.yaml
 - kafkabackup.yaml
 - kafkacluster.yaml
+- kafkarestore.yaml
 - kafkatopic.yaml
 - kafkauser.yaml
 - listeners.yaml

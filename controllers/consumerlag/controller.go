@@ -16,6 +16,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/lag"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
 )
@@ -61,7 +62,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		return reconcile.Result{}, nil
 	}
 	var measured measurement
-	if !kc.Spec.Stopped {
+	if !kc.Spec.Stopped && !cluster.IsStoppedByRestore(kc) {
 		measured = r.measure(ctx, kc, r.Clients.Present(request.String()))
 	}
 	r.measurements.Store(request.NamespacedName, measured)

@@ -17,6 +17,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/report"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/internal/tenants"
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/internaltopics"
 	"koperator.dev/koperator/internal/kafka"
@@ -80,7 +81,17 @@ func (s *change) allowEvictions(ctx context.Context) (blocked.List, error) {
 	return eviction.Waits(s.survey()), s.gate.AllowEvictions(ctx, func() eviction.Plan { return eviction.Next(s.survey()) })
 }
 
-func (s *change) authorize(ctx context.Context) error { return s.config().Authorize(ctx) }
+func (s *change) authorize(ctx context.Context) error {
+	config := s.config()
+	if err := tenants.CheckRestores(ctx, s.api.Client, s.snap.Resource); err != nil {
+		config.AwaitsRestore = true
+		s.results.AwaitedRestore = err.Error()
+	}
+	if config.AwaitsRestore && s.snap.Kafka != nil {
+		s.Again(whileWorking)
+	}
+	return config.Authorize(ctx)
+}
 
 func (s *change) changeConfig(ctx context.Context) (_ blocked.List, err error) {
 	s.dynamic, err = s.config().ApplyDynamic(ctx)

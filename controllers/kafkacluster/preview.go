@@ -14,6 +14,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/resize"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // Preview is what a spec would do to the nodes that exist.
@@ -68,7 +69,7 @@ func previewNode(s *rollout.Survey, n *snapshot.Node) NodePreview {
 	p := NodePreview{ID: n.ID, Held: n.Paused, Restart: s.NeedOf(n).Reason}
 	switch {
 	case s.Resource.Spec.Stopped:
-		return NodePreview{ID: n.ID, Others: []string{"stop, because spec.stopped is true"}}
+		return NodePreview{ID: n.ID, Others: []string{"stop, because " + cluster.WhyStopped(s.Resource)}}
 	case n.Leaving:
 		p.Risk = "removal with all volumes, once they are empty"
 	case isNew(n):

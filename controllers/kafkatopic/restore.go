@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	restoreplan "koperator.dev/koperator/internal/backup/plan"
 )
 
 const retentionMs = "retention.ms"
@@ -36,7 +37,7 @@ func (s *scope) specOf(t *topic) *v1beta1.KafkaTopicSpec {
 	spec := t.Spec.DeepCopy()
 	for key := range spec.Config {
 		actual, isSet := t.actual.Config[key]
-		isSuspended := isSet && isRestoring && strings.HasPrefix(key, "message.timestamp.")
+		isSuspended := isSet && isRestoring && restoreplan.AnyRecord[key] != ""
 		isHeld := key == retentionMs && s.holdsRetention(t)
 		if isSuspended || isHeld {
 			spec.Config[key] = v1beta1.ConfigValue(actual)

@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -15,7 +16,7 @@ import (
 
 const (
 	// annotationLeftoverACLs on the controllers' PVCs lists them.
-	annotationLeftoverACLs = "kafka.koperator.dev/leftover-acls"
+	annotationLeftoverACLs = cluster.AnnotationLeftoverACLs
 	// maxLeftoverBytes is their share of maxRevocationBytes. A full record blocks no deletion, because the authorizer may never change.
 	maxLeftoverBytes = maxRevocationBytes / 2
 )

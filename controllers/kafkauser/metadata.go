@@ -7,7 +7,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/tenants"
 )
 
-// holdCreations gives no user what it lacks while metadata is lost. Deleted users still lose their access.
+// holdCreations gives no user what it lacks while metadata is lost, or before a restore has locked a new cluster. Deleted users still lose their access.
 func (s *scope) holdCreations(ctx context.Context) error {
 	lacking := slices.DeleteFunc(s.active(), func(u *user) bool {
 		return !u.isNew && !u.lost && len(u.difference.create)+len(u.difference.quotas.Set) == 0
@@ -15,7 +15,12 @@ func (s *scope) holdCreations(ctx context.Context) error {
 	if s.known == nil || len(lacking) == 0 {
 		return nil
 	}
-	if reason, err := tenants.CheckMetadata(ctx, s.Client, s.cluster, s.admin); err != nil {
+	reason, err := tenants.CheckMetadata(ctx, s.Client, s.cluster, s.admin)
+	if err == nil {
+		reason = tenants.ReasonAwaitingRestore
+		err = tenants.CheckRestores(ctx, s.Client, s.cluster)
+	}
+	if err != nil {
 		for _, u := range lacking {
 			u.isHeld, u.changed = true, true
 			u.fail(reason, err)

@@ -351,7 +351,7 @@ func (s *scope) inputs() string {
 	for _, l := range s.cluster.Status.ExternalListeners {
 		external = append(external, l.Name, l.Bootstrap)
 	}
-	return hashOf([]any{startsAuthorizer(&s.cluster.Status), s.withoutACLs, cluster.IsRevertible(s.cluster), s.cluster.Annotations[v1beta1.AnnotationAcceptMetadataLoss],
+	return hashOf([]any{startsAuthorizer(&s.cluster.Status), s.withoutACLs, cluster.IsRevertible(s.cluster), cluster.Incarnation(s.cluster), cluster.IsRestoring(s.cluster),
 		s.cluster.Spec.Listeners, s.cluster.Spec.CommonMetadata, external, s.trusted, s.keepTrust, s.awaited, s.unopened, s.authorities.Signer.CertificatePEM, s.noAuthority})
 }
 

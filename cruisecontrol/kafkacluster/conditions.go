@@ -76,7 +76,7 @@ func failureOf(failures []error) verdict {
 
 func (s *scope) notRunning() string {
 	if s.kc.Spec.Stopped {
-		return "Cruise Control is stopped with its cluster: spec.stopped is true"
+		return "Cruise Control is stopped with its cluster: " + cluster.WhyStopped(s.kc)
 	}
 	if err := s.processes.Ambiguity(); err != nil {
 		return err.Error()

@@ -81,7 +81,7 @@ func whyIdle(kc *v1beta1.KafkaCluster) string {
 	case kc.Spec.Paused:
 		return "spec.paused is true"
 	case kc.Spec.Stopped:
-		return "spec.stopped is true"
+		return cluster.WhyStopped(kc)
 	}
 	return ""
 }

@@ -42,7 +42,8 @@ func TestUpgrade(t *testing.T) {
 	u.run(saveCredentials)
 	u.produce(1, 1000)
 	u.expectRecords("-G counters -X auto.offset.reset=earliest -e numbers", 1, 1000)
-	before := u.run(whatMustStay)
+	checkpoint := u.backUpAndHoldRetention()
+	before := backupWorkers.ReplaceAllString(u.run(whatMustStay), "")
 
 	t.Setenv("RELEASE", next.out)
 	u.replacePrograms(func() { u.follow("Install Koperator") })
@@ -52,8 +53,11 @@ func TestUpgrade(t *testing.T) {
 	u.expectRecords("-C -t numbers -o beginning -e", 1, 2000)
 	u.run("kubectl wait -n kafka kafkatopic/numbers kafkauser/counter --for=condition=Ready --timeout=1m")
 	time.Sleep(30 * time.Second) // for restarts that come late
-	if after := withoutNewCRDs(u.run(whatMustStay), before); after != before {
+	if after := withoutNewCRDs(backupWorkers.ReplaceAllString(u.run(whatMustStay), ""), before); after != before {
 		t.Errorf("the upgrade has changed\n%s\ninto\n%s", before, after)
+	}
+	if checkpoint != "" {
+		u.restoreAndRelease(checkpoint)
 	}
 	var message string
 	if !strings.Contains(u.run(`kubectl get -n kafka pod/first-0 -o jsonpath='{.spec.containers[0].env[*].name}'`), "VOLUME_RESERVES") {

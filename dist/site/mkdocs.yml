@@ -81,5 +81,6 @@ nav:
   - KafkaTopic: api/kafkatopics.md
   - KafkaUser: api/kafkausers.md
   - KafkaBackup: api/kafkabackups.md
+  - KafkaRestore: api/kafkarestores.md
   - CruiseControlOperation: api/cruisecontroloperations.md
   - KafkaAdjustment: api/kafkaadjustments.md

@@ -27,10 +27,11 @@ const (
 
 // Adjust overlays the active adjustments on a KafkaCluster's spec. It skips those that do not fit, and returns their
 // errors by name. The result must never be written to the API server. It is kc itself if there is nothing to adjust.
+// It also sets spec.stopped while a restore writes the volumes.
 func Adjust(kc *v1beta1.KafkaCluster, all []*v1beta1.KafkaAdjustment) (adjusted *v1beta1.KafkaCluster, misfits map[string]error) {
 	inForce := slices.DeleteFunc(slices.Clone(all), func(a *v1beta1.KafkaAdjustment) bool { return !IsInForce(a, kc) || IsOneOff(a.Spec.Change) })
 	if len(inForce) == 0 {
-		return kc, nil
+		return stopForRestore(kc), nil
 	}
 	slices.SortFunc(inForce, func(a, b *v1beta1.KafkaAdjustment) int {
 		return cmp.Or(cmp.Compare(turn(a), turn(b)), a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
@@ -54,7 +55,7 @@ func Adjust(kc *v1beta1.KafkaCluster, all []*v1beta1.KafkaAdjustment) (adjusted 
 		}
 	}
 	metav1.SetMetaDataAnnotation(&o.ObjectMeta, annotationAdjustments, strconv.FormatUint(digest.Sum64(), 36))
-	return o.KafkaCluster, misfits
+	return stopForRestore(o.KafkaCluster), misfits
 }
 
 // Parts splits a change into changes of at most one node each.

@@ -36,6 +36,7 @@ const (
 	kafkaBackup            = "kafkabackup"
 	kafkaCluster           = "kafkacluster"
 	cruiseControlOperation = "cruisecontroloperation"
+	kafkaRestore           = "kafkarestore"
 	kafkaTopic             = "kafkatopic"
 	kafkaUser              = "kafkauser"
 )

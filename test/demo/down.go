@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -67,7 +68,7 @@ func (d *demo) removeData(ctx context.Context) error {
 			return fmt.Errorf("deleting the data: %w", err)
 		}
 	}
-	return d.removePod(ctx, d.clientPod(""))
+	return errors.Join(d.removeBackup(ctx), d.removePod(ctx, d.clientPod("")))
 }
 
 func (d *demo) removeNamespace(ctx context.Context) error {

@@ -1,7 +1,7 @@
 // Command demo shows Koperator to somebody who sees it for the first time: it installs Koperator, applies the sample
-// KafkaCluster, shows how that becomes ready, sends records through it over TLS, restarts the controllers, and adds a broker and
-// removes it again. Then it adds external access, and lets alerts grow a volume and add a broker. `make demo` runs it on a
-// Kubernetes on this machine.
+// KafkaCluster, shows how that becomes ready, sends records through it over TLS, restarts the controllers, restores a deleted topic,
+// and adds a broker and removes it again. Then it adds external access, and lets alerts grow a volume and add a broker.
+// `make demo` runs it on a Kubernetes on this machine.
 package main
 
 import (
@@ -85,6 +85,8 @@ func (d *demo) up(ctx context.Context) error {
 		d.installFirst, d.makeNamespace, d.denyByDefault, d.applyCluster, d.watchCluster,
 		chapter("Sending records"),
 		d.sendRecords, func(context.Context) error { return d.buildLater(builds) }, d.sendFromPod, d.restartControllers,
+		chapter("Deleting a topic, and getting it back"),
+		d.restoreTopic,
 		chapter("Adding and removing a broker"),
 		d.installLater(cruiseControlManager), d.moveData,
 		chapter("Connecting through Envoy"),

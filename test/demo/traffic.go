@@ -110,25 +110,13 @@ func (d *demo) sendRecords(ctx context.Context) error {
 			return err
 		}
 		say("topic %s: %d partitions, replication factor 3", topic, topicPartitions)
-		run, unread := time.Now().UTC().Format(time.RFC3339Nano), map[string]bool{}
-		var batch []*kgo.Record
-		for i := range records {
-			value := fmt.Sprintf("%s record %d", run, i)
-			unread[value] = true
-			batch = append(batch, &kgo.Record{Topic: topic, Value: []byte(value)})
-		}
-		if err := kafka.ProduceSync(ctx, batch...).FirstErr(); err != nil {
-			return fmt.Errorf("writing to %s: %w", topic, err)
+		unread, err := writeDistinct(ctx, kafka, topic)
+		if err != nil {
+			return err
 		}
 		say("wrote %d records over mutual TLS, each acknowledged by all in-sync replicas", records)
-		kafka.AddConsumeTopics(topic)
-		// The topic also has the records of earlier runs.
-		for len(unread) > 0 {
-			fetches := kafka.PollFetches(ctx)
-			if err := fetches.Err(); err != nil {
-				return fmt.Errorf("reading %s, with %d of %d records missing: %w", topic, len(unread), records, err)
-			}
-			fetches.EachRecord(func(r *kgo.Record) { delete(unread, string(r.Value)) })
+		if err := readAll(ctx, kafka, topic, unread); err != nil {
+			return err
 		}
 		say("read the same records back, %s after the demo began", minutes(time.Since(d.begin)))
 		return nil
@@ -200,6 +188,33 @@ func (d *demo) rush(ctx context.Context, kafka *kgo.Client) error {
 			return err
 		}
 	}
+}
+
+// writeDistinct returns the values that it has written, which no earlier run has.
+func writeDistinct(ctx context.Context, kafka *kgo.Client, topic string) (map[string]bool, error) {
+	run, values := time.Now().UTC().Format(time.RFC3339Nano), map[string]bool{}
+	var batch []*kgo.Record
+	for i := range records {
+		value := fmt.Sprintf("%s record %d", run, i)
+		values[value] = true
+		batch = append(batch, &kgo.Record{Topic: topic, Value: []byte(value)})
+	}
+	if err := kafka.ProduceSync(ctx, batch...).FirstErr(); err != nil {
+		return nil, fmt.Errorf("writing to %s: %w", topic, err)
+	}
+	return values, nil
+}
+
+func readAll(ctx context.Context, kafka *kgo.Client, topic string, unread map[string]bool) error {
+	kafka.AddConsumeTopics(topic)
+	for len(unread) > 0 {
+		fetches := kafka.PollFetches(ctx)
+		if err := fetches.Err(); err != nil {
+			return fmt.Errorf("reading %s, with %d of %d records missing: %w", topic, len(unread), records, err)
+		}
+		fetches.EachRecord(func(r *kgo.Record) { delete(unread, string(r.Value)) })
+	}
+	return nil
 }
 
 func createTopic(ctx context.Context, kafka *kgo.Client, name string, partitions int32) error {

@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -17,10 +16,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -29,8 +26,7 @@ import (
 )
 
 const (
-	firstPrefix  = "kafka/first"
-	secondPrefix = "kafka/second"
+	firstPrefix = "kafka/first"
 	// The group has read the first invoicesRead of invoicesWritten at the checkpoint.
 	invoicesRead, invoicesWritten = 600, 1000
 	// hotRetention is the retention.ms of the hot topics. Only declaredTopic has a KafkaTopic in the restored cluster.
@@ -51,8 +47,8 @@ type disaster struct {
 	before, after map[string]map[int32]offsetRange
 }
 
-// TestContinuousBackup backs up a busy cluster to S3, loses a topic and then the namespace, and restores both. The restored cluster is
-// backed up and restored again.
+// TestContinuousBackup backs up a busy cluster to S3, and restores a lost topic. It then loses the namespace twice, and recovers by
+// applying the same files. Last, the plugin restores an early checkpoint into a smaller cluster.
 func TestContinuousBackup(t *testing.T) {
 	needLocalCluster(t)
 	d := &disaster{s3: startS3(t)}
@@ -66,6 +62,8 @@ func (d *disaster) original(t *testing.T) {
 	b := newBusy(t, func(spec *v1beta1.KafkaClusterSpec) {
 		withTransactions(spec, 3)
 		spec.Config["log.cleaner.backoff.ms"] = "1000"
+		spec.Listeners = append(spec.Listeners, scramListener())
+		spec.PodTemplate = withGracePeriod(time.Minute) // a broker without controllers would take five minutes to stop
 	})
 	d.namespace, d.ledger, d.streams, d.books = b.namespace, b.ledger, b.clients.streams, keepBooks(t, b.testCluster, 3)
 	b.createTopic(t, invoiceTopic, v1beta1.KafkaTopicSpec{Partitions: invoicePartitions})
@@ -108,7 +106,35 @@ func (d *disaster) original(t *testing.T) {
 		story{"TopicIsRestored", func(t *testing.T) { d.restoreTopic(t, b.testCluster, backup) }},
 	).tell(t)
 	if !t.Failed() {
-		b.clients.leave(t)
+		d.recoverFromGit(t, b, &repository{testCluster: b.testCluster, backup: backup, billing: billing, invoices: invoicesWritten + 100})
+	}
+}
+
+func (d *disaster) recoverFromGit(t *testing.T, b *busy, r *repository) {
+	// The restored topic has new offsets, and no group.
+	r.books = &books{committed: maps.Clone(d.books.committed), written: d.books.written}
+	r.books.committed[paymentTopic] = b.readCommitted(t, paymentTopic)
+	r.books.committed[trimmedTopic] = slices.Clone(d.books.committed[trimmedTopic])
+	commitAuditor(t, kadm.NewClient(b.dial(t)))
+	r.commit(t)
+	b.clients.leave(t)
+	ends := d.streamOffsets(t, b.testCluster)
+	var first map[string]string
+	for _, name := range []string{"NamespaceIsDeleted", "NamespaceIsDeletedAgain"} {
+		first = d.s3.objects(t, firstPrefix+"/data")
+		hasPassed := t.Run(name, r.recoverNamespace)
+		if !hasPassed {
+			return
+		}
+		for _, s := range d.streams {
+			bounds := s.requireAcknowledged(t, b.testCluster)
+			if !maps.EqualFunc(bounds, ends[s.topic], func(a, b offsetRange) bool { return a.end == b.end }) {
+				t.Errorf("%s has the offsets %v, and had %v", s.topic, bounds, ends[s.topic])
+			}
+		}
+	}
+	if now := d.s3.objects(t, firstPrefix+"/data"); len(first) == 0 || !maps.Equal(now, first) {
+		t.Errorf("the first history has changed: it had %d objects, and has %d", len(first), len(now))
 	}
 }
 
@@ -182,16 +208,13 @@ func (d *disaster) restored(t *testing.T) {
 	// A GitOps tool applies topics and users together with the cluster.
 	declared := c.createTopic(t, declaredTopic, v1beta1.KafkaTopicSpec{Partitions: hotPartitions, Config: v1beta1.Config{"retention.ms": hotRetention}})
 	billing := c.invoiceUser(t, c.namespace, v1beta1.AuthenticationTLS)
-	waitFor(t, patience, "the first namespace to be gone", func(ctx context.Context) (string, bool) {
-		err := kube.Get(ctx, client.ObjectKey{Name: d.namespace}, &corev1.Namespace{})
-		return fmt.Sprint("it exists, or: ", err), apierrors.IsNotFound(err)
-	})
+	waitNamespaceGone(t, d.namespace)
 
 	var restoredAt time.Time
 	c.inOrder("Restore",
 		story{"RestoreIsInterrupted", func(t *testing.T) {
 			c.requireRefusal(t, "outside the recoverable window", d.s3.flags(firstPrefix, "--time=2020-01-01T00:00:00Z"))
-			d.restoreWithInterruptions(t, c, billing)
+			d.restoreWithInterruptions(t, c)
 			c.ledger, restoredAt = d.ledger, time.Now()
 			c.requireRefusal(t, "the cluster has records", d.s3.flags(firstPrefix))
 			d.books.requireRestored(t, c)
@@ -207,7 +230,9 @@ func (d *disaster) restored(t *testing.T) {
 			time.Sleep(time.Until(restoredAt.Add(40 * time.Second)))
 			d.releaseRetention(t, c, declared)
 		}},
-		story{"SecondGeneration", func(t *testing.T) { d.restoreAgain(t, c) }},
+		story{"CopyLeavesTheDestinationAlone", func(t *testing.T) {
+			waitBackup(t, c.backUp(t, 1, d.s3.destination(firstPrefix)), task.ReasonTaken, "choose another prefix")
+		}},
 	).tell(t)
 }
 
@@ -225,35 +250,26 @@ func (c *testCluster) requireRefusal(t *testing.T, text string, flags []string) 
 	}
 }
 
-// restoreWithInterruptions kills the command while the volumes are written, and again once Kafka runs and can deny a client.
-func (d *disaster) restoreWithInterruptions(t *testing.T, c *testCluster, billing binding) {
+// restoreWithInterruptions kills the command and broker-manager while the volumes are written.
+func (d *disaster) restoreWithInterruptions(t *testing.T, c *testCluster) {
 	t.Helper()
 	began, flags := time.Now(), d.s3.flags(firstPrefix, d.at)
-	c.killRestore(t, flags, "a Pod that writes a broker's volume", func(ctx context.Context, _ string) bool {
+	c.killRestore(t, flags, "a Pod that writes a broker's volume", func(ctx context.Context) bool {
 		pod := &corev1.Pod{}
 		err := kube.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: cluster.PodName(c.name, 10)}, pod)
 		return err == nil && pod.Labels[v1beta1.LabelComponent] == task.Container
 	})
-	c.killRestore(t, flags, "the cluster to have started", func(_ context.Context, output string) bool {
-		return strings.Contains(output, "Restoring group offsets")
+	withoutManager(t, func() {
+		if why := plugin(t, "why", c.name, "--namespace="+c.namespace); !strings.Contains(why, "clients are denied until a restore ends") {
+			t.Errorf("why says:\n%s", why)
+		}
 	})
-
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	cl := billing.client(t, kgo.DisableIdempotentWrite())
-	defer cl.Close()
-	if err := cl.ProduceSync(ctx, &kgo.Record{Topic: invoiceTopic}).FirstErr(); !errors.Is(err, kerr.TopicAuthorizationFailed) {
-		t.Errorf("writing during the restore: %v", err)
-	}
-	if _, err := kadm.NewClient(cl).FetchOffsets(ctx, invoiceGroup); !errors.Is(err, kerr.GroupAuthorizationFailed) {
-		t.Errorf("reading a group's offsets during the restore: %v", err)
-	}
 	c.restore(t, flags...)
-	logSpeed(t, "a restore from S3 to two brokers, interrupted twice: %s", seconds(time.Since(began)))
+	logSpeed(t, "a restore from S3 to two brokers, interrupted: %s", seconds(time.Since(began)))
 }
 
 // killRestore starts or resumes a restore, and kills the command when isDue reports true.
-func (c *testCluster) killRestore(t *testing.T, flags []string, what string, isDue func(ctx context.Context, output string) bool) {
+func (c *testCluster) killRestore(t *testing.T, flags []string, what string, isDue func(context.Context) bool) {
 	t.Helper()
 	log, err := os.Create(filepath.Join(t.TempDir(), "output"))
 	succeed(t, err)
@@ -270,7 +286,7 @@ func (c *testCluster) killRestore(t *testing.T, flags []string, what string, isD
 			t.Fatalf("the restore has ended while waiting for %s: %v", what, <-ended)
 		}
 		output := fileText(t, log.Name())
-		return lastLines(output, 1), isDue(ctx, output)
+		return lastLines(output, 1), isDue(ctx)
 	})
 	succeed(t, command.Process.Kill())
 	t.Logf("the restore has ended: %v", <-ended)
@@ -280,7 +296,7 @@ func (c *testCluster) killRestore(t *testing.T, flags []string, what string, isD
 func (d *disaster) requireStreams(t *testing.T, c *testCluster) {
 	t.Helper()
 	for _, s := range d.streams {
-		bounds, values := c.logBounds(t, s.topic), map[position]string{}
+		bounds := s.requireAcknowledged(t, c)
 		for partition, before := range d.before[s.topic] {
 			got, after := bounds[partition], d.after[s.topic][partition]
 			isBetween := before.start <= got.start && got.start <= after.start && before.end <= got.end && got.end <= after.end
@@ -288,19 +304,26 @@ func (d *disaster) requireStreams(t *testing.T, c *testCluster) {
 				t.Errorf("%s-%d has the offsets %v, and had %v before the checkpoint and %v after it", s.topic, partition, got, before, after)
 			}
 		}
-		for _, r := range c.readCommitted(t, s.topic) {
-			values[position{r.Partition, r.Offset}] = string(r.Value)
-		}
-		var lost []position
-		for number, at := range s.acked {
-			if in := bounds[at.partition]; in.start <= at.offset && at.offset < in.end && values[at] != strconv.Itoa(number) {
-				lost = append(lost, at)
-			}
-		}
-		if len(lost) > 0 {
-			t.Errorf("%d acknowledged records of %s are not at their offsets: %s", len(lost), s.topic, shorten(fmt.Sprint(lost)))
+	}
+}
+
+// requireAcknowledged returns the offsets of a stream's topic, between which every acknowledged record must be in its place.
+func (s *stream) requireAcknowledged(t *testing.T, c *testCluster) map[int32]offsetRange {
+	t.Helper()
+	bounds, values := c.logBounds(t, s.topic), map[position]string{}
+	for _, r := range c.readCommitted(t, s.topic) {
+		values[position{r.Partition, r.Offset}] = string(r.Value)
+	}
+	var lost []position
+	for number, at := range s.acked {
+		if in := bounds[at.partition]; in.start <= at.offset && at.offset < in.end && values[at] != strconv.Itoa(number) {
+			lost = append(lost, at)
 		}
 	}
+	if len(lost) > 0 {
+		t.Errorf("%d acknowledged records of %s are not at their offsets: %s", len(lost), s.topic, shorten(fmt.Sprint(lost)))
+	}
+	return bounds
 }
 
 // continueWithJava requires Kafka's own consumer to receive exactly the invoices that its group had not read at the checkpoint.
@@ -366,35 +389,4 @@ func (d *disaster) releaseRetention(t *testing.T, c *testCluster, declared *v1be
 			return fmt.Sprintf("retention.ms %s (%v), offsets %v", retention, err, bounds), retention == hotRetention && !hasRecords
 		})
 	}
-}
-
-// restoreAgain backs up the restored cluster, first to the prefix of its predecessor, and restores it to one node.
-func (d *disaster) restoreAgain(t *testing.T, c *testCluster) {
-	objects := d.s3.objects(t, firstPrefix)
-	backup := c.backUp(t, 1, d.s3.destination(firstPrefix))
-	waitBackup(t, backup, task.ReasonTaken, "choose another prefix")
-	modify(t, backup, func() { backup.Spec.Destination = d.s3.destination(secondPrefix) })
-	kc := oneNode("third", c.namespace, 0)
-	withTransactions(&kc.Spec, 1)
-	third := start(t, kc)
-	waitBackup(t, backup, v1beta1.ConditionReady, "")
-	if now := d.s3.objects(t, firstPrefix); len(objects) == 0 || !maps.Equal(now, objects) {
-		t.Errorf("the first backup has changed: it had %d objects, and has %d", len(objects), len(now))
-	}
-
-	logSpeed(t, "a restore from S3 to one node: %s", seconds(third.restore(t, "--backup="+backup.Name)))
-	third.waitReady(t, patience)
-	d.books.requireRestored(t, third)
-	d.ledger.verify(t, third)
-	for topic, want := range d.streamOffsets(t, c) {
-		if got := third.logBounds(t, topic); !maps.Equal(got, want) {
-			t.Errorf("%s has the offsets %v, want %v", topic, got, want)
-		}
-	}
-	for _, topic := range sorted(d.books.committed) {
-		if before, after := c.producersOf(t, topic), third.producersOf(t, topic); len(after) != len(before) {
-			t.Errorf("the producers %v of %s have become %v", before, topic, after)
-		}
-	}
-	d.books.continueIn(t, third)
 }

@@ -20,12 +20,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/backup/task"
 )
 
 const checkpointEvery = 5 * time.Second
 
 // TestBackupToVolume backs up one node to a PVC, and restores it to two brokers. They run on different worker nodes, so at least one
-// cannot mount the PVC.
+// cannot mount the PVC. The node then loses its volume, and is restored too.
 func TestBackupToVolume(t *testing.T) {
 	t.Parallel()
 	needMachines(t)
@@ -72,7 +73,49 @@ func TestBackupToVolume(t *testing.T) {
 			t.Errorf("%s of broker 10 has no records", path)
 		}
 	}
+	source.startOver(t, backup)
+	books.requireRestored(t, source)
 	books.continueIn(t, target)
+}
+
+// startOver loses all volumes of a cluster, which keeps its ID. Its backup must stay as it is, until the cluster is restored from it.
+func (c *testCluster) startOver(t *testing.T, backup *v1beta1.KafkaBackup) {
+	mustKubectl(t, "delete", "pvc,pods", "--namespace="+c.namespace, "--selector="+v1beta1.LabelCluster+"="+c.name)
+	_, consent, _ := strings.Cut(c.requireNoStart(t), "kubectl ")
+	mustKubectl(t, strings.Fields(consent)...)
+	c.waitReady(t, patienceOfStart)
+	waitBackup(t, backup, task.ReasonTaken, "has started over")
+	c.waitRestore(t, c.standingRestore(t), v1beta1.RestoreSucceeded)
+	waitBackup(t, backup, v1beta1.ConditionReady, "earlierHistories")
+}
+
+// standingRestore creates the KafkaRestore that would be in Git.
+func (c *testCluster) standingRestore(t *testing.T) *v1beta1.KafkaRestore {
+	t.Helper()
+	r := &v1beta1.KafkaRestore{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: c.name}}
+	r.Spec.ClusterRef.Name, r.Spec.From.BackupName = c.name, c.name
+	createAll(t, r)
+	return r
+}
+
+// waitRestore logs what kubectl shows at each step, and fails if a restore ends in another phase.
+func (c *testCluster) waitRestore(t *testing.T, r *v1beta1.KafkaRestore, want v1beta1.RestorePhase) {
+	t.Helper()
+	var reason string
+	waitFor(t, patienceOfStart+patience, "the restore to end", func(ctx context.Context) (string, bool) {
+		if err := kube.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil || len(r.Status.Conditions) == 0 {
+			return fmt.Sprint("no status, or: ", err), false
+		}
+		ready := r.Status.Conditions[0]
+		if ready.Reason != reason {
+			reason = ready.Reason
+			t.Log("\n" + mustKubectl(t, "get", "kafkarestore", r.Name, "--namespace="+c.namespace))
+		}
+		return ready.Message, r.Status.Phase.IsFinal()
+	})
+	if r.Status.Phase != want {
+		t.Fatalf("the restore is %s, want %s", r.Status.Phase, want)
+	}
 }
 
 // twoBrokers is a cluster with the brokers 10 and 11, which stays writable with one.

@@ -53,18 +53,24 @@ func keepBooks(t *testing.T, c *testCluster, replicas int16) *books {
 	b.transact(t, c, "till", kgo.TryCommit, kgo.TryAbort, kgo.TryCommit, kgo.TryAbort)
 
 	b.committed[trimmedTopic] = b.write(t, cl, trimmedTopic, 1, 2*trimmedStart)[trimmedStart:]
-	var start, position kadm.Offsets
+	var start kadm.Offsets
 	start.AddOffset(trimmedTopic, 0, trimmedStart, -1)
 	waitNoError(t, "the first records to be deleted", func(ctx context.Context) error {
 		deleted, err := admin.DeleteRecords(ctx, start)
 		return errors.Join(err, deleted.Error())
 	})
-	position.AddOffset(paymentTopic, 0, auditorOffset, -1)
-	waitNoError(t, "the group's offset to be committed", func(ctx context.Context) error { return admin.CommitAllOffsets(ctx, auditor, position) })
+	commitAuditor(t, admin)
 	_, err := admin.CreateACLs(t.Context(), auditorACL())
 	succeed(t, err)
 	b.compact(t, c, cl, replicas)
 	return b
+}
+
+func commitAuditor(t *testing.T, admin *kadm.Client) {
+	t.Helper()
+	var position kadm.Offsets
+	position.AddOffset(paymentTopic, 0, auditorOffset, -1)
+	waitNoError(t, "the group's offset to be committed", func(ctx context.Context) error { return admin.CommitAllOffsets(ctx, auditor, position) })
 }
 
 func auditorACL() *kadm.ACLBuilder {

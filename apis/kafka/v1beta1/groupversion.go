@@ -22,7 +22,7 @@ var (
 func addKnownTypes(scheme *runtime.Scheme) error {
 	scheme.AddKnownTypes(GroupVersion,
 		&KafkaCluster{}, &KafkaClusterList{}, &KafkaUser{}, &KafkaUserList{}, &KafkaTopic{}, &KafkaTopicList{}, &CruiseControlOperation{}, &CruiseControlOperationList{},
-		&KafkaAdjustment{}, &KafkaAdjustmentList{}, &KafkaBackup{}, &KafkaBackupList{})
+		&KafkaAdjustment{}, &KafkaAdjustmentList{}, &KafkaBackup{}, &KafkaBackupList{}, &KafkaRestore{}, &KafkaRestoreList{})
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil
 }

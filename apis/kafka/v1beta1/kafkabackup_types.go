@@ -7,7 +7,7 @@ import (
 )
 
 // KafkaBackup continuously copies a cluster's topics to S3 or a PVC, with their settings, consumer group offsets, ACLs
-// and quotas. `kubectl koperator restore` restores them.
+// and quotas. A KafkaRestore restores them.
 //
 // Create it in the KafkaCluster's namespace. Whoever can create one can read all of the cluster's data. Deleting it
 // stops the backup, and keeps what was copied.
@@ -213,12 +213,39 @@ type KafkaBackupStatus struct {
 	// +optional
 	LastGap *metav1.Time `json:"lastGap,omitempty"`
 
+	// The backups of the clusters that this one was restored from, in the same destination. They can still be restored,
+	// and never expire: delete them when you no longer need them.
+	// +kubebuilder:validation:MaxItems=20
+	// +listType=atomic
+	// +optional
+	EarlierHistories []BackupHistory `json:"earlierHistories,omitempty"`
+
 	// Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// BackupHistory is the backup of an earlier cluster.
+type BackupHistory struct {
+	// History 1 is at the root of the destination, and history N in its directory history-N.
+	// +required
+	Number int32 `json:"number"`
+
+	// Time of its oldest checkpoint.
+	// +optional
+	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
+
+	// Time of its latest checkpoint.
+	// +optional
+	RecoverableUntil *metav1.Time `json:"recoverableUntil,omitempty"`
+
+	// Its size, such as 1.5 GiB.
+	// +kubebuilder:validation:MaxLength=20
+	// +required
+	Size string `json:"size"`
 }
 
 const (
@@ -233,6 +260,6 @@ const (
 	// KafkaTopics do not change their retention.ms until `kubectl koperator restore --release-retention` removes it.
 	AnnotationRetentionHeld = "kafka.koperator.dev/retention-held"
 	// AnnotationRestoring on a KafkaCluster names the topic that a restore is producing into. Its KafkaTopic does not
-	// change its message.timestamp.* properties meanwhile.
+	// change max.message.bytes or message.timestamp.* meanwhile.
 	AnnotationRestoring = "kafka.koperator.dev/restoring"
 )

@@ -53,7 +53,7 @@ spec:
       openAPIV3Schema:
         description: |-
           KafkaBackup continuously copies a cluster's topics to S3 or a PVC, with their settings, consumer group offsets, ACLs
-          and quotas. `kubectl koperator restore` restores them.
+          and quotas. A KafkaRestore restores them.
 
           Create it in the KafkaCluster's namespace. Whoever can create one can read all of the cluster's data. Deleting it
           stops the backup, and keeps what was copied.
@@ -320,6 +320,37 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              earlierHistories:
+                description: |-
+                  The backups of the clusters that this one was restored from, in the same destination. They can still be restored,
+                  and never expire: delete them when you no longer need them.
+                items:
+                  description: BackupHistory is the backup of an earlier cluster.
+                  properties:
+                    number:
+                      description: History 1 is at the root of the destination, and
+                        history N in its directory history-N.
+                      format: int32
+                      type: integer
+                    recoverableFrom:
+                      description: Time of its oldest checkpoint.
+                      format: date-time
+                      type: string
+                    recoverableUntil:
+                      description: Time of its latest checkpoint.
+                      format: date-time
+                      type: string
+                    size:
+                      description: Its size, such as 1.5 GiB.
+                      maxLength: 20
+                      type: string
+                  required:
+                  - number
+                  - size
+                  type: object
+                maxItems: 20
+                type: array
+                x-kubernetes-list-type: atomic
               lastGap:
                 description: When the latest gap in the recoverable window was found.
                 format: date-time

@@ -126,6 +126,7 @@ rules:
   resources:
   - kafkabackups/status
   - kafkaclusters/status
+  - kafkarestores/status
   - kafkatopics/status
   - kafkausers/status
   verbs:
@@ -134,6 +135,7 @@ rules:
   - kafka.koperator.dev
   resources:
   - kafkaclusters
+  - kafkarestores
   - kafkatopics
   verbs:
   - get

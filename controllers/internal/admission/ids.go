@@ -9,11 +9,12 @@ import (
 
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/podtemplate"
 )
 
 // AnnotationAssignedIDs marks the PVCs of a cluster whose user and group IDs OpenShift assigns.
-const AnnotationAssignedIDs = "kafka.koperator.dev/assigned-ids"
+const AnnotationAssignedIDs = cluster.AnnotationAssignedIDs
 
 // namespaceOf returns what a node's Pod adapts to. A cluster that has written its data as the image's user keeps that user, because
 // fsGroup changes no file's owner, and some volume drivers ignore it.

@@ -120,6 +120,17 @@ func NetworkPolicy(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster) *networking
 		WithSpec(networkpolicy.RestrictEgress(spec, kc, networkpolicy.ToCluster(kc)))
 }
 
+// WhyPaused says why no worker runs. During a restore, one would back up the empty cluster.
+func WhyPaused(kc *v1beta1.KafkaCluster) string {
+	switch {
+	case cluster.IsRestoring(kc):
+		return "the KafkaCluster is being restored"
+	case kc.Spec.Stopped:
+		return "the KafkaCluster is stopped"
+	}
+	return ""
+}
+
 // Deployment runs one worker. Each has its own, because the replicas of a Deployment cannot tell which share is theirs.
 func Deployment(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster, index int, image string, namespace podtemplate.Namespace) (*appsv1ac.DeploymentApplyConfiguration, error) {
 	t := task.Task{Kind: task.Copy, Destination: b.Spec.Destination, Worker: task.Worker{
@@ -133,7 +144,7 @@ func Deployment(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster, index int, ima
 	}
 	selector := labels.Merge(Selector(b), labels.Set{LabelWorker: fmt.Sprint(index)})
 	replicas := int32(1)
-	if kc.Spec.Stopped {
+	if WhyPaused(kc) != "" {
 		replicas = 0
 	}
 	return appsv1ac.Deployment(WorkerName(b, index), b.Namespace).WithLabels(labelsOf(b)).WithOwnerReferences(ownerOf(b)).

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -24,6 +25,7 @@ const (
 	ReasonFirstCopy       = "FirstCopy"
 	ReasonWorkerDown      = "WorkerDown"
 	ReasonStalled         = "Stalled"
+	ReasonLogUnreadable   = "LogUnreadable"
 	ReasonGap             = "Gap"
 	ReasonOffline         = "PartitionOffline"
 )
@@ -32,8 +34,9 @@ const (
 type Facts struct {
 	// Reason and Message say why the workers could not be deployed.
 	Reason, Message string
-	IsStopped       bool
-	Workers         []Worker
+	// Paused is the result of WhyPaused.
+	Paused  string
+	Workers []Worker
 }
 
 // Worker is what is known of a worker's Pod.
@@ -42,6 +45,8 @@ type Worker struct {
 	// Trouble is why its container does not run.
 	Trouble string
 	Report  task.Report
+	// Unreadable is why its log cannot be read.
+	Unreadable string
 }
 
 // stallLimit allows for a rolling restart, and for a worker that moves to another node.
@@ -60,15 +65,42 @@ func Status(b *v1beta1.KafkaBackup, f Facts, now time.Time) v1beta1.KafkaBackupS
 		state = f.Workers[0].Report.Backup
 		status.RecoverableFrom, status.RecoverableUntil, status.LastGap = timeOf(state.From), timeOf(state.Until), timeOf(state.GapTime)
 		status.Size, status.SizeBytes, status.Topics = bytesize.Format(state.Bytes), state.Bytes, int32(state.Topics)
+		status.EarlierHistories = historiesOf(state.Earlier)
 		isContinuous, reason, message := continuity(state)
 		conditions.Set(v1beta1.ConditionContinuous, reconcile.StatusOf(isContinuous), reason, message)
 	}
 	ready, reason, message := readiness(b, f, status.RecoverableUntil, state, now)
-	if ready == metav1.ConditionTrue && status.Topics == 0 {
-		message = "no topic is copied: the cluster has none that spec.topics and spec.excludeTopics select"
+	if ready == metav1.ConditionTrue {
+		message = remarkOn(status)
 	}
 	conditions.Set(v1beta1.ConditionReady, ready, reason, message)
 	return status
+}
+
+// remarkOn returns the MESSAGE of a backup that is ready.
+func remarkOn(status v1beta1.KafkaBackupStatus) string {
+	if c := meta.FindStatusCondition(status.Conditions, v1beta1.ConditionContinuous); c != nil && c.Status == metav1.ConditionFalse {
+		return "records are missing: " + c.Message
+	}
+	if status.Topics == 0 {
+		return "no topic is copied: the cluster has none that spec.topics and spec.excludeTopics select"
+	}
+	if len(status.EarlierHistories) > 0 {
+		return "the backup from before the restore never expires: see status.earlierHistories"
+	}
+	return ""
+}
+
+// maxHistories is the limit in the CRD's schema.
+const maxHistories = 20
+
+func historiesOf(all []task.History) (histories []v1beta1.BackupHistory) {
+	for _, h := range all[max(0, len(all)-maxHistories):] {
+		histories = append(histories, v1beta1.BackupHistory{
+			Number: int32(h.Number), RecoverableFrom: timeOf(h.From), RecoverableUntil: timeOf(h.Until), Size: bytesize.Format(h.Bytes),
+		})
+	}
+	return histories
 }
 
 func timeOf(at time.Time) *metav1.Time {
@@ -89,19 +121,22 @@ func continuity(state *task.BackupState) (isContinuous bool, reason, message str
 }
 
 func readiness(b *v1beta1.KafkaBackup, f Facts, until *metav1.Time, state *task.BackupState, now time.Time) (_ metav1.ConditionStatus, reason, message string) {
-	if f.IsStopped {
-		return metav1.ConditionUnknown, ReasonStopped, "the KafkaCluster is stopped"
+	if f.Paused != "" {
+		return metav1.ConditionUnknown, ReasonStopped, f.Paused
 	}
 	if f.Reason != "" {
 		return metav1.ConditionFalse, f.Reason, f.Message
 	}
 	isCurrent := until != nil && now.Sub(until.Time) <= stallLimit(b)
+	isOverdue := !isCurrent && now.Sub(b.CreationTimestamp.Time) > stallLimit(b)
 	for _, w := range f.Workers {
 		// Brokers that restart cause passing errors.
 		isPassing := w.Report.Reason == task.ReasonKafka && isCurrent
 		switch {
 		case w.Trouble != "":
 			return metav1.ConditionFalse, ReasonWorkerDown, w.Name + ": " + w.Trouble
+		case w.Unreadable != "" && isOverdue:
+			return metav1.ConditionFalse, ReasonLogUnreadable, fmt.Sprintf("the backup's state is unknown, because the log of %s cannot be read: %s", w.Name, w.Unreadable)
 		case w.Report.Problem != "" && !isPassing:
 			return metav1.ConditionFalse, cmp.Or(w.Report.Reason, ReasonFailed), w.Report.Problem
 		}

@@ -46,7 +46,7 @@ func TestReady(t *testing.T) {
 		"endless first copy":      {facts: reporting(task.BackupState{Missing: "9 records"}), age: 25 * time.Hour, want: "False Stalled: 9 records"},
 		"new prefix":              {facts: reporting(task.BackupState{Since: now}), age: 99 * time.Hour, want: "Unknown FirstCopy: waiting"},
 		"long first copy":         {facts: reporting(task.BackupState{Missing: "9 records"}), age: 24 * time.Hour, want: "Unknown FirstCopy: 9 records"},
-		"stopped":                 {facts: Facts{IsStopped: true, Reason: ReasonUserNotReady}, want: "Unknown Stopped"},
+		"stopped":                 {facts: Facts{Paused: "the KafkaCluster is stopped", Reason: ReasonUserNotReady}, want: "Unknown Stopped"},
 		"not deployed":            {facts: Facts{Reason: ReasonNoListener, Message: "add one"}, want: "False NoListener: add one"},
 		"worker down":             {facts: reporting(current, Worker{Name: "Pod b", Trouble: "OOMKilled"}), want: "False WorkerDown: Pod b: OOMKilled"},
 		"destination fails":       {facts: reporting(current, failing(task.ReasonDestination)), want: "False DestinationFailed: no answer"},

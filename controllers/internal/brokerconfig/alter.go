@@ -15,6 +15,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/liveconfig"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/serverproperties"
 )
@@ -30,7 +31,7 @@ func (d *dynamic) alterLevel(ctx context.Context, level int32, wanted map[string
 	if level != kafka.ClusterWide {
 		process = d.Node(level).Running.Process
 	}
-	what, hash := fmt.Sprint("config/", level), fmt.Sprint(owned, wanted, process)
+	what, hash := fmt.Sprint("config/", level), fmt.Sprint(owned, wanted, process, cluster.Incarnation(d.Resource))
 	if d.Memory.verified.Has(what, hash, d.Now) {
 		return nil, nil
 	}

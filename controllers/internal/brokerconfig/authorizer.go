@@ -42,7 +42,7 @@ func (p Pass) Authorize(ctx context.Context) error {
 	if desired.IgnoresACLs(p.Resource) || p.Any(func(n *snapshot.Node) bool { return n.Controller && p.AwaitsAuthorizer(n) }) {
 		return nil
 	}
-	if next == inventory.AuthorizerOpened && desired.AllowsAll(p.Resource) {
+	if next == inventory.AuthorizerOpened && desired.AllowsAll(p.Resource) && !p.AwaitsRestore {
 		err = p.grant(ctx, everyone, AllowAllACLs())
 	}
 	return errors.Join(err, p.grant(ctx, desired.CruiseControlUser, cruiseControlACLs(p.Resource)))
@@ -159,7 +159,8 @@ func cruiseControlACLs(kc *v1beta1.KafkaCluster) (acls []kafka.ACL) {
 // grant gives a user these ACLs and deletes its others. Those for everyone stay, because administrators create them too.
 func (p Pass) grant(ctx context.Context, user string, wanted []kafka.ACL) error {
 	what := "acls/" + user
-	if p.Memory.verified.Has(what, fmt.Sprint(wanted), p.Now) {
+	hash := fmt.Sprint(wanted, cluster.Incarnation(p.Resource)) // a cluster that starts over has lost them
+	if p.Memory.verified.Has(what, hash, p.Now) {
 		return nil
 	}
 	users, err := p.Admin.Users(ctx, user)
@@ -178,7 +179,7 @@ func (p Pass) grant(ctx context.Context, user string, wanted []kafka.ACL) error 
 	if err != nil {
 		return fmt.Errorf("setting the ACLs of User:%s: %w", user, err)
 	}
-	p.Memory.verified.Set(what, fmt.Sprint(wanted), p.Now)
+	p.Memory.verified.Set(what, hash, p.Now)
 	return nil
 }
 

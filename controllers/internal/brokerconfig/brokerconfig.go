@@ -24,6 +24,8 @@ type Pass struct {
 	*snapshot.Cluster
 	Admin  kafka.Admin
 	Memory *Memory
+	// AwaitsRestore keeps allowAll from admitting clients before a KafkaRestore has checked the cluster.
+	AwaitsRestore bool
 }
 
 // Memory is what the package keeps between passes.

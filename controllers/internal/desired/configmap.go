@@ -22,7 +22,7 @@ import (
 const (
 	PropertiesKey = "server.properties"
 	LoggingKey    = "log4j2.yaml"
-	PodKey        = "pod.json"
+	PodKey        = cluster.PodKey
 )
 
 // ConfigMap contains Kafka's configuration and the Pod of a node, so that a node that has left the spec can still be started

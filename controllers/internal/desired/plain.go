@@ -10,7 +10,7 @@ import (
 const (
 	// AnnotationPlainRevision counts the changes to PLAIN users. It is written with the users to the logins Secret, and then to the
 	// controllers' PVCs, because blueprints depend on it and Secrets are not watched. A hash would help to guess a weak password.
-	AnnotationPlainRevision = "kafka.koperator.dev/plain-users-revision"
+	AnnotationPlainRevision = cluster.AnnotationPlainRevision
 	// plainRevisionVariable makes the revision part of the intent, because Kafka reads the users only at startup.
 	plainRevisionVariable = "PLAIN_USERS_REVISION"
 )

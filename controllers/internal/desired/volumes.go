@@ -22,7 +22,7 @@ const (
 
 // Names of volumes in the Pod. Volumes with Kafka's data have a prefix to avoid clashes.
 const (
-	dataPrefix = "data-"
+	dataPrefix = cluster.DataVolumePrefix
 
 	configVolume    = "config"
 	tlsVolume       = "tls"

@@ -218,7 +218,7 @@ func (p *Pods) stopWithCluster(ctx context.Context, n *snapshot.Node, mayStartAg
 	}
 	why := "the KafkaCluster is being deleted"
 	if mayStartAgain {
-		why = "spec.stopped is true"
+		why = cluster.WhyStopped(p.api.Cluster)
 	}
 	p.api.NodeEvents(n).Log("Stopping", "stopping %s: %s", n.Title(), why)
 	return nil

@@ -5,10 +5,11 @@ import (
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // AnnotationEstablished on a KafkaCluster has its Origin.
-const AnnotationEstablished = "kafka.koperator.dev/established"
+const AnnotationEstablished = cluster.AnnotationEstablished
 
 // Origin is what a KafkaCluster remembers of its first quorum. Everything else is on the PVCs, so without it, a cluster that has lost them
 // all would look new, and start empty.

@@ -7,10 +7,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // AnnotationTiering on the controllers' PVCs stores a Tiering as JSON.
-const AnnotationTiering = "kafka.koperator.dev/tiered-storage"
+const AnnotationTiering = cluster.AnnotationTiering
 
 // Tiering is what must be known about tiered storage after it has left the spec.
 type Tiering struct {

@@ -82,7 +82,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	s.applier = r.appliers.Of(request.NamespacedName, func() *apply.Applier { return apply.New(r.Client, v1beta1.OwnerBroker) })
 	deployErr := s.deploy(ctx)
 	workers, readErr := s.readWorkers(ctx)
-	facts := backups.Facts{Workers: workers, IsStopped: s.cluster != nil && s.cluster.Spec.Stopped}
+	facts := backups.Facts{Workers: workers}
+	if s.cluster != nil {
+		facts.Paused = backups.WhyPaused(s.cluster)
+	}
 	if err := cmp.Or(deployErr, readErr); err != nil {
 		facts.Reason, facts.Message = pass.Explain([]error{err}, backups.ReasonFailed)
 	}

@@ -47,7 +47,7 @@ func (s *scope) deploy(ctx context.Context) error {
 	}
 	s.cluster, s.applier = kc, s.applier.With(metadata.Of(kc.Spec.CommonMetadata))
 	// Workers wait for their ACLs, because Kafka hides the topics that they may not describe.
-	if err := s.applyUser(ctx); err != nil && !kc.Spec.Stopped {
+	if err := s.applyUser(ctx); err != nil && backups.WhyPaused(kc) == "" {
 		return err
 	}
 	return errors.Join(s.applyNetworkPolicy(ctx), s.applyDeployments(ctx))
@@ -162,8 +162,12 @@ func (s *scope) readWorkers(ctx context.Context) ([]backups.Worker, error) {
 			continue
 		}
 		log, err := s.Log(ctx, &pod)
-		if workers[index].Report = task.LastReport(log); apierrors.IsForbidden(err) {
-			failure = err // other errors pass, or end in a stall
+		workers[index].Report = task.LastReport(log)
+		if err != nil {
+			workers[index].Unreadable = err.Error()
+		}
+		if apierrors.IsForbidden(err) { // unlike other errors, it does not pass
+			failure = err
 		}
 	}
 	return workers, failure

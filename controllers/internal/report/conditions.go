@@ -72,7 +72,8 @@ func (r *report) conditions() []metav1.Condition {
 	}
 	r.setMetadata(&conditions)
 	// A pending restart does not make a cluster less ready.
-	trouble := cmp.Or(r.checkQuorumLoss(), r.checkMetadata(), r.checkAuthority(), spec, nodes, available, reachable, r.checkVoters(), r.checkExternalAccess(), r.checkOpenListeners())
+	trouble := cmp.Or(r.checkQuorumLoss(), r.checkMetadata(), r.checkAuthority(), spec, r.checkRestore(), nodes, available, reachable,
+		r.checkVoters(), r.checkExternalAccess(), r.checkOpenListeners(), r.checkAwaitedRestore())
 	running := r.Count(func(n *inventory.Node) bool { return !n.Leaving })
 	r.set(&conditions, v1beta1.ConditionReady, trouble.reason == "", cmp.Or(trouble, verdict{"AllNodesRunning", fmt.Sprintf("%d nodes run", running)}))
 	return conditions

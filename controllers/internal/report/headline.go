@@ -21,6 +21,9 @@ import (
 func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 	f := findings{r, status}
 	worst := cmp.Or(
+		// A procedure explains the outage.
+		r.recoveryOutage(),
+		f.failed(v1beta1.ConditionReady, ReasonRestoring),
 		// Data is lost, or clients fail.
 		f.failed(v1beta1.ConditionQuorumAvailable, v1beta1.ReasonQuorumLost),
 		f.failed(v1beta1.ConditionMetadataIntact),
@@ -29,6 +32,7 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.failed(v1beta1.ConditionPartitionsAvailable),
 		f.unreachable(),
 		f.failed(v1beta1.ConditionListenersReady, ReasonFallback),
+		cluster.UnfinishedRestore(r.Resource),
 		// Clients are throttled, or one more fault would reach them.
 		f.failed(v1beta1.ConditionDiskSpaceAvailable, "VolumeNearlyFull"),
 		f.notReady(),
@@ -39,6 +43,8 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		RebalancingProblem(r.Resource),
 		f.blocker(func(v1beta1.BlockedBy) bool { return true }),
 		// Warnings.
+		cluster.UnfinishedRecovery(r.Resource),
+		cluster.HeldRetention(r.Resource),
 		f.firstNode(func(n *snapshot.Node) string { return nodestate.RecentMemoryShortage(n.Pod, r.Now) }),
 		f.failed(v1beta1.ConditionCertificatesRenewed, "UnusableAuthority", "OldCertificates"),
 		f.failed(v1beta1.ConditionListenersReady),

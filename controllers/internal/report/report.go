@@ -38,6 +38,8 @@ type Results struct {
 	Checkpoint checkpoint.Checkpoint
 	// WhyUnverified says why the metadata log cannot be compared with it.
 	WhyUnverified string
+	// AwaitedRestore says which KafkaRestore has yet to check the cluster.
+	AwaitedRestore string
 	// Removing are the leaving nodes on which Kafka reports nothing any more.
 	Removing []int32
 	// Unconfigured names the nodes whose dynamic properties differ from the spec.

@@ -10,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // Reasons of a node's state, in addition to those of package nodestate.
@@ -87,7 +88,7 @@ func (c *Cluster) isPastRecovery(n *Node) bool {
 func (c *Cluster) WhyIdle(n *Node) nodestate.Idle {
 	switch {
 	case c.Resource.Spec.Stopped:
-		return nodestate.Idle{Reason: nodestate.ReasonStopped, Message: "spec.stopped is true"}
+		return nodestate.Idle{Reason: nodestate.ReasonStopped, Message: cluster.WhyStopped(c.Resource)}
 	case !n.NeedsPod():
 		return nodestate.Idle{Reason: nodestate.ReasonRemoved, Message: "the node is being removed"}
 	case c.VolumeWaits.ByNode[n.ID] != "":

@@ -35,4 +35,4 @@ metadata: {name: counter, namespace: kafka}
 spec:
   clusterRef: {name: first}
   produce: [numbers]
-  consume: [{topics: [numbers], group: counters}]
+  consume: [{topics: ["numbers*"], group: counters}]

@@ -69,10 +69,7 @@ func WindowOf(checkpoints []store.File) Window {
 	return Window{format.TimeOf(checkpoints[0].Key), format.TimeOf(checkpoints[len(checkpoints)-1].Key)}
 }
 
-func (w Window) String() string { return Stamp(w.From) + " to " + Stamp(w.Until) }
-
-// Stamp formats a checkpoint's time for users.
-func Stamp(at time.Time) string { return format.RoundUp(at).UTC().Format(time.RFC3339) }
+func (w Window) String() string { return format.Stamp(w.From) + " to " + format.Stamp(w.Until) }
 
 // ErrEmpty means that a destination has no checkpoint.
 var ErrEmpty = errors.New("the destination has no checkpoint: check its bucket and prefix or its path, or wait until the KafkaBackup is ready")
@@ -87,7 +84,7 @@ func Choose(checkpoints []store.File, at time.Time) (store.File, error) {
 		at = window.Until
 	}
 	if at.Before(window.From) || at.After(format.RoundUp(window.Until)) {
-		return store.File{}, fmt.Errorf("%s is outside the recoverable window, %s: choose a time in it, or omit --time for the latest checkpoint", Stamp(at), window)
+		return store.File{}, fmt.Errorf("%s is outside the recoverable window, %s: choose a time in it, or omit the time for the latest checkpoint", format.Stamp(at), window)
 	}
 	later := slices.IndexFunc(checkpoints, func(f store.File) bool { return format.TimeOf(f.Key).After(at) })
 	if later < 0 {

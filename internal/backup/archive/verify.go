@@ -134,7 +134,7 @@ func (a Archive) verifyCheckpoint(ctx context.Context, file store.File, covered 
 		return nil
 	}
 	if v.Broken++; v.Broken == 1 {
-		v.Problems = append(v.Problems, fmt.Sprintf("at %s, %v", Stamp(checkpoint.Time), err))
+		v.Problems = append(v.Problems, fmt.Sprintf("at %s, %v", format.Stamp(checkpoint.Time), err))
 	}
 	return nil
 }

@@ -19,6 +19,10 @@ type Checkpoint struct {
 	Groups []Group   `json:"groups,omitempty"`
 	ACLs   []ACL     `json:"acls,omitempty"`
 	Quotas []Quota   `json:"quotas,omitempty"`
+	// CAs are the fingerprints of the CA certificates that the cluster trusted.
+	CAs []string `json:"cas,omitempty"`
+	// MetadataOffset is the high watermark of Kafka's metadata log, or an earlier one.
+	MetadataOffset int64 `json:"metadataOffset,omitempty"`
 	// Progress is for workers. A restore does not need it.
 	Progress Progress `json:"progress"`
 }
@@ -42,6 +46,9 @@ const (
 	MaxMessageBytes   = "max.message.bytes"
 	SegmentBytes      = "segment.bytes"
 )
+
+// Unlimited is the value of retention.ms or retention.bytes that deletes nothing.
+const Unlimited = "-1"
 
 // EffectiveKeys are the properties whose value a restored topic keeps, whatever the new cluster's defaults are.
 var EffectiveKeys = []string{CleanupPolicy, RetentionMs, RetentionBytes, DeleteRetentionMs, MaxMessageBytes, SegmentBytes}

@@ -75,6 +75,9 @@ func TimeOf(key string) time.Time {
 // RoundUp returns a checkpoint's time in whole seconds. A restore to that time chooses the checkpoint.
 func RoundUp(at time.Time) time.Time { return at.Add(time.Second - 1).Truncate(time.Second) }
 
+// Stamp formats a checkpoint's time for users.
+func Stamp(at time.Time) string { return RoundUp(at).UTC().Format(time.RFC3339) }
+
 // maxDocument limits what a damaged file can make a reader allocate.
 const maxDocument = 256 << 20
 

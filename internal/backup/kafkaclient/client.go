@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -21,25 +20,20 @@ import (
 // Client is safe for concurrent use.
 type Client struct {
 	*kgo.Client
-	Admin   *kadm.Client
-	options []kgo.Opt
+	Admin *kadm.Client
 }
 
 func New(options ...kgo.Opt) (*Client, error) {
 	defaults := []kgo.Opt{
 		kgo.ClientID("koperator-backup"), kgo.DisableClientMetrics(), kgo.MetadataMinAge(250 * time.Millisecond), kgo.DialTimeout(3 * time.Second),
 		kgo.BrokerMaxReadBytes(1 << 30), // a fetch returns its first batch whatever its size
+		kgo.BrokerMaxWriteBytes(1 << 30),
 	}
 	client, err := kgo.NewClient(append(defaults, options...)...)
 	if err != nil {
 		return nil, err
 	}
-	return &Client{client, kadm.NewClient(client), options}, nil
-}
-
-// With returns another client of the same cluster.
-func (c *Client) With(options ...kgo.Opt) (*Client, error) {
-	return New(slices.Concat(c.options, options)...)
+	return &Client{client, kadm.NewClient(client)}, nil
 }
 
 // Connect takes the files of a KafkaUser's Secret, or those of the admin's Secret together with seeds.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -148,7 +147,7 @@ func (c *Client) Offsets(ctx context.Context, partitions []kafka.TopicPartition,
 		}
 	}
 	if len(offsets) < len(partitions) {
-		return offsets, fmt.Errorf("reading offsets: %w", cmp.Or(failure, errors.New("the response is incomplete")))
+		return offsets, fmt.Errorf("reading offsets: %w", cmp.Or(failure, errIncomplete))
 	}
 	return offsets, nil
 }

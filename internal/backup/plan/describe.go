@@ -4,8 +4,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/duration"
 
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/bytesize"
 )
 
@@ -28,7 +32,9 @@ func (p *Plan) addNotes() {
 	note("A partition was offline at this checkpoint, and may lack its last records", func(t Topic) bool {
 		return slices.ContainsFunc(t.Source.Partitions, func(p format.Partition) bool { return p.Offline })
 	})
-	note("These topics have unlimited retention in the backup, and keep it", func(t Topic) bool { return t.Source.Deletes() && t.Source.Config[format.RetentionMs] == Unlimited })
+	note("These topics have unlimited retention in the backup, and keep it", func(t Topic) bool {
+		return t.Source.Deletes() && t.Source.Config[format.RetentionMs] == format.Unlimited
+	})
 	note("Retention is held until you release it, because it would delete old records at once", func(t Topic) bool {
 		_, isHeld := p.Held[t.Name]
 		return isHeld
@@ -55,6 +61,26 @@ func (p *Plan) addNotes() {
 	}
 }
 
+func (p *Plan) adviceForClients() []string {
+	advice := []string{p.compareCAs()}
+	if len(p.target.Groups) > 0 {
+		advice = append(advice, "These groups already use the cluster, and ignore their restored offsets until they restart: "+listOf(p.target.Groups)+".")
+	}
+	return append(advice,
+		"Restart consumers that kept running, and reset any offsets that are stored outside Kafka.",
+		"Delete the local state of Kafka Streams applications before they start, because it can be ahead of the restored topics.")
+}
+
+func (p *Plan) compareCAs() string {
+	switch {
+	case len(p.checkpoint.CAs) == 0 || len(p.target.CAs) == 0:
+		return "The backup does not say which CA its cluster had. Unless you have restored its Secrets, clients need new credentials."
+	case slices.ContainsFunc(p.target.CAs, func(ca string) bool { return slices.Contains(p.checkpoint.CAs, ca) }):
+		return "The cluster has the same CA as the backed-up one."
+	}
+	return "The cluster has ANOTHER CA than the backed-up one, so clients need its CA certificate and new client certificates."
+}
+
 // Describe returns what a user approves. checkpoint is its time, and window the range of all checkpoints.
 func (p *Plan) Describe(checkpoint, window string) string {
 	var text strings.Builder
@@ -79,6 +105,10 @@ func (p *Plan) Describe(checkpoint, window string) string {
 		say("Quotas:      %d", len(Quotas(p.checkpoint, nil)))
 		say("\nThe cluster stops while its volumes are written, and clients are denied until the restore is complete.")
 		say("Records keep their offsets. Transactions that were open at the checkpoint are aborted.")
+		if indexing := task.IndexingTime(replicated / int64(max(p.target.Brokers, 1))); indexing >= time.Minute {
+			say("The brokers then take about %s to start, because they rebuild their indexes.", duration.HumanDuration(indexing))
+		}
+		say("%s", strings.Join(p.adviceForClients(), "\n"))
 	} else {
 		say("\nThe committed records of %s are produced into %s, which denies clients meanwhile. The cluster keeps running.", p.request.Topic, names[0])
 		say("The records get NEW OFFSETS, so no group offsets or ACLs are restored.")

@@ -10,13 +10,11 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/bytesize"
 	"koperator.dev/koperator/internal/kafka"
 )
-
-// Unlimited is the retention.ms of a topic whose retention is held.
-const Unlimited = "-1"
 
 // Target is the cluster to restore into.
 type Target struct {
@@ -26,6 +24,8 @@ type Target struct {
 	// Defaults are the effective properties of a new topic.
 	Defaults map[string]string
 	Volumes  []Volume
+	// Groups have members or offsets, and CAs are the fingerprints of the CA certificates.
+	Groups, CAs []string
 }
 
 // Volume is a broker's log directory.
@@ -58,7 +58,31 @@ type Plan struct {
 
 	checkpoint *format.Checkpoint
 	request    task.Restore
+	target     Target
 }
+
+// DefaultRetention is the retention.ms of a topic that sets none.
+func (p *Plan) DefaultRetention() string { return p.target.Defaults[format.RetentionMs] }
+
+// IsEmpty reports whether none of the topics has ever had a record.
+func (p *Plan) IsEmpty() bool {
+	return !slices.ContainsFunc(p.Topics, func(t Topic) bool { return wasWritten(t.Source) })
+}
+
+func wasWritten(t format.Topic) bool {
+	return slices.ContainsFunc(t.Partitions, func(p format.Partition) bool { return p.End > 0 })
+}
+
+// CheckLatest refuses to choose the latest checkpoint for the user if it may be that of a cluster that has lost everything.
+func CheckLatest(c *format.Checkpoint, request task.Restore) error {
+	before := ledger.LastBreak(c)
+	if !request.Time.IsZero() || before.IsZero() {
+		return nil
+	}
+	return fmt.Errorf("the cluster lost all its topics after %s: set %s to that time to restore them, or to %s for the latest checkpoint", format.Stamp(before), timeSetting, format.Stamp(c.Time))
+}
+
+const timeSetting = "spec.time or --time"
 
 // Sources returns the topics of a checkpoint that a request is about.
 func Sources(c *format.Checkpoint, request task.Restore) []format.Topic {
@@ -69,7 +93,7 @@ func Sources(c *format.Checkpoint, request task.Restore) []format.Topic {
 func Exclude(c *format.Checkpoint, names []string) error {
 	for _, name := range names {
 		if !slices.ContainsFunc(c.Topics, func(t format.Topic) bool { return t.Name == name }) {
-			return fmt.Errorf("this checkpoint has no topic %s: correct --exclude-topic", name)
+			return fmt.Errorf("this checkpoint has no topic %s: correct spec.excludeTopics or --exclude-topic", name)
 		}
 	}
 	c.Topics = slices.DeleteFunc(c.Topics, func(t format.Topic) bool { return slices.Contains(names, t.Name) })
@@ -77,7 +101,7 @@ func Exclude(c *format.Checkpoint, names []string) error {
 }
 
 func New(c *format.Checkpoint, request task.Restore, sizes map[format.Stream]int64, target Target) *Plan {
-	p := &Plan{Held: map[string]string{}, Suspended: map[string]string{}, checkpoint: c, request: request}
+	p := &Plan{Held: map[string]string{}, Suspended: map[string]string{}, checkpoint: c, request: request, target: target}
 	for _, source := range Sources(c, request) {
 		p.addTopic(source, sizes, target)
 	}
@@ -108,19 +132,20 @@ func (p *Plan) addTopic(source format.Topic, sizes map[format.Stream]int64, targ
 	maps.Copy(own, existing.Config)
 	maps.DeleteFunc(t.Config, func(key, _ string) bool { return existing.Config[key] != "" })
 	setting := func(key string) string { return cmp.Or(own[key], target.Defaults[key]) }
-	if strings.Contains(setting(format.CleanupPolicy), "delete") && setting(format.RetentionMs) != Unlimited {
-		p.Held[t.Name], t.Config[format.RetentionMs] = own[format.RetentionMs], Unlimited
+	if strings.Contains(setting(format.CleanupPolicy), "delete") && setting(format.RetentionMs) != format.Unlimited {
+		p.Held[t.Name], t.Config[format.RetentionMs] = own[format.RetentionMs], format.Unlimited
 	}
 	if !p.isWholeCluster() {
-		for key, value := range anyTimestamp {
+		for key, value := range AnyRecord {
 			p.Suspended[key], t.Config[key] = own[key], value
 		}
 	}
 	p.Topics = append(p.Topics, t)
 }
 
-// anyTimestamp keeps Kafka from replacing or rejecting the timestamps of records that are produced again.
-var anyTimestamp = map[string]string{
+// AnyRecord keeps Kafka from rejecting records that are produced again, or replacing their timestamps. They may compress less well now.
+var AnyRecord = map[string]string{
+	format.MaxMessageBytes:   fmt.Sprint(1 << 30),
 	"message.timestamp.type": "CreateTime", "message.timestamp.before.max.ms": fmt.Sprint(math.MaxInt64), "message.timestamp.after.max.ms": fmt.Sprint(math.MaxInt64),
 }
 
@@ -142,9 +167,7 @@ func portable(source format.Topic, defaults map[string]string) map[string]string
 }
 
 func (p *Plan) checkTopics(target Target) {
-	hasRecords := func(name string) bool {
-		return slices.ContainsFunc(target.Topics[name].Partitions, func(p format.Partition) bool { return p.End > 0 })
-	}
+	hasRecords := func(name string) bool { return wasWritten(target.Topics[name]) }
 	var used []string
 	for _, name := range slices.Sorted(maps.Keys(target.Topics)) {
 		if hasRecords(name) {
@@ -153,16 +176,24 @@ func (p *Plan) checkTopics(target Target) {
 	}
 	switch {
 	case len(p.Topics) == 0 && p.isWholeCluster():
-		p.refuse("this checkpoint has no topics: choose an earlier one with --time")
+		p.refuse("this checkpoint has no topics: choose an earlier one with %s", timeSetting)
 	case len(p.Topics) == 0:
-		p.refuse("this checkpoint has no topic %s: if it was deleted, choose an earlier one with --time. Otherwise check the KafkaBackup's topics and excludeTopics", p.request.Topic)
+		p.refuse("this checkpoint has no topic %s: if it was deleted, choose an earlier one with %s. Otherwise check the KafkaBackup's topics and excludeTopics", p.request.Topic, timeSetting)
 	case !p.isWholeCluster() && !slices.ContainsFunc(p.Topics[0].Source.Partitions, func(p format.Partition) bool { return !p.IsEmpty() }):
-		p.refuse("topic %s is empty at this checkpoint: if it was deleted and created again, choose an earlier one with --time", p.request.Topic)
+		p.refuse("topic %s is empty at this checkpoint: if it was deleted and created again, choose an earlier one with %s", p.request.Topic, timeSetting)
 	case p.isWholeCluster() && len(used) > 0:
-		p.refuse("the cluster has records in %s: restore into a new KafkaCluster, or restore one topic with --topic", listOf(used))
+		p.refuse("%s", HasRecords(p.request, used))
 	case !p.isWholeCluster() && hasRecords(p.Topics[0].Name):
-		p.refuse("topic %s has records: choose a new name with --into, or delete the topic", p.Topics[0].Name)
+		p.refuse("%s", HasRecords(p.request, []string{p.Topics[0].Name}))
 	}
+}
+
+// HasRecords is the refusal of a target in which these topics have been written to.
+func HasRecords(request task.Restore, topics []string) string {
+	if request.Topic != "" {
+		return fmt.Sprintf("topic %s has records: choose a new name with spec.into or --into, or delete the topic", listOf(topics))
+	}
+	return fmt.Sprintf("the cluster has records in %s: restore into a KafkaCluster of another name, restore single topics, or stop the clients and delete these topics", listOf(topics))
 }
 
 // room leaves a fifth of a volume free for new records, or half of what is free on one that is already fuller.

@@ -62,10 +62,10 @@ func TestAProducedTopicAcceptsAnyTimestampUntilItIsComplete(t *testing.T) {
 	const kind, before, after, unlimited = "message.timestamp.type", "message.timestamp.before.max.ms", "message.timestamp.after.max.ms", "9223372036854775807"
 	recreated := format.Topic{Name: "a", Config: config{kind: "LogAppendTime"}, Partitions: make([]format.Partition, 2)}
 	p := plan.New(checkpoint(topic("a", config{after: "7"}, nil)), task.Restore{Topic: "a", Into: "a"}, nil, target(recreated))
-	if got := p.Topics[0].Config; !maps.Equal(got, config{kind: "CreateTime", before: unlimited, after: unlimited, "retention.ms": "-1"}) {
+	if got := p.Topics[0].Config; !maps.Equal(got, config{kind: "CreateTime", before: unlimited, after: unlimited, "retention.ms": "-1", "max.message.bytes": "1073741824"}) {
 		t.Errorf("meanwhile: %v", got)
 	}
-	if !maps.Equal(p.Suspended, config{kind: "LogAppendTime", before: "", after: "7"}) {
+	if !maps.Equal(p.Suspended, config{kind: "LogAppendTime", before: "", after: "7", "max.message.bytes": ""}) {
 		t.Errorf("afterwards: %v", p.Suspended)
 	}
 }
@@ -138,5 +138,20 @@ func TestWhatTheOldClusterManagedIsNotRestored(t *testing.T) {
 	c.Groups = []format.Group{{Name: "g", Offsets: []format.Offset{{Topic: "a", Offset: 15}, {Topic: "a", Partition: 1, Offset: 15}, {Topic: "a", Partition: 2}, {Topic: "gone"}}}}
 	if got := plan.Groups(c)[0].Offsets; !reflect.DeepEqual(got, []format.Offset{{Topic: "a", Offset: 10}, {Topic: "a", Partition: 1, Offset: 15}}) {
 		t.Errorf("offsets: %+v", got)
+	}
+}
+
+func TestAdviceForClients(t *testing.T) {
+	c := checkpoint(topic("a", nil, nil))
+	into := target()
+	into.CAs, into.Groups = []string{"current", "next"}, []string{"billing"}
+	for want, cas := range map[string][]string{"the same CA": {"previous", "current"}, "ANOTHER CA": {"other"}, "does not say which CA": nil} {
+		c.CAs = cas
+		text := plan.New(c, task.Restore{}, map[format.Stream]int64{c.Topics[0].Stream(0): 5800 << 30}, into).Describe("", "")
+		for _, part := range []string{want, "until they restart: billing", "Delete the local state of Kafka Streams", "about 6h35m to start"} {
+			if !strings.Contains(text, part) {
+				t.Errorf("%q is not in\n%s", part, text)
+			}
+		}
 	}
 }

@@ -1,18 +1,18 @@
 package restore
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
+	"golang.org/x/sync/errgroup"
 
 	"koperator.dev/koperator/internal/backup/archive"
 	"koperator.dev/koperator/internal/backup/batch"
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/kafkaclient"
 	"koperator.dev/koperator/internal/backup/plan"
 	"koperator.dev/koperator/internal/backup/store"
 	"koperator.dev/koperator/internal/bytesize"
@@ -25,6 +25,10 @@ type source struct {
 	open    batch.Transactions
 	// count is the committed records so far. The first skip of them are already in the target.
 	count, skip int64
+
+	target     *kafkaclient.Appender
+	unsent     []batch.Record
+	unsentSize int
 }
 
 // sizeByCodec has a topic's bytes, indexed by Kafka's number of their compression codec.
@@ -46,7 +50,7 @@ func (s sizeByCodec) commonest() kgo.CompressionCodec {
 
 // Produce writes one topic's committed records into the prepared topic. No client can write to it, so each partition's end offset
 // says where an interrupted attempt has stopped.
-func (r *Restore) Produce(ctx context.Context) error {
+func (r *Restore) Produce(ctx context.Context, progress func(done, total int64)) error {
 	topics := plan.Sources(r.Checkpoint, r.Restore)
 	if len(topics) == 0 {
 		return fmt.Errorf("the checkpoint has no topic %s", r.Topic)
@@ -60,10 +64,10 @@ func (r *Restore) Produce(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for i, s := range sources {
-		s.skip = target.Partitions[i].End
+	if err := r.connect(ctx, sources, target, size.commonest()); err != nil {
+		return err
 	}
-	if err := r.produce(ctx, topic, target, sources, size); err != nil {
+	if err := r.produce(ctx, topic, sources, func(done int64) { progress(min(done, size.total()), size.total()) }); err != nil {
 		return err
 	}
 	if target, err = r.readInto(ctx, len(sources)); err != nil {
@@ -77,7 +81,7 @@ func (r *Restore) Produce(ctx context.Context) error {
 	return nil
 }
 
-func (r *Restore) readInto(ctx context.Context, partitions int) (target format.Topic, _ error) {
+func (r *Restore) readInto(ctx context.Context, partitions int) (target kafkaclient.Topic, _ error) {
 	err := r.await(ctx, time.Minute, func() error {
 		m, err := r.readLogs(ctx)
 		if err != nil {
@@ -86,7 +90,7 @@ func (r *Restore) readInto(ctx context.Context, partitions int) (target format.T
 		if len(m.Topics) == 0 || len(m.Topics[0].Partitions) < partitions {
 			return fmt.Errorf("topic %s does not exist with %d partitions", r.Into, partitions)
 		}
-		target = m.Topics[0].Topic
+		target = m.Topics[0]
 		return nil
 	})
 	return target, err
@@ -120,78 +124,95 @@ func (r *Restore) findAborted(ctx context.Context, topic format.Topic) (sources 
 	return sources, size, err
 }
 
-func (r *Restore) produce(ctx context.Context, topic, target format.Topic, sources []*source, size sizeByCodec) error {
-	limit := min(max(target.Number(format.MaxMessageBytes, 0), 1024), 1<<29)
-	producer, err := r.Kafka.With(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.DefaultProduceTopic(r.Into), kgo.ProducerBatchCompression(size.commonest()),
-		kgo.ProducerBatchMaxBytes(int32(limit)), kgo.BrokerMaxWriteBytes(1<<30), kgo.MaxBufferedBytes(int(max(32<<20, 2*limit))), kgo.StopProducerOnDataLossDetected())
+func (r *Restore) connect(ctx context.Context, sources []*source, target kafkaclient.Topic, codec kgo.CompressionCodec) error {
+	compressor, err := kgo.DefaultCompressor(codec)
 	if err != nil {
 		return err
 	}
-	defer producer.Close()
-	// No record may take the place of one that fails, or a resumed attempt would skip the wrong ones.
-	ctx, fail := context.WithCancelCause(ctx)
-	defer fail(nil)
-	send := func(record *kgo.Record) error {
-		if size := sizeOf(record); size > limit {
-			return fmt.Errorf("a record of %s-%d fit only while it was compressed: raise max.message.bytes of topic %s to %d or more", r.Topic, record.Partition, r.Into, size)
-		}
-		producer.Produce(ctx, record, func(_ *kgo.Record, err error) {
-			if err != nil {
-				fail(fmt.Errorf("producing to %s-%d: %w", r.Into, record.Partition, err))
-			}
-		})
-		return ctx.Err()
-	}
-	var done int64
-	err = r.Archive.Replay(ctx, archive.RangesOf(topic), "", func(_ store.File, pieces []archive.Piece) error {
-		for _, p := range pieces {
-			if err := sources[p.Partition].emit(p, send); err != nil {
-				return err
-			}
-			done += p.Size
-		}
-		r.Say("produced %s of %s", bytesize.Format(min(done, size.total())), bytesize.Format(size.total()))
-		return ctx.Err()
+	var producer batch.Producer
+	err = r.await(ctx, time.Minute, func() (err error) {
+		producer.ID, producer.Epoch, err = r.Kafka.ProducerID(ctx)
+		return err
 	})
-	if err == nil {
-		err = producer.Flush(ctx)
+	if err != nil {
+		return fmt.Errorf("getting a producer ID: %w", err)
 	}
-	return cmp.Or(context.Cause(ctx), err)
-}
-
-// sizeOf is at least the size of a batch with just this record.
-func sizeOf(record *kgo.Record) int64 {
-	const batchOverhead, headerOverhead = 100, 10
-	size := batchOverhead + len(record.Key) + len(record.Value)
-	for _, header := range record.Headers {
-		size += headerOverhead + len(header.Key) + len(header.Value)
-	}
-	return int64(size)
-}
-
-var decompressor = kgo.DefaultDecompressor()
-
-// emit sends a piece's committed records.
-func (s *source) emit(p archive.Piece, send func(*kgo.Record) error) error {
-	for _, b := range p.Batches {
-		t, _ := s.open.Track(b)
-		isAborted := b.IsTransactional() && s.aborted[t.First]
-		if b.IsControl() || isAborted {
-			continue
-		}
-		options := kgo.ProcessFetchPartitionOpts{Offset: p.Next, DisableCRCValidation: true} // it is verified
-		decoded, _ := kgo.ProcessFetchPartition(options, &kmsg.FetchResponseTopicPartition{RecordBatches: b}, decompressor, nil)
-		if decoded.Err != nil {
-			return fmt.Errorf("decoding %s at offset %d: %w", p.Name, b.First(), decoded.Err)
-		}
-		for _, record := range decoded.Records {
-			if s.count++; s.count <= s.skip {
-				continue
-			}
-			if err := send(&kgo.Record{Partition: p.Partition, Key: record.Key, Value: record.Value, Headers: record.Headers, Timestamp: record.Timestamp}); err != nil {
-				return err
-			}
-		}
+	for i, s := range sources {
+		s.skip = target.Partitions[i].End
+		s.target = &kafkaclient.Appender{Client: r.Kafka, Topic: target, Partition: int32(i), Producer: producer, Compressor: compressor}
 	}
 	return nil
+}
+
+const (
+	// batchSize is below the smallest segment that Kafka allows.
+	batchSize = 512 << 10
+	// parallelPartitions are produced to at once.
+	parallelPartitions = 16
+)
+
+func (r *Restore) produce(ctx context.Context, topic format.Topic, sources []*source, progress func(done int64)) error {
+	var done int64
+	return r.Archive.Replay(ctx, archive.RangesOf(topic), "", func(_ store.File, pieces []archive.Piece) error {
+		progress(done)
+		byPartition := map[int32][]archive.Piece{}
+		for _, p := range pieces {
+			byPartition[p.Partition] = append(byPartition[p.Partition], p)
+			done += p.Size
+		}
+		all, ctx := errgroup.WithContext(ctx)
+		all.SetLimit(parallelPartitions)
+		for partition, pieces := range byPartition {
+			all.Go(func() error { return sources[partition].emit(ctx, pieces) })
+		}
+		return all.Wait()
+	})
+}
+
+// emit sends the committed records of some pieces.
+func (s *source) emit(ctx context.Context, pieces []archive.Piece) error {
+	for _, p := range pieces {
+		for _, b := range p.Batches {
+			t, _ := s.open.Track(b)
+			isAborted := b.IsTransactional() && s.aborted[t.First]
+			if b.IsControl() || isAborted {
+				continue
+			}
+			records, err := b.Records()
+			if err != nil {
+				return fmt.Errorf("decoding %s at offset %d: %w", p.Name, b.First(), err)
+			}
+			if err := s.add(ctx, slices.DeleteFunc(records, func(r batch.Record) bool { return r.Offset < p.Next })); err != nil {
+				return err
+			}
+		}
+	}
+	return s.flush(ctx)
+}
+
+func (s *source) add(ctx context.Context, records []batch.Record) error {
+	for _, record := range records {
+		s.count++
+		if s.count <= s.skip {
+			continue
+		}
+		if s.unsentSize+record.Size > batchSize {
+			if err := s.flush(ctx); err != nil {
+				return err
+			}
+		}
+		s.unsent = append(s.unsent, record)
+		s.unsentSize += record.Size
+	}
+	return nil
+}
+
+func (s *source) flush(ctx context.Context) error {
+	if len(s.unsent) == 0 {
+		return nil
+	}
+	err := s.target.Append(ctx, s.unsent)
+	s.unsent = nil
+	s.unsentSize = 0
+	return err
 }

@@ -18,6 +18,7 @@ import (
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/kafkaclient"
 	"koperator.dev/koperator/internal/backup/plan"
+	"koperator.dev/koperator/internal/backup/store"
 	"koperator.dev/koperator/internal/backup/task"
 )
 
@@ -27,9 +28,9 @@ var ErrRefused = errors.New("refused")
 // Restore is one checkpoint and its target.
 type Restore struct {
 	task.Restore
-	Archive    archive.Archive
-	Checkpoint *format.Checkpoint
-	Window     archive.Window
+	archive.Point
+	// CAs are the fingerprints of the target's CA certificates.
+	CAs []string
 	// Kafka has an administrator's permissions.
 	Kafka *kafkaclient.Client
 	// Say reports progress.
@@ -37,21 +38,15 @@ type Restore struct {
 }
 
 // Open reads the checkpoint that a request chooses.
-func Open(ctx context.Context, a archive.Archive, request task.Restore) (*Restore, error) {
-	checkpoints, err := a.Checkpoints(ctx)
+func Open(ctx context.Context, destination store.Reader, request task.Restore) (*Restore, error) {
+	point, err := archive.Open(ctx, destination, request.Time)
 	if err != nil {
 		return nil, err
 	}
-	file, err := archive.Choose(checkpoints, request.Time)
-	if err != nil {
+	if err := plan.CheckLatest(point.Checkpoint, request); err != nil {
 		return nil, err
 	}
-	c, err := a.Checkpoint(ctx, file)
-	if err != nil {
-		return nil, err
-	}
-	a.Since = c.Since
-	return &Restore{Restore: request, Archive: a, Checkpoint: c, Window: archive.WindowOf(checkpoints)}, plan.Exclude(c, request.Exclude)
+	return &Restore{Restore: request, Point: point}, plan.Exclude(point.Checkpoint, request.Exclude)
 }
 
 func (r *Restore) plan(ctx context.Context) (*plan.Plan, error) {
@@ -80,8 +75,11 @@ func (r *Restore) Propose(ctx context.Context) (*task.Proposal, error) {
 	if err := r.createTopics(ctx, p, true); err != nil {
 		p.Refusals = append(p.Refusals, err.Error())
 	}
-	text := p.Describe(archive.Stamp(r.Checkpoint.Time), r.Window.String())
-	return &task.Proposal{Checkpoint: r.Checkpoint.Time, Text: text, Refusals: p.Refusals, Held: p.Held, Suspended: p.Suspended}, nil
+	text := p.Describe(format.Stamp(r.Checkpoint.Time), r.Window.String())
+	return &task.Proposal{
+		Checkpoint: r.Checkpoint.Time, Text: text, Refusals: p.Refusals, IsEmpty: p.IsEmpty(),
+		Held: p.Held, DefaultRetention: p.DefaultRetention(), Suspended: p.Suspended,
+	}, nil
 }
 
 // Prepare creates the topics, and returns once every replica exists and has room.

@@ -52,12 +52,19 @@ func (r *Restore) readTarget(ctx context.Context) (plan.Target, error) {
 	if err != nil {
 		return plan.Target{}, err
 	}
-	target := plan.Target{Brokers: m.Brokers, Topics: map[string]format.Topic{}}
+	target := plan.Target{Brokers: m.Brokers, CAs: r.CAs, Topics: map[string]format.Topic{}}
 	for _, t := range m.Topics {
 		target.Topics[t.Name] = t.Topic
 	}
 	if target.Defaults, err = r.readDefaults(ctx); err != nil {
 		return target, err
+	}
+	if r.Topic == "" {
+		groups, err := r.Kafka.Admin.ListGroups(ctx)
+		if err != nil {
+			return target, fmt.Errorf("listing consumer groups: %w", err)
+		}
+		target.Groups = groups.Groups()
 	}
 	target.Volumes, err = r.readVolumes(ctx)
 	return target, err

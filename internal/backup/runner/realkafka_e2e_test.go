@@ -63,7 +63,7 @@ func (s *realSite) logDirs(id int32) (dirs []string) {
 	return dirs
 }
 
-// restore does what the kubectl plugin does. It returns the times that writing the volumes and starting the brokers took.
+// restore does what a KafkaRestore does. It returns the times that writing the volumes and starting the brokers took.
 func (s *realSite) restore(at time.Time) (writing, starting time.Duration) {
 	request := task.Restore{ID: "test", Time: at}
 	if p := s.succeed(task.Task{Kind: task.Plan, Restore: request}).Proposal; len(p.Refusals) > 0 {
@@ -113,6 +113,7 @@ func TestRealKafkaRestores(t *testing.T) {
 
 	source.losesRecords(w)
 	w.kill()
+	source.requireUnusualRecords(1)
 	source.succeed(task.Task{Kind: task.Verify})
 	for id := range source.kafka.Nodes {
 		source.kafka.Signal(id, syscall.SIGKILL)

@@ -14,6 +14,7 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -21,7 +22,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"koperator.dev/koperator/internal/backup/archive"
-	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/journal"
 	"koperator.dev/koperator/internal/backup/kafkaclient"
 	"koperator.dev/koperator/internal/backup/restore"
 	"koperator.dev/koperator/internal/backup/segments"
@@ -29,22 +30,24 @@ import (
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/backup/worker"
 	"koperator.dev/koperator/internal/bytesize"
+	"koperator.dev/koperator/internal/pki"
 )
 
 // Runner has the directories that task.Pod mounts.
 type Runner struct {
 	task.Task
-	KafkaDir, S3Dir, VolumeDir string
-	Log                        io.Writer
-	Clock                      clock.Clock
+	KafkaDir, S3Dir, VolumeDir, ClusterDir string
+	Log                                    io.Writer
+	Clock                                  clock.Clock
 
 	mu       sync.Mutex
 	lastSaid time.Time
+	latest   atomic.Pointer[task.Progress]
 }
 
 // Main runs the task in a container's arguments. It has logged the error that it returns.
 func Main(ctx context.Context, args []string, log io.Writer) (err error) {
-	r := &Runner{KafkaDir: task.KafkaDir, S3Dir: task.S3Dir, VolumeDir: task.VolumeDir, Log: log, Clock: clock.RealClock{}}
+	r := &Runner{KafkaDir: task.KafkaDir, S3Dir: task.S3Dir, VolumeDir: task.VolumeDir, ClusterDir: task.ClusterDir, Log: log, Clock: clock.RealClock{}}
 	if r.Task, err = task.Parse(strings.Join(args, " ")); err != nil {
 		r.report(task.Report{Message: "failed", Problem: err.Error()})
 		return err
@@ -63,8 +66,10 @@ func (r *Runner) Run(ctx context.Context) error {
 	switch {
 	case errors.Is(err, restore.ErrRefused):
 		failure.Reason = task.ReasonRefused
+	case errors.Is(err, archive.ErrEmpty):
+		failure.Reason = task.ReasonNoBackup
 	case archive.IsLost(err):
-		failure.Problem += ". Bring the file back if you can. Otherwise restore without the topic (--exclude-topic), or find an intact checkpoint with kubectl koperator backup verify"
+		failure.Problem += ". Bring the file back if you can. Otherwise restore without the topic (spec.excludeTopics or --exclude-topic), or find an intact checkpoint with kubectl koperator backup verify"
 	case errors.Is(err, syscall.ENOSPC):
 		failure.Problem += ". Grow the broker's PVC"
 	}
@@ -76,6 +81,7 @@ func (r *Runner) report(report task.Report) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	report.Time = r.Clock.Now().UTC()
+	report.Progress = r.latest.Load()
 	_, _ = r.Log.Write(report.Line()) // there is nowhere else to say it
 }
 
@@ -92,8 +98,25 @@ func (r *Runner) say(text string, args ...any) {
 	}
 }
 
+// settlingTime is how long a rate is measured before it yields an estimate.
+const settlingTime = 10 * time.Second
+
+// progress measures the rate from its first call, so what a resumed task has done before does not count.
 func (r *Runner) progress(verb string) func(done, total int64) {
-	return func(done, total int64) { r.say("%s %s of %s", verb, bytesize.Format(done), bytesize.Format(total)) }
+	var began time.Time
+	var first int64
+	return func(done, total int64) {
+		if began.IsZero() {
+			began = r.Clock.Now()
+			first = done
+		}
+		p := &task.Progress{Done: done, Total: total}
+		if elapsed := r.Clock.Since(began); elapsed >= settlingTime && done > first {
+			p.Left = time.Duration(float64(elapsed) * float64(total-done) / float64(done-first))
+		}
+		r.latest.Store(p)
+		r.say("%s %s of %s", verb, bytesize.Format(done), bytesize.Format(total))
+	}
 }
 
 func (r *Runner) store() (store.Store, error) {
@@ -128,6 +151,9 @@ func (r *Runner) run(ctx context.Context) (task.Report, error) {
 		r.copy(ctx)
 		return task.Report{Message: "stopped"}, nil
 	}
+	if r.Kind == task.Discard {
+		return task.Report{Message: "done"}, segments.Discard(r.LogDirs)
+	}
 	reader, err := r.reader()
 	if err != nil {
 		return task.Report{}, err
@@ -135,11 +161,11 @@ func (r *Runner) run(ctx context.Context) (task.Report, error) {
 	reader = store.Retrying{Reader: reader, Patience: time.Minute, Notify: func(err error) { r.say("retrying: %v", err) }}
 	switch r.Kind {
 	case task.Verify:
-		return r.verify(ctx, archive.Archive{Reader: reader})
+		return r.verify(ctx, reader)
 	case task.Serve:
 		return task.Report{Message: "stopped"}, r.serve(ctx, reader)
 	}
-	return r.restore(ctx, archive.Archive{Reader: reader})
+	return r.restore(ctx, reader)
 }
 
 // workerMemory makes the garbage collector keep a worker within its memory request.
@@ -152,26 +178,24 @@ func (r *Runner) copy(ctx context.Context) {
 	if destination, _ := r.store(); r.Destination.Volume != nil {
 		_ = destination.(store.Dir).DiscardUploads() // the worker reports a volume that fails
 	}
-	w := &worker.Worker{Worker: r.Worker, Kafka: r.kafka, Store: r.store, Clock: r.Clock, Report: r.report}
+	w := &worker.Worker{
+		Worker: r.Worker, Kafka: r.kafka, Store: r.store, Clock: r.Clock, Report: r.report,
+		Location: task.LocationOf(r.Destination), Journal: r.journal, CAs: func() []string { return fingerprintsIn(r.ClusterDir) },
+	}
 	w.Run(ctx)
 }
 
-func (r *Runner) verify(ctx context.Context, a archive.Archive) (task.Report, error) {
-	v, err := a.Verify(ctx, r.progress("verified"))
-	if err != nil {
-		return task.Report{}, err
-	}
-	summary := fmt.Sprintf("%d objects and %d checkpoints (%s), from %s", v.Objects, v.Checkpoints, bytesize.Format(v.Bytes), v.Window)
-	if len(v.Problems) == 0 {
-		return task.Report{Message: "The backup is intact: " + summary + "."}, nil
-	}
-	advice := "No checkpoint is intact"
-	if v.LatestIntact != "" {
-		advice = "The latest intact checkpoint is " + archive.Stamp(format.TimeOf(v.LatestIntact))
-	}
-	const most = 10
-	return task.Report{}, fmt.Errorf("the backup is damaged: of %s, %d checkpoints cannot be restored.\n  - %s\n%s. Bring the files back if you can, or start a new backup in another prefix or path",
-		summary, v.Broken, strings.Join(v.Problems[:min(len(v.Problems), most)], "\n  - "), advice)
+// journal is empty for a cluster that was never restored.
+func (r *Runner) journal() journal.Journal {
+	packed, _ := os.ReadFile(filepath.Join(r.ClusterDir, task.JournalKey))
+	j, _ := journal.Read(packed) // broker-manager reports a damaged one
+	return j
+}
+
+// fingerprintsIn returns those of the CA certificates in a mounted Secret, if it has any.
+func fingerprintsIn(dir string) []string {
+	bundle, _ := os.ReadFile(filepath.Join(dir, corev1.ServiceAccountRootCAKey))
+	return pki.Fingerprints(bundle)
 }
 
 func (r *Runner) serve(ctx context.Context, from store.Reader) error {
@@ -192,8 +216,8 @@ func (r *Runner) serve(ctx context.Context, from store.Reader) error {
 	return nil
 }
 
-func (r *Runner) restore(ctx context.Context, a archive.Archive) (result task.Report, _ error) {
-	job, err := restore.Open(ctx, a, r.Restore)
+func (r *Runner) restore(ctx context.Context, destination store.Reader) (result task.Report, _ error) {
+	job, err := restore.Open(ctx, destination, r.Restore)
 	if err != nil {
 		return result, err
 	}
@@ -205,7 +229,9 @@ func (r *Runner) restore(ctx context.Context, a archive.Archive) (result task.Re
 		return result, err
 	}
 	defer job.Kafka.Close()
-	switch job.Say = r.say; r.Kind {
+	job.Say = r.say
+	job.CAs = fingerprintsIn(r.KafkaDir)
+	switch r.Kind {
 	case task.Plan:
 		result.Proposal, err = job.Propose(ctx)
 	case task.Prepare:
@@ -213,7 +239,7 @@ func (r *Runner) restore(ctx context.Context, a archive.Archive) (result task.Re
 	case task.Finish:
 		err = job.Finish(ctx)
 	case task.Produce:
-		err = job.Produce(ctx)
+		err = job.Produce(ctx, r.progress("produced"))
 	default:
 		err = fmt.Errorf("there is no task %q: use the kubectl plugin of the same release as broker-manager", r.Kind)
 	}

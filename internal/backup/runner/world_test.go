@@ -27,7 +27,7 @@ import (
 // site is a Kafka cluster, real or not, and what a task's Pod mounts to reach it and the backup.
 type site struct {
 	testing.TB
-	secret, volume string
+	secret, volume, cluster string
 	// s3 replaces the volume.
 	s3                  *v1beta1.S3Destination
 	s3Secret            string
@@ -37,7 +37,7 @@ type site struct {
 }
 
 func newSite(t testing.TB, volume string, secret map[string]string, client func(...kgo.Opt) *kgo.Client) *site {
-	return &site{TB: t, secret: secretDir(t, secret), volume: volume, client: client, admin: kadm.NewClient(client(kgo.MetadataMinAge(10 * time.Millisecond))), interval: time.Second}
+	return &site{TB: t, secret: secretDir(t, secret), volume: volume, cluster: t.TempDir(), client: client, admin: kadm.NewClient(client(kgo.MetadataMinAge(10 * time.Millisecond))), interval: time.Second}
 }
 
 func secretDir(t testing.TB, secret map[string]string) string {
@@ -89,7 +89,7 @@ func (s *site) runner(job task.Task) (*runner.Runner, *podLog) {
 		job.Destination.Volume = &v1beta1.VolumeDestination{ClaimName: "backup"}
 	}
 	log := &podLog{}
-	return &runner.Runner{Task: job, KafkaDir: s.secret, VolumeDir: s.volume, S3Dir: s.s3Secret, Log: log, Clock: clock.RealClock{}}, log
+	return &runner.Runner{Task: job, KafkaDir: s.secret, VolumeDir: s.volume, ClusterDir: s.cluster, S3Dir: s.s3Secret, Log: log, Clock: clock.RealClock{}}, log
 }
 
 // run returns a task's last report.
@@ -154,14 +154,9 @@ func (s *site) nextCheckpoint(w workers) (at time.Time) {
 }
 
 func (s *site) checkpoint(at time.Time) *format.Checkpoint {
-	a := archive.Archive{Reader: store.Dir(s.volume)}
-	files, err := a.Checkpoints(s.Context())
+	point, err := archive.Open(s.Context(), store.Dir(s.volume), at)
 	s.must(err)
-	file, err := archive.Choose(files, at)
-	s.must(err)
-	c, err := a.Checkpoint(s.Context(), file)
-	s.must(err)
-	return c
+	return point.Checkpoint
 }
 
 func (s *site) createTopic(name string, partitions int32, replicas int16, config ...string) {

@@ -47,6 +47,14 @@ func stagingDir(logDir string) string {
 	return filepath.Join(filepath.Dir(logDir), ".koperator-restore")
 }
 
+// Discard deletes what is staged, and none of Kafka's files.
+func Discard(logDirs []string) (err error) {
+	for _, dir := range logDirs {
+		err = errors.Join(err, os.RemoveAll(stagingDir(dir)))
+	}
+	return err
+}
+
 func (w *Writer) stateFile() string { return filepath.Join(stagingDir(w.LogDirs[0]), "state.json.gz") }
 
 // Write changes none of Kafka's files until all records are staged and verified. It resumes an earlier call with the same ID.

@@ -14,10 +14,25 @@ type Report struct {
 	// Problem is what fails at the moment, and Reason its kind.
 	Problem string `json:"error,omitempty"`
 	Reason  string `json:"reason,omitempty"`
+	// Progress is set while a task copies records.
+	Progress *Progress `json:"progress,omitempty"`
 	// Backup is set by a KafkaBackup's first worker.
 	Backup *BackupState `json:"backup,omitempty"`
 	// Proposal is the result of Plan.
 	Proposal *Proposal `json:"plan,omitempty"`
+}
+
+// Progress is in bytes. Left is the estimated time, or zero.
+type Progress struct {
+	Done  int64         `json:"done"`
+	Total int64         `json:"total"`
+	Left  time.Duration `json:"left,omitempty"`
+}
+
+// IndexingTime estimates how long a broker takes to start with restored segments, all of which it reads to rebuild their indexes.
+func IndexingTime(bytes int64) time.Duration {
+	const diskRate = 250 << 20
+	return time.Duration(bytes/diskRate) * time.Second
 }
 
 // Serving is the message of a Serve task that accepts connections.
@@ -30,6 +45,10 @@ const (
 	ReasonKafka       = "KafkaFailed"
 	// ReasonRefused means that a restore has refused its target.
 	ReasonRefused = "Refused"
+	// ReasonNoBackup means that the destination has no checkpoint.
+	ReasonNoBackup = "NoBackup"
+	// ReasonFailed is that of a KafkaRestore whose task has failed for any other reason.
+	ReasonFailed = "TaskFailed"
 )
 
 // BackupState is what a destination contains.
@@ -47,6 +66,16 @@ type BackupState struct {
 	GapTime time.Time `json:"gapTime,omitzero"`
 	// Offline names a partition or a group coordinator that was offline at the latest checkpoint.
 	Offline string `json:"offline,omitempty"`
+	// Earlier are the histories of the clusters that this one was restored from.
+	Earlier []History `json:"earlier,omitempty"`
+}
+
+// History is the window and the size of an earlier history.
+type History struct {
+	Number int       `json:"number"`
+	From   time.Time `json:"from,omitzero"`
+	Until  time.Time `json:"until,omitzero"`
+	Bytes  int64     `json:"bytes"`
 }
 
 // Proposal is the plan of a restore.
@@ -55,8 +84,12 @@ type Proposal struct {
 	Checkpoint time.Time `json:"checkpoint"`
 	Text       string    `json:"text"`
 	Refusals   []string  `json:"refusals,omitempty"`
+	// IsEmpty means that no topic had ever had a record at the checkpoint.
+	IsEmpty bool `json:"empty,omitempty"`
 	// Held has the retention.ms that each held topic gets upon release, or an empty one for the cluster's default.
 	Held map[string]string `json:"held,omitempty"`
+	// DefaultRetention is that default.
+	DefaultRetention string `json:"defaultRetention,omitempty"`
 	// Suspended has the properties that a single topic gets once its records are produced, likewise.
 	Suspended map[string]string `json:"suspended,omitempty"`
 }

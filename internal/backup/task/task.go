@@ -32,6 +32,8 @@ const (
 	Serve Kind = "Serve"
 	// Write fills the volumes of one stopped broker.
 	Write Kind = "Write"
+	// Discard deletes what an abandoned Write has staged.
+	Discard Kind = "Discard"
 	// Finish restores group offsets, ACLs and quotas.
 	Finish Kind = "Finish"
 	// Produce restores one topic, in place of Write and Finish.
@@ -70,6 +72,17 @@ type Restore struct {
 	Topic, Into string `json:",omitempty"`
 	// Exclude are the topics that a whole cluster is restored without.
 	Exclude []string `json:",omitempty"`
+}
+
+// LocationOf identifies a destination, whatever the credentials are.
+func LocationOf(d v1beta1.BackupDestination) string {
+	switch {
+	case d.S3 != nil:
+		return "s3://" + path.Join(d.S3.Bucket, string(d.S3.Prefix))
+	case d.Volume != nil:
+		return "pvc://" + path.Join(d.Volume.ClaimName, string(d.Volume.Path))
+	}
+	return ""
 }
 
 // Selection has the patterns of spec.topics and spec.excludeTopics.

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/kafkaclient"
 	"koperator.dev/koperator/internal/backup/task"
@@ -22,8 +20,8 @@ import (
 func (s *session) cutRegularly(ctx context.Context, cuts chan<- *format.Checkpoint) error {
 	for s.sleep(ctx, s.untilSlot(0)) == nil {
 		c, err := s.cut(ctx)
-		if errors.Is(err, kerr.ClusterAuthorizationFailed) {
-			err = fmt.Errorf("the worker is not authorized: set spec.listener to a listener with TLS or SCRAM authentication, or let a custom authorizer allow its KafkaUser (%w)", err)
+		if reasonOf(err) == task.ReasonTaken {
+			return err
 		}
 		if ctx.Err() != nil {
 			break
@@ -46,7 +44,10 @@ func (s *session) cut(ctx context.Context) (_ *format.Checkpoint, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &format.Checkpoint{Version: format.Version, Owner: s.owner, Since: s.since}
+	if err := s.checkSameCluster(ctx, before.Topics); err != nil {
+		return nil, err
+	}
+	c := &format.Checkpoint{Version: format.Version, Owner: s.owner, Since: s.since, CAs: s.CAs(), MetadataOffset: s.readMetadataOffset(ctx)}
 	// Groups are read before the partitions' ends, so that none is ahead of its records.
 	if c.Groups, err = s.readGroups(ctx); err != nil {
 		return nil, err
@@ -89,7 +90,19 @@ func (s *session) readSettings(ctx context.Context, c *format.Checkpoint, topics
 	if c.Quotas, err = s.kafka.Quotas(ctx); err != nil {
 		return err
 	}
-	return s.kafka.ReadConfigs(ctx, topics)
+	return s.readConfigs(ctx, topics)
+}
+
+// readConfigs adds the settings that topics have once a restore no longer holds their retention.
+func (s *session) readConfigs(ctx context.Context, topics []kafkaclient.Topic) error {
+	if err := s.kafka.ReadConfigs(ctx, topics); err != nil || len(topics) == 0 {
+		return err
+	}
+	restores := s.Journal().AfterAttempt()
+	for _, t := range topics {
+		restores.Release(t.Topic)
+	}
+	return nil
 }
 
 func (s *session) readOffsets(ctx context.Context, topics []kafkaclient.Topic) (all []format.Topic, _ error) {
@@ -180,6 +193,7 @@ func (s *session) complete(ctx context.Context, p *progress) error {
 			return err
 		}
 		size = 0
+		s.latest.Store(c)
 		s.status.update(func(b *task.BackupState) {
 			b.Bytes += int64(len(packed))
 			describe(b, c)

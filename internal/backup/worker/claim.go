@@ -3,27 +3,19 @@ package worker
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/store"
-	"koperator.dev/koperator/internal/backup/task"
 )
 
 // The claim is a destination's first file, and has the time when it was written. If it disappears, the files after it may have gone too.
 // So workers build only on what was written since the present claim.
 
 // claim makes sure that no other backup uses the destination. Each would expire the other's objects.
-func (s *session) claim(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	m, err := s.kafka.Metadata(ctx, func(string) bool { return false })
-	if err != nil {
-		return ofKafka(err)
-	}
-	s.owner = format.Owner{ClusterID: m.ClusterID, Namespace: s.Namespace, Name: s.Name}
+func (s *session) claim(ctx context.Context, clusterID string) (err error) {
+	s.owner = format.Owner{ClusterID: clusterID, Namespace: s.Namespace, Name: s.Name}
 	if s.since, err = s.readClaim(ctx); !errors.Is(err, errClaimLost) {
 		return err
 	}
@@ -42,9 +34,7 @@ func (s *session) readClaim(ctx context.Context) (time.Time, error) {
 		return time.Time{}, err
 	}
 	if i := slices.IndexFunc(owners, func(f store.File) bool { return f.Key != s.owner.Key() }); i >= 0 {
-		taken := fmt.Errorf("the destination belongs to %s, and this cluster's ID is %s: choose another prefix or path. Nothing was overwritten",
-			format.OwnerOf(owners[i].Key), s.owner.ClusterID)
-		return time.Time{}, reasoned{task.ReasonTaken, taken}
+		return time.Time{}, taken("the destination belongs to %s, and this cluster's ID is %s: %s", format.OwnerOf(owners[i].Key), s.owner.ClusterID, restoreAdvice)
 	}
 	if len(owners) == 0 {
 		return time.Time{}, errClaimLost

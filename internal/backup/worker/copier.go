@@ -136,7 +136,7 @@ func (c *copier) partitionOf(id format.PartitionID) *partition {
 func (c *copier) updateTopics(ctx context.Context, topics []kafkaclient.Topic) error {
 	isOutdated := c.Clock.Since(c.configsRead) > configLife
 	unread := slices.DeleteFunc(slices.Clone(topics), func(t kafkaclient.Topic) bool { return !isOutdated && c.topics[t.ID].ID != "" })
-	if err := c.kafka.ReadConfigs(ctx, unread); err != nil {
+	if err := c.readConfigs(ctx, unread); err != nil {
 		return err
 	}
 	for _, t := range unread {

@@ -2,13 +2,12 @@ package worker
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"koperator.dev/koperator/internal/backup/archive"
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/kafkaclient"
 	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/store"
 	"koperator.dev/koperator/internal/backup/task"
@@ -26,7 +25,7 @@ type progress struct {
 }
 
 // load reads the latest intact checkpoint, and the objects since.
-func (s *session) load(ctx context.Context) (*progress, error) {
+func (s *session) load(ctx context.Context, topics []kafkaclient.Topic) (*progress, error) {
 	p := &progress{archive: archive.Archive{Reader: s.store, Since: s.since}, seen: map[string]bool{}}
 	checkpoints, err := p.archive.Checkpoints(ctx)
 	if err != nil {
@@ -43,6 +42,10 @@ func (s *session) load(ctx context.Context) (*progress, error) {
 		if !archive.IsLost(err) {
 			return nil, err
 		}
+	}
+	s.latest.Store(latest)
+	if err := s.checkSameCluster(ctx, topics); err != nil {
+		return nil, err
 	}
 	p.ledger, s.groups = ledger.New(latest.Progress), latest.Groups
 	if _, err := p.follow(ctx); err != nil || s.Index != 0 {
@@ -75,33 +78,4 @@ func (p *progress) follow(ctx context.Context) (size int64, _ error) {
 		return nil
 	})
 	return size, err
-}
-
-// expire runs until ctx ends. Each round reads the index of every object before the window, so rounds are rare.
-func (w *Worker) expire(ctx context.Context) {
-	for {
-		var e archive.Expired
-		destination, err := w.Store()
-		if err == nil {
-			e, err = archive.Expire(ctx, destination, w.Clock.Now().Add(-w.Retention))
-		}
-		if ctx.Err() != nil {
-			return
-		}
-		w.status.update(func(b *task.BackupState) {
-			if b.Bytes -= e.Bytes; !e.Oldest.IsZero() {
-				b.From = e.Oldest
-			}
-		})
-		if e.Files > 0 {
-			w.status.say(fmt.Sprintf("deleted %d files, which no checkpoint in the window needs", e.Files))
-		}
-		pause := min(w.Retention/8, 24*time.Hour)
-		if w.status.note(ofExpiry, err); err != nil {
-			pause = 10 * w.Interval
-		}
-		if w.sleep(ctx, pause) != nil {
-			return
-		}
-	}
 }

@@ -3,8 +3,10 @@ package worker
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"sync"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"k8s.io/utils/clock"
 
 	"koperator.dev/koperator/internal/backup/task"
@@ -30,10 +32,22 @@ type reasoned struct {
 func (r reasoned) Unwrap() error { return r.error }
 
 func ofKafka(err error) error {
-	if err == nil {
-		return nil
+	if err == nil || errors.As(err, &reasoned{}) {
+		return err
+	}
+	if errors.Is(err, kerr.ClusterAuthorizationFailed) {
+		err = fmt.Errorf("the worker is not authorized: set spec.listener to a listener with TLS or SCRAM authentication, or let a custom authorizer allow its KafkaUser (%w)", err)
 	}
 	return reasoned{task.ReasonKafka, err}
+}
+
+func reasonOf(err error) string {
+	if err == nil {
+		return ""
+	}
+	cause := reasoned{task.ReasonDestination, err}
+	errors.As(err, &cause)
+	return cause.reason
 }
 
 // status is what a worker reports. Each report is complete, because broker-manager reads only the last one.
@@ -61,6 +75,16 @@ func (s *status) note(of activity, err error) {
 	}
 }
 
+// noteConnected drops the previous session's error, which would hide current ones. Only a write shows that the destination has recovered.
+func (s *status) noteConnected() {
+	s.mu.Lock()
+	reason := reasonOf(s.problems[ofSession])
+	s.mu.Unlock()
+	if reason != task.ReasonDestination {
+		s.note(ofSession, nil)
+	}
+}
+
 // update changes the state of the backup, and returns it.
 func (s *status) update(change func(*task.BackupState)) task.BackupState {
 	s.mu.Lock()
@@ -80,9 +104,7 @@ func (s *status) say(message string) {
 		r.Backup = new(*s.backup)
 	}
 	if err := cmp.Or(s.problems[:]...); err != nil {
-		cause := reasoned{task.ReasonDestination, err}
-		errors.As(err, &cause)
-		r.Problem, r.Reason = err.Error(), cause.reason
+		r.Problem, r.Reason = err.Error(), reasonOf(err)
 	}
 	s.report(r)
 }

@@ -8,12 +8,14 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 	"k8s.io/utils/clock"
 
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/journal"
 	"koperator.dev/koperator/internal/backup/kafkaclient"
 	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/store"
@@ -35,12 +37,18 @@ type Worker struct {
 	Store  func() (store.Store, error)
 	Clock  clock.Clock
 	Report func(task.Report)
+	// Location is task.LocationOf the destination.
+	Location string
+	// Journal and CAs read the files in task.ClusterDir.
+	Journal func() journal.Journal
+	CAs     func() []string
 
 	status status
 	// pending outlasts sessions, because a first copy can. It belongs to the claim of pendingSince.
 	pending      ledger.Pending
 	pendingSince time.Time
-	expiry       sync.Once
+	// confirmed is the history that the last session found to be this cluster's, or 0. Nothing expires while the cluster may be lost.
+	confirmed atomic.Int64
 }
 
 // step is a fraction of the interval: one second by default.
@@ -71,10 +79,16 @@ func (w *Worker) Run(ctx context.Context) {
 	var background sync.WaitGroup
 	defer background.Wait()
 	w.status.clock, w.status.report = w.Clock, w.Report
+	if w.Index == 0 {
+		background.Go(func() { w.expire(ctx) })
+	}
 	for ctx.Err() == nil {
-		err := w.session(ctx, func() { background.Go(func() { w.expire(ctx) }) })
+		err := w.session(ctx)
 		if errors.Is(err, errSessionOver) || ctx.Err() != nil {
 			continue
+		}
+		if reasonOf(err) != task.ReasonDestination { // expiry may cure a full one
+			w.confirmed.Store(0)
 		}
 		w.status.note(ofSession, err)
 		_ = w.sleep(ctx, 5*w.step())
@@ -87,39 +101,42 @@ var errSessionOver = errors.New("the session is over")
 type session struct {
 	*Worker
 	kafka *kafkaclient.Client
-	store store.Store
-	owner format.Owner
+	// store has the files of this history.
+	store   store.Store
+	history int
+	owner   format.Owner
 	// since is the time in the destination's claim.
 	since time.Time
 	// groups are those of the last cut.
 	groups []format.Group
+	// latest is the last checkpoint that was written, or an empty one.
+	latest atomic.Pointer[format.Checkpoint]
 }
 
-func (w *Worker) session(ctx context.Context, startExpiry func()) (err error) {
+func (w *Worker) session(ctx context.Context) error {
 	s := &session{Worker: w}
-	if s.store, err = w.Store(); err != nil {
+	destination, err := w.Store()
+	if err != nil {
 		return err
 	}
 	if s.kafka, err = w.Kafka(); err != nil {
 		return ofKafka(err)
 	}
 	defer s.kafka.Close()
-	if err := s.claim(ctx); err != nil {
-		return err
-	}
-	if !s.since.Equal(w.pendingSince) {
-		w.pending, w.pendingSince = ledger.Pending{}, s.since
-	}
-	progress, err := s.load(ctx)
+	progress, err := s.open(ctx, destination)
 	if err != nil {
 		return err
+	}
+	w.confirmed.Store(int64(s.history))
+	w.status.noteConnected()
+	if !s.since.Equal(w.pendingSince) {
+		w.pending, w.pendingSince = ledger.Pending{}, s.since
 	}
 	all, ctx := errgroup.WithContext(ctx)
 	copier := newCopier(s, ledger.New(progress.ledger.Progress()))
 	all.Go(func() error { return copier.run(ctx) })
 	all.Go(func() error { return copier.upload(ctx) })
 	if w.Index == 0 {
-		w.expiry.Do(startExpiry)
 		cuts := make(chan *format.Checkpoint)
 		all.Go(func() error { return s.cutRegularly(ctx, cuts) })
 		all.Go(func() error { return s.completeCuts(ctx, progress, cuts) })

@@ -35,7 +35,7 @@ var releaseTier = []Part{
 		parallel("TestDeletionKeepsOrDeletesData", oldKafka), parallel("TestQuorumCannotForm"), parallel("TestNetworkIsBroken"),
 		parallel("TestBrokerGrows"), e2e("TestManagerIsKilledDuringCreation"), e2e("TestMetadataLoss"),
 	}},
-	{"backup", "A busy cluster is backed up to S3, loses a topic and its namespace, and is restored twice.", []Test{
+	{"backup", "A busy cluster is backed up to S3, loses a topic, and twice comes back from Git after losing its namespace.", []Test{
 		e2e("TestContinuousBackup", plugin, "seaweedfs"),
 	}},
 	{"adoption", "Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.", []Test{

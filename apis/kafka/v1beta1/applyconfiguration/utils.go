@@ -40,6 +40,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.AutomationApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("BackupDestination"):
 		return &kafkav1beta1.BackupDestinationApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("BackupHistory"):
+		return &kafkav1beta1.BackupHistoryApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("BindingReference"):
 		return &kafkav1beta1.BindingReferenceApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("BlockedBy"):
@@ -150,6 +152,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.KafkaClusterSpecApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("KafkaClusterStatus"):
 		return &kafkav1beta1.KafkaClusterStatusApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("KafkaRestore"):
+		return &kafkav1beta1.KafkaRestoreApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("KafkaRestoreSpec"):
+		return &kafkav1beta1.KafkaRestoreSpecApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("KafkaRestoreStatus"):
+		return &kafkav1beta1.KafkaRestoreStatusApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("KafkaTopic"):
 		return &kafkav1beta1.KafkaTopicApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("KafkaTopicSpec"):
@@ -248,6 +256,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.RemoveNodeApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("ResourceLimits"):
 		return &kafkav1beta1.ResourceLimitsApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("RestorePlan"):
+		return &kafkav1beta1.RestorePlanApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("RestoreSource"):
+		return &kafkav1beta1.RestoreSourceApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("Rollout"):
 		return &kafkav1beta1.RolloutApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("S3Destination"):

@@ -119,7 +119,7 @@ func (r *Recovery) awaitHelpers(ctx context.Context, wanted []*corev1.Pod) error
 // canReplace reports whether an existing helper has all the volumes of a wanted one.
 func canReplace(pod, want *corev1.Pod) bool {
 	differs := func(v corev1.Volume) bool {
-		return claimOf(pod, v.Name[len(volumePrefix):]) != v.PersistentVolumeClaim.ClaimName
+		return claimOf(pod, v.Name[len(cluster.DataVolumePrefix):]) != v.PersistentVolumeClaim.ClaimName
 	}
 	isOver := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded || !pod.DeletionTimestamp.IsZero()
 	return !isOver && !slices.ContainsFunc(want.Spec.Volumes, differs)

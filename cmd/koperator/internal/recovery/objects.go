@@ -26,20 +26,11 @@ const labelHelper = "kafka.koperator.dev/quorum-recovery"
 
 // These match what broker-manager creates.
 const (
-	volumePrefix          = "data-"
-	controllerPort        = 9090
-	userID                = 1000
-	annotationAssignedIDs = "kafka.koperator.dev/assigned-ids"
+	controllerPort = 9090
+	userID         = 1000
 )
 
 var roleLabels = map[v1beta1.Role]string{v1beta1.RoleBroker: v1beta1.LabelBroker, v1beta1.RoleController: v1beta1.LabelController}
-
-// clusterAnnotations are the facts about a cluster that broker-manager keeps on PVCs.
-var clusterAnnotations = []string{
-	v1beta1.AnnotationInitialControllers, v1beta1.AnnotationBrokerVolumes, v1beta1.AnnotationAuthorizer, v1beta1.AnnotationMetadataVersion,
-	v1beta1.AnnotationMetadataCheckpoint, v1beta1.AnnotationOriginalMinISR, v1beta1.AnnotationDeletedUsers, annotationAssignedIDs,
-	"kafka.koperator.dev/tiered-storage", "kafka.koperator.dev/leftover-acls", "kafka.koperator.dev/plain-users-revision",
-}
 
 // origin is what can only be seen before the cluster stops.
 type origin struct {
@@ -60,7 +51,7 @@ func (s *survey) origin() origin {
 		}
 	}
 	for _, pvc := range slices.Backward(s.ownPVCs()) {
-		for _, key := range clusterAnnotations {
+		for _, key := range cluster.PVCAnnotations {
 			if value := pvc.Annotations[key]; value != "" {
 				o.Annotations[key] = value
 			}
@@ -162,13 +153,13 @@ func (s *survey) holder(n *node, before origin) (*corev1.Pod, error) {
 	pod.Spec.Volumes = nil
 	for _, v := range n.mountable() {
 		source := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: v.pvc.Name}}
-		pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: volumePrefix + v.Name, VolumeSource: source})
-		idle.VolumeMounts = append(idle.VolumeMounts, corev1.VolumeMount{Name: volumePrefix + v.Name, MountPath: cluster.VolumePath(v.Name)})
+		pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: cluster.DataVolumePrefix + v.Name, VolumeSource: source})
+		idle.VolumeMounts = append(idle.VolumeMounts, corev1.VolumeMount{Name: cluster.DataVolumePrefix + v.Name, MountPath: cluster.VolumePath(v.Name)})
 	}
 	pod.Spec.InitContainers, pod.Spec.Containers, pod.Spec.Hostname, pod.Spec.Subdomain = nil, []corev1.Container{idle}, "", ""
 	pod.Spec.TerminationGracePeriodSeconds, pod.Spec.AutomountServiceAccountToken = new(int64(1)), new(false)
 	pod.Spec.ReadinessGates = []corev1.PodReadinessGate{{ConditionType: labelHelper}} // never ready, so that no Service routes to it
-	if security := pod.Spec.SecurityContext; security != nil && before.Annotations[annotationAssignedIDs] != "" {
+	if security := pod.Spec.SecurityContext; security != nil && before.Annotations[cluster.AnnotationAssignedIDs] != "" {
 		security.RunAsUser, security.RunAsGroup, security.FSGroup = nil, nil, nil
 	}
 	pod.ObjectMeta = metav1.ObjectMeta{

@@ -129,10 +129,22 @@ func (r *Recovery) advise(ctx context.Context, err error) error {
 
 func (r *Recovery) record(ctx context.Context, next phase) error {
 	r.state.Phase = next
-	return r.journal.Save(ctx, r.state)
+	if err := r.journal.Save(ctx, r.state); err != nil {
+		return err
+	}
+	return r.announce(ctx, &next)
+}
+
+// announce tells the cluster's status about the recovery, or that it has ended for nil.
+func (r *Recovery) announce(ctx context.Context, step *phase) error {
+	kc := &v1beta1.KafkaCluster{ObjectMeta: metav1.ObjectMeta{Namespace: r.Cluster.Namespace, Name: r.Cluster.Name}}
+	return r.patch(ctx, kc, fields{"metadata": fields{"annotations": fields{v1beta1.AnnotationQuorumRecovery: step}}})
 }
 
 func (r *Recovery) deleteJournal(ctx context.Context) error {
+	if err := r.announce(ctx, nil); err != nil {
+		return err
+	}
 	r.state.Phase = ""
 	return client.IgnoreNotFound(r.Client.Delete(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.journal.Namespace, Name: r.journal.Name}}))
 }

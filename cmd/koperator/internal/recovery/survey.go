@@ -166,7 +166,7 @@ func (s *survey) newNode(id int32, pvcs []*corev1.PersistentVolumeClaim) *node {
 		}
 	}
 	if config := s.configs[name]; config != nil {
-		if json.Unmarshal([]byte(config.Data["pod.json"]), &n.stored) != nil {
+		if json.Unmarshal([]byte(config.Data[cluster.PodKey]), &n.stored) != nil {
 			n.stored = nil
 		}
 		running, _ := properties.Parse(config.Data["server.properties"])
@@ -246,7 +246,7 @@ func claimOf(pod *corev1.Pod, volume string) string {
 		return ""
 	}
 	for _, v := range pod.Spec.Volumes {
-		if v.Name == volumePrefix+volume && v.PersistentVolumeClaim != nil {
+		if v.Name == cluster.DataVolumePrefix+volume && v.PersistentVolumeClaim != nil {
 			return v.PersistentVolumeClaim.ClaimName
 		}
 	}

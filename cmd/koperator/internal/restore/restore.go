@@ -1,267 +1,143 @@
-// Package restore orders the tasks that restore a backup, and journals their progress. internal/backup has what the tasks do.
-//
-// A whole cluster gets its topics, stops, has its volumes written, and starts again. One topic is created, and its records are produced.
-// In both cases an ACL denies all clients from the first change to the last, so none sees or disturbs a partial result.
+// Package restore is the kubectl plugin's side of a restore: it creates a KafkaRestore, has its plan approved, and follows it.
 package restore
 
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/types"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cmd/koperator/internal/procedure"
-	"koperator.dev/koperator/internal/backup/archive"
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/cluster"
-	"koperator.dev/koperator/internal/kafka"
-	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/metadata"
 )
 
-// Restore runs the command once.
-type Restore struct {
-	Tasks
-	Cluster string
-	// Request has no ID.
-	Request task.Restore
-	// Kafka connects as an administrator, until ctx ends.
-	Kafka func(context.Context, *v1beta1.KafkaCluster) (kafka.Admin, error)
+// managedBy marks the KafkaRestores that the plugin deletes once they have ended.
+const managedBy = "kubectl-koperator"
 
-	kc      *v1beta1.KafkaCluster
-	journal procedure.Journal
-	state   state
+// Command is one run of kubectl koperator restore.
+type Command struct {
+	procedure.Runner
+	Client  client.Client
+	Clock   clock.PassiveClock
+	Cluster client.ObjectKey
 }
 
-// state is the content of the journal, which stays while a restore runs or retention is held.
-type state struct {
-	// Cluster tells a KafkaCluster that was created again from the one that the journal is about.
-	Cluster types.UID
-	// Running is nil between restores.
-	Running *attempt
-	// Held is that of all ended restores since the last release. HoldsAll is set if one was of the whole cluster.
-	Held     map[string]string
-	HoldsAll bool
+func (c Command) readCluster(ctx context.Context) (*v1beta1.KafkaCluster, error) {
+	kc := &v1beta1.KafkaCluster{}
+	if err := c.Client.Get(ctx, c.Cluster, kc); err != nil {
+		return nil, fmt.Errorf("reading KafkaCluster in namespace %s: %w", c.Cluster.Namespace, err)
+	}
+	return kc, nil
 }
 
-type attempt struct {
-	task.Restore
-	Location string
-	// Asked is the time that the user gave.
-	Asked time.Time
-	// Step is the number of steps that are done.
-	Step int
-	// Held and Suspended are those of task.Proposal.
-	Held, Suspended map[string]string
+func (c Command) with(flag string) string {
+	return fmt.Sprintf("kubectl koperator restore %s -n %s %s", c.Cluster.Name, c.Cluster.Namespace, flag)
 }
 
-func (a *attempt) String() string {
-	what := "the cluster"
-	if a.Topic != "" {
-		what = fmt.Sprintf("topic %s into %s", a.Topic, a.Into)
-	}
-	if len(a.Exclude) > 0 {
-		what += " without " + strings.Join(a.Exclude, ", ")
-	}
-	return fmt.Sprintf("%s from %s at %s", what, a.Location, archive.Stamp(a.Time))
-}
+func isOwn(r *v1beta1.KafkaRestore) bool { return r.Labels[v1beta1.LabelManagedBy] == managedBy }
 
-func (r *Restore) load(ctx context.Context) (err error) {
-	if r.kc, err = reconcile.ReadCluster(ctx, r.Client, r.key(r.Cluster)); err != nil {
-		return fmt.Errorf("reading KafkaCluster in namespace %s: %w", r.Namespace, err)
-	}
-	r.journal = procedure.Journal{Client: r.Client, Namespace: r.Namespace, Name: r.Cluster + "-restore", Type: labelRestore}
-	if _, err := r.journal.Load(ctx, &r.state); err != nil {
-		return err
-	}
-	if r.state.Cluster != r.kc.UID {
-		r.state = r.state.ended()
-		r.state.Cluster = r.kc.UID
-	}
-	return nil
-}
-
-func (r *Restore) save(ctx context.Context) error {
-	if r.state.Running != nil || len(r.state.Held) > 0 {
-		return r.journal.Save(ctx, r.state)
-	}
-	secret := &corev1.Secret{}
-	secret.Namespace, secret.Name = r.journal.Namespace, r.journal.Name
-	return client.IgnoreNotFound(r.Client.Delete(ctx, secret))
-}
-
-// Restore starts or resumes a restore, and returns when clients can use the records.
-func (r *Restore) Restore(ctx context.Context) error {
-	if err := r.load(ctx); err != nil {
-		return err
-	}
-	r.Request.Into = cmp.Or(r.Request.Into, r.Request.Topic)
-	begin := r.resume
-	if r.state.Running == nil {
-		begin = r.propose
-	}
-	if ok, err := begin(ctx); !ok {
-		return err
-	}
-	done := *r.state.Running
-	if err := r.advance(ctx); err != nil {
-		return r.advise(ctx, err)
-	}
-	r.state = r.state.ended()
-	if err := r.save(ctx); err != nil {
-		return err
-	}
-	r.Say("Restored %s.", &done)
-	if len(r.state.Held) > 0 {
-		r.Say("Retention is held, so the volumes fill up until you run:\n  kubectl koperator restore %s -n %s --release-retention", r.Cluster, r.Namespace)
-	}
-	return nil
-}
-
-func (r *Restore) resume(context.Context) (bool, error) {
-	a, want := r.state.Running, r.Request
-	isSameTime := want.Time.IsZero() || want.Time.Equal(a.Asked) || want.Time.Equal(format.RoundUp(a.Time))
-	isSameTopics := a.Topic == want.Topic && a.Into == want.Into && slices.Equal(a.Exclude, want.Exclude)
-	if a.Location != locationOf(r.Destination) || !isSameTopics || !isSameTime {
-		return false, fmt.Errorf("the restore of %s is unfinished: repeat its command to resume it, or abandon it with kubectl koperator restore %s -n %s --abandon", a, r.Cluster, r.Namespace)
-	}
-	return r.Ask(fmt.Sprintf("The interrupted restore of %s will resume.", a))
-}
-
-func (r *Restore) propose(ctx context.Context) (bool, error) {
-	lacksBrokers := r.Request.Topic == "" && notReady(r.kc) != ""
-	if r.kc.Spec.Stopped || lacksBrokers {
-		return false, fmt.Errorf("the KafkaCluster %s is not ready: see kubectl koperator why %[1]s -n %s", r.Cluster, r.Namespace)
-	}
-	a := &attempt{Restore: r.Request, Location: locationOf(r.Destination), Asked: r.Request.Time}
-	a.ID = newID()
-	pod, err := r.clusterPod(ctx, r.Cluster+"-restore-plan-"+a.ID, task.Task{Kind: task.Plan, Restore: a.Restore})
+// Restore starts a restore or follows the running one, and returns when clients can use the records.
+func (c Command) Restore(ctx context.Context, spec v1beta1.KafkaRestoreSpec) error {
+	kc, err := c.readCluster(ctx)
 	if err != nil {
-		return false, err
-	}
-	r.Say("Reading %s", a.Location)
-	if err := r.applyNetworkPolicy(ctx); err != nil {
-		return false, err
-	}
-	report, err := r.runOnce(ctx, pod)
-	if err := errors.Join(err, r.removeNetworkPolicy(ctx)); err != nil {
-		return false, err
-	}
-	p := report.Proposal
-	if p == nil {
-		return false, fmt.Errorf("the log of Pod %s has no plan: use the kubectl plugin of the same release as broker-manager", pod.Name)
-	}
-	if len(p.Refusals) > 0 {
-		r.Say("%s", p.Text)
-		return false, errors.New(procedure.Section("refused before changing anything", p.Refusals))
-	}
-	if ok, err := r.Ask(p.Text); !ok {
-		return false, err
-	}
-	a.Time, a.Held, a.Suspended, r.state.Running = p.Checkpoint, p.Held, p.Suspended, a
-	return true, r.save(ctx)
-}
-
-// notReady says what a cluster lacks before all its brokers serve.
-func notReady(kc *v1beta1.KafkaCluster) string {
-	if kc.Status.ObservedGeneration != kc.Generation {
-		return "broker-manager"
-	}
-	for _, id := range cluster.Brokers(kc) {
-		if status := cluster.StatusOf(&kc.Status, id); status == nil || status.Phase != v1beta1.NodeRunning {
-			return fmt.Sprintf("broker %d to start", id)
-		}
-	}
-	if !meta.IsStatusConditionTrue(kc.Status.Conditions, v1beta1.ConditionKafkaReachable) {
-		return "Kafka to answer"
-	}
-	return ""
-}
-
-func (r *Restore) steps() []procedure.Step {
-	prepare := procedure.Step{Title: "Denying clients, and creating the topics", Run: r.prepare}
-	admit := procedure.Step{Title: "Admitting clients", Run: r.admit}
-	if r.state.Running.Topic != "" {
-		return []procedure.Step{prepare, {Title: "Producing the records", Run: r.task(task.Produce)}, admit}
-	}
-	return []procedure.Step{
-		prepare,
-		{Title: "Stopping the cluster, and writing its volumes", Run: r.write},
-		{Title: "Starting the cluster", Run: r.start},
-		{Title: "Restoring group offsets, ACLs and quotas", Run: r.task(task.Finish)},
-		admit,
-	}
-}
-
-func (r *Restore) advance(ctx context.Context) error {
-	if err := r.applyNetworkPolicy(ctx); err != nil {
 		return err
 	}
-	for a, steps := r.state.Running, r.steps(); a.Step < len(steps); {
-		if err := r.Run(ctx, steps[a.Step:a.Step+1]); err != nil {
-			return err
-		}
-		if a.Step++; a.Step == len(steps) {
-			break // not recorded, so that a resumed restore removes its NetworkPolicy again
-		}
-		if err := r.save(ctx); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// advise says how to continue. Clients must not stay denied because a topic has received records since the plan.
-func (r *Restore) advise(ctx context.Context, err error) error {
-	if !errors.As(err, &refusal{}) {
-		return errors.Join(err, fmt.Errorf("clients are denied until the restore ends: run the command again to resume, or abandon it with kubectl koperator restore %s -n %s --abandon", r.Cluster, r.Namespace))
-	}
-	// Those records are not ours, so they must not get the backup's retention or other settings.
-	r.state.Running.Held, r.state.Running.Suspended = nil, nil
-	if failure := r.annotateHeld(ctx); failure != nil {
-		return errors.Join(err, failure)
-	}
-	return errors.Join(err, r.abandon(ctx))
-}
-
-// Abandon ends an unfinished restore. It deletes no records, so what is restored so far stays.
-func (r *Restore) Abandon(ctx context.Context) error {
-	if err := r.load(ctx); err != nil {
+	r, err := c.findEarlier(ctx, kc, spec)
+	if err != nil {
 		return err
 	}
-	a := r.state.Running
-	if a == nil {
-		r.Say("No restore of %s is unfinished.", r.Cluster)
+	if r != nil {
+		return c.resume(ctx, r, spec)
+	}
+	r = &v1beta1.KafkaRestore{Spec: spec, ObjectMeta: metav1.ObjectMeta{
+		Namespace: kc.Namespace, GenerateName: kc.Name + "-", Labels: map[string]string{v1beta1.LabelManagedBy: managedBy},
+		OwnerReferences: []metav1.OwnerReference{{APIVersion: v1beta1.GroupVersion.String(), Kind: "KafkaCluster", Name: kc.Name, UID: kc.UID}},
+	}}
+	r.Spec.ClusterRef.Name = kc.Name
+	r.Spec.Once = true
+	r.Spec.RequireApproval = true
+	metadata.Of(kc.Spec.CommonMetadata).Sync(r)
+	if err := c.Client.Create(ctx, r); err != nil {
+		return fmt.Errorf("creating a KafkaRestore: %w", err)
+	}
+	return (&follower{Command: c, restore: r, mustUnstop: wasStoppedByPlugin(kc)}).run(ctx)
+}
+
+// recently is for how long a repeated command reports the success of an interrupted one, instead of restoring again.
+const recently = time.Hour
+
+// findEarlier returns the restore that is running, or that an interrupted command has started.
+func (c Command) findEarlier(ctx context.Context, kc *v1beta1.KafkaCluster, spec v1beta1.KafkaRestoreSpec) (*v1beta1.KafkaRestore, error) {
+	list := &v1beta1.KafkaRestoreList{}
+	if err := c.Client.List(ctx, list, client.InNamespace(kc.Namespace)); err != nil {
+		return nil, fmt.Errorf("listing KafkaRestores: %w", err)
+	}
+	running := ptr.Deref(cluster.RestoreOf(kc), cluster.Restore{}).Name
+	for _, r := range list.Items {
+		if r.Name == running {
+			return &r, nil
+		}
+		isSame := isOwn(&r) && r.Spec.ClusterRef.Name == kc.Name && c.isSameRequest(ctx, &r, spec)
+		isUnderWay := r.Spec.ApprovedPlan != "" && !r.Status.Phase.IsFinal()
+		isRecent := r.Status.ObservedCluster == cluster.Incarnation(kc) && c.Clock.Since(readyOf(&r).LastTransitionTime.Time) < recently
+		hasJustSucceeded := r.Status.Phase == v1beta1.RestoreSucceeded && isRecent
+		if isSame && (isUnderWay || hasJustSucceeded) {
+			return &r, nil
+		}
+	}
+	return nil, nil
+}
+
+func (c Command) isSameRequest(ctx context.Context, r *v1beta1.KafkaRestore, spec v1beta1.KafkaRestoreSpec) bool {
+	isPlanned := r.Status.Plan != nil && spec.Time == format.Stamp(r.Status.Plan.Checkpoint.Time)
+	isSameTime := spec.Time == "" || spec.Time == r.Spec.Time || isPlanned
+	isSameTopic := spec.Topic == r.Spec.Topic && cmp.Or(spec.Into, spec.Topic) == cmp.Or(r.Spec.Into, r.Spec.Topic)
+	isSameRest := sets.New(spec.ExcludeTopics...).Equal(sets.New(r.Spec.ExcludeTopics...))
+	if !isSameTime || !isSameTopic || !isSameRest {
+		return false
+	}
+	// If its KafkaBackup is gone, broker-manager compares the locations.
+	previous := c.locationOf(ctx, r.Spec.From)
+	return previous == "" || previous == c.locationOf(ctx, spec.From)
+}
+
+func (c Command) locationOf(ctx context.Context, from v1beta1.RestoreSource) string {
+	if from.Destination != nil {
+		return task.LocationOf(*from.Destination)
+	}
+	backup := &v1beta1.KafkaBackup{}
+	_ = c.Client.Get(ctx, client.ObjectKey{Namespace: c.Cluster.Namespace, Name: from.BackupName}, backup) // its location is then empty
+	return task.LocationOf(backup.Spec.Destination)
+}
+
+func (c Command) resume(ctx context.Context, r *v1beta1.KafkaRestore, spec v1beta1.KafkaRestoreSpec) error {
+	if !c.isSameRequest(ctx, r, spec) {
+		return fmt.Errorf("the KafkaRestore %s is unfinished, and restores something else: wait for it, edit it, or abandon it with %s", r.Name, c.with("--abandon"))
+	}
+	c.Say("The KafkaRestore %s has already begun this restore.", r.Name)
+	if c.DryRun {
 		return nil
 	}
-	question := fmt.Sprintf("The restore of %s will be abandoned, and clients admitted again.\nIts topics stay, and may be empty or incomplete: delete them before you restore again.", a)
-	if ok, err := r.Ask(question); !ok {
-		return err
-	}
-	return r.abandon(ctx)
-}
-
-func (r *Restore) abandon(ctx context.Context) error {
-	if r.state.Running.Topic == "" && r.state.Running.Step > 0 {
-		if err := r.start(ctx); err != nil {
+	f := &follower{Command: c, restore: r, knownProblem: readyOf(r)}
+	if isOwn(r) && !r.Status.Phase.IsFinal() {
+		// The user may have corrected the credentials.
+		err := f.edit(ctx, func(s *v1beta1.KafkaRestoreSpec) {
+			s.From = spec.From
+			s.Image = spec.Image
+		})
+		if err != nil {
 			return err
 		}
 	}
-	if err := r.admit(ctx); err != nil {
-		return err
-	}
-	r.state = r.state.ended()
-	if len(r.state.Held) > 0 {
-		r.Say("Retention stays held until you run:\n  kubectl koperator restore %s -n %s --release-retention", r.Cluster, r.Namespace)
-	}
-	return r.save(ctx)
+	return f.run(ctx)
 }

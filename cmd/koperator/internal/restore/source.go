@@ -3,7 +3,6 @@ package restore
 import (
 	"errors"
 	"fmt"
-	"path"
 	"regexp"
 	"strings"
 	"time"
@@ -38,14 +37,6 @@ func ParseSource(from string, access v1beta1.S3Destination) (v1beta1.BackupDesti
 	}
 	access.Bucket, access.Prefix = name, v1beta1.BackupPath(dir)
 	return v1beta1.BackupDestination{S3: &access}, nil
-}
-
-// locationOf identifies a destination, whatever the credentials are.
-func locationOf(d v1beta1.BackupDestination) string {
-	if d.S3 != nil {
-		return "s3://" + path.Join(d.S3.Bucket, string(d.S3.Prefix))
-	}
-	return "pvc://" + path.Join(d.Volume.ClaimName, string(d.Volume.Path))
 }
 
 // ParseTime reads --time. It requires a time zone, because a guess could restore the wrong hour.

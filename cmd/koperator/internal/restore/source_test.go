@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/backup/task"
 )
 
 func TestParseSource(t *testing.T) {
@@ -35,7 +36,7 @@ func TestParseSource(t *testing.T) {
 		{from: "pvc://backup", access: secret, refusal: "apply only to s3://"},
 	} {
 		d, err := ParseSource(c.from, c.access)
-		if err == nil && locationOf(d) != c.want || err != nil && (c.refusal == "" || !strings.Contains(err.Error(), c.refusal)) {
+		if err == nil && task.LocationOf(d) != c.want || err != nil && (c.refusal == "" || !strings.Contains(err.Error(), c.refusal)) {
 			t.Errorf("%s %+v: got %+v %+v, %v", c.from, c.access, d.S3, d.Volume, err)
 		}
 	}

@@ -306,6 +306,21 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: volume
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.VolumeDestination
+- name: dev.koperator.koperator.apis.kafka.v1beta1.BackupHistory
+  map:
+    fields:
+    - name: number
+      type:
+        scalar: numeric
+    - name: recoverableFrom
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: recoverableUntil
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: size
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.BackupPath
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.BindingReference
@@ -1398,6 +1413,12 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: earlierHistories
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.BackupHistory
+          elementRelationship: atomic
     - name: lastGap
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -1655,6 +1676,105 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: summary
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.ClusterSummary
+- name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaRestore
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaRestoreSpec
+    - name: status
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaRestoreStatus
+- name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaRestoreSpec
+  map:
+    fields:
+    - name: allowEmpty
+      type:
+        scalar: boolean
+    - name: approvedPlan
+      type:
+        scalar: string
+    - name: clusterRef
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.ClusterReference
+    - name: excludeTopics
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.RestoredTopic
+          elementRelationship: associative
+    - name: from
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.RestoreSource
+    - name: image
+      type:
+        scalar: string
+    - name: into
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.RestoredTopic
+    - name: once
+      type:
+        scalar: boolean
+    - name: podTemplate
+      type:
+        map:
+          elementType:
+            scalar: untyped
+            list:
+              elementType:
+                namedType: __untyped_atomic_
+              elementRelationship: atomic
+            map:
+              elementType:
+                namedType: __untyped_deduced_
+              elementRelationship: separable
+    - name: requireApproval
+      type:
+        scalar: boolean
+    - name: time
+      type:
+        scalar: string
+    - name: topic
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.RestoredTopic
+- name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaRestoreStatus
+  map:
+    fields:
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: eta
+      type:
+        scalar: string
+    - name: observedCluster
+      type:
+        scalar: string
+    - name: observedGeneration
+      type:
+        scalar: numeric
+    - name: phase
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.RestorePhase
+    - name: plan
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.RestorePlan
+    - name: progress
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaTopic
   map:
     fields:
@@ -2667,6 +2787,31 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.ResourceType
+  scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.RestorePhase
+  scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.RestorePlan
+  map:
+    fields:
+    - name: checkpoint
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: description
+      type:
+        scalar: string
+    - name: id
+      type:
+        scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.RestoreSource
+  map:
+    fields:
+    - name: backupName
+      type:
+        scalar: string
+    - name: destination
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.BackupDestination
+- name: dev.koperator.koperator.apis.kafka.v1beta1.RestoredTopic
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.Role
   scalar: string

@@ -15,7 +15,7 @@ import (
 // with apply.
 //
 // KafkaBackup continuously copies a cluster's topics to S3 or a PVC, with their settings, consumer group offsets, ACLs
-// and quotas. `kubectl koperator restore` restores them.
+// and quotas. A KafkaRestore restores them.
 //
 // Create it in the KafkaCluster's namespace. Whoever can create one can read all of the cluster's data. Deleting it
 // stops the backup, and keeps what was copied.

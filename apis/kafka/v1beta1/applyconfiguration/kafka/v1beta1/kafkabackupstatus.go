@@ -26,6 +26,9 @@ type KafkaBackupStatusApplyConfiguration struct {
 	Topics *int32 `json:"topics,omitempty"`
 	// When the latest gap in the recoverable window was found.
 	LastGap *v1.Time `json:"lastGap,omitempty"`
+	// The backups of the clusters that this one was restored from, in the same destination. They can still be restored,
+	// and never expire: delete them when you no longer need them.
+	EarlierHistories []BackupHistoryApplyConfiguration `json:"earlierHistories,omitempty"`
 	// Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap.
 	Conditions []metav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
@@ -89,6 +92,19 @@ func (b *KafkaBackupStatusApplyConfiguration) WithTopics(value int32) *KafkaBack
 // If called multiple times, the LastGap field is set to the value of the last call.
 func (b *KafkaBackupStatusApplyConfiguration) WithLastGap(value v1.Time) *KafkaBackupStatusApplyConfiguration {
 	b.LastGap = &value
+	return b
+}
+
+// WithEarlierHistories adds the given value to the EarlierHistories field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the EarlierHistories field.
+func (b *KafkaBackupStatusApplyConfiguration) WithEarlierHistories(values ...*BackupHistoryApplyConfiguration) *KafkaBackupStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithEarlierHistories")
+		}
+		b.EarlierHistories = append(b.EarlierHistories, *values[i])
+	}
 	return b
 }
 

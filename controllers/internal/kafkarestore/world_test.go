@@ -1,4 +1,4 @@
-package restore
+package kafkarestore
 
 import (
 	"context"
@@ -9,14 +9,19 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/restores"
+	"koperator.dev/koperator/controllers/internal/tenants"
+	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
@@ -29,31 +34,32 @@ func TestMain(m *testing.M) { testenv.Main(m) }
 var (
 	brokers    = []int32{0, 1}
 	checkpoint = time.Date(2027, 3, 1, 14, 4, 30, 5e8, time.UTC)
-	bucket     = v1beta1.BackupDestination{S3: &v1beta1.S3Destination{Bucket: "backups", SecretName: "s3"}}
-	volume     = v1beta1.BackupDestination{Volume: &v1beta1.VolumeDestination{ClaimName: "backup"}}
 )
 
-// world has the running KafkaCluster orders. Whenever the command polls, it plays broker-manager and the kubelet.
+const (
+	bucket = `from: {destination: {s3: {bucket: backups, secretName: s3}}}`
+	volume = `from: {destination: {volume: {claimName: backup}}}`
+)
+
+// world has the running KafkaCluster orders. After each pass, it plays the cluster's controller and the kubelet.
 type world struct {
 	*testenv.World
 	kafka *kafkafake.Kafka
-	// The next command has these arguments.
-	from   v1beta1.BackupDestination
-	wanted task.Restore
-	dryRun bool
+	// startsSlowly keeps the brokers from starting.
+	startsSlowly bool
 	// proposal is the result of Plan. Tasks of a kind in failures fail with that report.
 	proposal task.Proposal
 	failures map[task.Kind]task.Report
 	// ran lists the tasks, each with the state of the cluster at that time.
 	ran  []string
 	logs map[string][]byte
-	out  strings.Builder
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{World: testenv.New(t), kafka: kafkafake.New(), from: bucket, logs: map[string][]byte{}}
+	w := &world{World: testenv.New(t), kafka: kafkafake.New(), logs: map[string][]byte{}}
 	w.proposal = task.Proposal{Checkpoint: checkpoint, Text: "The plan.", Held: map[string]string{"payments": "60000"}}
 	w.kafka.AddBrokers(brokers...)
+	w.createTopic("payments", format.RetentionMs, "-1")
 	w.create(&v1beta1.KafkaCluster{}, `{metadata: {name: orders}, spec: {version: 4.3.1, listeners: [{name: tls, port: 9093}], nodeGroups: [
   {name: brokers, roles: [broker], ids: [0, 1], volumes: [{name: a, size: 1Gi}]},
   {name: controllers, roles: [controller], ids: [9], volumes: [{name: a, size: 1Gi}]}]}}`)
@@ -63,7 +69,8 @@ func newWorld(t *testing.T) *world {
 	for _, id := range brokers {
 		pod, err := json.Marshal(w.brokerPod(id))
 		w.Must(err)
-		w.create(&corev1.ConfigMap{}, `{metadata: {name: orders-%d}, data: {pod.json: %q, server.properties: log.dirs=%s}}`, id, pod, cluster.LogDir("a"))
+		w.create(&corev1.ConfigMap{}, `{metadata: {name: orders-%d, labels: {%s: orders, %s: "%d"}}, data: {pod.json: %q, server.properties: log.dirs=%s}}`,
+			id, v1beta1.LabelCluster, v1beta1.LabelNodeID, id, pod, cluster.LogDir("a"))
 		w.playManager()
 	}
 	return w
@@ -93,17 +100,19 @@ func (w *world) pods(opts ...client.ListOption) []corev1.Pod {
 
 func (w *world) brokerPods() []corev1.Pod { return w.pods(client.HasLabels{v1beta1.LabelNodeID}) }
 
-// playManager stops or starts one broker at a time, so that the command has to wait.
+// playManager stops or starts one broker at a time, so that the restore has to wait.
 func (w *world) playManager() {
 	kc, up := w.Cluster("orders"), w.brokerPods()
+	adjusted, _ := cluster.Adjust(kc, nil)
 	switch {
-	case kc.Spec.Stopped && len(up) > 0:
+	case adjusted.Spec.Stopped && len(up) > 0:
 		w.Must(w.Client.Delete(w, &up[len(up)-1]))
-	case !kc.Spec.Stopped && len(up) < len(brokers):
-		w.Must(client.IgnoreAlreadyExists(w.Client.Create(w, w.brokerPod(brokers[len(up)]))))
+	case !adjusted.Spec.Stopped && !w.startsSlowly && len(up) < len(brokers):
+		w.Must(w.Client.Create(w, w.brokerPod(brokers[len(up)])))
 	}
 	w.ChangeStatus(kc, func() {
 		kc.Status.ObservedGeneration, kc.Status.Nodes = kc.Generation, nil
+		kc.Status.ObservedAdjustments, kc.Status.ClusterID = cluster.Adjustments(adjusted), "orders-id"
 		for i := range w.brokerPods() {
 			kc.Status.Nodes = append(kc.Status.Nodes, v1beta1.NodeStatus{ID: brokers[i], Phase: v1beta1.NodeRunning})
 		}
@@ -115,7 +124,7 @@ func (w *world) playManager() {
 
 // runTask plays the kubelet for a Pod that was just created.
 func (w *world) runTask(pod *corev1.Pod) {
-	job, err := task.Parse(containerOf(pod).Args[1])
+	job, err := task.Parse(restores.ContainerOf(pod).Args[1])
 	w.Must(err)
 	if job.Kind != task.Plan && job.Restore.ID != "" && !job.Restore.Time.Equal(checkpoint) {
 		w.Errorf("%s restores %s, not the planned checkpoint", job.Kind, job.Restore.Time)
@@ -128,6 +137,8 @@ func (w *world) runTask(pod *corev1.Pod) {
 		phase = corev1.PodFailed
 	case job.Kind == task.Plan:
 		report.Proposal = &w.proposal
+	case job.Kind == task.Finish || job.Kind == task.Produce:
+		w.produce("payments")
 	case job.Kind == task.Serve:
 		phase, report.Message = corev1.PodRunning, task.Serving
 	}
@@ -156,43 +167,89 @@ func (w *world) denied() (resources []string) {
 	return resources
 }
 
-// run runs a new command, which ends at w.Crash.
-func (w *world) run(command func(*Restore, context.Context) error) error {
-	ctx, cancel := context.WithTimeout(w, time.Minute)
-	defer cancel()
-	tick := func() {
-		if w.Crash != nil && w.Crash.Happened {
-			cancel()
-		}
-		w.play()
+func (w *world) Present(string) kafka.Admin { return w.kafka }
+
+func (w *world) createTopic(name string, settings ...string) {
+	config := map[string]string{}
+	for pair := range slices.Chunk(settings, 2) {
+		config[pair[0]] = pair[1]
 	}
-	r := &Restore{Cluster: "orders", Request: w.wanted, Tasks: Tasks{Clock: w.Clock, Namespace: w.Namespace, Destination: w.from, Image: "broker-manager:test"}}
-	r.Log, r.DryRun, r.Confirm, r.Interval, r.Timeout = &w.out, w.dryRun, func() bool { return true }, time.Millisecond, time.Minute
-	r.PodLog = func(_ context.Context, pod string) ([]byte, error) { return w.logs[pod], nil }
-	r.Kafka = func(context.Context, *v1beta1.KafkaCluster) (kafka.Admin, error) {
-		if len(w.brokerPods()) == 0 {
-			return nil, kafka.ErrUnreachable
-		}
-		return w.kafka, nil
-	}
-	r.Client = interceptor.NewClient(w.Program(), interceptor.Funcs{
-		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
-			if _, isPod := obj.(*corev1.Pod); isPod {
-				tick()
-			}
-			return c.Get(ctx, key, obj, opts...)
-		},
-		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
-			defer tick()
-			return c.List(ctx, list, opts...)
-		},
-	})
-	return command(r, ctx)
+	w.Must(w.kafka.CreateTopics(w, kafka.NewTopic{Name: name, Partitions: 1, ReplicationFactor: 1, Config: config}))
 }
 
-func (w *world) restore() error { return w.run((*Restore).Restore) }
+func (w *world) config(topic string) map[string]string {
+	configs, err := w.kafka.TopicConfigs(w, []string{topic})
+	w.Must(err)
+	return configs[topic]
+}
 
-// The states in which a command can leave the namespace.
+func (w *world) produce(topic string) {
+	w.kafka.Edit(func(s *kafkafake.State) { s.Timestamps = map[kafka.TopicPartition][]int64{{Topic: topic}: {1}} })
+}
+
+func (w *world) admitClient() {
+	w.Must(w.kafka.CreateACLs(w, []kafka.ACL{{User: "shop", Resource: kmsg.ACLResourceTypeTopic, Name: "payments", Operation: kmsg.ACLOperationWrite, Host: "*"}}))
+}
+
+// apply creates the KafkaRestore rescue.
+func (w *world) apply(spec ...string) {
+	w.create(&v1beta1.KafkaRestore{}, `{metadata: {name: rescue}, spec: {clusterRef: {name: orders}, %s}}`, strings.Join(spec, ", "))
+}
+
+func (w *world) restore() *v1beta1.KafkaRestore {
+	return testenv.Get(w.World, "rescue", &v1beta1.KafkaRestore{})
+}
+
+func (w *world) edit(change func(*v1beta1.KafkaRestoreSpec)) {
+	r := w.restore()
+	change(&r.Spec)
+	w.Must(w.Client.Update(w, r))
+}
+
+func (w *world) annotate(key, value string) {
+	kc := w.Cluster("orders")
+	metav1.SetMetaDataAnnotation(&kc.ObjectMeta, key, value)
+	w.Must(w.Client.Update(w, kc))
+}
+
+// pass is that of a new process. It reports whether another is due.
+func (w *world) pass() bool {
+	w.Helper()
+	r := &Reconciler{
+		Client: w.Program(), Reader: w.Client, Recorder: w.Events, Clients: w, Clock: w.Clock,
+		Image: func(context.Context) (string, error) { return "broker-manager:test", nil },
+		Log:   func(_ context.Context, pod *corev1.Pod) ([]byte, error) { return w.logs[pod.Name], nil },
+	}
+	result, err := r.Reconcile(w, ctrl.Request{NamespacedName: w.Key("orders")})
+	if w.Crash != nil && w.Crash.Happened {
+		w.Crash = nil
+		return true
+	}
+	w.Must(err)
+	return result.RequeueAfter > 0
+}
+
+// settle runs the passes that are due, or enough of them.
+func (w *world) settle(checks ...func()) {
+	w.Helper()
+	for range 35 {
+		isDue := w.pass()
+		w.play()
+		for _, check := range checks {
+			check()
+		}
+		if !isDue {
+			return
+		}
+	}
+}
+
+// admitsClients reports whether a KafkaUser would get its ACLs, and could use them.
+func (w *world) admitsClients() bool {
+	return len(w.denied()) == 0 && tenants.CheckRestores(w, w.Client, w.Cluster("orders")) == nil
+}
+
+// The states in which a restore can leave the namespace.
 const (
 	untouched = `2 brokers, denied [], held "", left []`
 	restored  = `2 brokers, denied [], held "*", left [journal]`
@@ -210,15 +267,32 @@ func (w *world) requireState(want string) {
 	if w.Exists("orders-restore", &corev1.Secret{}) {
 		left = append(left, "journal")
 	}
+	if cluster.RestoreOf(w.Cluster("orders")) != nil {
+		left = append(left, "annotation")
+	}
+	if r := (&v1beta1.KafkaRestore{}); w.Exists("rescue", r) && len(r.Finalizers) > 0 {
+		left = append(left, "finalizer")
+	}
 	held := w.Cluster("orders").Annotations[v1beta1.AnnotationRetentionHeld]
 	if got := fmt.Sprintf("%d brokers, denied %s, held %q, left %s", len(w.brokerPods()), w.denied(), held, left); got != want {
-		w.Errorf("got  %s\nwant %s\n%s", got, want, &w.out)
+		w.Errorf("got  %s\nwant %s", got, want)
 	}
 }
 
-func (w *world) requireError(err error, part string) {
+// requireStatus compares "PHASE READY REASON", and a part of the message.
+func (w *world) requireStatus(want, text string) {
 	w.Helper()
-	if err == nil || !strings.Contains(err.Error(), part) {
-		w.Fatalf("got %v, want an error with %q", err, part)
+	status := w.restore().Status
+	c := meta.FindStatusCondition(status.Conditions, v1beta1.ConditionReady)
+	if got := fmt.Sprintf("%s %s %s", status.Phase, c.Status, c.Reason); got != want || !strings.Contains(c.Message, text) {
+		w.Fatalf("got %s: %s\nwant %s: %s", got, c.Message, want, text)
 	}
+}
+
+func (w *world) requireRan(want ...string) {
+	w.Helper()
+	if !slices.Equal(w.ran, want) {
+		w.Errorf("ran\n%s\nwant\n%s", strings.Join(w.ran, "\n"), strings.Join(want, "\n"))
+	}
+	w.ran = nil
 }

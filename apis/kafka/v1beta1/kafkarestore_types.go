@@ -1,0 +1,225 @@
+package v1beta1
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+)
+
+// KafkaRestore restores a backup into an empty cluster, or one topic into a running cluster. It never overwrites
+// records.
+//
+// A whole cluster's KafkaRestore can stay in Git: it leaves a cluster with records alone, and fills a new one before
+// any client is admitted. Deleting an unfinished KafkaRestore abandons it.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:subresource:status
+// +kubebuilder:resource:path=kafkarestores,shortName=kopr,categories=kafka;koperator
+// +kubebuilder:printcolumn:name="Cluster",type=string,JSONPath=`.spec.clusterRef.name`
+// +kubebuilder:printcolumn:name="Topic",type=string,JSONPath=`.spec.topic`,priority=1
+// +kubebuilder:printcolumn:name="Phase",type=string,JSONPath=`.status.phase`
+// +kubebuilder:printcolumn:name="Progress",type=string,JSONPath=`.status.progress`
+// +kubebuilder:printcolumn:name="ETA",type=string,JSONPath=`.status.eta`
+// +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
+// +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+type KafkaRestore struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	// What to restore, and where to. Changing it after the restore has ended runs it again.
+	// +required
+	Spec KafkaRestoreSpec `json:"spec"`
+
+	// The plan and the progress of the restore.
+	// +optional
+	Status KafkaRestoreStatus `json:"status,omitempty"`
+}
+
+// KafkaRestoreList is a list of KafkaRestores.
+// +kubebuilder:object:root=true
+type KafkaRestoreList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+	Items           []KafkaRestore `json:"items"`
+}
+
+// KafkaRestoreSpec defines what to restore, and where to.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.topic) || !has(self.into)",fieldPath=".into",message="into needs topic"
+// +kubebuilder:validation:XValidation:rule="!has(self.topic) || !has(self.excludeTopics) && !self.?allowEmpty.orValue(false)",fieldPath=".topic",message="excludeTopics and allowEmpty apply only to a whole cluster: remove them, or topic"
+// +kubebuilder:validation:XValidation:rule="has(self.topic) == has(oldSelf.topic)",fieldPath=".topic",message="a restore cannot change between one topic and the whole cluster: create another KafkaRestore"
+type KafkaRestoreSpec struct {
+	// The KafkaCluster to restore into, in the same namespace. Immutable.
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a restore cannot move to another cluster: create another KafkaRestore"
+	// +required
+	ClusterRef ClusterReference `json:"clusterRef"`
+
+	// Where the backup is.
+	// +required
+	From RestoreSource `json:"from"`
+
+	// Restores the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest.
+	// +kubebuilder:validation:MaxLength=40
+	// +kubebuilder:validation:XValidation:rule="self.matches('^2[0-9]{3}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]+)?(Z|[-+][0-9]{2}:[0-9]{2})$')",message="time must be a date and time with its zone, such as 2027-03-01T14:05:00Z or 2027-03-01T15:05:00+01:00"
+	// +optional
+	Time string `json:"time,omitempty"`
+
+	// Restores only this topic, by producing its committed records. They get new offsets.
+	// +optional
+	Topic RestoredTopic `json:"topic,omitempty"`
+
+	// Name of the new or empty topic that `topic` is restored into. Defaults to the same name.
+	// +optional
+	Into RestoredTopic `json:"into,omitempty"`
+
+	// Topics to restore the cluster without, for example because their copy is damaged.
+	// +kubebuilder:validation:MaxItems=1000
+	// +listType=set
+	// +optional
+	ExcludeTopics []RestoredTopic `json:"excludeTopics,omitempty"`
+
+	// Lets the cluster start empty if the destination has no records, as on the first deployment. Remove it afterwards,
+	// because a mistyped prefix looks the same.
+	// +optional
+	AllowEmpty bool `json:"allowEmpty,omitempty"`
+
+	// Makes a whole cluster's restore a one-time request, as a topic's always is. It then admits clients until its plan
+	// is approved, fails if the cluster has records, and does not run again if the cluster loses its data.
+	// +optional
+	Once bool `json:"once,omitempty"`
+
+	// Waits until approvedPlan names the plan in the status.
+	// +optional
+	RequireApproval bool `json:"requireApproval,omitempty"`
+
+	// Set it to status.plan.id to approve that plan.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	ApprovedPlan string `json:"approvedPlan,omitempty"`
+
+	// The broker-manager image for the Pods that read the backup. Defaults to the installed one.
+	// +kubebuilder:validation:MaxLength=512
+	// +optional
+	Image string `json:"image,omitempty"`
+
+	// A partial Pod, merged into the restore's Pods as a strategic merge patch. The container is named backup. Defaults
+	// to the KafkaBackup's podTemplate.
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:Type=object
+	// +kubebuilder:pruning:PreserveUnknownFields
+	// +optional
+	PodTemplate *runtime.RawExtension `json:"podTemplate,omitempty"`
+}
+
+// RestoredTopic is the name of one topic in Kafka.
+// +kubebuilder:validation:MaxLength=249
+// +kubebuilder:validation:XValidation:rule="self.matches('^[a-zA-Z0-9._-]+$')",message="name one topic, with only letters, digits, '.', '_' and '-'"
+type RestoredTopic string
+
+// RestoreSource says where a backup is.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.backupName) != has(self.destination)",message="set either backupName or destination"
+type RestoreSource struct {
+	// A KafkaBackup in the same namespace. Only its destination and podTemplate are used, so it need not be ready.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=48
+	// +optional
+	BackupName string `json:"backupName,omitempty"`
+
+	// The backup's destination, as in a KafkaBackup.
+	// +optional
+	Destination *BackupDestination `json:"destination,omitempty"`
+}
+
+// RestorePhase is how far a restore is.
+// +kubebuilder:validation:Enum=Pending;Planning;AwaitingApproval;Restoring;Abandoning;Succeeded;Skipped;Failed
+type RestorePhase string
+
+// The phases of a KafkaRestore.
+const (
+	RestorePending          RestorePhase = "Pending"
+	RestorePlanning         RestorePhase = "Planning"
+	RestoreAwaitingApproval RestorePhase = "AwaitingApproval"
+	RestoreRestoring        RestorePhase = "Restoring"
+	RestoreAbandoning       RestorePhase = "Abandoning"
+	RestoreSucceeded        RestorePhase = "Succeeded"
+	RestoreSkipped          RestorePhase = "Skipped"
+	RestoreFailed           RestorePhase = "Failed"
+)
+
+// IsFinal reports whether a restore has ended.
+func (p RestorePhase) IsFinal() bool {
+	return p == RestoreSucceeded || p == RestoreSkipped || p == RestoreFailed
+}
+
+// KafkaRestoreStatus is the observed state of a restore.
+type KafkaRestoreStatus struct {
+	// Generation of the spec that this status describes.
+	// +optional
+	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+
+	// Identifies the cluster that the restore has checked for records. A cluster that is created again or starts over
+	// gets no ACLs until it is checked too.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	ObservedCluster string `json:"observedCluster,omitempty"`
+
+	// Skipped means that there was nothing to do. Failed means that no record was restored. Any other problem is retried.
+	// +optional
+	Phase RestorePhase `json:"phase,omitempty"`
+
+	// Share of the records that are copied, such as 42%.
+	// +kubebuilder:validation:MaxLength=8
+	// +optional
+	Progress string `json:"progress,omitempty"`
+
+	// Estimated time remaining, such as 12m.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	ETA string `json:"eta,omitempty"`
+
+	// What the restore does.
+	// +optional
+	Plan *RestorePlan `json:"plan,omitempty"`
+
+	// Ready is Unknown while the restore runs, False while it needs help, and True once it has succeeded or was skipped.
+	// +kubebuilder:validation:MaxItems=8
+	// +listType=map
+	// +listMapKey=type
+	// +optional
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// RestorePlan is what a restore does.
+type RestorePlan struct {
+	// The value for spec.approvedPlan.
+	// +kubebuilder:validation:MaxLength=32
+	// +required
+	ID string `json:"id"`
+
+	// Time of the checkpoint that is restored.
+	// +required
+	Checkpoint metav1.Time `json:"checkpoint"`
+
+	// The topics and their size, and what clients must do.
+	// +kubebuilder:validation:MaxLength=32768
+	// +required
+	Description string `json:"description"`
+}
+
+const (
+	// FinalizerRestore makes the deletion of an unfinished KafkaRestore wait until clients are admitted again.
+	FinalizerRestore = "kafka.koperator.dev/abandon-restore"
+	// LabelRestore names the KafkaCluster that a Pod restores.
+	LabelRestore = "kafka.koperator.dev/restore"
+
+	// AnnotationRestore on a KafkaCluster describes its unfinished restore. broker-manager writes it.
+	AnnotationRestore = "kafka.koperator.dev/restore"
+	// AnnotationReleaseRetention on a KafkaCluster, if true, gives restored topics their retention back. broker-manager
+	// then removes it.
+	AnnotationReleaseRetention = "kafka.koperator.dev/release-retention"
+	// AnnotationAbandonRestore on a KafkaCluster, if true, abandons a restore that has no KafkaRestore, because an earlier
+	// kubectl plugin ran it. broker-manager then removes it.
+	AnnotationAbandonRestore = "kafka.koperator.dev/abandon-restore"
+	// AnnotationQuorumRecovery on a KafkaCluster has the step of an unfinished `kubectl koperator recover-quorum`.
+	AnnotationQuorumRecovery = "kafka.koperator.dev/quorum-recovery"
+)

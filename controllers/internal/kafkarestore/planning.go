@@ -1,0 +1,159 @@
+package kafkarestore
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/restores"
+	"koperator.dev/koperator/internal/backup/journal"
+	"koperator.dev/koperator/internal/namespaces"
+	"koperator.dev/koperator/internal/reconcile"
+)
+
+// consider works toward the plan of a restore that has not begun, or has only locked its cluster.
+func (s *scope) consider(ctx context.Context, r *v1beta1.KafkaRestore) (restores.State, error) {
+	state, err := s.decide(ctx, r)
+	if err != nil || !state.Phase.IsFinal() || !s.owns(*r) {
+		return state, err
+	}
+	unlocking := restores.EndEarly(*s.journal.Running, state.Reason, state.Message)
+	return restores.StateOf(unlocking), s.enter(ctx, unlocking)
+}
+
+func (s *scope) decide(ctx context.Context, r *v1beta1.KafkaRestore) (restores.State, error) {
+	if a := s.journal.Running; a != nil && !s.owns(*r) {
+		return s.queue(ctx, r, a)
+	}
+	if first := &s.restores[0]; first != r && restores.IsAwaited(first, s.cluster) {
+		return restores.Pending(restores.ReasonQueued, "waiting for the KafkaRestore "+first.Name), nil
+	}
+	t, err := s.target()
+	if err != nil {
+		return restores.Pending(restores.ReasonClusterNotReady, err.Error()), nil
+	}
+	written, err := s.check(ctx, r, t)
+	if err != nil {
+		return restores.State{}, err
+	}
+	s.isChecked[r.Name] = true
+	if len(written) > 0 {
+		return restores.Occupied(r, s.cluster, s.journal.Restored, written), nil
+	}
+	if why := restores.WhyNotServing(s.cluster); why != "" && r.Spec.Topic == "" {
+		return restores.Pending(restores.ReasonClusterNotReady, why), nil
+	}
+	return s.plan(ctx, r, t)
+}
+
+// queue waits for another attempt, or takes over an orphan.
+func (s *scope) queue(ctx context.Context, r *v1beta1.KafkaRestore, a *journal.Attempt) (restores.State, error) {
+	s.isChecked[r.Name] = true // that attempt either denies all clients, or has found the cluster in use
+	if !restores.IsOrphan(a) {
+		return restores.Pending(restores.ReasonQueued, "waiting for the restore "+cmp.Or(a.Name, a.ID)), nil
+	}
+	b, err := s.builder(ctx, r)
+	if err != nil {
+		return restores.State{}, err
+	}
+	state, adopted := restores.Adopt(r, b.Request, *a, s.now)
+	if adopted == nil {
+		return state, nil
+	}
+	return state, s.begin(ctx, r, adopted)
+}
+
+// check returns the topics whose records prevent a restore. It locks a cluster that has neither records nor clients.
+func (s *scope) check(ctx context.Context, r *v1beta1.KafkaRestore, t target) ([]string, error) {
+	if s.owns(*r) {
+		// Only a super user can have written since. The plan then refuses, and the other clients stay out.
+		missing, err := t.missingDenials(ctx, "")
+		if err != nil || len(missing) == 0 {
+			return nil, err
+		}
+	}
+	written, err := t.written(ctx, restores.IntoOf(r))
+	if err != nil || len(written) > 0 || !restores.IsStanding(r) {
+		return written, err
+	}
+	if !s.owns(*r) {
+		users, _, err := t.users(ctx)
+		if err != nil || restores.AdmitsClients(users) {
+			return nil, err
+		}
+		s.journal.Journal = journal.Journal{} // it describes records that are gone
+		if err := s.begin(ctx, r, restores.Lock(r.Name)); err != nil {
+			return nil, err
+		}
+	}
+	return nil, t.deny(ctx, "")
+}
+
+// plan leaves the proposal in its Pod's log until it is approved.
+func (s *scope) plan(ctx context.Context, r *v1beta1.KafkaRestore, t target) (restores.State, error) {
+	planning := restores.State{Phase: v1beta1.RestorePlanning}
+	b, err := s.builder(ctx, r)
+	if err != nil {
+		return planning, err
+	}
+	pod, err := b.Planner(r)
+	if err != nil {
+		return planning, err
+	}
+	run, err := s.pods.run(ctx, pod)
+	if err != nil {
+		return planning, err
+	}
+	_, enforcesACLs, err := t.users(ctx, restores.Everyone)
+	if err != nil {
+		return planning, err
+	}
+	state, a := restores.Judge(r, b.Request, run, enforcesACLs, s.now)
+	if state.NeedsHelp && run.IsDone() && run.IsRetryDue(s.now) {
+		return state, s.pods.remove(ctx, run.Pod)
+	}
+	if a == nil {
+		return state, nil
+	}
+	a.WasLocked = s.owns(*r)
+	s.journal.DefaultRetention = run.Report.Proposal.DefaultRetention
+	// The status comes first, because only it keeps the plan's description.
+	if err := s.report(ctx, r, state); err != nil {
+		return planning, err
+	}
+	return state, s.begin(ctx, r, a)
+}
+
+func (s *scope) builder(ctx context.Context, r *v1beta1.KafkaRestore) (restores.Builder, error) {
+	b, err := s.plainBuilder(ctx, r)
+	if err != nil {
+		return b, err
+	}
+	backup := &v1beta1.KafkaBackup{}
+	if name := r.Spec.From.BackupName; name != "" {
+		err = s.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: name}, backup)
+	}
+	if apierrors.IsNotFound(err) {
+		missing := fmt.Errorf("there is no KafkaBackup %s in namespace %s: create it, or use spec.from.destination", r.Spec.From.BackupName, r.Namespace)
+		return b, reconcile.WithReason(restores.ReasonBackupNotFound, missing)
+	}
+	if err != nil {
+		return b, err
+	}
+	b.Request, err = restores.RequestOf(r, backup)
+	return b, err
+}
+
+// plainBuilder is for Pods that do not read the backup.
+func (s *scope) plainBuilder(ctx context.Context, r *v1beta1.KafkaRestore) (b restores.Builder, err error) {
+	b = restores.Builder{Cluster: s.cluster, Image: r.Spec.Image, Request: restores.Request{Template: r.Spec.PodTemplate}}
+	b.Namespace, err = namespaces.Read(ctx, s.Reader, s.name.Namespace)
+	if err == nil && b.Image == "" {
+		b.Image, err = s.Image(ctx)
+	}
+	return b, err
+}

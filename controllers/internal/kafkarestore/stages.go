@@ -1,0 +1,149 @@
+package kafkarestore
+
+import (
+	"context"
+	"fmt"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/restores"
+	"koperator.dev/koperator/internal/backup/journal"
+	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
+)
+
+// stage is one pass over the running attempt. Its methods do a stage's work, and return the attempt in its next stage, or nil.
+type stage struct {
+	*scope
+	restore *v1beta1.KafkaRestore
+	attempt *journal.Attempt
+	state   restores.State
+}
+
+func (s *scope) advance(ctx context.Context, r *v1beta1.KafkaRestore) (restores.State, error) {
+	current := &stage{s, r, s.journal.Running, restores.StateOf(s.journal.Running)}
+	// In later stages, Kafka has the deny ACLs.
+	s.isChecked[r.Name] = current.attempt.Stage != journal.Preparing
+	next, err := current.work(ctx)
+	if err != nil || next == nil {
+		return current.state, err
+	}
+	if next.Stage == journal.Ended { // the next pass reports it, once the annotation is gone
+		return current.state, s.enter(ctx, next)
+	}
+	return restores.StateOf(next), s.enter(ctx, next)
+}
+
+func (s *stage) work(ctx context.Context) (*journal.Attempt, error) {
+	switch s.attempt.Stage {
+	case journal.Preparing:
+		return s.prepare(ctx)
+	case journal.Producing:
+		return s.complete(ctx, task.Produce)
+	case journal.Writing:
+		return s.write(ctx)
+	case journal.Discarding:
+		return s.discard(ctx)
+	case journal.Starting:
+		return s.start(), nil
+	case journal.Finishing:
+		return s.complete(ctx, task.Finish)
+	case journal.Admitting:
+		return s.admit(ctx)
+	case journal.Ended:
+		s.hasReportedEnd = true
+		return nil, nil
+	default:
+		lost := fmt.Errorf("the Secret %s with the restore's progress was deleted: delete this KafkaRestore and its topics, and restore again", task.JournalName(s.name.Name))
+		return nil, reconcile.WithReason(restores.ReasonJournalLost, lost)
+	}
+}
+
+// currentBuilder follows the spec, so that a user can correct the credentials or the podTemplate, but not what is restored.
+func (s *stage) currentBuilder(ctx context.Context) (restores.Builder, error) {
+	b, err := s.builder(ctx, s.restore)
+	if err != nil || b.Continues(s.attempt) {
+		return b, err
+	}
+	changed := fmt.Errorf("the restore of %s has begun: revert the change, or delete this KafkaRestore to abandon it", restores.Describe(s.attempt))
+	return b, reconcile.WithReason(restores.ReasonSpecChanged, changed)
+}
+
+func (s *stage) runTask(ctx context.Context, kind task.Kind) (restores.Run, error) {
+	b, err := s.currentBuilder(ctx)
+	if err != nil {
+		return restores.Run{}, err
+	}
+	pod, err := b.Task(kind, s.attempt)
+	if err != nil {
+		return restores.Run{}, err
+	}
+	run, err := s.pods.run(ctx, pod)
+	if run.Address() == "" {
+		s.state = s.state.With([]restores.Run{run}, s.now)
+	}
+	return run, err
+}
+
+func (s *stage) complete(ctx context.Context, kind task.Kind) (*journal.Attempt, error) {
+	run, err := s.runTask(ctx, kind)
+	if err != nil || !run.IsDone() {
+		return nil, err
+	}
+	return restores.Advance(*s.attempt), nil
+}
+
+func (s *stage) prepare(ctx context.Context) (*journal.Attempt, error) {
+	t, err := s.target()
+	if err != nil {
+		return nil, err
+	}
+	if err := t.deny(ctx, s.attempt.Into); err != nil {
+		return nil, err
+	}
+	s.isChecked[s.restore.Name] = true
+	run, err := s.runTask(ctx, task.Prepare)
+	if run.Report.Reason == task.ReasonRefused {
+		return restores.Refuse(*s.attempt, run.Report.Problem), nil
+	}
+	if err != nil || !run.IsDone() {
+		return nil, err
+	}
+	if s.attempt.Topic != "" {
+		return restores.Advance(*s.attempt), nil
+	}
+	described, err := t.admin.Describe(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("finding the brokers to write to: %w", err)
+	}
+	s.attempt.Brokers = restores.Hosts(s.cluster, described.Partitions)
+	return restores.Advance(*s.attempt), s.tryWriters(ctx)
+}
+
+// start has no time limit, because the brokers read every restored byte.
+func (s *stage) start() *journal.Attempt {
+	why := restores.WhyNotServing(s.cluster)
+	if why == "" {
+		return restores.Advance(*s.attempt)
+	}
+	s.state.Message = why
+	s.state.Left = s.attempt.Since.Add(s.attempt.Indexing).Sub(s.now)
+	s.state.NeedsHelp = s.now.Sub(s.attempt.Since) > restores.Patience+2*s.attempt.Indexing
+	return nil
+}
+
+func (s *stage) admit(ctx context.Context) (*journal.Attempt, error) {
+	if len(s.pods.existing) > 0 { // a task may still be producing
+		return nil, nil
+	}
+	t, err := s.target()
+	if err != nil {
+		return nil, err
+	}
+	if len(s.attempt.Suspended) > 0 {
+		if err := t.configure(ctx, map[string]kafka.ConfigChange{s.attempt.Into: restores.ChangeTo(s.attempt.Suspended)}); err != nil {
+			return nil, err
+		}
+	}
+	return restores.Advance(*s.attempt), t.admit(ctx, s.attempt.Into)
+}

@@ -1,0 +1,117 @@
+package kafkarestore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/audit"
+	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/restores"
+	"koperator.dev/koperator/controllers/internal/tenants"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
+)
+
+// target is the Kafka cluster that is restored into. In its methods, an empty topic stands for the whole cluster.
+type target struct {
+	admin   kafka.Admin
+	cluster *v1beta1.KafkaCluster
+	// cache has the controllers' PVCs.
+	cache client.Reader
+}
+
+func (s *scope) target() (target, error) {
+	admin := s.Clients.Present(s.name.String())
+	isReachable := meta.IsStatusConditionTrue(s.cluster.Status.Conditions, v1beta1.ConditionKafkaReachable)
+	hasBroker := slices.ContainsFunc(cluster.Brokers(s.cluster), func(id int32) bool {
+		status := cluster.StatusOf(&s.cluster.Status, id)
+		return status != nil && status.Phase == v1beta1.NodeRunning
+	})
+	if admin == nil || !isReachable || !hasBroker || s.cluster.Spec.Stopped {
+		why := cmp.Or(restores.WhyNotServing(s.cluster), "waiting for Kafka to answer")
+		return target{}, reconcile.WithReason(restores.ReasonClusterNotReady, errors.New(why))
+	}
+	return target{admin, s.cluster, s.Client}, nil
+}
+
+// written returns the topics that have records. It finds none only if every partition has answered, and no metadata is lost.
+func (t target) written(ctx context.Context, topic string) ([]string, error) {
+	described, err := t.admin.Describe(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("looking for records: %w", err)
+	}
+	partitions := restores.Targets(described.Partitions, topic)
+	ends, err := t.admin.OffsetsAt(ctx, partitions, kafka.LogEnd)
+	if written := restores.Written(ends); len(written) > 0 {
+		return written, nil
+	}
+	if len(ends) < len(partitions) {
+		return nil, fmt.Errorf("looking for records: %w", cmp.Or(err, errors.New("a partition has no leader")))
+	}
+	_, err = tenants.CheckMetadata(ctx, t.cache, t.cluster, t.admin)
+	return nil, err
+}
+
+func (t target) users(ctx context.Context, names ...string) (_ map[string]kafka.User, enforcesACLs bool, _ error) {
+	if desired.IgnoresACLs(t.cluster) {
+		return nil, false, nil
+	}
+	users, err := t.admin.Users(ctx, names...)
+	if errors.Is(err, kafka.ErrNoAuthorizer) {
+		return nil, false, nil
+	}
+	if err != nil {
+		return nil, false, fmt.Errorf("reading ACLs: %w", err)
+	}
+	return users, true, nil
+}
+
+func (t target) missingDenials(ctx context.Context, topic string) ([]kafka.ACL, error) {
+	users, enforcesACLs, err := t.users(ctx, restores.Everyone)
+	if !enforcesACLs {
+		return nil, err
+	}
+	return slices.DeleteFunc(restores.Denials(topic), func(acl kafka.ACL) bool { return slices.Contains(users[restores.Everyone].ACLs, acl) }), nil
+}
+
+func (t target) deny(ctx context.Context, topic string) error {
+	missing, err := t.missingDenials(ctx, topic)
+	if len(missing) == 0 {
+		return err
+	}
+	err = t.admin.CreateACLs(ctx, missing)
+	audit.ACLs(missing).Log(t.cluster, "ACLsCreated", "created ACLs that deny clients during a restore", err)
+	return err
+}
+
+func (t target) admit(ctx context.Context, topic string) error {
+	_, enforcesACLs, err := t.users(ctx, restores.Everyone)
+	if !enforcesACLs {
+		return err
+	}
+	denials := restores.Denials(topic)
+	err = t.admin.DeleteACLs(ctx, denials)
+	audit.ACLs(denials).Log(t.cluster, "ACLsDeleted", "deleted the ACLs that denied clients during a restore", err)
+	return err
+}
+
+func (t target) configure(ctx context.Context, changes map[string]kafka.ConfigChange) error {
+	if len(changes) == 0 {
+		return nil
+	}
+	err := t.admin.AlterTopicConfigs(ctx, changes)
+	logged := audit.Changes{}
+	for topic, change := range changes {
+		logged.Add(topic, "set %v, removed %v", change.Set, change.Remove)
+	}
+	logged.Log(t.cluster, "RestoredTopicsConfigured", "gave restored topics their own settings back", err)
+	return err
+}

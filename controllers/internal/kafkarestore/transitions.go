@@ -1,0 +1,125 @@
+package kafkarestore
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/restores"
+	"koperator.dev/koperator/internal/backup/journal"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
+)
+
+const fieldOwner = client.FieldOwner(v1beta1.OwnerBroker)
+
+// enter makes an attempt the running one, and then tells the other controllers.
+func (s *scope) enter(ctx context.Context, a *journal.Attempt) error {
+	if a != s.journal.Running {
+		if err := s.save(ctx, a); err != nil {
+			return err
+		}
+	}
+	return s.annotate(ctx, restores.Annotations(s.journal.Journal, s.cluster, len(s.pods.existing) > 0))
+}
+
+func (s *scope) save(ctx context.Context, a *journal.Attempt) error {
+	if a == nil {
+		return s.journal.save(ctx, s.journal.AfterAttempt())
+	}
+	a.Since = s.now
+	a.ClusterID = s.cluster.Status.ClusterID
+	next := s.journal.Journal
+	next.Running = a
+	if err := s.journal.save(ctx, restores.WithOrigin(next)); err != nil {
+		return err
+	}
+	s.Again(0)
+	kind := corev1.EventTypeNormal
+	if a.Stage == journal.Ended && a.Outcome != nil {
+		kind = corev1.EventTypeWarning
+	}
+	s.events().Emit(kind, "Restoring", string(a.Stage), "restore %s: %s", cmp.Or(a.Name, a.ID), restores.StateOf(a).Message)
+	return nil
+}
+
+// begin is enter for the first stage of a KafkaRestore.
+func (s *scope) begin(ctx context.Context, r *v1beta1.KafkaRestore, a *journal.Attempt) error {
+	if err := s.editFinalizer(ctx, r, controllerutil.AddFinalizer); err != nil {
+		return err
+	}
+	return s.enter(ctx, a)
+}
+
+// closeEnded forgets an attempt once its result is in the status, and the annotation is gone. Otherwise it would seem to be lost.
+func (s *scope) closeEnded(ctx context.Context) error {
+	if !s.hasReportedEnd {
+		return nil
+	}
+	return s.enter(ctx, nil)
+}
+
+func (s *scope) events() reconcile.Events {
+	return reconcile.Events{Recorder: s.Recorder, Regarding: s.cluster}
+}
+
+func (s *scope) isAnnotated() bool {
+	return cluster.RestoreOf(s.cluster) != nil || s.cluster.Annotations[v1beta1.AnnotationRetentionHeld] != ""
+}
+
+// annotate removes the annotations with an empty value.
+func (s *scope) annotate(ctx context.Context, wanted map[string]string) error {
+	values := map[string]*string{}
+	for key, value := range wanted {
+		switch value {
+		case s.cluster.Annotations[key]:
+		case "":
+			values[key] = nil
+		default:
+			values[key] = &value
+		}
+	}
+	if len(values) == 0 {
+		return nil
+	}
+	body, _ := json.Marshal(map[string]any{"metadata": map[string]any{"annotations": values}}) // strings cannot fail
+	if err := s.Client.Patch(ctx, s.cluster.DeepCopy(), client.RawPatch(types.MergePatchType, body), fieldOwner); err != nil {
+		return fmt.Errorf("annotating the KafkaCluster: %w", err)
+	}
+	kc, err := reconcile.ReadCluster(ctx, s.Reader, s.name)
+	if err == nil {
+		s.cluster = kc
+	}
+	return err
+}
+
+// releaseFinalizers keeps only that of the running attempt.
+func (s *scope) releaseFinalizers(ctx context.Context, running *journal.Attempt) (err error) {
+	for i, r := range s.restores {
+		if running == nil || running.Name != r.Name {
+			err = errors.Join(err, client.IgnoreNotFound(s.editFinalizer(ctx, &s.restores[i], controllerutil.RemoveFinalizer)))
+		}
+	}
+	return err
+}
+
+func (s *scope) editFinalizer(ctx context.Context, r *v1beta1.KafkaRestore, edit func(client.Object, string) bool) error {
+	changed := r.DeepCopy()
+	isChanged := edit(changed, v1beta1.FinalizerRestore)
+	if !isChanged {
+		return nil
+	}
+	if err := s.Client.Patch(ctx, changed, client.MergeFromWithOptions(r, client.MergeFromWithOptimisticLock{}), fieldOwner); err != nil {
+		return fmt.Errorf("changing the finalizer: %w", err)
+	}
+	*r = *changed
+	return nil
+}

@@ -1,0 +1,34 @@
+package report
+
+import (
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
+)
+
+// ReasonRestoring is why a cluster is not ready while it denies all clients.
+const ReasonRestoring = "Restoring"
+
+func (r *report) checkRestore() verdict {
+	if !cluster.IsRestoring(r.Resource) {
+		return verdict{}
+	}
+	return verdict{ReasonRestoring, cluster.UnfinishedRestore(r.Resource)}
+}
+
+// checkAwaitedRestore keeps a new cluster from being ready for a moment before it is locked. One that is ready stays so.
+func (r *report) checkAwaitedRestore() verdict {
+	if r.AwaitedRestore == "" || meta.IsStatusConditionTrue(r.Resource.Status.Conditions, v1beta1.ConditionReady) {
+		return verdict{}
+	}
+	return verdict{ReasonRestoring, r.AwaitedRestore}
+}
+
+// recoveryOutage is for a recovery that keeps the cluster down. One that was given up must not hide later problems.
+func (r *report) recoveryOutage() string {
+	if r.HasLeader() && !r.Resource.Spec.Stopped {
+		return ""
+	}
+	return cluster.UnfinishedRecovery(r.Resource)
+}

@@ -1,0 +1,156 @@
+package restores
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/backup/journal"
+	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/cluster"
+)
+
+var titles = map[journal.Stage]string{
+	journal.Locked:     "denying clients until the new cluster is restored",
+	journal.Preparing:  "denying clients, and creating the topics",
+	journal.Producing:  "producing the records",
+	journal.Writing:    "stopping the cluster, and writing its volumes",
+	journal.Discarding: "deleting the staged records",
+	journal.Starting:   "starting the cluster",
+	journal.Finishing:  "restoring group offsets, ACLs and quotas",
+	journal.Admitting:  "admitting clients",
+	journal.Ended:      "clients are admitted",
+	journal.Lost:       "the restore's progress is lost",
+}
+
+// Title says what happens in a stage.
+func Title(stage journal.Stage) string { return titles[stage] }
+
+// Advance returns an attempt whose stage is done, in its next one.
+func Advance(a journal.Attempt) *journal.Attempt {
+	switch {
+	case a.Stage == journal.Preparing && a.Topic != "":
+		a.Stage = journal.Producing
+	case a.Stage == journal.Preparing:
+		a.Stage = journal.Writing
+	case a.Stage == journal.Writing || a.Stage == journal.Discarding:
+		a.Stage = journal.Starting
+	case a.Stage == journal.Starting && a.Outcome == nil:
+		a.Stage = journal.Finishing
+	case a.Stage == journal.Admitting:
+		a.Stage = journal.Ended
+	default:
+		a.Stage = journal.Admitting
+	}
+	return &a
+}
+
+// EndEarly returns an attempt that only cleans up. It deletes no record that Kafka has.
+func EndEarly(a journal.Attempt, reason, message string) *journal.Attempt {
+	a.Outcome = &journal.Outcome{Reason: reason, Message: message}
+	switch a.Stage {
+	case journal.Writing:
+		a.Stage = journal.Discarding
+	case journal.Starting:
+	default:
+		a.Stage = journal.Admitting
+	}
+	return &a
+}
+
+// Refuse handles a target that has become unfit since the plan, for example because it has received records.
+func Refuse(a journal.Attempt, why string) *journal.Attempt {
+	if a.WasLocked {
+		return Lock(a.Name)
+	}
+	// Those records are not the backup's, so they must not get its retention or other settings.
+	a.Held = nil
+	a.Suspended = nil
+	return EndEarly(a, task.ReasonRefused, why)
+}
+
+// Lock returns the attempt of a new cluster that has no plan yet.
+func Lock(name string) *journal.Attempt {
+	return &journal.Attempt{Name: name, Stage: journal.Locked, WasLocked: true}
+}
+
+// IsOrphan reports whether an earlier kubectl plugin has left an attempt that nobody has resumed or abandoned.
+func IsOrphan(a *journal.Attempt) bool { return a != nil && a.Name == "" && a.Outcome == nil }
+
+// Revise returns the running attempt after what users have deleted: its journal, its cluster or its KafkaRestore.
+func Revise(j journal.Journal, kc *v1beta1.KafkaCluster, all []v1beta1.KafkaRestore) *journal.Attempt {
+	a := j.Running
+	if note := cluster.RestoreOf(kc); a == nil && note != nil && note.Name != "" {
+		return &journal.Attempt{Name: note.Name, Restore: task.Restore{Topic: note.Topic, Into: note.Topic}, Stage: journal.Lost}
+	}
+	if a == nil || isForAnother(j, kc) {
+		return nil
+	}
+	isWanted := slices.ContainsFunc(all, func(r v1beta1.KafkaRestore) bool { return r.Name == a.Name && r.DeletionTimestamp.IsZero() })
+	isEnding := a.Outcome != nil || a.Stage == journal.Admitting || a.Stage == journal.Ended
+	if IsOrphan(a) {
+		isWanted = kc.Annotations[v1beta1.AnnotationAbandonRestore] != "true"
+		isEnding = false
+	}
+	if isWanted || isEnding {
+		return a
+	}
+	return EndEarly(*a, ReasonAbandoned, "the restore was abandoned. Its topics may be empty or incomplete: delete them before you restore again")
+}
+
+// isForAnother is false for a KafkaCluster that was created again on the same volumes, which still have the deny ACLs.
+func isForAnother(j journal.Journal, kc *v1beta1.KafkaCluster) bool {
+	return j.Cluster != kc.UID && j.Running.ClusterID != kc.Status.ClusterID
+}
+
+// WithOrigin records a whole cluster's restore once its records are back, and before backup workers start and look for it.
+func WithOrigin(j journal.Journal) journal.Journal {
+	a := j.Running
+	if a == nil || a.Stage != journal.Admitting {
+		return j
+	}
+	if a.Topic == "" && a.Outcome == nil {
+		j.Restored = &journal.Origin{ID: a.ID, ClusterID: a.ClusterID, Location: a.Location, Checkpoint: a.Time, Asked: a.Asked, Planned: a.Planned}
+	}
+	return j
+}
+
+// Annotations returns what a KafkaCluster tells other controllers about its restores. An empty value removes one. hasPods keeps the
+// cluster stopped until the brokers' Pod names are free.
+func Annotations(j journal.Journal, kc *v1beta1.KafkaCluster, hasPods bool) map[string]string {
+	wanted := map[string]string{v1beta1.AnnotationRestore: "", v1beta1.AnnotationRestoring: ""}
+	a, held := j.Running, heldTopics(j.AfterAttempt())
+	// A deleted journal must not release retention.
+	wasRefused := a != nil && a.Outcome != nil && a.Outcome.Reason == task.ReasonRefused
+	if held != "" || wasRefused {
+		wanted[v1beta1.AnnotationRetentionHeld] = held
+	}
+	if !IsOrphan(a) {
+		wanted[v1beta1.AnnotationAbandonRestore] = ""
+	}
+	if a == nil || a.Stage == journal.Ended {
+		return wanted
+	}
+	note := cluster.Restore{Name: a.Name, Topic: a.Into}
+	switch a.Stage {
+	case journal.Writing, journal.Discarding:
+		note.Stops = !IsOrphan(a)
+	case journal.Starting:
+		note.Stops = cluster.IsStoppedByRestore(kc) && hasPods
+	case journal.Lost:
+		note.Stops = cluster.IsStoppedByRestore(kc)
+	default:
+	}
+	wanted[v1beta1.AnnotationRestore] = note.String()
+	wanted[v1beta1.AnnotationRestoring] = a.Into
+	return wanted
+}
+
+// heldTopics abbreviates a whole cluster's, whose names may not fit into an annotation.
+func heldTopics(j journal.Journal) string {
+	if j.HoldsAll && len(j.Held) > 0 {
+		return "*"
+	}
+	return strings.Join(slices.Sorted(maps.Keys(j.Held)), " ")
+}

@@ -1,0 +1,139 @@
+package restores
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/journal"
+	"koperator.dev/koperator/internal/backup/plan"
+	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
+)
+
+// Everyone is the user in an ACL that matches all principals.
+const Everyone = "*"
+
+// Denials keep every client but the super users out of one topic, or of the whole cluster.
+func Denials(topic string) []kafka.ACL {
+	deny := func(resource kmsg.ACLResourceType, name string) kafka.ACL {
+		return kafka.ACL{User: Everyone, Resource: resource, Name: name, Operation: kmsg.ACLOperationAll, Host: kafka.AnyHost, Denies: true}
+	}
+	if topic != "" {
+		return []kafka.ACL{deny(kmsg.ACLResourceTypeTopic, topic)}
+	}
+	return []kafka.ACL{deny(kmsg.ACLResourceTypeTopic, kafka.AnyName), deny(kmsg.ACLResourceTypeGroup, kafka.AnyName)}
+}
+
+// AdmitsClients is false for a new cluster, because Kafka denies whatever no ACL allows.
+func AdmitsClients(users map[string]kafka.User) bool {
+	for name, user := range users {
+		if name != desired.CruiseControlUser && slices.ContainsFunc(user.ACLs, func(acl kafka.ACL) bool { return !acl.Denies }) {
+			return true
+		}
+	}
+	return false
+}
+
+// Targets returns the partitions that must be empty for a restore into one topic, or into the whole cluster.
+func Targets(all []kafka.Partition, topic string) []kafka.Partition {
+	return slices.DeleteFunc(slices.Clone(all), func(p kafka.Partition) bool {
+		if topic != "" {
+			return p.Topic != topic
+		}
+		return !task.Selection{}.Has(p.Topic)
+	})
+}
+
+// Hosts returns the brokers of the spec, and those that have left it but still have replicas.
+func Hosts(kc *v1beta1.KafkaCluster, partitions []kafka.Partition) []int32 {
+	ids := sets.New(cluster.Brokers(kc)...)
+	for _, p := range partitions {
+		ids.Insert(p.Replicas...)
+	}
+	return sets.List(ids)
+}
+
+// Written returns the topics that have ever had a record.
+func Written(ends map[kafka.TopicPartition]kafka.Mark) []string {
+	topics := sets.New[string]()
+	for p, end := range ends {
+		if end.Offset > 0 {
+			topics.Insert(p.Topic)
+		}
+	}
+	return sets.List(topics)
+}
+
+// Occupied ends a restore whose target has records in these topics.
+func Occupied(r *v1beta1.KafkaRestore, kc *v1beta1.KafkaCluster, origin *journal.Origin, topics []string) State {
+	wasRestored := origin != nil && origin.ClusterID == kc.Status.ClusterID
+	if IsStanding(r) && wasRestored && asksFor(r, origin) {
+		return restored(&journal.Attempt{Restore: task.Restore{Time: origin.Checkpoint}, Location: origin.Location})
+	}
+	// Whoever sets a time expects the cluster to go back to it.
+	if IsStanding(r) && r.Spec.Time == "" {
+		return State{Phase: v1beta1.RestoreSkipped, Reason: ReasonHasRecords, Message: "the cluster has records, so nothing is restored. If it starts empty again, this restore runs"}
+	}
+	return State{Phase: v1beta1.RestoreFailed, Reason: task.ReasonRefused, Message: plan.HasRecords(task.Restore{Topic: string(r.Spec.Topic)}, topics)}
+}
+
+// asksFor reports whether a restore asks for the latest checkpoint, or for the one that was restored.
+func asksFor(r *v1beta1.KafkaRestore, origin *journal.Origin) bool {
+	at, err := time.Parse(time.RFC3339, r.Spec.Time)
+	if err != nil {
+		return r.Spec.Time == ""
+	}
+	return at.Equal(origin.Asked)
+}
+
+// WhyNotServing says what a cluster lacks before all its brokers serve.
+func WhyNotServing(kc *v1beta1.KafkaCluster) string {
+	if kc.Spec.Stopped && !cluster.IsStoppedByRestore(kc) {
+		return "the KafkaCluster is stopped: remove its spec.stopped"
+	}
+	if kc.Spec.Stopped || !cluster.IsObserved(kc) {
+		return "waiting for the cluster to start"
+	}
+	for _, id := range cluster.Brokers(kc) {
+		if status := cluster.StatusOf(&kc.Status, id); status == nil || status.Phase != v1beta1.NodeRunning {
+			return fmt.Sprintf("waiting for broker %d to start: see kubectl koperator why %s -n %s", id, kc.Name, kc.Namespace)
+		}
+	}
+	if !meta.IsStatusConditionTrue(kc.Status.Conditions, v1beta1.ConditionKafkaReachable) {
+		return "waiting for Kafka to answer"
+	}
+	return ""
+}
+
+// Releases give held topics their retention back, except where it has been changed since.
+func Releases(held map[string]string, configs map[string]map[string]string) map[string]kafka.ConfigChange {
+	changes := map[string]kafka.ConfigChange{}
+	for topic, original := range held {
+		if configs[topic][format.RetentionMs] == format.Unlimited {
+			changes[topic] = ChangeTo(map[string]string{format.RetentionMs: original})
+		}
+	}
+	return changes
+}
+
+// ChangeTo removes the properties with an empty value, and sets the others.
+func ChangeTo(values map[string]string) kafka.ConfigChange {
+	change := kafka.ConfigChange{Set: map[string]string{}}
+	for key, value := range values {
+		if value == "" {
+			change.Remove = append(change.Remove, key)
+			continue
+		}
+		change.Set[key] = value
+	}
+	return change
+}

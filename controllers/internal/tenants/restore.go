@@ -1,0 +1,29 @@
+package tenants
+
+import (
+	"context"
+	"fmt"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/restores"
+)
+
+// ReasonAwaitingRestore is the reason of a cluster or a user for which CheckRestores fails.
+const ReasonAwaitingRestore = "AwaitingRestore"
+
+// CheckRestores fails until each KafkaRestore has checked the cluster, and has locked it if it is new. Call it before creating an ACL
+// that admits a client, whose first record would prevent the restore.
+func CheckRestores(ctx context.Context, cache client.Reader, kc *v1beta1.KafkaCluster) error {
+	list := &v1beta1.KafkaRestoreList{}
+	if err := cache.List(ctx, list, client.InNamespace(kc.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("listing KafkaRestores: %w", err)
+	}
+	for i := range list.Items {
+		if restores.IsAwaited(&list.Items[i], kc) {
+			return fmt.Errorf("no client is admitted until the KafkaRestore %s in namespace %s has checked whether the cluster is new", list.Items[i].Name, kc.Namespace)
+		}
+	}
+	return nil
+}

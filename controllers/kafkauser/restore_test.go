@@ -1,0 +1,50 @@
+package kafkauser
+
+import (
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/tenants"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
+)
+
+func TestUserWaitsUntilARestoreHasCheckedTheCluster(t *testing.T) {
+	w := newWorld(t)
+	restore := &v1beta1.KafkaRestore{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "rescue"}}
+	restore.Spec.ClusterRef.Name, restore.Spec.From.BackupName = "orders", "orders"
+	w.Must(w.Client.Create(w, restore))
+	w.user("shop", "")
+	w.pass()
+	w.mustNotBeReady("shop", tenants.ReasonAwaitingRestore, "KafkaRestore rescue")
+	if w.mayWrite("shop", "payments") {
+		t.Error("the user has its ACLs")
+	}
+	w.ChangeStatus(restore, func() { restore.Status.ObservedCluster = cluster.Incarnation(w.Cluster("orders")) })
+	w.later(time.Second)
+	w.mustBeReady("shop")
+}
+
+func TestSavedPasswordWorksInANewCluster(t *testing.T) {
+	w := newWorld(t)
+	user := w.user("billing", scram)
+	w.pass()
+	saved := w.secretOf("billing")
+	w.edit("billing", func(u *v1beta1.KafkaUser) { u.Finalizers = nil })
+	w.Must(w.Client.Delete(w, user))
+	saved.OwnerReferences = nil
+	w.Must(w.Client.Update(w, saved))
+	w.kafka = kafkafake.New()
+	w.kafka.AddBrokers(100, 101)
+	w.restart()
+	w.user("billing", scram)
+	w.pass()
+	w.later(time.Minute)
+	w.mustBeReady("billing")
+	if !w.authenticates("billing", saved) {
+		t.Error("the saved password does not work")
+	}
+}

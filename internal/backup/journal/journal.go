@@ -1,0 +1,138 @@
+// Package journal defines the record of a cluster's restores. broker-manager keeps it in a Secret, because a status can be deleted at
+// any time. Backup workers mount it.
+package journal
+
+import (
+	"errors"
+	"maps"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/task"
+)
+
+// Journal is stored under its field names, so they must not change.
+type Journal struct {
+	// Cluster is the KafkaCluster that the journal was last written for.
+	Cluster types.UID
+	// Running is nil between restores.
+	Running *Attempt
+	// Held has the retention.ms of each topic that an ended restore holds, or an empty one for DefaultRetention.
+	Held             map[string]string
+	DefaultRetention string `json:",omitempty"`
+	// HoldsAll is set if one of those restores was of the whole cluster.
+	HoldsAll bool
+	// Restored is the last restore of the whole cluster that succeeded.
+	Restored *Origin `json:",omitempty"`
+}
+
+// Origin says where a cluster's records came from.
+type Origin struct {
+	ID, ClusterID, Location string
+	// Checkpoint was chosen at the time Planned, for the time Asked.
+	Checkpoint, Planned, Asked time.Time
+}
+
+// Stage is what an attempt is doing.
+type Stage string
+
+// The stages. A new cluster is Locked until its restore has a plan. Ended lasts until the result is in the KafkaRestore's status.
+const (
+	Locked     Stage = "Locked"
+	Preparing  Stage = "Preparing"
+	Producing  Stage = "Producing"
+	Writing    Stage = "Writing"
+	Discarding Stage = "Discarding"
+	Starting   Stage = "Starting"
+	Finishing  Stage = "Finishing"
+	Admitting  Stage = "Admitting"
+	Ended      Stage = "Ended"
+	// Lost stands in for an attempt whose journal was deleted.
+	Lost Stage = "Lost"
+)
+
+// Attempt is a restore that has changed the cluster.
+type Attempt struct {
+	task.Restore
+	// Name is the KafkaRestore's. It is empty if the kubectl plugin ran the restore itself, as it did before KafkaRestores.
+	Name string `json:",omitempty"`
+	// ClusterID is Kafka's.
+	ClusterID string `json:",omitempty"`
+	Location  string
+	// Asked is the time that the user gave.
+	Asked   time.Time
+	Planned time.Time `json:",omitzero"`
+	Stage   Stage     `json:",omitempty"`
+	// Since is when the stage began.
+	Since time.Time `json:",omitzero"`
+	// Brokers are those whose volumes are written, and Indexing is how long they should take to start.
+	Brokers  []int32       `json:",omitempty"`
+	Indexing time.Duration `json:",omitempty"`
+	// Step is what the plugin stored instead of Stage.
+	Step int `json:",omitempty"`
+	// WasLocked means that the cluster has never admitted a client.
+	WasLocked bool `json:",omitempty"`
+	// Held and Suspended are those of task.Proposal.
+	Held, Suspended map[string]string
+	// Outcome is set if the attempt ends early.
+	Outcome *Outcome `json:",omitempty"`
+}
+
+// Outcome has the reason and the message of a KafkaRestore's condition.
+type Outcome struct{ Reason, Message string }
+
+// Read parses a stored journal.
+func Read(packed []byte) (j Journal, _ error) {
+	if err := format.Unpack(packed, &j); err != nil {
+		return j, err
+	}
+	a := j.Running
+	if a == nil || a.Stage != "" {
+		return j, nil
+	}
+	steps := []Stage{Preparing, Writing, Starting, Finishing, Admitting}
+	if a.Topic != "" {
+		steps = []Stage{Preparing, Producing, Admitting}
+	}
+	if a.Step < 0 || a.Step >= len(steps) {
+		return j, errors.New("it has an unknown step")
+	}
+	a.Stage = steps[a.Step]
+	return j, nil
+}
+
+// IsEmpty reports whether there is nothing to store.
+func (j Journal) IsEmpty() bool { return j.Running == nil && len(j.Held) == 0 && j.Restored == nil }
+
+// AfterAttempt returns the journal without the running attempt, but with the topics that it holds.
+func (j Journal) AfterAttempt() Journal {
+	a := j.Running
+	j.Running = nil
+	if a == nil || len(a.Held) == 0 {
+		return j
+	}
+	held := map[string]string{}
+	maps.Copy(held, j.Held)
+	maps.Copy(held, a.Held)
+	j.Held = held
+	j.HoldsAll = j.HoldsAll || a.Topic == ""
+	return j
+}
+
+// Release gives a held topic its own retention, as a backup must record it.
+func (j Journal) Release(t format.Topic) {
+	original, isHeld := j.Held[t.Name]
+	if !isHeld || t.Config[format.RetentionMs] != format.Unlimited {
+		return
+	}
+	delete(t.Config, format.RetentionMs)
+	delete(t.Effective, format.RetentionMs)
+	if original != "" {
+		t.Config[format.RetentionMs] = original
+		t.Effective[format.RetentionMs] = original
+	} else if j.DefaultRetention != "" {
+		t.Effective[format.RetentionMs] = j.DefaultRetention
+	}
+}

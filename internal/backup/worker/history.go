@@ -1,0 +1,134 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"koperator.dev/koperator/internal/backup/archive"
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/journal"
+	"koperator.dev/koperator/internal/backup/kafkaclient"
+	"koperator.dev/koperator/internal/backup/ledger"
+	"koperator.dev/koperator/internal/backup/store"
+	"koperator.dev/koperator/internal/backup/task"
+)
+
+// taken is the error of a history that this cluster must not write to.
+func taken(text string, args ...any) error {
+	return reasoned{task.ReasonTaken, fmt.Errorf(text+". Nothing was overwritten", args...)}
+}
+
+const restoreAdvice = "to get its records back, create a KafkaRestore before clients write. To back up this cluster as it is, choose another prefix or path"
+
+// open continues the destination's newest history, or begins the next one for a cluster that was restored from it.
+func (s *session) open(ctx context.Context, destination store.Store) (*progress, error) {
+	histories, err := archive.Histories(ctx, destination)
+	if err != nil {
+		return nil, err
+	}
+	newest := histories[len(histories)-1]
+	p, err := s.enter(ctx, destination, newest.Number)
+	origin := s.Journal().Restored
+	isRestoredFromHere := origin != nil && origin.Location == s.Location
+	// A cluster that has started over since its restore no longer has those records.
+	hasOutlivedRestore := isRestoredFromHere && s.since.After(origin.Planned)
+	if reasonOf(err) != task.ReasonTaken || !isRestoredFromHere || hasOutlivedRestore {
+		return p, err
+	}
+	if err := s.checkEnded(ctx, newest, origin); err != nil {
+		return nil, err
+	}
+	next := format.History{Version: format.Version, Number: newest.Number + 1, RestoreID: origin.ID, RestoredFrom: origin.Checkpoint}
+	packed, err := format.Pack(next)
+	if err != nil {
+		return nil, err
+	}
+	if err := destination.Write(ctx, format.HistoryKey(next.Number), packed); err != nil {
+		return nil, err
+	}
+	s.status.say(fmt.Sprintf("began history %d, because the cluster was restored from this destination", next.Number))
+	return s.enter(ctx, destination, next.Number)
+}
+
+func (s *session) enter(ctx context.Context, destination store.Store, history int) (*progress, error) {
+	s.history = history
+	s.store = store.In(destination, format.HistoryDir(history))
+	request, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	m, err := s.kafka.Metadata(request, func(string) bool { return true })
+	if err != nil {
+		return nil, ofKafka(err)
+	}
+	if err := s.claim(request, m.ClusterID); err != nil {
+		return nil, err
+	}
+	return s.load(ctx, m.Topics)
+}
+
+// quietIntervals is for how long after a restore's plan the previous history must stay unchanged.
+const quietIntervals = 3
+
+// checkEnded keeps a drill or a staging copy from taking the destination away from the cluster that it was copied from.
+func (s *session) checkEnded(ctx context.Context, h archive.History, origin *journal.Origin) error {
+	owners, err := h.List(ctx, format.OwnersDir, "")
+	if err != nil {
+		return err
+	}
+	for _, file := range owners {
+		if owner := format.OwnerOf(file.Key); owner.Namespace != s.Namespace || owner.Name != s.Name {
+			return taken("the destination belongs to %s, and only a KafkaBackup of that name can continue there: choose another prefix or path", owner)
+		}
+	}
+	if err := s.sleep(ctx, origin.Planned.Add(quietIntervals*s.Interval).Sub(s.Clock.Now())); err != nil {
+		return err
+	}
+	isInUse, err := h.IsWrittenAfter(ctx, origin.Planned)
+	if isInUse {
+		return taken("another cluster has written to the destination since this one was restored from it: choose another prefix or path")
+	}
+	return err
+}
+
+// checkSameCluster fails if the cluster has started over since the latest checkpoint. Its empty topics would displace the backup.
+func (s *session) checkSameCluster(ctx context.Context, topics []kafkaclient.Topic) error {
+	latest := s.latest.Load()
+	exists := func(id string) bool {
+		return slices.ContainsFunc(topics, func(t kafkaclient.Topic) bool { return t.ID == id })
+	}
+	if !ledger.LostAllTopics(latest, exists) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	offset, err := s.kafka.MetadataOffset(ctx) // it fails for a worker from which Kafka merely hides the topics
+	if err != nil {
+		return ofKafka(err)
+	}
+	// The finding is stored, because the new metadata log will outgrow the old one.
+	mark := store.File{Key: format.KeyAt(format.BreaksDir, latest.Time)}
+	marks, err := s.store.List(ctx, format.BreaksDir, "")
+	if err != nil {
+		return err
+	}
+	startedOver := taken("the cluster has started over without its topics, and the backup ends at %s: %s", format.Stamp(latest.Time), restoreAdvice)
+	if slices.Contains(marks, mark) {
+		return startedOver
+	}
+	if ledger.ContinuesMetadata(latest, offset) {
+		return nil
+	}
+	return errors.Join(startedOver, s.store.Write(ctx, mark.Key))
+}
+
+// readMetadataOffset falls back on the last one, because checkpoints must continue while the controllers are down.
+func (s *session) readMetadataOffset(ctx context.Context) int64 {
+	ctx, cancel := context.WithTimeout(ctx, 2*s.step())
+	defer cancel()
+	offset, err := s.kafka.MetadataOffset(ctx)
+	if err != nil {
+		return s.latest.Load().MetadataOffset
+	}
+	return offset
+}
