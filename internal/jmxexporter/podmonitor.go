@@ -51,9 +51,16 @@ func monitoringObject(kc *v1beta1.KafkaCluster, kind string) *unstructured.Unstr
 	return o
 }
 
-func steps(relabelings []v1beta1.Relabeling) (all []any) {
-	for i := range relabelings {
-		step, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&relabelings[i]) // it has only strings
+// steps leaves out the invalid ones, so that a typo does not end all monitoring.
+func steps(metrics *v1beta1.Metrics, relabelings []v1beta1.Relabeling) (all []any) {
+	for _, r := range relabelings {
+		if WhyInvalid(r, metrics) != "" {
+			continue
+		}
+		if r.Action == "keepequal" || r.Action == "dropequal" {
+			r.Regex = "" // the operator accepts the default one, and Prometheus does not
+		}
+		step, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&r) // it has only strings
 		all = append(all, step)
 	}
 	return all
@@ -69,10 +76,10 @@ func endpoint(secret string, metrics *v1beta1.Metrics) object {
 		"scheme":      "https",
 		"tlsConfig":   object{"serverName": secret, "ca": object{"secret": key(authorityKey)}},
 		"basicAuth":   object{"username": key(corev1.BasicAuthUsernameKey), "password": key(corev1.BasicAuthPasswordKey)},
-		"relabelings": append([]any{label("cluster", "kafka_cr"), label("node_id", "brokerId")}, steps(metrics.Relabelings)...),
+		"relabelings": append([]any{label("cluster", "kafka_cr"), label("node_id", "brokerId")}, steps(metrics, metrics.Relabelings)...),
 	}
-	if len(metrics.MetricRelabelings) > 0 {
-		e["metricRelabelings"] = steps(metrics.MetricRelabelings)
+	if valid := steps(metrics, metrics.MetricRelabelings); len(valid) > 0 {
+		e["metricRelabelings"] = valid
 	}
 	if metrics.Interval != "" {
 		e["interval"] = string(metrics.Interval)

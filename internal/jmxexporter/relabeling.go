@@ -22,9 +22,20 @@ var alertedList string
 
 const nameLabel = "__name__"
 
-// WhyAlertsStarve says how metricRelabelings take a series from Koperator's alerts. It is empty if they do not.
-func WhyAlertsStarve(relabelings []v1beta1.Relabeling) string {
-	steps := compile(relabelings)
+// The labels that rules select by.
+var (
+	targetLabels = []string{"namespace", "kafka_cr", "brokerId"}
+	seriesLabels = append([]string{nameLabel}, targetLabels...)
+)
+
+// WhyAlertsStarve says how relabelings take a series from Koperator's alerts. It is empty if they do not.
+func WhyAlertsStarve(metrics *v1beta1.Metrics) string {
+	for _, step := range compile(metrics.Relabelings) {
+		if effect := step.effectOnLabels(targetLabels); effect != "" {
+			return fmt.Sprintf("spec.metrics.relabelings[%d] %s, which Koperator's alerts need", step.index, effect)
+		}
+	}
+	steps := compile(metrics.MetricRelabelings)
 	for name := range strings.FieldsSeq(alertedList) {
 		if loss := lossOf(name, steps); loss != "" {
 			return loss + ", which Koperator's alerts need: keep the series in docs/kafka-metrics.md"
@@ -53,7 +64,7 @@ type relabelStep struct {
 // compile leaves out invalid steps, which have their own warning.
 func compile(relabelings []v1beta1.Relabeling) (steps []relabelStep) {
 	for i, r := range relabelings {
-		if pattern, err := regexp.Compile("^(?s:" + cmp.Or(r.Regex, "(.*)") + ")$"); err == nil {
+		if pattern, err := regexp.Compile("^(?s:" + cmp.Or(r.Regex, "(.*)") + ")$"); err == nil && whyRejected(r) == "" {
 			steps = append(steps, relabelStep{r, i, pattern})
 		}
 	}
@@ -63,7 +74,7 @@ func compile(relabelings []v1beta1.Relabeling) (steps []relabelStep) {
 // lossOf names the first step that drops a series, or changes how rules find it.
 func lossOf(series string, steps []relabelStep) string {
 	for _, step := range steps {
-		if effect := cmp.Or(step.effectOnName(series), step.effectOnLabels()); effect != "" {
+		if effect := cmp.Or(step.effectOnName(series), step.effectOnLabels(seriesLabels)); effect != "" {
 			return fmt.Sprintf("spec.metrics.metricRelabelings[%d] %s", step.index, effect)
 		}
 	}
@@ -85,8 +96,12 @@ func (step relabelStep) effectOnName(series string) string {
 	return ""
 }
 
-func (step relabelStep) effectOnLabels() string {
-	for _, label := range []string{nameLabel, "namespace", "kafka_cr", "brokerId"} {
+func (step relabelStep) effectOnLabels(needed []string) string {
+	setsConstant := cmp.Or(step.Action, "replace") == "replace" && len(step.SourceLabels) == 0
+	if setsConstant && slices.Contains(needed, step.TargetLabel) {
+		return "overwrites the label " + step.TargetLabel
+	}
+	for _, label := range needed {
 		switch matches := step.pattern.MatchString(label); {
 		case step.Action == "labelkeep" && !matches, step.Action == "labeldrop" && matches:
 			return "drops the label " + label

@@ -75,3 +75,16 @@ func TestSeries(t *testing.T) {
 		}
 	}
 }
+
+func TestStrimzisLookahead(t *testing.T) {
+	matcher, err := compilePattern(`type=(?!RequestMetrics)(.+), name=(.+)>`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for kind, matches := range map[string]bool{"RequestMetrics": false, "RequestMetricsV2": false, "RequestChannel": true, "Request": true, "Log": true, "": false} {
+		groups := matcher.FindStringSubmatch("kafka.network<type=" + kind + ", name=Size>")
+		if got := len(groups) == 3 && groups[1] == kind; got != matches {
+			t.Errorf("%q: got %q", kind, groups)
+		}
+	}
+}

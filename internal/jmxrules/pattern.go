@@ -20,7 +20,22 @@ var portable = regexp.MustCompile(`^(?:` + strings.Join([]string{
 // otherGroup finds lookarounds, named groups and flags. An escaped parenthesis is consumed first.
 var otherGroup = regexp.MustCompile(`^(?:\\.|` + portableClass + `|[^\\\[])*?(\(\?(?:[^:i]|i[^:]))`)
 
+// exceptPrefix finds a property's value that must not start with a word, as in Strimzi's type=(?!RequestMetrics)(.+),
+var exceptPrefix = regexp.MustCompile(`=\(\?!(\w{1,100})\)\(\.\+\)([,>])`)
+
+// withoutLookahead rewrites such a value for Go: it differs from the word in some letter, or ends before the word does.
+func withoutLookahead(value string) string {
+	found := exceptPrefix.FindStringSubmatch(value)
+	word := found[1]
+	rest := fmt.Sprintf("[^%c].*", word[len(word)-1])
+	for i := len(word) - 2; i >= 0; i-- {
+		rest = fmt.Sprintf("[^%[1]c].*|%[1]c(?:%s)?", word[i], rest)
+	}
+	return "=(" + rest + ")" + found[2]
+}
+
 func compilePattern(pattern string) (*regexp.Regexp, error) {
+	pattern = exceptPrefix.ReplaceAllStringFunc(pattern, withoutLookahead)
 	body := strings.TrimPrefix(pattern, "(?i)") // elsewhere, Go lets a quantifier follow this flag, and Java does not
 	rest := body[len(portable.FindString(body)):]
 	if found := otherGroup.FindStringSubmatch(body); found != nil {
