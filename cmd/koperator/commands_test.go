@@ -152,6 +152,18 @@ func TestWhyFindsClaimsMachinesAndEvents(t *testing.T) {
 	w.types("why orders 100", "", `needs a worker node with kubernetes.io/hostname In \[gone\].*there is no such worker node`)
 }
 
+func TestWhyNamesUnfinishedWork(t *testing.T) {
+	w := newOnCall(t, "{}")
+	for annotation, want := range map[string]string{
+		v1beta1.AnnotationRestore: "clients are denied.*--abandon", v1beta1.AnnotationRetentionHeld: "--release-retention", v1beta1.AnnotationQuorumRecovery: "recover-quorum orders",
+	} {
+		kc := w.Cluster("orders")
+		kc.Annotations = map[string]string{annotation: "{}"}
+		w.Must(w.Client.Update(w, kc))
+		w.types("why orders", "", want)
+	}
+}
+
 func TestWhyNoDataMoves(t *testing.T) {
 	w := newOnCall(t, "{}")
 	kc, now := w.Cluster("orders"), metav1.NewTime(w.Clock.Now())

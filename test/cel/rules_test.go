@@ -82,6 +82,13 @@ func testRules(t *testing.T, kind string, schema []constraint) {
 			}
 		})
 	}
+	if kind == kafkaRestore {
+		for _, r := range readRules(t, "testdata/rules/kafkabackup/destination.yaml", "/spec/", "/spec/from/") {
+			for _, at := range r.At {
+				tested[testRule(t, kind, schema, r, at)] = true
+			}
+		}
+	}
 	for _, c := range schema {
 		if !tested[c.key()] {
 			t.Errorf("no case in testdata/rules/%s for %s: %s", kind, c.path, c.name)
@@ -198,14 +205,14 @@ func ruleFiles(t *testing.T, kind string) []string {
 }
 
 // readRules reads a file of rules, which is a template: repeat and until make what is long.
-func readRules(t *testing.T, file string) []rule {
+func readRules(t *testing.T, file string, replacements ...string) []rule {
 	t.Helper()
 	functions := template.FuncMap{
 		"repeat": func(count int, s string) string { return strings.Repeat(s, count) },
 		"until":  func(count int) []int { return make([]int, count) },
 		"list":   func(items ...string) []string { return items },
 	}
-	parsed, err := template.New(file).Funcs(functions).Parse(string(readFile(t, file)))
+	parsed, err := template.New(file).Funcs(functions).Parse(strings.NewReplacer(replacements...).Replace(string(readFile(t, file))))
 	if err != nil {
 		t.Fatalf("parsing: %v", err)
 	}

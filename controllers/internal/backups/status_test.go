@@ -38,6 +38,9 @@ func TestReady(t *testing.T) {
 		want  string
 	}{
 		"recent checkpoint":       {facts: reporting(current), want: "True Ready: ."},
+		"a gap":                   {facts: reporting(task.BackupState{Until: now, Gap: "a-0 lost 9"}), want: "True Ready: records are missing: a-0 lost 9"},
+		"unreadable log":          {facts: Facts{Workers: []Worker{{Unreadable: "timeout"}}}, age: time.Hour, want: "False LogUnreadable"},
+		"briefly unreadable":      {facts: reporting(current, Worker{Unreadable: "timeout"}), age: time.Hour, want: "True Ready: ."},
 		"no topic":                {facts: reporting(task.BackupState{Until: now}), want: "True Ready: no topic is copied"},
 		"old checkpoint":          {facts: reporting(old), want: "False Stalled: there is no recent checkpoint"},
 		"behind":                  {facts: reporting(task.BackupState{Until: old.Until, Missing: "9 records"}), want: "False Stalled: 9 records: if this does not shrink"},

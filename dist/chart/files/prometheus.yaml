@@ -580,6 +580,19 @@ spec:
       for: 5m
       labels:
         severity: warning
+    - alert: KafkaRestoreBlocked
+      annotations:
+        description: Clients of KafkaCluster {{ $labels.name }} may be denied. To
+          see the cause, run kubectl -n {{ $labels.namespace }} get kafkarestore {{
+          $labels.restore }}.
+        runbook: docs/runbooks.md#kafkarestoreblocked
+        summary: KafkaRestore {{ $labels.namespace }}/{{ $labels.restore }} needs
+          help
+      expr: |
+        max by (namespace, name, restore) (avg_over_time(koperator_restore_blocked[10m]) and koperator_restore_blocked) > 0.3
+      for: 10m
+      labels:
+        severity: critical
   - name: kafka-volumes
     rules:
     - alert: KafkaVolumeFillsUp

@@ -811,6 +811,22 @@ KafkaBackupFailing:
     'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="True"}': 0+0x75
     'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="Unknown"}': 1+0x75
 
+KafkaRestoreBlocked:
+- name: there is no backup
+  at: 12m
+  series:
+    'koperator_restore_blocked{namespace="kafka", name="orders", restore="rescue"}': 1+0x12
+  fires: {namespace: kafka, name: orders, restore: rescue}
+- name: a task fails again and again
+  at: 12m
+  series:
+    'koperator_restore_blocked{namespace="kafka", name="orders", restore="rescue"}': 1 1 0 1 0 1 0 1 0 1 0 1 0
+  fires: {namespace: kafka, name: orders, restore: rescue}
+- name: a task has failed once
+  at: 15m
+  series:
+    'koperator_restore_blocked{namespace="kafka", name="orders", restore="rescue"}': 0+0x3 1 0+0x10
+
 KafkaBackupGap:
 - name: a gap was found
   at: 5m

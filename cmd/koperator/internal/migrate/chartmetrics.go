@@ -28,7 +28,7 @@ func bitnamiMetrics(f *field) *v1beta1.Metrics {
 	if monitor.get("enabled").isTrue() {
 		metrics.PodMonitorLabels = labelsOf(monitor.get("labels"))
 		metrics.MetricRelabelings = relabelingsOf(monitor.get("metricRelabelings"))
-		if why := jmxexporter.WhyAlertsStarve(metrics.MetricRelabelings); why != "" {
+		if why := jmxexporter.WhyAlertsStarve(&v1beta1.Metrics{MetricRelabelings: metrics.MetricRelabelings}); why != "" {
 			monitor.get("metricRelabelings").note(Changed, why)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka/metadatalog"
 	"koperator.dev/koperator/internal/kafka/metadatalog/encode"
 )
@@ -105,6 +106,9 @@ func (f *fixture) requireTidy(wantPods int) {
 	f.must(f.api.Get(f.Context(), client.ObjectKeyFromObject(f.kc), kc))
 	if len(pods.Items) != wantPods || len(secrets.Items) > 0 || kc.Spec.Stopped {
 		f.Errorf("%d Pods instead of %d, %d Secrets, stopped: %t", len(pods.Items), wantPods, len(secrets.Items), kc.Spec.Stopped)
+	}
+	if text := cluster.UnfinishedRecovery(kc); text != "" {
+		f.Errorf("the cluster still says: %s", text)
 	}
 }
 
@@ -264,6 +268,11 @@ func TestResumeAfterEveryWrite(t *testing.T) {
 			f.killAt = at
 			out, err := f.run()
 			if wasKilled, f.killAt = f.writes.Load() >= at, 0; wasKilled {
+				kc := &v1beta1.KafkaCluster{}
+				f.must(f.api.Get(f.Context(), client.ObjectKeyFromObject(f.kc), kc))
+				if kc.Spec.Stopped && cluster.UnfinishedRecovery(kc) == "" {
+					t.Error("nothing says why the cluster is stopped")
+				}
 				out, err = f.run()
 			}
 			if err != nil {

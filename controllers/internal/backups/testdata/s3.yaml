@@ -119,6 +119,9 @@
           - mountPath: /etc/koperator/s3
             name: s3
             readOnly: true
+          - mountPath: /etc/koperator/cluster
+            name: koperator-cluster
+            readOnly: true
         enableServiceLinks: false
         nodeSelector:
           pool: tools
@@ -142,3 +145,18 @@
             defaultMode: 288
             optional: true
             secretName: s3
+        - name: koperator-cluster
+          projected:
+            sources:
+            - secret:
+                items:
+                - key: ca.crt
+                  path: ca.crt
+                name: orders-admin
+                optional: true
+            - secret:
+                items:
+                - key: journal.json.gz
+                  path: journal.json.gz
+                name: orders-restore
+                optional: true

@@ -117,6 +117,9 @@
           - mountPath: /var/lib/koperator/backup
             name: backup
             readOnly: false
+          - mountPath: /etc/koperator/cluster
+            name: koperator-cluster
+            readOnly: true
         enableServiceLinks: false
         securityContext:
           fsGroup: 65532
@@ -135,3 +138,18 @@
         - name: backup
           persistentVolumeClaim:
             claimName: backup
+        - name: koperator-cluster
+          projected:
+            sources:
+            - secret:
+                items:
+                - key: ca.crt
+                  path: ca.crt
+                name: orders-admin
+                optional: true
+            - secret:
+                items:
+                - key: journal.json.gz
+                  path: journal.json.gz
+                name: orders-restore
+                optional: true
