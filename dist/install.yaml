@@ -1449,6 +1449,11 @@ spec:
                         - message: endpoint must be a URL without a path or credentials,
                             such as https://s3.example.com
                           rule: self.matches('^https?://[^/@?# ]+/?$')
+                      kmsKeyID:
+                        description: ID or ARN of the key for aws:kms. Defaults to
+                          the key that AWS manages for S3.
+                        maxLength: 2048
+                        type: string
                       prefix:
                         description: Path in the bucket, such as kafka/orders. Defaults
                           to its root.
@@ -1469,6 +1474,13 @@ spec:
                           and optionally the endpoint's CA in ca.crt.
                         maxLength: 253
                         type: string
+                      serverSideEncryption:
+                        description: Asks S3 to encrypt each upload, as a bucket's
+                          policy may require. Defaults to the bucket's own setting.
+                        enum:
+                        - AES256
+                        - aws:kms
+                        type: string
                       serviceAccountName:
                         description: ServiceAccount with a workload identity (IRSA
                           or EKS Pod Identity), instead of keys in a Secret.
@@ -1477,6 +1489,11 @@ spec:
                     required:
                     - bucket
                     type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .kmsKeyID
+                      message: 'kmsKeyID needs serverSideEncryption: aws:kms'
+                      rule: '!has(self.kmsKeyID) || self.?serverSideEncryption.orValue(”)
+                        == ''aws:kms'''
                   volume:
                     description: An existing PVC. It is lost with its namespace, so
                       prefer S3 in production.
@@ -6340,6 +6357,11 @@ spec:
                             - message: endpoint must be a URL without a path or credentials,
                                 such as https://s3.example.com
                               rule: self.matches('^https?://[^/@?# ]+/?$')
+                          kmsKeyID:
+                            description: ID or ARN of the key for aws:kms. Defaults
+                              to the key that AWS manages for S3.
+                            maxLength: 2048
+                            type: string
                           prefix:
                             description: Path in the bucket, such as kafka/orders.
                               Defaults to its root.
@@ -6360,6 +6382,13 @@ spec:
                               and optionally the endpoint's CA in ca.crt.
                             maxLength: 253
                             type: string
+                          serverSideEncryption:
+                            description: Asks S3 to encrypt each upload, as a bucket's
+                              policy may require. Defaults to the bucket's own setting.
+                            enum:
+                            - AES256
+                            - aws:kms
+                            type: string
                           serviceAccountName:
                             description: ServiceAccount with a workload identity (IRSA
                               or EKS Pod Identity), instead of keys in a Secret.
@@ -6368,6 +6397,11 @@ spec:
                         required:
                         - bucket
                         type: object
+                        x-kubernetes-validations:
+                        - fieldPath: .kmsKeyID
+                          message: 'kmsKeyID needs serverSideEncryption: aws:kms'
+                          rule: '!has(self.kmsKeyID) || self.?serverSideEncryption.orValue(”)
+                            == ''aws:kms'''
                       volume:
                         description: An existing PVC. It is lost with its namespace,
                           so prefer S3 in production.

@@ -64,7 +64,7 @@ jq haproxy:
 	@$(call install_package,$@)
 
 .PHONY: $(addprefix full-,unit api-server macos race security kafka cert-manager kubernetes local-cluster olm fuzz platforms \
-  restore quick-start helm upgrade first-format)
+  large-backup restore quick-start helm upgrade first-format)
 # The tests that do more if testenv.IsFull. `make test` has the others.
 THOROUGH_TESTS := ^Test(Random|Stories|Interruptions|ExamplesAreQuiet)$$
 full-unit:
@@ -92,6 +92,8 @@ full-security:
 full-kafka: $(BIN)/kafka-$(KAFKA_VERSION) $(BIN)/kafka-$(OLD_KAFKA_VERSION)
 	$(call step,against Kafka)
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$< KOPERATOR_OLD_KAFKA_HOME=$(BIN)/kafka-$(OLD_KAFKA_VERSION) $(GO_TEST) -p 1 -tags e2e -run TestRealKafka -v ./internal/kafka ./controllers/consumerlag ./internal/jmxexporter ./internal/backup/runner ./controllers/kafkatopic ./controllers/kafkauser ./controllers/internal/desired ./cruisecontrol/deployment ./test/cruisecontrol/realkafka ./internal/testenv/realkafka
+full-large-backup: $(BIN)/kafka-$(KAFKA_VERSION) $(WEED) # It needs 20 GiB of disk space.
+	KOPERATOR_KAFKA_HOME=$< WEED=$(abspath $(WEED)) $(GO_TEST) -tags e2e -run TestLargeBackup -v ./internal/backup/runner
 full-cert-manager:
 	$(WITH_ASSETS); $(GO_TEST) -tags e2e -run TestCertManager -v ./controllers/kafkacluster
 full-kubernetes: cluster-tool
@@ -194,6 +196,7 @@ bench-jvm: $(BIN)/kafka-$(KAFKA_VERSION) ## Compare the CPU time of a real Kafka
 .PHONY: bench-backup
 bench-backup: $(BIN)/kafka-$(KAFKA_VERSION) $(WEED) ## Benchmark backup and restore on a real Kafka against a plain consumer and a download.
 	KOPERATOR_KAFKA_HOME=$< WEED=$(abspath $(WEED)) $(GO_TEST) -tags e2e -run '^$$' -bench . -benchtime 1x ./internal/backup/runner
+	$(GO_TEST) -run '^$$' -bench . -benchtime 1x -cpu 1 ./internal/backup/archive
 
 .PHONY: bench-users
 bench-users: $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark 2,000 KafkaUsers on a real Kafka against a plain client.

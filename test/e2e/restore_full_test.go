@@ -80,7 +80,9 @@ func TestBackupToVolume(t *testing.T) {
 
 // startOver loses all volumes of a cluster, which keeps its ID. Its backup must stay as it is, until the cluster is restored from it.
 func (c *testCluster) startOver(t *testing.T, backup *v1beta1.KafkaBackup) {
-	mustKubectl(t, "delete", "pvc,pods", "--namespace="+c.namespace, "--selector="+v1beta1.LabelCluster+"="+c.name)
+	c.stopAll(t)
+	mustKubectl(t, "delete", "pvc", "--namespace="+c.namespace, "--selector="+v1beta1.LabelCluster+"="+c.name)
+	c.resume(t)
 	_, consent, _ := strings.Cut(c.requireNoStart(t), "kubectl ")
 	mustKubectl(t, strings.Fields(consent)...)
 	c.waitReady(t, patienceOfStart)

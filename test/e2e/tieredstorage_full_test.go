@@ -73,6 +73,7 @@ func TestTieredStorage(t *testing.T) {
 		{"MetricsAreExported", c.exportMetrics},
 		{"ConsumersReadInTheirZone", c.readInZone},
 		{"NewBrokerCopiesOnlyTheTail", c.replaceBroker},
+		{"TopicIsBackedUpAndRestored", c.backUpAndRestore},
 		{"CredentialsStayInSecrets", c.searchPassword},
 		{"MistakesStopAtTheFirstBroker", c.makeMistakes},
 		{"SwitchingOffWaitsForTopics", c.switchOff},
@@ -153,6 +154,19 @@ func (c *tiered) offload(t *testing.T) {
 		return fmt.Sprintf("%d local bytes, %d remote segments", local, remote), local < tieredTail && remote >= 19
 	})
 	c.readAll(t)
+}
+
+// backUpAndRestore copies records that only the remote tier has, and restores them into a cluster without one.
+func (c *tiered) backUpAndRestore(t *testing.T) {
+	s3 := startS3(t)
+	s3.admit(t, c.namespace, s3.secretKey)
+	backup := c.backUp(t, 1, s3.destination("tiered"))
+	waitBackup(t, backup, v1beta1.ConditionReady, "")
+	requireUsable(t, backup)
+	local := start(t, oneNode("local", c.namespace, 0))
+	local.restore(t, "--backup="+backup.Name)
+	(&tiered{testCluster: local}).readAll(t)
+	mustKubectl(t, "delete", "--namespace="+c.namespace, "kafkabackup/"+backup.Name, "kafkacluster/"+local.name)
 }
 
 func (c *tiered) readAll(t *testing.T, options ...kgo.Opt) {

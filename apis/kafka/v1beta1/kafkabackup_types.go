@@ -131,6 +131,8 @@ type BackupDestination struct {
 }
 
 // S3Destination is a prefix in a bucket.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.kmsKeyID) || self.?serverSideEncryption.orValue(”) == 'aws:kms'",fieldPath=".kmsKeyID",message="kmsKeyID needs serverSideEncryption: aws:kms"
 type S3Destination struct {
 	// Name of an existing bucket.
 	// +kubebuilder:validation:MaxLength=63
@@ -162,6 +164,16 @@ type S3Destination struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
+
+	// Asks S3 to encrypt each upload, as a bucket's policy may require. Defaults to the bucket's own setting.
+	// +kubebuilder:validation:Enum=AES256;"aws:kms"
+	// +optional
+	ServerSideEncryption string `json:"serverSideEncryption,omitempty"`
+
+	// ID or ARN of the key for aws:kms. Defaults to the key that AWS manages for S3.
+	// +kubebuilder:validation:MaxLength=2048
+	// +optional
+	KMSKeyID string `json:"kmsKeyID,omitempty"`
 }
 
 // VolumeDestination is a directory on a PVC.

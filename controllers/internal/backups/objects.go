@@ -38,6 +38,10 @@ func interval(b *v1beta1.KafkaBackup) time.Duration {
 	return time.Duration(cmp.Or(b.Spec.IntervalSeconds, 30)) * time.Second
 }
 
+func retention(b *v1beta1.KafkaBackup) time.Duration {
+	return time.Duration(cmp.Or(b.Spec.RetentionDays, 7)) * 24 * time.Hour
+}
+
 // Selector selects all objects of a backup.
 func Selector(b *v1beta1.KafkaBackup) labels.Set { return labels.Set{v1beta1.LabelBackup: b.Name} }
 
@@ -132,12 +136,15 @@ func WhyPaused(kc *v1beta1.KafkaCluster) string {
 }
 
 // Deployment runs one worker. Each has its own, because the replicas of a Deployment cannot tell which share is theirs.
-func Deployment(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster, index int, image string, namespace podtemplate.Namespace) (*appsv1ac.DeploymentApplyConfiguration, error) {
+func Deployment(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster, index int, image string, namespace podtemplate.Namespace, keep time.Time) (*appsv1ac.DeploymentApplyConfiguration, error) {
 	t := task.Task{Kind: task.Copy, Destination: b.Spec.Destination, Worker: task.Worker{
 		Namespace: b.Namespace, Name: b.Name, Index: index, Count: Workers(b), Interval: interval(b),
 		Topics:    task.Selection{Include: b.Spec.Topics, Exclude: b.Spec.ExcludeTopics},
-		Retention: time.Duration(cmp.Or(b.Spec.RetentionDays, 7)) * 24 * time.Hour,
+		Retention: retention(b),
 	}}
+	if index == 0 { // only it expires checkpoints
+		t.Worker.Keep = keep
+	}
 	pod, err := t.Pod("", "", task.Options{Image: image, KafkaSecret: Name(b) + "-kafka", Template: b.Spec.PodTemplate, Cluster: kc, Namespace: namespace})
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"sigs.k8s.io/yaml"
 
@@ -103,7 +104,7 @@ func TestObjects(t *testing.T) {
 	} {
 		b, kc := backupWith(t, spec), clusterWith(t, "{name: tls}")
 		user, userErr := User(b, kc)
-		lastWorker, workerErr := Deployment(b, kc, Workers(b)-1, "broker-manager:test", podtemplate.Namespace{})
+		lastWorker, workerErr := Deployment(b, kc, Workers(b)-1, "broker-manager:test", podtemplate.Namespace{}, time.Time{})
 		text, err := yaml.Marshal([]any{user, NetworkPolicy(b, kc), lastWorker})
 		if err := cmp.Or(userErr, workerErr, err); err != nil {
 			t.Fatal(err)

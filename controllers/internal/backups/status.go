@@ -64,8 +64,11 @@ func Status(b *v1beta1.KafkaBackup, f Facts, now time.Time) v1beta1.KafkaBackupS
 	if len(f.Workers) > 0 && f.Workers[0].Report.Backup != nil {
 		state = f.Workers[0].Report.Backup
 		status.RecoverableFrom, status.RecoverableUntil, status.LastGap = timeOf(state.From), timeOf(state.Until), timeOf(state.GapTime)
-		status.Size, status.SizeBytes, status.Topics = bytesize.Format(state.Bytes), state.Bytes, int32(state.Topics)
-		status.EarlierHistories = historiesOf(state.Earlier)
+		status.Topics = int32(state.Topics)
+		if !state.IsUnmeasured {
+			status.Size, status.SizeBytes = bytesize.Format(state.Bytes), state.Bytes
+			status.EarlierHistories = historiesOf(state.Earlier)
+		}
 		isContinuous, reason, message := continuity(state)
 		conditions.Set(v1beta1.ConditionContinuous, reconcile.StatusOf(isContinuous), reason, message)
 	}

@@ -188,3 +188,25 @@ func TestRoleSufficesAndWorkersAreRestricted(t *testing.T) {
 		t.Error("the NetworkPolicy still exists")
 	}
 }
+
+func TestRestoreKeepsItsCheckpoint(t *testing.T) {
+	w := newWorld(t)
+	w.deploy()
+	requireKeep := func(want time.Time) {
+		t.Helper()
+		w.pass()
+		job, err := task.Parse(testenv.Get(w.World, "nightly-backup-0", &appsv1.Deployment{}).Spec.Template.Spec.Containers[0].Args[1])
+		if err != nil || !job.Worker.Keep.Equal(want) {
+			t.Errorf("the worker keeps %s, want %s (%v)", job.Worker.Keep, want, err)
+		}
+	}
+	at, r := w.Clock.Now().Truncate(time.Second), &v1beta1.KafkaRestore{}
+	w.create(&v1beta1.KafkaRestore{}, `{metadata: {name: other}, spec: {clusterRef: {name: copy}, from: {backupName: other}, time: "2020-01-01T00:00:00Z"}}`)
+	w.create(r, `{metadata: {name: rescue}, spec: {clusterRef: {name: copy}, from: {destination: {s3: {bucket: backups, prefix: /}}}}}`)
+	w.ChangeStatus(r, func() { r.Status.Plan = &v1beta1.RestorePlan{Checkpoint: metav1.NewTime(at)} })
+	requireKeep(time.Time{})
+	w.Clock.Step(4 * 24 * time.Hour)
+	requireKeep(at)
+	w.ChangeStatus(r, func() { r.Status.Phase, r.Status.ObservedGeneration = v1beta1.RestoreSucceeded, r.Generation })
+	requireKeep(time.Time{})
+}

@@ -109,10 +109,15 @@ func (s *scope) applyDeployments(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	list := &v1beta1.KafkaRestoreList{}
+	if err := s.Client.List(ctx, list, client.InNamespace(s.backup.Namespace)); err != nil {
+		return err
+	}
+	keep := backups.Keep(s.backup, list.Items, s.Clock.Now())
 	var names []string
 	var refusal error
 	for index := range backups.Workers(s.backup) {
-		wanted, err := backups.Deployment(s.backup, s.cluster, index, image, namespace)
+		wanted, err := backups.Deployment(s.backup, s.cluster, index, image, namespace, keep)
 		if err != nil {
 			return err
 		}

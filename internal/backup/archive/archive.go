@@ -5,10 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/store"
@@ -17,7 +14,7 @@ import (
 // Archive is a backup in its destination.
 type Archive struct {
 	store.Reader
-	// Since hides earlier objects. They belong to a previous claim, whose streams had the same names.
+	// Since hides earlier files. They belong to a previous claim, whose streams had the same names.
 	Since time.Time
 }
 
@@ -31,20 +28,6 @@ type Object struct {
 // IsLost reports whether an error is about a damaged or missing file, as opposed to a destination that fails.
 func IsLost(err error) bool {
 	return errors.Is(err, format.ErrDamaged) || errors.Is(err, store.ErrNotFound)
-}
-
-// Checkpoints and Objects ignore foreign files, and return the oldest first.
-func (a Archive) Checkpoints(ctx context.Context) ([]store.File, error) {
-	return a.list(ctx, format.CheckpointsDir, "")
-}
-
-func (a Archive) Objects(ctx context.Context, after string) ([]store.File, error) {
-	return a.list(ctx, format.ObjectsDir, max(after, format.KeyAt(format.ObjectsDir, a.Since)))
-}
-
-func (a Archive) list(ctx context.Context, dir, after string) ([]store.File, error) {
-	files, err := a.List(ctx, dir, after)
-	return slices.DeleteFunc(files, func(f store.File) bool { return format.TimeOf(f.Key).IsZero() }), err
 }
 
 func (a Archive) Checkpoint(ctx context.Context, file store.File) (*format.Checkpoint, error) {
@@ -62,11 +45,20 @@ func (a Archive) Checkpoint(ctx context.Context, file store.File) (*format.Check
 // Window is the times of the oldest and the latest checkpoint.
 type Window struct{ From, Until time.Time }
 
-func WindowOf(checkpoints []store.File) Window {
-	if len(checkpoints) == 0 {
-		return Window{}
+// Window is zero if there is no checkpoint.
+func (a Archive) Window(ctx context.Context) (Window, error) {
+	from, err := a.Oldest(ctx)
+	if err != nil || from.IsZero() {
+		return Window{}, err
 	}
-	return Window{format.TimeOf(checkpoints[0].Key), format.TimeOf(checkpoints[len(checkpoints)-1].Key)}
+	last, err := a.lastCheckpoint(ctx, never)
+	return Window{from, format.TimeOf(last.Key)}, err
+}
+
+// Oldest returns the time of the first checkpoint, or zero.
+func (a Archive) Oldest(ctx context.Context) (time.Time, error) {
+	first, err := a.first(ctx, format.CheckpointsDir, time.Time{}, never)
+	return format.TimeOf(first.Key), err
 }
 
 func (w Window) String() string { return format.Stamp(w.From) + " to " + format.Stamp(w.Until) }
@@ -74,31 +66,8 @@ func (w Window) String() string { return format.Stamp(w.From) + " to " + format.
 // ErrEmpty means that a destination has no checkpoint.
 var ErrEmpty = errors.New("the destination has no checkpoint: check its bucket and prefix or its path, or wait until the KafkaBackup is ready")
 
-// Choose returns the last checkpoint at or before a time, or the latest one for the zero time.
-func Choose(checkpoints []store.File, at time.Time) (store.File, error) {
-	if len(checkpoints) == 0 {
-		return store.File{}, ErrEmpty
-	}
-	window := WindowOf(checkpoints)
-	if at.IsZero() {
-		at = window.Until
-	}
-	if at.Before(window.From) || at.After(format.RoundUp(window.Until)) {
-		return store.File{}, fmt.Errorf("%s is outside the recoverable window, %s: choose a time in it, or omit the time for the latest checkpoint", format.Stamp(at), window)
-	}
-	later := slices.IndexFunc(checkpoints, func(f store.File) bool { return format.TimeOf(f.Key).After(at) })
-	if later < 0 {
-		later = len(checkpoints)
-	}
-	return checkpoints[later-1], nil
-}
-
-const (
-	// firstRead is enough for the index of a few hundred partitions.
-	firstRead = 16 << 10
-	// parallel is how many indexes are read at once.
-	parallel = 8
-)
+// firstRead is enough for the index of a few hundred partitions.
+const firstRead = 16 << 10
 
 // Index reads an object's chunks.
 func (a Archive) Index(ctx context.Context, file store.File) ([]format.Chunk, error) {
@@ -118,28 +87,31 @@ func (a Archive) Index(ctx context.Context, file store.File) ([]format.Chunk, er
 	return chunks, nil
 }
 
-// Scan visits objects in order. One that is damaged or missing is visited with its error, since it may not matter.
-func (a Archive) Scan(ctx context.Context, files []store.File, visit func(Object) error) error {
-	for group := range slices.Chunk(files, parallel) {
-		objects := make([]Object, len(group))
-		var reads errgroup.Group
-		for i, file := range group {
-			reads.Go(func() error {
-				chunks, err := a.Index(ctx, file)
-				if objects[i] = (Object{file, chunks, err}); IsLost(err) {
-					return nil
-				}
-				return err
-			})
-		}
-		if err := reads.Wait(); err != nil {
-			return err
-		}
-		for _, object := range objects {
-			if err := visit(object); err != nil {
-				return err
-			}
-		}
+// scan visits objects in order. One that is damaged or missing is visited with its error, since it may not matter.
+func (a Archive) scan(ctx context.Context, files source[store.File], visit func(Object) error) error {
+	reads := pipeline[store.File, Object]{work: func(ctx context.Context, file store.File) (Object, error) { return a.open(ctx, file, a.Index) }}
+	return reads.run(ctx, files, visit)
+}
+
+// open reads an object, or the one that it has been repacked into since it was listed. It fails only if the destination does.
+func (a Archive) open(ctx context.Context, file store.File, read func(context.Context, store.File) ([]format.Chunk, error)) (Object, error) {
+	o := Object{File: file}
+	o.Chunks, o.Err = read(ctx, file)
+	if !IsLost(o.Err) {
+		return o, o.Err
 	}
-	return nil
+	if errors.Is(o.Err, format.ErrDamaged) {
+		return o, nil
+	}
+	at := format.TimeOf(file.Key)
+	err := a.files(format.ObjectsDir, at, at.Add(time.Nanosecond))(ctx, func(other store.File) error {
+		if format.StemOf(other.Key) == format.StemOf(file.Key) {
+			o.File = other
+		}
+		return nil
+	})
+	if err != nil || o.File == file {
+		return o, err
+	}
+	return a.open(ctx, o.File, read)
 }

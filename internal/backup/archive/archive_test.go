@@ -1,6 +1,7 @@
 package archive_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -115,7 +116,7 @@ func TestExpiryLeavesEveryCheckpointIntact(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ day, checkpoints, objects int }{{0, 4, 5}, {3, 2, 4}, {1000, 1, 2}} {
-		if _, err := archive.Expire(t.Context(), b.dir, day(c.day)); err != nil {
+		if _, err := archive.Expire(t.Context(), b.dir, day(c.day), day(c.day), func(archive.Expired) {}); err != nil {
 			t.Fatal(err)
 		}
 		if v := b.verify(t); len(v.Problems) > 0 || v.Checkpoints != c.checkpoints || v.Objects != c.objects {
@@ -129,13 +130,17 @@ func TestExpiryLeavesEveryCheckpointIntact(t *testing.T) {
 
 func TestChoose(t *testing.T) {
 	first, last := begin.Add(300*time.Millisecond), begin.Add(30*time.Second+300*time.Millisecond)
-	files := []store.File{{Key: format.CheckpointKey(first)}, {Key: format.CheckpointKey(last)}}
+	dir := store.Dir(t.TempDir())
+	for _, at := range []time.Time{first, last} {
+		batches.WriteCheckpoint(t, dir, &format.Checkpoint{Time: at})
+	}
 	for at, want := range map[time.Time]time.Time{
 		{}: last, begin: {}, format.RoundUp(first): first, last.Add(-1): first, last: last, format.RoundUp(last): last, last.Add(time.Second): {},
 	} {
-		file, err := archive.Choose(files, at)
-		if !format.TimeOf(file.Key).Equal(want) || want.IsZero() && !strings.Contains(fmt.Sprint(err), "2027-01-01T00:00:01Z to 2027-01-01T00:00:31Z") {
-			t.Errorf("%s: got %s, %v", at, file.Key, err)
+		point, err := archive.Open(t.Context(), dir, at)
+		got := cmp.Or(point.Checkpoint, &format.Checkpoint{}).Time
+		if !got.Equal(want) || want.IsZero() && !strings.Contains(fmt.Sprint(err), "2027-01-01T00:00:01Z to 2027-01-01T00:00:31Z") {
+			t.Errorf("%s: got %s, %v", at, got, err)
 		}
 	}
 }

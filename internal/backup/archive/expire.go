@@ -1,67 +1,200 @@
 package archive
 
 import (
+	"cmp"
 	"context"
-	"slices"
+	"fmt"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
+	"koperator.dev/koperator/internal/backup/catalog"
+	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/store"
 )
 
-// Expired is the result of Expire.
+// Expired is what Expire has done.
 type Expired struct {
-	Files int
-	Bytes int64
+	// Files were deleted, and Repacked were replaced with smaller ones.
+	Files, Repacked int
 	// Oldest is the time of the oldest checkpoint that is left.
 	Oldest time.Time
 }
 
-// Expire deletes the checkpoints before a window, and then the objects that no other checkpoint needs. The result is valid after an error too.
-func Expire(ctx context.Context, s store.Store, windowStart time.Time) (e Expired, _ error) {
-	a := Archive{Reader: s}
-	checkpoints, err := a.Checkpoints(ctx)
-	if err != nil || len(checkpoints) == 0 {
-		return e, err
-	}
-	remove := func(file store.File) error {
-		if err := s.Delete(ctx, file.Key); err != nil {
-			return err
-		}
-		e.Files, e.Bytes = e.Files+1, e.Bytes+file.Size
-		return nil
-	}
-	var keys []string
-	for _, file := range checkpoints {
-		keys = append(keys, file.Key)
-	}
+// Expire deletes the checkpoints before a window, and then the records that no other checkpoint needs. It calls progress after each
+// hour of objects. The result is valid after an error too, and the next call continues with the hour that has failed.
+func Expire(ctx context.Context, s store.Store, windowStart, now time.Time, progress func(Expired)) (Expired, error) {
+	e := &expiry{Archive: Archive{Reader: s}, store: s, now: now, progress: progress, repacking: semaphore.NewWeighted(repackMemory)}
 	// Both are read first, so that nothing is deleted in favor of a damaged checkpoint.
-	kept := checkpoints[ledger.ExpiredCheckpoints(keys, windowStart):]
-	oldest, err := a.Checkpoint(ctx, kept[0])
+	oldest, latest, err := e.kept(ctx, windowStart)
+	if oldest == nil || err != nil {
+		return Expired{}, err
+	}
+	if err := e.deleteCheckpoints(ctx, oldest.Time); err != nil {
+		return e.Expired, err
+	}
+	e.Expired.Oldest = oldest.Time
+	e.rules = ledger.NewExpiry(oldest, latest)
+	err = e.sweepAll(ctx)
+	return e.Expired, cmp.Or(err, e.unwritten)
+}
+
+// expiry is one call of Expire.
+type expiry struct {
+	Archive
+	Expired
+	store     store.Store
+	rules     ledger.Expiry
+	now       time.Time
+	progress  func(Expired)
+	repacking *semaphore.Weighted
+	// unwritten is the first failure to write. It stops nothing, because deleting may be what cures it.
+	unwritten error
+}
+
+// kept includes the last checkpoint before the window, because it is the state at the window's start. So the latest never expires.
+func (e *expiry) kept(ctx context.Context, windowStart time.Time) (oldest, latest *format.Checkpoint, _ error) {
+	first, err := e.lastCheckpoint(ctx, windowStart)
+	if err == nil && first.Key == "" {
+		first, err = e.first(ctx, format.CheckpointsDir, time.Time{}, never)
+	}
+	if err != nil || first.Key == "" {
+		return nil, nil, err
+	}
+	last, err := e.lastCheckpoint(ctx, never)
 	if err != nil {
-		return e, err
+		return nil, nil, err
 	}
-	latest, err := a.Checkpoint(ctx, kept[len(kept)-1])
-	if err != nil {
-		return e, err
+	oldest, oldestErr := e.Checkpoint(ctx, first)
+	latest, err = e.Checkpoint(ctx, last)
+	return oldest, latest, cmp.Or(oldestErr, err)
+}
+
+func (e *expiry) deleteCheckpoints(ctx context.Context, before time.Time) error {
+	deletions := pipeline[store.File, store.File]{work: func(ctx context.Context, file store.File) (store.File, error) {
+		return file, e.store.Delete(ctx, file.Key)
+	}}
+	return deletions.run(ctx, e.files(format.CheckpointsDir, time.Time{}, before), func(store.File) error {
+		e.Files++
+		return nil
+	})
+}
+
+// sweepAll skips the hours whose catalog shows that nothing has changed since the last round.
+func (e *expiry) sweepAll(ctx context.Context) error {
+	var swept time.Time
+	return e.walk(ctx, time.Time{}, e.rules.Before.Truncate(catalog.Period), visitor{
+		hour: func(h *catalog.Hour) error {
+			if e.rules.Expired(h.Chunks()) == h.Expired && !ledger.IsRepackDue(h.StaleSince, e.now) {
+				return nil
+			}
+			contents, _ := h.Contents() // without them, repacking comes later
+			return e.sweep(ctx, h.Start, contents.Entries)
+		},
+		object: func(file store.File) error {
+			start := format.TimeOf(file.Key).Truncate(catalog.Period)
+			if start.Equal(swept) {
+				return nil
+			}
+			swept = start
+			return e.sweep(ctx, start, nil)
+		},
+	})
+}
+
+// remainder is what is left of an object. Its key is empty if nothing is.
+type remainder struct {
+	catalog.Entry
+	chunks     []format.Chunk
+	isRepacked bool
+	unwritten  error
+}
+
+// sweep examines every object of an hour, and writes its catalog again.
+func (e *expiry) sweep(ctx context.Context, start time.Time, previous []catalog.Entry) error {
+	staleSince := map[string]time.Time{}
+	for _, entry := range previous {
+		staleSince[entry.Key] = entry.StaleSince
 	}
-	for _, file := range checkpoints[:len(checkpoints)-len(kept)] {
-		if err := remove(file); err != nil {
-			return e, err
-		}
-	}
-	e.Oldest = oldest.Time
-	expiry := ledger.NewExpiry(oldest, latest)
-	objects, err := a.Objects(ctx, "")
-	if err != nil {
-		return e, err
-	}
-	candidates := slices.DeleteFunc(objects, func(f store.File) bool { return !expiry.IsCandidate(f.Key) })
-	err = a.Scan(ctx, candidates, func(o Object) error {
-		if o.Err != nil || expiry.Needs(o.Chunks) {
+	trims := pipeline[store.File, remainder]{work: func(ctx context.Context, file store.File) (remainder, error) {
+		return e.trim(ctx, file, cmp.Or(staleSince[file.Key], e.now))
+	}}
+	hour := catalog.NewBuilder(start)
+	err := trims.run(ctx, e.files(format.ObjectsDir, start, hour.End()), func(r remainder) error {
+		if r.Key == "" {
+			e.Files++
 			return nil
 		}
-		return remove(o.File)
+		if r.isRepacked {
+			e.Repacked++
+		}
+		e.unwritten = cmp.Or(e.unwritten, r.unwritten)
+		hour.Add(r.Entry, r.chunks)
+		return nil
 	})
-	return e, err
+	if err != nil {
+		return err
+	}
+	hour.Expired = e.rules.Expired(hour.Chunks())
+	e.unwritten = cmp.Or(e.unwritten, writeCatalog(ctx, e.store, hour))
+	e.progress(e.Expired)
+	return nil
+}
+
+// trim decides by the object's own index. It keeps a damaged one, which a user may be able to repair.
+func (e *expiry) trim(ctx context.Context, file store.File, staleSince time.Time) (remainder, error) {
+	chunks, err := e.Index(ctx, file)
+	whole := remainder{Entry: catalog.Entry{Key: file.Key, Size: file.Size}, chunks: chunks}
+	if IsLost(err) {
+		return whole, nil
+	}
+	if err != nil {
+		return whole, err
+	}
+	needed := e.rules.Needed(chunks)
+	if len(needed) == 0 {
+		return remainder{}, e.store.Delete(ctx, file.Key)
+	}
+	if format.SizeOf(needed) == format.SizeOf(chunks) {
+		return whole, nil
+	}
+	whole.StaleSince = staleSince
+	if !ledger.IsRepackDue(staleSince, e.now) {
+		return whole, nil
+	}
+	smaller, err := e.repack(ctx, file, needed)
+	if err != nil {
+		whole.unwritten = err
+		return whole, nil
+	}
+	return remainder{Entry: smaller, chunks: needed, isRepacked: true}, e.store.Delete(ctx, file.Key)
+}
+
+// repackMemory limits the objects that are repacked at once.
+const repackMemory = 24 << 20
+
+// repack writes some of an object's chunks under a key with the same time, so they keep their place in the order of keys.
+func (e *expiry) repack(ctx context.Context, file store.File, chunks []format.Chunk) (catalog.Entry, error) {
+	weight := min(file.Size, repackMemory)
+	if err := e.repacking.Acquire(ctx, weight); err != nil {
+		return catalog.Entry{}, err
+	}
+	defer e.repacking.Release(weight)
+	header, headerErr := format.Header(chunks)
+	data, err := e.Read(ctx, file.Key, 0, file.Size)
+	if err := cmp.Or(headerErr, err); err != nil {
+		return catalog.Entry{}, err
+	}
+	parts := [][]byte{header}
+	for _, c := range chunks {
+		part := data[c.Position:][:c.Size]
+		// Only the download may be damaged, and the original is about to be deleted.
+		if _, err := c.Batches(part); err != nil {
+			return catalog.Entry{}, fmt.Errorf("repacking %s: %w", file.Key, err)
+		}
+		parts = append(parts, part)
+	}
+	entry := catalog.Entry{Key: format.RepackedKey(file.Key, len(chunks)), Size: int64(len(header)) + format.SizeOf(chunks)}
+	return entry, e.store.Write(ctx, entry.Key, parts...)
 }

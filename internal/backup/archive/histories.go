@@ -1,8 +1,9 @@
 package archive
 
 import (
+	"cmp"
 	"context"
-	"slices"
+	"fmt"
 	"time"
 
 	"koperator.dev/koperator/internal/backup/format"
@@ -35,39 +36,57 @@ type Point struct {
 	Window Window
 }
 
-// Open chooses among the checkpoints of all histories. So a history whose first copy has not ended hides nothing.
+// Open reads the last checkpoint at or before a time, or the latest for the zero time. It looks in all histories.
+// So a history whose first copy has not ended hides nothing.
 func Open(ctx context.Context, destination store.Reader, at time.Time) (Point, error) {
-	histories, err := Histories(ctx, destination)
+	a, window, err := choose(ctx, destination, cmp.Or(at, never))
 	if err != nil {
 		return Point{}, err
 	}
-	byHistory := make([][]store.File, len(histories))
-	for i, h := range histories {
-		byHistory[i], err = h.Checkpoints(ctx)
-		if err != nil {
-			return Point{}, err
-		}
+	if window.From.IsZero() {
+		return Point{}, ErrEmpty
 	}
-	all := slices.Concat(byHistory...)
-	file, err := Choose(all, at)
+	at = cmp.Or(at, window.Until)
+	if at.Before(window.From) || at.After(format.RoundUp(window.Until)) {
+		return Point{}, fmt.Errorf("%s is outside the recoverable window, %s: choose a time in it, or omit the time for the latest checkpoint", format.Stamp(at), window)
+	}
+	file, err := a.lastCheckpoint(ctx, at.Add(time.Nanosecond))
 	if err != nil {
 		return Point{}, err
 	}
-	a := histories[slices.IndexFunc(byHistory, func(files []store.File) bool { return slices.Contains(files, file) })].Archive
 	c, err := a.Checkpoint(ctx, file)
 	if err != nil {
 		return Point{}, err
 	}
 	a.Since = c.Since
-	return Point{a, c, WindowOf(all)}, nil
+	return Point{a, c, window}, nil
+}
+
+// choose returns the last history that begins by a time, and the window of all.
+func choose(ctx context.Context, destination store.Reader, at time.Time) (chosen Archive, all Window, _ error) {
+	histories, err := Histories(ctx, destination)
+	for _, h := range histories {
+		window, err := h.Window(ctx)
+		if err != nil {
+			return chosen, all, err
+		}
+		if window.From.IsZero() {
+			continue
+		}
+		all = Window{cmp.Or(all.From, window.From), window.Until}
+		if !window.From.After(at) {
+			chosen = h.Archive
+		}
+	}
+	return chosen, all, err
 }
 
 // IsWrittenAfter reports whether the archive has a file that is newer than a time.
 func (a Archive) IsWrittenAfter(ctx context.Context, at time.Time) (bool, error) {
 	for _, dir := range []string{format.CheckpointsDir, format.ObjectsDir} {
-		files, err := a.list(ctx, dir, format.KeyAt(dir, at))
-		if err != nil || len(files) > 0 {
-			return len(files) > 0, err
+		file, err := a.first(ctx, dir, at, never)
+		if err != nil || file.Key != "" {
+			return file.Key != "", err
 		}
 	}
 	return false, nil

@@ -1,181 +1,95 @@
 package archive
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"koperator.dev/koperator/internal/backup/batch"
-	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/store"
 )
 
-// Range is the part of a stream that a reader still needs.
-type Range struct {
-	// Name is TOPIC-PARTITION.
-	Name      string
-	Next, End int64
+// downloadMemory limits the records that are downloaded ahead.
+const downloadMemory = 96 << 20
+
+// download is the wanted pieces of one object.
+type download struct {
+	file   store.File
+	pieces []Piece
 }
 
-// Ranges are what a reader needs, by stream.
-type Ranges map[format.Stream]Range
-
-// RangesOf returns the partitions of these topics that have records.
-func RangesOf(topics ...format.Topic) Ranges {
-	ranges := Ranges{}
-	for _, t := range topics {
-		for i, p := range t.Partitions {
-			if !p.IsEmpty() {
-				ranges[t.Stream(i)] = Range{fmt.Sprintf("%s-%d", t.Name, i), p.Start, p.End}
-			}
-		}
+func (d download) size() (size int64) {
+	for _, p := range d.pieces {
+		size += p.Size
 	}
-	return ranges
-}
-
-// Piece is a chunk that continues a range. Chunks overlap if two workers have copied a partition at once.
-type Piece struct {
-	format.Chunk
-	Range
-	// Batches are those in the range. They are nil without Replay.
-	Batches []batch.Batch
-}
-
-// advance returns the chunks that continue a range, and removes the ranges that they complete.
-func (ranges Ranges) advance(chunks []format.Chunk) (pieces []Piece) {
-	for _, c := range chunks {
-		r, isWanted := ranges[c.Stream]
-		if !isWanted || c.From > r.Next || c.To <= r.Next {
-			continue
-		}
-		pieces = append(pieces, Piece{Chunk: c, Range: r})
-		if r.Next = c.To; r.Next >= r.End {
-			delete(ranges, c.Stream)
-		} else {
-			ranges[c.Stream] = r
-		}
-	}
-	return pieces
-}
-
-// errDone ends a scan early.
-var errDone = errors.New("done")
-
-// Locate visits the pieces of some ranges, object by object, in the order of their offsets. It starts after an object's key, and fails
-// unless the pieces are complete.
-func (a Archive) Locate(ctx context.Context, wanted Ranges, after string, visit func(store.File, []Piece) error) error {
-	files, err := a.Objects(ctx, after)
-	if err != nil {
-		return err
-	}
-	left, lost := maps.Clone(wanted), error(nil)
-	err = a.Scan(ctx, files, func(o Object) error {
-		if len(left) == 0 {
-			return errDone
-		}
-		if errors.Is(o.Err, format.ErrDamaged) {
-			lost = o.Err
-		}
-		if pieces := left.advance(o.Chunks); len(pieces) > 0 {
-			return visit(o.File, pieces)
-		}
-		return nil
-	})
-	if err != nil && !errors.Is(err, errDone) {
-		return err
-	}
-	return left.missing(lost)
-}
-
-func (ranges Ranges) missing(cause error) error {
-	if len(ranges) == 0 {
-		return nil
-	}
-	first := slices.MinFunc(slices.Collect(maps.Values(ranges)), func(a, b Range) int { return strings.Compare(a.Name, b.Name) })
-	if cause == nil {
-		cause = fmt.Errorf("an object is %w", store.ErrNotFound)
-	}
-	return fmt.Errorf("the backup lacks records of %d partitions, such as %s from offset %d: %w", len(ranges), first.Name, first.Next, cause)
+	return size
 }
 
 // Replay is Locate with the verified batches. It downloads the next objects while one is visited.
 func (a Archive) Replay(ctx context.Context, wanted Ranges, after string, visit func(store.File, []Piece) error) error {
-	type download struct {
-		file   store.File
-		pieces []Piece
-		done   chan error
+	requests := semaphore.NewWeighted(Parallel)
+	downloads := pipeline[download, download]{memory: downloadMemory, size: download.size, work: func(ctx context.Context, d download) (download, error) {
+		return d, a.load(ctx, d, requests)
+	}}
+	located := func(ctx context.Context, emit func(download) error) error {
+		return a.Locate(ctx, wanted, after, func(file store.File, pieces []Piece) error { return emit(download{file, pieces}) })
 	}
-	downloads := make(chan download, readAhead)
+	return downloads.run(ctx, located, func(d download) error { return visit(d.file, d.pieces) })
+}
+
+// load fills in the pieces' batches.
+func (a Archive) load(ctx context.Context, d download, requests *semaphore.Weighted) error {
 	all, ctx := errgroup.WithContext(ctx)
-	all.Go(func() error {
-		defer close(downloads)
-		return a.Locate(ctx, wanted, after, func(file store.File, pieces []Piece) error {
-			d := download{file, pieces, make(chan error, 1)}
-			select {
-			case downloads <- d:
-				go func() { d.done <- a.load(ctx, file.Key, pieces) }()
-				return nil
-			case <-ctx.Done():
-				return ctx.Err()
-			}
-		})
-	})
-	all.Go(func() error {
-		for d := range downloads {
-			if err := <-d.done; err != nil {
-				return err
-			}
-			if err := visit(d.file, d.pieces); err != nil {
-				return err
-			}
+	for pieces := d.pieces; len(pieces) > 0; {
+		run := pieces[:adjacent(pieces)]
+		pieces = pieces[len(run):]
+		if err := requests.Acquire(ctx, 1); err != nil {
+			return cmp.Or(all.Wait(), err)
 		}
-		return nil
-	})
+		all.Go(func() error {
+			defer requests.Release(1)
+			return a.loadRun(ctx, d.file.Key, run)
+		})
+	}
 	return all.Wait()
 }
 
 const (
-	readAhead = 3
 	// maxSkip is how many unwanted bytes are cheaper to download than another request is.
-	maxSkip = 256 << 10
+	maxSkip = 16 << 10
+	// longestRun spreads a large object over several connections.
+	longestRun = 4 << 20
 )
 
-// load downloads the batches of an object's pieces.
-func (a Archive) load(ctx context.Context, key string, pieces []Piece) error {
-	for len(pieces) > 0 {
-		count, start, end := 0, pieces[0].Position, pieces[0].Position
-		for ; count < len(pieces) && pieces[count].Position-end <= maxSkip; count++ {
-			end = pieces[count].Position + pieces[count].Size
+// adjacent returns how many of the first pieces to download with one request.
+func adjacent(pieces []Piece) int {
+	for i := 1; i < len(pieces); i++ {
+		end := pieces[i-1].end()
+		if pieces[i].Position-end > maxSkip || end-pieces[0].Position >= longestRun {
+			return i
 		}
-		data, err := a.Read(ctx, key, start, end-start)
-		if err != nil {
-			return err
-		}
-		for i, p := range pieces[:count] {
-			batches, err := p.Chunk.Batches(data[p.Position-start:][:p.Size])
-			if err != nil {
-				return fmt.Errorf("reading %s in %s: %w", p.Name, key, err)
-			}
-			pieces[i].Batches = slices.DeleteFunc(batches, func(b batch.Batch) bool { return b.End() <= p.Next || b.First() >= p.End })
-		}
-		pieces = pieces[count:]
 	}
-	return nil
+	return len(pieces)
 }
 
-// Sizes returns the bytes of each range, rounded up to whole chunks.
-func (a Archive) Sizes(ctx context.Context, wanted Ranges) (map[format.Stream]int64, error) {
-	sizes := map[format.Stream]int64{}
-	err := a.Locate(ctx, wanted, "", func(_ store.File, pieces []Piece) error {
-		for _, p := range pieces {
-			sizes[p.Stream] += p.Size
+func (p Piece) end() int64 { return p.Position + p.Size }
+
+func (a Archive) loadRun(ctx context.Context, key string, run []Piece) error {
+	start := run[0].Position
+	data, err := a.Read(ctx, key, start, run[len(run)-1].end()-start)
+	if err != nil {
+		return err
+	}
+	for i, p := range run {
+		batches, err := p.Chunk.Batches(data[p.Position-start:][:p.Size])
+		if err != nil {
+			return fmt.Errorf("reading %s in %s: %w", p.Name, key, err)
 		}
-		return nil
-	})
-	return sizes, err
+		run[i].Batches = slices.DeleteFunc(batches, func(b batch.Batch) bool { return b.End() <= p.Next || b.First() >= p.End })
+	}
+	return nil
 }

@@ -1,11 +1,12 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
+	"time"
 
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/store"
@@ -52,40 +53,56 @@ func (c coverage) check(checkpoint *format.Checkpoint) error {
 
 // Verify reads every file and checks every checksum, and that each checkpoint has all its records. A worker may run meanwhile.
 func (a Archive) Verify(ctx context.Context, progress func(done, total int64)) (Verdict, error) {
-	checkpoints, err := a.Checkpoints(ctx)
+	window, err := a.Window(ctx)
+	if err != nil || window.From.IsZero() {
+		return Verdict{}, cmp.Or(err, ErrEmpty)
+	}
+	total, err := a.Size(ctx)
 	if err != nil {
 		return Verdict{}, err
 	}
-	if len(checkpoints) == 0 {
-		return Verdict{}, ErrEmpty
-	}
-	objects, err := a.Objects(ctx, "")
-	if err != nil {
-		return Verdict{}, err
-	}
-	v, covered, total := Verdict{}, coverage{}, SizeOf(objects)+SizeOf(checkpoints)
-	err = a.Scan(ctx, objects, func(o Object) error {
-		progress(v.Bytes, total)
-		return v.note(o.File, &v.Objects, a.verifyObject(ctx, o, covered))
-	})
+	var v Verdict
+	covered, err := a.verifyObjects(ctx, &v, func() { progress(v.Bytes, total) })
 	if err != nil {
 		return v, err
 	}
 	// Expiry deletes checkpoints before their objects, so those that are still there must be complete.
-	remaining, err := a.Checkpoints(ctx)
-	if err != nil {
-		return v, err
-	}
-	checkpoints = slices.DeleteFunc(remaining, func(f store.File) bool { return f.Key > checkpoints[len(checkpoints)-1].Key })
-	v.Window = WindowOf(checkpoints)
-	for _, file := range checkpoints {
+	checkpoints := pipeline[store.File, checked]{memory: checkpointMemory, size: sizeOf, work: func(ctx context.Context, file store.File) (checked, error) {
+		return a.check(ctx, file, covered), nil
+	}}
+	err = checkpoints.run(ctx, a.files(format.CheckpointsDir, time.Time{}, window.Until.Add(time.Nanosecond)), func(c checked) error {
 		progress(v.Bytes, total)
-		if err := a.verifyCheckpoint(ctx, file, covered, &v); err != nil {
-			return v, err
-		}
-	}
-	return v, nil
+		return v.noteCheckpoint(c)
+	})
+	return v, err
 }
+
+func (a Archive) verifyObjects(ctx context.Context, v *Verdict, progress func()) (coverage, error) {
+	covered := coverage{}
+	objects := pipeline[store.File, Object]{memory: verifyMemory, size: sizeOf, work: func(ctx context.Context, file store.File) (Object, error) {
+		return a.open(ctx, file, a.intactChunks)
+	}}
+	// Objects keep coming. A checkpoint's are no later than the last one that it knows of.
+	latest, err := a.Latest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	until := later(format.TimeOf(latest.Progress.LastObject), latest.Time).Add(lookBack)
+	err = objects.run(ctx, a.files(format.ObjectsDir, time.Time{}, until), func(o Object) error {
+		progress()
+		for _, c := range o.Chunks {
+			covered.add(c)
+		}
+		return v.note(o.File, &v.Objects, o.Err)
+	})
+	return covered, err
+}
+
+// What is downloaded at once. A checkpoint grows a lot when it is decoded.
+const (
+	verifyMemory     = 144 << 20
+	checkpointMemory = 2 << 20
+)
 
 // note counts a file, unless it has just expired, and returns only an error of the destination.
 func (v *Verdict) note(file store.File, count *int, err error) error {
@@ -102,46 +119,54 @@ func (v *Verdict) note(file store.File, count *int, err error) error {
 	return nil
 }
 
-func (a Archive) verifyObject(ctx context.Context, o Object, covered coverage) (damage error) {
-	if o.Err != nil {
-		return o.Err
-	}
-	data, err := a.Read(ctx, o.Key, 0, o.Size)
+// intactChunks returns them also if others are damaged.
+func (a Archive) intactChunks(ctx context.Context, file store.File) (intact []format.Chunk, _ error) {
+	data, err := a.Read(ctx, file.Key, 0, file.Size)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	for _, c := range o.Chunks {
+	chunks, damage := format.ReadHeader(data, file.Size)
+	for _, c := range chunks {
 		if _, err := c.Batches(data[c.Position:][:c.Size]); err != nil {
-			damage = fmt.Errorf("reading %s: %w", o.Key, err)
+			damage = err
 			continue
 		}
-		covered.add(c)
+		intact = append(intact, c)
 	}
-	return damage
+	if damage != nil {
+		return intact, fmt.Errorf("reading %s: %w", file.Key, damage)
+	}
+	return intact, nil
 }
 
-func (a Archive) verifyCheckpoint(ctx context.Context, file store.File, covered coverage, v *Verdict) error {
+// checked is a checkpoint's file. It is intact if both errors are nil.
+type checked struct {
+	store.File
+	unreadable, incomplete error
+}
+
+func (a Archive) check(ctx context.Context, file store.File, covered coverage) checked {
 	checkpoint, err := a.Checkpoint(ctx, file)
-	if errors.Is(err, format.ErrDamaged) {
-		v.Broken++
+	if err != nil {
+		return checked{File: file, unreadable: err}
 	}
-	if failure := v.note(file, &v.Checkpoints, err); err != nil {
-		return failure
-	}
-	err = covered.check(checkpoint)
-	if err == nil {
-		v.LatestIntact = file.Key
-		return nil
-	}
-	if v.Broken++; v.Broken == 1 {
-		v.Problems = append(v.Problems, fmt.Sprintf("at %s, %v", format.Stamp(checkpoint.Time), err))
-	}
-	return nil
+	return checked{File: file, incomplete: covered.check(checkpoint)}
 }
 
-func SizeOf(files []store.File) (size int64) {
-	for _, f := range files {
-		size += f.Size
+func (v *Verdict) noteCheckpoint(c checked) error {
+	at := format.TimeOf(c.Key)
+	v.Window = Window{cmp.Or(v.Window.From, at), at}
+	switch {
+	case errors.Is(c.unreadable, format.ErrDamaged):
+		v.Broken++
+	case c.unreadable != nil:
+	case c.incomplete == nil:
+		v.LatestIntact = c.Key
+	default:
+		v.Broken++
+		if v.Broken == 1 {
+			v.Problems = append(v.Problems, fmt.Sprintf("at %s, %v", format.Stamp(at), c.incomplete))
+		}
 	}
-	return size
+	return v.note(c.File, &v.Checkpoints, c.unreadable)
 }

@@ -120,27 +120,6 @@ func TestACopyThatOutgrowsItsLogIsReplaced(t *testing.T) {
 	}
 }
 
-func TestObjectsHoldManyPartitionsOfOneLifetime(t *testing.T) {
-	topics := map[string]map[string]string{
-		"week": {format.RetentionMs: "604800000"}, "six days": {format.RetentionMs: "518400000"},
-		"unlimited": {format.RetentionMs: "-1"}, "compacted": {format.RetentionMs: "604800000", format.CleanupPolicy: "compact"},
-	}
-	var buffer cursor.Buffer
-	for topic := range topics {
-		for _, b := range []batch.Batch{batches.Plain(0, 2), batches.Plain(2, 3), batches.Plain(5, 6)} {
-			buffer.Add(format.Chunk{Stream: format.Stream{PartitionID: format.PartitionID{TopicID: topic}}, From: b.First(), To: b.End()}, b)
-		}
-	}
-	objects := buffer.Take(func(id string) format.Topic { return format.Topic{Effective: topics[id]} })
-	if len(objects) != 3 || len(objects[2].Chunks) != 4 || buffer.Size != 0 {
-		t.Fatalf("got %+v", objects)
-	}
-	joined := objects[0].Chunks[0]
-	if found, err := joined.Batches(bytes.Join(objects[0].Parts, nil)[:joined.Size]); err != nil || len(found) != 2 {
-		t.Errorf("a chunk before a gap has %d batches (%v)", len(found), err)
-	}
-}
-
 func TestWorkersShareATopicEvenly(t *testing.T) {
 	counts := map[int]int{}
 	for partition := range int32(12) {

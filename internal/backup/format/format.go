@@ -22,6 +22,7 @@ const (
 	OwnersDir      = "owners/"
 	ObjectsDir     = "data/"
 	CheckpointsDir = "checkpoints/"
+	CatalogDir     = "catalog/"
 )
 
 // ErrDamaged means that stored bytes are not what was written.
@@ -58,13 +59,27 @@ func ObjectKey(at time.Time, worker int) string {
 }
 func CheckpointKey(at time.Time) string { return KeyAt(CheckpointsDir, at) + ".json.gz" }
 
+// CatalogKey takes the start of an hour.
+func CatalogKey(hour time.Time) string { return KeyAt(CatalogDir, hour) + ".catalog" }
+
+// RepackedKey names an object that has only this many of another one's chunks. An interrupted repack so writes the same file again.
+func RepackedKey(key string, chunks int) string {
+	return fmt.Sprintf("%s-p%d.batches", StemOf(key), chunks)
+}
+
+// StemOf returns the time and the worker in an object's key, which repacking keeps.
+func StemOf(key string) string {
+	stem, _, _ := strings.Cut(strings.TrimSuffix(key, ".batches"), "-p")
+	return stem
+}
+
 // KeyAt sorts just before the keys of that time in a directory.
 func KeyAt(dir string, at time.Time) string { return dir + at.UTC().Format(keyTime) }
 
-// TimeOf returns the time in the key of an object or a checkpoint, or zero for any other key.
+// TimeOf returns the time in the key of an object, a checkpoint or a catalog, or zero for any other key.
 func TimeOf(key string) time.Time {
 	name := path.Base(key)
-	isOurs := strings.HasSuffix(name, ".batches") || strings.HasSuffix(name, ".json.gz")
+	isOurs := strings.HasSuffix(name, ".batches") || strings.HasSuffix(name, ".json.gz") || strings.HasSuffix(name, ".catalog")
 	if !isOurs || len(name) < len(keyTime) {
 		return time.Time{}
 	}
@@ -102,8 +117,9 @@ func Unpack(packed []byte, into any) error {
 	var header struct {
 		Version int `json:"version"`
 	}
-	// The version comes first, because a newer document may not fit.
-	if json.Unmarshal(text, &header) == nil && header.Version > Version {
+	// The version comes first, because a newer document may not fit. Our own documents begin with it, which saves parsing them twice.
+	isCurrent := bytes.HasPrefix(text, fmt.Appendf(nil, `{"version":%d,`, Version))
+	if !isCurrent && json.Unmarshal(text, &header) == nil && header.Version > Version {
 		return fmt.Errorf("it has format version %d, and this Koperator reads up to %d: upgrade Koperator", header.Version, Version)
 	}
 	if err := json.Unmarshal(text, into); err != nil {

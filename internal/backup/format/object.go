@@ -2,6 +2,7 @@ package format
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 
@@ -20,6 +21,11 @@ const (
 type PartitionID struct {
 	TopicID   string `json:"topicID"`
 	Partition int32  `json:"partition"`
+}
+
+// Compare sorts by topic, and then by partition.
+func (p PartitionID) Compare(other PartitionID) int {
+	return cmp.Or(cmp.Compare(p.TopicID, other.TopicID), cmp.Compare(p.Partition, other.Partition))
 }
 
 // Stream is one copy of a partition's log. The next generation starts again from the log's beginning.
@@ -55,6 +61,14 @@ type Chunk struct {
 
 	// Position is where the chunk's bytes start in its object.
 	Position int64 `json:"-"`
+}
+
+// SizeOf returns the bytes of some chunks.
+func SizeOf(chunks []Chunk) (size int64) {
+	for _, c := range chunks {
+		size += c.Size
+	}
+	return size
 }
 
 type index struct {

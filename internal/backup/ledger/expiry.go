@@ -10,23 +10,25 @@ import (
 // margin allows for workers' clocks that differ, and for uploads under way.
 const margin = time.Hour
 
-// ExpiredCheckpoints returns how many of these sorted keys have expired. The last one before the window stays, because it is the state at
-// the window's start. So the latest checkpoint never expires.
-func ExpiredCheckpoints(keys []string, windowStart time.Time) int {
-	inWindow, _ := slices.BinarySearch(keys, format.KeyAt(format.CheckpointsDir, windowStart))
-	return max(0, inWindow-1)
+// RepackAfter is how long an object may keep expired records. Its other records usually follow by then, which saves rewriting it.
+const RepackAfter = 7 * 24 * time.Hour
+
+// IsRepackDue takes the time since which an object has expired records, or zero.
+func IsRepackDue(staleSince, now time.Time) bool {
+	return !staleSince.IsZero() && now.Sub(staleSince) >= RepackAfter
 }
 
-// Expiry decides which objects no checkpoint needs.
+// Expiry decides which chunks no checkpoint needs.
 type Expiry struct {
-	before time.Time
+	// Before is the time up to which objects are old enough to expire.
+	Before time.Time
 	// neededFrom has the first needed offset of each stream that is still known.
 	neededFrom map[format.Stream]int64
 }
 
 // NewExpiry takes the oldest and the latest checkpoint that are kept. Those in between need nothing else, because a log's start only rises.
 func NewExpiry(oldest, latest *format.Checkpoint) Expiry {
-	e := Expiry{before: oldest.Time.Add(-margin), neededFrom: map[format.Stream]int64{}}
+	e := Expiry{Before: oldest.Time.Add(-margin), neededFrom: map[format.Stream]int64{}}
 	for _, c := range latest.Progress.Copies {
 		e.neededFrom[c.Stream] = 0
 	}
@@ -38,13 +40,24 @@ func NewExpiry(oldest, latest *format.Checkpoint) Expiry {
 	return e
 }
 
-// IsCandidate reports whether an object is old enough to expire.
-func (e Expiry) IsCandidate(key string) bool { return format.TimeOf(key).Before(e.before) }
+func (e Expiry) isUnneeded(c format.Chunk) bool {
+	from, isKnown := e.neededFrom[c.Stream]
+	return !isKnown || c.To <= from
+}
 
-// Needs reports whether a checkpoint, present or future, needs any of an object's chunks.
-func (e Expiry) Needs(chunks []format.Chunk) bool {
-	return slices.ContainsFunc(chunks, func(c format.Chunk) bool {
-		from, isKnown := e.neededFrom[c.Stream]
-		return isKnown && c.To > from
-	})
+// Needed returns the chunks that a checkpoint needs, present or future.
+func (e Expiry) Needed(chunks []format.Chunk) []format.Chunk {
+	return slices.DeleteFunc(slices.Clone(chunks), e.isUnneeded)
+}
+
+// Expired returns a number that grows whenever more of some chunks expires: their unneeded offsets, plus the unneeded chunks.
+func (e Expiry) Expired(chunks []format.Chunk) (sum int64) {
+	for _, c := range chunks {
+		if e.isUnneeded(c) {
+			sum += c.To - c.From + 1
+		} else {
+			sum += max(0, e.neededFrom[c.Stream]-c.From)
+		}
+	}
+	return sum
 }

@@ -167,14 +167,10 @@ func (l *Ledger) Complete(c *format.Checkpoint, oldest time.Time) {
 // Progress is the inverse of New.
 func (l *Ledger) Progress() format.Progress {
 	p := format.Progress{LastObject: l.LastObject, Gaps: slices.Clone(l.Gaps)}
-	for _, id := range slices.SortedFunc(maps.Keys(l.copies), comparePartitions) {
+	for _, id := range slices.SortedFunc(maps.Keys(l.copies), format.PartitionID.Compare) {
 		p.Copies = append(p.Copies, l.copies[id]...)
 	}
 	return p
-}
-
-func comparePartitions(a, b format.PartitionID) int {
-	return cmp.Or(cmp.Compare(a.TopicID, b.TopicID), cmp.Compare(a.Partition, b.Partition))
 }
 
 func (l *Ledger) forgetBefore(oldest time.Time) {

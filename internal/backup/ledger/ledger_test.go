@@ -111,18 +111,12 @@ func TestExpiry(t *testing.T) {
 	l.Complete(latest, oldest.Time)
 	expiry := ledger.NewExpiry(oldest, latest)
 	for c, isNeeded := range map[format.Chunk]bool{chunk(1, 0, 5): false, chunk(2, 0, 4): false, chunk(2, 3, 5): true, chunk(3, 0, 1): true} {
-		if expiry.Needs([]format.Chunk{chunk(1, 0, 1), c}) != isNeeded {
+		if (len(expiry.Needed([]format.Chunk{chunk(1, 0, 1), c})) == 1) != isNeeded {
 			t.Errorf("%+v: want needed = %v", c, isNeeded)
 		}
 	}
-	if !expiry.IsCandidate(format.ObjectKey(begin, 0)) || expiry.IsCandidate(format.ObjectKey(oldest.Time.Add(-time.Minute), 0)) {
+	if !expiry.Before.After(begin) || expiry.Before.After(oldest.Time.Add(-time.Minute)) {
 		t.Error("only objects well before the oldest checkpoint may expire")
-	}
-	keys := []string{format.CheckpointKey(begin), format.CheckpointKey(oldest.Time), format.CheckpointKey(latest.Time)}
-	for days, want := range []int{0, 0, 1, 2, 2} {
-		if got := ledger.ExpiredCheckpoints(keys, begin.Add(time.Duration(days)*day)); got != want {
-			t.Errorf("after %d days, %d checkpoints have expired, want %d", days, got, want)
-		}
 	}
 }
 

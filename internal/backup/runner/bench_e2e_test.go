@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/backup/archive"
+	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/store"
 	"koperator.dev/koperator/internal/testenv/child"
 	"koperator.dev/koperator/internal/testenv/freeport"
@@ -48,13 +48,7 @@ func BenchmarkRealKafka(b *testing.B) {
 			if destination == "S3" {
 				stored = source.useS3()
 			}
-			consuming, begin := source.consumeAll(), time.Now()
-			w := source.startWorkers(1)
-			source.eventually("the first checkpoint", func() bool { return w.last().Backup != nil && !w.last().Backup.Until.IsZero() })
-			copying := time.Since(begin)
-			w.kill()
-			b.ReportMetric(benchRecords*benchRecordSize/copying.Seconds()/(1<<20), "backup-MiB/s")
-			b.ReportMetric(consuming.Seconds()/copying.Seconds(), "of-a-consumer")
+			source.measureBackup(b)
 
 			target := startReal(b, source.volume, 1, 11)
 			target.s3, target.s3Secret = source.s3, source.s3Secret
@@ -65,6 +59,33 @@ func BenchmarkRealKafka(b *testing.B) {
 			b.ReportMetric(starting.Seconds(), "starting-s")
 			b.ReportMetric(0, "ns/op")
 		})
+	}
+	b.Run("SlowS3", func(b *testing.B) {
+		source.TB = b
+		source.useSlowS3()
+		source.measureBackup(b)
+		b.ReportMetric(0, "ns/op")
+	})
+}
+
+func (s *site) measureBackup(b *testing.B) {
+	consuming, begin := s.consumeAll(), time.Now()
+	w := s.startWorkers(1)
+	s.eventually("the first checkpoint", func() bool { return w.last().Backup != nil && !w.last().Backup.Until.IsZero() })
+	copying := time.Since(begin)
+	w.kill()
+	b.ReportMetric(benchRecords*benchRecordSize/copying.Seconds()/(1<<20), "backup-MiB/s")
+	b.ReportMetric(consuming.Seconds()/copying.Seconds(), "of-a-consumer")
+}
+
+func (s *site) objects(from store.Reader) (all []store.File) {
+	for after := ""; ; after = all[len(all)-1].Key {
+		page, err := from.List(s.Context(), format.ObjectsDir, after)
+		s.must(err)
+		all = append(all, page...)
+		if len(page) < store.PageSize {
+			return all
+		}
 	}
 }
 
@@ -83,9 +104,7 @@ func (s *site) consumeAll() time.Duration {
 // download copies each object to a disk, one after the other.
 func (s *site) download(from store.Reader) time.Duration {
 	begin, dir := time.Now(), s.TempDir()
-	files, err := archive.Archive{Reader: from}.Objects(s.Context(), "")
-	s.must(err)
-	for _, file := range files {
+	for _, file := range s.objects(from) {
 		data, err := from.Read(s.Context(), file.Key, 0, file.Size)
 		s.must(err)
 		s.must(store.WriteFile(filepath.Join(dir, filepath.Base(file.Key)), data))

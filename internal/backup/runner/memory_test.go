@@ -13,20 +13,24 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"k8s.io/utils/clock"
 
+	"koperator.dev/koperator/internal/backup/runner"
 	"koperator.dev/koperator/internal/testenv/child"
 )
 
-// workerVariable makes the test binary a worker. It has the directories of the Secret and the backup.
+// workerVariable makes the test binary a worker. It has the directory of the Secret, and the S3 endpoint.
 const workerVariable = "KOPERATOR_TEST_WORKER"
 
-// BenchmarkTenThousandPartitions measures the peak memory of a worker in its own process. Kafka is a test double. Every partition gets
+// BenchmarkTenThousandPartitions measures the peak memory of a worker in its own process. Kafka and S3 are test doubles. Every partition gets
 // records in each of five intervals, after a backlog of 1 GiB.
 func BenchmarkTenThousandPartitions(b *testing.B) {
 	if dirs := strings.Fields(os.Getenv(workerVariable)); len(dirs) == 2 {
-		s := &site{secret: dirs[0], volume: dirs[1], interval: 5 * time.Second}
+		s := &site{TB: b, secret: dirs[0], interval: 5 * time.Second, clock: clock.RealClock{}}
+		s.useEndpoint(dirs[1])
 		r, _ := s.runner(s.copyTask(0, 1))
 		r.Log = os.Stdout
+		runner.LimitMemory()
 		b.Fatal(r.Run(b.Context()))
 	}
 	var topics []string
@@ -34,6 +38,7 @@ func BenchmarkTenThousandPartitions(b *testing.B) {
 		topics = append(topics, fmt.Sprint("topic-", i))
 	}
 	s, _ := startFake(b, b.TempDir(), kfake.NumBrokers(6), kfake.SeedTopics(10, topics...))
+	s.useSlowS3()
 	producer := s.producer(kgo.ProducerBatchCompression(kgo.NoCompression()))
 	write := func(size int) {
 		value := make([]byte, size)
@@ -47,7 +52,7 @@ func BenchmarkTenThousandPartitions(b *testing.B) {
 		write(11 << 10)
 	}
 	w, process := workers{podLog: &podLog{}}, exec.CommandContext(b.Context(), os.Args[0], "-test.run=^$", "-test.bench=TenThousand")
-	process.Env = append(os.Environ(), workerVariable+"="+s.secret+" "+s.volume, "GOGC=100")
+	process.Env = append(os.Environ(), workerVariable+"="+s.secret+" "+s.s3.Endpoint, "GOGC=100")
 	process.Stdout, process.SysProcAttr = w.podLog, child.DiesWithParent()
 	s.must(process.Start())
 	b.Cleanup(func() { _ = process.Wait() })

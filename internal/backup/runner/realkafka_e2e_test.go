@@ -27,9 +27,14 @@ type realSite struct {
 }
 
 func startReal(t testing.TB, volume string, dirs int, brokers ...int32) *realSite {
+	_, isBenchmark := t.(*testing.B)
+	return startRealFor(t, isBenchmark, volume, dirs, brokers...)
+}
+
+func startRealFor(t testing.TB, gigabytes bool, volume string, dirs int, brokers ...int32) *realSite {
 	k := realkafka.New(t)
 	k.Heap = "256m"
-	if _, isBenchmark := t.(*testing.B); isBenchmark {
+	if gigabytes {
 		k.Heap, k.Options = "1g", nil // with the tests' options, the broker's TLS would be the limit
 	}
 	k.Start(k.AddController(0, true).ID)

@@ -52,7 +52,15 @@ func Main(ctx context.Context, args []string, log io.Writer) (err error) {
 		r.report(task.Report{Message: "failed", Problem: err.Error()})
 		return err
 	}
+	LimitMemory()
 	return r.Run(ctx)
+}
+
+// LimitMemory makes the garbage collector keep a task within its memory request.
+func LimitMemory() {
+	if os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(200 << 20)
+	}
 }
 
 // Run ends with a report of the result.
@@ -110,6 +118,7 @@ func (r *Runner) progress(verb string) func(done, total int64) {
 			began = r.Clock.Now()
 			first = done
 		}
+		total = max(total, done) // it is an estimate
 		p := &task.Progress{Done: done, Total: total}
 		if elapsed := r.Clock.Since(began); elapsed >= settlingTime && done > first {
 			p.Left = time.Duration(float64(elapsed) * float64(total-done) / float64(done-first))
@@ -168,13 +177,7 @@ func (r *Runner) run(ctx context.Context) (task.Report, error) {
 	return r.restore(ctx, reader)
 }
 
-// workerMemory makes the garbage collector keep a worker within its memory request.
-const workerMemory = 180 << 20
-
 func (r *Runner) copy(ctx context.Context) {
-	if os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(workerMemory)
-	}
 	if destination, _ := r.store(); r.Destination.Volume != nil {
 		_ = destination.(store.Dir).DiscardUploads() // the worker reports a volume that fails
 	}

@@ -34,10 +34,13 @@ type site struct {
 	client              func(...kgo.Opt) *kgo.Client
 	admin               *kadm.Client
 	interval, retention time.Duration
+	keep                time.Time
+	clock               clock.Clock
 }
 
 func newSite(t testing.TB, volume string, secret map[string]string, client func(...kgo.Opt) *kgo.Client) *site {
-	return &site{TB: t, secret: secretDir(t, secret), volume: volume, cluster: t.TempDir(), client: client, admin: kadm.NewClient(client(kgo.MetadataMinAge(10 * time.Millisecond))), interval: time.Second}
+	return &site{TB: t, secret: secretDir(t, secret), volume: volume, cluster: t.TempDir(), clock: clock.RealClock{},
+		client: client, admin: kadm.NewClient(client(kgo.MetadataMinAge(10 * time.Millisecond))), interval: time.Second}
 }
 
 func secretDir(t testing.TB, secret map[string]string) string {
@@ -89,7 +92,7 @@ func (s *site) runner(job task.Task) (*runner.Runner, *podLog) {
 		job.Destination.Volume = &v1beta1.VolumeDestination{ClaimName: "backup"}
 	}
 	log := &podLog{}
-	return &runner.Runner{Task: job, KafkaDir: s.secret, VolumeDir: s.volume, ClusterDir: s.cluster, S3Dir: s.s3Secret, Log: log, Clock: clock.RealClock{}}, log
+	return &runner.Runner{Task: job, KafkaDir: s.secret, VolumeDir: s.volume, ClusterDir: s.cluster, S3Dir: s.s3Secret, Log: log, Clock: s.clock}, log
 }
 
 // run returns a task's last report.
@@ -117,7 +120,7 @@ type workers struct {
 }
 
 func (s *site) copyTask(index, count int) task.Task {
-	return task.Task{Kind: task.Copy, Worker: task.Worker{Namespace: "kafka", Name: "orders", Index: index, Count: count, Interval: s.interval, Retention: cmp.Or(s.retention, 24*time.Hour)}}
+	return task.Task{Kind: task.Copy, Worker: task.Worker{Namespace: "kafka", Name: "orders", Index: index, Count: count, Interval: s.interval, Retention: cmp.Or(s.retention, 24*time.Hour), Keep: s.keep}}
 }
 
 func (s *site) startWorkers(count int) workers {
@@ -142,7 +145,7 @@ func (s *site) startWorkers(count int) workers {
 // nextCheckpoint waits for a checkpoint that was begun after the call, and returns its time.
 func (s *site) nextCheckpoint(w workers) (at time.Time) {
 	s.Helper()
-	for after, found := time.Now(), 0; found < 2; after, found = at, found+1 {
+	for after, found := s.clock.Now(), 0; found < 2; after, found = at, found+1 {
 		s.eventually("a checkpoint", func() bool {
 			if state := w.last().Backup; state != nil {
 				at = state.Until

@@ -3,6 +3,7 @@ package store
 import (
 	"bufio"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 )
 
@@ -26,27 +28,58 @@ func (d Dir) path(key string) (string, error) {
 	return filepath.Join(string(d), key), nil
 }
 
-func (d Dir) List(_ context.Context, dir, after string) ([]File, error) {
+func (d Dir) List(ctx context.Context, dir, after string) ([]File, error) {
 	path, err := d.path(dir)
 	if err != nil {
 		return nil, err
 	}
-	entries, err := os.ReadDir(path)
+	names, err := namesAfter(path, strings.TrimPrefix(after, dir))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, explainVolume(err)
 	}
 	var files []File
-	for _, entry := range slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return e.IsDir() || dir+e.Name() <= after }) {
-		info, err := entry.Info()
+	for _, name := range names {
+		info, err := os.Lstat(filepath.Join(path, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		if err != nil {
 			return nil, explainVolume(err)
 		}
-		files = append(files, File{dir + entry.Name(), info.Size()})
+		if !info.IsDir() {
+			files = append(files, File{dir + name, info.Size()})
+		}
+	}
+	// Files that have just been deleted must not make the page look like the last one.
+	if len(names) == namesPerPage && len(files) < PageSize {
+		more, err := d.List(ctx, dir, dir+names[len(names)-1])
+		return append(files, more...), err
 	}
 	return files, nil
+}
+
+// namesPerPage is large, because each page reads the whole directory.
+const namesPerPage = 10 * PageSize
+
+// namesAfter returns the lowest names after one, in order. It holds only a few pages at a time.
+func namesAfter(path, after string) (names []string, _ error) {
+	dir, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer dir.Close()
+	for {
+		more, err := dir.Readdirnames(namesPerPage)
+		if errors.Is(err, io.EOF) {
+			return names, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		names = append(names, slices.DeleteFunc(more, func(name string) bool { return name <= after })...)
+		slices.Sort(names)
+		names = names[:min(len(names), namesPerPage)]
+	}
 }
 
 func (d Dir) Read(_ context.Context, key string, position, size int64) ([]byte, error) {
@@ -62,7 +95,11 @@ func (d Dir) Read(_ context.Context, key string, position, size int64) ([]byte, 
 		return nil, explainVolume(err)
 	}
 	defer file.Close()
-	return readExactly(io.NewSectionReader(file, position, size), key, size)
+	data, err := readExactly(io.NewSectionReader(file, position, size), key, size)
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return nil, errShorter(key)
+	}
+	return data, err
 }
 
 func (d Dir) Write(_ context.Context, key string, parts ...[]byte) error {
@@ -70,7 +107,7 @@ func (d Dir) Write(_ context.Context, key string, parts ...[]byte) error {
 	if err != nil {
 		return err
 	}
-	upload := filepath.Join(string(d), uploadsDir, filepath.Base(key))
+	upload := filepath.Join(string(d), uploadsDir, rand.Text())
 	defer os.Remove(upload)
 	if err := errors.Join(os.MkdirAll(filepath.Dir(upload), 0o770), os.MkdirAll(filepath.Dir(path), 0o770)); err != nil {
 		return explainVolume(err)

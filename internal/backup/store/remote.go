@@ -72,7 +72,7 @@ type Remote struct {
 }
 
 func NewRemote(address string, certificate tls.Certificate) *Remote {
-	transport := &http.Transport{TLSClientConfig: PinnedTLS(certificate), MaxIdleConnsPerHost: 16}
+	transport := &http.Transport{TLSClientConfig: PinnedTLS(certificate), MaxIdleConnsPerHost: connections}
 	return &Remote{address, &http.Client{Transport: transport, Timeout: RequestTimeout}}
 }
 

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/cenkalti/backoff/v4"
@@ -17,6 +18,7 @@ func (t transient) Unwrap() error { return t.error }
 // lost connection must not end a long restore.
 type Retrying struct {
 	Reader
+	// Patience counts from the first failure, because a stalled request alone can take longer.
 	Patience time.Duration
 	// Notify gets each error that is retried.
 	Notify func(error)
@@ -32,8 +34,10 @@ func (r Retrying) Read(ctx context.Context, key string, position, size int64) ([
 
 func retry[T any](ctx context.Context, r Retrying, attempt func() (T, error)) (T, error) {
 	pauses := backoff.NewExponentialBackOff(backoff.WithMaxInterval(5*time.Second), backoff.WithMaxElapsedTime(r.Patience))
+	var started sync.Once
 	return backoff.RetryNotifyWithData(func() (T, error) {
 		result, err := attempt()
+		started.Do(pauses.Reset)
 		if err != nil && !errors.As(err, &transient{}) {
 			return result, backoff.Permanent(err)
 		}

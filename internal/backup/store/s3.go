@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/md5"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/minio/minio-go/v7/pkg/encrypt"
 	_ "golang.org/x/crypto/x509roots/fallback" // our images contain no CA bundle
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -39,6 +39,7 @@ const (
 type S3 struct {
 	client         *minio.Client
 	bucket, prefix string
+	encryption     encrypt.ServerSide
 }
 
 // NewS3 reads the credentials from a directory with the files of the Secret.
@@ -62,7 +63,33 @@ func NewS3(spec *v1beta1.S3Destination, secretDir string) (*S3, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the endpoint: %w", err)
 	}
-	return &S3{client, spec.Bucket, strings.TrimLeft(path.Join("/", string(spec.Prefix))+"/", "/")}, nil
+	// The library would turn any of Amazon's endpoints into the dual-stack one, and so bypass a VPC's interface endpoint.
+	client.SetS3EnableDualstack(spec.Endpoint == "" || strings.Contains(endpoint.Host, ".dualstack."))
+	encryption, err := encryptionOf(spec)
+	return &S3{client, spec.Bucket, strings.TrimLeft(path.Join("/", string(spec.Prefix))+"/", "/"), encryption}, err
+}
+
+func encryptionOf(spec *v1beta1.S3Destination) (encrypt.ServerSide, error) {
+	switch spec.ServerSideEncryption {
+	case "AES256":
+		return encrypt.NewSSE(), nil
+	case "aws:kms":
+		return encrypt.NewSSEKMS(spec.KMSKeyID, nil)
+	}
+	return nil, nil
+}
+
+// workloadIdentity marks its errors, which would look like those of an unreachable bucket.
+type workloadIdentity struct{ credentials.IAM }
+
+type identityError struct{ error }
+
+func (w *workloadIdentity) RetrieveWithCredContext(cc *credentials.CredContext) (credentials.Value, error) {
+	value, err := w.IAM.RetrieveWithCredContext(cc)
+	if err != nil {
+		return value, identityError{err}
+	}
+	return value, nil
 }
 
 // credentialsOf never falls back to the worker node's identity, which was not granted for this Pod.
@@ -71,7 +98,7 @@ func credentialsOf(spec *v1beta1.S3Destination, secret func(string) string) (*cr
 	case secret(keyID) != "" && secret(secretKey) != "":
 		return credentials.NewStaticV4(secret(keyID), secret(secretKey), secret(tokenKey)), nil
 	case os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "" || os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI") != "":
-		return credentials.NewIAM(""), nil
+		return credentials.New(&workloadIdentity{}), nil
 	case spec.SecretName != "":
 		return nil, fmt.Errorf("there are no S3 credentials: create Secret %s with the keys %s and %s", spec.SecretName, keyID, secretKey)
 	}
@@ -80,8 +107,12 @@ func credentialsOf(spec *v1beta1.S3Destination, secret func(string) string) (*cr
 
 func transportOf(isSecure bool, ca string) (http.RoundTripper, error) {
 	transport, err := minio.DefaultTransport(isSecure)
-	if err != nil || !isSecure || ca == "" {
-		return transport, err
+	if err != nil {
+		return nil, err
+	}
+	transport.MaxIdleConnsPerHost = connections
+	if !isSecure || ca == "" {
+		return transport, nil
 	}
 	transport.TLSClientConfig.RootCAs = x509.NewCertPool()
 	if !transport.TLSClientConfig.RootCAs.AppendCertsFromPEM([]byte(ca)) {
@@ -91,8 +122,10 @@ func transportOf(isSecure bool, ca string) (http.RoundTripper, error) {
 }
 
 func (s *S3) List(ctx context.Context, dir, after string) ([]File, error) {
+	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
+	defer cancel()
 	var files []File
-	options := minio.ListObjectsOptions{Prefix: s.prefix + dir}
+	options := minio.ListObjectsOptions{Prefix: s.prefix + dir, MaxKeys: PageSize}
 	if after != "" { // SeaweedFS lists nothing after a directory's own name
 		options.StartAfter = s.prefix + after
 	}
@@ -103,8 +136,11 @@ func (s *S3) List(ctx context.Context, dir, after string) ([]File, error) {
 		if key := strings.TrimPrefix(object.Key, s.prefix); !strings.HasSuffix(key, "/") {
 			files = append(files, File{key, object.Size})
 		}
+		if len(files) == PageSize {
+			return files, nil
+		}
 	}
-	return files, ctx.Err() // a canceled listing just ends
+	return files, s.explain("listing "+dir, ctx.Err()) // a canceled listing just ends
 }
 
 func (s *S3) Read(ctx context.Context, key string, position, size int64) ([]byte, error) {
@@ -117,7 +153,7 @@ func (s *S3) Read(ctx context.Context, key string, position, size int64) ([]byte
 	if err := options.SetRange(position, position+size-1); err != nil {
 		return nil, err
 	}
-	body, _, _, err := minio.Core{Client: s.client}.GetObject(ctx, s.bucket, s.prefix+key, options)
+	body, info, _, err := minio.Core{Client: s.client}.GetObject(ctx, s.bucket, s.prefix+key, options)
 	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
 		return nil, fmt.Errorf("%s is %w", key, ErrNotFound)
 	}
@@ -125,17 +161,23 @@ func (s *S3) Read(ctx context.Context, key string, position, size int64) ([]byte
 		return nil, s.explain("reading "+key, err)
 	}
 	defer body.Close()
+	if info.Size >= 0 && info.Size < size {
+		return nil, errShorter(key)
+	}
 	return readExactly(body, key, size)
 }
 
 func (s *S3) Write(ctx context.Context, key string, parts ...[]byte) error {
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
-	content := bytes.Join(parts, nil)
-	sum := md5.Sum(content) // a bucket with Object Lock requires it
-	options := minio.PutObjectOptions{DisableContentSha256: true}
-	_, err := minio.Core{Client: s.client}.PutObject(ctx, s.bucket, s.prefix+key, bytes.NewReader(content), int64(len(content)),
-		base64.StdEncoding.EncodeToString(sum[:]), "", options)
+	sum := md5.New() // a bucket with Object Lock requires it
+	for _, part := range parts {
+		sum.Write(part)
+	}
+	content := join(parts)
+	options := minio.PutObjectOptions{DisableContentSha256: true, ServerSideEncryption: s.encryption}
+	_, err := minio.Core{Client: s.client}.PutObject(ctx, s.bucket, s.prefix+key, content, content.Size(),
+		base64.StdEncoding.EncodeToString(sum.Sum(nil)), "", options)
 	return s.explain("writing "+key, err)
 }
 
@@ -152,12 +194,23 @@ func (s *S3) explain(action string, err error) error {
 	var advice string
 	var unknownCA x509.UnknownAuthorityError
 	switch response := minio.ToErrorResponse(err); {
+	case errors.As(err, &identityError{}):
+		advice = fmt.Sprintf("the Pod cannot assume %s: check that the role trusts its ServiceAccount, and that NetworkPolicies allow STS or the Pod Identity agent",
+			cmp.Or(os.Getenv("AWS_ROLE_ARN"), "its IAM role"))
+		err = transient{err}
+	case response.StatusCode == http.StatusTooManyRequests || response.Code == "SlowDown":
+		advice = "S3 is throttling requests"
+		err = transient{err}
+	case response.StatusCode == http.StatusRequestTimeout || response.Code == "RequestTimeout":
+		advice = "a request to S3 has stalled"
+		err = transient{err}
 	case response.Code == minio.InvalidAccessKeyID || response.Code == minio.SignatureDoesNotMatch:
 		advice = fmt.Sprintf("S3 rejects the credentials: correct %s and %s in the Secret", keyID, secretKey)
 	case response.Code == minio.NoSuchBucket:
 		advice = fmt.Sprintf("bucket %s does not exist: create it, or correct its name", s.bucket)
 	case response.Code == minio.AccessDenied:
-		advice = fmt.Sprintf("S3 denies access: check the credentials, and allow ListBucket, GetObject, PutObject and DeleteObject in bucket %s", s.bucket)
+		advice = fmt.Sprintf("S3 denies access: check the credentials, and allow ListBucket, GetObject, PutObject and DeleteObject in bucket %s. "+
+			"Its policy may require serverSideEncryption, and a KMS key needs kms:GenerateDataKey and kms:Decrypt", s.bucket)
 	case errors.As(err, &unknownCA):
 		advice = fmt.Sprintf("the certificate of %s is not trusted: add its CA to the Secret as %s", s.client.EndpointURL().Host, caKey)
 	case response.StatusCode == 0:

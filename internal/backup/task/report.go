@@ -59,6 +59,8 @@ type BackupState struct {
 	Until  time.Time `json:"until,omitzero"`
 	Bytes  int64     `json:"bytes"`
 	Topics int       `json:"topics"`
+	// IsUnmeasured means that Bytes and Earlier are not known yet.
+	IsUnmeasured bool `json:"unmeasured,omitempty"`
 	// Missing is what the next checkpoint waits for.
 	Missing string `json:"missing,omitempty"`
 	// Gap describes the latest gap, which was found at GapTime.

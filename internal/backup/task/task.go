@@ -60,6 +60,8 @@ type Worker struct {
 	Index, Count        int
 	Topics              Selection
 	Interval, Retention time.Duration
+	// Keep is a time that a KafkaRestore is restoring, so that its checkpoint must not expire.
+	Keep time.Time `json:",omitzero"`
 }
 
 // Restore says what to restore.

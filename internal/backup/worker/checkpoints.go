@@ -143,7 +143,7 @@ func (s *session) checkIdentity(before, after kafkaclient.Metadata) error {
 var errOtherCluster = errors.New("the brokers now have another cluster ID")
 
 // completeCuts writes each cut as soon as the objects have its records.
-func (s *session) completeCuts(ctx context.Context, p *progress, cuts <-chan *format.Checkpoint) error {
+func (s *session) completeCuts(ctx context.Context, cuts <-chan *format.Checkpoint) error {
 	for {
 		poll := s.Clock.NewTimer(2 * s.step())
 		select {
@@ -152,7 +152,7 @@ func (s *session) completeCuts(ctx context.Context, p *progress, cuts <-chan *fo
 				s.status.say("waiting for records")
 			}
 			s.pending.Add(c)
-			p.ledger.NameGaps(c.Topics)
+			s.follower.NameGaps(c.Topics)
 		case <-poll.C():
 		case <-ctx.Done():
 			return ctx.Err()
@@ -160,31 +160,31 @@ func (s *session) completeCuts(ctx context.Context, p *progress, cuts <-chan *fo
 		if poll.Stop(); s.pending.IsEmpty() {
 			continue
 		}
-		if err := s.complete(ctx, p); err != nil {
+		if err := s.complete(ctx); err != nil {
 			return err
 		}
 	}
 }
 
-func (s *session) complete(ctx context.Context, p *progress) error {
-	size, err := p.follow(ctx)
+func (s *session) complete(ctx context.Context) error {
+	size, err := s.follower.Follow(ctx, s.archive())
 	if err != nil {
 		return err
 	}
 	for {
-		c, missing := s.pending.Take(p.ledger)
+		c, missing := s.pending.Take(s.follower.Ledger)
 		state := s.status.update(func(b *task.BackupState) {
 			b.Bytes, b.Missing = b.Bytes+size, missing
-			describeGaps(b, p.ledger.Gaps)
+			describeGaps(b, s.follower.Gaps)
 		})
 		if c == nil {
 			return nil
 		}
-		if err := s.checkClaim(ctx); err != nil {
+		if err := s.checkClaim(ctx, s.store); err != nil {
 			return err
 		}
-		p.ledger.NameGaps(c.Topics)
-		p.ledger.Complete(c, state.From)
+		s.follower.NameGaps(c.Topics)
+		s.follower.Complete(c, state.From)
 		packed, err := format.Pack(c)
 		if err != nil {
 			return err

@@ -1,8 +1,8 @@
 package worker
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -14,13 +14,14 @@ import (
 )
 
 const (
-	// objectSize is when the buffer is uploaded before the interval ends.
 	objectSize = 16 << 20
+	// quietRate takes about a week to fill a segment of the default size, in bytes per second.
+	quietRate = 2 << 10
 	// configLife is how long a topic's settings are trusted. They decide only how objects are grouped, and when to copy again.
 	configLife = 5 * time.Minute
 )
 
-// copier fetches from all brokers at once. One goroutine owns its state, and another uploads.
+// copier fetches from all brokers at once. One goroutine owns its state, and others fetch and upload.
 type copier struct {
 	*session
 	// resumed is the ledger at the start of the session.
@@ -39,8 +40,11 @@ type copier struct {
 	// failure is the last error since the last refresh.
 	failure error
 
-	buffer  cursor.Buffer
-	uploads chan []cursor.Object
+	buffer   cursor.Buffer
+	upload   func(*cursor.Object) error
+	uploaded chan uploaded
+	// uploadErr stops all uploads, because later chunks would leave a hole.
+	uploadErr error
 }
 
 type partition struct {
@@ -55,12 +59,18 @@ type partition struct {
 	// turn counts the fetches, so that two cursors alternate. served is when a fetch last returned records.
 	turn   int
 	served time.Time
+	// halvings makes fetches smaller while they come back empty, although the partition has more records.
+	halvings int
 }
 
-func newCopier(s *session, resumed *ledger.Ledger) *copier {
+// newCopier takes the context of its uploads, which outlast the session's other work.
+func newCopier(uploads context.Context, s *session) *copier {
+	u := &uploader{session: s, destination: s.store, last: format.TimeOf(max(s.follower.LastObject, format.ObjectKey(s.since, 0)))}
 	return &copier{
-		session: s, resumed: resumed, topics: map[string]kafkaclient.Topic{}, partitions: map[format.PartitionID]*partition{},
-		fetching: map[int32]bool{}, fetched: make(chan *fetch), uploads: make(chan []cursor.Object),
+		session: s, resumed: ledger.New(s.follower.Progress()), topics: map[string]kafkaclient.Topic{}, partitions: map[format.PartitionID]*partition{},
+		fetching: map[int32]bool{}, fetched: make(chan *fetch),
+		buffer: cursor.Buffer{ObjectSize: objectSize, QuietSize: int64(quietRate * s.Interval.Seconds())},
+		upload: func(o *cursor.Object) error { return u.upload(uploads, o) }, uploaded: make(chan uploaded, cursor.MaxUploads),
 	}
 }
 
@@ -71,11 +81,11 @@ func (c *copier) run(ctx context.Context) error {
 	for {
 		select {
 		case f := <-c.fetched:
-			if c.accept(f); c.buffer.Size >= objectSize {
-				c.flush(ctx)
-			}
+			c.accept(f)
+		case u := <-c.uploaded:
+			c.finishUpload(u)
 		case <-flush.C():
-			c.flush(ctx)
+			c.buffer.EndInterval()
 			flush.Reset(c.untilSlot(c.uploadOffset()))
 		case <-refresh.C():
 			// The next session reads the credentials again, which may be the cause.
@@ -86,6 +96,10 @@ func (c *copier) run(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
+		if c.uploadErr != nil {
+			return c.uploadErr
+		}
+		c.startUploads()
 		for broker := range c.byLeader {
 			c.startFetch(ctx, broker)
 		}
@@ -151,45 +165,27 @@ func (c *copier) updateTopics(ctx context.Context, topics []kafkaclient.Topic) e
 	return nil
 }
 
-// flush waits for the previous upload, which limits the memory.
-func (c *copier) flush(ctx context.Context) {
-	select {
-	case c.uploads <- c.buffer.Take(func(id string) format.Topic { return c.topics[id].Topic }):
-	case <-ctx.Done():
+func (c *copier) startUploads() {
+	for c.uploadErr == nil {
+		o := c.buffer.Take()
+		if o == nil {
+			return
+		}
+		go func() { c.uploaded <- uploaded{o, c.upload(o)} }()
 	}
 }
 
-// upload writes one object at a time, so a stream's chunks appear in order.
-func (c *copier) upload(ctx context.Context) error {
-	last, checked := format.TimeOf(max(c.resumed.LastObject, format.ObjectKey(c.since, 0))), time.Time{}
-	for {
-		var objects []cursor.Object
-		select {
-		case objects = <-c.uploads:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-		if c.Clock.Since(checked) > c.step() {
-			if err := c.checkClaim(ctx); err != nil {
-				return err
-			}
-			checked = c.Clock.Now()
-		}
-		for _, o := range objects {
-			// Keys must rise, even if the previous worker's clock was ahead.
-			if last = last.Add(time.Nanosecond); c.Clock.Now().After(last) {
-				last = c.Clock.Now().Round(0)
-			}
-			header, err := format.Header(o.Chunks)
-			if err != nil {
-				return fmt.Errorf("encoding an index: %w", err)
-			}
-			if err := c.store.Write(ctx, format.ObjectKey(last, c.Index), append([][]byte{header}, o.Parts...)...); err != nil {
-				return err
-			}
-		}
-		if len(objects) > 0 || c.Index != 0 { // otherwise the next checkpoint shows whether the destination works
-			c.status.note(ofSession, nil)
-		}
+func (c *copier) finishUpload(u uploaded) {
+	c.buffer.Done(u.object)
+	c.uploadErr = cmp.Or(c.uploadErr, u.err)
+}
+
+// drain uploads what was fetched. Kafka may have deleted it by the time that the next session asks.
+func (c *copier) drain() {
+	c.buffer.EndInterval()
+	c.startUploads()
+	for c.buffer.IsUploading() {
+		c.finishUpload(<-c.uploaded)
+		c.startUploads()
 	}
 }

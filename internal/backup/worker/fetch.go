@@ -28,9 +28,10 @@ const (
 
 // fetch is one request to one broker, and its outcome.
 type fetch struct {
-	broker int32
-	parts  []fetchPart
-	err    error
+	broker  int32
+	maxWait time.Duration
+	parts   []fetchPart
+	err     error
 }
 
 // fetchPart has copies of what the request needs, because the copier's state changes meanwhile.
@@ -54,15 +55,19 @@ func (c *copier) startFetch(ctx context.Context, broker int32) {
 	// Kafka fills a response in order, and exceeds the limit only for its first batch. So whoever has waited longest goes first.
 	partitions := c.byLeader[broker]
 	slices.SortStableFunc(partitions, func(a, b *partition) int { return a.served.Compare(b.served) })
-	f, size := &fetch{broker: broker}, int32(min(max(fetchBudget/len(c.byLeader), smallestFetch), largestFetch))
+	f, size := &fetch{broker: broker, maxWait: c.step() / 2}, int32(min(max(fetchBudget/len(c.byLeader), smallestFetch), largestFetch))
 	for _, p := range partitions {
 		if p.isFetching || p.hasFailed {
+			continue
+		}
+		if !c.buffer.HasRoom(p.id) {
+			f.maxWait = c.step() / 20 // idle partitions must not keep it waiting after its upload
 			continue
 		}
 		p.isFetching, p.turn = true, p.turn+1
 		position, topic := p.Cursors[p.turn%len(p.Cursors)], c.topics[p.id.TopicID]
 		request := kmsg.NewFetchRequestTopicPartition()
-		request.Partition, request.CurrentLeaderEpoch, request.PartitionMaxBytes = p.id.Partition, p.leaderEpoch, size
+		request.Partition, request.CurrentLeaderEpoch, request.PartitionMaxBytes = p.id.Partition, p.leaderEpoch, size>>p.halvings
 		request.FetchOffset, request.LastFetchedEpoch = position.Next, position.BatchEpoch
 		f.parts = append(f.parts, fetchPart{partition: p, cursor: position, name: kafka.TopicPartition{Topic: topic.Name, Partition: p.id.Partition}, topicID: topic.UUID, request: request})
 	}
@@ -84,7 +89,7 @@ func (s *session) send(ctx context.Context, f *fetch, size int32) error {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	request := kmsg.NewPtrFetchRequest()
-	request.MaxWaitMillis, request.MinBytes, request.MaxBytes, request.SessionEpoch = int32(s.step().Milliseconds()/2), smallestFetch/2, size, -1
+	request.MaxWaitMillis, request.MinBytes, request.MaxBytes, request.SessionEpoch = int32(f.maxWait.Milliseconds()), smallestFetch/2, size, -1
 	for _, part := range f.parts {
 		if part.request.FetchOffset == cursor.Unknown {
 			request.MaxWaitMillis = 0
@@ -151,11 +156,32 @@ func (s *session) readStarts(ctx context.Context, f *fetch) error {
 func (c *copier) accept(f *fetch) {
 	c.fetching[f.broker], c.failure = false, cmp.Or(c.failure, f.err)
 	now := c.Clock.Now()
+	f.resize()
 	for _, part := range f.parts {
 		err := c.acceptPart(part, now)
 		part.partition.isFetching, part.partition.hasFailed = false, err != nil
 		if err != nil && !errors.Is(err, errNoResponse) && !kerr.IsRetriable(err) {
 			c.failure = cmp.Or(c.failure, fmt.Errorf("cannot copy %s-%d: %w. To continue without the topic, add it to spec.excludeTopics", part.name.Topic, part.name.Partition, err))
+		}
+	}
+}
+
+// maxHalvings leads from the largest fetch to the smallest.
+const maxHalvings = 5
+
+// resize is for a remote tier that cannot deliver a whole fetch within remote.fetch.max.wait.ms. Kafka then returns nothing.
+func (f *fetch) resize() {
+	isFull := false
+	for _, part := range f.parts {
+		p, r := part.partition, part.response
+		switch {
+		case r == nil || r.ErrorCode != 0:
+		case r.HighWatermark <= part.request.FetchOffset:
+			p.halvings = 0
+		case len(r.RecordBatches) > 0:
+			isFull = true // it may have taken the room of the later partitions
+		case !isFull:
+			p.halvings = min(p.halvings+1, maxHalvings)
 		}
 	}
 }
@@ -177,7 +203,7 @@ func (c *copier) acceptPart(part fetchPart, now time.Time) error {
 	tombstoneLife := min(c.topics[p.id.TopicID].Number(format.DeleteRetentionMs, 0), math.MaxInt64/int64(time.Millisecond))
 	chunk, data, err := p.Accept(part.cursor, response, time.Duration(tombstoneLife)*time.Millisecond, now)
 	if chunk != nil {
-		c.buffer.Add(*chunk, data)
+		c.buffer.Add(*chunk, data, cursor.LifetimeOf(c.topics[p.id.TopicID].Topic))
 	}
 	if len(data) > 0 {
 		p.served = now

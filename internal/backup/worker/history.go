@@ -23,48 +23,83 @@ func taken(text string, args ...any) error {
 const restoreAdvice = "to get its records back, create a KafkaRestore before clients write. To back up this cluster as it is, choose another prefix or path"
 
 // open continues the destination's newest history, or begins the next one for a cluster that was restored from it.
-func (s *session) open(ctx context.Context, destination store.Store) (*progress, error) {
+func (s *session) open(ctx context.Context, destination store.Store) error {
 	histories, err := archive.Histories(ctx, destination)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	newest := histories[len(histories)-1]
-	p, err := s.enter(ctx, destination, newest.Number)
+	err = s.enter(ctx, destination, newest.Number)
 	origin := s.Journal().Restored
 	isRestoredFromHere := origin != nil && origin.Location == s.Location
 	// A cluster that has started over since its restore no longer has those records.
 	hasOutlivedRestore := isRestoredFromHere && s.since.After(origin.Planned)
 	if reasonOf(err) != task.ReasonTaken || !isRestoredFromHere || hasOutlivedRestore {
-		return p, err
+		return err
 	}
 	if err := s.checkEnded(ctx, newest, origin); err != nil {
-		return nil, err
+		return err
 	}
 	next := format.History{Version: format.Version, Number: newest.Number + 1, RestoreID: origin.ID, RestoredFrom: origin.Checkpoint}
 	packed, err := format.Pack(next)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := destination.Write(ctx, format.HistoryKey(next.Number), packed); err != nil {
-		return nil, err
+		return err
 	}
 	s.status.say(fmt.Sprintf("began history %d, because the cluster was restored from this destination", next.Number))
 	return s.enter(ctx, destination, next.Number)
 }
 
-func (s *session) enter(ctx context.Context, destination store.Store, history int) (*progress, error) {
+func (s *session) enter(ctx context.Context, destination store.Store, history int) error {
 	s.history = history
 	s.store = store.In(destination, format.HistoryDir(history))
 	request, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	m, err := s.kafka.Metadata(request, func(string) bool { return true })
 	if err != nil {
-		return nil, ofKafka(err)
+		return ofKafka(err)
 	}
 	if err := s.claim(request, m.ClusterID); err != nil {
-		return nil, err
+		return err
 	}
 	return s.load(ctx, m.Topics)
+}
+
+func (s *session) archive() archive.Archive { return archive.Archive{Reader: s.store, Since: s.since} }
+
+// load reads the latest intact checkpoint, and the objects since.
+func (s *session) load(ctx context.Context, topics []kafkaclient.Topic) error {
+	latest, err := s.archive().Latest(ctx)
+	if err != nil {
+		return err
+	}
+	s.latest.Store(latest)
+	s.groups = latest.Groups
+	if err := s.checkSameCluster(ctx, topics); err != nil {
+		return err
+	}
+	if !s.since.Equal(s.claimed) {
+		s.lasting = lasting{claimed: s.since}
+	}
+	if s.follower == nil || !latest.Time.IsZero() {
+		s.follower = archive.NewFollower(latest)
+	}
+	if _, err := s.follower.Follow(ctx, s.archive()); err != nil || s.Index != 0 {
+		return err
+	}
+	oldest, err := s.archive().Oldest(ctx)
+	if err != nil {
+		return err
+	}
+	s.status.update(func(b *task.BackupState) {
+		b.Since = s.since
+		b.From = oldest
+		describe(b, latest)
+	})
+	s.status.say("resuming")
+	return nil
 }
 
 // quietIntervals is for how long after a restore's plan the previous history must stay unchanged.

@@ -16,7 +16,8 @@ import (
 type activity int
 
 const (
-	ofSession activity = iota
+	ofUploads activity = iota
+	ofSession
 	ofCopying
 	ofCheckpoints
 	ofExpiry
@@ -90,7 +91,7 @@ func (s *status) update(change func(*task.BackupState)) task.BackupState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.backup == nil {
-		s.backup = &task.BackupState{}
+		s.backup = &task.BackupState{IsUnmeasured: true}
 	}
 	change(s.backup)
 	return *s.backup

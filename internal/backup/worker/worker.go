@@ -1,7 +1,7 @@
 // Package worker copies a share of a cluster's partitions into a destination. The first worker also writes checkpoints, and expires old ones.
 //
-// Workers meet only in the destination, and keep no other state. A session reads from it where the copies end, and continues there. Any
-// failure of the destination ends the session, so recovery from an error is the same as recovery from a crash.
+// Workers meet only in the destination, and keep no other state. A session reads from it where the copies end, and continues there. A
+// failure ends the session once its records are uploaded, so recovery from an error is the same as recovery from a crash.
 package worker
 
 import (
@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"k8s.io/utils/clock"
 
+	"koperator.dev/koperator/internal/backup/archive"
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/journal"
 	"koperator.dev/koperator/internal/backup/kafkaclient"
@@ -27,6 +28,8 @@ const (
 	sessionLength = time.Hour
 	// requestTimeout bounds a Kafka request, with its retries.
 	requestTimeout = 20 * time.Second
+	// uploadGrace is how long uploads continue when the worker stops. It is within the Pod's grace period.
+	uploadGrace = 4 * time.Second
 )
 
 // Worker runs a Copy task.
@@ -44,11 +47,16 @@ type Worker struct {
 	CAs     func() []string
 
 	status status
-	// pending outlasts sessions, because a first copy can. It belongs to the claim of pendingSince.
-	pending      ledger.Pending
-	pendingSince time.Time
+	lasting
 	// confirmed is the history that the last session found to be this cluster's, or 0. Nothing expires while the cluster may be lost.
 	confirmed atomic.Int64
+}
+
+// lasting is what outlasts sessions, because a first copy can. It belongs to the claim of one time.
+type lasting struct {
+	claimed  time.Time
+	pending  ledger.Pending
+	follower *archive.Follower
 }
 
 // step is a fraction of the interval: one second by default.
@@ -80,7 +88,7 @@ func (w *Worker) Run(ctx context.Context) {
 	defer background.Wait()
 	w.status.clock, w.status.report = w.Clock, w.Report
 	if w.Index == 0 {
-		background.Go(func() { w.expire(ctx) })
+		background.Go(func() { (&housekeeper{Worker: w}).run(ctx) })
 	}
 	for ctx.Err() == nil {
 		err := w.session(ctx)
@@ -123,27 +131,35 @@ func (w *Worker) session(ctx context.Context) error {
 		return ofKafka(err)
 	}
 	defer s.kafka.Close()
-	progress, err := s.open(ctx, destination)
-	if err != nil {
+	if err := s.open(ctx, destination); err != nil {
 		return err
 	}
 	w.confirmed.Store(int64(s.history))
 	w.status.noteConnected()
-	if !s.since.Equal(w.pendingSince) {
-		w.pending, w.pendingSince = ledger.Pending{}, s.since
-	}
+	return s.run(ctx)
+}
+
+func (s *session) run(ctx context.Context) error {
+	uploads, stopUploads := context.WithCancel(context.WithoutCancel(ctx))
+	defer stopUploads()
+	defer context.AfterFunc(ctx, func() {
+		_ = s.sleep(uploads, uploadGrace)
+		stopUploads()
+	})()
 	all, ctx := errgroup.WithContext(ctx)
-	copier := newCopier(s, ledger.New(progress.ledger.Progress()))
+	copier := newCopier(uploads, s)
+	defer copier.drain()
 	all.Go(func() error { return copier.run(ctx) })
-	all.Go(func() error { return copier.upload(ctx) })
-	if w.Index == 0 {
+	if s.Index == 0 {
 		cuts := make(chan *format.Checkpoint)
 		all.Go(func() error { return s.cutRegularly(ctx, cuts) })
-		all.Go(func() error { return s.completeCuts(ctx, progress, cuts) })
+		all.Go(func() error { return s.completeCuts(ctx, cuts) })
+	} else {
+		all.Go(func() error { return s.watchClaim(ctx) })
 	}
 	all.Go(func() error {
-		_ = w.sleep(ctx, sessionLength)
-		_ = w.sleep(ctx, w.untilSlot(w.Interval/2)) // between two checkpoints
+		_ = s.sleep(ctx, sessionLength)
+		_ = s.sleep(ctx, s.untilSlot(s.Interval/2)) // between two checkpoints
 		return errSessionOver
 	})
 	return all.Wait()

@@ -39,6 +39,11 @@ func records(first, end int64) (all []kmsg.Record) {
 	return all
 }
 
+// Sized has one record with a value of this size.
+func Sized(offset int64, size int) batch.Batch {
+	return build(offset, offset+1, -1, 0, kmsg.Record{Value: make([]byte, size)})
+}
+
 // Plain has a record at each offset from first to end, excluding end.
 func Plain(first, end int64) batch.Batch { return build(first, end, -1, 0, records(first, end)...) }
 

@@ -35,8 +35,8 @@ var releaseTier = []Part{
 		parallel("TestDeletionKeepsOrDeletesData", oldKafka), parallel("TestQuorumCannotForm"), parallel("TestNetworkIsBroken"),
 		parallel("TestBrokerGrows"), e2e("TestManagerIsKilledDuringCreation"), e2e("TestMetadataLoss"),
 	}},
-	{"backup", "A busy cluster is backed up to S3, loses a topic, and twice comes back from Git after losing its namespace.", []Test{
-		e2e("TestContinuousBackup", plugin, "seaweedfs"),
+	{"backup", "A busy cluster is backed up to S3, loses a topic, and twice comes back from Git after losing its namespace. 5 GiB age and are restored.", []Test{
+		e2e("TestContinuousBackup", plugin, "seaweedfs"), target("large-backup", "TestLargeBackup"),
 	}},
 	{"adoption", "Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.", []Test{
 		e2e("TestAdoptStrimzi", plugin, adoptedKafkas), e2e("TestAdoptBitnami", plugin, adoptedKafkas),
@@ -70,7 +70,7 @@ var nightlyTier = []Part{
 		e2e("TestGateway", "traefik"), e2e("TestNodePorts"),
 	}},
 	{"applications", "Connect, Streams, MirrorMaker, tiered storage, translated manifests, and securing an open cluster.", []Test{
-		e2e("TestConnectAndStreams", oldKafka), e2e("TestStandby", oldKafka, "jq"), e2e("TestTieredStorage", oldKafka, "tiered-storage-plugin"),
+		e2e("TestConnectAndStreams", oldKafka), e2e("TestStandby", oldKafka, "jq"), e2e("TestTieredStorage", oldKafka, "tiered-storage-plugin", plugin, "seaweedfs"),
 		e2e("TestMigration"), e2e("TestDevelopment"), e2e("TestHardening"),
 	}},
 	{"quorum-loss", "Most or all controllers of a busy cluster lose their volumes, and are rebuilt.", []Test{

@@ -2846,6 +2846,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: endpoint
       type:
         scalar: string
+    - name: kmsKeyID
+      type:
+        scalar: string
     - name: prefix
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.BackupPath
@@ -2853,6 +2856,9 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
     - name: secretName
+      type:
+        scalar: string
+    - name: serverSideEncryption
       type:
         scalar: string
     - name: serviceAccountName

@@ -172,3 +172,32 @@
   refused:
   - name: 254
     create: {/spec/destination: {volume: {claimName: backup}}, .: '{{repeat 254 "a"}}'}
+
+- rule: enum
+  at: [/spec/destination/s3/serverSideEncryption]
+  accepted:
+  - name: keys of S3
+    create: {.: AES256}
+  - name: KMS
+    create: {.: "aws:kms"}
+  refused:
+  - name: the name in the console
+    create: {.: SSE-KMS}
+
+- rule: kmsKeyID needs
+  at: [/spec/destination/s3]
+  accepted:
+  - name: with KMS
+    create: {serverSideEncryption: "aws:kms", kmsKeyID: alias/backup}
+  refused:
+  - name: alone
+    create: {kmsKeyID: alias/backup}
+
+- rule: maxLength
+  at: [/spec/destination/s3/kmsKeyID]
+  accepted:
+  - name: 2048
+    create: {/spec/destination/s3/serverSideEncryption: "aws:kms", .: '{{repeat 2048 "a"}}'}
+  refused:
+  - name: 2049
+    create: {/spec/destination/s3/serverSideEncryption: "aws:kms", .: '{{repeat 2049 "a"}}'}

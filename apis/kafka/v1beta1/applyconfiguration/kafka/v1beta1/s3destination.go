@@ -23,6 +23,10 @@ type S3DestinationApplyConfiguration struct {
 	SecretName *string `json:"secretName,omitempty"`
 	// ServiceAccount with a workload identity (IRSA or EKS Pod Identity), instead of keys in a Secret.
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
+	// Asks S3 to encrypt each upload, as a bucket's policy may require. Defaults to the bucket's own setting.
+	ServerSideEncryption *string `json:"serverSideEncryption,omitempty"`
+	// ID or ARN of the key for aws:kms. Defaults to the key that AWS manages for S3.
+	KMSKeyID *string `json:"kmsKeyID,omitempty"`
 }
 
 // S3DestinationApplyConfiguration constructs a declarative configuration of the S3Destination type for use with
@@ -76,5 +80,21 @@ func (b *S3DestinationApplyConfiguration) WithSecretName(value string) *S3Destin
 // If called multiple times, the ServiceAccountName field is set to the value of the last call.
 func (b *S3DestinationApplyConfiguration) WithServiceAccountName(value string) *S3DestinationApplyConfiguration {
 	b.ServiceAccountName = &value
+	return b
+}
+
+// WithServerSideEncryption sets the ServerSideEncryption field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ServerSideEncryption field is set to the value of the last call.
+func (b *S3DestinationApplyConfiguration) WithServerSideEncryption(value string) *S3DestinationApplyConfiguration {
+	b.ServerSideEncryption = &value
+	return b
+}
+
+// WithKMSKeyID sets the KMSKeyID field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the KMSKeyID field is set to the value of the last call.
+func (b *S3DestinationApplyConfiguration) WithKMSKeyID(value string) *S3DestinationApplyConfiguration {
+	b.KMSKeyID = &value
 	return b
 }

@@ -1,0 +1,72 @@
+package catalog
+
+import (
+	"encoding/binary"
+	"errors"
+	"slices"
+	"time"
+
+	"koperator.dev/koperator/internal/backup/batch"
+	"koperator.dev/koperator/internal/backup/format"
+)
+
+// Builder collects the objects of one hour, in the order of their keys.
+type Builder struct {
+	Summary
+	contents Contents
+	// spans has each stream's position in Spans, and last that of each topic's latest entry.
+	spans map[format.Stream]int
+	last  map[string]int
+}
+
+// NewBuilder takes any time in the hour.
+func NewBuilder(at time.Time) *Builder {
+	return &Builder{
+		Summary:  Summary{Version: format.Version, Start: at.Truncate(Period)},
+		contents: Contents{Version: format.Version, Topics: map[string][]byte{}},
+		spans:    map[format.Stream]int{}, last: map[string]int{},
+	}
+}
+
+// IsEmpty reports whether the hour has no object.
+func (b *Builder) IsEmpty() bool { return len(b.contents.Entries) == 0 }
+
+// Add ignores a repetition of the previous entry, which an interrupted repack causes.
+func (b *Builder) Add(entry Entry, chunks []format.Chunk) {
+	position := len(b.contents.Entries)
+	if position > 0 && b.contents.Entries[position-1].Key == entry.Key {
+		return
+	}
+	b.contents.Entries = append(b.contents.Entries, entry)
+	b.Bytes += entry.Size
+	isEarliest := b.StaleSince.IsZero() || entry.StaleSince.Before(b.StaleSince)
+	if !entry.StaleSince.IsZero() && isEarliest {
+		b.StaleSince = entry.StaleSince
+	}
+	for _, c := range chunks {
+		b.extendSpan(c)
+		if last, isKnown := b.last[c.TopicID]; !isKnown || last < position {
+			b.contents.Topics[c.TopicID] = binary.AppendUvarint(b.contents.Topics[c.TopicID], uint64(position-last))
+			b.last[c.TopicID] = position
+		}
+	}
+}
+
+func (b *Builder) extendSpan(c format.Chunk) {
+	i, isKnown := b.spans[c.Stream]
+	if !isKnown {
+		b.spans[c.Stream] = len(b.Spans)
+		b.Spans = append(b.Spans, Span{c.Stream, c.From, c.To, c.Size})
+		return
+	}
+	s := b.Spans[i]
+	b.Spans[i] = Span{c.Stream, min(s.From, c.From), max(s.To, c.To), s.Size + c.Size}
+}
+
+// File is the inverse of Read.
+func (b *Builder) File() ([]byte, error) {
+	summary, summaryErr := format.Pack(b.Summary)
+	contents, contentsErr := format.Pack(b.contents)
+	file := slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(len(summary))), summary, contents)
+	return binary.BigEndian.AppendUint32(file, batch.Checksum(file)), errors.Join(summaryErr, contentsErr)
+}
