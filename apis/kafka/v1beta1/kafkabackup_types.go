@@ -132,7 +132,7 @@ type BackupDestination struct {
 
 // S3Destination is a prefix in a bucket.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.kmsKeyID) || self.?serverSideEncryption.orValue(”) == 'aws:kms'",fieldPath=".kmsKeyID",message="kmsKeyID needs serverSideEncryption: aws:kms"
+// +kubebuilder:validation:XValidation:rule="!has(self.kmsKeyID) || has(self.serverSideEncryption) && self.serverSideEncryption == 'aws:kms'",fieldPath=".kmsKeyID",message="kmsKeyID needs serverSideEncryption: aws:kms"
 type S3Destination struct {
 	// Name of an existing bucket.
 	// +kubebuilder:validation:MaxLength=63

@@ -1492,8 +1492,8 @@ spec:
                     x-kubernetes-validations:
                     - fieldPath: .kmsKeyID
                       message: 'kmsKeyID needs serverSideEncryption: aws:kms'
-                      rule: '!has(self.kmsKeyID) || self.?serverSideEncryption.orValue(”)
-                        == ''aws:kms'''
+                      rule: '!has(self.kmsKeyID) || has(self.serverSideEncryption)
+                        && self.serverSideEncryption == ''aws:kms'''
                   volume:
                     description: An existing PVC. It is lost with its namespace, so
                       prefer S3 in production.
@@ -6400,8 +6400,8 @@ spec:
                         x-kubernetes-validations:
                         - fieldPath: .kmsKeyID
                           message: 'kmsKeyID needs serverSideEncryption: aws:kms'
-                          rule: '!has(self.kmsKeyID) || self.?serverSideEncryption.orValue(”)
-                            == ''aws:kms'''
+                          rule: '!has(self.kmsKeyID) || has(self.serverSideEncryption)
+                            && self.serverSideEncryption == ''aws:kms'''
                       volume:
                         description: An existing PVC. It is lost with its namespace,
                           so prefer S3 in production.
