@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -162,6 +163,17 @@ func TestWhyNamesUnfinishedWork(t *testing.T) {
 		w.Must(w.Client.Update(w, kc))
 		w.types("why orders", "", want)
 	}
+}
+
+func TestWhyShowsAWarning(t *testing.T) {
+	w := newOnCall(t, "{}")
+	kc := w.Cluster("orders")
+	w.ChangeStatus(kc, func() {
+		kc.Status.Summary.Message = "no Service routes to broker 0"
+		kc.Status.BlockedBy = nil
+		meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionReady).Status = metav1.ConditionTrue
+	})
+	w.types("why orders", "", "no Service routes")
 }
 
 func TestWhyNoDataMoves(t *testing.T) {

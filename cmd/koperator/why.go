@@ -64,6 +64,7 @@ func (t *target) why(ctx context.Context) error {
 	if len(root.below) == 0 {
 		root.add("nothing is blocked")
 	}
+	q.addWarning(&root)
 	_, err := fmt.Fprint(t.out, root)
 	return err
 }
@@ -83,6 +84,15 @@ func (q *inquiry) addUnfinished(ctx context.Context, root *tree) {
 		if r.Spec.ClusterRef.Name == q.kc.Name && isUnfinished {
 			root.add("KafkaRestore %s (%s): %s", r.Name, r.Status.Phase, ready.Message)
 		}
+	}
+}
+
+// addWarning adds the MESSAGE of a cluster that is ready and not blocked, unless another line has it.
+func (q *inquiry) addWarning(root *tree) {
+	status := q.kc.Status
+	isWell := meta.IsStatusConditionTrue(status.Conditions, v1beta1.ConditionReady) && len(status.BlockedBy) == 0
+	if message := ptr.Deref(status.Summary, v1beta1.ClusterSummary{}).Message; isWell && !strings.Contains(root.String(), message) {
+		root.add("warning: %s", message)
 	}
 }
 

@@ -279,9 +279,14 @@ spec:
         summary: "Consumer group {{ $labels.group }} keeps falling behind on topic {{ $labels.topic }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
         description: "Its lag is {{ $value | humanize }} records. It will miss any that retention deletes before it reads them."
         runbook: docs/runbooks.md#kafkaconsumerlaggrows
+    # Under bursts, a running consumer is near the limit only for moments, so repeated ones count too.
     - alert: KafkaUnreadRecordsExpire
       expr: |
         max by (namespace, name, group, topic) (koperator_consumer_group_retention_used_ratio) > 0.75
+        or max by (namespace, name, group, topic) (
+          max_over_time(koperator_consumer_group_retention_used_ratio[15m])
+          and count_over_time((koperator_consumer_group_retention_used_ratio > 0.75)[15m:30s]) > 4
+        )
       for: 2m
       labels: {severity: warning}
       annotations:

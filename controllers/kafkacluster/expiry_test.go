@@ -136,6 +136,12 @@ func TestRenewedIntermediateCountsOnceItIsServed(t *testing.T) {
 	w.mustSayAfter(time.Minute, replaced)
 	w.loadGiven(102)
 	w.mustSayAfter(0, "^AllNodesRunning AsWanted $")
+
+	w.provide("given", chain.CrossSigned(5)) // clients trust the root itself
+	w.Clock.Step(time.Minute)
+	w.Pass("orders")
+	w.loadGiven(100, 101, 102)
+	w.mustSayAfter(time.Minute, "^AllNodesRunning AsWanted $")
 }
 
 func TestExpiredAuthorityIsAnOutage(t *testing.T) {

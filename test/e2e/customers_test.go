@@ -60,7 +60,8 @@ type customers struct {
 
 type stream struct {
 	*traffic
-	reader *reader
+	reader     *reader
+	leaveGroup func()
 	// isIdempotent tells that no record may be there twice.
 	isIdempotent bool
 	// isHot is true if retention deletes the records, so that only the consumer group sees all of them.
@@ -91,7 +92,9 @@ func (cu *customers) begin(t *testing.T, s *stream, pace time.Duration, options 
 	t.Helper()
 	options = append(options, javaTimeouts...)
 	consumer := []kgo.Opt{kgo.ConsumerGroup(s.topic), kgo.ConsumeTopics(s.topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchMaxWait(time.Second)}
-	s.reader = readAlong(cu.stopped, cu.dial(t, append(consumer, options...)...))
+	member := cu.dial(t, append(consumer, options...)...)
+	s.reader = readAlong(cu.stopped, member)
+	s.leaveGroup = member.LeaveGroup
 	producer := append(producing(s.topic), kgo.ProducerBatchCompression(kgo.NoCompression()))
 	if !s.isIdempotent {
 		producer = append(producer, kgo.DisableIdempotentWrite())

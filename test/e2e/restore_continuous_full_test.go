@@ -118,6 +118,9 @@ func (d *disaster) recoverFromGit(t *testing.T, b *busy, r *repository) {
 	commitAuditor(t, kadm.NewClient(b.dial(t)))
 	r.commit(t)
 	b.clients.leave(t)
+	for _, s := range d.streams {
+		s.leaveGroup() // its consumer is a super user, which no restore keeps out
+	}
 	ends := d.streamOffsets(t, b.testCluster)
 	var first map[string]string
 	for _, name := range []string{"NamespaceIsDeleted", "NamespaceIsDeletedAgain"} {

@@ -3,6 +3,7 @@ package certificates
 import (
 	"bytes"
 	"crypto/x509"
+	"slices"
 	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -16,10 +17,12 @@ type storeFacts struct {
 	isFallback bool
 	// firstToExpire is nil for a fallback, which Koperator renews.
 	firstToExpire *x509.Certificate
+	// roots are what the clients of a key store trust.
+	roots []*x509.Certificate
 }
 
 func (f storeFacts) orWorse(other storeFacts) storeFacts {
-	return storeFacts{f.isFallback || other.isFallback, earlier(f.firstToExpire, other.firstToExpire)}
+	return storeFacts{f.isFallback || other.isFallback, earlier(f.firstToExpire, other.firstToExpire), f.roots}
 }
 
 // earlier returns the certificate that expires first. Either can be nil.
@@ -33,18 +36,24 @@ func earlier(a, b *x509.Certificate) *x509.Certificate {
 	return a
 }
 
-// factsOfChain ignores a root in the chain, because clients use their own copy.
-func (p Pass) factsOfChain(l *v1beta1.Listener, chain []*x509.Certificate) (facts storeFacts) {
+// factsOfChain ignores a root in the chain, because clients use their own copy. That includes a cross-signed copy of one in roots.
+func (p Pass) factsOfChain(l *v1beta1.Listener, chain, roots []*x509.Certificate) (facts storeFacts) {
 	if len(chain) > 0 && p.isFallback(l, chain[0]) {
 		return storeFacts{isFallback: true}
 	}
+	facts.roots = roots
 	for i, c := range chain {
-		if isRoot := i > 0 && bytes.Equal(c.RawIssuer, c.RawSubject); !isRoot {
+		isCopyOf := func(root *x509.Certificate) bool {
+			return isSelfSigned(root) && bytes.Equal(root.RawSubject, c.RawSubject) && bytes.Equal(root.RawSubjectPublicKeyInfo, c.RawSubjectPublicKeyInfo)
+		}
+		if isRoot := isSelfSigned(c) || slices.ContainsFunc(roots, isCopyOf); i == 0 || !isRoot {
 			facts.firstToExpire = earlier(facts.firstToExpire, c)
 		}
 	}
 	return facts
 }
+
+func isSelfSigned(c *x509.Certificate) bool { return bytes.Equal(c.RawIssuer, c.RawSubject) }
 
 // chainIdentity is the fingerprint of a lone certificate, and a list for a longer chain.
 func chainIdentity(chain []*x509.Certificate) string {

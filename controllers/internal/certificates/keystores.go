@@ -101,7 +101,7 @@ func (c *copier) presentsExpired(listeners []*v1beta1.Listener, now time.Time) b
 
 func (c *copier) factsOf(l *v1beta1.Listener, data map[string][]byte) storeFacts {
 	keystore := data[desired.ListenerKeystore(l)]
-	served := c.factsOfChain(l, pki.Certificates(keystore))
+	served := c.factsOfChain(l, pki.Certificates(keystore), pki.Certificates(data[desired.ListenerRoots(l)]))
 	if served.isFallback {
 		return served
 	}

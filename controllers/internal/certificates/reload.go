@@ -84,7 +84,7 @@ func (p Pass) inspect(ctx context.Context, admin kafka.Admin, e endpoint) bool {
 		return e.isPresentedIn(answer)
 	}
 	chain := append([]*x509.Certificate{answer.Certificate}, answer.Issuers...)
-	p.Memory.noteInUse(keystoreKey(e.listener), p.factsOfChain(e.listener, chain))
+	p.Memory.noteInUse(keystoreKey(e.listener), p.factsOfChain(e.listener, chain, p.Store.presented(e.listener).roots))
 	return chainIdentity(chain) == e.identity.Certificate
 }
 

@@ -50,7 +50,11 @@ func bootstrapWarnings(l v1beta1.Listener, routes []route) (warnings []string) {
 	return warnings
 }
 
+// anyMayServe assumes no router in front of an internal Service if others are exposed directly.
 func anyMayServe(routes []route, address cluster.Address) bool {
+	if exposed := slices.DeleteFunc(slices.Clone(routes), route.isInternal); len(exposed) > 0 {
+		routes = exposed
+	}
 	return slices.ContainsFunc(routes, func(r route) bool { return r.mayServe(address) })
 }
 

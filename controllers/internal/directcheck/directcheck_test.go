@@ -56,6 +56,9 @@ func TestWarnings(t *testing.T) {
 			l := v1beta1.Listener{Port: 9094, Direct: &v1beta1.DirectAccess{Bootstrap: bootstrap, Brokers: []v1beta1.DirectAddress{*entry}}}
 			pods := map[int32]*corev1.Pod{0: decoded[corev1.Pod](t, pod, c.pod), 1: decoded[corev1.Pod](t, c.otherPod)}
 			services := []corev1.Service{*decoded[corev1.Service](t, service, c.service)}
+			if c.bootstrap != "" {
+				services = append(services, *decoded[corev1.Service](t, service, pending, "spec: {type: ClusterIP}"))
+			}
 			if got := strings.Join(Warnings(l, pods, services), "\n"); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 				t.Errorf("got %q, want %q", got, c.want)
 			}

@@ -74,15 +74,18 @@ func (r route) hosts() []string {
 	return hosts
 }
 
+func (r route) isInternal() bool {
+	return r.service.Spec.Type == corev1.ServiceTypeClusterIP && len(r.hosts()) == 0
+}
+
 // mayServe is false if the Service contradicts the address.
 func (r route) mayServe(address cluster.Address) bool {
-	isBehindRouter := r.service.Spec.Type == corev1.ServiceTypeClusterIP && len(r.hosts()) == 0
 	switch {
 	case address.Port == r.port.NodePort:
 		return true
 	case address.Host == "":
 		return false
-	case isBehindRouter:
+	case r.isInternal(): // an Ingress or another router may lead to it
 		return true
 	}
 	return address.Port == r.port.Port && slices.ContainsFunc(r.hosts(), func(host string) bool { return mayBeSame(address.Host, host) })

@@ -43,6 +43,7 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		RebalancingProblem(r.Resource),
 		f.blocker(func(v1beta1.BlockedBy) bool { return true }),
 		// Warnings.
+		f.unrouted(),
 		cluster.UnfinishedRecovery(r.Resource),
 		cluster.HeldRetention(r.Resource),
 		f.firstNode(func(n *snapshot.Node) string { return nodestate.RecentMemoryShortage(n.Pod, r.Now) }),
@@ -136,6 +137,14 @@ func (f findings) firstNode(problemOf func(*snapshot.Node) string) string {
 
 // NotePrefix starts a warning that may need no action, and so stays out of the headline.
 const NotePrefix = "note: "
+
+// unrouted puts the warnings about direct addresses, which are the first of the spec's, before lesser advice.
+func (f findings) unrouted() string {
+	if len(f.Unrouted) == 0 {
+		return ""
+	}
+	return f.specWarning()
+}
 
 // specWarning leaves out notes, and what admission has changed, which is normal on many platforms and which no spec can undo.
 func (f findings) specWarning() string {

@@ -72,3 +72,16 @@ func TestMoreBrokersAreSampledLessOften(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitForTheFirstBytesDoesNotLowerTheRate(t *testing.T) {
+	var r Reading
+	for s := range int64(35) {
+		r = r.Next(time.Unix(s, 0), nil, &kafka.Cluster{}, map[int32][]kafka.LogDir{1: {
+			{Partitions: []kafka.TopicPartition{first}, Sizes: []int64{1e6}},
+			{Incoming: map[kafka.TopicPartition]int64{first: 1000 * max(0, s-30)}},
+		}})
+	}
+	if r.Rate < 990 {
+		t.Errorf("the rate is %d, want 1000", r.Rate)
+	}
+}

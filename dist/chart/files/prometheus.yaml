@@ -506,6 +506,10 @@ spec:
           }}/{{ $labels.name }}
       expr: |
         max by (namespace, name, group, topic) (koperator_consumer_group_retention_used_ratio) > 0.75
+        or max by (namespace, name, group, topic) (
+          max_over_time(koperator_consumer_group_retention_used_ratio[15m])
+          and count_over_time((koperator_consumer_group_retention_used_ratio > 0.75)[15m:30s]) > 4
+        )
       for: 2m
       labels:
         severity: warning

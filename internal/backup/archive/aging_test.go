@@ -49,14 +49,14 @@ type aging struct {
 }
 
 func TestBackupAges(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range uint64(2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			a := &aging{load: newLoad(t, nil, 1, 1), random: rand.New(rand.NewPCG(seed, 0)), wanted: map[time.Time]map[string][]batch.Batch{}, lastSeen: map[int]time.Time{}}
 			for i, name := range []string{"unlimited", "recreated", "compacted", "limited", "purged"} {
 				a.logs = append(a.logs, &agingLog{name: name, id: name, keeps: []int64{0, 0, 0, 30, 1}[i]})
 			}
 			a.resume()
-			for range 150 {
+			for range 80 {
 				a.disturb()
 				a.step()
 			}

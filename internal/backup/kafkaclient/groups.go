@@ -89,7 +89,11 @@ func (c *Client) Commit(ctx context.Context, group format.Group) error {
 	for _, o := range group.Offsets {
 		offsets.Add(kadm.Offset{Topic: o.Topic, Partition: o.Partition, At: o.Offset, LeaderEpoch: -1, Metadata: o.Metadata})
 	}
-	if err := c.Admin.CommitAllOffsets(ctx, group.Name, offsets); err != nil {
+	err := c.Admin.CommitAllOffsets(ctx, group.Name, offsets)
+	if errors.Is(err, kerr.UnknownMemberID) {
+		return fmt.Errorf("group %s has members that ACLs do not keep out, such as super users: stop them, so that its offsets can be restored", group.Name)
+	}
+	if err != nil {
 		return fmt.Errorf("committing the offsets of group %s: %w", group.Name, err)
 	}
 	return nil

@@ -2,6 +2,7 @@
 package chaintest
 
 import (
+	"bytes"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -44,6 +45,14 @@ func (c *Chain) Secret(days int) map[string][]byte {
 		corev1.TLSCertKey:       slices.Concat(c.leaf, c.sign("intermediate", "root", c.now.AddDate(0, 0, days), nil), c.root),
 		corev1.TLSPrivateKeyKey: pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}),
 	}
+}
+
+// CrossSigned is Secret with a long-lived intermediate, and a copy of the root that an older root has signed for so many days.
+func (c *Chain) CrossSigned(days int) map[string][]byte {
+	data := c.Secret(300)
+	data[corev1.TLSCertKey] = append(bytes.TrimSuffix(data[corev1.TLSCertKey], c.root), c.sign("root", "older root", c.now.AddDate(0, 0, days), nil)...)
+	data[corev1.ServiceAccountRootCAKey] = c.root
+	return data
 }
 
 func (c *Chain) sign(subject, issuer string, end time.Time, hosts []string) []byte {

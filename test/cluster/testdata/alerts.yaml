@@ -448,6 +448,15 @@ KafkaUnreadRecordsExpire:
   series:
     'koperator_consumer_group_retention_used_ratio{namespace="kafka", name="orders", group="billing", topic="payments"}': 0+0.01x90
   fires: {namespace: kafka, name: orders, group: billing, topic: payments}
+- name: bursts keep reaching the limit
+  at: 12m
+  series:
+    'koperator_consumer_group_retention_used_ratio{namespace="kafka", name="orders", group="billing", topic="payments"}': 0 0.9 0 0.9 0 0.9 0 0.9 0 0.9 0 0.9 0
+  fires: {namespace: kafka, name: orders, group: billing, topic: payments}
+- name: a new group starts with the oldest records
+  at: 5m
+  series:
+    'koperator_consumer_group_retention_used_ratio{namespace="kafka", name="orders", group="billing", topic="payments"}': 1 0+0x5
 - name: half of it is left
   at: 50m
   series:
