@@ -76,14 +76,20 @@ func (a Archive) holding(wanted Ranges, from time.Time) source[store.File] {
 
 // Size returns the bytes of all checkpoints and objects.
 func (a Archive) Size(ctx context.Context) (size int64, _ error) {
-	add := func(file store.File) error {
-		size += file.Size
-		return nil
+	add := visitor{
+		object: func(file store.File) error {
+			size += file.Size
+			return nil
+		},
+		hour: func(h *catalog.Hour) error {
+			size += h.Bytes
+			return nil
+		},
 	}
-	if err := a.files(format.CheckpointsDir, time.Time{}, never)(ctx, add); err != nil {
+	if err := a.files(format.CheckpointsDir, time.Time{}, never)(ctx, add.object); err != nil {
 		return 0, err
 	}
-	err := a.walk(ctx, time.Time{}, never, visitor{object: add, hour: func(h *catalog.Hour) error { return add(store.File{Size: h.Bytes}) }})
+	err := a.walk(ctx, time.Time{}, never, add)
 	return size, err
 }
 

@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -94,7 +93,10 @@ func (a Archive) Locate(ctx context.Context, wanted Ranges, after string, visit 
 			if len(pieces) == 0 {
 				return nil
 			}
-			return cmp.Or(visit(o.File, pieces), left.errIfDone())
+			if err := visit(o.File, pieces); err != nil {
+				return err
+			}
+			return left.errIfDone()
 		})
 		if err != nil {
 			return ignoreDone(err)
@@ -124,12 +126,11 @@ func (ranges Ranges) missing(cause error) error {
 // Sizes estimates the bytes of each range. It fails if records are missing, unless the catalog still lists them.
 func (a Archive) Sizes(ctx context.Context, wanted Ranges) (map[format.Stream]int64, error) {
 	sizes, left := map[format.Stream]int64{}, maps.Clone(wanted)
-	add := func(_ store.File, pieces []Piece) error {
+	add := func(pieces []Piece) {
 		for _, p := range pieces {
 			share := float64(min(p.To, p.End)-p.Next) / float64(p.To-p.From)
 			sizes[p.Stream] += int64(math.Ceil(share * float64(p.Size)))
 		}
-		return nil
 	}
 	// An hour counts as one object without a key.
 	objects := func(ctx context.Context, emit func(Object) error) error {
@@ -144,9 +145,15 @@ func (a Archive) Sizes(ctx context.Context, wanted Ranges) (map[format.Stream]in
 		}
 		return a.open(ctx, o.File, a.Index)
 	}}
-	err := reads.run(ctx, objects, func(o Object) error { return cmp.Or(add(o.File, left.advance(o.Chunks)), left.errIfDone()) })
+	err := reads.run(ctx, objects, func(o Object) error {
+		add(left.advance(o.Chunks))
+		return left.errIfDone()
+	})
 	if err != nil {
 		return sizes, ignoreDone(err)
 	}
-	return sizes, a.Locate(ctx, left, "", add)
+	return sizes, a.Locate(ctx, left, "", func(_ store.File, pieces []Piece) error {
+		add(pieces)
+		return nil
+	})
 }
