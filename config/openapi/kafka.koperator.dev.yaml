@@ -257,6 +257,20 @@ definitions:
     - group: kafka.koperator.dev
       kind: KafkaCluster
       version: v1beta1
+  dev.koperator.kafka.v1beta1.KafkaRestore:
+    properties:
+      spec:
+        properties:
+          excludeTopics:
+            items: null
+            type: array
+            x-kubernetes-patch-strategy: merge
+          podTemplate:
+            $ref: '#/definitions/io.k8s.api.core.v1.PodTemplateSpec'
+    x-kubernetes-group-version-kind:
+    - group: kafka.koperator.dev
+      kind: KafkaRestore
+      version: v1beta1
   dev.koperator.kafka.v1beta1.KafkaTopic:
     properties:
       spec: null

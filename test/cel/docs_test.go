@@ -49,9 +49,14 @@ func TestHealthChecks(t *testing.T) {
 		{"CruiseControlOperation", "phase: ProposalOnly", "Healthy", "current"},
 		{"CruiseControlOperation", "phase: Cancelled", "Healthy", "current"},
 		{"CruiseControlOperation", "phase: Failed", "Degraded", "failed"},
+		{"KafkaRestore", "phase: Restoring, conditions: [{type: Ready, status: Unknown}]", "Progressing", ""},
+		{"KafkaRestore", "phase: Planning, " + notReady, "Degraded", ""},
+		{"KafkaRestore", "phase: Succeeded, " + ready, "Healthy", "current"},
+		{"KafkaRestore", "phase: Skipped, " + ready, "Healthy", "current"},
+		{"KafkaRestore", "phase: Failed, " + notReady, "Degraded", "failed"},
 	}
 	for _, crd := range readCRDs(t) {
-		if kind := crd.Spec.Names.Kind; kind != "CruiseControlOperation" {
+		if kind := crd.Spec.Names.Kind; kind != "CruiseControlOperation" && kind != "KafkaRestore" {
 			examples = append(examples, example{kind, "phase: InEffect, " + ready, "Healthy", "current"}, example{kind, "phase: InEffect, " + notReady, "Progressing", ""})
 		}
 	}
@@ -167,7 +172,7 @@ func TestProceduresThatStopKafkaSuspendTheSync(t *testing.T) {
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("there are no pages: %v", err)
 	}
-	stops := regexp.MustCompile(`"stopped": true|(?m)^ *(\$ )?kubectl koperator (restore|recover-quorum) `)
+	stops := regexp.MustCompile(`"stopped": true|(?m)^ *(\$ )?kubectl koperator recover-quorum `)
 	for _, page := range pages {
 		if text := string(readFile(t, page)); stops.MatchString(text) && !strings.Contains(text, "gitops.md#suspending-the-sync") {
 			t.Errorf("%s stops Kafka, but does not say to suspend Argo CD or Flux", page)
