@@ -241,7 +241,8 @@ func (f *fixture) client(write func(func() error) error) client.Client {
 			}
 			err := write(func() error { return c.Patch(ctx, obj, patch) })
 			kc, isCluster := obj.(*v1beta1.KafkaCluster)
-			if err != nil || !isCluster || kc.Spec.Stopped {
+			body, _ := patch.Data(obj)
+			if starts := isCluster && strings.Contains(string(body), `"stopped":null`); err != nil || !starts {
 				return err
 			}
 			kc.Status = v1beta1.KafkaClusterStatus{ObservedGeneration: kc.Generation, Conditions: hasLeader}
