@@ -91,7 +91,8 @@ func (c Command) findEarlier(ctx context.Context, kc *v1beta1.KafkaCluster, spec
 		isUnderWay := r.Spec.ApprovedPlan != "" && !r.Status.Phase.IsFinal()
 		isRecent := r.Status.ObservedCluster == cluster.Incarnation(kc) && c.Clock.Since(readyOf(&r).LastTransitionTime.Time) < recently
 		hasJustSucceeded := r.Status.Phase == v1beta1.RestoreSucceeded && isRecent
-		if isSame && (isUnderWay || hasJustSucceeded) {
+		wasInterrupted := isUnderWay || hasJustSucceeded
+		if isSame && wasInterrupted {
 			return &r, nil
 		}
 	}
