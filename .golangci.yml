@@ -52,9 +52,9 @@ linters:
           - "${config-path}/{cmd/koperator/internal/migrate,cmd/koperator/internal/yamlfile,envoy/ir}/**"
           - "!$test"
           # These packages do I/O. Add each to `deny` below, too.
-          - "!${config-path}/controllers/internal/{admission,brokerconfig,certificates,gate,kafkabackup,kafkarestore,kube,pvcs,resize,tenants}/*.go"
+          - "!${config-path}/controllers/internal/{admission,brokerconfig,certificates,gate,kafkabackup,kafkaconnect,kafkarestore,kube,pvcs,resize,tenants}/*.go"
           - "!${config-path}/cruisecontrol/{alerts,client,kafkacluster,operation,session,session/internal/cpu}/*.go"
-          - "!${config-path}/internal/{adminconfig,apply,gauges,grant,namespaces,reconcile,servertime,serving,standstill,statuspage,tokenkeys}/*.go"
+          - "!${config-path}/internal/{adminconfig,apply,connect/rest,gauges,grant,namespaces,reconcile,servertime,serving,standstill,statuspage,tokenkeys}/*.go"
           - "!${config-path}/internal/backup/{archive,kafkaclient,restore,runner,segments,store,taskpod,worker}/*.go"
           - "!${config-path}/internal/backup/batch/records.go" # for the codecs of the Kafka client
           - "!${config-path}/internal/{kafka,testenv}/**"
@@ -92,6 +92,7 @@ linters:
           - {pkg: koperator.dev/koperator/controllers/internal/certificates, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/gate, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/kafkabackup, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/internal/kafkaconnect, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/kafkarestore, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/kube, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/pvcs, desc: it does I/O}
@@ -111,6 +112,7 @@ linters:
           - {pkg: koperator.dev/koperator/internal/backup/store, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/backup/taskpod, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/backup/worker, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/connect/rest, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/gauges, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/namespaces, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/servertime, desc: it does I/O}

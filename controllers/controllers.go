@@ -25,6 +25,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/consumerlag"
 	"koperator.dev/koperator/controllers/internal/kafkabackup"
+	"koperator.dev/koperator/controllers/internal/kafkaconnect"
 	"koperator.dev/koperator/controllers/internal/kafkarestore"
 	"koperator.dev/koperator/controllers/kafkacluster"
 	"koperator.dev/koperator/controllers/kafkatopic"
@@ -37,6 +38,7 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/servertime"
 	"koperator.dev/koperator/internal/serving"
+	"koperator.dev/koperator/internal/standstill"
 	"koperator.dev/koperator/internal/statuspage"
 	"koperator.dev/koperator/internal/tokenkeys"
 )
@@ -52,6 +54,8 @@ type Options struct {
 	DefaultRegistry  string
 	// BackupImage is the image of backup workers; empty for that of the Pod named PodName.
 	BackupImage, PodName string
+	// Namespaces are those that the manager watches, or none for all.
+	Namespaces []string
 }
 
 // BindFlags adds the flags of broker-manager.
@@ -109,8 +113,12 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 			return err
 		}
 	}
+	sets := &kafkaconnect.Reconciler{
+		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{},
+		Dial: standstill.Dial, Namespace: namespace, JMXExporterImage: o.JMXExporterImage, DefaultRegistry: o.DefaultRegistry,
+	}
 	page := &statuspage.Page{Reader: mgr.GetClient(), Kafka: kafkaForPage(mgr.GetAPIReader(), pool), Clock: clock.RealClock{}, Guard: endpoints.Guard}
-	return errors.Join(addLag(mgr, pool, o.MaxLagSeries), endpoints.Serve("status page", o.PageAddress, page.Handler()))
+	return errors.Join(sets.AddTo(mgr, o.Namespaces), addLag(mgr, pool, o.MaxLagSeries), endpoints.Serve("status page", o.PageAddress, page.Handler()))
 }
 
 // IndexedClient is the client of mgr, and finds the objects of the nodes of a cluster quickly.

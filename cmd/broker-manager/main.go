@@ -25,6 +25,7 @@ func main() {
 	var own controllers.Options
 	own.BindFlags(flag.CommandLine)
 	options := setup.ParseFlags()
+	own.Namespaces = options.NamespaceList()
 	if err := run(ctrl.SetupSignalHandler(), options, own); err != nil {
 		ctrl.Log.Error(err, "broker-manager stops")
 		os.Exit(1)

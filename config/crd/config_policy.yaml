@@ -1,5 +1,5 @@
-# Checks what the schema of a CustomResourceDefinition cannot: the properties in `config` of a KafkaCluster or KafkaTopic,
-# which can be written without quotes, and the units in `resources`.
+# Checks what the schema of a CustomResourceDefinition cannot: the properties in `config` of a KafkaCluster, KafkaTopic or
+# KafkaConnectorSet, which can be written without quotes, and the units in `resources`.
 #
 # This file is optional. If you may not create a ValidatingAdmissionPolicy, install the CustomResourceDefinitions alone:
 # kubectl apply -f config/crd/bases. broker-manager checks the same properties once more, and reports mistakes in the
@@ -182,4 +182,52 @@ metadata:
   name: config.kafkatopics.kafka.koperator.dev
 spec:
   policyName: config.kafkatopics.kafka.koperator.dev
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: config.kafkaconnectorsets.kafka.koperator.dev
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    # Argo CD reports a difference if these defaults and the scope are left to the API server.
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups: [kafka.koperator.dev]
+      apiVersions: [v1beta1]
+      operations: [CREATE, UPDATE]
+      resources: [kafkaconnectorsets]
+      scope: '*'
+  matchConditions:
+  - name: spec-changes
+    expression: oldObject == null || object.spec != oldObject.spec
+  variables:
+  - name: levels
+    expression: >-
+      [{'path': dyn('spec.config'), 'config': dyn(object.spec.?config.orValue({}))}] +
+      object.spec.?connectors.orValue([]).map(c, has(c.config), {'path': dyn('spec.connectors[' + c.name + '].config'), 'config': dyn(c.config)})
+  # internal/connect/properties.go has the same pattern for passwords.
+  - name: mistakes
+    expression: >-
+      variables.levels.map(level, level.config.map(name,
+        type(level.config[name]) == list || type(level.config[name]) == map || level.config[name] == null
+          ? level.path + ': ' + name + ' must be a string, a number or a boolean: write a list in quotes, such as "a,b"' :
+        name.matches('(?i)(password|passphrase|secret|secret[._]?(access[._]?)?key|basic[.]auth[.]user[.]info)$') &&
+          !string(level.config[name]).matches('^(true|false|)$|[$][{][^}]*:[^}]*[}]')
+          ? level.path + ': put the value of ' + name + ' into a Secret, and write ${secrets:NAME:KEY} instead' :
+        ''
+      ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
+  validations:
+  - expression: variables.mistakes.size() == 0
+    messageExpression: variables.mistakes.join('; ')
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: config.kafkaconnectorsets.kafka.koperator.dev
+spec:
+  policyName: config.kafkaconnectorsets.kafka.koperator.dev
   validationActions: [Deny]

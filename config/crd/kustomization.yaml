@@ -6,6 +6,7 @@ resources:
 - bases/kafka.koperator.dev_kafkaadjustments.yaml
 - bases/kafka.koperator.dev_kafkabackups.yaml
 - bases/kafka.koperator.dev_kafkaclusters.yaml
+- bases/kafka.koperator.dev_kafkaconnectorsets.yaml
 - bases/kafka.koperator.dev_kafkarestores.yaml
 - bases/kafka.koperator.dev_kafkatopics.yaml
 - bases/kafka.koperator.dev_kafkausers.yaml

@@ -9,7 +9,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [kafka.koperator.dev]
-  resources: [cruisecontroloperations, kafkaadjustments, kafkabackups, kafkaclusters, kafkarestores, kafkatopics, kafkausers]
+  resources: [cruisecontroloperations, kafkaadjustments, kafkabackups, kafkaclusters, kafkaconnectorsets, kafkarestores, kafkatopics, kafkausers]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -24,6 +24,19 @@ rules:
   resources: [kafkatopics, kafkausers]
   verbs: [create, update, patch, delete, deletecollection]
 ---
+# Writing a set is like creating a Deployment, which edit and admin can do already. Whoever has only koperator-edit cannot.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: koperator-connect
+  labels:
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+rules:
+- apiGroups: [kafka.koperator.dev]
+  resources: [kafkaconnectorsets]
+  verbs: [create, update, patch, delete, deletecollection]
+---
 # Bind this role to those who run Kafka. It is not aggregated, because podTemplate creates Pods with Koperator's permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -31,5 +44,5 @@ metadata:
   name: koperator-admin
 rules:
 - apiGroups: [kafka.koperator.dev]
-  resources: [cruisecontroloperations, kafkaadjustments, kafkabackups, kafkaclusters, kafkarestores, kafkatopics, kafkausers]
+  resources: [cruisecontroloperations, kafkaadjustments, kafkabackups, kafkaclusters, kafkaconnectorsets, kafkarestores, kafkatopics, kafkausers]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]

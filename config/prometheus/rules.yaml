@@ -361,6 +361,37 @@ spec:
         summary: "KafkaRestore {{ $labels.namespace }}/{{ $labels.restore }} needs help"
         description: "Clients of KafkaCluster {{ $labels.name }} may be denied. To see the cause, run kubectl -n {{ $labels.namespace }} get kafkarestore {{ $labels.restore }}."
         runbook: docs/runbooks.md#kafkarestoreblocked
+  - name: kafka-connectors
+    rules:
+    # A connector that fails after each restart is ready for a while, so the alert goes by the share of time.
+    - alert: KafkaConnectorNotReady
+      expr: |
+        min by (namespace, name, connector) (avg_over_time(koperator_connector_ready[5m]) and koperator_connector_ready) < 0.5
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: "Connector {{ $labels.connector }} of KafkaConnectorSet {{ $labels.namespace }}/{{ $labels.name }} is not ready"
+        description: "It may move no records. To see the cause, run kubectl koperator why -n {{ $labels.namespace }} kopcs/{{ $labels.name }}."
+        runbook: docs/runbooks.md#kafkaconnectornotready
+    - alert: KafkaConnectorRecordsFailing
+      expr: |
+        time() - max by (namespace, name, connector) (koperator_connector_last_failed_record_timestamp_seconds) < 900
+      labels: {severity: warning}
+      annotations:
+        summary: "Connector {{ $labels.connector }} of KafkaConnectorSet {{ $labels.namespace }}/{{ $labels.name }} cannot process some records"
+        description: "It has dropped them, sent them to its dead-letter topic, or failed at one of them."
+        runbook: docs/runbooks.md#kafkaconnectorrecordsfailing
+    # The series changes its Pod when broker-manager restarts, which would reset a for clause.
+    - alert: KafkaSourceConnectorHalted
+      expr: |
+        max by (namespace, name, connector) (koperator_connector_state{type="source", state!="Running"})
+        and max by (namespace, name, connector) (max_over_time(koperator_connector_state[1h] offset 1d))
+        unless max by (namespace, name, connector) (max_over_time(koperator_connector_state{state="Running"}[1d]))
+      labels: {severity: warning}
+      annotations:
+        summary: "Source {{ $labels.connector }} of KafkaConnectorSet {{ $labels.namespace }}/{{ $labels.name }} has not run for a day"
+        description: "Its database may be keeping logs for it until the disk is full, or deleting logs that it still needs."
+        runbook: docs/runbooks.md#kafkasourceconnectorhalted
   # These rules need kubelet metrics. They remember which cluster owns a PVC, so they keep working while broker-manager is down.
   - name: kafka-volumes
     rules:

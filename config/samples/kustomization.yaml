@@ -15,10 +15,12 @@ resources:
 - kafkaadjustment.yaml
 - kafkabackup.yaml
 - kafkacluster.yaml
+- kafkaconnectorset.yaml
 - kafkarestore.yaml
 - kafkatopic.yaml
 - kafkauser.yaml
 - listeners.yaml
+- mirror-maker.yaml
 - node-ports.yaml
 - openshift.yaml
 - overlay

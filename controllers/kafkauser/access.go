@@ -49,7 +49,7 @@ type granting struct {
 }
 
 func (g *granting) grant(acl v1beta1.ACL) {
-	if !g.mayHave(acl) {
+	if !g.permissions.MayGrant(acl) {
 		g.refused = append(g.refused, strings.TrimSpace(string(acl.Resource)+" "+acl.Name))
 		return
 	}
@@ -59,29 +59,6 @@ func (g *granting) grant(acl v1beta1.ACL) {
 			g.acls = append(g.acls, entry)
 		}
 	}
-}
-
-// mayHave reports whether the user's namespace may grant an ACL. Deny ACLs are always permitted: they affect only this user, and an
-// allow ACL must not lose its exceptions.
-func (g *granting) mayHave(acl v1beta1.ACL) bool {
-	if acl.Permission == v1beta1.DenyOperations {
-		return true
-	}
-	pattern := cluster.ParsePattern(acl.Name)
-	switch acl.Resource {
-	case v1beta1.ResourceTopic:
-		return g.permissions.Owns(pattern) || onlyReads(acl) && g.permissions.Reads(pattern)
-	case v1beta1.ResourceGroup, v1beta1.ResourceTransactionalID:
-		return g.permissions.Owns(pattern)
-	case v1beta1.ResourceCluster, v1beta1.ResourceDelegationToken:
-	}
-	return g.permissions.Everything
-}
-
-var readOperations = []v1beta1.ACLOperation{v1beta1.OperationRead, v1beta1.OperationDescribe, v1beta1.OperationDescribeConfigs}
-
-func onlyReads(acl v1beta1.ACL) bool {
-	return !slices.ContainsFunc(acl.Operations, func(o v1beta1.ACLOperation) bool { return !slices.Contains(readOperations, o) })
 }
 
 func aclOf(name string, acl v1beta1.ACL, operation v1beta1.ACLOperation) kafka.ACL {

@@ -76,7 +76,7 @@ func (r release) bundle(manifest []byte, digests map[string]string) (files, erro
 // examples returns one sample of each kind as JSON. The OpenShift console prefills its forms with them.
 func (r release) examples() (string, error) {
 	var examples []object
-	for _, sample := range []string{"kafkacluster", "kafkatopic", "kafkauser", "kafkaadjustment", "kafkabackup", "kafkarestore", "operation-rebalance"} {
+	for _, sample := range []string{"kafkacluster", "kafkatopic", "kafkauser", "kafkaadjustment", "kafkabackup", "kafkarestore", "kafkaconnectorset", "operation-rebalance"} {
 		manifest, err := os.ReadFile(filepath.Join(r.root, "config", "samples", sample+".yaml"))
 		if err != nil {
 			return "", err

@@ -239,7 +239,7 @@ func resolve(kc *v1beta1.KafkaCluster, group *v1beta1.NodeGroup, own *v1beta1.No
 			n.PodTemplates = append(n.PodTemplates, PodTemplate{Origin: l.field + ".podTemplate", Raw: l.template.PodTemplate.Raw})
 		}
 	}
-	n.Heap = defaultHeap(n.Resources)
+	n.Heap = DefaultHeap(n.Resources)
 	for _, l := range levels {
 		n.setJVM(l.template.JVM)
 	}
@@ -301,8 +301,8 @@ func Request(resources corev1.ResourceRequirements, name corev1.ResourceName) re
 	return resources.Limits[name].DeepCopy()
 }
 
-// defaultHeap is half of the requested memory, in whole MiB.
-func defaultHeap(resources corev1.ResourceRequirements) resource.Quantity {
+// DefaultHeap is half of the requested memory, in whole MiB.
+func DefaultHeap(resources corev1.ResourceRequirements) resource.Quantity {
 	heap := int64(heapWithoutAny)
 	if memory := Request(resources, corev1.ResourceMemory); !memory.IsZero() {
 		heap = min(memory.Value()/2, largestHeap)

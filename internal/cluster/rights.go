@@ -91,6 +91,43 @@ func (r Rights) Reads(p Pattern) bool {
 	return r.Everything || r.covers(slices.Concat(r.owns, r.reads), p)
 }
 
+// MayGrant reports whether the namespace may give a user an ACL. Deny ACLs are always permitted: they affect only that user, and an
+// allow ACL must not lose its exceptions.
+func (r Rights) MayGrant(acl v1beta1.ACL) bool {
+	if acl.Permission == v1beta1.DenyOperations {
+		return true
+	}
+	pattern := ParsePattern(acl.Name)
+	switch acl.Resource {
+	case v1beta1.ResourceTopic:
+		return r.Owns(pattern) || onlyReads(acl) && r.Reads(pattern)
+	case v1beta1.ResourceGroup:
+		return r.Owns(pattern)
+	case v1beta1.ResourceTransactionalID:
+		return r.Owns(pattern) || r.ownsConnectLeader(pattern)
+	case v1beta1.ResourceCluster, v1beta1.ResourceDelegationToken:
+	}
+	return r.Everything
+}
+
+var readOperations = []v1beta1.ACLOperation{v1beta1.OperationRead, v1beta1.OperationDescribe, v1beta1.OperationDescribeConfigs}
+
+func onlyReads(acl v1beta1.ACL) bool {
+	return !slices.ContainsFunc(acl.Operations, func(o v1beta1.ACLOperation) bool { return !slices.Contains(readOperations, o) })
+}
+
+// ConnectLeaderPrefix and a group make the transactional ID of the group's leading Connect worker. No property changes it (KIP-618).
+const ConnectLeaderPrefix = "connect-cluster-"
+
+// ownsConnectLeader gives that ID to the group's owner, unless it is within another namespace's prefix.
+func (r Rights) ownsConnectLeader(p Pattern) bool {
+	group, isLeader := strings.CutPrefix(p.Name, ConnectLeaderPrefix)
+	if !isLeader || p.Prefixed {
+		return false
+	}
+	return r.Owns(Pattern{Name: group}) && !r.concernsOthers(p, 0, r.owns)
+}
+
 // covers reports whether all names in a pattern begin with one of the prefixes. Prefixes can be nested, and a name
 // belongs to the namespaces with the longest match.
 func (r Rights) covers(prefixes []string, p Pattern) bool {

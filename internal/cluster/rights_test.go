@@ -70,3 +70,14 @@ func TestRights(t *testing.T) {
 		t.Errorf("an empty selector selects everybody: %+v", all)
 	}
 }
+
+func TestTheOwnerOfAGroupOwnsItsConnectLeader(t *testing.T) {
+	r := Rights{Admitted: true, owns: []string{"payments."}, others: []string{"connect-cluster-payments.cards"}}
+	for id, want := range map[string]bool{
+		"connect-cluster-payments.cdc": true, "connect-cluster-orders.cdc": false, "connect-cluster-payments.*": false, "connect-cluster-payments.cards": false,
+	} {
+		if got := r.MayGrant(v1beta1.ACL{Resource: v1beta1.ResourceTransactionalID, Name: id}); got != want {
+			t.Errorf("%s: got %t", id, got)
+		}
+	}
+}

@@ -57,12 +57,15 @@ cp -f "$1" ` + jarFile + "\n"
 
 // AddTo gives a container the files and the port of the agent. defaultImage applies if the spec names none.
 func (p Program) AddTo(pod *corev1ac.PodSpecApplyConfiguration, container *corev1ac.ContainerApplyConfiguration, kc *v1beta1.KafkaCluster, defaultImage string) {
-	copier := podtemplate.Copier(Container, cmp.Or(kc.Spec.Metrics.Image, defaultImage), copyAgent, cmp.Or(kc.Spec.Metrics.Jar, defaultJar))
-	podtemplate.AddJars(pod, container, jarVolume, jarDir, copier)
+	p.add(pod, container, cmp.Or(kc.Spec.Metrics.Image, defaultImage), cmp.Or(kc.Spec.Metrics.Jar, defaultJar), SecretName(kc.Name))
+}
+
+func (p Program) add(pod *corev1ac.PodSpecApplyConfiguration, container *corev1ac.ContainerApplyConfiguration, image, jar, secret string) {
+	podtemplate.AddJars(pod, container, jarVolume, jarDir, podtemplate.Copier(Container, image, copyAgent, jar))
 	container.
 		WithPorts(corev1ac.ContainerPort().WithName(portName).WithContainerPort(Port).WithProtocol(corev1.ProtocolTCP)).
 		WithVolumeMounts(corev1ac.VolumeMount().WithName(configVolume).WithMountPath(configDir).WithReadOnly(true))
-	pod.WithVolumes(podtemplate.SecretVolume(configVolume, SecretName(kc.Name), string(p), keystoreKey))
+	pod.WithVolumes(podtemplate.SecretVolume(configVolume, secret, string(p), keystoreKey))
 }
 
 // Ingress lets every Pod connect to the agent, which asks for a password. There is no rule for a cluster without metrics.

@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -32,6 +33,8 @@ type Controller struct {
 	Sources []source.Source
 	// OnEveryReplica runs the controller on every replica, not only on the leader.
 	OnEveryReplica bool
+	// Concurrency overrides how many objects are reconciled at the same time.
+	Concurrency int
 }
 
 // Watch starts passes when an object of a kind changes.
@@ -69,7 +72,7 @@ func (c Controller) AddTo(mgr ctrl.Manager) error {
 	added, err := controller.New(c.Name, mgr, controller.Options{
 		Reconciler:              loggingErrors(c.Reconciler, clock.RealClock{}),
 		LogConstructor:          passLogger(mgr.GetLogger(), c),
-		MaxConcurrentReconciles: concurrency,
+		MaxConcurrentReconciles: cmp.Or(c.Concurrency, concurrency),
 		NeedLeaderElection:      ptr.To(!c.OnEveryReplica),
 		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](FirstRetry, LastRetry),
 	})

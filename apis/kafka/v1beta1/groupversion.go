@@ -22,7 +22,8 @@ var (
 func addKnownTypes(scheme *runtime.Scheme) error {
 	scheme.AddKnownTypes(GroupVersion,
 		&KafkaCluster{}, &KafkaClusterList{}, &KafkaUser{}, &KafkaUserList{}, &KafkaTopic{}, &KafkaTopicList{}, &CruiseControlOperation{}, &CruiseControlOperationList{},
-		&KafkaAdjustment{}, &KafkaAdjustmentList{}, &KafkaBackup{}, &KafkaBackupList{}, &KafkaRestore{}, &KafkaRestoreList{})
+		&KafkaAdjustment{}, &KafkaAdjustmentList{}, &KafkaBackup{}, &KafkaBackupList{}, &KafkaRestore{}, &KafkaRestoreList{},
+		&KafkaConnectorSet{}, &KafkaConnectorSetList{})
 	metav1.AddToGroupVersion(scheme, GroupVersion)
 	return nil
 }

@@ -126,6 +126,7 @@ rules:
   resources:
   - kafkabackups/status
   - kafkaclusters/status
+  - kafkaconnectorsets/status
   - kafkarestores/status
   - kafkatopics/status
   - kafkausers/status
@@ -135,6 +136,7 @@ rules:
   - kafka.koperator.dev
   resources:
   - kafkaclusters
+  - kafkaconnectorsets
   - kafkarestores
   - kafkatopics
   verbs:

@@ -53,34 +53,9 @@ func ownerOf(b *v1beta1.KafkaBackup) *metav1ac.OwnerReferenceApplyConfiguration 
 	return metav1ac.OwnerReference().WithAPIVersion(v1beta1.GroupVersion.String()).WithKind("KafkaBackup").WithName(b.Name).WithUID(b.UID).WithController(true)
 }
 
-// listenerOf chooses a client listener. The reserved ones would need a restart to accept another principal.
-func listenerOf(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster) (v1beta1.Listener, error) {
-	usable := slices.DeleteFunc(slices.Clone(kc.Spec.Listeners), func(l v1beta1.Listener) bool {
-		isOther := b.Spec.Listener != "" && l.Name != b.Spec.Listener
-		return isOther || !slices.Contains([]v1beta1.AuthenticationType{v1beta1.AuthenticationTLS, v1beta1.AuthenticationSCRAM, v1beta1.AuthenticationNone}, cluster.AuthenticationOf(l))
-	})
-	switch {
-	case len(usable) > 0:
-		return slices.MinFunc(usable, func(a, b v1beta1.Listener) int { return drawbacks(a) - drawbacks(b) }), nil
-	case b.Spec.Listener != "":
-		return v1beta1.Listener{}, fmt.Errorf("the KafkaCluster %s has no listener %s with TLS or SCRAM authentication: correct or remove spec.listener", kc.Name, b.Spec.Listener)
-	}
-	return v1beta1.Listener{}, fmt.Errorf("the KafkaCluster %s has no listener with TLS or SCRAM authentication: add one to its spec.listeners", kc.Name)
-}
-
-// drawbacks weighs a listener's shortcomings, the worst first.
-func drawbacks(l v1beta1.Listener) (weight int) {
-	for _, has := range []bool{cluster.AuthenticationOf(l) == v1beta1.AuthenticationNone, l.External != nil || l.Direct != nil, l.AllowedPeers != nil, !cluster.IsEncrypted(l)} {
-		if weight *= 2; has {
-			weight++
-		}
-	}
-	return weight
-}
-
 // User can only read and describe. On a listener without authentication its ACLs do not apply, and it only supplies the address.
 func User(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster) (*v1beta1ac.KafkaUserApplyConfiguration, error) {
-	listener, err := listenerOf(b, kc)
+	listener, err := cluster.ClientListener(kc, b.Spec.Listener)
 	if err != nil {
 		return nil, err
 	}

@@ -26,12 +26,17 @@ func image(kc *v1beta1.KafkaCluster) string {
 	return officialImage + kc.Spec.Version
 }
 
+// DefaultImage returns Apache's image of a version, as a Pod names it.
+func DefaultImage(version, registry string) string {
+	return podtemplate.Mirrored(officialRegistry+officialImage+version, registry)
+}
+
 // SetDefaultImages completes the images that the spec leaves to Koperator, in a Pod that is about to be created. Like Guard, it comes
 // after the intent: a new default restarts no node, and reaches each one with its next Pod.
 func SetDefaultImages(pod *corev1.Pod, kc *v1beta1.KafkaCluster, exporterImage, registry string) {
 	var chosen []string
 	if kafka := KafkaOf(pod); kafka.Image == officialImage+pod.Labels[v1beta1.LabelVersion] && kafka.Image != kc.Spec.Image {
-		kafka.Image = podtemplate.Mirrored(officialRegistry+kafka.Image, registry)
+		kafka.Image = DefaultImage(pod.Labels[v1beta1.LabelVersion], registry)
 		chosen = append(chosen, kafka.Image)
 	}
 	for i := range pod.Spec.InitContainers {

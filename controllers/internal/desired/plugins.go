@@ -50,12 +50,26 @@ func addPlugins(spec *corev1ac.PodSpecApplyConfiguration, kc *v1beta1.KafkaClust
 	if len(copiers) == 0 {
 		return
 	}
-	installer := podtemplate.Copier(ShellContainer, "", installShell, "/bin/sh") // SetDefaultImages fills in the image
-	podtemplate.AddJars(spec, kafka, pluginsVolume, pluginsPath, slices.Insert(copiers, 0, installer)...)
+	addCopiers(spec, kafka, copiers)
 	if len(classPath) > 0 {
 		// Kafka's script would put its libraries last, where a plugin's copy of kafka-clients or Jackson would shadow them.
 		kafka.Command[2] = extendClassPath(kafkaLibraries+":"+strings.Join(classPath, ":")) + kafka.Command[2]
 	}
+}
+
+// AddPluginDirs copies each plugin into a directory of its own, and returns their parent. The caller fills in ShellContainer's image.
+func AddPluginDirs(spec *corev1ac.PodSpecApplyConfiguration, container *corev1ac.ContainerApplyConfiguration, plugins []v1beta1.Plugin) string {
+	var copiers []*corev1ac.ContainerApplyConfiguration
+	for _, plugin := range plugins {
+		copiers = append(copiers, pluginCopier(plugin))
+	}
+	addCopiers(spec, container, copiers)
+	return pluginsPath
+}
+
+func addCopiers(spec *corev1ac.PodSpecApplyConfiguration, container *corev1ac.ContainerApplyConfiguration, copiers []*corev1ac.ContainerApplyConfiguration) {
+	installer := podtemplate.Copier(ShellContainer, "", installShell, "/bin/sh") // SetDefaultImages fills in the image
+	podtemplate.AddJars(spec, container, pluginsVolume, pluginsPath, slices.Insert(copiers, 0, installer)...)
 }
 
 func pluginCopier(plugin v1beta1.Plugin) *corev1ac.ContainerApplyConfiguration {

@@ -44,3 +44,11 @@ spec:
     - namespaceSelector: {}
       podSelector:
         matchExpressions: [{key: kafka.koperator.dev/broker, operator: Exists}]
+  # The REST API and the JMX exporter of Kafka Connect's workers.
+  - to:
+    - namespaceSelector: {}
+      podSelector:
+        matchExpressions: [{key: kafka.koperator.dev/connector-set, operator: Exists}]
+    ports:
+    - {port: 8083}
+    - {port: 9404}

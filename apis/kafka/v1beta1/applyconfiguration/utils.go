@@ -66,6 +66,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.ClusterReferenceApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("ClusterSummary"):
 		return &kafkav1beta1.ClusterSummaryApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("Connector"):
+		return &kafkav1beta1.ConnectorApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("ConnectorStatus"):
+		return &kafkav1beta1.ConnectorStatusApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("ConsumerLag"):
 		return &kafkav1beta1.ConsumerLagApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("Consumption"):
@@ -152,6 +156,12 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.KafkaClusterSpecApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("KafkaClusterStatus"):
 		return &kafkav1beta1.KafkaClusterStatusApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("KafkaConnectorSet"):
+		return &kafkav1beta1.KafkaConnectorSetApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("KafkaConnectorSetSpec"):
+		return &kafkav1beta1.KafkaConnectorSetSpecApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("KafkaConnectorSetStatus"):
+		return &kafkav1beta1.KafkaConnectorSetStatusApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("KafkaRestore"):
 		return &kafkav1beta1.KafkaRestoreApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("KafkaRestoreSpec"):
@@ -284,6 +294,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.VolumeStatusApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("Window"):
 		return &kafkav1beta1.WindowApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("WorkerMetrics"):
+		return &kafkav1beta1.WorkerMetricsApplyConfiguration{}
 
 	}
 	return nil

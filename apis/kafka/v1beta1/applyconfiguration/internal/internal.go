@@ -464,6 +464,72 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: version
       type:
         scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.Connector
+  map:
+    fields:
+    - name: class
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.JavaClass
+    - name: config
+      type:
+        map:
+          elementType:
+            scalar: untyped
+            list:
+              elementType:
+                namedType: __untyped_atomic_
+              elementRelationship: atomic
+            map:
+              elementType:
+                namedType: __untyped_deduced_
+              elementRelationship: separable
+    - name: consume
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.TopicPattern
+          elementRelationship: associative
+    - name: kafkaClients
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.PropertyPrefix
+          elementRelationship: associative
+    - name: name
+      type:
+        scalar: string
+    - name: produce
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.TopicPattern
+          elementRelationship: associative
+    - name: state
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.ConnectorState
+- name: dev.koperator.koperator.apis.kafka.v1beta1.ConnectorState
+  scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.ConnectorStatus
+  map:
+    fields:
+    - name: message
+      type:
+        scalar: string
+    - name: name
+      type:
+        scalar: string
+    - name: ready
+      type:
+        scalar: boolean
+    - name: reason
+      type:
+        scalar: string
+    - name: restarts
+      type:
+        scalar: numeric
+    - name: tasks
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.ConsumerLag
   map:
     fields:
@@ -1676,6 +1742,135 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: summary
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.ClusterSummary
+- name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaConnectorSet
+  map:
+    fields:
+    - name: apiVersion
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: metadata
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta
+    - name: spec
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaConnectorSetSpec
+    - name: status
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaConnectorSetStatus
+- name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaConnectorSetSpec
+  map:
+    fields:
+    - name: acls
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.ACL
+          elementRelationship: atomic
+    - name: clusterRef
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.NamespacedClusterReference
+    - name: config
+      type:
+        map:
+          elementType:
+            scalar: untyped
+            list:
+              elementType:
+                namedType: __untyped_atomic_
+              elementRelationship: atomic
+            map:
+              elementType:
+                namedType: __untyped_deduced_
+              elementRelationship: separable
+    - name: connectors
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.Connector
+          elementRelationship: associative
+          keys:
+          - name
+    - name: groupID
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaName
+    - name: image
+      type:
+        scalar: string
+    - name: jvm
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.JVM
+    - name: listener
+      type:
+        scalar: string
+    - name: metrics
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.WorkerMetrics
+    - name: offsetsTopic
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaName
+    - name: plugins
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.Plugin
+          elementRelationship: associative
+          keys:
+          - name
+    - name: podTemplate
+      type:
+        map:
+          elementType:
+            scalar: untyped
+            list:
+              elementType:
+                namedType: __untyped_atomic_
+              elementRelationship: atomic
+            map:
+              elementType:
+                namedType: __untyped_deduced_
+              elementRelationship: separable
+    - name: resources
+      type:
+        namedType: io.k8s.api.core.v1.ResourceRequirements
+    - name: version
+      type:
+        scalar: string
+    - name: workers
+      type:
+        scalar: numeric
+- name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaConnectorSetStatus
+  map:
+    fields:
+    - name: conditions
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Condition
+          elementRelationship: associative
+          keys:
+          - type
+    - name: connectors
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.ConnectorStatus
+          elementRelationship: associative
+          keys:
+          - name
+    - name: observedGeneration
+      type:
+        scalar: numeric
+    - name: readyConnectors
+      type:
+        scalar: string
+    - name: readyWorkers
+      type:
+        scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaName
+  scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaRestore
   map:
     fields:
@@ -2690,6 +2885,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: path
       type:
         scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.PropertyPrefix
+  scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.QuorumStatus
   map:
     fields:
@@ -3056,6 +3253,14 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
       default: UTC
+- name: dev.koperator.koperator.apis.kafka.v1beta1.WorkerMetrics
+  map:
+    fields:
+    - name: podMonitorLabels
+      type:
+        map:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.LabelValue
 - name: io.k8s.api.core.v1.LocalObjectReference
   map:
     fields:

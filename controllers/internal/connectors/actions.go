@@ -1,0 +1,230 @@
+package connectors
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"koperator.dev/koperator/internal/connect"
+)
+
+// Verb is a kind of call to the workers.
+type Verb string
+
+const (
+	// Create and Configure validate first.
+	Create    Verb = "Create"
+	Configure Verb = "Configure"
+	SetState  Verb = "SetState"
+	Restart   Verb = "Restart"
+	Validate  Verb = "Validate"
+	Delete    Verb = "Delete"
+)
+
+// Outcome is what a call has found. It can contain secrets.
+type Outcome struct {
+	Properties []connect.Property
+	// Classes are the installed connectors. They are read if the wanted one is missing.
+	Classes []string
+	Err     error
+}
+
+// IsClean reports whether the call has succeeded, and its validation too.
+func (o Outcome) IsClean() bool {
+	return o.Err == nil && !slices.ContainsFunc(o.Properties, func(p connect.Property) bool { return len(p.Errors) > 0 })
+}
+
+// LacksClass reports whether the workers have no such connector.
+func (o Outcome) LacksClass() bool {
+	refusal, isRefused := errors.AsType[*connect.Refusal](o.Err)
+	return isRefused && strings.Contains(refusal.Message, "Failed to find any class that implements Connector")
+}
+
+// isTooEarly is for a rebalance, and for a connector that exists but has no status yet.
+func (o Outcome) isTooEarly() bool {
+	const conflict = 409
+	refusal, isRefused := errors.AsType[*connect.Refusal](o.Err)
+	return isRefused && refusal.Code == conflict
+}
+
+const (
+	// untilVisible is how long a change may take to reach every worker.
+	untilVisible = 5 * time.Second
+	afterFailure = 15 * time.Second
+	// validateEvery is a little less than a minute, so that every second poll is due.
+	validateEvery = 55 * time.Second
+
+	firstBackoff, lastBackoff = 10 * time.Second, 5 * time.Minute
+	// healthyAfter resets the backoff.
+	healthyAfter = 10 * time.Minute
+)
+
+// History is what is known about one revision of a connector. An edit or a restart of broker-manager begins with an empty one.
+type History struct {
+	Revision string
+	Restarts int32
+
+	// due is when each verb may be used again, and problems has the outcome of its last use.
+	due      map[Verb]time.Time
+	problems map[Verb]Problem
+	// isValidated is set once warning is known.
+	isValidated bool
+	warning     string
+
+	// failedSince is zero unless Connect reports a failure. failure is the last one.
+	failedSince               time.Time
+	failure                   Problem
+	firstRestart, lastRestart time.Time
+
+	// records is the sum of the tasks' counts, and isIdle whether it was the same in the previous pass.
+	records      int64
+	isIdle       bool
+	stalledSince time.Time
+}
+
+// NewHistory begins one.
+func NewHistory(revision string) *History {
+	return &History{Revision: revision, due: map[Verb]time.Time{}, problems: map[Verb]Problem{}}
+}
+
+// ExpectsNothing reports whether a clean outcome of a call would leave the connector's status as it is.
+func (h *History) ExpectsNothing(verb Verb) bool {
+	return verb == Validate && h.isValidated && !h.problems[Validate].Exists()
+}
+
+// Facts are what a pass knows about a connector.
+type Facts struct {
+	// Wanted has only a name if the connector has left the spec.
+	Wanted
+	// Live is nil if the connector does not exist.
+	Live *connect.Connector
+	// Survey has the metrics.
+	Survey *Survey
+	// Blocker says why no connector may begin to use new topics, plugins or Secrets yet.
+	Blocker  Problem
+	Redactor Redactor
+	Now      time.Time
+}
+
+// IsApplied reports whether the connector has the wanted properties.
+func (f Facts) IsApplied() bool { return f.Live != nil && maps.Equal(f.Live.Info.Config, f.Config) }
+
+func (f Facts) state() connect.State { return f.Live.Status.Connector.State }
+
+// failed returns the connector or the first task that has failed.
+func (f Facts) failed() (instance connect.Instance, isTask, hasFailed bool) {
+	if f.Live == nil {
+		return instance, false, false
+	}
+	if f.state() == connect.Failed {
+		return f.Live.Status.Connector, false, true
+	}
+	i := slices.IndexFunc(f.Live.Status.Tasks, func(t connect.Instance) bool { return t.State == connect.Failed })
+	if i < 0 || f.State != connect.Running {
+		return instance, false, false
+	}
+	return f.Live.Status.Tasks[i], true, true
+}
+
+// Observe notes a pass's facts. Call it before Next and Judge.
+func (h *History) Observe(f Facts) {
+	if _, _, hasFailed := f.failed(); hasFailed {
+		h.failure = h.describeFailure(f)
+		h.failedSince = firstOf(h.failedSince, f.Now)
+	} else {
+		h.failedSince = time.Time{}
+	}
+	if h.failedSince.IsZero() && f.Now.Sub(h.lastRestart) >= healthyAfter {
+		h.Restarts = 0
+	}
+	total := f.Survey.total(f.Name)
+	h.isIdle = total.Records == h.records
+	h.records = total.Records
+	if !h.isIdle && total.Records > 0 {
+		delete(h.problems, Validate) // the records prove it wrong
+	}
+	if h.isIdle && total.Unsent > 0 {
+		h.stalledSince = firstOf(h.stalledSince, f.Now)
+	} else {
+		h.stalledSince = time.Time{}
+	}
+}
+
+func firstOf(since, now time.Time) time.Time {
+	if since.IsZero() {
+		return now
+	}
+	return since
+}
+
+// Next returns the first call that is needed and due, or nothing. Only one is made at a time.
+func (h *History) Next(f Facts) Verb {
+	for _, verb := range h.needed(f) {
+		if !f.Now.Before(h.due[verb]) {
+			return verb
+		}
+	}
+	return ""
+}
+
+func (h *History) needed(f Facts) (verbs []Verb) {
+	mayApply := !f.Problem.Exists() && !f.Blocker.Exists()
+	switch {
+	case f.Config == nil && f.Live != nil:
+		return []Verb{Delete}
+	case f.Live == nil && f.Config != nil && mayApply:
+		return []Verb{Create}
+	case f.Live == nil:
+		return nil
+	}
+	// Nothing holds up a pause or a stop. But a connector resumes only with the wanted properties.
+	halts := f.State != connect.Running && f.state() != f.State
+	isHalted := f.state() == connect.Paused || f.state() == connect.Stopped
+	resumes := f.State == connect.Running && isHalted && mayApply && f.IsApplied()
+	if halts || resumes {
+		verbs = append(verbs, SetState)
+	}
+	if mayApply && !f.IsApplied() {
+		verbs = append(verbs, Configure)
+	}
+	if !h.failedSince.IsZero() && f.Now.Sub(h.failedSince) >= backoffAfter(h.Restarts) {
+		verbs = append(verbs, Restart)
+	}
+	isRunning := f.State == connect.Running && f.state() == connect.Running
+	isUnproven := h.isIdle || !h.isValidated
+	if mayApply && f.IsApplied() && isRunning && isUnproven {
+		verbs = append(verbs, Validate)
+	}
+	return verbs
+}
+
+func backoffAfter(restarts int32) time.Duration {
+	return min(firstBackoff<<min(restarts, 5), lastBackoff)
+}
+
+// Record notes the outcome of a call that began at a time.
+func (h *History) Record(verb Verb, o Outcome, began time.Time, f Facts) {
+	h.due[verb] = f.Now.Add(untilVisible)
+	if o.isTooEarly() {
+		return
+	}
+	problem := describeOutcome(o, f)
+	h.problems[verb] = problem
+	if len(o.Properties) > 0 {
+		h.isValidated = true
+		h.warning = findTypo(f.Config, o.Properties)
+		h.due[Validate] = began.Add(validateEvery)
+	}
+	if problem.Exists() {
+		h.due[verb] = f.Now.Add(afterFailure)
+		return
+	}
+	if verb == Restart {
+		h.Restarts++
+		h.firstRestart = firstOf(h.firstRestart, f.Now)
+		h.lastRestart = f.Now
+		h.failedSince = time.Time{}
+	}
+}

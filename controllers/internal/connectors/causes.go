@@ -1,0 +1,103 @@
+package connectors
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"koperator.dev/koperator/internal/connect"
+)
+
+// describeFailure needs a connector or a task that has failed.
+func (h *History) describeFailure(f Facts) Problem {
+	instance, isTask, _ := f.failed()
+	subject := "it has failed"
+	if isTask {
+		subject = fmt.Sprintf("task %d has failed", instance.ID)
+	}
+	// Until its first restart, the trace can be older than the Secrets' values. With other properties, it can be about other Secrets.
+	wasRestarted := !h.firstRestart.IsZero() && f.Now.Sub(h.firstRestart) >= untilVisible
+	mayBeStale := len(f.references.keys) > 0 && !wasRestarted
+	redactor := f.Redactor
+	if mayBeStale || !f.IsApplied() {
+		redactor = Redactor{}
+	}
+	return problemf(ReasonFailed, "%s: %s%s", subject, redactor.cause(instance.Trace), adviceOn(instance.Trace, f.IsSource))
+}
+
+func adviceOn(trace string, isSource bool) string {
+	isTopicDenied := strings.Contains(trace, "TopicAuthorizationException")
+	switch {
+	case isTopicDenied && strings.Contains(trace, "__debezium-heartbeat"):
+		return ". Set topic.heartbeat.prefix to a prefix that produce covers"
+	case isTopicDenied && isSource:
+		return ". Add the topic to produce"
+	case isTopicDenied:
+		return ". Add the topic to consume"
+	case strings.Contains(trace, "AuthorizationException"):
+		return ". Add the missing ACL to spec.acls"
+	}
+	return ""
+}
+
+func describeOutcome(o Outcome, f Facts) Problem {
+	if o.LacksClass() {
+		return problemf(ReasonClassNotFound, "the workers have no class %s, only %s: correct class or spec.plugins. "+
+			"An old plugin needs plugin.discovery: hybrid_warn in spec.config", f.Config[classProperty], o.Classes)
+	}
+	if refusal, isRefused := errors.AsType[*connect.Refusal](o.Err); isRefused {
+		return problemf(ReasonRejected, "%v: %s", refusal, f.Redactor.quote(refusal.Message))
+	}
+	if o.Err != nil {
+		return problemf(ReasonRejected, "%v", o.Err)
+	}
+	var mistakes []string
+	for _, p := range o.Properties {
+		if len(p.Errors) > 0 {
+			mistakes = append(mistakes, p.Name+": "+f.Redactor.quote(p.Errors[0]))
+		}
+	}
+	if len(mistakes) == 0 {
+		return Problem{}
+	}
+	return Problem{ReasonRejected, strings.Join(slices.Compact(mistakes), "; ")}
+}
+
+// findTypo names a property that resembles one of the connector's. Connect ignores unknown ones, and many plugins pass them on.
+func findTypo(config map[string]string, defined []connect.Property) string {
+	const mostEdits = 2
+	for _, name := range slices.Sorted(maps.Keys(config)) {
+		if slices.ContainsFunc(defined, func(p connect.Property) bool { return p.Name == name }) {
+			continue
+		}
+		for _, p := range defined {
+			if _, isSet := config[p.Name]; !isSet && editDistance(name, p.Name) <= mostEdits {
+				return fmt.Sprintf("the connector does not define %s, but it defines %s", name, p.Name)
+			}
+		}
+	}
+	return ""
+}
+
+// editDistance is Levenshtein's.
+func editDistance(a, b string) int {
+	row := make([]int, len(b)+1)
+	for j := range row {
+		row[j] = j
+	}
+	for i := range len(a) {
+		diagonal := row[0]
+		row[0]++
+		for j := range len(b) {
+			replace := diagonal
+			if a[i] != b[j] {
+				replace++
+			}
+			diagonal = row[j+1]
+			row[j+1] = min(replace, row[j]+1, row[j+1]+1)
+		}
+	}
+	return row[len(b)]
+}

@@ -1,0 +1,137 @@
+package connectors
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"koperator.dev/koperator/internal/connect"
+	"koperator.dev/koperator/internal/pods"
+	"koperator.dev/koperator/internal/reconcile"
+)
+
+// Redactor makes a worker's text fit for a status, which more users can read than the Secrets. Plugins quote resolved properties in their
+// errors. The zero value lets no text pass.
+type Redactor struct {
+	// values are nil if a worker may have a secret that is not among them.
+	values []string
+}
+
+// Redactor knows the present values of the set's Secrets. So it lets nothing pass while a worker has started with others.
+func (in Inputs) Redactor(connectors []Wanted, workersAreCurrent bool) Redactor {
+	_, found := in.resolveReferences(in.Set.Spec.Config)
+	if !workersAreCurrent || found.hasUnknownValues {
+		return Redactor{}
+	}
+	r, keys := Redactor{values: []string{}}, found.keys
+	for _, c := range connectors {
+		keys = append(keys, c.references.keys...)
+	}
+	for _, k := range keys {
+		if k != clientKey(in.Set) {
+			r.values = append(r.values, string(in.Secrets[k.name][k.key]))
+		}
+	}
+	client := in.Secrets.client(in.Set)
+	r.values = append(r.values, client["ssl.keystore.key"], string(in.Secrets[clientKey(in.Set).name]["password"]))
+	return r
+}
+
+// For returns the Redactor for a connector's errors. Its problem may be a deleted Secret, whose value its tasks still have.
+func (r Redactor) For(w Wanted) Redactor {
+	if w.references.hasUnknownValues || w.references.problem.Exists() {
+		return Redactor{}
+	}
+	return r
+}
+
+// redact returns nothing if it cannot be sure.
+func (r Redactor) redact(text string) string {
+	if r.values == nil {
+		return ""
+	}
+	all := sets.New[string]()
+	for _, value := range r.values {
+		all.Insert(encodingsOf(value)...)
+	}
+	longestFirst := slices.SortedFunc(slices.Values(sets.List(all.Delete(""))), func(a, b string) int { return len(b) - len(a) })
+	var pairs []string
+	for _, value := range longestFirst {
+		pairs = append(pairs, value, "[redacted]")
+	}
+	return strings.NewReplacer(pairs...).Replace(text)
+}
+
+// shortestPart keeps the short lines of a file, such as a brace, from being redacted everywhere.
+const shortestPart = 6
+
+// partOfValue matches what a plugin may take out of a file or a URL, and quote alone.
+var partOfValue = regexp.MustCompile(`[^\s"'=:@&;,]+`)
+
+func encodingsOf(value string) []string {
+	quoted, _ := json.Marshal(value) // a string cannot fail
+	all := []string{value, strings.TrimSpace(value), string(quoted[1 : len(quoted)-1]), url.QueryEscape(value), url.PathEscape(value)}
+	parts := partOfValue.FindAllString(value, -1)
+	// Within a longer text, such as USER:PASSWORD, the value can begin at any of the three bytes of a base64 group.
+	for skip := range min(3, len(value)) {
+		rest := value[skip:]
+		parts = append(parts, base64.StdEncoding.EncodeToString([]byte(rest[:len(rest)/3*3])))
+	}
+	return append(all, slices.DeleteFunc(parts, func(part string) bool { return len(part) < shortestPart })...)
+}
+
+const (
+	// maxQuote leaves room for advice.
+	maxQuote = 600
+	seeLogs  = "see kubectl koperator logs"
+)
+
+// quote returns a text on one line.
+func (r Redactor) quote(text string) string {
+	if r.values == nil {
+		return seeLogs
+	}
+	return reconcile.Shorten(strings.Join(strings.Fields(r.redact(text)), " "), maxQuote)
+}
+
+// exception matches the first line of each exception in a stack trace, and has its class without the package.
+var exception = regexp.MustCompile(`(?m)^(?:Caused by: )?(?:[a-z]\w*\.)+([\w$]*(?:Exception|Error))\b:?(.*)$`)
+
+// cause returns the root cause in a stack trace.
+func (r Redactor) cause(trace string) string {
+	if r.values != nil {
+		trace = r.redact(trace) // before a secret with several lines is cut
+	}
+	all := exception.FindAllStringSubmatch(trace, -1)
+	if len(all) == 0 {
+		return seeLogs
+	}
+	root := all[len(all)-1]
+	// Only the outer exception names the topic.
+	if i := slices.IndexFunc(all, func(match []string) bool { return strings.Contains(match[2], "Not authorized") }); i >= 0 {
+		root = all[i]
+	}
+	if r.values == nil {
+		return root[1] + ": " + seeLogs
+	}
+	return strings.TrimSuffix(root[1]+": "+reconcile.Shorten(strings.TrimSpace(root[2]), maxQuote), ": ")
+}
+
+// trouble is pods.Trouble, which quotes the log of a container that has exited.
+func (r Redactor) trouble(pod *corev1.Pod) string {
+	pod = pod.DeepCopy()
+	for _, c := range pod.Status.ContainerStatuses {
+		for _, ended := range []*corev1.ContainerStateTerminated{c.State.Terminated, c.LastTerminationState.Terminated} {
+			if ended != nil && c.Name == connect.Container {
+				ended.Message = r.redact(ended.Message)
+			}
+		}
+	}
+	return pods.Trouble(pod)
+}

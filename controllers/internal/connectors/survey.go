@@ -1,0 +1,68 @@
+package connectors
+
+import (
+	"errors"
+	"strings"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/connect"
+)
+
+// Survey is what the workers that serve have answered.
+type Survey struct {
+	Set        *v1beta1.KafkaConnectorSet
+	Connectors map[string]connect.Connector
+	// Workers are by name.
+	Workers map[string]Scrape
+}
+
+// Scrape has the tasks in one worker's process.
+type Scrape struct {
+	Tasks map[connect.TaskID]connect.TaskMetrics
+	Err   error
+}
+
+// total adds up a connector's tasks.
+func (s *Survey) total(connector string) (total connect.TaskMetrics) {
+	for _, scrape := range s.Workers {
+		for id, m := range scrape.Tasks {
+			if id.Connector != connector {
+				continue
+			}
+			total.Records += m.Records
+			total.Unsent += m.Unsent
+			total.Partitions += m.Partitions
+			total.DeadLetters += m.DeadLetters
+			total.LostDeadLetters += m.LostDeadLetters
+			if m.LastFailure.After(total.LastFailure) {
+				total.LastFailure = m.LastFailure
+			}
+		}
+	}
+	return total
+}
+
+// checkAlive finds a task whose worker has died, which leaves it RUNNING until another worker takes over.
+func (s *Survey) checkAlive(connector string, task connect.Instance) Problem {
+	name, domain, _ := strings.Cut(task.Worker, ".")
+	if !strings.HasPrefix(domain, connect.ServerName(s.Set)) {
+		return problemf(ReasonGroupInUse, "task %d runs on %s, which is no worker of this set: stop the other workers of the group %s", task.ID, task.Worker, connect.Group(s.Set))
+	}
+	scrape := s.Workers[name]
+	if scrape.Err != nil {
+		return problemf(ReasonHealthUnknown, "the metrics of worker %s cannot be read: %v", name, scrape.Err)
+	}
+	if _, isThere := scrape.Tasks[connect.TaskID{Connector: connector, ID: task.ID}]; !isThere {
+		return problemf(ReasonWorkerDown, "task %d was on worker %s, which has stopped", task.ID, name)
+	}
+	return Problem{}
+}
+
+// Unanswered is the problem of a worker whose REST API has failed.
+func Unanswered(worker string, err error) Problem {
+	const notFound = 404 // the port opens before the API exists
+	if refusal, isRefused := errors.AsType[*connect.Refusal](err); isRefused && refusal.Code == notFound {
+		return problemf(ReasonStarting, "worker %s is starting", worker)
+	}
+	return problemf(ReasonWorkerDown, "worker %s does not answer: %v", worker, err)
+}

@@ -1,0 +1,146 @@
+package connectors
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/connect"
+	"koperator.dev/koperator/internal/pods"
+	"koperator.dev/koperator/internal/podtemplate"
+)
+
+// Worker is one that has a Deployment.
+type Worker struct {
+	*appsv1.Deployment
+	// Pod is nil while there is none that runs or is about to.
+	Pod *corev1.Pod
+}
+
+// WorkersOf joins a set's Deployments with their Pods.
+func WorkersOf(deployments []appsv1.Deployment, all []corev1.Pod) (workers []Worker) {
+	for i := range deployments {
+		w := Worker{Deployment: &deployments[i]}
+		for j, pod := range all {
+			hasEnded := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
+			if pod.Labels[labelWorker] == w.Name && pod.DeletionTimestamp.IsZero() && !hasEnded {
+				w.Pod = &all[j]
+			}
+		}
+		workers = append(workers, w)
+	}
+	return workers
+}
+
+// Serves reports whether the worker's REST API accepts connections.
+func (w Worker) Serves() bool {
+	if w.Pod == nil || w.Pod.Status.PodIP == "" {
+		return false
+	}
+	_, isReady := pods.ContainerReadySince(w.Pod, connect.Container)
+	return isReady
+}
+
+// isUp is false for a worker that serves, but whose Deployment is about to replace it.
+func (w Worker) isUp() bool {
+	isSame := func(key string) bool { return w.Pod.Annotations[key] == w.Spec.Template.Annotations[key] }
+	return w.Serves() && isSame(annotationRevision) && isSame(annotationVersions)
+}
+
+// whyOutdated compares a Pod or its template. A Secret that is no longer needed, or that was deleted, is no reason to restart.
+func (t Template) whyOutdated(annotations map[string]string) string {
+	if annotations[annotationRevision] != t.revision {
+		return "its settings have changed"
+	}
+	var has versions
+	_ = json.Unmarshal([]byte(annotations[annotationVersions]), &has) // without them, it is outdated
+	for _, key := range slices.Sorted(maps.Keys(t.versions)) {
+		if has[key] != t.versions[key] {
+			return "the Secret key " + key + " is new or has changed"
+		}
+	}
+	return ""
+}
+
+// Update is a Deployment to apply.
+type Update struct {
+	Template
+	// Live is nil for a new worker.
+	Live *appsv1.Deployment
+	// Why is empty if the Pod does not restart.
+	Why string
+}
+
+// WorkerPlan is what to do with the Deployments.
+type WorkerPlan struct {
+	Updates []Update
+	Surplus []*appsv1.Deployment
+	// AreCurrent means that each worker that serves has the set's plugins and the present values of its Secrets.
+	AreCurrent bool
+}
+
+// PlanWorkers restarts a worker that is up only while all others are, so a wrong image leaves the connectors running.
+func PlanWorkers(templates []Template, workers []Worker) WorkerPlan {
+	plan, byName := WorkerPlan{AreCurrent: true}, map[string]Worker{}
+	for _, w := range workers {
+		byName[w.Name] = w
+	}
+	mayStop := !slices.ContainsFunc(templates, func(t Template) bool { return byName[t.Name].Deployment == nil || !byName[t.Name].isUp() })
+	for _, t := range templates {
+		w, exists := byName[t.Name]
+		delete(byName, t.Name)
+		if !exists {
+			plan.Updates = append(plan.Updates, Update{Template: t})
+			continue
+		}
+		if w.Serves() && t.whyOutdated(w.Pod.Annotations) != "" {
+			plan.AreCurrent = false
+		}
+		update := Update{Template: t, Live: w.Deployment, Why: t.whyOutdated(w.Spec.Template.Annotations)}
+		needsRepair := ptr.Deref(w.Spec.Replicas, 1) != 1 || podtemplate.IsRefused(w.Deployment)
+		switch {
+		case update.Why == "" && !needsRepair:
+		case !w.isUp() || needsRepair:
+			plan.Updates = append(plan.Updates, update)
+		case mayStop:
+			plan.Updates = append(plan.Updates, update)
+			mayStop = false
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		plan.Surplus = append(plan.Surplus, byName[name].Deployment)
+	}
+	return plan
+}
+
+// problem says why a worker is not up.
+func (w Worker) problem(r Redactor) Problem {
+	if w.isUp() {
+		return Problem{}
+	}
+	for _, c := range w.Status.Conditions {
+		if c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue {
+			return problemf(ReasonWorkerDown, "worker %s: %s", w.Name, c.Message)
+		}
+	}
+	if trouble := r.trouble(cmp.Or(w.Pod, &corev1.Pod{})); trouble != "" {
+		return problemf(ReasonWorkerDown, "worker %s: %s", w.Name, trouble)
+	}
+	return problemf(ReasonStarting, "worker %s is starting", w.Name)
+}
+
+// MayStillRun reports whether a deleted set should wait for a Pod. Its worker node may be gone, and a user's own Pod may have the label.
+func MayStillRun(pod *corev1.Pod, set *v1beta1.KafkaConnectorSet, now time.Time) bool {
+	const untilDeleted = time.Minute
+	if pod.DeletionTimestamp.IsZero() {
+		return now.Sub(set.DeletionTimestamp.Time) < untilDeleted
+	}
+	return now.Before(pod.DeletionTimestamp.Time)
+}

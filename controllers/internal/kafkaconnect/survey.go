@@ -1,0 +1,102 @@
+package kafkaconnect
+
+import (
+	"bytes"
+	"context"
+	"maps"
+	"net"
+	"slices"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"koperator.dev/koperator/controllers/internal/connectors"
+	"koperator.dev/koperator/internal/connect"
+	"koperator.dev/koperator/internal/connect/rest"
+	pass "koperator.dev/koperator/internal/reconcile"
+)
+
+// link keeps the connections to one worker's Pod, because handshakes would be most of a poll's cost.
+type link struct {
+	*rest.Client
+	worker, address string
+	certificate     []byte
+}
+
+// links are by Pod.
+type links map[types.UID]*link
+
+func (all links) keep(wanted []*link) {
+	maps.DeleteFunc(all, func(_ types.UID, l *link) bool {
+		isWanted := slices.Contains(wanted, l)
+		if !isWanted {
+			l.Close()
+		}
+		return !isWanted
+	})
+}
+
+func (s *scope) linkTo(w connectors.Worker) (*link, error) {
+	address, certificate := w.Pod.Status.PodIP, s.Identity[corev1.TLSCertKey]
+	known := s.links[w.Pod.UID]
+	if known != nil && known.address == address && bytes.Equal(known.certificate, certificate) {
+		return known, nil
+	}
+	dial := s.Dial
+	c, err := rest.New(connect.ServerName(s.Set), s.Identity, func(ctx context.Context, port int) (net.Conn, error) {
+		return dial(ctx, "tcp", net.JoinHostPort(address, strconv.Itoa(port)))
+	})
+	if err != nil {
+		return nil, err
+	}
+	s.links[w.Pod.UID] = &link{c, w.Name, address, certificate}
+	return s.links[w.Pod.UID], nil
+}
+
+// surveyWorkers asks one worker for the connectors, and all for their tasks.
+func (s *scope) surveyWorkers(ctx context.Context) error {
+	var serving []*link
+	for _, w := range s.report.Workers {
+		if !w.Serves() {
+			continue
+		}
+		l, err := s.linkTo(w)
+		if err != nil {
+			return err
+		}
+		serving = append(serving, l)
+	}
+	s.links.keep(serving)
+	s.note(s.readConnectors(ctx, serving))
+	if s.survey == nil {
+		return nil
+	}
+	scrapes := map[string]*connectors.Scrape{}
+	for _, l := range serving {
+		scrapes[l.worker] = &connectors.Scrape{}
+	}
+	pass.Each(serving, len(serving), func(l *link) error {
+		scrape := scrapes[l.worker]
+		scrape.Tasks, scrape.Err = l.Tasks(ctx)
+		return nil
+	})
+	for name, scrape := range scrapes {
+		s.survey.Workers[name] = *scrape
+	}
+	return nil
+}
+
+// readConnectors tries two workers, which bounds how long a pass takes.
+func (s *scope) readConnectors(ctx context.Context, serving []*link) (failure error) {
+	for _, l := range serving[:min(len(serving), 2)] {
+		all, err := l.Connectors(ctx)
+		if err == nil {
+			s.survey = &connectors.Survey{Set: s.Set, Connectors: all, Workers: map[string]connectors.Scrape{}}
+			s.asked = l
+			return nil
+		}
+		failure = errorOf(connectors.Unanswered(l.worker, err))
+	}
+	return failure
+}
