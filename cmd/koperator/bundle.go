@@ -92,7 +92,7 @@ func (b *bundle) fill(ctx context.Context) error {
 		return fmt.Errorf("reading Secrets to redact their values (--unchecked skips this): %w", err)
 	}
 	for _, obj := range b.objects {
-		r.strip(obj.Object, obj.GetKind() == "KafkaCluster")
+		r.strip(obj.Object, obj.GetKind() == "KafkaCluster" || obj.GetKind() == kindOfSets)
 	}
 	b.scrub = r.scrubber()
 	err := errors.Join(b.addObjects(), b.addSummary(ctx), b.addKafka(ctx), b.addLogs(ctx, false), b.addLogs(ctx, true))
@@ -117,12 +117,20 @@ func (b *bundle) add(name, text string) error {
 	return err
 }
 
-// places select the cluster's objects and the operator's.
+const kindOfSets = "KafkaConnectorSet"
+
+// places select the cluster's objects, the operator's, and those of the sets collected so far.
 func (b *bundle) places() [][]client.ListOption {
-	return [][]client.ListOption{
+	places := [][]client.ListOption{
 		{client.InNamespace(b.namespace), client.MatchingLabels{v1beta1.LabelCluster: b.kc.Name}},
 		{client.InNamespace(b.operatorNamespace), operatorLabels},
 	}
+	for _, obj := range b.objects {
+		if obj.GetKind() == kindOfSets {
+			places = append(places, objectsOf(&v1beta1.KafkaConnectorSet{ObjectMeta: metav1.ObjectMeta{Namespace: obj.GetNamespace(), Name: obj.GetName()}}))
+		}
+	}
+	return places
 }
 
 // labeledKinds are found by their labels.
@@ -137,7 +145,7 @@ func (b *bundle) collect(ctx context.Context) error {
 	if err := b.take(ctx, ours+"KafkaCluster", nil, client.InNamespace(b.namespace), client.MatchingFields{"metadata.name": b.kc.Name}); err != nil {
 		return fmt.Errorf("reading KafkaCluster: %w", err)
 	}
-	for _, kind := range []string{"CruiseControlOperation", "KafkaAdjustment", "KafkaBackup", "KafkaRestore", "KafkaTopic", "KafkaUser"} {
+	for _, kind := range []string{"CruiseControlOperation", "KafkaAdjustment", "KafkaBackup", kindOfSets, "KafkaRestore", "KafkaTopic", "KafkaUser"} {
 		if err := b.take(ctx, ours+kind, b.refersToCluster); err != nil {
 			b.note(kind+" in other namespaces", err)
 			b.note(kind, b.take(ctx, ours+kind, b.refersToCluster, client.InNamespace(b.namespace)))

@@ -42,6 +42,8 @@ func operatorNamespaceFlag(command *cobra.Command, namespace *string) {
 
 type logs struct {
 	*target
+	// set is nil if the target has a cluster.
+	set                   *v1beta1.KafkaConnectorSet
 	of, operatorNamespace string
 	since                 time.Duration
 	tail                  int64
@@ -53,7 +55,7 @@ type logs struct {
 
 func logsCommand(k *kubernetes) *cobra.Command {
 	l := &logs{options: corev1.PodLogOptions{Timestamps: true}}
-	command := &cobra.Command{Use: "logs CLUSTER [NODE...]", Short: "Show the logs of a cluster's Pods, merged in time order"}
+	command := &cobra.Command{Use: "logs (CLUSTER [NODE...] | SET)", Short: "Show the logs of a cluster or a KafkaConnectorSet, merged in time order"}
 	flags := command.Flags()
 	flags.StringVar(&l.of, "of", ofKafka, "Component to show logs for: kafka, envoy, cruise-control or operator")
 	flags.BoolVarP(&l.options.Follow, "follow", "f", false, "Stream the logs, continuing across restarts")
@@ -63,18 +65,25 @@ func logsCommand(k *kubernetes) *cobra.Command {
 	operatorNamespaceFlag(command, &l.operatorNamespace)
 	command.MarkFlagsMutuallyExclusive("follow", "previous")
 	command.MarkFlagsMutuallyExclusive("since", "tail")
-	return k.onTarget(command, func(ctx context.Context, t *target) error {
-		l.target, l.notes = t, command.ErrOrStderr()
-		if l.since > 0 {
-			l.options.SinceSeconds = ptr.To(max(1, int64(l.since.Seconds())))
-		} else if l.tail >= 0 {
-			l.options.TailLines = &l.tail
-		}
-		if l.options.Follow {
-			return l.follow(ctx, repeatedly(ctx))
-		}
-		return l.merge(ctx)
+	k.onTarget(command, func(ctx context.Context, t *target) error { return l.show(ctx, t, command.ErrOrStderr()) })
+	return k.orOnSet(command, func(ctx context.Context, t *setTarget) error {
+		l.set = t.set
+		return l.show(ctx, &target{connection: t.connection, out: t.out}, command.ErrOrStderr())
 	})
+}
+
+func (l *logs) show(ctx context.Context, t *target, notes io.Writer) error {
+	l.target = t
+	l.notes = notes
+	if l.since > 0 {
+		l.options.SinceSeconds = ptr.To(max(1, int64(l.since.Seconds())))
+	} else if l.tail >= 0 {
+		l.options.TailLines = &l.tail
+	}
+	if l.options.Follow {
+		return l.follow(ctx, repeatedly(ctx))
+	}
+	return l.merge(ctx)
 }
 
 // logSource is one run of a container.
@@ -143,17 +152,30 @@ func eachLog(sources []logSource, work func(logSource) error) error {
 	return group.Wait()
 }
 
-func (l *logs) sources(ctx context.Context) ([]logSource, error) {
+// pods selects those that --of names.
+func (l *logs) pods() ([]client.ListOption, error) {
+	switch {
+	case l.of == ofOperator:
+		return []client.ListOption{client.InNamespace(l.operatorNamespace), operatorLabels}, nil
+	case l.set != nil && l.of == ofKafka:
+		return objectsOf(l.set), nil
+	case l.set != nil:
+		return nil, errors.New("for a KafkaConnectorSet, --of can only be operator")
+	}
 	options := []client.ListOption{client.InNamespace(l.namespace), client.MatchingLabels{v1beta1.LabelCluster: l.kc.Name}}
 	switch l.of {
 	case ofKafka:
-		options = append(options, client.HasLabels{v1beta1.LabelNodeID})
+		return append(options, client.HasLabels{v1beta1.LabelNodeID}), nil
 	case v1beta1.ComponentEnvoy, v1beta1.ComponentCruiseControl:
-		options = append(options, client.MatchingLabels{v1beta1.LabelComponent: l.of})
-	case ofOperator:
-		options = []client.ListOption{client.InNamespace(l.operatorNamespace), operatorLabels}
-	default:
-		return nil, errors.New("--of must be kafka, envoy, cruise-control or operator")
+		return append(options, client.MatchingLabels{v1beta1.LabelComponent: l.of}), nil
+	}
+	return nil, errors.New("--of must be kafka, envoy, cruise-control or operator")
+}
+
+func (l *logs) sources(ctx context.Context) ([]logSource, error) {
+	options, err := l.pods()
+	if err != nil {
+		return nil, err
 	}
 	sources, err := l.logSources(ctx, l.options.Previous, options...)
 	return slices.DeleteFunc(sources, func(s logSource) bool {

@@ -48,6 +48,7 @@ The command does not connect to Kubernetes or move any data. See docs/migration.
 	command.Flags().BoolVar(&m.acceptRisks, "accept-risks", false, "Write the manifests even if the new cluster may be less secure or lose data")
 	command.Flags().StringVar(&m.ValuesKey, "values-key", "", "Path of the Kafka chart's values in a parent chart, such as infra.kafka, or . for the top level. Detected by default")
 	command.Flags().BoolVar(&m.KeepUsernames, "keep-usernames", false, "Let SCRAM users keep their names in Kafka, instead of NAMESPACE.NAME")
+	command.Flags().BoolVar(&m.Connect, "connect", false, "Convert each KafkaConnect and its KafkaConnectors into a KafkaConnectorSet")
 	command.Flags().BoolVar(&m.fullReport, "full-report", false, "List repeated report entries for each object, and settings that have no effect")
 	return command
 }

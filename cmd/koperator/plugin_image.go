@@ -30,9 +30,9 @@ func pluginImageCommand() *cobra.Command {
 		Short: "Build an image for spec.plugins from local jars, and push it",
 		Long: `Build an image for spec.plugins from local jars, and push it.
 
-Each PATH is a jar, or a directory that is searched for jars. The command needs no container
-engine, and uses the registry credentials of Docker or Podman. It prints the image's name
-for spec.plugins. The same jars always give the same digest.`,
+Each PATH is a jar, or a directory, .zip or .tar.gz that is searched for jars. The command needs
+no container engine, and uses the registry credentials of Docker or Podman. It prints the
+image's name for spec.plugins. The same jars always give the same digest.`,
 		Example: `  kubectl koperator plugin-image registry.example.com/kafka/opa:1 opa-authorizer.jar
   kubectl koperator plugin-image localhost/tiered-storage:1 core/ s3/ --output image.tar`,
 		Args: cobra.MinimumNArgs(2),

@@ -2,6 +2,10 @@ package main
 
 import (
 	"archive/tar"
+	"archive/zip"
+	"bytes"
+	"compress/gzip"
+	"errors"
 	"io"
 	"log"
 	"net/http/httptest"
@@ -30,7 +34,7 @@ func TestPluginImage(t *testing.T) {
 	t.Setenv("DOCKER_CONFIG", dir)
 	for file, content := range map[string]string{
 		"config.json": "{}", "core/a.jar": emptyZip, "core/._a.jar": "", "core/lib/b.jar": emptyZip, "a.jar": emptyZip,
-		"other/a.jar": "x" + emptyZip, "404.jar": "<html>", "s3.tgz": "",
+		"other/a.jar": "x" + emptyZip, "404.jar": "<html>", "s3.tgz": "", "s3.rar": "",
 	} {
 		check(os.MkdirAll(filepath.Dir(file), 0o700))
 		check(os.WriteFile(file, []byte(content), 0o600))
@@ -67,6 +71,12 @@ func TestPluginImage(t *testing.T) {
 	if again, err := build(tag + " core/lib a.jar"); again != pushed || !strings.HasPrefix(pushed, tag+"@") {
 		t.Fatalf("the same jars give %s and %s (%v)", pushed, again, err)
 	}
+	check(writeArchives("core"))
+	for _, archive := range []string{"core.zip", "core.tar.gz"} {
+		if unpacked, err := build(tag + " " + archive); unpacked != pushed {
+			t.Errorf("%s gives %s instead of %s (%v)", archive, unpacked, pushed, err)
+		}
+	}
 	digest, err := name.NewDigest(pushed)
 	check(err)
 	expectJars(remote.Image(digest, remote.WithPlatform(v1.Platform{OS: "linux", Architecture: "arm64"})))
@@ -75,11 +85,19 @@ func TestPluginImage(t *testing.T) {
 	expectJars(tarball.ImageFromPath("image.tar", nil))
 
 	for args, want := range map[string]string{
-		"a.jar core": "with a registry and a tag", tag + " typo": "no such file", tag + " s3.tgz": "unpack it",
+		"a.jar core": "with a registry and a tag", tag + " typo": "no such file", tag + " s3.tgz": "damaged", tag + " s3.rar": "neither a jar",
 		tag + " 404.jar": "damaged", tag + " core other": "the same name",
 	} {
 		if _, err := build(args + " -o image.tar"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", args, err, want)
 		}
 	}
+}
+
+func writeArchives(dir string) error {
+	var zipped, gzipped bytes.Buffer
+	compressor := gzip.NewWriter(&gzipped)
+	z, t := zip.NewWriter(&zipped), tar.NewWriter(compressor)
+	return errors.Join(z.AddFS(os.DirFS(dir)), z.Close(), t.AddFS(os.DirFS(dir)), t.Close(), compressor.Close(),
+		os.WriteFile(dir+".zip", zipped.Bytes(), 0o600), os.WriteFile(dir+".tar.gz", gzipped.Bytes(), 0o600))
 }

@@ -5,9 +5,8 @@ import (
 	"archive/zip"
 	"bytes"
 	"fmt"
-	"io/fs"
+	"io"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -42,35 +41,40 @@ func archiveJars(paths []string) ([]byte, error) {
 type jarSet map[string][]byte
 
 func (s jarSet) addAll(path string) error {
-	root, found := path, false
-	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		root += string(filepath.Separator) // follows a symbolic link
-	}
-	err := filepath.WalkDir(root, func(file string, entry fs.DirEntry, err error) error {
+	found := false
+	err := eachFile(path, func(name string, open func() (io.ReadCloser, error)) error {
 		// macOS stores a file's attributes in ._NAME.
-		if err != nil || entry.IsDir() || !strings.EqualFold(filepath.Ext(file), ".jar") || strings.HasPrefix(entry.Name(), "._") {
-			return err
+		if !strings.EqualFold(filepath.Ext(name), ".jar") || strings.HasPrefix(filepath.Base(name), "._") {
+			return nil
 		}
 		found = true
-		return s.add(file)
+		return s.add(name, open)
 	})
 	if err == nil && !found {
-		return fmt.Errorf("%s is neither a jar nor a directory with jars: if it is an archive, unpack it first", path)
+		return fmt.Errorf("%s is neither a jar, nor a directory, .zip or .tar.gz with jars", path)
 	}
 	return err
 }
 
-func (s jarSet) add(file string) error {
-	content, err := os.ReadFile(file)
+// maxJar is far above the largest bundle of a cloud's SDK.
+const maxJar = 2 << 30
+
+func (s jarSet) add(name string, open func() (io.ReadCloser, error)) error {
+	file, err := open()
 	if err != nil {
 		return err
 	}
-	if _, err := zip.NewReader(bytes.NewReader(content), int64(len(content))); err != nil {
-		return fmt.Errorf("%s is damaged: download or build it again: %w", file, err)
+	defer file.Close()
+	content, err := io.ReadAll(io.LimitReader(file, maxJar))
+	if err == nil {
+		_, err = zip.NewReader(bytes.NewReader(content), int64(len(content)))
 	}
-	if other, exists := s[filepath.Base(file)]; exists && !bytes.Equal(other, content) {
-		return fmt.Errorf("%s differs from another jar with the same name: rename or remove one", file)
+	if err != nil {
+		return damaged(name, err)
 	}
-	s[filepath.Base(file)] = content
+	if other, exists := s[filepath.Base(name)]; exists && !bytes.Equal(other, content) {
+		return fmt.Errorf("%s differs from another jar with the same name: rename or remove one", name)
+	}
+	s[filepath.Base(name)] = content
 	return nil
 }

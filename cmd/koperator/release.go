@@ -62,7 +62,7 @@ func (c *connection) checkUninstalled(ctx context.Context) error {
 // release removes Koperator's finalizers, and leaves those of others.
 func (c *connection) release(ctx context.Context, out io.Writer) error {
 	var failures []error
-	for _, kind := range []string{"KafkaTopic", "KafkaUser", "CruiseControlOperation", "KafkaRestore", "KafkaCluster"} {
+	for _, kind := range []string{"KafkaTopic", "KafkaUser", "KafkaConnectorSet", "CruiseControlOperation", "KafkaRestore", "KafkaCluster"} {
 		list := &metav1.PartialObjectMetadataList{}
 		list.SetGroupVersionKind(v1beta1.GroupVersion.WithKind(kind + "List"))
 		// A deleted CRD remains only while finalizers block its objects.

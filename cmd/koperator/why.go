@@ -25,13 +25,16 @@ import (
 )
 
 func whyCommand(k *kubernetes) *cobra.Command {
-	return k.onTarget(&cobra.Command{
-		Use:   "why CLUSTER [NODE...]",
+	command := k.onTarget(&cobra.Command{
+		Use:   "why (CLUSTER [NODE...] | SET)",
 		Short: "Trace a blocked or failing node to the root cause",
 		Long: `Trace a blocked or failing node to the root cause: another Kafka node, an operation, a Pod,
-a PVC, a worker node or an Event. Without a node, show all nodes that are blocked or down.`,
-		Example: "  kubectl koperator why orders 100\n  kubectl koperator why orders-100",
+a PVC, a worker node or an Event. Without a node, show all nodes that are blocked or down.
+
+For a KafkaConnectorSet, show what is wrong with each connector and worker.`,
+		Example: "  kubectl koperator why orders 100\n  kubectl koperator why orders-100\n  kubectl koperator why kopcs/cdc",
 	}, func(ctx context.Context, t *target) error { return t.why(ctx) })
+	return k.orOnSet(command, func(ctx context.Context, t *setTarget) error { return t.why(ctx) })
 }
 
 // inquiry traces what blocks each node. Read errors become lines of the output.

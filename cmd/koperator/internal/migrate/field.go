@@ -265,6 +265,13 @@ func (f *field) skip(kind Kind, why string) {
 	f.note(kind, why)
 }
 
+// skipIfSet is skip for a field that nothing is lost without.
+func (f *field) skipIfSet(why string) {
+	if f.exists() {
+		f.skip(LeftOut, why)
+	}
+}
+
 // replace reports a field whose purpose is met in another way.
 func (f *field) replace(message string) {
 	if f.handled = true; f.exists() {

@@ -35,6 +35,8 @@ type Options struct {
 	ChartVersion string
 	// KeepUsernames lets SCRAM users keep their names in Kafka, instead of NAMESPACE.NAME.
 	KeepUsernames bool
+	// Connect translates Strimzi's KafkaConnects and KafkaConnectors. By default they stay with Strimzi.
+	Connect bool
 	// Validate checks a JSON manifest as the API server would.
 	Validate func(manifest []byte) (kfield.ErrorList, error)
 	// TopicObjectName makes a metadata.name for a topic whose own name Kubernetes would refuse.
@@ -54,13 +56,16 @@ const (
 	strimziPool   = "kafka.strimzi.io/KafkaNodePool"
 	strimziTopic  = "kafka.strimzi.io/KafkaTopic"
 	strimziUser   = "kafka.strimzi.io/KafkaUser"
+
+	strimziConnect   = "kafka.strimzi.io/KafkaConnect"
+	strimziConnector = "kafka.strimzi.io/KafkaConnector"
 )
 
 const staysWithStrimzi = "it still uses the old cluster. Strimzi can run it against the new one: see docs/migration.md#kafka-connect-and-mirrormaker-with-strimzi"
 
 // otherStrimziKinds says what to do with the kinds that are not translated.
 var otherStrimziKinds = map[string]string{
-	"kafka.strimzi.io/KafkaConnect": staysWithStrimzi, "kafka.strimzi.io/KafkaConnectS2I": staysWithStrimzi, "kafka.strimzi.io/KafkaConnector": staysWithStrimzi,
+	"kafka.strimzi.io/KafkaConnectS2I":  staysWithStrimzi,
 	"kafka.strimzi.io/KafkaMirrorMaker": staysWithStrimzi, "kafka.strimzi.io/KafkaMirrorMaker2": staysWithStrimzi, "kafka.strimzi.io/KafkaBridge": staysWithStrimzi,
 	"kafka.strimzi.io/KafkaRebalance": "run kubectl koperator rebalance on the new cluster: see docs/rebalancing.md",
 	"access.strimzi.io/KafkaAccess":   "each KafkaUser's Secret has the connection settings: see docs/clients.md",
@@ -128,6 +133,9 @@ func (t *translation) result() (Result, error) {
 		if d.kind == strimziPool && !strimziOwner(d).handled {
 			return Result{}, fmt.Errorf("%s: the input has no Kafka for it in the same namespace", d.title)
 		}
+		if d.kind == strimziConnector && !d.handled && !strimziOwner(d).handled {
+			return Result{}, fmt.Errorf("%s: the input has no KafkaConnect for it in the same namespace", d.title)
+		}
 		d.reportRest()
 		notes = append(notes, d.notes...)
 	}
@@ -152,6 +160,8 @@ func (t *translation) translate(d *document) {
 	case strimziUser:
 		t.strimziUser(d)
 	case strimziPool: // with its Kafka
+	case strimziConnect, strimziConnector:
+		t.strimziConnectOrSkip(d)
 	case bitnamiValues:
 		t.bitnami(d)
 	case ownCluster:

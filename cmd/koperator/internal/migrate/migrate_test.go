@@ -21,7 +21,7 @@ import (
 const secret = "hunter2"
 
 var (
-	sources = []string{"banzai", "bitnami", "first-format", "strimzi", "strimzi-export", "strimzi-plugins", "strimzi-v1beta1"}
+	sources = []string{"banzai", "bitnami", "first-format", "strimzi", "strimzi-connect", "strimzi-export", "strimzi-plugins", "strimzi-v1beta1"}
 	options = Options{BitnamiRelease: "events", TopicObjectName: func(topic string) string { return nameOf(topic, 253) }, Validate: crdcheck.New(context.Background())}
 )
 
@@ -35,7 +35,9 @@ func inputOf(t testing.TB, source string) string {
 }
 
 func translated(input string) (Result, error) {
-	return Translate([]File{{"input", []byte(input)}}, options)
+	withConnect := options
+	withConnect.Connect = true
+	return Translate([]File{{"input", []byte(input)}}, withConnect)
 }
 
 // The tests of the KafkaCluster's controller apply these manifests.

@@ -84,7 +84,7 @@ func (t *translation) belongsTo(member, kafka *document) bool {
 	if strimziOwner(member).peek() != kafka.name {
 		return false
 	}
-	hasNamesake := slices.ContainsFunc(t.documents, func(d *document) bool { return d != kafka && d.kind == strimziKafka && d.name == kafka.name })
+	hasNamesake := slices.ContainsFunc(t.documents, func(d *document) bool { return d != kafka && d.kind == kafka.kind && d.name == kafka.name })
 	return member.namespace == kafka.namespace || (member.namespace == "" || kafka.namespace == "") && !hasNamesake
 }
 

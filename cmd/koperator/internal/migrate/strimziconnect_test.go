@@ -1,0 +1,27 @@
+package migrate
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestConnectNeedsItsFlag(t *testing.T) {
+	result, err := Translate([]File{{"input", []byte(inputOf(t, "strimzi-connect"))}}, options)
+	if err != nil || result.Manifests != "" || result.HasRisks() || !strings.Contains(result.Report(), "add --connect") {
+		t.Errorf("got %v\n%s%s", err, result.Manifests, result.Report())
+	}
+}
+
+func TestUnclearConnectInputIsRefused(t *testing.T) {
+	for _, test := range []struct{ old, new, want string }{
+		{"{strimzi.io/cluster: imports}", "{strimzi.io/cluster: cdc}", "no KafkaConnect for it in the same namespace"},
+		{"shop-kafka-bootstrap:9092", "b-1.msk.example.com:9092", "names no Strimzi cluster"},
+		{"groupId: imports", "groupId: ${GROUP}", "is a template"},
+		{"class: com.example.TicketSourceConnector", "class: a/b", "KafkaConnector kafka/tickets: change it"},
+	} {
+		_, err := translated(strings.Replace(inputOf(t, "strimzi-connect"), test.old, test.new, 1))
+		if err == nil || !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%s: got %v, want %s", test.new, err, test.want)
+		}
+	}
+}
