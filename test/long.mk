@@ -16,6 +16,23 @@ $(BIN)/seaweedfs-%/bin/weed:
 	@command -v micromamba > /dev/null || { echo 'Install micromamba, or set WEED to the path of weed from SeaweedFS $*.'; exit 1; }
 	micromamba create --yes --quiet --prefix $(BIN)/seaweedfs-$* --override-channels --channel conda-forge seaweedfs=$*
 
+# The database of the connectors. It comes from conda-forge, unless POSTGRES is the path of your own.
+POSTGRESQL_VERSION := 18.6
+POSTGRES ?= $(BIN)/postgresql-$(POSTGRESQL_VERSION)/bin/postgres
+
+$(BIN)/postgresql-%/bin/postgres:
+	@command -v micromamba > /dev/null || { echo 'Install micromamba, or set POSTGRES to the path of postgres, with initdb and psql beside it.'; exit 1; }
+	micromamba create --yes --quiet --prefix $(BIN)/postgresql-$* --override-channels --channel conda-forge postgresql=$*
+
+DEBEZIUM_TARS := $(BIN)/debezium-postgres.tar $(BIN)/debezium-jdbc.tar
+debezium.postgres := 3.7.1.Final
+debezium.jdbc := 3.6.0.Final
+
+$(DEBEZIUM_TARS): $(BIN)/debezium-%.tar: test/long.mk | kubectl-koperator
+	$(call progress,downloading Debezium) mvn --batch-mode --quiet dependency:copy -Dmdep.stripVersion -Dmdep.overWriteReleases -DoutputDirectory=$(BIN) \
+	  -Dartifact=io.debezium:debezium-connector-$*:$(debezium.$*):tar.gz:plugin
+	$(BIN)/kubectl-koperator plugin-image localhost/debezium-$*:test $(BIN)/debezium-connector-$*-plugin.tar.gz --output $@
+
 ##@ Test it at length
 
 # test/internal/longtests lists the tests and schedules them. It calls the recipes below.
@@ -43,7 +60,7 @@ full-%:
 	@export PART=$*; $(LONG_TESTS) full
 
 # Runs TESTS, after the targets in NEEDS. Some of those make images.
-.PHONY: long-e2e traefik seaweedfs tiered-storage-plugin real-cruise-control jq haproxy
+.PHONY: long-e2e traefik seaweedfs postgresql debezium tiered-storage-plugin real-cruise-control jq haproxy
 long-e2e: $(NEEDS)
 	$(call full_e2e,$(TESTS),E2E_TARS='$(foreach need,$(NEEDS),$(tars.$(need)))' $(foreach need,$(NEEDS),$(settings.$(need))))
 tars.old-kafka = $(OLD_KAFKA_TAR)
@@ -52,6 +69,10 @@ traefik: $(TRAEFIK)
 settings.traefik = TRAEFIK=$(abspath $(TRAEFIK))
 seaweedfs: $(WEED)
 settings.seaweedfs = WEED=$(abspath $(WEED))
+postgresql: $(POSTGRES)
+settings.postgresql = POSTGRES=$(abspath $(POSTGRES))
+debezium: $(DEBEZIUM_TARS)
+tars.debezium = $(DEBEZIUM_TARS)
 tiered-storage-plugin: $(PLUGIN_TAR)
 tars.tiered-storage-plugin = $(PLUGIN_TAR)
 # REAL_CRUISE_CONTROL is the output of `docker save`. It replaces the mock, and adds the stories that need real plans.

@@ -113,7 +113,8 @@ func TestInstall(t *testing.T) {
 		checkRights(t, "tenant", "default", map[string]bool{
 			"create kafkatopics.kafka.koperator.dev": true, "get kafkabackups.kafka.koperator.dev": true,
 			"create kafkabackups.kafka.koperator.dev": false, "patch kafkabackups.kafka.koperator.dev": false, "update kafkabackups.kafka.koperator.dev": false,
-			"get kafkarestores.kafka.koperator.dev": true, "create kafkarestores.kafka.koperator.dev": false, "delete kafkarestores.kafka.koperator.dev": false,
+			"create kafkaconnectorsets.kafka.koperator.dev": true,
+			"get kafkarestores.kafka.koperator.dev":         true, "create kafkarestores.kafka.koperator.dev": false, "delete kafkarestores.kafka.koperator.dev": false,
 		})
 	})
 

@@ -64,6 +64,7 @@ func TestExplain(t *testing.T) {
 		"kafkacluster.spec.allowedNamespaces",
 		"kafkaadjustment", "kafkaadjustment.spec", "kafkacluster.spec.alerts", "kafkacluster.spec.alerts.actions",
 		"kafkabackup", "kafkabackup.spec", "kafkabackup.spec.destination.s3", "kafkabackup.spec.destination.volume", "kafkabackup.status",
+		"kafkaconnectorset", "kafkaconnectorset.spec", "kafkaconnectorset.spec.connectors", "kafkaconnectorset.status",
 		"kafkarestore", "kafkarestore.spec", "kafkarestore.status",
 		"kafkatopic", "kafkatopic.spec", "kafkatopic.status",
 		"kafkauser", "kafkauser.spec", "kafkauser.spec.acls", "kafkauser.spec.authentication", "kafkauser.spec.authentication.password",
@@ -96,7 +97,7 @@ func TestEveryFieldIsExplained(t *testing.T) {
 		t.Fatalf("reading the API: %v", err)
 	}
 	for name, schema := range document.Components.Schemas {
-		if kind := name[strings.LastIndex(name, ".")+1:]; slices.Contains([]string{kafkaAdjustment, kafkaBackup, kafkaCluster, kafkaRestore, kafkaTopic, kafkaUser, cruiseControlOperation}, strings.ToLower(kind)) {
+		if kind := name[strings.LastIndex(name, ".")+1:]; slices.Contains([]string{kafkaAdjustment, kafkaBackup, kafkaCluster, kafkaConnectorSet, kafkaRestore, kafkaTopic, kafkaUser, cruiseControlOperation}, strings.ToLower(kind)) {
 			checkDescriptions(t, strings.ToLower(kind), schema)
 		}
 	}

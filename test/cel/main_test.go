@@ -104,7 +104,7 @@ func waitForManual() error {
 	var err error
 	for range 100 {
 		_, err = kubectl(context.Background(), "", "api-resources", "--api-group=kafka.koperator.dev")
-		for _, kind := range []string{kafkaAdjustment, kafkaBackup, kafkaCluster, kafkaRestore, kafkaTopic, kafkaUser, cruiseControlOperation} {
+		for _, kind := range []string{kafkaAdjustment, kafkaBackup, kafkaCluster, kafkaConnectorSet, kafkaRestore, kafkaTopic, kafkaUser, cruiseControlOperation} {
 			if err == nil {
 				_, err = kubectl(context.Background(), "", "explain", kind)
 			}

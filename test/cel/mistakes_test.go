@@ -31,6 +31,28 @@ func TestPolicyForTopics(t *testing.T) {
 	}
 }
 
+func TestPolicyForConnectors(t *testing.T) {
+	waitForPolicy(t)
+	for config, want := range map[string]string{
+		`{topics: "a,b", tasks.max: 1, database.password: "${secrets:db:password}", aws.secret.access.key: "", use.secret: true}`: "",
+
+		`{topics: [a, b]}`:                "write a list in quotes",
+		`{database: {user: a}}`:           "must be a string",
+		`{database.password: hunter2}`:    "put the value of database.password into a Secret",
+		`{aws.secretAccessKey: 123456}`:   "into a Secret",
+		`{client.secret: "${PASSWORD}"}`:  "into a Secret",
+		`{basic.auth.user.info: "joe:x"}`: "into a Secret",
+	} {
+		for _, place := range []string{"config: %s", "connectors: [{name: a, class: a.B, config: %s}]"} {
+			set := "apiVersion: kafka.koperator.dev/v1beta1\nkind: KafkaConnectorSet\nmetadata: {name: a}\nspec:\n  clusterRef: {name: a}\n  version: 4.3.1\n  "
+			out, err := kubectl(t.Context(), set+strings.Replace(place, "%s", config, 1), "create", "--dry-run=server", "--filename=-")
+			if (err != nil) != (want != "") || !strings.Contains(out, want) || strings.Contains(out, "hunter2") {
+				t.Errorf("%s: %s", config, out)
+			}
+		}
+	}
+}
+
 func TestPolicyForUnits(t *testing.T) {
 	waitForPolicy(t)
 	for _, at := range []string{"/spec", "/spec/nodeGroups/1", "/spec/nodes/0", "/spec/envoy", "/spec/cruiseControl"} {

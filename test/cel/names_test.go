@@ -16,8 +16,8 @@ func TestUniqueNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	for components, want := range map[string]string{
-		"":                        "cco kafka koperator; ka kafka koperator; kopb kafka koperator; kc kopc kafka koperator; kopr kafka koperator; kt kopt kafka koperator; ku kopu kafka koperator",
-		"components/unique-names": "cco koperator; ka koperator; kopb koperator; kopc koperator; kopr koperator; kopt koperator; kopu koperator",
+		"":                        "cco kafka koperator; ka kafka koperator; kopb kafka koperator; kc kopc kafka koperator; kopcs kafka koperator; kopr kafka koperator; kt kopt kafka koperator; ku kopu kafka koperator",
+		"components/unique-names": "cco koperator; ka koperator; kopb koperator; kopc koperator; kopcs koperator; kopr koperator; kopt koperator; kopu koperator",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, "kustomization.yaml"), fmt.Appendf(nil, "resources: [crd]\ncomponents: [%s]\n", components), 0o600); err != nil {
 			t.Fatal(err)

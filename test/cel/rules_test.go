@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -89,9 +90,28 @@ func testRules(t *testing.T, kind string, schema []constraint) {
 			}
 		}
 	}
+	if kind == kafkaConnectorSet {
+		testSharedWithSets(t, schema, tested)
+	}
 	for _, c := range schema {
 		if !tested[c.key()] {
 			t.Errorf("no case in testdata/rules/%s for %s: %s", kind, c.path, c.name)
+		}
+	}
+}
+
+// sharedWithSets matches the places whose types a KafkaConnectorSet has too.
+var sharedWithSets = regexp.MustCompile(`^/spec/(acls|clusterRef/|jvm/|metrics/podMonitorLabels|plugins|resources/)`)
+
+func testSharedWithSets(t *testing.T, schema []constraint, tested map[string]bool) {
+	for _, file := range slices.Concat(ruleFiles(t, kafkaCluster), ruleFiles(t, kafkaUser)) {
+		for _, r := range readRules(t, file) {
+			for _, at := range r.At {
+				c := find(schema, r, at)
+				if sharedWithSets.MatchString(at) && c.reportedAt != "" && !tested[c.key()] {
+					tested[testRule(t, kafkaConnectorSet, schema, r, at)] = true
+				}
+			}
 		}
 	}
 }

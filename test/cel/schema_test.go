@@ -35,6 +35,7 @@ const (
 	kafkaAdjustment        = "kafkaadjustment"
 	kafkaBackup            = "kafkabackup"
 	kafkaCluster           = "kafkacluster"
+	kafkaConnectorSet      = "kafkaconnectorset"
 	cruiseControlOperation = "cruisecontroloperation"
 	kafkaRestore           = "kafkarestore"
 	kafkaTopic             = "kafkatopic"

@@ -863,3 +863,50 @@ KafkaBackupGap:
   series:
     'koperator_backup_condition{namespace="kafka", name="orders", type="Continuous", status="False"}': 1+0x10
     'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="Unknown"}': 1+0x10
+
+KafkaConnectorNotReady:
+- name: its database is down
+  at: 6m
+  series:
+    'koperator_connector_ready{namespace="payments", name="cdc", connector="billing"}': 0+0x6
+  fires: {namespace: payments, name: cdc, connector: billing}
+- name: it fails again and again
+  at: 10m
+  series:
+    'koperator_connector_ready{namespace="payments", name="cdc", connector="billing"}': 0 0 0 1 0 0 0 1 0 0 0
+  fires: {namespace: payments, name: cdc, connector: billing}
+- name: a worker restarts
+  at: 10m
+  series:
+    'koperator_connector_ready{namespace="payments", name="cdc", connector="billing"}': 1+0x3 0 0 1+0x4
+
+KafkaConnectorRecordsFailing:
+- name: a record was dropped
+  at: 2m
+  series:
+    'koperator_connector_last_failed_record_timestamp_seconds{namespace="payments", name="cdc", connector="billing"}': 60+0x2
+  fires: {namespace: payments, name: cdc, connector: billing}
+- name: that was long ago
+  at: 20m
+  series:
+    'koperator_connector_last_failed_record_timestamp_seconds{namespace="payments", name="cdc", connector="billing"}': 60+0x20
+
+KafkaSourceConnectorHalted:
+- name: a source was forgotten
+  at: 25h
+  series:
+    'koperator_connector_state{namespace="payments", name="cdc", connector="billing", type="source", state="Paused"}': 1+0x1500
+  fires: {namespace: payments, name: cdc, connector: billing}
+- name: it ran until recently
+  at: 25h
+  series:
+    'koperator_connector_state{namespace="payments", name="cdc", connector="billing", type="source", state="Running"}': 1+0x1000
+    'koperator_connector_state{namespace="payments", name="cdc", connector="billing", type="source", state="Stopped"}': _x1001 1+0x500
+- name: it is new
+  at: 1h
+  series:
+    'koperator_connector_state{namespace="payments", name="cdc", connector="billing", type="source", state="Stopped"}': 1+0x60
+- name: a sink is paused
+  at: 25h
+  series:
+    'koperator_connector_state{namespace="payments", name="cdc", connector="billing", type="sink", state="Paused"}': 1+0x1500

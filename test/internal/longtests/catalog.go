@@ -38,6 +38,9 @@ var releaseTier = []Part{
 	{"backup", "A busy cluster is backed up to S3, loses a topic, and twice comes back from Git after losing its namespace. 5 GiB age and are restored.", []Test{
 		e2e("TestContinuousBackup", plugin, "seaweedfs"), target("large-backup", "TestLargeBackup"),
 	}},
+	{"connectors", "Debezium copies a busy PostgreSQL table through a killed worker, a new password and a restart of Kafka. MirrorMaker runs.", []Test{
+		e2e("TestConnectorSet", oldKafka, plugin, "postgresql", "debezium"),
+	}},
 	{"adoption", "Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.", []Test{
 		e2e("TestAdoptStrimzi", plugin, adoptedKafkas), e2e("TestAdoptBitnami", plugin, adoptedKafkas),
 		e2e("TestAdoptBitnamiDefaults", plugin, adoptedKafkas), e2e("TestAdoptBanzaicloud", plugin, adoptedKafkas),
