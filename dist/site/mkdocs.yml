@@ -46,6 +46,7 @@ nav:
 - Clients and security:
   - Connecting clients: clients.md
   - Schema registries and consoles: tools.md
+  - Kafka Connect: connect.md
   - Topics: topics.md
   - Users, ACLs and quotas: users.md
   - Listeners and authentication: listeners.md
@@ -82,5 +83,6 @@ nav:
   - KafkaUser: api/kafkausers.md
   - KafkaBackup: api/kafkabackups.md
   - KafkaRestore: api/kafkarestores.md
+  - KafkaConnectorSet: api/kafkaconnectorsets.md
   - CruiseControlOperation: api/cruisecontroloperations.md
   - KafkaAdjustment: api/kafkaadjustments.md
