@@ -147,7 +147,7 @@ deploy: cluster-tool ## Rebuild one component and redeploy it on the local clust
 QUANTITY := ^[-+]?([0-9]{1,20}(\\.[0-9]{0,20})?|\\.[0-9]{1,20})([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]{1,2})?$$
 
 .PHONY: generate
-generate: ## Generate deep copies, apply configurations, CRDs, roles, dashboards and docs/api from the Go code, and dist/ from config/.
+generate: ## Generate deep copies, apply configurations, CRDs, roles, dashboards and docs/api from the Go code, dist/ from config/, and the lists of limits.
 	@rm -rf $(addprefix apis/kafka/v1beta1/applyconfiguration/,internal kafka utils.go)
 	$(TOOL) controller-gen object crd:maxDescLen=10000 applyconfiguration paths=./apis/kafka/v1beta1 output:crd:dir=config/crd/bases
 	@# Kubernetes' pattern for quantities admits 1e-99999999, which takes hours to read, and 1e1.5, which cannot be read. No marker reaches it.
@@ -156,7 +156,7 @@ generate: ## Generate deep copies, apply configurations, CRDs, roles, dashboards
 	$(TOOL) controller-gen rbac:roleName=koperator-envoy-manager paths=./envoy/... output:rbac:dir=config/rbac/envoy-manager
 	$(TOOL) controller-gen rbac:roleName=koperator-cruisecontrol-manager paths=./cruisecontrol/... output:rbac:dir=config/rbac/cruisecontrol-manager
 	$(call progress,still running) $(GO) run ./config/grafana/generate config/grafana
-	$(call progress,still running) $(GO) run ./dist/site -api
+	$(call progress,still running) $(GO) run ./dist/site -api -limits
 	$(call progress,still running) $(GO) -C dist/release run . manifests
 	@$(LONG_TESTS) generate
 
@@ -255,9 +255,10 @@ $(BIN)/api-%:
 verify-generated: ## Fail if generated files are out of date.
 	$(call step,generated files)
 	@$(LONG_TESTS) check
-	@before=$$(mktemp -d); trap 'rm -rf "$$before"' EXIT; cp -R apis config dist docs/api "$$before"; \
+	@before=$$(mktemp -d); trap 'rm -rf "$$before"' EXIT; cp -R apis config dist docs/api docs/limitations.md README.md "$$before"; \
 	$(MAKE) --no-print-directory generate; \
-	diff -r "$$before/apis" apis && diff -r "$$before/config" config && diff -r "$$before/dist" dist && diff -r "$$before/api" docs/api || \
+	diff -r "$$before/apis" apis && diff -r "$$before/config" config && diff -r "$$before/dist" dist && diff -r "$$before/api" docs/api && \
+	  diff "$$before/limitations.md" docs/limitations.md && diff "$$before/README.md" README.md || \
 	  { echo 'Generated files were out of date. They are up to date now: review and commit the difference above.'; exit 1; }
 	@echo 'Generated files are up to date.'
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,9 +16,15 @@ func main() {
 	output := flag.String("output", "bin/site", "the folder for all versions of the site")
 	version := flag.String("version", development, "the version to add or replace: dev, or a release such as v0.1.0")
 	api := flag.Bool("api", false, "write the API reference to "+apiFolder+" instead of building the site")
+	limits := flag.Bool("limits", false, "write the lists of limits in "+readmePage+" and "+limitationsPage+" instead of building the site")
 	flag.Parse()
 	if *api {
-		exitOn(generateAPI())
+		exitOn(generate(apiFolder, apiPages))
+	}
+	if *limits {
+		exitOn(generate(".", limitPages))
+	}
+	if *api || *limits {
 		return
 	}
 	exitOn(build(*zensical, *output, *version))
@@ -31,12 +38,12 @@ func exitOn(err error) {
 	}
 }
 
-func generateAPI() error {
-	pages, err := apiPages(os.DirFS("."))
+func generate(folder string, pagesOf func(repository fs.FS) (map[string]string, error)) error {
+	pages, err := pagesOf(os.DirFS("."))
 	if err != nil {
 		return err
 	}
-	return write(apiFolder, pages)
+	return write(folder, pages)
 }
 
 func build(zensical, output, version string) error {
