@@ -13,6 +13,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/kafkacluster"
+	"koperator.dev/koperator/cruisecontrol/alerts/policy"
 	"koperator.dev/koperator/internal/testenv/golden"
 	simulated "koperator.dev/koperator/test/simulation/world"
 )
@@ -23,8 +24,8 @@ type scene struct {
 	t   *testing.T
 	c   *connection
 	out strings.Builder
-	// page is docs/kubectl.md.
-	page string
+	// pages has the manual's pages that show examples, by file.
+	pages map[string]string
 }
 
 func (s *scene) Since(t time.Time) time.Duration { return s.Now().Sub(t) }
@@ -75,18 +76,49 @@ func (s *scene) statusAndWhy(node string) {
 // timing differs whenever a controller makes one request more, which is no reason to write the page again.
 var timing = regexp.MustCompile(`\b(\d+[hms])+\b|\d+%|[\d.]+/[\d.]+|-[\da-f]{10}\b|\d+ (left|of \d+ partitions|in progress)`)
 
-// isExample puts the output so far on the page. It has to match a pattern, whoever updates the page.
-func (s *scene) isExample(name, pattern string) {
+// isExample puts the output so far on a page, and returns it. It has to match a pattern, whoever updates the page.
+func (s *scene) isExample(page, name, pattern string) string {
 	s.t.Helper()
-	got, start := strings.TrimPrefix(s.out.String(), "\n"), "<!-- TestExamples: "+name+" -->\n```\n"
+	got := strings.TrimPrefix(s.out.String(), "\n")
 	s.out.Reset()
-	above, rest, found := strings.Cut(s.page, start)
-	if !found || !regexp.MustCompile("(?s)"+pattern).MatchString(got) {
-		s.t.Errorf("example %s is not on the page, or lacks %s:\n%s", name, pattern, got)
+	if !regexp.MustCompile("(?s)" + pattern).MatchString(got) {
+		s.t.Errorf("example %s lacks %s:\n%s", name, pattern, got)
 	}
-	if old, below, _ := strings.Cut(rest, "```"); timing.ReplaceAllString(old, "") != timing.ReplaceAllString(got, "") {
-		s.page = above + start + got + "```" + below
+	s.put(page, name, got)
+	return got
+}
+
+// repeatOn shows the last command of an example on another page.
+func (s *scene) repeatOn(page, name, example string) {
+	s.t.Helper()
+	s.put(page, name, example[strings.LastIndex(example, "$ kubectl"):])
+}
+
+func (s *scene) put(page, name, output string) {
+	s.t.Helper()
+	file, start := manual+page, "<!-- TestExamples: "+name+" -->\n```\n"
+	if s.pages[file] == "" {
+		s.pages[file] = readText(s.t, file)
 	}
+	above, rest, found := strings.Cut(s.pages[file], start)
+	if !found {
+		s.t.Fatalf("example %s is not in %s", name, file)
+	}
+	old, below, _ := strings.Cut(rest, "```")
+	if timing.ReplaceAllString(old, "") != timing.ReplaceAllString(output, "") {
+		s.pages[file] = above + start + output + "```" + below
+	}
+}
+
+const manual = "../../docs/"
+
+func readText(t *testing.T, file string) string {
+	t.Helper()
+	content, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(content)
 }
 
 const exampleCluster = `
@@ -99,18 +131,38 @@ spec:
   cruiseControl: {image: "cruise-control:2.5.146", automation: {approval: Manual, replicationThrottle: 1Mi}}
 `
 
+// approveAdjustment has an alert propose a larger volume, and approves that.
+func (s *scene) approveAdjustment(receiver *simulated.Program) {
+	kc := s.target("orders").kc
+	s.must(yaml.UnmarshalStrict([]byte(`{mode: Manual, resizePvc: {maxSize: 2Ti}}`), &kc.Spec.Alerts))
+	s.must(s.c.Update(s.t.Context(), kc))
+	s.Run(time.Minute, func() bool { return false })
+	receiver.Receive(policy.Alert{
+		Labels:      map[string]string{"alertname": "GrowKafkaVolume", "namespace": kc.Namespace, policy.LabelClaim: "orders-102-data"},
+		Annotations: map[string]string{"command": "resizePvc", "incrementBy": "25%"},
+		Fingerprint: "1", StartsAt: s.Now(), FiringUntil: s.Now().Add(time.Hour),
+	}, func(err error) {
+		if err != nil {
+			s.t.Errorf("sending the alert: %v", err)
+		}
+	})
+	name := s.until(`adjustment (\S+): .*Proposed`)[1]
+	s.Run(time.Minute, func() bool { return false })
+	s.types("approve adjustment " + name + " --yes")
+	s.must(s.c.approve(s.t.Context(), "adjustment", name, &s.out, func() bool { return true }))
+	s.isExample("alerts.md", "adjustment", `growVolume.*after alert "GrowKafkaVolume".*approved`)
+}
+
 func TestExamples(t *testing.T) {
-	const file, calm = "../../docs/kubectl.md", `^.*, ready\n.*3 of 3 nodes running\n.*nodes running\n$`
-	ctx, s := t.Context(), &scene{World: simulated.New(1), t: t}
+	const calm = `^.*, ready\n.*3 of 3 nodes running\n.*nodes running\n$`
+	ctx, s := t.Context(), &scene{World: simulated.New(1), t: t, pages: map[string]string{}}
 	defer s.Close()
-	page, err := os.ReadFile(file)
-	s.must(err)
-	s.page, s.c = string(page), &connection{Client: s.As("a person"), clock: s, namespace: simulated.Namespace}
+	s.c = &connection{Client: s.As("a person"), clock: s, namespace: simulated.Namespace}
 	kc := &v1beta1.KafkaCluster{}
 	s.must(yaml.UnmarshalStrict([]byte(exampleCluster), kc))
 	s.must(s.c.Create(ctx, kc))
 	s.AddBrokerManager()
-	s.AddCruiseControlManager()
+	receiver := s.AddCruiseControlManager()
 	s.until(calm)
 	s.Kafka.AddTopic("payments", 2, slices.Repeat([][]int32{{100, 101, 102}, {101, 102, 103}, {102, 103, 100}, {103, 100, 101}}, 8)...)
 	s.Run(time.Minute, func() bool { return false })
@@ -121,12 +173,14 @@ func TestExamples(t *testing.T) {
 	s.must(err)
 	s.types("diff -f orders.yaml")
 	s.out.WriteString(previewTree("orders", preview).String())
-	s.isExample("diff", `4 of 7 nodes would restart.*without a restart: num.io.threads: 8 -> 16`)
+	diffOutput := s.isExample("kubectl.md", "diff", `4 of 7 nodes would restart.*without a restart: num.io.threads: 8 -> 16`)
+	s.repeatOn("rolling-restarts.md", "diff", diffOutput)
 
 	s.must(s.c.Update(ctx, kc))
 	s.until(`node 101: Joining`)
 	s.statusAndWhy("103")
-	s.isExample("rollout", `rolling restart: 4 of 7.*why.*node 103.*node 101.*Pod orders-101: not ready`)
+	rolloutOutput := s.isExample("kubectl.md", "rollout", `rolling restart: 4 of 7.*why.*node 103.*node 101.*Pod orders-101: not ready`)
+	s.repeatOn("troubleshooting.md", "rollout", rolloutOutput)
 	s.until(calm)
 
 	kc = s.target("orders").kc
@@ -137,7 +191,8 @@ func TestExamples(t *testing.T) {
 	s.must(s.c.approve(ctx, "operation", name, &s.out, func() bool { return true }))
 	s.until(`Executing [2-9]\d%.* left`)
 	s.statusAndWhy("103")
-	s.isExample("operation", `why.*node 103: Draining.*operation \S+ RemoveBrokers, Executing`)
+	operationOutput := s.isExample("kubectl.md", "operation", `why.*node 103: Draining.*operation \S+ RemoveBrokers, Executing`)
+	s.repeatOn("scaling.md", "operation", operationOutput)
 	if shown := screen(s.views(), s.Now(), 100, 5); !regexp.MustCompile(`(?s)█+░+ +\d+% orders > operation.*more lines`).MatchString(shown) || strings.Count(shown, "\n") != 4 {
 		t.Errorf("a terminal of five lines shows %q", shown)
 	}
@@ -150,9 +205,53 @@ func TestExamples(t *testing.T) {
 	s.must((&restart{}).run(ctx, s.target("orders", "100")))
 	s.Run(2*time.Minute, func() bool { return false })
 	s.statusAndWhy("100")
-	s.isExample("lost", `why.*node 100.*min.insync.replicas.*node 101: Failed.*Pod orders-101.*worker node \w+: Ready is`)
+	s.isExample("kubectl.md", "lost", `why.*node 100.*min.insync.replicas.*node 101: Failed.*Pod orders-101.*worker node \w+: Ready is`)
 
 	s.Kubernetes.ComeBack(workerNode)
 	s.until(`node 100: Restarting`)
-	golden.Compare(t, file, s.page)
+	s.until(calm)
+
+	s.approveAdjustment(receiver)
+	for file, page := range s.pages {
+		golden.Compare(t, file, page)
+	}
+}
+
+// excerpt matches a block of output, after a comment that names its golden file.
+var excerpt = regexp.MustCompile("(?s)<!-- TestExcerpts: (\\S+) -->\\s*```text\n(.*?)```")
+
+// TestExcerpts checks that the manual quotes whole lines of golden files, in their order. "..." stands for omitted lines.
+func TestExcerpts(t *testing.T) {
+	for _, page := range []string{"adoption.md", "migration.md"} {
+		excerpts := excerpt.FindAllStringSubmatch(readText(t, manual+page), -1)
+		if len(excerpts) == 0 {
+			t.Errorf("%s has no excerpt", page)
+		}
+		for _, e := range excerpts {
+			checkExcerpt(t, page, e[1], e[2])
+		}
+	}
+}
+
+func checkExcerpt(t *testing.T, page, file, quoted string) {
+	t.Helper()
+	rest := trimmedLines(readText(t, "../../"+file))
+	for _, line := range trimmedLines(quoted) {
+		if line == "..." {
+			continue
+		}
+		at := slices.Index(rest, line)
+		if at < 0 {
+			t.Errorf("%s quotes a line that %s lacks at that place: %s", page, file, line)
+			continue
+		}
+		rest = rest[at+1:]
+	}
+}
+
+func trimmedLines(text string) (lines []string) {
+	for line := range strings.Lines(strings.TrimSpace(text)) {
+		lines = append(lines, strings.TrimSpace(line))
+	}
+	return lines
 }
