@@ -257,6 +257,46 @@ definitions:
     - group: kafka.koperator.dev
       kind: KafkaCluster
       version: v1beta1
+  dev.koperator.kafka.v1beta1.KafkaConnectorSet:
+    properties:
+      spec:
+        properties:
+          connectors:
+            items:
+              properties:
+                consume:
+                  items: null
+                  type: array
+                  x-kubernetes-patch-strategy: merge
+                kafkaClients:
+                  items: null
+                  type: array
+                  x-kubernetes-patch-strategy: merge
+                produce:
+                  items: null
+                  type: array
+                  x-kubernetes-patch-strategy: merge
+            type: array
+            x-kubernetes-patch-merge-key: name
+            x-kubernetes-patch-strategy: merge
+          plugins:
+            items: null
+            type: array
+            x-kubernetes-patch-merge-key: name
+            x-kubernetes-patch-strategy: merge
+          podTemplate:
+            $ref: '#/definitions/io.k8s.api.core.v1.PodTemplateSpec'
+          resources:
+            properties:
+              claims:
+                items: null
+                type: array
+                x-kubernetes-patch-merge-key: name
+                x-kubernetes-patch-strategy: merge
+    x-kubernetes-group-version-kind:
+    - group: kafka.koperator.dev
+      kind: KafkaConnectorSet
+      version: v1beta1
   dev.koperator.kafka.v1beta1.KafkaRestore:
     properties:
       spec:

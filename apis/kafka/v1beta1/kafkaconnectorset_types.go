@@ -44,8 +44,8 @@ type KafkaConnectorSetList struct {
 
 // KafkaConnectorSetSpec defines workers and their connectors. Workers restart one at a time when their settings change.
 //
-// +kubebuilder:validation:XValidation:rule="self.?groupID == oldSelf.?groupID",fieldPath=".groupID",message="groupID cannot change, because connectors would lose their offsets: delete the set, and create it again"
-// +kubebuilder:validation:XValidation:rule="self.?offsetsTopic == oldSelf.?offsetsTopic",fieldPath=".offsetsTopic",message="offsetsTopic cannot change, because sources would lose their offsets: delete the set, and create it again"
+// +kubebuilder:validation:XValidation:rule="has(self.groupID) == has(oldSelf.groupID) && (!has(self.groupID) || self.groupID == oldSelf.groupID)",fieldPath=".groupID",message="groupID cannot change, because connectors would lose their offsets: delete the set, and create it again"
+// +kubebuilder:validation:XValidation:rule="has(self.offsetsTopic) == has(oldSelf.offsetsTopic) && (!has(self.offsetsTopic) || self.offsetsTopic == oldSelf.offsetsTopic)",fieldPath=".offsetsTopic",message="offsetsTopic cannot change, because sources would lose their offsets: delete the set, and create it again"
 type KafkaConnectorSetSpec struct {
 	// The KafkaCluster that the workers connect to. Immutable.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a set cannot move to another cluster: create another KafkaConnectorSet"

@@ -484,11 +484,13 @@ spec:
             - fieldPath: .groupID
               message: 'groupID cannot change, because connectors would lose their
                 offsets: delete the set, and create it again'
-              rule: self.?groupID == oldSelf.?groupID
+              rule: has(self.groupID) == has(oldSelf.groupID) && (!has(self.groupID)
+                || self.groupID == oldSelf.groupID)
             - fieldPath: .offsetsTopic
               message: 'offsetsTopic cannot change, because sources would lose their
                 offsets: delete the set, and create it again'
-              rule: self.?offsetsTopic == oldSelf.?offsetsTopic
+              rule: has(self.offsetsTopic) == has(oldSelf.offsetsTopic) && (!has(self.offsetsTopic)
+                || self.offsetsTopic == oldSelf.offsetsTopic)
           status:
             description: 'Observed state of the set. It is safe to delete at any time:
               Koperator rebuilds it.'

@@ -63,16 +63,24 @@ func (s *scope) applyUser(ctx context.Context) error {
 		return errorOf(mistake)
 	}
 	s.note(errorOf(mistake))
-	isChanged, err := s.applier.Apply(ctx, wanted, orNil(exists, user))
+	wasSent, err := s.applier.Apply(ctx, wanted, orNil(exists, user))
+	if err == nil && wasSent {
+		user = &v1beta1.KafkaUser{}
+		err = s.Reader.Get(ctx, s.key(name), user)
+	}
 	if err != nil {
 		return err
 	}
+	return checkReady(user)
+}
+
+func checkReady(user *v1beta1.KafkaUser) error {
 	ready := meta.FindStatusCondition(user.Status.Conditions, v1beta1.ConditionReady)
-	if isChanged || ready == nil || ready.ObservedGeneration != user.Generation {
-		return problemf(connectors.ReasonStarting, "waiting for KafkaUser %s", name)
+	if ready == nil || ready.ObservedGeneration != user.Generation {
+		return problemf(connectors.ReasonStarting, "waiting for KafkaUser %s", user.Name)
 	}
 	if ready.Status != metav1.ConditionTrue {
-		return problemf(connectors.ReasonUserNotReady, "KafkaUser %s: %s", name, ready.Message)
+		return problemf(connectors.ReasonUserNotReady, "KafkaUser %s: %s", user.Name, ready.Message)
 	}
 	return nil
 }

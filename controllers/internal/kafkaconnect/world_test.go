@@ -199,7 +199,7 @@ func (w *world) runPods() {
 func (w *world) startWorkers(set string) string {
 	if w.workers[set] == nil {
 		secret := testenv.Get(w.World, set+"-workers", &corev1.Secret{})
-		w.workers[set] = mockconnect.Start(w, secret.Data, fmt.Sprintf("%[1]s-worker-0.%[1]s-workers.%s.svc:8083", set, w.Namespace))
+		w.workers[set] = mockconnect.Start(w.TB, secret.Data, fmt.Sprintf("%[1]s-worker-0.%[1]s-workers.%s.svc:8083", set, w.Namespace))
 	}
 	ip := fmt.Sprint("192.0.2.", len(w.workers))
 	w.addresses.Store(ip, w.workers[set].Address)

@@ -6697,11 +6697,13 @@ spec:
             - fieldPath: .groupID
               message: 'groupID cannot change, because connectors would lose their
                 offsets: delete the set, and create it again'
-              rule: self.?groupID == oldSelf.?groupID
+              rule: has(self.groupID) == has(oldSelf.groupID) && (!has(self.groupID)
+                || self.groupID == oldSelf.groupID)
             - fieldPath: .offsetsTopic
               message: 'offsetsTopic cannot change, because sources would lose their
                 offsets: delete the set, and create it again'
-              rule: self.?offsetsTopic == oldSelf.?offsetsTopic
+              rule: has(self.offsetsTopic) == has(oldSelf.offsetsTopic) && (!has(self.offsetsTopic)
+                || self.offsetsTopic == oldSelf.offsetsTopic)
           status:
             description: 'Observed state of the set. It is safe to delete at any time:
               Koperator rebuilds it.'
@@ -9663,6 +9665,52 @@ kind: ValidatingAdmissionPolicy
 metadata:
   labels:
     app.kubernetes.io/part-of: koperator
+  name: config.kafkaconnectorsets.kafka.koperator.dev
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: oldObject == null || object.spec != oldObject.spec
+    name: spec-changes
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - kafka.koperator.dev
+      apiVersions:
+      - v1beta1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - kafkaconnectorsets
+      scope: '*'
+  validations:
+  - expression: variables.mistakes.size() == 0
+    messageExpression: variables.mistakes.join('; ')
+  variables:
+  - expression: '[{''path'': dyn(''spec.config''), ''config'': dyn(object.spec.?config.orValue({}))}]
+      + object.spec.?connectors.orValue([]).map(c, has(c.config), {''path'': dyn(''spec.connectors[''
+      + c.name + ''].config''), ''config'': dyn(c.config)})'
+    name: levels
+  - expression: |-
+      variables.levels.map(level, level.config.map(name,
+
+        type(level.config[name]) == list || type(level.config[name]) == map || level.config[name] == null
+          ? level.path + ': ' + name + ' must be a string, a number or a boolean: write a list in quotes, such as "a,b"' :
+        name.matches('(?i)(password|passphrase|secret|secret[._]?(access[._]?)?key|basic[.]auth[.]user[.]info)$') &&
+          !string(level.config[name]).matches('^(true|false|)$|[$][{][^}]*:[^}]*[}]')
+          ? level.path + ': put the value of ' + name + ' into a Secret, and write ${secrets:NAME:KEY} instead' :
+        ''
+      ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
+    name: mistakes
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: koperator
   name: config.kafkatopics.kafka.koperator.dev
 spec:
   failurePolicy: Ignore
@@ -9893,6 +9941,17 @@ metadata:
   name: config.kafkaclusters.kafka.koperator.dev
 spec:
   policyName: config.kafkaclusters.kafka.koperator.dev
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: koperator
+  name: config.kafkaconnectorsets.kafka.koperator.dev
+spec:
+  policyName: config.kafkaconnectorsets.kafka.koperator.dev
   validationActions:
   - Deny
 ---

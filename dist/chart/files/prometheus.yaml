@@ -597,6 +597,44 @@ spec:
       for: 10m
       labels:
         severity: critical
+  - name: kafka-connectors
+    rules:
+    - alert: KafkaConnectorNotReady
+      annotations:
+        description: It may move no records. To see the cause, run kubectl koperator
+          why -n {{ $labels.namespace }} kopcs/{{ $labels.name }}.
+        runbook: docs/runbooks.md#kafkaconnectornotready
+        summary: Connector {{ $labels.connector }} of KafkaConnectorSet {{ $labels.namespace
+          }}/{{ $labels.name }} is not ready
+      expr: |
+        min by (namespace, name, connector) (avg_over_time(koperator_connector_ready[5m]) and koperator_connector_ready) < 0.5
+      for: 5m
+      labels:
+        severity: warning
+    - alert: KafkaConnectorRecordsFailing
+      annotations:
+        description: It has dropped them, sent them to its dead-letter topic, or failed
+          at one of them.
+        runbook: docs/runbooks.md#kafkaconnectorrecordsfailing
+        summary: Connector {{ $labels.connector }} of KafkaConnectorSet {{ $labels.namespace
+          }}/{{ $labels.name }} cannot process some records
+      expr: |
+        time() - max by (namespace, name, connector) (koperator_connector_last_failed_record_timestamp_seconds) < 900
+      labels:
+        severity: warning
+    - alert: KafkaSourceConnectorHalted
+      annotations:
+        description: Its database may be keeping logs for it until the disk is full,
+          or deleting logs that it still needs.
+        runbook: docs/runbooks.md#kafkasourceconnectorhalted
+        summary: Source {{ $labels.connector }} of KafkaConnectorSet {{ $labels.namespace
+          }}/{{ $labels.name }} has not run for a day
+      expr: |
+        max by (namespace, name, connector) (koperator_connector_state{type="source", state!="Running"})
+        and max by (namespace, name, connector) (max_over_time(koperator_connector_state[1h] offset 1d))
+        unless max by (namespace, name, connector) (max_over_time(koperator_connector_state{state="Running"}[1d]))
+      labels:
+        severity: warning
   - name: kafka-volumes
     rules:
     - alert: KafkaVolumeFillsUp
