@@ -56,6 +56,9 @@ func (p *Plan) addNotes() {
 			p.Notes = append(p.Notes, fmt.Sprintf("Topic %s denied every user at this checkpoint, as during a restore, so neither it nor that ACL is restored", acl.ResourceName))
 		}
 	}
+	if p.isWholeCluster() {
+		p.Notes = append(p.Notes, describeACLs(p.checkpoint)...)
+	}
 	if p.isWholeCluster() && slices.ContainsFunc(p.checkpoint.ACLs, isBlanket) {
 		p.Notes = append(p.Notes, "ACLs that allow or deny everything to every user are not restored: see spec.authorization.allowAll")
 	}
@@ -78,7 +81,8 @@ func (p *Plan) compareCAs() string {
 	case slices.ContainsFunc(p.target.CAs, func(ca string) bool { return slices.Contains(p.checkpoint.CAs, ca) }):
 		return "The cluster has the same CA as the backed-up one."
 	}
-	return "The cluster has ANOTHER CA than the backed-up one, so clients need its CA certificate and new client certificates."
+	return "The cluster has ANOTHER CA than the backed-up one, so clients need its CA certificate and new client certificates. " +
+		"To keep the old CA, see docs/restore.md#restoring-a-cluster."
 }
 
 // Describe returns what a user approves. checkpoint is its time, and window the range of all checkpoints.

@@ -115,7 +115,7 @@ func TestThePlanSaysWhatChanges(t *testing.T) {
 
 func TestWhatTheOldClusterManagedIsNotRestored(t *testing.T) {
 	acl := func(principal, name string) format.ACL {
-		return format.ACL{Principal: principal, ResourceType: 2, ResourceName: name, Operation: 2}
+		return format.ACL{Principal: principal, ResourceType: 2, ResourceName: name, Operation: 2, Permission: 3}
 	}
 	quota := func(user string, values map[string]float64) format.Quota {
 		return format.Quota{Entity: map[string]*string{"user": &user}, Values: values}
@@ -123,6 +123,7 @@ func TestWhatTheOldClusterManagedIsNotRestored(t *testing.T) {
 	both, reading := map[string]float64{"producer_byte_rate": 1, "consumer_byte_rate": 2}, map[string]float64{"consumer_byte_rate": 2}
 	c := checkpoint(topic("a", nil, nil))
 	c.ACLs = []format.ACL{acl("User:shop", "*"), acl("User:*", "public"), acl("User:*", "*"), acl("User: koperator-cruise-control", "a")}
+	c.ACLs = append(c.ACLs, acl("User:payments.revoked", "a"))
 	c.ACLs = append(c.ACLs, format.ACL{Principal: "User:*", Host: "*", ResourceType: 2, ResourceName: "restoring", PatternType: 3, Operation: 2, Permission: 2})
 	if got := plan.ACLs(c); !reflect.DeepEqual(got, c.ACLs[:2]) {
 		t.Errorf("ACLs: %+v", got)
