@@ -145,6 +145,19 @@ func TestARestoredClusterContinuesAtTheSameDestination(t *testing.T) {
 	}
 }
 
+// Workers do not run during a restore, so none has seen the short log.
+func TestARestoredClusterWithALongerMetadataLogBeginsAHistoryToo(t *testing.T) {
+	t.Parallel()
+	s, _ := startLife(t, t.TempDir(), 40)
+	s.backUp(1)
+	next, _ := startLife(t, s.volume, 5000)
+	next.mountJournal(restoredNow())
+	if _, report := next.backUp(2); len(report.Backup.Earlier) != 1 {
+		t.Errorf("the report is %s", report.Line())
+	}
+	s.requireRecords(time.Time{}, 2)
+}
+
 func TestADrillDoesNotTakeTheDestination(t *testing.T) {
 	t.Parallel()
 	s, _ := startLife(t, t.TempDir(), 5000)

@@ -34,7 +34,9 @@ func (s *session) open(ctx context.Context, destination store.Store) error {
 	isRestoredFromHere := origin != nil && origin.Location == s.Location
 	// A cluster that has started over since its restore no longer has those records.
 	hasOutlivedRestore := isRestoredFromHere && s.since.After(origin.Planned)
-	if reasonOf(err) != task.ReasonTaken || !isRestoredFromHere || hasOutlivedRestore {
+	// A restored cluster can pass for the old one, because no worker ran while its metadata log was shorter.
+	isReadable := err == nil || reasonOf(err) == task.ReasonTaken
+	if !isReadable || !isRestoredFromHere || hasOutlivedRestore {
 		return err
 	}
 	if err := s.checkEnded(ctx, newest, origin); err != nil {
