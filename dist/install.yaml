@@ -7096,7 +7096,7 @@ spec:
                 x-kubernetes-validations:
                 - message: time must be a date and time with its zone, such as 2027-03-01T14:05:00Z
                     or 2027-03-01T15:05:00+01:00
-                  rule: self.matches('^2[0-9]{3}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]+)?(Z|[-+][0-9]{2}:[0-9]{2})$')
+                  rule: self.matches('^2[0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]+)?(Z|[-+][0-9]{2}:[0-9]{2})$')
               topic:
                 description: Restores only this topic, by producing its committed
                   records. They get new offsets.

@@ -315,3 +315,30 @@ func TestLostCAIsReplacedOnRequest(t *testing.T) {
 		t.Errorf("all Pods were deleted, and there is no CA:\n%s", w.Waits())
 	}
 }
+
+// After a restore, the saved Secrets can arrive when the cluster has already made its own CA.
+func TestAnOverwrittenCATakesEffectAfterAStop(t *testing.T) {
+	t.Parallel()
+	w, old := newWorld(t), newWorld(t)
+	w.Started()
+	old.Started()
+	secret := testenv.Get(w.World, "orders-ca", &corev1.Secret{})
+	secret.Data = testenv.Get(old.World, "orders-ca", &corev1.Secret{}).Data
+	w.Must(w.Client.Update(w, secret))
+	w.Clock.Step(20 * time.Minute)
+	if _, err := w.TryPass("orders"); err == nil || !strings.Contains(err.Error(), "spec.stopped") {
+		t.Fatalf("the pass names no way out: %v", err)
+	}
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = true })
+	for range 20 {
+		_, _ = w.TryPass("orders")
+		for _, name := range w.Stopping() {
+			w.Remove(w.Pod(name))
+		}
+	}
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Stopped = false })
+	w.PassAndPlay(5)
+	leaf := pki.Certificates(testenv.Get(w.World, "orders-100-tls", &corev1.Secret{}).Data[corev1.TLSCertKey])[0]
+	w.Must(leaf.CheckSignatureFrom(pki.Certificates(secret.Data[corev1.TLSCertKey])[0]))
+	w.Pod("orders-100")
+}

@@ -69,6 +69,23 @@ func TestClusterWithoutVolumesStartsEmptyOnlyWithConsent(t *testing.T) {
 	w.requireWaitsForVolumes()
 }
 
+func TestAnAcceptedLossNamesTheRemainingPods(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.Started()
+	w.Must(w.Client.DeleteAllOf(w, &corev1.PersistentVolumeClaim{}, client.InNamespace(w.Namespace)))
+	for _, pvc := range w.allPVCs() {
+		pvc.Finalizers = nil
+		w.Must(w.Client.Update(w, &pvc))
+	}
+	w.Pass("orders")
+	w.acceptLoss()
+	w.Pass("orders")
+	if message := w.Cluster("orders").Status.Summary.Message; !strings.Contains(message, "the loss is accepted. To start empty, delete the remaining Pods") {
+		t.Errorf("the message is %q", message)
+	}
+}
+
 func TestVolumesThatGoWhileTheClusterIsStopped(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

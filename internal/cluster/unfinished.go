@@ -75,7 +75,7 @@ func UnfinishedRestore(kc *v1beta1.KafkaCluster) string {
 	if r.Name == "" {
 		return fmt.Sprintf("%s until an interrupted restore ends: repeat its command, or run kubectl koperator restore %s -n %s --abandon", denied, kc.Name, kc.Namespace)
 	}
-	return fmt.Sprintf("%s until a restore ends: see kubectl get kafkarestore %s -n %s, or delete it to abandon the restore", denied, r.Name, kc.Namespace)
+	return fmt.Sprintf("%s until a restore ends: see kubectl get kafkarestore %s -n %s", denied, r.Name, kc.Namespace)
 }
 
 // HeldRetention is UnfinishedRestore for the retention that an ended restore holds.

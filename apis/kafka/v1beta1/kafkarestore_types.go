@@ -59,7 +59,7 @@ type KafkaRestoreSpec struct {
 
 	// Restores the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest.
 	// +kubebuilder:validation:MaxLength=40
-	// +kubebuilder:validation:XValidation:rule="self.matches('^2[0-9]{3}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]+)?(Z|[-+][0-9]{2}:[0-9]{2})$')",message="time must be a date and time with its zone, such as 2027-03-01T14:05:00Z or 2027-03-01T15:05:00+01:00"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^2[0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]+)?(Z|[-+][0-9]{2}:[0-9]{2})$')",message="time must be a date and time with its zone, such as 2027-03-01T14:05:00Z or 2027-03-01T15:05:00+01:00"
 	// +optional
 	Time string `json:"time,omitempty"`
 

@@ -118,7 +118,8 @@ func isForgotten(f Facts) (Plan, bool) {
 	case !f.Next.IsZero() && len(f.strangers(f.Next)) == 0:
 		return Plan{Step: Promote, Reason: fmt.Sprintf("the Secret is an old copy: its CA has been replaced, and %s only the next one", trust(strangers))}, true
 	}
-	return Plan{Step: Refuse, Reason: fmt.Sprintf("the CA in the Secret is not the one that %s: restore the latest copy", trust(strangers))}, true
+	const advice = "restore the latest copy, or switch to this CA by setting spec.stopped until all Pods are gone"
+	return Plan{Step: Refuse, Reason: fmt.Sprintf("the CA in the Secret is not the one that %s: %s", trust(strangers), advice)}, true
 }
 
 func hasOldFormer(f Facts) (Plan, bool) {

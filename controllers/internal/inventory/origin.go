@@ -39,21 +39,22 @@ func (c *Cluster) AllVolumesLost() bool {
 	return c.Origin.exists() && c.Count(func(n *Node) bool { return len(n.Claimed) > 0 }) == 0
 }
 
-func (c *Cluster) hasConsent() bool {
+// HasConsent reports whether a user has accepted the loss of the volumes.
+func (c *Cluster) HasConsent() bool {
 	return c.Origin.exists() && c.Resource.Annotations[v1beta1.AnnotationAcceptMetadataLoss] == c.Origin.Since
 }
 
 // MayStartEmpty reports whether a user has accepted the loss of all volumes. A Pod may still run on its deleted volume, or would start
 // on a new one as if it had data, so none may be left.
 func (c *Cluster) MayStartEmpty() bool {
-	return c.AllVolumesLost() && c.hasConsent() && c.Count(HasPod) == 0
+	return c.AllVolumesLost() && c.HasConsent() && c.Count(HasPod) == 0
 }
 
 // NextOrigin returns the value that the annotation of an established cluster should have.
 func (c *Cluster) NextOrigin(now time.Time) string {
 	next := c.Origin
 	// Consent that was given while the volumes exist, or before they came back, must not cover a later loss.
-	isConsentUnused := c.hasConsent() && !c.MetadataLost
+	isConsentUnused := c.HasConsent() && !c.MetadataLost
 	if next.ClusterID != c.ClusterID || isConsentUnused {
 		next = Origin{Of: nameOf(c.Resource), ClusterID: c.ClusterID, Since: now.UTC().Format(time.RFC3339)}
 	}

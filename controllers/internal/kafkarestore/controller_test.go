@@ -79,7 +79,6 @@ func TestOrderOfSteps(t *testing.T) {
 func TestClusterWithRecordsIsLeftAlone(t *testing.T) {
 	for spec, want := range map[string]string{
 		bucket:                                    "Skipped True HasRecords",
-		"from: {backupName: missing}":             "Skipped True HasRecords",
 		bucket + ", once: true":                   "Failed False Refused",
 		bucket + ", topic: payments":              "Failed False Refused",
 		bucket + `, time: "2027-03-01T14:05:00Z"`: "Failed False Refused",
@@ -93,6 +92,20 @@ func TestClusterWithRecordsIsLeftAlone(t *testing.T) {
 			t.Errorf("%s keeps new users out", spec)
 		}
 	}
+}
+
+func TestAMistypedBackupIsReportedBeforeTheDisaster(t *testing.T) {
+	w := newWorld(t)
+	w.produce("payments")
+	w.apply("from: {backupName: order}")
+	w.settle(func() { w.requireState(untouched) })
+	w.requireStatus("Pending False BackupNotFound", "there is no KafkaBackup order")
+	if !w.admitsClients() {
+		t.Error("it keeps new users out")
+	}
+	w.create(&v1beta1.KafkaBackup{}, `{metadata: {name: order}, spec: {clusterRef: {name: orders}, destination: {volume: {claimName: backup}}}}`)
+	w.settle()
+	w.requireStatus("Skipped True HasRecords", "has records")
 }
 
 func TestOfflinePartitionDoesNotPassForEmpty(t *testing.T) {

@@ -42,12 +42,24 @@ func (s *scope) decide(ctx context.Context, r *v1beta1.KafkaRestore) (restores.S
 	}
 	s.isChecked[r.Name] = true
 	if len(written) > 0 {
-		return restores.Occupied(r, s.cluster, s.journal.Restored, written), nil
+		return s.skip(ctx, r, written)
 	}
 	if why := restores.WhyNotServing(s.cluster); why != "" && r.Spec.Topic == "" {
 		return restores.Pending(restores.ReasonClusterNotReady, why), nil
 	}
 	return s.plan(ctx, r, t)
+}
+
+// skip ends a restore whose target has records. One that waits for a disaster must name a backup that exists.
+func (s *scope) skip(ctx context.Context, r *v1beta1.KafkaRestore, written []string) (restores.State, error) {
+	state := restores.Occupied(r, s.cluster, s.journal.Restored, written)
+	if state.Phase != v1beta1.RestoreSkipped || s.owns(*r) {
+		return state, nil
+	}
+	if _, err := s.backupOf(ctx, r); err != nil {
+		return restores.State{}, err
+	}
+	return state, nil
 }
 
 // queue waits for another attempt, or takes over an orphan.
@@ -133,19 +145,26 @@ func (s *scope) builder(ctx context.Context, r *v1beta1.KafkaRestore) (restores.
 	if err != nil {
 		return b, err
 	}
-	backup := &v1beta1.KafkaBackup{}
-	if name := r.Spec.From.BackupName; name != "" {
-		err = s.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: name}, backup)
-	}
-	if apierrors.IsNotFound(err) {
-		missing := fmt.Errorf("there is no KafkaBackup %s in namespace %s: create it, or use spec.from.destination", r.Spec.From.BackupName, r.Namespace)
-		return b, reconcile.WithReason(restores.ReasonBackupNotFound, missing)
-	}
+	backup, err := s.backupOf(ctx, r)
 	if err != nil {
 		return b, err
 	}
 	b.Request, err = restores.RequestOf(r, backup)
 	return b, err
+}
+
+// backupOf returns an empty one for a restore that names its destination.
+func (s *scope) backupOf(ctx context.Context, r *v1beta1.KafkaRestore) (*v1beta1.KafkaBackup, error) {
+	backup, name := &v1beta1.KafkaBackup{}, r.Spec.From.BackupName
+	if name == "" {
+		return backup, nil
+	}
+	err := s.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: name}, backup)
+	if apierrors.IsNotFound(err) {
+		missing := fmt.Errorf("there is no KafkaBackup %s in namespace %s: create it, or use spec.from.destination", name, r.Namespace)
+		return nil, reconcile.WithReason(restores.ReasonBackupNotFound, missing)
+	}
+	return backup, err
 }
 
 // plainBuilder is for Pods that do not read the backup.

@@ -42,6 +42,10 @@ func (r *report) checkMetadata() verdict {
 }
 
 func (r *report) adviseOnLostVolumes() string {
+	if r.HasConsent() && r.Count(inventory.HasPod) > 0 {
+		return fmt.Sprintf("all PVCs are gone, and the loss is accepted. To start empty, delete the remaining Pods: kubectl delete pods -n %s -l %s=%s,%s",
+			r.Resource.Namespace, v1beta1.LabelCluster, r.Resource.Name, v1beta1.LabelNodeID)
+	}
 	startEmpty := "start empty"
 	if r.Count(inventory.HasPod) > 0 {
 		startEmpty = "delete the remaining Pods and start empty"

@@ -19,7 +19,7 @@ func (r *Restore) Finish(ctx context.Context) error {
 		return err
 	}
 	groups := plan.Groups(r.Checkpoint)
-	r.Say("committing the offsets of %d groups", len(groups))
+	r.Say("committing the offsets of the groups (%d)", len(groups))
 	var commits errgroup.Group
 	commits.SetLimit(16)
 	for _, group := range groups {

@@ -91,7 +91,7 @@ func (r *Restore) Prepare(ctx context.Context) error {
 	if len(p.Refusals) > 0 {
 		return fmt.Errorf("%w: %s", ErrRefused, strings.Join(p.Refusals, "; "))
 	}
-	r.Say("creating %d topics", len(p.Topics))
+	r.Say("creating the topics (%d)", len(p.Topics))
 	if err := r.createTopics(ctx, p, false); err != nil {
 		return err
 	}

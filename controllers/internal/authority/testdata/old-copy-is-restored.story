@@ -9,4 +9,4 @@ A user restores a copy from 2031:
 - 2040-05  Retire: all certificates of the old CA have expired
 - 2040-05  MakeNext: nodes and clients must trust the next CA long before it signs
 And the same one again, when no node trusts any of its CAs any more:
-- 2040-08  Refuse: the CA in the Secret is not the one that nodes 0, 1, 2 trust: restore the latest copy
+- 2040-08  Refuse: the CA in the Secret is not the one that nodes 0, 1, 2 trust: restore the latest copy, or switch to this CA by setting spec.stopped until all Pods are gone

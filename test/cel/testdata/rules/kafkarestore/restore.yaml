@@ -74,6 +74,8 @@
   refused:
   - name: no zone
     create: {.: "2027-03-01T14:05:00"}
+  - name: the day before the month
+    create: {.: "2027-13-03T08:00:00Z"}
   - name: a date
     create: {.: "2027-03-01"}
   - name: an unset variable
