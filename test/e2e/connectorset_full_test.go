@@ -22,11 +22,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/connect"
 )
 
 // TestConnectorSet copies a table to a topic and back to another table, from a tenant's namespace that denies all traffic by default.
@@ -159,13 +159,17 @@ func (p *pipeline) named(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: p.set.Namespace, Name: name}
 }
 
+func workersOf(set *v1beta1.KafkaConnectorSet) labels.Set {
+	return labels.Set{v1beta1.LabelConnectorSet: set.Name}
+}
+
 func collectSet(t *testing.T, set *v1beta1.KafkaConnectorSet) {
 	if !t.Failed() {
 		return
 	}
 	in := "--namespace=" + set.Namespace
 	status, _ := kubectl(context.Background(), "get", "kopcs", in, "-o=jsonpath={.items[*].status}")
-	logs, _ := kubectl(context.Background(), "logs", in, "--selector="+connect.Selector(set).String(), "--prefix", "--tail=20000")
+	logs, _ := kubectl(context.Background(), "logs", in, "--selector="+workersOf(set).String(), "--prefix", "--tail=20000")
 	t.Log(status)
 	succeed(t, os.MkdirAll(settings.artifacts, 0o755))
 	succeed(t, os.WriteFile(filepath.Join(settings.artifacts, set.Name+"-workers.log"), []byte(logs), 0o644))
@@ -212,7 +216,7 @@ func (p *pipeline) requireEveryRow(t *testing.T) {
 
 func (p *pipeline) workers(t *testing.T) []corev1.Pod {
 	pods := &corev1.PodList{}
-	succeed(t, kube.List(t.Context(), pods, client.InNamespace(p.set.Namespace), client.MatchingLabels(connect.Selector(p.set))))
+	succeed(t, kube.List(t.Context(), pods, client.InNamespace(p.set.Namespace), client.MatchingLabels(workersOf(p.set))))
 	return pods.Items
 }
 
@@ -225,7 +229,7 @@ func (p *pipeline) workerIsKilled(t *testing.T) {
 	if i < 0 {
 		t.Fatalf("no worker is %q", before)
 	}
-	killProcess(t, &pods[i], connect.Container, "ConnectDistributed")
+	killProcess(t, &pods[i], "connect", "ConnectDistributed")
 	logSpeed(t, "a killed worker's task ran again after %s", seconds(waitFor(t, patience, "another reader", func(ctx context.Context) (string, bool) {
 		now, _ := p.db.query(ctx, "billing", reader)
 		return now, now != "" && now != before
