@@ -48,7 +48,7 @@ func TestRunningProvesLittle(t *testing.T) {
 		{source, measured(connect.TaskMetrics{LastFailure: start.Add(-time.Hour)}), "Running: "},
 		{sink, measured(connect.TaskMetrics{Partitions: 1, LastFailure: start, DeadLetters: 2}), "Running: 2 records have failed"},
 		{sink, measured(connect.TaskMetrics{Partitions: 1, LastFailure: start, DeadLetters: 2, LostDeadLetters: 1}), "RecordsDropped"},
-		{source, func(f Facts) { f.Survey.Workers = nil }, "WorkerDown: task 0 was on worker cdc-worker-0"},
+		{source, func(f Facts) { f.Survey.Workers = nil }, "WorkerDown: task 0 no longer runs on worker cdc-worker-0"},
 		{source, func(f Facts) { f.Survey.Workers["cdc-worker-0"] = Scrape{Err: errors.New("refused")} }, "HealthUnknown"},
 		{source, func(f Facts) { f.Live.Status.Tasks[0].Worker = "cdc-connect-0.cdc-connect.payments.svc:8083" }, "GroupInUse"},
 		{source, func(f Facts) { f.Live.Status.Tasks = nil }, "NoTasks"},

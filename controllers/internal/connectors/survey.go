@@ -53,7 +53,7 @@ func (s *Survey) checkAlive(connector string, task connect.Instance) Problem {
 		return problemf(ReasonHealthUnknown, "the metrics of worker %s cannot be read: %v", name, scrape.Err)
 	}
 	if _, isThere := scrape.Tasks[connect.TaskID{Connector: connector, ID: task.ID}]; !isThere {
-		return problemf(ReasonWorkerDown, "task %d was on worker %s, which has stopped", task.ID, name)
+		return problemf(ReasonWorkerDown, "task %d no longer runs on worker %s", task.ID, name)
 	}
 	return Problem{}
 }
