@@ -7,6 +7,7 @@ import (
 	"flag"
 	"os"
 	"slices"
+	"strings"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -54,8 +55,8 @@ type Options struct {
 	DefaultRegistry  string
 	// BackupImage is the image of backup workers; empty for that of the Pod named PodName.
 	BackupImage, PodName string
-	// Namespaces are those that the manager watches, or none for all.
-	Namespaces []string
+	// Namespaces are those that the manager watches, separated by commas, or empty for all.
+	Namespaces string
 }
 
 // BindFlags adds the flags of broker-manager.
@@ -118,7 +119,7 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 		Dial: standstill.Dial, Namespace: namespace, JMXExporterImage: o.JMXExporterImage, DefaultRegistry: o.DefaultRegistry,
 	}
 	page := &statuspage.Page{Reader: mgr.GetClient(), Kafka: kafkaForPage(mgr.GetAPIReader(), pool), Clock: clock.RealClock{}, Guard: endpoints.Guard}
-	return errors.Join(sets.AddTo(mgr, o.Namespaces), addLag(mgr, pool, o.MaxLagSeries), endpoints.Serve("status page", o.PageAddress, page.Handler()))
+	return errors.Join(sets.AddTo(mgr, strings.Split(o.Namespaces, ",")), addLag(mgr, pool, o.MaxLagSeries), endpoints.Serve("status page", o.PageAddress, page.Handler()))
 }
 
 // IndexedClient is the client of mgr, and finds the objects of the nodes of a cluster quickly.

@@ -60,8 +60,8 @@ func TestCommandsKnowSets(t *testing.T) {
 	w.types("logs cdc", "", "^cdc-worker-0/connect refused")
 	w.types("offsets get cdc runs", "", "Error: no worker is ready")
 	files := w.bundle("", "wrote")
-	if all := fmt.Sprint(files); strings.Contains(all, "leak") {
-		t.Errorf("the bundle has %.100s", all[strings.Index(all, "leak"):])
+	if _, rest, hasLeaked := strings.Cut(fmt.Sprint(files), "leak"); hasLeaked {
+		t.Errorf("the bundle has leak%.100s", rest)
 	}
 	if !strings.Contains(files["orders/resources/KafkaConnectorSet.yaml"], "it has failed") || !strings.Contains(files["orders/logs/cdc-worker-0/connect.log"], "refused") {
 		t.Error("the bundle lacks the set or its log")

@@ -170,23 +170,19 @@ func (h *History) Next(f Facts) Verb {
 }
 
 func (h *History) needed(f Facts) (verbs []Verb) {
-	mayApply := !f.Problem.Exists() && !f.Blocker.Exists()
+	isWanted := f.Config != nil
 	switch {
-	case f.Config == nil && f.Live != nil:
+	case f.Live != nil && !isWanted:
 		return []Verb{Delete}
-	case f.Live == nil && f.Config != nil && mayApply:
+	case f.Live == nil && isWanted && f.mayApply():
 		return []Verb{Create}
 	case f.Live == nil:
 		return nil
 	}
-	// Nothing holds up a pause or a stop. But a connector resumes only with the wanted properties.
-	halts := f.State != connect.Running && f.state() != f.State
-	isHalted := f.state() == connect.Paused || f.state() == connect.Stopped
-	resumes := f.State == connect.Running && isHalted && mayApply && f.IsApplied()
-	if halts || resumes {
+	if f.needsNewState() {
 		verbs = append(verbs, SetState)
 	}
-	if mayApply && !f.IsApplied() {
+	if f.mayApply() && !f.IsApplied() {
 		verbs = append(verbs, Configure)
 	}
 	if !h.failedSince.IsZero() && f.Now.Sub(h.failedSince) >= backoffAfter(h.Restarts) {
@@ -194,10 +190,21 @@ func (h *History) needed(f Facts) (verbs []Verb) {
 	}
 	isRunning := f.State == connect.Running && f.state() == connect.Running
 	isUnproven := h.isIdle || !h.isValidated
-	if mayApply && f.IsApplied() && isRunning && isUnproven {
+	if f.mayApply() && f.IsApplied() && isRunning && isUnproven {
 		verbs = append(verbs, Validate)
 	}
 	return verbs
+}
+
+func (f Facts) mayApply() bool { return !f.Problem.Exists() && !f.Blocker.Exists() }
+
+// needsNewState lets nothing block a pause or a stop. But a connector resumes only with the wanted properties.
+func (f Facts) needsNewState() bool {
+	if f.State != connect.Running {
+		return f.state() != f.State
+	}
+	isHalted := f.state() == connect.Paused || f.state() == connect.Stopped
+	return isHalted && f.mayApply() && f.IsApplied()
 }
 
 func backoffAfter(restarts int32) time.Duration {

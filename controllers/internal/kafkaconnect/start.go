@@ -15,12 +15,9 @@ import (
 // lookEvery is how often a missing CRD is looked for.
 var lookEvery = 30 * time.Second
 
-// AddTo starts the controller once it can list sets in the namespaces, or in all. A watch that lacks its CRD or its RBAC permissions would stop
+// AddTo starts the controller once it can list sets in the namespaces, where an empty one means all. A watch that lacks its CRD or its RBAC permissions would stop
 // broker-manager, and with it the care of every cluster.
 func (r *Reconciler) AddTo(mgr ctrl.Manager, namespaces []string) error {
-	if len(namespaces) == 0 {
-		namespaces = []string{""}
-	}
 	return mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
 		var lastSaid string
 		canList := func(ctx context.Context) (bool, error) {

@@ -60,7 +60,7 @@ func (w *world) startManager() {
 	w.Must(w.r.AddTo(mgr, []string{w.Namespace}))
 	stopped := make(chan error, 1)
 	go func() { stopped <- mgr.Start(w) }()
-	w.Cleanup(func() { <-stopped })
+	w.Cleanup(func() { w.Must(<-stopped) })
 }
 
 func (w *world) eventually(isDone func() bool) {

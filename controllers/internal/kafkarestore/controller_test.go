@@ -78,9 +78,9 @@ func TestOrderOfSteps(t *testing.T) {
 
 func TestClusterWithRecordsIsLeftAlone(t *testing.T) {
 	for spec, want := range map[string]string{
-		bucket:                                    "Skipped True HasRecords",
-		bucket + ", once: true":                   "Failed False Refused",
-		bucket + ", topic: payments":              "Failed False Refused",
+		bucket:                       "Skipped True HasRecords",
+		bucket + ", once: true":      "Failed False Refused",
+		bucket + ", topic: payments": "Failed False Refused",
 		bucket + `, time: "2027-03-01T14:05:00Z"`: "Failed False Refused",
 	} {
 		w := newWorld(t)

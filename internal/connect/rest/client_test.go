@@ -46,7 +46,9 @@ func TestAWorkerIsNotTrusted(t *testing.T) {
 		"HTTP status 307": func(w http.ResponseWriter, r *http.Request) {
 			http.Redirect(w, r, "/hunter2", http.StatusTemporaryRedirect)
 		},
-		"HTTP status 500":   func(w http.ResponseWriter, _ *http.Request) { http.Error(w, `{"message": "hunter2"}`, 500) },
+		"HTTP status 500": func(w http.ResponseWriter, _ *http.Request) {
+			http.Error(w, `{"message": "hunter2"}`, http.StatusInternalServerError)
+		},
 		"larger than 8 MiB": func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, strings.Repeat(" ", maxResponse+1)) },
 		"cannot be read":    func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "hunter2 hunter2") },
 	} {
