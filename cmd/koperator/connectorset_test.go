@@ -48,7 +48,7 @@ func TestCommandsKnowSets(t *testing.T) {
   conditions: [{type: Ready, status: "False", reason: Failed, message: "runs: it has failed", lastTransitionTime: "2027-01-01T00:00:00Z"}]}`), &set.Status))
 	})
 	kubelet := httptest.NewTLSServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
-		fmt.Fprintln(out, "2027-01-12T10:00:01Z refused leak-database and leak-token")
+		fmt.Fprintln(out, "2027-01-12T10:00:01Z refused leak-database, leak-worker-setting and leak-token")
 	}))
 	defer kubelet.Close()
 	w.runWorker(int32(kubelet.Listener.Addr().(*net.TCPAddr).Port), corev1.ConditionFalse)

@@ -376,17 +376,19 @@ spec:
     - alert: KafkaConnectorRecordsFailing
       expr: |
         time() - max by (namespace, name, connector) (koperator_connector_last_failed_record_timestamp_seconds) < 900
+      for: 1m
       labels: {severity: warning}
       annotations:
         summary: "Connector {{ $labels.connector }} of KafkaConnectorSet {{ $labels.namespace }}/{{ $labels.name }} cannot process some records"
         description: "It has dropped them, sent them to its dead-letter topic, or failed at one of them."
         runbook: docs/runbooks.md#kafkaconnectorrecordsfailing
-    # The series changes its Pod when broker-manager restarts, which would reset a for clause.
+    # The day is in the expression, because each restart of broker-manager would reset a long for clause.
     - alert: KafkaSourceConnectorHalted
       expr: |
         max by (namespace, name, connector) (koperator_connector_state{type="source", state!="Running"})
         and max by (namespace, name, connector) (max_over_time(koperator_connector_state[1h] offset 1d))
         unless max by (namespace, name, connector) (max_over_time(koperator_connector_state{state="Running"}[1d]))
+      for: 5m
       labels: {severity: warning}
       annotations:
         summary: "Source {{ $labels.connector }} of KafkaConnectorSet {{ $labels.namespace }}/{{ $labels.name }} has not run for a day"

@@ -620,6 +620,7 @@ spec:
           }}/{{ $labels.name }} cannot process some records
       expr: |
         time() - max by (namespace, name, connector) (koperator_connector_last_failed_record_timestamp_seconds) < 900
+      for: 1m
       labels:
         severity: warning
     - alert: KafkaSourceConnectorHalted
@@ -633,6 +634,7 @@ spec:
         max by (namespace, name, connector) (koperator_connector_state{type="source", state!="Running"})
         and max by (namespace, name, connector) (max_over_time(koperator_connector_state[1h] offset 1d))
         unless max by (namespace, name, connector) (max_over_time(koperator_connector_state{state="Running"}[1d]))
+      for: 5m
       labels:
         severity: warning
   - name: kafka-volumes
