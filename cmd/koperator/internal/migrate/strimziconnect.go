@@ -61,9 +61,9 @@ func (t *translation) strimziConnect(d *document) {
 	t.write(d.field, "KafkaConnectorSet", h.namespace, name, spec)
 }
 
-var strimziBootstrap = regexp.MustCompile(`^(?:\w+://)?([a-z0-9-]+?)-kafka-(?:[a-z0-9]+-)?(?:bootstrap|brokers)(?:\.([a-z0-9-]+)(?:\.svc[^:]*)?)?:\d+`)
+var strimziBootstrap = regexp.MustCompile(`^(?:\w+://)?([a-z0-9-]+?)(?:-kafka(?:-[a-z0-9]+)?)?-(?:bootstrap|brokers)(?:\.([a-z0-9-]+)(?:\.svc[^:]*)?)?:\d+`)
 
-// connectHome finds the cluster in the name of Strimzi's Service.
+// connectHome finds the cluster in the name of its Service, which is Strimzi's or already Koperator's.
 func (t *translation) connectHome(d *document) home {
 	servers := d.get("spec", "bootstrapServers").required()
 	found := strimziBootstrap.FindStringSubmatch(strings.TrimSpace(servers.literal()))

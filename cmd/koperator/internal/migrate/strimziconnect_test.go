@@ -25,3 +25,16 @@ func TestUnclearConnectInputIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestOrdinaryConnectInputIsKept(t *testing.T) {
+	for _, test := range []struct{ old, new, want string }{
+		{"database.hostname: billing-rw", "column.exclude.list: public.users.password", "column.exclude.list: public.users.password"},
+		{"database.hostname: billing-rw", `url: "https://example.com/?api_key=hunter2"`, "url: ${secrets:invoices-config:url}"},
+		{"shop-kafka-bootstrap.kafka.svc:9093", "new-shop-bootstrap.kafka.svc:9093", "name: new-shop\n"},
+	} {
+		result, err := translated(strings.Replace(inputOf(t, "strimzi-connect"), test.old, test.new, 1))
+		if err != nil || !strings.Contains(result.Manifests, test.want) {
+			t.Errorf("%s: got %v, and no %s", test.new, err, test.want)
+		}
+	}
+}

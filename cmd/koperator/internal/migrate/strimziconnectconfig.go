@@ -94,12 +94,15 @@ func (p connectProperties) forConnector(f *field) v1beta1.Config {
 // harmlessValue matches a switch, a number or a Java class.
 var harmlessValue = regexp.MustCompile(`^(|true|false|\d{1,5}|([a-z]\w*\.){2,}[A-Z]\w+)$`)
 
+var secretInURL = regexp.MustCompile(`(?i)://[^/]*@|[?&;][\w.-]*(token|secret|key|sig)\w*=`)
+
 // valueOf replaces a literal secret with a reference to a Secret.
 func (p connectProperties) valueOf(f *field) v1beta1.ConfigValue {
 	value := f.propertyValue()
 	f.handled = true
 	placeholders := connect.Placeholders(value)
-	mayBeSecret := len(placeholders) == 0 && secretive.MatchString(f.key+"="+value) && !harmlessValue.MatchString(value)
+	looksSecret := secretive.MatchString(f.key) && !harmlessValue.MatchString(value) || secretInURL.MatchString(value)
+	mayBeSecret := len(placeholders) == 0 && looksSecret
 	if mayBeSecret || connect.HasLiteralPassword(f.key, value) {
 		secret := nameOf(f.doc.name, 200) + "-config"
 		f.note(Changed, "it may be a secret: put its value into the Secret "+secret+", with the property's name as the key")
