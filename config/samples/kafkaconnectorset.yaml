@@ -19,3 +19,7 @@ spec:
       database.dbname: billing
       database.user: cdc
       database.password: ${secrets:billing-db:password}
+      # Lets PostgreSQL delete its WAL while the published tables are quiet.
+      heartbeat.interval.ms: 60000
+      heartbeat.action.query: SELECT pg_logical_emit_message(true, 'heartbeat', '')
+      topic.heartbeat.prefix: payments.db.heartbeat

@@ -56,6 +56,8 @@ type TaskMetrics struct {
 	Records, Unsent int64
 	// Partitions are those assigned to a sink.
 	Partitions int64
+	// SincePoll is how long ago a sink last began to ask Kafka for records.
+	SincePoll time.Duration
 	// LastFailure is when the last record was given up.
 	LastFailure time.Time
 	// DeadLetters is how many records were sent to the dead-letter topic, and LostDeadLetters how many of those failed.

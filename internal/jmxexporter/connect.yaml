@@ -7,7 +7,11 @@ includeObjectNames:
 - kafka.connect:type=source-task-metrics,*
 - kafka.connect:type=sink-task-metrics,*
 - kafka.connect:type=task-error-metrics,*
+- kafka.consumer:type=consumer-metrics,*
 rules:
+- pattern: kafka.consumer<type=consumer-metrics, client-id=connector-consumer-([^,>]+)-(\d+)><>last-poll-seconds-ago
+  name: kafka_connect_sink_task_last_poll_seconds_ago
+  labels: {connector: $1, task: $2}
 - pattern: 'kafka.connect<type=connector-metrics, connector=([^,>]+)><>status: (\w+)'
   name: kafka_connect_connector_status
   value: 1

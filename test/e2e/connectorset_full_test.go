@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -48,8 +49,11 @@ func TestConnectorSet(t *testing.T) {
 		{"ThePasswordChanges", p.passwordChanges},
 		{"KafkaRestarts", b.roll},
 		{"TheDatabaseIsDown", p.databaseIsDown},
+		{"ASinkHangs", p.sinkHangs},
+		{"TheTableIsQuiet", p.tableIsQuiet},
+		{"AWorkerPropertyIsWrong", p.workerPropertyIsWrong},
 		{"OffsetsAreMovedBack", p.offsetsAreMovedBack},
-		{"TheSetIsCreatedAgain", p.setIsCreatedAgain},
+		{"AnotherSetTakesOver", p.anotherSetTakesOver},
 	} {
 		isPassed := t.Run(story.name, func(t *testing.T) {
 			story.run(t)
@@ -104,6 +108,7 @@ type pipeline struct {
 	db        *postgres
 	set       *v1beta1.KafkaConnectorSet
 	passwords []string
+	isQuiet   atomic.Bool
 }
 
 func startPipeline(t *testing.T, b *busy, namespace string) *pipeline {
@@ -123,6 +128,7 @@ insert into invoices select from generate_series(1, %d)`, p.passwords[0], firstI
 	spec.GroupID = "payments.cdc"
 	spec.Plugins = []v1beta1.Plugin{{Name: "postgres", Image: "localhost/debezium-postgres:test"}, {Name: "jdbc", Image: "localhost/debezium-jdbc:test"}}
 	spec.Connectors[0].Config["database.hostname"] = outsideAddress
+	spec.Connectors[0].Config["heartbeat.interval.ms"] = "5000"
 	spec.Connectors = append(spec.Connectors, connectorOf(t, copyingSink))
 	createAll(t, &corev1.Secret{ObjectMeta: p.named("billing-db"), StringData: map[string]string{"password": p.passwords[0]}}, p.set)
 	t.Cleanup(func() { collectSet(t, p.set) })
@@ -131,7 +137,9 @@ insert into invoices select from generate_series(1, %d)`, p.passwords[0], firstI
 	p.requireEveryRow(t)
 	go func() {
 		for t.Context().Err() == nil {
-			_, _ = p.db.query(t.Context(), "billing", "insert into invoices select from generate_series(1, 10)") // it may be down
+			if !p.isQuiet.Load() {
+				_, _ = p.db.query(t.Context(), "billing", "insert into invoices select from generate_series(1, 10)") // it may be down
+			}
 			time.Sleep(500 * time.Millisecond)
 		}
 	}()
@@ -295,6 +303,36 @@ func (p *pipeline) databaseIsDown(t *testing.T) {
 	p.db.start(t)
 }
 
+func (p *pipeline) sinkHangs(t *testing.T) {
+	go func() { _, _ = p.db.query(t.Context(), "billing", "lock table copies; select pg_sleep(600)") }()
+	logSpeed(t, "MESSAGE named a hanging sink after %s", seconds(waitSet(t, p.set, patience, "^False Stalled: copies")))
+	p.db.mustQuery(t, "billing", "select pg_terminate_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'")
+}
+
+// tableIsQuiet checks that the sample's heartbeats let PostgreSQL delete the WAL of other databases.
+func (p *pipeline) tableIsQuiet(t *testing.T) {
+	p.isQuiet.Store(true)
+	defer p.isQuiet.Store(false)
+	time.Sleep(2 * time.Second) // for the last insert
+	p.db.mustQuery(t, "postgres", "create table other as select generate_series(1, 10000)")
+	written := p.db.mustQuery(t, "postgres", "select pg_current_wal_lsn()")
+	waitFor(t, patience, "the slot to advance", func(ctx context.Context) (string, bool) {
+		hasPassed, err := p.db.query(ctx, "billing", "select confirmed_flush_lsn >= '"+written+"' from pg_replication_slots")
+		return fmt.Sprint(hasPassed, err), hasPassed == "t"
+	})
+}
+
+func (p *pipeline) workerPropertyIsWrong(t *testing.T) {
+	spared := p.workers(t)[1]
+	modify(t, p.set, func() { p.set.Spec.Config = v1beta1.Config{"session.timeout.ms": "5000"} }) // below the brokers' minimum
+	waitSet(t, p.set, patience, "^False WorkerDown: worker cdc-worker-0: .*session timeout")
+	p.waitForRows(t)
+	if !slices.ContainsFunc(p.workers(t), func(pod corev1.Pod) bool { return pod.UID == spared.UID }) {
+		t.Error("the second worker was restarted too")
+	}
+	modify(t, p.set, func() { p.set.Spec.Config = nil })
+}
+
 func (p *pipeline) offsetsAreMovedBack(t *testing.T) {
 	in := "--namespace=" + p.set.Namespace
 	t.Log(plugin(t, "offsets", "get", "cdc", "billing", in))
@@ -308,13 +346,17 @@ func (p *pipeline) offsetsAreMovedBack(t *testing.T) {
 	modify(t, p.set, func() { p.set.Spec.Connectors[1].State = v1beta1.ConnectorRunning })
 }
 
-func (p *pipeline) setIsCreatedAgain(t *testing.T) {
+// anotherSetTakesOver keeps only what migrate keeps: the offsets topic, the connectors' names and the sink's group.
+func (p *pipeline) anotherSetTakesOver(t *testing.T) {
 	mustKubectl(t, "delete", "kopcs", "-n", p.set.Namespace, p.set.Name, "--timeout=3m")
 	if events := mustKubectl(t, "get", "events", "-n", p.set.Namespace); !strings.Contains(events, "pg_drop_replication_slot") {
 		t.Errorf("no Event warns of the replication slot:\n%s", events)
 	}
 	p.set = &v1beta1.KafkaConnectorSet{ObjectMeta: p.named(p.set.Name), Spec: p.set.Spec}
 	p.set.Spec.Workers = new(int32(1))
+	p.set.Spec.GroupID = "payments.next"
+	p.set.Spec.OffsetsTopic = "payments.cdc.offsets"
+	p.set.Spec.Connectors[1].Config["consumer.override.group.id"] = "payments.cdc.copies"
 	createAll(t, p.set)
 }
 

@@ -37,6 +37,8 @@ const (
 	annotationRevision = "kafka.koperator.dev/revision"
 	annotationVersions = "kafka.koperator.dev/secret-versions"
 
+	secretsVolumeName = "koperator-secrets"
+
 	configDir   = "/etc/koperator/config"
 	identityDir = "/etc/koperator/identity"
 	clientDir   = "/etc/koperator/kafka"
@@ -64,8 +66,8 @@ type Template struct {
 	versions versions
 }
 
-// Templates returns one for each worker, or the reason to leave the workers as they are.
-func (in Inputs) Templates(connectors []Wanted) ([]Template, Problem) {
+// Templates returns one for each worker, or the reason to leave the workers as they are. They keep the Secrets of the earlier workers.
+func (in Inputs) Templates(connectors []Wanted, earlier []Worker) ([]Template, Problem) {
 	config, found := in.resolveReferences(in.Set.Spec.Config)
 	if problem := cmp.Or(checkWorkerProperties(in.Set), found.problem); problem.Exists() {
 		return nil, problem.about("spec.config")
@@ -81,7 +83,7 @@ func (in Inputs) Templates(connectors []Wanted) ([]Template, Problem) {
 			return nil, problemf(ReasonInvalidSpec, "spec.podTemplate: %v", err)
 		}
 		revision := hashOf(pod, in.Set.Spec.Version, in.Identity[corev1.TLSCertKey], in.Identity[corev1.BasicAuthPasswordKey])
-		all = append(all, Template{*pod.Name, pod, revision, keys, in.versionsOf(append(slices.Clone(keys), clientKey(in.Set)))})
+		all = append(all, Template{*pod.Name, pod, revision, slices.Concat(keys, mountedKeys(earlier)), in.versionsOf(append(slices.Clone(keys), clientKey(in.Set)))})
 	}
 	return all, Problem{}
 }
@@ -178,7 +180,7 @@ func secretsVolume(keys []secretKey) *corev1ac.VolumeApplyConfiguration {
 		}
 		files.WithSources(corev1ac.VolumeProjection().WithSecret(secret))
 	}
-	return corev1ac.Volume().WithName("koperator-secrets").WithProjected(files)
+	return corev1ac.Volume().WithName(secretsVolumeName).WithProjected(files)
 }
 
 // Platform has the defaults that reach a worker with its next restart, and cause none.

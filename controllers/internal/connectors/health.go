@@ -46,8 +46,11 @@ func (h *History) Judge(f Facts) Verdict {
 		return v
 	}
 	v.Problem = cmp.Or(checkTasks(f), h.checkFlow(f, total))
+	if f.dropsRefusedRecords() {
+		v.Warning = cmp.Or(v.Warning, "with errors.tolerance: all, a source also drops the records that Kafka refuses, for example without its KafkaUser")
+	}
 	if hasFailedRecords(total, f.Now) {
-		v.Warning = fmt.Sprintf("%d records have failed, and were sent to the dead-letter topic", total.DeadLetters)
+		v.Warning = "some records have failed, and were sent to the dead-letter topic" // a count would change the status in every pass
 	}
 	return v
 }
@@ -57,7 +60,7 @@ func (h *History) checkApplied(f Facts) Problem {
 		return Problem{}
 	}
 	refused := h.problems[Configure]
-	if refused.Exists() {
+	if refused.Exists() && h.failedSince.IsZero() {
 		refused.Message += ". It keeps its previous properties"
 	}
 	return cmp.Or(refused, h.problems[Create], f.Blocker, Problem{ReasonStarting, "applying its properties"})
@@ -104,6 +107,9 @@ func (h *History) checkFlow(f Facts, total connect.TaskMetrics) Problem {
 	}
 	if !h.stalledSince.IsZero() && f.Now.Sub(h.stalledSince) >= stallLimit {
 		return Problem{ReasonStalled, "Kafka does not take its records: check that the topic exists, and that the workers can reach the brokers"}
+	}
+	if total.SincePoll >= stallLimit+commitInterval(f.Survey.Set) {
+		return Problem{ReasonStalled, "a task has been busy with the same records for over a minute: check the system that it writes to"}
 	}
 	if !f.IsSource && total.Partitions == 0 {
 		return Problem{ReasonNoPartitions, "it reads no partition. If that lasts, check that its topics exist, and that consume covers them"}

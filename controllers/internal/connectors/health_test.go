@@ -46,8 +46,11 @@ func TestRunningProvesLittle(t *testing.T) {
 		{source, measured(connect.TaskMetrics{Unsent: 3}), "Stalled"},
 		{source, measured(connect.TaskMetrics{LastFailure: start}), "RecordsDropped"},
 		{source, measured(connect.TaskMetrics{LastFailure: start.Add(-time.Hour)}), "Running: "},
-		{sink, measured(connect.TaskMetrics{Partitions: 1, LastFailure: start, DeadLetters: 2}), "Running: 2 records have failed"},
+		{sink, measured(connect.TaskMetrics{Partitions: 1, LastFailure: start, DeadLetters: 2}), "Running: some records have failed"},
 		{sink, measured(connect.TaskMetrics{Partitions: 1, LastFailure: start, DeadLetters: 2, LostDeadLetters: 1}), "RecordsDropped"},
+		{sink, measured(connect.TaskMetrics{Partitions: 1, SincePoll: time.Minute}), "Running: "},
+		{sink, measured(connect.TaskMetrics{Partitions: 1, SincePoll: 70 * time.Second}), "Stalled"},
+		{source + ", config: {errors.tolerance: ALL}", measured(connect.TaskMetrics{}), "Running: with errors.tolerance"},
 		{source, func(f Facts) { f.Survey.Workers = nil }, "WorkerDown: task 0 no longer runs on worker cdc-worker-0"},
 		{source, func(f Facts) { f.Survey.Workers["cdc-worker-0"] = Scrape{Err: errors.New("refused")} }, "HealthUnknown"},
 		{source, func(f Facts) { f.Live.Status.Tasks[0].Worker = "cdc-connect-0.cdc-connect.payments.svc:8083" }, "GroupInUse"},
@@ -135,5 +138,14 @@ func TestACauseComesBeforeAStart(t *testing.T) {
 	verdicts := []Verdict{{Wanted: f.Wanted, Problem: Problem{ReasonSecretInvalid, "there is no Secret"}}}
 	if ready := Status(f.Survey.Set, Report{Verdicts: verdicts}, start).Conditions[0]; ready.Message != "c: there is no Secret" {
 		t.Errorf("got %+v", ready)
+	}
+}
+
+func TestAFailureWithEarlierPropertiesIsNotQuoted(t *testing.T) {
+	f, h := running(t, source), NewHistory("")
+	f.Live.Info.Config = map[string]string{"password": "${koperatordirectory:/etc/koperator/secrets/earlier:password}"}
+	f.fail("a.BException: hunter3 is wrong")
+	if h.Observe(f); h.failure.Message != "task 0 has failed: BException: "+seeLogs {
+		t.Errorf("got %v", h.failure)
 	}
 }

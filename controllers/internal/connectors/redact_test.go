@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	corev1 "k8s.io/api/core/v1"
 )
 
 const withPassword = `connectors: [{name: c, class: a.B, produce: [payments.a], config: {password: "${secrets:db:password}"}}]`
@@ -37,6 +39,18 @@ func TestOnlyTheClassIsShownIfAValueIsUnknown(t *testing.T) {
 		wanted := in.Resolve()
 		if got := in.Redactor(wanted, test.areCurrent).For(wanted[0]).cause(trace); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestOnlyACurrentWorkersLastWordsAreQuoted(t *testing.T) {
+	in, w := inputsOf(t, withPassword), workerLike("cdc-worker-0", "down")
+	ended := &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error", Message: "wrong " + password}
+	w.Pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "connect", State: corev1.ContainerState{Terminated: ended}}}
+	for current, want := range map[string]string{"cdc-worker-0": "(wrong [redacted])", "another": "(Error)"} {
+		r := Report{Workers: []Worker{w}, Redactor: in.Redactor(in.Resolve(), true), Current: []string{current}}
+		if got := r.problemOf(w.Name).Message; !strings.HasSuffix(got, want) {
+			t.Errorf("got %q, want %s", got, want)
 		}
 	}
 }

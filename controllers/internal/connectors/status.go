@@ -45,7 +45,9 @@ type Report struct {
 	// Problems are those of the whole set, causes first.
 	Problems []Problem
 	Workers  []Worker
+	// Redactor is for the workers in Current. The others may have started with a Secret's old value.
 	Redactor Redactor
+	Current  []string
 	// Verdicts are in the order of the spec.
 	Verdicts []Verdict
 }
@@ -103,6 +105,9 @@ func (r Report) problemOf(worker string) Problem {
 	i := slices.IndexFunc(r.Workers, func(w Worker) bool { return w.Name == worker })
 	if i < 0 {
 		return problemf(ReasonStarting, "worker %s is starting", worker)
+	}
+	if !slices.Contains(r.Current, worker) {
+		return r.Workers[i].problem(Redactor{})
 	}
 	return r.Workers[i].problem(r.Redactor)
 }

@@ -32,6 +32,7 @@ func (s *Survey) total(connector string) (total connect.TaskMetrics) {
 			total.Records += m.Records
 			total.Unsent += m.Unsent
 			total.Partitions += m.Partitions
+			total.SincePoll = max(total.SincePoll, m.SincePoll)
 			total.DeadLetters += m.DeadLetters
 			total.LostDeadLetters += m.LostDeadLetters
 			if m.LastFailure.After(total.LastFailure) {

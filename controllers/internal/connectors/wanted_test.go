@@ -53,7 +53,7 @@ connectors:
 - {name: out, class: a.Sink, config: {topics: "payments.a, shared.b", errors.deadletterqueue.topic.name: payments.dead}}`)
 	wanted := in.Resolve()
 	user, userProblem := in.User(wanted, nil)
-	templates, problem := in.Templates(wanted)
+	templates, problem := in.Templates(wanted, nil)
 	if userProblem.Exists() || problem.Exists() || wanted[0].Problem.Exists() || wanted[1].Problem.Exists() {
 		t.Fatal(userProblem, problem, wanted)
 	}
@@ -112,7 +112,7 @@ func TestProblemsOfWorkers(t *testing.T) {
 		`offsetsTopic: connect-cluster-offsets`:    "connect-cluster-offsets",
 	} {
 		in := inputsOf(t, spec)
-		if _, problem := in.Templates(nil); !strings.Contains(fmt.Sprint(problem, in.CheckAccess()), want) {
+		if _, problem := in.Templates(nil, nil); !strings.Contains(fmt.Sprint(problem, in.CheckAccess()), want) {
 			t.Errorf("%s: got %v and %v, want %q", spec, problem, in.CheckAccess(), want)
 		}
 	}

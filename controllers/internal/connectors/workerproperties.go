@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
@@ -17,6 +18,7 @@ import (
 const (
 	providersProperty  = "config.providers"
 	pluginPathProperty = "plugin.path"
+	commitProperty     = "offset.flush.interval.ms"
 )
 
 func configsTopic(set *v1beta1.KafkaConnectorSet) string { return connect.Group(set) + ".configs" }
@@ -38,7 +40,7 @@ var workerDefaults = map[string]string{
 	// Kafka's default leaves a dead worker's tasks unassigned for five minutes.
 	"scheduled.rebalance.max.delay.ms": "0",
 	// A source repeats what it has sent since then if its worker dies. Kafka's default is a minute.
-	"offset.flush.interval.ms": "10000",
+	commitProperty: "10000",
 	// Kafka's default scans every class, which takes 220 MiB more with Debezium.
 	"plugin.discovery":                  "service_load",
 	"config.storage.replication.factor": brokersDefault,
@@ -46,6 +48,13 @@ var workerDefaults = map[string]string{
 	"status.storage.replication.factor": brokersDefault,
 	"offset.storage.partitions":         "1",
 	"status.storage.partitions":         "1",
+}
+
+// commitInterval is also how long an idle sink waits in one poll.
+func commitInterval(set *v1beta1.KafkaConnectorSet) time.Duration {
+	text := cmp.Or(string(set.Spec.Config[commitProperty]), workerDefaults[commitProperty])
+	interval, _ := time.ParseDuration(strings.TrimSpace(text) + "ms") // no worker starts with a wrong one
+	return interval
 }
 
 func checkWorkerProperties(set *v1beta1.KafkaConnectorSet) Problem {

@@ -3,6 +3,7 @@ package connectors
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -22,6 +23,8 @@ type Worker struct {
 	*appsv1.Deployment
 	// Pod is nil while there is none that runs or is about to.
 	Pod *corev1.Pod
+	// HasJoined is set once its process was seen in the group. Its port opens earlier, also if it then exits.
+	HasJoined bool
 }
 
 // WorkersOf joins a set's Deployments with their Pods.
@@ -46,6 +49,15 @@ func (w Worker) Serves() bool {
 	}
 	_, isReady := pods.ContainerReadySince(w.Pod, connect.Container)
 	return isReady
+}
+
+// Process identifies one run of a serving worker.
+func (w Worker) Process() string {
+	var restarts int32
+	for _, c := range w.Pod.Status.ContainerStatuses {
+		restarts += c.RestartCount
+	}
+	return fmt.Sprint(w.Pod.UID, " ", restarts)
 }
 
 // isUp is false for a worker that serves, but whose Deployment is about to replace it.
@@ -84,15 +96,18 @@ type WorkerPlan struct {
 	Surplus []*appsv1.Deployment
 	// AreCurrent means that each worker that serves has the set's plugins and the present values of its Secrets.
 	AreCurrent bool
+	// Current has the workers whose Pod is as it should be, whether it serves or not.
+	Current []string
 }
 
-// PlanWorkers restarts a worker that is up only while all others are, so a wrong image leaves the connectors running.
+// PlanWorkers restarts a worker that has joined only while all others have, so a wrong image or property leaves the connectors running.
 func PlanWorkers(templates []Template, workers []Worker) WorkerPlan {
 	plan, byName := WorkerPlan{AreCurrent: true}, map[string]Worker{}
 	for _, w := range workers {
 		byName[w.Name] = w
 	}
 	mayStop := !slices.ContainsFunc(templates, func(t Template) bool { return byName[t.Name].Deployment == nil || !byName[t.Name].isUp() })
+	allHaveJoined := !slices.ContainsFunc(templates, func(t Template) bool { return !byName[t.Name].HasJoined })
 	for _, t := range templates {
 		w, exists := byName[t.Name]
 		delete(byName, t.Name)
@@ -100,7 +115,9 @@ func PlanWorkers(templates []Template, workers []Worker) WorkerPlan {
 			plan.Updates = append(plan.Updates, Update{Template: t})
 			continue
 		}
-		if w.Serves() && t.whyOutdated(w.Pod.Annotations) != "" {
+		if w.Pod != nil && t.whyOutdated(w.Pod.Annotations) == "" {
+			plan.Current = append(plan.Current, t.Name)
+		} else if w.Serves() {
 			plan.AreCurrent = false
 		}
 		update := Update{Template: t, Live: w.Deployment, Why: t.whyOutdated(w.Spec.Template.Annotations)}
@@ -109,7 +126,7 @@ func PlanWorkers(templates []Template, workers []Worker) WorkerPlan {
 		case update.Why == "" && !needsRepair:
 		case !w.isUp() || needsRepair:
 			plan.Updates = append(plan.Updates, update)
-		case mayStop:
+		case mayStop && (allHaveJoined || !w.HasJoined):
 			plan.Updates = append(plan.Updates, update)
 			mayStop = false
 		}
@@ -122,7 +139,7 @@ func PlanWorkers(templates []Template, workers []Worker) WorkerPlan {
 
 // problem says why a worker is not up.
 func (w Worker) problem(r Redactor) Problem {
-	if w.isUp() {
+	if w.isUp() && w.HasJoined {
 		return Problem{}
 	}
 	for _, c := range w.Status.Conditions {

@@ -13,7 +13,7 @@ import (
 // workerLike is up, unless it is called down, or stopping: then its Deployment has changed, but not yet its Pod.
 func workerLike(name, text string) Worker {
 	annotations := map[string]string{annotationRevision: "new", annotationVersions: `{"db/password": "new", "gone/key": "1"}`}
-	w := Worker{Deployment: &appsv1.Deployment{}, Pod: &corev1.Pod{}}
+	w := Worker{Deployment: &appsv1.Deployment{}, Pod: &corev1.Pod{}, HasJoined: !strings.Contains(text, "joining")}
 	w.Name = name
 	w.Spec.Template.Annotations = annotations
 	if strings.Contains(text, "old") {
@@ -34,17 +34,20 @@ func workerLike(name, text string) Worker {
 
 func TestPlanWorkers(t *testing.T) {
 	for workers, want := range map[string]string{
-		"":                  "apply 0, apply 1, current",
-		"up up":             "current",
-		"up up up":          "delete 2, current",
-		"old old":           "apply 0",
-		"rotated rotated":   "apply 0",
-		"stopping old":      "",
-		"down old":          "",
-		"up old":            "apply 1",
-		"old":               "apply 1",
-		"old old-down":      "apply 1",
-		"old-down old-down": "apply 0, apply 1, current",
+		"":                        "apply 0, apply 1, current",
+		"up up":                   "current",
+		"up up up":                "delete 2, current",
+		"old old":                 "apply 0",
+		"rotated rotated":         "apply 0",
+		"stopping old":            "",
+		"down old":                "",
+		"joining old":             "",
+		"old old-joining":         "apply 1",
+		"old-joining old-joining": "apply 0",
+		"up old":                  "apply 1",
+		"old":                     "apply 1",
+		"old old-down":            "apply 1",
+		"old-down old-down":       "apply 0, apply 1, current",
 	} {
 		var live []Worker
 		for i, text := range strings.Fields(workers) {

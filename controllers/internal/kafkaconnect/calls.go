@@ -1,7 +1,6 @@
 package kafkaconnect
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -47,7 +46,7 @@ func (s *scope) takeOutcomes() {
 }
 
 // driveConnectors judges each connector, and starts its next call.
-func (s *scope) driveConnectors(ctx context.Context, blockers ...connectors.Problem) {
+func (s *scope) driveConnectors(ctx context.Context, blocker connectors.Problem, redactor connectors.Redactor) {
 	all := slices.Clone(s.wanted)
 	isKnown := func(name string) bool {
 		return slices.ContainsFunc(all, func(w connectors.Wanted) bool { return w.Name == name })
@@ -58,7 +57,7 @@ func (s *scope) driveConnectors(ctx context.Context, blockers ...connectors.Prob
 		}
 	}
 	for i, w := range all {
-		facts := connectors.Facts{Wanted: w, Survey: s.survey, Blocker: cmp.Or(blockers...), Redactor: s.report.Redactor.For(w), Now: s.now}
+		facts := connectors.Facts{Wanted: w, Survey: s.survey, Blocker: blocker, Redactor: redactor.For(w), Now: s.now}
 		if live, exists := s.survey.Connectors[w.Name]; exists {
 			facts.Live = &live
 		}

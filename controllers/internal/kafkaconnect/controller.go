@@ -5,6 +5,7 @@
 package kafkaconnect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -176,9 +177,9 @@ func (s *scope) run(ctx context.Context) error {
 	withoutAccess := s.note(s.applyUser(ctx))
 	s.note(errors.Join(s.applyService(ctx), s.applyNetworkPolicy(ctx), s.applyPodMonitor(ctx)))
 	outdated := s.applyWorkers(ctx, withoutAccess)
-	s.report.Redactor = s.Redactor(s.wanted, !outdated.Exists())
+	s.report.Redactor = s.Redactor(s.wanted, true)
 	if s.survey != nil {
-		s.driveConnectors(ctx, withoutAccess, outdated)
+		s.driveConnectors(ctx, cmp.Or(withoutAccess, outdated), s.Redactor(s.wanted, !outdated.Exists()))
 	}
 	return nil
 }

@@ -230,3 +230,55 @@ func TestDeletionWaitsForTheWorkers(t *testing.T) {
 	}
 	w.requireChanges()
 }
+
+func TestATypoInProduceDropsNoRecords(t *testing.T) {
+	for typo, tolerance := range map[v1beta1.TopicPattern]v1beta1.ConfigValue{"payment.a": "none", "payments.aa": "all"} {
+		w := newWorld(t)
+		w.edit(func(spec *v1beta1.KafkaConnectorSetSpec) { spec.Connectors[0].Config["errors.tolerance"] = tolerance })
+		w.runFor(30 * time.Second)
+		w.edit(func(spec *v1beta1.KafkaConnectorSetSpec) { spec.Connectors[0].Produce[0] = typo })
+		w.runFor(30 * time.Second)
+		if acls := fmt.Sprint(w.user().Spec.ACLs); !strings.Contains(acls, "payments.a ") {
+			t.Errorf("after %s, the ACLs are %s", typo, acls)
+		}
+		w.edit(func(spec *v1beta1.KafkaConnectorSetSpec) {
+			spec.Connectors[0].Produce[0] = "payments.aa"
+			spec.Connectors[0].State = v1beta1.ConnectorStopped
+		})
+		w.runFor(30 * time.Second)
+		if acls := fmt.Sprint(w.user().Spec.ACLs); strings.Contains(acls, "payments.a ") {
+			t.Errorf("after a stop, the ACLs are %s", acls)
+		}
+	}
+}
+
+func TestARollWaitsUntilTheRestartedWorkerHasJoined(t *testing.T) {
+	w := newWorld(t)
+	w.edit(func(spec *v1beta1.KafkaConnectorSetSpec) { spec.Workers = new(int32(2)) })
+	w.deploy()
+	w.edit(func(spec *v1beta1.KafkaConnectorSetSpec) { spec.Config = v1beta1.Config{"session.timeout.ms": "5000"} })
+	for _, isStarting := range []bool{true, false} {
+		w.inWorkers(func(m *mockconnect.Workers) { m.IsStarting = isStarting })
+		w.runFor(time.Minute)
+		if told := w.Told("WorkerRestarting"); len(told) != 1 {
+			t.Errorf("got %q", told)
+		}
+	}
+}
+
+func TestPreviousPropertiesKeepTheirSecret(t *testing.T) {
+	w := newWorld(t)
+	w.deploy()
+	w.inWorkers(func(m *mockconnect.Workers) {
+		m.Validate = func(*http.Request, map[string]string) string { return "wrong password" }
+	})
+	w.create(&corev1.Secret{}, `{metadata: {name: other}, data: {password: d3Jvbmc=}}`)
+	w.edit(func(spec *v1beta1.KafkaConnectorSetSpec) {
+		spec.Connectors[0].Config["password"] = "${secrets:other:password}"
+		spec.Connectors[1].Config["password"] = "${secrets:other:pasword}"
+	})
+	w.runFor(time.Minute)
+	if pod := w.deployments()[0].Spec.Template.String(); !strings.Contains(pod, "Path:db/password") || !strings.Contains(pod, "Path:other/password") {
+		t.Errorf("the worker lacks a Secret: %s", pod)
+	}
+}

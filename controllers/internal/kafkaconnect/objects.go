@@ -3,7 +3,6 @@ package kafkaconnect
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -55,7 +54,7 @@ func (s *scope) applyUser(ctx context.Context) error {
 		return err
 	}
 	kept := user.Spec.ACLs
-	if s.isSettled() {
+	if connectors.MayRevoke(s.wanted, s.survey) {
 		kept = nil
 	}
 	wanted, mistake := s.User(s.wanted, kept)
@@ -83,20 +82,6 @@ func checkReady(user *v1beta1.KafkaUser) error {
 		return problemf(connectors.ReasonUserNotReady, "KafkaUser %s: %s", user.Name, ready.Message)
 	}
 	return nil
-}
-
-// isSettled reports whether no connector is left from an earlier spec. One could drop records once its ACLs are gone.
-func (s *scope) isSettled() bool {
-	if s.survey == nil {
-		return false
-	}
-	for name, live := range s.survey.Connectors {
-		i := slices.IndexFunc(s.wanted, func(w connectors.Wanted) bool { return w.Name == name })
-		if i < 0 || !(connectors.Facts{Wanted: s.wanted[i], Live: &live}).IsApplied() {
-			return false
-		}
-	}
-	return true
 }
 
 func (s *scope) applyService(ctx context.Context) error {

@@ -9,7 +9,6 @@ import (
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"koperator.dev/koperator/controllers/internal/connectors"
 	"koperator.dev/koperator/internal/connect"
@@ -22,13 +21,14 @@ type link struct {
 	*rest.Client
 	worker, address string
 	certificate     []byte
+	hasJoined       bool
 }
 
-// links are by Pod.
-type links map[types.UID]*link
+// links are by process.
+type links map[string]*link
 
 func (all links) keep(wanted []*link) {
-	maps.DeleteFunc(all, func(_ types.UID, l *link) bool {
+	maps.DeleteFunc(all, func(_ string, l *link) bool {
 		isWanted := slices.Contains(wanted, l)
 		if !isWanted {
 			l.Close()
@@ -39,7 +39,7 @@ func (all links) keep(wanted []*link) {
 
 func (s *scope) linkTo(w connectors.Worker) (*link, error) {
 	address, certificate := w.Pod.Status.PodIP, s.Identity[corev1.TLSCertKey]
-	known := s.links[w.Pod.UID]
+	known := s.links[w.Process()]
 	if known != nil && known.address == address && bytes.Equal(known.certificate, certificate) {
 		return known, nil
 	}
@@ -50,8 +50,8 @@ func (s *scope) linkTo(w connectors.Worker) (*link, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.links[w.Pod.UID] = &link{c, w.Name, address, certificate}
-	return s.links[w.Pod.UID], nil
+	s.links[w.Process()] = &link{Client: c, worker: w.Name, address: address, certificate: certificate}
+	return s.links[w.Process()], nil
 }
 
 // surveyWorkers asks one worker for the connectors, and all for their tasks.
@@ -68,6 +68,7 @@ func (s *scope) surveyWorkers(ctx context.Context) error {
 		serving = append(serving, l)
 	}
 	s.links.keep(serving)
+	s.checkMembers(ctx, serving)
 	s.note(s.readConnectors(ctx, serving))
 	if s.survey == nil {
 		return nil
@@ -85,6 +86,17 @@ func (s *scope) surveyWorkers(ctx context.Context) error {
 		s.survey.Workers[name] = *scrape
 	}
 	return nil
+}
+
+// checkMembers asks each process only until it has joined, because later a failure would mean that Kafka is down.
+func (s *scope) checkMembers(ctx context.Context, serving []*link) {
+	pass.Each(serving, max(len(serving), 1), func(l *link) error {
+		l.hasJoined = l.hasJoined || l.Health(ctx) == nil
+		return nil
+	})
+	for i, w := range s.report.Workers {
+		s.report.Workers[i].HasJoined = slices.ContainsFunc(serving, func(l *link) bool { return l.worker == w.Name && l.hasJoined })
+	}
 }
 
 // readConnectors tries two workers, which bounds how long a pass takes.

@@ -19,11 +19,16 @@ import (
 
 // applyWorkers returns why a worker that serves may lack a plugin or a Secret's value.
 func (s *scope) applyWorkers(ctx context.Context, withoutAccess connectors.Problem) connectors.Problem {
-	templates, mistake := s.Templates(s.wanted)
+	earlier := s.report.Workers
+	if connectors.IsSettled(s.wanted, s.survey) {
+		earlier = nil
+	}
+	templates, mistake := s.Templates(s.wanted, earlier)
 	if mistake.Exists() {
 		return s.note(errorOf(mistake))
 	}
 	plan := connectors.PlanWorkers(templates, s.report.Workers)
+	s.report.Current = plan.Current
 	s.note(s.deleteWorkers(ctx, plan.Surplus))
 	// A worker without credentials or ACLs would exit.
 	if len(plan.Updates) > 0 && !withoutAccess.Exists() {

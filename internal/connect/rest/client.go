@@ -68,6 +68,9 @@ func New(serverName string, secret map[string][]byte, dial Dial) (*Client, error
 // Close closes idle connections.
 func (c *Client) Close() { c.resty.GetClient().CloseIdleConnections() }
 
+// Health succeeds while the worker is a member of its group (KIP-1017).
+func (c *Client) Health(ctx context.Context) error { return c.read(ctx, "/health", nil) }
+
 // Connectors returns all connectors by name, except those that no worker has started yet.
 func (c *Client) Connectors(ctx context.Context) (all map[string]connect.Connector, _ error) {
 	err := c.read(ctx, "/connectors?expand=info&expand=status", &all)

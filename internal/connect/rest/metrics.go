@@ -24,6 +24,7 @@ var taskSeries = map[string]func(m *connect.TaskMetrics, value int64){
 	"kafka_connect_source_task_source_record_active_count":      func(m *connect.TaskMetrics, v int64) { m.Unsent = v },
 	"kafka_connect_sink_task_sink_record_read_total":            func(m *connect.TaskMetrics, v int64) { m.Records = v },
 	"kafka_connect_sink_task_partition_count":                   func(m *connect.TaskMetrics, v int64) { m.Partitions = v },
+	"kafka_connect_sink_task_last_poll_seconds_ago":             func(m *connect.TaskMetrics, v int64) { m.SincePoll = time.Duration(v) * time.Second },
 	"kafka_connect_task_error_deadletterqueue_produce_requests": func(m *connect.TaskMetrics, v int64) { m.DeadLetters = v },
 	"kafka_connect_task_error_deadletterqueue_produce_failures": func(m *connect.TaskMetrics, v int64) { m.LostDeadLetters = v },
 	"kafka_connect_task_error_last_error_timestamp": func(m *connect.TaskMetrics, v int64) {

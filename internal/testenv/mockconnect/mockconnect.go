@@ -27,6 +27,8 @@ type Workers struct {
 	sync.Mutex
 	Address    string
 	Connectors map[string]*Connector
+	// IsStarting fails the health check.
+	IsStarting bool
 	// Changes are the requests that have changed something, such as "PUT /connectors/a/pause".
 	Changes []string
 	// Validate returns the error of the property host, if any. It runs without the lock.
@@ -73,6 +75,7 @@ func (w *Workers) routes() http.Handler {
 	mux.HandleFunc("POST /connectors", w.create)
 	mux.HandleFunc("/connectors/{name}", w.onConnector)
 	mux.HandleFunc("/connectors/{name}/{part}", w.onConnector)
+	mux.HandleFunc("GET /health", w.health)
 	mux.HandleFunc("GET /metrics", w.metrics)
 	return mux
 }
@@ -103,6 +106,14 @@ func (w *Workers) validate(out http.ResponseWriter, r *http.Request) {
 		host.Errors = []string{mistake}
 	}
 	reply(out, object{"configs": []object{{"value": host}}})
+}
+
+func (w *Workers) health(out http.ResponseWriter, _ *http.Request) {
+	w.Lock()
+	defer w.Unlock()
+	if w.IsStarting {
+		refuse(out, http.StatusServiceUnavailable, "Worker is still starting up.")
+	}
 }
 
 func (w *Workers) list(out http.ResponseWriter, _ *http.Request) {

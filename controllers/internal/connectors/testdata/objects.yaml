@@ -131,7 +131,19 @@
             # It would log each of broker-manager's requests.
             logger.requests.name=org.apache.kafka.connect.runtime.rest.RestServer
             logger.requests.level=WARN
-          kafka.koperator.dev/revision: 497a94fd709f7827
+            # The cause of an exit is followed by more lines than the Pod's status keeps.
+            appender.exit.type=File
+            appender.exit.name=exit
+            appender.exit.fileName=/dev/termination-log
+            appender.exit.layout.type=PatternLayout
+            appender.exit.layout.pattern=%rEx{1}%n
+            appender.exit.filter.fatal.type=RegexFilter
+            appender.exit.filter.fatal.regex=.*(Uncaught exception in herder|Stopping due to error|Failed to start Connect).*
+            appender.exit.filter.fatal.onMatch=ACCEPT
+            appender.exit.filter.fatal.onMismatch=DENY
+            rootLogger.appenderRef.exit.ref=exit
+            rootLogger.appenderRef.exit.level=ERROR
+          kafka.koperator.dev/revision: dec223dd037d4544
           kafka.koperator.dev/secret-versions: '{"cdc-workers-kafka/client.properties":"ad559498132ca1ea","db/password":"18044fd055ebf452"}'
           kafka.koperator.dev/worker.properties: |
             admin.bootstrap.servers=${koperatorfile:/etc/koperator/kafka/client.properties:bootstrap.servers}
