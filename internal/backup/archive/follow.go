@@ -31,7 +31,7 @@ func (a Archive) Latest(ctx context.Context) (*format.Checkpoint, error) {
 // Follower keeps a ledger up to date with the objects of all workers.
 type Follower struct {
 	*ledger.Ledger
-	// seen has the keys within lookBack that the ledger knows.
+	// seen has the keys within lookBack that the ledger knows. Those that are false must be applied again.
 	seen map[string]bool
 }
 
@@ -54,9 +54,10 @@ func (f *Follower) Follow(ctx context.Context, a Archive) (size int64, _ error) 
 	defer f.forget()
 	var count int
 	err := a.scan(ctx, unseen, func(o Object) error {
-		f.Apply(o.Key, o.Chunks)
-		f.seen[o.Key] = true
-		size += o.Size
+		if _, isCounted := f.seen[o.Key]; !isCounted {
+			size += o.Size
+		}
+		f.seen[o.Key] = f.Apply(o.Key, o.Chunks)
 		count++
 		if count%store.PageSize == 0 {
 			f.forget()

@@ -46,28 +46,36 @@ func (l *Ledger) find(s format.Stream) *format.Copy {
 	return nil
 }
 
-// Apply records an object. Applying it again changes nothing.
-func (l *Ledger) Apply(key string, chunks []format.Chunk) {
+// Apply records an object. Applying it again changes nothing, unless it was incomplete: a listing is no snapshot, and can show an object
+// before its neighbors in a stream.
+func (l *Ledger) Apply(key string, chunks []format.Chunk) (isComplete bool) {
 	l.LastObject = max(l.LastObject, key)
+	isComplete = true
 	for _, chunk := range chunks {
-		l.apply(format.TimeOf(key), chunk)
+		adjoins := l.apply(format.TimeOf(key), chunk)
+		isComplete = isComplete && adjoins
 	}
+	return isComplete
 }
 
-func (l *Ledger) apply(at time.Time, chunk format.Chunk) {
+func (l *Ledger) apply(at time.Time, chunk format.Chunk) (adjoins bool) {
 	c := l.find(chunk.Stream)
+	precedes := c != nil && chunk.From < c.From && at.Unix() <= c.Began
 	switch {
 	case c == nil:
-		l.add(format.Copy{Stream: chunk.Stream, From: chunk.From, To: chunk.From, Began: at.Unix()})
+		l.add(format.Copy{Stream: chunk.Stream, From: chunk.From, To: chunk.From})
 		c = l.find(chunk.Stream)
-		if chunk.Gap == format.Truncated {
-			l.addGap(format.Gap{PartitionID: c.PartitionID, Time: at, Reason: format.Truncated})
-		}
+		l.begin(c, at, chunk)
+	case precedes && chunk.To < c.From:
+		return false
+	case precedes:
+		c.Size += chunk.Size
+		l.begin(c, at, chunk)
 	case chunk.From > c.To && chunk.Gap == format.Expired:
 		l.addGap(format.Gap{PartitionID: c.PartitionID, Time: at, Reason: format.Expired, From: c.To, To: chunk.From})
 		c.From = chunk.From
-	case chunk.From > c.To: // an object is missing, and its worker copies these offsets again when it resumes
-		return
+	case chunk.From > c.To: // if the object before it is lost, its worker copies these offsets again when it resumes
+		return false
 	}
 	c.Written, c.CompactedUpTo = max(c.Written, at.Unix()), max(c.CompactedUpTo, chunk.CompactedUpTo)
 	if chunk.To > c.To {
@@ -75,6 +83,16 @@ func (l *Ledger) apply(at time.Time, chunk format.Chunk) {
 	}
 	if chunk.To >= c.To {
 		c.To, c.BatchEpoch, c.LeaderEpoch = chunk.To, chunk.BatchEpoch, max(c.LeaderEpoch, chunk.LeaderEpoch)
+	}
+	return true
+}
+
+// begin makes a chunk the first of its stream.
+func (l *Ledger) begin(c *format.Copy, at time.Time, chunk format.Chunk) {
+	c.From = chunk.From
+	c.Began = at.Unix()
+	if chunk.Gap == format.Truncated {
+		l.addGap(format.Gap{PartitionID: c.PartitionID, Time: at, Reason: format.Truncated})
 	}
 }
 
