@@ -273,7 +273,7 @@ func (a *aging) requireGone(by time.Time) {
 		for _, c := range chunks {
 			found, err := c.Batches(file.content[c.Position:][:c.Size])
 			a.must(err)
-			if c.Size > 0 && !slices.ContainsFunc(found, func(b batch.Batch) bool { return !a.lastSeen[len(b)].Before(by) }) {
+			if slices.ContainsFunc(found, func(b batch.Batch) bool { return a.lastSeen[len(b)].Before(by) }) {
 				a.Fatalf("%s still has offsets %d to %d of %s", key, c.From, c.To, c.TopicID)
 			}
 		}

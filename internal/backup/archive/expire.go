@@ -3,7 +3,9 @@ package archive
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -18,6 +20,8 @@ import (
 type Expired struct {
 	// Files were deleted, and Repacked were replaced with smaller ones.
 	Files, Repacked int
+	// Damaged objects could not be repacked, and so keep their expired records.
+	Damaged int
 	// Oldest is the time of the oldest checkpoint that is left.
 	Oldest time.Time
 }
@@ -108,6 +112,7 @@ type remainder struct {
 	catalog.Entry
 	chunks     []format.Chunk
 	isRepacked bool
+	isDamaged  bool
 	unwritten  error
 }
 
@@ -128,6 +133,9 @@ func (e *expiry) sweep(ctx context.Context, start time.Time, previous []catalog.
 		}
 		if r.isRepacked {
 			e.Repacked++
+		}
+		if r.isDamaged {
+			e.Damaged++
 		}
 		e.unwritten = cmp.Or(e.unwritten, r.unwritten)
 		hour.Add(r.Entry, r.chunks)
@@ -156,45 +164,57 @@ func (e *expiry) trim(ctx context.Context, file store.File, staleSince time.Time
 	if len(needed) == 0 {
 		return remainder{}, e.store.Delete(ctx, file.Key)
 	}
-	if format.SizeOf(needed) == format.SizeOf(chunks) {
+	if !e.rules.HasExpiredBytes(chunks) {
 		return whole, nil
 	}
 	whole.StaleSince = staleSince
 	if !ledger.IsRepackDue(staleSince, e.now) {
 		return whole, nil
 	}
-	smaller, err := e.repack(ctx, file, needed)
-	if err != nil {
+	smaller, err := e.repack(ctx, whole, needed)
+	whole.isDamaged = errors.Is(err, format.ErrDamaged)
+	switch {
+	case whole.isDamaged || errors.Is(err, errNoSmaller):
+		whole.StaleSince = e.now // another download before then would find the same
+		return whole, nil
+	case err != nil:
 		whole.unwritten = err
 		return whole, nil
 	}
-	return remainder{Entry: smaller, chunks: needed, isRepacked: true}, e.store.Delete(ctx, file.Key)
+	return smaller, e.store.Delete(ctx, file.Key)
 }
 
 // repackMemory limits the objects that are repacked at once.
 const repackMemory = 24 << 20
 
-// repack writes some of an object's chunks under a key with the same time, so they keep their place in the order of keys.
-func (e *expiry) repack(ctx context.Context, file store.File, chunks []format.Chunk) (catalog.Entry, error) {
-	weight := min(file.Size, repackMemory)
+var errNoSmaller = errors.New("each batch has a record that is needed")
+
+// repack writes the needed batches under a key with the same time, so they keep their place in the order of keys.
+func (e *expiry) repack(ctx context.Context, whole remainder, needed []format.Chunk) (remainder, error) {
+	weight := min(whole.Size, repackMemory)
 	if err := e.repacking.Acquire(ctx, weight); err != nil {
-		return catalog.Entry{}, err
+		return remainder{}, err
 	}
 	defer e.repacking.Release(weight)
-	header, headerErr := format.Header(chunks)
-	data, err := e.Read(ctx, file.Key, 0, file.Size)
-	if err := cmp.Or(headerErr, err); err != nil {
-		return catalog.Entry{}, err
+	data, err := e.Read(ctx, whole.Key, 0, whole.Size)
+	if err != nil {
+		return remainder{}, err
 	}
-	parts := [][]byte{header}
-	for _, c := range chunks {
-		part := data[c.Position:][:c.Size]
-		// Only the download may be damaged, and the original is about to be deleted.
-		if _, err := c.Batches(part); err != nil {
-			return catalog.Entry{}, fmt.Errorf("repacking %s: %w", file.Key, err)
+	parts := make([][]byte, len(needed))
+	for i, c := range needed {
+		needed[i], parts[i], err = e.rules.Trim(c, data[c.Position:][:c.Size])
+		if err != nil {
+			return remainder{}, fmt.Errorf("repacking %s: %w", whole.Key, err)
 		}
-		parts = append(parts, part)
 	}
-	entry := catalog.Entry{Key: format.RepackedKey(file.Key, len(chunks)), Size: int64(len(header)) + format.SizeOf(chunks)}
-	return entry, e.store.Write(ctx, entry.Key, parts...)
+	// Its key could then be the original's, which is about to be deleted.
+	if format.SizeOf(needed) == format.SizeOf(whole.chunks) {
+		return remainder{}, errNoSmaller
+	}
+	header, err := format.Header(needed)
+	if err != nil {
+		return remainder{}, err
+	}
+	entry := catalog.Entry{Key: format.RepackedKey(whole.Key, needed), Size: int64(len(header)) + format.SizeOf(needed)}
+	return remainder{Entry: entry, chunks: needed, isRepacked: true}, e.store.Write(ctx, entry.Key, slices.Insert(parts, 0, header)...)
 }

@@ -3,6 +3,7 @@ package archive
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"koperator.dev/koperator/internal/backup/batch"
+	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/store"
 )
 
@@ -33,12 +35,36 @@ func (d download) size() (size int64) {
 func (a Archive) Replay(ctx context.Context, wanted Ranges, after string, visit func(store.File, []Piece) error) error {
 	requests := semaphore.NewWeighted(Parallel)
 	downloads := pipeline[download, download]{memory: downloadMemory, size: download.size, work: func(ctx context.Context, d download) (download, error) {
-		return d, a.load(ctx, d, requests)
+		err := a.load(ctx, d, requests)
+		if !errors.Is(err, store.ErrNotFound) {
+			return d, err
+		}
+		repacked, isFound := a.relocate(ctx, d)
+		if !isFound {
+			return d, err
+		}
+		return repacked, a.load(ctx, repacked, requests)
 	}}
 	located := func(ctx context.Context, emit func(download) error) error {
 		return a.Locate(ctx, wanted, after, func(file store.File, pieces []Piece) error { return emit(download{file, pieces}) })
 	}
 	return downloads.run(ctx, located, func(d download) error { return visit(d.file, d.pieces) })
+}
+
+// relocate finds the pieces of an object that was repacked after its index was read.
+func (a Archive) relocate(ctx context.Context, d download) (_ download, isFound bool) {
+	o, err := a.open(ctx, d.file, a.Index)
+	if err != nil || o.Err != nil {
+		return d, false
+	}
+	for i, p := range d.pieces {
+		j := slices.IndexFunc(o.Chunks, func(c format.Chunk) bool { return c.Stream == p.Stream && c.To == p.To && c.From <= p.Next })
+		if j < 0 {
+			return d, false
+		}
+		d.pieces[i].Chunk = o.Chunks[j]
+	}
+	return download{o.File, d.pieces}, true
 }
 
 // load fills in the pieces' batches.

@@ -62,9 +62,9 @@ func CheckpointKey(at time.Time) string { return KeyAt(CheckpointsDir, at) + ".j
 // CatalogKey takes the start of an hour.
 func CatalogKey(hour time.Time) string { return KeyAt(CatalogDir, hour) + ".catalog" }
 
-// RepackedKey names an object that has only this many of another one's chunks. An interrupted repack so writes the same file again.
-func RepackedKey(key string, chunks int) string {
-	return fmt.Sprintf("%s-p%d.batches", StemOf(key), chunks)
+// RepackedKey names what is left of an object. The number falls with each repack, and an interrupted one writes the same file again.
+func RepackedKey(key string, left []Chunk) string {
+	return fmt.Sprintf("%s-p%d.batches", StemOf(key), SizeOf(left)+int64(len(left)))
 }
 
 // StemOf returns the time and the worker in an object's key, which repacking keeps.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"koperator.dev/koperator/internal/backup/batch"
 	"koperator.dev/koperator/internal/backup/format"
 )
 
@@ -48,6 +49,29 @@ func (e Expiry) isUnneeded(c format.Chunk) bool {
 // Needed returns the chunks that a checkpoint needs, present or future.
 func (e Expiry) Needed(chunks []format.Chunk) []format.Chunk {
 	return slices.DeleteFunc(slices.Clone(chunks), e.isUnneeded)
+}
+
+// HasExpiredBytes reports whether some of the chunks' records may be unneeded.
+func (e Expiry) HasExpiredBytes(chunks []format.Chunk) bool {
+	return slices.ContainsFunc(chunks, func(c format.Chunk) bool { return c.Size > 0 && (e.isUnneeded(c) || c.From < e.neededFrom[c.Stream]) })
+}
+
+// Trim verifies a needed chunk, and removes the batches at its start that have expired.
+func (e Expiry) Trim(c format.Chunk, data []byte) (format.Chunk, []byte, error) {
+	batches, err := c.Batches(data)
+	if err != nil {
+		return c, nil, err
+	}
+	for _, b := range batches {
+		if b.End() > e.neededFrom[c.Stream] {
+			break
+		}
+		c.From = b.End()
+		data = data[len(b):]
+	}
+	c.Size = int64(len(data))
+	c.Checksum = batch.Checksum(data)
+	return c, data, nil
 }
 
 // Expired returns a number that grows whenever more of some chunks expires: their unneeded offsets, plus the unneeded chunks.

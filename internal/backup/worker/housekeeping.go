@@ -99,6 +99,9 @@ func (h *housekeeper) expire(ctx context.Context, own store.Store) error {
 	if e.Files+e.Repacked > 0 {
 		h.status.say(describe(e))
 	}
+	if e.Damaged > 0 {
+		h.status.say(fmt.Sprintf("kept %d damaged files with their expired records: kubectl koperator backup verify names them", e.Damaged))
+	}
 	return err
 }
 
