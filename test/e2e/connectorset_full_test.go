@@ -230,6 +230,11 @@ func (p *pipeline) workers(t *testing.T) []corev1.Pod {
 
 // workerIsKilled kills the one that reads the replication slot.
 func (p *pipeline) workerIsKilled(t *testing.T) {
+	// Until its end is committed, a crash repeats the snapshot.
+	waitFor(t, patience, "an offset after the snapshot", func(context.Context) (string, bool) {
+		offsets := plugin(t, "offsets", "get", p.set.Name, "billing", "--namespace="+p.set.Namespace)
+		return offsets, strings.Contains(offsets, "lsn") && !strings.Contains(offsets, "snapshot")
+	})
 	const reader = "select pid, host(client_addr) from pg_stat_replication"
 	before := p.db.mustQuery(t, "billing", reader)
 	pods := p.workers(t)
