@@ -100,7 +100,8 @@ func (r Rights) MayGrant(acl v1beta1.ACL) bool {
 	pattern := ParsePattern(acl.Name)
 	switch acl.Resource {
 	case v1beta1.ResourceTopic:
-		return r.Owns(pattern) || onlyReads(acl) && r.Reads(pattern)
+		readsShared := onlyReads(acl) && r.Reads(pattern)
+		return r.Owns(pattern) || readsShared
 	case v1beta1.ResourceGroup:
 		return r.Owns(pattern)
 	case v1beta1.ResourceTransactionalID:

@@ -53,7 +53,10 @@ func (e Expiry) Needed(chunks []format.Chunk) []format.Chunk {
 
 // HasExpiredBytes reports whether some of the chunks' records may be unneeded.
 func (e Expiry) HasExpiredBytes(chunks []format.Chunk) bool {
-	return slices.ContainsFunc(chunks, func(c format.Chunk) bool { return c.Size > 0 && (e.isUnneeded(c) || c.From < e.neededFrom[c.Stream]) })
+	return slices.ContainsFunc(chunks, func(c format.Chunk) bool {
+		beginsExpired := e.isUnneeded(c) || c.From < e.neededFrom[c.Stream]
+		return c.Size > 0 && beginsExpired
+	})
 }
 
 // Trim verifies a needed chunk, and removes the batches at its start that have expired.

@@ -101,7 +101,8 @@ func (p connectProperties) valueOf(f *field) v1beta1.ConfigValue {
 	value := f.propertyValue()
 	f.handled = true
 	placeholders := connect.Placeholders(value)
-	looksSecret := secretive.MatchString(f.key) && !harmlessValue.MatchString(value) || secretInURL.MatchString(value)
+	isNamedSecret := secretive.MatchString(f.key) && !harmlessValue.MatchString(value)
+	looksSecret := isNamedSecret || secretInURL.MatchString(value)
 	mayBeSecret := len(placeholders) == 0 && looksSecret
 	if mayBeSecret || connect.HasLiteralPassword(f.key, value) {
 		secret := nameOf(f.doc.name, 200) + "-config"
