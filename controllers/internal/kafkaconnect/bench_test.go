@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/testenv"
 )
 
 // skippingClock runs, and can skip the time in which polls slow down.
@@ -30,6 +31,11 @@ func BenchmarkIdleSets(b *testing.B) {
 	const sets, period = 100, 2 * time.Minute
 	w, now := newEmptyWorld(b), &skippingClock{}
 	w.createCluster()
+	// The World's own client repeats its answers, because it does not see the manager's writes.
+	uncached, err := client.NewWithWatch(testenv.APIServer(b), client.Options{Scheme: testenv.Scheme()})
+	w.Must(err)
+	w.Client = uncached
+	w.r.Reader = uncached
 	w.r.Client = nil
 	w.r.Clock = now
 	w.r.Recorder = &events.FakeRecorder{}
