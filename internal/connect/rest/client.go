@@ -29,6 +29,8 @@ const (
 	// changeTimeout exceeds the worker's own 90 seconds, after which it says what it is waiting for.
 	changeTimeout = 100 * time.Second
 	maxResponse   = 8 << 20
+	// turnTimeout is how long a validation waits for others. So long, at most, a connector that hangs delays another.
+	turnTimeout = time.Second
 )
 
 // Dial connects to a port of one worker.
@@ -39,6 +41,7 @@ type Client struct {
 	resty              *resty.Client
 	serverName         string
 	username, password string
+	turn               chan struct{}
 }
 
 // New takes the data of the set's Secret. Jetty refuses a request whose host is not in its certificate, so all go to serverName.
@@ -62,6 +65,7 @@ func New(serverName string, secret map[string][]byte, dial Dial) (*Client, error
 	return &Client{
 		resty:      resty.NewWithClient(&http.Client{Transport: transport, CheckRedirect: noRedirect}).SetResponseBodyLimit(maxResponse),
 		serverName: serverName, username: string(secret[corev1.BasicAuthUsernameKey]), password: string(secret[corev1.BasicAuthPasswordKey]),
+		turn: make(chan struct{}, 1),
 	}, nil
 }
 
@@ -89,6 +93,12 @@ func (c *Client) Classes(ctx context.Context) (classes []string, _ error) {
 
 // Validate returns the properties that a connector defines, with their errors. Many connectors connect to their system for it.
 func (c *Client) Validate(ctx context.Context, config map[string]string) (properties []connect.Property, _ error) {
+	// A set's validations fall due together. Side by side, each would cost both ends a TLS handshake.
+	select {
+	case c.turn <- struct{}{}:
+		defer func() { <-c.turn }()
+	case <-time.After(turnTimeout):
+	}
 	var result struct {
 		Configs []struct{ Value connect.Property }
 	}

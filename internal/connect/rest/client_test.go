@@ -63,6 +63,26 @@ func TestAWorkerIsNotTrusted(t *testing.T) {
 	}
 }
 
+func TestValidationsShareAConnection(t *testing.T) {
+	const validations = 5
+	addresses := make(chan string, validations)
+	c := clientOf(t, func(w http.ResponseWriter, r *http.Request) {
+		addresses <- r.RemoteAddr
+		time.Sleep(100 * time.Millisecond) // so that the others begin meanwhile
+		fmt.Fprint(w, "{}")
+	})
+	for range validations {
+		go func() { _, _ = c.Validate(t.Context(), nil) }()
+	}
+	connections := map[string]bool{}
+	for range validations {
+		connections[<-addresses] = true
+	}
+	if len(connections) == validations {
+		t.Error("each validation had a connection of its own")
+	}
+}
+
 func TestTasks(t *testing.T) {
 	tasks, err := clientOf(t, func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, `# TYPE kafka_connect_sink_task_sink_record_read_total counter
