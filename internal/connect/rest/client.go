@@ -94,10 +94,12 @@ func (c *Client) Classes(ctx context.Context) (classes []string, _ error) {
 // Validate returns the properties that a connector defines, with their errors. Many connectors connect to their system for it.
 func (c *Client) Validate(ctx context.Context, config map[string]string) (properties []connect.Property, _ error) {
 	// A set's validations fall due together. Side by side, each would cost both ends a TLS handshake.
+	waiting, cancel := context.WithTimeout(ctx, turnTimeout)
+	defer cancel()
 	select {
 	case c.turn <- struct{}{}:
 		defer func() { <-c.turn }()
-	case <-time.After(turnTimeout):
+	case <-waiting.Done():
 	}
 	var result struct {
 		Configs []struct{ Value connect.Property }
