@@ -66,7 +66,7 @@ func liveBytes() float64 {
 	var stats runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&stats)
-	return float64(stats.HeapAlloc + stats.StackInuse)
+	return float64(stats.HeapInuse + stats.StackInuse)
 }
 
 func processTime(b *testing.B) time.Duration {

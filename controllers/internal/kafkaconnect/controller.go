@@ -1,7 +1,7 @@
 // Package kafkaconnect runs each KafkaConnectorSet's workers and connectors. Package connectors makes the decisions.
 //
 // A pass waits only for what workers answer from memory. Calls that run a plugin's code continue in the background, one for each connector, and a
-// later pass takes their outcome. So a connector that hangs delays no other.
+// later pass takes their outcome. So a connector that hangs delays another by at most a second, while their validations take turns.
 package kafkaconnect
 
 import (

@@ -29,7 +29,7 @@ const (
 	// changeTimeout exceeds the worker's own 90 seconds, after which it says what it is waiting for.
 	changeTimeout = 100 * time.Second
 	maxResponse   = 8 << 20
-	// turnTimeout is how long a validation waits for others. So long, at most, a connector that hangs delays another.
+	// turnTimeout is how long a validation waits for the others, one of which may hang.
 	turnTimeout = time.Second
 )
 

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -71,15 +72,32 @@ func TestValidationsShareAConnection(t *testing.T) {
 		time.Sleep(100 * time.Millisecond) // so that the others begin meanwhile
 		fmt.Fprint(w, "{}")
 	})
+	var calls sync.WaitGroup
 	for range validations {
-		go func() { _, _ = c.Validate(t.Context(), nil) }()
+		calls.Go(func() {
+			if _, err := c.Validate(t.Context(), nil); err != nil {
+				t.Error(err)
+			}
+		})
 	}
+	calls.Wait()
+	close(addresses)
 	connections := map[string]bool{}
-	for range validations {
-		connections[<-addresses] = true
+	for address := range addresses {
+		connections[address] = true
 	}
 	if len(connections) == validations {
 		t.Error("each validation had a connection of its own")
+	}
+}
+
+func TestAValidationThatHangsBlocksNoOther(t *testing.T) {
+	c := clientOf(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") })
+	c.turn <- struct{}{} // as one that hangs holds it
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	if _, err := c.Validate(ctx, nil); err != nil {
+		t.Error(err)
 	}
 }
 
