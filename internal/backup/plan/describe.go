@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/bytesize"
 )
@@ -25,6 +26,7 @@ func (p *Plan) addNotes() {
 			p.Notes = append(p.Notes, text+": "+listOf(names))
 		}
 	}
+	p.warnOfRecreation()
 	note("These topics exist, and keep the settings that they have", func(t Topic) bool { return t.Existing > 0 })
 	note("These topics have more partitions than in the backup, so keys map to other partitions", func(t Topic) bool { return t.Existing > len(t.Sizes) })
 	note("These topics get fewer replicas than they had", func(t Topic) bool { return t.ReplicationFactor < t.Source.ReplicationFactor })
@@ -62,6 +64,19 @@ func (p *Plan) addNotes() {
 	if p.isWholeCluster() && slices.ContainsFunc(p.checkpoint.ACLs, isBlanket) {
 		p.Notes = append(p.Notes, "ACLs that allow or deny everything to every user are not restored: see spec.authorization.allowAll")
 	}
+}
+
+// warnOfRecreation catches a time just after a deletion: producers refill a recreated topic at once, so its plan looks ordinary.
+func (p *Plan) warnOfRecreation() {
+	if p.isWholeCluster() || len(p.Topics) == 0 {
+		return
+	}
+	since := ledger.MaybeRecreated(p.checkpoint, p.Topics[0].Source.ID)
+	if since.IsZero() {
+		return
+	}
+	p.Notes = append(p.Notes, fmt.Sprintf("Topic %s is in the backup only since %s. For a DELETED topic of that name, choose an earlier checkpoint with %s",
+		p.request.Topic, format.Stamp(since), timeSetting))
 }
 
 func (p *Plan) adviceForClients() []string {

@@ -79,7 +79,7 @@ func CheckLatest(c *format.Checkpoint, request task.Restore) error {
 	if !request.Time.IsZero() || before.IsZero() {
 		return nil
 	}
-	return fmt.Errorf("the cluster lost all its topics after %s: set %s to that time to restore them, or to %s for the latest checkpoint", format.Stamp(before), timeSetting, format.Stamp(c.Time))
+	return fmt.Errorf("all backed-up topics were deleted or lost after %s: set %s to that time to restore them, or to %s for the latest checkpoint", format.Stamp(before), timeSetting, format.Stamp(c.Time))
 }
 
 const timeSetting = "spec.time or --time"

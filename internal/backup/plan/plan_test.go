@@ -156,3 +156,30 @@ func TestAdviceForClients(t *testing.T) {
 		}
 	}
 }
+
+func TestThePlanWarnsOfARecreatedTopic(t *testing.T) {
+	lived := func(topicID string, from, until int64) format.Copy {
+		return format.Copy{Stream: format.Stream{PartitionID: format.PartitionID{TopicID: topicID}}, Began: from, Used: until}
+	}
+	for name, c := range map[string]struct {
+		topic  string
+		others []format.Copy
+		warns  bool
+	}{
+		"a topic was deleted before it":  {"a", []format.Copy{lived("gone", 10, 50), lived("later", 10, 90)}, true},
+		"nothing was deleted":            {"a", nil, false},
+		"a topic was deleted beside it":  {"a", []format.Copy{lived("gone", 10, 70)}, false},
+		"it was only copied again":       {"a", []format.Copy{lived("gone", 10, 50), lived("a", 10, 55)}, false},
+		"another topic was copied again": {"a", []format.Copy{lived("b", 10, 50)}, false},
+		"a new topic has no checkpoint":  {"a", []format.Copy{lived("new", 100, 0)}, false},
+		"the whole cluster is restored":  {"", []format.Copy{lived("gone", 10, 50)}, false},
+	} {
+		at := checkpoint(topic("a", nil, nil), topic("b", nil, nil))
+		at.Progress.Copies = append(c.others, lived("a", 60, 100))
+		text := plan.New(at, task.Restore{Topic: c.topic}, nil, target()).Describe("", "")
+		_, warning, warns := strings.Cut(text, "Topic a is in the backup only since ")
+		if warns != c.warns || strings.HasPrefix(warning, "1970-01-01T00:01:00Z") != c.warns {
+			t.Errorf("%s:\n%s", name, text)
+		}
+	}
+}
