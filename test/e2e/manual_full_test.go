@@ -43,6 +43,11 @@ func (p manualPage) follow(t *testing.T, containing ...string) {
 	for _, text := range containing {
 		script += p.block(t, text)
 	}
+	p.run(t, script)
+}
+
+func (p manualPage) run(t *testing.T, script string) {
+	t.Helper()
 	t.Log(script)
 	cmd := exec.CommandContext(t.Context(), "bash", "-euo", "pipefail", "-c", script)
 	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), "PATH="+filepath.Join(settings.root, "bin")+":"+os.Getenv("PATH"))

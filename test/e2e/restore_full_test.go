@@ -38,12 +38,8 @@ func TestBackupToVolume(t *testing.T) {
 	books := keepBooks(t, source, 1)
 	books.leaveOpen(t, source)
 
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "backups"}}
-	claim.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
-	claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("256Mi")}
-	createAll(t, claim)
 	lives := source.lives(t)
-	backup := source.backUp(t, 1, v1beta1.BackupDestination{Volume: &v1beta1.VolumeDestination{ClaimName: claim.Name, Path: "kafka/single"}})
+	backup := source.backUpToVolume(t)
 
 	kc = twoBrokers("restored", namespace)
 	group := &kc.Spec.NodeGroups[1]
@@ -143,6 +139,15 @@ func (c *testCluster) backUp(t *testing.T, workers int32, to v1beta1.BackupDesti
 		}
 	})
 	return backup
+}
+
+func (c *testCluster) backUpToVolume(t *testing.T) *v1beta1.KafkaBackup {
+	t.Helper()
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "backups"}}
+	claim.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
+	claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("256Mi")}
+	createAll(t, claim)
+	return c.backUp(t, 1, v1beta1.BackupDestination{Volume: &v1beta1.VolumeDestination{ClaimName: claim.Name, Path: v1beta1.BackupPath("kafka/" + c.name)}})
 }
 
 func backupCondition(backup *v1beta1.KafkaBackup, kind string) metav1.Condition {

@@ -36,7 +36,7 @@ var releaseTier = []Part{
 		parallel("TestBrokerGrows"), e2e("TestManagerIsKilledDuringCreation"), e2e("TestMetadataLoss"),
 	}},
 	{"backup", "A busy cluster is backed up to S3, loses a topic, and twice comes back from Git after losing its namespace. 5 GiB age and are restored.", []Test{
-		e2e("TestContinuousBackup", plugin, "seaweedfs"), target("large-backup", "TestLargeBackup"),
+		e2e("TestContinuousBackup", plugin, "seaweedfs"), target("large-backup", "TestLargeBackup"), parallel("TestDeletedTopic", plugin),
 	}},
 	{"connectors", "Debezium copies a busy PostgreSQL table through a killed worker, a new password and a restart of Kafka. MirrorMaker runs.", []Test{
 		e2e("TestConnectorSet", oldKafka, plugin, "postgresql", "debezium"),
