@@ -46,7 +46,8 @@ func namedNamespace(t *testing.T, name string) string {
 	}
 	t.Cleanup(func() {
 		collectIfFailed(t, name)
-		if t.Failed() && settings.keep {
+		hadFailed := t.Failed()
+		if hadFailed && settings.keep {
 			t.Logf("namespace %s is kept", name)
 			return
 		}
@@ -54,6 +55,9 @@ func namedNamespace(t *testing.T, name string) string {
 		defer cancel()
 		if err := cleanUp(ctx, namespace, t.Logf); err != nil {
 			t.Errorf("cleaning up namespace %s: %v", name, err)
+			if !hadFailed {
+				collect(t, name)
+			}
 		}
 	})
 	return name

@@ -82,6 +82,7 @@ func platformSpec(t *testing.T, namespace string) *v1beta1.KafkaCluster {
 	kc.Spec.NodeGroups = []v1beta1.NodeGroup{{
 		Name: "nodes", Roles: []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}, IDs: platformNodes, Volumes: []v1beta1.Volume{volume(dataVolume, "256Mi")},
 	}}
+	kc.Spec.NodeGroups[0].PodTemplate = withGracePeriod(time.Minute) // when the cluster is deleted, the last node may wait five minutes for a quorum
 	kc.Spec.JVM = &v1beta1.JVM{Options: smallNode().JVM.Options}
 	kc.Spec.Resources = &corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m")}}
 	kc.Spec.Envoy = &v1beta1.Envoy{Image: settings.envoyImage}

@@ -65,7 +65,9 @@ func TestQuorumLossDedicated(t *testing.T) {
 
 // Two of three combined nodes lose their volumes. The survivor is in every ISR, so it has every acknowledged record.
 func TestQuorumLossCombined(t *testing.T) {
-	q := newQuorumLoss(t, combined(newCluster("vault", newNamespace(t), nil, []int32{0, 1, 2})), dataVolume)
+	kc := combined(newCluster("vault", newNamespace(t), nil, []int32{0, 1, 2}))
+	kc.Spec.PodTemplate = withGracePeriod(time.Minute) // when the cluster is deleted, the last node may wait five minutes for a quorum
+	q := newQuorumLoss(t, kc, dataVolume)
 	q.recoverQuorum(t, "--yes", "the quorum has a leader", false)
 	q.replaceController(t, 0)
 	createTopic(t, q.kafka, "single", []int32{1})

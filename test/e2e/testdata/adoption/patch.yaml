@@ -4,3 +4,5 @@ spec:
   resources: {requests: {cpu: 50m, memory: 400Mi}}
   networkPolicies: {egress: true}
   rebalancing: {}
+  # When the cluster stops, the last combined node may wait five minutes for a quorum.
+  podTemplate: {spec: {terminationGracePeriodSeconds: 60}}
