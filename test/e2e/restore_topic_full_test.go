@@ -55,6 +55,7 @@ func TestDeletedTopic(t *testing.T) {
 			page.run(t, ours.Replace(page.block(t, step)))
 		}
 	}
+	allowEgress(t, c.namespace, "app", "kafka-admin")
 	follow("tls.md", "name: admin")
 	follow("restore.md", "--into invoices-recent", "--delete", "14:09:00Z", "--reset-offsets", "--describe")
 	billing.readInvoices(t, invoiceGroup, read, deleted)

@@ -31,7 +31,7 @@ func TestStandby(t *testing.T) {
 	inPrimary, inStandby := manualPage{"disaster-recovery.md", dir, primary.namespace}, manualPage{"disaster-recovery.md", dir, standby.namespace}
 	manifest := fileText(t, settings.root, "config/migration/mirror-maker.yaml")
 	inStandby.write(t, "mirror-maker.yaml", regexp.MustCompile(`image: .*`).ReplaceAllString(manifest, "image: "+settings.oldImage)) // the one with MirrorMaker
-	allowMirrorMaker(t, standby.namespace)
+	allowEgress(t, standby.namespace, batchv1.JobNameLabel, "mirror-maker")
 	inPrimary.follow(t, "> client.properties")
 	inStandby.follow(t, "-f mirror-maker.yaml")
 	standby.waitInvoicesCommitted(t, 800)
@@ -66,12 +66,12 @@ func (c *testCluster) expireInvoices(t *testing.T) {
 	}
 }
 
-// allowMirrorMaker exempts the Job from the namespace's default-deny policy.
-func allowMirrorMaker(t *testing.T, namespace string) {
+// allowEgress exempts the Pods with a label from the namespace's default-deny policy.
+func allowEgress(t *testing.T, namespace, label, value string) {
 	t.Helper()
 	policy := &networkingv1.NetworkPolicy{}
-	policy.Name, policy.Namespace = "mirror-maker", namespace
-	policy.Spec.PodSelector.MatchLabels = map[string]string{batchv1.JobNameLabel: "mirror-maker"}
+	policy.Name, policy.Namespace = value, namespace
+	policy.Spec.PodSelector.MatchLabels = map[string]string{label: value}
 	policy.Spec.Egress = []networkingv1.NetworkPolicyEgressRule{{}}
 	if err := kube.Create(t.Context(), policy); err != nil {
 		t.Fatal(err)
