@@ -37,7 +37,7 @@ demo-on-local:
 	@$(DOCTOR) report cluster
 	@# Steps that run side by side must not all ask for the password.
 	@$(SUDO) true
-	$(call step,Preparing: on a new machine with two cores about ten minutes; up to 25 more without micromamba)
+	$(call step,Preparing: on a new machine with two cores up to ten minutes; up to 25 more without micromamba)
 	@begin=$$(date +%s); $(call prepare,for-first-record); \
 	$(WITH_KUBECTL); export KUBECONFIG=$$($(CLUSTER) kubeconfig --path); \
 	$(FIRST_IMAGES) KAFKA_CLIENT=$(KAFKA_CLIENT) DEMO_BEGIN=$$begin \
