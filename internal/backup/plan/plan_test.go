@@ -175,7 +175,7 @@ func TestThePlanWarnsOfARecreatedTopic(t *testing.T) {
 		"the whole cluster is restored":  {"", []format.Copy{lived("gone", 10, 50)}, false},
 	} {
 		at := checkpoint(topic("a", nil, nil), topic("b", nil, nil))
-		at.Progress.Copies = append(c.others, lived("a", 60, 100))
+		at.Progress.Copies = append([]format.Copy{lived("a", 60, 100)}, c.others...)
 		text := plan.New(at, task.Restore{Topic: c.topic}, nil, target()).Describe("", "")
 		_, warning, warns := strings.Cut(text, "Topic a is in the backup only since ")
 		if warns != c.warns || strings.HasPrefix(warning, "1970-01-01T00:01:00Z") != c.warns {
