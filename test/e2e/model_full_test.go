@@ -87,6 +87,11 @@ type happening struct {
 
 func (m *model) tell(t *testing.T, story simulation.Model) {
 	m.prepare(t)
+	for _, e := range story.Events {
+		if e.What == "goes down" {
+			m.moveActiveControllerOff(t, machineIn(t, simulation.ZoneOf(e.Name)))
+		}
+	}
 	defer m.undoFaults()
 	w := &simulation.Witness{Kafka: m.admin, Kubernetes: kube, Cluster: client.ObjectKey{Namespace: m.namespace, Name: m.name}}
 	w.Look(t.Context(), time.Now())
@@ -164,6 +169,31 @@ func (m *model) restart(t *testing.T) {
 		if !podIsReady(&pods.Items[i]) {
 			m.deleteObject(t, "Pod", pods.Items[i].Name)
 		}
+	}
+}
+
+// moveActiveControllerOff makes the outcome of a power cut repeatable. If the active controller stops answering, brokers look for its
+// successor by asking controllers at random, the dead one included, and Kafka fences those that take too long. See docs/scaling.md.
+func (m *model) moveActiveControllerOff(t *testing.T, machine string) {
+	t.Helper()
+	cl := m.dial(t)
+	defer cl.Close()
+	for {
+		id := activeController(t, cl)
+		old := m.pod(t, id)
+		if old.Spec.NodeName != machine {
+			return
+		}
+		t.Logf("restarting controller %d, because it is active and %s will go down", id, machine)
+		m.deleteObject(t, "Pod", old.Name)
+		waitFor(t, patience, "a new Pod "+old.Name+" to be ready", func(ctx context.Context) (string, bool) {
+			pod := &corev1.Pod{}
+			if err := kube.Get(ctx, client.ObjectKeyFromObject(old), pod); err != nil {
+				return err.Error(), false
+			}
+			return string(pod.Status.Phase), pod.UID != old.UID && podIsReady(pod)
+		})
+		m.waitReady(t, patience)
 	}
 }
 
