@@ -51,6 +51,8 @@ type observation struct {
 	// ready is what its Pod is now, and waits why its container does not run.
 	ready bool
 	waits string
+	// readySince is from the last look that found it ready.
+	readySince time.Time
 	// wasNotReady and wasFenced remember.
 	wasNotReady, wasFenced bool
 }
@@ -127,7 +129,15 @@ func (w *Witness) lookAtPod(pod *corev1.Pod) {
 		w.nodes[int32(id)] = s
 	}
 	s.started[pod.UID] = started
-	s.ready, s.waits = isReady(pod), whyNot(pod)
+	since, ready := readySince(pod)
+	s.ready, s.waits = ready, whyNot(pod)
+	if !ready {
+		return
+	}
+	// A look at Kafka can take longer than a restart.
+	becameReadyAgain := !s.readySince.IsZero() && !s.readySince.Equal(since)
+	s.wasNotReady = s.wasNotReady || becameReadyAgain
+	s.readySince = since
 }
 
 // startedIn counts the containers that a Pod has started.
@@ -140,10 +150,16 @@ func startedIn(pod *corev1.Pod) int32 {
 	return 0
 }
 
-func isReady(pod *corev1.Pod) bool {
-	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
+func readySince(pod *corev1.Pod) (since time.Time, ready bool) {
+	if pod.DeletionTimestamp != nil {
+		return time.Time{}, false
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodReady {
+			return c.LastTransitionTime.Time, c.Status == corev1.ConditionTrue
+		}
+	}
+	return time.Time{}, false
 }
 
 // whyNot says why the container of a Pod does not run; empty if it does.
