@@ -261,22 +261,6 @@ func cordonNode(t *testing.T, name string, cordoned bool) {
 	}
 }
 
-// deletePod deletes the Pod of a broker and waits for the next one: it has another address.
-func (s *shop) deletePod(t *testing.T, id int32) {
-	t.Helper()
-	was := s.pod(t, id)
-	if err := kube.Delete(t.Context(), was.DeepCopy()); err != nil {
-		t.Fatalf("deleting Pod %s: %v", was.Name, err)
-	}
-	waitFor(t, patience, fmt.Sprintf("the next Pod of %d to be ready", id), func(context.Context) (string, bool) {
-		pod := s.podList(t)[id]
-		if pod == nil {
-			return "no Pod", false
-		}
-		return describePod(pod), pod.UID != was.UID && podIsReady(pod)
-	})
-}
-
 // While envoy-manager does not run, everything goes on. What has changed in the meantime arrives when it is back.
 func (s *shop) envoyManagerIsAway(t *testing.T) {
 	proxies := s.proxyLives(t)

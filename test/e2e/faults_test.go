@@ -76,6 +76,22 @@ func (c *testCluster) cutNode(t *testing.T, node string) {
 	fault(t, "cut-node", node)
 }
 
+// deletePod deletes the Pod of a node and waits for the next one: it has another address.
+func (c *testCluster) deletePod(t *testing.T, id int32) {
+	t.Helper()
+	was := c.pod(t, id)
+	if err := kube.Delete(t.Context(), was.DeepCopy()); err != nil {
+		t.Fatalf("deleting Pod %s: %v", was.Name, err)
+	}
+	waitFor(t, patience, fmt.Sprintf("the next Pod of %d to be ready", id), func(context.Context) (string, bool) {
+		pod := c.podList(t)[id]
+		if pod == nil {
+			return "no Pod", false
+		}
+		return describePod(pod), pod.UID != was.UID && podIsReady(pod)
+	})
+}
+
 // evict asks to evict the Pod of a node, as a drain does.
 func (c *testCluster) evict(ctx context.Context, id int32) error {
 	name := metav1.ObjectMeta{Namespace: c.namespace, Name: fmt.Sprintf("%s-%d", c.name, id)}

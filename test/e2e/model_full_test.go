@@ -180,19 +180,11 @@ func (m *model) moveActiveControllerOff(t *testing.T, machine string) {
 	defer cl.Close()
 	for {
 		id := activeController(t, cl)
-		old := m.pod(t, id)
-		if old.Spec.NodeName != machine {
+		if m.pod(t, id).Spec.NodeName != machine {
 			return
 		}
 		t.Logf("restarting controller %d, because it is active and %s will go down", id, machine)
-		m.deleteObject(t, "Pod", old.Name)
-		waitFor(t, patience, "a new Pod "+old.Name+" to be ready", func(ctx context.Context) (string, bool) {
-			pod := &corev1.Pod{}
-			if err := kube.Get(ctx, client.ObjectKeyFromObject(old), pod); err != nil {
-				return err.Error(), false
-			}
-			return string(pod.Status.Phase), pod.UID != old.UID && podIsReady(pod)
-		})
+		m.deletePod(t, id)
 		m.waitReady(t, patience)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/pods"
 )
 
 // quiet is how long all must be well before a scenario is over. Kafka notices after nine seconds that a broker is gone.
@@ -129,12 +130,12 @@ func (w *Witness) lookAtPod(pod *corev1.Pod) {
 		w.nodes[int32(id)] = s
 	}
 	s.started[pod.UID] = started
-	since, ready := readySince(pod)
-	s.ready, s.waits = ready, whyNot(pod)
-	if !ready {
+	s.ready, s.waits = isReady(pod), whyNot(pod)
+	if !s.ready {
 		return
 	}
 	// A look at Kafka can take longer than a restart.
+	since := pods.ReadySince(pod)
 	becameReadyAgain := !s.readySince.IsZero() && !s.readySince.Equal(since)
 	s.wasNotReady = s.wasNotReady || becameReadyAgain
 	s.readySince = since
@@ -150,16 +151,10 @@ func startedIn(pod *corev1.Pod) int32 {
 	return 0
 }
 
-func readySince(pod *corev1.Pod) (since time.Time, ready bool) {
-	if pod.DeletionTimestamp != nil {
-		return time.Time{}, false
-	}
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodReady {
-			return c.LastTransitionTime.Time, c.Status == corev1.ConditionTrue
-		}
-	}
-	return time.Time{}, false
+func isReady(pod *corev1.Pod) bool {
+	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
 }
 
 // whyNot says why the container of a Pod does not run; empty if it does.
