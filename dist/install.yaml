@@ -1347,6 +1347,10 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Ready")].status
       name: Ready
       type: string
+    - description: Whether every checkpoint has its files
+      jsonPath: .status.conditions[?(@.type=="Intact")].status
+      name: Intact
+      type: string
     - description: Earliest time that can be restored
       jsonPath: .status.recoverableFrom
       name: From
@@ -1362,6 +1366,11 @@ spec:
     - jsonPath: .status.size
       name: Size
       type: string
+    - description: Time since every file was read and verified
+      jsonPath: .status.lastVerified
+      name: Verified
+      priority: 1
+      type: date
     - description: What is wrong
       jsonPath: .status.conditions[?(@.type=="Ready")].message
       name: Message
@@ -1519,6 +1528,14 @@ spec:
                 x-kubernetes-validations:
                 - message: set either s3 or volume
                   rule: has(self.s3) != has(self.volume)
+              earlierHistoryRetentionDays:
+                description: |-
+                  After a restore, deletes each earlier history this many days after its last checkpoint, but not before the current
+                  history is retentionDays old and intact. By default, earlier histories are kept.
+                format: int32
+                maximum: 3660
+                minimum: 1
+                type: integer
               excludeTopics:
                 description: Topics to leave out, such as `*-repartition`.
                 items:
@@ -1575,6 +1592,30 @@ spec:
                 minItems: 1
                 type: array
                 x-kubernetes-list-type: set
+              verification:
+                description: |-
+                  Regularly reads the whole backup, and verifies every checksum. `{}` enables it. Without it, the backup finds missing
+                  files, but not corrupted ones.
+                properties:
+                  everyDays:
+                    description: Days from the start of one verification to the next.
+                      The reads are spread over that time. Defaults to 30.
+                    format: int32
+                    maximum: 366
+                    minimum: 1
+                    type: integer
+                  maxByteRate:
+                    description: The most bytes per second to read from the destination.
+                      Defaults to 20Mi, which covers 49 TiB in 30 days.
+                    maxLength: 20
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: maxByteRate must be a quantity of at least 1Mi per
+                        second, such as 20Mi
+                      rule: 'type(self) == int ? self >= 1048576 : !self.matches(''[eE][-+0-9]'')
+                        && isQuantity(self) && quantity(self).compareTo(quantity(''1Mi''))
+                        >= 0'
+                type: object
               workers:
                 description: Number of Pods that share the partitions. Defaults to
                   1.
@@ -1597,8 +1638,9 @@ spec:
               time: Koperator rebuilds it.'
             properties:
               conditions:
-                description: Ready is True while checkpoints are written. Continuous
-                  is False if the recoverable window has a gap.
+                description: |-
+                  Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap, and Intact if
+                  it has a missing or corrupted file.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -1661,10 +1703,15 @@ spec:
               earlierHistories:
                 description: |-
                   The backups of the clusters that this one was restored from, in the same destination. They can still be restored,
-                  and never expire: delete them when you no longer need them.
+                  and expire only with spec.earlierHistoryRetentionDays.
                 items:
                   description: BackupHistory is the backup of an earlier cluster.
                   properties:
+                    expires:
+                      description: When it is deleted, if spec.earlierHistoryRetentionDays
+                        is set.
+                      format: date-time
+                      type: string
                     number:
                       description: History 1 is at the root of the destination, and
                         history N in its directory history-N.
@@ -1682,6 +1729,10 @@ spec:
                       description: Its size, such as 1.5 GiB.
                       maxLength: 20
                       type: string
+                    sizeBytes:
+                      description: The same size in bytes.
+                      format: int64
+                      type: integer
                   required:
                   - number
                   - size
@@ -1689,8 +1740,18 @@ spec:
                 maxItems: 20
                 type: array
                 x-kubernetes-list-type: atomic
+              lastDamage:
+                description: When the latest damage in the recoverable window was
+                  found.
+                format: date-time
+                type: string
               lastGap:
                 description: When the latest gap in the recoverable window was found.
+                format: date-time
+                type: string
+              lastVerified:
+                description: When spec.verification last finished reading the whole
+                  backup.
                 format: date-time
                 type: string
               observedGeneration:
@@ -1718,6 +1779,12 @@ spec:
                 description: Number of topics in the latest checkpoint.
                 format: int32
                 type: integer
+              unprotectedSince:
+                description: |-
+                  Time of the restore that filled the cluster. It is set until the first checkpoint, because another disaster would
+                  lose the records written since.
+                format: date-time
+                type: string
             type: object
         required:
         - spec
@@ -6911,8 +6978,9 @@ spec:
           metadata:
             type: object
           spec:
-            description: What to restore, and where to. Changing it after the restore
-              has ended runs it again.
+            description: |-
+              What to restore, and where to. Changing it before any record is installed makes a new plan, while clients stay
+              denied. Changing it after the restore has ended runs it again.
             properties:
               allowEmpty:
                 description: |-
@@ -7074,6 +7142,14 @@ spec:
                 - message: name one topic, with only letters, digits, '.', '_' and
                     '-'
                   rule: self.matches('^[a-zA-Z0-9._-]+$')
+              maxCheckpointAgeMinutes:
+                description: |-
+                  Waits for approvedPlan if the checkpoint is older than this, for example because the backup had been failing
+                  before the disaster. By default, any age is accepted.
+                format: int32
+                maximum: 527040
+                minimum: 1
+                type: integer
               once:
                 description: |-
                   Makes a whole cluster's restore a one-time request, as a topic's always is. It then admits clients until its plan
@@ -7126,8 +7202,9 @@ spec:
             description: The plan and the progress of the restore.
             properties:
               conditions:
-                description: Ready is Unknown while the restore runs, False while
-                  it needs help, and True once it has succeeded or was skipped.
+                description: |-
+                  Ready is Unknown while the restore runs, False while it needs help or cannot read its backup, and True once it has
+                  succeeded or was skipped. Prepared says whether it would restore the latest checkpoint after a disaster.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -7239,6 +7316,26 @@ spec:
                 description: Share of the records that are copied, such as 42%.
                 maxLength: 8
                 type: string
+              source:
+                description: What a whole cluster's restore has found in its backup
+                  while it waits for a disaster. It looks every hour.
+                properties:
+                  checked:
+                    description: When it was read.
+                    format: date-time
+                    type: string
+                  latestCheckpoint:
+                    description: Time of its latest checkpoint.
+                    format: date-time
+                    type: string
+                  location:
+                    description: The destination that was read, such as s3://kafka-backups/orders.
+                    maxLength: 520
+                    type: string
+                required:
+                - checked
+                - location
+                type: object
             type: object
         required:
         - spec

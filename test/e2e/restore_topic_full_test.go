@@ -35,7 +35,7 @@ func TestDeletedTopic(t *testing.T) {
 	afterLastWrite := waitCheckpoint(t, backup).UTC().Format(time.RFC3339)
 
 	tooLate, err := run(t.Context(), c.restoreCommand("--backup="+backup.Name, "--topic="+invoiceTopic, "--into=probe", "--time="+afterLastWrite, "--dry-run")...)
-	if err != nil || !strings.Contains(tooLate, "is in the backup only since") {
+	if err != nil || !strings.Contains(tooLate, "was recreated after") {
 		t.Errorf("the plan does not warn of the recreated topic: %v\n%s", err, tooLate)
 	}
 

@@ -17,10 +17,12 @@ import (
 // +kubebuilder:resource:path=kafkabackups,shortName=kopb,categories=kafka;koperator
 // +kubebuilder:printcolumn:name="Cluster",type=string,JSONPath=`.spec.clusterRef.name`
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
+// +kubebuilder:printcolumn:name="Intact",type=string,JSONPath=`.status.conditions[?(@.type=="Intact")].status`,description="Whether every checkpoint has its files"
 // +kubebuilder:printcolumn:name="From",type=string,JSONPath=`.status.recoverableFrom`,description="Earliest time that can be restored"
 // +kubebuilder:printcolumn:name="Until",type=string,JSONPath=`.status.recoverableUntil`,description="Latest time that can be restored"
 // +kubebuilder:printcolumn:name="Lag",type=date,JSONPath=`.status.recoverableUntil`,description="Age of the latest checkpoint"
 // +kubebuilder:printcolumn:name="Size",type=string,JSONPath=`.status.size`
+// +kubebuilder:printcolumn:name="Verified",type=date,JSONPath=`.status.lastVerified`,priority=1,description="Time since every file was read and verified"
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`,description="What is wrong"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 48",message="metadata.name must have at most 48 characters, because it is part of the names of the workers and their KafkaUser"
@@ -78,6 +80,18 @@ type KafkaBackupSpec struct {
 	// +optional
 	RetentionDays int32 `json:"retentionDays,omitempty"`
 
+	// After a restore, deletes each earlier history this many days after its last checkpoint, but not before the current
+	// history is retentionDays old and intact. By default, earlier histories are kept.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=3660
+	// +optional
+	EarlierHistoryRetentionDays int32 `json:"earlierHistoryRetentionDays,omitempty"`
+
+	// Regularly reads the whole backup, and verifies every checksum. `{}` enables it. Without it, the backup finds missing
+	// files, but not corrupted ones.
+	// +optional
+	Verification *BackupVerification `json:"verification,omitempty"`
+
 	// Seconds between checkpoints, which are the times that can be restored. Defaults to 30.
 	// +kubebuilder:validation:Minimum=5
 	// +kubebuilder:validation:Maximum=900
@@ -110,6 +124,23 @@ type KafkaBackupSpec struct {
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +optional
 	PodTemplate *runtime.RawExtension `json:"podTemplate,omitempty"`
+}
+
+// BackupVerification defines how often and how fast a backup is read.
+type BackupVerification struct {
+	// Days from the start of one verification to the next. The reads are spread over that time. Defaults to 30.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=366
+	// +optional
+	EveryDays int32 `json:"everyDays,omitempty"`
+
+	// The most bytes per second to read from the destination. Defaults to 20Mi, which covers 49 TiB in 30 days.
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 1048576 : !self.matches('[eE][-+0-9]') && isQuantity(self) && quantity(self).compareTo(quantity('1Mi')) >= 0",message="maxByteRate must be a quantity of at least 1Mi per second, such as 20Mi"
+	// +optional
+	MaxByteRate *resource.Quantity `json:"maxByteRate,omitempty"`
 }
 
 // TopicGlob is a topic name in which `*` matches any characters.
@@ -225,14 +256,28 @@ type KafkaBackupStatus struct {
 	// +optional
 	LastGap *metav1.Time `json:"lastGap,omitempty"`
 
+	// When the latest damage in the recoverable window was found.
+	// +optional
+	LastDamage *metav1.Time `json:"lastDamage,omitempty"`
+
+	// When spec.verification last finished reading the whole backup.
+	// +optional
+	LastVerified *metav1.Time `json:"lastVerified,omitempty"`
+
+	// Time of the restore that filled the cluster. It is set until the first checkpoint, because another disaster would
+	// lose the records written since.
+	// +optional
+	UnprotectedSince *metav1.Time `json:"unprotectedSince,omitempty"`
+
 	// The backups of the clusters that this one was restored from, in the same destination. They can still be restored,
-	// and never expire: delete them when you no longer need them.
+	// and expire only with spec.earlierHistoryRetentionDays.
 	// +kubebuilder:validation:MaxItems=20
 	// +listType=atomic
 	// +optional
 	EarlierHistories []BackupHistory `json:"earlierHistories,omitempty"`
 
-	// Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap.
+	// Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap, and Intact if
+	// it has a missing or corrupted file.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map
 	// +listMapKey=type
@@ -258,12 +303,22 @@ type BackupHistory struct {
 	// +kubebuilder:validation:MaxLength=20
 	// +required
 	Size string `json:"size"`
+
+	// The same size in bytes.
+	// +optional
+	SizeBytes int64 `json:"sizeBytes,omitempty"`
+
+	// When it is deleted, if spec.earlierHistoryRetentionDays is set.
+	// +optional
+	Expires *metav1.Time `json:"expires,omitempty"`
 }
 
 const (
 	// ConditionContinuous of a KafkaBackup is False if Kafka removed records before they were copied, or a partition
 	// was offline at the latest checkpoint.
 	ConditionContinuous = "Continuous"
+	// ConditionIntact of a KafkaBackup is False if a checkpoint in the recoverable window needs a missing or corrupted file.
+	ConditionIntact = "Intact"
 
 	// LabelBackup names the KafkaBackup that an object belongs to.
 	LabelBackup = "kafka.koperator.dev/backup"

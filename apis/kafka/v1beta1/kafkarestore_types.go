@@ -25,7 +25,8 @@ type KafkaRestore struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// What to restore, and where to. Changing it after the restore has ended runs it again.
+	// What to restore, and where to. Changing it before any record is installed makes a new plan, while clients stay
+	// denied. Changing it after the restore has ended runs it again.
 	// +required
 	Spec KafkaRestoreSpec `json:"spec"`
 
@@ -81,6 +82,13 @@ type KafkaRestoreSpec struct {
 	// because a mistyped prefix looks the same.
 	// +optional
 	AllowEmpty bool `json:"allowEmpty,omitempty"`
+
+	// Waits for approvedPlan if the checkpoint is older than this, for example because the backup had been failing
+	// before the disaster. By default, any age is accepted.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=527040
+	// +optional
+	MaxCheckpointAgeMinutes int32 `json:"maxCheckpointAgeMinutes,omitempty"`
 
 	// Makes a whole cluster's restore a one-time request, as a topic's always is. It then admits clients until its plan
 	// is approved, fails if the cluster has records, and does not run again if the cluster loses its data.
@@ -181,12 +189,33 @@ type KafkaRestoreStatus struct {
 	// +optional
 	Plan *RestorePlan `json:"plan,omitempty"`
 
-	// Ready is Unknown while the restore runs, False while it needs help, and True once it has succeeded or was skipped.
+	// What a whole cluster's restore has found in its backup while it waits for a disaster. It looks every hour.
+	// +optional
+	Source *RestoreSourceStatus `json:"source,omitempty"`
+
+	// Ready is Unknown while the restore runs, False while it needs help or cannot read its backup, and True once it has
+	// succeeded or was skipped. Prepared says whether it would restore the latest checkpoint after a disaster.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// RestoreSourceStatus is the result of reading a backup.
+type RestoreSourceStatus struct {
+	// The destination that was read, such as s3://kafka-backups/orders.
+	// +kubebuilder:validation:MaxLength=520
+	// +required
+	Location string `json:"location"`
+
+	// When it was read.
+	// +required
+	Checked metav1.Time `json:"checked"`
+
+	// Time of its latest checkpoint.
+	// +optional
+	LatestCheckpoint *metav1.Time `json:"latestCheckpoint,omitempty"`
 }
 
 // RestorePlan is what a restore does.
@@ -207,6 +236,10 @@ type RestorePlan struct {
 }
 
 const (
+	// ConditionPrepared of a KafkaRestore that has ended is False if the next disaster would not be restored unattended
+	// to the latest checkpoint.
+	ConditionPrepared = "Prepared"
+
 	// FinalizerRestore makes the deletion of an unfinished KafkaRestore wait until clients are admitted again.
 	FinalizerRestore = "kafka.koperator.dev/abandon-restore"
 	// LabelRestore names the KafkaCluster that a Pod restores.
@@ -220,6 +253,9 @@ const (
 	// AnnotationAbandonRestore on a KafkaCluster, if true, abandons a restore that has no KafkaRestore, because an earlier
 	// kubectl plugin ran it. broker-manager then removes it.
 	AnnotationAbandonRestore = "kafka.koperator.dev/abandon-restore"
+	// AnnotationAcceptAbandonedRestore on a KafkaCluster, if true, keeps the cluster as an abandoned restore has left it.
+	// broker-manager then removes it.
+	AnnotationAcceptAbandonedRestore = "kafka.koperator.dev/accept-abandoned-restore"
 	// AnnotationQuorumRecovery on a KafkaCluster has the step of an unfinished `kubectl koperator recover-quorum`.
 	AnnotationQuorumRecovery = "kafka.koperator.dev/quorum-recovery"
 )

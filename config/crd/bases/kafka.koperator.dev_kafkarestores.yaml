@@ -70,8 +70,9 @@ spec:
           metadata:
             type: object
           spec:
-            description: What to restore, and where to. Changing it after the restore
-              has ended runs it again.
+            description: |-
+              What to restore, and where to. Changing it before any record is installed makes a new plan, while clients stay
+              denied. Changing it after the restore has ended runs it again.
             properties:
               allowEmpty:
                 description: |-
@@ -233,6 +234,14 @@ spec:
                 - message: name one topic, with only letters, digits, '.', '_' and
                     '-'
                   rule: self.matches('^[a-zA-Z0-9._-]+$')
+              maxCheckpointAgeMinutes:
+                description: |-
+                  Waits for approvedPlan if the checkpoint is older than this, for example because the backup had been failing
+                  before the disaster. By default, any age is accepted.
+                format: int32
+                maximum: 527040
+                minimum: 1
+                type: integer
               once:
                 description: |-
                   Makes a whole cluster's restore a one-time request, as a topic's always is. It then admits clients until its plan
@@ -285,8 +294,9 @@ spec:
             description: The plan and the progress of the restore.
             properties:
               conditions:
-                description: Ready is Unknown while the restore runs, False while
-                  it needs help, and True once it has succeeded or was skipped.
+                description: |-
+                  Ready is Unknown while the restore runs, False while it needs help or cannot read its backup, and True once it has
+                  succeeded or was skipped. Prepared says whether it would restore the latest checkpoint after a disaster.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -398,6 +408,26 @@ spec:
                 description: Share of the records that are copied, such as 42%.
                 maxLength: 8
                 type: string
+              source:
+                description: What a whole cluster's restore has found in its backup
+                  while it waits for a disaster. It looks every hour.
+                properties:
+                  checked:
+                    description: When it was read.
+                    format: date-time
+                    type: string
+                  latestCheckpoint:
+                    description: Time of its latest checkpoint.
+                    format: date-time
+                    type: string
+                  location:
+                    description: The destination that was read, such as s3://kafka-backups/orders.
+                    maxLength: 520
+                    type: string
+                required:
+                - checked
+                - location
+                type: object
             type: object
         required:
         - spec

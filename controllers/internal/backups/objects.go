@@ -39,7 +39,21 @@ func interval(b *v1beta1.KafkaBackup) time.Duration {
 }
 
 func retention(b *v1beta1.KafkaBackup) time.Duration {
-	return time.Duration(cmp.Or(b.Spec.RetentionDays, 7)) * 24 * time.Hour
+	return time.Duration(cmp.Or(b.Spec.RetentionDays, 7)) * day
+}
+
+const day = 24 * time.Hour
+
+func verification(b *v1beta1.KafkaBackup) task.Verification {
+	spec := b.Spec.Verification
+	if spec == nil {
+		return task.Verification{}
+	}
+	v := task.Verification{Every: time.Duration(cmp.Or(spec.EveryDays, 30)) * day, MaxRate: 20 << 20}
+	if spec.MaxByteRate != nil {
+		v.MaxRate = spec.MaxByteRate.Value()
+	}
+	return v
 }
 
 // Selector selects all objects of a backup.
@@ -117,8 +131,10 @@ func Deployment(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster, index int, ima
 		Topics:    task.Selection{Include: b.Spec.Topics, Exclude: b.Spec.ExcludeTopics},
 		Retention: retention(b),
 	}}
-	if index == 0 { // only it expires checkpoints
+	if index == 0 { // only it expires and verifies files
 		t.Worker.Keep = keep
+		t.Worker.HistoryRetention = time.Duration(b.Spec.EarlierHistoryRetentionDays) * day
+		t.Worker.Verification = verification(b)
 	}
 	pod, err := t.Pod("", "", task.Options{Image: image, KafkaSecret: Name(b) + "-kafka", Template: b.Spec.PodTemplate, Cluster: kc, Namespace: namespace})
 	if err != nil {

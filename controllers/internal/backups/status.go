@@ -28,6 +28,7 @@ const (
 	ReasonLogUnreadable   = "LogUnreadable"
 	ReasonGap             = "Gap"
 	ReasonOffline         = "PartitionOffline"
+	ReasonDamaged         = "Damaged"
 )
 
 // Facts are what a pass has found.
@@ -37,6 +38,7 @@ type Facts struct {
 	// Paused is the result of WhyPaused.
 	Paused  string
 	Workers []Worker
+	Pin     Pin
 }
 
 // Worker is what is known of a worker's Pod.
@@ -69,29 +71,88 @@ func Status(b *v1beta1.KafkaBackup, f Facts, now time.Time) v1beta1.KafkaBackupS
 			status.Size, status.SizeBytes = bytesize.Format(state.Bytes), state.Bytes
 			status.EarlierHistories = historiesOf(state.Earlier)
 		}
+		status.UnprotectedSince = nil
+		if state.Until.IsZero() {
+			status.UnprotectedSince = timeOf(state.Restored)
+		}
+		if h := state.Health; h != nil {
+			status.LastDamage = timeOf(h.Found)
+			status.LastVerified = timeOf(h.Verified)
+			isIntact, reason, message := intactness(b, h, now)
+			conditions.Set(v1beta1.ConditionIntact, reconcile.StatusOf(isIntact), reason, message)
+		} else if state.Until.IsZero() {
+			status.LastDamage = nil
+			meta.RemoveStatusCondition(&status.Conditions, v1beta1.ConditionIntact)
+		}
 		isContinuous, reason, message := continuity(state)
 		conditions.Set(v1beta1.ConditionContinuous, reconcile.StatusOf(isContinuous), reason, message)
 	}
 	ready, reason, message := readiness(b, f, status.RecoverableUntil, state, now)
 	if ready == metav1.ConditionTrue {
-		message = remarkOn(status)
+		message = remarkOn(b, status, f.Pin, state, now)
+	}
+	if status.UnprotectedSince != nil && f.Paused == "" {
+		message = "records written since the restore are not backed up yet: " + message
 	}
 	conditions.Set(v1beta1.ConditionReady, ready, reason, message)
 	return status
 }
 
 // remarkOn returns the MESSAGE of a backup that is ready.
-func remarkOn(status v1beta1.KafkaBackupStatus) string {
+func remarkOn(b *v1beta1.KafkaBackup, status v1beta1.KafkaBackupStatus, pin Pin, state *task.BackupState, now time.Time) string {
+	if c := meta.FindStatusCondition(status.Conditions, v1beta1.ConditionIntact); c != nil && c.Status == metav1.ConditionFalse {
+		return c.Message
+	}
 	if c := meta.FindStatusCondition(status.Conditions, v1beta1.ConditionContinuous); c != nil && c.Status == metav1.ConditionFalse {
 		return "records are missing: " + c.Message
 	}
 	if status.Topics == 0 {
 		return "no topic is copied: the cluster has none that spec.topics and spec.excludeTopics select"
 	}
-	if len(status.EarlierHistories) > 0 {
-		return "the backup from before the restore never expires: see status.earlierHistories"
+	if !pin.Time.IsZero() && now.Sub(pin.Time) > retention(b) {
+		return fmt.Sprintf("nothing from %s on expires until the KafkaRestore %s ends: finish or delete it", format.Stamp(pin.Time), pin.Restore)
 	}
-	return ""
+	return cmp.Or(lateness(b, state.Health, now), remarkOnHistories(b, status.EarlierHistories))
+}
+
+func remarkOnHistories(b *v1beta1.KafkaBackup, histories []v1beta1.BackupHistory) string {
+	if len(histories) == 0 {
+		return ""
+	}
+	size := bytesize.Format(SizeOf(histories))
+	if b.Spec.EarlierHistoryRetentionDays > 0 {
+		return fmt.Sprintf("the backup from before the restore has %s more: status.earlierHistories says when it expires", size)
+	}
+	return fmt.Sprintf("the backup from before the restore has %s more, and expires only with spec.earlierHistoryRetentionDays: see status.earlierHistories", size)
+}
+
+// SizeOf returns the bytes of some histories.
+func SizeOf(histories []v1beta1.BackupHistory) (size int64) {
+	for _, h := range histories {
+		size += h.SizeBytes
+	}
+	return size
+}
+
+func intactness(b *v1beta1.KafkaBackup, h *task.Health, now time.Time) (isIntact bool, reason, message string) {
+	switch {
+	case h.Damage != "":
+		return false, ReasonDamaged, h.Damage
+	case b.Spec.Verification == nil:
+		return true, v1beta1.ConditionIntact, "no file is missing. To find corrupted ones too, set spec.verification"
+	case h.Verified.IsZero():
+		return true, v1beta1.ConditionIntact, cmp.Or(lateness(b, h, now), "no file is missing, and the first verification is running")
+	}
+	return true, v1beta1.ConditionIntact, cmp.Or(lateness(b, h, now), "no file is missing, and all were verified by "+format.Stamp(h.Verified))
+}
+
+// lateness is empty while a verification keeps to its period.
+func lateness(b *v1beta1.KafkaBackup, h *task.Health, now time.Time) string {
+	isRunning := h != nil && !h.Verifying.IsZero() && b.Spec.Verification != nil
+	if !isRunning || now.Sub(h.Verifying) <= verification(b).Every {
+		return ""
+	}
+	return "the verification that began at " + format.Stamp(h.Verifying) + " is overdue: raise spec.verification.maxByteRate or everyDays"
 }
 
 // maxHistories is the limit in the CRD's schema.
@@ -100,7 +161,8 @@ const maxHistories = 20
 func historiesOf(all []task.History) (histories []v1beta1.BackupHistory) {
 	for _, h := range all[max(0, len(all)-maxHistories):] {
 		histories = append(histories, v1beta1.BackupHistory{
-			Number: int32(h.Number), RecoverableFrom: timeOf(h.From), RecoverableUntil: timeOf(h.Until), Size: bytesize.Format(h.Bytes),
+			Number: int32(h.Number), RecoverableFrom: timeOf(h.From), RecoverableUntil: timeOf(h.Until),
+			Size: bytesize.Format(h.Bytes), SizeBytes: h.Bytes, Expires: timeOf(h.Expires),
 		})
 	}
 	return histories
@@ -146,6 +208,8 @@ func readiness(b *v1beta1.KafkaBackup, f Facts, until *metav1.Time, state *task.
 	}
 	missing, age := state.Missing, now.Sub(cmp.Or(state.Since, b.CreationTimestamp.Time))
 	switch {
+	case isCurrent && state.Health != nil && state.Health.AffectsLatest:
+		return metav1.ConditionFalse, ReasonDamaged, state.Health.Damage
 	case isCurrent:
 		return metav1.ConditionTrue, v1beta1.ConditionReady, ""
 	case until == nil && missing != "" && age <= firstCopyLimit:

@@ -37,8 +37,22 @@ func TestReady(t *testing.T) {
 		age   time.Duration
 		want  string
 	}{
-		"recent checkpoint":       {facts: reporting(current), want: "True Ready: ."},
-		"a gap":                   {facts: reporting(task.BackupState{Until: now, Gap: "a-0 lost 9"}), want: "True Ready: records are missing: a-0 lost 9"},
+		"recent checkpoint":     {facts: reporting(current), want: "True Ready: ."},
+		"a gap":                 {facts: reporting(task.BackupState{Until: now, Gap: "a-0 lost 9"}), want: "True Ready: records are missing: a-0 lost 9"},
+		"the latest is damaged": {facts: reporting(task.BackupState{Until: now, Health: &task.Health{Damage: "a-0 is lost", AffectsLatest: true}}), want: "False Damaged: a-0 is lost"},
+		"an old one is damaged": {facts: reporting(task.BackupState{Until: now, Health: &task.Health{Damage: "a-0 is lost"}}), want: "True Ready: a-0 is lost"},
+		"just restored": {
+			facts: reporting(task.BackupState{Restored: now, Missing: "9 records"}), want: "Unknown FirstCopy: records written since the restore are not backed up yet: 9 records",
+		},
+		"restored and copied": {
+			facts: reporting(task.BackupState{Until: now, Topics: 1, Restored: now, Earlier: []task.History{{Bytes: 1 << 30}, {Bytes: 1 << 29}}}),
+			want:  "True Ready: the backup from before the restore has 1.5 GiB more, and expires only with",
+		},
+		"pinned": {
+			facts: Facts{Workers: reporting(current).Workers, Pin: Pin{now.Add(-8 * day), "rescue"}},
+			want:  "True Ready: nothing from 2027-02-21T14:00:00Z on expires until the KafkaRestore rescue ends",
+		},
+		"pinned in the window":    {facts: Facts{Workers: reporting(current).Workers, Pin: Pin{now.Add(-6 * day), "rescue"}}, want: "True Ready: ."},
 		"unreadable log":          {facts: Facts{Workers: []Worker{{Unreadable: "timeout"}}}, age: time.Hour, want: "False LogUnreadable"},
 		"briefly unreadable":      {facts: reporting(current, Worker{Unreadable: "timeout"}), age: time.Hour, want: "True Ready: ."},
 		"no topic":                {facts: reporting(task.BackupState{Until: now}), want: "True Ready: no topic is copied"},
@@ -71,6 +85,21 @@ func TestContinuous(t *testing.T) {
 		"False PartitionOffline: b-1 is offline": {Gap: "a-0 lost 9", Offline: "b-1"},
 	} {
 		requireCondition(t, Status(&v1beta1.KafkaBackup{}, reporting(state), now), v1beta1.ConditionContinuous, want)
+	}
+}
+
+func TestIntact(t *testing.T) {
+	verified := &v1beta1.KafkaBackup{Spec: v1beta1.KafkaBackupSpec{Verification: &v1beta1.BackupVerification{}}}
+	for want, health := range map[string]task.Health{
+		"False Damaged: a-0 is lost": {Damage: "a-0 is lost"},
+		"True Intact: no file is missing, and the first verification is running":         {Verifying: now.Add(-30 * day)},
+		"True Intact: no file is missing, and all were verified by 2027-03-01T14:00:00Z": {Verified: now},
+		"True Intact: the verification that began at 2027-01-29T14:00:00Z is overdue":    {Verifying: now.Add(-31 * day)},
+	} {
+		verified.Status = Status(verified, reporting(task.BackupState{Until: now, Health: &health}), now)
+		requireCondition(t, verified.Status, v1beta1.ConditionIntact, want)
+		// A worker that has restarted has not looked yet.
+		requireCondition(t, Status(verified, reporting(task.BackupState{Until: now}), now), v1beta1.ConditionIntact, want)
 	}
 }
 

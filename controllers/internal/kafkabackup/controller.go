@@ -65,6 +65,7 @@ type scope struct {
 	backup  *v1beta1.KafkaBackup
 	cluster *v1beta1.KafkaCluster
 	applier *apply.Applier
+	pin     backups.Pin
 }
 
 // Reconcile never touches the destination, so a deleted KafkaBackup leaves its data behind.
@@ -82,7 +83,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	s.applier = r.appliers.Of(request.NamespacedName, func() *apply.Applier { return apply.New(r.Client, v1beta1.OwnerBroker) })
 	deployErr := s.deploy(ctx)
 	workers, readErr := s.readWorkers(ctx)
-	facts := backups.Facts{Workers: workers}
+	facts := backups.Facts{Workers: workers, Pin: s.pin}
 	if s.cluster != nil {
 		facts.Paused = backups.WhyPaused(s.cluster)
 	}

@@ -207,6 +207,16 @@ func TestRestoreKeepsItsCheckpoint(t *testing.T) {
 	requireKeep(time.Time{})
 	w.Clock.Step(4 * 24 * time.Hour)
 	requireKeep(at)
+	wait := func(phase v1beta1.RestorePhase) {
+		w.ChangeStatus(r, func() {
+			r.Status.Phase = phase
+			r.Status.Conditions = []metav1.Condition{{Type: v1beta1.ConditionReady, Status: metav1.ConditionUnknown, Reason: "Test", LastTransitionTime: metav1.NewTime(at)}}
+		})
+	}
+	wait(v1beta1.RestoreAwaitingApproval)
+	requireKeep(time.Time{})
+	wait(v1beta1.RestoreRestoring)
+	requireKeep(at)
 	w.ChangeStatus(r, func() { r.Status.Phase, r.Status.ObservedGeneration = v1beta1.RestoreSucceeded, r.Generation })
 	requireKeep(time.Time{})
 }

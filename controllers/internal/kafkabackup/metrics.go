@@ -6,6 +6,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/backups"
 	"koperator.dev/koperator/internal/gauges"
 )
 
@@ -20,6 +21,14 @@ var (
 		"Time of a KafkaBackup's latest checkpoint.", "namespace", "name")
 	gapMetric = table.Gauge("koperator_backup_last_gap_timestamp_seconds",
 		"When the latest gap in a KafkaBackup's recoverable window was found.", "namespace", "name")
+	damageMetric = table.Gauge("koperator_backup_last_damage_timestamp_seconds",
+		"When the latest missing or corrupted file in a KafkaBackup's recoverable window was found.", "namespace", "name")
+	verifiedMetric = table.Gauge("koperator_backup_last_verified_timestamp_seconds",
+		"When a KafkaBackup last finished reading and verifying all its files.", "namespace", "name")
+	unprotectedMetric = table.Gauge("koperator_backup_unprotected_since_timestamp_seconds",
+		"When a KafkaBackup's cluster was restored, until the first checkpoint after that.", "namespace", "name")
+	earlierMetric = table.Gauge("koperator_backup_earlier_histories_size_bytes",
+		"Size of the earlier histories in a KafkaBackup's destination.", "namespace", "name")
 	sizeMetric = table.Gauge("koperator_backup_size_bytes",
 		"Size of a KafkaBackup in its destination.", "namespace", "name")
 )
@@ -29,7 +38,12 @@ func init() { metrics.Registry.MustRegister(&table) }
 func seriesOf(status v1beta1.KafkaBackupStatus) (series gauges.Series) {
 	series.AddConditions(conditionMetric, status.Conditions)
 	series.Add(sizeMetric, float64(status.SizeBytes))
-	for gauge, at := range map[*prometheus.Desc]*metav1.Time{fromMetric: status.RecoverableFrom, untilMetric: status.RecoverableUntil, gapMetric: status.LastGap} {
+	series.Add(earlierMetric, float64(backups.SizeOf(status.EarlierHistories)))
+	times := map[*prometheus.Desc]*metav1.Time{
+		fromMetric: status.RecoverableFrom, untilMetric: status.RecoverableUntil, gapMetric: status.LastGap,
+		damageMetric: status.LastDamage, verifiedMetric: status.LastVerified, unprotectedMetric: status.UnprotectedSince,
+	}
+	for gauge, at := range times {
 		if at != nil {
 			series.Add(gauge, float64(at.Unix()))
 		}

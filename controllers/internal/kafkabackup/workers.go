@@ -113,11 +113,11 @@ func (s *scope) applyDeployments(ctx context.Context) error {
 	if err := s.Client.List(ctx, list, client.InNamespace(s.backup.Namespace)); err != nil {
 		return err
 	}
-	keep := backups.Keep(s.backup, list.Items, s.Clock.Now())
+	s.pin = backups.Keep(s.backup, list.Items, s.Clock.Now())
 	var names []string
 	var refusal error
 	for index := range backups.Workers(s.backup) {
-		wanted, err := backups.Deployment(s.backup, s.cluster, index, image, namespace, keep)
+		wanted, err := backups.Deployment(s.backup, s.cluster, index, image, namespace, s.pin.Time)
 		if err != nil {
 			return err
 		}

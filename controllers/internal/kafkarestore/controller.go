@@ -148,6 +148,9 @@ func (s *scope) run(ctx context.Context) error {
 		s.poll()
 		return nil
 	}
+	if err := s.acceptAbandoned(ctx); err != nil {
+		return err
+	}
 	if err := s.enter(ctx, restores.Revise(s.journal.Journal, s.cluster, s.restores)); err != nil {
 		return err
 	}
@@ -182,9 +185,9 @@ func (s *scope) advanceOwnerless(ctx context.Context) error {
 func (s *scope) advanceEach(ctx context.Context) (failures error) {
 	for i := range s.restores {
 		r := &s.restores[i]
-		isSettled := restores.HasEnded(r) && !restores.IsAwaited(r, s.cluster)
-		isIdle := isSettled || !r.DeletionTimestamp.IsZero()
+		isIdle := restores.IsSettled(r, s.cluster, s.journal.Journal) || !r.DeletionTimestamp.IsZero()
 		if isIdle && !s.owns(*r) {
+			failures = errors.Join(failures, s.standBy(ctx, r))
 			continue
 		}
 		step := s.consider

@@ -24,6 +24,7 @@ const (
 	prepared      = "Prepare: 2 brokers, denied [GROUP:* TOPIC:*]"
 	served        = "Serve: 0 brokers, denied [GROUP:* TOPIC:*]"
 	written       = "Write: 0 brokers, denied [GROUP:* TOPIC:*]"
+	installed     = "Install: 0 brokers, denied [GROUP:* TOPIC:*]"
 	discarded     = "Discard: 0 brokers, denied [GROUP:* TOPIC:*]"
 	finished      = "Finish: 2 brokers, denied [GROUP:* TOPIC:*]"
 
@@ -50,8 +51,8 @@ func TestOrderOfSteps(t *testing.T) {
 		spec, end string
 		tasks     []string
 	}{
-		"new cluster":      {bucket, restored, []string{plannedLocked, prepared, written, written, finished}},
-		"once, from a PVC": {volume + ", once: true", restored, []string{planned, prepared, served, written, written, finished}},
+		"new cluster":      {bucket, restored, []string{plannedLocked, prepared, written, written, installed, installed, finished}},
+		"once, from a PVC": {volume + ", once: true", restored, []string{planned, prepared, served, written, written, installed, installed, finished}},
 		"one topic": {
 			bucket + ", topic: payments", `2 brokers, denied [], held "payments", left [journal]`,
 			[]string{planned, "Prepare: 2 brokers, denied [TOPIC:payments]", "Produce: 2 brokers, denied [TOPIC:payments]"},
@@ -86,7 +87,8 @@ func TestClusterWithRecordsIsLeftAlone(t *testing.T) {
 		w := newWorld(t)
 		w.produce("payments")
 		w.apply(spec)
-		w.settle(func() { w.requireState(untouched) })
+		w.settle(w.requireUndisturbed)
+		w.requireState(untouched)
 		w.requireStatus(want, "has records")
 		if !w.admitsClients() {
 			t.Errorf("%s keeps new users out", spec)
@@ -124,7 +126,8 @@ func TestRestoreStaysInGit(t *testing.T) {
 	w.ran = nil
 	w.Must(w.Client.Delete(w, w.restore()))
 	w.apply(bucket)
-	w.settle(func() { w.requireState(restored) })
+	w.settle(w.requireUndisturbed)
+	w.requireState(restored)
 	w.requireStatus(succeeded, "at 2027-03-01T14:04:31Z")
 	w.requireRan()
 
@@ -134,7 +137,7 @@ func TestRestoreStaysInGit(t *testing.T) {
 		t.Error("a cluster that starts over admits clients")
 	}
 	w.settle()
-	w.requireRan(plannedLocked, prepared, written, written, finished)
+	w.requireRan(plannedLocked, prepared, written, written, installed, installed, finished)
 }
 
 func TestFirstDeploymentHasNoBackup(t *testing.T) {
@@ -169,7 +172,7 @@ func TestClusterWithClientsIsLockedOnlyAfterApproval(t *testing.T) {
 	}
 	w.edit(func(spec *v1beta1.KafkaRestoreSpec) { spec.ApprovedPlan = id })
 	w.settle()
-	w.requireRan(planned, prepared, written, written, finished)
+	w.requireRan(planned, prepared, written, written, installed, installed, finished)
 }
 
 func TestRefusals(t *testing.T) {
@@ -226,7 +229,7 @@ func TestFailedTaskIsRetriedAndNothingTimesOut(t *testing.T) {
 	w.requireStatus("Restoring False Starting", "waiting for broker 0")
 	w.startsSlowly = false
 	w.settle()
-	w.requireRan(written, written, finished)
+	w.requireRan(written, written, installed, installed, finished)
 	w.requireState(restored)
 }
 
@@ -241,15 +244,6 @@ func TestWriterHasItsBrokersVolumeAndUser(t *testing.T) {
 	}
 }
 
-func TestChangedRequestIsNotIgnored(t *testing.T) {
-	w := newUnfinished(t)
-	w.edit(func(spec *v1beta1.KafkaRestoreSpec) { spec.Time = "2027-03-01T12:00:00+01:00" })
-	w.Clock.Step(time.Hour)
-	w.settle()
-	w.requireStatus("Restoring False SpecChanged", "revert the change")
-	w.requireState(unfinished)
-}
-
 func TestDeletionAbandons(t *testing.T) {
 	atEveryCrash(t, newUnfinished, func(w *world) {
 		w.Must(w.Client.Delete(w, w.restore()))
@@ -257,6 +251,7 @@ func TestDeletionAbandons(t *testing.T) {
 		w.requireRan(discarded, discarded)
 		w.requireState(restored)
 		w.annotate(v1beta1.AnnotationReleaseRetention, "true")
+		w.annotate(v1beta1.AnnotationAcceptAbandonedRestore, "true")
 		w.settle()
 		w.requireState(untouched)
 	})
@@ -270,7 +265,7 @@ func TestDeletedJournalAdmitsNobody(t *testing.T) {
 	w.requireState(unfinished)
 	w.Must(w.Client.Delete(w, w.restore()))
 	w.settle()
-	w.requireState(`2 brokers, denied [], held "*", left []`)
+	w.requireState(`2 brokers, denied [], held "*", left [journal]`)
 }
 
 func TestDeletedClusterBlocksNoDeletion(t *testing.T) {
@@ -288,7 +283,7 @@ func TestTopicWaitsForTheCluster(t *testing.T) {
 	w.create(&v1beta1.KafkaRestore{}, `{metadata: {name: a-topic}, spec: {clusterRef: {name: orders}, topic: payments, %s}}`, bucket)
 	w.apply(bucket)
 	w.settle()
-	w.requireRan(plannedLocked, prepared, written, written, finished)
+	w.requireRan(plannedLocked, prepared, written, written, installed, installed, finished)
 }
 
 func TestClusterWithoutACLs(t *testing.T) {

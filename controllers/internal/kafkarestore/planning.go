@@ -18,6 +18,14 @@ import (
 // consider works toward the plan of a restore that has not begun, or has only locked its cluster.
 func (s *scope) consider(ctx context.Context, r *v1beta1.KafkaRestore) (restores.State, error) {
 	state, err := s.decide(ctx, r)
+	// The plan is in its Pod's log, and its approval must outlast an outage. Another attempt waits for all Pods to go.
+	isInterrupted := err != nil || state.Reason == restores.ReasonClusterNotReady
+	if isInterrupted && (s.journal.Running == nil || s.owns(*r)) {
+		s.pods.keep(restores.PlannerName(r))
+	}
+	if err == nil && state.Phase == v1beta1.RestoreSkipped { // allowEmpty has accepted the empty cluster
+		err = s.forgetAbandoned(ctx)
+	}
 	if err != nil || !state.Phase.IsFinal() || !s.owns(*r) {
 		return state, err
 	}
@@ -52,7 +60,7 @@ func (s *scope) decide(ctx context.Context, r *v1beta1.KafkaRestore) (restores.S
 
 // skip ends a restore whose target has records. One that waits for a disaster must name a backup that exists.
 func (s *scope) skip(ctx context.Context, r *v1beta1.KafkaRestore, written []string) (restores.State, error) {
-	state := restores.Occupied(r, s.cluster, s.journal.Restored, written)
+	state := restores.Occupied(r, s.cluster, s.journal.Journal, written)
 	if state.Phase != v1beta1.RestoreSkipped || s.owns(*r) {
 		return state, nil
 	}
@@ -83,13 +91,14 @@ func (s *scope) queue(ctx context.Context, r *v1beta1.KafkaRestore, a *journal.A
 func (s *scope) check(ctx context.Context, r *v1beta1.KafkaRestore, t target) ([]string, error) {
 	if s.owns(*r) {
 		// Only a super user can have written since. The plan then refuses, and the other clients stay out.
-		missing, err := t.missingDenials(ctx, "")
+		missing, err := t.missingDenials(ctx, restores.IntoOf(r))
 		if err != nil || len(missing) == 0 {
 			return nil, err
 		}
 	}
 	written, err := t.written(ctx, restores.IntoOf(r))
-	if err != nil || len(written) > 0 || !restores.IsStanding(r) {
+	locks := restores.IsStanding(r) || s.owns(*r)
+	if err != nil || len(written) > 0 || !locks {
 		return written, err
 	}
 	if !s.owns(*r) {
@@ -102,7 +111,7 @@ func (s *scope) check(ctx context.Context, r *v1beta1.KafkaRestore, t target) ([
 			return nil, err
 		}
 	}
-	return nil, t.deny(ctx, "")
+	return nil, t.deny(ctx, restores.IntoOf(r))
 }
 
 // plan leaves the proposal in its Pod's log until it is approved.
@@ -120,12 +129,18 @@ func (s *scope) plan(ctx context.Context, r *v1beta1.KafkaRestore, t target) (re
 	if err != nil {
 		return planning, err
 	}
+	if run.IsDone() && run.LogErr != nil {
+		return planning, fmt.Errorf("%w. If this lasts, delete that Pod", run.LogErr)
+	}
 	_, enforcesACLs, err := t.users(ctx, restores.Everyone)
 	if err != nil {
 		return planning, err
 	}
 	state, a := restores.Judge(r, b.Request, run, enforcesACLs, s.now)
-	if state.NeedsHelp && run.IsDone() && run.IsRetryDue(s.now) {
+	if s.owns(*r) {
+		state = state.WhileLocked()
+	}
+	if restores.IsPlanStale(state, run, s.now) {
 		return state, s.pods.remove(ctx, run.Pod)
 	}
 	if a == nil {
@@ -145,12 +160,16 @@ func (s *scope) builder(ctx context.Context, r *v1beta1.KafkaRestore) (restores.
 	if err != nil {
 		return b, err
 	}
+	b.Request, err = s.request(ctx, r)
+	return b, err
+}
+
+func (s *scope) request(ctx context.Context, r *v1beta1.KafkaRestore) (restores.Request, error) {
 	backup, err := s.backupOf(ctx, r)
 	if err != nil {
-		return b, err
+		return restores.Request{}, err
 	}
-	b.Request, err = restores.RequestOf(r, backup)
-	return b, err
+	return restores.RequestOf(r, backup)
 }
 
 // backupOf returns an empty one for a restore that names its destination.

@@ -38,9 +38,12 @@ func (p *taskPods) list(ctx context.Context) error {
 	return nil
 }
 
+// keep spares a Pod that this pass cannot look at.
+func (p *taskPods) keep(name string) { p.wanted = append(p.wanted, name) }
+
 // run creates a Pod, replaces one that is outdated or has failed, and reads its report.
 func (p *taskPods) run(ctx context.Context, wanted *corev1.Pod) (restores.Run, error) {
-	p.wanted = append(p.wanted, wanted.Name)
+	p.keep(wanted.Name)
 	i := slices.IndexFunc(p.existing, func(pod corev1.Pod) bool { return pod.Name == wanted.Name })
 	if i < 0 {
 		return restores.Run{}, p.create(ctx, wanted)
@@ -53,8 +56,13 @@ func (p *taskPods) run(ctx context.Context, wanted *corev1.Pod) (restores.Run, e
 		return run, nil
 	}
 	log, err := p.Log(ctx, run.Pod)
-	if err != nil && !run.HasFailed() { // an evicted Pod has no log
-		return restores.Run{}, fmt.Errorf("reading the log of Pod %s: %w", wanted.Name, err)
+	if err != nil {
+		run.LogErr = fmt.Errorf("reading the log of Pod %s: %w", wanted.Name, err)
+	}
+	// Most tasks need only their exit code, and an evicted Pod has no log.
+	hasEnded := run.IsDone() || run.HasFailed()
+	if err != nil && !hasEnded {
+		return restores.Run{}, run.LogErr
 	}
 	run.Report = task.LastReport(log)
 	if run.HasFailed() && run.IsRetryDue(p.Clock.Now()) {

@@ -61,7 +61,7 @@ func TestRestoreOfThePluginIsResumed(t *testing.T) {
 		w.requireStatus("Failed False Refused", "is unfinished")
 		w.edit(func(spec *v1beta1.KafkaRestoreSpec) { spec.ExcludeTopics = nil })
 		w.settle()
-		w.requireRan(written, written, finished)
+		w.requireRan(written, written, installed, installed, finished)
 		w.requireState(restored)
 	})
 }

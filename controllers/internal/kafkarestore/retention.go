@@ -39,5 +39,5 @@ func (s *scope) releaseTopics(ctx context.Context) error {
 		return err
 	}
 	s.events().Emit(corev1.EventTypeNormal, "RetentionReleased", "Restore", "retention applies again to %d restored topics", len(s.journal.Held))
-	return s.journal.save(ctx, journal.Journal{Restored: s.journal.Restored})
+	return s.journal.save(ctx, journal.Journal{Restored: s.journal.Restored, Abandoned: s.journal.Abandoned})
 }

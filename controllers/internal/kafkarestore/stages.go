@@ -3,6 +3,8 @@ package kafkarestore
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/restores"
@@ -35,17 +37,24 @@ func (s *scope) advance(ctx context.Context, r *v1beta1.KafkaRestore) (restores.
 }
 
 func (s *stage) work(ctx context.Context) (*journal.Attempt, error) {
+	if s.mustReplan(ctx) {
+		return restores.Replan(*s.attempt), nil
+	}
 	switch s.attempt.Stage {
 	case journal.Preparing:
 		return s.prepare(ctx)
 	case journal.Producing:
 		return s.complete(ctx, task.Produce)
 	case journal.Writing:
-		return s.write(ctx)
+		return s.write(ctx, task.Write)
+	case journal.Installing:
+		return s.write(ctx, task.Install)
 	case journal.Discarding:
 		return s.discard(ctx)
 	case journal.Starting:
 		return s.start(), nil
+	case journal.Resetting:
+		return s.reset(ctx)
 	case journal.Finishing:
 		return s.complete(ctx, task.Finish)
 	case journal.Admitting:
@@ -54,19 +63,39 @@ func (s *stage) work(ctx context.Context) (*journal.Attempt, error) {
 		s.hasReportedEnd = true
 		return nil, nil
 	default:
-		lost := fmt.Errorf("the Secret %s with the restore's progress was deleted: delete this KafkaRestore and its topics, and restore again", task.JournalName(s.name.Name))
+		lost := fmt.Errorf("the Secret %s with the restore's progress was deleted: %s", task.JournalName(s.name.Name), restores.StartOver)
 		return nil, reconcile.WithReason(restores.ReasonJournalLost, lost)
 	}
 }
 
-// currentBuilder follows the spec, so that a user can correct the credentials or the podTemplate, but not what is restored.
+// mustReplan reports whether the spec asks for something else, while Kafka has no record of the attempt. The stage reports any error.
+func (s *stage) mustReplan(ctx context.Context) bool {
+	if !restores.CanReplan(s.attempt) {
+		return false
+	}
+	request, err := s.request(ctx, s.restore)
+	if err != nil || request.Continues(s.attempt) {
+		return false
+	}
+	if s.attempt.Stage != journal.Producing {
+		return true
+	}
+	t, err := s.target()
+	if err != nil {
+		return false
+	}
+	written, err := t.written(ctx, s.attempt.Into)
+	return err == nil && len(written) == 0
+}
+
+// currentBuilder follows the spec, so that a user can correct the credentials or the podTemplate, but not what is installed.
 func (s *stage) currentBuilder(ctx context.Context) (restores.Builder, error) {
 	b, err := s.builder(ctx, s.restore)
 	if err != nil || b.Continues(s.attempt) {
 		return b, err
 	}
-	changed := fmt.Errorf("the restore of %s has begun: revert the change, or delete this KafkaRestore to abandon it", restores.Describe(s.attempt))
-	return b, reconcile.WithReason(restores.ReasonSpecChanged, changed)
+	changed := fmt.Errorf("the restore of %s has already given Kafka records: revert the change, so that it can finish", restores.Describe(s.attempt))
+	return b, reconcile.WithReason(task.ReasonSpecChanged, changed)
 }
 
 func (s *stage) runTask(ctx context.Context, kind task.Kind) (restores.Run, error) {
@@ -130,6 +159,25 @@ func (s *stage) start() *journal.Attempt {
 	s.state.Left = s.attempt.Since.Add(s.attempt.Indexing).Sub(s.now)
 	s.state.NeedsHelp = s.now.Sub(s.attempt.Since) > restores.Patience+2*s.attempt.Indexing
 	return nil
+}
+
+func (s *stage) reset(ctx context.Context) (*journal.Attempt, error) {
+	if len(s.pods.existing) > 0 { // a task may still be configuring the topics
+		return nil, nil
+	}
+	t, err := s.target()
+	if err != nil {
+		return nil, err
+	}
+	topics := slices.Collect(maps.Keys(s.attempt.Held))
+	if s.attempt.Into != "" {
+		topics = []string{s.attempt.Into}
+	}
+	configs, err := t.configs(ctx, topics)
+	if err != nil {
+		return nil, err
+	}
+	return restores.Advance(*s.attempt), t.configure(ctx, restores.Resets(s.attempt, configs))
 }
 
 func (s *stage) admit(ctx context.Context) (*journal.Attempt, error) {

@@ -34,16 +34,20 @@ func (s *scope) report(ctx context.Context, r *v1beta1.KafkaRestore, state resto
 	if s.isChecked[r.Name] {
 		checked = s.incarnation
 	}
+	if reconcile.IsNewReason(r.Status.Conditions, v1beta1.ConditionReady, state.Reason) {
+		s.pace.Changed(s.now)
+	}
+	return s.writeStatus(ctx, r, restores.Status(r, state, checked, s.now))
+}
+
+func (s *scope) writeStatus(ctx context.Context, r *v1beta1.KafkaRestore, status v1beta1.KafkaRestoreStatus) error {
 	changed := r.DeepCopy()
-	changed.Status = restores.Status(r, state, checked, s.now)
+	changed.Status = status
 	if semantic.Equal(changed.Status, r.Status) {
 		return nil
 	}
 	if err := s.Client.Status().Patch(ctx, changed, client.MergeFromWithOptions(r, client.MergeFromWithOptimisticLock{}), fieldOwner); err != nil {
 		return fmt.Errorf("writing the status of KafkaRestore %s: %w", r.Name, err)
-	}
-	if reconcile.IsNewReason(r.Status.Conditions, v1beta1.ConditionReady, state.Reason) {
-		s.pace.Changed(s.now)
 	}
 	for _, condition := range changed.Status.Conditions {
 		reconcile.Events{Recorder: s.Recorder, Regarding: r}.Announce(r.Status.Conditions, condition, reconcile.EventPolicy{})

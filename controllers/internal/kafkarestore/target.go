@@ -103,6 +103,14 @@ func (t target) admit(ctx context.Context, topic string) error {
 	return err
 }
 
+// configs leaves out the topics that do not exist.
+func (t target) configs(ctx context.Context, topics []string) (map[string]map[string]string, error) {
+	if len(topics) == 0 {
+		return nil, nil
+	}
+	return t.admin.TopicConfigs(ctx, topics)
+}
+
 func (t target) configure(ctx context.Context, changes map[string]kafka.ConfigChange) error {
 	if len(changes) == 0 {
 		return nil

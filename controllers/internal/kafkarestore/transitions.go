@@ -39,7 +39,7 @@ func (s *scope) save(ctx context.Context, a *journal.Attempt) error {
 	a.ClusterID = s.cluster.Status.ClusterID
 	next := s.journal.Journal
 	next.Running = a
-	if err := s.journal.save(ctx, restores.WithOrigin(next)); err != nil {
+	if err := s.journal.save(ctx, restores.WithResult(next)); err != nil {
 		return err
 	}
 	s.Again(0)
@@ -65,6 +65,30 @@ func (s *scope) closeEnded(ctx context.Context) error {
 		return nil
 	}
 	return s.enter(ctx, nil)
+}
+
+// acceptAbandoned removes the request last, so that an interrupted one is repeated.
+func (s *scope) acceptAbandoned(ctx context.Context) error {
+	if s.cluster.Annotations[v1beta1.AnnotationAcceptAbandonedRestore] != "true" {
+		return nil
+	}
+	if err := s.forgetAbandoned(ctx); err != nil {
+		return err
+	}
+	return s.annotate(ctx, map[string]string{v1beta1.AnnotationAcceptAbandonedRestore: ""})
+}
+
+func (s *scope) forgetAbandoned(ctx context.Context) error {
+	next := s.journal.Journal
+	if next.Abandoned == nil {
+		return nil
+	}
+	next.Abandoned = nil
+	if err := s.journal.save(ctx, next); err != nil {
+		return err
+	}
+	s.events().Emit(corev1.EventTypeNormal, "AbandonedRestoreAccepted", "Restore", "the cluster stays as an abandoned restore has left it")
+	return nil
 }
 
 func (s *scope) events() reconcile.Events {

@@ -19,8 +19,8 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 )
 
-// write fills all brokers' volumes at once.
-func (s *stage) write(ctx context.Context) (*journal.Attempt, error) {
+// write runs a Write or an Install task on all brokers' volumes at once.
+func (s *stage) write(ctx context.Context, kind task.Kind) (*journal.Attempt, error) {
 	s.pods.keepsAll = true // a writer that is done still keeps its broker from starting
 	isStopped, err := s.awaitStop(ctx)
 	if err != nil || !isStopped {
@@ -30,7 +30,7 @@ func (s *stage) write(ctx context.Context) (*journal.Attempt, error) {
 	if err != nil {
 		return nil, err
 	}
-	job := task.Task{Kind: task.Write, Restore: s.attempt.Restore}
+	job := task.Task{Kind: kind, Restore: s.attempt.Restore}
 	if b.Destination.Volume != nil {
 		job.Server, err = s.serve(ctx)
 		if err != nil || job.Server == "" {
@@ -46,7 +46,7 @@ func (s *stage) write(ctx context.Context) (*journal.Attempt, error) {
 		return nil, err
 	}
 	next := restores.Advance(*s.attempt)
-	next.Indexing = indexing
+	next.Indexing = max(next.Indexing, indexing)
 	return next, nil
 }
 
@@ -127,7 +127,7 @@ func (s *stage) onVolumes(ctx context.Context, b restores.Builder, job task.Task
 		name := desired.ConfigMapName(s.name.Name, id)
 		i := slices.IndexFunc(configs.Items, func(c corev1.ConfigMap) bool { return c.Name == name })
 		if i < 0 {
-			return nil, fmt.Errorf("the ConfigMap %s is gone, so the volumes of broker %d are unknown: delete this KafkaRestore and its topics, and restore again", name, id)
+			return nil, fmt.Errorf("the ConfigMap %s is gone, so the volumes of broker %d are unknown: %s", name, id, restores.StartOver)
 		}
 		pod, err := b.OnVolumes(job, &configs.Items[i], assignsIDs)
 		if err != nil {

@@ -3,6 +3,7 @@ package kafkarestore
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,11 +54,19 @@ type world struct {
 	// ran lists the tasks, each with the state of the cluster at that time.
 	ran  []string
 	logs map[string][]byte
+	// source is the result of Inspect, which is counted in inspections instead of ran.
+	source      task.Source
+	inspections int
+	// unreadable are the kinds of tasks whose log cannot be read.
+	unreadable []task.Kind
+	// isDisconnected is the state of a broker-manager that has just started.
+	isDisconnected bool
 }
 
 func newWorld(t *testing.T) *world {
 	w := &world{World: testenv.New(t), kafka: kafkafake.New(), logs: map[string][]byte{}}
 	w.proposal = task.Proposal{Checkpoint: checkpoint, Text: "The plan.", Held: map[string]string{"payments": "60000"}}
+	w.source = task.Source{Checkpoint: w.Clock.Now(), Owner: format.Owner{ClusterID: "orders-id"}}
 	w.kafka.AddBrokers(brokers...)
 	w.createTopic("payments", format.RetentionMs, "-1")
 	w.create(&v1beta1.KafkaCluster{}, `{metadata: {name: orders}, spec: {version: 4.3.1, listeners: [{name: tls, port: 9093}], nodeGroups: [
@@ -126,10 +135,15 @@ func (w *world) playManager() {
 func (w *world) runTask(pod *corev1.Pod) {
 	job, err := task.Parse(restores.ContainerOf(pod).Args[1])
 	w.Must(err)
-	if job.Kind != task.Plan && job.Restore.ID != "" && !job.Restore.Time.Equal(checkpoint) {
+	followsPlan := job.Kind != task.Plan && job.Kind != task.Inspect && job.Kind != task.Discard
+	if followsPlan && !job.Restore.Time.Equal(w.proposal.Checkpoint) {
 		w.Errorf("%s restores %s, not the planned checkpoint", job.Kind, job.Restore.Time)
 	}
-	w.ran = append(w.ran, fmt.Sprintf("%s: %d brokers, denied %s", job.Kind, len(w.brokerPods()), w.denied()))
+	if job.Kind == task.Inspect {
+		w.inspections++
+	} else {
+		w.ran = append(w.ran, fmt.Sprintf("%s: %d brokers, denied %s", job.Kind, len(w.brokerPods()), w.denied()))
+	}
 	report, fails := w.failures[job.Kind]
 	phase := corev1.PodSucceeded
 	switch {
@@ -137,6 +151,8 @@ func (w *world) runTask(pod *corev1.Pod) {
 		phase = corev1.PodFailed
 	case job.Kind == task.Plan:
 		report.Proposal = &w.proposal
+	case job.Kind == task.Inspect:
+		report.Source = &w.source
 	case job.Kind == task.Finish || job.Kind == task.Produce:
 		w.produce("payments")
 	case job.Kind == task.Serve:
@@ -167,7 +183,20 @@ func (w *world) denied() (resources []string) {
 	return resources
 }
 
-func (w *world) Present(string) kafka.Admin { return w.kafka }
+func (w *world) Present(string) kafka.Admin {
+	if w.isDisconnected {
+		return nil
+	}
+	return w.kafka
+}
+
+func (w *world) log(_ context.Context, pod *corev1.Pod) ([]byte, error) {
+	job, err := task.Parse(restores.ContainerOf(pod).Args[1])
+	if slices.Contains(w.unreadable, job.Kind) {
+		return nil, errors.New("the kubelet does not answer")
+	}
+	return w.logs[pod.Name], err
+}
 
 func (w *world) createTopic(name string, settings ...string) {
 	config := map[string]string{}
@@ -212,13 +241,13 @@ func (w *world) annotate(key, value string) {
 	w.Must(w.Client.Update(w, kc))
 }
 
-// pass is that of a new process. It reports whether another is due.
+// pass is that of a new process. It reports whether another is due soon.
 func (w *world) pass() bool {
 	w.Helper()
 	r := &Reconciler{
 		Client: w.Program(), Reader: w.Client, Recorder: w.Events, Clients: w, Clock: w.Clock,
 		Image: func(context.Context) (string, error) { return "broker-manager:test", nil },
-		Log:   func(_ context.Context, pod *corev1.Pod) ([]byte, error) { return w.logs[pod.Name], nil },
+		Log:   w.log,
 	}
 	result, err := r.Reconcile(w, ctrl.Request{NamespacedName: w.Key("orders")})
 	if w.Crash != nil && w.Crash.Happened {
@@ -226,13 +255,13 @@ func (w *world) pass() bool {
 		return true
 	}
 	w.Must(err)
-	return result.RequeueAfter > 0
+	return result.RequeueAfter > 0 && result.RequeueAfter < standbyPoll
 }
 
 // settle runs the passes that are due, or enough of them.
 func (w *world) settle(checks ...func()) {
 	w.Helper()
-	for range 35 {
+	for range 60 {
 		isDue := w.pass()
 		w.play()
 		for _, check := range checks {
@@ -276,6 +305,13 @@ func (w *world) requireState(want string) {
 	held := w.Cluster("orders").Annotations[v1beta1.AnnotationRetentionHeld]
 	if got := fmt.Sprintf("%d brokers, denied %s, held %q, left %s", len(w.brokerPods()), w.denied(), held, left); got != want {
 		w.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func (w *world) requireUndisturbed() {
+	w.Helper()
+	if len(w.brokerPods()) < len(brokers) || len(w.denied()) > 0 || cluster.RestoreOf(w.Cluster("orders")) != nil {
+		w.Fatal("the restore has stopped a broker or denied clients")
 	}
 }
 

@@ -42,7 +42,19 @@ type Builder struct {
 func (b Builder) Planner(r *v1beta1.KafkaRestore) (*corev1.Pod, error) {
 	job := task.Task{Kind: task.Plan, Restore: b.Restore}
 	job.Restore.ID = hashOf(r.UID, cluster.Incarnation(b.Cluster))
-	return b.pod(b.Cluster.Name+"-restore-plan-"+hashOf(r.Name), job)
+	return b.pod(PlannerName(r), job)
+}
+
+// PlannerName is the name of the Pod whose log has a restore's plan.
+func PlannerName(r *v1beta1.KafkaRestore) string {
+	return r.Spec.ClusterRef.Name + "-restore-plan-" + hashOf(r.Name)
+}
+
+// Inspector builds the Pod that reads a waiting restore's backup. It is outdated once its result is in the status.
+func (b Builder) Inspector(r *v1beta1.KafkaRestore) (*corev1.Pod, error) {
+	job := task.Task{Kind: task.Inspect, Restore: b.Restore}
+	job.Restore.ID = hashOf(r.UID, r.Status.Source)
+	return b.pod(b.Cluster.Name+"-restore-check-"+hashOf(r.Name), job)
 }
 
 // Task has the same name in all stages, so that no two tasks run at once.
@@ -54,7 +66,7 @@ func (b Builder) Task(kind task.Kind, a *journal.Attempt) (*corev1.Pod, error) {
 func (b Builder) pod(name string, job task.Task) (*corev1.Pod, error) {
 	kc := b.Cluster
 	o := task.Options{Cluster: kc, Image: b.Image, Template: b.Template, Namespace: b.Namespace}
-	usesKafka := len(job.LogDirs) == 0
+	usesKafka := len(job.LogDirs) == 0 && job.Kind != task.Inspect
 	if usesKafka || job.Server != "" {
 		o.KafkaSecret = cluster.AdminSecretName(kc.Name)
 	}

@@ -33,7 +33,7 @@ func Judge(r *v1beta1.KafkaRestore, request Request, run Run, enforcesACLs bool,
 	}
 	a := &journal.Attempt{
 		Restore: request.Restore, Name: r.Name, Location: location, Asked: request.Time, Planned: run.Report.Time,
-		Stage: journal.Preparing, Held: p.Held, Suspended: p.Suspended,
+		Stage: journal.Preparing, Held: p.Held, Suspended: p.Suspended, Owner: p.Owner, Lacks: p.Lacks,
 	}
 	a.ID = hashOf(run.Pod.UID, run.Report.Time)
 	a.Time = p.Checkpoint
@@ -46,7 +46,40 @@ func Judge(r *v1beta1.KafkaRestore, request Request, run Run, enforcesACLs bool,
 		refused.Plan = planOf(a, text)
 		return refused, nil
 	}
+	if isTooOld(r, a.Time, a.Planned) && r.Spec.ApprovedPlan != a.ID {
+		message := fmt.Sprintf("the checkpoint of %s is older than spec.maxCheckpointAgeMinutes, and later records are lost: read status.plan, then set spec.approvedPlan to %s",
+			format.Stamp(a.Time), a.ID)
+		return State{Phase: v1beta1.RestoreAwaitingApproval, Reason: ReasonTooOld, Message: message, NeedsHelp: true, Plan: planOf(a, text)}, nil
+	}
 	return offer(r, a, text)
+}
+
+func isTooOld(r *v1beta1.KafkaRestore, checkpoint, now time.Time) bool {
+	limit := time.Duration(r.Spec.MaxCheckpointAgeMinutes) * time.Minute
+	return limit > 0 && now.Sub(checkpoint) > limit
+}
+
+// PlanLife is how long a plan waits for its approval before it is made again, and how long its checkpoint is kept from expiring.
+const PlanLife = 24 * time.Hour
+
+// IsPlanStale reports whether to repeat a Plan task that has succeeded, but has begun no attempt.
+func IsPlanStale(s State, run Run, now time.Time) bool {
+	if !run.IsDone() {
+		return false
+	}
+	if s.Phase == v1beta1.RestoreAwaitingApproval {
+		return now.Sub(run.Report.Time) > PlanLife
+	}
+	return s.NeedsHelp && run.IsRetryDue(now)
+}
+
+// WhileLocked keeps a one-time restore from failing, which would admit clients to the target that it has kept empty.
+func (s State) WhileLocked() State {
+	if s.Phase == v1beta1.RestoreFailed {
+		s.Phase = v1beta1.RestorePlanning
+		s.NeedsHelp = true
+	}
+	return s
 }
 
 // Adopt is Judge for an orphan.

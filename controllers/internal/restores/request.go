@@ -10,7 +10,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
@@ -77,6 +76,12 @@ func HasEnded(r *v1beta1.KafkaRestore) bool {
 	return r.Status.Phase.IsFinal() && r.Status.ObservedGeneration == r.Generation
 }
 
+// IsSettled reports whether a restore's result still holds.
+func IsSettled(r *v1beta1.KafkaRestore, kc *v1beta1.KafkaCluster, j journal.Journal) bool {
+	hidesAbandonment := IsStanding(r) && r.Status.Phase == v1beta1.RestoreSkipped && WasAbandoned(j, kc)
+	return HasEnded(r) && !IsAwaited(r, kc) && !hidesAbandonment
+}
+
 // Compare puts standing restores first, because a single topic's records would make the cluster unfit for them.
 func Compare(a, b v1beta1.KafkaRestore) int {
 	switch {
@@ -95,7 +100,8 @@ func Describe(a *journal.Attempt) string {
 		what = fmt.Sprintf("topic %s into %s", a.Topic, a.Into)
 	}
 	if len(a.Exclude) > 0 {
-		what += " without " + strings.Join(a.Exclude, ", ")
+		const most = 5
+		what += " without " + format.List(a.Exclude, most)
 	}
 	return fmt.Sprintf("%s from %s at %s", what, a.Location, format.Stamp(a.Time))
 }

@@ -19,6 +19,8 @@ type Run struct {
 	// Pod is nil until the wanted one exists.
 	Pod    *corev1.Pod
 	Report task.Report
+	// LogErr is why a Pod that has ended has no report.
+	LogErr error
 }
 
 func (r Run) is(phase corev1.PodPhase) bool { return r.Pod != nil && task.PhaseOf(r.Pod) == phase }

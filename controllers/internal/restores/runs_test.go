@@ -12,7 +12,7 @@ import (
 
 func TestProgressOfSeveralWriters(t *testing.T) {
 	run := func(phase corev1.PodPhase, p *task.Progress) Run {
-		return Run{&corev1.Pod{Status: corev1.PodStatus{Phase: phase}}, task.Report{Progress: p}}
+		return Run{Pod: &corev1.Pod{Status: corev1.PodStatus{Phase: phase}}, Report: task.Report{Progress: p}}
 	}
 	slow := run(corev1.PodRunning, &task.Progress{Done: 10, Total: 100, Left: 90 * time.Minute})
 	withSidecar := run(corev1.PodRunning, &task.Progress{Done: 270, Total: 300, Left: time.Minute})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 
@@ -23,12 +24,12 @@ const (
 	ReasonPlanning         = "Planning"
 	ReasonAwaitingApproval = "AwaitingApproval"
 	ReasonPodPending       = "PodPending"
-	ReasonSpecChanged      = "SpecChanged"
 	ReasonJournalLost      = "JournalLost"
 	ReasonError            = "Error"
 	ReasonAbandoned        = "Abandoned"
 	ReasonHasRecords       = "HasRecords"
 	ReasonRestored         = "Restored"
+	ReasonTooOld           = "CheckpointTooOld"
 )
 
 // State is what a pass has found out about a restore.
@@ -62,7 +63,9 @@ func StateOf(a *journal.Attempt) State {
 		s.Phase = v1beta1.RestorePlanning
 	case a.Outcome != nil:
 		s.Phase = v1beta1.RestoreAbandoning
-	case slices.Contains([]journal.Stage{journal.Starting, journal.Finishing, journal.Admitting}, a.Stage):
+	case a.Replans:
+		s.Phase = v1beta1.RestorePlanning
+	case slices.Contains([]journal.Stage{journal.Installing, journal.Starting, journal.Finishing, journal.Admitting}, a.Stage):
 		s.Progress = "100%"
 	}
 	return s
@@ -83,7 +86,15 @@ func resultOf(a *journal.Attempt) State {
 }
 
 func restored(a *journal.Attempt) State {
-	return State{Phase: v1beta1.RestoreSucceeded, Reason: ReasonRestored, Message: "restored " + Describe(a), Progress: "100%"}
+	message := "restored " + Describe(a)
+	if a.Lacks != "" {
+		message += ". Only earlier checkpoints have some records, because " + a.Lacks
+	}
+	return State{Phase: v1beta1.RestoreSucceeded, Reason: ReasonRestored, Message: message, Progress: "100%"}
+}
+
+func restoredFrom(origin *journal.Origin) State {
+	return restored(&journal.Attempt{Restore: task.Restore{Time: origin.Checkpoint, Exclude: origin.Exclude}, Location: origin.Location, Lacks: origin.Lacks})
 }
 
 // Status keeps the plan while it is carried out, and afterwards. checked is the cluster.Incarnation that the pass has checked, if it has.
@@ -98,6 +109,7 @@ func Status(r *v1beta1.KafkaRestore, s State, checked string, now time.Time) v1b
 	if s.Left > 0 {
 		status.ETA = duration.HumanDuration(s.Left)
 	}
+	meta.RemoveStatusCondition(&status.Conditions, v1beta1.ConditionPrepared)
 	ready := metav1.ConditionUnknown
 	switch {
 	case s.NeedsHelp || s.Phase == v1beta1.RestoreFailed:

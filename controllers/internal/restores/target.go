@@ -73,17 +73,39 @@ func Written(ends map[kafka.TopicPartition]kafka.Mark) []string {
 	return sets.List(topics)
 }
 
-// Occupied ends a restore whose target has records in these topics.
-func Occupied(r *v1beta1.KafkaRestore, kc *v1beta1.KafkaCluster, origin *journal.Origin, topics []string) State {
-	wasRestored := origin != nil && origin.ClusterID == kc.Status.ClusterID
-	if IsStanding(r) && wasRestored && asksFor(r, origin) {
-		return restored(&journal.Attempt{Restore: task.Restore{Time: origin.Checkpoint}, Location: origin.Location})
+// Occupied is the state of a restore whose target has records in these topics.
+func Occupied(r *v1beta1.KafkaRestore, kc *v1beta1.KafkaCluster, j journal.Journal, topics []string) State {
+	origin := originOf(j, kc)
+	refused := State{Phase: v1beta1.RestoreFailed, Reason: task.ReasonRefused, Message: plan.HasRecords(task.Restore{Topic: string(r.Spec.Topic)}, topics)}
+	switch {
+	case !IsStanding(r):
+		return refused
+	case WasAbandoned(j, kc):
+		return afterAbandonment(kc, j.Abandoned.Time, topics)
+	case origin != nil && asksFor(r, origin):
+		return restoredFrom(origin)
+	case r.Spec.Time != "": // whoever sets a time expects the cluster to go back to it
+		return refused
 	}
-	// Whoever sets a time expects the cluster to go back to it.
-	if IsStanding(r) && r.Spec.Time == "" {
-		return State{Phase: v1beta1.RestoreSkipped, Reason: ReasonHasRecords, Message: "the cluster has records, so nothing is restored. If it starts empty again, this restore runs"}
+	return hasRecords
+}
+
+var hasRecords = State{Phase: v1beta1.RestoreSkipped, Reason: ReasonHasRecords, Message: "the cluster has records, so nothing is restored. If it starts empty again, this restore runs"}
+
+// originOf returns the restore that has filled this cluster, or nil.
+func originOf(j journal.Journal, kc *v1beta1.KafkaCluster) *journal.Origin {
+	if j.Restored == nil || j.Restored.ClusterID != kc.Status.ClusterID {
+		return nil
 	}
-	return State{Phase: v1beta1.RestoreFailed, Reason: task.ReasonRefused, Message: plan.HasRecords(task.Restore{Topic: string(r.Spec.Topic)}, topics)}
+	return j.Restored
+}
+
+// afterAbandonment is not final, so the restore runs once the topics are gone.
+func afterAbandonment(kc *v1beta1.KafkaCluster, at time.Time, topics []string) State {
+	const most = 5
+	return State{}.Blocked(ReasonAbandoned, fmt.Sprintf("a restore was abandoned at %s, so the cluster may lack the backup's records, and it has records in %s. "+
+		"To restore it, stop the clients and delete these topics, whose records are then lost. To keep it as it is, run kubectl annotate kafkacluster %s -n %s %s=true",
+		format.Stamp(at), format.List(topics, most), kc.Name, kc.Namespace, v1beta1.AnnotationAcceptAbandonedRestore))
 }
 
 // asksFor reports whether a restore asks for the latest checkpoint, or for the one that was restored.

@@ -40,6 +40,7 @@ type aging struct {
 	random   *rand.Rand
 	logs     []*agingLog
 	follower *archive.Follower
+	surveyor archive.Surveyor
 	oldest   time.Time
 	// wanted has the batches that Kafka had at each checkpoint, by topic. lastSeen is when it last had each record, by its size.
 	wanted   map[time.Time]map[string][]batch.Batch
@@ -127,6 +128,7 @@ func (a *aging) spoil(key string) {
 				lie.Add(catalog.Entry{Key: object, Size: a.files[object].size}, []format.Chunk{{To: 1}})
 			}
 		}
+		lie.IsExact = false
 		file, err := lie.File()
 		a.must(err)
 		a.must(a.Write(a.Context(), key, file))
@@ -193,6 +195,10 @@ func (a *aging) step() {
 	a.expired.Repacked += e.Repacked
 	a.requireIntact()
 	a.must(archive.Catalog(a.Context(), a, time.Time{}, archive.Settled(a.now), func(time.Time) {}))
+	survey, err := a.surveyor.Survey(a.Context(), a, c, nil, a.now)
+	if err != nil || len(survey.Holes) > 0 {
+		a.Fatalf("at %s, an intact backup has the holes %+v: %v", a.now, survey.Holes, err)
+	}
 }
 
 // copy fetches as a worker does, until it has the whole log.

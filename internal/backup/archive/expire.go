@@ -35,7 +35,8 @@ func Expire(ctx context.Context, s store.Store, windowStart, now time.Time, prog
 	if oldest == nil || err != nil {
 		return Expired{}, err
 	}
-	if err := e.deleteCheckpoints(ctx, oldest.Time); err != nil {
+	e.Files, err = deleteFiles(ctx, s, format.CheckpointsDir, oldest.Time)
+	if err != nil {
 		return e.Expired, err
 	}
 	e.Expired.Oldest = oldest.Time
@@ -75,14 +76,16 @@ func (e *expiry) kept(ctx context.Context, windowStart time.Time) (oldest, lates
 	return oldest, latest, cmp.Or(oldestErr, err)
 }
 
-func (e *expiry) deleteCheckpoints(ctx context.Context, before time.Time) error {
+// deleteFiles deletes a directory's files from before a time, and counts them.
+func deleteFiles(ctx context.Context, s store.Store, dir string, before time.Time) (count int, _ error) {
 	deletions := pipeline[store.File, store.File]{work: func(ctx context.Context, file store.File) (store.File, error) {
-		return file, e.store.Delete(ctx, file.Key)
+		return file, s.Delete(ctx, file.Key)
 	}}
-	return deletions.run(ctx, e.files(format.CheckpointsDir, time.Time{}, before), func(store.File) error {
-		e.Files++
+	err := deletions.run(ctx, Archive{Reader: s}.files(dir, time.Time{}, before), func(store.File) error {
+		count++
 		return nil
 	})
+	return count, err
 }
 
 // sweepAll skips the hours whose catalog shows that nothing has changed since the last round.

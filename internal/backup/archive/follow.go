@@ -13,21 +13,6 @@ import (
 // lookBack is how much older than the newest key an object can be when it appears. Its key is chosen before its upload.
 const lookBack = 2 * store.RequestTimeout
 
-// Latest returns the latest intact checkpoint, or an empty one.
-func (a Archive) Latest(ctx context.Context) (*format.Checkpoint, error) {
-	for until := never; ; {
-		file, err := a.lastCheckpoint(ctx, until)
-		if err != nil || file.Key == "" {
-			return &format.Checkpoint{}, err
-		}
-		c, err := a.Checkpoint(ctx, file)
-		if !IsLost(err) {
-			return c, err
-		}
-		until = format.TimeOf(file.Key)
-	}
-}
-
 // Follower keeps a ledger up to date with the objects of all workers.
 type Follower struct {
 	*ledger.Ledger

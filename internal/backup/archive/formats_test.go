@@ -51,7 +51,7 @@ func restoreRecords(t *testing.T, job *restore.Restore) string {
 		}
 	}
 	w := &segments.Writer{Archive: job.Archive, Checkpoint: job.Checkpoint, ID: "1", LogDirs: []string{string(dir)}, Progress: func(int64, int64) {}}
-	if err := w.Write(t.Context()); err != nil {
+	if err := w.Install(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	var text strings.Builder

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"koperator.dev/koperator/internal/backup/format"
@@ -32,53 +33,112 @@ func Histories(ctx context.Context, destination store.Reader) ([]History, error)
 type Point struct {
 	Archive    Archive
 	Checkpoint *format.Checkpoint
-	// Window spans all histories.
-	Window Window
+	// Window spans all histories, and Previous is the last checkpoint of those before this one, or zero.
+	Window   Window
+	Previous time.Time
+	// IsOrigin means that no time was asked for, and that the newest cluster has no checkpoint, and was restored from this one.
+	IsOrigin bool
 }
 
-// Open reads the last checkpoint at or before a time, or the latest for the zero time. It looks in all histories.
-// So a history whose first copy has not ended hides nothing.
-func Open(ctx context.Context, destination store.Reader, at time.Time) (Point, error) {
-	a, window, err := choose(ctx, destination, cmp.Or(at, never))
-	if err != nil {
-		return Point{}, err
-	}
-	if window.From.IsZero() {
-		return Point{}, ErrEmpty
-	}
-	at = cmp.Or(at, window.Until)
-	if at.Before(window.From) || at.After(format.RoundUp(window.Until)) {
-		return Point{}, fmt.Errorf("%s is outside the recoverable window, %s: choose a time in it, or omit the time for the latest checkpoint", format.Stamp(at), window)
-	}
-	file, err := a.lastCheckpoint(ctx, at.Add(time.Nanosecond))
-	if err != nil {
-		return Point{}, err
-	}
-	c, err := a.Checkpoint(ctx, file)
-	if err != nil {
-		return Point{}, err
-	}
-	a.Since = c.Since
-	return Point{a, c, window}, nil
+// UnreadableError is that of a damaged checkpoint. Earlier is the last readable one before it, or zero.
+type UnreadableError struct {
+	error
+	Earlier time.Time
 }
 
-// choose returns the last history that begins by a time, and the window of all.
-func choose(ctx context.Context, destination store.Reader, at time.Time) (chosen Archive, all Window, _ error) {
+func (e *UnreadableError) Unwrap() error { return e.error }
+
+// Open reads the last checkpoint at or before a time. It looks in all histories.
+//
+// The zero time stands for the latest state of the newest cluster. Until its first copy has ended, that is the checkpoint that it was
+// restored from: its users may have rejected the later ones.
+func Open(ctx context.Context, destination store.Reader, at time.Time) (p Point, _ error) {
+	histories, windows, err := windowsOf(ctx, destination)
+	if err != nil {
+		return p, err
+	}
+	for _, w := range windows {
+		p.Window = Window{cmp.Or(p.Window.From, w.From), cmp.Or(w.Until, p.Window.Until)}
+	}
+	if p.Window.From.IsZero() {
+		return p, ErrEmpty
+	}
+	if newest := len(histories) - 1; at.IsZero() && windows[newest].From.IsZero() {
+		if at, err = originOf(ctx, destination, histories[newest].Number); err != nil {
+			return p, err
+		}
+		p.IsOrigin = !at.IsZero()
+	}
+	at = cmp.Or(at, p.Window.Until)
+	if at.Before(p.Window.From) || at.After(format.RoundUp(p.Window.Until)) {
+		return p, fmt.Errorf("%s is outside the recoverable window, %s: choose a time in it, or omit the time for the latest checkpoint", format.Stamp(at), p.Window)
+	}
+	var until time.Time
+	for i, w := range windows {
+		if !w.From.IsZero() && !w.From.After(at) {
+			p.Archive = histories[i].Archive
+			p.Previous = until
+			until = w.Until
+		}
+	}
+	return p.read(ctx, at)
+}
+
+func (p Point) read(ctx context.Context, at time.Time) (Point, error) {
+	file, err := p.Archive.lastCheckpoint(ctx, at.Add(time.Nanosecond))
+	if err != nil {
+		return p, err
+	}
+	p.Checkpoint, err = p.Archive.Checkpoint(ctx, file)
+	if err == nil {
+		p.Archive.Since = p.Checkpoint.Since
+	}
+	if !IsLost(err) {
+		return p, err
+	}
+	readable, failure := p.Archive.LatestBefore(ctx, format.TimeOf(file.Key))
+	if failure != nil {
+		return p, failure
+	}
+	return p, &UnreadableError{err, cmp.Or(readable.Time, p.Previous)}
+}
+
+func windowsOf(ctx context.Context, destination store.Reader) ([]History, []Window, error) {
 	histories, err := Histories(ctx, destination)
-	for _, h := range histories {
-		window, err := h.Window(ctx)
-		if err != nil {
-			return chosen, all, err
-		}
-		if window.From.IsZero() {
-			continue
-		}
-		all = Window{cmp.Or(all.From, window.From), window.Until}
-		if !window.From.After(at) {
-			chosen = h.Archive
+	windows := make([]Window, len(histories))
+	for i := 0; i < len(histories) && err == nil; i++ {
+		windows[i], err = histories[i].Window(ctx)
+	}
+	return histories, windows, err
+}
+
+// originOf returns the checkpoint that a history's cluster was restored from.
+func originOf(ctx context.Context, destination store.Reader, number int) (time.Time, error) {
+	files, err := destination.List(ctx, format.HistoriesDir, "")
+	i := slices.IndexFunc(files, func(file store.File) bool { return format.HistoryOf(file.Key) == number })
+	if err != nil || i < 0 {
+		return time.Time{}, err
+	}
+	var h format.History
+	packed, err := destination.Read(ctx, files[i].Key, 0, files[i].Size)
+	if err == nil {
+		err = format.Unpack(packed, &h)
+	}
+	if IsLost(err) {
+		return time.Time{}, fmt.Errorf("the checkpoint of the last restore is unknown, because %s is damaged: choose one with spec.time (--time)", files[i].Key)
+	}
+	return h.RestoredFrom, err
+}
+
+// Remove deletes an earlier history. Its checkpoints go first, so none is left without its records.
+func Remove(ctx context.Context, destination store.Store, number int) error {
+	own := store.In(destination, format.HistoryDir(number))
+	for _, dir := range []string{format.CheckpointsDir, format.ObjectsDir, format.CatalogDir} {
+		if _, err := deleteFiles(ctx, own, dir, never); err != nil {
+			return err
 		}
 	}
-	return chosen, all, err
+	return own.Delete(ctx, format.FindingsKey)
 }
 
 // IsWrittenAfter reports whether the archive has a file that is newer than a time.

@@ -120,7 +120,31 @@ func (ranges Ranges) missing(cause error) error {
 	if cause == nil {
 		cause = fmt.Errorf("an object is %w", store.ErrNotFound)
 	}
-	return fmt.Errorf("the backup lacks records of %d partitions, such as %s from offset %d: %w", len(ranges), first.Name, first.Next, cause)
+	lack := &LackError{error: fmt.Errorf("the backup lacks records of %d partitions, such as %s from offset %d: %w", len(ranges), first.Name, first.Next, cause)}
+	for stream, r := range ranges {
+		lack.Holes = append(lack.Holes, format.Hole{Stream: stream, From: r.Next, To: r.End})
+	}
+	return lack
+}
+
+// LackError says which records cannot be read. A hole can extend beyond the damage.
+type LackError struct {
+	error
+	Holes []format.Hole
+}
+
+func (e *LackError) Unwrap() error { return e.error }
+
+// lackOf adds the pieces' offsets to the error of a damaged or missing file.
+func lackOf(err error, pieces ...Piece) error {
+	if !IsLost(err) {
+		return err
+	}
+	lack := &LackError{error: err}
+	for _, p := range pieces {
+		lack.Holes = append(lack.Holes, format.Hole{Stream: p.Stream, From: p.Next, To: p.To})
+	}
+	return lack
 }
 
 // Sizes estimates the bytes of each range. It fails if records are missing, unless the catalog still lists them.

@@ -108,12 +108,12 @@ func (a Archive) loadRun(ctx context.Context, key string, run []Piece) error {
 	start := run[0].Position
 	data, err := a.Read(ctx, key, start, run[len(run)-1].end()-start)
 	if err != nil {
-		return err
+		return lackOf(err, run...)
 	}
 	for i, p := range run {
 		batches, err := p.Chunk.Batches(data[p.Position-start:][:p.Size])
 		if err != nil {
-			return fmt.Errorf("reading %s in %s: %w", p.Name, key, err)
+			return lackOf(fmt.Errorf("reading %s in %s: %w", p.Name, key, err), p)
 		}
 		run[i].Batches = slices.DeleteFunc(batches, func(b batch.Batch) bool { return b.End() <= p.Next || b.First() >= p.End })
 	}

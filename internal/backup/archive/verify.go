@@ -8,6 +8,7 @@ import (
 	"maps"
 	"time"
 
+	"koperator.dev/koperator/internal/backup/damage"
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/store"
 )
@@ -24,29 +25,11 @@ type Verdict struct {
 	LatestIntact string
 }
 
-// span is a range of offsets that intact chunks cover.
-type span struct{ from, to int64 }
-
-type coverage map[format.Stream][]span
-
-func (c coverage) add(chunk format.Chunk) {
-	spans := c[chunk.Stream]
-	for i, s := range spans {
-		if s.from <= chunk.From && chunk.From <= s.to {
-			spans[i].to = max(s.to, chunk.To)
-			return
-		}
-	}
-	c[chunk.Stream] = append(spans, span{chunk.From, chunk.To})
-}
-
-// check follows the chunks in the order of a restore.
-func (c coverage) check(checkpoint *format.Checkpoint) error {
+// checkCovered fails if a checkpoint has records that no intact chunk covers.
+func checkCovered(checkpoint *format.Checkpoint, covered damage.Coverage) error {
 	left := RangesOf(checkpoint.Topics...)
 	for stream := range maps.Clone(left) {
-		for _, s := range c[stream] {
-			left.advance([]format.Chunk{{Stream: stream, From: s.from, To: s.to}})
-		}
+		left.advance(covered.Chunks(stream))
 	}
 	return left.missing(errors.New("their object is damaged or missing"))
 }
@@ -77,8 +60,8 @@ func (a Archive) Verify(ctx context.Context, progress func(done, total int64)) (
 	return v, err
 }
 
-func (a Archive) verifyObjects(ctx context.Context, v *Verdict, progress func()) (coverage, error) {
-	covered := coverage{}
+func (a Archive) verifyObjects(ctx context.Context, v *Verdict, progress func()) (damage.Coverage, error) {
+	covered := damage.Coverage{}
 	objects := pipeline[store.File, Object]{memory: verifyMemory, size: sizeOf, work: func(ctx context.Context, file store.File) (Object, error) {
 		return a.open(ctx, file, a.intactChunks)
 	}}
@@ -90,9 +73,7 @@ func (a Archive) verifyObjects(ctx context.Context, v *Verdict, progress func())
 	until := later(format.TimeOf(latest.Progress.LastObject), latest.Time).Add(lookBack)
 	err = objects.run(ctx, a.files(format.ObjectsDir, time.Time{}, until), func(o Object) error {
 		progress()
-		for _, c := range o.Chunks {
-			covered.add(c)
-		}
+		covered.Add(o.Chunks...)
 		return v.note(o.File, &v.Objects, o.Err)
 	})
 	return covered, err
@@ -119,24 +100,30 @@ func (v *Verdict) note(file store.File, count *int, err error) error {
 	return nil
 }
 
-// intactChunks returns them also if others are damaged.
-func (a Archive) intactChunks(ctx context.Context, file store.File) (intact []format.Chunk, _ error) {
+// verifyChunks returns the intact chunks also if others are damaged.
+func (a Archive) verifyChunks(ctx context.Context, file store.File) (intact, damaged []format.Chunk, _ error) {
 	data, err := a.Read(ctx, file.Key, 0, file.Size)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	chunks, damage := format.ReadHeader(data, file.Size)
+	chunks, failure := format.ReadHeader(data, file.Size)
 	for _, c := range chunks {
 		if _, err := c.Batches(data[c.Position:][:c.Size]); err != nil {
-			damage = err
+			failure = err
+			damaged = append(damaged, c)
 			continue
 		}
 		intact = append(intact, c)
 	}
-	if damage != nil {
-		return intact, fmt.Errorf("reading %s: %w", file.Key, damage)
+	if failure != nil {
+		return intact, damaged, fmt.Errorf("reading %s: %w", file.Key, failure)
 	}
-	return intact, nil
+	return intact, nil, nil
+}
+
+func (a Archive) intactChunks(ctx context.Context, file store.File) ([]format.Chunk, error) {
+	intact, _, err := a.verifyChunks(ctx, file)
+	return intact, err
 }
 
 // checked is a checkpoint's file. It is intact if both errors are nil.
@@ -145,12 +132,12 @@ type checked struct {
 	unreadable, incomplete error
 }
 
-func (a Archive) check(ctx context.Context, file store.File, covered coverage) checked {
+func (a Archive) check(ctx context.Context, file store.File, covered damage.Coverage) checked {
 	checkpoint, err := a.Checkpoint(ctx, file)
 	if err != nil {
 		return checked{File: file, unreadable: err}
 	}
-	return checked{File: file, incomplete: covered.check(checkpoint)}
+	return checked{File: file, incomplete: checkCovered(checkpoint, covered)}
 }
 
 func (v *Verdict) noteCheckpoint(c checked) error {

@@ -14,7 +14,7 @@ import (
 type Builder struct {
 	Summary
 	contents Contents
-	// spans has each stream's position in Spans, and last that of each topic's latest entry.
+	// spans has the position of each stream's last span, and last that of each topic's latest entry.
 	spans map[format.Stream]int
 	last  map[string]int
 }
@@ -22,7 +22,7 @@ type Builder struct {
 // NewBuilder takes any time in the hour.
 func NewBuilder(at time.Time) *Builder {
 	return &Builder{
-		Summary:  Summary{Version: format.Version, Start: at.Truncate(Period)},
+		Summary:  Summary{Version: format.Version, Start: at.Truncate(Period), IsExact: true},
 		contents: Contents{Version: format.Version, Topics: map[string][]byte{}},
 		spans:    map[format.Stream]int{}, last: map[string]int{},
 	}
@@ -31,7 +31,7 @@ func NewBuilder(at time.Time) *Builder {
 // IsEmpty reports whether the hour has no object.
 func (b *Builder) IsEmpty() bool { return len(b.contents.Entries) == 0 }
 
-// Add ignores a repetition of the previous entry, which an interrupted repack causes.
+// Add ignores a repetition of the previous entry, which an interrupted repack causes. An unreadable object has no chunks.
 func (b *Builder) Add(entry Entry, chunks []format.Chunk) {
 	position := len(b.contents.Entries)
 	if position > 0 && b.contents.Entries[position-1].Key == entry.Key {
@@ -39,6 +39,7 @@ func (b *Builder) Add(entry Entry, chunks []format.Chunk) {
 	}
 	b.contents.Entries = append(b.contents.Entries, entry)
 	b.Bytes += entry.Size
+	b.IsExact = b.IsExact && len(chunks) > 0
 	isEarliest := b.StaleSince.IsZero() || entry.StaleSince.Before(b.StaleSince)
 	if !entry.StaleSince.IsZero() && isEarliest {
 		b.StaleSince = entry.StaleSince
@@ -54,7 +55,8 @@ func (b *Builder) Add(entry Entry, chunks []format.Chunk) {
 
 func (b *Builder) extendSpan(c format.Chunk) {
 	i, isKnown := b.spans[c.Stream]
-	if !isKnown {
+	adjoins := isKnown && c.From <= b.Spans[i].To && c.To >= b.Spans[i].From
+	if !adjoins {
 		b.spans[c.Stream] = len(b.Spans)
 		b.Spans = append(b.Spans, Span{c.Stream, c.From, c.To, c.Size})
 		return

@@ -1,6 +1,6 @@
 // Package catalog sums up the objects of one hour, so that a reader need not open them all.
 //
-// A catalog only says where to look. Records are restored and deleted by the objects' own indexes, so one that is missing, damaged or
+// A catalog only says where to look, and what was there. Records are restored and deleted by the objects' own indexes, so one that is missing, damaged or
 // outdated costs time, and nothing else.
 package catalog
 
@@ -26,6 +26,8 @@ type Summary struct {
 	// Bytes is the size of all objects.
 	Bytes int64  `json:"bytes"`
 	Spans []Span `json:"spans"`
+	// IsExact means that the objects hold every offset of the spans, and no others. A catalog of v0.7.0 can hide a lost object.
+	IsExact bool `json:"exact,omitempty"`
 	// Expired is how much of the spans had expired when their objects were last examined. See ledger.Expiry.
 	Expired int64 `json:"expired,omitempty"`
 	// StaleSince is the earliest of its entries'.
@@ -35,7 +37,7 @@ type Summary struct {
 // End is the start of the next hour.
 func (s Summary) End() time.Time { return s.Start.Add(Period) }
 
-// Span is the lowest and the highest offset of a stream's chunks, and their bytes.
+// Span is a run of a stream's chunks, and their bytes.
 type Span struct {
 	format.Stream
 	From int64 `json:"from"`

@@ -99,6 +99,13 @@ func (p *Partition) Refresh(period time.Duration, logSize int64, now time.Time) 
 	}
 }
 
+// Replace starts a fresh copy if the newest one is of this generation, which has lost an object.
+func (p *Partition) Replace(generation int32, now time.Time) {
+	if c := p.newest(); c.Generation == generation {
+		p.Cursors = []*Cursor{p.Cursors[0], c.successor(now)}
+	}
+}
+
 func (c *Cursor) successor(now time.Time) *Cursor {
 	return fresh(format.Stream{PartitionID: c.PartitionID, Generation: c.Generation + 1}, now)
 }

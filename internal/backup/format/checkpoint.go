@@ -131,6 +131,8 @@ type Copy struct {
 	BatchEpoch    int32 `json:"batchEpoch"`
 	LeaderEpoch   int32 `json:"leaderEpoch"`
 	CompactedUpTo int64 `json:"compactedUpTo,omitempty"`
+	// IsTruncated means that the stream began because Kafka had lost records of the previous one.
+	IsTruncated bool `json:"truncated,omitempty"`
 	// Size is the bytes of its chunks.
 	Size int64 `json:"size,omitempty"`
 	// Start is the log's start offset in the last checkpoint that refers to the stream.

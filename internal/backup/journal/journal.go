@@ -26,6 +26,14 @@ type Journal struct {
 	HoldsAll bool
 	// Restored is the last restore of the whole cluster that succeeded.
 	Restored *Origin `json:",omitempty"`
+	// Abandoned is the last one that did not, until another succeeds or a user accepts the cluster as it is.
+	Abandoned *Abandonment `json:",omitempty"`
+}
+
+// Abandonment says when clients were admitted to a cluster without its records.
+type Abandonment struct {
+	ClusterID string
+	Time      time.Time
 }
 
 // Origin says where a cluster's records came from.
@@ -33,19 +41,26 @@ type Origin struct {
 	ID, ClusterID, Location string
 	// Checkpoint was chosen at the time Planned, for the time Asked.
 	Checkpoint, Planned, Asked time.Time
+	Exclude                    []string `json:",omitempty"`
+	// Owner and Lacks are those of task.Proposal.
+	Owner format.Owner `json:",omitzero"`
+	Lacks string       `json:",omitempty"`
 }
 
 // Stage is what an attempt is doing.
 type Stage string
 
-// The stages. A new cluster is Locked until its restore has a plan. Ended lasts until the result is in the KafkaRestore's status.
+// The stages. A new cluster is Locked until its restore has a plan, and Resetting leads back there. Ended lasts until the result is in the
+// KafkaRestore's status.
 const (
 	Locked     Stage = "Locked"
 	Preparing  Stage = "Preparing"
 	Producing  Stage = "Producing"
 	Writing    Stage = "Writing"
+	Installing Stage = "Installing"
 	Discarding Stage = "Discarding"
 	Starting   Stage = "Starting"
+	Resetting  Stage = "Resetting"
 	Finishing  Stage = "Finishing"
 	Admitting  Stage = "Admitting"
 	Ended      Stage = "Ended"
@@ -72,10 +87,14 @@ type Attempt struct {
 	Indexing time.Duration `json:",omitempty"`
 	// Step is what the plugin stored instead of Stage.
 	Step int `json:",omitempty"`
-	// WasLocked means that the cluster has never admitted a client.
+	// WasLocked means that clients were denied before the plan was made.
 	WasLocked bool `json:",omitempty"`
-	// Held and Suspended are those of task.Proposal.
+	// Replans means that the attempt only cleans up for a new plan.
+	Replans bool `json:",omitempty"`
+	// These are those of task.Proposal.
 	Held, Suspended map[string]string
+	Owner           format.Owner `json:",omitzero"`
+	Lacks           string       `json:",omitempty"`
 	// Outcome is set if the attempt ends early.
 	Outcome *Outcome `json:",omitempty"`
 }
@@ -104,7 +123,9 @@ func Read(packed []byte) (j Journal, _ error) {
 }
 
 // IsEmpty reports whether there is nothing to store.
-func (j Journal) IsEmpty() bool { return j.Running == nil && len(j.Held) == 0 && j.Restored == nil }
+func (j Journal) IsEmpty() bool {
+	return j.Running == nil && len(j.Held) == 0 && j.Restored == nil && j.Abandoned == nil
+}
 
 // AfterAttempt returns the journal without the running attempt, but with the topics that it holds.
 func (j Journal) AfterAttempt() Journal {

@@ -6,6 +6,7 @@ import (
 
 	"koperator.dev/koperator/internal/backup/batch"
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/task"
 )
 
 // margin allows for workers' clocks that differ, and for uploads under way.
@@ -17,6 +18,16 @@ const RepackAfter = 7 * 24 * time.Hour
 // IsRepackDue takes the time since which an object has expired records, or zero.
 func IsRepackDue(staleSince, now time.Time) bool {
 	return !staleSince.IsZero() && now.Sub(staleSince) >= RepackAfter
+}
+
+// HistoryExpires returns when an earlier history that ends at until is deleted, or zero if it is kept. The current history, which was
+// claimed at since, must have a full window first.
+func HistoryExpires(w task.Worker, until, since time.Time) time.Time {
+	isBeingRestored := !w.Keep.IsZero() && w.Keep.Before(since)
+	if w.HistoryRetention == 0 || isBeingRestored {
+		return time.Time{}
+	}
+	return slices.MaxFunc([]time.Time{until.Add(w.HistoryRetention), since.Add(w.Retention)}, time.Time.Compare)
 }
 
 // Expiry decides which chunks no checkpoint needs.

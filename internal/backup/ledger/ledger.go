@@ -25,6 +25,11 @@ type Ledger struct {
 func New(p format.Progress) *Ledger {
 	l := &Ledger{LastObject: p.LastObject, Gaps: slices.Clone(p.Gaps), copies: map[format.PartitionID][]format.Copy{}}
 	for _, c := range p.Copies {
+		// Checkpoints of v0.7.0 have only the gap.
+		c.IsTruncated = c.IsTruncated || slices.ContainsFunc(p.Gaps, func(g format.Gap) bool {
+			isAtItsStart := g.PartitionID == c.PartitionID && g.Time.Unix() == c.Began
+			return g.Reason == format.Truncated && isAtItsStart && c.Generation > 1
+		})
 		l.add(c)
 	}
 	return l
@@ -92,6 +97,7 @@ func (l *Ledger) begin(c *format.Copy, at time.Time, chunk format.Chunk) {
 	c.From = chunk.From
 	c.Began = at.Unix()
 	if chunk.Gap == format.Truncated {
+		c.IsTruncated = true
 		l.addGap(format.Gap{PartitionID: c.PartitionID, Time: at, Reason: format.Truncated})
 	}
 }
@@ -147,15 +153,21 @@ func resolve(p format.Partition, copies []format.Copy) (_ format.Partition, isCo
 			return format.Partition{Generation: c.Generation, Start: c.Start, End: c.To, LeaderEpoch: c.LeaderEpoch, Offline: true}, true
 		}
 		p.Generation = c.Generation
-		isCopied := p.IsEmpty() || covers(c, p)
+		isCopied := covers(c, p) || isEmptyIn(c, p)
 		if isCopied && !p.Offline {
 			return p, true
 		}
 		if c.Used != 0 { // expiry assumes that checkpoints never return to an older generation
-			break
+			return p, false
 		}
 	}
 	return p, p.IsEmpty()
+}
+
+// isEmptyIn is false while a new leader may have lost the copied records, so that no checkpoint lacks them without a gap.
+func isEmptyIn(c format.Copy, p format.Partition) bool {
+	mayBeTruncated := c.To > p.End && c.LeaderEpoch < p.LeaderEpoch
+	return p.IsEmpty() && !mayBeTruncated
 }
 
 func covers(c format.Copy, p format.Partition) bool {

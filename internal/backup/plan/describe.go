@@ -26,7 +26,6 @@ func (p *Plan) addNotes() {
 			p.Notes = append(p.Notes, text+": "+listOf(names))
 		}
 	}
-	p.warnOfRecreation()
 	note("These topics exist, and keep the settings that they have", func(t Topic) bool { return t.Existing > 0 })
 	note("These topics have more partitions than in the backup, so keys map to other partitions", func(t Topic) bool { return t.Existing > len(t.Sizes) })
 	note("These topics get fewer replicas than they had", func(t Topic) bool { return t.ReplicationFactor < t.Source.ReplicationFactor })
@@ -66,17 +65,38 @@ func (p *Plan) addNotes() {
 	}
 }
 
-// warnOfRecreation catches a time just after a deletion: producers refill a recreated topic at once, so its plan looks ordinary.
-func (p *Plan) warnOfRecreation() {
-	if p.isWholeCluster() || len(p.Topics) == 0 {
-		return
+// AddLosses names those of the requested topics. Producers refill a recreated topic at once, so its plan would look ordinary.
+func (p *Plan) AddLosses(losses []ledger.Loss) {
+	var deletions []string
+	for _, l := range losses {
+		isRequested := p.isWholeCluster() || l.Topic == p.request.Topic
+		switch {
+		case !isRequested || slices.Contains(p.request.Exclude, l.Topic):
+		case l.IsDeletion:
+			deletions = append(deletions, l.String())
+		default:
+			p.losses = append(p.losses, l.String())
+		}
 	}
-	since := ledger.MaybeRecreated(p.checkpoint, p.Topics[0].Source.ID)
-	if since.IsZero() {
-		return
+	p.losses = append(p.losses, deletions...)
+}
+
+// Lacks sums up the losses for a status message.
+func (p *Plan) Lacks() string {
+	const most = 3
+	return format.List(p.losses, most)
+}
+
+func (p *Plan) describeLosses() string {
+	if len(p.losses) == 0 {
+		return ""
 	}
-	p.Notes = append(p.Notes, fmt.Sprintf("Topic %s is in the backup only since %s. For a DELETED topic of that name, choose an earlier checkpoint with %s",
-		p.request.Topic, format.Stamp(since), timeSetting))
+	const most = 200
+	lines := slices.Clone(p.losses[:min(len(p.losses), most)])
+	if len(p.losses) > most {
+		lines = append(lines, fmt.Sprintf("and %d more", len(p.losses)-most))
+	}
+	return fmt.Sprintf("\nThis checkpoint LACKS RECORDS that earlier ones have. To restore those, choose such a time with %s:\n  %s\n", timeSetting, strings.Join(lines, "\n  "))
 }
 
 func (p *Plan) adviceForClients() []string {
@@ -114,7 +134,7 @@ func (p *Plan) Describe(checkpoint, window string) string {
 	say("Window:      %s", window)
 	say("Checkpoint:  %s", checkpoint)
 	if len(p.Topics) == 0 {
-		return text.String()
+		return text.String() + p.describeLosses()
 	}
 	say("Topics:      %s", listOf(names))
 	say("Partitions:  %d, with %s of records (%s with all replicas)", partitions, bytesize.Format(once), bytesize.Format(replicated))
@@ -135,5 +155,5 @@ func (p *Plan) Describe(checkpoint, window string) string {
 	for _, note := range p.Notes {
 		say("%s.", note)
 	}
-	return text.String()
+	return text.String() + p.describeLosses()
 }

@@ -8,9 +8,9 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"koperator.dev/koperator/internal/backup/format"
-	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/bytesize"
 	"koperator.dev/koperator/internal/kafka"
@@ -59,30 +59,55 @@ type Plan struct {
 	checkpoint *format.Checkpoint
 	request    task.Restore
 	target     Target
+	// losses describe what only earlier checkpoints have.
+	losses []string
 }
 
 // DefaultRetention is the retention.ms of a topic that sets none.
 func (p *Plan) DefaultRetention() string { return p.target.Defaults[format.RetentionMs] }
 
-// IsEmpty reports whether none of the topics has ever had a record.
-func (p *Plan) IsEmpty() bool {
-	return !slices.ContainsFunc(p.Topics, func(t Topic) bool { return wasWritten(t.Source) })
-}
-
 func wasWritten(t format.Topic) bool {
 	return slices.ContainsFunc(t.Partitions, func(p format.Partition) bool { return p.End > 0 })
 }
 
-// CheckLatest refuses to choose the latest checkpoint for the user if it may be that of a cluster that has lost everything.
-func CheckLatest(c *format.Checkpoint, request task.Restore) error {
-	before := ledger.LastBreak(c)
-	if !request.Time.IsZero() || before.IsZero() {
+// HasNoRecords reports whether none of a checkpoint's topics has ever had a record.
+func HasNoRecords(c *format.Checkpoint) bool { return !slices.ContainsFunc(c.Topics, wasWritten) }
+
+// CheckLatest refuses to choose the latest checkpoint for the user if it may be that of a cluster that has lost everything. totalLoss is
+// the last checkpoint none of whose records has survived, and previous the last one of the previous history. Both can be zero.
+func CheckLatest(c *format.Checkpoint, totalLoss, previous time.Time) error {
+	before := totalLoss
+	if HasNoRecords(c) {
+		before = cmp.Or(totalLoss, previous)
+	}
+	if before.IsZero() {
 		return nil
 	}
-	return fmt.Errorf("all backed-up topics were deleted or lost after %s: set %s to that time to restore them, or to %s for the latest checkpoint", format.Stamp(before), timeSetting, format.Stamp(c.Time))
+	return fmt.Errorf("all backed-up records were deleted or lost after %s: %s to restore them, or to %s for the latest checkpoint", format.Stamp(before), SetTime(before), format.Stamp(c.Time))
 }
 
-const timeSetting = "spec.time or --time"
+const timeSetting = "spec.time (--time)"
+
+// SetTime advises restoring a checkpoint.
+func SetTime(checkpoint time.Time) string {
+	return "set " + timeSetting + " to " + format.Stamp(checkpoint)
+}
+
+// AdviceOnDamage says how to restore without the damaged records of some topics. intact is the last checkpoint that lacks none, or zero.
+func AdviceOnDamage(request task.Restore, topics []string, intact time.Time) string {
+	var ways []string
+	if request.Topic == "" && len(topics) > 0 {
+		const most = 10
+		ways = append(ways, "add "+format.List(topics, most)+" to spec.excludeTopics (--exclude-topic)")
+	}
+	if !intact.IsZero() {
+		ways = append(ways, SetTime(intact)+" for the last checkpoint before the damage")
+	}
+	if len(ways) == 0 {
+		return "Bring the file back if you can, because no earlier checkpoint is intact"
+	}
+	return "Bring the file back if you can. Otherwise " + strings.Join(ways, ", or ")
+}
 
 // Sources returns the topics of a checkpoint that a request is about.
 func Sources(c *format.Checkpoint, request task.Restore) []format.Topic {
@@ -242,8 +267,5 @@ func (p *Plan) Overfull(volumes []Volume) (refusals []string) {
 // listOf names a few items, and counts the others.
 func listOf(names []string) string {
 	const most = 5
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	return format.List(names, most)
 }

@@ -1,12 +1,15 @@
 package plan_test
 
 import (
+	"fmt"
 	"maps"
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/plan"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/kafka"
@@ -157,29 +160,43 @@ func TestAdviceForClients(t *testing.T) {
 	}
 }
 
-func TestThePlanWarnsOfARecreatedTopic(t *testing.T) {
-	lived := func(topicID string, from, until int64) format.Copy {
-		return format.Copy{Stream: format.Stream{PartitionID: format.PartitionID{TopicID: topicID}}, Began: from, Used: until}
+func TestThePlanNamesWhatItsCheckpointLacks(t *testing.T) {
+	at := time.Date(2027, 3, 1, 14, 0, 0, 0, time.UTC)
+	losses := []ledger.Loss{
+		{Topic: "c", What: "c was deleted", Before: at, IsDeletion: true}, {Topic: "a", What: "a-0 was truncated", Before: at}, {Topic: "b", What: "b was recreated", Before: at},
 	}
-	for name, c := range map[string]struct {
-		topic  string
-		others []format.Copy
-		warns  bool
-	}{
-		"a topic was deleted before it":  {"a", []format.Copy{lived("gone", 10, 50), lived("later", 10, 90)}, true},
-		"nothing was deleted":            {"a", nil, false},
-		"a topic was deleted beside it":  {"a", []format.Copy{lived("gone", 10, 70)}, false},
-		"it was only copied again":       {"a", []format.Copy{lived("gone", 10, 50), lived("a", 10, 55)}, false},
-		"another topic was copied again": {"a", []format.Copy{lived("b", 10, 50)}, false},
-		"a new topic has no checkpoint":  {"a", []format.Copy{lived("new", 100, 0)}, false},
-		"the whole cluster is restored":  {"", []format.Copy{lived("gone", 10, 50)}, false},
+	for want, request := range map[string]task.Restore{
+		"a-0 was truncated after T, b was recreated after T, c was deleted after T": {},
+		"a-0 was truncated after T, c was deleted after T":                          {Exclude: []string{"b"}},
+		"b was recreated after T":                                                   {Topic: "b"},
+		"c was deleted after T":                                                     {Topic: "c"},
+		"":                                                                          {Topic: "d"},
 	} {
-		at := checkpoint(topic("a", nil, nil), topic("b", nil, nil))
-		at.Progress.Copies = append([]format.Copy{lived("a", 60, 100)}, c.others...)
-		text := plan.New(at, task.Restore{Topic: c.topic}, nil, target()).Describe("", "")
-		_, warning, warns := strings.Cut(text, "Topic a is in the backup only since ")
-		if warns != c.warns || strings.HasPrefix(warning, "1970-01-01T00:01:00Z") != c.warns {
-			t.Errorf("%s:\n%s", name, text)
+		p := plan.New(checkpoint(topic("a", nil, nil), topic("b", nil, nil), topic("d", nil, nil)), request, nil, target())
+		p.AddLosses(losses)
+		want = strings.ReplaceAll(want, "T", "2027-03-01T14:00:00Z")
+		_, listed, _ := strings.Cut(p.Describe("", ""), "spec.time (--time):\n")
+		if p.Lacks() != want || strings.Join(strings.Fields(listed), " ") != strings.ReplaceAll(want, ",", "") {
+			t.Errorf("got %q and %q, want %q", p.Lacks(), listed, want)
+		}
+	}
+}
+
+func TestTheLatestCheckpointIsNotChosenAfterATotalLoss(t *testing.T) {
+	loss, previous, none := time.Unix(60, 0), time.Unix(30, 0), time.Time{}
+	full, empty := checkpoint(topic("a", nil, nil)), checkpoint()
+	for _, c := range []struct {
+		latest         *format.Checkpoint
+		loss, previous time.Time
+		want           string
+	}{
+		{full, none, previous, "<nil>"},
+		{empty, none, none, "<nil>"},
+		{full, loss, previous, "to 1970-01-01T00:01:00Z to restore them"},
+		{empty, none, previous, "to 1970-01-01T00:00:30Z to restore them"},
+	} {
+		if got := fmt.Sprint(plan.CheckLatest(c.latest, c.loss, c.previous)); !strings.Contains(got, c.want) {
+			t.Errorf("got %s, want %s", got, c.want)
 		}
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"koperator.dev/koperator/internal/backup/archive"
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/kafkaclient"
+	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/plan"
-	"koperator.dev/koperator/internal/backup/store"
 	"koperator.dev/koperator/internal/backup/task"
 )
 
@@ -35,18 +35,10 @@ type Restore struct {
 	Kafka *kafkaclient.Client
 	// Say reports progress.
 	Say func(format string, args ...any)
-}
 
-// Open reads the checkpoint that a request chooses.
-func Open(ctx context.Context, destination store.Reader, request task.Restore) (*Restore, error) {
-	point, err := archive.Open(ctx, destination, request.Time)
-	if err != nil {
-		return nil, err
-	}
-	if err := plan.CheckLatest(point.Checkpoint, request); err != nil {
-		return nil, err
-	}
-	return &Restore{Restore: request, Point: point}, plan.Exclude(point.Checkpoint, request.Exclude)
+	// losses and isEmpty are set by Choose.
+	losses  []ledger.Loss
+	isEmpty bool
 }
 
 func (r *Restore) plan(ctx context.Context) (*plan.Plan, error) {
@@ -75,9 +67,16 @@ func (r *Restore) Propose(ctx context.Context) (*task.Proposal, error) {
 	if err := r.createTopics(ctx, p, true); err != nil {
 		p.Refusals = append(p.Refusals, err.Error())
 	}
+	p.AddLosses(r.losses)
+	if r.IsOrigin {
+		p.Notes = append(p.Notes, "The last cluster was restored from this checkpoint, and has none of its own, so the records written to it are lost")
+	}
+	if r.isEmpty && r.Checkpoint.Time.Before(r.Window.Until) {
+		p.Refusals = append(p.Refusals, "this checkpoint has no records: choose another one with spec.time (--time)")
+	}
 	text := p.Describe(format.Stamp(r.Checkpoint.Time), r.Window.String())
 	return &task.Proposal{
-		Checkpoint: r.Checkpoint.Time, Text: text, Refusals: p.Refusals, IsEmpty: p.IsEmpty(),
+		Checkpoint: r.Checkpoint.Time, Text: text, Refusals: p.Refusals, IsEmpty: r.isEmpty && r.Time.IsZero(), Owner: r.Checkpoint.Owner, Lacks: p.Lacks(),
 		Held: p.Held, DefaultRetention: p.DefaultRetention(), Suspended: p.Suspended,
 	}, nil
 }

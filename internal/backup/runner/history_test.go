@@ -109,7 +109,7 @@ func TestDeletingAllTopicsContinuesTheBackupButARestoreAsksForTheTime(t *testing
 	s.createTopic("orders", 1, 1)
 	s.backUp(1)
 	problem := s.run(task.Task{Kind: task.Plan}).Problem
-	stamp, _, _ := strings.Cut(strings.TrimPrefix(problem, "all backed-up topics were deleted or lost after "), ": ")
+	stamp, _, _ := strings.Cut(strings.TrimPrefix(problem, "all backed-up records were deleted or lost after "), ": ")
 	at, err := time.Parse(time.RFC3339, stamp)
 	if err != nil {
 		t.Fatalf("the plan says %q", problem)

@@ -79,8 +79,10 @@ func (s *realSite) restore(at time.Time) (writing, starting time.Duration) {
 		s.kafka.Stop(id, syscall.SIGTERM)
 	}
 	begin := time.Now()
-	for _, id := range s.brokers {
-		s.succeed(task.Task{Kind: task.Write, Restore: request, LogDirs: s.logDirs(id)})
+	for _, kind := range []task.Kind{task.Write, task.Install} {
+		for _, id := range s.brokers {
+			s.succeed(task.Task{Kind: kind, Restore: request, LogDirs: s.logDirs(id)})
+		}
 	}
 	writing, begin = time.Since(begin), time.Now()
 	for _, id := range s.brokers {

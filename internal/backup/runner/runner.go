@@ -76,8 +76,6 @@ func (r *Runner) Run(ctx context.Context) error {
 		failure.Reason = task.ReasonRefused
 	case errors.Is(err, archive.ErrEmpty):
 		failure.Reason = task.ReasonNoBackup
-	case archive.IsLost(err):
-		failure.Problem += ". Bring the file back if you can. Otherwise restore without the topic (spec.excludeTopics or --exclude-topic), or find an intact checkpoint with kubectl koperator backup verify"
 	case errors.Is(err, syscall.ENOSPC):
 		failure.Problem += ". Grow the broker's PVC"
 	}
@@ -171,6 +169,9 @@ func (r *Runner) run(ctx context.Context) (task.Report, error) {
 	switch r.Kind {
 	case task.Verify:
 		return r.verify(ctx, reader)
+	case task.Inspect:
+		source, err := restore.Inspect(ctx, reader, r.Restore)
+		return task.Report{Message: "done", Source: source}, err
 	case task.Serve:
 		return task.Report{Message: "stopped"}, r.serve(ctx, reader)
 	}
@@ -219,14 +220,27 @@ func (r *Runner) serve(ctx context.Context, from store.Reader) error {
 	return nil
 }
 
-func (r *Runner) restore(ctx context.Context, destination store.Reader) (result task.Report, _ error) {
-	job, err := restore.Open(ctx, destination, r.Restore)
-	if err != nil {
-		return result, err
+func (r *Runner) restore(ctx context.Context, destination store.Reader) (task.Report, error) {
+	open := restore.Open
+	if r.Kind == task.Plan {
+		open = restore.Choose
 	}
-	if result.Message = "done"; r.Kind == task.Write {
-		w := &segments.Writer{Archive: job.Archive, Checkpoint: job.Checkpoint, ID: job.ID, LogDirs: r.LogDirs, SaveEvery: 1 << 30, Progress: r.progress("wrote")}
+	job, err := open(ctx, destination, r.Restore)
+	if err != nil {
+		return task.Report{}, err
+	}
+	result, err := r.perform(ctx, job)
+	return result, job.Advise(ctx, err)
+}
+
+func (r *Runner) perform(ctx context.Context, job *restore.Restore) (result task.Report, err error) {
+	result.Message = "done"
+	w := &segments.Writer{Archive: job.Archive, Checkpoint: job.Checkpoint, ID: job.ID, LogDirs: r.LogDirs, SaveEvery: 1 << 30, Progress: r.progress("wrote")}
+	if r.Kind == task.Write {
 		return result, w.Write(ctx)
+	}
+	if r.Kind == task.Install {
+		return result, w.Install(ctx)
 	}
 	if job.Kafka, err = r.kafka(); err != nil {
 		return result, err
@@ -244,7 +258,7 @@ func (r *Runner) restore(ctx context.Context, destination store.Reader) (result 
 	case task.Produce:
 		err = job.Produce(ctx, r.progress("produced"))
 	default:
-		err = fmt.Errorf("there is no task %q: use the kubectl plugin of the same release as broker-manager", r.Kind)
+		err = fmt.Errorf("there is no task %q: use the kubectl plugin and the image of the same release as broker-manager", r.Kind)
 	}
 	return result, err
 }

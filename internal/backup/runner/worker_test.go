@@ -133,8 +133,8 @@ func TestARecreatedTopicHasAHistoryOfItsOwn(t *testing.T) {
 		_, err := s.admin.DeleteTopic(t.Context(), "orders")
 		s.must(err)
 	}
-	s.nextCheckpoint(w)
-	if p := s.succeed(task.Task{Kind: task.Plan, Restore: task.Restore{Topic: "orders", Into: "orders"}}).Proposal; len(p.Refusals) != 1 || !strings.Contains(p.Refusals[0], "earlier one") {
+	request := task.Restore{Time: s.nextCheckpoint(w), Topic: "orders", Into: "orders"}
+	if p := s.succeed(task.Task{Kind: task.Plan, Restore: request}).Proposal; len(p.Refusals) != 1 || !strings.Contains(p.Refusals[0], "earlier one") {
 		t.Errorf("the latest checkpoint: %+v", p)
 	}
 	for at, want := range states {

@@ -35,6 +35,8 @@ type site struct {
 	admin               *kadm.Client
 	interval, retention time.Duration
 	keep                time.Time
+	historyRetention    time.Duration
+	verification        task.Verification
 	clock               clock.Clock
 }
 
@@ -120,7 +122,10 @@ type workers struct {
 }
 
 func (s *site) copyTask(index, count int) task.Task {
-	return task.Task{Kind: task.Copy, Worker: task.Worker{Namespace: "kafka", Name: "orders", Index: index, Count: count, Interval: s.interval, Retention: cmp.Or(s.retention, 24*time.Hour), Keep: s.keep}}
+	return task.Task{Kind: task.Copy, Worker: task.Worker{
+		Namespace: "kafka", Name: "orders", Index: index, Count: count, Interval: s.interval,
+		Retention: cmp.Or(s.retention, 24*time.Hour), Keep: s.keep, HistoryRetention: s.historyRetention, Verification: s.verification,
+	}}
 }
 
 func (s *site) startWorkers(count int) workers {

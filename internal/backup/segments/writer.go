@@ -57,7 +57,7 @@ func Discard(logDirs []string) (err error) {
 
 func (w *Writer) stateFile() string { return filepath.Join(stagingDir(w.LogDirs[0]), "state.json.gz") }
 
-// Write changes none of Kafka's files until all records are staged and verified. It resumes an earlier call with the same ID.
+// Write stages and verifies the records, and changes none of Kafka's files. It resumes an earlier call with the same ID.
 func (w *Writer) Write(ctx context.Context) error {
 	w.buffer = bufio.NewWriterSize(nil, 256<<10)
 	if err := w.load(ctx); err != nil {
@@ -76,6 +76,14 @@ func (w *Writer) Write(ctx context.Context) error {
 		if err := r.checkEmpty(); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// Install completes Write if necessary, and then gives the records to Kafka.
+func (w *Writer) Install(ctx context.Context) error {
+	if err := w.Write(ctx); err != nil {
+		return err
 	}
 	if err := w.each((*replica).install); err != nil {
 		return err

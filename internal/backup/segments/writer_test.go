@@ -60,7 +60,7 @@ func (b *broker) put(path, content string) {
 
 func (b *broker) write(from store.Reader, saveEvery int64, progress func()) error {
 	w := &segments.Writer{Archive: archive.Archive{Reader: from}, Checkpoint: b.checkpoint, ID: "1", LogDirs: b.dirs, SaveEvery: saveEvery, Progress: func(int64, int64) { progress() }}
-	return w.Write(b.Context())
+	return w.Install(b.Context())
 }
 
 // files describes what Kafka would find.

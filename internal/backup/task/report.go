@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 	"time"
+
+	"koperator.dev/koperator/internal/backup/format"
 )
 
 // Report is a line of a Pod's log. The last one is the Pod's state.
@@ -20,6 +22,8 @@ type Report struct {
 	Backup *BackupState `json:"backup,omitempty"`
 	// Proposal is the result of Plan.
 	Proposal *Proposal `json:"plan,omitempty"`
+	// Source is the result of Inspect.
+	Source *Source `json:"source,omitempty"`
 }
 
 // Progress is in bytes. Left is the estimated time, or zero.
@@ -47,6 +51,8 @@ const (
 	ReasonRefused = "Refused"
 	// ReasonNoBackup means that the destination has no checkpoint.
 	ReasonNoBackup = "NoBackup"
+	// ReasonSpecChanged is that of a KafkaRestore that was changed too late for a new plan.
+	ReasonSpecChanged = "SpecChanged"
 	// ReasonFailed is that of a KafkaRestore whose task has failed for any other reason.
 	ReasonFailed = "TaskFailed"
 )
@@ -70,6 +76,21 @@ type BackupState struct {
 	Offline string `json:"offline,omitempty"`
 	// Earlier are the histories of the clusters that this one was restored from.
 	Earlier []History `json:"earlier,omitempty"`
+	// Restored is when the cluster was restored, if it was.
+	Restored time.Time `json:"restored,omitzero"`
+	// Health is nil until the files were checked.
+	Health *Health `json:"health,omitempty"`
+}
+
+// Health is the state of a backup's files.
+type Health struct {
+	// Damage describes the checkpoints that cannot be restored, and was last found to grow at Found.
+	Damage        string    `json:"damage,omitempty"`
+	Found         time.Time `json:"found,omitzero"`
+	AffectsLatest bool      `json:"affectsLatest,omitempty"`
+	// Verifying is when the running verification began, and Verified when the last one ended.
+	Verifying time.Time `json:"verifying,omitzero"`
+	Verified  time.Time `json:"verified,omitzero"`
 }
 
 // History is the window and the size of an earlier history.
@@ -78,6 +99,16 @@ type History struct {
 	From   time.Time `json:"from,omitzero"`
 	Until  time.Time `json:"until,omitzero"`
 	Bytes  int64     `json:"bytes"`
+	// Expires is zero if it is kept.
+	Expires time.Time `json:"expires,omitzero"`
+}
+
+// Source is the checkpoint that a restore without a time would choose.
+type Source struct {
+	Checkpoint time.Time    `json:"checkpoint"`
+	Owner      format.Owner `json:"owner"`
+	// Obstacle is why that restore would wait for a user.
+	Obstacle string `json:"obstacle,omitempty"`
 }
 
 // Proposal is the plan of a restore.
@@ -86,7 +117,10 @@ type Proposal struct {
 	Checkpoint time.Time `json:"checkpoint"`
 	Text       string    `json:"text"`
 	Refusals   []string  `json:"refusals,omitempty"`
-	// IsEmpty means that no topic had ever had a record at the checkpoint.
+	// Owner has written the checkpoint, and Lacks names what only earlier ones have.
+	Owner format.Owner `json:"owner,omitzero"`
+	Lacks string       `json:"lacks,omitempty"`
+	// IsEmpty means that no checkpoint has a record.
 	IsEmpty bool `json:"empty,omitempty"`
 	// Held has the retention.ms that each held topic gets upon release, or an empty one for the cluster's default.
 	Held map[string]string `json:"held,omitempty"`

@@ -26,12 +26,16 @@ const (
 	Verify Kind = "Verify"
 	// Plan chooses the checkpoint of a restore, and changes nothing.
 	Plan Kind = "Plan"
+	// Inspect reads the latest checkpoint for a restore that waits for a disaster. It does not use Kafka.
+	Inspect Kind = "Inspect"
 	// Prepare creates the topics.
 	Prepare Kind = "Prepare"
 	// Serve offers a PVC's files to the Write tasks.
 	Serve Kind = "Serve"
-	// Write fills the volumes of one stopped broker.
+	// Write stages the records on the volumes of one stopped broker, where Kafka does not see them.
 	Write Kind = "Write"
+	// Install gives them to Kafka, once all brokers have theirs.
+	Install Kind = "Install"
 	// Discard deletes what an abandoned Write has staged.
 	Discard Kind = "Discard"
 	// Finish restores group offsets, ACLs and quotas.
@@ -62,6 +66,15 @@ type Worker struct {
 	Interval, Retention time.Duration
 	// Keep is a time that a KafkaRestore is restoring, so that its checkpoint must not expire.
 	Keep time.Time `json:",omitzero"`
+	// HistoryRetention is how long an earlier history is kept after its last checkpoint, or zero for no limit.
+	HistoryRetention time.Duration `json:",omitempty"`
+	Verification     Verification  `json:",omitzero"`
+}
+
+// Verification is zero if the backup is not read regularly. MaxRate is in bytes per second.
+type Verification struct {
+	Every   time.Duration
+	MaxRate int64
 }
 
 // Restore says what to restore.
@@ -119,7 +132,7 @@ func Parse(argument string) (t Task, _ error) {
 	decoder := json.NewDecoder(strings.NewReader(argument))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&t); err != nil {
-		return t, fmt.Errorf("reading the task: %w. Use the kubectl plugin of the same release as broker-manager", err)
+		return t, fmt.Errorf("reading the task: %w. Use the kubectl plugin and the image of the same release as broker-manager", err)
 	}
 	return t, nil
 }

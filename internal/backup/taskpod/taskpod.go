@@ -3,6 +3,7 @@ package taskpod
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -11,6 +12,9 @@ import (
 
 	"koperator.dev/koperator/internal/backup/task"
 )
+
+// ErrExclusive means that the PVC's access mode admits no second Pod.
+var ErrExclusive = errors.New(string(corev1.ReadWriteOncePod))
 
 // Place assigns a Pod to the worker node that already has its backup's PVC mounted, if there is one.
 func Place(ctx context.Context, reader client.Reader, pod *corev1.Pod) (err error) {
@@ -41,7 +45,7 @@ func nodeOf(pvc *corev1.PersistentVolumeClaim, pods []corev1.Pod) (string, error
 			return pod.Spec.NodeName, nil
 		}
 		if pod.DeletionTimestamp.IsZero() {
-			return "", fmt.Errorf("the PVC %s is ReadWriteOncePod, and Pod %s uses it: delete the KafkaBackup for now, which keeps its data, and name the PVC instead", pvc.Name, pod.Name)
+			return "", fmt.Errorf("the PVC %s is %w, and Pod %s uses it: delete the KafkaBackup for now, which keeps its data, and name the PVC instead", pvc.Name, ErrExclusive, pod.Name)
 		}
 	}
 	return "", nil

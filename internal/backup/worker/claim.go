@@ -40,7 +40,11 @@ func (s *session) readClaim(ctx context.Context, from store.Reader) (time.Time, 
 	if len(owners) == 0 {
 		return time.Time{}, errClaimLost
 	}
-	text, err := from.Read(ctx, owners[0].Key, 0, min(owners[0].Size, int64(len(format.ClaimTime))))
+	return timeOfClaim(ctx, from, owners[0])
+}
+
+func timeOfClaim(ctx context.Context, from store.Reader, claim store.File) (time.Time, error) {
+	text, err := from.Read(ctx, claim.Key, 0, min(claim.Size, int64(len(format.ClaimTime))))
 	since, _ := time.Parse(format.ClaimTime, string(text)) // without a time, all files count
 	return since, err
 }

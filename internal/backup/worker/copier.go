@@ -136,7 +136,21 @@ func (c *copier) refresh(ctx context.Context) error {
 			c.byLeader[placed.Leader] = append(c.byLeader[placed.Leader], p)
 		}
 	}
+	c.replaceDamaged()
 	return nil
+}
+
+// replaceDamaged begins a fresh copy of each partition whose copy has lost records that Kafka still has.
+func (c *copier) replaceDamaged() {
+	f := c.findings.Load()
+	if f == nil || !f.Since.Equal(c.since) {
+		return
+	}
+	for _, h := range f.Holes {
+		if p := c.partitions[h.PartitionID]; p != nil && h.NeedsCopy {
+			p.Replace(h.Generation, c.Clock.Now())
+		}
+	}
 }
 
 func (c *copier) partitionOf(id format.PartitionID) *partition {

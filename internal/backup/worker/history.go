@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"koperator.dev/koperator/internal/backup/archive"
 	"koperator.dev/koperator/internal/backup/format"
@@ -20,7 +21,7 @@ func taken(text string, args ...any) error {
 	return reasoned{task.ReasonTaken, fmt.Errorf(text+". Nothing was overwritten", args...)}
 }
 
-const restoreAdvice = "to get its records back, create a KafkaRestore before clients write. To back up this cluster as it is, choose another prefix or path"
+const restoreAdvice = "to get its records back, restore it into a cluster without records: see docs/restore.md. To back up this cluster as it is, choose another prefix or path"
 
 // open continues the destination's newest history, or begins the next one for a cluster that was restored from it.
 func (s *session) open(ctx context.Context, destination store.Store) error {
@@ -29,14 +30,19 @@ func (s *session) open(ctx context.Context, destination store.Store) error {
 		return err
 	}
 	newest := histories[len(histories)-1]
-	err = s.enter(ctx, destination, newest.Number)
 	origin := s.Journal().Restored
-	isRestoredFromHere := origin != nil && origin.Location == s.Location
+	if origin == nil || origin.Location != s.Location {
+		return s.enter(ctx, destination, newest.Number)
+	}
+	if err := s.yieldToSource(ctx, newest, origin); err != nil {
+		return err
+	}
+	err = s.enter(ctx, destination, newest.Number)
 	// A cluster that has started over since its restore no longer has those records.
-	hasOutlivedRestore := isRestoredFromHere && s.since.After(origin.Planned)
+	hasOutlivedRestore := s.since.After(origin.Planned)
 	// A restored cluster can pass for the old one, because no worker ran while its metadata log was shorter.
 	isReadable := err == nil || reasonOf(err) == task.ReasonTaken
-	if !isReadable || !isRestoredFromHere || hasOutlivedRestore {
+	if !isReadable || hasOutlivedRestore {
 		return err
 	}
 	if err := s.checkEnded(ctx, newest, origin); err != nil {
@@ -98,14 +104,48 @@ func (s *session) load(ctx context.Context, topics []kafkaclient.Topic) error {
 	s.status.update(func(b *task.BackupState) {
 		b.Since = s.since
 		b.From = oldest
+		b.Restored = s.restoreTime()
 		describe(b, latest)
 	})
 	s.status.say("resuming")
 	return nil
 }
 
+func (s *session) restoreTime() time.Time {
+	if origin := s.Journal().Restored; origin != nil {
+		return origin.Planned
+	}
+	return time.Time{}
+}
+
 // quietIntervals is for how long after a restore's plan the previous history must stay unchanged.
 const quietIntervals = 3
+
+const anotherPlace = "choose another prefix or path"
+
+var errInUse = taken("another cluster has written to the destination since this one was restored from it: %s", anotherPlace)
+
+// yieldToSource keeps a drill from claiming the destination that it was restored from, even if that was emptied.
+func (s *session) yieldToSource(ctx context.Context, h archive.History, origin *journal.Origin) error {
+	isOwnBackup := origin.Owner.Namespace == s.Namespace && origin.Owner.Name == s.Name
+	if origin.Owner.Name != "" && !isOwnBackup {
+		return errOtherName(origin.Owner)
+	}
+	if s.isDrill {
+		return errInUse
+	}
+	owners, err := h.List(ctx, format.OwnersDir, "")
+	wasWriting := !s.claimed.IsZero()
+	if err != nil || len(owners) > 0 || wasWriting {
+		return err
+	}
+	// A drill in another Kubernetes cluster has the same name. If its source runs, that claims the destination first.
+	return s.sleep(ctx, quietIntervals*s.Interval)
+}
+
+func errOtherName(owner format.Owner) error {
+	return taken("the destination belongs to %s, and only a KafkaBackup of that name can continue there: %s", owner, anotherPlace)
+}
 
 // checkEnded keeps a drill or a staging copy from taking the destination away from the cluster that it was copied from.
 func (s *session) checkEnded(ctx context.Context, h archive.History, origin *journal.Origin) error {
@@ -115,15 +155,28 @@ func (s *session) checkEnded(ctx context.Context, h archive.History, origin *jou
 	}
 	for _, file := range owners {
 		if owner := format.OwnerOf(file.Key); owner.Namespace != s.Namespace || owner.Name != s.Name {
-			return taken("the destination belongs to %s, and only a KafkaBackup of that name can continue there: choose another prefix or path", owner)
+			return errOtherName(owner)
 		}
+		claimed, err := timeOfClaim(ctx, h, file)
+		if err != nil {
+			return err
+		}
+		if claimed.After(origin.Planned) {
+			return errInUse
+		}
+	}
+	if s.Index == 0 {
+		s.status.update(func(b *task.BackupState) {
+			*b = task.BackupState{IsUnmeasured: true, Since: s.Clock.Now(), Restored: origin.Planned}
+		})
+		s.status.say("waiting to see whether the previous cluster still writes")
 	}
 	if err := s.sleep(ctx, origin.Planned.Add(quietIntervals*s.Interval).Sub(s.Clock.Now())); err != nil {
 		return err
 	}
-	isInUse, err := h.IsWrittenAfter(ctx, origin.Planned)
-	if isInUse {
-		return taken("another cluster has written to the destination since this one was restored from it: choose another prefix or path")
+	s.isDrill, err = h.IsWrittenAfter(ctx, origin.Planned)
+	if s.isDrill {
+		return errInUse
 	}
 	return err
 }

@@ -9,18 +9,27 @@ import (
 
 	"koperator.dev/koperator/internal/backup/archive"
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/store"
 	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/bytesize"
 )
 
-// housekeeper catalogs each hour, expires old records, and measures the backup, while the first worker copies.
+// housekeeper catalogs each hour, expires old records, and checks and measures the backup, while the first worker copies.
 type housekeeper struct {
 	*Worker
-	// history is the one that the other fields are about.
-	history int
+	chores
+	lastSaid time.Time
+}
+
+// chores is the progress under one claim.
+type chores struct {
+	// inspector is nil before the first.
+	inspector *inspector
 	// cataloged is the end of the last hour with a catalog, and nextRound when to expire again.
 	cataloged, nextRound time.Time
-	lastSaid             time.Time
+	// earlier are the histories as last measured, by number.
+	earlier map[int]task.History
 }
 
 // run returns when ctx ends.
@@ -41,28 +50,43 @@ func (h *housekeeper) run(ctx context.Context) {
 
 // work does what is due.
 func (h *housekeeper) work(ctx context.Context) error {
-	history, now := int(h.confirmed.Load()), h.Clock.Now()
-	isRoundDue := history != h.history || now.After(h.nextRound)
+	s, now := h.confirmed.Load(), h.Clock.Now()
+	if s == nil {
+		return nil
+	}
+	if h.inspector == nil || !h.inspector.isAbout(s) {
+		h.chores = chores{inspector: newInspector(s), earlier: map[int]task.History{}}
+	}
+	isRoundDue := now.After(h.nextRound)
 	isCatalogDue := archive.Settled(now).After(h.cataloged)
-	isIdle := !isRoundDue && !isCatalogDue
-	if history == 0 || isIdle {
+	if !isRoundDue && !isCatalogDue && !h.inspector.isDue(s.latest.Load()) {
 		return nil
 	}
 	root, err := h.Store()
 	if err != nil {
 		return err
 	}
-	own := store.In(root, format.HistoryDir(history))
-	if !isRoundDue {
-		return h.catalog(ctx, own, h.cataloged)
-	}
-	// A round also replaces old catalogs that are damaged.
-	if err := errors.Join(h.expire(ctx, own), h.catalog(ctx, own, time.Time{}), h.measure(ctx, root, history)); err != nil {
+	own := store.In(root, format.HistoryDir(s.history))
+	if err := h.inspector.load(ctx, own, s.latest.Load()); err != nil {
 		return err
 	}
-	h.history = history
-	h.nextRound = now.Add(min(h.Retention/8, 24*time.Hour))
-	return nil
+	if isRoundDue {
+		return h.round(ctx, root, s)
+	}
+	if isCatalogDue {
+		err = h.catalog(ctx, own, h.cataloged)
+	}
+	return errors.Join(err, h.inspector.work(ctx, own, s.latest.Load))
+}
+
+// round goes through the whole backup. It also replaces old catalogs that are damaged.
+func (h *housekeeper) round(ctx context.Context, root store.Store, s *session) error {
+	began, own := h.Clock.Now(), store.In(root, format.HistoryDir(s.history))
+	err := errors.Join(h.expire(ctx, own), h.catalog(ctx, own, time.Time{}), h.measure(ctx, own), h.inspector.work(ctx, own, s.latest.Load), h.tendEarlier(ctx, root, s))
+	if err == nil {
+		h.nextRound = began.Add(min(h.Retention/8, 24*time.Hour))
+	}
+	return err
 }
 
 // sayProgress reports at most once in an interval.
@@ -109,30 +133,65 @@ func (h *housekeeper) noteOldest(e archive.Expired) {
 	h.status.update(func(b *task.BackupState) { b.From = cmp.Or(e.Oldest, b.From) })
 }
 
-// measure also describes the previous histories, which only a user deletes.
-func (h *housekeeper) measure(ctx context.Context, root store.Reader, current int) error {
+func (h *housekeeper) measure(ctx context.Context, own store.Reader) error {
+	size, err := archive.Archive{Reader: own}.Size(ctx)
+	if err == nil {
+		h.status.update(func(b *task.BackupState) { b.Bytes = size })
+	}
+	return err
+}
+
+// tendEarlier measures the earlier histories, and deletes those that have expired.
+func (h *housekeeper) tendEarlier(ctx context.Context, root store.Store, s *session) error {
 	histories, err := archive.Histories(ctx, root)
 	if err != nil {
 		return err
 	}
-	var earlier []task.History
-	var own int64
+	var kept []task.History
 	for _, history := range histories {
-		window, windowErr := history.Window(ctx)
-		size, err := history.Size(ctx)
-		if err := cmp.Or(windowErr, err); err != nil {
+		if history.Number >= s.history {
+			continue
+		}
+		e, err := h.describeEarlier(ctx, history)
+		if err != nil {
 			return err
 		}
-		if history.Number == current {
-			own = size
-		} else if !window.From.IsZero() {
-			earlier = append(earlier, task.History{Number: history.Number, From: window.From, Until: window.Until, Bytes: size})
+		if e.Bytes == 0 {
+			continue
+		}
+		e.Expires = ledger.HistoryExpires(h.Worker.Worker, e.Until, s.since)
+		isExpired := !e.Expires.IsZero() && h.Clock.Now().After(e.Expires)
+		if !isExpired || !h.inspector.isIntact() {
+			kept = append(kept, e)
+			continue
+		}
+		h.status.say(fmt.Sprintf("deleting history %d (%s), because of spec.earlierHistoryRetentionDays", e.Number, bytesize.Format(e.Bytes)))
+		delete(h.earlier, e.Number)
+		if err := archive.Remove(ctx, root, e.Number); err != nil {
+			return err
 		}
 	}
 	h.status.update(func(b *task.BackupState) {
-		b.Bytes = own
-		b.Earlier = earlier
+		b.Earlier = kept
 		b.IsUnmeasured = false
 	})
 	return nil
+}
+
+// describeEarlier measures a history again only if a user has deleted checkpoints, because nothing else changes it.
+func (h *housekeeper) describeEarlier(ctx context.Context, history archive.History) (task.History, error) {
+	window, err := history.Window(ctx)
+	if err != nil {
+		return task.History{}, err
+	}
+	known := h.earlier[history.Number]
+	if !window.From.IsZero() && known.From.Equal(window.From) {
+		return known, nil
+	}
+	size, err := history.Size(ctx)
+	if err != nil {
+		return task.History{}, err
+	}
+	h.earlier[history.Number] = task.History{Number: history.Number, From: window.From, Until: window.Until, Bytes: size}
+	return h.earlier[history.Number], nil
 }

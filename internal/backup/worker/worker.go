@@ -48,8 +48,12 @@ type Worker struct {
 
 	status status
 	lasting
-	// confirmed is the history that the last session found to be this cluster's, or 0. Nothing expires while the cluster may be lost.
-	confirmed atomic.Int64
+	// confirmed is the last session, if it found its history to be this cluster's. Nothing expires while the cluster may be lost.
+	confirmed atomic.Pointer[session]
+	// findings say which partitions to copy again. The first worker makes them, and the others read them from the destination.
+	findings atomic.Pointer[format.Findings]
+	// isDrill is set once the cluster that this one was restored from was seen to run.
+	isDrill bool
 }
 
 // lasting is what outlasts sessions, because a first copy can. It belongs to the claim of one time.
@@ -96,7 +100,7 @@ func (w *Worker) Run(ctx context.Context) {
 			continue
 		}
 		if reasonOf(err) != task.ReasonDestination { // expiry may cure a full one
-			w.confirmed.Store(0)
+			w.confirmed.Store(nil)
 		}
 		w.status.note(ofSession, err)
 		_ = w.sleep(ctx, 5*w.step())
@@ -134,7 +138,7 @@ func (w *Worker) session(ctx context.Context) error {
 	if err := s.open(ctx, destination); err != nil {
 		return err
 	}
-	w.confirmed.Store(int64(s.history))
+	w.confirmed.Store(s)
 	w.status.noteConnected()
 	return s.run(ctx)
 }
@@ -156,6 +160,7 @@ func (s *session) run(ctx context.Context) error {
 		all.Go(func() error { return s.completeCuts(ctx, cuts) })
 	} else {
 		all.Go(func() error { return s.watchClaim(ctx) })
+		all.Go(func() error { return s.watchFindings(ctx) })
 	}
 	all.Go(func() error {
 		_ = s.sleep(ctx, sessionLength)

@@ -42,6 +42,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.BackupDestinationApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("BackupHistory"):
 		return &kafkav1beta1.BackupHistoryApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("BackupVerification"):
+		return &kafkav1beta1.BackupVerificationApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("BindingReference"):
 		return &kafkav1beta1.BindingReferenceApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("BlockedBy"):
@@ -270,6 +272,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.RestorePlanApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("RestoreSource"):
 		return &kafkav1beta1.RestoreSourceApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("RestoreSourceStatus"):
+		return &kafkav1beta1.RestoreSourceStatusApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("Rollout"):
 		return &kafkav1beta1.RolloutApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("S3Destination"):

@@ -122,19 +122,33 @@ func (c Command) locationOf(ctx context.Context, from v1beta1.RestoreSource) str
 }
 
 func (c Command) resume(ctx context.Context, r *v1beta1.KafkaRestore, spec v1beta1.KafkaRestoreSpec) error {
-	if !c.isSameRequest(ctx, r, spec) {
+	isSame := c.isSameRequest(ctx, r, spec)
+	ready := readyOf(r)
+	// The restore's own messages advise other flags, and broker-manager then plans again.
+	isCorrection := isOwn(r) && ready.Status == metav1.ConditionFalse && spec.Topic == r.Spec.Topic && !c.DryRun
+	if !isSame && !isCorrection {
 		return fmt.Errorf("the KafkaRestore %s is unfinished, and restores something else: wait for it, edit it, or abandon it with %s", r.Name, c.with("--abandon"))
 	}
-	c.Say("The KafkaRestore %s has already begun this restore.", r.Name)
+	if isSame {
+		c.Say("The KafkaRestore %s has already begun this restore.", r.Name)
+	} else {
+		c.Say("Changing the unfinished KafkaRestore %s. Clients stay denied.", r.Name)
+	}
 	if c.DryRun {
 		return nil
 	}
-	f := &follower{Command: c, restore: r, knownProblem: readyOf(r)}
+	f := &follower{Command: c, restore: r, knownProblem: ready}
 	if isOwn(r) && !r.Status.Phase.IsFinal() {
 		// The user may have corrected the credentials.
 		err := f.edit(ctx, func(s *v1beta1.KafkaRestoreSpec) {
 			s.From = spec.From
 			s.Image = spec.Image
+			s.ExcludeTopics = spec.ExcludeTopics
+			s.Into = spec.Into
+			// Without --time, the command continues with the same checkpoint, unless it reverts a change.
+			if spec.Time != "" || ready.Reason == task.ReasonSpecChanged {
+				s.Time = spec.Time
+			}
 		})
 		if err != nil {
 			return err

@@ -15,6 +15,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -42,7 +43,8 @@ type world struct {
 	command Command
 	out     strings.Builder
 	// steps are played one for each poll, ten minutes apart.
-	steps []step
+	steps   []step
+	exclude []v1beta1.RestoredTopic
 }
 
 func newWorld(t *testing.T) *world {
@@ -78,7 +80,7 @@ func (w *world) play(ctx context.Context, c client.WithWatch, key client.ObjectK
 func (w *world) restore(want string, left int, steps ...step) {
 	w.Helper()
 	w.steps = steps
-	err := w.command.Restore(w, v1beta1.KafkaRestoreSpec{From: v1beta1.RestoreSource{BackupName: "orders"}})
+	err := w.command.Restore(w, v1beta1.KafkaRestoreSpec{From: v1beta1.RestoreSource{BackupName: "orders"}, ExcludeTopics: w.exclude})
 	list := &v1beta1.KafkaRestoreList{}
 	w.Must(w.Client.List(w, list, client.InNamespace(w.Namespace)))
 	if got := fmt.Sprint(&w.out, "error: ", err); !strings.Contains(got, want) || len(list.Items) != left {
@@ -109,6 +111,25 @@ func TestRepeatedCommandFollowsTheRetry(t *testing.T) {
 	w := newWorld(t)
 	w.restore("error: the volume is full", 1, planned, failing)
 	w.restore(success, 0, failing, starting, succeeded)
+}
+
+func TestOtherFlagsCorrectABlockedRestore(t *testing.T) {
+	for want, last := range map[string]step{"error: not approved": failing, "restores something else": starting} {
+		w := newWorld(t)
+		w.restore("error: the volume is full", 1, planned, failing)
+		list := &v1beta1.KafkaRestoreList{}
+		w.Must(w.Client.List(w, list, client.InNamespace(w.Namespace)))
+		r := &list.Items[0]
+		w.ChangeStatus(r, func() { r.Status.Conditions[0].Status = last.ready })
+		w.Must(w.command.patchCluster(w, fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}}`, v1beta1.AnnotationRestore, cluster.Restore{Name: r.Name})))
+
+		// Declining the new plan must not delete the KafkaRestore, which would admit clients.
+		w.exclude, w.command.Confirm = []v1beta1.RestoredTopic{"audit"}, func() bool { return false }
+		w.restore(want, 1, planned)
+		if got := testenv.Get(w.World, r.Name, r).Spec.ExcludeTopics; (len(got) == 1) != (last == failing) {
+			t.Errorf("after %q, it excludes %v", last.message, got)
+		}
+	}
 }
 
 func TestEarlierPluginsStopIsUndone(t *testing.T) {

@@ -309,6 +309,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: dev.koperator.koperator.apis.kafka.v1beta1.BackupHistory
   map:
     fields:
+    - name: expires
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: number
       type:
         scalar: numeric
@@ -321,8 +324,28 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: size
       type:
         scalar: string
+    - name: sizeBytes
+      type:
+        scalar: numeric
 - name: dev.koperator.koperator.apis.kafka.v1beta1.BackupPath
   scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.BackupVerification
+  map:
+    fields:
+    - name: everyDays
+      type:
+        scalar: numeric
+    - name: maxByteRate
+      type:
+        scalar: untyped
+        list:
+          elementType:
+            namedType: __untyped_atomic_
+          elementRelationship: atomic
+        map:
+          elementType:
+            namedType: __untyped_deduced_
+          elementRelationship: separable
 - name: dev.koperator.koperator.apis.kafka.v1beta1.BindingReference
   map:
     fields:
@@ -1431,6 +1454,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: destination
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.BackupDestination
+    - name: earlierHistoryRetentionDays
+      type:
+        scalar: numeric
     - name: excludeTopics
       type:
         list:
@@ -1465,6 +1491,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: dev.koperator.koperator.apis.kafka.v1beta1.TopicGlob
           elementRelationship: associative
+    - name: verification
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.BackupVerification
     - name: workers
       type:
         scalar: numeric
@@ -1485,7 +1514,13 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: dev.koperator.koperator.apis.kafka.v1beta1.BackupHistory
           elementRelationship: atomic
+    - name: lastDamage
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: lastGap
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastVerified
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: observedGeneration
@@ -1506,6 +1541,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: topics
       type:
         scalar: numeric
+    - name: unprotectedSince
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaCluster
   map:
     fields:
@@ -1916,6 +1954,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: into
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.RestoredTopic
+    - name: maxCheckpointAgeMinutes
+      type:
+        scalar: numeric
     - name: once
       type:
         scalar: boolean
@@ -1970,6 +2011,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: progress
       type:
         scalar: string
+    - name: source
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.RestoreSourceStatus
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaTopic
   map:
     fields:
@@ -3008,6 +3052,18 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: destination
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.BackupDestination
+- name: dev.koperator.koperator.apis.kafka.v1beta1.RestoreSourceStatus
+  map:
+    fields:
+    - name: checked
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: latestCheckpoint
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: location
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.RestoredTopic
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.Role

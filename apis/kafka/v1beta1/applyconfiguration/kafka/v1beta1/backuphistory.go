@@ -19,6 +19,10 @@ type BackupHistoryApplyConfiguration struct {
 	RecoverableUntil *v1.Time `json:"recoverableUntil,omitempty"`
 	// Its size, such as 1.5 GiB.
 	Size *string `json:"size,omitempty"`
+	// The same size in bytes.
+	SizeBytes *int64 `json:"sizeBytes,omitempty"`
+	// When it is deleted, if spec.earlierHistoryRetentionDays is set.
+	Expires *v1.Time `json:"expires,omitempty"`
 }
 
 // BackupHistoryApplyConfiguration constructs a declarative configuration of the BackupHistory type for use with
@@ -56,5 +60,21 @@ func (b *BackupHistoryApplyConfiguration) WithRecoverableUntil(value v1.Time) *B
 // If called multiple times, the Size field is set to the value of the last call.
 func (b *BackupHistoryApplyConfiguration) WithSize(value string) *BackupHistoryApplyConfiguration {
 	b.Size = &value
+	return b
+}
+
+// WithSizeBytes sets the SizeBytes field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SizeBytes field is set to the value of the last call.
+func (b *BackupHistoryApplyConfiguration) WithSizeBytes(value int64) *BackupHistoryApplyConfiguration {
+	b.SizeBytes = &value
+	return b
+}
+
+// WithExpires sets the Expires field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Expires field is set to the value of the last call.
+func (b *BackupHistoryApplyConfiguration) WithExpires(value v1.Time) *BackupHistoryApplyConfiguration {
+	b.Expires = &value
 	return b
 }

@@ -24,6 +24,12 @@ type KafkaBackupSpecApplyConfiguration struct {
 	ExcludeTopics []kafkav1beta1.TopicGlob `json:"excludeTopics,omitempty"`
 	// How many days back a restore can go. The latest checkpoint never expires. Defaults to 7.
 	RetentionDays *int32 `json:"retentionDays,omitempty"`
+	// After a restore, deletes each earlier history this many days after its last checkpoint, but not before the current
+	// history is retentionDays old and intact. By default, earlier histories are kept.
+	EarlierHistoryRetentionDays *int32 `json:"earlierHistoryRetentionDays,omitempty"`
+	// Regularly reads the whole backup, and verifies every checksum. `{}` enables it. Without it, the backup finds missing
+	// files, but not corrupted ones.
+	Verification *BackupVerificationApplyConfiguration `json:"verification,omitempty"`
 	// Seconds between checkpoints, which are the times that can be restored. Defaults to 30.
 	IntervalSeconds *int32 `json:"intervalSeconds,omitempty"`
 	// Number of Pods that share the partitions. Defaults to 1.
@@ -84,6 +90,22 @@ func (b *KafkaBackupSpecApplyConfiguration) WithExcludeTopics(values ...kafkav1b
 // If called multiple times, the RetentionDays field is set to the value of the last call.
 func (b *KafkaBackupSpecApplyConfiguration) WithRetentionDays(value int32) *KafkaBackupSpecApplyConfiguration {
 	b.RetentionDays = &value
+	return b
+}
+
+// WithEarlierHistoryRetentionDays sets the EarlierHistoryRetentionDays field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the EarlierHistoryRetentionDays field is set to the value of the last call.
+func (b *KafkaBackupSpecApplyConfiguration) WithEarlierHistoryRetentionDays(value int32) *KafkaBackupSpecApplyConfiguration {
+	b.EarlierHistoryRetentionDays = &value
+	return b
+}
+
+// WithVerification sets the Verification field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Verification field is set to the value of the last call.
+func (b *KafkaBackupSpecApplyConfiguration) WithVerification(value *BackupVerificationApplyConfiguration) *KafkaBackupSpecApplyConfiguration {
+	b.Verification = value
 	return b
 }
 

@@ -26,10 +26,18 @@ type KafkaBackupStatusApplyConfiguration struct {
 	Topics *int32 `json:"topics,omitempty"`
 	// When the latest gap in the recoverable window was found.
 	LastGap *v1.Time `json:"lastGap,omitempty"`
+	// When the latest damage in the recoverable window was found.
+	LastDamage *v1.Time `json:"lastDamage,omitempty"`
+	// When spec.verification last finished reading the whole backup.
+	LastVerified *v1.Time `json:"lastVerified,omitempty"`
+	// Time of the restore that filled the cluster. It is set until the first checkpoint, because another disaster would
+	// lose the records written since.
+	UnprotectedSince *v1.Time `json:"unprotectedSince,omitempty"`
 	// The backups of the clusters that this one was restored from, in the same destination. They can still be restored,
-	// and never expire: delete them when you no longer need them.
+	// and expire only with spec.earlierHistoryRetentionDays.
 	EarlierHistories []BackupHistoryApplyConfiguration `json:"earlierHistories,omitempty"`
-	// Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap.
+	// Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap, and Intact if
+	// it has a missing or corrupted file.
 	Conditions []metav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 
@@ -92,6 +100,30 @@ func (b *KafkaBackupStatusApplyConfiguration) WithTopics(value int32) *KafkaBack
 // If called multiple times, the LastGap field is set to the value of the last call.
 func (b *KafkaBackupStatusApplyConfiguration) WithLastGap(value v1.Time) *KafkaBackupStatusApplyConfiguration {
 	b.LastGap = &value
+	return b
+}
+
+// WithLastDamage sets the LastDamage field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastDamage field is set to the value of the last call.
+func (b *KafkaBackupStatusApplyConfiguration) WithLastDamage(value v1.Time) *KafkaBackupStatusApplyConfiguration {
+	b.LastDamage = &value
+	return b
+}
+
+// WithLastVerified sets the LastVerified field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastVerified field is set to the value of the last call.
+func (b *KafkaBackupStatusApplyConfiguration) WithLastVerified(value v1.Time) *KafkaBackupStatusApplyConfiguration {
+	b.LastVerified = &value
+	return b
+}
+
+// WithUnprotectedSince sets the UnprotectedSince field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the UnprotectedSince field is set to the value of the last call.
+func (b *KafkaBackupStatusApplyConfiguration) WithUnprotectedSince(value v1.Time) *KafkaBackupStatusApplyConfiguration {
+	b.UnprotectedSince = &value
 	return b
 }
 

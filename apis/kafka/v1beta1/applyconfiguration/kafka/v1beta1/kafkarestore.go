@@ -22,7 +22,8 @@ import (
 type KafkaRestoreApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration    `json:""`
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// What to restore, and where to. Changing it after the restore has ended runs it again.
+	// What to restore, and where to. Changing it before any record is installed makes a new plan, while clients stay
+	// denied. Changing it after the restore has ended runs it again.
 	Spec *KafkaRestoreSpecApplyConfiguration `json:"spec,omitempty"`
 	// The plan and the progress of the restore.
 	Status *KafkaRestoreStatusApplyConfiguration `json:"status,omitempty"`

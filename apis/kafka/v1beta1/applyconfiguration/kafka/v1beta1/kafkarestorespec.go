@@ -27,6 +27,9 @@ type KafkaRestoreSpecApplyConfiguration struct {
 	// Lets the cluster start empty if the destination has no records, as on the first deployment. Remove it afterwards,
 	// because a mistyped prefix looks the same.
 	AllowEmpty *bool `json:"allowEmpty,omitempty"`
+	// Waits for approvedPlan if the checkpoint is older than this, for example because the backup had been failing
+	// before the disaster. By default, any age is accepted.
+	MaxCheckpointAgeMinutes *int32 `json:"maxCheckpointAgeMinutes,omitempty"`
 	// Makes a whole cluster's restore a one-time request, as a topic's always is. It then admits clients until its plan
 	// is approved, fails if the cluster has records, and does not run again if the cluster loses its data.
 	Once *bool `json:"once,omitempty"`
@@ -102,6 +105,14 @@ func (b *KafkaRestoreSpecApplyConfiguration) WithExcludeTopics(values ...kafkav1
 // If called multiple times, the AllowEmpty field is set to the value of the last call.
 func (b *KafkaRestoreSpecApplyConfiguration) WithAllowEmpty(value bool) *KafkaRestoreSpecApplyConfiguration {
 	b.AllowEmpty = &value
+	return b
+}
+
+// WithMaxCheckpointAgeMinutes sets the MaxCheckpointAgeMinutes field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MaxCheckpointAgeMinutes field is set to the value of the last call.
+func (b *KafkaRestoreSpecApplyConfiguration) WithMaxCheckpointAgeMinutes(value int32) *KafkaRestoreSpecApplyConfiguration {
+	b.MaxCheckpointAgeMinutes = &value
 	return b
 }
 

@@ -25,7 +25,10 @@ type KafkaRestoreStatusApplyConfiguration struct {
 	ETA *string `json:"eta,omitempty"`
 	// What the restore does.
 	Plan *RestorePlanApplyConfiguration `json:"plan,omitempty"`
-	// Ready is Unknown while the restore runs, False while it needs help, and True once it has succeeded or was skipped.
+	// What a whole cluster's restore has found in its backup while it waits for a disaster. It looks every hour.
+	Source *RestoreSourceStatusApplyConfiguration `json:"source,omitempty"`
+	// Ready is Unknown while the restore runs, False while it needs help or cannot read its backup, and True once it has
+	// succeeded or was skipped. Prepared says whether it would restore the latest checkpoint after a disaster.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 
@@ -80,6 +83,14 @@ func (b *KafkaRestoreStatusApplyConfiguration) WithETA(value string) *KafkaResto
 // If called multiple times, the Plan field is set to the value of the last call.
 func (b *KafkaRestoreStatusApplyConfiguration) WithPlan(value *RestorePlanApplyConfiguration) *KafkaRestoreStatusApplyConfiguration {
 	b.Plan = value
+	return b
+}
+
+// WithSource sets the Source field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Source field is set to the value of the last call.
+func (b *KafkaRestoreStatusApplyConfiguration) WithSource(value *RestoreSourceStatusApplyConfiguration) *KafkaRestoreStatusApplyConfiguration {
+	b.Source = value
 	return b
 }
 

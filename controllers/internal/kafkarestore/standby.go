@@ -1,0 +1,81 @@
+package kafkarestore
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/restores"
+	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/backup/taskpod"
+	"koperator.dev/koperator/internal/reconcile"
+)
+
+// standbyPoll is how often a restore that stands by looks for the first records, and for a change of its KafkaBackup.
+const standbyPoll = 30 * time.Second
+
+// standBy checks that a settled restore is prepared for a disaster.
+func (s *scope) standBy(ctx context.Context, r *v1beta1.KafkaRestore) error {
+	if !restores.StandsBy(r) {
+		return nil
+	}
+	s.Again(standbyPoll)
+	if s.journal.Running != nil { // it waits for all Pods to go
+		return nil
+	}
+	if restores.HasStartedEmpty(r) {
+		return s.noteFirstRecords(ctx, r)
+	}
+	request, err := s.request(ctx, r)
+	location := task.LocationOf(request.Destination)
+	if !restores.IsInspectionDue(r, location, s.now) {
+		return nil
+	}
+	s.poll()
+	var found *restores.Inspection
+	if err == nil {
+		found, err = s.inspect(ctx, r, location)
+	}
+	if err != nil {
+		found = &restores.Inspection{Location: location}
+		found.Reason, found.Problem = reconcile.Explain([]error{err}, restores.ReasonSourceUnreadable)
+	}
+	if found == nil {
+		return nil
+	}
+	return s.writeStatus(ctx, r, restores.StandbyStatus(r, s.cluster, s.journal.Journal, *found, s.now))
+}
+
+// noteFirstRecords tries again in the next pass if Kafka does not answer, which the KafkaCluster reports.
+func (s *scope) noteFirstRecords(ctx context.Context, r *v1beta1.KafkaRestore) error {
+	var written []string
+	if t, err := s.target(); err == nil {
+		written, _ = t.written(ctx, "")
+	}
+	if len(written) == 0 {
+		return nil
+	}
+	s.poll()
+	return s.report(ctx, r, restores.Occupied(r, s.cluster, s.journal.Journal, written))
+}
+
+// inspect returns nil until its Pod has ended.
+func (s *scope) inspect(ctx context.Context, r *v1beta1.KafkaRestore, location string) (*restores.Inspection, error) {
+	b, err := s.builder(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	pod, err := b.Inspector(r)
+	if err != nil {
+		return nil, err
+	}
+	run, err := s.pods.run(ctx, pod)
+	if errors.Is(err, taskpod.ErrExclusive) { // in a disaster, no worker has it
+		return &restores.Inspection{Location: location, Reason: restores.ReasonSourceUnchecked, Problem: "its PVC is ReadWriteOncePod"}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return restores.InspectionOf(location, run, s.now), nil
+}

@@ -1,0 +1,53 @@
+package format
+
+import "time"
+
+const (
+	// FindingsDir has one file, FindingsKey, once the first worker has found damage or begun a verification.
+	FindingsDir = "findings/"
+	FindingsKey = FindingsDir + "findings.json.gz"
+)
+
+// Findings are what the first worker knows about the state of its history's files. A restore does not need them.
+type Findings struct {
+	Version int `json:"version"`
+	// Since is the time of the claim that they belong to.
+	Since time.Time `json:"since,omitzero"`
+	// Holes has at most one entry for each stream.
+	Holes   []Hole        `json:"holes,omitempty"`
+	Corrupt []CorruptFile `json:"corrupt,omitempty"`
+	// Found is when the latest damage was found.
+	Found        time.Time    `json:"found,omitzero"`
+	Verification Verification `json:"verification,omitzero"`
+}
+
+// Hole is a range of offsets, excluding To, in which a stream lacks records that a checkpoint needs.
+type Hole struct {
+	Stream
+	From int64 `json:"from"`
+	To   int64 `json:"to"`
+	// Topic is the name, if it is known, and Existed a time at which the topic was backed up.
+	Topic   string    `json:"topic,omitempty"`
+	Existed time.Time `json:"existed,omitzero"`
+	// NeedsCopy means that Kafka still has some of the records, so the partition's worker must begin a new generation.
+	NeedsCopy bool `json:"needsCopy,omitempty"`
+}
+
+// CorruptFile is an object or a checkpoint with a wrong checksum.
+type CorruptFile struct {
+	Key string `json:"key"`
+	// Chunks are the corrupted ones, if the object's index is intact.
+	Chunks []Chunk `json:"chunks,omitempty"`
+}
+
+// Verification is the progress of reading every file.
+type Verification struct {
+	// Began is when the latest pass began. It covers the files from before then, and has read them up to LastFile.
+	Began    time.Time `json:"began,omitzero"`
+	LastFile string    `json:"lastFile,omitempty"`
+	// Ended is when a pass last ended.
+	Ended time.Time `json:"ended,omitzero"`
+}
+
+// IsRunning reports whether a pass has begun, and not ended.
+func (v Verification) IsRunning() bool { return v.Began.After(v.Ended) }

@@ -1,0 +1,95 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"koperator.dev/koperator/internal/backup/archive"
+	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/plan"
+	"koperator.dev/koperator/internal/backup/store"
+	"koperator.dev/koperator/internal/backup/task"
+)
+
+// Open reads the checkpoint that a request names.
+func Open(ctx context.Context, destination store.Reader, request task.Restore) (*Restore, error) {
+	r, err := open(ctx, destination, request)
+	if err != nil {
+		return nil, err
+	}
+	return r, plan.Exclude(r.Checkpoint, request.Exclude)
+}
+
+func open(ctx context.Context, destination store.Reader, request task.Restore) (*Restore, error) {
+	point, err := archive.Open(ctx, destination, request.Time)
+	if unreadable, is := errors.AsType[*archive.UnreadableError](err); is {
+		return nil, fmt.Errorf("%w. %s", err, plan.AdviceOnDamage(request, nil, unreadable.Earlier))
+	}
+	return &Restore{Restore: request, Point: point}, err
+}
+
+// obstacle is an error that only a user's choice resolves.
+type obstacle struct{ error }
+
+// Choose is Open for a plan. It also finds what the checkpoint lacks, and does not choose one that has lost everything.
+func Choose(ctx context.Context, destination store.Reader, request task.Restore) (*Restore, error) {
+	r, err := open(ctx, destination, request)
+	if err != nil {
+		return nil, err
+	}
+	var totalLoss time.Time
+	r.losses, totalLoss, err = r.Archive.Losses(ctx, r.Checkpoint)
+	if err != nil {
+		return nil, err
+	}
+	r.isEmpty = plan.HasNoRecords(r.Checkpoint)
+	if request.Time.IsZero() && !r.IsOrigin {
+		err = plan.CheckLatest(r.Checkpoint, totalLoss, r.Previous)
+	}
+	if err == nil {
+		err = plan.Exclude(r.Checkpoint, request.Exclude)
+	}
+	if err != nil {
+		return r, obstacle{err}
+	}
+	return r, nil
+}
+
+// Inspect finds out what a restore of the latest checkpoint would meet.
+func Inspect(ctx context.Context, destination store.Reader, request task.Restore) (*task.Source, error) {
+	request.Time = time.Time{}
+	r, err := Choose(ctx, destination, request)
+	if err != nil && !errors.As(err, &obstacle{}) {
+		return nil, err
+	}
+	source := &task.Source{Checkpoint: r.Checkpoint.Time, Owner: r.Checkpoint.Owner}
+	if err != nil {
+		source.Obstacle = err.Error()
+	}
+	return source, nil
+}
+
+// Advise adds the ways out to an error about damaged or missing records.
+func (r *Restore) Advise(ctx context.Context, err error) error {
+	lack, isLack := errors.AsType[*archive.LackError](err)
+	if !isLack {
+		return err
+	}
+	var topics []string
+	for _, t := range r.Checkpoint.Topics {
+		if slices.ContainsFunc(lack.Holes, func(h format.Hole) bool { return h.TopicID == t.ID }) {
+			topics = append(topics, t.Name)
+		}
+	}
+	for i := range lack.Holes {
+		lack.Holes[i].Existed = r.Checkpoint.Time
+	}
+	extent, failure := r.Archive.Extent(ctx, lack.Holes)
+	if failure != nil {
+		return fmt.Errorf("%w. Finding an intact checkpoint: %v", err, failure)
+	}
+	return fmt.Errorf("%w. %s", err, plan.AdviceOnDamage(r.Restore, topics, extent.Before))
+}
