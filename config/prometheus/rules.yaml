@@ -351,6 +351,33 @@ spec:
         summary: "KafkaBackup {{ $labels.namespace }}/{{ $labels.name }} is missing records"
         description: "Kafka removed them before they were copied, or their partition is offline. The Continuous condition names the partition."
         runbook: docs/runbooks.md#kafkabackupgap
+    # Intact stays False until the damaged checkpoints expire, so it counts for a day. KafkaBackupFailing covers a copy that does not heal.
+    - alert: KafkaBackupDamaged
+      expr: |
+        time() - max by (namespace, name) (koperator_backup_last_damage_timestamp_seconds) < 86400
+      labels: {severity: warning}
+      annotations:
+        summary: "KafkaBackup {{ $labels.namespace }}/{{ $labels.name }} has a missing or corrupted file"
+        description: "Some checkpoints cannot be restored. To see which, run kubectl -n {{ $labels.namespace }} get kafkabackup {{ $labels.name }}."
+        runbook: docs/runbooks.md#kafkabackupdamaged
+    - alert: KafkaBackupUnprotected
+      expr: |
+        max by (namespace, name) (koperator_backup_unprotected_since_timestamp_seconds)
+      for: 15m
+      labels: {severity: warning}
+      annotations:
+        summary: "KafkaBackup {{ $labels.namespace }}/{{ $labels.name }} has no checkpoint since its cluster was restored"
+        description: "Another disaster would lose the records written since the restore. To see the first copy's progress, run kubectl -n {{ $labels.namespace }} get kafkabackup {{ $labels.name }}."
+        runbook: docs/runbooks.md#kafkabackupunprotected
+    - alert: KafkaRestoreUnprepared
+      expr: |
+        max by (namespace, name, restore) (koperator_restore_unprepared) == 1
+      for: 15m
+      labels: {severity: warning}
+      annotations:
+        summary: "KafkaRestore {{ $labels.namespace }}/{{ $labels.restore }} is not prepared for a disaster"
+        description: "It would not restore the latest checkpoint of KafkaCluster {{ $labels.name }}. To see the cause, run kubectl -n {{ $labels.namespace }} get kafkarestore {{ $labels.restore }}."
+        runbook: docs/runbooks.md#kafkarestoreunprepared
     # A restore is not blocked while it retries a failed task, so the alert goes by the share of time.
     - alert: KafkaRestoreBlocked
       expr: |

@@ -584,6 +584,43 @@ spec:
       for: 5m
       labels:
         severity: warning
+    - alert: KafkaBackupDamaged
+      annotations:
+        description: Some checkpoints cannot be restored. To see which, run kubectl
+          -n {{ $labels.namespace }} get kafkabackup {{ $labels.name }}.
+        runbook: docs/runbooks.md#kafkabackupdamaged
+        summary: KafkaBackup {{ $labels.namespace }}/{{ $labels.name }} has a missing
+          or corrupted file
+      expr: |
+        time() - max by (namespace, name) (koperator_backup_last_damage_timestamp_seconds) < 86400
+      labels:
+        severity: warning
+    - alert: KafkaBackupUnprotected
+      annotations:
+        description: Another disaster would lose the records written since the restore.
+          To see the first copy's progress, run kubectl -n {{ $labels.namespace }}
+          get kafkabackup {{ $labels.name }}.
+        runbook: docs/runbooks.md#kafkabackupunprotected
+        summary: KafkaBackup {{ $labels.namespace }}/{{ $labels.name }} has no checkpoint
+          since its cluster was restored
+      expr: |
+        max by (namespace, name) (koperator_backup_unprotected_since_timestamp_seconds)
+      for: 15m
+      labels:
+        severity: warning
+    - alert: KafkaRestoreUnprepared
+      annotations:
+        description: It would not restore the latest checkpoint of KafkaCluster {{
+          $labels.name }}. To see the cause, run kubectl -n {{ $labels.namespace }}
+          get kafkarestore {{ $labels.restore }}.
+        runbook: docs/runbooks.md#kafkarestoreunprepared
+        summary: KafkaRestore {{ $labels.namespace }}/{{ $labels.restore }} is not
+          prepared for a disaster
+      expr: |
+        max by (namespace, name, restore) (koperator_restore_unprepared) == 1
+      for: 15m
+      labels:
+        severity: warning
     - alert: KafkaRestoreBlocked
       annotations:
         description: Clients of KafkaCluster {{ $labels.name }} may be denied. To
