@@ -201,3 +201,62 @@ func TestTheCurrentErrorIsShown(t *testing.T) {
 	s.must(os.WriteFile(protocol, []byte("PLAINTEXT"), 0o600))
 	s.waitProblem(w, task.ReasonKafka, "not authorized")
 }
+
+func TestASecondDisasterKeepsARollback(t *testing.T) {
+	t.Parallel()
+	s, _ := startLife(t, t.TempDir(), 5000)
+	good, _ := s.backUp(1000)
+	s.backUp(10)
+	next, _ := startLife(t, s.volume, 40, kfake.ClusterID("second"))
+	rollback := restoredNow()
+	rollback.Restored.Checkpoint = good
+	next.mountJournal(rollback)
+	if _, report := next.backUp(1); !report.Backup.Restored.Equal(rollback.Restored.Planned) {
+		t.Errorf("the report is %s", report.Line())
+	}
+	s.must(os.RemoveAll(filepath.Join(s.volume, "history-2", "checkpoints")))
+	third, _ := startLife(t, s.volume, 40, kfake.ClusterID("third"))
+	if p := third.succeed(task.Task{Kind: task.Plan}).Proposal; !p.Checkpoint.Equal(good) || !strings.Contains(p.Text, "was restored from this checkpoint") {
+		t.Errorf("it plans %s instead of %s:\n%s", p.Checkpoint, good, p.Text)
+	}
+}
+
+func TestADrillDoesNotTakeAnEmptiedDestination(t *testing.T) {
+	t.Parallel()
+	for namespace, want := range map[string]string{"production": "belongs to KafkaBackup production/orders", "kafka": "another cluster has written"} {
+		drill, _ := startLife(t, t.TempDir(), 40, kfake.ClusterID("drill"))
+		origin := restoredNow()
+		origin.Restored.Owner = format.Owner{Namespace: namespace, Name: "orders"}
+		drill.mountJournal(origin)
+		drill.interval = time.Second
+		w := drill.startWorkers(1)
+		time.Sleep(drill.interval)
+		source, _ := startLife(t, drill.volume, 5000)
+		if namespace == "kafka" {
+			source.backUp(1)
+		}
+		drill.waitProblem(w, task.ReasonTaken, want)
+		if files, _ := filepath.Glob(filepath.Join(drill.volume, "*", "*drill")); len(files) > 0 {
+			t.Errorf("the drill has claimed %v", files)
+		}
+	}
+}
+
+func TestAnEarlierHistoryExpiresOnRequest(t *testing.T) {
+	t.Parallel()
+	s, _ := startLife(t, t.TempDir(), 5000)
+	s.backUp(1)
+	next, _ := startLife(t, s.volume, 40, kfake.ClusterID("second"))
+	next.mountJournal(restoredNow())
+	next.retention, next.historyRetention = time.Second, time.Hour
+	_, report := next.backUp(2)
+	if e := report.Backup.Earlier; len(e) != 1 || !e[0].Expires.Equal(e[0].Until.Add(time.Hour)) {
+		t.Errorf("the report is %s", report.Line())
+	}
+	next.historyRetention = time.Second
+	w := next.startWorkers(1)
+	next.eventually("only the claim to be left", func() bool { return len(s.firstHistory()) == 1 })
+	if got := next.produceAgain("orders", "again", next.nextCheckpoint(w)); len(got[0]) != 2 || len(w.last().Backup.Earlier) > 0 {
+		t.Errorf("got %v, and the report %s", got, w.last().Line())
+	}
+}

@@ -820,6 +820,39 @@ KafkaBackupFailing:
     'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="True"}': 0+0x75
     'koperator_backup_condition{namespace="kafka", name="orders", type="Ready", status="Unknown"}': 1+0x75
 
+KafkaBackupDamaged:
+- name: damage was found
+  at: 1m
+  series:
+    'koperator_backup_last_damage_timestamp_seconds{namespace="kafka", name="orders"}': 0+0x1
+  fires: {namespace: kafka, name: orders}
+- name: it was found over a day ago
+  at: 1m
+  series:
+    'koperator_backup_last_damage_timestamp_seconds{namespace="kafka", name="orders"}': -86400+0x1
+
+KafkaBackupUnprotected:
+- name: the first copy takes long
+  at: 15m
+  series:
+    'koperator_backup_unprotected_since_timestamp_seconds{namespace="kafka", name="orders"}': 0+0x15
+  fires: {namespace: kafka, name: orders}
+- name: it has just begun
+  at: 14m
+  series:
+    'koperator_backup_unprotected_since_timestamp_seconds{namespace="kafka", name="orders"}': 0+0x14
+
+KafkaRestoreUnprepared:
+- name: allowEmpty was forgotten
+  at: 15m
+  series:
+    'koperator_restore_unprepared{namespace="kafka", name="orders", restore="rescue"}': 1+0x15
+  fires: {namespace: kafka, name: orders, restore: rescue}
+- name: S3 was briefly down
+  at: 15m
+  series:
+    'koperator_restore_unprepared{namespace="kafka", name="orders", restore="rescue"}': 0+0x5 1+0x9
+
 KafkaRestoreBlocked:
 - name: there is no backup
   at: 12m

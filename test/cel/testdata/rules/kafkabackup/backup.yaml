@@ -119,7 +119,7 @@
     create: {.: "orders, payments"}
 
 - rule: minimum
-  at: [/spec/retentionDays]
+  at: [/spec/retentionDays, /spec/verification/everyDays]
   accepted:
   - name: 1
     create: {.: 1}
@@ -128,7 +128,7 @@
     create: {.: 0}
 
 - rule: maximum
-  at: [/spec/retentionDays]
+  at: [/spec/retentionDays, /spec/verification/everyDays]
   accepted:
   - name: 366
     create: {.: 366}
@@ -214,7 +214,7 @@
     create: {.: "1e9"}
 
 - rule: maxLength
-  at: [/spec/consumerByteRate]
+  at: [/spec/consumerByteRate, /spec/verification/maxByteRate]
   accepted:
   - name: 20
     create: {.: '{{repeat 20 "1"}}'}
@@ -230,3 +230,38 @@
   refused:
   - name: 16
     create: {.: '{{repeat 16 "a"}}'}
+
+- rule: minimum
+  at: [/spec/earlierHistoryRetentionDays]
+  accepted:
+  - name: 1
+    create: {.: 1}
+  refused:
+  - name: 0
+    create: {.: 0}
+
+- rule: maximum
+  at: [/spec/earlierHistoryRetentionDays]
+  accepted:
+  - name: 3660
+    create: {.: 3660}
+  refused:
+  - name: 3661
+    create: {.: 3661}
+
+- rule: maxByteRate must be
+  at: [/spec/verification/maxByteRate]
+  accepted:
+  - name: a quantity
+    create: {.: 1Mi}
+  - name: a number
+    create: {.: 1048576}
+  refused:
+  - name: no unit
+    create: {.: 20}
+  - name: milli
+    create: {.: 20m}
+  - name: MB
+    create: {.: 20MB}
+  - name: an exponent
+    create: {.: "1e9"}

@@ -216,3 +216,21 @@
   refused:
   - name: 1001
     create: {.: [{{range $i, $_ := until 1001}}t{{$i}}, {{end}}]}
+
+- rule: minimum
+  at: [/spec/maxCheckpointAgeMinutes]
+  accepted:
+  - name: 1
+    create: {.: 1}
+  refused:
+  - name: 0
+    create: {.: 0}
+
+- rule: maximum
+  at: [/spec/maxCheckpointAgeMinutes]
+  accepted:
+  - name: 527040
+    create: {.: 527040}
+  refused:
+  - name: 527041
+    create: {.: 527041}
