@@ -22,6 +22,8 @@ func (u user) backUpAndHoldRetention() string {
 	u.run("kubectl wait -n kafka kafkabackup/first --for=condition=Ready --timeout=5m")
 	checkpoint := u.run(recoverableUntil)
 	u.run(`"$BIN/test-releases/previous-plugin" restore first -n kafka --yes --backup first --topic numbers --into numbers-held`)
+	// From v0.7.0 on, the command can return before broker-manager has removed the restore's Pods.
+	u.run(`timeout 120 bash -c 'while [[ $(kubectl get pods -n kafka -l kafka.koperator.dev/restore -o name) ]]; do sleep 1; done'`)
 	return checkpoint
 }
 

@@ -59,7 +59,7 @@ func TestSelection(t *testing.T) {
 	expectNames(t, named(t, "rotation external"), "TestRotation TestExternalAccess TestOAuth")
 	expectNames(t, Without(named(t, "backup"), named(t, "release")), "")
 	expectNames(t, selected(t, Selection{Names: []string{"adoption"}, Layout: "Bitnami"}), "TestAdoptBitnami")
-	expectNames(t, selected(t, Selection{Names: []string{"upgrade"}, From: "d0b0840c"}), "upgrade-v0.6.0")
+	expectNames(t, selected(t, Selection{Names: []string{"upgrade"}, From: "8527b342"}), "upgrade-v0.7.0")
 	expectNames(t, selected(t, Selection{Names: []string{"upgrade"}, From: "HEAD~3"}), "upgrade")
 	expectNames(t, selected(t, Selection{Names: []string{"full"}, Story: "TestClientsAndRestart"}), "TestClientsAndRestart")
 	expectNames(t, selected(t, Selection{Names: []string{"kubernetes"}, Story: "TestClientsAndRestart"}), "kubernetes")
