@@ -14,6 +14,7 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/minio/minio-go/v7"
@@ -37,9 +38,16 @@ const (
 
 // S3 is a destination in a bucket.
 type S3 struct {
-	client         *minio.Client
+	endpoint       *url.URL
+	options        minio.Options
+	isDualStack    bool
 	bucket, prefix string
 	encryption     encrypt.ServerSide
+
+	mu     sync.Mutex
+	client *minio.Client
+	// needsRegion means that the client is to be replaced before the first request.
+	needsRegion bool
 }
 
 // NewS3 reads the credentials from a directory with the files of the Secret.
@@ -48,25 +56,39 @@ func NewS3(spec *v1beta1.S3Destination, secretDir string) (*S3, error) {
 		value, _ := os.ReadFile(filepath.Join(secretDir, key)) // each key is optional
 		return strings.TrimSpace(string(value))
 	}
-	endpoint, err := url.Parse(cmp.Or(spec.Endpoint, "https://s3.amazonaws.com"))
+	endpoint, err := url.Parse(cmp.Or(spec.Endpoint, "https://"+globalHost))
 	if err != nil {
 		return nil, fmt.Errorf("reading the endpoint: %w", err)
 	}
-	options := &minio.Options{Secure: endpoint.Scheme == "https", Region: spec.Region, MaxRetries: 4}
+	options := minio.Options{Secure: endpoint.Scheme == "https", MaxRetries: 4}
 	if options.Creds, err = credentialsOf(spec, secret); err != nil {
 		return nil, err
 	}
 	if options.Transport, err = transportOf(options.Secure, secret(caKey)); err != nil {
 		return nil, err
 	}
-	client, err := minio.New(endpoint.Host, options)
+	s := &S3{
+		endpoint: endpoint, options: options, bucket: spec.Bucket, prefix: strings.TrimLeft(path.Join("/", string(spec.Prefix))+"/", "/"),
+		isDualStack: spec.Endpoint == "" || strings.Contains(endpoint.Host, ".dualstack."),
+		needsRegion: spec.Region == "" && endpoint.Hostname() == globalHost,
+	}
+	if s.client, err = s.newClient(spec.Region); err != nil {
+		return nil, err
+	}
+	s.encryption, err = encryptionOf(spec)
+	return s, err
+}
+
+func (s *S3) newClient(region string) (*minio.Client, error) {
+	options := s.options
+	options.Region = region
+	client, err := minio.New(s.endpoint.Host, &options)
 	if err != nil {
 		return nil, fmt.Errorf("reading the endpoint: %w", err)
 	}
 	// The library would turn any of Amazon's endpoints into the dual-stack one, and so bypass a VPC's interface endpoint.
-	client.SetS3EnableDualstack(spec.Endpoint == "" || strings.Contains(endpoint.Host, ".dualstack."))
-	encryption, err := encryptionOf(spec)
-	return &S3{client, spec.Bucket, strings.TrimLeft(path.Join("/", string(spec.Prefix))+"/", "/"), encryption}, err
+	client.SetS3EnableDualstack(s.isDualStack)
+	return client, nil
 }
 
 func encryptionOf(spec *v1beta1.S3Destination) (encrypt.ServerSide, error) {
@@ -124,12 +146,16 @@ func transportOf(isSecure bool, ca string) (http.RoundTripper, error) {
 func (s *S3) List(ctx context.Context, dir, after string) ([]File, error) {
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
+	client, err := s.regionalClient(ctx)
+	if err != nil {
+		return nil, s.explain("listing "+dir, err)
+	}
 	var files []File
 	options := minio.ListObjectsOptions{Prefix: s.prefix + dir, MaxKeys: PageSize}
 	if after != "" { // SeaweedFS lists nothing after a directory's own name
 		options.StartAfter = s.prefix + after
 	}
-	for object := range s.client.ListObjectsIter(ctx, s.bucket, options) {
+	for object := range client.ListObjectsIter(ctx, s.bucket, options) {
 		if object.Err != nil {
 			return nil, s.explain("listing "+dir, object.Err)
 		}
@@ -149,13 +175,20 @@ func (s *S3) Read(ctx context.Context, key string, position, size int64) ([]byte
 	}
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
+	client, err := s.regionalClient(ctx)
+	if err != nil {
+		return nil, s.explain("reading "+key, err)
+	}
 	var options minio.GetObjectOptions
 	if err := options.SetRange(position, position+size-1); err != nil {
 		return nil, err
 	}
-	body, info, _, err := minio.Core{Client: s.client}.GetObject(ctx, s.bucket, s.prefix+key, options)
+	body, info, _, err := minio.Core{Client: client}.GetObject(ctx, s.bucket, s.prefix+key, options)
 	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
 		return nil, fmt.Errorf("%s is %w", key, ErrNotFound)
+	}
+	if minio.ToErrorResponse(err).StatusCode == http.StatusRequestedRangeNotSatisfiable {
+		return nil, errShorter(key)
 	}
 	if err != nil {
 		return nil, s.explain("reading "+key, err)
@@ -170,13 +203,17 @@ func (s *S3) Read(ctx context.Context, key string, position, size int64) ([]byte
 func (s *S3) Write(ctx context.Context, key string, parts ...[]byte) error {
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
+	client, err := s.regionalClient(ctx)
+	if err != nil {
+		return s.explain("writing "+key, err)
+	}
 	sum := md5.New() // a bucket with Object Lock requires it
 	for _, part := range parts {
 		sum.Write(part)
 	}
 	content := join(parts)
 	options := minio.PutObjectOptions{DisableContentSha256: true, ServerSideEncryption: s.encryption}
-	_, err := minio.Core{Client: s.client}.PutObject(ctx, s.bucket, s.prefix+key, content, content.Size(),
+	_, err = minio.Core{Client: client}.PutObject(ctx, s.bucket, s.prefix+key, content, content.Size(),
 		base64.StdEncoding.EncodeToString(sum.Sum(nil)), "", options)
 	return s.explain("writing "+key, err)
 }
@@ -184,7 +221,15 @@ func (s *S3) Write(ctx context.Context, key string, parts ...[]byte) error {
 func (s *S3) Delete(ctx context.Context, key string) error {
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
-	return s.explain("deleting "+key, s.client.RemoveObject(ctx, s.bucket, s.prefix+key, minio.RemoveObjectOptions{}))
+	client, err := s.regionalClient(ctx)
+	if err != nil {
+		return s.explain("deleting "+key, err)
+	}
+	err = client.RemoveObject(ctx, s.bucket, s.prefix+key, minio.RemoveObjectOptions{})
+	if minio.ToErrorResponse(err).Code == minio.NoSuchKey { // Google Cloud Storage, unlike Amazon, reports a missing key
+		return nil
+	}
+	return s.explain("deleting "+key, err)
 }
 
 func (s *S3) explain(action string, err error) error {
@@ -206,15 +251,19 @@ func (s *S3) explain(action string, err error) error {
 		err = transient{err}
 	case response.Code == minio.InvalidAccessKeyID || response.Code == minio.SignatureDoesNotMatch:
 		advice = fmt.Sprintf("S3 rejects the credentials: correct %s and %s in the Secret", keyID, secretKey)
+	case response.Code == "ExpiredToken":
+		advice = fmt.Sprintf("the temporary S3 credentials have expired: renew %s, %s and %s in the Secret", keyID, secretKey, tokenKey)
+	case isWrongRegion(response):
+		advice = fmt.Sprintf("bucket %s is in %s: correct the destination's region, and its endpoint if it has one", s.bucket, describeRegion(response.Region))
 	case response.Code == minio.NoSuchBucket:
 		advice = fmt.Sprintf("bucket %s does not exist: create it, or correct its name", s.bucket)
 	case response.Code == minio.AccessDenied:
 		advice = fmt.Sprintf("S3 denies access: check the credentials, and allow ListBucket, GetObject, PutObject and DeleteObject in bucket %s. "+
 			"Its policy may require serverSideEncryption, and a KMS key needs kms:GenerateDataKey and kms:Decrypt", s.bucket)
 	case errors.As(err, &unknownCA):
-		advice = fmt.Sprintf("the certificate of %s is not trusted: add its CA to the Secret as %s", s.client.EndpointURL().Host, caKey)
+		advice = fmt.Sprintf("the certificate of %s is not trusted: add its CA to the Secret as %s", s.endpoint.Host, caKey)
 	case response.StatusCode == 0:
-		advice = fmt.Sprintf("%s is unreachable: check the endpoint, and that NetworkPolicies allow the connection", s.client.EndpointURL())
+		advice = fmt.Sprintf("%s is unreachable: check the endpoint, and that NetworkPolicies allow the connection", s.endpoint)
 		err = transient{err}
 	case response.StatusCode >= http.StatusInternalServerError:
 		advice = fmt.Sprintf("S3 answers with HTTP %d: check the service's health and free space", response.StatusCode)

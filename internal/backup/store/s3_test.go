@@ -22,7 +22,7 @@ import (
 
 // newS3 talks to a test double.
 func newS3(t *testing.T, spec v1beta1.S3Destination, handler http.HandlerFunc) *S3 {
-	server, secret := httptest.NewServer(handler), t.TempDir()
+	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
 	keys := []string{keyID, secretKey}
 	if spec.ServiceAccountName != "" {
@@ -31,17 +31,48 @@ func newS3(t *testing.T, spec v1beta1.S3Destination, handler http.HandlerFunc) *
 		t.Setenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "")
 		t.Setenv("AWS_CONTAINER_CREDENTIALS_FULL_URI", server.URL)
 	}
-	for _, key := range keys {
-		if err := os.WriteFile(filepath.Join(secret, key), []byte("value"), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
 	spec.Bucket, spec.Region, spec.Endpoint = "backups", "eu-west-1", cmp.Or(spec.Endpoint, server.URL)
-	s3, err := NewS3(&spec, secret)
+	s3, err := NewS3(&spec, secretWith(t, keys...))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return s3
+}
+
+func secretWith(t *testing.T, keys ...string) (dir string) {
+	dir = t.TempDir()
+	for _, key := range keys {
+		if err := os.WriteFile(filepath.Join(dir, key), []byte("value"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func refusing(t *testing.T, status int, code string) *S3 {
+	return newS3(t, v1beta1.S3Destination{}, func(w http.ResponseWriter, _ *http.Request) { refuse(w, status, code) })
+}
+
+// Google Cloud Storage answers like this.
+func TestDeletingAMissingFileSucceeds(t *testing.T) {
+	if err := refusing(t, http.StatusNotFound, "NoSuchKey").Delete(t.Context(), "data/a"); err != nil {
+		t.Error(err)
+	}
+	if err := refusing(t, http.StatusNotFound, "NoSuchBucket").Delete(t.Context(), "data/a"); err == nil {
+		t.Error("a missing bucket is accepted too")
+	}
+}
+
+func TestBytesAfterTheEndAreNotFound(t *testing.T) {
+	if _, err := refusing(t, http.StatusRequestedRangeNotSatisfiable, "InvalidRange").Read(t.Context(), "data/a", 9, 3); !errors.Is(err, ErrNotFound) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestAnExpiredTokenIsNamed(t *testing.T) {
+	if _, err := refusing(t, http.StatusBadRequest, "ExpiredToken").List(t.Context(), "data/", ""); !strings.Contains(fmt.Sprint(err), "have expired: renew") {
+		t.Errorf("got %v", err)
+	}
 }
 
 func TestThrottlingIsRetried(t *testing.T) {
