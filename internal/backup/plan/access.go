@@ -72,18 +72,48 @@ func locksTopic(a format.ACL) bool {
 
 // Quotas returns those to restore. An entity that has quotas in the target keeps them.
 func Quotas(c *format.Checkpoint, existing []format.Quota) (quotas []format.Quota) {
-	userOf := func(q format.Quota) string { return ptr.Deref(q.Entity["user"], "") }
-	wasBraking := slices.ContainsFunc(c.Quotas, func(q format.Quota) bool { return userOf(q) == brakeUser })
+	brake := brakeIn(c)
 	for _, q := range c.Quotas {
 		exists := slices.ContainsFunc(existing, func(e format.Quota) bool { return reflect.DeepEqual(e.Entity, q.Entity) })
-		if q.Values = maps.Clone(q.Values); wasBraking {
-			delete(q.Values, kafka.ProducerByteRate)
-		}
+		q = brake.undo(q)
 		if len(q.Values) > 0 && !exists && !strings.HasPrefix(userOf(q), ownUsers) {
 			quotas = append(quotas, q)
 		}
 	}
 	return quotas
+}
+
+func userOf(q format.Quota) string { return ptr.Deref(q.Entity["user"], "") }
+
+// diskBrake is the state that the disk brake stores as the quotas of brakeUser. Its rate is 0 while it is released.
+type diskBrake struct {
+	// previousDefault is the default producer quota that releasing the brake restores, or 0.
+	rate, previousDefault float64
+}
+
+func brakeIn(c *format.Checkpoint) diskBrake {
+	for _, q := range c.Quotas {
+		if userOf(q) == brakeUser {
+			return diskBrake{rate: q.Values[kafka.ProducerByteRate], previousDefault: q.Values[kafka.ConsumerByteRate]}
+		}
+	}
+	return diskBrake{}
+}
+
+// undo removes the brake's rate from a quota. The brake lowers only the default user's quota and those of KafkaUsers, which set theirs again.
+func (b diskBrake) undo(q format.Quota) format.Quota {
+	user, hasUser := q.Entity["user"]
+	isOfUserAlone := hasUser && len(q.Entity) == 1
+	hasBrakeRate := b.rate > 0 && q.Values[kafka.ProducerByteRate] == b.rate
+	if !isOfUserAlone || !hasBrakeRate {
+		return q
+	}
+	q.Values = maps.Clone(q.Values)
+	delete(q.Values, kafka.ProducerByteRate)
+	if isDefault := user == nil; isDefault && b.previousDefault > 0 {
+		q.Values[kafka.ProducerByteRate] = b.previousDefault
+	}
+	return q
 }
 
 // Groups returns the offsets to commit. None is beyond its partition's end, where a consumer would reset it.
