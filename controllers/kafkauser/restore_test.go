@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -46,5 +47,29 @@ func TestSavedPasswordWorksInANewCluster(t *testing.T) {
 	w.mustBeReady("billing")
 	if !w.authenticates("billing", saved) {
 		t.Error("the saved password does not work")
+	}
+}
+
+func TestSavedSecretOfAnotherNamespace(t *testing.T) {
+	for _, by := range []v1beta1.AuthenticationType{scram, v1beta1.AuthenticationTLS} {
+		w := newWorld(t)
+		saved := &corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "shop-kafka", Labels: map[string]string{v1beta1.LabelUser: "shop"}},
+			Type:       bindingType, Data: map[string][]byte{usernameKey: []byte("production.shop"), passwordKey: []byte("saved")},
+		}
+		w.Must(w.Client.Create(w, saved))
+		w.user("shop", by)
+		w.later(time.Minute)
+		w.mustNotBeReady("shop", "SecretNotOurs", "was saved from namespace production")
+		w.mustNotBeReady("shop", "SecretNotOurs", "delete the Secret")
+		w.Must(w.Client.Delete(w, saved))
+		w.later(time.Minute)
+		w.mustBeReady("shop")
+		if by == scram && !w.authenticates("shop", w.secretOf("shop")) {
+			t.Error("the new password does not work")
+		}
+		if !w.mayWrite("shop", "payments") {
+			t.Error("the user lacks its ACLs")
+		}
 	}
 }

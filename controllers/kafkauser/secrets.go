@@ -144,7 +144,7 @@ func (s *scope) findSecret(ctx context.Context, u *user) error {
 				u.previous = secret
 			}
 		case name == names[0]:
-			u.fail("SecretNotOurs", fmt.Errorf("the Secret %s already exists and does not belong to this KafkaUser: choose another name in spec.secretName, or delete the Secret", name))
+			u.fail("SecretNotOurs", u.whyNotOwned(secret))
 			return nil
 		}
 	}
@@ -155,6 +155,19 @@ func (s *scope) findSecret(ctx context.Context, u *user) error {
 func (u *user) owns(secret *corev1.Secret) bool {
 	isRestored := len(secret.OwnerReferences) == 0 && secret.Type == bindingType && string(secret.Data[usernameKey]) == u.name
 	return secret.Labels[v1beta1.LabelUser] == u.Name && (isRestored || metav1.IsControlledBy(secret, u))
+}
+
+// whyNotOwned recognizes a Secret that was exported in another namespace, as for a restore drill.
+func (u *user) whyNotOwned(secret *corev1.Secret) error {
+	saved := string(secret.Data[usernameKey])
+	namespace, name, _ := strings.Cut(saved, ".")
+	isSaved := len(secret.OwnerReferences) == 0 && secret.Type == bindingType && secret.Labels[v1beta1.LabelUser] == u.Name
+	isOfOtherNamespace := name == u.Name && namespace != u.Namespace
+	if isSaved && isOfOtherNamespace {
+		return fmt.Errorf("the Secret %s was saved from namespace %s, so its credentials are for the user %s, and this KafkaUser is %s: "+
+			"delete the Secret in namespace %s to get new credentials, and give them to its clients", secret.Name, namespace, saved, u.name, u.Namespace)
+	}
+	return fmt.Errorf("the Secret %s already exists and does not belong to this KafkaUser: choose another name in spec.secretName, or delete the Secret", secret.Name)
 }
 
 // secret reads a Secret in the namespace of a user; nil if there is none.
