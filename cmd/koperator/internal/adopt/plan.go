@@ -70,9 +70,12 @@ func typeMeta(kind string) metav1.TypeMeta {
 	return metav1.TypeMeta{APIVersion: v1beta1.GroupVersion.String(), Kind: kind}
 }
 
+// SecretPrefix begins the names of the Secrets that an adoption creates for a cluster.
+func SecretPrefix(clusterName string) string { return clusterName + "-adopted-" }
+
 // addSecret copies data that would be deleted with the old resources, and returns the Secret's name.
 func (p *plan) addSecret(suffix string, kind corev1.SecretType, data map[string][]byte) string {
-	name := p.Cluster.Name + "-adopted-" + suffix
+	name := SecretPrefix(p.Cluster.Name) + suffix
 	p.Secrets = append(p.Secrets, &corev1.Secret{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, ObjectMeta: p.objectMeta(name), Type: kind, Data: data})
 	return name
 }

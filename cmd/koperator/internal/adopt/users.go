@@ -67,7 +67,7 @@ func (p *plan) userOf(u user, stored []metadatalog.ACL) (*v1beta1.KafkaUser, boo
 	}
 	if u.password != nil {
 		authentication.Type, authentication.Mechanism = v1beta1.AuthenticationSCRAM, onlyMechanism(u, access)
-		authentication.Password = &v1beta1.PasswordSource{SecretName: p.Cluster.Name + "-adopted-passwords", Key: name}
+		authentication.Password = &v1beta1.PasswordSource{SecretName: SecretPrefix(p.Cluster.Name) + "passwords", Key: name}
 	}
 	acls, areExact := aclsOf(stored)
 	quotas, areWhole := quotasOf(access.Quotas[u.principal])
