@@ -55,7 +55,7 @@ func TestAnAdvisedEditPlansAgainWhileClientsStayOut(t *testing.T) {
 		"an earlier time, once":       {task.Write, bucket + ", once: true", setTime, append([]string{discarded, discarded}, whole...)},
 		"the checkpoint has expired":  {task.Prepare, bucket, setTime, whole},
 		"the plan asks for a time":    {task.Plan, bucket, setTime, whole},
-		"the prefix is corrected":     {task.Plan, bucket, func(s *v1beta1.KafkaRestoreSpec) { s.From.Destination.S3.Prefix = "orders" }, whole},
+		"another destination":         {task.Prepare, bucket, func(s *v1beta1.KafkaRestoreSpec) { s.From.Destination.S3.Prefix = "orders" }, whole},
 		"one topic":                   {task.Produce, bucket + ", topic: payments", setTime, []string{"Plan" + ofTopic, "Prepare" + ofTopic, "Produce" + ofTopic}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -68,6 +68,45 @@ func TestAnAdvisedEditPlansAgainWhileClientsStayOut(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAdviceBeforeThePlanEndsWell(t *testing.T) {
+	for advice, c := range map[string]struct {
+		spec  string
+		begin func(*world)
+		edit  func(*world)
+	}{
+		"use spec.from.destination": {"from: {backupName: orders}", func(*world) {}, func(w *world) {
+			w.edit(func(s *v1beta1.KafkaRestoreSpec) {
+				s.From = v1beta1.RestoreSource{Destination: &v1beta1.BackupDestination{Volume: &v1beta1.VolumeDestination{ClaimName: "backup"}}}
+			})
+		}},
+		"check the bucket and prefix": {bucket, func(w *world) { w.failures = map[task.Kind]task.Report{task.Plan: {Reason: task.ReasonNoBackup}} }, func(w *world) {
+			w.edit(func(s *v1beta1.KafkaRestoreSpec) { s.From.Destination.S3.Prefix = "orders" })
+		}},
+		"correct spec.time":       {bucket + `, time: "2027-02-30T12:00:00Z"`, func(*world) {}, func(w *world) { w.edit(setTime) }},
+		"remove its spec.stopped": {bucket, func(w *world) { w.setStopped(true) }, func(w *world) { w.setStopped(false) }},
+	} {
+		t.Run(advice, func(t *testing.T) {
+			w := newWorld(t)
+			c.begin(w)
+			w.apply(c.spec)
+			w.settle(w.retryProducer)
+			if message := w.restore().Status.Conditions[0].Message; !strings.Contains(message, advice) {
+				t.Fatalf("the message is %q", message)
+			}
+			w.failures = nil
+			c.edit(w)
+			w.settle(w.retryProducer)
+			w.requireStatus(succeeded, "")
+		})
+	}
+}
+
+func (w *world) setStopped(isStopped bool) {
+	kc := w.Cluster("orders")
+	kc.Spec.Stopped = isStopped
+	w.Must(w.Client.Update(w, kc))
 }
 
 func TestANewPlanSeesTheTopicsOwnSettings(t *testing.T) {

@@ -216,9 +216,9 @@ func (p *Plan) checkTopics(target Target) {
 // HasRecords is the refusal of a target in which these topics have been written to.
 func HasRecords(request task.Restore, topics []string) string {
 	if request.Topic != "" {
-		return fmt.Sprintf("topic %s has records: choose a new name with spec.into or --into, or delete the topic", listOf(topics))
+		return fmt.Sprintf("topic %s has records: choose a new name with spec.into or --into, or delete the topic and create the restore again", listOf(topics))
 	}
-	return fmt.Sprintf("the cluster has records in %s: restore into a KafkaCluster of another name, restore single topics, or stop the clients and delete these topics", listOf(topics))
+	return fmt.Sprintf("the cluster has records in %s: restore into a KafkaCluster of another name, restore single topics, or stop the clients, delete these topics and create the restore again", listOf(topics))
 }
 
 // room leaves a fifth of a volume free for new records, or half of what is free on one that is already fuller.
