@@ -39,6 +39,7 @@ func (u user) restoreAndRelease(checkpoint string) {
 	u.run(`timeout 120 bash -c 'until [[ $(` + strings.ReplaceAll(recoverableUntil, "'", "") + `) > ` + time.Now().UTC().Format(time.RFC3339) + ` ]]; do sleep 1; done'`)
 	u.run(plugin + "restore first --yes --backup first --topic numbers --into numbers-new")
 	u.expectRecords("-C -t numbers-new -o beginning -e", 1, 2000)
+	u.run("kubectl wait -n kafka kafkabackup/first --for=condition=Intact --timeout=2m")
 	u.run(plugin + "restore first --yes --release-retention")
 	if isHeld() {
 		u.Error("retention is still held")

@@ -160,3 +160,16 @@ func TestRecordsAreNeverOverwritten(t *testing.T) {
 		}
 	}
 }
+
+// Another broker may yet find damage, and the restore then plans again.
+func TestWritingAloneGivesKafkaNothing(t *testing.T) {
+	b := newBroker(t)
+	empty := b.files()
+	w := &segments.Writer{Archive: archive.Archive{Reader: b.backup}, Checkpoint: b.checkpoint, ID: "1", LogDirs: b.dirs, Progress: func(int64, int64) {}}
+	if err := w.Write(t.Context()); err != nil || !maps.Equal(b.files(), empty) {
+		t.Errorf("Kafka would find %v (%v)", b.files(), err)
+	}
+	if err := b.write(failing{b.backup, b.objects[0]}, 1, func() {}); err != nil || !maps.Equal(b.files(), restored) {
+		t.Errorf("installing downloads again, or leaves %v (%v)", b.files(), err)
+	}
+}
