@@ -199,6 +199,19 @@ func TestAnAbandonedRestoreIsNotSkipped(t *testing.T) {
 	})
 }
 
+func TestTheNextRestoreStillReleasesAnAbandonedOnesRetention(t *testing.T) {
+	w := newBlocked(t, task.Write, task.Report{}, bucket)
+	w.Must(w.Client.Delete(w, w.restore()))
+	w.settle()
+	w.proposal.Held = nil // to this plan, the topic has unlimited retention
+	w.apply(bucket)
+	w.annotate(v1beta1.AnnotationReleaseRetention, "true")
+	w.settle()
+	if got := w.config("payments")[format.RetentionMs]; got != "60000" {
+		t.Errorf("the retention is %s", got)
+	}
+}
+
 func TestAnOldCheckpointWaitsForApproval(t *testing.T) {
 	for age, waits := range map[time.Duration]bool{time.Hour: false, time.Hour + time.Second: true} {
 		w := newWorld(t)

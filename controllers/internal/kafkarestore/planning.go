@@ -106,7 +106,10 @@ func (s *scope) check(ctx context.Context, r *v1beta1.KafkaRestore, t target) ([
 		if err != nil || restores.AdmitsClients(users) {
 			return nil, err
 		}
-		s.journal.Journal = journal.Journal{} // it describes records that are gone
+		// The journal describes records that are gone, unless it still holds the retention of an abandoned restore's topics.
+		if !restores.WasAbandoned(s.journal.Journal, s.cluster) {
+			s.journal.Journal = journal.Journal{}
+		}
 		if err := s.begin(ctx, r, restores.Lock(r.Name)); err != nil {
 			return nil, err
 		}

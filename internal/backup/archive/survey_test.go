@@ -166,7 +166,7 @@ func BenchmarkSurveyAfterAYear(b *testing.B) {
 	for hour := range hours {
 		s.addHour(hour >= hours-fullHours)
 	}
-	s.latest = s.checkpoint(week)
+	s.latest = s.checkpoint(0)
 	_, first := s.survey()
 	for _, age := range []int{14, 21, 28, 35, 42} {
 		s.rewriteHour(s.now.Add(-time.Duration(age) * 24 * time.Hour))
@@ -199,12 +199,12 @@ func liveHeap() int64 {
 
 // addHour gives each partition that has records left one chunk.
 func (s *surveyed) addHour(isFull bool) {
-	var chunks []format.Chunk
+	var all, chunks []format.Chunk
 	for _, t := range s.topics {
 		for i, p := range t.Partitions {
 			t.Partitions[i].End++
 			chunk := format.Chunk{Stream: t.Stream(i), From: p.End, To: p.End + 1}
-			s.ledger.Apply(format.ObjectKey(s.now, 0), []format.Chunk{chunk})
+			all = append(all, chunk)
 			if isFull || t.Effective[format.RetentionMs] == format.Unlimited {
 				chunks = append(chunks, chunk)
 			} else {
@@ -212,6 +212,7 @@ func (s *surveyed) addHour(isFull bool) {
 			}
 		}
 	}
+	s.ledger.Apply(format.ObjectKey(s.now, 0), all)
 	count := 120
 	if isFull {
 		count = 4500
