@@ -88,7 +88,12 @@ func Status(b *v1beta1.KafkaBackup, f Facts, now time.Time) v1beta1.KafkaBackupS
 		conditions.Set(v1beta1.ConditionContinuous, reconcile.StatusOf(isContinuous), reason, message)
 	}
 	ready, reason, message := readiness(b, f, status.RecoverableUntil, state, now)
-	if ready == metav1.ConditionTrue {
+	isDamaged := state.Health != nil && state.Health.AffectsLatest
+	switch {
+	case ready != metav1.ConditionTrue:
+	case isDamaged:
+		ready, reason, message = metav1.ConditionFalse, ReasonDamaged, state.Health.Damage
+	default:
 		message = remarkOn(b, status, f.Pin, state, now)
 	}
 	if status.UnprotectedSince != nil && f.Paused == "" {
@@ -208,8 +213,6 @@ func readiness(b *v1beta1.KafkaBackup, f Facts, until *metav1.Time, state *task.
 	}
 	missing, age := state.Missing, now.Sub(cmp.Or(state.Since, b.CreationTimestamp.Time))
 	switch {
-	case isCurrent && state.Health != nil && state.Health.AffectsLatest:
-		return metav1.ConditionFalse, ReasonDamaged, state.Health.Damage
 	case isCurrent:
 		return metav1.ConditionTrue, v1beta1.ConditionReady, ""
 	case until == nil && missing != "" && age <= firstCopyLimit:
