@@ -13,7 +13,8 @@ const (
 	// uploadFrom leaves a choice of topics, so an object has large chunks of a few, and a small topic waits for the end of the interval.
 	uploadFrom = 2
 	fullAt     = 3
-	uploadRoom = 4
+	// memoryLimit is shared by the queues and the uploads. A connection is slow, so throughput grows with the bytes that are being uploaded.
+	memoryLimit = 7
 )
 
 const (
@@ -40,6 +41,9 @@ type Buffer struct {
 	// uploads are the objects that are taken and not done.
 	uploads     int
 	uploadBytes int64
+	// hasBacklog begins when uploads hold fetches back. It lasts until they have nearly caught up, because each large object would
+	// block several partitions on one connection again.
+	hasBacklog bool
 }
 
 // queue has the chunks of one partition, oldest first.
@@ -81,6 +85,10 @@ func (b *Buffer) Add(c format.Chunk, data []byte, lifetime Lifetime) {
 	q.size += int64(len(data))
 	q.current += int64(len(data))
 	b.size += int64(len(data))
+	allWait := b.IsUploading() && b.isFull()
+	if allWait || b.waitsForUpload(q) {
+		b.hasBacklog = true
+	}
 }
 
 func (b *Buffer) queueOf(id format.PartitionID) *queue {
@@ -112,15 +120,36 @@ func (e *entry) extend(c format.Chunk, data []byte) {
 
 // HasRoom reports whether to fetch more of a partition. One that waits for its upload leaves the rest of the buffer to the others.
 func (b *Buffer) HasRoom(id format.PartitionID) bool {
+	if b.isFull() {
+		return false
+	}
 	q := b.queues[id]
-	if q == nil || q.size == 0 {
-		return b.size < fullAt*b.ObjectSize
+	if q == nil {
+		return true
 	}
 	share := b.ObjectSize
 	if q.isUploading && b.size >= b.ObjectSize {
 		share /= backlogDivisor
 	}
-	return q.size < share && b.size < fullAt*b.ObjectSize
+	return q.size < share
+}
+
+func (b *Buffer) isFull() bool {
+	return b.size >= fullAt*b.ObjectSize || b.size+b.uploadBytes >= memoryLimit*b.ObjectSize
+}
+
+func (b *Buffer) waitsForUpload(q *queue) bool { return q.isUploading && !b.HasRoom(q.id) }
+
+func (b *Buffer) hasCaughtUp() bool {
+	if b.uploadBytes >= b.ObjectSize {
+		return false
+	}
+	for _, q := range b.queues {
+		if b.waitsForUpload(q) {
+			return false
+		}
+	}
+	return true
 }
 
 // EndInterval makes everything due that is in the buffer.
@@ -141,16 +170,16 @@ func (b *Buffer) IsUploading() bool { return b.uploads > 0 }
 
 // Take returns the next object to upload, or nil.
 func (b *Buffer) Take() *Object {
-	size := b.ObjectSize
-	if b.uploadBytes >= uploadFrom*b.ObjectSize && b.size >= uploadFrom*b.ObjectSize {
-		size /= backlogDivisor
-	}
-	isSaturated := b.uploads >= MaxUploads || b.uploadBytes >= uploadRoom*b.ObjectSize
-	if isSaturated {
+	if b.uploads >= MaxUploads {
 		return nil
+	}
+	size := b.ObjectSize
+	if b.hasBacklog {
+		size /= backlogDivisor
 	}
 	entries := b.remove(b.choose(size), size)
 	if len(entries) == 0 {
+		b.hasBacklog = b.hasBacklog && !b.hasCaughtUp()
 		return nil
 	}
 	slices.SortStableFunc(entries, func(a, b *entry) int { return a.Compare(b.PartitionID) })
@@ -164,17 +193,22 @@ func (b *Buffer) Take() *Object {
 	return o
 }
 
-// remove takes entries from the queues in turn, until they have a size.
+// remove takes entries from the queues in turn, until they have a size. It splits a queue only at ObjectSize, because the rest would
+// have to wait for this upload.
 func (b *Buffer) remove(queues []*queue, size int64) (entries []*entry) {
+	var taken int64
 	for _, q := range queues {
-		for size > 0 && len(q.entries) > 0 {
+		if taken >= size {
+			break
+		}
+		for taken < b.ObjectSize && len(q.entries) > 0 {
 			e := q.entries[0]
 			entries = append(entries, e)
 			q.entries = slices.Delete(q.entries, 0, 1)
 			q.isUploading = true
 			q.size -= e.Size
 			b.size -= e.Size
-			size -= e.Size
+			taken += e.Size
 			if e.isDue {
 				b.due--
 			}

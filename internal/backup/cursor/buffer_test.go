@@ -81,3 +81,57 @@ func TestParallelUploadsLeaveNoHole(t *testing.T) {
 		t.Errorf("at most %d uploads were under way", most)
 	}
 }
+
+// copyBacklog simulates a minute of a broker that delivers a rate in fetches of a size, and a destination that takes 30 ms for a request and
+// 25 MiB/s on each connection. A byte stands for a KiB. It returns the rate stored, the average object and the most memory held, in MiB.
+func copyBacklog(partitions, brokerRate, fetchMiB int) (rate, objectSize, mostHeld int64) {
+	const mib, duration = 1 << 10, 60_000
+	fetchSize := fetchMiB * mib
+	buffer, ends := cursor.Buffer{ObjectSize: 16 * mib}, map[int][]*cursor.Object{}
+	offsets, turns := make([]int64, partitions), make([]format.PartitionID, partitions)
+	for i := range turns {
+		turns[i].Partition = int32(i)
+	}
+	var held, stored, objects int64
+	for now, nextFetch := 0, 0; now < duration; now++ {
+		for _, o := range ends[now] {
+			buffer.Done(o)
+			held -= format.SizeOf(o.Chunks)
+			stored += format.SizeOf(o.Chunks)
+			objects++
+		}
+		if i := slices.IndexFunc(turns, buffer.HasRoom); i >= 0 && now >= nextFetch {
+			id := turns[i]
+			buffer.Add(format.Chunk{Stream: format.Stream{PartitionID: id}, From: offsets[id.Partition], To: offsets[id.Partition] + 1}, make([]byte, fetchSize), 1)
+			offsets[id.Partition]++
+			turns = append(slices.Delete(turns, i, i+1), id)
+			held += int64(fetchSize)
+			nextFetch = now + 1000*fetchSize/(brokerRate*mib)
+		}
+		for o := buffer.Take(); o != nil; o = buffer.Take() {
+			end := now + 30 + int(1000*format.SizeOf(o.Chunks)/(25*mib))
+			ends[end] = append(ends[end], o)
+		}
+		mostHeld = max(mostHeld, held)
+	}
+	return stored * 1000 / duration / mib, stored / objects / mib, mostHeld / mib
+}
+
+func TestABacklogFeedsManyConnectionsWithinItsMemory(t *testing.T) {
+	for _, partitions := range []int{12, 100} {
+		for _, fetchMiB := range []int{1, 4, 5, 8} {
+			if rate, _, held := copyBacklog(partitions, 300, fetchMiB); rate < 225 || held > 120 {
+				t.Errorf("%d partitions in fetches of %d MiB are stored at %d MiB/s, with up to %d MiB in memory", partitions, fetchMiB, rate, held)
+			}
+		}
+	}
+}
+
+// Each object costs a request.
+func TestObjectsStayLargeUnlessSmallOnesAreFaster(t *testing.T) {
+	for partitions, want := range map[int]int64{1: 23, 100: 95} {
+		if rate, size, _ := copyBacklog(partitions, 100, 1); rate < want || size < 16 {
+			t.Errorf("%d partitions are stored at %d MiB/s, in objects of %d MiB", partitions, rate, size)
+		}
+	}
+}
