@@ -215,8 +215,9 @@ bench-jvm: $(BIN)/kafka-$(KAFKA_VERSION) ## Compare the CPU time of a real Kafka
 	KOPERATOR_KAFKA_HOME=$< $(GO_TEST) -tags e2e -run '^$$' -bench JVM -benchtime 1x ./internal/testenv/realkafka
 
 .PHONY: bench-backup
-bench-backup: $(BIN)/kafka-$(KAFKA_VERSION) $(WEED) ## Benchmark backup and restore on a real Kafka against a plain consumer and a download.
-	KOPERATOR_KAFKA_HOME=$< WEED=$(abspath $(WEED)) $(GO_TEST) -tags e2e -run '^$$' -bench . -benchtime 1x ./internal/backup/runner
+bench-backup: $(BIN)/kafka-$(KAFKA_VERSION) $(WEED) ## Benchmark backup and restore on a real Kafka against a plain consumer and a download. PARTITIONS=48 sets the topic's size.
+	KOPERATOR_KAFKA_HOME=$< WEED=$(abspath $(WEED)) $(GO_TEST) -tags e2e -run '^$$' -bench . -benchtime 1x ./internal/backup/runner \
+	  -args $(if $(PARTITIONS),-partitions $(PARTITIONS))
 	$(GO_TEST) -run '^$$' -bench . -benchtime 1x -cpu 1 ./internal/backup/archive
 
 .PHONY: bench-users

@@ -5,6 +5,7 @@ package runner_test
 import (
 	"context"
 	"crypto/rand"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -27,17 +28,18 @@ import (
 const (
 	benchRecords    = 2 << 20
 	benchRecordSize = 1 << 10
-	benchPartitions = 12
 )
+
+var benchPartitions = flag.Int("partitions", 12, "the partitions of the benchmark's topic, each of which uses one connection at a time")
 
 // BenchmarkRealKafka backs up 2 GiB from one broker over TLS, and restores them into another.
 func BenchmarkRealKafka(b *testing.B) {
 	source := startReal(b, b.TempDir(), 1, 1)
-	source.createTopic("bench", benchPartitions, 1)
+	source.createTopic("bench", int32(*benchPartitions), 1)
 	producer, value := source.producer(kgo.ProducerBatchCompression(kgo.NoCompression())), make([]byte, benchRecordSize)
 	_, _ = rand.Read(value)
 	for i := range int32(benchRecords) {
-		producer.Produce(b.Context(), &kgo.Record{Topic: "bench", Partition: i / 512 % benchPartitions, Value: value}, nil)
+		producer.Produce(b.Context(), &kgo.Record{Topic: "bench", Partition: i / 512 % int32(*benchPartitions), Value: value}, nil)
 	}
 	source.must(producer.Flush(b.Context()))
 	source.consumeAll() // warms the broker up
