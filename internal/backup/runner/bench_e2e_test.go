@@ -64,7 +64,7 @@ func BenchmarkRealKafka(b *testing.B) {
 	}
 	b.Run("SlowS3", func(b *testing.B) {
 		source.TB = b
-		source.useSlowS3()
+		source.useSlowS3(1 << 20)
 		source.measureBackup(b)
 		b.ReportMetric(0, "ns/op")
 	})

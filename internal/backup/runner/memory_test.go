@@ -3,6 +3,7 @@ package runner_test
 import (
 	"crypto/rand"
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"regexp"
@@ -16,6 +17,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"koperator.dev/koperator/internal/backup/runner"
+	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/testenv/child"
 )
 
@@ -23,11 +25,12 @@ import (
 const workerVariable = "KOPERATOR_TEST_WORKER"
 
 // BenchmarkTenThousandPartitions measures the peak memory of a worker in its own process. Kafka and S3 are test doubles. Every partition gets
-// records in each of five intervals, after a backlog of 1 GiB.
+// records in each of five intervals, after a backlog of 1 GiB. The worker verifies the backup as fast as it can, also during a second such burst.
 func BenchmarkTenThousandPartitions(b *testing.B) {
 	if dirs := strings.Fields(os.Getenv(workerVariable)); len(dirs) == 2 {
 		s := &site{TB: b, secret: dirs[0], interval: 5 * time.Second, clock: clock.RealClock{}}
 		s.useEndpoint(dirs[1])
+		s.verification = task.Verification{Every: time.Second, MaxRate: 1 << 30}
 		r, _ := s.runner(s.copyTask(0, 1))
 		r.Log = os.Stdout
 		runner.LimitMemory()
@@ -38,7 +41,7 @@ func BenchmarkTenThousandPartitions(b *testing.B) {
 		topics = append(topics, fmt.Sprint("topic-", i))
 	}
 	s, _ := startFake(b, b.TempDir(), kfake.NumBrokers(6), kfake.SeedTopics(10, topics...))
-	s.useSlowS3()
+	s.useSlowS3(math.MaxInt64)
 	producer := s.producer(kgo.ProducerBatchCompression(kgo.NoCompression()))
 	write := func(size int) {
 		value := make([]byte, size)
@@ -60,6 +63,11 @@ func BenchmarkTenThousandPartitions(b *testing.B) {
 		s.nextCheckpoint(w)
 		write(100)
 	}
+	for range 10 {
+		write(11 << 10)
+	}
+	s.nextCheckpoint(w)
+	s.waitHealth(w, "a verification", func(h task.Health) bool { return !h.Verified.IsZero() && h.Damage == "" })
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", process.Process.Pid))
 	s.must(err)
 	peak, err := strconv.ParseFloat(string(regexp.MustCompile(`VmHWM:\s*(\d+)`).FindSubmatch(status)[1]), 64)

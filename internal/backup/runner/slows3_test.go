@@ -15,9 +15,11 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// slowS3 is a test double with the latency and the speed per connection of a cloud service. It keeps only the beginning of an
-// object, which has the index.
+// slowS3 is a test double with the latency and the speed per connection of a cloud service.
 type slowS3 struct {
+	// keeps is how much of a file can be read again. An object's index is at its beginning.
+	keeps int64
+
 	mu    sync.Mutex
 	files map[string]slowFile
 }
@@ -30,8 +32,8 @@ type slowFile struct {
 
 const slowLatency, slowRate = 30 * time.Millisecond, 25 << 20
 
-func (s *site) useSlowS3() {
-	server := httptest.NewServer(&slowS3{files: map[string]slowFile{}})
+func (s *site) useSlowS3(keeps int64) {
+	server := httptest.NewServer(&slowS3{keeps: keeps, files: map[string]slowFile{}})
 	s.Cleanup(server.Close)
 	s.useEndpoint(server.URL)
 }
@@ -44,7 +46,7 @@ func (s *site) useEndpoint(url string) {
 func (s *slowS3) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ready := time.Now().Add(slowLatency + time.Duration(r.ContentLength)*time.Second/slowRate)
 	file := slowFile{Key: strings.TrimPrefix(r.URL.Path, "/backups/"), Size: r.ContentLength}
-	file.content, _ = io.ReadAll(io.LimitReader(r.Body, 1<<20))
+	file.content, _ = io.ReadAll(io.LimitReader(r.Body, s.keeps))
 	_, _ = io.CopyBuffer(struct{ io.Writer }{io.Discard}, r.Body, make([]byte, 256<<10))
 	time.Sleep(time.Until(ready))
 	s.mu.Lock()
