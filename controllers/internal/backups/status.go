@@ -148,7 +148,7 @@ func intactness(b *v1beta1.KafkaBackup, h *task.Health, now time.Time) (isIntact
 	case h.Verified.IsZero():
 		return true, v1beta1.ConditionIntact, cmp.Or(lateness(b, h, now), "no file is missing, and the first verification is running")
 	}
-	return true, v1beta1.ConditionIntact, cmp.Or(lateness(b, h, now), "no file is missing, and all were verified by "+format.Stamp(h.Verified))
+	return true, v1beta1.ConditionIntact, cmp.Or(lateness(b, h, now), "no file is missing, and the last verification ended at "+format.Stamp(h.Verified))
 }
 
 // lateness is empty while a verification keeps to its period.

@@ -2,6 +2,7 @@ package kafkarestore
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -113,7 +114,7 @@ func TestANewPlanSeesTheTopicsOwnSettings(t *testing.T) {
 	w := newWorld(t)
 	w.createTopic("again", format.RetentionMs, "-1", format.MaxMessageBytes, "1073741824")
 	w.proposal.Held = map[string]string{"again": "60000"}
-	w.proposal.Suspended = map[string]string{format.MaxMessageBytes: ""}
+	w.proposal.Undo.Configs = map[string]map[string]string{"again": {format.RetentionMs: "60000", format.MaxMessageBytes: ""}}
 	w.failures = map[task.Kind]task.Report{task.Produce: {}}
 	w.apply(bucket, "topic: payments", "into: again", "once: true")
 	w.settle()
@@ -134,6 +135,29 @@ func TestANewPlanSeesTheTopicsOwnSettings(t *testing.T) {
 	if denied := w.denied(); len(denied) > 0 {
 		t.Errorf("%s stay denied", denied)
 	}
+}
+
+func TestANewPlanDeletesOnlyTheEmptyTopicsOfThePreviousOne(t *testing.T) {
+	begin := func(t *testing.T) *world {
+		w := newWorld(t)
+		w.proposal.Undo.Created = []string{"created", "written", "gone"}
+		w.failures = map[task.Kind]task.Report{task.Write: {}}
+		w.apply(bucket)
+		w.settle()
+		w.createTopic("created")
+		w.createTopic("written")
+		w.produce("written")
+		return w
+	}
+	atEveryCrash(t, begin, func(w *world) {
+		w.failures = map[task.Kind]task.Report{task.Plan: {}}
+		w.edit(setTime)
+		w.settle(w.retryProducer)
+		topics, err := w.kafka.Topics(w, []string{"created", "written", "payments"})
+		if got := fmt.Sprint(slices.Sorted(maps.Keys(topics)), err); got != "[payments written] <nil>" {
+			w.Errorf("the topics are %s", got)
+		}
+	})
 }
 
 func TestAChangeAfterTheFirstRecordMustBeReverted(t *testing.T) {

@@ -66,6 +66,21 @@ func TestRestoreOfThePluginIsResumed(t *testing.T) {
 	})
 }
 
+// Some brokers may have installed their records.
+func TestAReleasedWriterIsNotPlannedAgain(t *testing.T) {
+	w := newWorld(t)
+	w.Must(w.kafka.CreateACLs(w, restores.Denials("")))
+	w.storeReleased(`"Running": {"ID": "r1", "Name": "rescue", "Time": "2027-03-01T14:04:30.5Z", "Location": "s3://backups", "Asked": "0001-01-01T00:00:00Z",
+		"ClusterID": "orders-id", "Stage": "Writing", "Brokers": [0, 1], "WasLocked": true, "Held": {"payments": ""}, "Suspended": null}, "Held": null, "HoldsAll": false`)
+	w.apply(bucket, "excludeTopics: [audit]")
+	w.settle()
+	w.requireStatus("Restoring False SpecChanged", "revert the change")
+	w.edit(func(spec *v1beta1.KafkaRestoreSpec) { spec.ExcludeTopics = nil })
+	w.settle()
+	w.requireRan(written, written, installed, installed, finished)
+	w.requireState(restored)
+}
+
 func TestRestoreOfThePluginIsAbandoned(t *testing.T) {
 	atEveryCrash(t, newOrphan, func(w *world) {
 		w.annotate(v1beta1.AnnotationAbandonRestore, "true")

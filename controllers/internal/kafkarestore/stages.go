@@ -3,8 +3,6 @@ package kafkarestore
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/restores"
@@ -94,7 +92,7 @@ func (s *stage) currentBuilder(ctx context.Context) (restores.Builder, error) {
 	if err != nil || b.Continues(s.attempt) {
 		return b, err
 	}
-	changed := fmt.Errorf("the restore of %s has already given Kafka records: revert the change, so that it can finish", restores.Describe(s.attempt))
+	changed := fmt.Errorf("the restore of %s may already have given Kafka records: revert the change, so that it can finish", restores.Describe(s.attempt))
 	return b, reconcile.WithReason(task.ReasonSpecChanged, changed)
 }
 
@@ -161,6 +159,7 @@ func (s *stage) start() *journal.Attempt {
 	return nil
 }
 
+// reset keeps the next plan from taking this one's topics and settings for the user's.
 func (s *stage) reset(ctx context.Context) (*journal.Attempt, error) {
 	if len(s.pods.existing) > 0 { // a task may still be configuring the topics
 		return nil, nil
@@ -169,15 +168,7 @@ func (s *stage) reset(ctx context.Context) (*journal.Attempt, error) {
 	if err != nil {
 		return nil, err
 	}
-	topics := slices.Collect(maps.Keys(s.attempt.Held))
-	if s.attempt.Into != "" {
-		topics = []string{s.attempt.Into}
-	}
-	configs, err := t.configs(ctx, topics)
-	if err != nil {
-		return nil, err
-	}
-	return restores.Advance(*s.attempt), t.configure(ctx, restores.Resets(s.attempt, configs))
+	return restores.Advance(*s.attempt), t.undo(ctx, s.attempt.Undo)
 }
 
 func (s *stage) admit(ctx context.Context) (*journal.Attempt, error) {

@@ -101,6 +101,7 @@ func TestAForgottenAllowEmptyWarns(t *testing.T) {
 func TestOtherMistakesShowBeforeTheDisaster(t *testing.T) {
 	for want, mistake := range map[string]func(*world){
 		"False OtherCluster":     func(w *world) { w.source.Owner.ClusterID = "lost" },
+		"False TopicsExcluded":   func(w *world) { w.edit(exclude) },
 		"False NeedsChoice":      func(w *world) { w.source.Obstacle = "this checkpoint has no topic audit" },
 		"False CheckpointTooOld": func(w *world) { w.source.Checkpoint = w.source.Checkpoint.Add(-2 * time.Hour) },
 		"Unknown SourceUnchecked": func(w *world) {
@@ -118,6 +119,17 @@ func TestOtherMistakesShowBeforeTheDisaster(t *testing.T) {
 		w.requireStatus(skipped, "")
 		w.requirePrepared(want)
 	}
+}
+
+func TestASourceThatTheRestoredClusterNeverContinuesIsReported(t *testing.T) {
+	w := newWorld(t)
+	w.source.Owner.ClusterID = "lost"
+	w.Clock.Step(time.Hour)
+	w.apply(bucket)
+	w.settle()
+	w.requirePrepared("True Prepared")
+	w.requireInspections(24*time.Hour, 1)
+	w.requirePrepared("False CheckpointTooOld")
 }
 
 func TestATimeMustGoOnceTheRestoredClusterHasACheckpoint(t *testing.T) {

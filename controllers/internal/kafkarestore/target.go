@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -15,6 +16,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/restores"
 	"koperator.dev/koperator/controllers/internal/tenants"
+	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
@@ -42,6 +44,8 @@ func (s *scope) target() (target, error) {
 	return target{admin, s.cluster, s.Client}, nil
 }
 
+var errNoLeader = errors.New("a partition has no leader")
+
 // written returns the topics that have records. It finds none only if every partition has answered, and no metadata is lost.
 func (t target) written(ctx context.Context, topic string) ([]string, error) {
 	described, err := t.admin.Describe(ctx)
@@ -54,7 +58,7 @@ func (t target) written(ctx context.Context, topic string) ([]string, error) {
 		return written, nil
 	}
 	if len(ends) < len(partitions) {
-		return nil, fmt.Errorf("looking for records: %w", cmp.Or(err, errors.New("a partition has no leader")))
+		return nil, fmt.Errorf("looking for records: %w", cmp.Or(err, errNoLeader))
 	}
 	_, err = tenants.CheckMetadata(ctx, t.cache, t.cluster, t.admin)
 	return nil, err
@@ -103,12 +107,47 @@ func (t target) admit(ctx context.Context, topic string) error {
 	return err
 }
 
-// configs leaves out the topics that do not exist.
-func (t target) configs(ctx context.Context, topics []string) (map[string]map[string]string, error) {
-	if len(topics) == 0 {
-		return nil, nil
+// undo takes back the preparation of topics that clients cannot use yet.
+func (t target) undo(ctx context.Context, undo *task.Undo) error {
+	existing, err := t.admin.Topics(ctx, slices.AppendSeq(slices.Clone(undo.Created), maps.Keys(undo.Configs)))
+	if err != nil {
+		return fmt.Errorf("reading the prepared topics: %w", err)
 	}
-	return t.admin.TopicConfigs(ctx, topics)
+	created, changes := map[string][16]byte{}, map[string]kafka.ConfigChange{}
+	for name, topic := range existing {
+		if previous, isConfigured := undo.Configs[name]; isConfigured {
+			changes[name] = restores.ChangeTo(previous)
+		} else if slices.Contains(undo.Created, name) {
+			created[name] = topic.ID
+		}
+	}
+	return errors.Join(t.configure(ctx, changes), t.deleteEmpty(ctx, created))
+}
+
+// deleteEmpty deletes those topics of which every partition says that it has never had a record.
+func (t target) deleteEmpty(ctx context.Context, ids map[string][16]byte) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	described, err := t.admin.Describe(ctx)
+	if err != nil {
+		return fmt.Errorf("looking for records: %w", err)
+	}
+	partitions := slices.DeleteFunc(slices.Clone(described.Partitions), func(p kafka.Partition) bool { return ids[p.Topic] == [16]byte{} })
+	ends, err := t.admin.OffsetsAt(ctx, partitions, kafka.LogEnd)
+	if len(ends) < len(partitions) {
+		return fmt.Errorf("looking for records: %w", cmp.Or(err, errNoLeader))
+	}
+	empty, written, logged := map[string][16]byte{}, restores.Written(ends), audit.Changes{}
+	for _, p := range partitions {
+		if p.Partition == 0 && !slices.Contains(written, p.Topic) {
+			empty[p.Topic] = ids[p.Topic]
+			logged.Add(p.Topic, "empty")
+		}
+	}
+	err = t.admin.DeleteTopics(ctx, empty)
+	logged.Log(t.cluster, "PreparedTopicsDeleted", "deleted the topics of a restore's previous plan", err)
+	return err
 }
 
 func (t target) configure(ctx context.Context, changes map[string]kafka.ConfigChange) error {

@@ -65,7 +65,7 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	w := &world{World: testenv.New(t), kafka: kafkafake.New(), logs: map[string][]byte{}}
-	w.proposal = task.Proposal{Checkpoint: checkpoint, Text: "The plan.", Held: map[string]string{"payments": "60000"}}
+	w.proposal = task.Proposal{Checkpoint: checkpoint, Text: "The plan.", Held: map[string]string{"payments": "60000"}, Undo: &task.Undo{}}
 	w.source = task.Source{Checkpoint: w.Clock.Now(), Owner: format.Owner{ClusterID: "orders-id"}}
 	w.kafka.AddBrokers(brokers...)
 	w.createTopic("payments", format.RetentionMs, "-1")

@@ -33,7 +33,7 @@ func Judge(r *v1beta1.KafkaRestore, request Request, run Run, enforcesACLs bool,
 	}
 	a := &journal.Attempt{
 		Restore: request.Restore, Name: r.Name, Location: location, Asked: request.Time, Planned: run.Report.Time,
-		Stage: journal.Preparing, Held: p.Held, Suspended: p.Suspended, Owner: p.Owner, Lacks: p.Lacks,
+		Stage: journal.Preparing, Held: p.Held, Suspended: p.Suspended, Owner: p.Owner, Lacks: p.Lacks, Undo: p.Undo,
 	}
 	a.ID = hashOf(run.Pod.UID, run.Report.Time)
 	a.Time = p.Checkpoint

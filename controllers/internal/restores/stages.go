@@ -6,11 +6,9 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/journal"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/cluster"
-	"koperator.dev/koperator/internal/kafka"
 )
 
 var titles = map[journal.Stage]string{
@@ -75,6 +73,9 @@ func EndEarly(a journal.Attempt, reason, message string) *journal.Attempt {
 
 // CanReplan reports whether an attempt is in a stage that may not have given Kafka any record. A topic must also be empty.
 func CanReplan(a *journal.Attempt) bool {
+	if a.Undo == nil { // v0.7.0 has begun it, and installs records while it writes
+		return false
+	}
 	return a.Stage == journal.Preparing || a.Stage == journal.Writing || a.Stage == journal.Producing
 }
 
@@ -87,20 +88,6 @@ func Replan(a journal.Attempt) *journal.Attempt {
 	}
 	a.Stage = journal.Resetting
 	return &a
-}
-
-// Resets give an attempt's topics the settings that it has held or suspended, so that the next plan does not take ours for theirs.
-func Resets(a *journal.Attempt, configs map[string]map[string]string) map[string]kafka.ConfigChange {
-	changes := Releases(a.Held, configs)
-	if _, exists := configs[a.Into]; !exists || len(a.Suspended) == 0 {
-		return changes
-	}
-	values := maps.Clone(a.Suspended)
-	if _, isHeld := changes[a.Into]; isHeld {
-		values[format.RetentionMs] = a.Held[a.Into]
-	}
-	changes[a.Into] = ChangeTo(values)
-	return changes
 }
 
 // Refuse handles a target that has become unfit since the plan, for example because it has received records.

@@ -25,6 +25,7 @@ const (
 	ReasonAllowEmpty       = "AllowEmpty"
 	ReasonOtherCluster     = "OtherCluster"
 	ReasonTimeSet          = "TimeSet"
+	ReasonTopicsExcluded   = "TopicsExcluded"
 	ReasonNeedsChoice      = "NeedsChoice"
 )
 
@@ -46,7 +47,7 @@ func IsInspectionDue(r *v1beta1.KafkaRestore, location string, now time.Time) bo
 		return true
 	}
 	pause := time.Hour
-	needsEdit := slices.Contains([]string{ReasonAllowEmpty, ReasonTimeSet, ReasonOtherCluster}, prepared.Reason)
+	needsEdit := slices.Contains([]string{ReasonAllowEmpty, ReasonTimeSet, ReasonTopicsExcluded, ReasonOtherCluster}, prepared.Reason)
 	if prepared.Status == metav1.ConditionFalse && !needsEdit {
 		pause = min(max(source.Checked.Sub(prepared.LastTransitionTime.Time), shortestPause), longestPause)
 	}
@@ -87,7 +88,7 @@ func unprepared(reason, text string, args ...any) verdict {
 	return verdict{status: metav1.ConditionFalse, reason: reason, message: fmt.Sprintf(text, args...)}
 }
 
-func judgeInspection(r *v1beta1.KafkaRestore, clusterID string, origin *journal.Origin, found Inspection, now time.Time) verdict {
+func judgeInspection(r *v1beta1.KafkaRestore, kc *v1beta1.KafkaCluster, origin *journal.Origin, found Inspection, now time.Time) verdict {
 	// A first deployment's backup has no checkpoint for a while.
 	isExpected := found.Reason == ReasonSourceUnchecked || found.Reason == task.ReasonNoBackup && r.Spec.AllowEmpty
 	switch {
@@ -100,15 +101,19 @@ func judgeInspection(r *v1beta1.KafkaRestore, clusterID string, origin *journal.
 	case found.Source == nil:
 		return verdict{status: metav1.ConditionUnknown, reason: found.Reason, message: "the backup cannot be checked: " + found.Problem}
 	}
-	return judgeSource(r, clusterID, origin, found, now)
+	return judgeSource(r, kc, origin, found, now)
 }
 
-func judgeSource(r *v1beta1.KafkaRestore, clusterID string, origin *journal.Origin, found Inspection, now time.Time) verdict {
+// longestSilence is how long a backup may go without a checkpoint. A first copy can take that long.
+const longestSilence = 24 * time.Hour
+
+func judgeSource(r *v1beta1.KafkaRestore, kc *v1beta1.KafkaCluster, origin *journal.Origin, found Inspection, now time.Time) verdict {
 	source := found.Source
 	wasRestoredFromIt := origin != nil && origin.Location == found.Location
-	isOwn := source.Owner.ClusterID == clusterID
-	// Until the restored cluster has a checkpoint, its KafkaBackup warns, and the time does no harm.
-	awaitsFirstCopy := wasRestoredFromIt && source.Checkpoint.Before(origin.Planned)
+	isOwn := source.Owner.ClusterID == kc.Status.ClusterID
+	// Until the restored cluster has a checkpoint, its KafkaBackup warns, and the same spec restores the same records.
+	awaitsFirstCopy := wasRestoredFromIt && source.Checkpoint.Before(origin.Planned) && now.Sub(origin.Planned) < longestSilence
+	isStale := now.Sub(source.Checkpoint) > longestSilence || isTooOld(r, source.Checkpoint, now)
 	switch {
 	case !isOwn && !wasRestoredFromIt:
 		return unprepared(ReasonOtherCluster, "%s has the %s, and this cluster was not restored from it: correct the source, or restore it into another KafkaCluster or topic by topic",
@@ -116,10 +121,12 @@ func judgeSource(r *v1beta1.KafkaRestore, clusterID string, origin *journal.Orig
 	case awaitsFirstCopy:
 	case r.Spec.Time != "" && isOwn:
 		return unprepared(ReasonTimeSet, "remove spec.time, or the next disaster restores %s again", r.Spec.Time)
+	case len(r.Spec.ExcludeTopics) > 0 && isOwn:
+		return unprepared(ReasonTopicsExcluded, "remove spec.excludeTopics, or the next disaster loses those topics. To do without them, exclude them in the KafkaBackup instead")
 	case source.Obstacle != "":
 		return unprepared(ReasonNeedsChoice, "after a disaster, the restore would stop and say: %s", source.Obstacle)
-	case isTooOld(r, source.Checkpoint, now):
-		return unprepared(ReasonTooOld, "the backup's latest checkpoint, %s, is older than spec.maxCheckpointAgeMinutes: check the KafkaBackup", format.Stamp(source.Checkpoint))
+	case isStale && !kc.Spec.Stopped:
+		return unprepared(ReasonTooOld, "the latest checkpoint in %s is from %s: check that a KafkaBackup still writes there", found.Location, format.Stamp(source.Checkpoint))
 	}
 	return verdict{status: metav1.ConditionTrue, reason: v1beta1.ConditionPrepared, message: "the backup was last seen to reach " + format.Stamp(source.Checkpoint)}
 }
@@ -138,7 +145,7 @@ func StandbyStatus(r *v1beta1.KafkaRestore, kc *v1beta1.KafkaCluster, j journal.
 	if found.Source != nil {
 		status.Source.LatestCheckpoint = new(metav1.NewTime(format.RoundUp(found.Source.Checkpoint)))
 	}
-	v := judgeInspection(r, kc.Status.ClusterID, origin, found, now)
+	v := judgeInspection(r, kc, origin, found, now)
 	conditions := reconcile.Conditions{List: &status.Conditions, Generation: r.Generation, Now: now}
 	switch {
 	case v.isFatal:

@@ -48,16 +48,13 @@ func (a Archive) earliest(ctx context.Context, from, until time.Time) (*format.C
 	return found, ignoreDone(err)
 }
 
-// mostLosses limits the earlier checkpoints that Losses reads, for a cluster whose topics come and go.
-const mostLosses = 200
-
 // Losses returns what a checkpoint lacks of the earlier ones, the latest loss first. total is the last checkpoint none of whose records
 // has survived, or zero.
-func (a Archive) Losses(ctx context.Context, c *format.Checkpoint) (losses []ledger.Loss, total time.Time, _ error) {
-	survivors := ledger.SurvivorsOf(c)
-	ends := survivors.Ends()
-	for _, second := range ends[:min(len(ends), mostLosses)] {
-		earlier, err := a.earliest(ctx, second, second.Add(time.Second))
+func (p Point) Losses(ctx context.Context) (losses []ledger.Loss, total time.Time, _ error) {
+	survivors := ledger.SurvivorsOf(p.Checkpoint)
+	ends, omitted := survivors.Ends()
+	for _, second := range ends {
+		earlier, err := p.Archive.earliest(ctx, second, second.Add(time.Second))
 		if err != nil {
 			return nil, total, err
 		}
@@ -67,7 +64,15 @@ func (a Archive) Losses(ctx context.Context, c *format.Checkpoint) (losses []led
 			total = earlier.Time
 		}
 	}
-	return losses, total, nil
+	origin, err := p.Origin(ctx)
+	if err != nil {
+		return nil, total, err
+	}
+	lost, isTotal := ledger.LostSince(origin, p.Checkpoint, losses)
+	if isTotal && total.IsZero() {
+		total = origin.Time
+	}
+	return slices.Concat(losses, lost, omitted), total, nil
 }
 
 // stamped is a checkpoint's file in little memory, because a long window has a million.

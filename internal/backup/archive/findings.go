@@ -80,32 +80,17 @@ const inspectionMemory = 36 << 20
 // checkpointGrowth is about how much larger a checkpoint is once it is decoded.
 const checkpointGrowth = 30
 
-// InspectAll continues a verification with the checkpoints and then the objects after its last file. admit is asked before each
-// download, and can delay it or end the call.
+// InspectAll continues a verification after its last file. admit is asked before each download, and can delay it or end the call.
 func (a Archive) InspectAll(ctx context.Context, v format.Verification, admit func(store.File) bool, visit func(Inspection)) (isComplete bool, _ error) {
 	files := func(ctx context.Context, emit func(store.File) error) error {
-		for _, dir := range []string{format.CheckpointsDir, format.ObjectsDir} {
-			var from time.Time
-			if strings.HasPrefix(v.LastFile, dir) {
-				from = format.TimeOf(v.LastFile)
-			} else if v.LastFile > dir {
-				continue
+		err := a.unverified(ctx, v, func(file store.File) error {
+			if !admit(file) {
+				return errDone
 			}
-			err := a.files(dir, from, v.Began)(ctx, func(file store.File) error {
-				if file.Key <= v.LastFile {
-					return nil
-				}
-				if !admit(file) {
-					return errDone
-				}
-				return emit(file)
-			})
-			if err != nil {
-				return err
-			}
-		}
-		isComplete = true
-		return nil
+			return emit(file)
+		})
+		isComplete = err == nil
+		return err
 	}
 	reads := pipeline[store.File, Inspection]{work: a.Inspect, memory: inspectionMemory, size: func(file store.File) int64 {
 		if strings.HasPrefix(file.Key, format.CheckpointsDir) {
@@ -118,4 +103,36 @@ func (a Archive) InspectAll(ctx context.Context, v format.Verification, admit fu
 		return nil
 	})
 	return isComplete && err == nil, err
+}
+
+// unverified emits the checkpoints, and then the objects day by day, the latest day first: Kafka may still have its records, while old
+// objects may expire before their turn.
+func (a Archive) unverified(ctx context.Context, v format.Verification, emit func(store.File) error) error {
+	const day = 24 * time.Hour
+	resuming := func(file store.File) error {
+		if file.Key <= v.LastFile {
+			return nil
+		}
+		return emit(file)
+	}
+	last := format.TimeOf(v.LastFile)
+	dir, until, next := format.CheckpointsDir, v.Began, v.Began.Truncate(day)
+	if strings.HasPrefix(v.LastFile, format.ObjectsDir) {
+		dir = format.ObjectsDir
+		until = earlier(last.Truncate(day).Add(day), v.Began)
+		next = last.Truncate(day).Add(-day)
+	}
+	if err := a.files(dir, last, until)(ctx, resuming); err != nil {
+		return err
+	}
+	oldest, err := a.first(ctx, format.ObjectsDir, time.Time{}, v.Began)
+	if err != nil || oldest.Key == "" {
+		return err
+	}
+	for ; next.Add(day).After(format.TimeOf(oldest.Key)); next = next.Add(-day) {
+		if err := a.files(format.ObjectsDir, next, earlier(next.Add(day), v.Began))(ctx, emit); err != nil {
+			return err
+		}
+	}
+	return nil
 }

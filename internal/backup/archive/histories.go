@@ -33,11 +33,28 @@ func Histories(ctx context.Context, destination store.Reader) ([]History, error)
 type Point struct {
 	Archive    Archive
 	Checkpoint *format.Checkpoint
-	// Window spans all histories, and Previous is the last checkpoint of those before this one, or zero.
-	Window   Window
-	Previous time.Time
+	// Window spans all histories.
+	Window Window
 	// IsOrigin means that no time was asked for, and that the newest cluster has no checkpoint, and was restored from this one.
 	IsOrigin bool
+
+	destination store.Reader
+	history     int
+}
+
+// Origin returns the checkpoint that the point's cluster was restored from. It is empty if there is none, or none that can be read.
+func (p Point) Origin(ctx context.Context) (*format.Checkpoint, error) {
+	at, err := originOf(ctx, p.destination, p.history)
+	if err != nil && !IsLost(err) {
+		return nil, err
+	}
+	for number := p.history - 1; number > 0 && !at.IsZero(); number-- {
+		c, err := Archive{Reader: store.ReaderIn(p.destination, format.HistoryDir(number))}.earliest(ctx, at, at.Add(time.Nanosecond))
+		if err != nil || !c.Time.IsZero() {
+			return c, err
+		}
+	}
+	return &format.Checkpoint{}, nil
 }
 
 // UnreadableError is that of a damaged checkpoint. Earlier is the last readable one before it, or zero.
@@ -71,14 +88,13 @@ func Open(ctx context.Context, destination store.Reader, at time.Time) (p Point,
 	}
 	at = cmp.Or(at, p.Window.Until)
 	if at.Before(p.Window.From) || at.After(format.RoundUp(p.Window.Until)) {
-		return p, fmt.Errorf("%s is outside the recoverable window, %s: choose a time in it, or omit the time for the latest checkpoint", format.Stamp(at), p.Window)
+		return p, fmt.Errorf("%s is outside the recoverable window, %s: set spec.time (--time) to a time in it", format.Stamp(at), p.Window)
 	}
-	var until time.Time
+	p.destination = destination
 	for i, w := range windows {
 		if !w.From.IsZero() && !w.From.After(at) {
 			p.Archive = histories[i].Archive
-			p.Previous = until
-			until = w.Until
+			p.history = histories[i].Number
 		}
 	}
 	return p.read(ctx, at)
@@ -97,10 +113,13 @@ func (p Point) read(ctx context.Context, at time.Time) (Point, error) {
 		return p, err
 	}
 	readable, failure := p.Archive.LatestBefore(ctx, format.TimeOf(file.Key))
+	if failure == nil && readable.Time.IsZero() {
+		readable, failure = p.Origin(ctx)
+	}
 	if failure != nil {
 		return p, failure
 	}
-	return p, &UnreadableError{err, cmp.Or(readable.Time, p.Previous)}
+	return p, &UnreadableError{err, readable.Time}
 }
 
 func windowsOf(ctx context.Context, destination store.Reader) ([]History, []Window, error) {
@@ -125,7 +144,7 @@ func originOf(ctx context.Context, destination store.Reader, number int) (time.T
 		err = format.Unpack(packed, &h)
 	}
 	if IsLost(err) {
-		return time.Time{}, fmt.Errorf("the checkpoint of the last restore is unknown, because %s is damaged: choose one with spec.time (--time)", files[i].Key)
+		return time.Time{}, fmt.Errorf("the checkpoint of the last restore is unknown, because %s is %w: choose one with spec.time (--time)", files[i].Key, format.ErrDamaged)
 	}
 	return h.RestoredFrom, err
 }

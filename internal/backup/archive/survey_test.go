@@ -135,10 +135,11 @@ func TestASurveyReadsOnlyWhatHasChanged(t *testing.T) {
 	atMost(t, "requests after a change in one week", spent.requests(), 16)
 }
 
-func TestAVerificationResumesAfterItsLastFile(t *testing.T) {
+func TestAVerificationReadsTheLatestDayFirstAndResumes(t *testing.T) {
 	s := newSurveyed(t)
-	s.runHours(2, time.Hour)
-	want := slices.Concat(s.in(format.CheckpointsDir, ""), s.in(format.ObjectsDir, ""))
+	s.runHours(3, 50*time.Hour)
+	objects := s.in(format.ObjectsDir, "")
+	want := slices.Concat(s.in(format.CheckpointsDir, ""), objects[6:], objects[3:6], objects[:3])
 	v := format.Verification{Began: s.now}
 	s.runHours(1, time.Hour)
 	var got []string

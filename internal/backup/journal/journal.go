@@ -95,6 +95,7 @@ type Attempt struct {
 	Held, Suspended map[string]string
 	Owner           format.Owner `json:",omitzero"`
 	Lacks           string       `json:",omitempty"`
+	Undo            *task.Undo   `json:",omitempty"`
 	// Outcome is set if the attempt ends early.
 	Outcome *Outcome `json:",omitempty"`
 }

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 // Loss is a topic or a partition whose records only earlier checkpoints have.
 type Loss struct {
+	// Topic is empty if it is unknown.
 	Topic string
 	// What says what has happened, such as "orders-0 was truncated".
 	What string
@@ -70,19 +72,29 @@ func (s Survivors) endOf(stream format.Stream) int64 {
 	return c.Used
 }
 
-// Ends returns the whole seconds in which a checkpoint was the last to have some records, the latest first.
-func (s Survivors) Ends() (ends []time.Time) {
-	seconds := map[int64]bool{}
-	for _, copies := range s.ledger.copies {
+// mostDeletions limits the earlier checkpoints that a plan reads, for a cluster whose topics come and go.
+const mostDeletions = 200
+
+// Ends returns the whole seconds in which a checkpoint was the last to have some records, the latest first. omitted stands for the
+// older deletions that it leaves out.
+func (s Survivors) Ends() (ends []time.Time, omitted []Loss) {
+	hasTruncation := map[int64]bool{}
+	for id, copies := range s.ledger.copies {
+		_, exists := s.generations[id]
 		for _, c := range copies {
-			seconds[s.endOf(c.Stream)] = true
+			end := s.endOf(c.Stream)
+			hasTruncation[end] = hasTruncation[end] || exists
 		}
 	}
-	delete(seconds, 0)
-	for _, second := range slices.Backward(slices.Sorted(maps.Keys(seconds))) {
-		ends = append(ends, time.Unix(second, 0))
+	delete(hasTruncation, 0)
+	for i, second := range slices.SortedFunc(maps.Keys(hasTruncation), func(a, b int64) int { return cmp.Compare(b, a) }) {
+		if i < mostDeletions || hasTruncation[second] {
+			ends = append(ends, time.Unix(second, 0))
+			continue
+		}
+		omitted = []Loss{{What: "more topics were deleted or recreated", Before: time.Unix(second, 0), IsDeletion: true}}
 	}
-	return ends
+	return ends, omitted
 }
 
 // LostAfter returns what an earlier checkpoint was the last to have. isTotal means that none of its records has survived.
@@ -110,4 +122,34 @@ func (s Survivors) lossOf(t format.Topic, partition int, before time.Time) Loss 
 		return Loss{Topic: t.Name, What: t.Name + " was recreated", Before: before}
 	}
 	return Loss{Topic: t.Name, What: t.Name + " was deleted or excluded", Before: before, IsDeletion: true}
+}
+
+// recentRestore is for how long a restored cluster is compared with its origin. Its later losses are in its own ledger.
+const recentRestore = 7 * 24 * time.Hour
+
+// LostSince returns the topics of a restore's checkpoint that its cluster lacks, because they were left out, or lost before the first
+// copy. Only names and offsets can be compared. known are the losses that were found after that copy.
+func LostSince(origin, c *format.Checkpoint, known []Loss) (losses []Loss, isTotal bool) {
+	if c.Time.Sub(c.Since) > recentRestore {
+		return nil, false
+	}
+	current := map[string][]format.Partition{}
+	for _, t := range c.Topics {
+		current[t.Name] = t.Partitions
+	}
+	isTotal = true
+	for _, t := range origin.Topics {
+		var hasLost bool
+		for i, p := range t.Partitions {
+			isContinued := i < len(current[t.Name]) && current[t.Name][i].End >= p.End
+			if !p.IsEmpty() {
+				hasLost = hasLost || !isContinued
+				isTotal = isTotal && !isContinued
+			}
+		}
+		if hasLost && !slices.ContainsFunc(known, func(l Loss) bool { return l.Topic == t.Name }) {
+			losses = append(losses, Loss{Topic: t.Name, What: t.Name + " was lost or left out", Before: origin.Time})
+		}
+	}
+	return losses, isTotal && len(losses) > 0
 }

@@ -40,7 +40,11 @@ func (h *history) take(logs ...log) {
 func (h *history) losses() string {
 	survivors := ledger.SurvivorsOf(h.checkpoints[len(h.checkpoints)-1])
 	var found []string
-	for _, end := range survivors.Ends() {
+	ends, omitted := survivors.Ends()
+	for _, l := range omitted {
+		found = append(found, l.What)
+	}
+	for _, end := range ends {
 		minute := int(end.Sub(begin).Minutes())
 		losses, isTotal := survivors.LostAfter(h.checkpoints[minute])
 		for _, l := range losses {
@@ -80,6 +84,40 @@ func TestLosses(t *testing.T) {
 		}
 		if got := h.losses(); got != c.want {
 			t.Errorf("%v, from the gaps: got %q, want %q", c.steps, got, c.want)
+		}
+	}
+}
+
+func TestManyDeletionsHideNoTruncation(t *testing.T) {
+	h, lost := &history{Ledger: ledger.New(format.Progress{})}, log{"a1", 2, 0, format.Truncated}
+	h.take(log{"a1", 1, 9, ""}, log{"b1", 1, 9, ""})
+	for i := range 202 {
+		h.take(lost, log{"b1", 1, 9, ""}, log{fmt.Sprint("c", i), 1, 9, ""})
+	}
+	if got := h.losses(); !strings.HasPrefix(got, "more topics were") || !strings.HasSuffix(got, "c was recreated after 2; a-0 was truncated after 0") {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestLossesSinceARestore(t *testing.T) {
+	at := func(age time.Duration, a, b int64) *format.Checkpoint {
+		return &format.Checkpoint{Since: begin, Time: begin.Add(age), Topics: []format.Topic{
+			{Name: "a", Partitions: []format.Partition{{End: a}}}, {Name: "b", Partitions: []format.Partition{{End: b}}}, {Name: "idle", Partitions: []format.Partition{{}}},
+		}}
+	}
+	for _, c := range []struct {
+		latest *format.Checkpoint
+		known  []ledger.Loss
+		want   string
+	}{
+		{at(time.Hour, 9, 10), nil, "0 false"},
+		{at(time.Hour, 8, 9), nil, "1 false"},
+		{at(time.Hour, 8, 9), []ledger.Loss{{Topic: "a"}}, "0 false"},
+		{at(time.Hour, 0, 1), nil, "2 true"},
+		{at(8*24*time.Hour, 0, 1), nil, "0 false"},
+	} {
+		if losses, isTotal := ledger.LostSince(at(0, 9, 9), c.latest, c.known); fmt.Sprint(len(losses), isTotal) != c.want {
+			t.Errorf("%+v: got %v and %t, want %s", c.latest, losses, isTotal, c.want)
 		}
 	}
 }

@@ -69,7 +69,7 @@ func (p *Plan) addNotes() {
 func (p *Plan) AddLosses(losses []ledger.Loss) {
 	var deletions []string
 	for _, l := range losses {
-		isRequested := p.isWholeCluster() || l.Topic == p.request.Topic
+		isRequested := p.isWholeCluster() || l.Topic == "" || l.Topic == p.request.Topic
 		switch {
 		case !isRequested || slices.Contains(p.request.Exclude, l.Topic):
 		case l.IsDeletion:

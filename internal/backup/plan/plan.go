@@ -66,6 +66,25 @@ type Plan struct {
 // DefaultRetention is the retention.ms of a topic that sets none.
 func (p *Plan) DefaultRetention() string { return p.target.Defaults[format.RetentionMs] }
 
+// Undo says how to take the plan back before any record is restored.
+func (p *Plan) Undo() *task.Undo {
+	undo := &task.Undo{Configs: map[string]map[string]string{}}
+	for _, t := range p.Topics {
+		if t.Existing == 0 {
+			undo.Created = append(undo.Created, t.Name)
+			continue
+		}
+		previous := map[string]string{}
+		for key := range t.Config {
+			previous[key] = p.target.Topics[t.Name].Config[key]
+		}
+		if len(previous) > 0 {
+			undo.Configs[t.Name] = previous
+		}
+	}
+	return undo
+}
+
 func wasWritten(t format.Topic) bool {
 	return slices.ContainsFunc(t.Partitions, func(p format.Partition) bool { return p.End > 0 })
 }
@@ -74,16 +93,17 @@ func wasWritten(t format.Topic) bool {
 func HasNoRecords(c *format.Checkpoint) bool { return !slices.ContainsFunc(c.Topics, wasWritten) }
 
 // CheckLatest refuses to choose the latest checkpoint for the user if it may be that of a cluster that has lost everything. totalLoss is
-// the last checkpoint none of whose records has survived, and previous the last one of the previous history. Both can be zero.
-func CheckLatest(c *format.Checkpoint, totalLoss, previous time.Time) error {
-	before := totalLoss
-	if HasNoRecords(c) {
-		before = cmp.Or(totalLoss, previous)
+// the last checkpoint none of whose records has survived, or zero. oldest is the first checkpoint of any history.
+func CheckLatest(c *format.Checkpoint, totalLoss, oldest time.Time) error {
+	if !totalLoss.IsZero() {
+		return fmt.Errorf("all backed-up records were deleted or lost after %s: %s to restore them, or to %s for the latest checkpoint",
+			format.Stamp(totalLoss), SetTime(totalLoss), format.Stamp(c.Time))
 	}
-	if before.IsZero() {
-		return nil
+	if HasNoRecords(c) && oldest.Before(c.Since) {
+		return fmt.Errorf("the latest checkpoint has no records, but the backup of an earlier cluster may: set %s to a time from %s on, or to %s for the latest checkpoint",
+			timeSetting, format.Stamp(oldest), format.Stamp(c.Time))
 	}
-	return fmt.Errorf("all backed-up records were deleted or lost after %s: %s to restore them, or to %s for the latest checkpoint", format.Stamp(before), SetTime(before), format.Stamp(c.Time))
+	return nil
 }
 
 const timeSetting = "spec.time (--time)"

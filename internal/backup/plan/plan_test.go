@@ -183,20 +183,29 @@ func TestThePlanNamesWhatItsCheckpointLacks(t *testing.T) {
 }
 
 func TestTheLatestCheckpointIsNotChosenAfterATotalLoss(t *testing.T) {
-	loss, previous, none := time.Unix(60, 0), time.Unix(30, 0), time.Time{}
+	loss, early, late, none := time.Unix(60, 0), time.Unix(30, 0), time.Unix(50, 0), time.Time{}
 	full, empty := checkpoint(topic("a", nil, nil)), checkpoint()
 	for _, c := range []struct {
-		latest         *format.Checkpoint
-		loss, previous time.Time
-		want           string
+		latest       *format.Checkpoint
+		loss, oldest time.Time
+		want         string
 	}{
-		{full, none, previous, "<nil>"},
-		{empty, none, none, "<nil>"},
-		{full, loss, previous, "to 1970-01-01T00:01:00Z to restore them"},
-		{empty, none, previous, "to 1970-01-01T00:00:30Z to restore them"},
+		{full, none, early, "<nil>"},
+		{empty, none, late, "<nil>"},
+		{full, loss, late, "to 1970-01-01T00:01:00Z to restore them"},
+		{empty, none, early, "to a time from 1970-01-01T00:00:30Z on"},
 	} {
-		if got := fmt.Sprint(plan.CheckLatest(c.latest, c.loss, c.previous)); !strings.Contains(got, c.want) {
+		c.latest.Since = time.Unix(40, 0)
+		if got := fmt.Sprint(plan.CheckLatest(c.latest, c.loss, c.oldest)); !strings.Contains(got, c.want) {
 			t.Errorf("got %s, want %s", got, c.want)
 		}
+	}
+}
+
+func TestUndo(t *testing.T) {
+	existing := format.Topic{Name: "a", Config: config{"retention.ms": "9", "own": "1"}, Partitions: make([]format.Partition, 1)}
+	p := plan.New(checkpoint(topic("a", config{"own": "2", "retention.bytes": "7"}, config{"retention.bytes": "7"}), topic("b", nil, nil)), task.Restore{}, nil, target(existing))
+	if got := fmt.Sprint(*p.Undo()); got != "{[b] map[a:map[retention.bytes: retention.ms:9]]}" {
+		t.Errorf("got %s", got)
 	}
 }

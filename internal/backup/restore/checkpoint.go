@@ -41,13 +41,13 @@ func Choose(ctx context.Context, destination store.Reader, request task.Restore)
 		return nil, err
 	}
 	var totalLoss time.Time
-	r.losses, totalLoss, err = r.Archive.Losses(ctx, r.Checkpoint)
+	r.losses, totalLoss, err = r.Losses(ctx)
 	if err != nil {
 		return nil, err
 	}
 	r.isEmpty = plan.HasNoRecords(r.Checkpoint)
 	if request.Time.IsZero() && !r.IsOrigin {
-		err = plan.CheckLatest(r.Checkpoint, totalLoss, r.Previous)
+		err = plan.CheckLatest(r.Checkpoint, totalLoss, r.Window.From)
 	}
 	if err == nil {
 		err = plan.Exclude(r.Checkpoint, request.Exclude)
@@ -87,9 +87,22 @@ func (r *Restore) Advise(ctx context.Context, err error) error {
 	for i := range lack.Holes {
 		lack.Holes[i].Existed = r.Checkpoint.Time
 	}
-	extent, failure := r.Archive.Extent(ctx, lack.Holes)
+	intact, failure := r.lastIntact(ctx, lack.Holes)
 	if failure != nil {
 		return fmt.Errorf("%w. Finding an intact checkpoint: %v", err, failure)
 	}
-	return fmt.Errorf("%w. %s", err, plan.AdviceOnDamage(r.Restore, topics, extent.Before))
+	return fmt.Errorf("%w. %s", err, plan.AdviceOnDamage(r.Restore, topics, intact))
+}
+
+// lastIntact returns the last checkpoint before some holes, which can be the one that their cluster was restored from.
+func (r *Restore) lastIntact(ctx context.Context, holes []format.Hole) (time.Time, error) {
+	extent, err := r.Archive.Extent(ctx, holes)
+	if err != nil || !extent.Before.IsZero() {
+		return extent.Before, err
+	}
+	origin, err := r.Origin(ctx)
+	if err != nil {
+		return time.Time{}, err
+	}
+	return origin.Time, nil
 }

@@ -71,13 +71,13 @@ func (r *Restore) Propose(ctx context.Context) (*task.Proposal, error) {
 	if r.IsOrigin {
 		p.Notes = append(p.Notes, "The last cluster was restored from this checkpoint, and has none of its own, so the records written to it are lost")
 	}
-	if r.isEmpty && r.Checkpoint.Time.Before(r.Window.Until) {
+	if r.isEmpty && r.Checkpoint.Time.Before(r.Window.Until) && len(p.Refusals) == 0 {
 		p.Refusals = append(p.Refusals, "this checkpoint has no records: choose another one with spec.time (--time)")
 	}
 	text := p.Describe(format.Stamp(r.Checkpoint.Time), r.Window.String())
 	return &task.Proposal{
 		Checkpoint: r.Checkpoint.Time, Text: text, Refusals: p.Refusals, IsEmpty: r.isEmpty && r.Time.IsZero(), Owner: r.Checkpoint.Owner, Lacks: p.Lacks(),
-		Held: p.Held, DefaultRetention: p.DefaultRetention(), Suspended: p.Suspended,
+		Held: p.Held, DefaultRetention: p.DefaultRetention(), Suspended: p.Suspended, Undo: p.Undo(),
 	}, nil
 }
 

@@ -221,6 +221,45 @@ func TestASecondDisasterKeepsARollback(t *testing.T) {
 	}
 }
 
+func TestAHistoryIsComparedWithItsOrigin(t *testing.T) {
+	t.Parallel()
+	s, _ := startLife(t, t.TempDir(), 5000)
+	good, _ := s.backUp(1000)
+	next, _ := startLife(t, s.volume, 40, kfake.ClusterID("second"))
+	origin := restoredNow()
+	origin.Restored.Checkpoint = good
+	next.mountJournal(origin)
+	latest, _ := next.backUp(1)
+	requireAdvice := func(request task.Restore) {
+		t.Helper()
+		if at := next.advisedTime(next.run(task.Task{Kind: task.Plan, Restore: request}).Problem); !at.Equal(format.RoundUp(good)) {
+			t.Errorf("%s is advised instead of %s", at, good)
+		}
+	}
+	requireAdvice(task.Restore{})
+	if p := next.succeed(task.Task{Kind: task.Plan, Restore: task.Restore{Time: latest}}).Proposal; !strings.HasPrefix(p.Lacks, "orders was lost or left out") {
+		t.Errorf("the plan lacks %q", p.Lacks)
+	}
+	s.must(os.RemoveAll(filepath.Join(s.volume, "history-2", "data")))
+	requireAdvice(task.Restore{Time: latest})
+}
+
+func TestAnEmptyCheckpointIsNoEmptyBackup(t *testing.T) {
+	t.Parallel()
+	s, _ := startLife(t, t.TempDir(), 5000)
+	w := s.startWorkers(1)
+	empty := s.nextCheckpoint(w)
+	if p := s.succeed(task.Task{Kind: task.Plan}).Proposal; !p.IsEmpty {
+		t.Errorf("without any record: %+v", p)
+	}
+	w.kill()
+	s.backUp(1)
+	next, _ := startLife(t, s.volume, 40)
+	if p := next.succeed(task.Task{Kind: task.Plan, Restore: task.Restore{Time: empty}}).Proposal; p.IsEmpty || len(p.Refusals) != 1 {
+		t.Errorf("before the first record: %+v", p)
+	}
+}
+
 func TestADrillDoesNotTakeAnEmptiedDestination(t *testing.T) {
 	t.Parallel()
 	for namespace, want := range map[string]string{"production": "belongs to KafkaBackup production/orders", "kafka": "another cluster has written"} {
@@ -254,7 +293,16 @@ func TestAnEarlierHistoryExpiresOnRequest(t *testing.T) {
 		t.Errorf("the report is %s", report.Line())
 	}
 	next.historyRetention = time.Second
-	w := next.startWorkers(1)
+	objects, _ := filepath.Glob(filepath.Join(s.volume, "history-2", "data", "*"))
+	next.must(os.Remove(objects[len(objects)-1]))
+	next.retention = 3 * time.Second
+	time.Sleep(next.retention)
+	before, w := s.firstHistory(), next.startWorkers(1)
+	next.waitHealth(w, "the damage", func(h task.Health) bool { return h.AffectsLatest })
+	next.nextCheckpoint(w)
+	if after := s.firstHistory(); !slices.Equal(after, before) {
+		t.Errorf("beside a damaged history, the files %v are now %v", before, after)
+	}
 	next.eventually("only the claim to be left", func() bool { return len(s.firstHistory()) == 1 })
 	if got := next.produceAgain("orders", "again", next.nextCheckpoint(w)); len(got[0]) != 2 || len(w.last().Backup.Earlier) > 0 {
 		t.Errorf("got %v, and the report %s", got, w.last().Line())

@@ -128,6 +128,14 @@ type Proposal struct {
 	DefaultRetention string `json:"defaultRetention,omitempty"`
 	// Suspended has the properties that a single topic gets once its records are produced, likewise.
 	Suspended map[string]string `json:"suspended,omitempty"`
+	Undo      *Undo             `json:"undo,omitempty"`
+}
+
+// Undo takes back what Prepare does, apart from adding partitions.
+type Undo struct {
+	// Created are the new topics, and Configs has the previous values of what is set on the others. An empty one was not set.
+	Created []string                     `json:"created,omitempty"`
+	Configs map[string]map[string]string `json:"configs,omitempty"`
 }
 
 // Line returns the report as a line of JSON.
