@@ -63,8 +63,12 @@ func (s *stage) serve(ctx context.Context) (string, error) {
 const discardLimit = 2 * time.Minute
 
 func (s *stage) discard(ctx context.Context) (*journal.Attempt, error) {
-	if s.now.Sub(s.attempt.Since) > discardLimit {
-		s.events().Emit(corev1.EventTypeWarning, "StagedRecordsLeft", "Restore", "an abandoned restore may have left .koperator-restore at the root of the brokers' volumes: delete it to free its space")
+	limit := discardLimit
+	if s.attempt.Replans { // the next plan needs the room
+		limit = restores.Patience
+	}
+	if s.now.Sub(s.attempt.Since) > limit {
+		s.events().Emit(corev1.EventTypeWarning, "StagedRecordsLeft", "Restore", "a restore may have left .koperator-restore at the root of the brokers' volumes: delete it to free its space")
 		return restores.Advance(*s.attempt), nil
 	}
 	isStopped, err := s.awaitStop(ctx)

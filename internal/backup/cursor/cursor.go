@@ -106,23 +106,27 @@ func (p *Partition) Replace(generation int32, now time.Time) {
 	}
 }
 
+// isReplaced is for a fetch that was under way during Replace.
+func (p *Partition) isReplaced(c *Cursor) bool { return !slices.Contains(p.Cursors, c) }
+
 func (c *Cursor) successor(now time.Time) *Cursor {
 	return fresh(format.Stream{PartitionID: c.PartitionID, Generation: c.Generation + 1}, now)
 }
 
-// abandon gives up a stream that cannot be continued.
+// abandon gives up a stream that cannot be continued. A truncation also ends a fresh copy, so that the next one records it.
 func (p *Partition) abandon(c *Cursor, gap format.GapReason, now time.Time) {
-	if c != p.newest() {
+	if c != p.newest() && gap != format.Truncated {
 		p.Cursors = p.Cursors[1:]
 		return
 	}
-	p.Cursors = []*Cursor{c.successor(now)}
+	p.Cursors = []*Cursor{p.newest().successor(now)}
 	p.newest().gap = gap
 }
 
 // Seek takes the log's start offset, for a cursor that is new or out of range.
 func (p *Partition) Seek(c *Cursor, logStart int64, now time.Time) {
 	switch {
+	case p.isReplaced(c):
 	case c.Next == Unknown:
 		c.Next = logStart
 	case c.Next < logStart:
@@ -145,6 +149,9 @@ type Response struct {
 // Accept moves a cursor past a response's whole batches. It returns them with their chunk, or nil if there is nothing to store.
 // tombstoneLife is the topic's delete.retention.ms.
 func (p *Partition) Accept(c *Cursor, r Response, tombstoneLife time.Duration, now time.Time) (*format.Chunk, []byte, error) {
+	if p.isReplaced(c) {
+		return nil, nil, nil
+	}
 	if r.Diverges {
 		p.abandon(c, format.Truncated, now)
 		return nil, nil, nil
@@ -164,7 +171,11 @@ func (p *Partition) Accept(c *Cursor, r Response, tombstoneLife time.Duration, n
 	c.size += int64(len(data))
 	if c.Next >= r.HighWatermark {
 		c.caughtUp = now
-		p.Cursors = p.Cursors[slices.Index(p.Cursors, c):]
+	}
+	// Only the older copy can find that a new leader has lost records.
+	hasTakenOver := c == p.newest() && c.Next >= r.HighWatermark && p.Cursors[0].confirmedEpoch == r.LeaderEpoch
+	if hasTakenOver {
+		p.Cursors = []*Cursor{c}
 	}
 	if !isNews {
 		return nil, nil, nil

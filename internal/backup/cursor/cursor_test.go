@@ -129,3 +129,33 @@ func TestWorkersShareATopicEvenly(t *testing.T) {
 		t.Errorf("got %v", counts)
 	}
 }
+
+// A compacted log that has lost its records looks as if its copy had outgrown it, so a fresh copy begins at the same time.
+func TestAFreshCopyHidesNoTruncation(t *testing.T) {
+	for _, isFreshFirst := range []bool{false, true} {
+		p := cursor.Resume(id, []format.Copy{copyOf(1, 1000, now)}, now)
+		p.Replace(1, now)
+		old, fresh := p.Cursors[0], p.Cursors[1]
+		p.Seek(fresh, 0, now)
+		if isFreshFirst {
+			accept(t, p, 1, cursor.Response{Data: batches.Plain(0, 5), HighWatermark: 5, LeaderEpoch: 1})
+		}
+		p.Seek(old, 0, now)
+		p.Seek(p.Cursors[0], 0, now)
+		if chunk, _ := accept(t, p, 0, cursor.Response{Data: batches.Plain(0, 5), HighWatermark: 5, LeaderEpoch: 1}); chunk == nil || chunk.Gap != format.Truncated {
+			t.Errorf("with the fresh copy first (%t): got %+v", isFreshFirst, chunk)
+		}
+	}
+}
+
+func TestAReplacedCursorsResponseIsIgnored(t *testing.T) {
+	p := cursor.Resume(id, []format.Copy{copyOf(1, 9, now), copyOf(2, 5, time.Time{})}, now)
+	underWay := p.Cursors[1]
+	p.Replace(2, now)
+	p.Replace(2, now)
+	chunk, _, err := p.Accept(underWay, cursor.Response{Data: batches.Plain(5, 9), HighWatermark: 9}, day, now)
+	p.Seek(underWay, 0, now)
+	if chunk != nil || err != nil || len(p.Cursors) != 2 || p.Cursors[0].Generation != 1 || p.Cursors[1].Generation != 3 {
+		t.Errorf("got %+v, %v and the cursors %+v", chunk, err, p.Cursors)
+	}
+}

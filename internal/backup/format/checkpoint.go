@@ -135,8 +135,9 @@ type Copy struct {
 	IsTruncated bool `json:"truncated,omitempty"`
 	// Size is the bytes of its chunks.
 	Size int64 `json:"size,omitempty"`
-	// Start is the log's start offset in the last checkpoint that refers to the stream.
+	// Start and End are the log's offsets in the last checkpoint that refers to the stream.
 	Start int64 `json:"start,omitempty"`
+	End   int64 `json:"end,omitempty"`
 	// Began, Written and Used are Unix times: of the first chunk, the last chunk, and the last checkpoint that refers to the stream.
 	Began   int64 `json:"began"`
 	Written int64 `json:"written"`

@@ -153,8 +153,10 @@ func resolve(p format.Partition, copies []format.Copy) (_ format.Partition, isCo
 			return format.Partition{Generation: c.Generation, Start: c.Start, End: c.To, LeaderEpoch: c.LeaderEpoch, Offline: true}, true
 		}
 		p.Generation = c.Generation
-		isCopied := covers(c, p) || isEmptyIn(c, p)
-		if isCopied && !p.Offline {
+		isCopied := p.IsEmpty() || covers(c, p)
+		// The worker is about to find the truncation. Until then, a checkpoint would lack records without a gap.
+		hasShrunk := p.End < min(c.End, c.To)
+		if isCopied && !hasShrunk && !p.Offline {
 			return p, true
 		}
 		if c.Used != 0 { // expiry assumes that checkpoints never return to an older generation
@@ -162,12 +164,6 @@ func resolve(p format.Partition, copies []format.Copy) (_ format.Partition, isCo
 		}
 	}
 	return p, p.IsEmpty()
-}
-
-// isEmptyIn is false while a new leader may have lost the copied records, so that no checkpoint lacks them without a gap.
-func isEmptyIn(c format.Copy, p format.Partition) bool {
-	mayBeTruncated := c.To > p.End && c.LeaderEpoch < p.LeaderEpoch
-	return p.IsEmpty() && !mayBeTruncated
 }
 
 func covers(c format.Copy, p format.Partition) bool {
@@ -186,7 +182,8 @@ func (l *Ledger) Complete(c *format.Checkpoint, oldest time.Time) {
 		for i, p := range t.Partitions {
 			t.Partitions[i], _ = resolve(p, l.copies[format.PartitionID{TopicID: t.ID, Partition: int32(i)}])
 			if used := l.find(t.Stream(i)); used != nil {
-				used.Used, used.Start = c.Time.Unix(), t.Partitions[i].Start
+				used.Used = c.Time.Unix()
+				used.Start, used.End = t.Partitions[i].Start, t.Partitions[i].End
 			}
 		}
 	}

@@ -122,11 +122,11 @@ func TestLossesSinceARestore(t *testing.T) {
 	}
 }
 
-func TestAnEmptiedPartitionWaitsForItsGap(t *testing.T) {
+func TestAShrunkenPartitionWaitsForItsGap(t *testing.T) {
 	l := with(chunk(1, 0, 10))
 	l.Complete(cut(begin, format.Partition{End: 10}), time.Time{})
 	emptied := cut(begin.Add(time.Minute), format.Partition{LeaderEpoch: 2})
-	if l.Missing(emptied) == "" {
+	if l.Missing(emptied) == "" || l.Missing(cut(emptied.Time, format.Partition{End: 9})) == "" {
 		t.Error("a checkpoint would lack the records, and say nothing")
 	}
 	l.Apply(format.ObjectKey(emptied.Time, 0), []format.Chunk{{Stream: stream(2), LeaderEpoch: 2, Gap: format.Truncated}})

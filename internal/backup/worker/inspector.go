@@ -44,7 +44,9 @@ func newInspector(s *session) *inspector {
 func (i *inspector) isAbout(s *session) bool { return i.history == s.history && i.since.Equal(s.since) }
 
 // isIntact is false until a survey has shown it.
-func (i *inspector) isIntact() bool { return !i.surveyed.IsZero() && len(i.found.Holes) == 0 }
+func (i *inspector) isIntact() bool {
+	return !i.surveyed.IsZero() && len(i.found.Holes) == 0 && i.health.Damage == ""
+}
 
 func (i *inspector) isDue(latest *format.Checkpoint) bool {
 	return !latest.Time.IsZero() && (i.isSurveyDue() || i.isVerificationDue() || i.hasHealed(latest))
