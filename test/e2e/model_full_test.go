@@ -290,7 +290,12 @@ func (m *model) freeze(t *testing.T, id int32) (do, undo func()) {
 
 func freezeKafka(t *testing.T, pod *corev1.Pod) (thaw func()) {
 	t.Helper()
-	pids, err := processesOf(pod, "kafka", "kafka.Kafka")
+	return freezeProcess(t, pod, "kafka", "kafka.Kafka")
+}
+
+func freezeProcess(t *testing.T, pod *corev1.Pod, container, marker string) (thaw func()) {
+	t.Helper()
+	pids, err := processesOf(pod, container, marker)
 	if err != nil || len(pids) == 0 {
 		t.Fatalf("finding the process of %s: %v", pod.Name, err)
 	}

@@ -141,15 +141,20 @@ func (d *disaster) recoverFromGit(t *testing.T, b *busy, r *repository) {
 	}
 }
 
-// killWorker kills a worker's process, and waits until it runs again.
-func killWorker(t *testing.T, backup *v1beta1.KafkaBackup, index int) {
+func workerPod(t *testing.T, backup *v1beta1.KafkaBackup, index int) *corev1.Pod {
 	t.Helper()
 	list := &corev1.PodList{}
 	succeed(t, kube.List(t.Context(), list, client.InNamespace(backup.Namespace), client.MatchingLabels{"kafka.koperator.dev/backup-worker": strconv.Itoa(index)}))
 	if len(list.Items) != 1 || len(list.Items[0].Status.ContainerStatuses) != 1 {
 		t.Fatalf("worker %d does not have one running Pod: %v", index, namesOf(list))
 	}
-	pod := &list.Items[0]
+	return &list.Items[0]
+}
+
+// killWorker kills a worker's process, and waits until it runs again.
+func killWorker(t *testing.T, backup *v1beta1.KafkaBackup, index int) {
+	t.Helper()
+	pod := workerPod(t, backup, index)
 	if restarts := pod.Status.ContainerStatuses[0].RestartCount; restarts > 0 {
 		t.Fatalf("%s has crashed %d times by itself", pod.Name, restarts)
 	}

@@ -96,6 +96,10 @@ func (c *testCluster) standingRestore(t *testing.T) *v1beta1.KafkaRestore {
 	return r
 }
 
+func restoreCondition(r *v1beta1.KafkaRestore, kind string) metav1.Condition {
+	return ptr.Deref(meta.FindStatusCondition(r.Status.Conditions, kind), metav1.Condition{})
+}
+
 // waitRestore logs what kubectl shows at each step, and fails if a restore ends in another phase.
 func (c *testCluster) waitRestore(t *testing.T, r *v1beta1.KafkaRestore, want v1beta1.RestorePhase) {
 	t.Helper()
@@ -104,7 +108,7 @@ func (c *testCluster) waitRestore(t *testing.T, r *v1beta1.KafkaRestore, want v1
 		if err := kube.Get(ctx, client.ObjectKeyFromObject(r), r); err != nil || len(r.Status.Conditions) == 0 {
 			return fmt.Sprint("no status, or: ", err), false
 		}
-		ready := r.Status.Conditions[0]
+		ready := restoreCondition(r, v1beta1.ConditionReady)
 		if ready.Reason != reason {
 			reason = ready.Reason
 			t.Log("\n" + mustKubectl(t, "get", "kafkarestore", r.Name, "--namespace="+c.namespace))
@@ -166,7 +170,7 @@ func waitBackup(t *testing.T, backup *v1beta1.KafkaBackup, reason, text string) 
 	})
 }
 
-var backupTable = regexp.MustCompile(`^NAME CLUSTER READY FROM UNTIL LAG SIZE MESSAGE AGE \S+ \S+ True \S+Z \S+Z \d+s [\d.]+ [KMG]iB \S+$`)
+var backupTable = regexp.MustCompile(`^NAME CLUSTER READY INTACT FROM UNTIL LAG SIZE MESSAGE AGE \S+ \S+ True True \S+Z \S+Z \d+s [\d.]+ [KMG]iB \S+$`)
 
 // requireUsable fails unless kubectl shows the window, the lag and the size, the window has no gap, and all checksums are right.
 func requireUsable(t *testing.T, backup *v1beta1.KafkaBackup) {

@@ -47,14 +47,24 @@ func (r *repository) commit(t *testing.T) {
 	lives := r.lives(t)
 	r.waitRestore(t, r.standingRestore(t), v1beta1.RestoreSkipped)
 	r.requireSameLives(t, lives)
+	r.file = writeManifests(t, r.manifests(t))
+}
 
-	in := "--namespace=" + r.namespace
-	text := manifestsOf(t, "namespaces", "--field-selector=metadata.name="+r.namespace) +
+// manifests returns the saved Secrets, and everything in the namespace that a user has created.
+func (c *testCluster) manifests(t *testing.T) string {
+	t.Helper()
+	in := "--namespace=" + c.namespace
+	return manifestsOf(t, "namespaces", "--field-selector=metadata.name="+c.namespace) +
 		manifestsOf(t, in, "rolebindings") + manifestsOf(t, in, "networkpolicy/locked-down", "networkpolicy/"+s3Secret, "secret/"+s3Secret) +
-		plugin(t, "export", "secrets", r.name, in) + "\n" +
+		plugin(t, "export", "secrets", c.name, in) + "\n" +
 		manifestsOf(t, in, "kafkaclusters,kafkatopics,kafkausers,kafkabackups,kafkarestores", "--selector=!"+v1beta1.LabelBackup)
-	r.file = filepath.Join(t.TempDir(), "all.yaml")
-	succeed(t, os.WriteFile(r.file, []byte(text), 0o600))
+}
+
+func writeManifests(t *testing.T, text string) (file string) {
+	t.Helper()
+	file = filepath.Join(t.TempDir(), "all.yaml")
+	succeed(t, os.WriteFile(file, []byte(text), 0o600))
+	return file
 }
 
 // manifestsOf returns what kubectl get finds, without anything that Kubernetes or Koperator has added.

@@ -35,8 +35,9 @@ var releaseTier = []Part{
 		parallel("TestDeletionKeepsOrDeletesData", oldKafka), parallel("TestQuorumCannotForm"), parallel("TestNetworkIsBroken"),
 		parallel("TestBrokerGrows"), e2e("TestManagerIsKilledDuringCreation"), e2e("TestMetadataLoss"),
 	}},
-	{"backup", "A busy cluster is backed up to S3, loses a topic, and twice comes back from Git after losing its namespace. 5 GiB age and are restored.", []Test{
+	{"backup", "A busy cluster is backed up to S3, and comes back from Git. Backups are damaged, and restores follow their own advice. 5 GiB age and are restored.", []Test{
 		e2e("TestContinuousBackup", plugin, "seaweedfs"), target("large-backup", "TestLargeBackup"), parallel("TestDeletedTopic", plugin),
+		e2e("TestRestoreAfterLoss", plugin, "seaweedfs"), e2e("TestRestoreAdvice", plugin, "seaweedfs"), e2e("TestBackupChecksItself", plugin, "seaweedfs"),
 	}},
 	{"connectors", "Debezium copies a busy PostgreSQL table through a killed worker, a new password and a restart of Kafka. MirrorMaker runs.", []Test{
 		e2e("TestConnectorSet", oldKafka, plugin, "postgresql", "debezium"),
