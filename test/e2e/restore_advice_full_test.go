@@ -125,8 +125,9 @@ func (p *protected) abandonedRestoreRunsAgain(t *testing.T) {
 			deleteTopic(t, p.dial(t), topic)
 		}
 	}
-	p.waitStandby(t, v1beta1.ConditionReady, task.ReasonFailed, func(ready metav1.Condition) bool { return ready.Reason == task.ReasonFailed })
-	at := p.advised(t, task.ReasonFailed, timeAdvice)
+	// It runs by itself, up to the same damage.
+	ready := p.waitStandby(t, v1beta1.ConditionReady, task.ReasonFailed, isFalseFor(task.ReasonFailed))
+	at := extract(t, ready.Message, timeAdvice)
 	p.startProducer(t)
 	p.edit(t, func(spec *v1beta1.KafkaRestoreSpec) { spec.Time = at })
 	p.waitRestored(t)

@@ -174,7 +174,17 @@ func (a *alerting) deletedObjectAndDrill(t *testing.T) {
 	named := metav1.ObjectMeta{Namespace: drill.namespace, Name: drill.name}
 	drill.waitRestore(t, &v1beta1.KafkaRestore{ObjectMeta: named}, v1beta1.RestoreSucceeded)
 	a.requireBooks(t, drill)
+	replaceSavedCredentials(t, drill.namespace)
 	a.emptyDestination(t, &v1beta1.KafkaBackup{ObjectMeta: named})
+}
+
+// replaceSavedCredentials follows the message of a KafkaUser whose Secret is for a principal of another namespace.
+func replaceSavedCredentials(t *testing.T, namespace string) {
+	t.Helper()
+	in := "--namespace=" + namespace
+	message := mustKubectl(t, "get", "kafkauser", pulseTopic, in, `-o=jsonpath={.status.conditions[?(@.type=="Ready")].message}`)
+	mustKubectl(t, "delete", "secret", in, extract(t, message, `the Secret (\S+) was saved from .* delete the Secret`))
+	waitUser(t, &v1beta1.KafkaUser{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: pulseTopic}})
 }
 
 func (a *alerting) emptyDestination(t *testing.T, drill *v1beta1.KafkaBackup) {
