@@ -46,6 +46,9 @@ func (f *follower) run(ctx context.Context) error {
 	err := wait.PollUntilContextCancel(ctx, f.Interval, true, f.poll)
 	r := f.restore
 	hasBegun := !isOwn(r) || r.Spec.ApprovedPlan != ""
+	if errors.Is(err, errNewPlanDeclined) {
+		return fmt.Errorf("%w, and clients stay denied: run the command again with the same or other flags, or abandon the restore with %s", err, f.with("--abandon"))
+	}
 	if err != nil && hasBegun && !r.Status.Phase.IsFinal() {
 		return errors.Join(err, fmt.Errorf("the KafkaRestore %s continues, and retries after errors. Clients are denied until it ends: run the command again to follow it, or abandon it with %s",
 			r.Name, f.with("--abandon")))
@@ -89,9 +92,14 @@ func (f *follower) poll(ctx context.Context) (isOver bool, _ error) {
 	}
 }
 
+var errNewPlanDeclined = errors.New("the new plan is not approved")
+
 func (f *follower) approve(ctx context.Context) (isOver bool, _ error) {
 	plan := f.restore.Status.Plan
 	isApproved, err := f.Ask(plan.Description)
+	if !isApproved && f.restore.Spec.ApprovedPlan != "" {
+		return true, errNewPlanDeclined
+	}
 	if !isApproved {
 		return true, err
 	}

@@ -125,7 +125,8 @@ func (c Command) resume(ctx context.Context, r *v1beta1.KafkaRestore, spec v1bet
 	isSame := c.isSameRequest(ctx, r, spec)
 	ready := readyOf(r)
 	// The restore's own messages advise other flags, and broker-manager then plans again.
-	isCorrection := isOwn(r) && ready.Status == metav1.ConditionFalse && spec.Topic == r.Spec.Topic && !c.DryRun
+	needsUser := ready.Status == metav1.ConditionFalse || r.Status.Phase == v1beta1.RestoreAwaitingApproval
+	isCorrection := isOwn(r) && needsUser && spec.Topic == r.Spec.Topic && !c.DryRun
 	if !isSame && !isCorrection {
 		return fmt.Errorf("the KafkaRestore %s is unfinished, and restores something else: wait for it, edit it, or abandon it with %s", r.Name, c.with("--abandon"))
 	}
@@ -145,8 +146,8 @@ func (c Command) resume(ctx context.Context, r *v1beta1.KafkaRestore, spec v1bet
 			s.Image = spec.Image
 			s.ExcludeTopics = spec.ExcludeTopics
 			s.Into = spec.Into
-			// Without --time, the command continues with the same checkpoint, unless it reverts a change.
-			if spec.Time != "" || ready.Reason == task.ReasonSpecChanged {
+			// The same command without --time continues with the same checkpoint, unless it reverts a change.
+			if !isSame || spec.Time != "" || ready.Reason == task.ReasonSpecChanged {
 				s.Time = spec.Time
 			}
 		})

@@ -114,7 +114,7 @@ func TestRepeatedCommandFollowsTheRetry(t *testing.T) {
 }
 
 func TestOtherFlagsCorrectABlockedRestore(t *testing.T) {
-	for want, last := range map[string]step{"error: not approved": failing, "restores something else": starting} {
+	for want, last := range map[string]step{"not approved, and clients stay denied": failing, "restores something else": starting} {
 		w := newWorld(t)
 		w.restore("error: the volume is full", 1, planned, failing)
 		list := &v1beta1.KafkaRestoreList{}
@@ -129,6 +129,10 @@ func TestOtherFlagsCorrectABlockedRestore(t *testing.T) {
 		if got := testenv.Get(w.World, r.Name, r).Spec.ExcludeTopics; (len(got) == 1) != (last == failing) {
 			t.Errorf("after %q, it excludes %v", last.message, got)
 		}
+		// The message had offered another way too.
+		w.out.Reset()
+		w.exclude = []v1beta1.RestoredTopic{"other"}
+		w.restore(want, 1, planned)
 	}
 }
 
