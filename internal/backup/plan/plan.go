@@ -113,18 +113,22 @@ func SetTime(checkpoint time.Time) string {
 	return "set " + timeSetting + " to " + format.Stamp(checkpoint)
 }
 
-// AdviceOnDamage says how to restore without the damaged records of some topics. intact is the last checkpoint that lacks none, or zero.
-func AdviceOnDamage(request task.Restore, topics []string, intact time.Time) string {
+// AdviceOnDamage says how to restore without the damaged records of some topics. before and after are the nearest checkpoints that
+// do not need them, or zero.
+func AdviceOnDamage(request task.Restore, topics []string, before, after time.Time) string {
 	var ways []string
 	if request.Topic == "" && len(topics) > 0 {
 		const most = 10
 		ways = append(ways, "add "+format.List(topics, most)+" to spec.excludeTopics (--exclude-topic)")
 	}
-	if !intact.IsZero() {
-		ways = append(ways, SetTime(intact)+" for the last checkpoint before the damage")
+	if !before.IsZero() {
+		ways = append(ways, SetTime(before)+" for the last checkpoint before the damage")
+	}
+	if !after.IsZero() {
+		ways = append(ways, SetTime(after)+" for the first checkpoint after the damage")
 	}
 	if len(ways) == 0 {
-		return "Bring the file back if you can, because no earlier checkpoint is intact"
+		return "Bring the file back if you can, because no other checkpoint does without it"
 	}
 	return "Bring the file back if you can. Otherwise " + strings.Join(ways, ", or ")
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/internal/backup/archive"
+	"koperator.dev/koperator/internal/backup/damage"
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/plan"
 	"koperator.dev/koperator/internal/backup/store"
@@ -26,7 +27,7 @@ func Open(ctx context.Context, destination store.Reader, request task.Restore) (
 func open(ctx context.Context, destination store.Reader, request task.Restore) (*Restore, error) {
 	point, err := archive.Open(ctx, destination, request.Time)
 	if unreadable, is := errors.AsType[*archive.UnreadableError](err); is {
-		return nil, fmt.Errorf("%w. %s", err, plan.AdviceOnDamage(request, nil, unreadable.Earlier))
+		return nil, fmt.Errorf("%w. %s", err, plan.AdviceOnDamage(request, nil, unreadable.Earlier, time.Time{}))
 	}
 	return &Restore{Restore: request, Point: point}, err
 }
@@ -87,22 +88,23 @@ func (r *Restore) Advise(ctx context.Context, err error) error {
 	for i := range lack.Holes {
 		lack.Holes[i].Existed = r.Checkpoint.Time
 	}
-	intact, failure := r.lastIntact(ctx, lack.Holes)
+	extent, failure := r.extentOf(ctx, lack.Holes)
 	if failure != nil {
 		return fmt.Errorf("%w. Finding an intact checkpoint: %v", err, failure)
 	}
-	return fmt.Errorf("%w. %s", err, plan.AdviceOnDamage(r.Restore, topics, intact))
+	return fmt.Errorf("%w. %s", err, plan.AdviceOnDamage(r.Restore, topics, extent.Before, extent.After))
 }
 
-// lastIntact returns the last checkpoint before some holes, which can be the one that their cluster was restored from.
-func (r *Restore) lastIntact(ctx context.Context, holes []format.Hole) (time.Time, error) {
+// extentOf finds the checkpoints around some holes. The one before can be the one that their cluster was restored from.
+func (r *Restore) extentOf(ctx context.Context, holes []format.Hole) (damage.Extent, error) {
 	extent, err := r.Archive.Extent(ctx, holes)
 	if err != nil || !extent.Before.IsZero() {
-		return extent.Before, err
+		return extent, err
 	}
 	origin, err := r.Origin(ctx)
 	if err != nil {
-		return time.Time{}, err
+		return extent, err
 	}
-	return origin.Time, nil
+	extent.Before = origin.Time
+	return extent, nil
 }

@@ -111,10 +111,15 @@ func TestACorruptedObjectIsCopiedAgain(t *testing.T) {
 	t.Parallel()
 	d := newDamaged(t, 1)
 	d.kill()
+	spoiled := d.checkpoint(time.Time{}).Time
 	d.flipBits()
 	d.verification = task.Verification{Every: time.Hour, MaxRate: 1 << 20}
 	d.workers = d.startWorkers(1)
 	d.requireHealed(`data/\S+ is corrupted`)
+	problem := d.run(task.Task{Kind: task.Produce, Restore: task.Restore{Time: spoiled, Topic: "orders", Into: "orders"}}).Problem
+	if !strings.HasSuffix(problem, "for the first checkpoint after the damage") {
+		t.Errorf("the problem is %q", problem)
+	}
 	d.flipBits()
 	d.waitHealth(d.workers, "the repair", func(h task.Health) bool { return h.Damage == "" && !h.Verified.IsZero() })
 }
