@@ -139,7 +139,7 @@ func TestATimeMustGoOnceTheRestoredClusterHasACheckpoint(t *testing.T) {
 	w.settle()
 	w.requirePrepared("True Prepared")
 	w.source = task.Source{Checkpoint: w.Clock.Now().Add(time.Hour), Owner: format.Owner{ClusterID: "orders-id"}}
-	w.requireInspections(time.Hour, 1)
+	w.requireInspections(10*time.Minute, 1)
 	w.requireStatus(succeeded, "remove spec.time")
 	w.edit(func(spec *v1beta1.KafkaRestoreSpec) { spec.Time = "" })
 	w.requireInspections(0, 1)

@@ -47,6 +47,11 @@ func IsInspectionDue(r *v1beta1.KafkaRestore, location string, now time.Time) bo
 		return true
 	}
 	pause := time.Hour
+	// These become mistakes with the restored cluster's first checkpoint.
+	hasOneTimeFields := r.Spec.Time != "" || len(r.Spec.ExcludeTopics) > 0
+	if hasOneTimeFields && prepared.Status == metav1.ConditionTrue {
+		pause = longestPause
+	}
 	needsEdit := slices.Contains([]string{ReasonAllowEmpty, ReasonTimeSet, ReasonTopicsExcluded, ReasonOtherCluster}, prepared.Reason)
 	if prepared.Status == metav1.ConditionFalse && !needsEdit {
 		pause = min(max(source.Checked.Sub(prepared.LastTransitionTime.Time), shortestPause), longestPause)

@@ -123,7 +123,7 @@ func ReadHeader(start []byte, size int64) ([]Chunk, error) {
 // Batches verifies a chunk's bytes, and splits them.
 func (c Chunk) Batches(data []byte) ([]batch.Batch, error) {
 	if batch.Checksum(data) != c.Checksum {
-		return nil, fmt.Errorf("%w: offsets %d to %d have a wrong checksum", ErrDamaged, c.From, c.To)
+		return nil, fmt.Errorf("%w: offsets %d to %d have a wrong checksum", ErrDamaged, c.From, c.To-1)
 	}
 	var batches []batch.Batch
 	for end := c.From; len(data) > 0; {
