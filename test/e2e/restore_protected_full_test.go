@@ -273,6 +273,8 @@ func (p *protected) resetStandby(t *testing.T) {
 // freezeWorker keeps the backup from writing, without a change of its spec.
 func (p *protected) freezeWorker(t *testing.T) (thaw func()) {
 	t.Helper()
+	// A new worker writes to the destination before the kubelet reports its container.
+	waitFor(t, patience, "the worker's status", func(context.Context) (string, bool) { return "it is not ready", podIsReady(workerPod(t, p.backup, 0)) })
 	return freezeProcess(t, workerPod(t, p.backup, 0), task.Container, "")
 }
 
