@@ -355,6 +355,7 @@ spec:
     - alert: KafkaBackupDamaged
       expr: |
         time() - max by (namespace, name) (koperator_backup_last_damage_timestamp_seconds) < 86400
+      for: 0m
       labels: {severity: warning}
       annotations:
         summary: "KafkaBackup {{ $labels.namespace }}/{{ $labels.name }} has a missing or corrupted file"

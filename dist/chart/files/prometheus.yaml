@@ -593,6 +593,7 @@ spec:
           or corrupted file
       expr: |
         time() - max by (namespace, name) (koperator_backup_last_damage_timestamp_seconds) < 86400
+      for: 0m
       labels:
         severity: warning
     - alert: KafkaBackupUnprotected
