@@ -45,6 +45,11 @@ type Admin interface {
 	// as they are (IncrementalAlterConfigs, KIP-339). It is done as a whole or not at all. That Kafka accepts it proves
 	// little: it accepts unknown names, and certificates that it then fails to load.
 	AlterDynamicConfig(ctx context.Context, node int32, set map[string]string, remove []string) error
+	// Settings reads what is in effect on a running node: its properties, and the levels of the named loggers.
+	Settings(ctx context.Context, node int32, loggers []string) (Settings, error)
+	// SetLogLevels changes the levels of a node's loggers until it restarts or reloads its Log4j configuration. With an empty level, a
+	// logger takes its parent's.
+	SetLogLevels(ctx context.Context, node int32, levels map[string]string) error
 	// AddVoter makes a caught-up observer a voter (AddRaftVoter, KIP-853). Kafka may refuse a correct request once
 	// (REQUEST_TIMED_OUT): ask again in a later pass. DUPLICATE_VOTER: its id votes already, maybe with another directory.
 	AddVoter(ctx context.Context, voter Voter) error
@@ -135,6 +140,8 @@ type Admin interface {
 	// AlterQuotas replaces the quotas of users; without any, the defaults apply. What Kafka refuses is in the Refusals, and all
 	// others are altered.
 	AlterQuotas(ctx context.Context, changes map[string]QuotaChange) error
+	// DeleteClientQuotas deletes quotas that a user has for one client ID. DefaultUser and DefaultClientID name the defaults.
+	DeleteClientQuotas(ctx context.Context, user, clientID string, keys []string) error
 	// AwaitBrokers gives brokers half a second to apply all that the metadata quorum has committed by now, and returns those that are still
 	// behind then. One that does not answer is not among them.
 	AwaitBrokers(ctx context.Context, brokers []int32) ([]int32, error)

@@ -32,21 +32,19 @@ func (c *configAdmin) DynamicConfig(ctx context.Context, node int32) (map[string
 
 // describeConfig asks where Kafka answers: a node answers for itself alone, and every broker for all of them.
 func (c *configAdmin) describeConfig(ctx context.Context, node int32) (map[string]string, error) {
+	build := func() kmsg.Request { return describeConfigRequest(node) }
 	if node == ClusterWide {
-		resp, err := c.router.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return describeConfigRequest(node) })
+		resp, err := c.router.ask(ctx, repeatAlways, func(context.Context) kmsg.Request { return build() })
 		if err != nil {
 			return nil, err
 		}
 		return ownConfig(node, resp)
 	}
-	resp, err := c.router.askBroker(ctx, node, describeConfigRequest(node))
-	if err == nil {
-		return ownConfig(node, resp)
-	}
-	if !c.toController(err) {
+	resp, err := c.askNode(ctx, node, build, descriptionError)
+	if err != nil {
 		return nil, err
 	}
-	return c.controllerConfig(ctx, node, err)
+	return ownConfig(node, resp)
 }
 
 func describeConfigRequest(node int32) *kmsg.DescribeConfigsRequest {
@@ -58,31 +56,47 @@ func describeConfigRequest(node int32) *kmsg.DescribeConfigsRequest {
 	return req
 }
 
-// controllerConfig reads the config of a controller, or fails with notFound if node is none. Which address is that node's
-// is not known before they answer: all others refuse (INVALID_REQUEST).
-func (c *configAdmin) controllerConfig(ctx context.Context, node int32, notFound error) (map[string]string, error) {
-	if _, err := c.leaderFor(ctx, node, notFound); err != nil {
+// askNode sends a request to the broker or controller that it names. refusalIn finds Kafka's error in a response.
+func (c *configAdmin) askNode(ctx context.Context, node int32, build func() kmsg.Request, refusalIn func(kmsg.Response) error) (kmsg.Response, error) {
+	resp, err := c.router.askBroker(ctx, node, build())
+	if err == nil {
+		return resp, refusalIn(resp)
+	}
+	if !c.toController(err) {
 		return nil, err
 	}
-	var found atomic.Pointer[map[string]string]
+	if _, err := c.leaderFor(ctx, node, err); err != nil {
+		return nil, err
+	}
+	// Which address is that controller's is not known before they answer: all others refuse (INVALID_REQUEST).
+	var found atomic.Pointer[kmsg.Response]
 	errs, err := c.router.askControllers(ctx, func(ctx context.Context, request requestFunc) error {
-		resp, err := request(ctx, describeConfigRequest(node))
+		resp, err := request(ctx, build())
 		if err != nil {
 			return err
 		}
-		config, err := ownConfig(node, resp)
-		if err == nil {
-			found.Store(&config)
+		if err := refusalIn(resp); err != nil {
+			return err
 		}
-		return err
+		found.Store(&resp)
+		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	if config := found.Load(); config != nil {
-		return *config, nil
+	if resp := found.Load(); resp != nil {
+		return *resp, nil
 	}
 	return nil, mostRelevant(errs)
+}
+
+func descriptionError(resp kmsg.Response) error {
+	for _, r := range resp.(*kmsg.DescribeConfigsResponse).Resources {
+		if err := kafkaError(r.ErrorCode, r.ErrorMessage); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // mostRelevant prefers the error of an unreachable controller: those that responded are not the requested node.
@@ -104,12 +118,9 @@ func ownConfig(node int32, resp kmsg.Response) (map[string]string, error) {
 	}
 	config := map[string]string{}
 	for _, r := range resp.(*kmsg.DescribeConfigsResponse).Resources {
-		if err := kafkaError(r.ErrorCode, r.ErrorMessage); err != nil {
-			return nil, err
-		}
 		maps.Copy(config, setAt(source, r.Configs))
 	}
-	return config, nil
+	return config, descriptionError(resp)
 }
 
 // setAt are the properties that are set at one level.

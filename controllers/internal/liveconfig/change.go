@@ -5,7 +5,6 @@ package liveconfig
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"koperator.dev/koperator/internal/serverproperties"
 )
@@ -57,9 +56,7 @@ func (c Change) Only(keys []string) Change {
 }
 
 // DecidesDeletion reports whether a property affects which records Kafka deletes.
-func DecidesDeletion(key string) bool {
-	return key == CleanupPolicy || strings.HasSuffix(key, ".compaction.lag.ms") || strings.Contains(key, ".retention.")
-}
+func DecidesDeletion(key string) bool { return serverproperties.DecidesDeletion(key) }
 
 // Inseparable groups the keys that must take effect together. A new cleanup policy with the previous retention or
 // compaction lag, or vice versa, can delete records that both specs would keep.

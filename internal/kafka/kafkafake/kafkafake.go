@@ -30,6 +30,10 @@ type State struct {
 	LogDirs map[int32][]kafka.LogDir
 	// Configs are the dynamic properties by node, and by kafka.ClusterWide.
 	Configs map[int32]map[string]string
+	// Files are the properties in the nodes' server.properties. Settings lacks all that are in neither Files nor Configs.
+	Files map[int32]map[string]string
+	// LogLevels are the levels of loggers, by node.
+	LogLevels map[int32]map[string]string
 	// TopicConfigs are the properties that are set on topics.
 	TopicConfigs map[string]map[string]string
 	// CutOff are brokers that serve and do not reach the active controller.

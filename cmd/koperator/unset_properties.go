@@ -1,0 +1,120 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/serverproperties"
+)
+
+// deletion is what unset deletes from one node, from the whole cluster or from a topic.
+type deletion struct {
+	title string
+	// current are all properties that are set there.
+	current map[string]string
+	// mayDeleteRecords reports whether Kafka may delete records once a property is gone.
+	mayDeleteRecords func(key string) bool
+	send             func(keys []string) error
+}
+
+func (u *unset) findDeletions(ctx context.Context) ([]deletion, error) {
+	if u.topic != "" {
+		d, err := u.topicDeletion(ctx)
+		return []deletion{d}, err
+	}
+	if u.clusterWide {
+		d, err := u.levelDeletion(ctx, "the cluster", kafka.ClusterWide)
+		return []deletion{d}, err
+	}
+	var deletions []deletion
+	for _, id := range u.ids {
+		d, err := u.levelDeletion(ctx, fmt.Sprint("node ", id), id)
+		if err != nil {
+			return nil, err
+		}
+		deletions = append(deletions, d)
+	}
+	return deletions, nil
+}
+
+func (u *unset) topicDeletion(ctx context.Context) (deletion, error) {
+	configs, err := u.admin.TopicConfigs(ctx, []string{u.topic})
+	if err != nil {
+		return deletion{}, err
+	}
+	current, exists := configs[u.topic]
+	if !exists {
+		return deletion{}, fmt.Errorf("%s has no topic %q", u.kc.Name, u.topic)
+	}
+	send := func(keys []string) error {
+		return u.admin.AlterTopicConfigs(ctx, map[string]kafka.ConfigChange{u.topic: {Remove: keys}})
+	}
+	return deletion{"topic " + u.topic, current, serverproperties.DecidesDeletion, send}, nil
+}
+
+func (u *unset) levelDeletion(ctx context.Context, title string, level int32) (deletion, error) {
+	current, err := u.admin.DynamicConfig(ctx, level)
+	affected, source := []int32{level}, kafka.FromNode
+	if level == kafka.ClusterWide {
+		affected, source = cluster.Brokers(u.kc), kafka.FromCluster
+	}
+	mayDeleteRecords := func(key string) bool {
+		return serverproperties.DecidesDeletion(key) && slices.ContainsFunc(affected, func(id int32) bool {
+			settings, err := u.admin.Settings(ctx, id, nil)
+			if err != nil {
+				return true
+			}
+			setting := settings.Properties[key]
+			next := serverproperties.InPreferredUnit(setting.Next.Name, setting.Next.Value)
+			return setting.Source == source && serverproperties.MayDelete(key, setting.Value, next)
+		})
+	}
+	send := func(keys []string) error { return u.admin.AlterDynamicConfig(ctx, level, nil, keys) }
+	return deletion{title, current, mayDeleteRecords, send}, err
+}
+
+func (d deletion) present(keys []string) []string {
+	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { _, isSet := d.current[key]; return !isSet })
+}
+
+// deleteAll changes nothing before the user has accepted every risk.
+func (u *unset) deleteAll(deletions []deletion, isConfirmed func() bool) error {
+	isRisky := false
+	for _, d := range deletions {
+		for _, key := range d.present(u.keys) {
+			if d.mayDeleteRecords(key) {
+				fmt.Fprintf(u.out, "%s: without %s=%s, Kafka may delete records at once\n", d.title, key, d.current[key])
+				isRisky = true
+			}
+		}
+	}
+	if isRisky && !isConfirmed() {
+		return errors.New("not approved, so nothing was changed")
+	}
+	for _, d := range deletions {
+		if err := u.delete(d); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (u *unset) delete(d deletion) error {
+	if present := d.present(u.keys); len(present) > 0 {
+		if err := d.send(present); err != nil {
+			return err
+		}
+	}
+	for _, key := range u.keys {
+		if value, wasSet := d.current[key]; wasSet {
+			fmt.Fprintf(u.out, "%s: deleted %s=%s\n", d.title, key, value)
+		} else {
+			fmt.Fprintf(u.out, "%s: %s is not set\n", d.title, key)
+		}
+	}
+	return nil
+}
