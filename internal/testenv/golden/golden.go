@@ -5,7 +5,10 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/util/diff"
 )
 
 var update = flag.Bool("update", false, "write the golden files again")
@@ -30,6 +33,7 @@ func Compare(t testing.TB, file, got string) {
 		t.Fatalf("reading golden file (`make update-golden` writes it): %v", err)
 	}
 	if got != string(want) {
-		t.Errorf("%s has changed; if it should, run `make update-golden` and review the difference.\n--- got\n%s\n--- want\n%s", file, got, want)
+		t.Errorf("%s has changed; if it should, run `make update-golden` and review the difference (-want +got):\n%s",
+			file, diff.Diff(strings.Split(string(want), "\n"), strings.Split(got, "\n")))
 	}
 }

@@ -132,7 +132,8 @@ func (w *world) add(manifest string) {
 		owner.UID = w.live(ref{owner.APIVersion, owner.Kind, owner.Name}).GetUID()
 		return owner
 	}))
-	w.Must(w.Client.Create(w, o.DeepCopy()))
+	// With the plugin's field manager, a revert would have managed fields to restore only if a second had passed since.
+	w.Must(w.Client.Create(w, o.DeepCopy(), client.FieldOwner("installer")))
 	w.created = append(w.created, o)
 }
 
