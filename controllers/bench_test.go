@@ -616,6 +616,7 @@ func (w *benchWorld) cluster() *v1beta1.KafkaCluster {
 		return []v1beta1.Volume{{Name: name, Size: ptr.To(resource.MustParse(size))}}
 	}
 	kc.Spec.Version = "4.3.1"
+	kc.Spec.Config = v1beta1.Config{"num.partitions": "6"} // so that each node's configuration in effect is checked
 	kc.Spec.NodeGroups = []v1beta1.NodeGroup{
 		{Name: "controllers", Roles: []v1beta1.Role{v1beta1.RoleController}, Volumes: volume("metadata", "10Gi")},
 		{Name: "brokers", Roles: []v1beta1.Role{v1beta1.RoleBroker}, Volumes: volume("a", "100Gi")},

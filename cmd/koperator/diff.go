@@ -22,6 +22,7 @@ import (
 	"koperator.dev/koperator/cmd/koperator/internal/yamlfile"
 	"koperator.dev/koperator/controllers/kafkacluster"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -34,7 +35,9 @@ func diffCommand(k *kubernetes) *cobra.Command {
 
 With a file, show the effect of applying its KafkaClusters. With a cluster name, show the
 effect of upgrading Koperator to the plugin's version. The plugin uses the same decision
-logic as that version of broker-manager.`,
+logic as that version of broker-manager.
+
+If the file changes Kafka properties, also ask Kafka for values that would override them.`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	command.Flags().StringVarP(&d.file, "filename", "f", "", "Manifest file, or - for standard input. Only KafkaClusters are read")
@@ -46,6 +49,7 @@ logic as that version of broker-manager.`,
 		if d.connection, err = k.connect(); err != nil {
 			return err
 		}
+		d.openKafka = d.kafkaOf
 		if d.out = command.OutOrStdout(); d.file == "" {
 			return d.show(command.Context(), d.key(args[0]), nil)
 		}
@@ -59,6 +63,7 @@ type diff struct {
 	file          string
 	failOnRestart bool
 	out           io.Writer
+	openKafka     func(context.Context, *v1beta1.KafkaCluster) (kafka.Admin, error)
 }
 
 // manifest keeps the spec verbatim, including unknown fields.
@@ -127,6 +132,9 @@ func (d *diff) show(ctx context.Context, key client.ObjectKey, edit *manifest) e
 		return err
 	}
 	preview.Risks = append(preview.Risks, risksOf(stored, kc)...)
+	if isConfigChanged(stored, kc) {
+		preview.Warnings = append(preview.Warnings, d.overrides(ctx, kc)...)
+	}
 	fmt.Fprint(d.out, previewTree(kc.Name, preview))
 	switch {
 	case len(preview.Problems) > 0:

@@ -46,7 +46,10 @@ spec:
         ['log.retention.minutes', 'log.retention.ms'],
         ['log.roll.hours', 'log.roll.ms'],
         ['log.roll.jitter.hours', 'log.roll.jitter.ms']
-      ].filter(p, variables.configs.exists(c, p[0] in c && (p[1] in c || p[1] in variables.levels[0].?config.orValue({}))))
+      ].filter(p,
+        variables.configs.exists(c, p[0] in c && (p[1] in c || p[1] in variables.levels[0].?config.orValue({}))) ||
+        object.spec.nodeGroups.exists(g, has(g.config) && p[1] in g.config &&
+          object.spec.?nodes.orValue([]).exists(n, has(n.config) && p[0] in n.config && n.id in g.?ids.orValue([]))))
   - name: brokers
     expression: object.spec.nodeGroups.map(g, 'broker' in g.roles, size(g.?ids.orValue([]))).sum()
   - name: tooManyReplicas
@@ -102,6 +105,10 @@ spec:
       has(object.spec.rebalancing) || has(object.spec.cruiseControl) ||
       !object.spec.?alerts.?downScale.hasValue() && !object.spec.?alerts.?rebalance.hasValue()
     message: "spec.alerts cannot remove brokers or rebalance without an engine: add spec.rebalancing"
+  - expression: >-
+      !has(object.spec.rebalancing) && !has(object.spec.cruiseControl) ||
+      variables.configs.all(c, !('leader.replication.throttled.rate' in c) && !('follower.replication.throttled.rate' in c))
+    message: "a replication.throttled.rate in config blocks every operation that has a replicationThrottle: remove it, and set only replicationThrottle"
   - expression: >-
       variables.automations.all(a, !has(a.rebalance) || has(a.rebalance.schedule) || a.rebalance.timeZone == 'UTC')
     message: "rebalance.timeZone has no effect without rebalance.schedule: set timeZone in each window"

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"koperator.dev/koperator/controllers/internal/authority"
 	"koperator.dev/koperator/controllers/internal/blocked"
@@ -91,6 +92,19 @@ func (s *change) authorize(ctx context.Context) error {
 		s.Again(whileWorking)
 	}
 	return config.Authorize(ctx)
+}
+
+func (s *change) checkEffect(ctx context.Context) error {
+	config := s.config()
+	if s.snap.Kafka == nil { // each request would time out
+		config.Admin = nil
+	}
+	findings, err := config.CheckEffect(ctx)
+	s.results.NotInEffect = findings
+	if err != nil { // the status reports a node that keeps failing
+		log.FromContext(ctx).Info("Could not check the configuration in effect", "error", err.Error())
+	}
+	return nil
 }
 
 func (s *change) changeConfig(ctx context.Context) (_ blocked.List, err error) {

@@ -9,12 +9,14 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/blueprint"
+	"koperator.dev/koperator/controllers/internal/brokerconfig"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/report"
 	"koperator.dev/koperator/controllers/internal/resize"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
 )
 
 // Preview is what a spec would do to the nodes that exist.
@@ -119,4 +121,18 @@ func (p *NodePreview) addChanges(n *snapshot.Node) {
 	default:
 		p.Risk = "without a restart only if the worker node has room: " + amounts
 	}
+}
+
+// PreviewOverrides asks the running nodes for values that were set with Kafka's tools, and that would override a spec. It changes nothing.
+func PreviewOverrides(ctx context.Context, c client.Client, clock clock.PassiveClock, kc *v1beta1.KafkaCluster, admin kafka.Admin) (warnings []string, err error) {
+	const parallel = 8
+	p, err := (&Reconciler{Client: c, Clock: clock, Parallel: parallel, JMXExporterImage: blueprint.UnknownImage}).observe(ctx, kc, newMemory(), &blueprint.Cache{})
+	if err != nil {
+		return nil, err
+	}
+	findings, err := brokerconfig.Pass{API: p.api, Cluster: p.snap, Admin: admin, Memory: p.memory.config}.CheckEffect(ctx)
+	for _, f := range findings {
+		warnings = append(warnings, f.Message(kc, ""))
+	}
+	return warnings, err
 }

@@ -57,7 +57,7 @@ func clusterMatters(old, obj client.Object) bool {
 	return reconcile.SpecChanged(old, obj) ||
 		len(report.Own(after.Status).Conditions) < len(report.Own(before.Status).Conditions) ||
 		!semantic.Equal(report.External(before.Status), report.External(after.Status)) ||
-		report.RebalancingProblem(before) != report.RebalancingProblem(after)
+		report.RebalancingOf(before) != report.RebalancingOf(after)
 }
 
 // workerMatters ignores heartbeats.

@@ -10,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
 )
@@ -122,6 +123,7 @@ func (s *scope) cruiseControlStatus() *v1beta1.CruiseControlStatus {
 		status.NextRebalance = &metav1.Time{Time: s.nextRebalance}
 	}
 	for _, op := range s.operations {
+		status.AwaitsUser = cmp.Or(status.AwaitsUser, reconcile.Shorten(cluster.OperationAwaitsUser(op), reconcile.MaxMessage))
 		switch phase := op.Status.Phase; phase {
 		case "", v1beta1.OperationPending, v1beta1.OperationQueued:
 			status.Queued++

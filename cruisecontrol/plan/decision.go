@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // decision is what one step adds to the plan.
@@ -68,7 +69,7 @@ func (d *decision) report(op *operation) {
 	case op.Spec.Topics == nil && !op.isWithdrawable():
 		d.wait(CodeWithdrawing, "operation %s, which %s, is being cancelled", op.Name, doing)
 	case op.Status.Phase == v1beta1.OperationAwaitingApproval:
-		d.wait(CodeApproval, "operation %s, which %s, needs approval: copy its status.proposal.hash to spec.approvedProposal", op.Name, doing)
+		d.wait(CodeApproval, "operation %s, which %s, needs approval: %s", op.Name, doing, cluster.ApproveCommand(op.CruiseControlOperation))
 	default:
 		d.wait(CodeMoving, "operation %s %s (%s)", op.Name, doing, cmp.Or(op.Status.Phase, v1beta1.OperationPending))
 	}

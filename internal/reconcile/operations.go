@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // OperationsOf returns the operations of a cluster, by name.
@@ -30,13 +31,17 @@ func OperationsOf(ctx context.Context, reader client.Reader, cluster types.Names
 	return operations, nil
 }
 
-// Operations reconciles a KafkaCluster when one of its operations is created, is deleted, changes phase, stalls or resumes.
+// Operations reconciles a KafkaCluster when one of its operations is created, is deleted, changes phase, stalls, waits for a user or resumes.
 func Operations() Watch {
 	return Watch{Object: &v1beta1.CruiseControlOperation{}, Requests: Requests(clusterOfOperation).If(operationMatters)}
 }
 
 func operationMatters(old, obj client.Object) bool {
-	return PhaseChanged(old, obj) || isStalled(old) != isStalled(obj)
+	return PhaseChanged(old, obj) || isStalled(old) != isStalled(obj) || awaitedUser(old) != awaitedUser(obj)
+}
+
+func awaitedUser(op client.Object) string {
+	return cluster.OperationAwaitsUser(op.(*v1beta1.CruiseControlOperation))
 }
 
 func isStalled(op client.Object) bool {

@@ -1,6 +1,9 @@
 package serverproperties
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Units returns the names of a property in each unit that Kafka has for it, the one that Kafka prefers first.
 func Units(key string) []string {
@@ -22,8 +25,9 @@ func InPreferredUnit(key, value string) string {
 	return AtStart(Units(key)[0], map[string]string{key: value})
 }
 
-// Base returns a property's name without its listener prefix.
-func Base(key string) string {
-	base, _ := withoutListener(key)
-	return base
+// ReplacesOnListener reports whether a property with a listener's prefix takes the place of another one there. A listener's connection
+// limits apply in addition to the node's.
+func ReplacesOnListener(prefixed, key string) bool {
+	base, isPrefixed := withoutListener(prefixed)
+	return isPrefixed && base == key && !strings.HasPrefix(key, "max.connection")
 }

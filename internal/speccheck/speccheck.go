@@ -21,7 +21,7 @@ func Warnings(kc *v1beta1.KafkaCluster) []string {
 	return slices.Concat(
 		imageWarnings(spec),
 		when(len(rollout.Windows) > 0 && rollout.Policy != v1beta1.RolloutWindow, "spec.rollout.windows has no effect: set spec.rollout.policy to Window"),
-		jvmWarnings(levels), configWarnings(spec, levels), networkWarnings(spec), rebalancingWarnings(kc),
+		jvmWarnings(levels), configWarnings(spec, levels), networkWarnings(spec), rebalancingWarnings(kc), throttleWarnings(kc, levels),
 	)
 }
 
@@ -71,12 +71,22 @@ var precedence = []struct{ ignored, preferred string }{
 	{"log.roll.jitter.hours", "log.roll.jitter.ms"},
 }
 
+// isIgnored reports whether a level sets a property although it has or inherits the preferred one.
+func isIgnored(spec *v1beta1.KafkaClusterSpec, levels []*v1beta1.NodeTemplate, key, preferred string) bool {
+	byOwnOrCluster := func(l *v1beta1.NodeTemplate) bool {
+		return l.Config[key] != "" && (l.Config[preferred] != "" || spec.Config[preferred] != "")
+	}
+	byGroup := func(n v1beta1.Node) bool {
+		return n.Config[key] != "" && slices.ContainsFunc(spec.NodeGroups, func(g v1beta1.NodeGroup) bool {
+			return g.Config[preferred] != "" && slices.Contains(g.IDs, n.ID)
+		})
+	}
+	return slices.ContainsFunc(levels, byOwnOrCluster) || slices.ContainsFunc(spec.Nodes, byGroup)
+}
+
 func configWarnings(spec *v1beta1.KafkaClusterSpec, levels []*v1beta1.NodeTemplate) (warnings []string) {
 	for _, p := range precedence {
-		isIgnored := func(l *v1beta1.NodeTemplate) bool {
-			return l.Config[p.ignored] != "" && (l.Config[p.preferred] != "" || spec.Config[p.preferred] != "")
-		}
-		if slices.ContainsFunc(levels, isIgnored) {
+		if isIgnored(spec, levels, p.ignored, p.preferred) {
 			warnings = append(warnings, p.ignored+" has no effect, because Kafka prefers "+p.preferred+": set only one of them")
 		}
 	}
@@ -129,4 +139,12 @@ func rebalancingWarnings(kc *v1beta1.KafkaCluster) []string {
 		when(reporter.Type == v1beta1.MetricsReporterBuiltIn && namesPlugin,
 			"the image and jar of spec.cruiseControl.metricsReporter have no effect with the type BuiltIn: remove them"),
 	)
+}
+
+func throttleWarnings(kc *v1beta1.KafkaCluster, levels []*v1beta1.NodeTemplate) []string {
+	hasRate := slices.ContainsFunc(levels, func(l *v1beta1.NodeTemplate) bool {
+		return l.Config["leader.replication.throttled.rate"] != "" || l.Config["follower.replication.throttled.rate"] != ""
+	})
+	return when(hasRate && cluster.Engine(kc) != "",
+		"a replication.throttled.rate in config blocks every operation that has a replicationThrottle: remove it, and set only replicationThrottle")
 }

@@ -16,8 +16,10 @@ import (
 // warningsOf returns the warnings of the API server and of package speccheck for a cluster, which must be accepted.
 func warningsOf(t *testing.T, settings string) (atApply, inStatus []string) {
 	t.Helper()
-	manifest := "apiVersion: kafka.koperator.dev/v1beta1\nkind: KafkaCluster\nmetadata: {name: warned}\nspec: {version: 4.3.1, " +
-		"nodeGroups: [{name: all, roles: [controller, broker], ids: [0], volumes: [{name: a, size: 1Gi}]}], " + settings + "}"
+	if !strings.Contains(settings, "nodeGroups") {
+		settings += ", nodeGroups: [{name: all, roles: [controller, broker], ids: [0], volumes: [{name: a, size: 1Gi}]}]"
+	}
+	manifest := "apiVersion: kafka.koperator.dev/v1beta1\nkind: KafkaCluster\nmetadata: {name: warned}\nspec: {version: 4.3.1, " + settings + "}"
 	out, err := kubectl(t.Context(), manifest, "create", "--dry-run=server", "--filename=-", "--output=jsonpath={.spec}")
 	if err != nil {
 		t.Fatal(err)
@@ -45,6 +47,8 @@ func TestWarningPolicy(t *testing.T) {
 		listener = "listeners: [{name: a, port: 9093, "
 		gateway  = listener + "external: {domain: example.com, gateway: {name: g}"
 		tiered   = "tieredStorage: {className: a.B, egressPorts: [9000]}"
+		inGroup  = "nodeGroups: [{name: a, roles: [controller, broker], ids: [0], config: {log.retention.ms: 1}, volumes: [{name: a, size: 1Gi}]}, " +
+			"{name: b, roles: [broker], ids: [1], volumes: [{name: a, size: 1Gi}]}], "
 		selector = "rackAwareness: {followerFetching: true}, config: {replica.selector.class: "
 	)
 	type warningCase struct{ settings, want string }
@@ -68,6 +72,10 @@ func TestWarningPolicy(t *testing.T) {
 		{"jvm: {options: [-Xmn1g, -Dchild=-Xmx1g]}", ""},
 		{"config: {log.retention.ms: 1}, nodes: [{id: 0, config: {log.retention.hours: 1}}]", "prefers log.retention.ms"},
 		{"config: {log.retention.hours: 1}, nodes: [{id: 0, config: {log.retention.ms: 1}}]", ""},
+		{inGroup + "nodes: [{id: 0, config: {log.retention.hours: 1}}]", "prefers log.retention.ms"},
+		{inGroup + "nodes: [{id: 1, config: {log.retention.hours: 1}}]", ""},
+		{"rebalancing: {}, config: {leader.replication.throttled.rate: 1}", "set only replicationThrottle"},
+		{"config: {leader.replication.throttled.rate: 1}", ""},
 		{selector + "a.B}", "followerFetching"},
 		{selector + "org.apache.kafka.common.replica.RackAwareReplicaSelector}", ""},
 		{"envoy: {replicas: 3}, " + gateway + "}}]", "spec.envoy"},

@@ -304,6 +304,10 @@ type CruiseControlStatus struct {
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Stalled string `json:"stalled,omitempty"`
+	// What you must do before an operation can continue, such as approve it. Absent if no operation waits for you.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	AwaitsUser string `json:"awaitsUser,omitempty"`
 }
 
 // CruiseControlPhase is the phase of Cruise Control.

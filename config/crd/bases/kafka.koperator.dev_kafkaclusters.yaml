@@ -4061,6 +4061,11 @@ spec:
               cruiseControl:
                 description: State of the rebalancing engine. Written by cruisecontrol-manager.
                 properties:
+                  awaitsUser:
+                    description: What you must do before an operation can continue,
+                      such as approve it. Absent if no operation waits for you.
+                    maxLength: 1024
+                    type: string
                   instance:
                     description: Identifies the running process by Pod UID and container
                       ID. A new process does not know the previous one's tasks.

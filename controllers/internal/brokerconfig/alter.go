@@ -31,7 +31,7 @@ func (d *dynamic) alterLevel(ctx context.Context, level int32, wanted map[string
 	if level != kafka.ClusterWide {
 		process = d.Node(level).Running.Process
 	}
-	what, hash := fmt.Sprint("config/", level), fmt.Sprint(owned, wanted, process, cluster.Incarnation(d.Resource))
+	what, hash := verifiedLevel(level), fmt.Sprint(owned, wanted, process, cluster.Incarnation(d.Resource))
 	if d.Memory.verified.Has(what, hash, d.Now) {
 		return nil, nil
 	}
@@ -62,6 +62,8 @@ func (d *dynamic) alterLevel(ctx context.Context, level int32, wanted map[string
 	}
 	return held, nil
 }
+
+func verifiedLevel(level int32) string { return fmt.Sprint("config/", level) }
 
 func (d *dynamic) read(ctx context.Context, level int32) (map[string]string, error) {
 	config, err := d.Admin.DynamicConfig(ctx, level)

@@ -7,11 +7,14 @@
 //  2. Each node gets its own values, and then the whole cluster. A change that could delete data, or end a broker, is held.
 //  3. Each running node's server.properties follows what Kafka has accepted. A node needs some values before it can read the metadata,
 //     and ignores all dynamic properties if one of them conflicts with its file.
+//
+// CheckEffect reports the values that override the spec anyway.
 package brokerconfig
 
 import (
 	"time"
 
+	"koperator.dev/koperator/controllers/internal/effective"
 	"koperator.dev/koperator/controllers/internal/kube"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/kafka"
@@ -36,11 +39,14 @@ type Memory struct {
 	files          reconcile.NodeCache[fileInputs, struct{}]
 	refusedCordons reconcile.NodeCache[string, refusal]
 	brake          brakeMemory
+	checks         map[int32]*effective.Check
 
 	tieringCheckedAt time.Time
 }
 
 // NewMemory returns an empty memory.
-func NewMemory() *Memory { return &Memory{verified: reconcile.Verified{}} }
+func NewMemory() *Memory {
+	return &Memory{verified: reconcile.Verified{}, checks: map[int32]*effective.Check{}}
+}
 
 func (p Pass) mayChange() bool { return p.Kafka != nil && !p.Resource.Spec.Paused }

@@ -48,9 +48,13 @@ type dynamic struct {
 	refused []string
 }
 
+func (p Pass) newDynamic() *dynamic {
+	return &dynamic{Pass: p, Result: Result{uncordonable: map[int32]bool{}}, record: p.storedRecord(), departed: map[int32][]string{}, unfinished: map[int32]map[string]string{}}
+}
+
 // ApplyDynamic changes the dynamic properties that differ from the spec.
 func (p Pass) ApplyDynamic(ctx context.Context) (Result, error) {
-	d := &dynamic{Pass: p, Result: Result{uncordonable: map[int32]bool{}}, record: p.storedRecord(), departed: map[int32][]string{}, unfinished: map[int32]map[string]string{}}
+	d := p.newDynamic()
 	for _, n := range p.Nodes {
 		mustWait := n.Pod != nil && !n.Leaving && !(p.mayChange() && isConfigurable(n))
 		if mustWait && len(n.DynamicChanges()) > 0 {

@@ -76,6 +76,11 @@ func isIntended(b v1beta1.BlockedBy) bool {
 	return action == blocked.Evict || action == blocked.Restart && slices.Contains([]string{rollout.WaitManual, rollout.WaitWindow, nodestate.ReasonPaused}, b.Reason)
 }
 
+// awaitsData is true for a removal, whose cause is whatever keeps the replicas from moving.
+func awaitsData(b v1beta1.BlockedBy) bool {
+	return slices.Contains([]blocked.Action{blocked.Remove, blocked.RemoveVolume}, blocked.Action(b.Action))
+}
+
 // unhealthy lists the nodes that do not run as they should. A leaving node matters only if its data cannot move, or if it cannot stop.
 func (r *report) unhealthy() (all blocked.List) {
 	for _, n := range r.Nodes {

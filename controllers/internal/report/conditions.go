@@ -12,6 +12,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/authority"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/effective"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/quorum"
@@ -173,7 +174,9 @@ func (r *report) checkConfiguration() verdict {
 	if dynamic.reason != "" {
 		dynamic.message += r.pauseHint()
 	}
-	return cmp.Or(listing("RestartsPending", "", slices.Concat(r.pendingRestarts, r.problems), "; "), dynamic, r.checkOpenListeners())
+	restarts := listing("RestartsPending", "", slices.Concat(r.pendingRestarts, r.problems), "; ")
+	return cmp.Or(r.checkEffect(effective.Foreign), restarts, dynamic, r.checkOpenListeners(),
+		r.checkEffect(effective.Unapplied), r.checkEffect(effective.Unreadable), r.checkEffect(effective.LogLevel))
 }
 
 func (r *report) checkExternalAccess() verdict {

@@ -19,7 +19,7 @@ import (
 
 // headline is the MESSAGE of kubectl get: the worst problem for clients, on one line.
 func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
-	f := findings{r, status}
+	f, rebalancing := findings{r, status}, RebalancingOf(r.Resource)
 	worst := cmp.Or(
 		// A procedure explains the outage.
 		r.recoveryOutage(),
@@ -38,10 +38,15 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.notReady(),
 		f.firstNode(func(n *snapshot.Node) string { return r.diskTrouble(n).message }),
 		f.failed(v1beta1.ConditionCertificatesValid), // a change can wait for weeks, and must not hide this
+		f.notInEffect(ReasonOverridden),              // it may be deleting records
 		// A change does not advance.
 		f.blocker(func(b v1beta1.BlockedBy) bool { return blocked.Action(b.Action) == blocked.Reconcile }),
-		RebalancingProblem(r.Resource),
+		rebalancing.problem,
+		f.blocker(func(b v1beta1.BlockedBy) bool { return !awaitsData(b) && !isIntended(b) }),
+		rebalancing.wait,
+		cmp.Or(r.Proposed...),
 		f.blocker(func(v1beta1.BlockedBy) bool { return true }),
+		f.notInEffect(ReasonNotInEffect),
 		// Warnings.
 		f.unrouted(),
 		cluster.UnfinishedRecovery(r.Resource),
@@ -51,6 +56,7 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.failed(v1beta1.ConditionListenersReady),
 		f.failed(v1beta1.ConditionInternalTopicsReplicated),
 		f.failed(v1beta1.ConditionDiskSpaceAvailable),
+		f.notInEffect(ReasonConfigUnreadable, ReasonLogLevelOverridden),
 		f.specWarning(),
 	)
 	return shorten(strings.ReplaceAll(worst, "\n", "; "))
@@ -155,16 +161,4 @@ func (f findings) specWarning() string {
 		return fmt.Sprintf("%s (and %d more in the condition SpecAccepted)", warnings[0], len(warnings)-1)
 	}
 	return cmp.Or(warnings...)
-}
-
-// RebalancingProblem says why data does not move without a user's help, according to cruisecontrol-manager's part of the status.
-func RebalancingProblem(kc *v1beta1.KafkaCluster) string {
-	if cluster.Engine(kc) == "" {
-		return ""
-	}
-	return cmp.Or(
-		cluster.CruiseControlFailure(kc),
-		ptr.Deref(kc.Status.CruiseControl, v1beta1.CruiseControlStatus{}).Stalled,
-		failure(&kc.Status, v1beta1.ConditionDataPlaced, "OperationFailed", "ReassignmentStuck", "TooFewBrokers", "TooLittleRoom"),
-	)
 }

@@ -18,6 +18,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/availability"
 	"koperator.dev/koperator/controllers/internal/blocked"
 	"koperator.dev/koperator/controllers/internal/checkpoint"
+	"koperator.dev/koperator/controllers/internal/effective"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/internal/cluster"
@@ -40,10 +41,14 @@ type Results struct {
 	WhyUnverified string
 	// AwaitedRestore says which KafkaRestore has yet to check the cluster.
 	AwaitedRestore string
+	// Proposed say which adjustments need approval.
+	Proposed []string
 	// Removing are the leaving nodes on which Kafka reports nothing any more.
 	Removing []int32
 	// Unconfigured names the nodes whose dynamic properties differ from the spec.
-	Unconfigured   []string
+	Unconfigured []string
+	// NotInEffect are the values of the spec that Kafka does not use.
+	NotInEffect    []effective.Finding
 	InternalTopics []internaltopics.Topic
 	// ListenerProblems say which listeners keep old certificates or keys. Overdue are those that have failed to reload.
 	ListenerProblems, Overdue []string

@@ -7,10 +7,12 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Reasons of a node's state, in addition to those of package nodestate.
@@ -29,12 +31,22 @@ type VolumeWaits struct {
 	InUse string
 }
 
+// passingAddressWaits are the reasons of ExternalAccessReady that every new listener or broker goes through.
+var passingAddressWaits = []string{"AddressPending", "NotAccepted", "RoutePending"}
+
+// longestAddressAdvice bounds a text that the status can repeat for every node.
+const longestAddressAdvice = 400
+
 // AddressAdvice ends messages about missing external addresses on these listeners.
 func (c *Cluster) AddressAdvice(listeners ...string) string {
 	for _, l := range c.Resource.Spec.Listeners {
 		if l.Direct != nil && slices.Contains(listeners, l.Name) {
 			return fmt.Sprintf("create a Service for each new broker, and add its own address to spec.listeners[%s].direct.brokers", l.Name)
 		}
+	}
+	access := c.ExternalAccess()
+	if hasCause := access != nil && access.Status == metav1.ConditionFalse && !slices.Contains(passingAddressWaits, access.Reason); hasCause {
+		return reconcile.Shorten(access.Message, longestAddressAdvice)
 	}
 	return "a short wait is normal. If it lasts, check envoy-manager and the condition " + v1beta1.ConditionExternalAccessReady
 }

@@ -9,6 +9,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/internal/decision"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // Verdict says whether a proposal may be executed, and why.
@@ -34,7 +35,7 @@ func FinalVerdict(s *decision.State, record *decision.Record, user Verdict) Verd
 	case reason == "":
 		return Verdict{true, "the proposal needs no approval"}
 	case !user.OK:
-		return Verdict{false, cmp.Or(user.Why, reason) + ": to approve it, copy status.proposal.hash to spec.approvedProposal"}
+		return Verdict{false, cmp.Or(user.Why, reason) + ": copy status.proposal.hash to spec.approvedProposal, or run " + cluster.ApproveCommand(s.Operation)}
 	}
 	return user
 }

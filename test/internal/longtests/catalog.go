@@ -25,6 +25,9 @@ var releaseTier = []Part{
 		e2e("TestCruiseControl"), e2e("TestBuiltInReporter", "real-cruise-control"), e2e("TestAlerts"), e2e("TestTopicsInFull", plugin),
 		parallel("TestVolumes"), parallel("TestMonitoring"), parallel("TestUsers"),
 	}},
+	{"overrides", "Properties, log levels, throttles and quotas are set with Kafka's tools, and the status's commands delete them.", []Test{
+		parallel("TestValuesInEffect", plugin),
+	}},
 	{"external", "Clients behind the load balancer, while brokers, proxies, addresses, certificates and signing keys change.", []Test{
 		e2e("TestExternalAccess"), e2e("TestOAuth"), e2e("TestRotation"),
 	}},

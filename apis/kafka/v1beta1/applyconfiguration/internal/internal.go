@@ -831,6 +831,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: dev.koperator.koperator.apis.kafka.v1beta1.CruiseControlStatus
   map:
     fields:
+    - name: awaitsUser
+      type:
+        scalar: string
     - name: instance
       type:
         scalar: string

@@ -26,6 +26,8 @@ type CruiseControlStatusApplyConfiguration struct {
 	NextRebalance *v1.Time `json:"nextRebalance,omitempty"`
 	// Why the operation in progress has stalled. Absent while it advances.
 	Stalled *string `json:"stalled,omitempty"`
+	// What you must do before an operation can continue, such as approve it. Absent if no operation waits for you.
+	AwaitsUser *string `json:"awaitsUser,omitempty"`
 }
 
 // CruiseControlStatusApplyConfiguration constructs a declarative configuration of the CruiseControlStatus type for use with
@@ -87,5 +89,13 @@ func (b *CruiseControlStatusApplyConfiguration) WithNextRebalance(value v1.Time)
 // If called multiple times, the Stalled field is set to the value of the last call.
 func (b *CruiseControlStatusApplyConfiguration) WithStalled(value string) *CruiseControlStatusApplyConfiguration {
 	b.Stalled = &value
+	return b
+}
+
+// WithAwaitsUser sets the AwaitsUser field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the AwaitsUser field is set to the value of the last call.
+func (b *CruiseControlStatusApplyConfiguration) WithAwaitsUser(value string) *CruiseControlStatusApplyConfiguration {
+	b.AwaitsUser = &value
 	return b
 }
