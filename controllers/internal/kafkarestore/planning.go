@@ -20,7 +20,8 @@ func (s *scope) consider(ctx context.Context, r *v1beta1.KafkaRestore) (restores
 	state, err := s.decide(ctx, r)
 	// The plan is in its Pod's log, and its approval must outlast an outage. Another attempt waits for all Pods to go.
 	isInterrupted := err != nil || state.Reason == restores.ReasonClusterNotReady
-	if isInterrupted && (s.journal.Running == nil || s.owns(*r)) {
+	isItsTurn := s.journal.Running == nil || s.owns(*r)
+	if isInterrupted && isItsTurn {
 		s.pods.keep(restores.PlannerName(r))
 	}
 	if err == nil && state.Phase == v1beta1.RestoreSkipped { // allowEmpty has accepted the empty cluster

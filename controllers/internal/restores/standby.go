@@ -95,7 +95,8 @@ func unprepared(reason, text string, args ...any) verdict {
 
 func judgeInspection(r *v1beta1.KafkaRestore, kc *v1beta1.KafkaCluster, origin *journal.Origin, found Inspection, now time.Time) verdict {
 	// A first deployment's backup has no checkpoint for a while.
-	isExpected := found.Reason == ReasonSourceUnchecked || found.Reason == task.ReasonNoBackup && r.Spec.AllowEmpty
+	isFirstDeployment := found.Reason == task.ReasonNoBackup && r.Spec.AllowEmpty
+	isExpected := found.Reason == ReasonSourceUnchecked || isFirstDeployment
 	switch {
 	case found.Source == nil && !isExpected:
 		v := unprepared(found.Reason, "after a disaster, nothing could be restored from %s: %s", cmp.Or(found.Location, "the backup"), found.Problem)

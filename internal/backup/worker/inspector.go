@@ -49,7 +49,10 @@ func (i *inspector) isIntact() bool {
 }
 
 func (i *inspector) isDue(latest *format.Checkpoint) bool {
-	return !latest.Time.IsZero() && (i.isSurveyDue() || i.isVerificationDue() || i.hasHealed(latest))
+	if latest.Time.IsZero() {
+		return false
+	}
+	return i.isSurveyDue() || i.isVerificationDue() || i.hasHealed(latest)
 }
 
 func (i *inspector) isSurveyDue() bool { return !i.Clock.Now().Before(i.surveyed.Add(i.pause)) }
