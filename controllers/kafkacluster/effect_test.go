@@ -106,12 +106,14 @@ func TestOwnValuesAreNeverForeignAndAreRestoredSoon(t *testing.T) {
 			w.requireApplied("AsWanted", "")
 		}
 	}
-	w.setWithKafkasTools(kafka.ClusterWide, "log.retention.ms", "7")
-	w.idle(3)
-	if got := w.runsWith(100, "log.retention.ms"); got != thirtyDays {
-		t.Errorf("the cluster-wide value is still %s", got)
+	for range 2 { // the first time, ApplyDynamic may be due by itself
+		w.setWithKafkasTools(kafka.ClusterWide, "log.retention.ms", "7")
+		w.idle(3)
+		if got := w.runsWith(100, "log.retention.ms"); got != thirtyDays {
+			t.Errorf("the cluster-wide value is still %s", got)
+		}
+		w.requireApplied("AsWanted", "")
 	}
-	w.requireApplied("AsWanted", "")
 
 	before := w.checksOfNodes()
 	w.idle(9)
