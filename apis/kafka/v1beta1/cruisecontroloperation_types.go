@@ -364,6 +364,9 @@ const (
 	ConditionApproved = "Approved"
 	// ConditionExecuting is True while data moves.
 	ConditionExecuting = "Executing"
+	// ConditionThrottled is False while data moves and another throttle overrides the operation's, and Unknown while a broker has not
+	// reported its own rates. Otherwise it is absent.
+	ConditionThrottled = "Throttled"
 	// ConditionStalled is True when a new replica is not catching up, or no data has moved for a long time.
 	ConditionStalled = "Stalled"
 	// ConditionClean is False while the operation has something to clean up in Kafka, such as a throttle.
