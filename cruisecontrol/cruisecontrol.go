@@ -44,7 +44,7 @@ func Add(mgr ctrl.Manager, namespace string) error {
 // AddWithOptions adds all controllers to mgr. They run on the leading replica.
 func AddWithOptions(mgr ctrl.Manager, o Options) error {
 	recorder, sessions := mgr.GetEventRecorder("cruisecontrol-manager"), session.New(mgr.GetClient(), mgr.GetAPIReader(), session.Options{})
-	operations := &operation.Reconciler{Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: recorder, Clock: clock.RealClock{}, Sessions: sessions}
+	operations := &operation.Reconciler{Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: recorder, Clock: clock.RealClock{}, Sessions: sessions, Parallel: 16}
 	clusters := &kafkacluster.Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: recorder, Clock: clock.RealClock{}, ServerClock: servertime.New(mgr.GetClient()),
 		Sessions: sessions, Namespace: o.Namespace, JMXExporterImage: o.JMXExporterImage,

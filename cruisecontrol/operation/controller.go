@@ -36,6 +36,8 @@ type Reconciler struct {
 	Recorder events.EventRecorder
 	Clock    clock.PassiveClock
 	Sessions *session.Sessions
+	// Parallel is how many brokers are asked concurrently. Zero means one.
+	Parallel int
 
 	operations reconcile.Memories[memory]
 	clusters   reconcile.Memories[changes]
@@ -61,6 +63,8 @@ type memory struct {
 	verified reconcile.Verified
 	// throttles are Kafka's throttles as last read, with our own changes since then.
 	throttles *decision.Throttles
+	// brokerRates are the last answers of the brokers of the move.
+	brokerRates map[int32]*brokerRates
 	// copies is the reading of the attempt and plan that measuredPlan names, and logDirs is its last sample.
 	copies       progress.Reading
 	logDirs      map[int32][]kafka.LogDir

@@ -806,20 +806,6 @@ func TestThrottleInALargeCluster(t *testing.T) {
 	})
 }
 
-// The rate that somebody has given to one broker stays, and is in nobody's way.
-func TestBrokerHasARateOfItsOwn(t *testing.T) {
-	inBubble(t, func(w *world) {
-		broker := backend.Resource{Name: "1"}
-		w.must(w.kafka.AlterConfig(w, broker, map[string]string{backend.FollowerRate: "12345678"}, nil))
-		w.add("up", throttled)
-		w.phase("up", v1beta1.OperationSucceeded, time.Hour)
-		if config := w.kafka.Configs(w)[broker]; config[backend.FollowerRate] != "12345678" {
-			t.Errorf("got %v", config)
-		}
-		w.clean(broker)
-	})
-}
-
 func TestClusterIsDeleted(t *testing.T) {
 	inBubble(t, func(w *world) {
 		w.slow()

@@ -113,7 +113,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	}
 	s.facts.Cluster.Engine, s.facts.Cluster.Removed = cluster.Engine(kc), kc.Spec.CruiseControl == nil
 	s.facts.Cluster.Volumes, s.facts.Cluster.DiskThreshold = rebalancer.VolumesOf(kc), plan.DiskThreshold(kc)
-	s.cluster, s.facts.Cluster.Ending = kc, !kc.DeletionTimestamp.IsZero()
+	s.cluster, s.facts.Cluster.Resource, s.facts.Cluster.Ending = kc, kc, !kc.DeletionTimestamp.IsZero()
 	if s.processes, err = s.Sessions.Processes(ctx, kc); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/internal/decision"
@@ -28,18 +29,22 @@ func (s *scope) noteThrottle(step decision.Step) {
 	}
 }
 
-// throttleHash identifies the desired rate and topics. Each attempt sets its own throttle.
+// throttleCheck is how often a running operation looks for other clients' throttles.
+const throttleCheck = 2 * time.Minute
+
+// throttleHash identifies the desired rate and topics, and the period of the check. Each attempt sets its own throttle.
 func (s *scope) throttleHash() string {
 	if s.facts.Record == nil {
 		return ""
 	}
-	return fmt.Sprintln(s.facts.Rate(), s.facts.Record.Hash, s.facts.Record.Attempt)
+	return fmt.Sprintln(s.facts.Rate(), s.facts.Record.Hash, s.facts.Record.Attempt, s.facts.Now.Truncate(throttleCheck).Unix())
 }
 
-// readThrottles reads the dynamic properties of all brokers, and of the topics of the plan.
+// readThrottles reads the dynamic properties of all brokers, and of the brokers and topics of the plan.
 func (s *scope) readThrottles(ctx context.Context) {
 	found, err := readConfig(ctx, s.session.Kafka(), s.throttledTopics())
 	if s.facts.ThrottlesError = err; err == nil {
+		found.Brokers, found.Unread = s.readBrokerRates(ctx)
 		s.facts.Throttles = &found
 		s.memory.throttles, s.hasReadThrottles = s.facts.Throttles, true
 	}

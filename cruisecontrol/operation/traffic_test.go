@@ -117,17 +117,6 @@ func TestMovesBetweenVolumesAreThrottled(t *testing.T) {
 	})
 }
 
-func TestExistingDiskRateIsKept(t *testing.T) {
-	inBubble(t, func(w *world) {
-		w.must(w.kafka.AlterConfig(w, backend.Resource{}, map[string]string{backend.DiskRate: "2097152"}, nil))
-		w.operation("drain", drainVolume())
-		w.phase("drain", v1beta1.OperationSucceeded, time.Hour)
-		if configs := w.kafka.Configs(w); configs[backend.Resource{}][backend.DiskRate] != "2097152" {
-			t.Errorf("got %v", configs)
-		}
-	})
-}
-
 func TestProgressFollowsGrowingPartitions(t *testing.T) {
 	withBothEngines(t, func(w *world) {
 		w.slow()

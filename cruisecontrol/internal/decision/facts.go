@@ -96,6 +96,8 @@ type Cluster struct {
 	// Problem says why no operation can run; empty if one can. Gone means that there is nothing to clean up either.
 	Problem string
 	Gone    bool
+	// Resource is nil if the cluster is gone. It must not be modified.
+	Resource *v1beta1.KafkaCluster
 	// Engine is the one that the spec asks for; empty if there is none.
 	Engine v1beta1.Engine
 	// Volumes are those of the spec.

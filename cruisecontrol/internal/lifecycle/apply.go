@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -29,6 +30,9 @@ func apply(s *decision.State, d decision.Decision) decision.Step {
 	}
 	if d.Condition != "" {
 		s.SetFalse(d.Condition, d.Reason, d.Message)
+	}
+	if s.Status.Phase != v1beta1.OperationExecuting || s.Spec().ReplicationThrottle == nil {
+		meta.RemoveStatusCondition(&s.Status.Conditions, v1beta1.ConditionThrottled)
 	}
 	if s.Throttled && s.Copies.IsBusy {
 		d.After = min(d.After, steps.PollInterval(s.Facts)) // under traffic, the throttle must follow each move closely

@@ -62,11 +62,12 @@ func (t Throttler) Apply() (action decision.Action, problem string) {
 	record.Throttle, t.Allowance = claim, change.Wanted.Allowance
 	if t.Spec().ReplicationThrottle != nil { // a mere backoff defers to the other throttle, and blocks nothing
 		problem = conflict
+		t.report(conflict)
 	}
 	switch isSet := change.IsApplied(*t.Throttles); {
 	case conflict != "" && last == nil:
 		return nil, problem
-	case last == nil || last.Rate != claim.Rate || !slices.Equal(last.Topics, claim.Topics):
+	case last == nil || last.Rate != claim.Rate || last.KeepsDiskRate != claim.KeepsDiskRate || !slices.Equal(last.Topics, claim.Topics):
 		return decision.KeepRecord{Record: record}, ""
 	case !isSet && hasTried:
 		return nil, "waiting for Kafka to apply the throttle"
@@ -104,10 +105,13 @@ func (t Throttler) remove() (action decision.Action, problem string) {
 
 // AwaitOthers waits until another client has removed its conflicting throttle.
 func (t Throttler) AwaitOthers() *decision.Decision {
-	if !WantsThrottle(t.Facts) || t.Throttles == nil || t.conflict() == "" {
+	if !WantsThrottle(t.Facts) || t.Throttles == nil {
 		return nil
 	}
-	return decision.Wait(decision.WhileWaiting, "waiting because %s", t.conflict())
+	if conflict := t.conflict(); conflict != "" {
+		return decision.Wait(decision.WhileWaiting, "waiting because %s", conflict)
+	}
+	return nil
 }
 
 // WhyUnread says why Kafka's throttles are not known.
@@ -149,7 +153,8 @@ func (t Throttler) owner() (owner throttle.Owner) {
 // claim extends the recorded claim to the current rate, and to the plan's topics that have no other throttle.
 func (t Throttler) claim() *decision.Throttle {
 	rate := t.Rate()
-	claim := ptr.Deref(t.Record.Throttle, decision.Throttle{Rate: rate, Plan: t.Record.Hash, KeepsDiskRate: t.Throttles.Cluster[throttle.DiskRate] != ""})
+	claim := ptr.Deref(t.Record.Throttle, decision.Throttle{Rate: rate, Plan: t.Record.Hash, KeepsDiskRate: true})
+	claim.KeepsDiskRate = claim.KeepsDiskRate && t.Throttles.Cluster[throttle.DiskRate] != ""
 	if claim.Rate != rate {
 		claim.Rate, claim.Earlier = rate, union(claim.Earlier, []int64{claim.Rate})
 	}
@@ -177,14 +182,6 @@ func (t Throttler) left() decision.RemoveThrottle {
 	left := decision.RemoveThrottle{Change: throttle.Change{Owner: t.owner()}}
 	left.Rates, left.Topics = left.Change.Outdated(*t.Throttles)
 	return left
-}
-
-// conflict describes a cluster-wide or topic throttle that another client has set, and what to do. Per-broker rates are left alone.
-func (t Throttler) conflict() string {
-	if conflict := t.owner().Conflict(*t.Throttles, t.topics()); conflict != "" {
-		return conflict + ", which this operation has not set: remove it, or remove replicationThrottle"
-	}
-	return ""
 }
 
 func union[T cmp.Ordered](a, b []T) []T {

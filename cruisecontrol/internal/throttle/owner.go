@@ -1,7 +1,6 @@
 package throttle
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -15,6 +14,11 @@ import (
 type Config struct {
 	Cluster map[string]string
 	Topics  map[string]map[string]string
+	// Brokers has the rates that brokers of the move have of their own. Kafka prefers them to the cluster-wide ones, and ignores
+	// those in a broker's file.
+	Brokers map[int32]map[string]string
+	// Unread are the running brokers of the move that have not answered.
+	Unread []int32
 }
 
 // Owner tells an operation's throttle from those of other clients, which it never changes.
@@ -56,22 +60,20 @@ func (o Owner) split(found Config, l list) (own, others []string) {
 	return own, others
 }
 
-// Conflict describes another client's throttle on all brokers or on one of these topics; empty if there is none. A rate for moves between
-// volumes is no conflict: it applies instead of the operation's.
-func (o Owner) Conflict(found Config, topics []string) string {
-	for _, name := range o.Rates {
-		if value := found.Cluster[name]; name != DiskRate && value != "" && !o.ownsRate(value) {
-			return fmt.Sprintf("all brokers have %s=%s", name, value)
+// Owns reports whether a cluster-wide rate is the operation's.
+func (o Owner) Owns(name, value string) bool {
+	return slices.Contains(o.Rates, name) && o.ownsRate(value)
+}
+
+// ForeignLists returns the entries that other clients have put on a topic's lists, by property.
+func (o Owner) ForeignLists(found Config, topic string) map[string]string {
+	foreign := map[string]string{}
+	for _, name := range lists {
+		if _, others := o.split(found, list{topic, name}); len(others) > 0 {
+			foreign[name] = strings.Join(others, ",")
 		}
 	}
-	for _, topic := range topics {
-		for _, name := range lists {
-			if _, others := o.split(found, list{topic, name}); len(others) > 0 {
-				return fmt.Sprintf("topic %s has %s=%s", topic, name, strings.Join(others, ","))
-			}
-		}
-	}
-	return ""
+	return foreign
 }
 
 // Change takes an operation's part of Kafka's configuration to the wanted throttle.

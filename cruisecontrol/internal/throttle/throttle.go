@@ -12,6 +12,8 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"koperator.dev/koperator/cruisecontrol/internal/progress"
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/internal/kafka"
@@ -27,6 +29,9 @@ const (
 	// AllReplicas is the list that earlier versions set.
 	AllReplicas = "*"
 )
+
+// Rates are the properties that a broker or the whole cluster can have.
+var Rates = []string{LeaderRate, FollowerRate, DiskRate}
 
 var lists = []string{LeaderReplicas, FollowerReplicas}
 
@@ -145,4 +150,28 @@ func MovesBetweenVolumes(moves []rebalancer.Move) bool {
 	return slices.ContainsFunc(moves, func(m rebalancer.Move) bool {
 		return slices.ContainsFunc(m.Old, func(id int32) bool { return m.Dirs[id] != "" })
 	})
+}
+
+// RatesByBroker returns the rates that limit a plan's copies on each broker that takes part. Any replica may come to lead.
+func RatesByBroker(moves []rebalancer.Move) map[int32]sets.Set[string] {
+	rates := map[int32]sets.Set[string]{}
+	add := func(id int32, names ...string) {
+		if rates[id] == nil {
+			rates[id] = sets.New[string]()
+		}
+		rates[id].Insert(names...)
+	}
+	for _, m := range moves {
+		if receivers := added(m); len(receivers) > 0 {
+			for _, id := range slices.Concat(m.Old, receivers) {
+				add(id, LeaderRate, FollowerRate)
+			}
+		}
+		for _, id := range m.Old {
+			if m.Dirs[id] != "" {
+				add(id, DiskRate)
+			}
+		}
+	}
+	return rates
 }

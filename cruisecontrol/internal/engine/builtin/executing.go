@@ -42,7 +42,7 @@ func recheck(s *decision.State) *decision.Decision {
 		return decision.Enter(v1beta1.OperationQueued)
 	}
 	if d := throttler(s, nil).AwaitOthers(); d != nil {
-		return d.Aside(v1beta1.OperationQueued, decision.WhileWaiting)
+		return d.Unmet(v1beta1.ConditionExecuting, steps.ReasonForeignThrottle).Aside(v1beta1.OperationQueued, decision.WhileWaiting)
 	}
 	return nil
 }

@@ -14,8 +14,6 @@ import (
 	"koperator.dev/koperator/internal/kafka"
 )
 
-const reasonForeignThrottle = "ForeignThrottle"
-
 var hints = steps.Hints{
 	Offline: ": Cruise Control cannot change a replication factor until they are online",
 	Lagging: ": Cruise Control might remove the in-sync replicas", // it removes the last ones in the list
@@ -85,7 +83,7 @@ func awaitQuiet(s *decision.State) (d *decision.Decision) {
 	case s.ThrottlesError != nil:
 		return stepAside(decision.WhileWaiting, throttler(s).WhyUnread())
 	case conflict != nil:
-		return stepAside(decision.WhileWaiting, conflict.Message).Unmet(v1beta1.ConditionSettled, reasonForeignThrottle)
+		return stepAside(decision.WhileWaiting, conflict.Message).Unmet(v1beta1.ConditionSettled, steps.ReasonForeignThrottle)
 	}
 	noteChange(s)
 	return d

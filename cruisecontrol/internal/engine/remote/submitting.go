@@ -58,7 +58,7 @@ func obstacle(s *decision.State) *decision.Decision {
 	case s.ThrottlesError != nil:
 		return aside("Obstructed", &decision.Decision{Message: throttler(s).WhyUnread()})
 	case conflict != nil:
-		return aside(reasonForeignThrottle, conflict)
+		return aside(steps.ReasonForeignThrottle, conflict)
 	}
 	return nil
 }
