@@ -137,6 +137,8 @@ type Admin interface {
 	SetPasswords(ctx context.Context, passwords []Password) error
 	// Quotas reads the quotas of all users and of DefaultUser, as one broker knows them at one moment.
 	Quotas(ctx context.Context) (Quotas, error)
+	// ClientQuotas reads the quotas that all users, and DefaultUser, have for client IDs, with one request.
+	ClientQuotas(ctx context.Context) (ClientQuotas, error)
 	// AlterQuotas replaces the quotas of users; without any, the defaults apply. What Kafka refuses is in the Refusals, and all
 	// others are altered.
 	AlterQuotas(ctx context.Context, changes map[string]QuotaChange) error

@@ -102,7 +102,7 @@ func (c Call) String() string {
 func (c Call) IsChange() bool {
 	switch c.Method {
 	case "Describe", "Features", "Quorum", "LogDirs", "DynamicConfig", "Topics", "Uses", "Lags", "Offsets", "Groups", "OffsetsAt", "EffectiveConfigs",
-		"TopicConfigs", "Users", "Credentials", "Quotas", "AwaitBrokers", "CheckHistory", "ReachesController", "Close":
+		"TopicConfigs", "Users", "Credentials", "Quotas", "ClientQuotas", "AwaitBrokers", "CheckHistory", "ReachesController", "Close":
 		return false
 	}
 	return true

@@ -17,6 +17,8 @@ import (
 type Users struct {
 	// NoAuthorizer: Kafka neither stores nor checks ACLs.
 	NoAuthorizer bool
+	// ClientQuotas are as the test sets them.
+	ClientQuotas kafka.ClientQuotas
 
 	acls      map[kafka.ACL]bool
 	passwords map[string]map[kafka.Mechanism]string
