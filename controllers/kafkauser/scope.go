@@ -101,6 +101,8 @@ type user struct {
 	locked  bool
 	problem verdict
 	fails   bool
+	// overridden describes a quota that Kafka prefers to the user's; empty if there is none.
+	overridden string
 	// warnings are for the message of a ready user.
 	warnings []string
 
@@ -163,6 +165,8 @@ type memory struct {
 	compared map[int32]string
 	// brake is the rate of the disk brake when all users were last compared with Kafka.
 	brake int64
+	// clientQuotas are those that Kafka last reported.
+	clientQuotas clientQuotas
 
 	authorities     authority.Authorities
 	authoritiesFrom time.Time
@@ -235,12 +239,13 @@ func (r *Reconciler) observe(ctx context.Context, name types.NamespacedName) (*s
 	s.readPermissions(ctx)
 	s.reservePrincipals(ctx)
 	s.nameUsers()
+	s.findOverriddenQuotas(ctx)
 	inputs, hashes := s.inputs(), map[string]string{}
 	for namespace, own := range s.permissions {
 		hashes[namespace] = hashOf(own.String())
 	}
 	for _, u := range s.all {
-		u.from = fmt.Sprint(u.Generation, u.Annotations[v1beta1.AnnotationRotate], inputs, hashes[u.Namespace], u.name)
+		u.from = fmt.Sprint(u.Generation, u.Annotations[v1beta1.AnnotationRotate], inputs, hashes[u.Namespace], u.name, u.overridden)
 		u.changed = s.unrevoked[u.name] || u.hasChanged(s.memory.settled, s.now)
 		u.lost = s.memory.settled[u.UID].lost
 	}

@@ -57,6 +57,9 @@ func (s *scope) report(ctx context.Context, u *user) error {
 	if u.problem.reason != "" && reconcile.IsNewReason(u.Status.Conditions, v1beta1.ConditionReady, u.problem.reason) {
 		events.Record(corev1.EventTypeWarning, u.problem.reason, "Reconcile", "%s", u.problem.message)
 	}
+	if u.overridden != "" && reconcile.IsNewReason(u.Status.Conditions, conditionQuotas, reasonOverridden) {
+		events.Record(corev1.EventTypeWarning, reasonOverridden, "Reconcile", "%s", u.overridden)
+	}
 	return nil
 }
 
@@ -82,10 +85,14 @@ func (s *scope) status(u *user) v1beta1.KafkaUserStatus {
 	} else if s.noAuthorizer {
 		reason, message = "RightsNotChecked", "Kafka does not enforce ACLs: every client has full access"
 	}
+	if u.overridden != "" { // last, because it ends with a command
+		message = strings.TrimPrefix(message+"; "+u.overridden, "; ")
+	}
 	if u.problem.reason != "" {
 		isReady, reason, message = false, u.problem.reason, u.problem.message
 	}
 	conditions := reconcile.Conditions{List: &status.Conditions, Generation: u.Generation, Now: s.now}
 	conditions.Set(v1beta1.ConditionReady, reconcile.StatusOf(isReady), reason, message)
+	u.reportQuotas(conditions)
 	return status
 }
