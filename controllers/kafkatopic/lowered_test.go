@@ -82,6 +82,26 @@ func TestNamespaceLosesItsRightBeforeTheCopy(t *testing.T) {
 	w.expect(topic, "NamespaceNotAllowed", "")
 }
 
+func TestNamespaceThatLosesItsRightStillChangesConfig(t *testing.T) {
+	w := newWorld(t)
+	namespace := w.admitPayments()
+	topic := w.create("a", func(k *v1beta1.KafkaTopic) {
+		k.Namespace, k.Spec.Name, k.Spec.ReplicationFactor = namespace.Name, "payments.a", 1
+	})
+	w.pass()
+	w.expect(topic, "", "")
+	delete(namespace.Labels, "team")
+	w.Must(w.Client.Update(w, namespace))
+	w.Clock.Step(tenants.LookEvery)
+	topic.Spec.ReplicationFactor, topic.Spec.Config = 3, config(retentionMs, "-1")
+	w.Must(w.Client.Update(w, topic))
+	w.pass()
+	w.expect(topic, reasonChanging, "losing permission")
+	if got := w.actual("payments.a").Config; len(got) != 1 || got[retentionMs] != "-1" {
+		t.Errorf("got %v", got)
+	}
+}
+
 func TestDeletedWhileReplicasAreCopied(t *testing.T) {
 	w := newWorld(t)
 	w.beginCopy(nil)

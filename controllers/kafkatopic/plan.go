@@ -54,20 +54,29 @@ func (p plan) ownership() ownership {
 
 // planFor compares a topic with its spec. actual is nil if it does not exist.
 func planFor(name string, spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, known ownership, brokers int32) plan {
-	wanted := configOf(spec)
+	var noReplicas verdict
+	if spec.ReplicationFactor > brokers {
+		noReplicas = verdict{"TooFewBrokers", fmt.Sprintf("replication factor %d needs as many brokers, but the cluster has %d: "+
+			"add brokers, or lower spec.replicationFactor", spec.ReplicationFactor, brokers)}
+	}
+	return planUnless(noReplicas, name, spec, actual, known, brokers)
+}
+
+// planUnless is planFor with a reason, if there is one, why the topic can get no new replica. An existing topic still gets its config.
+func planUnless(noReplicas verdict, name string, spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, known ownership, brokers int32) plan {
+	wanted, isBlocked := configOf(spec), noReplicas.reason != ""
 	// Keep the ownership, and with it the finalizer.
-	nothing := func(reason, message string) plan {
+	nothing := func(problem verdict) plan {
 		p := planToLeave(spec, actual, known, true)
-		p.problem = verdict{reason, message}
+		p.problem = problem
 		return p
 	}
-	if spec.ReplicationFactor > brokers {
-		return nothing("TooFewBrokers", fmt.Sprintf("replication factor %d needs as many brokers, but the cluster has %d", spec.ReplicationFactor, brokers))
-	}
-	if why := whyInvalid(wanted); why != "" {
-		return nothing("InvalidConfig", why)
-	}
-	if actual == nil {
+	switch invalid := whyInvalid(wanted); {
+	case invalid != "":
+		return nothing(verdict{"InvalidConfig", invalid})
+	case actual == nil && isBlocked:
+		return nothing(noReplicas)
+	case actual == nil:
 		return plan{
 			isOurs: true,
 			create: &kafka.NewTopic{Name: name, Partitions: spec.Partitions, ReplicationFactor: int16(spec.ReplicationFactor), Config: wanted},
@@ -79,15 +88,42 @@ func planFor(name string, spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, kno
 		return plan{problem: verdict{"TopicExists", fmt.Sprintf("the topic already exists and differs from the spec: %s. Correct the spec, or set spec.adopt to true to change the topic",
 			strings.Join(differences, ", "))}}
 	}
-	if p.wouldBlockWriters(wanted, actual, known) {
+	if isBlocked {
+		p.replicas = 0
+	}
+	back := planToLeave(spec, actual, known, false)
+	switch {
+	case p.wouldBlockWriters(wanted, actual, known):
 		wanted[minInSync] = "1"
 		if p = compare(spec, wanted, actual, known.keys); p.config.Set[minInSync] != "" {
 			p.replicas = 0 // replicas are added once min.insync.replicas is lowered
 		}
 		p.lowers = true
-	} else if back := planToLeave(spec, actual, known, false); back.restores {
+	case back.restores:
 		// Other properties follow: if Kafka refused one of them, it would refuse this one too.
 		p.config, p.keys, p.restores = back.config, back.keys, true
+	case p.outnumbersReplicas(spec, actual, brokers):
+		p = p.withoutMinInSync(known)
+		noReplicas.message += ". " + minInSync + " waits too, because the topic could reject acks=all writes"
+	}
+	if isBlocked { // a new partition needs new replicas too
+		p.partitions, p.replicas, p.problem = 0, 0, noReplicas
+	}
+	return p
+}
+
+// outnumbersReplicas reports whether a new min.insync.replicas counts on replicas that are not there yet, or on a broker that is leaving.
+func (p plan) outnumbersReplicas(spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, brokers int32) bool {
+	value, err := strconv.ParseInt(p.config.Set[minInSync], 10, 32)
+	present := min(actual.Replicas, brokers)
+	return err == nil && spec.ReplicationFactor > present && int32(value) > present
+}
+
+// withoutMinInSync leaves min.insync.replicas as it is, and to whoever has set it.
+func (p plan) withoutMinInSync(known ownership) plan {
+	delete(p.config.Set, minInSync)
+	if !slices.Contains(known.keys, minInSync) {
+		p.keys = slices.DeleteFunc(p.keys, func(key string) bool { return key == minInSync })
 	}
 	return p
 }

@@ -82,6 +82,28 @@ func TestPlan(t *testing.T) {
 			spec: spec{Config: config("follower.replication.throttled.replicas", "")}, actual: exists, known: ownership{isManaged: true, keys: []string{"retention.ms"}},
 			want: plan{isOurs: true, keys: []string{"retention.ms"}}, problem: "remove it from spec.config",
 		},
+		"an existing topic with more replicas than brokers gets only its config": {
+			spec: spec{Partitions: 6, ReplicationFactor: 4, Config: config("retention.ms", "-1", "min.insync.replicas", "3")}, actual: exists, known: ownership{isManaged: true},
+			want:    plan{isOurs: true, config: kafka.ConfigChange{Set: map[string]string{"retention.ms": "-1", "min.insync.replicas": "3"}}, keys: []string{"min.insync.replicas", "retention.ms"}},
+			problem: "the cluster has 3: add brokers",
+		},
+		"but not a minimum that counts on the missing ones": {
+			spec: spec{ReplicationFactor: 5, Config: config("retention.ms", "-1", "min.insync.replicas", "4")}, actual: exists, known: ownership{isManaged: true},
+			want:    plan{isOurs: true, config: kafka.ConfigChange{Set: map[string]string{"retention.ms": "-1"}}, keys: []string{"retention.ms"}},
+			problem: "min.insync.replicas waits too",
+		},
+		"nor a lowered minimum": {
+			spec: spec{ReplicationFactor: 4}, actual: &kafka.Topic{Partitions: 1, Replicas: 1, MostReplicas: 1}, known: ownership{isManaged: true},
+			want: plan{isOurs: true}, problem: "the cluster has 3",
+		},
+		"nor anything if it is not adopted": {
+			spec: spec{ReplicationFactor: 4, Config: config("retention.ms", "-1")}, actual: exists, problem: "set spec.adopt",
+		},
+		"a higher minimum waits for the new replicas": {
+			spec: spec{ReplicationFactor: 3, Config: config("retention.ms", "-1", "min.insync.replicas", "3")}, known: ownership{isManaged: true, keys: []string{"min.insync.replicas"}},
+			actual: &kafka.Topic{Partitions: 1, Replicas: 2, MostReplicas: 2, Config: map[string]string{"min.insync.replicas": "2"}},
+			want:   plan{isOurs: true, replicas: 3, config: kafka.ConfigChange{Set: map[string]string{"retention.ms": "-1"}}, keys: []string{"min.insync.replicas", "retention.ms"}},
+		},
 		"more replicas than brokers": {
 			spec: spec{ReplicationFactor: 4}, problem: "replication factor 4 needs as many brokers, but the cluster has 3",
 		},

@@ -72,10 +72,14 @@ type topic struct {
 
 func nameOf(t *v1beta1.KafkaTopic) string { return cmp.Or(t.Spec.Name, t.Name) }
 
-// refuse notes the first reason why a topic is not ready.
+// refuse notes the first reason why a topic is not ready. A problem of the plan leaves its other changes to be made, so it does not hide
+// what happens to them.
 func (t *topic) refuse(reason, format string, args ...any) {
-	if t.problem.reason == "" {
+	switch t.problem {
+	case verdict{}:
 		t.problem = verdict{reason, fmt.Sprintf(format, args...)}
+	case t.plan.problem:
+		t.problem.message += ". Also: " + fmt.Sprintf(format, args...)
 	}
 }
 
@@ -273,8 +277,8 @@ func (s *scope) planOf(ctx context.Context, t *topic) plan {
 		}
 		p := planFor(t.name, s.specOf(t), t.actual, known, s.brokers)
 		if t.isLosing && p.lowers && !t.actual.IsCopying { // soon no KafkaTopic could restore min.insync.replicas
-			p = planToLeave(&t.Spec, t.actual, known, true)
-			p.problem = verdict{reasonChanging, "no replicas are added because the namespace is losing permission to manage the topic: check the namespace's labels"}
+			losing := verdict{reasonChanging, "no replicas are added because the namespace is losing permission to manage the topic: check the namespace's labels"}
+			p = planUnless(losing, t.name, s.specOf(t), t.actual, known, s.brokers)
 		}
 		return p
 	case known.isLowered && (!t.isDeleted() || t.isLeaving()):
