@@ -1,6 +1,7 @@
 package kafkatopic
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -118,8 +119,9 @@ func (s *scope) status(t *topic) v1beta1.KafkaTopicStatus {
 		reason, message = "RetentionHeld", fmt.Sprintf("a restore holds retention.ms until you run kubectl koperator restore %s -n %s --release-retention", s.name.Name, s.name.Namespace)
 	}
 	conditions := reconcile.Conditions{List: &status.Conditions, Generation: t.Generation, Now: s.now}
-	if outage := s.reportOutage(t, conditions); outage != "" && isReady { // kubectl get shows the message of Ready
-		message = outage
+	outage, overridden := s.reportOutage(t, conditions), t.reportOverridden(conditions)
+	if isReady { // kubectl get shows the message of Ready
+		message = cmp.Or(outage, message, overridden)
 	}
 	ready := conditions.Set(v1beta1.ConditionReady, reconcile.StatusOf(isReady), reason, message)
 	ready.LastTransitionTime = reconcile.NotInTheFuture(ready.LastTransitionTime, s.now)
