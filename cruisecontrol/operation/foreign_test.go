@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/test/cruisecontrol/backend"
 )
 
@@ -53,6 +54,28 @@ func TestRatesThatKafkasToolLeftBehind(t *testing.T) {
 		w.unsetRates("3", rates...)
 		w.phase("down", v1beta1.OperationSucceeded, time.Hour)
 		w.clean()
+	})
+}
+
+// The KafkaCluster's message repeats that reason, also while the operation waits for something else.
+func TestForeignThrottleIsNotBlamedOnceItIsGone(t *testing.T) {
+	withBothEngines(t, func(w *world) {
+		w.setRates("3", backend.LeaderRate)
+		w.remove("down", throttled)
+		w.blamesThrottle("down", "broker 3", backend.LeaderRate)
+		for range 120 {
+			if time.Sleep(time.Second); cluster.OperationAwaitsUser(w.op("down")) == "" {
+				w.Fatal(w.describe())
+			}
+		}
+		w.kafka.StopBroker(w, 2)
+		time.Sleep(time.Minute)
+		w.unsetRates("3", backend.LeaderRate)
+		time.Sleep(5 * time.Minute)
+		w.says("down", "broker 2")
+		if why := cluster.OperationAwaitsUser(w.op("down")); why != "" {
+			w.Error(why)
+		}
 	})
 }
 

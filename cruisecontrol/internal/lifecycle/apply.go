@@ -3,9 +3,9 @@ package lifecycle
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -31,14 +31,26 @@ func apply(s *decision.State, d decision.Decision) decision.Step {
 	if d.Condition != "" {
 		s.SetFalse(d.Condition, d.Reason, d.Message)
 	}
-	if s.Status.Phase != v1beta1.OperationExecuting || s.Spec().ReplicationThrottle == nil {
-		meta.RemoveStatusCondition(&s.Status.Conditions, v1beta1.ConditionThrottled)
-	}
+	forgetForeignThrottle(s, d)
 	if s.Throttled && s.Copies.IsBusy {
 		d.After = min(d.After, steps.PollInterval(s.Facts)) // under traffic, the throttle must follow each move closely
 	}
 	s.Status.ObservedGeneration, s.Status.Summary = s.Operation.Generation, summary(s, d.Message)
 	return decision.Step{Status: *s.Status, Action: d.Action, Durable: d.Durable, After: d.After, Throttled: s.Throttled, Allowance: s.Allowance}
+}
+
+// forgetForeignThrottle drops the conditions that blame another throttle once nothing keeps them current, because the KafkaCluster's
+// message repeats them.
+func forgetForeignThrottle(s *decision.State, d decision.Decision) {
+	isChecked := s.Status.Phase == v1beta1.OperationExecuting && s.Spec().ReplicationThrottle != nil
+	startsWait := d.Kind == decision.Yields || d.Phase == "" && d.Action == nil && steps.AwaitRetry(s) == nil
+	waitsForOther := startsWait && d.Reason != steps.ReasonForeignThrottle
+	s.Status.Conditions = slices.DeleteFunc(s.Status.Conditions, func(c metav1.Condition) bool {
+		if c.Type == v1beta1.ConditionThrottled {
+			return !isChecked
+		}
+		return waitsForOther && c.Reason == steps.ReasonForeignThrottle
+	})
 }
 
 func applyToAttempt(s *decision.State, d decision.Decision) {
