@@ -22,7 +22,6 @@ import (
 	"koperator.dev/koperator/cmd/koperator/internal/yamlfile"
 	"koperator.dev/koperator/controllers/kafkacluster"
 	"koperator.dev/koperator/internal/cluster"
-	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -49,7 +48,6 @@ If the file changes Kafka properties, also ask Kafka for values that would overr
 		if d.connection, err = k.connect(); err != nil {
 			return err
 		}
-		d.openKafka = d.kafkaOf
 		if d.out = command.OutOrStdout(); d.file == "" {
 			return d.show(command.Context(), d.key(args[0]), nil)
 		}
@@ -63,7 +61,6 @@ type diff struct {
 	file          string
 	failOnRestart bool
 	out           io.Writer
-	openKafka     func(context.Context, *v1beta1.KafkaCluster) (kafka.Admin, error)
 }
 
 // manifest keeps the spec verbatim, including unknown fields.

@@ -35,7 +35,7 @@ func (d *diff) overrides(ctx context.Context, kc *v1beta1.KafkaCluster) []string
 func (d *diff) askForOverrides(ctx context.Context, kc *v1beta1.KafkaCluster) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, overridesTimeout)
 	defer cancel()
-	admin, err := d.openKafka(ctx, kc)
+	admin, err := d.allNodesOf(ctx, kc)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
@@ -17,11 +18,24 @@ const kafkaTimeout = time.Minute
 
 // kafkaOf returns a Kafka client with broker-manager's credentials. It connects through the API server, until ctx ends.
 func (c *connection) kafkaOf(ctx context.Context, kc *v1beta1.KafkaCluster) (kafka.Admin, error) {
+	return c.connectToKafka(ctx, kc, nil)
+}
+
+// allNodesOf is kafkaOf with a client that reaches the controllers too, which alone know their configuration.
+func (c *connection) allNodesOf(ctx context.Context, kc *v1beta1.KafkaCluster) (kafka.Admin, error) {
+	var controllers []string
+	for _, id := range cluster.Controllers(kc) {
+		controllers = append(controllers, fmt.Sprintf("%s:%d", cluster.NodeHost(kc, id), cluster.ControllerPort))
+	}
+	return c.connectToKafka(ctx, kc, controllers)
+}
+
+func (c *connection) connectToKafka(ctx context.Context, kc *v1beta1.KafkaCluster, controllers []string) (kafka.Admin, error) {
 	config, err := adminconfig.Read(ctx, c, kc)
 	if err != nil {
 		return nil, err
 	}
-	config.ClientID, config.Timeout, config.Dialer = "kubectl-koperator", kafkaTimeout, c.forwarder(ctx)
+	config.ClientID, config.Timeout, config.Dialer, config.Controllers = "kubectl-koperator", kafkaTimeout, c.forwarder(ctx), controllers
 	return adminconfig.Connect(ctx, config)
 }
 

@@ -32,7 +32,7 @@ func unsetCommand(k *kubernetes) *cobra.Command {
 		if err := c.checkPermissions(ctx, kafkaPermissions(u.kc)); err != nil {
 			return err
 		}
-		if u.admin, err = c.kafkaOf(ctx, u.kc); err != nil {
+		if u.admin, err = c.allNodesOf(ctx, u.kc); err != nil {
 			return err
 		}
 		defer u.admin.Close()

@@ -18,6 +18,9 @@ import (
 // too.
 const ReplicationPort = 9091
 
+// ControllerPort is the port of the listener of controllers.
+const ControllerPort = 9090
+
 // LabelListener is the external listener that a Service is for.
 const LabelListener = "kafka.koperator.dev/listener"
 

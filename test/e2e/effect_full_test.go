@@ -92,7 +92,7 @@ func (c *testCluster) diffNamesTheOverride(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	manualPage{file: "diff", dir: dir}.run(t, "kubectl koperator diff -f edited.yaml >said; cat said; grep -q 'warning: log.retention.ms=600000 is in effect on node 100' said")
+	manualPage{file: "diff", dir: dir}.run(t, "kubectl koperator diff -f edited.yaml >said; cat said; grep -q 'warning: log.roll.ms=7200000 is in effect on nodes 0,100,101' said")
 }
 
 // followMessage waits for a MESSAGE, and runs the command that it ends with.

@@ -13,7 +13,7 @@ import (
 )
 
 // ControllerPort is the port of the listener of controllers. Like cluster.ReplicationPort, it is reserved.
-const ControllerPort = 9090
+const ControllerPort = cluster.ControllerPort
 
 // ConfigMapName is the name of the ConfigMap of a node.
 func ConfigMapName(kafkaCluster string, id int32) string { return cluster.PodName(kafkaCluster, id) }

@@ -26,7 +26,7 @@ var releaseTier = []Part{
 		parallel("TestVolumes"), parallel("TestMonitoring"), parallel("TestUsers"),
 	}},
 	{"overrides", "Properties, log levels, throttles and quotas are set with Kafka's tools, and the status's commands delete them.", []Test{
-		parallel("TestValuesInEffect", plugin),
+		parallel("TestValuesInEffect", plugin), parallel("TestForeignLimits", plugin),
 	}},
 	{"external", "Clients behind the load balancer, while brokers, proxies, addresses, certificates and signing keys change.", []Test{
 		e2e("TestExternalAccess"), e2e("TestOAuth"), e2e("TestRotation"),
