@@ -50,7 +50,8 @@ func TestValuesInEffect(t *testing.T) {
 	c.followMessage(t, 20*time.Second, "log.retention.ms=600000 is in effect on node 100, from per-node")
 	c.followMessage(t, 2*time.Minute, "log.roll.ms=7200000 is in effect on nodes 0,100,101, from cluster-wide")
 	c.requireOldRecordsStay(t, cl)
-	c.followMessage(t, 5*time.Minute-time.Since(changedAt), "logger "+watchedLogger+" is at DEBUG on node 101, but the spec says WARN")
+	c.debugUntilReported(t, cl, 5*time.Minute-time.Since(changedAt))
+	c.followMessage(t, time.Minute, "logger "+watchedLogger+" is at DEBUG on node 101, but the spec says WARN")
 	c.waitCondition(t, v1beta1.ConditionConfigurationApplied, 2*time.Minute)
 
 	onController := fmt.Sprintf("kubectl koperator unset %s -n %s --node=0 ", c.name, c.namespace)
@@ -67,17 +68,29 @@ func overrideSpec(t *testing.T, cl *kgo.Client) {
 	if _, err := admin.AlterBrokerConfigs(t.Context(), []kadm.AlterConfig{{Name: "log.roll.ms", Value: new("7200000")}}); err != nil {
 		t.Fatal(err)
 	}
+	waitFor(t, time.Minute, "broker 100 to keep ten minutes", func(ctx context.Context) (string, bool) {
+		value, err := tryBrokerConfig(ctx, cl, 100, "log.retention.ms")
+		return fmt.Sprint(value, err), value == "600000"
+	})
+}
+
+// debugUntilReported repeats itself, because Log4j forgets the level when the changed ConfigMap reaches the Pod.
+func (c *testCluster) debugUntilReported(t *testing.T, cl *kgo.Client, patience time.Duration) {
 	debug := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	debug.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{
 		ResourceType: kmsg.ConfigResourceTypeBrokerLogger, ResourceName: "101",
 		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: watchedLogger, Value: new("DEBUG")}},
 	}}
-	if _, err := debug.RequestWith(t.Context(), cl); err != nil {
-		t.Fatal(err)
-	}
-	waitFor(t, time.Minute, "broker 100 to keep ten minutes", func(ctx context.Context) (string, bool) {
-		value, err := tryBrokerConfig(ctx, cl, 100, "log.retention.ms")
-		return fmt.Sprint(value, err), value == "600000"
+	waitFor(t, patience, "the log level to be reported", func(ctx context.Context) (string, bool) {
+		if _, err := debug.RequestWith(ctx, cl); err != nil {
+			return err.Error(), false
+		}
+		kc, err := c.get(ctx)
+		if err != nil {
+			return err.Error(), false
+		}
+		reason := conditionOf(kc, v1beta1.ConditionConfigurationApplied).Reason
+		return reason, reason == "LogLevelOverridden"
 	})
 }
 
