@@ -32,6 +32,8 @@ const (
 	maxSenders              = 1024
 )
 
+var errNoNamespace = refuse("the label %s must name the namespace of the KafkaCluster", policy.LabelNamespace)
+
 // Guard authenticates and authorizes senders.
 type Guard interface {
 	Authenticate(r *http.Request, audiences ...string) (serving.User, error)
@@ -99,7 +101,7 @@ func (h *handler) admit(r *http.Request) (serving.User, error) {
 // receiveAll isolates bad alerts. The response is a success if any other alert is stored, because Alertmanager never reports the
 // resolution of alerts whose delivery failed. After a 5xx, it resends them all.
 func (h *handler) receiveAll(ctx context.Context, user serving.User, alerts []policy.Alert) (status int, report string) {
-	var lines []string
+	var lines, withoutEvent []string
 	counts := map[result]int{}
 	for _, alert := range slowLast(alerts) {
 		name, err := h.receive(ctx, user, alert)
@@ -108,8 +110,13 @@ func (h *handler) receiveAll(ctx context.Context, user serving.User, alerts []po
 		}
 		counts[resultOf(err)]++
 		receivedMetric.WithLabelValues(string(resultOf(err))).Inc()
-		lines = append(lines, fmt.Sprintf("%s: %s: %s", alert.Name(), resultOf(err), name))
+		line := fmt.Sprintf("%s: %s: %s", alert.Name(), resultOf(err), name)
+		lines = append(lines, line)
+		if errors.Is(err, errNoNamespace) || resultOf(err) == forbidden {
+			withoutEvent = append(withoutEvent, line)
+		}
 	}
+	logRefusals(ctx, user, withoutEvent)
 	switch report = strings.Join(lines, "\n"); {
 	case counts[failed] > 0:
 		return http.StatusServiceUnavailable, report
@@ -137,7 +144,7 @@ func slowLast(alerts []policy.Alert) []policy.Alert {
 func (h *handler) receive(ctx context.Context, user serving.User, alert policy.Alert) (string, error) {
 	namespace := alert.Labels[policy.LabelNamespace]
 	if len(validation.IsDNS1123Label(namespace)) > 0 {
-		return "", refuse("the label %s must name the namespace of the KafkaCluster", policy.LabelNamespace)
+		return "", errNoNamespace
 	}
 	// The subresource is virtual. Permission to create KafkaAdjustments would let a sender approve them too.
 	permission := authorizationv1.ResourceAttributes{Namespace: namespace, Verb: "create", Group: v1beta1.GroupVersion.Group, Resource: "kafkaclusters", Subresource: "alerts"}

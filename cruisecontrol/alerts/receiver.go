@@ -57,8 +57,8 @@ func (r *Receiver) Receive(ctx context.Context, alert policy.Alert) (name string
 	if apierrors.IsAlreadyExists(err) || apierrors.IsConflict(err) { // another replica was faster
 		err = r.store(ctx, alert, kc, pvc)
 	}
-	if IsRefusal(err) && regarding.GetName() != "" && !alert.Resolved {
-		reconcile.Events{Recorder: r.Recorder, Regarding: regarding}.Emit(corev1.EventTypeWarning, "AlertRefused", "Receive", "alert %s: %v", alert.Name(), err)
+	if IsRefusal(err) && !alert.Resolved {
+		refusalEvents(r.Recorder, alert, regarding, err).Emit(corev1.EventTypeWarning, "AlertRefused", "Receive", "alert %s: %v", alert.Name(), err)
 	}
 	return name, err
 }

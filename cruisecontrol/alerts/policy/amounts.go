@@ -17,11 +17,13 @@ type unit struct {
 	// step is what the result of a percentage is rounded up to.
 	step   int64
 	format resource.Format
+	// leastBytes catches a forgotten unit. It is the minimum of sizes in the spec, and zero for other amounts.
+	leastBytes int64
 }
 
 var (
-	bytes = unit{regexp.MustCompile(`^(\d{1,15}|\d{1,6}(\.\d{1,3})?(k|M|G|T|Ki|Mi|Gi|Ti))$`), "10Gi", 0, 1 << 20, resource.BinarySI}
-	cores = unit{regexp.MustCompile(`^(\d{1,6}m|\d{1,3}(\.\d{1,3})?)$`), "500m", resource.Milli, 1, resource.DecimalSI}
+	bytes = unit{regexp.MustCompile(`^(\d{1,15}|\d{1,6}(\.\d{1,3})?(k|M|G|T|Ki|Mi|Gi|Ti))$`), "10Gi", 0, 1 << 20, resource.BinarySI, 1 << 20}
+	cores = unit{regexp.MustCompile(`^(\d{1,6}m|\d{1,3}(\.\d{1,3})?)$`), "500m", resource.Milli, 1, resource.DecimalSI, 0}
 
 	percentage = regexp.MustCompile(`^([1-9]\d{0,2})%$`)
 )
@@ -29,13 +31,25 @@ var (
 // parse reads the amount in an annotation.
 func (u unit) parse(a Alert, annotation string) (resource.Quantity, error) {
 	text := a.Annotations[annotation]
-	if u.pattern.MatchString(text) {
-		if amount, err := resource.ParseQuantity(text); err == nil && amount.Sign() > 0 {
-			amount.RoundUp(u.scale)
-			return amount, nil
-		}
+	amount := u.read(text)
+	if amount.Sign() <= 0 {
+		return resource.Quantity{}, fmt.Errorf("the annotation %s must be a quantity such as %s, not %.30q", annotation, u.example, text)
 	}
-	return resource.Quantity{}, fmt.Errorf("the annotation %s must be a quantity such as %s, not %.30q", annotation, u.example, text)
+	if amount.CmpInt64(u.leastBytes) < 0 {
+		return resource.Quantity{}, fmt.Errorf("the annotation %s is %q, which means %d bytes: write at least 1Mi, with a unit, such as %s",
+			annotation, text, amount.Value(), u.example)
+	}
+	return amount, nil
+}
+
+// read returns zero for a text that is not an amount.
+func (u unit) read(text string) resource.Quantity {
+	if !u.pattern.MatchString(text) {
+		return resource.Quantity{}
+	}
+	amount, _ := resource.ParseQuantity(text)
+	amount.RoundUp(u.scale)
+	return amount
 }
 
 // increment adds the amount or the percentage in an annotation. The last step is shorter if that keeps it within the limit.
