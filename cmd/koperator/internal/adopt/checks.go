@@ -235,6 +235,22 @@ func (p *plan) checkRetention() {
 	}
 }
 
+// checkThrottle names the old throttle, because rebalancing has no limit by default, whether it is added now or later.
+func (p *plan) checkThrottle() {
+	automation, path := cluster.AutomationAndPath(p.Cluster)
+	if p.old.resource == nil || automation.ReplicationThrottle != nil {
+		return
+	}
+	spec, _ := p.old.resource.Object["spec"].(map[string]any)
+	hasTemplate := slices.ContainsFunc(mapsAt(spec, "cruiseControl", "autoRebalance"), func(auto map[string]any) bool { return auto["template"] != nil })
+	if hasTemplate {
+		p.change("The throttles of KafkaRebalance templates are not carried over: set spec.%s.replicationThrottle with --patch", path)
+	}
+	if throttle := migrate.Throttle(spec); throttle != nil {
+		p.change("Cruise Control's throttle is not carried over: to keep it, set spec.%s.replicationThrottle to %s with --patch", path, throttle)
+	}
+}
+
 func (p *plan) checkPods() {
 	p.change("Logging, Cruise Control, JVM options, and the Pods' labels, annotations, environment and ServiceAccount are not carried over: add what you need with --patch")
 	for _, n := range p.old.nodes {

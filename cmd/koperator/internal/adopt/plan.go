@@ -40,7 +40,7 @@ func newPlan(f *facts, options Options, now time.Time, random io.Reader) *plan {
 	if len(p.refusals) == 0 { // otherwise no manifest describes the cluster
 		run(p.addCluster, p.addNodes, p.addListeners, p.addServices, p.addEgress, p.addConfig, p.addUsers, p.addTopics, p.applyPatch, p.addExternalServices, p.saveOld)
 		run(p.checkClaims, p.checkVersions, p.checkQuorum, p.checkAuthorization, p.checkPlugins, p.checkDynamicConfig, p.checkRetention, p.checkPods)
-		run(p.checkStoredCredentials, p.checkTrust, p.checkKubectlNames)
+		run(p.checkStoredCredentials, p.checkTrust, p.checkKubectlNames, p.checkThrottle)
 	}
 	p.refusals = slices.Concat(f.obstacles, p.refusals)
 	return p

@@ -21,7 +21,8 @@ func (t *translation) banzaiCluster(d *document) {
 	for _, broker := range f.get("brokers").items() {
 		addBanzaiBroker(&spec, broker, f)
 	}
-	spec.Rebalancing = rebalancingFor(f.get("cruiseControlConfig"))
+	cruiseControl := f.get("cruiseControlConfig")
+	spec.Rebalancing = rebalancingFor(cruiseControl, lowestOf(banzaiDefaultThrottle(cruiseControl)))
 	t.writeCluster(d, spec)
 }
 

@@ -169,7 +169,7 @@ func addPullSecrets(spec *v1beta1.KafkaClusterSpec, lists ...*field) {
 }
 
 // rebalancingFor replaces Cruise Control with the built-in engine.
-func rebalancingFor(cruiseControl *field) *v1beta1.Automation {
+func rebalancingFor(cruiseControl *field, throttle *resource.Quantity) *v1beta1.Automation {
 	if !cruiseControl.exists() {
 		return nil
 	}
@@ -179,7 +179,7 @@ func rebalancingFor(cruiseControl *field) *v1beta1.Automation {
 	} else { // The table has rows for its settings.
 		cruiseControl.note(Changed, message)
 	}
-	return &v1beta1.Automation{}
+	return &v1beta1.Automation{OperationPace: v1beta1.OperationPace{ReplicationThrottle: throttle}}
 }
 
 var maxHeap = regexp.MustCompile(`.*-Xmx(\d{1,12})([kKmMgG]?)\b`)

@@ -57,6 +57,7 @@ const (
 	strimziTopic  = "kafka.strimzi.io/KafkaTopic"
 	strimziUser   = "kafka.strimzi.io/KafkaUser"
 
+	strimziRebalance = "kafka.strimzi.io/KafkaRebalance"
 	strimziConnect   = "kafka.strimzi.io/KafkaConnect"
 	strimziConnector = "kafka.strimzi.io/KafkaConnector"
 )
@@ -67,8 +68,8 @@ const staysWithStrimzi = "it still uses the old cluster. Strimzi can run it agai
 var otherStrimziKinds = map[string]string{
 	"kafka.strimzi.io/KafkaConnectS2I":  staysWithStrimzi,
 	"kafka.strimzi.io/KafkaMirrorMaker": staysWithStrimzi, "kafka.strimzi.io/KafkaMirrorMaker2": staysWithStrimzi, "kafka.strimzi.io/KafkaBridge": staysWithStrimzi,
-	"kafka.strimzi.io/KafkaRebalance": "run kubectl koperator rebalance on the new cluster: see docs/rebalancing.md",
-	"access.strimzi.io/KafkaAccess":   "each KafkaUser's Secret has the connection settings: see docs/clients.md",
+	strimziRebalance:                "run kubectl koperator rebalance on the new cluster, with the throttle in " + throttleField + ": see docs/rebalancing.md",
+	"access.strimzi.io/KafkaAccess": "each KafkaUser's Secret has the connection settings: see docs/clients.md",
 }
 
 // document is one object of the input.

@@ -41,7 +41,7 @@ func (t *translation) strimziCluster(d *document) {
 	}
 	spec.Logging = strimziLogging(kafka.get("logging"))
 	spec.Metrics, spec.ConsumerLag = strimziMetrics(d.name, kafka), strimziConsumerLag(d.name, d.get("spec", "kafkaExporter"))
-	spec.Rebalancing = rebalancingFor(d.get("spec", "cruiseControl"))
+	spec.Rebalancing = rebalancingFor(d.get("spec", "cruiseControl"), t.strimziThrottle(d))
 	spec.Listeners = strimziListeners(kafka.get("listeners"))
 	strimziAuthorization(&spec, kafka.get("authorization"), builder)
 	strimziTieredStorage(&spec, kafka)

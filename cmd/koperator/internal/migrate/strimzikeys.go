@@ -46,6 +46,7 @@ var strimziComponentRows = []row{
 	{LeftOut, "Secrets are called NAME-kafka: set secretName in each KafkaUser", keys(`entityOperator.userOperator.secretPrefix`)},
 	{Harmless, "Koperator manages topics and users itself", keys(`entityOperator topicOperator`)},
 	{Harmless, noZooKeeper, keys(`zookeeper`)},
+	{LeftOut, "the built-in engine has its own limits: set spec.rebalancing.concurrency", keys(`cruiseControl.config.{num.concurrent, max.num.cluster}`)},
 	{LeftOut, "the built-in engine has no goals, capacities or API: see docs/rebalancing.md#choosing-an-engine", keys(`cruiseControl.{config, brokerCapacity,
 		apiUsers, autoRebalance.template}`)},
 	{LeftOut, "no Cruise Control runs, so alerts on its metrics never fire", keys(`cruiseControl.{metrics, metricsConfig}`)},
