@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -24,19 +25,32 @@ func approveCommand(k *kubernetes) *cobra.Command {
 		Short: "Review and approve an operation or adjustment",
 		Long: `Show what a CruiseControlOperation or KafkaAdjustment would do, then approve it.
 
+Name it as you would for kubectl: KIND NAME or KIND/NAME.
 To approve a rolling restart under the Manual policy, use "restart CLUSTER --pending".`,
-		Args: cobra.ExactArgs(2),
+		Example: "  kubectl koperator approve operation orders-rebalance-x7k2p\n  kubectl koperator approve ka/orders-a7906bde3f",
 	}
 	yes := command.Flags().BoolP("yes", "y", false, "Skip the confirmation prompt")
 	command.RunE = func(command *cobra.Command, args []string) error {
+		kind, name, err := kindAndName(args)
+		if err != nil {
+			return err
+		}
 		c, err := k.connect()
 		if err != nil {
 			return err
 		}
 		ctx, out := command.Context(), command.OutOrStdout()
-		return c.approve(ctx, args[0], args[1], out, func() bool { return *yes || confirm(ctx, command.InOrStdin(), out) })
+		return c.approve(ctx, kind, name, out, func() bool { return *yes || confirm(ctx, command.InOrStdin(), out) })
 	}
 	return command
+}
+
+func kindAndName(args []string) (kind, name string, err error) {
+	parts := strings.Split(strings.Join(args, "/"), "/")
+	if len(parts) != 2 || slices.Contains(parts, "") {
+		return "", "", errors.New(`name one object with its kind, as "operation NAME" or "adjustment NAME": kubectl get cco,ka lists them`)
+	}
+	return parts[0], parts[1], nil
 }
 
 func (c *connection) approve(ctx context.Context, kind, name string, out io.Writer, isConfirmed func() bool) error {
@@ -78,13 +92,13 @@ type approval struct {
 }
 
 func (c *connection) approvalOf(ctx context.Context, kind, name string) (*approval, error) {
-	switch kind {
-	case "operation", "cco":
+	switch {
+	case operationKind.match(kind):
 		return c.approvalOfOperation(ctx, name)
-	case "adjustment", "ka":
+	case adjustmentKind.match(kind):
 		return c.approvalOfAdjustment(ctx, name)
 	}
-	return nil, fmt.Errorf("%q is neither operation nor adjustment", kind)
+	return nil, fmt.Errorf("%q cannot be approved: name an operation (cco) or an adjustment (ka)", kind)
 }
 
 func (c *connection) approvalOfOperation(ctx context.Context, name string) (*approval, error) {

@@ -49,19 +49,9 @@ func (k *kubernetes) orOnSet(command *cobra.Command, run func(context.Context, *
 	return command
 }
 
-// cutSetKind understands kopcs/NAME, and what kubectl get -o name prints.
-func cutSetKind(arg string) (name string, hasKind bool) {
-	kind, name, _ := strings.Cut(arg, "/")
-	kind, _, _ = strings.Cut(strings.ToLower(kind), ".")
-	if name == "" || !slices.Contains([]string{"kopcs", "kafkaconnectorset", "kafkaconnectorsets"}, kind) {
-		return arg, false
-	}
-	return name, true
-}
-
 // namesSet prefers a cluster of the same name.
 func (c *connection) namesSet(ctx context.Context, arg string) bool {
-	name, hasKind := cutSetKind(arg)
+	name, hasKind := setKind.cut(arg)
 	if hasKind {
 		return true
 	}
@@ -71,7 +61,7 @@ func (c *connection) namesSet(ctx context.Context, arg string) bool {
 }
 
 func (c *connection) findSet(ctx context.Context, arg string, out io.Writer) (*setTarget, error) {
-	name, _ := cutSetKind(arg)
+	name, _ := setKind.cut(arg)
 	t := &setTarget{connection: c, set: &v1beta1.KafkaConnectorSet{}, out: out}
 	if err := c.Get(ctx, c.key(name), t.set); err != nil {
 		return nil, fmt.Errorf("reading KafkaConnectorSet in namespace %s: %w", c.namespace, err)

@@ -31,8 +31,9 @@ func newCommand() *cobra.Command {
 		Annotations:  map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl koperator"},
 		Version:      version.Version,
 		SilenceUsage: true,
-		// Errors quote kubelets, webhooks and files.
-		PersistentPreRun: func(command *cobra.Command, _ []string) {
+		PersistentPreRun: func(command *cobra.Command, args []string) {
+			dropKind(command, args)
+			// Errors quote kubelets, webhooks and files.
 			command.Root().SetErr(printableWriter{command.ErrOrStderr()})
 		},
 	}
