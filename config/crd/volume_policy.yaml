@@ -37,10 +37,12 @@ spec:
       variables.edits.all(found, found.all(e, e[0].all(old, e[1].all(v,
       v.name != old.name || !has(v.size) || !has(old.size) || quantity(v.size).compareTo(quantity(old.size)) >= 0))))
     message: "a volume cannot shrink: add a smaller one with another name, then remove this one. If it holds the metadata log, add new ids in another group instead, then remove the old ids"
+  # A volume without a class may get one: its PVC has the default class, which only broker-manager can compare with the new name.
   # After a change that had no effect, the spec can return to the PVC's class.
   - expression: >-
       oldObject.status.conditions.exists(c, c.type == 'SpecAccepted' && c.message.contains('keeps the StorageClass')) ||
-      variables.edits.all(found, found.all(e, e[0].all(old, e[1].all(v, v.name != old.name || v.?storageClassName == old.?storageClassName))))
+      variables.edits.all(found, found.all(e, e[0].all(old, e[1].all(v,
+      v.name != old.name || !has(old.storageClassName) || v.?storageClassName == old.?storageClassName))))
     message: "the storageClassName of a volume cannot change: add a volume with another name and the new class, then remove this one. If it holds the metadata log, add new ids in another group instead, then remove the old ids"
 ---
 apiVersion: admissionregistration.k8s.io/v1

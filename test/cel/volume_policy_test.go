@@ -29,6 +29,7 @@ func TestVolumesChangeOnlyWhileTheyAreNotReady(t *testing.T) {
 				{"size", "1Ti", ""},
 				{"volumeAttributesClassName", "fast", ""},
 				{"/spec/nodeGroups/1/volumes/-", map[string]any{"name": "e", "size": "1Gi", "storageClassName": "hdd"}, ""},
+				{"/spec/nodeGroups/1/volumes/1/storageClassName", "standard", ""}, // it had the default class
 				{"size", "99Gi", "cannot shrink"},
 				{"size", "900Mi", "cannot shrink"},
 				{"storageClassName", "hdd", "cannot change"},
