@@ -1,5 +1,5 @@
 # Checks what the schema of a CustomResourceDefinition cannot: the properties in `config` of a KafkaCluster, KafkaTopic or
-# KafkaConnectorSet, which can be written without quotes, and the units in `resources`.
+# KafkaConnectorSet, which can be written without quotes, and the units in `resources`, `maxDataToMove` and `networkCapacity`.
 #
 # This file is optional. If you may not create a ValidatingAdmissionPolicy, install the CustomResourceDefinitions alone:
 # kubectl apply -f config/crd/bases. broker-manager checks the same properties once more, and reports mistakes in the
@@ -118,7 +118,22 @@ spec:
             name in level.resources[side] && [quantity(string(level.resources[side][name])).asApproximateFloat()].all(n, n > 0.0 && n < 1048576.0),
             'resources.' + side + '.' + name + ' is ' + string(level.resources[side][name]) + ', '
           ).join()).join()).filter(found, found != ''))
+  # Likewise for amounts that may be small if they have a unit.
+  - name: missingUnits
+    expression: >-
+      [object, oldObject].map(o, o == null ? [] :
+        ([dyn(o.spec).?rebalancing, dyn(o.spec).?cruiseControl.?automation, dyn(o.spec).?cruiseControl.?networkCapacity] +
+          dyn(o.spec).?alerts.?actions.orValue([]).map(a, a.?operation)).map(found, found.orValue({}))
+        .map(level, ['maxDataToMove', 'inbound', 'outbound'].map(name,
+          name in level && string(level[name]).matches('^[0-9]{1,15}([.][0-9]{1,9})?m?$') &&
+            [quantity(string(level[name])).asApproximateFloat()].all(n, n > 0.0 && n < 1048576.0),
+          name + ' is ' + string(level[name]) + ', '
+        ).join()).filter(found, found != ''))
   validations:
+  - expression: variables.missingUnits[0].all(found, found in variables.missingUnits[1])
+    messageExpression: >-
+      variables.missingUnits[0].filter(found, !(found in variables.missingUnits[1]))[0] +
+      'but a plain number means bytes, and m thousandths of a byte: write an amount such as 512Mi or 4Gi'
   - expression: variables.wrongUnits[0].all(found, found in variables.wrongUnits[1])
     messageExpression: >-
       variables.wrongUnits[0].filter(found, !(found in variables.wrongUnits[1]))[0] +
@@ -220,7 +235,20 @@ spec:
           ? level.path + ': put the value of ' + name + ' into a Secret, and write ${secrets:NAME:KEY} instead' :
         ''
       ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
+  # The amounts with a wrong unit in the new spec, and in the stored one, where they may stay.
+  - name: wrongUnits
+    expression: >-
+      [object, oldObject].map(o, o == null ? {} : dyn(o.spec).?resources.orValue({})).map(resources,
+        ['requests', 'limits'].map(side, side in resources,
+          ['memory', 'ephemeral-storage'].map(name,
+            name in resources[side] && [quantity(string(resources[side][name])).asApproximateFloat()].all(n, n > 0.0 && n < 1048576.0),
+            'resources.' + side + '.' + name + ' is ' + string(resources[side][name]) + ', '
+          ).join()).filter(found, found != ''))
   validations:
+  - expression: variables.wrongUnits[0].all(found, found in variables.wrongUnits[1])
+    messageExpression: >-
+      variables.wrongUnits[0].filter(found, !(found in variables.wrongUnits[1]))[0] +
+      'but a plain number means bytes, and m thousandths of a byte: write an amount such as 512Mi or 4Gi'
   - expression: variables.mistakes.size() == 0
     messageExpression: variables.mistakes.join('; ')
 ---
@@ -230,4 +258,43 @@ metadata:
   name: config.kafkaconnectorsets.kafka.koperator.dev
 spec:
   policyName: config.kafkaconnectorsets.kafka.koperator.dev
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: units.cruisecontroloperations.kafka.koperator.dev
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    # Argo CD reports a difference if these defaults and the scope are left to the API server.
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups: [kafka.koperator.dev]
+      apiVersions: [v1beta1]
+      operations: [CREATE, UPDATE]
+      resources: [cruisecontroloperations]
+      scope: '*'
+  matchConditions:
+  - name: limit-changes
+    expression: has(object.spec.maxDataToMove) && (oldObject == null || object.spec.?maxDataToMove != oldObject.spec.?maxDataToMove)
+  # Koperator's own operations copy the limit from a stored KafkaCluster, whose mistake must not block them.
+  - name: not-inherited
+    expression: oldObject != null || !object.metadata.?labels[?'kafka.koperator.dev/origin'].hasValue()
+  validations:
+  - expression: >-
+      !object.spec.maxDataToMove.matches('^[0-9.]+m?$') ||
+      [quantity(object.spec.maxDataToMove).asApproximateFloat()].all(n, n == 0.0 || n >= 1048576.0)
+    messageExpression: >-
+      'maxDataToMove is ' + object.spec.maxDataToMove +
+      ', but a plain number means bytes, and m thousandths of a byte: write an amount such as 512Mi or 4Gi'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: units.cruisecontroloperations.kafka.koperator.dev
+spec:
+  policyName: units.cruisecontroloperations.kafka.koperator.dev
   validationActions: [Deny]

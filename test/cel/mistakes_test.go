@@ -66,6 +66,29 @@ func TestPolicyForUnits(t *testing.T) {
 	}
 }
 
+func TestPolicyForUnitsOutsideOfKafkasPods(t *testing.T) {
+	waitForPolicy(t)
+	check := func(kind string, edit change, isRefused bool) {
+		t.Helper()
+		if err := edit.apply(t, kind, "/spec"); (err != nil) != isRefused || isRefused && !strings.Contains(err.Error(), "such as 512Mi") {
+			t.Errorf("%s with %+v: %v", kind, edit, err)
+		}
+	}
+	for amount, isRefused := range map[string]bool{"10000": true, "1048575": true, "2048000m": true, "1048576": false, "52428800": false, "500Gi": false} {
+		check(kafkaCluster, change{Create: map[string]any{"cruiseControl/automation/maxDataToMove": amount}}, isRefused)
+		check(kafkaCluster, change{Create: map[string]any{"cruiseControl": nil, "rebalancing": map[string]any{"maxDataToMove": amount}}}, isRefused)
+		check(kafkaCluster, change{Create: map[string]any{"cruiseControl/networkCapacity/outbound": amount}}, isRefused)
+		action := map[string]any{"name": "even", "operation": map[string]any{"type": "Rebalance", "maxDataToMove": amount}}
+		check(kafkaCluster, change{Create: map[string]any{"alerts": map[string]any{"actions": []any{action}}}}, isRefused)
+		check(cruiseControlOperation, change{Create: map[string]any{"maxDataToMove": amount}}, isRefused)
+		check(cruiseControlOperation, change{Update: map[string]any{"maxDataToMove": amount}}, isRefused)
+		check(kafkaConnectorSet, change{Create: map[string]any{"resources": map[string]any{"limits": map[string]any{"memory": amount}}}}, isRefused)
+	}
+	check(kafkaCluster, change{Create: map[string]any{"cruiseControl/networkCapacity/inbound": int64(10000)}}, true)
+	inherited := map[string]any{"maxDataToMove": "500", "/metadata/labels": map[string]any{"kafka.koperator.dev/origin": "planner"}}
+	check(cruiseControlOperation, change{Create: inherited, Update: map[string]any{"cancel": true}}, false)
+}
+
 // What an earlier release has accepted blocks neither other edits nor the status.
 func TestStoredMistakesStayWritable(t *testing.T) {
 	const spec = "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/"
@@ -91,6 +114,9 @@ func TestStoredMistakesStayWritable(t *testing.T) {
 		{kafkaUser, "acls/0/name", "*.salaries", map[string]any{"produce/0": "other"}},
 		{kafkaCluster, "nodeGroups/1/volumes/0/size", "10", map[string]any{"nodeGroups/1/volumes/1/size": "1Ti"}},
 		{kafkaCluster, "nodeGroups/1/resources/requests/memory", "512m", map[string]any{"nodeGroups/1/resources/limits/memory": "9Gi"}},
+		{kafkaCluster, "cruiseControl/automation/maxDataToMove", "500", map[string]any{"cruiseControl/networkCapacity/inbound": "1Gi"}},
+		{cruiseControlOperation, "maxDataToMove", "500", map[string]any{"cancel": true}},
+		{kafkaConnectorSet, "resources", map[string]any{"limits": map[string]any{"memory": "512"}}, map[string]any{"resources/limits/cpu": "2"}},
 		{kafkaTopic, "config/a", []any{"b"}, map[string]any{"config/c": "d"}},
 	}
 	var stored []*unstructured.Unstructured
