@@ -38,3 +38,16 @@ func TestProposalEvensOutTraffic(t *testing.T) {
 		}
 	}
 }
+
+func TestProposalCountsLeadersThatMoveWithTheirReplicas(t *testing.T) {
+	f, _ := example()
+	f.Destinations = []int32{1, 2, 3}
+	proposal, err := Propose(f, Request{Spec: &v1beta1.CruiseControlOperationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{0}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	status, removed := proposal.Status(), Loads(f, proposal.Moves)[0]
+	if lost := removed.Before.Leaders - removed.After.Leaders; lost != 8 || status.LeaderMovements != lost || status.ReplicaMovements != 8 {
+		t.Errorf("broker 0 loses %d leaders, but the proposal says %+v", lost, status)
+	}
+}

@@ -34,6 +34,12 @@ func (m *Move) added() []int32 { return without(m.New, m.Old) }
 // changesBrokers is false for a move that only changes the order of replicas, the leader or log directories.
 func (m *Move) changesBrokers() bool { return !sameSet(m.Old, m.New) }
 
+// changesLeader is also true for a move that only reorders replicas, which decides who leads after the next election.
+func (m *Move) changesLeader() bool {
+	onlyReorders := !m.changesBrokers() && !slices.Equal(m.Old, m.New)
+	return m.Elect || onlyReorders
+}
+
 // diskMoves are the brokers whose replica moves to another log directory.
 func (m *Move) diskMoves() []int32 { return without(slices.Sorted(maps.Keys(m.Dirs)), m.added()) }
 
@@ -61,10 +67,10 @@ func (p Proposal) Status() *v1beta1.OperationProposal {
 		status.DataToMove += m.Bytes * int64(len(m.added()))
 		status.IntraBrokerReplicaMovements += int32(disks)
 		status.IntraBrokerDataToMove += m.Bytes * int64(disks)
-		switch {
-		case m.changesBrokers():
+		if m.changesBrokers() {
 			status.ReplicaMovements++
-		case m.Elect || !slices.Equal(m.Old, m.New):
+		}
+		if m.changesLeader() {
 			status.LeaderMovements++
 		}
 	}

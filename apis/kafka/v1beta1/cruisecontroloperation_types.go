@@ -493,7 +493,7 @@ type OperationProposal struct {
 	// Data to move between volumes of the same broker, in bytes.
 	// +optional
 	IntraBrokerDataToMove int64 `json:"intraBrokerDataToMove"`
-	// Number of partitions where only the leader changes.
+	// Number of partitions whose leader changes. Cruise Control counts only those whose replicas stay on their brokers.
 	// +optional
 	LeaderMovements int32 `json:"leaderMovements"`
 	// Balancedness score before the operation, from 0 to 100.

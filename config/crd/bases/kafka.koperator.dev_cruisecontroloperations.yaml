@@ -719,7 +719,8 @@ spec:
                     format: int32
                     type: integer
                   leaderMovements:
-                    description: Number of partitions where only the leader changes.
+                    description: Number of partitions whose leader changes. Cruise
+                      Control counts only those whose replicas stay on their brokers.
                     format: int32
                     type: integer
                   provisionRecommendation:

@@ -23,7 +23,7 @@ type OperationProposalApplyConfiguration struct {
 	IntraBrokerReplicaMovements *int32 `json:"intraBrokerReplicaMovements,omitempty"`
 	// Data to move between volumes of the same broker, in bytes.
 	IntraBrokerDataToMove *int64 `json:"intraBrokerDataToMove,omitempty"`
-	// Number of partitions where only the leader changes.
+	// Number of partitions whose leader changes. Cruise Control counts only those whose replicas stay on their brokers.
 	LeaderMovements *int32 `json:"leaderMovements,omitempty"`
 	// Balancedness score before the operation, from 0 to 100.
 	BalancednessBefore *string `json:"balancednessBefore,omitempty"`
