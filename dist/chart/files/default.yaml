@@ -732,7 +732,8 @@ spec:
                     format: int32
                     type: integer
                   leaderMovements:
-                    description: Number of partitions where only the leader changes.
+                    description: Number of partitions whose leader changes. Cruise
+                      Control counts only those whose replicas stay on their brokers.
                     format: int32
                     type: integer
                   provisionRecommendation:
@@ -9654,6 +9655,10 @@ spec:
       - kafkaclusters
       scope: '*'
   validations:
+  - expression: variables.missingUnits[0].all(found, found in variables.missingUnits[1])
+    messageExpression: 'variables.missingUnits[0].filter(found, !(found in variables.missingUnits[1]))[0]
+      + ''but a plain number means bytes, and m thousandths of a byte: write an amount
+      such as 512Mi or 4Gi'''
   - expression: variables.wrongUnits[0].all(found, found in variables.wrongUnits[1])
     messageExpression: 'variables.wrongUnits[0].filter(found, !(found in variables.wrongUnits[1]))[0]
       + ''but a plain number means bytes, and m thousandths of a byte: write an amount
@@ -9761,6 +9766,17 @@ spec:
             'resources.' + side + '.' + name + ' is ' + string(level.resources[side][name]) + ', '
           ).join()).join()).filter(found, found != ''))
     name: wrongUnits
+  - expression: |-
+      [object, oldObject].map(o, o == null ? [] :
+
+        ([dyn(o.spec).?rebalancing, dyn(o.spec).?cruiseControl.?automation, dyn(o.spec).?cruiseControl.?networkCapacity] +
+          dyn(o.spec).?alerts.?actions.orValue([]).map(a, a.?operation)).map(found, found.orValue({}))
+        .map(level, ['maxDataToMove', 'inbound', 'outbound'].map(name,
+          name in level && string(level[name]).matches('^[0-9]{1,15}([.][0-9]{1,9})?m?$') &&
+            [quantity(string(level[name])).asApproximateFloat()].all(n, n > 0.0 && n < 1048576.0),
+          name + ' is ' + string(level[name]) + ', '
+        ).join()).filter(found, found != ''))
+    name: missingUnits
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -9789,6 +9805,10 @@ spec:
       - kafkaconnectorsets
       scope: '*'
   validations:
+  - expression: variables.wrongUnits[0].all(found, found in variables.wrongUnits[1])
+    messageExpression: 'variables.wrongUnits[0].filter(found, !(found in variables.wrongUnits[1]))[0]
+      + ''but a plain number means bytes, and m thousandths of a byte: write an amount
+      such as 512Mi or 4Gi'''
   - expression: variables.mistakes.size() == 0
     messageExpression: variables.mistakes.join('; ')
   variables:
@@ -9807,6 +9827,15 @@ spec:
         ''
       ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
     name: mistakes
+  - expression: |-
+      [object, oldObject].map(o, o == null ? {} : dyn(o.spec).?resources.orValue({})).map(resources,
+
+        ['requests', 'limits'].map(side, side in resources,
+          ['memory', 'ephemeral-storage'].map(name,
+            name in resources[side] && [quantity(string(resources[side][name])).asApproximateFloat()].all(n, n > 0.0 && n < 1048576.0),
+            'resources.' + side + '.' + name + ' is ' + string(resources[side][name]) + ', '
+          ).join()).filter(found, found != ''))
+    name: wrongUnits
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -9998,6 +10027,42 @@ kind: ValidatingAdmissionPolicy
 metadata:
   labels:
     app.kubernetes.io/part-of: koperator
+  name: units.cruisecontroloperations.kafka.koperator.dev
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: has(object.spec.maxDataToMove) && (oldObject == null || object.spec.?maxDataToMove
+      != oldObject.spec.?maxDataToMove)
+    name: limit-changes
+  - expression: oldObject != null || !object.metadata.?labels[?'kafka.koperator.dev/origin'].hasValue()
+    name: not-inherited
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - kafka.koperator.dev
+      apiVersions:
+      - v1beta1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - cruisecontroloperations
+      scope: '*'
+  validations:
+  - expression: '!object.spec.maxDataToMove.matches(''^[0-9.]+m?$'') || [quantity(object.spec.maxDataToMove).asApproximateFloat()].all(n,
+      n == 0.0 || n >= 1048576.0)'
+    messageExpression: '''maxDataToMove is '' + object.spec.maxDataToMove + '', but
+      a plain number means bytes, and m thousandths of a byte: write an amount such
+      as 512Mi or 4Gi'''
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: koperator
   name: volumes.kafkaclusters.kafka.koperator.dev
 spec:
   failurePolicy: Ignore
@@ -10030,8 +10095,8 @@ spec:
       then remove the old ids'
   - expression: oldObject.status.conditions.exists(c, c.type == 'SpecAccepted' &&
       c.message.contains('keeps the StorageClass')) || variables.edits.all(found,
-      found.all(e, e[0].all(old, e[1].all(v, v.name != old.name || v.?storageClassName
-      == old.?storageClassName))))
+      found.all(e, e[0].all(old, e[1].all(v, v.name != old.name || !has(old.storageClassName)
+      || v.?storageClassName == old.?storageClassName))))
     message: 'the storageClassName of a volume cannot change: add a volume with another
       name and the new class, then remove this one. If it holds the metadata log,
       add new ids in another group instead, then remove the old ids'
@@ -10087,6 +10152,17 @@ spec:
   policyName: spec.kafkaclusters.kafka.koperator.dev
   validationActions:
   - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: koperator
+  name: units.cruisecontroloperations.kafka.koperator.dev
+spec:
+  policyName: units.cruisecontroloperations.kafka.koperator.dev
+  validationActions:
+  - Deny
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
