@@ -144,7 +144,7 @@ type ExternalAccess struct {
 	// +optional
 	Keepalive *Keepalive `json:"keepalive,omitempty"`
 
-	// Whether the proxies log a line of JSON for each connection when it closes.
+	// Whether the proxies log a line of JSON for each connection when it closes, with the reason if they refused it.
 	// +optional
 	AccessLog bool `json:"accessLog,omitempty"`
 
@@ -294,6 +294,16 @@ type ExternalListenerStatus struct {
 	// +kubebuilder:validation:MaxLength=800
 	// +optional
 	Bootstrap string `json:"bootstrap,omitempty"`
+	// The next value of bootstrap, while a running broker's certificate does not cover it. Do not use it yet.
+	// +kubebuilder:validation:MaxLength=800
+	// +optional
+	PendingBootstrap string `json:"pendingBootstrap,omitempty"`
+	// Hosts that brokers will advertise once the listener's custom certificate covers them.
+	// +kubebuilder:validation:MaxItems=2000
+	// +kubebuilder:validation:items:MaxLength=253
+	// +listType=atomic
+	// +optional
+	PendingHosts []string `json:"pendingHosts,omitempty"`
 	// Revision of the templates that generate the proxy configuration. Operator upgrades preserve it, because a new
 	// configuration would close the listener's connections.
 	// +optional

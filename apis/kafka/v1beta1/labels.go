@@ -173,6 +173,9 @@ const (
 	// that they accept. Kafka reloads both at runtime. For a listener with a custom certificate, "-" and its name are
 	// appended.
 	AnnotationServes = "kafka.koperator.dev/serves"
+	// AnnotationCertificateHosts lists the hosts in the certificate that a broker with external clients last presented. For
+	// a listener with a custom certificate, "-" and its name are appended.
+	AnnotationCertificateHosts = "kafka.koperator.dev/certificate-hosts"
 
 	// AnnotationNewAuthority on a KafkaCluster lets broker-manager create a new CA if the current CA's Secret is lost.
 	// Nothing trusts the new CA until all Pods and clients have restarted.
