@@ -3684,7 +3684,8 @@ spec:
                       properties:
                         accessLog:
                           description: Whether the proxies log a line of JSON for
-                            each connection when it closes.
+                            each connection when it closes, with the reason if they
+                            refused it.
                           type: boolean
                         allowWithoutTLS:
                           description: |-
@@ -6025,6 +6026,20 @@ spec:
                       description: Name of the listener.
                       maxLength: 15
                       type: string
+                    pendingBootstrap:
+                      description: The next value of bootstrap, while a running broker's
+                        certificate does not cover it. Do not use it yet.
+                      maxLength: 800
+                      type: string
+                    pendingHosts:
+                      description: Hosts that brokers will advertise once the listener's
+                        custom certificate covers them.
+                      items:
+                        maxLength: 253
+                        type: string
+                      maxItems: 2000
+                      type: array
+                      x-kubernetes-list-type: atomic
                     proxies:
                       description: Number of ready proxies.
                       format: int32

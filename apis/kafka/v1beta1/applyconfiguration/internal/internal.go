@@ -1215,6 +1215,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+    - name: pendingBootstrap
+      type:
+        scalar: string
+    - name: pendingHosts
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: proxies
       type:
         scalar: numeric

@@ -69,7 +69,7 @@ type ExternalAccessApplyConfiguration struct {
 	ProxyProtocol *bool `json:"proxyProtocol,omitempty"`
 	// TCP keepalive settings, which detect dead clients and brokers.
 	Keepalive *KeepaliveApplyConfiguration `json:"keepalive,omitempty"`
-	// Whether the proxies log a line of JSON for each connection when it closes.
+	// Whether the proxies log a line of JSON for each connection when it closes, with the reason if they refused it.
 	AccessLog *bool `json:"accessLog,omitempty"`
 	// Allows external access while TLS is disabled. Anyone on the network can then read and modify the traffic.
 	// PortPerBroker mode only.

@@ -12,6 +12,10 @@ type ExternalListenerStatusApplyConfiguration struct {
 	// Value for bootstrap.servers: one or more comma-separated HOST:PORT addresses. Empty until the load balancer has
 	// an address.
 	Bootstrap *string `json:"bootstrap,omitempty"`
+	// The next value of bootstrap, while a running broker's certificate does not cover it. Do not use it yet.
+	PendingBootstrap *string `json:"pendingBootstrap,omitempty"`
+	// Hosts that brokers will advertise once the listener's custom certificate covers them.
+	PendingHosts []string `json:"pendingHosts,omitempty"`
 	// Revision of the templates that generate the proxy configuration. Operator upgrades preserve it, because a new
 	// configuration would close the listener's connections.
 	TemplateRevision *int32 `json:"templateRevision,omitempty"`
@@ -47,6 +51,24 @@ func (b *ExternalListenerStatusApplyConfiguration) WithName(value string) *Exter
 // If called multiple times, the Bootstrap field is set to the value of the last call.
 func (b *ExternalListenerStatusApplyConfiguration) WithBootstrap(value string) *ExternalListenerStatusApplyConfiguration {
 	b.Bootstrap = &value
+	return b
+}
+
+// WithPendingBootstrap sets the PendingBootstrap field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PendingBootstrap field is set to the value of the last call.
+func (b *ExternalListenerStatusApplyConfiguration) WithPendingBootstrap(value string) *ExternalListenerStatusApplyConfiguration {
+	b.PendingBootstrap = &value
+	return b
+}
+
+// WithPendingHosts adds the given value to the PendingHosts field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the PendingHosts field.
+func (b *ExternalListenerStatusApplyConfiguration) WithPendingHosts(values ...string) *ExternalListenerStatusApplyConfiguration {
+	for i := range values {
+		b.PendingHosts = append(b.PendingHosts, values[i])
+	}
 	return b
 }
 
