@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -60,6 +61,10 @@ func behindProxiesOrGateways() labels.Selector {
 // keptAnnotations hold a broker's rack, listeners and advertised listeners.
 var keptAnnotations = []string{v1beta1.AnnotationRack, v1beta1.AnnotationListeners, v1beta1.AnnotationAdvertisedListeners}
 
+func isKeptAnnotation(name string) bool {
+	return slices.Contains(keptAnnotations, name) || strings.HasPrefix(name, v1beta1.AnnotationCertificateHosts)
+}
+
 // stripNode keeps only the addresses and the readiness of a Node.
 func stripNode(obj any) (any, error) {
 	node, ok := obj.(*corev1.Node)
@@ -79,7 +84,7 @@ func stripPod(obj any) (any, error) {
 		return obj, nil
 	}
 	pod.ManagedFields, pod.OwnerReferences, pod.Spec = nil, nil, corev1.PodSpec{NodeName: pod.Spec.NodeName}
-	maps.DeleteFunc(pod.Annotations, func(name, _ string) bool { return !slices.Contains(keptAnnotations, name) })
+	maps.DeleteFunc(pod.Annotations, func(name, _ string) bool { return !isKeptAnnotation(name) })
 	status := corev1.PodStatus{Phase: pod.Status.Phase, PodIP: pod.Status.PodIP, Conditions: pod.Status.Conditions}
 	if pod.Labels[v1beta1.LabelComponent] == v1beta1.ComponentEnvoy {
 		status.InitContainerStatuses, status.ContainerStatuses = pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses

@@ -23,3 +23,16 @@ func TestCacheKeepsWhyProxiesDoNotStart(t *testing.T) {
 		}
 	}
 }
+
+// Without these annotations, addresses would be published before their certificates.
+func TestCacheKeepsCertificateHosts(t *testing.T) {
+	cached, err := stripPod(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{
+		v1beta1.AnnotationCertificateHosts: "a", v1beta1.AnnotationCertificateHosts + "-public": "b", v1beta1.AnnotationServes: "c",
+	}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if kept := cached.(*corev1.Pod).Annotations; len(kept) != 2 {
+		t.Errorf("kept %v", kept)
+	}
+}

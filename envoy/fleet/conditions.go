@@ -33,6 +33,9 @@ const (
 	reasonRejected  = "Rejected"
 	reasonPending   = "NotAccepted"
 
+	reasonNoCertificate = "CertificatePending"
+	reasonLacksHost     = "CertificateLacksHost"
+
 	reasonNotRouted    = "NotRouted"
 	reasonRoutePending = "RoutePending"
 )
@@ -57,9 +60,11 @@ func (r *report) conditions(listeners []v1beta1.ExternalListenerStatus, overdue 
 		found(reasonNoProxy, r.missingProxies()),
 		rejected,
 		found(reasonPending, pendingAcks(listeners)),
+		found(reasonLacksHost, r.awaitedCertificates(true)),
 		found(reasonNoAddress, missingAddresses(listeners, r.addresses)),
 		found(reasonLost, lostAddresses(r.inv.listeners, r.addresses)),
 		found(reasonShared, sharedDomains(r.inv.listeners, r.inv.cluster.Owned)),
+		found(reasonNoCertificate, r.awaitedCertificates(false)),
 	)
 	degraded, list := cmp.Or(rejected, found(reasonPending, overdue)), ownStatusOf(&r.inv.kc.Status).conditions
 	conditions := reconcile.Conditions{List: &list, Generation: r.inv.kc.Generation, Now: r.inv.now}
@@ -88,6 +93,20 @@ func missingAddresses(listeners []v1beta1.ExternalListenerStatus, planned map[st
 		isIncomplete := plan.Bootstrap == "" || slices.ContainsFunc(listener.Brokers, func(b v1beta1.ExternalBrokerStatus) bool { return b.Host == "" })
 		if len(plan.Waits) == 0 && isIncomplete {
 			problems = append(problems, fmt.Sprintf("listener %s: the Service does not have all ports yet", listener.Name))
+		}
+	}
+	return problems
+}
+
+// awaitedCertificates says which addresses wait for a certificate, either from the user or from broker-manager.
+func (r *report) awaitedCertificates(fromUser bool) (problems []string) {
+	all := slices.Clone(r.routing.pending)
+	for _, listener := range r.inv.listeners {
+		all = append(all, r.addresses[listener.Name].Pending)
+	}
+	for _, pending := range all {
+		if pending.Why != "" && pending.NeedsUser == fromUser {
+			problems = append(problems, pending.Why)
 		}
 	}
 	return problems

@@ -13,7 +13,7 @@ import (
 // eventPolicies keep quiet about problems that come with routine changes. Proxies that take too long to accept their configuration
 // still cause a Warning, through the Degraded condition.
 var eventPolicies = map[string]reconcile.EventPolicy{
-	v1beta1.ConditionExternalAccessReady:    {Quiet: []string{reasonNoProxy, reasonNoAddress, reasonRoutePending, reasonPending}},
+	v1beta1.ConditionExternalAccessReady:    {Quiet: []string{reasonNoProxy, reasonNoAddress, reasonRoutePending, reasonPending, reasonNoCertificate}},
 	v1beta1.ConditionExternalAccessDegraded: {Negative: true},
 }
 

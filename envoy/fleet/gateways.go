@@ -42,6 +42,8 @@ type routing struct {
 	listeners []v1beta1.ExternalListenerStatus
 	// refused are spec changes that cannot be made yet. wrong are routing problems that need the user, and waiting those that pass.
 	refused, wrong, waiting []string
+	// pending are the addresses that wait for certificates.
+	pending []addresses.Pending
 	// again is the requeue delay; zero for none.
 	again time.Duration
 }
@@ -248,7 +250,7 @@ func routeKey(mode v1beta1.ExternalMode, name string) string { return string(mod
 
 // add records a listener. Its status has only addresses, because a Gateway sends us no ACKs.
 func (r *routing) add(p routePlan, refused []string) {
-	status := v1beta1.ExternalListenerStatus{Name: p.facts.Listener.Name, Bootstrap: p.addresses.Bootstrap}
+	status := bootstrapStatus(p.facts.Listener.Name, p.addresses)
 	for _, broker := range p.facts.Served.Brokers {
 		address := p.addresses.Brokers[broker.ID]
 		known := v1beta1.ExternalBrokerStatus{ID: broker.ID, Host: address.Host, Port: address.Port, ProxyPort: broker.Port}
@@ -258,6 +260,7 @@ func (r *routing) add(p routePlan, refused []string) {
 		status.Brokers = append(status.Brokers, known)
 	}
 	r.listeners, r.refused = append(r.listeners, status), append(r.refused, refused...)
+	r.pending = append(r.pending, p.addresses.Pending)
 	switch message := fmt.Sprintf("listener %s: %s", status.Name, p.problem.Message); {
 	case p.problem.Message == "":
 	case p.problem.Passes:

@@ -23,6 +23,7 @@ type brokerPod struct {
 	isReady               bool
 	listeners, advertised map[string]cluster.Address
 	internal              []string
+	certificateHosts      map[string]cluster.CertificateHosts
 }
 
 // brokerPods reads each version of a Pod once: most passes are about one Pod of hundreds. Its zero value is ready to use.
@@ -55,7 +56,7 @@ func readBrokerPod(pod *corev1.Pod) *brokerPod {
 	}
 	broker := &brokerPod{
 		id: id, version: pod.ResourceVersion, hasEnded: pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed,
-		address: pod.Status.PodIP, zone: pod.Annotations[v1beta1.AnnotationRack], isReady: isReady(pod),
+		address: pod.Status.PodIP, zone: pod.Annotations[v1beta1.AnnotationRack], isReady: isReady(pod), certificateHosts: certificateHostsOf(pod),
 	}
 	advertised := pod.Annotations[v1beta1.AnnotationAdvertisedListeners]
 	if listeners, known := pod.Annotations[v1beta1.AnnotationListeners]; known || advertised != "" {
@@ -64,6 +65,16 @@ func readBrokerPod(pod *corev1.Pod) *brokerPod {
 		broker.setInternalAside(strings.Split(pod.Annotations[cluster.AnnotationAliases], ","))
 	}
 	return broker
+}
+
+func certificateHostsOf(pod *corev1.Pod) map[string]cluster.CertificateHosts {
+	all := map[string]cluster.CertificateHosts{}
+	for name, hosts := range pod.Annotations {
+		if strings.HasPrefix(name, v1beta1.AnnotationCertificateHosts) {
+			all[name] = cluster.CertificateHosts(hosts)
+		}
+	}
+	return all
 }
 
 // addLostListeners adds the listeners that the Pod only advertises. Their port defaults to the one in the spec.
@@ -91,6 +102,7 @@ func (p *brokerPod) addTo(broker *ir.BrokerFact) {
 		return
 	}
 	broker.PodIP, broker.Ready, broker.Zone = cmp.Or(p.address, broker.PodIP), p.isReady, p.zone
+	broker.CertificateHosts = p.certificateHosts
 	if p.listeners != nil {
 		broker.Listeners, broker.Advertised, broker.Internal = p.listeners, p.advertised, p.internal
 	}

@@ -130,9 +130,8 @@ func (r *report) status(pending map[string]time.Time) (ownStatus, map[string]tim
 }
 
 func (r *report) listenerStatus(listener v1beta1.Listener) v1beta1.ExternalListenerStatus {
-	status := v1beta1.ExternalListenerStatus{
-		Name: listener.Name, Bootstrap: r.addresses[listener.Name].Bootstrap, TemplateRevision: r.inv.revision, ProxyPort: r.ports.Ports[listener.Name][ir.Own],
-	}
+	status := bootstrapStatus(listener.Name, r.addresses[listener.Name].Plan)
+	status.TemplateRevision, status.ProxyPort = r.inv.revision, r.ports.Ports[listener.Name][ir.Own]
 	var rejected [][]v1beta1.RejectedResource
 	for _, fleet := range r.inv.fleets {
 		if !addresses.IsReached(fleet.Fleet, listener, r.inv.groups, r.ports.Ports[listener.Name]) {
@@ -148,6 +147,11 @@ func (r *report) listenerStatus(listener v1beta1.Listener) v1beta1.ExternalListe
 	status.Rejected = acks.Merge(rejected...)
 	status.Brokers = r.brokerStatuses(listener)
 	return status
+}
+
+// bootstrapStatus is what listeners behind proxies and behind Gateways have in common.
+func bootstrapStatus(listener string, plan addresses.Plan) v1beta1.ExternalListenerStatus {
+	return v1beta1.ExternalListenerStatus{Name: listener, Bootstrap: plan.Bootstrap, PendingBootstrap: plan.Pending.Bootstrap, PendingHosts: plan.Pending.Hosts}
 }
 
 // brokerStatuses has the brokers with an address or at least a port.

@@ -59,6 +59,9 @@ func (c *copier) copyStores(ctx context.Context) error {
 		custom[l.Name] = c.read(l, "certificate", secret+" "+strings.Join(hosts, " "), func() (string, error) { return c.readKeystore(ctx, secret, hosts, now) })
 	}
 	hash, clusterCAs, clientCAs := hashOf(custom), c.Store.Authorities().Trusted(), c.readClientCAs(ctx, trusting)
+	for _, l := range listeners {
+		hash += strings.Join(desired.PendingHosts(c.Resource, l), " ") // a fallback must cover them at once
+	}
 	if len(trusting) > 0 {
 		hash += hashOf(clientCAs) + inventory.Fingerprints(clusterCAs)
 	}
@@ -182,15 +185,8 @@ func (c *copier) chooseKeystore(l *v1beta1.Listener, keystore, current []byte, n
 	if !lasts(certificateOf(pki.LeafIn(keystore))) {
 		keystore = current
 	}
-	signer, request := c.Store.Authorities().Signer, pki.Request{CommonName: c.fallbackName(l), Server: true}
-	for _, host := range c.hostsOf(l) {
-		if ip, err := netip.ParseAddr(host); err == nil {
-			request.IPAddresses = append(request.IPAddresses, ip)
-		} else {
-			request.DNSNames = append(request.DNSNames, host)
-		}
-	}
 	certificate := certificateOf(pki.LeafIn(keystore))
+	signer, request := c.Store.Authorities().Signer, c.fallbackRequest(l, certificate, now)
 	isUsable := lasts(certificate)
 	if c.isFallback(l, certificate) {
 		isUsable = pki.Check(pki.LeafIn(keystore), signer, request, now) == ""
@@ -203,4 +199,21 @@ func (c *copier) chooseKeystore(l *v1beta1.Listener, keystore, current []byte, n
 		return nil, fmt.Errorf("issuing a certificate for listener %s: %w", l.Name, err)
 	}
 	return leaf.KeystorePEM(), nil
+}
+
+// fallbackRequest covers the pending hosts and, like a node's certificate, the previous ones while clients may use them.
+func (c *copier) fallbackRequest(l *v1beta1.Listener, current *x509.Certificate, now time.Time) pki.Request {
+	request, hosts := pki.Request{CommonName: c.fallbackName(l), Server: true}, append(c.hostsOf(l), desired.PendingHosts(c.Resource, l)...)
+	slices.Sort(hosts)
+	for _, host := range slices.Compact(hosts) {
+		if ip, err := netip.ParseAddr(host); err == nil {
+			request.IPAddresses = append(request.IPAddresses, ip)
+		} else {
+			request.DNSNames = append(request.DNSNames, host)
+		}
+	}
+	if c.isFallback(l, current) && c.Any(func(n *snapshot.Node) bool { return n.Broker && c.mayUsePreviousAddress(n, now) }) {
+		return withNamesOf(current, request)
+	}
+	return request
 }

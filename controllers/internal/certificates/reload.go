@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/reconcile"
@@ -27,7 +29,7 @@ const reloadTimeout = 15 * time.Minute
 func (p Pass) Reload(ctx context.Context, admin kafka.Admin) (overdue []string, err error) {
 	custom, trusting := p.customListeners(), p.clientCAListeners()
 	nodes := slices.DeleteFunc(slices.Clone(p.Nodes), func(n *snapshot.Node) bool {
-		return !canReload(n) || len(custom)+len(trusting) == 0 && n.Running.Serves == p.Store.get(n.SecretName).identity
+		return !canReload(n) || len(custom)+len(trusting) == 0 && p.isUpToDate(n)
 	})
 	byNode := make([][]string, len(nodes))
 	err = p.API.Each(nodes, func(n *snapshot.Node) error {
@@ -50,14 +52,23 @@ func (p Pass) Reload(ctx context.Context, admin kafka.Admin) (overdue []string, 
 
 func canReload(n *snapshot.Node) bool { return n.State.Serves() && n.TakesOwnConfig() }
 
+// isUpToDate reports whether a node was seen with the content of its own Secret.
+func (p Pass) isUpToDate(n *snapshot.Node) bool {
+	own := p.Store.get(n.SecretName)
+	return n.Running.Serves == own.identity && (!hasExternalClients(n) || n.Pod.Annotations[v1beta1.AnnotationCertificateHosts] == string(own.hosts))
+}
+
 func (p Pass) reloadNode(ctx context.Context, admin kafka.Admin, n *snapshot.Node, custom []*v1beta1.Listener) (outdated []string, err error) {
 	for _, e := range p.endpointsOf(n, custom) {
 		if e.isConfirmed(n.Pod) {
+			if err := p.noteLoaded(ctx, n, e); err != nil { // an earlier version of Koperator noted no hosts
+				return outdated, err
+			}
 			continue
 		}
 		isLoaded := p.inspect(ctx, admin, e)
 		if isLoaded {
-			err = p.API.Annotate(ctx, n.Pod, e.annotation, e.identity.String())
+			err = p.noteLoaded(ctx, n, e)
 		} else if outdated = append(outdated, e.title); e.isCustom() && n.Pod.Annotations[e.annotation] != "" {
 			err = p.API.Annotate(ctx, n.Pod, e.annotation, "") // the user may restore the previous certificate while the broker loads this one
 		}
@@ -72,6 +83,19 @@ func (p Pass) reloadNode(ctx context.Context, admin kafka.Admin, n *snapshot.Nod
 		return outdated, fmt.Errorf("reloading its certificates: %w", err)
 	}
 	return outdated, nil
+}
+
+// noteLoaded records on a Pod that an endpoint presents its content.
+func (p Pass) noteLoaded(ctx context.Context, n *snapshot.Node, e endpoint) error {
+	notes := map[string]string{e.annotation: e.identity.String()}
+	if hasExternalClients(n) {
+		notes[e.hostsAnnotation()] = string(e.hosts)
+	}
+	maps.DeleteFunc(notes, func(key, value string) bool { return n.Pod.Annotations[key] == value })
+	if len(notes) == 0 {
+		return nil
+	}
+	return p.API.PatchMetadata(ctx, n.Pod, map[string]any{"annotations": notes})
 }
 
 // inspect reports whether an endpoint presents its content. It notes any custom chain that it sees.
@@ -106,6 +130,13 @@ type endpoint struct {
 }
 
 func (e endpoint) isCustom() bool { return e.listener != nil }
+
+func (e endpoint) hostsAnnotation() string {
+	if e.isCustom() {
+		return cluster.CertificateHostsAnnotation(e.listener.Name)
+	}
+	return v1beta1.AnnotationCertificateHosts
+}
 
 func (e endpoint) isConfirmed(pod *corev1.Pod) bool {
 	return pod.Annotations[e.annotation] == e.identity.String()

@@ -3,7 +3,8 @@
 //  1. Issue creates or rotates the CA, as package authority decides, and then renews the certificates of nodes and components.
 //  2. PrepareListeners copies the certificates, client CAs, JAAS configurations and token keys that users provide. If one becomes unusable, its
 //     listener keeps the last copy.
-//  3. Reload asks each node to reload until a TLS handshake shows the content of its Secret.
+//  3. Reload asks each node to reload until a TLS handshake shows the content of its Secret. It notes the hosts on the Pod, and
+//     envoy-manager then publishes the addresses that were waiting for them.
 //
 // Secrets are not watched. Those that users provide are polled. Koperator's own are read again every few minutes, and sooner while a Pod
 // may be waiting for one.
@@ -25,6 +26,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/kube"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/adminconfig"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/reconcile"
@@ -51,10 +53,14 @@ type content struct {
 	// trusted is nil for a listener's own certificate.
 	trusted  []byte
 	identity inventory.TLSIdentity
+	hosts    cluster.CertificateHosts
 }
 
 func (s *Store) set(name string, trusted []byte, chain ...*x509.Certificate) {
-	c := content{cmp.Or(chain...), trusted, inventory.TLSIdentity{Certificate: chainIdentity(chain), Trusts: inventory.Fingerprints(trusted)}}
+	c := content{certificate: cmp.Or(chain...), trusted: trusted, identity: inventory.TLSIdentity{Certificate: chainIdentity(chain), Trusts: inventory.Fingerprints(trusted)}}
+	if c.certificate != nil {
+		c.hosts = cluster.HostsIn(c.certificate)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.contents == nil {
@@ -95,6 +101,9 @@ func (s *Store) PodAnnotations(n *snapshot.Node) map[string]string {
 		v1beta1.AnnotationTrusts:      c.identity.Trusts,
 		v1beta1.AnnotationServes:      c.identity.String(),
 	}
+	if hasExternalClients(n) {
+		annotations[v1beta1.AnnotationCertificateHosts] = string(c.hosts)
+	}
 	if n.Broker {
 		for listener, store := range s.truststores() {
 			annotations[trustAnnotation(listener)] = store.hash
@@ -102,6 +111,9 @@ func (s *Store) PodAnnotations(n *snapshot.Node) map[string]string {
 	}
 	return annotations
 }
+
+// hasExternalClients reports whether envoy-manager needs to know the hosts in a node's certificates.
+func hasExternalClients(n *snapshot.Node) bool { return len(n.Spec.Addresses) > 0 }
 
 // Credentials returns broker-manager's own. While the CA is lost, those that were issued before still work.
 func (s *Store) Credentials(ctx context.Context, api *kube.API) (kafka.Config, error) {

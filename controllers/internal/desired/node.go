@@ -138,6 +138,30 @@ func bootstrapHosts(kc *v1beta1.KafkaCluster, l *v1beta1.Listener) []string {
 	return nil
 }
 
+// pendingBootstrapHost returns the host that envoy-manager will publish once the brokers present it, or "".
+func pendingBootstrapHost(kc *v1beta1.KafkaCluster, l *v1beta1.Listener) string {
+	host, _, _ := net.SplitHostPort(statusOf(kc, l).PendingBootstrap)
+	return host
+}
+
+// PendingHosts returns the hosts of a listener that wait for its certificate.
+func PendingHosts(kc *v1beta1.KafkaCluster, l *v1beta1.Listener) []string {
+	hosts := statusOf(kc, l).PendingHosts
+	if host := pendingBootstrapHost(kc, l); host != "" {
+		return append([]string{host}, hosts...)
+	}
+	return hosts
+}
+
+func statusOf(kc *v1beta1.KafkaCluster, l *v1beta1.Listener) *v1beta1.ExternalListenerStatus {
+	for i := range kc.Status.ExternalListeners {
+		if kc.Status.ExternalListeners[i].Name == l.Name {
+			return &kc.Status.ExternalListeners[i]
+		}
+	}
+	return &v1beta1.ExternalListenerStatus{}
+}
+
 // advertised returns the address of a node on a listener, as clients see it.
 func advertised(kc *v1beta1.KafkaCluster, node *Node, l listener) cluster.Address {
 	if l.external != nil {
@@ -155,7 +179,7 @@ func externalHosts(kc *v1beta1.KafkaCluster, node *Node) (names []string, addres
 		if !isExposed(l) || !node.IsBroker() {
 			continue
 		}
-		for _, host := range append(bootstrapHosts(kc, &l), node.fixedHost(l.Name)) {
+		for _, host := range append(bootstrapHosts(kc, &l), pendingBootstrapHost(kc, &l), node.fixedHost(l.Name)) {
 			if ip, err := netip.ParseAddr(host); err == nil {
 				addresses = append(addresses, ip)
 			} else if host != "" {

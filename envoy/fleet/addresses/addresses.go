@@ -3,7 +3,7 @@
 //
 //  1. works out which proxy groups clients can use (groups.go);
 //  2. chooses each broker's address (addresses.go, nodes.go);
-//  3. holds back the addresses that clients could not reach yet (holds.go);
+//  3. holds back the addresses that clients could not reach (holds.go) or verify (certificates.go) yet;
 //  4. keeps each retiring address until its replacement has worked for cluster.FormerAddressTime (retiring.go);
 //  5. assigns DNS names to Services (dns.go).
 //
@@ -73,6 +73,8 @@ type Plan struct {
 	Nodes map[int32]string
 	// Waits explain why addresses are pending.
 	Waits []string
+	// Pending are the addresses that clients could reach, but not verify.
+	Pending Pending
 	// Kept are previous host names that brokers keep, because the name in the spec still routes to another broker.
 	Kept map[int32]string
 	// Balancers is the load balancer state to store, by group.
@@ -80,6 +82,9 @@ type Plan struct {
 	// Next is the time until the plan's next deadline, or 0 if it has none.
 	Next time.Duration
 }
+
+// isWaiting reports whether an address has yet to be published.
+func (p *Plan) isWaiting() bool { return len(p.Waits) > 0 || p.Pending.Why != "" }
 
 // Told returns a listener's published addresses: its status, with gaps filled from what running brokers advertise. The status is lost, for
 // example, when the listener is removed and added back.
@@ -407,7 +412,7 @@ func (p *planner) isBefore(then time.Time) bool {
 // advertisedHosts returns the published hosts of a fleet's brokers, then the ones they advertise now. It skips overrides.
 func (p *planner) advertisedHosts(fleet ir.Fleet) []string {
 	var hosts []string
-	if host, _, err := net.SplitHostPort(p.Status.Bootstrap); err == nil && fleet.First {
+	if host, _, err := net.SplitHostPort(cmp.Or(p.Status.PendingBootstrap, p.Status.Bootstrap)); err == nil && fleet.First {
 		hosts = append(hosts, host)
 	}
 	for _, broker := range p.Status.Brokers {

@@ -83,6 +83,7 @@ func (t *transition) behindGateway(in Input) Decision {
 		t.keepAddresses(in.GatewayProblem)
 		t.holdNewBrokers(in.Routed.Has)
 	}
+	t.holdForCertificates()
 	return Decision{Plan: t.plan, Reaches: Reaches(t.Listener, t.plan, in.Known, t.isSettled(), t.Now)}
 }
 
@@ -91,6 +92,7 @@ func (t *transition) behindProxies(in Input) Decision {
 	t.choose()
 	t.holdForPorts()
 	t.holdForGroups()
+	t.holdForCertificates()
 	d := Decision{
 		Reaches:  Reaches(t.Listener, t.plan, in.Known, t.isSettled(), t.Now),
 		Services: map[string]objects.ServiceInput{}, RetiredNames: map[string]map[string]string{},
@@ -114,7 +116,7 @@ func (t *transition) behindProxies(in Input) Decision {
 // isSettled reports whether every broker advertises its desired address, and all of these work.
 func (t *transition) isSettled() bool {
 	isBehind := func(broker ir.BrokerFact) bool { return t.Advertised[broker.ID] != t.plan.Brokers[broker.ID] }
-	return len(t.plan.Kept) == 0 && len(t.plan.Waits) == 0 && !slices.ContainsFunc(t.Brokers, isBehind)
+	return len(t.plan.Kept) == 0 && !t.plan.isWaiting() && !slices.ContainsFunc(t.Brokers, isBehind)
 }
 
 // service returns the listener's Service for a proxy group, or nil.

@@ -11,18 +11,23 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/ir"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 // lostBrokers returns the brokers that are unreachable until they restart with their planned host.
 func (t *transition) lostBrokers() []int32 {
-	isLost := t.isLostBalancer
-	if ir.AdvertisesNodes(t.Listener) {
-		isLost = t.isLostNode
+	return slices.DeleteFunc(ir.IDs(t.Brokers), func(id int32) bool { return !t.isLost(t.Advertised[id], t.plan.Brokers[id]) })
+}
+
+// isLost reports whether an address is being replaced because its load balancer or worker node is gone.
+func (t *transition) isLost(current, next cluster.Address) bool {
+	if current.Host == next.Host || current.Port != next.Port { // a different port stems from an earlier spec
+		return false
 	}
-	return slices.DeleteFunc(ir.IDs(t.Brokers), func(id int32) bool {
-		current, next := t.Advertised[id], t.plan.Brokers[id]
-		return current.Host == next.Host || current.Port != next.Port || !isLost(current.Host) // a different port stems from an earlier spec
-	})
+	if ir.AdvertisesNodes(t.Listener) {
+		return t.isLostNode(current.Host)
+	}
+	return t.isLostBalancer(current.Host)
 }
 
 // isLostBalancer reports whether a host belonged to a load balancer that is gone. Hosts chosen by an earlier spec still work: a

@@ -129,7 +129,7 @@ func (t *transition) retiringBrokers(group string, stored objects.Retiring) map[
 			continue
 		}
 		advertised := t.Advertised[broker.ID]
-		isMoved := advertised == t.plan.Brokers[broker.ID] && len(t.plan.Waits) == 0 && t.canTakeOver(t.Groups[broker.ID])
+		isMoved := advertised == t.plan.Brokers[broker.ID] && !t.plan.isWaiting() && t.canTakeOver(t.Groups[broker.ID])
 		resolvesHere := isPinned && holder == group && t.isDomain(advertised.Host)
 		// A Service that has dropped a broker does not restart the timer, or two listeners' Services would alternate indefinitely.
 		if since, left := Unused(stored.Brokers[broker.ID], isMoved && !resolvesHere, t.Now); since == nil || left > 0 && routed().Has(broker.ID) {
@@ -147,7 +147,7 @@ func (t *transition) retiringBootstrap(fleet ir.Fleet, stored objects.Retiring) 
 	case fleet.First:
 		return &objects.Use{}
 	}
-	return t.retire(stored.Bootstrap, func() bool { return len(t.plan.Waits) == 0 && t.canTakeOver(t.Fleets[0].Group) })
+	return t.retire(stored.Bootstrap, func() bool { return !t.plan.isWaiting() && t.canTakeOver(t.Fleets[0].Group) })
 }
 
 // retiringNodePorts pins the node ports of a Service that has become a load balancer, while clients may use them. Kubernetes would
