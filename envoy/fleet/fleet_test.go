@@ -57,7 +57,7 @@ func TestStart(t *testing.T) {
 	}
 	for _, name := range []string{sni, byPort} {
 		status := w.listener(name)
-		if status.Proxies != 2 || status.AcceptedBy != 2 || len(status.Rejected) > 0 || status.TemplateRevision != translate.LatestRevision {
+		if status.Proxies != 2 || status.AcceptedBy != 2 || len(status.Rejected) > 0 || status.TemplateRevision != 1 {
 			t.Errorf("%+v", status)
 		}
 		broker := w.broker100(name)

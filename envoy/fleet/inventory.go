@@ -145,12 +145,9 @@ func (inv *inventory) isOurs(obj client.Object) bool {
 	return false
 }
 
-// currentRevision returns the template revision that the proxies use. An upgrade of Koperator does not change it.
+// currentRevision returns the template revision that the proxies may use. An upgrade of Koperator raises it only if no listener changes.
 func (inv *inventory) currentRevision() int32 {
-	if revision := revisionOf(inv.kc); revision != 0 {
-		return revision
-	}
-	var revision int64
+	revision := int64(revisionOf(inv.kc))
 	for _, fleet := range inv.fleets {
 		if deployment := live[*appsv1.Deployment](inv, fleet.Name()); deployment != nil {
 			kept, err := strconv.ParseInt(deployment.Annotations[objects.AnnotationRevision], 10, 32)
@@ -162,7 +159,7 @@ func (inv *inventory) currentRevision() int32 {
 	if revision == 0 {
 		return translate.LatestRevision
 	}
-	return int32(revision)
+	return translate.AllowedRevision(inv.listeners, int32(revision))
 }
 
 // isOfRemovedListener reports whether an object is the Service of a listener that the proxies no longer have.

@@ -18,6 +18,7 @@ import (
 	"koperator.dev/koperator/envoy/fleet/acks"
 	"koperator.dev/koperator/envoy/fleet/addresses"
 	"koperator.dev/koperator/envoy/ir"
+	"koperator.dev/koperator/envoy/translate"
 	"koperator.dev/koperator/internal/semantic"
 )
 
@@ -131,7 +132,7 @@ func (r *report) status(pending map[string]time.Time) (ownStatus, map[string]tim
 
 func (r *report) listenerStatus(listener v1beta1.Listener) v1beta1.ExternalListenerStatus {
 	status := bootstrapStatus(listener.Name, r.addresses[listener.Name].Plan)
-	status.TemplateRevision, status.ProxyPort = r.inv.revision, r.ports.Ports[listener.Name][ir.Own]
+	status.TemplateRevision, status.ProxyPort = translate.RevisionFor(r.inv.listeners, r.inv.revision), r.ports.Ports[listener.Name][ir.Own]
 	var rejected [][]v1beta1.RejectedResource
 	for _, fleet := range r.inv.fleets {
 		if !addresses.IsReached(fleet.Fleet, listener, r.inv.groups, r.ports.Ports[listener.Name]) {

@@ -72,23 +72,28 @@ var accessLogFields = map[string]string{
 	"durationMillis": "%DURATION%",
 }
 
-// accessLog writes a line of JSON to standard output for each connection that ends.
+// accessLog writes a line for each connection of a TCP proxy that ends.
 func accessLog(p *packer, s scope) []*accesslogv3.AccessLog {
-	if !s.AccessLog {
+	if !s.AccessLog || s.logsRefusals() {
 		return nil
 	}
+	return []*accesslogv3.AccessLog{stdoutLog(p, s, accessLogFields)}
+}
+
+// stdoutLog writes lines of JSON to standard output.
+func stdoutLog(p *packer, s scope, formats map[string]string) *accesslogv3.AccessLog {
 	fields := map[string]*structpb.Value{"listener": structpb.NewStringValue(s.prefix)}
-	for name, format := range accessLogFields {
+	for name, format := range formats {
 		fields[name] = structpb.NewStringValue(format)
 	}
-	return []*accesslogv3.AccessLog{{
+	return &accesslogv3.AccessLog{
 		Name: "envoy.access_loggers.stdout",
 		ConfigType: &accesslogv3.AccessLog_TypedConfig{TypedConfig: p.pack(&streamv3.StdoutAccessLog{
 			AccessLogFormat: &streamv3.StdoutAccessLog_LogFormat{LogFormat: &corev3.SubstitutionFormatString{
 				Format: &corev3.SubstitutionFormatString_JsonFormat{JsonFormat: &structpb.Struct{Fields: fields}},
 			}},
 		})},
-	}}
+	}
 }
 
 func networkFilter(name string, config *anypb.Any) *listenerv3.Filter {

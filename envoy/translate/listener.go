@@ -43,6 +43,7 @@ func sniListener(s scope) (*listenerv3.Listener, error) {
 	for _, domain := range s.FormerDomains {
 		listener.FilterChains = append(listener.FilterChains, sniChain(p, s, domain))
 	}
+	listener.FilterChains = append(listener.FilterChains, unknownNameChains(s)...)
 	return listener, p.err()
 }
 
@@ -96,6 +97,7 @@ func newListener(p *packer, s scope, name string, port int32) *listenerv3.Listen
 		TcpKeepalive:                  tcpKeepalive(s.Keepalive),
 		SocketOptions:                 socketOptions(s.Keepalive),
 		ListenerFiltersTimeout:        durationpb.New(listenerFiltersTimeout),
+		AccessLog:                     listenerLog(p, s),
 	}
 	if s.ProxyProtocol {
 		// This filter comes first, so that the others see the client's own address and bytes.

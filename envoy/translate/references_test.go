@@ -35,6 +35,9 @@ func checkReferences(r *Resources) error {
 
 func checkClusters(r *Resources, listener *listenerv3.Listener) error {
 	for _, chain := range listener.GetFilterChains() {
+		if chain.GetName() == unknownNameChain {
+			continue
+		}
 		cluster, err := clusterOf(chain)
 		if err != nil {
 			return err

@@ -158,7 +158,7 @@ func run(t testing.TB, fleet ir.Config) (*envoytest.Process, io.Reader) {
 		"admin":            map[string]any{"address": map[string]any{"pipe": map[string]any{"path": admin}}},
 		"static_resources": static(t, mustTranslate(t, fleet)),
 	})
-	envoy := envoytest.New(t, "-c", config, "--disable-hot-restart", "--concurrency", "1", "-l", "warning")
+	envoy := envoytest.New(t, "-c", config, "--disable-hot-restart", "--concurrency", "1", "--file-flush-interval-msec", "50", "-l", "warning")
 	log, err := envoy.Cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -262,7 +262,7 @@ func accept(t testing.TB, serve func(net.Conn)) *ir.Endpoint {
 	return endpointOf(t, listener)
 }
 
-func tlsBroker(t *testing.T, name string) *ir.Endpoint {
+func tlsBroker(t testing.TB, name string) *ir.Endpoint {
 	t.Helper()
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, name) }))
 	t.Cleanup(server.Close)
@@ -301,11 +301,17 @@ func answer(connection net.Conn, first string) string {
 	return string(name[:n])
 }
 
-func askTLS(port int32, serverName string) string {
+func askTLS(port int32, serverName string) string { return askTLSAfter(port, "", serverName) }
+
+func askTLSAfter(port int32, header, serverName string) string {
 	client := http.Client{Timeout: ackTimeout, Transport: &http.Transport{
 		DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, network, _ string) (net.Conn, error) {
-			return (&net.Dialer{}).DialContext(ctx, network, loopback(port))
+			connection, err := (&net.Dialer{}).DialContext(ctx, network, loopback(port))
+			if err == nil {
+				_, err = io.WriteString(connection, header)
+			}
+			return connection, err
 		},
 		TLSClientConfig: &tls.Config{ServerName: serverName, InsecureSkipVerify: true},
 	}}

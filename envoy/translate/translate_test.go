@@ -29,7 +29,7 @@ func TestRefused(t *testing.T) {
 		change func(*ir.Config)
 		want   string
 	}{
-		"a revision of the future":   {"sni", func(f *ir.Config) { f.Revision = LatestRevision + 1 }, "no revision 2"},
+		"a revision of the future":   {"sni", func(f *ir.Config) { f.Revision = LatestRevision + 1 }, "no revision 3"},
 		"no revision":                {"sni", func(f *ir.Config) { f.Revision = 0 }, "no revision 0"},
 		"a namespace with a format":  {"sni", func(f *ir.Config) { f.Namespace = "%PROTOCOL%" }, `"%PROTOCOL%"`},
 		"a cluster with a slash":     {"sni", func(f *ir.Config) { f.Cluster = "a/b" }, `"a/b"`},

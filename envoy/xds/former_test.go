@@ -14,6 +14,8 @@ const otherDomain = "kafka.example.com"
 // A listener gets another domain. Clients that were told the old names connect as before, and keep their connections.
 func TestFormerDomainIsServed(t *testing.T) {
 	w := newWorld(t, v1beta1.ExternalSNI, 2)
+	w.listener().AccessLog = true // it is part of the listener, which must not change
+	w.change(t)
 	old, err := w.dial(0)
 	if err != nil {
 		t.Fatal(err)
@@ -41,4 +43,18 @@ func TestFormerDomainIsServed(t *testing.T) {
 			t.Fatalf("an open connection was closed: %v", err)
 		}
 	}
+}
+
+// This is why an upgrade leaves a listener with an access log at its revision.
+func TestNewRevisionOfAccessLogClosesConnections(t *testing.T) {
+	w := newWorld(t, v1beta1.ExternalSNI, 1)
+	w.fleet.Revision, w.listener().AccessLog = 1, true
+	w.change(t)
+	old, err := w.dial(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.fleet.Revision = 2
+	w.change(t)
+	until(t, "the connection is closed", func() bool { return old.roundTrip() != nil })
 }

@@ -19,7 +19,7 @@ const (
 
 	// AnnotationBootstrap is the hash of the files that a proxy was started with.
 	AnnotationBootstrap = "kafka.koperator.dev/envoy-bootstrap"
-	// AnnotationRevision is the template revision of a fleet, in case the status is lost.
+	// AnnotationRevision is the latest template revision that a fleet may use. It outlasts the status.
 	AnnotationRevision = "kafka.koperator.dev/envoy-template-revision"
 	// AnnotationNodeGroups has the node group of each broker behind a Service. It is needed while a broker is being removed,
 	// and the spec no longer has it.
