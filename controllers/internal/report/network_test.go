@@ -44,3 +44,34 @@ func TestRestrictionsThatDoNotWork(t *testing.T) {
 		}
 	}
 }
+
+func TestProxyProtocolOnOneSide(t *testing.T) {
+	const (
+		aws        = "service.beta.kubernetes.io/aws-load-balancer-"
+		hetzner    = "load-balancer.hetzner.cloud/uses-proxyprotocol"
+		unexpected = "set external.proxyProtocol: true"
+	)
+	for name, test := range map[string]struct {
+		isExpected       bool
+		key, value, want string
+	}{
+		"only AWS":              {false, aws + "proxy-protocol", "*", unexpected},
+		"only a target group":   {false, aws + "target-group-attributes", "a=b,proxy_protocol_v2.enabled=true", unexpected},
+		"only Hetzner":          {false, hetzner, "true", unexpected},
+		"neither":               {false, hetzner, "false", ""},
+		"another attribute":     {false, aws + "target-group-attributes", "proxy_protocol_v2.enabled=false", ""},
+		"both":                  {true, aws + "proxy-protocol", "*", ""},
+		"only Envoy, on AWS":    {true, aws + "type", "external", "add " + aws + `proxy-protocol: "*"`},
+		"turned off":            {true, hetzner, "false", "add " + hetzner + `: "true"`},
+		"an unknown provider":   {true, "example.com/balancer", "a", ""},
+		"an unknown annotation": {true, aws + "proxy-protocol-per-target-group", "9094", ""},
+	} {
+		kc, service := &v1beta1.KafkaCluster{}, &corev1.Service{Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeLoadBalancer}}
+		kc.Spec.Version, kc.Spec.Listeners = "4.3.1", []v1beta1.Listener{{Name: "a", External: &v1beta1.ExternalAccess{ProxyProtocol: test.isExpected}}}
+		service.Labels, service.Annotations = map[string]string{"kafka.koperator.dev/listener": "a"}, map[string]string{test.key: test.value}
+		c := snapshot.Take(snapshot.Inputs{Cluster: new(inventory.Cache).Take(kc, []reconcile.Object{service})}, &snapshot.History{})
+		if got := strings.Join(Warnings(c), "; "); !strings.Contains(got, test.want) || test.want == "" && got != "" {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
