@@ -104,3 +104,23 @@ func TestPendingHostsOfCustomCertificate(t *testing.T) {
 	load()
 	w.requireNoted(annotation, "any.new.example.com", true)
 }
+
+// No broker restarts for a new bootstrap address, but users' Secrets keep the previous one until all have reloaded.
+func TestPreviousBootstrapHostStaysForTenMinutes(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.StartExternal()
+	w.Clock.Step(time.Hour)
+	kc := w.Cluster("orders")
+	kc.Status.ExternalListeners[0].Bootstrap = pendingHost + ":9094"
+	w.Must(w.Client.Status().Update(w, kc))
+	for i, wanted := range []bool{true, true, false} {
+		w.showAll()
+		w.RestartManager()
+		w.Pass("orders")
+		if names := w.namesOf("orders-100-tls"); slices.Contains(names, publishedHost) != wanted || !slices.Contains(names, pendingHost) {
+			t.Errorf("after %d minutes, the certificate is for %q", 6*i, names)
+		}
+		w.Clock.Step(6 * time.Minute)
+	}
+}

@@ -54,6 +54,7 @@ func (r *Reconciler) Controller() pass.Controller {
 		{Object: &v1beta1.KafkaUser{}, Requests: pass.Requests(itsCluster).If(userMatters), AtOnce: true},
 		{Object: &v1beta1.KafkaCluster{}, Requests: pass.Requests(pass.Itself).If(clusterMatters)},
 		{Object: &corev1.Pod{}, Requests: pass.Requests(pass.ItsCluster).If(hasStarted)},
+		{Object: &corev1.Pod{}, Requests: pass.Requests(pass.ItsCluster).If(presentsOtherHosts)},
 	}}
 }
 

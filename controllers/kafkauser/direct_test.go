@@ -4,7 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/testenv"
 )
 
 func TestHostnamesAreVerifiedUnlessTheyAreWorkerNodes(t *testing.T) {
@@ -20,4 +23,30 @@ func TestHostnamesAreVerifiedUnlessTheyAreWorkerNodes(t *testing.T) {
 			t.Errorf("%+v: %s\n%s", c, problem, text)
 		}
 	}
+}
+
+func TestDirectAddressWaitsForCertificates(t *testing.T) {
+	w := newWorld(t)
+	direct := &v1beta1.DirectAccess{Bootstrap: "old.example.com:9110", Brokers: []v1beta1.DirectAddress{{ID: 101, Host: "b.example.com", Port: 9110}}}
+	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Listeners = append([]v1beta1.Listener{{Name: "direct", Port: 9110, Direct: direct}}, spec.Listeners...)
+	})
+	w.user("billing", v1beta1.AuthenticationTLS)
+	w.broker(101)
+	presents := func(hosts, want string) {
+		t.Helper()
+		pod := testenv.Get(w.World, "orders-101", &corev1.Pod{})
+		before := pod.DeepCopy()
+		pod.Annotations = map[string]string{v1beta1.AnnotationCertificateHosts: hosts}
+		w.Must(w.Client.Update(w, pod))
+		w.pass()
+		if got := string(w.secretOf("billing").Data[bootstrapKey]); got != want || !presentsOtherHosts(before, pod) {
+			t.Errorf("with a certificate for %s, clients are sent to %s, or no pass starts", hosts, got)
+		}
+	}
+	presents("old.example.com", "old.example.com:9110")
+	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) { spec.Listeners[0].Direct.Bootstrap = "new.example.com:9110" })
+	presents("old.example.com,b.example.com", "old.example.com:9110")
+	w.mustNotBeReady("billing", "ClusterNotReady", "a certificate for new.example.com")
+	presents("old.example.com,new.example.com", "new.example.com:9110")
 }

@@ -46,6 +46,8 @@ type scope struct {
 	awaited map[string]string
 	// unopened are the listeners that wait for a restart.
 	unopened map[string]bool
+	// unverified has a bootstrap host for each direct listener that waits for a certificate.
+	unverified map[string]string
 	// serving are the brokers that serve.
 	serving []int32
 	// started are the serving broker processes whose SCRAM credentials have not been checked.
@@ -299,6 +301,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 		return err
 	}
 	s.started, s.unopened = map[int32]string{}, unopenedListeners(kc, pods.Items)
+	s.unverified = unverifiedHosts(kc, pods.Items)
 	for i := range pods.Items {
 		id, isNodes := cluster.NodeOfPod(&pods.Items[i])
 		process := processOf(&pods.Items[i])
@@ -357,7 +360,7 @@ func (s *scope) inputs() string {
 		external = append(external, l.Name, l.Bootstrap)
 	}
 	return hashOf([]any{startsAuthorizer(&s.cluster.Status), s.withoutACLs, cluster.IsRevertible(s.cluster), cluster.Incarnation(s.cluster), cluster.IsRestoring(s.cluster),
-		s.cluster.Spec.Listeners, s.cluster.Spec.CommonMetadata, external, s.trusted, s.keepTrust, s.awaited, s.unopened, s.authorities.Signer.CertificatePEM, s.noAuthority})
+		s.cluster.Spec.Listeners, s.cluster.Spec.CommonMetadata, external, s.trusted, s.keepTrust, s.awaited, s.unopened, s.unverified, s.authorities.Signer.CertificatePEM, s.noAuthority})
 }
 
 // hashOf identifies a value in this process.

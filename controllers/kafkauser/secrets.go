@@ -77,6 +77,7 @@ func (s *scope) readSecrets(ctx context.Context) error {
 		if s.awaitListener(u); u.locked {
 			return nil
 		}
+		s.awaitCertificate(u)
 		s.keepAuthorities(u)
 		own, err := s.ownPassword(ctx, u)
 		if err != nil || u.locked {

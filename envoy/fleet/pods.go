@@ -23,7 +23,7 @@ type brokerPod struct {
 	isReady               bool
 	listeners, advertised map[string]cluster.Address
 	internal              []string
-	certificateHosts      map[string]cluster.CertificateHosts
+	certificateHosts      cluster.PresentedHosts
 }
 
 // brokerPods reads each version of a Pod once: most passes are about one Pod of hundreds. Its zero value is ready to use.
@@ -56,7 +56,7 @@ func readBrokerPod(pod *corev1.Pod) *brokerPod {
 	}
 	broker := &brokerPod{
 		id: id, version: pod.ResourceVersion, hasEnded: pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed,
-		address: pod.Status.PodIP, zone: pod.Annotations[v1beta1.AnnotationRack], isReady: isReady(pod), certificateHosts: certificateHostsOf(pod),
+		address: pod.Status.PodIP, zone: pod.Annotations[v1beta1.AnnotationRack], isReady: isReady(pod), certificateHosts: cluster.CertificateHostsOf(pod),
 	}
 	advertised := pod.Annotations[v1beta1.AnnotationAdvertisedListeners]
 	if listeners, known := pod.Annotations[v1beta1.AnnotationListeners]; known || advertised != "" {
@@ -65,16 +65,6 @@ func readBrokerPod(pod *corev1.Pod) *brokerPod {
 		broker.setInternalAside(strings.Split(pod.Annotations[cluster.AnnotationAliases], ","))
 	}
 	return broker
-}
-
-func certificateHostsOf(pod *corev1.Pod) map[string]cluster.CertificateHosts {
-	all := map[string]cluster.CertificateHosts{}
-	for name, hosts := range pod.Annotations {
-		if strings.HasPrefix(name, v1beta1.AnnotationCertificateHosts) {
-			all[name] = cluster.CertificateHosts(hosts)
-		}
-	}
-	return all
 }
 
 // addLostListeners adds the listeners that the Pod only advertises. Their port defaults to the one in the spec.

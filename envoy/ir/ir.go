@@ -138,8 +138,8 @@ type BrokerFact struct {
 	// Internal names the Pod's other listeners. They may lack TLS, so they are never exposed, even if the spec now has an external listener
 	// with that name or port.
 	Internal []string
-	// CertificateHosts are the Pod's annotations that begin with v1beta1.AnnotationCertificateHosts.
-	CertificateHosts map[string]cluster.CertificateHosts
+	// CertificateHosts are those that the running Pod presents.
+	CertificateHosts cluster.PresentedHosts
 }
 
 // Allocated is a broker's address on a listener, which is named as in the spec.

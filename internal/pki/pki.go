@@ -249,3 +249,6 @@ func sign(template, parent *x509.Certificate, key *ecdsa.PrivateKey, signer cryp
 	}
 	return Leaf{CertificatePEM: encodePEM(certificateBlock, der), KeyPEM: encodePEM(keyBlock, pkcs8)}, nil
 }
+
+// IssuedAt returns when Koperator issued a certificate.
+func IssuedAt(certificate *x509.Certificate) time.Time { return certificate.NotBefore.Add(clockSkew) }

@@ -170,7 +170,7 @@ func (p Pass) ensureLeaf(ctx context.Context, wanted wantedLeaf) (_ *pki.Leaf, e
 	if secret != nil {
 		p.Memory.locked(func() { p.Memory.found[wanted.secret] = current })
 	}
-	if wanted.keepNames && current != nil {
+	if current != nil && (wanted.keepNames || isBetweenNames(current, request, now)) {
 		request = withNamesOf(current, request)
 	}
 	next := renewal{reason: pki.Check(leaf, authorities.Signer, request, now), trusted: authorities.Trusted()}
@@ -242,6 +242,14 @@ func certificateOf(leaf pki.Leaf) *x509.Certificate {
 	}
 	certificate, _ := x509.ParseCertificate(block.Bytes)
 	return certificate
+}
+
+// isBetweenNames reports whether a certificate is about to gain a host, or may just have. Clients use the previous one until all brokers have it.
+func isBetweenNames(current *x509.Certificate, request pki.Request, now time.Time) bool {
+	hosts := cluster.HostsIn(current)
+	gainsName := slices.ContainsFunc(request.DNSNames, func(name string) bool { return !hosts.Covers(name) })
+	gainsAddress := slices.ContainsFunc(request.IPAddresses, func(ip netip.Addr) bool { return !hosts.Covers(ip.String()) })
+	return gainsName || gainsAddress || now.Sub(pki.IssuedAt(current)) < cluster.FormerAddressTime
 }
 
 func withNamesOf(certificate *x509.Certificate, request pki.Request) pki.Request {

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/cluster"
@@ -72,19 +71,14 @@ func (t *transition) customSecret() string {
 	return t.Listener.TLS.Certificate.SecretName
 }
 
-// presented leaves out the Pods without any annotation. They stem from a broker-manager that does not know pending addresses.
+// presented leaves out unknown hosts, because the broker-manager that notes none ignores pending addresses too.
 func (t *transition) presented() presented {
 	all := presented{}
 	for _, broker := range t.Brokers {
 		_, isOpen := broker.Listeners[cluster.ListenerName(t.Listener)]
-		if !broker.Ready || !isOpen || len(broker.CertificateHosts) == 0 {
-			continue
+		if hosts, isKnown := broker.CertificateHosts.On(t.Listener); broker.Ready && isOpen && isKnown {
+			all[hosts] = append(all[hosts], broker.ID)
 		}
-		hosts, isCustom := broker.CertificateHosts[cluster.CertificateHostsAnnotation(t.Listener.Name)]
-		if !isCustom && t.customSecret() == "" {
-			hosts = broker.CertificateHosts[v1beta1.AnnotationCertificateHosts]
-		}
-		all[hosts] = append(all[hosts], broker.ID)
 	}
 	return all
 }
