@@ -104,6 +104,7 @@ func (s *sandbox) dump(ctx context.Context, file string) error {
 	// not run.
 	env := []string{
 		"KAFKA_HEAP_OPTS=-Xmx512m",
+		"KAFKA_JMX_OPTS= ", // brokers run without the agent, whose module would be part of the archive
 		"KAFKA_JVM_PERFORMANCE_OPTS=-XX:+UseG1GC",
 		"KAFKA_OPTS=-Xshare:dump -XX:SharedClassListFile=" + classList + " -XX:SharedArchiveFile=" + newArchive,
 	}

@@ -12,12 +12,16 @@ import (
 	"koperator.dev/koperator/test/cluster/internal/image"
 )
 
-// packages of the base: what Java links to, and a shell with the usual small tools for scripts and for people who look
-// around in a Pod. What they depend on comes along.
+// packages of the base: what Java links to, and the tools of the official image. It has BusyBox from Alpine, GNU coreutils from
+// Temurin, and bash for Kafka's scripts. What they depend on comes along.
 var packages = []string{
-	"bash", "coreutils", "dash", "grep", "sed", "base-files",
+	"bash", "busybox", "coreutils", "base-files",
 	"libc6", "libc-bin", "libgcc-s1", "libstdc++6", "zlib1g",
 }
+
+// applets are the commands that BusyBox provides, as in the official image.
+var applets = strings.Fields(`ash awk cmp diff egrep fallocate fgrep find grep gunzip gzip hostname kill less nc netstat nslookup ps
+	sed sh tar vi wget which xargs`)
 
 // unwanted is what the packages bring and a container has no use for: documents, translations, character sets, the
 // package manager, and what the build machine itself leaves in there.
@@ -36,7 +40,7 @@ var unwanted = regexp.MustCompile(`^(` + strings.Join([]string{
 
 // baseFiles replace what the packages' installation scripts would have made: the packages are only extracted.
 var baseFiles = map[string]string{
-	"etc/passwd": "root:x:0:0:root:/root:/bin/sh\nappuser:x:1000:1000:appuser:/home/appuser:/bin/sh\n" +
+	"etc/passwd": "root:x:0:0:root:/root:/bin/sh\nappuser:x:1000:1000:appuser:/home/appuser:/bin/bash\n" +
 		"nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin\n",
 	"etc/hosts":         "127.0.0.1 localhost\n",
 	"etc/group":         "root:x:0:\nappuser:x:1000:\nnogroup:x:65534:\n",
@@ -44,7 +48,7 @@ var baseFiles = map[string]string{
 }
 
 func baseKey() string {
-	return image.Key("base 2", runtime.GOARCH, debian.Release, fmt.Sprint(packages), unwanted.String(), fmt.Sprint(baseFiles))
+	return image.Key("base 3", runtime.GOARCH, debian.Release, fmt.Sprint(packages, applets, volumes), unwanted.String(), fmt.Sprint(baseFiles))
 }
 
 // writeBase writes the layer of the minimal Debian.
@@ -62,11 +66,14 @@ func writeBase(ctx context.Context, file string) error {
 	for name, content := range baseFiles {
 		layer.File(name, 0o644, []byte(content))
 	}
-	// Mount points of the official image, for Pods that mount something there.
-	for _, dir := range []string{"home/appuser", dataDir} {
+	for _, name := range applets {
+		layer.Symlink("usr/bin/"+name, "busybox")
+	}
+	layer.Dir("home/appuser", 0o755, appUser)
+	for dir := range volumes {
 		layer.Dir(dir, 0o755, appUser)
 	}
-	for _, dir := range []string{"dev", "proc", "sys", "etc/kafka/secrets", "mnt/shared/config"} {
+	for _, dir := range []string{"dev", "proc", "sys"} {
 		layer.Dir(dir, 0o755, image.Root)
 	}
 	return layer.WriteFile(file)

@@ -39,6 +39,7 @@ func TestImage(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Run("every tool has its class", func(t *testing.T) { testToolClasses(t, root, version) })
+			t.Run("has the commands of the official image", func(t *testing.T) { testCommands(t, root) })
 			t.Run("serves the image's user", func(t *testing.T) { testServes(t, root, appUser) })
 			t.Run("serves any user", func(t *testing.T) { testServes(t, root, image.Owner{UID: 4711, GID: 4711}) })
 			t.Run("starts faster with the archive", func(t *testing.T) { testArchive(t, root) })
@@ -66,6 +67,22 @@ func testToolClasses(t *testing.T, root, version string) {
 		if class := classOf(tool, version); !slices.Contains(classes, strings.ReplaceAll(class, ".", "/")+".class") {
 			t.Errorf("%s runs %s, which no jar has", tool, class)
 		}
+	}
+}
+
+func testCommands(t *testing.T, root string) {
+	const script = `for name in sh sed grep awk fallocate find tar; do "$name" --help 2>&1 | grep -q '^BusyBox' || echo "$name is not from BusyBox"; done
+stat --version | grep -q 'GNU coreutils' || echo 'stat is not from coreutils'
+bash -c '! command -v kafka-topics.sh'`
+	err := inSandbox(root, appUser, func(s *sandbox) error {
+		complaints, err := s.run(t.Context(), nil, nil, "/bin/sh", "-c", script)
+		if complaints != "" {
+			t.Error(complaints)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 

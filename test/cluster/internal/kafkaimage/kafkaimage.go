@@ -1,6 +1,7 @@
 // Package kafkaimage builds an image of Apache Kafka for tests: no container engine, no image registry, and small,
-// because every node of a test cluster imports it. It has the folders, the launch scripts and the environment of the
-// official image, so that a Pod for the one runs with the other. It is not the official image and does not claim to be.
+// because every node of a test cluster imports it. It has the folders, shell, tools, user, PATH and volumes of the
+// official image (docker/jvm/Dockerfile in apache/kafka), so that a Pod for the one runs with the other. It differs in having glibc
+// instead of musl, and launch scripts that only imitate Apache's.
 //
 // Three layers, lowest first: a minimal Debian, Java, Kafka. Images of different versions of Kafka share the first two.
 package kafkaimage
@@ -32,8 +33,10 @@ const (
 	dataDir     = "/var/lib/kafka/data"
 )
 
-// appUser owns nothing but the data folder: the image has to run with any user, on a read-only root file system.
+// appUser owns little more than the volumes: the image has to run with any user, on a read-only root file system.
 var appUser = image.Owner{UID: 1000, GID: 1000}
+
+var volumes = map[string]struct{}{"/etc/kafka/secrets": {}, dataDir: {}, "/mnt/shared/config": {}}
 
 // Name is the name of the image with this version of Kafka.
 func Name(version string) string {
@@ -57,7 +60,7 @@ type builder struct {
 
 func (b *builder) image(ctx context.Context) (string, error) {
 	// The number is to be counted up when the code makes something else of the same inputs, here and in the other keys.
-	key := image.Key("kafka image 1", b.version, baseKey(), javaKey(), kafkaKey(b.version))
+	key := image.Key("kafka image 2", b.version, baseKey(), javaKey(), kafkaKey(b.version))
 	return b.cache.File(ctx, "kafka-"+b.version, key, b.write)
 }
 
@@ -88,7 +91,8 @@ func (b *builder) base(ctx context.Context) (string, error) {
 
 func config(version string) v1.Config {
 	return v1.Config{
-		User:         fmt.Sprintf("%d:%d", appUser.UID, appUser.GID),
+		User:         "appuser", // the kubelet refuses a name under runAsNonRoot, unless the Pod sets runAsUser
+		Volumes:      volumes,
 		Env:          environment(),
 		WorkingDir:   "/",
 		ExposedPorts: map[string]struct{}{"9092/tcp": {}},
@@ -103,7 +107,7 @@ func config(version string) v1.Config {
 
 func environment() []string {
 	return []string{
-		"PATH=" + kafkaHome + "/bin:" + javaHome + "/bin:/usr/local/bin:/usr/bin:/bin",
+		"PATH=" + javaHome + "/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", // without Kafka's tools
 		"JAVA_HOME=" + javaHome,
 		"LANG=C.UTF-8",
 	}

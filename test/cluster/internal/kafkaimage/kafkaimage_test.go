@@ -2,9 +2,11 @@ package kafkaimage
 
 import (
 	"errors"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,6 +17,20 @@ func TestOnlyKnownVersions(t *testing.T) {
 	_, err := Tar(t.Context(), "3.9.0", image.Cache{Dir: t.TempDir()}, nil)
 	if err == nil || !strings.Contains(err.Error(), "4.3.1") {
 		t.Errorf("the error does not say which versions there are: %v", err)
+	}
+}
+
+// The values are those of docker/jvm/Dockerfile in apache/kafka, and of the Temurin image below it.
+func TestConfigIsThatOfTheOfficialImage(t *testing.T) {
+	c := config(Versions[0])
+	if c.User != "appuser" {
+		t.Errorf("the user is %s", c.User)
+	}
+	if !slices.Contains(c.Env, "PATH=/opt/java/openjdk/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin") {
+		t.Errorf("the environment is %s", c.Env)
+	}
+	if got := slices.Sorted(maps.Keys(c.Volumes)); !slices.Equal(got, []string{"/etc/kafka/secrets", "/mnt/shared/config", "/var/lib/kafka/data"}) {
+		t.Errorf("the volumes are %s", got)
 	}
 }
 
@@ -80,6 +96,15 @@ func TestScripts(t *testing.T) {
 		"the server has a big heap and logs to standard output": {
 			script: "kafka-server-start.sh",
 			want:   []string{"-Xmx1G -Xms1G", "HOME/config/log4j2.yaml", "kafka.Kafka argument"},
+			hate:   []string{"jmxremote.port", "connect-file"},
+		},
+		"JMX is on without a password, as in Apache's script": {
+			script: "kafka-server-start.sh",
+			want:   []string{"jmxremote=true", "jmxremote.authenticate=false"},
+		},
+		"a space turns JMX off": {
+			script: "kafka-server-start.sh",
+			env:    []string{"KAFKA_JMX_OPTS= "},
 			hate:   []string{"jmxremote"},
 		},
 		"a Pod's variables win": {
@@ -130,6 +155,7 @@ func runScript(t *testing.T, script string, archive bool, env []string) string {
 	}
 	layer.File(kafkaHome+"/libs/b.jar", 0o644, nil)
 	layer.File(kafkaHome+"/libs/a.jar", 0o644, nil)
+	layer.File(kafkaHome+"/libs/connect-file-4.3.1.jar", 0o644, nil)
 	layer.File("java/bin/java", 0o755, []byte("#!/bin/sh\necho \"$@\"\n"))
 	if archive {
 		layer.File(archivePath, 0o644, nil)

@@ -3,8 +3,8 @@
 #
 # KAFKA_HEAP_OPTS, KAFKA_JVM_PERFORMANCE_OPTS, KAFKA_OPTS  options of the JVM
 # KAFKA_LOG4J_OPTS                                         where the configuration of log4j is
-# KAFKA_JMX_OPTS                                           options of the JVM's own JMX agent
-# JMX_PORT                                                 opens that agent, by default without TLS and passwords
+# KAFKA_JMX_OPTS                                           options of the JVM's own JMX agent; by default on, without TLS and passwords
+# JMX_PORT                                                 opens that agent to other hosts
 # CLASSPATH                                                more jars
 
 home=/opt/kafka
@@ -17,13 +17,17 @@ fi
 # CLASSPATH comes first, as in Kafka's own script. The archive of classes then no longer fits.
 class_path=${CLASSPATH:-}
 for jar in "$home"/libs/*.jar; do
-  class_path=$class_path${class_path:+:}$jar
+  case $jar in
+    */connect-file*.jar) ;; # these connectors read and write any file, so a worker has to ask for them
+    *) class_path=$class_path${class_path:+:}$jar ;;
+  esac
 done
 
+jmx=-Dcom.sun.management.jmxremote
+KAFKA_JMX_OPTS=${KAFKA_JMX_OPTS:-$jmx=true $jmx.authenticate=false $jmx.ssl=false}
 if [ -n "${JMX_PORT:-}" ]; then
-  jmx=-Dcom.sun.management.jmxremote
   # One port for both of the agent's connections, or the second one would be a random port.
-  KAFKA_JMX_OPTS="${KAFKA_JMX_OPTS:-$jmx.authenticate=false $jmx.ssl=false} $jmx.port=$JMX_PORT $jmx.rmi.port=$JMX_PORT"
+  KAFKA_JMX_OPTS="$KAFKA_JMX_OPTS $jmx.port=$JMX_PORT $jmx.rmi.port=$JMX_PORT"
 fi
 
 heap=${KAFKA_HEAP_OPTS:--Xmx256M}
@@ -39,5 +43,5 @@ esac
 
 # Unquoted on purpose: each variable holds several options.
 # shellcheck disable=SC2086
-exec "${JAVA_HOME:-/opt/java/openjdk}/bin/java" $archive $heap $performance ${KAFKA_JMX_OPTS:-} $log \
+exec "${JAVA_HOME:-/opt/java/openjdk}/bin/java" $archive $heap $performance $KAFKA_JMX_OPTS $log \
   -cp "$class_path" ${KAFKA_OPTS:-} "$@"
