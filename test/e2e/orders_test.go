@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -51,6 +52,7 @@ func TestOrders(t *testing.T) {
 				story{"IsSpreadOverZones", o.isSpreadOverZones},
 				story{"OneBrokerHasItsOwnVolumeAndConfig", o.oneBrokerHasItsOwnVolumeAndConfig},
 				story{"StrangersGetInNowhere", o.strangersGetInNowhere},
+				story{"OnlyDeclaredPortsAreOpen", o.onlyDeclaredPortsAreOpen},
 				story{"OnlyProxiesAreConfigured", o.onlyProxiesAreConfigured},
 				story{"PodsConnectToWhatTheyNeed", o.podsConnectToWhatTheyNeed},
 				story{"AddressesAreInStatus", outside.addressesAreInStatus},
@@ -65,6 +67,24 @@ func TestOrders(t *testing.T) {
 			story{"SecretsStaySecret", o.secretsStaySecret},
 		)
 	})
+}
+
+// onlyDeclaredPortsAreOpen would find the JMX agent that Kafka's scripts start by default.
+func (o *orders) onlyDeclaredPortsAreOpen(t *testing.T) {
+	for _, id := range []int32{ordersControllers[0], ordersBrokers[0]} {
+		pod := o.pod(t, id)
+		var declared, open []string
+		for _, port := range pod.Spec.Containers[0].Ports {
+			declared = append(declared, fmt.Sprint(port.ContainerPort))
+		}
+		sockets := mustKubectl(t, "exec", "--namespace="+o.namespace, pod.Name, "--", "netstat", "-ltn")
+		for _, found := range regexp.MustCompile(`:(\d+) .*LISTEN`).FindAllStringSubmatch(sockets, -1) {
+			open = append(open, found[1])
+		}
+		if !sets.New(open...).Equal(sets.New(declared...)) {
+			t.Errorf("%s declares the ports %s, and listens on %s", pod.Name, declared, open)
+		}
+	}
 }
 
 func newOrders(t *testing.T) *orders {

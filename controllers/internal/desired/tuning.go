@@ -45,7 +45,7 @@ func Tune(pod *corev1.Pod, isBroker bool) {
 		return
 	}
 	kafka := KafkaOf(pod)
-	kafka.Command[2] = tuningScript + kafka.Command[2]
+	kafka.Command[2] = CloseJMX + tuningScript + kafka.Command[2]
 	if isBroker {
 		kafka.Env = append(kafka.Env, corev1.EnvVar{Name: tuningVariable, Value: strings.Join(brokerTuning, " ")})
 		addArguments(kafka, "$tuning")
