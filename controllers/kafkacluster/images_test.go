@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
@@ -98,5 +99,40 @@ func TestMetricsWithoutAnyImage(t *testing.T) {
 	c := w.Condition("orders", v1beta1.ConditionSpecAccepted)
 	if c.Status != metav1.ConditionFalse || !strings.Contains(c.Message, "set spec.metrics.image") || len(w.Stopping()) > 0 {
 		t.Errorf("got %+v, and %v stop", c, w.Stopping())
+	}
+}
+
+// A namespace that was copied from OpenShift has its annotation, but nothing assigns IDs.
+func TestImageWithANamedUserStartsAfterTheAdvice(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.PlayOpenShift()
+	w.Create(w.Orders())
+	w.Pass("orders") // PVCs
+	w.Pass("orders") // Pods
+	refuse := func() {
+		w.Play()
+		for name := range w.Pods() {
+			if w.Pod(name).Spec.SecurityContext.RunAsUser == nil {
+				w.RefuseImage(name, "CreateContainerConfigError", "container has runAsNonRoot and image has non-numeric user (appuser), cannot verify user is non-root")
+			}
+		}
+	}
+	refuse()
+	w.Pass("orders")
+	if message := w.Cluster("orders").Status.Summary.Message; !strings.Contains(message, "set podTemplate.spec.securityContext.runAsUser to 1001") {
+		t.Errorf("the message lacks the fix: %s", message)
+	}
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec": {"securityContext": {"runAsUser": 1001}}}`)}
+	})
+	for range 2 * len(w.Pods()) {
+		w.Pass("orders")
+		refuse()
+	}
+	for name := range w.Pods() {
+		if s := w.Pod(name).Spec.SecurityContext; s.RunAsUser == nil || s.FSGroup == nil {
+			t.Errorf("%s has %v", name, s)
+		}
 	}
 }

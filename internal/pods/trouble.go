@@ -4,6 +4,7 @@ package pods
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -38,9 +39,23 @@ func containerProblem(container *corev1.ContainerStatus) string {
 	case ended != nil && !WaitsForImage(container):
 		return fmt.Sprintf("container %s terminated with exit code %d (%s)", container.Name, ended.ExitCode, cmp.Or(lastLogLine(ended.Message), ended.Reason))
 	case waiting != nil && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing":
-		return strings.TrimSuffix(waiting.Reason+": "+waiting.Message, ": ")
+		return strings.TrimSuffix(waiting.Reason+": "+WhyWaiting(waiting), ": ")
 	}
 	return ""
+}
+
+// namedUser is the kubelet's refusal of an image such as apache/kafka, in a Pod with runAsNonRoot and without runAsUser.
+var namedUser = regexp.MustCompile(`image has non-numeric user \(.*?\)`)
+
+// WhyWaiting returns the kubelet's message about a waiting container, with a fix where it names none.
+func WhyWaiting(waiting *corev1.ContainerStateWaiting) string {
+	refusal := namedUser.FindString(waiting.Message)
+	if refusal == "" {
+		return waiting.Message
+	}
+	// Koperator's own ID would not change the template, and so would replace no Pod.
+	return refusal + ", and OpenShift has assigned no user ID: set podTemplate.spec.securityContext.runAsUser to 1001, " +
+		"or use a namespace in which OpenShift assigns IDs"
 }
 
 // imageFailures are the kubelet's reasons for an image that it cannot get. CRI-O reports a name without a registry as ImageInspectError.

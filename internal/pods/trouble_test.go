@@ -35,6 +35,11 @@ func TestTrouble(t *testing.T) {
 		status corev1.PodStatus
 		want   string
 	}{
+		"the image names its user": {
+			waits("CreateContainerConfigError", `container has runAsNonRoot and image has non-numeric user (appuser), cannot verify user is non-root (pod: "a_b(1)", container: main)`),
+			"CreateContainerConfigError: image has non-numeric user (appuser), and OpenShift has assigned no user ID: " +
+				"set podTemplate.spec.securityContext.runAsUser to 1001, or use a namespace in which OpenShift assigns IDs",
+		},
 		"no machine takes it": {
 			corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/3 nodes are available"}}},
 			"0/3 nodes are available",

@@ -169,7 +169,7 @@ func notRunning(pod *corev1.Pod, logged LoggedCauses) State {
 		return state
 	}
 	if waits {
-		return State{Broken, status.State.Waiting.Reason, status.State.Waiting.Message, true}
+		return State{Broken, status.State.Waiting.Reason, pods.WhyWaiting(status.State.Waiting), true}
 	}
 	return State{}
 }
@@ -193,7 +193,7 @@ func notInitialized(pod *corev1.Pod) State {
 		if !cannotStart(status) || HasProcess(pod) { // a sidecar can fail beside a Kafka that runs
 			continue
 		}
-		what, message := "init container "+status.Name+" fails", status.State.Waiting.Message
+		what, message := "init container "+status.Name+" fails", pods.WhyWaiting(status.State.Waiting)
 		if jar := copiedJars[status.Name]; jar != "" {
 			what = jar + " could not be copied"
 		} else if plugin, isPlugin := strings.CutPrefix(status.Name, desired.PluginContainerPrefix); isPlugin {
