@@ -2815,8 +2815,8 @@ spec:
                       type:
                         description: |-
                           Plugin: each broker runs Cruise Control's metrics reporter, so adding or removing it restarts the brokers.
-                          BuiltIn: Koperator measures and reports the load, and CPU goals require spec.metrics. Defaults to BuiltIn where
-                          the plugin is known not to work, as with Cruise Control 2.5.146 on Kafka 4.4, and to Plugin otherwise.
+                          BuiltIn: Koperator measures and reports the load, and CPU goals require spec.metrics. Defaults to BuiltIn from
+                          Kafka 4.4 on, unless image or jar is set or the brokers already run the plugin there, and to Plugin otherwise.
                         enum:
                         - Plugin
                         - BuiltIn

@@ -242,7 +242,7 @@ func TestUntestedCruiseControlGetsAWarning(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	kc := w.Orders()
-	kc.Spec.CruiseControl = &v1beta1.CruiseControl{Image: "cc"}
+	kc.Spec.CruiseControl = &v1beta1.CruiseControl{Image: "cc", MetricsReporter: &v1beta1.MetricsReporter{Type: v1beta1.MetricsReporterPlugin}}
 	w.Create(kc)
 	for _, step := range []struct {
 		kafka, cruiseControl     string

@@ -104,6 +104,7 @@ func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster, know
 		API: p.api, ExporterImage: r.JMXExporterImage, Registry: r.DefaultRegistry,
 		Namespace: sync.OnceValues(func() (podtemplate.Namespace, error) { return namespaces.Read(ctx, r.Reader, kc.Namespace) }),
 	}
+	p.keepPlugin()
 	p.takeInventory(in)
 	return p, nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/utils/ptr"
 
@@ -12,6 +13,10 @@ import (
 
 // DefaultCruiseControlVersion is the default of spec.cruiseControl.version.
 const DefaultCruiseControlVersion = "2.5.146"
+
+// AnnotationKeptPlugin is on a KafkaCluster whose brokers run the plugin where it is no longer the default. broker-manager derives it from
+// the brokers, so that the new default restarts none, and cruisecontrol-manager reads it.
+const AnnotationKeptPlugin = "kafka.koperator.dev/kept-reporter-plugin"
 
 // MetricsReporter says what reports the brokers' load to Cruise Control. It is empty if Koperator provides no reporter.
 func MetricsReporter(kc *v1beta1.KafkaCluster) v1beta1.MetricsReporterType {
@@ -24,12 +29,35 @@ func MetricsReporter(kc *v1beta1.KafkaCluster) v1beta1.MetricsReporterType {
 		return ""
 	case reporter.Type != "":
 		return reporter.Type
-	case !pluginBreaksKafka(kc):
+	case defaultsToPlugin(kc, reporter):
 		return v1beta1.MetricsReporterPlugin
 	case HasCustomSampler(cc):
 		return ""
 	}
 	return v1beta1.MetricsReporterBuiltIn
+}
+
+// defaultsToPlugin is false from Kafka 4.4 on, where no release of the plugin is known to work, unless the user names its files or the
+// brokers already run it.
+func defaultsToPlugin(kc *v1beta1.KafkaCluster, reporter v1beta1.MetricsReporter) bool {
+	if !IsPluginUnproven(kc.Spec.Version) {
+		return true
+	}
+	isWanted := reporter.Image != "" || reporter.Jar != "" || kc.Annotations[AnnotationKeptPlugin] != ""
+	return isWanted && !pluginBreaksKafka(kc.Spec.CruiseControl)
+}
+
+// IsPluginUnproven reports whether a version of Kafka is newer than any that Cruise Control's plugin was released for.
+func IsPluginUnproven(kafkaVersion string) bool {
+	kafka, err := version.ParseGeneric(kafkaVersion)
+	return err == nil && kafka.AtLeast(version.MajorMinor(4, 4))
+}
+
+// WithKeptPlugin returns a copy of a cluster with this value of AnnotationKeptPlugin.
+func WithKeptPlugin(kc *v1beta1.KafkaCluster, value string) *v1beta1.KafkaCluster {
+	marked := *kc
+	marked.Annotations = labels.Merge(kc.Annotations, labels.Set{AnnotationKeptPlugin: value})
+	return &marked
 }
 
 // HasCustomSampler reports whether Cruise Control reads the load from somewhere other than MetricsTopic.
@@ -40,12 +68,8 @@ func HasCustomSampler(cc *v1beta1.CruiseControl) bool {
 
 // pluginBreaksKafka agrees with the CRD's rule. Older plugins need the class KafkaThread, which Kafka 4.4 has moved. Despite its number,
 // 3.0.x is an older line than 2.5.x.
-func pluginBreaksKafka(kc *v1beta1.KafkaCluster) bool {
-	kafka, err := version.ParseGeneric(kc.Spec.Version)
-	if err != nil || kafka.LessThan(version.MajorMinor(4, 4)) {
-		return false
-	}
-	cc, err := version.ParseGeneric(cmp.Or(kc.Spec.CruiseControl.Version, DefaultCruiseControlVersion))
+func pluginBreaksKafka(spec *v1beta1.CruiseControl) bool {
+	cc, err := version.ParseGeneric(cmp.Or(spec.Version, DefaultCruiseControlVersion))
 	if err != nil {
 		return false
 	}

@@ -21,8 +21,12 @@ func TestMetricsReporter(t *testing.T) {
 		"Kafka 4.4":                   {"4.4.0", &cc{}, builtIn},
 		"Kafka 4.10":                  {"4.10.0", &cc{}, builtIn},
 		"the older line":              {"4.4.0", &cc{Version: "3.0.4"}, builtIn},
-		"the next patch":              {"4.4.0", &cc{Version: "2.5.147"}, plugin},
-		"the next line":               {"4.4.0", &cc{Version: "3.1.0"}, plugin},
+		"the next patch":              {"4.4.0", &cc{Version: "2.5.147"}, builtIn},
+		"the next line":               {"4.4.0", &cc{Version: "3.1.0"}, builtIn},
+		"the next line on Kafka 4.3":  {"4.3.1", &cc{Version: "3.1.0"}, plugin},
+		"chosen on Kafka 4.4":         {"4.4.0", &cc{Version: "3.1.0", MetricsReporter: &v1beta1.MetricsReporter{Type: plugin}}, plugin},
+		"a jar on Kafka 4.4":          {"4.4.0", &cc{Version: "3.1.0", MetricsReporter: &v1beta1.MetricsReporter{Jar: "/a.jar"}}, plugin},
+		"an image on Kafka 4.4":       {"4.4.0", &cc{Version: "2.5.147", MetricsReporter: &v1beta1.MetricsReporter{Image: "a"}}, plugin},
 		"chosen on Kafka 4.3":         {"4.3.1", &cc{MetricsReporter: &v1beta1.MetricsReporter{Type: builtIn}}, builtIn},
 		"an external feed":            {"4.4.0", &cc{MetricsReporter: &v1beta1.MetricsReporter{Enabled: new(false)}}, ""},
 		"an own sampler":              {"4.4.0", &cc{Config: ownSampler}, ""},
@@ -31,6 +35,17 @@ func TestMetricsReporter(t *testing.T) {
 		kc := &v1beta1.KafkaCluster{Spec: v1beta1.KafkaClusterSpec{Version: test.kafka, CruiseControl: test.cc}}
 		if got := cluster.MetricsReporter(kc); got != test.want {
 			t.Errorf("%s: %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestOnlyAPluginThatMayWorkIsKept(t *testing.T) {
+	for version, want := range map[string]v1beta1.MetricsReporterType{
+		"3.1.0": v1beta1.MetricsReporterPlugin, "3.0.4": v1beta1.MetricsReporterBuiltIn, "": v1beta1.MetricsReporterBuiltIn,
+	} {
+		kc := &v1beta1.KafkaCluster{Spec: v1beta1.KafkaClusterSpec{Version: "4.4.0", CruiseControl: &v1beta1.CruiseControl{Version: version}}}
+		if got := cluster.MetricsReporter(cluster.WithKeptPlugin(kc, "true")); got != want {
+			t.Errorf("Cruise Control %q: %q, want %q", version, got, want)
 		}
 	}
 }

@@ -110,8 +110,8 @@ func depotSpec(namespace string, brokerIDs []int32) *v1beta1.KafkaCluster {
 	}
 	kc.Spec.CruiseControl = &v1beta1.CruiseControl{
 		Image: settings.cruiseControl, ImagePullPolicy: corev1.PullIfNotPresent,
-		// With this version, brokers get the plugin from the mock's image. TestBuiltInReporter has the default.
-		Version: "3.1.0",
+		// With this version, brokers may get the plugin from the mock's image. TestBuiltInReporter has the default.
+		Version: "3.1.0", MetricsReporter: &v1beta1.MetricsReporter{Type: v1beta1.MetricsReporterPlugin},
 		// Progress is looked at each second, to be seen in the short time that a test takes.
 		Config: v1beta1.Config{"execution.progress.check.interval.ms": "1000", "min.execution.progress.check.interval.ms": "500"},
 		Automation: &v1beta1.Automation{

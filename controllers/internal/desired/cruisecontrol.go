@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 
-	"k8s.io/apimachinery/pkg/util/version"
-
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 )
@@ -20,8 +18,8 @@ func CruiseControlWarnings(kc *v1beta1.KafkaCluster) []string {
 		return nil
 	}
 	warning := fmt.Sprintf("spec.cruiseControl.version: Cruise Control %s is untested, only %s is known to start", cc.Version, knownCruiseControl)
-	if kafka, err := version.ParseGeneric(kc.Spec.Version); err == nil && kafka.AtLeast(version.MajorMinor(4, 4)) && reporterImage(kc) != "" {
-		warning += "; its metrics reporter is expected to work with Kafka 4.4 from 3.1.0 on: if a broker exits with NoClassDefFoundError, " +
+	if cluster.IsPluginUnproven(kc.Spec.Version) && reporterImage(kc) != "" {
+		warning += "; its metrics reporter is not known to work with Kafka 4.4 or later: if a broker exits with NoClassDefFoundError, " +
 			"set spec.cruiseControl.metricsReporter.type to BuiltIn"
 	}
 	return []string{warning}
