@@ -128,7 +128,7 @@ demo: ## Start Kubernetes and Kafka, send records, and scale. DEMO_ON=kind or lo
 
 .PHONY: demo-down
 demo-down: ## Remove everything that the demo created. CONTEXT=name removes it from your own Kubernetes.
-	@$(CHECK_DEMO_ON)$(if $(DEMO_ON),$(MAKE) --no-print-directory $(DEMO_ON:%=demo-off-%),echo 'No demo is running.'; $(DOCTOR) silent-engines)
+	@$(CHECK_DEMO_ON)$(if $(DEMO_ON),$(MAKE) --keep-going --no-print-directory $(DEMO_ON:%=demo-off-%),echo 'No demo is running.'; $(DOCTOR) silent-engines)
 
 ##@ Change it
 

@@ -9,13 +9,16 @@ KIND_NAME = $(CLUSTER_NAME)-demo
 WITH_KIND = engine=$$($(DOCTOR) engine-of $(KIND_NAME) || $(DOCTOR) engine) || $(DOCTOR) check kind; \
   export KIND_EXPERIMENTAL_PROVIDER=$$engine KIND_CLUSTER_NAME=$(KIND_NAME) KUBECONFIG=$(KIND_CONFIG)
 LOCAL_DIR = /var/lib/koperator/clusters/$(CLUSTER_NAME)
+# An earlier version could leave the network namespaces without the folder.
+NETNS_DIR = /run/netns
+LOCAL_NAMESPACES = $(addprefix $(NETNS_DIR)/$(CLUSTER_NAME)-,control-plane outside node?)
 CHOSEN_PLACE := $(DEMO_ON)
 # `make clean` deletes the kubeconfig, so the container engine is asked too. That can take seconds, which other targets need not wait.
 ifneq ($(filter demo demo-down,$(MAKECMDGOALS)),)
 IS_ON_KIND := $(if $(CHOSEN_PLACE)$(CONTEXT),,$(or $(wildcard $(KIND_CONFIG)),$(shell $(DOCTOR) engine-of $(KIND_NAME))))
 endif
 # Where the demo already is. After trouble with one Kubernetes, it can be on both.
-DEMO_ON ?= $(if $(CONTEXT),context,$(strip $(if $(wildcard $(LOCAL_DIR)),local) $(if $(IS_ON_KIND),kind)))
+DEMO_ON ?= $(if $(CONTEXT),context,$(strip $(if $(wildcard $(LOCAL_DIR) $(LOCAL_NAMESPACES)),local) $(if $(IS_ON_KIND),kind)))
 CHECK_DEMO_ON = $(if $(filter-out local kind $(if $(CONTEXT),context),$(DEMO_ON)),$(error DEMO_ON must be local or kind))
 # What a later `make demo` or `make demo-down` has to repeat.
 DEMO_ARGUMENTS = $(strip $(CONTEXT:%=CONTEXT=%) $(REGISTRY:%=REGISTRY=%) $(filter-out %=koperator,CLUSTER_NAME=$(CLUSTER_NAME)) $(CHOSEN_PLACE:%=DEMO_ON=%))

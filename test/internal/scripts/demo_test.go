@@ -78,6 +78,22 @@ func TestDemoDownRemovesBothClusters(t *testing.T) {
 	m.expect(down+" CONTEXT=mine", "directory demo-off-context exit 0")
 }
 
+func TestDemoDownGoesOnAfterAFailure(t *testing.T) {
+	m := newMachine(t)
+	m.mock("go", "exit 1") // the local cluster's tool does not build
+	m.mock("podman", mockPodman)
+	m.write("node", "")
+	m.expect("make demo-down BIN=$HOME LOCAL_DIR=$HOME", "Removed worker.", "exit 2")
+}
+
+func TestDemoDownFindsLeftoverNamespaces(t *testing.T) {
+	m := newMachine(t)
+	m.write("netns/mock-node2", "")
+	const down = "make demo-down BIN=$HOME NETNS_DIR=$HOME/netns MAKE=echo"
+	m.expect(down, "demo-off-local exit 0")
+	m.expect(down+" CLUSTER_NAME=other", "No demo is running. exit 0")
+}
+
 func TestFetchedKubectlIsNamed(t *testing.T) {
 	m := newMachine(t)
 	m.remove("kubectl")

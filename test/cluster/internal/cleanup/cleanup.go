@@ -72,18 +72,21 @@ func Find(cluster layout.Cluster) ([]Leftover, error) {
 	return found, nil
 }
 
-// Clear removes all of it, as far as it can.
+// Clear removes all of it, as far as it can. The folder goes only after everything else, because `make demo-down` finds a cluster by it.
 func Clear(cluster layout.Cluster) error {
 	if err := killProcesses(cluster); err != nil {
 		return err
 	}
-	return errors.Join(
+	err := errors.Join(
 		unmountAll(cluster),
 		detachLoopDevices(cluster),
 		fabric.Fabric{Cluster: cluster}.Delete(),
 		cgroup.Remove(cgroup.ClusterPath(cluster)),
-		removeDir(cluster),
 	)
+	if err != nil {
+		return err
+	}
+	return removeDir(cluster)
 }
 
 // killProcesses goes on until there are none: some may just have started others.

@@ -34,20 +34,32 @@ func Create(name string) error {
 	if Exists(name) {
 		return fmt.Errorf("there is a network namespace %s already", name)
 	}
-	done := make(chan error)
-	go func() {
-		// The thread ends in the new namespace: it is never unlocked, so that nothing else runs on it.
-		runtime.LockOSThread()
+	err := onSpareThread(func() error {
 		handle, err := netns.NewNamed(name)
-		if err == nil {
-			err = handle.Close()
+		if err != nil {
+			return err
 		}
-		done <- err
-	}()
-	if err := <-done; err != nil {
+		return handle.Close()
+	})
+	if err != nil {
 		return fmt.Errorf("creating network namespace %s: %w", name, err)
 	}
 	return nil
+}
+
+// onSpareThread calls f on a thread that ends with it, so f can leave the process's namespaces.
+func onSpareThread(f func() error) error {
+	done := make(chan error)
+	go func() {
+		runtime.LockOSThread()
+		if unix.Gettid() == unix.Getpid() { // the main thread cannot end, and /proc/self describes it
+			defer runtime.UnlockOSThread()
+			done <- onSpareThread(f)
+			return
+		}
+		done <- f()
+	}()
+	return <-done
 }
 
 // Delete removes the name. The namespace goes with the last process in it.
@@ -57,10 +69,40 @@ func Delete(name string) error {
 	if err != nil && !errors.Is(err, unix.EINVAL) && !errors.Is(err, unix.ENOENT) {
 		return fmt.Errorf("unmounting network namespace %s: %w", name, err)
 	}
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	err = os.Remove(path)
+	if errors.Is(err, unix.EBUSY) {
+		err = onSpareThread(func() error { return removeHidden(name) })
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("removing network namespace %s: %w", name, err)
 	}
 	return nil
+}
+
+// removeHidden removes a name whose mount is out of reach: "ip netns add" and container engines bind dir onto itself, which covers the
+// earlier mounts in it. The thread uncovers them in a mount namespace of its own. Removing the file then unmounts it in all others.
+func removeHidden(name string) error {
+	folder, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	defer folder.Close()
+	if err := unix.Unshare(unix.CLONE_NEWNS); err != nil {
+		return fmt.Errorf("unsharing mounts: %w", err)
+	}
+	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
+		return fmt.Errorf("making mounts private: %w", err)
+	}
+	unmountAll(dir)
+	unmountAll(Path(name))
+	return unix.Unlinkat(int(folder.Fd()), name, 0)
+}
+
+// unmountAll takes off the mounts that are stacked on a path, until the kernel refuses because none is left.
+func unmountAll(path string) {
+	for err := error(nil); err == nil; {
+		err = unix.Unmount(path, unix.MNT_DETACH)
+	}
 }
 
 // Enter moves the calling thread into the namespace. The caller has locked it.
