@@ -3,14 +3,14 @@
 package main
 
 import (
+	"os"
 	"testing"
 	"time"
 )
 
 func TestQuickStart(t *testing.T) {
-	u, r := newUser(t), testRelease("v0.0.1")
-	publish(t, r)
-	t.Setenv("RELEASE", r.out)
+	u := newUser(t)
+	t.Setenv("RELEASE", publishedRelease(t))
 
 	begin := time.Now()
 	var firstRecord time.Duration
@@ -26,6 +26,16 @@ func TestQuickStart(t *testing.T) {
 	if firstRecord == 0 || firstRecord > 10*time.Minute {
 		t.Error("no record was read within ten minutes")
 	}
+}
+
+// publishedRelease returns the directory of a release whose images the nodes can pull. `make test-kind` has pushed one.
+func publishedRelease(t *testing.T) string {
+	if pushed := os.Getenv("PUSHED_RELEASE"); pushed != "" {
+		return pushed
+	}
+	r := testRelease("v0.0.1")
+	publish(t, r)
+	return r.out
 }
 
 // enableMetrics checks that `metrics: {}` is enough, with the exporter's image as the release has pushed it.

@@ -100,3 +100,11 @@ test-demo: ## Run `make demo` and `make demo-down` on a cluster of their own.
 	@$(call make_test_demo,demo-down)
 	@trap '$(call make_test_demo,demo-down)' EXIT; $(call make_test_demo,demo); trap - EXIT
 	@$(call make_test_demo,demo-down)
+
+.PHONY: test-kind
+test-kind: KIND_NAME = quick-start-$(E2E_NAME)
+test-kind: KIND_CONFIG = $(BIN)/kind-$(KIND_NAME).kubeconfig
+test-kind: $(filter $(BUILT_KIND),$(KIND)) ## Run the quick start on a kind cluster of its own, with the official images. It needs Docker and Java.
+	@$(WITH_KUBECTL); export KIND_EXPERIMENTAL_PROVIDER=docker KIND_CLUSTER_NAME=$(KIND_NAME) KUBECONFIG=$(KIND_CONFIG); \
+	trap 'test/demo/kind-down.sh; rm -f $(KIND_CONFIG)' EXIT; test/demo/kind-up.sh $(KIND); \
+	$(OFFICIAL_KAFKA) MAKE='$(MAKE)' BIN=$(BIN) test/demo/kind-quick-start.sh

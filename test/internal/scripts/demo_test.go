@@ -1,6 +1,8 @@
 package scripts
 
 import (
+	"os"
+	"os/exec"
 	"regexp"
 	"testing"
 )
@@ -92,6 +94,21 @@ func TestDemoDownFindsLeftoverNamespaces(t *testing.T) {
 	const down = "make demo-down BIN=$HOME NETNS_DIR=$HOME/netns MAKE=echo"
 	m.expect(down, "demo-off-local exit 0")
 	m.expect(down+" CLUSTER_NAME=other", "No demo is running. exit 0")
+}
+
+func TestQuickStartRunsOnKindWithTheOfficialImage(t *testing.T) {
+	m := newMachine(t)
+	ln, err := exec.LookPath("ln")
+	m.must(err)
+	m.must(os.Symlink(ln, m.root+"/bin/ln"))
+	m.mock("java", "echo java.home = /java >&2")
+	m.mock("kind", `echo kind $KIND_CLUSTER_NAME $1; : > ~/node`)
+	m.mock("docker", `case $1 in ps) [ ! -e ~/node ] || echo worker ;; exec) cat ;; volume) ;; *) echo docker "$@" ;; esac`)
+	m.mock("go", `[ "$3" != test ] || { echo test of ${PUSHED_RELEASE#$HOME}; exit ${FAILURE:-0}; }`)
+	const test = "rm -f ~/node; make test-kind BIN=$HOME KIND=kind MAKE=echo E2E_NAME=a"
+	m.expect(test, "kind quick-start-a create", "docker run", `[host."http://quick-start-a-registry:5000"]`, "push REGISTRY=localhost:5001/koperator",
+		"docker create --name quick-start-a-tools docker.io/apache/kafka:4", "test of /kind-quick-start/release", "Removed worker. exit 0")
+	m.expect(test+" FAILURE=1", "Removed worker.", "exit 2")
 }
 
 func TestFetchedKubectlIsNamed(t *testing.T) {
