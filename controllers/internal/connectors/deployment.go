@@ -25,6 +25,7 @@ import (
 	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/podtemplate"
+	"koperator.dev/koperator/internal/units"
 )
 
 const (
@@ -111,6 +112,9 @@ func (in Inputs) pod(index int, config map[string]string) (_ *corev1ac.PodApplyC
 		pod, err = podtemplate.Merge(pod, set.Spec.PodTemplate.Raw, connect.Container)
 	}
 	if err != nil {
+		return nil, err
+	}
+	if err := units.Check(pod.Spec, connect.Container); err != nil {
 		return nil, err
 	}
 	pod.Spec.WithHostname(name).WithSubdomain(connect.Name(set))

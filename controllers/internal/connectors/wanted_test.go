@@ -117,13 +117,14 @@ func TestProblemsOfAConnector(t *testing.T) {
 
 func TestProblemsOfWorkers(t *testing.T) {
 	for spec, want := range map[string]string{
-		`config: {listeners: "http://:8080"}`:      "remove listeners",
-		`config: {producer.sasl.mechanism: PLAIN}`: "remove producer.sasl.mechanism",
-		`config: {config.providers: secrets}`:      "Koperator supplies",
-		`config: {a: "${secrets:bd:a}"}`:           "spec.config: a: there is no Secret bd",
-		`podTemplate: {spec: {priorityClas: a}}`:   "spec.podTemplate",
-		`groupID: orders`:                          "does not own the group orders",
-		`offsetsTopic: connect-cluster-offsets`:    "connect-cluster-offsets",
+		`config: {listeners: "http://:8080"}`:                                                       "remove listeners",
+		`config: {producer.sasl.mechanism: PLAIN}`:                                                  "remove producer.sasl.mechanism",
+		`config: {config.providers: secrets}`:                                                       "Koperator supplies",
+		`config: {a: "${secrets:bd:a}"}`:                                                            "spec.config: a: there is no Secret bd",
+		`podTemplate: {spec: {containers: [{name: connect, resources: {limits: {memory: 2048}}}]}}`: "limits.memory",
+		`podTemplate: {spec: {priorityClas: a}}`:                                                    "spec.podTemplate",
+		`groupID: orders`:                                                                           "does not own the group orders",
+		`offsetsTopic: connect-cluster-offsets`:                                                     "connect-cluster-offsets",
 	} {
 		in := inputsOf(t, spec)
 		if _, problem := in.Templates(nil, nil); !strings.Contains(fmt.Sprint(problem, in.CheckAccess()), want) {

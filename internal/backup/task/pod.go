@@ -13,6 +13,7 @@ import (
 	"koperator.dev/koperator/internal/pods"
 	"koperator.dev/koperator/internal/podtemplate"
 	"koperator.dev/koperator/internal/semantic"
+	"koperator.dev/koperator/internal/units"
 )
 
 const (
@@ -63,6 +64,9 @@ func (t Task) Pod(name, namespace string, o Options) (_ *corev1ac.PodApplyConfig
 		if pod, err = podtemplate.Merge(pod, o.Template.Raw, Container); err != nil {
 			return nil, fmt.Errorf("spec.podTemplate: %w", err)
 		}
+	}
+	if err := units.Check(pod.Spec, Container); err != nil {
+		return nil, fmt.Errorf("spec.podTemplate: %w", err)
 	}
 	template := corev1ac.PodTemplateSpec().WithLabels(pod.Labels).WithAnnotations(pod.Annotations).WithSpec(pod.Spec)
 	defaults.AddToTemplate(template, o.Namespace, kc.Spec.CommonMetadata)
