@@ -30,3 +30,21 @@ func TestBlockedRemovalHoldsUpNoConfig(t *testing.T) {
 	w.pass()
 	w.expect(topic, "TooFewBrokers", kafka.ReasonOf(kerr.InvalidConfig))
 }
+
+// With as many replicas as min.insync.replicas, any restart would reject acks=all writes.
+func TestBlockedTopicKeepsASpareReplica(t *testing.T) {
+	for _, c := range []struct{ from, to, want v1beta1.ConfigValue }{{"2", "3", "2"}, {"1", "2", "2"}, {"4", "3", "3"}} {
+		w := newWorld(t)
+		w.create("a", func(k *v1beta1.KafkaTopic) {
+			k.Spec.ReplicationFactor, k.Spec.Config = 3, v1beta1.Config{minInSync: c.from}
+		})
+		w.pass()
+		w.edit("a", func(k *v1beta1.KafkaTopic) {
+			k.Spec.ReplicationFactor, k.Spec.Config = 4, v1beta1.Config{minInSync: c.to}
+		})
+		w.pass()
+		if got := w.actual("a").Config[minInSync]; got != string(c.want) {
+			t.Errorf("from %s to %s: got %s", c.from, c.to, got)
+		}
+	}
+}

@@ -94,11 +94,8 @@ func (s settings) otherPolicy() string {
 		if i < 0 || !s.lacksPolicy(needs.policy) {
 			continue
 		}
-		fix := fmt.Sprintf("add %s to %s, or remove %s from spec.config", needs.policy, cleanupPolicy, needs.keys[i])
-		if s.isForeign(cleanupPolicy) {
-			fix = fmt.Sprintf("set %s in spec.config, or remove %s from it", cleanupPolicy, needs.keys[i])
-		}
-		return fmt.Sprintf("%s has no effect, because the topic has %s=%s: %s", needs.keys[i], cleanupPolicy, s.actual.Config[cleanupPolicy], fix)
+		return fmt.Sprintf("%s has no effect, because the topic has %s=%s: remove %[1]s from spec.config. Adding %[4]s to the policy would delete records that Kafka now keeps",
+			needs.keys[i], cleanupPolicy, s.actual.Config[cleanupPolicy], needs.policy)
 	}
 	return ""
 }

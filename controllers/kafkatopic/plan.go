@@ -112,11 +112,17 @@ func planUnless(noReplicas verdict, name string, spec *v1beta1.KafkaTopicSpec, a
 	return p
 }
 
-// outnumbersReplicas reports whether a new min.insync.replicas counts on replicas that are not there yet, or on a broker that is leaving.
+// outnumbersReplicas reports whether a higher min.insync.replicas would leave no spare replica, because it counts on replicas that are not
+// there yet, or on a broker that is leaving.
 func (p plan) outnumbersReplicas(spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, brokers int32) bool {
-	value, err := strconv.ParseInt(p.config.Set[minInSync], 10, 32)
 	present := min(actual.Replicas, brokers)
-	return err == nil && spec.ReplicationFactor > present && int32(value) > present
+	value, err := strconv.ParseInt(p.config.Set[minInSync], 10, 32)
+	if err != nil || spec.ReplicationFactor <= present {
+		return false
+	}
+	current, _ := strconv.ParseInt(actual.Config[minInSync], 10, 32)
+	isRaised := value > max(current, 1)
+	return isRaised && int32(value) >= present
 }
 
 // withoutMinInSync leaves min.insync.replicas as it is, and to whoever has set it.

@@ -83,8 +83,8 @@ func TestPlan(t *testing.T) {
 			want: plan{isOurs: true, keys: []string{"retention.ms"}}, problem: "remove it from spec.config",
 		},
 		"an existing topic with more replicas than brokers gets only its config": {
-			spec: spec{Partitions: 6, ReplicationFactor: 4, Config: config("retention.ms", "-1", "min.insync.replicas", "3")}, actual: exists, known: ownership{isManaged: true},
-			want:    plan{isOurs: true, config: kafka.ConfigChange{Set: map[string]string{"retention.ms": "-1", "min.insync.replicas": "3"}}, keys: []string{"min.insync.replicas", "retention.ms"}},
+			spec: spec{Partitions: 6, ReplicationFactor: 4, Config: config("retention.ms", "-1", "min.insync.replicas", "2")}, actual: exists, known: ownership{isManaged: true},
+			want:    plan{isOurs: true, config: kafka.ConfigChange{Set: map[string]string{"retention.ms": "-1", "min.insync.replicas": "2"}}, keys: []string{"min.insync.replicas", "retention.ms"}},
 			problem: "the cluster has 3: add brokers",
 		},
 		"but not a minimum that counts on the missing ones": {
