@@ -36,7 +36,11 @@ func unsetCommand(k *kubernetes) *cobra.Command {
 			return err
 		}
 		defer u.admin.Close()
-		return u.run(ctx, func() bool { return u.yes || confirm(ctx, command.InOrStdin(), u.out) })
+		if err := u.run(ctx, func() bool { return u.yes || confirm(ctx, command.InOrStdin(), u.out) }); err != nil {
+			return err
+		}
+		_, err = fmt.Fprintln(u.out, "The status can take two minutes to show this.")
+		return err
 	}
 	return command
 }

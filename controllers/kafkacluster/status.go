@@ -114,7 +114,6 @@ func (s *change) nextPass(status *v1beta1.KafkaClusterStatus) time.Duration {
 		return whileWaiting // a watch reports when they are ready
 	case len(s.results.Waits) > 0 || status.Summary.Rollout != "" || s.gate.HoldsLease():
 	case s.snap.Kafka == nil || s.snap.Quorum == nil:
-	case len(s.results.NotInEffect) > 0: // a user may be about to correct it
 	case quorum.MissingVoter(s.snap) == nil && !s.snap.MayCountDead:
 		return whileIdle
 	}

@@ -1,6 +1,7 @@
 package effective
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -11,8 +12,8 @@ import (
 const (
 	// Interval is the time between two checks of a node. It also exceeds the two minutes in which a node reloads its log levels.
 	Interval = 3 * time.Minute
-	// recheckAfter applies while something is reported, so that the status soon shows a fix.
-	recheckAfter = 10 * time.Second
+	// recheckAfter applies while something is reported, so that the next idle pass shows a fix.
+	recheckAfter = 45 * time.Second
 )
 
 // Check is what is known about one node. It tells lasting differences from those that are about to disappear.
@@ -22,7 +23,8 @@ type Check struct {
 	specSince time.Time
 	process   string
 	at        time.Time
-	found     []Difference
+	// foundSince has the differences of the last check, with when each was first found.
+	foundSince map[Difference]time.Time
 	// Reported are the differences that a user should know about.
 	Reported []Difference
 }
@@ -49,6 +51,10 @@ func (c *Check) Record(w Wanted, process string, have kafka.Settings, err error,
 	if err != nil {
 		found = append(slices.DeleteFunc(slices.Clone(c.Reported), isOf(Unreadable)), Difference{Kind: Unreadable})
 	}
+	foundSince := make(map[Difference]time.Time, len(found))
+	for _, d := range found {
+		foundSince[d] = cmp.Or(c.foundSince[d], now)
+	}
 	isLasting := func(d Difference) bool {
 		switch d.Kind {
 		case Foreign:
@@ -56,11 +62,11 @@ func (c *Check) Record(w Wanted, process string, have kafka.Settings, err error,
 		case LogLevel:
 			return now.Sub(c.specSince) >= Interval
 		default:
-			return slices.Contains(c.Reported, d) || slices.Contains(c.found, d) && now.Sub(c.at) >= Interval
+			return now.Sub(foundSince[d]) >= Interval
 		}
 	}
 	reported := slices.DeleteFunc(slices.Clone(found), func(d Difference) bool { return !isLasting(d) })
-	c.process, c.at, c.found, c.Reported = process, now, found, reported
+	c.process, c.at, c.foundSince, c.Reported = process, now, foundSince, reported
 	return slices.ContainsFunc(found, isOf(Unapplied))
 }
 

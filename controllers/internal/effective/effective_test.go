@@ -129,6 +129,9 @@ func TestCheckReportsWhatLasts(t *testing.T) {
 		{Interval, "c", kafka.Settings{}, errors.New("timeout"), true, "cannot be read"},
 		{time.Minute, "c", answer("lz4", "compression.type=zstd", "INFO"), nil, true, "delete it with"},
 		{time.Minute, "c", kafka.Settings{}, errors.New("timeout"), true, "delete it with"},
+		{30 * time.Second, "c", well, nil, false, "delete it with"},
+		{time.Minute, "c", kafka.Settings{}, errors.New("timeout"), true, "delete it with"},
+		{2 * time.Minute, "c", kafka.Settings{}, errors.New("timeout"), true, "cannot be read"},
 		{-time.Hour, "c", well, nil, true, ""},
 	} {
 		now = now.Add(step.after)
