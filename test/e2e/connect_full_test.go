@@ -159,7 +159,7 @@ func (c *testCluster) putConnector(t *testing.T, name, config string) {
 
 func decodeSample(t *testing.T, file, namespace string, objects ...client.Object) {
 	t.Helper()
-	manifests := strings.Split(fileText(t, settings.root, "config/samples", file), "\n---\n")
+	manifests := regexp.MustCompile(`(?m)^---\n`).Split(fileText(t, settings.root, "config/samples", file), -1) // a block scalar keeps its last line break
 	if len(manifests) != len(objects) {
 		t.Fatalf("%s has %d manifests, want %d", file, len(manifests), len(objects))
 	}
