@@ -47,7 +47,7 @@ func unsetCommand(k *kubernetes) *cobra.Command {
 
 func (u *unset) command() *cobra.Command {
 	command := &cobra.Command{
-		Use:   "unset CLUSTER (--node IDS | --cluster-wide | --topic NAME | --kafka-user NAME --client-id ID) PROPERTY...",
+		Use:   "unset CLUSTER (--node IDS | --cluster-wide | --topic NAMES | --kafka-user NAME --client-id ID) PROPERTY...",
 		Short: "Delete values that were set with Kafka's tools",
 		Long: `Delete values that were set with Kafka's tools, so that the spec's values apply.
 
@@ -59,7 +59,7 @@ status shows this command. It asks for confirmation if Kafka may then delete rec
 	f.StringSliceVar(&u.nodes, "node", nil, "Delete the dynamic properties of these nodes")
 	f.BoolVar(&u.loggers, "loggers", false, "With --node: the arguments are loggers, which return to their levels in spec.logging")
 	f.BoolVar(&u.clusterWide, "cluster-wide", false, "Delete cluster-wide dynamic properties")
-	f.StringVar(&u.topic, "topic", "", "Delete properties of this topic")
+	f.StringSliceVar(&u.topics, "topic", nil, "Delete properties of these topics")
 	f.StringVar(&u.user, "kafka-user", "", "Delete quotas of this Kafka user, without the prefix User:, or of "+cluster.DefaultEntity)
 	f.StringVar(&u.clientID, "client-id", "", "With --kafka-user: the client ID that the quotas are for, or "+cluster.DefaultEntity)
 	f.BoolVarP(&u.yes, "yes", "y", false, "Skip the confirmation prompt")
@@ -76,9 +76,9 @@ type unset struct {
 	admin kafka.Admin
 	keys  []string
 
-	nodes                     []string
+	nodes, topics             []string
 	loggers, clusterWide, yes bool
-	topic, user, clientID     string
+	user, clientID            string
 }
 
 // takeKeys reads and checks the arguments. As with kafka-configs.sh, commas can separate them.
@@ -87,7 +87,7 @@ func (u *unset) takeKeys(arguments []string) error {
 	if u.loggers && len(u.nodes) == 0 {
 		return errors.New("--loggers needs --node, because each node has its own log levels")
 	}
-	hasScope := len(u.nodes) > 0 || u.clusterWide || u.topic != "" || u.user != "" && u.clientID != ""
+	hasScope := len(u.nodes) > 0 || u.clusterWide || len(u.topics) > 0 || u.user != "" && u.clientID != ""
 	if !hasScope {
 		return errors.New("--node, --topic, --kafka-user and --client-id must not be empty")
 	}

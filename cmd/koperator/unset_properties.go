@@ -22,9 +22,8 @@ type deletion struct {
 }
 
 func (u *unset) findDeletions(ctx context.Context) ([]deletion, error) {
-	if u.topic != "" {
-		d, err := u.topicDeletion(ctx)
-		return []deletion{d}, err
+	if len(u.topics) > 0 {
+		return u.topicDeletions(ctx)
 	}
 	if u.clusterWide {
 		d, err := u.levelDeletion(ctx, "the cluster", kafka.ClusterWide)
@@ -41,19 +40,22 @@ func (u *unset) findDeletions(ctx context.Context) ([]deletion, error) {
 	return deletions, nil
 }
 
-func (u *unset) topicDeletion(ctx context.Context) (deletion, error) {
-	configs, err := u.admin.TopicConfigs(ctx, []string{u.topic})
+func (u *unset) topicDeletions(ctx context.Context) (deletions []deletion, err error) {
+	configs, err := u.admin.TopicConfigs(ctx, u.topics)
 	if err != nil {
-		return deletion{}, err
+		return nil, err
 	}
-	current, exists := configs[u.topic]
-	if !exists {
-		return deletion{}, fmt.Errorf("%s has no topic %q", u.kc.Name, u.topic)
+	for _, topic := range u.topics {
+		current, exists := configs[topic]
+		if !exists {
+			return nil, fmt.Errorf("%s has no topic %q", u.kc.Name, topic)
+		}
+		send := func(keys []string) error {
+			return u.admin.AlterTopicConfigs(ctx, map[string]kafka.ConfigChange{topic: {Remove: keys}})
+		}
+		deletions = append(deletions, deletion{"topic " + topic, current, serverproperties.DecidesDeletion, send})
 	}
-	send := func(keys []string) error {
-		return u.admin.AlterTopicConfigs(ctx, map[string]kafka.ConfigChange{u.topic: {Remove: keys}})
-	}
-	return deletion{"topic " + u.topic, current, serverproperties.DecidesDeletion, send}, nil
+	return deletions, nil
 }
 
 func (u *unset) levelDeletion(ctx context.Context, title string, level int32) (deletion, error) {

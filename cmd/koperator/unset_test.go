@@ -60,21 +60,23 @@ func changesTo(k *kafkafake.Kafka) (changes []string) {
 func TestUnsetDoesWhatMessagesAdvise(t *testing.T) {
 	kc := ordersWithLogging()
 	for command, want := range map[string]string{
-		cluster.UnsetCommand(kc, []int32{100, 101}, "num.io.threads", "compression.type"):        "AlterDynamicConfig 100 -compression.type -num.io.threads; AlterDynamicConfig 101 -num.io.threads",
-		cluster.UnsetCommand(kc, nil, "compression.type"):                                        "AlterDynamicConfig cluster -compression.type",
-		cluster.UnsetCommand(kc, nil, "num.io.threads"):                                          "",
-		cluster.UnsetLoggersCommand(kc, []int32{101}, "root", "kafka.network.RequestChannel$"):   "SetLogLevels 101 kafka.network.RequestChannel$=ERROR root=INFO",
-		cluster.UnsetTopicCommand(kc, "-clicks", "leader.replication.throttled.replicas"):        "AlterTopicConfigs -clicks: -leader.replication.throttled.replicas",
-		cluster.UnsetQuotaCommand(kc, "CN=app, O=it's", "$(id) `x`", kafka.ProducerByteRate):     `DeleteClientQuotas "CN=app, O=it's" "$(id) ` + "`x`" + `" producer_byte_rate`,
-		cluster.UnsetQuotaCommand(kc, kafka.DefaultUser, kafka.DefaultClientID, "request_share"): `DeleteClientQuotas "" "" request_share`,
+		cluster.UnsetCommand(kc, []int32{100, 101}, "num.io.threads", "compression.type"):                    "AlterDynamicConfig 100 -compression.type -num.io.threads; AlterDynamicConfig 101 -num.io.threads",
+		cluster.UnsetCommand(kc, nil, "compression.type"):                                                    "AlterDynamicConfig cluster -compression.type",
+		cluster.UnsetCommand(kc, nil, "num.io.threads"):                                                      "",
+		cluster.UnsetLoggersCommand(kc, []int32{101}, "root", "kafka.network.RequestChannel$"):               "SetLogLevels 101 kafka.network.RequestChannel$=ERROR root=INFO",
+		cluster.UnsetTopicCommand(kc, []string{"-clicks", "views"}, "leader.replication.throttled.replicas"): "AlterTopicConfigs -clicks: -leader.replication.throttled.replicas; AlterTopicConfigs views: -leader.replication.throttled.replicas",
+		cluster.UnsetQuotaCommand(kc, "CN=app, O=it's", "$(id) `x`", kafka.ProducerByteRate):                 `DeleteClientQuotas "CN=app, O=it's" "$(id) ` + "`x`" + `" producer_byte_rate`,
+		cluster.UnsetQuotaCommand(kc, kafka.DefaultUser, kafka.DefaultClientID, "request_share"):             `DeleteClientQuotas "" "" request_share`,
 	} {
 		k := kafkafake.New()
 		k.AddBrokers(100, 101)
 		k.AddTopic("-clicks", 1, []int32{100})
+		k.AddTopic("views", 1, []int32{100})
 		k.Edit(func(s *kafkafake.State) {
 			s.Configs[100] = map[string]string{"num.io.threads": "4", "compression.type": "lz4", "message.max.bytes": "5"}
 			s.Configs[101] = map[string]string{"num.io.threads": "4"}
 			s.Configs[kafka.ClusterWide] = map[string]string{"compression.type": "zstd"}
+			s.TopicConfigs["views"] = map[string]string{"leader.replication.throttled.replicas": "0:100"}
 			s.TopicConfigs["-clicks"] = map[string]string{"leader.replication.throttled.replicas": "*"}
 		})
 		isAsked, err := paste(t, k, command)
@@ -110,6 +112,16 @@ func TestUnsetAsksBeforeKafkaMayDeleteRecords(t *testing.T) {
 		if isChanged := len(changesTo(k)) > 0; isAsked != c.mustAsk || isChanged == c.mustAsk || (err != nil) != c.mustAsk {
 			t.Errorf("%s: asked: %t, changes: %v, error: %v", name, isAsked, changesTo(k), err)
 		}
+	}
+}
+
+func TestUnsetAsksBeforeATopicLosesItsRetention(t *testing.T) {
+	k := kafkafake.New()
+	k.AddBrokers(100)
+	k.AddTopic("clicks", 1, []int32{100})
+	k.Edit(func(s *kafkafake.State) { s.TopicConfigs["clicks"] = map[string]string{"retention.ms": "-1"} })
+	if isAsked, err := paste(t, k, "--topic=clicks retention.ms"); !isAsked || err == nil || len(changesTo(k)) > 0 {
+		t.Errorf("asked: %t, changes: %v, error: %v", isAsked, changesTo(k), err)
 	}
 }
 

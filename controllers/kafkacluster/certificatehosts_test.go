@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/certificates"
@@ -122,5 +123,25 @@ func TestPreviousBootstrapHostStaysForTenMinutes(t *testing.T) {
 			t.Errorf("after %d minutes, the certificate is for %q", 6*i, names)
 		}
 		w.Clock.Step(6 * time.Minute)
+	}
+}
+
+func TestPreviousBootstrapHostOutlastsASlowSwitch(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.StartExternal()
+	w.Clock.Step(time.Hour)
+	w.showAll()
+	w.await()
+	w.Clock.Step(12 * time.Minute) // one broker is slow to reload
+	w.showAll()
+	w.Pass("orders")
+	kc := w.Cluster("orders")
+	kc.Status.ExternalListeners[0].Bootstrap, kc.Status.ExternalListeners[0].PendingBootstrap = pendingHost+":9094", ""
+	meta.FindStatusCondition(kc.Status.Conditions, v1beta1.ConditionExternalAccessReady).LastTransitionTime.Time = w.Clock.Now()
+	w.Must(w.Client.Status().Update(w, kc))
+	w.Pass("orders")
+	if names := w.namesOf("orders-100-tls"); !slices.Contains(names, publishedHost) {
+		t.Errorf("right after the switch, the certificate is for %q", names)
 	}
 }

@@ -17,10 +17,10 @@ func TestBlockedRemovalHoldsUpNoConfig(t *testing.T) {
 	kc := w.Cluster("orders")
 	kc.Spec.NodeGroups[0].IDs = []int32{100, 101}
 	w.Must(w.Client.Update(w, kc))
-	w.edit("clicks", func(k *v1beta1.KafkaTopic) { k.Spec.Config = v1beta1.Config{retentionMs: "-1"} })
+	w.edit("clicks", func(k *v1beta1.KafkaTopic) { k.Spec.Config = v1beta1.Config{retentionMs: "-1", minInSync: "2"} })
 	w.pass()
 	w.expect(topic, "TooFewBrokers", "the cluster has 2")
-	if got := w.actual("clicks").Config; got[retentionMs] != "-1" {
+	if got := w.actual("clicks").Config; got[retentionMs] != "-1" || got[minInSync] != "" { // the leaving broker is no spare replica
 		t.Errorf("got %v", got)
 	}
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -39,6 +40,15 @@ func lacksHost(pod *corev1.Pod, l v1beta1.Listener, host string) bool {
 // presentsOtherHosts reports whether a broker has loaded a certificate for other hosts.
 func presentsOtherHosts(old, obj client.Object) bool {
 	return old != nil && obj != nil && !maps.Equal(cluster.CertificateHostsOf(old), cluster.CertificateHostsOf(obj))
+}
+
+// heldBy identifies the hosts that a user may be waiting for. Each restart changes them for a moment, which must not wake all other users.
+func (s *scope) heldBy(u *user) string {
+	ready := meta.FindStatusCondition(u.Status.Conditions, v1beta1.ConditionReady)
+	if ready == nil || ready.Reason != "ClusterNotReady" {
+		return ""
+	}
+	return fmt.Sprint(s.unverified)
 }
 
 // awaitCertificate keeps the address in a user's Secret until clients can verify the one that replaces it.

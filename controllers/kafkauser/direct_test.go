@@ -50,3 +50,24 @@ func TestDirectAddressWaitsForCertificates(t *testing.T) {
 	w.mustNotBeReady("billing", "ClusterNotReady", "a certificate for new.example.com")
 	presents("old.example.com,new.example.com", "new.example.com:9110")
 }
+
+func TestRestartWithACustomCertificateChangesNoUser(t *testing.T) {
+	w := newWorld(t)
+	direct := &v1beta1.DirectAccess{Bootstrap: "old.example.com:9110", Brokers: []v1beta1.DirectAddress{{ID: 101, Host: "b.example.com", Port: 9110}}}
+	custom := &v1beta1.ListenerTLS{Certificate: &v1beta1.ListenerCertificate{SecretName: "given"}}
+	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Listeners = append(spec.Listeners, v1beta1.Listener{Name: "direct", Port: 9110, Direct: direct, TLS: custom})
+	})
+	w.user("app", v1beta1.AuthenticationTLS)
+	w.broker(101)
+	w.pass()
+	w.pass()
+	pod := testenv.Get(w.World, "orders-101", &corev1.Pod{})
+	pod.Annotations = map[string]string{v1beta1.AnnotationCertificateHosts: "own"} // the listener's certificate is yet to be seen
+	w.Must(w.Client.Update(w, pod))
+	s, err := w.r.observe(w, w.request().NamespacedName)
+	w.Must(err)
+	if s.all[0].changed {
+		t.Error("the user is reconciled again")
+	}
+}

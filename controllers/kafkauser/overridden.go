@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -30,6 +31,8 @@ const (
 type clientQuotas struct {
 	found   kafka.ClientQuotas
 	askedAt time.Time
+	// reported is the last Event about the default user.
+	reported string
 }
 
 // findOverriddenQuotas notes the users whose quotas are not in effect. Until Kafka has answered, they keep what their status says.
@@ -39,6 +42,7 @@ func (s *scope) findOverriddenQuotas(ctx context.Context) {
 	}
 	s.readClientQuotas(ctx)
 	found := s.memory.clientQuotas.found
+	s.reportDefaultUser(whyBrakeOverridden(s.cluster, kafka.DefaultUser, found))
 	for _, u := range s.all {
 		reported := meta.FindStatusCondition(u.Status.Conditions, conditionQuotas)
 		switch {
@@ -48,6 +52,15 @@ func (s *scope) findOverriddenQuotas(ctx context.Context) {
 			u.overridden = whyOverridden(s.cluster, u.name, quotasOf(u.Spec.Quotas), found)
 		}
 	}
+}
+
+// reportDefaultUser emits one Event on the cluster, because the default user's quotas concern every user.
+func (s *scope) reportDefaultUser(overridden string) {
+	known := &s.memory.clientQuotas
+	if overridden != "" && overridden != known.reported {
+		reconcile.Events{Recorder: s.Recorder, Regarding: s.cluster}.Emit(corev1.EventTypeWarning, reasonOverridden, "Brake", "%s", overridden)
+	}
+	known.reported = overridden
 }
 
 // readClientQuotas asks Kafka when the last answer is old, or a user's spec with quotas is new. It never asks if no quota applies.
@@ -92,17 +105,20 @@ func whyOverridden(kc *v1beta1.KafkaCluster, name string, wanted map[string]floa
 			return describeOverride(kc, name, id, overriding, "spec.quotas")
 		}
 	}
-	if kc.Status.DiskBrake == nil || wanted[kafka.ProducerByteRate] > 0 { // the brake lowers that quota instead
+	if wanted[kafka.ProducerByteRate] > 0 { // the brake lowers that quota instead
 		return ""
 	}
-	isLimited := func(id string) bool { return own[id][kafka.ProducerByteRate] > 0 }
-	for _, user := range []string{name, kafka.DefaultUser} {
-		for _, id := range slices.Sorted(maps.Keys(found[user])) {
-			rate := found[user][id][kafka.ProducerByteRate]
-			isShadowed := user != name && (isLimited(id) || isLimited(kafka.DefaultClientID))
-			if rate > float64(kc.Status.DiskBrake.Rate()) && !isShadowed {
-				return describeOverride(kc, user, id, map[string]float64{kafka.ProducerByteRate: rate}, "the disk brake")
-			}
+	return whyBrakeOverridden(kc, name, found)
+}
+
+// whyBrakeOverridden describes the first quota of a user's client IDs that exceeds an active disk brake.
+func whyBrakeOverridden(kc *v1beta1.KafkaCluster, user string, found kafka.ClientQuotas) string {
+	if kc.Status.DiskBrake == nil {
+		return ""
+	}
+	for _, id := range slices.Sorted(maps.Keys(found[user])) {
+		if rate := found[user][id][kafka.ProducerByteRate]; rate > float64(kc.Status.DiskBrake.Rate()) {
+			return describeOverride(kc, user, id, map[string]float64{kafka.ProducerByteRate: rate}, "the disk brake")
 		}
 	}
 	return ""

@@ -40,8 +40,7 @@ func TestWhichQuotaOverrides(t *testing.T) {
 		"neither a quota nor a brake":     {found: kafka.ClientQuotas{"app": {"job": {produce: 9000}}}},
 		"above the brake":                 {brake: 500, found: kafka.ClientQuotas{"app": {"job": {produce: 9000}}}, want: "overrides the disk brake"},
 		"below the brake":                 {brake: 500, found: kafka.ClientQuotas{"app": {"job": {produce: 400}}}},
-		"the default user, and the brake": {brake: 500, found: kafka.ClientQuotas{"": {"": {produce: 9000}}}, want: "--kafka-user='<default>' --client-id='<default>'"},
-		"unless the user's own hides it":  {brake: 500, found: kafka.ClientQuotas{"": {"job": {produce: 9000}}, "app": {"": {produce: 400}}}},
+		"the default user, and the brake": {brake: 500, found: kafka.ClientQuotas{"": {"": {produce: 9000}}}}, // reported once, on the cluster
 	} {
 		kc := &v1beta1.KafkaCluster{}
 		kc.Name, kc.Namespace = "orders", "kafka"
@@ -127,4 +126,24 @@ func TestOverriddenBrakeIsReported(t *testing.T) {
 	w.ChangeStatus(kc, func() { kc.Status.DiskBrake = nil })
 	w.pass()
 	w.mustBeOverridden("app", "")
+}
+
+func TestDefaultUserThatOverridesTheBrakeIsReportedOnce(t *testing.T) {
+	w := newWorld(t)
+	w.user("app", "")
+	w.kafka.Edit(func(s *kafkafake.State) {
+		s.Users.ClientQuotas = kafka.ClientQuotas{kafka.DefaultUser: {kafka.DefaultClientID: {kafka.ProducerByteRate: 9000}}}
+	})
+	kc := w.Cluster("orders")
+	w.ChangeStatus(kc, func() { kc.Status.DiskBrake = &v1beta1.DiskBrakeStatus{ProducerByteRate: 4000} })
+	w.pass()
+	w.later(5 * time.Minute)
+	w.mustBeOverridden("app", "")
+	var events string
+	for len(w.Events.Events) > 0 {
+		events += <-w.Events.Events
+	}
+	if strings.Count(events, "--kafka-user='<default>' --client-id='<default>'") != 1 {
+		t.Error(events)
+	}
 }

@@ -247,7 +247,7 @@ func (r *Reconciler) observe(ctx context.Context, name types.NamespacedName) (*s
 		hashes[namespace] = hashOf(own.String())
 	}
 	for _, u := range s.all {
-		u.from = fmt.Sprint(u.Generation, u.Annotations[v1beta1.AnnotationRotate], inputs, hashes[u.Namespace], u.name, u.overridden)
+		u.from = fmt.Sprint(u.Generation, u.Annotations[v1beta1.AnnotationRotate], inputs, hashes[u.Namespace], u.name, u.overridden, s.heldBy(u))
 		u.changed = s.unrevoked[u.name] || u.hasChanged(s.memory.settled, s.now)
 		u.lost = s.memory.settled[u.UID].lost
 	}
@@ -360,7 +360,7 @@ func (s *scope) inputs() string {
 		external = append(external, l.Name, l.Bootstrap)
 	}
 	return hashOf([]any{startsAuthorizer(&s.cluster.Status), s.withoutACLs, cluster.IsRevertible(s.cluster), cluster.Incarnation(s.cluster), cluster.IsRestoring(s.cluster),
-		s.cluster.Spec.Listeners, s.cluster.Spec.CommonMetadata, external, s.trusted, s.keepTrust, s.awaited, s.unopened, s.unverified, s.authorities.Signer.CertificatePEM, s.noAuthority})
+		s.cluster.Spec.Listeners, s.cluster.Spec.CommonMetadata, external, s.trusted, s.keepTrust, s.awaited, s.unopened, s.authorities.Signer.CertificatePEM, s.noAuthority})
 }
 
 // hashOf identifies a value in this process.

@@ -28,9 +28,9 @@ func UnsetLoggersCommand(kc *v1beta1.KafkaCluster, nodes []int32, loggers ...str
 	return unsetCommand(kc, loggers, nodeFlag(nodes), "--loggers")
 }
 
-// UnsetTopicCommand deletes properties of a topic.
-func UnsetTopicCommand(kc *v1beta1.KafkaCluster, topic string, keys ...string) string {
-	return unsetCommand(kc, keys, "--topic="+shellWord(topic))
+// UnsetTopicCommand deletes properties of topics.
+func UnsetTopicCommand(kc *v1beta1.KafkaCluster, topics []string, keys ...string) string {
+	return unsetCommand(kc, keys, "--topic="+shellWord(strings.Join(topics, ",")))
 }
 
 // UnsetQuotaCommand deletes the quotas that a user, named without "User:", has for a client ID. An empty name stands for the default.

@@ -58,7 +58,7 @@ func (d *dynamic) mayLackOwnRetention() *snapshot.Node {
 	for _, n := range d.Nodes {
 		isBehind := slices.Contains(d.Pending, n.Title()) || n.Problem != "" || n.Pod == nil
 		for key := range overrides(n) {
-			if n.Broker && liveconfig.DecidesDeletion(key) && (isBehind || d.lacking[key] == n) {
+			if n.Broker && serverproperties.DecidesDeletion(key) && (isBehind || d.lacking[key] == n) {
 				return n
 			}
 		}

@@ -212,7 +212,7 @@ func (c *copier) fallbackRequest(l *v1beta1.Listener, current *x509.Certificate,
 			request.DNSNames = append(request.DNSNames, host)
 		}
 	}
-	if c.isFallback(l, current) && c.Any(func(n *snapshot.Node) bool { return n.Broker && c.mayUsePreviousAddress(n, now) }) {
+	if c.isFallback(l, current) && c.mayUsePreviousAddresses(now) {
 		return withNamesOf(current, request)
 	}
 	return request

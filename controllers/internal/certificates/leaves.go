@@ -68,9 +68,17 @@ func (p Pass) Issue(ctx context.Context) (err error) {
 	}
 	authorities := p.Store.Authorities().Signer.Fingerprint() + " " + inventory.Fingerprints(p.Store.Authorities().Trusted())
 	// Clients bootstrap from any broker, so all certificates keep the previous bootstrap name until the last broker has its new addresses.
-	keepNames := p.Any(func(n *snapshot.Node) bool { return n.Broker && p.mayUsePreviousAddress(n, now) })
+	keepNames := p.mayUsePreviousAddresses(now)
 	return errors.Join(p.issueClients(ctx, authorities), p.prepareFirstStart(ctx),
 		p.API.Each(p.Nodes, func(n *snapshot.Node) error { return p.issueNode(ctx, n, authorities, keepNames) }))
+}
+
+// mayUsePreviousAddresses reports whether clients may still connect to any earlier address. Publishing a bootstrap address that has waited
+// for certificates restarts no broker, but makes external access ready.
+func (p Pass) mayUsePreviousAddresses(now time.Time) bool {
+	access := p.ExternalAccess()
+	isJustPublished := access != nil && now.Sub(access.LastTransitionTime.Time) < cluster.FormerAddressTime
+	return isJustPublished || p.Any(func(n *snapshot.Node) bool { return n.Broker && p.mayUsePreviousAddress(n, now) })
 }
 
 // mayUsePreviousAddress reports whether clients may still connect to an address that a broker had before.

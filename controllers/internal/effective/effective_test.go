@@ -54,7 +54,7 @@ func TestCompare(t *testing.T) {
 		"a node keeps less": {
 			spec: "log.retention.ms=2592000000", own: "log.retention.ms=600000", ourShared: []string{"log.retention.ms"},
 			want: "log.retention.ms=600000 is in effect on node 100, from per-node dynamic configuration, but the spec says log.retention.ms=2592000000. " +
-				"Add it to spec.nodes[].config, or delete it with: " + unset + "--node=100 log.retention.ms",
+				"Unless it belongs in spec.nodes[].config, delete it with: " + unset + "--node=100 log.retention.ms",
 		},
 		"a node keeps more": {
 			spec: "log.retention.ms=600000", shared: "log.retention.ms=600000", own: "log.retention.ms=-1", ourShared: []string{"log.retention.ms"},
@@ -62,7 +62,7 @@ func TestCompare(t *testing.T) {
 		},
 		"a cluster-wide synonym wins": {
 			spec: "log.retention.hours=720", file: "log.retention.hours=720", shared: "log.retention.ms=600000",
-			want: "from cluster-wide dynamic configuration, but the spec says log.retention.hours=720. Add it to spec.config, or delete it with: " + unset + "--cluster-wide log.retention.ms",
+			want: "from cluster-wide dynamic configuration, but the spec says log.retention.hours=720. Unless it belongs in spec.config, delete it with: " + unset + "--cluster-wide log.retention.ms",
 		},
 		"the node has not restarted with the longer retention": {
 			spec: "log.retention.hours=720", file: "log.retention.hours=1", shared: "log.retention.ms=604800000", want: "let Kafka delete the records",
@@ -149,5 +149,21 @@ func TestCheckReportsWhatLasts(t *testing.T) {
 	}
 	if check.IsDue(Wanted{}, "c", now.Add(time.Hour)) {
 		t.Error("a node is asked although there is nothing to compare")
+	}
+}
+
+func TestLoggerThatIsOffNeedsARestart(t *testing.T) {
+	found := Compare(Wanted{LogLevels: values("kafka.log=OFF")}, kafka.Settings{LogLevels: values("kafka.log=INFO")})
+	if got := messages(map[int32][]Difference{100: found}); !strings.HasSuffix(got, "kubectl koperator restart orders 100 -n kafka") {
+		t.Error(got)
+	}
+}
+
+func TestValueThatDeletesRecordsComesFirst(t *testing.T) {
+	keeping := func(value string) []Difference {
+		return []Difference{{Key: "log.retention.hours", Want: "1", Name: "log.retention.ms", Value: value}}
+	}
+	if first := Findings(map[int32][]Difference{100: keeping("-1"), 101: keeping("10000")})[0]; first.Nodes[0] != 101 {
+		t.Errorf("got %+v", first)
 	}
 }

@@ -38,14 +38,19 @@ func Findings(byNode map[int32][]Difference) (all []Finding) {
 			all[at].Nodes = append(all[at].Nodes, id)
 		}
 	}
-	rank := func(f Finding) int {
-		if serverproperties.DecidesDeletion(f.Name) {
-			return 0
-		}
+	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.rank(), b.rank())) })
+	return all
+}
+
+// rank puts the values that delete records first, and then those that keep them.
+func (d Difference) rank() int {
+	switch {
+	case serverproperties.MayDelete(d.Name, serverproperties.InPreferredUnit(d.Key, d.Want), d.Value):
+		return 0
+	case serverproperties.DecidesDeletion(d.Name):
 		return 1
 	}
-	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(rank(a), rank(b))) })
-	return all
+	return 2
 }
 
 // Message says what is wrong, and ends with a command that corrects it. remark goes between the two.
@@ -93,6 +98,9 @@ func (f Finding) advice(kc *v1beta1.KafkaCluster) string {
 	case Foreign:
 		return f.adviceOnForeignValue(kc)
 	case LogLevel:
+		if f.Want == "OFF" { // Kafka's API lacks that level
+			return fmt.Sprintf("Only a restart resets it: kubectl koperator restart %s %d -n %s", kc.Name, f.Nodes[0], kc.Namespace)
+		}
 		return "Reset it with: " + cluster.UnsetLoggersCommand(kc, f.first(), f.Name)
 	default:
 		return fmt.Sprintf("Look for the cause with: kubectl koperator logs %s %d -n %s", kc.Name, f.Nodes[0], kc.Namespace)
@@ -107,5 +115,5 @@ func (f Finding) adviceOnForeignValue(kc *v1beta1.KafkaCluster) string {
 	if f.KeepsRecords {
 		return fmt.Sprintf("Add it to %s, or let Kafka delete the records that it keeps with: %s", field, command)
 	}
-	return fmt.Sprintf("Add it to %s, or delete it with: %s", field, command)
+	return fmt.Sprintf("Unless it belongs in %s, delete it with: %s", field, command)
 }

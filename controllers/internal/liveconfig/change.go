@@ -55,9 +55,6 @@ func (c Change) Only(keys []string) Change {
 	return part
 }
 
-// DecidesDeletion reports whether a property affects which records Kafka deletes.
-func DecidesDeletion(key string) bool { return serverproperties.DecidesDeletion(key) }
-
 // Inseparable groups the keys that must take effect together. A new cleanup policy with the previous retention or
 // compaction lag, or vice versa, can delete records that both specs would keep.
 func Inseparable(keys []string) [][]string {
@@ -66,7 +63,7 @@ func Inseparable(keys []string) [][]string {
 	}
 	groups := [][]string{nil}
 	for _, key := range keys {
-		if DecidesDeletion(key) {
+		if serverproperties.DecidesDeletion(key) {
 			groups[0] = append(groups[0], key)
 		} else {
 			groups = append(groups, []string{key})

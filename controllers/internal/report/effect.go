@@ -7,6 +7,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/effective"
+	"koperator.dev/koperator/internal/serverproperties"
 )
 
 // Reasons of the condition ConfigurationApplied, for a value in effect that differs from the spec.
@@ -47,4 +48,12 @@ func others(found []effective.Finding) string {
 
 func (f findings) notInEffect(reasons ...string) string {
 	return f.failed(v1beta1.ConditionConfigurationApplied, reasons...)
+}
+
+// overriddenRetention is urgent, because Kafka may be deleting records. Such a finding is the first.
+func (f findings) overriddenRetention() string {
+	if len(f.NotInEffect) == 0 || !serverproperties.DecidesDeletion(f.NotInEffect[0].Name) {
+		return ""
+	}
+	return f.notInEffect(ReasonOverridden)
 }

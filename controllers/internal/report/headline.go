@@ -15,6 +15,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // headline is the MESSAGE of kubectl get: the worst problem for clients, on one line.
@@ -35,20 +36,21 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		cluster.UnfinishedRestore(r.Resource),
 		// Clients are throttled, or one more fault would reach them.
 		f.failed(v1beta1.ConditionDiskSpaceAvailable, "VolumeNearlyFull"),
-		f.notReady(),
+		followedBy(f.notReady(), rebalancing.operation), // the operation may be what replaces a dead broker
 		f.firstNode(func(n *snapshot.Node) string { return r.diskTrouble(n).message }),
 		f.failed(v1beta1.ConditionCertificatesValid), // a change can wait for weeks, and must not hide this
-		f.notInEffect(ReasonOverridden),              // it may be deleting records
+		f.overriddenRetention(),
 		// A change does not advance.
 		f.blocker(func(b v1beta1.BlockedBy) bool { return blocked.Action(b.Action) == blocked.Reconcile }),
 		rebalancing.problem,
-		f.blocker(func(b v1beta1.BlockedBy) bool { return !awaitsData(b) && !isIntended(b) }),
+		followedBy(f.blocker(func(b v1beta1.BlockedBy) bool { return !awaitsData(b) && !isIntended(b) }), rebalancing.operation),
 		rebalancing.wait,
 		cmp.Or(r.Proposed...),
 		f.blocker(func(v1beta1.BlockedBy) bool { return true }),
 		f.notInEffect(ReasonNotInEffect),
 		// Warnings.
 		f.unrouted(),
+		f.notInEffect(ReasonOverridden),
 		cluster.UnfinishedRecovery(r.Resource),
 		cluster.HeldRetention(r.Resource),
 		f.firstNode(func(n *snapshot.Node) string { return nodestate.RecentMemoryShortage(n.Pod, r.Now) }),
@@ -60,6 +62,15 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.specWarning(),
 	)
 	return shorten(strings.ReplaceAll(worst, "\n", "; "))
+}
+
+// followedBy adds a message to a problem, if there are both. It shortens the problem, because the message ends with a command.
+func followedBy(problem, message string) string {
+	const shortestProblem = 80
+	if problem == "" || message == "" {
+		return problem
+	}
+	return reconcile.Shorten(problem, max(reconcile.MaxMessage-len(message)-len("; "), shortestProblem)) + "; " + message
 }
 
 // findings has the candidates for the headline. Each is empty if it does not apply.

@@ -20,7 +20,11 @@ var (
 )
 
 // Rebalancing says why data does not move without a user's help, according to cruisecontrol-manager's part of the status.
-type Rebalancing struct{ problem, wait string }
+type Rebalancing struct {
+	problem, wait string
+	// operation is the wait, if it is that of an operation.
+	operation string
+}
 
 // RebalancingOf reads that part.
 func RebalancingOf(kc *v1beta1.KafkaCluster) (r Rebalancing) {
@@ -28,7 +32,7 @@ func RebalancingOf(kc *v1beta1.KafkaCluster) (r Rebalancing) {
 		return r
 	}
 	engine := ptr.Deref(kc.Status.CruiseControl, v1beta1.CruiseControlStatus{})
-	r.problem, r.wait = cmp.Or(cluster.CruiseControlFailure(kc), engine.Stalled), engine.AwaitsUser
+	r = Rebalancing{problem: cmp.Or(cluster.CruiseControlFailure(kc), engine.Stalled), wait: engine.AwaitsUser, operation: engine.AwaitsUser}
 	if !meta.IsStatusConditionFalse(kc.Status.Conditions, v1beta1.ConditionDataPlaced) {
 		return r
 	}

@@ -2,13 +2,16 @@ package report
 
 import (
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/blocked"
+	"koperator.dev/koperator/controllers/internal/effective"
 	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/internal/snapshot/snapshottest"
+	"koperator.dev/koperator/internal/kafka"
 )
 
 func TestWhatWaitsForAUserIsInTheHeadline(t *testing.T) {
@@ -55,4 +58,27 @@ func TestMissingAddressIsExplainedByItsCause(t *testing.T) {
 		c.Resource.Status.Conditions = []metav1.Condition{{Type: v1beta1.ConditionExternalAccessReady, Status: metav1.ConditionFalse, Reason: reason, Message: "raise the count"}}
 		requireMatch(t, statusOf(c).Summary.Message, want)
 	}
+}
+
+func TestOnlyAnOverriddenRetentionGoesBeforeAWait(t *testing.T) {
+	for key, want := range map[string]string{"compression.type": "^delete the throttle$", "log.retention.ms": "--node=100 log.retention.ms$"} {
+		c := protected(t, snapshottest.Orders())
+		c.Resource.Spec.Rebalancing = &v1beta1.Automation{}
+		results := Results{NotInEffect: []effective.Finding{{Nodes: []int32{100}, Difference: effective.Difference{Key: key, Name: key, Source: kafka.FromNode}}}}
+		requireMatch(t, Status(&rollout.Survey{Cluster: c.Snapshot()}, results).Summary.Message, key+"$")
+		c.Resource.Status.CruiseControl = &v1beta1.CruiseControlStatus{AwaitsUser: "delete the throttle"}
+		requireMatch(t, Status(&rollout.Survey{Cluster: c.Snapshot()}, results).Summary.Message, want)
+	}
+}
+
+func TestDeadBrokerDoesNotHideWhatItsRemovalWaitsFor(t *testing.T) {
+	c := protected(t, snapshottest.Orders())
+	c.Resource.Spec.Rebalancing = &v1beta1.Automation{}
+	c.Resource.Status.CruiseControl = &v1beta1.CruiseControlStatus{AwaitsUser: "delete the throttle"}
+	c.AddTopic("a", 2, 100, 101, 102)
+	c.Drop(102)
+	c.Unschedulable(102)
+	c.Fence(102)
+	c.Wait(time.Hour)
+	requireMatch(t, statusOf(c).Summary.Message, "^broker 102: .*; delete the throttle$")
 }

@@ -23,8 +23,8 @@ const ReasonForeignThrottle = "ForeignThrottle"
 
 // These bound a message's parts, so that the command at its end is never cut off.
 const (
-	maxValueBytes  = 40
-	maxBrokerBytes = 400
+	maxValueBytes = 40
+	maxListBytes  = 400
 )
 
 // RatesOfMove returns the brokers of the move, and the rates on each that would override replicationThrottle. It is empty for a mere
@@ -72,7 +72,7 @@ func (t Throttler) brokerConflict(rates map[int32]sets.Set[string]) string {
 		if inSpec != "" {
 			return inSpec
 		}
-		if len(foreign) == 0 || len(fmt.Sprint(brokers)) > maxBrokerBytes {
+		if len(foreign) == 0 || len(fmt.Sprint(brokers)) > maxListBytes {
 			continue
 		}
 		if first == nil {
@@ -135,18 +135,30 @@ func (t Throttler) clusterConflict(owner throttle.Owner, rates map[int32]sets.Se
 	return fromOthers("all brokers have "+describeValues(foreign), cluster.UnsetCommand(t.resource(), nil, slices.Sorted(maps.Keys(foreign))...))
 }
 
+// topicConflict names one topic's lists. Its command covers as many of the other topics as fit.
 func (t Throttler) topicConflict(owner throttle.Owner) string {
+	var what string
+	var topics []string
+	names := sets.New[string]()
 	for _, topic := range t.topics() {
-		if foreign := owner.ForeignLists(*t.Throttles, topic); len(foreign) > 0 {
-			command := cluster.UnsetTopicCommand(t.resource(), topic, slices.Sorted(maps.Keys(foreign))...)
-			return fromOthers(fmt.Sprintf("topic %s has %s", topic, describeValues(foreign)), command)
+		foreign := owner.ForeignLists(*t.Throttles, topic)
+		if len(foreign) == 0 {
+			continue
 		}
+		if len(topics) > 0 && len(fmt.Sprint(topics, topic)) > maxListBytes {
+			break
+		}
+		what, topics = cmp.Or(what, fmt.Sprintf("topic %s has %s", topic, describeValues(foreign))), append(topics, topic)
+		names.Insert(slices.Collect(maps.Keys(foreign))...)
 	}
-	return ""
+	if len(topics) == 0 {
+		return ""
+	}
+	return fromOthers(what, cluster.UnsetTopicCommand(t.resource(), topics, sets.List(names)...))
 }
 
 func fromOthers(what, command string) string {
-	return what + ", which this operation has not set: remove replicationThrottle, or run " + command
+	return what + ", which this operation has not set: remove replicationThrottle, or once the other tool has finished, run " + command
 }
 
 // fromSpec offers no command, because broker-manager would set the rate again.

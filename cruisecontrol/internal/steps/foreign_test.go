@@ -1,6 +1,7 @@
 package steps
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -50,5 +51,18 @@ func TestDiskRateIsClaimedOnceAnotherClientHasRemovedIt(t *testing.T) {
 	action, _ := throttler.Apply()
 	if keep, ok := action.(decision.KeepRecord); !ok || keep.Record.Throttle.KeepsDiskRate {
 		t.Errorf("got %+v", action)
+	}
+}
+
+func TestOneCommandCoversManyTopics(t *testing.T) {
+	throttler := throttledEverywhere(200)
+	throttler.Throttles.Brokers, throttler.Throttles.Topics = nil, map[string]map[string]string{}
+	for i := range throttler.Record.Moves {
+		topic := fmt.Sprintf("topic-%03d", i)
+		throttler.Record.Moves[i].Topic = topic
+		throttler.Throttles.Topics[topic] = map[string]string{throttle.LeaderReplicas: "*", throttle.FollowerReplicas: "*"}
+	}
+	if got := throttler.conflict(); len(got) > decision.MaxSummary-100 || !strings.Contains(got, "--topic=topic-000,") || !strings.Contains(got, ",topic-030") {
+		t.Errorf("%d bytes: %s", len(got), got)
 	}
 }
