@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"koperator.dev/koperator/internal/cluster"
@@ -64,7 +65,11 @@ func (u *unset) levelDeletion(ctx context.Context, title string, level int32) (d
 	if level == kafka.ClusterWide {
 		affected, source = cluster.Brokers(u.kc), kafka.FromCluster
 	}
+	own := u.ownValues(level)
 	mayDeleteRecords := func(key string) bool {
+		if value, isOwn := own[key]; isOwn {
+			return serverproperties.MayDelete(key, current[key], value)
+		}
 		return serverproperties.DecidesDeletion(key) && slices.ContainsFunc(affected, func(id int32) bool {
 			settings, err := u.admin.Settings(ctx, id, nil)
 			if err != nil {
@@ -75,8 +80,31 @@ func (u *unset) levelDeletion(ctx context.Context, title string, level int32) (d
 			return setting.Source == source && serverproperties.MayDelete(key, setting.Value, next)
 		})
 	}
-	send := func(keys []string) error { return u.admin.AlterDynamicConfig(ctx, level, nil, keys) }
+	send := func(keys []string) error {
+		set := maps.Clone(own)
+		maps.DeleteFunc(set, func(key, _ string) bool { return !slices.Contains(keys, key) })
+		return u.admin.AlterDynamicConfig(ctx, level, set, slices.DeleteFunc(keys, func(key string) bool { _, isOwn := own[key]; return isOwn }))
+	}
 	return deletion{title, current, mayDeleteRecords, send}, err
+}
+
+// ownValues returns what broker-manager sets at a level. These replace a value at once, or a node would fall back to the one that it
+// started with until the next reconcile. Thread counts are left to broker-manager, which changes them in steps.
+func (u *unset) ownValues(level int32) map[string]string {
+	own := map[string]string{}
+	if level == kafka.ClusterWide {
+		for key, value := range u.kc.Spec.Config {
+			own[key] = string(value)
+		}
+	}
+	node, _ := cluster.NodeOf(u.kc, level) // neither the cluster nor a leaving node has an entry
+	for _, p := range node.Config {
+		if p.Origin != cluster.ClusterConfig {
+			own[p.Key] = p.Value
+		}
+	}
+	maps.DeleteFunc(own, func(key, _ string) bool { return !serverproperties.IsLive(key) || serverproperties.ChangesInSteps(key) })
+	return own
 }
 
 func (d deletion) present(keys []string) []string {

@@ -18,8 +18,9 @@ import (
 
 func ordersWithLogging() *v1beta1.KafkaCluster {
 	return &v1beta1.KafkaCluster{ObjectMeta: metav1.ObjectMeta{Name: "orders", Namespace: "kafka"}, Spec: v1beta1.KafkaClusterSpec{
-		NodeGroups: []v1beta1.NodeGroup{{Name: "all", Roles: []v1beta1.Role{v1beta1.RoleBroker}, IDs: []int32{100, 101}}},
-		Logging:    &v1beta1.Logging{Loggers: map[string]v1beta1.LogLevel{"kafka.network.RequestChannel$": "ERROR"}},
+		NodeGroups:   []v1beta1.NodeGroup{{Name: "all", Roles: []v1beta1.Role{v1beta1.RoleBroker}, IDs: []int32{100, 101}}},
+		NodeTemplate: v1beta1.NodeTemplate{Config: v1beta1.Config{"log.segment.bytes": "2000000"}},
+		Logging:      &v1beta1.Logging{Loggers: map[string]v1beta1.LogLevel{"kafka.network.RequestChannel$": "ERROR"}},
 	}}
 }
 
@@ -62,6 +63,8 @@ func TestUnsetDoesWhatMessagesAdvise(t *testing.T) {
 	for command, want := range map[string]string{
 		cluster.UnsetCommand(kc, []int32{100, 101}, "num.io.threads", "compression.type"):                    "AlterDynamicConfig 100 -compression.type -num.io.threads; AlterDynamicConfig 101 -num.io.threads",
 		cluster.UnsetCommand(kc, nil, "compression.type"):                                                    "AlterDynamicConfig cluster -compression.type",
+		cluster.UnsetCommand(kc, nil, "log.segment.bytes"):                                                   "AlterDynamicConfig cluster log.segment.bytes=2000000", // not the one that a node started with
+		cluster.UnsetCommand(kc, []int32{100}, "log.segment.bytes"):                                          "AlterDynamicConfig 100 -log.segment.bytes",
 		cluster.UnsetCommand(kc, nil, "num.io.threads"):                                                      "",
 		cluster.UnsetLoggersCommand(kc, []int32{101}, "root", "kafka.network.RequestChannel$"):               "SetLogLevels 101 kafka.network.RequestChannel$=ERROR root=INFO",
 		cluster.UnsetTopicCommand(kc, []string{"-clicks", "views"}, "leader.replication.throttled.replicas"): "AlterTopicConfigs -clicks: -leader.replication.throttled.replicas; AlterTopicConfigs views: -leader.replication.throttled.replicas",
@@ -73,9 +76,9 @@ func TestUnsetDoesWhatMessagesAdvise(t *testing.T) {
 		k.AddTopic("-clicks", 1, []int32{100})
 		k.AddTopic("views", 1, []int32{100})
 		k.Edit(func(s *kafkafake.State) {
-			s.Configs[100] = map[string]string{"num.io.threads": "4", "compression.type": "lz4", "message.max.bytes": "5"}
+			s.Configs[100] = map[string]string{"num.io.threads": "4", "compression.type": "lz4", "log.segment.bytes": "5"}
 			s.Configs[101] = map[string]string{"num.io.threads": "4"}
-			s.Configs[kafka.ClusterWide] = map[string]string{"compression.type": "zstd"}
+			s.Configs[kafka.ClusterWide] = map[string]string{"compression.type": "zstd", "log.segment.bytes": "6"}
 			s.TopicConfigs["views"] = map[string]string{"leader.replication.throttled.replicas": "0:100"}
 			s.TopicConfigs["-clicks"] = map[string]string{"leader.replication.throttled.replicas": "*"}
 		})

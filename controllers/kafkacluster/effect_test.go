@@ -145,3 +145,34 @@ func TestNodeThatCannotBeCheckedIsReported(t *testing.T) {
 	w.idle(3)
 	w.requireApplied("ConfigurationUnreadable", "in effect on nodes 0,1,2,100,101,102 cannot be read")
 }
+
+func TestLongerRetentionThatReplacesKoperatorsOwnStays(t *testing.T) {
+	t.Parallel()
+	for level, flag := range map[int32]string{kafka.ClusterWide: "--cluster-wide", 100: "--node=100"} {
+		w := newWorld(t)
+		w.Started()
+		setInSpec := func(value string) {
+			edit := harness.SetConfig("log.retention.ms", value)
+			if level != kafka.ClusterWide {
+				edit = harness.ConfigOf(level, "log.retention.ms", value)
+			}
+			w.Edit("orders", edit)
+			w.PassUntilIdle("orders")
+		}
+		setInSpec("100000")
+		w.setWithKafkasTools(level, "log.retention.ms", thirtyDays)
+		w.RestartManager()
+		w.idle(12)
+		w.requireApplied("ChangesPending", "unset orders -n "+w.Namespace+" "+flag+" log.retention.ms")
+		if got := w.runsWith(100, "log.retention.ms"); got != thirtyDays {
+			t.Errorf("%s: the retention became %s", flag, got)
+		}
+
+		setInSpec(thirtyDays)
+		w.requireApplied("AsWanted", "")
+		setInSpec("100000") // a user's edit may shorten it
+		if w.requireApplied("AsWanted", ""); w.runsWith(100, "log.retention.ms") != "100000" {
+			t.Errorf("%s: the spec's shorter retention is not applied", flag)
+		}
+	}
+}

@@ -49,7 +49,7 @@ func (d *dynamic) alterLevel(ctx context.Context, level int32, wanted map[string
 	if err != nil {
 		return nil, err
 	}
-	change, held = d.hold(level, change)
+	change, held = d.hold(level, current, change)
 	if change, err = d.firstSteps(ctx, level, current, change); err != nil {
 		return nil, err
 	}

@@ -130,6 +130,7 @@ func (d *dynamic) applyLevel(ctx context.Context, level int32, wanted map[string
 	held, err := d.alterLevel(ctx, level, wanted, owned)
 	if err == nil {
 		d.record.Confirm(level, func(key string) bool { return isWanted(key) && !slices.Contains(held, key) })
+		d.record.NoteApplied(level, wanted, held)
 	}
 	if err != nil || len(held) > 0 || len(d.unfinished[level]) > 0 {
 		d.Pending = append(d.Pending, d.title(level))

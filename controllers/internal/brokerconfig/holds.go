@@ -11,6 +11,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/liveconfig"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/properties"
 	"koperator.dev/koperator/internal/serverproperties"
@@ -20,12 +21,13 @@ import (
 type hold struct{ reason, until string }
 
 // hold removes from a change what would do harm now, together with all that is inseparable from it.
-func (d *dynamic) hold(level int32, change liveconfig.Change) (rest liveconfig.Change, held []string) {
+func (d *dynamic) hold(level int32, current map[string]string, change liveconfig.Change) (rest liveconfig.Change, held []string) {
 	var free []string
 	for _, keys := range liveconfig.Inseparable(change.Keys()) {
 		var h hold
 		for _, key := range keys {
-			h = cmp.Or(h, d.holdForOwnValue(level, key, change.Set[key]), d.holdForCleaner(level, key), d.holdForEligible(key))
+			h = cmp.Or(h, d.holdForOwnValue(level, key, change.Set[key]), d.holdForCleaner(level, key), d.holdForEligible(key),
+				d.holdForRecords(level, key, current[key], change.Set[key]))
 		}
 		if h.reason == "" {
 			free = append(free, keys...)
@@ -35,6 +37,20 @@ func (d *dynamic) hold(level int32, change liveconfig.Change) (rest liveconfig.C
 		d.Waits.Add(d.Node(level), blocked.Configure, h.reason, fmt.Sprintf("%s stays as it is for %s until %s", strings.Join(keys, " with "), d.title(level), h.until))
 	}
 	return change.Only(free), held
+}
+
+// holdForRecords keeps a value with which another tool has replaced Koperator's, if setting it back could delete records.
+func (d *dynamic) holdForRecords(level int32, key, current, wanted string) hold {
+	isForeign := current != "" && d.record.WasApplied(level, key, wanted)
+	if !isForeign || !serverproperties.MayDelete(key, current, wanted) {
+		return hold{}
+	}
+	var nodes []int32
+	if level != kafka.ClusterWide {
+		nodes = []int32{level}
+	}
+	return hold{"Overridden", fmt.Sprintf("you decide: it was set to %s with Kafka's tools, but the spec says %s. "+
+		"Put that value into the spec, or let Kafka delete the records that it keeps with: %s", current, wanted, cluster.UnsetCommand(d.Resource, nodes, key))}
 }
 
 // holdForOwnValue holds a cluster-wide change that a node would get in place of its own value. A cluster-wide value overrides the node's

@@ -80,8 +80,29 @@ func (w Wanted) deciding(key string, have map[string]kafka.Setting) (names []str
 			names = append(names, name)
 		}
 	}
+	if other := otherLimit[units[0]]; w.isForeignLimit(other, have[other]) {
+		names = append(names, other)
+	}
 	slices.Sort(names)
 	return names
+}
+
+// otherLimit pairs the two retention limits. Kafka deletes records at whichever it reaches first.
+var otherLimit = map[string]string{"log.retention.ms": "log.retention.bytes", "log.retention.bytes": "log.retention.ms"}
+
+// isForeignLimit reports whether another tool has set a retention limit that the spec has in no unit.
+func (w Wanted) isForeignLimit(name string, have kafka.Setting) bool {
+	isUnlimited := strings.HasPrefix(have.Value, "-")
+	return w.isForeign(name, have) && !isUnlimited && !slices.ContainsFunc(serverproperties.Units(name), w.has)
+}
+
+func (w Wanted) isForeign(name string, have kafka.Setting) bool {
+	return isDynamic(have) && !slices.Contains(w.Managed[have.Source], name)
+}
+
+// isOtherLimit reports whether the value in effect is the retention limit that the spec lacks.
+func (d Difference) isOtherLimit() bool {
+	return d.Name == otherLimit[serverproperties.Units(d.Key)[0]]
 }
 
 func (w Wanted) has(key string) bool { _, isSet := w.Config[key]; return isSet }
@@ -94,7 +115,7 @@ func (w Wanted) compare(key, name string, have kafka.Setting) (d Difference, dif
 		return d, false
 	}
 	d = Difference{Kind: Unapplied, Key: key, Want: want, Name: name, Value: have.Value, Source: have.Source}
-	if isDynamic(have) && !slices.Contains(w.Managed[have.Source], name) {
+	if w.isForeign(name, have) {
 		next := serverproperties.InPreferredUnit(have.Next.Name, have.Next.Value)
 		d.Kind, d.KeepsRecords = Foreign, serverproperties.MayDelete(name, have.Value, cmp.Or(w.dynamicValue(name), next))
 		return d, true

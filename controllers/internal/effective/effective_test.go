@@ -67,6 +67,14 @@ func TestCompare(t *testing.T) {
 		"the node has not restarted with the longer retention": {
 			spec: "log.retention.hours=720", file: "log.retention.hours=1", shared: "log.retention.ms=604800000", want: "let Kafka delete the records",
 		},
+		"a size limits the spec's time": {
+			spec: "log.retention.hours=720", own: "log.retention.bytes=1000",
+			want: "log.retention.bytes=1000 is in effect on node 100, from per-node dynamic configuration, and can delete records that the spec's log.retention.hours=720 would keep",
+		},
+		"a time limits the spec's size": {spec: "log.retention.bytes=1000", shared: "log.retention.ms=5", want: "--cluster-wide log.retention.ms"},
+		"the other limit is off":        {spec: "log.retention.bytes=1000", shared: "log.retention.ms=-1"},
+		"the other limit is ours":       {spec: "log.retention.bytes=1000", own: "log.retention.ms=5", ourOwn: []string{"log.retention.ms"}},
+		"the spec has both limits":      {spec: "log.retention.bytes=1000 log.retention.hours=1", shared: "log.retention.ms=3600000"},
 		"a listener's value wins": {
 			spec: "ssl.protocol=TLSv1.3", file: "ssl.protocol=TLSv1.3", own: "listener.name.a.ssl.protocol=TLSv1.2", want: "--node=100 listener.name.a.ssl.protocol",
 		},

@@ -45,7 +45,7 @@ func Findings(byNode map[int32][]Difference) (all []Finding) {
 // rank puts the values that delete records first, and then those that keep them.
 func (d Difference) rank() int {
 	switch {
-	case serverproperties.MayDelete(d.Name, serverproperties.InPreferredUnit(d.Key, d.Want), d.Value):
+	case d.Kind == Foreign && d.isOtherLimit(), serverproperties.MayDelete(d.Name, serverproperties.InPreferredUnit(d.Key, d.Want), d.Value):
 		return 0
 	case serverproperties.DecidesDeletion(d.Name):
 		return 1
@@ -65,7 +65,11 @@ func (f Finding) problem() string {
 	case LogLevel:
 		return fmt.Sprintf("logger %s is at %s on %s, but the spec says %s", f.Name, f.Value, f.nodes(), f.Want)
 	}
-	return fmt.Sprintf("%s is in effect on %s, from %s, but the spec says %s", property(f.Name, f.Value), f.nodes(), sources[f.Source], property(f.Key, f.Want))
+	inEffect := fmt.Sprintf("%s is in effect on %s, from %s", property(f.Name, f.Value), f.nodes(), sources[f.Source])
+	if f.isOtherLimit() {
+		return fmt.Sprintf("%s, and can delete records that the spec's %s would keep", inEffect, property(f.Key, f.Want))
+	}
+	return inEffect + ", but the spec says " + property(f.Key, f.Want)
 }
 
 var sources = map[kafka.Source]string{

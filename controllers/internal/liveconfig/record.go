@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/serverproperties"
 )
 
 // Record lists the keys that Koperator owns at each level. It is stored before Kafka is updated, so a crash cannot
@@ -14,23 +15,26 @@ import (
 type Record struct {
 	// pending are the owned keys of nodes that Kafka has never been seen to accept.
 	owned, pending map[int32][]string
+	// applied are the properties that decide deletion, as KEY=VALUE, that Kafka has last accepted from Koperator.
+	applied map[int32][]string
 }
 
 const (
 	clusterLevel  = "cluster"
 	nodePrefix    = "node-"
 	pendingSuffix = ".pending"
+	appliedSuffix = ".applied"
 )
 
 // ReadRecord is the reverse of Data. It ignores entries that it does not know.
 func ReadRecord(data map[string]string) Record {
-	r := Record{map[int32][]string{}, map[int32][]string{}}
-	for name, keys := range data {
-		name, isPending := strings.CutSuffix(name, pendingSuffix)
-		if level, ok := parseLevel(name); ok && isPending {
-			r.pending[level] = strings.Fields(keys)
-		} else if ok {
-			r.owned[level] = strings.Fields(keys)
+	r := Record{map[int32][]string{}, map[int32][]string{}, map[int32][]string{}}
+	for suffix, levels := range r.bySuffix() {
+		for name, keys := range data {
+			name, hasSuffix := strings.CutSuffix(name, suffix)
+			if level, ok := parseLevel(name); ok && hasSuffix {
+				levels[level] = strings.Fields(keys)
+			}
 		}
 	}
 	return r
@@ -39,7 +43,7 @@ func ReadRecord(data map[string]string) Record {
 // Data is the record as the data of a ConfigMap.
 func (r Record) Data() map[string]string {
 	data := map[string]string{}
-	for suffix, levels := range map[string]map[int32][]string{"": r.owned, pendingSuffix: r.pending} {
+	for suffix, levels := range r.bySuffix() {
 		for level, keys := range levels {
 			if len(keys) > 0 {
 				data[levelName(level)+suffix] = strings.Join(slices.Sorted(slices.Values(keys)), "\n")
@@ -47,6 +51,10 @@ func (r Record) Data() map[string]string {
 		}
 	}
 	return data
+}
+
+func (r Record) bySuffix() map[string]map[int32][]string {
+	return map[string]map[int32][]string{"": r.owned, pendingSuffix: r.pending, appliedSuffix: r.applied}
 }
 
 // Owned are the keys that are ours at a level.
@@ -77,6 +85,27 @@ func (r Record) Confirm(level int32, isAccepted func(key string) bool) {
 // Settle records that a level has converged, and drops the removed keys.
 func (r Record) Settle(level int32, isGone func(key string) bool) {
 	r.owned[level], r.pending[level] = slices.DeleteFunc(r.owned[level], isGone), nil
+}
+
+// WasApplied reports whether Kafka has had this value of a property that decides deletion. If it has another one now, that is not Koperator's.
+func (r Record) WasApplied(level int32, key, value string) bool {
+	return slices.Contains(r.applied[level], appliedEntry(key, value))
+}
+
+// NoteApplied records the wanted values that Kafka has accepted. Those that are held keep their entry.
+func (r Record) NoteApplied(level int32, wanted map[string]string, held []string) {
+	var entries []string
+	for key, value := range wanted {
+		isApplied := !slices.Contains(held, key) || r.WasApplied(level, key, value)
+		if serverproperties.DecidesDeletion(key) && isApplied {
+			entries = append(entries, appliedEntry(key, value))
+		}
+	}
+	r.applied[level] = entries
+}
+
+func appliedEntry(key, value string) string {
+	return key + "=" + strings.Join(strings.Fields(value), "")
 }
 
 func levelName(level int32) string {
