@@ -39,7 +39,7 @@ func TestManualRollout(t *testing.T) {
 	if got := w.Replaced(before); len(got) > 0 {
 		t.Fatalf("%v were restarted, and nobody asked for it", got)
 	}
-	if b := w.BlockedBy("restart of broker 100"); b.Reason != rollout.WaitManual || !strings.Contains(b.Message, "kubectl annotate pod orders-100 kafka.koperator.dev/restart=yes") {
+	if b := w.BlockedBy("restart of broker 100"); b.Reason != rollout.WaitManual || !strings.Contains(b.Message, "kubectl annotate pod orders-100 -n "+w.Namespace+" kafka.koperator.dev/restart=yes") {
 		t.Errorf("it is not told what to do: %+v", b)
 	}
 	w.RequestRestart("orders-101")

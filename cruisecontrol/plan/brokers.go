@@ -94,6 +94,7 @@ func needsReplicas(v *view, h history, t target) (isDue bool, drainedBy *operati
 	case t.undo != "":
 		return true, nil
 	case wasEvacuated(v, h, t, last):
+	case isLeftEmpty(v, h, t, last):
 	case last != nil:
 		return h.isStillDue(last, t), nil
 	case v.isFirstSpec() || !v.isNearlyEmpty(t.broker):
@@ -101,6 +102,14 @@ func needsReplicas(v *view, h history, t target) (isDue bool, drainedBy *operati
 	}
 	drainedBy = h.manualDrain(v1beta1.RemoveBrokers, t)
 	return drainedBy == nil, drainedBy
+}
+
+// isLeftEmpty reports whether a new broker deserves a second rebalance. The first one moves nothing if a removal is going to fill the
+// broker, and that removal can be called off.
+func isLeftEmpty(v *view, h history, t target, last *operation) bool {
+	idle := where(h, func(op *operation) bool { return op.wasCreatedFor(v1beta1.AddBrokers, t) && op.hasFoundNothingToMove() })
+	isFirstAttempt := len(idle) == 1 && idle[0] == last
+	return isFirstAttempt && len(v.drainingBrokers()) == 0 && v.isNearlyEmpty(t.broker)
 }
 
 // staysEmpty explains how to undo the manual drain of a broker or volume.

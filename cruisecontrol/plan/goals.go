@@ -22,7 +22,7 @@ func checkOf(f Facts, violations, racks []placement.Violation) *GoalCheck {
 	check, listed := &GoalCheck{At: f.Now}, ptr.Deref(onGoalViolation(f.Cluster), v1beta1.GoalViolationAutomation{}).AdditionalGoals
 	var advice []string
 	for _, v := range violations {
-		found := fmt.Sprintf("%s is violated (%s): run \"kubectl koperator rebalance %s\"", v.Goal, v.Message, f.Cluster.Name)
+		found := fmt.Sprintf("%s is violated (%s): run \"kubectl koperator rebalance %s -n %s\"", v.Goal, v.Message, f.Cluster.Name, f.Cluster.Namespace)
 		switch span, isAdditional := additionalGoals[v.Goal]; {
 		case isAdditional && !slices.Contains(listed, string(v.Goal)):
 			advice = append(advice, found+", or add the goal to onGoalViolation.additionalGoals")

@@ -84,6 +84,10 @@ func (o *operation) hasMoved() bool {
 	return o.Status.Phase == v1beta1.OperationSucceeded || o.wasTriedBefore()
 }
 
+func (o *operation) hasFoundNothingToMove() bool {
+	return o.Status.Phase == v1beta1.OperationSucceeded && o.Status.Proposal != nil && o.Status.Proposal.ReplicaMovements == 0
+}
+
 // wasTriedBefore reports whether a previous attempt was submitted. Its progress is unknown.
 func (o *operation) wasTriedBefore() bool {
 	return slices.ContainsFunc(o.Status.History, func(a v1beta1.OperationAttempt) bool {

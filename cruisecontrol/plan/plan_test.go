@@ -225,6 +225,25 @@ var told = map[string]func(*story){
 		s.addBroker(104, 105)
 		s.passes(20)
 	},
+	"replacement-is-called-off": func(s *story) {
+		s.idle = true
+		s.tell("When broker 103 is replaced with broker 104, which the removal is to fill, and nothing has moved yet:")
+		s.dropBroker(103)
+		s.addBroker(104)
+		s.passes(5)
+		findNothingToMove := func() {
+			status := &s.operations[len(s.operations)-1].Status
+			status.Phase, status.CompletionTime, status.Proposal = v1beta1.OperationSucceeded, &metav1.Time{Time: s.now}, &v1beta1.OperationProposal{}
+		}
+		findNothingToMove()
+		s.passes(2)
+		s.tell("When broker 103 is put back:")
+		s.addBroker(103)
+		s.passes(4)
+		s.tell("When that operation finds nothing to move either:")
+		findNothingToMove()
+		s.passes(4)
+	},
 	"broker-added-and-another-does-not-come": func(s *story) {
 		s.tell("When brokers 104 and 105 are added, and broker 105 cannot start:")
 		s.slow[105] = true

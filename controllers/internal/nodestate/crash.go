@@ -50,7 +50,7 @@ func CausesIn(log []byte) LoggedCauses {
 // whyEnded explains an exit of Kafka on one line.
 func whyEnded(pod *corev1.Pod, ended *corev1.ContainerStateTerminated, logged LoggedCauses) string {
 	return cmp.Or(memoryShortage(pod, ended), spaceShortage(ended.Message), logged.Disk.Advice(), diskfault.In(ended.Message).Advice(),
-		logged.Registration, lastError(ended.Message), fmt.Sprintf("see kubectl logs --previous %s -c %s", pod.Name, desired.KafkaContainer))
+		logged.Registration, lastError(ended.Message), fmt.Sprintf("see kubectl logs --previous %s -c %s -n %s", pod.Name, desired.KafkaContainer, pod.Namespace))
 }
 
 // LastCrash returns the previous exit of a Kafka that has not been ready since, or nil.

@@ -207,7 +207,7 @@ func isStillStarting(f Facts) bool {
 }
 
 func stillStarting(pod *corev1.Pod) State {
-	return State{Broken, ReasonStillStarting, fmt.Sprintf("Kafka has been starting for more than %s. See kubectl logs %s: if it neither recovers its logs nor waits for the controllers, delete the Pod", startTooLong, pod.Name), false}
+	return State{Broken, ReasonStillStarting, fmt.Sprintf("Kafka has been starting for more than %s. See kubectl logs %s -n %s: if it neither recovers its logs nor waits for the controllers, delete the Pod", startTooLong, pod.Name, pod.Namespace), false}
 }
 
 func withoutPod(f Facts) State {

@@ -17,7 +17,7 @@ import (
 const heapExhausted = "Terminating due to java.lang.OutOfMemoryError: Java heap space\n"
 
 func TestCrashHasOneCause(t *testing.T) {
-	const unknown = "see kubectl logs --previous orders-100 -c kafka"
+	const unknown = "see kubectl logs --previous orders-100 -c kafka -n shop"
 	frames := strings.Repeat("\tat kafka.Kafka.main(Kafka.scala:97)\n", 60)
 	for _, test := range []struct{ log, want string }{
 		{"java.io.FileOutputStream.<init>(Unknown Source)\n\t... 5 more\n", unknown},

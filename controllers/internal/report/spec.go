@@ -31,7 +31,7 @@ func Problems(c *snapshot.Cluster) []string {
 	}
 	problems = append(problems, ofNodes.texts()...)
 	if c.MetadataLost && !c.AllVolumesLost() {
-		problems = append(problems, "the volumes of all controllers are gone: rebuild them from the brokers with kubectl koperator recover-quorum; or set spec.stopped, "+
+		problems = append(problems, "the volumes of all controllers are gone: rebuild them from the brokers with kubectl koperator recover-quorum "+c.Resource.Name+" -n "+c.Resource.Namespace+"; or set spec.stopped, "+
 			"restore the controllers' PVCs with their labels and annotations, and unset it; or delete the brokers' PVCs if you do not need their data")
 	}
 	return problems

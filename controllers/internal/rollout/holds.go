@@ -110,7 +110,7 @@ func (s *Survey) PolicyHold(n *snapshot.Node) Hold {
 	switch settings := s.Resource.Spec.Rollout; {
 	case settings == nil:
 	case settings.Policy == v1beta1.RolloutManual:
-		return Hold{WaitManual, fmt.Sprintf("it waits for approval, because spec.rollout.policy is Manual: kubectl annotate pod %s %s=yes", n.Pod.Name, v1beta1.AnnotationRestart)}
+		return Hold{WaitManual, fmt.Sprintf("it waits for approval, because spec.rollout.policy is Manual: kubectl annotate pod %s -n %s %s=yes", n.Pod.Name, n.Pod.Namespace, v1beta1.AnnotationRestart)}
 	case settings.Policy == v1beta1.RolloutWindow && !s.Window.IsOpen:
 		return Hold{WaitWindow, "the next window opens at " + s.Window.Next.UTC().Format(time.RFC3339)}
 	}
