@@ -45,13 +45,16 @@ func TestValuesInEffect(t *testing.T) {
 	overrideSpec(t, cl)
 
 	t.Run("Diff", c.diffNamesTheOverride)
-	changedAt := time.Now()
 	c.change(t, func(spec *v1beta1.KafkaClusterSpec) { maps.Copy(spec.Config, liveProperties) })
 	c.followMessage(t, 20*time.Second, "log.retention.ms=600000 is in effect on node 100, from per-node")
+	c.followMessage(t, 2*time.Minute, "log.retention.bytes=900000000 is in effect on node 101, from per-node")
 	c.followMessage(t, 2*time.Minute, "log.roll.ms=7200000 is in effect on nodes 0,100,101, from cluster-wide")
 	c.requireOldRecordsStay(t, cl)
-	c.debugUntilReported(t, cl, 5*time.Minute-time.Since(changedAt))
-	c.followMessage(t, time.Minute, "logger "+watchedLogger+" is at DEBUG on node 101, but the spec says WARN")
+
+	replacedAt := time.Now()
+	replaceOwnValues(t, cl)
+	c.followMessage(t, 5*time.Minute, "it was set to -1 with Kafka's tools, but the spec says 2592000000", "--yes")
+	c.followMessage(t, 5*time.Minute-time.Since(replacedAt), "logger "+watchedLogger+" is at DEBUG on node 101, but the spec says WARN")
 	c.waitCondition(t, v1beta1.ConditionConfigurationApplied, 2*time.Minute)
 
 	onController := fmt.Sprintf("kubectl koperator unset %s -n %s --node=0 ", c.name, c.namespace)
@@ -65,6 +68,9 @@ func overrideSpec(t *testing.T, cl *kgo.Client) {
 	if _, err := admin.AlterBrokerConfigs(t.Context(), []kadm.AlterConfig{{Name: "log.retention.ms", Value: new("600000")}}, 100); err != nil {
 		t.Fatal(err)
 	}
+	if _, err := admin.AlterBrokerConfigs(t.Context(), []kadm.AlterConfig{{Name: "log.retention.bytes", Value: new("900000000")}}, 101); err != nil {
+		t.Fatal(err)
+	}
 	if _, err := admin.AlterBrokerConfigs(t.Context(), []kadm.AlterConfig{{Name: "log.roll.ms", Value: new("7200000")}}); err != nil {
 		t.Fatal(err)
 	}
@@ -74,24 +80,19 @@ func overrideSpec(t *testing.T, cl *kgo.Client) {
 	})
 }
 
-// debugUntilReported repeats itself, because Log4j forgets the level when the changed ConfigMap reaches the Pod.
-func (c *testCluster) debugUntilReported(t *testing.T, cl *kgo.Client, patience time.Duration) {
+// replaceOwnValues must wait until the changed ConfigMaps have reached the Pods, because Log4j then forgets the level.
+func replaceOwnValues(t *testing.T, cl *kgo.Client) {
+	if _, err := kadm.NewClient(cl).AlterBrokerConfigs(t.Context(), []kadm.AlterConfig{{Name: "log.retention.ms", Value: new("-1")}}); err != nil {
+		t.Fatal(err)
+	}
 	debug := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	debug.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{
 		ResourceType: kmsg.ConfigResourceTypeBrokerLogger, ResourceName: "101",
 		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: watchedLogger, Value: new("DEBUG")}},
 	}}
-	waitFor(t, patience, "the log level to be reported", func(ctx context.Context) (string, bool) {
-		if _, err := debug.RequestWith(ctx, cl); err != nil {
-			return err.Error(), false
-		}
-		kc, err := c.get(ctx)
-		if err != nil {
-			return err.Error(), false
-		}
-		reason := conditionOf(kc, v1beta1.ConditionConfigurationApplied).Reason
-		return reason, reason == "LogLevelOverridden"
-	})
+	if _, err := debug.RequestWith(t.Context(), cl); err != nil {
+		t.Fatal(err)
+	}
 }
 
 func (c *testCluster) diffNamesTheOverride(t *testing.T) {
@@ -109,11 +110,11 @@ func (c *testCluster) diffNamesTheOverride(t *testing.T) {
 }
 
 // followMessage waits for a MESSAGE, and runs the command that it ends with.
-func (c *testCluster) followMessage(t *testing.T, patience time.Duration, text string) {
+func (c *testCluster) followMessage(t *testing.T, patience time.Duration, text string, flags ...string) {
 	t.Helper()
 	message := c.waitMessage(t, patience, text)
 	t.Log(message)
-	manualPage{file: "a status message", dir: t.TempDir()}.run(t, message[strings.LastIndex(message, "kubectl koperator"):])
+	manualPage{file: "a status message", dir: t.TempDir()}.run(t, message[strings.LastIndex(message, "kubectl koperator"):]+" "+strings.Join(flags, " "))
 }
 
 // requireOldRecordsStay writes records of two hours ago to both brokers.
