@@ -73,9 +73,10 @@ var nightlyTier = []Part{
 	{"moves", "A skewed load evens out, and operations meet slow, returning and rebooting brokers.", []Test{
 		e2e("TestBusiestBrokerIsRelieved", plugin), e2e("TestOutages"), e2e("TestReboots"),
 	}},
-	{"routes", "Clients connect through a real Gateway, to node ports while a worker node leaves, and during a change of domain.", []Test{
-		e2e("TestGateway", "traefik"), e2e("TestNodePorts"), e2e("TestExternalClients"),
+	{"routes", "Clients connect through a real Gateway, and to node ports while a worker node leaves.", []Test{
+		e2e("TestGateway", "traefik"), e2e("TestNodePorts"),
 	}},
+	{"domains", "Applications keep starting while a listener's domain changes, and refused connections are logged.", []Test{e2e("TestExternalClients")}},
 	{"applications", "Connect, Streams, MirrorMaker, tiered storage, translated manifests, and securing an open cluster.", []Test{
 		e2e("TestConnectAndStreams", oldKafka), e2e("TestStandby", oldKafka, "jq"), e2e("TestTieredStorage", oldKafka, "tiered-storage-plugin", plugin, "seaweedfs"),
 		e2e("TestMigration"), e2e("TestDevelopment"), e2e("TestHardening"),
