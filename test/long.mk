@@ -128,6 +128,8 @@ full-olm:
 	cd dist/release && $(GO_TEST) -count=1 -tags full -v -run TestBundle .
 full-fuzz:
 	$(GO_TEST) -v -run '^$$' -fuzz FuzzFormat -fuzztime 30s -fuzzminimizetime 10x ./internal/backup/format
+	$(GO_TEST) -v -run '^$$' -fuzz FuzzConnectors -fuzztime 30s -fuzzminimizetime 10x ./internal/connect/rest
+	$(GO_TEST) -v -run '^$$' -fuzz FuzzTasks -fuzztime 30s -fuzzminimizetime 10x ./internal/connect/rest
 	$(GO_TEST) -v -run '^$$' -fuzz FuzzAlerts -fuzztime 1000000x ./cruisecontrol/alerts
 	$(GO_TEST) -v -run '^$$' -fuzz FuzzTranslate -fuzztime 30s -fuzzminimizetime 10x ./cmd/koperator/internal/migrate
 full-platforms: haproxy

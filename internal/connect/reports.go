@@ -79,3 +79,8 @@ type Refusal struct {
 }
 
 func (r *Refusal) Error() string { return fmt.Sprint("the worker answered with HTTP status ", r.Code) }
+
+// LimitError means that a worker's response would take more memory than one set may use.
+type LimitError struct{ What string }
+
+func (e *LimitError) Error() string { return "the worker's response " + e.What }

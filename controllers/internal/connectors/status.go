@@ -26,6 +26,7 @@ const (
 	ReasonSecretInvalid    = "SecretInvalid"
 	ReasonStarting         = "Starting"
 	ReasonWorkerDown       = "WorkerDown"
+	ReasonLimitExceeded    = "LimitExceeded"
 	ReasonHealthUnknown    = "HealthUnknown"
 	ReasonClassNotFound    = "ClassNotFound"
 	ReasonRejected         = "Rejected"

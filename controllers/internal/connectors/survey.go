@@ -50,6 +50,9 @@ func (s *Survey) checkAlive(connector string, task connect.Instance) Problem {
 		return problemf(ReasonGroupInUse, "task %d runs on %s, which is no worker of this set: stop the other workers of the group %s", task.ID, task.Worker, connect.Group(s.Set))
 	}
 	scrape := s.Workers[name]
+	if isPastLimit(scrape.Err) {
+		return Unanswered(name, scrape.Err)
+	}
 	if scrape.Err != nil {
 		return problemf(ReasonHealthUnknown, "the metrics of worker %s cannot be read: %v", name, scrape.Err)
 	}
@@ -65,5 +68,13 @@ func Unanswered(worker string, err error) Problem {
 	if refusal, isRefused := errors.AsType[*connect.Refusal](err); isRefused && refusal.Code == notFound {
 		return problemf(ReasonStarting, "worker %s is starting", worker)
 	}
+	if isPastLimit(err) {
+		return problemf(ReasonLimitExceeded, "worker %s: %v. Split the set, or check its plugins", worker, err)
+	}
 	return problemf(ReasonWorkerDown, "worker %s does not answer: %v", worker, err)
+}
+
+func isPastLimit(err error) bool {
+	_, is := errors.AsType[*connect.LimitError](err)
+	return is
 }

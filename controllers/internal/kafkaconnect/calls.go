@@ -96,11 +96,12 @@ func (s *scope) start(ctx context.Context, verb connectors.Verb, f connectors.Fa
 	c := &call{verb: verb, began: s.now, cancel: cancel, ended: make(chan connectors.Outcome, 1)}
 	worker, events, key := s.asked.Client, s.events(), client.ObjectKeyFromObject(s.Set).String()
 	trigger, news := &s.callEnded, connectors.NewsOf(verb, f)
+	wanted, lanes := f.Wanted, s.lanesFor(verb) // a call that hangs must not keep the whole survey in memory
 	go func() {
 		defer cancel()
-		outcome := perform(ctx, worker, verb, f.Wanted)
+		outcome := within(ctx, lanes, func() connectors.Outcome { return perform(ctx, worker, verb, wanted) })
 		if outcome.IsClean() {
-			announce(events, f.Name, news)
+			announce(events, wanted.Name, news)
 		}
 		c.ended <- outcome
 		if !isRoutine || !outcome.IsClean() {
@@ -123,7 +124,7 @@ func announce(events pass.Events, subject string, news connectors.News) {
 
 func perform(ctx context.Context, worker *rest.Client, verb connectors.Verb, w connectors.Wanted) (o connectors.Outcome) {
 	// The error of a change would not name the properties.
-	if verb == connectors.Create || verb == connectors.Configure || verb == connectors.Validate {
+	if validates(verb) {
 		o.Properties, o.Err = worker.Validate(ctx, w.Config)
 	}
 	if o.LacksClass() {

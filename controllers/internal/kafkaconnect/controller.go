@@ -1,7 +1,8 @@
 // Package kafkaconnect runs each KafkaConnectorSet's workers and connectors. Package connectors makes the decisions.
 //
 // A pass waits only for what workers answer from memory. Calls that run a plugin's code continue in the background, one for each connector, and a
-// later pass takes their outcome. So a connector that hangs delays another by at most a second, while their validations take turns.
+// later pass takes their outcome. So a connector that hangs delays another by at most a second, while their validations take turns,
+// unless so many hang that they fill a lane.
 package kafkaconnect
 
 import (
@@ -10,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -53,6 +55,11 @@ type Reconciler struct {
 	memories pass.Memories[memory]
 	// callEnded starts the pass that takes a call's outcome.
 	callEnded pass.Trigger
+	// allCalls is the lane of all sets.
+	allCalls struct {
+		sync.Once
+		lane
+	}
 }
 
 const (
@@ -94,6 +101,8 @@ type memory struct {
 	pace       pass.Pace
 	links      links
 	connectors map[string]*connector
+	// validations and changes are the lanes of the set.
+	validations, changes lane
 }
 
 func (m *memory) close() {
@@ -147,6 +156,7 @@ func (r *Reconciler) memoryOf(set *v1beta1.KafkaConnectorSet) *memory {
 	name := client.ObjectKeyFromObject(set)
 	create := func() *memory {
 		m := &memory{of: set.UID, applier: apply.New(r.Client, v1beta1.OwnerBroker), verified: pass.Verified{}, links: links{}, connectors: map[string]*connector{}}
+		m.validations, m.changes = make(lane, validationsPerSet), make(lane, changesPerSet)
 		if ready := meta.FindStatusCondition(set.Status.Conditions, v1beta1.ConditionReady); ready != nil {
 			m.pace.Changed(ready.LastTransitionTime.Time)
 		}

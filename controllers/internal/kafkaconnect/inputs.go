@@ -83,7 +83,11 @@ func (s *scope) applyIdentity(ctx context.Context) error {
 
 func (s *scope) readSecrets(ctx context.Context) error {
 	s.Secrets = connectors.Secrets{}
-	for _, name := range connectors.SecretNames(s.Set) {
+	names, size := connectors.SecretNames(s.Set), 0
+	if len(names) > maxSecrets {
+		return problemf(connectors.ReasonLimitExceeded, "the set refers to more than %d Secrets: put several keys into one, or split the set", maxSecrets)
+	}
+	for _, name := range names {
 		secret := &corev1.Secret{}
 		err := s.Reader.Get(ctx, s.key(name), secret)
 		if apierrors.IsNotFound(err) {
@@ -93,8 +97,19 @@ func (s *scope) readSecrets(ctx context.Context) error {
 			return s.explain(err)
 		}
 		s.Secrets[name] = secret.Data
+		size += sizeOf(secret)
+		if size > maxSecretBytes {
+			return problemf(connectors.ReasonLimitExceeded, "the set's Secrets hold more than %d MiB: move large keys that it does not use to other Secrets", maxSecretBytes>>20)
+		}
 	}
 	return nil
+}
+
+func sizeOf(secret *corev1.Secret) (size int) {
+	for key, value := range secret.Data {
+		size += len(key) + len(value)
+	}
+	return size
 }
 
 // explain says how to grant the permissions for a namespace's Secrets.

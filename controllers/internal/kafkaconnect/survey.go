@@ -77,7 +77,7 @@ func (s *scope) surveyWorkers(ctx context.Context) error {
 	for _, l := range serving {
 		scrapes[l.worker] = &connectors.Scrape{}
 	}
-	pass.Each(serving, len(serving), func(l *link) error {
+	pass.Each(serving, scrapesPerSet, func(l *link) error {
 		scrape := scrapes[l.worker]
 		scrape.Tasks, scrape.Err = l.Tasks(ctx)
 		return nil
@@ -90,7 +90,7 @@ func (s *scope) surveyWorkers(ctx context.Context) error {
 
 // checkMembers asks each process only until it has joined, because later a failure would mean that Kafka is down.
 func (s *scope) checkMembers(ctx context.Context, serving []*link) {
-	pass.Each(serving, max(len(serving), 1), func(l *link) error {
+	pass.Each(serving, scrapesPerSet, func(l *link) error {
 		l.hasJoined = l.hasJoined || l.Health(ctx) == nil
 		return nil
 	})

@@ -1,6 +1,6 @@
 // Package rest is a client for the REST API and the metrics of Kafka Connect's workers.
 //
-// Workers run a tenant's code. So every response has a time limit and a size limit, no redirect is followed, and no error quotes a response.
+// Workers run a tenant's code. So every response has a time limit and the limits of limits.go, no redirect is followed, and no error quotes a response.
 package rest
 
 import (
@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/url"
@@ -28,7 +29,6 @@ const (
 	readTimeout = 10 * time.Second
 	// changeTimeout exceeds the worker's own 90 seconds, after which it says what it is waiting for.
 	changeTimeout = 100 * time.Second
-	maxResponse   = 8 << 20
 	// turnTimeout is how long a validation waits for the others, one of which may hang.
 	turnTimeout = time.Second
 )
@@ -63,7 +63,7 @@ func New(serverName string, secret map[string][]byte, dial Dial) (*Client, error
 	}
 	noRedirect := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return &Client{
-		resty:      resty.NewWithClient(&http.Client{Transport: transport, CheckRedirect: noRedirect}).SetResponseBodyLimit(maxResponse),
+		resty:      resty.NewWithClient(&http.Client{Transport: transport, CheckRedirect: noRedirect}).SetDoNotParseResponse(true),
 		serverName: serverName, username: string(secret[corev1.BasicAuthUsernameKey]), password: string(secret[corev1.BasicAuthPasswordKey]),
 		turn: make(chan struct{}, 1),
 	}, nil
@@ -77,17 +77,19 @@ func (c *Client) Health(ctx context.Context) error { return c.read(ctx, "/health
 
 // Connectors returns all connectors by name, except those that no worker has started yet.
 func (c *Client) Connectors(ctx context.Context) (all map[string]connect.Connector, _ error) {
-	err := c.read(ctx, "/connectors?expand=info&expand=status", &all)
+	err := c.read(ctx, "/connectors?expand=info&expand=status", func(body io.Reader) (err error) {
+		all, err = decodeConnectors(body)
+		return err
+	})
 	return all, err
 }
 
 // Classes returns those of the installed connectors.
 func (c *Client) Classes(ctx context.Context) (classes []string, _ error) {
-	var plugins []struct{ Class string }
-	err := c.read(ctx, "/connector-plugins", &plugins)
-	for _, p := range plugins {
-		classes = append(classes, p.Class)
-	}
+	err := c.read(ctx, "/connector-plugins", func(body io.Reader) (err error) {
+		classes, err = decodeClasses(body)
+		return err
+	})
 	return classes, err
 }
 
@@ -101,13 +103,11 @@ func (c *Client) Validate(ctx context.Context, config map[string]string) (proper
 		defer func() { <-c.turn }()
 	case <-waiting.Done():
 	}
-	var result struct {
-		Configs []struct{ Value connect.Property }
-	}
-	err := c.call(ctx, http.MethodPut, "/connector-plugins/"+url.PathEscape(config["connector.class"])+"/config/validate", config, &result)
-	for _, entry := range result.Configs {
-		properties = append(properties, entry.Value)
-	}
+	path := "/connector-plugins/" + url.PathEscape(config["connector.class"]) + "/config/validate"
+	err := c.call(ctx, http.MethodPut, path, config, func(body io.Reader) (err error) {
+		properties, err = decodeValidation(body)
+		return err
+	})
 	return properties, err
 }
 
@@ -139,7 +139,9 @@ func (c *Client) Delete(ctx context.Context, name string) error {
 
 // Offsets reads the committed offsets.
 func (c *Client) Offsets(ctx context.Context, name string) (offsets connect.Offsets, _ error) {
-	err := c.call(ctx, http.MethodGet, pathOf(name, "/offsets"), nil, &offsets)
+	err := c.call(ctx, http.MethodGet, pathOf(name, "/offsets"), nil, func(body io.Reader) error {
+		return json.NewDecoder(body).Decode(&offsets) // only the plugin reads offsets
+	})
 	return offsets, err
 }
 
@@ -155,7 +157,10 @@ func (c *Client) ResetOffsets(ctx context.Context, name string) error {
 
 func pathOf(name, suffix string) string { return "/connectors/" + url.PathEscape(name) + suffix }
 
-func (c *Client) read(ctx context.Context, path string, result any) error {
+// decode reads a successful response. It is nil if the status code is enough.
+type decode func(body io.Reader) error
+
+func (c *Client) read(ctx context.Context, path string, result decode) error {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	return c.call(ctx, http.MethodGet, path, nil, result)
@@ -163,40 +168,48 @@ func (c *Client) read(ctx context.Context, path string, result any) error {
 
 var errUnreadable = errors.New("the worker's response cannot be read")
 
-func (c *Client) call(ctx context.Context, method, path string, body, result any) error {
+func (c *Client) call(ctx context.Context, method, path string, body any, result decode) error {
 	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
 	defer cancel()
 	request := c.resty.R().SetContext(ctx).SetHeader("Content-Type", "application/json").SetBody(body)
-	content, err := c.send(request, method, connect.Port, path)
-	if err != nil || result == nil {
-		return err
-	}
-	if json.Unmarshal(content, result) != nil {
-		return errUnreadable
-	}
-	return nil
+	return c.send(request, method, connect.Port, path, result)
 }
 
-func (c *Client) send(request *resty.Request, method string, port int, path string) ([]byte, error) {
+func (c *Client) send(request *resty.Request, method string, port int, path string, result decode) error {
 	response, err := request.Execute(method, fmt.Sprintf("https://%s:%d%s", c.serverName, port, path))
 	if err != nil {
-		return nil, causeOf(err)
+		return causeOf(err)
 	}
-	if response.IsSuccess() {
-		return response.Body(), nil
+	defer finish(response.RawBody())
+	body := bounded(response.RawBody())
+	if !response.IsSuccess() {
+		return decodeRefusal(response.StatusCode(), body)
 	}
-	refusal := &connect.Refusal{Code: response.StatusCode()}
-	_ = json.Unmarshal(response.Body(), refusal) // the code is enough
-	return nil, refusal
+	if result == nil {
+		return nil
+	}
+	err = result(body)
+	_, isLimit := errors.AsType[*connect.LimitError](err)
+	switch {
+	case err == nil || isLimit:
+		return err
+	case request.Context().Err() != nil:
+		return causeOf(request.Context().Err())
+	}
+	return errUnreadable // a decoder's error can quote the response
+}
+
+// finish reads what little is left of an ordinary response, so that its connection can be used again.
+func finish(body io.ReadCloser) {
+	const rest = 64 << 10
+	_, _ = io.CopyN(io.Discard, body, rest)
+	_ = body.Close()
 }
 
 // causeOf drops the URL, whose host is not the one that was dialed, and the errors that quote a malformed response.
 func causeOf(err error) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return errors.New("the worker has not answered in time")
-	}
-	if errors.Is(err, resty.ErrResponseBodyTooLarge) {
-		return fmt.Errorf("the worker's response is larger than %d MiB", maxResponse>>20)
 	}
 	if strings.Contains(err.Error(), "malformed") {
 		return errUnreadable

@@ -50,8 +50,10 @@ func TestAWorkerIsNotTrusted(t *testing.T) {
 		"HTTP status 500": func(w http.ResponseWriter, _ *http.Request) {
 			http.Error(w, `{"message": "hunter2"}`, http.StatusInternalServerError)
 		},
-		"larger than 8 MiB": func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, strings.Repeat(" ", maxResponse+1)) },
-		"cannot be read":    func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "hunter2 hunter2") },
+		"KiB": func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, strings.Repeat(" ", maxResponse+1)) },
+		"cannot be read": func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprint(w, "kafka_connect_sink_task_partition_count{hunter2 hunter2")
+		},
 	} {
 		c := clientOf(t, worker)
 		_, ofConnectors := c.Connectors(t.Context())

@@ -1,13 +1,18 @@
 package rest
 
 import (
+	"bufio"
 	"bytes"
+	"cmp"
 	"context"
+	"errors"
+	"io"
 	"maps"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	dto "github.com/prometheus/client_model/go"
@@ -34,31 +39,54 @@ var taskSeries = map[string]func(m *connect.TaskMetrics, value int64){
 	},
 }
 
+// longestName is that of a connector in a spec. The tasks of others do not matter.
+const longestName = 100
+
 var metricsPath = "/metrics?" + url.Values{"name[]": slices.Sorted(maps.Keys(taskSeries))}.Encode()
 
 // Tasks returns those that the worker's process has now.
-func (c *Client) Tasks(ctx context.Context) (map[connect.TaskID]connect.TaskMetrics, error) {
+func (c *Client) Tasks(ctx context.Context) (tasks map[connect.TaskID]connect.TaskMetrics, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	text, err := c.send(c.resty.R().SetContext(ctx).SetBasicAuth(c.username, c.password), http.MethodGet, jmxexporter.Port, metricsPath)
-	if err != nil {
-		return nil, err
-	}
-	parser := expfmt.NewTextParser(model.UTF8Validation)
-	families, err := parser.TextToMetricFamilies(bytes.NewReader(text))
-	if err != nil {
-		return nil, errUnreadable
-	}
-	tasks := map[connect.TaskID]connect.TaskMetrics{}
-	for name, set := range taskSeries {
-		for _, series := range families[name].GetMetric() {
-			id := taskOf(series)
-			metrics := tasks[id]
-			set(&metrics, valueOf(series))
-			tasks[id] = metrics
+	request := c.resty.R().SetContext(ctx).SetBasicAuth(c.username, c.password)
+	err := c.send(request, http.MethodGet, jmxexporter.Port, metricsPath, func(body io.Reader) (err error) {
+		tasks, err = decodeTasks(body)
+		return err
+	})
+	return tasks, err
+}
+
+// decodeTasks parses one line at a time, and only those of taskSeries.
+func decodeTasks(body io.Reader) (map[connect.TaskID]connect.TaskMetrics, error) {
+	tasks, parser, count := map[connect.TaskID]connect.TaskMetrics{}, expfmt.NewTextParser(model.UTF8Validation), 0
+	lines := bufio.NewScanner(body)
+	lines.Buffer(nil, maxMetricLine)
+	for lines.Scan() {
+		name, _, _ := bytes.Cut(lines.Bytes(), []byte("{"))
+		set, isWanted := taskSeries[string(name)]
+		if !isWanted {
+			continue
+		}
+		families, err := parser.TextToMetricFamilies(strings.NewReader(lines.Text() + "\n"))
+		if err != nil {
+			return nil, cmp.Or(lines.Err(), err)
+		}
+		for _, series := range families[string(name)].GetMetric() {
+			if id := taskOf(series); len(id.Connector) <= longestName {
+				metrics := tasks[id]
+				set(&metrics, int64(series.GetUntyped().GetValue()))
+				tasks[id] = metrics
+			}
+		}
+		count++
+		if len(tasks) > maxTasksPerWorker || count > maxTasksPerWorker*len(taskSeries) {
+			return nil, exceeds("has the metrics of more than %d tasks", maxTasksPerWorker)
 		}
 	}
-	return tasks, nil
+	if errors.Is(lines.Err(), bufio.ErrTooLong) {
+		return nil, exceeds("has a line of more than %d KiB", maxMetricLine>>10)
+	}
+	return tasks, lines.Err()
 }
 
 func taskOf(series *dto.Metric) (id connect.TaskID) {
@@ -71,9 +99,4 @@ func taskOf(series *dto.Metric) (id connect.TaskID) {
 		}
 	}
 	return id
-}
-
-// valueOf adds three values, of which a series has one.
-func valueOf(series *dto.Metric) int64 {
-	return int64(series.GetCounter().GetValue() + series.GetGauge().GetValue() + series.GetUntyped().GetValue())
 }

@@ -11,6 +11,7 @@ import (
 	"log"
 	"net/http"
 	"net/http/httptest"
+	"path"
 	"sync"
 	"testing"
 
@@ -33,6 +34,9 @@ type Workers struct {
 	Changes []string
 	// Validate returns the error of the property host, if any. It runs without the lock.
 	Validate func(r *http.Request, config map[string]string) string
+
+	// Canned replaces the responses to the requests whose path ends with a key.
+	Canned map[string][]byte
 
 	id string
 }
@@ -77,7 +81,16 @@ func (w *Workers) routes() http.Handler {
 	mux.HandleFunc("/connectors/{name}/{part}", w.onConnector)
 	mux.HandleFunc("GET /health", w.health)
 	mux.HandleFunc("GET /metrics", w.metrics)
-	return mux
+	return http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+		w.Lock()
+		response, isCanned := w.Canned[path.Base(r.URL.Path)]
+		w.Unlock()
+		if !isCanned {
+			mux.ServeHTTP(out, r)
+			return
+		}
+		_, _ = out.Write(response)
+	})
 }
 
 func reply(out io.Writer, body any) { _ = json.NewEncoder(out).Encode(body) }
