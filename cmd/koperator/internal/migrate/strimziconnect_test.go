@@ -38,3 +38,31 @@ func TestOrdinaryConnectInputIsKept(t *testing.T) {
 		}
 	}
 }
+
+func TestConnectInventsNothing(t *testing.T) {
+	const workers = `
+apiVersion: kafka.strimzi.io/v1beta2
+kind: KafkaConnect
+metadata: {name: cdc}
+spec: {replicas: 2, bootstrapServers: "orders-kafka-bootstrap:9093", version: 3.9.0, config: {value.converter.basic.auth.credentials.source: USER_INFO}}
+---
+apiVersion: kafka.strimzi.io/v1beta2
+kind: KafkaConnector
+metadata: {name: one, labels: {strimzi.io/cluster: cdc}}
+spec: `
+	const postgres = "{class: io.debezium.connector.postgresql.PostgresConnector, config: {heartbeat.interval.ms: 60000"
+	for connector, want := range map[string]string{
+		"{class: a.CamelTimersourceSourceConnector, config: {topics: 'ticks, tocks'}}": "produce: - ticks - tocks state",
+		postgres + ", database.server.name: billing}}":                                 "produce: - billing.* - __debezium-heartbeat.billing state",
+		postgres + ", database.server.name: billing, heartbeat.topics.prefix: beat}}":  "produce: - billing.* - beat.billing state",
+		postgres + "}}": "name: one state",
+	} {
+		result, err := translated(workers + connector)
+		got := strings.Join(strings.Fields(result.Manifests), " ")
+		for _, text := range []string{want, "version: 4.3.1", "credentials.source: USER_INFO"} {
+			if err != nil || !strings.Contains(got, text) || strings.Contains(got, sinkGroupProperty) {
+				t.Errorf("%s: got %v, and no %q in %s", connector, err, text, got)
+			}
+		}
+	}
+}

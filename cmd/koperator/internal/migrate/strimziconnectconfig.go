@@ -91,8 +91,8 @@ func (p connectProperties) forConnector(f *field) v1beta1.Config {
 	return config
 }
 
-// harmlessValue matches a switch, a number or a Java class.
-var harmlessValue = regexp.MustCompile(`^(|true|false|\d{1,5}|([a-z]\w*\.){2,}[A-Z]\w+)$`)
+// harmlessValue matches a switch, a number, a Java class, or where a schema registry's client finds its credentials.
+var harmlessValue = regexp.MustCompile(`^(|true|false|USER_INFO|URL|SASL_INHERIT|\d{1,5}|([a-z]\w*\.){2,}[A-Z]\w+)$`)
 
 var secretInURL = regexp.MustCompile(`(?i)://[^/]*@|[?&;][\w.-]*(token|secret|key|sig)\w*=`)
 

@@ -39,8 +39,8 @@ func connectorOf(d *document, properties connectProperties, workersGroup string)
 		state.replace("the connector is Stopped until you change its state")
 	}
 	f.get("autoRestart").skipIfSet("failed tasks always restart")
-	isMirror := strings.Contains(string(c.Class), ".mirror.Mirror") // their topics property is a filter
-	isSink := !isMirror && c.Config["topics"]+c.Config["topics.regex"] != ""
+	isSource := isMirror(c) || strings.HasSuffix(string(c.Class), "SourceConnector")
+	isSink := !isSource && c.Config["topics"]+c.Config["topics.regex"] != ""
 	if !isSink {
 		c.Produce = topicsOfSource(d, c)
 		return c
@@ -52,6 +52,9 @@ func connectorOf(d *document, properties connectProperties, workersGroup string)
 	return c
 }
 
+// isMirror is true for MirrorMaker's connectors, whose topics property is a filter.
+func isMirror(c v1beta1.Connector) bool { return strings.Contains(string(c.Class), ".mirror.Mirror") }
+
 // topicsOfSource guesses from common properties. A wrong guess loses nothing: the task fails, and its status names the topic.
 func topicsOfSource(d *document, c v1beta1.Connector) (topics []v1beta1.TopicPattern) {
 	add := func(topic v1beta1.ConfigValue) {
@@ -60,17 +63,23 @@ func topicsOfSource(d *document, c v1beta1.Connector) (topics []v1beta1.TopicPat
 		}
 	}
 	prefix, isDebezium := c.Config["topic.prefix"], strings.HasPrefix(string(c.Class), "io.debezium.")
+	if isDebezium {
+		prefix = cmp.Or(prefix, c.Config["database.server.name"]) // its name before Debezium 2
+	}
 	switch {
+	case isMirror(c):
 	case prefix == "":
-		add(cmp.Or(c.Config["topic"], c.Config["kafka.topic"]))
+		for topic := range strings.SplitSeq(string(cmp.Or(c.Config["topic"], c.Config["kafka.topic"], c.Config["topics"])), ",") {
+			add(v1beta1.ConfigValue(strings.TrimSpace(topic)))
+		}
 	case isDebezium && strings.HasSuffix(string(c.Class), "PostgresConnector"):
 		add(prefix + ".*")
 	default: // Debezium's schema changes go to the prefix itself
 		add(prefix + "*")
 	}
-	hasHeartbeats := isDebezium && cmp.Or(c.Config["heartbeat.interval.ms"], "0") != "0"
+	hasHeartbeats := isDebezium && prefix != "" && cmp.Or(c.Config["heartbeat.interval.ms"], "0") != "0"
 	if hasHeartbeats {
-		add(cmp.Or(c.Config["topic.heartbeat.prefix"], "__debezium-heartbeat") + "." + prefix)
+		add(cmp.Or(c.Config["topic.heartbeat.prefix"], c.Config["heartbeat.topics.prefix"], "__debezium-heartbeat") + "." + prefix)
 	}
 	if len(topics) == 0 || c.Config["transforms"] != "" {
 		d.note(Changed, "list every topic that it writes to in produce, for its ACLs")
