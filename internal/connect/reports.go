@@ -14,6 +14,8 @@ const (
 	Paused  State = "PAUSED"
 	Stopped State = "STOPPED"
 	Failed  State = "FAILED"
+	// Unassigned can be stale: a previous worker's late report overwrites that of the current one.
+	Unassigned State = "UNASSIGNED"
 )
 
 // Connector is what the workers have stored about one.
@@ -21,6 +23,8 @@ type Connector struct {
 	Info struct {
 		// Config has its placeholders.
 		Config map[string]string `json:"config"`
+		// Tasks counts those that the connector has asked for. A task has a status only once it has started.
+		Tasks int `json:"-"`
 	} `json:"info"`
 	Status struct {
 		Connector Instance   `json:"connector"`

@@ -21,6 +21,8 @@ const (
 	Restart   Verb = "Restart"
 	Validate  Verb = "Validate"
 	Delete    Verb = "Delete"
+	// Refresh restarts a connector without its tasks, so that its worker reports its state again.
+	Refresh Verb = "Refresh"
 )
 
 // Outcome is what a call has found. It can contain secrets.
@@ -82,6 +84,9 @@ type History struct {
 	records      int64
 	isIdle       bool
 	stalledSince time.Time
+
+	// unassignedSince runs while a connector is unassigned although its tasks run, and unstartedSince while a task has no status.
+	unassignedSince, unstartedSince time.Time
 }
 
 // NewHistory begins one.
@@ -145,11 +150,29 @@ func (h *History) Observe(f Facts) {
 	if !h.isIdle && total.Records > 0 {
 		delete(h.problems, Validate) // the records prove it wrong
 	}
-	if h.isIdle && total.Unsent > 0 {
-		h.stalledSince = firstOf(h.stalledSince, f.Now)
-	} else {
-		h.stalledSince = time.Time{}
+	h.stalledSince = since(h.stalledSince, h.isIdle && total.Unsent > 0, f.Now)
+	h.unassignedSince = since(h.unassignedSince, f.seemsUnassigned(), f.Now)
+	h.unstartedSince = since(h.unstartedSince, f.Live != nil && len(f.Live.Status.Tasks) < f.Live.Info.Tasks, f.Now)
+}
+
+// seemsUnassigned is false during a rebalance, in which tasks are unassigned too.
+func (f Facts) seemsUnassigned() bool {
+	if f.Live == nil || f.state() != connect.Unassigned {
+		return false
 	}
+	return !slices.ContainsFunc(f.Live.Status.Tasks, func(t connect.Instance) bool { return t.State == connect.Unassigned })
+}
+
+// since returns when something became true, or zero if it is false.
+func since(began time.Time, isTrue bool, now time.Time) time.Time {
+	if !isTrue {
+		return time.Time{}
+	}
+	return firstOf(began, now)
+}
+
+func hasLasted(began time.Time, limit time.Duration, now time.Time) bool {
+	return !began.IsZero() && now.Sub(began) >= limit
 }
 
 func firstOf(since, now time.Time) time.Time {
@@ -188,6 +211,9 @@ func (h *History) needed(f Facts) (verbs []Verb) {
 	if !h.failedSince.IsZero() && f.Now.Sub(h.failedSince) >= backoffAfter(h.Restarts) {
 		verbs = append(verbs, Restart)
 	}
+	if f.State == connect.Running && hasLasted(h.unassignedSince, stallLimit, f.Now) {
+		verbs = append(verbs, Refresh)
+	}
 	isRunning := f.State == connect.Running && f.state() == connect.Running
 	isUnproven := h.isIdle || !h.isValidated
 	if f.mayApply() && f.IsApplied() && isRunning && isUnproven {
@@ -216,6 +242,9 @@ func (h *History) Record(verb Verb, o Outcome, began time.Time, f Facts) {
 	h.due[verb] = f.Now.Add(untilVisible)
 	if o.isTooEarly() {
 		return
+	}
+	if verb == Refresh {
+		h.unassignedSince = f.Now
 	}
 	problem := describeOutcome(o, f)
 	h.problems[verb] = problem

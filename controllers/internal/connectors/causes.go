@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -27,6 +28,8 @@ func (h *History) describeFailure(f Facts) Problem {
 	return problemf(ReasonFailed, "%s: %s%s", subject, redactor.cause(instance.Trace), adviceOn(instance.Trace, f.IsSource))
 }
 
+var missingInKafka = regexp.MustCompile(`(ClassNotFoundException|NoClassDefFoundError|NoSuchMethodError): '?(\S+ )?org[./]apache[./]kafka[./]`)
+
 func adviceOn(trace string, isSource bool) string {
 	isTopicDenied := strings.Contains(trace, "TopicAuthorizationException")
 	switch {
@@ -38,6 +41,8 @@ func adviceOn(trace string, isSource bool) string {
 		return ". Add the topic to consume"
 	case strings.Contains(trace, "AuthorizationException"):
 		return ". Add the missing ACL to spec.acls"
+	case missingInKafka.MatchString(trace):
+		return ". The plugin needs code that this version of Kafka lacks: upgrade the plugin, or lower spec.version"
 	}
 	return ""
 }

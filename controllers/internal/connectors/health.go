@@ -45,7 +45,7 @@ func (h *History) Judge(f Facts) Verdict {
 	if v.Problem.Exists() || f.State != connect.Running {
 		return v
 	}
-	v.Problem = cmp.Or(checkTasks(f), h.checkFlow(f, total))
+	v.Problem = cmp.Or(h.checkStart(f), checkTasks(f), h.checkFlow(f, total))
 	if f.dropsRefusedRecords() {
 		v.Warning = cmp.Or(v.Warning, "with errors.tolerance: all, a source also drops the records that Kafka refuses, for example without its KafkaUser")
 	}
@@ -79,6 +79,13 @@ func (h *History) checkState(f Facts) Problem {
 	return Problem{}
 }
 
+func (h *History) checkStart(f Facts) Problem {
+	if !hasLasted(h.unstartedSince, stallLimit, f.Now) {
+		return Problem{}
+	}
+	return Problem{ReasonStalled, "a task has not finished starting for over a minute: check the system that it connects to"}
+}
+
 func checkTasks(f Facts) Problem {
 	// That connector has a task only while the source cluster has consumer groups.
 	mayHaveNone := strings.HasSuffix(f.Config[classProperty], "MirrorCheckpointConnector")
@@ -105,7 +112,7 @@ func (h *History) checkFlow(f Facts, total connect.TaskMetrics) Problem {
 	if invalid := h.problems[Validate]; invalid.Exists() {
 		return Problem{ReasonValidationFailed, "it moves no records, and its validation fails: " + invalid.Message}
 	}
-	if !h.stalledSince.IsZero() && f.Now.Sub(h.stalledSince) >= stallLimit {
+	if hasLasted(h.stalledSince, stallLimit, f.Now) {
 		return Problem{ReasonStalled, "Kafka does not take its records: check that the topic exists, and that the workers can reach the brokers"}
 	}
 	if total.SincePoll >= stallLimit+commitInterval(f.Survey.Set) {

@@ -22,6 +22,8 @@ func NewsOf(verb Verb, f Facts) News {
 		return News{Reason: "ConnectorStateChanged", Message: fmt.Sprintf("set connector %s to %s", f.Name, f.StateName())}
 	case Restart:
 		return News{Reason: "ConnectorRestarted", Message: fmt.Sprintf("restarted connector %s, because it had failed", f.Name), IsWarning: true}
+	case Refresh:
+		return News{Reason: "ConnectorRestarted", Message: fmt.Sprintf("restarted connector %s without its tasks, because it was still reported as unassigned", f.Name)}
 	case Delete:
 		return Deletion(f.Name, f.Live.Info.Config[classProperty])
 	case Validate:

@@ -13,7 +13,6 @@ import (
 
 	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/pods"
-	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Redactor makes a worker's text fit for a status, which more users can read than the Secrets. Plugins quote resolved properties in their
@@ -97,7 +96,17 @@ func (r Redactor) quote(text string) string {
 	if r.values == nil {
 		return seeLogs
 	}
-	return reconcile.Shorten(strings.Join(strings.Fields(r.redact(text)), " "), maxQuote)
+	return abridge(strings.Join(strings.Fields(r.redact(text)), " "))
+}
+
+// abridge drops the middle of a long text, because plugins often state the cause after a dump of their state.
+func abridge(text string) string {
+	const gap = " ... "
+	if len(text) <= maxQuote {
+		return text
+	}
+	half := (maxQuote - len(gap)) / 2
+	return strings.ToValidUTF8(text[:half]+gap+text[len(text)-half:], "")
 }
 
 // exception matches the first line of each exception in a stack trace, and has its class without the package.
@@ -120,7 +129,7 @@ func (r Redactor) cause(trace string) string {
 	if r.values == nil {
 		return root[1] + ": " + seeLogs
 	}
-	return strings.TrimSuffix(root[1]+": "+reconcile.Shorten(strings.TrimSpace(root[2]), maxQuote), ": ")
+	return strings.TrimSuffix(root[1]+": "+abridge(strings.TrimSpace(root[2])), ": ")
 }
 
 // trouble is pods.Trouble, which quotes the log of a container that has exited.

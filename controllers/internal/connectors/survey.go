@@ -62,12 +62,16 @@ func (s *Survey) checkAlive(connector string, task connect.Instance) Problem {
 	return Problem{}
 }
 
+// NotJoined is the problem of a worker whose health check has yet to succeed. Its port opens before its API exists.
+func NotJoined(worker string, err error) Problem {
+	if _, hasAnswered := errors.AsType[*connect.Refusal](err); hasAnswered {
+		return problemf(ReasonStarting, "worker %s is starting, or waiting for Kafka", worker)
+	}
+	return Unanswered(worker, err)
+}
+
 // Unanswered is the problem of a worker whose REST API has failed.
 func Unanswered(worker string, err error) Problem {
-	const notFound = 404 // the port opens before the API exists
-	if refusal, isRefused := errors.AsType[*connect.Refusal](err); isRefused && refusal.Code == notFound {
-		return problemf(ReasonStarting, "worker %s is starting", worker)
-	}
 	if isPastLimit(err) {
 		return problemf(ReasonLimitExceeded, "worker %s: %v. Split the set, or check its plugins", worker, err)
 	}

@@ -142,6 +142,8 @@ func perform(ctx context.Context, worker *rest.Client, verb connectors.Verb, w c
 		o.Err = worker.SetState(ctx, w.Name, w.State)
 	case connectors.Restart:
 		o.Err = worker.RestartFailed(ctx, w.Name)
+	case connectors.Refresh:
+		o.Err = worker.RestartInstance(ctx, w.Name)
 	case connectors.Delete:
 		o.Err = worker.Delete(ctx, w.Name)
 	case connectors.Validate:

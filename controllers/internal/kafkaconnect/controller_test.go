@@ -282,3 +282,33 @@ func TestPreviousPropertiesKeepTheirSecret(t *testing.T) {
 		t.Errorf("the worker lacks a Secret: %s", pod)
 	}
 }
+
+func TestAStartingWorkersEmptyListIsNotBelieved(t *testing.T) {
+	w := newWorld(t)
+	w.edit(func(spec *v1beta1.KafkaConnectorSetSpec) { spec.Connectors[0].Config["errors.tolerance"] = "all" })
+	w.runFor(30 * time.Second)
+	w.edit(func(spec *v1beta1.KafkaConnectorSetSpec) { spec.Connectors[0].Produce[0] = "payments.typo" })
+	w.runFor(time.Minute)
+	kept := fmt.Sprint(w.user().Spec.ACLs)
+	w.takeChanges()
+
+	w.inWorkers(func(m *mockconnect.Workers) { m.IsStarting = true })
+	w.r.forget(w.Key("cdc")) // as for a worker's new process
+	w.runFor(time.Minute)
+	if got := fmt.Sprint(w.user().Spec.ACLs); got != kept || !strings.Contains(got, "payments.a") {
+		t.Errorf("the ACLs have changed from %s to %s", kept, got)
+	}
+	w.requireChanges()
+	w.requireStatus("^False Starting")
+}
+
+func TestAStaleUnassignedIsCorrected(t *testing.T) {
+	w := newWorld(t)
+	w.deploy()
+	w.inWorkers(func(m *mockconnect.Workers) { m.Connectors["a"].SeemsUnassigned = true })
+	w.runFor(50 * time.Second)
+	w.requireChanges()
+	w.runFor(30 * time.Second)
+	w.requireChanges("POST /connectors/a/restart")
+	w.requireStatus("^True Ready")
+}

@@ -22,6 +22,7 @@ type link struct {
 	worker, address string
 	certificate     []byte
 	hasJoined       bool
+	whyNotJoined    error
 }
 
 // links are by process.
@@ -91,7 +92,10 @@ func (s *scope) surveyWorkers(ctx context.Context) error {
 // checkMembers asks each process only until it has joined, because later a failure would mean that Kafka is down.
 func (s *scope) checkMembers(ctx context.Context, serving []*link) {
 	pass.Each(serving, scrapesPerSet, func(l *link) error {
-		l.hasJoined = l.hasJoined || l.Health(ctx) == nil
+		if !l.hasJoined {
+			l.whyNotJoined = l.Health(ctx)
+			l.hasJoined = l.whyNotJoined == nil
+		}
 		return nil
 	})
 	for i, w := range s.report.Workers {
@@ -99,9 +103,14 @@ func (s *scope) checkMembers(ctx context.Context, serving []*link) {
 	}
 }
 
-// readConnectors tries two workers, which bounds how long a pass takes.
+// readConnectors tries two workers, which bounds how long a pass takes. Before a worker has joined, it answers that no connector exists,
+// and the ACLs of running ones would be revoked.
 func (s *scope) readConnectors(ctx context.Context, serving []*link) (failure error) {
-	for _, l := range serving[:min(len(serving), 2)] {
+	joined := slices.DeleteFunc(slices.Clone(serving), func(l *link) bool { return !l.hasJoined })
+	if len(joined) == 0 && len(serving) > 0 {
+		return errorOf(connectors.NotJoined(serving[0].worker, serving[0].whyNotJoined))
+	}
+	for _, l := range joined[:min(len(joined), 2)] {
 		all, err := l.Connectors(ctx)
 		if err == nil {
 			s.survey = &connectors.Survey{Set: s.Set, Connectors: all, Workers: map[string]connectors.Scrape{}}

@@ -132,6 +132,11 @@ func (c *Client) RestartFailed(ctx context.Context, name string) error {
 	return c.call(ctx, http.MethodPost, pathOf(name, "/restart?includeTasks=true&onlyFailed=true"), nil, nil)
 }
 
+// RestartInstance restarts a connector without its tasks.
+func (c *Client) RestartInstance(ctx context.Context, name string) error {
+	return c.call(ctx, http.MethodPost, pathOf(name, "/restart"), nil, nil)
+}
+
 // Delete keeps the connector's offsets.
 func (c *Client) Delete(ctx context.Context, name string) error {
 	return c.call(ctx, http.MethodDelete, pathOf(name, ""), nil, nil)

@@ -58,7 +58,7 @@ func TestAThousandFailedTasksAreOrdinary(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := all["a"].Status.Tasks
-	if len(all) != 2 || all["a"].Info.Config["k"] != "v" || len(got) != 1001 || got[0].ID != 7 || len(got[1].Trace) != 6000 ||
+	if len(all) != 2 || all["a"].Info.Tasks != 1 || all["a"].Info.Config["k"] != "v" || len(got) != 1001 || got[0].ID != 7 || len(got[1].Trace) != 6000 ||
 		got[1000] != (connect.Instance{ID: 999, State: connect.Failed, Worker: "w:8083"}) {
 		t.Errorf("got %d connectors and %d tasks, the last of which is %+v", len(all), len(got), got[len(got)-1])
 	}

@@ -39,6 +39,10 @@ func (l *connectorList) connector() (c connect.Connector, _ error) {
 			return l.keep(key)
 		})
 	}
+	countTask := func() error {
+		c.Info.Tasks++
+		return l.skip()
+	}
 	hasFailedTask := false
 	readTask := func() error {
 		l.tasks++
@@ -66,7 +70,9 @@ func (l *connectorList) connector() (c connect.Connector, _ error) {
 		return l.keep(trace)
 	}
 	err := l.object(fields{
-		"info": func() error { return l.object(fields{"config": readConfig}) },
+		"info": func() error {
+			return l.object(fields{"config": readConfig, "tasks": func() error { return l.array(countTask) }})
+		},
 		"status": func() error {
 			return l.object(fields{"connector": readConnector, "tasks": func() error { return l.array(readTask) }})
 		},

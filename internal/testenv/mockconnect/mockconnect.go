@@ -28,7 +28,7 @@ type Workers struct {
 	sync.Mutex
 	Address    string
 	Connectors map[string]*Connector
-	// IsStarting fails the health check.
+	// IsStarting fails the health check, and empties the list of connectors: a worker has yet to read them from Kafka.
 	IsStarting bool
 	// Changes are the requests that have changed something, such as "PUT /connectors/a/pause".
 	Changes []string
@@ -48,6 +48,8 @@ type Connector struct {
 	Trace   string
 	Records int64
 	Offsets json.RawMessage
+	// SeemsUnassigned lasts until the connector itself restarts.
+	SeemsUnassigned bool
 }
 
 // Start takes the data of the set's Secret, and the worker_id of all tasks.
@@ -133,6 +135,10 @@ func (w *Workers) list(out http.ResponseWriter, _ *http.Request) {
 	w.Lock()
 	defer w.Unlock()
 	all := object{}
+	if w.IsStarting {
+		reply(out, all)
+		return
+	}
 	for name, c := range w.Connectors {
 		instance := connect.Instance{State: c.State, Worker: w.id}
 		tasks := []connect.Instance{instance}
@@ -141,7 +147,10 @@ func (w *Workers) list(out http.ResponseWriter, _ *http.Request) {
 		} else if c.Trace != "" {
 			tasks[0] = connect.Instance{State: connect.Failed, Worker: w.id, Trace: c.Trace}
 		}
-		all[name] = object{"info": object{"config": c.Config}, "status": object{"connector": instance, "tasks": tasks}}
+		if c.SeemsUnassigned {
+			instance.State = connect.Unassigned
+		}
+		all[name] = object{"info": object{"config": c.Config, "tasks": tasks}, "status": object{"connector": instance, "tasks": tasks}}
 	}
 	reply(out, all)
 }
@@ -179,6 +188,8 @@ func (w *Workers) onConnector(out http.ResponseWriter, r *http.Request) {
 		c.Offsets = decode[json.RawMessage](r)
 	case part == "config":
 		c.Config = decode[map[string]string](r)
+	case part == "restart" && r.URL.RawQuery == "":
+		c.SeemsUnassigned = false
 	case part == "":
 		delete(w.Connectors, name)
 	case stateAfter[part] != "":
