@@ -26,7 +26,7 @@ func worstResponses() map[string][]byte {
 	}
 	fmt.Fprintf(&list, `"last":{"status":{"tasks":[%s{}]}}}`, strings.Repeat(trace(250<<10)+",", 24))
 	for i := range 500 {
-		fmt.Fprintf(&metrics, "kafka_connect_sink_task_partition_count{connector=\"%0100d\",task=\"0\"} 1\n", i)
+		fmt.Fprintf(&metrics, "kafka_connect_sink_task_partition_count{connector=\"last\",task=\"%d\"} 1\n", i)
 	}
 	errors := strings.Repeat(`"`+strings.Repeat("x", 30<<10)+`",`, 2)
 	return map[string][]byte{
@@ -35,8 +35,8 @@ func worstResponses() map[string][]byte {
 	}
 }
 
-// BenchmarkWorstWorkers reconciles ten sets of 32 workers and 50 connectors side by side. It reports how far the heap's peak exceeds that
-// of a manager without sets. The mock workers and the API server run in the same process, and their share of the growth counts too.
+// BenchmarkWorstWorkers reconciles ten sets of 32 workers and 50 connectors side by side. It reports how far the heap grows with
+// ordinary responses, and how much further with the worst. The first figure includes the mock workers and the API server.
 func BenchmarkWorstWorkers(b *testing.B) {
 	const sets = 10
 	defer debug.SetGCPercent(debug.SetGCPercent(40)) // as in the Deployment
@@ -70,14 +70,22 @@ func BenchmarkWorstWorkers(b *testing.B) {
 		w.readyUsers()
 	}
 	w.runPods()
+	peakOfPasses := func() float64 {
+		peak := watchHeap()
+		for range 5 {
+			passAll()
+		}
+		return peak() / (1 << 20)
+	}
+	idle := liveBytes() / (1 << 20)
+	ordinary := peakOfPasses()
 	for _, workers := range w.workers {
+		workers.Lock()
 		workers.Canned = responses
+		workers.Unlock()
 	}
-	before, peak := liveBytes(), watchHeap()
-	for range 8 {
-		passAll()
-	}
-	b.ReportMetric((peak()-before)/(1<<20), "MiB")
+	b.ReportMetric(ordinary-idle, "MiB-ordinary")
+	b.ReportMetric(peakOfPasses()-ordinary, "MiB-more-at-worst")
 	b.ReportMetric(0, "ns/op")
 	if status := testenv.Get(w.World, "set0", &v1beta1.KafkaConnectorSet{}).Status; status.Connectors[0].Reason != "Rejected" || status.ReadyWorkers != "32/32" {
 		b.Errorf("the responses were not read: %s, %+v", status.ReadyWorkers, status.Conditions)

@@ -74,13 +74,13 @@ func (s *scope) surveyWorkers(ctx context.Context) error {
 	if s.survey == nil {
 		return nil
 	}
-	scrapes := map[string]*connectors.Scrape{}
+	scrapes, names := map[string]*connectors.Scrape{}, slices.Sorted(maps.Keys(s.survey.Connectors))
 	for _, l := range serving {
 		scrapes[l.worker] = &connectors.Scrape{}
 	}
 	pass.Each(serving, scrapesPerSet, func(l *link) error {
 		scrape := scrapes[l.worker]
-		scrape.Tasks, scrape.Err = l.Tasks(ctx)
+		scrape.Tasks, scrape.Err = l.Tasks(ctx, names)
 		return nil
 	})
 	for name, scrape := range scrapes {

@@ -57,7 +57,7 @@ func TestAWorkerIsNotTrusted(t *testing.T) {
 	} {
 		c := clientOf(t, worker)
 		_, ofConnectors := c.Connectors(t.Context())
-		_, ofTasks := c.Tasks(t.Context())
+		_, ofTasks := c.Tasks(t.Context(), []string{"a", "b"})
 		for _, err := range []error{ofConnectors, ofTasks} {
 			if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hunter2") {
 				t.Errorf("got %v, want %s", err, want)
@@ -110,7 +110,7 @@ kafka_connect_sink_task_sink_record_read_total{connector="a",task="1"} 20.0
 kafka_connect_task_error_last_error_timestamp{connector="a",task="1"} 1.798761600001E12
 kafka_connect_task_error_last_error_timestamp{connector="b",task="0"} 0.0
 `)
-	}).Tasks(t.Context())
+	}).Tasks(t.Context(), []string{"a", "b"})
 	want := connect.TaskMetrics{Records: 20, LastFailure: time.UnixMilli(1798761600001)}
 	if err != nil || len(tasks) != 2 || tasks[connect.TaskID{Connector: "a", ID: 1}] != want || !tasks[connect.TaskID{Connector: "b"}].LastFailure.IsZero() {
 		t.Errorf("got %+v, %v", tasks, err)

@@ -24,7 +24,7 @@ const series = `kafka_connect_sink_task_partition_count{connector="a",task="%d"}
 
 func TestResponsesPastALimitAreRefused(t *testing.T) {
 	connectors := func(c *Client) error { _, err := c.Connectors(t.Context()); return err }
-	tasks := func(c *Client) error { _, err := c.Tasks(t.Context()); return err }
+	tasks := func(c *Client) error { _, err := c.Tasks(t.Context(), []string{"a", "b"}); return err }
 	validate := func(c *Client) error { _, err := c.Validate(t.Context(), nil); return err }
 	for _, test := range []struct {
 		call           func(*Client) error
@@ -107,5 +107,5 @@ func FuzzConnectors(f *testing.F) {
 func FuzzTasks(f *testing.F) {
 	f.Add([]byte("# HELP a b\n"), []byte(series), []byte("\n"))
 	f.Add([]byte(`kafka_connect_sink_task_partition_count{`), []byte(`l%d="",`), []byte("} 1\n"))
-	fuzz(f, decodeTasks, 1<<20)
+	fuzz(f, func(body io.Reader) (any, error) { return decodeTasks(body, []string{"a"}) }, 1<<20)
 }

@@ -39,25 +39,22 @@ var taskSeries = map[string]func(m *connect.TaskMetrics, value int64){
 	},
 }
 
-// longestName is that of a connector in a spec. The tasks of others do not matter.
-const longestName = 100
-
 var metricsPath = "/metrics?" + url.Values{"name[]": slices.Sorted(maps.Keys(taskSeries))}.Encode()
 
-// Tasks returns those that the worker's process has now.
-func (c *Client) Tasks(ctx context.Context) (tasks map[connect.TaskID]connect.TaskMetrics, _ error) {
+// Tasks returns those of the named connectors that the worker's process has now. The names must be sorted.
+func (c *Client) Tasks(ctx context.Context, connectors []string) (tasks map[connect.TaskID]connect.TaskMetrics, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	request := c.resty.R().SetContext(ctx).SetBasicAuth(c.username, c.password)
 	err := c.send(request, http.MethodGet, jmxexporter.Port, metricsPath, func(body io.Reader) (err error) {
-		tasks, err = decodeTasks(body)
+		tasks, err = decodeTasks(body, connectors)
 		return err
 	})
 	return tasks, err
 }
 
 // decodeTasks parses one line at a time, and only those of taskSeries.
-func decodeTasks(body io.Reader) (map[connect.TaskID]connect.TaskMetrics, error) {
+func decodeTasks(body io.Reader, connectors []string) (map[connect.TaskID]connect.TaskMetrics, error) {
 	tasks, parser, count := map[connect.TaskID]connect.TaskMetrics{}, expfmt.NewTextParser(model.UTF8Validation), 0
 	lines := bufio.NewScanner(body)
 	lines.Buffer(nil, maxMetricLine)
@@ -72,7 +69,9 @@ func decodeTasks(body io.Reader) (map[connect.TaskID]connect.TaskMetrics, error)
 			return nil, cmp.Or(lines.Err(), err)
 		}
 		for _, series := range families[string(name)].GetMetric() {
-			if id := taskOf(series); len(id.Connector) <= longestName {
+			id := taskOf(series)
+			if at, isNamed := slices.BinarySearch(connectors, id.Connector); isNamed {
+				id.Connector = connectors[at] // all tasks share that copy
 				metrics := tasks[id]
 				set(&metrics, int64(series.GetUntyped().GetValue()))
 				tasks[id] = metrics
