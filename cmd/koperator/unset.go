@@ -87,7 +87,8 @@ func (u *unset) takeKeys(arguments []string) error {
 	if u.loggers && len(u.nodes) == 0 {
 		return errors.New("--loggers needs --node, because each node has its own log levels")
 	}
-	hasScope := len(u.nodes) > 0 || u.clusterWide || len(u.topics) > 0 || u.user != "" && u.clientID != ""
+	namesQuota := u.user != "" && u.clientID != ""
+	hasScope := len(u.nodes) > 0 || u.clusterWide || len(u.topics) > 0 || namesQuota
 	if !hasScope {
 		return errors.New("--node, --topic, --kafka-user and --client-id must not be empty")
 	}

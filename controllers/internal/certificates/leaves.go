@@ -178,7 +178,7 @@ func (p Pass) ensureLeaf(ctx context.Context, wanted wantedLeaf) (_ *pki.Leaf, e
 	if secret != nil {
 		p.Memory.locked(func() { p.Memory.found[wanted.secret] = current })
 	}
-	if current != nil && (wanted.keepNames || isBetweenNames(current, request, now)) {
+	if current != nil && wanted.keepsNamesOf(current, now) {
 		request = withNamesOf(current, request)
 	}
 	next := renewal{reason: pki.Check(leaf, authorities.Signer, request, now), trusted: authorities.Trusted()}
@@ -250,6 +250,10 @@ func certificateOf(leaf pki.Leaf) *x509.Certificate {
 	}
 	certificate, _ := x509.ParseCertificate(block.Bytes)
 	return certificate
+}
+
+func (w wantedLeaf) keepsNamesOf(current *x509.Certificate, now time.Time) bool {
+	return w.keepNames || isBetweenNames(current, w.request, now)
 }
 
 // isBetweenNames reports whether a certificate is about to gain a host, or may just have. Clients use the previous one until all brokers have it.

@@ -29,7 +29,10 @@ const reloadTimeout = 15 * time.Minute
 func (p Pass) Reload(ctx context.Context, admin kafka.Admin) (overdue []string, err error) {
 	custom, trusting := p.customListeners(), p.clientCAListeners()
 	nodes := slices.DeleteFunc(slices.Clone(p.Nodes), func(n *snapshot.Node) bool {
-		return !canReload(n) || len(custom)+len(trusting) == 0 && p.isUpToDate(n)
+		if !canReload(n) {
+			return true
+		}
+		return len(custom)+len(trusting) == 0 && p.isUpToDate(n)
 	})
 	byNode := make([][]string, len(nodes))
 	err = p.API.Each(nodes, func(n *snapshot.Node) error {
@@ -55,7 +58,10 @@ func canReload(n *snapshot.Node) bool { return n.State.Serves() && n.TakesOwnCon
 // isUpToDate reports whether a node was seen with the content of its own Secret.
 func (p Pass) isUpToDate(n *snapshot.Node) bool {
 	own := p.Store.get(n.SecretName)
-	return n.Running.Serves == own.identity && (!hasExternalClients(n) || n.Pod.Annotations[v1beta1.AnnotationCertificateHosts] == string(own.hosts))
+	if n.Running.Serves != own.identity {
+		return false
+	}
+	return !hasExternalClients(n) || n.Pod.Annotations[v1beta1.AnnotationCertificateHosts] == string(own.hosts)
 }
 
 func (p Pass) reloadNode(ctx context.Context, admin kafka.Admin, n *snapshot.Node, custom []*v1beta1.Listener) (outdated []string, err error) {

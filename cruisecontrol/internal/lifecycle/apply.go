@@ -43,7 +43,8 @@ func apply(s *decision.State, d decision.Decision) decision.Step {
 // message repeats them.
 func forgetForeignThrottle(s *decision.State, d decision.Decision) {
 	isChecked := s.Status.Phase == v1beta1.OperationExecuting && s.Spec().ReplicationThrottle != nil
-	startsWait := d.Kind == decision.Yields || d.Phase == "" && d.Action == nil && steps.AwaitRetry(s) == nil
+	onlyWaits := d.Phase == "" && d.Action == nil && steps.AwaitRetry(s) == nil
+	startsWait := d.Kind == decision.Yields || onlyWaits
 	waitsForOther := startsWait && d.Reason != steps.ReasonForeignThrottle
 	s.Status.Conditions = slices.DeleteFunc(s.Status.Conditions, func(c metav1.Condition) bool {
 		if c.Type == v1beta1.ConditionThrottled {

@@ -116,7 +116,8 @@ func (t *transition) holdBootstrap(certificates presented) {
 	kept := cmp.Or(t.Status.Bootstrap, t.recoverBootstrap(certificates, next.Host))
 	current := addressOf(kept)
 	// A custom certificate must cover the published address, and its owner cannot get one for a load balancer that is gone.
-	cannotBeKept := kept == "" || t.customSecret() != "" && t.isLost(current, next)
+	cannotBeCovered := t.customSecret() != "" && t.isLost(current, next)
+	cannotBeKept := kept == "" || cannotBeCovered
 	if cannotBeKept || current.Host == next.Host {
 		return
 	}
