@@ -24,8 +24,17 @@ $(BIN)/postgresql-%/bin/postgres:
 	@command -v micromamba > /dev/null || { echo 'Install micromamba, or set POSTGRES to the path of postgres, with initdb and psql beside it.'; exit 1; }
 	micromamba create --yes --quiet --prefix $(BIN)/postgresql-$* --override-channels --channel conda-forge postgresql=$*
 
-DEBEZIUM_TARS := $(BIN)/debezium-postgres.tar $(BIN)/debezium-jdbc.tar
+# The second database. It comes from conda-forge, unless MYSQLD is the path of your own.
+MYSQL_VERSION := 8.4.2
+MYSQLD ?= $(BIN)/mysql-$(MYSQL_VERSION)/bin/mysqld
+
+$(BIN)/mysql-%/bin/mysqld:
+	@command -v micromamba > /dev/null || { echo 'Install micromamba, or set MYSQLD to the path of mysqld, with mysql beside it.'; exit 1; }
+	micromamba create --yes --quiet --prefix $(BIN)/mysql-$* --override-channels --channel conda-forge mysql-server=$* mysql-client=$*
+
+DEBEZIUM_TARS := $(BIN)/debezium-postgres.tar $(BIN)/debezium-mysql.tar $(BIN)/debezium-jdbc.tar
 debezium.postgres := 3.7.1.Final
+debezium.mysql := 3.6.1.Final
 debezium.jdbc := 3.6.0.Final
 
 $(DEBEZIUM_TARS): $(BIN)/debezium-%.tar: test/long.mk | kubectl-koperator
@@ -60,7 +69,7 @@ full-%:
 	@export PART=$*; $(LONG_TESTS) full
 
 # Runs TESTS, after the targets in NEEDS. Some of those make images.
-.PHONY: long-e2e traefik seaweedfs postgresql debezium tiered-storage-plugin real-cruise-control jq haproxy
+.PHONY: long-e2e traefik seaweedfs postgresql mysql debezium tiered-storage-plugin real-cruise-control jq haproxy
 long-e2e: $(NEEDS)
 	$(call full_e2e,$(TESTS),E2E_TARS='$(foreach need,$(NEEDS),$(tars.$(need)))' $(foreach need,$(NEEDS),$(settings.$(need))))
 tars.old-kafka = $(OLD_KAFKA_TAR)
@@ -71,6 +80,8 @@ seaweedfs: $(WEED)
 settings.seaweedfs = WEED=$(abspath $(WEED))
 postgresql: $(POSTGRES)
 settings.postgresql = POSTGRES=$(abspath $(POSTGRES))
+mysql: $(MYSQLD)
+settings.mysql = MYSQLD=$(abspath $(MYSQLD))
 debezium: $(DEBEZIUM_TARS)
 tars.debezium = $(DEBEZIUM_TARS)
 tiered-storage-plugin: $(PLUGIN_TAR)

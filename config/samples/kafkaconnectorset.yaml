@@ -19,6 +19,8 @@ spec:
       database.dbname: billing
       database.user: cdc
       database.password: ${secrets:billing-db:password}
+      # Each connector of a PostgreSQL server needs its own slot.
+      slot.name: billing
       # Lets PostgreSQL delete its WAL while the published tables are quiet.
       heartbeat.interval.ms: 60000
       heartbeat.action.query: SELECT pg_logical_emit_message(true, 'heartbeat', '')

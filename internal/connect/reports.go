@@ -42,6 +42,15 @@ type Instance struct {
 	Trace string `json:"trace"`
 }
 
+// Classes have the kind of each installed connector.
+type Classes map[string]Kind
+
+// Kind is source or sink.
+type Kind string
+
+// Source is the Kind of a connector that writes to Kafka.
+const Source Kind = "source"
+
 // Property is one that a connector defines, and what its validation has found. Errors can contain secrets.
 type Property struct {
 	Name   string   `json:"name"`

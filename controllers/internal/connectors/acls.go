@@ -15,6 +15,7 @@ import (
 const (
 	read, write    = v1beta1.OperationRead, v1beta1.OperationWrite
 	create, remove = v1beta1.ACLOperation("Create"), v1beta1.ACLOperation("Delete")
+	everything     = v1beta1.ACLOperation("All")
 	// maxACLs is the limit in a KafkaUser's schema.
 	maxACLs = 256
 )
@@ -40,7 +41,7 @@ func workerACLs(set *v1beta1.KafkaConnectorSet) []v1beta1.ACL {
 	return append(acls, allow(v1beta1.ResourceTransactionalID, group+"-*", write), allow(v1beta1.ResourceTransactionalID, cluster.ConnectLeaderPrefix+group, write))
 }
 
-func connectorACLs(set *v1beta1.KafkaConnectorSet, c v1beta1.Connector) (acls []v1beta1.ACL) {
+func connectorACLs(c v1beta1.Connector, isSource bool) (acls []v1beta1.ACL) {
 	for _, topic := range c.Produce {
 		acls = append(acls, allow(v1beta1.ResourceTopic, string(topic), create, write))
 	}
@@ -50,7 +51,8 @@ func connectorACLs(set *v1beta1.KafkaConnectorSet, c v1beta1.Connector) (acls []
 	if topic := c.Config["offsets.storage.topic"]; topic != "" {
 		acls = append(acls, storageACL(string(topic)))
 	}
-	if len(c.Produce) > 0 {
+	// MirrorMaker is a source that has the property topics.
+	if isSource && len(c.Produce) > 0 {
 		return acls
 	}
 	if len(c.Consume) == 0 {
@@ -61,8 +63,7 @@ func connectorACLs(set *v1beta1.KafkaConnectorSet, c v1beta1.Connector) (acls []
 	if topic := strings.TrimSpace(string(c.Config[deadLettersProperty])); topic != "" {
 		acls = append(acls, allow(v1beta1.ResourceTopic, topic, create, write))
 	}
-	// Resetting a sink's offsets deletes its group.
-	return append(acls, allow(v1beta1.ResourceGroup, sinkGroup(set, c), read, remove))
+	return acls
 }
 
 // splitList reads a property as Kafka does.

@@ -28,9 +28,7 @@ const (
 // Outcome is what a call has found. It can contain secrets.
 type Outcome struct {
 	Properties []connect.Property
-	// Classes are the installed connectors. They are read if the wanted one is missing.
-	Classes []string
-	Err     error
+	Err        error
 }
 
 // IsClean reports whether the call has succeeded, and its validation too.
@@ -208,7 +206,7 @@ func (h *History) needed(f Facts) (verbs []Verb) {
 	if f.mayApply() && !f.IsApplied() {
 		verbs = append(verbs, Configure)
 	}
-	if !h.failedSince.IsZero() && f.Now.Sub(h.failedSince) >= backoffAfter(h.Restarts) {
+	if hasLasted(h.failedSince, backoffAfter(h.Restarts), f.Now) {
 		verbs = append(verbs, Restart)
 	}
 	if f.State == connect.Running && hasLasted(h.unassignedSince, stallLimit, f.Now) {

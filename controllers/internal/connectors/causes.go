@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/connect"
 )
 
@@ -25,17 +27,17 @@ func (h *History) describeFailure(f Facts) Problem {
 	if mayBeStale || !f.IsApplied() {
 		redactor = Redactor{}
 	}
-	return problemf(ReasonFailed, "%s: %s%s", subject, redactor.cause(instance.Trace), adviceOn(instance.Trace, f.IsSource))
+	return problemf(ReasonFailed, "%s: %s%s", subject, redactor.cause(instance.Trace), adviceOn(instance.Trace, f.Wanted))
 }
 
 var missingInKafka = regexp.MustCompile(`(ClassNotFoundException|NoClassDefFoundError|NoSuchMethodError): '?(\S+ )?org[./]apache[./]kafka[./]`)
 
-func adviceOn(trace string, isSource bool) string {
+func adviceOn(trace string, w Wanted) string {
 	isTopicDenied := strings.Contains(trace, "TopicAuthorizationException")
 	switch {
 	case isTopicDenied && strings.Contains(trace, "__debezium-heartbeat"):
 		return ". Set topic.heartbeat.prefix to a prefix that produce covers"
-	case isTopicDenied && isSource:
+	case isTopicDenied && w.IsSource && !w.mayWrite(deniedTopics(trace)):
 		return ". Add the topic to produce"
 	case isTopicDenied:
 		return ". Add the topic to consume"
@@ -47,10 +49,28 @@ func adviceOn(trace string, isSource bool) string {
 	return ""
 }
 
+var denial = regexp.MustCompile(`Not authorized to access topics: \[([a-zA-Z0-9._, -]{1,500})\]`)
+
+// deniedTopics returns those that Kafka's client names in a stack trace.
+func deniedTopics(trace string) []string {
+	match := denial.FindStringSubmatch(trace)
+	if match == nil {
+		return nil
+	}
+	return splitList(v1beta1.ConfigValue(match[1]))
+}
+
+// mayWrite is false without topics.
+func (w Wanted) mayWrite(topics []string) bool {
+	writable := topicsWith(w.acls, write)
+	isMissing := func(topic string) bool { return !isCovered(cluster.Pattern{Name: topic}, writable) }
+	return len(topics) > 0 && !slices.ContainsFunc(topics, isMissing)
+}
+
 func describeOutcome(o Outcome, f Facts) Problem {
 	if o.LacksClass() {
 		return problemf(ReasonClassNotFound, "the workers have no class %s, only %s: correct class or spec.plugins. "+
-			"An old plugin needs plugin.discovery: hybrid_warn in spec.config", f.Config[classProperty], o.Classes)
+			"An old plugin needs plugin.discovery: hybrid_warn in spec.config", f.Config[classProperty], slices.Sorted(maps.Keys(f.Survey.Classes)))
 	}
 	if refusal, isRefused := errors.AsType[*connect.Refusal](o.Err); isRefused {
 		return problemf(ReasonRejected, "%v: %s", refusal, f.Redactor.quote(refusal.Message))
@@ -61,7 +81,7 @@ func describeOutcome(o Outcome, f Facts) Problem {
 	var mistakes []string
 	for _, p := range o.Properties {
 		if len(p.Errors) > 0 {
-			mistakes = append(mistakes, p.Name+": "+f.Redactor.quote(p.Errors[0]))
+			mistakes = append(mistakes, p.Name+": "+f.Redactor.quoteMistake(p, f.Config[p.Name]))
 		}
 	}
 	if len(mistakes) == 0 {

@@ -12,7 +12,7 @@ import (
 
 const (
 	// probation keeps a task that fails soon after each restart from being ready in between.
-	probation = 30 * time.Second
+	probation = 45 * time.Second
 	// stallLimit allows for an election.
 	stallLimit = time.Minute
 	// failuresCountFor is how long a failed record keeps its connector from being ready.
@@ -34,7 +34,7 @@ type Verdict struct {
 // Judge returns the first of a connector's problems.
 func (h *History) Judge(f Facts) Verdict {
 	total := f.Survey.total(f.Name)
-	v := Verdict{Wanted: f.Wanted, Warning: h.warning, Restarts: h.Restarts, LastFailure: total.LastFailure}
+	v := Verdict{Wanted: f.Wanted, Warning: cmp.Or(f.Wanted.Warning, h.warning), Restarts: h.Restarts, LastFailure: total.LastFailure}
 	v.Problem = cmp.Or(f.Problem, h.checkApplied(f))
 	if f.Live == nil {
 		return v
@@ -87,9 +87,7 @@ func (h *History) checkStart(f Facts) Problem {
 }
 
 func checkTasks(f Facts) Problem {
-	// That connector has a task only while the source cluster has consumer groups.
-	mayHaveNone := strings.HasSuffix(f.Config[classProperty], "MirrorCheckpointConnector")
-	if len(f.Live.Status.Tasks) == 0 && !mayHaveNone {
+	if len(f.Live.Status.Tasks) == 0 && !traitsOf(f.Config[classProperty]).mayHaveNoTask {
 		return Problem{ReasonNoTasks, "it has no task. If that lasts, it has found nothing to copy, or the workers cannot reach each other"}
 	}
 	for _, task := range f.Live.Status.Tasks {
@@ -107,7 +105,7 @@ func checkTasks(f Facts) Problem {
 func (h *History) checkFlow(f Facts, total connect.TaskMetrics) Problem {
 	areKept := total.DeadLetters > 0 && total.LostDeadLetters == 0
 	if hasFailedRecords(total, f.Now) && !areKept {
-		return problemf(ReasonRecordsDropped, "it has dropped records, because of errors.tolerance: set errors.log.enable to true, and %s", seeLogs)
+		return droppedRecords(f.IsSource)
 	}
 	if invalid := h.problems[Validate]; invalid.Exists() {
 		return Problem{ReasonValidationFailed, "it moves no records, and its validation fails: " + invalid.Message}
@@ -122,6 +120,14 @@ func (h *History) checkFlow(f Facts, total connect.TaskMetrics) Problem {
 		return Problem{ReasonNoPartitions, "it reads no partition. If that lasts, check that its topics exist, and that consume covers them"}
 	}
 	return Problem{}
+}
+
+func droppedRecords(isSource bool) Problem {
+	advice := "set errors.log.enable to true, and " + seeLogs
+	if isSource {
+		advice = "check that produce covers all its topics, or " + advice
+	}
+	return Problem{ReasonRecordsDropped, "it has dropped records, because of errors.tolerance: " + advice}
 }
 
 // hasFailedRecords goes by the time of the last failure, because Connect's count includes retries, and its count of skipped records omits

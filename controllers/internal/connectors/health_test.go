@@ -63,6 +63,7 @@ func TestRunningProvesLittle(t *testing.T) {
 		{source, func(f Facts) { f.fail("java.lang.ClassNotFoundException: org.apache.kafka.common.utils.Sanitizer") }, "lower spec.version"},
 		{source, func(f Facts) { f.fail("java.lang.NoSuchMethodError: 'void org.apache.kafka.connect.A.b()'") }, "lower spec.version"},
 		{source, func(f Facts) { f.fail(denied + "[b]") }, "[b]. Add the topic to produce"},
+		{source, func(f Facts) { f.fail(denied + "[payments.a]") }, "[payments.a]. Add the topic to consume"},
 		{source, func(f Facts) { f.fail(denied + "[__debezium-heartbeat.a]") }, "Set topic.heartbeat.prefix"},
 	} {
 		f, h := running(t, test.fields), NewHistory("")

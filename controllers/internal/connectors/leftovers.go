@@ -2,7 +2,6 @@ package connectors
 
 import (
 	"slices"
-	"strings"
 
 	"koperator.dev/koperator/internal/connect"
 )
@@ -27,11 +26,6 @@ func MayRevoke(wanted []Wanted, survey *Survey) bool {
 		live, exists := survey.Connectors[w.Name]
 		return exists && w.dropsRefusedRecords() && live.Status.Connector.State != connect.Stopped
 	})
-}
-
-// dropsRefusedRecords is Connect's behavior since KIP-779, which no other property turns off.
-func (w Wanted) dropsRefusedRecords() bool {
-	return w.IsSource && strings.EqualFold(strings.TrimSpace(w.Config["errors.tolerance"]), "all")
 }
 
 // mountedKeys returns the Secret keys in the workers' Deployments.

@@ -1,9 +1,6 @@
 package connectors
 
-import (
-	"fmt"
-	"strings"
-)
+import "fmt"
 
 // News is an Event. The zero value is none.
 type News struct {
@@ -33,9 +30,8 @@ func NewsOf(verb Verb, f Facts) News {
 
 // Deletion says what a connector leaves behind.
 func Deletion(name, class string) News {
-	if strings.HasSuffix(class, "PostgresConnector") {
-		message := fmt.Sprintf("deleted connector %s. Its replication slot remains, and PostgreSQL keeps its WAL until you call pg_drop_replication_slot", name)
-		return News{Reason: "ReplicationSlotLeft", Message: message, IsWarning: true}
+	if leftover := traitsOf(class).leftover; leftover != "" {
+		return News{Reason: "ReplicationSlotLeft", Message: fmt.Sprintf("deleted connector %s. %s", name, leftover), IsWarning: true}
 	}
 	return News{Reason: "ConnectorDeleted", Message: fmt.Sprintf("deleted connector %s, and kept its topics and offsets", name)}
 }

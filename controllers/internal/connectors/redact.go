@@ -99,6 +99,25 @@ func (r Redactor) quote(text string) string {
 	return abridge(strings.Join(strings.Fields(r.redact(text)), " "))
 }
 
+// quoteMistake returns a property's first error. Kafka's and Debezium's checks of a single value quote no other, so those are shown
+// even if some secrets are unknown.
+func (r Redactor) quoteMistake(p connect.Property, value string) string {
+	text := p.Errors[0]
+	if r.values != nil {
+		return r.quote(text)
+	}
+	beginnings := []string{
+		"Invalid value " + strings.TrimSpace(value) + " for configuration " + p.Name + ":",
+		"Missing required configuration \"" + p.Name + "\"",
+		"The '" + p.Name + "' value is invalid:",
+	}
+	isAboutValue := slices.ContainsFunc(beginnings, func(beginning string) bool { return strings.HasPrefix(text, beginning) })
+	if !isAboutValue || len(connect.Placeholders(value)) > 0 {
+		return "its message is hidden, because it may quote a secret that Koperator cannot redact"
+	}
+	return abridge(strings.Join(strings.Fields(text), " "))
+}
+
 // abridge drops the middle of a long text, because plugins often state the cause after a dump of their state.
 func abridge(text string) string {
 	const gap = " ... "
@@ -126,6 +145,9 @@ func (r Redactor) cause(trace string) string {
 	if i := slices.IndexFunc(all, func(match []string) bool { return strings.Contains(match[2], "Not authorized") }); i >= 0 {
 		root = all[i]
 	}
+	if denied := denial.FindString(root[2]); denied != "" && r.values == nil {
+		return root[1] + ": " + denied
+	}
 	if r.values == nil {
 		return root[1] + ": " + seeLogs
 	}
@@ -135,12 +157,24 @@ func (r Redactor) cause(trace string) string {
 // trouble is pods.Trouble, which quotes the log of a container that has exited.
 func (r Redactor) trouble(pod *corev1.Pod) string {
 	pod = pod.DeepCopy()
-	for _, c := range pod.Status.ContainerStatuses {
+	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		for _, ended := range []*corev1.ContainerStateTerminated{c.State.Terminated, c.LastTerminationState.Terminated} {
-			if ended != nil && c.Name == connect.Container {
+			if ended != nil && hasSecrets(pod, c.Name) {
 				ended.Message = r.redact(ended.Message)
 			}
 		}
 	}
 	return pods.Trouble(pod)
+}
+
+// hasSecrets is false for the init containers that copy plugins, whose messages are shown at all times.
+func hasSecrets(pod *corev1.Pod, container string) bool {
+	i := slices.IndexFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == container })
+	if i < 0 {
+		return true
+	}
+	c := pod.Spec.InitContainers[i]
+	mountsThem := slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == secretsVolumeName })
+	refersToOne := slices.ContainsFunc(c.Env, func(v corev1.EnvVar) bool { return v.ValueFrom != nil })
+	return mountsThem || refersToOne || len(c.EnvFrom) > 0
 }

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"koperator.dev/koperator/internal/connect"
 )
 
 const withPassword = `connectors: [{name: c, class: a.B, produce: [payments.a], config: {password: "${secrets:db:password}"}}]`
@@ -52,5 +54,35 @@ func TestOnlyACurrentWorkersLastWordsAreQuoted(t *testing.T) {
 		if got := r.problemOf(w.Name).Message; !strings.HasSuffix(got, want) {
 			t.Errorf("got %q, want %s", got, want)
 		}
+	}
+}
+
+func TestASidecarsLastWordsAreRedacted(t *testing.T) {
+	in, w := inputsOf(t, withPassword), workerLike("cdc-worker-0", "down")
+	ended := &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error", Message: "wrong " + password}
+	w.Pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "proxy", State: corev1.ContainerState{Terminated: ended}}}
+	if got := in.Redactor(in.Resolve(), true).trouble(w.Pod); !strings.HasSuffix(got, "(wrong [redacted])") {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestWhatQuotesNoUnknownValueIsShown(t *testing.T) {
+	for _, test := range []struct {
+		value, text string
+		isShown     bool
+	}{
+		{"sometimes", "The 'mode' value is invalid: Value must be one of always, never", true},
+		{"sometimes", "Invalid value sometimes for configuration mode: String must be one of: always, never", true},
+		{"", `Missing required configuration "mode" which has no default value.`, true},
+		{"${dir:/mnt/db:mode}", "The 'mode' value is invalid: hunter3 is no mode", false},
+		{"db", "Error while validating connector config: jdbc:postgresql://db?password=hunter3", false},
+	} {
+		if got := (Redactor{}).quoteMistake(connect.Property{Name: "mode", Errors: []string{test.text}}, test.value); (got == test.text) != test.isShown {
+			t.Errorf("%s became %s", test.text, got)
+		}
+	}
+	const denied = "TopicAuthorizationException: Not authorized to access topics: [payments.b]"
+	if got := (Redactor{}).cause("a." + denied + " with hunter3"); got != denied {
+		t.Errorf("got %q", got)
 	}
 }

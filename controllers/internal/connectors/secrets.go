@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -153,13 +154,38 @@ func (s Secrets) check(k secretKey) Problem {
 	}
 	value, exists := data[k.key]
 	if !exists {
-		return problemf(ReasonSecretInvalid, "the Secret %s has no key %s, only %s", k.name, k.key, slices.Sorted(maps.Keys(data)))
+		return problemf(ReasonSecretInvalid, "the Secret %s has no key %s%s", k.name, k.key, suggestKey(k.key, data))
 	}
 	isOneLine := bytes.Count(value, []byte("\n")) == 1 && bytes.HasSuffix(value, []byte("\n"))
 	if isOneLine && !bytes.HasPrefix(value, []byte("{")) {
 		return problemf(ReasonSecretInvalid, "the key %s of the Secret %s ends with a line break, which would be part of the value: remove it", k.key, k.name)
 	}
 	return Problem{}
+}
+
+// suggestKey names only a similar key, because more users can read the status than the Secret.
+func suggestKey(wanted string, data map[string][]byte) string {
+	const mostEdits = 2
+	for _, key := range slices.Sorted(maps.Keys(data)) {
+		if editDistance(strings.ToLower(wanted), strings.ToLower(key)) <= mostEdits {
+			return ", but it has " + key
+		}
+	}
+	return ": add it, or correct the placeholder"
+}
+
+// tokenName matches secrets that are only warned of, because sets have always been able to spell them out.
+var tokenName = regexp.MustCompile(`(?i)(token|(private|api)[._]?key)$`)
+
+func findLiteralToken(config v1beta1.Config) string {
+	const shortest = 16
+	for _, name := range slices.Sorted(maps.Keys(config)) {
+		value := string(config[name])
+		if tokenName.MatchString(name) && len(value) >= shortest && len(connect.Placeholders(value)) == 0 {
+			return name + " looks like a secret, which everyone who can read this set sees: write ${secrets:NAME:KEY} instead"
+		}
+	}
+	return ""
 }
 
 // versions identify the values of Secret keys.

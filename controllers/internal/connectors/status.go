@@ -21,6 +21,7 @@ const (
 	ReasonSecretsForbidden = "SecretsForbidden"
 	ReasonUserNotReady     = "UserNotReady"
 	ReasonGroupInUse       = "GroupInUse"
+	ReasonConflict         = "Conflict"
 	ReasonError            = "Error"
 	ReasonInvalidSpec      = "InvalidSpec"
 	ReasonSecretInvalid    = "SecretInvalid"

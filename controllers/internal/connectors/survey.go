@@ -12,6 +12,8 @@ import (
 type Survey struct {
 	Set        *v1beta1.KafkaConnectorSet
 	Connectors map[string]connect.Connector
+	// Classes are those of the worker that has listed the connectors.
+	Classes connect.Classes
 	// Workers are by name.
 	Workers map[string]Scrape
 }

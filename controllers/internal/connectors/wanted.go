@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/connect"
 )
@@ -26,6 +27,18 @@ type Inputs struct {
 	Identity map[string][]byte
 	// Secrets are those in SecretNames that exist.
 	Secrets Secrets
+	Seen    Seen
+}
+
+// Seen is what exists beside the spec.
+type Seen struct {
+	// Connectors and Classes are nil if no worker has answered.
+	Connectors map[string]connect.Connector
+	Classes    connect.Classes
+	// ACLs are those that the set's KafkaUser has now.
+	ACLs []v1beta1.ACL
+	// OtherSets are those of all namespaces. They must not be changed.
+	OtherSets []*v1beta1.KafkaConnectorSet
 }
 
 // Wanted is a connector as it should be.
@@ -36,7 +49,8 @@ type Wanted struct {
 	Config   map[string]string
 	// Problem keeps Config from being applied. A connector that exists continues with its previous properties.
 	Problem Problem
-	// Revision changes with the state, the properties and the Secrets in them.
+	Warning string
+	// Revision changes with the state, the properties, the Secrets in them and the ACLs.
 	Revision string
 
 	acls       []v1beta1.ACL
@@ -55,15 +69,27 @@ func (w Wanted) StateName() string { return string(w.State[:1]) + strings.ToLowe
 func (in Inputs) Resolve() (all []Wanted) {
 	client := in.Secrets.client(in.Set)
 	for _, c := range in.Set.Spec.Connectors {
-		w := outlineOf(c)
-		w.Config, w.references = in.resolveReferences(c.Config)
-		w.acls = connectorACLs(in.Set, c)
-		w.Problem = cmp.Or(checkProperties(c), w.references.problem, checkTopics(c, w.acls), in.checkGrantable(w.acls))
-		in.addDefaults(&w, c, client)
-		w.Revision = hashOf(w.State, w.Config, in.versionsOf(w.references.keys))
-		all = append(all, w)
+		all = append(all, in.resolveConnector(c, client))
+	}
+	in.checkExclusive(all)
+	in.limitTolerance(all)
+	for i, w := range all {
+		all[i].Revision = hashOf(w.State, w.Config, in.versionsOf(w.references.keys), w.acls, in.Set.Spec.ACLs)
 	}
 	return all
+}
+
+func (in Inputs) resolveConnector(c v1beta1.Connector, client map[string]string) Wanted {
+	w := outlineOf(c)
+	if kind, isInstalled := lookUpClass(in.Seen.Classes, string(c.Class)); isInstalled {
+		w.IsSource = kind == connect.Source
+	}
+	w.Config, w.references = in.resolveReferences(c.Config)
+	w.acls = connectorACLs(c, w.IsSource)
+	w.Warning = findLiteralToken(c.Config)
+	in.addDefaults(&w, c, client)
+	w.Problem = cmp.Or(checkProperties(c), w.references.problem, checkTopics(c, w.acls), in.checkGrantable(w.acls))
+	return w
 }
 
 const (
@@ -76,14 +102,17 @@ const (
 	brokersDefault = "-1"
 )
 
+// addDefaults also adds the ACLs that they need.
 func (in Inputs) addDefaults(w *Wanted, c v1beta1.Connector, client map[string]string) {
 	defaults := map[string]string{"name": c.Name, classProperty: string(c.Class)}
+	maps.Copy(defaults, traitsOf(string(c.Class)).defaults)
 	if w.IsSource {
 		// Otherwise a source waits for a missing topic, and with errors.tolerance=all it drops the records for a forbidden one.
 		defaults["topic.creation.default.partitions"] = brokersDefault
 		defaults["topic.creation.default.replication.factor"] = brokersDefault
+		in.addSchemaHistory(w, c, defaults, client)
 	} else {
-		defaults[groupProperty] = sinkGroup(in.Set, c)
+		in.addGroup(w, c, defaults)
 	}
 	if c.Config[deadLettersProperty] != "" {
 		defaults["errors.deadletterqueue.topic.replication.factor"] = brokersDefault
@@ -96,6 +125,29 @@ func (in Inputs) addDefaults(w *Wanted, c v1beta1.Connector, client map[string]s
 	}
 	maps.Copy(defaults, w.Config)
 	w.Config = defaults
+}
+
+// hasOffsetsInDefaultGroup is for a sink with produce, which v0.7.0 took for a source, and so left in the group connect-NAME.
+func (in Inputs) hasOffsetsInDefaultGroup(c v1beta1.Connector) bool {
+	live, exists := in.Seen.Connectors[c.Name]
+	if !exists || len(c.Produce) == 0 || c.Config[groupProperty] != "" {
+		return false
+	}
+	couldJoin := in.Rights.Owns(cluster.Pattern{Name: "connect-" + c.Name}) || desired.AllowsAll(in.Cluster) || desired.IgnoresACLs(in.Cluster)
+	return couldJoin && live.Info.Config[groupProperty] == ""
+}
+
+func (in Inputs) addGroup(w *Wanted, c v1beta1.Connector, defaults map[string]string) {
+	if in.hasOffsetsInDefaultGroup(c) {
+		return
+	}
+	group := sinkGroup(in.Set, c)
+	defaults[groupProperty] = group
+	if property := traitsOf(string(c.Class)).groupProperty; property != "" {
+		defaults[property] = group
+	}
+	// Resetting a sink's offsets deletes its group.
+	w.acls = append(w.acls, allow(v1beta1.ResourceGroup, group, read, remove))
 }
 
 // sinkGroup replaces Connect's default, connect-NAME, which no tenant owns and which two sets would share.
@@ -116,12 +168,11 @@ func checkProperties(c v1beta1.Connector) Problem {
 
 // checkTopics makes sure that the connector's ACLs are known.
 func checkTopics(c v1beta1.Connector, acls []v1beta1.ACL) Problem {
-	isSource := len(c.Produce) > 0
 	hasRegex := c.Config[regexProperty] != ""
-	if !isSource && !hasRegex && c.Config[topicsProperty] == "" {
+	if len(c.Produce) == 0 && !hasRegex && c.Config[topicsProperty] == "" {
 		return problemf(ReasonInvalidSpec, "it has no topics: list a source's in produce, or a sink's in the property topics")
 	}
-	if !isSource && hasRegex && len(c.Consume) == 0 {
+	if len(c.Produce) == 0 && hasRegex && len(c.Consume) == 0 {
 		return problemf(ReasonInvalidSpec, "an ACL cannot express topics.regex: list the topics or their prefixes in consume")
 	}
 	i := slices.IndexFunc(acls, func(acl v1beta1.ACL) bool {

@@ -90,7 +90,8 @@ func TestProblemsOfAConnector(t *testing.T) {
 		`consume: [payments.*], config: {topics.regex: payments..*}`:                                               "",
 
 		source + `{a: "${secrets:bd:password}"}`:                              "a: there is no Secret bd",
-		source + `{a: "${secrets:db:pass}"}`:                                  "no key pass, only [echoed",
+		source + `{a: "${secrets:db:pass}"}`:                                  "no key pass: add it",
+		source + `{a: "${secrets:db:Pasword}"}`:                               "no key Pasword, but it has password",
 		source + `{a: "${secrets:db:echoed}"}`:                                "ends with a line break",
 		source + `{a: "${secrets:kafka/db:password}"}`:                        "must name a Secret in namespace payments",
 		source + `{a: "${secrets:db:../tls.key}"}`:                            "as ${secrets:NAME:KEY}",
@@ -156,5 +157,17 @@ func TestTheIdentityIsKeptUntilItNearsItsEnd(t *testing.T) {
 	}
 	if renewed := at(30, first); hashOf(renewed["keystore.p12"]) == hashOf(first["keystore.p12"]) || hashOf(renewed[truststoreKey]) == hashOf(first[truststoreKey]) {
 		t.Error("an expired store is kept")
+	}
+}
+
+func TestALiteralTokenIsAWarning(t *testing.T) {
+	for property, isWarned := range map[string]bool{
+		"api.token: 0123456789abcdef": true, "snowflake.private.key: MIIEvQIBADANBgkqhkiG9w0B": true,
+		`api.token: "${secrets:db:password}"`: false, "refresh.token: true": false,
+	} {
+		w := inputsOf(t, "connectors: [{name: c, class: a.B, produce: [payments.a], config: {"+property+"}}]").Resolve()[0]
+		if w.Problem.Exists() || (w.Warning != "") != isWarned {
+			t.Errorf("%s: got %v and %q", property, w.Problem, w.Warning)
+		}
 	}
 }

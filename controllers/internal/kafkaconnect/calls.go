@@ -127,9 +127,6 @@ func perform(ctx context.Context, worker *rest.Client, verb connectors.Verb, w c
 	if validates(verb) {
 		o.Properties, o.Err = worker.Validate(ctx, w.Config)
 	}
-	if o.LacksClass() {
-		o.Classes, _ = worker.Classes(ctx) // they are only a hint
-	}
 	if !o.IsClean() {
 		return o
 	}

@@ -119,6 +119,8 @@ type scope struct {
 	*memory
 	now time.Time
 
+	// user is nil if the set has no KafkaUser yet.
+	user   *v1beta1.KafkaUser
 	wanted []connectors.Wanted
 	report connectors.Report
 	// survey is nil if no worker has answered, and asked is the one that did.
@@ -178,7 +180,10 @@ func (r *Reconciler) forget(name types.NamespacedName) {
 func (s *scope) run(ctx context.Context) error {
 	// Secrets are read last, so that they are no older than the workers' messages, from which their values are removed.
 	s.takeOutcomes()
-	for _, step := range []func(context.Context) error{s.readWorkers, s.readCluster, s.addFinalizer, s.applyIdentity, s.surveyWorkers, s.readSecrets} {
+	steps := []func(context.Context) error{
+		s.readWorkers, s.readCluster, s.readOtherSets, s.yieldGroup, s.addFinalizer, s.applyIdentity, s.surveyWorkers, s.readUser, s.readSecrets,
+	}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err
 		}

@@ -2,6 +2,7 @@ package kafkaconnect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -46,11 +47,7 @@ func (s *scope) stopWorkers(ctx context.Context) (haveStopped bool, _ error) {
 	if err := s.readWorkers(ctx); err != nil {
 		return false, err
 	}
-	var deployments []*appsv1.Deployment
-	for _, w := range s.report.Workers {
-		deployments = append(deployments, w.Deployment)
-	}
-	if err := s.deleteWorkers(ctx, deployments); err != nil {
+	if err := s.deleteAllWorkers(ctx); err != nil {
 		return false, err
 	}
 	pods := &corev1.PodList{}
@@ -58,6 +55,26 @@ func (s *scope) stopWorkers(ctx context.Context) (haveStopped bool, _ error) {
 		return false, err
 	}
 	return !slices.ContainsFunc(pods.Items, func(pod corev1.Pod) bool { return connectors.MayStillRun(&pod, s.Set, s.now) }), nil
+}
+
+// yieldGroup fails, and stops the set's workers, if another set has its group.
+func (s *scope) yieldGroup(ctx context.Context) error {
+	taken := errorOf(s.CheckOwner(len(s.report.Workers) > 0))
+	if taken == nil {
+		return nil
+	}
+	for _, w := range s.report.Workers {
+		announce(s.events(), w.Name, connectors.News{Reason: "WorkerStopped", Message: fmt.Sprintf("stopping worker %s, because %v", w.Name, taken), IsWarning: true})
+	}
+	return errors.Join(taken, s.deleteAllWorkers(ctx))
+}
+
+func (s *scope) deleteAllWorkers(ctx context.Context) error {
+	var deployments []*appsv1.Deployment
+	for _, w := range s.report.Workers {
+		deployments = append(deployments, w.Deployment)
+	}
+	return s.deleteWorkers(ctx, deployments)
 }
 
 func (s *scope) editFinalizer(ctx context.Context, edit func(client.Object, string) bool) error {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -56,6 +57,32 @@ func (s *scope) readCluster(ctx context.Context) error {
 		s.note(problemf(connectors.ReasonClusterNotReady, "the KafkaCluster %s is stopped or does not answer", kc.Name))
 	}
 	return errorOf(s.CheckAccess())
+}
+
+func (s *scope) readOtherSets(ctx context.Context) error {
+	sets := &v1beta1.KafkaConnectorSetList{}
+	if err := s.Client.List(ctx, sets, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("listing the other sets: %w", err)
+	}
+	for i := range sets.Items {
+		if other := &sets.Items[i]; client.ObjectKeyFromObject(other) != client.ObjectKeyFromObject(s.Set) {
+			s.Seen.OtherSets = append(s.Seen.OtherSets, other)
+		}
+	}
+	slices.SortFunc(s.Seen.OtherSets, func(a, b *v1beta1.KafkaConnectorSet) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	return nil
+}
+
+func (s *scope) readUser(ctx context.Context) error {
+	user := &v1beta1.KafkaUser{}
+	exists, err := s.getOurs(ctx, s.Reader, connect.Name(s.Set), user)
+	if exists {
+		s.user = user
+		s.Seen.ACLs = user.Spec.ACLs
+	}
+	return err
 }
 
 // applyIdentity keeps the set's own Secret.

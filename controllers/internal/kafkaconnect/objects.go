@@ -48,12 +48,7 @@ func (s *scope) apply(ctx context.Context, name string, wanted runtime.ApplyConf
 
 // applyUser fails until the user's ACLs are in effect.
 func (s *scope) applyUser(ctx context.Context) error {
-	user, name := &v1beta1.KafkaUser{}, connect.Name(s.Set)
-	exists, err := s.getOurs(ctx, s.Reader, name, user)
-	if err != nil {
-		return err
-	}
-	kept := user.Spec.ACLs
+	user, kept := s.user, s.Seen.ACLs
 	if connectors.MayRevoke(s.wanted, s.survey) {
 		kept = nil
 	}
@@ -62,10 +57,10 @@ func (s *scope) applyUser(ctx context.Context) error {
 		return errorOf(mistake)
 	}
 	s.note(errorOf(mistake))
-	wasSent, err := s.applier.Apply(ctx, wanted, orNil(exists, user))
+	wasSent, err := s.applier.Apply(ctx, wanted, orNil(user != nil, user))
 	if err == nil && wasSent {
 		user = &v1beta1.KafkaUser{}
-		err = s.Reader.Get(ctx, s.key(name), user)
+		err = s.Reader.Get(ctx, s.key(connect.Name(s.Set)), user)
 	}
 	if err != nil {
 		return err

@@ -23,6 +23,8 @@ type link struct {
 	certificate     []byte
 	hasJoined       bool
 	whyNotJoined    error
+	// classes are read once, because a process never loads others.
+	classes connect.Classes
 }
 
 // links are by process.
@@ -113,11 +115,28 @@ func (s *scope) readConnectors(ctx context.Context, serving []*link) (failure er
 	for _, l := range joined[:min(len(joined), 2)] {
 		all, err := l.Connectors(ctx)
 		if err == nil {
-			s.survey = &connectors.Survey{Set: s.Set, Connectors: all, Workers: map[string]connectors.Scrape{}}
+			err = l.readClasses(ctx)
+		}
+		if err == nil {
+			s.Seen.Connectors = all
+			s.Seen.Classes = l.classes
+			s.survey = &connectors.Survey{Set: s.Set, Connectors: all, Classes: l.classes, Workers: map[string]connectors.Scrape{}}
 			s.asked = l
 			return nil
 		}
 		failure = errorOf(connectors.Unanswered(l.worker, err))
 	}
 	return failure
+}
+
+func (l *link) readClasses(ctx context.Context) error {
+	if l.classes != nil {
+		return nil
+	}
+	classes, err := l.Classes(ctx)
+	if err != nil {
+		return err
+	}
+	l.classes = classes
+	return nil
 }

@@ -85,7 +85,7 @@ func (c *Client) Connectors(ctx context.Context) (all map[string]connect.Connect
 }
 
 // Classes returns those of the installed connectors.
-func (c *Client) Classes(ctx context.Context) (classes []string, _ error) {
+func (c *Client) Classes(ctx context.Context) (classes connect.Classes, _ error) {
 	err := c.read(ctx, "/connector-plugins", func(body io.Reader) (err error) {
 		classes, err = decodeClasses(body)
 		return err

@@ -91,9 +91,14 @@ func (l *connectorList) instance() (i connect.Instance, trace string, _ error) {
 	return i, trace, err
 }
 
-func decodeClasses(body io.Reader) (classes []string, _ error) {
-	d := newDecoder(body, callBudget)
-	err := d.array(func() error { return d.object(fields{"class": func() error { return d.appendText(&classes) }}) })
+func decodeClasses(body io.Reader) (connect.Classes, error) {
+	d, classes := newDecoder(body, callBudget), connect.Classes{}
+	err := d.array(func() error {
+		var class, kind string
+		err := d.object(fields{"class": func() error { return d.text(&class) }, "type": func() error { return d.text(&kind) }})
+		classes[class] = connect.Kind(kind)
+		return err
+	})
 	return classes, err
 }
 

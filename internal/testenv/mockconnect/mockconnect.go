@@ -20,8 +20,11 @@ import (
 	"koperator.dev/koperator/internal/connect"
 )
 
-// Class is the only installed connector.
-const Class = "org.example.DatabaseConnector"
+// The installed connectors. Class is a source.
+const (
+	Class     = "org.example.DatabaseConnector"
+	SinkClass = "org.example.LakeConnector"
+)
 
 // Workers are those of one set. Lock them to use their fields.
 type Workers struct {
@@ -75,7 +78,9 @@ type object = map[string]any
 
 func (w *Workers) routes() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /connector-plugins", func(out http.ResponseWriter, _ *http.Request) { reply(out, []object{{"class": Class}}) })
+	mux.HandleFunc("GET /connector-plugins", func(out http.ResponseWriter, _ *http.Request) {
+		reply(out, []object{{"class": Class, "type": "source"}, {"class": SinkClass, "type": "sink"}})
+	})
 	mux.HandleFunc("PUT /connector-plugins/{class}/config/validate", w.validate)
 	mux.HandleFunc("GET /connectors", w.list)
 	mux.HandleFunc("POST /connectors", w.create)
@@ -109,7 +114,7 @@ func decode[T any](r *http.Request) (body T) {
 }
 
 func (w *Workers) validate(out http.ResponseWriter, r *http.Request) {
-	if r.PathValue("class") != Class {
+	if class := r.PathValue("class"); class != Class && class != SinkClass {
 		refuse(out, http.StatusInternalServerError, "Failed to find any class that implements Connector and which name matches "+r.PathValue("class"))
 		return
 	}

@@ -42,8 +42,8 @@ var releaseTier = []Part{
 		e2e("TestContinuousBackup", plugin, "seaweedfs"), target("large-backup", "TestLargeBackup"), parallel("TestDeletedTopic", plugin),
 		e2e("TestRestoreAfterLoss", plugin, "seaweedfs"), e2e("TestRestoreAdvice", plugin, "seaweedfs"), e2e("TestBackupChecksItself", plugin, "seaweedfs"),
 	}},
-	{"connectors", "Debezium copies a busy PostgreSQL table through a killed worker, a new password and a restart of Kafka. MirrorMaker runs.", []Test{
-		e2e("TestConnectorSet", oldKafka, plugin, "postgresql", "debezium"),
+	{"connectors", "Debezium copies busy tables through a killed worker, a new password, a restart of Kafka and ordinary mistakes. MirrorMaker runs.", []Test{
+		e2e("TestConnectorSet", oldKafka, plugin, "postgresql", "debezium"), e2e("TestConnectorMistakes", oldKafka, plugin, "postgresql", "mysql", "debezium"),
 	}},
 	{"adoption", "Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.", []Test{
 		e2e("TestAdoptStrimzi", plugin, adoptedKafkas), e2e("TestAdoptBitnami", plugin, adoptedKafkas),

@@ -1,0 +1,68 @@
+package connectors
+
+import (
+	"strings"
+)
+
+// traits are what Koperator knows about one connector class. Most classes have none.
+type traits struct {
+	// defaults are properties that the spec can override.
+	defaults map[string]string
+	// exclusive is a resource in the database that only one connector can use.
+	exclusive exclusive
+	// groupProperty tells a sink its own consumer group.
+	groupProperty string
+	mayHaveNoTask bool
+	// leftover is what a deleted connector leaves behind, if it does harm.
+	leftover string
+}
+
+// exclusive names a resource by a property and its default, on the server at database.hostname and database.port.
+type exclusive struct{ property, fallback, port string }
+
+// Debezium retries without end while Connect reports RUNNING, and its own metrics say that it is connected. With these limits it fails
+// within the probation, so the status has the cause, and Koperator does the retrying.
+var (
+	debeziumRetries = map[string]string{"errors.max.retries": "1"}
+	postgresRetries = map[string]string{"errors.max.retries": "1", "slot.retry.delay.ms": "1000"}
+)
+
+// binlogReader is disconnected whenever another with its ID connects.
+var binlogReader = traits{defaults: debeziumRetries, exclusive: exclusive{property: "database.server.id", port: "3306"}}
+
+var knownClasses = map[string]traits{
+	"io.debezium.connector.postgresql.PostgresConnector": {
+		defaults:  postgresRetries,
+		exclusive: exclusive{property: "slot.name", fallback: "debezium", port: "5432"},
+		leftover:  "Its replication slot remains, and PostgreSQL keeps its WAL until you call pg_drop_replication_slot",
+	},
+	"io.debezium.connector.mysql.MySqlConnector":      binlogReader,
+	"io.debezium.connector.mariadb.MariaDbConnector":  binlogReader,
+	"org.apache.iceberg.connect.IcebergSinkConnector": {groupProperty: "iceberg.connect.group-id"},
+	// It has a task only while the source cluster has consumer groups.
+	"org.apache.kafka.connect.mirror.MirrorCheckpointConnector": {mayHaveNoTask: true},
+}
+
+func traitsOf(class string) traits {
+	known, _ := lookUpClass(knownClasses, class)
+	return known
+}
+
+// lookUpClass also takes Connect's aliases: the name without its package, with or without the suffix Connector.
+func lookUpClass[T any](byClass map[string]T, name string) (value T, exists bool) {
+	if value, exists := byClass[name]; exists {
+		return value, true
+	}
+	for class, candidate := range byClass {
+		isAlias := strings.HasSuffix(class, "."+name) || strings.HasSuffix(class, "."+name+"Connector")
+		if !isAlias {
+			continue
+		}
+		if exists {
+			var ambiguous T
+			return ambiguous, false
+		}
+		value, exists = candidate, true
+	}
+	return value, exists
+}
