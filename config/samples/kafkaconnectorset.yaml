@@ -5,7 +5,7 @@ metadata:
   name: cdc
 spec:
   clusterRef: {name: orders, namespace: kafka}
-  version: 4.3.1
+  version: 4.4.0
   plugins:
   - {name: debezium, image: registry.example.com/debezium-postgres:3.7.1}
   connectors:

@@ -6,7 +6,7 @@ metadata:
   name: mirror
 spec:
   clusterRef: {name: orders}
-  version: 4.3.1
+  version: 4.4.0
   config:
     key.converter: org.apache.kafka.connect.converters.ByteArrayConverter
     value.converter: org.apache.kafka.connect.converters.ByteArrayConverter

@@ -158,6 +158,7 @@ func resolveJars(ctx context.Context, version, jars string) error {
 	if err := os.WriteFile(filepath.Join(work, "pom.xml"), pom, 0o644); err != nil {
 		return err
 	}
-	return run(ctx, work, "mvn", "--batch-mode", "--no-transfer-progress",
+	runsWorkers := slices.Contains(Versions, version)
+	return run(ctx, work, "mvn", "--batch-mode", "--no-transfer-progress", fmt.Sprint("-Dconnect=", runsWorkers),
 		"-Dkafka.version="+version, "dependency:copy-dependencies", "-DincludeScope=runtime", "-DoutputDirectory="+jars)
 }

@@ -23,7 +23,7 @@
       <artifactId>kafka-tools</artifactId>
       <version>${kafka.version}</version>
       <exclusions>
-        <!-- Kafka Connect: 37 jars that no tool of the image needs. -->
+        <!-- Kafka Connect: 37 jars that only the profile connect needs. -->
         <exclusion>
           <groupId>org.apache.kafka</groupId>
           <artifactId>connect-runtime</artifactId>
@@ -59,7 +59,24 @@
   </dependencyManagement>
 
   <profiles>
-    <!-- Only this version has Connect, MirrorMaker 2 and Streams, so the image that most tests load stays small. -->
+    <!-- -Dconnect=true adds what a worker needs. -->
+    <profile>
+      <id>connect</id>
+      <activation>
+        <property>
+          <name>connect</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>connect-runtime</artifactId>
+          <version>${kafka.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- Only this version has MirrorMaker 2, the file connectors and Streams, so the image that most tests load stays small. -->
     <profile>
       <id>mirror-maker</id>
       <activation>
