@@ -64,14 +64,22 @@ type KafkaConnectorSetSpec struct {
 	// +optional
 	Image string `json:"image,omitempty"`
 
-	// Number of workers. With two or more, the others take over a lost worker's tasks. 0 stops all connectors. Defaults
-	// to 1.
+	// Secrets with registry credentials for the images of Kafka, the plugins and the JMX exporter, in this namespace.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=map
+	// +listMapKey=name
+	// +optional
+	ImagePullSecrets []corev1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
+
+	// Number of workers. With two or more, the others take over a lost worker's tasks, and a PodDisruptionBudget lets
+	// one be evicted at a time. 0 stops all connectors. Defaults to 1.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=32
 	// +optional
 	Workers *int32 `json:"workers,omitempty"`
 
-	// Connectors, converters and transforms. Each entry gets its own class loader.
+	// Connectors, converters and transforms. Each entry gets its own class loader, with the jars at its path and in
+	// all subdirectories.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
 	// +listMapKey=name
@@ -92,6 +100,11 @@ type KafkaConnectorSetSpec struct {
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +optional
 	Config Config `json:"config,omitempty"`
+
+	// The workers' log levels and format, such as {loggers: {io.debezium: DEBUG}}. A change restarts the workers. At
+	// DEBUG and TRACE, plugins may log records and passwords.
+	// +optional
+	Logging *Logging `json:"logging,omitempty"`
 
 	// CPU and memory for each worker.
 	// +optional

@@ -2245,6 +2245,11 @@ func (in *KafkaConnectorSetList) DeepCopyObject() runtime.Object {
 func (in *KafkaConnectorSetSpec) DeepCopyInto(out *KafkaConnectorSetSpec) {
 	*out = *in
 	out.ClusterRef = in.ClusterRef
+	if in.ImagePullSecrets != nil {
+		in, out := &in.ImagePullSecrets, &out.ImagePullSecrets
+		*out = make([]corev1.LocalObjectReference, len(*in))
+		copy(*out, *in)
+	}
 	if in.Workers != nil {
 		in, out := &in.Workers, &out.Workers
 		*out = new(int32)
@@ -2268,6 +2273,11 @@ func (in *KafkaConnectorSetSpec) DeepCopyInto(out *KafkaConnectorSetSpec) {
 		for key, val := range *in {
 			(*out)[key] = val
 		}
+	}
+	if in.Logging != nil {
+		in, out := &in.Logging, &out.Logging
+		*out = new(Logging)
+		(*in).DeepCopyInto(*out)
 	}
 	if in.Resources != nil {
 		in, out := &in.Resources, &out.Resources

@@ -6596,6 +6596,30 @@ spec:
                 description: Image with Kafka in /opt/kafka. Defaults to apache/kafka:VERSION.
                 maxLength: 512
                 type: string
+              imagePullSecrets:
+                description: Secrets with registry credentials for the images of Kafka,
+                  the plugins and the JMX exporter, in this namespace.
+                items:
+                  description: |-
+                    LocalObjectReference contains enough information to let you locate the
+                    referenced object inside the same namespace.
+                  properties:
+                    name:
+                      default: ""
+                      description: |-
+                        Name of the referent.
+                        This field is effectively required, but due to backwards compatibility is
+                        allowed to be empty. Instances of this type with an empty value here are
+                        almost certainly wrong.
+                        More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                      type: string
+                  type: object
+                  x-kubernetes-map-type: atomic
+                maxItems: 16
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               jvm:
                 description: Heap size and JVM options.
                 properties:
@@ -6625,6 +6649,51 @@ spec:
                   authentication.
                 maxLength: 15
                 type: string
+              logging:
+                description: |-
+                  The workers' log levels and format, such as {loggers: {io.debezium: DEBUG}}. A change restarts the workers. At
+                  DEBUG and TRACE, plugins may log records and passwords.
+                properties:
+                  format:
+                    description: Text (default), or JSON with one object per line.
+                    enum:
+                    - Text
+                    - JSON
+                    type: string
+                  loggers:
+                    additionalProperties:
+                      description: LogLevel is the minimum severity that is logged.
+                      enum:
+                      - "OFF"
+                      - FATAL
+                      - ERROR
+                      - WARN
+                      - INFO
+                      - DEBUG
+                      - TRACE
+                      type: string
+                    description: |-
+                      Levels per logger, such as {kafka.server.ReplicaManager: DEBUG}. A package name, such as kafka.server, covers all
+                      loggers in the package. Kafka shows each log line's logger in parentheses.
+                    maxProperties: 64
+                    type: object
+                    x-kubernetes-validations:
+                    - message: loggers must have names of Java classes or packages
+                        as keys, such as kafka.server.ReplicaManager
+                      rule: self.all(name, name.matches('^[A-Za-z0-9_.$-]{1,253}$'))
+                  root:
+                    description: Level for all loggers that are not listed in loggers.
+                      Defaults to INFO.
+                    enum:
+                    - "OFF"
+                    - FATAL
+                    - ERROR
+                    - WARN
+                    - INFO
+                    - DEBUG
+                    - TRACE
+                    type: string
+                type: object
               metrics:
                 description: Lets Prometheus scrape the workers. Koperator's own metrics
                   and alerts for connectors do not need it.
@@ -6650,8 +6719,9 @@ spec:
                 - message: must have only letters, digits, '.', '_' and '-'
                   rule: self.matches('^[a-zA-Z0-9._-]+$')
               plugins:
-                description: Connectors, converters and transforms. Each entry gets
-                  its own class loader.
+                description: |-
+                  Connectors, converters and transforms. Each entry gets its own class loader, with the jars at its path and in
+                  all subdirectories.
                 items:
                   description: Plugin is a set of jars that Koperator copies from
                     an image into each Kafka Pod.
@@ -6771,8 +6841,8 @@ spec:
                   rule: self.matches('^4([.](0|[1-9][0-9]{0,2})){2}$')
               workers:
                 description: |-
-                  Number of workers. With two or more, the others take over a lost worker's tasks. 0 stops all connectors. Defaults
-                  to 1.
+                  Number of workers. With two or more, the others take over a lost worker's tasks, and a PodDisruptionBudget lets
+                  one be evicted at a time. 0 stops all connectors. Defaults to 1.
                 format: int32
                 maximum: 32
                 minimum: 0

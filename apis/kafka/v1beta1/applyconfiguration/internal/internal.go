@@ -1849,12 +1849,23 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: image
       type:
         scalar: string
+    - name: imagePullSecrets
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.api.core.v1.LocalObjectReference
+          elementRelationship: associative
+          keys:
+          - name
     - name: jvm
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.JVM
     - name: listener
       type:
         scalar: string
+    - name: logging
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.Logging
     - name: metrics
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.WorkerMetrics

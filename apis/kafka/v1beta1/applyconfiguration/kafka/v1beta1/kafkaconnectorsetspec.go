@@ -20,15 +20,21 @@ type KafkaConnectorSetSpecApplyConfiguration struct {
 	Version *string `json:"version,omitempty"`
 	// Image with Kafka in /opt/kafka. Defaults to apache/kafka:VERSION.
 	Image *string `json:"image,omitempty"`
-	// Number of workers. With two or more, the others take over a lost worker's tasks. 0 stops all connectors. Defaults
-	// to 1.
+	// Secrets with registry credentials for the images of Kafka, the plugins and the JMX exporter, in this namespace.
+	ImagePullSecrets []v1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
+	// Number of workers. With two or more, the others take over a lost worker's tasks, and a PodDisruptionBudget lets
+	// one be evicted at a time. 0 stops all connectors. Defaults to 1.
 	Workers *int32 `json:"workers,omitempty"`
-	// Connectors, converters and transforms. Each entry gets its own class loader.
+	// Connectors, converters and transforms. Each entry gets its own class loader, with the jars at its path and in
+	// all subdirectories.
 	Plugins []PluginApplyConfiguration `json:"plugins,omitempty"`
 	// The connectors. Removing one deletes it, and keeps its topics and offsets.
 	Connectors []ConnectorApplyConfiguration `json:"connectors,omitempty"`
 	// Worker properties, such as value.converter. Write a password as ${secrets:NAME:KEY}.
 	Config *kafkav1beta1.Config `json:"config,omitempty"`
+	// The workers' log levels and format, such as {loggers: {io.debezium: DEBUG}}. A change restarts the workers. At
+	// DEBUG and TRACE, plugins may log records and passwords.
+	Logging *LoggingApplyConfiguration `json:"logging,omitempty"`
 	// CPU and memory for each worker.
 	Resources *v1.ResourceRequirements `json:"resources,omitempty"`
 	// Heap size and JVM options.
@@ -79,6 +85,16 @@ func (b *KafkaConnectorSetSpecApplyConfiguration) WithImage(value string) *Kafka
 	return b
 }
 
+// WithImagePullSecrets adds the given value to the ImagePullSecrets field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the ImagePullSecrets field.
+func (b *KafkaConnectorSetSpecApplyConfiguration) WithImagePullSecrets(values ...v1.LocalObjectReference) *KafkaConnectorSetSpecApplyConfiguration {
+	for i := range values {
+		b.ImagePullSecrets = append(b.ImagePullSecrets, values[i])
+	}
+	return b
+}
+
 // WithWorkers sets the Workers field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Workers field is set to the value of the last call.
@@ -118,6 +134,14 @@ func (b *KafkaConnectorSetSpecApplyConfiguration) WithConnectors(values ...*Conn
 // If called multiple times, the Config field is set to the value of the last call.
 func (b *KafkaConnectorSetSpecApplyConfiguration) WithConfig(value kafkav1beta1.Config) *KafkaConnectorSetSpecApplyConfiguration {
 	b.Config = &value
+	return b
+}
+
+// WithLogging sets the Logging field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Logging field is set to the value of the last call.
+func (b *KafkaConnectorSetSpecApplyConfiguration) WithLogging(value *LoggingApplyConfiguration) *KafkaConnectorSetSpecApplyConfiguration {
+	b.Logging = value
 	return b
 }
 
