@@ -2,7 +2,6 @@ package connectors
 
 import (
 	"cmp"
-	_ "embed"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -49,9 +48,6 @@ const (
 	userID = 1000
 )
 
-//go:embed log4j2.properties
-var logging string
-
 // startScript keeps the agent from Kafka's tools that a user runs in the container, because its port is taken.
 var startScript = `export KAFKA_OPTS="${KAFKA_OPTS:-} -XX:+ExitOnOutOfMemoryError ` + jmxexporter.Connect.Option() + `"
 exec /opt/kafka/bin/kafka-run-class.sh org.apache.kafka.connect.cli.ConnectDistributed ` + configDir + "/worker.properties\n"
@@ -65,10 +61,13 @@ type Template struct {
 	revision string
 	keys     []secretKey
 	versions versions
+	mode     mode
+	// isInterim is set while the worker has to wait for others before it gets the spec's mode.
+	isInterim bool
 }
 
-// Templates returns one for each worker, or the reason to leave the workers as they are. They keep the Secrets of the earlier workers.
-func (in Inputs) Templates(connectors []Wanted, earlier []Worker) ([]Template, Problem) {
+// Templates returns one for each worker, or the reason to leave the workers as they are.
+func (in Inputs) Templates(connectors []Wanted, live []Worker) ([]Template, Problem) {
 	config, found := in.resolveReferences(in.Set.Spec.Config)
 	if problem := cmp.Or(checkWorkerProperties(in.Set), found.problem); problem.Exists() {
 		return nil, problem.about("spec.config")
@@ -79,14 +78,29 @@ func (in Inputs) Templates(connectors []Wanted, earlier []Worker) ([]Template, P
 	}
 	var all []Template
 	for index := range Workers(in.Set) {
-		pod, err := in.pod(index, config)
+		t := Template{Name: connect.WorkerName(in.Set, index), keys: keys, versions: in.versionsOf(append(slices.Clone(keys), clientKey(in.Set)))}
+		t.mode = nextMode(wantedMode(in.Set), t.Name, live)
+		t.isInterim = t.mode != wantedMode(in.Set)
+		own := map[string]string{}
+		maps.Copy(own, config)
+		if t.isInterim {
+			own[modeProperty] = string(t.mode)
+		}
+		pod, err := in.pod(index, own)
 		if err != nil {
 			return nil, problemf(ReasonInvalidSpec, "spec.podTemplate: %v", err)
 		}
-		revision := hashOf(pod, in.Set.Spec.Version, in.Identity[corev1.TLSCertKey], in.Identity[corev1.BasicAuthPasswordKey])
-		all = append(all, Template{*pod.Name, pod, revision, slices.Concat(keys, mountedKeys(earlier)), in.versionsOf(append(slices.Clone(keys), clientKey(in.Set)))})
+		t.pod, t.revision = pod, hashOf(pod, in.Set.Spec.Version, in.Identity[corev1.TLSCertKey], in.Identity[corev1.BasicAuthPasswordKey])
+		all = append(all, t)
 	}
 	return all, Problem{}
+}
+
+// KeepSecrets adds the Secrets that the live workers have, for connectors that still run with earlier properties.
+func KeepSecrets(templates []Template, live []Worker) {
+	for i, t := range templates {
+		templates[i].keys = slices.Concat(t.keys, mountedKeys(live))
+	}
 }
 
 // Workers is how many the spec wants.
@@ -96,6 +110,9 @@ func (in Inputs) pod(index int, config map[string]string) (_ *corev1ac.PodApplyC
 	set, container := in.Set, containerOf(in.Set)
 	spec := corev1ac.PodSpec().WithAutomountServiceAccountToken(false).WithEnableServiceLinks(false).WithTerminationGracePeriodSeconds(60).
 		WithSecurityContext(podtemplate.PodSecurity(userID)).WithAffinity(apart(set))
+	for _, secret := range set.Spec.ImagePullSecrets {
+		spec.WithImagePullSecrets(corev1ac.LocalObjectReference().WithName(secret.Name))
+	}
 	mount(spec, container, configDir, configVolume())
 	mount(spec, container, clientDir, podtemplate.SecretVolume("koperator-kafka", clientKey(set).name, clientKey(set).key))
 	mount(spec, container, identityDir, podtemplate.SecretVolume("koperator-identity", connect.Name(set), jmxexporter.KeystoreKey, jmxexporter.KeystorePasswordKey, truststoreKey))
@@ -119,7 +136,7 @@ func (in Inputs) pod(index int, config map[string]string) (_ *corev1ac.PodApplyC
 	}
 	pod.Spec.WithHostname(name).WithSubdomain(connect.Name(set))
 	return pod.WithName(name).WithLabels(labelsOf(set)).WithLabels(map[string]string{labelWorker: name}).
-		WithAnnotations(map[string]string{annotationProperties: in.workerProperties(index, config, pluginPath), annotationLogging: logging}), nil
+		WithAnnotations(map[string]string{annotationProperties: in.workerProperties(index, config, pluginPath), annotationLogging: loggingOf(set)}), nil
 }
 
 func containerOf(set *v1beta1.KafkaConnectorSet) *corev1ac.ContainerApplyConfiguration {

@@ -18,6 +18,9 @@ import (
 
 const kind = "KafkaConnectorSet"
 
+// sampleLimit protects a shared Prometheus from a tenant's code. A worker may have 500 tasks, each with fewer than 50 series.
+const sampleLimit int64 = 30000
+
 // labelsOf omits LabelCluster, which would open a cluster's internal ports in the same namespace.
 func labelsOf(set *v1beta1.KafkaConnectorSet) labels.Set {
 	return labels.Merge(connect.Selector(set), labels.Set{
@@ -71,6 +74,8 @@ func PodMonitor(set *v1beta1.KafkaConnectorSet) *unstructured.Unstructured {
 	}
 	monitor.SetLabels(labels.Merge(selecting, connect.Selector(set)))
 	monitor.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: v1beta1.GroupVersion.String(), Kind: kind, Name: set.Name, UID: set.UID, Controller: new(true)}})
-	monitor.Object["spec"] = jmxexporter.WorkerMonitor(connect.Name(set), connect.Selector(set))
+	spec := jmxexporter.WorkerMonitor(connect.Name(set), connect.Selector(set))
+	spec["sampleLimit"] = sampleLimit
+	monitor.Object["spec"] = spec
 	return monitor
 }

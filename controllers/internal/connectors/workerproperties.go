@@ -106,7 +106,7 @@ func providerProperties(set *v1beta1.KafkaConnectorSet) map[string]string {
 		directory + ".class":               kafka + "DirectoryConfigProvider",
 		directory + ".param.allowed.paths": secretsDir + "," + identityDir,
 		file + ".class":                    kafka + "FileConfigProvider",
-		file + ".param.allowed.paths":      clientFile,
+		file + ".param.allowed.paths":      clientDir, // Kafka 4.4 would resolve the file's link only once (KAFKA-20700)
 	}
 }
 
@@ -119,6 +119,7 @@ func restProperties(host string) map[string]string {
 		"rest.advertised.listener":  "https",
 		"rest.advertised.host.name": host,
 		ssl + "client.auth":         "required",
+		ssl + "cipher.suites":       "", // Java's defaults; Kafka 4.2 does not start without the property (KAFKA-20572)
 		ssl + "keystore.type":       "PKCS12",
 		ssl + "keystore.location":   identityDir + "/" + jmxexporter.KeystoreKey,
 		ssl + "keystore.password":   password,

@@ -25,15 +25,22 @@ type Worker struct {
 	Pod *corev1.Pod
 	// HasJoined is set once its process was seen in the group. Its port opens earlier, also if it then exits.
 	HasJoined bool
+	// modes are those of its template and of its Pods, including one that is stopping.
+	modes []mode
 }
 
 // WorkersOf joins a set's Deployments with their Pods.
 func WorkersOf(deployments []appsv1.Deployment, all []corev1.Pod) (workers []Worker) {
 	for i := range deployments {
 		w := Worker{Deployment: &deployments[i]}
+		w.modes = []mode{modeIn(w.Spec.Template.Annotations)}
 		for j, pod := range all {
 			hasEnded := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
-			if pod.Labels[labelWorker] == w.Name && pod.DeletionTimestamp.IsZero() && !hasEnded {
+			if pod.Labels[labelWorker] != w.Name || hasEnded {
+				continue
+			}
+			w.modes = append(w.modes, modeIn(pod.Annotations))
+			if pod.DeletionTimestamp.IsZero() {
 				w.Pod = &all[j]
 			}
 		}
@@ -69,7 +76,7 @@ func (w Worker) isUp() bool {
 // whyOutdated compares a Pod or its template. A Secret that is no longer needed, or that was deleted, is no reason to restart.
 func (t Template) whyOutdated(annotations map[string]string) string {
 	if annotations[annotationRevision] != t.revision {
-		return "its settings have changed"
+		return t.whatChanged(annotations)
 	}
 	var has versions
 	_ = json.Unmarshal([]byte(annotations[annotationVersions]), &has) // without them, it is outdated
@@ -79,6 +86,13 @@ func (t Template) whyOutdated(annotations map[string]string) string {
 		}
 	}
 	return ""
+}
+
+func (t Template) whatChanged(annotations map[string]string) string {
+	if t.mode != modeIn(annotations) {
+		return fmt.Sprintf("its %s becomes %s", modeProperty, t.mode)
+	}
+	return "its settings have changed"
 }
 
 // Update is a Deployment to apply.
@@ -115,9 +129,12 @@ func PlanWorkers(templates []Template, workers []Worker) WorkerPlan {
 			plan.Updates = append(plan.Updates, Update{Template: t})
 			continue
 		}
-		if w.Pod != nil && t.whyOutdated(w.Pod.Annotations) == "" {
+		isCurrent := w.Pod != nil && t.whyOutdated(w.Pod.Annotations) == ""
+		if isCurrent {
 			plan.Current = append(plan.Current, t.Name)
-		} else if w.Serves() {
+		}
+		willRestart := !isCurrent || t.isInterim
+		if w.Serves() && willRestart {
 			plan.AreCurrent = false
 		}
 		update := Update{Template: t, Live: w.Deployment, Why: t.whyOutdated(w.Spec.Template.Annotations)}

@@ -30,6 +30,12 @@ const (
 	kafkaLibraries    = "/opt/kafka/libs/*"
 )
 
+const (
+	copyJars = `copy-jars "$@"`
+	// copyJarTree also searches subdirectories, as Connect does. The shell of an earlier release ignores a variable, but would refuse a flag.
+	copyJarTree = "SUBDIRECTORIES=1 " + copyJars
+)
+
 const installShell = `if [ -z "${KOPERATOR_SHELL:-}" ]; then
   echo "koperator: set ` + jmxexporter.ImageVariable + ` in the Deployment of broker-manager to the jmx-exporter image of the same release"
   exit 1
@@ -42,9 +48,9 @@ func addPlugins(spec *corev1ac.PodSpecApplyConfiguration, kc *v1beta1.KafkaClust
 	var classPath []string
 	for _, plugin := range kc.Spec.Plugins {
 		if tiered := kc.Spec.TieredStorage; tiered == nil || tiered.Plugin != plugin.Name {
-			copiers, classPath = append(copiers, pluginCopier(plugin)), append(classPath, jarsOf(plugin.Name))
+			copiers, classPath = append(copiers, pluginCopier(plugin, copyJars)), append(classPath, jarsOf(plugin.Name))
 		} else if node.IsBroker() {
-			copiers = append(copiers, pluginCopier(plugin).WithCommand(literal(string(tiered.ClassName))))
+			copiers = append(copiers, pluginCopier(plugin, copyJars).WithCommand(literal(string(tiered.ClassName))))
 		}
 	}
 	if len(copiers) == 0 {
@@ -61,7 +67,7 @@ func addPlugins(spec *corev1ac.PodSpecApplyConfiguration, kc *v1beta1.KafkaClust
 func AddPluginDirs(spec *corev1ac.PodSpecApplyConfiguration, container *corev1ac.ContainerApplyConfiguration, plugins []v1beta1.Plugin) string {
 	var copiers []*corev1ac.ContainerApplyConfiguration
 	for _, plugin := range plugins {
-		copiers = append(copiers, pluginCopier(plugin))
+		copiers = append(copiers, pluginCopier(plugin, copyJarTree))
 	}
 	addCopiers(spec, container, copiers)
 	return pluginsPath
@@ -72,8 +78,8 @@ func addCopiers(spec *corev1ac.PodSpecApplyConfiguration, container *corev1ac.Co
 	podtemplate.AddJars(spec, container, pluginsVolume, pluginsPath, slices.Insert(copiers, 0, installer)...)
 }
 
-func pluginCopier(plugin v1beta1.Plugin) *corev1ac.ContainerApplyConfiguration {
-	c := podtemplate.Copier(PluginContainerPrefix+plugin.Name, plugin.Image, `copy-jars "$@"`, literal(cmp.Or(plugin.Path, "/plugins"))).
+func pluginCopier(plugin v1beta1.Plugin, script string) *corev1ac.ContainerApplyConfiguration {
+	c := podtemplate.Copier(PluginContainerPrefix+plugin.Name, plugin.Image, script, literal(cmp.Or(plugin.Path, "/plugins"))).
 		WithCommand(pluginsPath + "/" + plugin.Name)
 	c.Command[0] = pluginsShell
 	if plugin.ImagePullPolicy != "" {

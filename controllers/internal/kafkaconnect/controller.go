@@ -190,7 +190,7 @@ func (s *scope) run(ctx context.Context) error {
 	}
 	s.wanted = s.Resolve()
 	withoutAccess := s.note(s.applyUser(ctx))
-	s.note(errors.Join(s.applyService(ctx), s.applyNetworkPolicy(ctx), s.applyPodMonitor(ctx)))
+	s.note(errors.Join(s.applyService(ctx), s.applyNetworkPolicy(ctx), s.applyBudget(ctx), s.applyPodMonitor(ctx)))
 	outdated := s.applyWorkers(ctx, withoutAccess)
 	s.report.Redactor = s.Redactor(s.wanted, true)
 	if s.survey != nil {

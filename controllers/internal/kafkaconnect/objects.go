@@ -3,10 +3,11 @@ package kafkaconnect
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -94,24 +95,46 @@ func (s *scope) applyNetworkPolicy(ctx context.Context) error {
 	return s.applier.Optional(ctx, false, nil, live, s.Set)
 }
 
+func (s *scope) applyBudget(ctx context.Context) error {
+	all, name := &policyv1.PodDisruptionBudgetList{}, connect.Name(s.Set)
+	if err := s.Reader.List(ctx, all, client.InNamespace(s.Set.Namespace)); err != nil {
+		return fmt.Errorf("listing PodDisruptionBudgets: %w", err)
+	}
+	if wanted := connectors.Budget(s.Set, s.report.Workers, all.Items); wanted != nil {
+		return s.apply(ctx, name, wanted, &policyv1.PodDisruptionBudget{})
+	}
+	i := slices.IndexFunc(all.Items, func(b policyv1.PodDisruptionBudget) bool { return b.Name == name })
+	if i < 0 {
+		return nil
+	}
+	return s.applier.Optional(ctx, false, nil, &all.Items[i], s.Set)
+}
+
 // applyPodMonitor deletes only one that it has applied. broker-manager may not read PodMonitors, and one of that name may be a user's.
 func (s *scope) applyPodMonitor(ctx context.Context) error {
 	monitor := connectors.PodMonitor(s.Set)
 	kind, content := monitor.GetKind(), fmt.Sprint(monitor.GetLabels())
 	_, wasApplied := s.verified[kind]
-	isUnused := s.Set.Spec.Metrics == nil && !wasApplied
-	if isUnused || s.verified.Has(kind, content, s.now) {
+	isWanted := s.Set.Spec.Metrics != nil
+	switch {
+	case isWanted && !s.verified.Has(kind, content, s.now):
+		if err := s.applier.Unstructured(ctx, monitor); ignoreAbsence(err) != nil {
+			return fmt.Errorf("spec.metrics: %w", err)
+		}
+		s.verified.Set(kind, content, s.now)
+	case !isWanted && wasApplied:
+		if err := s.Client.Delete(ctx, monitor); ignoreAbsence(err) != nil {
+			return fmt.Errorf("spec.metrics: %w", err)
+		}
+		delete(s.verified, kind)
+	}
+	return nil
+}
+
+// ignoreAbsence also ignores that the Prometheus Operator is not installed.
+func ignoreAbsence(err error) error {
+	if meta.IsNoMatchError(err) {
 		return nil
 	}
-	var err error
-	if s.Set.Spec.Metrics == nil {
-		err = s.Client.Delete(ctx, monitor)
-	} else {
-		err = s.applier.Unstructured(ctx, monitor)
-	}
-	if err != nil && !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err) {
-		return fmt.Errorf("spec.metrics: %w", err)
-	}
-	s.verified.Set(kind, content, s.now)
-	return nil
+	return client.IgnoreNotFound(err)
 }

@@ -19,13 +19,12 @@ import (
 
 // applyWorkers returns why a worker that serves may lack a plugin or a Secret's value.
 func (s *scope) applyWorkers(ctx context.Context, withoutAccess connectors.Problem) connectors.Problem {
-	earlier := s.report.Workers
-	if connectors.IsSettled(s.wanted, s.survey) {
-		earlier = nil
-	}
-	templates, mistake := s.Templates(s.wanted, earlier)
+	templates, mistake := s.Templates(s.wanted, s.report.Workers)
 	if mistake.Exists() {
 		return s.note(errorOf(mistake))
+	}
+	if !connectors.IsSettled(s.wanted, s.survey) {
+		connectors.KeepSecrets(templates, s.report.Workers)
 	}
 	plan := connectors.PlanWorkers(templates, s.report.Workers)
 	s.report.Current = plan.Current

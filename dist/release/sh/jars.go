@@ -9,14 +9,19 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 )
 
 // copyJars replaces a directory with the jars at a path. It checks for classes, because Kafka's own error can scroll out of a Pod's status.
-func copyJars(path, dir string, classes []string) error {
-	jars, err := findJars(path)
+func copyJars(path, dir string, classes []string, isRecursive bool) error {
+	files, err := findFiles(path)
 	if err != nil {
 		return err
 	}
+	if isRecursive {
+		files = withDescendants(files, filepath.Dir(filepath.Clean(dir)))
+	}
+	jars := slices.DeleteFunc(files, func(file string) bool { return !strings.EqualFold(filepath.Ext(file), ".jar") })
 	if len(jars) == 0 {
 		return fmt.Errorf("the image has no jar at %s: correct path or image in spec.plugins", path)
 	}
@@ -40,8 +45,8 @@ func copyJars(path, dir string, classes []string) error {
 	return nil
 }
 
-// findJars takes a jar, a directory, or a pattern that matches either.
-func findJars(path string) (files []string, err error) {
+// findFiles takes a jar, a directory, or a pattern that matches either.
+func findFiles(path string) (files []string, err error) {
 	matches := []string{path}
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		if matches, err = filepath.Glob(filepath.Clean(path)); err != nil {
@@ -59,7 +64,50 @@ func findJars(path string) (files []string, err error) {
 			files = append(files, filepath.Join(match, entry.Name()))
 		}
 	}
-	return slices.DeleteFunc(files, func(file string) bool { return !strings.EqualFold(filepath.Ext(file), ".jar") }), nil
+	return files, nil
+}
+
+// withDescendants replaces each directory with the files below it, and follows links. Because a path can be /, it stays out of the volume
+// with the other plugins, and out of other file systems, such as /proc.
+func withDescendants(paths []string, volume string) (files []string) {
+	seen := map[fileID]bool{idOf(volume): true}
+	for _, path := range paths {
+		seen[idOf(filepath.Dir(path))] = true
+	}
+	for queue := slices.Clone(paths); len(queue) > 0; queue = queue[1:] {
+		path := queue[0]
+		info, err := os.Stat(path)
+		if err != nil { // a dangling link
+			continue
+		}
+		if !info.IsDir() {
+			files = append(files, path)
+			continue
+		}
+		id := idOf(path)
+		isMount := id.device != idOf(filepath.Dir(path)).device
+		if seen[id] || isMount {
+			continue
+		}
+		seen[id] = true
+		entries, err := os.ReadDir(path)
+		if err != nil {
+			fmt.Fprintln(os.Stderr, "koperator: skipping a directory:", err)
+		}
+		for _, entry := range entries {
+			queue = append(queue, filepath.Join(path, entry.Name()))
+		}
+	}
+	return files
+}
+
+type fileID struct{ device, inode uint64 }
+
+// idOf is zero for a missing file.
+func idOf(path string) fileID {
+	var stat syscall.Stat_t
+	_ = syscall.Stat(path, &stat)
+	return fileID{uint64(stat.Dev), stat.Ino} //nolint:unconvert // Dev is narrower on macOS
 }
 
 // hasClass searches the jar's bytes, in which the names of entries are not compressed. A zip.Reader would hold all entries in memory, and

@@ -128,9 +128,8 @@
             appender.out.layout.pattern=[%d] %p %X{connector.context}%m (%c)%n
             rootLogger.level=INFO
             rootLogger.appenderRef.out.ref=out
-            # It would log each of broker-manager's requests.
-            logger.requests.name=org.apache.kafka.connect.runtime.rest.RestServer
-            logger.requests.level=WARN
+            logger.e9c907c22efa4848.name=org.apache.kafka.connect.runtime.rest.RestServer
+            logger.e9c907c22efa4848.level=WARN
             # The cause of an exit is followed by more lines than the Pod's status keeps.
             appender.exit.type=File
             appender.exit.name=exit
@@ -143,7 +142,7 @@
             appender.exit.filter.fatal.onMismatch=DENY
             rootLogger.appenderRef.exit.ref=exit
             rootLogger.appenderRef.exit.level=ERROR
-          kafka.koperator.dev/revision: dec223dd037d4544
+          kafka.koperator.dev/revision: 9155bf084701adb6
           kafka.koperator.dev/secret-versions: '{"cdc-workers-kafka/client.properties":"ad559498132ca1ea","db/password":"18044fd055ebf452"}'
           kafka.koperator.dev/worker.properties: |
             admin.bootstrap.servers=${koperatorfile:/etc/koperator/kafka/client.properties:bootstrap.servers}
@@ -160,7 +159,7 @@
 
             config.providers.koperatorfile.class=org.apache.kafka.common.config.provider.FileConfigProvider
 
-            config.providers.koperatorfile.param.allowed.paths=/etc/koperator/kafka/client.properties
+            config.providers.koperatorfile.param.allowed.paths=/etc/koperator/kafka
 
             config.storage.replication.factor=-1
 
@@ -177,6 +176,8 @@
             key.converter=org.apache.kafka.connect.json.JsonConverter
 
             listeners=https://:8083
+
+            listeners.https.ssl.cipher.suites=
 
             listeners.https.ssl.client.auth=required
 
@@ -375,7 +376,7 @@
         - command:
           - /opt/koperator/plugins/.sh
           - -c
-          - copy-jars "$@"
+          - SUBDIRECTORIES=1 copy-jars "$@"
           - copy
           - /plugins
           - /opt/koperator/plugins/debezium
@@ -571,6 +572,7 @@
             key: ca.crt
             name: cdc-workers
         serverName: cdc-workers
+    sampleLimit: 30000
     selector:
       matchLabels:
         kafka.koperator.dev/connector-set: cdc
