@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -48,6 +49,9 @@ func (t *translation) strimziConnect(d *document) {
 	spec.Config = properties.forWorkers(config)
 	f.get("resources").decodeResources(&spec.Resources)
 	spec.JVM = strimziHeap(f.get("jvmOptions"), nil)
+	spec.Logging = strimziLogging(f.get("logging"))
+	spec.ImagePullSecrets = workerPullSecrets(f.get("template", "pod", "imagePullSecrets"))
+	f.get("template", "podDisruptionBudget").replace("a set with two or more workers gets a budget that lets one be evicted at a time. Your own PodDisruptionBudget replaces it")
 	spec.PodTemplate = workerPod(d).template()
 	if metrics := f.get("metricsConfig"); metrics.exists() {
 		metrics.skip(LeftOut, "the workers export the series of Strimzi's example rules")
@@ -133,6 +137,16 @@ func builtPlugins(build *field) (plugins []v1beta1.Plugin) {
 	return plugins
 }
 
+// workerPullSecrets drops repeated names, which a Pod may have and a set may not.
+func workerPullSecrets(list *field) (secrets []corev1.LocalObjectReference) {
+	for _, item := range list.items() {
+		if secret := (corev1.LocalObjectReference{Name: item.get("name").literal()}); !slices.Contains(secrets, secret) {
+			secrets = append(secrets, secret)
+		}
+	}
+	return secrets
+}
+
 // workerPod keeps the paths and variables that properties refer to.
 func workerPod(d *document) *pod {
 	f, container := d.get("spec", "template", "pod"), d.get("spec", "template", "connectContainer")
@@ -140,7 +154,6 @@ func workerPod(d *document) *pod {
 	p.add(f, f.get("metadata", "labels"))
 	p.addPlacement(f, workerLabels(d))
 	p.addDNS(f.get("dnsPolicy"), f.get("dnsConfig"), f.get("hostAliases"))
-	f.get("imagePullSecrets").decode(&p.spec.ImagePullSecrets)
 	f.get("volumes").decode(&p.spec.Volumes)
 	worker := corev1ac.Container().WithName(connect.Container)
 	container.get("volumeMounts").decode(&worker.VolumeMounts)

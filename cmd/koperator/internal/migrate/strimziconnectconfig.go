@@ -19,12 +19,15 @@ const (
 // connectProperties translates the properties of a KafkaConnect and its connectors.
 type connectProperties struct {
 	namespace string
+	// cluster is the workers', as NAMESPACE/NAME.
+	cluster string
 	// secretAliases are the names of Strimzi's provider for Secrets, and kept those of the others.
 	secretAliases, kept []string
 }
 
 func connectPropertiesOf(d *document) connectProperties {
 	p, config := connectProperties{namespace: d.namespace}, d.get("spec", "config")
+	p.cluster = strimziClusterAt(d.get("spec", "bootstrapServers").peek(), d.namespace)
 	for alias := range strings.FieldsSeq(strings.ReplaceAll(config.get(providersProperty).propertyValue(), ",", " ")) {
 		if config.get(providersProperty+"."+alias+".class").peek() == secretsProvider {
 			p.secretAliases = append(p.secretAliases, alias)
@@ -75,20 +78,33 @@ func addProvider(config v1beta1.Config, f *field) {
 }
 
 func (p connectProperties) forConnector(f *field) v1beta1.Config {
-	config := v1beta1.Config{}
+	config, isHistoryAtHome := v1beta1.Config{}, p.hasHistoryAtHome(f)
 	for _, property := range f.entries() {
 		switch {
 		case property.value == nil:
+		case isHistoryAtHome && historyConnection.MatchString(property.key):
+			property.replace("the set supplies the address, credentials and ACLs for the schema history")
 		case property.key == "name" || property.key == "connector.class":
 			property.replace("Strimzi ignores it too")
 		default:
 			config[property.key] = p.valueOf(property)
-		}
-		if strings.HasSuffix(property.key, "bootstrap.servers") {
-			property.note(Changed, "if it names the workers' own cluster, replace it and its credentials with kafkaClients: see docs/connect.md#access-to-kafka")
+			noteServers(property)
 		}
 	}
 	return config
+}
+
+// noteServers asks about an address that may be the workers' own cluster under another name.
+func noteServers(property *field) {
+	const see = ": see docs/connect.md#access-to-kafka"
+	if !strings.HasSuffix(property.key, "bootstrap.servers") {
+		return
+	}
+	if historyConnection.MatchString(property.key) {
+		property.note(Changed, "if it names the workers' own cluster, remove it and its credentials, which the set then supplies"+see)
+		return
+	}
+	property.note(Changed, "if it names the workers' own cluster, replace it and its credentials with kafkaClients"+see)
 }
 
 // harmlessValue matches a switch, a number, a Java class, or where a schema registry's client finds its credentials.

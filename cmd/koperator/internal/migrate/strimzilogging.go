@@ -22,7 +22,7 @@ func strimziLogging(f *field) *v1beta1.Logging {
 		if !slices.Contains([]string{"OFF", "FATAL", "ERROR", "WARN", "INFO", "DEBUG", "TRACE"}, level) {
 			continue
 		}
-		if slices.Contains([]string{"kafka.root.logger.level", "log4j.rootLogger", "rootLogger.level"}, entry.key) {
+		if slices.Contains([]string{"kafka.root.logger.level", "connect.root.logger.level", "log4j.rootLogger", "rootLogger.level"}, entry.key) {
 			logging.Root, entry.handled = v1beta1.LogLevel(level), true
 		} else if name := loggerOf(entry.key, loggers); loggerName.MatchString(name) {
 			logging.Loggers[name], entry.handled = v1beta1.LogLevel(level), true

@@ -41,6 +41,8 @@ spec:
     name: archive
     state: Stopped
   groupID: payments.cdc
+  imagePullSecrets:
+  - name: registry
   jvm:
     heap: 1Gi
   offsetsTopic: payments.cdc-offsets
@@ -69,8 +71,6 @@ spec:
         volumeMounts:
         - mountPath: /opt/kafka/external-configuration/archive
           name: external-archive
-      imagePullSecrets:
-      - name: registry
       volumes:
       - name: external-archive
         secret:
