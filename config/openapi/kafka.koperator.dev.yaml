@@ -279,6 +279,11 @@ definitions:
             type: array
             x-kubernetes-patch-merge-key: name
             x-kubernetes-patch-strategy: merge
+          imagePullSecrets:
+            items: null
+            type: array
+            x-kubernetes-patch-merge-key: name
+            x-kubernetes-patch-strategy: merge
           plugins:
             items: null
             type: array
