@@ -57,3 +57,24 @@ func TestExactlyOnceTakesOneEdit(t *testing.T) {
 		switchTo(nil, test.off)
 	}
 }
+
+func TestTransactionalACLsStayUntilTheLastWorkerIsDisabled(t *testing.T) {
+	w := newWorld(t)
+	w.edit(func(spec *v1beta1.KafkaConnectorSetSpec) {
+		spec.Workers, spec.Config = new(int32(2)), v1beta1.Config{"exactly.once.source.support": "enabled"}
+	})
+	w.deploy()
+	w.edit(func(spec *v1beta1.KafkaConnectorSetSpec) { spec.Config = nil })
+	hasACL := func() bool {
+		return slices.ContainsFunc(w.user().Spec.ACLs, func(acl v1beta1.ACL) bool { return acl.Resource == v1beta1.ResourceTransactionalID })
+	}
+	for range 12 {
+		w.runFor(5 * time.Second)
+		if w.modes() != "dd" && !hasACL() {
+			t.Fatalf("the workers are %s without their ACLs", w.modes())
+		}
+	}
+	if hasACL() {
+		t.Error("the ACLs have stayed")
+	}
+}

@@ -50,7 +50,7 @@ func (s *scope) apply(ctx context.Context, name string, wanted runtime.ApplyConf
 // applyUser fails until the user's ACLs are in effect.
 func (s *scope) applyUser(ctx context.Context) error {
 	user, kept := s.user, s.Seen.ACLs
-	if connectors.MayRevoke(s.wanted, s.survey) {
+	if connectors.MayRevoke(s.wanted, s.survey) && !connectors.IsLeavingExactlyOnce(s.Set, s.report.Workers) {
 		kept = nil
 	}
 	wanted, mistake := s.User(s.wanted, kept)
