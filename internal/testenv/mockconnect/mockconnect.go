@@ -86,6 +86,7 @@ func (w *Workers) routes() http.Handler {
 	mux.HandleFunc("POST /connectors", w.create)
 	mux.HandleFunc("/connectors/{name}", w.onConnector)
 	mux.HandleFunc("/connectors/{name}/{part}", w.onConnector)
+	mux.HandleFunc("POST /connectors/{name}/tasks/{task}/restart", w.restartTask)
 	mux.HandleFunc("GET /health", w.health)
 	mux.HandleFunc("GET /metrics", w.metrics)
 	return http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
