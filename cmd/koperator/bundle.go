@@ -26,16 +26,22 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/workerlog"
 )
 
 // bundle collects diagnostics. A failing cluster may not provide them all, so missing parts are listed, and are not errors.
 type bundle struct {
 	*target
+	// set is nil if the target has a cluster.
+	set                     *v1beta1.KafkaConnectorSet
 	file, operatorNamespace string
 	tail                    int64
 	unchecked               bool
 
 	objects []unstructured.Unstructured
+	// secrets is nil if some could not be read.
+	secrets []*corev1.Secret
+	workers []workerlog.Worker
 	scrub   scrubber
 
 	mu      sync.Mutex
@@ -46,9 +52,10 @@ type bundle struct {
 func bundleCommand(k *kubernetes) *cobra.Command {
 	b := &bundle{}
 	command := k.onTarget(&cobra.Command{
-		Use:   "support-bundle CLUSTER",
+		Use:   "support-bundle (CLUSTER | SET)",
 		Short: "Collect diagnostics in a ZIP file, with secrets redacted",
 		Long: `Collect diagnostics in a ZIP file: resources, Events, logs, partitions and the quorum.
+For a KafkaConnectorSet, collect only its own resources, Events and logs, all from its namespace.
 
 The command reads Secrets only to redact their values from the bundle. It uploads nothing.`,
 	}, func(ctx context.Context, t *target) error {
@@ -56,15 +63,26 @@ The command reads Secrets only to redact their values from the bundle. It upload
 		return b.run(ctx)
 	})
 	command.Args = cobra.ExactArgs(1)
-	command.Flags().StringVarP(&b.file, "output", "o", "", "File to create (default CLUSTER-TIME.zip)")
+	command.Flags().StringVarP(&b.file, "output", "o", "", "File to create (default NAME-TIME.zip)")
 	command.Flags().Int64Var(&b.tail, "tail", 5000, "Number of recent lines per log, or 0 to omit logs")
 	command.Flags().BoolVar(&b.unchecked, "unchecked", false, "Write the bundle even without permission to read Secrets. Their values may then appear in logs and messages")
 	operatorNamespaceFlag(command, &b.operatorNamespace)
-	return command
+	return k.orOnSet(command, func(ctx context.Context, t *setTarget) error {
+		b.target, b.set = &target{connection: t.connection, out: t.out}, t.set
+		return b.run(ctx)
+	})
+}
+
+// subject is the name of the cluster or the set.
+func (b *bundle) subject() string {
+	if b.set != nil {
+		return b.set.Name
+	}
+	return b.kc.Name
 }
 
 func (b *bundle) run(ctx context.Context) error {
-	name := cmp.Or(b.file, b.kc.Name+b.clock.Now().UTC().Format("-20060102-150405.zip"))
+	name := cmp.Or(b.file, b.subject()+b.clock.Now().UTC().Format("-20060102-150405.zip"))
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
@@ -83,13 +101,15 @@ func (b *bundle) fill(ctx context.Context) error {
 	if err := b.collect(ctx); err != nil {
 		return err
 	}
-	names := b.valuesAt("metadata", "annotations", v1beta1.AnnotationInitialControllers)
-	r := &redactor{names: names.Insert(b.kc.Name, b.namespace, b.operatorNamespace, b.kc.Status.ClusterID, "kafka"), values: sets.New[string]()}
+	r := &redactor{names: b.publicNames(), values: sets.New[string]()}
 	if err := b.readSecrets(ctx, r); err != nil && b.unchecked {
 		b.note("redaction of Secret values", err)
 	} else if err != nil {
 		// Omitting the logs is not enough: Pods, Events and the status quote them.
 		return fmt.Errorf("reading Secrets to redact their values (--unchecked skips this): %w", err)
+	}
+	if err := b.checkWorkers(r); err != nil {
+		return err
 	}
 	for _, obj := range b.objects {
 		r.strip(obj.Object, obj.GetKind() == "KafkaCluster" || obj.GetKind() == kindOfSets)
@@ -97,6 +117,14 @@ func (b *bundle) fill(ctx context.Context) error {
 	b.scrub = r.scrubber()
 	err := errors.Join(b.addObjects(), b.addSummary(ctx), b.addKafka(ctx), b.addLogs(ctx, false), b.addLogs(ctx, true))
 	return errors.Join(err, b.add("missing.txt", b.scrub(strings.Join(b.missing, "\n"))))
+}
+
+func (b *bundle) publicNames() sets.Set[string] {
+	names := b.valuesAt("metadata", "annotations", v1beta1.AnnotationInitialControllers).Insert(b.subject(), b.namespace, b.operatorNamespace, "kafka")
+	if b.set != nil {
+		return names.Insert(b.set.Spec.ClusterRef.Name)
+	}
+	return names.Insert(b.kc.Status.ClusterID)
 }
 
 func (b *bundle) note(what string, err error) {
@@ -110,7 +138,7 @@ func (b *bundle) note(what string, err error) {
 func (b *bundle) add(name, text string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	file, err := b.archive.CreateHeader(&zip.FileHeader{Name: path.Join(b.kc.Name, name), Method: zip.Deflate, Modified: b.clock.Now()})
+	file, err := b.archive.CreateHeader(&zip.FileHeader{Name: path.Join(b.subject(), name), Method: zip.Deflate, Modified: b.clock.Now()})
 	if err == nil {
 		_, err = io.WriteString(file, printable(text))
 	}
@@ -119,8 +147,11 @@ func (b *bundle) add(name, text string) error {
 
 const kindOfSets = "KafkaConnectorSet"
 
-// places select the cluster's objects, the operator's, and those of the sets collected so far.
+// places select the cluster's objects, the operator's, and those of the sets collected so far. A set's bundle has only its own.
 func (b *bundle) places() [][]client.ListOption {
+	if b.set != nil {
+		return [][]client.ListOption{objectsOf(b.set)}
+	}
 	places := [][]client.ListOption{
 		{client.InNamespace(b.namespace), client.MatchingLabels{v1beta1.LabelCluster: b.kc.Name}},
 		{client.InNamespace(b.operatorNamespace), operatorLabels},
@@ -141,6 +172,9 @@ var labeledKinds = []string{
 
 // collect fails only if the KafkaCluster is unreadable, because secrets in its spec could then not be redacted elsewhere.
 func (b *bundle) collect(ctx context.Context) error {
+	if b.set != nil {
+		return b.collectSet(ctx)
+	}
 	ours := v1beta1.GroupVersion.String() + "/"
 	if err := b.take(ctx, ours+"KafkaCluster", nil, client.InNamespace(b.namespace), client.MatchingFields{"metadata.name": b.kc.Name}); err != nil {
 		return fmt.Errorf("reading KafkaCluster: %w", err)
@@ -151,15 +185,25 @@ func (b *bundle) collect(ctx context.Context) error {
 			b.note(kind, b.take(ctx, ours+kind, b.refersToCluster, client.InNamespace(b.namespace)))
 		}
 	}
+	b.collectLabeled(ctx)
+	for kind, field := range map[string]string{"v1/Node": "nodeName", "v1/PersistentVolume": "volumeName", "storage.k8s.io/v1/StorageClass": "storageClassName"} {
+		used := b.valuesAt("spec", field)
+		b.note(kind, b.take(ctx, kind, func(obj unstructured.Unstructured) bool { return used.Has(obj.GetName()) }))
+	}
+	b.collectEvents(ctx, metav1.NamespaceDefault) // which holds the worker nodes' Events
+	return nil
+}
+
+func (b *bundle) collectLabeled(ctx context.Context) {
 	for _, place := range b.places() {
 		for _, kind := range labeledKinds {
 			b.note(kind, b.take(ctx, kind, nil, place...))
 		}
 	}
-	for kind, field := range map[string]string{"v1/Node": "nodeName", "v1/PersistentVolume": "volumeName", "storage.k8s.io/v1/StorageClass": "storageClassName"} {
-		used := b.valuesAt("spec", field)
-		b.note(kind, b.take(ctx, kind, func(obj unstructured.Unstructured) bool { return used.Has(obj.GetName()) }))
-	}
+}
+
+// collectEvents looks in the namespaces of the collected objects, and in others.
+func (b *bundle) collectEvents(ctx context.Context, others ...string) {
 	collected := sets.New[client.ObjectKey]()
 	for _, obj := range b.objects {
 		collected.Insert(client.ObjectKeyFromObject(&obj))
@@ -167,10 +211,9 @@ func (b *bundle) collect(ctx context.Context) error {
 	isAboutUs := func(event unstructured.Unstructured) bool {
 		return collected.Has(client.ObjectKey{Namespace: textAt(event, "involvedObject", "namespace"), Name: textAt(event, "involvedObject", "name")})
 	}
-	for namespace := range b.valuesAt("metadata", "namespace").Insert(metav1.NamespaceDefault) { // which holds the worker nodes' Events
+	for namespace := range b.valuesAt("metadata", "namespace").Insert(others...) {
 		b.note("Events", b.take(ctx, "v1/Event", isAboutUs, client.InNamespace(namespace)))
 	}
-	return nil
 }
 
 // take collects the objects of a kind that matter; all if matters is nil.
@@ -221,18 +264,25 @@ func (b *bundle) readSecrets(ctx context.Context, r *redactor) error {
 		places = append(places, []client.ListOption{client.InNamespace(namespace), client.HasLabels{v1beta1.LabelUser}})
 	}
 	var failure error
+	found := []*corev1.Secret{}
 	for _, place := range places {
 		list := &corev1.SecretList{}
 		failure = cmp.Or(failure, b.List(ctx, list, place...))
 		for _, secret := range list.Items {
-			r.learnSecret(&secret)
+			found = append(found, &secret)
 			named.Delete(client.ObjectKeyFromObject(&secret))
 		}
 	}
 	for key := range named {
 		secret := &corev1.Secret{}
 		failure = cmp.Or(failure, client.IgnoreNotFound(b.Get(ctx, key, secret)))
+		found = append(found, secret) // without a name if it is gone
+	}
+	for _, secret := range found {
 		r.learnSecret(secret)
+	}
+	if failure == nil {
+		b.secrets = found
 	}
 	return failure
 }
@@ -274,6 +324,9 @@ func (b *bundle) addObjects() error {
 }
 
 func (b *bundle) addSummary(ctx context.Context) error {
+	if b.set != nil {
+		return b.addSetSummary(ctx)
+	}
 	var text strings.Builder
 	b.note("status", b.showStatus(ctx, []string{b.kc.Name}, &text))
 	text.WriteString("\nWhy:\n")
@@ -283,6 +336,9 @@ func (b *bundle) addSummary(ctx context.Context) error {
 
 // addKafka adds what Kafka itself says of brokers, partitions and the quorum.
 func (b *bundle) addKafka(ctx context.Context) error {
+	if b.set != nil {
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
 	admin, err := b.kafkaOf(ctx, b.kc)
@@ -314,6 +370,10 @@ func (b *bundle) addLogs(ctx context.Context, previous bool) error {
 		name := "logs/" + s.String()
 		if previous {
 			name += ".previous"
+		}
+		if reason := b.whyOmitted(s, previous); reason != nil {
+			b.note(name, reason)
+			return nil
 		}
 		var text strings.Builder
 		b.note(name, b.readLog(ctx, s, corev1.PodLogOptions{Previous: previous, Timestamps: true, TailLines: &b.tail}, func(line string) { text.WriteString(line + "\n") }))

@@ -104,8 +104,13 @@ func TestBundleHasNoSecret(t *testing.T) {
 // bundle returns the files in a support bundle.
 func (w *onCall) bundle(flags, says string) map[string]string {
 	w.Helper()
+	return w.bundleOf("orders", flags, says)
+}
+
+func (w *onCall) bundleOf(subject, flags, says string) map[string]string {
+	w.Helper()
 	name := w.TempDir() + "/bundle.zip"
-	w.types("support-bundle orders -o "+name+" "+flags, "", says)
+	w.types("support-bundle "+subject+" -o "+name+" "+flags, "", says)
 	archive, err := zip.OpenReader(name)
 	w.Must(err)
 	defer archive.Close()

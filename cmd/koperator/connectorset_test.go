@@ -1,7 +1,6 @@
 package main
 
 import (
-	"crypto/rand"
 	"fmt"
 	"net"
 	"net/http"
@@ -10,12 +9,10 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/connect"
-	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/testenv/mockconnect"
 )
 
@@ -51,8 +48,8 @@ func TestCommandsKnowSets(t *testing.T) {
 		fmt.Fprintln(out, "2027-01-12T10:00:01Z refused leak-database, leak-worker-setting and leak-token")
 	}))
 	defer kubelet.Close()
-	w.runWorker(int32(kubelet.Listener.Addr().(*net.TCPAddr).Port), corev1.ConditionFalse)
 	w.create(&corev1.Secret{}, `{metadata: {name: db}, stringData: {password: leak-database}}`)
+	w.runWorker(int32(kubelet.Listener.Addr().(*net.TCPAddr).Port), corev1.ConditionFalse)
 
 	w.types("why kafkaconnectorset.kafka.koperator.dev/cdc", "", `^cdc\n├─ connector runs \(Failed\): it has failed\n└─ Pod cdc-worker-0: not ready`)
 	w.types("why cdc runs", "", "Error: cdc is a KafkaConnectorSet, which has no nodes")
@@ -71,16 +68,8 @@ func TestCommandsKnowSets(t *testing.T) {
 
 func TestOffsets(t *testing.T) {
 	w := newOnCall(t, "{}")
-	set := w.createSet()
-	authority, err := pki.NewAuthority("ca", w.Clock.Now(), rand.Reader)
-	w.Must(err)
-	leaf, err := authority.Issue(pki.Request{CommonName: "cdc", DNSNames: []string{connect.ServerName(set)}, Server: true, Client: true}, w.Clock.Now(), rand.Reader)
-	w.Must(err)
-	identity := map[string][]byte{"ca.crt": authority.CertificatePEM, "tls.crt": leaf.CertificatePEM, "tls.key": leaf.KeyPEM}
-	w.Must(w.Client.Create(w, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: connect.Name(set)}, Data: identity}))
-	workers := mockconnect.Start(t, identity, "")
+	workers := w.startWorkers(t)
 	workers.Connectors["stopped"] = &mockconnect.Connector{State: connect.Stopped, Offsets: []byte(`{"offsets": [{"partition": {}, "offset": {"lsn": 1}}]}`)}
-	w.runWorker(newKubelet(t, map[string]string{"/portForward/" + w.Namespace + "/cdc-worker-0": workers.Address}), corev1.ConditionTrue)
 
 	const large = "9007199254740993" // no float64 has it
 	edited := strings.Replace(w.types("offsets get cdc stopped", "", `"lsn": 1\n`), "1", large, 1)

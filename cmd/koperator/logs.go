@@ -92,6 +92,8 @@ type logSource struct {
 	uid       types.UID
 	container string
 	restarts  int32
+	// set is empty unless the Pod belongs to a KafkaConnectorSet.
+	set string
 }
 
 func (s logSource) String() string { return s.pod.Name + "/" + s.container }
@@ -106,7 +108,7 @@ func (c *connection) logSources(ctx context.Context, previous bool, options ...c
 	for _, pod := range list.Items {
 		for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 			if s.LastTerminationState.Terminated != nil || !previous && s.State.Waiting == nil {
-				sources = append(sources, logSource{client.ObjectKeyFromObject(&pod), pod.UID, s.Name, s.RestartCount})
+				sources = append(sources, logSource{client.ObjectKeyFromObject(&pod), pod.UID, s.Name, s.RestartCount, pod.Labels[v1beta1.LabelConnectorSet]})
 			}
 		}
 	}

@@ -74,25 +74,17 @@ func (k *kubernetes) onOffsets(command *cobra.Command, run func(context.Context,
 		if err != nil {
 			return err
 		}
-		err = run(ctx, o, args)
-		if refusal, isRefused := errors.AsType[*connect.Refusal](err); isRefused {
-			return fmt.Errorf("%w: %s", err, refusal.Message) // the user can read the Secrets that it may quote
-		}
-		return err
+		return withWorkersMessage(run(ctx, o, args))
 	}
 }
 
 func (t *setTarget) offsetsOf(ctx context.Context, name string) (*offsets, error) {
-	var names []string
-	for _, c := range t.set.Spec.Connectors {
-		names = append(names, c.Name)
-	}
-	i := slices.Index(names, name)
-	if i < 0 {
-		return nil, fmt.Errorf("%s has no connector %s, only %s", t.set.Name, name, names)
+	connector, err := t.connector(name)
+	if err != nil {
+		return nil, err
 	}
 	worker, err := t.readyWorker(ctx)
-	return &offsets{t, t.set.Spec.Connectors[i], worker}, err
+	return &offsets{t, connector, worker}, err
 }
 
 // readyWorker is reachable until lifetime ends.
@@ -103,7 +95,7 @@ func (t *setTarget) readyWorker(lifetime context.Context) (*rest.Client, error) 
 	}
 	i := slices.IndexFunc(pods.Items, func(pod corev1.Pod) bool { return podProblem(&pod) == "" })
 	if i < 0 {
-		return nil, fmt.Errorf("no worker is ready: see kubectl koperator why %s", t.set.Name)
+		return nil, fmt.Errorf("no worker is ready: see %s", t.command("why"))
 	}
 	secret := &corev1.Secret{}
 	if err := t.Get(lifetime, t.key(connect.Name(t.set)), secret); err != nil {

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/properties"
 	"koperator.dev/koperator/internal/serverproperties"
 )
@@ -103,6 +104,18 @@ func (r *redactor) learnSecret(secret *corev1.Secret) {
 	for key, value := range secret.Data {
 		if !publicKeys.MatchString(key) {
 			r.learn(string(value), shortestSecret)
+		}
+	}
+}
+
+// learnEncodings remembers a value that a connector has, in every form that broker-manager keeps out of the status.
+func (r *redactor) learnEncodings(key, value string) {
+	if publicKeys.MatchString(key) {
+		return
+	}
+	for _, form := range connect.Encodings(value) {
+		if len(form) >= shortestSecret && !r.names.Has(form) {
+			r.values.Insert(form)
 		}
 	}
 }

@@ -18,22 +18,46 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 )
 
-type restart struct{ all, pending, force bool }
+type restart struct {
+	all, pending, force bool
+	// task is nil without --task.
+	task *int
+}
 
 func restartCommand(k *kubernetes) *cobra.Command {
 	r := &restart{}
 	command := k.onTarget(&cobra.Command{
-		Use:   "restart CLUSTER (NODE... | --pending | --all)",
-		Short: "Restart nodes as soon as it is safe",
+		Use:   "restart (CLUSTER (NODE... | --pending | --all) | SET CONNECTOR)",
+		Short: "Restart nodes as soon as it is safe, or restart a connector",
 		Long: `Restart nodes as soon as the ISR and quorum checks allow it.
 
-The restart does not wait for a maintenance window or approval, and applies the current spec.`,
+The restart does not wait for a maintenance window or approval, and applies the current spec.
+
+For a KafkaConnectorSet, restart one connector and its tasks at once, and wait for the result.
+That needs permission to read the Secret SET-workers, and to forward ports to the workers.`,
+		Example: "  kubectl koperator restart orders 100\n  kubectl koperator restart cdc billing\n  kubectl koperator restart cdc billing --task 0",
 	}, r.run)
 	command.Flags().BoolVar(&r.all, "all", false, "Restart all nodes")
 	command.Flags().BoolVar(&r.pending, "pending", false, "Restart the nodes with a pending restart. This approves a rolling restart under the Manual policy")
 	command.Flags().BoolVar(&r.force, "force", false, "Include nodes that might not come back. The ISR and quorum checks still apply")
 	command.MarkFlagsMutuallyExclusive("all", "pending")
-	return command
+	task := command.Flags().Int("task", 0, "Restart only this task of the connector")
+	command.PreRun = func(command *cobra.Command, _ []string) {
+		if command.Flags().Changed("task") {
+			r.task = task
+		}
+	}
+	return k.orOnSetWithArgs(command, r.runOnSet)
+}
+
+func (r *restart) runOnSet(ctx context.Context, t *setTarget, args []string) error {
+	if r.all || r.pending || r.force {
+		return fmt.Errorf("%s is a KafkaConnectorSet: --all, --pending and --force are only for a cluster", t.set.Name)
+	}
+	if len(args) != 1 {
+		return fmt.Errorf("%s is a KafkaConnectorSet: name one of its connectors, %s", t.set.Name, t.connectorNames())
+	}
+	return (&connectorRestart{setTarget: t, name: args[0], task: r.task}).run(ctx, repeatedly(ctx))
 }
 
 func (r *restart) run(ctx context.Context, t *target) error {
@@ -58,6 +82,8 @@ func (r *restart) run(ctx context.Context, t *target) error {
 
 func (r *restart) choose(t *target) ([]int32, error) {
 	switch {
+	case r.task != nil:
+		return nil, fmt.Errorf("%s is a KafkaCluster: --task is only for a connector", t.kc.Name)
 	case (len(t.ids) > 0) == (r.all || r.pending):
 		return nil, errors.New("specify either nodes, --pending or --all")
 	case r.all:

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -16,12 +17,12 @@ import (
 
 func statusCommand(k *kubernetes) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "status [CLUSTER]",
+		Use:   "status [CLUSTER | SET]",
 		Short: "Show a cluster's health, progress and blocked changes",
 		Long: `Show a cluster's health, progress and blocked changes.
 
-Healthy parts are collapsed to one line. Without a name, the command shows all
-KafkaClusters in the namespace.`,
+Healthy parts are collapsed to one line. For a KafkaConnectorSet, the command shows its
+workers, connectors and tasks. Without a name, it shows all clusters and sets in the namespace.`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	watch := command.Flags().BoolP("watch", "w", false, "Watch for changes, with progress bars in a terminal and one line per change otherwise")
@@ -51,10 +52,39 @@ func (c *connection) showStatus(ctx context.Context, names []string, out io.Writ
 	return nil
 }
 
-// view draws what was read of a cluster, with the ages of a given moment.
+// view draws what was read of a cluster or a set, with the ages of a given moment.
 type view func(now time.Time) tree
 
 func (c *connection) readStatus(ctx context.Context, names []string) ([]view, error) {
+	if len(names) == 0 {
+		return c.readNamespace(ctx)
+	}
+	if !c.namesSet(ctx, names[0]) {
+		return c.readClusters(ctx, names)
+	}
+	t, err := c.findSet(ctx, names[0], io.Discard)
+	if err != nil {
+		return nil, err
+	}
+	return []view{c.viewOfSet(ctx, t.set)}, nil
+}
+
+var errNothingToShow = errors.New("no such KafkaCluster or KafkaConnectorSet")
+
+func (c *connection) readNamespace(ctx context.Context) ([]view, error) {
+	sets, err := c.readSets(ctx)
+	if err != nil {
+		return nil, err
+	}
+	clusters, err := c.readClusters(ctx, nil)
+	seesNoCluster := errors.Is(err, errNothingToShow) || apierrors.IsForbidden(err)
+	if seesNoCluster && len(sets) > 0 { // a tenant's namespace
+		return sets, nil
+	}
+	return append(clusters, sets...), err
+}
+
+func (c *connection) readClusters(ctx context.Context, names []string) ([]view, error) {
 	clusters := &v1beta1.KafkaClusterList{}
 	if err := c.List(ctx, clusters, client.InNamespace(c.namespace)); err != nil {
 		return nil, fmt.Errorf("reading KafkaClusters: %w", err)
@@ -91,7 +121,7 @@ func (c *connection) readStatus(ctx context.Context, names []string) ([]view, er
 		}
 	}
 	if len(views) == 0 {
-		return nil, fmt.Errorf("no such KafkaCluster in namespace %s", c.namespace)
+		return nil, fmt.Errorf("%w in namespace %s", errNothingToShow, c.namespace)
 	}
 	return views, nil
 }

@@ -230,12 +230,16 @@ func (q *inquiry) addPod(ctx context.Context, t *tree, name string) {
 		t.add("Pod %s: %s", name, describeReadError(err))
 		return
 	}
+	q.explainPod(ctx, t, pod)
+}
+
+func (q *inquiry) explainPod(ctx context.Context, t *tree, pod *corev1.Pod) {
 	problem := podProblem(pod)
 	if problem == "" {
 		q.addWorkerNode(ctx, t, pod.Spec.NodeName)
 		return
 	}
-	line := t.add("Pod %s: %s", name, problem)
+	line := t.add("Pod %s: %s", pod.Name, problem)
 	q.addEvents(ctx, line, pod)
 	q.addWorkerNode(ctx, line, pod.Spec.NodeName)
 }
