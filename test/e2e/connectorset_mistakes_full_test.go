@@ -3,10 +3,13 @@
 package e2e
 
 import (
+	"archive/zip"
 	"context"
 	"crypto/rand"
 	"fmt"
+	"io/fs"
 	"maps"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -38,6 +41,8 @@ func TestConnectorMistakes(t *testing.T) {
 		{"AStrangerHasTheSlot", s.strangerHasTheSlot},
 		{"ATolerantSourceLacksItsTopic", s.tolerantSourceLacksItsTopic},
 		{"ASetIsCopiedAndTheWorkerRestarts", s.setIsCopied},
+		{"ThePluginRestartsAConnector", s.pluginRestartsConnector},
+		{"ABundleOmitsLogsWithoutTheSecret", s.bundleOmitsLogs},
 	} {
 		isPassed := t.Run(story.name, func(t *testing.T) {
 			story.run(t)
@@ -209,4 +214,38 @@ func (s *sources) setIsCopied(t *testing.T) {
 	if len(pods.Items) > 0 {
 		t.Error("the copy has a worker")
 	}
+}
+
+func (s *sources) pluginRestartsConnector(t *testing.T) {
+	for command, want := range map[string]string{"status cdc": "billing", "restart cdc billing": "task 0: RUNNING"} {
+		out := plugin(t, append(strings.Fields(command), "-n", s.set.Namespace)...)
+		t.Log("\n" + out)
+		if !strings.Contains(out, want) {
+			t.Errorf("%s does not print %q", command, want)
+		}
+	}
+}
+
+func (s *sources) bundleOmitsLogs(t *testing.T) {
+	collect := func() (logs []string, missing []byte) {
+		file := filepath.Join(t.TempDir(), "bundle.zip")
+		plugin(t, "support-bundle", "cdc", "-n", s.set.Namespace, "-o", file)
+		bundle, err := zip.OpenReader(file)
+		succeed(t, err)
+		defer bundle.Close()
+		logs, err = fs.Glob(bundle, "cdc/logs/*/connect.log")
+		succeed(t, err)
+		missing, _ = fs.ReadFile(bundle, "missing.txt") // a complete bundle has none
+		return logs, missing
+	}
+	if logs, missing := collect(); len(logs) != 1 {
+		t.Errorf("the bundle has the logs %v, and lacks %s", logs, missing)
+	}
+	secret := &corev1.Secret{ObjectMeta: s.named("shop-db")}
+	succeed(t, kube.Get(t.Context(), client.ObjectKeyFromObject(secret), secret))
+	succeed(t, kube.Delete(t.Context(), secret))
+	if logs, missing := collect(); len(logs) > 0 || !strings.Contains(string(missing), "shop-db") {
+		t.Errorf("without the Secret, the bundle has the logs %v, and lacks %s", logs, missing)
+	}
+	createAll(t, &corev1.Secret{ObjectMeta: s.named("shop-db"), Data: secret.Data})
 }

@@ -31,11 +31,9 @@ const (
 	// labelWorker is a worker's name.
 	labelWorker = "kafka.koperator.dev/connect-worker"
 	// A Pod reads its files from its own annotations, so a container that restarts never gets those of a newer template.
-	annotationProperties = "kafka.koperator.dev/worker.properties"
-	annotationLogging    = "kafka.koperator.dev/log4j2.properties"
-	// annotationRevision identifies a Pod's template without its defaults and Secrets, and annotationVersions has the Secrets' versions.
+	annotationLogging = "kafka.koperator.dev/log4j2.properties"
+	// annotationRevision identifies a Pod's template without its defaults and Secrets.
 	annotationRevision = "kafka.koperator.dev/revision"
-	annotationVersions = "kafka.koperator.dev/secret-versions"
 
 	secretsVolumeName = "koperator-secrets"
 
@@ -136,7 +134,7 @@ func (in Inputs) pod(index int, config map[string]string) (_ *corev1ac.PodApplyC
 	}
 	pod.Spec.WithHostname(name).WithSubdomain(connect.Name(set))
 	return pod.WithName(name).WithLabels(labelsOf(set)).WithLabels(map[string]string{labelWorker: name}).
-		WithAnnotations(map[string]string{annotationProperties: in.workerProperties(index, config, pluginPath), annotationLogging: loggingOf(set)}), nil
+		WithAnnotations(map[string]string{connect.AnnotationProperties: in.workerProperties(index, config, pluginPath), annotationLogging: loggingOf(set)}), nil
 }
 
 func containerOf(set *v1beta1.KafkaConnectorSet) *corev1ac.ContainerApplyConfiguration {
@@ -180,7 +178,7 @@ func configVolume() *corev1ac.VolumeApplyConfiguration {
 	file := func(name, annotation string) *corev1ac.DownwardAPIVolumeFileApplyConfiguration {
 		return corev1ac.DownwardAPIVolumeFile().WithPath(name).WithFieldRef(corev1ac.ObjectFieldSelector().WithFieldPath("metadata.annotations['" + annotation + "']"))
 	}
-	files := corev1ac.DownwardAPIVolumeSource().WithItems(file("worker.properties", annotationProperties), file("log4j2.properties", annotationLogging))
+	files := corev1ac.DownwardAPIVolumeSource().WithItems(file("worker.properties", connect.AnnotationProperties), file("log4j2.properties", annotationLogging))
 	return corev1ac.Volume().WithName("koperator-config").WithDownwardAPI(files)
 }
 
@@ -222,7 +220,7 @@ func (in Inputs) Deployment(t Template, platform Platform) *appsv1ac.DeploymentA
 	mount(spec, worker, secretsDir, secretsVolume(t.keys))
 	encoded, _ := json.Marshal(t.versions) // strings cannot fail
 	template := corev1ac.PodTemplateSpec().WithLabels(t.pod.Labels).WithAnnotations(t.pod.Annotations).WithSpec(spec).
-		WithAnnotations(map[string]string{annotationRevision: t.revision, annotationVersions: string(encoded)})
+		WithAnnotations(map[string]string{annotationRevision: t.revision, connect.AnnotationVersions: string(encoded)})
 	podDefaults.AddToTemplate(template, platform.Namespace, in.Cluster.Spec.CommonMetadata)
 	return appsv1ac.Deployment(t.Name, in.Set.Namespace).WithLabels(labelsOf(in.Set)).WithOwnerReferences(ownerOf(in.Set)).
 		WithSpec(appsv1ac.DeploymentSpec().WithReplicas(1).WithRevisionHistoryLimit(1).

@@ -31,7 +31,7 @@ func wantedMode(set *v1beta1.KafkaConnectorSet) mode {
 
 // modeIn reads the annotations of a Pod or its template.
 func modeIn(annotations map[string]string) mode {
-	all, _ := properties.Parse(annotations[annotationProperties]) // no worker starts with a malformed file
+	all, _ := properties.Parse(annotations[connect.AnnotationProperties]) // no worker starts with a malformed file
 	return parseMode(all[modeProperty])
 }
 

@@ -13,7 +13,7 @@ import (
 // workersIn takes each worker's mode. OLD>NEW is a worker whose Pod is stopping.
 func workersIn(modes string) []Worker {
 	annotationsOf := func(mode string) map[string]string {
-		return map[string]string{annotationProperties: modeProperty + "=" + mode}
+		return map[string]string{connect.AnnotationProperties: modeProperty + "=" + mode}
 	}
 	var deployments []appsv1.Deployment
 	var pods []corev1.Pod

@@ -16,7 +16,7 @@ type resource struct{ property, name, host, port string }
 func resourceOf(class string, config map[string]string) resource {
 	e := traitsOf(class).exclusive
 	// Another set's properties are as its spec has them.
-	asWritten := strings.NewReplacer("${"+directoryProvider+":"+secretsDir+"/", "${"+connect.SecretsProvider+":")
+	asWritten := strings.NewReplacer("${"+connect.DirectoryProvider+":"+secretsDir+"/", "${"+connect.SecretsProvider+":")
 	value := func(property, fallback string) string {
 		return cmp.Or(strings.TrimSpace(asWritten.Replace(config[property])), fallback)
 	}

@@ -1,9 +1,6 @@
 package connectors
 
 import (
-	"encoding/base64"
-	"encoding/json"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -57,7 +54,7 @@ func (r Redactor) redact(text string) string {
 	}
 	all := sets.New[string]()
 	for _, value := range r.values {
-		all.Insert(encodingsOf(value)...)
+		all.Insert(connect.Encodings(value)...)
 	}
 	longestFirst := slices.SortedFunc(slices.Values(sets.List(all.Delete(""))), func(a, b string) int { return len(b) - len(a) })
 	var pairs []string
@@ -65,24 +62,6 @@ func (r Redactor) redact(text string) string {
 		pairs = append(pairs, value, "[redacted]")
 	}
 	return strings.NewReplacer(pairs...).Replace(text)
-}
-
-// shortestPart keeps the short lines of a file, such as a brace, from being redacted everywhere.
-const shortestPart = 6
-
-// partOfValue matches what a plugin may take out of a file or a URL, and quote alone.
-var partOfValue = regexp.MustCompile(`[^\s"'=:@&;,]+`)
-
-func encodingsOf(value string) []string {
-	quoted, _ := json.Marshal(value) // a string cannot fail
-	all := []string{value, strings.TrimSpace(value), string(quoted[1 : len(quoted)-1]), url.QueryEscape(value), url.PathEscape(value)}
-	parts := partOfValue.FindAllString(value, -1)
-	// Within a longer text, such as USER:PASSWORD, the value can begin at any of the three bytes of a base64 group.
-	for skip := range min(3, len(value)) {
-		rest := value[skip:]
-		parts = append(parts, base64.StdEncoding.EncodeToString([]byte(rest[:len(rest)/3*3])))
-	}
-	return append(all, slices.DeleteFunc(parts, func(part string) bool { return len(part) < shortestPart })...)
 }
 
 const (

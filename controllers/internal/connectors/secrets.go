@@ -3,7 +3,6 @@ package connectors
 import (
 	"bytes"
 	"cmp"
-	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
@@ -13,7 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -22,13 +20,8 @@ import (
 	"koperator.dev/koperator/internal/properties"
 )
 
-const (
-	// secretsDir has a directory for each Secret, with the keys that the set refers to.
-	secretsDir = "/etc/koperator/secrets"
-	// The aliases of Kafka's own config providers.
-	directoryProvider = "koperatordirectory"
-	fileProvider      = "koperatorfile"
-)
+// secretsDir has a directory for each Secret, with the keys that the set refers to.
+const secretsDir = "/etc/koperator/secrets"
 
 // Secrets have the data of Secrets by name.
 type Secrets map[string]map[string][]byte
@@ -40,7 +33,7 @@ func (k secretKey) String() string { return k.name + "/" + k.key }
 
 // clientKey has the workers' Kafka credentials.
 func clientKey(set *v1beta1.KafkaConnectorSet) secretKey {
-	return secretKey{connect.Name(set) + "-kafka", "client.properties"}
+	return secretKey{connect.ClientSecretName(set), "client.properties"}
 }
 
 // client is empty until the KafkaUser has its Secret.
@@ -54,7 +47,7 @@ func (s Secrets) client(set *v1beta1.KafkaConnectorSet) map[string]string {
 func clientProperties(prefix string, client map[string]string) map[string]string {
 	all := map[string]string{}
 	for name := range client {
-		all[prefix+name] = fmt.Sprintf("${%s:%s:%s}", fileProvider, clientFile, name)
+		all[prefix+name] = fmt.Sprintf("${%s:%s:%s}", connect.FileProvider, clientFile, name)
 	}
 	return all
 }
@@ -144,7 +137,7 @@ func (in Inputs) resolve(property string, p connect.Placeholder, found *referenc
 	if _, exists := in.Secrets[k.name][k.key]; exists {
 		found.keys = append(found.keys, k)
 	}
-	return fmt.Sprintf("${%s:%s:%s}", directoryProvider, path.Join(secretsDir, k.name), k.key), in.Secrets.check(k)
+	return fmt.Sprintf("${%s:%s:%s}", connect.DirectoryProvider, path.Join(secretsDir, k.name), k.key), in.Secrets.check(k)
 }
 
 func (s Secrets) check(k secretKey) Problem {
@@ -191,13 +184,10 @@ func findLiteralToken(config v1beta1.Config) string {
 // versions identify the values of Secret keys.
 type versions map[string]string
 
-// versionsOf uses a keyed hash, because anyone who can read a Pod could guess a password from a plain one.
 func (in Inputs) versionsOf(keys []secretKey) versions {
 	all := versions{}
 	for _, k := range keys {
-		mac := hmac.New(sha256.New, in.Identity[corev1.TLSPrivateKeyKey])
-		mac.Write(in.Secrets[k.name][k.key])
-		all[k.String()] = fmt.Sprintf("%x", mac.Sum(nil)[:8])
+		all[k.String()] = connect.SecretVersion(in.Identity, in.Secrets[k.name][k.key])
 	}
 	return all
 }

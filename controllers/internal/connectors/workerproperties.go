@@ -16,7 +16,6 @@ import (
 )
 
 const (
-	providersProperty  = "config.providers"
 	pluginPathProperty = "plugin.path"
 	commitProperty     = "offset.flush.interval.ms"
 )
@@ -30,7 +29,7 @@ func offsetsTopic(set *v1beta1.KafkaConnectorSet) string {
 
 // ownProviders are the config providers that the user has added.
 func ownProviders(set *v1beta1.KafkaConnectorSet) []string {
-	return splitList(set.Spec.Config[providersProperty])
+	return splitList(set.Spec.Config[connect.ProvidersProperty])
 }
 
 // workerDefaults are those that spec.config can override.
@@ -64,7 +63,7 @@ func checkWorkerProperties(set *v1beta1.KafkaConnectorSet) Problem {
 		}
 	}
 	if slices.Contains(ownProviders(set), connect.SecretsProvider) {
-		return problemf(ReasonInvalidSpec, "remove %s from %s, because Koperator supplies ${secrets:NAME:KEY}", connect.SecretsProvider, providersProperty)
+		return problemf(ReasonInvalidSpec, "remove %s from %s, because Koperator supplies ${secrets:NAME:KEY}", connect.SecretsProvider, connect.ProvidersProperty)
 	}
 	return Problem{}
 }
@@ -100,9 +99,9 @@ func (in Inputs) workerProperties(index int, config map[string]string, pluginPat
 
 func providerProperties(set *v1beta1.KafkaConnectorSet) map[string]string {
 	const kafka = "org.apache.kafka.common.config.provider."
-	directory, file := providersProperty+"."+directoryProvider, providersProperty+"."+fileProvider
+	directory, file := connect.ProvidersProperty+"."+connect.DirectoryProvider, connect.ProvidersProperty+"."+connect.FileProvider
 	return map[string]string{
-		providersProperty:                  strings.Join(append(ownProviders(set), directoryProvider, fileProvider), ","),
+		connect.ProvidersProperty:          strings.Join(append(ownProviders(set), connect.DirectoryProvider, connect.FileProvider), ","),
 		directory + ".class":               kafka + "DirectoryConfigProvider",
 		directory + ".param.allowed.paths": secretsDir + "," + identityDir,
 		file + ".class":                    kafka + "FileConfigProvider",
@@ -113,7 +112,7 @@ func providerProperties(set *v1beta1.KafkaConnectorSet) map[string]string {
 // restProperties admit only the holders of the set's certificate.
 func restProperties(host string) map[string]string {
 	const ssl = "listeners.https.ssl."
-	password := fmt.Sprintf("${%s:%s:%s}", directoryProvider, identityDir, jmxexporter.KeystorePasswordKey)
+	password := fmt.Sprintf("${%s:%s:%s}", connect.DirectoryProvider, identityDir, jmxexporter.KeystorePasswordKey)
 	return map[string]string{
 		"listeners":                 fmt.Sprint("https://:", connect.Port),
 		"rest.advertised.listener":  "https",

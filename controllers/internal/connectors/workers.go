@@ -70,7 +70,7 @@ func (w Worker) Process() string {
 // isUp is false for a worker that serves, but whose Deployment is about to replace it.
 func (w Worker) isUp() bool {
 	isSame := func(key string) bool { return w.Pod.Annotations[key] == w.Spec.Template.Annotations[key] }
-	return w.Serves() && isSame(annotationRevision) && isSame(annotationVersions)
+	return w.Serves() && isSame(annotationRevision) && isSame(connect.AnnotationVersions)
 }
 
 // whyOutdated compares a Pod or its template. A Secret that is no longer needed, or that was deleted, is no reason to restart.
@@ -79,7 +79,7 @@ func (t Template) whyOutdated(annotations map[string]string) string {
 		return t.whatChanged(annotations)
 	}
 	var has versions
-	_ = json.Unmarshal([]byte(annotations[annotationVersions]), &has) // without them, it is outdated
+	_ = json.Unmarshal([]byte(annotations[connect.AnnotationVersions]), &has) // without them, it is outdated
 	for _, key := range slices.Sorted(maps.Keys(t.versions)) {
 		if has[key] != t.versions[key] {
 			return "the Secret key " + key + " is new or has changed"

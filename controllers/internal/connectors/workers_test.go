@@ -12,7 +12,7 @@ import (
 
 // workerLike is up, unless it is called down, or stopping: then its Deployment has changed, but not yet its Pod.
 func workerLike(name, text string) Worker {
-	annotations := map[string]string{annotationRevision: "new", annotationVersions: `{"db/password": "new", "gone/key": "1"}`}
+	annotations := map[string]string{annotationRevision: "new", connect.AnnotationVersions: `{"db/password": "new", "gone/key": "1"}`}
 	w := Worker{Deployment: &appsv1.Deployment{}, Pod: &corev1.Pod{}, HasJoined: !strings.Contains(text, "joining")}
 	w.Name = name
 	w.Spec.Template.Annotations = annotations
@@ -20,7 +20,7 @@ func workerLike(name, text string) Worker {
 		annotations[annotationRevision] = "old"
 	}
 	if text == "rotated" {
-		annotations[annotationVersions] = `{"db/password": "old"}`
+		annotations[connect.AnnotationVersions] = `{"db/password": "old"}`
 	}
 	w.Pod.Annotations = maps.Clone(annotations)
 	if text == "stopping" {

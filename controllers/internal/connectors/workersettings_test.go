@@ -30,7 +30,7 @@ func parsed(t *testing.T, text string) map[string]string {
 }
 
 func TestRESTHasTheCipherSuitesThatKafka42Needs(t *testing.T) {
-	suites, isSet := parsed(t, firstPod(t, "{}").Annotations[annotationProperties])["listeners.https.ssl.cipher.suites"]
+	suites, isSet := parsed(t, firstPod(t, "{}").Annotations[connect.AnnotationProperties])["listeners.https.ssl.cipher.suites"]
 	if !isSet || suites != "" {
 		t.Errorf("got %q, set: %t", suites, isSet)
 	}
@@ -39,8 +39,8 @@ func TestRESTHasTheCipherSuitesThatKafka42Needs(t *testing.T) {
 // A file in a Secret's volume is a link whose target changes with the Secret.
 func TestProvidersAreAllowedWholeVolumes(t *testing.T) {
 	pod := firstPod(t, "{}")
-	all := parsed(t, pod.Annotations[annotationProperties])
-	for _, provider := range []string{directoryProvider, fileProvider} {
+	all := parsed(t, pod.Annotations[connect.AnnotationProperties])
+	for _, provider := range []string{connect.DirectoryProvider, connect.FileProvider} {
 		for path := range strings.SplitSeq(all["config.providers."+provider+".param.allowed.paths"], ",") {
 			isAtPath := func(m corev1ac.VolumeMountApplyConfiguration) bool { return *m.MountPath == path }
 			if !slices.ContainsFunc(pod.Spec.Containers[0].VolumeMounts, isAtPath) {

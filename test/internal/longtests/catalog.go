@@ -44,6 +44,7 @@ var releaseTier = []Part{
 	}},
 	{"connectors", "Debezium copies busy tables through a killed worker, a new password, a restart of Kafka and ordinary mistakes. MirrorMaker runs.", []Test{
 		e2e("TestConnectorSet", oldKafka, plugin, "postgresql", "debezium"), e2e("TestConnectorMistakes", oldKafka, plugin, "postgresql", "mysql", "debezium"),
+		e2e("TestConnectorSetVersions", "kafka-4.2", "postgresql", "debezium"),
 	}},
 	{"adoption", "Clusters in the layouts of Strimzi, Bitnami and the older Koperator are adopted. LAYOUT=Strimzi runs one.", []Test{
 		e2e("TestAdoptStrimzi", plugin, adoptedKafkas), e2e("TestAdoptBitnami", plugin, adoptedKafkas),
