@@ -19,7 +19,7 @@ import (
 func Budget(set *v1beta1.KafkaConnectorSet, workers []Worker, inNamespace []policyv1.PodDisruptionBudget) *policyv1ac.PodDisruptionBudgetApplyConfiguration {
 	count := min(len(workers), Workers(set))
 	isUsersOwn := func(b policyv1.PodDisruptionBudget) bool {
-		return !metav1.IsControlledBy(&b, set) && covers(b, workers)
+		return !metav1.IsControlledBy(&b, set) && selectsAny(b, workers)
 	}
 	if count < 2 || slices.ContainsFunc(inNamespace, isUsersOwn) {
 		return nil
@@ -30,7 +30,7 @@ func Budget(set *v1beta1.KafkaConnectorSet, workers []Worker, inNamespace []poli
 	return policyv1ac.PodDisruptionBudget(connect.Name(set), set.Namespace).WithLabels(labelsOf(set)).WithOwnerReferences(ownerOf(set)).WithSpec(spec)
 }
 
-func covers(budget policyv1.PodDisruptionBudget, workers []Worker) bool {
+func selectsAny(budget policyv1.PodDisruptionBudget, workers []Worker) bool {
 	selector, err := metav1.LabelSelectorAsSelector(budget.Spec.Selector)
 	if err != nil { // Kubernetes ignores such a budget too
 		return false

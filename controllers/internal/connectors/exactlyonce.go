@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/properties"
 )
 

@@ -8,6 +8,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"koperator.dev/koperator/internal/connect"
 )
 
 // workersIn takes each worker's mode. OLD>NEW is a worker whose Pod is stopping.

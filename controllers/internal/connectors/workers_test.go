@@ -8,6 +8,8 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+
+	"koperator.dev/koperator/internal/connect"
 )
 
 // workerLike is up, unless it is called down, or stopping: then its Deployment has changed, but not yet its Pod.

@@ -7,6 +7,7 @@ import (
 
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
+	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/properties"
 )
 
