@@ -157,3 +157,14 @@ func TestAFailureWithEarlierPropertiesIsNotQuoted(t *testing.T) {
 		t.Errorf("got %v", h.failure)
 	}
 }
+
+func TestOnlyTheMetricsOfAssignedTasksAreKept(t *testing.T) {
+	var listed connect.Connector
+	listed.Status.Tasks = []connect.Instance{{ID: 0, Worker: "cdc-worker-0.cdc-workers:8443"}, {ID: 1, Worker: "cdc-worker-1.cdc-workers:8443"}}
+	s := Survey{Connectors: map[string]connect.Connector{"a": listed}}
+	own := connect.TaskID{Connector: "a"}
+	kept := s.Assigned("cdc-worker-0", map[connect.TaskID]connect.TaskMetrics{own: {Records: 7}, {Connector: "a", ID: 1}: {}, {Connector: "a", ID: 2}: {}})
+	if len(kept) != 1 || kept[own].Records != 7 {
+		t.Errorf("kept %v", kept)
+	}
+}

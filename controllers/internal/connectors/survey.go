@@ -24,6 +24,21 @@ type Scrape struct {
 	Err   error
 }
 
+// Assigned returns the metrics of the tasks that the list of connectors puts on a worker. So all workers together keep no more than that has.
+func (s *Survey) Assigned(worker string, tasks map[connect.TaskID]connect.TaskMetrics) map[connect.TaskID]connect.TaskMetrics {
+	assigned := map[connect.TaskID]connect.TaskMetrics{}
+	for name, c := range s.Connectors {
+		for _, task := range c.Status.Tasks {
+			id := connect.TaskID{Connector: name, ID: task.ID}
+			host, _, _ := strings.Cut(task.Worker, ".")
+			if metrics, exists := tasks[id]; exists && host == worker {
+				assigned[id] = metrics
+			}
+		}
+	}
+	return assigned
+}
+
 // total adds up a connector's tasks.
 func (s *Survey) total(connector string) (total connect.TaskMetrics) {
 	for _, scrape := range s.Workers {

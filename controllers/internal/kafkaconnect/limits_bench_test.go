@@ -2,29 +2,39 @@ package kafkaconnect
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/kafkatopic"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
 )
 
 // worstResponses are just within the limits of package rest.
-func worstResponses() map[string][]byte {
+func worstResponses(set string) map[string][]byte {
 	var list, metrics bytes.Buffer
 	trace := func(size int) string { return `{"state":"FAILED","trace":"` + strings.Repeat("x", size) + `"}` }
 	for i := range 199 {
-		fmt.Fprintf(&list, `"unlisted%d":{"status":{"connector":%s,"tasks":[%s{}]}},`, i, trace(7000), strings.Repeat("{},", 23))
+		fmt.Fprintf(&list, `"unlisted%d":{"status":{"connector":%s,"tasks":[]}},`, i, trace(7000))
 	}
-	fmt.Fprintf(&list, `"last":{"status":{"tasks":[%s{}]}}}`, strings.Repeat(trace(250<<10)+",", 24))
+	fmt.Fprintf(&list, `"last":{"status":{"tasks":[%s`, strings.Repeat(trace(240<<10)+",", 24))
+	for i := range 4900 {
+		fmt.Fprintf(&list, `{"id":%d,"worker_id":"%s-worker-%d"},`, i%500, set, i/500)
+	}
+	list.WriteString("{}]}}}")
 	for i := range 500 {
 		fmt.Fprintf(&metrics, "kafka_connect_sink_task_partition_count{connector=\"last\",task=\"%d\"} 1\n", i)
 	}
@@ -40,7 +50,7 @@ func worstResponses() map[string][]byte {
 func BenchmarkWorstWorkers(b *testing.B) {
 	const sets = 10
 	defer debug.SetGCPercent(debug.SetGCPercent(40)) // as in the Deployment
-	w, responses := newEmptyWorld(b), worstResponses()
+	w, responses := newEmptyWorld(b), map[string]map[string][]byte{}
 	w.createCluster()
 	w.r.Recorder = &events.FakeRecorder{}
 	var connectors []string
@@ -48,6 +58,7 @@ func BenchmarkWorstWorkers(b *testing.B) {
 		connectors = append(connectors, fmt.Sprint("c", i))
 	}
 	for i := range sets {
+		responses[fmt.Sprint("set", i)] = worstResponses(fmt.Sprint("set", i))
 		w.createSet(fmt.Sprint("set", i), connectors...)
 		set := testenv.Get(w.World, fmt.Sprint("set", i), &v1beta1.KafkaConnectorSet{})
 		set.Spec.Workers = new(int32(32))
@@ -79,17 +90,56 @@ func BenchmarkWorstWorkers(b *testing.B) {
 	}
 	idle := liveBytes() / (1 << 20)
 	ordinary := peakOfPasses()
-	for _, workers := range w.workers {
+	usualTime := timeTopics(b, func() {})
+	for set, workers := range w.workers {
 		workers.Lock()
-		workers.Canned = responses
+		workers.Canned = responses[set]
 		workers.Unlock()
 	}
 	b.ReportMetric(ordinary-idle, "MiB-ordinary")
 	b.ReportMetric(peakOfPasses()-ordinary, "MiB-more-at-worst")
 	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(float64(timeTopics(b, passAll))/float64(usualTime), "topic-time-ratio")
 	if status := testenv.Get(w.World, "set0", &v1beta1.KafkaConnectorSet{}).Status; status.Connectors[0].Reason != "Rejected" || status.ReadyWorkers != "32/32" {
 		b.Errorf("the responses were not read: %s, %+v", status.ReadyWorkers, status.Conditions)
 	}
+}
+
+type oneKafka struct{ kafka.Admin }
+
+func (k oneKafka) Present(string) kafka.Admin { return k.Admin }
+
+// timeTopics returns the median time until a new KafkaTopic is ready, while load runs again and again, as sets do at their fastest.
+func timeTopics(b *testing.B, load func()) time.Duration {
+	w, fake := newEmptyWorld(b), kafkafake.New()
+	w.clusterNamespace = w.Namespace
+	w.createCluster()
+	fake.AddBrokers(0, 1, 2)
+	r := &kafkatopic.Reconciler{Client: w.Program(), Reader: w.Client, Recorder: &events.FakeRecorder{}, Clients: oneKafka{fake}, Clock: w.Clock}
+	ctx, stop := context.WithCancel(b.Context())
+	var loading sync.WaitGroup
+	defer loading.Wait()
+	defer stop()
+	loading.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(fastestPoll) {
+			load()
+		}
+	})
+	var times []time.Duration
+	for i := range 50 {
+		time.Sleep(100 * time.Millisecond)
+		topic, began := &v1beta1.KafkaTopic{}, time.Now()
+		w.create(topic, `{metadata: {name: t%d}, spec: {clusterRef: {name: orders}}}`, i)
+		for !meta.IsStatusConditionTrue(testenv.Get(w.World, topic.Name, topic).Status.Conditions, v1beta1.ConditionReady) {
+			if _, err := r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("orders")}); err != nil || time.Since(began) > time.Minute {
+				b.Fatal(err, topic.Status)
+			}
+		}
+		times = append(times, time.Since(began))
+	}
+	slices.Sort(times)
+	b.Logf("a KafkaTopic takes %s, and at most %s", times[len(times)/2], times[len(times)-1])
+	return times[len(times)/2]
 }
 
 // watchHeap samples the heap and the stacks until its result is called.

@@ -81,8 +81,8 @@ func (s *scope) surveyWorkers(ctx context.Context) error {
 		scrapes[l.worker] = &connectors.Scrape{}
 	}
 	pass.Each(serving, scrapesPerSet, func(l *link) error {
-		scrape := scrapes[l.worker]
-		scrape.Tasks, scrape.Err = l.Tasks(ctx, names)
+		tasks, err := l.Tasks(ctx, names)
+		*scrapes[l.worker] = connectors.Scrape{Tasks: s.survey.Assigned(l.worker, tasks), Err: err}
 		return nil
 	})
 	for name, scrape := range scrapes {
