@@ -284,6 +284,22 @@ type ConnectorStatus struct {
 	// Automatic restarts since the connector was last edited, or healthy for ten minutes.
 	// +optional
 	Restarts int32 `json:"restarts,omitempty"`
+
+	// The replication slot or server ID that the connector had when the workers last answered. Other sets read it to avoid a conflict.
+	// +optional
+	Claim *ConnectorClaim `json:"claim,omitempty"`
+}
+
+// ConnectorClaim is a resource in a database that only one connector can use.
+type ConnectorClaim struct {
+	// A hash of the server's address and the resource's name.
+	// +kubebuilder:validation:MaxLength=64
+	// +required
+	Resource string `json:"resource"`
+
+	// False while the connector is stopped.
+	// +required
+	Active bool `json:"active"`
 }
 
 const (

@@ -19,7 +19,7 @@ import (
 func Budget(set *v1beta1.KafkaConnectorSet, workers []Worker, inNamespace []policyv1.PodDisruptionBudget) *policyv1ac.PodDisruptionBudgetApplyConfiguration {
 	count := min(len(workers), Workers(set))
 	isUsersOwn := func(b policyv1.PodDisruptionBudget) bool {
-		return !metav1.IsControlledBy(&b, set) && selectsAny(b, workers)
+		return b.Labels[v1beta1.LabelConnectorSet] != set.Name && selectsAny(b, workers)
 	}
 	if count < 2 || slices.ContainsFunc(inNamespace, isUsersOwn) {
 		return nil

@@ -27,6 +27,14 @@ func resourceOf(class string, config map[string]string) resource {
 	return r
 }
 
+// id is empty for none. A status can show it, whatever a worker has put into the properties.
+func (r resource) id() string {
+	if r == (resource{}) {
+		return ""
+	}
+	return hashOf(r.property, r.name, r.host, r.port)
+}
+
 // seniority says who keeps a resource that several connectors name. The highest wins.
 type seniority int
 
@@ -34,13 +42,12 @@ const (
 	isNew seniority = iota + 1
 	isStopped
 	isResuming
-	isInOtherSet
 	isActive
 )
 
 type claim struct {
-	resource
-	connector string
+	// resource is an id.
+	resource, connector string
 	// set is empty for this one.
 	set       string
 	seniority seniority
@@ -58,11 +65,15 @@ func (in Inputs) checkExclusive(all []Wanted) {
 		if wanted == (resource{}) || w.State == connect.Stopped {
 			continue
 		}
-		own, winner, hasLost := contest(claims, w.Name, wanted)
+		own, winner, hasLost := contest(claims, w.Name, wanted.id())
 		if !hasLost {
 			continue
 		}
-		w.Problem = cmp.Or(winner.problem(), w.Problem)
+		w.Problem = winner.problem(wanted)
+		isRenamed := winner.set == "" && !slices.ContainsFunc(all, func(other Wanted) bool { return other.Name == winner.connector })
+		if isRenamed {
+			w.Problem = problemf(ReasonStarting, "waiting until connector %s is deleted, because it has the same %s", winner.connector, wanted.property)
+		}
 		if own.seniority == isActive {
 			w.State = connect.Stopped
 		}
@@ -70,7 +81,7 @@ func (in Inputs) checkExclusive(all []Wanted) {
 }
 
 // contest returns a connector's claim, and another that keeps it from the resource. Among new connectors, the first one wins.
-func contest(claims []claim, connector string, r resource) (own, winner claim, hasLost bool) {
+func contest(claims []claim, connector, r string) (own, winner claim, hasLost bool) {
 	ownIndex := slices.IndexFunc(claims, func(c claim) bool { return c.resource == r && c.set == "" && c.connector == connector })
 	own = claims[ownIndex]
 	for i, other := range claims {
@@ -85,13 +96,13 @@ func contest(claims []claim, connector string, r resource) (own, winner claim, h
 	return own, claim{}, false
 }
 
-func (c claim) problem() Problem {
+func (c claim) problem(r resource) Problem {
 	user := "connector " + c.connector
 	if c.set != "" {
 		user += " of the set " + c.set
 	}
 	return problemf(ReasonConflict, "it has the same database server and %s (%s) as %s, and only one can use that: give one of them another %s",
-		c.property, c.name, user, c.property)
+		r.property, r.name, user, r.property)
 }
 
 // claims has those of older sets first.
@@ -108,7 +119,7 @@ func (in Inputs) claims(all []Wanted) []claim {
 	}
 	own := in.liveClaims(all)
 	for _, w := range all {
-		wanted := claim{resource: resourceOf(w.Config[classProperty], w.Config), connector: w.Name, seniority: isNew}
+		wanted := claim{resource: resourceOf(w.Config[classProperty], w.Config).id(), connector: w.Name, seniority: isNew}
 		isHeld := slices.ContainsFunc(own, func(c claim) bool { return c.connector == w.Name && c.resource == wanted.resource })
 		if !isHeld {
 			own = append(own, wanted)
@@ -120,34 +131,55 @@ func (in Inputs) claims(all []Wanted) []claim {
 // liveClaims include those of connectors that have left the spec, or whose new properties are not in effect yet.
 func (in Inputs) liveClaims(all []Wanted) (claims []claim) {
 	for name, live := range in.Seen.Connectors {
-		c := claim{resource: resourceOf(live.Info.Config[classProperty], live.Info.Config), connector: name, seniority: isStopped}
 		wantsToRun := slices.ContainsFunc(all, func(w Wanted) bool { return w.Name == name && w.State != connect.Stopped })
-		if live.Status.Connector.State != connect.Stopped {
-			c.seniority = isActive
-		} else if wantsToRun {
-			c.seniority = isResuming
-		}
+		c := claim{resource: resourceOf(live.Info.Config[classProperty], live.Info.Config).id(), connector: name}
+		c.seniority = seniorityOf(live.Status.Connector.State != connect.Stopped, wantsToRun)
 		claims = append(claims, c)
 	}
 	slices.SortFunc(claims, func(a, b claim) int { return cmp.Compare(a.connector, b.connector) })
 	return claims
 }
 
-// claimsOf goes by another set's status, which cannot tell a new connector from one whose workers are down.
-func claimsOf(set *v1beta1.KafkaConnectorSet) (claims []claim) {
-	for _, c := range set.Spec.Connectors {
-		r := resourceOf(string(c.Class), textOf(c.Config))
-		hasStarted := slices.ContainsFunc(set.Status.Connectors, func(s v1beta1.ConnectorStatus) bool { return s.Name == c.Name && s.Reason != ReasonConflict })
-		switch {
-		case !hasStarted:
-			claims = append(claims, claim{r, c.Name, set.Name, isNew})
-		case c.State == v1beta1.ConnectorStopped:
-			claims = append(claims, claim{r, c.Name, set.Name, isStopped})
-		default:
-			claims = append(claims, claim{r, c.Name, set.Name, isInOtherSet})
+// Claims returns those for the status, by connector. They stay as they are while no worker answers.
+func (in Inputs) Claims() map[string]*v1beta1.ConnectorClaim {
+	claims := map[string]*v1beta1.ConnectorClaim{}
+	if in.Seen.Connectors == nil {
+		for _, c := range in.Set.Status.Connectors {
+			claims[c.Name] = c.Claim
+		}
+	}
+	for _, c := range in.liveClaims(nil) {
+		if c.resource != "" {
+			claims[c.connector] = &v1beta1.ConnectorClaim{Resource: c.resource, Active: c.seniority == isActive}
 		}
 	}
 	return claims
+}
+
+// claimsOf returns what another set's connectors have, and what they want.
+func claimsOf(set *v1beta1.KafkaConnectorSet) (claims []claim) {
+	wantsToRun := map[string]bool{}
+	for _, c := range set.Spec.Connectors {
+		wantsToRun[c.Name] = c.State != v1beta1.ConnectorStopped
+		claims = append(claims, claim{resourceOf(string(c.Class), textOf(c.Config)).id(), c.Name, set.Name, isNew})
+	}
+	for _, c := range set.Status.Connectors {
+		if c.Claim != nil {
+			claims = append(claims, claim{c.Claim.Resource, c.Name, set.Name, seniorityOf(c.Claim.Active, wantsToRun[c.Name])})
+		}
+	}
+	return claims
+}
+
+// seniorityOf is for a connector that exists in the workers.
+func seniorityOf(runs, wantsToRun bool) seniority {
+	switch {
+	case runs:
+		return isActive
+	case wantsToRun:
+		return isResuming
+	}
+	return isStopped
 }
 
 func textOf(config v1beta1.Config) map[string]string {

@@ -31,7 +31,7 @@ func hasTakenGroup(set *v1beta1.KafkaConnectorSet) bool {
 
 // mustYield lets the older set win if both have taken the group. But workers that run are not stopped for a set that has none.
 func mustYield(set, rival *v1beta1.KafkaConnectorSet, hasWorkers bool) bool {
-	if !hasTakenGroup(set) {
+	if !hasTakenGroup(set) && !hasWorkers { // kubectl replace drops the finalizer
 		return true
 	}
 	if !isOlder(rival, set) {

@@ -83,7 +83,7 @@ func (h *History) checkStart(f Facts) Problem {
 	if !hasLasted(h.unstartedSince, stallLimit, f.Now) {
 		return Problem{}
 	}
-	return Problem{ReasonStalled, "a task has not finished starting for over a minute: check the system that it connects to"}
+	return Problem{ReasonStalled, "a task has not finished starting for over a minute: check the system that it connects to" + traitsOf(f.Config[classProperty]).whyNotStarting}
 }
 
 func checkTasks(f Facts) Problem {

@@ -71,7 +71,7 @@ func TestRunningProvesLittle(t *testing.T) {
 		h.Observe(f)
 		f.Now = start.Add(stallLimit)
 		h.Observe(f)
-		if status := h.Judge(f).status(); !strings.Contains(status.Reason+": "+status.Message, test.want) {
+		if status := h.Judge(f).status(nil); !strings.Contains(status.Reason+": "+status.Message, test.want) {
 			t.Errorf("got %+v, want %s", status, test.want)
 		}
 	}
@@ -98,7 +98,7 @@ func TestRestartsBackOff(t *testing.T) {
 		later := f
 		later.Now = f.Now.Add(after)
 		h.Observe(later)
-		if status := h.Judge(later).status(); fmt.Sprint(after, status.Ready, status.Restarts) != want {
+		if status := h.Judge(later).status(nil); fmt.Sprint(after, status.Ready, status.Restarts) != want {
 			t.Errorf("got %+v, want %s", status, want)
 		}
 	}

@@ -15,13 +15,15 @@ type traits struct {
 	mayHaveNoTask bool
 	// leftover is what a deleted connector leaves behind, if it does harm.
 	leftover string
+	// whyNotStarting is a common cause of a task that hangs at its start.
+	whyNotStarting string
 }
 
 // exclusive names a resource by a property and its default, on the server at database.hostname and database.port.
 type exclusive struct{ property, fallback, port string }
 
 // Debezium retries without end while Connect reports RUNNING, and its own metrics say that it is connected. With these limits it fails
-// within the probation, so the status has the cause, and Koperator does the retrying.
+// within the probation if it connects but cannot stream. While it cannot connect, its validation fails.
 var (
 	debeziumRetries = map[string]string{"errors.max.retries": "1"}
 	postgresRetries = map[string]string{"errors.max.retries": "1", "slot.retry.delay.ms": "1000"}
@@ -32,9 +34,10 @@ var binlogReader = traits{defaults: debeziumRetries, exclusive: exclusive{proper
 
 var knownClasses = map[string]traits{
 	"io.debezium.connector.postgresql.PostgresConnector": {
-		defaults:  postgresRetries,
-		exclusive: exclusive{property: "slot.name", fallback: "debezium", port: "5432"},
-		leftover:  "Its replication slot remains, and PostgreSQL keeps its WAL until you call pg_drop_replication_slot",
+		defaults:       postgresRetries,
+		exclusive:      exclusive{property: "slot.name", fallback: "debezium", port: "5432"},
+		leftover:       "Its replication slot remains. Unless another connector takes it over, PostgreSQL keeps its WAL until you call pg_drop_replication_slot",
+		whyNotStarting: ". If the slot's wal_status in pg_replication_slots is lost, see docs/runbooks.md#kafkaconnectornotready",
 	},
 	"io.debezium.connector.mysql.MySqlConnector":      binlogReader,
 	"io.debezium.connector.mariadb.MariaDbConnector":  binlogReader,

@@ -48,7 +48,7 @@ func TestOnlyOneConnectorGetsASlot(t *testing.T) {
 		"both stay stopped":        {both, states{"a": stop, "b": stop}, "a Running Conflict;b Running Conflict;"},
 		"a successor is prepared":  {debezium("a", "Running", "") + debezium("b", "Stopped", ""), states{"a": run}, "a Running ;b Stopped ;"},
 		"the successor takes over": {debezium("a", "Stopped", "") + debezium("b", "Running", ""), states{"a": stop, "b": stop}, "a Stopped ;b Running ;"},
-		"a rename waits":           {debezium("b", "Running", ""), states{"a": run}, "b Running Conflict;"},
+		"a rename waits":           {debezium("b", "Running", ""), states{"a": run}, "b Running Starting;"},
 		"defaults are spelled out": {debezium("a", "Running", "") + debezium("b", "Running", `slot.name: " debezium", database.port: 5432`), nil, "a Running ;b Running Conflict;"},
 		"an alias of the class":    {debezium("a", "Running", "") + strings.Replace(debezium("b", "Running", ""), postgres, "Postgres", 1), nil, "a Running ;b Running Conflict;"},
 		"another slot":             {debezium("a", "Running", "") + debezium("b", "Running", "slot.name: b"), states{"a": run}, "a Running ;b Running ;"},
@@ -81,8 +81,10 @@ func TestASlotOfAnotherSetIsTaken(t *testing.T) {
 		in, other := inputsOf(t, spec), inputsOf(t, spec).Set
 		in.Set.CreationTimestamp = metav1.NewTime(start)
 		other.ObjectMeta = metav1.ObjectMeta{Namespace: test.namespace, Name: "other", CreationTimestamp: metav1.NewTime(start.Add(-test.age))}
-		if test.reason != "" {
-			other.Status.Connectors = []v1beta1.ConnectorStatus{{Name: "a", Reason: test.reason}}
+		other.Status.Connectors = []v1beta1.ConnectorStatus{{Name: "a", Reason: test.reason}}
+		if test.reason == "Running" {
+			slot := resourceOf(postgres, textOf(other.Spec.Connectors[0].Config))
+			other.Status.Connectors[0].Claim = &v1beta1.ConnectorClaim{Resource: slot.id(), Active: true}
 		}
 		in.Seen = Seen{Connectors: map[string]connect.Connector{}, OtherSets: []*v1beta1.KafkaConnectorSet{other}}
 		if got := in.Resolve()[0].Problem; got.Exists() != (test.want != "") || !strings.Contains(got.Message, test.want) {

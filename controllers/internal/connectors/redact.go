@@ -17,6 +17,8 @@ import (
 type Redactor struct {
 	// values are nil if a worker may have a secret that is not among them.
 	values []string
+	// keys are those that the values come from.
+	keys []secretKey
 }
 
 // Redactor knows the present values of the set's Secrets. So it lets nothing pass while a worker has started with others.
@@ -34,6 +36,7 @@ func (in Inputs) Redactor(connectors []Wanted, workersAreCurrent bool) Redactor 
 			r.values = append(r.values, string(in.Secrets[k.name][k.key]))
 		}
 	}
+	r.keys = keys
 	client := in.Secrets.client(in.Set)
 	r.values = append(r.values, client["ssl.keystore.key"], string(in.Secrets[clientKey(in.Set).name]["password"]))
 	return r
@@ -42,6 +45,15 @@ func (in Inputs) Redactor(connectors []Wanted, workersAreCurrent bool) Redactor 
 // For returns the Redactor for a connector's errors. Its problem may be a deleted Secret, whose value its tasks still have.
 func (r Redactor) For(w Wanted) Redactor {
 	if w.references.hasUnknownValues || w.references.problem.Exists() {
+		return Redactor{}
+	}
+	return r
+}
+
+// forWorker lets nothing pass while a worker has the Secret of a connector that was removed.
+func (r Redactor) forWorker(w Worker) Redactor {
+	isUnknown := func(k secretKey) bool { return !slices.Contains(r.keys, k) }
+	if slices.ContainsFunc(mountedKeys([]Worker{w}), isUnknown) {
 		return Redactor{}
 	}
 	return r

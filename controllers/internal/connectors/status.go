@@ -44,6 +44,7 @@ var PassingReasons = []string{ReasonStarting, ReasonNoTasks, ReasonNoPartitions}
 
 // Report is what a pass has found.
 type Report struct {
+	Claims map[string]*v1beta1.ConnectorClaim
 	// Problems are those of the whole set, causes first.
 	Problems []Problem
 	Workers  []Worker
@@ -88,7 +89,7 @@ func Status(set *v1beta1.KafkaConnectorSet, r Report, now time.Time) v1beta1.Kaf
 		remark = "no connector runs, because spec.workers is 0"
 	}
 	for _, v := range r.Verdicts {
-		status.Connectors = append(status.Connectors, v.status())
+		status.Connectors = append(status.Connectors, v.status(r.Claims[v.Name]))
 		problems = append(problems, v.Problem.about(v.Name))
 		if !v.Problem.Exists() {
 			readyConnectors++
@@ -111,7 +112,7 @@ func (r Report) problemOf(worker string) Problem {
 	if !slices.Contains(r.Current, worker) {
 		return r.Workers[i].problem(Redactor{})
 	}
-	return r.Workers[i].problem(r.Redactor)
+	return r.Workers[i].problem(r.Redactor.forWorker(r.Workers[i]))
 }
 
 func firstCause(problems []Problem) Problem {
@@ -122,10 +123,10 @@ func firstCause(problems []Problem) Problem {
 	return problems[i]
 }
 
-func (v Verdict) status() v1beta1.ConnectorStatus {
+func (v Verdict) status(claim *v1beta1.ConnectorClaim) v1beta1.ConnectorStatus {
 	return v1beta1.ConnectorStatus{
 		Name: v.Name, Ready: !v.Problem.Exists(), Reason: cmp.Or(v.Problem.Reason, v.StateName()),
-		Message: reconcile.Shorten(cmp.Or(v.Problem.Message, v.Warning), reconcile.MaxMessage), Tasks: v.Tasks, Restarts: v.Restarts,
+		Message: reconcile.Shorten(cmp.Or(v.Problem.Message, v.Warning), reconcile.MaxMessage), Tasks: v.Tasks, Restarts: v.Restarts, Claim: claim,
 	}
 }
 

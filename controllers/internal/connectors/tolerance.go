@@ -26,7 +26,7 @@ func isTolerant(config map[string]string) bool {
 // A source first describes its topic, so it fails on one for which the set has no ACL. But all connectors share one principal, and a
 // sink's Read implies Describe.
 func (in Inputs) limitTolerance(all []Wanted) {
-	acls := slices.Clone(in.Set.Spec.ACLs)
+	acls := slices.Concat(workerACLs(in.Set), in.Set.Spec.ACLs)
 	for _, w := range all {
 		acls = append(acls, w.acls...)
 	}

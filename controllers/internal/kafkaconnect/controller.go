@@ -229,6 +229,7 @@ func (s *scope) note(err error) connectors.Problem {
 func (s *scope) events() pass.Events { return pass.Events{Recorder: s.Recorder, Regarding: s.Set} }
 
 func (s *scope) writeStatus(ctx context.Context) error {
+	s.report.Claims = s.Claims()
 	status := connectors.Status(s.Set, s.report, s.now)
 	table.Set(client.ObjectKeyFromObject(s.Set), seriesOf(status, s.report.Verdicts))
 	if semantic.Equal(status, s.Set.Status) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -75,5 +76,39 @@ func TestASinkWithProduceHasItsGroup(t *testing.T) {
 	w.requireStatus("^True")
 	if acls := fmt.Sprint(w.user().Spec.ACLs); !strings.Contains(acls, "payments.cdc.a ") || !strings.Contains(acls, "payments.events") {
 		t.Errorf("the ACLs are %s", acls)
+	}
+}
+
+func TestARemovedConnectorsPasswordStaysOutOfTheStatus(t *testing.T) {
+	w := newWorld(t)
+	w.create(&corev1.Secret{}, `{metadata: {name: pg}, data: {password: czNjcmV0LW9mLWI=}}`) // s3cret-of-b
+	w.edit(func(s *v1beta1.KafkaConnectorSetSpec) { s.Connectors[1].Config["password"] = "${secrets:pg:password}" })
+	w.deploy()
+	w.edit(func(s *v1beta1.KafkaConnectorSetSpec) { s.Connectors = s.Connectors[:1] })
+	w.deploy()
+	pod := testenv.Get(w.World, "cdc-worker-0", &corev1.Pod{})
+	w.ChangeStatus(pod, func() {
+		pod.Status.Conditions = nil
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "connect", RestartCount: 1,
+			State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
+			LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error", Message: "ERROR org.postgresql.util.PSQLException: Unable to parse URL jdbc:postgresql://db/billing/s3cret-of-b hunter2-first"}}}}
+	})
+	w.Told("WorkerDown")
+	w.pass()
+	if got := w.show("cdc") + fmt.Sprint(w.Told("WorkerDown")); strings.Contains(got, "s3cret-of-b") {
+		t.Error(got)
+	}
+}
+
+func TestTheWorkersOwnTopicsLeaveASourceTolerant(t *testing.T) {
+	w := newWorld(t)
+	w.edit(func(s *v1beta1.KafkaConnectorSetSpec) {
+		s.Connectors = s.Connectors[:1]
+		s.Connectors[0].Produce = []v1beta1.TopicPattern{"payments.public.*"}
+		s.Connectors[0].Config["errors.tolerance"], s.Connectors[0].Config["topic.prefix"] = "all", "payments"
+	})
+	w.runFor(time.Minute)
+	if got := w.workers["cdc"].Connectors["a"].Config["errors.tolerance"]; got != "all" {
+		t.Error(got, w.show("cdc"))
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/connectors"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/networkpolicy"
 )
@@ -100,14 +101,16 @@ func (s *scope) applyBudget(ctx context.Context) error {
 	if err := s.Reader.List(ctx, all, client.InNamespace(s.Set.Namespace)); err != nil {
 		return fmt.Errorf("listing PodDisruptionBudgets: %w", err)
 	}
-	if wanted := connectors.Budget(s.Set, s.report.Workers, all.Items); wanted != nil {
+	if wanted := connectors.Budget(s.Set, s.report.Workers, all.Items); wanted != nil && cluster.HasBudgets(s.Cluster) {
 		return s.apply(ctx, name, wanted, &policyv1.PodDisruptionBudget{})
 	}
-	i := slices.IndexFunc(all.Items, func(b policyv1.PodDisruptionBudget) bool { return b.Name == name })
+	i := slices.IndexFunc(all.Items, func(b policyv1.PodDisruptionBudget) bool {
+		return b.Name == name && b.Labels[v1beta1.LabelConnectorSet] == s.Set.Name
+	})
 	if i < 0 {
 		return nil
 	}
-	return s.applier.Optional(ctx, false, nil, &all.Items[i], s.Set)
+	return client.IgnoreNotFound(s.Client.Delete(ctx, &all.Items[i]))
 }
 
 // applyPodMonitor deletes only one that it has applied. broker-manager may not read PodMonitors, and one of that name may be a user's.

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/testenv"
 )
 
 func (w *world) scaleTo(workers int32) {
@@ -93,5 +94,32 @@ func TestThePodMonitorIsDeletedOnce(t *testing.T) {
 	}
 	if api.deletions != 1 {
 		t.Errorf("it was deleted %d times", api.deletions)
+	}
+}
+
+func TestAnOrphanedBudgetIsTakenBack(t *testing.T) {
+	w := newWorld(t)
+	w.scaleTo(3)
+	b := testenv.Get(w.World, "cdc-workers", &policyv1.PodDisruptionBudget{})
+	b.OwnerReferences = nil // delete --cascade=orphan and apply again, or a restore
+	w.Must(w.Client.Update(w, b))
+	w.r.forget(w.Key("cdc"))
+	w.scaleTo(2)
+	w.requireBudget("1")
+}
+
+func TestTheBudgetFollowsTheClustersSwitch(t *testing.T) {
+	w := newWorld(t)
+	w.scaleTo(2)
+	if policy := testenv.Get(w.World, "cdc-workers", &policyv1.PodDisruptionBudget{}).Spec.UnhealthyPodEvictionPolicy; policy == nil || *policy != policyv1.AlwaysAllow {
+		t.Error("a worker that keeps crashing would block a drain")
+	}
+	kc := &v1beta1.KafkaCluster{}
+	w.Must(w.Client.Get(w, client.ObjectKey{Namespace: w.clusterNamespace, Name: "orders"}, kc))
+	kc.Spec.DisruptionBudgets = &v1beta1.DisruptionBudgets{Enabled: new(false)}
+	w.Must(w.Client.Update(w, kc))
+	w.pass()
+	if w.Exists("cdc-workers", &policyv1.PodDisruptionBudget{}) {
+		t.Error("the set has a budget")
 	}
 }

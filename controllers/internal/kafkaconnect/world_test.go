@@ -128,7 +128,7 @@ func (w *world) pass() {
 	_, err := w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("cdc")})
 	w.Must(err)
 	for name, c := range w.r.memories.Of(w.Key("cdc"), func() *memory { return &memory{} }).connectors {
-		for name != "hangs" && c.call != nil && len(c.call.ended) == 0 {
+		for name != "hangs" && c.call != nil && c.call.outcome == nil && len(c.call.ended) == 0 {
 			time.Sleep(time.Millisecond)
 		}
 	}

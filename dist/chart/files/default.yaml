@@ -6932,6 +6932,23 @@ spec:
                 items:
                   description: ConnectorStatus is the observed state of a connector.
                   properties:
+                    claim:
+                      description: The replication slot or server ID that the connector
+                        had when the workers last answered. Other sets read it to
+                        avoid a conflict.
+                      properties:
+                        active:
+                          description: False while the connector is stopped.
+                          type: boolean
+                        resource:
+                          description: A hash of the server's address and the resource's
+                            name.
+                          maxLength: 64
+                          type: string
+                      required:
+                      - active
+                      - resource
+                      type: object
                     message:
                       description: What is wrong, or a warning.
                       maxLength: 1024

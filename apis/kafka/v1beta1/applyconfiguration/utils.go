@@ -70,6 +70,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.ClusterSummaryApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("Connector"):
 		return &kafkav1beta1.ConnectorApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("ConnectorClaim"):
+		return &kafkav1beta1.ConnectorClaimApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("ConnectorStatus"):
 		return &kafkav1beta1.ConnectorStatusApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("ConsumerLag"):

@@ -530,11 +530,23 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: state
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.ConnectorState
+- name: dev.koperator.koperator.apis.kafka.v1beta1.ConnectorClaim
+  map:
+    fields:
+    - name: active
+      type:
+        scalar: boolean
+    - name: resource
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.ConnectorState
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.ConnectorStatus
   map:
     fields:
+    - name: claim
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.ConnectorClaim
     - name: message
       type:
         scalar: string

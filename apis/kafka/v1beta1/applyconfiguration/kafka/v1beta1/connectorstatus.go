@@ -19,6 +19,8 @@ type ConnectorStatusApplyConfiguration struct {
 	Tasks *string `json:"tasks,omitempty"`
 	// Automatic restarts since the connector was last edited, or healthy for ten minutes.
 	Restarts *int32 `json:"restarts,omitempty"`
+	// The replication slot or server ID that the connector had when the workers last answered. Other sets read it to avoid a conflict.
+	Claim *ConnectorClaimApplyConfiguration `json:"claim,omitempty"`
 }
 
 // ConnectorStatusApplyConfiguration constructs a declarative configuration of the ConnectorStatus type for use with
@@ -72,5 +74,13 @@ func (b *ConnectorStatusApplyConfiguration) WithTasks(value string) *ConnectorSt
 // If called multiple times, the Restarts field is set to the value of the last call.
 func (b *ConnectorStatusApplyConfiguration) WithRestarts(value int32) *ConnectorStatusApplyConfiguration {
 	b.Restarts = &value
+	return b
+}
+
+// WithClaim sets the Claim field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Claim field is set to the value of the last call.
+func (b *ConnectorStatusApplyConfiguration) WithClaim(value *ConnectorClaimApplyConfiguration) *ConnectorStatusApplyConfiguration {
+	b.Claim = value
 	return b
 }
