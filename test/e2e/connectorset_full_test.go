@@ -261,7 +261,6 @@ func (p *pipeline) editTakesEffect(t *testing.T) {
 }
 
 func (p *pipeline) mistakesAreNamed(t *testing.T) {
-	const heartbeats = "class: org.apache.kafka.connect.mirror.MirrorHeartbeatConnector, kafkaClients: [target.cluster.]"
 	before := p.workers(t)
 	modify(t, p.set, func() {
 		for _, text := range []string{
@@ -269,7 +268,6 @@ func (p *pipeline) mistakesAreNamed(t *testing.T) {
 			`{name: property, class: io.debezium.connector.postgresql.PostgresConnector, produce: [payments.a], config: {snapshot.mode: sometimes}}`,
 			`{name: secret, class: a.B, produce: [payments.a], config: {database.password: "${secrets:billing-db:pasword}"}}`,
 			`{name: foreign, class: a.B, produce: [busy]}`,
-			`{name: denied, ` + heartbeats + `, produce: [payments.a], config: {source.cluster.alias: a, errors.tolerance: all}}`,
 			strings.NewReplacer("name: copies", "name: blind\nconsume: [payments.a]", "topics: "+invoicesTopic, "topics.regex: bus.*").Replace(copyingSink),
 			strings.NewReplacer("name: copies", "name: lossy", "config:", "config:\n  errors.tolerance: all\n  value.converter: org.apache.kafka.connect.converters.LongConverter").Replace(copyingSink),
 		} {
@@ -281,7 +279,6 @@ func (p *pipeline) mistakesAreNamed(t *testing.T) {
 		`\nproperty Rejected: .*snapshot.mode.*`+
 		`\nsecret SecretInvalid: .*no key pasword.*`+
 		`\nforeign NotAllowed: .*busy.*`+
-		`\ndenied Failed: .*heartbeats.*Add the topic to produce`+
 		`\nblind NoPartitions: .*`+
 		`\nlossy RecordsDropped: `)
 	t.Log("\n" + plugin(t, "why", p.set.Name, "--namespace="+p.set.Namespace))

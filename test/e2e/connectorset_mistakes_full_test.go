@@ -235,7 +235,8 @@ func (s *sources) bundleOmitsLogs(t *testing.T) {
 		defer bundle.Close()
 		logs, err = fs.Glob(bundle, "cdc/logs/*/connect.log")
 		succeed(t, err)
-		missing, _ = fs.ReadFile(bundle, "missing.txt") // a complete bundle has none
+		missing, err = fs.ReadFile(bundle, "cdc/missing.txt")
+		succeed(t, err)
 		return logs, missing
 	}
 	if logs, missing := collect(); len(logs) != 1 {
