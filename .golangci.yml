@@ -48,13 +48,14 @@ linters:
         pure:
           list-mode: strict
           files:
-          - "${config-path}/{controllers/internal,cruisecontrol,envoy/fleet,internal}/*/**"
+          - "${config-path}/{controllers/internal,controllers/*/internal,cruisecontrol,envoy/fleet,internal}/*/**"
           - "${config-path}/{cmd/koperator/internal/migrate,cmd/koperator/internal/yamlfile,envoy/ir}/**"
           - "!$test"
           # These packages do I/O. Add each to `deny` below, too.
-          - "!${config-path}/controllers/internal/{admission,brokerconfig,certificates,gate,kafkabackup,kafkaconnect,kafkarestore,kube,pvcs,resize,tenants}/*.go"
+          - "!${config-path}/controllers/internal/{tenants,tokenkeys}/*.go"
+          - "!${config-path}/controllers/kafkacluster/internal/{admission,brokerconfig,certificates,gate,harness,kube,pvcs,resize}/*.go"
           - "!${config-path}/cruisecontrol/{alerts,client,kafkacluster,operation,session,session/internal/cpu}/*.go"
-          - "!${config-path}/internal/{adminconfig,apply,connect/rest,gauges,grant,namespaces,reconcile,servertime,serving,standstill,statuspage,tokenkeys}/*.go"
+          - "!${config-path}/internal/{adminconfig,apply,connect/rest,gauges,grant,namespaces,reconcile,servertime,serving,standstill,statuspage}/*.go"
           - "!${config-path}/internal/backup/{archive,kafkaclient,restore,runner,segments,store,taskpod,worker}/*.go"
           - "!${config-path}/internal/backup/batch/records.go" # for the codecs of the Kafka client
           - "!${config-path}/internal/{kafka,testenv}/**"
@@ -75,6 +76,9 @@ linters:
           - koperator.dev/koperator/internal
           - koperator.dev/koperator/cmd/koperator/internal/yamlfile
           - koperator.dev/koperator/controllers/internal
+          - koperator.dev/koperator/controllers/kafkabackup/internal
+          - koperator.dev/koperator/controllers/kafkacluster/internal
+          - koperator.dev/koperator/controllers/kafkaconnect/internal
           - koperator.dev/koperator/cruisecontrol/
           - koperator.dev/koperator/envoy/fleet/
           - koperator.dev/koperator/envoy/ir
@@ -87,17 +91,15 @@ linters:
           - {pkg: log, desc: "a planner returns reasons, and its caller logs"}
           - {pkg: net/http, desc: a planner or builder gets facts and does no I/O}
           # Allowed for their value types: cruisecontrol/client, envoy/xds, internal/grant, internal/kafka and internal/reconcile.
-          - {pkg: koperator.dev/koperator/controllers/internal/admission, desc: it does I/O}
-          - {pkg: koperator.dev/koperator/controllers/internal/brokerconfig, desc: it does I/O}
-          - {pkg: koperator.dev/koperator/controllers/internal/certificates, desc: it does I/O}
-          - {pkg: koperator.dev/koperator/controllers/internal/gate, desc: it does I/O}
-          - {pkg: koperator.dev/koperator/controllers/internal/kafkabackup, desc: it does I/O}
-          - {pkg: koperator.dev/koperator/controllers/internal/kafkaconnect, desc: it does I/O}
-          - {pkg: koperator.dev/koperator/controllers/internal/kafkarestore, desc: it does I/O}
-          - {pkg: koperator.dev/koperator/controllers/internal/kube, desc: it does I/O}
-          - {pkg: koperator.dev/koperator/controllers/internal/pvcs, desc: it does I/O}
-          - {pkg: koperator.dev/koperator/controllers/internal/resize, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/tenants, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/internal/tokenkeys, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/kafkacluster/internal/admission, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/kafkacluster/internal/brokerconfig, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/kafkacluster/internal/certificates, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/kafkacluster/internal/gate, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/kafkacluster/internal/kube, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/kafkacluster/internal/pvcs, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/kafkacluster/internal/resize, desc: it does I/O}
           - {pkg: koperator.dev/koperator/cruisecontrol/alerts$, desc: it does I/O}
           - {pkg: koperator.dev/koperator/cruisecontrol/kafkacluster, desc: it does I/O}
           - {pkg: koperator.dev/koperator/cruisecontrol/operation$, desc: it does I/O}
@@ -120,7 +122,6 @@ linters:
           - {pkg: koperator.dev/koperator/internal/standstill, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/statuspage, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/testenv, desc: it does I/O}
-          - {pkg: koperator.dev/koperator/internal/tokenkeys, desc: it does I/O}
         # Pure, but uses the Gateway API and controller-runtime's Object interface.
         gateway:
           list-mode: lax

@@ -25,10 +25,11 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/consumerlag"
-	"koperator.dev/koperator/controllers/internal/kafkabackup"
-	"koperator.dev/koperator/controllers/internal/kafkaconnect"
-	"koperator.dev/koperator/controllers/internal/kafkarestore"
+	"koperator.dev/koperator/controllers/internal/tokenkeys"
+	"koperator.dev/koperator/controllers/kafkabackup"
 	"koperator.dev/koperator/controllers/kafkacluster"
+	"koperator.dev/koperator/controllers/kafkaconnect"
+	"koperator.dev/koperator/controllers/kafkarestore"
 	"koperator.dev/koperator/controllers/kafkatopic"
 	"koperator.dev/koperator/controllers/kafkauser"
 	"koperator.dev/koperator/internal/adminconfig"
@@ -41,7 +42,6 @@ import (
 	"koperator.dev/koperator/internal/serving"
 	"koperator.dev/koperator/internal/standstill"
 	"koperator.dev/koperator/internal/statuspage"
-	"koperator.dev/koperator/internal/tokenkeys"
 )
 
 // parallel is how many nodes, topics or users of a cluster are worked on side by side.

@@ -10,10 +10,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"koperator.dev/koperator/controllers/internal/adoption"
 	"koperator.dev/koperator/controllers/internal/blocked"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/adoption"
 	"koperator.dev/koperator/internal/kafka"
 )
 

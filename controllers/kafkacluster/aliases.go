@@ -10,8 +10,8 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
-	"koperator.dev/koperator/controllers/internal/kube"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/kube"
 )
 
 // +kubebuilder:rbac:groups="",resources=endpoints,verbs=create;patch;delete

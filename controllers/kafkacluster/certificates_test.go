@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/certificates"
-	"koperator.dev/koperator/controllers/internal/rollout"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/certificates"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/rollout"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/pki"

@@ -13,8 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/certificates"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/certificates"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/pki"
 	"koperator.dev/koperator/internal/testenv"

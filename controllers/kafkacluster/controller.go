@@ -1,5 +1,5 @@
-// Package kafkacluster reconciles KafkaClusters. It reads, runs lists of steps, and executes what the planners in controllers/internal
-// decide. Every pass:
+// Package kafkacluster reconciles KafkaClusters. It reads, runs lists of steps, and executes what the planners in its internal
+// directory decide. Every pass:
 //
 //  1. takes an inventory of the cluster's objects, and a snapshot with each node's state;
 //  2. runs all of its steps, even if one fails;
@@ -23,8 +23,8 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"koperator.dev/koperator/controllers/internal/eviction"
 	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/eviction"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/servertime"

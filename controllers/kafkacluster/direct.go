@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"koperator.dev/koperator/controllers/internal/directcheck"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/directcheck"
 	"koperator.dev/koperator/internal/reconcile"
 )
 

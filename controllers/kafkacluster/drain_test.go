@@ -16,8 +16,8 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/inventory"
-	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/rollout"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"

@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/controllers/internal/blocked"
-	"koperator.dev/koperator/controllers/internal/gate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/gate"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )

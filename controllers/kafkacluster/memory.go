@@ -11,12 +11,12 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/blueprint"
-	"koperator.dev/koperator/controllers/internal/brokerconfig"
-	"koperator.dev/koperator/controllers/internal/certificates"
-	"koperator.dev/koperator/controllers/internal/gate"
 	"koperator.dev/koperator/controllers/internal/inventory"
-	"koperator.dev/koperator/controllers/internal/pvcs"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/brokerconfig"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/certificates"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/gate"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/pvcs"
 	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/reconcile"
 )

@@ -16,10 +16,10 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/tokenkeys"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
 	"koperator.dev/koperator/internal/testenv"
 	"koperator.dev/koperator/internal/testenv/companyca"
-	"koperator.dev/koperator/internal/tokenkeys"
 )
 
 func TestMistakeKeepsTheRunningNode(t *testing.T) {

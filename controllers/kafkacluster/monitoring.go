@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"koperator.dev/koperator/controllers/internal/certificates"
-	"koperator.dev/koperator/controllers/internal/report"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/certificates"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/report"
 	"koperator.dev/koperator/internal/jmxexporter"
 )
 

@@ -7,15 +7,15 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/admission"
 	"koperator.dev/koperator/controllers/internal/blueprint"
-	"koperator.dev/koperator/controllers/internal/certificates"
 	"koperator.dev/koperator/controllers/internal/desired"
-	"koperator.dev/koperator/controllers/internal/gate"
 	"koperator.dev/koperator/controllers/internal/inventory"
-	"koperator.dev/koperator/controllers/internal/kube"
-	"koperator.dev/koperator/controllers/internal/pvcs"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/admission"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/certificates"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/gate"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/kube"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/pvcs"
 	"koperator.dev/koperator/internal/reconcile"
 )
 

@@ -9,12 +9,12 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/blueprint"
-	"koperator.dev/koperator/controllers/internal/brokerconfig"
 	"koperator.dev/koperator/controllers/internal/desired"
-	"koperator.dev/koperator/controllers/internal/report"
-	"koperator.dev/koperator/controllers/internal/resize"
-	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/brokerconfig"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/report"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/resize"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/rollout"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 )

@@ -8,11 +8,11 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/blocked"
-	"koperator.dev/koperator/controllers/internal/gate"
 	"koperator.dev/koperator/controllers/internal/inventory"
-	"koperator.dev/koperator/controllers/internal/quorum"
-	"koperator.dev/koperator/controllers/internal/removal"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/gate"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/quorum"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/removal"
 )
 
 // changeQuorum makes the controllers of the spec the voters, one change at a time (KIP-853).

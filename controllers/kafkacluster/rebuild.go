@@ -8,12 +8,12 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/blocked"
-	"koperator.dev/koperator/controllers/internal/gate"
 	"koperator.dev/koperator/controllers/internal/inventory"
-	"koperator.dev/koperator/controllers/internal/kube"
 	"koperator.dev/koperator/controllers/internal/nodestate"
-	"koperator.dev/koperator/controllers/internal/rebuild"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/gate"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/kube"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/rebuild"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/workers"
 )

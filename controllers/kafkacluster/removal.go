@@ -10,11 +10,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/controllers/internal/blocked"
-	"koperator.dev/koperator/controllers/internal/gate"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
-	"koperator.dev/koperator/controllers/internal/removal"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/gate"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/removal"
 	"koperator.dev/koperator/internal/kafka"
 )
 

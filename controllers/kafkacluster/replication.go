@@ -11,10 +11,10 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/blocked"
-	"koperator.dev/koperator/controllers/internal/gate"
-	"koperator.dev/koperator/controllers/internal/kube"
 	"koperator.dev/koperator/controllers/internal/replication"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/gate"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/kube"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 )

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/rollout"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/rollout"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
 )

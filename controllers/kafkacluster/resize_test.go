@@ -15,9 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/admission"
-	"koperator.dev/koperator/controllers/internal/resize"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/admission"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/resize"
 	"koperator.dev/koperator/internal/testenv"
 )
 

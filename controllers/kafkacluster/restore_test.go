@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/brokerconfig"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/brokerconfig"
 )
 
 func TestAllowAllAfterAnEmptyStart(t *testing.T) {

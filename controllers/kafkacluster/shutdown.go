@@ -11,10 +11,10 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/brokerconfig"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/brokerconfig"
 	"koperator.dev/koperator/internal/reconcile"
 )
 

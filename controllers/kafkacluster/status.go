@@ -14,9 +14,9 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
-	"koperator.dev/koperator/controllers/internal/quorum"
-	"koperator.dev/koperator/controllers/internal/report"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/quorum"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/report"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
 )

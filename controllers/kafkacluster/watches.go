@@ -14,7 +14,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/inventory"
-	"koperator.dev/koperator/controllers/internal/report"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/report"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
 	"koperator.dev/koperator/internal/workers"

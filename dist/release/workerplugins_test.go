@@ -11,7 +11,7 @@ import (
 // copierIn returns the script of the first plugin's init container in a golden file.
 func copierIn(t *testing.T, file string) string {
 	t.Helper()
-	for line := range strings.Lines(string(read(t, "../../controllers/internal/"+file))) {
+	for line := range strings.Lines(string(read(t, "../../controllers/"+file))) {
 		if strings.Contains(line, "copy-jars") {
 			return strings.Trim(line, "- \n")
 		}
@@ -33,7 +33,7 @@ func TestOnlyWorkersGetTheJarsInSubdirectories(t *testing.T) {
 		must(t, files{"mounted.jar": nil}.write(mount))
 		must(t, os.Symlink(mount, root+"/plugins/pg/mount"))
 	}
-	broker, worker := copierIn(t, "desired/testdata/plugins/100-pod.yaml"), copierIn(t, "connectors/testdata/objects.yaml")
+	broker, worker := copierIn(t, "internal/desired/testdata/plugins/100-pod.yaml"), copierIn(t, "kafkaconnect/internal/connectors/testdata/objects.yaml")
 	for _, c := range []struct{ script, path, want string }{
 		{broker, "/plugins/*", "pg.jar"},
 		{worker, "/plugins/*", "linked.jar mysql.jar pg.jar"},

@@ -35,7 +35,7 @@ func (h *Harness) requireGate(deleted client.Object) {
 	if kind, _ := h.Client.GroupVersionKindFor(deleted); kind.Kind != "Pod" {
 		return
 	}
-	if caller := innermostCaller(); strings.HasPrefix(caller, controllersPath+"internal/gate.") {
+	if caller := innermostCaller(); strings.HasPrefix(caller, controllersPath+"kafkacluster/internal/gate.") {
 		h.DeletedByGate.Store(true)
 	} else if caller != "" { // a test may deliver a delayed request itself
 		h.Errorf("%s deletes Pod %s, which only package gate may do", caller, deleted.GetName())

@@ -2,7 +2,7 @@ package harness
 
 import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/kube"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/kube"
 	"koperator.dev/koperator/internal/grant"
 )
 

@@ -1,0 +1,245 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/authority"
+	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/effective"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/quorum"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
+)
+
+// Reasons of the condition InternalTopicsReplicated.
+const (
+	ReasonRebalancingOff = "RebalancingOff"
+	ReasonAddingReplicas = "AddingReplicas"
+)
+
+// verdict is the result of a check. It is the zero value if nothing is wrong.
+type verdict struct{ reason, message string }
+
+// listing returns a verdict that lists what is wrong, or the zero value if the list is empty.
+func listing(reason, prefix string, items []string, separator string) verdict {
+	if len(items) == 0 {
+		return verdict{}
+	}
+	return verdict{reason, prefix + strings.Join(items, separator)}
+}
+
+func (r *report) conditions() []metav1.Condition {
+	conditions := Own(r.Resource.Status).Conditions
+	check := func(kind string, trouble verdict) verdict {
+		r.set(&conditions, kind, trouble.reason == "", cmp.Or(trouble, verdict{reason: "AsWanted"}))
+		return trouble
+	}
+	spec := check(v1beta1.ConditionSpecAccepted, listing(nodestate.ReasonSpec, "", r.problems, "; "))
+	if spec.reason == "" && len(r.specWarnings) > 0 {
+		r.set(&conditions, v1beta1.ConditionSpecAccepted, true, listing("AcceptedWithWarnings", "", r.specWarnings, "; "))
+	}
+	check(v1beta1.ConditionQuorumRecommended, r.checkQuorumSize())
+	reachable := check(v1beta1.ConditionKafkaReachable, r.checkKafka())
+	available := check(v1beta1.ConditionQuorumAvailable, cmp.Or(r.checkQuorumLoss(), r.checkQuorum()))
+	nodes := check(v1beta1.ConditionNodesReady, r.checkNodes())
+	check(v1beta1.ConditionReplicasInSync, r.checkReplicas())
+	r.setPartitions(&conditions)
+	check(v1beta1.ConditionConfigurationApplied, r.checkConfiguration())
+	check(v1beta1.ConditionAuthorizationEnforced, r.checkAuthorizer())
+	check(v1beta1.ConditionListenersReady, cmp.Or(r.checkFallback(), listing("KeepsOldOnes", "", r.ListenerProblems, "; ")))
+	check(v1beta1.ConditionStorageReady, r.checkStorage())
+	r.setDiskSpace(&conditions)
+	check(v1beta1.ConditionCertificatesRenewed, r.checkCertificates())
+	check(v1beta1.ConditionCertificatesValid, cmp.Or(r.checkAuthority(), r.checkFallback(), r.checkExpiry()))
+	if trouble, isKnown := r.checkSpread(); isKnown {
+		check(v1beta1.ConditionWellSpread, trouble)
+	}
+	// This condition exists only while it is False, and stays as it is while Kafka is unreachable.
+	if trouble := r.checkInternalTopics(); trouble.reason != "" {
+		check(v1beta1.ConditionInternalTopicsReplicated, trouble)
+	} else if r.Kafka != nil {
+		meta.RemoveStatusCondition(&conditions, v1beta1.ConditionInternalTopicsReplicated)
+	}
+	r.setMetadata(&conditions)
+	// A pending restart does not make a cluster less ready.
+	trouble := cmp.Or(r.checkQuorumLoss(), r.checkMetadata(), r.checkAuthority(), spec, r.checkRestore(), nodes, available, reachable,
+		r.checkVoters(), r.checkExternalAccess(), r.checkOpenListeners(), r.checkAwaitedRestore())
+	running := r.Count(func(n *inventory.Node) bool { return !n.Leaving })
+	r.set(&conditions, v1beta1.ConditionReady, trouble.reason == "", cmp.Or(trouble, verdict{"AllNodesRunning", fmt.Sprintf("%d nodes run", running)}))
+	return conditions
+}
+
+func (r *report) set(conditions *[]metav1.Condition, kind string, isTrue bool, v verdict) {
+	r.setStatus(conditions, kind, reconcile.StatusOf(isTrue), v)
+}
+
+func (r *report) setStatus(conditions *[]metav1.Condition, kind string, status metav1.ConditionStatus, v verdict) {
+	c := reconcile.Conditions{List: conditions, Generation: r.Resource.Generation, Now: r.Now}.Set(kind, status, v.reason, v.message)
+	c.LastTransitionTime = reconcile.NotInTheFuture(c.LastTransitionTime, r.Now)
+}
+
+// pauseHint ends a message about something that would resolve itself if the cluster were not paused.
+func (r *report) pauseHint() string {
+	if !r.Resource.Spec.Paused {
+		return ""
+	}
+	return ". This lasts while spec.paused is true"
+}
+
+func (r *report) checkQuorumSize() verdict {
+	controllers := r.Count(func(n *inventory.Node) bool { return n.Controller && !n.Leaving })
+	if controllers%2 == 1 {
+		return verdict{}
+	}
+	return verdict{"EvenNumberOfControllers", fmt.Sprintf("%d controllers tolerate no more failures than %d: use an odd number", controllers, controllers-1)}
+}
+
+func (r *report) whyUnreachable() string {
+	return "Kafka could not be asked: " + strings.Join(slices.Compact(strings.Split(fmt.Sprint(r.Err), "\n")), "; ")
+}
+
+func (r *report) checkKafka() verdict {
+	if r.Kafka != nil {
+		return verdict{}
+	}
+	return verdict{"KafkaUnreachable", r.whyUnreachable()}
+}
+
+func (r *report) checkQuorum() verdict {
+	if r.HasLeader() {
+		return verdict{}
+	}
+	message := r.whyUnreachable()
+	if r.Quorum != nil {
+		message = "the voters have no leader: a majority of them must run with their data and reach one another (check DNS and NetworkPolicies, and delete the Pod of one that hangs)"
+	}
+	var down []string
+	for _, n := range r.Nodes {
+		if n.Controller && !n.State.Serves() {
+			down = append(down, fmt.Sprintf("%d (%s)", n.ID, n.State.Reason))
+		}
+	}
+	return cmp.Or(listing("NoQuorum", message+"; controllers that do not run: ", down, ", "), verdict{"NoQuorum", message})
+}
+
+func (r *report) checkVoters() verdict {
+	if n := quorum.MissingVoter(r.Cluster); n != nil {
+		return verdict{"VoterMissing", n.Title() + " runs, but does not vote in the metadata quorum: leave the other controllers and their volumes alone" + r.pauseHint()}
+	}
+	return verdict{}
+}
+
+func (r *report) checkNodes() verdict {
+	var down []string
+	for _, n := range r.Nodes {
+		if !n.Leaving && !n.State.Serves() {
+			down = append(down, fmt.Sprintf("%d (%s)", n.ID, troubleOf(n).reason))
+		}
+	}
+	return listing("NodesNotReady", "not ready: ", down, ", ")
+}
+
+// checkReplicas names no partition that recovers by itself, or the status would change with each one that catches up.
+func (r *report) checkReplicas() verdict {
+	if r.Kafka == nil {
+		return r.checkKafka()
+	}
+	if at := slices.IndexFunc(r.Kafka.Partitions, kafka.Partition.AwaitsFormerReplica); at >= 0 {
+		p := &r.Kafka.Partitions[at]
+		return verdict{"NoLeader", fmt.Sprintf("%s-%d has no leader, because Kafka waits for a replica that has been reassigned: %s", p.Topic, p.Partition, p.HowToLead())}
+	}
+	behind := r.IDs(func(n *snapshot.Node) bool {
+		isDown := n.Broker && !n.Leaving && !n.State.Serves()
+		return isDown || n.Lag != "" || n.Offline != nil
+	})
+	if len(behind) == 0 {
+		return verdict{}
+	}
+	return verdict{"OutOfSync", "these brokers are down or out of sync: " + nodestate.IDs(behind)}
+}
+
+func (r *report) checkConfiguration() verdict {
+	dynamic := listing("ChangesPending", "dynamic configuration has yet to be applied to ", r.Unconfigured, ", ")
+	if dynamic.reason != "" {
+		dynamic.message += r.pauseHint()
+	}
+	restarts := listing("RestartsPending", "", slices.Concat(r.pendingRestarts, r.problems), "; ")
+	return cmp.Or(r.checkEffect(effective.Foreign), restarts, dynamic, r.checkOpenListeners(),
+		r.checkEffect(effective.Unapplied), r.checkEffect(effective.Unreadable), r.checkEffect(effective.LogLevel))
+}
+
+func (r *report) checkExternalAccess() verdict {
+	if c := r.ExternalAccess(); c != nil && c.Status != metav1.ConditionTrue {
+		return verdict{c.Reason, c.Message}
+	}
+	return verdict{}
+}
+
+func (r *report) checkOpenListeners() verdict {
+	for _, n := range r.Nodes {
+		if len(n.Unaddressed) > 0 && !n.AwaitsAddresses {
+			return verdict{nodestate.ReasonExternalAddress, fmt.Sprintf("%s runs without the listener %s, because it has no external address there yet; %s", n.Title(), strings.Join(n.Unaddressed, ", "), r.AddressAdvice(n.Unaddressed...))}
+		}
+	}
+	return verdict{}
+}
+
+func (r *report) checkAuthorizer() verdict {
+	if r.Authorizer.RunsEverywhere() && desired.AllowsAll(r.Resource) {
+		return verdict{"EverybodyAllowed", "every client may do anything, because spec.authorization.allowAll is set: see docs/hardening.md"}
+	}
+	switch r.Authorizer {
+	case inventory.AuthorizerEnforced:
+		return verdict{}
+	case inventory.AuthorizerAllowsAll, inventory.AuthorizerOpened:
+		if r.AreACLsDormant() {
+			return verdict{}
+		}
+		if r.Authorizer == inventory.AuthorizerOpened {
+			return verdict{"EverybodyAllowed", "the allow-all ACLs have not been deleted yet" + r.pauseHint()}
+		}
+		return verdict{"EverybodyAllowed", "allow-all ACLs exist, because this cluster ran without authorization before: see docs/authorization.md for who needs them, then set spec.authorization.removeTransitionRules to true"}
+	}
+	return verdict{v1beta1.ReasonAuthorizerStarting, "the nodes are restarting with Kafka's authorizer, and any client may do anything until then"}
+}
+
+func (r *report) checkCertificates() verdict {
+	switch {
+	case r.UnusableCA != "":
+		return verdict{"UnusableAuthority", r.UnusableCA}
+	case len(r.Overdue) > 0:
+		return listing("OldCertificates", "these nodes do not present their latest certificate: ", r.Overdue, ", ")
+	case r.Rotation.Reason != "" && r.Rotation.Step == authority.Wait:
+		return verdict{"RotationPending", "the CA is about to be replaced: " + r.Rotation.Reason}
+	}
+	return verdict{}
+}
+
+func (r *report) checkInternalTopics() verdict {
+	var lacking, settings []string
+	for _, t := range r.InternalTopics {
+		if t.LacksReplicas() {
+			lacking = append(lacking, fmt.Sprintf("%s has replication factor %d instead of %d", t.Name, t.Fewest, t.Factor))
+			settings = append(settings, fmt.Sprintf("%s: %d", t.Property, t.Fewest))
+		}
+	}
+	switch topics := strings.Join(lacking, ", "); {
+	case topics == "":
+		return verdict{}
+	case cluster.Engine(r.Resource) == "":
+		return verdict{ReasonRebalancingOff, topics + `: add "rebalancing: {}" to the spec, and Koperator adds the replicas. To do without them, set ` + strings.Join(settings, ", ") + " in spec.config"}
+	default:
+		return verdict{ReasonAddingReplicas, topics + ": a CruiseControlOperation adds the replicas once enough brokers run" + r.pauseHint()}
+	}
+}

@@ -1,0 +1,248 @@
+// Package kafkaconnect runs each KafkaConnectorSet's workers and connectors. Package connectors makes the decisions.
+//
+// A pass waits only for what workers answer from memory. Calls that run a plugin's code continue in the background, one for each connector, and a
+// later pass takes their outcome. So a connector that hangs delays another by at most a second, while their validations take turns,
+// unless so many hang that they fill a lane.
+package kafkaconnect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"sync"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/events"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/tenants"
+	"koperator.dev/koperator/controllers/kafkaconnect/internal/connectors"
+	"koperator.dev/koperator/internal/apply"
+	"koperator.dev/koperator/internal/kafka"
+	pass "koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/semantic"
+)
+
+// Clients has the client of each Kafka cluster that the KafkaCluster's own controller has connected to.
+type Clients interface {
+	// Present is nil if there is none.
+	Present(key string) kafka.Admin
+}
+
+// Reconciler reconciles KafkaConnectorSets.
+type Reconciler struct {
+	Client client.Client
+	// Reader reads past the cache, which has none of a set's objects but its KafkaUser.
+	Reader   client.Reader
+	Recorder events.EventRecorder
+	Clients  Clients
+	Clock    clock.PassiveClock
+	// Dial connects to workers.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Namespace is the operator's.
+	Namespace                         string
+	JMXExporterImage, DefaultRegistry string
+
+	memories pass.Memories[memory]
+	// callEnded starts the pass that takes a call's outcome.
+	callEnded pass.Trigger
+	// allCalls is the lane of all sets.
+	allCalls struct {
+		sync.Once
+		lane
+	}
+}
+
+const (
+	// Nothing reports a change in a worker or a Secret, so passes poll. They slow down while the status stays the same.
+	fastestPoll, slowestPoll = time.Second, 30 * time.Second
+	// concurrency leaves room for sets whose workers do not answer.
+	concurrency = 64
+
+	fieldOwner = client.FieldOwner(v1beta1.OwnerBroker)
+)
+
+// Controller is the reconciler and everything that starts a pass.
+func (r *Reconciler) Controller() pass.Controller {
+	return pass.Controller{
+		Name: "kafkaconnectorset", Kind: "KafkaConnectorSet", Reconciler: r, Concurrency: concurrency,
+		Watches: []pass.Watch{
+			{Object: &v1beta1.KafkaConnectorSet{}, Requests: pass.Requests(pass.Itself).If(pass.SpecChanged)},
+			{Object: &v1beta1.KafkaUser{}, Requests: itsSet},
+		},
+		Sources: []source.Source{r.callEnded.Source()},
+	}
+}
+
+func itsSet(_ context.Context, old, obj client.Object) []reconcile.Request {
+	user := pass.Latest(old, obj)
+	name := user.GetLabels()[v1beta1.LabelConnectorSet]
+	if name == "" {
+		return nil
+	}
+	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: user.GetNamespace(), Name: name}}}
+}
+
+// memory is what is known of a set between passes. Without it, failed tasks restart sooner, and calls are repeated.
+type memory struct {
+	of         types.UID
+	applier    *apply.Applier
+	namespaces tenants.Namespaces
+	verified   pass.Verified
+	pace       pass.Pace
+	links      links
+	connectors map[string]*connector
+	// validations and changes are the lanes of the set.
+	validations, changes lane
+}
+
+func (m *memory) close() {
+	m.links.keep(nil)
+	for _, c := range m.connectors {
+		c.abandonCall()
+	}
+}
+
+// scope is one pass over a set.
+type scope struct {
+	*Reconciler
+	connectors.Inputs
+	*memory
+	now time.Time
+
+	// user is nil if the set has no KafkaUser yet.
+	user   *v1beta1.KafkaUser
+	wanted []connectors.Wanted
+	report connectors.Report
+	// survey is nil if no worker has answered, and asked is the one that did.
+	survey *connectors.Survey
+	asked  *link
+}
+
+// +kubebuilder:rbac:groups=kafka.koperator.dev,resources=kafkaconnectorsets,verbs=get;list;watch;patch
+// +kubebuilder:rbac:groups=kafka.koperator.dev,resources=kafkaconnectorsets/status,verbs=patch
+
+// Reconcile reports every error in the status, and retries with the next poll.
+func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+	set := &v1beta1.KafkaConnectorSet{}
+	err := r.Client.Get(ctx, request.NamespacedName, set)
+	if apierrors.IsNotFound(err) {
+		r.forget(request.NamespacedName)
+		return reconcile.Result{}, nil
+	}
+	if err != nil {
+		return reconcile.Result{}, err
+	}
+	s := &scope{Reconciler: r, Inputs: connectors.Inputs{Set: set}, memory: r.memoryOf(set), now: r.Clock.Now()}
+	if !set.DeletionTimestamp.IsZero() {
+		return s.finalize(ctx)
+	}
+	s.note(s.run(ctx))
+	if s.report.Verdicts == nil {
+		s.report.Verdicts = connectors.Unsurveyed(set, s.wanted)
+	}
+	err = s.writeStatus(ctx)
+	return reconcile.Result{RequeueAfter: s.pace.Next(s.now, fastestPoll, slowestPoll)}, err
+}
+
+func (r *Reconciler) memoryOf(set *v1beta1.KafkaConnectorSet) *memory {
+	name := client.ObjectKeyFromObject(set)
+	create := func() *memory {
+		m := &memory{of: set.UID, applier: apply.New(r.Client, v1beta1.OwnerBroker), verified: pass.Verified{}, links: links{}, connectors: map[string]*connector{}}
+		m.validations, m.changes = make(lane, validationsPerSet), make(lane, changesPerSet)
+		if ready := meta.FindStatusCondition(set.Status.Conditions, v1beta1.ConditionReady); ready != nil {
+			m.pace.Changed(ready.LastTransitionTime.Time)
+		}
+		return m
+	}
+	if r.memories.Of(name, create).of != set.UID {
+		r.forget(name)
+	}
+	return r.memories.Of(name, create)
+}
+
+func (r *Reconciler) forget(name types.NamespacedName) {
+	r.memories.Of(name, func() *memory { return &memory{} }).close()
+	r.memories.Forget(name)
+	table.Set(name, nil)
+}
+
+// run returns an error that keeps it from looking at the connectors.
+func (s *scope) run(ctx context.Context) error {
+	// Secrets are read last, so that they are no older than the workers' messages, from which their values are removed.
+	s.takeOutcomes()
+	steps := []func(context.Context) error{
+		s.readWorkers, s.readCluster, s.readOtherSets, s.yieldGroup, s.addFinalizer, s.applyIdentity, s.surveyWorkers, s.readUser, s.readSecrets,
+	}
+	for _, step := range steps {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	s.wanted = s.Resolve()
+	withoutAccess := s.note(s.applyUser(ctx))
+	s.note(errors.Join(s.applyService(ctx), s.applyNetworkPolicy(ctx), s.applyBudget(ctx), s.applyPodMonitor(ctx)))
+	outdated := s.applyWorkers(ctx, withoutAccess)
+	s.report.Redactor = s.Redactor(s.wanted, true)
+	if s.survey != nil {
+		s.driveConnectors(ctx, cmp.Or(withoutAccess, outdated), s.Redactor(s.wanted, !outdated.Exists()))
+	}
+	return nil
+}
+
+// problem is an error with a reason for the status.
+type problem connectors.Problem
+
+func (p problem) Error() string { return p.Message }
+
+func errorOf(p connectors.Problem) error {
+	if !p.Exists() {
+		return nil
+	}
+	return problem(p)
+}
+
+func problemf(reason, format string, args ...any) error {
+	return problem{reason, fmt.Sprintf(format, args...)}
+}
+
+// note adds an error to the report.
+func (s *scope) note(err error) connectors.Problem {
+	if err == nil {
+		return connectors.Problem{}
+	}
+	p := problem{connectors.ReasonError, err.Error()}
+	errors.As(err, &p)
+	s.report.Problems = append(s.report.Problems, connectors.Problem(p))
+	return connectors.Problem(p)
+}
+
+func (s *scope) events() pass.Events { return pass.Events{Recorder: s.Recorder, Regarding: s.Set} }
+
+func (s *scope) writeStatus(ctx context.Context) error {
+	s.report.Claims = s.Claims()
+	status := connectors.Status(s.Set, s.report, s.now)
+	table.Set(client.ObjectKeyFromObject(s.Set), seriesOf(status, s.report.Verdicts))
+	if semantic.Equal(status, s.Set.Status) {
+		return nil
+	}
+	s.pace.Changed(s.now)
+	changed := s.Set.DeepCopy()
+	changed.Status = status
+	if err := s.Client.Status().Patch(ctx, changed, client.MergeFrom(s.Set), fieldOwner); err != nil {
+		return client.IgnoreNotFound(fmt.Errorf("writing status: %w", err))
+	}
+	for _, condition := range status.Conditions {
+		s.events().Announce(s.Set.Status.Conditions, condition, pass.EventPolicy{Quiet: connectors.PassingReasons})
+	}
+	return nil
+}

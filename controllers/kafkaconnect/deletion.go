@@ -1,0 +1,91 @@
+package kafkaconnect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/kafkaconnect/internal/connectors"
+)
+
+func (s *scope) addFinalizer(ctx context.Context) error {
+	return s.editFinalizer(ctx, controllerutil.AddFinalizer)
+}
+
+// finalize stops the workers, which commit their offsets. Kubernetes then deletes the KafkaUser with the set.
+func (s *scope) finalize(ctx context.Context) (reconcile.Result, error) {
+	s.close()
+	if !controllerutil.ContainsFinalizer(s.Set, v1beta1.FinalizerConnectorSet) {
+		return reconcile.Result{}, nil
+	}
+	if controllerutil.ContainsFinalizer(s.Set, metav1.FinalizerOrphanDependents) {
+		return reconcile.Result{}, s.editFinalizer(ctx, controllerutil.RemoveFinalizer)
+	}
+	haveStopped, err := s.stopWorkers(ctx)
+	if err != nil {
+		return reconcile.Result{}, fmt.Errorf("stopping the workers: %w", err)
+	}
+	if !haveStopped {
+		return reconcile.Result{RequeueAfter: fastestPoll}, nil
+	}
+	for _, c := range s.Set.Spec.Connectors {
+		announce(s.events(), c.Name, connectors.Deletion(c.Name, string(c.Class)))
+	}
+	return reconcile.Result{}, s.editFinalizer(ctx, controllerutil.RemoveFinalizer)
+}
+
+func (s *scope) stopWorkers(ctx context.Context) (haveStopped bool, _ error) {
+	if err := s.readWorkers(ctx); err != nil {
+		return false, err
+	}
+	if err := s.deleteAllWorkers(ctx); err != nil {
+		return false, err
+	}
+	pods := &corev1.PodList{}
+	if err := s.Reader.List(ctx, pods, s.ours()...); err != nil {
+		return false, err
+	}
+	return !slices.ContainsFunc(pods.Items, func(pod corev1.Pod) bool { return connectors.MayStillRun(&pod, s.Set, s.now) }), nil
+}
+
+// yieldGroup fails, and stops the set's workers, if another set has its group.
+func (s *scope) yieldGroup(ctx context.Context) error {
+	taken := errorOf(s.CheckOwner(len(s.report.Workers) > 0))
+	if taken == nil {
+		return nil
+	}
+	for _, w := range s.report.Workers {
+		announce(s.events(), w.Name, connectors.News{Reason: "WorkerStopped", Message: fmt.Sprintf("stopping worker %s, because %v", w.Name, taken), IsWarning: true})
+	}
+	return errors.Join(taken, s.deleteAllWorkers(ctx))
+}
+
+func (s *scope) deleteAllWorkers(ctx context.Context) error {
+	var deployments []*appsv1.Deployment
+	for _, w := range s.report.Workers {
+		deployments = append(deployments, w.Deployment)
+	}
+	return s.deleteWorkers(ctx, deployments)
+}
+
+func (s *scope) editFinalizer(ctx context.Context, edit func(client.Object, string) bool) error {
+	changed := s.Set.DeepCopy()
+	isChanged := edit(changed, v1beta1.FinalizerConnectorSet)
+	if !isChanged {
+		return nil
+	}
+	if err := s.Client.Patch(ctx, changed, client.MergeFromWithOptions(s.Set, client.MergeFromWithOptimisticLock{}), fieldOwner); err != nil {
+		return client.IgnoreNotFound(fmt.Errorf("changing the finalizer: %w", err))
+	}
+	s.Set = changed
+	return nil
+}
