@@ -2,9 +2,8 @@
 package kafkabackup
 
 import (
-	"cmp"
 	"context"
-	"fmt"
+	"errors"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,14 +14,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/owned"
 	"koperator.dev/koperator/controllers/kafkabackup/internal/backups"
 	"koperator.dev/koperator/internal/apply"
 	pass "koperator.dev/koperator/internal/reconcile"
-	"koperator.dev/koperator/internal/semantic"
 )
 
 // pollInterval is how often the workers' objects and logs are read. They are not cached, so clusters without a backup pay nothing.
 const pollInterval = 10 * time.Second
+
+var kind = owned.Kind{Name: "KafkaBackup", Noun: "backup", Label: v1beta1.LabelBackup}
 
 // Reconciler reconciles KafkaBackups.
 type Reconciler struct {
@@ -41,19 +42,10 @@ type Reconciler struct {
 
 // Controller is the reconciler and everything that starts a pass.
 func (r *Reconciler) Controller() pass.Controller {
-	return pass.Controller{Name: "kafkabackup", Kind: "KafkaBackup", Reconciler: r, Watches: []pass.Watch{
+	return pass.Controller{Name: "kafkabackup", Kind: kind.Name, Reconciler: r, Watches: []pass.Watch{
 		{Object: &v1beta1.KafkaBackup{}, Requests: pass.Requests(pass.Itself).If(pass.SpecChanged)},
-		{Object: &v1beta1.KafkaUser{}, Requests: itsBackup},
+		kind.Users(),
 	}}
-}
-
-func itsBackup(_ context.Context, old, obj client.Object) []reconcile.Request {
-	user := pass.Latest(old, obj)
-	name := user.GetLabels()[v1beta1.LabelBackup]
-	if name == "" {
-		return nil
-	}
-	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: user.GetNamespace(), Name: name}}}
 }
 
 // +kubebuilder:rbac:groups=kafka.koperator.dev,resources=kafkabackups,verbs=get;list;watch
@@ -62,10 +54,16 @@ func itsBackup(_ context.Context, old, obj client.Object) []reconcile.Request {
 // scope is one pass over a backup.
 type scope struct {
 	*Reconciler
+	pass.Pass
 	backup  *v1beta1.KafkaBackup
 	cluster *v1beta1.KafkaCluster
-	applier *apply.Applier
-	pin     backups.Pin
+	objects owned.Objects
+	facts   backups.Facts
+}
+
+var steps = []pass.Step[*scope]{
+	{Name: "deploying the workers", Run: (*scope).deploy},
+	{Name: "reading the workers", Run: (*scope).readWorkers},
 }
 
 // Reconcile never touches the destination, so a deleted KafkaBackup leaves its data behind.
@@ -80,31 +78,23 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	s.applier = r.appliers.Of(request.NamespacedName, func() *apply.Applier { return apply.New(r.Client, v1beta1.OwnerBroker) })
-	deployErr := s.deploy(ctx)
-	workers, readErr := s.readWorkers(ctx)
-	facts := backups.Facts{Workers: workers, Pin: s.pin}
-	if s.cluster != nil {
-		facts.Paused = backups.WhyPaused(s.cluster)
-	}
-	if err := cmp.Or(deployErr, readErr); err != nil {
-		facts.Reason, facts.Message = pass.Explain([]error{err}, backups.ReasonFailed)
-	}
-	return reconcile.Result{RequeueAfter: pollInterval}, s.writeStatus(ctx, backups.Status(s.backup, facts, r.Clock.Now()))
+	applier := r.appliers.Of(request.NamespacedName, func() *apply.Applier { return apply.New(r.Client, v1beta1.OwnerBroker) })
+	s.objects = owned.Objects{Kind: kind, Owner: s.backup, Reader: r.Reader, Applier: applier}
+	_ = pass.Run(ctx, s, steps) // the status reports the errors, and the next poll retries
+	s.Again(pollInterval)
+	return s.Result(s.writeStatus(ctx))
 }
 
-func (s *scope) writeStatus(ctx context.Context, status v1beta1.KafkaBackupStatus) error {
+func (s *scope) writeStatus(ctx context.Context) error {
+	if len(s.Failures) > 0 {
+		s.facts.Problem = pass.Explain(backups.ReasonFailed, errors.Unwrap(s.Failures[0])) // without the step's name
+	}
+	status := backups.Status(s.backup, s.facts, s.Clock.Now())
 	table.Set(client.ObjectKeyFromObject(s.backup), seriesOf(status))
-	if semantic.Equal(status, s.backup.Status) {
-		return nil
-	}
-	changed := s.backup.DeepCopy()
-	changed.Status = status
-	if err := s.Client.Status().Patch(ctx, changed, client.MergeFrom(s.backup), client.FieldOwner(v1beta1.OwnerBroker)); err != nil {
-		return client.IgnoreNotFound(fmt.Errorf("writing status: %w", err))
-	}
-	for _, condition := range status.Conditions {
-		pass.Events{Recorder: s.Recorder, Regarding: s.backup}.Announce(s.backup.Status.Conditions, condition, pass.EventPolicy{Quiet: []string{backups.ReasonUserNotReady}})
-	}
-	return nil
+	_, err := pass.Writer[*v1beta1.KafkaBackup]{Client: s.Client, Owner: v1beta1.OwnerBroker}.Status(ctx, s.backup, status, func() {
+		for _, condition := range status.Conditions {
+			pass.Events{Recorder: s.Recorder, Regarding: s.backup}.Announce(s.backup.Status.Conditions, condition, pass.EventPolicy{Quiet: []string{backups.ReasonUserNotReady}})
+		}
+	})
+	return err
 }

@@ -12,12 +12,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/owned"
 	"koperator.dev/koperator/controllers/kafkabackup/internal/backups"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/metadata"
@@ -30,42 +29,25 @@ import (
 // +kubebuilder:rbac:groups=kafka.koperator.dev,resources=kafkausers,verbs=create
 // +kubebuilder:rbac:groups=apps,resources=deployments,verbs=get;list;create;patch;delete
 
-func (s *scope) key(name string) client.ObjectKey {
-	return client.ObjectKey{Namespace: s.backup.Namespace, Name: name}
-}
-
 func (s *scope) ours() []client.ListOption {
 	return []client.ListOption{client.InNamespace(s.backup.Namespace), client.MatchingLabels(backups.Selector(s.backup))}
 }
 
 func (s *scope) deploy(ctx context.Context) error {
 	kc, name := &v1beta1.KafkaCluster{}, s.backup.Spec.ClusterRef.Name
-	if err := s.Client.Get(ctx, s.key(name), kc); apierrors.IsNotFound(err) {
+	if err := s.Client.Get(ctx, s.objects.Key(name), kc); apierrors.IsNotFound(err) {
 		return pass.WithReason(backups.ReasonClusterNotFound, fmt.Errorf("there is no KafkaCluster %s in namespace %s: create the KafkaBackup in the cluster's namespace", name, s.backup.Namespace))
 	} else if err != nil {
 		return err
 	}
-	s.cluster, s.applier = kc, s.applier.With(metadata.Of(kc.Spec.CommonMetadata))
+	s.cluster = kc
+	s.facts.Paused = backups.WhyPaused(kc)
+	s.objects.Applier = s.objects.Applier.With(metadata.Of(kc.Spec.CommonMetadata))
 	// Workers wait for their ACLs, because Kafka hides the topics that they may not describe.
-	if err := s.applyUser(ctx); err != nil && backups.WhyPaused(kc) == "" {
+	if err := s.applyUser(ctx); err != nil && s.facts.Paused == "" {
 		return err
 	}
 	return errors.Join(s.applyNetworkPolicy(ctx), s.applyDeployments(ctx))
-}
-
-// apply fills live with the object as it was. It refuses one that has the name but another owner.
-func (s *scope) apply(ctx context.Context, name string, wanted runtime.ApplyConfiguration, live client.Object) (isChanged bool, _ error) {
-	err := s.Reader.Get(ctx, s.key(name), live)
-	switch {
-	case apierrors.IsNotFound(err):
-		return s.applier.Apply(ctx, wanted, nil)
-	case err != nil:
-		return false, err
-	case live.GetLabels()[v1beta1.LabelBackup] != s.backup.Name:
-		kind, _ := s.Client.GroupVersionKindFor(live) // it was just read
-		return false, fmt.Errorf("the %s %s does not belong to this backup: give the KafkaBackup another name", kind.Kind, name)
-	}
-	return s.applier.Apply(ctx, wanted, live)
 }
 
 func (s *scope) applyUser(ctx context.Context) error {
@@ -73,31 +55,20 @@ func (s *scope) applyUser(ctx context.Context) error {
 	if err != nil {
 		return pass.WithReason(backups.ReasonNoListener, err)
 	}
-	user := &v1beta1.KafkaUser{}
-	isChanged, err := s.apply(ctx, backups.Name(s.backup), wanted, user)
+	user, err := s.objects.User(ctx, backups.Name(s.backup))
 	if err != nil {
 		return err
 	}
-	ready := meta.FindStatusCondition(user.Status.Conditions, v1beta1.ConditionReady)
-	if isChanged || ready == nil || ready.ObservedGeneration != user.Generation {
-		return pass.WithReason(backups.ReasonUserNotReady, fmt.Errorf("waiting for KafkaUser %s", backups.Name(s.backup)))
+	user, err = s.objects.ApplyUser(ctx, backups.Name(s.backup), wanted, user)
+	if err != nil {
+		return err
 	}
-	if ready.Status != metav1.ConditionTrue {
-		return pass.WithReason(backups.ReasonUserNotReady, fmt.Errorf("KafkaUser %s: %s", user.Name, ready.Message))
-	}
-	return nil
+	return owned.CheckUser(user, backups.ReasonUserNotReady, backups.ReasonUserNotReady).Err()
 }
 
 func (s *scope) applyNetworkPolicy(ctx context.Context) error {
-	live, name := &networkingv1.NetworkPolicy{}, backups.Name(s.backup)
-	if networkpolicy.IsEnabled(s.cluster) {
-		_, err := s.apply(ctx, name, backups.NetworkPolicy(s.backup, s.cluster), live)
-		return err
-	}
-	if err := s.Reader.Get(ctx, s.key(name), live); err != nil || !metav1.IsControlledBy(live, s.backup) {
-		return client.IgnoreNotFound(err)
-	}
-	return client.IgnoreNotFound(s.Client.Delete(ctx, live))
+	wanted := backups.NetworkPolicy(s.backup, s.cluster)
+	return s.objects.Optional(ctx, networkpolicy.IsEnabled(s.cluster), backups.Name(s.backup), wanted, &networkingv1.NetworkPolicy{})
 }
 
 func (s *scope) applyDeployments(ctx context.Context) error {
@@ -113,16 +84,16 @@ func (s *scope) applyDeployments(ctx context.Context) error {
 	if err := s.Client.List(ctx, list, client.InNamespace(s.backup.Namespace)); err != nil {
 		return err
 	}
-	s.pin = backups.Keep(s.backup, list.Items, s.Clock.Now())
+	s.facts.Pin = backups.Keep(s.backup, list.Items, s.Clock.Now())
 	var names []string
 	var refusal error
 	for index := range backups.Workers(s.backup) {
-		wanted, err := backups.Deployment(s.backup, s.cluster, index, image, namespace, s.pin.Time)
+		wanted, err := backups.Deployment(s.backup, s.cluster, index, image, namespace, s.facts.Pin.Time)
 		if err != nil {
 			return err
 		}
 		live := &appsv1.Deployment{}
-		if _, err := s.apply(ctx, *wanted.Name, wanted, live); err != nil {
+		if _, err := s.objects.Apply(ctx, *wanted.Name, wanted, live); err != nil {
 			return err
 		}
 		names, refusal = append(names, *wanted.Name), cmp.Or(refusal, refusalOf(live))
@@ -149,11 +120,11 @@ func refusalOf(d *appsv1.Deployment) error {
 	return nil
 }
 
-// readWorkers returns one entry for each worker, in order.
-func (s *scope) readWorkers(ctx context.Context) ([]backups.Worker, error) {
+// readWorkers gives the facts one entry for each worker, in order.
+func (s *scope) readWorkers(ctx context.Context) error {
 	list := &corev1.PodList{}
 	if err := s.Reader.List(ctx, list, s.ours()...); err != nil {
-		return nil, err
+		return err
 	}
 	workers, failure := make([]backups.Worker, backups.Workers(s.backup)), error(nil)
 	for _, pod := range list.Items {
@@ -175,5 +146,6 @@ func (s *scope) readWorkers(ctx context.Context) ([]backups.Worker, error) {
 			failure = err
 		}
 	}
-	return workers, failure
+	s.facts.Workers = workers
+	return failure
 }

@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
@@ -84,15 +83,11 @@ func (s *repair) retainData(ctx context.Context) error {
 
 // removeFinalizer patches instead of applying, because a user who created the KafkaCluster from a copy owns the finalizer too.
 func (s *repair) removeFinalizer(ctx context.Context) error {
-	kc := s.snap.Resource
-	others := slices.DeleteFunc(slices.Clone(kc.Finalizers), func(name string) bool { return name == v1beta1.FinalizerShutdown })
-	if len(others) == len(kc.Finalizers) {
-		return nil
-	}
-	err := s.api.PatchMetadata(ctx, kc, map[string]any{"finalizers": others, "resourceVersion": kc.ResourceVersion})
+	writer := reconcile.Writer[*v1beta1.KafkaCluster]{Client: s.api.Client, Owner: v1beta1.OwnerBroker}
+	_, err := writer.Finalizer(ctx, s.snap.Resource, v1beta1.FinalizerShutdown, false)
 	if apierrors.IsConflict(err) {
 		s.Again(whileWorking)
 		return nil
 	}
-	return client.IgnoreNotFound(err)
+	return err
 }

@@ -12,7 +12,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/quorum"
@@ -44,7 +43,7 @@ func (s *change) report(ctx context.Context) error {
 // than any other object, and changes all the time during a start.
 func (s *change) writeStatus(ctx context.Context, status *v1beta1.KafkaClusterStatus) error {
 	kc, clock := s.snap.Resource, s.api.Clock
-	before := report.Own(kc.Status)
+	before := reconcile.BrokerPart.Of(kc)
 	if semantic.Equal(before, status) {
 		return nil
 	}
@@ -53,12 +52,8 @@ func (s *change) writeStatus(ctx context.Context, status *v1beta1.KafkaClusterSt
 		s.Again(left)
 		return nil
 	}
-	wanted := &kafkaac.KafkaClusterStatusApplyConfiguration{}
-	if err := semantic.Convert(status, wanted); err != nil {
-		return err
-	}
 	begin := clock.Now()
-	if err := s.api.Applier.Status(ctx, kafkaac.KafkaCluster(kc.Name, kc.Namespace).WithStatus(wanted)); err != nil {
+	if err := reconcile.BrokerPart.Write(ctx, s.api.Client, s.api.Reader, kc, status); err != nil {
 		return err
 	}
 	s.memory.statusRest.After(clock.Since(begin), clock.Now(), whileWorking)

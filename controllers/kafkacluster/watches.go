@@ -55,8 +55,8 @@ func clusterMatters(old, obj client.Object) bool {
 	before, _ := old.(*v1beta1.KafkaCluster)
 	after, _ := obj.(*v1beta1.KafkaCluster)
 	return reconcile.SpecChanged(old, obj) ||
-		len(report.Own(after.Status).Conditions) < len(report.Own(before.Status).Conditions) ||
-		!semantic.Equal(report.External(before.Status), report.External(after.Status)) ||
+		len(reconcile.BrokerPart.Of(after).Conditions) < len(reconcile.BrokerPart.Of(before).Conditions) ||
+		!semantic.Equal(reconcile.EnvoyPart.Of(before), reconcile.EnvoyPart.Of(after)) ||
 		report.RebalancingOf(before) != report.RebalancingOf(after)
 }
 

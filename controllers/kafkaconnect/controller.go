@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"sync"
 	"time"
@@ -24,19 +23,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/owned"
 	"koperator.dev/koperator/controllers/internal/tenants"
 	"koperator.dev/koperator/controllers/kafkaconnect/internal/connectors"
 	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
-	"koperator.dev/koperator/internal/semantic"
 )
-
-// Clients has the client of each Kafka cluster that the KafkaCluster's own controller has connected to.
-type Clients interface {
-	// Present is nil if there is none.
-	Present(key string) kafka.Admin
-}
 
 // Reconciler reconciles KafkaConnectorSets.
 type Reconciler struct {
@@ -44,7 +37,7 @@ type Reconciler struct {
 	// Reader reads past the cache, which has none of a set's objects but its KafkaUser.
 	Reader   client.Reader
 	Recorder events.EventRecorder
-	Clients  Clients
+	Clients  kafka.Clients
 	Clock    clock.PassiveClock
 	// Dial connects to workers.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
@@ -67,29 +60,20 @@ const (
 	fastestPoll, slowestPoll = time.Second, 30 * time.Second
 	// concurrency leaves room for sets whose workers do not answer.
 	concurrency = 64
-
-	fieldOwner = client.FieldOwner(v1beta1.OwnerBroker)
 )
+
+var kind = owned.Kind{Name: "KafkaConnectorSet", Noun: "set", Label: v1beta1.LabelConnectorSet}
 
 // Controller is the reconciler and everything that starts a pass.
 func (r *Reconciler) Controller() pass.Controller {
 	return pass.Controller{
-		Name: "kafkaconnectorset", Kind: "KafkaConnectorSet", Reconciler: r, Concurrency: concurrency,
+		Name: "kafkaconnectorset", Kind: kind.Name, Reconciler: r, Concurrency: concurrency,
 		Watches: []pass.Watch{
 			{Object: &v1beta1.KafkaConnectorSet{}, Requests: pass.Requests(pass.Itself).If(pass.SpecChanged)},
-			{Object: &v1beta1.KafkaUser{}, Requests: itsSet},
+			kind.Users(),
 		},
 		Sources: []source.Source{r.callEnded.Source()},
 	}
-}
-
-func itsSet(_ context.Context, old, obj client.Object) []reconcile.Request {
-	user := pass.Latest(old, obj)
-	name := user.GetLabels()[v1beta1.LabelConnectorSet]
-	if name == "" {
-		return nil
-	}
-	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: user.GetNamespace(), Name: name}}}
 }
 
 // memory is what is known of a set between passes. Without it, failed tasks restart sooner, and calls are repeated.
@@ -117,7 +101,8 @@ type scope struct {
 	*Reconciler
 	connectors.Inputs
 	*memory
-	now time.Time
+	now     time.Time
+	objects owned.Objects
 
 	// user is nil if the set has no KafkaUser yet.
 	user   *v1beta1.KafkaUser
@@ -143,6 +128,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		return reconcile.Result{}, err
 	}
 	s := &scope{Reconciler: r, Inputs: connectors.Inputs{Set: set}, memory: r.memoryOf(set), now: r.Clock.Now()}
+	s.objects = owned.Objects{Kind: kind, Owner: set, Reader: r.Reader, Applier: s.applier}
 	if !set.DeletionTimestamp.IsZero() {
 		return s.finalize(ctx)
 	}
@@ -151,7 +137,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		s.report.Verdicts = connectors.Unsurveyed(set, s.wanted)
 	}
 	err = s.writeStatus(ctx)
-	return reconcile.Result{RequeueAfter: s.pace.Next(s.now, fastestPoll, slowestPoll)}, err
+	if err != nil {
+		return reconcile.Result{}, err
+	}
+	return reconcile.Result{RequeueAfter: s.pace.Next(s.now, fastestPoll, slowestPoll)}, nil
 }
 
 func (r *Reconciler) memoryOf(set *v1beta1.KafkaConnectorSet) *memory {
@@ -199,31 +188,14 @@ func (s *scope) run(ctx context.Context) error {
 	return nil
 }
 
-// problem is an error with a reason for the status.
-type problem connectors.Problem
-
-func (p problem) Error() string { return p.Message }
-
-func errorOf(p connectors.Problem) error {
-	if !p.Exists() {
-		return nil
-	}
-	return problem(p)
-}
-
-func problemf(reason, format string, args ...any) error {
-	return problem{reason, fmt.Sprintf(format, args...)}
-}
-
 // note adds an error to the report.
 func (s *scope) note(err error) connectors.Problem {
 	if err == nil {
 		return connectors.Problem{}
 	}
-	p := problem{connectors.ReasonError, err.Error()}
-	errors.As(err, &p)
-	s.report.Problems = append(s.report.Problems, connectors.Problem(p))
-	return connectors.Problem(p)
+	p := pass.Explain(connectors.ReasonError, err)
+	s.report.Problems = append(s.report.Problems, p)
+	return p
 }
 
 func (s *scope) events() pass.Events { return pass.Events{Recorder: s.Recorder, Regarding: s.Set} }
@@ -232,17 +204,15 @@ func (s *scope) writeStatus(ctx context.Context) error {
 	s.report.Claims = s.Claims()
 	status := connectors.Status(s.Set, s.report, s.now)
 	table.Set(client.ObjectKeyFromObject(s.Set), seriesOf(status, s.report.Verdicts))
-	if semantic.Equal(status, s.Set.Status) {
-		return nil
-	}
-	s.pace.Changed(s.now)
-	changed := s.Set.DeepCopy()
-	changed.Status = status
-	if err := s.Client.Status().Patch(ctx, changed, client.MergeFrom(s.Set), fieldOwner); err != nil {
-		return client.IgnoreNotFound(fmt.Errorf("writing status: %w", err))
-	}
-	for _, condition := range status.Conditions {
-		s.events().Announce(s.Set.Status.Conditions, condition, pass.EventPolicy{Quiet: connectors.PassingReasons})
-	}
-	return nil
+	_, err := s.writer().Status(ctx, s.Set, status, func() {
+		s.pace.Changed(s.now)
+		for _, condition := range status.Conditions {
+			s.events().Announce(s.Set.Status.Conditions, condition, pass.EventPolicy{Quiet: connectors.PassingReasons})
+		}
+	})
+	return err
+}
+
+func (r *Reconciler) writer() pass.Writer[*v1beta1.KafkaConnectorSet] {
+	return pass.Writer[*v1beta1.KafkaConnectorSet]{Client: r.Client, Owner: v1beta1.OwnerBroker}
 }

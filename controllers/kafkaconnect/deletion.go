@@ -9,7 +9,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -18,7 +17,7 @@ import (
 )
 
 func (s *scope) addFinalizer(ctx context.Context) error {
-	return s.editFinalizer(ctx, controllerutil.AddFinalizer)
+	return s.setFinalizer(ctx, true)
 }
 
 // finalize stops the workers, which commit their offsets. Kubernetes then deletes the KafkaUser with the set.
@@ -28,7 +27,7 @@ func (s *scope) finalize(ctx context.Context) (reconcile.Result, error) {
 		return reconcile.Result{}, nil
 	}
 	if controllerutil.ContainsFinalizer(s.Set, metav1.FinalizerOrphanDependents) {
-		return reconcile.Result{}, s.editFinalizer(ctx, controllerutil.RemoveFinalizer)
+		return reconcile.Result{}, s.setFinalizer(ctx, false)
 	}
 	haveStopped, err := s.stopWorkers(ctx)
 	if err != nil {
@@ -40,7 +39,7 @@ func (s *scope) finalize(ctx context.Context) (reconcile.Result, error) {
 	for _, c := range s.Set.Spec.Connectors {
 		announce(s.events(), c.Name, connectors.Deletion(c.Name, string(c.Class)))
 	}
-	return reconcile.Result{}, s.editFinalizer(ctx, controllerutil.RemoveFinalizer)
+	return reconcile.Result{}, s.setFinalizer(ctx, false)
 }
 
 func (s *scope) stopWorkers(ctx context.Context) (haveStopped bool, _ error) {
@@ -59,7 +58,7 @@ func (s *scope) stopWorkers(ctx context.Context) (haveStopped bool, _ error) {
 
 // yieldGroup fails, and stops the set's workers, if another set has its group.
 func (s *scope) yieldGroup(ctx context.Context) error {
-	taken := errorOf(s.CheckOwner(len(s.report.Workers) > 0))
+	taken := s.CheckOwner(len(s.report.Workers) > 0).Err()
 	if taken == nil {
 		return nil
 	}
@@ -77,15 +76,7 @@ func (s *scope) deleteAllWorkers(ctx context.Context) error {
 	return s.deleteWorkers(ctx, deployments)
 }
 
-func (s *scope) editFinalizer(ctx context.Context, edit func(client.Object, string) bool) error {
-	changed := s.Set.DeepCopy()
-	isChanged := edit(changed, v1beta1.FinalizerConnectorSet)
-	if !isChanged {
-		return nil
-	}
-	if err := s.Client.Patch(ctx, changed, client.MergeFromWithOptions(s.Set, client.MergeFromWithOptimisticLock{}), fieldOwner); err != nil {
-		return client.IgnoreNotFound(fmt.Errorf("changing the finalizer: %w", err))
-	}
-	s.Set = changed
-	return nil
+func (s *scope) setFinalizer(ctx context.Context, isWanted bool) (err error) {
+	s.Set, err = s.writer().Finalizer(ctx, s.Set, v1beta1.FinalizerConnectorSet, isWanted)
+	return err
 }

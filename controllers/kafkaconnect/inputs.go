@@ -17,11 +17,8 @@ import (
 	"koperator.dev/koperator/controllers/kafkaconnect/internal/connectors"
 	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/metadata"
+	pass "koperator.dev/koperator/internal/reconcile"
 )
-
-func (s *scope) key(name string) client.ObjectKey {
-	return client.ObjectKey{Namespace: s.Set.Namespace, Name: name}
-}
 
 func (s *scope) ours() []client.ListOption {
 	return []client.ListOption{client.InNamespace(s.Set.Namespace), client.MatchingLabels(connect.Selector(s.Set))}
@@ -41,7 +38,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	kc, name := &v1beta1.KafkaCluster{}, s.Set.Spec.ClusterRef.From(s.Set.Namespace)
 	err := s.Client.Get(ctx, name, kc)
 	if apierrors.IsNotFound(err) {
-		return problemf(connectors.ReasonClusterNotFound, "there is no KafkaCluster %s in namespace %s: check spec.clusterRef", name.Name, name.Namespace)
+		return pass.Problemf(connectors.ReasonClusterNotFound, "there is no KafkaCluster %s in namespace %s: check spec.clusterRef", name.Name, name.Namespace).Err()
 	}
 	if err != nil {
 		return err
@@ -52,11 +49,11 @@ func (s *scope) readCluster(ctx context.Context) error {
 	}
 	s.Cluster = kc
 	s.Rights = rights.Rights
-	s.applier = s.applier.With(metadata.Of(kc.Spec.CommonMetadata))
+	s.objects.Applier = s.applier.With(metadata.Of(kc.Spec.CommonMetadata))
 	if kc.Spec.Stopped || meta.IsStatusConditionFalse(kc.Status.Conditions, v1beta1.ConditionKafkaReachable) {
-		s.note(problemf(connectors.ReasonClusterNotReady, "the KafkaCluster %s is stopped or does not answer", kc.Name))
+		s.note(pass.Problemf(connectors.ReasonClusterNotReady, "the KafkaCluster %s is stopped or does not answer", kc.Name).Err())
 	}
-	return errorOf(s.CheckAccess())
+	return s.CheckAccess().Err()
 }
 
 func (s *scope) readOtherSets(ctx context.Context) error {
@@ -75,33 +72,31 @@ func (s *scope) readOtherSets(ctx context.Context) error {
 	return nil
 }
 
-func (s *scope) readUser(ctx context.Context) error {
-	user := &v1beta1.KafkaUser{}
-	exists, err := s.getOurs(ctx, s.Reader, connect.Name(s.Set), user)
-	if exists {
-		s.user = user
-		s.Seen.ACLs = user.Spec.ACLs
+func (s *scope) readUser(ctx context.Context) (err error) {
+	s.user, err = s.objects.User(ctx, connect.Name(s.Set))
+	if s.user != nil {
+		s.Seen.ACLs = s.user.Spec.ACLs
 	}
 	return err
 }
 
 // applyIdentity keeps the set's own Secret.
 func (s *scope) applyIdentity(ctx context.Context) error {
-	live, name := &corev1.Secret{}, connect.Name(s.Set)
-	exists, err := s.getOurs(ctx, s.Reader, name, live)
+	secret := &corev1.Secret{}
+	live, err := s.objects.Get(ctx, connect.Name(s.Set), secret)
 	if err != nil {
 		return s.explain(err)
 	}
-	s.Identity = live.Data
-	version := fmt.Sprint(live.ResourceVersion, " ", s.Cluster.Generation)
-	if exists && s.verified.Has("Secret", version, s.now) {
+	s.Identity = secret.Data
+	version := fmt.Sprint(secret.ResourceVersion, " ", s.Cluster.Generation)
+	if live != nil && s.verified.Has("Secret", version, s.now) {
 		return nil
 	}
-	s.Identity, err = connectors.Identity(s.Set, s.Cluster, live.Data, s.now, rand.Reader)
+	s.Identity, err = connectors.Identity(s.Set, s.Cluster, secret.Data, s.now, rand.Reader)
 	if err != nil {
 		return err
 	}
-	if _, err := s.applier.Replace(ctx, connectors.Secret(s.Set, s.Identity), orNil(exists, live)); err != nil {
+	if _, err := s.objects.Applier.Replace(ctx, connectors.Secret(s.Set, s.Identity), live); err != nil {
 		return s.explain(err)
 	}
 	s.verified.Set("Secret", version, s.now)
@@ -112,11 +107,11 @@ func (s *scope) readSecrets(ctx context.Context) error {
 	s.Secrets = connectors.Secrets{}
 	names, size := connectors.SecretNames(s.Set), 0
 	if len(names) > maxSecrets {
-		return problemf(connectors.ReasonLimitExceeded, "the set refers to more than %d Secrets: put several keys into one, or split the set", maxSecrets)
+		return pass.Problemf(connectors.ReasonLimitExceeded, "the set refers to more than %d Secrets: put several keys into one, or split the set", maxSecrets).Err()
 	}
 	for _, name := range names {
 		secret := &corev1.Secret{}
-		err := s.Reader.Get(ctx, s.key(name), secret)
+		err := s.Reader.Get(ctx, s.objects.Key(name), secret)
 		if apierrors.IsNotFound(err) {
 			continue
 		}
@@ -126,7 +121,7 @@ func (s *scope) readSecrets(ctx context.Context) error {
 		s.Secrets[name] = secret.Data
 		size += sizeOf(secret)
 		if size > maxSecretBytes {
-			return problemf(connectors.ReasonLimitExceeded, "the set's Secrets hold more than %d MiB: move large keys that it does not use to other Secrets", maxSecretBytes>>20)
+			return pass.Problemf(connectors.ReasonLimitExceeded, "the set's Secrets hold more than %d MiB: move large keys that it does not use to other Secrets", maxSecretBytes>>20).Err()
 		}
 	}
 	return nil
@@ -144,6 +139,6 @@ func (s *scope) explain(err error) error {
 	if !apierrors.IsForbidden(err) {
 		return err
 	}
-	return problemf(connectors.ReasonSecretsForbidden, "%v. To grant Koperator the RBAC permissions: kubectl create rolebinding broker-manager-secrets --namespace=%s "+
-		"--clusterrole=koperator-broker-manager-secrets --serviceaccount=%s:broker-manager", err, s.Set.Namespace, cmp.Or(s.Namespace, "koperator-system"))
+	return pass.Problemf(connectors.ReasonSecretsForbidden, "%v. To grant Koperator the RBAC permissions: kubectl create rolebinding broker-manager-secrets --namespace=%s "+
+		"--clusterrole=koperator-broker-manager-secrets --serviceaccount=%s:broker-manager", err, s.Set.Namespace, cmp.Or(s.Namespace, "koperator-system")).Err()
 }

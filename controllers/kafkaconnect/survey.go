@@ -110,7 +110,7 @@ func (s *scope) checkMembers(ctx context.Context, serving []*link) {
 func (s *scope) readConnectors(ctx context.Context, serving []*link) (failure error) {
 	joined := slices.DeleteFunc(slices.Clone(serving), func(l *link) bool { return !l.hasJoined })
 	if len(joined) == 0 && len(serving) > 0 {
-		return errorOf(connectors.NotJoined(serving[0].worker, serving[0].whyNotJoined))
+		return connectors.NotJoined(serving[0].worker, serving[0].whyNotJoined).Err()
 	}
 	for _, l := range joined[:min(len(joined), 2)] {
 		all, err := l.Connectors(ctx)
@@ -124,7 +124,7 @@ func (s *scope) readConnectors(ctx context.Context, serving []*link) (failure er
 			s.asked = l
 			return nil
 		}
-		failure = errorOf(connectors.Unanswered(l.worker, err))
+		failure = connectors.Unanswered(l.worker, err).Err()
 	}
 	return failure
 }

@@ -15,13 +15,14 @@ import (
 	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/namespaces"
+	pass "koperator.dev/koperator/internal/reconcile"
 )
 
 // applyWorkers returns why a worker that serves may lack a plugin or a Secret's value.
 func (s *scope) applyWorkers(ctx context.Context, withoutAccess connectors.Problem) connectors.Problem {
 	templates, mistake := s.Templates(s.wanted, s.report.Workers)
 	if mistake.Exists() {
-		return s.note(errorOf(mistake))
+		return s.note(mistake.Err())
 	}
 	if !connectors.IsSettled(s.wanted, s.survey) {
 		connectors.KeepSecrets(templates, s.report.Workers)
@@ -36,7 +37,7 @@ func (s *scope) applyWorkers(ctx context.Context, withoutAccess connectors.Probl
 	if plan.AreCurrent {
 		return connectors.Problem{}
 	}
-	return s.note(problemf(connectors.ReasonStarting, "restarting the workers with new settings or Secrets"))
+	return s.note(pass.Problemf(connectors.ReasonStarting, "restarting the workers with new settings or Secrets").Err())
 }
 
 func (s *scope) deleteWorkers(ctx context.Context, deployments []*appsv1.Deployment) (failures error) {
@@ -61,7 +62,7 @@ func (s *scope) updateWorkers(ctx context.Context, updates []connectors.Update) 
 	}
 	platform := connectors.Platform{ExporterImage: s.JMXExporterImage, Registry: s.DefaultRegistry, Namespace: namespace}
 	for _, u := range updates {
-		if err := s.apply(ctx, u.Name, s.Deployment(u.Template, platform), &appsv1.Deployment{}); err != nil {
+		if _, err := s.objects.Apply(ctx, u.Name, s.Deployment(u.Template, platform), &appsv1.Deployment{}); err != nil {
 			return err
 		}
 		if u.Why != "" {
@@ -85,7 +86,7 @@ func (s *scope) checkGroup(ctx context.Context) error {
 	}
 	admin, name := s.Clients.Present(client.ObjectKeyFromObject(s.Cluster).String()), connect.Group(s.Set)
 	if admin == nil {
-		return problemf(connectors.ReasonStarting, "waiting for Kafka to answer")
+		return pass.Problemf(connectors.ReasonStarting, "waiting for Kafka to answer").Err()
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
@@ -94,7 +95,7 @@ func (s *scope) checkGroup(ctx context.Context) error {
 		return fmt.Errorf("looking for other workers: %w", err)
 	}
 	if group := groups[name]; group != nil && group.Members > 0 {
-		return problemf(connectors.ReasonGroupInUse, "the group %s has %d members: stop the other workers, or create this set with another groupID", name, group.Members)
+		return pass.Problemf(connectors.ReasonGroupInUse, "the group %s has %d members: stop the other workers, or create this set with another groupID", name, group.Members).Err()
 	}
 	return nil
 }

@@ -26,19 +26,13 @@ import (
 	pass "koperator.dev/koperator/internal/reconcile"
 )
 
-// Clients has the client of each Kafka cluster that the KafkaCluster's own controller has connected to.
-type Clients interface {
-	// Present is nil if there is none.
-	Present(key string) kafka.Admin
-}
-
 // Reconciler reconciles the KafkaRestores of KafkaClusters.
 type Reconciler struct {
 	Client client.Client
 	// Reader reads past the cache. A stale status or annotation would repeat a restore.
 	Reader   client.Reader
 	Recorder events.EventRecorder
-	Clients  Clients
+	Clients  kafka.Clients
 	Clock    clock.PassiveClock
 	// Image returns broker-manager's image.
 	Image func(context.Context) (string, error)
@@ -196,7 +190,8 @@ func (s *scope) advanceEach(ctx context.Context) (failures error) {
 		}
 		state, err := step(ctx, r)
 		if err != nil {
-			state = state.Blocked(pass.Explain([]error{err}, restores.ReasonError))
+			problem := pass.Explain(restores.ReasonError, err)
+			state = state.Blocked(problem.Reason, problem.Message)
 			s.pods.keepsAll = s.pods.keepsAll || s.owns(*r)
 		}
 		failures = errors.Join(failures, s.report(ctx, r, state))

@@ -15,6 +15,7 @@ import (
 	"koperator.dev/koperator/internal/backup/journal"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/metadata"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 const journalType corev1.SecretType = v1beta1.LabelRestore
@@ -75,5 +76,5 @@ func (j *journalSecret) write(ctx context.Context, next journal.Journal) (*corev
 	if j.stored == nil {
 		return secret, j.client.Create(ctx, secret, fieldOwner)
 	}
-	return secret, j.client.Patch(ctx, secret, client.MergeFromWithOptions(j.stored, client.MergeFromWithOptimisticLock{}), fieldOwner)
+	return secret, j.client.Patch(ctx, secret, reconcile.UnlessChanged(j.stored), fieldOwner)
 }

@@ -38,8 +38,9 @@ func (s *scope) standBy(ctx context.Context, r *v1beta1.KafkaRestore) error {
 		found, err = s.inspect(ctx, r, location)
 	}
 	if err != nil {
+		problem := reconcile.Explain(restores.ReasonSourceUnreadable, err)
 		found = &restores.Inspection{Location: location}
-		found.Reason, found.Problem = reconcile.Explain([]error{err}, restores.ReasonSourceUnreadable)
+		found.Reason, found.Problem = problem.Reason, problem.Message
 	}
 	if found == nil {
 		return nil

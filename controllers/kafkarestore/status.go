@@ -3,14 +3,10 @@ package kafkarestore
 import (
 	"context"
 	"errors"
-	"fmt"
-
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/restores"
 	"koperator.dev/koperator/internal/reconcile"
-	"koperator.dev/koperator/internal/semantic"
 )
 
 // reportAll gives every unfinished restore the same problem.
@@ -41,17 +37,15 @@ func (s *scope) report(ctx context.Context, r *v1beta1.KafkaRestore, state resto
 }
 
 func (s *scope) writeStatus(ctx context.Context, r *v1beta1.KafkaRestore, status v1beta1.KafkaRestoreStatus) error {
-	changed := r.DeepCopy()
-	changed.Status = status
-	if semantic.Equal(changed.Status, r.Status) {
-		return nil
-	}
-	if err := s.Client.Status().Patch(ctx, changed, client.MergeFromWithOptions(r, client.MergeFromWithOptimisticLock{}), fieldOwner); err != nil {
-		return fmt.Errorf("writing the status of KafkaRestore %s: %w", r.Name, err)
-	}
-	for _, condition := range changed.Status.Conditions {
-		reconcile.Events{Recorder: s.Recorder, Regarding: r}.Announce(r.Status.Conditions, condition, reconcile.EventPolicy{})
-	}
-	*r = *changed
-	return nil
+	written, err := s.writer().Status(ctx, r, status, func() {
+		for _, condition := range status.Conditions {
+			reconcile.Events{Recorder: s.Recorder, Regarding: r}.Announce(r.Status.Conditions, condition, reconcile.EventPolicy{})
+		}
+	})
+	*r = *written
+	return err
+}
+
+func (r *Reconciler) writer() reconcile.Writer[*v1beta1.KafkaRestore] {
+	return reconcile.Writer[*v1beta1.KafkaRestore]{Client: r.Client, Owner: v1beta1.OwnerBroker}
 }

@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/restores"
@@ -53,7 +52,7 @@ func (s *scope) save(ctx context.Context, a *journal.Attempt) error {
 
 // begin is enter for the first stage of a KafkaRestore.
 func (s *scope) begin(ctx context.Context, r *v1beta1.KafkaRestore, a *journal.Attempt) error {
-	if err := s.editFinalizer(ctx, r, controllerutil.AddFinalizer); err != nil {
+	if err := s.setFinalizer(ctx, r, true); err != nil {
 		return err
 	}
 	return s.enter(ctx, a)
@@ -129,21 +128,14 @@ func (s *scope) annotate(ctx context.Context, wanted map[string]string) error {
 func (s *scope) releaseFinalizers(ctx context.Context, running *journal.Attempt) (err error) {
 	for i, r := range s.restores {
 		if running == nil || running.Name != r.Name {
-			err = errors.Join(err, client.IgnoreNotFound(s.editFinalizer(ctx, &s.restores[i], controllerutil.RemoveFinalizer)))
+			err = errors.Join(err, s.setFinalizer(ctx, &s.restores[i], false))
 		}
 	}
 	return err
 }
 
-func (s *scope) editFinalizer(ctx context.Context, r *v1beta1.KafkaRestore, edit func(client.Object, string) bool) error {
-	changed := r.DeepCopy()
-	isChanged := edit(changed, v1beta1.FinalizerRestore)
-	if !isChanged {
-		return nil
-	}
-	if err := s.Client.Patch(ctx, changed, client.MergeFromWithOptions(r, client.MergeFromWithOptimisticLock{}), fieldOwner); err != nil {
-		return fmt.Errorf("changing the finalizer: %w", err)
-	}
-	*r = *changed
-	return nil
+func (s *scope) setFinalizer(ctx context.Context, r *v1beta1.KafkaRestore, isWanted bool) error {
+	written, err := s.writer().Finalizer(ctx, r, v1beta1.FinalizerRestore, isWanted)
+	*r = *written
+	return err
 }

@@ -79,23 +79,17 @@ func (t *topic) isRecorded(now ownership) bool {
 		controllerutil.ContainsFinalizer(t, v1beta1.FinalizerTopic) == t.needsFinalizer(now)
 }
 
-func (s *scope) writeOwnership(ctx context.Context, t *topic, now ownership) error {
-	changed := t.DeepCopy()
-	delete(changed.Annotations, v1beta1.AnnotationTopicConfig)
-	controllerutil.RemoveFinalizer(changed, v1beta1.FinalizerTopic)
-	if now.isManaged {
-		metav1.SetMetaDataAnnotation(&changed.ObjectMeta, v1beta1.AnnotationTopicConfig, string(t.UID)+" "+strings.Join(now.keys, ","))
-	}
-	if now.isLowered {
-		changed.Annotations[v1beta1.AnnotationTopicConfig] += loweredSuffix
-	}
-	if t.needsFinalizer(now) {
-		controllerutil.AddFinalizer(changed, v1beta1.FinalizerTopic)
-	}
-	err := s.patch(ctx, changed, t.KafkaTopic)
-	if err == nil {
-		t.KafkaTopic = changed
-	}
+func (s *scope) writeOwnership(ctx context.Context, t *topic, now ownership) (err error) {
+	t.KafkaTopic, err = s.writer().Edit(ctx, t.KafkaTopic, func(changed *v1beta1.KafkaTopic) {
+		delete(changed.Annotations, v1beta1.AnnotationTopicConfig)
+		if now.isManaged {
+			metav1.SetMetaDataAnnotation(&changed.ObjectMeta, v1beta1.AnnotationTopicConfig, string(t.UID)+" "+strings.Join(now.keys, ","))
+		}
+		if now.isLowered {
+			changed.Annotations[v1beta1.AnnotationTopicConfig] += loweredSuffix
+		}
+		reconcile.SetFinalizer(changed, v1beta1.FinalizerTopic, t.needsFinalizer(now))
+	})
 	return err
 }
 

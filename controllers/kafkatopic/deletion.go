@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/tenants"
@@ -32,7 +31,7 @@ type usage struct {
 	// isRead: a group was reading.
 	isRead bool
 	// why is why the topic could not be deleted then.
-	why verdict
+	why reconcile.Problem
 }
 
 // deleteTopics deletes the topics of deleted KafkaTopics, and removes the finalizers that are no longer needed.
@@ -108,12 +107,8 @@ func (s *scope) stillLeaving(ctx context.Context, topics []*topic) []*topic {
 }
 
 func (s *scope) removeFinalizer(ctx context.Context, t *topic) error {
-	changed := t.DeepCopy()
-	controllerutil.RemoveFinalizer(changed, v1beta1.FinalizerTopic)
-	if err := s.patch(ctx, changed, t.KafkaTopic); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("removing the finalizer of %s: %w", t.Name, err)
-	}
-	return nil
+	_, err := s.writer().Finalizer(ctx, t.KafkaTopic, v1beta1.FinalizerTopic, false)
+	return err
 }
 
 // whyRetained says why the topic of a deleted KafkaTopic is kept; empty if it is to be deleted.
@@ -134,7 +129,7 @@ func (s *scope) whyRetained(ctx context.Context, t *topic) string {
 	case t.fails:
 		return ""
 	case !t.isOwner:
-		return "the KafkaTopic did not manage it: " + t.problem.message
+		return "the KafkaTopic did not manage it: " + t.problem.Message
 	case t.Spec.Paused:
 		return "spec.paused is true"
 	case t.actual == nil:

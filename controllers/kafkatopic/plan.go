@@ -10,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // plan holds the changes to make to a topic, and the problem that prevents others.
@@ -28,11 +29,8 @@ type plan struct {
 	// restores: config restores min.insync.replicas, and changes nothing else.
 	restores bool
 	// problem says why the topic cannot match its spec.
-	problem verdict
+	problem reconcile.Problem
 }
-
-// verdict is a condition's reason and message.
-type verdict struct{ reason, message string }
 
 // changes reports whether this controller must change Kafka. Other controllers change the replication factor.
 func (p plan) changes() bool {
@@ -54,26 +52,27 @@ func (p plan) ownership() ownership {
 
 // planFor compares a topic with its spec. actual is nil if it does not exist.
 func planFor(name string, spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, known ownership, brokers int32) plan {
-	var noReplicas verdict
+	var noReplicas reconcile.Problem
 	if spec.ReplicationFactor > brokers {
-		noReplicas = verdict{"TooFewBrokers", fmt.Sprintf("replication factor %d needs as many brokers, but the cluster has %d: "+
-			"add brokers, or lower spec.replicationFactor", spec.ReplicationFactor, brokers)}
+		noReplicas = reconcile.Problemf("TooFewBrokers", "replication factor %d needs as many brokers, but the cluster has %d: "+
+			"add brokers, or lower spec.replicationFactor", spec.ReplicationFactor, brokers)
+
 	}
 	return planUnless(noReplicas, name, spec, actual, known, brokers)
 }
 
 // planUnless is planFor with a reason, if there is one, why the topic can get no new replica. An existing topic still gets its config.
-func planUnless(noReplicas verdict, name string, spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, known ownership, brokers int32) plan {
-	wanted, isBlocked := configOf(spec), noReplicas.reason != ""
+func planUnless(noReplicas reconcile.Problem, name string, spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, known ownership, brokers int32) plan {
+	wanted, isBlocked := configOf(spec), noReplicas.Reason != ""
 	// Keep the ownership, and with it the finalizer.
-	nothing := func(problem verdict) plan {
+	nothing := func(problem reconcile.Problem) plan {
 		p := planToLeave(spec, actual, known, true)
 		p.problem = problem
 		return p
 	}
 	switch invalid := whyInvalid(wanted); {
 	case invalid != "":
-		return nothing(verdict{"InvalidConfig", invalid})
+		return nothing(reconcile.Problem{Reason: "InvalidConfig", Message: invalid})
 	case actual == nil && isBlocked:
 		return nothing(noReplicas)
 	case actual == nil:
@@ -85,8 +84,8 @@ func planUnless(noReplicas verdict, name string, spec *v1beta1.KafkaTopicSpec, a
 	}
 	p := compare(spec, wanted, actual, known.keys)
 	if differences := p.differences(spec, actual); !known.isManaged && !spec.Adopt && len(differences) > 0 {
-		return plan{problem: verdict{"TopicExists", fmt.Sprintf("the topic already exists and differs from the spec: %s. Correct the spec, or set spec.adopt to true to change the topic",
-			strings.Join(differences, ", "))}}
+		return plan{problem: reconcile.Problemf("TopicExists", "the topic already exists and differs from the spec: %s. Correct the spec, or set spec.adopt to true to change the topic",
+			strings.Join(differences, ", "))}
 	}
 	if isBlocked {
 		p.replicas = 0
@@ -104,7 +103,7 @@ func planUnless(noReplicas verdict, name string, spec *v1beta1.KafkaTopicSpec, a
 		p.config, p.keys, p.restores = back.config, back.keys, true
 	case p.outnumbersReplicas(spec, actual, brokers):
 		p = p.withoutMinInSync(known)
-		noReplicas.message += ". " + minInSync + " waits too, because the topic could reject acks=all writes"
+		noReplicas.Message += ". " + minInSync + " waits too, because the topic could reject acks=all writes"
 	}
 	if isBlocked { // a new partition needs new replicas too
 		p.partitions, p.replicas, p.problem = 0, 0, noReplicas
@@ -191,7 +190,7 @@ func compare(spec *v1beta1.KafkaTopicSpec, wanted map[string]string, actual *kaf
 	case spec.Partitions > actual.Partitions:
 		p.partitions = spec.Partitions
 	case spec.Partitions > 0 && spec.Partitions < actual.Partitions:
-		p.problem = verdict{"PartitionsCannotShrink", fmt.Sprintf("the topic has %d partitions, and Kafka cannot remove any: set spec.partitions to %d, or create another topic", actual.Partitions, actual.Partitions)}
+		p.problem = reconcile.Problemf("PartitionsCannotShrink", "the topic has %d partitions, and Kafka cannot remove any: set spec.partitions to %d, or create another topic", actual.Partitions, actual.Partitions)
 	}
 	if spec.ReplicationFactor > 0 && otherFactor(actual, spec.ReplicationFactor) > 0 {
 		p.replicas = spec.ReplicationFactor

@@ -7,6 +7,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 func TestPlan(t *testing.T) {
@@ -109,10 +110,10 @@ func TestPlan(t *testing.T) {
 		},
 	} {
 		got := planFor("t", &c.spec, c.actual, c.known, 3)
-		if (c.problem == "") != (got.problem.message == "") || !strings.Contains(got.problem.message, c.problem) {
-			t.Errorf("%s: got %q, want %q", name, got.problem.message, c.problem)
+		if (c.problem == "") != (got.problem.Message == "") || !strings.Contains(got.problem.Message, c.problem) {
+			t.Errorf("%s: got %q, want %q", name, got.problem.Message, c.problem)
 		}
-		got.problem = verdict{}
+		got.problem = reconcile.Problem{}
 		if !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s:\n got %+v\nwant %+v", name, got, c.want)
 		}

@@ -62,7 +62,7 @@ type topic struct {
 	actual *kafka.Topic
 	plan   plan
 	// problem says why the topic is not ready. fails marks a problem that may be transient.
-	problem verdict
+	problem pass.Problem
 	fails   bool
 	// refused: Kafka has refused the plan a short time ago.
 	refused bool
@@ -76,10 +76,10 @@ func nameOf(t *v1beta1.KafkaTopic) string { return cmp.Or(t.Spec.Name, t.Name) }
 // what happens to them.
 func (t *topic) refuse(reason, format string, args ...any) {
 	switch t.problem {
-	case verdict{}:
-		t.problem = verdict{reason, fmt.Sprintf(format, args...)}
+	case pass.Problem{}:
+		t.problem = pass.Problem{Reason: reason, Message: fmt.Sprintf(format, args...)}
 	case t.plan.problem:
-		t.problem.message += ". Also: " + fmt.Sprintf(format, args...)
+		t.problem.Message += ". Also: " + fmt.Sprintf(format, args...)
 	}
 }
 
@@ -173,7 +173,7 @@ func (s *scope) assignOwners() {
 		if own := s.permissions[t.Namespace]; own == nil {
 			// It still owns the topic, or another KafkaTopic could adopt or delete it.
 			t.fail("Failed", fmt.Errorf("the labels of namespace %s could not be read", t.Namespace))
-		} else if t.checkOwner(s.name, *own); t.problem.reason != "" {
+		} else if t.checkOwner(s.name, *own); t.problem.Reason != "" {
 			continue
 		}
 		if owner := owners[t.name]; owner != nil {
@@ -277,7 +277,7 @@ func (s *scope) planOf(ctx context.Context, t *topic) plan {
 		}
 		p := planFor(t.name, s.specOf(t), t.actual, known, s.brokers)
 		if t.isLosing && p.lowers && !t.actual.IsCopying { // soon no KafkaTopic could restore min.insync.replicas
-			losing := verdict{reasonChanging, "no replicas are added because the namespace is losing permission to manage the topic: check the namespace's labels"}
+			losing := pass.Problem{Reason: reasonChanging, Message: "no replicas are added because the namespace is losing permission to manage the topic: check the namespace's labels"}
 			p = planUnless(losing, t.name, s.specOf(t), t.actual, known, s.brokers)
 		}
 		return p
@@ -359,11 +359,6 @@ func (s *scope) settle() {
 	}
 }
 
-// patch writes the changes with an optimistic lock.
-func (s *scope) patch(ctx context.Context, changed, read *v1beta1.KafkaTopic) error {
-	return s.Client.Patch(ctx, changed, unlessChanged(read), client.FieldOwner(v1beta1.OwnerBroker))
-}
-
-func unlessChanged(read *v1beta1.KafkaTopic) client.Patch {
-	return client.MergeFromWithOptions(read, client.MergeFromWithOptimisticLock{})
+func (r *Reconciler) writer() pass.Writer[*v1beta1.KafkaTopic] {
+	return pass.Writer[*v1beta1.KafkaTopic]{Client: r.Client, Owner: v1beta1.OwnerBroker}
 }

@@ -61,7 +61,7 @@ func (s *scope) forgetGone() {
 
 // noteSettled remembers a topic whose status is right, unless it waits for something.
 func (s *scope) noteSettled(t *topic) {
-	if t.actual != nil && t.problem.reason == "" && !t.fails && !t.isDeleted() && !t.isDue() && t.plan.replicas == 0 {
+	if t.actual != nil && t.problem.Reason == "" && !t.fails && !t.isDeleted() && !t.isDue() && t.plan.replicas == 0 {
 		s.memory.settled[t.name] = settled{uid: t.UID, version: t.ResourceVersion, actual: *t.actual, outage: s.memory.outages[t.name]}
 	}
 }

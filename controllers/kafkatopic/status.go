@@ -10,7 +10,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/replication"
@@ -53,8 +52,8 @@ func (s *scope) writeStatus(ctx context.Context) error {
 		switch {
 		case apierrors.IsConflict(err):
 			s.Again(whileChanging) // not every change of the status starts a pass
-		case client.IgnoreNotFound(err) != nil:
-			changed[i].fail("Failed", fmt.Errorf("writing status: %w", err))
+		case err != nil:
+			changed[i].fail("Failed", err)
 		}
 	}
 	return nil
@@ -69,27 +68,24 @@ func isSame(a, b v1beta1.KafkaTopicStatus) bool {
 
 // isChanging reports whether a topic is about to change or to go. The next pass, a moment later, sees the result.
 func (t *topic) isChanging() bool {
-	return t.problem.reason == "" && (t.isLeaving() || t.plan.changes())
+	return t.problem.Reason == "" && (t.isLeaving() || t.plan.changes())
 }
 
 func (s *scope) report(ctx context.Context, t *topic) error {
-	changed := t.DeepCopy()
-	changed.Status = s.status(t)
-	// A stale leader must not overwrite its successor's status.
-	if err := s.Client.Status().Patch(ctx, changed, unlessChanged(t.KafkaTopic), client.FieldOwner(v1beta1.OwnerBroker)); err != nil {
-		return err
-	}
-	events := reconcile.Events{Recorder: s.Recorder, Regarding: t.KafkaTopic}
-	events.LogConditions(t.Status.Conditions, changed.Status.Conditions)
-	isNews := reconcile.IsNewReason(t.Status.Conditions, v1beta1.ConditionReady, t.problem.reason)
-	if t.problem.reason != "" && !t.fails && isNews { // avoids an Event per topic during a Kafka outage
-		events.Record(corev1.EventTypeWarning, t.problem.reason, "Reconcile", "%s", t.problem.message)
-	}
-	return nil
+	status := s.status(t)
+	_, err := s.writer().Status(ctx, t.KafkaTopic, status, func() {
+		events := reconcile.Events{Recorder: s.Recorder, Regarding: t.KafkaTopic}
+		events.LogConditions(t.Status.Conditions, status.Conditions)
+		isNews := reconcile.IsNewReason(t.Status.Conditions, v1beta1.ConditionReady, t.problem.Reason)
+		if t.problem.Reason != "" && !t.fails && isNews { // avoids an Event per topic during a Kafka outage
+			events.Record(corev1.EventTypeWarning, t.problem.Reason, "Reconcile", "%s", t.problem.Message)
+		}
+	})
+	return err
 }
 
 func (s *scope) status(t *topic) v1beta1.KafkaTopicStatus {
-	isOutage := s.admin == nil && t.problem.reason == reasonUnreachable
+	isOutage := s.admin == nil && t.problem.Reason == reasonUnreachable
 	isStatusCurrent := !t.isDeleted() && t.Status.ObservedGeneration == t.Generation && !t.wasRefused()
 	if isOutage && isStatusCurrent {
 		return t.Status // the KafkaCluster reports the outage, instead of ten thousand topics
@@ -109,8 +105,8 @@ func (s *scope) status(t *topic) v1beta1.KafkaTopicStatus {
 	status.Managed, status.ManagedConfig = &known.isManaged, known.keys
 	isReady, reason, message := true, reasonReady, ""
 	switch {
-	case t.problem.reason != "":
-		isReady, reason, message = false, t.problem.reason, t.problem.message
+	case t.problem.Reason != "":
+		isReady, reason, message = false, t.problem.Reason, t.problem.Message
 	case t.Spec.Paused:
 		reason, message = "Paused", "Koperator does not reconcile the topic because spec.paused is true"
 	case t.plan.replicas > 0:

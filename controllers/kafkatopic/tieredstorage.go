@@ -11,6 +11,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 func (p plan) enablesTiering() bool {
@@ -29,7 +30,7 @@ func (s *scope) awaitTiering(ctx context.Context, t *topic) {
 	if why, err := s.whyNoTiering(ctx); err != nil {
 		t.fail("Failed", err)
 	} else if why != "" {
-		t.plan, t.problem = planToLeave(&t.Spec, t.actual, t.known(), true), verdict{"TieredStorageNotReady", why}
+		t.plan, t.problem = planToLeave(&t.Spec, t.actual, t.known(), true), reconcile.Problem{Reason: "TieredStorageNotReady", Message: why}
 		s.Again(whileUnreachable)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // A KafkaUser with an explicit principal can take over a user that Kafka already has, whose clients must not notice.
@@ -80,9 +81,6 @@ func (d difference) withoutRemovals() (difference, []string) {
 	if surplus = append(surplus, d.quotas.Remove...); len(surplus) == 0 {
 		return d, nil
 	}
-	if more := len(surplus) - maxListed; more > 0 {
-		surplus = append(surplus[:maxListed], fmt.Sprintf("and %d more", more))
-	}
 	d.remove, d.quotas.Remove = nil, nil
-	return d, []string{"finalizing the adoption removes these ACLs and quotas, unless you add them to the spec: " + strings.Join(surplus, ", ")}
+	return d, []string{"finalizing the adoption removes these ACLs and quotas, unless you add them to the spec: " + strings.Join(reconcile.Abridge(surplus, maxListed), ", ")}
 }

@@ -16,6 +16,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // readAuthorities periodically reads the cluster CA. No user Secret is written until it exists.
@@ -134,7 +135,7 @@ func (s *scope) awaitListener(u *user) {
 	}
 	if e, problem := endpointOf(before, s.cluster, s.trusted); problem == "" {
 		u.KafkaUser, u.endpoint = before, e
-		u.problem = cmp.Or(u.problem, verdict{"ClusterNotReady", waits + "; until then, this user's Secret points to the listener " + e.listener})
+		u.problem = cmp.Or(u.problem, reconcile.Problem{Reason: "ClusterNotReady", Message: waits + "; until then, this user's Secret points to the listener " + e.listener})
 	}
 }
 

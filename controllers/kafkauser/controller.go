@@ -24,10 +24,7 @@ import (
 )
 
 // Clients has the client of each Kafka cluster that the KafkaCluster's own controller has connected to.
-type Clients interface {
-	// Present is nil if there is none.
-	Present(key string) kafka.Admin
-}
+type Clients = kafka.Clients
 
 // Reconciler reconciles the KafkaUsers of KafkaClusters.
 type Reconciler struct {

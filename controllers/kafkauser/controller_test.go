@@ -839,7 +839,7 @@ func TestSquattedPrincipal(t *testing.T) {
 	s := &scope{name: types.NamespacedName{Namespace: "kafka", Name: "orders"}, all: []*user{squatter, rightful}}
 	s.nameUsers()
 	if squatter.name != "" || rightful.name != "ANONYMOUS" || rightful.locked {
-		t.Errorf("the principal is %q and %q: %s", squatter.name, rightful.name, rightful.problem.message)
+		t.Errorf("the principal is %q and %q: %s", squatter.name, rightful.name, rightful.problem.Message)
 	}
 }
 

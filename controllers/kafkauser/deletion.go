@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/tenants"
@@ -181,9 +180,8 @@ func (s *scope) deferRevocation(ctx context.Context, users []*user, why error) e
 // removeFinalizers completes the deletion of users.
 func (s *scope) removeFinalizers(ctx context.Context, users []*user) error {
 	return errors.Join(reconcile.Each(users, s.Parallel, func(u *user) error {
-		changed := u.DeepCopy()
-		controllerutil.RemoveFinalizer(changed, v1beta1.FinalizerUser)
-		return client.IgnoreNotFound(s.patch(ctx, changed, u.KafkaUser))
+		_, err := s.writer().Finalizer(ctx, u.KafkaUser, v1beta1.FinalizerUser, false)
+		return err
 	})...)
 }
 

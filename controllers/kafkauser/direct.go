@@ -13,6 +13,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // unverifiedHosts returns, for each direct listener, a bootstrap host that some running broker's certificate lacks. On other listeners,
@@ -62,6 +63,6 @@ func (s *scope) awaitCertificate(u *user) {
 		return
 	}
 	u.endpoint.bootstrap = current
-	u.problem = cmp.Or(u.problem, verdict{"ClusterNotReady", fmt.Sprintf("the listener %s of the KafkaCluster %s is waiting for all brokers to load a "+
-		"certificate for %s; until then, this user's Secret keeps its address", u.endpoint.listener, s.name.Name, host)})
+	u.problem = cmp.Or(u.problem, reconcile.Problemf("ClusterNotReady", "the listener %s of the KafkaCluster %s is waiting for all brokers to load a "+
+		"certificate for %s; until then, this user's Secret keeps its address", u.endpoint.listener, s.name.Name, host))
 }

@@ -201,8 +201,8 @@ func (s *scope) awaitBrokers(ctx context.Context) error {
 		err = fmt.Errorf("broker %d has yet to apply the latest changes", slices.Min(behind))
 	}
 	for _, u := range waiting {
-		if err != nil && !u.wasReady() && u.problem.reason == "" {
-			u.fails, u.problem = true, verdict{"BrokersBehind", "some brokers may not know the user yet: " + err.Error()}
+		if err != nil && !u.wasReady() && u.problem.Reason == "" {
+			u.fails, u.problem = true, reconcile.Problem{Reason: "BrokersBehind", Message: "some brokers may not know the user yet: " + err.Error()}
 		}
 	}
 	return nil

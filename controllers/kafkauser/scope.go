@@ -76,6 +76,8 @@ type scope struct {
 // user is one KafkaUser in a pass. It is shared with the cache and not written to.
 type user struct {
 	*v1beta1.KafkaUser
+	// patched is the version that this pass has written, if any. Decisions keep to the one that was read.
+	patched *v1beta1.KafkaUser
 	// name is the user's principal; empty if the requested principal is not allowed.
 	name string
 	// isReserved: the user holds a custom principal of the form NAMESPACE.NAME.
@@ -101,7 +103,7 @@ type user struct {
 	endpoint     endpoint
 	// locked means that the Secret is not written, and problem says why the user is not ready. fails marks a problem that may be transient.
 	locked  bool
-	problem verdict
+	problem pass.Problem
 	fails   bool
 	// overridden describes a quota that Kafka prefers to the user's; empty if there is none.
 	overridden string
@@ -118,13 +120,10 @@ type user struct {
 	again time.Time
 }
 
-// verdict is a condition's reason and message.
-type verdict struct{ reason, message string }
-
 // refuse notes the first reason why there is no Secret for a user.
 func (u *user) refuse(reason, format string, args ...any) {
 	if !u.locked {
-		u.locked, u.problem = true, verdict{reason, fmt.Sprintf(format, args...)}
+		u.locked, u.problem = true, pass.Problem{Reason: reason, Message: fmt.Sprintf(format, args...)}
 	}
 }
 
@@ -449,7 +448,7 @@ func (s *scope) resolve(u *user) {
 	}
 	var refused []string
 	if u.wanted, refused = accessOf(&u.Spec, u.name, own.Rights); len(refused) > 0 {
-		u.problem = verdict{"RightsNotAllowed", describeRefused(refused, s.cluster, u.Namespace)}
+		u.problem = pass.Problem{Reason: "RightsNotAllowed", Message: describeRefused(refused, s.cluster, u.Namespace)}
 	}
 	if s.noAuthority != "" {
 		u.fail("ClusterNotReady", errors.New(s.noAuthority))

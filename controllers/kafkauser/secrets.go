@@ -15,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/metadata"
@@ -29,18 +28,23 @@ func (s *scope) registerFinalizers(ctx context.Context) error {
 		if isRegistered || u.lacksFinalizer || !u.hasFinalizer() && s.known == nil && !u.wasReplaced() { // no access is granted while Kafka is unreachable
 			return nil
 		}
-		changed := u.DeepCopy()
-		controllerutil.AddFinalizer(changed, v1beta1.FinalizerUser)
-		markRevertible(changed, s.isRevertible(u))
-		err := s.patch(ctx, changed, u.KafkaUser)
+		var err error
+		u.patched, err = s.writer().Edit(ctx, u.KafkaUser, func(changed *v1beta1.KafkaUser) {
+			reconcile.SetFinalizer(changed, v1beta1.FinalizerUser, true)
+			markRevertible(changed, s.isRevertible(u))
+		})
 		u.lacksFinalizer = err != nil
 		return err
 	})
 }
 
+func (r *Reconciler) writer() reconcile.Writer[*v1beta1.KafkaUser] {
+	return reconcile.Writer[*v1beta1.KafkaUser]{Client: r.Client, Owner: v1beta1.OwnerBroker}
+}
+
 // patch writes the changes with an optimistic lock.
 func (s *scope) patch(ctx context.Context, changed, read client.Object) error {
-	return s.Client.Patch(ctx, changed, client.MergeFromWithOptions(read, client.MergeFromWithOptimisticLock{}), client.FieldOwner(v1beta1.OwnerBroker))
+	return s.Client.Patch(ctx, changed, reconcile.UnlessChanged(read), client.FieldOwner(v1beta1.OwnerBroker))
 }
 
 // each calls do for every changed user that is not being deleted. A failure is recorded on its user, and does not stop the others.

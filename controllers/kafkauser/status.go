@@ -1,19 +1,19 @@
 package kafkauser
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/metadata"
 	"koperator.dev/koperator/internal/reconcile"
-	"koperator.dev/koperator/internal/semantic"
 )
 
 func (s *scope) event(u *user, kind, reason, format string, args ...any) {
@@ -24,13 +24,16 @@ func (s *scope) event(u *user, kind, reason, format string, args ...any) {
 func (s *scope) writeStatus(ctx context.Context) error {
 	var users []*user
 	for _, u := range s.users {
-		if u.changed && !u.stale && !s.awaitsConnection(u) && (!u.isDeleted() || u.problem.reason == "AccessNotEnded") {
+		if u.changed && !u.stale && !s.awaitsConnection(u) && (!u.isDeleted() || u.problem.Reason == "AccessNotEnded") {
 			users = append(users, u)
 		}
 	}
 	for i, err := range reconcile.Each(users, s.Parallel, func(u *user) error { return s.report(ctx, u) }) {
-		if client.IgnoreNotFound(err) != nil {
-			users[i].fail("Failed", fmt.Errorf("writing status: %w", err))
+		switch {
+		case apierrors.IsConflict(err):
+			users[i].again = s.now.Add(time.Second) // not every change of a user starts a pass
+		case err != nil:
+			users[i].fail("Failed", err)
 		}
 	}
 	return nil
@@ -40,27 +43,22 @@ const reasonUnreachable = "KafkaUnreachable"
 
 // awaitsConnection reports whether a user keeps its status for now: otherwise every start of broker-manager would make all users not ready.
 func (s *scope) awaitsConnection(u *user) bool {
-	return s.admin == nil && u.problem.reason == reasonUnreachable && u.Status.ObservedGeneration == u.Generation && s.now.Before(s.memory.firstAsked.Add(toConnect))
+	return s.admin == nil && u.problem.Reason == reasonUnreachable && u.Status.ObservedGeneration == u.Generation && s.now.Before(s.memory.firstAsked.Add(toConnect))
 }
 
 func (s *scope) report(ctx context.Context, u *user) error {
-	changed := u.DeepCopy()
-	changed.Status = s.status(u)
-	if semantic.Equal(changed.Status, u.Status) {
-		return nil
-	}
-	if err := s.Client.Status().Patch(ctx, changed, client.MergeFrom(u.KafkaUser), client.FieldOwner(v1beta1.OwnerBroker)); err != nil {
-		return err
-	}
-	events := reconcile.Events{Recorder: s.Recorder, Regarding: u.KafkaUser}
-	events.LogConditions(u.Status.Conditions, changed.Status.Conditions)
-	if u.problem.reason != "" && reconcile.IsNewReason(u.Status.Conditions, v1beta1.ConditionReady, u.problem.reason) {
-		events.Record(corev1.EventTypeWarning, u.problem.reason, "Reconcile", "%s", u.problem.message)
-	}
-	if u.overridden != "" && reconcile.IsNewReason(u.Status.Conditions, conditionQuotas, reasonOverridden) {
-		events.Record(corev1.EventTypeWarning, reasonOverridden, "Reconcile", "%s", u.overridden)
-	}
-	return nil
+	status := s.status(u)
+	_, err := s.writer().Status(ctx, cmp.Or(u.patched, u.KafkaUser), status, func() {
+		events := reconcile.Events{Recorder: s.Recorder, Regarding: u.KafkaUser}
+		events.LogConditions(u.Status.Conditions, status.Conditions)
+		if u.problem.Reason != "" && reconcile.IsNewReason(u.Status.Conditions, v1beta1.ConditionReady, u.problem.Reason) {
+			events.Record(corev1.EventTypeWarning, u.problem.Reason, "Reconcile", "%s", u.problem.Message)
+		}
+		if u.overridden != "" && reconcile.IsNewReason(u.Status.Conditions, conditionQuotas, reasonOverridden) {
+			events.Record(corev1.EventTypeWarning, reasonOverridden, "Reconcile", "%s", u.overridden)
+		}
+	})
+	return err
 }
 
 func (s *scope) status(u *user) v1beta1.KafkaUserStatus {
@@ -88,8 +86,8 @@ func (s *scope) status(u *user) v1beta1.KafkaUserStatus {
 	if u.overridden != "" { // last, because it ends with a command
 		message = strings.TrimPrefix(message+"; "+u.overridden, "; ")
 	}
-	if u.problem.reason != "" {
-		isReady, reason, message = false, u.problem.reason, u.problem.message
+	if u.problem.Reason != "" {
+		isReady, reason, message = false, u.problem.Reason, u.problem.Message
 	}
 	conditions := reconcile.Conditions{List: &status.Conditions, Generation: u.Generation, Now: s.now}
 	conditions.Set(v1beta1.ConditionReady, reconcile.StatusOf(isReady), reason, message)

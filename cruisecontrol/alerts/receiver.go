@@ -149,7 +149,7 @@ func update(ctx context.Context, c client.Client, before, after *v1beta1.KafkaAd
 	if semantic.Equal(before, after) {
 		return nil
 	}
-	if err := c.Patch(ctx, after, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(v1beta1.OwnerAlerts)); err != nil {
+	if err := c.Patch(ctx, after, reconcile.UnlessChanged(before), client.FieldOwner(v1beta1.OwnerAlerts)); err != nil {
 		return fmt.Errorf("updating KafkaAdjustment %s: %w", before.Name, err)
 	}
 	return nil

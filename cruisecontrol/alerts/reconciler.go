@@ -169,24 +169,19 @@ func notStarted(obj policy.Object, err error) policy.Verdict {
 
 // report writes the status if it has changed. Each new reason is an Event of the cluster too.
 func (s *scope) report(ctx context.Context, a *v1beta1.KafkaAdjustment, verdict policy.Verdict) error {
-	after := a.DeepCopy()
-	after.Status = statusOf(a, verdict, s.facts.Now)
-	if semantic.Equal(a.Status, after.Status) {
-		return nil
-	}
-	err := s.Client.Status().Patch(ctx, after, client.MergeFromWithOptions(a, client.MergeFromWithOptimisticLock{}), client.FieldOwner(v1beta1.OwnerAlerts))
-	if err != nil {
-		return client.IgnoreNotFound(fmt.Errorf("writing the status of KafkaAdjustment %s: %w", a.Name, err))
-	}
-	if s.facts.Cluster != nil && reconcile.IsNewReason(a.Status.Conditions, v1beta1.ConditionReady, verdict.Reason) {
+	status := statusOf(a, verdict, s.facts.Now)
+	_, err := reconcile.Writer[*v1beta1.KafkaAdjustment]{Client: s.Client, Owner: v1beta1.OwnerAlerts}.Status(ctx, a, status, func() {
+		if s.facts.Cluster == nil || !reconcile.IsNewReason(a.Status.Conditions, v1beta1.ConditionReady, verdict.Reason) {
+			return
+		}
 		kind := corev1.EventTypeNormal
 		if verdict.Phase == v1beta1.AdjustmentRefused {
 			kind = corev1.EventTypeWarning
 		}
-		events := reconcile.Events{Recorder: s.Recorder, Regarding: s.facts.Cluster, Related: after}
-		events.Emit(kind, "Adjustment"+string(verdict.Phase), verdict.Reason, "%s (%s): %s", after.Status.Change, a.Name, verdict.Message)
-	}
-	return nil
+		events := reconcile.Events{Recorder: s.Recorder, Regarding: s.facts.Cluster, Related: a}
+		events.Emit(kind, "Adjustment"+string(verdict.Phase), verdict.Reason, "%s (%s): %s", status.Change, a.Name, verdict.Message)
+	})
+	return err
 }
 
 func statusOf(a *v1beta1.KafkaAdjustment, verdict policy.Verdict, now time.Time) v1beta1.KafkaAdjustmentStatus {

@@ -34,44 +34,36 @@ const (
 	reasonBalanced    = "GoalsMet"
 )
 
-// verdict is the reason and the message of a condition.
-type verdict struct{ reason, message string }
-
 func (s *scope) setReady(conditions *[]metav1.Condition) {
-	if found := s.notReady(); found.reason != "" {
+	if found := s.notReady(); found.Reason != "" {
 		s.setCondition(conditions, v1beta1.ConditionCruiseControlReady, metav1.ConditionFalse, found)
 		return
 	}
-	found := verdict{reason: reasonReady}
+	found := reconcile.Problem{Reason: reasonReady}
 	if s.isBusy() {
-		found.reason = reasonBusy
+		found.Reason = reasonBusy
 	}
 	if s.held.Reason != "" {
-		found.message = fmt.Sprintf("Cruise Control must restart (%s), but not yet: %s", s.rollout.Reason, s.held.Message)
+		found.Message = fmt.Sprintf("Cruise Control must restart (%s), but not yet: %s", s.rollout.Reason, s.held.Message)
 	}
 	s.setCondition(conditions, v1beta1.ConditionCruiseControlReady, metav1.ConditionTrue, found)
 }
 
 // notReady is the first thing that keeps Cruise Control from planning. Each may be the cause of those after it.
-func (s *scope) notReady() verdict {
+func (s *scope) notReady() reconcile.Problem {
 	switch {
 	case len(s.Failures) > 0:
-		return failureOf(s.Failures)
-	case s.missing.reason != "":
+		return reconcile.Explain(reasonFailed, s.Failures...)
+	case s.missing.Reason != "":
 		return s.missing
 	case (s.processes.Instance() == "" || s.answer.At.IsZero()) && s.podProblem() != "":
-		return verdict{reasonPodFailing, s.podProblem()} // also while a crash loop has a process for a moment
+		return reconcile.Problem{Reason: reasonPodFailing, Message: s.podProblem()} // also while a crash loop has a process for a moment
 	case s.processes.Instance() == "":
-		return verdict{reasonNotRunning, s.notRunning()}
+		return reconcile.Problem{Reason: reasonNotRunning, Message: s.notRunning()}
 	case s.answer.At.IsZero():
-		return verdict{reasonUnreachable, s.notAnswering()}
+		return reconcile.Problem{Reason: reasonUnreachable, Message: s.notAnswering()}
 	}
 	return s.loadProblem()
-}
-
-func failureOf(failures []error) verdict {
-	reason, message := reconcile.Explain(failures, reasonFailed)
-	return verdict{reason, message}
 }
 
 func (s *scope) notRunning() string {
@@ -110,7 +102,7 @@ func (s *scope) notAnswering() string {
 func (s *scope) setPlaced(conditions *[]metav1.Condition) {
 	if len(s.plan.Waits) == 0 {
 		if cluster.IsObserved(s.kc) { // draining nodes are unknown until broker-manager has observed the spec
-			s.setCondition(conditions, v1beta1.ConditionDataPlaced, metav1.ConditionTrue, verdict{reason: reasonPlaced})
+			s.setCondition(conditions, v1beta1.ConditionDataPlaced, metav1.ConditionTrue, reconcile.Problem{Reason: reasonPlaced})
 		}
 		return
 	}
@@ -118,7 +110,7 @@ func (s *scope) setPlaced(conditions *[]metav1.Condition) {
 	for i, wait := range s.plan.Waits {
 		messages[i] = wait.Message
 	}
-	s.setCondition(conditions, v1beta1.ConditionDataPlaced, metav1.ConditionFalse, verdict{s.plan.Waits[0].Code, strings.Join(messages, "; ")})
+	s.setCondition(conditions, v1beta1.ConditionDataPlaced, metav1.ConditionFalse, reconcile.Problem{Reason: s.plan.Waits[0].Code, Message: strings.Join(messages, "; ")})
 }
 
 // setBalanced says which goals are violated, and what happens next, if Koperator does anything about it.
@@ -127,24 +119,24 @@ func (s *scope) setBalanced(conditions *[]metav1.Condition) {
 		meta.RemoveStatusCondition(conditions, v1beta1.ConditionBalanced)
 		return
 	}
-	status, found := metav1.ConditionFalse, verdict{s.balance.Wait.Code, s.balance.Wait.Message}
-	switch found.reason {
+	status, found := metav1.ConditionFalse, reconcile.Problem{Reason: s.balance.Wait.Code, Message: s.balance.Wait.Message}
+	switch found.Reason {
 	case "":
-		status, found.reason = metav1.ConditionTrue, reasonBalanced
+		status, found.Reason = metav1.ConditionTrue, reasonBalanced
 	case plan.CodeUnchecked:
 		status = metav1.ConditionUnknown
 	}
 	s.setCondition(conditions, v1beta1.ConditionBalanced, status, found)
 }
 
-func (s *scope) setCondition(conditions *[]metav1.Condition, kind string, status metav1.ConditionStatus, v verdict) {
-	reconcile.Conditions{List: conditions, Generation: s.kc.Generation, Now: s.now}.Set(kind, status, v.reason, v.message)
+func (s *scope) setCondition(conditions *[]metav1.Condition, kind string, status metav1.ConditionStatus, v reconcile.Problem) {
+	reconcile.Conditions{List: conditions, Generation: s.kc.Generation, Now: s.now}.Set(kind, status, v.Reason, v.Message)
 }
 
 // announce emits an Event for each condition that has changed.
-func (s *scope) announce(before, after part) {
-	for _, condition := range after.conditions {
-		s.events(nil).Announce(before.conditions, condition, reconcile.EventPolicy{Quiet: transientReasons})
+func (s *scope) announce(before, after *v1beta1.KafkaClusterStatus) {
+	for _, condition := range after.Conditions {
+		s.events(nil).Announce(before.Conditions, condition, reconcile.EventPolicy{Quiet: transientReasons})
 	}
 }
 

@@ -76,9 +76,9 @@ func isMonitoring(monitor *ccclient.MonitorState) bool {
 }
 
 // loadProblem says why Cruise Control cannot plan on fresh load.
-func (s *scope) loadProblem() verdict {
+func (s *scope) loadProblem() reconcile.Problem {
 	if isExecuting(s.answer.Executor) {
-		return verdict{}
+		return reconcile.Problem{}
 	}
 	limits, known := deployment.LimitsOf(s.kc), s.memory.sampled
 	facts := samples.Facts{Now: s.now, Window: limits.Window, MinCoverage: limits.MinCoverage, ExecutedAt: known.executedAt}
@@ -87,9 +87,9 @@ func (s *scope) loadProblem() verdict {
 	}
 	problem := samples.Check(facts)
 	if problem.Reason == "" {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{problem.Reason, problem.Message + s.reportProblem()}
+	return reconcile.Problem{Reason: problem.Reason, Message: problem.Message + s.reportProblem()}
 }
 
 // reportProblem continues a sentence with what has gone wrong in the built-in reporter. The errors vary, so they are only in the log.

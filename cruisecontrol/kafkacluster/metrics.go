@@ -28,10 +28,10 @@ var (
 func init() { metrics.Registry.MustRegister(&table, operationsMetric) }
 
 // setMetrics shows our part of status as metrics.
-func setMetrics(name types.NamespacedName, own part, restartPending bool) {
+func setMetrics(name types.NamespacedName, own *v1beta1.KafkaClusterStatus, restartPending bool) {
 	var series gauges.Series
-	series.AddConditions(conditionMetric, own.conditions)
-	if !own.isEmpty() {
+	series.AddConditions(conditionMetric, own.Conditions)
+	if !isEmpty(own) {
 		series.Add(restartMetric, gauges.OneIf(restartPending))
 	}
 	table.Set(name, series)

@@ -17,7 +17,7 @@ func TestMetricsOfARemovedConditionAreGone(t *testing.T) {
 		{Type: v1beta1.ConditionCruiseControlReady, Status: metav1.ConditionFalse}, {Type: v1beta1.ConditionDataPlaced, Status: metav1.ConditionFalse},
 	}
 	for _, left := range []int{2, 1, 0} {
-		setMetrics(name, part{conditions: conditions[:left]}, false)
+		setMetrics(name, &v1beta1.KafkaClusterStatus{Conditions: conditions[:left]}, false)
 		if got := testenv.Scrape(t, name.Namespace, `status="False".* 1$`); len(got) != left {
 			t.Errorf("with %d conditions: %q", left, got)
 		}

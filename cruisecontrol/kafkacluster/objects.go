@@ -87,7 +87,7 @@ func (s *scope) createTopics(ctx context.Context) error {
 // topics.
 func (s *scope) waitForTopics(why error) {
 	if s.processes.Instance() == "" {
-		s.missing = verdict{reasonKafka, fmt.Sprintf("cannot create Cruise Control's topics yet: %v", why)}
+		s.missing = reconcile.Problemf(reasonKafka, "cannot create Cruise Control's topics yet: %v", why)
 	}
 	s.Again(whileWaiting)
 }
@@ -123,12 +123,12 @@ func (s *scope) rollOut(ctx context.Context) error {
 	restarts := s.rollout != nil && s.rollout.Reason != "" && !s.kc.Spec.Stopped
 	switch {
 	case s.rollout == nil:
-		if s.missing.reason == "" && len(s.Failures) == 0 {
-			s.missing = verdict{reasonSecret, fmt.Sprintf("waiting for broker-manager to create Secret %s", cluster.CruiseControlClientSecretName(s.kc.Name))}
+		if s.missing.Reason == "" && len(s.Failures) == 0 {
+			s.missing = reconcile.Problemf(reasonSecret, "waiting for broker-manager to create Secret %s", cluster.CruiseControlClientSecretName(s.kc.Name))
 		}
 		s.Again(whileWaiting)
 		return nil
-	case running == nil && s.missing.reason != "":
+	case running == nil && s.missing.Reason != "":
 		return nil // it would not start without its topics
 	case restarts:
 		isFree, err := s.mayRoll(ctx)

@@ -70,7 +70,7 @@ func clusterMatters(old, obj client.Object) bool {
 }
 
 func ownConditionsOf(obj client.Object) []metav1.Condition {
-	return partOf(&obj.(*v1beta1.KafkaCluster).Status).conditions
+	return reconcile.CruiseControlPart.Of(obj.(*v1beta1.KafkaCluster)).Conditions
 }
 
 func isCruiseControl(old, obj client.Object) bool {

@@ -3,112 +3,67 @@ package kafkacluster
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
 )
 
-// part is the part of a status that cruisecontrol-manager owns.
-type part struct {
-	cruiseControl *v1beta1.CruiseControlStatus
-	conditions    []metav1.Condition
-}
-
-// ownConditions are the types of the conditions of our part.
-var ownConditions = []string{v1beta1.ConditionCruiseControlReady, v1beta1.ConditionDataPlaced, v1beta1.ConditionBalanced}
-
-func partOf(status *v1beta1.KafkaClusterStatus) part {
-	own := part{cruiseControl: status.CruiseControl}
-	for _, kind := range ownConditions {
-		if condition := meta.FindStatusCondition(status.Conditions, kind); condition != nil {
-			own.conditions = append(own.conditions, *condition)
-		}
-	}
-	return own
-}
-
-func (p part) equals(other part) bool {
-	return semantic.Equal(p.cruiseControl, other.cruiseControl) && semantic.Equal(p.conditions, other.conditions)
-}
-
 // writeStatus writes our part at the end of a pass, if it has changed.
 func (s *scope) writeStatus(ctx context.Context) error {
-	before, after := partOf(&s.kc.Status), s.status()
+	before, after := reconcile.CruiseControlPart.Of(s.kc), s.status()
 	setMetrics(nameOf(s.kc), after, s.isRestartPending())
-	if before.equals(after) {
+	if semantic.Equal(before, after) {
 		return nil
 	}
-	if after.isEmpty() && s.isAlone() {
+	if isEmpty(after) && reconcile.CruiseControlPart.IsAlone(s.kc) {
 		s.Again(whileIdle)
 		return nil
 	}
-	if err := s.applyStatus(ctx, after); err != nil {
+	if err := reconcile.CruiseControlPart.Write(ctx, s.Client, s.Reader, s.kc, after); err != nil {
 		return err
 	}
 	s.announce(before, after)
 	return nil
 }
 
-func (p part) isEmpty() bool { return p.cruiseControl == nil && len(p.conditions) == 0 }
-
-// isAlone reports whether the status holds nothing but our part. Then our part cannot be removed yet: server-side apply would leave
-// null behind, which the API refuses.
-func (s *scope) isAlone() bool {
-	return semantic.Equal(withoutOurs(s.kc.Status), v1beta1.KafkaClusterStatus{})
-}
-
-// withoutOurs returns the other components' part of a status.
-func withoutOurs(status v1beta1.KafkaClusterStatus) v1beta1.KafkaClusterStatus {
-	status.CruiseControl = nil
-	status.Conditions = slices.DeleteFunc(slices.Clone(status.Conditions), func(c metav1.Condition) bool { return slices.Contains(ownConditions, c.Type) })
-	return status
-}
-
-// applyStatus writes our part. The API server removes fields that we applied before and leave out now.
-func (s *scope) applyStatus(ctx context.Context, own part) error {
-	wanted := &kafkaac.KafkaClusterStatusApplyConfiguration{}
-	if err := semantic.Convert(v1beta1.KafkaClusterStatus{CruiseControl: own.cruiseControl, Conditions: own.conditions}, wanted); err != nil {
-		return err
-	}
-	return s.memory.apply.Status(ctx, kafkaac.KafkaCluster(s.kc.Name, s.kc.Namespace).WithStatus(wanted))
+func isEmpty(own *v1beta1.KafkaClusterStatus) bool {
+	return own.CruiseControl == nil && len(own.Conditions) == 0
 }
 
 // status is our part after this pass.
-func (s *scope) status() part {
+func (s *scope) status() *v1beta1.KafkaClusterStatus {
 	if s.isBuiltIn() {
 		return s.builtInStatus()
 	}
-	if s.kc.Spec.CruiseControl == nil && s.missing.reason == "" && len(s.Failures) == 0 {
-		return part{}
+	if s.kc.Spec.CruiseControl == nil && s.missing.Reason == "" && len(s.Failures) == 0 {
+		return &v1beta1.KafkaClusterStatus{}
 	}
-	after := part{conditions: partOf(&s.kc.Status).conditions}
-	s.setReady(&after.conditions)
-	s.setBalanced(&after.conditions)
+	after := &v1beta1.KafkaClusterStatus{Conditions: reconcile.CruiseControlPart.Of(s.kc).Conditions}
+	s.setReady(&after.Conditions)
+	s.setBalanced(&after.Conditions)
 	if s.kc.Spec.CruiseControl == nil {
-		meta.RemoveStatusCondition(&after.conditions, v1beta1.ConditionDataPlaced)
+		meta.RemoveStatusCondition(&after.Conditions, v1beta1.ConditionDataPlaced)
 		return after
 	}
-	s.setPlaced(&after.conditions)
-	after.cruiseControl = s.cruiseControlStatus()
+	s.setPlaced(&after.Conditions)
+	after.CruiseControl = s.cruiseControlStatus()
 	return after
 }
 
 // builtInStatus has no condition CruiseControlReady, so DataPlaced reports what has failed.
-func (s *scope) builtInStatus() part {
-	after := part{conditions: partOf(&s.kc.Status).conditions, cruiseControl: s.cruiseControlStatus()}
-	meta.RemoveStatusCondition(&after.conditions, v1beta1.ConditionCruiseControlReady)
-	s.setBalanced(&after.conditions)
+func (s *scope) builtInStatus() *v1beta1.KafkaClusterStatus {
+	after := &v1beta1.KafkaClusterStatus{Conditions: reconcile.CruiseControlPart.Of(s.kc).Conditions, CruiseControl: s.cruiseControlStatus()}
+	meta.RemoveStatusCondition(&after.Conditions, v1beta1.ConditionCruiseControlReady)
+	s.setBalanced(&after.Conditions)
 	if len(s.Failures) > 0 {
-		s.setCondition(&after.conditions, v1beta1.ConditionDataPlaced, metav1.ConditionFalse, failureOf(s.Failures))
+		s.setCondition(&after.Conditions, v1beta1.ConditionDataPlaced, metav1.ConditionFalse, reconcile.Explain(reasonFailed, s.Failures...))
 	} else {
-		s.setPlaced(&after.conditions)
+		s.setPlaced(&after.Conditions)
 	}
 	return after
 }
@@ -157,7 +112,7 @@ func (s *scope) phase() v1beta1.CruiseControlPhase {
 		return v1beta1.CruiseControlNotReady
 	case isExecuting(s.answer.Executor):
 		return v1beta1.CruiseControlBusy
-	case s.loadProblem().reason != "":
+	case s.loadProblem().Reason != "":
 		return v1beta1.CruiseControlLoading
 	}
 	return v1beta1.CruiseControlReady

@@ -116,10 +116,14 @@ func (r *Reconciler) noteEnd(ctx context.Context, op *v1beta1.CruiseControlOpera
 	if op.Annotations[v1beta1.AnnotationFinished] != "" {
 		return nil
 	}
-	noted := op.DeepCopy()
-	metav1.SetMetaDataAnnotation(&noted.ObjectMeta, v1beta1.AnnotationFinished, string(op.Status.Phase))
-	// The optimistic lock protects a new operation with the same name.
-	return client.IgnoreNotFound(r.Client.Patch(ctx, noted, client.MergeFromWithOptions(op, client.MergeFromWithOptimisticLock{})))
+	_, err := r.writer().Edit(ctx, op, func(noted *v1beta1.CruiseControlOperation) {
+		metav1.SetMetaDataAnnotation(&noted.ObjectMeta, v1beta1.AnnotationFinished, string(op.Status.Phase))
+	})
+	return client.IgnoreNotFound(err)
+}
+
+func (r *Reconciler) writer() reconcile.Writer[*v1beta1.CruiseControlOperation] {
+	return reconcile.Writer[*v1beta1.CruiseControlOperation]{Client: r.Client, Owner: v1beta1.OwnerCruiseControl}
 }
 
 // maxDecisions bounds one pass, which then requeues.

@@ -9,8 +9,6 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	cc "koperator.dev/koperator/cruisecontrol/client"
@@ -22,6 +20,7 @@ import (
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/metadata"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // perform runs an action. Cruise Control and Kafka errors go into the answer, and API server errors are returned.
@@ -110,20 +109,17 @@ func (s *scope) cancelReassignments(ctx context.Context, partitions []kafka.Topi
 
 // protect adds or removes the operation's finalizer.
 func (s *scope) protect(ctx context.Context, wanted bool) error {
-	op := s.op().DeepCopy()
-	before := client.MergeFromWithOptions(s.op().DeepCopy(), client.MergeFromWithOptimisticLock{})
-	changed := false
-	if wanted {
-		changed = controllerutil.AddFinalizer(op, v1beta1.FinalizerOperation)
-		metav1.SetMetaDataAnnotation(&op.ObjectMeta, v1beta1.AnnotationRecord, string(op.UID))
-	} else {
-		changed = controllerutil.RemoveFinalizer(op, v1beta1.FinalizerOperation)
-		delete(op.Annotations, v1beta1.AnnotationRecord)
-	}
-	if !changed {
+	if slices.Contains(s.op().Finalizers, v1beta1.FinalizerOperation) == wanted {
 		return nil
 	}
-	if err := s.Client.Patch(ctx, op, before); err != nil {
+	op, err := s.writer().Edit(ctx, s.op(), func(op *v1beta1.CruiseControlOperation) {
+		reconcile.SetFinalizer(op, v1beta1.FinalizerOperation, wanted)
+		delete(op.Annotations, v1beta1.AnnotationRecord)
+		if wanted {
+			metav1.SetMetaDataAnnotation(&op.ObjectMeta, v1beta1.AnnotationRecord, string(op.UID))
+		}
+	})
+	if err != nil {
 		return fmt.Errorf("changing finalizers: %w", err)
 	}
 	s.op().Finalizers, s.op().Annotations, s.op().ResourceVersion = op.Finalizers, op.Annotations, op.ResourceVersion

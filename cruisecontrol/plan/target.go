@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // target is a broker or a volume that an operation is created for.
@@ -122,19 +123,10 @@ func named(targets []target) string {
 }
 
 func namedBrokers(ids []int32) string {
-	texts := make([]string, 0, maxNamed)
-	for _, id := range ids[:min(len(ids), maxNamed)] {
-		texts = append(texts, fmt.Sprint(id))
-	}
-	text := "broker "
 	if len(ids) > 1 {
-		text = "brokers "
+		return "brokers " + reconcile.List(ids, maxNamed)
 	}
-	text += strings.Join(texts, ", ")
-	if more := len(ids) - maxNamed; more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
+	return "broker " + reconcile.List(ids, maxNamed)
 }
 
 func brokersOf(targets []target) (ids []int32) {

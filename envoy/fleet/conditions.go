@@ -43,16 +43,11 @@ const (
 // ackTimeout is how long proxies may take to accept a change before the Degraded condition reports it.
 const ackTimeout = time.Minute
 
-// finding is the reason and message of a condition. It is zero if nothing is wrong.
-type finding struct{ reason, message string }
-
 // conditions derives the conditions for the listeners behind the proxies. overdue are the ACKs that have timed out.
 func (r *report) conditions(listeners []v1beta1.ExternalListenerStatus, overdue []string) []metav1.Condition {
-	var failed finding
-	failed.reason, failed.message = reconcile.Explain(r.failures, reasonFailed)
 	rejected := found(reasonRejected, rejections(listeners))
 	unready := cmp.Or( // from cause to symptom
-		failed,
+		reconcile.Explain(reasonFailed, r.failures...),
 		found(reasonNotRouted, r.routing.wrong),
 		found(reasonRoutePending, r.routing.waiting),
 		found(reasonNotServed, r.unserved()),
@@ -66,10 +61,10 @@ func (r *report) conditions(listeners []v1beta1.ExternalListenerStatus, overdue 
 		found(reasonShared, sharedDomains(r.inv.listeners, r.inv.cluster.Owned)),
 		found(reasonNoCertificate, r.awaitedCertificates(false)),
 	)
-	degraded, list := cmp.Or(rejected, found(reasonPending, overdue)), ownStatusOf(&r.inv.kc.Status).conditions
+	degraded, list := cmp.Or(rejected, found(reasonPending, overdue)), reconcile.EnvoyPart.Of(r.inv.kc).Conditions
 	conditions := reconcile.Conditions{List: &list, Generation: r.inv.kc.Generation, Now: r.inv.now}
-	conditions.Set(v1beta1.ConditionExternalAccessReady, reconcile.StatusOf(unready.reason == ""), cmp.Or(unready.reason, reasonAsWanted), unready.message)
-	conditions.Set(v1beta1.ConditionExternalAccessDegraded, reconcile.StatusOf(degraded.reason != ""), cmp.Or(degraded.reason, reasonAsWanted), degraded.message)
+	conditions.Set(v1beta1.ConditionExternalAccessReady, reconcile.StatusOf(unready.Reason == ""), cmp.Or(unready.Reason, reasonAsWanted), unready.Message)
+	conditions.Set(v1beta1.ConditionExternalAccessDegraded, reconcile.StatusOf(degraded.Reason != ""), cmp.Or(degraded.Reason, reasonAsWanted), degraded.Message)
 	return list
 }
 
@@ -220,9 +215,9 @@ func pendingSince(listeners []v1beta1.ExternalListenerStatus, before map[string]
 	return since
 }
 
-func found(reason string, problems []string) finding {
+func found(reason string, problems []string) reconcile.Problem {
 	if len(problems) == 0 {
-		return finding{}
+		return reconcile.Problem{}
 	}
-	return finding{reason, strings.Join(problems, "; ")}
+	return reconcile.Problem{Reason: reason, Message: strings.Join(problems, "; ")}
 }

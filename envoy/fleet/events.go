@@ -18,12 +18,12 @@ var eventPolicies = map[string]reconcile.EventPolicy{
 }
 
 // announce emits Events for changes in the status.
-func (w writer) announce(before, after ownStatus) {
-	for _, listener := range after.listeners {
+func (w writer) announce(before, after *v1beta1.KafkaClusterStatus) {
+	for _, listener := range after.ExternalListeners {
 		w.announceAddresses(listenerStatus(w.kc, listener.Name), listener)
 	}
-	for _, condition := range after.conditions {
-		w.events.Announce(before.conditions, condition, eventPolicies[condition.Type])
+	for _, condition := range after.Conditions {
+		w.events.Announce(before.Conditions, condition, eventPolicies[condition.Type])
 	}
 }
 

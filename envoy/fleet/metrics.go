@@ -47,10 +47,10 @@ func AuthorityMetric(authority *serving.Authority) prometheus.Collector {
 }
 
 // setMetrics turns our part of the status into metrics, and removes those of listeners that are gone.
-func setMetrics(name types.NamespacedName, own ownStatus) {
+func setMetrics(name types.NamespacedName, own *v1beta1.KafkaClusterStatus) {
 	var series gauges.Series
-	series.AddConditions(conditionMetric, own.conditions)
-	for _, listener := range own.listeners {
+	series.AddConditions(conditionMetric, own.Conditions)
+	for _, listener := range own.ExternalListeners {
 		series.Add(proxiesMetric, float64(listener.Proxies), listener.Name)
 		series.Add(acceptedMetric, float64(listener.AcceptedBy), listener.Name)
 		series.Add(pendingMetric, float64(pendingBrokers(listener)), listener.Name)

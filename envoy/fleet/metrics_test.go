@@ -12,7 +12,7 @@ import (
 // A scrape that misses a series ends its alert.
 func TestMetricsDoNotVanishDuringAPass(t *testing.T) {
 	name := types.NamespacedName{Namespace: "scraped", Name: "orders"}
-	own := ownStatus{listeners: []v1beta1.ExternalListenerStatus{{Name: "outside", Proxies: 2}}}
+	own := &v1beta1.KafkaClusterStatus{ExternalListeners: []v1beta1.ExternalListenerStatus{{Name: "outside", Proxies: 2}}}
 	setMetrics(name, own)
 	go func() {
 		for t.Context().Err() == nil {

@@ -32,6 +32,7 @@ import (
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/semantic"
 	"koperator.dev/koperator/internal/serving"
 )
 
@@ -104,7 +105,7 @@ func (r *Reconciler) Controller() reconcile.Controller {
 
 // clusterMatters ignores most of what the other components write into the status.
 func clusterMatters(old, obj client.Object) bool {
-	return reconcile.NodesChanged(old, obj) || !ownStatusOf(&old.(*v1beta1.KafkaCluster).Status).equals(ownStatusOf(&obj.(*v1beta1.KafkaCluster).Status))
+	return reconcile.NodesChanged(old, obj) || !semantic.Equal(reconcile.EnvoyPart.Of(old.(*v1beta1.KafkaCluster)), reconcile.EnvoyPart.Of(obj.(*v1beta1.KafkaCluster)))
 }
 
 // deploymentMatters ignores the status, except for what Pods do not show.
@@ -121,7 +122,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err != nil {
 		if apierrors.IsNotFound(err) {
 			r.memories.Forget(req.NamespacedName)
-			setMetrics(req.NamespacedName, ownStatus{})
+			setMetrics(req.NamespacedName, &v1beta1.KafkaClusterStatus{})
 			return ctrl.Result{}, nil
 		}
 		return ctrl.Result{}, fmt.Errorf("reading KafkaCluster: %w", err)
@@ -134,7 +135,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	w := writer{kc: kc, client: r.Client, applier: m.apply, events: reconcile.Events{Recorder: r.Recorder, Regarding: kc}}
+	w := writer{kc: kc, client: r.Client, reader: r.Reader, applier: m.apply, events: reconcile.Events{Recorder: r.Recorder, Regarding: kc}}
 	pass := &reconcile.Pass{}
 	outcome, err := r.runSteps(ctx, pass, inv, w, m)
 	status, pending, delays := outcome.status(m.pendingSince)

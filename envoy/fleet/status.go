@@ -10,15 +10,14 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/fleet/acks"
 	"koperator.dev/koperator/envoy/fleet/addresses"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/envoy/translate"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
 )
 
@@ -29,49 +28,25 @@ const (
 	ackDelay = 250 * time.Millisecond
 )
 
-// ownStatus is the part of the status that envoy-manager owns.
-type ownStatus struct {
-	listeners  []v1beta1.ExternalListenerStatus
-	conditions []metav1.Condition
-}
-
-func ownStatusOf(status *v1beta1.KafkaClusterStatus) ownStatus {
-	own := ownStatus{listeners: status.ExternalListeners}
-	for _, kind := range []string{v1beta1.ConditionExternalAccessReady, v1beta1.ConditionExternalAccessDegraded} {
-		if condition := meta.FindStatusCondition(status.Conditions, kind); condition != nil {
-			own.conditions = append(own.conditions, *condition)
-		}
-	}
-	return own
-}
-
-func (o ownStatus) equals(other ownStatus) bool {
-	return semantic.Equal(o.listeners, other.listeners) && semantic.Equal(o.conditions, other.conditions)
-}
-
 // writeStatus writes the status if it has changed, or returns how long that must wait.
-func writeStatus(ctx context.Context, w writer, m *memory, after ownStatus, now time.Time) (time.Duration, error) {
-	before := ownStatusOf(&w.kc.Status)
-	if before.equals(after) {
+func writeStatus(ctx context.Context, w writer, m *memory, after *v1beta1.KafkaClusterStatus, now time.Time) (time.Duration, error) {
+	before := reconcile.EnvoyPart.Of(w.kc)
+	if semantic.Equal(before, after) {
 		m.waitingSince = time.Time{}
 		return 0, nil
 	}
-	if len(after.conditions) == 0 && isOnlyOwner(w.kc) {
+	if len(after.Conditions) == 0 && reconcile.EnvoyPart.IsAlone(w.kc) {
 		return time.Minute, nil
 	}
 	wait := m.statusWritten.Add(statusInterval).Sub(now)
-	if len(before.listeners) > 0 && after.pending() > before.pending() { // most proxies ACK within milliseconds
+	if len(before.ExternalListeners) > 0 && countPending(after) > countPending(before) { // most proxies ACK within milliseconds
 		m.waitingSince = cmp.Or(m.waitingSince, now)
 		wait = max(wait, m.waitingSince.Add(ackDelay).Sub(now))
 	}
 	if wait > 0 && wait <= statusInterval { // more if the clock was set back
 		return wait, nil
 	}
-	wanted := &kafkaac.KafkaClusterStatusApplyConfiguration{}
-	if err := semantic.Convert(v1beta1.KafkaClusterStatus{ExternalListeners: after.listeners, Conditions: after.conditions}, wanted); err != nil {
-		return 0, err
-	}
-	if err := w.applier.Status(ctx, kafkaac.KafkaCluster(w.kc.Name, w.kc.Namespace).WithStatus(wanted)); err != nil {
+	if err := reconcile.EnvoyPart.Write(ctx, w.client, w.reader, w.kc, after); err != nil {
 		return 0, err
 	}
 	m.statusWritten, m.waitingSince = now, time.Time{}
@@ -79,27 +54,16 @@ func writeStatus(ctx context.Context, w writer, m *memory, after ownStatus, now 
 	return 0, nil
 }
 
-// pending counts the listeners and brokers that some proxies have not accepted.
-func (o ownStatus) pending() int {
+// countPending counts the listeners and brokers that some proxies have not accepted.
+func countPending(own *v1beta1.KafkaClusterStatus) int {
 	count := 0
-	for _, listener := range o.listeners {
+	for _, listener := range own.ExternalListeners {
 		count += pendingBrokers(listener)
 		if isPending(listener) {
 			count++
 		}
 	}
 	return count
-}
-
-// isOnlyOwner reports whether no other component has written to the status. Our part must then stay, because server-side apply would leave
-// a null status, which the API server rejects.
-func isOnlyOwner(kc *v1beta1.KafkaCluster) bool {
-	others := kc.Status.DeepCopy()
-	others.ExternalListeners = nil
-	for _, condition := range ownStatusOf(others).conditions {
-		meta.RemoveStatusCondition(&others.Conditions, condition.Type)
-	}
-	return semantic.Equal(others, &v1beta1.KafkaClusterStatus{})
 }
 
 // report computes the status from the outcomes of a pass.
@@ -115,9 +79,9 @@ type report struct {
 }
 
 // status also returns the next value of memory.pendingSince, and the times left for pending ACKs.
-func (r *report) status(pending map[string]time.Time) (ownStatus, map[string]time.Time, []time.Duration) {
+func (r *report) status(pending map[string]time.Time) (*v1beta1.KafkaClusterStatus, map[string]time.Time, []time.Duration) {
 	if len(r.inv.fleets)+len(r.routing.listeners) == 0 {
-		return ownStatus{}, pending, nil
+		return &v1beta1.KafkaClusterStatus{}, pending, nil
 	}
 	var proxied []v1beta1.ExternalListenerStatus
 	for _, listener := range r.ports.listeners {
@@ -125,8 +89,8 @@ func (r *report) status(pending map[string]time.Time) (ownStatus, map[string]tim
 	}
 	pending = pendingSince(proxied, pending, r.inv.now)
 	overdue, deadlines := overdueAcks(proxied, pending, r.inv.now)
-	own := ownStatus{listeners: slices.Concat(proxied, r.routing.listeners), conditions: r.conditions(proxied, overdue)}
-	slices.SortFunc(own.listeners, func(a, b v1beta1.ExternalListenerStatus) int { return strings.Compare(a.Name, b.Name) })
+	own := &v1beta1.KafkaClusterStatus{ExternalListeners: slices.Concat(proxied, r.routing.listeners), Conditions: r.conditions(proxied, overdue)}
+	slices.SortFunc(own.ExternalListeners, func(a, b v1beta1.ExternalListenerStatus) int { return strings.Compare(a.Name, b.Name) })
 	return own, pending, deadlines
 }
 

@@ -22,6 +22,7 @@ var deleting = reconcile.Mark{Annotation: objects.AnnotationDeleting, ByName: tr
 type writer struct {
 	kc      *v1beta1.KafkaCluster
 	client  client.Client
+	reader  client.Reader
 	applier *apply.Applier
 	events  reconcile.Events
 }

@@ -2,7 +2,6 @@ package reconcile
 
 import (
 	"cmp"
-	"errors"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -41,25 +40,4 @@ func StatusOf(isTrue bool) metav1.ConditionStatus {
 func IsNewReason(previous []metav1.Condition, kind, reason string) bool {
 	before := meta.FindStatusCondition(previous, kind)
 	return before == nil || before.Reason != reason
-}
-
-type reasonedError struct {
-	reason string
-	error
-}
-
-func (r reasonedError) Unwrap() error { return r.error }
-
-// WithReason attaches a condition reason to an error.
-func WithReason(reason string, err error) error { return reasonedError{reason, err} }
-
-// Explain picks the failure that a condition reports: the first one with a reason, or else the first one, with the fallback reason.
-// Both results are empty if there are no failures.
-func Explain(failures []error, fallback string) (reason, message string) {
-	if len(failures) == 0 {
-		return "", ""
-	}
-	failure := reasonedError{fallback, failures[0]}
-	errors.As(errors.Join(failures...), &failure)
-	return failure.reason, failure.Error()
 }

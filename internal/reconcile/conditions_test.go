@@ -31,8 +31,8 @@ func TestTransitionTimeFollowsTheStatus(t *testing.T) {
 func TestExplainPrefersAFailureWithAReason(t *testing.T) {
 	failures := []error{errors.New("timeout"), fmt.Errorf("applying: %w", reconcile.WithReason("Spec", errors.New("typo")))}
 	for count, want := range []string{"/", "Failed/timeout", "Spec/typo"} {
-		if reason, message := reconcile.Explain(failures[:count], "Failed"); reason+"/"+message != want {
-			t.Errorf("got %s/%s, want %s", reason, message, want)
+		if p := reconcile.Explain("Failed", failures[:count]...); p.Reason+"/"+p.Message != want {
+			t.Errorf("got %v, want %s", p, want)
 		}
 	}
 }

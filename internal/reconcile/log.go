@@ -101,8 +101,11 @@ func identify(obj runtime.Object) (kind, namespace, name string) {
 	if !ok || reflect.ValueOf(obj).IsNil() {
 		return "", "", ""
 	}
-	return reflect.TypeOf(obj).Elem().Name(), named.GetNamespace(), named.GetName()
+	return KindOf(obj), named.GetNamespace(), named.GetName()
 }
+
+// KindOf returns the kind of a typed object, whose TypeMeta is empty.
+func KindOf(obj runtime.Object) string { return reflect.TypeOf(obj).Elem().Name() }
 
 // recent belongs to the process, like the log that it protects.
 var recent = &lineCounter{clock: clock.RealClock{}}

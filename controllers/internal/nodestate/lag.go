@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Lags describes, for each lagging broker, the partitions whose ISR it is missing from.
@@ -48,11 +49,7 @@ func hasFailed(cluster *kafka.Cluster, p *kafka.Partition, id int32) bool {
 }
 
 func describe(p *kafka.Partition, count int) string {
-	text := fmt.Sprintf("%s-%d (replicas %s, in sync %s)", p.Topic, p.Partition, IDs(p.Replicas), IDs(p.ISR))
-	if count > 1 {
-		text += fmt.Sprintf(" and %d more", count-1)
-	}
-	return text
+	return fmt.Sprintf("%s-%d (replicas %s, in sync %s)", p.Topic, p.Partition, IDs(p.Replicas), IDs(p.ISR)) + reconcile.AndMore(count-1)
 }
 
 // IDs formats node IDs for a message. The Pods' annotation of their controllers stores this format.

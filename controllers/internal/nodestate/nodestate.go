@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"koperator.dev/koperator/controllers/internal/timeouts"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Kind is a state as one word.
@@ -85,7 +86,7 @@ type Facts struct {
 	// Refused says why the API server rejects the node's first Pod; empty if it does not.
 	Refused string
 	// Idle says why the node is not to have a Pod now; the zero value if it is.
-	Idle Idle
+	Idle reconcile.Problem
 	// Kept says why a terminated Pod is not replaced; empty if it is.
 	Kept string
 	// Unbound names volumes that are not bound, because the scheduler's own message does not.
@@ -97,9 +98,6 @@ type Facts struct {
 	// Logged is what the log of the last crash says about it.
 	Logged LoggedCauses
 }
-
-// Idle is why a node is not to run, as one word and as a sentence.
-type Idle struct{ Reason, Message string }
 
 // Member is a broker as the controllers see it.
 type Member struct {

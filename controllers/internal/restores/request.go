@@ -20,6 +20,7 @@ import (
 	"koperator.dev/koperator/internal/backup/journal"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Request is a KafkaRestore with its KafkaBackup resolved.
@@ -101,7 +102,7 @@ func Describe(a *journal.Attempt) string {
 	}
 	if len(a.Exclude) > 0 {
 		const most = 5
-		what += " without " + format.List(a.Exclude, most)
+		what += " without " + reconcile.List(a.Exclude, most)
 	}
 	return fmt.Sprintf("%s from %s at %s", what, a.Location, format.Stamp(a.Time))
 }

@@ -17,6 +17,7 @@ import (
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Everyone is the user in an ACL that matches all principals.
@@ -105,7 +106,7 @@ func afterAbandonment(kc *v1beta1.KafkaCluster, at time.Time, topics []string) S
 	const most = 5
 	return State{}.Blocked(ReasonAbandoned, fmt.Sprintf("a restore was abandoned at %s, so the cluster may lack the backup's records, and it has records in %s. "+
 		"To restore it, stop the clients and delete these topics, whose records are then lost. To keep it as it is, run kubectl annotate kafkacluster %s -n %s %s=true",
-		format.Stamp(at), format.List(topics, most), kc.Name, kc.Namespace, v1beta1.AnnotationAcceptAbandonedRestore))
+		format.Stamp(at), reconcile.List(topics, most), kc.Name, kc.Namespace, v1beta1.AnnotationAcceptAbandonedRestore))
 }
 
 // asksFor reports whether a restore asks for the latest checkpoint, or for the one that was restored.

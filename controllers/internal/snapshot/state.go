@@ -97,32 +97,32 @@ func (c *Cluster) isPastRecovery(n *Node) bool {
 }
 
 // WhyIdle says why a node must not get a Pod now. It is the zero value if it may.
-func (c *Cluster) WhyIdle(n *Node) nodestate.Idle {
+func (c *Cluster) WhyIdle(n *Node) reconcile.Problem {
 	switch {
 	case c.Resource.Spec.Stopped:
-		return nodestate.Idle{Reason: nodestate.ReasonStopped, Message: cluster.WhyStopped(c.Resource)}
+		return reconcile.Problem{Reason: nodestate.ReasonStopped, Message: cluster.WhyStopped(c.Resource)}
 	case !n.NeedsPod():
-		return nodestate.Idle{Reason: nodestate.ReasonRemoved, Message: "the node is being removed"}
+		return reconcile.Problem{Reason: nodestate.ReasonRemoved, Message: "the node is being removed"}
 	case c.VolumeWaits.ByNode[n.ID] != "":
-		return nodestate.Idle{Reason: ReasonAwaiting, Message: c.VolumeWaits.ByNode[n.ID]}
+		return reconcile.Problem{Reason: ReasonAwaiting, Message: c.VolumeWaits.ByNode[n.ID]}
 	case n.Foreign != "":
-		return nodestate.Idle{Reason: ReasonForeign, Message: "one of its volumes belongs to another Kafka cluster"}
+		return reconcile.Problem{Reason: ReasonForeign, Message: "one of its volumes belongs to another Kafka cluster"}
 	case c.WouldGuessID(n.Node):
-		return nodestate.Idle{Reason: ReasonForeign, Message: "nothing says which Kafka cluster its volumes belong to: copy cluster.id from their meta.properties into the annotation " + v1beta1.AnnotationClusterID + " of the PVCs"}
+		return reconcile.Problem{Reason: ReasonForeign, Message: "nothing says which Kafka cluster its volumes belong to: copy cluster.id from their meta.properties into the annotation " + v1beta1.AnnotationClusterID + " of the PVCs"}
 	case c.AllVolumesLost():
-		return nodestate.Idle{Reason: ReasonVolumeLost, Message: "all PVCs of the cluster are gone: see the condition " + v1beta1.ConditionMetadataIntact}
+		return reconcile.Problem{Reason: ReasonVolumeLost, Message: "all PVCs of the cluster are gone: see the condition " + v1beta1.ConditionMetadataIntact}
 	case c.MetadataLost && n.LastPod == nil:
-		return nodestate.Idle{Reason: ReasonVolumeLost, Message: "it waits for the controllers' PVCs: see the condition SpecAccepted"}
+		return reconcile.Problem{Reason: ReasonVolumeLost, Message: "it waits for the controllers' PVCs: see the condition SpecAccepted"}
 	case c.WhyCopy() != "":
-		return nodestate.Idle{Reason: ReasonForeign, Message: c.WhyCopy()}
+		return reconcile.Problem{Reason: ReasonForeign, Message: c.WhyCopy()}
 	case n.Config == nil && c.WhyVersionTooOld() != "":
-		return nodestate.Idle{Reason: ReasonVersion, Message: c.WhyVersionTooOld()}
+		return reconcile.Problem{Reason: ReasonVersion, Message: c.WhyVersionTooOld()}
 	case n.Paused != "" && n.Config == nil && len(n.Claimed) == 0:
-		return nodestate.Idle{Reason: nodestate.ReasonPaused, Message: "the node is new, and " + n.Paused}
+		return reconcile.Problem{Reason: nodestate.ReasonPaused, Message: "the node is new, and " + n.Paused}
 	case c.WhyVolumeLost(n.Node) != "":
-		return nodestate.Idle{Reason: ReasonVolumeLost, Message: c.WhyVolumeLost(n.Node)}
+		return reconcile.Problem{Reason: ReasonVolumeLost, Message: c.WhyVolumeLost(n.Node)}
 	}
-	return nodestate.Idle{}
+	return reconcile.Problem{}
 }
 
 // unboundVolumes names the PVCs that a Pod waits for, because the scheduler's message does not.

@@ -2,12 +2,12 @@
 package samples
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"koperator.dev/koperator/cruisecontrol/client"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // The reasons of a Problem.
@@ -30,11 +30,8 @@ type Facts struct {
 	ExecutedAt time.Time
 }
 
-// Problem is the zero value if Cruise Control can plan.
-type Problem struct{ Reason, Message string }
-
 // Check looks for a recent window that covers enough partitions.
-func Check(f Facts) Problem {
+func Check(f Facts) reconcile.Problem {
 	ends := slices.Sorted(maps.Keys(f.Windows))
 	if len(ends) >= 2 {
 		f.Window = time.Duration(ends[1]-ends[0]) * time.Millisecond
@@ -46,15 +43,15 @@ func Check(f Facts) Problem {
 		}
 	}
 	if len(ends) == 0 || f.Windows[ends[len(ends)-1]] == 0 {
-		return Problem{Loading, "Cruise Control is still sampling the brokers' load"}
+		return reconcile.Problem{Reason: Loading, Message: "Cruise Control is still sampling the brokers' load"}
 	}
 	coverage := int(100 * f.Windows[ends[len(ends)-1]])
-	return Problem{Loading, fmt.Sprintf("Cruise Control has load samples for %d%% of the partitions, and needs %.4g%%", coverage, 100*f.MinCoverage)}
+	return reconcile.Problemf(Loading, "Cruise Control has load samples for %d%% of the partitions, and needs %.4g%%", coverage, 100*f.MinCoverage)
 }
 
-func (f Facts) checkAge(end time.Time) Problem {
+func (f Facts) checkAge(end time.Time) reconcile.Problem {
 	if min(f.Now.Sub(end), f.Now.Sub(f.ExecutedAt)) <= maxAge*f.Window {
-		return Problem{}
+		return reconcile.Problem{}
 	}
-	return Problem{Stale, "Cruise Control has had no complete load sample since " + end.UTC().Format(time.RFC3339) + ", so it would plan with outdated sizes"}
+	return reconcile.Problem{Reason: Stale, Message: "Cruise Control has had no complete load sample since " + end.UTC().Format(time.RFC3339) + ", so it would plan with outdated sizes"}
 }

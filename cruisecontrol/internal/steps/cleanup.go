@@ -2,9 +2,7 @@ package steps
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -119,12 +117,8 @@ func WithSource(f *decision.Facts, moving []kafka.Reassignment) []kafka.Reassign
 // PartitionsOf names the first few partitions for a message.
 func PartitionsOf(reassignments []kafka.Reassignment) string {
 	const most = 5
-	var names []string
-	for i := range reassignments[:min(len(reassignments), most)] {
-		names = append(names, reassignments[i].String())
+	if len(reassignments) > most {
+		return reconcile.List(reassignments, most) + " partitions"
 	}
-	if more := len(reassignments) - most; more > 0 {
-		return fmt.Sprintf("%s and %d more partitions", strings.Join(names, ", "), more)
-	}
-	return strings.Join(names, ", ")
+	return reconcile.List(reassignments, most)
 }

@@ -12,6 +12,7 @@ import (
 	"koperator.dev/koperator/envoy/fleet/objects"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Pending are the addresses that wait for a certificate. broker-manager adds them to those that it issues, and notes on each Pod which
@@ -187,13 +188,7 @@ func (t *transition) awaitBrokers(hosts []string, ids []int32) string {
 		start, nameHosts(hosts), NameBrokers(slices.Sorted(slices.Values(ids))))
 }
 
-func nameHosts(hosts []string) string {
-	const maxNamed = 3
-	if len(hosts) <= maxNamed {
-		return strings.Join(hosts, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(hosts[:maxNamed], ", "), len(hosts)-maxNamed)
-}
+func nameHosts(hosts []string) string { return reconcile.List(hosts, 3) }
 
 // addressOf returns the zero value for anything but one HOST:PORT.
 func addressOf(bootstrap string) cluster.Address {

@@ -13,6 +13,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/ir"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // BootstrapPort returns the port that clients bootstrap on. It refuses a port that belongs to a broker, whose clients would be routed
@@ -127,13 +128,5 @@ func NameBrokers(ids []int32) string {
 	if len(ids) == 1 {
 		return fmt.Sprint("broker ", ids[0])
 	}
-	var names []string
-	for _, id := range ids[:min(len(ids), maxNamed)] {
-		names = append(names, fmt.Sprint(id))
-	}
-	text := "brokers " + strings.Join(names, ", ")
-	if more := len(ids) - maxNamed; more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
+	return "brokers " + reconcile.List(ids, maxNamed)
 }

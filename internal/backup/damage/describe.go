@@ -9,6 +9,7 @@ import (
 
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/ledger"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Extent says which checkpoints some holes affect.
@@ -55,7 +56,7 @@ func describeCheckpoints(corrupt []format.CorruptFile) string {
 	if len(times) == 0 {
 		return ""
 	}
-	return "these checkpoints are corrupted, and all others are intact: " + format.List(times, mostNames)
+	return "these checkpoints are corrupted, and all others are intact: " + reconcile.List(times, mostNames)
 }
 
 func (e Extent) remainder() string {
@@ -105,5 +106,5 @@ func namesOf(holes []format.Hole) string {
 		names[i] = fmt.Sprintf("%s-%d (offsets %d to %d)", cmp.Or(h.Topic, h.TopicID), h.Partition, h.From, h.To-1)
 	}
 	slices.Sort(names)
-	return format.List(names, mostNames)
+	return reconcile.List(names, mostNames)
 }

@@ -93,14 +93,6 @@ func RoundUp(at time.Time) time.Time { return at.Add(time.Second - 1).Truncate(t
 // Stamp formats a checkpoint's time for users.
 func Stamp(at time.Time) string { return RoundUp(at).UTC().Format(time.RFC3339) }
 
-// List names the first items for users, and counts the others.
-func List(names []string, most int) string {
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
-}
-
 // maxDocument limits what a damaged file can make a reader allocate.
 const maxDocument = 256 << 20
 

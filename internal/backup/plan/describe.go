@@ -12,6 +12,7 @@ import (
 	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/bytesize"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 func (p *Plan) addNotes() {
@@ -84,18 +85,14 @@ func (p *Plan) AddLosses(losses []ledger.Loss) {
 // Lacks sums up the losses for a status message.
 func (p *Plan) Lacks() string {
 	const most = 3
-	return format.List(p.losses, most)
+	return reconcile.List(p.losses, most)
 }
 
 func (p *Plan) describeLosses() string {
 	if len(p.losses) == 0 {
 		return ""
 	}
-	const most = 200
-	lines := slices.Clone(p.losses[:min(len(p.losses), most)])
-	if len(p.losses) > most {
-		lines = append(lines, fmt.Sprintf("and %d more", len(p.losses)-most))
-	}
+	lines := reconcile.Abridge(p.losses, 200)
 	return fmt.Sprintf("\nThis checkpoint LACKS RECORDS that earlier ones have. To restore those, choose such a time with %s:\n  %s\n", timeSetting, strings.Join(lines, "\n  "))
 }
 

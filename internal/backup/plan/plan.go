@@ -14,6 +14,7 @@ import (
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/bytesize"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Target is the cluster to restore into.
@@ -119,7 +120,7 @@ func AdviceOnDamage(request task.Restore, topics []string, before, after time.Ti
 	var ways []string
 	if request.Topic == "" && len(topics) > 0 {
 		const most = 10
-		ways = append(ways, "add "+format.List(topics, most)+" to spec.excludeTopics (--exclude-topic)")
+		ways = append(ways, "add "+reconcile.List(topics, most)+" to spec.excludeTopics (--exclude-topic)")
 	}
 	if !before.IsZero() {
 		ways = append(ways, SetTime(before)+" for the last checkpoint before the damage")
@@ -291,5 +292,5 @@ func (p *Plan) Overfull(volumes []Volume) (refusals []string) {
 // listOf names a few items, and counts the others.
 func listOf(names []string) string {
 	const most = 5
-	return format.List(names, most)
+	return reconcile.List(names, most)
 }

@@ -19,6 +19,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // plan is a journal with the findings for the user. Its methods do no I/O.
@@ -175,10 +176,4 @@ func (p *plan) String() string {
 	}, "\n")
 }
 
-func abridged(names []string) string {
-	const most = 10
-	if len(names) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
-	}
-	return strings.Join(names, ", ")
-}
+func abridged(names []string) string { return reconcile.List(names, 10) }

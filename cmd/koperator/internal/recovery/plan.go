@@ -15,6 +15,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 	"koperator.dev/koperator/internal/kafka/metadatalog"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 const (
@@ -290,8 +291,9 @@ func describeLosses(title string, losses []loss) string {
 			}
 		}
 		// These can be most of a cluster's partitions, and would bury the rest.
-		if slices.Sort(subjects); (kind == lossLeader || kind == lossOutdated) && len(subjects) > 10 {
-			subjects = append(subjects[:10], fmt.Sprintf("and %d more", len(subjects)-10))
+		slices.Sort(subjects)
+		if kind == lossLeader || kind == lossOutdated {
+			subjects = reconcile.Abridge(subjects, 10)
 		}
 		if len(subjects) > 0 {
 			lines = append(lines, kind+": "+strings.Join(subjects, ", "))

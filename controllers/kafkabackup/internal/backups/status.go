@@ -33,8 +33,8 @@ const (
 
 // Facts are what a pass has found.
 type Facts struct {
-	// Reason and Message say why the workers could not be deployed.
-	Reason, Message string
+	// Problem says why the workers could not be deployed.
+	Problem reconcile.Problem
 	// Paused is the result of WhyPaused.
 	Paused  string
 	Workers []Worker
@@ -194,8 +194,8 @@ func readiness(b *v1beta1.KafkaBackup, f Facts, until *metav1.Time, state *task.
 	if f.Paused != "" {
 		return metav1.ConditionUnknown, ReasonStopped, f.Paused
 	}
-	if f.Reason != "" {
-		return metav1.ConditionFalse, f.Reason, f.Message
+	if f.Problem.Exists() {
+		return metav1.ConditionFalse, f.Problem.Reason, f.Problem.Message
 	}
 	isCurrent := until != nil && now.Sub(until.Time) <= stallLimit(b)
 	isOverdue := !isCurrent && now.Sub(b.CreationTimestamp.Time) > stallLimit(b)

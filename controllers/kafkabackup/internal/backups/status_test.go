@@ -11,6 +11,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 var now = time.Date(2027, 3, 1, 14, 0, 0, 0, time.UTC)
@@ -63,8 +64,8 @@ func TestReady(t *testing.T) {
 		"endless first copy":      {facts: reporting(task.BackupState{Missing: "9 records"}), age: 25 * time.Hour, want: "False Stalled: 9 records"},
 		"new prefix":              {facts: reporting(task.BackupState{Since: now}), age: 99 * time.Hour, want: "Unknown FirstCopy: waiting"},
 		"long first copy":         {facts: reporting(task.BackupState{Missing: "9 records"}), age: 24 * time.Hour, want: "Unknown FirstCopy: 9 records"},
-		"stopped":                 {facts: Facts{Paused: "the KafkaCluster is stopped", Reason: ReasonUserNotReady}, want: "Unknown Stopped"},
-		"not deployed":            {facts: Facts{Reason: ReasonNoListener, Message: "add one"}, want: "False NoListener: add one"},
+		"stopped":                 {facts: Facts{Paused: "the KafkaCluster is stopped", Problem: reconcile.Problem{Reason: ReasonUserNotReady}}, want: "Unknown Stopped"},
+		"not deployed":            {facts: Facts{Problem: reconcile.Problemf(ReasonNoListener, "add one")}, want: "False NoListener: add one"},
 		"worker down":             {facts: reporting(current, Worker{Name: "Pod b", Trouble: "OOMKilled"}), want: "False WorkerDown: Pod b: OOMKilled"},
 		"destination fails":       {facts: reporting(current, failing(task.ReasonDestination)), want: "False DestinationFailed: no answer"},
 		"Kafka fails briefly":     {facts: reporting(current, failing(task.ReasonKafka)), want: "True Ready: ."},

@@ -3,7 +3,6 @@ package brokerconfig
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // tieredTopicsInterval is how often the configuration of all topics is read while tiered storage is being switched off.
@@ -58,8 +58,5 @@ func (p Pass) tieredTopics(ctx context.Context) (string, error) {
 	tiered := slices.DeleteFunc(sets.List(topics), func(topic string) bool {
 		return !strings.EqualFold(strings.TrimSpace(configs[topic]["remote.storage.enable"]), "true")
 	})
-	if len(tiered) > named {
-		return fmt.Sprintf("%s and %d more", strings.Join(tiered[:named], ", "), len(tiered)-named), nil
-	}
-	return strings.Join(tiered, ", "), nil
+	return reconcile.List(tiered, named), nil
 }

@@ -91,10 +91,7 @@ func (f Finding) nodes() string {
 	if len(f.Nodes) == 1 {
 		return "node " + nodestate.IDs(f.Nodes)
 	}
-	if more := len(f.Nodes) - mostNodes; more > 0 {
-		return fmt.Sprintf("nodes %s and %d more", nodestate.IDs(f.first()), more)
-	}
-	return "nodes " + nodestate.IDs(f.Nodes)
+	return "nodes " + nodestate.IDs(f.first()) + reconcile.AndMore(len(f.Nodes)-mostNodes)
 }
 
 func (f Finding) advice(kc *v1beta1.KafkaCluster) string {

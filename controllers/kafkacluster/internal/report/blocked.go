@@ -85,8 +85,8 @@ func awaitsData(b v1beta1.BlockedBy) bool {
 func (r *report) unhealthy() (all blocked.List) {
 	for _, n := range r.Nodes {
 		isStuck := n.State.Kind == nodestate.Lost || n.State.Kind == nodestate.Broken && n.NeedsPod()
-		if trouble := troubleOf(n); trouble.reason != "" && (!n.Leaving || isStuck) {
-			all.Add(n, blocked.Start, trouble.reason, trouble.message)
+		if trouble := troubleOf(n); trouble.Reason != "" && (!n.Leaving || isStuck) {
+			all.Add(n, blocked.Start, trouble.Reason, trouble.Message)
 		}
 		if why := n.WhyDiskAtRisk(); why != "" {
 			if r.Resource.Spec.Stopped && n.BlocksClusterStop() {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Reasons of the conditions CertificatesValid and ListenersReady.
@@ -93,17 +94,17 @@ func (c CustomCertificate) describe(hasExpired bool) string {
 func (r *report) certificateTime() time.Time { return cmp.Or(r.ServerNow, r.Now) }
 
 // checkAuthority does not wait for Kafka to become unreachable, because open connections outlast their certificates.
-func (r *report) checkAuthority() verdict {
+func (r *report) checkAuthority() reconcile.Problem {
 	expiry := r.Expiries.Signer
 	if expiry.IsZero() || r.certificateTime().Before(expiry) {
-		return verdict{}
+		return reconcile.Problem{}
 	}
 	cause := cmp.Or(r.UnusableCA, "they can connect again once a valid CA has taken over")
-	return verdict{ReasonAuthorityExpired, fmt.Sprintf("clients and nodes are locked out, because the cluster's CA expired at %s: %s", expiry.UTC().Format(time.RFC3339), cause)}
+	return reconcile.Problemf(ReasonAuthorityExpired, "clients and nodes are locked out, because the cluster's CA expired at %s: %s", expiry.UTC().Format(time.RFC3339), cause)
 }
 
 // checkExpiry lists the most urgent certificate first.
-func (r *report) checkExpiry() verdict {
+func (r *report) checkExpiry() reconcile.Problem {
 	now := r.certificateTime()
 	due := slices.DeleteFunc(slices.Clone(r.Expiries.Custom), func(c CustomCertificate) bool { return now.Before(pki.WarnAfter(c.Certificate)) })
 	slices.SortStableFunc(due, func(a, b CustomCertificate) int { return a.NotAfter.Compare(b.NotAfter) })
@@ -119,9 +120,9 @@ func (r *report) checkExpiry() verdict {
 	return listing(reason, "", messages, "; ")
 }
 
-func (r *report) checkFallback() verdict {
+func (r *report) checkFallback() reconcile.Problem {
 	if len(r.Expiries.Fallbacks) == 0 {
-		return verdict{}
+		return reconcile.Problem{}
 	}
 	fallback := fmt.Sprintf("clients that do not trust the cluster's CA are locked out of listener %s, which presents a fallback certificate from that CA",
 		strings.Join(r.Expiries.Fallbacks, ", "))

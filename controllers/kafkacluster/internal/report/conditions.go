@@ -28,25 +28,22 @@ const (
 	ReasonAddingReplicas = "AddingReplicas"
 )
 
-// verdict is the result of a check. It is the zero value if nothing is wrong.
-type verdict struct{ reason, message string }
-
 // listing returns a verdict that lists what is wrong, or the zero value if the list is empty.
-func listing(reason, prefix string, items []string, separator string) verdict {
+func listing(reason, prefix string, items []string, separator string) reconcile.Problem {
 	if len(items) == 0 {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{reason, prefix + strings.Join(items, separator)}
+	return reconcile.Problem{Reason: reason, Message: prefix + strings.Join(items, separator)}
 }
 
 func (r *report) conditions() []metav1.Condition {
-	conditions := Own(r.Resource.Status).Conditions
-	check := func(kind string, trouble verdict) verdict {
-		r.set(&conditions, kind, trouble.reason == "", cmp.Or(trouble, verdict{reason: "AsWanted"}))
+	conditions := reconcile.BrokerPart.Of(r.Resource).Conditions
+	check := func(kind string, trouble reconcile.Problem) reconcile.Problem {
+		r.set(&conditions, kind, trouble.Reason == "", cmp.Or(trouble, reconcile.Problem{Reason: "AsWanted"}))
 		return trouble
 	}
 	spec := check(v1beta1.ConditionSpecAccepted, listing(nodestate.ReasonSpec, "", r.problems, "; "))
-	if spec.reason == "" && len(r.specWarnings) > 0 {
+	if spec.Reason == "" && len(r.specWarnings) > 0 {
 		r.set(&conditions, v1beta1.ConditionSpecAccepted, true, listing("AcceptedWithWarnings", "", r.specWarnings, "; "))
 	}
 	check(v1beta1.ConditionQuorumRecommended, r.checkQuorumSize())
@@ -66,7 +63,7 @@ func (r *report) conditions() []metav1.Condition {
 		check(v1beta1.ConditionWellSpread, trouble)
 	}
 	// This condition exists only while it is False, and stays as it is while Kafka is unreachable.
-	if trouble := r.checkInternalTopics(); trouble.reason != "" {
+	if trouble := r.checkInternalTopics(); trouble.Reason != "" {
 		check(v1beta1.ConditionInternalTopicsReplicated, trouble)
 	} else if r.Kafka != nil {
 		meta.RemoveStatusCondition(&conditions, v1beta1.ConditionInternalTopicsReplicated)
@@ -76,16 +73,16 @@ func (r *report) conditions() []metav1.Condition {
 	trouble := cmp.Or(r.checkQuorumLoss(), r.checkMetadata(), r.checkAuthority(), spec, r.checkRestore(), nodes, available, reachable,
 		r.checkVoters(), r.checkExternalAccess(), r.checkOpenListeners(), r.checkAwaitedRestore())
 	running := r.Count(func(n *inventory.Node) bool { return !n.Leaving })
-	r.set(&conditions, v1beta1.ConditionReady, trouble.reason == "", cmp.Or(trouble, verdict{"AllNodesRunning", fmt.Sprintf("%d nodes run", running)}))
+	r.set(&conditions, v1beta1.ConditionReady, trouble.Reason == "", cmp.Or(trouble, reconcile.Problemf("AllNodesRunning", "%d nodes run", running)))
 	return conditions
 }
 
-func (r *report) set(conditions *[]metav1.Condition, kind string, isTrue bool, v verdict) {
+func (r *report) set(conditions *[]metav1.Condition, kind string, isTrue bool, v reconcile.Problem) {
 	r.setStatus(conditions, kind, reconcile.StatusOf(isTrue), v)
 }
 
-func (r *report) setStatus(conditions *[]metav1.Condition, kind string, status metav1.ConditionStatus, v verdict) {
-	c := reconcile.Conditions{List: conditions, Generation: r.Resource.Generation, Now: r.Now}.Set(kind, status, v.reason, v.message)
+func (r *report) setStatus(conditions *[]metav1.Condition, kind string, status metav1.ConditionStatus, v reconcile.Problem) {
+	c := reconcile.Conditions{List: conditions, Generation: r.Resource.Generation, Now: r.Now}.Set(kind, status, v.Reason, v.Message)
 	c.LastTransitionTime = reconcile.NotInTheFuture(c.LastTransitionTime, r.Now)
 }
 
@@ -97,28 +94,28 @@ func (r *report) pauseHint() string {
 	return ". This lasts while spec.paused is true"
 }
 
-func (r *report) checkQuorumSize() verdict {
+func (r *report) checkQuorumSize() reconcile.Problem {
 	controllers := r.Count(func(n *inventory.Node) bool { return n.Controller && !n.Leaving })
 	if controllers%2 == 1 {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{"EvenNumberOfControllers", fmt.Sprintf("%d controllers tolerate no more failures than %d: use an odd number", controllers, controllers-1)}
+	return reconcile.Problemf("EvenNumberOfControllers", "%d controllers tolerate no more failures than %d: use an odd number", controllers, controllers-1)
 }
 
 func (r *report) whyUnreachable() string {
 	return "Kafka could not be asked: " + strings.Join(slices.Compact(strings.Split(fmt.Sprint(r.Err), "\n")), "; ")
 }
 
-func (r *report) checkKafka() verdict {
+func (r *report) checkKafka() reconcile.Problem {
 	if r.Kafka != nil {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{"KafkaUnreachable", r.whyUnreachable()}
+	return reconcile.Problem{Reason: "KafkaUnreachable", Message: r.whyUnreachable()}
 }
 
-func (r *report) checkQuorum() verdict {
+func (r *report) checkQuorum() reconcile.Problem {
 	if r.HasLeader() {
-		return verdict{}
+		return reconcile.Problem{}
 	}
 	message := r.whyUnreachable()
 	if r.Quorum != nil {
@@ -130,103 +127,103 @@ func (r *report) checkQuorum() verdict {
 			down = append(down, fmt.Sprintf("%d (%s)", n.ID, n.State.Reason))
 		}
 	}
-	return cmp.Or(listing("NoQuorum", message+"; controllers that do not run: ", down, ", "), verdict{"NoQuorum", message})
+	return cmp.Or(listing("NoQuorum", message+"; controllers that do not run: ", down, ", "), reconcile.Problem{Reason: "NoQuorum", Message: message})
 }
 
-func (r *report) checkVoters() verdict {
+func (r *report) checkVoters() reconcile.Problem {
 	if n := quorum.MissingVoter(r.Cluster); n != nil {
-		return verdict{"VoterMissing", n.Title() + " runs, but does not vote in the metadata quorum: leave the other controllers and their volumes alone" + r.pauseHint()}
+		return reconcile.Problem{Reason: "VoterMissing", Message: n.Title() + " runs, but does not vote in the metadata quorum: leave the other controllers and their volumes alone" + r.pauseHint()}
 	}
-	return verdict{}
+	return reconcile.Problem{}
 }
 
-func (r *report) checkNodes() verdict {
+func (r *report) checkNodes() reconcile.Problem {
 	var down []string
 	for _, n := range r.Nodes {
 		if !n.Leaving && !n.State.Serves() {
-			down = append(down, fmt.Sprintf("%d (%s)", n.ID, troubleOf(n).reason))
+			down = append(down, fmt.Sprintf("%d (%s)", n.ID, troubleOf(n).Reason))
 		}
 	}
 	return listing("NodesNotReady", "not ready: ", down, ", ")
 }
 
 // checkReplicas names no partition that recovers by itself, or the status would change with each one that catches up.
-func (r *report) checkReplicas() verdict {
+func (r *report) checkReplicas() reconcile.Problem {
 	if r.Kafka == nil {
 		return r.checkKafka()
 	}
 	if at := slices.IndexFunc(r.Kafka.Partitions, kafka.Partition.AwaitsFormerReplica); at >= 0 {
 		p := &r.Kafka.Partitions[at]
-		return verdict{"NoLeader", fmt.Sprintf("%s-%d has no leader, because Kafka waits for a replica that has been reassigned: %s", p.Topic, p.Partition, p.HowToLead())}
+		return reconcile.Problemf("NoLeader", "%s-%d has no leader, because Kafka waits for a replica that has been reassigned: %s", p.Topic, p.Partition, p.HowToLead())
 	}
 	behind := r.IDs(func(n *snapshot.Node) bool {
 		isDown := n.Broker && !n.Leaving && !n.State.Serves()
 		return isDown || n.Lag != "" || n.Offline != nil
 	})
 	if len(behind) == 0 {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{"OutOfSync", "these brokers are down or out of sync: " + nodestate.IDs(behind)}
+	return reconcile.Problem{Reason: "OutOfSync", Message: "these brokers are down or out of sync: " + nodestate.IDs(behind)}
 }
 
-func (r *report) checkConfiguration() verdict {
+func (r *report) checkConfiguration() reconcile.Problem {
 	dynamic := listing("ChangesPending", "dynamic configuration has yet to be applied to ", r.Unconfigured, ", ")
-	if dynamic.reason != "" {
-		dynamic.message += r.pauseHint()
+	if dynamic.Reason != "" {
+		dynamic.Message += r.pauseHint()
 	}
 	restarts := listing("RestartsPending", "", slices.Concat(r.pendingRestarts, r.problems), "; ")
 	return cmp.Or(r.checkEffect(effective.Foreign), restarts, dynamic, r.checkOpenListeners(),
 		r.checkEffect(effective.Unapplied), r.checkEffect(effective.Unreadable), r.checkEffect(effective.LogLevel))
 }
 
-func (r *report) checkExternalAccess() verdict {
+func (r *report) checkExternalAccess() reconcile.Problem {
 	if c := r.ExternalAccess(); c != nil && c.Status != metav1.ConditionTrue {
-		return verdict{c.Reason, c.Message}
+		return reconcile.Problem{Reason: c.Reason, Message: c.Message}
 	}
-	return verdict{}
+	return reconcile.Problem{}
 }
 
-func (r *report) checkOpenListeners() verdict {
+func (r *report) checkOpenListeners() reconcile.Problem {
 	for _, n := range r.Nodes {
 		if len(n.Unaddressed) > 0 && !n.AwaitsAddresses {
-			return verdict{nodestate.ReasonExternalAddress, fmt.Sprintf("%s runs without the listener %s, because it has no external address there yet; %s", n.Title(), strings.Join(n.Unaddressed, ", "), r.AddressAdvice(n.Unaddressed...))}
+			return reconcile.Problemf(nodestate.ReasonExternalAddress, "%s runs without the listener %s, because it has no external address there yet; %s", n.Title(), strings.Join(n.Unaddressed, ", "), r.AddressAdvice(n.Unaddressed...))
 		}
 	}
-	return verdict{}
+	return reconcile.Problem{}
 }
 
-func (r *report) checkAuthorizer() verdict {
+func (r *report) checkAuthorizer() reconcile.Problem {
 	if r.Authorizer.RunsEverywhere() && desired.AllowsAll(r.Resource) {
-		return verdict{"EverybodyAllowed", "every client may do anything, because spec.authorization.allowAll is set: see docs/hardening.md"}
+		return reconcile.Problem{Reason: "EverybodyAllowed", Message: "every client may do anything, because spec.authorization.allowAll is set: see docs/hardening.md"}
 	}
 	switch r.Authorizer {
 	case inventory.AuthorizerEnforced:
-		return verdict{}
+		return reconcile.Problem{}
 	case inventory.AuthorizerAllowsAll, inventory.AuthorizerOpened:
 		if r.AreACLsDormant() {
-			return verdict{}
+			return reconcile.Problem{}
 		}
 		if r.Authorizer == inventory.AuthorizerOpened {
-			return verdict{"EverybodyAllowed", "the allow-all ACLs have not been deleted yet" + r.pauseHint()}
+			return reconcile.Problem{Reason: "EverybodyAllowed", Message: "the allow-all ACLs have not been deleted yet" + r.pauseHint()}
 		}
-		return verdict{"EverybodyAllowed", "allow-all ACLs exist, because this cluster ran without authorization before: see docs/authorization.md for who needs them, then set spec.authorization.removeTransitionRules to true"}
+		return reconcile.Problem{Reason: "EverybodyAllowed", Message: "allow-all ACLs exist, because this cluster ran without authorization before: see docs/authorization.md for who needs them, then set spec.authorization.removeTransitionRules to true"}
 	}
-	return verdict{v1beta1.ReasonAuthorizerStarting, "the nodes are restarting with Kafka's authorizer, and any client may do anything until then"}
+	return reconcile.Problem{Reason: v1beta1.ReasonAuthorizerStarting, Message: "the nodes are restarting with Kafka's authorizer, and any client may do anything until then"}
 }
 
-func (r *report) checkCertificates() verdict {
+func (r *report) checkCertificates() reconcile.Problem {
 	switch {
 	case r.UnusableCA != "":
-		return verdict{"UnusableAuthority", r.UnusableCA}
+		return reconcile.Problem{Reason: "UnusableAuthority", Message: r.UnusableCA}
 	case len(r.Overdue) > 0:
 		return listing("OldCertificates", "these nodes do not present their latest certificate: ", r.Overdue, ", ")
 	case r.Rotation.Reason != "" && r.Rotation.Step == authority.Wait:
-		return verdict{"RotationPending", "the CA is about to be replaced: " + r.Rotation.Reason}
+		return reconcile.Problem{Reason: "RotationPending", Message: "the CA is about to be replaced: " + r.Rotation.Reason}
 	}
-	return verdict{}
+	return reconcile.Problem{}
 }
 
-func (r *report) checkInternalTopics() verdict {
+func (r *report) checkInternalTopics() reconcile.Problem {
 	var lacking, settings []string
 	for _, t := range r.InternalTopics {
 		if t.LacksReplicas() {
@@ -236,10 +233,10 @@ func (r *report) checkInternalTopics() verdict {
 	}
 	switch topics := strings.Join(lacking, ", "); {
 	case topics == "":
-		return verdict{}
+		return reconcile.Problem{}
 	case cluster.Engine(r.Resource) == "":
-		return verdict{ReasonRebalancingOff, topics + `: add "rebalancing: {}" to the spec, and Koperator adds the replicas. To do without them, set ` + strings.Join(settings, ", ") + " in spec.config"}
+		return reconcile.Problem{Reason: ReasonRebalancingOff, Message: topics + `: add "rebalancing: {}" to the spec, and Koperator adds the replicas. To do without them, set ` + strings.Join(settings, ", ") + " in spec.config"}
 	default:
-		return verdict{ReasonAddingReplicas, topics + ": a CruiseControlOperation adds the replicas once enough brokers run" + r.pauseHint()}
+		return reconcile.Problem{Reason: ReasonAddingReplicas, Message: topics + ": a CruiseControlOperation adds the replicas once enough brokers run" + r.pauseHint()}
 	}
 }

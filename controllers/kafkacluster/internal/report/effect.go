@@ -7,6 +7,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/effective"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/serverproperties"
 )
 
@@ -24,12 +25,12 @@ var effectReasons = map[effective.Kind]string{
 }
 
 // checkEffect describes the first finding of a kind in full, so that the message ends with its command, and only names the others.
-func (r *report) checkEffect(kind effective.Kind) verdict {
+func (r *report) checkEffect(kind effective.Kind) reconcile.Problem {
 	found := slices.DeleteFunc(slices.Clone(r.NotInEffect), func(f effective.Finding) bool { return f.Kind != kind })
 	if len(found) == 0 {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{effectReasons[kind], found[0].Message(r.Resource, others(found[1:]))}
+	return reconcile.Problem{Reason: effectReasons[kind], Message: found[0].Message(r.Resource, others(found[1:]))}
 }
 
 func others(found []effective.Finding) string {

@@ -37,7 +37,7 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		// Clients are throttled, or one more fault would reach them.
 		f.failed(v1beta1.ConditionDiskSpaceAvailable, "VolumeNearlyFull"),
 		followedBy(f.notReady(), rebalancing.operation), // the operation may be what replaces a dead broker
-		f.firstNode(func(n *snapshot.Node) string { return r.diskTrouble(n).message }),
+		f.firstNode(func(n *snapshot.Node) string { return r.diskTrouble(n).Message }),
 		f.failed(v1beta1.ConditionCertificatesValid), // a change can wait for weeks, and must not hide this
 		f.overriddenRetention(),
 		// A change does not advance.
@@ -103,7 +103,7 @@ func (f findings) fullVolume() string {
 
 // unreachable says why the cluster is not ready, if clients may be unable to use it at all.
 func (f findings) unreachable() string {
-	if f.Kafka != nil && f.HasLeader() && f.checkExternalAccess().reason == "" {
+	if f.Kafka != nil && f.HasLeader() && f.checkExternalAccess().Reason == "" {
 		return ""
 	}
 	problem, cause := f.notReady(), f.missingQuorum()

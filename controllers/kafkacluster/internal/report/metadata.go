@@ -9,6 +9,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/checkpoint"
 	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Reasons of the condition MetadataIntact, in addition to checkpoint.ReasonLost.
@@ -20,25 +21,25 @@ const (
 func (r *report) setMetadata(conditions *[]metav1.Condition) {
 	const kind = v1beta1.ConditionMetadataIntact
 	switch loss := r.checkMetadata(); {
-	case loss.reason != "":
+	case loss.Reason != "":
 		r.set(conditions, kind, false, loss)
 	case r.WhyUnverified != "":
-		r.setStatus(conditions, kind, metav1.ConditionUnknown, verdict{ReasonMetadataUnverified, "a loss of metadata would go unnoticed: " + r.WhyUnverified})
+		r.setStatus(conditions, kind, metav1.ConditionUnknown, reconcile.Problem{Reason: ReasonMetadataUnverified, Message: "a loss of metadata would go unnoticed: " + r.WhyUnverified})
 	case r.Checkpoint.IsZero():
 		meta.RemoveStatusCondition(conditions, kind)
 	default:
-		r.set(conditions, kind, true, verdict{reason: "AsWanted"})
+		r.set(conditions, kind, true, reconcile.Problem{Reason: "AsWanted"})
 	}
 }
 
-func (r *report) checkMetadata() verdict {
+func (r *report) checkMetadata() reconcile.Problem {
 	if r.AllVolumesLost() {
-		return verdict{ReasonAllVolumesLost, r.adviseOnLostVolumes()}
+		return reconcile.Problem{Reason: ReasonAllVolumesLost, Message: r.adviseOnLostVolumes()}
 	}
 	if !r.Checkpoint.Blocks(r.Resource) {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{checkpoint.ReasonLost, r.Checkpoint.Advice(r.Resource)}
+	return reconcile.Problem{Reason: checkpoint.ReasonLost, Message: r.Checkpoint.Advice(r.Resource)}
 }
 
 func (r *report) adviseOnLostVolumes() string {

@@ -30,7 +30,7 @@ func (r *report) nodeStatus(n *snapshot.Node) v1beta1.NodeStatus {
 			status.UID = volume.UID // a node lives as long as its metadata volume
 		}
 	}
-	if trouble := cmp.Or(troubleOf(n), r.diskTrouble(n)); trouble.reason != "" {
+	if trouble := cmp.Or(troubleOf(n), r.diskTrouble(n)); trouble.Reason != "" {
 		status.Conditions = slices.Clone(NodeConditions(&r.Resource.Status, n.ID))
 		r.set(&status.Conditions, v1beta1.ConditionNodeHealthy, false, trouble)
 	}
@@ -67,44 +67,44 @@ func (r *report) phaseOf(n *snapshot.Node) v1beta1.NodePhase {
 	return v1beta1.NodePending
 }
 
-func troubleOf(n *snapshot.Node) verdict {
+func troubleOf(n *snapshot.Node) reconcile.Problem {
 	const longestChanges = 200 // leaves room for the cause
 	switch {
 	case n.Problem != "":
-		return verdict{nodestate.ReasonSpec, n.Problem}
+		return reconcile.Problem{Reason: nodestate.ReasonSpec, Message: n.Problem}
 	case n.State.Serves() && n.State.Reason != nodestate.ReasonContainer:
-		return verdict{}
+		return reconcile.Problem{}
 	case n.State.Kind == nodestate.Broken && n.OnTrial() != "":
-		return verdict{n.State.Reason, fmt.Sprintf("it has not run since a change of %s: %s", reconcile.Shorten(n.OnTrial(), longestChanges), n.State.Message)}
+		return reconcile.Problemf(n.State.Reason, "it has not run since a change of %s: %s", reconcile.Shorten(n.OnTrial(), longestChanges), n.State.Message)
 	}
-	return verdict{n.State.Reason, n.State.Message}
+	return reconcile.Problem{Reason: n.State.Reason, Message: n.State.Message}
 }
 
 // emptyDiskFailed is what only the metadata log can tell. It is compared with the stored status.
 const emptyDiskFailed = "one of its disks has failed, and no replica is left on it. Repair it and restart the broker, or remove the volume from the spec"
 
 // diskTrouble reports a failed disk until Kafka can tell that it works again.
-func (r *report) diskTrouble(n *snapshot.Node) verdict {
+func (r *report) diskTrouble(n *snapshot.Node) reconcile.Problem {
 	switch {
 	case n.StaysFull() != nil:
-		return verdict{v1beta1.ReasonDiskFailed, fmt.Sprintf("volume %s is full, and its replicas are offline: %s", n.StaysFull().Name, n.HowToMakeRoom(n.StaysFull()))}
+		return reconcile.Problemf(v1beta1.ReasonDiskFailed, "volume %s is full, and its replicas are offline: %s", n.StaysFull().Name, n.HowToMakeRoom(n.StaysFull()))
 	case r.LacksDisk(n) && r.Logged[n.ID].Disk.Kind != 0:
-		return verdict{v1beta1.ReasonDiskFailed, "one of its disks has failed, because " + r.Logged[n.ID].Disk.Advice()}
+		return reconcile.Problem{Reason: v1beta1.ReasonDiskFailed, Message: "one of its disks has failed, because " + r.Logged[n.ID].Disk.Advice()}
 	case n.Offline != nil:
 		message := fmt.Sprintf("one of its disks has failed, with %s-%d on it. If the volume is full, make it larger", n.Offline.Topic, n.Offline.Partition)
 		if n.Paused != "" {
 			message += ". Kafka tries the disk again only after a restart, which waits while " + n.Paused
 		}
-		return verdict{v1beta1.ReasonDiskFailed, message}
+		return reconcile.Problem{Reason: v1beta1.ReasonDiskFailed, Message: message}
 	case r.LacksDisk(n):
-		return verdict{v1beta1.ReasonDiskFailed, emptyDiskFailed}
+		return reconcile.Problem{Reason: v1beta1.ReasonDiskFailed, Message: emptyDiskFailed}
 	}
 	if old := meta.FindStatusCondition(NodeConditions(&r.Resource.Status, n.ID), v1beta1.ConditionNodeHealthy); old != nil && old.Reason == v1beta1.ReasonDiskFailed {
 		if r.Kafka == nil || old.Message == emptyDiskFailed && r.Kafka.Brokers[n.ID].WorkingLogDirs == 0 {
-			return verdict{old.Reason, old.Message}
+			return reconcile.Problem{Reason: old.Reason, Message: old.Message}
 		}
 	}
-	return verdict{}
+	return reconcile.Problem{}
 }
 
 func volumeStatus(n *snapshot.Node, v *inventory.Volume) v1beta1.VolumeStatus {

@@ -10,6 +10,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/availability"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 func outageOf(c *snapshot.Cluster) (outage availability.Outage) {
@@ -22,12 +23,12 @@ func outageOf(c *snapshot.Cluster) (outage availability.Outage) {
 }
 
 func (r *report) setPartitions(conditions *[]metav1.Condition) {
-	status, found := metav1.ConditionTrue, verdict{reason: "AsWanted"}
+	status, found := metav1.ConditionTrue, reconcile.Problem{Reason: "AsWanted"}
 	switch {
 	case r.Kafka == nil:
-		status, found = metav1.ConditionUnknown, verdict{reason: r.checkKafka().reason}
+		status, found = metav1.ConditionUnknown, reconcile.Problem{Reason: r.checkKafka().Reason}
 	case r.outage.Reason != "":
-		status, found = metav1.ConditionFalse, verdict{r.outage.Reason, fmt.Sprintf("%s: %s", r.outage, r.causeOfOutage())}
+		status, found = metav1.ConditionFalse, reconcile.Problemf(r.outage.Reason, "%s: %s", r.outage, r.causeOfOutage())
 	}
 	r.setStatus(conditions, v1beta1.ConditionPartitionsAvailable, status, found)
 }
@@ -57,12 +58,12 @@ func (r *report) causeOfOutage() string {
 			trouble = r.diskTrouble(n)
 		}
 		switch {
-		case trouble.reason == "":
+		case trouble.Reason == "":
 			lag = cmp.Or(lag, n.Title()+" is out of sync, so check its load and replication throttles if this lasts")
-		case slices.Contains(symptoms, trouble.reason):
-			symptom = cmp.Or(symptom, n.Title()+": "+trouble.message)
+		case slices.Contains(symptoms, trouble.Reason):
+			symptom = cmp.Or(symptom, n.Title()+": "+trouble.Message)
 		default:
-			return n.Title() + ": " + trouble.message
+			return n.Title() + ": " + trouble.Message
 		}
 	}
 	if r.outage.Reason == availability.ReasonOffline {

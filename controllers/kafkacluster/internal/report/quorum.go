@@ -1,7 +1,6 @@
 package report
 
 import (
-	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,23 +13,25 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/quorum"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // checkQuorumLoss tells a quorum that is lost from one that is down, as far as Kubernetes shows it.
-func (r *report) checkQuorumLoss() verdict {
+func (r *report) checkQuorumLoss() reconcile.Problem {
 	if r.HasLeader() || !r.Established {
-		return verdict{}
+		return reconcile.Problem{}
 	}
 	if r.AllVolumesLost() {
-		return verdict{} // there is nothing to recover it from
+		return reconcile.Problem{} // there is nothing to recover it from
 	}
 	voters := r.IDs(func(n *snapshot.Node) bool { return n.Controller && n.NeedsPod() })
 	lost := slices.DeleteFunc(slices.Clone(voters), func(id int32) bool { return !r.hasLostMetadata(r.Node(id)) })
 	if len(lost) == 0 || quorum.IsMajority(len(voters)-len(lost), len(voters)) {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{v1beta1.ReasonQuorumLost, fmt.Sprintf("the quorum is lost, because these controllers have lost their volumes: %s. "+
-		"Bring the volumes back, or run: kubectl koperator recover-quorum %s -n %s", nodestate.IDs(lost), r.Resource.Name, r.Resource.Namespace)}
+	return reconcile.Problemf(v1beta1.ReasonQuorumLost, "the quorum is lost, because these controllers have lost their volumes: %s. "+
+		"Bring the volumes back, or run: kubectl koperator recover-quorum %s -n %s", nodestate.IDs(lost), r.Resource.Name, r.Resource.Namespace)
+
 }
 
 func (r *report) hasLostMetadata(n *snapshot.Node) bool {

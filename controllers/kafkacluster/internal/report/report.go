@@ -149,22 +149,3 @@ func (r *report) countReady(hasRole func(*inventory.Node) bool) (ready, wanted i
 }
 
 func shorten(text string) string { return reconcile.Shorten(text, reconcile.MaxMessage) }
-
-func isEnvoyManagers(c metav1.Condition) bool {
-	return c.Type == v1beta1.ConditionExternalAccessReady || c.Type == v1beta1.ConditionExternalAccessDegraded
-}
-
-// Own returns the part of a status that broker-manager writes.
-func Own(status v1beta1.KafkaClusterStatus) *v1beta1.KafkaClusterStatus {
-	status.ExternalListeners, status.CruiseControl = nil, nil
-	status.Conditions = slices.DeleteFunc(slices.Clone(status.Conditions), func(c metav1.Condition) bool {
-		return isEnvoyManagers(c) || slices.Contains([]string{v1beta1.ConditionCruiseControlReady, v1beta1.ConditionDataPlaced, v1beta1.ConditionBalanced}, c.Type)
-	})
-	return &status
-}
-
-// External returns the part of a status that envoy-manager writes.
-func External(status v1beta1.KafkaClusterStatus) *v1beta1.KafkaClusterStatus {
-	conditions := slices.DeleteFunc(slices.Clone(status.Conditions), func(c metav1.Condition) bool { return !isEnvoyManagers(c) })
-	return &v1beta1.KafkaClusterStatus{ExternalListeners: status.ExternalListeners, Conditions: conditions}
-}

@@ -5,24 +5,25 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // ReasonRestoring is why a cluster is not ready while it denies all clients.
 const ReasonRestoring = "Restoring"
 
-func (r *report) checkRestore() verdict {
+func (r *report) checkRestore() reconcile.Problem {
 	if !cluster.IsRestoring(r.Resource) {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{ReasonRestoring, cluster.UnfinishedRestore(r.Resource)}
+	return reconcile.Problem{Reason: ReasonRestoring, Message: cluster.UnfinishedRestore(r.Resource)}
 }
 
 // checkAwaitedRestore keeps a new cluster from being ready for a moment before it is locked. One that is ready stays so.
-func (r *report) checkAwaitedRestore() verdict {
+func (r *report) checkAwaitedRestore() reconcile.Problem {
 	if r.AwaitedRestore == "" || meta.IsStatusConditionTrue(r.Resource.Status.Conditions, v1beta1.ConditionReady) {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{ReasonRestoring, r.AwaitedRestore}
+	return reconcile.Problem{Reason: ReasonRestoring, Message: r.AwaitedRestore}
 }
 
 // recoveryOutage is for a recovery that keeps the cluster down. One that was given up must not hide later problems.

@@ -11,39 +11,40 @@ import (
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // ReasonUsageUnknown is that of the condition DiskSpaceAvailable while a volume could fill unnoticed.
 const ReasonUsageUnknown = "UsageUnknown"
 
 func (r *report) setDiskSpace(conditions *[]metav1.Condition) {
-	status, found := metav1.ConditionTrue, verdict{reason: "AsWanted"}
+	status, found := metav1.ConditionTrue, reconcile.Problem{Reason: "AsWanted"}
 	switch trouble, unknown := r.checkDiskSpace(), r.checkMeasured(); {
-	case trouble.reason != "":
+	case trouble.Reason != "":
 		status, found = metav1.ConditionFalse, trouble
-	case unknown.reason != "":
+	case unknown.Reason != "":
 		status, found = metav1.ConditionUnknown, unknown
 	}
 	r.setStatus(conditions, v1beta1.ConditionDiskSpaceAvailable, status, found)
 }
 
 // checkMeasured leaves out brokers that are down, since nothing writes to their volumes.
-func (r *report) checkMeasured() verdict {
+func (r *report) checkMeasured() reconcile.Problem {
 	if r.Kafka == nil {
-		return verdict{reason: r.checkKafka().reason}
+		return reconcile.Problem{Reason: r.checkKafka().Reason}
 	}
 	ids := r.IDs(func(n *snapshot.Node) bool { return n.State.Serves() && slices.Contains(r.Unmeasured, n.ID) })
 	if len(ids) == 0 {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{ReasonUsageUnknown, "these brokers do not report their disk usage, so their volumes could fill unnoticed: " + nodestate.IDs(ids)}
+	return reconcile.Problem{Reason: ReasonUsageUnknown, Message: "these brokers do not report their disk usage, so their volumes could fill unnoticed: " + nodestate.IDs(ids)}
 }
 
-func (r *report) checkDiskSpace() verdict {
+func (r *report) checkDiskSpace() reconcile.Problem {
 	return cmp.Or(r.checkFull(), r.checkNearlyFull(), r.checkRoomChecks())
 }
 
-func (r *report) checkFull() verdict {
+func (r *report) checkFull() reconcile.Problem {
 	var name, fix string
 	count := 0
 	for _, n := range r.Nodes {
@@ -54,9 +55,9 @@ func (r *report) checkFull() verdict {
 		}
 	}
 	if count == 0 {
-		return verdict{}
+		return reconcile.Problem{}
 	}
-	return verdict{nodestate.ReasonVolumeFull, name + " is full" + otherVolumes(count-1) + ": " + fix}
+	return reconcile.Problem{Reason: nodestate.ReasonVolumeFull, Message: name + " is full" + reconcile.Others(count-1) + ": " + fix}
 }
 
 func howToMakeRoom(n *snapshot.Node, v *inventory.Volume) string {
@@ -78,29 +79,22 @@ func howToMakeRoom(n *snapshot.Node, v *inventory.Volume) string {
 	return n.HowToMakeRoom(v)
 }
 
-func otherVolumes(count int) string {
-	if count == 0 {
-		return ""
-	}
-	return fmt.Sprintf(" (and %d more)", count)
-}
-
-func (r *report) checkNearlyFull() verdict {
+func (r *report) checkNearlyFull() reconcile.Problem {
 	const reason = "VolumeNearlyFull"
 	switch {
 	case r.DiskBrake != nil:
-		return verdict{reason, r.DiskBrake.Message}
+		return reconcile.Problem{Reason: reason, Message: r.DiskBrake.Message}
 	case len(r.NearlyFull) > 0:
 		v := r.NearlyFull[0]
-		return verdict{reason, fmt.Sprintf("%s%s: %s, or shorten retention", v, otherVolumes(len(r.NearlyFull)-1), v.HowToMakeRoom())}
+		return reconcile.Problemf(reason, "%s%s: %s, or shorten retention", v, reconcile.Others(len(r.NearlyFull)-1), v.HowToMakeRoom())
 	}
-	return verdict{}
+	return reconcile.Problem{}
 }
 
-func (r *report) checkRoomChecks() verdict {
+func (r *report) checkRoomChecks() reconcile.Problem {
 	ids := r.IDs(func(n *snapshot.Node) bool { return n.Running.LacksRoomCheck && !n.Leaving })
 	if len(ids) == 0 {
-		return verdict{}
+		return reconcile.Problem{}
 	}
 	nodes := " --all"
 	if len(ids) < len(r.Nodes) && len(ids) <= 20 {
@@ -109,6 +103,7 @@ func (r *report) checkRoomChecks() verdict {
 			nodes += fmt.Sprint(" ", id)
 		}
 	}
-	return verdict{"RestartRequired", fmt.Sprintf("a full volume can erase records until the nodes have restarted once: kubectl koperator restart -n %s %s%s",
-		r.Resource.Namespace, r.Resource.Name, nodes)}
+	return reconcile.Problemf("RestartRequired", "a full volume can erase records until the nodes have restarted once: kubectl koperator restart -n %s %s%s",
+		r.Resource.Namespace, r.Resource.Name, nodes)
+
 }

@@ -15,6 +15,7 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/metadata"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/speccheck"
 )
 
@@ -69,10 +70,7 @@ func (r remarks) add(n *snapshot.Node, text string) { r[text] = append(r[text], 
 
 func (r remarks) texts() (texts []string) {
 	for _, text := range slices.Sorted(maps.Keys(r)) {
-		subject := r[text][0].Title()
-		if others := len(r[text]) - 1; others > 0 {
-			subject = fmt.Sprintf("%s and %d more", subject, others)
-		}
+		subject := r[text][0].Title() + reconcile.AndMore(len(r[text])-1)
 		texts = append(texts, subject+": "+text)
 	}
 	return texts

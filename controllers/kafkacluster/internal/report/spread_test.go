@@ -44,7 +44,7 @@ func TestSpread(t *testing.T) {
 			c.Nodes = append(c.Nodes, n)
 		}
 		trouble, isKnown := (&report{Survey: &rollout.Survey{Cluster: c}}).checkSpread()
-		if got := cmp.Or(trouble.message, map[bool]string{true: "fine", false: "unknown"}[isKnown]); !strings.Contains(got, test.want) {
+		if got := cmp.Or(trouble.Message, map[bool]string{true: "fine", false: "unknown"}[isKnown]); !strings.Contains(got, test.want) {
 			t.Errorf("%s with the replicas %v: got %q, want %q", test.workers, test.replicas, got, test.want)
 		}
 	}

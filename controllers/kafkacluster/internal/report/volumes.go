@@ -15,11 +15,11 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 )
 
-func (r *report) checkStorage() verdict {
+func (r *report) checkStorage() reconcile.Problem {
 	var notReady []string
 	for _, n := range r.Nodes {
 		if why := n.WhyDiskAtRisk(); why != "" {
-			return verdict{rollout.WaitPVCDeleted, n.Title() + ": " + why}
+			return reconcile.Problem{Reason: rollout.WaitPVCDeleted, Message: n.Title() + ": " + why}
 		}
 		for _, v := range n.Volumes {
 			if state := volumeTrouble(n, v); state != "" {

@@ -6,6 +6,7 @@ import (
 
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // tally counts partitions and remembers the first, by its place in Facts.Partitions.
@@ -21,12 +22,7 @@ func (t *tally) add(partition int) {
 }
 
 // more returns the "(and N more)" suffix of a message.
-func (t tally) more() string {
-	if t.count < 2 {
-		return ""
-	}
-	return fmt.Sprintf(" (and %d more)", t.count-1)
-}
+func (t tally) more() string { return reconcile.Others(t.count - 1) }
 
 // sweep looks at each partition once, and finds out for each node that needs a restart whether its stop would harm one.
 func (p *planner) sweep() {

@@ -10,6 +10,7 @@ import (
 	v1beta1ac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/connect"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 const (
@@ -81,17 +82,17 @@ func (in Inputs) checkGrantable(acls []v1beta1.ACL) Problem {
 	if i < 0 {
 		return Problem{}
 	}
-	return problemf(ReasonNotAllowed, "namespace %s may not use the %s: choose a name within its prefixes, or change spec.allowedNamespaces of the KafkaCluster %s",
+	return reconcile.Problemf(ReasonNotAllowed, "namespace %s may not use the %s: choose a name within its prefixes, or change spec.allowedNamespaces of the KafkaCluster %s",
 		in.Set.Namespace, strings.TrimSpace(strings.ToLower(string(acls[i].Resource))+" "+acls[i].Name), in.Cluster.Name)
 }
 
 // CheckAccess says why the workers cannot have their own group and topics.
 func (in Inputs) CheckAccess() Problem {
 	if !in.Rights.Admitted {
-		return problemf(ReasonNotAllowed, "the KafkaCluster %s does not admit namespace %s: add it to its spec.allowedNamespaces", in.Cluster.Name, in.Set.Namespace)
+		return reconcile.Problemf(ReasonNotAllowed, "the KafkaCluster %s does not admit namespace %s: add it to its spec.allowedNamespaces", in.Cluster.Name, in.Set.Namespace)
 	}
 	if group := connect.Group(in.Set); !in.Rights.Owns(cluster.Pattern{Name: group}) {
-		return problemf(ReasonNotAllowed, "namespace %s does not own the group %s: delete this set, and create it with a groupID within the namespace's prefixes", in.Set.Namespace, group)
+		return reconcile.Problemf(ReasonNotAllowed, "namespace %s does not own the group %s: delete this set, and create it with a groupID within the namespace's prefixes", in.Set.Namespace, group)
 	}
 	return in.checkGrantable(workerACLs(in.Set))
 }
@@ -101,7 +102,7 @@ func (in Inputs) CheckAccess() Problem {
 func (in Inputs) User(connectors []Wanted, kept []v1beta1.ACL) (*v1beta1ac.KafkaUserApplyConfiguration, Problem) {
 	listener, err := cluster.ClientListener(in.Cluster, in.Set.Spec.Listener)
 	if err != nil {
-		return nil, Problem{ReasonNoListener, err.Error()}
+		return nil, Problem{Reason: ReasonNoListener, Message: err.Error()}
 	}
 	acls := slices.Concat(workerACLs(in.Set), in.Set.Spec.ACLs)
 	for _, c := range connectors {
@@ -109,7 +110,7 @@ func (in Inputs) User(connectors []Wanted, kept []v1beta1.ACL) (*v1beta1ac.Kafka
 	}
 	acls = in.mergeGrantable(acls)
 	if len(acls) > maxACLs {
-		return nil, problemf(ReasonInvalidSpec, "the connectors need %d ACLs, and %d are possible: use prefixes such as orders.* in produce and consume", len(acls), maxACLs)
+		return nil, reconcile.Problemf(ReasonInvalidSpec, "the connectors need %d ACLs, and %d are possible: use prefixes such as orders.* in produce and consume", len(acls), maxACLs)
 	}
 	if withKept := in.mergeGrantable(slices.Concat(acls, kept)); len(withKept) <= maxACLs {
 		acls = withKept
@@ -122,7 +123,7 @@ func (in Inputs) User(connectors []Wanted, kept []v1beta1.ACL) (*v1beta1ac.Kafka
 		spec.WithACLs(configurationOf(acl))
 	}
 	user := v1beta1ac.KafkaUser(connect.Name(in.Set), in.Set.Namespace).WithLabels(labelsOf(in.Set)).WithOwnerReferences(ownerOf(in.Set)).WithSpec(spec)
-	return user, in.checkGrantable(in.Set.Spec.ACLs).about("spec.acls")
+	return user, in.checkGrantable(in.Set.Spec.ACLs).About("spec.acls")
 }
 
 // mergeGrantable returns one sorted entry for each resource.

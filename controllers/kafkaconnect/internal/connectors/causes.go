@@ -11,6 +11,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/connect"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // describeFailure needs a connector or a task that has failed.
@@ -27,7 +28,7 @@ func (h *History) describeFailure(f Facts) Problem {
 	if mayBeStale || !f.IsApplied() {
 		redactor = Redactor{}
 	}
-	return problemf(ReasonFailed, "%s: %s%s", subject, redactor.cause(instance.Trace), adviceOn(instance.Trace, f.Wanted))
+	return reconcile.Problemf(ReasonFailed, "%s: %s%s", subject, redactor.cause(instance.Trace), adviceOn(instance.Trace, f.Wanted))
 }
 
 var missingInKafka = regexp.MustCompile(`(ClassNotFoundException|NoClassDefFoundError|NoSuchMethodError): '?(\S+ )?org[./]apache[./]kafka[./]`)
@@ -69,14 +70,14 @@ func (w Wanted) mayWrite(topics []string) bool {
 
 func describeOutcome(o Outcome, f Facts) Problem {
 	if o.LacksClass() {
-		return problemf(ReasonClassNotFound, "the workers have no class %s, only %s: correct class or spec.plugins. "+
+		return reconcile.Problemf(ReasonClassNotFound, "the workers have no class %s, only %s: correct class or spec.plugins. "+
 			"An old plugin needs plugin.discovery: hybrid_warn in spec.config", f.Config[classProperty], slices.Sorted(maps.Keys(f.Survey.Classes)))
 	}
 	if refusal, isRefused := errors.AsType[*connect.Refusal](o.Err); isRefused {
-		return problemf(ReasonRejected, "%v: %s", refusal, f.Redactor.quote(refusal.Message))
+		return reconcile.Problemf(ReasonRejected, "%v: %s", refusal, f.Redactor.quote(refusal.Message))
 	}
 	if o.Err != nil {
-		return problemf(ReasonRejected, "%v", o.Err)
+		return reconcile.Problemf(ReasonRejected, "%v", o.Err)
 	}
 	var mistakes []string
 	for _, p := range o.Properties {
@@ -87,7 +88,7 @@ func describeOutcome(o Outcome, f Facts) Problem {
 	if len(mistakes) == 0 {
 		return Problem{}
 	}
-	return Problem{ReasonRejected, strings.Join(slices.Compact(mistakes), "; ")}
+	return Problem{Reason: ReasonRejected, Message: strings.Join(slices.Compact(mistakes), "; ")}
 }
 
 // findTypo names a property that resembles one of the connector's. Connect ignores unknown ones, and many plugins pass them on.

@@ -24,6 +24,7 @@ import (
 	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/podtemplate"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/units"
 )
 
@@ -68,7 +69,7 @@ type Template struct {
 func (in Inputs) Templates(connectors []Wanted, live []Worker) ([]Template, Problem) {
 	config, found := in.resolveReferences(in.Set.Spec.Config)
 	if problem := cmp.Or(checkWorkerProperties(in.Set), found.problem); problem.Exists() {
-		return nil, problem.about("spec.config")
+		return nil, problem.About("spec.config")
 	}
 	keys := found.keys
 	for _, c := range connectors {
@@ -86,7 +87,7 @@ func (in Inputs) Templates(connectors []Wanted, live []Worker) ([]Template, Prob
 		}
 		pod, err := in.pod(index, own)
 		if err != nil {
-			return nil, problemf(ReasonInvalidSpec, "spec.podTemplate: %v", err)
+			return nil, reconcile.Problemf(ReasonInvalidSpec, "spec.podTemplate: %v", err)
 		}
 		t.pod, t.revision = pod, hashOf(pod, in.Set.Spec.Version, in.Identity[corev1.TLSCertKey], in.Identity[corev1.BasicAuthPasswordKey])
 		all = append(all, t)

@@ -7,6 +7,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/connect"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // resource is one that only a single connector can use, such as a replication slot. Whoever reads a slot advances it, so the rows that
@@ -72,7 +73,7 @@ func (in Inputs) checkExclusive(all []Wanted) {
 		w.Problem = winner.problem(wanted)
 		isRenamed := winner.set == "" && !slices.ContainsFunc(all, func(other Wanted) bool { return other.Name == winner.connector })
 		if isRenamed {
-			w.Problem = problemf(ReasonStarting, "waiting until connector %s is deleted, because it has the same %s", winner.connector, wanted.property)
+			w.Problem = reconcile.Problemf(ReasonStarting, "waiting until connector %s is deleted, because it has the same %s", winner.connector, wanted.property)
 		}
 		if own.seniority == isActive {
 			w.State = connect.Stopped
@@ -101,7 +102,7 @@ func (c claim) problem(r resource) Problem {
 	if c.set != "" {
 		user += " of the set " + c.set
 	}
-	return problemf(ReasonConflict, "it has the same database server and %s (%s) as %s, and only one can use that: give one of them another %s",
+	return reconcile.Problemf(ReasonConflict, "it has the same database server and %s (%s) as %s, and only one can use that: give one of them another %s",
 		r.property, r.name, user, r.property)
 }
 

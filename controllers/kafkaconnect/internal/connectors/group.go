@@ -7,6 +7,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/connect"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // CheckOwner says why a set may have no workers while another has its group. Connect would merge them, and each set would delete the
@@ -18,7 +19,7 @@ func (in Inputs) CheckOwner(hasWorkers bool) Problem {
 		isSameCluster := other.Spec.ClusterRef.From(other.Namespace) == in.Set.Spec.ClusterRef.From(in.Set.Namespace)
 		isRival := isSameCluster && connect.Group(other) == connect.Group(in.Set) && hasTakenGroup(other)
 		if isRival && mustYield(in.Set, other, hasWorkers) {
-			return problemf(ReasonGroupInUse, "the KafkaConnectorSet %s in namespace %s has the group %s: delete that set, or create this one with another groupID",
+			return reconcile.Problemf(ReasonGroupInUse, "the KafkaConnectorSet %s in namespace %s has the group %s: delete that set, or create this one with another groupID",
 				other.Name, other.Namespace, connect.Group(other))
 		}
 	}

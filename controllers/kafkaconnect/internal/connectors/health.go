@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/internal/connect"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 const (
@@ -63,7 +64,7 @@ func (h *History) checkApplied(f Facts) Problem {
 	if refused.Exists() && h.failedSince.IsZero() {
 		refused.Message += ". It keeps its previous properties"
 	}
-	return cmp.Or(refused, h.problems[Create], f.Blocker, Problem{ReasonStarting, "applying its properties"})
+	return cmp.Or(refused, h.problems[Create], f.Blocker, Problem{Reason: ReasonStarting, Message: "applying its properties"})
 }
 
 func (h *History) checkState(f Facts) Problem {
@@ -71,10 +72,10 @@ func (h *History) checkState(f Facts) Problem {
 		return h.failure
 	}
 	if f.State == connect.Running && f.Now.Sub(h.lastRestart) < probation {
-		return Problem{ReasonFailed, "it was restarted, because " + h.failure.Message}
+		return Problem{Reason: ReasonFailed, Message: "it was restarted, because " + h.failure.Message}
 	}
 	if f.state() != f.State {
-		return cmp.Or(h.problems[SetState], f.Blocker, problemf(ReasonStarting, "it is still %s", strings.ToLower(string(f.state()))))
+		return cmp.Or(h.problems[SetState], f.Blocker, reconcile.Problemf(ReasonStarting, "it is still %s", strings.ToLower(string(f.state()))))
 	}
 	return Problem{}
 }
@@ -83,16 +84,16 @@ func (h *History) checkStart(f Facts) Problem {
 	if !hasLasted(h.unstartedSince, stallLimit, f.Now) {
 		return Problem{}
 	}
-	return Problem{ReasonStalled, "a task has not finished starting for over a minute: check the system that it connects to" + traitsOf(f.Config[classProperty]).whyNotStarting}
+	return Problem{Reason: ReasonStalled, Message: "a task has not finished starting for over a minute: check the system that it connects to" + traitsOf(f.Config[classProperty]).whyNotStarting}
 }
 
 func checkTasks(f Facts) Problem {
 	if len(f.Live.Status.Tasks) == 0 && !traitsOf(f.Config[classProperty]).mayHaveNoTask {
-		return Problem{ReasonNoTasks, "it has no task. If that lasts, it has found nothing to copy, or the workers cannot reach each other"}
+		return Problem{Reason: ReasonNoTasks, Message: "it has no task. If that lasts, it has found nothing to copy, or the workers cannot reach each other"}
 	}
 	for _, task := range f.Live.Status.Tasks {
 		if task.State != connect.Running {
-			return problemf(ReasonStarting, "task %d is %s", task.ID, strings.ToLower(string(task.State)))
+			return reconcile.Problemf(ReasonStarting, "task %d is %s", task.ID, strings.ToLower(string(task.State)))
 		}
 		if problem := f.Survey.checkAlive(f.Name, task); problem.Exists() {
 			return problem
@@ -108,16 +109,16 @@ func (h *History) checkFlow(f Facts, total connect.TaskMetrics) Problem {
 		return droppedRecords(f.IsSource)
 	}
 	if invalid := h.problems[Validate]; invalid.Exists() {
-		return Problem{ReasonValidationFailed, "it moves no records, and its validation fails: " + invalid.Message}
+		return Problem{Reason: ReasonValidationFailed, Message: "it moves no records, and its validation fails: " + invalid.Message}
 	}
 	if hasLasted(h.stalledSince, stallLimit, f.Now) {
-		return Problem{ReasonStalled, "Kafka does not take its records: check that the topic exists, and that the workers can reach the brokers"}
+		return Problem{Reason: ReasonStalled, Message: "Kafka does not take its records: check that the topic exists, and that the workers can reach the brokers"}
 	}
 	if total.SincePoll >= stallLimit+commitInterval(f.Survey.Set) {
-		return Problem{ReasonStalled, "a task has been busy with the same records for over a minute: check the system that it writes to"}
+		return Problem{Reason: ReasonStalled, Message: "a task has been busy with the same records for over a minute: check the system that it writes to"}
 	}
 	if !f.IsSource && total.Partitions == 0 {
-		return Problem{ReasonNoPartitions, "it reads no partition. If that lasts, check that its topics exist, and that consume covers them"}
+		return Problem{Reason: ReasonNoPartitions, Message: "it reads no partition. If that lasts, check that its topics exist, and that consume covers them"}
 	}
 	return Problem{}
 }
@@ -127,7 +128,7 @@ func droppedRecords(isSource bool) Problem {
 	if isSource {
 		advice = "check that produce covers all its topics, or " + advice
 	}
-	return Problem{ReasonRecordsDropped, "it has dropped records, because of errors.tolerance: " + advice}
+	return Problem{Reason: ReasonRecordsDropped, Message: "it has dropped records, because of errors.tolerance: " + advice}
 }
 
 // hasFailedRecords goes by the time of the last failure, because Connect's count includes retries, and its count of skipped records omits

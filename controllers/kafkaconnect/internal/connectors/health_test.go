@@ -143,7 +143,7 @@ func TestATypoIsAWarning(t *testing.T) {
 
 func TestACauseComesBeforeAStart(t *testing.T) {
 	f := running(t, source)
-	verdicts := []Verdict{{Wanted: f.Wanted, Problem: Problem{ReasonSecretInvalid, "there is no Secret"}}}
+	verdicts := []Verdict{{Wanted: f.Wanted, Problem: Problem{Reason: ReasonSecretInvalid, Message: "there is no Secret"}}}
 	if ready := Status(f.Survey.Set, Report{Verdicts: verdicts}, start).Conditions[0]; ready.Message != "c: there is no Secret" {
 		t.Errorf("got %+v", ready)
 	}

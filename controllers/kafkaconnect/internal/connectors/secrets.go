@@ -18,6 +18,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/properties"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // secretsDir has a directory for each Secret, with the keys that the set refers to.
@@ -75,11 +76,11 @@ func SecretNames(set *v1beta1.KafkaConnectorSet) []string {
 func keyOf(set *v1beta1.KafkaConnectorSet, p connect.Placeholder) (secretKey, Problem) {
 	k := secretKey{strings.TrimPrefix(p.Path, set.Namespace+"/"), p.Key}
 	if strings.Contains(k.name, "/") {
-		return k, problemf(ReasonInvalidSpec, "%s must name a Secret in namespace %s", p.Text, set.Namespace)
+		return k, reconcile.Problemf(ReasonInvalidSpec, "%s must name a Secret in namespace %s", p.Text, set.Namespace)
 	}
 	mistakes := slices.Concat(validation.IsDNS1123Subdomain(k.name), validation.IsConfigMapKey(k.key))
 	if p.Provider != connect.SecretsProvider || len(mistakes) > 0 {
-		return k, problemf(ReasonInvalidSpec, "write %s as ${secrets:NAME:KEY}", p.Text)
+		return k, reconcile.Problemf(ReasonInvalidSpec, "write %s as ${secrets:NAME:KEY}", p.Text)
 	}
 	return k, Problem{}
 }
@@ -101,7 +102,7 @@ func (in Inputs) resolveReferences(config v1beta1.Config) (map[string]string, re
 		value := string(config[name])
 		var problem Problem
 		if connect.HasLiteralPassword(name, value) {
-			problem = problemf(ReasonInvalidSpec, "put the password into a Secret, and write ${secrets:NAME:KEY} instead")
+			problem = reconcile.Problemf(ReasonInvalidSpec, "put the password into a Secret, and write ${secrets:NAME:KEY} instead")
 		}
 		for _, p := range connect.Placeholders(value) {
 			text, unresolved := in.resolve(name, p, &found)
@@ -109,7 +110,7 @@ func (in Inputs) resolveReferences(config v1beta1.Config) (map[string]string, re
 			problem = cmp.Or(problem, unresolved)
 		}
 		resolved[name] = value
-		found.problem = cmp.Or(found.problem, problem.about(name))
+		found.problem = cmp.Or(found.problem, problem.About(name))
 	}
 	return resolved, found
 }
@@ -128,7 +129,7 @@ func (in Inputs) resolve(property string, p connect.Placeholder, found *referenc
 		return p.Text, Problem{}
 	}
 	if p.Provider != connect.SecretsProvider {
-		return p.Text, problemf(ReasonInvalidSpec, "there is no config provider %s: write ${secrets:NAME:KEY}, or add it to config.providers in spec.config", p.Provider)
+		return p.Text, reconcile.Problemf(ReasonInvalidSpec, "there is no config provider %s: write ${secrets:NAME:KEY}, or add it to config.providers in spec.config", p.Provider)
 	}
 	k, problem := keyOf(in.Set, p)
 	if problem.Exists() {
@@ -143,15 +144,15 @@ func (in Inputs) resolve(property string, p connect.Placeholder, found *referenc
 func (s Secrets) check(k secretKey) Problem {
 	data, exists := s[k.name]
 	if !exists {
-		return problemf(ReasonSecretInvalid, "there is no Secret %s: create it in this namespace", k.name)
+		return reconcile.Problemf(ReasonSecretInvalid, "there is no Secret %s: create it in this namespace", k.name)
 	}
 	value, exists := data[k.key]
 	if !exists {
-		return problemf(ReasonSecretInvalid, "the Secret %s has no key %s%s", k.name, k.key, suggestKey(k.key, data))
+		return reconcile.Problemf(ReasonSecretInvalid, "the Secret %s has no key %s%s", k.name, k.key, suggestKey(k.key, data))
 	}
 	isOneLine := bytes.Count(value, []byte("\n")) == 1 && bytes.HasSuffix(value, []byte("\n"))
 	if isOneLine && !bytes.HasPrefix(value, []byte("{")) {
-		return problemf(ReasonSecretInvalid, "the key %s of the Secret %s ends with a line break, which would be part of the value: remove it", k.key, k.name)
+		return reconcile.Problemf(ReasonSecretInvalid, "the key %s of the Secret %s ends with a line break, which would be part of the value: remove it", k.key, k.name)
 	}
 	return Problem{}
 }

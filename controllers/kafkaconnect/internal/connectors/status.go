@@ -65,7 +65,7 @@ func Unsurveyed(set *v1beta1.KafkaConnectorSet, wanted []Wanted) (verdicts []Ver
 		if Workers(set) == 0 {
 			v.State = connect.Stopped
 		} else {
-			v.Problem = cmp.Or(v.Problem, Problem{ReasonStarting, "waiting for the workers"})
+			v.Problem = cmp.Or(v.Problem, Problem{Reason: ReasonStarting, Message: "waiting for the workers"})
 		}
 		verdicts = append(verdicts, v)
 	}
@@ -90,7 +90,7 @@ func Status(set *v1beta1.KafkaConnectorSet, r Report, now time.Time) v1beta1.Kaf
 	}
 	for _, v := range r.Verdicts {
 		status.Connectors = append(status.Connectors, v.status(r.Claims[v.Name]))
-		problems = append(problems, v.Problem.about(v.Name))
+		problems = append(problems, v.Problem.About(v.Name))
 		if !v.Problem.Exists() {
 			readyConnectors++
 			remark = cmp.Or(remark, v.remark())
@@ -107,7 +107,7 @@ func Status(set *v1beta1.KafkaConnectorSet, r Report, now time.Time) v1beta1.Kaf
 func (r Report) problemOf(worker string) Problem {
 	i := slices.IndexFunc(r.Workers, func(w Worker) bool { return w.Name == worker })
 	if i < 0 {
-		return problemf(ReasonStarting, "worker %s is starting", worker)
+		return reconcile.Problemf(ReasonStarting, "worker %s is starting", worker)
 	}
 	if !slices.Contains(r.Current, worker) {
 		return r.Workers[i].problem(Redactor{})

@@ -6,6 +6,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/connect"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Survey is what the workers that serve have answered.
@@ -64,17 +65,17 @@ func (s *Survey) total(connector string) (total connect.TaskMetrics) {
 func (s *Survey) checkAlive(connector string, task connect.Instance) Problem {
 	name, domain, _ := strings.Cut(task.Worker, ".")
 	if !strings.HasPrefix(domain, connect.ServerName(s.Set)) {
-		return problemf(ReasonGroupInUse, "task %d runs on %s, which is no worker of this set: stop the other workers of the group %s", task.ID, task.Worker, connect.Group(s.Set))
+		return reconcile.Problemf(ReasonGroupInUse, "task %d runs on %s, which is no worker of this set: stop the other workers of the group %s", task.ID, task.Worker, connect.Group(s.Set))
 	}
 	scrape := s.Workers[name]
 	if isPastLimit(scrape.Err) {
 		return Unanswered(name, scrape.Err)
 	}
 	if scrape.Err != nil {
-		return problemf(ReasonHealthUnknown, "the metrics of worker %s cannot be read: %v", name, scrape.Err)
+		return reconcile.Problemf(ReasonHealthUnknown, "the metrics of worker %s cannot be read: %v", name, scrape.Err)
 	}
 	if _, isThere := scrape.Tasks[connect.TaskID{Connector: connector, ID: task.ID}]; !isThere {
-		return problemf(ReasonWorkerDown, "task %d no longer runs on worker %s", task.ID, name)
+		return reconcile.Problemf(ReasonWorkerDown, "task %d no longer runs on worker %s", task.ID, name)
 	}
 	return Problem{}
 }
@@ -82,7 +83,7 @@ func (s *Survey) checkAlive(connector string, task connect.Instance) Problem {
 // NotJoined is the problem of a worker whose health check has yet to succeed. Its port opens before its API exists.
 func NotJoined(worker string, err error) Problem {
 	if _, hasAnswered := errors.AsType[*connect.Refusal](err); hasAnswered {
-		return problemf(ReasonStarting, "worker %s is starting, or waiting for Kafka", worker)
+		return reconcile.Problemf(ReasonStarting, "worker %s is starting, or waiting for Kafka", worker)
 	}
 	return Unanswered(worker, err)
 }
@@ -90,9 +91,9 @@ func NotJoined(worker string, err error) Problem {
 // Unanswered is the problem of a worker whose REST API has failed.
 func Unanswered(worker string, err error) Problem {
 	if isPastLimit(err) {
-		return problemf(ReasonLimitExceeded, "worker %s: %v. Split the set, or check its plugins", worker, err)
+		return reconcile.Problemf(ReasonLimitExceeded, "worker %s: %v. Split the set, or check its plugins", worker, err)
 	}
-	return problemf(ReasonWorkerDown, "worker %s does not answer: %v", worker, err)
+	return reconcile.Problemf(ReasonWorkerDown, "worker %s does not answer: %v", worker, err)
 }
 
 func isPastLimit(err error) bool {

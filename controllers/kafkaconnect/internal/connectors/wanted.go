@@ -7,7 +7,6 @@ package connectors
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/connect"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Inputs are what a set's objects and properties are made from.
@@ -158,10 +158,10 @@ func sinkGroup(set *v1beta1.KafkaConnectorSet, c v1beta1.Connector) string {
 // checkProperties refuses those that contradict a field.
 func checkProperties(c v1beta1.Connector) Problem {
 	if name, isSet := c.Config["name"]; isSet && string(name) != c.Name {
-		return problemf(ReasonInvalidSpec, "remove name from config, because it differs from the connector's")
+		return reconcile.Problemf(ReasonInvalidSpec, "remove name from config, because it differs from the connector's")
 	}
 	if class, isSet := c.Config[classProperty]; isSet && string(class) != string(c.Class) {
-		return problemf(ReasonInvalidSpec, "remove %s from config, because it differs from class", classProperty)
+		return reconcile.Problemf(ReasonInvalidSpec, "remove %s from config, because it differs from class", classProperty)
 	}
 	return Problem{}
 }
@@ -170,33 +170,19 @@ func checkProperties(c v1beta1.Connector) Problem {
 func checkTopics(c v1beta1.Connector, acls []v1beta1.ACL) Problem {
 	hasRegex := c.Config[regexProperty] != ""
 	if len(c.Produce) == 0 && !hasRegex && c.Config[topicsProperty] == "" {
-		return problemf(ReasonInvalidSpec, "it has no topics: list a source's in produce, or a sink's in the property topics")
+		return reconcile.Problemf(ReasonInvalidSpec, "it has no topics: list a source's in produce, or a sink's in the property topics")
 	}
 	if len(c.Produce) == 0 && hasRegex && len(c.Consume) == 0 {
-		return problemf(ReasonInvalidSpec, "an ACL cannot express topics.regex: list the topics or their prefixes in consume")
+		return reconcile.Problemf(ReasonInvalidSpec, "an ACL cannot express topics.regex: list the topics or their prefixes in consume")
 	}
 	i := slices.IndexFunc(acls, func(acl v1beta1.ACL) bool {
 		return acl.Resource == v1beta1.ResourceTopic && !topicPattern.MatchString(acl.Name)
 	})
 	if i >= 0 {
-		return problemf(ReasonInvalidSpec, "%q is not a topic name: separate a sink's topics with commas, or list a source's in produce", acls[i].Name)
+		return reconcile.Problemf(ReasonInvalidSpec, "%q is not a topic name: separate a sink's topics with commas, or list a source's in produce", acls[i].Name)
 	}
 	return Problem{}
 }
 
-// Problem is a reason and a message for the status. The zero value is none.
-type Problem struct{ Reason, Message string }
-
-func problemf(reason, format string, args ...any) Problem {
-	return Problem{reason, fmt.Sprintf(format, args...)}
-}
-
-// Exists reports whether there is a problem.
-func (p Problem) Exists() bool { return p.Reason != "" }
-
-func (p Problem) about(subject string) Problem {
-	if !p.Exists() {
-		return p
-	}
-	return Problem{p.Reason, subject + ": " + p.Message}
-}
+// Problem is a reason and a message for the status.
+type Problem = reconcile.Problem

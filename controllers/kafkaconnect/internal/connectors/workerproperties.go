@@ -13,6 +13,7 @@ import (
 	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/properties"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 const (
@@ -59,11 +60,11 @@ func commitInterval(set *v1beta1.KafkaConnectorSet) time.Duration {
 func checkWorkerProperties(set *v1beta1.KafkaConnectorSet) Problem {
 	for _, name := range slices.Sorted(maps.Keys(set.Spec.Config)) {
 		if connect.IsReserved(name) {
-			return problemf(ReasonInvalidSpec, "remove %s, which Koperator sets from clusterRef, listener, groupID and offsetsTopic", name)
+			return reconcile.Problemf(ReasonInvalidSpec, "remove %s, which Koperator sets from clusterRef, listener, groupID and offsetsTopic", name)
 		}
 	}
 	if slices.Contains(ownProviders(set), connect.SecretsProvider) {
-		return problemf(ReasonInvalidSpec, "remove %s from %s, because Koperator supplies ${secrets:NAME:KEY}", connect.SecretsProvider, connect.ProvidersProperty)
+		return reconcile.Problemf(ReasonInvalidSpec, "remove %s from %s, because Koperator supplies ${secrets:NAME:KEY}", connect.SecretsProvider, connect.ProvidersProperty)
 	}
 	return Problem{}
 }

@@ -16,6 +16,7 @@ import (
 	"koperator.dev/koperator/internal/connect"
 	"koperator.dev/koperator/internal/pods"
 	"koperator.dev/koperator/internal/podtemplate"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Worker is one that has a Deployment.
@@ -162,13 +163,13 @@ func (w Worker) problem(r Redactor) Problem {
 	}
 	for _, c := range w.Status.Conditions {
 		if c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue {
-			return problemf(ReasonWorkerDown, "worker %s: %s", w.Name, c.Message)
+			return reconcile.Problemf(ReasonWorkerDown, "worker %s: %s", w.Name, c.Message)
 		}
 	}
 	if trouble := r.trouble(cmp.Or(w.Pod, &corev1.Pod{})); trouble != "" {
-		return problemf(ReasonWorkerDown, "worker %s: %s", w.Name, trouble)
+		return reconcile.Problemf(ReasonWorkerDown, "worker %s: %s", w.Name, trouble)
 	}
-	return problemf(ReasonStarting, "worker %s is starting", w.Name)
+	return reconcile.Problemf(ReasonStarting, "worker %s is starting", w.Name)
 }
 
 // MayStillRun reports whether a deleted set should wait for a Pod. Its worker node may be gone, and a user's own Pod may have the label.
