@@ -84,7 +84,8 @@ OLDEST_KUBERNETES := 1.32
 # Each of these is fetched or built when a recipe first uses it. KUBEBUILDER_ASSETS and ENVOY_BIN replace them.
 FETCH = $(GO) -C $(CURDIR)/test/cluster run ./assets
 ASSETS = $${KUBEBUILDER_ASSETS:-$$($(FETCH) kubernetes)}
-WITH_ASSETS = assets=$(ASSETS); envoy=$${ENVOY_BIN:-$$($(FETCH) envoy)}; export KUBEBUILDER_ASSETS=$$assets ENVOY_BIN=$$envoy
+WITH_ASSETS = assets=$(ASSETS); envoy=$${ENVOY_BIN:-$$($(FETCH) envoy)}; busybox=$${BUSYBOX_BIN:-$$($(CURDIR)/test/busybox.sh)}; \
+  export KUBEBUILDER_ASSETS=$$assets ENVOY_BIN=$$envoy BUSYBOX_BIN=$$busybox
 KUBECTL ?= kubectl
 # Adds a kubectl for those who have none.
 WITH_KUBECTL = command -v kubectl > /dev/null || { assets=$(ASSETS); export PATH="$$PATH:$$assets" FETCHED_KUBECTL_DIR="$$assets"; \
@@ -183,7 +184,7 @@ not_tested = { if [ "$${CI:-}" = true ]; then echo "$$reason With CI=true, no te
   echo "NOT TESTED: $(1). $$reason"; exit 0; }
 
 .PHONY: check
-check: ## The inner loop: lint, generated files, and the tests of planners and builders.
+check: ## The inner loop: lint, generated files, and the tests that need only Go.
 	@$(call timed,lint verify-generated test-quick)
 
 # The tests of test/cluster need Linux, but no root.
@@ -201,13 +202,9 @@ test: ## Everything that must pass before a merge. CI runs this.
 	[ -z "$$reason" ] || echo "NOT TESTED: $(CLUSTER_TESTS). $$reason"
 
 .PHONY: test-quick test-site test-oldest test-smoke
-# The packages whose tests run no controller and drain no proxy.
-QUICK_PACKAGES = $$($(GO) list -test -f '{{.ImportPath}}{{range .Deps}} {{.}}{{end}} ' ./... | \
-  grep -v -e ' koperator.dev/koperator/internal/testenv ' -e ' koperator.dev/koperator/test/simulation ' \
-  -e '^koperator.dev/koperator/envoy/drain' -e '^koperator.dev/koperator/internal/testenv/' | sed -n 's/^\([^ ]*\)\.test .*/\1/p')
 test-quick:
-	$(call step,tests of planners and builders)
-	@mkdir -p $(BIN); $(GO_TEST) $(QUICK_PACKAGES) | tee $(TEST_LOG)
+	$(call step,tests that need only Go)
+	@mkdir -p $(BIN); $(GO_TEST) -short ./... | tee $(TEST_LOG)
 test-site:
 	@reason=$$($(DOCTOR) check site 2>&1) || $(call not_tested,site); $(MAKE) --no-print-directory site
 test-oldest:
@@ -306,8 +303,9 @@ $(BUILT_HELM):
 	GOBIN=$(@D) $(call progress,building Helm) $(GO) install helm.sh/helm/v4/cmd/helm@$(HELM_VERSION)
 
 .PHONY: assets
-assets: ## Fetch the API server of the tests, and print its directory.
-	@$(FETCH) kubernetes
+assets: ## Fetch the API server, Envoy and BusyBox for a plain `go test`, and print the API server's directory.
+	@mkdir -p bin/assets; assets=$$($(FETCH) kubernetes); ln -sfn "$$assets" bin/assets/kubernetes; echo "$$assets"
+	-@$(WITH_ASSETS); ln -sfn "$$envoy" bin/assets/envoy; [ -z "$$busybox" ] || ln -sfn "$$busybox" bin/assets/busybox
 
 .PHONY: test-cluster
 test-cluster: ## Run the unit tests of the local Kubernetes.

@@ -63,11 +63,7 @@ type world struct {
 
 func newWorld(t testing.TB) *world {
 	t.Helper()
-	env, config, err := testenv.Start(testenv.CRDs())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = env.Stop() })
+	env, config := testenv.StartOwn(t, testenv.CRDs())
 	c, err := client.New(config, client.Options{Scheme: testenv.Scheme()})
 	if err != nil {
 		t.Fatal(err)

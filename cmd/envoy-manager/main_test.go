@@ -66,11 +66,7 @@ func newWorld(t *testing.T) *world {
 	if runtime.GOOS != "linux" {
 		t.Skip("each process needs its own loopback address, which only Linux provides by default")
 	}
-	env, config, err := testenv.Start(testenv.CRDs())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = env.Stop() })
+	env, config := testenv.StartOwn(t, testenv.CRDs())
 	c, err := client.New(config, client.Options{Scheme: testenv.Scheme()})
 	if err != nil {
 		t.Fatal(err)

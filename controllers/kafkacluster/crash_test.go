@@ -90,26 +90,14 @@ func (w *world) outcome() string {
 
 // broker-manager may die at any line. Wherever it dies, before or after the effect of a write, it comes to the same end.
 func TestCrashAtEveryWrite(t *testing.T) {
-	w := newWorld(t)
-	count := &testenv.Crash{}
-	w.Crash = count
-	w.RestartManager()
-	w.story()
-	want := w.outcome()
-	t.Logf("%d writes lead to: %s", count.Seen, want)
-	for at := 1; at <= count.Seen; at += testenv.Stride(t) {
-		for _, after := range []bool{false, true} {
-			t.Run(fmt.Sprintf("write %d, effect %v", at, after), func(t *testing.T) {
-				t.Parallel()
-				w := newWorld(t)
-				w.Crash = &testenv.Crash{At: at, After: after}
-				w.RestartManager()
-				w.story()
-				w.live("small", 4)
-				if got := w.outcome(); got != want {
-					t.Errorf("after a crash at write %d:\n%s\nwant:\n%s", at, got, want)
-				}
-			})
+	testenv.AtEveryCrash(t, func(t *testing.T, crash *testenv.Crash) string {
+		w := newWorld(t)
+		w.Crash = crash
+		w.RestartManager()
+		w.story()
+		if crash.At > 0 {
+			w.live("small", 4)
 		}
-	}
+		return w.outcome()
+	})
 }

@@ -2,7 +2,6 @@ package kafkacluster_test
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -360,8 +359,7 @@ func TestOldMarkIsVoid(t *testing.T) {
 // broker-manager may die before and after every write of the removal of a volume: no replica is lost, and the volume goes.
 func TestCrashAtEveryWriteOfAVolumesRemoval(t *testing.T) {
 	t.Parallel()
-	removal := func(t *testing.T, crash *testenv.Crash) {
-		t.Helper()
+	testenv.AtEveryCrash(t, func(t *testing.T, crash *testenv.Crash) string {
 		w := newWorld(t)
 		w.WithSecondVolume()
 		w.Place(harness.VolumeB)
@@ -380,18 +378,8 @@ func TestCrashAtEveryWriteOfAVolumesRemoval(t *testing.T) {
 		if v := w.Kafka.Violations(); len(v) > 0 {
 			t.Error(v)
 		}
-	}
-	count := &testenv.Crash{}
-	removal(t, count)
-	t.Logf("%d writes", count.Seen)
-	for at := 1; at <= count.Seen; at += testenv.Stride(t) {
-		for _, after := range []bool{false, true} {
-			t.Run(fmt.Sprintf("write %d, effect %v", at, after), func(t *testing.T) {
-				t.Parallel()
-				removal(t, &testenv.Crash{At: at, After: after})
-			})
-		}
-	}
+		return ""
+	})
 }
 
 // What somebody changes on a claim is put right, also if the claim has been in order for many passes.

@@ -31,19 +31,14 @@ const (
 	succeeded = "Succeeded True Restored"
 )
 
-// atEveryCrash runs a story without a crash, and then with one before and after each of its writes.
+// atEveryCrash counts the writes from the end of begin.
 func atEveryCrash(t *testing.T, begin func(*testing.T) *world, story func(*world)) {
-	play := func(t *testing.T, crash *testenv.Crash) []string {
+	testenv.AtEveryCrash(t, func(t *testing.T, crash *testenv.Crash) string {
 		w := begin(t)
 		w.Writes, w.Crash = nil, crash
 		story(w)
-		return w.Writes
-	}
-	for at, writes := 0, play(t, nil); at < len(writes) && !t.Failed(); at += testenv.Stride(t) {
-		for _, after := range []bool{false, true} {
-			t.Run(fmt.Sprint(at, " ", writes[at], " after=", after), func(t *testing.T) { play(t, &testenv.Crash{At: at + 1, After: after}) })
-		}
-	}
+		return ""
+	})
 }
 
 func TestOrderOfSteps(t *testing.T) {

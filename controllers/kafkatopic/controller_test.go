@@ -477,20 +477,20 @@ func TestNothingWaitsForATopic(t *testing.T) {
 
 // broker-manager ends before or after each of its writes, and the next one comes to the same result.
 func TestCrashes(t *testing.T) {
-	w := newWorld(t)
-	for i := range 8 {
-		name := fmt.Sprintf("t%d", i)
-		w.create(name, func(k *v1beta1.KafkaTopic) { k.Spec.Config = config("retention.ms", "1000") })
-		w.Crash = &testenv.Crash{At: 1 + i/2, After: i%2 == 1}
+	testenv.AtEveryCrash(t, func(t *testing.T, crash *testenv.Crash) string {
+		w := newWorld(t)
+		w.create("clicks", func(k *v1beta1.KafkaTopic) { k.Spec.Config = config("retention.ms", "1000") })
+		w.Crash = crash
 		_, _ = w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("orders")})
 		w.Crash = nil
 		w.restart()
-		w.edit(name, func(k *v1beta1.KafkaTopic) { k.Spec.Config = config("segment.ms", "5") })
+		w.edit("clicks", func(k *v1beta1.KafkaTopic) { k.Spec.Config = config("segment.ms", "5") })
 		w.pass()
-		if got := w.actual(name); got == nil || !maps.Equal(got.Config, map[string]string{"segment.ms": "5"}) {
-			t.Errorf("crash %d: %+v", i, got)
+		if got := w.actual("clicks"); got == nil || !maps.Equal(got.Config, map[string]string{"segment.ms": "5"}) {
+			t.Errorf("the topic is %+v", got)
 		}
-	}
+		return ""
+	})
 }
 
 // A change of min.insync.replicas would make Kafka forget which broker the partition waits for.

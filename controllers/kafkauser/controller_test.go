@@ -505,26 +505,24 @@ func TestOneBadUser(t *testing.T) {
 
 // Whatever is interrupted, everybody has working credentials in the end.
 func TestCrashes(t *testing.T) {
-	w := newWorld(t)
-	for i := 1; i <= 14; i++ {
-		for _, after := range []bool{false, true} {
-			name := fmt.Sprintf("user-%d-%t", i, after)
-			w.Crash = &testenv.Crash{At: i, After: after}
-			w.user(name, scram)
-			w.user(name+"-tls", "")
-			_, _ = w.r.Reconcile(w, w.request())
-			w.restart()
-			w.edit(name, func(u *v1beta1.KafkaUser) { u.Annotations = map[string]string{v1beta1.AnnotationRotate: "now"} })
-			_, _ = w.r.Reconcile(w, w.request())
-			w.Crash = nil
-			w.restart()
-			w.later(time.Minute)
-			w.mustBeReady(name, name+"-tls")
-			if !w.authenticates(name, w.secretOf(name)) {
-				t.Errorf("the password of %s does not work", name)
-			}
+	testenv.AtEveryCrash(t, func(t *testing.T, crash *testenv.Crash) string {
+		w := newWorld(t)
+		w.Crash = crash
+		w.user("billing", scram)
+		w.user("shipping", "")
+		_, _ = w.r.Reconcile(w, w.request())
+		w.restart()
+		w.edit("billing", func(u *v1beta1.KafkaUser) { u.Annotations = map[string]string{v1beta1.AnnotationRotate: "now"} })
+		_, _ = w.r.Reconcile(w, w.request())
+		w.Crash = nil
+		w.restart()
+		w.later(time.Minute)
+		w.mustBeReady("billing", "shipping")
+		if !w.authenticates("billing", w.secretOf("billing")) {
+			t.Error("the password does not work")
 		}
-	}
+		return ""
+	})
 }
 
 // A broker can lose all passwords when it starts.
@@ -943,20 +941,21 @@ func TestNamespaceIsAskedForOnce(t *testing.T) {
 
 // A Secret gets another name, and the process ends before the former one is deleted.
 func TestCrashWhileSecretMoves(t *testing.T) {
-	for at := 1; at <= 4; at++ {
+	testenv.AtEveryCrash(t, func(t *testing.T, crash *testenv.Crash) string {
 		w := newWorld(t)
 		w.user("billing", scram)
 		w.pass()
 		w.edit("billing", func(u *v1beta1.KafkaUser) { u.Spec.SecretName = "other" })
-		w.Crash = &testenv.Crash{At: at, After: true}
+		w.Crash = crash
 		_, _ = w.r.Reconcile(w, w.request())
 		w.Crash = nil
 		w.restart()
 		w.later(time.Hour)
 		if w.Exists("billing-kafka", &corev1.Secret{}) {
-			t.Errorf("after write %d: the former Secret stays", at)
+			t.Error("the former Secret stays")
 		}
-	}
+		return ""
+	})
 }
 
 // The name NAMESPACE.NAME is worth what its KafkaUser may do, and never what somebody else gives to the same name: a team keeps the

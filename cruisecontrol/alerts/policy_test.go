@@ -3,7 +3,6 @@ package alerts
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"testing"
 	"time"
@@ -229,31 +228,27 @@ func TestAlertThatArrivesAfterItsEndDoesNothing(t *testing.T) {
 }
 
 func TestSameCauseActsOnceWhereverTheProgramDies(t *testing.T) {
-	for i := range 12 {
-		crash := &testenv.Crash{At: 1 + i/2, After: i%2 == 1}
-		t.Run(fmt.Sprint(crash.At, crash.After), func(t *testing.T) {
-			w := newWorld(t)
-			w.Crash = crash
-			a := w.alert(onCluster, "command: rebalance")
-			answer := w.post(a)
-			_, _ = w.pass()
-			_, _ = w.pass()
-			if w.Crash = nil; !crash.Happened {
-				t.Fatal("there are fewer writes")
-			}
-			if answer.Code != http.StatusOK {
-				w.requireAnswer(answer, http.StatusServiceUnavailable, "")
-				w.send(a)
-			}
-			w.settle()
-			w.require(a, "Started")
-			w.send(a) // the other Alertmanager
-			operations := &v1beta1.CruiseControlOperationList{}
-			if w.Must(w.Client.List(w, operations, client.InNamespace(w.Namespace))); len(operations.Items) != 1 {
-				t.Errorf("there are %d operations", len(operations.Items))
-			}
-		})
-	}
+	testenv.AtEveryCrash(t, func(t *testing.T, crash *testenv.Crash) string {
+		w := newWorld(t)
+		w.Crash = crash
+		a := w.alert(onCluster, "command: rebalance")
+		answer := w.post(a)
+		_, _ = w.pass()
+		_, _ = w.pass()
+		w.Crash = nil
+		if answer.Code != http.StatusOK {
+			w.requireAnswer(answer, http.StatusServiceUnavailable, "")
+			w.send(a)
+		}
+		w.settle()
+		w.require(a, "Started")
+		w.send(a) // the other Alertmanager
+		operations := &v1beta1.CruiseControlOperationList{}
+		if w.Must(w.Client.List(w, operations, client.InNamespace(w.Namespace))); len(operations.Items) != 1 {
+			t.Errorf("there are %d operations", len(operations.Items))
+		}
+		return ""
+	})
 }
 
 func TestUpScalePassesARebalanceThatStepsAside(t *testing.T) {

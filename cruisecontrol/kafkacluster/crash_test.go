@@ -86,28 +86,18 @@ func (w *world) outcome() string {
 // cruisecontrol-manager may die at any line. Wherever it dies, before or after the effect of a write, it comes to the same end,
 // and makes each operation once.
 func TestCrashAtEveryWrite(t *testing.T) {
-	w := newWorld(t)
-	w.Crash = &testenv.Crash{}
-	w.restart()
-	w.story()
-	want, writes := w.outcome(), w.Crash.Seen
-	t.Logf("%d writes lead to: %s", writes, want)
-	if w.Exists(name, &appsv1.Deployment{}) || strings.Count(want, "RemoveBrokers") != 2 || strings.Count(want, "Rebalance") != 1 {
-		t.Fatal("the story is not told to its end")
-	}
-	for at := 1; at <= writes; at += testenv.Stride(t) {
-		for _, after := range []bool{false, true} {
-			t.Run(fmt.Sprintf("write %d, effect %v", at, after), func(t *testing.T) {
-				t.Parallel()
-				w := newWorld(t)
-				w.Crash = &testenv.Crash{At: at, After: after}
-				w.restart()
-				w.story()
-				w.lives(4)
-				if got := w.outcome(); got != want {
-					t.Errorf("after a crash at write %d:\n%s\nwant:\n%s", at, got, want)
-				}
-			})
+	testenv.AtEveryCrash(t, func(t *testing.T, crash *testenv.Crash) string {
+		w := newWorld(t)
+		w.Crash = crash
+		w.restart()
+		w.story()
+		if crash.At > 0 {
+			w.lives(4)
 		}
-	}
+		outcome := w.outcome()
+		if w.Exists(name, &appsv1.Deployment{}) || strings.Count(outcome, "RemoveBrokers") != 2 || strings.Count(outcome, "Rebalance") != 1 {
+			t.Fatal("the story is not told to its end:\n" + outcome)
+		}
+		return outcome
+	})
 }

@@ -70,26 +70,14 @@ func (w *world) outcome() string {
 
 // envoy-manager may crash before or after any write. The final state is always the same.
 func TestCrashAtEveryWrite(t *testing.T) {
-	w := newWorld(t)
-	count := &testenv.Crash{}
-	w.Crash = count
-	w.restart()
-	w.story()
-	want := w.outcome()
-	t.Logf("%d writes lead to: %s", count.Seen, want)
-	for at := 1; at <= count.Seen; at += testenv.Stride(t) {
-		for _, after := range []bool{false, true} {
-			t.Run(fmt.Sprintf("write %d, effect %v", at, after), func(t *testing.T) {
-				t.Parallel()
-				w := newWorld(t)
-				w.Crash = &testenv.Crash{At: at, After: after}
-				w.restart()
-				w.story()
-				w.live(4)
-				if got := w.outcome(); got != want {
-					t.Errorf("after a crash at write %d:\n%s\nwant:\n%s", at, got, want)
-				}
-			})
+	testenv.AtEveryCrash(t, func(t *testing.T, crash *testenv.Crash) string {
+		w := newWorld(t)
+		w.Crash = crash
+		w.restart()
+		w.story()
+		if crash.At > 0 {
+			w.live(4)
 		}
-	}
+		return w.outcome()
+	})
 }

@@ -21,11 +21,7 @@ import (
 // The Gateway API may be installed while envoy-manager runs, whether that watches all namespaces or some. From then on, a changed
 // route starts a pass.
 func TestGatewayAPIArrivesLater(t *testing.T) {
-	env, config, err := testenv.Start()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = env.Stop() })
+	_, config := testenv.StartOwn(t)
 	c, err := client.New(config, client.Options{Scheme: testenv.Scheme()})
 	if err != nil {
 		t.Fatal(err)

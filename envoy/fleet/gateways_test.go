@@ -398,7 +398,7 @@ func TestGatewayRightsAreEnough(t *testing.T) {
 
 // envoy-manager may crash before or after any write to a route or a Service. Nothing is missing in the end, and nothing is left.
 func TestGatewayCrashAtEveryWrite(t *testing.T) {
-	story := func(t *testing.T, crash *testenv.Crash) {
+	testenv.AtEveryCrash(t, func(t *testing.T, crash *testenv.Crash) string {
 		w := newGatewayWorld(t)
 		w.Must(w.Client.Create(w, w.gateway("shared")))
 		w.Crash = crash
@@ -419,14 +419,8 @@ func TestGatewayCrashAtEveryWrite(t *testing.T) {
 		live()
 		w.requireReady(metav1.ConditionTrue, reasonAsWanted, "")
 		w.requireRoutes("orders-gateway-public-100 orders-gateway-public-101 orders-gateway-public-any", "")
-	}
-	count := &testenv.Crash{}
-	story(t, count)
-	for at := 1; at <= count.Seen; at += testenv.Stride(t) {
-		for _, after := range []bool{false, true} {
-			t.Run(fmt.Sprintf("write %d, effect %v", at, after), func(t *testing.T) { story(t, &testenv.Crash{At: at, After: after}) })
-		}
-	}
+		return ""
+	})
 }
 
 // The type of a Service is for Koperator's own proxies. Behind a Gateway, it keeps no broker from its address.

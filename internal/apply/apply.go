@@ -133,7 +133,7 @@ func (a *Applier) Unstructured(ctx context.Context, obj *unstructured.Unstructur
 	return nil
 }
 
-// Status writes obj as the status of its object.
+// Status writes obj as the status of its object. obj must have a resource version, against stale leaders.
 func (a *Applier) Status(ctx context.Context, obj runtime.ApplyConfiguration) error {
 	if err := a.client.Status().Apply(ctx, obj, a.owner, client.ForceOwnership); err != nil {
 		return fmt.Errorf("applying status: %w", err)

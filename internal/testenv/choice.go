@@ -5,6 +5,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"koperator.dev/koperator/internal/testenv/assets"
 )
 
 // apiVariable set to "real" runs every test on a real kube-apiserver.
@@ -20,6 +22,7 @@ func NeedsAPIServer(t testing.TB, reason string) {
 	if reason == "" {
 		t.Fatal("say why this test needs a real API server")
 	}
+	assets.SkipIfShort(t, "kube-apiserver")
 	needs.Store(t.Name(), true)
 }
 
@@ -50,13 +53,4 @@ func allAreReal() bool {
 	default:
 		panic(apiVariable + " must be real or memory, not " + value)
 	}
-}
-
-// Stride is how many writes a test of crashes advances from one crash to the next. Each crash costs a whole story, so on a real API
-// server most are left out.
-func Stride(t testing.TB) int {
-	if HasAPIServer(t) {
-		return 25
-	}
-	return 1
 }

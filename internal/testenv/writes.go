@@ -2,7 +2,6 @@ package testenv
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"sync"
@@ -12,43 +11,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 )
 
-// ErrCrash is what every write returns after a crash.
-var ErrCrash = errors.New("the program died here")
-
-// Crash ends a component at one write, before the write or after it.
-type Crash struct {
-	// At is the number of that write, from 1.
-	At int
-	// After lets the write happen, and loses its answer.
-	After bool
-	// Seen counts the writes.
-	Seen int
-	// Happened is set by the crash. A new process begins with false.
-	Happened bool
-}
-
-func (c *Crash) write(do func() error) error {
-	c.Seen++
-	if c.Happened {
-		return ErrCrash
-	}
-	if c.Seen != c.At {
-		return do()
-	}
-	c.Happened = true
-	if c.After {
-		_ = do()
-	}
-	return ErrCrash
-}
-
 // IsFull tells whether tests have the time of `make test-full`. A test that depends on it belongs in THOROUGH_TESTS, in test/long.mk.
 func IsFull() bool { return os.Getenv("KOPERATOR_TEST_FULL") != "" }
 
-// Program is the client for the component under test. It records writes in Writes, and crashes where Crash says.
+// Program is the client for the component under test. It records writes in Writes, crashes where Crash says, and fails the test for a
+// status that a stale leader could write.
 func (w *World) Program() client.WithWatch {
 	var one sync.Mutex // the program may write from several goroutines
-	return aroundWrites(w.Client, func(what string, _ any, request func() error) error {
+	return aroundWrites(w.requireStatusLock(w.Client), func(what string, _ any, request func() error) error {
 		one.Lock()
 		defer one.Unlock()
 		w.Writes = append(w.Writes, what)

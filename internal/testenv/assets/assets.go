@@ -1,4 +1,4 @@
-// Package assets finds the executables that tests run. The first use on a machine fetches them into the user's cache.
+// Package assets finds the executables that tests run. It fetches nothing: `make assets` does, and links them in bin/assets.
 package assets
 
 import (
@@ -7,24 +7,30 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"strings"
-	"sync"
 	"testing"
 )
 
-// Kubernetes returns the directory with kube-apiserver, etcd and kubectl.
-var Kubernetes = sync.OnceValues(func() (string, error) { return find("KUBEBUILDER_ASSETS", "kubernetes") })
+// SkipIfShort skips a test that needs more than Go.
+func SkipIfShort(t testing.TB, program string) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("-short leaves out the tests that need " + program)
+	}
+}
 
-var envoy = sync.OnceValues(func() (string, error) { return find("ENVOY_BIN", "envoy") })
+// Kubernetes returns the directory with kube-apiserver, etcd and kubectl.
+func Kubernetes() (string, error) { return find("KUBEBUILDER_ASSETS", "kubernetes") }
 
 // Envoy returns the path of Envoy.
 func Envoy(t testing.TB) string {
 	t.Helper()
-	path, err := envoy()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return path
+	return need(t, "ENVOY_BIN", "envoy")
+}
+
+// Busybox returns the path of BusyBox.
+func Busybox(t testing.TB) string {
+	t.Helper()
+	return need(t, "BUSYBOX_BIN", "busybox")
 }
 
 // Kubectl returns the API server's kubectl, or else the name to look up on the PATH.
@@ -37,20 +43,24 @@ func Kubectl() string {
 	return "kubectl"
 }
 
-// Tests may change HOME or PATH before they ask for an asset.
-var environment = os.Environ()
+func need(t testing.TB, variable, asset string) string {
+	t.Helper()
+	SkipIfShort(t, asset)
+	path, err := find(variable, asset)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
 
 func find(variable, asset string) (string, error) {
 	if path := os.Getenv(variable); path != "" {
 		return path, nil
 	}
 	_, file, _, _ := runtime.Caller(0)
-	cmd := exec.Command("go", "run", "./assets", asset)
-	cmd.Dir = filepath.Join(filepath.Dir(file), "..", "..", "..", "test", "cluster")
-	cmd.Env, cmd.Stderr = environment, os.Stderr
-	path, err := cmd.Output()
+	path, err := filepath.EvalSymlinks(filepath.Join(filepath.Dir(file), "..", "..", "..", "bin", "assets", asset))
 	if err != nil {
-		return "", fmt.Errorf("fetching %s (see `make doctor`, or set %s to use your own): %w", asset, variable, err)
+		return "", fmt.Errorf("this test needs %s: fetch it with `make assets`, set %s to your own, or skip the test with -short", asset, variable)
 	}
-	return strings.TrimSpace(string(path)), nil
+	return path, nil
 }

@@ -34,7 +34,7 @@ func APIServer(ctx context.Context, reporter *progress.Reporter) (string, error)
 	if err == nil || version != "" {
 		return dir, err
 	}
-	reporter.Say("%v\nBuilding Kubernetes instead. If that outlasts a test's timeout, run `make assets` first.", err)
+	reporter.Say("%v\nBuilding Kubernetes instead.", err)
 	return b.Build(ctx, Kubernetes)
 }
 
