@@ -54,7 +54,7 @@ func (s *change) writeStatus(ctx context.Context, status *v1beta1.KafkaClusterSt
 	}
 	begin := clock.Now()
 	if err := reconcile.BrokerPart.Write(ctx, s.api.Client, s.api.Reader, kc, status); err != nil {
-		return err
+		return s.AgainAfterConflict(err)
 	}
 	s.memory.statusRest.After(clock.Since(begin), clock.Now(), whileWorking)
 	before, s.memory.written = cmp.Or(s.memory.written, before), status

@@ -229,7 +229,7 @@ func TestAlertThatArrivesAfterItsEndDoesNothing(t *testing.T) {
 
 func TestSameCauseActsOnceWhereverTheProgramDies(t *testing.T) {
 	testenv.AtEveryCrash(t, func(t *testing.T, crash *testenv.Crash) string {
-		w := newWorld(t)
+		w := startWorld(t)
 		w.Crash = crash
 		a := w.alert(onCluster, "command: rebalance")
 		answer := w.post(a)

@@ -89,6 +89,10 @@ func (shared) Close() {}
 
 func newWorld(t *testing.T) *world {
 	t.Parallel()
+	return startWorld(t)
+}
+
+func startWorld(t *testing.T) *world {
 	w := &world{World: testenv.New(t), kafka: kafkafake.New()}
 	sessions := func() *session.Sessions {
 		return session.New(w.Client, w.Client, session.Options{Clock: w.Clock, Kafka: func(kafka.Config) (kafka.Admin, error) { return shared{w.kafka}, nil }})

@@ -25,7 +25,7 @@ func (s *scope) writeStatus(ctx context.Context) error {
 		return nil
 	}
 	if err := reconcile.CruiseControlPart.Write(ctx, s.Client, s.Reader, s.kc, after); err != nil {
-		return err
+		return s.AgainAfterConflict(err)
 	}
 	s.announce(before, after)
 	return nil

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -46,7 +47,11 @@ func writeStatus(ctx context.Context, w writer, m *memory, after *v1beta1.KafkaC
 	if wait > 0 && wait <= statusInterval { // more if the clock was set back
 		return wait, nil
 	}
-	if err := reconcile.EnvoyPart.Write(ctx, w.client, w.reader, w.kc, after); err != nil {
+	err := reconcile.EnvoyPart.Write(ctx, w.client, w.reader, w.kc, after)
+	if apierrors.IsConflict(err) {
+		return reconcile.FirstRetry, nil
+	}
+	if err != nil {
 		return 0, err
 	}
 	m.statusWritten, m.waitingSince = now, time.Time{}

@@ -42,6 +42,15 @@ func (p *Pass) Again(after time.Duration) {
 	}
 }
 
+// AgainAfterConflict turns a conflict, which usually means that the cache lags, into another pass. It returns any other error.
+func (p *Pass) AgainAfterConflict(err error) error {
+	if !apierrors.IsConflict(err) {
+		return err
+	}
+	p.Again(FirstRetry)
+	return nil
+}
+
 // RequeueAfter is when the next pass should come; zero if no step has asked for one.
 func (p *Pass) RequeueAfter() time.Duration { return time.Duration(p.requeueAfter.Load()) }
 

@@ -3,7 +3,6 @@ package testenv
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -14,21 +13,24 @@ import (
 // requireStatusLock fails the test if a status is written without the resource version that it follows from. The API server would accept
 // such a write from a stale leader, however much has been written since.
 func (w *World) requireStatusLock(c client.WithWatch) client.WithWatch {
-	check := func(what string, body []byte, err error) {
+	check := func(subresource string, written any, body []byte, err error) {
+		if subresource != "status" {
+			return
+		}
 		var sent metav1.PartialObjectMetadata
 		if err != nil || json.Unmarshal(body, &sent) != nil || sent.ResourceVersion == "" {
-			w.Errorf("the %s is written without a resource version: use reconcile.Writer", what)
+			w.Errorf("the status of a %T is written without a resource version: use reconcile.Writer", written)
 		}
 	}
 	return interceptor.NewClient(c, interceptor.Funcs{
 		SubResourcePatch: func(ctx context.Context, c client.Client, name string, obj client.Object, patch client.Patch, opts ...client.SubResourcePatchOption) error {
 			body, err := patch.Data(obj)
-			check(fmt.Sprintf("%s of a %T", name, obj), body, err)
+			check(name, obj, body, err)
 			return c.SubResource(name).Patch(ctx, obj, patch, opts...)
 		},
 		SubResourceApply: func(ctx context.Context, c client.Client, name string, obj runtime.ApplyConfiguration, opts ...client.SubResourceApplyOption) error {
 			body, err := json.Marshal(obj)
-			check(fmt.Sprintf("%s in a %T", name, obj), body, err)
+			check(name, obj, body, err)
 			return c.SubResource(name).Apply(ctx, obj, opts...)
 		},
 	})

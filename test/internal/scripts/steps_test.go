@@ -39,14 +39,14 @@ func TestSourceArchiveSaysThatTheAPIIsNotCompared(t *testing.T) {
 
 func TestGoSettingsChangeOnlyWhereNothingWouldBuild(t *testing.T) {
 	m := newMachine(t)
-	const settings, assets = `echo "toolchain=$GOTOOLCHAIN cgo=$CGO_ENABLED."`, "GOTOOLCHAIN=local make assets"
+	const settings, format = `echo "toolchain=$GOTOOLCHAIN cgo=$CGO_ENABLED."`, "GOTOOLCHAIN=local make fmt"
 	m.mock("go", settings)
 	m.mock("gcc", "")
-	m.expect(assets, "toolchain=local cgo=.")
+	m.expect(format, "toolchain=local cgo=.")
 	m.mock("gcc", "exit 1")
-	m.expect(assets, "toolchain=local cgo=0.")
+	m.expect(format, "toolchain=local cgo=0.")
 	m.mock("go", `[ $3 != list ] || echo 'go: go.mod requires go >= 1.26.6'; `+settings)
-	m.expect(assets, "toolchain=auto")
+	m.expect(format, "toolchain=auto")
 }
 
 // Another toolchain would compile every library again.

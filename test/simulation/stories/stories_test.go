@@ -92,13 +92,8 @@ func readScenarios(t *testing.T) map[string]simulation.Story {
 	return stories
 }
 
-// seedsFor is the most seeds to replay a scenario with, since some bugs depend on timing.
-func seedsFor(scenario simulation.Story) int {
-	if scenario.Breaks != "" || testenv.IsFull() {
-		return 8
-	}
-	return 2
-}
+// mostSeeds is how many seeds a scenario is replayed with at most, since some bugs depend on timing, and on where Pods are scheduled.
+const mostSeeds = 8
 
 // checkScenario replays a scenario under some seeds. Whether a request comes can depend on timing, so one replay that injects all faults is
 // enough. Only `make test-full` continues after it.
@@ -137,7 +132,7 @@ func TestStories(t *testing.T) {
 	for name, scenario := range readScenarios(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if err := checkScenario(scenario, seedsFor(scenario)); err != nil {
+			if err := checkScenario(scenario, mostSeeds); err != nil {
 				t.Error(err)
 			}
 		})
