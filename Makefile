@@ -84,7 +84,7 @@ OLDEST_KUBERNETES := 1.32
 # Each of these is fetched or built when a recipe first uses it. KUBEBUILDER_ASSETS and ENVOY_BIN replace them.
 FETCH = $(GO) -C $(CURDIR)/test/cluster run ./assets
 ASSETS = $${KUBEBUILDER_ASSETS:-$$($(FETCH) kubernetes)}
-WITH_ASSETS = assets=$(ASSETS); envoy=$${ENVOY_BIN:-$$($(FETCH) envoy)}; busybox=$${BUSYBOX_BIN:-$$($(CURDIR)/test/busybox.sh)}; \
+WITH_ASSETS = assets=$(ASSETS); envoy=$${ENVOY_BIN:-$$($(FETCH) envoy)}; busybox=$${BUSYBOX_BIN:-$$($(CURDIR)/test/busybox.sh || true)}; \
   export KUBEBUILDER_ASSETS=$$assets ENVOY_BIN=$$envoy BUSYBOX_BIN=$$busybox
 KUBECTL ?= kubectl
 # Adds a kubectl for those who have none.
@@ -287,7 +287,7 @@ RACE_PACKAGES ?= ./internal/kafka/... ./cruisecontrol/client
 .PHONY: test-race
 test-race: ## Test the Kafka and Cruise Control clients, or RACE_PACKAGES, with the race detector.
 	$(call step,race detector)
-	CGO_ENABLED=1 $(GO_TEST) -race $(RACE_PACKAGES)
+	$(WITH_ASSETS); CGO_ENABLED=1 $(GO_TEST) -race $(RACE_PACKAGES)
 
 .PHONY: test-api
 test-api: ## Test the CRDs and the admission policy on one API server, for example with KUBERNETES_VERSION=1.32.
@@ -305,7 +305,8 @@ $(BUILT_HELM):
 .PHONY: assets
 assets: ## Fetch the API server, Envoy and BusyBox for a plain `go test`, and print the API server's directory.
 	@mkdir -p bin/assets; assets=$$($(FETCH) kubernetes); ln -sfn "$$assets" bin/assets/kubernetes; echo "$$assets"
-	-@$(WITH_ASSETS); ln -sfn "$$envoy" bin/assets/envoy; [ -z "$$busybox" ] || ln -sfn "$$busybox" bin/assets/busybox
+	-@envoy=$$($(FETCH) envoy); ln -sfn "$$envoy" bin/assets/envoy
+	-@busybox=$$(test/busybox.sh); [ -z "$$busybox" ] || ln -sfn "$$busybox" bin/assets/busybox
 
 .PHONY: test-cluster
 test-cluster: ## Run the unit tests of the local Kubernetes.

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 func releaseCommand(k *kubernetes) *cobra.Command {
@@ -84,7 +85,7 @@ func (c *connection) releaseObject(ctx context.Context, obj *metav1.PartialObjec
 		return nil
 	}
 	obj.SetFinalizers(others)
-	if err := c.Patch(ctx, obj, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); client.IgnoreNotFound(err) != nil {
+	if err := c.Patch(ctx, obj, reconcile.UnlessChanged(before)); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("releasing %s in namespace %s: %w", obj.GetName(), obj.GetNamespace(), err)
 	}
 	_, err := fmt.Fprintf(out, "%s %s/%s no longer waits for Koperator\n", before.Kind, before.Namespace, before.Name)

@@ -82,7 +82,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	s.objects = owned.Objects{Kind: kind, Owner: s.backup, Reader: r.Reader, Applier: applier}
 	_ = pass.Run(ctx, s, steps) // the status reports the errors, and the next poll retries
 	s.Again(pollInterval)
-	return s.Result(s.writeStatus(ctx))
+	return s.Result(s.AgainAfterConflict(s.writeStatus(ctx)))
 }
 
 func (s *scope) writeStatus(ctx context.Context) error {
@@ -92,9 +92,7 @@ func (s *scope) writeStatus(ctx context.Context) error {
 	status := backups.Status(s.backup, s.facts, s.Clock.Now())
 	table.Set(client.ObjectKeyFromObject(s.backup), seriesOf(status))
 	_, err := pass.Writer[*v1beta1.KafkaBackup]{Client: s.Client, Owner: v1beta1.OwnerBroker}.Status(ctx, s.backup, status, func() {
-		for _, condition := range status.Conditions {
-			pass.Events{Recorder: s.Recorder, Regarding: s.backup}.Announce(s.backup.Status.Conditions, condition, pass.EventPolicy{Quiet: []string{backups.ReasonUserNotReady}})
-		}
+		pass.Events{Recorder: s.Recorder, Regarding: s.backup}.AnnounceAll(s.backup.Status.Conditions, status.Conditions, pass.EventPolicy{Quiet: []string{backups.ReasonUserNotReady}})
 	})
 	return err
 }

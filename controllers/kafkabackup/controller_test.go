@@ -11,8 +11,11 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/backup/task"
+	pass "koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/testenv"
 )
 
@@ -219,4 +222,13 @@ func TestRestoreKeepsItsCheckpoint(t *testing.T) {
 	requireKeep(at)
 	w.ChangeStatus(r, func() { r.Status.Phase, r.Status.ObservedGeneration = v1beta1.RestoreSucceeded, r.Generation })
 	requireKeep(time.Time{})
+}
+
+func TestAConflictOverTheStatusIsRetriedWithoutAnError(t *testing.T) {
+	w := newWorld(t)
+	w.r.Client = testenv.Outrun(w.Program())
+	result, err := w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("nightly")})
+	if err != nil || result.RequeueAfter == 0 || result.RequeueAfter > pass.FirstRetry {
+		t.Errorf("got %+v, %v", result, err)
+	}
 }

@@ -86,10 +86,10 @@ func previewNode(s *rollout.Survey, n *snapshot.Node) NodePreview {
 	}
 	if p.Restart != "" {
 		hold := s.HoldOf(n)
-		if hold.Code == rollout.WaitNoVolume { // it would be created at once
+		if hold.Reason == rollout.WaitNoVolume { // it would be created at once
 			hold = s.PolicyHold(n)
 		}
-		if p.Held = hold.Message; hold.Code == rollout.WaitManual {
+		if p.Held = hold.Message; hold.Reason == rollout.WaitManual {
 			p.Held = "spec.rollout.policy is Manual"
 		}
 	}

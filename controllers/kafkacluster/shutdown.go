@@ -85,9 +85,5 @@ func (s *repair) retainData(ctx context.Context) error {
 func (s *repair) removeFinalizer(ctx context.Context) error {
 	writer := reconcile.Writer[*v1beta1.KafkaCluster]{Client: s.api.Client, Owner: v1beta1.OwnerBroker}
 	_, err := writer.Finalizer(ctx, s.snap.Resource, v1beta1.FinalizerShutdown, false)
-	if apierrors.IsConflict(err) {
-		s.Again(whileWorking)
-		return nil
-	}
-	return err
+	return s.AgainAfterConflict(err)
 }

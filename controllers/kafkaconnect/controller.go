@@ -136,11 +136,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	if s.report.Verdicts == nil {
 		s.report.Verdicts = connectors.Unsurveyed(set, s.wanted)
 	}
-	err = s.writeStatus(ctx)
-	if err != nil {
-		return reconcile.Result{}, err
-	}
-	return reconcile.Result{RequeueAfter: s.pace.Next(s.now, fastestPoll, slowestPoll)}, nil
+	var next pass.Pass
+	err = next.AgainAfterConflict(s.writeStatus(ctx))
+	next.Again(s.pace.Next(s.now, fastestPoll, slowestPoll))
+	return next.Result(err)
 }
 
 func (r *Reconciler) memoryOf(set *v1beta1.KafkaConnectorSet) *memory {
@@ -206,9 +205,7 @@ func (s *scope) writeStatus(ctx context.Context) error {
 	table.Set(client.ObjectKeyFromObject(s.Set), seriesOf(status, s.report.Verdicts))
 	_, err := s.writer().Status(ctx, s.Set, status, func() {
 		s.pace.Changed(s.now)
-		for _, condition := range status.Conditions {
-			s.events().Announce(s.Set.Status.Conditions, condition, pass.EventPolicy{Quiet: connectors.PassingReasons})
-		}
+		s.events().AnnounceAll(s.Set.Status.Conditions, status.Conditions, pass.EventPolicy{Quiet: connectors.PassingReasons})
 	})
 	return err
 }

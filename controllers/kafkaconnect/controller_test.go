@@ -11,8 +11,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/connect"
+	pass "koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/testenv"
 	"koperator.dev/koperator/internal/testenv/mockconnect"
 )
@@ -311,4 +314,13 @@ func TestAStaleUnassignedIsCorrected(t *testing.T) {
 	w.runFor(30 * time.Second)
 	w.requireChanges("POST /connectors/a/restart")
 	w.requireStatus("^True Ready")
+}
+
+func TestAConflictOverTheStatusIsRetriedWithoutAnError(t *testing.T) {
+	w := newWorld(t)
+	w.r.Client = testenv.Outrun(w.Program())
+	result, err := w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("cdc")})
+	if err != nil || result.RequeueAfter == 0 || result.RequeueAfter > pass.FirstRetry {
+		t.Errorf("got %+v, %v", result, err)
+	}
 }

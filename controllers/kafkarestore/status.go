@@ -38,9 +38,7 @@ func (s *scope) report(ctx context.Context, r *v1beta1.KafkaRestore, state resto
 
 func (s *scope) writeStatus(ctx context.Context, r *v1beta1.KafkaRestore, status v1beta1.KafkaRestoreStatus) error {
 	written, err := s.writer().Status(ctx, r, status, func() {
-		for _, condition := range status.Conditions {
-			reconcile.Events{Recorder: s.Recorder, Regarding: r}.Announce(r.Status.Conditions, condition, reconcile.EventPolicy{})
-		}
+		reconcile.Events{Recorder: s.Recorder, Regarding: r}.AnnounceAll(r.Status.Conditions, status.Conditions, reconcile.EventPolicy{})
 	})
 	*r = *written
 	return err

@@ -56,7 +56,6 @@ func planFor(name string, spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, kno
 	if spec.ReplicationFactor > brokers {
 		noReplicas = reconcile.Problemf("TooFewBrokers", "replication factor %d needs as many brokers, but the cluster has %d: "+
 			"add brokers, or lower spec.replicationFactor", spec.ReplicationFactor, brokers)
-
 	}
 	return planUnless(noReplicas, name, spec, actual, known, brokers)
 }

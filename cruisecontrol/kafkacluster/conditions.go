@@ -135,9 +135,7 @@ func (s *scope) setCondition(conditions *[]metav1.Condition, kind string, status
 
 // announce emits an Event for each condition that has changed.
 func (s *scope) announce(before, after *v1beta1.KafkaClusterStatus) {
-	for _, condition := range after.Conditions {
-		s.events(nil).Announce(before.Conditions, condition, reconcile.EventPolicy{Quiet: transientReasons})
-	}
+	s.events(nil).AnnounceAll(before.Conditions, after.Conditions, reconcile.EventPolicy{Quiet: transientReasons})
 }
 
 // transientReasons come with routine changes, and clear without intervention.

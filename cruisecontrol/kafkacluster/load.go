@@ -86,10 +86,10 @@ func (s *scope) loadProblem() reconcile.Problem {
 		facts.Windows = known.windows
 	}
 	problem := samples.Check(facts)
-	if problem.Reason == "" {
-		return reconcile.Problem{}
+	if problem.Exists() {
+		problem.Message += s.reportProblem()
 	}
-	return reconcile.Problem{Reason: problem.Reason, Message: problem.Message + s.reportProblem()}
+	return problem
 }
 
 // reportProblem continues a sentence with what has gone wrong in the built-in reporter. The errors vary, so they are only in the log.

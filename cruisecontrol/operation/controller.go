@@ -23,7 +23,6 @@ import (
 	"koperator.dev/koperator/cruisecontrol/internal/progress"
 	"koperator.dev/koperator/cruisecontrol/internal/throttle"
 	"koperator.dev/koperator/cruisecontrol/session"
-	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -45,8 +44,7 @@ type Reconciler struct {
 
 // memory is what earlier passes of this process found out about an operation. All of it can be lost.
 type memory struct {
-	uid   types.UID
-	apply *apply.Applier
+	uid types.UID
 	// version is the resourceVersion of our last write. An older cached object is ignored.
 	version string
 	// record is the operation's persisted state once read is true, and parts are its overflow ConfigMaps.

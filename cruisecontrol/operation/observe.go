@@ -26,7 +26,6 @@ import (
 	"koperator.dev/koperator/cruisecontrol/plan"
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
 	"koperator.dev/koperator/cruisecontrol/session"
-	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/kafka"
@@ -60,7 +59,7 @@ func clusterOf(op *v1beta1.CruiseControlOperation) types.NamespacedName {
 func (r *Reconciler) remember(op *v1beta1.CruiseControlOperation) *memory {
 	known := r.operations.Of(client.ObjectKeyFromObject(op), func() *memory { return &memory{} })
 	if known.uid != op.UID {
-		*known = memory{uid: op.UID, apply: apply.New(r.Client, v1beta1.OwnerCruiseControl), verified: reconcile.Verified{}}
+		*known = memory{uid: op.UID, verified: reconcile.Verified{}}
 	}
 	return known
 }

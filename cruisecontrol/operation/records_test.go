@@ -99,7 +99,7 @@ func TestRecordOfASuccessor(t *testing.T) {
 				w.killManager()
 				w.add("up")
 				process := func() *scope {
-					s := &scope{Reconciler: r, memory: &memory{apply: r.remember(w.op("up")).apply, verified: reconcile.Verified{}}, facts: decision.Facts{Operation: w.op("up")}}
+					s := &scope{Reconciler: r, memory: &memory{verified: reconcile.Verified{}}, facts: decision.Facts{Operation: w.op("up")}}
 					w.must(s.readRecord(w))
 					return s
 				}

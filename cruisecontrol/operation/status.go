@@ -2,10 +2,12 @@ package operation
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	kafkaac "koperator.dev/koperator/apis/kafka/v1beta1/applyconfiguration/kafka/v1beta1"
@@ -40,9 +42,9 @@ func (s *scope) writeStatus(ctx context.Context, n need) error {
 	// The write must fail if the operation has changed since it was read: a user may have cancelled it, or this process may be a stale
 	// leader.
 	ac := kafkaac.CruiseControlOperation(s.op().Name, s.op().Namespace).WithUID(s.op().UID).WithResourceVersion(s.op().ResourceVersion).WithStatus(wanted)
-	if err := s.memory.apply.Status(ctx, ac); err != nil {
+	if err := s.Client.Status().Apply(ctx, ac, client.FieldOwner(v1beta1.OwnerCruiseControl), client.ForceOwnership); err != nil {
 		s.memory.version = "" // the cache may lag behind
-		return err
+		return fmt.Errorf("applying status: %w", err)
 	}
 	s.memory.writtenAt = s.Clock.Now()
 	if ac.ResourceVersion != nil {

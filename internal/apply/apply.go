@@ -133,14 +133,6 @@ func (a *Applier) Unstructured(ctx context.Context, obj *unstructured.Unstructur
 	return nil
 }
 
-// Status writes obj as the status of its object. obj must have a resource version, against stale leaders.
-func (a *Applier) Status(ctx context.Context, obj runtime.ApplyConfiguration) error {
-	if err := a.client.Status().Apply(ctx, obj, a.owner, client.ForceOwnership); err != nil {
-		return fmt.Errorf("applying status: %w", err)
-	}
-	return nil
-}
-
 func (a *Applier) isCurrent(name key, obj runtime.ApplyConfiguration, live client.Object) bool {
 	if isNil(live) {
 		return false

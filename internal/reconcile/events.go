@@ -73,6 +73,13 @@ func (e Events) Announce(previous []metav1.Condition, c metav1.Condition, policy
 	}
 }
 
+// AnnounceAll is Announce for each condition.
+func (e Events) AnnounceAll(previous, current []metav1.Condition, policy EventPolicy) {
+	for _, c := range current {
+		e.Announce(previous, c, policy)
+	}
+}
+
 func hasChanged(before *metav1.Condition, c metav1.Condition) bool {
 	return before == nil || before.Status != c.Status || before.Reason != c.Reason
 }

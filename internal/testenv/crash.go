@@ -42,15 +42,20 @@ func AtEveryCrash(t *testing.T, story func(*testing.T, *Crash) (outcome string))
 	t.Helper()
 	never := &Crash{}
 	want := story(t, never)
-	if never.Seen == 0 {
-		t.Fatal("the story has no write")
+	if never.Seen == 0 || t.Failed() {
+		t.Fatalf("without a crash, the story fails or has no write: %d writes", never.Seen)
 	}
-	for at := 1; at <= never.Seen && !t.Failed(); at += stride(t) {
+	step := stride(t)
+	for at := 1; at <= never.Seen; at += step {
 		for _, after := range []bool{false, true} {
 			t.Run(fmt.Sprintf("write %d, effect %v", at, after), func(t *testing.T) {
 				t.Parallel()
-				if got := story(t, &Crash{At: at, After: after}); got != want {
+				crash := &Crash{At: at, After: after}
+				if got := story(t, crash); got != want {
 					t.Errorf("after the crash:\n%s\nwant:\n%s", got, want)
+				}
+				if crash.Seen < at {
+					t.Errorf("the story ended after %d writes, before the crash", crash.Seen)
 				}
 			})
 		}
@@ -60,6 +65,7 @@ func AtEveryCrash(t *testing.T, story func(*testing.T, *Crash) (outcome string))
 // stride is the number of writes from one crash to the next. Each crash costs a whole story.
 func stride(t testing.TB) int {
 	if HasAPIServer(t) || testing.Short() {
+		t.Log("only every 25th write is crashed")
 		return 25
 	}
 	return 1

@@ -3,9 +3,12 @@ package testenv
 import (
 	"context"
 	"encoding/json"
+	"errors"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 )
@@ -19,7 +22,7 @@ func (w *World) requireStatusLock(c client.WithWatch) client.WithWatch {
 		}
 		var sent metav1.PartialObjectMetadata
 		if err != nil || json.Unmarshal(body, &sent) != nil || sent.ResourceVersion == "" {
-			w.Errorf("the status of a %T is written without a resource version: use reconcile.Writer", written)
+			w.Errorf("the status of a %T is written without a resource version: use reconcile.Writer, or reconcile.Part for a KafkaCluster", written)
 		}
 	}
 	return interceptor.NewClient(c, interceptor.Funcs{
@@ -32,6 +35,15 @@ func (w *World) requireStatusLock(c client.WithWatch) client.WithWatch {
 			body, err := json.Marshal(obj)
 			check(name, obj, body, err)
 			return c.SubResource(name).Apply(ctx, obj, opts...)
+		},
+	})
+}
+
+// Outrun returns a client whose status writes conflict, as they do when its cache lags.
+func Outrun(c client.WithWatch) client.WithWatch {
+	return interceptor.NewClient(c, interceptor.Funcs{
+		SubResourcePatch: func(_ context.Context, _ client.Client, _ string, obj client.Object, _ client.Patch, _ ...client.SubResourcePatchOption) error {
+			return apierrors.NewConflict(schema.GroupResource{}, obj.GetName(), errors.New("the object has been modified"))
 		},
 	})
 }

@@ -14,11 +14,12 @@ import (
 	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/store"
 	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // taken is the error of a history that this cluster must not write to.
 func taken(text string, args ...any) error {
-	return reasoned{task.ReasonTaken, fmt.Errorf(text+". Nothing was overwritten", args...)}
+	return reconcile.WithReason(task.ReasonTaken, fmt.Errorf(text+". Nothing was overwritten", args...))
 }
 
 const restoreAdvice = "to get its records back, restore it into a cluster without records: see docs/restore.md. To back up this cluster as it is, choose another prefix or path"

@@ -10,6 +10,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // activity is a part of a worker that can fail. The report has the problem of the first.
@@ -24,31 +25,21 @@ const (
 	activities
 )
 
-// reasoned is an error that is not the destination's.
-type reasoned struct {
-	reason string
-	error
-}
-
-func (r reasoned) Unwrap() error { return r.error }
-
 func ofKafka(err error) error {
-	if err == nil || errors.As(err, &reasoned{}) {
+	if err == nil || reasonOf(err) != task.ReasonDestination {
 		return err
 	}
 	if errors.Is(err, kerr.ClusterAuthorizationFailed) {
 		err = fmt.Errorf("the worker is not authorized: set spec.listener to a listener with TLS or SCRAM authentication, or let a custom authorizer allow its KafkaUser (%w)", err)
 	}
-	return reasoned{task.ReasonKafka, err}
+	return reconcile.WithReason(task.ReasonKafka, err)
 }
 
 func reasonOf(err error) string {
 	if err == nil {
 		return ""
 	}
-	cause := reasoned{task.ReasonDestination, err}
-	errors.As(err, &cause)
-	return cause.reason
+	return reconcile.Explain(task.ReasonDestination, err).Reason
 }
 
 // status is what a worker reports. Each report is complete, because broker-manager reads only the last one.

@@ -43,6 +43,7 @@ func Random(t *testing.T, count int, begin func(*rand.Rand) Simulation) {
 	t.Helper()
 	if testing.Short() {
 		count /= 10
+		t.Logf("-short runs only %d simulations", count)
 	}
 	for seed := range count {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"koperator.dev/koperator/internal/testenv/assets"
 )
 
 const repository = "../../.."
@@ -19,6 +21,7 @@ type machine struct {
 
 // newMachine is an Ubuntu with every package, no container engine, and a user who may use sudo.
 func newMachine(t *testing.T) machine {
+	assets.SkipIfShort(t, "make and bash")
 	m := machine{t, t.TempDir()}
 	// Go's test cache only knows the files that the test itself reads.
 	for _, pattern := range []string{"Makefile", "test/*.mk", "test/*.sh", "test/demo/*.mk", "test/demo/*.sh"} {

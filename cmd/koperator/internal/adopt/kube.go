@@ -18,6 +18,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cmd/koperator/internal/procedure"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 type object = unstructured.Unstructured
@@ -128,7 +129,7 @@ func (ns namespace) edit(ctx context.Context, r ref, change func(*object)) error
 		if change(o); reflect.DeepEqual(before, o) {
 			return nil
 		}
-		return ns.client.Patch(ctx, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		return ns.client.Patch(ctx, o, reconcile.UnlessChanged(before))
 	})
 }
 

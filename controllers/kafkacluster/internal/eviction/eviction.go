@@ -21,6 +21,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/rollout"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/workers"
 )
 
@@ -130,7 +131,7 @@ func asRestart(s *rollout.Survey, isEvicted func(*snapshot.Node) bool) rollout.P
 	facts.MaxUnavailable, facts.AddressesPending = len(facts.Nodes), ""
 	for i, n := range s.Nodes {
 		f := &facts.Nodes[i]
-		f.Reason, f.Has, f.Next, f.Attempt, f.Untried, f.Unreached, f.Held = "", "same", "same", "", false, "", rollout.Hold{}
+		f.Reason, f.Has, f.Next, f.Attempt, f.Untried, f.Unreached, f.Held = "", "same", "same", "", false, "", reconcile.Problem{}
 		f.HasRoomAgain = false // that exception needs the broker back at once, and an evicted one may stay away
 		// A broker that is catching up could be needed by the time it is evicted. The other brokers wait for it.
 		if isEvicted(n) && !s.CatchesUp(n) && !awaitsNeighbor(s, n) {
@@ -139,7 +140,7 @@ func asRestart(s *rollout.Survey, isEvicted func(*snapshot.Node) bool) rollout.P
 			f.State.Kind = nodestate.Running
 		}
 		if why := n.WhyDiskAtRisk(); why != "" {
-			f.Held = rollout.Hold{Code: rollout.WaitPVCDeleted, Message: why}
+			f.Held = reconcile.Problem{Reason: rollout.WaitPVCDeleted, Message: why}
 		}
 	}
 	return rollout.Next(facts)

@@ -172,7 +172,7 @@ func (p *Planner) takesChange(n *snapshot.Node) bool {
 }
 
 func (p *Planner) awaitsPolicy(n *snapshot.Node) bool {
-	return p.survey.PolicyHold(n).Code != "" && !n.Running.RestartRequested
+	return p.survey.PolicyHold(n).Reason != "" && !n.Running.RestartRequested
 }
 
 // mayFitElsewhere reports whether the scheduler may place the spec's Pod although it cannot place the current one.

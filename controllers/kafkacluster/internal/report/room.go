@@ -105,5 +105,4 @@ func (r *report) checkRoomChecks() reconcile.Problem {
 	}
 	return reconcile.Problemf("RestartRequired", "a full volume can erase records until the nodes have restarted once: kubectl koperator restart -n %s %s%s",
 		r.Resource.Namespace, r.Resource.Name, nodes)
-
 }

@@ -8,10 +8,11 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/workers"
 )
 
-// Codes of a Hold. Only a user or the time ends a hold.
+// Reasons of a hold, which keeps a node from being stopped. Only a user or the time ends a hold.
 const (
 	WaitManual      = "Manual"
 	WaitWindow      = "Window"
@@ -24,20 +25,20 @@ const (
 )
 
 // HoldOf says why a node must not be stopped now, although it needs a restart.
-func (s *Survey) HoldOf(n *snapshot.Node) Hold {
+func (s *Survey) HoldOf(n *snapshot.Node) reconcile.Problem {
 	switch need := s.NeedOf(n); {
 	case n.WhyDiskAtRisk() != "":
-		return Hold{WaitPVCDeleted, n.WhyDiskAtRisk()}
+		return reconcile.Problem{Reason: WaitPVCDeleted, Message: n.WhyDiskAtRisk()}
 	case s.WhyCopy() != "": // it would not get another Pod
-		return Hold{snapshot.ReasonForeign, s.WhyCopy()}
-	case fullHold(n).Code != "":
+		return reconcile.Problem{Reason: snapshot.ReasonForeign, Message: s.WhyCopy()}
+	case fullHold(n).Reason != "":
 		return fullHold(n)
 	case s.Refused[n.ID].OfAnyPod && n.State.Serves() && !need.Expires:
 		return s.refusalHold(n)
 	case need.TriesDisk, !need.Expires && s.goesLast(n): // it serves meanwhile
 		return cordonHold(n)
 	case need.Urgent, n.State.Kind == nodestate.Hanging:
-		return Hold{}
+		return reconcile.Problem{}
 	}
 	return s.ChangeHold(n)
 }
@@ -55,64 +56,64 @@ func (s *Survey) goesLast(n *snapshot.Node) bool {
 }
 
 // ChangeHold says why a node keeps its configuration, even if it must restart for another reason.
-func (s *Survey) ChangeHold(n *snapshot.Node) Hold {
+func (s *Survey) ChangeHold(n *snapshot.Node) reconcile.Problem {
 	switch {
 	case s.WhyKafkaTooOld(n) != "":
-		return Hold{snapshot.ReasonVersion, s.WhyKafkaTooOld(n)}
+		return reconcile.Problem{Reason: snapshot.ReasonVersion, Message: s.WhyKafkaTooOld(n)}
 	case n.Paused != "":
-		return Hold{nodestate.ReasonPaused, n.Paused}
+		return reconcile.Problem{Reason: nodestate.ReasonPaused, Message: n.Paused}
 	case !n.HasPVCs():
-		return Hold{WaitNoVolume, "one of its volumes has not been created, and it would not start without it"}
+		return reconcile.Problem{Reason: WaitNoVolume, Message: "one of its volumes has not been created, and it would not start without it"}
 	case s.Refused[n.ID].Message != "":
 		return s.refusalHold(n)
 	case s.LacksAuthority:
-		return Hold{WaitNoAuthority, "the cluster's CA cannot be read, and its next Pod may need another certificate"}
+		return reconcile.Problem{Reason: WaitNoAuthority, Message: "the cluster's CA cannot be read, and its next Pod may need another certificate"}
 	case s.AuthorizerErr != nil && s.AwaitsAuthorizer(n):
-		return Hold{WaitAuthorizer, s.AuthorizerErr.Error()}
+		return reconcile.Problem{Reason: WaitAuthorizer, Message: s.AuthorizerErr.Error()}
 	case n.Running.RestartRequested:
-		return Hold{}
+		return reconcile.Problem{}
 	}
 	return cmp.Or(s.RiskHold(n), s.PolicyHold(n))
 }
 
-func (s *Survey) refusalHold(n *snapshot.Node) Hold {
-	return Hold{nodestate.ReasonRefused, "its next Pod would not be created: " + s.Refused[n.ID].Message}
+func (s *Survey) refusalHold(n *snapshot.Node) reconcile.Problem {
+	return reconcile.Problem{Reason: nodestate.ReasonRefused, Message: "its next Pod would not be created: " + s.Refused[n.ID].Message}
 }
 
 // RiskHold says why the next Pod of a node may not run. A user who requests the restart accepts that risk.
-func (s *Survey) RiskHold(n *snapshot.Node) Hold {
+func (s *Survey) RiskHold(n *snapshot.Node) reconcile.Problem {
 	if n.Unfit && n.Sizing.NextMemory.IsTight() {
-		return Hold{WaitUnfit, n.Sizing.NextMemory.Advice()}
+		return reconcile.Problem{Reason: WaitUnfit, Message: n.Sizing.NextMemory.Advice()}
 	}
 	if n.Unfit {
-		return Hold{WaitUnfit, "it would not run with the CPU and memory in its spec: correct its resources"}
+		return reconcile.Problem{Reason: WaitUnfit, Message: "it would not run with the CPU and memory in its spec: correct its resources"}
 	}
-	if hold := cordonHold(n); hold.Code != "" || !n.ResizesByRestart {
+	if hold := cordonHold(n); hold.Reason != "" || !n.ResizesByRestart {
 		return hold
 	}
 	for _, other := range s.Nodes {
 		if other.State.Reason == nodestate.ReasonUnschedulable {
-			return Hold{WaitFirstFailed, other.Title() + " cannot be scheduled, and the same could happen with these resources"}
+			return reconcile.Problem{Reason: WaitFirstFailed, Message: other.Title() + " cannot be scheduled, and the same could happen with these resources"}
 		}
 	}
-	return Hold{}
+	return reconcile.Problem{}
 }
 
-func cordonHold(n *snapshot.Node) Hold {
+func cordonHold(n *snapshot.Node) reconcile.Problem {
 	if !workers.IsCordoned(n.Worker) {
-		return Hold{}
+		return reconcile.Problem{}
 	}
-	return Hold{WaitCordoned, fmt.Sprintf("worker node %s is cordoned, and the disks of %s may be local to it: uncordon it, or drain it", n.Worker.Name, n.Title())}
+	return reconcile.Problem{Reason: WaitCordoned, Message: fmt.Sprintf("worker node %s is cordoned, and the disks of %s may be local to it: uncordon it, or drain it", n.Worker.Name, n.Title())}
 }
 
 // PolicyHold says what spec.rollout.policy waits for.
-func (s *Survey) PolicyHold(n *snapshot.Node) Hold {
+func (s *Survey) PolicyHold(n *snapshot.Node) reconcile.Problem {
 	switch settings := s.Resource.Spec.Rollout; {
 	case settings == nil:
 	case settings.Policy == v1beta1.RolloutManual:
-		return Hold{WaitManual, fmt.Sprintf("it waits for approval, because spec.rollout.policy is Manual: kubectl annotate pod %s -n %s %s=yes", n.Pod.Name, n.Pod.Namespace, v1beta1.AnnotationRestart)}
+		return reconcile.Problem{Reason: WaitManual, Message: fmt.Sprintf("it waits for approval, because spec.rollout.policy is Manual: kubectl annotate pod %s -n %s %s=yes", n.Pod.Name, n.Pod.Namespace, v1beta1.AnnotationRestart)}
 	case settings.Policy == v1beta1.RolloutWindow && !s.Window.IsOpen:
-		return Hold{WaitWindow, "the next window opens at " + s.Window.Next.UTC().Format(time.RFC3339)}
+		return reconcile.Problem{Reason: WaitWindow, Message: "the next window opens at " + s.Window.Next.UTC().Format(time.RFC3339)}
 	}
-	return Hold{}
+	return reconcile.Problem{}
 }

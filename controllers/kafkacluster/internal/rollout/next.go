@@ -241,7 +241,7 @@ func isStopping(_ *planner, c *state) (code, message string) {
 	return WaitStopping, fmt.Sprintf("%s is stopping and comes back with the wanted configuration", c.title())
 }
 
-func isHeld(_ *planner, c *state) (code, message string) { return c.Held.Code, c.Held.Message }
+func isHeld(_ *planner, c *state) (code, message string) { return c.Held.Reason, c.Held.Message }
 
 // isLastKnown blocks the last controller that a broker knows, since the broker could not find the next leader without it. Such
 // a broker restarts soon. Only a healthy controller waits, because the broker may be waiting for an unhealthy one.

@@ -12,6 +12,7 @@ package rollout
 import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Codes of a Wait.
@@ -90,7 +91,7 @@ type Node struct {
 	// Reason says why it needs a restart, as part of a sentence; empty if it needs none.
 	Reason string
 	// Held says why it must not be stopped now, whatever its reason; the zero value if nothing does.
-	Held Hold
+	Held reconcile.Problem
 	// Urgent: the node will soon fail without a restart, so Facts.Protect does not block it.
 	Urgent bool
 	// TriesDisk: the restart is urgent only to retry a failed disk, so Facts.Protect still blocks it.
@@ -120,9 +121,6 @@ type Node struct {
 	// clients never lose most brokers at once. The caller applies a timeout.
 	Unreached string
 }
-
-// Hold is a reason not to stop a node: its code and a sentence.
-type Hold struct{ Code, Message string }
 
 // Plan is what to restart now, and what waits.
 type Plan struct {

@@ -10,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // is a state without a reason.
@@ -159,7 +160,7 @@ var cases = []struct {
 		f.node(100).Rack, f.node(101).Rack = "a", "b"
 	}},
 	{name: "a broker that hangs, and whose data would be lost", want: "ClaimTerminating", given: func(f *Facts) {
-		f.node(100).State, f.node(100).Held = is(nodestate.Hanging), Hold{"ClaimTerminating", "its claim is being deleted"}
+		f.node(100).State, f.node(100).Held = is(nodestate.Hanging), reconcile.Problem{Reason: "ClaimTerminating", Message: "its claim is being deleted"}
 	}},
 	{name: "another broker catches up", want: WaitCatchingUp, given: func(f *Facts) {
 		f.node(102).State = is(nodestate.CatchingUp)
@@ -167,7 +168,7 @@ var cases = []struct {
 	}},
 	{name: "another broker catches up and needs a restart itself", given: func(f *Facts) {
 		f.node(102).Reason, f.node(102).State = "new image", is(nodestate.CatchingUp)
-		f.node(102).Held = Hold{"Paused", "as told"}
+		f.node(102).Held = reconcile.Problem{Reason: "Paused", Message: "as told"}
 		f.partition(101, 1, list(101, 102), list(101))
 	}},
 	{name: "another broker has a failed log directory", given: func(f *Facts) {

@@ -7,6 +7,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/brake"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // whyUnprotected says why a node needs another Pod to be safe from a full volume.
@@ -27,18 +28,18 @@ func (s *Survey) whyUnprotected(n *snapshot.Node) string {
 }
 
 // fullHold keeps a broker serving from its other volumes. A user who has made room in another way requests the restart.
-func fullHold(n *snapshot.Node) Hold {
+func fullHold(n *snapshot.Node) reconcile.Problem {
 	if v := n.StaysFull(); v != nil && n.State.Serves() && !n.Running.RestartRequested {
-		return Hold{nodestate.ReasonVolumeFull, fmt.Sprintf("volume %s is full, so Kafka would not start again: %s", v.Name, n.HowToMakeRoom(v))}
+		return reconcile.Problem{Reason: nodestate.ReasonVolumeFull, Message: fmt.Sprintf("volume %s is full, so Kafka would not start again: %s", v.Name, n.HowToMakeRoom(v))}
 	}
-	return Hold{}
+	return reconcile.Problem{}
 }
 
 // breakDeadlock lets one broker restart whose full volume has room again, although others with a failed disk need its replicas. Volumes
 // tend to fill together, and a brief outage of those partitions is better than a permanent one of its own.
 func (p *planner) breakDeadlock() {
 	for _, c := range p.candidates {
-		if c.HasRoomAgain && c.Held.Code == "" && !p.Protect && p.waitsInACircle(c) && p.endsOutage(c) {
+		if c.HasRoomAgain && c.Held.Reason == "" && !p.Protect && p.waitsInACircle(c) && p.endsOutage(c) {
 			c.blocked, c.heals = tally{}, true
 			return
 		}
