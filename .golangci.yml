@@ -76,6 +76,7 @@ linters:
           - koperator.dev/koperator/internal
           - koperator.dev/koperator/cmd/koperator/internal/yamlfile
           - koperator.dev/koperator/controllers/internal
+          - koperator.dev/koperator/controllers/failover/internal
           - koperator.dev/koperator/controllers/kafkabackup/internal
           - koperator.dev/koperator/controllers/kafkacluster/internal
           - koperator.dev/koperator/controllers/kafkaconnect/internal

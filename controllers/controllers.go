@@ -25,6 +25,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/consumerlag"
+	"koperator.dev/koperator/controllers/failover"
 	"koperator.dev/koperator/controllers/internal/tokenkeys"
 	"koperator.dev/koperator/controllers/kafkabackup"
 	"koperator.dev/koperator/controllers/kafkacluster"
@@ -89,6 +90,11 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 		Namespace: namespace, TokenKeys: tokenkeys.New(nil).Read, ServerClock: servertime.New(mgr.GetClient()), JMXExporterImage: o.JMXExporterImage,
 		DefaultRegistry: o.DefaultRegistry, PodLog: podLogs{core}.read,
 	}
+	failovers := &failover.Reconciler{
+		Client: indexed, Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clock: clock.RealClock{},
+		NewProber: kafka.NewProber, NewAdmin: kafka.New, Dial: standstill.Dial, Elected: mgr.Elected(), OnChange: clusters.ContactChanged,
+	}
+	clusters.Contacts = failovers.Contacts
 	topics := &kafkatopic.Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{}, Parallel: parallel,
 	}
@@ -109,7 +115,7 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{},
 		Image: image.read, Log: podLogs{core}.ofTask,
 	}
-	for _, c := range append(clusters.Controllers(), topics.Controller(), users.Controller(), backups.Controller(), restores.Controller()) {
+	for _, c := range append(slices.Concat(clusters.Controllers(), failovers.Controllers()), topics.Controller(), users.Controller(), backups.Controller(), restores.Controller()) {
 		if err := c.AddTo(mgr); err != nil {
 			return err
 		}

@@ -3202,6 +3202,11 @@ spec:
                         type: object
                     type: object
                 type: object
+              failover:
+                description: |-
+                  Moves a dead broker's leaders at once, instead of after Kafka's nine-second session timeout, and lets the proxies close
+                  their connections to it. Enable it with `failover: {}`. It needs Kafka 4.3 or 4.4. Changing it restarts nothing.
+                type: object
               image:
                 description: Kafka image, with the same layout as the official image.
                   Defaults to docker.io/apache/kafka:VERSION.

@@ -217,11 +217,11 @@ simulate: ## Simulate random faults. FOR=10m sets the duration, SEED=n replays a
 .PHONY: bench
 bench: ## Run the benchmarks that need no Kafka.
 	$(call step,benchmarks)
-	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./controllers/... ./cruisecontrol/... ./envoy/... ./internal/backup/runner ./internal/placement ./test/simulation
+	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./controllers/... ./cruisecontrol/... ./envoy/... ./internal/backup/runner ./internal/kafka ./internal/placement ./test/simulation
 
 .PHONY: bench-cluster
-bench-cluster: ## Measure a rolling restart, a crash, a power cut, many small moves and the proxy's overhead on the local Kubernetes.
-	$(call full_e2e,TestPerformance|TestPowerCut|TestSmallPartitions)
+bench-cluster: ## Measure a rolling restart, failures, many small moves and the proxy's overhead on the local Kubernetes. BENCH=TestFailoverTimes runs one.
+	$(call full_e2e,$(or $(BENCH),TestPerformance|TestPowerCut|TestFailoverTimes|TestSmallPartitions))
 
 .PHONY: bench-jvm
 bench-jvm: $(BIN)/kafka-$(KAFKA_VERSION) ## Compare the CPU time of a real Kafka with the JVM options of the tests and with others.

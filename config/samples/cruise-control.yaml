@@ -69,3 +69,4 @@ spec:
     config:
       min.valid.partition.ratio: 0.9
   diskBrake: {}
+  failover: {}

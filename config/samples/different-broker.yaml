@@ -36,3 +36,4 @@ spec:
   # Moves data when you add or remove brokers and volumes.
   rebalancing: {}
   diskBrake: {}
+  failover: {}

@@ -47,6 +47,7 @@ spec:
   rackAwareness: {}
   rebalancing: {}
   diskBrake: {}
+  failover: {}
 ---
 apiVersion: storage.k8s.io/v1
 kind: StorageClass

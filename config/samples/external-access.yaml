@@ -28,3 +28,4 @@ spec:
     external: {mode: PortPerBroker, brokerPorts: {first: 9200}}
   rackAwareness: {}
   diskBrake: {}
+  failover: {}

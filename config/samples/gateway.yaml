@@ -25,3 +25,4 @@ spec:
       gateway: {name: shared, namespace: infra}
   rackAwareness: {}
   diskBrake: {}
+  failover: {}

@@ -39,3 +39,4 @@ spec:
   rackAwareness: {}
   rebalancing: {}
   diskBrake: {}
+  failover: {}

@@ -47,3 +47,4 @@ spec:
   # Moves data when you add or remove brokers and volumes.
   rebalancing: {}
   diskBrake: {}
+  failover: {}

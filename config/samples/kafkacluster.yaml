@@ -30,3 +30,5 @@ spec:
   rackAwareness: {}
   # Moves data when you add or remove brokers and volumes.
   rebalancing: {}
+  # Moves a dead broker's leaders at once.
+  failover: {}

@@ -31,3 +31,4 @@ spec:
   authorization:
     superUsers: [User:shop.admin]
   diskBrake: {}
+  failover: {}

@@ -32,3 +32,4 @@ spec:
           - {port: 9202, nodePort: 30022}
   rackAwareness: {}
   diskBrake: {}
+  failover: {}

@@ -31,3 +31,4 @@ spec:
       service: {type: ClusterIP}
   rebalancing: {}
   diskBrake: {}
+  failover: {}

@@ -95,6 +95,9 @@ spec:
   # Throttles producers when a volume is 85% full, which buys time to expand it.
   diskBrake: {}
 
+  # Moves a dead broker's leaders at once, instead of after nine seconds.
+  failover: {}
+
   # Moves data onto new brokers and volumes, and drains those that you remove. The throttle, in bytes per second for each
   # broker, leaves bandwidth for clients. rebalancing.yaml shows more settings.
   rebalancing:

@@ -41,3 +41,4 @@ spec:
         windows: [{schedule: "0 1 * * *", duration: 4h, timeZone: Europe/Budapest}]
         cooldown: 12h
   diskBrake: {}
+  failover: {}

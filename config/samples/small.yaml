@@ -20,3 +20,4 @@ spec:
   # Deletes the data when the KafkaCluster is deleted. Do not use this in production.
   volumeDeletionPolicy: Delete
   diskBrake: {}
+  failover: {}

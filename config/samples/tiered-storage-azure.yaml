@@ -47,3 +47,4 @@ spec:
     secretConfig:
       storage.azure.account.key: key
   diskBrake: {}
+  failover: {}

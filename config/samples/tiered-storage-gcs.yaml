@@ -48,3 +48,4 @@ spec:
     secretConfig:
       storage.gcs.credentials.json: key.json
   diskBrake: {}
+  failover: {}

@@ -50,3 +50,4 @@ spec:
       storage.aws.access.key.id: id
       storage.aws.secret.access.key: key
   diskBrake: {}
+  failover: {}

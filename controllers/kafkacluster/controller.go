@@ -5,9 +5,9 @@
 //  2. runs all of its steps, even if one fails;
 //  3. hands any disruption to the gate, which checks it against fresh facts.
 //
-// Three reconcilers share the work, so that none waits for what only another needs. Repair knows only Kubernetes, and gives each node what
+// Four reconcilers share the work, so that none waits for what only another needs. Repair knows only Kubernetes, and gives each node what
 // it needs to run. Change asks Kafka, carries out at most one disruption, and writes the status. Withdraw protects Pods from evictions that
-// have become unsafe.
+// have become unsafe, and Notice reports an unreachable node at once.
 //
 // Between passes, memory holds caches and timers. The timers lead to restarts and rebuilds, but losing them only delays those.
 package kafkacluster
@@ -18,6 +18,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -60,7 +61,10 @@ type Reconciler struct {
 	DefaultRegistry string
 	// KafkaChanged starts a pass over a cluster whose brokers or partitions have changed.
 	KafkaChanged reconcile.Trigger
+	// Contacts returns what the probes know of a cluster's nodes. It is optional.
+	Contacts func(types.NamespacedName) map[int32]kafka.Contact
 
+	noticeLoss       reconcile.Trigger
 	repairs, changes reconcile.Memories[memory]
 	shared           reconcile.Memories[shared]
 }

@@ -1,11 +1,14 @@
 package kafkacluster_test
 
 import (
+	"context"
 	"fmt"
+	"net"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"koperator.dev/koperator/internal/adminconfig"
 	"koperator.dev/koperator/internal/cluster"
 )
 
@@ -18,11 +21,18 @@ func TestNodesAreFoundWithoutDNS(t *testing.T) {
 	pod := w.Pod("orders-100")
 	pod.Status.PodIP, pod.Status.PodIPs = "10.1.2.3", []corev1.PodIP{{IP: "10.1.2.3"}}
 	w.Must(w.Client.Status().Update(w, pod))
-	if got := w.Reconciler.PodAddress(w, address(100)); got != "10.1.2.3:9091" {
+	dialed := func(address string) (got string) {
+		_, _ = adminconfig.DialPods(w.Client, func(_ context.Context, _, address string) (net.Conn, error) {
+			got = address
+			return nil, net.ErrClosed
+		})(w, "tcp", address)
+		return got
+	}
+	if got := dialed(address(100)); got != "10.1.2.3:9091" {
 		t.Errorf("broker 100 is at %s", got)
 	}
 	for _, unknown := range []string{address(999), "localhost:9092"} {
-		if got := w.Reconciler.PodAddress(w, unknown); got != unknown {
+		if got := dialed(unknown); got != unknown {
 			t.Errorf("%s becomes %s", unknown, got)
 		}
 	}

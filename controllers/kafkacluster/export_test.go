@@ -10,10 +10,6 @@ var ClusterMatters = clusterMatters
 
 func (r *Reconciler) Forget(name types.NamespacedName) { r.forget(name) }
 
-func (r *Reconciler) PodAddress(ctx context.Context, address string) string {
-	return r.podAddress(ctx, address)
-}
-
 // RebuildNodes runs that step alone, on a snapshot from before meanwhile.
 func (r *Reconciler) RebuildNodes(ctx context.Context, name types.NamespacedName, meanwhile func()) error {
 	p, err := r.begin(ctx, name, &r.changes)

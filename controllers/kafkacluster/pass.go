@@ -49,6 +49,7 @@ func (p *pass) retake(in snapshot.Inputs) {
 	in.MetadataVersion, in.Refusals = max(in.StoredMetadataVersion, int16(p.shared.metadataVersion.Load())), p.shared.refusals()
 	in.VolumeWaits = ptr.Deref(p.shared.volumeWaits.Load(), snapshot.VolumeWaits{})
 	in.NearlyFull = p.memory.config.NearlyFull()
+	in.Contacts = p.reconciler.contactsOf(in.Resource)
 	p.snap = snapshot.Take(in, &p.memory.history)
 }
 

@@ -28,6 +28,7 @@ func (r *Reconciler) Controllers() []reconcile.Controller {
 			Name: "kafkacluster", Reconciler: ctrlreconcile.Func(r.Change), Sources: []source.Source{r.KafkaChanged.Source()},
 			Watches: append(r.watches(), reconcile.Watch{Object: &v1beta1.KafkaTopic{}, Requests: reconcile.ItsReplication}),
 		},
+		{Name: "kafkacluster-notice", Reconciler: ctrlreconcile.Func(r.Notice), Sources: []source.Source{r.noticeLoss.Source()}},
 		{Name: "kafkacluster-withdraw", Reconciler: ctrlreconcile.Func(r.Withdraw), Watches: []reconcile.Watch{
 			{Object: &corev1.Pod{}, Requests: reconcile.ItsCluster}, {Object: &corev1.PersistentVolumeClaim{}, Requests: reconcile.ItsCluster},
 		}},

@@ -72,6 +72,7 @@ nav:
     - Troubleshooting: troubleshooting.md
     - Runbooks: runbooks.md
     - Self-healing and recovery: repair.md
+    - Fast failover: failover.md
     - My controllers are gone: quorum-recovery.md
 - Reference:
   - Reasons, metrics and flags: reference.md

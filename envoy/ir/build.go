@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"time"
 
 	"k8s.io/utils/ptr"
 
@@ -33,7 +34,7 @@ func Build(kc *v1beta1.KafkaCluster, facts Facts) []Config {
 	for _, fleet := range fleets {
 		config := Config{Fleet: fleet, Revision: facts.Revision, IPv6: facts.IPv6}
 		for _, listener := range listeners {
-			config.addListener(listener, facts, byGroup[fleet.Group])
+			config.addListener(listener, facts, byGroup[fleet.Group], checkInterval(kc, fleet.Group, listener))
 		}
 		config.removePortConflicts()
 		configs = append(configs, config)
@@ -53,12 +54,12 @@ func reachedThrough(kc *v1beta1.KafkaCluster, group string, brokers []BrokerFact
 // BuildRouted returns the host names and ports of one of the Routed listeners, and what is not served, and why.
 func BuildRouted(listener v1beta1.Listener, facts Facts) (routed Listener, problems []string) {
 	config := Config{Fleet: Fleet{First: true}}
-	config.addListener(listener, facts, facts.Brokers)
+	config.addListener(listener, facts, facts.Brokers, 0)
 	return config.Listeners[0], config.Problems
 }
 
 // addListener gets the brokers of this fleet, sorted by ID. The facts have all brokers.
-func (c *Config) addListener(from v1beta1.Listener, facts Facts, brokers []BrokerFact) {
+func (c *Config) addListener(from v1beta1.Listener, facts Facts, brokers []BrokerFact, checkInterval time.Duration) {
 	access := from.External
 	to := Listener{
 		Name:           from.Name,
@@ -67,6 +68,7 @@ func (c *Config) addListener(from v1beta1.Listener, facts Facts, brokers []Broke
 		ProxyProtocol:  access.ProxyProtocol,
 		AccessLog:      access.AccessLog,
 		Keepalive:      *access.Keepalive,
+		CheckInterval:  checkInterval,
 	}
 	if limits := access.Limits; limits != nil {
 		to.MaxConnections, to.MaxConnectionRate = ptr.Deref(limits.MaxConnections, 0), ptr.Deref(limits.MaxConnectionRate, 0)

@@ -7,6 +7,7 @@ package ir
 import (
 	"net/netip"
 	"slices"
+	"time"
 
 	"k8s.io/utils/ptr"
 
@@ -67,6 +68,8 @@ type Listener struct {
 	ProxyProtocol     bool
 	AccessLog         bool
 	Keepalive         v1beta1.Keepalive
+	// CheckInterval is the time between two health checks of a broker, or zero for none.
+	CheckInterval time.Duration
 }
 
 // Broker is a broker that clients reach through a listener.

@@ -28,17 +28,23 @@ const (
 	noLimit = 1_000_000_000
 )
 
+// upstream is where a cluster sends connections.
+type upstream struct {
+	policy    clusterv3.Cluster_LbPolicy
+	endpoints []ir.Endpoint
+	// checkInterval is zero without health checks.
+	checkInterval time.Duration
+}
+
 // newCluster builds a cluster that gets its endpoints separately.
-//
-// There are no health checks: TCP notices a dead peer, and a failed check would disconnect the clients of a busy broker.
-func newCluster(name, statName string, keepalive v1beta1.Keepalive, policy clusterv3.Cluster_LbPolicy) (*clusterv3.Cluster, error) {
+func newCluster(name, statName string, keepalive v1beta1.Keepalive, to upstream) (*clusterv3.Cluster, error) {
 	cluster := &clusterv3.Cluster{
 		Name:                          name,
 		AltStatName:                   statName,
 		ClusterDiscoveryType:          &clusterv3.Cluster_Type{Type: clusterv3.Cluster_EDS},
 		ConnectTimeout:                durationpb.New(connectTimeout),
 		PerConnectionBufferLimitBytes: wrapperspb.UInt32(bufferLimit),
-		LbPolicy:                      policy,
+		LbPolicy:                      to.policy,
 		IgnoreHealthOnHostRemoval:     true,
 		UpstreamConnectionOptions:     &clusterv3.UpstreamConnectionOptions{TcpKeepalive: tcpKeepalive(keepalive)},
 		UpstreamBindConfig:            &corev3.BindConfig{SocketOptions: socketOptions(keepalive)},
@@ -47,6 +53,9 @@ func newCluster(name, statName string, keepalive v1beta1.Keepalive, policy clust
 			MaxPendingRequests: wrapperspb.UInt32(noLimit),
 			MaxRequests:        wrapperspb.UInt32(noLimit),
 		}}},
+	}
+	if to.checkInterval > 0 {
+		addHealthCheck(cluster, to.checkInterval)
 	}
 	bytes, err := deterministic.Marshal(cluster)
 	if err != nil {

@@ -106,8 +106,9 @@ func listenerParts(s scope, before map[int32]*part) (map[int32]*part, error) {
 
 // sharedResources returns the resources for bootstrap, and with SNI the listener of all brokers.
 func sharedResources(s scope) ([]*Resource, error) {
+	to := upstream{policy: clusterv3.Cluster_LEAST_REQUEST, endpoints: s.Bootstrap}
 	if s.Mode == v1beta1.ExternalPortPerBroker {
-		return portResources(s, s.bootstrapName(), s.Port, clusterv3.Cluster_LEAST_REQUEST, s.Bootstrap)
+		return portResources(s, s.bootstrapName(), s.Port, to)
 	}
 	listener, err := sniListener(s)
 	if err != nil {
@@ -117,7 +118,7 @@ func sharedResources(s scope) ([]*Resource, error) {
 	if err != nil {
 		return nil, err
 	}
-	clusters, err := hostResources(s, s.BootstrapHost, s.FormerBootstrapHosts, s.bootstrapName(), clusterv3.Cluster_LEAST_REQUEST, s.Bootstrap)
+	clusters, err := hostResources(s, s.BootstrapHost, s.FormerBootstrapHosts, s.bootstrapName(), to)
 	return append(clusters, resource), err
 }
 
@@ -125,22 +126,22 @@ func brokerResources(s scope, broker ir.Broker) ([]*Resource, error) {
 	if err := checkBroker(s.Mode, broker); err != nil {
 		return nil, fmt.Errorf("listener %q: broker %d: %w", s.Name, broker.ID, err)
 	}
-	var endpoints []ir.Endpoint
+	to := upstream{policy: clusterv3.Cluster_ROUND_ROBIN, checkInterval: s.CheckInterval}
 	if broker.Endpoint != nil {
-		endpoints = []ir.Endpoint{*broker.Endpoint}
+		to.endpoints = []ir.Endpoint{*broker.Endpoint}
 	}
 	name := s.brokerName(broker.ID)
 	if s.Mode == v1beta1.ExternalPortPerBroker {
-		return portResources(s, name, broker.Port, clusterv3.Cluster_ROUND_ROBIN, endpoints)
+		return portResources(s, name, broker.Port, to)
 	}
-	return hostResources(s, broker.Host, broker.FormerHosts, name, clusterv3.Cluster_ROUND_ROBIN, endpoints)
+	return hostResources(s, broker.Host, broker.FormerHosts, name, to)
 }
 
 // hostResources returns a cluster for each host name that routes to these endpoints.
-func hostResources(s scope, host string, previous []string, statName string, policy clusterv3.Cluster_LbPolicy, endpoints []ir.Endpoint) ([]*Resource, error) {
+func hostResources(s scope, host string, previous []string, statName string, to upstream) ([]*Resource, error) {
 	var resources []*Resource
 	for _, name := range append([]string{host}, previous...) {
-		cluster, err := clusterResources(s, s.hostName(name), statName, policy, endpoints)
+		cluster, err := clusterResources(s, s.hostName(name), statName, to)
 		if err != nil {
 			return nil, err
 		}
@@ -150,8 +151,8 @@ func hostResources(s scope, host string, previous []string, statName string, pol
 }
 
 // portResources returns a listener with its own port, and the cluster that it routes to.
-func portResources(s scope, name string, port int32, policy clusterv3.Cluster_LbPolicy, endpoints []ir.Endpoint) ([]*Resource, error) {
-	resources, err := clusterResources(s, name, name, policy, endpoints)
+func portResources(s scope, name string, port int32, to upstream) ([]*Resource, error) {
+	resources, err := clusterResources(s, name, name, to)
 	if err != nil {
 		return nil, err
 	}
@@ -163,8 +164,8 @@ func portResources(s scope, name string, port int32, policy clusterv3.Cluster_Lb
 	return append(resources, resource), err
 }
 
-func clusterResources(s scope, name, statName string, policy clusterv3.Cluster_LbPolicy, endpoints []ir.Endpoint) ([]*Resource, error) {
-	cluster, err := newCluster(name, statName, s.Keepalive, policy)
+func clusterResources(s scope, name, statName string, to upstream) ([]*Resource, error) {
+	cluster, err := newCluster(name, statName, s.Keepalive, to)
 	if err != nil {
 		return nil, fmt.Errorf("cluster %s: %w", name, err)
 	}
@@ -173,7 +174,7 @@ func clusterResources(s scope, name, statName string, policy clusterv3.Cluster_L
 		return nil, err
 	}
 	serviceName := cluster.GetEdsClusterConfig().GetServiceName()
-	assignment, err := newResource(TypeEndpoint, serviceName, newEndpoints(serviceName, endpoints))
+	assignment, err := newResource(TypeEndpoint, serviceName, newEndpoints(serviceName, to.endpoints))
 	return []*Resource{resource, assignment}, err
 }
 

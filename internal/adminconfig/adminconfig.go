@@ -5,6 +5,7 @@ package adminconfig
 import (
 	"context"
 	"fmt"
+	"net"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -34,4 +35,20 @@ func Connect(ctx context.Context, config kafka.Config) (kafka.Admin, error) {
 		context.AfterFunc(ctx, admin.Close)
 	}
 	return admin, err
+}
+
+// Dialer opens a connection.
+type Dialer = func(ctx context.Context, network, address string) (net.Conn, error)
+
+// DialPods connects to a node at its Pod's IP, if the cache has that. DNS can be slow just when it matters, and keeps the previous address
+// for a while after a restart.
+func DialPods(cache client.Reader, dial Dialer) Dialer {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		name, port, isNode := cluster.PodAt(address)
+		pod := &corev1.Pod{}
+		if isNode && cache.Get(ctx, name, pod) == nil && pod.Status.PodIP != "" {
+			address = net.JoinHostPort(pod.Status.PodIP, port)
+		}
+		return dial(ctx, network, address)
+	}
 }

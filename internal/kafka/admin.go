@@ -153,6 +153,11 @@ type Admin interface {
 	// ReachesController tells whether a broker reaches the active controller. It fails if the broker itself does not answer, and
 	// with ErrVotersLost if it would not reach the next one.
 	ReachesController(ctx context.Context, broker int32) (bool, error)
+	// Members reads the brokers' registrations and last fetches from the active controller. It never asks a broker.
+	Members(ctx context.Context) (Members, error)
+	// Heartbeat sends a BrokerHeartbeat (KIP-631) in a broker's name, and returns whether it is fenced afterwards. It never unfences one, but
+	// a live broker unfences itself within two seconds. STALE_BROKER_EPOCH: that process is no longer registered.
+	Heartbeat(ctx context.Context, h Heartbeat) (isFenced bool, _ error)
 	// Handshake connects to a TLS listener at host:port, and returns what it presents. Kafka may accept a new certificate
 	// (AlterDynamicConfig) and still not use it.
 	Handshake(ctx context.Context, address string) (Handshake, error)
@@ -300,6 +305,8 @@ type QuorumReplica struct {
 	// CaughtUpAgo is the time since it was last caught up, on the leader's clock and as of the answer; zero for the leader,
 	// negative when it never was.
 	CaughtUpAgo time.Duration
+	// FetchedAgo is the same for its last fetch.
+	FetchedAgo time.Duration
 }
 
 // Voter is a controller that is to become a voter.

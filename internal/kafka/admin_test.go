@@ -34,7 +34,8 @@ func TestQuorum(t *testing.T) {
 	want := Quorum{
 		Leader: 2, Epoch: 7,
 		Voters: []QuorumReplica{
-			{ID: 1, DirectoryID: id(1), Lag: 10, CaughtUpAgo: 3 * time.Second}, {ID: 2, DirectoryID: id(2)}, {ID: 3, DirectoryID: id(3), Lag: 101, CaughtUpAgo: -1},
+			{ID: 1, DirectoryID: id(1), Lag: 10, CaughtUpAgo: 3 * time.Second, FetchedAgo: 3 * time.Second}, {ID: 2, DirectoryID: id(2)},
+			{ID: 3, DirectoryID: id(3), Lag: 101, CaughtUpAgo: -1, FetchedAgo: -1},
 		},
 		Observers: []QuorumReplica{{ID: 4, DirectoryID: id(4)}},
 	}

@@ -39,8 +39,8 @@ type Config struct {
 	Timeout time.Duration
 	// ClientID is shown in Kafka's request log and quotas. Empty: "koperator".
 	ClientID string
-	// OnChange is called within half a second of a change to brokers, partitions or configs, at most three times a
-	// second, and only for a few minutes after the last Describe. It needs Controllers and the CLUSTER_ACTION permission,
+	// OnChange is called within half a second of an election or a change to brokers, partitions or configs, at most three times a
+	// second, and only for a few minutes after the last Describe or Members. It needs Controllers and the CLUSTER_ACTION permission,
 	// and must not block. Optional.
 	OnChange func()
 	// Dialer opens the TCP connections below TLS. Nil: a net.Dialer.

@@ -63,6 +63,8 @@ type metadataLog struct {
 type revision struct {
 	image   *metadatalog.Image
 	changes int
+	// term makes an election count as a change.
+	term int32
 }
 
 func newMetadataLog(rt *router) *metadataLog {
@@ -96,7 +98,7 @@ func (l *metadataLog) read(ctx context.Context) (revision, error) {
 }
 
 func (l *metadataLog) revision() revision {
-	return revision{l.replica.Image, l.replica.Changes}
+	return revision{l.replica.Image, l.replica.Changes, l.epoch}
 }
 
 func (l *metadataLog) take(ctx context.Context) error {

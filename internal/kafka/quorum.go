@@ -121,15 +121,18 @@ func newQuorum(p kmsg.DescribeQuorumResponseTopicPartition, now time.Time) Quoru
 			now = time.UnixMilli(at)
 		}
 	}
+	ago := func(timestamp int64) time.Duration {
+		if timestamp < 0 {
+			return -1
+		}
+		return max(now.Sub(time.UnixMilli(timestamp)), 0)
+	}
 	replicas := func(states []kmsg.DescribeQuorumResponseTopicPartitionReplicaState) []QuorumReplica {
 		out := make([]QuorumReplica, 0, len(states))
 		for _, s := range states {
-			r := QuorumReplica{ID: s.ReplicaID, DirectoryID: directoryID(s.ReplicaDirectoryID), Lag: max(end-s.LogEndOffset, 0), CaughtUpAgo: -1}
-			switch {
-			case s.ReplicaID == p.LeaderID:
-				r.CaughtUpAgo = 0
-			case s.LastCaughtUpTimestamp >= 0:
-				r.CaughtUpAgo = max(now.Sub(time.UnixMilli(s.LastCaughtUpTimestamp)), 0)
+			r := QuorumReplica{ID: s.ReplicaID, DirectoryID: directoryID(s.ReplicaDirectoryID), Lag: max(end-s.LogEndOffset, 0)}
+			if s.ReplicaID != p.LeaderID {
+				r.CaughtUpAgo, r.FetchedAgo = ago(s.LastCaughtUpTimestamp), ago(s.LastFetchTimestamp)
 			}
 			out = append(out, r)
 		}

@@ -36,6 +36,13 @@ func (m *Memories[M]) Of(name types.NamespacedName, create func() *M) *M {
 	return known
 }
 
+// Find returns the memory of an object, or nil.
+func (m *Memories[M]) Find(name types.NamespacedName) *M {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.byName[name]
+}
+
 // Forget drops the memory of an object that is gone.
 func (m *Memories[M]) Forget(name types.NamespacedName) {
 	m.mu.Lock()

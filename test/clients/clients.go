@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,7 +26,12 @@ type Client struct {
 	Produce func(ctx context.Context, bootstrap, topic string, lines []string) error
 	// Consume reads topic from its beginning until it has count records.
 	Consume func(ctx context.Context, bootstrap, topic string, count int) ([]string, error)
+	// Stream is nil for franz-go.
+	Stream Stream
 }
+
+// Stream writes each line, KEY:VALUE, as it arrives, with the library's default timeouts.
+type Stream func(ctx context.Context, bootstrap, topic string, lines io.Reader) error
 
 // Identity is what a client proves who it is with, and whom it trusts: the content of a Secret of Koperator, by its keys.
 type Identity map[string][]byte
@@ -61,9 +67,9 @@ func New(identity Identity, dir, kafkaHome string) ([]Client, error) {
 	}
 	franz, console, kcat := franz{config}, console{dir, kafkaHome}, kcat{dir}
 	return []Client{
-		{"franz-go", franz.produce, franz.consume},
-		{"kcat", kcat.produce, kcat.consume},
-		{"Kafka's console tools", console.produce, console.consume},
+		{"franz-go", franz.produce, franz.consume, nil},
+		{"kcat", kcat.produce, kcat.consume, kcat.stream},
+		{"Kafka's console tools", console.produce, console.consume, console.stream},
 	}, nil
 }
 
@@ -107,26 +113,31 @@ func (f franz) consume(ctx context.Context, bootstrap, topic string, count int) 
 
 type kcat struct{ dir string }
 
-func (k kcat) run(ctx context.Context, input, bootstrap, topic string, args ...string) (string, error) {
+func (k kcat) run(ctx context.Context, input io.Reader, bootstrap, topic string, args ...string) (string, error) {
 	return run(ctx, input, "kcat", append([]string{"-b", bootstrap, "-t", topic, "-X", "security.protocol=ssl",
 		"-X", "ssl.ca.location=" + k.dir + "/ca.crt", "-X", "ssl.certificate.location=" + k.dir + "/tls.crt",
 		"-X", "ssl.key.location=" + k.dir + "/tls.key", "-X", "ssl.endpoint.identification.algorithm=https"}, args...)...)
 }
 
 func (k kcat) produce(ctx context.Context, bootstrap, topic string, lines []string) error {
-	_, err := k.run(ctx, strings.Join(lines, "\n")+"\n", bootstrap, topic, "-P")
+	_, err := k.run(ctx, readerOf(lines), bootstrap, topic, "-P")
+	return err
+}
+
+func (k kcat) stream(ctx context.Context, bootstrap, topic string, lines io.Reader) error {
+	_, err := k.run(ctx, lines, bootstrap, topic, "-P", "-K:", "-E")
 	return err
 }
 
 func (k kcat) consume(ctx context.Context, bootstrap, topic string, _ int) ([]string, error) {
-	output, err := k.run(ctx, "", bootstrap, topic, "-C", "-e", "-q", "-o", "beginning")
+	output, err := k.run(ctx, nil, bootstrap, topic, "-C", "-e", "-q", "-o", "beginning")
 	return strings.Fields(output), err
 }
 
 type console struct{ dir, kafkaHome string }
 
 // run runs a tool with the Java and the libraries of Kafka's image, as its scripts would.
-func (c console) run(ctx context.Context, input, tool string, args ...string) (string, error) {
+func (c console) run(ctx context.Context, input io.Reader, tool string, args ...string) (string, error) {
 	java, kafka := filepath.Join(c.kafkaHome, "opt", "java", "openjdk", "bin", "java"), filepath.Join(c.kafkaHome, "opt", "kafka")
 	return run(ctx, input, java, append(jvm.Options("-Xmx128m",
 		"-Dlog4j2.configurationFile="+kafka+"/config/tools-log4j2.yaml", "-cp", kafka+"/libs/*",
@@ -134,18 +145,25 @@ func (c console) run(ctx context.Context, input, tool string, args ...string) (s
 }
 
 func (c console) produce(ctx context.Context, bootstrap, topic string, lines []string) error {
-	_, err := c.run(ctx, strings.Join(lines, "\n")+"\n", "ConsoleProducer", "--bootstrap-server", bootstrap, "--topic", topic)
+	_, err := c.run(ctx, readerOf(lines), "ConsoleProducer", "--bootstrap-server", bootstrap, "--topic", topic)
+	return err
+}
+
+// stream undoes the tool's own defaults.
+func (c console) stream(ctx context.Context, bootstrap, topic string, lines io.Reader) error {
+	_, err := c.run(ctx, lines, "ConsoleProducer", "--bootstrap-server", bootstrap, "--topic", topic, "--reader-property", "parse.key=true",
+		"--reader-property", "key.separator=:", "--request-timeout-ms", "30000", "--message-send-max-retries", "2147483647", "--timeout", "5")
 	return err
 }
 
 func (c console) consume(ctx context.Context, bootstrap, topic string, count int) ([]string, error) {
-	output, err := c.run(ctx, "", "consumer.ConsoleConsumer", "--bootstrap-server", bootstrap, "--topic", topic, "--from-beginning", "--max-messages", fmt.Sprint(count))
+	output, err := c.run(ctx, nil, "consumer.ConsoleConsumer", "--bootstrap-server", bootstrap, "--topic", topic, "--from-beginning", "--max-messages", fmt.Sprint(count))
 	return strings.Fields(output), err
 }
 
-func run(ctx context.Context, input, program string, args ...string) (string, error) {
+func run(ctx context.Context, input io.Reader, program string, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Stdin = strings.NewReader(input)
+	cmd.Stdin = input
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	output, err := cmd.Output()
@@ -154,3 +172,5 @@ func run(ctx context.Context, input, program string, args ...string) (string, er
 	}
 	return string(output), nil
 }
+
+func readerOf(lines []string) io.Reader { return strings.NewReader(strings.Join(lines, "\n") + "\n") }

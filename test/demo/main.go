@@ -1,5 +1,5 @@
 // Command demo shows Koperator to somebody who sees it for the first time: it installs Koperator, applies the sample
-// KafkaCluster, shows how that becomes ready, sends records through it over TLS, restarts the controllers, restores a deleted topic,
+// KafkaCluster, shows how that becomes ready, sends records through it over TLS, kills a broker, restarts the controllers, restores a deleted topic,
 // and adds a broker and removes it again. Then it adds external access, and lets alerts grow a volume and add a broker.
 // `make demo` runs it on a Kubernetes on this machine.
 package main
@@ -84,7 +84,7 @@ func (d *demo) up(ctx context.Context) error {
 		chapter("Starting Kafka"),
 		d.installFirst, d.makeNamespace, d.denyByDefault, d.applyCluster, d.watchCluster,
 		chapter("Sending records"),
-		d.sendRecords, func(context.Context) error { return d.buildLater(builds) }, d.sendFromPod, d.restartControllers,
+		d.sendRecords, func(context.Context) error { return d.buildLater(builds) }, d.sendFromPod, d.crashBroker, d.restartControllers,
 		chapter("Deleting a topic, and getting it back"),
 		d.restoreTopic,
 		chapter("Adding and removing a broker"),

@@ -54,6 +54,7 @@ func newModel(t *testing.T) *model {
 	kc.Name = simulation.ClusterName
 	kc.Spec.NodeGroups[0].IDs = ordersControllers
 	kc.Spec.Nodes = simulation.Places()
+	kc.Spec.Failover = &v1beta1.Failover{}
 	m := &model{testCluster: start(t, kc), spec: kc.Spec}
 	m.admin = m.connect(t)
 	return m
@@ -89,7 +90,7 @@ func (m *model) tell(t *testing.T, story simulation.Model) {
 	m.prepare(t)
 	for _, e := range story.Events {
 		if e.What == "goes down" {
-			m.moveActiveControllerOff(t, machineIn(t, simulation.ZoneOf(e.Name)))
+			m.moveActiveControllerTo(t, machineIn(t, simulation.ZoneOf(e.Name)))
 		}
 	}
 	defer m.undoFaults()
@@ -172,18 +173,17 @@ func (m *model) restart(t *testing.T) {
 	}
 }
 
-// moveActiveControllerOff makes the outcome of a power cut repeatable. If the active controller stops answering, brokers look for its
-// successor by asking controllers at random, the dead one included, and Kafka fences those that take too long. See docs/scaling.md.
-func (m *model) moveActiveControllerOff(t *testing.T, machine string) {
+// moveActiveControllerTo makes a power cut the worst one, after which Kafka alone would sometimes fence healthy brokers.
+func (m *model) moveActiveControllerTo(t *testing.T, machine string) {
 	t.Helper()
 	cl := m.dial(t)
 	defer cl.Close()
 	for {
 		id := activeController(t, cl)
-		if m.pod(t, id).Spec.NodeName != machine {
+		if m.pod(t, id).Spec.NodeName == machine {
 			return
 		}
-		t.Logf("restarting controller %d, because it is active and %s will go down", id, machine)
+		t.Logf("restarting controller %d, until the active one is on %s", id, machine)
 		m.deletePod(t, id)
 		m.waitReady(t, patience)
 	}

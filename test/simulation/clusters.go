@@ -65,6 +65,9 @@ func beginning(seed uint64, brokers int, random *rand.Rand) Story {
 	if seed%3 == 2 {
 		s.Begins = append(s.Begins, changeTo("spec.diskBrake", map[string]any{}))
 	}
+	if seed%5%2 == 0 {
+		s.Begins = append(s.Begins, withFailover)
+	}
 	if s.Alerted = seed%3 == 2; s.Alerted && random.IntN(2) == 0 {
 		s.Begins = append(s.Begins, policies[random.IntN(len(policies))])
 	}

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/test/cruisecontrol"
 	"koperator.dev/koperator/test/simulation/world"
 )
@@ -321,6 +322,8 @@ var networks = []kind{
 		e.For = aCut(random)
 		return e, ok
 	}, onComponent(func(_ *run, p *world.Program, e Event) { p.CutOff(e.For.Duration) })},
+	{"is hidden from broker-manager", aBlockedNode, block(kafka.Silent)},
+	{"rejects broker-manager", aBlockedNode, block(kafka.Refuses)},
 	{"shows no address", aBalancer, hideAddresses(2)},
 	{"shows only one of its addresses", func(r *run, random *rand.Rand) (Event, bool) {
 		e, ok := aBalancer(r, random)

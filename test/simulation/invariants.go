@@ -150,6 +150,7 @@ func (r *run) watch() {
 	r.watchMoves()
 	r.Kafka.Opening = r.checkRoomToStart
 	r.Kafka.Unvoting = r.checkVoterRemoval
+	r.Kafka.Fencing = r.checkFencing
 	r.Kafka.Stray = func(id int32) {
 		r.check("brokers find the controllers").breaks("broker %d knows none of those that run", id)
 	}

@@ -116,7 +116,7 @@ func (m Model) IsOver(lasted, last time.Duration, w *Witness) bool {
 
 // beginModel models the local cluster, with one worker node in each zone.
 func beginModel(seed uint64, o Options) *run {
-	r := newRun(Story{Seed: seed, Brokers: 3}, o)
+	r := newRun(Story{Seed: seed, Brokers: 3, Begins: []Change{withFailover}}, o)
 	for _, m := range r.Kubernetes.Machines {
 		r.Kubernetes.Cordon(m, strings.HasSuffix(m.Name, "2"))
 	}

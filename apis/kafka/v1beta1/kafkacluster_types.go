@@ -250,6 +250,11 @@ type KafkaClusterSpec struct {
 	// +optional
 	DiskBrake *DiskBrake `json:"diskBrake,omitempty"`
 
+	// Moves a dead broker's leaders at once, instead of after Kafka's nine-second session timeout, and lets the proxies close
+	// their connections to it. Enable it with `failover: {}`. It needs Kafka 4.3 or 4.4. Changing it restarts nothing.
+	// +optional
+	Failover *Failover `json:"failover,omitempty"`
+
 	// What happens to the PVCs when the KafkaCluster is deleted. Retain (default) keeps them and the cluster's CA, so a
 	// new KafkaCluster with the same name starts with the existing data. Delete deletes them.
 	// +kubebuilder:validation:Enum=Retain;Delete

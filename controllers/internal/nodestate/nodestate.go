@@ -60,6 +60,7 @@ const (
 	ReasonStopping        = "Stopping"
 	ReasonFenced          = "Fenced"
 	ReasonSilent          = "Silent"
+	ReasonUnreachable     = "Unreachable"
 	ReasonUnschedulable   = "Unschedulable"
 	ReasonSpec            = "SpecNotAccepted"
 	ReasonExternalAddress = "ExternalAddress"

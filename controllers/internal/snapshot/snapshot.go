@@ -47,6 +47,8 @@ type Inputs struct {
 	NearlyFull []brake.Volume
 	// Logged says why nodes crash or lack a disk, as far as their logs tell.
 	Logged map[int32]nodestate.LoggedCauses
+	// Contacts are the results of probing the nodes.
+	Contacts map[int32]kafka.Contact
 	// MetadataVersion is the cluster's metadata.version as far as it is known, even while Kafka is down.
 	MetadataVersion int16
 	// Window says when spec.rollout.windows are open. Those with WindowProblems never are.
@@ -97,6 +99,8 @@ type Node struct {
 	OfflineFor time.Duration
 	// CutOff and LostVoters are the results of History.Probed.
 	CutOff, LostVoters bool
+	// IsUnreachable means that broker-manager cannot connect to a node that is believed to run.
+	IsUnreachable bool
 }
 
 // Take derives a snapshot, and adds it to the history.
@@ -107,11 +111,14 @@ func Take(in Inputs, h *History) *Cluster {
 	if c.Kafka != nil {
 		lags, offline = nodestate.Lags(c.Kafka), nodestate.FailedDisks(c.Kafka)
 	}
-	nodes := make([]Node, len(in.Nodes))
+	nodes, reachesAnyNode := make([]Node, len(in.Nodes)), in.reachesAnyNode()
 	for i, node := range in.Nodes {
 		n := &nodes[i]
 		*n = Node{Node: node, Target: in.Targets[i], Worker: in.Workers[node.WorkerName()], Lag: lags[node.ID], Offline: offline[node.ID]}
 		n.State = c.stateOf(n, h)
+		if reachesAnyNode {
+			c.noteContact(n)
+		}
 		n.Difference = n.WhyDifferent(n.State.Stopped)
 		h.observeNode(c, n)
 		c.Nodes[i] = n

@@ -69,6 +69,7 @@ func (b Builder) Deployment(in DeploymentInput) (*appsv1ac.DeploymentApplyConfig
 			podDefaults.AddToTemplate(pod, *in.Namespace, b.kc.Spec.CommonMetadata)
 			b.sizeFromRequests(pod, *in.Namespace)
 		}
+		b.avoidBrokers(pod)
 	})
 	if err != nil {
 		return nil, err

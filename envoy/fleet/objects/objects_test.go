@@ -268,3 +268,21 @@ func TestOpsPortIsOnNoService(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyNewProxiesAvoidBrokers(t *testing.T) {
+	kc := readCluster(t, "sni")
+	kc.Spec.Version = "4.4.0"
+	without := upgraded(t, kc, "envoy-manager:1", nil)
+	kc.Spec.Failover = &v1beta1.Failover{}
+	with := upgraded(t, kc, "envoy-manager:1", nil)
+	if without.Spec.Template.Spec.Affinity != nil || with.Spec.Template.Spec.Affinity.PodAntiAffinity == nil {
+		t.Fatal("only proxies with failover should have an anti-affinity")
+	}
+	if text(t, upgraded(t, kc, "envoy-manager:1", without).Spec.Template) != text(t, without.Spec.Template) {
+		t.Error("turning failover on replaces the proxies")
+	}
+	kc.Spec.Failover = nil
+	if text(t, upgraded(t, kc, "envoy-manager:1", with).Spec.Template) != text(t, with.Spec.Template) {
+		t.Error("turning failover off replaces the proxies")
+	}
+}

@@ -9,7 +9,9 @@ import (
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 	"k8s.io/utils/ptr"
 
+	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/envoy/ir"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/podtemplate"
 )
 
@@ -173,4 +175,14 @@ func volume(name string) *corev1ac.VolumeApplyConfiguration {
 
 func mount(name, path string) *corev1ac.VolumeMountApplyConfiguration {
 	return corev1ac.VolumeMount().WithName(name).WithMountPath(path)
+}
+
+// avoidBrokers helps failover, which cannot free the clients of a proxy that dies with the broker. A user's own affinity is kept as it is.
+func (b Builder) avoidBrokers(pod *podtemplate.Template) {
+	if !cluster.FailsOver(b.kc) || pod.Spec.Affinity != nil {
+		return
+	}
+	brokers := metav1ac.LabelSelector().WithMatchLabels(map[string]string{v1beta1.LabelCluster: b.kc.Name, v1beta1.LabelBroker: "true"})
+	pod.Spec.WithAffinity(corev1ac.Affinity().WithPodAntiAffinity(corev1ac.PodAntiAffinity().WithPreferredDuringSchedulingIgnoredDuringExecution(
+		corev1ac.WeightedPodAffinityTerm().WithWeight(100).WithPodAffinityTerm(corev1ac.PodAffinityTerm().WithTopologyKey(corev1.LabelHostname).WithLabelSelector(brokers)))))
 }

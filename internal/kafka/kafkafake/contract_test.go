@@ -12,5 +12,5 @@ func TestContract(t *testing.T) {
 	k.AddVoters(0)
 	k.AddBrokers(1, 2)
 	k.Edit(func(s *State) { s.MetadataVersion = kafka.MetadataVersionOf("4.4") })
-	kafkacontract.Run(t, kafkacontract.Cluster{Admin: k, Brokers: []int32{1, 2}, Stop: k.Stop, Start: k.Start, Wait: func() {}})
+	kafkacontract.Run(t, kafkacontract.Cluster{Admin: k, Brokers: []int32{1, 2}, Stop: k.Stop, Start: k.Start, Wait: k.Rejoin})
 }

@@ -102,7 +102,7 @@ func (c Call) String() string {
 func (c Call) IsChange() bool {
 	switch c.Method {
 	case "Describe", "Features", "Quorum", "LogDirs", "DynamicConfig", "Topics", "Uses", "Lags", "Offsets", "Groups", "OffsetsAt", "EffectiveConfigs",
-		"TopicConfigs", "Users", "Credentials", "Quotas", "ClientQuotas", "AwaitBrokers", "CheckHistory", "ReachesController", "Close":
+		"TopicConfigs", "Users", "Credentials", "Quotas", "ClientQuotas", "AwaitBrokers", "CheckHistory", "Members", "ReachesController", "Close":
 		return false
 	}
 	return true
@@ -110,6 +110,10 @@ func (c Call) IsChange() bool {
 
 // Kafka is the fake. Several Admins can share one through Admin.
 type Kafka struct {
+	// epochs count the brokers' restarts.
+	epochs            map[int32]int64
+	fencedByHeartbeat []int32
+
 	mu         sync.Mutex
 	state      State
 	closed     bool
@@ -200,6 +204,10 @@ func (k *Kafka) Crash(id int32) { k.stop(id, false) }
 func (k *Kafka) stop(id int32, planned bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	k.fence(id, planned)
+}
+
+func (k *Kafka) fence(id int32, planned bool) {
 	for i := range k.state.Partitions {
 		p := &k.state.Partitions[i]
 		if !slices.Contains(p.ISR, id) {
@@ -233,6 +241,14 @@ func without(ids []int32, others ...int32) []int32 {
 func (k *Kafka) Start(id int32) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	if k.epochs == nil {
+		k.epochs = map[int32]int64{}
+	}
+	k.epochs[id]++
+	k.unfence(id)
+}
+
+func (k *Kafka) unfence(id int32) {
 	k.state.Brokers[id] = kafka.Broker{ID: id, Rack: k.state.Brokers[id].Rack}
 	for i := range k.state.Partitions {
 		p := &k.state.Partitions[i]

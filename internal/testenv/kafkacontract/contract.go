@@ -49,7 +49,9 @@ func Run(t *testing.T, c Cluster) {
 		{"passwords", storesPasswords},
 		{"quotas", storesQuotas},
 		{"restarting a broker", restartsBroker},
+		{"fencing a live broker", fencesLiveBroker},
 		{"a broker is down", worksWithoutBroker},
+		{"vouching for it", vouchesInVain},
 		{"unregistering", unregistersBroker},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(suite{t, c}) })

@@ -18,6 +18,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers"
+	"koperator.dev/koperator/controllers/failover"
 	"koperator.dev/koperator/controllers/kafkacluster"
 	"koperator.dev/koperator/controllers/kafkatopic"
 	"koperator.dev/koperator/controllers/kafkauser"
@@ -70,6 +71,8 @@ type Program struct {
 	faultPeriod faultPeriod
 	// cutOffUntil is when it reaches Kafka again.
 	cutOffUntil time.Time
+	// blocks are by node.
+	blocks map[int32]block
 	// disturbedUntil is the end of the last thing that kept it from its work.
 	disturbedUntil time.Time
 }
@@ -109,17 +112,30 @@ func (w *World) AddBrokerManager() *Program {
 		r := &kafkacluster.Reconciler{Client: l.client(true), Reader: l.client(false), Recorder: recorder{l}, Clients: clients{l}, Clock: l.clock(), ServerClock: servertime.New(l.client(true))}
 		r.PodLog = w.Kubernetes.podLog
 		topics := &kafkatopic.Reconciler{Client: r.Client, Reader: r.Reader, Recorder: r.Recorder, Clients: clients{l}, Clock: r.Clock}
+		failovers := l.failovers(r)
 		w.Kafka.watchers = append(w.Kafka.watchers, func() {
 			for _, kc := range w.API.KindOf(&v1beta1.KafkaCluster{}).All() {
 				if l == l.Program.life {
 					r.KafkaChanged.Start(client.ObjectKeyFromObject(kc).String())
 					topics.KafkaChanged.Start(client.ObjectKeyFromObject(kc).String())
+					failovers.KafkaChanged.Start(client.ObjectKeyFromObject(kc).String())
 				}
 			}
 		})
 		users := &kafkauser.Reconciler{Client: r.Client, Reader: r.Reader, Recorder: r.Recorder, Clients: clients{l}, Clock: r.Clock, ServerClock: servertime.New(r.Client)}
-		return append(r.Controllers(), topics.Controller(), users.Controller())
+		return append(slices.Concat(r.Controllers(), failovers.Controllers()), topics.Controller(), users.Controller())
 	}})
+}
+
+func (l *life) failovers(clusters *kafkacluster.Reconciler) *failover.Reconciler {
+	elected := make(chan struct{})
+	close(elected)
+	r := &failover.Reconciler{
+		Client: clusters.Client, Reader: clusters.Reader, Recorder: clusters.Recorder, Clock: clusters.Clock, Elected: elected, OnChange: clusters.ContactChanged,
+		NewProber: l.newProber, NewAdmin: func(kafka.Config) (kafka.Admin, error) { return admin{l}, nil },
+	}
+	clusters.Contacts = r.Contacts
+	return r
 }
 
 // AddCruiseControlManager starts cruisecontrol-manager.
@@ -325,6 +341,8 @@ func (p *Program) Lag(obj client.Object) time.Duration {
 func (p *Program) CutOff(d time.Duration) {
 	p.cutOffUntil = p.Now().Add(d)
 	p.disturb(d + patience)
+	p.Kafka.probe()
+	p.After(d, p.Kafka.probe)
 }
 
 func (p *Program) begin() {

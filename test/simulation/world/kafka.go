@@ -51,6 +51,8 @@ type Kafka struct {
 	// Cancelling is called before a component cancels a reassignment, and Unvoting before it removes a voter.
 	Cancelling func(p *Partition)
 	Unvoting   func(id int32)
+	// Fencing is called before a component's heartbeat fences a broker.
+	Fencing func(p *Program, id int32)
 	// Traffic is what clients do, by topic.
 	Traffic map[string]Traffic
 	// Touching is called when a component changes a topic, and before it deletes one.
@@ -63,6 +65,7 @@ type Kafka struct {
 	// watchers are told of changes of brokers and partitions, as by the metadata log.
 	watchers []func()
 	telling  bool
+	probers  []*prober
 
 	brokers map[int32]*broker
 	// metadataVersion is the finalized level of metadata.version.
@@ -95,7 +98,9 @@ type Voter struct {
 
 // broker is what the controllers know of a broker.
 type broker struct {
-	rack   string
+	rack string
+	// epoch counts its registrations.
+	epoch  int64
 	fenced bool
 	// fencedAt is when it was last fenced, and heardAt when the latest process that has ended gave its last sign of life.
 	fencedAt, heardAt time.Time
@@ -134,7 +139,7 @@ func newKafka(w *World) *Kafka {
 		Moving: func(*Partition, []int32) {}, Assigning: func(*Partition, []int32) {},
 		AssigningBy: func(string, *Partition, []int32) {}, Touching: func(string, string, string) {}, Stray: func(int32) {},
 		Refusing: func(string, string, error) {}, Cancelling: func(*Partition) {}, Unvoting: func(int32) {},
-		MovingWithin: func() {}, Opening: func(*Disk) {}, futures: map[futureKey]*future{},
+		Fencing: func(*Program, int32) {}, MovingWithin: func() {}, Opening: func(*Disk) {}, futures: map[futureKey]*future{},
 	}
 }
 
@@ -262,6 +267,7 @@ func (k *Kafka) elect() {
 		live := k.LiveVoters()
 		k.Leader, k.electedAt, k.epoch = live[k.Number(len(live))], k.Now(), k.epoch+1
 		k.Log("controller %d leads", k.Leader)
+		k.tell()
 		k.After(sessionTimeout, k.checkSessions)
 	})
 }

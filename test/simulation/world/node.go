@@ -331,6 +331,7 @@ func (n *Node) started() {
 	}
 	if n.controller {
 		n.open = true
+		n.probe()
 		n.elect()
 	}
 	if n.broker {
@@ -372,6 +373,7 @@ func (n *Node) join() {
 		return // it was unregistered, and only its next process registers again (not measured)
 	}
 	b.fenced, b.backAt = false, n.Now()
+	n.probe()
 	n.tell()
 	if !n.hasJoined {
 		n.open, n.hasJoined = true, true
@@ -394,6 +396,7 @@ func (n *Node) register() {
 		return
 	}
 	n.registered, b.rack = true, n.pod.Annotations[v1beta1.AnnotationRack]
+	b.epoch++
 	n.markDisks(false)
 	n.fence(n.ID)
 	for _, p := range n.Partitions {
@@ -600,6 +603,7 @@ func (n *Node) crash(why string) {
 // scenario broker-is-frozen).
 func (n *Node) Hang() {
 	n.hangs, n.hungAt = true, n.Now()
+	n.probe()
 	n.After(sessionTimeout, func() {
 		if n.hangs && n.alive && n.Leader >= 0 {
 			n.fence(n.ID)
@@ -655,6 +659,7 @@ func (n *Node) end() {
 		n.ranUntil = n.Now()
 	}
 	n.alive, n.open, n.endedAt = false, false, n.Now()
+	n.probe()
 	if b := n.brokers[n.ID]; b != nil && n.registered {
 		b.heardAt = n.Now()
 	}

@@ -22,3 +22,4 @@ spec:
   listeners:
   - {name: internal, port: 9093}
   diskBrake: {}
+  failover: {}

@@ -140,7 +140,7 @@ func (r *report) checkVoters() reconcile.Problem {
 func (r *report) checkNodes() reconcile.Problem {
 	var down []string
 	for _, n := range r.Nodes {
-		if !n.Leaving && !n.State.Serves() {
+		if !n.Leaving && !isUp(n) {
 			down = append(down, fmt.Sprintf("%d (%s)", n.ID, troubleOf(n).Reason))
 		}
 	}

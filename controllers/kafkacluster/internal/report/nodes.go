@@ -72,6 +72,8 @@ func troubleOf(n *snapshot.Node) reconcile.Problem {
 	switch {
 	case n.Problem != "":
 		return reconcile.Problem{Reason: nodestate.ReasonSpec, Message: n.Problem}
+	case n.IsUnreachable:
+		return reconcile.Problem{Reason: nodestate.ReasonUnreachable, Message: n.State.Message}
 	case n.State.Serves() && n.State.Reason != nodestate.ReasonContainer:
 		return reconcile.Problem{}
 	case n.State.Kind == nodestate.Broken && n.OnTrial() != "":

@@ -140,7 +140,7 @@ func (r *report) countControllers() string {
 func (r *report) countReady(hasRole func(*inventory.Node) bool) (ready, wanted int) {
 	for _, n := range r.Nodes {
 		if hasRole(n.Node) && !n.Leaving {
-			if wanted++; n.State.Serves() {
+			if wanted++; isUp(n) {
 				ready++
 			}
 		}

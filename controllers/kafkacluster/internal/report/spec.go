@@ -121,6 +121,9 @@ func versionWarnings(c *snapshot.Cluster) (warnings []string) {
 		warnings = append(warnings, fmt.Sprintf("Kafka %s is not tested, and has a bug that controller restarts can trigger: a broker can lose the active controller "+
 			"and not find it again (KAFKA-19354). Set spec.version to 4.2 or later", spec.Version))
 	}
+	if spec.Failover != nil && !cluster.FailsOver(c.Resource) {
+		warnings = append(warnings, fmt.Sprintf("spec.failover is off, because it is tested only with Kafka %s", strings.Join(cluster.FailoverReleases, " and ")))
+	}
 	version := cmp.Or(spec.MetadataVersion, c.MinorVersion())
 	switch wanted := kafka.MetadataVersionOf(version); {
 	case wanted == 0:

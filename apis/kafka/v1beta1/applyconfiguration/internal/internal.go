@@ -1281,6 +1281,18 @@ var schemaYAML = typed.YAMLObject(`types:
       default: LoadBalancer
 - name: dev.koperator.koperator.apis.kafka.v1beta1.ExternalServiceType
   scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.Failover
+  map:
+    elementType:
+      scalar: untyped
+      list:
+        elementType:
+          namedType: __untyped_atomic_
+        elementRelationship: atomic
+      map:
+        elementType:
+          namedType: __untyped_deduced_
+        elementRelationship: separable
 - name: dev.koperator.koperator.apis.kafka.v1beta1.FixOfflineReplicasAutomation
   map:
     fields:
@@ -1647,6 +1659,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: envoy
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.Envoy
+    - name: failover
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.Failover
     - name: image
       type:
         scalar: string

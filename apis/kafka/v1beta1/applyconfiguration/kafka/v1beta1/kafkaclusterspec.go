@@ -93,6 +93,9 @@ type KafkaClusterSpecApplyConfiguration struct {
 	// Throttles all producers with Kafka quotas while a broker's volume is nearly full, which buys time to expand it.
 	// Enable it with `diskBrake: {}`.
 	DiskBrake *DiskBrakeApplyConfiguration `json:"diskBrake,omitempty"`
+	// Moves a dead broker's leaders at once, instead of after Kafka's nine-second session timeout, and lets the proxies close
+	// their connections to it. Enable it with `failover: {}`. It needs Kafka 4.3 or 4.4. Changing it restarts nothing.
+	Failover *kafkav1beta1.Failover `json:"failover,omitempty"`
 	// What happens to the PVCs when the KafkaCluster is deleted. Retain (default) keeps them and the cluster's CA, so a
 	// new KafkaCluster with the same name starts with the existing data. Delete deletes them.
 	VolumeDeletionPolicy *kafkav1beta1.VolumeDeletionPolicy `json:"volumeDeletionPolicy,omitempty"`
@@ -405,6 +408,14 @@ func (b *KafkaClusterSpecApplyConfiguration) WithRackAwareness(value *RackAwaren
 // If called multiple times, the DiskBrake field is set to the value of the last call.
 func (b *KafkaClusterSpecApplyConfiguration) WithDiskBrake(value *DiskBrakeApplyConfiguration) *KafkaClusterSpecApplyConfiguration {
 	b.DiskBrake = value
+	return b
+}
+
+// WithFailover sets the Failover field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Failover field is set to the value of the last call.
+func (b *KafkaClusterSpecApplyConfiguration) WithFailover(value kafkav1beta1.Failover) *KafkaClusterSpecApplyConfiguration {
+	b.Failover = &value
 	return b
 }
 

@@ -1,0 +1,4 @@
+package v1beta1
+
+// Failover has no settings.
+type Failover struct{}

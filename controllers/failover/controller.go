@@ -1,0 +1,97 @@
+// Package failover watches every Kafka node, and with spec.failover ends the session of a dead broker. Package fencing makes the decisions.
+//
+// Both of its reconcilers run on every replica, because the leader can die with the broker's worker node. Watch keeps the probes and the
+// client in line with the Pods. Act asks only Kafka, so it works while the API server does not.
+package failover
+
+import (
+	"context"
+	"net"
+	"sync/atomic"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/events"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/failover/internal/fencing"
+	"koperator.dev/koperator/internal/kafka"
+	pass "koperator.dev/koperator/internal/reconcile"
+)
+
+// Reconciler watches the nodes of all KafkaClusters.
+type Reconciler struct {
+	Client client.Client
+	// Reader reads Secrets, which are not cached.
+	Reader   client.Reader
+	Recorder events.EventRecorder
+	Clock    clock.PassiveClock
+	// NewProber is kafka.NewProber, and NewAdmin is kafka.New. The other controllers' clients are too busy for this one.
+	NewProber func(onChange func()) kafka.Prober
+	NewAdmin  func(kafka.Config) (kafka.Admin, error)
+	// Dial connects to a Pod's IP.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Elected is closed once this replica leads.
+	Elected <-chan struct{}
+	// OnChange is called with NAMESPACE/NAME when a node is lost or found. It must not block.
+	OnChange func(cluster string)
+
+	clusters pass.Memories[watched]
+	// KafkaChanged starts Act.
+	KafkaChanged pass.Trigger
+}
+
+// watched is what is known of one cluster.
+type watched struct {
+	// view is what Watch hands to Act and to Contacts. It is nil before the first pass.
+	view atomic.Pointer[view]
+	// clients and credentials belong to Watch, and history and spared to Act.
+	clients     kafka.Pool
+	credentials credentials
+	history     fencing.History
+	spared      []string
+}
+
+type view struct {
+	cluster *v1beta1.KafkaCluster
+	prober  kafka.Prober
+	// admin is nil while failover is off.
+	admin kafka.Admin
+	// workers are the nodes' worker nodes.
+	workers map[int32]string
+}
+
+// actConcurrency leaves room for the clusters that wait for an election after the same power cut.
+const actConcurrency = 64
+
+// Controllers lists the reconcilers and everything that starts a pass.
+func (r *Reconciler) Controllers() []pass.Controller {
+	return []pass.Controller{
+		{Name: "failover-watch", Reconciler: reconcile.Func(r.Watch), OnEveryReplica: true, Watches: []pass.Watch{
+			{Object: &v1beta1.KafkaCluster{}, Requests: pass.Requests(pass.Itself).If(pass.SpecChanged)},
+			{Object: &corev1.Pod{}, Requests: pass.Requests(pass.ItsCluster).If(podMatters)},
+		}},
+		{Name: "failover", Reconciler: reconcile.Func(r.Act), OnEveryReplica: true, Concurrency: actConcurrency, Sources: []source.Source{r.KafkaChanged.Source()}},
+	}
+}
+
+// Contacts returns what the probes know of a cluster's nodes, by ID.
+func (r *Reconciler) Contacts(name types.NamespacedName) map[int32]kafka.Contact {
+	if _, v := r.find(name); v != nil {
+		return v.prober.Contacts()
+	}
+	return nil
+}
+
+// find returns no view for a cluster that is not watched.
+func (r *Reconciler) find(name types.NamespacedName) (*watched, *view) {
+	w := r.clusters.Find(name)
+	if w == nil {
+		return nil, nil
+	}
+	return w, w.view.Load()
+}
