@@ -69,7 +69,9 @@ const proxyZone = "zone-a"
 func startFailing(t *testing.T) failing {
 	needLocalCluster(t)
 	kc := newCluster("failing", newNamespace(t), ordersControllers, ordersBrokers)
-	kc.Spec.Listeners = append(kc.Spec.Listeners, v1beta1.Listener{Name: sniListener, Port: sniPort, External: &v1beta1.ExternalAccess{Domain: "failing.example.com"}})
+	// With the policy Cluster, a third of all connections would pass through the worker node that dies.
+	external := &v1beta1.ExternalAccess{Domain: "failing.example.com", Service: &v1beta1.ExternalService{ExternalTrafficPolicy: "Local"}}
+	kc.Spec.Listeners = append(kc.Spec.Listeners, v1beta1.Listener{Name: sniListener, Port: sniPort, External: external})
 	kc.Spec.Envoy = &v1beta1.Envoy{
 		Image: settings.envoyImage, ImagePullPolicy: corev1.PullIfNotPresent, Replicas: new(int32(1)),
 		PodTemplate: &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"spec": {"nodeSelector": {%q: %q}}}`, corev1.LabelTopologyZone, proxyZone)},
