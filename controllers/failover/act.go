@@ -119,12 +119,12 @@ func (s *scope) fence(ctx context.Context) (failures error) {
 	return failures
 }
 
-// vouch tries once, because a later heartbeat would come after the sessions have ended.
+// vouch does not retry, because a later heartbeat would come after the sessions have ended.
 func (s *scope) vouch(ctx context.Context) (failures error) {
 	if !s.plan.IsVouching {
 		return nil
 	}
-	s.history.Vouched()
+	s.history.Vouched(s.plan.Vouch, s.now)
 	var ids []int32
 	for _, b := range s.plan.Vouch {
 		if _, err := s.view.admin.Heartbeat(ctx, kafka.Heartbeat{Broker: b.ID, Epoch: b.Epoch}); err != nil {

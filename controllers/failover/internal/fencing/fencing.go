@@ -24,8 +24,10 @@ const (
 	oneDomainFor = 10 * time.Second
 	// oncePer keeps a live broker that only we cannot reach from being fenced again and again.
 	oncePer = 10 * time.Minute
-	// vouchAfter counts from when an election is seen, which can be two seconds after it. Sessions end nine seconds after it.
-	vouchAfter = 4 * time.Second
+	// vouchEvery counts from when an election is seen, which can be two seconds after it. Sessions end nine seconds after it.
+	vouchEvery = 4 * time.Second
+	// vouchFor ends the vouching for a broker that cannot reach the controller at all. A healthy one has needed 15 seconds.
+	vouchFor = 20 * time.Second
 	// recheck is the pace while a lost broker still fetches.
 	recheck = 500 * time.Millisecond
 )
@@ -69,7 +71,7 @@ type Fencing struct {
 // Plan is what to do now.
 type Plan struct {
 	Fence []Fencing
-	// IsVouching is set once after each election, even if Vouch is empty.
+	// IsVouching is set for each round of vouching, even if Vouch is empty.
 	IsVouching bool
 	Vouch      []Broker
 	// Spared says why brokers that seem dead are left to Kafka.
@@ -102,19 +104,30 @@ func Decide(f Facts, h *History) (p Plan) {
 		p.Fence = append(p.Fence, fencing)
 		domain = b.Domain
 	}
-	if !h.owesVouching {
-		return p
+	p.planVouching(f, h)
+	return p
+}
+
+// planVouching repeats its rounds for the brokers that are still looking for the new controller.
+func (p *Plan) planVouching(f Facts, h *History) {
+	if h.nextVouching.IsZero() {
+		return
 	}
-	if wait := vouchAfter - f.Now.Sub(h.termSince); wait > 0 {
+	if wait := h.nextVouching.Sub(f.Now); wait > 0 {
 		p.again(wait)
-		return p
+		return
 	}
 	p.IsVouching = true
 	p.Vouch = slices.DeleteFunc(slices.Clone(f.Brokers), func(b Broker) bool {
-		return b.Fenced || b.Contact.Reach != kafka.Answers || !h.knowsProcess(b)
+		return b.Fenced || b.Contact.Reach != kafka.Answers || !h.knowsProcess(b) || h.hasFound[b.ID]
 	})
-	return p
+	if slices.ContainsFunc(p.Vouch, Broker.isLooking) {
+		p.again(vouchEvery)
+	}
 }
+
+// isLooking reports whether the broker has yet to find the active controller.
+func (b Broker) isLooking() bool { return b.FetchedAgo < 0 }
 
 // accuse returns the evidence against a broker, if any, or else how long until there may be some.
 func accuse(f Facts, h *History, b Broker) (_ Fencing, wait time.Duration) {

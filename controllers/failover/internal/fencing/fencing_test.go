@@ -53,7 +53,7 @@ func (s *story) want(want string) {
 		got = append(got, fmt.Sprint("vouch ", b.ID))
 	}
 	if plan.IsVouching {
-		s.history.Vouched()
+		s.history.Vouched(plan.Vouch, s.Now)
 	}
 	for _, why := range plan.Spared {
 		_, cause, _ := strings.Cut(why, "because ")
@@ -151,5 +151,23 @@ func TestTheActiveControllerDiesWithABroker(t *testing.T) {
 	s.wait(2 * time.Second)
 	s.want("vouch 2")
 	s.wait(time.Second)
+	s.want("")
+}
+
+func TestVouchingGoesOnWhileABrokerLooksForTheController(t *testing.T) {
+	s := newStory(t)
+	s.Term++
+	s.Brokers[1].FetchedAgo, s.Brokers[2].FetchedAgo = -1, -1
+	s.want("again in 4s")
+	s.wait(vouchEvery)
+	s.want("vouch 0; vouch 1; vouch 2; again in 4s")
+	s.Brokers[1].FetchedAgo = 0
+	s.wait(vouchEvery)
+	s.want("vouch 1; vouch 2; again in 4s")
+	for range 3 {
+		s.wait(vouchEvery)
+		s.want("vouch 2; again in 4s")
+	}
+	s.wait(vouchEvery)
 	s.want("")
 }

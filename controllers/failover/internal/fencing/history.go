@@ -1,6 +1,9 @@
 package fencing
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // History is what earlier passes have seen and done. Without it, Kafka's own timeouts apply until the brokers have answered again. The
 // zero value is ready to use.
@@ -8,8 +11,10 @@ type History struct {
 	processes map[int32]process
 	term      int32
 	termSince time.Time
-	// owesVouching is set from an election until Vouched.
-	owesVouching bool
+	// nextVouching is zero once this term needs no more.
+	nextVouching time.Time
+	// hasFound are the brokers that were vouched for after they had found this term's controller.
+	hasFound map[int32]bool
 	// lastDomain is that of the latest fencing.
 	lastDomain string
 	lastAt     time.Time
@@ -33,9 +38,12 @@ func (h *History) Observe(f Facts) {
 	}
 	h.processes = processes
 	isFirst := h.termSince.IsZero()
-	if isFirst || f.Term != h.term {
-		h.term, h.termSince = f.Term, f.Now
-		h.owesVouching = !isFirst
+	if !isFirst && f.Term == h.term {
+		return
+	}
+	h.term, h.termSince, h.hasFound = f.Term, f.Now, map[int32]bool{}
+	if !isFirst {
+		h.nextVouching = f.Now.Add(vouchEvery)
 	}
 }
 
@@ -47,8 +55,16 @@ func (h *History) Fenced(b Broker, now time.Time) {
 	h.lastDomain, h.lastAt = b.Domain, now
 }
 
-// Vouched records that this term's vouching is done.
-func (h *History) Vouched() { h.owesVouching = false }
+// Vouched records a round of vouching.
+func (h *History) Vouched(brokers []Broker, now time.Time) {
+	for _, b := range brokers {
+		h.hasFound[b.ID] = !b.isLooking()
+	}
+	h.nextVouching = time.Time{}
+	if now.Sub(h.termSince) < vouchFor && slices.ContainsFunc(brokers, Broker.isLooking) {
+		h.nextVouching = now.Add(vouchEvery)
+	}
+}
 
 // knowsProcess reports whether the process with this epoch has answered at the probed address. Until then, a closed port can be that of a
 // previous Pod, or one that Kafka has yet to open.
