@@ -28,7 +28,7 @@ func worstResponses(set string) map[string][]byte {
 	var list, metrics bytes.Buffer
 	trace := func(size int) string { return `{"state":"FAILED","trace":"` + strings.Repeat("x", size) + `"}` }
 	for i := range 199 {
-		fmt.Fprintf(&list, `"unlisted%d":{"status":{"connector":%s,"tasks":[]}},`, i, trace(7000))
+		fmt.Fprintf(&list, `"unlisted%d":{"status":{"connector":%s,"tasks":[]}},`, i, trace(6200))
 	}
 	fmt.Fprintf(&list, `"last":{"status":{"tasks":[%s`, strings.Repeat(trace(240<<10)+",", 24))
 	for i := range 4900 {

@@ -149,9 +149,9 @@ func TestTheActiveControllerDiesWithABroker(t *testing.T) {
 	s.wait(silence)
 	s.want("fence 0 Silent; again in 2s")
 	s.wait(2 * time.Second)
-	s.want("vouch 2")
+	s.want("vouch 2; again in 4s")
 	s.wait(time.Second)
-	s.want("")
+	s.want("again in 3s")
 }
 
 func TestVouchingGoesOnWhileABrokerLooksForTheController(t *testing.T) {
