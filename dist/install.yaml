@@ -6602,8 +6602,8 @@ spec:
                 maxLength: 512
                 type: string
               imagePullSecrets:
-                description: Secrets with registry credentials for the images of Kafka,
-                  the plugins and the JMX exporter, in this namespace.
+                description: Secrets with registry credentials for the Kafka, plugin
+                  and JMX exporter images, in this namespace.
                 items:
                   description: |-
                     LocalObjectReference contains enough information to let you locate the

@@ -20,7 +20,6 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/podtemplate"
-	"koperator.dev/koperator/internal/reconcile"
 )
 
 // historyLimit is how many old ReplicaSets are kept.
@@ -181,7 +180,10 @@ func WorksFor(phase v1beta1.OperationPhase) bool {
 }
 
 // Wait is why a restart has to wait, in one word and in a sentence.
-type Wait = reconcile.Problem
+type Wait struct {
+	Reason  string
+	Message string
+}
 
 // MayRoll reports whether Cruise Control may restart now. A restart loses the current task while Kafka keeps reassigning, so it waits
 // until no reassignment is in progress. A Cruise Control that is down may need this very change.
@@ -190,13 +192,13 @@ func MayRoll(a Activity) (Wait, bool) {
 	case !a.Runs:
 		return Wait{}, true
 	case a.Operation != "" && !a.IsSilent:
-		return Wait{Reason: "OperationInProgress", Message: fmt.Sprintf("Cruise Control is working on operation %s", a.Operation)}, false
+		return Wait{"OperationInProgress", fmt.Sprintf("Cruise Control is working on operation %s", a.Operation)}, false
 	case a.Executes:
-		return Wait{Reason: "Executing", Message: "Cruise Control is executing a proposal"}, false
+		return Wait{"Executing", "Cruise Control is executing a proposal"}, false
 	case !a.KafkaAnswers:
-		return Wait{Reason: "KafkaUnreachable", Message: "cannot check for partition reassignments: Kafka is unreachable"}, false
+		return Wait{"KafkaUnreachable", "cannot check for partition reassignments: Kafka is unreachable"}, false
 	case a.Reassignments > 0:
-		return Wait{Reason: "Reassigning", Message: fmt.Sprintf("Kafka is reassigning %d partitions", a.Reassignments)}, false
+		return Wait{"Reassigning", fmt.Sprintf("Kafka is reassigning %d partitions", a.Reassignments)}, false
 	}
 	return Wait{}, true
 }

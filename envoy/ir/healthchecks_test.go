@@ -12,9 +12,11 @@ func TestCheckInterval(t *testing.T) {
 		change func(*v1beta1.KafkaClusterSpec)
 		want   time.Duration
 	}{
-		"two proxies":        {func(*v1beta1.KafkaClusterSpec) {}, 500 * time.Millisecond},
-		"eight proxies":      {func(s *v1beta1.KafkaClusterSpec) { s.Envoy = &v1beta1.Envoy{Replicas: new(int32(8))} }, 2 * time.Second},
-		"a group of four":    {func(s *v1beta1.KafkaClusterSpec) { s.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a", Replicas: new(int32(4))}}} }, time.Second},
+		"two proxies":   {func(*v1beta1.KafkaClusterSpec) {}, 500 * time.Millisecond},
+		"eight proxies": {func(s *v1beta1.KafkaClusterSpec) { s.Envoy = &v1beta1.Envoy{Replicas: new(int32(8))} }, 2 * time.Second},
+		"a group of four": {func(s *v1beta1.KafkaClusterSpec) {
+			s.Envoy = &v1beta1.Envoy{Groups: []v1beta1.EnvoyGroup{{Name: "a", Replicas: new(int32(4))}}}
+		}, time.Second},
 		"autoscaled":         {func(s *v1beta1.KafkaClusterSpec) { s.Envoy = &v1beta1.Envoy{Autoscaled: true} }, 2500 * time.Millisecond},
 		"without failover":   {func(s *v1beta1.KafkaClusterSpec) { s.Failover = nil }, 0},
 		"plaintext listener": {func(s *v1beta1.KafkaClusterSpec) { s.Listeners[0].TLS = &v1beta1.ListenerTLS{Enabled: new(false)} }, 0},

@@ -64,7 +64,7 @@ type KafkaConnectorSetSpec struct {
 	// +optional
 	Image string `json:"image,omitempty"`
 
-	// Secrets with registry credentials for the images of Kafka, the plugins and the JMX exporter, in this namespace.
+	// Secrets with registry credentials for the Kafka, plugin and JMX exporter images, in this namespace.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=map
 	// +listMapKey=name

@@ -20,7 +20,7 @@ type KafkaConnectorSetSpecApplyConfiguration struct {
 	Version *string `json:"version,omitempty"`
 	// Image with Kafka in /opt/kafka. Defaults to apache/kafka:VERSION.
 	Image *string `json:"image,omitempty"`
-	// Secrets with registry credentials for the images of Kafka, the plugins and the JMX exporter, in this namespace.
+	// Secrets with registry credentials for the Kafka, plugin and JMX exporter images, in this namespace.
 	ImagePullSecrets []v1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
 	// Number of workers. With two or more, the others take over a lost worker's tasks, and a PodDisruptionBudget lets
 	// one be evicted at a time. 0 stops all connectors. Defaults to 1.
