@@ -9,12 +9,14 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/assets"
 	"koperator.dev/koperator/test/cruisecontrol"
 )
 
 // Whatever goes wrong, in whatever order: operations end, succeed once the world lets them, are sent once for each attempt, and
 // leave nothing behind.
 func TestRandom(t *testing.T) {
+	assets.SkipIfShort(t, "many simulated runs")
 	seeds := uint64(6)
 	if testenv.IsFull() {
 		seeds = 200

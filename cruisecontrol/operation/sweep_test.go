@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/testenv/assets"
 )
 
 // sweepStory is a throttled removal: it takes the Lease, sets and removes a throttle, moves data and is verified.
@@ -202,6 +203,7 @@ func TestNothingIsKeptOfAnAttemptThatWasOnlyPrepared(t *testing.T) {
 }
 
 func sweep(t *testing.T, crash bool) {
+	assets.SkipIfShort(t, "many simulated runs")
 	for name, story := range sweepStories {
 		var names []string
 		var begin int

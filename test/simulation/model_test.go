@@ -4,10 +4,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"koperator.dev/koperator/internal/testenv/assets"
 )
 
 // The model agrees with real Kafka and Kubernetes under every seed. See Model.
 func TestModel(t *testing.T) {
+	assets.SkipIfShort(t, "many simulated runs")
 	models, err := ReadModels("model")
 	if err != nil {
 		t.Fatal(err)

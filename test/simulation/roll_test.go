@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"koperator.dev/koperator/internal/testenv/assets"
 	"koperator.dev/koperator/test/simulation/apiserver"
 )
 
@@ -33,6 +34,7 @@ func BenchmarkRoll(b *testing.B) {
 
 // The first broker goes alone. Then a tenth of all go together, or what the spec says, rounded down.
 func TestRollOfThirtyBrokers(t *testing.T) {
+	assets.SkipIfShort(t, "a long simulation")
 	t.Parallel()
 	if steps, _ := roll(t, 30); steps[0] != 1 || slices.Max(steps) != 3 {
 		t.Errorf("by default, so many brokers stop in each step: %v", steps)

@@ -7,11 +7,13 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/assets"
 )
 
 func TestMain(m *testing.M) { testenv.Main(m) }
 
 func TestPileUps(t *testing.T) {
+	assets.SkipIfShort(t, "many simulated runs")
 	for seed := range uint64(30) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
@@ -24,6 +26,7 @@ func TestPileUps(t *testing.T) {
 
 // A saved scenario replays its run line by line. Otherwise saving it could lose the bug.
 func TestSavedStoryIsTheSameRun(t *testing.T) {
+	assets.SkipIfShort(t, "many simulated runs")
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

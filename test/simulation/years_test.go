@@ -21,6 +21,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/testenv/assets"
 	"koperator.dev/koperator/test/simulation/world"
 )
 
@@ -35,6 +36,7 @@ type era struct {
 // TestYears runs clusters for years, skipping idle time. However users treat or neglect the certificates, no node or client is locked out,
 // not even a client started on the first day.
 func TestYears(t *testing.T) {
+	assets.SkipIfShort(t, "a long simulation")
 	for name, life := range map[string]struct {
 		lasts  time.Duration
 		begins []Change

@@ -10,11 +10,11 @@ import (
 	"testing"
 )
 
-// SkipIfShort skips a test that needs more than Go.
-func SkipIfShort(t testing.TB, program string) {
+// SkipIfShort skips a test that needs more than Go and a shell, or takes long.
+func SkipIfShort(t testing.TB, need string) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("-short leaves out the tests that need " + program)
+		t.Skip("-short leaves out the tests that need " + need)
 	}
 }
 

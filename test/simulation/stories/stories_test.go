@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/internal/testenv"
+	"koperator.dev/koperator/internal/testenv/assets"
 	"koperator.dev/koperator/test/simulation"
 )
 
@@ -44,6 +45,7 @@ func outcome(seed uint64) string {
 
 // Ten random runs violate no invariant, apart from known bugs. A seed gives an identical run in any process.
 func TestSeeds(t *testing.T) {
+	assets.SkipIfShort(t, "many simulated runs")
 	known := map[string]bool{"": true}
 	for _, scenario := range readScenarios(t) {
 		known[scenario.Breaks] = true
@@ -129,6 +131,7 @@ func checkScenario(scenario simulation.Story, seeds int) error {
 
 // A regression scenario violates no invariant, unless it is marked with an open bug.
 func TestStories(t *testing.T) {
+	assets.SkipIfShort(t, "many simulated runs")
 	for name, scenario := range readScenarios(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

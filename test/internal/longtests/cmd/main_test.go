@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"koperator.dev/koperator/internal/testenv/assets"
 	"koperator.dev/koperator/test/internal/longtests"
 )
 
@@ -33,6 +34,7 @@ type clone struct {
 }
 
 func newClone(t *testing.T) clone {
+	assets.SkipIfShort(t, "git")
 	t.Chdir(t.TempDir())
 	for _, variable := range append(strings.Fields("PART STORY LAYOUT FROM RESUME SINCE MINUTES KEEP"), overrides...) {
 		t.Setenv(variable, "")
