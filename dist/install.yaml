@@ -973,7 +973,7 @@ spec:
           KafkaAdjustment is a single change that overlays a KafkaCluster's spec. An alert or a user creates it.
 
           The spec itself is not modified, so GitOps tools see no drift. If you delete an adjustment, the broker or volume
-          that it added is drained and removed. An expanded volume keeps its size.
+          that it added is drained and removed. An expanded volume keeps its size, and a stopped node starts again.
         properties:
           apiVersion:
             description: |-
@@ -1203,15 +1203,61 @@ spec:
                 maxLength: 40
                 minLength: 1
                 type: string
+              stop:
+                description: |-
+                  Stops nodes together, and keeps their volumes and replicas. They wait while a partition would fall below
+                  min.insync.replicas, or the quorum would lose its majority. To start them, delete the adjustment.
+                properties:
+                  allowUnprotectedPartitions:
+                    description: Accepts that partitions with no more replicas than
+                      min.insync.replicas are unavailable until the nodes start again.
+                    type: boolean
+                  duration:
+                    description: Starts the nodes again this long after the adjustment
+                      took effect, such as 2h. By default they stay stopped.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a duration of at least 1m, such as 2h
+                      rule: self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self)
+                        >= duration('1m')
+                  nodes:
+                    description: IDs of the nodes. Defaults to the brokers that are
+                      in the rack when the adjustment takes effect.
+                    items:
+                      format: int32
+                      maximum: 2147483647
+                      minimum: 0
+                      type: integer
+                    maxItems: 1000
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
+                  rack:
+                    description: A rack, as in the KafkaCluster's status.nodes. It
+                      selects nothing if nodes is set.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: stop needs nodes or a rack
+                  rule: has(self.nodes) || has(self.rack)
+                - message: 'a stop cannot change: create another adjustment'
+                  rule: has(self.rack) == has(oldSelf.rack) && (!has(self.rack) ||
+                    self.rack == oldSelf.rack) && has(self.duration) == has(oldSelf.duration)
+                    && (!has(self.duration) || duration(self.duration) == duration(oldSelf.duration))
+                    && self.?allowUnprotectedPartitions.orValue(false) == oldSelf.?allowUnprotectedPartitions.orValue(false)
+                    && (!has(oldSelf.nodes) || has(self.nodes) && self.nodes == oldSelf.nodes)
             required:
             - clusterRef
             type: object
             x-kubernetes-validations:
             - message: 'an adjustment is one change: set exactly one of growVolume,
-                addVolume, addNode, removeNode, resources, rebalance and run'
+                addVolume, addNode, removeNode, resources, rebalance, run and stop'
               rule: '[has(self.growVolume), has(self.addVolume), has(self.addNode),
-                has(self.removeNode), has(self.resources), has(self.rebalance), has(self.run)].exists_one(is,
-                is)'
+                has(self.removeNode), has(self.resources), has(self.rebalance), has(self.run),
+                has(self.stop)].exists_one(is, is)'
             - message: 'only approved can change: create another adjustment'
               rule: self.clusterRef == oldSelf.clusterRef && has(self.growVolume)
                 == has(oldSelf.growVolume) && (!has(self.growVolume) || self.growVolume
@@ -1224,8 +1270,9 @@ spec:
                 || self.resources == oldSelf.resources) && has(self.rebalance) ==
                 has(oldSelf.rebalance) && (!has(self.rebalance) || self.rebalance
                 == oldSelf.rebalance) && has(self.run) == has(oldSelf.run) && (!has(self.run)
-                || self.run == oldSelf.run) && has(self.cause) == has(oldSelf.cause)
-                && (!has(self.cause) || self.cause == oldSelf.cause)
+                || self.run == oldSelf.run) && has(self.stop) == has(oldSelf.stop)
+                && has(self.cause) == has(oldSelf.cause) && (!has(self.cause) || self.cause
+                == oldSelf.cause)
             - fieldPath: .approved
               message: 'an approval is final: delete the adjustment to undo it'
               rule: self.?approved.orValue(false) || !oldSelf.?approved.orValue(false)
@@ -1305,7 +1352,7 @@ spec:
                 type: integer
               phase:
                 description: Proposed, Refused or InEffect, or one of the terminal
-                  phases Superseded, Withdrawn and Started.
+                  phases Superseded, Withdrawn, Started and Lifted.
                 maxLength: 32
                 type: string
             type: object
@@ -2118,6 +2165,27 @@ spec:
                     - message: must be a duration of at most 24h, such as 30m
                       rule: self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self)
                         <= duration('24h')
+                  stopBroker:
+                    description: 'Lets alerts stop slow brokers. Enable it with `stopBroker:
+                      {}`.'
+                    properties:
+                      duration:
+                        description: Starts the broker again after this time, such
+                          as 1h. By default it stays stopped until a user starts it.
+                        maxLength: 20
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be a duration of at least 1m, such as 2h
+                          rule: self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self)
+                            >= duration('1m')
+                      maxBrokers:
+                        description: Maximum number of stopped brokers, including
+                          those that users have stopped. Defaults to 1.
+                        format: int32
+                        maximum: 1000
+                        minimum: 1
+                        type: integer
+                    type: object
                   upScale:
                     description: Lets alerts add brokers.
                     properties:
@@ -4934,6 +5002,11 @@ spec:
                             More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                           type: object
                       type: object
+                    stopped:
+                      description: |-
+                        Stops this node, and keeps its volumes and replicas. It waits while a partition would fall below min.insync.replicas,
+                        or the quorum would lose its majority.
+                      type: boolean
                     volumes:
                       description: Volumes for this node only. A new name adds a volume,
                         and the name of a group volume overrides that volume.
@@ -6172,7 +6245,7 @@ spec:
                       type: string
                     phase:
                       description: Pending, Joining, Running, Restarting, Draining,
-                        Removing or Failed.
+                        Removing, Failed, Stopping or Stopped.
                       maxLength: 32
                       type: string
                     rack:

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -39,6 +40,14 @@ func Adjust(kc *v1beta1.KafkaCluster, all []*v1beta1.KafkaAdjustment) (adjusted 
 	o, digest := overlay{kc.DeepCopy()}, fnv.New64a()
 	misfits = map[string]error{}
 	for _, a := range inForce {
+		if a.Spec.Stop != nil {
+			if err := o.stop(a); err != nil {
+				misfits[a.Name] = err
+			} else {
+				_, _ = digest.Write([]byte(a.UID))
+			}
+			continue
+		}
 		parts, isNew := Parts(a.Spec.Change), !HasTakenEffect(a)
 		if isNew && len(parts) > 1 { // all or none; later, a broker that no longer fits must not displace the others
 			if err := (overlay{o.DeepCopy()}).tryAll(parts); err != nil {
@@ -100,8 +109,15 @@ func SupersededBy(kc *v1beta1.KafkaCluster) string { return fmt.Sprint(kc.UID, "
 
 // HasEnded also checks the status, which outlives the label if a user replaces the adjustment.
 func HasEnded(a *v1beta1.KafkaAdjustment) bool {
-	final := []v1beta1.AdjustmentPhase{v1beta1.AdjustmentSuperseded, v1beta1.AdjustmentStarted, v1beta1.AdjustmentWithdrawn}
+	final := []v1beta1.AdjustmentPhase{v1beta1.AdjustmentSuperseded, v1beta1.AdjustmentStarted, v1beta1.AdjustmentWithdrawn, v1beta1.AdjustmentLifted}
 	return a.Labels[v1beta1.LabelEnded] != "" || slices.Contains(final, a.Status.Phase)
+}
+
+// End gives an adjustment a terminal phase.
+func End(a *v1beta1.KafkaAdjustment, phase v1beta1.AdjustmentPhase, now time.Time, because string) {
+	metav1.SetMetaDataLabel(&a.ObjectMeta, v1beta1.LabelEnded, string(phase))
+	metav1.SetMetaDataAnnotation(&a.ObjectMeta, v1beta1.AnnotationEndedAt, now.UTC().Format(time.RFC3339))
+	metav1.SetMetaDataAnnotation(&a.ObjectMeta, v1beta1.AnnotationEndedBecause, because)
 }
 
 // IsInForce reports whether an adjustment is approved and has not ended. The two kinds' caches can lag, so a superseded

@@ -44,6 +44,9 @@ type Alerts struct {
 	// Lets alerts start a rebalance. Enable it with `rebalance: {}`. Requires spec.rebalancing or spec.cruiseControl.
 	// +optional
 	Rebalance *Enabled `json:"rebalance,omitempty"`
+	// Lets alerts stop slow brokers. Enable it with `stopBroker: {}`.
+	// +optional
+	StopBroker *StopBrokerLimits `json:"stopBroker,omitempty"`
 	// Custom commands for alerts.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
@@ -96,6 +99,21 @@ type DownScaleLimits struct {
 	// +kubebuilder:validation:Maximum=1000
 	// +required
 	MinBrokers int32 `json:"minBrokers"`
+}
+
+// StopBrokerLimits limits the stopBroker command.
+type StopBrokerLimits struct {
+	// Maximum number of stopped brokers, including those that users have stopped. Defaults to 1.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	// +optional
+	MaxBrokers int32 `json:"maxBrokers,omitempty"`
+	// Starts the broker again after this time, such as 1h. By default it stays stopped until a user starts it.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self) >= duration('1m')",message="must be a duration of at least 1m, such as 2h"
+	// +optional
+	Duration *metav1.Duration `json:"duration,omitempty"`
 }
 
 // VolumeLimits limits the size of volumes.

@@ -78,3 +78,6 @@ const ConditionNodeHealthy = "Healthy"
 
 // ReasonDiskFailed means that a broker is serving without one of its disks.
 const ReasonDiskFailed = "DiskFailed"
+
+// ReasonSlow means that a broker is repeatedly far slower than the others.
+const ReasonSlow = "Slow"

@@ -8,7 +8,7 @@ import (
 // KafkaAdjustment is a single change that overlays a KafkaCluster's spec. An alert or a user creates it.
 //
 // The spec itself is not modified, so GitOps tools see no drift. If you delete an adjustment, the broker or volume
-// that it added is drained and removed. An expanded volume keeps its size.
+// that it added is drained and removed. An expanded volume keeps its size, and a stopped node starts again.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -43,8 +43,8 @@ type KafkaAdjustmentList struct {
 
 // KafkaAdjustmentSpec is a change and its cause.
 //
-// +kubebuilder:validation:XValidation:rule="[has(self.growVolume), has(self.addVolume), has(self.addNode), has(self.removeNode), has(self.resources), has(self.rebalance), has(self.run)].exists_one(is, is)",message="an adjustment is one change: set exactly one of growVolume, addVolume, addNode, removeNode, resources, rebalance and run"
-// +kubebuilder:validation:XValidation:rule="self.clusterRef == oldSelf.clusterRef && has(self.growVolume) == has(oldSelf.growVolume) && (!has(self.growVolume) || self.growVolume == oldSelf.growVolume) && has(self.addVolume) == has(oldSelf.addVolume) && (!has(self.addVolume) || self.addVolume == oldSelf.addVolume) && has(self.addNode) == has(oldSelf.addNode) && (!has(self.addNode) || self.addNode == oldSelf.addNode) && has(self.removeNode) == has(oldSelf.removeNode) && (!has(self.removeNode) || self.removeNode == oldSelf.removeNode) && has(self.resources) == has(oldSelf.resources) && (!has(self.resources) || self.resources == oldSelf.resources) && has(self.rebalance) == has(oldSelf.rebalance) && (!has(self.rebalance) || self.rebalance == oldSelf.rebalance) && has(self.run) == has(oldSelf.run) && (!has(self.run) || self.run == oldSelf.run) && has(self.cause) == has(oldSelf.cause) && (!has(self.cause) || self.cause == oldSelf.cause)",message="only approved can change: create another adjustment"
+// +kubebuilder:validation:XValidation:rule="[has(self.growVolume), has(self.addVolume), has(self.addNode), has(self.removeNode), has(self.resources), has(self.rebalance), has(self.run), has(self.stop)].exists_one(is, is)",message="an adjustment is one change: set exactly one of growVolume, addVolume, addNode, removeNode, resources, rebalance, run and stop"
+// +kubebuilder:validation:XValidation:rule="self.clusterRef == oldSelf.clusterRef && has(self.growVolume) == has(oldSelf.growVolume) && (!has(self.growVolume) || self.growVolume == oldSelf.growVolume) && has(self.addVolume) == has(oldSelf.addVolume) && (!has(self.addVolume) || self.addVolume == oldSelf.addVolume) && has(self.addNode) == has(oldSelf.addNode) && (!has(self.addNode) || self.addNode == oldSelf.addNode) && has(self.removeNode) == has(oldSelf.removeNode) && (!has(self.removeNode) || self.removeNode == oldSelf.removeNode) && has(self.resources) == has(oldSelf.resources) && (!has(self.resources) || self.resources == oldSelf.resources) && has(self.rebalance) == has(oldSelf.rebalance) && (!has(self.rebalance) || self.rebalance == oldSelf.rebalance) && has(self.run) == has(oldSelf.run) && (!has(self.run) || self.run == oldSelf.run) && has(self.stop) == has(oldSelf.stop) && has(self.cause) == has(oldSelf.cause) && (!has(self.cause) || self.cause == oldSelf.cause)",message="only approved can change: create another adjustment"
 // +kubebuilder:validation:XValidation:rule="self.?approved.orValue(false) || !oldSelf.?approved.orValue(false)",fieldPath=".approved",message="an approval is final: delete the adjustment to undo it"
 type KafkaAdjustmentSpec struct {
 	// The target KafkaCluster, in the same namespace.
@@ -89,6 +89,39 @@ type Change struct {
 	// +kubebuilder:validation:MaxLength=40
 	// +optional
 	Run string `json:"run,omitempty"`
+	// Stops nodes together, and keeps their volumes and replicas. They wait while a partition would fall below
+	// min.insync.replicas, or the quorum would lose its majority. To start them, delete the adjustment.
+	// +optional
+	Stop *StopNodes `json:"stop,omitempty"`
+}
+
+// StopNodes are the nodes to take out of service.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.nodes) || has(self.rack)",message="stop needs nodes or a rack"
+// +kubebuilder:validation:XValidation:rule="has(self.rack) == has(oldSelf.rack) && (!has(self.rack) || self.rack == oldSelf.rack) && has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || duration(self.duration) == duration(oldSelf.duration)) && self.?allowUnprotectedPartitions.orValue(false) == oldSelf.?allowUnprotectedPartitions.orValue(false) && (!has(oldSelf.nodes) || has(self.nodes) && self.nodes == oldSelf.nodes)",message="a stop cannot change: create another adjustment"
+type StopNodes struct {
+	// IDs of the nodes. Defaults to the brokers that are in the rack when the adjustment takes effect.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=1000
+	// +kubebuilder:validation:items:Minimum=0
+	// +kubebuilder:validation:items:Maximum=2147483647
+	// +listType=set
+	// +optional
+	Nodes []int32 `json:"nodes,omitempty"`
+	// A rack, as in the KafkaCluster's status.nodes. It selects nothing if nodes is set.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	Rack string `json:"rack,omitempty"`
+	// Starts the nodes again this long after the adjustment took effect, such as 2h. By default they stay stopped.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self) >= duration('1m')",message="must be a duration of at least 1m, such as 2h"
+	// +optional
+	Duration *metav1.Duration `json:"duration,omitempty"`
+	// Accepts that partitions with no more replicas than min.insync.replicas are unavailable until the nodes start again.
+	// +optional
+	AllowUnprotectedPartitions bool `json:"allowUnprotectedPartitions,omitempty"`
 }
 
 // Enabled turns on a feature that has no settings.
@@ -227,6 +260,8 @@ const (
 	AdjustmentWithdrawn AdjustmentPhase = "Withdrawn"
 	// AdjustmentStarted has started its operation or Job. This phase is terminal.
 	AdjustmentStarted AdjustmentPhase = "Started"
+	// AdjustmentLifted no longer stops its nodes, because its time is up or a user has started them. This phase is terminal.
+	AdjustmentLifted AdjustmentPhase = "Lifted"
 )
 
 // KafkaAdjustmentStatus is the observed state of an adjustment.
@@ -238,7 +273,7 @@ type KafkaAdjustmentStatus struct {
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	Change string `json:"change,omitempty"`
-	// Proposed, Refused or InEffect, or one of the terminal phases Superseded, Withdrawn and Started.
+	// Proposed, Refused or InEffect, or one of the terminal phases Superseded, Withdrawn, Started and Lifted.
 	// +optional
 	Phase AdjustmentPhase `json:"phase,omitempty"`
 	// The Ready condition gives the reason for the phase, and is True once the change is complete.
@@ -264,4 +299,6 @@ const (
 	AnnotationInEffectSince = "kafka.koperator.dev/in-effect-since"
 	// AnnotationFiringUntil is when the alert stops counting as firing, unless it is sent again.
 	AnnotationFiringUntil = "kafka.koperator.dev/firing-until"
+	// AnnotationRequestedBy is the user that the status names for a stop. It is not verified.
+	AnnotationRequestedBy = "kafka.koperator.dev/requested-by"
 )

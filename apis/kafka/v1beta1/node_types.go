@@ -80,6 +80,11 @@ type Node struct {
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 
+	// Stops this node, and keeps its volumes and replicas. It waits while a partition would fall below min.insync.replicas,
+	// or the quorum would lose its majority.
+	// +optional
+	Stopped bool `json:"stopped,omitempty"`
+
 	// A second host name for the node, such as the one it had before an adoption: HOST.SERVICE.NAMESPACE.svc or
 	// SERVICE.NAMESPACE.svc, with or without the cluster domain. Koperator creates that Service.
 	// +kubebuilder:validation:MaxLength=253

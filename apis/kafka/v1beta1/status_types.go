@@ -134,13 +134,17 @@ const (
 	NodeRemoving NodePhase = "Removing"
 	// NodeFailed cannot run. Its condition gives the reason.
 	NodeFailed NodePhase = "Failed"
+	// NodeStopping is being taken out of service on request.
+	NodeStopping NodePhase = "Stopping"
+	// NodeStopped is out of service on request, and has no Pod.
+	NodeStopped NodePhase = "Stopped"
 )
 
 // NodeStatus is the state of one Kafka node.
 type NodeStatus struct {
 	// ID of the node.
 	ID int32 `json:"id"`
-	// Pending, Joining, Running, Restarting, Draining, Removing or Failed.
+	// Pending, Joining, Running, Restarting, Draining, Removing, Failed, Stopping or Stopped.
 	// +optional
 	Phase NodePhase `json:"phase,omitempty"`
 	// Worker node that the Pod runs on.

@@ -314,6 +314,27 @@ spec:
                     - message: must be a duration of at most 24h, such as 30m
                       rule: self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self)
                         <= duration('24h')
+                  stopBroker:
+                    description: 'Lets alerts stop slow brokers. Enable it with `stopBroker:
+                      {}`.'
+                    properties:
+                      duration:
+                        description: Starts the broker again after this time, such
+                          as 1h. By default it stays stopped until a user starts it.
+                        maxLength: 20
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be a duration of at least 1m, such as 2h
+                          rule: self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self)
+                            >= duration('1m')
+                      maxBrokers:
+                        description: Maximum number of stopped brokers, including
+                          those that users have stopped. Defaults to 1.
+                        format: int32
+                        maximum: 1000
+                        minimum: 1
+                        type: integer
+                    type: object
                   upScale:
                     description: Lets alerts add brokers.
                     properties:
@@ -3112,6 +3133,11 @@ spec:
                             More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
                           type: object
                       type: object
+                    stopped:
+                      description: |-
+                        Stops this node, and keeps its volumes and replicas. It waits while a partition would fall below min.insync.replicas,
+                        or the quorum would lose its majority.
+                      type: boolean
                     volumes:
                       description: Volumes for this node only. A new name adds a volume,
                         and the name of a group volume overrides that volume.
@@ -4350,7 +4376,7 @@ spec:
                       type: string
                     phase:
                       description: Pending, Joining, Running, Restarting, Draining,
-                        Removing or Failed.
+                        Removing, Failed, Stopping or Stopped.
                       maxLength: 32
                       type: string
                     rack:

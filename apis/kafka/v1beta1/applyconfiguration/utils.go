@@ -280,6 +280,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.RolloutApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("S3Destination"):
 		return &kafkav1beta1.S3DestinationApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("StopBrokerLimits"):
+		return &kafkav1beta1.StopBrokerLimitsApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("StopNodes"):
+		return &kafkav1beta1.StopNodesApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("TieredStorage"):
 		return &kafkav1beta1.TieredStorageApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("TopicReplication"):

@@ -189,6 +189,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: stabilizationWindow
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: stopBroker
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.StopBrokerLimits
     - name: upScale
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.UpScaleLimits
@@ -1432,6 +1435,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: run
       type:
         scalar: string
+    - name: stop
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.StopNodes
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaAdjustmentStatus
   map:
     fields:
@@ -2516,6 +2522,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: resources
       type:
         namedType: io.k8s.api.core.v1.ResourceRequirements
+    - name: stopped
+      type:
+        scalar: boolean
     - name: volumes
       type:
         list:
@@ -3171,6 +3180,33 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.SecretKey
   scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.StopBrokerLimits
+  map:
+    fields:
+    - name: duration
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: maxBrokers
+      type:
+        scalar: numeric
+- name: dev.koperator.koperator.apis.kafka.v1beta1.StopNodes
+  map:
+    fields:
+    - name: allowUnprotectedPartitions
+      type:
+        scalar: boolean
+    - name: duration
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: nodes
+      type:
+        list:
+          elementType:
+            scalar: numeric
+          elementRelationship: associative
+    - name: rack
+      type:
+        scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.TieredStorage
   map:
     fields:

@@ -152,3 +152,41 @@
     create: {.: upScale}
   - name: two words
     create: {.: demote broker}
+
+- rule: minimum
+  at: [/spec/alerts/stopBroker/maxBrokers]
+  accepted:
+  - name: the least
+    create: {/spec/alerts/stopBroker: {maxBrokers: 1}}
+  refused:
+  - name: less
+    create: {/spec/alerts/stopBroker: {maxBrokers: 0}}
+
+- rule: maximum
+  at: [/spec/alerts/stopBroker/maxBrokers]
+  accepted:
+  - name: the most
+    create: {/spec/alerts/stopBroker: {maxBrokers: 1000}}
+  refused:
+  - name: more
+    create: {/spec/alerts/stopBroker: {maxBrokers: 1001}}
+
+- rule: must be a duration of at least 1m
+  at: [/spec/alerts/stopBroker/duration]
+  accepted:
+  - name: a minute
+    create: {/spec/alerts/stopBroker: {duration: 1m}}
+  refused:
+  - name: less
+    create: {/spec/alerts/stopBroker: {duration: 59s}}
+  - name: days
+    create: {/spec/alerts/stopBroker: {duration: 1d}}
+
+- rule: maxLength
+  at: [/spec/alerts/stopBroker/duration]
+  accepted:
+  - name: 20 characters
+    create: {/spec/alerts/stopBroker: {duration: '{{repeat 10 "1m"}}'}}
+  refused:
+  - name: more
+    create: {/spec/alerts/stopBroker: {duration: '{{repeat 11 "1m"}}'}}

@@ -27,6 +27,8 @@ type AlertsApplyConfiguration struct {
 	Resources *ResourceLimitsApplyConfiguration `json:"resources,omitempty"`
 	// Lets alerts start a rebalance. Enable it with `rebalance: {}`. Requires spec.rebalancing or spec.cruiseControl.
 	Rebalance *kafkav1beta1.Enabled `json:"rebalance,omitempty"`
+	// Lets alerts stop slow brokers. Enable it with `stopBroker: {}`.
+	StopBroker *StopBrokerLimitsApplyConfiguration `json:"stopBroker,omitempty"`
 	// Custom commands for alerts.
 	Actions []AlertActionApplyConfiguration `json:"actions,omitempty"`
 	// Minimum time between changes to the same target, such as one volume or the broker count. Defaults to 30m.
@@ -97,6 +99,14 @@ func (b *AlertsApplyConfiguration) WithResources(value *ResourceLimitsApplyConfi
 // If called multiple times, the Rebalance field is set to the value of the last call.
 func (b *AlertsApplyConfiguration) WithRebalance(value kafkav1beta1.Enabled) *AlertsApplyConfiguration {
 	b.Rebalance = &value
+	return b
+}
+
+// WithStopBroker sets the StopBroker field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StopBroker field is set to the value of the last call.
+func (b *AlertsApplyConfiguration) WithStopBroker(value *StopBrokerLimitsApplyConfiguration) *AlertsApplyConfiguration {
+	b.StopBroker = value
 	return b
 }
 

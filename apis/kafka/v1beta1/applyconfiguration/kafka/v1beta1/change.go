@@ -26,6 +26,9 @@ type ChangeApplyConfiguration struct {
 	Rebalance *kafkav1beta1.Enabled `json:"rebalance,omitempty"`
 	// Name of an entry in the KafkaCluster's spec.alerts.actions. Its operation or Job runs once.
 	Run *string `json:"run,omitempty"`
+	// Stops nodes together, and keeps their volumes and replicas. They wait while a partition would fall below
+	// min.insync.replicas, or the quorum would lose its majority. To start them, delete the adjustment.
+	Stop *StopNodesApplyConfiguration `json:"stop,omitempty"`
 }
 
 // ChangeApplyConfiguration constructs a declarative configuration of the Change type for use with
@@ -87,5 +90,13 @@ func (b *ChangeApplyConfiguration) WithRebalance(value kafkav1beta1.Enabled) *Ch
 // If called multiple times, the Run field is set to the value of the last call.
 func (b *ChangeApplyConfiguration) WithRun(value string) *ChangeApplyConfiguration {
 	b.Run = &value
+	return b
+}
+
+// WithStop sets the Stop field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Stop field is set to the value of the last call.
+func (b *ChangeApplyConfiguration) WithStop(value *StopNodesApplyConfiguration) *ChangeApplyConfiguration {
+	b.Stop = value
 	return b
 }

@@ -17,7 +17,7 @@ import (
 // KafkaAdjustment is a single change that overlays a KafkaCluster's spec. An alert or a user creates it.
 //
 // The spec itself is not modified, so GitOps tools see no drift. If you delete an adjustment, the broker or volume
-// that it added is drained and removed. An expanded volume keeps its size.
+// that it added is drained and removed. An expanded volume keeps its size, and a stopped node starts again.
 type KafkaAdjustmentApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration    `json:""`
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`

@@ -91,6 +91,14 @@ func (b *KafkaAdjustmentSpecApplyConfiguration) WithRun(value string) *KafkaAdju
 	return b
 }
 
+// WithStop sets the Stop field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Stop field is set to the value of the last call.
+func (b *KafkaAdjustmentSpecApplyConfiguration) WithStop(value *StopNodesApplyConfiguration) *KafkaAdjustmentSpecApplyConfiguration {
+	b.ChangeApplyConfiguration.Stop = value
+	return b
+}
+
 // WithApproved sets the Approved field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Approved field is set to the value of the last call.

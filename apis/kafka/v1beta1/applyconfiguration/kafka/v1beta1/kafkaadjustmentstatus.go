@@ -16,7 +16,7 @@ type KafkaAdjustmentStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// Human-readable description of the change.
 	Change *string `json:"change,omitempty"`
-	// Proposed, Refused or InEffect, or one of the terminal phases Superseded, Withdrawn and Started.
+	// Proposed, Refused or InEffect, or one of the terminal phases Superseded, Withdrawn, Started and Lifted.
 	Phase *kafkav1beta1.AdjustmentPhase `json:"phase,omitempty"`
 	// The Ready condition gives the reason for the phase, and is True once the change is complete.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`

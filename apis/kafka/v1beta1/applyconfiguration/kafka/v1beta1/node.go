@@ -18,6 +18,9 @@ type NodeApplyConfiguration struct {
 	ID *int32 `json:"id,omitempty"`
 	// Pauses changes to this node. It is still recovered if it fails.
 	Paused *bool `json:"paused,omitempty"`
+	// Stops this node, and keeps its volumes and replicas. It waits while a partition would fall below min.insync.replicas,
+	// or the quorum would lose its majority.
+	Stopped *bool `json:"stopped,omitempty"`
 	// A second host name for the node, such as the one it had before an adoption: HOST.SERVICE.NAMESPACE.svc or
 	// SERVICE.NAMESPACE.svc, with or without the cluster domain. Koperator creates that Service.
 	Alias *string `json:"alias,omitempty"`
@@ -45,6 +48,14 @@ func (b *NodeApplyConfiguration) WithID(value int32) *NodeApplyConfiguration {
 // If called multiple times, the Paused field is set to the value of the last call.
 func (b *NodeApplyConfiguration) WithPaused(value bool) *NodeApplyConfiguration {
 	b.Paused = &value
+	return b
+}
+
+// WithStopped sets the Stopped field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Stopped field is set to the value of the last call.
+func (b *NodeApplyConfiguration) WithStopped(value bool) *NodeApplyConfiguration {
+	b.Stopped = &value
 	return b
 }
 

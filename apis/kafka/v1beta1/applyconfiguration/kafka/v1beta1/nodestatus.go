@@ -14,7 +14,7 @@ import (
 type NodeStatusApplyConfiguration struct {
 	// ID of the node.
 	ID *int32 `json:"id,omitempty"`
-	// Pending, Joining, Running, Restarting, Draining, Removing or Failed.
+	// Pending, Joining, Running, Restarting, Draining, Removing, Failed, Stopping or Stopped.
 	Phase *kafkav1beta1.NodePhase `json:"phase,omitempty"`
 	// Worker node that the Pod runs on.
 	NodeName *string `json:"nodeName,omitempty"`
