@@ -94,7 +94,7 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 		Client: indexed, Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clock: clock.RealClock{},
 		NewProber: kafka.NewProber, NewAdmin: kafka.New, Dial: standstill.Dial, Elected: mgr.Elected(), OnChange: clusters.ContactChanged,
 	}
-	clusters.Contacts = failovers.Contacts
+	clusters.Contacts, clusters.SlowBrokers = failovers.Contacts, failovers.SlowBrokers
 	topics := &kafkatopic.Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{}, Parallel: parallel,
 	}
@@ -115,7 +115,7 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{},
 		Image: image.read, Log: podLogs{core}.ofTask,
 	}
-	for _, c := range append(slices.Concat(clusters.Controllers(), failovers.Controllers()), topics.Controller(), users.Controller(), backups.Controller(), restores.Controller()) {
+	for _, c := range append(slices.Concat(clusters.Controllers(), failovers.Controllers()), failovers.Sampler(), topics.Controller(), users.Controller(), backups.Controller(), restores.Controller()) {
 		if err := c.AddTo(mgr); err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/controllers/failover/internal/fencing"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
 )
@@ -44,7 +45,7 @@ var steps = []pass.Step[*scope]{
 // Act sends the heartbeats that a cluster needs.
 func (r *Reconciler) Act(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	w, v := r.find(request.NamespacedName)
-	if v == nil || v.admin == nil {
+	if v == nil || v.admin == nil || !cluster.FailsOver(v.cluster) {
 		return reconcile.Result{}, nil
 	}
 	initMetrics(request.NamespacedName)

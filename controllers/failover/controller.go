@@ -1,7 +1,8 @@
-// Package failover watches every Kafka node, and with spec.failover ends the session of a dead broker. Package fencing makes the decisions.
+// Package failover watches every Kafka node. It finds slow brokers (package slowness), and with spec.failover ends the session of a dead one
+// (package fencing).
 //
-// Both of its reconcilers run on every replica, because the leader can die with the broker's worker node. Watch keeps the probes and the
-// client in line with the Pods. Act asks only Kafka, so it works while the API server does not.
+// Watch keeps the probes and the client in line with the Pods. Act asks only Kafka, so it works while the API server does not. Both run on
+// every replica, because the leader can die with the broker's worker node. Only the leader runs Sample.
 package failover
 
 import (
@@ -19,6 +20,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/failover/internal/fencing"
+	"koperator.dev/koperator/controllers/failover/internal/slowness"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
 )
@@ -37,38 +39,43 @@ type Reconciler struct {
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Elected is closed once this replica leads.
 	Elected <-chan struct{}
-	// OnChange is called with NAMESPACE/NAME when a node is lost or found. It must not block.
+	// OnChange is called with NAMESPACE/NAME when a node is lost or found, or a broker begins or ceases to be slow. It must not block.
 	OnChange func(cluster string)
 
 	clusters pass.Memories[watched]
 	// KafkaChanged starts Act.
-	KafkaChanged pass.Trigger
+	KafkaChanged  pass.Trigger
+	beginSampling pass.Trigger
 }
 
 // watched is what is known of one cluster.
 type watched struct {
 	// view is what Watch hands to Act and to Contacts. It is nil before the first pass.
 	view atomic.Pointer[view]
-	// clients and credentials belong to Watch, and history and spared to Act.
+	// slow is the last result of Sample.
+	slow atomic.Pointer[map[int32]string]
+	// clients and credentials belong to Watch, history and spared to Act, and samples to Sample.
 	clients     kafka.Pool
 	credentials credentials
 	history     fencing.History
 	spared      []string
+	samples     slowness.History
 }
 
 type view struct {
 	cluster *v1beta1.KafkaCluster
 	prober  kafka.Prober
-	// admin is nil while failover is off.
+	// admin is nil while no controller has an address. It follows the metadata log only for Act.
 	admin kafka.Admin
 	// workers are the nodes' worker nodes.
 	workers map[int32]string
+	brokers []int32
 }
 
 // actConcurrency leaves room for the clusters that wait for an election after the same power cut.
 const actConcurrency = 64
 
-// Controllers lists the reconcilers and everything that starts a pass.
+// Controllers lists the reconcilers for failover, and everything that starts a pass.
 func (r *Reconciler) Controllers() []pass.Controller {
 	return []pass.Controller{
 		{Name: "failover-watch", Reconciler: reconcile.Func(r.Watch), OnEveryReplica: true, Watches: []pass.Watch{

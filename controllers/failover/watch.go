@@ -47,7 +47,7 @@ func addressOf(pod *corev1.Pod) string {
 	return net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(port))
 }
 
-// Watch probes each Pod of a cluster, and keeps a client of its controllers while failover is on.
+// Watch probes each Pod of a cluster, and keeps a client of its controllers.
 func (r *Reconciler) Watch(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	name, kc := request.NamespacedName, &v1beta1.KafkaCluster{}
 	err := r.Client.Get(ctx, name, kc)
@@ -79,6 +79,7 @@ func (r *Reconciler) Watch(ctx context.Context, request reconcile.Request) (reco
 		return reconcile.Result{}, err
 	}
 	r.KafkaChanged.Start(name.String())
+	r.beginSampling.Start(name.String())
 	return reconcile.Result{RequeueAfter: credentialsAge}, nil
 }
 
@@ -88,6 +89,7 @@ type nodes struct {
 	workers map[int32]string
 	// controllers are HOST:PORT.
 	controllers []string
+	brokers     []int32
 }
 
 func nodesOf(kc *v1beta1.KafkaCluster, pods []*corev1.Pod) nodes {
@@ -103,6 +105,9 @@ func nodesOf(kc *v1beta1.KafkaCluster, pods []*corev1.Pod) nodes {
 		all.workers[id] = pod.Spec.NodeName
 		if desired.NamesRole(pod.Labels, v1beta1.RoleController) {
 			all.controllers = append(all.controllers, cluster.Address{Host: host, Port: cluster.ControllerPort}.String())
+		}
+		if desired.NamesRole(pod.Labels, v1beta1.RoleBroker) {
+			all.brokers = append(all.brokers, id)
 		}
 	}
 	return all
@@ -128,8 +133,9 @@ func (r *Reconciler) refreshCredentials(ctx context.Context, w *watched, kc *v1b
 
 func (r *Reconciler) connect(w *watched, kc *v1beta1.KafkaCluster, nodes nodes) (err error) {
 	key, config := client.ObjectKeyFromObject(kc).String(), w.credentials.Config
-	next := &view{cluster: kc, workers: nodes.workers}
-	if before := w.view.Load(); before != nil {
+	next := &view{cluster: kc, workers: nodes.workers, brokers: nodes.brokers}
+	before := w.view.Load()
+	if before != nil {
 		next.prober = before.prober
 	} else {
 		next.prober = r.NewProber(func() {
@@ -142,9 +148,13 @@ func (r *Reconciler) connect(w *watched, kc *v1beta1.KafkaCluster, nodes nodes) 
 	if err := next.prober.Watch(config, nodes.targets); err != nil {
 		return err
 	}
-	if !cluster.FailsOver(kc) || len(nodes.controllers) == 0 {
+	if len(nodes.controllers) == 0 {
 		w.clients.Forget(key)
 		return nil
+	}
+	isTurnedOff := before != nil && cluster.FailsOver(before.cluster) && !cluster.FailsOver(kc)
+	if isTurnedOff {
+		w.clients.Forget(key) // with its copy of the metadata
 	}
 	config.Controllers = nodes.controllers
 	config.Dialer = adminconfig.DialPods(r.Client, r.Dial)

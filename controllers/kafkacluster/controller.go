@@ -63,6 +63,8 @@ type Reconciler struct {
 	KafkaChanged reconcile.Trigger
 	// Contacts returns what the probes know of a cluster's nodes. It is optional.
 	Contacts func(types.NamespacedName) map[int32]kafka.Contact
+	// SlowBrokers returns the symptom of each slow broker of a cluster. It is optional.
+	SlowBrokers func(types.NamespacedName) map[int32]string
 
 	noticeLoss       reconcile.Trigger
 	repairs, changes reconcile.Memories[memory]
@@ -96,6 +98,7 @@ var changeSteps = []reconcile.Step[*change]{
 	{Name: "checking direct addresses", Run: (*change).checkDirectAddresses},
 	{Name: "finding proposed adjustments", Run: (*change).findProposedAdjustments},
 	{Name: "asking Kafka", Run: (*change).observeKafka},
+	{Name: "stopping nodes", Run: waiting((*change).stopNodes)}, // before any step that would wait for a slow one
 	{Name: "guarding against evictions", Run: waiting((*change).allowEvictions)},
 	{Name: "finding full volumes", Run: (*change).findFilledVolumes},
 	{Name: "reading the logs of failed nodes", Run: (*change).readLogs},

@@ -122,6 +122,15 @@ var disruptions = map[string]disruption{
 		stoppedBy: []interference{specPaused, podDeleted, inKafka("the broker recovers", func(w *world) { w.Kafka.Start(102) }), pvcDeleted, voterRemovedFirst},
 		despite:   []interference{leaseTaken, leaseHeld.then(countsRepair)},
 	},
+	"Stop": {
+		prepare: func(w *world) {
+			w.StartWithTopic(2, 100, 101, 102)
+			w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes = []v1beta1.Node{{ID: 102, Stopped: true}} })
+		},
+		happened:  stops("orders-102"),
+		stoppedBy: []interference{specPaused, podDeleted, isrShrinks, pvcDeleted},
+		despite:   []interference{leaseHeld},
+	},
 	"Removal": {
 		prepare: func(w *world) {
 			w.Started()

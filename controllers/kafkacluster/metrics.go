@@ -72,7 +72,7 @@ func init() {
 
 var nodePhases = []v1beta1.NodePhase{
 	v1beta1.NodePending, v1beta1.NodeJoining, v1beta1.NodeRunning, v1beta1.NodeRestarting,
-	v1beta1.NodeDraining, v1beta1.NodeRemoving, v1beta1.NodeFailed,
+	v1beta1.NodeDraining, v1beta1.NodeRemoving, v1beta1.NodeFailed, v1beta1.NodeStopping, v1beta1.NodeStopped,
 }
 
 // setMetrics shows the result of this pass as metrics.

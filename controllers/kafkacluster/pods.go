@@ -37,6 +37,9 @@ func (s *repair) repairPods(ctx context.Context) error {
 }
 
 func (s *repair) repairPod(ctx context.Context, n *snapshot.Node, planner *nextpod.Planner, logging string) error {
+	if isStopped, err := s.isJustStopped(ctx, n); isStopped || err != nil {
+		return err
+	}
 	switch d := planner.Decide(n); d.Action {
 	case nextpod.Keep:
 		return s.maintain(ctx, n, logging)

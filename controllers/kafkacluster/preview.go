@@ -72,6 +72,10 @@ func previewNode(s *rollout.Survey, n *snapshot.Node) NodePreview {
 	switch {
 	case s.Resource.Spec.Stopped:
 		return NodePreview{ID: n.ID, Others: []string{"stop, because " + cluster.WhyStopped(s.Resource)}}
+	case n.IsOutOfService() && !n.Leaving:
+		return NodePreview{ID: n.ID}
+	case n.Stop != nil && !n.Leaving:
+		return NodePreview{ID: n.ID, Risk: "stop once that is safe, for " + n.Stop.By}
 	case n.Leaving:
 		p.Risk = "removal with all volumes, once they are empty"
 	case isNew(n):

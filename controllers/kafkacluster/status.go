@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
@@ -32,6 +33,9 @@ func (s *change) report(ctx context.Context) error {
 	results := s.results
 	results.Failures = slices.Concat(*s.shared.repairFailures.Load(), s.Failures)
 	results.Unconfigured, results.UnusableCA, results.Lease = s.dynamic.Pending, s.shared.certificates.WhyUnusable(), s.gate.Lease
+	if slow := s.reconciler.SlowBrokers; slow != nil {
+		results.Slow = slow(client.ObjectKeyFromObject(s.snap.Resource))
+	}
 	status := report.Status(s.survey(), results)
 	setMetrics(s.snap, status, s.shared.certificates.Authorities(), results.Expiries)
 	err := s.writeStatus(ctx, status)
@@ -117,6 +121,9 @@ func (s *change) nextPass(status *v1beta1.KafkaClusterStatus) time.Duration {
 
 // isInTransition includes a lost node, because no watch reports that its worker answers again. A watch does report a new external address.
 func isInTransition(n *snapshot.Node, phase v1beta1.NodePhase) bool {
+	if phase == v1beta1.NodeStopped {
+		return false
+	}
 	if phase == v1beta1.NodeRunning || phase == v1beta1.NodeFailed {
 		return n.State.Kind == nodestate.CatchingUp || n.State.Kind == nodestate.Lost
 	}

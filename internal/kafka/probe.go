@@ -70,6 +70,12 @@ func (p *probe) note(reach Reach, askedAt time.Time) {
 	}
 }
 
+func (p *probe) setWaiting(since time.Time) {
+	p.prober.mu.Lock()
+	defer p.prober.mu.Unlock()
+	p.contact.WaitingSince = since
+}
+
 // dial returns nil if no connection comes about. It takes at least a probeStep to count a failure, even if a router answers at once.
 func (p *probe) dial(ctx context.Context) net.Conn {
 	attempt, cancel := context.WithTimeout(ctx, probeStep)
@@ -109,7 +115,11 @@ func (p *probe) connect(ctx context.Context) (hasAnswered bool) {
 	held := heldConnection{secured, bufio.NewReader(secured)}
 	for {
 		askedAt := time.Now()
-		if _, err := held.Write(request); err != nil || !p.awaitAnswer(ctx, held) {
+		p.setWaiting(askedAt)
+		_, err := held.Write(request)
+		isAnswered := err == nil && p.awaitAnswer(ctx, held)
+		p.setWaiting(time.Time{})
+		if !isAnswered {
 			return hasAnswered
 		}
 		p.note(Answers, askedAt)

@@ -39,6 +39,8 @@ type Contact struct {
 	Since time.Time
 	// AskedAt is when the last request was sent that the node has answered, or zero.
 	AskedAt time.Time
+	// WaitingSince is when the request was sent that it has yet to answer, or zero.
+	WaitingSince time.Time
 }
 
 // Prober watches the nodes of a cluster, each over one held connection. It is safe for concurrent use.

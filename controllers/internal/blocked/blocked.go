@@ -5,6 +5,7 @@ package blocked
 import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -15,6 +16,7 @@ type Action string
 const (
 	Reconcile    Action = "Reconcile"
 	Start        Action = "Start"
+	Stop         Action = cluster.ActionStop
 	Restart      Action = "Restart"
 	Evict        Action = "Evict"
 	Remove       Action = "Remove"
@@ -34,7 +36,7 @@ const ReasonWouldNotStart = "WouldNotStart"
 
 // nouns lacks Reconcile and Start, whose messages speak for themselves.
 var nouns = map[Action]string{
-	Restart: "restart", Evict: "eviction", Remove: "removal", Rebuild: "rebuild", ClaimVolume: "new volume",
+	Stop: "stop", Restart: "restart", Evict: "eviction", Remove: "removal", Rebuild: "rebuild", ClaimVolume: "new volume",
 	RemoveVolume: "removal of a volume", Configure: "change of a property", Upgrade: "upgrade of metadata.version", Cordon: "cordon",
 	ChangeQuorum: "change of the quorum", OpenListener: "new listener", Replicate: "change of a replication factor",
 }

@@ -75,8 +75,10 @@ func (cache *Cache) Take(kc *v1beta1.KafkaCluster, objects []reconcile.Object) *
 	c.assign(objects, cache)
 	c.readIdentity()
 	c.readLedger()
+	stops := cluster.StopsByNode(kc)
 	for _, n := range c.Nodes {
 		n.settleRoles(kc)
+		n.Stop = stops[n.ID]
 	}
 	controllers, aliases := c.findControllers(), c.AliasServices()
 	for _, n := range c.Nodes {

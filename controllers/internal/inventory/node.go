@@ -27,6 +27,8 @@ type Node struct {
 	Successor []v1beta1.Role
 	// Paused names the setting that pauses the node, if any.
 	Paused string
+	// Stop asks for the node to be out of service, or is nil. See IsOutOfService.
+	Stop *cluster.Stop
 	// Foreign is the ID of another Kafka cluster that one of the node's volumes belongs to.
 	Foreign string
 

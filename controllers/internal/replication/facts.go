@@ -38,7 +38,7 @@ func isExpected(n *snapshot.Node, now time.Time) bool {
 	if n.Leaving || n.WhyDiskAtRisk() != "" {
 		return false
 	}
-	if n.State.Serves() || n.State.Returns() {
+	if n.State.Serves() || n.State.Returns() || n.IsOutOfService() {
 		return true
 	}
 	return n.Pod != nil && now.Sub(readinessChangedAt(n.Pod)) < failedAfter

@@ -216,7 +216,7 @@ func (p *planner) whyNotGrow(move placement.Move) string {
 		case state == placement.Up && !p.isMeasured(id):
 			return fmt.Sprintf("it needs a replica in the rack of broker %d, which has not reported its free space", id)
 		case state == placement.Down && p.Expected[id]:
-			return fmt.Sprintf("it needs a replica in the rack of broker %d, which is down or restarting: wait for it, or remove it from the spec", id)
+			return fmt.Sprintf("it needs a replica in the rack of broker %d, which is down, stopped or restarting: wait for it, or remove it from the spec", id)
 		}
 	}
 	return ""

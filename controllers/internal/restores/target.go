@@ -126,7 +126,11 @@ func WhyNotServing(kc *v1beta1.KafkaCluster) string {
 	if kc.Spec.Stopped || !cluster.IsObserved(kc) {
 		return "waiting for the cluster to start"
 	}
+	stops := cluster.StopsByNode(kc)
 	for _, id := range cluster.Brokers(kc) {
+		if stops[id] != nil {
+			return fmt.Sprintf("waiting for broker %d, which is stopped by %s", id, stops[id].By)
+		}
 		if status := cluster.StatusOf(&kc.Status, id); status == nil || status.Phase != v1beta1.NodeRunning {
 			return fmt.Sprintf("waiting for broker %d to start: see kubectl koperator why %s -n %s", id, kc.Name, kc.Namespace)
 		}

@@ -103,6 +103,8 @@ func (c *Cluster) WhyIdle(n *Node) reconcile.Problem {
 		return reconcile.Problem{Reason: nodestate.ReasonStopped, Message: cluster.WhyStopped(c.Resource)}
 	case !n.NeedsPod():
 		return reconcile.Problem{Reason: nodestate.ReasonRemoved, Message: "the node is being removed"}
+	case n.IsOutOfService():
+		return reconcile.Problem{Reason: nodestate.ReasonStopped, Message: "it is stopped by " + n.Stop.By}
 	case c.VolumeWaits.ByNode[n.ID] != "":
 		return reconcile.Problem{Reason: ReasonAwaiting, Message: c.VolumeWaits.ByNode[n.ID]}
 	case n.Foreign != "":

@@ -34,10 +34,13 @@ func (p Pass) raiseMetadataVersion(ctx context.Context) (blocked.List, error) {
 	version := cmp.Or(p.Resource.Spec.MetadataVersion, p.MinorVersion())
 	current, wanted := p.Kafka.MetadataVersion, kafka.MetadataVersionOf(version)
 	isBehind := func(n *snapshot.Node) bool {
-		return n.State.Kind != nodestate.Running || n.Running.Version != p.Resource.Spec.Version
+		return !n.IsOutOfService() && (n.State.Kind != nodestate.Running || n.Running.Version != p.Resource.Spec.Version)
 	}
 	if wanted <= current || cluster.IsRevertible(p.Resource) || !p.mayChange() || p.Any(isBehind) {
 		return nil, nil
+	}
+	if stopped := p.IDs(func(n *snapshot.Node) bool { return n.IsOutOfService() }); len(stopped) > 0 { // it might never start again
+		return blocked.By(nil, blocked.Upgrade, nodestate.ReasonStopped, p.Node(stopped[0]).Title()+" is stopped, and must run the new version first"), nil
 	}
 	features, err := p.Admin.Features(ctx)
 	if err != nil {

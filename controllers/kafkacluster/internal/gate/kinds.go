@@ -42,6 +42,11 @@ var (
 	// RecoveryRestart restarts a node that serves nothing, or that may bring back the leader of a partition.
 	RecoveryRestart = &Kind{action: blocked.Restart, stopsPods: true, skips: skips{takeLease: unblocksLease}}
 
+	// Stop takes nodes out of service.
+	Stop = &Kind{action: blocked.Stop, stopsPods: true, skips: skips{
+		takeLease: "clients may be suffering, and an operation needs the slow broker's answers to clean up. It gives way afterwards",
+	}}
+
 	// Removal stops a leaving node permanently.
 	Removal = &Kind{action: blocked.Remove, stopsPods: true, skips: skips{
 		closeBudgets: "the node has neither replicas nor a vote, so no eviction counts on it",

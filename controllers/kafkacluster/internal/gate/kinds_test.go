@@ -15,7 +15,7 @@ import (
 // A safeguard that a kind no longer passes shows in the diff of the golden file.
 func TestKindsAndTheirStages(t *testing.T) {
 	kinds := map[string]*Kind{
-		"Restart": Restart, "RecoveryRestart": RecoveryRestart, "Removal": Removal, "exemption": exemption, "VoterRemoval": VoterRemoval,
+		"Restart": Restart, "RecoveryRestart": RecoveryRestart, "Stop": Stop, "Removal": Removal, "exemption": exemption, "VoterRemoval": VoterRemoval,
 		"DeadVoterRemoval": DeadVoterRemoval, "LostWorker": LostWorker, "DeletedPVC": DeletedPVC, "EmptyStart": EmptyStart,
 		"ReplicaAddition": ReplicaAddition, "ReplicaRemoval": ReplicaRemoval,
 	}

@@ -60,7 +60,8 @@ func (w Writer) checkLabels(n *snapshot.Node, v *inventory.Volume, pvc *corev1.P
 
 // RestoreLabels covers all PVCs that a node has run with, including those that Ensure leaves alone.
 func (w Writer) RestoreLabels(ctx context.Context, n *snapshot.Node) error {
-	if n.Pod == nil && (w.API.Cluster.Spec.Stopped || n.Paused != "") {
+	isLeftAlone := w.API.Cluster.Spec.Stopped || n.Paused != "" || n.IsOutOfService()
+	if n.Pod == nil && isLeftAlone {
 		return nil // this is when users swap PVCs
 	}
 	var failures []error

@@ -57,7 +57,9 @@ func wait(n *snapshot.Node, format string, args ...any) Step {
 }
 
 // IsAllowed reports whether a node may be rebuilt at all.
-func IsAllowed(n *snapshot.Node) bool { return n.Foreign == "" && n.Paused == "" }
+func IsAllowed(n *snapshot.Node) bool {
+	return n.Foreign == "" && n.Paused == "" && !n.IsOutOfService()
+}
 
 // MissingVolumes returns the volumes to call ForVolume for: their PVC is gone, and Kafka no longer runs on the disk.
 func MissingVolumes(n *snapshot.Node) []*inventory.Volume {

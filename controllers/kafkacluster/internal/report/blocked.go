@@ -85,7 +85,11 @@ func awaitsData(b v1beta1.BlockedBy) bool {
 func (r *report) unhealthy() (all blocked.List) {
 	for _, n := range r.Nodes {
 		isStuck := n.State.Kind == nodestate.Lost || n.State.Kind == nodestate.Broken && n.NeedsPod()
-		if trouble := troubleOf(n); trouble.Reason != "" && (!n.Leaving || isStuck) {
+		switch trouble := troubleOf(n); {
+		case n.IsOutOfService() && n.State.Kind == nodestate.Lost:
+			all.Add(n, blocked.Stop, nodestate.ReasonStopping, trouble.Message)
+		case n.IsOutOfService():
+		case trouble.Reason != "" && (!n.Leaving || isStuck):
 			all.Add(n, blocked.Start, trouble.Reason, trouble.Message)
 		}
 		if why := n.WhyDiskAtRisk(); why != "" {

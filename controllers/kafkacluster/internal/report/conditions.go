@@ -50,6 +50,9 @@ func (r *report) conditions() []metav1.Condition {
 	reachable := check(v1beta1.ConditionKafkaReachable, r.checkKafka())
 	available := check(v1beta1.ConditionQuorumAvailable, cmp.Or(r.checkQuorumLoss(), r.checkQuorum()))
 	nodes := check(v1beta1.ConditionNodesReady, r.checkNodes())
+	if nodes.Reason == nodestate.ReasonStopped { // that is as specified
+		nodes = reconcile.Problem{}
+	}
 	check(v1beta1.ConditionReplicasInSync, r.checkReplicas())
 	r.setPartitions(&conditions)
 	check(v1beta1.ConditionConfigurationApplied, r.checkConfiguration())
@@ -72,9 +75,16 @@ func (r *report) conditions() []metav1.Condition {
 	// A pending restart does not make a cluster less ready.
 	trouble := cmp.Or(r.checkQuorumLoss(), r.checkMetadata(), r.checkAuthority(), spec, r.checkRestore(), nodes, available, reachable,
 		r.checkVoters(), r.checkExternalAccess(), r.checkOpenListeners(), r.checkAwaitedRestore())
-	running := r.Count(func(n *inventory.Node) bool { return !n.Leaving })
-	r.set(&conditions, v1beta1.ConditionReady, trouble.Reason == "", cmp.Or(trouble, reconcile.Problemf("AllNodesRunning", "%d nodes run", running)))
+	r.set(&conditions, v1beta1.ConditionReady, trouble.Reason == "", cmp.Or(trouble, r.countRunning()))
 	return conditions
+}
+
+func (r *report) countRunning() reconcile.Problem {
+	running := r.Count(func(n *inventory.Node) bool { return !n.Leaving && !n.IsOutOfService() })
+	if stopped := r.IDs(isOutOfService); len(stopped) > 0 {
+		return reconcile.Problemf("NodesStopped", "%d nodes run; stopped: %s", running, reconcile.List(stopped, 10))
+	}
+	return reconcile.Problemf("AllNodesRunning", "%d nodes run", running)
 }
 
 func (r *report) set(conditions *[]metav1.Condition, kind string, isTrue bool, v reconcile.Problem) {
@@ -139,12 +149,17 @@ func (r *report) checkVoters() reconcile.Problem {
 
 func (r *report) checkNodes() reconcile.Problem {
 	var down []string
+	reason := nodestate.ReasonStopped
 	for _, n := range r.Nodes {
-		if !n.Leaving && !isUp(n) {
-			down = append(down, fmt.Sprintf("%d (%s)", n.ID, troubleOf(n).Reason))
+		if n.Leaving || isUp(n) {
+			continue
+		}
+		down = append(down, fmt.Sprintf("%d (%s)", n.ID, troubleOf(n).Reason))
+		if !n.IsOutOfService() {
+			reason = "NodesNotReady"
 		}
 	}
-	return listing("NodesNotReady", "not ready: ", down, ", ")
+	return listing(reason, "not ready: ", down, ", ")
 }
 
 // checkReplicas names no partition that recovers by itself, or the status would change with each one that catches up.

@@ -21,6 +21,7 @@ import (
 // headline is the MESSAGE of kubectl get: the worst problem for clients, on one line.
 func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 	f, rebalancing := findings{r, status}, RebalancingOf(r.Resource)
+	stopped := f.stopped()
 	worst := cmp.Or(
 		// A procedure explains the outage.
 		r.recoveryOutage(),
@@ -36,14 +37,17 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		cluster.UnfinishedRestore(r.Resource),
 		// Clients are throttled, or one more fault would reach them.
 		f.failed(v1beta1.ConditionDiskSpaceAvailable, "VolumeNearlyFull"),
-		followedBy(f.notReady(), rebalancing.operation), // the operation may be what replaces a dead broker
+		followedBy(f.notReady(), cmp.Or(stopped, rebalancing.operation)), // the operation may be what replaces a dead broker
+		f.blocker(func(b v1beta1.BlockedBy) bool { return blocked.Action(b.Action) == blocked.Stop }),
+		f.firstNode(func(n *snapshot.Node) string { return r.slowTrouble(n).Message }),
 		f.firstNode(func(n *snapshot.Node) string { return r.diskTrouble(n).Message }),
 		f.failed(v1beta1.ConditionCertificatesValid), // a change can wait for weeks, and must not hide this
 		f.overriddenRetention(),
 		// A change does not advance.
 		f.blocker(func(b v1beta1.BlockedBy) bool { return blocked.Action(b.Action) == blocked.Reconcile }),
+		precededBy(stopped, cmp.Or(rebalancing.problem, f.blocker(needsHelp), rebalancing.operation)),
 		rebalancing.problem,
-		followedBy(f.blocker(func(b v1beta1.BlockedBy) bool { return !awaitsData(b) && !isIntended(b) }), rebalancing.operation),
+		followedBy(f.blocker(needsHelp), rebalancing.operation),
 		rebalancing.wait,
 		cmp.Or(r.Proposed...),
 		f.blocker(func(v1beta1.BlockedBy) bool { return true }),
@@ -64,6 +68,8 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 	return shorten(strings.ReplaceAll(worst, "\n", "; "))
 }
 
+func needsHelp(b v1beta1.BlockedBy) bool { return !awaitsData(b) && !isIntended(b) }
+
 // followedBy adds a message to a problem, if there are both. It shortens the problem, because the message ends with a command.
 func followedBy(problem, message string) string {
 	const shortestProblem = 80
@@ -71,6 +77,14 @@ func followedBy(problem, message string) string {
 		return problem
 	}
 	return reconcile.Shorten(problem, max(reconcile.MaxMessage-len(message)-len("; "), shortestProblem)) + "; " + message
+}
+
+// precededBy puts a problem before a message, if there is one. It is empty without the message.
+func precededBy(message, problem string) string {
+	if message == "" || problem == "" {
+		return message
+	}
+	return followedBy(problem, message)
 }
 
 // findings has the candidates for the headline. Each is empty if it does not apply.

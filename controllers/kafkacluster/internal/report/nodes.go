@@ -24,14 +24,19 @@ func (r *report) nodeStatus(n *snapshot.Node) v1beta1.NodeStatus {
 	if n.Pod != nil {
 		status.NodeName = n.Pod.Spec.NodeName
 	}
+	if n.Pod == nil && n.IsOutOfService() && r.Kafka != nil {
+		status.Rack = r.Kafka.Brokers[n.ID].Rack
+	}
 	for _, v := range n.Volumes {
 		volume := volumeStatus(n, v)
 		if status.Volumes = append(status.Volumes, volume); v.Name == n.MetadataVolume {
 			status.UID = volume.UID // a node lives as long as its metadata volume
 		}
 	}
-	if trouble := cmp.Or(troubleOf(n), r.diskTrouble(n)); trouble.Reason != "" {
-		status.Conditions = slices.Clone(NodeConditions(&r.Resource.Status, n.ID))
+	if trouble := cmp.Or(troubleOf(n), r.diskTrouble(n), r.slowTrouble(n)); trouble.Reason != "" {
+		status.Conditions = slices.DeleteFunc(slices.Clone(NodeConditions(&r.Resource.Status, n.ID)), func(old metav1.Condition) bool {
+			return (old.Reason == nodestate.ReasonStopped) != (trouble.Reason == nodestate.ReasonStopped) // a stop and a start have their own time
+		})
 		r.set(&status.Conditions, v1beta1.ConditionNodeHealthy, false, trouble)
 	}
 	return status
@@ -53,6 +58,10 @@ func (r *report) phaseOf(n *snapshot.Node) v1beta1.NodePhase {
 		return v1beta1.NodeDraining
 	case n.Leaving:
 		return v1beta1.NodeRemoving
+	case n.IsOutOfService() && n.Pod != nil:
+		return v1beta1.NodeStopping
+	case n.IsOutOfService():
+		return v1beta1.NodeStopped
 	case state.Serves():
 		return v1beta1.NodeRunning
 	case state.Kind == nodestate.Stopping:
@@ -70,6 +79,8 @@ func (r *report) phaseOf(n *snapshot.Node) v1beta1.NodePhase {
 func troubleOf(n *snapshot.Node) reconcile.Problem {
 	const longestChanges = 200 // leaves room for the cause
 	switch {
+	case n.IsOutOfService():
+		return stopTrouble(n)
 	case n.Problem != "":
 		return reconcile.Problem{Reason: nodestate.ReasonSpec, Message: n.Problem}
 	case n.IsUnreachable:

@@ -59,6 +59,8 @@ type Results struct {
 	DiskBrake  *v1beta1.DiskBrakeStatus
 	// Unmeasured are the brokers that did not report their disk usage when they were last asked.
 	Unmeasured []int32
+	// Slow has the symptom of each slow broker.
+	Slow map[int32]string
 }
 
 type report struct {

@@ -47,7 +47,7 @@ func (s *Survey) factsOf(n *snapshot.Node) Node {
 		Reason: need.Reason, Urgent: need.Urgent, TriesDisk: need.TriesDisk, Expires: need.Expires, HasRoomAgain: need.TriesDisk && len(n.Running.Filled) > 0,
 		Has: n.Running.Configuration, Next: n.NextConfiguration(), Attempt: n.OnTrial(), Changes: strings.Join(n.Changes, ","),
 		Knows: n.Running.Controllers, Stranded: n.State.Kind == nodestate.Broken && s.WhyStranded(n) != "",
-		Impaired: n.CutOff || n.LostVoters || n.Offline != nil, Unreached: s.whyUnreached(n),
+		Impaired: n.CutOff || n.LostVoters || n.Offline != nil, Unreached: s.whyUnreached(n), OutOfService: n.IsOutOfService(),
 	}
 	if n.State.Kind == nodestate.Hanging {
 		node.Reason = n.State.Message

@@ -403,8 +403,10 @@ func mayCountDead(p *planner, c *state) (code, message string) {
 	if !p.MayCountDead || !c.Broker || c.Controller && len(p.Quorum.Voters) == 1 {
 		return "", ""
 	}
-	return WaitRestartInProgress, "a node has just started or become the quorum leader, and Kafka does not know yet which brokers are alive"
+	return WaitRestartInProgress, unsureOfBrokers
 }
+
+const unsureOfBrokers = "a node has just started or become the quorum leader, and Kafka does not know yet which brokers are alive"
 
 func isAnotherChosen(p *planner, _ *state) (code, message string) {
 	if len(p.chosen) == 0 {
@@ -466,7 +468,7 @@ func harmsPartition(p *planner, c *state) (code, message string) {
 			p.describe(c.blocked.first), c.blocked.more())
 	}
 	return c.code, fmt.Sprintf("%s%s would keep %d of its in-sync replicas without broker %d, but min.insync.replicas is %d%s",
-		p.describe(c.blocked.first), c.blocked.more(), p.liveISR(partition, c.ID), c.ID, minISR(partition), p.describeDead(partition))
+		p.describe(c.blocked.first), c.blocked.more(), p.liveISR(partition, c.ID), c.ID, minISR(partition), p.describeMissing(partition))
 }
 
 // missingBroker returns the broker that c waits for, if its replica is on a failed disk and it needs a restart too;

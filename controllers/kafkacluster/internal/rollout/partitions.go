@@ -139,18 +139,25 @@ func (p *planner) describe(i int) string {
 	return fmt.Sprintf("%s (replicas %s, in sync %s)", name(partition), nodestate.IDs(partition.Replicas), nodestate.IDs(partition.ISR))
 }
 
-// describeDead lists the brokers that are down but still in the ISR.
-func (p *planner) describeDead(partition *kafka.Partition) string {
-	var dead []int32
-	for _, id := range partition.ISR {
-		if s := p.state(id); s != nil && !s.State.Serves() {
+// describeMissing names the partition's stopped brokers, or else those that are down but still in the ISR.
+func (p *planner) describeMissing(partition *kafka.Partition) string {
+	var stopped, dead []int32
+	for _, id := range partition.Replicas {
+		switch s := p.state(id); {
+		case s == nil:
+		case s.OutOfService:
+			stopped = append(stopped, id)
+		case !s.State.Serves() && slices.Contains(partition.ISR, id):
 			dead = append(dead, id)
 		}
 	}
-	if len(dead) == 0 {
-		return ""
+	if len(stopped) > 0 {
+		return fmt.Sprintf(" (stopped: %s)", nodestate.IDs(stopped))
 	}
-	return fmt.Sprintf(" (not up: %s)", nodestate.IDs(dead))
+	if len(dead) > 0 {
+		return fmt.Sprintf(" (not up: %s)", nodestate.IDs(dead))
+	}
+	return ""
 }
 
 func name(partition *kafka.Partition) string {

@@ -7,6 +7,8 @@
 //
 // A broker stops only if every ISR keeps min.insync.replicas without it (see harm for the exceptions), and a controller
 // only if the other caught-up voters form a majority. A broken broker blocks only those that share its partitions.
+//
+// NextStop applies the same two rules to nodes that are taken out of service.
 package rollout
 
 import (
@@ -85,6 +87,8 @@ type Node struct {
 	Controller, Broker bool
 	// Leaving: the spec does not have it any more.
 	Leaving bool
+	// OutOfService: it has been stopped on request.
+	OutOfService bool
 	// Rack of the broker. Those that are restarted together are from one rack.
 	Rack  string
 	State nodestate.State

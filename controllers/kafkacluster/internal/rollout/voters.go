@@ -106,11 +106,14 @@ func (p *planner) missingVotersReturn(c *state) bool {
 func (p *planner) describeVoters(missing []kafka.QuorumReplica) string {
 	var parts []string
 	for _, voter := range missing {
-		if s := p.state(voter.ID); s != nil && !s.State.Serves() {
+		switch s := p.state(voter.ID); {
+		case s != nil && s.OutOfService:
+			parts = append(parts, fmt.Sprintf("controller %d is stopped", voter.ID))
+		case s != nil && !s.State.Serves():
 			parts = append(parts, fmt.Sprintf("controller %d is not ready", voter.ID))
-			continue
+		default:
+			parts = append(parts, fmt.Sprintf("controller %d is %d records behind", voter.ID, voter.Lag))
 		}
-		parts = append(parts, fmt.Sprintf("controller %d is %d records behind", voter.ID, voter.Lag))
 	}
 	if len(parts) == 0 {
 		return ""

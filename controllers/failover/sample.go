@@ -1,0 +1,94 @@
+package failover
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/failover/internal/slowness"
+	"koperator.dev/koperator/internal/kafka"
+	pass "koperator.dev/koperator/internal/reconcile"
+)
+
+// quorumTimeout lets a new client find the active controller, even if the first one that it asks is dead.
+const quorumTimeout = 5 * time.Second
+
+// Sampler is the reconciler that finds slow brokers.
+func (r *Reconciler) Sampler() pass.Controller {
+	return pass.Controller{
+		Name: "slow-brokers", Reconciler: reconcile.Func(r.Sample), Concurrency: actConcurrency, Sources: []source.Source{r.beginSampling.Source()},
+		Watches: []pass.Watch{{Object: &v1beta1.KafkaCluster{}, Requests: pass.Requests(pass.Itself).If(pass.SpecChanged)}}, // for a new leader
+	}
+}
+
+// SlowBrokers returns the symptom of each slow broker of a cluster.
+func (r *Reconciler) SlowBrokers(name types.NamespacedName) map[int32]string {
+	if w := r.clusters.Find(name); w != nil && w.slow.Load() != nil {
+		return *w.slow.Load()
+	}
+	return nil
+}
+
+// Sample compares the brokers of a cluster, which costs one request to its active controller.
+func (r *Reconciler) Sample(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+	name := request.NamespacedName
+	w, v := r.find(name)
+	if v == nil {
+		delaysTable.Set(name, nil)
+		return reconcile.Result{}, nil
+	}
+	if len(v.brokers) < 2 {
+		w.samples = slowness.History{}
+		r.publish(name, w)
+		return reconcile.Result{}, nil
+	}
+	fetchedAgo := lastFetches(ctx, v)
+	contacts, now := v.prober.Contacts(), r.Clock.Now()
+	var brokers []slowness.Broker
+	for _, id := range v.brokers {
+		brokers = append(brokers, slowness.Broker{ID: id, Contact: contacts[id], FetchedAgo: fetchedAgo[id].FetchedAgo})
+	}
+	w.samples.Add(now, brokers)
+	r.publish(name, w)
+	return reconcile.Result{RequeueAfter: slowness.Interval}, nil
+}
+
+// lastFetches knows of none while the controllers do not answer.
+func lastFetches(ctx context.Context, v *view) map[int32]kafka.Member {
+	if v.admin == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, quorumTimeout)
+	defer cancel()
+	quorum, err := v.admin.Quorum(ctx)
+	pass.LogOutcome(ctx, "asking the controllers for the brokers' last fetches", err)
+	members := kafka.Members{Brokers: make(map[int32]kafka.Member, len(v.brokers))}
+	for _, id := range v.brokers {
+		members.Brokers[id] = kafka.Member{FetchedAgo: -1}
+	}
+	for _, replica := range slices.Concat(quorum.Voters, quorum.Observers) {
+		members.NoteFetch(replica)
+	}
+	return members.Brokers
+}
+
+func (r *Reconciler) publish(name types.NamespacedName, w *watched) {
+	verdicts, slow := w.samples.Verdicts(), map[int32]string{}
+	for _, v := range verdicts {
+		if v.Symptom != "" {
+			slow[v.ID] = v.Symptom
+		}
+	}
+	setDelays(name, verdicts)
+	isNews := !maps.Equal(r.SlowBrokers(name), slow)
+	w.slow.Store(&slow)
+	if isNews {
+		r.OnChange(name.String())
+	}
+}
