@@ -37,6 +37,37 @@ spec:
         summary: "{{ $value }} nodes of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} cannot run"
         description: "status.nodes[].conditions shows which nodes have failed, and why."
         runbook: docs/runbooks.md#kafkabrokerfailed
+    # The second part needs spec.metrics. It sees a slow disk without the metadata log, and uses only the time that a request spends on the
+    # broker itself. Kafka's percentiles keep one pause for minutes, and forever without new requests.
+    - alert: KafkaBrokerSlow
+      expr: |
+        max by (namespace, kafka_cr, brokerId) (koperator_broker_slow) == 1
+        or (
+          max by (namespace, kafka_cr, brokerId) (min_over_time(kafka_network_requestmetrics_localtimems{kafka_cr!="", request="Produce", quantile="0.99"}[5m])) > 1000
+          > on (namespace, kafka_cr) group_left
+          10 * quantile by (namespace, kafka_cr) (0.5, kafka_network_requestmetrics_localtimems{kafka_cr!="", request="Produce", quantile="0.99"})
+          and on (namespace, kafka_cr, brokerId) (
+            rate(kafka_network_requestmetrics_totaltimems_count{kafka_cr!="", request="Produce"}[5m]) > 1
+            and kafka_network_requestmetrics_totaltimems_count{kafka_cr!="", request="Produce"} offset 5m
+          )
+        )
+      for: 1m
+      labels: {severity: critical}
+      annotations:
+        summary: "Broker {{ $labels.brokerId }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} is far slower than the others"
+        description: "It delays writes with acks=all. Koperator stops it if spec.alerts allows. Otherwise run kubectl koperator stop {{ $labels.kafka_cr }} {{ $labels.brokerId }} -n {{ $labels.namespace }}."
+        runbook: docs/runbooks.md#kafkabrokerslow
+        command: stopBroker
+    - alert: KafkaNodeStopped
+      expr: |
+        sum by (namespace, name) (max by (namespace, name, phase) (koperator_cluster_nodes{phase=~"Stopping|Stopped"})) > 0
+        unless on (namespace, name) koperator_cluster_stopped == 1
+      for: 30m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $value }} nodes of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} are stopped"
+        description: "Another failure could block producers, and rolling restarts may wait. To see who stopped them, run kubectl -n {{ $labels.namespace }} get kc {{ $labels.name }}."
+        runbook: docs/runbooks.md#kafkanodestopped
     - alert: KafkaSpecNotAccepted
       expr: max by (namespace, name) (koperator_cluster_condition{type="SpecAccepted", status="False"}) == 1
       for: 5m

@@ -37,7 +37,7 @@ func setMetrics(name types.NamespacedName, adjustments []*v1beta1.KafkaAdjustmen
 	}
 	for _, phase := range []v1beta1.AdjustmentPhase{
 		v1beta1.AdjustmentProposed, v1beta1.AdjustmentRefused, v1beta1.AdjustmentInEffect,
-		v1beta1.AdjustmentSuperseded, v1beta1.AdjustmentWithdrawn, v1beta1.AdjustmentStarted,
+		v1beta1.AdjustmentSuperseded, v1beta1.AdjustmentWithdrawn, v1beta1.AdjustmentStarted, v1beta1.AdjustmentLifted,
 	} {
 		adjustmentsMetric.WithLabelValues(name.Namespace, name.Name, string(phase)).Set(counts[phase])
 	}

@@ -130,6 +130,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 		s.facts.Cluster.Refusal = err.Error()
 	}
 	s.facts.Cluster.Healthy = healthy(kc)
+	s.facts.Cluster.Stops, s.facts.Cluster.YieldsTo = cluster.StopsByNode(kc), stopping(kc)
 	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, gainsCapacity)
 	s.facts.Windows = plan.WindowsOf(kc, s.op())
 	return s.readFiles(ctx)
@@ -184,6 +185,18 @@ func staying(kc *v1beta1.KafkaCluster) []int32 {
 		leaving[kc.Status.Nodes[i].ID] = isLeaving(&kc.Status.Nodes[i])
 	}
 	return slices.DeleteFunc(cluster.Brokers(kc), func(id int32) bool { return leaving[id] })
+}
+
+// stopping leaves out the nodes whose stop waits for anything but a reassignment, because an operation may be what makes it safe.
+func stopping(kc *v1beta1.KafkaCluster) (ids []int32) {
+	for _, stop := range cluster.Stops(kc) {
+		if wait := cluster.StopWait(kc, stop.Nodes); wait != nil && wait.Reason == cluster.StopAwaitsReassignment {
+			ids = append(ids, stop.Nodes...)
+			continue
+		}
+		ids = append(ids, slices.DeleteFunc(stop.Nodes, func(id int32) bool { return !cluster.IsOutOfService(kc, id) })...)
+	}
+	return ids
 }
 
 // healthy returns the nodes that broker-manager reports as healthy.
@@ -409,7 +422,7 @@ func (s *scope) noteChanges() {
 	}
 	var failedBrokers []int32
 	for id, since := range s.facts.Away {
-		if s.facts.Now.Sub(since) >= s.facts.Cluster.Patience {
+		if s.facts.Now.Sub(since) >= s.facts.Cluster.Patience && s.facts.Cluster.Stops[id] == nil {
 			failedBrokers = append(failedBrokers, id)
 		}
 	}

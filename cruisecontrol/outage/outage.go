@@ -24,6 +24,8 @@ type Log struct {
 	pending map[int32]bool
 	// restarted is when the status last showed a planned restart of each node.
 	restarted map[int32]time.Time
+	// stops are the requests to take nodes out of service.
+	stops map[int32]*cluster.Stop
 }
 
 type outage struct {
@@ -78,6 +80,9 @@ func (l *Log) noteRestart(id int32, now time.Time) {
 	l.restarted[id] = now
 }
 
+// NoteStops records which brokers are to be out of service. Their outage is planned, and counts only from their start.
+func (l *Log) NoteStops(kc *v1beta1.KafkaCluster) { l.stops = cluster.StopsByNode(kc) }
+
 // See notes which brokers Kafka regards as alive.
 func (l *Log) See(wanted []int32, cluster *kafka.Cluster, now time.Time) {
 	known := l.outages
@@ -94,6 +99,8 @@ func (l *Log) See(wanted []int32, cluster *kafka.Cluster, now time.Time) {
 		switch {
 		case serves && o == nil:
 			continue
+		case !serves && l.stops[id] != nil:
+			o = &outage{down: now, planned: true}
 		case serves && !o.down.IsZero():
 			o.end(now)
 		case !serves && (o == nil || o.down.IsZero()):

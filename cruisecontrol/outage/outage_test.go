@@ -91,3 +91,16 @@ func TestPlannedRestartIsNoCrash(t *testing.T) {
 		}
 	}
 }
+
+func TestStopCountsOnlyFromTheStart(t *testing.T) {
+	noon := time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
+	log, kc := &Log{}, &v1beta1.KafkaCluster{}
+	for minute := range 60 {
+		kc.Spec.Nodes = []v1beta1.Node{{ID: 1, Stopped: minute <= 50}}
+		log.NoteStops(kc)
+		log.See([]int32{1}, &kafka.Cluster{}, noon.Add(time.Duration(minute)*time.Minute))
+	}
+	if since := log.Away()[1]; !since.Equal(noon.Add(50 * time.Minute)) {
+		t.Errorf("the broker has been away since %s", since)
+	}
+}

@@ -137,7 +137,8 @@ func holdForFailedVolume(v *view) hold {
 func failedBrokers(v *view) (targets []target, d decision) {
 	for _, id := range v.brokerIDs() {
 		since, away := v.Away[id]
-		if !away || v.replicas[id] == 0 || v.Kafka.Serves(id) { // Away includes crash-looping brokers that are up
+		isDown := away && !v.Kafka.Serves(id) // Away includes crash-looping brokers that are up
+		if !isDown || v.replicas[id] == 0 || v.stops[id] != nil {
 			continue
 		}
 		if left := since.Add(outage.Limit(v.Cluster, outage.DefaultForBroker)).Sub(v.Now); left > 0 {

@@ -66,3 +66,12 @@ func TestEvacuationEndsWhenTheVolumeReturns(t *testing.T) {
 		}
 	}
 }
+
+func TestStoppedBrokerKeepsItsReplicas(t *testing.T) {
+	s := running(100, 101, 102, 103)
+	s.addTopic("orders", 16, 2)
+	s.cluster.Spec.Nodes = []v1beta1.Node{{ID: 101, Stopped: true}}
+	if _, plan := s.withAway(101); len(plan.Create) > 0 {
+		t.Errorf("the plan is: %s", describe(plan))
+	}
+}

@@ -26,12 +26,13 @@ type view struct {
 	dirs map[int32]map[string]*kafka.LogDir
 	// replicas counts the replicas on each broker, data those of topics that are not internal.
 	replicas, data map[int32]int
+	stops          map[int32]*cluster.Stop
 }
 
 func read(f Facts) (*view, history) {
 	v := &view{
 		Facts: f, volumes: volumesOf(f.Cluster), status: map[int32]*v1beta1.NodeStatus{}, dirs: map[int32]map[string]*kafka.LogDir{},
-		replicas: map[int32]int{}, data: map[int32]int{},
+		replicas: map[int32]int{}, data: map[int32]int{}, stops: cluster.StopsByNode(f.Cluster),
 	}
 	for i := range f.Cluster.Status.Nodes {
 		node := &f.Cluster.Status.Nodes[i]
@@ -216,7 +217,7 @@ func (v *view) current(id int32) target { return target{broker: id, uid: v.uidOf
 // isFailed reports whether a broker has been down or crash-looping for long enough to be treated as failed.
 func (v *view) isFailed(id int32) bool {
 	since, away := v.Away[id]
-	return away && v.Now.Sub(since) >= outage.Limit(v.Cluster, outage.DefaultForBroker)
+	return away && v.stops[id] == nil && v.Now.Sub(since) >= outage.Limit(v.Cluster, outage.DefaultForBroker)
 }
 
 // isDead reports whether a failed broker is also down right now.

@@ -14,12 +14,6 @@ import (
 // IsOpen reports whether an adjustment still waits for approval.
 func IsOpen(a *v1beta1.KafkaAdjustment) bool { return !a.Spec.Approved && !cluster.HasEnded(a) }
 
-func end(a *v1beta1.KafkaAdjustment, phase v1beta1.AdjustmentPhase, now time.Time, because string) {
-	setTime(a, v1beta1.AnnotationEndedAt, now)
-	metav1.SetMetaDataLabel(&a.ObjectMeta, v1beta1.LabelEnded, string(phase))
-	metav1.SetMetaDataAnnotation(&a.ObjectMeta, v1beta1.AnnotationEndedBecause, because)
-}
-
 // timeOf is the time in an annotation; zero if there is none.
 func timeOf(a *v1beta1.KafkaAdjustment, annotation string) time.Time {
 	at, _ := time.Parse(time.RFC3339, a.Annotations[annotation])
@@ -56,6 +50,8 @@ func Describe(c v1beta1.Change) string {
 		return fmt.Sprintf("raise node %d to %s", c.Resources.Node, strings.Join(amounts, " and "))
 	case c.Rebalance != nil:
 		return "rebalance"
+	case c.Stop != nil:
+		return "stop " + describeStop(c.Stop)
 	}
 	return "run " + c.Run
 }
@@ -98,6 +94,8 @@ func targetOf(a *v1beta1.KafkaAdjustment) string {
 		return fmt.Sprintf("the resources of node %d", c.Resources.Node)
 	case c.Rebalance != nil:
 		return "the balance"
+	case c.Stop != nil:
+		return "the service of " + describeStop(c.Stop)
 	case a.Spec.Cause != nil:
 		return fmt.Sprintf("action %s for the labels %s", c.Run, a.Spec.Cause.Fingerprint)
 	}

@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -35,6 +36,8 @@ const (
 	addPvc    = "addPvc"
 	resources = "resources"
 	rebalance = "rebalance"
+	// stopBroker is younger than spec.alerts.actions, so an action with this name replaces it.
+	stopBroker = "stopBroker"
 )
 
 // What the schema of a Cause allows.
@@ -120,7 +123,9 @@ const alertResolved = "the alert is resolved" // stored in an annotation and com
 func Note(a *v1beta1.KafkaAdjustment, alert Alert, now time.Time) {
 	switch {
 	case alert.Resolved && IsOpen(a):
-		end(a, v1beta1.AdjustmentWithdrawn, now, alertResolved)
+		cluster.End(a, v1beta1.AdjustmentWithdrawn, now, alertResolved)
+	case alert.Resolved && a.Spec.Stop != nil: // see whyLifted
+		delete(a.Annotations, v1beta1.AnnotationFiringUntil)
 	case !alert.Resolved && timeOf(a, v1beta1.AnnotationFiringUntil).Sub(now) < alert.FiringUntil.Sub(now)/2: // no write for each repetition
 		setTime(a, v1beta1.AnnotationFiringUntil, alert.FiringUntil)
 	}

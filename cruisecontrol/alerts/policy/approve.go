@@ -85,7 +85,7 @@ func (r *review) isUnresolved() *Verdict {
 	for _, other := range r.Adjustments {
 		isLater := other.Spec.Cause != nil && other.Spec.Cause.Fingerprint == own.Fingerprint && other.Spec.Cause.StartsAt.After(own.StartsAt.Time)
 		if isLater && other.Annotations[v1beta1.AnnotationEndedBecause] == alertResolved && timeOf(other, v1beta1.AnnotationEndedAt).After(own.StartsAt.Time) {
-			end(r.a, v1beta1.AdjustmentWithdrawn, r.Now, alertResolved)
+			cluster.End(r.a, v1beta1.AdjustmentWithdrawn, r.Now, alertResolved)
 			return ended(r.a)
 		}
 	}
@@ -100,7 +100,7 @@ func (r *review) isUnaddressed() *Verdict {
 	if name == "" || r.a.Spec.Cause.StartsAt.After(at) && !isDone && !r.isDuplicate() {
 		return nil
 	}
-	end(r.a, v1beta1.AdjustmentWithdrawn, r.Now, "already addressed by "+name)
+	cluster.End(r.a, v1beta1.AdjustmentWithdrawn, r.Now, "already addressed by "+name)
 	return ended(r.a)
 }
 
@@ -143,9 +143,12 @@ func (r *review) fits() *Verdict {
 			return misfit(err)
 		}
 	}
-	approved := *r.a
+	approved := r.a.DeepCopy()
 	approved.Spec.Approved = true
-	result, misfits := cluster.Adjust(r.adjusted, []*v1beta1.KafkaAdjustment{&approved})
+	if err := lookUpRack(approved, r.Cluster); err != nil {
+		return misfit(err)
+	}
+	result, misfits := cluster.Adjust(r.adjusted, []*v1beta1.KafkaAdjustment{approved})
 	if r.result = result; misfits[r.a.Name] != nil {
 		return misfit(misfits[r.a.Name])
 	}
@@ -166,10 +169,14 @@ func (r *review) isAllowed() *Verdict {
 	}
 	command := r.a.Spec.Cause.Command
 	if _, err := actionOf(r.Cluster, command); err == nil {
-		if r.change.RemoveNode == nil || r.limits.DownScale == nil {
+		switch { // one template can remove or stop broker after broker
+		case r.change.RemoveNode != nil && r.limits.DownScale != nil:
+			command = downScale
+		case r.change.Stop != nil && r.limits.StopBroker != nil:
+			command = stopBroker
+		default:
 			return nil // the template's author has set its limits
 		}
-		command = downScale // one template can remove broker after broker
 	}
 	switch isListed, exceeded := r.limit(command); {
 	case !isListed:
@@ -196,6 +203,9 @@ func (r *review) limit(command string) (isListed bool, exceeded string) {
 		node, _ := cluster.NodeOf(r.result, c.AddVolume.Node)
 		return true, cmp.Or(unless(isWithin(&c.AddVolume.Size, &l.AddPvc.MaxSize), "maxSize", &l.AddPvc.MaxSize),
 			unless(len(node.Volumes) <= int(l.AddPvc.MaxVolumes), "maxVolumes", l.AddPvc.MaxVolumes))
+	case command == stopBroker && l.StopBroker != nil && c.Stop != nil:
+		most := cmp.Or(l.StopBroker.MaxBrokers, 1)
+		return true, unless(countStoppedBrokers(r.result) <= int(most), "maxBrokers", most)
 	case command == resources && l.Resources != nil && c.Resources != nil:
 		return true, cmp.Or(unless(isWithin(c.Resources.CPU, l.Resources.MaxCPU), "maxCPU", l.Resources.MaxCPU),
 			unless(isWithin(c.Resources.Memory, l.Resources.MaxMemory), "maxMemory", l.Resources.MaxMemory))
@@ -278,7 +288,9 @@ func unobserved() *Verdict {
 }
 
 // followsLoad reports whether the change responds to load, which an offline broker distorts.
-func (r *review) followsLoad() bool { return volumeOf(r.change) == nil && r.change.Run == "" }
+func (r *review) followsLoad() bool {
+	return volumeOf(r.change) == nil && r.change.Run == "" && r.change.Stop == nil
+}
 
 // isStable waits until all nodes have been running for a while. If the status is lost, the wait begins again.
 func (r *review) isStable() *Verdict {

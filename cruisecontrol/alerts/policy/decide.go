@@ -100,7 +100,7 @@ func Decide(f Facts) Plan {
 func (d *decider) decide(decision *Decision) *Verdict {
 	a := decision.After
 	if cluster.HasEnded(a) && a.Labels[v1beta1.LabelEnded] == "" {
-		end(a, a.Status.Phase, d.Now, "the adjustment had ended before it was replaced")
+		cluster.End(a, a.Status.Phase, d.Now, "the adjustment had ended before it was replaced")
 	}
 	if d.Cluster != nil {
 		bind(a, d.Cluster)
@@ -116,13 +116,19 @@ func (d *decider) decide(decision *Decision) *Verdict {
 		return Refused("NoCluster", "there is no KafkaCluster %s in this namespace; the adjustment applies when there is one", a.Spec.ClusterRef.Name)
 	}
 	if why := d.whySuperseded(a); why != "" {
-		end(a, v1beta1.AdjustmentSuperseded, d.Now, why)
+		cluster.End(a, v1beta1.AdjustmentSuperseded, d.Now, why)
 		metav1.SetMetaDataAnnotation(&a.ObjectMeta, v1beta1.AnnotationSupersededBy, cluster.SupersededBy(d.Cluster))
+		return ended(a)
+	}
+	if why := d.whyLifted(a); why != "" {
+		cluster.End(a, v1beta1.AdjustmentLifted, d.Now, why)
 		return ended(a)
 	}
 	switch {
 	case !a.Spec.Approved:
 		return d.judge(a)
+	case lacksNodes(a):
+		return d.takeEffect(a)
 	case d.misfits[a.Name] != nil:
 		return misfit(d.misfits[a.Name])
 	case !cluster.HasTakenEffect(a):
@@ -135,13 +141,16 @@ func (d *decider) decide(decision *Decision) *Verdict {
 
 func ended(a *v1beta1.KafkaAdjustment) *Verdict {
 	phase := v1beta1.AdjustmentPhase(a.Labels[v1beta1.LabelEnded])
-	if phase != v1beta1.AdjustmentSuperseded && phase != v1beta1.AdjustmentStarted {
+	if !slices.Contains([]v1beta1.AdjustmentPhase{v1beta1.AdjustmentSuperseded, v1beta1.AdjustmentStarted, v1beta1.AdjustmentLifted}, phase) {
 		phase = v1beta1.AdjustmentWithdrawn // a user may have set any value
 	}
 	return &Verdict{Phase: phase, Reason: string(phase), Message: a.Annotations[v1beta1.AnnotationEndedBecause], Complete: phase != v1beta1.AdjustmentWithdrawn}
 }
 
 func (d *decider) takeEffect(a *v1beta1.KafkaAdjustment) *Verdict {
+	if err := lookUpRack(a, d.Cluster); err != nil {
+		return misfit(err)
+	}
 	a.Spec.Approved, d.tookEffect = true, true
 	setTime(a, v1beta1.AnnotationInEffectSince, d.Now)
 	return &Verdict{Phase: v1beta1.AdjustmentInEffect, Reason: "Approved", Message: "approved"}
@@ -150,7 +159,7 @@ func (d *decider) takeEffect(a *v1beta1.KafkaAdjustment) *Verdict {
 func (d *decider) start(decision *Decision) *Verdict {
 	a := decision.After
 	if !d.isBefore(timeOf(a, v1beta1.AnnotationInEffectSince).Add(startTime)) {
-		end(a, v1beta1.AdjustmentWithdrawn, d.Now, "the action did not start within an hour of its approval")
+		cluster.End(a, v1beta1.AdjustmentWithdrawn, d.Now, "the action did not start within an hour of its approval")
 		return ended(a)
 	}
 	obj, err := objectFor(d.Cluster, a)
@@ -158,7 +167,7 @@ func (d *decider) start(decision *Decision) *Verdict {
 		return misfit(err)
 	}
 	decision.Start = obj
-	end(a, v1beta1.AdjustmentStarted, d.Now, fmt.Sprintf("see %s %s", obj.GetObjectKind().GroupVersionKind().Kind, obj.GetName()))
+	cluster.End(a, v1beta1.AdjustmentStarted, d.Now, fmt.Sprintf("see %s %s", obj.GetObjectKind().GroupVersionKind().Kind, obj.GetName()))
 	return ended(a)
 }
 

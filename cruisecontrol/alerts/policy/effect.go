@@ -26,6 +26,9 @@ func (d *decider) whySuperseded(a *v1beta1.KafkaAdjustment) (why string) {
 }
 
 func (d *decider) whyPartSuperseded(a *v1beta1.KafkaAdjustment, c v1beta1.Change) string {
+	if c.Stop != nil {
+		return d.whyStopSuperseded(a)
+	}
 	id := nodeOf(c)
 	if id == nil {
 		return ""
@@ -103,6 +106,9 @@ func (d *decider) whyIncomplete(a *v1beta1.KafkaAdjustment, c v1beta1.Change) st
 	if !cluster.IsObserved(d.adjusted) {
 		return "broker-manager has not observed the change yet"
 	}
+	if c.Stop != nil {
+		return d.whyNotStopped(c.Stop.Nodes)
+	}
 	id := *nodeOf(c)
 	status := cluster.StatusOf(&d.Cluster.Status, id)
 	switch {
@@ -162,9 +168,15 @@ func (d *decider) whyPaused(c v1beta1.Change) string {
 	if d.Cluster.Spec.Paused || d.Cluster.Spec.Stopped {
 		return "the cluster is paused or stopped"
 	}
+	var ids []int32
 	if id := nodeOf(c); id != nil {
-		if node, err := cluster.NodeOf(d.adjusted, *id); err == nil && node.Paused {
-			return fmt.Sprintf("node %d is paused", *id)
+		ids = []int32{*id}
+	} else if c.Stop != nil {
+		ids = c.Stop.Nodes
+	}
+	for _, id := range ids {
+		if node, err := cluster.NodeOf(d.adjusted, id); err == nil && node.Paused {
+			return fmt.Sprintf("node %d is paused", id)
 		}
 	}
 	return ""

@@ -96,6 +96,8 @@ func (p proposal) change() (c v1beta1.Change, err error) {
 		c.Resources, err = p.raiseResources()
 	case rebalance:
 		c.Rebalance = &v1beta1.Enabled{}
+	case stopBroker:
+		return p.stopBroker()
 	default:
 		return p.customAction()
 	}

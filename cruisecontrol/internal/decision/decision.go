@@ -61,7 +61,7 @@ const (
 const (
 	StopCancelled   = "Cancelled"
 	StopChanged     = "Changed"     // the proposal no longer fits the cluster
-	StopInterrupted = "Interrupted" // a FixOfflineReplicas goes first
+	StopInterrupted = "Interrupted" // a FixOfflineReplicas goes first, or a broker is stopped
 	StopNoCopy      = "NoCopy"      // the remaining partitions have no replica to copy from
 	StopNoRoom      = "NoRoom"      // the running copies would fill a volume
 )

@@ -2,6 +2,7 @@ package decision
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"koperator.dev/koperator/cruisecontrol/internal/throttle"
 	"koperator.dev/koperator/cruisecontrol/internal/traffic"
 	"koperator.dev/koperator/cruisecontrol/rebalancer"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
 	"koperator.dev/koperator/internal/kafka"
 )
@@ -124,6 +126,9 @@ type Cluster struct {
 	KeepsReplicas bool
 	// SharesRacks means that the operation changes a replication factor, and its goals allow several replicas in one rack.
 	SharesRacks bool
+	// Stops are the requests to take nodes out of service. YieldsTo lists the brokers whose stop has begun, or waits for a reassignment.
+	Stops    map[int32]*cluster.Stop
+	YieldsTo []int32
 	// Healthy lists the nodes that broker-manager reports as healthy.
 	Healthy []int32
 	// LeavingVolumes are the draining volumes.
@@ -212,10 +217,23 @@ func (f *Facts) IsExpected(id int32) bool {
 	if !slices.Contains(f.Cluster.Destinations, id) || f.Removes(id) {
 		return false
 	}
+	if f.Cluster.Stops[id] != nil {
+		return true
+	}
 	since, away := f.Away[id]
 	keepsReplicas := f.Cluster.KeepsReplicas || slices.Contains(f.Spared, id)
 	isReturning := f.Now.Sub(since) < f.Cluster.Patience || slices.Contains(f.Recovering, id)
 	return !away || isReturning || keepsReplicas && f.Spec().Type != v1beta1.FixOfflineReplicas
+}
+
+// StoppedBroker names a stopped broker whose replicas must stay where they are. It is empty if there is none.
+func (f *Facts) StoppedBroker() string {
+	for _, id := range f.Cluster.YieldsTo {
+		if f.IsExpected(id) && f.HasReplicas(id) {
+			return fmt.Sprintf("broker %d, which is stopped by %s", id, f.Cluster.Stops[id].By)
+		}
+	}
+	return ""
 }
 
 // HasReplicas reports whether a broker may hold replicas. A new broker that has never started holds none.

@@ -90,10 +90,13 @@ func isCancelled(op *v1beta1.CruiseControlOperation) bool {
 	return (&decision.Facts{Operation: op}).IsCancelled()
 }
 
-// Interruption says why the running attempt must make way for a FixOfflineReplicas; empty if it need not.
+// Interruption says why the running attempt must make way for a stopped broker or a FixOfflineReplicas; empty if it need not.
 func Interruption(f *decision.Facts) string {
 	if !isInterruptible(f) {
 		return ""
+	}
+	if stopped := f.StoppedBroker(); stopped != "" {
+		return "giving way to " + stopped
 	}
 	task := f.Operation.Status.Task
 	isRecent := task != nil && task.SubmittedAt != nil && f.Now.Sub(task.SubmittedAt.Time) < interruptionPause

@@ -95,7 +95,10 @@ type Hints struct{ Offline, Lagging, Down string }
 // with the only copy of a remaining partition.
 func AwaitBrokers(f *decision.Facts, hints Hints) *decision.Decision {
 	if id := OfflineTarget(f); id >= 0 {
-		return decision.Wait(decision.WhileBusy, "waiting for broker %d, which is not running", id)
+		return decision.Wait(decision.WhileBusy, "waiting for broker %d, which is %s", id, whyDown(f, id))
+	}
+	if stopped := f.StoppedBroker(); stopped != "" && f.MovesData() && !f.Spec().DryRun {
+		return decision.Wait(decision.WhileBusy, "waiting for %s", stopped)
 	}
 	if p := f.Partition(func(p *kafka.Partition) bool { return len(p.Offline) > 0 }); p != nil && f.Spec().Type == v1beta1.ChangeReplicationFactor {
 		return decision.Wait(decision.WhileBusy, "waiting for offline replicas, such as %s-%d on broker %d%s", p.Topic, p.Partition, p.Offline[0], hints.Offline)
@@ -112,13 +115,22 @@ func AwaitBrokers(f *decision.Facts, hints Hints) *decision.Decision {
 	return AwaitReturn(f, hints)
 }
 
-// AwaitReturn waits for brokers with replicas that are temporarily down.
+func whyDown(f *decision.Facts, id int32) string {
+	if stop := f.Cluster.Stops[id]; stop != nil {
+		return "stopped by " + stop.By
+	}
+	return "not running"
+}
+
+// AwaitReturn waits for brokers with replicas that are stopped, or temporarily down.
 func AwaitReturn(f *decision.Facts, hints Hints) *decision.Decision {
 	for _, id := range slices.Sorted(maps.Keys(f.Away)) {
 		switch {
 		case !f.IsExpected(id), !f.HasReplicas(id):
 		case f.Kafka != nil && f.Kafka.Serves(id):
 			return decision.Wait(decision.WhileBusy, "waiting until broker %d has been up for a few minutes: it has crashed repeatedly since %s", id, decision.Clock(f.Away[id]))
+		case f.Cluster.Stops[id] != nil:
+			return decision.Wait(decision.WhileBusy, "waiting for broker %d, which is %s", id, whyDown(f, id))
 		default:
 			return decision.Wait(decision.WhileBusy, "waiting for broker %d, which has been down since %s%s", id, decision.Clock(f.Away[id]), hints.Down)
 		}
@@ -133,7 +145,8 @@ func AwaitReplacement(f *decision.Facts) *decision.Decision {
 		return nil
 	}
 	for _, id := range slices.Sorted(maps.Keys(f.Away)) {
-		if until := f.Away[id].Add(arrivalTime); f.IsExpected(id) && f.Now.Before(until) {
+		isArriving := f.IsExpected(id) && f.Cluster.Stops[id] == nil
+		if until := f.Away[id].Add(arrivalTime); isArriving && f.Now.Before(until) {
 			return decision.Wait(decision.WhileBusy, "waiting until %s for broker %d to start, so that it gets its share of the replicas", decision.Clock(until), id)
 		}
 	}

@@ -173,6 +173,43 @@ spec:
       for: 5m
       labels:
         severity: warning
+    - alert: KafkaBrokerSlow
+      annotations:
+        command: stopBroker
+        description: It delays writes with acks=all. Koperator stops it if spec.alerts
+          allows. Otherwise run kubectl koperator stop {{ $labels.kafka_cr }} {{ $labels.brokerId
+          }} -n {{ $labels.namespace }}.
+        runbook: docs/runbooks.md#kafkabrokerslow
+        summary: Broker {{ $labels.brokerId }} of KafkaCluster {{ $labels.namespace
+          }}/{{ $labels.kafka_cr }} is far slower than the others
+      expr: |
+        max by (namespace, kafka_cr, brokerId) (koperator_broker_slow) == 1
+        or (
+          max by (namespace, kafka_cr, brokerId) (min_over_time(kafka_network_requestmetrics_localtimems{kafka_cr!="", request="Produce", quantile="0.99"}[5m])) > 1000
+          > on (namespace, kafka_cr) group_left
+          10 * quantile by (namespace, kafka_cr) (0.5, kafka_network_requestmetrics_localtimems{kafka_cr!="", request="Produce", quantile="0.99"})
+          and on (namespace, kafka_cr, brokerId) (
+            rate(kafka_network_requestmetrics_totaltimems_count{kafka_cr!="", request="Produce"}[5m]) > 1
+            and kafka_network_requestmetrics_totaltimems_count{kafka_cr!="", request="Produce"} offset 5m
+          )
+        )
+      for: 1m
+      labels:
+        severity: critical
+    - alert: KafkaNodeStopped
+      annotations:
+        description: Another failure could block producers, and rolling restarts may
+          wait. To see who stopped them, run kubectl -n {{ $labels.namespace }} get
+          kc {{ $labels.name }}.
+        runbook: docs/runbooks.md#kafkanodestopped
+        summary: '{{ $value }} nodes of KafkaCluster {{ $labels.namespace }}/{{ $labels.name
+          }} are stopped'
+      expr: |
+        sum by (namespace, name) (max by (namespace, name, phase) (koperator_cluster_nodes{phase=~"Stopping|Stopped"})) > 0
+        unless on (namespace, name) koperator_cluster_stopped == 1
+      for: 30m
+      labels:
+        severity: warning
     - alert: KafkaSpecNotAccepted
       annotations:
         description: The SpecAccepted condition names the problem and the fix.

@@ -56,6 +56,63 @@ KafkaBrokerFailed:
     'koperator_cluster_nodes{namespace="kafka", name="orders", phase="Failed"}': 1+0x5
     'koperator_cluster_stopped{namespace="kafka", name="orders", kafka_cr="orders"}': 1+0x5
 
+KafkaBrokerSlow:
+- name: broker-manager finds it slow
+  at: 1m
+  series:
+    'koperator_broker_slow{namespace="kafka", name="orders", kafka_cr="orders", brokerId="100"}': 0+0x1
+    'koperator_broker_slow{namespace="kafka", name="orders", kafka_cr="orders", brokerId="101"}': 1+0x1
+  fires: {namespace: kafka, kafka_cr: orders, brokerId: "101"}
+- name: it has just begun
+  at: 2m
+  series:
+    'koperator_broker_slow{namespace="kafka", name="orders", kafka_cr="orders", brokerId="101"}': 0 0 1
+- name: a second disk stalls
+  at: 10m
+  series:
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="100", request="Produce", quantile="0.99"}': 5+0x10
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="101", request="Produce", quantile="0.99"}': 2500+0x10
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="102", request="Produce", quantile="0.99"}': 8+0x10
+    'kafka_network_requestmetrics_totaltimems_count{namespace="kafka", kafka_cr="orders", brokerId="101", request="Produce"}': 0+600x10
+  fires: {namespace: kafka, kafka_cr: orders, brokerId: "101"}
+- name: all brokers are slow
+  at: 10m
+  series:
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="100", request="Produce", quantile="0.99"}': 2000+0x10
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="101", request="Produce", quantile="0.99"}': 2500+0x10
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="102", request="Produce", quantile="0.99"}': 1500+0x10
+    'kafka_network_requestmetrics_totaltimems_count{namespace="kafka", kafka_cr="orders", brokerId="101", request="Produce"}': 0+600x10
+- name: one pause
+  at: 10m
+  series:
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="100", request="Produce", quantile="0.99"}': 5+0x10
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="101", request="Produce", quantile="0.99"}': 5+0x7 2500+0x2
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="102", request="Produce", quantile="0.99"}': 8+0x10
+    'kafka_network_requestmetrics_totaltimems_count{namespace="kafka", kafka_cr="orders", brokerId="101", request="Produce"}': 0+600x10
+- name: an idle broker keeps its last percentile
+  at: 10m
+  series:
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="100", request="Produce", quantile="0.99"}': 5+0x10
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="101", request="Produce", quantile="0.99"}': 2500+0x10
+    'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="102", request="Produce", quantile="0.99"}': 8+0x10
+    'kafka_network_requestmetrics_totaltimems_count{namespace="kafka", kafka_cr="orders", brokerId="101", request="Produce"}': 9+0x10
+
+KafkaNodeStopped:
+- name: it lasts
+  at: 30m
+  series:
+    'koperator_cluster_nodes{namespace="kafka", name="orders", phase="Stopped"}': 1+0x30
+  fires: {namespace: kafka, name: orders}
+- name: it has just begun
+  at: 40m
+  series:
+    'koperator_cluster_nodes{namespace="kafka", name="orders", phase="Stopped"}': 0+0x20 1+0x20
+- name: the cluster is stopped
+  at: 30m
+  series:
+    'koperator_cluster_nodes{namespace="kafka", name="orders", phase="Stopped"}': 1+0x30
+    'koperator_cluster_stopped{namespace="kafka", name="orders", kafka_cr="orders"}': 1+0x30
+
 KafkaSpecNotAccepted:
 - name: it lasts
   at: 5m
