@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -42,7 +41,6 @@ type rebalance struct {
 	isConfirmed func() bool
 
 	isApproved bool
-	lastLine   string
 }
 
 // run deletes an operation that was never approved, so that nothing is left waiting.
@@ -105,14 +103,6 @@ func (r *rebalance) conclude(op *v1beta1.CruiseControlOperation) error {
 		r.say(progressOf(op))
 	}
 	return nil
-}
-
-// say prints a line unless it repeats the last one.
-func (r *rebalance) say(line string) {
-	if line != r.lastLine {
-		fmt.Fprintln(r.out, r.clock.Now().Format(time.TimeOnly), printable(line))
-	}
-	r.lastLine = line
 }
 
 func progressOf(op *v1beta1.CruiseControlOperation) string {

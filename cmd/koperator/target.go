@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -26,6 +27,16 @@ type target struct {
 	kc  *v1beta1.KafkaCluster
 	ids []int32
 	out io.Writer
+	// lastLine is what say has printed.
+	lastLine string
+}
+
+// say prints a line of progress unless it repeats the last one.
+func (t *target) say(line string) {
+	if line != t.lastLine {
+		fmt.Fprintln(t.out, t.clock.Now().Format(time.TimeOnly), printable(line))
+	}
+	t.lastLine = line
 }
 
 // onTarget makes a command take the arguments CLUSTER [NODE...].

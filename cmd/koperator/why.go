@@ -126,7 +126,9 @@ func (q *inquiry) addNode(ctx context.Context, t *tree, id int32) {
 	}
 	q.seen.Insert(id)
 	branch := q.status.node(q.statusOfNode(id))
-	q.addPod(ctx, &branch, cluster.PodName(q.kc.Name, id))
+	if q.statusOfNode(id).Phase != v1beta1.NodeStopped {
+		q.addPod(ctx, &branch, cluster.PodName(q.kc.Name, id))
+	}
 	q.addPVCs(ctx, &branch, id)
 	if len(branch.below) == 0 {
 		branch.text += ", nothing is known to block it"
@@ -157,7 +159,7 @@ func concerns(op *v1beta1.CruiseControlOperation, id int32) bool {
 
 // These find nodes in the messages of broker-manager. Status has no field for them.
 var (
-	namedNodes    = regexp.MustCompile(`\b(?:brokers?|controller|not up:) (\d[\d, ]*)`)
+	namedNodes    = regexp.MustCompile(`\b(?:brokers?|controller|not up:|stopped:) (\d[\d, ]*)`)
 	namedReplicas = regexp.MustCompile(`\(replicas ([\d,]+)`)
 	namedInSync   = regexp.MustCompile(`, in sync ([\d,]+)`)
 )
