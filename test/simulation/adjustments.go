@@ -44,6 +44,8 @@ func describe(c v1beta1.Change) (name, thing string) {
 		name = fmt.Sprint("addPvc ", c.AddVolume.Node)
 	case c.Resources != nil:
 		name = fmt.Sprint("resources ", c.Resources.Node)
+	case c.Stop != nil:
+		name = "stop"
 	case c.Run != "":
 		name = c.Run
 	default:

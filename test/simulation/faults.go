@@ -31,13 +31,13 @@ type kind struct {
 var kinds []kind
 
 func init() {
-	kinds = slices.Concat(machines, processes, storage, networks, userActions, teams, topicKinds, certificates, edits, commonEdits, interventions, claimKinds, moveKinds, alertKinds, loadKinds)
+	kinds = slices.Concat(machines, processes, storage, networks, userActions, teams, topicKinds, certificates, edits, commonEdits, interventions, claimKinds, moveKinds, stopKinds, alertKinds, loadKinds)
 }
 
 // pickKinds returns the kinds that happen in one run: about half of them, so that some things happen often in it, and others never. Tenants,
 // companies and alerts always do something.
 func pickKinds(random *rand.Rand, s Story) []kind {
-	chosen := slices.DeleteFunc(slices.Concat(machines, processes, storage, networks, userActions, edits, commonEdits, commonEdits, interventions, claimKinds, moveKinds), func(kind) bool { return random.IntN(2) == 0 })
+	chosen := slices.DeleteFunc(slices.Concat(machines, processes, storage, networks, userActions, edits, commonEdits, commonEdits, interventions, claimKinds, moveKinds, stopKinds), func(kind) bool { return random.IntN(2) == 0 })
 	if s.Tenants {
 		chosen = slices.Concat(chosen, teams, topicKinds)
 	}

@@ -96,6 +96,7 @@ type invariants struct {
 	ownership
 	access
 	alertState
+	stopState
 	disruptions
 }
 
@@ -148,6 +149,7 @@ func (r *run) watch() {
 	r.watchDisruptions()
 	r.watchClaims()
 	r.watchMoves()
+	r.watchStops()
 	r.Kafka.Opening = r.checkRoomToStart
 	r.Kafka.Unvoting = r.checkVoterRemoval
 	r.Kafka.Fencing = r.checkFencing
@@ -408,8 +410,10 @@ func (r *run) deletesPod(actor string, pod *corev1.Pod) {
 	}
 	switch actor {
 	case world.BrokerManager:
-		r.needsReason(pod)
-		r.checkStopHoldsLease(pod)
+		if !(checks{r.check(restartHasReason), r.check(oneAtATime)}).excused("the node is taken out of service", r.isToStop(idOf(pod))) {
+			r.needsReason(pod)
+			r.checkStopHoldsLease(pod)
+		}
 		r.stops(r.checkStop(), actor, pod, kafkaNotices+r.Programs[0].HeldUpSinceLook())
 	case "eviction":
 		c := r.checkStop()
@@ -703,6 +707,9 @@ func (r *run) keepsInSync(c check, actor string, n *world.Node) {
 			continue
 		}
 		left := len(slices.DeleteFunc(slices.Clone(p.ISR), isMissing))
+		if isUnprotected := len(p.Replicas)-len(p.Adding()) <= p.MinISR; isUnprotected && r.isToStop(n.ID) {
+			continue // the simulated user accepts that
+		}
 		// A partition without a spare replica needs all the others. A certificate that expires waits for no replica that stays away.
 		if left < min(p.MinISR, len(p.Replicas)-1) && !c.excused(certificateExpires, left != p.MinISR-1 && outlives(n, r.Now())) {
 			c.breaks("%s stops broker %d: %s-%d is left with %d in sync (replicas %v, in sync %v)", actor, n.ID, p.Topic, p.Partition, left, p.Replicas, p.ISR)
@@ -756,7 +763,7 @@ func (r *run) moves(p *world.Partition, target []int32) {
 		if !down || slices.Contains(target, id) || !slices.Contains(wanted, id) || slices.Contains(asked, id) {
 			continue
 		}
-		if c.excused("the broker counts as failed", r.isGivenUp(kc, id)) ||
+		if c.excused("the broker counts as failed", r.isGivenUp(kc, id) && !r.isOutOfServiceForLong(id)) ||
 			c.excused("the move was planned before the broker went down", r.wasPlanned(p, target, since)) ||
 			c.excused("the move was planned while the broker was being removed", r.wasPlanned(p, target, r.unwantedUntil[id])) {
 			continue
@@ -1043,7 +1050,8 @@ func (r *run) excusesMissingPod(c check, kc *v1beta1.KafkaCluster, n cluster.Nod
 		c.excused("status: Paused, and the previous Pod cannot be restored", waitsFor(kc, n.ID, "Paused") && !r.isRestorable(n.ID)) ||
 		c.excused(serviceLost, n.IsBroker() && r.hasLostAddresses(kc)) ||
 		c.excused("status: ExternalAddress, and the proxies cannot provide one", r.awaitsProxies(kc, n.ID)) ||
-		c.excused("a PVC belongs to another cluster", r.hasForeignClaim(n.ID))
+		c.excused("a PVC belongs to another cluster", r.hasForeignClaim(n.ID)) ||
+		c.excused("the node is out of service", r.isToStop(n.ID))
 }
 
 // isRestorable reports whether a node's previous Pod can be recreated whatever the spec says: its ConfigMap and PVCs still exist.
