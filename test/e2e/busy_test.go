@@ -36,13 +36,24 @@ func TestBusy(t *testing.T) {
 
 func newBusy(t *testing.T, changes ...func(*v1beta1.KafkaClusterSpec)) *busy {
 	t.Helper()
+	kc := busySpec(t)
+	for _, change := range changes {
+		change(&kc.Spec)
+	}
+	return beginBusy(t, kc)
+}
+
+func busySpec(t *testing.T) *v1beta1.KafkaCluster {
+	t.Helper()
 	needMachines(t)
 	kc := newCluster("busy", newNamespace(t), []int32{0}, []int32{100, 101, 102})
 	kc.Spec.Config["leader.imbalance.check.interval.seconds"] = "3600" // so that only Koperator returns leaders
 	kc.Spec.Rebalancing = &v1beta1.Automation{OperationPace: v1beta1.OperationPace{ReplicationThrottle: resource.NewQuantity(busyThrottle, resource.BinarySI)}}
-	for _, change := range changes {
-		change(&kc.Spec)
-	}
+	return kc
+}
+
+func beginBusy(t *testing.T, kc *v1beta1.KafkaCluster) *busy {
+	t.Helper()
 	c := startBusy(t, kc, 3, 3)
 	c.pace = time.Second
 	b := &busy{depot: &depot{testCluster: c, kafka: c.dial(t), replicas: 3}}

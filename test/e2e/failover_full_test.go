@@ -251,6 +251,7 @@ func TestFailoverDoesNoHarm(t *testing.T) {
 	f := startFailing(t)
 	f.setFailover(t, true)
 	clients := f.startWatchedClients(t, "soak")
+	f.requireNobodySlow(t)
 	overload(t.Context())
 	for round, began := 1, time.Now(); time.Since(began) < time.Hour && !t.Failed(); round++ {
 		idle := f.holdConnections(t)

@@ -19,6 +19,9 @@ var releaseTier = []Part{
 		e2e("TestClientsAndRestart"), e2e("TestOrdersInFull"), e2e("TestDeletions"), e2e("TestFleet"),
 	}},
 	{"failover", "Java, librdkafka and franz-go write through a crash and two power cuts, with spec.failover.", []Test{e2e("TestFailover")}},
+	{"slow-broker", "A paused process and a stalling disk are named and stopped, by hand and by an alert. A zone stops during a rebalance.", []Test{
+		e2e("TestSlowBroker", plugin),
+	}},
 	{"traffic", "Under writes of four times the throttle: a Kafka upgrade, restarts, the disk brake, and the built-in rebalancer.", []Test{
 		e2e("TestMishaps", oldKafka), e2e("TestBusyInFull"), e2e("TestRebalancing"),
 	}},
@@ -75,7 +78,7 @@ var nightlyTier = []Part{
 	{"moves", "A skewed load evens out, and operations meet slow, returning and rebooting brokers.", []Test{
 		e2e("TestBusiestBrokerIsRelieved", plugin), e2e("TestOutages"), e2e("TestReboots"),
 	}},
-	{"false-alarms", "An hour of pauses, restarts and rebalancing on an overloaded machine fences no broker.", []Test{e2e("TestFailoverDoesNoHarm")}},
+	{"false-alarms", "An hour of pauses, restarts and rebalancing on an overloaded machine fences no broker, and names none as slow.", []Test{e2e("TestFailoverDoesNoHarm")}},
 	{"routes", "Clients connect through a real Gateway, and to node ports while a worker node leaves.", []Test{
 		e2e("TestGateway", "traefik"), e2e("TestNodePorts"),
 	}},
