@@ -73,6 +73,7 @@ nav:
     - Runbooks: runbooks.md
     - Self-healing and recovery: repair.md
     - Fast failover: failover.md
+    - Writes are slow: slow-brokers.md
     - My controllers are gone: quorum-recovery.md
 - Reference:
   - Reasons, metrics and flags: reference.md
