@@ -13,8 +13,7 @@ type Rights struct {
 	Admitted bool
 	// Everything: it is the cluster's own namespace.
 	Everything bool
-	// MaxPartitions is how many partitions its KafkaTopics can have together; zero for any number.
-	MaxPartitions int32
+	Terms
 
 	owns, reads []string
 	// others are the prefixes that belong to other namespaces.
@@ -27,7 +26,7 @@ func RightsOf(kc *v1beta1.KafkaCluster, namespace string, labels map[string]stri
 		return Rights{Admitted: true, Everything: true}
 	}
 	var r Rights
-	isUnlimited := false
+	var owning, reading []v1beta1.AllowedNamespaces
 	for _, allowed := range kc.Spec.AllowedNamespaces {
 		if !selects(allowed.Selector, labels) {
 			r.others = append(r.others, texts(allowed.Owns)...)
@@ -36,14 +35,18 @@ func RightsOf(kc *v1beta1.KafkaCluster, namespace string, labels map[string]stri
 		r.Admitted = true
 		r.owns = append(r.owns, texts(allowed.Owns)...)
 		r.reads = append(r.reads, texts(allowed.Reads)...)
-		isUnlimited = isUnlimited || allowed.MaxPartitions == 0
-		r.MaxPartitions = max(r.MaxPartitions, allowed.MaxPartitions)
+		if len(allowed.Owns) > 0 {
+			owning = append(owning, allowed)
+		} else {
+			reading = append(reading, allowed)
+		}
 	}
-	if isUnlimited {
-		r.MaxPartitions = 0
-	}
+	r.Terms = termsOf(owning, reading)
 	return r
 }
+
+// Prefixes returns those that the namespace owns, sorted.
+func (r Rights) Prefixes() []string { return slices.Compact(slices.Sorted(slices.Values(r.owns))) }
 
 func selects(selector v1beta1.NamespaceSelector, labels map[string]string) bool {
 	for key, value := range selector.MatchLabels {

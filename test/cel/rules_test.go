@@ -101,7 +101,7 @@ func testRules(t *testing.T, kind string, schema []constraint) {
 }
 
 // sharedWithSets matches the places whose types a KafkaConnectorSet has too.
-var sharedWithSets = regexp.MustCompile(`^/spec/(acls|clusterRef/|imagePullSecrets|jvm/|logging/|metrics/podMonitorLabels|plugins|resources/)`)
+var sharedWithSets = regexp.MustCompile(`^/spec/(acls|clusterRef/|imagePullSecrets|jvm/|logging/|metrics/podMonitorLabels|plugins|quotas/|resources/)`)
 
 func testSharedWithSets(t *testing.T, schema []constraint, tested map[string]bool) {
 	for _, file := range slices.Concat(ruleFiles(t, kafkaCluster), ruleFiles(t, kafkaUser)) {

@@ -31,6 +31,26 @@ type DiskBrakeStatus struct {
 	// Which volume is nearly full, and what to do.
 	// +kubebuilder:validation:MaxLength=1024
 	Message string `json:"message"`
+	// The heaviest writers, who are throttled first, and further than the others.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=atomic
+	// +optional
+	Writers []ThrottledWriters `json:"writers,omitempty"`
+}
+
+// ThrottledWriters are the KafkaUsers that can write to some topics.
+type ThrottledWriters struct {
+	// A prefix from spec.allowedNamespaces followed by *, or one topic outside of these prefixes.
+	// +kubebuilder:validation:MaxLength=250
+	Topics string `json:"topics"`
+	// The first of these users, by their names in Kafka.
+	// +kubebuilder:validation:MaxItems=10
+	// +kubebuilder:validation:items:MaxLength=512
+	// +listType=atomic
+	// +optional
+	Users []string `json:"users,omitempty"`
+	// Bytes per second that each of them can write to each broker.
+	ProducerByteRate int64 `json:"producerByteRate"`
 }
 
 // Rate returns ProducerByteRate, or 0 if the brake is released.
@@ -39,4 +59,12 @@ func (s *DiskBrakeStatus) Rate() int64 {
 		return 0
 	}
 	return s.ProducerByteRate
+}
+
+// HeaviestWriters returns Writers, or nil if the brake is released.
+func (s *DiskBrakeStatus) HeaviestWriters() []ThrottledWriters {
+	if s == nil {
+		return nil
+	}
+	return s.Writers
 }

@@ -138,6 +138,11 @@ type KafkaConnectorSetSpec struct {
 	// +optional
 	ACLs []ACL `json:"acls,omitempty"`
 
+	// Quotas that all connectors of the set share, per broker. The KafkaCluster's spec.allowedNamespaces can supply
+	// defaults and ceilings. Changes need no restart.
+	// +optional
+	Quotas *UserQuotas `json:"quotas,omitempty"`
+
 	// The workers' group, and the prefix of their topics and of the sinks' consumer groups. The namespace must own it.
 	// Defaults to NAMESPACE.NAME. Immutable.
 	// +optional

@@ -279,6 +279,9 @@ type ACLOperation string
 const (
 	OperationRead            ACLOperation = "Read"
 	OperationWrite           ACLOperation = "Write"
+	OperationCreate          ACLOperation = "Create"
+	OperationAlter           ACLOperation = "Alter"
+	OperationAll             ACLOperation = "All"
 	OperationDescribe        ACLOperation = "Describe"
 	OperationDescribeConfigs ACLOperation = "DescribeConfigs"
 )
@@ -344,6 +347,11 @@ type KafkaUserStatus struct {
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	SASLMechanism string `json:"saslMechanism,omitempty"`
+
+	// The user's quotas, if the KafkaCluster's spec.allowedNamespaces makes them differ from spec.quotas. A storage
+	// budget or the disk brake can lower producerByteRate further.
+	// +optional
+	Quotas *UserQuotas `json:"quotas,omitempty"`
 
 	// The Ready condition is True when the credentials work and all ACLs are in effect.
 	// +kubebuilder:validation:MaxItems=8

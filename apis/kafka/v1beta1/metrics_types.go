@@ -27,6 +27,23 @@ type Metrics struct {
 	// +optional
 	Topics []string `json:"topics,omitempty"`
 
+	// Users to export byte rates and throttle times for, at four series per user and broker. `kubectl koperator top`
+	// shows them too. The * wildcard matches the names of KafkaUsers, such as payments.* for a namespace. Defaults to
+	// none. Changes need no restart.
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=512
+	// +listType=atomic
+	// +optional
+	Users []string `json:"users,omitempty"`
+
+	// Limits the series of users, on all brokers together. Users are chosen in the order of the list, and then by age,
+	// up to 2,000 of them. Defaults to 50000.
+	// +kubebuilder:validation:Minimum=100
+	// +kubebuilder:validation:Maximum=1000000
+	// +optional
+	MaxUserSeries int32 `json:"maxUserSeries,omitempty"`
+
 	// Labels that your Prometheus uses to select PodMonitors. Koperator creates a PodMonitor if the Prometheus Operator
 	// is installed.
 	// +kubebuilder:validation:MaxProperties=16

@@ -52,6 +52,12 @@ type KafkaClusterStatus struct {
 	// +optional
 	DiskBrake *DiskBrakeStatus `json:"diskBrake,omitempty"`
 
+	// Use of the storage budgets in spec.allowedNamespaces.
+	// +kubebuilder:validation:MaxItems=512
+	// +listType=atomic
+	// +optional
+	StorageBudgets []StorageBudgetStatus `json:"storageBudgets,omitempty"`
+
 	// Pending changes, with what blocks each and since when. The root cause comes first, followed by its consequences.
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=atomic

@@ -1,8 +1,11 @@
 package v1beta1
 
+import "k8s.io/apimachinery/pkg/api/resource"
+
 // AllowedNamespaces lets other namespaces use a KafkaCluster.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.owns) || has(self.reads)",message="these namespaces could do nothing: add a prefix to owns, such as payments., or to reads"
+// +kubebuilder:validation:XValidation:rule="!has(self.maxStorage) || has(self.owns)",fieldPath=".maxStorage",message="maxStorage limits the topics under the prefixes in owns: set it on the entry that owns them"
 type AllowedNamespaces struct {
 	// Selects namespaces by label. To select one by name, use the kubernetes.io/metadata.name label. An empty selector
 	// matches all namespaces.
@@ -22,12 +25,52 @@ type AllowedNamespaces struct {
 	// +optional
 	Reads []NamePrefix `json:"reads,omitempty"`
 
-	// Maximum total number of partitions for the KafkaTopics in each namespace. Existing topics are not affected.
-	// Unlimited by default.
+	// Maximum total number of partitions for each namespace: those of its KafkaTopics, and of the topics that clients
+	// create under its prefixes. Existing topics are not affected. Unlimited by default.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000
 	// +optional
 	MaxPartitions int32 `json:"maxPartitions,omitempty"`
+
+	// Maximum number of KafkaUsers in each namespace. Quotas apply per user, so more users mean more traffic. Each
+	// KafkaConnectorSet has one. Existing users are not affected. Unlimited by default.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=100000
+	// +optional
+	MaxUsers int32 `json:"maxUsers,omitempty"`
+
+	// Quotas for the KafkaUsers and KafkaConnectorSets in these namespaces that do not set their own.
+	// +optional
+	DefaultQuotas *UserQuotas `json:"defaultQuotas,omitempty"`
+
+	// Highest quotas that they can have. A user that asks for more, or has no quota, gets these.
+	// +optional
+	MaxQuotas *UserQuotas `json:"maxQuotas,omitempty"`
+
+	// Storage budget for all replicas of the topics under the prefixes in owns, such as 500Gi. Above it, new topics and
+	// partitions are refused, and the users that write to these topics are throttled. Nothing is deleted.
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 1048576 && self <= 1125899906842624 : !self.matches('[eE][-+0-9]') && isQuantity(self) && quantity(self).compareTo(quantity('1Mi')) >= 0 && quantity(self).compareTo(quantity('1Pi')) <= 0",message="maxStorage must be a quantity of bytes between 1Mi and 1Pi, such as 500Gi"
+	// +optional
+	MaxStorage *resource.Quantity `json:"maxStorage,omitempty"`
+}
+
+// StorageBudgetStatus is the use of one maxStorage in spec.allowedNamespaces.
+type StorageBudgetStatus struct {
+	// Prefixes of the topics that share the budget.
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=249
+	// +listType=atomic
+	Prefixes []string `json:"prefixes"`
+	// Size of their replicas, to within 2% of the budget.
+	UsedBytes int64 `json:"usedBytes"`
+	// The budget.
+	MaxBytes int64 `json:"maxBytes"`
+	// Bytes per second that each of their writers can write to each broker. Present while they are over budget.
+	// +optional
+	ProducerByteRate int64 `json:"producerByteRate,omitempty"`
 }
 
 // NamespaceSelector selects namespaces.

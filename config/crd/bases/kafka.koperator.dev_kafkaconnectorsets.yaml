@@ -469,6 +469,48 @@ spec:
                   merge patch. The container is named connect.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              quotas:
+                description: |-
+                  Quotas that all connectors of the set share, per broker. The KafkaCluster's spec.allowedNamespaces can supply
+                  defaults and ceilings. Changes need no restart.
+                properties:
+                  consumerByteRate:
+                    description: Bytes per second that the user can read, such as
+                      10Mi.
+                    maxLength: 20
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: consumerByteRate must be a quantity of bytes per second,
+                        such as 10Mi
+                      rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                        && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                        >= 0'
+                  controllerMutationRate:
+                    description: Partitions per second that the user can create or
+                      delete, across the cluster.
+                    format: int32
+                    maximum: 100000
+                    minimum: 1
+                    type: integer
+                  producerByteRate:
+                    description: Bytes per second that the user can write, such as
+                      10Mi.
+                    maxLength: 20
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: producerByteRate must be a quantity of bytes per second,
+                        such as 10Mi
+                      rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                        && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                        >= 0'
+                  requestPercentage:
+                    description: Percentage of broker thread time that the user can
+                      consume, where 100 is one thread.
+                    format: int32
+                    maximum: 100000
+                    minimum: 1
+                    type: integer
+                type: object
               resources:
                 description: CPU and memory for each worker.
                 properties:

@@ -542,6 +542,48 @@ spec:
                 description: Generation of the spec that this status describes.
                 format: int64
                 type: integer
+              quotas:
+                description: |-
+                  The user's quotas, if the KafkaCluster's spec.allowedNamespaces makes them differ from spec.quotas. A storage
+                  budget or the disk brake can lower producerByteRate further.
+                properties:
+                  consumerByteRate:
+                    description: Bytes per second that the user can read, such as
+                      10Mi.
+                    maxLength: 20
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: consumerByteRate must be a quantity of bytes per second,
+                        such as 10Mi
+                      rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                        && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                        >= 0'
+                  controllerMutationRate:
+                    description: Partitions per second that the user can create or
+                      delete, across the cluster.
+                    format: int32
+                    maximum: 100000
+                    minimum: 1
+                    type: integer
+                  producerByteRate:
+                    description: Bytes per second that the user can write, such as
+                      10Mi.
+                    maxLength: 20
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: producerByteRate must be a quantity of bytes per second,
+                        such as 10Mi
+                      rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                        && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                        >= 0'
+                  requestPercentage:
+                    description: Percentage of broker thread time that the user can
+                      consume, where 100 is one thread.
+                    format: int32
+                    maximum: 100000
+                    minimum: 1
+                    type: integer
+                type: object
               saslMechanism:
                 description: |-
                   SASL mechanism of the current password: SCRAM-SHA-256 or SCRAM-SHA-512. It alternates with each rotation, so that

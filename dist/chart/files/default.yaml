@@ -2217,12 +2217,115 @@ spec:
                 items:
                   description: AllowedNamespaces lets other namespaces use a KafkaCluster.
                   properties:
+                    defaultQuotas:
+                      description: Quotas for the KafkaUsers and KafkaConnectorSets
+                        in these namespaces that do not set their own.
+                      properties:
+                        consumerByteRate:
+                          description: Bytes per second that the user can read, such
+                            as 10Mi.
+                          maxLength: 20
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: consumerByteRate must be a quantity of bytes
+                              per second, such as 10Mi
+                            rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                              && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                              >= 0'
+                        controllerMutationRate:
+                          description: Partitions per second that the user can create
+                            or delete, across the cluster.
+                          format: int32
+                          maximum: 100000
+                          minimum: 1
+                          type: integer
+                        producerByteRate:
+                          description: Bytes per second that the user can write, such
+                            as 10Mi.
+                          maxLength: 20
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: producerByteRate must be a quantity of bytes
+                              per second, such as 10Mi
+                            rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                              && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                              >= 0'
+                        requestPercentage:
+                          description: Percentage of broker thread time that the user
+                            can consume, where 100 is one thread.
+                          format: int32
+                          maximum: 100000
+                          minimum: 1
+                          type: integer
+                      type: object
                     maxPartitions:
                       description: |-
-                        Maximum total number of partitions for the KafkaTopics in each namespace. Existing topics are not affected.
-                        Unlimited by default.
+                        Maximum total number of partitions for each namespace: those of its KafkaTopics, and of the topics that clients
+                        create under its prefixes. Existing topics are not affected. Unlimited by default.
                       format: int32
                       maximum: 1000000
+                      minimum: 1
+                      type: integer
+                    maxQuotas:
+                      description: Highest quotas that they can have. A user that
+                        asks for more, or has no quota, gets these.
+                      properties:
+                        consumerByteRate:
+                          description: Bytes per second that the user can read, such
+                            as 10Mi.
+                          maxLength: 20
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: consumerByteRate must be a quantity of bytes
+                              per second, such as 10Mi
+                            rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                              && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                              >= 0'
+                        controllerMutationRate:
+                          description: Partitions per second that the user can create
+                            or delete, across the cluster.
+                          format: int32
+                          maximum: 100000
+                          minimum: 1
+                          type: integer
+                        producerByteRate:
+                          description: Bytes per second that the user can write, such
+                            as 10Mi.
+                          maxLength: 20
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: producerByteRate must be a quantity of bytes
+                              per second, such as 10Mi
+                            rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                              && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                              >= 0'
+                        requestPercentage:
+                          description: Percentage of broker thread time that the user
+                            can consume, where 100 is one thread.
+                          format: int32
+                          maximum: 100000
+                          minimum: 1
+                          type: integer
+                      type: object
+                    maxStorage:
+                      description: |-
+                        Storage budget for all replicas of the topics under the prefixes in owns, such as 500Gi. Above it, new topics and
+                        partitions are refused, and the users that write to these topics are throttled. Nothing is deleted.
+                      maxLength: 20
+                      x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: maxStorage must be a quantity of bytes between 1Mi
+                          and 1Pi, such as 500Gi
+                        rule: 'type(self) == int ? self >= 1048576 && self <= 1125899906842624
+                          : !self.matches(''[eE][-+0-9]'') && isQuantity(self) &&
+                          quantity(self).compareTo(quantity(''1Mi'')) >= 0 && quantity(self).compareTo(quantity(''1Pi''))
+                          <= 0'
+                    maxUsers:
+                      description: |-
+                        Maximum number of KafkaUsers in each namespace. Quotas apply per user, so more users mean more traffic. Each
+                        KafkaConnectorSet has one. Existing users are not affected. Unlimited by default.
+                      format: int32
+                      maximum: 100000
                       minimum: 1
                       type: integer
                     owns:
@@ -2282,6 +2385,10 @@ spec:
                   - message: 'these namespaces could do nothing: add a prefix to owns,
                       such as payments., or to reads'
                     rule: has(self.owns) || has(self.reads)
+                  - fieldPath: .maxStorage
+                    message: 'maxStorage limits the topics under the prefixes in owns:
+                      set it on the entry that owns them'
+                    rule: '!has(self.maxStorage) || has(self.owns)'
                 maxItems: 512
                 type: array
                 x-kubernetes-list-type: atomic
@@ -4411,6 +4518,14 @@ spec:
                     - message: jar must be the absolute path of a .jar file; it can
                         contain '*'
                       rule: self.matches('^/[-A-Za-z0-9._/*]+[.]jar$')
+                  maxUserSeries:
+                    description: |-
+                      Limits the series of users, on all brokers together. Users are chosen in the order of the list, and then by age,
+                      up to 2,000 of them. Defaults to 50000.
+                    format: int32
+                    maximum: 1000000
+                    minimum: 100
+                    type: integer
                   metricRelabelings:
                     description: Prometheus relabeling steps for the scraped series,
                       for example to drop some.
@@ -4565,6 +4680,18 @@ spec:
                     items:
                       maxLength: 249
                       pattern: ^[-A-Za-z0-9._*]+$
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  users:
+                    description: |-
+                      Users to export byte rates and throttle times for, at four series per user and broker. `kubectl koperator top`
+                      shows them too. The * wildcard matches the names of KafkaUsers, such as payments.* for a namespace. Defaults to
+                      none. Changes need no restart.
+                    items:
+                      maxLength: 512
+                      minLength: 1
                       type: string
                     maxItems: 64
                     type: array
@@ -6011,6 +6138,39 @@ spec:
                       broker.
                     format: int64
                     type: integer
+                  writers:
+                    description: The heaviest writers, who are throttled first, and
+                      further than the others.
+                    items:
+                      description: ThrottledWriters are the KafkaUsers that can write
+                        to some topics.
+                      properties:
+                        producerByteRate:
+                          description: Bytes per second that each of them can write
+                            to each broker.
+                          format: int64
+                          type: integer
+                        topics:
+                          description: A prefix from spec.allowedNamespaces followed
+                            by *, or one topic outside of these prefixes.
+                          maxLength: 250
+                          type: string
+                        users:
+                          description: The first of these users, by their names in
+                            Kafka.
+                          items:
+                            maxLength: 512
+                            type: string
+                          maxItems: 10
+                          type: array
+                          x-kubernetes-list-type: atomic
+                      required:
+                      - producerByteRate
+                      - topics
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
                 required:
                 - message
                 - producerByteRate
@@ -6330,6 +6490,41 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                 type: object
+              storageBudgets:
+                description: Use of the storage budgets in spec.allowedNamespaces.
+                items:
+                  description: StorageBudgetStatus is the use of one maxStorage in
+                    spec.allowedNamespaces.
+                  properties:
+                    maxBytes:
+                      description: The budget.
+                      format: int64
+                      type: integer
+                    prefixes:
+                      description: Prefixes of the topics that share the budget.
+                      items:
+                        maxLength: 249
+                        type: string
+                      maxItems: 16
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    producerByteRate:
+                      description: Bytes per second that each of their writers can
+                        write to each broker. Present while they are over budget.
+                      format: int64
+                      type: integer
+                    usedBytes:
+                      description: Size of their replicas, to within 2% of the budget.
+                      format: int64
+                      type: integer
+                  required:
+                  - maxBytes
+                  - prefixes
+                  - usedBytes
+                  type: object
+                maxItems: 512
+                type: array
+                x-kubernetes-list-type: atomic
               summary:
                 description: One-line summary for `kubectl get`.
                 properties:
@@ -6848,6 +7043,48 @@ spec:
                   merge patch. The container is named connect.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              quotas:
+                description: |-
+                  Quotas that all connectors of the set share, per broker. The KafkaCluster's spec.allowedNamespaces can supply
+                  defaults and ceilings. Changes need no restart.
+                properties:
+                  consumerByteRate:
+                    description: Bytes per second that the user can read, such as
+                      10Mi.
+                    maxLength: 20
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: consumerByteRate must be a quantity of bytes per second,
+                        such as 10Mi
+                      rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                        && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                        >= 0'
+                  controllerMutationRate:
+                    description: Partitions per second that the user can create or
+                      delete, across the cluster.
+                    format: int32
+                    maximum: 100000
+                    minimum: 1
+                    type: integer
+                  producerByteRate:
+                    description: Bytes per second that the user can write, such as
+                      10Mi.
+                    maxLength: 20
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: producerByteRate must be a quantity of bytes per second,
+                        such as 10Mi
+                      rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                        && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                        >= 0'
+                  requestPercentage:
+                    description: Percentage of broker thread time that the user can
+                      consume, where 100 is one thread.
+                    format: int32
+                    maximum: 100000
+                    minimum: 1
+                    type: integer
+                type: object
               resources:
                 description: CPU and memory for each worker.
                 properties:
@@ -8349,6 +8586,48 @@ spec:
                 description: Generation of the spec that this status describes.
                 format: int64
                 type: integer
+              quotas:
+                description: |-
+                  The user's quotas, if the KafkaCluster's spec.allowedNamespaces makes them differ from spec.quotas. A storage
+                  budget or the disk brake can lower producerByteRate further.
+                properties:
+                  consumerByteRate:
+                    description: Bytes per second that the user can read, such as
+                      10Mi.
+                    maxLength: 20
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: consumerByteRate must be a quantity of bytes per second,
+                        such as 10Mi
+                      rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                        && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                        >= 0'
+                  controllerMutationRate:
+                    description: Partitions per second that the user can create or
+                      delete, across the cluster.
+                    format: int32
+                    maximum: 100000
+                    minimum: 1
+                    type: integer
+                  producerByteRate:
+                    description: Bytes per second that the user can write, such as
+                      10Mi.
+                    maxLength: 20
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: producerByteRate must be a quantity of bytes per second,
+                        such as 10Mi
+                      rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
+                        && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
+                        >= 0'
+                  requestPercentage:
+                    description: Percentage of broker thread time that the user can
+                      consume, where 100 is one thread.
+                    format: int32
+                    maximum: 100000
+                    minimum: 1
+                    type: integer
+                type: object
               saslMechanism:
                 description: |-
                   SASL mechanism of the current password: SCRAM-SHA-256 or SCRAM-SHA-512. It alternates with each rotation, so that

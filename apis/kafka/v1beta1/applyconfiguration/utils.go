@@ -284,6 +284,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.StopBrokerLimitsApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("StopNodes"):
 		return &kafkav1beta1.StopNodesApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("StorageBudgetStatus"):
+		return &kafkav1beta1.StorageBudgetStatusApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("ThrottledWriters"):
+		return &kafkav1beta1.ThrottledWritersApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("TieredStorage"):
 		return &kafkav1beta1.TieredStorageApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("TopicReplication"):

@@ -200,7 +200,27 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: dev.koperator.koperator.apis.kafka.v1beta1.AllowedNamespaces
   map:
     fields:
+    - name: defaultQuotas
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.UserQuotas
     - name: maxPartitions
+      type:
+        scalar: numeric
+    - name: maxQuotas
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.UserQuotas
+    - name: maxStorage
+      type:
+        scalar: untyped
+        list:
+          elementType:
+            namedType: __untyped_atomic_
+          elementRelationship: atomic
+        map:
+          elementType:
+            namedType: __untyped_deduced_
+          elementRelationship: separable
+    - name: maxUsers
       type:
         scalar: numeric
     - name: owns
@@ -939,6 +959,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: producerByteRate
       type:
         scalar: numeric
+    - name: writers
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.ThrottledWriters
+          elementRelationship: atomic
 - name: dev.koperator.koperator.apis.kafka.v1beta1.Disruption
   map:
     fields:
@@ -1822,6 +1848,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: quorum
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.QuorumStatus
+    - name: storageBudgets
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.StorageBudgetStatus
+          elementRelationship: atomic
     - name: summary
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.ClusterSummary
@@ -1926,6 +1958,9 @@ var schemaYAML = typed.YAMLObject(`types:
               elementType:
                 namedType: __untyped_deduced_
               elementRelationship: separable
+    - name: quotas
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.UserQuotas
     - name: resources
       type:
         namedType: io.k8s.api.core.v1.ResourceRequirements
@@ -2240,6 +2275,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: observedGeneration
       type:
         scalar: numeric
+    - name: quotas
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.UserQuotas
     - name: saslMechanism
       type:
         scalar: string
@@ -2369,6 +2407,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: jar
       type:
         scalar: string
+    - name: maxUserSeries
+      type:
+        scalar: numeric
     - name: metricRelabelings
       type:
         list:
@@ -2393,6 +2434,12 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.ScrapeDuration
     - name: topics
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: users
       type:
         list:
           elementType:
@@ -3207,6 +3254,39 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: rack
       type:
         scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.StorageBudgetStatus
+  map:
+    fields:
+    - name: maxBytes
+      type:
+        scalar: numeric
+    - name: prefixes
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: producerByteRate
+      type:
+        scalar: numeric
+    - name: usedBytes
+      type:
+        scalar: numeric
+- name: dev.koperator.koperator.apis.kafka.v1beta1.ThrottledWriters
+  map:
+    fields:
+    - name: producerByteRate
+      type:
+        scalar: numeric
+    - name: topics
+      type:
+        scalar: string
+    - name: users
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
 - name: dev.koperator.koperator.apis.kafka.v1beta1.TieredStorage
   map:
     fields:

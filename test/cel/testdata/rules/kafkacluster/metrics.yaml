@@ -273,3 +273,48 @@
   refused:
   - name: one more
     create: {.: 00000001s, /spec/metrics/interval: 2m}
+
+- rule: maxItems
+  at: [/spec/metrics/users]
+  accepted:
+  - name: 64
+    create: { .: [{{range until 64}}a, {{end}}] }
+  refused:
+  - name: 65
+    create: { .: [{{range until 65}}a, {{end}}] }
+
+- rule: minLength
+  at: [/spec/metrics/users/0]
+  accepted:
+  - name: all
+    create: { .: "*" }
+  refused:
+  - name: empty
+    create: { .: "" }
+
+- rule: maxLength
+  at: [/spec/metrics/users/0]
+  accepted:
+  - name: 512 characters
+    create: { .: '{{repeat 512 "a"}}' }
+  refused:
+  - name: one more
+    create: { .: '{{repeat 513 "a"}}' }
+
+- rule: minimum
+  at: [/spec/metrics/maxUserSeries]
+  accepted:
+  - name: 100
+    create: { .: 100 }
+  refused:
+  - name: 99
+    create: { .: 99 }
+
+- rule: maximum
+  at: [/spec/metrics/maxUserSeries]
+  accepted:
+  - name: a million
+    create: { .: 1000000 }
+  refused:
+  - name: one more
+    create: { .: 1000001 }

@@ -111,3 +111,76 @@
   refused:
   - name: one more
     create: { {{template "first"}}, .: 1000001 }
+
+- rule: producerByteRate must be a quantity
+  at: [/spec/allowedNamespaces/0/defaultQuotas/producerByteRate, /spec/allowedNamespaces/0/maxQuotas/producerByteRate]
+  accepted:
+  - name: the least
+    create: { {{template "first"}}, .: 1Ki }
+  refused:
+  - name: megabytes without a unit
+    create: { {{template "first"}}, .: 50 }
+
+- rule: consumerByteRate must be a quantity
+  at: [/spec/allowedNamespaces/0/defaultQuotas/consumerByteRate, /spec/allowedNamespaces/0/maxQuotas/consumerByteRate]
+  accepted:
+  - name: the least
+    create: { {{template "first"}}, .: 1Ki }
+  refused:
+  - name: megabytes without a unit
+    create: { {{template "first"}}, .: 50 }
+
+- rule: maxLength
+  at: [/spec/allowedNamespaces/0/defaultQuotas/producerByteRate, /spec/allowedNamespaces/0/defaultQuotas/consumerByteRate, /spec/allowedNamespaces/0/maxQuotas/producerByteRate, /spec/allowedNamespaces/0/maxQuotas/consumerByteRate, /spec/allowedNamespaces/0/maxStorage]
+  accepted:
+  - name: 15 digits
+    create: { {{template "first"}}, .: '{{repeat 15 "1"}}' }
+  refused:
+  - name: 21 digits
+    create: { {{template "first"}}, .: '{{repeat 21 "1"}}' }
+
+- rule: minimum
+  at: [/spec/allowedNamespaces/0/defaultQuotas/requestPercentage, /spec/allowedNamespaces/0/defaultQuotas/controllerMutationRate, /spec/allowedNamespaces/0/maxQuotas/requestPercentage, /spec/allowedNamespaces/0/maxQuotas/controllerMutationRate, /spec/allowedNamespaces/0/maxUsers]
+  accepted:
+  - name: one
+    create: { {{template "first"}}, .: 1 }
+  refused:
+  - name: none
+    create: { {{template "first"}}, .: 0 }
+
+- rule: maximum
+  at: [/spec/allowedNamespaces/0/defaultQuotas/requestPercentage, /spec/allowedNamespaces/0/defaultQuotas/controllerMutationRate, /spec/allowedNamespaces/0/maxQuotas/requestPercentage, /spec/allowedNamespaces/0/maxQuotas/controllerMutationRate, /spec/allowedNamespaces/0/maxUsers]
+  accepted:
+  - name: 100000
+    create: { {{template "first"}}, .: 100000 }
+  refused:
+  - name: 100001
+    create: { {{template "first"}}, .: 100001 }
+
+- rule: maxStorage must be a quantity
+  at: [/spec/allowedNamespaces/0/maxStorage]
+  accepted:
+  - name: 500Gi
+    create: { {{template "first"}}, .: 500Gi }
+  - name: decimal
+    create: { {{template "first"}}, .: 1.5T }
+  - name: a plain number
+    create: { {{template "first"}}, .: 1048576 }
+  refused:
+  - name: gigabytes without a unit
+    create: { {{template "first"}}, .: 500 }
+  - name: with a B
+    create: { {{template "first"}}, .: 500GB }
+  - name: milli for mega
+    create: { {{template "first"}}, .: 500m }
+  - name: too much
+    create: { {{template "first"}}, .: 2Pi }
+
+- rule: maxStorage limits the topics
+  at: [/spec/allowedNamespaces/0]
+  accepted:
+  - name: with owns
+    create: { {{template "first"}}, maxStorage: 1Gi }
+  refused:
+  - name: only reading
+    create: { {{template "first"}}, maxStorage: 1Gi, owns: null }

@@ -3,6 +3,7 @@
 package v1beta1
 
 import (
+	resource "k8s.io/apimachinery/pkg/api/resource"
 	kafkav1beta1 "koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
@@ -19,9 +20,19 @@ type AllowedNamespacesApplyConfiguration struct {
 	Owns []kafkav1beta1.NamePrefix `json:"owns,omitempty"`
 	// Prefixes of the topics that KafkaUsers in these namespaces may read.
 	Reads []kafkav1beta1.NamePrefix `json:"reads,omitempty"`
-	// Maximum total number of partitions for the KafkaTopics in each namespace. Existing topics are not affected.
-	// Unlimited by default.
+	// Maximum total number of partitions for each namespace: those of its KafkaTopics, and of the topics that clients
+	// create under its prefixes. Existing topics are not affected. Unlimited by default.
 	MaxPartitions *int32 `json:"maxPartitions,omitempty"`
+	// Maximum number of KafkaUsers in each namespace. Quotas apply per user, so more users mean more traffic. Each
+	// KafkaConnectorSet has one. Existing users are not affected. Unlimited by default.
+	MaxUsers *int32 `json:"maxUsers,omitempty"`
+	// Quotas for the KafkaUsers and KafkaConnectorSets in these namespaces that do not set their own.
+	DefaultQuotas *UserQuotasApplyConfiguration `json:"defaultQuotas,omitempty"`
+	// Highest quotas that they can have. A user that asks for more, or has no quota, gets these.
+	MaxQuotas *UserQuotasApplyConfiguration `json:"maxQuotas,omitempty"`
+	// Storage budget for all replicas of the topics under the prefixes in owns, such as 500Gi. Above it, new topics and
+	// partitions are refused, and the users that write to these topics are throttled. Nothing is deleted.
+	MaxStorage *resource.Quantity `json:"maxStorage,omitempty"`
 }
 
 // AllowedNamespacesApplyConfiguration constructs a declarative configuration of the AllowedNamespaces type for use with
@@ -63,5 +74,37 @@ func (b *AllowedNamespacesApplyConfiguration) WithReads(values ...kafkav1beta1.N
 // If called multiple times, the MaxPartitions field is set to the value of the last call.
 func (b *AllowedNamespacesApplyConfiguration) WithMaxPartitions(value int32) *AllowedNamespacesApplyConfiguration {
 	b.MaxPartitions = &value
+	return b
+}
+
+// WithMaxUsers sets the MaxUsers field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MaxUsers field is set to the value of the last call.
+func (b *AllowedNamespacesApplyConfiguration) WithMaxUsers(value int32) *AllowedNamespacesApplyConfiguration {
+	b.MaxUsers = &value
+	return b
+}
+
+// WithDefaultQuotas sets the DefaultQuotas field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DefaultQuotas field is set to the value of the last call.
+func (b *AllowedNamespacesApplyConfiguration) WithDefaultQuotas(value *UserQuotasApplyConfiguration) *AllowedNamespacesApplyConfiguration {
+	b.DefaultQuotas = value
+	return b
+}
+
+// WithMaxQuotas sets the MaxQuotas field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MaxQuotas field is set to the value of the last call.
+func (b *AllowedNamespacesApplyConfiguration) WithMaxQuotas(value *UserQuotasApplyConfiguration) *AllowedNamespacesApplyConfiguration {
+	b.MaxQuotas = value
+	return b
+}
+
+// WithMaxStorage sets the MaxStorage field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MaxStorage field is set to the value of the last call.
+func (b *AllowedNamespacesApplyConfiguration) WithMaxStorage(value resource.Quantity) *AllowedNamespacesApplyConfiguration {
+	b.MaxStorage = &value
 	return b
 }

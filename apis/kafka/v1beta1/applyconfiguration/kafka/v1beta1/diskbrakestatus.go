@@ -11,6 +11,8 @@ type DiskBrakeStatusApplyConfiguration struct {
 	ProducerByteRate *int64 `json:"producerByteRate,omitempty"`
 	// Which volume is nearly full, and what to do.
 	Message *string `json:"message,omitempty"`
+	// The heaviest writers, who are throttled first, and further than the others.
+	Writers []ThrottledWritersApplyConfiguration `json:"writers,omitempty"`
 }
 
 // DiskBrakeStatusApplyConfiguration constructs a declarative configuration of the DiskBrakeStatus type for use with
@@ -32,5 +34,18 @@ func (b *DiskBrakeStatusApplyConfiguration) WithProducerByteRate(value int64) *D
 // If called multiple times, the Message field is set to the value of the last call.
 func (b *DiskBrakeStatusApplyConfiguration) WithMessage(value string) *DiskBrakeStatusApplyConfiguration {
 	b.Message = &value
+	return b
+}
+
+// WithWriters adds the given value to the Writers field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Writers field.
+func (b *DiskBrakeStatusApplyConfiguration) WithWriters(values ...*ThrottledWritersApplyConfiguration) *DiskBrakeStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithWriters")
+		}
+		b.Writers = append(b.Writers, *values[i])
+	}
 	return b
 }

@@ -32,6 +32,8 @@ type KafkaClusterStatusApplyConfiguration struct {
 	Disruption *DisruptionApplyConfiguration `json:"disruption,omitempty"`
 	// Present while spec.diskBrake throttles producers.
 	DiskBrake *DiskBrakeStatusApplyConfiguration `json:"diskBrake,omitempty"`
+	// Use of the storage budgets in spec.allowedNamespaces.
+	StorageBudgets []StorageBudgetStatusApplyConfiguration `json:"storageBudgets,omitempty"`
 	// Pending changes, with what blocks each and since when. The root cause comes first, followed by its consequences.
 	BlockedBy []BlockedByApplyConfiguration `json:"blockedBy,omitempty"`
 	// The Ready condition, and the conditions that it is derived from.
@@ -131,6 +133,19 @@ func (b *KafkaClusterStatusApplyConfiguration) WithDisruption(value *DisruptionA
 // If called multiple times, the DiskBrake field is set to the value of the last call.
 func (b *KafkaClusterStatusApplyConfiguration) WithDiskBrake(value *DiskBrakeStatusApplyConfiguration) *KafkaClusterStatusApplyConfiguration {
 	b.DiskBrake = value
+	return b
+}
+
+// WithStorageBudgets adds the given value to the StorageBudgets field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the StorageBudgets field.
+func (b *KafkaClusterStatusApplyConfiguration) WithStorageBudgets(values ...*StorageBudgetStatusApplyConfiguration) *KafkaClusterStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithStorageBudgets")
+		}
+		b.StorageBudgets = append(b.StorageBudgets, *values[i])
+	}
 	return b
 }
 

@@ -48,6 +48,9 @@ type KafkaConnectorSetSpecApplyConfiguration struct {
 	Listener *string `json:"listener,omitempty"`
 	// Further ACLs, for connectors that use Kafka in other ways than produce and consume describe.
 	ACLs []ACLApplyConfiguration `json:"acls,omitempty"`
+	// Quotas that all connectors of the set share, per broker. The KafkaCluster's spec.allowedNamespaces can supply
+	// defaults and ceilings. Changes need no restart.
+	Quotas *UserQuotasApplyConfiguration `json:"quotas,omitempty"`
 	// The workers' group, and the prefix of their topics and of the sinks' consumer groups. The namespace must own it.
 	// Defaults to NAMESPACE.NAME. Immutable.
 	GroupID *kafkav1beta1.KafkaName `json:"groupID,omitempty"`
@@ -195,6 +198,14 @@ func (b *KafkaConnectorSetSpecApplyConfiguration) WithACLs(values ...*ACLApplyCo
 		}
 		b.ACLs = append(b.ACLs, *values[i])
 	}
+	return b
+}
+
+// WithQuotas sets the Quotas field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Quotas field is set to the value of the last call.
+func (b *KafkaConnectorSetSpecApplyConfiguration) WithQuotas(value *UserQuotasApplyConfiguration) *KafkaConnectorSetSpecApplyConfiguration {
+	b.Quotas = value
 	return b
 }
 

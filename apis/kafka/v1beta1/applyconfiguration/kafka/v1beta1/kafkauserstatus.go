@@ -23,6 +23,9 @@ type KafkaUserStatusApplyConfiguration struct {
 	// SASL mechanism of the current password: SCRAM-SHA-256 or SCRAM-SHA-512. It alternates with each rotation, so that
 	// the previous password keeps working.
 	SASLMechanism *string `json:"saslMechanism,omitempty"`
+	// The user's quotas, if the KafkaCluster's spec.allowedNamespaces makes them differ from spec.quotas. A storage
+	// budget or the disk brake can lower producerByteRate further.
+	Quotas *UserQuotasApplyConfiguration `json:"quotas,omitempty"`
 	// The Ready condition is True when the credentials work and all ACLs are in effect.
 	Conditions []metav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
@@ -70,6 +73,14 @@ func (b *KafkaUserStatusApplyConfiguration) WithCredentialsIssuedAt(value v1.Tim
 // If called multiple times, the SASLMechanism field is set to the value of the last call.
 func (b *KafkaUserStatusApplyConfiguration) WithSASLMechanism(value string) *KafkaUserStatusApplyConfiguration {
 	b.SASLMechanism = &value
+	return b
+}
+
+// WithQuotas sets the Quotas field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Quotas field is set to the value of the last call.
+func (b *KafkaUserStatusApplyConfiguration) WithQuotas(value *UserQuotasApplyConfiguration) *KafkaUserStatusApplyConfiguration {
+	b.Quotas = value
 	return b
 }
 

@@ -20,6 +20,13 @@ type MetricsApplyConfiguration struct {
 	// Topics to export per-topic traffic metrics for, at three series per topic and broker. Names can contain the *
 	// wildcard. Defaults to none. Changes need no restart.
 	Topics []string `json:"topics,omitempty"`
+	// Users to export byte rates and throttle times for, at four series per user and broker. `kubectl koperator top`
+	// shows them too. The * wildcard matches the names of KafkaUsers, such as payments.* for a namespace. Defaults to
+	// none. Changes need no restart.
+	Users []string `json:"users,omitempty"`
+	// Limits the series of users, on all brokers together. Users are chosen in the order of the list, and then by age,
+	// up to 2,000 of them. Defaults to 50000.
+	MaxUserSeries *int32 `json:"maxUserSeries,omitempty"`
 	// Labels that your Prometheus uses to select PodMonitors. Koperator creates a PodMonitor if the Prometheus Operator
 	// is installed.
 	PodMonitorLabels map[string]kafkav1beta1.LabelValue `json:"podMonitorLabels,omitempty"`
@@ -65,6 +72,24 @@ func (b *MetricsApplyConfiguration) WithTopics(values ...string) *MetricsApplyCo
 	for i := range values {
 		b.Topics = append(b.Topics, values[i])
 	}
+	return b
+}
+
+// WithUsers adds the given value to the Users field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Users field.
+func (b *MetricsApplyConfiguration) WithUsers(values ...string) *MetricsApplyConfiguration {
+	for i := range values {
+		b.Users = append(b.Users, values[i])
+	}
+	return b
+}
+
+// WithMaxUserSeries sets the MaxUserSeries field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MaxUserSeries field is set to the value of the last call.
+func (b *MetricsApplyConfiguration) WithMaxUserSeries(value int32) *MetricsApplyConfiguration {
+	b.MaxUserSeries = &value
 	return b
 }
 
