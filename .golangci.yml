@@ -55,7 +55,7 @@ linters:
           - "!${config-path}/controllers/internal/{owned,tenants,tokenkeys}/*.go"
           - "!${config-path}/controllers/kafkacluster/internal/{admission,brokerconfig,certificates,gate,harness,kube,pvcs,resize}/*.go"
           - "!${config-path}/cruisecontrol/{alerts,client,kafkacluster,operation,session,session/internal/cpu}/*.go"
-          - "!${config-path}/internal/{adminconfig,apply,connect/rest,gauges,grant,namespaces,reconcile,servertime,serving,standstill,statuspage}/*.go"
+          - "!${config-path}/internal/{adminconfig,apply,connect/rest,gauges,grant,jmxexporter/scrape,namespaces,reconcile,servertime,serving,standstill,statuspage,top}/*.go"
           - "!${config-path}/internal/backup/{archive,kafkaclient,restore,runner,segments,store,taskpod,worker}/*.go"
           - "!${config-path}/internal/backup/batch/records.go" # for the codecs of the Kafka client
           - "!${config-path}/internal/{kafka,testenv}/**"
@@ -118,11 +118,13 @@ linters:
           - {pkg: koperator.dev/koperator/internal/backup/worker, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/connect/rest, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/gauges, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/jmxexporter/scrape, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/namespaces, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/servertime, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/serving, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/standstill, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/statuspage, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/top, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/testenv, desc: it does I/O}
         # Pure, but uses the Gateway API and controller-runtime's Object interface.
         gateway:

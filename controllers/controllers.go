@@ -124,7 +124,7 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{},
 		Dial: standstill.Dial, Namespace: namespace, JMXExporterImage: o.JMXExporterImage, DefaultRegistry: o.DefaultRegistry,
 	}
-	page := &statuspage.Page{Reader: mgr.GetClient(), Kafka: kafkaForPage(mgr.GetAPIReader(), pool), Clock: clock.RealClock{}, Guard: endpoints.Guard}
+	page := &statuspage.Page{Reader: mgr.GetClient(), Secrets: mgr.GetAPIReader(), Kafka: kafkaForPage(mgr.GetAPIReader(), pool), Clock: clock.RealClock{}, Guard: endpoints.Guard}
 	return errors.Join(sets.AddTo(mgr, strings.Split(o.Namespaces, ",")), addLag(mgr, pool, o.MaxLagSeries), endpoints.Serve("status page", o.PageAddress, page.Handler()))
 }
 

@@ -140,7 +140,7 @@ func (s *change) returnLease(ctx context.Context) error {
 
 func (s *change) brakeProducers(ctx context.Context) (err error) {
 	s.results.DiskBrake, err = s.config().Brake(ctx)
-	s.results.Unmeasured = s.memory.config.Unmeasured()
+	s.results.Unmeasured, s.results.StorageBudgets = s.memory.config.Unmeasured(), s.config().Budgets()
 	if !slices.Equal(s.snap.NearlyFull, s.memory.config.NearlyFull()) {
 		s.retake(s.snap.Inputs)
 	}

@@ -16,8 +16,10 @@ import (
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/report"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/rollout"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/gauges"
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/usage"
 )
 
 // Metrics of broker-manager, beside those of controller-runtime.
@@ -60,6 +62,21 @@ var (
 	blockedMetric = table.Gauge("koperator_cluster_blocked_since_timestamp_seconds",
 		"Since when the oldest entry of status.blockedBy with this action and reason has been waiting.",
 		"namespace", "name", "action", "reason")
+	storedMetric = table.Gauge("koperator_tenant_stored_bytes",
+		"Size of all replicas of the topics of a namespace, which the label tenant names.",
+		"namespace", "name", "tenant")
+	writtenMetric = table.Gauge("koperator_tenant_written_bytes_per_second",
+		"What producers write to the topics of a namespace, estimated from the growth of their logs.",
+		"namespace", "name", "tenant")
+	budgetMetric = table.Gauge("koperator_storage_budget_bytes",
+		"A maxStorage in spec.allowedNamespaces.",
+		"namespace", "name", "topics")
+	budgetUsedMetric = table.Gauge("koperator_storage_budget_used_bytes",
+		"How much of a storage budget is used.",
+		"namespace", "name", "topics")
+	budgetRateMetric = table.Gauge("koperator_storage_budget_throttle_bytes_per_second",
+		"What each user can write to each broker while its topics are over budget; 0 otherwise.",
+		"namespace", "name", "topics")
 	restartsMetric = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "koperator_node_restarts_total",
 		Help: "Restarts by broker-manager, by reason: Configuration or Repair.",
@@ -76,9 +93,9 @@ var nodePhases = []v1beta1.NodePhase{
 }
 
 // setMetrics shows the result of this pass as metrics.
-func setMetrics(c *snapshot.Cluster, status *v1beta1.KafkaClusterStatus, authorities *authority.Facts, expiries report.Certificates) {
+func setMetrics(c *snapshot.Cluster, status *v1beta1.KafkaClusterStatus, authorities *authority.Facts, expiries report.Certificates, tenants gauges.Series) {
 	series := slices.Concat(statusSeries(status), partitionSeries(c), certificateSeries(c, authorities), customCertificateSeries(c.Resource, expiries),
-		volumeSeries(c), blockedSeries(status.BlockedBy))
+		volumeSeries(c), blockedSeries(status.BlockedBy), tenants)
 	series.Add(stoppedMetric, gauges.OneIf(c.IsStopping()), c.Resource.Name)
 	table.Set(client.ObjectKeyFromObject(c.Resource), series)
 	for _, why := range []string{"Configuration", "Repair"} {
@@ -179,4 +196,18 @@ func blockedSeries(waits []v1beta1.BlockedBy) gauges.Series {
 func forgetMetrics(name types.NamespacedName) {
 	table.Set(name, nil)
 	restartsMetric.DeletePartialMatch(prometheus.Labels{"namespace": name.Namespace, "name": name.Name})
+}
+
+func tenantSeries(namespaces map[string]usage.Use, status *v1beta1.KafkaClusterStatus) (series gauges.Series) {
+	for namespace, use := range namespaces {
+		series.Add(storedMetric, float64(use.Stored), namespace)
+		series.Add(writtenMetric, float64(use.Written), namespace)
+	}
+	for _, b := range status.StorageBudgets {
+		topics := cluster.StorageBudget(b).Topics()
+		series.Add(budgetMetric, float64(b.MaxBytes), topics)
+		series.Add(budgetUsedMetric, float64(b.UsedBytes), topics)
+		series.Add(budgetRateMetric, float64(b.ProducerByteRate), topics)
+	}
+	return series
 }

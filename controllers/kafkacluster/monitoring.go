@@ -35,6 +35,9 @@ func (s *change) applyPodMonitor(ctx context.Context) error {
 	for _, note := range exporter.Notes {
 		s.results.Warnings = append(s.results.Warnings, report.NotePrefix+"spec.metrics.rules: "+note)
 	}
+	if exporter.OmittedUsers != "" {
+		s.results.Warnings = append(s.results.Warnings, report.NotePrefix+exporter.OmittedUsers)
+	}
 	// A cluster that has had no recording rules may have a user's PrometheusRule of that name.
 	rule := jmxexporter.PrometheusRule(kc, exporter.RecordingRules)
 	if _, wasApplied := s.memory.verified[rule.GetKind()]; wasApplied || exporter.RecordingRules != nil {

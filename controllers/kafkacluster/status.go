@@ -37,7 +37,7 @@ func (s *change) report(ctx context.Context) error {
 		results.Slow = slow(client.ObjectKeyFromObject(s.snap.Resource))
 	}
 	status := report.Status(s.survey(), results)
-	setMetrics(s.snap, status, s.shared.certificates.Authorities(), results.Expiries)
+	setMetrics(s.snap, status, s.shared.certificates.Authorities(), results.Expiries, tenantSeries(s.memory.config.Namespaces(), status))
 	err := s.writeStatus(ctx, status)
 	s.Again(s.nextPass(status))
 	return err
@@ -78,12 +78,13 @@ var eventPolicy = reconcile.EventPolicy{Quiet: []string{
 // announce emits Events for what has changed in the status.
 func (s *change) announce(before, after *v1beta1.KafkaClusterStatus) {
 	switch {
-	case before.DiskBrake.Rate() == after.DiskBrake.Rate():
+	case before.DiskBrake.Rate() == after.DiskBrake.Rate() && semantic.Equal(before.DiskBrake.HeaviestWriters(), after.DiskBrake.HeaviestWriters()):
 	case after.DiskBrake == nil:
 		s.api.Event("ProducersReleased", "Brake", "producers are no longer throttled")
 	default:
 		s.api.Events(nil).Emit(corev1.EventTypeWarning, "ProducersSlowed", "Brake", "%s", after.DiskBrake.Message)
 	}
+	s.announceBudgets(before, after)
 	for _, condition := range after.Conditions {
 		policy := eventPolicy
 		policy.LogOnly = condition.Type == v1beta1.ConditionReplicasInSync    // it changes with every restart

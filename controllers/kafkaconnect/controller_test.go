@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -16,6 +17,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/connect"
 	pass "koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/semantic"
 	"koperator.dev/koperator/internal/testenv"
 	"koperator.dev/koperator/internal/testenv/mockconnect"
 )
@@ -322,5 +324,18 @@ func TestAConflictOverTheStatusIsRetriedWithoutAnError(t *testing.T) {
 	result, err := w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("cdc")})
 	if err != nil || result.RequeueAfter == 0 || result.RequeueAfter > pass.FirstRetry {
 		t.Errorf("got %+v, %v", result, err)
+	}
+}
+
+func TestQuotasReachTheUserWithoutARestart(t *testing.T) {
+	w := newWorld(t)
+	w.deploy()
+	w.Told("")
+	for _, quotas := range []*v1beta1.UserQuotas{{ProducerByteRate: new(resource.MustParse("5Mi")), RequestPercentage: 50}, nil} {
+		w.edit(func(spec *v1beta1.KafkaConnectorSetSpec) { spec.Quotas = quotas })
+		w.runFor(time.Minute)
+		if got, restarts := w.user().Spec.Quotas, w.Told("WorkerRestarting"); !semantic.Equal(got, quotas) || len(restarts) > 0 {
+			t.Errorf("got %+v and %q, want %+v", got, restarts, quotas)
+		}
 	}
 }

@@ -5,6 +5,7 @@ package kafkatopic
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -19,6 +20,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/availability"
 	"koperator.dev/koperator/controllers/internal/replication"
 	"koperator.dev/koperator/controllers/internal/tenants"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/semantic"
@@ -76,7 +78,11 @@ func clusterMatters(old, obj client.Object) bool {
 	}
 	before, after := old.(*v1beta1.KafkaCluster), obj.(*v1beta1.KafkaCluster)
 	return isReachable(before) != isReachable(after) || isAvailable(before) != isAvailable(after) ||
-		!semantic.Equal(replication.Reported(before), replication.Reported(after))
+		!semantic.Equal(replication.Reported(before), replication.Reported(after)) || !slices.EqualFunc(before.Status.StorageBudgets, after.Status.StorageBudgets, isEquallyExceeded)
+}
+
+func isEquallyExceeded(a, b v1beta1.StorageBudgetStatus) bool {
+	return cluster.StorageBudget(a).IsExceeded() == cluster.StorageBudget(b).IsExceeded()
 }
 
 func isReachable(kc *v1beta1.KafkaCluster) bool {

@@ -2,44 +2,72 @@ package kafkatopic
 
 import (
 	"cmp"
+	"context"
+	"fmt"
 	"strconv"
+	"sync"
+
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
+	accounting "koperator.dev/koperator/internal/usage"
 )
 
+// whyOverBudget says why a topic can get no further replica. It is the zero value for one that needs none, or is getting them already.
+func (s *scope) whyOverBudget(t *topic, p plan) reconcile.Problem {
+	addsReplicas := t.actual != nil && t.Spec.ReplicationFactor > t.actual.Replicas && !t.actual.IsCopying && t.Status.DesiredReplicationFactor == 0
+	grows := p.create != nil || p.partitions > 0 || addsReplicas
+	if !grows || t.Namespace == s.name.Namespace || len(s.cluster.Status.StorageBudgets) == 0 {
+		return reconcile.Problem{}
+	}
+	budget := cluster.TightestBudget(s.cluster, cluster.PrefixesOf(s.cluster).Of(t.name))
+	if !budget.IsExceeded() {
+		return reconcile.Problem{}
+	}
+	return reconcile.Problemf("OverBudget", "%s, so they get no new partitions or replicas: %s", budget, cluster.HowToFreeBudget)
+}
+
 // limitPartitions enforces each namespace's partition limit. The oldest KafkaTopics come first, and existing partitions are kept.
-func (s *scope) limitPartitions() {
-	var used map[string]int32
-	byDefault := s.defaultPartitions()
+func (s *scope) limitPartitions(ctx context.Context) {
+	count := sync.OnceValues(func() (accounting.Partitions, error) { return s.countPartitions(ctx) })
+	added, byDefault := map[string]int32{}, s.defaultPartitions()
 	for _, t := range s.topics {
 		limit, more := t.maxPartitions, t.morePartitions(byDefault)
 		if !t.isOwner || t.refused || limit == 0 || more == 0 {
 			continue
 		}
-		if used == nil {
-			used = s.usedPartitions()
+		existing, err := count()
+		used := existing.Of(t.Namespace, s.permissions[t.Namespace].Rights) + added[t.Namespace]
+		switch {
+		case err != nil:
+			t.withholdPartitions()
+			t.fail(reasonUnreachable, fmt.Errorf("cannot count the partitions in Kafka: %w", err))
+		case used+more > limit:
+			t.withholdPartitions()
+			t.refuse("TooManyPartitions", "namespace %s has %d partitions, and the KafkaCluster's spec.allowedNamespaces limits it to %d: cannot add %d more", t.Namespace, used, limit, more)
+		default:
+			added[t.Namespace] += more
 		}
-		if used[t.Namespace]+more > limit {
-			if t.plan.partitions = 0; t.plan.create != nil {
-				t.plan = plan{} // if another client creates the topic, it is not ours
-			}
-			t.refuse("TooManyPartitions", "namespace %s has %d partitions, and the KafkaCluster's spec.allowedNamespaces limits it to %d: cannot add %d more", t.Namespace, used[t.Namespace], limit, more)
-			continue
-		}
-		used[t.Namespace] += more
 	}
 }
 
-// usedPartitions counts the partitions that each namespace has.
-func (s *scope) usedPartitions() map[string]int32 {
-	used := map[string]int32{}
+func (t *topic) withholdPartitions() {
+	if t.plan.partitions = 0; t.plan.create != nil {
+		t.plan = plan{} // if another client creates the topic, it is not ours
+	}
+}
+
+func (s *scope) countPartitions(ctx context.Context) (accounting.Partitions, error) {
+	managers := map[string]string{}
 	for _, t := range s.skipped {
-		used[t.Namespace] += s.existing[nameOf(t)].Partitions
+		managers[nameOf(t)] = t.Namespace
 	}
 	for _, t := range s.topics {
-		if t.isOwner && t.actual != nil {
-			used[t.Namespace] += t.actual.Partitions
+		if t.isOwner {
+			managers[t.name] = t.Namespace
 		}
 	}
-	return used
+	described, err := s.admin.Describe(ctx)
+	return accounting.CountPartitions(s.cluster, described.Partitions, managers), err
 }
 
 // morePartitions is how many partitions a plan adds.

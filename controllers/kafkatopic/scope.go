@@ -259,7 +259,7 @@ func (s *scope) planChanges(ctx context.Context) error {
 	}
 	s.holdCreations(ctx)
 	s.recallRefusals()
-	s.limitPartitions()
+	s.limitPartitions(ctx)
 	// All steps are about the same topics, so that nothing counts as done that was left for the next pass.
 	s.turn = s.takeTurns(slices.DeleteFunc(slices.Clone(s.topics), func(t *topic) bool { return t.refused || !t.isDue() }))
 	return nil
@@ -276,6 +276,9 @@ func (s *scope) planOf(ctx context.Context, t *topic) plan {
 			}
 		}
 		p := planFor(t.name, s.specOf(t), t.actual, known, s.brokers)
+		if overBudget := s.whyOverBudget(t, p); overBudget.Reason != "" {
+			return planUnless(overBudget, t.name, s.specOf(t), t.actual, known, s.brokers)
+		}
 		if t.isLosing && p.lowers && !t.actual.IsCopying { // soon no KafkaTopic could restore min.insync.replicas
 			losing := pass.Problem{Reason: reasonChanging, Message: "no replicas are added because the namespace is losing permission to manage the topic: check the namespace's labels"}
 			p = planUnless(losing, t.name, s.specOf(t), t.actual, known, s.brokers)

@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -257,4 +258,45 @@ func (a *countingAdmin) CreateACLs(ctx context.Context, acls []kafka.ACL) error 
 func (a *countingAdmin) SetPasswords(ctx context.Context, passwords []kafka.Password) error {
 	a.requests.Add(1)
 	return a.Admin.SetPasswords(ctx, passwords)
+}
+
+// BenchmarkUsersFollowADefault changes the default quota of 2,000 users in 200 namespaces, and waits until a real Kafka has it for all.
+func BenchmarkUsersFollowADefault(b *testing.B) {
+	w := newTeam(b, v1beta1.AllowedNamespaces{})
+	w.broker(0)
+	w.real = (&node{world: w.world, dir: b.TempDir(), ports: map[string]int{}}).start()
+	for i := range benchUsers {
+		if i%10 == 0 {
+			w.namespace = w.NewNamespace("pay-")
+		}
+		w.member(fmt.Sprint("ours-", i))
+	}
+	defer w.startManager()()
+	for w.countReady() < benchUsers {
+		time.Sleep(250 * time.Millisecond)
+	}
+	for rate := int64(1 << 20); b.Loop(); rate += 1024 {
+		w.editCluster(func(spec *v1beta1.KafkaClusterSpec) {
+			spec.AllowedNamespaces[0].DefaultQuotas = writing(fmt.Sprint(rate))
+		})
+		for count := 0; count < benchUsers; time.Sleep(100 * time.Millisecond) {
+			quotas, err := w.real.Quotas(w)
+			w.Must(err)
+			maps.DeleteFunc(quotas, func(_ string, q map[string]float64) bool { return q[kafka.ProducerByteRate] != float64(rate) })
+			count = len(quotas)
+		}
+		b.StopTimer()
+		w.awaitStatusQuotas(rate)
+		b.StartTimer()
+	}
+}
+
+func (w *world) awaitStatusQuotas(rate int64) {
+	for isBehind := true; isBehind; time.Sleep(time.Second) {
+		users := &v1beta1.KafkaUserList{}
+		w.Must(w.r.Client.List(w, users, client.UnsafeDisableDeepCopy))
+		isBehind = slices.ContainsFunc(users.Items, func(u v1beta1.KafkaUser) bool {
+			return u.Spec.ClusterRef.Namespace == w.Namespace && (u.Status.Quotas == nil || u.Status.Quotas.ProducerByteRate.Value() != rate)
+		})
+	}
 }

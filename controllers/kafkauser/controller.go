@@ -20,6 +20,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/semantic"
 	"koperator.dev/koperator/internal/servertime"
 )
 
@@ -79,6 +80,9 @@ func clusterMatters(old, obj client.Object) bool {
 	if before.DiskBrake.Rate() != after.DiskBrake.Rate() {
 		return true
 	}
+	if !semantic.Equal(before.DiskBrake.HeaviestWriters(), after.DiskBrake.HeaviestWriters()) || !semantic.Equal(before.StorageBudgets, after.StorageBudgets) {
+		return true
+	}
 	return isReachable(before) != isReachable(after) || startsAuthorizer(before) != startsAuthorizer(after) || !slices.EqualFunc(before.ExternalListeners, after.ExternalListeners, func(a, b v1beta1.ExternalListenerStatus) bool {
 		return a.Name == b.Name && a.Bootstrap == b.Bootstrap
 	})
@@ -120,6 +124,7 @@ var steps = []pass.Step[*scope]{
 	{Name: "revoking the access of deleted users", Run: (*scope).revokeDeleted},
 	{Name: "protecting existing passwords", Run: (*scope).protectPasswords},
 	{Name: "registering finalizers", Run: (*scope).registerFinalizers},
+	{Name: "throttling writers", Run: (*scope).throttleWriters},
 	{Name: "following the disk brake", Run: (*scope).followBrake},
 	{Name: "comparing ACLs and quotas", Run: (*scope).compare},
 	{Name: "checking the metadata log", Run: (*scope).holdCreations},

@@ -139,7 +139,7 @@ func (s *scope) changeQuotas(ctx context.Context) error {
 		return nil
 	}
 	err := s.admin.AlterQuotas(ctx, changes)
-	audit.Quotas(changes).Log(s.cluster, "QuotasChanged", "changed quotas to follow their KafkaUsers and the disk brake", err)
+	audit.Quotas(changes).Log(s.cluster, "QuotasChanged", "changed quotas to follow their KafkaUsers, their namespaces' limits and the disk brake", err)
 	return s.recordError(err, users)
 }
 

@@ -1,6 +1,7 @@
 package kafkauser
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -49,7 +50,7 @@ func (s *scope) findOverriddenQuotas(ctx context.Context) {
 		case found == nil && reported != nil:
 			u.overridden = reported.Message
 		case len(found) > 0 && u.name != "" && s.permissions[u.Namespace].Admitted:
-			u.overridden = whyOverridden(s.cluster, u.name, quotasOf(u.Spec.Quotas), found)
+			u.overridden = whyOverridden(s.cluster, u.name, quotasOf(cmp.Or(u.terms.quotas, u.Spec.Quotas)), found)
 		}
 	}
 }
@@ -84,7 +85,9 @@ func (s *scope) readClientQuotas(ctx context.Context) {
 	}
 }
 
-func (u *user) hasQuotas() bool { return u.Spec.Quotas != nil && !u.isDeleted() }
+func (u *user) hasQuotas() bool {
+	return cmp.Or(u.terms.quotas, u.Spec.Quotas) != nil && !u.isDeleted()
+}
 
 func (u *user) reportQuotas(conditions reconcile.Conditions) {
 	if u.overridden == "" {

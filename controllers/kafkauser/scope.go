@@ -105,6 +105,7 @@ type user struct {
 	locked  bool
 	problem pass.Problem
 	fails   bool
+	terms   terms
 	// overridden describes a quota that Kafka prefers to the user's; empty if there is none.
 	overridden string
 	// warnings are for the message of a ready user.
@@ -168,6 +169,7 @@ type memory struct {
 	brake int64
 	// clientQuotas are those that Kafka last reported.
 	clientQuotas clientQuotas
+	partitions   partitionCount
 
 	authorities     authority.Authorities
 	authoritiesFrom time.Time
@@ -240,13 +242,14 @@ func (r *Reconciler) observe(ctx context.Context, name types.NamespacedName) (*s
 	s.readPermissions(ctx)
 	s.reservePrincipals(ctx)
 	s.nameUsers()
+	s.findTerms(ctx)
 	s.findOverriddenQuotas(ctx)
 	inputs, hashes := s.inputs(), map[string]string{}
 	for namespace, own := range s.permissions {
 		hashes[namespace] = hashOf(own.String())
 	}
 	for _, u := range s.all {
-		u.from = fmt.Sprint(u.Generation, u.Annotations[v1beta1.AnnotationRotate], inputs, hashes[u.Namespace], u.name, u.overridden, s.heldBy(u))
+		u.from = fmt.Sprint(u.Generation, u.Annotations[v1beta1.AnnotationRotate], inputs, hashes[u.Namespace], u.name, u.overridden, s.heldBy(u), u.terms.fingerprint())
 		u.changed = s.unrevoked[u.name] || u.hasChanged(s.memory.settled, s.now)
 		u.lost = s.memory.settled[u.UID].lost
 	}
@@ -450,6 +453,7 @@ func (s *scope) resolve(u *user) {
 	if u.wanted, refused = accessOf(&u.Spec, u.name, own.Rights); len(refused) > 0 {
 		u.problem = pass.Problem{Reason: "RightsNotAllowed", Message: describeRefused(refused, s.cluster, u.Namespace)}
 	}
+	u.terms.applyTo(&u.wanted, u.name)
 	if s.noAuthority != "" {
 		u.fail("ClusterNotReady", errors.New(s.noAuthority))
 	}

@@ -147,11 +147,11 @@ func withPlaceholders(a jmxrules.Attribute) string {
 func TestRealKafkaAttributes(t *testing.T) {
 	a := startAgents(t)
 	attributes := a.attributes()
-	own, err := kafkaRules(withRules("orders").Spec.Metrics, nil)
+	own, err := kafkaRules(withRules("orders").Spec.Metrics, Users{}, nil)
 	a.must(err)
 	a.requirePredicted(own, attributes)
 
-	text, err := json.Marshal(must(kafkaRules(withRules().Spec.Metrics, must(jmxrules.Parse([]byte(untyped))))))
+	text, err := json.Marshal(must(kafkaRules(withRules().Spec.Metrics, Users{}, must(jmxrules.Parse([]byte(untyped))))))
 	a.must(err)
 	a.requirePredicted(must(jmxrules.Parse(text)), attributes)
 

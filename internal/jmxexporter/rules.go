@@ -88,17 +88,18 @@ func ParseCustom(text []byte, metrics *v1beta1.Metrics) (*jmxrules.Config, error
 }
 
 // kafkaRules puts Koperator's rules before the user's, which may be nil.
-func kafkaRules(metrics *v1beta1.Metrics, custom *jmxrules.Config) (*jmxrules.Config, error) {
+func kafkaRules(metrics *v1beta1.Metrics, users Users, custom *jmxrules.Config) (*jmxrules.Config, error) {
 	config, err := Kafka.rules()
 	if err != nil || metrics == nil {
 		return config, err
 	}
 	config.IncludeObjectNames = append(config.IncludeObjectNames, topicBeans(metrics.Topics)...)
+	users.addTo(config, custom != nil)
 	if custom == nil {
 		return config, nil
 	}
 	for i := range config.Rules { // other topics are left to the user's rules
-		config.Rules[i].Pattern = strings.Replace(config.Rules[i].Pattern, "topic=(.+)", "topic=("+topicPattern(metrics.Topics)+")", 1)
+		config.Rules[i].Pattern = strings.Replace(config.Rules[i].Pattern, "topic=(.+)", "topic=("+alternatives(metrics.Topics, "[^,>]*")+")", 1)
 	}
 	claimed, err := intruders(metrics, custom)
 	for _, c := range claimed {
@@ -123,10 +124,11 @@ func topicBeans(topics []string) (beans []jmxrules.ObjectName) {
 	return beans
 }
 
-func topicPattern(topics []string) string {
-	patterns := make([]string, len(topics))
-	for i, topic := range topics {
-		patterns[i] = strings.ReplaceAll(regexp.QuoteMeta(topic), `\*`, "[^,>]*")
+// alternatives is a regular expression for any of the names, with wildcard for each *.
+func alternatives(names []string, wildcard string) string {
+	patterns := make([]string, len(names))
+	for i, name := range names {
+		patterns[i] = strings.ReplaceAll(regexp.QuoteMeta(name), `\*`, wildcard)
 	}
 	return strings.Join(patterns, "|")
 }

@@ -23,7 +23,7 @@ func withRules(topics ...string) *v1beta1.KafkaCluster {
 
 func contentOf(t *testing.T, kc *v1beta1.KafkaCluster, custom []byte, current map[string][]byte) *Content {
 	t.Helper()
-	content, err := SecretContent(kc, custom, current, begin, rand.Reader)
+	content, err := SecretContent(kc, Users{}, custom, current, begin, rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -49,7 +49,7 @@ type Content struct {
 
 // SecretContent keeps the current credentials if usable, because agents do not reload them. custom is the text that spec.metrics.rules
 // refers to, or nil if it cannot be read.
-func SecretContent(kc *v1beta1.KafkaCluster, custom []byte, current map[string][]byte, now time.Time, random io.Reader) (*Content, error) {
+func SecretContent(kc *v1beta1.KafkaCluster, users Users, custom []byte, current map[string][]byte, now time.Time, random io.Reader) (*Content, error) {
 	password, err := passwordOf(current, random)
 	if err != nil {
 		return nil, fmt.Errorf("generating a password: %w", err)
@@ -62,7 +62,7 @@ func SecretContent(kc *v1beta1.KafkaCluster, custom []byte, current map[string][
 		corev1.BasicAuthUsernameKey: []byte(username), corev1.BasicAuthPasswordKey: []byte(password),
 		keystoreKey: keystore, authorityKey: authorities,
 	}}
-	if err := c.addKafka(kc, c.chooseRules(kc.Spec.Metrics, custom, current[customKey])); err != nil {
+	if err := c.addKafka(kc, users, c.chooseRules(kc.Spec.Metrics, custom, current[customKey])); err != nil {
 		return nil, err
 	}
 	cruiseControl, err := CruiseControl.rules()
@@ -92,8 +92,8 @@ func (c *Content) chooseRules(metrics *v1beta1.Metrics, wanted, last []byte) *jm
 	return config
 }
 
-func (c *Content) addKafka(kc *v1beta1.KafkaCluster, custom *jmxrules.Config) error {
-	config, err := kafkaRules(kc.Spec.Metrics, custom)
+func (c *Content) addKafka(kc *v1beta1.KafkaCluster, users Users, custom *jmxrules.Config) error {
+	config, err := kafkaRules(kc.Spec.Metrics, users, custom)
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ func secretAt(t *testing.T, current map[string][]byte, now time.Time) map[string
 	t.Helper()
 	kc := &v1beta1.KafkaCluster{}
 	kc.Name = "orders"
-	content, err := SecretContent(kc, nil, current, now, rand.Reader)
+	content, err := SecretContent(kc, Users{}, nil, current, now, rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}

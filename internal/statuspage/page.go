@@ -24,6 +24,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/jmxexporter/scrape"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/serving"
@@ -37,6 +38,9 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{"tone": to
 // Page is the status page.
 type Page struct {
 	Reader client.Reader
+	// Secrets and Dialer reach the brokers' exporters, as for a top.Sampler.
+	Secrets client.Reader
+	Dialer  func(ctx context.Context) scrape.Dialer
 	// Kafka returns a client that is needed until ctx ends.
 	Kafka func(ctx context.Context, kc *v1beta1.KafkaCluster) (kafka.Admin, error)
 	Clock clock.PassiveClock
@@ -51,6 +55,7 @@ type Page struct {
 // Handler serves the page. All links are relative, so it works below any path.
 func (p *Page) Handler() http.Handler {
 	p.surveys.recent = cache.NewLRUExpireCacheWithClock(maxSurveys, p.Clock)
+	p.surveys.samplers = cache.NewLRUExpireCacheWithClock(maxSurveys, p.Clock)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", p.show)
 	mux.HandleFunc("POST /session", setSession)
@@ -194,7 +199,7 @@ func (v *visit) readCluster(ctx context.Context) error {
 	if view.Adjustments.Err = cmp.Or(v.may(ctx, "list", "kafkaadjustments", kc.Namespace, ""), err); view.Adjustments.Err == nil {
 		view.Adjustments = Adjustments(adjustments)
 	}
-	view.Operations = v.readOperations(ctx)
+	view.Operations, view.Top = v.readOperations(ctx), v.readTop(ctx, kc, view.Kafka.sample)
 	v.Cluster = view
 	return nil
 }

@@ -244,3 +244,20 @@ func TestVisitorOfOneNamespaceAmongMany(t *testing.T) {
 	w.open("?namespace="+w.Namespace).shows(http.StatusOK, "orders Not ready")
 	w.open("?namespace="+neighbor.Namespace).shows(http.StatusOK, "no KafkaClusters that you may list")
 }
+
+func TestHeaviestUsers(t *testing.T) {
+	w := newWorld(t)
+	store := func(bytes int64) {
+		w.kafka.Edit(func(s *kafkafake.State) {
+			s.LogDirs[103][0].Partitions, s.LogDirs[103][0].Sizes = []kafka.TopicPartition{{Topic: "payments"}}, []int64{bytes}
+		})
+		w.Clock.Step(surveyAge + time.Second)
+	}
+	store(0)
+	w.signIn().shows(http.StatusOK, "Heaviest users", "Not shown")
+	store(11 << 20)
+	w.Allow("joe", "get", v1beta1.GroupVersion.Group, "kafkaclusters")
+	w.Allow("joe", "list", v1beta1.GroupVersion.Group, "kafkatopics")
+	w.Allow("joe", "list", v1beta1.GroupVersion.Group, "kafkausers")
+	w.submit(w.Token("joe")).shows(http.StatusOK, "Heaviest users", w.Namespace+" 1 MiB/s", "payments 1 MiB/s - 33 MiB", "spec.metrics.users")
+}

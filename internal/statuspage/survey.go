@@ -3,7 +3,6 @@ package statuspage
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/top"
 )
 
 const (
@@ -23,8 +23,8 @@ const (
 )
 
 type surveys struct {
-	recent  *cache.LRUExpireCache
-	running singleflight.Group
+	recent, samplers *cache.LRUExpireCache
+	running          singleflight.Group
 }
 
 // survey is what only Kafka can tell.
@@ -38,6 +38,7 @@ type survey struct {
 	Disks      usage
 
 	brokers map[int32]*load
+	sample  top.Sample
 }
 
 // load is what a broker has.
@@ -92,9 +93,9 @@ func (p *Page) askKafka(ctx context.Context, kc *v1beta1.KafkaCluster) *survey {
 		return &survey{Err: err}
 	}
 	s := surveyOf(described)
-	dirs, err := admin.LogDirs(ctx, slices.DeleteFunc(slices.Sorted(maps.Keys(described.Brokers)), func(id int32) bool { return !described.Serves(id) }))
+	sample, dirs, err := p.samplerOf(kc).Sample(ctx, kc, admin, &described)
 	s.addVolumes(dirs)
-	s.Err = err
+	s.sample, s.Err = sample, err
 	return s
 }
 

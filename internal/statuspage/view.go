@@ -11,6 +11,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/top"
 )
 
 // headline is a cluster in one line.
@@ -44,6 +45,7 @@ type clusterView struct {
 	Blocked     Excerpt[v1beta1.BlockedBy]
 	Operations  Excerpt[*v1beta1.CruiseControlOperation]
 	Adjustments Excerpt[Adjustment]
+	Top         top.Report
 }
 
 type node struct {

@@ -4,6 +4,8 @@
 // halved while producers, or a single user, would fill a volume within an hour. A sudden cut
 // would stall clients for minutes: Kafka mutes a client until its 11-second average fits the quota, even if that is lifted.
 //
+// The heaviest writers are throttled first, and everybody's quota falls only if that is not enough. Storage budgets take the same steps.
+//
 // Only what producers write counts as growth. No quota slows a replica that catches up or moves, or the other files of a shared disk.
 package brake
 
@@ -18,6 +20,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/internal/usage"
 )
 
 const (
@@ -47,6 +50,8 @@ type Gauge struct {
 	first, last time.Time
 	// unseen are the brokers that have not responded since the first sample, for up to knownFor. Their volumes may be full.
 	unseen []int32
+	// lowered is the sample at which the quota of heavy writers was last lowered.
+	lowered int
 }
 
 // See records a sample: the volumes of the brokers that responded, and the IDs of those that did not.
@@ -64,7 +69,7 @@ func (g *Gauge) See(volumes []Volume, silent []int32, now time.Time) {
 			g.volumes = slices.Insert(g.volumes, at, v)
 		}
 		before := g.volumes[at]
-		v.intake = perSecond(v.Logs-before.Logs, now.Sub(before.seen))
+		v.intake = usage.PerSecond(v.Logs-before.Logs, max(now.Sub(before.seen), Step))
 		v.growth = [2]int64{min(v.Writes, v.intake), before.growth[0]}
 		gains[v.Broker] += v.growth[0]
 		most = max(most, gains[v.Broker])
@@ -98,8 +103,7 @@ func (g *Gauge) NearlyFull() (found []Volume) {
 // RunningOut returns the names of a broker's volumes that were about to fill when they were last measured.
 func (g *Gauge) RunningOut(broker int32) (names []string) {
 	for _, v := range g.volumes {
-		isRunningOut := v.percent() >= runningOutPercent || v.Free < v.intake*int64(runningOutWithin.Seconds())
-		if v.Broker == broker && isRunningOut {
+		if v.Broker == broker && v.isRunningOut() {
 			names = append(names, v.Name)
 		}
 	}
@@ -107,7 +111,7 @@ func (g *Gauge) RunningOut(broker int32) (names []string) {
 }
 
 // Next returns the brake's next state, or nil to release it. rate is the current quota, or 0 if the brake is released.
-func (g *Gauge) Next(spec *v1beta1.DiskBrake, rate int64) *v1beta1.DiskBrakeStatus {
+func (g *Gauge) Next(spec *v1beta1.DiskBrake, rate int64, writers Writers) *v1beta1.DiskBrakeStatus {
 	if spec == nil {
 		return nil
 	}
@@ -117,18 +121,30 @@ func (g *Gauge) Next(spec *v1beta1.DiskBrake, rate int64) *v1beta1.DiskBrakeStat
 		if rate == 0 || len(g.unseen) == 0 {
 			return nil
 		}
-		return &v1beta1.DiskBrakeStatus{ProducerByteRate: max(rate, least), Message: fmt.Sprintf(
+		return &v1beta1.DiskBrakeStatus{ProducerByteRate: max(rate, least), Writers: writers.Throttled, Message: fmt.Sprintf(
 			"producers stay throttled for up to %.0f minutes, because broker %d is not reporting its disk usage", knownFor.Minutes(), g.unseen[0])}
 	}
 	v := slices.MinFunc(full, func(a, b Volume) int { return cmp.Compare(a.Free, b.Free) })
-	if rate = g.step(full, max(roundUp(v.budget()), least), rate); rate == 0 {
+	ceiling := max(roundUp(v.budget()), least)
+	heavy, isEnough := g.throttleHeaviest(full, writers, least, ceiling)
+	sparesOthers := isEnough && len(heavy) > 0 && !slices.ContainsFunc(full, Volume.isRunningOut)
+	if next := g.step(full, ceiling, rate); next > rate || !sparesOthers {
+		rate = next
+	}
+	if rate == 0 {
 		return nil
 	}
 	effect := "so producers are throttled"
 	if rate < least && v.fillsSoon() {
 		effect = "and fills within an hour although producers are throttled"
 	}
-	return throttled(v.String()+", "+effect, max(rate, least), v.HowToMakeRoom()+", or move or delete data")
+	rate = max(rate, least)
+	if len(heavy) > 0 && heavy[0].ProducerByteRate < rate {
+		effect = fmt.Sprintf("so %s, and other producers", describe(heavy))
+	}
+	status := throttled(v.String()+", "+effect, rate, v.HowToMakeRoom()+", or move or delete data")
+	status.Writers = heavy
+	return status
 }
 
 // needsBrake reports whether a volume engages the brake, or holds it. A shared disk can be nearly full of other files for years, so it
@@ -167,8 +183,8 @@ func ForReserves(c *inventory.Cluster) (strictest *v1beta1.DiskBrakeStatus) {
 }
 
 // EndsRelease reports whether a volume with a released reserve has room again.
-func EndsRelease(v *inventory.Volume, usage Volume) bool {
-	return v != nil && v.PVC != nil && v.Reserve().Released && usage.percent() < NearlyFullPercent-slack
+func EndsRelease(v *inventory.Volume, measured Volume) bool {
+	return v != nil && v.PVC != nil && v.Reserve().Released && measured.percent() < NearlyFullPercent-slack
 }
 
 // Stricter returns the brake with the lower rate, or a if they are equal. Nil is no brake.

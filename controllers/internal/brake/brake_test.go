@@ -39,7 +39,7 @@ func TestSteps(t *testing.T) {
 				volumes = append(volumes, Volume{Broker: 100, Name: "a", Size: 100 << 30, Free: (100 - used) << 30, Logs: used << 30, Writes: 1 << 30})
 			}
 			gauge.See(volumes, nil, now)
-			rate, now = gauge.Next(spec, rate).Rate(), now.Add(Step)
+			rate, now = gauge.Next(spec, rate, Writers{}).Rate(), now.Add(Step)
 			rates = append(rates, rate>>20)
 		}
 		if !slices.Equal(rates, c.rates) {
@@ -59,7 +59,7 @@ func TestBrakeFollowsMeasuredGrowth(t *testing.T) {
 			v.Writes = 3 * users * int64(Limit(float64(total/users/6), rate))
 			v.Free, v.Logs = v.Free-v.Writes*stepSeconds, v.Logs+v.Writes*stepSeconds
 			gauge.See([]Volume{v}, nil, now)
-			rate, now = gauge.Next(spec, rate).Rate(), now.Add(Step)
+			rate, now = gauge.Next(spec, rate, Writers{}).Rate(), now.Add(Step)
 		}
 		if v.percent() > 95 || v.percent() < 89 {
 			t.Errorf("with %d users, after an hour %s: want it to fill slowly", users, v)
@@ -75,7 +75,7 @@ func TestPreallocationHidesNoGrowth(t *testing.T) {
 		gauge.See([]Volume{{Broker: 100, Name: "a", Size: 100 << 30, Free: 10 << 30, Logs: 80<<30 + i<<28, Writes: 1 << 28 / stepSeconds}}, nil, now)
 		now = now.Add(Step)
 	}
-	if got := gauge.Next(spec, rate).Rate(); got != rate/2 {
+	if got := gauge.Next(spec, rate, Writers{}).Rate(); got != rate/2 {
 		t.Errorf("got a rate of %d, want %d: the logs fill the volume in ten minutes", got, rate/2)
 	}
 }
@@ -86,7 +86,7 @@ func TestNewProcessKeepsTheBrakeOfASharedDisk(t *testing.T) {
 	gauge.See([]Volume{{Broker: 100, Name: "a", Size: 500 << 30, Free: 48 << 30, Shared: Share{"kind-worker", 1 << 30}}}, nil, time.Unix(0, 0))
 	const want = "volume a of broker 100 shares a disk of worker node kind-worker that has 48 GiB free, so producers are throttled to 16Mi bytes " +
 		"per second: free space on that disk, or move or delete data"
-	if got := gauge.Next(spec, 16<<20); got == nil || got.Message != want {
+	if got := gauge.Next(spec, 16<<20, Writers{}); got == nil || got.Message != want {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -97,11 +97,11 @@ func TestBrakeOutlastsAnOutage(t *testing.T) {
 	gauge, now := Gauge{}, time.Unix(0, 0)
 	gauge.See([]Volume{{Broker: 100, Size: 100, Free: 1}}, nil, now)
 	gauge.See(nil, []int32{100}, now.Add(time.Hour))
-	if gauge.Next(spec, 1<<20) == nil || gauge.Next(spec, 0) != nil {
+	if gauge.Next(spec, 1<<20, Writers{}) == nil || gauge.Next(spec, 0, Writers{}) != nil {
 		t.Error("the brake moves, although nothing is known")
 	}
 	gauge.See([]Volume{{Broker: 100, Size: 200, Free: 101}}, nil, now.Add(time.Hour+Step))
-	if got := gauge.Next(spec, 1<<20); got != nil {
+	if got := gauge.Next(spec, 1<<20, Writers{}); got != nil {
 		t.Errorf("the volume has grown: %+v", got)
 	}
 }
@@ -129,6 +129,9 @@ func TestQuotasOfOthersComeBack(t *testing.T) {
 	step(400, 400)
 	if users.Quotas()[desired.NodeUser][rateKey] != unlimited {
 		t.Error("the metrics reporter is slowed down")
+	}
+	if users.Quotas()[desired.AdminUser][rateKey] != unlimited {
+		t.Error("restores are slowed down")
 	}
 	step(0, 500)
 	step(400, 400)

@@ -16,8 +16,8 @@ const (
 // unlimited is the quota that exempts a user from the default.
 const unlimited = 1 << 40
 
-// exempt are the users whose records Cruise Control needs to move data off a full volume.
-var exempt = []string{desired.NodeUser, desired.CruiseControlUser}
+// exempt are Koperator's own users. They restore topics, and write what Cruise Control needs to move data off a full volume.
+var exempt = []string{desired.NodeUser, desired.AdminUser, desired.CruiseControlUser, desired.CruiseControlManagerUser}
 
 // RateIn is the rate that the brake allows, given the quotas of desired.BrakeUser; 0 if it is released.
 func RateIn(state map[string]float64) int64 { return int64(state[rateKey]) }
@@ -50,6 +50,18 @@ func Changes(have kafka.Quotas, rate int64) map[string]kafka.QuotaChange {
 			e.set(user, rateKey, exemption)
 		}
 	}
+	return e.changes
+}
+
+// MeterChanges give a placeholder user byte rate quotas, or remove them. Brokers measure each user only while any user has one.
+func MeterChanges(have kafka.Quotas, measuresUsers bool) map[string]kafka.QuotaChange {
+	var quota float64
+	if measuresUsers {
+		quota = unlimited
+	}
+	e := edit{have, map[string]kafka.QuotaChange{}}
+	e.set(desired.MeterUser, kafka.ProducerByteRate, quota)
+	e.set(desired.MeterUser, kafka.ConsumerByteRate, quota)
 	return e.changes
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/usage"
 )
 
 const (
@@ -37,7 +38,7 @@ type model struct {
 	fetchRate int64
 	isAway    bool
 
-	meter Meter
+	meter usage.Meter
 	gauge Gauge
 	steps int
 	rate  int64
@@ -165,7 +166,7 @@ func (m *model) decide() {
 		volumes = append(volumes, v)
 	}
 	m.gauge.See(volumes, nil, now)
-	m.rate = m.gauge.Next(&v1beta1.DiskBrake{UsedPercent: 85, MinProducerByteRate: resource.NewQuantity(16<<10, resource.BinarySI)}, m.rate).Rate()
+	m.rate = m.gauge.Next(&v1beta1.DiskBrake{UsedPercent: 85, MinProducerByteRate: resource.NewQuantity(16<<10, resource.BinarySI)}, m.rate, Writers{}).Rate()
 }
 
 // run returns the least and the mean share of their demand that producers could write.

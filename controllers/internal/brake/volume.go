@@ -9,6 +9,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/usage"
 )
 
 // Volume is how full a volume of a broker is, in bytes.
@@ -39,7 +40,7 @@ type Share struct {
 }
 
 // VolumeOf describes a working log directory of a broker.
-func VolumeOf(n *inventory.Node, dir *kafka.LogDir, writes Writes) Volume {
+func VolumeOf(n *inventory.Node, dir *kafka.LogDir, writes usage.Writes) Volume {
 	v := Volume{Broker: n.ID, Name: cluster.VolumeOfLogDir(dir.Path), Size: dir.TotalBytes, Free: dir.UsableBytes, Logs: dir.Bytes, Writes: writes.To(dir)}
 	if known := n.Volume(v.Name); known != nil && known.SharesDisk(v.Size) {
 		v.Shared = Share{Worker: n.WorkerName(), Claimed: new(known.Requested()).Value()}
@@ -72,6 +73,11 @@ func (v Volume) isShared() bool { return v.Shared != Share{} }
 func (v Volume) budget() int64 { return v.Free / int64(horizon.Seconds()) }
 
 func (v Volume) fillsSoon() bool { return v.growth[0] > v.budget() }
+
+// isRunningOut leaves no time for patience.
+func (v Volume) isRunningOut() bool {
+	return v.percent() >= runningOutPercent || v.Free < v.intake*int64(runningOutWithin.Seconds())
+}
 
 // isNearBudget is false if twice the rate would leave a margin. It uses two samples, because throttled producers write in bursts.
 func (v Volume) isNearBudget() bool { return 4*slices.Max(v.growth[:]) > v.budget() }

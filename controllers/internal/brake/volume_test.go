@@ -59,7 +59,7 @@ func TestRemovedVolumesHoldNoBrake(t *testing.T) {
 		gauge.See([]brake.Volume{{Broker: test.broker, Name: test.volume, Size: 100, Free: 5}}, nil, c.Now)
 		gauge.See(nil, nil, c.Now.Add(brake.Step))
 		gauge.ForgetRemoved(c.Snapshot().Cluster)
-		if got := gauge.Next(spec, 1<<20); (got != nil) != test.holds {
+		if got := gauge.Next(spec, 1<<20, brake.Writers{}); (got != nil) != test.holds {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
@@ -72,7 +72,7 @@ func TestSharedDiskIsReleasedStepByStep(t *testing.T) {
 	for i := range 3 {
 		gauge.See([]brake.Volume{{Name: "a", Size: 500 << 30, Free: 48 << 30, Shared: brake.Share{Worker: "w", Claimed: 1 << 30}}}, nil, time.Unix(int64(15*i), 0))
 	}
-	if got := gauge.Next(spec, 16<<10).Rate(); got != 32<<10 {
+	if got := gauge.Next(spec, 16<<10, brake.Writers{}).Rate(); got != 32<<10 {
 		t.Errorf("the quota is %d", got)
 	}
 }

@@ -23,6 +23,12 @@ const (
 	BrakeUser = userPrefix + "brake"
 	// CruiseControlUser is Cruise Control's user name. It is a super user only if the authorizer has no ACLs.
 	CruiseControlUser = userPrefix + cruiseControlProgram
+	// AdminUser is the user name of broker-manager, the plugin and restores.
+	AdminUser = userPrefix + adminProgram
+	// CruiseControlManagerUser is cruisecontrol-manager's user name.
+	CruiseControlManagerUser = userPrefix + cruiseControlManagerProgram
+	// MeterUser is a placeholder user whose quotas make brokers measure every user.
+	MeterUser = userPrefix + "meter"
 
 	principalPrefix = "User:" + userPrefix
 	userPrefix      = " koperator-"

@@ -3,6 +3,7 @@ package brokerconfig
 import (
 	"context"
 	"errors"
+	"maps"
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -22,12 +23,13 @@ const (
 // brakeMemory lacks the brake's rate, which is read from Kafka for each decision.
 type brakeMemory struct {
 	gauge brake.Gauge
-	meter brake.Meter
 	// status is the result of the last decision.
 	status            *v1beta1.DiskBrakeStatus
 	measured, decided time.Time
 	// isOff means that neither the spec nor Kafka has a brake.
 	isOff bool
+	// measuresUsers means that Kafka has the quotas that spec.metrics.users needs.
+	measuresUsers bool
 	// unmeasured are the brokers that were serving, and reported no usage, when it was last measured.
 	unmeasured []int32
 }
@@ -52,10 +54,16 @@ func (p Pass) Brake(ctx context.Context) (_ *v1beta1.DiskBrakeStatus, err error)
 	case p.Kafka == nil || !p.Any(isServingBroker):
 	case p.isBrakeDue(reserve):
 		err = p.adjustBrake(ctx, reserve)
-	case p.API.Clock.Since(m.measured).Abs() >= idleSampleInterval, m.isOff && len(p.NearlyFull) > 0 && p.isStepOver(m.measured):
-		err = p.measureVolumes(ctx, false)
+	case p.API.Clock.Since(m.measured).Abs() >= idleSampleInterval, m.isOff && p.needsEachStep() && p.isStepOver(m.measured):
+		_, err = p.measureVolumes(ctx, false)
 	}
 	return m.status, err
+}
+
+func (p Pass) needsEachStep() bool { return len(p.NearlyFull) > 0 || p.hasBudgets() }
+
+func (p Pass) measuresUsers() bool {
+	return p.Resource.Spec.Metrics != nil && len(p.Resource.Spec.Metrics.Users) > 0
 }
 
 func isServingBroker(n *snapshot.Node) bool { return n.Broker && n.State.Serves() }
@@ -64,7 +72,7 @@ func (p Pass) isBrakeDue(reserve *v1beta1.DiskBrakeStatus) bool {
 	switch m := &p.Memory.brake; {
 	case brake.Stricter(m.status, reserve) != m.status:
 		return true
-	case m.isOff && p.Resource.Spec.DiskBrake == nil:
+	case m.isOff && p.Resource.Spec.DiskBrake == nil && m.measuresUsers == p.measuresUsers():
 		return p.API.Clock.Since(m.decided).Abs() >= leftoverBrakeInterval
 	default:
 		return p.isStepOver(m.decided)
@@ -82,7 +90,8 @@ func (p Pass) isStepOver(begin time.Time) bool {
 
 func (p Pass) adjustBrake(ctx context.Context, reserve *v1beta1.DiskBrakeStatus) error {
 	m, spec := &p.Memory.brake, p.Resource.Spec.DiskBrake
-	if err := p.measureVolumes(ctx, spec != nil); err != nil {
+	writers, err := p.measureVolumes(ctx, spec != nil)
+	if err != nil {
 		return err
 	}
 	quotas, err := p.Admin.Quotas(ctx)
@@ -90,43 +99,50 @@ func (p Pass) adjustBrake(ctx context.Context, reserve *v1beta1.DiskBrakeStatus)
 		return err
 	}
 	before := brake.RateIn(quotas[desired.BrakeUser])
-	next := brake.Stricter(reserve, m.gauge.Next(spec, before))
+	writers.Throttled = m.status.HeaviestWriters()
+	measured := m.gauge.Next(spec, before, writers)
+	next := brake.Stricter(reserve, measured).DeepCopy()
+	if next != nil {
+		next.Writers = measured.HeaviestWriters()
+	}
 	m.decided, m.isOff = p.API.Clock.Now(), spec == nil && before == 0 && next == nil // a change whose answer is lost may be a step too
 	if !m.isOff {
 		p.API.Again(brake.Step)
 	}
-	if changes := brake.Changes(quotas, next.Rate()); len(changes) > 0 {
+	changes := brake.Changes(quotas, next.Rate())
+	maps.Copy(changes, brake.MeterChanges(quotas, p.measuresUsers()))
+	if len(changes) > 0 {
 		if err := p.Admin.AlterQuotas(ctx, changes); err != nil {
 			return err
 		}
 	}
-	m.status = next
+	m.status, m.measuresUsers = next, p.measuresUsers()
 	return nil
 }
 
 // measureVolumes needs only one broker to answer, because the volumes of the others keep filling. Unless isRequired, it needs none.
-func (p Pass) measureVolumes(ctx context.Context, isRequired bool) (failures error) {
+func (p Pass) measureVolumes(ctx context.Context, isRequired bool) (_ brake.Writers, failures error) {
 	m := &p.Memory.brake
 	m.measured = p.API.Clock.Now() // the time of the sample, because a dead broker delays the result but not the others' answers
 	dirs, err := p.Admin.LogDirs(ctx, p.IDs(isServingBroker))
 	reconcile.LogOutcome(ctx, "measuring volumes", err)
 	m.unmeasured = p.IDs(func(n *snapshot.Node) bool { _, hasAnswered := dirs[n.ID]; return isServingBroker(n) && !hasAnswered })
 	if len(dirs) == 0 && isRequired {
-		return err
+		return brake.Writers{}, err
 	}
 	var volumes []brake.Volume
-	writes := m.meter.Read(p.Kafka.Partitions, dirs, m.measured)
+	writers := p.account(ctx, dirs, m.measured)
 	for _, n := range p.Nodes {
 		for _, dir := range dirs[n.ID] {
 			if dir.Err == nil && dir.TotalBytes > 0 {
-				volumes = append(volumes, brake.VolumeOf(n.Node, &dir, writes))
+				volumes = append(volumes, brake.VolumeOf(n.Node, &dir, writers.Writes))
 			}
 		}
 	}
 	silent := p.IDs(func(n *snapshot.Node) bool { _, hasAnswered := dirs[n.ID]; return n.Broker && !hasAnswered })
 	m.gauge.See(volumes, silent, m.measured)
 	m.gauge.ForgetRemoved(p.Cluster.Cluster)
-	if len(p.Memory.NearlyFull()) > 0 {
+	if len(p.Memory.NearlyFull()) > 0 || p.hasBudgets() {
 		p.API.Again(brake.Step)
 	}
 	for _, usage := range volumes {
@@ -134,5 +150,5 @@ func (p Pass) measureVolumes(ctx context.Context, isRequired bool) (failures err
 			failures = errors.Join(failures, p.API.Annotate(ctx, v.PVC, inventory.AnnotationReleaseReserve, ""))
 		}
 	}
-	return failures
+	return writers, failures
 }

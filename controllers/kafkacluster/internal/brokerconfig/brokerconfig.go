@@ -39,6 +39,7 @@ type Memory struct {
 	files          reconcile.NodeCache[fileInputs, struct{}]
 	refusedCordons reconcile.NodeCache[string, refusal]
 	brake          brakeMemory
+	accounts       accounts
 	checks         map[int32]*effective.Check
 
 	tieringCheckedAt time.Time

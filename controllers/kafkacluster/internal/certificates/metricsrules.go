@@ -14,11 +14,13 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// ExporterFacts are what follows from spec.metrics.rules, besides the exporter's Secret.
+// ExporterFacts are what follows from spec.metrics, besides the exporter's Secret.
 type ExporterFacts struct {
 	// RecordingRules is a rule file for Prometheus, or nil.
 	RecordingRules  []byte
 	Warnings, Notes []string
+	// OmittedUsers is empty if spec.metrics.users is within its limit.
+	OmittedUsers string
 }
 
 // Exporter is nil until the exporter's Secret has been checked.

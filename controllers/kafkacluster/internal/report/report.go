@@ -53,10 +53,11 @@ type Results struct {
 	// ListenerProblems say which listeners keep old certificates or keys. Overdue are those that have failed to reload.
 	ListenerProblems, Overdue []string
 	// UnusableCA says why the CA that the spec names cannot be used.
-	UnusableCA string
-	Expiries   Certificates
-	Lease      grant.Grant
-	DiskBrake  *v1beta1.DiskBrakeStatus
+	UnusableCA     string
+	Expiries       Certificates
+	Lease          grant.Grant
+	DiskBrake      *v1beta1.DiskBrakeStatus
+	StorageBudgets []v1beta1.StorageBudgetStatus
 	// Unmeasured are the brokers that did not report their disk usage when they were last asked.
 	Unmeasured []int32
 	// Slow has the symptom of each slow broker.
@@ -83,6 +84,7 @@ func Status(s *rollout.Survey, results Results) *v1beta1.KafkaClusterStatus {
 	status := &v1beta1.KafkaClusterStatus{
 		ObservedGeneration: s.Resource.Generation, ObservedAdjustments: cluster.Adjustments(s.Resource), ClusterID: s.ClusterID,
 		Quorum: quorumStatus(s.Quorum), Nodes: make([]v1beta1.NodeStatus, len(s.Nodes)), BlockedBy: r.blockedBy(), DiskBrake: r.DiskBrake,
+		StorageBudgets: r.StorageBudgets,
 	}
 	for i, n := range s.Nodes {
 		if status.Nodes[i] = r.nodeStatus(n); status.Nodes[i].RestartReason != "" {

@@ -122,6 +122,9 @@ func (in Inputs) User(connectors []Wanted, kept []v1beta1.ACL) (*v1beta1ac.Kafka
 	for _, acl := range acls {
 		spec.WithACLs(configurationOf(acl))
 	}
+	if q := in.Set.Spec.Quotas; q != nil {
+		spec.WithQuotas(quotasOf(q))
+	}
 	user := v1beta1ac.KafkaUser(connect.Name(in.Set), in.Set.Namespace).WithLabels(labelsOf(in.Set)).WithOwnerReferences(ownerOf(in.Set)).WithSpec(spec)
 	return user, in.checkGrantable(in.Set.Spec.ACLs).About("spec.acls")
 }
@@ -159,4 +162,15 @@ func configurationOf(acl v1beta1.ACL) *v1beta1ac.ACLApplyConfiguration {
 		c.WithPermission(acl.Permission)
 	}
 	return c
+}
+
+func quotasOf(q *v1beta1.UserQuotas) *v1beta1ac.UserQuotasApplyConfiguration {
+	quotas := &v1beta1ac.UserQuotasApplyConfiguration{ProducerByteRate: q.ProducerByteRate, ConsumerByteRate: q.ConsumerByteRate}
+	if q.RequestPercentage != 0 {
+		quotas.WithRequestPercentage(q.RequestPercentage)
+	}
+	if q.ControllerMutationRate != 0 {
+		quotas.WithControllerMutationRate(q.ControllerMutationRate)
+	}
+	return quotas
 }

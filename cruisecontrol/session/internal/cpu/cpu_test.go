@@ -38,7 +38,7 @@ func mockExporter(t *testing.T) Scraper {
 	t.Helper()
 	kc := &v1beta1.KafkaCluster{}
 	kc.Name = "orders"
-	content, err := jmxexporter.SecretContent(kc, nil, nil, time.Now(), rand.Reader)
+	content, err := jmxexporter.SecretContent(kc, jmxexporter.Users{}, nil, nil, time.Now(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package brake
+package usage
 
 import (
 	"testing"
@@ -37,7 +37,7 @@ func TestMeterFollowsOneInSyncReplica(t *testing.T) {
 			for id, bytes := range s.sizes {
 				dirs[id] = []kafka.LogDir{{Partitions: stored, Sizes: []int64{bytes}}}
 			}
-			writes, now = meter.Read(partitions, dirs, now), now.Add(Step)
+			writes, now = meter.Read(partitions, dirs, now), now.Add(15*time.Second)
 		}
 		if got := writes.To(&kafka.LogDir{Partitions: stored}); got != c.want {
 			t.Errorf("%s: got %d bytes per second, want %d", name, got, c.want)

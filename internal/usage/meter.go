@@ -1,4 +1,5 @@
-package brake
+// Package usage derives what topics and namespaces store and write from the sizes of the replicas. It is pure.
+package usage
 
 import (
 	"iter"
@@ -40,7 +41,7 @@ func (m *Meter) Read(partitions []kafka.Partition, dirs map[int32][]kafka.LogDir
 				continue
 			}
 			if before, wasRead := m.readings[name]; wasRead && before.broker == id {
-				writes[name] = perSecond(bytes-before.bytes, now.Sub(m.last))
+				writes[name] = PerSecond(bytes-before.bytes, now.Sub(m.last))
 			}
 			isLeader := isKnown && p.Leader == id // a follower can lag and catch up within the ISR
 			if _, isRead := readings[name]; isLeader || !isRead {
@@ -60,6 +61,53 @@ func (w Writes) To(dir *kafka.LogDir) (rate int64) {
 	return rate
 }
 
+// AtBusiestLeader returns the most that producers write to the chosen topics on one broker, which is where quotas apply.
+func (w Writes) AtBusiestLeader(partitions []kafka.Partition, isChosen func(topic string) bool) (most int64) {
+	byLeader := map[int32]int64{}
+	for i := range partitions {
+		p := &partitions[i]
+		if rate := w[kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}]; rate > 0 && isChosen(p.Topic) {
+			byLeader[p.Leader] += rate
+			most = max(most, byLeader[p.Leader])
+		}
+	}
+	return most
+}
+
+// Use is what one or more topics store in all their replicas, in bytes, and what producers write to them per second.
+type Use struct{ Stored, Written int64 }
+
+// Topics returns the use of each topic in the last sample. Each replica counts as one in-sync replica's size, so that neither a broker that
+// is down nor a rebalance changes the result.
+func (m *Meter) Topics(c *kafka.Cluster, writes Writes) map[string]Use {
+	adding := make(map[kafka.TopicPartition]int, len(c.Reassignments))
+	for _, r := range c.Reassignments {
+		adding[r.TopicPartition] = len(r.Adding)
+	}
+	topics := map[string]Use{}
+	for i := range c.Partitions {
+		p := &c.Partitions[i]
+		name, use := kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}, topics[p.Topic]
+		use.Stored += m.readings[name].bytes * int64(len(p.Replicas)-adding[name])
+		use.Written += writes[name]
+		topics[p.Topic] = use
+	}
+	return topics
+}
+
+// Sum adds up the topics that have the same key.
+func Sum(topics map[string]Use, keyOf func(topic string) string) map[string]Use {
+	sums := map[string]Use{}
+	for name, use := range topics {
+		key := keyOf(name)
+		sums[key] = Use{Stored: sums[key].Stored + use.Stored, Written: sums[key].Written + use.Written}
+	}
+	return sums
+}
+
+// HasSample reports whether the next Read can return writes.
+func (m *Meter) HasSample() bool { return m.readings != nil }
+
 func replicaSizes(dirs []kafka.LogDir) iter.Seq2[kafka.TopicPartition, int64] {
 	return func(yield func(kafka.TopicPartition, int64) bool) {
 		for i := range dirs {
@@ -72,7 +120,7 @@ func replicaSizes(dirs []kafka.LogDir) iter.Seq2[kafka.TopicPartition, int64] {
 	}
 }
 
-// perSecond is zero if retention has deleted more than was written.
-func perSecond(gained int64, elapsed time.Duration) int64 {
-	return int64(float64(max(gained, 0)) / max(elapsed, Step).Seconds())
+// PerSecond is zero if retention has deleted more than was written.
+func PerSecond(gained int64, elapsed time.Duration) int64 {
+	return int64(float64(max(gained, 0)) / max(elapsed, time.Second).Seconds())
 }

@@ -1,0 +1,77 @@
+package brake
+
+import (
+	"slices"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/usage"
+)
+
+// The quota of a team that is over budget falls to a minimum. That halves with every few points that the team grows anyway, because quotas
+// add up over its users and brokers.
+const (
+	defaultMinimum, lowestMinimum = 512 << 10, 16 << 10
+	pointsPerHalving              = 5
+)
+
+// Sample is what the topics use.
+type Sample struct {
+	Topics     map[string]usage.Use
+	Partitions []kafka.Partition
+	// Writes is nil in the first sample.
+	Writes usage.Writes
+}
+
+// NextBudgets returns status.storageBudgets after one more step.
+func NextBudgets(kc *v1beta1.KafkaCluster, before []v1beta1.StorageBudgetStatus, s Sample) (next []v1beta1.StorageBudgetStatus) {
+	budgets := cluster.BudgetsInSpec(kc)
+	if len(budgets) == 0 {
+		return nil
+	}
+	reported := map[string]cluster.StorageBudget{}
+	for _, b := range before {
+		reported[cluster.StorageBudget(b).Topics()] = cluster.StorageBudget(b)
+	}
+	prefixes := cluster.PrefixesOf(kc)
+	byPrefix := usage.Sum(s.Topics, prefixes.Of)
+	for _, b := range budgets {
+		last := reported[b.Topics()]
+		for _, prefix := range b.Prefixes {
+			b.UsedBytes += byPrefix[prefix].Stored
+		}
+		switch isOver := b.Percent() >= 100 || last.IsExceeded() && b.Percent() >= 100-slack; {
+		case !isOver:
+		case s.Writes == nil:
+			b.ProducerByteRate = last.ProducerByteRate
+		case last.IsExceeded():
+			b.ProducerByteRate = max(last.ProducerByteRate/2, minimumFor(kc, b))
+		default:
+			rate := s.Writes.AtBusiestLeader(s.Partitions, func(topic string) bool { return slices.Contains(b.Prefixes, prefixes.Of(topic)) })
+			b.ProducerByteRate = max(roundUp(rate/2), minimumFor(kc, b))
+		}
+		if !isNews(last, b) {
+			b.UsedBytes = last.UsedBytes
+		}
+		next = append(next, v1beta1.StorageBudgetStatus(b))
+	}
+	return next
+}
+
+func minimumFor(kc *v1beta1.KafkaCluster, b cluster.StorageBudget) int64 {
+	minimum := int64(defaultMinimum)
+	if kc.Spec.DiskBrake != nil {
+		minimum = kc.Spec.DiskBrake.MinProducerByteRate.Value()
+	}
+	return max(minimum>>(max(b.Percent()-100, 0)/pointsPerHalving), lowestMinimum)
+}
+
+// isNews reports whether a use is worth writing to the status of the cluster, and of all the team's KafkaUsers.
+func isNews(last, b cluster.StorageBudget) bool {
+	if last.MaxBytes != b.MaxBytes || last.IsExceeded() != b.IsExceeded() {
+		return true
+	}
+	drift := max(b.UsedBytes-last.UsedBytes, last.UsedBytes-b.UsedBytes)
+	return b.IsNear() && !last.IsNear() || drift >= slack*b.MaxBytes/100
+}
