@@ -217,7 +217,7 @@ simulate: ## Simulate random faults. FOR=10m sets the duration, SEED=n replays a
 .PHONY: bench
 bench: ## Run the benchmarks that need no Kafka.
 	$(call step,benchmarks)
-	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./controllers/... ./cruisecontrol/... ./envoy/... ./internal/backup/runner ./internal/kafka ./internal/placement ./test/simulation
+	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./cmd/koperator ./controllers/... ./cruisecontrol/... ./envoy/... ./internal/backup/runner ./internal/kafka ./internal/placement ./test/simulation
 
 .PHONY: bench-cluster
 bench-cluster: ## Measure a rolling restart, failures, many small moves and the proxy's overhead on the local Kubernetes. BENCH=TestFailoverTimes runs one.

@@ -45,7 +45,7 @@ func newCommand() *cobra.Command {
 	command.AddCommand(statusCommand(k), pageCommand(k), export, migrateCommand(k), adoptCommand(k), releaseCommand(k))
 	command.AddCommand(whyCommand(k), diffCommand(k), logsCommand(k), bundleCommand(k))
 	command.AddCommand(restartCommand(k), pauseCommand(k), resumeCommand(k), approveCommand(k), rebalanceCommand(k), offsetsCommand(k))
-	command.AddCommand(stopCommand(k), startCommand(k))
+	command.AddCommand(stopCommand(k), startCommand(k), topCommand(k))
 	command.AddCommand(unsetCommand(k), recoverQuorumCommand(k), backupCommand(k), restoreCommand(k), pluginImageCommand())
 	return command
 }

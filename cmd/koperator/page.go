@@ -52,7 +52,7 @@ func (c *connection) servePage(ctx context.Context, port uint16, out io.Writer) 
 	if err != nil {
 		return err
 	}
-	page := &statuspage.Page{Reader: c, Kafka: c.kafkaOf, Clock: clock.RealClock{}, Namespace: c.namespace}
+	page := &statuspage.Page{Reader: c, Secrets: c, Kafka: c.kafkaOf, Dialer: c.forwarder, Clock: clock.RealClock{}, Namespace: c.namespace}
 	secret, mux := "/"+rand.Text(), http.NewServeMux()
 	mux.Handle(secret+"/", http.StripPrefix(secret, page.Handler()))
 	fmt.Fprintf(out, "Open http://%s%s/ in your browser. Press Ctrl+C to stop.\n", listener.Addr(), secret)

@@ -77,6 +77,11 @@ func statusOf(kc *v1beta1.KafkaCluster, adjustments []*v1beta1.KafkaAdjustment, 
 	if brake := kc.Status.DiskBrake; brake != nil {
 		root.add("disk brake: %s", brake.Message)
 	}
+	for _, status := range kc.Status.StorageBudgets {
+		if budget := cluster.StorageBudget(status); budget.IsNear() {
+			root.add("%s", budget)
+		}
+	}
 	s.addRollout(&root)
 	s.addBlocked(&root, s.blocked(nil))
 	s.addNodes(&root)
