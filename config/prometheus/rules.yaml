@@ -352,6 +352,26 @@ spec:
         summary: "The disk brake of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} is throttling producers"
         description: "A volume is nearly full, so each user can write only {{ $value | humanize1024 }}B per second to each broker. status.diskBrake names the volume."
         runbook: docs/runbooks.md#kafkaproducersslowed
+    - alert: KafkaStorageBudgetNear
+      expr: |
+        max by (namespace, name, topics) (koperator_storage_budget_used_bytes / koperator_storage_budget_bytes) >= 0.8
+        unless on (namespace, name, topics) koperator_storage_budget_throttle_bytes_per_second > 0
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: "The topics {{ $labels.topics }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} use {{ $value | humanizePercentage }} of their storage budget"
+        description: "At 100%, their writers are throttled. To see the largest topics, run kubectl koperator top {{ $labels.name }} -n {{ $labels.namespace }} --sort-by stored."
+        runbook: docs/runbooks.md#kafkastoragebudgetnear
+    - alert: KafkaStorageBudgetExceeded
+      expr: |
+        max by (namespace, name, topics) (koperator_storage_budget_throttle_bytes_per_second) > 0
+        unless on (namespace, name) koperator_cluster_stopped == 1
+      for: 1m
+      labels: {severity: critical}
+      annotations:
+        summary: "The topics {{ $labels.topics }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} are over their storage budget"
+        description: "Each of their writers can write only {{ $value | humanize1024 }}B per second to each broker, and new topics and partitions are refused."
+        runbook: docs/runbooks.md#kafkastoragebudgetexceeded
     # Ready is Unknown for a stopped cluster and during the first copy. It is True with a checkpoint from an hour ago only if
     # broker-manager has stopped updating it.
     - alert: KafkaBackupFailing
@@ -601,6 +621,26 @@ spec:
         summary: "A network thread of node {{ $labels.brokerId }} of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} is busy more than 80% of the time"
         description: "These threads also do the TLS encryption. Raise num.network.threads, or add CPU."
         runbook: docs/runbooks.md#kafkanetworkthreadsbusy
+    # A broker keeps each ID in its heap for a day, once for each partition. The sum does not change when replicas move, and the
+    # maximum looks past a restart.
+    - alert: KafkaProducerIDSurge
+      expr: |
+        sum by (namespace, kafka_cr) (kafka_server_replicamanager_produceridcount{kafka_cr!=""}) > 100000
+        > 2 * sum by (namespace, kafka_cr) (max_over_time(kafka_server_replicamanager_produceridcount{kafka_cr!=""}[1h] offset 1h))
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        summary: "The producer IDs in KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} have doubled within an hour, to {{ $value | humanize }}"
+        description: "An application may be creating a producer for each record. The brokers can run out of heap."
+        runbook: docs/runbooks.md#kafkaproduceridsurge
+    - alert: KafkaLateTransactions
+      expr: sum by (namespace, kafka_cr) (kafka_server_replicamanager_partitionswithlatetransactionscount{kafka_cr!=""}) > 0
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: "Partitions of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr }} have a transaction that is open beyond its maximum timeout"
+        description: "Consumers with read_committed cannot read past it, and compaction stops there."
+        runbook: docs/runbooks.md#kafkalatetransactions
     - alert: KafkaMetricsDown
       expr: |
         max by (namespace, kafka_cr, brokerId) (up{kafka_cr!="", brokerId!=""}) == 0

@@ -89,6 +89,11 @@ var cluster = board{"cluster", "Cluster", clusterAnd(), []panel{
 	graph("Disk brake (0 while producers are not slowed down)", throughput,
 		line{"limit for each user on each broker", highest("koperator_cluster_disk_brake_bytes_per_second", ofCluster, "")}),
 	graph("Restarts by Koperator in the last hour", count, line{"{{why}}", "sum by (why) (increase(koperator_node_restarts_total{" + ofCluster + "}[1h]))"}),
+	graph("Written by namespace", throughput, line{"{{tenant}}", "topk(10, " + highest("koperator_tenant_written_bytes_per_second", ofCluster, "tenant") + ")"}),
+	graph("Stored by namespace", bytes, line{"{{tenant}}", "topk(10, " + highest("koperator_tenant_stored_bytes", ofCluster, "tenant") + ")"}),
+	graph("Storage budgets", ratio, line{"{{topics}}",
+		"topk(10, " + highest("koperator_storage_budget_used_bytes", ofCluster, "topics") + " / " + highest("koperator_storage_budget_bytes", ofCluster, "topics") + ")"}),
+	graph("Traffic by user (needs spec.metrics.users)", throughput, line{"{{user}} {{quota}}", "topk(10, " + sum("kafka_server_quota_byte_rate", ofPods, "user, quota") + ")"}),
 }}
 
 func byNode(expr string) line { return line{"{{brokerId}}", expr} }

@@ -1909,6 +1909,182 @@ data:
             },
             "overrides": []
           }
+        },
+        {
+          "type": "timeseries",
+          "id": 15,
+          "targets": [
+            {
+              "expr": "topk(10, max by (tenant) (koperator_tenant_written_bytes_per_second{namespace=\"$namespace\", name=\"$cluster\"}))",
+              "legendFormat": "{{tenant}}",
+              "refId": "A"
+            }
+          ],
+          "title": "Written by namespace",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 0,
+            "y": 36
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "",
+              "sort": ""
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "binBps",
+              "min": 0,
+              "custom": {}
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 16,
+          "targets": [
+            {
+              "expr": "topk(10, max by (tenant) (koperator_tenant_stored_bytes{namespace=\"$namespace\", name=\"$cluster\"}))",
+              "legendFormat": "{{tenant}}",
+              "refId": "A"
+            }
+          ],
+          "title": "Stored by namespace",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 12,
+            "y": 36
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "",
+              "sort": ""
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "bytes",
+              "min": 0,
+              "custom": {}
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 17,
+          "targets": [
+            {
+              "expr": "topk(10, max by (topics) (koperator_storage_budget_used_bytes{namespace=\"$namespace\", name=\"$cluster\"}) / max by (topics) (koperator_storage_budget_bytes{namespace=\"$namespace\", name=\"$cluster\"}))",
+              "legendFormat": "{{topics}}",
+              "refId": "A"
+            }
+          ],
+          "title": "Storage budgets",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 0,
+            "y": 44
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "",
+              "sort": ""
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "percentunit",
+              "min": 0,
+              "custom": {}
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 18,
+          "targets": [
+            {
+              "expr": "topk(10, sum by (user, quota) (kafka_server_quota_byte_rate{namespace=\"$namespace\", kafka_cr=\"$cluster\"}))",
+              "legendFormat": "{{user}} {{quota}}",
+              "refId": "A"
+            }
+          ],
+          "title": "Traffic by user (needs spec.metrics.users)",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 12,
+            "x": 12,
+            "y": 44
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "",
+              "sort": ""
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "binBps",
+              "min": 0,
+              "custom": {}
+            },
+            "overrides": []
+          }
         }
       ],
       "templating": {

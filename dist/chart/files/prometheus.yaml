@@ -589,6 +589,34 @@ spec:
       for: 2m
       labels:
         severity: critical
+    - alert: KafkaStorageBudgetNear
+      annotations:
+        description: At 100%, their writers are throttled. To see the largest topics,
+          run kubectl koperator top {{ $labels.name }} -n {{ $labels.namespace }}
+          --sort-by stored.
+        runbook: docs/runbooks.md#kafkastoragebudgetnear
+        summary: The topics {{ $labels.topics }} of KafkaCluster {{ $labels.namespace
+          }}/{{ $labels.name }} use {{ $value | humanizePercentage }} of their storage
+          budget
+      expr: |
+        max by (namespace, name, topics) (koperator_storage_budget_used_bytes / koperator_storage_budget_bytes) >= 0.8
+        unless on (namespace, name, topics) koperator_storage_budget_throttle_bytes_per_second > 0
+      for: 5m
+      labels:
+        severity: warning
+    - alert: KafkaStorageBudgetExceeded
+      annotations:
+        description: Each of their writers can write only {{ $value | humanize1024
+          }}B per second to each broker, and new topics and partitions are refused.
+        runbook: docs/runbooks.md#kafkastoragebudgetexceeded
+        summary: The topics {{ $labels.topics }} of KafkaCluster {{ $labels.namespace
+          }}/{{ $labels.name }} are over their storage budget
+      expr: |
+        max by (namespace, name, topics) (koperator_storage_budget_throttle_bytes_per_second) > 0
+        unless on (namespace, name) koperator_cluster_stopped == 1
+      for: 1m
+      labels:
+        severity: critical
     - alert: KafkaBackupFailing
       annotations:
         description: A restore could lose recent records. To see the cause, run kubectl
@@ -883,6 +911,31 @@ spec:
       expr: min by (namespace, kafka_cr, brokerId) (avg_over_time(kafka_network_processor_idlepercent{kafka_cr!=""}[5m]))
         < 0.2
       for: 15m
+      labels:
+        severity: warning
+    - alert: KafkaProducerIDSurge
+      annotations:
+        description: An application may be creating a producer for each record. The
+          brokers can run out of heap.
+        runbook: docs/runbooks.md#kafkaproduceridsurge
+        summary: The producer IDs in KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr
+          }} have doubled within an hour, to {{ $value | humanize }}
+      expr: |
+        sum by (namespace, kafka_cr) (kafka_server_replicamanager_produceridcount{kafka_cr!=""}) > 100000
+        > 2 * sum by (namespace, kafka_cr) (max_over_time(kafka_server_replicamanager_produceridcount{kafka_cr!=""}[1h] offset 1h))
+      for: 10m
+      labels:
+        severity: warning
+    - alert: KafkaLateTransactions
+      annotations:
+        description: Consumers with read_committed cannot read past it, and compaction
+          stops there.
+        runbook: docs/runbooks.md#kafkalatetransactions
+        summary: Partitions of KafkaCluster {{ $labels.namespace }}/{{ $labels.kafka_cr
+          }} have a transaction that is open beyond its maximum timeout
+      expr: sum by (namespace, kafka_cr) (kafka_server_replicamanager_partitionswithlatetransactionscount{kafka_cr!=""})
+        > 0
+      for: 5m
       labels:
         severity: warning
     - alert: KafkaMetricsDown

@@ -97,6 +97,67 @@ KafkaBrokerSlow:
     'kafka_network_requestmetrics_localtimems{namespace="kafka", kafka_cr="orders", brokerId="102", request="Produce", quantile="0.99"}': 8+0x10
     'kafka_network_requestmetrics_totaltimems_count{namespace="kafka", kafka_cr="orders", brokerId="101", request="Produce"}': 9+0x10
 
+KafkaStorageBudgetNear:
+- name: it is near
+  at: 6m
+  series:
+    'koperator_storage_budget_used_bytes{namespace="kafka", name="orders", topics="payments.*"}': 80+0x6
+    'koperator_storage_budget_bytes{namespace="kafka", name="orders", topics="payments.*"}': 100+0x6
+    'koperator_storage_budget_throttle_bytes_per_second{namespace="kafka", name="orders", topics="payments.*"}': 0+0x6
+  fires: {namespace: kafka, name: orders, topics: payments.*}
+- name: there is room
+  at: 6m
+  series:
+    'koperator_storage_budget_used_bytes{namespace="kafka", name="orders", topics="payments.*"}': 79+0x6
+    'koperator_storage_budget_bytes{namespace="kafka", name="orders", topics="payments.*"}': 100+0x6
+- name: it is exceeded
+  at: 6m
+  series:
+    'koperator_storage_budget_used_bytes{namespace="kafka", name="orders", topics="payments.*"}': 101+0x6
+    'koperator_storage_budget_bytes{namespace="kafka", name="orders", topics="payments.*"}': 100+0x6
+    'koperator_storage_budget_throttle_bytes_per_second{namespace="kafka", name="orders", topics="payments.*"}': 1024+0x6
+
+KafkaStorageBudgetExceeded:
+- name: writers are throttled
+  at: 2m
+  series:
+    'koperator_storage_budget_throttle_bytes_per_second{namespace="kafka", name="orders", topics="payments.*"}': 1024+0x2
+  fires: {namespace: kafka, name: orders, topics: payments.*}
+- name: they are not
+  at: 2m
+  series:
+    'koperator_storage_budget_throttle_bytes_per_second{namespace="kafka", name="orders", topics="payments.*"}': 0+0x2
+
+KafkaProducerIDSurge:
+- name: a producer for each record
+  at: 150m
+  series:
+    'kafka_server_replicamanager_produceridcount{namespace="kafka", kafka_cr="orders", brokerId="100"}': 500+0x120 500+20000x30
+  fires: {namespace: kafka, kafka_cr: orders}
+- name: many, as always
+  at: 150m
+  series:
+    'kafka_server_replicamanager_produceridcount{namespace="kafka", kafka_cr="orders", brokerId="100"}': 300000+0x150
+- name: a broker was restarting an hour ago
+  at: 150m
+  series:
+    'kafka_server_replicamanager_produceridcount{namespace="kafka", kafka_cr="orders", brokerId="100"}': 300000+0x70 0+0x25 300000+0x55
+- name: a few become some
+  at: 150m
+  series:
+    'kafka_server_replicamanager_produceridcount{namespace="kafka", kafka_cr="orders", brokerId="100"}': 5+0x120 5+100x30
+
+KafkaLateTransactions:
+- name: one hangs
+  at: 6m
+  series:
+    'kafka_server_replicamanager_partitionswithlatetransactionscount{namespace="kafka", kafka_cr="orders", brokerId="100"}': 1+0x6
+  fires: {namespace: kafka, kafka_cr: orders}
+- name: none does
+  at: 6m
+  series:
+    'kafka_server_replicamanager_partitionswithlatetransactionscount{namespace="kafka", kafka_cr="orders", brokerId="100"}': 0+0x6
+
 KafkaNodeStopped:
 - name: it lasts
   at: 30m
