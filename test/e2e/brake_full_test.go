@@ -112,14 +112,14 @@ func (c *testCluster) startFlood(t *testing.T, name string, quotas *v1beta1.User
 	waitUser(t, user)
 	ctx, stop := context.WithCancel(t.Context())
 	f := &flood{stop: stop}
-	go f.produce(ctx, dialAs(t, user, kgo.DefaultProduceTopic(floodTopic), kgo.ProducerBatchCompression(kgo.NoCompression()),
+	go f.produce(ctx, floodRate, dialAs(t, user, kgo.DefaultProduceTopic(floodTopic), kgo.ProducerBatchCompression(kgo.NoCompression()),
 		kgo.MaxBufferedBytes(2*floodRate), kgo.ProducerBatchMaxBytes(4*floodRecord), kgo.RecordDeliveryTimeout(deliveryTimeout)))
 	return f
 }
 
-func (f *flood) produce(ctx context.Context, cl *kgo.Client) {
+func (f *flood) produce(ctx context.Context, bytesPerSecond int, cl *kgo.Client) {
 	value := make([]byte, floodRecord)
-	for pace := rate.NewLimiter(floodRate, floodRate); pace.WaitN(ctx, floodRecord) == nil; {
+	for pace := rate.NewLimiter(rate.Limit(bytesPerSecond), bytesPerSecond); pace.WaitN(ctx, floodRecord) == nil; {
 		sent := time.Now()
 		cl.Produce(ctx, &kgo.Record{Value: value}, func(_ *kgo.Record, err error) {
 			if err != nil {

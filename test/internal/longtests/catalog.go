@@ -22,6 +22,7 @@ var releaseTier = []Part{
 	{"slow-broker", "A paused process and a stalling disk are named and stopped, by hand and by an alert. A zone stops during a rebalance.", []Test{
 		e2e("TestSlowBroker", plugin),
 	}},
+	{"flood", "One team floods three brokers, and another keeps its rate: with a storage budget, and with only the disk brake.", []Test{e2e("TestFlood", plugin)}},
 	{"traffic", "Under writes of four times the throttle: a Kafka upgrade, restarts, the disk brake, and the built-in rebalancer.", []Test{
 		e2e("TestMishaps", oldKafka), e2e("TestBusyInFull"), e2e("TestRebalancing"),
 	}},
