@@ -49,6 +49,7 @@ nav:
   - Kafka Connect: connect.md
   - Topics: topics.md
   - Users, ACLs and quotas: users.md
+  - Sharing a cluster: multi-tenancy.md
   - Listeners and authentication: listeners.md
   - External access: external-access.md
   - Security:
