@@ -17,20 +17,19 @@ nav:
 - Get started:
   - Overview: index.md
   - Quick start: quick-start.md
-  - Installation: install.md
   - Laptops and development: development.md
   - Tutorial: tutorial.md
-  - Adoption: adoption.md
-  - Migration: migration.md
-  - Platforms:
-    - EKS, GKE, AKS and OpenShift: platforms.md
-    - Admission policies and quotas: admission-policies.md
   - Evaluate:
     - Architecture and guarantees: architecture.md
     - Supported versions and platforms: supported-versions.md
     - Performance: performance.md
     - Known limitations: limitations.md
     - Comparison with other operators: comparison.md
+  - Install:
+    - Installation: install.md
+    - Cloud platforms and admission policies: platforms.md
+    - Adoption: adoption.md
+    - Migration and mirroring: migration.md
 - Clusters:
   - Production and sizing: production.md
   - Groups and nodes: kafkacluster.md
