@@ -76,10 +76,9 @@ nav:
     - Writes are slow: slow-brokers.md
     - My controllers are gone: quorum-recovery.md
 - Reference:
-  - Reasons, metrics and flags: reference.md
+  - Resources, reasons, metrics and flags: reference.md
   - Kafka's metrics: kafka-metrics.md
   - Backup format: backup-format.md
-  - API overview: api.md
   - KafkaCluster: api/kafkaclusters.md
   - KafkaTopic: api/kafkatopics.md
   - KafkaUser: api/kafkausers.md
