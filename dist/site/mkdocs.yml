@@ -60,7 +60,6 @@ nav:
 - Operations:
   - Rolling restarts and drains: rolling-restarts.md
   - Upgrading: upgrading.md
-  - Older versions: older-versions.md
   - GitOps, Argo CD and Flux: gitops.md
   - kubectl plugin: kubectl.md
   - Monitoring: monitoring.md

@@ -49,7 +49,7 @@ resources: [crd, rbac/broker-manager, manager/broker-manager]
 images: [{name: koperator/broker-manager, newName: localhost/broker-manager, newTag: first-format}]
 `
 
-// TestFirstFormat follows docs/older-versions.md with a cluster that the broker-manager of commit c01fb40 has created. It replaces the CRDs,
+// TestFirstFormat follows CHANGELOG.md with a cluster that the broker-manager of commit c01fb40 has created. It replaces the CRDs,
 // so it must run alone.
 func TestFirstFormat(t *testing.T) {
 	needLocalCluster(t)
@@ -59,7 +59,7 @@ func TestFirstFormat(t *testing.T) {
 		}
 	})
 	c := &testCluster{name: "orders", namespace: newNamespace(t)}
-	page := manualPage{"older-versions.md", t.TempDir(), c.namespace}
+	page := manualPage{"../CHANGELOG.md", t.TempDir(), c.namespace}
 	mustKubectl(t, "delete", "networkpolicy", lockedDown(c.namespace).Name, "-n", c.namespace) // that commit has no egress policies
 	installFirstFormat(t)
 	page.write(t, "first.yaml", fmt.Sprintf(firstFormatCluster, settings.oldVersion, settings.oldImage, smallJVM(t)))
