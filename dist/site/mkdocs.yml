@@ -18,7 +18,6 @@ nav:
   - Overview: index.md
   - Quick start: quick-start.md
   - Laptops and development: development.md
-  - Tutorial: tutorial.md
   - Evaluate:
     - Architecture and guarantees: architecture.md
     - Supported versions and platforms: supported-versions.md

@@ -13,15 +13,18 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestTutorials runs the commands that apply and patch manifests, in the order in which a reader does.
+// TestTutorials runs the quick start's commands that apply and patch manifests, in the order in which a reader does.
 func TestTutorials(t *testing.T) {
 	ctx := context.Background()
 	if _, err := kubectl(ctx, "", "apply", "-f", "../../config/namespaces/kafka/namespace.yaml"); err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _, _ = kubectl(ctx, "", "delete", "-n", "kafka", "kc,kt,ku,pod", "--all", "--wait=false") }()
-	const page = "../../docs/tutorial.md"
-	text := string(readFile(t, page))
+	const page = "../../docs/quick-start.md"
+	_, text, found := strings.Cut(string(readFile(t, page)), "## Start Kafka")
+	if !found {
+		t.Fatalf("%s does not start Kafka", page)
+	}
 	commands := regexp.MustCompile(`(?m)^kubectl (.*) <<EOF\n((?s).*?)^EOF$`).FindAllStringSubmatch(text, -1)
 	if len(commands) != strings.Count(text, "kubectl apply")+strings.Count(text, "kubectl patch") {
 		t.Errorf("%s: this test only finds manifests between <<EOF and EOF", page)
