@@ -1,5 +1,5 @@
 // This command runs the long tests and keeps their results. make starts it in the repository's root, and passes its variables in
-// the environment. CONTRIBUTING.md describes them.
+// the environment. test/README.md describes them.
 package main
 
 import (
