@@ -76,22 +76,28 @@ func (s *scene) statusAndWhy(node string) {
 // timing differs whenever a controller makes one request more, which is no reason to write the page again.
 var timing = regexp.MustCompile(`\b(\d+[hms])+\b|\d+%|[\d.]+/[\d.]+|-[\da-f]{10}\b|\d+ (left|of \d+ partitions|in progress)`)
 
-// isExample puts the output so far on a page, and returns it. It has to match a pattern, whoever updates the page.
-func (s *scene) isExample(page, name, pattern string) string {
+// isExample puts the output so far on a page.
+func (s *scene) isExample(page, name, pattern string) {
+	s.t.Helper()
+	s.put(page, name, s.output(name, pattern))
+}
+
+// endsWithExample is like isExample, but the page shows only the last command.
+func (s *scene) endsWithExample(page, name, pattern string) {
+	s.t.Helper()
+	got := s.output(name, pattern)
+	s.put(page, name, got[strings.LastIndex(got, "$ kubectl"):])
+}
+
+// output takes the output so far. It has to match a pattern, whoever updates the page.
+func (s *scene) output(name, pattern string) string {
 	s.t.Helper()
 	got := strings.TrimPrefix(s.out.String(), "\n")
 	s.out.Reset()
 	if !regexp.MustCompile("(?s)" + pattern).MatchString(got) {
 		s.t.Errorf("example %s lacks %s:\n%s", name, pattern, got)
 	}
-	s.put(page, name, got)
 	return got
-}
-
-// repeatOn shows the last command of an example on another page.
-func (s *scene) repeatOn(page, name, example string) {
-	s.t.Helper()
-	s.put(page, name, example[strings.LastIndex(example, "$ kubectl"):])
 }
 
 func (s *scene) put(page, name, output string) {
@@ -173,14 +179,12 @@ func TestExamples(t *testing.T) {
 	s.must(err)
 	s.types("diff -f orders.yaml")
 	s.out.WriteString(previewTree("orders", preview).String())
-	diffOutput := s.isExample("kubectl.md", "diff", `4 of 7 nodes would restart.*without a restart: num.io.threads: 8 -> 16`)
-	s.repeatOn("rolling-restarts.md", "diff", diffOutput)
+	s.isExample("rolling-restarts.md", "diff", `4 of 7 nodes would restart.*without a restart: num.io.threads: 8 -> 16`)
 
 	s.must(s.c.Update(ctx, kc))
 	s.until(`node 101: Joining`)
 	s.statusAndWhy("103")
-	rolloutOutput := s.isExample("kubectl.md", "rollout", `rolling restart: 4 of 7.*why.*node 103.*node 101.*Pod orders-101: not ready`)
-	s.repeatOn("troubleshooting.md", "rollout", rolloutOutput)
+	s.endsWithExample("troubleshooting.md", "rollout", `rolling restart: 4 of 7.*why.*node 103.*node 101.*Pod orders-101: not ready`)
 	s.until(calm)
 
 	kc = s.target("orders").kc
@@ -191,8 +195,7 @@ func TestExamples(t *testing.T) {
 	s.must(s.c.approve(ctx, "operation", name, &s.out, func() bool { return true }))
 	s.until(`Executing [2-9]\d%.* left`)
 	s.statusAndWhy("103")
-	operationOutput := s.isExample("kubectl.md", "operation", `why.*node 103: Draining.*operation \S+ RemoveBrokers, Executing`)
-	s.repeatOn("scaling.md", "operation", operationOutput)
+	s.endsWithExample("scaling.md", "operation", `why.*node 103: Draining.*operation \S+ RemoveBrokers, Executing`)
 	if shown := screen(s.views(), s.Now(), 100, 5); !regexp.MustCompile(`(?s)█+░+ +\d+% orders > operation.*more lines`).MatchString(shown) || strings.Count(shown, "\n") != 4 {
 		t.Errorf("a terminal of five lines shows %q", shown)
 	}
