@@ -145,7 +145,7 @@ full-fuzz:
 	$(GO_TEST) -v -run '^$$' -fuzz FuzzTranslate -fuzztime 30s -fuzzminimizetime 10x ./cmd/koperator/internal/migrate
 full-platforms: haproxy
 	$(call full_e2e,TestPlatforms,$(ON_NEWEST))
-full-restore: jq
+full-restore: jq kubectl-koperator
 	$(call full_e2e,TestBackup)
 	$(E2E_CLUSTER) down
 	$(call full_e2e,TestRestore)

@@ -52,13 +52,11 @@ func TestBackup(t *testing.T) {
 	page.follow(t, "save()")
 	// The export covers all namespaces, and the page says to remove what belongs to other clusters.
 	ours := fmt.Sprintf("select(.metadata.namespace | IN(%q, %q))", before.Namespace, before.Team)
-	for _, file := range []string{"secrets.json", "topics-and-users.json"} {
-		kept, err := run(t.Context(), "jq", ours, filepath.Join(page.dir, file))
-		if err != nil {
-			t.Fatal(err)
-		}
-		page.write(t, file, kept)
+	kept, err := run(t.Context(), "jq", ours, filepath.Join(page.dir, "topics-and-users.json"))
+	if err != nil {
+		t.Fatal(err)
 	}
+	page.write(t, "topics-and-users.json", kept)
 	for pvc := range c.claims(t) {
 		page.write(t, pvc+".tgz", c.onVolume(t, pvc, "tar --gzip --numeric-owner --create --sparse --exclude=.koperator-reserve .", ""))
 	}
