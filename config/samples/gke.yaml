@@ -5,6 +5,7 @@ metadata:
   name: gke
 spec:
   version: 4.4.0
+  metadataVersionDelay: 168h
   nodeGroups:
   - name: controllers
     roles: [controller]

@@ -6,6 +6,7 @@ metadata:
   name: openshift
 spec:
   version: 4.4.0
+  metadataVersionDelay: 168h
   nodeGroups:
   - name: controllers
     roles: [controller]

@@ -5,6 +5,8 @@ metadata:
   name: orders
 spec:
   version: 4.4.0
+  # After an upgrade of Kafka, you can change the version back for a week.
+  metadataVersionDelay: 168h
   # By default docker.io/apache/kafka:4.4.0. To use your own registry:
   # image: registry.example.com/kafka:4.4.0
   # imagePullSecrets: [{name: registry}]

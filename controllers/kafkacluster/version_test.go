@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -230,4 +231,32 @@ func TestRestoreFromBeforeAnUpgrade(t *testing.T) {
 	if w.Cycles(4); len(w.Pods()) == 0 {
 		t.Errorf("no node starts: %s", w.Cluster("orders").Status.Summary.Message)
 	}
+}
+
+func TestMetadataVersionDelay(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.Started()
+	w.PlayVolumes()
+	w.Kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.3") })
+	after := func(wait time.Duration, version, wantRelease, wantMessage string) {
+		t.Helper()
+		w.Clock.Step(wait)
+		w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+			spec.Version, spec.MetadataVersionDelay = version, &metav1.Duration{Duration: 48 * time.Hour}
+		})
+		w.Cycles(30)
+		status := w.Cluster("orders").Status
+		if status.MetadataVersion != wantRelease || !strings.Contains(status.Summary.Message, wantMessage) || (status.MetadataVersionRisesAt == nil) != (wantMessage == "") {
+			t.Fatalf("on %s, metadata.version is that of %s, and rises at %v: %s", version, status.MetadataVersion, status.MetadataVersionRisesAt, status.Summary.Message)
+		}
+	}
+	const wayBack = "you can go back to Kafka 4.3 until"
+	after(0, "4.4.0", "4.3", wayBack)
+	after(40*time.Hour, "4.3.1", "4.3", "")
+	after(0, "4.4.0", "4.3", wayBack)
+	w.RestartManager()
+	w.DropStatus("orders")
+	after(40*time.Hour, "4.4.1", "4.3", wayBack)
+	after(8*time.Hour, "4.4.1", "4.4", "")
 }

@@ -19,6 +19,16 @@ var metadataVersions = map[string]int16{"4.0": 25, "4.1": 27, "4.2": 29, "4.3": 
 // MetadataVersionOf is the level of metadata.version for a release, such as 4.3; zero if the release is unknown.
 func MetadataVersionOf(release string) int16 { return metadataVersions[release] }
 
+// ReleaseOf is the oldest release that supports a level of metadata.version; empty if the level is unknown.
+func ReleaseOf(level int16) (oldest string) {
+	for release, highest := range metadataVersions {
+		if level > 0 && highest >= level && (oldest == "" || highest < metadataVersions[oldest]) {
+			oldest = release
+		}
+	}
+	return oldest
+}
+
 // featuresRequest asks a node for the features that it knows to be in force.
 func featuresRequest() kmsg.Request {
 	req := kmsg.NewPtrApiVersionsRequest()

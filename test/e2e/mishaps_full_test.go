@@ -21,6 +21,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -43,6 +44,7 @@ func TestMishaps(t *testing.T) {
 			t.Errorf("metadata.version is %d, and the cluster was created with spec.metadataVersion 4.1", level)
 		}
 		return v.series(
+			story{"UpgradeIsTakenBack", v.upgradeIsTakenBack},
 			story{"UpgradeIsInterrupted", v.upgradeIsInterrupted},
 			story{"ValueIsRefused", v.valueIsRefused},
 			story{"ClusterIsCreatedAgain", v.clusterIsCreatedAgain},
@@ -82,6 +84,38 @@ func (v *veteran) namespaceIsDeleted(t *testing.T) {
 		return fmt.Sprint(namespace.Status.Phase, err), apierrors.IsNotFound(err)
 	})
 	t.Logf("the namespace was gone after %s", seconds(took))
+}
+
+// Kafka goes up and back down under traffic, with nothing but the delay to keep the way back open.
+func (v *veteran) upgradeIsTakenBack(t *testing.T) {
+	cu, old := v.serve(t, "taken-back"), releaseOf(settings.oldVersion)
+	before := v.mustGet(t).Spec
+	v.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersion = "" })
+	waitFor(t, patience, "metadata.version to be that of "+old, func(context.Context) (string, bool) {
+		return v.mustGet(t).Status.MetadataVersion, v.mustGet(t).Status.MetadataVersion == old
+	})
+	runs := func(version, image string) {
+		began := time.Now()
+		v.change(t, func(spec *v1beta1.KafkaClusterSpec) {
+			spec.Version, spec.Image, spec.MetadataVersionDelay = version, image, &metav1.Duration{Duration: 168 * time.Hour}
+		})
+		cu.waitWritable(t, 10*time.Minute, "all nodes to run "+version, func(ctx context.Context) (string, bool) {
+			seen, isReady := v.isReady(ctx)
+			return seen, isReady && v.mustGet(t).Status.Summary.Version == version
+		})
+		logSpeed(t, "from the edit to Kafka %s on all nodes: %s", version, seconds(time.Since(began)))
+	}
+	runs(settings.version, settings.image)
+	v.waitMessage(t, patience, "you can go back to Kafka "+old)
+	t.Log(mustKubectl(t, "get", "kc", "--namespace="+v.namespace))
+	runs(before.Version, before.Image)
+	for id, pod := range v.podList(t) {
+		if pod.Spec.Containers[0].Image != before.Image {
+			t.Errorf("node %d runs %s", id, pod.Spec.Containers[0].Image)
+		}
+	}
+	v.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersionDelay = nil })
+	cu.leave(t)
 }
 
 // Kafka is upgraded, and broker-manager dies when half of the nodes have the new version. Each node restarts once all the same.

@@ -112,6 +112,14 @@ type KafkaClusterSpec struct {
 	// +optional
 	MetadataVersion string `json:"metadataVersion,omitempty"`
 
+	// How long all nodes must have run a new Kafka release before metadata.version follows, such as 168h. Until then, you
+	// can change version back. It has no effect while metadataVersion is set. Defaults to no delay.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,5}(s|m|h))+$')",message="metadataVersionDelay must be a duration in hours, minutes or seconds, such as 168h for a week"
+	// +optional
+	MetadataVersionDelay *metav1.Duration `json:"metadataVersionDelay,omitempty"`
+
 	// Kafka image, with the same layout as the official image. Defaults to docker.io/apache/kafka:VERSION.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional

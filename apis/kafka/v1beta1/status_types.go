@@ -19,6 +19,15 @@ type KafkaClusterStatus struct {
 	// +optional
 	ClusterID string `json:"clusterID,omitempty"`
 
+	// Kafka release of the metadata.version in effect, such as 4.3. No older release can run this cluster.
+	// +kubebuilder:validation:MaxLength=8
+	// +optional
+	MetadataVersion string `json:"metadataVersion,omitempty"`
+
+	// When metadata.version follows spec.version. Present during spec.metadataVersionDelay.
+	// +optional
+	MetadataVersionRisesAt *metav1.Time `json:"metadataVersionRisesAt,omitempty"`
+
 	// One-line summary for `kubectl get`.
 	// +optional
 	Summary *ClusterSummary `json:"summary,omitempty"`

@@ -19,15 +19,28 @@ import (
 )
 
 // UpgradeMetadata stores metadata.version on the PVCs, and raises it once all nodes run spec.version. That cannot be undone, so
-// spec.metadataVersion can hold it back. Other features rise only in the same atomic request, so none is left behind after a crash,
-// and none changes between upgrades.
+// spec.metadataVersion and spec.metadataVersionDelay can hold it back. Other features rise only in the same atomic request, so none is left
+// behind after a crash, and none changes between upgrades.
 func (p Pass) UpgradeMetadata(ctx context.Context) (blocked.List, error) {
 	if p.Kafka == nil || p.Kafka.MetadataVersion == 0 {
 		return nil, nil
 	}
 	storeErr := p.API.AnnotateControllers(ctx, p.Cluster, v1beta1.AnnotationMetadataVersion, fmt.Sprint(p.Kafka.MetadataVersion))
+	noteErr := p.API.AnnotateControllers(ctx, p.Cluster, snapshot.AnnotationUpgradedAt, p.UpgradeNote())
 	waits, err := p.raiseMetadataVersion(ctx)
-	return waits, errors.Join(storeErr, err)
+	return waits, errors.Join(storeErr, noteErr, err)
+}
+
+// awaitsDelay also asks for a pass at its end.
+func (p Pass) awaitsDelay() bool {
+	if !p.IsMetadataVersionDelayed() {
+		return false
+	}
+	end := p.MetadataVersionRisesAt()
+	if end.After(p.Now) {
+		p.API.Again(end.Sub(p.Now))
+	}
+	return end.IsZero() || end.After(p.Now)
 }
 
 func (p Pass) raiseMetadataVersion(ctx context.Context) (blocked.List, error) {
@@ -41,6 +54,9 @@ func (p Pass) raiseMetadataVersion(ctx context.Context) (blocked.List, error) {
 	}
 	if stopped := p.IDs(func(n *snapshot.Node) bool { return n.IsOutOfService() }); len(stopped) > 0 { // it might never start again
 		return blocked.By(nil, blocked.Upgrade, nodestate.ReasonStopped, p.Node(stopped[0]).Title()+" is stopped, and must run the new version first"), nil
+	}
+	if p.awaitsDelay() {
+		return nil, nil
 	}
 	features, err := p.Admin.Features(ctx)
 	if err != nil {

@@ -84,7 +84,10 @@ func Status(s *rollout.Survey, results Results) *v1beta1.KafkaClusterStatus {
 	status := &v1beta1.KafkaClusterStatus{
 		ObservedGeneration: s.Resource.Generation, ObservedAdjustments: cluster.Adjustments(s.Resource), ClusterID: s.ClusterID,
 		Quorum: quorumStatus(s.Quorum), Nodes: make([]v1beta1.NodeStatus, len(s.Nodes)), BlockedBy: r.blockedBy(), DiskBrake: r.DiskBrake,
-		StorageBudgets: r.StorageBudgets,
+		StorageBudgets: r.StorageBudgets, MetadataVersion: kafka.ReleaseOf(s.MetadataVersion),
+	}
+	if at := s.MetadataVersionRisesAt(); !at.IsZero() {
+		status.MetadataVersionRisesAt = &metav1.Time{Time: at}
 	}
 	for i, n := range s.Nodes {
 		if status.Nodes[i] = r.nodeStatus(n); status.Nodes[i].RestartReason != "" {

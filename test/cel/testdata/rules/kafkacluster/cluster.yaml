@@ -251,3 +251,21 @@
   - name: a string
     create: {.: high}
     says: object
+
+- rule: metadataVersionDelay must be a duration
+  at: [/spec/metadataVersionDelay]
+  accepted:
+  - name: a week
+    create: {.: 168h}
+  refused:
+  - name: days
+    create: {.: 7d}
+
+- rule: maxLength
+  at: [/spec/metadataVersionDelay]
+  accepted:
+  - name: 20 characters
+    create: {.: '{{repeat 10 "1s"}}'}
+  refused:
+  - name: 22 characters
+    create: {.: '{{repeat 11 "1s"}}'}
