@@ -45,6 +45,7 @@ func (s *change) recordStop(ctx context.Context, plan rollout.StopPlan) (failure
 		isMarked, isPlanned := n.ConfigAnnotation(inventory.AnnotationStopAllowed) != "", slices.Contains(plan.Nodes, n)
 		switch {
 		case n.Config == nil, isMarked == isPlanned, n.IsOutOfService():
+		case isMarked && n.Stop == nil && n.Pod == nil: // repair needs the mark to start it with what it has missed
 		case isPlanned:
 			failures = errors.Join(failures, s.api.Annotate(ctx, n.Config, inventory.AnnotationStopAllowed, "true"))
 		default:

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -224,4 +225,76 @@ func TestASlowBrokerIsInTheMessage(t *testing.T) {
 	w.setStopped(101, true)
 	w.PassUntilIdle("orders")
 	w.requireMessage("stop of broker 101: payments-0")
+}
+
+// newWorldWithSpareReplicas can restart brokers while one is stopped.
+func newWorldWithSpareReplicas(t *testing.T) *world {
+	t.Parallel()
+	w := newWorld(t)
+	w.StartWithTopic(1, 101, 100, 102)
+	w.PlayVolumes()
+	return w
+}
+
+func (w *world) stopByAdjustment(id int32) *v1beta1.KafkaAdjustment {
+	w.Helper()
+	a := w.requestStop("sick", v1beta1.StopNodes{Nodes: []int32{id}})
+	w.Cycles(3)
+	w.requireWithoutPod(id)
+	return a
+}
+
+func TestAStoppedCanaryBlocksOnlyAChangeThatItRan(t *testing.T) {
+	for name, hasRun := range map[string]bool{"before its next Pod": false, "after it has crashed": true} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorldWithSpareReplicas(t)
+			w.Edit("orders", harness.ChangeBrokers)
+			canary := w.PassUntilStopped()[0]
+			w.StopInKafka(canary)
+			if hasRun {
+				w.Remove(w.Pod(canary))
+				w.Repair()
+				w.CrashLoop(w.Pod(canary))
+			}
+			w.stopByAdjustment(harness.IDOf(canary))
+			w.Clock.Step(time.Hour)
+			w.Cycles(10)
+			if strings.Contains(w.Waits(), "FirstFailed") != hasRun {
+				t.Errorf("the waits are %q", w.Waits())
+			}
+		})
+	}
+}
+
+func TestAStoppedBrokerStartsWithWhatTheOthersHave(t *testing.T) {
+	for name, policy := range map[string]v1beta1.RolloutPolicy{"they have restarted": v1beta1.RolloutAutomatic, "they wait for approval": v1beta1.RolloutManual} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorldWithSpareReplicas(t)
+			a := w.stopByAdjustment(101)
+			w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+				spec.Version, spec.Rollout = "4.3.2", &v1beta1.Rollout{Policy: policy}
+				spec.Listeners = append(spec.Listeners, v1beta1.Listener{Name: "apps", Port: 9098})
+			})
+			w.Cycles(25)
+			w.Must(w.Client.Delete(w, a))
+			_, err := w.Reconciler.Change(w, ctrl.Request{NamespacedName: w.Key("orders")}) // it can come before repair
+			w.Must(err)
+			w.Cycles(3)
+			if mine, theirs := w.File("orders-101")["listeners"], w.File("orders-100")["listeners"]; mine != theirs {
+				t.Errorf("broker 101 has %s, and broker 100 has %s", mine, theirs)
+			}
+		})
+	}
+}
+
+func TestAStoppedRackCanBeNamedWhileKafkaIsDown(t *testing.T) {
+	w := newWorldWithSpareReplicas(t)
+	w.stopByAdjustment(101)
+	w.Kafka.Edit(func(s *kafkafake.State) { s.Brokers[101] = kafka.Broker{ID: 101, Fenced: true, Rack: "b"} })
+	w.Cycles(2)
+	w.Kafka.SetDown(true)
+	w.Pass("orders")
+	if _, err := cluster.BrokersInRack(w.Cluster("orders"), "b"); err != nil {
+		t.Error(err)
+	}
 }

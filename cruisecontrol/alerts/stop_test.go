@@ -106,3 +106,17 @@ func TestARackIsLookedUpOnce(t *testing.T) {
 	w.setBrokers(101)
 	expect("zone", "stop rack a: Superseded: its nodes are gone")
 }
+
+func TestAUsersStopWaitsAsLongAsItTakes(t *testing.T) {
+	w := newWorld(t)
+	kc := w.Cluster(orders)
+	w.ChangeStatus(kc, func() {
+		kc.Status.BlockedBy = []v1beta1.BlockedBy{{Action: cluster.ActionStop, Node: new(int32(101)), Reason: "MinInSyncReplicas", Message: "too few", Since: kc.CreationTimestamp}}
+	})
+	a := &v1beta1.KafkaAdjustment{ObjectMeta: w.named("repair")}
+	a.Spec.ClusterRef.Name, a.Spec.Stop, a.Spec.Approved = orders, &v1beta1.StopNodes{Nodes: []int32{101}}, true
+	w.Must(w.Client.Create(w, a))
+	w.settle()
+	w.after(time.Hour)
+	w.requireStopped(101)
+}

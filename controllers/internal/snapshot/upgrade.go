@@ -14,7 +14,9 @@ const AnnotationUpgradedAt = "kafka.koperator.dev/upgraded-at"
 // UpgradeNote returns the value for AnnotationUpgradedAt. A restart does not interrupt the delay, but going back to the older release does.
 func (c *Cluster) UpgradeNote() string {
 	release := c.MinorVersion()
-	runsOther := c.Any(func(n *Node) bool { return n.Running.Version != "" && !strings.HasPrefix(n.Running.Version, release+".") })
+	runsOther := c.Any(func(n *Node) bool {
+		return n.Running.Version != "" && !strings.HasPrefix(n.Running.Version, release+".")
+	})
 	if c.Resource.Spec.MetadataVersionDelay == nil || kafka.MetadataVersionOf(release) <= c.MetadataVersion || runsOther {
 		return ""
 	}

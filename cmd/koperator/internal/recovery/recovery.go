@@ -410,6 +410,9 @@ func awaited(kc *v1beta1.KafkaCluster, ids []int32) string {
 		return "the controllers to elect a leader"
 	}
 	for _, id := range ids {
+		if cluster.IsOutOfService(kc, id) {
+			continue
+		}
 		if status := cluster.StatusOf(&kc.Status, id); status == nil || status.Phase != v1beta1.NodeRunning {
 			return fmt.Sprintf("node %d to start", id)
 		}

@@ -171,3 +171,16 @@ func TestVouchingGoesOnWhileABrokerLooksForTheController(t *testing.T) {
 	s.wait(vouchEvery)
 	s.want("")
 }
+
+func TestOnlyAKnownLiveProcessIsVouchedFor(t *testing.T) {
+	s := newStory(t)
+	s.Brokers[0].Fenced = true
+	s.Brokers[1].Epoch++ // the answer that we have is from the previous process
+	s.Brokers[1].Contact.AskedAt = s.Now.Add(-time.Second)
+	s.Term++
+	s.history.Observe(s.Facts)
+	s.Now = s.history.nextVouching
+	if plan := Decide(s.Facts, &s.history); len(plan.Vouch) != 1 || plan.Vouch[0].ID != 2 {
+		t.Errorf("got %+v", plan)
+	}
+}

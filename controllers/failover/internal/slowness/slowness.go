@@ -3,7 +3,7 @@
 // Such a broker catches up just often enough to stay in the ISR, so every write with acks=all waits for it. It has two signs. A starved or
 // paused process answers late. A broker whose disk stalls answers at once, but cannot append to the metadata log, and so fetches that late.
 //
-// One long pause accuses nobody, and neither does a start. If the observer or the active controller is slow, all brokers seem so.
+// One pause of up to 25 seconds accuses nobody, and neither does a start. If the observer or the active controller is slow, all brokers seem so.
 package slowness
 
 import (
@@ -28,6 +28,8 @@ const (
 	peerFactor = 4
 	// A broker is slow from leastStalls stalls with leastLate late samples in the window, until it has no late sample in it.
 	leastStalls, leastLate = 3, 6
+	// mostlyLate is enough without that many stalls, for a disk that hangs.
+	mostlyLate = 25
 )
 
 // The symptoms of a slow broker.
@@ -129,9 +131,10 @@ func (r *record) add(s sample) {
 			symptom = AnswersLate
 		}
 	}
+	keepsStalling := stalls >= leastStalls && late >= leastLate
 	if late == 0 {
 		r.symptom = ""
-	} else if stalls >= leastStalls && late >= leastLate {
+	} else if keepsStalling || late >= mostlyLate {
 		r.symptom = cmp.Or(r.symptom, symptom)
 	}
 }

@@ -72,6 +72,31 @@ func TestASickBrokerIsNamed(t *testing.T) {
 	}
 }
 
+func TestADiskThatHangsIsNamed(t *testing.T) {
+	for _, c := range [][2]time.Duration{{14, 15}, {20, 22}, {28, 30}, {3600, 7200}} {
+		began, _, _ := observe(t, trouble{never, rhythm(c[0]*second, c[1]*second, time.Minute, time.Hour)}, trouble{never, never})
+		if began == 0 || began > time.Minute+window+2*second {
+			t.Errorf("with stalls for %d of every %d s: slow after %s", c[0], c[1], began)
+		}
+	}
+}
+
+func TestLateMeansFarBehindTheTypicalPeer(t *testing.T) {
+	for want, sorted := range map[bool][][]time.Duration{
+		true:  {{0, 8}, {0, 2, 2, 7, 8}},
+		false: {{8}, {3, 8}, {0, 3, 3, 3, 8}},
+	} {
+		for _, delays := range sorted {
+			for i := range delays {
+				delays[i] *= second
+			}
+			if got := isLate(8*second, delays); got != want {
+				t.Errorf("8s among %v: got %v", delays, got)
+			}
+		}
+	}
+}
+
 func TestNobodyIsAccused(t *testing.T) {
 	healthy, often := trouble{never, never}, rhythm(2700*time.Millisecond, 3*second, 0, time.Hour)
 	for name, c := range map[string][2]trouble{

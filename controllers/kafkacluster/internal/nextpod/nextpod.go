@@ -94,12 +94,22 @@ func (p *Planner) withoutPod(n *snapshot.Node) (Action, string) {
 		return CreateFromSpec, "it was stopped for a change"
 	case slices.ContainsFunc(n.VolumesIn(inventory.Restored), func(v *inventory.Volume) bool { return !n.CanDrop(v) }):
 		return CreateFromSpec, "without its restored volume, Kafka would recreate those replicas empty"
+	case p.hasMissedChange(n):
+		return CreateFromSpec, "it was out of service while the spec changed"
 	case !n.Matches(n.ConfigAnnotation(v1beta1.AnnotationIntent)):
 		return CreateAsItWas, "its change has not passed the gate"
 	case n.Paused != "" && len(n.DynamicChanges()) > 0:
 		return CreateAsItWas, n.Paused
 	}
 	return CreateFromSpec, "it matches its spec"
+}
+
+// hasMissedChange reports whether a node that starts after a stop would be the last without its changes. Otherwise it takes its turn in the rollout.
+func (p *Planner) hasMissedChange(n *snapshot.Node) bool {
+	if n.ConfigAnnotation(inventory.AnnotationStopAllowed) == "" || !p.mayChange(n) {
+		return false
+	}
+	return !p.survey.Any(func(other *snapshot.Node) bool { return other.HasLivePod() && other.Difference != "" })
 }
 
 func (p *Planner) withPod(n *snapshot.Node) (Action, string) {

@@ -24,8 +24,8 @@ func (r *report) nodeStatus(n *snapshot.Node) v1beta1.NodeStatus {
 	if n.Pod != nil {
 		status.NodeName = n.Pod.Spec.NodeName
 	}
-	if n.Pod == nil && n.IsOutOfService() && r.Kafka != nil {
-		status.Rack = r.Kafka.Brokers[n.ID].Rack
+	if n.Pod == nil && n.IsOutOfService() {
+		status.Rack = r.lastRackOf(n.ID)
 	}
 	for _, v := range n.Volumes {
 		volume := volumeStatus(n, v)
@@ -40,6 +40,17 @@ func (r *report) nodeStatus(n *snapshot.Node) v1beta1.NodeStatus {
 		r.set(&status.Conditions, v1beta1.ConditionNodeHealthy, false, trouble)
 	}
 	return status
+}
+
+// lastRackOf lets a user start a rack by its name, also while Kafka is down.
+func (r *report) lastRackOf(id int32) string {
+	if r.Kafka != nil {
+		return r.Kafka.Brokers[id].Rack
+	}
+	if before := cluster.StatusOf(&r.Resource.Status, id); before != nil {
+		return before.Rack
+	}
+	return ""
 }
 
 // NodeConditions returns the conditions of a node in a status. A healthy node has none.

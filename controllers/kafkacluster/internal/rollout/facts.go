@@ -45,7 +45,7 @@ func (s *Survey) factsOf(n *snapshot.Node) Node {
 	node := Node{
 		ID: n.ID, Controller: n.Controller, Broker: n.Broker, Leaving: n.Leaving, Rack: n.Running.Rack, State: n.State,
 		Reason: need.Reason, Urgent: need.Urgent, TriesDisk: need.TriesDisk, Expires: need.Expires, HasRoomAgain: need.TriesDisk && len(n.Running.Filled) > 0,
-		Has: n.Running.Configuration, Next: n.NextConfiguration(), Attempt: n.OnTrial(), Changes: strings.Join(n.Changes, ","),
+		Has: n.Running.Configuration, Next: n.NextConfiguration(), Attempt: triedChanges(n), Changes: strings.Join(n.Changes, ","),
 		Knows: n.Running.Controllers, Stranded: n.State.Kind == nodestate.Broken && s.WhyStranded(n) != "",
 		Impaired: n.CutOff || n.LostVoters || n.Offline != nil, Unreached: s.whyUnreached(n), OutOfService: n.IsOutOfService(),
 	}
@@ -113,4 +113,12 @@ func (s *Survey) whyUnrouted(l v1beta1.Listener, n *snapshot.Node) string {
 		return fmt.Sprintf("not all proxies that route to it have accepted its new address: %d have", broker.AcceptedBy)
 	}
 	return ""
+}
+
+// triedChanges is empty for a node that was taken out of service before it got them: it has not failed.
+func triedChanges(n *snapshot.Node) string {
+	if n.IsOutOfService() && n.Wanted != nil && !n.Matches(n.ConfigAnnotation(v1beta1.AnnotationIntent)) {
+		return ""
+	}
+	return n.OnTrial()
 }

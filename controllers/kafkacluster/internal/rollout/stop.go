@@ -72,6 +72,9 @@ func WhyNotStop(facts Facts, request cluster.Stop) reconcile.Problem {
 			s.active[id] = true
 		}
 	}
+	if why := s.checkNodesThatAreDown(); why.Reason != "" {
+		return why
+	}
 	switch {
 	case len(s.active) == 0:
 		return reconcile.Problem{}
@@ -92,6 +95,43 @@ type stop struct {
 	request cluster.Stop
 	// active are the request's nodes that work, or may yet.
 	active map[int32]bool
+}
+
+// checkNodesThatAreDown keeps a stop from making an outage last: a Pod that is unschedulable or crashes now may run in a minute. Any node that
+// is not stopped counts, so that two broken nodes can be stopped for repair in turn.
+func (s stop) checkNodesThatAreDown() reconcile.Problem {
+	isRequested := func(id int32) bool { return slices.Contains(s.request.Nodes, id) }
+	isDown := func(id int32) bool {
+		n := s.state(id)
+		return isRequested(id) && n != nil && n.isOutOfOrder() && !n.OutOfService
+	}
+	countLeft := func(ids []int32) int {
+		return len(slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return isRequested(id) || s.state(id) != nil && s.state(id).OutOfService }))
+	}
+	if !slices.ContainsFunc(s.request.Nodes, isDown) {
+		return reconcile.Problem{}
+	}
+	var controllers []int32
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; n.Controller && !n.Leaving {
+			controllers = append(controllers, n.ID)
+		}
+	}
+	if left := countLeft(controllers); slices.ContainsFunc(controllers, isDown) && !quorum.IsMajority(left, len(controllers)) {
+		return reconcile.Problemf(WaitQuorumMajority, "only %d of %d controllers would stay in service, which is not a majority", left, len(controllers))
+	}
+	for i := range s.Partitions {
+		p := &s.Partitions[i]
+		switch isUnprotected := len(p.Replicas) <= minISR(p); {
+		case !slices.ContainsFunc(p.Replicas, isDown), countLeft(p.Replicas) >= minISR(p), isUnprotected && s.request.AllowsUnprotected:
+		case isUnprotected:
+			return reconcile.Problemf(WaitUnprotected, "%s has no more replicas than min.insync.replicas, and would stay unavailable", s.describe(i))
+		default:
+			return reconcile.Problemf(WaitMinInSyncReplicas, "%s would keep %d of its replicas in service without %s, but min.insync.replicas is %d%s",
+				s.describe(i), countLeft(p.Replicas), s.title(), minISR(p), s.describeMissing(p))
+		}
+	}
+	return reconcile.Problem{}
 }
 
 func (s stop) checkQuorum() reconcile.Problem {

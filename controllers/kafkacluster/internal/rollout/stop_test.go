@@ -27,6 +27,7 @@ func TestWhyNotStop(t *testing.T) {
 	stopped := nodestate.State{Kind: nodestate.Broken, Reason: nodestate.ReasonStopped, Stopped: true}
 	crashing, starting := nodestate.State{Kind: nodestate.Broken, Stopped: true}, nodestate.State{Kind: nodestate.Starting}
 	unreachable := func(f *Facts) { f.KafkaKnown, f.Quorum = false, nil }
+	lagging := func(f *Facts) { f.Quorum.Voters[2].CaughtUpAgo = -1 }
 	type changes = []func(*Facts)
 	for name, c := range map[string]struct {
 		nodes   []int32
@@ -45,6 +46,12 @@ func TestWhyNotStop(t *testing.T) {
 		"it is about to end an outage":     {nodes: ids(3), changes: changes{state(3, starting), partition(ids(3, 4, 5), ids(5))}, want: "MinInSyncReplicas"},
 		"its replica is on a failed disk":  {nodes: ids(3), changes: changes{partition(ids(3, 4, 5), ids(5)), func(f *Facts) { f.Partitions[0].Offline = ids(3) }}},
 		"it cannot run":                    {nodes: ids(3), changes: changes{state(3, crashing), unreachable}},
+		"it is down, beside a stopped one": {nodes: ids(3), changes: changes{state(3, crashing), state(4, stopped)}, want: "would keep 1 of its replicas in service"},
+		"it is down, and so is another":    {nodes: ids(3), changes: changes{state(3, crashing), state(4, crashing)}},
+		"it is down, and unprotected":      {nodes: ids(3), changes: changes{state(3, crashing), partition(ids(3, 4), ids(4))}, want: "UnprotectedPartitions"},
+		"a second controller is down":      {nodes: ids(1), changes: changes{state(1, crashing), state(2, stopped), unreachable}, want: "only 1 of 3 controllers"},
+		"it is broken, but may be running": {nodes: ids(3), changes: changes{state(3, nodestate.State{Kind: nodestate.Broken}), partition(ids(3, 4, 5), ids(3, 5))}, want: "in-sync replicas"},
+		"another voter lags":               {nodes: ids(1), changes: changes{lagging}, want: "QuorumMajority"},
 		"Kafka is unreachable":             {nodes: ids(3), changes: changes{unreachable}, want: "KafkaUnreachable"},
 		"an election":                      {nodes: ids(3), changes: changes{func(f *Facts) { f.MayCountDead = true }}, want: "does not know yet"},
 		"two controllers":                  {nodes: ids(0, 1), want: "QuorumMajority: only 1 of 3"},
