@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -113,7 +114,7 @@ func (s *scope) fence(ctx context.Context) (failures error) {
 		}
 		s.history.Fenced(f.Broker, s.now)
 		if isFenced {
-			s.events.Emit(corev1.EventTypeWarning, "BrokerFenced", "Fence", "fenced broker %d (epoch %d), because %s", f.ID, f.Epoch, f.Why)
+			s.eventsOf(f).Emit(corev1.EventTypeWarning, "BrokerFenced", "Fence", "fenced broker %d (epoch %d), because %s", f.ID, f.Epoch, f.Why)
 			countFencing(s.view.cluster, f.Evidence)
 		}
 	}
@@ -121,6 +122,15 @@ func (s *scope) fence(ctx context.Context) (failures error) {
 }
 
 // vouch does not retry, because a later heartbeat would come after the sessions have ended.
+// eventsOf gives each fencing an Event of its own, which Kubernetes would otherwise count as a repetition of the last.
+func (s *scope) eventsOf(f fencing.Fencing) pass.Events {
+	events, kc := s.events, s.view.cluster
+	events.Related = &corev1.ObjectReference{
+		APIVersion: "v1", Kind: "Pod", Namespace: kc.Namespace, Name: cluster.PodName(kc.Name, f.ID), FieldPath: fmt.Sprint("epoch-", f.Epoch),
+	}
+	return events
+}
+
 func (s *scope) vouch(ctx context.Context) (failures error) {
 	if !s.plan.IsVouching {
 		return nil

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -183,5 +184,25 @@ func TestItWorksWithoutTheSecretAndEndsWithTheCluster(t *testing.T) {
 	w.pass()
 	if w.targets != nil || len(testenv.Scrape(t, w.Namespace, "fencings_total")) > 0 {
 		t.Errorf("it still probes %v, or has metrics", w.targets)
+	}
+}
+
+// seriesRecorder is a test double that counts series, as client-go merges Events into them.
+type seriesRecorder map[string]bool
+
+func (r seriesRecorder) Eventf(_, related runtime.Object, _, reason, action, _ string, _ ...any) {
+	r[fmt.Sprint(related, reason, action)] = true
+}
+
+func TestEachFencingHasItsOwnEvent(t *testing.T) {
+	w, series := newWorld(t, asItIs), seriesRecorder{}
+	w.r.Recorder = series
+	for _, id := range []int32{1, 2} {
+		w.crash(id)
+		w.pass()
+		w.Clock.Step(time.Minute)
+	}
+	if len(series) != 2 {
+		t.Errorf("got %v", series)
 	}
 }
