@@ -38,7 +38,14 @@ definitions:
       version: v1beta1
   dev.koperator.kafka.v1beta1.KafkaAdjustment:
     properties:
-      spec: null
+      spec:
+        properties:
+          stop:
+            properties:
+              nodes:
+                items: null
+                type: array
+                x-kubernetes-patch-strategy: merge
     x-kubernetes-group-version-kind:
     - group: kafka.koperator.dev
       kind: KafkaAdjustment

@@ -158,7 +158,7 @@ func TestRealKafkaAttributes(t *testing.T) {
 	custom, err := jmxrules.Parse([]byte(`{lowercaseOutputName: true, rules: [{pattern: 'kafka.log<type=Log, name=(\w+), (.+)=(.+), partition=(\d+)><>Value',
   name: kafka_mine_$1, labels: {$2: $3, partition: $4}, type: COUNTER, valueFactor: 2, cache: true}]}`))
 	a.must(err)
-	text, err = json.Marshal(must(kafkaRules(withRules("orders").Spec.Metrics, custom)))
+	text, err = json.Marshal(must(kafkaRules(withRules("orders").Spec.Metrics, Users{}, custom)))
 	a.must(err)
 	both := must(jmxrules.Parse(text))
 	a.requirePredicted(both, attributes)

@@ -66,7 +66,7 @@ func TestReserveIsReleased(t *testing.T) {
 	c.fill(t)
 	c.checkMessage(t)
 	producer := &flood{}
-	go producer.produce(t.Context(), c.dial(t, kgo.DefaultProduceTopic(fillingTopic), kgo.ProducerBatchCompression(kgo.NoCompression()),
+	go producer.produce(t.Context(), floodRate, c.dial(t, kgo.DefaultProduceTopic(fillingTopic), kgo.ProducerBatchCompression(kgo.NoCompression()),
 		kgo.MaxBufferedBytes(floodRate), kgo.ProducerBatchMaxBytes(4*floodRecord)))
 	if _, err := kubectl(t.Context(), "annotate", "pvc", "--namespace", c.namespace, c.name+"-0-a", "kafka.koperator.dev/release-reserve=yes"); err != nil {
 		t.Fatal(err)

@@ -2618,6 +2618,16 @@ spec:
                 - message: 'metadataVersion must be a release of Apache Kafka 4, such
                     as ''4.2'': write two numbers in quotes, without -IV'
                   rule: self.matches('^4[.](0|[1-9][0-9]{0,2})$')
+              metadataVersionDelay:
+                description: |-
+                  How long all nodes must have run a new Kafka release before metadata.version follows, such as 168h. Until then, you
+                  can change version back. It has no effect while metadataVersion is set. Defaults to no delay.
+                maxLength: 20
+                type: string
+                x-kubernetes-validations:
+                - message: metadataVersionDelay must be a duration in hours, minutes
+                    or seconds, such as 168h for a week
+                  rule: self.matches('^([0-9]{1,5}(s|m|h))+$')
               metrics:
                 description: |-
                   Exposes Prometheus metrics for Kafka and Cruise Control on port 9404, protected by TLS and a password. Adding or
@@ -4461,6 +4471,16 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              metadataVersion:
+                description: Kafka release of the metadata.version in effect, such
+                  as 4.3. No older release can run this cluster.
+                maxLength: 8
+                type: string
+              metadataVersionRisesAt:
+                description: When metadata.version follows spec.version. Present during
+                  spec.metadataVersionDelay.
+                format: date-time
+                type: string
               nodes:
                 description: The nodes in the spec, and those being removed.
                 items:

@@ -1725,6 +1725,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: metadataVersion
       type:
         scalar: string
+    - name: metadataVersionDelay
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
     - name: metrics
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.Metrics
@@ -1833,6 +1836,12 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - name
+    - name: metadataVersion
+      type:
+        scalar: string
+    - name: metadataVersionRisesAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: nodes
       type:
         list:

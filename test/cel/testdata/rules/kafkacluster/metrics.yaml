@@ -287,19 +287,19 @@
   at: [/spec/metrics/users/0]
   accepted:
   - name: all
-    create: { .: "*" }
+    create: { /spec/metrics/users: ["*"] }
   refused:
   - name: empty
-    create: { .: "" }
+    create: { /spec/metrics/users: [""] }
 
 - rule: maxLength
   at: [/spec/metrics/users/0]
   accepted:
   - name: 512 characters
-    create: { .: '{{repeat 512 "a"}}' }
+    create: { /spec/metrics/users: ['{{repeat 512 "a"}}'] }
   refused:
   - name: one more
-    create: { .: '{{repeat 513 "a"}}' }
+    create: { /spec/metrics/users: ['{{repeat 513 "a"}}'] }
 
 - rule: minimum
   at: [/spec/metrics/maxUserSeries]

@@ -3,7 +3,8 @@
 package v1beta1
 
 import (
-	v1 "k8s.io/api/core/v1"
+	corev1 "k8s.io/api/core/v1"
+	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtime "k8s.io/apimachinery/pkg/runtime"
 	kafkav1beta1 "koperator.dev/koperator/apis/kafka/v1beta1"
 )
@@ -32,12 +33,15 @@ type KafkaClusterSpecApplyConfiguration struct {
 	// Kafka release whose feature levels, such as metadata.version, the cluster uses, in quotes, such as "4.2". By default, it follows spec.version once all
 	// nodes run that version. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
 	MetadataVersion *string `json:"metadataVersion,omitempty"`
+	// How long all nodes must have run a new Kafka release before metadata.version follows, such as 168h. Until then, you
+	// can change version back. It has no effect while metadataVersion is set. Defaults to no delay.
+	MetadataVersionDelay *v1.Duration `json:"metadataVersionDelay,omitempty"`
 	// Kafka image, with the same layout as the official image. Defaults to docker.io/apache/kafka:VERSION.
 	Image *string `json:"image,omitempty"`
 	// Image pull policy. Defaults to Always for the latest tag, and to IfNotPresent otherwise.
-	ImagePullPolicy *v1.PullPolicy `json:"imagePullPolicy,omitempty"`
+	ImagePullPolicy *corev1.PullPolicy `json:"imagePullPolicy,omitempty"`
 	// Secrets with image registry credentials, in the cluster's namespace.
-	ImagePullSecrets []v1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
+	ImagePullSecrets []corev1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
 	// Groups of Kafka nodes: brokers, controllers, or combined nodes.
 	NodeGroups []NodeGroupApplyConfiguration `json:"nodeGroups,omitempty"`
 	// Per-node overrides of the group's settings.
@@ -150,6 +154,14 @@ func (b *KafkaClusterSpecApplyConfiguration) WithMetadataVersion(value string) *
 	return b
 }
 
+// WithMetadataVersionDelay sets the MetadataVersionDelay field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MetadataVersionDelay field is set to the value of the last call.
+func (b *KafkaClusterSpecApplyConfiguration) WithMetadataVersionDelay(value v1.Duration) *KafkaClusterSpecApplyConfiguration {
+	b.MetadataVersionDelay = &value
+	return b
+}
+
 // WithImage sets the Image field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Image field is set to the value of the last call.
@@ -161,7 +173,7 @@ func (b *KafkaClusterSpecApplyConfiguration) WithImage(value string) *KafkaClust
 // WithImagePullPolicy sets the ImagePullPolicy field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the ImagePullPolicy field is set to the value of the last call.
-func (b *KafkaClusterSpecApplyConfiguration) WithImagePullPolicy(value v1.PullPolicy) *KafkaClusterSpecApplyConfiguration {
+func (b *KafkaClusterSpecApplyConfiguration) WithImagePullPolicy(value corev1.PullPolicy) *KafkaClusterSpecApplyConfiguration {
 	b.ImagePullPolicy = &value
 	return b
 }
@@ -169,7 +181,7 @@ func (b *KafkaClusterSpecApplyConfiguration) WithImagePullPolicy(value v1.PullPo
 // WithImagePullSecrets adds the given value to the ImagePullSecrets field in the declarative configuration
 // and returns the receiver, so that objects can be build by chaining "With" function invocations.
 // If called multiple times, values provided by each call will be appended to the ImagePullSecrets field.
-func (b *KafkaClusterSpecApplyConfiguration) WithImagePullSecrets(values ...v1.LocalObjectReference) *KafkaClusterSpecApplyConfiguration {
+func (b *KafkaClusterSpecApplyConfiguration) WithImagePullSecrets(values ...corev1.LocalObjectReference) *KafkaClusterSpecApplyConfiguration {
 	for i := range values {
 		b.ImagePullSecrets = append(b.ImagePullSecrets, values[i])
 	}
@@ -213,7 +225,7 @@ func (b *KafkaClusterSpecApplyConfiguration) WithConfig(value kafkav1beta1.Confi
 // WithResources sets the Resources field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Resources field is set to the value of the last call.
-func (b *KafkaClusterSpecApplyConfiguration) WithResources(value v1.ResourceRequirements) *KafkaClusterSpecApplyConfiguration {
+func (b *KafkaClusterSpecApplyConfiguration) WithResources(value corev1.ResourceRequirements) *KafkaClusterSpecApplyConfiguration {
 	b.NodeTemplateApplyConfiguration.Resources = &value
 	return b
 }

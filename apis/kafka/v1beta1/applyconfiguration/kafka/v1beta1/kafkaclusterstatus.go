@@ -3,7 +3,8 @@
 package v1beta1
 
 import (
-	v1 "k8s.io/client-go/applyconfigurations/meta/v1"
+	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	metav1 "k8s.io/client-go/applyconfigurations/meta/v1"
 )
 
 // KafkaClusterStatusApplyConfiguration represents a declarative configuration of the KafkaClusterStatus type for use
@@ -18,6 +19,10 @@ type KafkaClusterStatusApplyConfiguration struct {
 	ObservedAdjustments *string `json:"observedAdjustments,omitempty"`
 	// Kafka cluster ID. It is stored on the volumes and never changes.
 	ClusterID *string `json:"clusterID,omitempty"`
+	// Kafka release of the metadata.version in effect, such as 4.3. No older release can run this cluster.
+	MetadataVersion *string `json:"metadataVersion,omitempty"`
+	// When metadata.version follows spec.version. Present during spec.metadataVersionDelay.
+	MetadataVersionRisesAt *v1.Time `json:"metadataVersionRisesAt,omitempty"`
 	// One-line summary for `kubectl get`.
 	Summary *ClusterSummaryApplyConfiguration `json:"summary,omitempty"`
 	// The metadata quorum, as reported by Kafka.
@@ -37,7 +42,7 @@ type KafkaClusterStatusApplyConfiguration struct {
 	// Pending changes, with what blocks each and since when. The root cause comes first, followed by its consequences.
 	BlockedBy []BlockedByApplyConfiguration `json:"blockedBy,omitempty"`
 	// The Ready condition, and the conditions that it is derived from.
-	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	Conditions []metav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 
 // KafkaClusterStatusApplyConfiguration constructs a declarative configuration of the KafkaClusterStatus type for use with
@@ -67,6 +72,22 @@ func (b *KafkaClusterStatusApplyConfiguration) WithObservedAdjustments(value str
 // If called multiple times, the ClusterID field is set to the value of the last call.
 func (b *KafkaClusterStatusApplyConfiguration) WithClusterID(value string) *KafkaClusterStatusApplyConfiguration {
 	b.ClusterID = &value
+	return b
+}
+
+// WithMetadataVersion sets the MetadataVersion field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MetadataVersion field is set to the value of the last call.
+func (b *KafkaClusterStatusApplyConfiguration) WithMetadataVersion(value string) *KafkaClusterStatusApplyConfiguration {
+	b.MetadataVersion = &value
+	return b
+}
+
+// WithMetadataVersionRisesAt sets the MetadataVersionRisesAt field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MetadataVersionRisesAt field is set to the value of the last call.
+func (b *KafkaClusterStatusApplyConfiguration) WithMetadataVersionRisesAt(value v1.Time) *KafkaClusterStatusApplyConfiguration {
+	b.MetadataVersionRisesAt = &value
 	return b
 }
 
@@ -165,7 +186,7 @@ func (b *KafkaClusterStatusApplyConfiguration) WithBlockedBy(values ...*BlockedB
 // WithConditions adds the given value to the Conditions field in the declarative configuration
 // and returns the receiver, so that objects can be build by chaining "With" function invocations.
 // If called multiple times, values provided by each call will be appended to the Conditions field.
-func (b *KafkaClusterStatusApplyConfiguration) WithConditions(values ...*v1.ConditionApplyConfiguration) *KafkaClusterStatusApplyConfiguration {
+func (b *KafkaClusterStatusApplyConfiguration) WithConditions(values ...*metav1.ConditionApplyConfiguration) *KafkaClusterStatusApplyConfiguration {
 	for i := range values {
 		if values[i] == nil {
 			panic("nil value passed to WithConditions")
