@@ -82,16 +82,20 @@ func (r reporter) topicRows() (rows []row) {
 	}
 	measured := jmxexporter.Wildcards(patterns...)
 	for name, use := range r.Topics {
-		topic := row{name, use.Written, r.Read[name], use.Stored}
-		if !r.HasRates {
-			topic.written = unknown
-		}
+		topic := row{name, r.ifKnown(use.Written), r.Read[name], use.Stored}
 		if !measured.MatchString(name) {
 			topic.read = unknown
 		}
 		rows = append(rows, topic)
 	}
 	return rows
+}
+
+func (r reporter) ifKnown(written int64) int64 {
+	if !r.HasRates {
+		return unknown
+	}
+	return written
 }
 
 // userRows has the users that are measured, or that Koperator throttles.
@@ -135,7 +139,7 @@ func (r reporter) namespaces(topics, users []row) Table {
 	}
 	for _, user := range users {
 		namespace := cmp.Or(namespaces[user.name], r.kc.Namespace)
-		add(namespace, row{written: unknown, read: user.read, stored: unknown})
+		add(namespace, row{written: r.ifKnown(0), read: user.read})
 		if r.throttling(user.name) != "" {
 			throttled[namespace]++
 		}
