@@ -219,7 +219,11 @@ func (s *shared) quotas(t *testing.T) string {
 }
 
 func (s *shared) teamIsOverBudget(t *testing.T) {
-	waitTopicReason(t, s.topicIn(t, s.loud, "logs.more", v1beta1.KafkaTopicSpec{Partitions: 1}), "OverBudget", patience)
+	refused := s.topicIn(t, s.loud, "logs.more", v1beta1.KafkaTopicSpec{Partitions: 1})
+	waitTopicReason(t, refused, "OverBudget", patience)
+	if err := kube.Delete(t.Context(), refused); err != nil {
+		t.Fatal(err)
+	}
 	waitFor(t, patience, "Prometheus to see the team", func(ctx context.Context) (string, bool) {
 		missing, err := s.prometheus.Empty(ctx, []string{
 			`koperator_tenant_stored_bytes{tenant="` + s.loud + `"} > 5e8`, `koperator_tenant_written_bytes_per_second{tenant="` + s.loud + `"} > 1e6`,
@@ -248,8 +252,8 @@ func (s *shared) clientsCreateNoPartitionsAtTheLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	waitTopicReason(t, s.topicIn(t, s.loud, "logs.second", v1beta1.KafkaTopicSpec{Partitions: 2}), "TooManyPartitions", patience)
-	if _, err := importer.CreatePartitions(t.Context(), 1, "logs.first"); err != nil {
-		t.Fatal(err)
+	if created, err := importer.CreatePartitions(t.Context(), 1, "logs.first"); err != nil || created.Error() != nil {
+		t.Fatalf("below the limit: %v, %v", created, err)
 	}
 	took := waitFor(t, patience, "Kafka to refuse topics and partitions", func(ctx context.Context) (string, bool) {
 		topics, _ := importer.ValidateCreateTopics(ctx, 1, 3, nil, "logs.third")
