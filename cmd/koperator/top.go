@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/internal/kafka"
@@ -54,7 +55,9 @@ users need spec.metrics.users, and READ for topics needs spec.metrics.topics.`,
 			return err
 		}
 		m := &monitor{target: t, admin: admin, options: options, sampler: top.Sampler{Secrets: t, Dialer: t.forwarder, Clock: t.clock}}
-		return m.run(ctx, *watch, time.Tick(sampleInterval))
+		ticker := clock.RealClock{}.NewTicker(sampleInterval)
+		defer ticker.Stop()
+		return m.run(ctx, *watch, ticker.C())
 	})
 	command.Args = cobra.ExactArgs(1)
 	return command

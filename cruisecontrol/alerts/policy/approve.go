@@ -203,9 +203,8 @@ func (r *review) limit(command string) (isListed bool, exceeded string) {
 		node, _ := cluster.NodeOf(r.result, c.AddVolume.Node)
 		return true, cmp.Or(unless(isWithin(&c.AddVolume.Size, &l.AddPvc.MaxSize), "maxSize", &l.AddPvc.MaxSize),
 			unless(len(node.Volumes) <= int(l.AddPvc.MaxVolumes), "maxVolumes", l.AddPvc.MaxVolumes))
-	case command == stopBroker && l.StopBroker != nil && c.Stop != nil:
-		most := cmp.Or(l.StopBroker.MaxBrokers, 1)
-		return true, unless(countStoppedBrokers(r.result) <= int(most), "maxBrokers", most)
+	case command == stopBroker:
+		return r.stopLimit()
 	case command == resources && l.Resources != nil && c.Resources != nil:
 		return true, cmp.Or(unless(isWithin(c.Resources.CPU, l.Resources.MaxCPU), "maxCPU", l.Resources.MaxCPU),
 			unless(isWithin(c.Resources.Memory, l.Resources.MaxMemory), "maxMemory", l.Resources.MaxMemory))

@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -35,6 +36,14 @@ func describeStop(stop *v1beta1.StopNodes) string {
 		return fmt.Sprint("node ", stop.Nodes[0])
 	}
 	return "nodes " + reconcile.List(stop.Nodes, 10)
+}
+
+func (r *review) stopLimit() (isListed bool, exceeded string) {
+	if r.limits.StopBroker == nil || r.change.Stop == nil {
+		return false, ""
+	}
+	most := cmp.Or(r.limits.StopBroker.MaxBrokers, 1)
+	return true, unless(countStoppedBrokers(r.result) <= int(most), "maxBrokers", most)
 }
 
 func countStoppedBrokers(kc *v1beta1.KafkaCluster) int {
