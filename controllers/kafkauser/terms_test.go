@@ -143,7 +143,7 @@ func TestHeaviestWritersFollowTheBrake(t *testing.T) {
 	w := newTeam(t, v1beta1.AllowedNamespaces{})
 	heavy, other := w.member("heavy"), w.user("other", "")
 	w.report(func(status *v1beta1.KafkaClusterStatus) {
-		status.DiskBrake = &v1beta1.DiskBrakeStatus{ProducerByteRate: 1 << 30, Writers: []v1beta1.ThrottledWriters{{Topics: "pay.*", ProducerByteRate: 1 << 20}}}
+		status.DiskBrake = &v1beta1.DiskBrakeStatus{ProducerByteRate: 1 << 30, Writers: &[]v1beta1.ThrottledWriters{{Topics: "pay.*", ProducerByteRate: 1 << 20}}}
 	})
 	w.expect(heavy, 1<<20, "pay.* is filling a volume")
 	w.expect(other, 0, "")

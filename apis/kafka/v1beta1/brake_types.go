@@ -35,7 +35,7 @@ type DiskBrakeStatus struct {
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=atomic
 	// +optional
-	Writers []ThrottledWriters `json:"writers,omitempty"`
+	Writers *[]ThrottledWriters `json:"writers,omitempty"` // a pointer keeps this type comparable
 }
 
 // ThrottledWriters are the KafkaUsers that can write to some topics.
@@ -63,8 +63,21 @@ func (s *DiskBrakeStatus) Rate() int64 {
 
 // HeaviestWriters returns Writers, or nil if the brake is released.
 func (s *DiskBrakeStatus) HeaviestWriters() []ThrottledWriters {
+	if s == nil || s.Writers == nil {
+		return nil
+	}
+	return *s.Writers
+}
+
+// WithWriters returns a copy that has these Writers. A released brake stays nil.
+func (s *DiskBrakeStatus) WithWriters(writers []ThrottledWriters) *DiskBrakeStatus {
 	if s == nil {
 		return nil
 	}
-	return s.Writers
+	result := *s
+	result.Writers = nil
+	if len(writers) > 0 {
+		result.Writers = &writers
+	}
+	return &result
 }

@@ -1154,9 +1154,13 @@ func (in *DiskBrakeStatus) DeepCopyInto(out *DiskBrakeStatus) {
 	*out = *in
 	if in.Writers != nil {
 		in, out := &in.Writers, &out.Writers
-		*out = make([]ThrottledWriters, len(*in))
-		for i := range *in {
-			(*in)[i].DeepCopyInto(&(*out)[i])
+		*out = new([]ThrottledWriters)
+		if **in != nil {
+			in, out := *in, *out
+			*out = make([]ThrottledWriters, len(*in))
+			for i := range *in {
+				(*in)[i].DeepCopyInto(&(*out)[i])
+			}
 		}
 	}
 }

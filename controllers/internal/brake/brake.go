@@ -121,8 +121,9 @@ func (g *Gauge) Next(spec *v1beta1.DiskBrake, rate int64, writers Writers) *v1be
 		if rate == 0 || len(g.unseen) == 0 {
 			return nil
 		}
-		return &v1beta1.DiskBrakeStatus{ProducerByteRate: max(rate, least), Writers: writers.Throttled, Message: fmt.Sprintf(
+		held := &v1beta1.DiskBrakeStatus{ProducerByteRate: max(rate, least), Message: fmt.Sprintf(
 			"producers stay throttled for up to %.0f minutes, because broker %d is not reporting its disk usage", knownFor.Minutes(), g.unseen[0])}
+		return held.WithWriters(writers.Throttled)
 	}
 	v := slices.MinFunc(full, func(a, b Volume) int { return cmp.Compare(a.Free, b.Free) })
 	ceiling := max(roundUp(v.budget()), least)
@@ -142,9 +143,7 @@ func (g *Gauge) Next(spec *v1beta1.DiskBrake, rate int64, writers Writers) *v1be
 	if len(heavy) > 0 && heavy[0].ProducerByteRate < rate {
 		effect = fmt.Sprintf("so %s, and other producers", describe(heavy))
 	}
-	status := throttled(v.String()+", "+effect, rate, v.HowToMakeRoom()+", or move or delete data")
-	status.Writers = heavy
-	return status
+	return throttled(v.String()+", "+effect, rate, v.HowToMakeRoom()+", or move or delete data").WithWriters(heavy)
 }
 
 // needsBrake reports whether a volume engages the brake, or holds it. A shared disk can be nearly full of other files for years, so it

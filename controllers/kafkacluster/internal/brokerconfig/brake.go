@@ -101,10 +101,7 @@ func (p Pass) adjustBrake(ctx context.Context, reserve *v1beta1.DiskBrakeStatus)
 	before := brake.RateIn(quotas[desired.BrakeUser])
 	writers.Throttled = m.status.HeaviestWriters()
 	measured := m.gauge.Next(spec, before, writers)
-	next := brake.Stricter(reserve, measured).DeepCopy()
-	if next != nil {
-		next.Writers = measured.HeaviestWriters()
-	}
+	next := brake.Stricter(reserve, measured).WithWriters(measured.HeaviestWriters())
 	m.decided, m.isOff = p.API.Clock.Now(), spec == nil && before == 0 && next == nil // a change whose answer is lost may be a step too
 	if !m.isOff {
 		p.API.Again(brake.Step)

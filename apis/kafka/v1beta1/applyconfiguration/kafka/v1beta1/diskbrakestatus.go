@@ -12,7 +12,7 @@ type DiskBrakeStatusApplyConfiguration struct {
 	// Which volume is nearly full, and what to do.
 	Message *string `json:"message,omitempty"`
 	// The heaviest writers, who are throttled first, and further than the others.
-	Writers []ThrottledWritersApplyConfiguration `json:"writers,omitempty"`
+	Writers *[]ThrottledWritersApplyConfiguration `json:"writers,omitempty"`
 }
 
 // DiskBrakeStatusApplyConfiguration constructs a declarative configuration of the DiskBrakeStatus type for use with
@@ -37,15 +37,22 @@ func (b *DiskBrakeStatusApplyConfiguration) WithMessage(value string) *DiskBrake
 	return b
 }
 
+func (b *DiskBrakeStatusApplyConfiguration) ensureThrottledWritersApplyConfigurationExists() {
+	if b.Writers == nil {
+		b.Writers = &[]ThrottledWritersApplyConfiguration{}
+	}
+}
+
 // WithWriters adds the given value to the Writers field in the declarative configuration
 // and returns the receiver, so that objects can be build by chaining "With" function invocations.
 // If called multiple times, values provided by each call will be appended to the Writers field.
 func (b *DiskBrakeStatusApplyConfiguration) WithWriters(values ...*ThrottledWritersApplyConfiguration) *DiskBrakeStatusApplyConfiguration {
+	b.ensureThrottledWritersApplyConfigurationExists()
 	for i := range values {
 		if values[i] == nil {
 			panic("nil value passed to WithWriters")
 		}
-		b.Writers = append(b.Writers, *values[i])
+		*b.Writers = append(*b.Writers, *values[i])
 	}
 	return b
 }
