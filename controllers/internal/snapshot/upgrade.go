@@ -17,7 +17,8 @@ func (c *Cluster) UpgradeNote() string {
 	runsOther := c.Any(func(n *Node) bool {
 		return n.Running.Version != "" && !strings.HasPrefix(n.Running.Version, release+".")
 	})
-	if c.Resource.Spec.MetadataVersionDelay == nil || kafka.MetadataVersionOf(release) <= c.MetadataVersion || runsOther {
+	canRise := c.MetadataVersion > 0 && c.MetadataVersion < kafka.MetadataVersionOf(release)
+	if c.Resource.Spec.MetadataVersionDelay == nil || !canRise || runsOther {
 		return ""
 	}
 	since := c.upgradedAt()
