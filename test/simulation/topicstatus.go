@@ -235,12 +235,20 @@ func (r *run) whyUntrue(c check, kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic
 func (r *run) exceedsQuota(kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) bool {
 	total := cmp.Or(int(t.Spec.Partitions), defaultPartitions(kc))
 	isMore := total > len(r.Kafka.PartitionsOf(nameInKafka(t)))
+	managers, rights := map[string]string{}, r.rightsIn(t.Namespace)
 	for _, other := range r.topics() {
-		if other != t && other.Namespace == t.Namespace && r.owns(other) {
-			total += len(r.Kafka.PartitionsOf(nameInKafka(other)))
+		if r.owns(other) {
+			managers[nameInKafka(other)] = other.Namespace
 		}
 	}
-	quota := int(r.rightsIn(t.Namespace).MaxPartitions)
+	for _, p := range r.Kafka.Partitions {
+		namespace, isManaged := managers[p.Topic]
+		counts := namespace == t.Namespace || !isManaged && rights.Owns(cluster.Pattern{Name: p.Topic})
+		if counts && p.Topic != nameInKafka(t) {
+			total++
+		}
+	}
+	quota := int(rights.MaxPartitions)
 	return isMore && quota > 0 && total > quota
 }
 
