@@ -61,12 +61,12 @@ func (w team) report(change func(*v1beta1.KafkaClusterStatus)) {
 	w.pass()
 }
 
-func writing(rate string) *v1beta1.UserQuotas {
-	return &v1beta1.UserQuotas{ProducerByteRate: new(resource.MustParse(rate))}
+func writing(rate string) *v1beta1.NamespaceQuotas {
+	return &v1beta1.NamespaceQuotas{ProducerByteRate: new(resource.MustParse(rate))}
 }
 
 func asksFor(rate string) func(*v1beta1.KafkaUserSpec) {
-	return func(spec *v1beta1.KafkaUserSpec) { spec.Quotas = writing(rate) }
+	return func(spec *v1beta1.KafkaUserSpec) { spec.Quotas = (*v1beta1.UserQuotas)(writing(rate)) }
 }
 
 func TestDefaultsAndCeilings(t *testing.T) {

@@ -34,7 +34,8 @@ func termsOf(owning, reading []v1beta1.AllowedNamespaces) Terms {
 func largestOf(entries []v1beta1.AllowedNamespaces) (t Terms) {
 	for _, e := range entries {
 		t.MaxPartitions, t.MaxUsers = max(t.MaxPartitions, e.MaxPartitions), max(t.MaxUsers, e.MaxUsers)
-		t.defaultQuotas, t.maxQuotas = t.defaultQuotas.merge(quotasOf(e.DefaultQuotas), larger), t.maxQuotas.merge(quotasOf(e.MaxQuotas), larger)
+		t.defaultQuotas = t.defaultQuotas.merge(quotasOf((*v1beta1.UserQuotas)(e.DefaultQuotas)), larger)
+		t.maxQuotas = t.maxQuotas.merge(quotasOf((*v1beta1.UserQuotas)(e.MaxQuotas)), larger)
 	}
 	return t
 }

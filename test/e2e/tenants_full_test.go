@@ -63,7 +63,7 @@ func startShared(t *testing.T) *shared {
 		return v1beta1.AllowedNamespaces{Selector: v1beta1.NamespaceSelector{MatchLabels: labels}, Owns: []v1beta1.NamePrefix{prefix}}
 	}
 	kc.Spec.AllowedNamespaces = []v1beta1.AllowedNamespaces{entry(s.loud, "logs."), entry(s.quiet, "shop.")}
-	kc.Spec.AllowedNamespaces[0].MaxQuotas = &v1beta1.UserQuotas{ProducerByteRate: new(resource.MustParse("20Mi"))}
+	kc.Spec.AllowedNamespaces[0].MaxQuotas = &v1beta1.NamespaceQuotas{ProducerByteRate: new(resource.MustParse("20Mi"))}
 	s.prometheus = monitor(t, kc, 1)
 	kc.Spec.Metrics.Users = []string{"*"}
 	s.testCluster = start(t, patient(kc))

@@ -41,20 +41,53 @@ type AllowedNamespaces struct {
 
 	// Quotas for the KafkaUsers and KafkaConnectorSets in these namespaces that do not set their own.
 	// +optional
-	DefaultQuotas *UserQuotas `json:"defaultQuotas,omitempty"`
+	DefaultQuotas *NamespaceQuotas `json:"defaultQuotas,omitempty"`
 
 	// Highest quotas that they can have. A user that asks for more, or has no quota, gets these.
 	// +optional
-	MaxQuotas *UserQuotas `json:"maxQuotas,omitempty"`
+	MaxQuotas *NamespaceQuotas `json:"maxQuotas,omitempty"`
 
 	// Storage budget for all replicas of the topics under the prefixes in owns, such as 500Gi. Above it, new topics and
 	// partitions are refused, and the users that write to these topics are throttled. Nothing is deleted.
 	// +kubebuilder:validation:Schemaless
-	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
-	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 1048576 && self <= 1125899906842624 : !self.matches('[eE][-+0-9]') && isQuantity(self) && quantity(self).compareTo(quantity('1Mi')) >= 0 && quantity(self).compareTo(quantity('1Pi')) <= 0",message="maxStorage must be a quantity of bytes between 1Mi and 1Pi, such as 500Gi"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('[eE][-+0-9]') && isQuantity(self) && quantity(self).compareTo(quantity('1Mi')) >= 0 && quantity(self).compareTo(quantity('1Pi')) <= 0",message="maxStorage must be a quantity of bytes between 1Mi and 1Pi, such as 500Gi"
 	// +optional
 	MaxStorage *resource.Quantity `json:"maxStorage,omitempty"`
+}
+
+// UserQuotas also accepts plain numbers, whose rules would exceed the cost limit of Kubernetes 1.32 within a list.
+
+// NamespaceQuotas holds quotas for each user in a namespace, per broker.
+type NamespaceQuotas struct {
+	// Bytes per second that each user can write, such as 10Mi.
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="!self.matches('[eE][-+0-9]') && isQuantity(self) && quantity(self).compareTo(quantity('1Ki')) >= 0",message="producerByteRate must be a quantity of bytes per second, such as 10Mi"
+	// +optional
+	ProducerByteRate *resource.Quantity `json:"producerByteRate,omitempty"`
+
+	// Bytes per second that each user can read, such as 10Mi.
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:XValidation:rule="!self.matches('[eE][-+0-9]') && isQuantity(self) && quantity(self).compareTo(quantity('1Ki')) >= 0",message="consumerByteRate must be a quantity of bytes per second, such as 10Mi"
+	// +optional
+	ConsumerByteRate *resource.Quantity `json:"consumerByteRate,omitempty"`
+
+	// Percentage of broker thread time that each user can consume, where 100 is one thread.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=100000
+	// +optional
+	RequestPercentage int32 `json:"requestPercentage,omitempty"`
+
+	// Partitions per second that each user can create or delete, across the cluster.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=100000
+	// +optional
+	ControllerMutationRate int32 `json:"controllerMutationRate,omitempty"`
 }
 
 // StorageBudgetStatus is the use of one maxStorage in spec.allowedNamespaces.

@@ -371,37 +371,35 @@ spec:
                         in these namespaces that do not set their own.
                       properties:
                         consumerByteRate:
-                          description: Bytes per second that the user can read, such
+                          description: Bytes per second that each user can read, such
                             as 10Mi.
                           maxLength: 20
-                          x-kubernetes-int-or-string: true
+                          type: string
                           x-kubernetes-validations:
                           - message: consumerByteRate must be a quantity of bytes
                               per second, such as 10Mi
-                            rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
-                              && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
-                              >= 0'
+                            rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
+                              && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         controllerMutationRate:
-                          description: Partitions per second that the user can create
+                          description: Partitions per second that each user can create
                             or delete, across the cluster.
                           format: int32
                           maximum: 100000
                           minimum: 1
                           type: integer
                         producerByteRate:
-                          description: Bytes per second that the user can write, such
-                            as 10Mi.
+                          description: Bytes per second that each user can write,
+                            such as 10Mi.
                           maxLength: 20
-                          x-kubernetes-int-or-string: true
+                          type: string
                           x-kubernetes-validations:
                           - message: producerByteRate must be a quantity of bytes
                               per second, such as 10Mi
-                            rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
-                              && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
-                              >= 0'
+                            rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
+                              && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         requestPercentage:
-                          description: Percentage of broker thread time that the user
-                            can consume, where 100 is one thread.
+                          description: Percentage of broker thread time that each
+                            user can consume, where 100 is one thread.
                           format: int32
                           maximum: 100000
                           minimum: 1
@@ -420,37 +418,35 @@ spec:
                         asks for more, or has no quota, gets these.
                       properties:
                         consumerByteRate:
-                          description: Bytes per second that the user can read, such
+                          description: Bytes per second that each user can read, such
                             as 10Mi.
                           maxLength: 20
-                          x-kubernetes-int-or-string: true
+                          type: string
                           x-kubernetes-validations:
                           - message: consumerByteRate must be a quantity of bytes
                               per second, such as 10Mi
-                            rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
-                              && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
-                              >= 0'
+                            rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
+                              && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         controllerMutationRate:
-                          description: Partitions per second that the user can create
+                          description: Partitions per second that each user can create
                             or delete, across the cluster.
                           format: int32
                           maximum: 100000
                           minimum: 1
                           type: integer
                         producerByteRate:
-                          description: Bytes per second that the user can write, such
-                            as 10Mi.
+                          description: Bytes per second that each user can write,
+                            such as 10Mi.
                           maxLength: 20
-                          x-kubernetes-int-or-string: true
+                          type: string
                           x-kubernetes-validations:
                           - message: producerByteRate must be a quantity of bytes
                               per second, such as 10Mi
-                            rule: 'type(self) == int ? self >= 1024 : !self.matches(''[eE][-+0-9]'')
-                              && isQuantity(self) && quantity(self).compareTo(quantity(''1Ki''))
-                              >= 0'
+                            rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
+                              && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         requestPercentage:
-                          description: Percentage of broker thread time that the user
-                            can consume, where 100 is one thread.
+                          description: Percentage of broker thread time that each
+                            user can consume, where 100 is one thread.
                           format: int32
                           maximum: 100000
                           minimum: 1
@@ -461,13 +457,12 @@ spec:
                         Storage budget for all replicas of the topics under the prefixes in owns, such as 500Gi. Above it, new topics and
                         partitions are refused, and the users that write to these topics are throttled. Nothing is deleted.
                       maxLength: 20
-                      x-kubernetes-int-or-string: true
+                      type: string
                       x-kubernetes-validations:
                       - message: maxStorage must be a quantity of bytes between 1Mi
                           and 1Pi, such as 500Gi
-                        rule: 'type(self) == int ? self >= 1048576 && self <= 1125899906842624
-                          : !self.matches(''[eE][-+0-9]'') && isQuantity(self) &&
-                          quantity(self).compareTo(quantity(''1Mi'')) >= 0 && quantity(self).compareTo(quantity(''1Pi''))
+                        rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
+                          && quantity(self).compareTo(quantity(''1Mi'')) >= 0 && quantity(self).compareTo(quantity(''1Pi''))
                           <= 0'
                     maxUsers:
                       description: |-

@@ -206,6 +206,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.MetricsRulesApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("NamespacedClusterReference"):
 		return &kafkav1beta1.NamespacedClusterReferenceApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("NamespaceQuotas"):
+		return &kafkav1beta1.NamespaceQuotasApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("NamespaceSelector"):
 		return &kafkav1beta1.NamespaceSelectorApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("NetworkCapacity"):

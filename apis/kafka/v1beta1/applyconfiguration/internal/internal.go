@@ -202,24 +202,16 @@ var schemaYAML = typed.YAMLObject(`types:
     fields:
     - name: defaultQuotas
       type:
-        namedType: dev.koperator.koperator.apis.kafka.v1beta1.UserQuotas
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.NamespaceQuotas
     - name: maxPartitions
       type:
         scalar: numeric
     - name: maxQuotas
       type:
-        namedType: dev.koperator.koperator.apis.kafka.v1beta1.UserQuotas
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.NamespaceQuotas
     - name: maxStorage
       type:
-        scalar: untyped
-        list:
-          elementType:
-            namedType: __untyped_atomic_
-          elementRelationship: atomic
-        map:
-          elementType:
-            namedType: __untyped_deduced_
-          elementRelationship: separable
+        scalar: string
     - name: maxUsers
       type:
         scalar: numeric
@@ -2483,6 +2475,21 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.NamePrefix
   scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.NamespaceQuotas
+  map:
+    fields:
+    - name: consumerByteRate
+      type:
+        scalar: string
+    - name: controllerMutationRate
+      type:
+        scalar: numeric
+    - name: producerByteRate
+      type:
+        scalar: string
+    - name: requestPercentage
+      type:
+        scalar: numeric
 - name: dev.koperator.koperator.apis.kafka.v1beta1.NamespaceSelector
   map:
     fields:

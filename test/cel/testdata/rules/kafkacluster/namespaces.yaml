@@ -119,7 +119,7 @@
     create: { {{template "first"}}, .: 1Ki }
   refused:
   - name: megabytes without a unit
-    create: { {{template "first"}}, .: 50 }
+    create: { {{template "first"}}, .: "50" }
 
 - rule: consumerByteRate must be a quantity
   at: [/spec/allowedNamespaces/0/defaultQuotas/consumerByteRate, /spec/allowedNamespaces/0/maxQuotas/consumerByteRate]
@@ -128,7 +128,7 @@
     create: { {{template "first"}}, .: 1Ki }
   refused:
   - name: megabytes without a unit
-    create: { {{template "first"}}, .: 50 }
+    create: { {{template "first"}}, .: "50" }
 
 - rule: maxLength
   at: [/spec/allowedNamespaces/0/defaultQuotas/producerByteRate, /spec/allowedNamespaces/0/defaultQuotas/consumerByteRate, /spec/allowedNamespaces/0/maxQuotas/producerByteRate, /spec/allowedNamespaces/0/maxQuotas/consumerByteRate, /spec/allowedNamespaces/0/maxStorage]
@@ -165,10 +165,10 @@
   - name: decimal
     create: { {{template "first"}}, .: 1.5T }
   - name: a plain number
-    create: { {{template "first"}}, .: 1048576 }
+    create: { {{template "first"}}, .: "1048576" }
   refused:
   - name: gigabytes without a unit
-    create: { {{template "first"}}, .: 500 }
+    create: { {{template "first"}}, .: "500" }
   - name: with a B
     create: { {{template "first"}}, .: 500GB }
   - name: milli for mega

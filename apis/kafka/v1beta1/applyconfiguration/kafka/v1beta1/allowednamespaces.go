@@ -27,9 +27,9 @@ type AllowedNamespacesApplyConfiguration struct {
 	// KafkaConnectorSet has one. Existing users are not affected. Unlimited by default.
 	MaxUsers *int32 `json:"maxUsers,omitempty"`
 	// Quotas for the KafkaUsers and KafkaConnectorSets in these namespaces that do not set their own.
-	DefaultQuotas *UserQuotasApplyConfiguration `json:"defaultQuotas,omitempty"`
+	DefaultQuotas *NamespaceQuotasApplyConfiguration `json:"defaultQuotas,omitempty"`
 	// Highest quotas that they can have. A user that asks for more, or has no quota, gets these.
-	MaxQuotas *UserQuotasApplyConfiguration `json:"maxQuotas,omitempty"`
+	MaxQuotas *NamespaceQuotasApplyConfiguration `json:"maxQuotas,omitempty"`
 	// Storage budget for all replicas of the topics under the prefixes in owns, such as 500Gi. Above it, new topics and
 	// partitions are refused, and the users that write to these topics are throttled. Nothing is deleted.
 	MaxStorage *resource.Quantity `json:"maxStorage,omitempty"`
@@ -88,7 +88,7 @@ func (b *AllowedNamespacesApplyConfiguration) WithMaxUsers(value int32) *Allowed
 // WithDefaultQuotas sets the DefaultQuotas field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the DefaultQuotas field is set to the value of the last call.
-func (b *AllowedNamespacesApplyConfiguration) WithDefaultQuotas(value *UserQuotasApplyConfiguration) *AllowedNamespacesApplyConfiguration {
+func (b *AllowedNamespacesApplyConfiguration) WithDefaultQuotas(value *NamespaceQuotasApplyConfiguration) *AllowedNamespacesApplyConfiguration {
 	b.DefaultQuotas = value
 	return b
 }
@@ -96,7 +96,7 @@ func (b *AllowedNamespacesApplyConfiguration) WithDefaultQuotas(value *UserQuota
 // WithMaxQuotas sets the MaxQuotas field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the MaxQuotas field is set to the value of the last call.
-func (b *AllowedNamespacesApplyConfiguration) WithMaxQuotas(value *UserQuotasApplyConfiguration) *AllowedNamespacesApplyConfiguration {
+func (b *AllowedNamespacesApplyConfiguration) WithMaxQuotas(value *NamespaceQuotasApplyConfiguration) *AllowedNamespacesApplyConfiguration {
 	b.MaxQuotas = value
 	return b
 }
