@@ -7,7 +7,8 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// FailoverReleases are those on which TestRealKafkaContract has passed. Failover sends a request that Kafka means for its own brokers.
+// FailoverReleases are the only ones with failover, which sends a request that Kafka means for its own brokers. Run TestRealKafkaContract
+// on a release before you add it.
 var FailoverReleases = []string{"4.3", "4.4"}
 
 // FailsOver reports whether spec.failover is in effect.

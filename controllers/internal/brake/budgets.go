@@ -41,8 +41,9 @@ func NextBudgets(kc *v1beta1.KafkaCluster, before []v1beta1.StorageBudgetStatus,
 		for _, prefix := range b.Prefixes {
 			b.UsedBytes += byPrefix[prefix].Stored
 		}
-		switch isOver := b.Percent() >= 100 || last.IsExceeded() && b.Percent() >= 100-slack; {
-		case !isOver:
+		staysOver := last.IsExceeded() && b.Percent() >= 100-slack
+		switch {
+		case b.Percent() < 100 && !staysOver:
 		case s.Writes == nil:
 			b.ProducerByteRate = last.ProducerByteRate
 		case last.IsExceeded():
@@ -73,5 +74,6 @@ func isNews(last, b cluster.StorageBudget) bool {
 		return true
 	}
 	drift := max(b.UsedBytes-last.UsedBytes, last.UsedBytes-b.UsedBytes)
-	return b.IsNear() && !last.IsNear() || drift >= slack*b.MaxBytes/100
+	hasComeNear := b.IsNear() && !last.IsNear()
+	return hasComeNear || drift >= slack*b.MaxBytes/100
 }

@@ -105,8 +105,9 @@ func (s stop) checkNodesThatAreDown() reconcile.Problem {
 		n := s.state(id)
 		return isRequested(id) && n != nil && n.isOutOfOrder() && !n.OutOfService
 	}
+	isStopped := func(id int32) bool { return s.state(id) != nil && s.state(id).OutOfService }
 	countLeft := func(ids []int32) int {
-		return len(slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return isRequested(id) || s.state(id) != nil && s.state(id).OutOfService }))
+		return len(slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return isRequested(id) || isStopped(id) }))
 	}
 	if !slices.ContainsFunc(s.request.Nodes, isDown) {
 		return reconcile.Problem{}
@@ -229,7 +230,8 @@ func (s stop) checkReassignments() reconcile.Problem {
 		}
 		p, target := &s.Partitions[at], r.Target()
 		left := slices.DeleteFunc(slices.Clone(target), func(id int32) bool {
-			return s.active[id] || !slices.Contains(p.ISR, id) && !slices.Contains(r.Adding, id)
+			willBeInSync := slices.Contains(p.ISR, id) || slices.Contains(r.Adding, id)
+			return s.active[id] || !willBeInSync
 		})
 		isAffected := slices.ContainsFunc(target, func(id int32) bool { return s.active[id] })
 		if isAffected && len(left) < minISR(p) && len(target) > minISR(p) {
