@@ -13,12 +13,13 @@ import (
 // Meter measures how fast producers write to each partition. It follows one in-sync replica, because any other also grows by what it has
 // missed. The zero value has no samples.
 type Meter struct {
-	readings map[kafka.TopicPartition]reading
+	readings byPartition[reading]
 	last     time.Time
 }
 
 // reading is the size of one replica. Replicas roll their segments at different times, so two brokers' sizes are not comparable.
 type reading struct {
+	isRead bool
 	broker int32
 	bytes  int64
 }
@@ -28,24 +29,27 @@ type Writes map[kafka.TopicPartition]int64
 
 // Read records a sample, and returns the writes since the previous one. It omits a partition whose replica has left the ISR meanwhile.
 func (m *Meter) Read(partitions []kafka.Partition, dirs map[int32][]kafka.LogDir, now time.Time) Writes {
-	byName := make(map[kafka.TopicPartition]*kafka.Partition, len(partitions))
-	for i, p := range partitions {
-		byName[kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}] = &partitions[i]
+	known := make(byPartition[*kafka.Partition], len(m.readings))
+	for i := range partitions {
+		p := &partitions[i]
+		*known.at(kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}) = p
 	}
-	writes, readings := Writes{}, make(map[kafka.TopicPartition]reading, len(partitions))
+	writes, readings := make(Writes, len(partitions)), make(byPartition[reading], len(known))
 	for _, id := range slices.Sorted(maps.Keys(dirs)) {
 		for name, bytes := range replicaSizes(dirs[id]) {
 			// A broker can omit a topic from its metadata, and that topic fills volumes too.
-			p, isKnown := byName[name]
+			p := known.get(name)
+			isKnown := p != nil
 			if isKnown && !slices.Contains(p.ISR, id) {
 				continue
 			}
-			if before, wasRead := m.readings[name]; wasRead && before.broker == id {
+			if before := m.readings.get(name); before.isRead && before.broker == id {
 				writes[name] = PerSecond(bytes-before.bytes, now.Sub(m.last))
 			}
 			isLeader := isKnown && p.Leader == id // a follower can lag and catch up within the ISR
-			if _, isRead := readings[name]; isLeader || !isRead {
-				readings[name] = reading{id, bytes}
+			chosen := readings.at(name)
+			if isLeader || !chosen.isRead {
+				*chosen = reading{isRead: true, broker: id, bytes: bytes}
 			}
 		}
 	}
@@ -84,11 +88,11 @@ func (m *Meter) Topics(c *kafka.Cluster, writes Writes) map[string]Use {
 	for _, r := range c.Reassignments {
 		adding[r.TopicPartition] = len(r.Adding)
 	}
-	topics := map[string]Use{}
+	topics := make(map[string]Use, len(m.readings))
 	for i := range c.Partitions {
 		p := &c.Partitions[i]
 		name, use := kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}, topics[p.Topic]
-		use.Stored += m.readings[name].bytes * int64(len(p.Replicas)-adding[name])
+		use.Stored += m.readings.get(name).bytes * int64(len(p.Replicas)-adding[name])
 		use.Written += writes[name]
 		topics[p.Topic] = use
 	}
