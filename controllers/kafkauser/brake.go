@@ -7,32 +7,12 @@ import (
 
 	"koperator.dev/koperator/controllers/internal/brake"
 	"koperator.dev/koperator/controllers/internal/desired"
-	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
-	"koperator.dev/koperator/internal/usage"
 )
 
 // brakeHasChanged reports whether the status shows a different disk brake rate than the users' quotas use. Kafka is authoritative.
 func (s *scope) brakeHasChanged() bool {
 	return s.cluster != nil && s.cluster.Status.DiskBrake.Rate() != s.memory.brake
-}
-
-// findThrottles gives each user the lowest that applies to it.
-func (s *scope) findThrottles() {
-	throttles := cluster.Throttles(s.cluster)
-	if len(throttles) == 0 {
-		return
-	}
-	prefixes := cluster.PrefixesOf(s.cluster)
-	for _, u := range s.all {
-		granted := slices.DeleteFunc(usage.WrittenBy(&u.Spec), func(p cluster.Pattern) bool { return !s.permissions[u.Namespace].Owns(p) })
-		lowest := slices.IndexFunc(throttles, func(t cluster.Throttle) bool {
-			return slices.ContainsFunc(granted, func(p cluster.Pattern) bool { return prefixes.Reaches(p, t.Topics) })
-		})
-		if lowest >= 0 {
-			u.terms.throttle = throttles[lowest]
-		}
-	}
 }
 
 // followBrake lowers the quotas of users to the rate of the disk brake, because Kafka prefers a user's own quota to the default.
@@ -53,14 +33,14 @@ func (s *scope) followBrake(context.Context) error {
 
 // throttleWriters lowers the quotas of users to their throttles. A throttle must not lift a default that was set outside Koperator.
 func (s *scope) throttleWriters(ctx context.Context) error {
-	throttled := slices.DeleteFunc(s.active(), func(u *user) bool { return u.terms.throttle.Rate == 0 || u.wanted.quotas == nil })
+	throttled := slices.DeleteFunc(s.active(), func(u *user) bool { return u.terms.Throttle.Rate == 0 || u.wanted.quotas == nil })
 	if len(throttled) == 0 || s.known == nil {
 		return nil
 	}
 	quotas, err := s.admin.Quotas(ctx)
 	for _, u := range throttled {
 		otherwise := cmp.Or(u.wanted.quotas[kafka.ProducerByteRate], quotas[kafka.DefaultUser][kafka.ProducerByteRate])
-		u.wanted.quotas[kafka.ProducerByteRate] = brake.Limit(otherwise, u.terms.throttle.Rate)
+		u.wanted.quotas[kafka.ProducerByteRate] = brake.Limit(otherwise, u.terms.Throttle.Rate)
 	}
 	return err
 }

@@ -50,7 +50,7 @@ func (s *scope) findOverriddenQuotas(ctx context.Context) {
 		case found == nil && reported != nil:
 			u.overridden = reported.Message
 		case len(found) > 0 && u.name != "" && s.permissions[u.Namespace].Admitted:
-			u.overridden = whyOverridden(s.cluster, u.name, quotasOf(cmp.Or(u.terms.quotas, u.Spec.Quotas)), found)
+			u.overridden = whyOverridden(s.cluster, u.name, quotasOf(cmp.Or(u.terms.Quotas, u.Spec.Quotas)), found)
 		}
 	}
 }
@@ -86,7 +86,7 @@ func (s *scope) readClientQuotas(ctx context.Context) {
 }
 
 func (u *user) hasQuotas() bool {
-	return cmp.Or(u.terms.quotas, u.Spec.Quotas) != nil && !u.isDeleted()
+	return cmp.Or(u.terms.Quotas, u.Spec.Quotas) != nil && !u.isDeleted()
 }
 
 func (u *user) reportQuotas(conditions reconcile.Conditions) {

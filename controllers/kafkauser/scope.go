@@ -21,6 +21,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/authority"
 	"koperator.dev/koperator/controllers/internal/tenants"
+	"koperator.dev/koperator/controllers/kafkauser/internal/terms"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
@@ -105,7 +106,7 @@ type user struct {
 	locked  bool
 	problem pass.Problem
 	fails   bool
-	terms   terms
+	terms   terms.Terms
 	// overridden describes a quota that Kafka prefers to the user's; empty if there is none.
 	overridden string
 	// warnings are for the message of a ready user.
@@ -249,7 +250,7 @@ func (r *Reconciler) observe(ctx context.Context, name types.NamespacedName) (*s
 		hashes[namespace] = hashOf(own.String())
 	}
 	for _, u := range s.all {
-		u.from = fmt.Sprint(u.Generation, u.Annotations[v1beta1.AnnotationRotate], inputs, hashes[u.Namespace], u.name, u.overridden, s.heldBy(u), u.terms.fingerprint())
+		u.from = fmt.Sprint(u.Generation, u.Annotations[v1beta1.AnnotationRotate], inputs, hashes[u.Namespace], u.name, u.overridden, s.heldBy(u), u.terms.Fingerprint())
 		u.changed = s.unrevoked[u.name] || u.hasChanged(s.memory.settled, s.now)
 		u.lost = s.memory.settled[u.UID].lost
 	}
@@ -453,7 +454,7 @@ func (s *scope) resolve(u *user) {
 	if u.wanted, refused = accessOf(&u.Spec, u.name, own.Rights); len(refused) > 0 {
 		u.problem = pass.Problem{Reason: "RightsNotAllowed", Message: describeRefused(refused, s.cluster, u.Namespace)}
 	}
-	u.terms.applyTo(&u.wanted, u.name)
+	u.applyTerms()
 	if s.noAuthority != "" {
 		u.fail("ClusterNotReady", errors.New(s.noAuthority))
 	}

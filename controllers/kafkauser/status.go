@@ -58,8 +58,8 @@ func (s *scope) report(ctx context.Context, u *user) error {
 		if u.overridden != "" && reconcile.IsNewReason(u.Status.Conditions, conditionQuotas, reasonOverridden) {
 			events.Record(corev1.EventTypeWarning, reasonOverridden, "Reconcile", "%s", u.overridden)
 		}
-		if reason := u.terms.budgetReason(); u.terms.budget.IsNear() && reconcile.IsNewReason(u.Status.Conditions, conditionBudget, reason) {
-			events.Record(corev1.EventTypeWarning, reason, "Reconcile", "%s: %s", u.terms.budget, cluster.HowToFreeBudget)
+		if reason := u.terms.BudgetReason(); u.terms.Budget.IsNear() && reconcile.IsNewReason(u.Status.Conditions, conditionBudget, reason) {
+			events.Record(corev1.EventTypeWarning, reason, "Reconcile", "%s: %s", u.terms.Budget, cluster.HowToFreeBudget)
 		}
 	})
 	return err
@@ -67,7 +67,7 @@ func (s *scope) report(ctx context.Context, u *user) error {
 
 func (s *scope) status(u *user) v1beta1.KafkaUserStatus {
 	status := v1beta1.KafkaUserStatus{
-		ObservedGeneration: u.Generation, Username: u.name, Quotas: u.terms.quotas,
+		ObservedGeneration: u.Generation, Username: u.name, Quotas: u.terms.Quotas,
 		Binding: u.Status.Binding, CredentialsIssuedAt: u.Status.CredentialsIssuedAt, SASLMechanism: u.Status.SASLMechanism, Conditions: slices.Clone(u.Status.Conditions),
 	}
 	if !u.locked && u.binding != nil {
@@ -79,7 +79,7 @@ func (s *scope) status(u *user) v1beta1.KafkaUserStatus {
 			status.SASLMechanism = u.next.mechanism.String()
 		}
 	}
-	warnings := slices.Concat(u.terms.warnings(), u.warnings, patternWarnings(&u.Spec), metadata.Problems("spec.secretTemplate", u.Spec.SecretTemplate))
+	warnings := slices.Concat(u.terms.Warnings(), u.warnings, patternWarnings(&u.Spec), metadata.Problems("spec.secretTemplate", u.Spec.SecretTemplate))
 	isReady, reason, message := true, "Ready", strings.Join(warnings, "; ")
 	if class := s.withoutACLs.Class; class != "" {
 		reason = "ACLsNotEnforced"
@@ -96,6 +96,6 @@ func (s *scope) status(u *user) v1beta1.KafkaUserStatus {
 	conditions := reconcile.Conditions{List: &status.Conditions, Generation: u.Generation, Now: s.now}
 	conditions.Set(v1beta1.ConditionReady, reconcile.StatusOf(isReady), reason, message)
 	u.reportQuotas(conditions)
-	u.terms.reportBudget(conditions)
+	reportBudget(u.terms, conditions)
 	return status
 }

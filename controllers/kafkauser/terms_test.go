@@ -1,6 +1,7 @@
 package kafkauser
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -151,17 +152,23 @@ func TestHeaviestWritersFollowTheBrake(t *testing.T) {
 	w.expect(heavy, 0, "")
 }
 
+func mayCreate(spec *v1beta1.KafkaUserSpec) {
+	spec.ACLs = []v1beta1.ACL{{Resource: v1beta1.ResourceTopic, Name: "pay.*", Operations: []v1beta1.ACLOperation{v1beta1.OperationAll}}}
+}
+
+func (w team) isDenied(u *v1beta1.KafkaUser) bool {
+	return slices.ContainsFunc(w.inKafka(u).ACLs, func(a kafka.ACL) bool { return a.Denies && a.Operation == kmsg.ACLOperationCreate })
+}
+
 func TestClientsCreateNoPartitionsAtTheLimit(t *testing.T) {
 	w := newTeam(t, v1beta1.AllowedNamespaces{MaxPartitions: 2})
-	streams := w.member("streams", func(spec *v1beta1.KafkaUserSpec) {
-		spec.ACLs = []v1beta1.ACL{{Resource: v1beta1.ResourceTopic, Name: "pay.*", Operations: []v1beta1.ACLOperation{v1beta1.OperationAll}}}
-	})
+	streams := w.member("streams", mayCreate)
 	expectDenied := func(want bool, message string) {
 		t.Helper()
 		w.Clock.Step(min(w.pass().RequeueAfter, time.Minute))
 		w.pass()
 		w.expect(streams, 0, message)
-		if slices.ContainsFunc(w.inKafka(streams).ACLs, func(a kafka.ACL) bool { return a.Denies && a.Operation == kmsg.ACLOperationCreate }) != want {
+		if w.isDenied(streams) != want {
 			t.Errorf("the ACLs are %+v", w.inKafka(streams).ACLs)
 		}
 	}
@@ -170,4 +177,24 @@ func TestClientsCreateNoPartitionsAtTheLimit(t *testing.T) {
 	expectDenied(true, "limit of 2 partitions")
 	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) { spec.AllowedNamespaces[0].MaxPartitions = 3 })
 	expectDenied(false, "")
+}
+
+// withoutMetadata is a Kafka that cannot list its partitions.
+type withoutMetadata struct{ kafka.Admin }
+
+func (withoutMetadata) Describe(context.Context) (kafka.Cluster, error) {
+	return kafka.Cluster{}, kafka.ErrUnreachable
+}
+
+func TestAFailedCountLiftsNoLimit(t *testing.T) {
+	w := newTeam(t, v1beta1.AllowedNamespaces{MaxPartitions: 1})
+	w.kafka.AddTopic("pay.changelog", 1, []int32{100})
+	streams := w.member("streams", mayCreate)
+	w.pass()
+	w.restart()
+	w.real = withoutMetadata{w.kafka}
+	w.pass()
+	if !w.isDenied(streams) {
+		t.Errorf("the ACLs are %+v", w.inKafka(streams).ACLs)
+	}
 }

@@ -1,0 +1,161 @@
+// Package terms decides what spec.allowedNamespaces and the disk brake mean for each KafkaUser. It is pure.
+package terms
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/bytesize"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/usage"
+)
+
+// Terms are those of one user.
+type Terms struct {
+	// Quotas replace spec.quotas, unless they are nil. lowered lists the ceilings that spec.quotas exceeds.
+	Quotas  *v1beta1.UserQuotas
+	lowered []string
+	// Budget is the tightest of the namespace.
+	Budget   cluster.StorageBudget
+	Throttle cluster.Throttle
+	// noGrowth says why a user that may create topics and partitions cannot for now.
+	noGrowth string
+	// awaitsCount means that a partition limit applies, and Kafka has not told how many there are.
+	awaitsCount bool
+}
+
+// Planner has what the terms of a cluster's users share.
+type Planner struct {
+	kc         *v1beta1.KafkaCluster
+	partitions *usage.Partitions
+	prefixes   cluster.Prefixes
+	throttles  []cluster.Throttle
+	// budgets are those of the namespaces seen so far.
+	budgets map[string]cluster.StorageBudget
+}
+
+// NewPlanner takes nil if the partitions have not been counted.
+func NewPlanner(kc *v1beta1.KafkaCluster, partitions *usage.Partitions) Planner {
+	return Planner{kc: kc, partitions: partitions, prefixes: cluster.PrefixesOf(kc), throttles: cluster.Throttles(kc), budgets: map[string]cluster.StorageBudget{}}
+}
+
+// Of returns the terms of a user, given the permissions of its namespace.
+func (p Planner) Of(u *v1beta1.KafkaUser, own cluster.Rights) Terms {
+	t := Terms{Budget: p.budgetOf(u.Namespace, own), Throttle: p.lowestThrottle(u, own)}
+	t.Quotas, t.lowered = own.Quotas(u.Spec.Quotas)
+	switch {
+	case !addsPartitions(u):
+	case t.Budget.IsExceeded():
+		t.noGrowth = "its namespace is over its storage budget"
+	case own.MaxPartitions == 0:
+	case p.partitions == nil:
+		t.awaitsCount = true
+	case p.partitions.Of(u.Namespace, own) >= own.MaxPartitions:
+		t.noGrowth = fmt.Sprintf("its namespace has reached its limit of %d partitions", own.MaxPartitions)
+	}
+	return t
+}
+
+func (p Planner) budgetOf(namespace string, own cluster.Rights) cluster.StorageBudget {
+	if _, isKnown := p.budgets[namespace]; !isKnown {
+		p.budgets[namespace] = cluster.TightestBudget(p.kc, own.Prefixes()...)
+	}
+	return p.budgets[namespace]
+}
+
+func (p Planner) lowestThrottle(u *v1beta1.KafkaUser, own cluster.Rights) cluster.Throttle {
+	if len(p.throttles) == 0 {
+		return cluster.Throttle{}
+	}
+	granted := slices.DeleteFunc(usage.WrittenBy(&u.Spec), func(written cluster.Pattern) bool { return !own.Owns(written) })
+	for _, t := range p.throttles {
+		if slices.ContainsFunc(granted, func(written cluster.Pattern) bool { return p.prefixes.Reaches(written, t.Topics) }) {
+			return t
+		}
+	}
+	return cluster.Throttle{}
+}
+
+// NeedsCount reports whether the terms of a user depend on the partitions in Kafka.
+func NeedsCount(u *v1beta1.KafkaUser, own cluster.Rights) bool {
+	return own.MaxPartitions > 0 && addsPartitions(u)
+}
+
+// addsPartitions reports whether a user asks for an operation that creates topics or partitions.
+func addsPartitions(u *v1beta1.KafkaUser) bool {
+	return slices.ContainsFunc(u.Spec.ACLs, func(acl v1beta1.ACL) bool {
+		grows := slices.ContainsFunc(acl.Operations, func(o v1beta1.ACLOperation) bool {
+			return o == v1beta1.OperationCreate || o == v1beta1.OperationAlter || o == v1beta1.OperationAll
+		})
+		return grows && acl.Resource == v1beta1.ResourceTopic && acl.Permission != v1beta1.DenyOperations
+	})
+}
+
+// Surplus returns the users of one namespace that its limit refuses. Those that have a principal keep it, and then the oldest come first.
+func Surplus(users []*v1beta1.KafkaUser, limit int32) []*v1beta1.KafkaUser {
+	waiting := slices.DeleteFunc(slices.Clone(users), func(u *v1beta1.KafkaUser) bool { return u.Status.Username != "" })
+	admitted := len(users) - len(waiting)
+	room := max(int(limit)-admitted, 0)
+	if limit == 0 || len(waiting) <= room {
+		return nil
+	}
+	slices.SortFunc(waiting, func(a, b *v1beta1.KafkaUser) int {
+		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), strings.Compare(a.Name, b.Name))
+	})
+	return waiting[room:]
+}
+
+// Denials returns the ACLs that keep a principal from creating partitions, for which Kafka has no limit. It gets those that are wanted.
+// Until the partitions are counted, it keeps the others if it has them.
+func (t Terms) Denials(principal string) (wanted, kept []kafka.ACL) {
+	if t.noGrowth == "" && !t.awaitsCount {
+		return nil, nil
+	}
+	var denials []kafka.ACL
+	for _, operation := range []kmsg.ACLOperation{kmsg.ACLOperationCreate, kmsg.ACLOperationAlter} {
+		denials = append(denials, kafka.ACL{User: principal, Resource: kmsg.ACLResourceTypeTopic, Name: kafka.AnyName, Host: kafka.AnyHost, Operation: operation, Denies: true})
+	}
+	if t.awaitsCount {
+		return nil, denials
+	}
+	return denials, nil
+}
+
+// Fingerprint has what neither the user's spec nor its namespace's permissions determine.
+func (t Terms) Fingerprint() string {
+	return fmt.Sprint(t.Budget.UsedBytes, t.Budget.MaxBytes, t.Budget.IsExceeded(), t.Throttle.Rate, t.Throttle.Cause, t.noGrowth, t.awaitsCount)
+}
+
+// Warnings are for the message of a ready user.
+func (t Terms) Warnings() (all []string) {
+	if t.Throttle.Rate > 0 {
+		all = append(all, fmt.Sprintf("throttled to %s per second and broker, because %s", bytesize.Format(t.Throttle.Rate), t.Throttle.Cause))
+	}
+	if t.Budget.IsNear() {
+		all = append(all, t.Budget.String()+": "+cluster.HowToFreeBudget)
+	}
+	if t.noGrowth != "" {
+		all = append(all, "it cannot create topics or partitions, because "+t.noGrowth)
+	}
+	if len(t.lowered) > 0 {
+		all = append(all, "the KafkaCluster's spec.allowedNamespaces lowers "+strings.Join(t.lowered, " and "))
+	}
+	return all
+}
+
+// BudgetReason is that of the condition, and of the Event.
+func (t Terms) BudgetReason() string {
+	switch {
+	case t.Budget.IsExceeded():
+		return "OverBudget"
+	case t.Budget.IsNear():
+		return "NearBudget"
+	}
+	return "WithinBudget"
+}

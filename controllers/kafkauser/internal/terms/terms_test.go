@@ -1,0 +1,73 @@
+package terms
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/usage"
+)
+
+func TestSurplus(t *testing.T) {
+	// From the oldest. A capital letter has a principal.
+	const names = "cBaD"
+	var users []*v1beta1.KafkaUser
+	for age, name := range strings.Split(names, "") {
+		u := &v1beta1.KafkaUser{ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.NewTime(time.Unix(int64(age), 0))}}
+		if name == strings.ToUpper(name) {
+			u.Status.Username = name
+		}
+		users = append(users, u)
+	}
+	for limit, want := range map[int32]string{0: "", 1: "ca", 2: "ca", 3: "a", 4: ""} {
+		got := ""
+		for _, u := range Surplus(users, limit) {
+			got += u.Name
+		}
+		if got != want {
+			t.Errorf("a limit of %d refuses %q, want %q", limit, got, want)
+		}
+	}
+}
+
+func TestDenials(t *testing.T) {
+	const uncounted = -1
+	for name, c := range map[string]struct {
+		operation        v1beta1.ACLOperation
+		limit            int32
+		partitions       int
+		isOverBudget     bool
+		isWanted, isKept bool
+	}{
+		"below the limit":           {operation: v1beta1.OperationCreate, limit: 2, partitions: 1},
+		"at the limit":              {operation: v1beta1.OperationCreate, limit: 2, partitions: 2, isWanted: true},
+		"it adds partitions":        {operation: v1beta1.OperationAlter, limit: 2, partitions: 2, isWanted: true},
+		"it only writes":            {operation: v1beta1.OperationWrite, limit: 2, partitions: 2, isOverBudget: true},
+		"not counted":               {operation: v1beta1.OperationAll, limit: 2, partitions: uncounted, isKept: true},
+		"no limit":                  {operation: v1beta1.OperationAll, partitions: uncounted},
+		"over budget, not counted":  {operation: v1beta1.OperationAll, limit: 2, partitions: uncounted, isOverBudget: true, isWanted: true},
+		"over budget, but no limit": {operation: v1beta1.OperationAll, isOverBudget: true, isWanted: true},
+	} {
+		kc := &v1beta1.KafkaCluster{}
+		kc.Spec.AllowedNamespaces = []v1beta1.AllowedNamespaces{{Owns: []v1beta1.NamePrefix{"pay."}, MaxPartitions: c.limit}}
+		if c.isOverBudget {
+			kc.Status.StorageBudgets = []v1beta1.StorageBudgetStatus{{Prefixes: []string{"pay."}, ProducerByteRate: 1}}
+		}
+		var counted *usage.Partitions
+		if c.partitions != uncounted {
+			counted = new(usage.CountPartitions(kc, []kafka.Partition{{Topic: "pay.a"}, {Topic: "pay.b"}}[:c.partitions], nil))
+		}
+		u := &v1beta1.KafkaUser{ObjectMeta: metav1.ObjectMeta{Namespace: "pay"}}
+		u.Spec.ACLs = []v1beta1.ACL{{Resource: v1beta1.ResourceTopic, Name: "pay.*", Operations: []v1beta1.ACLOperation{c.operation}}}
+		wanted, kept := NewPlanner(kc, counted).Of(u, cluster.RightsOf(kc, u.Namespace, nil)).Denials("pay.app")
+		isRight := (len(wanted) > 0) == c.isWanted && (len(kept) > 0) == c.isKept
+		if !isRight {
+			t.Errorf("%s: it gets %v, and keeps %v", name, wanted, kept)
+		}
+	}
+}
