@@ -26,6 +26,10 @@ func (s *service) previewStop(ctx context.Context) tree {
 	}
 	brokers, controllers := cluster.Brokers(s.kc), cluster.Controllers(s.kc)
 	shown.add("%d of %d brokers and %d of %d controllers stay in service", countRunning(brokers), len(brokers), countRunning(controllers), len(controllers))
+	losesQuorum := slices.ContainsFunc(controllers, isGone) && 2*countRunning(controllers) <= len(controllers)
+	if losesQuorum {
+		shown.add("the quorum would lose its majority: the stop waits until enough other controllers run")
+	}
 	described, err := s.describeKafka(ctx)
 	if err != nil {
 		shown.add("could not ask Kafka for the partitions: %v", err)

@@ -110,13 +110,15 @@ func TestAnAdjustmentStopsAllItsNodesOrNone(t *testing.T) {
 	w.MustStop("")
 	w.requireMessage("only 1 of 3 voters")
 	w.Must(w.Client.Delete(w, tooMany))
-	w.requestStop("zone", v1beta1.StopNodes{Nodes: []int32{1, 101}})
+	zone := w.requestStop("zone", v1beta1.StopNodes{Nodes: []int32{1, 101}, Duration: &metav1.Duration{Duration: 2 * time.Hour}})
+	zone.Annotations[v1beta1.AnnotationInEffectSince] = "2030-01-01T10:00:00Z"
+	w.Must(w.Client.Update(w, zone))
 	w.MustStop("orders-1 orders-101")
 	if phase := w.NodeStatus("orders", 1).Phase; phase != v1beta1.NodeStopping {
 		t.Errorf("node 1 is %s", phase)
 	}
 	w.Cycles(2)
-	w.requireMessage(`nodes 1, 101 are stopped by user "oncall" (KafkaAdjustment zone) since `)
+	w.requireMessage(`nodes 1, 101 are stopped by user "oncall" (KafkaAdjustment zone) since `, " until 2030-01-01T12:00:00Z")
 }
 
 func TestAnUnprotectedPartitionNeedsConsentToAStop(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -30,6 +31,8 @@ type Stop struct {
 	AllowsUnprotected bool
 	// CanEnd means that it has a duration, or comes from an alert.
 	CanEnd bool
+	// Until is the end of that duration, or zero.
+	Until time.Time
 }
 
 // Stops returns the requests in an adjusted cluster. They can overlap, and can name nodes that are gone.
@@ -73,12 +76,21 @@ func (o overlay) stop(a *v1beta1.KafkaAdjustment) error {
 		}
 	}
 	stops := append(adjustedStops(o.KafkaCluster), Stop{
-		Nodes: slices.Sorted(slices.Values(nodes)), By: requesterOf(a),
+		Nodes: slices.Sorted(slices.Values(nodes)), By: requesterOf(a), Until: EndOfStop(a),
 		AllowsUnprotected: a.Spec.Stop.AllowUnprotectedPartitions, CanEnd: a.Spec.Stop.Duration != nil || a.Spec.Cause != nil,
 	})
 	text, err := json.Marshal(stops)
 	metav1.SetMetaDataAnnotation(&o.ObjectMeta, annotationStops, string(text))
 	return err
+}
+
+// EndOfStop is zero if a stop has no duration, or has not taken effect.
+func EndOfStop(a *v1beta1.KafkaAdjustment) time.Time {
+	since, err := time.Parse(time.RFC3339, a.Annotations[v1beta1.AnnotationInEffectSince])
+	if err != nil || a.Spec.Stop.Duration == nil {
+		return time.Time{}
+	}
+	return since.Add(a.Spec.Stop.Duration.Duration)
 }
 
 func requesterOf(a *v1beta1.KafkaAdjustment) string {

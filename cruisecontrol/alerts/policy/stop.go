@@ -70,7 +70,7 @@ func (d *decider) whyLifted(a *v1beta1.KafkaAdjustment) string {
 	if stop == nil || !cluster.HasTakenEffect(a) {
 		return ""
 	}
-	if stop.Duration != nil && !d.isBefore(timeOf(a, v1beta1.AnnotationInEffectSince).Add(stop.Duration.Duration)) {
+	if stop.Duration != nil && !d.isBefore(cluster.EndOfStop(a)) {
 		return fmt.Sprintf("its duration of %s is over", stop.Duration.Duration)
 	}
 	hasBegun := slices.ContainsFunc(stop.Nodes, func(id int32) bool { return cluster.IsOutOfService(d.Cluster, id) })

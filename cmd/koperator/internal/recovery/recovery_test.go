@@ -342,3 +342,11 @@ func TestOutputCutOff(t *testing.T) {
 		t.Error("incomplete output is accepted")
 	}
 }
+
+func TestAStoppedNodeIsNotAwaited(t *testing.T) {
+	kc := &v1beta1.KafkaCluster{Status: v1beta1.KafkaClusterStatus{Conditions: hasLeader}}
+	kc.Status.Nodes = []v1beta1.NodeStatus{{ID: 100, Phase: v1beta1.NodeStopped}, {ID: 101, Phase: v1beta1.NodeJoining}}
+	if got := awaited(kc, []int32{100, 101}); got != "node 101 to start" {
+		t.Errorf("it waits for %q", got)
+	}
+}

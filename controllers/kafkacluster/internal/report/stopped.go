@@ -38,6 +38,9 @@ func (f findings) stopped() string {
 	}
 	since := meta.FindStatusCondition(NodeConditions(f.status, first.ID), v1beta1.ConditionNodeHealthy).LastTransitionTime
 	message := fmt.Sprintf("%s stopped by %s since %s", what, first.Stop.By, since.UTC().Format(time.RFC3339))
+	if until := first.Stop.Until; !until.IsZero() {
+		message += " until " + until.UTC().Format(time.RFC3339)
+	}
 	if others := slices.DeleteFunc(all, func(id int32) bool { return slices.Contains(ids, id) }); len(others) > 0 {
 		message += "; also stopped: " + reconcile.List(others, 10)
 	}
