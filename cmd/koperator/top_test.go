@@ -64,7 +64,9 @@ func addWriter(w *testenv.World, namespace, name, username string, topics v1beta
 		ClusterRef: v1beta1.NamespacedClusterReference{Name: "orders", Namespace: w.Namespace}, Produce: []v1beta1.TopicPattern{topics},
 	}}
 	w.Must(w.Client.Create(w, user))
-	w.ChangeStatus(user, func() { user.Status.Username = username })
+	w.ChangeStatus(user, func() {
+		user.Status.Username, user.Status.Binding = username, &v1beta1.BindingReference{Name: user.Name}
+	})
 }
 
 func TestTop(t *testing.T) {

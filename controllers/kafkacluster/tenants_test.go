@@ -3,6 +3,7 @@ package kafkacluster_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -26,7 +27,7 @@ func withTeam(t *testing.T, edit func(*v1beta1.KafkaClusterSpec)) (w *world, tea
 	}}
 	user.Name, user.Namespace = "app", w.NewNamespace("pay-")
 	w.Must(w.Client.Create(w, user))
-	w.ChangeStatus(user, func() { user.Status.Username = "pay.app" })
+	w.ChangeStatus(user, func() { user.Status.Username, user.Status.Binding = "pay.app", &v1beta1.BindingReference{Name: "app"} })
 	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		spec.AllowedNamespaces = []v1beta1.AllowedNamespaces{{Owns: []v1beta1.NamePrefix{"pay."}}}
 		edit(spec)
@@ -71,6 +72,24 @@ func TestStorageBudget(t *testing.T) {
 	step(100, 0)
 	if within := w.Told("WithinBudget"); len(over) != 2 || len(within) != 1 || !strings.Contains(over[0], "pay.* use 100%") {
 		t.Errorf("Events say %q and %q", over, within)
+	}
+}
+
+func TestARetryIsNoStepOfABudget(t *testing.T) {
+	t.Parallel()
+	w, _ := withTeam(t, func(spec *v1beta1.KafkaClusterSpec) {
+		spec.AllowedNamespaces[0].MaxStorage, spec.DiskBrake = new(resource.MustParse("300Mi")), &v1beta1.DiskBrake{}
+	})
+	w.storeForTeam(0, 500)
+	before := w.storeForTeam(300, 500).StorageBudgets[0].ProducerByteRate
+	w.Kafka.Inject(kafkafake.Fault{Method: "Quotas", Err: kafka.ErrUnreachable})
+	w.Clock.Step(brake.Step)
+	for range 5 {
+		w.Clock.Step(time.Second)
+		_, _ = w.TryPass("orders")
+	}
+	if got := w.Cluster("orders").Status.StorageBudgets[0].ProducerByteRate; got != before/2 {
+		t.Errorf("the quota went from %d to %d", before, got)
 	}
 }
 

@@ -43,7 +43,7 @@ func (s *scope) limitPartitions(ctx context.Context) {
 			t.fail(reasonUnreachable, fmt.Errorf("cannot count the partitions in Kafka: %w", err))
 		case used+more > limit:
 			t.withholdPartitions()
-			t.refuse("TooManyPartitions", "namespace %s has %d partitions, and the KafkaCluster's spec.allowedNamespaces limits it to %d: cannot add %d more", t.Namespace, used, limit, more)
+			t.refuse("TooManyPartitions", "namespace %s has %d partitions, including those of topics without a KafkaTopic, and the KafkaCluster's spec.allowedNamespaces limits it to %d: cannot add %d more", t.Namespace, used, limit, more)
 		default:
 			added[t.Namespace] += more
 		}

@@ -99,7 +99,7 @@ func quotasOf(spec *v1beta1.UserQuotas) map[string]float64 {
 	}
 	for key, rate := range map[string]*resource.Quantity{kafka.ProducerByteRate: spec.ProducerByteRate, kafka.ConsumerByteRate: spec.ConsumerByteRate} {
 		if rate != nil {
-			quotas[key] = float64(rate.Value())
+			quotas[key] = float64(cluster.ByteRate(rate))
 		}
 	}
 	for key, value := range map[string]int32{kafka.RequestPercentage: spec.RequestPercentage, kafka.ControllerMutationRate: spec.ControllerMutationRate} {

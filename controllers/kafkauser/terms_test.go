@@ -107,6 +107,38 @@ func TestMaxUsers(t *testing.T) {
 	w.expect(third, 0, "")
 }
 
+func TestMaxUsersHoldsForThoseThatCameBeforeTheirNamespace(t *testing.T) {
+	w := newTeam(t, v1beta1.AllowedNamespaces{MaxUsers: 1, Selector: v1beta1.NamespaceSelector{MatchLabels: map[string]v1beta1.LabelValue{"a": "b"}}})
+	first, second := w.member("a"), w.member("b")
+	w.pass()
+	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) { spec.AllowedNamespaces[0].Selector = v1beta1.NamespaceSelector{} })
+	w.pass()
+	w.expect(first, 0, "")
+	w.expect(second, 0, "to 1 KafkaUsers")
+}
+
+func TestAHugeQuotaEscapesNoCeiling(t *testing.T) {
+	w := newTeam(t, v1beta1.AllowedNamespaces{MaxQuotas: writing("20Mi")})
+	tenant, platform := w.member("tenant", asksFor("9999999999G")), w.user("platform", "", func(u *v1beta1.KafkaUser) { asksFor("9999999999G")(&u.Spec) })
+	w.pass()
+	w.expect(tenant, 20<<20, "lowers producerByteRate")
+	w.expect(platform, 1<<60, "")
+}
+
+func TestAThrottleLeavesAnAdoptedQuotaAlone(t *testing.T) {
+	w := adoptedWorld(t, kafka.SHA512)
+	w.Must(w.kafka.AlterQuotas(w, map[string]kafka.QuotaChange{"app": {Set: map[string]float64{kafka.ProducerByteRate: 64 << 10}}}))
+	w.user("billing", scram, asApp, fromVault)
+	team{world: w}.report(func(status *v1beta1.KafkaClusterStatus) {
+		status.DiskBrake = &v1beta1.DiskBrakeStatus{ProducerByteRate: 1 << 30, Writers: &[]v1beta1.ThrottledWriters{{Topics: "payments", ProducerByteRate: 512 << 10}}}
+	})
+	users, err := w.kafka.Users(w, "app")
+	w.Must(err)
+	if got := users["app"].Quotas[kafka.ProducerByteRate]; got != 64<<10 {
+		t.Errorf("the quota is %v", got)
+	}
+}
+
 func TestOverBudget(t *testing.T) {
 	w := newTeam(t, v1beta1.AllowedNamespaces{})
 	writer, slow, fast := w.member("writer"), w.member("slow", asksFor("2Ki")), w.member("fast", asksFor("9Mi"))

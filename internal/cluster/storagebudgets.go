@@ -71,8 +71,8 @@ func (b StorageBudget) String() string {
 	return fmt.Sprintf("the topics %.300s use %d%% of their storage budget (%s of %s)", b.Topics(), b.Percent(), bytesize.Format(b.UsedBytes), bytesize.Format(b.MaxBytes))
 }
 
-// HowToFreeBudget is the advice for a team.
-const HowToFreeBudget = "shorten their retention, delete a topic, or ask the KafkaCluster's owner to raise maxStorage"
+// HowToFreeBudget is the advice for a team. Retention spares the segment that is being written, and a deleted KafkaTopic keeps its topic by default.
+const HowToFreeBudget = "lower their retention.ms and segment.ms, delete a KafkaTopic that has deletionPolicy: Delete, or ask the KafkaCluster's owner to raise maxStorage"
 
 // Throttle is a producer quota for the writers of a Group.
 type Throttle struct {

@@ -64,8 +64,21 @@ func quotasOf(spec *v1beta1.UserQuotas) quotas {
 	if spec == nil {
 		return quotas{}
 	}
-	none := &resource.Quantity{}
-	return quotas{cmp.Or(spec.ProducerByteRate, none).Value(), cmp.Or(spec.ConsumerByteRate, none).Value(), int64(spec.RequestPercentage), int64(spec.ControllerMutationRate)}
+	return quotas{ByteRate(spec.ProducerByteRate), ByteRate(spec.ConsumerByteRate), int64(spec.RequestPercentage), int64(spec.ControllerMutationRate)}
+}
+
+// highestByteRate is beyond any network. The API accepts quantities that overflow an int64.
+const highestByteRate = 1 << 60
+
+// ByteRate returns a quota in bytes per second, or 0 if there is none.
+func ByteRate(q *resource.Quantity) int64 {
+	switch {
+	case q == nil:
+		return 0
+	case q.AsApproximateFloat64() > highestByteRate:
+		return highestByteRate
+	}
+	return q.Value()
 }
 
 func (q quotas) inSpec() *v1beta1.UserQuotas {

@@ -63,7 +63,7 @@ type reporter struct {
 func ReportOn(kc *v1beta1.KafkaCluster, owners *usage.Owners, s Sample, o Options) Report {
 	r := reporter{Sample: s, Options: o, kc: kc, owners: owners, measured: jmxexporter.ChooseUsers(kc, owners.Users), causes: map[string]string{}}
 	for _, t := range cluster.Throttles(kc) {
-		for _, name := range owners.Writers(t.Topics) {
+		for _, name := range owners.Throttleable(t.Topics) {
 			r.causes[name] = cmp.Or(r.causes[name], fmt.Sprintf("%s: %s per broker", t.Cause, perSecond(t.Rate)))
 		}
 	}

@@ -19,6 +19,7 @@ type Meter struct {
 
 // reading is the size of one replica. Replicas roll their segments at different times, so two brokers' sizes are not comparable.
 type reading struct {
+	// isRead is false if no in-sync replica has answered. The size is then the last known one.
 	isRead bool
 	broker int32
 	bytes  int64
@@ -29,12 +30,14 @@ type Writes map[kafka.TopicPartition]int64
 
 // Read records a sample, and returns the writes since the previous one. It omits a partition whose replica has left the ISR meanwhile.
 func (m *Meter) Read(partitions []kafka.Partition, dirs map[int32][]kafka.LogDir, now time.Time) Writes {
-	known := make(byPartition[*kafka.Partition], len(m.readings))
+	known, readings := make(byPartition[*kafka.Partition], len(m.readings)), make(byPartition[reading], len(m.readings))
 	for i := range partitions {
 		p := &partitions[i]
-		*known.at(kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}) = p
+		name := kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}
+		*known.at(name) = p
+		readings.at(name).bytes = m.readings.get(name).bytes
 	}
-	writes, readings := make(Writes, len(partitions)), make(byPartition[reading], len(known))
+	writes := make(Writes, len(partitions))
 	for _, id := range slices.Sorted(maps.Keys(dirs)) {
 		for name, bytes := range replicaSizes(dirs[id]) {
 			// A broker can omit a topic from its metadata, and that topic fills volumes too.

@@ -16,6 +16,7 @@ type Owners struct {
 	cluster.Prefixes
 	Users []*v1beta1.KafkaUser
 
+	kc   *v1beta1.KafkaCluster
 	home string
 	// byTopic and byPrefix have no entry for the cluster's own namespace, which can also manage a team's topics.
 	byTopic, byPrefix map[string]string
@@ -23,7 +24,7 @@ type Owners struct {
 
 // OwnersOf takes the resources of one cluster.
 func OwnersOf(kc *v1beta1.KafkaCluster, topics []*v1beta1.KafkaTopic, users []*v1beta1.KafkaUser) *Owners {
-	o := &Owners{Prefixes: cluster.PrefixesOf(kc), home: kc.Namespace, Users: users, byTopic: map[string]string{}, byPrefix: map[string]string{}}
+	o := &Owners{Prefixes: cluster.PrefixesOf(kc), kc: kc, home: kc.Namespace, Users: users, byTopic: map[string]string{}, byPrefix: map[string]string{}}
 	for _, t := range topics {
 		if t.Namespace != o.home && ptr.Deref(t.Status.Managed, false) {
 			o.byTopic[t.Status.TopicName] = t.Namespace
@@ -62,8 +63,23 @@ func (o *Owners) Namespace(topic string) string {
 }
 
 // Writers returns the names of the KafkaUsers that write to a Group, or to one topic, sorted.
-func (o *Owners) Writers(topics cluster.Pattern) (names []string) {
-	for _, u := range o.Users {
+func (o *Owners) Writers(topics cluster.Pattern) []string { return o.writersAmong(o.Users, topics) }
+
+// Throttleable returns the Writers that can get a quota of their own.
+func (o *Owners) Throttleable(topics cluster.Pattern) []string {
+	return o.writersAmong(slices.DeleteFunc(slices.Clone(o.Users), func(u *v1beta1.KafkaUser) bool { return !CanThrottle(o.kc, u) }), topics)
+}
+
+// CanThrottle is false for a user that may have a producer quota from before an adoption. That stays until the adoption is finalized, and so
+// would a throttle.
+func CanThrottle(kc *v1beta1.KafkaCluster, u *v1beta1.KafkaUser) bool {
+	isInherited := cluster.IsRevertible(kc) && u.Spec.Authentication != nil && u.Spec.Authentication.Principal != ""
+	hasOwnQuota := u.Spec.Quotas != nil && u.Spec.Quotas.ProducerByteRate != nil
+	return !isInherited || hasOwnQuota
+}
+
+func (o *Owners) writersAmong(users []*v1beta1.KafkaUser, topics cluster.Pattern) (names []string) {
+	for _, u := range users {
 		if slices.ContainsFunc(o.writtenBy(u), func(written cluster.Pattern) bool { return o.Reaches(written, topics) }) {
 			names = append(names, u.Status.Username)
 		}
@@ -74,7 +90,7 @@ func (o *Owners) Writers(topics cluster.Pattern) (names []string) {
 
 // writtenBy leaves out what a user certainly is not granted.
 func (o *Owners) writtenBy(u *v1beta1.KafkaUser) []cluster.Pattern {
-	if u.Status.Username == "" {
+	if u.Status.Username == "" || u.Status.Binding == nil {
 		return nil
 	}
 	return slices.DeleteFunc(WrittenBy(&u.Spec), func(p cluster.Pattern) bool { return u.Namespace != o.home && o.Of(p.Name) == "" })

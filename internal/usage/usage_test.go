@@ -2,8 +2,12 @@ package usage
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 	"time"
+
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
@@ -35,7 +39,7 @@ func TestOwners(t *testing.T) {
 		return k
 	}
 	user := func(namespace string, topics ...v1beta1.TopicPattern) *v1beta1.KafkaUser {
-		u := &v1beta1.KafkaUser{Spec: v1beta1.KafkaUserSpec{Produce: topics}, Status: v1beta1.KafkaUserStatus{Username: namespace + ".app"}}
+		u := &v1beta1.KafkaUser{Spec: v1beta1.KafkaUserSpec{Produce: topics}, Status: v1beta1.KafkaUserStatus{Username: namespace + ".app", Binding: &v1beta1.BindingReference{}}}
 		u.Namespace = namespace
 		return u
 	}
@@ -51,5 +55,35 @@ func TestOwners(t *testing.T) {
 		if got := fmt.Sprint(o.Writers(cluster.ParsePattern(topics))); got != want {
 			t.Errorf("%s is written by %s, want %s", topics, got, want)
 		}
+	}
+}
+
+func TestStoredBytesOutlastASilentISR(t *testing.T) {
+	c := &kafka.Cluster{Partitions: []kafka.Partition{{Topic: "t", Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}}}}
+	dir := []kafka.LogDir{{Partitions: []kafka.TopicPartition{{Topic: "t"}}, Sizes: []int64{100}}}
+	var m Meter
+	for i, dirs := range []map[int32][]kafka.LogDir{{1: dir, 2: dir}, {2: dir}, {}, {1: dir}} {
+		if got := m.Topics(c, m.Read(c.Partitions, dirs, time.Unix(int64(15*i), 0)))["t"]; got != (Use{Stored: 200}) {
+			t.Errorf("sample %d: got %+v", i, got)
+		}
+	}
+}
+
+func TestWritersHaveAccess(t *testing.T) {
+	kc := &v1beta1.KafkaCluster{Spec: v1beta1.KafkaClusterSpec{Adoption: &v1beta1.Adoption{}}}
+	users := map[string]*v1beta1.KafkaUser{}
+	for _, name := range []string{"usual", "refused", "adopted", "limited"} {
+		users[name] = &v1beta1.KafkaUser{
+			Spec:   v1beta1.KafkaUserSpec{Produce: []v1beta1.TopicPattern{"t"}},
+			Status: v1beta1.KafkaUserStatus{Username: name, Binding: &v1beta1.BindingReference{}},
+		}
+	}
+	users["refused"].Status.Binding = nil
+	users["adopted"].Spec.Authentication = &v1beta1.UserAuthentication{Principal: "adopted"}
+	users["limited"].Spec.Authentication = &v1beta1.UserAuthentication{Principal: "limited"}
+	users["limited"].Spec.Quotas = &v1beta1.UserQuotas{ProducerByteRate: new(resource.MustParse("1Mi"))}
+	o, topic := OwnersOf(kc, nil, slices.Collect(maps.Values(users))), cluster.Pattern{Name: "t"}
+	if got := fmt.Sprint(o.Writers(topic), o.Throttleable(topic)); got != "[adopted limited usual] [limited usual]" {
+		t.Errorf("got %s", got)
 	}
 }

@@ -20,7 +20,7 @@ const (
 type Sample struct {
 	Topics     map[string]usage.Use
 	Partitions []kafka.Partition
-	// Writes is nil in the first sample.
+	// Writes is nil in the first sample, and between steps. The quotas then stay as they are.
 	Writes usage.Writes
 }
 

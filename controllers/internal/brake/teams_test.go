@@ -23,9 +23,13 @@ type team struct {
 	isForeign bool
 }
 
-// share lets teams fill a volume with 150 GiB left for an hour. It returns the lowest share of its demand that each team got, in percent.
+func admitted(name string) v1beta1.KafkaUserStatus {
+	return v1beta1.KafkaUserStatus{Username: name, Binding: &v1beta1.BindingReference{}}
+}
+
+// share lets teams fill a volume of 1,000 GiB for an hour. It returns the lowest share of its demand that each team got, in percent.
 // A team's quota takes effect a step late.
-func share(teams ...team) (lowest map[string]int64, v Volume, last *v1beta1.DiskBrakeStatus) {
+func share(freeGiB int64, teams ...team) (lowest map[string]int64, v Volume, last *v1beta1.DiskBrakeStatus) {
 	spec := &v1beta1.DiskBrake{UsedPercent: 85, MinProducerByteRate: resource.NewQuantity(512<<10, resource.BinarySI)}
 	kc, dir, lowest := &v1beta1.KafkaCluster{}, kafka.LogDir{Path: cluster.LogDir("a")}, map[string]int64{}
 	var users []*v1beta1.KafkaUser
@@ -35,13 +39,13 @@ func share(teams ...team) (lowest map[string]int64, v Volume, last *v1beta1.Disk
 		dir.Partitions, w.Partitions = append(dir.Partitions, kafka.TopicPartition{Topic: t.name + ".t"}), append(w.Partitions, kafka.Partition{Topic: t.name + ".t"})
 		if lowest[t.name] = 100; !t.isForeign {
 			users = append(users, &v1beta1.KafkaUser{
-				Spec: v1beta1.KafkaUserSpec{Produce: []v1beta1.TopicPattern{v1beta1.TopicPattern(t.name + ".t")}}, Status: v1beta1.KafkaUserStatus{Username: t.name + ".app"},
+				Spec: v1beta1.KafkaUserSpec{Produce: []v1beta1.TopicPattern{v1beta1.TopicPattern(t.name + ".t")}}, Status: admitted(t.name + ".app"),
 			})
 		}
 	}
 	w.Owners, w.Dirs = usage.OwnersOf(kc, nil, users), map[int32][]kafka.LogDir{100: {dir}}
 	gauge, now := Gauge{}, time.Unix(0, 0)
-	v = Volume{Broker: 100, Name: "a", Size: 1000 << 30, Free: 160 << 30}
+	v = Volume{Broker: 100, Name: "a", Size: 1000 << 30, Free: freeGiB << 30}
 	for range time.Hour / Step {
 		v.Writes = 0
 		for i, t := range teams {
@@ -73,7 +77,7 @@ func TestHeaviestWritersAreThrottledFirst(t *testing.T) {
 		"the minimum is too much":        {[]team{{name: "a", users: 100, wanted: 4 << 20}}, false, "[a.app]"},
 		"the flood is from no KafkaUser": {[]team{{name: "a", users: 20, wanted: 8 << 20, isForeign: true}}, false, "[]"},
 	} {
-		lowest, v, last := share(append(c.floods, quiet)...)
+		lowest, v, last := share(160, append(c.floods, quiet)...)
 		var named []string
 		for _, w := range last.HeaviestWriters() {
 			named = append(named, w.Users...)
@@ -82,6 +86,13 @@ func TestHeaviestWritersAreThrottledFirst(t *testing.T) {
 		if isSpared := lowest[quiet.name] == 100; isSpared != c.isSpared || fmt.Sprint(named) != c.wantNamed || c.isSpared && v.percent() > 95 {
 			t.Errorf("%s: the teams got at least %v percent, %s, and the status is %+v", name, lowest, v, last)
 		}
+	}
+}
+
+func TestAVolumeThatRunsOutSparesNobody(t *testing.T) {
+	lowest, v, last := share(20, team{name: "a", users: 1, wanted: 300 << 20}, team{name: "quiet", users: 1, wanted: 3 << 20})
+	if last.Rate() >= 3<<20 && lowest["quiet"] == 100 {
+		t.Errorf("the teams got at least %v percent, %s, and the status is %+v", lowest, v, last)
 	}
 }
 
@@ -134,7 +145,7 @@ func BenchmarkAccounting(b *testing.B) {
 		topics[i].Namespace = team
 		if i < 2000 {
 			users = append(users, &v1beta1.KafkaUser{Spec: v1beta1.KafkaUserSpec{Produce: []v1beta1.TopicPattern{v1beta1.TopicPattern(team + ".*")}}})
-			users[i].Namespace, users[i].Status.Username = team, fmt.Sprint(team, ".user", i)
+			users[i].Namespace, users[i].Status = team, admitted(fmt.Sprint(team, ".user", i))
 		}
 		if i < 200 {
 			budget := v1beta1.AllowedNamespaces{Owns: []v1beta1.NamePrefix{v1beta1.NamePrefix(team + ".")}, MaxStorage: new(resource.MustParse("2Ti"))}

@@ -17,6 +17,8 @@ type accounts struct {
 	meter      usage.Meter
 	namespaces map[string]usage.Use
 	budgets    []v1beta1.StorageBudgetStatus
+	// stepped is when the budgets' quotas could last change. A pass that fails is repeated sooner than a step.
+	stepped time.Time
 }
 
 // Namespaces returns the use of each namespace.
@@ -43,11 +45,11 @@ func (p Pass) account(ctx context.Context, dirs map[int32][]kafka.LogDir, at tim
 		return brake.Writers{}
 	}
 	a, before := &p.Memory.accounts, p.Budgets()
-	knowsWrites := a.meter.HasSample()
+	isStep := a.meter.HasSample() && at.Sub(a.stepped).Abs() >= brake.Step
 	writes := a.meter.Read(p.Kafka.Partitions, dirs, at)
 	sample := brake.Sample{Topics: a.meter.Topics(p.Kafka, writes), Partitions: p.Kafka.Partitions}
-	if knowsWrites {
-		sample.Writes = writes
+	if isStep {
+		sample.Writes, a.stepped = writes, at
 	}
 	a.budgets = brake.NextBudgets(p.Resource, before, sample)
 	owners, err := reconcile.OwnersOf(ctx, p.API.Client, p.Resource)

@@ -70,7 +70,7 @@ func (p Planner) budgetOf(namespace string, own cluster.Rights) cluster.StorageB
 }
 
 func (p Planner) lowestThrottle(u *v1beta1.KafkaUser, own cluster.Rights) cluster.Throttle {
-	if len(p.throttles) == 0 {
+	if len(p.throttles) == 0 || !usage.CanThrottle(p.kc, u) {
 		return cluster.Throttle{}
 	}
 	granted := slices.DeleteFunc(usage.WrittenBy(&u.Spec), func(written cluster.Pattern) bool { return !own.Owns(written) })
@@ -97,9 +97,9 @@ func addsPartitions(u *v1beta1.KafkaUser) bool {
 	})
 }
 
-// Surplus returns the users of one namespace that its limit refuses. Those that have a principal keep it, and then the oldest come first.
+// Surplus returns the users of one namespace that its limit refuses. Those that have had access keep it, and then the oldest come first.
 func Surplus(users []*v1beta1.KafkaUser, limit int32) []*v1beta1.KafkaUser {
-	waiting := slices.DeleteFunc(slices.Clone(users), func(u *v1beta1.KafkaUser) bool { return u.Status.Username != "" })
+	waiting := slices.DeleteFunc(slices.Clone(users), func(u *v1beta1.KafkaUser) bool { return u.Status.Binding != nil })
 	admitted := len(users) - len(waiting)
 	room := max(int(limit)-admitted, 0)
 	if limit == 0 || len(waiting) <= room {

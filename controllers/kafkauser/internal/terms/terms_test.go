@@ -14,13 +14,13 @@ import (
 )
 
 func TestSurplus(t *testing.T) {
-	// From the oldest. A capital letter has a principal.
+	// From the oldest. A capital letter has access.
 	const names = "cBaD"
 	var users []*v1beta1.KafkaUser
 	for age, name := range strings.Split(names, "") {
 		u := &v1beta1.KafkaUser{ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.NewTime(time.Unix(int64(age), 0))}}
 		if name == strings.ToUpper(name) {
-			u.Status.Username = name
+			u.Status.Binding = &v1beta1.BindingReference{}
 		}
 		users = append(users, u)
 	}
@@ -68,6 +68,21 @@ func TestDenials(t *testing.T) {
 		isRight := (len(wanted) > 0) == c.isWanted && (len(kept) > 0) == c.isKept
 		if !isRight {
 			t.Errorf("%s: it gets %v, and keeps %v", name, wanted, kept)
+		}
+	}
+}
+
+func TestOnlyGrantedWritesAreThrottled(t *testing.T) {
+	kc := &v1beta1.KafkaCluster{}
+	for _, team := range []string{"pay", "web"} {
+		selector := v1beta1.NamespaceSelector{MatchLabels: map[string]v1beta1.LabelValue{"team": v1beta1.LabelValue(team)}}
+		kc.Spec.AllowedNamespaces = append(kc.Spec.AllowedNamespaces, v1beta1.AllowedNamespaces{Selector: selector, Owns: []v1beta1.NamePrefix{v1beta1.NamePrefix(team + ".")}})
+	}
+	kc.Status.StorageBudgets = []v1beta1.StorageBudgetStatus{{Prefixes: []string{"pay."}, ProducerByteRate: 1024}}
+	for team, want := range map[string]int64{"pay": 1024, "web": 0} {
+		u := &v1beta1.KafkaUser{ObjectMeta: metav1.ObjectMeta{Namespace: team}, Spec: v1beta1.KafkaUserSpec{Produce: []v1beta1.TopicPattern{"pay.in", "web.in"}}}
+		if got := NewPlanner(kc, nil).Of(u, cluster.RightsOf(kc, team, map[string]string{"team": team})).Throttle.Rate; got != want {
+			t.Errorf("%s gets %d, want %d", team, got, want)
 		}
 	}
 }
