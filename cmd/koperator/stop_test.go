@@ -42,7 +42,7 @@ func TestStopAndStart(t *testing.T) {
 	})
 	w.types("stop orders --rack A", "", `Error: no broker is in the rack "A", only in a, b`)
 	w.types("stop orders --rack a", "n\n", "stop nodes 100, 101 of orders.*1 of 3 brokers.*Error: not approved")
-	w.types("stop orders 100 101", "n\n", "the quorum would lose its majority")
+	w.types("stop orders 100 101", "n\n", "the quorum would lose its majority.*Error: not approved")
 	w.requireStops("")
 	w.types("stop orders --rack a --wait=false", "y\n", "to undo it, run kubectl koperator start orders 100 101 -n ")
 	w.types("stop orders --rack a --wait=false", "", "^$")

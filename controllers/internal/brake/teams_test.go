@@ -90,9 +90,12 @@ func TestHeaviestWritersAreThrottledFirst(t *testing.T) {
 }
 
 func TestAVolumeThatRunsOutSparesNobody(t *testing.T) {
-	lowest, v, last := share(20, team{name: "a", users: 1, wanted: 300 << 20}, team{name: "quiet", users: 1, wanted: 3 << 20})
-	if last.Rate() >= 3<<20 && lowest["quiet"] == 100 {
-		t.Errorf("the teams got at least %v percent, %s, and the status is %+v", lowest, v, last)
+	quiet := team{name: "quiet", users: 1, wanted: 3 << 20}
+	for freeGiB, wantSpared := range map[int64]bool{19: false, 40: true} {
+		_, v, last := share(freeGiB, team{name: "a", users: 1, wanted: 8 << 20}, team{name: "b", users: 1, wanted: 12 << 20}, quiet)
+		if isSpared := last.Rate() >= quiet.wanted; isSpared != wantSpared {
+			t.Errorf("with %d GiB free at first, %s, and the status is %+v", freeGiB, v, last)
+		}
 	}
 }
 
