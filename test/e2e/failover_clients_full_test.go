@@ -165,6 +165,9 @@ func (f failing) holdConnections(t *testing.T) idleConnections {
 	succeed(t, err)
 	held := idleConnections{}
 	for _, b := range f.external(t, sniListener).Brokers {
+		if !slices.Contains(ordersBrokers, b.ID) {
+			continue // the status lists a removed broker for a moment
+		}
 		waitNoError(t, "a connection through the proxy", func(ctx context.Context) (err error) {
 			held[b.ID], err = (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", fmt.Sprint(b.Host, ":", b.Port))
 			return err

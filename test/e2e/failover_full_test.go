@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -262,6 +263,7 @@ func TestFailoverDoesNoHarm(t *testing.T) {
 			time.Sleep(15 * time.Second)
 		}
 		f.addBrokers(t, []int32{103})
+		f.waitFilled(t, 103)
 		f.waitPlaced(t, 4)
 		f.removeBrokers(t, 103)
 		f.waitPlaced(t, 3)
@@ -275,11 +277,22 @@ func TestFailoverDoesNoHarm(t *testing.T) {
 	clients.end(t)
 }
 
-// overload runs four threads that never sleep.
+// overload runs four processes that never sleep. Linux shares the CPU among sessions first, so in the test's own they would starve only its clients.
 func overload(ctx context.Context) {
-	for range 4 {
-		_ = exec.CommandContext(ctx, "sh", "-c", "while :; do :; done").Start() // the figures name the CPU use
-	}
+	const loops = `spin() { while kill -0 "$1"; do :; done; }; spin $$ & spin $$ & spin $$ & spin $PPID`
+	command := exec.CommandContext(ctx, "sh", "-c", loops)
+	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	go func() { _ = command.Run() }() // the figures name the CPU use
+}
+
+// waitFilled is needed because DataPlaced stays true until the operation for a new broker exists.
+func (f failing) waitFilled(t *testing.T, id int32) {
+	cl := f.dial(t)
+	defer cl.Close()
+	waitFor(t, 3*patience, fmt.Sprint("replicas on broker ", id), func(ctx context.Context) (string, bool) {
+		counts, err := countReplicas(ctx, cl, id)
+		return fmt.Sprint(err), counts[id] > 0
+	})
 }
 
 func (f failing) waitPlaced(t *testing.T, brokers int) {
