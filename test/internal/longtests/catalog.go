@@ -79,7 +79,9 @@ var nightlyTier = []Part{
 	{"moves", "A skewed load evens out, and operations meet slow, returning and rebooting brokers.", []Test{
 		e2e("TestBusiestBrokerIsRelieved", plugin), e2e("TestOutages"), e2e("TestReboots"),
 	}},
-	{"false-alarms", "An hour of pauses, restarts and rebalancing on an overloaded machine fences no broker, and names none as slow.", []Test{e2e("TestFailoverDoesNoHarm")}},
+	{"false-alarms", "An hour of pauses, restarts and rebalancing on an overloaded machine fences no broker, and names none as slow.", []Test{
+		e2e("TestFailoverDoesNoHarm").with("E2E_TIMEOUT=90m"),
+	}},
 	{"routes", "Clients connect through a real Gateway, and to node ports while a worker node leaves.", []Test{
 		e2e("TestGateway", "traefik"), e2e("TestNodePorts"),
 	}},
