@@ -75,10 +75,14 @@ func keepsFeatures(s suite) {
 		c, err := s.Describe(ctx)
 		return c.MetadataVersion, err
 	})
-	if err := s.UnregisterController(ctx, unknownNode); level < kafka.MetadataVersionOf("4.4") {
-		s.fails(err, kerr.UnsupportedVersion)
-	} else {
+	err = s.UnregisterController(ctx, unknownNode)
+	switch needed := kafka.MetadataVersionOf("4.4"); {
+	case level >= needed:
 		s.must(err)
+	case features[kafka.FeatureMetadata].Supported >= needed:
+		s.fails(err, kerr.UnsupportedVersion)
+	case err == nil: // a release without the request closes the connection
+		s.Error("a controller was unregistered before Kafka 4.4")
 	}
 }
 
