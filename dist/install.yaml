@@ -2227,8 +2227,8 @@ spec:
                           maxLength: 20
                           type: string
                           x-kubernetes-validations:
-                          - message: consumerByteRate must be a quantity of bytes
-                              per second, such as 10Mi
+                          - message: consumerByteRate must be a quantity of at least
+                              1Ki bytes per second, such as 10Mi
                             rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
                               && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         controllerMutationRate:
@@ -2244,8 +2244,8 @@ spec:
                           maxLength: 20
                           type: string
                           x-kubernetes-validations:
-                          - message: producerByteRate must be a quantity of bytes
-                              per second, such as 10Mi
+                          - message: producerByteRate must be a quantity of at least
+                              1Ki bytes per second, such as 10Mi
                             rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
                               && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         requestPercentage:
@@ -2274,8 +2274,8 @@ spec:
                           maxLength: 20
                           type: string
                           x-kubernetes-validations:
-                          - message: consumerByteRate must be a quantity of bytes
-                              per second, such as 10Mi
+                          - message: consumerByteRate must be a quantity of at least
+                              1Ki bytes per second, such as 10Mi
                             rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
                               && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         controllerMutationRate:
@@ -2291,8 +2291,8 @@ spec:
                           maxLength: 20
                           type: string
                           x-kubernetes-validations:
-                          - message: producerByteRate must be a quantity of bytes
-                              per second, such as 10Mi
+                          - message: producerByteRate must be a quantity of at least
+                              1Ki bytes per second, such as 10Mi
                             rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
                               && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         requestPercentage:

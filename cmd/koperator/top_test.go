@@ -90,7 +90,7 @@ func TestTop(t *testing.T) {
 			addWriter(w, team, "web", "pay.web", "pay.in")
 			w.ChangeStatus(m.kc, func() {
 				m.kc.Status.DiskBrake = &v1beta1.DiskBrakeStatus{ProducerByteRate: 1 << 30, Writers: &[]v1beta1.ThrottledWriters{{Topics: "pay.*", ProducerByteRate: 1 << 20}}}
-				m.kc.Status.StorageBudgets = []v1beta1.StorageBudgetStatus{{Prefixes: []string{"pay."}, UsedBytes: 40 << 20, MaxBytes: 50 << 20}}
+				m.kc.Status.StorageBudgets = []v1beta1.StorageBudgetStatus{{Prefixes: []string{"pay."}, UsedBytes: 30 << 20, MaxBytes: 50 << 20}}
 			})
 			k.AddTopic("pay.in", 1, []int32{100, 101})
 			k.AddTopic("archive", 1, []int32{100})

@@ -206,7 +206,7 @@ func TestClientsCreateNoPartitionsAtTheLimit(t *testing.T) {
 	}
 	expectDenied(false, "")
 	w.kafka.AddTopic("pay.changelog", 1, []int32{100}, []int32{101})
-	expectDenied(true, "limit of 2 partitions")
+	expectDenied(true, "has 2 partitions, and a limit of 2")
 	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) { spec.AllowedNamespaces[0].MaxPartitions = 3 })
 	expectDenied(false, "")
 }

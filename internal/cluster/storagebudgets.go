@@ -72,7 +72,8 @@ func (b StorageBudget) String() string {
 }
 
 // HowToFreeBudget is the advice for a team. Retention spares the segment that is being written, and a deleted KafkaTopic keeps its topic by default.
-const HowToFreeBudget = "lower their retention.ms and segment.ms, delete a KafkaTopic that has deletionPolicy: Delete, or ask the KafkaCluster's owner to raise maxStorage"
+const HowToFreeBudget = "lower their retention.ms and segment.ms (the open segments go only after that retention), " +
+	"delete a KafkaTopic that has deletionPolicy: Delete, or ask the KafkaCluster's owner to raise maxStorage"
 
 // Throttle is a producer quota for the writers of a Group.
 type Throttle struct {

@@ -144,14 +144,28 @@ func (r reporter) namespaces(topics, users []row) Table {
 			throttled[namespace]++
 		}
 	}
+	for prefix := range r.owners.Prefixes { // also those without a topic yet
+		namespace := r.owners.Namespace(prefix)
+		prefixes[namespace] = append(prefixes[namespace], prefix)
+	}
+	byPrefix := usage.Sum(r.Topics, r.owners.Of)
 	header := []string{"NAMESPACE", "WRITTEN", "READ", "STORED", "BUDGET", "THROTTLED USERS"}
 	return r.table(header, slices.Collect(maps.Values(sums)), func(n row) []string {
-		var budget string
-		if b := cluster.TightestBudget(r.kc, prefixes[n.name]...); b.MaxBytes > 0 {
-			budget = fmt.Sprintf("%d%% of %s", b.Percent(), bytesize.Format(b.MaxBytes))
-		}
+		budget := budgetUse(cluster.TightestBudget(r.kc, prefixes[n.name]...), byPrefix)
 		return []string{n.name, perSecond(n.written), perSecond(n.read), size(n.stored), budget, fmt.Sprint(throttled[n.name])}
 	})
+}
+
+// budgetUse takes the use from the sample, because that in the status is older.
+func budgetUse(b cluster.StorageBudget, byPrefix map[string]usage.Use) string {
+	if b.MaxBytes == 0 {
+		return ""
+	}
+	b.UsedBytes = 0
+	for _, prefix := range b.Prefixes {
+		b.UsedBytes += byPrefix[prefix].Stored
+	}
+	return fmt.Sprintf("%d%% of %s", b.Percent(), bytesize.Format(b.MaxBytes))
 }
 
 func (r reporter) topics(rows []row) Table {

@@ -65,7 +65,7 @@ type NamespaceQuotas struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
-	// +kubebuilder:validation:XValidation:rule="!self.matches('[eE][-+0-9]') && isQuantity(self) && quantity(self).compareTo(quantity('1Ki')) >= 0",message="producerByteRate must be a quantity of bytes per second, such as 10Mi"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('[eE][-+0-9]') && isQuantity(self) && quantity(self).compareTo(quantity('1Ki')) >= 0",message="producerByteRate must be a quantity of at least 1Ki bytes per second, such as 10Mi"
 	// +optional
 	ProducerByteRate *resource.Quantity `json:"producerByteRate,omitempty"`
 
@@ -73,7 +73,7 @@ type NamespaceQuotas struct {
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
-	// +kubebuilder:validation:XValidation:rule="!self.matches('[eE][-+0-9]') && isQuantity(self) && quantity(self).compareTo(quantity('1Ki')) >= 0",message="consumerByteRate must be a quantity of bytes per second, such as 10Mi"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('[eE][-+0-9]') && isQuantity(self) && quantity(self).compareTo(quantity('1Ki')) >= 0",message="consumerByteRate must be a quantity of at least 1Ki bytes per second, such as 10Mi"
 	// +optional
 	ConsumerByteRate *resource.Quantity `json:"consumerByteRate,omitempty"`
 

@@ -376,8 +376,8 @@ spec:
                           maxLength: 20
                           type: string
                           x-kubernetes-validations:
-                          - message: consumerByteRate must be a quantity of bytes
-                              per second, such as 10Mi
+                          - message: consumerByteRate must be a quantity of at least
+                              1Ki bytes per second, such as 10Mi
                             rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
                               && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         controllerMutationRate:
@@ -393,8 +393,8 @@ spec:
                           maxLength: 20
                           type: string
                           x-kubernetes-validations:
-                          - message: producerByteRate must be a quantity of bytes
-                              per second, such as 10Mi
+                          - message: producerByteRate must be a quantity of at least
+                              1Ki bytes per second, such as 10Mi
                             rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
                               && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         requestPercentage:
@@ -423,8 +423,8 @@ spec:
                           maxLength: 20
                           type: string
                           x-kubernetes-validations:
-                          - message: consumerByteRate must be a quantity of bytes
-                              per second, such as 10Mi
+                          - message: consumerByteRate must be a quantity of at least
+                              1Ki bytes per second, such as 10Mi
                             rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
                               && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         controllerMutationRate:
@@ -440,8 +440,8 @@ spec:
                           maxLength: 20
                           type: string
                           x-kubernetes-validations:
-                          - message: producerByteRate must be a quantity of bytes
-                              per second, such as 10Mi
+                          - message: producerByteRate must be a quantity of at least
+                              1Ki bytes per second, such as 10Mi
                             rule: '!self.matches(''[eE][-+0-9]'') && isQuantity(self)
                               && quantity(self).compareTo(quantity(''1Ki'')) >= 0'
                         requestPercentage:

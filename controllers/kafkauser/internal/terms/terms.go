@@ -57,7 +57,7 @@ func (p Planner) Of(u *v1beta1.KafkaUser, own cluster.Rights) Terms {
 	case p.partitions == nil:
 		t.awaitsCount = true
 	case p.partitions.Of(u.Namespace, own) >= own.MaxPartitions:
-		t.noGrowth = fmt.Sprintf("its namespace has reached its limit of %d partitions", own.MaxPartitions)
+		t.noGrowth = fmt.Sprintf("its namespace has %d partitions, and a limit of %d", p.partitions.Of(u.Namespace, own), own.MaxPartitions)
 	}
 	return t
 }
