@@ -235,7 +235,8 @@ bench-backup: $(BIN)/kafka-$(KAFKA_VERSION) $(WEED) ## Benchmark backup and rest
 
 .PHONY: bench-users
 bench-users: $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark 2,000 KafkaUsers on a real Kafka against a plain client.
-	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$(BIN)/kafka-$(KAFKA_VERSION) $(GO_TEST) -tags e2e -run '^$$' -bench Users -benchtime 5x -timeout 30m ./controllers/kafkauser
+	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$(BIN)/kafka-$(KAFKA_VERSION) $(GO_TEST) -tags e2e -run '^$$' -bench 'Users$$' -benchtime 5x -timeout 30m ./controllers/kafkauser
+	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$(BIN)/kafka-$(KAFKA_VERSION) $(GO_TEST) -tags e2e -run '^$$' -bench UsersFollowADefault -benchtime 5x -timeout 30m ./controllers/kafkauser
 
 .PHONY: bench-topics
 bench-topics: $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark KafkaTopics on a real Kafka against a plain client. TOPICS=10000 and BROKERS=3 set the size.

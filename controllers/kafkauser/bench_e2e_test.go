@@ -52,7 +52,7 @@ func BenchmarkUsers(b *testing.B) {
 
 	w.createUsers(w.Namespace, "ours")
 	counted.requests.Store(0)
-	stop := w.startManager()
+	stop := w.startManager(w.Namespace)
 	begin := time.Now()
 	for ready := 0; ready < benchUsers; time.Sleep(250 * time.Millisecond) {
 		ready = w.countReady()
@@ -203,9 +203,9 @@ func (w *world) addTopic(user *v1beta1.KafkaUser, topic string) {
 }
 
 // startManager runs the controller with its caches.
-func (w *world) startManager() (stop func()) {
+func (w *world) startManager(namespace string) (stop func()) {
 	w.Helper()
-	return w.StartManager(func(mgr ctrl.Manager) error {
+	return w.StartManagerIn(namespace, func(mgr ctrl.Manager) error {
 		w.r = &Reconciler{Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: w, Clock: clock.RealClock{}, Parallel: benchParallel}
 		return w.r.Controller().AddTo(mgr)
 	}, &corev1.Secret{})
@@ -271,7 +271,7 @@ func BenchmarkUsersFollowADefault(b *testing.B) {
 		}
 		w.member(fmt.Sprint("ours-", i))
 	}
-	defer w.startManager()()
+	defer w.startManager(corev1.NamespaceAll)()
 	for w.countReady() < benchUsers {
 		time.Sleep(250 * time.Millisecond)
 	}

@@ -20,11 +20,17 @@ import (
 // StartManager runs controllers with caches of the World's namespace, until stop.
 func (w *World) StartManager(add func(ctrl.Manager) error, uncached ...client.Object) (stop func()) {
 	w.Helper()
+	return w.StartManagerIn(w.Namespace, add, uncached...)
+}
+
+// StartManagerIn also takes cache.AllNamespaces. Its controllers then see what earlier benchmarks of the process have left.
+func (w *World) StartManagerIn(namespace string, add func(ctrl.Manager) error, uncached ...client.Object) (stop func()) {
+	w.Helper()
 	skip := true
 	mgr, err := ctrl.NewManager(APIServer(w.TB), ctrl.Options{
 		Scheme: Scheme(), Metrics: metricsserver.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: &skip},
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: uncached}},
-		Cache:  cache.Options{DefaultNamespaces: map[string]cache.Config{w.Namespace: {}}, DefaultTransform: cache.TransformStripManagedFields()},
+		Cache:  cache.Options{DefaultNamespaces: map[string]cache.Config{namespace: {}}, DefaultTransform: cache.TransformStripManagedFields()},
 	})
 	w.Must(err)
 	w.Must(add(mgr))
