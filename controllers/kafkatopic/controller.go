@@ -77,8 +77,9 @@ func clusterMatters(old, obj client.Object) bool {
 		return true
 	}
 	before, after := old.(*v1beta1.KafkaCluster), obj.(*v1beta1.KafkaCluster)
+	waitsDiffer := !semantic.Equal(replication.Reported(before), replication.Reported(after)) || !slices.Equal(stoppedBrokers(before), stoppedBrokers(after))
 	return isReachable(before) != isReachable(after) || isAvailable(before) != isAvailable(after) ||
-		!semantic.Equal(replication.Reported(before), replication.Reported(after)) || !slices.EqualFunc(before.Status.StorageBudgets, after.Status.StorageBudgets, isEquallyExceeded)
+		waitsDiffer || !slices.EqualFunc(before.Status.StorageBudgets, after.Status.StorageBudgets, isEquallyExceeded)
 }
 
 func isEquallyExceeded(a, b v1beta1.StorageBudgetStatus) bool {

@@ -154,10 +154,16 @@ func (t *topic) desiredFactor() int32 {
 // howReplicasChange describes a replication factor change, and where to follow it or why it waits.
 func (s *scope) howReplicasChange(t *topic) string {
 	message := fmt.Sprintf("the replication factor is %d, and will be %d", otherFactor(t.actual, t.plan.replicas), t.plan.replicas)
-	if cluster.Engine(s.cluster) != "" {
-		message += ": see the CruiseControlOperations in namespace " + s.name.Namespace
-	} else if why := replication.WhyWaits(s.cluster, t.name); why != "" {
-		message = why
+	if cluster.Engine(s.cluster) == "" {
+		return cmp.Or(replication.WhyWaits(s.cluster, t.name), message)
 	}
-	return message
+	stopped := stoppedBrokers(s.cluster)
+	if running := s.brokers - int32(len(stopped)); running < t.plan.replicas { // no operation exists yet
+		return fmt.Sprintf("%s once that many brokers run (stopped: %s)", message, reconcile.List(stopped, 5))
+	}
+	return message + ": see the CruiseControlOperations in namespace " + s.name.Namespace
+}
+
+func stoppedBrokers(kc *v1beta1.KafkaCluster) []int32 {
+	return slices.DeleteFunc(cluster.Brokers(kc), func(id int32) bool { return !cluster.IsOutOfService(kc, id) })
 }

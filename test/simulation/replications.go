@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/test/simulation/apiserver"
 )
 
@@ -123,7 +124,17 @@ func isWithdrawn(op *v1beta1.CruiseControlOperation) bool {
 func (r *run) lacksOperation(c check, kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) bool {
 	factor := t.Status.DesiredReplicationFactor
 	return factor > 0 && hasEngine(kc) && r.operationFor(nameInKafka(t), factor, "") == nil &&
-		!c.excused(rebalancerDisturbed, r.Programs[1].CalmFor() <= recovery) && !c.excused("the cluster is not ready", r.notReady(kc) != "")
+		!c.excused(rebalancerDisturbed, r.Programs[1].CalmFor() <= recovery) && !c.excused("the cluster is not ready", r.notReady(kc) != "") &&
+		!c.excused("a broker is stopped, and the status says what to do", explainsStop(kc, t))
+}
+
+// explainsStop reports whether a KafkaTopic names a stopped broker, or a problem that comes first.
+func explainsStop(kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) bool {
+	verdict := verdictOf(t)
+	hasOtherProblem := verdict.Status == metav1.ConditionFalse && verdict.Reason != "ChangingReplicationFactor"
+	return slices.ContainsFunc(cluster.Brokers(kc), func(id int32) bool {
+		return cluster.IsOutOfService(kc, id) && (hasOtherProblem || mentions(verdict, fmt.Sprint(id)))
+	})
 }
 
 // hasFailedToReplicate reports whether the operation for a topic's replication factor ended without success, which needs manual action.

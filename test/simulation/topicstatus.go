@@ -158,7 +158,7 @@ func (r *run) whyLate(c check, kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) 
 	if why := r.whyWrong(c, kc, t); why != "" || !r.lacksOperation(c, kc, t) {
 		return why, promptly
 	}
-	return "gets no operation for its replicas", time.Minute + promptly // operations wait for more topics
+	return "gets no operation for its replicas, and says: " + verdictOf(t).Message, time.Minute + promptly // operations wait for more topics
 }
 
 // whyWrong says what is not true in the status of a KafkaTopic, or not as it says in Kafka.
