@@ -28,7 +28,7 @@ func block(reach kafka.Reach) func(*run, Event) {
 
 // checkFencing runs before a component's heartbeat fences a broker.
 func (r *run) checkFencing(p *world.Program, id int32) {
-	isAlive := r.Kafka.Serves(id) && r.Kafka.Nodes[id].Answers()
+	isAlive := r.Kafka.Serves(id) && r.Kafka.Nodes[id].Answers() && r.Kafka.Nodes[id].IsRegistered()
 	c := r.check("no live broker is fenced")
 	if isAlive && !c.excused("a firewall rejects broker-manager's connections", p.IsRejectedBy(id)) {
 		c.breaks("%s fences broker %d", p.Name, id)

@@ -635,6 +635,9 @@ func (n *Node) IsFrozen() bool { return n.Runs() && n.isFrozen }
 // Answers reports whether the process answers requests.
 func (n *Node) Answers() bool { return n.Runs() && !n.hangs }
 
+// IsRegistered is false while the controllers know only the process before it, which is dead.
+func (n *Node) IsRegistered() bool { return n.registered }
+
 // HangsFor is how long the node has run without doing anything.
 func (n *Node) HangsFor() time.Duration {
 	if !n.Runs() || !n.hangs {
