@@ -17,13 +17,16 @@ const settledInISR = 15 * time.Second
 // something has held these back, and their partitions' writes with them.
 type laggards struct {
 	inSyncSince map[string]time.Time
+	leaders     map[int32]bool
 	found       []string
 }
 
 func (l *laggards) observe(metadata *kmsg.MetadataResponse) {
 	since, isServing, dropped := map[string]time.Time{}, map[int32]bool{}, map[string]int32{}
+	leaders := map[int32]bool{}
 	for _, topic := range metadata.Topics {
 		for _, p := range topic.Partitions {
+			leaders[p.Leader] = true
 			for _, id := range p.Replicas {
 				name := fmt.Sprintf("%s-%d on broker %d", *topic.Topic, p.Partition, id)
 				joined, wasInSync := l.inSyncSince[name]
@@ -38,12 +41,14 @@ func (l *laggards) observe(metadata *kmsg.MetadataResponse) {
 			}
 		}
 	}
-	l.inSyncSince = since
 	for name, id := range dropped {
-		if isServing[id] {
+		// A crashed broker that registers just as its session ends is back in some ISRs within a second, but leads nothing.
+		hasRestarted := l.leaders[id] && !leaders[id]
+		if isServing[id] && !hasRestarted {
 			l.found = append(l.found, name)
 		}
 	}
+	l.inSyncSince, l.leaders = since, leaders
 }
 
 func (in *inspector) heldBack() []string {
