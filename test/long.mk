@@ -215,9 +215,9 @@ simulate: ## Simulate random faults. FOR=10m sets the duration, SEED=n replays a
 	@$(BIN)/simulate $(if $(SEED),-seed $(SEED) -runs 1,-for $(or $(FOR),10m)) $(ABOUT:%=-about %) $(if $(PILE_UPS),-pile-ups) $(SIMULATE_FLAGS)
 
 .PHONY: bench
-bench: ## Run the benchmarks that need no Kafka.
+bench: ## Run the benchmarks that need no Kafka. BENCH=BenchmarkProber runs one.
 	$(call step,benchmarks)
-	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench . -benchmem ./cmd/cruisecontrol-manager ./cmd/koperator ./controllers/... ./cruisecontrol/... ./envoy/... ./internal/backup/runner ./internal/kafka ./internal/placement ./test/simulation
+	$(WITH_ASSETS); $(GO_TEST) -run '^$$' -bench '$(or $(BENCH),.)' -benchmem ./cmd/cruisecontrol-manager ./cmd/koperator ./controllers/... ./cruisecontrol/... ./envoy/... ./internal/backup/runner ./internal/kafka ./internal/placement ./test/simulation
 
 .PHONY: bench-cluster
 bench-cluster: ## Measure a rolling restart, failures, many small moves and the proxy's overhead on the local Kubernetes. BENCH=TestFailoverTimes runs one.
