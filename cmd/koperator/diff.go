@@ -129,6 +129,7 @@ func (d *diff) show(ctx context.Context, key client.ObjectKey, edit *manifest) e
 		return err
 	}
 	preview.Risks = append(preview.Risks, risksOf(stored, kc)...)
+	preview.Warnings = append(preview.Warnings, upgradeWarnings(stored, kc)...)
 	if isConfigChanged(stored, kc) {
 		preview.Warnings = append(preview.Warnings, d.overrides(ctx, kc)...)
 	}

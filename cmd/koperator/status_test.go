@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -69,6 +70,14 @@ func TestStatusOfWhatExists(t *testing.T) {
 func TestStatusSaysThatProducersAreSlowedDown(t *testing.T) {
 	kc := &v1beta1.KafkaCluster{Status: v1beta1.KafkaClusterStatus{DiskBrake: &v1beta1.DiskBrakeStatus{Message: "volume a is 90% full"}}}
 	if got := statusOf(kc, nil, nil, nil, time.Time{}).String(); !strings.Contains(got, "disk brake: volume a is 90% full") {
+		t.Errorf("got:\n%s", got)
+	}
+}
+
+func TestStatusSaysHowLongAnUpgradeCanBeUndone(t *testing.T) {
+	rises := metav1.Date(2027, 1, 12, 17, 0, 0, 0, time.UTC)
+	kc := &v1beta1.KafkaCluster{Status: v1beta1.KafkaClusterStatus{MetadataVersion: "4.3", MetadataVersionRisesAt: &rises}}
+	if got := statusOf(kc, nil, nil, nil, time.Time{}).String(); !strings.Contains(got, "you can go back to Kafka 4.3 until 2027-01-12T17:00:00Z") {
 		t.Errorf("got:\n%s", got)
 	}
 }

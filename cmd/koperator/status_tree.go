@@ -77,6 +77,9 @@ func statusOf(kc *v1beta1.KafkaCluster, adjustments []*v1beta1.KafkaAdjustment, 
 	if brake := kc.Status.DiskBrake; brake != nil {
 		root.add("disk brake: %s", brake.Message)
 	}
+	if wayBack := cluster.WayBack(&kc.Status); wayBack != "" {
+		root.add("%s", wayBack)
+	}
 	for _, status := range kc.Status.StorageBudgets {
 		if budget := cluster.StorageBudget(status); budget.IsNear() {
 			root.add("%s", budget)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -65,18 +64,9 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.failed(v1beta1.ConditionDiskSpaceAvailable),
 		f.notInEffect(ReasonConfigUnreadable, ReasonLogLevelOverridden),
 		f.specWarning(),
-		f.wayBack(),
+		cluster.WayBack(status),
 	)
 	return shorten(strings.ReplaceAll(worst, "\n", "; "))
-}
-
-// wayBack says how long an upgrade of Kafka can be undone.
-func (f findings) wayBack() string {
-	at := f.status.MetadataVersionRisesAt
-	if at == nil {
-		return ""
-	}
-	return fmt.Sprintf("you can go back to Kafka %s until %s, when metadata.version rises", f.status.MetadataVersion, at.UTC().Format(time.RFC3339))
 }
 
 func needsHelp(b v1beta1.BlockedBy) bool { return !awaitsData(b) && !isIntended(b) }
