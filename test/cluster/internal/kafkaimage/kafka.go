@@ -37,6 +37,7 @@ var toolClasses = map[string]string{
 	"kafka-reassign-partitions.sh": "org.apache.kafka.tools.reassign.ReassignPartitionsCommand",
 	"kafka-storage.sh":             "kafka.tools.StorageTool",
 	"kafka-topics.sh":              "org.apache.kafka.tools.TopicCommand",
+	"kafka-transactions.sh":        "org.apache.kafka.tools.TransactionsCommand",
 }
 
 // movedTools are the tools that had another class before a version of Kafka.
