@@ -41,6 +41,8 @@ func TestFailover(t *testing.T) {
 			}
 		})
 	}
+	// Leaders that return fill the logs. That can come 30 s after Ready, if a broker has sent its ISR change to the dead controller.
+	clients.settle(t)
 	clients.end(t)
 	f.requireQuietLogs(t)
 	f.setFailover(t, false)
