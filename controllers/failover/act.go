@@ -121,7 +121,6 @@ func (s *scope) fence(ctx context.Context) (failures error) {
 	return failures
 }
 
-// vouch does not retry, because a later heartbeat would come after the sessions have ended.
 // eventsOf gives each fencing an Event of its own, which Kubernetes would otherwise count as a repetition of the last.
 func (s *scope) eventsOf(f fencing.Fencing) pass.Events {
 	events, kc := s.events, s.view.cluster
@@ -131,6 +130,7 @@ func (s *scope) eventsOf(f fencing.Fencing) pass.Events {
 	return events
 }
 
+// vouch does not retry, because a later heartbeat would come after the sessions have ended.
 func (s *scope) vouch(ctx context.Context) (failures error) {
 	if !s.plan.IsVouching {
 		return nil

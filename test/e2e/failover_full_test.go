@@ -226,15 +226,18 @@ func (f failing) countSessionTimeouts(t *testing.T, since time.Time, victim int3
 	return healthy
 }
 
+// fencings names each broker and epoch once. Both replicas report a fencing that the controller is slow to commit.
 func (f failing) fencings(t *testing.T) (notes []string) {
 	events := &eventsv1.EventList{}
 	succeed(t, kube.List(t.Context(), events, f.inNamespace()))
 	for _, e := range events.Items {
 		if e.Reason == "BrokerFenced" {
-			notes = append(notes, e.Note)
+			what, _, _ := strings.Cut(e.Note, ", because")
+			notes = append(notes, what)
 		}
 	}
-	return notes
+	slices.Sort(notes)
+	return slices.Compact(notes)
 }
 
 // requireQuietLogs checks that neither the probes nor the health checks look like failed logins.
