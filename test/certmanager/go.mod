@@ -1,8 +1,8 @@
 module koperator.dev/koperator/test/certmanager
 
-go 1.26.0
+go 1.27.0
 
-toolchain go1.26.10
+toolchain go1.27.5
 
 require github.com/cert-manager/cert-manager v1.21.2
 

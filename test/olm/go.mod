@@ -1,8 +1,8 @@
 module koperator.dev/koperator/test/olm
 
-go 1.26.3
+go 1.27.0
 
-toolchain go1.26.10
+toolchain go1.27.5
 
 require github.com/operator-framework/api v0.47.1
 

@@ -1,5 +1,5 @@
 module koperator.dev/koperator/test/cluster/programs/pause
 
-go 1.26.0
+go 1.27.0
 
-toolchain go1.26.10
+toolchain go1.27.5
