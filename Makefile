@@ -10,9 +10,8 @@ SHELL := /usr/bin/env bash -eu -o pipefail
 export GOWORK := off
 # go.mod names the toolchain, and Go's other settings stay as they are, so make, the linter and a plain `go test` share compiled libraries.
 GO ?= go
-# The exceptions are settings with which Go could not build at all. GOTOOLCHAIN=local forbids the download of a newer Go, and of all
-# modules, containerd needs the newest.
-ifneq ($(findstring requires go,$(shell GOTOOLCHAIN=local GOWORK=off $(GO) -C test/cluster/programs/containerd list -m 2>&1)),)
+# The exceptions are settings with which Go could not build at all. GOTOOLCHAIN=local forbids the download of a newer Go.
+ifneq ($(findstring requires go,$(shell GOTOOLCHAIN=local GOWORK=off $(GO) list -m 2>&1)),)
 export GOTOOLCHAIN := auto
 endif
 # Go turns cgo on wherever it finds gcc, even without the C headers.
@@ -98,7 +97,7 @@ WITH_CONTEXT = $(WITH_KUBECTL); config=$$(mktemp); trap 'rm -f "$$config"' EXIT;
 VERSION :=
 REGISTRY :=
 # Building Helm takes five minutes. HELM=helm uses your own.
-HELM_VERSION := v4.3.2
+HELM_VERSION := v4.3.3
 BUILT_HELM := $(BIN)/helm-$(HELM_VERSION)/helm
 HELM ?= $(BUILT_HELM)
 

@@ -21,10 +21,11 @@ least_mib=3072 enough_mib=6800
 
 has() { command -v "$1" > /dev/null; }
 has_module() { python3 -c "import $1" 2> /dev/null; }
-has_jdk() { has javac && [[ $(java -version 2>&1) =~ version\ \"([0-9]+) ]] && ((BASH_REMATCH[1] >= 17)); }
+has_jdk() { has javac && [[ $(java -version 2>&1) =~ version\ \"([0-9]+) ]] && ((BASH_REMATCH[1] >= 25)); }
+has_maven() { [[ $(mvn --version 2>&1) =~ Maven\ ([0-9]+)\.([0-9]+) ]] && ((BASH_REMATCH[1] * 100 + BASH_REMATCH[2] >= 310)); }
 # From 1.21, Go downloads the toolchain that the project names.
 has_go() { [[ $(cd / && GOTOOLCHAIN=local go version 2>&1) =~ go1\.([0-9]+) ]] && ((BASH_REMATCH[1] >= 21)); }
-has_site_python() { [[ $(python3 -V 2>&1) =~ Python\ 3\.([0-9]+) ]] && ((BASH_REMATCH[1] >= 11)); }
+has_site_python() { [[ $(python3 -V 2>&1) =~ Python\ 3\.([0-9]+) ]] && ((BASH_REMATCH[1] >= 15)); }
 has_envoy() { [ -n "${ENVOY_BIN:-}" ] || [[ $(uname -sm) =~ ^(Linux\ (x86_64|aarch64)|Darwin\ arm64)$ ]]; }
 is_root() { [ "$(id -u)" = 0 ]; }
 can_be_root() { is_root || { has sudo && { id -Gn | grep -qwE 'sudo|wheel|admin' || sudo -n true 2> /dev/null; }; }; }
@@ -123,8 +124,7 @@ missing() {
     site) has_module ensurepip || printf ' python3-venv' ;;
     cluster)
       commands='apt-get:apt dpkg-deb:dpkg runc:runc nft:nftables iptables:iptables ipset:ipset losetup:mount findmnt:util-linux
-        mkfs.xfs:xfsprogs kcat:kcat mvn:maven'
-      has_jdk || printf ' default-jdk-headless'
+        mkfs.xfs:xfsprogs kcat:kcat'
       has "$root/usr/lib/cni/ptp" || has "$root/opt/cni/bin/ptp" || has "$root/usr/libexec/cni/ptp" || printf ' containernetworking-plugins'
       ;;
   esac
@@ -144,13 +144,17 @@ check() {
   elif [ "$1" = tests ] && ! has_envoy; then
     reason='there is no download of Envoy for this platform; set ENVOY_BIN to your own'
   elif [ "$1" = site ] && ! has_site_python; then
-    reason='put Python 3.11 or later on the PATH as python3'
+    reason='put Python 3.15 or later on the PATH as python3'
   elif [ "$1" = cluster ] && ! [[ $(uname -sm) =~ ^Linux\ (x86_64|aarch64)$ ]]; then
     reason='it needs Linux on amd64 or arm64'
   elif [ "$1" = cluster ] && ! can_be_root; then
     reason='it needs sudo or root'
   elif [ "$1" = cluster ] && ! can_mount; then
     reason='it needs CAP_SYS_ADMIN; use a virtual machine or a privileged container'
+  elif [ "$1" = cluster ] && ! has_jdk; then
+    reason='put JDK 25 or later on the PATH, for example from https://adoptium.net'
+  elif [ "$1" = cluster ] && ! has_maven; then
+    reason='put Maven 3.10 or later on the PATH, from https://maven.apache.org/download.cgi'
   elif packages=$(missing "$1"); [ -z "$packages" ]; then
     return
   elif ! uses_apt; then
@@ -182,7 +186,7 @@ install() {
   $sudo apt-get -qq update
   $sudo env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 --yes --no-install-recommends install $packages > /dev/null || return
   packages=$(missing "$1")
-  [ -z "$packages" ] || { echo "Installed, but too old or hidden on the PATH:$packages. Java must be 17 or later." >&2; return 1; }
+  [ -z "$packages" ] || { echo "Installed, but hidden on the PATH:$packages." >&2; return 1; }
 }
 
 demo() {

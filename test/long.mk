@@ -113,9 +113,9 @@ full-security:
 	$(call step,known vulnerabilities)
 	@database=$$($(GO) mod download -json golang.org/x/vulndb@latest | sed -n 's/.*"Dir": "\(.*\)".*/\1/p'); \
 	$(GO) run golang.org/x/vulndb/cmd/indexdb@latest -vulns "$$database/data/osv" -out $(BIN)/vulndb
-	$(RELEASE_TOOLCHAIN) $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.10.0 -db file://$(BIN)/vulndb ./cmd/...
+	$(RELEASE_TOOLCHAIN) $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.11.0 -db file://$(BIN)/vulndb ./cmd/...
 	$(call step,manifests)
-	@python3 -m venv $(BIN)/checkov; $(BIN)/checkov/bin/pip install --quiet checkov==3.3.30
+	@python3 -m venv $(BIN)/checkov; $(BIN)/checkov/bin/pip install --quiet checkov==3.4.20
 	@$(WITH_KUBECTL); kubectl kustomize config/default > $(BIN)/default.yaml
 	@# Intended: no limit of CPU, images are only pulled if they are missing, and our programs do use the API server. A release adds the digests,
 	@# and the images set the user ID.

@@ -1,7 +1,7 @@
 # Cruise Control and its metrics reporter, assembled from the project's published jars. See docs/cruise-control.md.
 
 # The jars are the same for all platforms, so this stage runs once, and without emulation.
-FROM --platform=$BUILDPLATFORM docker.io/library/maven:3.9-eclipse-temurin-17 AS jars
+FROM --platform=$BUILDPLATFORM docker.io/library/maven:3.10-eclipse-temurin-25 AS jars
 ARG VERSION=2.5.146
 # The URL of a Maven repository with Cruise Control, if you use a mirror.
 ARG REPOSITORY=
@@ -38,7 +38,7 @@ case $VERSION in
 *) group=io.cruise-control published=https://repo.maven.apache.org/maven2 ;;
 esac
 mvn --batch-mode --strict-checksums -Dcc.group="$group" -Dcc.version="$VERSION" -Dcc.repository="${REPOSITORY:-$published}" \
-  org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DincludeScope=runtime -DoutputDirectory=image/libs
+  org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies -DincludeScope=runtime -DoutputDirectory=image/libs
 # The default of spec.cruiseControl.metricsReporter.jar looks here.
 mkdir -p image/cruise-control-metrics-reporter/build/libs
 cp image/libs/cruise-control-metrics-reporter-*.jar image/cruise-control-metrics-reporter/build/libs/
@@ -53,6 +53,7 @@ exec java ${HEAP_OPTS:-$KAFKA_HEAP_OPTS} ${JVM_PERFORMANCE_OPTS:-$KAFKA_JVM_PERF
   com.linkedin.kafka.cruisecontrol.KafkaCruiseControlMain "$@"
 EOF
 
+# Cruise Control is built and tested for Java 17.
 FROM docker.io/library/eclipse-temurin:17-jre
 WORKDIR /opt/cruise-control
 COPY --from=jars /build/image .

@@ -4,20 +4,21 @@ import "testing"
 
 func TestDoctorNamesCauseAndFix(t *testing.T) {
 	for want, change := range map[string]func(machine){
-		"end-to-end tests): yes kind":                        func(machine) {},
-		"yes, after make has installed nftables":             func(m machine) { m.remove("nft") },
-		"yes, after make has installed default-jdk-headless": func(m machine) { m.mock("java", `echo 'version "11.0.2"'`) },
-		"yes, after make has installed libc6-dev":            func(m machine) { m.mock("cc", "exit 1") },
-		"no: install Go 1.21":                                func(m machine) { m.mock("go", "echo go version go1.19.8") },
-		"no: it needs Linux":                                 func(m machine) { m.mock("uname", "echo Darwin arm64") },
-		"no: it needs sudo":                                  func(m machine) { m.mock("sudo", "exit 1") },
-		"no: it needs CAP_SYS_ADMIN":                         func(m machine) { m.write("proc/self/status", "CapBnd:\t00000000a80425fb") },
-		"these Debian packages: maven":                       func(m machine) { m.remove("mvn"); m.write("etc/os-release", "ID=fedora") },
-		"run: apt-get install python3-venv python3-pip":      func(m machine) { m.remove("sudo"); m.remove("python3") },
-		"no: neither Docker nor Podman answers":              func(machine) {},
-		"these Debian packages: busybox":                     func(m machine) { m.write("etc/os-release", "ID=arch") },
-		"no: there is no download of Envoy":                  func(m machine) { m.mock("uname", "echo Darwin x86_64") },
-		"site: no: put Python 3.11":                          func(m machine) { m.mock("python3", "echo Python 3.10.12") },
+		"end-to-end tests): yes kind":                   func(machine) {},
+		"yes, after make has installed nftables":        func(m machine) { m.remove("nft") },
+		"no: put JDK 25":                                func(m machine) { m.mock("java", `echo 'version "21.0.1"'`) },
+		"no: put Maven 3.10":                            func(m machine) { m.mock("mvn", "echo Apache Maven 3.9.16") },
+		"yes, after make has installed libc6-dev":       func(m machine) { m.mock("cc", "exit 1") },
+		"no: install Go 1.21":                           func(m machine) { m.mock("go", "echo go version go1.19.8") },
+		"no: it needs Linux":                            func(m machine) { m.mock("uname", "echo Darwin arm64") },
+		"no: it needs sudo":                             func(m machine) { m.mock("sudo", "exit 1") },
+		"no: it needs CAP_SYS_ADMIN":                    func(m machine) { m.write("proc/self/status", "CapBnd:\t00000000a80425fb") },
+		"these Debian packages: kcat":                   func(m machine) { m.remove("kcat"); m.write("etc/os-release", "ID=fedora") },
+		"run: apt-get install python3-venv python3-pip": func(m machine) { m.remove("sudo"); m.remove("python3") },
+		"no: neither Docker nor Podman answers":         func(machine) {},
+		"these Debian packages: busybox":                func(m machine) { m.write("etc/os-release", "ID=arch") },
+		"no: there is no download of Envoy":             func(m machine) { m.mock("uname", "echo Darwin x86_64") },
+		"site: no: put Python 3.15":                     func(m machine) { m.mock("python3", "echo Python 3.14.2") },
 	} {
 		t.Run(want, func(t *testing.T) {
 			m := newMachine(t)
@@ -30,9 +31,9 @@ func TestDoctorNamesCauseAndFix(t *testing.T) {
 func TestDoctorChecksTheSitesPython(t *testing.T) {
 	m := newMachine(t)
 	m.mock("python3", "echo Python 3.9.6")
-	m.expect("test/doctor.sh check site", "Python 3.11 or later", "exit 1")
+	m.expect("test/doctor.sh check site", "Python 3.15 or later", "exit 1")
 	m.expect("test/doctor.sh check tests", "exit 0")
-	m.mock("python3", "echo Python 3.11.0")
+	m.mock("python3", "echo Python 3.15.0")
 	m.expect("test/doctor.sh check site", "exit 0")
 }
 

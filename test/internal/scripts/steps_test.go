@@ -45,7 +45,7 @@ func TestGoSettingsChangeOnlyWhereNothingWouldBuild(t *testing.T) {
 	m.expect(format, "toolchain=local cgo=.")
 	m.mock("gcc", "exit 1")
 	m.expect(format, "toolchain=local cgo=0.")
-	m.mock("go", `[ $3 != list ] || echo 'go: go.mod requires go >= 1.26.6'; `+settings)
+	m.mock("go", `[ $3 != list ] || echo 'go: go.mod requires go >= 1.27.0'; `+settings)
 	m.expect(format, "toolchain=auto")
 }
 

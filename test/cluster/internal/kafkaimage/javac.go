@@ -13,7 +13,7 @@ import (
 )
 
 // dependencyPlugin is the plugin of Maven that pom.xml names too.
-const dependencyPlugin = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy"
+const dependencyPlugin = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy"
 
 // Base returns the path of the layer with the minimal Debian that Kafka's images are made on, for others.
 func Base(ctx context.Context, cache image.Cache, reporter *progress.Reporter) (string, error) {
