@@ -40,7 +40,7 @@ var (
 )
 
 // OnStreamDeltaRequest is called for each request, before it is answered.
-func (s *stream) OnStreamDeltaRequest(_ int64, request *discovery.DeltaDiscoveryRequest) error {
+func (s *stream) OnStreamDeltaRequest(_ context.Context, _ int64, request *discovery.DeltaDiscoveryRequest) error {
 	if s.proxy == nil && len(request.GetInitialResourceVersions()) > 0 && s.server.mayBeOutdated() {
 		return errOutdated
 	}
@@ -134,7 +134,7 @@ func (s *stream) answer(of translate.Type, sent response, request *discovery.Del
 }
 
 // OnStreamDeltaResponse is called for each response, before it is sent.
-func (s *stream) OnStreamDeltaResponse(_ int64, _ *discovery.DeltaDiscoveryRequest, response *discovery.DeltaDiscoveryResponse) {
+func (s *stream) OnStreamDeltaResponse(_ context.Context, _ int64, _ *discovery.DeltaDiscoveryRequest, response *discovery.DeltaDiscoveryResponse) {
 	of, err := typeOf(response.GetTypeUrl())
 	if err != nil {
 		return
@@ -151,7 +151,7 @@ func (s *stream) OnDeltaStreamOpen(context.Context, int64, string) error {
 }
 
 // OnDeltaStreamClosed remembers what the proxy has accepted for a while, because it will reconnect.
-func (s *stream) OnDeltaStreamClosed(int64, *core.Node) {
+func (s *stream) OnDeltaStreamClosed(context.Context, int64, *core.Node) {
 	if s.proxy == nil {
 		return
 	}
