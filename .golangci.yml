@@ -169,7 +169,7 @@ linters:
         cruisecontrol-client:
           list-mode: strict
           files: ["**/cruisecontrol/client/**", "!$test"]
-          allow: [$gostd, github.com/cenkalti/backoff/v4, github.com/go-resty/resty/v2, k8s.io/utils/clock]
+          allow: [$gostd, github.com/cenkalti/backoff/v7, github.com/go-resty/resty/v2, k8s.io/utils/clock]
         # An operation's lifecycle knows no engine, and neither engine knows the other.
         lifecycle:
           files: ["${config-path}/cruisecontrol/internal/{lifecycle,queue,steps,verify}/*.go"]

@@ -10,9 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cenkalti/backoff/v4"
+	"github.com/cenkalti/backoff/v7"
 	"github.com/go-resty/resty/v2"
-	"k8s.io/utils/clock"
 )
 
 const userTaskIDHeader = "User-Task-ID"
@@ -56,18 +55,21 @@ func (c *client) send(ctx context.Context, r request) (response, error) {
 	return c.sendWithRetries(ctx, r)
 }
 
-// sendWithRetries retries a read while Cruise Control is unreachable.
+// sendWithRetries retries a read while Cruise Control is unreachable. It waits by itself, because backoff.Retry takes no clock.
 func (c *client) sendWithRetries(ctx context.Context, r request) (response, error) {
-	var a response
-	var err error
-	_ = backoff.RetryNotifyWithTimer(func() error {
-		a, err = c.sendOnce(ctx, r)
-		if !errors.Is(err, Unreachable) {
-			return nil
+	pauses := backoff.NewExponentialBackOff()
+	pauses.InitialInterval = firstRetry
+	for retries := 0; ; retries++ {
+		a, err := c.sendOnce(ctx, r)
+		if !errors.Is(err, Unreachable) || retries == maxRetries {
+			return a, err
 		}
-		return err
-	}, c.retryPolicy(ctx), nil, &timer{clock: c.cfg.Clock})
-	return a, err // not backoff's error, which may be the context's
+		select {
+		case <-c.cfg.Clock.NewTimer(pauses.NextBackOff()).C():
+		case <-ctx.Done():
+			return a, err
+		}
+	}
 }
 
 // check rejects invalid or oversized parameters.
@@ -85,17 +87,9 @@ func (r request) check() error {
 
 const (
 	// maxRetries is low because a restart takes longer anyway, and callers requeue.
-	maxRetries   = 2
-	firstRetry   = 200 * time.Millisecond
-	longestPause = 2 * time.Second
+	maxRetries = 2
+	firstRetry = 200 * time.Millisecond
 )
-
-// retryPolicy is the backoff for reads.
-func (c *client) retryPolicy(ctx context.Context) backoff.BackOff {
-	b := backoff.NewExponentialBackOff(backoff.WithClockProvider(c.cfg.Clock), backoff.WithInitialInterval(firstRetry),
-		backoff.WithMaxInterval(longestPause), backoff.WithMaxElapsedTime(0))
-	return backoff.WithContext(backoff.WithMaxRetries(b, maxRetries), ctx)
-}
 
 // sendOnce sends a request once and reads its response.
 func (c *client) sendOnce(ctx context.Context, r request) (response, error) {
@@ -168,28 +162,3 @@ func readBody(body io.Reader, limit int64) (read []byte, more bool, err error) {
 	}
 	return read, false, err
 }
-
-// timer is backoff's timer on a clock that tests can set.
-type timer struct {
-	clock clock.Clock
-	timer clock.Timer
-}
-
-// Start begins the next pause.
-func (t *timer) Start(d time.Duration) {
-	if t.timer == nil {
-		t.timer = t.clock.NewTimer(d)
-		return
-	}
-	t.timer.Reset(d)
-}
-
-// Stop cancels the pause.
-func (t *timer) Stop() {
-	if t.timer != nil {
-		t.timer.Stop()
-	}
-}
-
-// C fires when the pause ends.
-func (t *timer) C() <-chan time.Time { return t.timer.C() }

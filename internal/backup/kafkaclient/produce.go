@@ -6,7 +6,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/cenkalti/backoff/v4"
+	"github.com/cenkalti/backoff/v7"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -29,10 +29,12 @@ const leaderPatience = 2 * time.Minute
 // Append returns once all in-sync replicas have the records, as one batch.
 func (a *Appender) Append(ctx context.Context, records []batch.Record) error {
 	encoded := batch.Encode(records, a.Producer, a.Compressor)
-	pauses := backoff.NewExponentialBackOff(backoff.WithInitialInterval(100*time.Millisecond), backoff.WithMaxInterval(5*time.Second), backoff.WithMaxElapsedTime(leaderPatience))
-	err := backoff.RetryNotify(func() error { return a.send(ctx, encoded) }, backoff.WithContext(pauses, ctx), func(error, time.Duration) { a.findLeader(ctx) })
+	pauses := backoff.NewExponentialBackOff()
+	pauses.InitialInterval, pauses.MaxInterval = 100*time.Millisecond, 5*time.Second
+	_, err := backoff.Retry(ctx, func() (any, error) { return nil, a.send(ctx, encoded) }, backoff.WithBackOff(pauses),
+		backoff.WithMaxElapsedTime(leaderPatience), backoff.WithNotify(func(error, time.Duration) { a.findLeader(ctx) }))
 	if err != nil {
-		return fmt.Errorf("producing to %s-%d: %w", a.Topic.Name, a.Partition, err)
+		return fmt.Errorf("producing to %s-%d: %w", a.Topic.Name, a.Partition, backoff.LastError(err))
 	}
 	a.Producer.Sequence = (a.Producer.Sequence + int32(len(records))) & math.MaxInt32
 	return nil

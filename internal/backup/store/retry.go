@@ -3,16 +3,17 @@ package store
 import (
 	"context"
 	"errors"
-	"sync"
 	"time"
 
-	"github.com/cenkalti/backoff/v4"
+	"github.com/cenkalti/backoff/v7"
 )
 
 // transient is a failure that may pass by itself.
 type transient struct{ error }
 
 func (t transient) Unwrap() error { return t.error }
+
+func isTransient(err error) bool { return errors.As(err, &transient{}) }
 
 // Retrying repeats a read after a failure of the network or the server. NetworkPolicies admit a new Pod only after a moment, and one
 // lost connection must not end a long restore.
@@ -33,14 +34,20 @@ func (r Retrying) Read(ctx context.Context, key string, position, size int64) ([
 }
 
 func retry[T any](ctx context.Context, r Retrying, attempt func() (T, error)) (T, error) {
-	pauses := backoff.NewExponentialBackOff(backoff.WithMaxInterval(5*time.Second), backoff.WithMaxElapsedTime(r.Patience))
-	var started sync.Once
-	return backoff.RetryNotifyWithData(func() (T, error) {
+	// backoff.Retry would count the time of the first attempt.
+	result, err := attempt()
+	if !isTransient(err) {
+		return result, err
+	}
+	r.Notify(err)
+	pauses := backoff.NewExponentialBackOff()
+	pauses.MaxInterval = 5 * time.Second
+	result, err = backoff.Retry(ctx, func() (T, error) {
 		result, err := attempt()
-		started.Do(pauses.Reset)
-		if err != nil && !errors.As(err, &transient{}) {
+		if !isTransient(err) {
 			return result, backoff.Permanent(err)
 		}
 		return result, err
-	}, backoff.WithContext(pauses, ctx), func(err error, _ time.Duration) { r.Notify(err) })
+	}, backoff.WithBackOff(pauses), backoff.WithMaxElapsedTime(r.Patience), backoff.WithNotify(func(err error, _ time.Duration) { r.Notify(err) }))
+	return result, backoff.LastError(err)
 }
