@@ -29,7 +29,7 @@ func TestDiskBrakeIgnoresCatchUp(t *testing.T) {
 	w := newWorld(t)
 	w.StartWithTopic(1, 100, 101)
 	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.DiskBrake = &v1beta1.DiskBrake{} })
-	w.Must(w.Kafka.AlterQuotas(w, brake.Changes(nil, 512<<10)))
+	w.Must(w.Kafka.AlterQuotas(w, brake.Changes(nil, 512<<10, false)))
 	for _, fetched := range []int64{860, 880, 900, 920} {
 		w.Kafka.Edit(func(s *kafkafake.State) {
 			s.Partitions[0].ISR = []int32{100}
@@ -93,7 +93,7 @@ func TestDiskBrakeHoldsWhileItsBrokerIsDown(t *testing.T) {
 	w := newWorld(t)
 	w.Started()
 	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.DiskBrake = &v1beta1.DiskBrake{} })
-	w.Must(w.Kafka.AlterQuotas(w, brake.Changes(nil, 1<<20)))
+	w.Must(w.Kafka.AlterQuotas(w, brake.Changes(nil, 1<<20, false)))
 	w.CrashLoop(w.Pod("orders-101"))
 	w.Kafka.Stop(101)
 	w.RestartManager()

@@ -179,6 +179,22 @@ func TestSpentReserveEndsThrottle(t *testing.T) {
 	}
 }
 
+// A restore would use up the reserve in seconds.
+func TestReserveThrottlesRestores(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.Started()
+	w.releaseReserve()
+	quotas, err := w.Kafka.Quotas(w)
+	w.Must(err)
+	if own := quotas[desired.AdminUser]; len(own) > 0 {
+		t.Errorf("restores have the quotas %v instead of the default", own)
+	}
+	if quotas[desired.CruiseControlUser][kafka.ProducerByteRate] <= quotas[kafka.DefaultUser][kafka.ProducerByteRate] {
+		t.Errorf("Cruise Control is throttled, and cannot move data off the volume: %v", quotas)
+	}
+}
+
 func TestReserveIsReleasedAndRestored(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

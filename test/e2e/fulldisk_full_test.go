@@ -57,7 +57,7 @@ func (c *filling) shell(ctx context.Context, command string) (string, error) {
 	return kubectl(ctx, "exec", "--namespace", c.namespace, c.name+"-0", "--", "sh", "-c", command)
 }
 
-// The steps of docs/storage.md for a volume that cannot grow, while a producer keeps trying.
+// The steps of docs/storage.md for a volume that cannot grow, while a producer keeps trying. It has the same user as a restore.
 func TestReserveIsReleased(t *testing.T) {
 	t.Parallel()
 	c := startFilling(t, combinedCluster(t, 0), dataVolume)

@@ -118,8 +118,8 @@ func TestQuotasOfOthersComeBack(t *testing.T) {
 	}
 	step := func(rate int64, want float64) {
 		t.Helper()
-		alter(Changes(users.Quotas(), rate))
-		if got := users.Quotas(); got[kafka.DefaultUser][rateKey] != want || len(Changes(got, rate)) > 0 {
+		alter(Changes(users.Quotas(), rate, false))
+		if got := users.Quotas(); got[kafka.DefaultUser][rateKey] != want || len(Changes(got, rate, false)) > 0 {
 			t.Errorf("at %d: got %v, want the default %v and no further change", rate, got, want)
 		}
 	}

@@ -31,7 +31,8 @@ func Limit(quota float64, rate int64) float64 {
 }
 
 // Changes bring the quotas in Kafka to a rate, or release the brake if that is 0. Quotas of KafkaUsers are left to their controller.
-func Changes(have kafka.Quotas, rate int64) map[string]kafka.QuotaChange {
+// While a volume is on its reserve, restores are throttled too: they would use it up in seconds.
+func Changes(have kafka.Quotas, rate int64, isOnReserve bool) map[string]kafka.QuotaChange {
 	state := have[desired.BrakeUser]
 	former := state[formerKey]
 	if present := have[kafka.DefaultUser][rateKey]; present != Limit(former, RateIn(state)) {
@@ -39,13 +40,17 @@ func Changes(have kafka.Quotas, rate int64) map[string]kafka.QuotaChange {
 	}
 	e := edit{have, map[string]kafka.QuotaChange{}}
 	e.set(kafka.DefaultUser, rateKey, Limit(former, rate))
-	exemption := float64(unlimited)
 	if rate == 0 {
-		former, exemption = 0, 0
+		former = 0
 	}
 	e.set(desired.BrakeUser, rateKey, float64(rate))
 	e.set(desired.BrakeUser, formerKey, former)
 	for _, user := range exempt {
+		var exemption float64
+		isThrottledRestore := isOnReserve && user == desired.AdminUser
+		if rate > 0 && !isThrottledRestore {
+			exemption = unlimited
+		}
 		if own := have[user][rateKey]; own == 0 || own == unlimited {
 			e.set(user, rateKey, exemption)
 		}

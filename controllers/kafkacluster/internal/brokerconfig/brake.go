@@ -106,7 +106,7 @@ func (p Pass) adjustBrake(ctx context.Context, reserve *v1beta1.DiskBrakeStatus)
 	if !m.isOff {
 		p.API.Again(brake.Step)
 	}
-	changes := brake.Changes(quotas, next.Rate())
+	changes := brake.Changes(quotas, next.Rate(), reserve != nil)
 	maps.Copy(changes, brake.MeterChanges(quotas, p.measuresUsers()))
 	if len(changes) > 0 {
 		if err := p.Admin.AlterQuotas(ctx, changes); err != nil {
