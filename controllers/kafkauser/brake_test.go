@@ -30,7 +30,7 @@ func TestOwnQuotasFollowTheBrake(t *testing.T) {
 	} {
 		quotas, err := w.kafka.Quotas(w)
 		w.Must(err)
-		w.Must(w.kafka.AlterQuotas(w, brake.Changes(quotas, step.rate)))
+		w.Must(w.kafka.AlterQuotas(w, brake.Changes(quotas, step.rate, false)))
 		kc := w.Cluster("orders")
 		w.ChangeStatus(kc, func() { kc.Status.DiskBrake = step.status })
 		w.pass()
