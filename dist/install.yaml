@@ -22,7 +22,6 @@ spec:
   group: kafka.koperator.dev
   names:
     categories:
-    - kafka
     - koperator
     kind: CruiseControlOperation
     listKind: CruiseControlOperationList
@@ -930,7 +929,6 @@ spec:
   group: kafka.koperator.dev
   names:
     categories:
-    - kafka
     - koperator
     kind: KafkaAdjustment
     listKind: KafkaAdjustmentList
@@ -1378,7 +1376,6 @@ spec:
   group: kafka.koperator.dev
   names:
     categories:
-    - kafka
     - koperator
     kind: KafkaBackup
     listKind: KafkaBackupList
@@ -1860,7 +1857,6 @@ spec:
   group: kafka.koperator.dev
   names:
     categories:
-    - kafka
     - koperator
     kind: KafkaCluster
     listKind: KafkaClusterList
@@ -6598,7 +6594,6 @@ spec:
   group: kafka.koperator.dev
   names:
     categories:
-    - kafka
     - koperator
     kind: KafkaConnectorSet
     listKind: KafkaConnectorSetList
@@ -7355,7 +7350,6 @@ spec:
   group: kafka.koperator.dev
   names:
     categories:
-    - kafka
     - koperator
     kind: KafkaRestore
     listKind: KafkaRestoreList
@@ -7797,7 +7791,6 @@ spec:
   group: kafka.koperator.dev
   names:
     categories:
-    - kafka
     - koperator
     kind: KafkaTopic
     listKind: KafkaTopicList
@@ -8068,7 +8061,6 @@ spec:
   group: kafka.koperator.dev
   names:
     categories:
-    - kafka
     - koperator
     kind: KafkaUser
     listKind: KafkaUserList

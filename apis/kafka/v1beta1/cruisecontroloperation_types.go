@@ -15,7 +15,7 @@ import (
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:validation:XValidation:rule="self.metadata.name != 'broker-manager'",message="metadata.name must not be broker-manager, because status.disruption.holder of the KafkaCluster could mean either"
-// +kubebuilder:resource:path=cruisecontroloperations,shortName=cco,categories=kafka;koperator
+// +kubebuilder:resource:path=cruisecontroloperations,shortName=cco,categories=koperator
 // +kubebuilder:printcolumn:name="Cluster",type=string,JSONPath=`.spec.clusterRef.name`
 // +kubebuilder:printcolumn:name="Type",type=string,JSONPath=`.spec.type`
 // +kubebuilder:printcolumn:name="Phase",type=string,JSONPath=`.status.phase`

@@ -12,7 +12,7 @@ import (
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:resource:path=kafkaadjustments,shortName=ka,categories=kafka;koperator
+// +kubebuilder:resource:path=kafkaadjustments,shortName=ka,categories=koperator
 // +kubebuilder:printcolumn:name="Cluster",type=string,JSONPath=`.spec.clusterRef.name`,priority=1
 // +kubebuilder:printcolumn:name="Change",type=string,JSONPath=`.status.change`
 // +kubebuilder:printcolumn:name="Alert",type=string,JSONPath=`.spec.cause.alert`

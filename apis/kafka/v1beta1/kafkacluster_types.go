@@ -12,7 +12,7 @@ import (
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:resource:path=kafkaclusters,shortName=kc;kopc,categories=kafka;koperator
+// +kubebuilder:resource:path=kafkaclusters,shortName=kc;kopc,categories=koperator
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:printcolumn:name="Brokers",type=string,JSONPath=`.status.summary.brokers`,description="Ready and wanted brokers"
 // +kubebuilder:printcolumn:name="Controllers",type=string,JSONPath=`.status.summary.controllers`,priority=1,description="Ready and wanted controllers"

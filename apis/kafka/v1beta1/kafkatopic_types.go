@@ -11,7 +11,7 @@ import (
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:resource:path=kafkatopics,shortName=kt;kopt,categories=kafka;koperator
+// +kubebuilder:resource:path=kafkatopics,shortName=kt;kopt,categories=koperator
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:printcolumn:name="Partitions",type=integer,JSONPath=`.status.partitions`
 // +kubebuilder:printcolumn:name="Replicas",type=integer,JSONPath=`.status.replicationFactor`,description="Replicas of each partition"

@@ -9,7 +9,6 @@ spec:
   group: kafka.koperator.dev
   names:
     categories:
-    - kafka
     - koperator
     kind: CruiseControlOperation
     listKind: CruiseControlOperationList
