@@ -9,6 +9,7 @@ import (
 
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/retention"
 	"koperator.dev/koperator/internal/serverproperties"
 )
 
@@ -54,7 +55,7 @@ func (u *unset) topicDeletions(ctx context.Context) (deletions []deletion, err e
 		send := func(keys []string) error {
 			return u.admin.AlterTopicConfigs(ctx, map[string]kafka.ConfigChange{topic: {Remove: keys}})
 		}
-		deletions = append(deletions, deletion{"topic " + topic, current, serverproperties.DecidesDeletion, send})
+		deletions = append(deletions, deletion{"topic " + topic, current, retention.DecidesDeletion, send})
 	}
 	return deletions, nil
 }
@@ -68,16 +69,16 @@ func (u *unset) levelDeletion(ctx context.Context, title string, level int32) (d
 	own := u.ownValues(level)
 	mayDeleteRecords := func(key string) bool {
 		if value, isOwn := own[key]; isOwn {
-			return serverproperties.MayDelete(key, current[key], value)
+			return retention.MayDelete(key, current[key], value)
 		}
-		return serverproperties.DecidesDeletion(key) && slices.ContainsFunc(affected, func(id int32) bool {
+		return retention.DecidesDeletion(key) && slices.ContainsFunc(affected, func(id int32) bool {
 			settings, err := u.admin.Settings(ctx, id, nil)
 			if err != nil {
 				return true
 			}
 			setting := settings.Properties[key]
 			next := serverproperties.InPreferredUnit(setting.Next.Name, setting.Next.Value)
-			return setting.Source == source && serverproperties.MayDelete(key, setting.Value, next)
+			return setting.Source == source && retention.MayDelete(key, setting.Value, next)
 		})
 	}
 	send := func(keys []string) error {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"koperator.dev/koperator/internal/retention"
 	"koperator.dev/koperator/internal/serverproperties"
 )
 
@@ -63,7 +64,7 @@ func Inseparable(keys []string) [][]string {
 	}
 	groups := [][]string{nil}
 	for _, key := range keys {
-		if serverproperties.DecidesDeletion(key) {
+		if retention.DecidesDeletion(key) {
 			groups[0] = append(groups[0], key)
 		} else {
 			groups = append(groups, []string{key})

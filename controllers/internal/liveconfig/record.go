@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/internal/kafka"
-	"koperator.dev/koperator/internal/serverproperties"
+	"koperator.dev/koperator/internal/retention"
 )
 
 // Record lists the keys that Koperator owns at each level. It is stored before Kafka is updated, so a crash cannot
@@ -97,7 +97,7 @@ func (r Record) NoteApplied(level int32, wanted map[string]string, held []string
 	var entries []string
 	for key, value := range wanted {
 		isApplied := !slices.Contains(held, key) || r.WasApplied(level, key, value)
-		if serverproperties.DecidesDeletion(key) && isApplied {
+		if retention.DecidesDeletion(key) && isApplied {
 			entries = append(entries, appliedEntry(key, value))
 		}
 	}

@@ -17,7 +17,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
-	"koperator.dev/koperator/internal/serverproperties"
+	"koperator.dev/koperator/internal/retention"
 )
 
 const (
@@ -73,11 +73,11 @@ func tooFewBrokersRemain(kc *v1beta1.KafkaCluster) bool {
 func (d *dynamic) needsOwnRetention(own map[string]string) bool {
 	inSpec := func(key string) bool { _, ok := d.Resource.Spec.Config[key]; return ok }
 	for key, value := range own {
-		if value != "" && inSpec(key) && serverproperties.DecidesDeletion(key) {
+		if value != "" && inSpec(key) && retention.DecidesDeletion(key) {
 			return true
 		}
 	}
-	return slices.ContainsFunc(d.record.Owned(kafka.ClusterWide), func(key string) bool { return !inSpec(key) && serverproperties.DecidesDeletion(key) })
+	return slices.ContainsFunc(d.record.Owned(kafka.ClusterWide), func(key string) bool { return !inSpec(key) && retention.DecidesDeletion(key) })
 }
 
 // cordon removes the cordon from a change and applies it first: Kafka refuses every other change while a directory that it no longer has is

@@ -14,6 +14,7 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/properties"
+	"koperator.dev/koperator/internal/retention"
 	"koperator.dev/koperator/internal/serverproperties"
 )
 
@@ -42,7 +43,7 @@ func (d *dynamic) hold(level int32, current map[string]string, change liveconfig
 // holdForRecords keeps a value with which another tool has replaced Koperator's, if setting it back could delete records.
 func (d *dynamic) holdForRecords(level int32, key, current, wanted string) hold {
 	isForeign := current != "" && d.record.WasApplied(level, key, wanted)
-	if !isForeign || !serverproperties.MayDelete(key, current, wanted) {
+	if !isForeign || !retention.MayDelete(key, current, wanted) {
 		return hold{}
 	}
 	var nodes []int32
@@ -74,7 +75,7 @@ func (d *dynamic) mayLackOwnRetention() *snapshot.Node {
 	for _, n := range d.Nodes {
 		isBehind := slices.Contains(d.Pending, n.Title()) || n.Problem != "" || n.Pod == nil
 		for key := range overrides(n) {
-			if n.Broker && serverproperties.DecidesDeletion(key) && (isBehind || d.lacking[key] == n) {
+			if n.Broker && retention.DecidesDeletion(key) && (isBehind || d.lacking[key] == n) {
 				return n
 			}
 		}

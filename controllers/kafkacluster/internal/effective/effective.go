@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/retention"
 	"koperator.dev/koperator/internal/serverproperties"
 )
 
@@ -117,7 +118,7 @@ func (w Wanted) compare(key, name string, have kafka.Setting) (d Difference, dif
 	d = Difference{Kind: Unapplied, Key: key, Want: want, Name: name, Value: have.Value, Source: have.Source}
 	if w.isForeign(name, have) {
 		next := serverproperties.InPreferredUnit(have.Next.Name, have.Next.Value)
-		d.Kind, d.KeepsRecords = Foreign, serverproperties.MayDelete(name, have.Value, cmp.Or(w.dynamicValue(name), next))
+		d.Kind, d.KeepsRecords = Foreign, retention.MayDelete(name, have.Value, cmp.Or(w.dynamicValue(name), next))
 		return d, true
 	}
 	// Any other property awaits a restart, which the status reports anyway.

@@ -11,6 +11,7 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/retention"
 	"koperator.dev/koperator/internal/serverproperties"
 )
 
@@ -45,9 +46,9 @@ func Findings(byNode map[int32][]Difference) (all []Finding) {
 // rank puts the values that delete records first, and then those that keep them.
 func (d Difference) rank() int {
 	switch {
-	case d.Kind == Foreign && d.isOtherLimit(), serverproperties.MayDelete(d.Name, serverproperties.InPreferredUnit(d.Key, d.Want), d.Value):
+	case d.Kind == Foreign && d.isOtherLimit(), retention.MayDelete(d.Name, serverproperties.InPreferredUnit(d.Key, d.Want), d.Value):
 		return 0
-	case serverproperties.DecidesDeletion(d.Name):
+	case retention.DecidesDeletion(d.Name):
 		return 1
 	}
 	return 2

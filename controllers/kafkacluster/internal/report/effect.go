@@ -8,7 +8,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/effective"
 	"koperator.dev/koperator/internal/reconcile"
-	"koperator.dev/koperator/internal/serverproperties"
+	"koperator.dev/koperator/internal/retention"
 )
 
 // Reasons of the condition ConfigurationApplied, for a value in effect that differs from the spec.
@@ -53,7 +53,7 @@ func (f findings) notInEffect(reasons ...string) string {
 
 // overriddenRetention is urgent, because Kafka may be deleting records. Such a finding is the first.
 func (f findings) overriddenRetention() string {
-	if len(f.NotInEffect) == 0 || !serverproperties.DecidesDeletion(f.NotInEffect[0].Name) {
+	if len(f.NotInEffect) == 0 || !retention.DecidesDeletion(f.NotInEffect[0].Name) {
 		return ""
 	}
 	return f.notInEffect(ReasonOverridden)
