@@ -55,5 +55,5 @@ disruptionBudgets: true
 admissionPolicy: true
 
 crds:
-  # Set to false alongside Strimzi, to remove the category kafka and the short names kc, kt and ku, which it uses too.
+  # Set to false alongside Strimzi, to remove the short names kc, kt and ku, which it uses too.
   sharedNames: true

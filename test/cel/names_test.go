@@ -10,13 +10,15 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
+// TestUniqueNames lists every short name and category. No CRD may be in the category kafka: kubectl delete kafka --all, meant for
+// Strimzi, would delete its resources.
 func TestUniqueNames(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("../../config")); err != nil {
 		t.Fatal(err)
 	}
 	for components, want := range map[string]string{
-		"":                        "cco kafka koperator; ka kafka koperator; kopb kafka koperator; kc kopc kafka koperator; kopcs kafka koperator; kopr kafka koperator; kt kopt kafka koperator; ku kopu kafka koperator",
+		"":                        "cco koperator; ka koperator; kopb koperator; kc kopc koperator; kopcs koperator; kopr koperator; kt kopt koperator; ku kopu koperator",
 		"components/unique-names": "cco koperator; ka koperator; kopb koperator; kopc koperator; kopcs koperator; kopr koperator; kopt koperator; kopu koperator",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, "kustomization.yaml"), fmt.Appendf(nil, "resources: [crd]\ncomponents: [%s]\n", components), 0o600); err != nil {

@@ -1,4 +1,4 @@
-# For running alongside Strimzi: removes the category kafka and the short names kc, kt and ku, which Strimzi uses too.
+# For running alongside Strimzi: removes the short names kc, kt and ku, which Strimzi uses too.
 #
 # Add it to your own kustomization:
 #   resources: [config/default]
@@ -6,9 +6,6 @@
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:
-- target: {kind: CustomResourceDefinition, name: '.*\.kafka\.koperator\.dev'}
-  patch: |-
-    - {op: replace, path: /spec/names/categories, value: [koperator]}
 - target: {kind: CustomResourceDefinition, name: kafkaclusters.kafka.koperator.dev}
   patch: |-
     - {op: replace, path: /spec/names/shortNames, value: [kopc]}

@@ -29,7 +29,6 @@
       {{- /* An upgrade with --reuse-values lacks crds. */}}
       {{- if eq ($.Values.crds).sharedNames false }}
         {{- $names := $object.spec.names }}
-        {{- $_ := set $names "categories" (without $names.categories "kafka") }}
         {{- $_ := set $names "shortNames" (without $names.shortNames "kc" "kt" "ku") }}
       {{- end }}
     {{- else if eq $kind "Deployment" }}

@@ -273,14 +273,14 @@ func (p *plan) checkKubectlNames() {
 	for _, api := range p.old.apis {
 		for _, r := range api.APIResources {
 			if api.GroupVersion == v1beta1.GroupVersion.String() {
-				own.Insert(r.Categories...).Insert(r.ShortNames...)
+				own.Insert(r.Categories...).Insert(r.ShortNames...).Insert(r.Name)
 			} else {
 				others.Insert(r.Categories...).Insert(r.ShortNames...).Insert(r.Name, r.SingularName)
 			}
 		}
 	}
 	if shared := sets.List(own.Intersection(others)); len(shared) > 0 {
-		p.risk("Koperator shares kubectl names with another operator (%s), so kubectl delete %s --all can delete the new resources. "+
-			"Spell out API groups, or install without those names: see docs/install.md#alongside-strimzi", strings.Join(shared, ", "), shared[0])
+		p.risk("Koperator shares kubectl names with another operator (%s), so kubectl delete %s --all may select either one's resources. "+
+			"Spell out API groups: see docs/install.md#alongside-strimzi", strings.Join(shared, ", "), shared[0])
 	}
 }

@@ -98,7 +98,7 @@ func TestFindings(t *testing.T) {
 		{want: "risk: Listener a gets its certificate from the new cluster's CA", patch: "spec: {listeners: [{name: a, port: 9093}]}"},
 		{want: "refusal: .*advertises b.*only one host name", properties: "advertised.listeners=SASL://a." + w.Namespace + ".svc:9092,TLS-9093://b." + w.Namespace + ".svc:9093"},
 		{want: `"message.max.bytes":"5000000"`, record: encode.Config(4, "", "message.max.bytes", "5000000")},
-		{want: `risk: .*kubectl names .*\(kafka, kc\)`, change: func(f *facts) {
+		{want: `risk: .*kubectl names .*\(kafkaclusters, kafkatopics, kafkausers, kc\)`, change: func(f *facts) {
 			f.apis = slices.Concat(f.apis, parse[[]*metav1.APIResourceList]("- resources: [{name: kafkaconnects, shortNames: [kc]}]"))
 		}},
 		{want: `"type":"SCRAM","plain":{"secretName":"old-adopted-sasl-plain","allowWithoutTLS":true}`},
