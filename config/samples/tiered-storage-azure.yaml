@@ -1,14 +1,14 @@
 # Tiered storage in Azure Blob Storage, with Aiven's plugin: see docs/tiered-storage.md. This sample follows the plugin's
 # documentation, and has not been run. First create the image and the Secret:
 #
-#   kubectl koperator plugin-image registry.example.com/kafka/tiered-storage-azure:1.1.1 core-1.1.1/ azure-1.1.1/
+#   kubectl koperator plugin-image registry.example.com/kafka/tiered-storage-azure:1.2.1 core-1.2.1/ azure-1.2.1/
 #   kubectl create secret generic azure --from-file=key
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:
   name: tiered-azure
 spec:
-  version: 4.3.1 # the plugin, up to 1.1.1, does not start on Kafka 4.4
+  version: 4.4.0 # needs version 1.2 or later of the plugin
   nodeGroups:
   - name: controllers
     roles: [controller]
@@ -28,7 +28,7 @@ spec:
 
   plugins:
   - name: aiven
-    image: registry.example.com/kafka/tiered-storage-azure:1.1.1
+    image: registry.example.com/kafka/tiered-storage-azure:1.2.1
   tieredStorage:
     plugin: aiven
     className: io.aiven.kafka.tieredstorage.RemoteStorageManager

@@ -2,6 +2,7 @@ package desired
 
 import (
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -126,18 +127,27 @@ func CheckTieredStorage(kc *v1beta1.KafkaCluster, node *Node) (problems []server
 	return problems
 }
 
-// TieredStorageWarnings warn of a Kafka version on which Aiven's plugin is known not to start. It is not refused, because the spec does not
-// say which version of the plugin an image has.
-func TieredStorageWarnings(kc *v1beta1.KafkaCluster) (warnings []string) {
+// TieredStorageWarnings warn that Aiven's plugin may be too old for the Kafka version. It is not refused, because only the tag of an image
+// hints at the plugin's version.
+func TieredStorageWarnings(kc *v1beta1.KafkaCluster) []string {
 	tiered := kc.Spec.TieredStorage
-	if tiered == nil || !strings.HasPrefix(string(tiered.ClassName), "io.aiven.") {
+	if tiered == nil || !strings.HasPrefix(string(tiered.ClassName), "io.aiven.") || !isAtLeast(kc.Spec.Version, 4, 4) {
 		return nil
 	}
-	if kafka, err := version.ParseGeneric(kc.Spec.Version); err == nil && kafka.AtLeast(version.MajorMinor(4, 4)) {
-		warnings = append(warnings, "spec.tieredStorage: Aiven's plugin, up to version 1.1.1, does not start on Kafka 4.4 or later: "+
-			"if a broker exits with NoClassDefFoundError, use Kafka 4.3 or a plugin version that supports 4.4")
+	for _, plugin := range kc.Spec.Plugins {
+		image, _, _ := strings.Cut(plugin.Image, "@")
+		_, tag, _ := strings.Cut(path.Base(image), ":")
+		if plugin.Name == tiered.Plugin && isAtLeast(tag, 1, 2) {
+			return nil
+		}
 	}
-	return warnings
+	return []string{"spec.tieredStorage: Aiven's plugin needs version 1.2 or later on Kafka 4.4: " +
+		"if a broker exits with NoClassDefFoundError, upgrade the plugin; tag its image with that version to end this warning"}
+}
+
+func isAtLeast(release string, major, minor uint) bool {
+	parsed, err := version.ParseGeneric(release)
+	return err == nil && parsed.AtLeast(version.MajorMinor(major, minor))
 }
 
 // AllowEgress opens ports at any address, if a policy restricts egress. A NetworkPolicy cannot name an object store's host.
