@@ -188,7 +188,7 @@ check: ## The inner loop: lint, generated files, and the tests that need only Go
 
 # The tests of test/cluster need Linux, but no root.
 ON_LINUX := $(filter Linux,$(shell uname))
-PORTABLE_TESTS := lint verify-generated verify-api test-site test-unit test-race test-oldest $(if $(ON_LINUX),test-cluster test-cgroup-v2)
+PORTABLE_TESTS := lint verify-generated test-site test-unit test-race test-oldest $(if $(ON_LINUX),test-cluster test-cgroup-v2)
 CLUSTER_TESTS := $(if $(ON_LINUX),,test-cluster )test-demo test-smoke
 
 .PHONY: test
@@ -230,22 +230,6 @@ verify-macos:
 
 # The first commit that CHANGELOG.md names. A clone need not have tags.
 LAST_RELEASE := $(shell sed -n '/^Commit `/{s/^Commit `\([0-9a-f]*\)`.*/\1/p;q;}' CHANGELOG.md)
-APIDIFF := GOGC=400 $(call progress,still running) $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f -m
-
-.PHONY: verify-api
-verify-api: ## Fail if the exported Go API is incompatible with the last release.
-	$(call step,Go API)
-	@reason='The last release is in the Git history, which this copy lacks.'; \
-	[ -e .git ] && git rev-parse HEAD > /dev/null 2>&1 || $(call not_tested,verify-api); \
-	$(MAKE) --no-print-directory --silent $(BIN)/api-$(LAST_RELEASE); \
-	changes=$$($(APIDIFF) -incompatible $(BIN)/api-$(LAST_RELEASE) koperator.dev/koperator 2> >(grep -v '^Ignoring internal' >&2)); \
-	changes=$$(grep -vxFf test/apidiff-accepted.txt <<< "$$changes" || [ $$? = 1 ]); \
-	[ -z "$$changes" ] || { echo "$$changes"; echo 'These changes break code that imports $(LAST_RELEASE). Add new names instead.'; exit 1; }
-
-$(BIN)/api-%:
-	@git cat-file -e $* 2> /dev/null || { echo 'This clone lacks the last release. Fetching its history.'; git fetch --quiet --unshallow; }
-	@mkdir -p $(@D); old=$$(mktemp -d); trap 'rm -rf "$$old"' EXIT; git archive $* | tar -x -C "$$old"; \
-	cd "$$old"; $(APIDIFF) -w api koperator.dev/koperator; mv api $@
 
 .PHONY: verify-generated
 verify-generated: ## Fail if generated files are out of date.

@@ -57,7 +57,7 @@ var releaseTier = []Part{
 	}},
 	{"installation", "The quick start, Helm, upgrades from the last two releases, and a restore into a new Kubernetes.", []Test{
 		target("quick-start", "TestQuickStart"), target("helm", "TestChart*", "TestHelm"),
-		upgrade("v0.7.0", "8527b342"), upgrade("v0.6.0", "d0b0840c"), target("restore", "TestBackup", "TestRestore"),
+		upgrade("v0.8.0", "3aa3327e"), upgrade("v0.7.0", "8527b342"), target("restore", "TestBackup", "TestRestore"),
 	}},
 }
 
@@ -103,8 +103,9 @@ var nightlyTier = []Part{
 		e2e("TestStatusIsDeleted"), e2e("TestDeletionsOnEveryNode"),
 		e2e("TestRevertBitnami", plugin, adoptedKafkas), e2e("TestRevertBanzaicloud", plugin, adoptedKafkas),
 	}},
-	{"older-formats", "A cluster of commit c01fb40 is adopted, and those of v0.3.0 to v0.5.0 are upgraded.", []Test{
+	{"older-formats", "A cluster of commit c01fb40 is adopted, and those of v0.3.0 to v0.6.0 are upgraded.", []Test{
 		target("first-format", "TestFirstFormat"), upgrade("v0.3.0", "d68fc8cf"), upgrade("v0.4.0", "d448fa04"), upgrade("v0.5.0", "3420bb17"),
+		upgrade("v0.6.0", "d0b0840c"),
 	}},
 }
 

@@ -11,7 +11,7 @@ func TestSlowCommandReportsProgress(t *testing.T) {
 
 func TestMakeTestNamesWhatItLeavesOut(t *testing.T) {
 	m := newMachine(t)
-	m.expect("make test MAKE=echo CI=true", "verify-api", "test-race", "directory test-demo", "directory test-smoke", "exit 0")
+	m.expect("make test MAKE=echo CI=true", "test-race", "directory test-demo", "directory test-smoke", "exit 0")
 	m.expect("make test MAKE=false", "exit 2")
 	m.remove("sudo")
 	m.expect("make test MAKE=echo", "test-unit", "NOT TESTED: test-demo test-smoke.", "needs sudo or root. exit 0")

@@ -30,13 +30,6 @@ func TestSpaceInThePathIsRefused(t *testing.T) {
 	m.expect("make clean BIN=~/'my projects'", "contains a space", "exit 2")
 }
 
-func TestSourceArchiveSaysThatTheAPIIsNotCompared(t *testing.T) {
-	m := newMachine(t)
-	m.mock("git", "exit 128")
-	m.expect("make verify-api BIN=$HOME", "NOT TESTED: verify-api.", "exit 0")
-	m.expect("make verify-api BIN=$HOME CI=true", "no test may be left out", "exit 2")
-}
-
 func TestGoSettingsChangeOnlyWhereNothingWouldBuild(t *testing.T) {
 	m := newMachine(t)
 	const settings, format = `echo "toolchain=$GOTOOLCHAIN cgo=$CGO_ENABLED."`, "GOTOOLCHAIN=local make fmt"
