@@ -11,15 +11,20 @@ import (
 	"koperator.dev/koperator/test/cluster/internal/image"
 )
 
-// javaVersion is that of the official image.
-const javaVersion = "21"
+// javaOf returns the release of Java in the official image of a Kafka version.
+func javaOf(version string) string {
+	if isBefore(version, "4.4.0") {
+		return "21"
+	}
+	return "25"
+}
 
-func javaKey() string {
+func javaKey(javaVersion string) string {
 	return image.Key("java 2", runtime.GOARCH, debian.Release, javaVersion)
 }
 
 // writeJava writes the layer with Debian's Java runtime, at the official image's path.
-func writeJava(ctx context.Context, file string) error {
+func writeJava(ctx context.Context, javaVersion, file string) error {
 	root := filepath.Join(filepath.Dir(file), "root")
 	if err := debian.Unpack(ctx, root, "openjdk-"+javaVersion+"-jre-headless"); err != nil {
 		return err

@@ -3,7 +3,7 @@
 // official image (docker/jvm/Dockerfile in apache/kafka), so that a Pod for the one runs with the other. It differs in having glibc
 // instead of musl, and launch scripts that only imitate Apache's.
 //
-// Three layers, lowest first: a minimal Debian, Java, Kafka. Images of different versions of Kafka share the first two.
+// Three layers, lowest first: a minimal Debian, Java, Kafka. Images with the same Java share the first two.
 package kafkaimage
 
 import (
@@ -60,7 +60,7 @@ type builder struct {
 
 func (b *builder) image(ctx context.Context) (string, error) {
 	// The number is to be counted up when the code makes something else of the same inputs, here and in the other keys.
-	key := image.Key("kafka image 2", b.version, baseKey(), javaKey(), kafkaKey(b.version))
+	key := image.Key("kafka image 2", b.version, baseKey(), javaKey(javaOf(b.version)), kafkaKey(b.version))
 	return b.cache.File(ctx, "kafka-"+b.version, key, b.write)
 }
 
@@ -69,8 +69,9 @@ func (b *builder) write(ctx context.Context, file string) error {
 	if err != nil {
 		return err
 	}
-	java, err := b.cache.File(ctx, "layer-java", javaKey(), func(ctx context.Context, file string) error {
-		return step(b.reporter, "unpacking Java", usualJava, func() error { return writeJava(ctx, file) })
+	javaVersion := javaOf(b.version)
+	java, err := b.cache.File(ctx, "layer-java-"+javaVersion, javaKey(javaVersion), func(ctx context.Context, file string) error {
+		return step(b.reporter, "unpacking Java", usualJava, func() error { return writeJava(ctx, javaVersion, file) })
 	})
 	if err != nil {
 		return err
