@@ -20,6 +20,7 @@ import (
 // A node changes to JSON while it runs. Messages with several lines and stack traces take one line each.
 func TestRealKafkaLogsJSON(t *testing.T) {
 	k := realkafka.New(t)
+	k.Options = append(k.Options, strings.Fields(NoJavaWarnings)...) // as in a Pod
 	configure := func(logging *v1beta1.Logging) {
 		text := Logging(&v1beta1.KafkaCluster{Spec: v1beta1.KafkaClusterSpec{Logging: logging}})
 		if err := os.WriteFile(filepath.Join(k.Dir, "log4j2.yaml"), []byte(text), 0o600); err != nil {

@@ -156,8 +156,8 @@ func TestTuningYieldsToTheConfig(t *testing.T) {
 		calls, _, err := m.run()
 		for option, want := range map[string]bool{
 			"--override num.replica.fetchers=2": true, "--override replica.socket.receive.buffer.bytes=-1": true,
-			"--override replica.fetch.backoff.ms=250": true,
-			"--override socket.receive.buffer.bytes":  false, " -XX:+ExitOnOutOfMemoryError -Xmx1g": true,
+			"--override replica.fetch.backoff.ms=250": true, "--override offsets.retention.minutes=525600": true, NoJavaWarnings: true,
+			"--override socket.receive.buffer.bytes": false, " -XX:+ExitOnOutOfMemoryError -Xmx1g": true,
 		} {
 			if strings.Contains(calls, option) != want {
 				t.Errorf("want %q: %t; got %s (%v)", option, want, calls, err)

@@ -8,7 +8,7 @@ import (
 
 const tuningVariable = "DEFAULT_PROPERTIES"
 
-// brokerTuning has the defaults that a busy broker needs.
+// brokerTuning has the defaults that a broker in production needs.
 var brokerTuning = []string{
 	// The kernel then sizes the buffers. Kafka's fixed ones limit a connection between zones to some tens of MiB/s.
 	"socket.send.buffer.bytes=-1", "socket.receive.buffer.bytes=-1", "replica.socket.receive.buffer.bytes=-1",
@@ -19,6 +19,8 @@ var brokerTuning = []string{
 	// A follower that learns of an election before the new leader pauses the partition for this long, and its writes with it. Each failed
 	// fetch from a dead leader logs a stack trace: 25 KB a second with this value, and 130 with 50 ms.
 	"replica.fetch.backoff.ms=250",
+	// A year. After Kafka's seven days, an idle consumer would skip the records that it has not read, and a stopped sink repeat all others.
+	"offsets.retention.minutes=525600",
 }
 
 const (
@@ -27,6 +29,9 @@ const (
 	shortDNSCache = "-Dsun.net.inetaddr.ttl=5"
 	// After an OutOfMemoryError, Kafka would keep sending heartbeats without the thread or the partition that the error has hit.
 	exitOnOutOfMemory = "-XX:+ExitOnOutOfMemoryError"
+	// NoJavaWarnings keeps Java 25 from writing plain text into a JSON log when Kafka's libraries use sun.misc.Unsafe or load a codec. The
+	// first option is in its form as a property, which older releases of Java ignore instead of refusing to start.
+	NoJavaWarnings = "-Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED"
 )
 
 // tuningScript reads server.properties at each start, because dynamic properties enter it while the Pod exists. Its JVM options go in
@@ -35,7 +40,7 @@ const tuningScript = `tuning=
 for property in ${` + tuningVariable + `:-}; do
   grep -q "^${property%%=*}=" ` + configPath + "/" + PropertiesKey + ` || tuning="$tuning --override $property"
 done
-export ` + heapVariable + `="` + shortDNSCache + " " + exitOnOutOfMemory + ` ${` + heapVariable + `:--Xmx1G -Xms1G}"
+export ` + heapVariable + `="` + shortDNSCache + " " + NoJavaWarnings + " " + exitOnOutOfMemory + ` ${` + heapVariable + `:--Xmx1G -Xms1G}"
 `
 
 // Tune adds production defaults to a Pod that is about to be created. In server.properties, they would restart every existing node. The
