@@ -119,6 +119,11 @@ func (s *change) adjustInternalTopics(ctx context.Context) error {
 	return s.config().AdjustInternalTopics(ctx, s.results.InternalTopics)
 }
 
+func (s *change) followGrowth(ctx context.Context) (err error) {
+	s.results.LowMinISR, err = s.config().FollowGrowth(ctx, s.results.InternalTopics)
+	return err
+}
+
 func (s *change) upgradeMetadata(ctx context.Context) (blocked.List, error) {
 	return s.config().UpgradeMetadata(ctx)
 }

@@ -793,8 +793,8 @@ func TestThreadsMoveFromTheClusterToTheNodes(t *testing.T) {
 	}
 }
 
-// Without eligible leader replicas, Kafka takes min.insync.replicas from the files. A third broker must not raise it: topics
-// with two replicas would refuse writes during each restart.
+// Without eligible leader replicas, Kafka takes min.insync.replicas from the files. A third broker must not raise it for topics
+// with two replicas, which would refuse writes during each restart.
 func TestMinInSyncStaysWhenAnOlderClusterGrows(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -807,10 +807,9 @@ func TestMinInSyncStaysWhenAnOlderClusterGrows(t *testing.T) {
 	w.Play()
 	w.Kafka.AddBrokers(100, 101)
 	w.Kafka.AddVoters(0, 1, 2)
+	w.Kafka.AddTopic("clicks", 1, []int32{100, 101})
 	w.PassUntilIdle("orders")
-	w.Edit("orders", harness.AddNodes(1, 102))
-	w.Kafka.AddBrokers(102)
-	w.Cycles(30)
+	w.addBrokers(102)
 	if got, file := w.runsWith(101, kafka.MinInSyncReplicas), w.Files[101][kafka.MinInSyncReplicas]; got != "1" || file != "2" {
 		t.Errorf("broker 101 runs with %s, and has %s in its file", got, file)
 	}

@@ -114,6 +114,7 @@ var changeSteps = []reconcile.Step[*change]{
 	{Name: "removing volumes", Run: waiting((*change).removeVolumes)},
 	{Name: "removing nodes", Run: waiting((*change).removeNodes)},
 	{Name: "adjusting internal topics", Run: (*change).adjustInternalTopics},
+	{Name: "following the number of brokers", Run: (*change).followGrowth},
 	{Name: "changing replication factors", Run: waiting((*change).changeReplication)},
 	{Name: "rebuilding nodes", Run: waiting((*change).rebuildNodes)},
 	{Name: "restarting nodes", Run: waiting((*change).restartNodes)},

@@ -13,6 +13,7 @@ import (
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 )
 
+// A cluster that had grown before Koperator first saw it copies nothing until its owner asks.
 func TestInternalTopicsOfAGrownCluster(t *testing.T) {
 	t.Parallel()
 	const offsets, transactions = "__consumer_offsets", "__transaction_state"
@@ -36,6 +37,7 @@ func TestInternalTopicsOfAGrownCluster(t *testing.T) {
 	}
 	expect("", "", "", "")
 
+	w.forgetReachedFactor()
 	w.Kafka.AddTopic(offsets, 2, []int32{100})
 	w.Kafka.AddTopic(transactions, 1, []int32{100})
 	w.Must(w.Kafka.AlterTopicConfigs(w, map[string]kafka.ConfigChange{transactions: {Set: map[string]string{kafka.MinInSyncReplicas: "1"}}}))

@@ -11,6 +11,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/blocked"
+	"koperator.dev/koperator/controllers/internal/growth"
 	"koperator.dev/koperator/controllers/internal/replication"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/gate"
@@ -19,15 +20,20 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 )
 
-// changeReplication adds and removes replicas of KafkaTopics. In a cluster with a rebalancing engine, cruisecontrol-manager does that.
+// changeReplication adds and removes replicas of KafkaTopics, and adds those that internal topics lack. In a cluster with a rebalancing
+// engine, cruisecontrol-manager does that.
 func (s *change) changeReplication(ctx context.Context) (waits blocked.List, err error) {
 	kc := s.snap.Resource
 	if cluster.Engine(kc) != "" || kc.Spec.Paused || s.snap.Kafka == nil {
 		return nil, nil
 	}
 	topics, err := reconcile.TopicsOf(ctx, s.api.Client, client.ObjectKeyFromObject(kc))
-	if !slices.ContainsFunc(topics, func(t *v1beta1.KafkaTopic) bool { return reconcile.DesiredFactor(t) > 0 }) {
+	if err != nil {
 		return nil, err
+	}
+	hasTopicChanges := slices.ContainsFunc(topics, func(t *v1beta1.KafkaTopic) bool { return reconcile.DesiredFactor(t) > 0 })
+	if !hasTopicChanges && len(growth.InternalFactors(s.snap)) == 0 {
+		return nil, nil
 	}
 	dirs, waits := s.logDirs(ctx, blocked.Replicate, func(n *snapshot.Node) bool { return s.snap.Kafka.Serves(n.ID) })
 	plan := replication.Next(replication.FactsOf(s.snap, topics, dirs, s.pods.IsExempt))

@@ -20,13 +20,14 @@ const (
 	AnnotationTiering       = "kafka.koperator.dev/tiered-storage"
 	AnnotationLeftoverACLs  = "kafka.koperator.dev/leftover-acls"
 	AnnotationPlainRevision = "kafka.koperator.dev/plain-users-revision"
+	AnnotationReachedFactor = "kafka.koperator.dev/reached-replication-factor"
 )
 
 // PVCAnnotations are the facts about a whole cluster that broker-manager keeps on PVCs. A quorum recovery copies them to new ones.
 var PVCAnnotations = []string{
 	v1beta1.AnnotationInitialControllers, v1beta1.AnnotationBrokerVolumes, v1beta1.AnnotationAuthorizer, v1beta1.AnnotationMetadataVersion,
 	v1beta1.AnnotationMetadataCheckpoint, v1beta1.AnnotationOriginalMinISR, v1beta1.AnnotationDeletedUsers,
-	AnnotationAssignedIDs, AnnotationTiering, AnnotationLeftoverACLs, AnnotationPlainRevision,
+	AnnotationAssignedIDs, AnnotationTiering, AnnotationLeftoverACLs, AnnotationPlainRevision, AnnotationReachedFactor,
 }
 
 // Incarnation changes whenever a cluster may have started over without its data. Its cluster ID does not. It can also change without that.

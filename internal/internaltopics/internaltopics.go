@@ -1,6 +1,6 @@
 // Package internaltopics compares the internal topics of Kafka and Cruise Control with the replication that the spec asks for. Kafka
 // applies properties such as offsets.topic.replication.factor only when it creates a topic, so these topics fall behind when a cluster
-// grows. broker-manager reports that and looks after min.insync.replicas; cruisecontrol-manager adds the replicas.
+// grows. broker-manager reports that and looks after min.insync.replicas. The rebalancing engine adds the replicas, or else broker-manager.
 package internaltopics
 
 import (

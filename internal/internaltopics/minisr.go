@@ -19,7 +19,7 @@ type MinISRPlan struct {
 
 // PlanMinISR keeps a topic writable while its only replica is copied, by setting its min.insync.replicas to 1. When the topic has all its
 // replicas, it gets its original value back, or the higher one that it would be created with now. configs are the topics' own properties,
-// and canGrow tells whether the cluster has an engine that adds replicas.
+// and canGrow tells whether they get the replicas that they lack.
 func PlanMinISR(topics []Topic, configs map[string]map[string]string, stored Originals, canGrow bool) MinISRPlan {
 	plan := MinISRPlan{Changes: map[string]kafka.ConfigChange{}, Originals: Originals{}}
 	for _, t := range topics {

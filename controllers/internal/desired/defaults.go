@@ -17,8 +17,8 @@ const (
 
 // defaults returns the properties that a production cluster needs and Kafka does not set. The user's config overrides them.
 //
-// Replication factors follow the number of brokers, so growing to three brokers restarts the nodes once. Existing topics keep their
-// replication factor, except internal ones (package internaltopics).
+// Replication factors follow the number of brokers, so growing to three brokers restarts the nodes once. Package growth does the
+// same for what Kafka has already stored.
 func defaults(kc *v1beta1.KafkaCluster, node *Node) []properties.Property {
 	factor, inSync := replication(kc)
 	values := map[string]string{

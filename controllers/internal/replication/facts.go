@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/growth"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
@@ -17,7 +18,7 @@ const failedAfter = 30 * time.Minute
 
 // FactsOf returns the facts about a cluster in which Kafka has answered. isEvictable tells the nodes that can be evicted at any moment.
 func FactsOf(c *snapshot.Cluster, topics []*v1beta1.KafkaTopic, dirs map[int32][]kafka.LogDir, isEvictable func(*snapshot.Node) bool) Facts {
-	f := Facts{Cluster: *c.Kafka, Factors: map[string]int32{}, Leaving: map[int32]bool{}, Stopping: map[int32]bool{}, Doubted: map[int32]bool{}}
+	f := Facts{Cluster: *c.Kafka, Factors: growth.InternalFactors(c), Leaving: map[int32]bool{}, Stopping: map[int32]bool{}, Doubted: map[int32]bool{}}
 	f.LogDirs, f.Sizes, f.Expected = dirs, cluster.VolumeSizes(c.Resource), map[int32]bool{}
 	for _, t := range topics {
 		if factor := reconcile.DesiredFactor(t); factor > 0 {

@@ -121,7 +121,7 @@ func (d *dynamic) alter(ctx context.Context, level int32, change liveconfig.Chan
 }
 
 // pinMinISR sets min.insync.replicas if Kafka has no cluster-wide value, as before metadata.version 4.1. The brokers then keep their value
-// when a third broker raises the default in their files. The key does not become Koperator's.
+// when a third broker raises the default in their files, until FollowGrowth finds that safe. The key does not become Koperator's.
 func (d *dynamic) pinMinISR(current, set map[string]string) {
 	if current[kafka.MinInSyncReplicas] != "" || set[kafka.MinInSyncReplicas] != "" {
 		return

@@ -1,5 +1,6 @@
 // Package brokerconfig changes what Kafka accepts without a restart: dynamic properties, cordons, the authorizer's ACLs, metadata.version,
-// the min ISR of internal topics, and the disk brake. Each has a file, and a method of Pass that takes its next step.
+// the min ISR of internal topics, the defaults that follow the number of brokers, and the disk brake.
+// Each has a file, and a method of Pass that takes its next step.
 //
 // Dynamic properties change in this order:
 //
@@ -41,6 +42,8 @@ type Memory struct {
 	brake          brakeMemory
 	accounts       accounts
 	checks         map[int32]*effective.Check
+	// clusterWide is the cluster-wide dynamic configuration that FollowGrowth has last read.
+	clusterWide map[string]string
 
 	tieringCheckedAt time.Time
 }

@@ -9,16 +9,19 @@ import (
 	"slices"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/controllers/internal/growth"
 	"koperator.dev/koperator/internal/internaltopics"
 	"koperator.dev/koperator/internal/kafka"
 )
 
-// AdjustInternalTopics lowers the min.insync.replicas of internal topics while cruisecontrol-manager adds replicas to them, and restores it
+// AdjustInternalTopics lowers the min.insync.replicas of internal topics while they get more replicas, and restores it
 // afterwards. The original values are stored on the controllers' PVCs, which live as long as the topics do.
 func (p Pass) AdjustInternalTopics(ctx context.Context, topics []internaltopics.Topic) error {
-	stored, canGrow := p.originalMinISRs(), cluster.Engine(p.Resource) != ""
-	if willGrow := canGrow && slices.ContainsFunc(topics, internaltopics.Topic.LacksReplicas); !p.mayChange() || len(stored) == 0 && !willGrow {
+	stored := p.originalMinISRs()
+	canGrow := growth.AddsReplicas(p.Cluster)
+	willGrow := canGrow && slices.ContainsFunc(topics, internaltopics.Topic.LacksReplicas)
+	hasWork := willGrow || len(stored) > 0
+	if !p.mayChange() || !hasWork {
 		return nil
 	}
 	var names []string

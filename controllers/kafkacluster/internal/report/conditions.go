@@ -12,12 +12,12 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/authority"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/growth"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/effective"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/quorum"
-	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -188,7 +188,7 @@ func (r *report) checkConfiguration() reconcile.Problem {
 	}
 	restarts := listing("RestartsPending", "", slices.Concat(r.pendingRestarts, r.problems), "; ")
 	return cmp.Or(r.checkEffect(effective.Foreign), restarts, dynamic, r.checkOpenListeners(),
-		r.checkEffect(effective.Unapplied), r.checkEffect(effective.Unreadable), r.checkEffect(effective.LogLevel))
+		r.checkEffect(effective.Unapplied), r.checkEffect(effective.Unreadable), r.LowMinISR, r.checkEffect(effective.LogLevel))
 }
 
 func (r *report) checkExternalAccess() reconcile.Problem {
@@ -249,9 +249,9 @@ func (r *report) checkInternalTopics() reconcile.Problem {
 	switch topics := strings.Join(lacking, ", "); {
 	case topics == "":
 		return reconcile.Problem{}
-	case cluster.Engine(r.Resource) == "":
+	case !growth.AddsReplicas(r.Cluster):
 		return reconcile.Problem{Reason: ReasonRebalancingOff, Message: topics + `: add "rebalancing: {}" to the spec, and Koperator adds the replicas. To do without them, set ` + strings.Join(settings, ", ") + " in spec.config"}
 	default:
-		return reconcile.Problem{Reason: ReasonAddingReplicas, Message: topics + ": a CruiseControlOperation adds the replicas once enough brokers run" + r.pauseHint()}
+		return reconcile.Problem{Reason: ReasonAddingReplicas, Message: topics + ": Koperator adds the replicas once enough brokers run" + r.pauseHint()}
 	}
 }
