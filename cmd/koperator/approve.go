@@ -28,6 +28,7 @@ func approveCommand(k *kubernetes) *cobra.Command {
 Name it as you would for kubectl: KIND NAME or KIND/NAME.
 To approve a rolling restart under the Manual policy, use "restart CLUSTER --pending".`,
 		Example: "  kubectl koperator approve operation orders-rebalance-x7k2p\n  kubectl koperator approve ka/orders-a7906bde3f",
+		Args:    cobra.MaximumNArgs(2),
 	}
 	yes := command.Flags().BoolP("yes", "y", false, "Skip the confirmation prompt")
 	command.RunE = func(command *cobra.Command, args []string) error {

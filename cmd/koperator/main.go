@@ -31,10 +31,11 @@ func newCommand() *cobra.Command {
 		Annotations:  map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl koperator"},
 		Version:      version.Version,
 		SilenceUsage: true,
-		PersistentPreRun: func(command *cobra.Command, args []string) {
+		PersistentPreRunE: func(command *cobra.Command, args []string) error {
 			dropKind(command, args)
 			// Errors quote kubelets, webhooks and files.
 			command.Root().SetErr(printableWriter{command.ErrOrStderr()})
+			return refuseSeveralValues(command)
 		},
 	}
 	k.AddFlags(command.PersistentFlags())
@@ -47,5 +48,6 @@ func newCommand() *cobra.Command {
 	command.AddCommand(restartCommand(k), pauseCommand(k), resumeCommand(k), approveCommand(k), rebalanceCommand(k), offsetsCommand(k))
 	command.AddCommand(stopCommand(k), startCommand(k), topCommand(k))
 	command.AddCommand(unsetCommand(k), recoverQuorumCommand(k), backupCommand(k), restoreCommand(k), pluginImageCommand())
+	dropNoInput(command)
 	return command
 }
