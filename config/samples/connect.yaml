@@ -29,6 +29,8 @@ data:
     status.storage.replication.factor=-1
     key.converter=org.apache.kafka.connect.storage.StringConverter
     value.converter=org.apache.kafka.connect.storage.StringConverter
+    # Sinks skip the records of aborted transactions.
+    consumer.isolation.level=read_committed
     # Kafka's example connectors, which read and write any file in the Pod. Replace them with your own.
     plugin.path=/opt/kafka/libs/connect-file-4.4.0.jar
 ---

@@ -36,7 +36,6 @@ spec:
       source.cluster.ssl.keystore.type: PEM
       source.cluster.ssl.keystore.certificate.chain: ${secrets:source-kafka:tls.crt}
       source.cluster.ssl.keystore.key: ${secrets:source-kafka:tls.key}
-      source.consumer.isolation.level: read_committed
   - name: offsets
     class: org.apache.kafka.connect.mirror.MirrorCheckpointConnector
     produce: [source.checkpoints.internal]

@@ -147,16 +147,16 @@ insert into invoices select from generate_series(1, %d)`, p.passwords[0], firstI
 }
 
 // runOnTestImage also lets the workers connect to Kafka and the database.
-func (b *busy) runOnTestImage(t *testing.T, set *v1beta1.KafkaConnectorSet) {
-	set.Spec.ClusterRef = v1beta1.NamespacedClusterReference{Name: b.name, Namespace: b.namespace}
+func (c *testCluster) runOnTestImage(t *testing.T, set *v1beta1.KafkaConnectorSet) {
+	set.Spec.ClusterRef = v1beta1.NamespacedClusterReference{Name: c.name, Namespace: c.namespace}
 	set.Spec.Version, set.Spec.Image = settings.version, settings.image
-	isMirror := func(c v1beta1.Connector) bool { return strings.Contains(string(c.Class), ".connect.mirror.") }
+	isMirror := func(k v1beta1.Connector) bool { return strings.Contains(string(k.Class), ".connect.mirror.") }
 	if slices.ContainsFunc(set.Spec.Connectors, isMirror) { // only the older image has MirrorMaker
 		set.Spec.Version, set.Spec.Image = settings.oldVersion, settings.oldImage
 	}
 	set.Spec.JVM = &v1beta1.JVM{Heap: new(resource.MustParse("256Mi")), Options: smallNode().JVM.Options}
 	egress := &networkingv1.NetworkPolicy{}
-	succeed(t, yaml.UnmarshalStrict(fmt.Appendf(nil, workerEgress, b.namespace), egress))
+	succeed(t, yaml.UnmarshalStrict(fmt.Appendf(nil, workerEgress, c.namespace), egress))
 	egress.Namespace = set.Namespace
 	createAll(t, egress)
 }

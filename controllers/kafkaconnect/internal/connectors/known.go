@@ -42,6 +42,8 @@ var knownClasses = map[string]traits{
 	"io.debezium.connector.mysql.MySqlConnector":      binlogReader,
 	"io.debezium.connector.mariadb.MariaDbConnector":  binlogReader,
 	"org.apache.iceberg.connect.IcebergSinkConnector": {groupProperty: "iceberg.connect.group-id"},
+	// Its consumer inherits nothing from the worker. The prefix source.consumer. overrides this one.
+	"org.apache.kafka.connect.mirror.MirrorSourceConnector": {defaults: map[string]string{isolationProperty: readCommitted}},
 	// It has a task only while the source cluster has consumer groups.
 	"org.apache.kafka.connect.mirror.MirrorCheckpointConnector": {mayHaveNoTask: true},
 }

@@ -142,7 +142,7 @@
             appender.exit.filter.fatal.onMismatch=DENY
             rootLogger.appenderRef.exit.ref=exit
             rootLogger.appenderRef.exit.level=ERROR
-          kafka.koperator.dev/revision: 9155bf084701adb6
+          kafka.koperator.dev/revision: 66f90b44632f2ac9
           kafka.koperator.dev/secret-versions: '{"cdc-workers-kafka/client.properties":"ad559498132ca1ea","db/password":"18044fd055ebf452"}'
           kafka.koperator.dev/worker.properties: |
             admin.bootstrap.servers=${koperatorfile:/etc/koperator/kafka/client.properties:bootstrap.servers}
@@ -166,6 +166,8 @@
             config.storage.topic=payments.cdc.configs
 
             consumer.bootstrap.servers=${koperatorfile:/etc/koperator/kafka/client.properties:bootstrap.servers}
+
+            consumer.isolation.level=read_committed
 
             consumer.ssl.keystore.key=${koperatorfile:/etc/koperator/kafka/client.properties:ssl.keystore.key}
 
