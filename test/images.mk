@@ -69,6 +69,12 @@ kafka-4.2: cluster-packages cluster-tool | $(BIN)/images
 	@$(call make_image,kafka-4.2.1,kafka 4.2.1)
 tars.kafka-4.2 = $(call image_tar,kafka-4.2.1)
 
+# Another needs this version for its tiered storage plugin.
+.PHONY: kafka-4.3
+kafka-4.3: cluster-packages cluster-tool | $(BIN)/images
+	@$(call make_image,kafka-4.3.2,kafka 4.3.2)
+tars.kafka-4.3 = $(call image_tar,kafka-4.3.2)
+
 # Each layer of an image is a tar in its tar. The image's Java may need a newer C library than this machine has, so the machine's runs the tools.
 $(KAFKA_CLIENT): $(call image_tar,kafka-$(KAFKA_VERSION))
 	@rm -rf $@ $@.new; mkdir -p $@.new/opt/java; \

@@ -60,3 +60,8 @@ spec:
   nodeGroups: [{name: all, roles: [controller, broker], ids: [100, 101, 102], volumes: [{name: a, size: 1Gi}]}]
 `, `3 of 3.*warning: metadata.version rises to Kafka 4.4`)
 }
+
+func TestDiffWarnsOfAReleaseThatLosesData(t *testing.T) {
+	w := newOnCall(t, "{version: 4.3.1, tieredStorage: {className: com.example.Storage}}")
+	w.types("diff orders", "", `warning: Kafka 4.3.1 can delete tiered records .*: set spec.version to 4.3.2`)
+}

@@ -48,6 +48,8 @@ tieredStorage:
 `
 
 const (
+	// tieredVersion is what the manual recommends for a plugin before 1.2. Maven Central has only 1.0.0.
+	tieredVersion = "4.3.2"
 	tieredTopic   = "history"
 	tieredRecords = 2000
 	// tieredTail is more than the active segment, and a tenth of the topic.
@@ -86,7 +88,9 @@ func TestTieredStorage(t *testing.T) {
 
 func startTiered(t *testing.T) *tiered {
 	c := &tiered{store: t.TempDir(), password: rand.Text()}
-	kc := oldVersion(newCluster("tiered", newNamespace(t), []int32{0}, []int32{100, 101})) // the plugin needs a class that Kafka 4.4 lacks
+	kc := newCluster("tiered", newNamespace(t), []int32{0}, []int32{100, 101})
+	kc.Spec.Version = tieredVersion
+	kc.Spec.Image = "localhost/kafka:" + tieredVersion
 	succeed(t, yaml.UnmarshalStrict([]byte(tieredManifest), &kc.Spec))
 	kc.Spec.Plugins = append(kc.Spec.Plugins, v1beta1.Plugin{Name: "library", Image: kc.Spec.Plugins[0].Image, Path: "/plugins/bucket4j*.jar"})
 	kc.Spec.Config = v1beta1.Config{

@@ -87,7 +87,7 @@ var nightlyTier = []Part{
 	}},
 	{"domains", "Applications keep starting while a listener's domain changes, and refused connections are logged.", []Test{e2e("TestExternalClients")}},
 	{"applications", "Connect, Streams, MirrorMaker, tiered storage, translated manifests, and securing an open cluster.", []Test{
-		e2e("TestConnectAndStreams", oldKafka), e2e("TestStandby", oldKafka, "jq"), e2e("TestTieredStorage", oldKafka, "tiered-storage-plugin", plugin, "seaweedfs"),
+		e2e("TestConnectAndStreams", oldKafka), e2e("TestStandby", oldKafka, "jq"), e2e("TestTieredStorage", "kafka-4.3", "tiered-storage-plugin", plugin, "seaweedfs"),
 		e2e("TestMigration"), e2e("TestDevelopment"), e2e("TestHardening"),
 	}},
 	{"quorum-loss", "Most or all controllers of a busy cluster lose their volumes, and are rebuilt.", []Test{

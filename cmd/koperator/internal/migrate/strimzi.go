@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/speccheck"
 )
 
 // maxStrimziHeap limits Strimzi's default heap.
@@ -45,6 +46,10 @@ func (t *translation) strimziCluster(d *document) {
 	spec.Listeners = strimziListeners(kafka.get("listeners"))
 	strimziAuthorization(&spec, kafka.get("authorization"), builder)
 	strimziTieredStorage(&spec, kafka)
+	if fixed, why := speccheck.FixedRelease(&spec); fixed != "" {
+		kafka.get("version").note(Changed, why+", so the new cluster runs "+fixed)
+		spec.Version = fixed
+	}
 	t.addSuperUsers(&spec, d)
 	t.writeCluster(d, spec)
 }

@@ -86,7 +86,7 @@ func (t *translation) connectHome(d *document) home {
 var kafka4 = regexp.MustCompile(`^4\.\d+\.\d+`)
 
 // olderWorkersVersion replaces a version before Kafka 4. Kafka 4.4 lacks classes that older plugins use, such as Debezium up to 3.4.
-const olderWorkersVersion = "4.3.1"
+const olderWorkersVersion = "4.3.2"
 
 func workerVersion(f *field) string {
 	if version := kafka4.FindString(f.text()); version != "" {

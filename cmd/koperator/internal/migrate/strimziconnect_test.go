@@ -59,7 +59,7 @@ spec: `
 	} {
 		result, err := translated(workers + connector)
 		got := strings.Join(strings.Fields(result.Manifests), " ")
-		for _, text := range []string{want, "version: 4.3.1", "credentials.source: USER_INFO"} {
+		for _, text := range []string{want, "version: 4.3.2", "credentials.source: USER_INFO"} {
 			if err != nil || !strings.Contains(got, text) || strings.Contains(got, sinkGroupProperty) {
 				t.Errorf("%s: got %v, and no %q in %s", connector, err, text, got)
 			}

@@ -38,9 +38,9 @@ func Problems(c *snapshot.Cluster) []string {
 	return problems
 }
 
-// Warnings says what is questionable in a spec, starting with what clients are most likely to notice.
+// Warnings says what is questionable in a spec, starting with what loses data, and with what clients are most likely to notice.
 func Warnings(c *snapshot.Cluster) (warnings []string) {
-	warnings = slices.Concat(oneSidedProxyProtocol(c), likelyMistakes(c), speccheck.Warnings(c.Resource), admissionWarnings(c))
+	warnings = slices.Concat(dataLossWarnings(c), oneSidedProxyProtocol(c), likelyMistakes(c), speccheck.Warnings(c.Resource), admissionWarnings(c))
 	stillRuns := func(id int32) bool { return c.Node(id) != nil } // a leaving node starts with its entry
 	if unused := slices.DeleteFunc(cluster.Unused(c.Resource), stillRuns); len(unused) > 0 {
 		warnings = append(warnings, "spec.nodes has entries without effect, because no group has their ids: "+strings.Trim(fmt.Sprint(unused), "[]"))
@@ -113,6 +113,16 @@ func sharedDirectAddresses(l v1beta1.Listener) (problems []string) {
 		owners[address] = b.ID
 	}
 	return problems
+}
+
+func dataLossWarnings(c *snapshot.Cluster) []string {
+	var running []string
+	for _, n := range c.Nodes {
+		if release := n.Release(); n.Broker && !slices.Contains(running, release) {
+			running = append(running, release)
+		}
+	}
+	return speccheck.DataLossWarnings(&c.Resource.Spec, running)
 }
 
 func versionWarnings(c *snapshot.Cluster) (warnings []string) {

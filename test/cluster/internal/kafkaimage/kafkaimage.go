@@ -22,8 +22,8 @@ import (
 // Versions that Koperator runs in tests: the main one, and those that upgrades start from.
 var Versions = []string{"4.4.0", "4.3.1", "4.2.1"}
 
-// AllVersions can be built. The older ones are those that adoptions start from.
-var AllVersions = slices.Concat(Versions, []string{"4.0.0", "3.9.1"})
+// AllVersions can be built. They add the one for tiered storage, and those that adoptions start from.
+var AllVersions = slices.Concat(Versions, []string{"4.3.2", "4.0.0", "3.9.1"})
 
 // Paths inside the image.
 const (

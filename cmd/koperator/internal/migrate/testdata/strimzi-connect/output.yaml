@@ -118,5 +118,5 @@ spec:
       - name: keys
         secret:
           secretName: keys
-  version: 4.3.1
+  version: 4.3.2
   workers: 1

@@ -59,7 +59,7 @@ spec:
       storage.azure.account.key: storage.azure.account.key
       storage.azure.account.name: storage.azure.account.name
     secretName: archive-tiered-storage
-  version: 4.3.1
+  version: 4.3.2
 ---
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaTopic
