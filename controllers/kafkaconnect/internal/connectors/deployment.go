@@ -48,7 +48,7 @@ const (
 )
 
 // startScript keeps the agent from Kafka's tools that a user runs in the container, because its port is taken.
-var startScript = `export KAFKA_OPTS="${KAFKA_OPTS:-} -XX:+ExitOnOutOfMemoryError ` + jmxexporter.Connect.Option() + `"
+var startScript = desired.CloseJMX + `export KAFKA_OPTS="${KAFKA_OPTS:-} -XX:+ExitOnOutOfMemoryError ` + desired.NoJavaWarnings + " " + jmxexporter.Connect.Option() + `"
 exec /opt/kafka/bin/kafka-run-class.sh org.apache.kafka.connect.cli.ConnectDistributed ` + configDir + "/worker.properties\n"
 
 var podDefaults = podtemplate.Defaults{Containers: []string{connect.Container}, CPU: "100m", Memory: "512Mi", UserID: userID}
@@ -217,7 +217,6 @@ func (in Inputs) Deployment(t Template, platform Platform) *appsv1ac.DeploymentA
 	}
 	worker := &spec.Containers[slices.IndexFunc(spec.Containers, func(c corev1ac.ContainerApplyConfiguration) bool { return ptr.Deref(c.Name, "") == connect.Container })]
 	setDefaultImage(worker, desired.DefaultImage(in.Set.Spec.Version, platform.Registry))
-	closeJMX(worker)
 	mount(spec, worker, secretsDir, secretsVolume(t.keys))
 	encoded, _ := json.Marshal(t.versions) // strings cannot fail
 	template := corev1ac.PodTemplateSpec().WithLabels(t.pod.Labels).WithAnnotations(t.pod.Annotations).WithSpec(spec).
@@ -232,11 +231,4 @@ func (in Inputs) Deployment(t Template, platform Platform) *appsv1ac.DeploymentA
 
 func setDefaultImage(c *corev1ac.ContainerApplyConfiguration, image string) {
 	c.WithImage(cmp.Or(ptr.Deref(c.Image, ""), image))
-}
-
-// closeJMX comes after the revision, so it restarts no worker. It leaves a podTemplate's own command alone.
-func closeJMX(worker *corev1ac.ContainerApplyConfiguration) {
-	if at := slices.Index(worker.Command, startScript); at >= 0 {
-		worker.Command[at] = desired.CloseJMX + startScript
-	}
 }

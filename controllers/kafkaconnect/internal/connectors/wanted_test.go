@@ -40,20 +40,6 @@ func inputsOf(t *testing.T, spec string) Inputs {
 	}}
 }
 
-func TestWorkerClosesJMXWithoutANewRevision(t *testing.T) {
-	for template, isClosed := range map[string]bool{"{}": true, "{spec: {containers: [{name: connect, command: [own]}]}}": false} {
-		in := inputsOf(t, "podTemplate: "+template)
-		templates, _ := in.Templates(nil, nil)
-		hasLine := func(command []string) bool { return strings.Contains(strings.Join(command, " "), "KAFKA_JMX_OPTS") }
-		if hasLine(templates[0].pod.Spec.Containers[0].Command) {
-			t.Error("an upgrade restarts the workers")
-		}
-		if command := in.Deployment(templates[0], Platform{}).Spec.Template.Spec.Containers[0].Command; hasLine(command) != isClosed {
-			t.Errorf("with the podTemplate %s, the command is %q", template, command)
-		}
-	}
-}
-
 // A change in this file restarts every worker.
 func TestGoldenObjects(t *testing.T) {
 	in := inputsOf(t, `

@@ -142,7 +142,7 @@
             appender.exit.filter.fatal.onMismatch=DENY
             rootLogger.appenderRef.exit.ref=exit
             rootLogger.appenderRef.exit.level=ERROR
-          kafka.koperator.dev/revision: 66f90b44632f2ac9
+          kafka.koperator.dev/revision: da1e2798a1479ff6
           kafka.koperator.dev/secret-versions: '{"cdc-workers-kafka/client.properties":"ad559498132ca1ea","db/password":"18044fd055ebf452"}'
           kafka.koperator.dev/worker.properties: |
             admin.bootstrap.servers=${koperatorfile:/etc/koperator/kafka/client.properties:bootstrap.servers}
@@ -250,7 +250,7 @@
           - -c
           - |
             env | grep -Eq '^JMX_PORT=.|jmxremote' || export KAFKA_JMX_OPTS="${KAFKA_JMX_OPTS:- }"
-            export KAFKA_OPTS="${KAFKA_OPTS:-} -XX:+ExitOnOutOfMemoryError -javaagent:/opt/koperator/jmx-exporter/agent.jar=9404:/etc/jmx-exporter/connect.yaml"
+            export KAFKA_OPTS="${KAFKA_OPTS:-} -XX:+ExitOnOutOfMemoryError -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED -javaagent:/opt/koperator/jmx-exporter/agent.jar=9404:/etc/jmx-exporter/connect.yaml"
             exec /opt/kafka/bin/kafka-run-class.sh org.apache.kafka.connect.cli.ConnectDistributed /etc/koperator/config/worker.properties
           env:
           - name: KAFKA_HEAP_OPTS
