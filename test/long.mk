@@ -238,6 +238,10 @@ bench-users: $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark 2,000 KafkaUsers on a re
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$(BIN)/kafka-$(KAFKA_VERSION) $(GO_TEST) -tags e2e -run '^$$' -bench 'Users$$' -benchtime 5x -timeout 30m ./controllers/kafkauser
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$(BIN)/kafka-$(KAFKA_VERSION) $(GO_TEST) -tags e2e -run '^$$' -bench UsersFollowADefault -benchtime 5x -timeout 30m ./controllers/kafkauser
 
+.PHONY: bench-flush
+bench-flush: $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark what flushing each write costs a single broker.
+	KOPERATOR_KAFKA_HOME=$< $(GO_TEST) -tags e2e -run '^$$' -bench Flush -benchtime 2x ./controllers/internal/growth
+
 .PHONY: bench-topics
 bench-topics: $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark KafkaTopics on a real Kafka against a plain client. TOPICS=10000 and BROKERS=3 set the size.
 	$(WITH_ASSETS); KOPERATOR_KAFKA_HOME=$(BIN)/kafka-$(KAFKA_VERSION) $(GO_TEST) -tags e2e -run '^$$' -bench Topics -benchtime 5x -timeout 60m ./controllers/kafkatopic \
