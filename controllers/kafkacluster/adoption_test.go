@@ -34,6 +34,7 @@ const previousID = "4L6g3nShT-eMCtK--X86sw"
 func (w *world) previous() *v1beta1.KafkaCluster {
 	kc := w.Orders()
 	kc.Spec.Adoption = &v1beta1.Adoption{ClusterID: previousID, Quorum: v1beta1.StaticQuorum, ACLsEnforced: true}
+	kc.Spec.Config = v1beta1.Config{"log.retention.hours": "168", cleanupPolicy: "delete"}
 	for _, group := range kc.Spec.NodeGroups {
 		for _, id := range group.IDs {
 			name, volume := fmt.Sprint("data-old-", id), group.Volumes[0]

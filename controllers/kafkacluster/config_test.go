@@ -683,11 +683,11 @@ func TestRemovalWaitsForABrokerWithoutNewValues(t *testing.T) {
 			harness.SetConfig(key, "1000")(&kc.Spec)
 			w.Start(kc)
 			w.Kafka.AddTopic("payments", 1, []int32{101, 100})
-			w.Edit("orders", harness.SetConfig(key, "9000000000"))
+			w.Edit("orders", harness.SetConfig(key, "90000000"))
 			w.PassUntilIdle("orders")
 			w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config = nil; change(spec) })
 			w.PassUntilIdle("orders")
-			if got := w.runsWith(101, key); got != "9000000000" {
+			if got := w.runsWith(101, key); got != "90000000" {
 				t.Errorf("the broker runs with %s", got)
 			}
 			w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Nodes, spec.NodeGroups[1].IDs = nil, []int32{100, 101, 102} })
@@ -866,7 +866,7 @@ func TestOwnValueOutlastsAHeldRemoval(t *testing.T) {
 	w := newWorld(t)
 	kc := w.Orders()
 	harness.SetConfig(key, "1000")(&kc.Spec)
-	harness.ConfigOf(101, key, "9000000000")(&kc.Spec)
+	harness.ConfigOf(101, key, "90000000")(&kc.Spec)
 	w.Start(kc)
 	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		spec.Config, spec.Nodes = nil, []v1beta1.Node{{ID: 102, Paused: true}}

@@ -75,6 +75,7 @@ type Reconciler struct {
 var repairSteps = []reconcile.Step[*repair]{
 	{Name: "registering the finalizer", Run: (*repair).registerFinalizer},
 	{Name: "recording the first start", Run: (*repair).recordOrigin},
+	{Name: "recording the retention", Run: (*repair).recordRetention},
 	{Name: "recording the metrics reporter", Run: (*repair).recordKeptPlugin},
 	{Name: "restoring disruption budgets", Run: (*repair).restoreBudgets},
 	{Name: "applying services and policies", Run: (*repair).applyNetwork},

@@ -183,3 +183,46 @@ func TestBrokenTieredStorageIsRevertedWithoutKafka(t *testing.T) {
 		t.Error("the broken broker keeps the plugin")
 	}
 }
+
+func setBucket(name v1beta1.ConfigValue) func(*v1beta1.KafkaClusterSpec) {
+	return func(spec *v1beta1.KafkaClusterSpec) {
+		spec.TieredStorage.Config = v1beta1.Config{"storage.s3.bucket.name": name}
+	}
+}
+
+func TestAnotherBucketWaitsForConsent(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.startTiered()
+	requireBucket := func(want string, names ...string) {
+		w.Helper()
+		for _, name := range names {
+			if got := w.File(name)["rsm.config.storage.s3.bucket.name"]; got != want {
+				w.Fatalf("%s has the bucket %q, want %q", name, got, want)
+			}
+		}
+	}
+	w.Edit("orders", setBucket("first")) // no topic is tiered yet
+	w.replacedWithin(12)
+	requireBucket("first", "orders-100", "orders-101", "orders-102")
+
+	w.Kafka.AddTopic("events", 2, []int32{100, 101, 102})
+	w.Must(w.Kafka.AlterTopicConfigs(w, map[string]kafka.ConfigChange{"events": {Set: map[string]string{"remote.storage.enable": "true"}}}))
+	w.Edit("orders", setBucket("second"))
+	w.expectNoRestartAnd("remote records of events")
+	w.RestartManager()
+	w.Remove(w.Pod("orders-100"))
+	w.replacedWithin(3)
+	requireBucket("first", "orders-100")
+
+	message := w.Condition("orders", v1beta1.ConditionSpecAccepted).Message
+	key, consent, _ := strings.Cut(message[strings.LastIndex(message, " ")+1:], "=")
+	w.Edit("orders", setBucket("third"))
+	kc := w.Cluster("orders")
+	metav1.SetMetaDataAnnotation(&kc.ObjectMeta, key, consent)
+	w.Must(w.Client.Update(w, kc))
+	w.expectNoRestartAnd(`is "first", not "third"`)
+	w.Edit("orders", setBucket("second"))
+	w.replacedWithin(12)
+	requireBucket("second", "orders-100", "orders-101", "orders-102")
+}

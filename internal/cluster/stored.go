@@ -18,6 +18,7 @@ const (
 	AnnotationEstablished   = "kafka.koperator.dev/established"
 	AnnotationAssignedIDs   = "kafka.koperator.dev/assigned-ids"
 	AnnotationTiering       = "kafka.koperator.dev/tiered-storage"
+	AnnotationRetention     = "kafka.koperator.dev/retention"
 	AnnotationLeftoverACLs  = "kafka.koperator.dev/leftover-acls"
 	AnnotationPlainRevision = "kafka.koperator.dev/plain-users-revision"
 	AnnotationReachedFactor = "kafka.koperator.dev/reached-replication-factor"
@@ -27,7 +28,7 @@ const (
 var PVCAnnotations = []string{
 	v1beta1.AnnotationInitialControllers, v1beta1.AnnotationBrokerVolumes, v1beta1.AnnotationAuthorizer, v1beta1.AnnotationMetadataVersion,
 	v1beta1.AnnotationMetadataCheckpoint, v1beta1.AnnotationOriginalMinISR, v1beta1.AnnotationDeletedUsers,
-	AnnotationAssignedIDs, AnnotationTiering, AnnotationLeftoverACLs, AnnotationPlainRevision, AnnotationReachedFactor,
+	AnnotationAssignedIDs, AnnotationTiering, AnnotationRetention, AnnotationLeftoverACLs, AnnotationPlainRevision, AnnotationReachedFactor,
 }
 
 // Incarnation changes whenever a cluster may have started over without its data. Its cluster ID does not. It can also change without that.

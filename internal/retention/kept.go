@@ -33,7 +33,7 @@ func (scope Scope) names(s setting) []string {
 // over may delete more.
 //
 // previous is what was in effect at this level, including what Kept returned last time, and named is the level's config in the spec.
-// inherited has the broker properties that apply where the level sets nothing. Kafka's defaults apply where it has none either.
+// inherited has the broker properties that apply where the level sets nothing. The defaults apply where it has none either.
 func (scope Scope) Kept(previous, named, inherited map[string]string) map[string]string {
 	kept := map[string]string{}
 	for _, s := range settings {
@@ -50,6 +50,17 @@ func (scope Scope) Kept(previous, named, inherited map[string]string) map[string
 		}
 	}
 	return kept
+}
+
+// InEffect returns the lines of a config that decide deletion, without those that another unit overrides.
+func (scope Scope) InEffect(config map[string]string) map[string]string {
+	lines := map[string]string{}
+	for _, s := range settings {
+		if key, _, isSet := inEffect(scope.names(s), config); isSet {
+			lines[key] = config[key]
+		}
+	}
+	return lines
 }
 
 // inEffect returns the first of a setting's names that a config has, and its value in the unit of the first name.
@@ -87,7 +98,7 @@ func (scope Scope) successor(s setting, named, inherited map[string]string) stri
 func Advice(kept map[string]string, field string) string {
 	var lines []string
 	for _, key := range slices.Sorted(maps.Keys(kept)) {
-		lines = append(lines, fmt.Sprintf("%s: %q", key, kept[key]))
+		lines = append(lines, line(key, kept[key]))
 	}
 	if len(lines) == 1 {
 		return fmt.Sprintf("add %s to %s, or the value that you want. It stays in effect until then, because Kafka could delete more without it", lines[0], field)
@@ -95,3 +106,5 @@ func Advice(kept map[string]string, field string) string {
 	return fmt.Sprintf("add %s to %s, or the values that you want. They stay in effect until then, because Kafka could delete more without them",
 		strings.Join(lines, " and "), field)
 }
+
+func line(key, value string) string { return fmt.Sprintf("%s: %q", key, value) }

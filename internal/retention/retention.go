@@ -19,7 +19,7 @@ type setting struct {
 	topic string
 	// broker are the broker properties, the one that Kafka prefers first.
 	broker []string
-	// byDefault is Kafka's value of the first broker property.
+	// byDefault is the value of the first broker property if no config sets it.
 	byDefault string
 	// deletesOnlyCopies: Kafka deletes a local segment only when tiered storage has it.
 	deletesOnlyCopies bool
@@ -40,7 +40,7 @@ var settings = []setting{
 	{topic: "max.compaction.lag.ms", broker: []string{"log.cleaner.max.compaction.lag.ms"}, byDefault: "9223372036854775807"},
 	{topic: "local.retention.ms", broker: []string{"log.local.retention.ms"}, byDefault: followsRetention, deletesOnlyCopies: true},
 	{topic: "local.retention.bytes", broker: []string{"log.local.retention.bytes"}, byDefault: followsRetention, deletesOnlyCopies: true},
-	{broker: []string{"offsets.retention.minutes"}, byDefault: "10080"},
+	{broker: []string{"offsets.retention.minutes"}, byDefault: "525600"}, // Koperator's default; Kafka's is a week
 }
 
 func settingOf(key string) (setting, bool) {

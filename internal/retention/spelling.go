@@ -69,15 +69,15 @@ func words(key string) []string {
 
 var (
 	prefixes    = regexp.MustCompile(`^(kafka)?(cfg)?(topic)?(logs?)?(cleaner)?`)
-	unknownTime = regexp.MustCompile(`retention(time|period)?(millis|milliseconds|secs?|seconds?|days?|weeks?)?$`)
-	unknownSize = regexp.MustCompile(`retention(size|[kmg]i?b)$`)
+	unknownTime = regexp.MustCompile(`ion(time|period)?(millis|milliseconds|secs?|seconds?|days?|weeks?)?$`)
+	unknownSize = regexp.MustCompile(`ion(size|[kmg]i?b)$`)
 )
 
 // skeleton removes from a name what people get wrong without a typo: case, separators, prefixes, and units that Kafka does not have.
 func skeleton(key string) string {
 	name := prefixes.ReplaceAllString(strings.Join(words(key), ""), "")
-	name = unknownTime.ReplaceAllString(name, "retentionms")
-	return unknownSize.ReplaceAllString(name, "retentionbytes")
+	name = unknownTime.ReplaceAllString(name, "ionms")
+	return unknownSize.ReplaceAllString(name, "ionbytes")
 }
 
 // distance is the Levenshtein distance.

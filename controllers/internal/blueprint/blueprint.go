@@ -6,6 +6,7 @@ package blueprint
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -21,6 +22,7 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/properties"
+	"koperator.dev/koperator/internal/retention"
 	"koperator.dev/koperator/internal/semantic"
 	"koperator.dev/koperator/internal/serverproperties"
 )
@@ -72,7 +74,7 @@ func build(c *inventory.Cluster, n *inventory.Node, exporterImage string, last *
 	if last != nil && semantic.Equal(&last.inputs, &in) {
 		return last, nil
 	}
-	if err := cmp.Or(jmxexporter.CheckImage(kc, exporterImage), validate(kc, n.Spec), desired.CheckPlainSecrets(kc), desired.CheckAliases(kc, n.Spec), desired.CheckAdoption(kc, n.Spec, n.Leaving)); err != nil {
+	if err := cmp.Or(jmxexporter.CheckImage(kc, exporterImage), validate(kc, n.Spec), desired.CheckPlainSecrets(kc), desired.CheckAliases(kc, n.Spec), checkAdoption(c, n)); err != nil {
 		return nil, err
 	}
 	pod, err := desired.Pod(kc, n.Spec, in.Pod)
@@ -80,7 +82,7 @@ func build(c *inventory.Cluster, n *inventory.Node, exporterImage string, last *
 		return nil, err
 	}
 	config, values := desired.ServerProperties(kc, n.Spec, in.Volumes), properties.Values(n.Spec.Config)
-	b := &Blueprint{inputs: in, Warnings: serverproperties.Grouped(serverproperties.Warnings(values, kc.Spec.Version))}
+	b := &Blueprint{inputs: in, Warnings: configWarnings(values, kc.Spec.Version)}
 	// Not semantic.Equal: the hash of an intent depends on how a quantity is written.
 	if last != nil && slices.Equal(last.Properties, config) && reflect.DeepEqual(last.bare, pod) {
 		b.rendered = last.rendered
@@ -91,6 +93,26 @@ func build(c *inventory.Cluster, n *inventory.Node, exporterImage string, last *
 		err = configError(serverproperties.CheckCleaner(values, desired.MaxHeap(b.Heap)))
 	}
 	return b, cmp.Or(b.checkUnits(), err)
+}
+
+// checkAdoption does not tell a user to finalize an adoption who has done that already.
+func checkAdoption(c *inventory.Cluster, n *inventory.Node) error {
+	err := desired.CheckAdoption(c.Resource, n.Spec, n.Leaving)
+	if err != nil && c.Kept.WhyNotFinalized != "" {
+		return errors.New(c.Kept.WhyNotFinalized)
+	}
+	return err
+}
+
+// configWarnings only warns of a misspelt retention property. The admission policy refuses a new one, and a stored one must block nothing.
+func configWarnings(config map[string]string, version string) []serverproperties.Problem {
+	warnings := serverproperties.Warnings(config, version)
+	for i, w := range warnings {
+		if advice := retention.Broker.MisspellingAdvice(w.Key); advice != "" {
+			warnings[i].Message = "Kafka ignores it: " + advice
+		}
+	}
+	return serverproperties.Grouped(warnings)
 }
 
 func inputsOf(c *inventory.Cluster, n *inventory.Node) inputs {

@@ -7,6 +7,7 @@ import (
 
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/jmxexporter"
 )
 
@@ -16,9 +17,9 @@ func checkPlugins(c *inventory.Cluster, n *inventory.Node, exporterImage string)
 		return errors.New("spec.plugins needs the jmx-exporter image of a Koperator release: set " + jmxexporter.ImageVariable + " in the Deployment of broker-manager")
 	}
 	if exporterImage == UnknownImage { // a preview cannot copy the credentials
-		return checkTieredTopics(c, n)
+		return cmp.Or(checkTieredTopics(c, n), checkRelocation(c, n))
 	}
-	return cmp.Or(checkTieredTopics(c, n), checkCredentials(c))
+	return cmp.Or(checkTieredTopics(c, n), checkRelocation(c, n), checkCredentials(c))
 }
 
 func checkCredentials(c *inventory.Cluster) error {
@@ -43,4 +44,17 @@ func checkTieredTopics(c *inventory.Cluster, n *inventory.Node) error {
 			"remote.storage.enable=false and remote.log.delete.on.disable=true on them, which deletes their remote records", c.Tiering.Topics)
 	}
 	return nil
+}
+
+// checkRelocation keeps the brokers at their remote location while topics may have records there. Nothing moves those.
+func checkRelocation(c *inventory.Cluster, n *inventory.Node) error {
+	if !n.Broker || !c.Relocation.LacksConsent() {
+		return nil
+	}
+	if c.Tiering.Checked && c.Tiering.Topics == "" {
+		return nil
+	}
+	return fmt.Errorf("tiered storage stays at its previous location (%s), because the remote records of %s would become unreadable. Revert the change. "+
+		"Or copy the objects to the new location, and then run: kubectl annotate kafkacluster %s -n %s --overwrite %s=%s",
+		c.Relocation.Change, cmp.Or(c.Tiering.Topics, "tiered topics"), c.Resource.Name, c.Resource.Namespace, cluster.AnnotationAcceptRemoteLocation, c.Relocation.Consent)
 }

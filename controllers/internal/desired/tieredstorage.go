@@ -21,6 +21,7 @@ const (
 	tieredOrigin   = "spec.tieredStorage"
 	tieredProperty = "remote.log.storage.system.enable"
 
+	storageManagerClass   = "remote.log.storage.manager.class.name"
 	storageManagerPrefix  = "rsm.config."
 	metadataManagerPrefix = "rlmm.config.remote.log.metadata."
 )
@@ -50,7 +51,7 @@ func tieredProperties(kc *v1beta1.KafkaCluster, node *Node) []properties.Propert
 	}
 	const client = metadataManagerPrefix + "common.client."
 	all = append(all,
-		own("remote.log.storage.manager.class.name", string(tiered.ClassName), tieredOrigin),
+		own(storageManagerClass, string(tiered.ClassName), tieredOrigin),
 		own("remote.log.storage.manager.impl.prefix", storageManagerPrefix, tieredOrigin),
 		own("remote.log.metadata.manager.impl.prefix", "rlmm.config.", tieredOrigin),
 		own("remote.log.metadata.manager.listener.name", replicationListener, tieredOrigin),

@@ -22,13 +22,14 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/keptconfig"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
 // Cluster is the inventory of one KafkaCluster.
 type Cluster struct {
-	// Resource has its adjustments applied, and Revision identifies the resulting spec.
+	// Resource has its adjustments and its Kept lines applied, and Revision identifies the resulting spec.
 	Resource *v1beta1.KafkaCluster
 	Revision string
 	// Versions identifies Resource and all objects.
@@ -42,8 +43,10 @@ type Cluster struct {
 	BrokerAddresses, ControllerAddresses []string
 	// Warned are the brokers whose user has been told that deleting their ConfigMap abandons their data.
 	Warned []int32
+	Kept   keptconfig.Decision
 	// Tiering is nil until a broker has served with spec.tieredStorage. Before that, no record can be in remote storage.
 	Tiering           *Tiering
+	Relocation        Relocation
 	RemoteCredentials desired.RemoteCredentials
 	// PlainRevision counts the changes to the listeners' PLAIN users.
 	PlainRevision int
@@ -65,13 +68,27 @@ type Cache struct {
 
 // Take returns the inventory of a KafkaCluster and the objects that have its label.
 func (cache *Cache) Take(kc *v1beta1.KafkaCluster, objects []reconcile.Object) *Cluster {
-	c := &Cluster{Resource: kc, Revision: cluster.Revision(kc), shared: map[objectKey]reconcile.Object{}}
-	c.Versions.Add(objects...)
-	c.Versions.Add(kc)
-	c.Versions.AddSpec(kc)
-	if last := cache.last.Load(); last != nil && last.Versions == c.Versions {
+	var versions reconcile.Versions
+	versions.Add(objects...)
+	versions.Add(kc)
+	versions.AddSpec(kc)
+	if last := cache.last.Load(); last != nil && last.Versions == versions {
 		return last
 	}
+	c := cache.read(kc, objects)
+	kept := c.decideKept()
+	if kept.KeepsAny() {
+		c = cache.read(kept.Overlay(kc), objects)
+		c.Revision += kept.Revision()
+	}
+	c.Kept = kept
+	c.Versions = versions
+	cache.last.Store(c)
+	return c
+}
+
+func (cache *Cache) read(kc *v1beta1.KafkaCluster, objects []reconcile.Object) *Cluster {
+	c := &Cluster{Resource: kc, Revision: cluster.Revision(kc), shared: map[objectKey]reconcile.Object{}}
 	c.assign(objects, cache)
 	c.readIdentity()
 	c.readLedger()
@@ -89,8 +106,8 @@ func (cache *Cache) Take(kc *v1beta1.KafkaCluster, objects []reconcile.Object) *
 	}
 	c.BrokerAddresses, c.ControllerAddresses = c.addresses(IsBroker, cluster.ReplicationPort), c.addresses(IsController, desired.ControllerPort)
 	c.readTiering()
+	c.findRelocation()
 	c.readPlainRevision()
-	cache.last.Store(c)
 	return c
 }
 

@@ -13,9 +13,11 @@ import (
 // AnnotationTiering on the controllers' PVCs stores a Tiering as JSON.
 const AnnotationTiering = cluster.AnnotationTiering
 
-// Tiering is what must be known about tiered storage after it has left the spec.
+// Tiering is what must be known about tiered storage after it has left the spec, or its location has.
 type Tiering struct {
 	EgressPorts []int32 `json:"egressPorts,omitempty"`
+	// Locations are where the brokers were last known to keep remote records.
+	Locations []desired.RemoteLocation `json:"locations,omitempty"`
 	// Checked means that Kafka has been asked since then, and Topics names the tiered topics that it has reported.
 	Checked bool   `json:"checked,omitempty"`
 	Topics  string `json:"topics,omitempty"`

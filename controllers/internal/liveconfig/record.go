@@ -92,6 +92,16 @@ func (r Record) WasApplied(level int32, key, value string) bool {
 	return slices.Contains(r.applied[level], appliedEntry(key, value))
 }
 
+// Applied returns the properties that decide deletion, as Kafka has last accepted them.
+func (r Record) Applied(level int32) map[string]string {
+	values := map[string]string{}
+	for _, entry := range r.applied[level] {
+		key, value, _ := strings.Cut(entry, "=")
+		values[key] = value
+	}
+	return values
+}
+
 // NoteApplied records the wanted values that Kafka has accepted. Those that are held keep their entry.
 func (r Record) NoteApplied(level int32, wanted map[string]string, held []string) {
 	var entries []string

@@ -10,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cmd/koperator/internal/migrate"
+	"koperator.dev/koperator/internal/retention"
 	"koperator.dev/koperator/internal/serverproperties"
 )
 
@@ -88,6 +89,9 @@ func (f *facts) effective(n *node) map[string]string {
 				values[key] = value
 			}
 		}
+	}
+	if n.isBroker() {
+		maps.Copy(values, retention.Implied(values)) // an adoption deletes nothing until its manifest names these
 	}
 	const reauthentication = "connections.max.reauth.ms" // Koperator has a default for each listener
 	for _, l := range f.listenersOf(n) {

@@ -17,6 +17,8 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cmd/koperator/internal/procedure"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/properties"
+	"koperator.dev/koperator/internal/retention"
 )
 
 // Finalize makes the adoption permanent, and makes the old resources safe to delete.
@@ -33,6 +35,9 @@ func (a *Adopter) Finalize(ctx context.Context) error {
 		return fmt.Errorf("looking for the adopted cluster: %w", err)
 	case kc.Spec.Adoption == nil && j.From == "":
 		return fmt.Errorf("KafkaCluster %s has no adoption to finalize", kc.Name)
+	}
+	if advice := unnamedRetention(kc); advice != "" {
+		return procedure.Refused(advice)
 	}
 	if err := releaseOld(ctx, a.ns().dryRun(), j); err != nil {
 		return procedure.Refused(err.Error())
@@ -56,6 +61,19 @@ func (a *Adopter) Finalize(ctx context.Context) error {
 	}
 	a.Say("Finalized. To delete the old resources, see docs/adoption.md. Spell out their API group, because kafka alone can mean Koperator's kinds.")
 	return nil
+}
+
+// unnamedRetention asks for the properties without which broker-manager does not finalize an adoption; empty if the spec has them.
+func unnamedRetention(kc *v1beta1.KafkaCluster) string {
+	if !cluster.IsRevertible(kc) {
+		return ""
+	}
+	for _, n := range cluster.Nodes(kc) {
+		if unnamed := retention.Unnamed(properties.Values(n.Config)); n.IsBroker() && len(unnamed) > 0 {
+			return retention.AdoptionAdvice(unnamed)
+		}
+	}
+	return ""
 }
 
 // journalToFinalize returns an empty journal if the adoption's manifest was written by hand.

@@ -7,7 +7,6 @@ package adoption
 
 import (
 	"cmp"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -104,9 +103,7 @@ func newPlanner(c *snapshot.Cluster, facts Facts) *planner {
 			}
 		}
 	}
-	p.isFirstStart = !c.Any(func(n *snapshot.Node) bool {
-		return n.Pod != nil || n.Config != nil || slices.ContainsFunc(n.Claimed, func(v *inventory.Volume) bool { return !v.IsUnverified() })
-	})
+	p.isFirstStart = c.IsFirstStart()
 	if p.isFirstStart && c.Resource.Spec.Adoption != nil {
 		p.identity = identityOf(c.Resource, storedID)
 	}

@@ -229,6 +229,7 @@ func (d *dynamic) clusterConfig() (config map[string]string, isValid bool) {
 		return nil, false
 	}
 	maps.DeleteFunc(config, func(key, _ string) bool { return !serverproperties.IsLive(key) || serverproperties.ChangesInSteps(key) })
+	maps.DeleteFunc(config, d.needsOnlyFiles)
 	for key, value := range desired.ClusterDefaults(d.Resource) {
 		if _, isSet := config[key]; !isSet && slices.Contains(d.record.Owned(kafka.ClusterWide), key) {
 			config[key] = value

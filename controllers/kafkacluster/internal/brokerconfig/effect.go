@@ -49,7 +49,8 @@ func (p Pass) dueChecks() (due []*nodeCheck) {
 			p.Memory.checks[n.ID] = &effective.Check{}
 		}
 		wanted := effective.Wanted{Config: properties.Values(n.Spec.Config)}
-		if n.Paused == "" { // or its Log4j file does not follow the spec
+		maps.DeleteFunc(wanted.Config, func(key, _ string) bool { return p.Kept.IsAdopted(key) }) // the previous cluster's dynamic value may win
+		if n.Paused == "" {                                                                       // or its Log4j file does not follow the spec
 			wanted.LogLevels = levels
 		}
 		isDue := p.Memory.checks[n.ID].IsDue(wanted, n.Running.Process, p.Now)

@@ -15,7 +15,7 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 )
 
-// tieredTopicsInterval is how often the configuration of all topics is read while tiered storage is being switched off.
+// tieredTopicsInterval is how often the configuration of all topics is read while tiered storage is being switched off or moved.
 const tieredTopicsInterval = 15 * time.Second
 
 // RecordTiering stores on the controllers' PVCs whether topics may have remote records, so that repair knows without asking Kafka.
@@ -23,8 +23,9 @@ func (p Pass) RecordTiering(ctx context.Context) (err error) {
 	if p.Tiering == nil {
 		return nil
 	}
-	next := inventory.Tiering{EgressPorts: p.RemoteStoragePorts()}
-	if p.Any(func(n *snapshot.Node) bool { return !desired.WantsTieredStorage(p.Resource, n.Spec) }) {
+	next := inventory.Tiering{EgressPorts: p.RemoteStoragePorts(), Locations: p.RemoteLocations()}
+	isSwitchedOff := p.Any(func(n *snapshot.Node) bool { return !desired.WantsTieredStorage(p.Resource, n.Spec) })
+	if isSwitchedOff || p.Relocation.LacksConsent() {
 		p.API.Again(tieredTopicsInterval)
 		if p.Kafka == nil || p.Tiering.Checked && p.Now.Sub(p.Memory.tieringCheckedAt).Abs() < tieredTopicsInterval {
 			return nil
@@ -33,7 +34,7 @@ func (p Pass) RecordTiering(ctx context.Context) (err error) {
 			return err
 		}
 		next.Checked, p.Memory.tieringCheckedAt = true, p.Now
-		if next.Topics == "" && p.Count(inventory.HasTieredStorage) == 0 {
+		if isSwitchedOff && next.Topics == "" && p.Count(inventory.HasTieredStorage) == 0 {
 			return p.API.AnnotateControllers(ctx, p.Cluster, inventory.AnnotationTiering, "")
 		}
 	}

@@ -44,6 +44,7 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.failed(v1beta1.ConditionCertificatesValid), // a change can wait for weeks, and must not hide this
 		f.overriddenRetention(),
 		// A change does not advance.
+		r.Kept.WhyNotFinalized,
 		f.blocker(func(b v1beta1.BlockedBy) bool { return blocked.Action(b.Action) == blocked.Reconcile }),
 		precededBy(stopped, cmp.Or(rebalancing.problem, f.blocker(needsHelp), rebalancing.operation)),
 		rebalancing.problem,
@@ -57,6 +58,7 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.notInEffect(ReasonOverridden),
 		cluster.UnfinishedRecovery(r.Resource),
 		cluster.HeldRetention(r.Resource),
+		cmp.Or(r.Kept.Advice()...),
 		f.firstNode(func(n *snapshot.Node) string { return nodestate.RecentMemoryShortage(n.Pod, r.Now) }),
 		f.failed(v1beta1.ConditionCertificatesRenewed, "UnusableAuthority", "OldCertificates"),
 		f.failed(v1beta1.ConditionListenersReady),

@@ -1,6 +1,8 @@
 package report
 
 import (
+	"slices"
+
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/snapshot"
@@ -37,5 +39,5 @@ func likelyMistakes(c *snapshot.Cluster) (warnings []string) {
 			ofNodes.add(n, p.String())
 		}
 	}
-	return append(ofNodes.texts(), warnings...)
+	return slices.Concat(c.Kept.Advice(), ofNodes.texts(), warnings)
 }
