@@ -5,7 +5,6 @@ metadata:
   name: orders
 spec:
   clusterRef: {name: orders}
-  verification: {} # reads and verifies every file once a month
   destination:
     s3:
       bucket: kafka-backups

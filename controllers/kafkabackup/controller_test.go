@@ -232,3 +232,15 @@ func TestAConflictOverTheStatusIsRetriedWithoutAnError(t *testing.T) {
 		t.Errorf("got %+v, %v", result, err)
 	}
 }
+
+func TestSuspectFilesReachTheFirstWorker(t *testing.T) {
+	w := newWorld(t)
+	b := w.backup()
+	metav1.SetMetaDataAnnotation(&b.ObjectMeta, v1beta1.AnnotationSuspectFiles, `[{"file": "data/a", "by": "r1"}, {"file": "../data/b"}]`)
+	w.Must(w.Client.Update(w, b))
+	w.deploy()
+	job, err := task.Parse(testenv.Get(w.World, "nightly-backup-0", &appsv1.Deployment{}).Spec.Template.Spec.Containers[0].Args[1])
+	if err != nil || !slices.Equal(job.Worker.Suspects, task.Suspects{{File: "data/a", By: "r1"}}) {
+		t.Errorf("the worker checks %v (%v)", job.Worker.Suspects, err)
+	}
+}

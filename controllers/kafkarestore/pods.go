@@ -65,6 +65,7 @@ func (p *taskPods) run(ctx context.Context, wanted *corev1.Pod) (restores.Run, e
 		return restores.Run{}, run.LogErr
 	}
 	run.Report = task.LastReport(log)
+	p.reportDamage(ctx, run)
 	if run.HasFailed() && run.IsRetryDue(p.Clock.Now()) {
 		return run, p.remove(ctx, run.Pod)
 	}

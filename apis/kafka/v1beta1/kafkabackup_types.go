@@ -87,8 +87,8 @@ type KafkaBackupSpec struct {
 	// +optional
 	EarlierHistoryRetentionDays int32 `json:"earlierHistoryRetentionDays,omitempty"`
 
-	// Regularly reads the whole backup, and verifies every checksum. `{}` enables it. Without it, the backup finds missing
-	// files, but not corrupted ones.
+	// Adjusts the verification, which is always on. It checks every checksum of new files within minutes, and of all
+	// files regularly.
 	// +optional
 	Verification *BackupVerification `json:"verification,omitempty"`
 
@@ -128,13 +128,14 @@ type KafkaBackupSpec struct {
 
 // BackupVerification defines how often and how fast a backup is read.
 type BackupVerification struct {
-	// Days from the start of one verification to the next. The reads are spread over that time. Defaults to 30.
+	// Days from the start of one verification to the next. The reads are spread over that time. Defaults to half
+	// of retentionDays, so that no file expires unread, and to at most 30.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=366
 	// +optional
 	EveryDays int32 `json:"everyDays,omitempty"`
 
-	// The most bytes per second to read from the destination. Defaults to 20Mi, which covers 49 TiB in 30 days.
+	// The most bytes per second to read from the destination. By default, only a copy that is behind slows the reads.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:MaxLength=20
@@ -260,7 +261,7 @@ type KafkaBackupStatus struct {
 	// +optional
 	LastDamage *metav1.Time `json:"lastDamage,omitempty"`
 
-	// When spec.verification last finished reading the whole backup.
+	// When the verification last finished reading the whole backup.
 	// +optional
 	LastVerified *metav1.Time `json:"lastVerified,omitempty"`
 
@@ -277,7 +278,7 @@ type KafkaBackupStatus struct {
 	EarlierHistories []BackupHistory `json:"earlierHistories,omitempty"`
 
 	// Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap, and Intact if
-	// it has a missing or corrupted file.
+	// it has a missing or corrupted file. Intact is Unknown until every file has been read once.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map
 	// +listMapKey=type
@@ -322,6 +323,15 @@ const (
 
 	// LabelBackup names the KafkaBackup that an object belongs to.
 	LabelBackup = "kafka.koperator.dev/backup"
+
+	// AnnotationSuspectFiles on a KafkaBackup lists the files that a restore or `kubectl koperator backup verify` has
+	// found damaged. The first worker checks them at once.
+	AnnotationSuspectFiles = "kafka.koperator.dev/suspect-files"
+	// AnnotationBackupCheck on a KafkaCluster says whether its KafkaBackups let it admit clients. broker-manager writes it.
+	AnnotationBackupCheck = "kafka.koperator.dev/backup-check"
+	// AnnotationAcceptEmptyStart on a new KafkaCluster admits clients although its KafkaBackup may have records to
+	// restore. The cluster's status names the value, which is valid for no other cluster.
+	AnnotationAcceptEmptyStart = "kafka.koperator.dev/accept-empty-start"
 
 	// AnnotationRetentionHeld on a KafkaCluster lists the restored topics, separated by spaces, or is * for all.
 	// KafkaTopics do not change their retention.ms until `kubectl koperator restore --release-retention` removes it.

@@ -84,7 +84,8 @@ type KafkaRestoreSpec struct {
 	AllowEmpty bool `json:"allowEmpty,omitempty"`
 
 	// Waits for approvedPlan if the checkpoint is older than this, for example because the backup had been failing
-	// before the disaster. By default, any age is accepted.
+	// before the disaster. By default, a restore without a time waits if the checkpoint is older than an hour, or if the
+	// backup shows that it had stalled.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=527040
 	// +optional

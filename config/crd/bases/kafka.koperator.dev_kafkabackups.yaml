@@ -272,19 +272,20 @@ spec:
                 x-kubernetes-list-type: set
               verification:
                 description: |-
-                  Regularly reads the whole backup, and verifies every checksum. `{}` enables it. Without it, the backup finds missing
-                  files, but not corrupted ones.
+                  Adjusts the verification, which is always on. It checks every checksum of new files within minutes, and of all
+                  files regularly.
                 properties:
                   everyDays:
-                    description: Days from the start of one verification to the next.
-                      The reads are spread over that time. Defaults to 30.
+                    description: |-
+                      Days from the start of one verification to the next. The reads are spread over that time. Defaults to half
+                      of retentionDays, so that no file expires unread, and to at most 30.
                     format: int32
                     maximum: 366
                     minimum: 1
                     type: integer
                   maxByteRate:
                     description: The most bytes per second to read from the destination.
-                      Defaults to 20Mi, which covers 49 TiB in 30 days.
+                      By default, only a copy that is behind slows the reads.
                     maxLength: 20
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -318,7 +319,7 @@ spec:
               conditions:
                 description: |-
                   Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap, and Intact if
-                  it has a missing or corrupted file.
+                  it has a missing or corrupted file. Intact is Unknown until every file has been read once.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -428,7 +429,7 @@ spec:
                 format: date-time
                 type: string
               lastVerified:
-                description: When spec.verification last finished reading the whole
+                description: When the verification last finished reading the whole
                   backup.
                 format: date-time
                 type: string

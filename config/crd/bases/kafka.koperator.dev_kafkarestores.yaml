@@ -236,7 +236,8 @@ spec:
               maxCheckpointAgeMinutes:
                 description: |-
                   Waits for approvedPlan if the checkpoint is older than this, for example because the backup had been failing
-                  before the disaster. By default, any age is accepted.
+                  before the disaster. By default, a restore without a time waits if the checkpoint is older than an hour, or if the
+                  backup shows that it had stalled.
                 format: int32
                 maximum: 527040
                 minimum: 1

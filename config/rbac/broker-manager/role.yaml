@@ -117,9 +117,14 @@ rules:
   - kafka.koperator.dev
   resources:
   - kafkabackups
+  - kafkaclusters
+  - kafkaconnectorsets
+  - kafkarestores
+  - kafkatopics
   verbs:
   - get
   - list
+  - patch
   - watch
 - apiGroups:
   - kafka.koperator.dev
@@ -132,18 +137,6 @@ rules:
   - kafkausers/status
   verbs:
   - patch
-- apiGroups:
-  - kafka.koperator.dev
-  resources:
-  - kafkaclusters
-  - kafkaconnectorsets
-  - kafkarestores
-  - kafkatopics
-  verbs:
-  - get
-  - list
-  - patch
-  - watch
 - apiGroups:
   - kafka.koperator.dev
   resources:

@@ -1639,19 +1639,20 @@ spec:
                 x-kubernetes-list-type: set
               verification:
                 description: |-
-                  Regularly reads the whole backup, and verifies every checksum. `{}` enables it. Without it, the backup finds missing
-                  files, but not corrupted ones.
+                  Adjusts the verification, which is always on. It checks every checksum of new files within minutes, and of all
+                  files regularly.
                 properties:
                   everyDays:
-                    description: Days from the start of one verification to the next.
-                      The reads are spread over that time. Defaults to 30.
+                    description: |-
+                      Days from the start of one verification to the next. The reads are spread over that time. Defaults to half
+                      of retentionDays, so that no file expires unread, and to at most 30.
                     format: int32
                     maximum: 366
                     minimum: 1
                     type: integer
                   maxByteRate:
                     description: The most bytes per second to read from the destination.
-                      Defaults to 20Mi, which covers 49 TiB in 30 days.
+                      By default, only a copy that is behind slows the reads.
                     maxLength: 20
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -1685,7 +1686,7 @@ spec:
               conditions:
                 description: |-
                   Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap, and Intact if
-                  it has a missing or corrupted file.
+                  it has a missing or corrupted file. Intact is Unknown until every file has been read once.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -1795,7 +1796,7 @@ spec:
                 format: date-time
                 type: string
               lastVerified:
-                description: When spec.verification last finished reading the whole
+                description: When the verification last finished reading the whole
                   backup.
                 format: date-time
                 type: string
@@ -7577,7 +7578,8 @@ spec:
               maxCheckpointAgeMinutes:
                 description: |-
                   Waits for approvedPlan if the checkpoint is older than this, for example because the backup had been failing
-                  before the disaster. By default, any age is accepted.
+                  before the disaster. By default, a restore without a time waits if the checkpoint is older than an hour, or if the
+                  backup shows that it had stalled.
                 format: int32
                 maximum: 527040
                 minimum: 1
@@ -9039,9 +9041,14 @@ rules:
   - kafka.koperator.dev
   resources:
   - kafkabackups
+  - kafkaclusters
+  - kafkaconnectorsets
+  - kafkarestores
+  - kafkatopics
   verbs:
   - get
   - list
+  - patch
   - watch
 - apiGroups:
   - kafka.koperator.dev
@@ -9054,18 +9061,6 @@ rules:
   - kafkausers/status
   verbs:
   - patch
-- apiGroups:
-  - kafka.koperator.dev
-  resources:
-  - kafkaclusters
-  - kafkaconnectorsets
-  - kafkarestores
-  - kafkatopics
-  verbs:
-  - get
-  - list
-  - patch
-  - watch
 - apiGroups:
   - kafka.koperator.dev
   resources:

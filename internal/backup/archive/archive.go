@@ -30,6 +30,26 @@ func IsLost(err error) bool {
 	return errors.Is(err, format.ErrDamaged) || errors.Is(err, store.ErrNotFound)
 }
 
+// fileError is an error in the content of one file.
+type fileError struct {
+	error
+	key string
+}
+
+func (e fileError) Unwrap() error { return e.error }
+
+func inFile(key string, err error) error {
+	return fileError{fmt.Errorf("reading %s: %w", key, err), key}
+}
+
+// DamagedKey returns the key of the corrupted file that an error is about, or format.ObjectsDir if it names none.
+func DamagedKey(err error) string {
+	if found, is := errors.AsType[fileError](err); is {
+		return found.key
+	}
+	return format.ObjectsDir
+}
+
 func (a Archive) Checkpoint(ctx context.Context, file store.File) (*format.Checkpoint, error) {
 	packed, err := a.Read(ctx, file.Key, 0, file.Size)
 	if err != nil {
@@ -37,7 +57,7 @@ func (a Archive) Checkpoint(ctx context.Context, file store.File) (*format.Check
 	}
 	c, err := format.ReadCheckpoint(packed)
 	if err != nil {
-		return nil, fmt.Errorf("reading %s: %w", file.Key, err)
+		return nil, inFile(file.Key, err)
 	}
 	return c, nil
 }
@@ -82,7 +102,7 @@ func (a Archive) Index(ctx context.Context, file store.File) ([]format.Chunk, er
 	}
 	chunks, err := format.ReadHeader(start, file.Size)
 	if err != nil {
-		return nil, fmt.Errorf("reading %s: %w", file.Key, err)
+		return nil, inFile(file.Key, err)
 	}
 	return chunks, nil
 }

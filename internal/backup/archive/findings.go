@@ -34,10 +34,11 @@ func (a Archive) Findings(ctx context.Context) (format.Findings, error) {
 	return stored, nil
 }
 
-// Inspection is the result of reading a whole file. Corrupt is nil if it is intact or gone.
+// Inspection is the result of reading a whole file. Corrupt is nil if it is intact, gone or archived.
 type Inspection struct {
-	Key     string
-	Corrupt *format.CorruptFile
+	Key        string
+	Corrupt    *format.CorruptFile
+	IsArchived bool
 }
 
 // Inspect verifies every checksum in an object or a checkpoint. It fails only if the destination does.
@@ -50,7 +51,10 @@ func (a Archive) Inspect(ctx context.Context, file store.File) (Inspection, erro
 		_, found.Chunks, err = a.verifyChunks(ctx, file)
 	}
 	if errors.Is(err, format.ErrDamaged) {
-		return Inspection{file.Key, &found}, nil
+		return Inspection{Key: file.Key, Corrupt: &found}, nil
+	}
+	if errors.Is(err, store.ErrArchived) {
+		return Inspection{Key: file.Key, IsArchived: true}, nil
 	}
 	if IsLost(err) { // it has expired, or a survey misses it
 		err = nil
@@ -82,8 +86,18 @@ const checkpointGrowth = 30
 
 // InspectAll continues a verification after its last file. admit is asked before each download, and can delay it or end the call.
 func (a Archive) InspectAll(ctx context.Context, v format.Verification, admit func(store.File) bool, visit func(Inspection)) (isComplete bool, _ error) {
+	unverified := func(ctx context.Context, emit func(store.File) error) error { return a.unverified(ctx, v, emit) }
+	return a.inspectEach(ctx, unverified, admit, visit)
+}
+
+// InspectBetween is InspectAll for a directory's files between two times, in order.
+func (a Archive) InspectBetween(ctx context.Context, dir string, from, until time.Time, admit func(store.File) bool, visit func(Inspection)) (isComplete bool, _ error) {
+	return a.inspectEach(ctx, a.files(dir, from, until), admit, visit)
+}
+
+func (a Archive) inspectEach(ctx context.Context, all source[store.File], admit func(store.File) bool, visit func(Inspection)) (isComplete bool, _ error) {
 	files := func(ctx context.Context, emit func(store.File) error) error {
-		err := a.unverified(ctx, v, func(file store.File) error {
+		err := all(ctx, func(file store.File) error {
 			if !admit(file) {
 				return errDone
 			}

@@ -57,6 +57,21 @@ func (p Point) Origin(ctx context.Context) (*format.Checkpoint, error) {
 	return &format.Checkpoint{}, nil
 }
 
+// longestInterval stands in for the interval of a checkpoint that does not record it.
+const longestInterval = 15 * time.Minute
+
+// HadStalled reports whether workers still copied records when the backup had long been without a checkpoint. A disaster ends both at
+// once, so unlike the checkpoint's age, this does not count the time since.
+func (p Point) HadStalled(ctx context.Context) (bool, error) {
+	interval := cmp.Or(time.Duration(p.Checkpoint.IntervalSeconds)*time.Second, longestInterval)
+	latest, err := p.Archive.lastCheckpoint(ctx, never)
+	if err != nil || format.TimeOf(latest.Key).After(p.Checkpoint.Time) {
+		return false, err
+	}
+	late, err := p.Archive.first(ctx, format.ObjectsDir, p.Checkpoint.Time.Add(format.StallLimit(interval)), never)
+	return late.Key != "", err
+}
+
 // UnreadableError is that of a damaged checkpoint. Earlier is the last readable one before it, or zero.
 type UnreadableError struct {
 	error

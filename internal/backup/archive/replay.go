@@ -113,7 +113,7 @@ func (a Archive) loadRun(ctx context.Context, key string, run []Piece) error {
 	for i, p := range run {
 		batches, err := p.Chunk.Batches(data[p.Position-start:][:p.Size])
 		if err != nil {
-			return lackOf(fmt.Errorf("reading %s in %s: %w", p.Name, key, err), p)
+			return lackOf(fileError{fmt.Errorf("reading %s in %s: %w", p.Name, key, err), key}, p)
 		}
 		run[i].Batches = slices.DeleteFunc(batches, func(b batch.Batch) bool { return b.End() <= p.Next || b.First() >= p.End })
 	}

@@ -20,6 +20,8 @@ type Verdict struct {
 	Bytes                int64
 	// Problems are the damaged files, and the first checkpoint that lacks records.
 	Problems []string
+	// Damaged has their keys, as DamagedKey returns them.
+	Damaged []string
 	// Broken is the number of checkpoints that cannot be restored, and LatestIntact the key of the latest that can.
 	Broken       int
 	LatestIntact string
@@ -92,6 +94,7 @@ func (v *Verdict) note(file store.File, count *int, err error) error {
 		return nil
 	case errors.Is(err, format.ErrDamaged):
 		v.Problems = append(v.Problems, err.Error())
+		v.Damaged = append(v.Damaged, file.Key)
 	case err != nil:
 		return err
 	}
@@ -153,6 +156,7 @@ func (v *Verdict) noteCheckpoint(c checked) error {
 		v.Broken++
 		if v.Broken == 1 {
 			v.Problems = append(v.Problems, fmt.Sprintf("at %s, %v", format.Stamp(at), c.incomplete))
+			v.Damaged = append(v.Damaged, format.ObjectsDir)
 		}
 	}
 	return v.note(c.File, &v.Checkpoints, c.unreadable)

@@ -131,7 +131,7 @@ func TestSchedules(t *testing.T) {
 	}
 	v := task.Verification{Every: 1000 * time.Second, MaxRate: 20 << 20}
 	for size, want := range map[int64]time.Duration{1: 40 * time.Second, 8000 << 20: 4 * time.Second, 1 << 40: 2 * time.Second} {
-		if got := damage.ReadTime(v, size, 40<<20); got != want {
+		if got := damage.ReadTime(v, damage.Steady, size, 40<<20); got != want {
 			t.Errorf("in a backup of %d bytes, 40 MiB take %s, want %s", size, got, want)
 		}
 	}

@@ -22,7 +22,7 @@ type Extent struct {
 // Describe says what is damaged, what Kafka no longer has, and which checkpoints remain. It is empty if all checkpoints can be restored.
 func Describe(f format.Findings, extent Extent, latest *format.Checkpoint) string {
 	if extent.Affected == 0 {
-		return describeCheckpoints(f.Corrupt)
+		return describeCheckpoints(f)
 	}
 	text := fmt.Sprintf("%s, so %d checkpoints cannot restore %s. %s", causeOf(f), extent.Affected, namesOf(f.Holes), extent.remainder())
 	if gone := goneFromKafka(f.Holes, latest); len(gone) > 0 {
@@ -43,12 +43,18 @@ func causeOf(f format.Findings) string {
 			return file.Key + " is corrupted"
 		}
 	}
+	if len(unnamedOf(f).Ranges) > 0 {
+		return "many files are corrupted"
+	}
 	return "a file is missing"
 }
 
-func describeCheckpoints(corrupt []format.CorruptFile) string {
+func describeCheckpoints(f format.Findings) string {
 	var times []string
-	for _, file := range corrupt {
+	if u := unnamedOf(f); !u.From.IsZero() {
+		times = append(times, fmt.Sprintf("some from %s to %s", format.Stamp(u.From), format.Stamp(u.Until)))
+	}
+	for _, file := range f.Corrupt {
 		if strings.HasPrefix(file.Key, format.CheckpointsDir) {
 			times = append(times, format.Stamp(format.TimeOf(file.Key)))
 		}

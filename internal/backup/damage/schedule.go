@@ -1,6 +1,7 @@
 package damage
 
 import (
+	"math"
 	"time"
 
 	"koperator.dev/koperator/internal/backup/task"
@@ -23,8 +24,34 @@ const (
 	leastSize = 16 << 10
 )
 
-// ReadTime returns how long a verification waits for one file, so that a backup of this size takes four fifths of the period.
-func ReadTime(v task.Verification, backupSize, fileSize int64) time.Duration {
-	rate := min(max(1.25*float64(backupSize)/v.Every.Seconds(), slowestRate), float64(v.MaxRate))
+// Pace is how fast a verification reads.
+type Pace int
+
+const (
+	// Steady spreads a pass over four fifths of its period.
+	Steady Pace = iota
+	// Urgent is limited only by the spec.
+	Urgent
+	// Yielding leaves the destination and the worker's CPU to a copy that is behind.
+	Yielding
+)
+
+// IsBehind reports whether a checkpoint should have followed the latest one by now.
+func IsBehind(latest, now time.Time, interval time.Duration) bool {
+	return now.Sub(latest) > 3*interval
+}
+
+// ReadTime returns how long a verification waits for one file.
+func ReadTime(v task.Verification, pace Pace, backupSize, fileSize int64) time.Duration {
+	rate := max(1.25*float64(backupSize)/v.Every.Seconds(), slowestRate)
+	switch pace {
+	case Urgent:
+		rate = math.Inf(1)
+	case Yielding:
+		rate = slowestRate
+	}
+	if v.MaxRate > 0 {
+		rate = min(rate, float64(v.MaxRate))
+	}
 	return time.Duration(float64(max(fileSize, leastSize)) / rate * float64(time.Second))
 }

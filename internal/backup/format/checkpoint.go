@@ -23,6 +23,8 @@ type Checkpoint struct {
 	CAs []string `json:"cas,omitempty"`
 	// MetadataOffset is the high watermark of Kafka's metadata log, or an earlier one.
 	MetadataOffset int64 `json:"metadataOffset,omitempty"`
+	// IntervalSeconds is the time between two checkpoints, if it is known.
+	IntervalSeconds int `json:"intervalSeconds,omitempty"`
 	// Progress is for workers. A restore does not need it.
 	Progress Progress `json:"progress"`
 }
@@ -191,3 +193,7 @@ func ReadCheckpoint(packed []byte) (*Checkpoint, error) {
 	}
 	return c, nil
 }
+
+// StallLimit is the age of the latest checkpoint from which a backup has stalled. It allows for a rolling restart, and for a worker that
+// moves to another worker node.
+func StallLimit(interval time.Duration) time.Duration { return 2*time.Minute + 3*interval }

@@ -16,9 +16,35 @@ type Findings struct {
 	// Holes has at most one entry for each stream.
 	Holes   []Hole        `json:"holes,omitempty"`
 	Corrupt []CorruptFile `json:"corrupt,omitempty"`
+	// Unnamed is the damage in the files that Corrupt has no room for. UnnamedBefore is that from before the running verification,
+	// which finds it again unless it was repaired.
+	Unnamed       Unnamed `json:"unnamed,omitzero"`
+	UnnamedBefore Unnamed `json:"unnamedBefore,omitzero"`
+	// Suspects identifies the last list of files that restores have found damaged, once they were checked.
+	Suspects string `json:"suspects,omitempty"`
 	// Found is when the latest damage was found.
 	Found        time.Time    `json:"found,omitzero"`
 	Verification Verification `json:"verification,omitzero"`
+	// Fresh is how far new files were read.
+	Fresh Fresh `json:"fresh,omitzero"`
+}
+
+// Unnamed is damage without the names of its files.
+type Unnamed struct {
+	// Ranges has at most one entry for each stream, from its first lost offset to its last.
+	Ranges []Hole `json:"ranges,omitempty"`
+	// From and Until are the first and the last corrupted checkpoint.
+	From  time.Time `json:"from,omitzero"`
+	Until time.Time `json:"until,omitzero"`
+}
+
+// IsZero reports whether there is no such damage.
+func (u Unnamed) IsZero() bool { return len(u.Ranges) == 0 && u.From.IsZero() }
+
+// Fresh has the times from which objects and checkpoints have not been read yet.
+type Fresh struct {
+	Objects     time.Time `json:"objects,omitzero"`
+	Checkpoints time.Time `json:"checkpoints,omitzero"`
 }
 
 // Hole is a range of offsets, excluding To, in which a stream lacks records that a checkpoint needs.
@@ -47,6 +73,12 @@ type Verification struct {
 	LastFile string    `json:"lastFile,omitempty"`
 	// Ended is when a pass last ended.
 	Ended time.Time `json:"ended,omitzero"`
+	// IsUrgent means that the pass does not spread its reads over the period.
+	IsUrgent bool `json:"urgent,omitempty"`
+	// Archived counts the files that the pass could not read because of their storage class, and ArchivedBefore those of the last
+	// pass while another one runs.
+	Archived       int `json:"archived,omitempty"`
+	ArchivedBefore int `json:"archivedBefore,omitempty"`
 }
 
 // IsRunning reports whether a pass has begun, and not ended.

@@ -66,7 +66,7 @@ func Inspect(ctx context.Context, destination store.Reader, request task.Restore
 	if err != nil && !errors.As(err, &obstacle{}) {
 		return nil, err
 	}
-	source := &task.Source{Checkpoint: r.Checkpoint.Time, Owner: r.Checkpoint.Owner}
+	source := &task.Source{Checkpoint: r.Checkpoint.Time, Owner: r.Checkpoint.Owner, IsEmpty: r.isEmpty && err == nil}
 	if err != nil {
 		source.Obstacle = err.Error()
 	}

@@ -74,10 +74,19 @@ func (r *Restore) Propose(ctx context.Context) (*task.Proposal, error) {
 	if r.isEmpty && r.Checkpoint.Time.Before(r.Window.Until) && len(p.Refusals) == 0 {
 		p.Refusals = append(p.Refusals, "this checkpoint has no records: choose another one with spec.time (--time)")
 	}
+	hadStalled := false
+	if r.Time.IsZero() && !r.IsOrigin {
+		if hadStalled, err = r.HadStalled(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if hadStalled {
+		p.Notes = append(p.Notes, "The backup HAD STALLED: the cluster kept running after this checkpoint, and its later records are not restored")
+	}
 	text := p.Describe(format.Stamp(r.Checkpoint.Time), r.Window.String())
 	return &task.Proposal{
 		Checkpoint: r.Checkpoint.Time, Text: text, Refusals: p.Refusals, IsEmpty: r.isEmpty && r.Time.IsZero(), Owner: r.Checkpoint.Owner, Lacks: p.Lacks(),
-		Held: p.Held, DefaultRetention: p.DefaultRetention(), Suspended: p.Suspended, Undo: p.Undo(),
+		Held: p.Held, DefaultRetention: p.DefaultRetention(), Suspended: p.Suspended, Undo: p.Undo(), HadStalled: hadStalled,
 	}, nil
 }
 

@@ -21,6 +21,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/store"
+	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/testenv/child"
 	"koperator.dev/koperator/internal/testenv/freeport"
 )
@@ -35,13 +36,7 @@ var benchPartitions = flag.Int("partitions", 12, "the partitions of the benchmar
 // BenchmarkRealKafka backs up 2 GiB from one broker over TLS, and restores them into another.
 func BenchmarkRealKafka(b *testing.B) {
 	source := startReal(b, b.TempDir(), 1, 1)
-	source.createTopic("bench", int32(*benchPartitions), 1)
-	producer, value := source.producer(kgo.ProducerBatchCompression(kgo.NoCompression())), make([]byte, benchRecordSize)
-	_, _ = rand.Read(value)
-	for i := range int32(benchRecords) {
-		producer.Produce(b.Context(), &kgo.Record{Topic: "bench", Partition: i / 512 % int32(*benchPartitions), Value: value}, nil)
-	}
-	source.must(producer.Flush(b.Context()))
+	source.fillTopic("bench")
 	source.consumeAll() // warms the broker up
 	for _, destination := range []string{"Volume", "S3"} {
 		b.Run(destination, func(b *testing.B) {
@@ -68,6 +63,65 @@ func BenchmarkRealKafka(b *testing.B) {
 		source.measureBackup(b)
 		b.ReportMetric(0, "ns/op")
 	})
+}
+
+// BenchmarkVerification compares how fast a worker copies a backlog of 2 GiB, with and without a verification of the 2 GiB before it.
+// That is a first verification, which reads as fast as it may. The order alternates, and the fastest copy of each kind counts.
+func BenchmarkVerification(b *testing.B) {
+	source := startReal(b, b.TempDir(), 1, 1)
+	source.fillTopic("bench")
+	source.fillTopic("backlog")
+	fastest := map[bool]time.Duration{true: time.Hour, false: time.Hour}
+	for _, verifies := range []bool{false, true, true, false, false, true} {
+		b.Run(fmt.Sprint("verifies=", verifies), func(b *testing.B) {
+			source.TB = b
+			source.useS3()
+			took := source.copyBacklog(verifies)
+			fastest[verifies] = min(fastest[verifies], took)
+			b.ReportMetric(benchRecords*benchRecordSize/took.Seconds()/(1<<20), "backup-MiB/s")
+			b.ReportMetric(0, "ns/op")
+		})
+	}
+	b.Run("Ratio", func(b *testing.B) {
+		b.ReportMetric(fastest[false].Seconds()/fastest[true].Seconds(), "verified/unverified")
+		b.ReportMetric(0, "ns/op")
+	})
+}
+
+// copyBacklog backs up one topic, and then times the other one.
+func (s *site) copyBacklog(verifies bool) time.Duration {
+	copyUntil := func(topics int) (w workers) {
+		w = s.startWorkers(1)
+		s.eventually("a checkpoint", func() bool { return w.last().Backup != nil && w.last().Backup.Topics == topics })
+		return w
+	}
+	s.verification = task.Verification{}
+	s.topics.Include = []v1beta1.TopicGlob{"bench"}
+	copyUntil(1).kill()
+	if verifies {
+		s.verification.Every = 84 * time.Hour // the default
+	}
+	s.topics.Include = []v1beta1.TopicGlob{"bench", "backlog"}
+	begin := time.Now()
+	w := copyUntil(2)
+	took := time.Since(begin)
+	if verifies {
+		s.waitHealth(w, "the verification", func(h task.Health) bool { return !h.Verified.IsZero() })
+	}
+	w.kill()
+	return took
+}
+
+// fillTopic creates a topic with 2 GiB.
+func (s *site) fillTopic(topic string) {
+	s.createTopic(topic, int32(*benchPartitions), 1)
+	producer := s.producer(kgo.ProducerBatchCompression(kgo.NoCompression()))
+	value := make([]byte, benchRecordSize)
+	_, _ = rand.Read(value)
+	for i := range int32(benchRecords) {
+		producer.Produce(s.Context(), &kgo.Record{Topic: topic, Partition: i / 512 % int32(*benchPartitions), Value: value}, nil)
+	}
+	s.must(producer.Flush(s.Context()))
 }
 
 func (s *site) measureBackup(b *testing.B) {

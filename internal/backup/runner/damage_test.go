@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -225,5 +226,52 @@ func TestThePlanNamesARecreatedTopic(t *testing.T) {
 	source := s.succeed(task.Task{Kind: task.Inspect, Restore: task.Restore{Exclude: []string{"typo"}}}).Source
 	if !source.Checkpoint.Equal(p.Checkpoint) || source.Owner != p.Owner || !strings.Contains(source.Obstacle, "no topic typo") {
 		t.Errorf("the source is %+v", source)
+	}
+}
+
+func TestWhatATaskFindsIsHealed(t *testing.T) {
+	t.Parallel()
+	d := newDamaged(t, 1)
+	d.kill()
+	d.flipBits()
+	key := format.ObjectsDir + filepath.Base(d.objects[0])
+	if got := d.run(task.Task{Kind: task.Verify}).Damaged; !slices.Contains(got, key) {
+		t.Errorf("a verification reports %q, want %s", got, key)
+	}
+	request := task.Restore{ID: "r1", Topic: "orders", Into: "probe"}
+	d.succeed(task.Task{Kind: task.Prepare, Restore: request})
+	d.suspects = d.suspects.With("r1", d.run(task.Task{Kind: task.Produce, Restore: request}).Damaged)
+	if len(d.suspects) != 1 || d.suspects[0].File != key {
+		t.Fatalf("a restore reports %v, want %s", d.suspects, key)
+	}
+	d.verification = task.Verification{Every: time.Hour}
+	d.workers = d.startWorkers(1)
+	d.requireHealed(`data/\S+ is corrupted`)
+}
+
+func TestThePlanSeesAStall(t *testing.T) {
+	t.Parallel()
+	s, _ := startLife(t, t.TempDir(), 5000)
+	s.backUp(5)
+	latest := s.checkpoint(time.Time{}).Time
+	objects, _ := filepath.Glob(filepath.Join(s.volume, "data", "*"))
+	object, err := os.ReadFile(objects[0])
+	s.must(err)
+	hadStalled := func(objectAfter time.Duration, asked time.Time) bool {
+		s.must(os.WriteFile(filepath.Join(s.volume, format.ObjectKey(latest.Add(objectAfter), 0)), object, 0o600))
+		p := s.succeed(task.Task{Kind: task.Plan, Restore: task.Restore{Time: asked}}).Proposal
+		if p.HadStalled != strings.Contains(p.Text, "HAD STALLED") {
+			t.Errorf("the plan is %+v", p)
+		}
+		return p.HadStalled
+	}
+	if hadStalled(time.Minute, time.Time{}) {
+		t.Error("the last upload before a disaster counts as a stall")
+	}
+	if !hadStalled(3*time.Minute, time.Time{}) {
+		t.Error("uploads without checkpoints do not count as a stall")
+	}
+	if hadStalled(3*time.Minute, latest) {
+		t.Error("a chosen time counts as a stall")
 	}
 }

@@ -70,8 +70,10 @@ func (r *Runner) Run(ctx context.Context) error {
 		r.report(result)
 		return nil
 	}
-	failure := task.Report{Message: "failed", Problem: err.Error()}
+	failure := task.Report{Message: "failed", Problem: err.Error(), Damaged: result.Damaged}
 	switch {
+	case archive.IsLost(err):
+		failure.Damaged = []string{archive.DamagedKey(err)}
 	case errors.Is(err, restore.ErrRefused):
 		failure.Reason = task.ReasonRefused
 	case errors.Is(err, archive.ErrEmpty):

@@ -19,7 +19,7 @@ func (r *Runner) verify(ctx context.Context, destination store.Reader) (task.Rep
 	if err != nil {
 		return task.Report{}, err
 	}
-	var summaries []string
+	var summaries, damaged []string
 	var damage error
 	for _, h := range histories {
 		v, err := h.Verify(ctx, r.progress("verified"))
@@ -35,11 +35,12 @@ func (r *Runner) verify(ctx context.Context, destination store.Reader) (task.Rep
 		}
 		summaries = append(summaries, summary)
 		damage = errors.Join(damage, damageOf(v, summary))
+		damaged = v.Damaged[:min(len(v.Damaged), task.MostSuspects)] // workers check only the newest history
 	}
 	if len(summaries) == 0 {
 		return task.Report{}, archive.ErrEmpty
 	}
-	return task.Report{Message: "The backup is intact: " + strings.Join(summaries, "; ") + "."}, damage
+	return task.Report{Message: "The backup is intact: " + strings.Join(summaries, "; ") + ".", Damaged: damaged}, damage
 }
 
 func damageOf(v archive.Verdict, summary string) error {

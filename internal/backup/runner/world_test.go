@@ -37,6 +37,8 @@ type site struct {
 	keep                time.Time
 	historyRetention    time.Duration
 	verification        task.Verification
+	suspects            task.Suspects
+	topics              task.Selection
 	clock               clock.Clock
 }
 
@@ -125,6 +127,7 @@ func (s *site) copyTask(index, count int) task.Task {
 	return task.Task{Kind: task.Copy, Worker: task.Worker{
 		Namespace: "kafka", Name: "orders", Index: index, Count: count, Interval: s.interval,
 		Retention: cmp.Or(s.retention, 24*time.Hour), Keep: s.keep, HistoryRetention: s.historyRetention, Verification: s.verification,
+		Suspects: s.suspects, Topics: s.topics,
 	}}
 }
 

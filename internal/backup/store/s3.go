@@ -187,6 +187,9 @@ func (s *S3) Read(ctx context.Context, key string, position, size int64) ([]byte
 	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
 		return nil, fmt.Errorf("%s is %w", key, ErrNotFound)
 	}
+	if minio.ToErrorResponse(err).Code == "InvalidObjectState" {
+		return nil, fmt.Errorf("%s is %w: restore it in S3, and keep lifecycle rules from archiving the backup", key, ErrArchived)
+	}
 	if minio.ToErrorResponse(err).StatusCode == http.StatusRequestedRangeNotSatisfiable {
 		return nil, errShorter(key)
 	}

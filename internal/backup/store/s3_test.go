@@ -149,3 +149,9 @@ func TestPartsReadAsOneFile(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAnArchivedFileIsNeitherLostNorDenied(t *testing.T) {
+	if _, err := refusing(t, http.StatusForbidden, "InvalidObjectState").Read(t.Context(), "data/a", 0, 3); !errors.Is(err, ErrArchived) {
+		t.Errorf("got %v", err)
+	}
+}

@@ -11,6 +11,9 @@ import (
 // ErrNotFound means that a file does not exist.
 var ErrNotFound = errors.New("missing")
 
+// ErrArchived means that a file's storage class keeps it from being read.
+var ErrArchived = errors.New("in an archive storage class")
+
 // PageSize is what S3 lists in one request.
 const PageSize = 1000
 

@@ -16,6 +16,8 @@ type Report struct {
 	// Problem is what fails at the moment, and Reason its kind.
 	Problem string `json:"error,omitempty"`
 	Reason  string `json:"reason,omitempty"`
+	// Damaged has the keys of the corrupted files that a task has failed on, or format.ObjectsDir if a file is missing.
+	Damaged []string `json:"damaged,omitempty"`
 	// Progress is set while a task copies records.
 	Progress *Progress `json:"progress,omitempty"`
 	// Backup is set by a KafkaBackup's first worker.
@@ -91,6 +93,8 @@ type Health struct {
 	// Verifying is when the running verification began, and Verified when the last one ended.
 	Verifying time.Time `json:"verifying,omitzero"`
 	Verified  time.Time `json:"verified,omitzero"`
+	// Archived counts the files that the latest verification could not read because of their storage class.
+	Archived int `json:"archived,omitempty"`
 }
 
 // History is the window and the size of an earlier history.
@@ -109,6 +113,8 @@ type Source struct {
 	Owner      format.Owner `json:"owner"`
 	// Obstacle is why that restore would wait for a user.
 	Obstacle string `json:"obstacle,omitempty"`
+	// IsEmpty means that no checkpoint has a record.
+	IsEmpty bool `json:"empty,omitempty"`
 }
 
 // Proposal is the plan of a restore.
@@ -122,6 +128,8 @@ type Proposal struct {
 	Lacks string       `json:"lacks,omitempty"`
 	// IsEmpty means that no checkpoint has a record.
 	IsEmpty bool `json:"empty,omitempty"`
+	// HadStalled means that workers still copied records long after the latest checkpoint. It is not set if a time was asked for.
+	HadStalled bool `json:"stalled,omitempty"`
 	// Held has the retention.ms that each held topic gets upon release, or an empty one for the cluster's default.
 	Held map[string]string `json:"held,omitempty"`
 	// DefaultRetention is that default.

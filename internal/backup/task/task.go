@@ -69,12 +69,14 @@ type Worker struct {
 	// HistoryRetention is how long an earlier history is kept after its last checkpoint, or zero for no limit.
 	HistoryRetention time.Duration `json:",omitempty"`
 	Verification     Verification  `json:",omitzero"`
+	// Suspects are files to check at once.
+	Suspects Suspects `json:",omitempty"`
 }
 
-// Verification is zero if the backup is not read regularly. MaxRate is in bytes per second.
+// Verification is zero for a worker that verifies nothing. MaxRate is in bytes per second, or zero for no limit.
 type Verification struct {
 	Every   time.Duration
-	MaxRate int64
+	MaxRate int64 `json:",omitempty"`
 }
 
 // Restore says what to restore.

@@ -1,4 +1,4 @@
-// Package taskpod places the Pod of a task that mounts a backup's PVC.
+// Package taskpod places the Pod of a task that mounts a backup's PVC, and passes on the damage that a task has found.
 package taskpod
 
 import (

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -48,6 +49,7 @@ func (s *session) cut(ctx context.Context) (_ *format.Checkpoint, err error) {
 		return nil, err
 	}
 	c := &format.Checkpoint{Version: format.Version, Owner: s.owner, Since: s.since, CAs: s.CAs(), MetadataOffset: s.readMetadataOffset(ctx)}
+	c.IntervalSeconds = int(math.Ceil(s.Interval.Seconds()))
 	// Groups are read before the partitions' ends, so that none is ahead of its records.
 	if c.Groups, err = s.readGroups(ctx); err != nil {
 		return nil, err

@@ -32,8 +32,8 @@ type inspector struct {
 	pause               time.Duration
 	// health is what was last reported, or nil.
 	health *task.Health
-	// nextRead paces the verification.
-	nextRead time.Time
+	// nextRead paces the verification, and nextFresh is when it reads new files again.
+	nextRead, nextFresh time.Time
 }
 
 func newInspector(s *session) *inspector {
@@ -52,7 +52,7 @@ func (i *inspector) isDue(latest *format.Checkpoint) bool {
 	if latest.Time.IsZero() {
 		return false
 	}
-	return i.isSurveyDue() || i.isVerificationDue() || i.hasHealed(latest)
+	return i.hasNewSuspects() || i.isSurveyDue() || i.isVerificationDue() || i.hasHealed(latest)
 }
 
 func (i *inspector) isSurveyDue() bool { return !i.Clock.Now().Before(i.surveyed.Add(i.pause)) }
@@ -86,12 +86,14 @@ func (i *inspector) work(ctx context.Context, own store.Store, latest func() *fo
 	a := archive.Archive{Reader: own, Since: i.since}
 	var err error
 	switch {
+	case i.hasNewSuspects():
+		err = i.checkSuspects(ctx, a)
 	case i.isSurveyDue():
 		err = i.survey(ctx, own, latest)
 	case i.hasHealed(latest()):
 		err = i.assess(ctx, a, latest())
 	default:
-		err = i.verify(ctx, a)
+		err = i.verify(ctx, a, latest)
 	}
 	return errors.Join(err, i.save(ctx, own))
 }
@@ -105,7 +107,7 @@ func (i *inspector) survey(ctx context.Context, own store.Store, latest func() *
 	if err != nil {
 		return err
 	}
-	result, err := i.surveyor.Survey(ctx, own, target, i.found.Corrupt, now)
+	result, err := i.surveyor.Survey(ctx, own, target, damage.Spoiled(i.found), now)
 	if err != nil {
 		return err
 	}
@@ -119,6 +121,7 @@ func (i *inspector) survey(ctx context.Context, own store.Store, latest func() *
 		i.found.Found = now.UTC()
 	}
 	i.found.Holes = result.Holes
+	i.found = damage.LimitNames(i.found, target.Progress.LastObject)
 	if err := i.assess(ctx, a, latest()); err != nil {
 		return err
 	}
@@ -160,6 +163,7 @@ func (i *inspector) assess(ctx context.Context, a archive.Archive, latest *forma
 func (i *inspector) report(health task.Health) {
 	v := i.found.Verification
 	health.Verified = v.Ended
+	health.Archived = max(v.Archived, v.ArchivedBefore)
 	health.Verifying = time.Time{}
 	if v.IsRunning() {
 		health.Verifying = v.Began
@@ -187,19 +191,18 @@ func (i *inspector) save(ctx context.Context, own store.Store) error {
 	return nil
 }
 
-// mostCorrupt bounds the findings. The partitions of the files that they forget were already copied again.
-const mostCorrupt = 200
-
 // note takes over the state of a file, and asks for a survey if it has changed. A file that is still corrupted moves to the end.
 func (i *inspector) note(file archive.Inspection) {
+	if file.IsArchived {
+		return
+	}
 	isKnown := func(c format.CorruptFile) bool { return c.Key == file.Key }
 	wasCorrupt, isCorrupt := slices.ContainsFunc(i.found.Corrupt, isKnown), file.Corrupt != nil
 	if wasCorrupt {
 		i.found.Corrupt = slices.DeleteFunc(slices.Clone(i.found.Corrupt), isKnown)
 	}
 	if isCorrupt {
-		kept := i.found.Corrupt[max(0, len(i.found.Corrupt)+1-mostCorrupt):]
-		i.found.Corrupt = append(slices.Clip(kept), *file.Corrupt)
+		i.found.Corrupt = append(slices.Clip(i.found.Corrupt), *file.Corrupt)
 	}
 	if isCorrupt && !wasCorrupt {
 		i.found.Found = i.Clock.Now().UTC()
@@ -223,7 +226,31 @@ func (i *inspector) recheck(ctx context.Context, a archive.Archive) error {
 			return err
 		}
 		i.note(inspection)
+		// The files without a name may have been repaired too, which only a verification shows.
+		isRepaired := inspection.Corrupt == nil && !inspection.IsArchived
+		if isRepaired && !i.found.Unnamed.IsZero() {
+			i.beginPass()
+		}
 	}
+	return nil
+}
+
+func (i *inspector) hasNewSuspects() bool {
+	return len(i.Suspects) > 0 && i.Suspects.ID() != i.found.Suspects
+}
+
+// checkSuspects reads the files that a restore has failed on. A restore stops at the first one, so all others are verified next.
+func (i *inspector) checkSuspects(ctx context.Context, a archive.Archive) error {
+	for _, suspect := range i.Suspects {
+		inspection, err := a.Reinspect(ctx, suspect.File)
+		if err != nil {
+			return err
+		}
+		i.note(inspection)
+	}
+	i.found.Suspects = i.Suspects.ID()
+	i.beginPass()
+	i.found.Verification.IsUrgent = true
 	return nil
 }
 

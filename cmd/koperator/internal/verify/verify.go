@@ -78,7 +78,8 @@ func (v Verification) follow(ctx context.Context, pod *corev1.Pod) error {
 		case err != nil:
 			return true, err
 		case task.PhaseOf(pod) == corev1.PodFailed:
-			return true, errors.New(task.FailureOf(pod, report))
+			found := taskpod.Damage{Namespace: v.Namespace, Destination: v.Destination, By: pod.Name, Files: report.Damaged}
+			return true, errors.Join(errors.New(task.FailureOf(pod, report)), found.Report(ctx, v.Client))
 		case task.PhaseOf(pod) == corev1.PodSucceeded:
 			v.Say("%s", report.Message)
 			return true, nil

@@ -44,12 +44,13 @@ func retention(b *v1beta1.KafkaBackup) time.Duration {
 
 const day = 24 * time.Hour
 
+// verification by default fits two passes into the life of a file, so that a whole one reads it before it expires.
 func verification(b *v1beta1.KafkaBackup) task.Verification {
-	spec := b.Spec.Verification
-	if spec == nil {
-		return task.Verification{}
+	v := task.Verification{Every: min(retention(b)/2, 30*day)}
+	spec := cmp.Or(b.Spec.Verification, &v1beta1.BackupVerification{})
+	if spec.EveryDays > 0 {
+		v.Every = time.Duration(spec.EveryDays) * day
 	}
-	v := task.Verification{Every: time.Duration(cmp.Or(spec.EveryDays, 30)) * day, MaxRate: 20 << 20}
 	if spec.MaxByteRate != nil {
 		v.MaxRate = spec.MaxByteRate.Value()
 	}
@@ -135,6 +136,7 @@ func Deployment(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster, index int, ima
 		t.Worker.Keep = keep
 		t.Worker.HistoryRetention = time.Duration(b.Spec.EarlierHistoryRetentionDays) * day
 		t.Worker.Verification = verification(b)
+		t.Worker.Suspects = task.SuspectsOf(b)
 	}
 	pod, err := t.Pod("", "", task.Options{Image: image, KafkaSecret: Name(b) + "-kafka", Template: b.Spec.PodTemplate, Cluster: kc, Namespace: namespace})
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/podtemplate"
 	"koperator.dev/koperator/internal/testenv/golden"
 )
@@ -110,5 +111,19 @@ func TestObjects(t *testing.T) {
 			t.Fatal(err)
 		}
 		golden.Compare(t, "testdata/"+name+".yaml", string(text))
+	}
+}
+
+func TestVerificationIsAlwaysOn(t *testing.T) {
+	for spec, want := range map[string]task.Verification{
+		"":                   {Every: 84 * time.Hour},
+		"retentionDays: 1":   {Every: 12 * time.Hour},
+		"retentionDays: 366": {Every: 30 * day},
+		"verification: {}":   {Every: 84 * time.Hour},
+		"verification: {everyDays: 30, maxByteRate: 20Mi}": {Every: 30 * day, MaxRate: 20 << 20},
+	} {
+		if got := verification(backupWith(t, spec)); got != want {
+			t.Errorf("with %q, got %+v, want %+v", spec, got, want)
+		}
 	}
 }

@@ -29,6 +29,8 @@ const (
 	ReasonGap             = "Gap"
 	ReasonOffline         = "PartitionOffline"
 	ReasonDamaged         = "Damaged"
+	ReasonVerifying       = "Verifying"
+	ReasonArchived        = "Archived"
 )
 
 // Facts are what a pass has found.
@@ -51,8 +53,7 @@ type Worker struct {
 	Unreadable string
 }
 
-// stallLimit allows for a rolling restart, and for a worker that moves to another node.
-func stallLimit(b *v1beta1.KafkaBackup) time.Duration { return 2*time.Minute + 3*interval(b) }
+func stallLimit(b *v1beta1.KafkaBackup) time.Duration { return format.StallLimit(interval(b)) }
 
 // firstCopyLimit is when a first copy counts as stalled, so that one that never ends raises an alert.
 const firstCopyLimit = 24 * time.Hour
@@ -78,8 +79,8 @@ func Status(b *v1beta1.KafkaBackup, f Facts, now time.Time) v1beta1.KafkaBackupS
 		if h := state.Health; h != nil {
 			status.LastDamage = timeOf(h.Found)
 			status.LastVerified = timeOf(h.Verified)
-			isIntact, reason, message := intactness(b, h, now)
-			conditions.Set(v1beta1.ConditionIntact, reconcile.StatusOf(isIntact), reason, message)
+			intact, reason, message := intactness(b, h, now)
+			conditions.Set(v1beta1.ConditionIntact, intact, reason, message)
 		} else if state.Until.IsZero() {
 			status.LastDamage = nil
 			meta.RemoveStatusCondition(&status.Conditions, v1beta1.ConditionIntact)
@@ -117,7 +118,7 @@ func remarkOn(b *v1beta1.KafkaBackup, status v1beta1.KafkaBackupStatus, pin Pin,
 	if !pin.Time.IsZero() && now.Sub(pin.Time) > retention(b) {
 		return fmt.Sprintf("nothing from %s on expires until the KafkaRestore %s ends: finish or delete it", format.Stamp(pin.Time), pin.Restore)
 	}
-	return cmp.Or(lateness(b, state.Health, now), remarkOnHistories(b, status.EarlierHistories))
+	return cmp.Or(unread(state.Health), lateness(b, state.Health, now), remarkOnHistories(b, status.EarlierHistories))
 }
 
 func remarkOnHistories(b *v1beta1.KafkaBackup, histories []v1beta1.BackupHistory) string {
@@ -139,25 +140,38 @@ func SizeOf(histories []v1beta1.BackupHistory) (size int64) {
 	return size
 }
 
-func intactness(b *v1beta1.KafkaBackup, h *task.Health, now time.Time) (isIntact bool, reason, message string) {
+// intactness is True only once every file has been read.
+func intactness(b *v1beta1.KafkaBackup, h *task.Health, now time.Time) (_ metav1.ConditionStatus, reason, message string) {
 	switch {
 	case h.Damage != "":
-		return false, ReasonDamaged, h.Damage
-	case b.Spec.Verification == nil:
-		return true, v1beta1.ConditionIntact, "no file is missing. To find corrupted ones too, set spec.verification"
+		return metav1.ConditionFalse, ReasonDamaged, h.Damage
+	case h.Archived > 0:
+		return metav1.ConditionUnknown, ReasonArchived, unread(h)
 	case h.Verified.IsZero():
-		return true, v1beta1.ConditionIntact, cmp.Or(lateness(b, h, now), "no file is missing, and the first verification is running")
+		return metav1.ConditionUnknown, ReasonVerifying, cmp.Or(lateness(b, h, now), "no file is missing, and the first verification is running")
 	}
-	return true, v1beta1.ConditionIntact, cmp.Or(lateness(b, h, now), "no file is missing, and the last verification ended at "+format.Stamp(h.Verified))
+	return metav1.ConditionTrue, v1beta1.ConditionIntact, cmp.Or(lateness(b, h, now), "no file is missing, and the last verification ended at "+format.Stamp(h.Verified))
+}
+
+// unread is empty unless a verification has met archived files.
+func unread(h *task.Health) string {
+	if h == nil || h.Archived == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d files are in an archive storage class, so they are not verified, and a restore cannot read them: move them back, and remove the bucket's rule that archives them", h.Archived)
 }
 
 // lateness is empty while a verification keeps to its period.
 func lateness(b *v1beta1.KafkaBackup, h *task.Health, now time.Time) string {
-	isRunning := h != nil && !h.Verifying.IsZero() && b.Spec.Verification != nil
+	isRunning := h != nil && !h.Verifying.IsZero()
 	if !isRunning || now.Sub(h.Verifying) <= verification(b).Every {
 		return ""
 	}
-	return "the verification that began at " + format.Stamp(h.Verifying) + " is overdue: raise spec.verification.maxByteRate or everyDays"
+	advice := "give the first worker more CPU in spec.podTemplate, add workers if the lag is high, or raise spec.verification.everyDays"
+	if verification(b).MaxRate > 0 {
+		advice = "raise spec.verification.maxByteRate or everyDays"
+	}
+	return "the verification that began at " + format.Stamp(h.Verifying) + " is overdue: " + advice
 }
 
 // maxHistories is the limit in the CRD's schema.

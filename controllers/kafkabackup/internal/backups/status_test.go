@@ -90,12 +90,13 @@ func TestContinuous(t *testing.T) {
 }
 
 func TestIntact(t *testing.T) {
-	verified := &v1beta1.KafkaBackup{Spec: v1beta1.KafkaBackupSpec{Verification: &v1beta1.BackupVerification{}}}
+	verified := &v1beta1.KafkaBackup{}
 	for want, health := range map[string]task.Health{
 		"False Damaged: a-0 is lost": {Damage: "a-0 is lost"},
-		"True Intact: no file is missing, and the first verification is running":                   {Verifying: now.Add(-30 * day)},
+		"Unknown Verifying: no file is missing, and the first verification is running":             {Verifying: now.Add(-3 * day)},
+		"Unknown Archived: 2 files are in an archive storage class":                                {Verified: now, Archived: 2},
 		"True Intact: no file is missing, and the last verification ended at 2027-03-01T14:00:00Z": {Verified: now},
-		"True Intact: the verification that began at 2027-01-29T14:00:00Z is overdue":              {Verifying: now.Add(-31 * day)},
+		"True Intact: the verification that began at 2027-02-25T14:00:00Z is overdue":              {Verifying: now.Add(-4 * day), Verified: now.Add(-5 * day)},
 	} {
 		verified.Status = Status(verified, reporting(task.BackupState{Until: now, Health: &health}), now)
 		requireCondition(t, verified.Status, v1beta1.ConditionIntact, want)

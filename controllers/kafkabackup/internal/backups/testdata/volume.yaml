@@ -95,7 +95,7 @@
         containers:
         - args:
           - backup
-          - '{"Kind":"Copy","Destination":{"volume":{"claimName":"backup"}},"Worker":{"Namespace":"kafka","Name":"nightly","Index":0,"Count":1,"Topics":{},"Interval":30000000000,"Retention":604800000000000}}'
+          - '{"Kind":"Copy","Destination":{"volume":{"claimName":"backup"}},"Worker":{"Namespace":"kafka","Name":"nightly","Index":0,"Count":1,"Topics":{},"Interval":30000000000,"Retention":604800000000000,"Verification":{"Every":302400000000000}}}'
           image: broker-manager:test
           imagePullPolicy: IfNotPresent
           name: backup

@@ -11,9 +11,10 @@ import (
 //
 // BackupVerification defines how often and how fast a backup is read.
 type BackupVerificationApplyConfiguration struct {
-	// Days from the start of one verification to the next. The reads are spread over that time. Defaults to 30.
+	// Days from the start of one verification to the next. The reads are spread over that time. Defaults to half
+	// of retentionDays, so that no file expires unread, and to at most 30.
 	EveryDays *int32 `json:"everyDays,omitempty"`
-	// The most bytes per second to read from the destination. Defaults to 20Mi, which covers 49 TiB in 30 days.
+	// The most bytes per second to read from the destination. By default, only a copy that is behind slows the reads.
 	MaxByteRate *resource.Quantity `json:"maxByteRate,omitempty"`
 }
 

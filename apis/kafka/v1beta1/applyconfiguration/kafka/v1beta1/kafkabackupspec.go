@@ -27,8 +27,8 @@ type KafkaBackupSpecApplyConfiguration struct {
 	// After a restore, deletes each earlier history this many days after its last checkpoint, but not before the current
 	// history is retentionDays old and intact. By default, earlier histories are kept.
 	EarlierHistoryRetentionDays *int32 `json:"earlierHistoryRetentionDays,omitempty"`
-	// Regularly reads the whole backup, and verifies every checksum. `{}` enables it. Without it, the backup finds missing
-	// files, but not corrupted ones.
+	// Adjusts the verification, which is always on. It checks every checksum of new files within minutes, and of all
+	// files regularly.
 	Verification *BackupVerificationApplyConfiguration `json:"verification,omitempty"`
 	// Seconds between checkpoints, which are the times that can be restored. Defaults to 30.
 	IntervalSeconds *int32 `json:"intervalSeconds,omitempty"`

@@ -28,7 +28,7 @@ type KafkaBackupStatusApplyConfiguration struct {
 	LastGap *v1.Time `json:"lastGap,omitempty"`
 	// When the latest damage in the recoverable window was found.
 	LastDamage *v1.Time `json:"lastDamage,omitempty"`
-	// When spec.verification last finished reading the whole backup.
+	// When the verification last finished reading the whole backup.
 	LastVerified *v1.Time `json:"lastVerified,omitempty"`
 	// Time of the restore that filled the cluster. It is set until the first checkpoint, because another disaster would
 	// lose the records written since.
@@ -37,7 +37,7 @@ type KafkaBackupStatusApplyConfiguration struct {
 	// and expire only with spec.earlierHistoryRetentionDays.
 	EarlierHistories []BackupHistoryApplyConfiguration `json:"earlierHistories,omitempty"`
 	// Ready is True while checkpoints are written. Continuous is False if the recoverable window has a gap, and Intact if
-	// it has a missing or corrupted file.
+	// it has a missing or corrupted file. Intact is Unknown until every file has been read once.
 	Conditions []metav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 

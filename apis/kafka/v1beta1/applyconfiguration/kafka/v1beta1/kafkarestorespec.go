@@ -28,7 +28,8 @@ type KafkaRestoreSpecApplyConfiguration struct {
 	// because a mistyped prefix looks the same.
 	AllowEmpty *bool `json:"allowEmpty,omitempty"`
 	// Waits for approvedPlan if the checkpoint is older than this, for example because the backup had been failing
-	// before the disaster. By default, any age is accepted.
+	// before the disaster. By default, a restore without a time waits if the checkpoint is older than an hour, or if the
+	// backup shows that it had stalled.
 	MaxCheckpointAgeMinutes *int32 `json:"maxCheckpointAgeMinutes,omitempty"`
 	// Makes a whole cluster's restore a one-time request, as a topic's always is. It then admits clients until its plan
 	// is approved, fails if the cluster has records, and does not run again if the cluster loses its data.
