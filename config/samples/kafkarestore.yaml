@@ -6,6 +6,5 @@ metadata:
 spec:
   clusterRef: {name: orders}
   from: {backupName: orders}
-  maxCheckpointAgeMinutes: 120 # an older checkpoint waits for your approval
   # Only for the first deployment, which has no backup yet:
   # allowEmpty: true

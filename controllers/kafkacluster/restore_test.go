@@ -8,6 +8,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/brokerconfig"
+	"koperator.dev/koperator/internal/cluster"
 )
 
 func TestAllowAllAfterAnEmptyStart(t *testing.T) {
@@ -34,6 +35,33 @@ func TestAllowAllAfterAnEmptyStart(t *testing.T) {
 	startOver("second")
 	if w.EverybodyMayWrite() {
 		t.Error("clients are admitted before the restore has checked the cluster")
+	}
+}
+
+func TestAllowAllWaitsForTheBackupCheck(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.Started()
+	backup := &v1beta1.KafkaBackup{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "nightly"}}
+	backup.Spec.ClusterRef.Name = "orders"
+	backup.Spec.Destination.S3 = &v1beta1.S3Destination{Bucket: "backups"}
+	w.Must(w.Client.Create(w, backup))
+	annotate := func(key, value string) {
+		kc := w.Cluster("orders")
+		metav1.SetMetaDataAnnotation(&kc.ObjectMeta, key, value)
+		w.Must(w.Client.Update(w, kc))
+		w.PassUntilIdle("orders")
+	}
+	w.Edit("orders", func(s *v1beta1.KafkaClusterSpec) { s.Authorization = &v1beta1.Authorization{AllowAll: true} })
+	incarnation := cluster.Incarnation(w.Cluster("orders"))
+	annotate(v1beta1.AnnotationBackupCheck, cluster.BackupCheck{Of: incarnation, Backup: "nightly", Why: "it has records"}.String())
+	message := w.Cluster("orders").Status.Summary.Message
+	if w.EverybodyMayWrite() || message != cluster.HeldByBackup(w.Cluster("orders")) {
+		t.Errorf("clients are admitted, or MESSAGE is %q", message)
+	}
+	annotate(v1beta1.AnnotationAcceptEmptyStart, incarnation)
+	if !w.EverybodyMayWrite() || w.Condition("orders", v1beta1.ConditionReady).Status != metav1.ConditionTrue {
+		t.Error("clients still wait")
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 )
 
-const earlier = "2027-03-01T12:00:00Z"
+const earlier = "2127-03-01T12:00:00Z"
 
 func setTime(spec *v1beta1.KafkaRestoreSpec) { spec.Time = earlier }
 func exclude(spec *v1beta1.KafkaRestoreSpec) { spec.ExcludeTopics = []v1beta1.RestoredTopic{"audit"} }
@@ -65,7 +65,7 @@ func TestAnAdvisedEditPlansAgainWhileClientsStayOut(t *testing.T) {
 				w.proposal.Checkpoint = checkpoint.Add(-time.Hour)
 				w.settle(w.retryProducer)
 				w.requireRan(c.tasks...)
-				w.requireStatus(succeeded, "at 2027-03-01T13:04:31Z")
+				w.requireStatus(succeeded, "at 2127-03-01T13:04:31Z")
 			})
 		})
 	}

@@ -47,7 +47,13 @@ func (r *Reconciler) Controller() pass.Controller {
 	return pass.Controller{Name: "kafkarestore", Reconciler: r, Watches: []pass.Watch{
 		{Object: &v1beta1.KafkaRestore{}, Requests: pass.Requests(itsCluster).If(restoreMatters)},
 		{Object: &v1beta1.KafkaCluster{}, Requests: pass.Requests(pass.Itself).If(pass.SpecChanged)},
+		{Object: &v1beta1.KafkaBackup{}, Requests: pass.Requests(backedUpCluster).If(pass.SpecChanged)},
 	}}
+}
+
+func backedUpCluster(_ context.Context, old, obj client.Object) []reconcile.Request {
+	b := pass.Latest(old, obj).(*v1beta1.KafkaBackup)
+	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: b.Namespace, Name: b.Spec.ClusterRef.Name}}}
 }
 
 func itsCluster(_ context.Context, old, obj client.Object) []reconcile.Request {
@@ -102,15 +108,17 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		return s.Result(errors.Join(s.reportAll(ctx, restores.ReasonClusterNotFound, message), s.releaseFinalizers(ctx, nil)))
 	}
 	err = s.journal.load(ctx)
+	// This needs no journal, and a failure must stop no restore.
+	checkErr := s.checkBackups(ctx)
 	isUnused := len(s.restores) == 0 && !s.isAnnotated() && s.journal.IsEmpty()
 	isRefused := apierrors.IsForbidden(err) || errors.Is(err, errNoJournal)
 	if isUnused && isRefused {
-		return reconcile.Result{}, nil
+		return s.Result(errors.Join(checkErr, s.pruneChecks(ctx)))
 	}
 	if err != nil {
-		return s.Result(errors.Join(err, s.reportAll(ctx, restores.ReasonError, err.Error())))
+		return s.Result(errors.Join(err, checkErr, s.reportAll(ctx, restores.ReasonError, err.Error())))
 	}
-	return s.Result(s.run(ctx))
+	return s.Result(errors.Join(checkErr, s.run(ctx)))
 }
 
 func (r *Reconciler) observe(ctx context.Context, name types.NamespacedName) (*scope, error) {
@@ -198,6 +206,14 @@ func (s *scope) advanceEach(ctx context.Context) (failures error) {
 		s.poll()
 	}
 	return failures
+}
+
+// pruneChecks is prune for a cluster that has run no restore.
+func (s *scope) pruneChecks(ctx context.Context) error {
+	if len(s.pods.existing) == 0 {
+		return nil
+	}
+	return s.prune(ctx)
 }
 
 // prune leaves an orphan's Pods alone, because its plugin may still follow them.

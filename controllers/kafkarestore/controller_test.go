@@ -62,7 +62,7 @@ func TestOrderOfSteps(t *testing.T) {
 					}
 				})
 				w.requireRan(story.tasks...)
-				w.requireStatus(succeeded, "at 2027-03-01T14:04:31Z")
+				w.requireStatus(succeeded, "at 2127-03-01T14:04:31Z")
 				w.requireState(story.end)
 				if status := w.restore().Status; status.Plan.Description != "The plan." || w.Cluster("orders").Generation != 1 || !w.admitsClients() {
 					w.Errorf("the status is %+v, or the cluster's spec has changed, or clients stay out", status)
@@ -77,7 +77,7 @@ func TestClusterWithRecordsIsLeftAlone(t *testing.T) {
 		bucket:                       "Skipped True HasRecords",
 		bucket + ", once: true":      "Failed False Refused",
 		bucket + ", topic: payments": "Failed False Refused",
-		bucket + `, time: "2027-03-01T14:05:00Z"`: "Failed False Refused",
+		bucket + `, time: "2127-03-01T14:05:00Z"`: "Failed False Refused",
 	} {
 		w := newWorld(t)
 		w.produce("payments")
@@ -123,7 +123,7 @@ func TestRestoreStaysInGit(t *testing.T) {
 	w.apply(bucket)
 	w.settle(w.requireUndisturbed)
 	w.requireState(restored)
-	w.requireStatus(succeeded, "at 2027-03-01T14:04:31Z")
+	w.requireStatus(succeeded, "at 2127-03-01T14:04:31Z")
 	w.requireRan()
 
 	w.kafka.Edit(func(s *kafkafake.State) { s.Timestamps = nil })

@@ -143,6 +143,6 @@ func TestATimeMustGoOnceTheRestoredClusterHasACheckpoint(t *testing.T) {
 	w.requireStatus(succeeded, "remove spec.time")
 	w.edit(func(spec *v1beta1.KafkaRestoreSpec) { spec.Time = "" })
 	w.requireInspections(0, 1)
-	w.requireStatus(succeeded, "at 2027-03-01T14:04:31Z")
+	w.requireStatus(succeeded, "at 2127-03-01T14:04:31Z")
 	w.requirePrepared("True Prepared")
 }

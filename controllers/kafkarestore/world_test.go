@@ -33,8 +33,9 @@ import (
 func TestMain(m *testing.M) { testenv.Main(m) }
 
 var (
-	brokers    = []int32{0, 1}
-	checkpoint = time.Date(2027, 3, 1, 14, 4, 30, 5e8, time.UTC)
+	brokers = []int32{0, 1}
+	// checkpoint is in the future, so that it never becomes stale.
+	checkpoint = time.Date(2127, 3, 1, 14, 4, 30, 5e8, time.UTC)
 )
 
 const (
@@ -331,4 +332,8 @@ func (w *world) requireRan(want ...string) {
 		w.Errorf("ran\n%s\nwant\n%s", strings.Join(w.ran, "\n"), strings.Join(want, "\n"))
 	}
 	w.ran = nil
+}
+
+func (w *world) createBackup() {
+	w.create(&v1beta1.KafkaBackup{}, `{metadata: {name: nightly}, spec: {clusterRef: {name: orders}, destination: {s3: {bucket: backups, secretName: s3}}}}`)
 }

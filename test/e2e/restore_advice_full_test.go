@@ -113,6 +113,7 @@ func (p *protected) abandonedRestoreRunsAgain(t *testing.T) {
 	intact := p.books.committed[auditTopic]
 	p.write(t, auditTopic, 50)
 	waitCheckpoint(t, p.backup)
+	p.freezeWorker(t) // or it may find the damage, and heal it
 	p.corrupt(t, auditTopic)
 	apply(t, p.loseNamespace(t))
 	p.advised(t, task.ReasonFailed, timeAdvice)

@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -214,8 +215,11 @@ func (a *alerting) objectIsCorrupted(t *testing.T) {
 	a.checkpoint(t)
 	a.waitAlert(t, damageAlert, "")
 	a.corrupt(t, entryTopic)
-	// Only the first verification begins at once. The next one is a day away at least.
-	modify(t, a.backup, func() { a.backup.Spec.Verification = &v1beta1.BackupVerification{} })
+	// The worker may have read the file already, and its next verification is days away.
+	out, err := run(t.Context(), filepath.Join(settings.root, "bin", "kubectl-koperator"), "backup", "verify", a.backup.Name, "--namespace="+a.namespace)
+	if err == nil {
+		t.Fatalf("the plugin has found no damage: %s", out)
+	}
 	a.waitHealed(t)
 	waitFor(t, patience, "the verification to end", func(context.Context) (string, bool) {
 		a.refreshBackup(t)

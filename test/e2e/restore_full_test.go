@@ -20,7 +20,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/backup/task"
 )
 
 const checkpointEvery = 5 * time.Second
@@ -81,8 +80,7 @@ func (c *testCluster) startOver(t *testing.T, backup *v1beta1.KafkaBackup) {
 	c.resume(t)
 	_, consent, _ := strings.Cut(c.requireNoStart(t), "kubectl ")
 	mustKubectl(t, strings.Fields(consent)...)
-	c.waitReady(t, patienceOfStart)
-	waitBackup(t, backup, task.ReasonTaken, "has started over")
+	c.waitMessage(t, patienceOfStart, "has the records of an earlier cluster")
 	c.waitRestore(t, c.standingRestore(t), v1beta1.RestoreSucceeded)
 	waitBackup(t, backup, v1beta1.ConditionReady, "earlierHistories")
 }
@@ -175,6 +173,7 @@ var backupTable = regexp.MustCompile(`^NAME CLUSTER READY INTACT FROM UNTIL LAG 
 // requireUsable fails unless kubectl shows the window, the lag and the size, the window has no gap, and all checksums are right.
 func requireUsable(t *testing.T, backup *v1beta1.KafkaBackup) {
 	t.Helper()
+	waitIntactness(t, backup, metav1.ConditionTrue, "")
 	table := mustKubectl(t, "get", "kafkabackups", backup.Name, "--namespace="+backup.Namespace)
 	if t.Log("\n" + table); !backupTable.MatchString(strings.Join(strings.Fields(table), " ")) {
 		t.Errorf("the table does not match %s", backupTable)

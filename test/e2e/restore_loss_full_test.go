@@ -144,6 +144,7 @@ func (p *protected) damagedTopicIsExcluded(t *testing.T) {
 	p.keepProducing(t)
 	p.write(t, auditTopic, 50)
 	p.checkpoint(t)
+	p.freezeWorker(t) // or it may find the damage, and heal it
 	p.corrupt(t, auditTopic)
 	apply(t, p.loseNamespace(t))
 

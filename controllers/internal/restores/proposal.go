@@ -46,17 +46,32 @@ func Judge(r *v1beta1.KafkaRestore, request Request, run Run, enforcesACLs bool,
 		refused.Plan = planOf(a, text)
 		return refused, nil
 	}
-	if isTooOld(r, a.Time, a.Planned) && r.Spec.ApprovedPlan != a.ID {
-		message := fmt.Sprintf("the checkpoint of %s is older than spec.maxCheckpointAgeMinutes, and later records are lost: read status.plan, then set spec.approvedPlan to %s",
-			format.Stamp(a.Time), a.ID)
+	if why := whyStale(r, a.Time, p.HadStalled, a.Planned); why != "" && r.Spec.ApprovedPlan != a.ID {
+		message := fmt.Sprintf("the checkpoint of %s %s, and later records are lost: read status.plan, then set spec.approvedPlan to %s", format.Stamp(a.Time), why, a.ID)
 		return State{Phase: v1beta1.RestoreAwaitingApproval, Reason: ReasonTooOld, Message: message, NeedsHelp: true, Plan: planOf(a, text)}, nil
 	}
 	return offer(r, a, text)
 }
 
-func isTooOld(r *v1beta1.KafkaRestore, checkpoint, now time.Time) bool {
+// defaultMaxAge is for the stalls that leave no trace in the destination, such as expired credentials. It includes the time since the
+// disaster: an unattended recovery begins within minutes, and a later one has a user who can approve it.
+const defaultMaxAge = time.Hour
+
+// whyStale says why a checkpoint needs approval, or is empty. A user who sets an age or a time has said what is acceptable.
+func whyStale(r *v1beta1.KafkaRestore, checkpoint time.Time, hadStalled bool, now time.Time) string {
+	age := now.Sub(checkpoint)
 	limit := time.Duration(r.Spec.MaxCheckpointAgeMinutes) * time.Minute
-	return limit > 0 && now.Sub(checkpoint) > limit
+	switch {
+	case limit > 0 && age > limit:
+		return "is older than spec.maxCheckpointAgeMinutes"
+	case limit > 0 || r.Spec.Time != "":
+		return ""
+	case hadStalled:
+		return "is the last one before the backup stalled"
+	case age > defaultMaxAge:
+		return "is over an hour old, so the backup may have stalled"
+	}
+	return ""
 }
 
 // PlanLife is how long a plan waits for its approval before it is made again, and how long its checkpoint is kept from expiring.

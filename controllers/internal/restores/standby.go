@@ -119,7 +119,7 @@ func judgeSource(r *v1beta1.KafkaRestore, kc *v1beta1.KafkaCluster, origin *jour
 	isOwn := source.Owner.ClusterID == kc.Status.ClusterID
 	// Until the restored cluster has a checkpoint, its KafkaBackup warns, and the same spec restores the same records.
 	awaitsFirstCopy := wasRestoredFromIt && source.Checkpoint.Before(origin.Planned) && now.Sub(origin.Planned) < longestSilence
-	isStale := now.Sub(source.Checkpoint) > longestSilence || isTooOld(r, source.Checkpoint, now)
+	isStale := now.Sub(source.Checkpoint) > longestSilence || whyStale(r, source.Checkpoint, false, now) != ""
 	switch {
 	case !isOwn && !wasRestoredFromIt:
 		return unprepared(ReasonOtherCluster, "%s has the %s, and this cluster was not restored from it: correct the source, or restore it into another KafkaCluster or topic by topic",

@@ -18,8 +18,12 @@ func (r *report) checkRestore() reconcile.Problem {
 	return reconcile.Problem{Reason: ReasonRestoring, Message: cluster.UnfinishedRestore(r.Resource)}
 }
 
-// checkAwaitedRestore keeps a new cluster from being ready for a moment before it is locked. One that is ready stays so.
+// checkAwaitedRestore keeps a new cluster from being ready for a moment before it is locked. One that is ready stays so,
+// unless its KafkaBackup is known to keep clients out.
 func (r *report) checkAwaitedRestore() reconcile.Problem {
+	if why := cluster.HeldByBackup(r.Resource); why != "" {
+		return reconcile.Problem{Reason: ReasonRestoring, Message: why}
+	}
 	if r.AwaitedRestore == "" || meta.IsStatusConditionTrue(r.Resource.Status.Conditions, v1beta1.ConditionReady) {
 		return reconcile.Problem{}
 	}

@@ -1,0 +1,128 @@
+package kafkarestore
+
+import (
+	"context"
+	"fmt"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/restores"
+	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/cluster"
+)
+
+// checkBackups decides whether a cluster without a standing restore may get ACLs, and notes that on it for tenants.CheckRestores.
+func (s *scope) checkBackups(ctx context.Context) error {
+	list := &v1beta1.KafkaBackupList{}
+	if err := s.Client.List(ctx, list, client.InNamespace(s.name.Namespace)); err != nil {
+		return fmt.Errorf("listing KafkaBackups: %w", err)
+	}
+	awaited := restores.AwaitedBackups(s.cluster, list.Items, s.restores)
+	if len(awaited) == 0 {
+		return s.withdrawHold(ctx)
+	}
+	if s.cluster.Spec.Stopped {
+		return nil
+	}
+	if s.now.Sub(s.cluster.CreationTimestamp.Time) < restores.Patience { // its clients wait for the next pass
+		s.pace.Changed(s.now)
+	}
+	s.poll()
+	isInUse, err := s.isInUse(ctx)
+	if isInUse {
+		return s.noteCheck(ctx, cluster.BackupCheck{})
+	}
+	if s.journal.Running != nil { // it waits for all Pods to go
+		return nil
+	}
+	if err != nil { // the KafkaCluster reports that Kafka does not answer
+		s.inspectEarly(ctx, awaited)
+		return nil
+	}
+	check, isKnown := s.inspectBackups(ctx, awaited)
+	if !isKnown {
+		return nil
+	}
+	return s.noteCheck(ctx, check)
+}
+
+// isInUse reports whether it is too late to keep clients out, or impossible, or whether a user has given up a restore.
+func (s *scope) isInUse(ctx context.Context) (bool, error) {
+	t, err := s.target()
+	if err != nil {
+		return false, err
+	}
+	users, enforcesACLs, err := t.users(ctx)
+	if err != nil {
+		return false, err
+	}
+	if !enforcesACLs || restores.AdmitsClients(users) || restores.WasAbandoned(s.journal.Journal, s.cluster) {
+		return true, nil
+	}
+	written, err := t.written(ctx, "")
+	return len(written) > 0, err
+}
+
+// inspectEarly reads the destinations while a cluster starts for the first time, so that empty ones do not delay its clients.
+func (s *scope) inspectEarly(ctx context.Context, backups []*v1beta1.KafkaBackup) {
+	if s.cluster.Annotations[cluster.AnnotationEstablished] == "" {
+		s.inspectBackups(ctx, backups)
+		return
+	}
+	for _, b := range backups {
+		s.pods.keep(restores.BackupInspectorName(b))
+	}
+}
+
+// inspectBackups returns the first reason to keep clients out. That there is none is known only once every Pod has ended.
+func (s *scope) inspectBackups(ctx context.Context, backups []*v1beta1.KafkaBackup) (check cluster.BackupCheck, isKnown bool) {
+	isKnown = true
+	for _, b := range backups {
+		found, err := s.inspectBackup(ctx, b)
+		if err != nil {
+			found = &restores.Inspection{Problem: err.Error()}
+		}
+		if found == nil {
+			isKnown = false
+			continue
+		}
+		if why := restores.WhyNotEmpty(b.Name, *found); why != "" && check.Backup == "" {
+			check = cluster.BackupCheck{Backup: b.Name, Why: why}
+		}
+	}
+	return check, isKnown || check.Backup != ""
+}
+
+// inspectBackup returns nil until its Pod has ended.
+func (s *scope) inspectBackup(ctx context.Context, backup *v1beta1.KafkaBackup) (*restores.Inspection, error) {
+	b, err := s.plainBuilder(ctx, &v1beta1.KafkaRestore{})
+	if err != nil {
+		return nil, err
+	}
+	pod, err := b.BackupInspector(backup)
+	if err != nil {
+		return nil, err
+	}
+	run, err := s.pods.run(ctx, pod)
+	if err != nil {
+		return nil, err
+	}
+	if restores.IsInspectionStale(run, s.now) {
+		err = s.pods.remove(ctx, run.Pod)
+	}
+	return restores.InspectionOf(task.LocationOf(backup.Spec.Destination), run, s.now), err
+}
+
+func (s *scope) noteCheck(ctx context.Context, check cluster.BackupCheck) error {
+	check.Of = s.incarnation
+	return s.annotate(ctx, map[string]string{v1beta1.AnnotationBackupCheck: check.String()})
+}
+
+// withdrawHold removes the message about a KafkaBackup that is gone, or that a KafkaRestore has taken over from.
+func (s *scope) withdrawHold(ctx context.Context) error {
+	if cluster.HeldByBackup(s.cluster) == "" {
+		return nil
+	}
+	return s.annotate(ctx, map[string]string{v1beta1.AnnotationBackupCheck: ""})
+}
