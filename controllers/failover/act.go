@@ -1,7 +1,6 @@
 package failover
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"koperator.dev/koperator/controllers/failover/internal/fencing"
@@ -24,8 +24,12 @@ const (
 	retry = 500 * time.Millisecond
 	// retryWhileCalm applies while all nodes answer, or none does.
 	retryWhileCalm = 5 * time.Second
-	// freshFor is how long after the controller's answer a heartbeat may be sent.
-	freshFor = 2 * time.Second
+	// freshFor is how long after the question to the controller its answer may still fence a broker. By then, the ISRs may have changed.
+	freshFor = time.Second
+	// askAgain is the pause after an answer that is too old.
+	askAgain = 20 * time.Millisecond
+	// heartbeatTimeout is for all heartbeats of a pass.
+	heartbeatTimeout = 2 * time.Second
 )
 
 // scope is one pass of Act.
@@ -34,7 +38,8 @@ type scope struct {
 	*watched
 	view   *view
 	events pass.Events
-	now    time.Time
+	clock  clock.PassiveClock
+	facts  fencing.Facts
 	plan   fencing.Plan
 }
 
@@ -46,23 +51,23 @@ var steps = []pass.Step[*scope]{
 // Act sends the heartbeats that a cluster needs.
 func (r *Reconciler) Act(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	w, v := r.find(request.NamespacedName)
-	if v == nil || v.admin == nil || !cluster.FailsOver(v.cluster) {
+	if v == nil || v.admin == nil || !v.failsOver {
 		return reconcile.Result{}, nil
 	}
 	initMetrics(request.NamespacedName)
-	members, err := v.admin.Members(ctx)
+	facts, err := r.readFacts(ctx, v)
 	pass.LogOutcome(ctx, "asking the controllers for failover", err)
 	if err != nil {
 		return reconcile.Result{RequeueAfter: retryFor(v.prober.Contacts())}, nil
 	}
-	facts := r.factsOf(v, members)
 	w.history.Observe(facts)
-	s := &scope{watched: w, view: v, events: pass.Events{Recorder: r.Recorder, Regarding: v.cluster}, now: facts.Now, plan: fencing.Decide(facts, &w.history)}
+	s := &scope{watched: w, view: v, events: pass.Events{Recorder: r.Recorder, Regarding: v.cluster}, clock: r.Clock, facts: facts}
+	s.plan = fencing.Decide(facts, &w.history)
 	if s.plan.Again > 0 {
 		s.Again(s.plan.Again)
 	}
-	s.logSpared()
-	ctx, cancel := context.WithTimeout(ctx, freshFor)
+	s.reportSpared()
+	ctx, cancel := context.WithTimeout(ctx, heartbeatTimeout)
 	defer cancel()
 	return s.Result(pass.Run(ctx, s, steps))
 }
@@ -80,64 +85,82 @@ func retryFor(contacts map[int32]kafka.Contact) time.Duration {
 	return retry
 }
 
-func (r *Reconciler) factsOf(v *view, members kafka.Members) fencing.Facts {
-	facts := fencing.Facts{Now: r.Clock.Now(), Term: members.Term, IsStandby: true}
-	select {
-	case <-r.Elected:
-		facts.IsStandby = false
-	default:
+func (r *Reconciler) readFacts(ctx context.Context, v *view) (fencing.Facts, error) {
+	askedAt := r.Clock.Now()
+	members, err := v.admin.Members(ctx)
+	if err != nil {
+		return fencing.Facts{}, err
 	}
+	facts := fencing.Facts{AskedAt: askedAt, Now: r.Clock.Now(), Term: members.Term, Partitions: members.Partitions, IsStandby: !r.leads()}
 	contacts := v.prober.Contacts()
+	node := func(id int32) fencing.Node { return fencing.Node{ID: id, Contact: contacts[id], Worker: v.workers[id]} }
 	for _, id := range slices.Sorted(maps.Keys(members.Brokers)) {
-		member := members.Brokers[id]
-		facts.Brokers = append(facts.Brokers, fencing.Broker{ID: id, Member: member, Contact: contacts[id], Domain: cmp.Or(member.Rack, v.workers[id])})
+		facts.Brokers = append(facts.Brokers, fencing.Broker{Node: node(id), Member: members.Brokers[id]})
 	}
-	return facts
+	for _, id := range members.MissingVoters {
+		facts.MissingVoters = append(facts.MissingVoters, node(id))
+	}
+	return facts, nil
 }
 
-func (s *scope) logSpared() {
-	for _, why := range s.plan.Spared {
-		if !slices.Contains(s.spared, why) {
-			s.events.Log("BrokerSpared", "%s", why)
+func (r *Reconciler) leads() bool {
+	select {
+	case <-r.Elected:
+		return true
+	default:
+		return false
+	}
+}
+
+// reportSpared tells of each broker once, although the reason can change from pass to pass.
+func (s *scope) reportSpared() {
+	for _, b := range s.plan.Spare {
+		if !slices.ContainsFunc(s.spared, func(before fencing.Sparing) bool { return before.ID == b.ID }) {
+			s.eventsOf(b.Broker).Emit(corev1.EventTypeNormal, "BrokerSpared", "Fence", "broker %d seems dead, but is not fenced while %s", b.ID, b.Why)
 		}
 	}
-	s.spared = s.plan.Spared
+	s.spared = s.plan.Spare
 }
 
 func (s *scope) fence(ctx context.Context) (failures error) {
 	for _, f := range s.plan.Fence {
+		if s.clock.Since(s.facts.AskedAt) > freshFor {
+			s.Again(askAgain)
+			return failures
+		}
 		isFenced, err := s.view.admin.Heartbeat(ctx, kafka.Heartbeat{Broker: f.ID, Epoch: f.Epoch, Fence: true})
 		isReplaced := errors.Is(err, kerr.StaleBrokerEpoch)
 		if err != nil && !isReplaced {
 			failures = errors.Join(failures, err)
 			continue
 		}
-		s.history.Fenced(f.Broker, s.now)
+		s.history.Fenced(f.Broker, s.facts.Now)
 		if isFenced {
-			s.eventsOf(f).Emit(corev1.EventTypeWarning, "BrokerFenced", "Fence", "fenced broker %d (epoch %d), because %s", f.ID, f.Epoch, f.Why)
+			s.eventsOf(f.Broker).Emit(corev1.EventTypeWarning, "BrokerFenced", "Fence", "fenced broker %d (epoch %d), because %s", f.ID, f.Epoch, f.Why)
 			countFencing(s.view.cluster, f.Evidence)
 		}
 	}
 	return failures
 }
 
-// eventsOf gives each fencing an Event of its own, which Kubernetes would otherwise count as a repetition of the last.
-func (s *scope) eventsOf(f fencing.Fencing) pass.Events {
-	events, kc := s.events, s.view.cluster
+// eventsOf gives each process of a broker Events of its own, which Kubernetes would otherwise count as repetitions of the last.
+func (s *scope) eventsOf(b fencing.Broker) pass.Events {
+	kc := s.view.cluster
+	events := s.events
 	events.Related = &corev1.ObjectReference{
-		APIVersion: "v1", Kind: "Pod", Namespace: kc.Namespace, Name: cluster.PodName(kc.Name, f.ID), FieldPath: fmt.Sprint("epoch-", f.Epoch),
+		APIVersion: "v1", Kind: "Pod", Namespace: kc.Namespace, Name: cluster.PodName(kc.Name, b.ID), FieldPath: fmt.Sprint("epoch-", b.Epoch),
 	}
 	return events
 }
 
 // vouch does not retry, because a later heartbeat would come after the sessions have ended.
 func (s *scope) vouch(ctx context.Context) (failures error) {
-	if !s.plan.IsVouching {
+	if s.plan.Vouching == nil {
 		return nil
 	}
-	s.history.Vouched(s.plan.Vouch, s.now)
+	s.history.Vouched(*s.plan.Vouching, s.facts.Now)
 	var ids []int32
-	for _, b := range s.plan.Vouch {
+	for _, b := range s.plan.Vouching.Brokers {
 		if _, err := s.view.admin.Heartbeat(ctx, kafka.Heartbeat{Broker: b.ID, Epoch: b.Epoch}); err != nil {
 			failures = errors.Join(failures, err)
 			continue

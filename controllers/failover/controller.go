@@ -58,7 +58,7 @@ type watched struct {
 	clients     kafka.Pool
 	credentials credentials
 	history     fencing.History
-	spared      []string
+	spared      []fencing.Sparing
 	samples     slowness.History
 }
 
@@ -70,6 +70,8 @@ type view struct {
 	// workers are the nodes' worker nodes.
 	workers map[int32]string
 	brokers []int32
+	// failsOver is set if the spec asks for failover, and all Pods run a release that has it.
+	failsOver bool
 }
 
 // actConcurrency leaves room for the clusters that wait for an election after the same power cut.

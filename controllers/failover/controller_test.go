@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,56 +23,86 @@ import (
 
 func TestMain(m *testing.M) { testenv.Main(m) }
 
-// world has three combined nodes, each on its own worker node. It is also the mock Prober.
+// world has four combined nodes, of which 1 and 2 share a worker node, and both replicas of broker-manager.
 type world struct {
 	*testenv.World
-	r       *Reconciler
-	kafka   *kafkafake.Kafka
-	targets map[int32]kafka.Target
-	lost    map[int32]kafka.Contact
+	kafka           *kafkafake.Kafka
+	leader, standby *replica
 }
 
-func (w *world) Watch(_ kafka.Config, targets map[int32]kafka.Target) error {
-	w.targets = targets
+var workers = []string{"worker-a", "worker-b", "worker-b", "worker-c"}
+
+// replica is also its own mock Prober, and its Kafka client.
+type replica struct {
+	*Reconciler
+	kafka.Admin
+	w       *world
+	targets map[int32]kafka.Target
+	lost    map[int32]kafka.Contact
+	// meanwhile runs once, while the controller's next answer is on its way.
+	meanwhile func()
+}
+
+type mockProber struct{ *replica }
+
+func (p mockProber) Watch(_ kafka.Config, targets map[int32]kafka.Target) error {
+	p.targets = targets
 	return nil
 }
 
-func (w *world) Close() { w.targets = nil }
+func (p mockProber) Close() { p.targets = nil }
 
-func (w *world) Contacts() map[int32]kafka.Contact {
+func (p mockProber) Contacts() map[int32]kafka.Contact {
 	contacts := map[int32]kafka.Contact{}
-	for id, target := range w.targets {
-		contacts[id] = kafka.Contact{Target: target, Reach: kafka.Answers, AskedAt: w.Clock.Now()}
-		if lost, isLost := w.lost[id]; isLost {
+	for id, target := range p.targets {
+		contacts[id] = kafka.Contact{Target: target, Reach: kafka.Answers, AskedAt: p.Clock.Now()}
+		if lost, isLost := p.lost[id]; isLost {
 			contacts[id] = lost
 		}
 	}
 	return contacts
 }
 
+func (r *replica) Members(ctx context.Context) (kafka.Members, error) {
+	members, err := r.Admin.Members(ctx)
+	if do := r.meanwhile; do != nil {
+		r.meanwhile = nil
+		do()
+	}
+	return members, err
+}
+
+func (w *world) newReplica(elected <-chan struct{}) *replica {
+	r := &replica{Admin: w.kafka, w: w, lost: map[int32]kafka.Contact{}}
+	r.Reconciler = &Reconciler{
+		Client: w.Program(), Reader: w.Client, Recorder: w.Events, Clock: w.Clock, Elected: elected,
+		NewProber: func(func()) kafka.Prober { return mockProber{r} }, NewAdmin: func(kafka.Config) (kafka.Admin, error) { return r, nil },
+	}
+	return r
+}
+
 func newWorld(t *testing.T, change func(*v1beta1.KafkaClusterSpec)) *world {
-	w := &world{World: testenv.New(t), kafka: kafkafake.New(), lost: map[int32]kafka.Contact{}}
-	w.kafka.AddVoters(0, 1, 2)
-	w.kafka.AddBrokers(0, 1, 2)
-	w.kafka.AddTopic("payments", 2, []int32{0, 1, 2})
+	w := &world{World: testenv.New(t), kafka: kafkafake.New()}
+	w.kafka.AddVoters(0, 1, 2, 3)
+	w.kafka.AddBrokers(0, 1, 2, 3)
+	w.kafka.AddTopic("payments", 2, []int32{0, 1, 2, 3})
 	elected := make(chan struct{})
 	close(elected)
-	w.r = &Reconciler{
-		Client: w.Program(), Reader: w.Client, Recorder: w.Events, Clock: w.Clock, Elected: elected,
-		NewProber: func(func()) kafka.Prober { return w }, NewAdmin: func(kafka.Config) (kafka.Admin, error) { return w.kafka, nil },
-	}
+	w.leader = w.newReplica(elected)
+	w.standby = w.newReplica(nil)
 	kc := &v1beta1.KafkaCluster{ObjectMeta: w.named("orders"), Spec: v1beta1.KafkaClusterSpec{
 		Version: "4.4.0", Failover: &v1beta1.Failover{}, NodeGroups: []v1beta1.NodeGroup{{
-			Name: "all", Roles: []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}, IDs: []int32{0, 1, 2},
+			Name: "all", Roles: []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}, IDs: []int32{0, 1, 2, 3},
 			Volumes: []v1beta1.Volume{{Name: "a", Size: new(resource.MustParse("1Gi"))}},
 		}},
 	}}
 	change(&kc.Spec)
 	w.Must(w.Client.Create(w, kc))
 	w.Must(w.Client.Create(w, &corev1.Secret{ObjectMeta: w.named(cluster.AdminSecretName("orders"))}))
-	for id := range 3 {
-		pod := &corev1.Pod{ObjectMeta: w.named(fmt.Sprint("orders-", id)), Spec: corev1.PodSpec{NodeName: fmt.Sprint("worker-", id), Containers: []corev1.Container{restricted}}}
+	for id, worker := range workers {
+		pod := &corev1.Pod{ObjectMeta: w.named(fmt.Sprint("orders-", id)), Spec: corev1.PodSpec{NodeName: worker, Containers: []corev1.Container{restricted}}}
 		pod.Labels = map[string]string{v1beta1.LabelCluster: "orders", v1beta1.LabelNodeID: fmt.Sprint(id), v1beta1.LabelBroker: "true", v1beta1.LabelController: "true"}
+		pod.Labels[v1beta1.LabelVersion] = kc.Spec.Version
 		w.Must(w.Client.Create(w, pod))
 		w.ChangeStatus(pod, func() { pod.Status.PodIP = fmt.Sprint("10.0.0.", id+1) })
 	}
@@ -93,18 +124,46 @@ func (w *world) named(name string) metav1.ObjectMeta {
 
 func (w *world) pass() {
 	w.Helper()
-	_, err := w.r.Watch(w, reconcile.Request{NamespacedName: w.Key("orders")})
-	w.Must(err)
-	w.Must(w.act())
+	w.leader.pass()
+	w.standby.pass()
 }
 
-func (w *world) act() error {
-	_, err := w.r.Act(w, reconcile.Request{NamespacedName: w.Key("orders")})
+func (r *replica) pass() {
+	r.w.Helper()
+	_, err := r.Watch(r.w, reconcile.Request{NamespacedName: r.w.Key("orders")})
+	r.w.Must(err)
+	r.w.Must(r.act())
+}
+
+func (r *replica) act() error {
+	_, err := r.Act(r.w, reconcile.Request{NamespacedName: r.w.Key("orders")})
 	return err
 }
 
-func (w *world) crash(id int32) {
-	w.lost[id] = kafka.Contact{Target: w.targets[id], Reach: kafka.Refuses, AskedAt: w.Clock.Now()}
+// lose lets the replica's probes fail from now on.
+func (r *replica) lose(reach kafka.Reach, ids ...int32) {
+	now := r.Clock.Now()
+	for _, id := range ids {
+		r.lost[id] = kafka.Contact{Target: r.targets[id], Reach: reach, AskedAt: now, Since: now}
+	}
+}
+
+// miss lets time pass, in which the active controller does not hear from some nodes.
+func (w *world) miss(d time.Duration, ids ...int32) {
+	w.Clock.Step(d)
+	w.kafka.Edit(func(s *kafkafake.State) {
+		for _, id := range ids {
+			s.Quorum.Voters[id].FetchedAgo += d
+			s.Quorum.Voters[id].CaughtUpAgo += d
+		}
+	})
+}
+
+// crash returns when both replicas have all the evidence.
+func (w *world) crash(ids ...int32) {
+	w.leader.lose(kafka.Refuses, ids...)
+	w.standby.lose(kafka.Refuses, ids...)
+	w.miss(time.Second, ids...)
 }
 
 func (w *world) requireHeartbeats(want ...string) {
@@ -143,8 +202,8 @@ func TestItOnlyWatchesWithoutTheFieldOrOnAnUnknownRelease(t *testing.T) {
 		w := newWorld(t, change)
 		w.crash(1)
 		w.pass()
-		if calls := w.kafka.Calls(); len(calls) > 0 || w.r.Contacts(w.Key("orders"))[1].Reach != kafka.Refuses {
-			t.Errorf("the calls are %v, and the contacts %v", calls, w.r.Contacts(w.Key("orders")))
+		if calls := w.kafka.Calls(); len(calls) > 0 || w.leader.Contacts(w.Key("orders"))[1].Reach != kafka.Refuses {
+			t.Errorf("the calls are %v, and the contacts %v", calls, w.leader.Contacts(w.Key("orders")))
 		}
 	}
 }
@@ -154,7 +213,7 @@ func TestAHeartbeatIsRepeatedOnlyIfItHadNoEffect(t *testing.T) {
 		w := newWorld(t, asItIs)
 		w.kafka.Inject(kafkafake.Fault{Method: "Heartbeat", Call: 1, AfterEffect: hadEffect})
 		w.crash(1)
-		if w.act() == nil {
+		if w.leader.act() == nil {
 			t.Error("the pass would not be retried")
 		}
 		w.pass()
@@ -162,7 +221,7 @@ func TestAHeartbeatIsRepeatedOnlyIfItHadNoEffect(t *testing.T) {
 	}
 }
 
-func TestItVouchesOnceAfterAnElection(t *testing.T) {
+func TestEachReplicaVouchesOnceAfterAnElection(t *testing.T) {
 	w := newWorld(t, asItIs)
 	w.kafka.Crash(0)
 	w.kafka.Edit(func(s *kafkafake.State) { s.Quorum.Epoch++ })
@@ -170,7 +229,8 @@ func TestItVouchesOnceAfterAnElection(t *testing.T) {
 		w.pass()
 		w.Clock.Step(2 * time.Second)
 	}
-	w.requireHeartbeats("1 fence=false", "2 fence=false")
+	each := []string{"1 fence=false", "2 fence=false", "3 fence=false"}
+	w.requireHeartbeats(slices.Concat(each, each)...)
 }
 
 func TestItWorksWithoutTheSecretAndEndsWithTheCluster(t *testing.T) {
@@ -182,8 +242,8 @@ func TestItWorksWithoutTheSecretAndEndsWithTheCluster(t *testing.T) {
 	w.requireHeartbeats("2 fence=true")
 	w.Must(w.Client.Delete(w, w.Cluster("orders")))
 	w.pass()
-	if w.targets != nil || len(testenv.Scrape(t, w.Namespace, "fencings_total")) > 0 {
-		t.Errorf("it still probes %v, or has metrics", w.targets)
+	if w.leader.targets != nil || len(testenv.Scrape(t, w.Namespace, "fencings_total")) > 0 {
+		t.Errorf("it still probes %v, or has metrics", w.leader.targets)
 	}
 }
 
@@ -196,7 +256,7 @@ func (r seriesRecorder) Eventf(_, related runtime.Object, _, reason, action, _ s
 
 func TestEachFencingHasItsOwnEvent(t *testing.T) {
 	w, series := newWorld(t, asItIs), seriesRecorder{}
-	w.r.Recorder = series
+	w.leader.Recorder = series
 	for _, id := range []int32{1, 2} {
 		w.crash(id)
 		w.pass()
@@ -204,5 +264,24 @@ func TestEachFencingHasItsOwnEvent(t *testing.T) {
 	}
 	if len(series) != 2 {
 		t.Errorf("got %v", series)
+	}
+}
+
+func TestFailoverGoesByTheReleaseThatRuns(t *testing.T) {
+	for _, c := range []struct {
+		runs, wanted string
+		want         []string
+	}{
+		{"4.2.0", "4.4.0", nil},
+		{"4.4.0", "4.40.0", []string{"1 fence=true"}},
+	} {
+		w := newWorld(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Version = c.runs })
+		kc := w.Cluster("orders")
+		kc.Spec.Version = c.wanted
+		w.Must(w.Client.Update(w, kc))
+		w.pass()
+		w.crash(1)
+		w.pass()
+		w.requireHeartbeats(c.want...)
 	}
 }

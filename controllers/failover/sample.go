@@ -3,7 +3,6 @@ package failover
 import (
 	"context"
 	"maps"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -59,7 +58,7 @@ func (r *Reconciler) Sample(ctx context.Context, request reconcile.Request) (rec
 	return reconcile.Result{RequeueAfter: slowness.Interval}, nil
 }
 
-// lastFetches knows of none while the controllers do not answer.
+// lastFetches asks when each broker last fetched metadata. It knows of no fetch while the controllers do not answer.
 func lastFetches(ctx context.Context, v *view) map[int32]kafka.Member {
 	if v.admin == nil {
 		return nil
@@ -68,14 +67,11 @@ func lastFetches(ctx context.Context, v *view) map[int32]kafka.Member {
 	defer cancel()
 	quorum, err := v.admin.Quorum(ctx)
 	pass.LogOutcome(ctx, "asking the controllers for the brokers' last fetches", err)
-	members := kafka.Members{Brokers: make(map[int32]kafka.Member, len(v.brokers))}
+	brokers := make(map[int32]kafka.Member, len(v.brokers))
 	for _, id := range v.brokers {
-		members.Brokers[id] = kafka.Member{FetchedAgo: -1}
+		brokers[id] = kafka.Member{}
 	}
-	for _, replica := range slices.Concat(quorum.Voters, quorum.Observers) {
-		members.NoteFetch(replica)
-	}
-	return members.Brokers
+	return kafka.NewMembers(brokers, quorum).Brokers
 }
 
 func (r *Reconciler) publish(name types.NamespacedName, w *watched) {

@@ -90,6 +90,8 @@ type nodes struct {
 	// controllers are HOST:PORT.
 	controllers []string
 	brokers     []int32
+	// versions are those of Kafka.
+	versions []string
 }
 
 func nodesOf(kc *v1beta1.KafkaCluster, pods []*corev1.Pod) nodes {
@@ -103,6 +105,7 @@ func nodesOf(kc *v1beta1.KafkaCluster, pods []*corev1.Pod) nodes {
 		host := cluster.NodeHost(kc, id)
 		all.targets[id] = kafka.Target{Address: addressOf(pod), Host: host}
 		all.workers[id] = pod.Spec.NodeName
+		all.versions = append(all.versions, pod.Labels[v1beta1.LabelVersion])
 		if desired.NamesRole(pod.Labels, v1beta1.RoleController) {
 			all.controllers = append(all.controllers, cluster.Address{Host: host, Port: cluster.ControllerPort}.String())
 		}
@@ -133,7 +136,7 @@ func (r *Reconciler) refreshCredentials(ctx context.Context, w *watched, kc *v1b
 
 func (r *Reconciler) connect(w *watched, kc *v1beta1.KafkaCluster, nodes nodes) (err error) {
 	key, config := client.ObjectKeyFromObject(kc).String(), w.credentials.Config
-	next := &view{cluster: kc, workers: nodes.workers, brokers: nodes.brokers}
+	next := &view{cluster: kc, workers: nodes.workers, brokers: nodes.brokers, failsOver: cluster.FailsOverOn(kc, nodes.versions)}
 	before := w.view.Load()
 	if before != nil {
 		next.prober = before.prober
@@ -152,7 +155,7 @@ func (r *Reconciler) connect(w *watched, kc *v1beta1.KafkaCluster, nodes nodes) 
 		w.clients.Forget(key)
 		return nil
 	}
-	isTurnedOff := before != nil && cluster.FailsOver(before.cluster) && !cluster.FailsOver(kc)
+	isTurnedOff := before != nil && before.failsOver && !next.failsOver
 	if isTurnedOff {
 		w.clients.Forget(key) // with its copy of the metadata
 	}

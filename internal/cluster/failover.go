@@ -11,8 +11,16 @@ import (
 // on a release before you add it.
 var FailoverReleases = []string{"4.3", "4.4"}
 
-// FailsOver reports whether spec.failover is in effect.
+// FailsOver reports whether the spec asks for failover, on a release that has it. The proxies go by this, so that an upgrade changes them once.
 func FailsOver(kc *v1beta1.KafkaCluster) bool {
-	isRelease := func(release string) bool { return strings.HasPrefix(kc.Spec.Version, release+".") }
-	return kc.Spec.Failover != nil && slices.ContainsFunc(FailoverReleases, isRelease)
+	return FailsOverOn(kc, []string{kc.Spec.Version})
+}
+
+// FailsOverOn reports whether spec.failover may send heartbeats to nodes that run these versions of Kafka.
+func FailsOverOn(kc *v1beta1.KafkaCluster, versions []string) bool {
+	return kc.Spec.Failover != nil && !slices.ContainsFunc(versions, lacksFailover)
+}
+
+func lacksFailover(version string) bool {
+	return !slices.ContainsFunc(FailoverReleases, func(release string) bool { return strings.HasPrefix(version, release+".") })
 }

@@ -16,7 +16,22 @@ type Members struct {
 	// Term is the quorum's epoch, which grows with each election.
 	Term    int32
 	Brokers map[int32]Member
+	// MissingVoters have not fetched in this term.
+	MissingVoters []int32
+	// Partitions are in no order.
+	Partitions []InSync
 }
+
+// InSync is a partition's ISR, which must not be modified.
+type InSync struct {
+	TopicPartition
+	ISR []int32
+	// Replicas is how many it has.
+	Replicas int
+}
+
+// fetchWait is how long the active controller holds a fetch for which it has nothing new (KafkaRaftClient.MAX_FETCH_WAIT_MS).
+const fetchWait = 500 * time.Millisecond
 
 // Member is a registered broker.
 type Member struct {
@@ -26,8 +41,8 @@ type Member struct {
 	Rack   string
 	// FetchedAgo is the age of its last metadata fetch, on the controller's clock. It is negative if there was none in this term.
 	FetchedAgo time.Duration
-	// LastInSync names a partition that has other replicas, but none in sync. It is empty if there is none.
-	LastInSync string
+	// UnheardFor is how long ago it sent that fetch, at most. It is negative if FetchedAgo is.
+	UnheardFor time.Duration
 }
 
 // Heartbeat is one that is sent in a broker's name.
@@ -66,43 +81,65 @@ func (l *metadataLog) members(ctx context.Context) (Members, revision, error) {
 }
 
 func membersOf(image *metadatalog.Image, quorum Quorum) Members {
-	members := Members{Term: quorum.Epoch, Brokers: make(map[int32]Member, len(image.Brokers))}
+	brokers := make(map[int32]Member, len(image.Brokers))
 	for id, b := range image.Brokers {
-		members.Brokers[id] = Member{Epoch: b.Epoch, Fenced: b.Fenced, Rack: b.Rack, FetchedAgo: -1}
+		brokers[id] = Member{Epoch: b.Epoch, Fenced: b.Fenced, Rack: b.Rack}
 	}
-	for _, r := range slices.Concat(quorum.Voters, quorum.Observers) {
-		members.NoteFetch(r)
+	members := NewMembers(brokers, quorum)
+	count := 0
+	for _, t := range image.Topics {
+		count += len(t.Partitions)
 	}
+	members.Partitions = make([]InSync, 0, count)
 	for _, t := range image.Topics {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
-			members.NotePartition(TopicPartition{t.Name, p.Number}, p.Replicas, p.ISR)
+			members.Partitions = append(members.Partitions, InSync{TopicPartition{t.Name, p.Number}, p.ISR, len(p.Replicas)})
 		}
 	}
 	return members
 }
 
-// NoteFetch keeps a broker's latest fetch. The controller also lists directories that the broker has lost.
-func (m Members) NoteFetch(r QuorumReplica) {
+// NewMembers adds to the brokers what the quorum knows of their fetches.
+func NewMembers(brokers map[int32]Member, quorum Quorum) Members {
+	members := Members{Term: quorum.Epoch, Brokers: make(map[int32]Member, len(brokers))}
+	for id, b := range brokers {
+		b.FetchedAgo = -1
+		b.UnheardFor = -1
+		members.Brokers[id] = b
+	}
+	for _, r := range slices.Concat(quorum.Voters, quorum.Observers) {
+		members.noteFetch(r)
+	}
+	for _, voter := range quorum.Voters {
+		if voter.FetchedAgo < 0 {
+			members.MissingVoters = append(members.MissingVoters, voter.ID)
+		}
+	}
+	return members
+}
+
+// noteFetch keeps a broker's latest fetch. The controller also lists directories that the broker has lost.
+func (m Members) noteFetch(r QuorumReplica) {
 	b, isBroker := m.Brokers[r.ID]
 	if !isBroker || r.FetchedAgo < 0 {
 		return
 	}
 	if b.FetchedAgo < 0 || r.FetchedAgo < b.FetchedAgo {
 		b.FetchedAgo = r.FetchedAgo
+		b.UnheardFor = unheardFor(r)
 		m.Brokers[r.ID] = b
 	}
 }
 
-// NotePartition sets LastInSync.
-func (m Members) NotePartition(name TopicPartition, replicas, isr []int32) {
-	if len(isr) != 1 || len(replicas) == 1 {
-		return
+// unheardFor is how long ago a replica sent its last fetch, at most. When new records end the wait of a held fetch, the controller counts
+// it again, even if its sender has died. The time at which the replica was caught up stays that of the fetch's arrival.
+func unheardFor(r QuorumReplica) time.Duration {
+	longest := r.FetchedAgo + fetchWait
+	if r.CaughtUpAgo < 0 {
+		return longest
 	}
-	if b, isRegistered := m.Brokers[isr[0]]; isRegistered && b.LastInSync == "" {
-		b.LastInSync = fmt.Sprintf("%s-%d", name.Topic, name.Partition)
-		m.Brokers[isr[0]] = b
-	}
+	return min(r.CaughtUpAgo, longest)
 }
 
 // Heartbeat implements Admin.

@@ -77,7 +77,8 @@ func (p *probe) setWaiting(since time.Time) {
 }
 
 // dial returns nil if no connection comes about. It takes at least a probeStep to count a failure, even if a router answers at once.
-func (p *probe) dial(ctx context.Context) net.Conn {
+// While another connection is open, a refusal is only such a failure, because a process that ends closes all its connections.
+func (p *probe) dial(ctx context.Context, isConnected bool) net.Conn {
 	attempt, cancel := context.WithTimeout(ctx, probeStep)
 	defer cancel()
 	conn, err := p.prober.dialing.Load().Dialer(attempt, "tcp", p.target.Address)
@@ -85,7 +86,7 @@ func (p *probe) dial(ctx context.Context) net.Conn {
 		p.note(Accepts, time.Time{})
 		return conn
 	}
-	if errors.Is(err, syscall.ECONNREFUSED) {
+	if errors.Is(err, syscall.ECONNREFUSED) && !isConnected {
 		p.note(Refuses, time.Time{})
 		return nil
 	}
@@ -99,7 +100,7 @@ func (p *probe) dial(ctx context.Context) net.Conn {
 
 // connect holds a new connection until it fails, or the node is lost.
 func (p *probe) connect(ctx context.Context) (hasAnswered bool) {
-	conn := p.dial(ctx)
+	conn := p.dial(ctx, false)
 	if conn == nil {
 		return false
 	}
@@ -147,7 +148,7 @@ func (p *probe) awaitAnswer(ctx context.Context, held heldConnection) bool {
 			return err == nil
 		}
 		patience = firstRetry
-		if other := p.dial(ctx); other != nil {
+		if other := p.dial(ctx, true); other != nil {
 			_ = other.Close()
 			patience = dialWhilePaused
 		}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -18,8 +19,10 @@ type mockNode struct {
 	state Reach
 	// rejects closes each new connection, as after a failed handshake.
 	rejects bool
-	dials   int
-	conns   []net.Conn
+	// isFirewalled refuses new connections, and keeps the open ones.
+	isFirewalled atomic.Bool
+	dials        int
+	conns        []net.Conn
 }
 
 func (n *mockNode) get() Reach {
@@ -40,7 +43,11 @@ func (n *mockNode) become(state Reach) {
 }
 
 func (n *mockNode) dial(ctx context.Context, _, _ string) (net.Conn, error) {
-	switch n.get() {
+	state := n.get()
+	if n.isFirewalled.Load() {
+		state = Refuses
+	}
+	switch state {
 	case Refuses:
 		return nil, &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
 	case Silent:
@@ -146,6 +153,19 @@ func TestProbeIgnoresAPauseAndABlackout(t *testing.T) {
 		}
 		if len(p.news) > 0 {
 			p.Error("the node was lost")
+		}
+	})
+}
+
+func TestProbeTakesNoPauseBehindAFirewallForACrash(t *testing.T) {
+	withProber(t, &mockNode{state: Answers}, func(p probed) {
+		p.node.isFirewalled.Store(true)
+		for _, state := range []Reach{Accepts, Answers} {
+			p.node.become(state)
+			time.Sleep(1400 * time.Millisecond)
+		}
+		if len(p.news) > 0 {
+			p.Errorf("the node was lost: %+v", p.Contacts()[1])
 		}
 	})
 }

@@ -162,7 +162,11 @@ func (r *run) addTopics() {
 	r.Kafka.AddTopic("payments", 2, replicas(4*brokers, 3)...)
 	r.Kafka.AddTopic("logs", 1, replicas(brokers, 2)...)
 	if !r.scenario.Local { // otherwise every rebuild would need a user's consent
-		r.Kafka.AddTopic("drafts", 1, replicas(brokers, 1)...)
+		drafts := replicas(brokers, 1)
+		if r.cluster().Spec.Failover != nil { // which leaves their brokers to Kafka
+			drafts = drafts[brokers-1:]
+		}
+		r.Kafka.AddTopic("drafts", 1, drafts...)
 	}
 }
 

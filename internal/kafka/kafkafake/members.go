@@ -12,25 +12,34 @@ import (
 
 // Members implements kafka.Admin.
 func (k *Kafka) Members(ctx context.Context) (kafka.Members, error) {
-	members := kafka.Members{Brokers: map[int32]kafka.Member{}}
+	var members kafka.Members
 	err := k.call(ctx, "Members", "", func() error {
 		if k.state.Quorum.Leader < 0 {
 			return kafka.ErrUnreachable
 		}
-		members.Term = k.state.Quorum.Epoch
-		for id, b := range k.state.Brokers {
-			member := kafka.Member{Epoch: k.epochs[id], Fenced: b.Fenced, Rack: b.Rack}
-			if slices.Contains(k.state.Unheard, id) {
-				member.FetchedAgo = -1
-			}
-			members.Brokers[id] = member
-		}
-		for _, p := range k.state.Partitions {
-			members.NotePartition(kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}, p.Replicas, p.ISR)
-		}
+		members = k.members()
 		return nil
 	})
 	return members, err
+}
+
+func (k *Kafka) members() kafka.Members {
+	quorum := k.state.Quorum
+	quorum.Observers = slices.Clone(quorum.Observers)
+	brokers := map[int32]kafka.Member{}
+	for id, b := range k.state.Brokers {
+		brokers[id] = kafka.Member{Epoch: k.epochs[id], Fenced: b.Fenced, Rack: b.Rack}
+		isListed := slices.ContainsFunc(slices.Concat(quorum.Voters, quorum.Observers), func(r kafka.QuorumReplica) bool { return r.ID == id })
+		if k.serving(id) && !isListed && !slices.Contains(k.state.Unheard, id) {
+			quorum.Observers = append(quorum.Observers, kafka.QuorumReplica{ID: id})
+		}
+	}
+	members := kafka.NewMembers(brokers, quorum)
+	for _, p := range k.state.Partitions {
+		name := kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}
+		members.Partitions = append(members.Partitions, kafka.InSync{TopicPartition: name, ISR: slices.Clone(p.ISR), Replicas: len(p.Replicas)})
+	}
+	return members
 }
 
 // Heartbeat implements kafka.Admin.

@@ -1,6 +1,8 @@
 package kafkacontract
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"koperator.dev/koperator/internal/kafka"
@@ -24,7 +26,7 @@ func fencesLiveBroker(s suite) {
 	a, b := s.Brokers[0], s.Brokers[1]
 	s.create("fenced", b, a)
 	before := s.member(b)
-	if before.Fenced || before.FetchedAgo < 0 || before.LastInSync != "" {
+	if before.Fenced || before.FetchedAgo < 0 || before.UnheardFor < before.FetchedAgo {
 		s.Fatalf("a healthy broker is %+v", before)
 	}
 	_, err := s.Heartbeat(s.Context(), kafka.Heartbeat{Broker: b, Epoch: before.Epoch - 1, Fence: true})
@@ -43,7 +45,10 @@ func fencesLiveBroker(s suite) {
 func vouchesInVain(s suite) {
 	a, b := s.Brokers[0], s.Brokers[1]
 	s.heartbeat(kafka.Heartbeat{Broker: b, Epoch: s.member(b).Epoch}, true)
-	if s.member(a).LastInSync == "" {
+	members, err := s.Members(s.Context())
+	s.must(err)
+	isLastInSync := func(p kafka.InSync) bool { return p.Replicas > 1 && slices.Equal(p.ISR, []int32{a}) }
+	if !slices.ContainsFunc(members.Partitions, isLastInSync) {
 		s.Error("the first broker has no last in-sync replica")
 	}
 }

@@ -18,7 +18,6 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers"
-	"koperator.dev/koperator/controllers/failover"
 	"koperator.dev/koperator/controllers/kafkacluster"
 	"koperator.dev/koperator/controllers/kafkatopic"
 	"koperator.dev/koperator/controllers/kafkauser"
@@ -59,6 +58,8 @@ type Program struct {
 	controllers func(*life) []pass.Controller
 	life        *life
 	off         bool
+	// standby is broker-manager's other replica, once the cluster has spec.failover.
+	standby *Program
 	// clockWrongBy is its clock skew.
 	clockWrongBy time.Duration
 	failure      Failure
@@ -112,30 +113,19 @@ func (w *World) AddBrokerManager() *Program {
 		r := &kafkacluster.Reconciler{Client: l.client(true), Reader: l.client(false), Recorder: recorder{l}, Clients: clients{l}, Clock: l.clock(), ServerClock: servertime.New(l.client(true))}
 		r.PodLog = w.Kubernetes.podLog
 		topics := &kafkatopic.Reconciler{Client: r.Client, Reader: r.Reader, Recorder: r.Recorder, Clients: clients{l}, Clock: r.Clock}
-		failovers := l.failovers(r)
+		failovers := l.failovers(r.ContactChanged)
+		r.Contacts = failovers.Contacts
 		w.Kafka.watchers = append(w.Kafka.watchers, func() {
 			for _, kc := range w.API.KindOf(&v1beta1.KafkaCluster{}).All() {
 				if l == l.Program.life {
 					r.KafkaChanged.Start(client.ObjectKeyFromObject(kc).String())
 					topics.KafkaChanged.Start(client.ObjectKeyFromObject(kc).String())
-					failovers.KafkaChanged.Start(client.ObjectKeyFromObject(kc).String())
 				}
 			}
 		})
 		users := &kafkauser.Reconciler{Client: r.Client, Reader: r.Reader, Recorder: r.Recorder, Clients: clients{l}, Clock: r.Clock, ServerClock: servertime.New(r.Client)}
 		return append(slices.Concat(r.Controllers(), failovers.Controllers()), topics.Controller(), users.Controller())
 	}})
-}
-
-func (l *life) failovers(clusters *kafkacluster.Reconciler) *failover.Reconciler {
-	elected := make(chan struct{})
-	close(elected)
-	r := &failover.Reconciler{
-		Client: clusters.Client, Reader: clusters.Reader, Recorder: clusters.Recorder, Clock: clusters.Clock, Elected: elected, OnChange: clusters.ContactChanged,
-		NewProber: l.newProber, NewAdmin: func(kafka.Config) (kafka.Admin, error) { return admin{l}, nil },
-	}
-	clusters.Contacts = r.Contacts
-	return r
 }
 
 // AddCruiseControlManager starts cruisecontrol-manager.
@@ -305,16 +295,22 @@ func (p *Program) SetClock(wrongBy time.Duration) {
 	}
 }
 
-// Stop ends the process until Start is called.
+// Stop ends the processes of all replicas until Start is called.
 func (p *Program) Stop() {
 	p.off = true
 	p.Kill()
+	if p.standby != nil {
+		p.standby.Stop()
+	}
 }
 
 // Start begins another process.
 func (p *Program) Start() {
 	if p.off = false; p.life == nil {
 		p.begin()
+	}
+	if p.standby != nil {
+		p.standby.Start()
 	}
 }
 

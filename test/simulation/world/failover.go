@@ -1,6 +1,7 @@
 package world
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net"
@@ -8,30 +9,95 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers"
+	"koperator.dev/koperator/controllers/failover"
 	"koperator.dev/koperator/internal/kafka"
+	pass "koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/test/simulation/apiserver"
 )
+
+// Standby is the replica of broker-manager that does not lead, and so runs only failover.
+const Standby = "the standby"
+
+// failovers runs failover in a process of either replica.
+func (l *life) failovers(onChange func(cluster string)) *failover.Reconciler {
+	elected := make(chan struct{})
+	if l.Name != Standby {
+		close(elected)
+	}
+	r := &failover.Reconciler{
+		Client: l.client(true), Reader: l.client(false), Recorder: recorder{l}, Clock: l.clock(), Elected: elected, OnChange: onChange,
+		NewProber: l.newProber, NewAdmin: func(kafka.Config) (kafka.Admin, error) { return admin{l}, nil },
+	}
+	l.Kafka.watchers = append(l.Kafka.watchers, func() {
+		if l != l.Program.life {
+			return
+		}
+		for _, kc := range l.API.KindOf(&v1beta1.KafkaCluster{}).All() {
+			r.KafkaChanged.Start(client.ObjectKeyFromObject(kc).String())
+		}
+	})
+	return r
+}
+
+// tellStandby passes a change on to the standby. It starts one only for spec.failover, without which it would do nothing.
+func (p *Program) tellStandby(c apiserver.Change) {
+	if p.standby == nil {
+		kc, isCluster := c.Latest().(*v1beta1.KafkaCluster)
+		if p.Name == BrokerManager && p.Runs() && isCluster && kc.Spec.Failover != nil {
+			p.startStandby()
+		}
+		return
+	}
+	if p.standby.Runs() {
+		p.standby.life.notice(c)
+	}
+}
+
+func (p *Program) startStandby() {
+	p.standby = &Program{World: p.World, Name: Standby, caches: controllers.CachedObjects(), controllers: func(l *life) []pass.Controller {
+		return l.failovers(func(string) {}).Controllers()
+	}}
+	p.standby.begin()
+}
+
+// Replicas are the leader and, if there is one, the standby.
+func (p *Program) Replicas() []*Program {
+	if p.standby == nil {
+		return []*Program{p}
+	}
+	return []*Program{p, p.standby}
+}
 
 // Members is held to real Kafka by kafkacontract, like Heartbeat.
 func (a admin) Members(ctx context.Context) (kafka.Members, error) {
-	members := kafka.Members{Brokers: map[int32]kafka.Member{}}
+	var members kafka.Members
 	err := a.askController(ctx, "its members", func() error {
-		k := a.Kafka
-		quorum := k.describeQuorum()
-		members.Term = quorum.Epoch
-		for id, b := range k.brokers {
-			members.Brokers[id] = kafka.Member{Epoch: b.epoch, Fenced: b.fenced, Rack: b.rack, FetchedAgo: -1}
-		}
-		for _, r := range slices.Concat(quorum.Voters, quorum.Observers) {
-			r.FetchedAgo = r.CaughtUpAgo
-			members.NoteFetch(r)
-		}
-		for _, p := range k.Partitions {
-			members.NotePartition(p.partitionName, p.Replicas, p.ISR)
-		}
+		members = a.Kafka.members()
 		return nil
 	})
 	return members, err
+}
+
+func (k *Kafka) members() kafka.Members {
+	quorum := k.describeQuorum()
+	for _, replicas := range [][]kafka.QuorumReplica{quorum.Voters, quorum.Observers} {
+		for i := range replicas {
+			replicas[i].FetchedAgo = replicas[i].CaughtUpAgo
+		}
+	}
+	brokers := map[int32]kafka.Member{}
+	for id, b := range k.brokers {
+		brokers[id] = kafka.Member{Epoch: b.epoch, Fenced: b.fenced, Rack: b.rack}
+	}
+	members := kafka.NewMembers(brokers, quorum)
+	for _, p := range k.Partitions {
+		members.Partitions = append(members.Partitions, kafka.InSync{TopicPartition: p.partitionName, ISR: slices.Clone(p.ISR), Replicas: len(p.Replicas)})
+	}
+	return members
 }
 
 // askController waits for an election, as the real client does.
@@ -49,6 +115,15 @@ func (a admin) askController(ctx context.Context, what string, request func() er
 	})
 }
 
+// Fencing is where and when a broker was fenced.
+type Fencing struct {
+	Domain string
+	At     time.Time
+}
+
+// HeldUpAtHeartbeat is HeldUp for a heartbeat, which Kafka accepts however late it arrives.
+func (p *Program) HeldUpAtHeartbeat() time.Duration { return p.heldUp("asks Kafka for a heartbeat") }
+
 // Heartbeat renews the session of any process, and so keeps its successor out for longer.
 func (a admin) Heartbeat(ctx context.Context, h kafka.Heartbeat) (isFenced bool, _ error) {
 	err := a.askController(ctx, "a heartbeat", func() error {
@@ -59,7 +134,8 @@ func (a admin) Heartbeat(ctx context.Context, h kafka.Heartbeat) (isFenced bool,
 		b.heardAt = k.Now()
 		if h.Fence && !b.fenced {
 			k.Fencing(a.Program, h.Broker)
-			k.Log("broker %d is fenced by a heartbeat", h.Broker)
+			k.LastFencing = Fencing{Domain: k.DomainOf(h.Broker), At: k.Now()}
+			k.Log("broker %d is fenced by a heartbeat of %s", h.Broker, a.Name)
 			k.fence(h.Broker)
 			if n := k.Nodes[h.Broker]; n.registered {
 				k.After(2*time.Second, n.join)
@@ -199,8 +275,13 @@ func (p *Program) Block(id int32, reach kafka.Reach, d time.Duration) {
 	p.After(d, p.Kafka.probe)
 }
 
-// IsRejectedBy reports whether a firewall has just made a node's port look closed.
-func (p *Program) IsRejectedBy(id int32) bool {
-	block := p.blocks[id]
-	return block.reach == kafka.Refuses && p.Now().Before(block.until.Add(time.Second+p.HeldUp()))
+// Hears reports whether the active controller still gets the metadata fetches of a broker's registered process.
+func (k *Kafka) Hears(id int32) bool {
+	n := k.Nodes[id]
+	return n.Runs() && n.registered && !n.isFrozen && n.findsLeader()
+}
+
+// DomainOf is what a broker fails with: its rack, or else its worker node.
+func (k *Kafka) DomainOf(id int32) string {
+	return cmp.Or(k.brokers[id].rack, k.Nodes[id].pod.Machine.Name)
 }

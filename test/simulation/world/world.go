@@ -35,6 +35,8 @@ type World struct {
 	Programs   []*Program
 	// Proxies are Envoy's, in front of the brokers.
 	Proxies Proxies
+	// LastFencing is the latest one by a component's heartbeat.
+	LastFencing Fencing
 	// lives are all component processes, including exited ones.
 	lives []*life
 	// identities are those that were read, by their files.
@@ -86,6 +88,7 @@ func (w *World) changed(c apiserver.Change) {
 		if p.life != nil {
 			p.life.notice(c)
 		}
+		p.tellStandby(c)
 	}
 	w.Kubernetes.changed(c)
 }

@@ -9,17 +9,20 @@ import (
 	"koperator.dev/koperator/internal/kafka"
 )
 
-// story has the brokers 0 and 1 in one rack, and 2 in another. All have answered since their epochs were read.
+// story has the brokers 0 and 1 in one rack, and 2 in another, each on its own worker node. All have answered since their epochs were read.
 type story struct {
 	*testing.T
 	Facts
 	history History
+	// mute are the brokers that have stopped fetching.
+	mute map[int32]bool
 }
 
 func newStory(t *testing.T) *story {
-	s := &story{T: t, Facts: Facts{Now: time.Unix(1_800_000_000, 0), Term: 1}}
+	s := &story{T: t, Facts: Facts{Now: time.Unix(1_800_000_000, 0), Term: 1}, mute: map[int32]bool{}}
 	for id, rack := range []string{"a", "a", "b"} {
-		s.Brokers = append(s.Brokers, Broker{ID: int32(id), Domain: rack, Member: kafka.Member{Epoch: 7}, Contact: kafka.Contact{Reach: kafka.Answers}})
+		node := Node{ID: int32(id), Worker: fmt.Sprint("worker-", id), Contact: kafka.Contact{Reach: kafka.Answers}}
+		s.Brokers = append(s.Brokers, Broker{node, kafka.Member{Epoch: 7, Rack: rack}})
 	}
 	s.want("")
 	s.wait(time.Minute)
@@ -28,15 +31,37 @@ func newStory(t *testing.T) *story {
 
 func (s *story) wait(d time.Duration) {
 	s.Now = s.Now.Add(d)
+	s.AskedAt = s.Now
 	for i, b := range s.Brokers {
 		if b.Contact.Reach == kafka.Answers {
 			s.Brokers[i].Contact.AskedAt = s.Now
 		}
+		if s.mute[b.ID] && !b.isLooking() {
+			s.Brokers[i].UnheardFor += d
+		}
 	}
 }
 
-func (s *story) reach(id int, reach kafka.Reach) {
-	s.Brokers[id].Contact.Reach, s.Brokers[id].Contact.Since = reach, s.Now
+func (s *story) reach(id int32, reach kafka.Reach) {
+	s.Brokers[id].Contact.Reach = reach
+	s.Brokers[id].Contact.Since = s.Now
+}
+
+// die lets both witnesses miss a broker from now on.
+func (s *story) die(id int32, reach kafka.Reach) {
+	s.reach(id, reach)
+	s.mute[id] = true
+}
+
+func (s *story) elect() {
+	s.Term++
+	for id := range s.Brokers {
+		s.Brokers[id].UnheardFor = -1
+	}
+}
+
+func (s *story) addPartition(isr ...int32) {
+	s.Partitions = append(s.Partitions, kafka.InSync{TopicPartition: kafka.TopicPartition{Topic: "payments", Partition: 3}, ISR: isr, Replicas: 3})
 }
 
 // want decides, and carries the plan out.
@@ -49,15 +74,14 @@ func (s *story) want(want string) {
 		got = append(got, fmt.Sprint("fence ", f.ID, " ", f.Evidence))
 		s.history.Fenced(f.Broker, s.Now)
 	}
-	for _, b := range plan.Vouch {
-		got = append(got, fmt.Sprint("vouch ", b.ID))
+	if plan.Vouching != nil {
+		for _, b := range plan.Vouching.Brokers {
+			got = append(got, fmt.Sprint("vouch ", b.ID))
+		}
+		s.history.Vouched(*plan.Vouching, s.Now)
 	}
-	if plan.IsVouching {
-		s.history.Vouched(plan.Vouch, s.Now)
-	}
-	for _, why := range plan.Spared {
-		_, cause, _ := strings.Cut(why, "because ")
-		got = append(got, cause)
+	for _, b := range plan.Spare {
+		got = append(got, fmt.Sprint("spare ", b.ID, ": ", b.Why))
 	}
 	if plan.Again > 0 {
 		got = append(got, fmt.Sprint("again in ", plan.Again))
@@ -69,10 +93,13 @@ func (s *story) want(want string) {
 
 func TestACrashedBrokerIsFencedOnce(t *testing.T) {
 	s := newStory(t)
-	s.reach(0, kafka.Refuses)
+	s.Brokers[0].UnheardFor = 400 * time.Millisecond
+	s.die(0, kafka.Refuses)
+	s.want("again in 250ms")
+	s.wait(250 * time.Millisecond)
 	s.want("fence 0 ProcessGone")
 	s.wait(time.Minute)
-	s.want("") // it has unfenced itself, so a firewall refuses us
+	s.want("")
 	s.Brokers[0].Epoch++
 	s.want("") // the next process has not opened its port yet
 	s.reach(0, kafka.Answers)
@@ -83,54 +110,117 @@ func TestACrashedBrokerIsFencedOnce(t *testing.T) {
 
 func TestSilenceNeedsBothWitnesses(t *testing.T) {
 	s := newStory(t)
-	s.Brokers[0].FetchedAgo = time.Minute
-	s.reach(0, kafka.Accepts)
-	s.reach(1, kafka.Silent)
-	s.Brokers[1].FetchedAgo = silence - time.Millisecond
-	s.want("again in 500ms")
-	s.Brokers[1].FetchedAgo = silence
+	s.die(0, kafka.Accepts)
+	s.die(1, kafka.Silent)
+	s.wait(silence - time.Millisecond)
+	s.want("again in 1ms")
+	s.wait(time.Millisecond)
 	s.want("fence 1 Silent")
+}
+
+func TestAFetchDisprovesTheProbe(t *testing.T) {
+	for _, reach := range []kafka.Reach{kafka.Refuses, kafka.Silent} {
+		s := newStory(t)
+		s.reach(0, reach)
+		s.wait(500 * time.Millisecond)
+		s.want("")
+		s.mute[0] = true
+		s.wait(5 * time.Second)
+		s.want("")
+	}
 }
 
 func TestABrokerThatHasStoppedIsLeftAlone(t *testing.T) {
 	s := newStory(t)
 	s.Brokers[0].Fenced = true
-	s.reach(0, kafka.Refuses)
+	s.die(0, kafka.Refuses)
+	s.wait(time.Second)
 	s.want("")
 }
 
 func TestThePreviousPodsAddressProvesNothing(t *testing.T) {
 	s := newStory(t)
-	s.reach(0, kafka.Silent)
-	s.wait(time.Second)
+	s.die(0, kafka.Silent)
+	s.wait(time.Minute)
 	s.Brokers[0].Epoch++
-	s.Brokers[0].FetchedAgo = time.Minute
 	s.want("")
 }
 
-func TestTheLastInSyncReplicaIsSpared(t *testing.T) {
-	s := newStory(t)
-	s.Brokers[0].LastInSync = "payments-3"
-	s.reach(0, kafka.Refuses)
-	s.want("it has the only in-sync replica of payments-3")
+func TestAnISRKeepsAMemberThatBothWitnessesVouchFor(t *testing.T) {
+	const spared = "spare 0: payments-3 has no in-sync replica on a broker that responds; again in 200ms"
+	for want, changes := range map[string][]func(other *Broker){
+		"fence 0 ProcessGone": {
+			func(b *Broker) { b.UnheardFor = missedFetch - time.Millisecond },
+			func(b *Broker) { b.UnheardFor = -1 },
+		},
+		spared: {
+			func(b *Broker) { b.UnheardFor = missedFetch },
+			func(b *Broker) { b.Contact = kafka.Contact{} },
+			func(b *Broker) { b.Fenced = true },
+		},
+	} {
+		for _, change := range changes {
+			s := newStory(t)
+			s.addPartition(0, 2)
+			s.addPartition(0, 1)
+			s.die(0, kafka.Refuses)
+			s.wait(time.Second)
+			change(&s.Brokers[1])
+			s.want(want)
+		}
+	}
 }
 
 func TestOneRackAtATime(t *testing.T) {
 	s := newStory(t)
-	for id := range s.Brokers {
-		s.reach(id, kafka.Refuses)
-	}
-	s.want("fence 0 ProcessGone; fence 1 ProcessGone; a broker in a has just been fenced")
-	s.wait(oneDomainFor - time.Second)
-	s.want("a broker in a has just been fenced")
+	s.die(2, kafka.Refuses)
+	s.wait(time.Millisecond)
+	s.die(0, kafka.Refuses)
 	s.wait(time.Second)
-	s.want("fence 2 ProcessGone")
+	s.want("fence 2 ProcessGone; spare 0: broker 2 in another rack fell silent first; again in 200ms")
+	s.Brokers[2].Fenced = true
+	s.want("spare 0: broker 2 in another rack has just been fenced; again in 200ms")
+	s.wait(oneRackFor)
+	s.want("fence 0 ProcessGone")
+}
+
+// Whatever each replica's probes say, the two together leave an ISR a member, and stay in one rack.
+func TestTwoReplicasAgreeOnEverySnapshot(t *testing.T) {
+	ages := []time.Duration{-1, 0, time.Second, 3 * time.Second}
+	reaches := []kafka.Reach{kafka.Answers, kafka.Refuses, kafka.Silent}
+	fencings := 0
+	for snapshot := range 4 * 4 * 4 * 8 {
+		fenced := map[int32]bool{}
+		for view := range 3 * 3 * 3 {
+			s := newStory(t)
+			s.addPartition(0, 1)
+			for i := range s.Brokers {
+				b := &s.Brokers[i]
+				b.UnheardFor = ages[snapshot>>(2*i)&3]
+				s.reach(b.ID, reaches[view/[]int{1, 3, 9}[i]%3])
+				if isMissingVoter := snapshot>>(6+i)&1 == 1; isMissingVoter {
+					s.MissingVoters = append(s.MissingVoters, b.Node)
+				}
+			}
+			for _, f := range Decide(s.Facts, &s.history).Fence {
+				fenced[f.ID] = true
+			}
+		}
+		if len(fenced) > 1 {
+			t.Errorf("on snapshot %b, replicas can fence %v", snapshot, fenced)
+		}
+		fencings += len(fenced)
+	}
+	if fencings == 0 {
+		t.Error("nobody is ever fenced")
+	}
 }
 
 func TestTheStandbyActsSecond(t *testing.T) {
 	s := newStory(t)
 	s.IsStandby = true
-	s.reach(0, kafka.Refuses)
+	s.die(0, kafka.Refuses)
+	s.wait(missedFetch)
 	s.want("again in 300ms")
 	s.wait(standbyDelay)
 	s.want("fence 0 ProcessGone")
@@ -138,14 +228,12 @@ func TestTheStandbyActsSecond(t *testing.T) {
 
 func TestTheActiveControllerDiesWithABroker(t *testing.T) {
 	s := newStory(t)
-	s.reach(0, kafka.Silent)
+	s.die(0, kafka.Silent)
 	s.reach(1, kafka.Accepts)
 	s.wait(4 * time.Second)
-	s.Term++
-	for id := range s.Brokers {
-		s.Brokers[id].FetchedAgo = -1
-	}
-	s.want("again in 500ms")
+	s.elect()
+	s.MissingVoters = []Node{{ID: 9, Worker: "worker-0", Contact: kafka.Contact{Reach: kafka.Silent}}}
+	s.want("again in 2s")
 	s.wait(silence)
 	s.want("fence 0 Silent; again in 2s")
 	s.wait(2 * time.Second)
@@ -154,20 +242,45 @@ func TestTheActiveControllerDiesWithABroker(t *testing.T) {
 	s.want("again in 3s")
 }
 
-func TestVouchingGoesOnWhileABrokerLooksForTheController(t *testing.T) {
+func TestLookingForTheControllerIsNoSilence(t *testing.T) {
+	for _, voter := range []Node{
+		{ID: 9, Worker: "worker-1", Contact: kafka.Contact{Reach: kafka.Silent}},
+		{ID: 9, Worker: "worker-0", Contact: kafka.Contact{Reach: kafka.Refuses}},
+	} {
+		s := newStory(t)
+		s.reach(0, kafka.Silent)
+		s.elect()
+		s.MissingVoters = []Node{voter}
+		s.want("again in 200ms")
+		s.wait(3 * time.Second)
+		s.want("again in 200ms")
+	}
+}
+
+func TestVouchingGoesOnWhileMostBrokersLookForTheController(t *testing.T) {
 	s := newStory(t)
-	s.Term++
-	s.Brokers[1].FetchedAgo, s.Brokers[2].FetchedAgo = -1, -1
+	s.elect()
+	s.Brokers[0].UnheardFor = 0
 	s.want("again in 4s")
 	s.wait(vouchEvery)
 	s.want("vouch 0; vouch 1; vouch 2; again in 4s")
-	s.Brokers[1].FetchedAgo = 0
-	s.wait(vouchEvery)
-	s.want("vouch 1; vouch 2; again in 4s")
 	for range 3 {
 		s.wait(vouchEvery)
-		s.want("vouch 2; again in 4s")
+		s.want("vouch 1; vouch 2; again in 4s")
 	}
+	s.wait(vouchEvery)
+	s.want("vouch 1; vouch 2")
+	s.wait(vouchEvery)
+	s.want("")
+}
+
+func TestVouchingEndsOnceMostBrokersHaveFoundTheController(t *testing.T) {
+	s := newStory(t)
+	s.Term++
+	s.Brokers[2].UnheardFor = -1
+	s.want("again in 4s")
+	s.wait(vouchEvery)
+	s.want("vouch 0; vouch 1; vouch 2")
 	s.wait(vouchEvery)
 	s.want("")
 }
@@ -180,7 +293,7 @@ func TestOnlyAKnownLiveProcessIsVouchedFor(t *testing.T) {
 	s.Term++
 	s.history.Observe(s.Facts)
 	s.Now = s.history.nextVouching
-	if plan := Decide(s.Facts, &s.history); len(plan.Vouch) != 1 || plan.Vouch[0].ID != 2 {
-		t.Errorf("got %+v", plan)
+	if round := Decide(s.Facts, &s.history).Vouching; len(round.Brokers) != 1 || round.Brokers[0].ID != 2 {
+		t.Errorf("got %+v", round)
 	}
 }

@@ -1,86 +1,99 @@
 package fencing
 
-import (
-	"slices"
-	"time"
+import "time"
+
+const (
+	// oneRackFor outlasts a session, so by then Kafka has dealt with every other dead broker.
+	oneRackFor = 10 * time.Second
+	// oncePer keeps a live broker with a bad network from being fenced again and again.
+	oncePer = 10 * time.Minute
 )
 
 // History is what earlier passes have seen and done. Without it, Kafka's own timeouts apply until the brokers have answered again. The
 // zero value is ready to use.
 type History struct {
-	processes map[int32]process
+	brokers   map[int32]brokerHistory
 	term      int32
 	termSince time.Time
 	// nextVouching is zero once this term needs no more.
 	nextVouching time.Time
 	// hasFound are the brokers that were vouched for after they had found this term's controller.
 	hasFound map[int32]bool
-	// lastDomain is that of the latest fencing.
-	lastDomain string
-	lastAt     time.Time
+}
+
+type brokerHistory struct {
+	process
+	isFenced bool
+	// fencedSeenAt is when we last learned that it had been fenced, by whomever.
+	fencedSeenAt time.Time
 }
 
 // process is one registration of a broker.
 type process struct {
-	epoch            int64
-	seenAt, fencedAt time.Time
+	epoch                int64
+	seenAt, fencedByUsAt time.Time
 }
 
-// Observe notes new processes and elections.
+// Observe notes new processes, fencings and elections.
 func (h *History) Observe(f Facts) {
-	processes := make(map[int32]process, len(f.Brokers))
-	for _, b := range f.Brokers {
-		known, exists := h.processes[b.ID]
-		if !exists || known.epoch != b.Epoch {
-			known = process{epoch: b.Epoch, seenAt: f.Now}
-		}
-		processes[b.ID] = known
-	}
-	h.processes = processes
+	h.observeBrokers(f)
 	isFirst := h.termSince.IsZero()
 	if !isFirst && f.Term == h.term {
 		return
 	}
-	h.term, h.termSince, h.hasFound = f.Term, f.Now, map[int32]bool{}
+	h.term = f.Term
+	h.termSince = f.Now
+	h.hasFound = map[int32]bool{}
 	if !isFirst {
 		h.nextVouching = f.Now.Add(vouchEvery)
 	}
 }
 
+func (h *History) observeBrokers(f Facts) {
+	brokers := make(map[int32]brokerHistory, len(f.Brokers))
+	for _, b := range f.Brokers {
+		known, exists := h.brokers[b.ID]
+		if !exists || known.epoch != b.Epoch {
+			known.process = process{epoch: b.Epoch, seenAt: f.Now}
+		}
+		if b.Fenced && !known.isFenced {
+			known.fencedSeenAt = f.Now
+		}
+		known.isFenced = b.Fenced
+		brokers[b.ID] = known
+	}
+	h.brokers = brokers
+}
+
 // Fenced records the controller's answer, whatever it is: each repeat would renew the session, and keep the next process out for longer.
 func (h *History) Fenced(b Broker, now time.Time) {
-	known := h.processes[b.ID]
-	known.fencedAt = now
-	h.processes[b.ID] = known
-	h.lastDomain, h.lastAt = b.Domain, now
+	known := h.brokers[b.ID]
+	known.fencedByUsAt = now
+	known.fencedSeenAt = now // a live broker can be back before our next look
+	h.brokers[b.ID] = known
 }
 
 // Vouched records a round of vouching.
-func (h *History) Vouched(brokers []Broker, now time.Time) {
-	for _, b := range brokers {
+func (h *History) Vouched(round Round, now time.Time) {
+	for _, b := range round.Brokers {
 		h.hasFound[b.ID] = !b.isLooking()
 	}
-	h.nextVouching = time.Time{}
-	if now.Sub(h.termSince) < vouchFor && slices.ContainsFunc(brokers, Broker.isLooking) {
-		h.nextVouching = now.Add(vouchEvery)
+	h.nextVouching = now.Add(vouchEvery)
+	if round.IsLast {
+		h.nextVouching = time.Time{}
 	}
 }
 
 // knowsProcess reports whether the process with this epoch has answered at the probed address. Until then, a closed port can be that of a
 // previous Pod, or one that Kafka has yet to open.
 func (h *History) knowsProcess(b Broker) bool {
-	return !b.Contact.AskedAt.Before(h.processes[b.ID].seenAt)
+	return !b.Contact.AskedAt.Before(h.brokers[b.ID].seenAt)
 }
 
 func (h *History) hasFenced(b Broker, now time.Time) bool {
-	at := h.processes[b.ID].fencedAt
-	return !at.IsZero() && now.Sub(at) < oncePer
+	return now.Before(h.brokers[b.ID].fencedByUsAt.Add(oncePer))
 }
 
-// domainUnderWay is the only failure domain in which brokers may be fenced now, or empty for any.
-func (h *History) domainUnderWay(now time.Time) string {
-	if now.Sub(h.lastAt) >= oneDomainFor {
-		return ""
-	}
-	return h.lastDomain
+func (h *History) isNewlyFenced(b Broker, now time.Time) bool {
+	return now.Before(h.brokers[b.ID].fencedSeenAt.Add(oneRackFor))
 }
