@@ -1,6 +1,7 @@
 # A crashed broker is fenced for its closed port, and one in a dead zone for its silence.
 seed: 1
 brokers: 3
+local: true # and so without a topic that has one replica
 begins:
 - {path: spec.failover, value: {}}
 events:
