@@ -19,6 +19,7 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	pass "koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/speccheck"
 )
 
 // credentialsAge is far shorter than the time for which a replaced certificate or CA stays valid.
@@ -105,7 +106,7 @@ func nodesOf(kc *v1beta1.KafkaCluster, pods []*corev1.Pod) nodes {
 		host := cluster.NodeHost(kc, id)
 		all.targets[id] = kafka.Target{Address: addressOf(pod), Host: host}
 		all.workers[id] = pod.Spec.NodeName
-		all.versions = append(all.versions, pod.Labels[v1beta1.LabelVersion])
+		all.versions = append(all.versions, speccheck.ReleaseIn(desired.KafkaOf(pod).Image, pod.Labels[v1beta1.LabelVersion]))
 		if desired.NamesRole(pod.Labels, v1beta1.RoleController) {
 			all.controllers = append(all.controllers, cluster.Address{Host: host, Port: cluster.ControllerPort}.String())
 		}

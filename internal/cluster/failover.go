@@ -22,5 +22,5 @@ func FailsOverOn(kc *v1beta1.KafkaCluster, versions []string) bool {
 }
 
 func lacksFailover(version string) bool {
-	return !slices.ContainsFunc(FailoverReleases, func(release string) bool { return strings.HasPrefix(version, release+".") })
+	return !slices.ContainsFunc(FailoverReleases, func(release string) bool { return strings.HasPrefix(version+".", release+".") })
 }

@@ -1,9 +1,9 @@
-# A crashed broker is fenced for its closed port, and one in a dead zone for its silence.
+# A crashed broker is fenced for its closed port, and one in a dead zone for its silence. A combined node is, even if it was the active controller.
 seed: 1
 brokers: 3
-local: true # and so without a topic that has one replica
 begins:
 - {path: spec.failover, value: {}}
+- {path: spec.nodeGroups.0.roles, value: [controller, broker]}
 events:
 - {at: 0s, what: is killed, node: 100}
 - {at: 5m, what: goes down with its whole zone, name: b1, for: 1m}
