@@ -108,6 +108,31 @@ spec:
           ? level.path + ': remove ' + name + ', because Koperator decides where Cruise Control stores its data' :
         ''
       ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
+  # Misspelt retention properties, which Kafka would ignore, with the right name and its unit. internal/retention recognizes more.
+  - name: spellings
+    expression: >-
+      [
+        ['ret+[aei]n?[tsc]+(ion|oin|on).?(ms|millis|milliseconds|time|period|secs?|seconds?|days?|weeks?)?', 'log.retention.ms', ', in milliseconds'],
+        ['ret+[aei]n?[tsc]+(ion|oin|on).?(minutes?|mins?)', 'log.retention.minutes', ''],
+        ['ret+[aei]n?[tsc]+(ion|oin|on).?(hours?|hrs?)', 'log.retention.hours', ''],
+        ['ret+[aei]n?[tsc]+(ion|oin|on).?(bytes?|size|[kmg]i?b)', 'log.retention.bytes', ', in bytes'],
+        ['clean.?up.?policy', 'log.cleanup.policy', ''],
+        ['delete.?retention.?ms', 'log.cleaner.delete.retention.ms', ''],
+        ['min.?compaction.?lag.?ms', 'log.cleaner.min.compaction.lag.ms', ''],
+        ['max.?compaction.?lag.?ms', 'log.cleaner.max.compaction.lag.ms', ''],
+        ['offsets?.?retention.?minutes?', 'offsets.retention.minutes', '']
+      ]
+  # A stored misspelling may stay, so that it blocks no other change.
+  - name: misspellings
+    expression: >-
+      variables.kafka.map(level, level.config.map(name,
+        name.matches('(?i)ret|clean|compaction') && !variables.spellings.exists(s, s[1] == name),
+        variables.spellings.map(s,
+          name.matches('(?i)^(kafka.)?(cfg.)?(topic.)?(logs?.?)?(cleaner.?)?' + s[0] + '$') &&
+            (oldObject == null || !([dyn(oldObject.spec)] + oldObject.spec.nodeGroups + oldObject.spec.?nodes.orValue([]))
+              .exists(old, has(old.config) && name in old.config)),
+          level.path + ': Kafka would ignore ' + name + ': use ' + s[1] + s[2]
+        ).join()).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
   # The amounts with a wrong unit in the new spec, and in the stored one, where they may stay.
   - name: wrongUnits
     expression: >-
@@ -147,6 +172,8 @@ spec:
     messageExpression: variables.mistakes.join('; ')
   - expression: variables.kafkaMistakes.size() == 0
     messageExpression: variables.kafkaMistakes.join('; ')
+  - expression: variables.misspellings.size() == 0
+    messageExpression: variables.misspellings.join('; ')
   - expression: variables.cruiseControlMistakes.size() == 0
     messageExpression: variables.cruiseControlMistakes.join('; ')
 ---

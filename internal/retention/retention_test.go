@@ -92,3 +92,15 @@ func TestMisspellingAdvice(t *testing.T) {
 		}
 	}
 }
+
+func TestImplied(t *testing.T) {
+	for old, want := range map[string]string{
+		"log.retention.bytes=9":                          "log.retention.hours=168 log.cleanup.policy=delete",
+		"log.retention.minutes=9":                        "log.cleanup.policy=delete",
+		"log.retention.ms=-1 log.cleanup.policy=compact": "",
+	} {
+		if got := Implied(config(old)); !maps.Equal(got, config(want)) {
+			t.Errorf("%s: got %v, want %s", old, got, want)
+		}
+	}
+}

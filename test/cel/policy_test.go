@@ -99,6 +99,21 @@ var policyRules = []struct {
 		says: "because Koperator manages the certificates",
 	},
 	{
+		name:   "retention times",
+		places: []map[string]string{kafkaConfigs},
+		accepted: anyOf("log.retention.ms", "log.retention.hours", "log.retention.check.interval.ms", "log.local.retention.ms", "metadata.max.retention.ms",
+			"log.cleanup.policy", "log.cleaner.delete.retention.ms", "offsets.retention.minutes", "rlmm.config.remote.log.metadata.topic.retention.ms"),
+		refused: anyOf("retention.ms", "log.retension.ms", "Log.Retention.Ms", "log_retention_ms", "KAFKA_LOG_RETENTION_MS", "log.retention.days", "log.retention"),
+		says:    "use log.retention.ms, in milliseconds",
+	},
+	{
+		name:     "other properties that decide deletion",
+		places:   []map[string]string{kafkaConfigs},
+		accepted: anyOf("log.retention.bytes", "log.retention.minutes", "log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"),
+		refused:  anyOf("cleanup.policy", "logRetentionHours", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms", "offset.retention.minutes"),
+		says:     "Kafka would ignore",
+	},
+	{
 		name:     "fields of Cruise Control",
 		places:   []map[string]string{cruiseControlConfigs},
 		accepted: anyOf("num.concurrent.leader.movements", "metric.sampler.class"),
@@ -198,7 +213,7 @@ func TestPolicyLetsOthersWork(t *testing.T) {
 	obj := readBase(t, kafkaCluster)
 	obj.SetName("older")
 	obj.SetFinalizers([]string{"example.com/test"})
-	set(t, obj.Object, "/spec/config", map[string]any{"node.id": int64(7)})
+	set(t, obj.Object, "/spec/config", map[string]any{"node.id": int64(7), "retention.ms": "-1"})
 	var err error
 	for range 300 {
 		if err = api.Create(ctx, obj); err == nil {
@@ -219,6 +234,12 @@ func TestPolicyLetsOthersWork(t *testing.T) {
 	}
 	if err := patch(`{"spec": {"version": "4.3.2"}}`); err == nil {
 		t.Error("the spec can change while it contains a mistake")
+	}
+	if err := patch(`{"spec": {"config": {"node.id": null}}}`); err != nil {
+		t.Errorf("a stored misspelling blocks a change: %v", err)
+	}
+	if err := patch(`{"spec": {"config": {"retention.bytes": "-1"}}}`); err == nil {
+		t.Error("a new misspelling is accepted beside a stored one")
 	}
 	if err := patch(`{"metadata": {"labels": {"a": "b"}}}`); err != nil {
 		t.Errorf("adding a label: %v", err)

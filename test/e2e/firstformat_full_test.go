@@ -31,7 +31,7 @@ spec:
   version: %s
   image: %s
   volumeDeletionPolicy: Delete
-  dynamicConfig: {log.retention.ms: "-1"}
+  dynamicConfig: {log.retention.ms: "-1", log.cleanup.policy: delete}
   brokerGroups:
   - name: combined
     roles: [controller, broker]

@@ -302,6 +302,9 @@ func (c *tiered) makeMistakes(t *testing.T) {
 		{"example.Backend", func(s *spec) { s.TieredStorage.Config["storage.backend.class"] = "example.Backend" }},
 	} {
 		c.change(t, func(s *spec) { correct(s); mistake.make(s) })
+		if strings.Contains(mistake.named, "example.") { // another plugin or backend would not find the records
+			c.acceptLocation(t, mistake.named[strings.Index(mistake.named, "example."):])
+		}
 		status := c.waitBroker(t, 101, patience, "reported with "+mistake.named, func(n v1beta1.NodeStatus) bool {
 			return strings.Contains(healthOf(n).Message, mistake.named)
 		})
@@ -311,6 +314,17 @@ func (c *tiered) makeMistakes(t *testing.T) {
 	c.change(t, correct)
 	c.waitReady(t, patienceOfStart)
 	c.requireSameLives(t, before, 101)
+}
+
+// acceptLocation checks that the remote records stay readable while a new location waits, and runs the command that accepts it.
+func (c *tiered) acceptLocation(t *testing.T, value string) {
+	var message string
+	waitFor(t, patience, "the request for consent", func(context.Context) (string, bool) {
+		message = conditionOf(c.mustGet(t), v1beta1.ConditionSpecAccepted).Message
+		return message, strings.Contains(message, `not "`+value+`"`) && strings.Contains(message, tieredTopic)
+	})
+	c.readAll(t)
+	manualPage{file: "a status message", dir: t.TempDir()}.run(t, message[strings.LastIndex(message, "kubectl annotate"):])
 }
 
 func (c *tiered) switchOff(t *testing.T) {

@@ -19,7 +19,7 @@ func checkPlugins(c *inventory.Cluster, n *inventory.Node, exporterImage string)
 	if exporterImage == UnknownImage { // a preview cannot copy the credentials
 		return cmp.Or(checkTieredTopics(c, n), checkRelocation(c, n))
 	}
-	return cmp.Or(checkTieredTopics(c, n), checkRelocation(c, n), checkCredentials(c))
+	return cmp.Or(checkTieredTopics(c, n), checkCredentials(c), checkRelocation(c, n))
 }
 
 func checkCredentials(c *inventory.Cluster) error {
@@ -55,6 +55,6 @@ func checkRelocation(c *inventory.Cluster, n *inventory.Node) error {
 		return nil
 	}
 	return fmt.Errorf("tiered storage stays at its previous location (%s), because the remote records of %s would become unreadable. Revert the change. "+
-		"Or copy the objects to the new location, and then run: kubectl annotate kafkacluster %s -n %s --overwrite %s=%s",
+		"Or stop uploads and copy the objects to the new location (docs/tiered-storage.md), and then run: kubectl annotate kafkacluster %s -n %s --overwrite %s=%s",
 		c.Relocation.Change, cmp.Or(c.Tiering.Topics, "tiered topics"), c.Resource.Name, c.Resource.Namespace, cluster.AnnotationAcceptRemoteLocation, c.Relocation.Consent)
 }
