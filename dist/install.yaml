@@ -10134,6 +10134,8 @@ spec:
     messageExpression: variables.mistakes.join('; ')
   - expression: variables.kafkaMistakes.size() == 0
     messageExpression: variables.kafkaMistakes.join('; ')
+  - expression: variables.misspellings.size() == 0
+    messageExpression: variables.misspellings.join('; ')
   - expression: variables.cruiseControlMistakes.size() == 0
     messageExpression: variables.cruiseControlMistakes.join('; ')
   variables:
@@ -10217,6 +10219,31 @@ spec:
         ''
       ).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
     name: cruiseControlMistakes
+  - expression: |-
+      [
+
+        ['ret+[aei]n?[tsc]+(ion|oin|on).?(ms|millis|milliseconds|time|period|secs?|seconds?|days?|weeks?)?', 'log.retention.ms', ', in milliseconds'],
+        ['ret+[aei]n?[tsc]+(ion|oin|on).?(minutes?|mins?)', 'log.retention.minutes', ''],
+        ['ret+[aei]n?[tsc]+(ion|oin|on).?(hours?|hrs?)', 'log.retention.hours', ''],
+        ['ret+[aei]n?[tsc]+(ion|oin|on).?(bytes?|size|[kmg]i?b)', 'log.retention.bytes', ', in bytes'],
+        ['clean.?up.?policy', 'log.cleanup.policy', ''],
+        ['delete.?retention.?ms', 'log.cleaner.delete.retention.ms', ''],
+        ['min.?compaction.?lag.?ms', 'log.cleaner.min.compaction.lag.ms', ''],
+        ['max.?compaction.?lag.?ms', 'log.cleaner.max.compaction.lag.ms', ''],
+        ['offsets?.?retention.?minutes?', 'offsets.retention.minutes', '']
+      ]
+    name: spellings
+  - expression: |-
+      variables.kafka.map(level, level.config.map(name,
+
+        name.matches('(?i)ret|clean|compaction') && !variables.spellings.exists(s, s[1] == name),
+        variables.spellings.map(s,
+          name.matches('(?i)^(kafka.)?(cfg.)?(topic.)?(logs?.?)?(cleaner.?)?' + s[0] + '$') &&
+            (oldObject == null || !([dyn(oldObject.spec)] + oldObject.spec.nodeGroups + oldObject.spec.?nodes.orValue([]))
+              .exists(old, has(old.config) && name in old.config)),
+          level.path + ': Kafka would ignore ' + name + ': use ' + s[1] + s[2]
+        ).join()).filter(mistake, mistake != '').join('; ')).filter(mistakes, mistakes != '')
+    name: misspellings
   - expression: |-
       [object, oldObject].map(o, o == null ? [] :
 
