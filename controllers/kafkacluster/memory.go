@@ -36,6 +36,8 @@ type memory struct {
 	services     userServices
 	// created has the Pods that this process has tried to create.
 	created reconcile.NodeCache[string, struct{}]
+	// refusedSince is when the Pod that a node was stopped for was first refused, by the version of its ConfigMap.
+	refusedSince reconcile.NodeCache[string, time.Time]
 	// filled has the volumes that were full at a broker's last disk failure.
 	filled reconcile.NodeCache[string, []string]
 	// logReadings has the cause of each Pod's last failure.

@@ -103,6 +103,7 @@ func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster, know
 	p.admission = admission.Checker{
 		API: p.api, ExporterImage: r.JMXExporterImage, Registry: r.DefaultRegistry,
 		Namespace: sync.OnceValues(func() (podtemplate.Namespace, error) { return namespaces.Read(ctx, r.Reader, kc.Namespace) }),
+		Quotas:    sync.OnceValues(func() ([]corev1.ResourceQuota, error) { return admission.ReadQuotas(ctx, r.Reader, kc.Namespace) }),
 	}
 	p.keepPlugin()
 	p.takeInventory(in)

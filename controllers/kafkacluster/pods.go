@@ -7,6 +7,7 @@ import (
 	"maps"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -19,6 +20,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/admission"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/nextpod"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
@@ -44,9 +46,13 @@ func (s *repair) repairPod(ctx context.Context, n *snapshot.Node, planner *nextp
 	case nextpod.Keep:
 		return s.maintain(ctx, n, logging)
 	case nextpod.CreateFromSpec:
-		return s.createFromSpec(ctx, n)
+		err := s.createFromSpec(ctx, n)
+		if errors.Is(err, errChangeRefused) && planner.MayReturnAsItWas(n) {
+			return s.returnAsItWas(ctx, n, err)
+		}
+		return err
 	case nextpod.CreateAsItWas:
-		err := s.createAsItWas(ctx, n)
+		err := s.createAsItWas(ctx, n, nil)
 		// If the API server accepts neither Pod, for example because a quota is exhausted, the node later returns as it was.
 		if reconcile.IsRefusal(err) && planner.MayFallBackToSpec(n) && s.admission.Try(ctx, n, n.Wanted.Pod) == nil {
 			return s.createFromSpec(ctx, n)
@@ -147,7 +153,8 @@ func (s *repair) createFromSpec(ctx context.Context, n *snapshot.Node) error {
 	// A Pod that would be refused stays out of the ConfigMap, which alone says how the node can return as it was.
 	if n.Config != nil && !n.Matches(n.Config.Annotations[v1beta1.AnnotationIntent]) {
 		if err := s.admission.Try(ctx, n, n.Wanted.Pod); reconcile.IsRefusal(err) {
-			return s.notCreated(n, err)
+			s.shared.setRefusal(n.ID, err)
+			return fmt.Errorf("%w: %w", errChangeRefused, err)
 		}
 	}
 	config, err := s.writeConfig(ctx, n)
@@ -157,8 +164,28 @@ func (s *repair) createFromSpec(ctx context.Context, n *snapshot.Node) error {
 	return s.create(ctx, n, n.Wanted.Pod, config)
 }
 
-// createAsItWas creates the Pod that the ConfigMap describes, with the current controllers and PVCs.
-func (s *repair) createAsItWas(ctx context.Context, n *snapshot.Node) error {
+// errChangeRefused means that the spec's Pod is refused, and the ConfigMap still describes the previous one.
+var errChangeRefused = errors.New("creating the changed pod")
+
+// quotaLag is how long a ResourceQuota may still count a Pod that is gone.
+const quotaLag = 15 * time.Second
+
+// returnAsItWas gives a node its previous Pod, because the one that it was stopped for is refused. The change waits at the gate again.
+func (s *repair) returnAsItWas(ctx context.Context, n *snapshot.Node, refused error) error {
+	since := s.memory.refusedSince.Of(n.ID, n.Config.ResourceVersion, func() time.Time { return s.snap.Now })
+	if left := quotaLag - s.snap.Now.Sub(since); left > 0 {
+		s.Again(left)
+		return refused
+	}
+	if err := s.createAsItWas(ctx, n, admission.RefusedChange(n, refused, s.snap.Now)); err != nil {
+		return errors.Join(refused, err)
+	}
+	s.api.NodeEvents(n).Emit(corev1.EventTypeWarning, "ChangeRefused", "Repair", "%s starts without its change: %v", n.Title(), refused)
+	return nil
+}
+
+// createAsItWas creates the Pod that the ConfigMap describes, with the current controllers and PVCs, and some more annotations.
+func (s *repair) createAsItWas(ctx context.Context, n *snapshot.Node, annotations map[string]string) error {
 	if areCurrent, err := s.pvcs.AreCurrent(ctx, n); !areCurrent {
 		return err
 	}
@@ -166,6 +193,7 @@ func (s *repair) createAsItWas(ctx context.Context, n *snapshot.Node) error {
 	if err != nil {
 		return fmt.Errorf("reading ConfigMap %s: %w", n.Config.Name, err)
 	}
+	pod.WithAnnotations(annotations)
 	config := maps.Clone(n.Config.Data)
 	if file := desired.NameControllers(s.snap.Resource, config[desired.PropertiesKey], n.Spec.Controllers); file != config[desired.PropertiesKey] {
 		config[desired.PropertiesKey] = file

@@ -48,7 +48,7 @@ type NodePreview struct {
 // PreviewOf takes a snapshot with a spec that need not be stored. It writes nothing, and reads neither Secrets nor Kafka. kc must have its
 // adjustments applied.
 func PreviewOf(ctx context.Context, c client.Client, clock clock.PassiveClock, kc *v1beta1.KafkaCluster) (Preview, error) {
-	p, err := (&Reconciler{Client: c, Clock: clock, JMXExporterImage: blueprint.UnknownImage}).observe(ctx, kc, newMemory(), &blueprint.Cache{})
+	p, err := (&Reconciler{Client: c, Reader: c, Clock: clock, JMXExporterImage: blueprint.UnknownImage}).observe(ctx, kc, newMemory(), &blueprint.Cache{})
 	if err != nil {
 		return Preview{}, err
 	}
@@ -59,8 +59,16 @@ func PreviewOf(ctx context.Context, c client.Client, clock clock.PassiveClock, k
 	if !p.snap.Authorizer.RunsEverywhere() {
 		preview.Risks = append(preview.Risks, "the cluster gets Kafka's authorizer in steps, which restart all nodes")
 	}
+	survey := &rollout.Survey{Cluster: p.snap, Refused: map[int32]rollout.Refusal{}}
 	for _, n := range p.snap.Nodes {
-		preview.Nodes = append(preview.Nodes, previewNode(&rollout.Survey{Cluster: p.snap}, n))
+		if n.Wanted != nil && survey.NeedOf(n).Reason != "" {
+			why, err := p.admission.PreviewQuotas(n)
+			if err != nil {
+				return Preview{}, err
+			}
+			survey.Refused[n.ID] = rollout.Refusal{Message: why}
+		}
+		preview.Nodes = append(preview.Nodes, previewNode(survey, n))
 	}
 	return preview, nil
 }

@@ -66,7 +66,11 @@ func (c *Cluster) stateOf(n *Node, h *History) nodestate.State {
 		if c.hasNeverRun(n) {
 			facts.Refused = c.Refusals[n.ID]
 		}
-		return nodestate.Of(facts)
+		state := nodestate.Of(facts)
+		if refusal := c.Refusals[n.ID]; refusal != "" && state.Kind == nodestate.Starting {
+			state.Message = "its Pod cannot be created: " + refusal
+		}
+		return state
 	}
 	facts.Machine, facts.SilentFor = c.Workers[n.Pod.Spec.NodeName], h.silentFor(c, n)
 	if nodestate.IsOver(n.Pod) {

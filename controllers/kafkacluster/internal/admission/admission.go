@@ -1,7 +1,7 @@
 // Package admission asks the API server, with dry runs, whether it would accept the next Pod of a node, before the current one is given up.
 //
-// A dry run also counts the Pod that would be replaced against a ResourceQuota. If only a quota refuses, the package therefore checks
-// whether there is room for the difference.
+// A dry run also counts the Pod that would be replaced against a ResourceQuota. If only a quota refuses, package quota therefore predicts
+// whether there is room once that Pod is gone.
 package admission
 
 import (
@@ -18,11 +18,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/blueprint"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/kube"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/quota"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/rollout"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/podtemplate"
@@ -40,6 +40,8 @@ type Checker struct {
 	Inventory *inventory.Cluster
 	// Namespace reads the cluster's namespace, at most once.
 	Namespace func() (podtemplate.Namespace, error)
+	// Quotas reads its ResourceQuotas, at most once.
+	Quotas func() ([]corev1.ResourceQuota, error)
 }
 
 // Render returns the Pod that the API server gets for a node.
@@ -103,16 +105,10 @@ func (c Checker) TryReplacement(ctx context.Context, n *snapshot.Node) (isCertai
 	if !ExceedsQuota(refused) {
 		return true, refused
 	}
-	switch err := c.Resize(ctx, n, client.DryRunAll); { // a resize asks the quota only for the difference
-	case ExceedsQuota(err):
-		return true, err
-	case outgrows(n, refused): // a resize cannot change the QoS class, and keeps a request that the spec no longer has
-		return true, refused
-	}
-	if err := c.tryGrowth(ctx, n); ExceedsQuota(err) && outgrows(n, err) {
+	if err := c.checkQuotas(n, n.Wanted.Pod, refused); err != nil {
 		return true, err
 	}
-	return false, nil
+	return false, refusal(whyRefusedBefore(n, c.API.Clock.Now()))
 }
 
 // checkDefaultLimit finds a LimitRange that would admit the next Pod with too little memory. The current Pod may be older than it.
@@ -138,11 +134,12 @@ func (c Checker) Refusals(ctx context.Context, s *rollout.Survey, admitted recon
 		if n.Wanted == nil || need.Reason == "" {
 			continue
 		}
-		key, similar := "admitted/"+n.Pod.Name, n.Wanted.Configuration+n.Wanted.Sizes()+blueprint.Amounts(desired.KafkaOf(n.Pod).Resources)
+		key := "admitted/" + n.Pod.Name
+		similar := n.Wanted.Configuration + n.Wanted.Sizes() + quota.Fingerprint(n.Pod) + n.Pod.Annotations[AnnotationRefusedChange]
 		err, isKnown := results[similar]
 		if !isKnown && !admitted.Has(key, similar, s.Now) {
 			var isCertain bool
-			if isCertain, err = c.TryReplacement(ctx, n); err == nil && isCertain && !grows(n) { // others may use up the room in a quota
+			if isCertain, err = c.TryReplacement(ctx, n); err == nil && isCertain && !c.grows(n) { // others may use up the room in a quota
 				admitted.Set(key, similar, s.Now)
 			}
 		}
@@ -163,7 +160,10 @@ func (c Checker) refusesAsItWas(ctx context.Context, n *snapshot.Node) bool {
 		return false
 	}
 	err = client.IgnoreAlreadyExists(c.Try(ctx, n, pod))
-	return err != nil && !ExceedsQuota(err)
+	if ExceedsQuota(err) {
+		err = c.checkQuotas(n, pod, err)
+	}
+	return err != nil
 }
 
 // ErrNoResize means that the API server lacks the subresource pods/resize, which is on by default since Kubernetes 1.33.

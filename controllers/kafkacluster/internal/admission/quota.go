@@ -2,89 +2,137 @@ package admission
 
 import (
 	"context"
-	"regexp"
+	"fmt"
+	"maps"
+	"net/http"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/labels"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/snapshot"
-	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/quota"
 	"koperator.dev/koperator/internal/reconcile"
 )
+
+// +kubebuilder:rbac:groups="",resources=resourcequotas,verbs=list
+
+// ReadQuotas lists the ResourceQuotas of a namespace. It tolerates custom roles that do not permit that.
+func ReadQuotas(ctx context.Context, reader client.Reader, namespace string) ([]corev1.ResourceQuota, error) {
+	list := &corev1.ResourceQuotaList{}
+	if err := reader.List(ctx, list, client.InNamespace(namespace)); err != nil && !apierrors.IsForbidden(err) {
+		return nil, fmt.Errorf("listing ResourceQuotas: %w", err)
+	}
+	return list.Items, nil
+}
 
 // ExceedsQuota reports whether a ResourceQuota has refused a request.
 func ExceedsQuota(err error) bool {
 	return reconcile.IsRefusal(err) && strings.Contains(err.Error(), "exceeded quota")
 }
 
-// quotaAmounts finds what is used and allowed in such a refusal. Both look like labels: "limits.cpu=3,requests.memory=35Gi".
-var quotaAmounts = regexp.MustCompile(`, used: (\S+), limited: (\S+)`)
+// refusal returns the error that the API server would answer with, or nil for an empty message.
+func refusal(message string) error {
+	if message == "" {
+		return nil
+	}
+	return &apierrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusForbidden, Reason: metav1.StatusReasonForbidden, Message: message}}
+}
 
-// outgrows reports whether a quota that has refused a second Pod has no room for the difference either. In doubt, it has none.
-func outgrows(n *snapshot.Node, refused error) bool {
-	found := quotaAmounts.FindStringSubmatch(refused.Error())
-	if found == nil {
-		return true
+// predict returns what the quotas would see if a node got another Pod.
+func (c Checker) predict(n *snapshot.Node, wanted *corev1ac.PodApplyConfiguration) (quota.Replacement, error) {
+	next, err := c.Render(n, wanted)
+	if err != nil {
+		return quota.Replacement{}, err
 	}
-	used, _ := labels.ConvertSelectorToLabelsMap(found[1])
-	limited, _ := labels.ConvertSelectorToLabelsMap(found[2])
-	for key := range limited {
-		sum, _ := resource.ParseQuantity(used[key])
-		limit, _ := resource.ParseQuantity(limited[key])
-		if sum.Add(gain(n, key)); sum.Cmp(limit) > 0 {
-			return true
-		}
+	namespace, err := c.Namespace()
+	if err != nil {
+		return quota.Replacement{}, err
 	}
-	return len(limited) == 0
+	original, err := desired.Original(n.Pod)
+	if err != nil {
+		original = n.Pod // what admission has added is unknown
+	}
+	return quota.Predict(n.Pod, original, next, namespace.Limits), nil
+}
+
+// checkQuotas decides whether a Pod that a quota has refused beside the current one would be admitted in its place. The refusal has exact
+// amounts, but names only one quota.
+func (c Checker) checkQuotas(n *snapshot.Node, wanted *corev1ac.PodApplyConfiguration, refused error) error {
+	said := quota.ParseRefusal(refused.Error())
+	if said == nil {
+		return refused
+	}
+	replacement, err := c.predict(n, wanted)
+	if err != nil {
+		return err
+	}
+	quotas, err := c.Quotas()
+	if err != nil {
+		return err
+	}
+	maps.Copy(replacement.Needs, said.Requested)
+	return refusal(quota.WhyExceeded(withRefusing(quotas, said), replacement))
+}
+
+// PreviewQuotas predicts a quota's refusal of the spec's Pod without a dry run, which users may not have the permission for.
+func (c Checker) PreviewQuotas(n *snapshot.Node) (whyRefused string, err error) {
+	quotas, err := c.Quotas()
+	if len(quotas) == 0 {
+		return "", err
+	}
+	replacement, err := c.predict(n, n.Wanted.Pod)
+	if err != nil {
+		return "", err
+	}
+	if why := quota.WhyIncomplete(quotas, replacement.Next); why != "" {
+		return why, nil
+	}
+	return quota.WhyExceeded(quotas, replacement), nil
 }
 
 // CanGrowTogether reports whether the quotas have room for what all these nodes gain. In doubt, they have none.
 func (c Checker) CanGrowTogether(ctx context.Context, nodes []*snapshot.Node) bool {
-	growing := slices.DeleteFunc(slices.Clone(nodes), func(n *snapshot.Node) bool { return !grows(n) })
-	return len(growing) < 2 || c.tryGrowth(ctx, growing...) == nil
-}
-
-// tryGrowth tries a Pod that requests only what the nodes gain. A refusal names one quota, and may hide another.
-func (c Checker) tryGrowth(ctx context.Context, nodes ...*snapshot.Node) error {
-	pod, err := c.Render(nodes[0], nodes[0].Wanted.Pod)
+	growing := slices.DeleteFunc(slices.Clone(nodes), func(n *snapshot.Node) bool { return len(nodes) < 2 || !c.grows(n) })
+	if len(growing) < 2 {
+		return true
+	}
+	quotas, err := c.Quotas()
 	if err != nil {
-		return err
+		return false
 	}
-	total := corev1.ResourceList{}
-	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
-		var sum resource.Quantity
-		for _, n := range nodes {
-			sum.Add(growth(n, name))
+	// A quota that cannot be listed shows only in a refusal.
+	if refused := c.Try(ctx, growing[0], growing[0].Wanted.Pod); ExceedsQuota(refused) {
+		quotas = withRefusing(quotas, quota.ParseRefusal(refused.Error()))
+	}
+	var replacements []quota.Replacement
+	for _, n := range growing {
+		replacement, err := c.predict(n, n.Wanted.Pod)
+		if err != nil {
+			return false
 		}
-		total[name] = sum
+		replacements = append(replacements, replacement)
 	}
-	desired.KafkaOf(pod).Resources = corev1.ResourceRequirements{Requests: total, Limits: total}
-	return client.IgnoreAlreadyExists(c.API.Client.Create(ctx, pod, client.DryRunAll))
+	return quota.WhyExceeded(quotas, replacements...) == ""
 }
 
-func grows(n *snapshot.Node) bool {
-	return n.Pod != nil && n.Wanted != nil && (new(growth(n, corev1.ResourceCPU)).Sign() > 0 || new(growth(n, corev1.ResourceMemory)).Sign() > 0)
-}
-
-// growth returns what the request or the limit gains, whichever is more, and at least zero.
-func growth(n *snapshot.Node, name corev1.ResourceName) resource.Quantity {
-	return slices.MaxFunc([]resource.Quantity{{}, gain(n, "requests."+string(name)), gain(n, "limits."+string(name))}, func(a, b resource.Quantity) int { return a.Cmp(b) })
-}
-
-// gain returns how much more the next Pod counts toward one entry of a quota, such as limits.cpu.
-func gain(n *snapshot.Node, key string) resource.Quantity {
-	charge := func(resources corev1.ResourceRequirements) resource.Quantity {
-		if name, isLimit := strings.CutPrefix(key, "limits."); isLimit {
-			return resources.Limits[corev1.ResourceName(name)]
-		}
-		return cluster.Request(resources, corev1.ResourceName(strings.TrimPrefix(key, "requests.")))
+// withRefusing adds the quota that a refusal names, unless it is listed.
+func withRefusing(quotas []corev1.ResourceQuota, said *quota.Refusal) []corev1.ResourceQuota {
+	if said == nil || slices.ContainsFunc(quotas, func(q corev1.ResourceQuota) bool { return q.Name == said.Quota.Name }) {
+		return quotas
 	}
-	more := charge(n.Wanted.Resources).DeepCopy()
-	more.Sub(charge(desired.KafkaOf(n.Pod).Resources))
-	return more
+	return append(slices.Clip(quotas), said.Quota)
+}
+
+func (c Checker) grows(n *snapshot.Node) bool {
+	if n.Pod == nil || n.Wanted == nil {
+		return false
+	}
+	replacement, err := c.predict(n, n.Wanted.Pod)
+	return err != nil || replacement.Grows()
 }

@@ -92,7 +92,7 @@ func (p *Planner) withoutPod(n *snapshot.Node) (Action, string) {
 		return CreateFromSpec, "it has no previous configuration"
 	case isChangeDecided(n):
 		return CreateFromSpec, "it was stopped for a change"
-	case slices.ContainsFunc(n.VolumesIn(inventory.Restored), func(v *inventory.Volume) bool { return !n.CanDrop(v) }):
+	case needsRestoredVolume(n):
 		return CreateFromSpec, "without its restored volume, Kafka would recreate those replicas empty"
 	case p.hasMissedChange(n):
 		return CreateFromSpec, "it was out of service while the spec changed"
@@ -102,6 +102,10 @@ func (p *Planner) withoutPod(n *snapshot.Node) (Action, string) {
 		return CreateAsItWas, n.Paused
 	}
 	return CreateFromSpec, "it matches its spec"
+}
+
+func needsRestoredVolume(n *snapshot.Node) bool {
+	return slices.ContainsFunc(n.VolumesIn(inventory.Restored), func(v *inventory.Volume) bool { return !n.CanDrop(v) })
 }
 
 // hasMissedChange reports whether a node that starts after a stop would be the last without its changes. Otherwise it takes its turn in the rollout.
@@ -204,4 +208,9 @@ func (p *Planner) MayFallBackToSpec(n *snapshot.Node) bool {
 	// An attempt says nothing about dynamic properties.
 	wasStoppedForIt := n.HasPVCs() && n.Attempt.Configuration == n.NextConfiguration() && len(n.DynamicChanges()) == 0
 	return n.Wanted != nil && (p.mayChange(n) || wasStoppedForIt)
+}
+
+// MayReturnAsItWas reports whether a node that has a ConfigMap may get its previous Pod after the API server has refused the spec's.
+func (p *Planner) MayReturnAsItWas(n *snapshot.Node) bool {
+	return !p.survey.IsInitialVoter(n.Node) && !needsRestoredVolume(n)
 }
