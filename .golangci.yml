@@ -52,7 +52,7 @@ linters:
           - "${config-path}/{cmd/koperator/internal/migrate,cmd/koperator/internal/yamlfile,envoy/ir}/**"
           - "!$test"
           # These packages do I/O. Add each to `deny` below, too.
-          - "!${config-path}/controllers/internal/{owned,tenants,tokenkeys}/*.go"
+          - "!${config-path}/controllers/internal/{owned,reclaim,tenants,tokenkeys}/*.go"
           - "!${config-path}/controllers/kafkacluster/internal/{admission,brokerconfig,certificates,gate,harness,kube,pvcs,resize}/*.go"
           - "!${config-path}/cruisecontrol/{alerts,client,kafkacluster,operation,session,session/internal/cpu}/*.go"
           - "!${config-path}/internal/{adminconfig,apply,connect/rest,gauges,grant,jmxexporter/scrape,namespaces,reconcile,servertime,serving,standstill,statuspage,top}/*.go"
@@ -93,6 +93,7 @@ linters:
           - {pkg: net/http, desc: a planner or builder gets facts and does no I/O}
           # Allowed for their value types: cruisecontrol/client, envoy/xds, internal/grant, internal/kafka and internal/reconcile.
           - {pkg: koperator.dev/koperator/controllers/internal/owned, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/controllers/internal/reclaim, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/tenants, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/internal/tokenkeys, desc: it does I/O}
           - {pkg: koperator.dev/koperator/controllers/kafkacluster/internal/admission, desc: it does I/O}

@@ -37,7 +37,8 @@ type Reconciler struct {
 	// Log returns the last lines of a worker's log.
 	Log func(context.Context, *corev1.Pod) ([]byte, error)
 
-	appliers pass.Memories[apply.Applier]
+	appliers     pass.Memories[apply.Applier]
+	volumeChecks pass.Memories[volumeCheck]
 }
 
 // Controller is the reconciler and everything that starts a pass.
@@ -64,6 +65,7 @@ type scope struct {
 var steps = []pass.Step[*scope]{
 	{Name: "deploying the workers", Run: (*scope).deploy},
 	{Name: "reading the workers", Run: (*scope).readWorkers},
+	{Name: "retaining the volume", Run: (*scope).retainVolume},
 }
 
 // Reconcile never touches the destination, so a deleted KafkaBackup leaves its data behind.
@@ -72,6 +74,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	err := r.Client.Get(ctx, request.NamespacedName, s.backup)
 	if apierrors.IsNotFound(err) || !s.backup.DeletionTimestamp.IsZero() {
 		r.appliers.Forget(request.NamespacedName)
+		r.volumeChecks.Forget(request.NamespacedName)
 		table.Set(request.NamespacedName, nil)
 		return reconcile.Result{}, nil
 	}
@@ -90,6 +93,7 @@ func (s *scope) writeStatus(ctx context.Context) error {
 		s.facts.Problem = pass.Explain(backups.ReasonFailed, errors.Unwrap(s.Failures[0])) // without the step's name
 	}
 	status := backups.Status(s.backup, s.facts, s.Clock.Now())
+	s.reportVolume(&status)
 	table.Set(client.ObjectKeyFromObject(s.backup), seriesOf(status))
 	_, err := pass.Writer[*v1beta1.KafkaBackup]{Client: s.Client, Owner: v1beta1.OwnerBroker}.Status(ctx, s.backup, status, func() {
 		pass.Events{Recorder: s.Recorder, Regarding: s.backup}.AnnounceAll(s.backup.Status.Conditions, status.Conditions, pass.EventPolicy{Quiet: []string{backups.ReasonUserNotReady}})

@@ -74,6 +74,8 @@ type Reconciler struct {
 // repairSteps never ask Kafka, and no node waits for another.
 var repairSteps = []reconcile.Step[*repair]{
 	{Name: "registering the finalizer", Run: (*repair).registerFinalizer},
+	{Name: "reading PersistentVolumes", Run: (*repair).readPersistentVolumes},
+	{Name: "looking for the data of an earlier cluster", Run: (*repair).inheritOrigin},
 	{Name: "recording the first start", Run: (*repair).recordOrigin},
 	{Name: "recording the retention", Run: (*repair).recordRetention},
 	{Name: "recording the metrics reporter", Run: (*repair).recordKeptPlugin},
@@ -83,12 +85,14 @@ var repairSteps = []reconcile.Step[*repair]{
 	{Name: "restoring labels", Run: (*repair).restoreLabels},
 	{Name: "adopting volumes", Run: (*repair).adoptVolumes},
 	{Name: "applying aliases", Run: (*repair).applyAliases},
+	{Name: "reattaching volumes", Run: (*repair).reattachVolumes},
 	{Name: "applying PVCs", Run: (*repair).applyPVCs},
 	{Name: "recording volumes", Run: (*repair).writeLedger},
 	{Name: "repairing Pods", Run: (*repair).repairPods},
 	{Name: "annotating Pods", Run: (*repair).annotatePods},
 	{Name: "updating labels and annotations", Run: (*repair).syncMetadata},
 	{Name: "resizing Pods", Run: (*repair).resizePods},
+	{Name: "retaining volumes", Run: (*repair).retainVolumes},
 }
 
 // changeSteps may be slow, because the gate reads the facts again.
@@ -138,7 +142,7 @@ func (r *Reconciler) Repair(ctx context.Context, req ctrl.Request) (ctrl.Result,
 	if p == nil {
 		return ctrl.Result{}, err
 	}
-	s := &repair{p}
+	s := &repair{pass: p}
 	if !s.snap.Resource.DeletionTimestamp.IsZero() {
 		return s.Result(s.shutDown(ctx))
 	}

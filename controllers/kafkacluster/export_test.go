@@ -28,5 +28,5 @@ func (r *Reconciler) RebuildNodes(ctx context.Context, name types.NamespacedName
 // BeginRepair takes a snapshot, and returns the step that repairs Pods from it.
 func (r *Reconciler) BeginRepair(ctx context.Context, name types.NamespacedName) (repairPods func(context.Context) error, err error) {
 	p, err := r.begin(ctx, name, &r.repairs)
-	return (&repair{p}).repairPods, err
+	return (&repair{pass: p}).repairPods, err
 }

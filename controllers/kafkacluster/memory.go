@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -17,6 +18,7 @@ import (
 	"koperator.dev/koperator/controllers/kafkacluster/internal/certificates"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/gate"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/pvcs"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/retained"
 	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -77,6 +79,8 @@ type shared struct {
 	repairFailures atomic.Pointer[[]error]
 	// volumeWaits are those that the last repair has found.
 	volumeWaits atomic.Pointer[snapshot.VolumeWaits]
+	// retained is what the last repair has found about the PersistentVolumes.
+	retained atomic.Pointer[retained.Findings]
 
 	mu sync.Mutex
 	// refused says why the API server has refused the Pod or a PVC of a node.
@@ -88,6 +92,10 @@ func (r *Reconciler) newShared() *shared {
 }
 
 func (s *shared) isRepaired() bool { return s.repairFailures.Load() != nil }
+
+func (s *shared) retainedVolumes() retained.Findings {
+	return ptr.Deref(s.retained.Load(), retained.Findings{})
+}
 
 // setRefusal records the result of creating one of a node's objects.
 func (s *shared) setRefusal(id int32, err error) {

@@ -8,11 +8,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/retained"
 )
 
 // recordOrigin notes on the KafkaCluster that it has had a quorum.
 func (s *repair) recordOrigin(ctx context.Context) error {
-	if s.snap.MayStartEmpty() {
+	if s.snap.MayStartEmpty() && !s.mayReturn() {
 		return s.forgetOrigin(ctx)
 	}
 	if !s.snap.Established {
@@ -25,8 +26,21 @@ func (s *repair) recordOrigin(ctx context.Context) error {
 	return s.api.Annotate(ctx, kc, inventory.AnnotationEstablished, origin)
 }
 
-// forgetOrigin makes the next pass that of a new cluster. The ConfigMaps go first, because they describe nodes of the lost one.
+// mayReturn reports whether the data may come back after all, which overrules the consent to lose it.
+func (s *repair) mayReturn() bool {
+	if s.pvcs.MayNotCreate {
+		return true
+	}
+	return s.snap.MayReattach() && s.volumes != nil && len(s.volumes.Detached) > 0
+}
+
+// forgetOrigin makes the next pass that of a new cluster. The volumes and ConfigMaps go first, because they describe nodes of the lost one.
 func (s *repair) forgetOrigin(ctx context.Context) error {
+	if s.volumes != nil {
+		if err := s.markReplaced(ctx, func(retained.Detached) bool { return true }); err != nil {
+			return err
+		}
+	}
 	for _, n := range s.snap.Nodes {
 		if n.Config == nil {
 			continue

@@ -23,7 +23,11 @@ import (
 )
 
 // repair is one pass of Reconciler.Repair.
-type repair struct{ *pass }
+type repair struct {
+	*pass
+	// volumes is nil if this pass has not read the PersistentVolumes.
+	volumes *persistentVolumes
+}
 
 // restoreBudgets also cancels a stale leader's stops in the first repair, which can take long. No change runs before it has ended, so no
 // mark can be from this process.
@@ -61,6 +65,9 @@ func (s *repair) applyNetwork(ctx context.Context) error {
 }
 
 func (s *repair) issueCertificates(ctx context.Context) error {
+	if s.snap.SeemsNew() && s.pvcs.MayNotCreate {
+		return nil // it may not be new, and a user may restore its CA
+	}
 	return errors.Join(s.secrets().Issue(ctx), s.secrets().IssueExporter(ctx))
 }
 

@@ -38,6 +38,7 @@ func (s *repair) stop(ctx context.Context) error {
 func (s *repair) shutDown(ctx context.Context) error {
 	// This comes first, because a user may not wait for the Pods.
 	err := s.api.Each(s.snap.Nodes, func(n *snapshot.Node) error { return s.pvcs.Retain(ctx, n) })
+	err = errors.Join(err, s.readPersistentVolumes(ctx), s.retainVolumes(ctx))
 	if s.snap.Count(inventory.HasPod) > 0 {
 		for _, n := range s.snap.Nodes {
 			if n.State.Kind == nodestate.Lost { // the status is no longer written

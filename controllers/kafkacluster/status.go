@@ -33,6 +33,7 @@ func (s *change) report(ctx context.Context) error {
 	results := s.results
 	results.Failures = slices.Concat(*s.shared.repairFailures.Load(), s.Failures)
 	results.Unconfigured, results.UnusableCA, results.Lease = s.dynamic.Pending, s.shared.certificates.WhyUnusable(), s.gate.Lease
+	results.Retained = s.shared.retainedVolumes()
 	if slow := s.reconciler.SlowBrokers; slow != nil {
 		results.Slow = slow(client.ObjectKeyFromObject(s.snap.Resource))
 	}

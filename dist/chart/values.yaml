@@ -51,7 +51,8 @@ networkPolicies:
 # PodDisruptionBudgets for Koperator's own Pods.
 disruptionBudgets: true
 
-# Installs ValidatingAdmissionPolicies that reject invalid Kafka properties, shrinking volumes and changed StorageClasses.
+# Installs ValidatingAdmissionPolicies that reject invalid Kafka properties, shrinking volumes and changed StorageClasses,
+# and limit what broker-manager may change in PersistentVolumes.
 admissionPolicy: true
 
 crds:

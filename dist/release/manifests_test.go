@@ -33,12 +33,13 @@ func rightsOutsideNamespaces(objects []object) []string {
 	return rights
 }
 
-// The roles of config/default are generated, and those of the overlay are written by hand.
+// The roles of config/default are generated, and those of the overlay are written by hand. It may change nothing outside its namespaces.
 func TestFewNamespacesKeepRightsOutsideNamespaces(t *testing.T) {
 	got := rightsOutsideNamespaces(configObjects(t, "overlays/few-namespaces"))
 	for _, right := range rightsOutsideNamespaces(configObjects(t, "default")) {
-		if !slices.Contains(got, right) {
-			t.Errorf("config/overlays/few-namespaces lacks the right: %s", right)
+		retainsVolumes := right == "broker-manager list persistentvolumes []" || right == "broker-manager patch persistentvolumes []"
+		if slices.Contains(got, right) == retainsVolumes {
+			t.Errorf("config/overlays/few-namespaces should have the right %q: %v", right, !retainsVolumes)
 		}
 	}
 }

@@ -72,7 +72,7 @@ func TestInstall(t *testing.T) {
 		checkRights(t, brokerManagerName, "default", map[string]bool{"create pods": true, "get secrets": false, "create secrets": false})
 		checkRights(t, brokerManagerName, "koperator-system", map[string]bool{"create leases.coordination.k8s.io": true, "get secrets": false})
 		checkRights(t, brokerManagerName, "", map[string]bool{
-			"list nodes": true, "patch nodes": false, "delete nodes": false, "list persistentvolumes": false,
+			"list nodes": true, "patch nodes": false, "delete nodes": false, "patch persistentvolumes": true, "delete persistentvolumes": false,
 			"list namespaces": false, "get secrets": false,
 		})
 	})
@@ -109,6 +109,8 @@ func TestInstall(t *testing.T) {
 		checkRights(t, cruiseControlManagerName, "", map[string]bool{"list nodes": false, "list namespaces": false, "get secrets": false})
 	})
 
+	t.Run("PersistentVolumes", checkVolumePolicy)
+
 	t.Run("the edit role", func(t *testing.T) {
 		checkRights(t, "tenant", "default", map[string]bool{
 			"create kafkatopics.kafka.koperator.dev": true, "get kafkabackups.kafka.koperator.dev": true,
@@ -119,7 +121,7 @@ func TestInstall(t *testing.T) {
 	})
 
 	t.Run("few namespaces", func(t *testing.T) {
-		if _, err := kubectl(ctx, "", "delete", "clusterrolebinding", "koperator-broker-manager", "koperator-envoy-manager", "koperator-cruisecontrol-manager"); err != nil {
+		if _, err := kubectl(ctx, "", "delete", "clusterrolebinding", "koperator-broker-manager", "koperator-broker-manager-volumes", "koperator-envoy-manager", "koperator-cruisecontrol-manager"); err != nil {
 			t.Fatal(err)
 		}
 		install(t, "../../config/overlays/few-namespaces")
@@ -129,7 +131,7 @@ func TestInstall(t *testing.T) {
 			checkRights(t, program, "kafka-a", map[string]bool{right: true, "get secrets": true, "list secrets": false})
 			checkRights(t, program, "kafka-b", map[string]bool{right: true, "get secrets": true})
 			checkRights(t, program, "default", map[string]bool{right: false, "list pods": false, "get secrets": false})
-			checkRights(t, program, "", map[string]bool{"list nodes": program != cruiseControlManagerName, "patch nodes": false, "list pods": false})
+			checkRights(t, program, "", map[string]bool{"list nodes": program != cruiseControlManagerName, "patch nodes": false, "list pods": false, "patch persistentvolumes": false})
 			checkRights(t, program, "", map[string]bool{"create tokenreviews.authentication.k8s.io": true, "create subjectaccessreviews.authorization.k8s.io": true})
 			if args := deploymentOf(t, program).Spec.Template.Spec.Containers[0].Args; !slices.Contains(args, "--namespaces=kafka-a,kafka-b") {
 				t.Errorf("%s is not told which namespaces to watch", program)

@@ -68,7 +68,25 @@ func (d *demo) removeData(ctx context.Context) error {
 			return fmt.Errorf("deleting the data: %w", err)
 		}
 	}
-	return errors.Join(d.removeBackup(ctx), d.removePod(ctx, d.clientPod("")))
+	return errors.Join(d.removeBackup(ctx), d.freeVolumes(ctx), d.removePod(ctx, d.clientPod("")))
+}
+
+// freeVolumes gives the PersistentVolumes of the cluster and of its backup, which has the same name, their reclaim policy back.
+func (d *demo) freeVolumes(ctx context.Context) error {
+	for _, owner := range []string{v1beta1.LabelCluster, v1beta1.LabelBackup} {
+		list := &corev1.PersistentVolumeList{}
+		if err := d.kube.List(ctx, list, client.MatchingLabels{"kafka.koperator.dev/namespace": namespace, owner: clusterName}); err != nil {
+			return fmt.Errorf("listing the retained volumes: %w", err)
+		}
+		for _, pv := range list.Items {
+			before := client.MergeFrom(pv.DeepCopy())
+			pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimPolicy(pv.Annotations["kafka.koperator.dev/original-reclaim-policy"])
+			if err := d.kube.Patch(ctx, &pv, before); client.IgnoreNotFound(err) != nil {
+				return fmt.Errorf("freeing volume %s: %w", pv.Name, err)
+			}
+		}
+	}
+	return nil
 }
 
 func (d *demo) removeNamespace(ctx context.Context) error {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"strings"
 	"testing"
 	"time"
 
@@ -16,7 +15,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// TestAllPVCsAreDeleted prunes every PVC twice. The first time, the PersistentVolumes are retained, and docs/repair.md brings all back.
+// TestAllPVCsAreDeleted prunes every PVC twice. The first time, the retained PersistentVolumes bring all back.
 func TestAllPVCsAreDeleted(t *testing.T) {
 	t.Parallel()
 	needLocalCluster(t)
@@ -37,18 +36,13 @@ func (c *testCluster) retainedVolumesComeBack(t *testing.T) {
 	app.writeInvoices(t, 0, 600)
 	app.readInvoices(t, invoiceGroup, 0, 600)
 	app.writeInvoices(t, 600, 1000)
-	volumes := strings.Fields(mustKubectl(t, "get", "pvc", "-n", c.namespace, "-o=jsonpath={.items[*].spec.volumeName}"))
-	reclaim := func(policy string) {
-		mustKubectl(t, append([]string{"patch", "pv", `--patch={"spec": {"persistentVolumeReclaimPolicy": "` + policy + `"}}`}, volumes...)...)
-	}
 
 	mustKubectl(t, "delete", "pvc", "--all", "--wait=false", "-n", c.namespace)
-	reclaim("Retain")
 	mustKubectl(t, "delete", "pods", "--all", "-n", c.namespace)
 	c.requireNoStart(t)
 
-	manualPage{"repair.md", t.TempDir(), c.namespace}.follow(t, `"stopped": true`, "status.clusterID", "CONTROLLERS=", `"stopped": null`)
-	reclaim("Delete")
+	c.reattach(t)
+	mustKubectl(t, "annotate", "kafkaclusters.kafka.koperator.dev", c.name, "-n", c.namespace, "kafka.koperator.dev/reattach-volumes-")
 	app.readInvoices(t, invoiceGroup, 600, 1000)
 	app.readInvoices(t, "billing.audit", 0, 1000)
 	if now := kafkaClusterID(t, c.dial(t)); now != id {
@@ -62,8 +56,7 @@ func (c *testCluster) lossIsAccepted(t *testing.T) {
 	mustKubectl(t, "delete", "pvc", "--all", "-n", c.namespace)
 	c.resume(t)
 
-	_, consent, _ := strings.Cut(c.requireNoStart(t), "kubectl ")
-	mustKubectl(t, strings.Fields(consent)...)
+	c.startEmpty(t)
 	c.waitReady(t, patienceOfStart)
 	if topics, err := kadm.NewClient(c.dial(t)).ListTopics(t.Context()); err != nil || topics.Has("lost") {
 		t.Errorf("the empty cluster has the topics %v (%v)", topics.Names(), err)

@@ -88,7 +88,10 @@ func cleanUp(ctx context.Context, namespace *corev1.Namespace, say func(string, 
 	if err != nil {
 		return err
 	}
-	return client.IgnoreNotFound(kube.Delete(ctx, namespace))
+	if err := client.IgnoreNotFound(kube.Delete(ctx, namespace)); err != nil {
+		return err
+	}
+	return purgeVolumes(ctx, namespace.Name)
 }
 
 func collectIfFailed(t *testing.T, namespace string) {

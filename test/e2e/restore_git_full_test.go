@@ -82,7 +82,7 @@ func manifestsOf(t *testing.T, args ...string) (text string) {
 	return text
 }
 
-// recoverNamespace deletes the namespace under a running producer, and recovers with one kubectl apply.
+// recoverNamespace deletes the namespace and its volumes under a running producer, and recovers with one kubectl apply.
 func (r *repository) recoverNamespace(t *testing.T) {
 	const unread = 120
 	r.billing.writeInvoices(t, r.invoices, r.invoices+unread)
@@ -91,6 +91,7 @@ func (r *repository) recoverNamespace(t *testing.T) {
 	histories := len(r.backup.Status.EarlierHistories)
 	mustKubectl(t, "delete", "namespace", r.namespace, "--wait=false")
 	waitNamespaceGone(t, r.namespace)
+	succeed(t, purgeVolumes(t.Context(), r.namespace))
 	lastBefore := r.pulse.count()
 	firstRead := r.billing.keepJoining(t)
 

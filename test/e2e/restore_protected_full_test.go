@@ -136,13 +136,14 @@ func (p *protected) sawProducer(line []byte) {
 	p.pulse.acked = append(p.pulse.acked, &kgo.Record{Offset: event.Offset, Value: []byte(event.Value)})
 }
 
-// loseNamespace deletes the namespace, and returns the file that brings it back.
+// loseNamespace deletes the namespace and its volumes, and returns the file that brings it back.
 func (p *protected) loseNamespace(t *testing.T) (file string) {
 	t.Helper()
 	file = writeManifests(t, p.manifests(t))
 	mustKubectl(t, "delete", "namespace", p.namespace, "--wait=false")
 	mustKubectl(t, "delete", "pods", "--all", "--namespace="+p.namespace, "--grace-period=1", "--wait=false")
 	waitNamespaceGone(t, p.namespace)
+	succeed(t, purgeVolumes(t.Context(), p.namespace))
 	p.beforeDisaster = p.pulse.count()
 	return file
 }

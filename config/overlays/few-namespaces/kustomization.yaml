@@ -27,3 +27,9 @@ patches:
     apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRoleBinding
     metadata: {name: koperator-cruisecontrol-manager}
+# No RoleBinding can replace this one. Without it, deleting a namespace deletes its volumes: to keep them, remove this patch.
+- patch: |-
+    $patch: delete
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: ClusterRoleBinding
+    metadata: {name: koperator-broker-manager-volumes}

@@ -9,3 +9,4 @@ resources:
 - role.yaml
 - role_binding.yaml
 - leader_election.yaml
+- volume_policy.yaml

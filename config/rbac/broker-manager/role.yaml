@@ -31,6 +31,7 @@ rules:
   - ""
   resources:
   - limitranges
+  - resourcequotas
   verbs:
   - list
 - apiGroups:
@@ -215,6 +216,20 @@ rules:
   verbs:
   - create
   - delete
+  - patch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: koperator-broker-manager-volumes
+rules:
+- apiGroups:
+  - ""
+  resources:
+  - persistentvolumes
+  verbs:
+  - get
+  - list
   - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1

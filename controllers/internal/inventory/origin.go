@@ -36,7 +36,7 @@ func (o Origin) exists() bool { return o.ClusterID != "" }
 
 // AllVolumesLost reports whether a cluster that has had a quorum has no PVC left.
 func (c *Cluster) AllVolumesLost() bool {
-	return c.Origin.exists() && c.Count(func(n *Node) bool { return len(n.Claimed) > 0 }) == 0
+	return c.Origin.exists() && c.Count(hasPVC) == 0
 }
 
 // HasConsent reports whether a user has accepted the loss of the volumes.
@@ -56,8 +56,18 @@ func (c *Cluster) NextOrigin(now time.Time) string {
 	// Consent that was given while the volumes exist, or before they came back, must not cover a later loss.
 	isConsentUnused := c.HasConsent() && !c.MetadataLost
 	if next.ClusterID != c.ClusterID || isConsentUnused {
-		next = Origin{Of: nameOf(c.Resource), ClusterID: c.ClusterID, Since: now.UTC().Format(time.RFC3339)}
+		next = c.NewOrigin(c.ClusterID, now)
 	}
-	text, _ := json.Marshal(next) // strings cannot fail
+	return next.String()
+}
+
+// NewOrigin returns the origin of a Kafka cluster that is first seen now.
+func (c *Cluster) NewOrigin(clusterID string, now time.Time) Origin {
+	return Origin{Of: nameOf(c.Resource), ClusterID: clusterID, Since: now.UTC().Format(time.RFC3339)}
+}
+
+// String returns the value of the annotation.
+func (o Origin) String() string {
+	text, _ := json.Marshal(o) // strings cannot fail
 	return string(text)
 }

@@ -8955,6 +8955,7 @@ rules:
   - ""
   resources:
   - limitranges
+  - resourcequotas
   verbs:
   - list
 - apiGroups:
@@ -9141,6 +9142,22 @@ rules:
   verbs:
   - create
   - delete
+  - patch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: koperator
+  name: koperator-broker-manager-volumes
+rules:
+- apiGroups:
+  - ""
+  resources:
+  - persistentvolumes
+  verbs:
+  - get
+  - list
   - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -9662,6 +9679,21 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: system:auth-delegator
+subjects:
+- kind: ServiceAccount
+  name: broker-manager
+  namespace: koperator-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: koperator
+  name: koperator-broker-manager-volumes
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: koperator-broker-manager-volumes
 subjects:
 - kind: ServiceAccount
   name: broker-manager
@@ -10371,6 +10403,72 @@ kind: ValidatingAdmissionPolicy
 metadata:
   labels:
     app.kubernetes.io/part-of: koperator
+  name: persistentvolumes.kafka.koperator.dev
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: request.userInfo.username == 'system:serviceaccount:koperator-system:broker-manager'
+    name: by-broker-manager
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - ""
+      apiVersions:
+      - v1
+      operations:
+      - UPDATE
+      resources:
+      - persistentvolumes
+      scope: '*'
+  validations:
+  - expression: '[[variables.spec, variables.oldSpec], [variables.oldSpec, variables.spec]].all(s,
+      s[0].all(field, field in [''persistentVolumeReclaimPolicy'', ''claimRef''] ||
+      (field in s[1] && s[0][field] == s[1][field])))'
+    message: broker-manager may change only the reclaim policy and the claimRef of
+      a PersistentVolume
+  - expression: variables.metadata.all(m, m[0].all(key, key.startsWith('kafka.koperator.dev/')
+      || (key in m[1] && m[0][key] == m[1][key]))) && object.metadata.?finalizers
+      == oldObject.metadata.?finalizers && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences
+    message: broker-manager may change only Koperator's own labels and annotations
+      of a PersistentVolume
+  - expression: object.spec.persistentVolumeReclaimPolicy in ['Retain', variables.oldPolicy]
+      || (object.spec.persistentVolumeReclaimPolicy == variables.oldOriginal && oldObject.status.phase
+      != 'Released')
+    message: broker-manager may only retain a PersistentVolume, or give one that is
+      not released its original reclaim policy back
+  - expression: variables.original in ['', string(variables.oldOriginal), variables.oldPolicy]
+    message: broker-manager may record only the reclaim policy that a PersistentVolume
+      has
+  - expression: object.spec.?claimRef == oldObject.spec.?claimRef || (variables.oldOriginal
+      != '' && oldObject.status.phase == 'Released' && !has(object.spec.claimRef.uid)
+      && variables.spec.claimRef['namespace'] == variables.oldSpec.claimRef['namespace']
+      && object.spec.claimRef.name == oldObject.spec.claimRef.name)
+    message: broker-manager may only let a retained and released PersistentVolume
+      bind to a PVC with the same namespace and name
+  variables:
+  - expression: dyn(object.spec)
+    name: spec
+  - expression: dyn(oldObject.spec)
+    name: oldSpec
+  - expression: string(oldObject.spec.persistentVolumeReclaimPolicy)
+    name: oldPolicy
+  - expression: object.metadata.?annotations[?'kafka.koperator.dev/original-reclaim-policy'].orValue('')
+    name: original
+  - expression: oldObject.metadata.?annotations[?'kafka.koperator.dev/original-reclaim-policy'].orValue('')
+    name: oldOriginal
+  - expression: '[[object, oldObject], [oldObject, object]].map(o, [o[0].metadata.?labels.orValue({}),
+      o[1].metadata.?labels.orValue({})]) + [[object, oldObject], [oldObject, object]].map(o,
+      [o[0].metadata.?annotations.orValue({}), o[1].metadata.?annotations.orValue({})])'
+    name: metadata
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: koperator
   name: spec.kafkaclusters.kafka.koperator.dev
 spec:
   failurePolicy: Ignore
@@ -10627,6 +10725,17 @@ metadata:
   name: config.kafkatopics.kafka.koperator.dev
 spec:
   policyName: config.kafkatopics.kafka.koperator.dev
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: koperator
+  name: persistentvolumes.kafka.koperator.dev
+spec:
+  policyName: persistentvolumes.kafka.koperator.dev
   validationActions:
   - Deny
 ---

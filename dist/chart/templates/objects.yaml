@@ -18,6 +18,7 @@
     {{- if or
       (eq $kind "Namespace")
       (and (eq $kind "ClusterRoleBinding") $ofProgram (not $.Values.watchAllNamespaces))
+      (and (eq $kind "ClusterRoleBinding") (eq $object.metadata.name "koperator-broker-manager-volumes") (not $.Values.watchAllNamespaces))
       (and (eq $kind "NetworkPolicy") $ofProgram (not $.Values.networkPolicies.ingress))
       (and (eq $kind "PodDisruptionBudget") (eq $.Values.disruptionBudgets false))
       (and (hasPrefix "ValidatingAdmissionPolicy" $kind) (not $.Values.admissionPolicy))

@@ -13,6 +13,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/authority"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/internal/cluster"
@@ -176,12 +177,22 @@ func (p Pass) isTrusted() bool {
 	})
 }
 
+// returnsWithoutAuthority reports whether a user has asked for the volumes back without restoring the CA, on which no node relies.
+func (p Pass) returnsWithoutAuthority() bool {
+	return p.MayReattach() && p.Count(inventory.HasPod) == 0
+}
+
+// awaitsUser reports whether a cluster has nothing but its origin. A user may restore the CA before deciding what becomes of it.
+func (p Pass) awaitsUser() bool {
+	return p.AllVolumesLost() && !p.MayReattach() && p.Count(inventory.HasPod) == 0 && p.Store.Authorities() == nil
+}
+
 // createAuthority creates the Secret, or restores one that has just been deleted. It never overwrites that of another replica.
 func (p Pass) createAuthority(ctx context.Context, name string, facts authority.Facts) (*corev1.Secret, error) {
 	switch known := p.Store.Authorities(); {
 	case known != nil:
 		facts.Succession = known.Succession
-	case p.Resource.Annotations[v1beta1.AnnotationNewAuthority] == "" && p.isTrusted():
+	case p.Resource.Annotations[v1beta1.AnnotationNewAuthority] == "" && p.isTrusted() && !p.returnsWithoutAuthority():
 		return nil, fmt.Errorf("reading secret %s: it is missing, and nodes or clients trust this CA: restore it from a backup. If there is none, set the annotation %s "+
 			"on the KafkaCluster, and then delete all its Pods; clients then have to trust the new CA", name, v1beta1.AnnotationNewAuthority)
 	case p.Resource.Spec.CertificateAuthority != nil && facts.Given == nil:

@@ -59,6 +59,9 @@ func (p Pass) Issue(ctx context.Context) (err error) {
 	if p.Resource.Spec.Stopped && !p.isTrusted() {
 		return nil // a backup restores only Secrets that do not exist
 	}
+	if p.awaitsUser() {
+		return nil
+	}
 	now, err := p.API.ServerClock.Read(ctx, p.Now, p.Resource.Namespace, p.Resource.Spec.CommonMetadata)
 	if err != nil {
 		return err

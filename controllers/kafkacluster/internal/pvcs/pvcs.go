@@ -31,6 +31,8 @@ type Writer struct {
 	Cluster *inventory.Cluster
 	// VolumeWaits are those of the snapshot.
 	VolumeWaits map[int32]string
+	// MayNotCreate means that a retained PersistentVolume may be about to get its PVC back.
+	MayNotCreate bool
 	// absent are the PVCs of a new cluster that are known not to exist.
 	absent sets.Set[string]
 }
@@ -53,7 +55,7 @@ func (w Writer) Ensure(ctx context.Context, nodes []*snapshot.Node, settled *Set
 	if err != nil {
 		return err
 	}
-	mayCreate := !hasRun && !c.MetadataLost // only a controller's PVC can tell a new volume from a lost one
+	mayCreate := !hasRun && !w.MayNotCreate && !c.MetadataLost // only a controller's PVC can tell a new volume from a lost one
 	return w.API.Each(nodes, func(n *snapshot.Node) error {
 		in := inputs{n.Versions, c.Identity, c.Revision, n.Leaving}
 		if settled.Has(n.ID, in) {
@@ -198,6 +200,9 @@ func (w Writer) Delete(ctx context.Context, n *snapshot.Node, v *inventory.Volum
 func (w Writer) delete(ctx context.Context, n *snapshot.Node, v *inventory.Volume, proof string) error {
 	if !v.PVC.DeletionTimestamp.IsZero() {
 		return nil
+	}
+	if err := w.restoreVolume(ctx, v.PVC); err != nil { // first, because nothing would name the volume afterwards
+		return err
 	}
 	if err := reconcile.DeleteVersion(ctx, w.API.Client, v.PVC, v.PVC.ResourceVersion); apierrors.IsConflict(err) {
 		return nil // the proof is about an older version, and the next pass looks again

@@ -47,10 +47,13 @@ func (r *report) adviseOnLostVolumes() string {
 		return fmt.Sprintf("all PVCs are gone, and the loss is accepted. To start empty, delete the remaining Pods: kubectl delete pods -n %s -l %s=%s,%s",
 			r.Resource.Namespace, v1beta1.LabelCluster, r.Resource.Name, v1beta1.LabelNodeID)
 	}
+	if r.Retained.Detached > 0 {
+		return r.adviseOnDetachedVolumes()
+	}
 	startEmpty := "start empty"
 	if r.Count(inventory.HasPod) > 0 {
 		startEmpty = "delete the remaining Pods and start empty"
 	}
-	return fmt.Sprintf("all PVCs are gone, with every record, topic and offset: restore them from retained PersistentVolumes or a backup (docs/repair.md), or %s: %s",
+	return fmt.Sprintf("all PVCs are gone, with every record, topic and offset: restore them from snapshots or a backup (docs/repair.md), or %s: %s",
 		startEmpty, checkpoint.AcceptCommand(r.Resource, r.Origin.Since))
 }

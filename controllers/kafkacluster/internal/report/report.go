@@ -20,6 +20,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/checkpoint"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/effective"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/retained"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/rollout"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/grant"
@@ -62,6 +63,8 @@ type Results struct {
 	StorageBudgets []v1beta1.StorageBudgetStatus
 	// Unmeasured are the brokers that did not report their disk usage when they were last asked.
 	Unmeasured []int32
+	// Retained is about the PersistentVolumes.
+	Retained retained.Findings
 	// Slow has the symptom of each slow broker.
 	Slow map[int32]string
 }
@@ -74,10 +77,12 @@ type report struct {
 }
 
 func newReport(s *rollout.Survey, results Results) *report {
-	return &report{
+	r := &report{
 		Survey: s, Results: results, outage: outageOf(s.Cluster),
 		problems: Problems(s.Cluster), specWarnings: slices.Concat(results.Unrouted, Warnings(s.Cluster), results.Warnings),
 	}
+	r.addRetainedVolumes()
+	return r
 }
 
 // Status returns the part of the status that broker-manager owns.
