@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -85,6 +86,25 @@ func TestNoNodeIsBlamedForTheProbesOwnTrouble(t *testing.T) {
 	})
 	w.notice()
 	w.requireSummary(metav1.ConditionTrue, "3/3", "")
+}
+
+func TestFailoverSaysThatItIsOffUntilTheUpgradeEnds(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.Started()
+	kc := w.Cluster("orders")
+	kc.Spec.Failover = &v1beta1.Failover{}
+	kc.Spec.Rollout = &v1beta1.Rollout{Policy: v1beta1.RolloutManual}
+	w.Must(w.Client.Update(w, kc))
+	pod := &corev1.Pod{}
+	w.Must(w.Client.Get(w, w.Key("orders-0"), pod))
+	pod.Labels[v1beta1.LabelVersion] = "4.2.0"
+	pod.Spec.Containers[0].Image = "apache/kafka:4.2.0"
+	w.Must(w.Client.Update(w, pod))
+	w.PassUntilIdle("orders")
+	if got := w.Condition("orders", v1beta1.ConditionSpecAccepted).Message; !strings.Contains(got, "spec.failover is off on Kafka 4.2.0") {
+		t.Error(got)
+	}
 }
 
 func TestFailoverSaysThatItIsOff(t *testing.T) {

@@ -18,9 +18,10 @@ func FailsOver(kc *v1beta1.KafkaCluster) bool {
 
 // FailsOverOn reports whether spec.failover may send heartbeats to nodes that run these versions of Kafka.
 func FailsOverOn(kc *v1beta1.KafkaCluster, versions []string) bool {
-	return kc.Spec.Failover != nil && !slices.ContainsFunc(versions, lacksFailover)
+	return kc.Spec.Failover != nil && !slices.ContainsFunc(versions, LacksFailover)
 }
 
-func lacksFailover(version string) bool {
+// LacksFailover reports whether failover is untested with a version of Kafka.
+func LacksFailover(version string) bool {
 	return !slices.ContainsFunc(FailoverReleases, func(release string) bool { return strings.HasPrefix(version+".", release+".") })
 }

@@ -3373,6 +3373,7 @@ spec:
                 description: |-
                   Moves a dead broker's leaders at once, instead of after Kafka's nine-second session timeout, and lets the proxies close
                   their connections to it. Enable it with `failover: {}`. It needs Kafka 4.3 or 4.4. Changing it restarts nothing.
+                  With it, producers with acks=1 can lose records in a network outage of a few seconds, which Kafka alone survives.
                 type: object
               image:
                 description: Kafka image, with the same layout as the official image.

@@ -125,15 +125,31 @@ func dataLossWarnings(c *snapshot.Cluster) []string {
 	return speccheck.DataLossWarnings(&c.Resource.Spec, running)
 }
 
+// failoverWarnings name a release without failover that the spec asks for, or that a node still runs.
+func failoverWarnings(c *snapshot.Cluster) []string {
+	if c.Resource.Spec.Failover == nil {
+		return nil
+	}
+	versions := []string{c.Resource.Spec.Version}
+	for _, n := range c.Nodes {
+		if n.Pod != nil {
+			versions = append(versions, n.Release())
+		}
+	}
+	i := slices.IndexFunc(versions, cluster.LacksFailover)
+	if i < 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("spec.failover is off on Kafka %s, because it is tested only with Kafka %s", versions[i], strings.Join(cluster.FailoverReleases, " and "))}
+}
+
 func versionWarnings(c *snapshot.Cluster) (warnings []string) {
 	spec := &c.Resource.Spec
 	if version, err := utilversion.ParseGeneric(spec.Version); err == nil && version.LessThan(utilversion.MajorMinor(4, 2)) {
 		warnings = append(warnings, fmt.Sprintf("Kafka %s is not tested, and has a bug that controller restarts can trigger: a broker can lose the active controller "+
 			"and not find it again (KAFKA-19354). Set spec.version to 4.2 or later", spec.Version))
 	}
-	if spec.Failover != nil && !cluster.FailsOver(c.Resource) {
-		warnings = append(warnings, fmt.Sprintf("spec.failover is off, because it is tested only with Kafka %s", strings.Join(cluster.FailoverReleases, " and ")))
-	}
+	warnings = append(warnings, failoverWarnings(c)...)
 	version := cmp.Or(spec.MetadataVersion, c.MinorVersion())
 	switch wanted := kafka.MetadataVersionOf(version); {
 	case wanted == 0:

@@ -99,6 +99,7 @@ type KafkaClusterSpecApplyConfiguration struct {
 	DiskBrake *DiskBrakeApplyConfiguration `json:"diskBrake,omitempty"`
 	// Moves a dead broker's leaders at once, instead of after Kafka's nine-second session timeout, and lets the proxies close
 	// their connections to it. Enable it with `failover: {}`. It needs Kafka 4.3 or 4.4. Changing it restarts nothing.
+	// With it, producers with acks=1 can lose records in a network outage of a few seconds, which Kafka alone survives.
 	Failover *kafkav1beta1.Failover `json:"failover,omitempty"`
 	// What happens to the PVCs when the KafkaCluster is deleted. Retain (default) keeps them and the cluster's CA, so a
 	// new KafkaCluster with the same name starts with the existing data. Delete deletes them.
