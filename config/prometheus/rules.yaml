@@ -333,6 +333,15 @@ spec:
         summary: "Kafka has deleted records of topic {{ $labels.topic }} that group {{ $labels.group }} had not read, in KafkaCluster {{ $labels.namespace }}/{{ $labels.name }}"
         description: "The group has missed {{ $value | humanize }} records. Raise the retention, and replay them from their source or a backup."
         runbook: docs/runbooks.md#kafkaunreadrecordsexpired
+    - alert: KafkaTopicLost
+      expr: |
+        max by (namespace, name) (koperator_cluster_lost_topics) > 0
+      for: 1m
+      labels: {severity: critical}
+      annotations:
+        summary: "{{ $value }} managed topics of KafkaCluster {{ $labels.namespace }}/{{ $labels.name }} were deleted in Kafka"
+        description: "They have lost their records. To see which ones, and how to restore them, run kubectl get kafkatopics -A."
+        runbook: docs/runbooks.md#kafkatopiclost
     - alert: KafkaConsumerLagSeriesOmitted
       expr: |
         max by (namespace, name) (koperator_consumer_lag_series_over_limit) > 0

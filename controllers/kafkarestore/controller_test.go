@@ -14,6 +14,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/restores"
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 	"koperator.dev/koperator/internal/testenv"
 )
@@ -64,6 +65,9 @@ func TestOrderOfSteps(t *testing.T) {
 				w.requireRan(story.tasks...)
 				w.requireStatus(succeeded, "at 2127-03-01T14:04:31Z")
 				w.requireState(story.end)
+				if r := cluster.RestoredOf(w.Cluster("orders")); r.At.IsZero() || !r.Covers("payments") || r.Covers("other") == (name == "one topic") {
+					w.Errorf("KafkaTopics are told of the restore %v", r)
+				}
 				if status := w.restore().Status; status.Plan.Description != "The plan." || w.Cluster("orders").Generation != 1 || !w.admitsClients() {
 					w.Errorf("the status is %+v, or the cluster's spec has changed, or clients stay out", status)
 				}
@@ -245,6 +249,9 @@ func TestDeletionAbandons(t *testing.T) {
 		w.settle()
 		w.requireRan(discarded, discarded)
 		w.requireState(restored)
+		if r := cluster.RestoredOf(w.Cluster("orders")); !r.At.IsZero() {
+			w.Errorf("an abandoned restore passes for a successful one: %v", r)
+		}
 		w.annotate(v1beta1.AnnotationReleaseRetention, "true")
 		w.annotate(v1beta1.AnnotationAcceptAbandonedRestore, "true")
 		w.settle()

@@ -1,5 +1,5 @@
 // Package kafkatopic reconciles KafkaTopics, all of a KafkaCluster's in one pass so that requests are batched. A pass compares the specs with
-// cached Kafka metadata, deletes unused topics, records which properties it manages, creates and alters topics, and writes the status.
+// cached Kafka metadata, deletes unused topics, updates what it has recorded of each, creates and alters topics, and writes the status.
 package kafkatopic
 
 import (
@@ -78,7 +78,7 @@ func clusterMatters(old, obj client.Object) bool {
 	}
 	before, after := old.(*v1beta1.KafkaCluster), obj.(*v1beta1.KafkaCluster)
 	waitsDiffer := !semantic.Equal(replication.Reported(before), replication.Reported(after)) || !slices.Equal(stoppedBrokers(before), stoppedBrokers(after))
-	return isReachable(before) != isReachable(after) || isAvailable(before) != isAvailable(after) ||
+	return isReachable(before) != isReachable(after) || isAvailable(before) != isAvailable(after) || configVersion(before) != configVersion(after) ||
 		waitsDiffer || !slices.EqualFunc(before.Status.StorageBudgets, after.Status.StorageBudgets, isEquallyExceeded)
 }
 
@@ -94,11 +94,12 @@ var steps = []pass.Step[*scope]{
 	{Name: "planning", Run: (*scope).planChanges},
 	{Name: "deleting topics", Run: (*scope).deleteTopics},
 	{Name: "recording ownership", Run: (*scope).recordOwnership},
-	{Name: "restoring ownership", Run: (*scope).restoreOwnership},
+	{Name: "recording unchanged topics", Run: (*scope).recordUnchanged},
 	{Name: "creating topics", Run: (*scope).create},
 	{Name: "adding partitions", Run: (*scope).addPartitions},
 	{Name: "changing config", Run: (*scope).changeConfig},
 	{Name: "pruning ownership", Run: (*scope).pruneOwnership},
+	{Name: "finding backups", Run: (*scope).findBackups},
 	{Name: "writing status", Run: (*scope).writeStatus},
 }
 
@@ -118,6 +119,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		err = pass.Run(ctx, s, steps)
 	}
 	s.settle()
+	s.setMetrics()
 	return s.Result(err)
 }
 
@@ -134,7 +136,7 @@ type memory struct {
 	blockingSince map[types.UID]time.Time
 	// refusals are the changes that Kafka rejected, by KafkaTopic.
 	refusals map[types.UID]refusal
-	// settled are the up-to-date topics, by Kafka name. They are valid for the broker count and permissions in settledUnder.
+	// settled are the up-to-date topics, by Kafka name. They are valid for the state of the cluster in settledUnder.
 	settled      map[string]settled
 	settledUnder string
 	// outages has the topics with unavailable partitions, by Kafka name.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -243,7 +244,7 @@ func TestManyTopics(t *testing.T) {
 	})
 	w.pass()
 	w.expect(late, "", "")
-	if late.Annotations[v1beta1.AnnotationTopicConfig] != string(late.UID)+" retention.ms" || len(late.Finalizers) != 1 {
+	if !slices.Equal(parseRecord(late.Annotations[v1beta1.AnnotationTopicConfig]).Keys, []string{retentionMs}) || len(late.Finalizers) != 1 {
 		t.Errorf("it is not noted what is ours: %+v", late.ObjectMeta)
 	}
 }
@@ -405,7 +406,7 @@ func TestTopicIsDeleted(t *testing.T) {
 		t.Errorf("later:\n got %s\nwant %s", got, want)
 	}
 	w.expect(topics["written"], "InUse", "clients write to the topic")
-	w.expect(topics["read"], "InUse", "the consumer group billing reads the topic. Stop its clients. To delete the data anyway, set the annotation kafka.koperator.dev/confirm-deletion to read")
+	w.expect(topics["read"], "InUse", "the consumer group billing reads the topic, and continues if that stops soon. Applying the manifest again does not cancel the deletion")
 	w.expect(topics["lost"], "KafkaUnreachable", "until Kafka reports whether the topic is in use")
 	w.kafka.Edit(func(s *kafkafake.State) { s.Uses["read"] = kafka.Use{} })
 	w.Clock.Step(quiet - time.Second)

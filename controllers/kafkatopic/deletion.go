@@ -17,7 +17,7 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 )
 
-// A KafkaTopic with deletionPolicy Delete has a finalizer. Its topic is deleted once no client uses it, or a user confirms the deletion. In
+// A KafkaTopic with deletionPolicy Delete has a finalizer. Its topic is deleted if clients leave it soon, or a user confirms the deletion. In
 // any doubt, only the KafkaTopic is deleted. Other KafkaTopics have the finalizer only while their min.insync.replicas is lowered.
 
 // quiet is how long a topic must be unused before it is deleted, because all members of a group can be briefly absent.
@@ -57,7 +57,7 @@ func (s *scope) deleteTopics(ctx context.Context) error {
 	released = s.takeTurns(released)
 	for _, t := range released {
 		s.event(t, corev1.EventTypeNormal, "TopicRetained", "Koperator does not delete the topic %s: %s", t.name, s.whyRetained(ctx, t))
-		if t.known().isLowered {
+		if t.known().IsLowered {
 			s.event(t, corev1.EventTypeWarning, conditionLowered, "the topic %s may keep a min.insync.replicas of 1: check it with kafka-configs.sh", t.name)
 		}
 	}
@@ -134,7 +134,7 @@ func (s *scope) whyRetained(ctx context.Context, t *topic) string {
 		return "spec.paused is true"
 	case t.actual == nil:
 		return "it no longer exists"
-	case !t.known().isManaged:
+	case !t.known().IsManaged:
 		return "the KafkaTopic did not manage it"
 	}
 	if successor := s.successors[t.name]; successor != nil {
@@ -152,7 +152,7 @@ func (s *scope) canWait(ctx context.Context, t *topic) bool {
 // waitsToRestore reports whether a deleted KafkaTopic is kept until min.insync.replicas is restored. If it blocks its namespace's
 // deletion, it waits only long enough for a new broker-manager to connect to Kafka.
 func (s *scope) waitsToRestore(ctx context.Context, t *topic, blockingSince map[types.UID]time.Time) bool {
-	if !t.isOwner || !t.known().isLowered {
+	if !t.isOwner || !t.known().IsLowered {
 		return false
 	}
 	if s.canWait(ctx, t) {
@@ -187,8 +187,13 @@ func (s *scope) unusedTopics(ctx context.Context, leaving []*topic) ([]*topic, e
 	var unused, unsure []*topic
 	var names []string
 	for _, t := range leaving {
-		if t.Annotations[v1beta1.AnnotationConfirmDeletion] == t.name {
+		if t.consentToDelete().isGiven() {
 			unused = append(unused, t)
+			continue
+		}
+		if why := whyUnconfirmed(t.KafkaTopic, t.known().Manifest, s.now); why != "" {
+			t.refuse("ConfirmDeletion", "the deletion needs confirmation, because %s. %s", why, t.howToDecide())
+			s.Again(quiet) // its namespace may be deleted next, which starts no pass
 			continue
 		}
 		if before, isKnown := s.memory.usage[t.UID]; isKnown && s.now.Before(before.at.Add(quiet)) {
@@ -210,7 +215,7 @@ func (s *scope) unusedTopics(ctx context.Context, leaving []*topic) ([]*topic, e
 		case isKnown && s.isQuiet(t, use):
 			unused = append(unused, t)
 		case !isKnown:
-			t.fail(reasonUnreachable, fmt.Errorf("the deletion is blocked until Kafka reports whether the topic is in use: %s. "+unblockAdvice, kafka.ReasonOf(cmp.Or(unknown[t.name], err)), v1beta1.AnnotationConfirmDeletion, t.name))
+			t.fail(reasonUnreachable, fmt.Errorf("the deletion is blocked until Kafka reports whether the topic is in use: %s. %s", kafka.ReasonOf(cmp.Or(unknown[t.name], err)), t.howToDecide()))
 		}
 	}
 	if isPart {
@@ -219,21 +224,21 @@ func (s *scope) unusedTopics(ctx context.Context, leaving []*topic) ([]*topic, e
 	return unused, err
 }
 
-// unblockAdvice tells the user how to unblock a deletion.
-const unblockAdvice = "Stop its clients. To delete the data anyway, set the annotation %s to %s. To keep the data, set spec.deletionPolicy to Retain"
-
 // isQuiet compares two usage samples. One sample without a group proves nothing, because the consumers may be restarting.
 func (s *scope) isQuiet(t *topic, use kafka.Use) bool {
 	before, isKnown := s.memory.usage[t.UID]
+	refuseInUse := func(why string) {
+		t.refuse("InUse", "the deletion is blocked because %s, and continues if that stops soon. %s", why, t.howToDecide())
+	}
 	switch {
 	case use.Group != "":
-		t.refuse("InUse", "the deletion is blocked because the consumer group %s reads the topic. "+unblockAdvice, use.Group, v1beta1.AnnotationConfirmDeletion, t.name)
+		refuseInUse("the consumer group " + use.Group + " reads the topic")
 	case isKnown && before.end != use.End:
-		t.refuse("InUse", "the deletion is blocked because clients write to the topic. "+unblockAdvice, v1beta1.AnnotationConfirmDeletion, t.name)
+		refuseInUse("clients write to the topic")
 	case isKnown && before.committed != use.Committed:
-		t.refuse("InUse", "the deletion is blocked because a consumer group commits offsets for the topic. "+unblockAdvice, v1beta1.AnnotationConfirmDeletion, t.name)
+		refuseInUse("a consumer group commits offsets for the topic")
 	case !isKnown || before.isRead:
-		t.refuse("Deleting", "the topic is deleted once no client has used it for %s", quiet)
+		t.refuse("Deleting", "the topic is deleted once no client has used it for %s. %s", quiet, t.howToDecide())
 	default:
 		return true
 	}

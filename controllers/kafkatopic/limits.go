@@ -7,14 +7,15 @@ import (
 	"strconv"
 	"sync"
 
+	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 	accounting "koperator.dev/koperator/internal/usage"
 )
 
 // whyOverBudget says why a topic can get no further replica. It is the zero value for one that needs none, or is getting them already.
-func (s *scope) whyOverBudget(t *topic, p plan) reconcile.Problem {
-	addsReplicas := t.actual != nil && t.Spec.ReplicationFactor > t.actual.Replicas && !t.actual.IsCopying && t.Status.DesiredReplicationFactor == 0
+func (s *scope) whyOverBudget(t *topic, spec *v1beta1.KafkaTopicSpec, p plan) reconcile.Problem {
+	addsReplicas := t.actual != nil && spec.ReplicationFactor > t.actual.Replicas && !t.actual.IsCopying && t.Status.DesiredReplicationFactor == 0
 	grows := p.create != nil || p.partitions > 0 || addsReplicas
 	if !grows || t.Namespace == s.name.Namespace || len(s.cluster.Status.StorageBudgets) == 0 {
 		return reconcile.Problem{}

@@ -11,6 +11,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/retention"
 )
 
 // plan holds the changes to make to a topic, and the problem that prevents others.
@@ -30,6 +31,8 @@ type plan struct {
 	restores bool
 	// problem says why the topic cannot match its spec.
 	problem reconcile.Problem
+	// awaitsUser: the problem lasts until a spec or the topic changes.
+	awaitsUser bool
 }
 
 // changes reports whether this controller must change Kafka. Other controllers change the replication factor.
@@ -37,17 +40,9 @@ func (p plan) changes() bool {
 	return p.create != nil || p.partitions > 0 || len(p.config.Set)+len(p.config.Remove) > 0
 }
 
-// ownership lists the topic properties that Koperator has set. Only a topic that it created or adopted is managed.
-type ownership struct {
-	isManaged bool
-	keys      []string
-	// isLowered: Koperator has temporarily set min.insync.replicas to 1, and must restore it.
-	isLowered bool
-}
-
 // ownership returns the ownership after the plan is applied.
 func (p plan) ownership() ownership {
-	return ownership{isManaged: true, keys: p.keys, isLowered: p.lowers}
+	return ownership{IsManaged: true, Keys: p.keys, IsLowered: p.lowers}
 }
 
 // planFor compares a topic with its spec. actual is nil if it does not exist.
@@ -81,10 +76,10 @@ func planUnless(noReplicas reconcile.Problem, name string, spec *v1beta1.KafkaTo
 			keys:   slices.Sorted(maps.Keys(wanted)),
 		}
 	}
-	p := compare(spec, wanted, actual, known.keys)
-	if differences := p.differences(spec, actual); !known.isManaged && !spec.Adopt && len(differences) > 0 {
-		return plan{problem: reconcile.Problemf("TopicExists", "the topic already exists and differs from the spec: %s. Correct the spec, or set spec.adopt to true to change the topic",
-			strings.Join(differences, ", "))}
+	p := compare(spec, wanted, actual, known.Keys)
+	if differences := p.differences(spec, actual); !known.IsManaged && !spec.Adopt && len(differences) > 0 {
+		return plan{problem: reconcile.Problemf("TopicExists", "the topic already exists and differs from the spec: %s. Correct the spec, or set spec.adopt to true to change the topic%s",
+			strings.Join(differences, ", "), p.deletionWarning(actual))}
 	}
 	if isBlocked {
 		p.replicas = 0
@@ -93,7 +88,7 @@ func planUnless(noReplicas reconcile.Problem, name string, spec *v1beta1.KafkaTo
 	switch {
 	case p.wouldBlockWriters(wanted, actual, known):
 		wanted[minInSync] = "1"
-		if p = compare(spec, wanted, actual, known.keys); p.config.Set[minInSync] != "" {
+		if p = compare(spec, wanted, actual, known.Keys); p.config.Set[minInSync] != "" {
 			p.replicas = 0 // replicas are added once min.insync.replicas is lowered
 		}
 		p.lowers = true
@@ -126,7 +121,7 @@ func (p plan) outnumbersReplicas(spec *v1beta1.KafkaTopicSpec, actual *kafka.Top
 // withoutMinInSync leaves min.insync.replicas as it is, and to whoever has set it.
 func (p plan) withoutMinInSync(known ownership) plan {
 	delete(p.config.Set, minInSync)
-	if !slices.Contains(known.keys, minInSync) {
+	if !slices.Contains(known.Keys, minInSync) {
 		p.keys = slices.DeleteFunc(p.keys, func(key string) bool { return key == minInSync })
 	}
 	return p
@@ -156,11 +151,11 @@ func whyInvalid(config map[string]string) string {
 // planToLeave only restores a lowered min.insync.replicas. If it can, it waits for running reassignments first, because the topic
 // would reject writes until they finish.
 func planToLeave(spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic, known ownership, canWait bool) plan {
-	p := plan{isOurs: known.isManaged, keys: known.keys}
+	p := plan{isOurs: known.IsManaged, keys: known.Keys}
 	value := configOf(spec)[minInSync]
 	number, err := strconv.ParseInt(value, 10, 32)
 	switch {
-	case !known.isLowered || actual == nil || actual.Config[minInSync] != "1" || value == "1":
+	case !known.IsLowered || actual == nil || actual.Config[minInSync] != "1" || value == "1":
 	case actual.IsCopying && canWait:
 		p.lowers = true
 	case err == nil && number > 0 && len(value) <= longestConfig:
@@ -178,9 +173,14 @@ const minInSync = kafka.MinInSyncReplicas
 // min.insync.replicas of 2 would reject writes until the first copy completes. A value that another client has set is left alone.
 func (p plan) wouldBlockWriters(wanted map[string]string, actual *kafka.Topic, known ownership) bool {
 	_, isSet := actual.Config[minInSync]
+	mayLower := !isSet || ownsMinInSync(wanted, known.Keys)
+	grows := p.replicas > 1 || known.IsManaged && actual.IsCopying // a reassignment may continue, or start, after the spec changes
+	return grows && actual.Replicas == 1 && mayLower
+}
+
+func ownsMinInSync(wanted map[string]string, known []string) bool {
 	_, isWanted := wanted[minInSync]
-	grows := p.replicas > 1 || known.isManaged && actual.IsCopying // a reassignment may continue, or start, after the spec changes
-	return grows && actual.Replicas == 1 && (!isSet || isWanted || slices.Contains(known.keys, minInSync))
+	return isWanted || slices.Contains(known, minInSync)
 }
 
 func compare(spec *v1beta1.KafkaTopicSpec, wanted map[string]string, actual *kafka.Topic, known []string) plan {
@@ -235,6 +235,16 @@ func (p plan) differences(spec *v1beta1.KafkaTopicSpec, actual *kafka.Topic) []s
 		all = append(all, fmt.Sprintf("%s is %s and not %s", key, cmp.Or(actual.Config[key], "not set"), p.config.Set[key]))
 	}
 	return all
+}
+
+// deletionWarning ends the advice to adopt a topic, if that may delete records. The plan does not know an inherited value.
+func (p plan) deletionWarning(actual *kafka.Topic) string {
+	for key, value := range p.config.Set {
+		if value != "-1" && retention.MayDelete(key, actual.Config[key], value) {
+			return ", which can delete records that it has now"
+		}
+	}
+	return ""
 }
 
 func configOf(spec *v1beta1.KafkaTopicSpec) map[string]string {

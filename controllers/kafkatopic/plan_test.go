@@ -44,64 +44,64 @@ func TestPlan(t *testing.T) {
 			want: plan{isOurs: true, partitions: 4, replicas: 1, config: kafka.ConfigChange{Set: map[string]string{"retention.ms": "2000"}}, keys: []string{"retention.ms"}},
 		},
 		"later differences are corrected": {
-			spec: spec{Config: config("retention.ms", "2000")}, actual: exists, known: ownership{isManaged: true, keys: []string{"retention.ms"}},
+			spec: spec{Config: config("retention.ms", "2000")}, actual: exists, known: ownership{IsManaged: true, Keys: []string{"retention.ms"}},
 			want: plan{isOurs: true, config: kafka.ConfigChange{Set: map[string]string{"retention.ms": "2000"}}, keys: []string{"retention.ms"}},
 		},
 		"a property that leaves the spec gets its default, and others stay": {
-			actual: exists, known: ownership{isManaged: true, keys: []string{"cleanup.policy", "retention.ms"}},
+			actual: exists, known: ownership{IsManaged: true, Keys: []string{"cleanup.policy", "retention.ms"}},
 			want: plan{isOurs: true, config: kafka.ConfigChange{Remove: []string{"retention.ms"}}},
 		},
 		"a change of the replication factor that has stopped half-way goes on": {
-			spec: spec{ReplicationFactor: 2}, actual: &kafka.Topic{Partitions: 2, Replicas: 2, MostReplicas: 3}, known: ownership{isManaged: true},
+			spec: spec{ReplicationFactor: 2}, actual: &kafka.Topic{Partitions: 2, Replicas: 2, MostReplicas: 3}, known: ownership{IsManaged: true},
 			want: plan{isOurs: true, replicas: 2},
 		},
 		"a topic with one replica accepts writes while it gets more": {
-			spec: spec{ReplicationFactor: 3, Config: config("min.insync.replicas", "2")}, known: ownership{isManaged: true, keys: []string{"min.insync.replicas"}},
+			spec: spec{ReplicationFactor: 3, Config: config("min.insync.replicas", "2")}, known: ownership{IsManaged: true, Keys: []string{"min.insync.replicas"}},
 			actual: &kafka.Topic{Partitions: 1, Replicas: 1, MostReplicas: 1, Config: map[string]string{"min.insync.replicas": "2"}},
 			want:   plan{isOurs: true, lowers: true, config: kafka.ConfigChange{Set: map[string]string{"min.insync.replicas": "1"}}, keys: []string{"min.insync.replicas"}},
 		},
 		"it gets them after that": {
-			spec: spec{ReplicationFactor: 3}, known: ownership{isManaged: true, keys: []string{"min.insync.replicas"}},
+			spec: spec{ReplicationFactor: 3}, known: ownership{IsManaged: true, Keys: []string{"min.insync.replicas"}},
 			actual: &kafka.Topic{Partitions: 1, Replicas: 1, MostReplicas: 1, Config: map[string]string{"min.insync.replicas": "1"}},
 			want:   plan{isOurs: true, lowers: true, replicas: 3, keys: []string{"min.insync.replicas"}},
 		},
 		"and then the property is what it was": {
-			spec: spec{ReplicationFactor: 3}, known: ownership{isManaged: true, keys: []string{"min.insync.replicas"}},
+			spec: spec{ReplicationFactor: 3}, known: ownership{IsManaged: true, Keys: []string{"min.insync.replicas"}},
 			actual: &kafka.Topic{Partitions: 1, Replicas: 3, MostReplicas: 3, Config: map[string]string{"min.insync.replicas": "1"}},
 			want:   plan{isOurs: true, config: kafka.ConfigChange{Remove: []string{"min.insync.replicas"}}},
 		},
 		"unless somebody else has set it": {
-			spec: spec{ReplicationFactor: 3}, known: ownership{isManaged: true},
+			spec: spec{ReplicationFactor: 3}, known: ownership{IsManaged: true},
 			actual: &kafka.Topic{Partitions: 1, Replicas: 1, MostReplicas: 1, Config: map[string]string{"min.insync.replicas": "2"}},
 			want:   plan{isOurs: true, replicas: 3},
 		},
 		"Kafka cannot remove partitions, and everything else is done": {
-			spec: spec{Partitions: 2, ReplicationFactor: 2}, actual: exists, known: ownership{isManaged: true},
+			spec: spec{Partitions: 2, ReplicationFactor: 2}, actual: exists, known: ownership{IsManaged: true},
 			want: plan{isOurs: true, replicas: 2}, problem: "the topic has 3 partitions, and Kafka cannot remove any: set spec.partitions to 3",
 		},
 		"throttles are not the topic's": {
-			spec: spec{Config: config("follower.replication.throttled.replicas", "")}, actual: exists, known: ownership{isManaged: true, keys: []string{"retention.ms"}},
+			spec: spec{Config: config("follower.replication.throttled.replicas", "")}, actual: exists, known: ownership{IsManaged: true, Keys: []string{"retention.ms"}},
 			want: plan{isOurs: true, keys: []string{"retention.ms"}}, problem: "remove it from spec.config",
 		},
 		"an existing topic with more replicas than brokers gets only its config": {
-			spec: spec{Partitions: 6, ReplicationFactor: 4, Config: config("retention.ms", "-1", "min.insync.replicas", "2")}, actual: exists, known: ownership{isManaged: true},
+			spec: spec{Partitions: 6, ReplicationFactor: 4, Config: config("retention.ms", "-1", "min.insync.replicas", "2")}, actual: exists, known: ownership{IsManaged: true},
 			want:    plan{isOurs: true, config: kafka.ConfigChange{Set: map[string]string{"retention.ms": "-1", "min.insync.replicas": "2"}}, keys: []string{"min.insync.replicas", "retention.ms"}},
 			problem: "the cluster has 3: add brokers",
 		},
 		"but not a minimum that counts on the missing ones": {
-			spec: spec{ReplicationFactor: 5, Config: config("retention.ms", "-1", "min.insync.replicas", "4")}, actual: exists, known: ownership{isManaged: true},
+			spec: spec{ReplicationFactor: 5, Config: config("retention.ms", "-1", "min.insync.replicas", "4")}, actual: exists, known: ownership{IsManaged: true},
 			want:    plan{isOurs: true, config: kafka.ConfigChange{Set: map[string]string{"retention.ms": "-1"}}, keys: []string{"retention.ms"}},
 			problem: "min.insync.replicas waits too",
 		},
 		"nor a lowered minimum": {
-			spec: spec{ReplicationFactor: 4}, actual: &kafka.Topic{Partitions: 1, Replicas: 1, MostReplicas: 1}, known: ownership{isManaged: true},
+			spec: spec{ReplicationFactor: 4}, actual: &kafka.Topic{Partitions: 1, Replicas: 1, MostReplicas: 1}, known: ownership{IsManaged: true},
 			want: plan{isOurs: true}, problem: "the cluster has 3",
 		},
 		"nor anything if it is not adopted": {
 			spec: spec{ReplicationFactor: 4, Config: config("retention.ms", "-1")}, actual: exists, problem: "set spec.adopt",
 		},
 		"a higher minimum waits for the new replicas": {
-			spec: spec{ReplicationFactor: 3, Config: config("retention.ms", "-1", "min.insync.replicas", "3")}, known: ownership{isManaged: true, keys: []string{"min.insync.replicas"}},
+			spec: spec{ReplicationFactor: 3, Config: config("retention.ms", "-1", "min.insync.replicas", "3")}, known: ownership{IsManaged: true, Keys: []string{"min.insync.replicas"}},
 			actual: &kafka.Topic{Partitions: 1, Replicas: 2, MostReplicas: 2, Config: map[string]string{"min.insync.replicas": "2"}},
 			want:   plan{isOurs: true, replicas: 3, config: kafka.ConfigChange{Set: map[string]string{"retention.ms": "-1"}}, keys: []string{"min.insync.replicas", "retention.ms"}},
 		},

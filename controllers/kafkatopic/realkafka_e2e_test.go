@@ -5,6 +5,7 @@ package kafkatopic
 import (
 	"context"
 	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -71,9 +72,13 @@ func TestRealKafka(t *testing.T) {
 	w.Must(w.real.AlterTopicConfigs(w, map[string]kafka.ConfigChange{"Clicks_v1": {Set: map[string]string{"retention.ms": "1", "max.message.bytes": "7"}}}))
 	expect(4, map[string]string{"retention.ms": "2000", "max.message.bytes": "7"})
 	w.Must(w.real.DeleteTopics(w, map[string][16]byte{"Clicks_v1": w.actual("Clicks_v1").ID}))
+	w.pass()
+	w.expect(topic, reasonLost, lostMessage)
+	w.confirm("clicks")
 	expect(4, map[string]string{"retention.ms": "2000"})
 
 	w.refuses()
+	w.comparesWithDefaults()
 	w.adopts()
 	w.deletes(k, cfg)
 	w.waitsForStreams(k, cfg)
@@ -108,11 +113,48 @@ func (w *world) waitsForStreams(k *realkafka.Kafka, cfg kafka.Config) {
 	w.pass()
 	w.expect(topic, "InUse", "the consumer group of-streams reads the topic")
 	heartbeat(&kmsg.StreamsGroupHeartbeatRequest{MemberEpoch: -1}) // it leaves
-	k.Eventually("the topic is deleted", time.Minute, func() bool {
-		w.Clock.Step(quiet)
-		w.pass()
-		return w.actual("streams") == nil
+	w.waitUntilDeleted(k, "streams")
+}
+
+// waitUntilDeleted lets no time pass until Kafka has seen the groups leave, or the deletion would ask again.
+func (w *world) waitUntilDeleted(k *realkafka.Kafka, topics ...string) {
+	w.Helper()
+	k.Eventually("no group reads the topics", time.Minute, func() bool {
+		uses, err := w.real.Uses(w, topics)
+		return err == nil && !slices.ContainsFunc(topics, func(name string) bool { return uses[name].Group != "" })
 	})
+	w.wait(2 * quiet)
+	for _, name := range topics {
+		if w.actual(name) != nil {
+			w.Errorf("%s stays: %s", name, w.message(name))
+		}
+	}
+}
+
+// comparesWithDefaults takes them from Kafka, which has the retention in hours until a dynamic value overrides that.
+func (w *world) comparesWithDefaults() {
+	topic := w.create("audit", withConfig(retentionMs, "604800001"))
+	w.pass()
+	w.edit("audit", withConfig())
+	w.rest()
+	w.expect(topic, "RetentionKept", `retention.ms: "604800001"`)
+	w.Must(w.real.AlterDynamicConfig(w, kafka.ClusterWide, map[string]string{"log.retention.ms": "-1", "log.cleanup.policy": "compact"}, nil))
+	w.awaitDefaults()
+	w.edit("audit", func(k *v1beta1.KafkaTopic) { k.Spec.Partitions = 2 })
+	w.rest()
+	w.expect(topic, "ConfirmPartitions", "")
+	w.expectConfig("audit", nil)
+	w.Must(w.real.AlterDynamicConfig(w, kafka.ClusterWide, nil, []string{"log.retention.ms", "log.cleanup.policy"}))
+	w.awaitDefaults()
+}
+
+func (w *world) awaitDefaults() {
+	w.Helper()
+	for behind := []int32{100, 101}; len(behind) > 0; {
+		var err error
+		behind, err = w.real.AwaitBrokers(w, behind)
+		w.Must(err)
+	}
 }
 
 func (w *world) refuses() {
@@ -197,11 +239,7 @@ func (w *world) deletes(k *realkafka.Kafka, cfg kafka.Config) {
 	for _, client := range clients {
 		client.Close()
 	}
-	k.Eventually("nobody uses the topics", time.Minute, func() bool {
-		w.Clock.Step(quiet)
-		w.pass()
-		return w.actual("written") == nil && w.actual("classic") == nil && w.actual("consumer") == nil && w.actual("share") == nil
-	})
+	w.waitUntilDeleted(k, "written", "classic", "consumer", "share")
 	exist(map[string]bool{"kept": true})
 	for name := range topics {
 		if w.Exists(name, &v1beta1.KafkaTopic{}) {

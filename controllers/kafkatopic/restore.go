@@ -1,6 +1,7 @@
 package kafkatopic
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -28,20 +29,20 @@ func (s *scope) holdsRetention(t *topic) bool {
 	return slices.Contains(held, "*") || slices.Contains(held, t.name)
 }
 
-// specOf returns the spec to reconcile, which accepts the properties that a restore has set for a while.
-func (s *scope) specOf(t *topic) *v1beta1.KafkaTopicSpec {
+// configDuringRestore returns spec.config with the properties that a restore has set for a while.
+func (s *scope) configDuringRestore(t *topic) v1beta1.Config {
 	isRestoring := t.actual != nil && s.noted(v1beta1.AnnotationRestoring) == t.name
 	if !isRestoring && !s.holdsRetention(t) {
-		return &t.Spec
+		return t.Spec.Config
 	}
-	spec := t.Spec.DeepCopy()
-	for key := range spec.Config {
+	config := maps.Clone(t.Spec.Config)
+	for key := range config {
 		actual, isSet := t.actual.Config[key]
 		isSuspended := isSet && isRestoring && restoreplan.AnyRecord[key] != ""
 		isHeld := key == retentionMs && s.holdsRetention(t)
 		if isSuspended || isHeld {
-			spec.Config[key] = v1beta1.ConfigValue(actual)
+			config[key] = v1beta1.ConfigValue(actual)
 		}
 	}
-	return spec
+	return config
 }

@@ -9,9 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -47,6 +45,13 @@ type scope struct {
 	turn []*topic
 	// leaving caches whether each namespace is being torn down.
 	leaving map[string]teardown
+	// These cache the results of defaultReplicas, brokerDefaults and readBackups, which few passes need.
+	replicas    int32
+	defaults    []map[string]string
+	defaultsErr error
+	backups     []*v1beta1.KafkaBackup
+	// spellings caches the advice on each property name, which is slow to find.
+	spellings map[string]string
 }
 
 // topic is one KafkaTopic in a pass. It is shared with the cache and not written to.
@@ -61,6 +66,13 @@ type topic struct {
 	// actual is nil if the topic does not exist, or is not known.
 	actual *kafka.Topic
 	plan   plan
+	// history is what the record should have.
+	history history
+	// parsed caches the record in the annotation parsedFrom.
+	parsed     record
+	parsedFrom string
+	// backup is the KafkaBackup that a lost topic can be restored from, if there is one.
+	backup string
 	// problem says why the topic is not ready. fails marks a problem that may be transient.
 	problem pass.Problem
 	fails   bool
@@ -96,30 +108,6 @@ func (t *topic) isLeaving() bool {
 	return t.isDeleted() && slices.Contains(t.Finalizers, v1beta1.FinalizerTopic)
 }
 
-// known returns the ownership from the annotation, or else from the status, which survives `kubectl replace`.
-func (t *topic) known() ownership {
-	if known := t.recorded(); known.isManaged {
-		return known
-	}
-	if meta.IsStatusConditionTrue(t.Status.Conditions, conditionLowered) {
-		return ownership{isManaged: true, isLowered: true, keys: union(t.Status.ManagedConfig, []string{minInSync})}
-	}
-	return ownership{isManaged: ptr.Deref(t.Status.Managed, false), keys: t.Status.ManagedConfig}
-}
-
-// loweredSuffix ends the ownership annotation while min.insync.replicas is lowered.
-const loweredSuffix = " lowered"
-
-// recorded parses the ownership annotation. It ignores an annotation that was copied from another KafkaTopic.
-func (t *topic) recorded() ownership {
-	uid, keys, _ := strings.Cut(t.Annotations[v1beta1.AnnotationTopicConfig], " ")
-	if uid != string(t.UID) {
-		return ownership{}
-	}
-	keys, isLowered := strings.CutSuffix(keys, loweredSuffix)
-	return ownership{isManaged: true, isLowered: isLowered, keys: slices.DeleteFunc(strings.Split(keys, ","), func(key string) bool { return key == "" })}
-}
-
 const (
 	// whileUnreachable is how often Kafka is tried if nothing else happens.
 	whileUnreachable = 15 * time.Second
@@ -131,7 +119,7 @@ const (
 
 // observe reads what Kubernetes and Kafka know of a cluster and its topics.
 func (r *Reconciler) observe(ctx context.Context, name types.NamespacedName) (*scope, error) {
-	s := &scope{Reconciler: r, name: name, now: r.Clock.Now(), memory: r.memories.Of(name, func() *memory { return &memory{} })}
+	s := &scope{Reconciler: r, name: name, now: r.Clock.Now(), spellings: map[string]string{}, memory: r.memories.Of(name, func() *memory { return &memory{} })}
 	topics, err := pass.TopicsOf(ctx, r.Client, name)
 	if err != nil {
 		return nil, err
@@ -241,6 +229,7 @@ func (s *scope) planChanges(ctx context.Context) error {
 		return nil
 	}
 	for _, t := range s.topics {
+		t.history = t.known().history
 		if !t.isOwner {
 			continue
 		}
@@ -252,47 +241,62 @@ func (s *scope) planChanges(ctx context.Context) error {
 			t.actual = &actual
 		}
 		if !t.fails {
+			s.updateHistory(ctx, t)
 			t.plan = s.planOf(ctx, t)
 			t.problem = t.plan.problem
+			s.refuseMisspelling(t)
 			s.awaitTiering(ctx, t)
+			s.applySafeguards(ctx, t)
 		}
 	}
 	s.holdCreations(ctx)
 	s.recallRefusals()
 	s.limitPartitions(ctx)
+	for _, t := range s.topics {
+		s.beginHistory(t)
+	}
 	// All steps are about the same topics, so that nothing counts as done that was left for the next pass.
 	s.turn = s.takeTurns(slices.DeleteFunc(slices.Clone(s.topics), func(t *topic) bool { return t.refused || !t.isDue() }))
 	return nil
 }
 
 func (s *scope) planOf(ctx context.Context, t *topic) plan {
-	switch known := t.known(); {
+	switch known := t.known().ownership; {
 	case !t.isDeleted() && !t.Spec.Paused:
-		if !known.isManaged && t.wasLoweredBeforeBackup() {
+		if !known.IsManaged && t.wasLoweredBeforeBackup() {
 			rest := t.Spec.DeepCopy()
 			delete(rest.Config, minInSync) // that difference is ours
 			if planFor(t.name, rest, t.actual, known, s.brokers).isOurs {
-				known = ownership{isManaged: true, isLowered: true, keys: []string{minInSync}}
+				known = ownership{IsManaged: true, IsLowered: true, Keys: []string{minInSync}}
 			}
 		}
-		p := planFor(t.name, s.specOf(t), t.actual, known, s.brokers)
-		if overBudget := s.whyOverBudget(t, p); overBudget.Reason != "" {
-			return planUnless(overBudget, t.name, s.specOf(t), t.actual, known, s.brokers)
+		spec := s.specOf(t)
+		p := planFor(t.name, spec, t.actual, known, s.brokers)
+		if overBudget := s.whyOverBudget(t, spec, p); overBudget.Reason != "" {
+			return planUnless(overBudget, t.name, spec, t.actual, known, s.brokers)
 		}
 		if t.isLosing && p.lowers && !t.actual.IsCopying { // soon no KafkaTopic could restore min.insync.replicas
 			losing := pass.Problem{Reason: reasonChanging, Message: "no replicas are added because the namespace is losing permission to manage the topic: check the namespace's labels"}
-			p = planUnless(losing, t.name, s.specOf(t), t.actual, known, s.brokers)
+			p = planUnless(losing, t.name, spec, t.actual, known, s.brokers)
 		}
 		return p
-	case known.isLowered && (!t.isDeleted() || t.isLeaving()):
+	case known.IsLowered && (!t.isDeleted() || t.isLeaving()):
 		canWait := !t.isDeleted() || s.canWait(ctx, t)
 		if left := t.copyMayBeginFor(s.now); left > 0 && canWait {
 			s.Again(left)
-			return plan{isOurs: known.isManaged, keys: known.keys, lowers: true}
+			return plan{isOurs: known.IsManaged, keys: known.Keys, lowers: true}
 		}
 		return planToLeave(&t.Spec, t.actual, known, canWait)
 	}
 	return plan{}
+}
+
+// specOf returns the spec to reconcile: with an inherited replication factor, and with what a restore has set for a while.
+func (s *scope) specOf(t *topic) *v1beta1.KafkaTopicSpec {
+	spec := t.Spec
+	spec.ReplicationFactor = cmp.Or(spec.ReplicationFactor, s.inheritedFactor(t))
+	spec.Config = s.configDuringRestore(t)
+	return &spec
 }
 
 // lateCopy is how long after the deletion of a KafkaTopic a request for its replicas may still reach Kafka, through Cruise Control.
@@ -300,7 +304,7 @@ const lateCopy = time.Minute
 
 // copyMayBeginFor returns the remainder of lateCopy. Nothing would lower min.insync.replicas again once the KafkaTopic is gone.
 func (t *topic) copyMayBeginFor(now time.Time) time.Duration {
-	if !t.isDeleted() || t.actual == nil || t.actual.Replicas > 1 || t.Spec.ReplicationFactor < 2 || t.actual.Config[minInSync] != "1" {
+	if !t.isDeleted() || t.actual == nil || t.actual.Replicas > 1 || t.wantedFactor() < 2 || t.actual.Config[minInSync] != "1" {
 		return 0
 	}
 	return lateCopy - now.Sub(t.DeletionTimestamp.Time).Abs() // clocks can differ
@@ -308,7 +312,7 @@ func (t *topic) copyMayBeginFor(now time.Time) time.Duration {
 
 // wasLoweredBeforeBackup trusts an annotation with another UID, as a restore leaves it, if Kafka confirms it.
 func (t *topic) wasLoweredBeforeBackup() bool {
-	return t.actual != nil && t.actual.Config[minInSync] == "1" && strings.HasSuffix(t.Annotations[v1beta1.AnnotationTopicConfig], loweredSuffix)
+	return t.actual != nil && t.actual.Config[minInSync] == "1" && t.annotated().IsLowered
 }
 
 // working are the topics of this pass that a step is about.
@@ -316,7 +320,7 @@ func (s *scope) working(matters func(*topic) bool) []*topic {
 	return slices.DeleteFunc(slices.Clone(s.turn), func(t *topic) bool { return t.fails || !matters(t) })
 }
 
-// isDue reports whether a topic or its ownership annotation needs a change.
+// isDue reports whether a topic or its record needs a change.
 func (t *topic) isDue() bool {
 	return t.plan.changes() || t.plan.isOurs && !t.isRecorded(t.plan.ownership())
 }

@@ -24,7 +24,8 @@ type settled struct {
 
 // skipSettled chooses the topics of this pass. KafkaTopics that name the same topic are always handled together.
 func (s *scope) skipSettled() {
-	if under := fmt.Sprint(s.brokers, s.permissions, s.noted(v1beta1.AnnotationRetentionHeld), "/", s.noted(v1beta1.AnnotationRestoring)); under != s.memory.settledUnder {
+	under := fmt.Sprint(s.brokers, s.permissions, configVersion(s.cluster), s.noted(v1beta1.AnnotationRetentionHeld), "/", s.noted(v1beta1.AnnotationRestoring))
+	if under != s.memory.settledUnder {
 		s.memory.settled, s.memory.settledUnder = map[string]settled{}, under
 	}
 	changed := map[string]bool{}
@@ -47,6 +48,14 @@ func (s *scope) skipSettled() {
 	s.forgetGone()
 }
 
+// configVersion changes when the spec has given the brokers other defaults, or is about to.
+func configVersion(kc *v1beta1.KafkaCluster) [2]int64 {
+	if kc == nil {
+		return [2]int64{}
+	}
+	return [2]int64{kc.Generation, kc.Status.ObservedGeneration}
+}
+
 // forgetGone drops what is remembered of KafkaTopics that no longer exist.
 func (s *scope) forgetGone() {
 	if len(s.memory.settled) == len(s.skipped) {
@@ -59,9 +68,12 @@ func (s *scope) forgetGone() {
 	maps.DeleteFunc(s.memory.settled, func(_ string, t settled) bool { return !exists[t.uid] })
 }
 
-// noteSettled remembers a topic whose status is right, unless it waits for something.
+// noteSettled remembers a topic whose status is right, unless it waits for something other than the user. A lost one stays in every pass,
+// because its message and the metric depend on backups and restores.
 func (s *scope) noteSettled(t *topic) {
-	if t.actual != nil && t.problem.Reason == "" && !t.fails && !t.isDeleted() && !t.isDue() && t.plan.replicas == 0 {
+	isBlocked := t.problem.Exists() && !t.plan.awaitsUser
+	isBusy := t.fails || t.isDeleted() || t.isDue() || t.isOutdatedWithoutTurn() || t.plan.replicas > 0
+	if t.actual != nil && !isBlocked && !isBusy && !t.history.Loss.exists() {
 		s.memory.settled[t.name] = settled{uid: t.UID, version: t.ResourceVersion, actual: *t.actual, outage: s.memory.outages[t.name]}
 	}
 }

@@ -76,6 +76,10 @@ func (s *scope) report(ctx context.Context, t *topic) error {
 	_, err := s.writer().Status(ctx, t.KafkaTopic, status, func() {
 		events := reconcile.Events{Recorder: s.Recorder, Regarding: t.KafkaTopic}
 		events.LogConditions(t.Status.Conditions, status.Conditions)
+		lost := meta.FindStatusCondition(status.Conditions, v1beta1.ConditionRecordsIntact)
+		if lost != nil && reconcile.IsNewReason(t.Status.Conditions, lost.Type, lost.Reason) {
+			events.Record(corev1.EventTypeWarning, lost.Reason, "Reconcile", "%s", lost.Message)
+		}
 		isNews := reconcile.IsNewReason(t.Status.Conditions, v1beta1.ConditionReady, t.problem.Reason)
 		if t.problem.Reason != "" && !t.fails && isNews { // avoids an Event per topic during a Kafka outage
 			events.Record(corev1.EventTypeWarning, t.problem.Reason, "Reconcile", "%s", t.problem.Message)
@@ -100,29 +104,57 @@ func (s *scope) status(t *topic) v1beta1.KafkaTopicStatus {
 	status.DesiredReplicationFactor = t.desiredFactor()
 	known := t.known()
 	if t.refused && t.plan.create != nil {
-		known = ownership{} // another client may create the topic next
+		known = newRecord(t.UID, ownership{}, known.history) // another client may create the topic next
 	}
-	status.Managed, status.ManagedConfig = &known.isManaged, known.keys
-	isReady, reason, message := true, reasonReady, ""
-	switch {
-	case t.problem.Reason != "":
-		isReady, reason, message = false, t.problem.Reason, t.problem.Message
-	case t.Spec.Paused:
-		reason, message = "Paused", "Koperator does not reconcile the topic because spec.paused is true"
-	case t.plan.replicas > 0:
-		isReady, reason, message = false, reasonChanging, s.howReplicasChange(t)
-	case s.holdsRetention(t):
-		reason, message = "RetentionHeld", fmt.Sprintf("a restore holds retention.ms until you run kubectl koperator restore %s -n %s --release-retention", s.name.Name, s.name.Namespace)
-	}
-	conditions := reconcile.Conditions{List: &status.Conditions, Generation: t.Generation, Now: s.now}
-	outage, overridden := s.reportOutage(t, conditions), t.reportOverridden(conditions)
-	if isReady { // kubectl get shows the message of Ready
-		message = cmp.Or(outage, message, overridden)
-	}
-	ready := conditions.Set(v1beta1.ConditionReady, reconcile.StatusOf(isReady), reason, message)
-	ready.LastTransitionTime = reconcile.NotInTheFuture(ready.LastTransitionTime, s.now)
+	known.report(&status)
+	conditions := reconcile.Conditions{List: &status.Conditions, Generation: t.Generation, Now: s.now, MaxMessage: maxMessage}
+	s.reportReady(t, conditions)
 	t.reportLowered(conditions)
 	return status
+}
+
+// maxMessage has room for two commands with the longest names.
+const maxMessage = 2 * reconcile.MaxMessage
+
+// reportReady sets Ready, and the conditions whose message it repeats, because kubectl get shows only that of Ready.
+func (s *scope) reportReady(t *topic, conditions reconcile.Conditions) {
+	outage := s.reportOutage(t, conditions)
+	overridden := t.reportOverridden(conditions)
+	lost := s.reportLoss(t, conditions)
+	verdict := s.whyNotReady(t, lost)
+	isReady := !verdict.Exists()
+	if isReady {
+		verdict = s.whatIsHeld(t)
+		verdict.Message = cmp.Or(outage, verdict.Message, overridden, s.whyFewReplicas(t))
+	}
+	ready := conditions.Set(v1beta1.ConditionReady, reconcile.StatusOf(isReady), cmp.Or(verdict.Reason, reasonReady), verdict.Message)
+	ready.LastTransitionTime = reconcile.NotInTheFuture(ready.LastTransitionTime, s.now)
+}
+
+// whyNotReady lets no other problem hide a loss, whose message is lost.
+func (s *scope) whyNotReady(t *topic, lost string) reconcile.Problem {
+	problem := t.problem
+	if !problem.Exists() && t.plan.replicas > 0 {
+		problem = reconcile.Problem{Reason: reasonChanging, Message: s.howReplicasChange(t)}
+	}
+	if lost == "" {
+		return problem
+	}
+	if !problem.Exists() {
+		return reconcile.Problem{Reason: reasonLost, Message: lost}
+	}
+	return reconcile.Problem{Reason: problem.Reason, Message: lost + ". Also: " + problem.Message}
+}
+
+// whatIsHeld says why a ready topic may differ from its spec.
+func (s *scope) whatIsHeld(t *topic) reconcile.Problem {
+	if t.Spec.Paused {
+		return reconcile.Problemf("Paused", "Koperator does not reconcile the topic because spec.paused is true")
+	}
+	if s.holdsRetention(t) {
+		return reconcile.Problemf("RetentionHeld", "a restore holds retention.ms until you run kubectl koperator restore %s -n %s --release-retention", s.name.Name, s.name.Namespace)
+	}
+	return reconcile.Problem{}
 }
 
 // wasRefused reports whether the status has a reason from assignOwners, which can end while Kafka is unreachable.
@@ -137,7 +169,7 @@ func (t *topic) reportLowered(conditions reconcile.Conditions) {
 	case t.plan.lowers:
 		conditions.Set(conditionLowered, metav1.ConditionTrue, reasonChanging,
 			"min.insync.replicas is 1 until the new replicas are in the ISR, because Kafka would otherwise reject acks=all writes")
-	case !t.fails && !t.recorded().isLowered:
+	case !t.fails && !t.recorded().IsLowered:
 		meta.RemoveStatusCondition(conditions.List, conditionLowered)
 	}
 }
@@ -145,8 +177,11 @@ func (t *topic) reportLowered(conditions reconcile.Conditions) {
 // desiredFactor is the replication factor for other controllers to apply; zero if there is none. It is kept while Kafka is
 // unreachable, so that a running change continues.
 func (t *topic) desiredFactor() int32 {
-	if t.fails && t.actual == nil && !t.Spec.Paused && t.Status.DesiredReplicationFactor == t.Spec.ReplicationFactor {
+	if t.fails && t.actual == nil && !t.Spec.Paused && t.Status.DesiredReplicationFactor == t.wantedFactor() {
 		return t.Status.DesiredReplicationFactor
+	}
+	if t.plan.replicas != t.wantedFactor() { // until it is recorded, an inherited factor would look like another tool's
+		return 0
 	}
 	return t.plan.replicas
 }

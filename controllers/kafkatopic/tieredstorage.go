@@ -30,7 +30,7 @@ func (s *scope) awaitTiering(ctx context.Context, t *topic) {
 	if why, err := s.whyNoTiering(ctx); err != nil {
 		t.fail("Failed", err)
 	} else if why != "" {
-		t.plan, t.problem = planToLeave(&t.Spec, t.actual, t.known(), true), reconcile.Problem{Reason: "TieredStorageNotReady", Message: why}
+		t.plan, t.problem = planToLeave(&t.Spec, t.actual, t.known().ownership, true), reconcile.Problem{Reason: "TieredStorageNotReady", Message: why}
 		s.Again(whileUnreachable)
 	}
 }

@@ -91,7 +91,7 @@ func TestBadInputIsGivenUp(t *testing.T) {
 		w.expect(topic, "RefusedByKafka", "")
 		w.kafka.ClearFaults()
 		kc := w.Cluster("orders")
-		kc.Spec.Config = config("num.io.threads", "9")
+		kc.Spec.Config["num.io.threads"] = "9"
 		w.Must(w.Client.Update(w, kc))
 		w.pass()
 		w.expect(topic, "", "")

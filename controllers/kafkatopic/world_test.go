@@ -38,6 +38,7 @@ func newWorld(t testing.TB) *world {
 		ObjectMeta: metav1.ObjectMeta{Name: "orders", Namespace: w.Namespace},
 		Spec: v1beta1.KafkaClusterSpec{
 			Version: "4.3.1",
+			Config:  config("default.replication.factor", "1"), // as the fake Kafka has it
 			NodeGroups: []v1beta1.NodeGroup{{
 				Name: "all", Roles: []v1beta1.Role{v1beta1.RoleController, v1beta1.RoleBroker}, IDs: []int32{100, 101, 102},
 				Volumes: []v1beta1.Volume{{Name: "a", Size: ptr.To(resource.MustParse("1Gi"))}},
@@ -67,7 +68,7 @@ func (w *world) Present(key string) kafka.Admin {
 // pass lets the Reconciler work until it has nothing to do for a while.
 func (w *world) pass() {
 	w.Helper()
-	for range 5 {
+	for range 10 {
 		result, err := w.r.Reconcile(w, reconcile.Request{NamespacedName: w.Key("orders")})
 		w.Must(err)
 		if result.RequeueAfter == 0 || result.RequeueAfter > whileChanging {

@@ -109,10 +109,11 @@ func newTopicPlanner(f Facts, topics []*v1beta1.KafkaTopic) *topicPlanner {
 // agree, since broker-manager may be down. A status shows the partition with the fewest replicas, so that number alone proves nothing.
 func factorOf(topic *v1beta1.KafkaTopic) int32 {
 	isManaged := ptr.Deref(topic.Status.Managed, true) // v0.2.0 does not set the field
-	if topic.Spec.Paused || !isManaged || cmp.Or(topic.Status.DesiredReplicationFactor, topic.Status.ReplicationFactor) != topic.Spec.ReplicationFactor {
+	wanted := cmp.Or(topic.Spec.ReplicationFactor, topic.Status.InheritedReplicationFactor)
+	if topic.Spec.Paused || !isManaged || cmp.Or(topic.Status.DesiredReplicationFactor, topic.Status.ReplicationFactor) != wanted {
 		return 0
 	}
-	return topic.Spec.ReplicationFactor
+	return wanted
 }
 
 // isCovered reports whether an operation for the topic's replication factor is running, has failed, or has just succeeded. A success

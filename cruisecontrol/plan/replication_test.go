@@ -227,6 +227,18 @@ func TestOldStatusOfATopic(t *testing.T) {
 	}
 }
 
+func TestInheritedReplicationFactor(t *testing.T) {
+	r := &replicating{T: t, simulation: running(100, 101, 102)}
+	r.want("early", 3)
+	r.topics[0].Spec.ReplicationFactor = 0
+	r.topics[0].Status.InheritedReplicationFactor = 3
+	r.expect(r.after(time.Minute), "[[early] 3]")
+	r.expect(r.after(time.Minute), "[[early] 3]")
+
+	r.topics[0].Spec.ReplicationFactor = 1 // before broker-manager has seen it
+	r.expect(r.after(time.Second), "[]")
+}
+
 // One partition has lost its replicas already, so that status shows the lower number. The others keep theirs.
 func TestReductionEndsHalfWay(t *testing.T) {
 	for name, change := range map[string]func(*v1beta1.KafkaTopic){

@@ -68,7 +68,7 @@ func TestMetadataLoss(t *testing.T) {
 	_, command, _ := strings.Cut(kc.Status.Summary.Message, "kubectl ")
 	mustKubectl(t, strings.Fields(command)...)
 	c.waitReady(t, patience)
-	waitTopic(t, topic, patience)
+	waitTopicReason(t, topic, "TopicWasDeleted", patience)
 	waitUser(t, user)
 }
 

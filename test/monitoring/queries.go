@@ -72,8 +72,8 @@ func (s *Stack) Empty(ctx context.Context, exprs []string) ([]string, error) {
 var (
 	metricName = regexp.MustCompile(`\b(kafka_(server|controller|network|log)|koperator|kubelet|envoy|jvm|process|controller_runtime)_\w+`)
 	// optionalMetric exists only with a plugin for tiered storage, with certificates of the user's own, or with a backup, a restore, a connector,
-	// a storage budget or measured users.
-	optionalMetric = regexp.MustCompile(`kafka_server_brokertopicmetrics_remote|_certificate_warn_after_timestamp_seconds|koperator_cluster_listener_fallback|koperator_backup_|koperator_restore_|koperator_connector_|koperator_storage_budget_|kafka_server_quota_byte_rate`)
+	// a storage budget, measured users or a lost topic.
+	optionalMetric = regexp.MustCompile(`kafka_server_brokertopicmetrics_remote|_certificate_warn_after_timestamp_seconds|koperator_cluster_listener_fallback|koperator_cluster_lost_topics|koperator_backup_|koperator_restore_|koperator_connector_|koperator_storage_budget_|kafka_server_quota_byte_rate`)
 	// labelValues is how Grafana finds the values of a variable.
 	labelValues = regexp.MustCompile(`^label_values\((.+)}, (\w+)\)$`)
 )

@@ -293,6 +293,7 @@ func (r *run) followAdvice() {
 	r.restoreAuthority()
 	r.saveData()
 	r.giveUpLostTopics()
+	r.confirmDeletions()
 	r.electLastLeader()
 	r.killInPlace()
 	r.endStarts()

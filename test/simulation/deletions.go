@@ -16,6 +16,9 @@ import (
 // unused is how long a topic must be idle before it is deleted.
 const unused = 30 * time.Second
 
+// unconfirmed is how long after the request a topic may be deleted without confirmation.
+const unconfirmed = 3 * time.Minute
+
 const topicCRD = "kafkatopics.kafka.koperator.dev"
 
 // aHomeOfTopics is the namespace of a team, or the CRD.
@@ -82,6 +85,19 @@ func isConfirmed(t *v1beta1.KafkaTopic) bool {
 	return t.Annotations[v1beta1.AnnotationConfirmDeletion] == nameInKafka(t)
 }
 
+func asksAgain(t *v1beta1.KafkaTopic) bool { return verdictOf(t).Reason == "ConfirmDeletion" }
+
+// confirmDeletions confirms the deletions that ask again.
+func (r *run) confirmDeletions() {
+	for _, t := range r.topics() {
+		if asksAgain(t) && !isConfirmed(t) {
+			confirmed := t.DeepCopy()
+			metav1.SetMetaDataAnnotation(&confirmed.ObjectMeta, v1beta1.AnnotationConfirmDeletion, nameInKafka(t))
+			must(r.As("a person").Update(background, confirmed))
+		}
+	}
+}
+
 // asksForDeletion reports whether a KafkaTopic wants its topic to go with it.
 func (r *run) asksForDeletion(t *v1beta1.KafkaTopic) bool {
 	return t.Spec.DeletionPolicy == v1beta1.DeleteTopic && !t.Spec.Paused && r.homeDeletedAt(t) == nil
@@ -102,6 +118,8 @@ func (r *run) whyNeeded(c check, name string) string {
 		case why == "" || t.DeletionTimestamp == nil || !r.asksForDeletion(t):
 		case !isConfirmed(t) && r.isUsed(c, t):
 			why = "clients have just used it"
+		case !isConfirmed(t) && r.Now().Sub(t.DeletionTimestamp.Time) > unconfirmed+r.Programs[0].HeldUp()+r.Programs[0].MostWrong:
+			why = "the request is old, and may have been reverted"
 		default:
 			why = ""
 		}
@@ -140,6 +158,8 @@ func (r *run) whyOverdue(c check, t *v1beta1.KafkaTopic) (string, time.Duration)
 		return "waits, although it deletes nothing", promptly
 	case isConfirmed(t):
 		return "waits, although its deletion is confirmed", promptly
+	case c.excused("status: the deletion needs confirmation", asksAgain(t)):
+		return "", 0
 	case !hasNoLeader && r.Now().Sub(r.Kafka.Traffic[name].Until) > betweenLooks: // or a short visit would go unnoticed
 		return "waits, although nobody uses its topic", 2*unused + 2*promptly - betweenLooks
 	}

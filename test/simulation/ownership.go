@@ -84,6 +84,8 @@ type wish struct {
 	wasReplaced bool
 	// tookDefault: it has named no min.insync.replicas at some time.
 	tookDefault bool
+	// wasDeleted: its topic was deleted at some time.
+	wasDeleted bool
 	// wasOvertaken means that a user created the topic just before broker-manager did, so the status may describe the previous topic.
 	wasOvertaken bool
 }
@@ -339,6 +341,7 @@ func (r *run) forgetTopic(name string) {
 	delete(r.marked, name)
 	for _, w := range r.wishesFor(name) {
 		clear(w.had)
+		w.wasDeleted = true
 	}
 }
 

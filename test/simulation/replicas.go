@@ -16,10 +16,15 @@ import (
 	"koperator.dev/koperator/test/simulation/world"
 )
 
+// wantedFactor is the replication factor that a KafkaTopic names or inherits; zero for none.
+func wantedFactor(t *v1beta1.KafkaTopic) int32 {
+	return cmp.Or(t.Spec.ReplicationFactor, t.Status.InheritedReplicationFactor)
+}
+
 // noteReplicas remembers what a KafkaTopic says about the replicas of its topic.
 func (r *run) noteReplicas(w *wish, t *v1beta1.KafkaTopic) {
 	if !t.Spec.Paused {
-		w.factors[int(t.Spec.ReplicationFactor)] = r.Now()
+		w.factors[int(wantedFactor(t))] = r.Now()
 	}
 	owns := r.owns(t)
 	w.hasOwned = w.hasOwned || owns || r.createdFor[w.topic] == t.UID // previous labels count for a minute
@@ -73,7 +78,7 @@ func (r *run) keepsFactor(p *world.Partition, target []int32) {
 	wishes := r.wishesFor(p.Topic)
 	isWanted := slices.ContainsFunc(wishes, func(w *wish) bool { return r.isRecent(w.factors[len(target)]) })
 	isCurrent := func(t *v1beta1.KafkaTopic) bool {
-		return !t.Spec.Paused && int(t.Spec.ReplicationFactor) == len(target)
+		return !t.Spec.Paused && int(wantedFactor(t)) == len(target)
 	}
 	isBeingStopped := func(op *v1beta1.CruiseControlOperation) bool { // Cruise Control can ignore a stop before it has begun
 		return isWithdrawn(op) && !op.Status.Phase.IsFinished() && asksForFactor(op, len(target))

@@ -39,7 +39,7 @@ func (r *run) whyNeedless(op *v1beta1.CruiseControlOperation) string {
 	for _, name := range op.Spec.Topics.Names {
 		if !slices.ContainsFunc(r.rivalsFor(name), func(t *v1beta1.KafkaTopic) bool {
 			factor := op.Spec.Topics.ReplicationFactor
-			isManaged := !t.Spec.Paused && t.Spec.ReplicationFactor == factor && ptr.Deref(t.Status.Managed, false)
+			isManaged := !t.Spec.Paused && wantedFactor(t) == factor && ptr.Deref(t.Status.Managed, false)
 			return isManaged && cmp.Or(t.Status.DesiredReplicationFactor, t.Status.ReplicationFactor) == factor
 		}) {
 			return name

@@ -15,6 +15,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
+	retentionrules "koperator.dev/koperator/internal/retention"
 	"koperator.dev/koperator/test/simulation/world"
 )
 
@@ -101,7 +102,7 @@ func (r *run) reports(old, t *v1beta1.KafkaTopic) {
 }
 
 func (r *run) whyNeverAsked(c check, old, t *v1beta1.KafkaTopic) string {
-	asked, wanted := t.Status.DesiredReplicationFactor, t.Spec.ReplicationFactor
+	asked, wanted := t.Status.DesiredReplicationFactor, wantedFactor(t)
 	if t.Spec.Paused {
 		wanted = 0
 	}
@@ -211,13 +212,21 @@ func (r *run) whyUntrue(c check, kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic
 	case reasonReady:
 		return cmp.Or(isPossible, r.partitionsDiffer(t), r.factorDiffers(t), r.configIsWrong(c, t))
 	case reasonChanging:
-		return cmp.Or(isPossible, r.partitionsDiffer(t), r.configIsWrong(c, t), unless(r.factorDiffers(t) != "" && t.Status.DesiredReplicationFactor > 0, "it asks for nothing new"))
+		differs := r.factorDiffers(t) != "" || t.Status.ReplicationFactor < t.Status.InheritedReplicationFactor
+		return cmp.Or(isPossible, r.partitionsDiffer(t), r.configIsWrong(c, t), unless(differs && t.Status.DesiredReplicationFactor > 0, "it asks for nothing new"))
+	case "TopicWasDeleted":
+		return unless(r.wishes[t.UID].wasDeleted, "it never was")
+	case "RetentionKept":
+		return unless(slices.ContainsFunc(t.Status.ManagedConfig, func(key string) bool { return t.Spec.Config[key] == "" }), "no property has left its spec")
+	case "ConfirmPartitions":
+		return unless(int(t.Spec.Partitions) > partitions, "it asks for no more")
 	case "NoLeader":
 		return unless(r.lacksLeader(name), "it has its leaders")
 	case "TooFewBrokers":
 		return unless(!hasBrokers && t.Status.DesiredReplicationFactor == 0, "there are enough, or it asks for replicas")
 	case "InvalidConfig":
-		return unless(hasThrottle, "it is valid")
+		isMisspelt := func(key string) bool { return retentionrules.Topic.Misspelling(key) != "" }
+		return unless(hasThrottle || slices.ContainsFunc(slices.Collect(maps.Keys(t.Spec.Config)), isMisspelt), "it is valid")
 	case "TopicExists":
 		return cmp.Or(unless(r.createdFor[name] != t.UID && r.managedBy[name] != t.UID, "the topic is its own"),
 			unless(exists && !t.Spec.Adopt && r.differenceOf(t) != "" && t.Status.DesiredReplicationFactor == 0, "it can take the topic over"))
@@ -305,7 +314,7 @@ func (r *run) configIsWrong(c check, t *v1beta1.KafkaTopic) string {
 func (r *run) mayBeLowered(t *v1beta1.KafkaTopic) bool {
 	_, config, _ := r.Kafka.Topic(nameInKafka(t))
 	partitions := r.Kafka.PartitionsOf(nameInKafka(t))
-	waits := t.Spec.ReplicationFactor > 1 && fewestReplicas(partitions) == 1 && !t.Spec.Paused &&
+	waits := wantedFactor(t) > 1 && fewestReplicas(partitions) == 1 && !t.Spec.Paused &&
 		(t.DeletionTimestamp == nil || r.Now().Sub(t.DeletionTimestamp.Time) < time.Minute+promptly) // for a request that is on its way
 	return config[minInSync] == "1" && (waits || slices.ContainsFunc(partitions, (*world.Partition).IsMoving))
 }

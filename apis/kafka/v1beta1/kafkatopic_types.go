@@ -58,20 +58,21 @@ type KafkaTopicSpec struct {
 	Name string `json:"name,omitempty"`
 
 	// Number of partitions. It can increase but not decrease. For a new topic, it defaults to the cluster's
-	// num.partitions.
+	// num.partitions. A compacted topic gets more only with the annotation kafka.koperator.dev/confirm-partitions.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9000
 	// +optional
 	Partitions int32 `json:"partitions,omitempty"`
 
-	// Number of replicas per partition. For a new topic, it defaults to the cluster's default.replication.factor.
+	// Number of replicas per partition. By default, a new topic gets the cluster's default.replication.factor, and more
+	// replicas when that rises. An adopted topic keeps its own.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=16
 	// +optional
 	ReplicationFactor int32 `json:"replicationFactor,omitempty"`
 
-	// Topic properties, such as retention.ms. A property that you remove reverts to Kafka's default. Koperator does not
-	// touch properties that it has not set.
+	// Topic properties, such as retention.ms. A property that you remove reverts to the cluster's default, unless that
+	// would delete more records. Koperator does not touch properties that it has not set.
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=object
 	// +kubebuilder:validation:MaxProperties=64
@@ -85,8 +86,8 @@ type KafkaTopicSpec struct {
 	Adopt bool `json:"adopt,omitempty"`
 
 	// What happens to the topic and its data when the KafkaTopic is deleted. Retain (default) keeps them. Delete
-	// deletes them once no client uses the topic. They are always kept when the namespace or the KafkaCluster is
-	// deleted.
+	// deletes them once no client uses the topic, and asks for confirmation if that takes over 150 seconds. They are
+	// always kept when the namespace or the KafkaCluster is deleted.
 	// +kubebuilder:validation:Enum=Retain;Delete
 	// +optional
 	DeletionPolicy TopicDeletionPolicy `json:"deletionPolicy,omitempty"`
@@ -117,11 +118,22 @@ type KafkaTopicStatus struct {
 	// +optional
 	TopicName string `json:"topicName,omitempty"`
 
+	// Kafka's ID of the managed topic. A topic that is deleted and created again gets a new one.
+	// +kubebuilder:validation:MaxLength=22
+	// +optional
+	TopicID string `json:"topicID,omitempty"`
+
+	// When Koperator found that the topic had been deleted in Kafka. It is set until you confirm the loss or restore
+	// the topic.
+	// +optional
+	LostAt *metav1.Time `json:"lostAt,omitempty"`
+
 	// Whether this KafkaTopic created or adopted the topic.
 	// +optional
 	Managed *bool `json:"managed,omitempty"`
 
-	// Names of the properties that this KafkaTopic has set. Removing one from spec.config removes it from the topic.
+	// Names of the properties that this KafkaTopic has set. It includes those that have left spec.config, but stay
+	// because the cluster's default would delete more.
 	// +listType=atomic
 	// +optional
 	ManagedConfig []string `json:"managedConfig,omitempty"`
@@ -134,15 +146,32 @@ type KafkaTopicStatus struct {
 	// +optional
 	ReplicationFactor int32 `json:"replicationFactor,omitempty"`
 
+	// Replication factor that the topic takes from the cluster. Absent if the spec has one, or the topic keeps its own.
+	// +optional
+	InheritedReplicationFactor int32 `json:"inheritedReplicationFactor,omitempty"`
+
 	// Target replication factor while a change is in progress. Koperator adds or removes the replicas, through Cruise
 	// Control if it is enabled.
 	// +optional
 	DesiredReplicationFactor int32 `json:"desiredReplicationFactor,omitempty"`
 
-	// The Ready condition is True when the topic matches the spec.
+	// The Ready condition is True when the topic matches the spec, and has no unconfirmed loss.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
+
+const (
+	// ConditionRecordsIntact of a KafkaTopic exists, and is False, while status.lostAt is set.
+	ConditionRecordsIntact = "RecordsIntact"
+
+	// AnnotationConfirmPartitions on a KafkaTopic, set to spec.partitions, lets a compacted topic grow to that count.
+	AnnotationConfirmPartitions = "kafka.koperator.dev/confirm-partitions"
+	// AnnotationConfirmLoss on a KafkaTopic, set to status.lostAt, acknowledges that loss of the topic's records.
+	AnnotationConfirmLoss = "kafka.koperator.dev/confirm-loss"
+	// AnnotationRestored on a KafkaCluster describes its last successful restore, which ends the loss that KafkaTopics
+	// report. broker-manager writes it.
+	AnnotationRestored = "kafka.koperator.dev/restored"
+)

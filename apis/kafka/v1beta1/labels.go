@@ -193,12 +193,11 @@ const (
 	// FinalizerTopic lets broker-manager delete the topic of a KafkaTopic with deletionPolicy Delete, or restore a
 	// min.insync.replicas that it lowered.
 	FinalizerTopic = "kafka.koperator.dev/topic"
-	// AnnotationTopicConfig on a KafkaTopic holds its UID and the properties that Koperator has set on the topic. It is
-	// present from the moment Koperator creates or adopts the topic, even if there are no properties. It ends with
-	// "lowered" while Koperator keeps min.insync.replicas at 1.
+	// AnnotationTopicConfig on a KafkaTopic is Koperator's record of the topic, in JSON: the KafkaTopic's UID, the
+	// properties that Koperator has set, the topic's ID, an unconfirmed loss, and whether its replicas follow the cluster.
 	AnnotationTopicConfig = "kafka.koperator.dev/topic-config"
 	// AnnotationConfirmDeletion on a deleted KafkaTopic, set to the topic's name, deletes the topic even if clients use
-	// it.
+	// it, or the request is old.
 	AnnotationConfirmDeletion = "kafka.koperator.dev/confirm-deletion"
 	// AnnotationAbandon on a CruiseControlOperation lets it be deleted without cleaning up in Kafka.
 	AnnotationAbandon = "kafka.koperator.dev/abandon"

@@ -103,16 +103,16 @@ spec:
                   rule: self == oldSelf
               config:
                 description: |-
-                  Topic properties, such as retention.ms. A property that you remove reverts to Kafka's default. Koperator does not
-                  touch properties that it has not set.
+                  Topic properties, such as retention.ms. A property that you remove reverts to the cluster's default, unless that
+                  would delete more records. Koperator does not touch properties that it has not set.
                 maxProperties: 64
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               deletionPolicy:
                 description: |-
                   What happens to the topic and its data when the KafkaTopic is deleted. Retain (default) keeps them. Delete
-                  deletes them once no client uses the topic. They are always kept when the namespace or the KafkaCluster is
-                  deleted.
+                  deletes them once no client uses the topic, and asks for confirmation if that takes over 150 seconds. They are
+                  always kept when the namespace or the KafkaCluster is deleted.
                 enum:
                 - Retain
                 - Delete
@@ -130,7 +130,7 @@ spec:
               partitions:
                 description: |-
                   Number of partitions. It can increase but not decrease. For a new topic, it defaults to the cluster's
-                  num.partitions.
+                  num.partitions. A compacted topic gets more only with the annotation kafka.koperator.dev/confirm-partitions.
                 format: int32
                 maximum: 9000
                 minimum: 1
@@ -139,8 +139,9 @@ spec:
                 description: Pauses reconciliation of the topic.
                 type: boolean
               replicationFactor:
-                description: Number of replicas per partition. For a new topic, it
-                  defaults to the cluster's default.replication.factor.
+                description: |-
+                  Number of replicas per partition. By default, a new topic gets the cluster's default.replication.factor, and more
+                  replicas when that rises. An adopted topic keeps its own.
                 format: int32
                 maximum: 16
                 minimum: 1
@@ -159,7 +160,7 @@ spec:
             properties:
               conditions:
                 description: The Ready condition is True when the topic matches the
-                  spec.
+                  spec, and has no unconfirmed loss.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -225,12 +226,24 @@ spec:
                   Control if it is enabled.
                 format: int32
                 type: integer
+              inheritedReplicationFactor:
+                description: Replication factor that the topic takes from the cluster.
+                  Absent if the spec has one, or the topic keeps its own.
+                format: int32
+                type: integer
+              lostAt:
+                description: |-
+                  When Koperator found that the topic had been deleted in Kafka. It is set until you confirm the loss or restore
+                  the topic.
+                format: date-time
+                type: string
               managed:
                 description: Whether this KafkaTopic created or adopted the topic.
                 type: boolean
               managedConfig:
-                description: Names of the properties that this KafkaTopic has set.
-                  Removing one from spec.config removes it from the topic.
+                description: |-
+                  Names of the properties that this KafkaTopic has set. It includes those that have left spec.config, but stay
+                  because the cluster's default would delete more.
                 items:
                   type: string
                 type: array
@@ -248,6 +261,11 @@ spec:
                   differ.
                 format: int32
                 type: integer
+              topicID:
+                description: Kafka's ID of the managed topic. A topic that is deleted
+                  and created again gets a new one.
+                maxLength: 22
+                type: string
               topicName:
                 description: Name of the topic in Kafka.
                 maxLength: 253

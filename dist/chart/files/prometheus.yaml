@@ -563,6 +563,18 @@ spec:
       for: 1m
       labels:
         severity: warning
+    - alert: KafkaTopicLost
+      annotations:
+        description: They have lost their records. To see which ones, and how to restore
+          them, run kubectl get kafkatopics -A.
+        runbook: docs/runbooks.md#kafkatopiclost
+        summary: '{{ $value }} managed topics of KafkaCluster {{ $labels.namespace
+          }}/{{ $labels.name }} were deleted in Kafka'
+      expr: |
+        max by (namespace, name) (koperator_cluster_lost_topics) > 0
+      for: 1m
+      labels:
+        severity: critical
     - alert: KafkaConsumerLagSeriesOmitted
       annotations:
         description: Choose fewer groups or topics in spec.consumerLag, or raise its

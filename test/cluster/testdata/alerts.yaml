@@ -591,6 +591,17 @@ KafkaUnreadRecordsExpired:
   series:
     'koperator_consumer_group_expired_records{namespace="kafka", name="orders", group="billing", topic="payments"}': 0 1500 0+0x90
 
+KafkaTopicLost:
+- name: nobody has acted yet
+  at: 2m
+  series:
+    'koperator_cluster_lost_topics{namespace="kafka", name="orders"}': 2+0x2
+  fires: {namespace: kafka, name: orders}
+- name: the loss is confirmed
+  at: 5m
+  series:
+    'koperator_cluster_lost_topics{namespace="kafka", name="orders"}': 2+0x2 stale
+
 KafkaConsumerLagSeriesOmitted:
 - name: the limit is reached
   at: 20m

@@ -2175,6 +2175,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: desiredReplicationFactor
       type:
         scalar: numeric
+    - name: inheritedReplicationFactor
+      type:
+        scalar: numeric
+    - name: lostAt
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: managed
       type:
         scalar: boolean
@@ -2193,6 +2199,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: replicationFactor
       type:
         scalar: numeric
+    - name: topicID
+      type:
+        scalar: string
     - name: topicName
       type:
         scalar: string

@@ -16,19 +16,20 @@ type KafkaTopicSpecApplyConfiguration struct {
 	// Name of the topic in Kafka. Defaults to metadata.name. Immutable.
 	Name *string `json:"name,omitempty"`
 	// Number of partitions. It can increase but not decrease. For a new topic, it defaults to the cluster's
-	// num.partitions.
+	// num.partitions. A compacted topic gets more only with the annotation kafka.koperator.dev/confirm-partitions.
 	Partitions *int32 `json:"partitions,omitempty"`
-	// Number of replicas per partition. For a new topic, it defaults to the cluster's default.replication.factor.
+	// Number of replicas per partition. By default, a new topic gets the cluster's default.replication.factor, and more
+	// replicas when that rises. An adopted topic keeps its own.
 	ReplicationFactor *int32 `json:"replicationFactor,omitempty"`
-	// Topic properties, such as retention.ms. A property that you remove reverts to Kafka's default. Koperator does not
-	// touch properties that it has not set.
+	// Topic properties, such as retention.ms. A property that you remove reverts to the cluster's default, unless that
+	// would delete more records. Koperator does not touch properties that it has not set.
 	Config *kafkav1beta1.Config `json:"config,omitempty"`
 	// Applies this spec to an existing topic that differs from it. Otherwise, Koperator leaves such a topic unchanged
 	// and reports the differences.
 	Adopt *bool `json:"adopt,omitempty"`
 	// What happens to the topic and its data when the KafkaTopic is deleted. Retain (default) keeps them. Delete
-	// deletes them once no client uses the topic. They are always kept when the namespace or the KafkaCluster is
-	// deleted.
+	// deletes them once no client uses the topic, and asks for confirmation if that takes over 150 seconds. They are
+	// always kept when the namespace or the KafkaCluster is deleted.
 	DeletionPolicy *kafkav1beta1.TopicDeletionPolicy `json:"deletionPolicy,omitempty"`
 	// Pauses reconciliation of the topic.
 	Paused *bool `json:"paused,omitempty"`

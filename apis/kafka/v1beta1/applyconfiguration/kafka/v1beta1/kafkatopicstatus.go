@@ -3,7 +3,8 @@
 package v1beta1
 
 import (
-	v1 "k8s.io/client-go/applyconfigurations/meta/v1"
+	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	metav1 "k8s.io/client-go/applyconfigurations/meta/v1"
 )
 
 // KafkaTopicStatusApplyConfiguration represents a declarative configuration of the KafkaTopicStatus type for use
@@ -15,19 +16,27 @@ type KafkaTopicStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// Name of the topic in Kafka.
 	TopicName *string `json:"topicName,omitempty"`
+	// Kafka's ID of the managed topic. A topic that is deleted and created again gets a new one.
+	TopicID *string `json:"topicID,omitempty"`
+	// When Koperator found that the topic had been deleted in Kafka. It is set until you confirm the loss or restore
+	// the topic.
+	LostAt *v1.Time `json:"lostAt,omitempty"`
 	// Whether this KafkaTopic created or adopted the topic.
 	Managed *bool `json:"managed,omitempty"`
-	// Names of the properties that this KafkaTopic has set. Removing one from spec.config removes it from the topic.
+	// Names of the properties that this KafkaTopic has set. It includes those that have left spec.config, but stay
+	// because the cluster's default would delete more.
 	ManagedConfig []string `json:"managedConfig,omitempty"`
 	// Number of partitions in Kafka.
 	Partitions *int32 `json:"partitions,omitempty"`
 	// Replication factor in Kafka, or the lowest one if partitions differ.
 	ReplicationFactor *int32 `json:"replicationFactor,omitempty"`
+	// Replication factor that the topic takes from the cluster. Absent if the spec has one, or the topic keeps its own.
+	InheritedReplicationFactor *int32 `json:"inheritedReplicationFactor,omitempty"`
 	// Target replication factor while a change is in progress. Koperator adds or removes the replicas, through Cruise
 	// Control if it is enabled.
 	DesiredReplicationFactor *int32 `json:"desiredReplicationFactor,omitempty"`
-	// The Ready condition is True when the topic matches the spec.
-	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
+	// The Ready condition is True when the topic matches the spec, and has no unconfirmed loss.
+	Conditions []metav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 
 // KafkaTopicStatusApplyConfiguration constructs a declarative configuration of the KafkaTopicStatus type for use with
@@ -49,6 +58,22 @@ func (b *KafkaTopicStatusApplyConfiguration) WithObservedGeneration(value int64)
 // If called multiple times, the TopicName field is set to the value of the last call.
 func (b *KafkaTopicStatusApplyConfiguration) WithTopicName(value string) *KafkaTopicStatusApplyConfiguration {
 	b.TopicName = &value
+	return b
+}
+
+// WithTopicID sets the TopicID field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the TopicID field is set to the value of the last call.
+func (b *KafkaTopicStatusApplyConfiguration) WithTopicID(value string) *KafkaTopicStatusApplyConfiguration {
+	b.TopicID = &value
+	return b
+}
+
+// WithLostAt sets the LostAt field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LostAt field is set to the value of the last call.
+func (b *KafkaTopicStatusApplyConfiguration) WithLostAt(value v1.Time) *KafkaTopicStatusApplyConfiguration {
+	b.LostAt = &value
 	return b
 }
 
@@ -86,6 +111,14 @@ func (b *KafkaTopicStatusApplyConfiguration) WithReplicationFactor(value int32) 
 	return b
 }
 
+// WithInheritedReplicationFactor sets the InheritedReplicationFactor field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the InheritedReplicationFactor field is set to the value of the last call.
+func (b *KafkaTopicStatusApplyConfiguration) WithInheritedReplicationFactor(value int32) *KafkaTopicStatusApplyConfiguration {
+	b.InheritedReplicationFactor = &value
+	return b
+}
+
 // WithDesiredReplicationFactor sets the DesiredReplicationFactor field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the DesiredReplicationFactor field is set to the value of the last call.
@@ -97,7 +130,7 @@ func (b *KafkaTopicStatusApplyConfiguration) WithDesiredReplicationFactor(value 
 // WithConditions adds the given value to the Conditions field in the declarative configuration
 // and returns the receiver, so that objects can be build by chaining "With" function invocations.
 // If called multiple times, values provided by each call will be appended to the Conditions field.
-func (b *KafkaTopicStatusApplyConfiguration) WithConditions(values ...*v1.ConditionApplyConfiguration) *KafkaTopicStatusApplyConfiguration {
+func (b *KafkaTopicStatusApplyConfiguration) WithConditions(values ...*metav1.ConditionApplyConfiguration) *KafkaTopicStatusApplyConfiguration {
 	for i := range values {
 		if values[i] == nil {
 			panic("nil value passed to WithConditions")
