@@ -152,11 +152,11 @@ func (n *Node) WhyDiskAtRisk() string {
 func (n *Node) howToSaveDisk() string {
 	switch {
 	case nodestate.IsOver(n.Pod):
-		return "its data is lost with the Pod"
+		return "the node loses that volume with the Pod"
 	case n.Leaving:
-		return "its data is lost as soon as the Pod stops: leave the Pod alone until the node has been removed"
+		return "the node loses that volume as soon as the Pod stops: leave the Pod alone until the node has been removed"
 	}
-	return "its data is lost as soon as the Pod stops: set persistentVolumeReclaimPolicy: Retain on its volume, and give the node another id in the spec, so that its data can move (docs/repair.md)"
+	return "the node loses that volume as soon as the Pod stops: check that its PersistentVolume has the reclaim policy Retain, and give the node another id in the spec, so that its data can move (docs/repair.md)"
 }
 
 // BlocksClusterStop reports whether spec.stopped would destroy one of the node's disks. No node stops then: if this one ran on alone, it
