@@ -238,3 +238,22 @@ func TestAdoptionWithoutARecord(t *testing.T) {
 		})
 	}
 }
+
+// An earlier release has replaced the policy in Kafka, and the files still await a restart.
+func TestPolicyOfAnOutdatedFileIsNotKept(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	kc := w.Orders()
+	harness.SetConfig(cleanupPolicy, "compact")(&kc.Spec)
+	w.Start(kc)
+	w.HoldLease("move-data")
+	for _, config := range []v1beta1.Config{{"num.partitions": "3", cleanupPolicy: "delete"}, {"num.partitions": "3"}} {
+		w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Config = config })
+		w.PassUntilIdle("orders")
+	}
+	w.forgetRetention()
+	w.PassUntilIdle("orders")
+	if got := w.runsWith(100, cleanupPolicy); got != "delete" {
+		t.Errorf("the broker runs with %s", got)
+	}
+}

@@ -75,7 +75,7 @@ func (c *Cluster) storedRetention() (keptconfig.Record, bool) {
 func (c *Cluster) runningRetention(dynamic liveconfig.Record) (record keptconfig.Record) {
 	for _, n := range c.Nodes {
 		if n.Broker && n.Config != nil {
-			record.AddFile(n.ID, n.Config.Data[desired.PropertiesKey])
+			record.AddFile(n.ID, n.Config.Data[desired.PropertiesKey], func(key, value string) bool { return n.hasProperty(dynamic, key, value) })
 		}
 	}
 	for key, value := range dynamic.Applied(kafka.ClusterWide) {

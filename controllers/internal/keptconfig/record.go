@@ -50,8 +50,8 @@ func (r *Record) Set(field, key, value string) {
 }
 
 // AddFile adds the lines of a broker's server.properties, whose comments name their fields. That is all that is known of a cluster
-// without a record.
-func (r *Record) AddFile(id int32, file string) {
+// without a record. A file that awaits a restart can have lines that are no longer in effect.
+func (r *Record) AddFile(id int32, file string, isInEffect func(key, value string) bool) {
 	values, _ := properties.Parse(file) // an unreadable file has no lines
 	var field string
 	for line := range strings.Lines(file) {
@@ -64,7 +64,9 @@ func (r *Record) AddFile(id int32, file string) {
 		if !isSet || !strings.HasPrefix(field, "spec.") {
 			continue
 		}
-		r.Set(field, key, value)
+		if retention.DecidesDeletion(key) && isInEffect(key, value) {
+			r.Set(field, key, value)
+		}
 		if strings.HasPrefix(field, groupsField) {
 			r.join(field, id)
 		}
