@@ -92,6 +92,14 @@ func (t *topic) copyWouldBlockWriters() bool {
 // wantedFactor is the replication factor in the spec, or else the inherited one in the record; zero if there is neither.
 func (t *topic) wantedFactor() int32 { return cmp.Or(t.Spec.ReplicationFactor, t.known().Replicas.To) }
 
+// whyInherited ends the message about a change of replicas that the spec has not asked for.
+func (t *topic) whyInherited() string {
+	if t.Spec.ReplicationFactor > 0 {
+		return ""
+	}
+	return ". It follows the cluster's default: set spec.replicationFactor to choose another"
+}
+
 // whyFewReplicas asks for an explicit factor if a topic stays below the cluster's default; empty otherwise.
 func (s *scope) whyFewReplicas(t *topic) string {
 	if t.Spec.ReplicationFactor > 0 || t.actual == nil || t.actual.Replicas >= s.defaultReplicas() {

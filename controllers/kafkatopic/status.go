@@ -135,7 +135,7 @@ func (s *scope) reportReady(t *topic, conditions reconcile.Conditions) {
 func (s *scope) whyNotReady(t *topic, lost string) reconcile.Problem {
 	problem := t.problem
 	if !problem.Exists() && t.plan.replicas > 0 {
-		problem = reconcile.Problem{Reason: reasonChanging, Message: s.howReplicasChange(t)}
+		problem = reconcile.Problem{Reason: reasonChanging, Message: s.howReplicasChange(t) + t.whyInherited()}
 	}
 	if lost == "" {
 		return problem

@@ -294,6 +294,7 @@ func (r *run) followAdvice() {
 	r.saveData()
 	r.giveUpLostTopics()
 	r.confirmDeletions()
+	r.keepReplicas()
 	r.electLastLeader()
 	r.killInPlace()
 	r.endStarts()

@@ -21,6 +21,18 @@ func wantedFactor(t *v1beta1.KafkaTopic) int32 {
 	return cmp.Or(t.Spec.ReplicationFactor, t.Status.InheritedReplicationFactor)
 }
 
+// keepReplicas names the current replication factor in KafkaTopics whose inherited one does not fit.
+func (r *run) keepReplicas() {
+	for _, t := range r.topics() {
+		isInheriting := t.Spec.ReplicationFactor == 0 && t.Status.DesiredReplicationFactor > 0
+		if isInheriting && r.cluster() != nil && isBlockedFor(r.cluster(), "NotEnoughRoom") {
+			kept := t.DeepCopy()
+			kept.Spec.ReplicationFactor = t.Status.ReplicationFactor
+			must(r.As("a person").Update(background, kept))
+		}
+	}
+}
+
 // noteReplicas remembers what a KafkaTopic says about the replicas of its topic.
 func (r *run) noteReplicas(w *wish, t *v1beta1.KafkaTopic) {
 	if !t.Spec.Paused {
@@ -75,6 +87,9 @@ const (
 
 // keepsFactor checks that a replication factor changes only to what a KafkaTopic or a user asks for.
 func (r *run) keepsFactor(p *world.Partition, target []int32) {
+	if growsInternalTopic(p, target) {
+		return
+	}
 	wishes := r.wishesFor(p.Topic)
 	isWanted := slices.ContainsFunc(wishes, func(w *wish) bool { return r.isRecent(w.factors[len(target)]) })
 	isCurrent := func(t *v1beta1.KafkaTopic) bool {
@@ -97,6 +112,11 @@ func (r *run) keepsFactor(p *world.Partition, target []int32) {
 	}
 }
 
+// growsInternalTopic reports whether a move adds replicas that follow the cluster's spec, and no KafkaTopic.
+func growsInternalTopic(p *world.Partition, target []int32) bool {
+	return kafka.IsInternal(p.Topic) && len(target) > p.Factor()
+}
+
 func asksForFactor(op *v1beta1.CruiseControlOperation, factor int) bool {
 	return op.Spec.Topics != nil && int(op.Spec.Topics.ReplicationFactor) == factor
 }
@@ -109,7 +129,8 @@ func (r *run) assigns(p *world.Partition, target []int32) {
 	}
 	// broker-manager reads the KafkaTopics last, from its cache.
 	r.noteDesires()
-	if c := r.check(hasWantedFactor); r.Now().Sub(r.desired[p.Topic][int32(len(target))]) > time.Second+r.Programs[0].HeldUp()+r.Programs[0].Lag(&v1beta1.KafkaTopic{}) {
+	if c := r.check(hasWantedFactor); !growsInternalTopic(p, target) &&
+		r.Now().Sub(r.desired[p.Topic][int32(len(target))]) > time.Second+r.Programs[0].HeldUp()+r.Programs[0].Lag(&v1beta1.KafkaTopic{}) {
 		c.breaks("%s-%d goes from %v to %v, which was taken back", p.Topic, p.Partition, p.Replicas, target)
 	}
 	c, kc := r.check("replicas are chosen with care"), r.wanted()
