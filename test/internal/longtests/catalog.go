@@ -18,7 +18,14 @@ var releaseTier = []Part{
 	{"nodes", "Evictions, lost worker nodes, broken brokers, deleted objects, and serial and parallel restarts.", []Test{
 		e2e("TestClientsAndRestart"), e2e("TestOrdersInFull"), e2e("TestDeletions"), e2e("TestFleet"),
 	}},
-	{"failover", "Java, librdkafka and franz-go write through a crash and two power cuts, with spec.failover.", []Test{e2e("TestFailover")}},
+	{"defaults", "The smallest manifests keep their records through dropped lines, an adoption, deletions, growth, aborted transactions and a damaged backup.", []Test{
+		parallel("TestDroppedClusterRetention", plugin), parallel("TestAdoptionKeepsOldRecords"), parallel("TestTopicMistakes", plugin),
+		parallel("TestRetainAndQuota", plugin), parallel("TestGrowingFromOneBroker"), parallel("TestAbortedRecordsAreSkipped", oldKafka),
+		e2e("TestBackupByDefault", plugin),
+	}},
+	{"failover", "Java, librdkafka and franz-go write through a crash and two power cuts. Short cuts and rejected probes do no harm.", []Test{
+		e2e("TestFailover"), e2e("TestFailoverSpares"),
+	}},
 	{"slow-broker", "A paused process and a stalling disk are named and stopped, by hand and by an alert. A zone stops during a rebalance.", []Test{
 		e2e("TestSlowBroker", plugin),
 	}},
