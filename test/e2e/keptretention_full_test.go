@@ -107,7 +107,8 @@ func TestAdoptionKeepsOldRecords(t *testing.T) {
 	c.waitMessage(t, patience, "Pod old-0 mounts its PVC")
 	succeed(t, kube.Delete(t.Context(), old))
 	const advice = "copy log.cleanup.policy and log.retention.ms from the previous cluster"
-	c.waitMessage(t, 2*patienceOfStart, advice) // after the restart for the authorizer
+	c.waitReason(t, patienceOfStart, v1beta1.ConditionAuthorizationEnforced, "EverybodyAllowed") // its restart has begun
+	c.waitMessage(t, patienceOfStart, advice)
 	c.waitReady(t, patienceOfStart)
 	cl := c.dial(t)
 	waitFor(t, patience, "the records", startsAt(cl, 0, "ledger", "prices"))

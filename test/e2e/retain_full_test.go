@@ -24,6 +24,7 @@ func TestRetainAndQuota(t *testing.T) {
 	tell(t, func(t *testing.T) series {
 		kc := oneNode("orders", newNamespace(t), 0)
 		kc.Spec.PodTemplate = withGracePeriod(20 * time.Second)
+		kc.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("768Mi")}
 		c := start(t, kc)
 		c.createTopic(t, invoiceTopic, v1beta1.KafkaTopicSpec{Partitions: invoicePartitions})
 		app := c.invoiceUser(t, c.namespace, v1beta1.AuthenticationTLS)
