@@ -45,9 +45,10 @@ func (w *world) bindVolumes() {
 			w.Must(w.Client.Update(w, pv))
 		}
 		phase := corev1.VolumeReleased
-		if pv.Spec.ClaimRef.UID == "" {
+		switch pv.Spec.ClaimRef.UID {
+		case "":
 			phase = corev1.VolumeAvailable
-		} else if pv.Spec.ClaimRef.UID == pvc.UID {
+		case pvc.UID:
 			phase = corev1.VolumeBound
 		}
 		w.ChangeStatus(pv, func() { pv.Status.Phase = phase })

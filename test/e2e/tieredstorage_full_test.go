@@ -302,8 +302,8 @@ func (c *tiered) makeMistakes(t *testing.T) {
 		{"example.Backend", func(s *spec) { s.TieredStorage.Config["storage.backend.class"] = "example.Backend" }},
 	} {
 		c.change(t, func(s *spec) { correct(s); mistake.make(s) })
-		if strings.Contains(mistake.named, "example.") { // another plugin or backend would not find the records
-			c.acceptLocation(t, mistake.named[strings.Index(mistake.named, "example."):])
+		if _, class, isElsewhere := strings.Cut(mistake.named, "example."); isElsewhere { // another plugin or backend would not find the records
+			c.acceptLocation(t, "example."+class)
 		}
 		status := c.waitBroker(t, 101, patience, "reported with "+mistake.named, func(n v1beta1.NodeStatus) bool {
 			return strings.Contains(healthOf(n).Message, mistake.named)

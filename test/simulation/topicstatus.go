@@ -214,14 +214,6 @@ func (r *run) whyUntrue(c check, kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic
 	case reasonChanging:
 		differs := r.factorDiffers(t) != "" || t.Status.ReplicationFactor < t.Status.InheritedReplicationFactor
 		return cmp.Or(isPossible, r.partitionsDiffer(t), r.configIsWrong(c, t), unless(differs && t.Status.DesiredReplicationFactor > 0, "it asks for nothing new"))
-	case "TopicWasDeleted":
-		return unless(r.wishes[t.UID].wasDeleted, "it never was")
-	case "RetentionKept":
-		return unless(slices.ContainsFunc(t.Status.ManagedConfig, func(key string) bool { return t.Spec.Config[key] == "" }), "no property has left its spec")
-	case "ConfirmPartitions":
-		return unless(int(t.Spec.Partitions) > partitions, "it asks for no more")
-	case "NoLeader":
-		return unless(r.lacksLeader(name), "it has its leaders")
 	case "TooFewBrokers":
 		return unless(!hasBrokers && t.Status.DesiredReplicationFactor == 0, "there are enough, or it asks for replicas")
 	case "InvalidConfig":
@@ -234,6 +226,23 @@ func (r *run) whyUntrue(c check, kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic
 		return unless(t.Spec.Partitions > 0 && int(t.Spec.Partitions) < partitions, "it asks for no fewer")
 	case "TooManyPartitions":
 		return unless(r.exceedsQuota(kc, t), "there is room for them")
+	}
+	return r.whyWaitIsOver(t, reason)
+}
+
+// whyWaitIsOver checks the reasons for which a valid spec waits for a user or for Kafka.
+func (r *run) whyWaitIsOver(t *v1beta1.KafkaTopic, reason string) string {
+	name := nameInKafka(t)
+	partitions, _, _ := r.Kafka.Topic(name)
+	switch reason {
+	case "TopicWasDeleted":
+		return unless(r.wishes[t.UID].wasDeleted, "it never was")
+	case "RetentionKept":
+		return unless(slices.ContainsFunc(t.Status.ManagedConfig, func(key string) bool { return t.Spec.Config[key] == "" }), "no property has left its spec")
+	case "ConfirmPartitions":
+		return unless(int(t.Spec.Partitions) > partitions, "it asks for no more")
+	case "NoLeader":
+		return unless(r.lacksLeader(name), "it has its leaders")
 	case "RefusedByKafka":
 		return unless(r.wishes[t.UID].refusals.areCurrent(r, t), "Kafka has not refused this spec lately")
 	}
