@@ -73,7 +73,8 @@ func (p *Plan) planFlush(f Facts, factor int) (isDone bool) {
 	}
 	current := f.Config[FlushInterval]
 	if factor == 1 {
-		if current == "" {
+		isAlone := len(f.Brokers) == 1 // others may still be draining, or return to the spec
+		if current == "" && isAlone {
 			p.Change.Set[FlushInterval] = everyRecord
 		}
 		return true

@@ -50,7 +50,13 @@ func TestNext(t *testing.T) {
 			f.Reached = 0
 			f.InternalTopics = lacking
 		}, "0 []", "to spec.config"},
+		"draining to one": {func(f *Facts) {
+			f.Reached = 3
+			f.BrokerCount = 1
+			f.Config = map[string]string{kafka.MinInSyncReplicas: "2"}
+		}, nothing, ""},
 		"shrunk to one": {func(f *Facts) {
+			f.Brokers = map[int32]kafka.Broker{0: {}}
 			f.Reached = 3
 			f.BrokerCount = 1
 			f.Config = map[string]string{kafka.MinInSyncReplicas: "2"}
