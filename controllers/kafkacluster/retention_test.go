@@ -216,7 +216,7 @@ func TestAdoptionDeletesNothingUntilItIsTold(t *testing.T) {
 
 func TestAdoptionWithoutARecord(t *testing.T) {
 	t.Parallel()
-	for want, isFinalized := range map[string]bool{"-1 ": false, "604800000 delete": true} {
+	for want, isFinalized := range map[string]bool{"-1 delete": false, "604800000 delete": true} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)

@@ -22,8 +22,10 @@ func (c *Cluster) decideKept() keptconfig.Decision {
 	}
 	isAboutToAdopt := c.Resource.Spec.Adoption != nil && c.IsFirstStart()
 	wasAdoptedWithoutRecord := cluster.IsRevertible(c.Resource) && !isStored
-	if isAboutToAdopt || wasAdoptedWithoutRecord {
-		previous.Adopt()
+	if isAboutToAdopt {
+		previous.Adopt("log.retention.ms", liveconfig.CleanupPolicy)
+	} else if wasAdoptedWithoutRecord { // its cleanup policy is in effect already, and a dynamic one would outlast a revert
+		previous.Adopt("log.retention.ms")
 	}
 	var leaving []int32
 	for _, n := range c.Nodes {

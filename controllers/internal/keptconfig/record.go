@@ -73,10 +73,11 @@ func (r *Record) AddFile(id int32, file string, isInEffect func(key, value strin
 	}
 }
 
-// Adopt replaces what the record says about retention time and cleanup policy with lines that delete nothing, because the previous
+// Adopt replaces what the record says about the retention time or the cleanup policy with lines that delete nothing, because the previous
 // cluster's are unknown.
-func (r *Record) Adopt() {
+func (r *Record) Adopt(keys ...string) {
 	r.Adopted = retention.Unnamed(nil)
+	maps.DeleteFunc(r.Adopted, func(key, _ string) bool { return !slices.Contains(keys, key) })
 	for key, value := range r.Adopted {
 		for _, lines := range r.Levels {
 			maps.DeleteFunc(lines, func(name, _ string) bool { return settingOf(name) == key })
