@@ -237,3 +237,22 @@ func TestRetainedVolumesNeedAPermission(t *testing.T) {
 		t.Errorf("with the permission, the message is %q", message)
 	}
 }
+
+func TestMessageOffersTheRetainedVolumesOfDeletedPVCs(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.startRetained()
+	w.Kafka.AddTopic("clicks", 1, []int32{100, 101, 102})
+	w.passAndBind(2)
+	for name, id := range map[string]int32{"orders-100": 100, "orders-101": 101, "orders-102": 102} {
+		w.Must(w.Client.Delete(w, testenv.Get(w.World, name+"-a", &corev1.PersistentVolumeClaim{})))
+		w.Remove(w.Pod(name))
+		w.Kafka.Stop(id)
+	}
+	w.FinishClaims()
+	w.bindVolumes()
+	w.passAndBind(5)
+	if message := w.headline(); !strings.HasSuffix(message, `{"claimRef": {"uid": null}}}'`) {
+		t.Errorf("MESSAGE is %q", message)
+	}
+}

@@ -69,6 +69,9 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.specWarning(),
 		cluster.WayBack(status),
 	)
+	if advice := r.howToRebind(); !strings.Contains(worst, advice) { // any other way out of that outage loses data
+		worst = followedBy(worst, advice)
+	}
 	return shorten(strings.ReplaceAll(worst, "\n", "; "))
 }
 

@@ -13,16 +13,24 @@ import (
 // addRetainedVolumes says if volumes are not retained, or are retained although no node has them.
 func (r *report) addRetainedVolumes() {
 	r.specWarnings = append(r.specWarnings, retentionWarnings(r.Retained)...)
-	if r.Retained.Awaited == "" || r.AllVolumesLost() {
+	if r.howToRebind() == "" {
 		return
 	}
-	advice := []string{"deleted PVCs have left their data on retained PersistentVolumes. To bring it back (docs/repair.md): kubectl patch pv " +
-		r.Retained.Awaited + ` --type merge -p '{"spec": {"claimRef": {"uid": null}}}'`}
+	advice := []string{r.howToRebind()}
 	if r.MetadataLost { // before the advice to recover the quorum, which can lose metadata
 		r.problems = append(advice, r.problems...)
 		return
 	}
 	r.specWarnings = append(advice, r.specWarnings...)
+}
+
+// howToRebind is the way back for nodes whose PVCs were deleted; empty if no node waits for one.
+func (r *report) howToRebind() string {
+	if r.Retained.Awaited == "" || r.AllVolumesLost() {
+		return ""
+	}
+	return "deleted PVCs have left their data on retained PersistentVolumes. To bring it back (docs/repair.md): kubectl patch pv " +
+		r.Retained.Awaited + ` --type merge -p '{"spec": {"claimRef": {"uid": null}}}'`
 }
 
 func retentionWarnings(f retained.Findings) (warnings []string) {
