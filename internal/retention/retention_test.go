@@ -55,6 +55,7 @@ func TestKept(t *testing.T) {
 		"a week":                    {Broker, "log.retention.hours=168", "", "", ""},
 		"a size limit":              {Broker, "log.retention.bytes=9", "", "", ""},
 		"offsets":                   {Broker, "offsets.retention.minutes=600000", "", "", "offsets.retention.minutes=600000"},
+		"tombstones":                {Topic, "delete.retention.ms=86400001", "", "", "delete.retention.ms=86400001"},
 		"an empty policy":           {Broker, "log.cleanup.policy=", "", "", "log.cleanup.policy="},
 		"a broker that keeps more":  {Topic, "retention.ms=999999999", "", "log.retention.hours=-1", ""},
 		"a broker that keeps less":  {Topic, "retention.ms=7200000", "", "log.retention.hours=1", "retention.ms=7200000"},

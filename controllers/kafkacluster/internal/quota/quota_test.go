@@ -65,3 +65,15 @@ func TestWholePodIsJudged(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatOnePodFreesDoesNotCountForAnother(t *testing.T) {
+	replacement := func(from, to string) Replacement {
+		current := parse[*corev1.Pod](t, "spec: {containers: [{name: kafka, resources: {limits: {memory: "+from+"}}}]}")
+		next := parse[*corev1.Pod](t, "spec: {containers: [{name: kafka, resources: {limits: {memory: "+to+"}}}]}")
+		return Replacement{Current: current, Next: next, Needs: Usage(next)}
+	}
+	full := parse[[]corev1.ResourceQuota](t, "[{status: {hard: {limits.memory: 4Gi}, used: {limits.memory: 4Gi}}}]")
+	if why := WhyExceeded(full, replacement("2Gi", "1Gi"), replacement("2Gi", "3Gi")); !strings.Contains(why, "5Gi") {
+		t.Errorf("got %q", why)
+	}
+}
