@@ -29,6 +29,9 @@ func (d *dynamic) hold(level int32, current map[string]string, change liveconfig
 		for _, key := range keys {
 			h = cmp.Or(h, d.holdForOwnValue(level, key, change.Set[key]), d.holdForCleaner(level, key), d.holdForEligible(key),
 				d.holdForRecords(level, key, current[key], change.Set[key]))
+			if level == kafka.ClusterWide && slices.Contains(change.Remove, key) {
+				h = cmp.Or(h, d.holdForLeaving(key, current[key]))
+			}
 		}
 		if h.reason == "" {
 			free = append(free, keys...)
@@ -38,6 +41,17 @@ func (d *dynamic) hold(level int32, current map[string]string, change liveconfig
 		d.Waits.Add(d.Node(level), blocked.Configure, h.reason, fmt.Sprintf("%s stays as it is for %s until %s", strings.Join(keys, " with "), d.title(level), h.until))
 	}
 	return change.Only(free), held
+}
+
+// holdForLeaving keeps a cluster-wide value without which a leaving broker could delete more. It gets no value of its own and no restart,
+// so it would fall back to an old file while it still leads partitions.
+func (d *dynamic) holdForLeaving(key, current string) hold {
+	for _, n := range d.Nodes {
+		if n.Broker && n.Leaving && retention.MayDelete(key, current, valueInFile(n, key)) {
+			return hold{"NodeNotConfigured", n.Title() + " is gone: without it, that broker could delete records"}
+		}
+	}
+	return hold{}
 }
 
 // holdForRecords keeps a value with which another tool has replaced Koperator's, if setting it back could delete records.
