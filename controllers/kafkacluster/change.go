@@ -120,7 +120,7 @@ func (s *change) adjustInternalTopics(ctx context.Context) error {
 }
 
 func (s *change) followGrowth(ctx context.Context) (err error) {
-	s.results.LowMinISR, err = s.config().FollowGrowth(ctx, s.results.InternalTopics)
+	s.results.Growth, err = s.config().FollowGrowth(ctx, s.results.InternalTopics)
 	return err
 }
 

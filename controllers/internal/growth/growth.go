@@ -10,6 +10,7 @@ package growth
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 
@@ -25,8 +26,12 @@ const FlushInterval = "log.flush.interval.messages"
 
 const everyRecord = "1"
 
-// ReasonMinISRLow means that the cluster-wide min.insync.replicas is below the default for this number of brokers.
-const ReasonMinISRLow = "MinInSyncReplicasLow"
+const (
+	// ReasonMinISRLow means that the cluster-wide min.insync.replicas is below the default for this number of brokers.
+	ReasonMinISRLow = "MinInSyncReplicasLow"
+	// ReasonSingleReplica means that a cluster which has grown still flushes each write.
+	ReasonSingleReplica = "SingleReplica"
+)
 
 // Facts are what a plan follows from.
 type Facts struct {
@@ -47,7 +52,7 @@ type Plan struct {
 	// Reached is stored before the change is made. It rises only once nothing is left to change, so a crash loses no step.
 	Reached int
 	Change  liveconfig.Change
-	// Problem says why min.insync.replicas stays low.
+	// Problem says why a property stays as it was for fewer brokers.
 	Problem reconcile.Problem
 }
 
@@ -66,7 +71,7 @@ func Next(f Facts) Plan {
 	return p
 }
 
-// planFlush keeps flushing until the second broker has its copies.
+// planFlush keeps flushing until every partition has a second copy.
 func (p *Plan) planFlush(f Facts, factor int) (isDone bool) {
 	if p.Reached != 1 || slices.Contains(f.FromSpec, FlushInterval) {
 		return true
@@ -82,9 +87,15 @@ func (p *Plan) planFlush(f Facts, factor int) (isDone bool) {
 	if current != everyRecord {
 		return true
 	}
-	if f.hasCopies() {
-		p.Change.Remove = []string{FlushInterval}
+	if !f.hasCopies() {
+		return false
 	}
+	if at := slices.IndexFunc(f.Partitions, func(p kafka.Partition) bool { return len(p.Replicas) == 1 }); at >= 0 {
+		p.Problem = reconcile.Problemf(ReasonSingleReplica, "topic %s has a single replica, so the brokers still flush each write, which is slow. "+
+			`Raise its replication factor, or add "%s: %d" to spec.config`, f.Partitions[at].Topic, FlushInterval, int64(math.MaxInt64))
+		return false
+	}
+	p.Change.Remove = []string{FlushInterval}
 	return false
 }
 

@@ -35,10 +35,10 @@ func TestNext(t *testing.T) {
 		want, problem string
 	}{
 		"grown":           {func(*Facts) {}, both, ""},
-		"single replica":  {withPartition(0, []int32{0}, []int32{0}), both, ""},
+		"single replica":  {withPartition(0, []int32{0}, []int32{0}), "1 [min.insync.replicas]", "topic clicks has a single replica"},
 		"two replicas":    {withPartition(0, []int32{0, 1}, []int32{0, 1}), onlyFlush, "topic clicks has 3 replicas"},
 		"out of sync":     {withPartition(0, []int32{0, 1, 2}, []int32{0}), onlyFlush, "are in sync"},
-		"no leader":       {withPartition(-1, []int32{0}, []int32{0}), onlyFlush, "has its leaders"},
+		"no leader":       {withPartition(-1, []int32{0}, []int32{0}), nothing, "has its leaders"},
 		"fenced broker":   {func(f *Facts) { f.Brokers[2] = kafka.Broker{Fenced: true} }, nothing, "the new brokers run"},
 		"internal topics": {func(f *Facts) { f.InternalTopics = lacking }, nothing, "have their replicas"},
 		"copying":         {func(f *Facts) { f.Reassignments = make([]kafka.Reassignment, 1) }, nothing, "have their replicas"},

@@ -18,7 +18,7 @@ import (
 
 const verifiedGrowth = "growth"
 
-// FollowGrowth sets the cluster-wide properties that depend on the number of brokers. It returns why min.insync.replicas stays low.
+// FollowGrowth sets the cluster-wide properties that depend on the number of brokers. It returns why one stays as it was.
 func (p Pass) FollowGrowth(ctx context.Context, topics []internaltopics.Topic) (reconcile.Problem, error) {
 	if !p.mayChange() {
 		return reconcile.Problem{}, nil

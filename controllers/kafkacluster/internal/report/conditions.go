@@ -188,7 +188,7 @@ func (r *report) checkConfiguration() reconcile.Problem {
 	}
 	restarts := listing("RestartsPending", "", slices.Concat(r.pendingRestarts, r.problems), "; ")
 	return cmp.Or(r.checkEffect(effective.Foreign), restarts, dynamic, r.checkOpenListeners(),
-		r.checkEffect(effective.Unapplied), r.checkEffect(effective.Unreadable), r.LowMinISR, r.checkEffect(effective.LogLevel))
+		r.checkEffect(effective.Unapplied), r.checkEffect(effective.Unreadable), r.Growth, r.checkEffect(effective.LogLevel))
 }
 
 func (r *report) checkExternalAccess() reconcile.Problem {

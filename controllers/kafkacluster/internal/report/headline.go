@@ -63,7 +63,7 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.failed(v1beta1.ConditionCertificatesRenewed, "UnusableAuthority", "OldCertificates"),
 		f.failed(v1beta1.ConditionListenersReady),
 		f.failed(v1beta1.ConditionInternalTopicsReplicated),
-		r.LowMinISR.Message,
+		r.Growth.Message,
 		f.failed(v1beta1.ConditionDiskSpaceAvailable),
 		f.notInEffect(ReasonConfigUnreadable, ReasonLogLevelOverridden),
 		f.specWarning(),

@@ -51,8 +51,8 @@ type Results struct {
 	// NotInEffect are the values of the spec that Kafka does not use.
 	NotInEffect    []effective.Finding
 	InternalTopics []internaltopics.Topic
-	// LowMinISR says why min.insync.replicas is below the default for this number of brokers.
-	LowMinISR reconcile.Problem
+	// Growth says why a default is still that of fewer brokers.
+	Growth reconcile.Problem
 	// ListenerProblems say which listeners keep old certificates or keys. Overdue are those that have failed to reload.
 	ListenerProblems, Overdue []string
 	// UnusableCA says why the CA that the spec names cannot be used.
