@@ -14,6 +14,7 @@ import (
 	"koperator.dev/koperator/controllers/kafkacluster/internal/gate"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/kube"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/rebuild"
+	"koperator.dev/koperator/controllers/kafkacluster/internal/retained"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/workers"
 )
@@ -27,7 +28,12 @@ func (s *change) rebuildNodes(ctx context.Context) (blocked.List, error) {
 			} else if pvc != nil {
 				continue // it has only lost its labels, which repair restores
 			}
-			waits, err := s.rebuild(ctx, n, []*inventory.Volume{v}, func(c *snapshot.Cluster) rebuild.Step { return rebuild.ForVolume(c, c.Node(n.ID), v) })
+			isRetained, err := s.isRetained(ctx, v)
+			if err != nil {
+				return all, err
+			}
+			decide := func(c *snapshot.Cluster) rebuild.Step { return rebuild.ForVolume(c, c.Node(n.ID), v, isRetained) }
+			waits, err := s.rebuild(ctx, n, []*inventory.Volume{v}, decide)
 			if all = append(all, waits...); err != nil {
 				return all, err
 			}
@@ -41,6 +47,16 @@ func (s *change) rebuildNodes(ctx context.Context) (blocked.List, error) {
 		waits, err := s.rebuild(ctx, n, volumes, func(c *snapshot.Cluster) rebuild.Step { return rebuild.ForNode(c, c.Node(n.ID), stranded) })
 		return append(all, waits...), err
 	})
+}
+
+// isRetained reports whether a volume without a PVC has left its data on a PersistentVolume. It asks again, because repair's findings may lag.
+func (s *change) isRetained(ctx context.Context, v *inventory.Volume) (bool, error) {
+	all, err := s.pvcs.Volumes().OfCluster(ctx, s.snap.Resource.Name)
+	if reconcile.IsRefusal(err) { // without the permission, none was retained
+		return false, nil
+	}
+	detached := retained.SurveyOf(s.snap.Cluster, all).Detached
+	return slices.ContainsFunc(detached, func(d retained.Detached) bool { return d.PVC.Name == v.PVCName }), err
 }
 
 // rebuild takes the step that decide returns for some volumes of a node.

@@ -256,3 +256,18 @@ func TestMessageOffersTheRetainedVolumesOfDeletedPVCs(t *testing.T) {
 		t.Errorf("MESSAGE is %q", message)
 	}
 }
+
+func TestOnlyReplicaWaitsForItsRetainedVolume(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.startRetained()
+	w.Kafka.AddTopic("clicks", 1, []int32{102})
+	w.passAndBind(2)
+	w.Must(w.Client.Delete(w, testenv.Get(w.World, harness.Claim102, &corev1.PersistentVolumeClaim{})))
+	w.Remove(w.Pod("orders-102"))
+	w.Kafka.Stop(102)
+	w.FinishClaims()
+	w.passAndBind(5)
+	w.mustHaveVolumes("orders-102", "Released Retain")
+	w.requireHeadline("kubectl patch pv")
+}

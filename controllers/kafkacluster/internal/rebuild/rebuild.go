@@ -66,10 +66,14 @@ func MissingVolumes(n *snapshot.Node) []*inventory.Volume {
 	return slices.DeleteFunc(n.VolumesIn(inventory.Missing), func(v *inventory.Volume) bool { return v.Mounted || !IsAllowed(n) })
 }
 
-// ForVolume returns the next step for a volume whose PVC is gone. It ignores partitions with one replica: they went with the PVC, or are
-// on another volume.
-func ForVolume(c *snapshot.Cluster, n *snapshot.Node, v *inventory.Volume) Step {
-	switch risk := whyNeeded(c, n, 2); {
+// ForVolume returns the next step for a volume whose PVC is gone. Unless its PersistentVolume is retained, it ignores partitions with one
+// replica: they went with the PVC, or are on another volume.
+func ForVolume(c *snapshot.Cluster, n *snapshot.Node, v *inventory.Volume, isRetained bool) Step {
+	fewestReplicas := 2
+	if isRetained {
+		fewestReplicas = 1
+	}
+	switch risk := whyNeeded(c, n, fewestReplicas); {
 	case risk != "":
 		return Step{Warn, wait(n, "PVC %s of volume %s is gone, and %s. Restore the PVC, or %s to start without that data", v.PVCName, v.Name, risk, howToAbandon(c, n)).Waits}
 	case v.Intent == inventory.Wanted:

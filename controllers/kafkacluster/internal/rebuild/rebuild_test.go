@@ -45,7 +45,7 @@ func (s *story) decide(c *snapshot.Cluster) (said []string) {
 		said = append(said, snapshottest.Sentences(c, step.Waits)...)
 	}
 	for _, v := range MissingVolumes(n) {
-		add("volume "+v.Name, ForVolume(c, n, v))
+		add("volume "+v.Name, ForVolume(c, n, v, false))
 	}
 	var stranded Stranded
 	if !s.workerLostAt.IsZero() {
