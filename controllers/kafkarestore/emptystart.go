@@ -7,9 +7,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/reclaim"
 	"koperator.dev/koperator/controllers/internal/restores"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/reconcile"
 )
 
 // checkBackups decides whether a cluster without a standing restore may get ACLs, and notes that on it for tenants.CheckRestores.
@@ -96,6 +98,9 @@ func (s *scope) inspectBackups(ctx context.Context, backups []*v1beta1.KafkaBack
 
 // inspectBackup returns nil until its Pod has ended.
 func (s *scope) inspectBackup(ctx context.Context, backup *v1beta1.KafkaBackup) (*restores.Inspection, error) {
+	if err := s.checkPreviousVolume(ctx, backup); err != nil {
+		return nil, err
+	}
 	b, err := s.plainBuilder(ctx, &v1beta1.KafkaRestore{})
 	if err != nil {
 		return nil, err
@@ -112,6 +117,22 @@ func (s *scope) inspectBackup(ctx context.Context, backup *v1beta1.KafkaBackup) 
 		err = s.pods.remove(ctx, run.Pod)
 	}
 	return restores.InspectionOf(task.LocationOf(backup.Spec.Destination), run, s.now), err
+}
+
+// checkPreviousVolume fails if a backup's records may be on a volume that its PVC no longer has.
+func (s *scope) checkPreviousVolume(ctx context.Context, backup *v1beta1.KafkaBackup) error {
+	destination := backup.Spec.Destination.Volume
+	if destination == nil {
+		return nil
+	}
+	volumes, err := reclaim.Volumes{Reader: s.Reader, Namespace: backup.Namespace}.OfBackup(ctx, backup.Name)
+	if reconcile.IsRefusal(err) { // without the permission, none was retained
+		return nil
+	}
+	if name := restores.PreviousVolume(destination.ClaimName, volumes); name != "" {
+		return fmt.Errorf("its previous PersistentVolume %s is not that of PVC %s. Restore from that volume (docs/restore.md#a-backups-previous-volume), or delete it", name, destination.ClaimName)
+	}
+	return err
 }
 
 func (s *scope) noteCheck(ctx context.Context, check cluster.BackupCheck) error {

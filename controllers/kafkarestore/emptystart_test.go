@@ -7,8 +7,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/reclaim"
 	"koperator.dev/koperator/controllers/internal/tenants"
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/cluster"
@@ -152,4 +155,35 @@ func TestADeletedBackupHoldsNobody(t *testing.T) {
 	w.settle()
 	w.requireAdmitted()
 	w.requireState(untouched)
+}
+
+// The namespace was deleted, and Git has created the backup's PVC again.
+func TestABackupsPreviousVolumeHoldsANewCluster(t *testing.T) {
+	w := newWorld(t)
+	w.failures = map[task.Kind]task.Report{task.Inspect: {Reason: task.ReasonNoBackup}}
+	w.createBackup()
+	backup := testenv.Get(w.World, "nightly", &v1beta1.KafkaBackup{})
+	w.Must(w.Client.Delete(w, backup))
+	backup.ResourceVersion = ""
+	backup.Spec.Destination = v1beta1.BackupDestination{Volume: &v1beta1.VolumeDestination{ClaimName: "copies"}}
+	w.Must(w.Client.Create(w, backup))
+	pv := &corev1.PersistentVolume{Spec: corev1.PersistentVolumeSpec{
+		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}, Capacity: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")},
+		PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain, ClaimRef: &corev1.ObjectReference{Namespace: w.Namespace, Name: "copies", UID: "gone"},
+	}}
+	pv.Name = w.Namespace
+	pv.Labels = map[string]string{reclaim.LabelNamespace: w.Namespace, v1beta1.LabelBackup: backup.Name}
+	pv.Spec.HostPath = &corev1.HostPathVolumeSource{Path: "/tmp/disk"}
+	w.Must(w.Client.Create(w, pv))
+	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "copies"}}
+	pvc.Spec.AccessModes = pv.Spec.AccessModes
+	pvc.Spec.Resources.Requests = pv.Spec.Capacity
+	w.Must(w.Client.Create(w, pvc))
+	w.settle(w.requireHeld)
+	w.advice("its previous PersistentVolume " + pv.Name + ".*" + acceptAdvice)
+
+	pv.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimDelete
+	w.Must(w.Client.Update(w, pv))
+	w.settle()
+	w.requireAdmitted()
 }

@@ -37,8 +37,17 @@ type Volumes struct {
 
 // OfCluster lists the retained volumes of all KafkaClusters that have had this name.
 func (v Volumes) OfCluster(ctx context.Context, name string) ([]corev1.PersistentVolume, error) {
+	return v.list(ctx, v1beta1.LabelCluster, name)
+}
+
+// OfBackup is the same for KafkaBackups.
+func (v Volumes) OfBackup(ctx context.Context, name string) ([]corev1.PersistentVolume, error) {
+	return v.list(ctx, v1beta1.LabelBackup, name)
+}
+
+func (v Volumes) list(ctx context.Context, label, name string) ([]corev1.PersistentVolume, error) {
 	list := &corev1.PersistentVolumeList{}
-	if err := v.Reader.List(ctx, list, client.MatchingLabels{LabelNamespace: v.Namespace, v1beta1.LabelCluster: name}); err != nil {
+	if err := v.Reader.List(ctx, list, client.MatchingLabels{LabelNamespace: v.Namespace, label: name}); err != nil {
 		return nil, fmt.Errorf("listing PersistentVolumes: %w", err)
 	}
 	return list.Items, nil

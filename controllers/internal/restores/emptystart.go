@@ -70,3 +70,16 @@ func WhyNotEmpty(backup string, found Inspection) string {
 	}
 	return fmt.Sprintf("KafkaBackup %s has the records of an earlier cluster in %s", backup, reconcile.Shorten(found.Location, longestProblem))
 }
+
+// PreviousVolume names a retained volume of a backup that its PVC does not have; empty if there is none. A PVC that is created again after
+// its namespace was deleted gets an empty one.
+func PreviousVolume(claim string, volumes []corev1.PersistentVolume) string {
+	for i := range volumes {
+		pv := &volumes[i]
+		isCurrent := pv.Status.Phase == corev1.VolumeBound && pv.Spec.ClaimRef != nil && pv.Spec.ClaimRef.Name == claim
+		if !isCurrent && pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimRetain {
+			return pv.Name
+		}
+	}
+	return ""
+}
