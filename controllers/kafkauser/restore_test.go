@@ -29,6 +29,25 @@ func TestUserWaitsUntilARestoreHasCheckedTheCluster(t *testing.T) {
 	w.mustBeReady("shop")
 }
 
+func TestUserIsAdmittedAsSoonAsTheBackupIsFoundEmpty(t *testing.T) {
+	w := newWorld(t)
+	backup := &v1beta1.KafkaBackup{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "nightly"}}
+	backup.Spec.ClusterRef.Name = "orders"
+	backup.Spec.Destination.Volume = &v1beta1.VolumeDestination{ClaimName: "copies"}
+	w.Must(w.Client.Create(w, backup))
+	w.user("shop", "")
+	w.pass()
+	for range 5 { // its retries grow rare
+		w.later(time.Minute)
+	}
+	w.mustNotBeReady("shop", tenants.ReasonAwaitingRestore, "KafkaBackup nightly")
+	kc := w.Cluster("orders")
+	metav1.SetMetaDataAnnotation(&kc.ObjectMeta, v1beta1.AnnotationBackupCheck, cluster.BackupCheck{Of: cluster.Incarnation(kc)}.String())
+	w.Must(w.Client.Update(w, kc))
+	w.pass()
+	w.mustBeReady("shop")
+}
+
 func TestSavedPasswordWorksInANewCluster(t *testing.T) {
 	w := newWorld(t)
 	user := w.user("billing", scram)

@@ -363,6 +363,7 @@ func (s *scope) inputs() string {
 		external = append(external, l.Name, l.Bootstrap)
 	}
 	return hashOf([]any{startsAuthorizer(&s.cluster.Status), s.withoutACLs, cluster.IsRevertible(s.cluster), cluster.Incarnation(s.cluster), cluster.IsRestoring(s.cluster),
+		cluster.HasPassedBackupCheck(s.cluster),
 		s.cluster.Spec.Listeners, s.cluster.Spec.CommonMetadata, external, s.trusted, s.keepTrust, s.awaited, s.unopened, s.authorities.Signer.CertificatePEM, s.noAuthority})
 }
 
