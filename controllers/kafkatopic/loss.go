@@ -91,7 +91,7 @@ func (s *scope) wasRestored(ctx context.Context, t *topic, l loss) bool {
 	if err != nil {
 		return false
 	}
-	return len(backups) == 0 || backupOf(backups, t.name) != ""
+	return len(backups) == 0 || backupOf(backups, t.name) != nil
 }
 
 // readBackups returns the cluster's KafkaBackups. It lists them at most once in a pass, and only for a lost topic.
@@ -113,15 +113,14 @@ func (s *scope) readBackups(ctx context.Context) ([]*v1beta1.KafkaBackup, error)
 	return s.backups, nil
 }
 
-// backupOf returns the first name of a KafkaBackup that copies a topic; empty if none does.
-func backupOf(backups []*v1beta1.KafkaBackup, topic string) string {
-	first := ""
+// backupOf returns the first KafkaBackup by name that copies a topic; nil if none does.
+func backupOf(backups []*v1beta1.KafkaBackup, topic string) (first *v1beta1.KafkaBackup) {
 	for _, b := range backups {
 		if !(task.Selection{Include: b.Spec.Topics, Exclude: b.Spec.ExcludeTopics}).Has(topic) {
 			continue
 		}
-		if first == "" || b.Name < first {
-			first = b.Name
+		if first == nil || b.Name < first.Name {
+			first = b
 		}
 	}
 	return first
@@ -169,11 +168,18 @@ func (s *scope) howToEndLoss(t *topic, l loss) string {
 	if s.isBeingRestored(t) {
 		return "A restore is running: see the KafkaRestores in namespace " + s.name.Namespace
 	}
+	if s.cluster != nil && cluster.HeldByBackup(s.cluster) != "" {
+		return "Its cluster is new, and can be restored as a whole: see the KafkaCluster's MESSAGE"
+	}
 	accept := fmt.Sprintf("To accept the loss, run `%s`", t.consentToLoss(l).command())
-	if t.backup == "" {
+	if t.backup == nil {
 		return accept
 	}
+	at := l.time().Add(-noticeLag)
+	if until := t.backup.Status.RecoverableUntil; until != nil && until.Time.Before(at) {
+		at = until.Time
+	}
 	restore := fmt.Sprintf("kubectl koperator restore %s -n %s --backup %s --topic %s --time %s",
-		s.name.Name, s.name.Namespace, t.backup, t.name, stamp(l.time().Add(-noticeLag)))
+		s.name.Name, s.name.Namespace, t.backup.Name, t.name, stamp(at))
 	return fmt.Sprintf("To restore them, run `%s`. Add --into with a new name if clients have written since, and use an earlier time if the plan names one. %s", restore, accept)
 }

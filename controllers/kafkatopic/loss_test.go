@@ -226,3 +226,16 @@ type withoutTopics struct{ kafka.Admin }
 func (withoutTopics) Topics(context.Context, []string) (map[string]kafka.Topic, error) {
 	return nil, nil
 }
+
+func TestRestoreCommandStaysWithinTheBackup(t *testing.T) {
+	w := newWorld(t)
+	w.backUp()
+	backup := testenv.Get(w.World, "nightly", &v1beta1.KafkaBackup{})
+	stalled := metav1.NewTime(w.Clock.Now().Add(-time.Hour))
+	w.ChangeStatus(backup, func() { backup.Status.RecoverableUntil = &stalled })
+	topic := w.create("ledger")
+	w.rest()
+	w.deleteInKafka("ledger")
+	w.rest()
+	w.expect(topic, reasonLost, "--time "+stamp(stalled.Time))
+}

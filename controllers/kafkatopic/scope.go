@@ -72,7 +72,7 @@ type topic struct {
 	parsed     record
 	parsedFrom string
 	// backup is the KafkaBackup that a lost topic can be restored from, if there is one.
-	backup string
+	backup *v1beta1.KafkaBackup
 	// problem says why the topic is not ready. fails marks a problem that may be transient.
 	problem pass.Problem
 	fails   bool
