@@ -5,24 +5,32 @@ import (
 	"fmt"
 	"hash/fnv"
 	"maps"
+	"slices"
 	"strconv"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// Kubernetes cannot take a deletion back, and applying the same manifest again leaves no trace. So a user who has reverted a mistaken
-// prune looks like one who is waiting, and a deletion runs unconfirmed only while it is recent and its KafkaTopic is unchanged.
+// Kubernetes cannot take a deletion back, so a deletion runs unconfirmed only while it is recent, and nobody has edited or applied its
+// KafkaTopic since. The time limit covers GitOps tools, which do not apply a manifest that matches.
 
-// patience is how long after the request a topic may be deleted unconfirmed. Clients that are removed together with it have 90 seconds:
-// enough for a Pod's grace period and a consumer's session timeout, which are followed by two samples.
-const patience = 5 * quiet
+// patience is how long after the request a topic may be deleted unconfirmed. Clients that are removed together with it have a Pod's
+// default grace period to leave, which two samples follow.
+const patience = 2*quiet + 20*time.Second
+
+const wasApplied = "the KafkaTopic has been changed or applied again"
 
 // manifest identifies a version of a KafkaTopic.
 type manifest struct {
 	Generation int64 `json:"generation"`
 	// Hash covers the spec, the labels and the user's annotations.
 	Hash string `json:"hash"`
+	// IsErased means that the deleted KafkaTopic no longer says who has applied it.
+	IsErased bool `json:"erased,omitempty"`
 }
 
 // manifestOf is the zero value for a KafkaTopic that deletes nothing, which saves a write for each edit.
@@ -52,9 +60,30 @@ func whyUnconfirmed(deleted *v1beta1.KafkaTopic, before manifest, now time.Time)
 	current := manifestOf(deleted)
 	wasEditedBack := current.Generation > before.Generation+1 // the request itself counts as one
 	if current.Hash != before.Hash || wasEditedBack {
-		return "the KafkaTopic has been changed"
+		return wasApplied
 	}
 	return ""
+}
+
+// eraseAppliers removes what client-side and server-side apply have noted on a deleted KafkaTopic. Otherwise, applying the same manifest
+// again would change nothing.
+func eraseAppliers(deleted *v1beta1.KafkaTopic, known record) {
+	delete(deleted.Annotations, corev1.LastAppliedConfigAnnotation)
+	deleted.ManagedFields = []metav1.ManagedFieldsEntry{{}} // an empty list would leave them as they are
+	known.Manifest.Hash = manifestOf(deleted).Hash
+	known.Manifest.IsErased = true
+	metav1.SetMetaDataAnnotation(&deleted.ObjectMeta, v1beta1.AnnotationTopicConfig, known.String())
+}
+
+// wasAppliedOnServer needs a KafkaTopic from past the cache, which drops managed fields.
+func wasAppliedOnServer(erased *v1beta1.KafkaTopic) bool {
+	return slices.ContainsFunc(erased.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
+		return entry.Operation == metav1.ManagedFieldsOperationApply && entry.Subresource == ""
+	})
+}
+
+func (t *topic) askForConfirmation(why string) {
+	t.refuse("ConfirmDeletion", "the deletion needs confirmation, because %s. %s", why, t.howToDecide())
 }
 
 // howToDecide tells the user how to end a blocked deletion, either way.

@@ -421,9 +421,7 @@ func TestTopicIsDeleted(t *testing.T) {
 	}
 	w.Clock.Step(quiet)
 	w.pass()
-	if w.actual("read") != nil {
-		t.Error("nobody reads any more, and the topic stays")
-	}
+	w.expect(topics["read"], "ConfirmDeletion", "pending for over")
 }
 
 // slowUses is a Kafka that takes long to say who uses topics.

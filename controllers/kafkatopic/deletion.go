@@ -56,12 +56,14 @@ func (s *scope) deleteTopics(ctx context.Context) error {
 	}
 	released = s.takeTurns(released)
 	for _, t := range released {
-		s.event(t, corev1.EventTypeNormal, "TopicRetained", "Koperator does not delete the topic %s: %s", t.name, s.whyRetained(ctx, t))
+		if why := s.whyRetained(ctx, t); why != isGone { // the last pass may have deleted it
+			s.event(t, corev1.EventTypeNormal, "TopicRetained", "Koperator does not delete the topic %s: %s", t.name, why)
+		}
 		if t.known().IsLowered {
 			s.event(t, corev1.EventTypeWarning, conditionLowered, "the topic %s may keep a min.insync.replicas of 1: check it with kafka-configs.sh", t.name)
 		}
 	}
-	unused, err := s.unusedTopics(ctx, leaving)
+	unused, err := s.unusedTopics(ctx, s.exposeApplies(ctx, leaving))
 	unused = s.stillLeaving(ctx, s.takeTurns(unused))
 	if len(unused) > 0 {
 		ids := map[string][16]byte{}
@@ -83,6 +85,31 @@ func (s *scope) deleteTopics(ctx context.Context) error {
 	return errors.Join(append(reconcile.Each(released, s.Parallel, func(t *topic) error { return s.removeFinalizer(ctx, t) }), err)...)
 }
 
+// exposeApplies prepares the KafkaTopics that could be deleted unconfirmed, so that applying them again shows. It leaves out those that fail.
+func (s *scope) exposeApplies(ctx context.Context, leaving []*topic) []*topic {
+	failures := reconcile.Each(leaving, s.Parallel, func(t *topic) (err error) {
+		known := t.known()
+		needsUser := whyUnconfirmed(t.KafkaTopic, known.Manifest, s.now) != ""
+		if known.Manifest.IsErased || needsUser || t.consentToDelete().isGiven() {
+			return nil
+		}
+		t.KafkaTopic, err = s.writer().Edit(ctx, t.KafkaTopic, func(deleted *v1beta1.KafkaTopic) { eraseAppliers(deleted, known) })
+		t.history.Manifest = t.known().Manifest
+		return err
+	})
+	var prepared []*topic
+	for i, t := range leaving {
+		if failures[i] != nil {
+			t.fail("Deleting", failures[i])
+			continue
+		}
+		prepared = append(prepared, t)
+	}
+	return prepared
+}
+
+var errApplied = errors.New(wasApplied)
+
 // stillLeaving bypasses the cache before data is deleted, because a user may have just decided to keep it.
 func (s *scope) stillLeaving(ctx context.Context, topics []*topic) []*topic {
 	hasChanged := reconcile.Each(topics, s.Parallel, func(t *topic) error {
@@ -93,12 +120,20 @@ func (s *scope) stillLeaving(ctx context.Context, topics []*topic) []*topic {
 		if now.ResourceVersion != t.ResourceVersion {
 			return errors.New("the KafkaTopic has just been changed")
 		}
+		if wasAppliedOnServer(now) && !t.consentToDelete().isGiven() {
+			return errApplied
+		}
 		return nil
 	})
 	var leaving []*topic
 	for i, t := range topics {
 		if hasChanged[i] == nil {
 			leaving = append(leaving, t)
+			continue
+		}
+		if errors.Is(hasChanged[i], errApplied) {
+			t.askForConfirmation(wasApplied)
+			s.Again(quiet)
 			continue
 		}
 		t.fail("Deleting", hasChanged[i])
@@ -110,6 +145,8 @@ func (s *scope) removeFinalizer(ctx context.Context, t *topic) error {
 	_, err := s.writer().Finalizer(ctx, t.KafkaTopic, v1beta1.FinalizerTopic, false)
 	return err
 }
+
+const isGone = "it no longer exists"
 
 // whyRetained says why the topic of a deleted KafkaTopic is kept; empty if it is to be deleted.
 func (s *scope) whyRetained(ctx context.Context, t *topic) string {
@@ -133,7 +170,7 @@ func (s *scope) whyRetained(ctx context.Context, t *topic) string {
 	case t.Spec.Paused:
 		return "spec.paused is true"
 	case t.actual == nil:
-		return "it no longer exists"
+		return isGone
 	case !t.known().IsManaged:
 		return "the KafkaTopic did not manage it"
 	}
@@ -192,7 +229,7 @@ func (s *scope) unusedTopics(ctx context.Context, leaving []*topic) ([]*topic, e
 			continue
 		}
 		if why := whyUnconfirmed(t.KafkaTopic, t.known().Manifest, s.now); why != "" {
-			t.refuse("ConfirmDeletion", "the deletion needs confirmation, because %s. %s", why, t.howToDecide())
+			t.askForConfirmation(why)
 			s.Again(quiet) // its namespace may be deleted next, which starts no pass
 			continue
 		}

@@ -28,7 +28,7 @@ type careless struct {
 
 const backedUpTopic = "receipts"
 
-// TestTopicMistakes tells its stories at once, because the deletion takes 150 seconds to ask again.
+// TestTopicMistakes tells its stories at once, because most of them wait.
 func TestTopicMistakes(t *testing.T) {
 	t.Parallel()
 	needMachines(t)

@@ -7896,7 +7896,7 @@ spec:
               deletionPolicy:
                 description: |-
                   What happens to the topic and its data when the KafkaTopic is deleted. Retain (default) keeps them. Delete
-                  deletes them once no client uses the topic, and asks for confirmation if that takes over 150 seconds. They are
+                  deletes them once no client uses the topic, and asks for confirmation if that takes over 80 seconds. They are
                   always kept when the namespace or the KafkaCluster is deleted.
                 enum:
                 - Retain

@@ -28,7 +28,7 @@ type KafkaTopicSpecApplyConfiguration struct {
 	// and reports the differences.
 	Adopt *bool `json:"adopt,omitempty"`
 	// What happens to the topic and its data when the KafkaTopic is deleted. Retain (default) keeps them. Delete
-	// deletes them once no client uses the topic, and asks for confirmation if that takes over 150 seconds. They are
+	// deletes them once no client uses the topic, and asks for confirmation if that takes over 80 seconds. They are
 	// always kept when the namespace or the KafkaCluster is deleted.
 	DeletionPolicy *kafkav1beta1.TopicDeletionPolicy `json:"deletionPolicy,omitempty"`
 	// Pauses reconciliation of the topic.
