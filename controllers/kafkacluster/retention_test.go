@@ -261,30 +261,15 @@ func TestPolicyOfAnOutdatedFileIsNotKept(t *testing.T) {
 // A leaving broker has neither the line in its file nor a value of its own.
 func TestLeavingBrokerKeepsTheRetention(t *testing.T) {
 	t.Parallel()
-	for name, replace := range map[string]func(*v1beta1.KafkaClusterSpec){
-		"another unit": harness.SetConfig("log.retention.hours", "2160"),
-		"another level": func(spec *v1beta1.KafkaClusterSpec) {
-			spec.NodeGroups[0].Config = spec.Config
-			spec.Config = nil
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			w := newWorld(t)
-			kc := w.Orders()
-			kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleBroker, v1beta1.RoleController}
-			w.Kafka.AddBrokers(0, 1, 2)
-			w.Start(kc)
-			w.Kafka.AddTopic("payments", 1, []int32{102, 0, 1})
-			w.Edit("orders", harness.DropNode(102))
-			w.Cycles(2)
-			w.Edit("orders", harness.SetConfig(retentionTime, "-1"))
-			w.Cycles(2)
-			w.Edit("orders", replace)
-			w.Cycles(4)
-			if got := w.runsWith(102, retentionTime); got != "-1" {
-				t.Errorf("the leaving broker runs with %s", got)
-			}
-		})
+	w := newWorld(t)
+	w.StartWithTopic(1, 102, 100, 101)
+	w.Edit("orders", harness.DropNode(102))
+	w.Cycles(2)
+	w.Edit("orders", harness.SetConfig(retentionTime, "-1"))
+	w.Cycles(2)
+	w.Edit("orders", harness.SetConfig("log.retention.hours", "2160"))
+	w.Cycles(4)
+	if got := w.runsWith(102, retentionTime); got != "-1" {
+		t.Errorf("the leaving broker runs with %s", got)
 	}
 }

@@ -31,9 +31,7 @@ func TestRetainAndQuota(t *testing.T) {
 		app.writeInvoices(t, 0, 600)
 		app.readInvoices(t, invoiceGroup, 0, 600)
 		app.writeInvoices(t, 600, 1000)
-		return c.series(
-			story{"SidecarBeyondTheQuota", c.sidecarWaitsForTheQuota}, story{"NamespaceIsDeleted", c.namespaceComesBack}, story{"DataIsPurged", c.dataIsPurged},
-		)
+		return c.series(story{"SidecarBeyondTheQuota", c.sidecarWaitsForTheQuota}, story{"NamespaceIsDeleted", c.namespaceComesBack}).endingWith(c.dataIsPurged)
 	})
 }
 
