@@ -53,14 +53,18 @@ func TestFailoverTimes(t *testing.T) {
 	const rounds = 5
 	f := startFailing(t)
 	for _, mode := range []string{"with", "without"} {
-		f.setFailover(t, mode == "with")
-		clients := f.startWatchedClients(t, mode)
-		for _, failure := range f.failures() {
-			for range rounds {
-				logSpeed(t, "%s %s failover: %s", failure.name, mode, failure.run(t, clients))
+		t.Run(mode, func(t *testing.T) {
+			f.setFailover(t, mode == "with")
+			clients := f.startWatchedClients(t, mode)
+			for _, failure := range f.failures() {
+				t.Run(failure.name, func(t *testing.T) {
+					for range rounds {
+						logSpeed(t, "%s %s failover: %s", failure.name, mode, failure.run(t, clients))
+					}
+				})
 			}
-		}
-		clients.end(t)
+			clients.end(t)
+		})
 	}
 }
 
