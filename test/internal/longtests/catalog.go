@@ -20,8 +20,8 @@ var releaseTier = []Part{
 	}},
 	{"defaults", "The smallest manifests keep their records through dropped lines, an adoption, deletions, growth, aborted transactions and a damaged backup.", []Test{
 		parallel("TestDroppedClusterRetention", plugin), parallel("TestAdoptionKeepsOldRecords"), parallel("TestTopicMistakes", plugin),
-		parallel("TestRetainAndQuota", plugin), parallel("TestGrowingFromOneBroker"), parallel("TestAbortedRecordsAreSkipped", oldKafka),
-		e2e("TestBackupByDefault", plugin),
+		parallel("TestRetainAndQuota", plugin), parallel("TestBackupByDefault", plugin),
+		e2e("TestGrowingFromOneBroker"), e2e("TestAbortedRecordsAreSkipped", oldKafka),
 	}},
 	{"failover", "Java, librdkafka and franz-go write through a crash and two power cuts. Short cuts and rejected probes do no harm.", []Test{
 		e2e("TestFailover"), e2e("TestFailoverSpares"),
