@@ -30,8 +30,9 @@ const (
 	// After an OutOfMemoryError, Kafka would keep sending heartbeats without the thread or the partition that the error has hit.
 	exitOnOutOfMemory = "-XX:+ExitOnOutOfMemoryError"
 	// NoJavaWarnings keeps Java 25 from writing plain text into a JSON log when Kafka's libraries use sun.misc.Unsafe or load a codec. The
-	// first option is in its form as a property, which older releases of Java ignore instead of refusing to start.
-	NoJavaWarnings = "-Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED"
+	// first option is in its form as a property, which older releases of Java ignore instead of refusing to start. The last hides
+	// Java's complaint that the image's class archive was made without the second.
+	NoJavaWarnings = "-Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED -Xlog:cds=off"
 )
 
 // tuningScript reads server.properties at each start, because dynamic properties enter it while the Pod exists. Its JVM options go in

@@ -250,7 +250,7 @@
           - -c
           - |
             env | grep -Eq '^JMX_PORT=.|jmxremote' || export KAFKA_JMX_OPTS="${KAFKA_JMX_OPTS:- }"
-            export KAFKA_OPTS="${KAFKA_OPTS:-} -XX:+ExitOnOutOfMemoryError -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED -javaagent:/opt/koperator/jmx-exporter/agent.jar=9404:/etc/jmx-exporter/connect.yaml"
+            export KAFKA_OPTS="${KAFKA_OPTS:-} -XX:+ExitOnOutOfMemoryError -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED -Xlog:cds=off -javaagent:/opt/koperator/jmx-exporter/agent.jar=9404:/etc/jmx-exporter/connect.yaml"
             exec /opt/kafka/bin/kafka-run-class.sh org.apache.kafka.connect.cli.ConnectDistributed /etc/koperator/config/worker.properties
           env:
           - name: KAFKA_HEAP_OPTS
