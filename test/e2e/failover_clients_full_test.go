@@ -59,6 +59,7 @@ func (f failing) startWatchedClients(t *testing.T, name string) *watchedClients 
 		topic := name + "-" + client
 		_, err := kadm.NewClient(admin).CreateTopic(ctx, 3, 3, map[string]*string{"message.timestamp.type": new("LogAppendTime")}, topic)
 		succeed(t, err)
+		endOffsets(ctx, t, admin, topic) // if a leader refuses Java's first batch and accepts the second, the first can never be written
 		c.streams[topic] = c.feed(ctx, client, func(lines io.Reader) error { return stream(t.Context(), bootstrap, topic, lines) })
 	}
 	c.franz = newTraffic(t, name+"-franz")
