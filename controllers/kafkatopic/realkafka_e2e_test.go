@@ -110,6 +110,8 @@ func (w *world) waitsForStreams(k *realkafka.Kafka, cfg kafka.Config) {
 		w.Errorf("the member is not counted: %+v", group)
 	}
 	w.delete("streams")
+	w.Must(w.Client.Get(w, keyOf(topic), topic))
+	w.Clock.SetTime(topic.DeletionTimestamp.Time) // earlier stories have moved the clock, but not the API server's
 	w.pass()
 	w.expect(topic, "InUse", "the consumer group of-streams reads the topic")
 	heartbeat(&kmsg.StreamsGroupHeartbeatRequest{MemberEpoch: -1}) // it leaves

@@ -254,6 +254,10 @@ func (s *topicStory) losesLeader() {
 	s.must(s.log.Reassign(s, map[kafka.TopicPartition][]int32{{Topic: "by.default"}: {2}}))
 	s.Stop(2, syscall.SIGTERM)
 	for _, admin := range []kafka.Admin{s.log, s.brokers} {
+		s.Eventually("the client to forget the stopped broker", time.Minute, func() bool {
+			_, err := admin.Uses(s, []string{"a"})
+			return err == nil
+		})
 		uses, err := admin.Uses(s, []string{"a", "by.default", "nope"})
 		s.refuses(err, map[string]string{"by.default": "There is no leader", "nope": "This server does not host this topic-partition."})
 		if _, isKnown := uses["a"]; len(uses) != 1 || !isKnown {
