@@ -102,7 +102,9 @@ func (c *testCluster) evict(ctx context.Context, id int32) error {
 func healNode(node string) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	_, _ = run(ctx, append(append([]string{}, settings.clusterTool...), "heal-node", node)...)
+	if _, err := run(ctx, append(append([]string{}, settings.clusterTool...), "heal-node", node)...); err != nil {
+		fmt.Println("healing", node, "has failed:", err) // the test that has broken it may have ended
+	}
 }
 
 // processesOf finds the processes of a Pod's container, on the machine that all nodes run on. Only those whose command

@@ -28,9 +28,15 @@ var brokerDefaults = []properties.Property{
 	own("num.recovery.threads.per.data.dir", "4", "default, so that logs are recovered sooner"),
 	// Each failed fetch from a dead leader logs a stack trace: 25 KB a second with this value, and 130 with 50 ms.
 	own("replica.fetch.backoff.ms", "250", "default, because a follower that learns of an election early pauses writes for this long"),
+	// A broker learns only from this timeout that its connection for ISR changes leads to a dead machine. Kafka waits 30 seconds.
+	own("controller.socket.timeout.ms", "10000", "default, so that ISRs can change soon after the active controller loses power"),
 	// After Kafka's seven days, an idle consumer would skip the records that it has not read, and a stopped sink repeat all others.
 	own("offsets.retention.minutes", "525600", "default, so that an idle group keeps its offsets for a year"),
 }
+
+// searchTimeout is for brokers without a vote, because nobody tells them of an election. They ask the dead controller and a random one in
+// turn, so with Kafka's two seconds, one in ten can take longer than its session. An idle fetch takes half a second.
+var searchTimeout = own("controller.quorum.request.timeout.ms", "1000", "default, so that the broker finds a new active controller sooner")
 
 // defaults returns the properties that a production cluster needs and Kafka does not set. The user's config overrides them.
 //
@@ -57,6 +63,9 @@ func defaults(kc *v1beta1.KafkaCluster, node *Node) []properties.Property {
 	var list []properties.Property
 	if node.IsBroker() {
 		list = slices.Clone(brokerDefaults)
+	}
+	if !node.IsController() {
+		list = append(list, searchTimeout)
 	}
 	for key, value := range values {
 		list = append(list, own(key, value, "default"))

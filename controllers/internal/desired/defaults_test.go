@@ -14,3 +14,14 @@ func TestFollowerFetchingChangesOnlyBrokers(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyBrokersWithoutAVoteSearchFaster(t *testing.T) {
+	for _, name := range []string{"sample", "combined"} {
+		kc := readCluster(t, name)
+		for _, node := range Nodes(kc) {
+			if _, isSet := valuesOf(kc, &node)[searchTimeout.Key]; isSet == node.IsController() {
+				t.Errorf("%s: node %d has the timeout: %t", name, node.ID, isSet)
+			}
+		}
+	}
+}
