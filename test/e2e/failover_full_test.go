@@ -90,6 +90,7 @@ const (
 
 func startFailing(t *testing.T) failing {
 	needLocalCluster(t)
+	syscall.Sync() // while the images that were just loaded are written back, a broker takes seconds to become a leader
 	kc := newCluster("failing", newNamespace(t), ordersControllers, ordersBrokers)
 	kc.Spec.RackAwareness = nil
 	external := &v1beta1.ExternalAccess{Domain: "failing.example.com"}
