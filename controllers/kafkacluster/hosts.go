@@ -1,6 +1,7 @@
 package kafkacluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/kube"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -37,10 +39,15 @@ func (s *repair) publishHosts(ctx context.Context) error {
 		return err
 	}
 	kc := s.snap.Resource
+	name := cluster.HeadlessServiceName(kc.Name)
+	live := inventory.Object[*corev1.Service](s.snap.Cluster, name)
+	if live == nil { // first, because a quota may have no room for all Services
+		if _, err := s.api.Applier.Apply(ctx, desired.NodeHosts(kc, nil).Service, nil); err != nil {
+			return err
+		}
+	}
 	nodes, err := s.applyNodeServices(ctx)
-	own := desired.NodeHosts(kc, nodes)
-	name := *own.Service.Name
-	err = errors.Join(err, s.applyHostService(ctx, own, inventory.Object[*corev1.Service](s.snap.Cluster, name), published[name]))
+	err = errors.Join(err, s.applyHostService(ctx, desired.NodeHosts(kc, nodes), live, published[name]))
 
 	wanted, existing := desired.AliasServices(kc, nodes, s.snap.OpenPorts()), s.snap.AliasServices()
 	for name, alias := range wanted {
@@ -51,7 +58,7 @@ func (s *repair) publishHosts(ctx context.Context) error {
 			err = errors.Join(err, s.deleteAlias(ctx, service, published[name]))
 		}
 	}
-	return err
+	return cmp.Or(err, s.applyPodsService(ctx))
 }
 
 // readRecords returns them by the name of their Service.

@@ -6,12 +6,16 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/sets"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	discoveryv1ac "k8s.io/client-go/applyconfigurations/discovery/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -66,6 +70,13 @@ func TestNodeKeepsItsAddressForLife(t *testing.T) {
 	address := w.service("orders-node-100").Spec.ClusterIP
 	w.Replace("orders-100")
 	w.requireAddress("orders-100", address)
+	own := w.service("orders-node-100").Spec
+	for name := range w.Pods() {
+		isSelected := labels.SelectorFromSet(own.Selector).Matches(labels.Set(w.Pod(name).Labels))
+		if isSelected != (name == "orders-100") || !own.PublishNotReadyAddresses {
+			t.Errorf("the Service of broker 100 routes to %s: %t; before a Pod is ready: %t", name, isSelected, own.PublishNotReadyAddresses)
+		}
+	}
 	w.requireAddress("orders-0", w.service("orders-node-0").Spec.ClusterIP)
 	if selector := w.service("orders-brokers").Spec.Selector; len(selector) > 0 {
 		t.Errorf("Kubernetes publishes the IPs of the Pods %v too", selector)
@@ -117,6 +128,7 @@ func TestSwitchingAddressesLeavesNoHostWithoutARecord(t *testing.T) {
 	w := newWorld(t)
 	kc := w.Orders()
 	kc.Spec.NodeServices = &v1beta1.NodeServices{Enabled: new(false)}
+	kc.Spec.Nodes = append(kc.Spec.Nodes, v1beta1.Node{ID: 100, Alias: "old-0.old." + w.Namespace + ".svc"})
 	w.Start(kc)
 	w.publishPod("orders-100")
 	pods := w.Pods()
@@ -140,6 +152,9 @@ func TestSwitchingAddressesLeavesNoHostWithoutARecord(t *testing.T) {
 	w.publishPod("orders-100")
 	w.PassAndPlay(1)
 	w.requireAddress("orders-100", w.Pod("orders-100").Status.PodIP)
+	if got := w.resolve("old", "old-0"); !slices.Equal(got, []string{w.Pod("orders-100").Status.PodIP}) {
+		t.Errorf("an alias resolves to %v", got)
+	}
 	if w.service("orders-brokers").Spec.Selector == nil || !w.Exists("orders-node-100", &corev1.Service{}) {
 		t.Error("Kubernetes does not publish the Pods, or an address that clients have cached is gone")
 	}
@@ -186,13 +201,46 @@ func TestNodesStartWithoutAnAddressOfTheirOwn(t *testing.T) {
 
 func TestAnotherServiceKeepsItsName(t *testing.T) {
 	t.Parallel()
+	for _, name := range []string{"orders-node-100", "orders-pods"} {
+		w := newWorld(t)
+		selector := map[string]string{v1beta1.LabelCluster: "orders", v1beta1.LabelNodeID: "100"}
+		other := &corev1.Service{Spec: corev1.ServiceSpec{Selector: selector, Ports: []corev1.ServicePort{{Name: "kafka", Port: 80}}}}
+		other.Name, other.Namespace = name, w.Namespace
+		w.Must(w.Client.Create(w, other))
+		w.Create(w.Orders())
+		if _, err := w.TryPass("orders"); err == nil || w.service(name).ResourceVersion != other.ResourceVersion {
+			t.Errorf("%s was taken over: %v", name, err)
+		}
+	}
+}
+
+func TestAQuotaOfServicesLeavesTheHostNames(t *testing.T) {
+	t.Parallel()
+	const quota = 5
 	w := newWorld(t)
-	other := &corev1.Service{Spec: corev1.ServiceSpec{Selector: map[string]string{"app": "shop"}, Ports: []corev1.ServicePort{{Port: 80}}}}
-	other.Name, other.Namespace = "orders-node-100", w.Namespace
-	w.Must(w.Client.Create(w, other))
+	var mu sync.Mutex
+	admitted := sets.New[string]()
+	w.Intercept(interceptor.Funcs{Apply: func(ctx context.Context, c client.WithWatch, obj runtime.ApplyConfiguration, options ...client.ApplyOption) error {
+		mu.Lock()
+		defer mu.Unlock()
+		if service, isService := obj.(*corev1ac.ServiceApplyConfiguration); isService && !admitted.Has(*service.Name) {
+			if len(admitted) == quota {
+				return apierrors.NewForbidden(corev1.Resource("services"), *service.Name, errors.New("exceeded quota"))
+			}
+			admitted.Insert(*service.Name)
+		}
+		return c.Apply(ctx, obj, options...)
+	}})
 	w.Create(w.Orders())
-	if _, err := w.TryPass("orders"); err == nil || w.service(other.Name).Spec.Selector["app"] != "shop" {
-		t.Errorf("it was taken over: %v", err)
+	if _, err := w.TryPass("orders"); err == nil || strings.Count(err.Error(), "exceeded quota") != 1 {
+		t.Errorf("the error is %v", err)
+	}
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.NodeServices = &v1beta1.NodeServices{Enabled: new(false)} })
+	w.Pass("orders")
+	services := &corev1.ServiceList{}
+	w.Must(w.Client.List(w, services, client.InNamespace(w.Namespace)))
+	if len(services.Items) != 2 || w.service("orders-brokers").Spec.Selector == nil {
+		t.Errorf("%d Services are left, or the nodes have no host names", len(services.Items))
 	}
 }
 

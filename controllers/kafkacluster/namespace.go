@@ -16,10 +16,10 @@ import (
 // controlledShutdown is the brokers' time to ask the controllers, because some networks disconnect a Pod that is force-deleted.
 const controlledShutdown = 3 * time.Second
 
-// isNamespaceEnding reports whether a deleted namespace waits for the Pods. Kubernetes deletes them before the KafkaCluster.
+// isNamespaceEnding reports whether a deleted namespace has yet to get past the Pods, which Kubernetes deletes before the KafkaCluster.
 func (s *repair) isNamespaceEnding(ctx context.Context) bool {
-	areAllTerminating := s.snap.Count(inventory.HasPod) > 0 && s.snap.Count((*inventory.Node).HasLivePod) == 0
-	if !areAllTerminating {
+	isClustersTurn := s.snap.Count(inventory.HasPod) == 0 && !s.snap.Resource.DeletionTimestamp.IsZero()
+	if isClustersTurn || s.snap.Count((*inventory.Node).HasLivePod) > 0 {
 		return false
 	}
 	namespace, err := kube.Read[corev1.Namespace](ctx, s.api, client.ObjectKey{Name: s.snap.Resource.Namespace})

@@ -1,25 +1,28 @@
 package kafkacluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
-	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
+	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/kube"
-	"koperator.dev/koperator/internal/cluster"
 )
 
 // applyNodeServices gives each node its Service, deletes those of removed nodes, and returns the addresses to publish.
 func (s *repair) applyNodeServices(ctx context.Context) ([]desired.AddressedNode, error) {
 	kc := s.snap.Resource
 	nodes := make([]desired.AddressedNode, len(s.snap.Nodes))
+	refusals := make([]error, len(s.snap.Nodes))
 	err := s.api.Each(s.snap.Nodes, func(n *snapshot.Node) error {
 		at, _ := s.snap.Index(n.ID)
 		nodes[at].Node = n.Spec
@@ -30,8 +33,13 @@ func (s *repair) applyNodeServices(ctx context.Context) ([]desired.AddressedNode
 		if service != nil && desired.HasNodeServices(kc) {
 			nodes[at].ServiceIP = service.Spec.ClusterIP
 		}
+		if apierrors.IsForbidden(err) {
+			refusals[at] = fmt.Errorf("clients can wait a minute after a restart, until you allow a Service for each node or set nodeServices.enabled to false: %w", err)
+			return nil
+		}
 		return err
 	})
+	err = errors.Join(err, cmp.Or(refusals...))
 	for id, service := range s.snap.NodeServices {
 		if s.snap.Node(id) == nil {
 			err = errors.Join(err, s.api.Applier.Optional(ctx, false, nil, service, kc))
@@ -40,32 +48,44 @@ func (s *repair) applyNodeServices(ctx context.Context) ([]desired.AddressedNode
 	return nodes, err
 }
 
-// applyNodeService keeps a Service that the spec has turned off, because clients may have cached its address.
+// applyNodeService keeps a Service that the spec has turned off until its node is down, because clients may have cached its address.
 func (s *repair) applyNodeService(ctx context.Context, n *snapshot.Node) (*corev1.Service, error) {
 	kc := s.snap.Resource
+	wanted := desired.NodeService(kc, n.Spec, portsOf(n))
 	if live := s.snap.NodeServices[n.ID]; live != nil {
-		_, err := s.api.Applier.Apply(ctx, desired.NodeService(kc, n.Spec, portsOf(n)), live)
-		return live, err
+		return live, s.api.Applier.Optional(ctx, desired.HasNodeServices(kc) || n.State.Serves(), wanted, live, kc)
 	}
 	if !desired.HasNodeServices(kc) {
 		return nil, nil
 	}
-	key := s.api.Key(cluster.NodeServiceName(kc.Name, n.ID))
-	live, err := kube.Read[corev1.Service](ctx, s.api, key)
-	if err != nil {
+	if err := s.createService(ctx, wanted); err != nil {
 		return nil, err
 	}
-	if live != nil && live.Spec.Selector[v1beta1.LabelCluster] != kc.Name {
-		return nil, fmt.Errorf("it needs the name of Service %s, which serves something else: delete that Service", key.Name)
+	return kube.Read[corev1.Service](ctx, s.api, s.api.Key(*wanted.Name)) // for its address, which must be published before the Pod starts
+}
+
+// applyPodsService lists the Pods while the Service of the host names does not.
+func (s *repair) applyPodsService(ctx context.Context) error {
+	kc := s.snap.Resource
+	wanted := desired.PodsService(kc)
+	live := inventory.Object[*corev1.Service](s.snap.Cluster, *wanted.Name)
+	if live == nil && desired.HasNodeServices(kc) {
+		return s.createService(ctx, wanted)
 	}
-	_, err = s.api.Applier.Apply(ctx, desired.NodeService(kc, n.Spec, portsOf(n)), live)
-	if apierrors.IsForbidden(err) {
-		return nil, fmt.Errorf("clients can wait a minute after its restarts, until you allow its Service or set nodeServices.enabled to false: %w", err)
-	}
+	return s.api.Applier.Optional(ctx, desired.HasNodeServices(kc), wanted, live, kc)
+}
+
+// createService leaves alone a user's Service of that name. One that has only lost its labels still has its owner.
+func (s *repair) createService(ctx context.Context, wanted *corev1ac.ServiceApplyConfiguration) error {
+	live, err := kube.Read[corev1.Service](ctx, s.api, s.api.Key(*wanted.Name))
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return kube.Read[corev1.Service](ctx, s.api, key) // for its address, which must be published before the Pod starts
+	if live != nil && !metav1.IsControlledBy(live, s.snap.Resource) {
+		return fmt.Errorf("another Service has the name %s: rename or delete it", live.Name)
+	}
+	_, err = s.api.Applier.Apply(ctx, wanted, live)
+	return err
 }
 
 // portsOf returns the ports of a node's current Pod and of its next one.

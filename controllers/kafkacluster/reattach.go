@@ -25,11 +25,11 @@ func (s *repair) inheritOrigin(ctx context.Context) error {
 // reattachVolumes creates the PVCs of reserved volumes. A cluster without any PVC gets its CA first, because once it has PVCs, it would
 // ask for the previous one.
 func (s *repair) reattachVolumes(ctx context.Context) error {
-	if s.volumes == nil {
+	if s.volumes == nil || s.snap.SeemsNew() { // until it has inherited its origin, it would give the PVCs a new cluster ID
 		return nil
 	}
-	if s.snap.MayReattach() {
-		if s.shared.certificates.Authorities() == nil {
+	if s.snap.AllVolumesLost() {
+		if !s.snap.MayReattach() || s.shared.certificates.Authorities() == nil {
 			return nil
 		}
 		if areReserved, err := s.reserveAll(ctx); !areReserved {

@@ -106,6 +106,42 @@ func TestReattachAfterTheNamespaceWasDeleted(t *testing.T) {
 	})
 }
 
+func TestReattachVolumesThatAnEarlierClusterHasReserved(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.startRetained()
+	before := w.bindings()
+	w.emptyNamespace()
+	for _, pv := range w.persistentVolumes() {
+		pv.Spec.ClaimRef.UID = ""
+		w.Must(w.Client.Update(w, pv))
+	}
+	w.allowReattachment()
+	w.passAndBind(4)
+	w.Kafka.SetDown(false)
+	w.passAndBind(4)
+	w.mustBeBack(before)
+}
+
+func TestADeletedNamespaceRetainsItsVolumesAndReservesNone(t *testing.T) {
+	testenv.NeedsAPIServer(t, "a terminating namespace")
+	t.Parallel()
+	w := newWorld(t)
+	w.Started()
+	w.allowReattachment()
+	w.bindVolumes()
+	w.RestartManager()
+	w.Must(w.Client.Delete(w, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace}}))
+	w.Must(w.Client.DeleteAllOf(w, &corev1.Pod{}, client.InNamespace(w.Namespace)))
+	w.Repair()
+	w.mustHaveVolumes("orders", "Bound Retain")
+	w.loseAllVolumes()
+	w.bindVolumes()
+	w.Repair()
+	w.bindVolumes()
+	w.mustHaveVolumes("orders", "Released Retain")
+}
+
 func TestReattachNothingThatWasGivenUp(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

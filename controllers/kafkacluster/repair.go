@@ -57,7 +57,6 @@ func (s *repair) applyNetwork(ctx context.Context) error {
 	}
 	return errors.Join(
 		apply(desired.ServiceAccount(kc), inventory.Object[*corev1.ServiceAccount](c, cluster.ServiceAccountName(kc.Name))),
-		apply(desired.PodsService(kc), inventory.Object[*corev1.Service](c, cluster.PodsServiceName(kc.Name))),
 		apply(desired.BootstrapService(kc, open), inventory.Object[*corev1.Service](c, cluster.BootstrapServiceName(kc.Name))),
 		policy(desired.AllowEgress(brokers, c.RemoteStoragePorts()), inventory.Object[*networkingv1.NetworkPolicy](c, cluster.BrokersName(kc.Name))),
 		policy(controllers, inventory.Object[*networkingv1.NetworkPolicy](c, cluster.ControllersName(kc.Name))),

@@ -41,7 +41,11 @@ func isOfBroker(file string) bool {
 }
 
 func withBrokerDefaults(file string) string {
-	missing := slices.DeleteFunc(slices.Clone(brokerDefaults), func(p properties.Property) bool { return strings.Contains(file, "\n"+p.Key+"=") })
+	missing := slices.Clone(brokerDefaults)
+	if hasNoVote := strings.Contains(file, "\nprocess.roles=broker\n"); hasNoVote {
+		missing = append(missing, searchTimeout)
+	}
+	missing = slices.DeleteFunc(missing, func(p properties.Property) bool { return strings.Contains(file, "\n"+p.Key+"=") })
 	if len(missing) == 0 {
 		return file
 	}

@@ -127,7 +127,9 @@ func (c *Cluster) assign(objects []reconcile.Object, cache *Cache) {
 			continue
 		}
 		if service, isService := obj.(*corev1.Service); isService { // it is no reason for a node to exist
-			c.NodeServices[id] = service
+			if service.Name == cluster.NodeServiceName(c.Resource.Name, id) {
+				c.NodeServices[id] = service
+			}
 			continue
 		}
 		if _, isPod := obj.(*corev1.Pod); isPod || !c.IsLeftover(obj) {

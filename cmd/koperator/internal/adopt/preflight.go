@@ -75,7 +75,7 @@ func operatorObjects(kc *v1beta1.KafkaCluster) []ref {
 			all = append(all, ref{apiVersion, kind, name(kc.Name)})
 		}
 	}
-	add("v1", "Service", cluster.BootstrapServiceName, cluster.HeadlessServiceName)
+	add("v1", "Service", cluster.BootstrapServiceName, cluster.HeadlessServiceName, cluster.PodsServiceName)
 	add("v1", "ServiceAccount", cluster.ServiceAccountName)
 	add("v1", "Secret", cluster.AdminSecretName, cluster.ListenersSecretName, cluster.LoginsSecretName, cluster.CruiseControlManagerSecretName)
 	add("policy/v1", "PodDisruptionBudget", cluster.BrokersName, cluster.ControllersName)
@@ -86,6 +86,7 @@ func operatorObjects(kc *v1beta1.KafkaCluster) []ref {
 	for _, n := range kc.Spec.Nodes {
 		pod := cluster.PodName(kc.Name, n.ID)
 		all = append(all, ref{"v1", "Pod", pod}, ref{"v1", "ConfigMap", pod}, ref{"v1", "Secret", cluster.NodeSecretName(kc.Name, n.ID)})
+		all = append(all, ref{"v1", "Service", cluster.NodeServiceName(kc.Name, n.ID)})
 	}
 	return all
 }

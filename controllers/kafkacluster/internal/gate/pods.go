@@ -177,7 +177,8 @@ func (p *Pods) Finish(ctx context.Context, n *snapshot.Node) error {
 	return nil
 }
 
-// LeaveNamespace force-deletes a terminating Pod of a deleted namespace, in which no second Pod can start beside its process.
+// LeaveNamespace force-deletes a terminating Pod of a deleted namespace. If the namespace returns while the process is still ending, Kafka's
+// lock on its log directories keeps the next one out.
 func (p *Pods) LeaveNamespace(ctx context.Context, n *snapshot.Node) error {
 	if err := p.forceDelete(ctx, n); err != nil {
 		return err
