@@ -3,9 +3,9 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: CONTROLLER://small-0.small-brokers.default.svc:9090,REPLICATION://small-0.small-brokers.default.svc:9091
-    kafka.koperator.dev/configuration: 411e98794bb5fadc
+    kafka.koperator.dev/configuration: ce9994d8c856216d
     kafka.koperator.dev/initial-controllers: 0@small-0.small-brokers.default.svc:9090:8JZnhbx8TKqDk87xveePZg
-    kafka.koperator.dev/intent: 04d6307102ea5486
+    kafka.koperator.dev/intent: acafd8a356867719
     kafka.koperator.dev/listeners: CONTROLLER://:9090,REPLICATION://:9091
   labels:
     app.kubernetes.io/component: broker-controller

@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://orders-100.orders-brokers.shop.svc:9091
-    kafka.koperator.dev/configuration: 6a963357c050bac4
-    kafka.koperator.dev/intent: 150c4badd6fdff3b
+    kafka.koperator.dev/configuration: 94e8f016c1455b2c
+    kafka.koperator.dev/intent: 40bdcd919887c05d
     kafka.koperator.dev/listeners: REPLICATION://:9091
   labels:
     app.kubernetes.io/component: broker

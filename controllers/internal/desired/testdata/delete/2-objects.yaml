@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 93d0de3ec33ead80
+    kafka.koperator.dev/intent: f22c41a582e48242
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: scratch

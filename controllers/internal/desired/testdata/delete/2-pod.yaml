@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://scratch-2.scratch-brokers.default.svc:9091
-    kafka.koperator.dev/configuration: bdc16ebf08523e66
-    kafka.koperator.dev/intent: 93d0de3ec33ead80
+    kafka.koperator.dev/configuration: 6443da0b836f6c56
+    kafka.koperator.dev/intent: f22c41a582e48242
     kafka.koperator.dev/listeners: REPLICATION://:9091
   labels:
     app.kubernetes.io/component: broker

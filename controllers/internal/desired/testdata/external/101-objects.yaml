@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: f673e7927034a865
+    kafka.koperator.dev/intent: 5073fba1bf37b5f5
   labels:
     app.kubernetes.io/component: broker-controller
     app.kubernetes.io/instance: orders

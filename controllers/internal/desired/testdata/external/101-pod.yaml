@@ -3,9 +3,9 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: CONTROLLER://orders-101.orders-brokers.kafka.svc:9090,REPLICATION://orders-101.orders-brokers.kafka.svc:9091,INTERNAL://orders-101.orders-brokers.kafka.svc:9093,PUBLIC://broker-101.orders.example.com:9094,PORTS://[2001:db8::7]:9203
-    kafka.koperator.dev/configuration: b97d13e2dbba4f49
+    kafka.koperator.dev/configuration: 9f1c0e7dc4c3f297
     kafka.koperator.dev/initial-controllers: 101@orders-101.orders-brokers.kafka.svc:9090:dgcrCbMVRQ-Di3iMlREAqA
-    kafka.koperator.dev/intent: f673e7927034a865
+    kafka.koperator.dev/intent: 5073fba1bf37b5f5
     kafka.koperator.dev/listeners: CONTROLLER://:9090,REPLICATION://:9091,INTERNAL://:9093,PUBLIC://:9094,PORTS://:9095
   labels:
     app.kubernetes.io/component: broker-controller

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 56dce9311bd682c6
+    kafka.koperator.dev/intent: 0db9b1aa56543a89
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: orders

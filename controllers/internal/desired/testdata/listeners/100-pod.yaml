@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://orders-100.orders-brokers.default.svc:9091,CERTIFICATES://orders-100.orders-brokers.default.svc:9093,PASSWORDS://orders-100.orders-brokers.default.svc:9094,PLAIN://orders-100.orders-brokers.default.svc:9095,READABLE://orders-100.orders-brokers.default.svc:9096,TOKENS://orders-100.orders-brokers.default.svc:9097,GIVEN://orders-100.orders-brokers.default.svc:9098,OWN://orders-100.orders-brokers.default.svc:9099
-    kafka.koperator.dev/configuration: de247f7ce0bb0a6f
-    kafka.koperator.dev/intent: 56dce9311bd682c6
+    kafka.koperator.dev/configuration: 0143b77d9b1f8948
+    kafka.koperator.dev/intent: 0db9b1aa56543a89
     kafka.koperator.dev/listeners: REPLICATION://:9091,CERTIFICATES://:9093,PASSWORDS://:9094,PLAIN://:9095,READABLE://:9096,TOKENS://:9097,GIVEN://:9098,OWN://:9099
   labels:
     app.kubernetes.io/component: broker

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 37f2eae0aa59d0b9
+    kafka.koperator.dev/intent: 493146fb8296b4be
   labels:
     app.kubernetes.io/component: broker-controller
     app.kubernetes.io/instance: small

@@ -3,9 +3,9 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: CONTROLLER://small-0.small-brokers.default.svc:9090,REPLICATION://small-0.small-brokers.default.svc:9091
-    kafka.koperator.dev/configuration: 169e10cf737e2159
+    kafka.koperator.dev/configuration: 2c0585c801dc46c0
     kafka.koperator.dev/initial-controllers: 0@small-0.small-brokers.default.svc:9090:8JZnhbx8TKqDk87xveePZg
-    kafka.koperator.dev/intent: 37f2eae0aa59d0b9
+    kafka.koperator.dev/intent: 493146fb8296b4be
     kafka.koperator.dev/listeners: CONTROLLER://:9090,REPLICATION://:9091
   labels:
     app.kubernetes.io/component: broker-controller

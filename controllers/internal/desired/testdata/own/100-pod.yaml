@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://orders-100.orders-brokers.shop.svc:9091,INTERNAL://orders-100.orders-brokers.shop.svc:9093,BATCH-JOBS://orders-100.orders-brokers.shop.svc:9095
-    kafka.koperator.dev/configuration: e7f4e579e53b655d
-    kafka.koperator.dev/intent: e312e923e41f6982
+    kafka.koperator.dev/configuration: da408790e8cd9e4a
+    kafka.koperator.dev/intent: 8cbd7ef8e80cf1b6
     kafka.koperator.dev/listeners: REPLICATION://:9091,INTERNAL://:9093,BATCH-JOBS://:9095
     prometheus.io/scrape: "true"
   labels:

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 4c4c448f0faf946b
+    kafka.koperator.dev/intent: 1c9cb9477104a9ea
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: orders

@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://orders-101.orders-brokers.shop.svc:9091,INTERNAL://orders-101.orders-brokers.shop.svc:9093,BATCH-JOBS://orders-101.orders-brokers.shop.svc:9095
-    kafka.koperator.dev/configuration: 32a6ecc9f149a088
-    kafka.koperator.dev/intent: 4c4c448f0faf946b
+    kafka.koperator.dev/configuration: 97ae7818a1da8235
+    kafka.koperator.dev/intent: 1c9cb9477104a9ea
     kafka.koperator.dev/listeners: REPLICATION://:9091,INTERNAL://:9093,BATCH-JOBS://:9095
     prometheus.io/scrape: "true"
   labels:

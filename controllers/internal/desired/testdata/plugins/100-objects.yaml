@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: bf8f080178c111c9
+    kafka.koperator.dev/intent: 1c711bd823279f1c
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: orders

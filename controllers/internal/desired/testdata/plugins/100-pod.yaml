@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://orders-100.orders-brokers.shop.svc:9091
-    kafka.koperator.dev/configuration: a1e106238405d38a
-    kafka.koperator.dev/intent: bf8f080178c111c9
+    kafka.koperator.dev/configuration: 7b33e547901912cd
+    kafka.koperator.dev/intent: 1c711bd823279f1c
     kafka.koperator.dev/listeners: REPLICATION://:9091
   labels:
     app.kubernetes.io/component: broker

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 7640e0e0505b800e
+    kafka.koperator.dev/intent: e0adf2be2e9c32b7
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: orders
