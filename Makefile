@@ -236,6 +236,8 @@ LAST_RELEASE := $(shell sed -n '/^Commit `/{s/^Commit `\([0-9a-f]*\)`.*/\1/p;q;}
 .PHONY: verify-generated
 verify-generated: ## Fail if generated files are out of date.
 	$(call step,generated files)
+	@modules() { GOWORK=$$1 $(GO) list -deps -f '{{with .Module}}{{.Path}} {{.Version}}{{end}}' ./... | sort -u; }; \
+	diff <(modules off) <(modules $(CURDIR)/go.work) || { echo 'go.work changes the libraries of a plain go test: use the same versions in its modules.'; exit 1; }
 	@$(LONG_TESTS) check
 	@before=$$(mktemp -d); trap 'rm -rf "$$before"' EXIT; cp -R apis config dist docs/api docs/limitations.md README.md "$$before"; \
 	$(MAKE) --no-print-directory generate; \
