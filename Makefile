@@ -5,7 +5,7 @@ SHELL := /usr/bin/env bash -eu -o pipefail
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 
-# go.work joins three modules: the product, dist/release, and test/cluster, which needs all of Kubernetes. Without go.work, the versions
+# go.work joins two modules: the product, and test/cluster, which needs all of Kubernetes. Without go.work, the versions
 # in the product's own go.mod apply.
 export GOWORK := off
 # go.mod names the toolchain, and Go's other settings stay as they are, so make, the linter and a plain `go test` share compiled libraries.
