@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"crypto/rand"
+	"crypto/tls"
 	"fmt"
 	"slices"
 	"testing"
@@ -14,7 +15,7 @@ import (
 )
 
 const (
-	// Rounds alternate between the two paths, so that noise affects both alike.
+	// Rounds alternate between the paths, so that noise affects both alike.
 	proxyRounds       = 5
 	latencyRecords    = 500
 	throughputRecords = 16 << 10 // of 1 KiB each
@@ -39,13 +40,16 @@ func TestPerformance(t *testing.T) {
 	})
 }
 
-// measureProxyOverhead produces the same records directly and through the load balancer and Envoy, over mutual TLS with acks=all.
+// measureProxyOverhead produces the same records to the Pods, to their Services, and through the load balancer and Envoy, over mutual TLS with acks=all.
 func (o *orders) measureProxyOverhead(t *testing.T) {
 	const topic = "overhead"
 	spreadTopic(t, o.kafka, topic, 3, 3)
 	options := append(producing(topic), kgo.ProducerBatchCompression(kgo.NoCompression()))
 	bootstrap := (&shop{o.testCluster}).external(t, sniListener).Bootstrap
-	paths := []*kgo.Client{o.dial(t, options...), o.dialAt(t, []string{bootstrap}, options...)}
+	config, err := o.adminTLS(t.Context())
+	succeed(t, err)
+	byName := append(slices.Clone(options), kgo.Dialer((&tls.Dialer{Config: config}).DialContext))
+	paths := []*kgo.Client{o.dial(t, options...), o.dial(t, byName...), o.dialAt(t, []string{bootstrap}, options...)}
 	latencies, rates := make([][]time.Duration, len(paths)), make([][]float64, len(paths))
 	for round := -1; round < proxyRounds; round++ { // the first round warms up the JVMs
 		for i, path := range paths {
@@ -55,7 +59,7 @@ func (o *orders) measureProxyOverhead(t *testing.T) {
 			}
 		}
 	}
-	for i, name := range []string{"direct", "through Envoy"} {
+	for i, name := range []string{"to the Pod", "to its Service", "through Envoy"} {
 		slices.Sort(latencies[i])
 		slices.Sort(rates[i])
 		logSpeed(t, "%s: latency p50 %s, p99 %s; throughput %.1f MiB/s (rounds: %.1f)",
