@@ -29,7 +29,6 @@ const kafkasSession = 9 * time.Second
 // TestFailover has each fault once, and fails if the Java application waits about as long as it would without Koperator's help.
 func TestFailover(t *testing.T) {
 	f := startFailing(t)
-	f.requireNobodySlow(t)
 	t.Run("Inside", func(t *testing.T) {
 		clients := f.startWatchedClients(t, "inside", internalListener)
 		clients.require(t, deletedPod, kafkasSession/2, 0)
@@ -349,6 +348,7 @@ func (f failing) requireQuietLogs(t *testing.T) {
 func TestFailoverDoesNoHarm(t *testing.T) {
 	f := startFailing(t)
 	f.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Rebalancing = &v1beta1.Automation{} })
+	f.requireNobodySlow(t)
 	t.Run("Defaults", func(t *testing.T) { f.soak(t, f.startWatchedClients(t, "inside", internalListener)) })
 	t.Run("WithTheField", func(t *testing.T) {
 		f.setFailover(t, true)
