@@ -139,11 +139,13 @@ func (r *record) add(s sample) {
 	}
 }
 
-// isInStall reports whether the last late sample belongs to the same stall: the delay has grown with the time since.
+// isInStall reports whether the last late sample belongs to the same stall: one of its delays has grown with the time since. Each is
+// compared with itself, because a broker that wakes up answers before it fetches.
 func (r *record) isInStall(s sample) bool {
 	for _, last := range slices.Backward(r.samples) {
 		if last.isLate {
-			return s.longest() >= last.longest()+s.at.Sub(last.at)-fetchEvery
+			growth := s.at.Sub(last.at) - fetchEvery
+			return s.Answer >= last.Answer+growth || s.Fetch >= last.Fetch+growth
 		}
 	}
 	return false

@@ -1,6 +1,7 @@
 package slowness
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -111,6 +112,22 @@ func TestNobodyIsAccused(t *testing.T) {
 		if began, _, _ := observe(t, c[0], c[1]); began != 0 {
 			t.Errorf("%s: slow after %s", name, began)
 		}
+	}
+}
+
+// After a pause, a busy broker answers before it fetches again. The delays are like those of Kafka on an overloaded machine.
+func TestAPauseAndAHiccupAccuseNobody(t *testing.T) {
+	const ms = time.Millisecond
+	pause := []Delays{{1400 * ms, 850 * ms}, {2400 * ms, 1850 * ms}, {3400 * ms, 2850 * ms}, {4400 * ms, 3850 * ms}, {0, 4850 * ms}, {0, 5850 * ms}}
+	hiccup := []Delays{{}, {}, {0, 1750 * ms}}
+	var r record
+	now := time.Now()
+	for _, delays := range slices.Concat(pause, hiccup) {
+		now = now.Add(Interval)
+		r.add(sample{at: now, Delays: delays, isLate: delays.longest() >= lateAfter})
+	}
+	if r.symptom != "" {
+		t.Errorf("slow: %s", r.symptom)
 	}
 }
 
