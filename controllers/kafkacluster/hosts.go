@@ -46,7 +46,8 @@ func (s *repair) publishHosts(ctx context.Context) error {
 			return err
 		}
 	}
-	nodes, err := s.applyNodeServices(ctx)
+	services := nodeServices{s.pass}
+	nodes, err := services.apply(ctx)
 	err = errors.Join(err, s.applyHostService(ctx, desired.NodeHosts(kc, nodes), live, published[name]))
 
 	wanted, existing := desired.AliasServices(kc, nodes, s.snap.OpenPorts()), s.snap.AliasServices()
@@ -58,7 +59,7 @@ func (s *repair) publishHosts(ctx context.Context) error {
 			err = errors.Join(err, s.deleteAlias(ctx, service, published[name]))
 		}
 	}
-	return cmp.Or(err, s.applyPodsService(ctx))
+	return cmp.Or(err, services.applyPodsService(ctx))
 }
 
 // readRecords returns them by the name of their Service.

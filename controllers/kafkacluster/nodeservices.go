@@ -18,8 +18,11 @@ import (
 	"koperator.dev/koperator/controllers/kafkacluster/internal/kube"
 )
 
-// applyNodeServices gives each node its Service, deletes those of removed nodes, and returns the addresses to publish.
-func (s *repair) applyNodeServices(ctx context.Context) ([]desired.AddressedNode, error) {
+// nodeServices writes the Services that give the nodes their addresses.
+type nodeServices struct{ *pass }
+
+// apply gives each node its Service, deletes those of removed nodes, and returns the addresses to publish.
+func (s nodeServices) apply(ctx context.Context) ([]desired.AddressedNode, error) {
 	kc := s.snap.Resource
 	nodes := make([]desired.AddressedNode, len(s.snap.Nodes))
 	refusals := make([]error, len(s.snap.Nodes))
@@ -49,7 +52,7 @@ func (s *repair) applyNodeServices(ctx context.Context) ([]desired.AddressedNode
 }
 
 // applyNodeService keeps a Service that the spec has turned off until its node is down, because clients may have cached its address.
-func (s *repair) applyNodeService(ctx context.Context, n *snapshot.Node) (*corev1.Service, error) {
+func (s nodeServices) applyNodeService(ctx context.Context, n *snapshot.Node) (*corev1.Service, error) {
 	kc := s.snap.Resource
 	wanted := desired.NodeService(kc, n.Spec, portsOf(n))
 	if live := s.snap.NodeServices[n.ID]; live != nil {
@@ -65,7 +68,7 @@ func (s *repair) applyNodeService(ctx context.Context, n *snapshot.Node) (*corev
 }
 
 // applyPodsService lists the Pods while the Service of the host names does not.
-func (s *repair) applyPodsService(ctx context.Context) error {
+func (s nodeServices) applyPodsService(ctx context.Context) error {
 	kc := s.snap.Resource
 	wanted := desired.PodsService(kc)
 	live := inventory.Object[*corev1.Service](s.snap.Cluster, *wanted.Name)
@@ -76,7 +79,7 @@ func (s *repair) applyPodsService(ctx context.Context) error {
 }
 
 // createService leaves alone a user's Service of that name. One that has only lost its labels still has its owner.
-func (s *repair) createService(ctx context.Context, wanted *corev1ac.ServiceApplyConfiguration) error {
+func (s nodeServices) createService(ctx context.Context, wanted *corev1ac.ServiceApplyConfiguration) error {
 	live, err := kube.Read[corev1.Service](ctx, s.api, s.api.Key(*wanted.Name))
 	if err != nil {
 		return err
