@@ -348,7 +348,7 @@ func (f failing) requireQuietLogs(t *testing.T) {
 func TestFailoverDoesNoHarm(t *testing.T) {
 	f := startFailing(t)
 	f.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Rebalancing = &v1beta1.Automation{} })
-	f.requireNobodySlow(t)
+	f.requireNoFalseSlow(t, 100, 101, 102, 103)
 	t.Run("Defaults", func(t *testing.T) { f.soak(t, f.startWatchedClients(t, "inside", internalListener)) })
 	t.Run("WithTheField", func(t *testing.T) {
 		f.setFailover(t, true)

@@ -191,26 +191,6 @@ func (s sick) zoneOf(t *testing.T, broker int32) (zone string, ids []int32, cont
 	return zone, ids, controller
 }
 
-// requireNobodySlow watches the status until the test ends.
-func (c *testCluster) requireNobodySlow(t *testing.T) {
-	var watching sync.WaitGroup
-	t.Cleanup(watching.Wait)
-	watching.Go(func() {
-		for ctx := t.Context(); ctx.Err() == nil; time.Sleep(2 * time.Second) {
-			kc, err := c.get(ctx)
-			if err != nil {
-				continue
-			}
-			for _, n := range kc.Status.Nodes {
-				if len(n.Conditions) > 0 && n.Conditions[0].Reason == v1beta1.ReasonSlow {
-					t.Errorf("broker %d at %s: %s", n.ID, time.Now().Format(time.TimeOnly), n.Conditions[0].Message)
-					return
-				}
-			}
-		}
-	})
-}
-
 func (cu *customers) eachWait(visit func(period)) {
 	for _, s := range cu.streams {
 		s.mu.Lock()

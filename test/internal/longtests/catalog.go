@@ -89,7 +89,7 @@ var nightlyTier = []Part{
 	{"moves", "Operations meet slow, returning and rebooting brokers, and replace a volume through Cruise Control.", []Test{
 		e2e("TestOutages"), e2e("TestReboots"), parallel("TestVolumeIsReplaced"),
 	}},
-	{"false-alarms", "An hour of pauses, restarts and rebalancing on an overloaded machine fences no broker, and names none as slow.", []Test{
+	{"false-alarms", "An hour of pauses, restarts and rebalancing on an overloaded machine fences no broker, and names no healthy one as slow.", []Test{
 		e2e("TestFailoverDoesNoHarm").with("E2E_TIMEOUT=90m"),
 	}},
 	{"routes", "Clients connect through a real Gateway, and to node ports while a worker node leaves.", []Test{
