@@ -49,6 +49,7 @@ require (
 	k8s.io/apiserver v0.37.4
 	k8s.io/cli-runtime v0.37.4
 	k8s.io/client-go v0.37.4
+	k8s.io/component-helpers v0.37.4
 	k8s.io/klog/v2 v2.140.0
 	k8s.io/pod-security-admission v0.37.4
 	k8s.io/streaming v0.37.4

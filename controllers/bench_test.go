@@ -50,7 +50,7 @@ import (
 const (
 	benchControllers     = 3
 	benchFirstController = 1000
-	benchTopics          = 200
+	benchTopicsPerBroker = 100
 	benchPartitions      = 10
 )
 
@@ -70,12 +70,42 @@ func benchmarkCluster(b *testing.B, brokers int) {
 	first := w.startManager(b, true)
 	b.Run("CRToAllObjects", func(b *testing.B) { w.benchmarkCreation(b, first) })
 	b.Run("AllPodsRunningToReady", func(b *testing.B) { w.benchmarkReady(b, first) })
+	b.Run("Idle", benchmarkIdle)
 	first.stop()
 
 	second := w.startManager(b, false)
 	b.Run("FirstPassAfterARestart", func(b *testing.B) { w.benchmarkFirstPass(b, second) })
 	b.Run("IdlePass", func(b *testing.B) { w.benchmarkIdlePass(b, second) })
 	second.stop()
+}
+
+// BenchmarkHundredSmallClusters runs broker-manager with 100 clusters of three brokers and three controllers. They share one mock Kafka.
+func BenchmarkHundredSmallClusters(b *testing.B) {
+	first := newBenchWorld(b, "small", 3)
+	m := first.startManager(b, true)
+	defer m.stop()
+	for i := range 100 {
+		w := *first
+		w.key.Namespace = fmt.Sprint("small-cluster-", i)
+		w.must(b, w.client.Create(b.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.key.Namespace}}))
+		m.cluster.NamespacedName = w.key
+		w.create(b, m)
+		w.play(b)
+		w.await(b, "Ready", func() bool { return meta.IsStatusConditionTrue(w.read(b).Status.Conditions, v1beta1.ConditionReady) })
+	}
+	benchmarkIdle(b)
+}
+
+// benchmarkIdle lets a running broker-manager make its periodic passes.
+func benchmarkIdle(b *testing.B) {
+	const while = 2 * time.Minute
+	defer debug.SetGCPercent(debug.SetGCPercent(40)) // as in the Deployment
+	debug.FreeOSMemory()
+	before := processorTime(b)
+	time.Sleep(while)
+	b.ReportMetric(100*(processorTime(b)-before).Seconds()/while.Seconds(), "%-of-a-core")
+	b.ReportMetric(residentMegabytes(b), "MB-RSS")
+	b.ReportMetric(0, "ns/op")
 }
 
 // warmUp makes a cluster that nobody measures. An API server that has just started is slow while its heap grows, and the plain client,
@@ -94,8 +124,7 @@ func (w *benchWorld) create(b *testing.B, m *benchManager) time.Duration {
 	kc := w.cluster()
 	w.must(b, w.client.Create(b.Context(), kc))
 	begin := time.Now()
-	id := desired.ClusterID(string(kc.UID))
-	w.kafka.id.Store(&id)
+	w.kafka.ids.Store(w.key.String(), desired.ClusterID(string(kc.UID)))
 	nodes := w.brokers + benchControllers
 	w.await(b, "all objects", func() bool {
 		return m.count(b, &corev1.PodList{}) == nodes && m.count(b, &corev1.PersistentVolumeClaimList{}) == nodes &&
@@ -467,7 +496,7 @@ type benchKafka struct {
 	cluster   *kfake.Cluster
 	network   kfake.VirtualNetwork
 	pool      kafka.Pool
-	id        atomic.Pointer[string] // of the Kafka cluster, as it is on the volumes
+	ids       sync.Map // of the Kafka clusters, as they are on the volumes
 	dials     atomic.Int64
 	requests  atomic.Int64
 	// records are those of the metadata log.
@@ -500,8 +529,8 @@ func metadataRecords(ports []int) [][]byte {
 		records = append(records, batches.EncodeBroker(int32(id), 1, "", "localhost", uint16(port)), batches.EncodeUnfence(int32(id), 1))
 	}
 	records = append(records, batches.EncodeConfig(int8(kmsg.ConfigResourceTypeBroker), "", kafka.MinInSyncReplicas, "2"))
-	for i := range benchTopics {
-		id := metadatalog.UUID{1, byte(i)}
+	for i := range benchTopicsPerBroker * min(len(ports), 100) {
+		id := metadatalog.UUID{1, byte(i), byte(i >> 8)}
 		records = append(records, batches.EncodeTopic(fmt.Sprintf("topic-%d", i), id))
 		for n := range benchPartitions {
 			first := int32((i*benchPartitions + n) % (len(ports) - 2))
@@ -514,19 +543,20 @@ func metadataRecords(ports []int) [][]byte {
 // For makes an Admin of the fake Kafka, whatever addresses and certificates it is asked for with.
 func (k *benchKafka) For(key string, c kafka.Config) (kafka.Admin, error) {
 	admin, err := k.pool.For(key, kafka.Config{ClientID: c.ClientID, Seeds: k.addresses, Controllers: k.addresses[:1], Dialer: k.dial})
-	return benchAdmin{Admin: admin, kafka: k}, err
+	return benchAdmin{Admin: admin, kafka: k, key: key}, err
 }
 
 // benchAdmin says that the fake Kafka is the cluster that the volumes belong to.
 type benchAdmin struct {
 	kafka.Admin
 	kafka *benchKafka
+	key   string
 }
 
 func (a benchAdmin) Describe(ctx context.Context) (kafka.Cluster, error) {
 	cluster, err := a.Admin.Describe(ctx)
-	if id := a.kafka.id.Load(); id != nil {
-		cluster.ID = *id
+	if id, exists := a.kafka.ids.Load(a.key); exists {
+		cluster.ID = fmt.Sprint(id)
 	}
 	return cluster, err
 }
@@ -547,6 +577,8 @@ func (k *benchKafka) control(request kmsg.Request) (kmsg.Response, error, bool) 
 		return everyVersion(request), nil, true
 	case *kmsg.FetchRequest:
 		return k.fetch(request), nil, true
+	case *kmsg.DescribeLogDirsRequest:
+		return k.logDirs(request), nil, true
 	case *kmsg.DescribeQuorumRequest:
 		return k.quorum(request), nil, true
 	case *kmsg.DescribeClusterRequest: // about controllers
@@ -569,6 +601,19 @@ func (k *benchKafka) fetch(request *kmsg.FetchRequest) kmsg.Response {
 	response := request.ResponseKind().(*kmsg.FetchResponse) //nolint:forcetypeassert // it is the kind of its request
 	response.Topics = append(response.Topics, topic)
 	return response
+}
+
+// logDirs has a broker's share of the replicas, on a volume that is half full.
+func (k *benchKafka) logDirs(request *kmsg.DescribeLogDirsRequest) kmsg.Response {
+	dir := kmsg.DescribeLogDirsResponseDir{Dir: cluster.LogDir("a"), TotalBytes: 100 << 30, UsableBytes: 50 << 30}
+	for i := range 3 * benchTopicsPerBroker {
+		topic := kmsg.DescribeLogDirsResponseDirTopic{Topic: fmt.Sprint("topic-", (int(k.cluster.CurrentNode())*benchTopicsPerBroker+i)%(benchTopicsPerBroker*min(k.brokers, 100)))}
+		for n := range int32(benchPartitions) {
+			topic.Partitions = append(topic.Partitions, kmsg.DescribeLogDirsResponseDirTopicPartition{Partition: n, Size: 16 << 20})
+		}
+		dir.Topics = append(dir.Topics, topic)
+	}
+	return &kmsg.DescribeLogDirsResponse{Version: request.Version, Dirs: []kmsg.DescribeLogDirsResponseDir{dir}}
 }
 
 // everyVersion says that the broker knows every request.
@@ -621,7 +666,6 @@ func (w *benchWorld) cluster() *v1beta1.KafkaCluster {
 		{Name: "brokers", Roles: []v1beta1.Role{v1beta1.RoleBroker}, Volumes: volume("a", "100Gi")},
 	}
 	kc.Spec.Listeners = []v1beta1.Listener{{Name: "internal", Port: 9093}}
-	kc.Spec.RackAwareness = &v1beta1.RackAwareness{}
 	for i := range int32(benchControllers) {
 		kc.Spec.NodeGroups[0].IDs = append(kc.Spec.NodeGroups[0].IDs, benchFirstController+i)
 	}

@@ -33,6 +33,7 @@ import (
 	"koperator.dev/koperator/controllers/kafkarestore"
 	"koperator.dev/koperator/controllers/kafkatopic"
 	"koperator.dev/koperator/controllers/kafkauser"
+	"koperator.dev/koperator/controllers/workerrack"
 	"koperator.dev/koperator/internal/apply"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/kafka"
@@ -55,6 +56,8 @@ type Options struct {
 	DefaultRegistry  string
 	// BackupImage is the image of backup workers; empty for that of the Pod named PodName.
 	BackupImage, PodName string
+	// Namespaces are those that the manager watches; none stands for all.
+	Namespaces []string
 }
 
 // BindFlags adds the flags of broker-manager.
@@ -92,6 +95,8 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 		NewProber: kafka.NewProber, NewAdmin: kafka.New, Dial: servertime.DialUnlessFrozen, Elected: mgr.Elected(), OnChange: clusters.ContactChanged,
 	}
 	clusters.Contacts, clusters.SlowBrokers = failovers.Contacts, failovers.SlowBrokers
+	lag := &consumerlag.Reconciler{Client: mgr.GetClient(), Clients: pool, MaxSeries: o.MaxLagSeries}
+	clusters.LagWarning = lag.Warning
 	topics := &kafkatopic.Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{}, Parallel: parallel,
 	}
@@ -122,7 +127,7 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 		Dial: servertime.DialUnlessFrozen, Namespace: namespace, JMXExporterImage: o.JMXExporterImage, DefaultRegistry: o.DefaultRegistry,
 	}
 	page := &statuspage.Page{Reader: mgr.GetClient(), Secrets: mgr.GetAPIReader(), Kafka: kafkaForPage(mgr.GetAPIReader(), pool), Clock: clock.RealClock{}, Guard: endpoints.Guard}
-	return errors.Join(sets.Controller().AddTo(mgr), addLag(mgr, pool, o.MaxLagSeries), endpoints.Serve("status page", o.PageAddress, page.Handler()))
+	return errors.Join(sets.Controller().AddTo(mgr), addLag(mgr, lag), workerrack.Add(mgr, o.Namespaces), endpoints.Serve("status page", o.PageAddress, page.Handler()))
 }
 
 // IndexedClient is the client of mgr, and finds the objects of the nodes of a cluster quickly.
@@ -148,11 +153,10 @@ func kafkaForPage(reader client.Reader, pool *kafka.Pool) func(context.Context, 
 	}
 }
 
-func addLag(mgr ctrl.Manager, pool *kafka.Pool, maxSeries int) error {
-	if maxSeries <= 0 {
+func addLag(mgr ctrl.Manager, lag *consumerlag.Reconciler) error {
+	if lag.MaxSeries <= 0 {
 		return nil
 	}
-	lag := &consumerlag.Reconciler{Client: mgr.GetClient(), Clients: pool, MaxSeries: maxSeries}
 	return errors.Join(metrics.Registry.Register(lag), metrics.Registry.Register(lag.Details()), lag.Controller().AddTo(mgr))
 }
 

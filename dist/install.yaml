@@ -255,7 +255,8 @@ spec:
                 description: |-
                   Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
                   Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-                  moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
+                  moves. Defaults to 50Mi for the built-in engine's automatic operations, and otherwise to no limit. That engine
+                  slows down further while other replicas fall behind.
                 maxLength: 20
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
@@ -1680,6 +1681,8 @@ spec:
               rule: '!has(self.destination.volume) || self.?workers.orValue(1) ==
                 1'
           status:
+            default:
+              observedGeneration: -1
             description: 'Observed state of the backup. It is safe to delete at any
               time: Koperator rebuilds it.'
             properties:
@@ -2577,9 +2580,14 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               consumerLag:
-                description: Exports consumer lag per partition and in seconds, in
-                  place of Kafka Exporter. Changes need no restart.
+                description: |-
+                  By default, Koperator measures each group's lag, and warns before unread records expire. `consumerLag: {}` adds the
+                  series for each partition, in place of Kafka Exporter. Changes need no restart.
                 properties:
+                  enabled:
+                    description: Set to false to measure no lag at all. Defaults to
+                      true.
+                    type: boolean
                   groupExcludeRegex:
                     description: Regular expression for the consumer groups to leave
                       out.
@@ -2691,6 +2699,11 @@ spec:
                             minimum: 1
                             type: integer
                         type: object
+                      enabled:
+                        description: Set to false to turn off all of the following.
+                          Koperator still changes replication factors. Defaults to
+                          true.
+                        type: boolean
                       fixOfflineReplicas:
                         description: Recreates offline replicas, such as those on
                           a failed volume, on other brokers.
@@ -2842,7 +2855,8 @@ spec:
                         description: |-
                           Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
                           Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-                          moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
+                          moves. Defaults to 50Mi for the built-in engine's automatic operations, and otherwise to no limit. That engine
+                          slows down further while other replicas fall behind.
                         maxLength: 20
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
@@ -3126,9 +3140,13 @@ spec:
                     g.contains('Network') || g == 'PotentialNwOutGoal')
               diskBrake:
                 description: |-
-                  Throttles all producers with Kafka quotas while a broker's volume is nearly full, which buys time to expand it.
-                  Enable it with `diskBrake: {}`.
+                  By default, Koperator throttles producers while a broker's volume is nearly full, and stops the heaviest before the
+                  volume fills. These settings change that.
                 properties:
+                  enabled:
+                    description: Set to false to let producers fill a volume, which
+                      stops its broker. Defaults to true.
+                    type: boolean
                   minProducerByteRate:
                     default: 512Ki
                     description: |-
@@ -4516,8 +4534,8 @@ spec:
                 type: object
               metadataVersion:
                 description: |-
-                  Kafka release whose feature levels, such as metadata.version, the cluster uses, in quotes, such as "4.2". By default, it follows spec.version once all
-                  nodes run that version. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
+                  Kafka release whose feature levels, such as metadata.version, the cluster uses, in quotes, such as "4.2". By default, it follows spec.version after
+                  metadataVersionDelay. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
                 maxLength: 8
                 type: string
                 x-kubernetes-validations:
@@ -4527,7 +4545,7 @@ spec:
               metadataVersionDelay:
                 description: |-
                   How long all nodes must have run a new Kafka release before metadata.version follows, such as 168h. Until then, you
-                  can change version back. It has no effect while metadataVersion is set. Defaults to no delay.
+                  can change version back. It has no effect while metadataVersion is set. Defaults to 168h, and 0s turns the delay off.
                 maxLength: 20
                 type: string
                 x-kubernetes-validations:
@@ -5362,13 +5380,17 @@ spec:
                 x-kubernetes-preserve-unknown-fields: true
               rackAwareness:
                 description: |-
-                  Sets broker.rack on each broker, so that Kafka spreads a partition's replicas across racks. `rackAwareness: {}`
-                  uses zones as racks. If unset, brokers have no rack. Pods are always spread across zones, or across the
-                  configured racks.
+                  Racks make Kafka spread a partition's replicas. By default, a broker's rack is its zone, if all worker nodes that it
+                  can run on have one. Changing the label, or turning racks off, triggers a rolling restart.
                 properties:
+                  enabled:
+                    description: Set to false to give brokers no rack. Defaults to
+                      true.
+                    type: boolean
                   followerFetching:
-                    description: Lets a consumer that sets client.rack read from a
-                      replica in its own rack (KIP-392), which saves cross-zone traffic.
+                    description: |-
+                      Lets a consumer that sets client.rack read from a replica in its own rack (KIP-392), which saves cross-zone traffic.
+                      Backup and Connect workers do so. Defaults to true.
                     type: boolean
                   nodeLabel:
                     default: topology.kubernetes.io/zone
@@ -5383,8 +5405,8 @@ spec:
                 type: object
               rebalancing:
                 description: |-
-                  Reassigns partitions when brokers or volumes are added or removed. `rebalancing: {}` enables the built-in engine.
-                  If neither this field nor cruiseControl is set, a removed broker or volume is kept until you move its replicas.
+                  By default, Koperator reassigns partitions when brokers or volumes are added or removed, and recreates the replicas
+                  of a broker that has failed. These settings change that.
                 properties:
                   addBrokers:
                     default: true
@@ -5437,6 +5459,10 @@ spec:
                         minimum: 1
                         type: integer
                     type: object
+                  enabled:
+                    description: Set to false to turn off all of the following. Koperator
+                      still changes replication factors. Defaults to true.
+                    type: boolean
                   fixOfflineReplicas:
                     description: Recreates offline replicas, such as those on a failed
                       volume, on other brokers.
@@ -5587,7 +5613,8 @@ spec:
                     description: |-
                       Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
                       Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-                      moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
+                      moves. Defaults to 50Mi for the built-in engine's automatic operations, and otherwise to no limit. That engine
+                      slows down further while other replicas fall behind.
                     maxLength: 20
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -5741,6 +5768,14 @@ spec:
                     2 * * 6'', duration: 4h}'
                   rule: self.policy != 'Window' || (has(self.windows) && self.windows.size()
                     > 0)
+              spreading:
+                description: |-
+                  How new nodes are spread over worker nodes and zones. With Required (default), a new node waits up to five minutes for
+                  a place that keeps the spread even. With Preferred, the scheduler can choose another at once.
+                enum:
+                - Required
+                - Preferred
+                type: string
               stopped:
                 description: Stops all nodes, brokers first, and keeps their volumes.
                   Set it back to false to start the cluster with its data.
@@ -5837,13 +5872,14 @@ spec:
               message: 'rebalancing and cruiseControl.automation are the same settings:
                 move them all to rebalancing'
               rule: '!has(self.rebalancing) || !has(self.cruiseControl) || [self.rebalancing].all(a,
-                a.addBrokers && a.removeBrokers && a.rebalanceDisks && a.removeDisks
-                && a.approval == ''Automatic'' && !(has(a.fixOfflineReplicas) || has(a.rebalance)
-                || has(a.replicationThrottle) || has(a.concurrency) || has(a.maxDataToMove)))
-                || [self.cruiseControl.automation].all(a, a.addBrokers && a.removeBrokers
-                && a.rebalanceDisks && a.removeDisks && a.approval == ''Automatic''
-                && !(has(a.fixOfflineReplicas) || has(a.rebalance) || has(a.replicationThrottle)
-                || has(a.concurrency) || has(a.maxDataToMove)))'
+                a.?enabled.orValue(true) && a.addBrokers && a.removeBrokers && a.rebalanceDisks
+                && a.removeDisks && a.approval == ''Automatic'' && !(has(a.fixOfflineReplicas)
+                || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency)
+                || has(a.maxDataToMove))) || [self.cruiseControl.automation].all(a,
+                a.?enabled.orValue(true) && a.addBrokers && a.removeBrokers && a.rebalanceDisks
+                && a.removeDisks && a.approval == ''Automatic'' && !(has(a.fixOfflineReplicas)
+                || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency)
+                || has(a.maxDataToMove)))'
             - fieldPath: .nodeGroups
               message: 'the cluster needs at least one broker: give ids to a group
                 with the role broker'
@@ -6037,6 +6073,8 @@ spec:
               rule: '!self.?authorization.?allowAll.orValue(false) || !self.?adoption.?aclsEnforced.orValue(false)
                 || self.adoption.?finalized.orValue(false)'
           status:
+            default:
+              observedGeneration: -1
             description: 'Observed state of the cluster. It is safe to delete at any
               time: Koperator rebuilds it.'
             properties:
@@ -6195,6 +6233,11 @@ spec:
                       broker.
                     format: int64
                     type: integer
+                  stoppedTopics:
+                    description: The first of the topics to which Kafka refuses writes,
+                      until their volumes have room again.
+                    maxLength: 1024
+                    type: string
                   writers:
                     description: The heaviest writers, who are throttled first, and
                       further than the others.
@@ -6562,6 +6605,11 @@ spec:
                   description: StorageBudgetStatus is the use of one maxStorage in
                     spec.allowedNamespaces.
                   properties:
+                    largest:
+                      description: The largest of these topics. Present from 80% of
+                        the budget.
+                      maxLength: 1024
+                      type: string
                     maxBytes:
                       description: The budget.
                       format: int64
@@ -6579,6 +6627,10 @@ spec:
                         write to each broker. Present while they are over budget.
                       format: int64
                       type: integer
+                    stopped:
+                      description: Kafka refuses writes to these topics, because they
+                        have grown to 150% of the budget despite the lowest quota.
+                      type: boolean
                     usedBytes:
                       description: Size of their replicas, to within 2% of the budget.
                       format: int64
@@ -6802,7 +6854,8 @@ spec:
                     is a wildcard only at the end'
                   rule: self.all(a, a.resource != 'Topic' || !has(a.name) || a.name.matches('^([a-zA-Z0-9._-]+[*]?|[*])$'))
               clusterRef:
-                description: The KafkaCluster that the workers connect to. Immutable.
+                description: The KafkaCluster that the workers connect to. Immutable
+                  while that cluster exists.
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -6818,9 +6871,6 @@ spec:
                 required:
                 - name
                 type: object
-                x-kubernetes-validations:
-                - message: 'a set cannot move to another cluster: create another KafkaConnectorSet'
-                  rule: self == oldSelf
               config:
                 description: Worker properties, such as value.converter. Write a secret
                   as ${secrets:NAME:KEY}.
@@ -7232,18 +7282,9 @@ spec:
             - clusterRef
             - version
             type: object
-            x-kubernetes-validations:
-            - fieldPath: .groupID
-              message: 'groupID cannot change, because connectors would lose their
-                offsets: delete the set, and create it again'
-              rule: has(self.groupID) == has(oldSelf.groupID) && (!has(self.groupID)
-                || self.groupID == oldSelf.groupID)
-            - fieldPath: .offsetsTopic
-              message: 'offsetsTopic cannot change, because sources would lose their
-                offsets: delete the set, and create it again'
-              rule: has(self.offsetsTopic) == has(oldSelf.offsetsTopic) && (!has(self.offsetsTopic)
-                || self.offsetsTopic == oldSelf.offsetsTopic)
           status:
+            default:
+              observedGeneration: -1
             description: 'Observed state of the set. It is safe to delete at any time:
               Koperator rebuilds it.'
             properties:
@@ -7367,6 +7408,11 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              namespace:
+                description: The resource's own namespace. Validation rules cannot
+                  read it from the metadata, and need it to recognize defaults.
+                maxLength: 63
+                type: string
               observedGeneration:
                 description: Generation of the spec that this status describes.
                 format: int64
@@ -7387,6 +7433,23 @@ spec:
         - message: metadata.name must start with a letter, and have at most 48 letters,
             digits and '-', because it is part of the workers' host names
           rule: self.metadata.name.matches('^[a-z][-a-z0-9]{0,47}$')
+        - fieldPath: .spec.groupID
+          message: 'groupID cannot change, because connectors would lose their offsets:
+            delete the set, and create it again'
+          rule: self.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue('?')
+            + '.' + self.metadata.name) == oldSelf.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue('?')
+            + '.' + self.metadata.name)
+        - fieldPath: .spec.offsetsTopic
+          message: 'offsetsTopic cannot change, because sources would lose their offsets:
+            delete the set, and create it again'
+          rule: '[oldSelf.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue(''?'')
+            + ''.'' + self.metadata.name) + ''.offsets''].all(usual, self.spec.?offsetsTopic.orValue(usual)
+            == oldSelf.spec.?offsetsTopic.orValue(usual))'
+        - fieldPath: .spec.clusterRef
+          message: 'a set cannot move to another cluster: create another KafkaConnectorSet'
+          rule: self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound')
     served: true
     storage: true
     subresources:
@@ -7688,6 +7751,8 @@ spec:
                 create another KafkaRestore'
               rule: has(self.topic) == has(oldSelf.topic)
           status:
+            default:
+              observedGeneration: -1
             description: The plan and the progress of the restore.
             properties:
               conditions:
@@ -7920,7 +7985,8 @@ spec:
                   and reports the differences.
                 type: boolean
               clusterRef:
-                description: The KafkaCluster that the topic belongs to. Immutable.
+                description: The KafkaCluster that the topic belongs to. Immutable
+                  once the topic has reached it.
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -7936,10 +8002,6 @@ spec:
                 required:
                 - name
                 type: object
-                x-kubernetes-validations:
-                - message: 'a topic cannot move to another cluster: create another
-                    KafkaTopic'
-                  rule: self == oldSelf
               config:
                 description: |-
                   Topic properties, such as retention.ms. A property that you remove reverts to the cluster's default, unless that
@@ -7988,12 +8050,9 @@ spec:
             required:
             - clusterRef
             type: object
-            x-kubernetes-validations:
-            - fieldPath: .name
-              message: 'Kafka cannot rename a topic: create another KafkaTopic'
-              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
-                == oldSelf.name)
           status:
+            default:
+              observedGeneration: -1
             description: 'Observed state of the topic. It is safe to delete at any
               time: Koperator rebuilds it.'
             properties:
@@ -8087,6 +8146,11 @@ spec:
                   type: string
                 type: array
                 x-kubernetes-list-type: atomic
+              namespace:
+                description: The resource's own namespace. Validation rules cannot
+                  read it from the metadata, and need it to recognize defaults.
+                maxLength: 63
+                type: string
               observedGeneration:
                 description: Generation of the spec that this status describes.
                 format: int64
@@ -8117,6 +8181,15 @@ spec:
         - message: 'a topic''s name has at most 249 characters: set spec.name, or
             choose a shorter metadata.name'
           rule: has(self.spec.name) || self.metadata.name.size() <= 249
+        - fieldPath: .spec.name
+          message: 'Kafka cannot rename a topic: create another KafkaTopic'
+          rule: self.spec.?name.orValue(self.metadata.name) == oldSelf.spec.?name.orValue(self.metadata.name)
+        - fieldPath: .spec.clusterRef
+          message: 'a topic cannot move to another cluster: create another KafkaTopic'
+          rule: self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound')
+            && !has(oldSelf.status.partitions)
     served: true
     storage: true
     subresources:
@@ -8376,8 +8449,9 @@ spec:
                     to release its principal'
                   rule: '!oldSelf.?reservePrincipal.orValue(false) || self.?reservePrincipal.orValue(false)'
               clusterRef:
-                description: 'The KafkaCluster that the user belongs to. Immutable:
-                  create another KafkaUser for another cluster.'
+                description: 'The KafkaCluster that the user belongs to. Immutable
+                  once the user has reached it: create another KafkaUser for another
+                  cluster.'
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -8393,10 +8467,6 @@ spec:
                 required:
                 - name
                 type: object
-                x-kubernetes-validations:
-                - message: 'a user cannot move to another cluster: create another
-                    KafkaUser, and delete this one when no client uses it any more'
-                  rule: self == oldSelf
               consume:
                 description: Topics that the user may read from, each with a consumer
                   group.
@@ -8587,6 +8657,8 @@ spec:
                 && (!(has(self.authentication) && has(self.authentication.principal))
                 || self.authentication.principal == oldSelf.authentication.principal)
           status:
+            default:
+              observedGeneration: -1
             description: 'Observed state of the user. It is safe to delete at any
               time: Koperator rebuilds it.'
             properties:
@@ -8698,6 +8770,11 @@ spec:
                 description: When the current credentials were issued.
                 format: date-time
                 type: string
+              namespace:
+                description: The resource's own namespace. Validation rules cannot
+                  read it from the metadata, and need it to recognize defaults.
+                maxLength: 63
+                type: string
               observedGeneration:
                 description: Generation of the spec that this status describes.
                 format: int64
@@ -8767,6 +8844,13 @@ spec:
         - message: metadata.name must have at most 63 characters, because it is part
             of the user's certificate
           rule: self.metadata.name.size() <= 63
+        - fieldPath: .spec.clusterRef
+          message: 'a user cannot move to another cluster: create another KafkaUser,
+            and delete this one when no client uses it any more'
+          rule: self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound')
+            && !has(oldSelf.status.binding)
     served: true
     storage: true
     subresources:
@@ -10715,13 +10799,8 @@ spec:
       && l.?authentication.?type.orValue('TLS') == 'TLS')
     message: 'tls.clientCAs has no effect on a listener without client certificates:
       remove it, or use authentication type TLS'
-  - expression: has(object.spec.rebalancing) || has(object.spec.cruiseControl) ||
-      !object.spec.?alerts.?downScale.hasValue() && !object.spec.?alerts.?rebalance.hasValue()
-    message: 'spec.alerts cannot remove brokers or rebalance without an engine: add
-      spec.rebalancing'
-  - expression: '!has(object.spec.rebalancing) && !has(object.spec.cruiseControl)
-      || variables.configs.all(c, !(''leader.replication.throttled.rate'' in c) &&
-      !(''follower.replication.throttled.rate'' in c))'
+  - expression: variables.configs.all(c, !('leader.replication.throttled.rate' in
+      c) && !('follower.replication.throttled.rate' in c))
     message: 'a replication.throttled.rate in config blocks every operation that has
       a replicationThrottle: remove it, and set only replicationThrottle'
   - expression: variables.automations.all(a, !has(a.rebalance) || has(a.rebalance.schedule)

@@ -36,6 +36,7 @@ func run(ctx context.Context, options setup.Options, own controllers.Options) er
 	if err != nil {
 		return err
 	}
+	own.Namespaces = options.NamespaceList()
 	if err := controllers.Add(ctx, mgr, mgr.Endpoints, options.PodNamespace, own); err != nil {
 		return err
 	}

@@ -38,12 +38,17 @@ const (
 // while a broker is emptied in every cluster at once. The program is a process of its own, which talks over TLS to a real kube-apiserver,
 // and to stand-ins for Kafka and Cruise Control in this process. Each cluster has four brokers and thirty partitions: large answers are
 // not included, nor are alerts and scrapes. The process is main in the test's binary, because it needs another name server.
-func BenchmarkHundredClusters(b *testing.B) {
+func BenchmarkHundredClusters(b *testing.B) { benchmarkClusters(b, true) }
+
+// BenchmarkHundredDefaultClusters does the same with the built-in engine.
+func BenchmarkHundredDefaultClusters(b *testing.B) { benchmarkClusters(b, false) }
+
+func benchmarkClusters(b *testing.B, hasCruiseControl bool) {
 	w := newWorld(b)
 	b.Setenv(nameServer, w.serveNames())
 	b.Setenv("GOGC", "100") // as in its Deployment, whatever tests run with
 	for i := range benchClusters {
-		w.playCluster(fmt.Sprintf("c%d", i), addressOf(i))
+		w.playCluster(fmt.Sprintf("c%d", i), addressOf(i), hasCruiseControl)
 	}
 	program := testenv.Process(w.start().Process.Pid)
 	measure := func(name string, work func()) {
@@ -104,8 +109,11 @@ func useNameServer() {
 }
 
 // playCluster is broker-manager and Kubernetes: a KafkaCluster whose brokers and Cruise Control run.
-func (w *world) playCluster(name string, address netip.Addr) {
+func (w *world) playCluster(name string, address netip.Addr, hasCruiseControl bool) {
 	kc := newCluster(name, 1000)
+	if !hasCruiseControl {
+		kc.Spec.CruiseControl = nil
+	}
 	kc.Spec.NodeGroups[0].Roles = []v1beta1.Role{v1beta1.RoleController}
 	kc.Spec.NodeGroups = append(kc.Spec.NodeGroups, v1beta1.NodeGroup{
 		Name: "brokers", Roles: []v1beta1.Role{v1beta1.RoleBroker}, IDs: []int32{0, 1, 2, 3}, Volumes: kc.Spec.NodeGroups[0].Volumes,
@@ -125,7 +133,9 @@ func (w *world) playCluster(name string, address netip.Addr) {
 	}
 	kafka.CreateTopic(w, "t", 200<<20, replicas...)
 	w.playKafka(name, address, kafka)
-	w.playCruiseControl(name, address, kafka)
+	if hasCruiseControl {
+		w.playCruiseControl(name, address, kafka)
+	}
 }
 
 func (w *world) playKafka(name string, address netip.Addr, kafka *model.Model) {
@@ -197,7 +207,7 @@ func (w *world) readyClusters() (n int, other any) {
 	w.must(w.client.List(w, list))
 	for i := range list.Items {
 		conditions := list.Items[i].Status.Conditions
-		if meta.IsStatusConditionTrue(conditions, v1beta1.ConditionCruiseControlReady) && meta.IsStatusConditionTrue(conditions, v1beta1.ConditionDataPlaced) {
+		if !meta.IsStatusConditionFalse(conditions, v1beta1.ConditionCruiseControlReady) && meta.IsStatusConditionTrue(conditions, v1beta1.ConditionDataPlaced) {
 			n++
 		} else {
 			other = conditions

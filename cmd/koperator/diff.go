@@ -133,7 +133,11 @@ func (d *diff) show(ctx context.Context, key client.ObjectKey, edit *manifest) e
 	if isConfigChanged(stored, kc) {
 		preview.Warnings = append(preview.Warnings, d.overrides(ctx, kc)...)
 	}
-	fmt.Fprint(d.out, previewTree(kc.Name, preview))
+	shown := previewTree(kc.Name, preview)
+	if preview.IsUpgrade {
+		shown.addEach("the upgrade turns on ", newDefaults(kc))
+	}
+	fmt.Fprint(d.out, shown)
 	switch {
 	case len(preview.Problems) > 0:
 		return fmt.Errorf("broker-manager would not accept the spec of %s", key)

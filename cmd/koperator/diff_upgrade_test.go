@@ -13,7 +13,8 @@ import (
 func TestUpgradeWarnings(t *testing.T) {
 	const (
 		old       = `{version: 4.3.1}`
-		delayed   = `{version: 4.4.0, metadataVersionDelay: 168h}`
+		delayed   = `{version: 4.4.0}`
+		undelayed = `{version: 4.4.0, metadataVersionDelay: 0s}`
 		pinned    = `{version: 4.4.0, metadataVersion: "4.3"}`
 		adopted   = `{version: 4.4.0, adoption: {}}`
 		immediate = "metadata.version rises to Kafka 4.4 as soon as all nodes run it; after that, you cannot go back to 4.3"
@@ -27,18 +28,18 @@ func TestUpgradeWarnings(t *testing.T) {
 		return kc
 	}
 	for name, c := range map[string]struct{ before, after, want string }{
-		"an upgrade":                    {old, `{version: 4.4.0}`, immediate},
+		"an upgrade without a delay":    {old, undelayed, immediate},
 		"an upgrade with a delay":       {old, delayed, inAWeek},
 		"an upgrade with a pin":         {old, pinned, ""},
 		"a patch release":               {old, `{version: 4.3.2}`, ""},
 		"an unknown release":            {old, `{version: 9.0.0}`, ""},
-		"the delay is removed":          {delayed, `{version: 4.4.0}`, immediate},
+		"the delay is removed":          {delayed, undelayed, immediate},
 		"a pin overrides the delay":     {delayed, `{version: 4.4.0, metadataVersionDelay: 168h, metadataVersion: "4.4"}`, immediate},
-		"the pin is removed":            {pinned, `{version: 4.4.0}`, immediate},
+		"the pin is removed":            {pinned, delayed, inAWeek},
 		"another edit during the delay": {delayed, `{version: 4.4.0, metadataVersionDelay: 168h, paused: true}`, ""},
 		"going back":                    {delayed, old, ""},
 		"an adoption can be reverted":   {`{version: 4.3.1, adoption: {}}`, adopted, ""},
-		"an adoption is finalized":      {adopted, `{version: 4.4.0, adoption: {finalized: true}}`, immediate},
+		"an adoption is finalized":      {adopted, `{version: 4.4.0, adoption: {finalized: true}}`, inAWeek},
 	} {
 		if got := strings.Join(upgradeWarnings(clusterOf(c.before), clusterOf(c.after)), "\n"); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
@@ -64,4 +65,13 @@ spec:
 func TestDiffWarnsOfAReleaseThatLosesData(t *testing.T) {
 	w := newOnCall(t, "{version: 4.3.1, tieredStorage: {className: com.example.Storage}}")
 	w.types("diff orders", "", `warning: Kafka 4.3.1 can delete tiered records .*: set spec.version to 4.3.2`)
+}
+
+func TestUpgradeNamesOnlyTheDefaultsThatItTurnsOn(t *testing.T) {
+	kc := &v1beta1.KafkaCluster{}
+	kc.Spec.DiskBrake, kc.Spec.RackAwareness = &v1beta1.DiskBrake{}, &v1beta1.RackAwareness{Enabled: new(false)}
+	got := strings.Join(newDefaults(kc), "\n")
+	if !strings.Contains(got, "set rebalancing: {enabled: false}") || strings.Contains(got, "brake") || strings.Contains(got, "rack") {
+		t.Errorf("got %s", got)
+	}
 }

@@ -45,9 +45,6 @@ type rebalance struct {
 
 // run deletes an operation that was never approved, so that nothing is left waiting.
 func (r *rebalance) run(ctx context.Context, again rounds) error {
-	if cluster.Engine(r.kc) == "" {
-		return fmt.Errorf("rebalancing is not enabled for %s: add \"rebalancing: {}\" to its spec, which restarts nothing", r.kc.Name)
-	}
 	op := &v1beta1.CruiseControlOperation{
 		ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, GenerateName: r.kc.Name + "-rebalance-"},
 		Spec: v1beta1.CruiseControlOperationSpec{

@@ -14,7 +14,6 @@ import (
 
 func TestRebalance(t *testing.T) {
 	w := newOnCall(t, "{}")
-	w.types("rebalance orders", "", `Error: .*add "rebalancing: {}"`)
 	w.edit("{rebalancing: {replicationThrottle: 5Mi}}")
 	admin := w.as("admin", "system:masters") // the world's own client would not notice its writes
 	operations := func() []v1beta1.CruiseControlOperation {

@@ -15,6 +15,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/advice"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/compare"
 )
 
 // service is one run of stop or start.
@@ -65,6 +66,9 @@ func (s *service) stop(ctx context.Context, again rounds) error {
 	if d := s.request.Duration; d != nil && d.Duration < time.Minute {
 		return errors.New("--for must be at least 1m")
 	}
+	if err := checkMajority(s.kc, ids); err != nil {
+		return err
+	}
 	s.request.Nodes, s.request.Rack = ids, s.rack
 	if !s.isRequested() {
 		if err := s.requestStop(ctx); err != nil {
@@ -72,6 +76,16 @@ func (s *service) stop(ctx context.Context, again rounds) error {
 		}
 	}
 	return s.follow(ctx, again, ids, progressOfStop, "the stop still applies: to withdraw it, run "+advice.StartCommand(s.kc, ids...))
+}
+
+// checkMajority refuses a stop that would wait even if all other controllers ran.
+func checkMajority(kc *v1beta1.KafkaCluster, ids []int32) error {
+	controllers := cluster.Controllers(kc)
+	left := compare.Without(controllers, ids)
+	if 2*len(left) > len(controllers) {
+		return nil
+	}
+	return fmt.Errorf("only %d of %d controllers would be left, which is not a majority: stop fewer, or set spec.stopped to true to stop the whole cluster", len(left), len(controllers))
 }
 
 // nodes are those that were named, and those of the rack.

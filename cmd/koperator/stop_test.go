@@ -41,8 +41,10 @@ func TestStopAndStart(t *testing.T) {
 		}
 	})
 	w.types("stop orders --rack A", "", `Error: no broker is in the rack "A", only in a, b`)
-	w.types("stop orders --rack a", "n\n", "stop nodes 100, 101 of orders.*1 of 3 brokers.*Error: not approved")
-	w.types("stop orders 100 101", "n\n", "1 of 3 controllers stay in service.*could not check the partitions and the quorum: .*Error: not approved")
+	w.types("stop orders 100 101", "", "Error: only 1 of 3 controllers would be left")
+	w.edit("{nodeGroups: [{name: all, roles: [controller, broker], ids: [100, 101, 102, 103, 104], volumes: [{name: a, size: 1Gi}]}]}")
+	w.types("stop orders --rack a", "n\n", "stop nodes 100, 101 of orders.*3 of 5 brokers.*Error: not approved")
+	w.types("stop orders 100 101", "n\n", "3 of 5 controllers stay in service.*could not check the partitions and the quorum: .*Error: not approved")
 	w.requireStops("")
 	w.types("stop orders --rack a --wait=false", "y\n", "to undo it, run kubectl koperator start orders 100 101 -n ")
 	w.types("stop orders --rack a --wait=false", "", "^$")

@@ -139,7 +139,9 @@ func (u *unset) deleteQuotas(ctx context.Context) error {
 		}
 		return name
 	}
-	if err := u.admin.DeleteClientQuotas(ctx, orDefault(u.user, kafka.DefaultUser), orDefault(u.clientID, kafka.DefaultClientID), u.keys); err != nil {
+	change := kafka.ClientQuotaChange{User: orDefault(u.user, kafka.DefaultUser), ClientID: orDefault(u.clientID, kafka.DefaultClientID)}
+	change.Remove = u.keys
+	if err := u.admin.AlterClientQuotas(ctx, change); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintf(u.out, "user %q now has no %s for client ID %q\n", u.user, strings.Join(u.keys, ", "), u.clientID)

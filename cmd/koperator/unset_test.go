@@ -68,8 +68,8 @@ func TestUnsetDoesWhatMessagesAdvise(t *testing.T) {
 		advice.UnsetCommand(kc, nil, "num.io.threads"):                                                      "",
 		advice.UnsetLoggersCommand(kc, []int32{101}, "root", "kafka.network.RequestChannel$"):               "SetLogLevels 101 kafka.network.RequestChannel$=ERROR root=INFO",
 		advice.UnsetTopicCommand(kc, []string{"-clicks", "views"}, "leader.replication.throttled.replicas"): "AlterTopicConfigs -clicks: -leader.replication.throttled.replicas; AlterTopicConfigs views: -leader.replication.throttled.replicas",
-		advice.UnsetQuotaCommand(kc, "CN=app, O=it's", "$(id) `x`", kafka.ProducerByteRate):                 `DeleteClientQuotas "CN=app, O=it's" "$(id) ` + "`x`" + `" producer_byte_rate`,
-		advice.UnsetQuotaCommand(kc, kafka.DefaultUser, kafka.DefaultClientID, "request_share"):             `DeleteClientQuotas "" "" request_share`,
+		advice.UnsetQuotaCommand(kc, "CN=app, O=it's", "$(id) `x`", kafka.ProducerByteRate):                 `AlterClientQuotas "CN=app, O=it's" "$(id) ` + "`x`" + `" map[] without producer_byte_rate`,
+		advice.UnsetQuotaCommand(kc, kafka.DefaultUser, kafka.DefaultClientID, "request_share"):             `AlterClientQuotas "" "" map[] without request_share`,
 	} {
 		k := kafkafake.New()
 		k.AddBrokers(100, 101)

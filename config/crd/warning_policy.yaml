@@ -102,11 +102,6 @@ spec:
       variables.listeners.all(l, !l.?tls.?clientCAs.hasValue() || l.tls.?enabled.orValue(true) && l.?authentication.?type.orValue('TLS') == 'TLS')
     message: "tls.clientCAs has no effect on a listener without client certificates: remove it, or use authentication type TLS"
   - expression: >-
-      has(object.spec.rebalancing) || has(object.spec.cruiseControl) ||
-      !object.spec.?alerts.?downScale.hasValue() && !object.spec.?alerts.?rebalance.hasValue()
-    message: "spec.alerts cannot remove brokers or rebalance without an engine: add spec.rebalancing"
-  - expression: >-
-      !has(object.spec.rebalancing) && !has(object.spec.cruiseControl) ||
       variables.configs.all(c, !('leader.replication.throttled.rate' in c) && !('follower.replication.throttled.rate' in c))
     message: "a replication.throttled.rate in config blocks every operation that has a replicationThrottle: remove it, and set only replicationThrottle"
   - expression: >-

@@ -5,7 +5,6 @@ metadata:
   name: aks
 spec:
   version: 4.4.0
-  metadataVersionDelay: 168h
   nodeGroups:
   - name: controllers
     roles: [controller]
@@ -36,9 +35,6 @@ spec:
       service:
         annotations:
           service.beta.kubernetes.io/azure-load-balancer-internal: "true"   # public otherwise
-  rackAwareness: {}
-  rebalancing: {}
-  diskBrake: {}
 ---
 apiVersion: storage.k8s.io/v1
 kind: StorageClass

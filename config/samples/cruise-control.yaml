@@ -24,7 +24,6 @@ spec:
       limits: {memory: 8Gi}
   listeners:
   - {name: internal, port: 9093}
-  rackAwareness: {}
 
   cruiseControl:
     # There is no official image. docs/cruise-control.md shows how to build one, or use Strimzi's.
@@ -68,4 +67,3 @@ spec:
     # Other Cruise Control properties.
     config:
       min.valid.partition.ratio: 0.9
-  diskBrake: {}

@@ -10,4 +10,3 @@ spec:
   authorization: {allowAll: true}
   config: {auto.create.topics.enable: true}
   volumeDeletionPolicy: Delete # deleting the KafkaCluster deletes the data
-  diskBrake: {}

@@ -33,6 +33,3 @@ spec:
     volumes: [{name: b, size: 200Gi}]
   listeners:
   - {name: internal, port: 9093}
-  # Moves data when you add or remove brokers and volumes.
-  rebalancing: {}
-  diskBrake: {}

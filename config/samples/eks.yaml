@@ -5,7 +5,6 @@ metadata:
   name: eks
 spec:
   version: 4.4.0
-  metadataVersionDelay: 168h
   nodeGroups:
   - name: controllers
     roles: [controller]
@@ -46,9 +45,6 @@ spec:
           service.beta.kubernetes.io/aws-load-balancer-attributes: load_balancing.cross_zone.enabled=true
   envoy:
     drain: {deregistrationSeconds: 300}   # an NLB takes minutes to register a target
-  rackAwareness: {}
-  rebalancing: {}
-  diskBrake: {}
 ---
 apiVersion: storage.k8s.io/v1
 kind: StorageClass

@@ -26,5 +26,3 @@ spec:
   - name: ports
     port: 9095
     external: {mode: PortPerBroker, brokerPorts: {first: 9200}}
-  rackAwareness: {}
-  diskBrake: {}

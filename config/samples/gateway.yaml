@@ -23,5 +23,3 @@ spec:
       domain: orders.example.com
       port: 443
       gateway: {name: shared, namespace: infra}
-  rackAwareness: {}
-  diskBrake: {}

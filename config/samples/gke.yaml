@@ -5,7 +5,6 @@ metadata:
   name: gke
 spec:
   version: 4.4.0
-  metadataVersionDelay: 168h
   nodeGroups:
   - name: controllers
     roles: [controller]
@@ -36,6 +35,3 @@ spec:
       service:
         annotations:
           networking.gke.io/load-balancer-type: Internal   # public otherwise
-  rackAwareness: {}
-  rebalancing: {}
-  diskBrake: {}

@@ -5,7 +5,6 @@ metadata:
   name: hundred
 spec:
   version: 4.4.0
-  metadataVersionDelay: 168h
   nodeGroups:
   - name: controllers
     roles: [controller]
@@ -45,6 +44,3 @@ spec:
   - {name: internal, port: 9093}
   # The worker node label that holds the rack name. Kafka spreads each partition's replicas across racks.
   rackAwareness: {nodeLabel: example.com/rack}
-  # Moves data when you add or remove brokers and volumes.
-  rebalancing: {}
-  diskBrake: {}

@@ -27,6 +27,3 @@ spec:
     options: [-XX:+UseSerialGC, -XX:TieredStopAtLevel=1]
   listeners:
   - {name: internal, port: 9093}
-  rackAwareness: {}
-  # Moves data when you add or remove brokers and volumes.
-  rebalancing: {}

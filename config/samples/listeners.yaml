@@ -30,4 +30,3 @@ spec:
   # Super users bypass ACLs. All other clients are denied anything that no ACL allows.
   authorization:
     superUsers: [User:shop.admin]
-  diskBrake: {}

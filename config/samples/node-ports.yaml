@@ -30,5 +30,3 @@ spec:
           - {port: 9200, nodePort: 30020}
           - {port: 9201, nodePort: 30021}
           - {port: 9202, nodePort: 30022}
-  rackAwareness: {}
-  diskBrake: {}

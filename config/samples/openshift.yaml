@@ -6,7 +6,6 @@ metadata:
   name: openshift
 spec:
   version: 4.4.0
-  metadataVersionDelay: 168h
   nodeGroups:
   - name: controllers
     roles: [controller]
@@ -30,5 +29,3 @@ spec:
       domain: kafka.apps.example.com
       port: 443   # the router's port, which brokers advertise
       service: {type: ClusterIP}
-  rebalancing: {}
-  diskBrake: {}

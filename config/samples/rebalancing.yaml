@@ -23,9 +23,8 @@ spec:
       limits: {memory: 8Gi}
   listeners:
   - {name: internal, port: 9093}
-  rackAwareness: {}
 
-  # All settings are optional: `rebalancing: {}` is enough.
+  # Rebalancing is on by default, and all its settings are optional.
   rebalancing:
     # Bytes per second for each broker, to leave bandwidth for clients.
     replicationThrottle: 100Mi
@@ -40,4 +39,3 @@ spec:
       onGoalViolation:
         windows: [{schedule: "0 1 * * *", duration: 4h, timeZone: Europe/Budapest}]
         cooldown: 12h
-  diskBrake: {}

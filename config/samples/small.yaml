@@ -15,8 +15,5 @@ spec:
       limits: {memory: 1Gi}
   listeners:
   - {name: internal, port: 9093}
-  # Moves data when you add or remove brokers and volumes.
-  rebalancing: {}
   # Deletes the data when the KafkaCluster is deleted. Do not use this in production.
   volumeDeletionPolicy: Delete
-  diskBrake: {}

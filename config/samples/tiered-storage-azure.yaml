@@ -23,8 +23,6 @@ spec:
       limits: {memory: 8Gi}
   listeners:
   - {name: internal, port: 9093}
-  rackAwareness: {}
-  rebalancing: {}
 
   plugins:
   - name: aiven
@@ -46,4 +44,3 @@ spec:
     secretName: azure
     secretConfig:
       storage.azure.account.key: key
-  diskBrake: {}

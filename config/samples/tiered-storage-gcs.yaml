@@ -23,8 +23,6 @@ spec:
       limits: {memory: 8Gi}
   listeners:
   - {name: internal, port: 9093}
-  rackAwareness: {}
-  rebalancing: {}
 
   plugins:
   - name: aiven
@@ -47,4 +45,3 @@ spec:
     secretName: gcs
     secretConfig:
       storage.gcs.credentials.json: key.json
-  diskBrake: {}

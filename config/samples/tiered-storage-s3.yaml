@@ -23,8 +23,6 @@ spec:
       limits: {memory: 8Gi}
   listeners:
   - {name: internal, port: 9093}
-  rackAwareness: {}
-  rebalancing: {}
 
   plugins:
   - name: aiven
@@ -49,4 +47,3 @@ spec:
     secretConfig:
       storage.aws.access.key.id: id
       storage.aws.secret.access.key: key
-  diskBrake: {}

@@ -21,7 +21,11 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 )
 
-const interval = 30 * time.Second
+const (
+	interval = 30 * time.Second
+	// surveyEvery is for the ages of unread records in a cluster without spec.consumerLag, where they serve only warnings.
+	surveyEvery = 2 * time.Minute
+)
 
 // Reconciler measures each cluster at intervals, so that a scrape never waits for Kafka. It is a prometheus.Collector.
 type Reconciler struct {
@@ -44,6 +48,18 @@ type measurement struct {
 	details    []gauge
 	// topics keep their probes for the next measurement.
 	topics map[string]*lag.Topic
+	// surveyed is when details were read, and warning names a group whose unread records are about to expire.
+	surveyed time.Time
+	warning  string
+}
+
+// Warning is for the status of a cluster. It is empty unless unread records are about to expire.
+func (r *Reconciler) Warning(name client.ObjectKey) string { return r.last(name).warning }
+
+func (r *Reconciler) last(name client.ObjectKey) measurement {
+	stored, _ := r.measurements.Load(name)
+	m, _ := stored.(measurement)
+	return m
 }
 
 // Controller starts to measure when a cluster appears, and stops when it is gone.
@@ -62,6 +78,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, nil
 	}
 	var measured measurement
+	if !cluster.MeasuresLag(kc) {
+		r.measurements.Delete(request.NamespacedName)
+		return ctrl.Result{RequeueAfter: interval}, nil
+	}
 	if !kc.Spec.Stopped && !cluster.IsStoppedByRestore(kc) {
 		measured = r.measure(ctx, kc, r.Clients.Present(request.String()))
 	}
@@ -76,11 +96,13 @@ func (r *Reconciler) measure(ctx context.Context, kc *v1beta1.KafkaCluster, admi
 	all, err := admin.Lags(ctx)
 	reconcile.LogOutcome(ctx, "measuring consumer lag", err)
 	kept := largest(all, r.MaxSeries)
-	m := measurement{lags: kept, omitted: len(all) - len(kept), isComplete: err == nil}
-	if kc.Spec.ConsumerLag != nil {
-		more := r.measureDetails(ctx, kc, admin)
-		m.details, m.topics, m.isComplete = more.details, more.topics, m.isComplete && more.isComplete
+	m := r.last(client.ObjectKeyFromObject(kc))
+	if kc.Spec.ConsumerLag != nil || r.now().Sub(m.surveyed).Abs() >= surveyEvery {
+		m = r.measureDetails(ctx, kc, admin, kept)
+	} else {
+		m.isComplete = true
 	}
+	m.lags, m.omitted, m.isComplete = kept, len(all)-len(kept), m.isComplete && err == nil
 	return m
 }
 

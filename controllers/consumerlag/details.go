@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -51,7 +51,7 @@ func newGauges(kc *v1beta1.KafkaCluster) *gauges {
 		exporter: []label{{"namespace", kc.Namespace}, {"kafka_cr", kc.Name}},
 		pairs:    map[label]*dto.LabelPair{},
 	}
-	for name, value := range kc.Spec.ConsumerLag.Labels {
+	for name, value := range ptr.Deref(kc.Spec.ConsumerLag, v1beta1.ConsumerLag{}).Labels {
 		g.exporter = append(g.exporter, label{name, string(value)})
 	}
 	return g
@@ -74,7 +74,7 @@ func (g *gauges) add(metric lag.Metric, value float64, common []label, more ...l
 }
 
 func (g *gauges) addSeries(s lag.Series) {
-	if strings.HasPrefix(string(s.Metric), "koperator_") {
+	if s.Metric.IsOwn() {
 		g.add(s.Metric, s.Value, g.own, label{"group", s.Group}, label{"topic", s.Topic})
 		return
 	}
@@ -85,24 +85,41 @@ func (g *gauges) addSeries(s lag.Series) {
 	g.add(s.Metric, s.Value, g.exporter, label{"consumergroup", s.Group}, label{"topic", s.Topic}, partition)
 }
 
-// measureDetails returns the series of spec.consumerLag, and whether Kafka has answered for all of them.
-func (r *Reconciler) measureDetails(ctx context.Context, kc *v1beta1.KafkaCluster, admin kafka.Admin) measurement {
-	chosen, err := lag.Select(kc.Spec.ConsumerLag)
-	if err != nil { // the status has a warning
-		return measurement{}
+// measureDetails returns the series of spec.consumerLag, and whether Kafka has answered for all of them. Without that section, it looks
+// only at the groups and topics that lag, and returns only Koperator's own series.
+func (r *Reconciler) measureDetails(ctx context.Context, kc *v1beta1.KafkaCluster, admin kafka.Admin, lags []kafka.Lag) measurement {
+	chosen := lag.SelectLagging(lags)
+	if kc.Spec.ConsumerLag != nil {
+		var err error
+		if chosen, err = lag.Select(kc.Spec.ConsumerLag); err != nil { // the status has a warning
+			return measurement{}
+		}
+	}
+	if chosen.IsEmpty() {
+		return measurement{isComplete: true}
 	}
 	ctx, cancel := context.WithTimeout(ctx, interval)
 	defer cancel()
 	s := &survey{admin: admin, Facts: lag.Facts{Now: r.now()}}
-	if last, exists := r.measurements.Load(client.ObjectKeyFromObject(kc)); exists {
-		s.previous.Topics = last.(measurement).topics
-	}
+	s.previous.Topics = r.last(client.ObjectKeyFromObject(kc)).topics
 	s.read(ctx, chosen)
 	reconcile.LogOutcome(ctx, "measuring consumer lag per partition", s.err)
 	if s.Topics == nil {
 		return measurement{}
 	}
+	return measurement{details: s.gauges(kc), topics: s.Topics, isComplete: s.err == nil, surveyed: s.Now, warning: s.Warning()}
+}
+
+func (s *survey) gauges(kc *v1beta1.KafkaCluster) []gauge {
 	g := newGauges(kc)
+	if kc.Spec.ConsumerLag == nil {
+		s.ExportTotals(func(series lag.Series) {
+			if series.Metric.IsOwn() {
+				g.addSeries(series)
+			}
+		})
+		return g.all
+	}
 	g.add(brokers, float64(len(s.brokers)), g.exporter)
 	for _, id := range s.brokers {
 		address := cluster.Address{Host: cluster.NodeHost(kc, id), Port: cluster.ReplicationPort}
@@ -110,7 +127,7 @@ func (r *Reconciler) measureDetails(ctx context.Context, kc *v1beta1.KafkaCluste
 	}
 	overLimit := s.Export(int(cmp.Or(kc.Spec.ConsumerLag.MaxSeries, defaultMaxSeries)), g.addSeries)
 	g.add(omitted, float64(overLimit), g.own)
-	return measurement{details: g.all, topics: s.Topics, isComplete: s.err == nil}
+	return g.all
 }
 
 // Details collects the series of spec.consumerLag. It describes none, because their labels differ by cluster.

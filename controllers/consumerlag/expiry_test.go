@@ -4,10 +4,12 @@ import (
 	"context"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	clocktesting "k8s.io/utils/clock/testing"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
@@ -133,4 +135,19 @@ func TestUncommittedPartitionsAreMinusOne(t *testing.T) {
 		"kafka_consumergroup_current_offset{consumergroup=g,…,partition=1,topic=a}": -1,
 		"kafka_consumergroup_lag_sum{consumergroup=g,…,topic=a}":                    3,
 	})
+}
+
+func TestExpiryIsReportedByDefault(t *testing.T) {
+	m := withLog(t, steady(100, time.Second, 50*time.Hour), 10)
+	m.kc.Spec.ConsumerLag = nil
+	m.Edit(func(s *kafkafake.State) { s.Lags = []kafka.Lag{{Group: "g", Topic: "a", Records: 90}} })
+	warning := func() string { return m.reconciler.Warning(client.ObjectKeyFromObject(m.kc)) }
+	m.expect(map[string]float64{usedSeries: 50.0 / 72, "kafka_consumergroup_lag_sum{consumergroup=g,…,topic=a}": absent})
+	if warning() != "" {
+		t.Errorf("too early: %s", warning())
+	}
+	m.wait(6 * time.Hour)
+	if m.measure(); !strings.Contains(warning(), `group "g" has not read records of topic a`) {
+		t.Errorf("the warning is %q", warning())
+	}
 }

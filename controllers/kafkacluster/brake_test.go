@@ -28,7 +28,6 @@ func TestDiskBrakeIgnoresCatchUp(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.StartWithTopic(1, 100, 101)
-	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.DiskBrake = &v1beta1.DiskBrake{} })
 	w.Must(w.Kafka.AlterQuotas(w, brake.Changes(nil, 512<<10, false)))
 	for _, fetched := range []int64{860, 880, 900, 920} {
 		w.Kafka.Edit(func(s *kafkafake.State) {
@@ -65,7 +64,6 @@ func TestDiskBrake(t *testing.T) {
 			t.Fatalf("quotas %v, status %+v, metric %v: want %d", quotas, status, metric, want)
 		}
 	}
-	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.DiskBrake = &v1beta1.DiskBrake{} })
 	look(220, 0)
 	look(160, 0)
 	look(100, 2<<20)
@@ -80,7 +78,7 @@ func TestDiskBrake(t *testing.T) {
 	look(60, 1<<20)
 
 	w.RestartManager()
-	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.DiskBrake = nil })
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.DiskBrake = &v1beta1.DiskBrake{Enabled: new(false)} })
 	look(50, 0)
 	if told := w.Told("ProducersReleased"); len(told) != 1 {
 		t.Errorf("Events say %q", told)
@@ -92,7 +90,6 @@ func TestDiskBrakeHoldsWhileItsBrokerIsDown(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.Started()
-	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.DiskBrake = &v1beta1.DiskBrake{} })
 	w.Must(w.Kafka.AlterQuotas(w, brake.Changes(nil, 1<<20, false)))
 	w.CrashLoop(w.Pod("orders-101"))
 	w.Kafka.Stop(101)
@@ -103,5 +100,39 @@ func TestDiskBrakeHoldsWhileItsBrokerIsDown(t *testing.T) {
 			t.Errorf("after %d minutes, the rate is %d, want %d", 6*i, got, want)
 		}
 		w.Clock.Step(6 * time.Minute)
+	}
+}
+
+func TestFloodIsStoppedBetweenSteps(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.StartWithTopic(1, 101)
+	fill := func(usedMiB int64) (denials []kafka.ACL) {
+		t.Helper()
+		w.Kafka.Edit(func(s *kafkafake.State) { s.LogDirs[101] = volumeWithPayments(usedMiB, 1000-usedMiB) })
+		w.Clock.Step(w.Pass("orders").RequeueAfter)
+		w.Pass("orders")
+		users, err := w.Kafka.Users(w, brake.Everyone)
+		w.Must(err)
+		return users[brake.Everyone].ACLs
+	}
+	w.Clock.Step(brake.FarthestLook)
+	used := int64(0)
+	for begin := w.Clock.Now(); len(fill(used)) == 0; used = int64(20 * w.Clock.Since(begin).Seconds()) {
+		if used > 950 {
+			t.Fatalf("20 MiB/s have filled the volume to %d MiB", used)
+		}
+	}
+	if said := w.Cluster("orders").Status.Summary.Message; !strings.Contains(said, "Kafka refuses writes to payments") || len(w.Told("ProducersStopped")) != 1 {
+		t.Errorf("the status says %q, and Events say %q", said, w.Told("ProducersStopped"))
+	}
+	w.RestartManager()
+	w.DropStatus("orders")
+	if len(fill(used)) == 0 {
+		t.Error("a new broker-manager has released the topic")
+	}
+	w.Clock.Step(brake.Step)
+	if denials := fill(500); len(denials) > 0 {
+		t.Errorf("with room again, Kafka has %v", denials)
 	}
 }

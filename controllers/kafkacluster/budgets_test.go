@@ -62,21 +62,6 @@ func TestBudgetsCanBeDisabled(t *testing.T) {
 	}
 }
 
-func TestRemovingReplicasClosesTheBudget(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	kc := w.Orders()
-	kc.Spec.Rollout = &v1beta1.Rollout{UnprotectedPartitions: v1beta1.UnprotectedBlock}
-	w.Start(kc)
-	w.Kafka.AddTopic("clicks", 2, []int32{100, 101, 102})
-	w.DesireReplicas("clicks", 2)
-	replicas, first := w.ReplicasAfterPass(), w.MinAvailable("orders-brokers")
-	w.Pass("orders")
-	if next := w.MinAvailable("orders-brokers"); first != next {
-		t.Errorf("with replicas %v, minAvailable is %d, and %d only a pass later", replicas, first, next)
-	}
-}
-
 func TestCombinedNodeOnACordonedWorkerIsExempt(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -66,6 +66,8 @@ type Reconciler struct {
 	Contacts func(types.NamespacedName) map[int32]kafka.Contact
 	// SlowBrokers returns the symptom of each slow broker of a cluster. It is optional.
 	SlowBrokers func(types.NamespacedName) map[int32]string
+	// LagWarning says whose unread records are about to expire. It is optional.
+	LagWarning func(types.NamespacedName) string
 
 	noticeLoss       reconcile.Trigger
 	upgradeTurn      rollout.Turn
@@ -79,6 +81,7 @@ var repairSteps = []reconcile.Step[*repair]{
 	{Name: "reading PersistentVolumes", Run: (*repair).readPersistentVolumes},
 	{Name: "looking for the data of an earlier cluster", Run: (*repair).inheritOrigin},
 	{Name: "recording the first start", Run: (*repair).recordOrigin},
+	{Name: "allowing automatic moves", Run: (*repair).allowMoves},
 	{Name: "recording the retention", Run: (*repair).recordRetention},
 	{Name: "restoring disruption budgets", Run: (*repair).restoreBudgets},
 	{Name: "applying services and policies", Run: (*repair).applyNetwork},
@@ -121,7 +124,6 @@ var changeSteps = []reconcile.Step[*change]{
 	{Name: "removing nodes", Run: waiting((*change).removeNodes)},
 	{Name: "adjusting internal topics", Run: (*change).adjustInternalTopics},
 	{Name: "following the number of brokers", Run: (*change).followGrowth},
-	{Name: "changing replication factors", Run: waiting((*change).changeReplication)},
 	{Name: "rebuilding nodes", Run: waiting((*change).rebuildNodes)},
 	{Name: "restarting nodes", Run: waiting((*change).restartNodes)},
 	{Name: "upgrading metadata.version", Run: waiting((*change).upgradeMetadata)},

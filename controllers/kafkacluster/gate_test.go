@@ -225,19 +225,6 @@ var disruptions = map[string]disruption{
 		stoppedBy: []interference{specPaused, podDeleted, otherReplicaCrashes},
 		despite:   []interference{leaseHeld, voterRemovedFirst},
 	},
-	"ReplicaRemoval": {
-		prepare: func(w *world) {
-			w.StartWithTopic(1, 100, 101, 102)
-			w.DesireReplicas("payments", 1)
-		},
-		happened: sends("Reassign"),
-		stoppedBy: []interference{
-			specPaused, podDeleted, inKafka("it stops answering", func(w *world) { w.Kafka.SetDown(true) }), leaseTaken, voterRemovedFirst,
-			{name: "spec: the KafkaTopic is deleted", when: beforeAskingAgain, happen: func(w *world) {
-				w.Must(w.Client.Delete(w, testenv.Get(w.World, "payments", &v1beta1.KafkaTopic{})))
-			}},
-		},
-	},
 }
 
 var (

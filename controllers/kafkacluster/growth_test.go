@@ -63,12 +63,13 @@ func (w *world) expectDurability(flush, minISR, message string) {
 	}
 }
 
-func (w *world) replicasOf(topic string) []int32 {
-	w.Helper()
-	described, err := w.Kafka.Describe(w)
-	w.Must(err)
-	at := slices.IndexFunc(described.Partitions, func(p kafka.Partition) bool { return p.Topic == topic })
-	return described.Partitions[at].Replicas
+// giveThreeReplicas plays cruisecontrol-manager.
+func (w *world) giveThreeReplicas() {
+	w.Kafka.Edit(func(s *kafkafake.State) {
+		for i := range s.Partitions {
+			s.Partitions[i].Replicas, s.Partitions[i].ISR = []int32{100, 101, 102}, []int32{100, 101, 102}
+		}
+	})
 }
 
 func TestThreeBrokersMeanThreeCopiesAfterOne(t *testing.T) {
@@ -85,11 +86,10 @@ func TestThreeBrokersMeanThreeCopiesAfterOne(t *testing.T) {
 	w.DropStatus("orders")
 	w.RestartManager()
 	w.Kafka.AddBrokers(101, 102)
+	w.Cycles(3)
+	w.giveThreeReplicas()
 	w.Cycles(30)
 	w.expectDurability("", "2", "")
-	if replicas := w.replicasOf(offsetsTopic); len(replicas) != 3 {
-		t.Errorf("%s has the replicas %v", offsetsTopic, replicas)
-	}
 
 	w.Kafka.ResetCalls()
 	w.Pass("orders")
@@ -106,7 +106,7 @@ func TestMinInSyncReplicasWaitsForTopicsWithTwoReplicas(t *testing.T) {
 	w.addBrokers(102)
 	w.expectDurability("", "1", "It becomes 2 once topic clicks has 3 replicas")
 
-	w.DesireReplicas("clicks", 3)
+	w.giveThreeReplicas()
 	w.Cycles(5)
 	w.expectDurability("", "2", "")
 }
@@ -147,12 +147,9 @@ func TestUpgradeOfAGrownClusterChangesNothingUnasked(t *testing.T) {
 	w.Kafka.AddTopic(offsetsTopic, 1, []int32{100})
 	w.forgetReachedFactor()
 	w.Cycles(5)
-	w.expectDurability("", "1", `add "rebalancing: {}"`)
-	if replicas := w.replicasOf(offsetsTopic); len(replicas) != 1 {
-		t.Errorf("%s has the replicas %v", offsetsTopic, replicas)
-	}
+	w.expectDurability("", "1", "Koperator adds the replicas")
 
 	w.Edit("orders", harness.SetConfig(kafka.MinInSyncReplicas, "2"))
 	w.Cycles(3)
-	w.expectDurability("", "2", `add "rebalancing: {}"`)
+	w.expectDurability("", "2", "Koperator adds the replicas")
 }

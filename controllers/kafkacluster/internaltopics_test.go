@@ -13,7 +13,6 @@ import (
 	"koperator.dev/koperator/internal/kafka/kafkafake"
 )
 
-// A cluster that had grown before Koperator first saw it copies nothing until its owner asks.
 func TestInternalTopicsOfAGrownCluster(t *testing.T) {
 	t.Parallel()
 	const offsets, transactions = "__consumer_offsets", "__transaction_state"
@@ -41,11 +40,6 @@ func TestInternalTopicsOfAGrownCluster(t *testing.T) {
 	w.Kafka.AddTopic(offsets, 2, []int32{100})
 	w.Kafka.AddTopic(transactions, 1, []int32{100})
 	w.Must(w.Kafka.AlterTopicConfigs(w, map[string]kafka.ConfigChange{transactions: {Set: map[string]string{kafka.MinInSyncReplicas: "1"}}}))
-	expect(report.ReasonRebalancingOff, `__transaction_state has replication factor 1 instead of 3: add "rebalancing: {}"`, "", "1")
-
-	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-		spec.Rebalancing = &v1beta1.Automation{}
-	})
 	expect(report.ReasonAddingReplicas, "__consumer_offsets has replication factor 1 instead of 3", "1", "1")
 
 	w.Kafka.Edit(func(s *kafkafake.State) {

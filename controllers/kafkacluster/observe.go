@@ -108,7 +108,7 @@ func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster, know
 		in.Window, in.WindowProblems = schedule.WindowsAt(kc.Spec.Rollout.Windows, in.Now)
 	}
 	p.admission = admission.Checker{
-		API: p.api, ExporterImage: r.JMXExporterImage, Registry: r.DefaultRegistry,
+		API: p.api, ExporterImage: r.JMXExporterImage, Registry: r.DefaultRegistry, Workers: in.Workers,
 		Namespace: sync.OnceValues(func() (podtemplate.Namespace, error) { return apply.ReadNamespace(ctx, r.Reader, kc.Namespace) }),
 		Quotas:    sync.OnceValues(func() ([]corev1.ResourceQuota, error) { return admission.ReadQuotas(ctx, r.Reader, kc.Namespace) }),
 	}

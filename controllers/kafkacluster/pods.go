@@ -19,6 +19,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/controllers/internal/scheduling"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/admission"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/nextpod"
@@ -73,6 +74,9 @@ func (s *repair) repairPod(ctx context.Context, n *snapshot.Node, planner *nextp
 
 // maintain updates what a Pod reads while it exists.
 func (s *repair) maintain(ctx context.Context, n *snapshot.Node, logging string) error {
+	if until := scheduling.WaitsForSpread(n.Pod); until.After(s.snap.Now) {
+		s.Again(until.Sub(s.snap.Now))
+	}
 	var failures []error
 	// The start script records that it has formatted an initial voter, but a worker can lose that record together with a local volume.
 	if isVoter := n.Controller && s.snap.Established && n.Running.IsReady; isVoter && n.Pod.Annotations[v1beta1.AnnotationInitialControllers] != "" {

@@ -25,6 +25,8 @@ type Preview struct {
 	Problems, Warnings []string
 	// Risks can restart nodes, but it is not yet known which.
 	Risks []string
+	// IsUpgrade means that v0.8.0 or an earlier version has created a node's Pod.
+	IsUpgrade bool
 }
 
 // NodePreview is what a spec would do to one node.
@@ -53,6 +55,7 @@ func PreviewOf(ctx context.Context, c client.Client, clock clock.PassiveClock, k
 		return Preview{}, err
 	}
 	preview := Preview{Problems: report.Problems(p.snap), Warnings: report.Warnings(p.snap)}
+	preview.IsUpgrade = p.snap.Any(func(n *snapshot.Node) bool { return n.IsOutdated })
 	if p.snap.Any(func(n *snapshot.Node) bool { return n.Controller && (n.Leaving || isNew(n)) }) {
 		preview.Risks = []string{"the controllers change: nodes also restart if they were started with less than half of them"}
 	}

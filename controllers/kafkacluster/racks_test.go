@@ -9,12 +9,10 @@ import (
 // Repair restores and does not change: a broker that loses its Pod gets no rack that waits for a person.
 func TestRackChangeWaitsForItsRestart(t *testing.T) {
 	t.Parallel()
-	for name, awareness := range map[string]*v1beta1.RackAwareness{"another label": {NodeLabel: "example.com/row"}, "no racks": nil} {
+	for name, awareness := range map[string]*v1beta1.RackAwareness{"another label": {NodeLabel: "example.com/row"}, "no racks": {Enabled: new(false)}} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
-			kc := w.Orders()
-			kc.Spec.RackAwareness = &v1beta1.RackAwareness{}
-			w.Start(kc)
+			w.Started()
 			w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 				spec.Rollout, spec.RackAwareness = &v1beta1.Rollout{Policy: v1beta1.RolloutManual}, awareness
 			})

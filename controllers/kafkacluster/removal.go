@@ -88,7 +88,7 @@ func (r nodeRemoval) takeStep(ctx context.Context, step removal.Step) (waits blo
 func (r nodeRemoval) message(step removal.Step) string {
 	message := step.Message
 	if step.Code == removal.CodeReplicas {
-		message = r.memory.replicaCounts.Of(r.node.ID, r.snap.Now.Truncate(whileWaiting).Unix(), func() string { return message }) + engineHint(r.snap.Resource)
+		message = r.memory.replicaCounts.Of(r.node.ID, r.snap.Now.Truncate(whileWaiting).Unix(), func() string { return message })
 	}
 	if r.node.Successor != nil {
 		roles := strings.ReplaceAll(strings.Trim(fmt.Sprint(r.node.Successor), "[]"), " ", " and ")

@@ -9,12 +9,12 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/controllers/internal/scheduling"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/resize"
 	"koperator.dev/koperator/internal/cluster"
@@ -106,10 +106,12 @@ func (s *repair) setRack(ctx context.Context, n *snapshot.Node) error {
 	if !n.Running.AwaitsRack {
 		return nil
 	}
-	label := cmp.Or(desired.RackLabel(n.Pod), ptr.Deref(s.snap.Resource.Spec.RackAwareness, v1beta1.RackAwareness{}).NodeLabel)
-	rack := n.Worker.Labels[label]
-	if rack == "" && label != "" {
-		s.api.NodeEvents(n).Emit(corev1.EventTypeWarning, "NoRack", "Start", "%s starts without a rack: worker node %s has no label %s", n.Title(), n.Worker.Name, label)
+	label, rack := cmp.Or(desired.RackLabel(n.Pod), cluster.RackLabel(s.snap.Resource)), ""
+	if scheduling.HasRack(s.snap.Cluster, n.Pod, label, s.snap.Workers) {
+		rack = n.Worker.Labels[label]
+		if rack == "" {
+			s.api.NodeEvents(n).Emit(corev1.EventTypeWarning, "NoRack", "Start", "%s starts without a rack: worker node %s has no label %s", n.Title(), n.Worker.Name, label)
+		}
 	}
 	annotations := map[string]string{v1beta1.AnnotationNode: n.Worker.Name, v1beta1.AnnotationRack: rack}
 	_, err := s.shared.applier.Apply(ctx, corev1ac.Pod(n.Pod.Name, n.Pod.Namespace).WithUID(n.Pod.UID).WithAnnotations(annotations), n.Pod)

@@ -40,6 +40,9 @@ func (s *change) report(ctx context.Context) error {
 	if slow := s.reconciler.SlowBrokers; slow != nil {
 		results.Slow = slow(client.ObjectKeyFromObject(s.snap.Resource))
 	}
+	if warning := s.reconciler.LagWarning; warning != nil {
+		results.ExpiringRecords = warning(client.ObjectKeyFromObject(s.snap.Resource))
+	}
 	status := report.Status(s.survey(), results)
 	setMetrics(s.snap, status, s.shared.certificates.Authorities(), results.Expiries, tenantSeries(s.memory.config.Namespaces(), status))
 	err := s.AgainAfterConflict(s.memory.status.write(ctx, s.api, s.snap, status))
@@ -75,7 +78,7 @@ func (w *statusWriter) write(ctx context.Context, api *kube.API, c *snapshot.Clu
 	w.rest.After(api.Clock.Since(begin), api.Clock.Now(), whileWorking)
 	before = cmp.Or(w.written, before)
 	w.written = status
-	if before.ObservedGeneration == 0 { // no Event needs to say that a new cluster does not run yet
+	if before.ObservedGeneration <= 0 { // no Event needs to say that a new cluster does not run yet
 		api.Events(nil).LogConditions(nil, status.Conditions)
 		return nil
 	}
@@ -108,6 +111,13 @@ func announce(api *kube.API, nodes []*snapshot.Node, before, after *v1beta1.Kafk
 }
 
 func announceBrake(events reconcile.Events, before, after *v1beta1.KafkaClusterStatus) {
+	stoppedIn := func(s *v1beta1.KafkaClusterStatus) string {
+		return ptr.Deref(s.DiskBrake, v1beta1.DiskBrakeStatus{}).StoppedTopics
+	}
+	if stopped := stoppedIn(after); stopped != "" && stopped != stoppedIn(before) {
+		events.Emit(corev1.EventTypeWarning, "ProducersStopped", "Brake", "%s", after.DiskBrake.Message)
+		return
+	}
 	if before.DiskBrake.Rate() == after.DiskBrake.Rate() && compare.Equal(before.DiskBrake.HeaviestWriters(), after.DiskBrake.HeaviestWriters()) {
 		return
 	}

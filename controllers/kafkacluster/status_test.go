@@ -336,8 +336,6 @@ func TestStatusIsNotWrittenForEachReplicaThatMoves(t *testing.T) {
 	w.Pass("orders")
 	if b := w.BlockedBy("removal of broker 102"); !strings.Contains(b.Message, "(1 left)") {
 		t.Errorf("the count does not follow: %+v", b)
-	} else if !strings.Contains(b.Message, "add `rebalancing: {}` to the spec") {
-		t.Errorf("nothing would move the replicas, and the status does not say how to change that: %+v", b)
 	}
 }
 

@@ -38,7 +38,9 @@ func TestMetadataVersionFollows(t *testing.T) {
 	if changes := w.Kafka.Changes(); slices.ContainsFunc(changes, isUpgrade) {
 		t.Fatalf("metadata.version was raised though it is held back: %v", changes)
 	}
-	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersion = "" })
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
+		spec.MetadataVersion, spec.MetadataVersionDelay = "", &metav1.Duration{}
+	})
 	w.Cycles(2)
 	if changes := w.Kafka.Changes(); !slices.Contains(changes, "UpgradeFeatures(metadata.version=30)") {
 		t.Errorf("metadata.version is not raised: %v, %+v", changes, w.Cluster("orders").Status.BlockedBy)
@@ -66,7 +68,7 @@ func TestFeaturesFollowMetadataVersion(t *testing.T) {
 	expect("4.2", "UpgradeFeatures(metadata.version=29, share.version=1)")
 	w.Kafka.Edit(func(s *kafkafake.State) { s.Features["share.version"] = kafka.Feature{Supported: 1} }) // a user disables it
 	expect("4.2", "")
-	expect("", "UpgradeFeatures(metadata.version=30)")
+	expect("4.3", "UpgradeFeatures(metadata.version=30)")
 }
 
 // Who sets metadataVersion too late would believe that there is a way back.
@@ -85,6 +87,8 @@ func TestMetadataVersionWithoutEffectIsReported(t *testing.T) {
 		}
 	}
 }
+
+func withoutDelay(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersionDelay = &metav1.Duration{} }
 
 func isUpgrade(call string) bool { return strings.HasPrefix(call, "UpgradeFeature") }
 
@@ -149,6 +153,7 @@ func TestUpgradeIsTakenBackDuringAPass(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.Started()
+	w.Edit("orders", withoutDelay)
 	w.Kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.2") })
 	w.AfterFirstLook(func() { w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Version = "4.2.1" }) })
 	_, _ = w.TryPass("orders")
@@ -167,6 +172,7 @@ func TestFormerControllerHoldsMetadataVersion(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.Started()
+	w.Edit("orders", withoutDelay)
 	w.Kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.2") })
 	w.Ask = func(admin kafka.Admin) kafka.Admin { return remembersController{admin} }
 	w.Pass("orders")
@@ -242,9 +248,7 @@ func TestMetadataVersionDelay(t *testing.T) {
 	after := func(wait time.Duration, version, wantRelease, wantMessage string) {
 		t.Helper()
 		w.Clock.Step(wait)
-		w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
-			spec.Version, spec.MetadataVersionDelay = version, &metav1.Duration{Duration: 48 * time.Hour}
-		})
+		w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Version = version })
 		w.Cycles(30)
 		status := w.Cluster("orders").Status
 		if status.MetadataVersion != wantRelease || !strings.Contains(status.Summary.Message, wantMessage) || (status.MetadataVersionRisesAt == nil) != (wantMessage == "") {
@@ -257,6 +261,6 @@ func TestMetadataVersionDelay(t *testing.T) {
 	after(0, "4.4.0", "4.3", wayBack)
 	w.RestartManager()
 	w.DropStatus("orders")
-	after(40*time.Hour, "4.4.1", "4.3", wayBack)
+	after(160*time.Hour, "4.4.1", "4.3", wayBack)
 	after(8*time.Hour, "4.4.1", "4.4", "")
 }

@@ -12,7 +12,6 @@ import (
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/removal"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/storage"
-	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -62,11 +61,7 @@ func (s *change) removeVolumesOf(ctx context.Context, n *snapshot.Node, dirs []k
 			waits.Add(n, blocked.RemoveVolume, nodestate.ReasonPaused, fmt.Sprintf("volume %s stays while %s", v.Name, n.Paused))
 			continue
 		}
-		facts := storage.FactsOf(s.snap, n, v, dirs, s.dynamic.CanCordon(n))
-		step := storage.Next(facts)
-		if step.Code == storage.CodeReplicas && facts.Replicas > 0 {
-			step.Message += engineHint(s.snap.Resource)
-		}
+		step := storage.Next(storage.FactsOf(s.snap, n, v, dirs, s.dynamic.CanCordon(n)))
 		if step.Message != "" {
 			waits.Add(n, blocked.RemoveVolume, step.Code, step.Message)
 		}
@@ -89,12 +84,4 @@ func (s *change) whyNotDrained(n *snapshot.Node, dirs []kafka.LogDir) blocked.Li
 		}
 	}
 	return nil
-}
-
-// engineHint tells the user how to have replicas moved, if nothing would move them.
-func engineHint(kc *v1beta1.KafkaCluster) string {
-	if cluster.Engine(kc) != "" {
-		return ""
-	}
-	return "; to have Koperator move them, add `rebalancing: {}` to the spec"
 }

@@ -63,7 +63,7 @@ func itsCluster(_ context.Context, old, obj client.Object) []ctrl.Request {
 
 // restoreMatters ignores changes of the status, except its deletion.
 func restoreMatters(old, obj client.Object) bool {
-	return reconcile.SpecChanged(old, obj) || obj.(*v1beta1.KafkaRestore).Status.ObservedGeneration == 0
+	return reconcile.SpecChanged(old, obj) || obj.(*v1beta1.KafkaRestore).Status.ObservedGeneration <= 0
 }
 
 // The Pods are not cached, so passes poll while a restore is unfinished. They slow down while it stays in one stage.

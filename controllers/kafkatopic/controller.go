@@ -17,9 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/replication"
 	"koperator.dev/koperator/controllers/internal/tenants"
-	"koperator.dev/koperator/internal/compare"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/tenancy"
@@ -64,7 +62,7 @@ func topicMatters(old, obj client.Object) bool {
 	before, after := &old.(*v1beta1.KafkaTopic).Status, &obj.(*v1beta1.KafkaTopic).Status
 	isRevised := before.ObservedGeneration == after.ObservedGeneration && (before.Partitions != after.Partitions || len(before.Conditions) != len(after.Conditions) ||
 		meta.IsStatusConditionTrue(before.Conditions, v1beta1.ConditionReady) && !meta.IsStatusConditionTrue(after.Conditions, v1beta1.ConditionReady))
-	return isRevised || before.ObservedGeneration != 0 && after.ObservedGeneration == 0
+	return isRevised || before.ObservedGeneration > 0 && after.ObservedGeneration <= 0
 }
 
 // clusterMatters ignores what topics do not depend on.
@@ -73,7 +71,7 @@ func clusterMatters(old, obj client.Object) bool {
 		return true
 	}
 	before, after := old.(*v1beta1.KafkaCluster), obj.(*v1beta1.KafkaCluster)
-	waitsDiffer := !compare.Equal(replication.Reported(before), replication.Reported(after)) || !slices.Equal(stoppedBrokers(before), stoppedBrokers(after))
+	waitsDiffer := !slices.Equal(stoppedBrokers(before), stoppedBrokers(after))
 	return isReachable(before) != isReachable(after) || isAvailable(before) != isAvailable(after) || configVersion(before) != configVersion(after) ||
 		waitsDiffer || !slices.EqualFunc(before.Status.StorageBudgets, after.Status.StorageBudgets, isEquallyExceeded)
 }

@@ -24,7 +24,7 @@ func (t *topic) whyOverBudget(kc *v1beta1.KafkaCluster, spec *v1beta1.KafkaTopic
 	if !budget.IsExceeded() {
 		return reconcile.Problem{}
 	}
-	return reconcile.Problemf("OverBudget", "%s, so they get no new partitions or replicas: %s", budget, tenancy.HowToFreeBudget)
+	return reconcile.Problemf("OverBudget", "%s, so they get no new partitions or replicas: %s", budget, budget.Advice())
 }
 
 // limitPartitions enforces each namespace's partition limit. The oldest KafkaTopics come first, and existing partitions are kept.

@@ -155,7 +155,7 @@ func (s *scope) assignOwners() {
 	s.successors = map[string]*topic{}
 	for _, t := range s.topics {
 		if s.cluster == nil {
-			t.refuse("ClusterNotFound", "there is no KafkaCluster %s in namespace %s: create the cluster, or a new KafkaTopic with another spec.clusterRef", s.name.Name, s.name.Namespace)
+			t.refuse("ClusterNotFound", "there is no KafkaCluster %s in namespace %s: create the cluster, or correct spec.clusterRef", s.name.Name, s.name.Namespace)
 			continue
 		}
 		if own, isKnown := s.permissions[t.Namespace]; !isKnown {
@@ -241,6 +241,7 @@ func (s *scope) planChanges(ctx context.Context) error {
 		}
 	}
 	s.holdCreations(ctx)
+	s.awaitBrokers(ctx)
 	s.backoff().recallAll(s.topics)
 	s.limitPartitions(ctx)
 	for _, t := range s.topics {

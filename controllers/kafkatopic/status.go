@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/replication"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/compare"
 	"koperator.dev/koperator/internal/kafka"
@@ -115,7 +114,7 @@ func (b statusBuilder) status(t *topic) v1beta1.KafkaTopicStatus {
 	if isOutage && isStatusCurrent {
 		return t.Status // the KafkaCluster reports the outage, instead of ten thousand topics
 	}
-	status := v1beta1.KafkaTopicStatus{ObservedGeneration: t.Generation, TopicName: t.name, Conditions: slices.Clone(t.Status.Conditions)}
+	status := v1beta1.KafkaTopicStatus{ObservedGeneration: t.Generation, Namespace: t.Namespace, TopicName: t.name, Conditions: slices.Clone(t.Status.Conditions)}
 	switch {
 	case t.actual != nil:
 		status.Partitions, status.ReplicationFactor = t.actual.Partitions, t.actual.Replicas
@@ -210,9 +209,6 @@ func (t *topic) desiredFactor() int32 {
 // howReplicasChange describes a replication factor change, and where to follow it or why it waits.
 func (b statusBuilder) howReplicasChange(t *topic) string {
 	message := fmt.Sprintf("the replication factor is %d, and will be %d", otherFactor(t.actual, t.plan.replicas), t.plan.replicas)
-	if cluster.Engine(b.cluster) == "" {
-		return cmp.Or(replication.WhyWaits(b.cluster, t.name), message)
-	}
 	stopped := stoppedBrokers(b.cluster)
 	if running := b.brokers - int32(len(stopped)); running < t.plan.replicas { // no operation exists yet
 		return fmt.Sprintf("%s once that many brokers run (stopped: %s)", message, reconcile.List(stopped, 5))

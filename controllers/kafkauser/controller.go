@@ -60,7 +60,7 @@ func itsCluster(_ context.Context, old, obj client.Object) []ctrl.Request {
 // userMatters ignores our own changes of status. If the status or the finalizer was deleted, it is written again.
 func userMatters(old, obj client.Object) bool {
 	return reconcile.SpecChanged(old, obj) || len(obj.GetFinalizers()) < len(old.GetFinalizers()) ||
-		old.(*v1beta1.KafkaUser).Status.ObservedGeneration != 0 && obj.(*v1beta1.KafkaUser).Status.ObservedGeneration == 0
+		old.(*v1beta1.KafkaUser).Status.ObservedGeneration > 0 && obj.(*v1beta1.KafkaUser).Status.ObservedGeneration <= 0
 }
 
 // clusterMatters ignores what users do not depend on.

@@ -19,6 +19,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/authority"
+	"koperator.dev/koperator/controllers/internal/brake"
 	"koperator.dev/koperator/controllers/internal/tenants"
 	"koperator.dev/koperator/controllers/kafkauser/internal/terms"
 	"koperator.dev/koperator/internal/cluster"
@@ -134,7 +135,7 @@ func (u *user) fail(reason string, err error) {
 func (u *user) isDeleted() bool { return !u.DeletionTimestamp.IsZero() }
 
 // isReported reports whether there is a status.
-func (u *user) isReported() bool { return u.Status.ObservedGeneration != 0 }
+func (u *user) isReported() bool { return u.Status.ObservedGeneration > 0 }
 
 // wasReady reports whether the status says that the user works.
 func (u *user) wasReady() bool {
@@ -407,7 +408,7 @@ func (s *scope) resolve(u *user) {
 	case u.isDeleted(): // a deleted user reports only what blocks its deletion
 		return
 	case s.cluster == nil:
-		u.refuse("ClusterNotFound", "there is no KafkaCluster %s in namespace %s: correct spec.clusterRef in a new KafkaUser, or create the cluster", s.name.Name, s.name.Namespace)
+		u.refuse("ClusterNotFound", "there is no KafkaCluster %s in namespace %s: create the cluster, or correct spec.clusterRef", s.name.Name, s.name.Namespace)
 		return
 	case u.name == "":
 		return
@@ -491,6 +492,9 @@ func (u *user) settled(failures int, now time.Time) settled {
 	next.until = now.Add(resyncEvery/2 + time.Duration(hash.Sum32()%300)*time.Second).Truncate(slot)
 	if !u.again.IsZero() {
 		next.until = earlier(next.until, u.again)
+	}
+	if u.terms.Throttle.Rate > 0 { // a quota that is set with Kafka's tools would lift the throttle
+		next.until = earlier(next.until, now.Add(brake.Step))
 	}
 	for _, f := range u.principals.former {
 		next.until = earlier(next.until, f.Until)

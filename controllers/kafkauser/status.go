@@ -15,7 +15,6 @@ import (
 	"koperator.dev/koperator/internal/commonmeta"
 	"koperator.dev/koperator/internal/compare"
 	"koperator.dev/koperator/internal/reconcile"
-	"koperator.dev/koperator/internal/tenancy"
 )
 
 // writeStatus reports on the users that have changed. broker-manager alone writes it.
@@ -56,7 +55,7 @@ func (s *scope) report(ctx context.Context, u *user) error {
 			events.Record(corev1.EventTypeWarning, reasonOverridden, "Reconcile", "%s", u.overridden)
 		}
 		if reason := u.terms.BudgetReason(); u.terms.Budget.IsNear() && reconcile.IsNewReason(u.Status.Conditions, conditionBudget, reason) {
-			events.Record(corev1.EventTypeWarning, reason, "Reconcile", "%s: %s", u.terms.Budget, tenancy.HowToFreeBudget)
+			events.Record(corev1.EventTypeWarning, reason, "Reconcile", "%s: %s", u.terms.Budget, u.terms.Budget.Advice())
 		}
 	})
 	return err
@@ -64,7 +63,7 @@ func (s *scope) report(ctx context.Context, u *user) error {
 
 func (s *scope) status(u *user) v1beta1.KafkaUserStatus {
 	status := v1beta1.KafkaUserStatus{
-		ObservedGeneration: u.Generation, Username: cmp.Or(u.storedPrincipals().current, u.name), Quotas: u.terms.Quotas, Credentials: u.validCredentials(s.now),
+		ObservedGeneration: u.Generation, Namespace: u.Namespace, Username: cmp.Or(u.storedPrincipals().current, u.name), Quotas: u.terms.Quotas, Credentials: u.validCredentials(s.now),
 		Binding: u.Status.Binding, CredentialsIssuedAt: u.Status.CredentialsIssuedAt, SASLMechanism: u.Status.SASLMechanism, Conditions: slices.Clone(u.Status.Conditions),
 	}
 	status.RevocationHash = u.Status.RevocationHash

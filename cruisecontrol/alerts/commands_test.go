@@ -119,7 +119,7 @@ func TestCommandsThatMoveDataWorkWithTheBuiltInEngine(t *testing.T) {
 	} {
 		t.Run(command, func(t *testing.T) {
 			w := newWorld(t)
-			w.edit("cruiseControl: null, rebalancing: {}")
+			w.edit("cruiseControl: null")
 			w.require(w.send(w.alert(onBroker, "command: "+command)), want)
 		})
 	}
@@ -130,8 +130,6 @@ func TestDownScaleThatCannotEndIsRefused(t *testing.T) {
 	w.kafka.AddTopic("payments", 2, []int32{100, 101, 102})
 	idle := w.send(w.alert(onBroker, "command: downScale"))
 	w.require(idle, "Refused: topic payments needs 3 brokers")
-	w.edit("cruiseControl: null")
-	w.require(idle, "Refused: no rebalancing engine is configured")
 }
 
 func TestFullVolumeGrowsAtOnceAndIsCompleteWhenItsBrokerRuns(t *testing.T) {

@@ -124,7 +124,7 @@ func (r *Receiver) propose(ctx context.Context, alert policy.Alert, kc *v1beta1.
 	if facts.Adjustments, err = reconcile.AdjustmentsOf(ctx, r.Reader, client.ObjectKeyFromObject(kc)); err != nil {
 		return err
 	}
-	if alert.NeedsSizes() && cluster.Engine(kc) != "" {
+	if alert.NeedsSizes() {
 		askKafka(ctx, r.Sessions, &facts, true)
 		r.Sessions.Forget(client.ObjectKeyFromObject(kc))
 	}

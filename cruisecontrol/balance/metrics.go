@@ -31,9 +31,7 @@ func init() { metrics.Registry.MustRegister(&table, operationsMetric) }
 func setMetrics(name types.NamespacedName, own *v1beta1.KafkaClusterStatus, restartPending bool) {
 	var series reconcile.Series
 	series.AddConditions(conditionMetric, own.Conditions)
-	if !isEmpty(own) {
-		series.Add(restartMetric, reconcile.OneIf(restartPending))
-	}
+	series.Add(restartMetric, reconcile.OneIf(restartPending))
 	table.Set(name, series)
 }
 

@@ -237,10 +237,3 @@ func (s *scope) deleteSecret(ctx context.Context) error {
 	}
 	return nil
 }
-
-// hasUnclean reports whether an operation may have left something in Kafka.
-func hasUnclean(operations []*v1beta1.CruiseControlOperation) bool {
-	return slices.ContainsFunc(operations, func(op *v1beta1.CruiseControlOperation) bool {
-		return len(op.Finalizers) > 0
-	})
-}

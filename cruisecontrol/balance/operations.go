@@ -17,7 +17,6 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/internal/plan"
 	"koperator.dev/koperator/internal/ccclient"
-	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/commonmeta"
 	"koperator.dev/koperator/internal/disruptionlock"
 	"koperator.dev/koperator/internal/reconcile"
@@ -50,9 +49,6 @@ func (s *scope) carryOut(ctx context.Context, create []plan.Creation, withdraw [
 
 // changeReplication creates the operations that add and remove replicas of topics.
 func (s *scope) changeReplication(ctx context.Context) error {
-	if cluster.Engine(s.kc) == "" {
-		return nil
-	}
 	topics, err := reconcile.TopicsOf(ctx, s.Client, nameOf(s.kc))
 	if err != nil {
 		return fmt.Errorf("listing KafkaTopics: %w", err)
@@ -66,10 +62,6 @@ func (s *scope) changeReplication(ctx context.Context) error {
 
 // scheduleRebalances creates the rebalance that is due, and deletes old ones. A run stays in nextRebalance until it is created.
 func (s *scope) scheduleRebalances(ctx context.Context) error {
-	if cluster.Engine(s.kc) == "" {
-		s.memory.schedule = &plan.Schedule{} // re-enabling an engine must not start missed runs
-		return nil
-	}
 	if status := s.kc.Status.CruiseControl; status != nil && status.NextRebalance != nil {
 		s.nextRebalance = status.NextRebalance.Time
 	}

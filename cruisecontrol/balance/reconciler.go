@@ -26,7 +26,7 @@ import (
 	"koperator.dev/koperator/internal/servertime"
 )
 
-// Reconciler reconciles KafkaClusters with spec.rebalancing or spec.cruiseControl, and cleans up after those that had them.
+// Reconciler reconciles KafkaClusters.
 type Reconciler struct {
 	Client client.Client
 	// Reader asks the API server itself: for Secrets and Leases, and where a stale cache could do harm.

@@ -123,8 +123,6 @@ type credentials struct {
 const (
 	// whileIdle is the resync interval, at which Cruise Control's readiness is checked.
 	whileIdle = time.Minute
-	// whileAbsent is the resync interval of a cluster without an engine.
-	whileAbsent = 10 * time.Minute
 	// whileWaiting is the polling interval for changes that no watch reports.
 	whileWaiting = 10 * time.Second
 	// describeEvery is how often Kafka is asked for offline replicas.
@@ -170,13 +168,6 @@ func (r *Reconciler) observe(ctx context.Context, kc *v1beta1.KafkaCluster) (*sc
 	}
 	if s.lease, err = disruptionlock.Read(ctx, r.Reader, nameOf(kc)); err != nil {
 		return nil, err
-	}
-	if cluster.Engine(kc) == "" {
-		if !hasUnclean(s.operations) {
-			r.Sessions.Forget(nameOf(kc))
-		}
-		s.Again(whileAbsent)
-		return s, nil
 	}
 	s.Again(whileIdle)
 	if deployment.IsManaged(kc) {

@@ -20,10 +20,6 @@ func (s *scope) writeStatus(ctx context.Context) error {
 	if compare.Equal(before, after) {
 		return nil
 	}
-	if isEmpty(after) && reconcile.CruiseControlPart.IsAlone(s.kc) {
-		s.Again(whileIdle)
-		return nil
-	}
 	if err := reconcile.CruiseControlPart.Write(ctx, s.Client, s.Reader, s.kc, after); err != nil {
 		return s.AgainAfterConflict(err)
 	}
@@ -31,25 +27,14 @@ func (s *scope) writeStatus(ctx context.Context) error {
 	return nil
 }
 
-func isEmpty(own *v1beta1.KafkaClusterStatus) bool {
-	return own.CruiseControl == nil && len(own.Conditions) == 0
-}
-
 // status is our part after this pass.
 func (s *scope) status() *v1beta1.KafkaClusterStatus {
 	if s.isBuiltIn() {
 		return s.builtInStatus()
 	}
-	if s.kc.Spec.CruiseControl == nil && s.missing.Reason == "" && len(s.Failures) == 0 {
-		return &v1beta1.KafkaClusterStatus{}
-	}
 	after := &v1beta1.KafkaClusterStatus{Conditions: reconcile.CruiseControlPart.Of(s.kc).Conditions}
 	s.setReady(&after.Conditions)
 	s.setBalanced(&after.Conditions)
-	if s.kc.Spec.CruiseControl == nil {
-		meta.RemoveStatusCondition(&after.Conditions, v1beta1.ConditionDataPlaced)
-		return after
-	}
 	s.setPlaced(&after.Conditions)
 	after.CruiseControl = s.cruiseControlStatus()
 	return after

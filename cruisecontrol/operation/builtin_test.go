@@ -482,13 +482,6 @@ func TestBuiltInSurvivesWhatHappensHalfWay(t *testing.T) {
 	}
 }
 
-func TestBuiltInStopsWhenItIsRemovedFromTheSpec(t *testing.T) {
-	w := newBuiltInWorld(t)
-	w.start("down", slowRemoval())
-	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) { spec.Rebalancing = nil })
-	w.wantMessage(w.finish("down", v1beta1.OperationQueued), "add `rebalancing: {}`")
-}
-
 func TestBuiltInWaitsForOthers(t *testing.T) {
 	w := newBuiltInWorld(t)
 	owner := metav1.OwnerReference{APIVersion: v1beta1.GroupVersion.String(), Kind: "KafkaCluster", Name: "orders", UID: w.Cluster("orders").UID}

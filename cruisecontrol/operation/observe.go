@@ -10,6 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -94,7 +95,7 @@ func (r *Reconciler) observe(ctx context.Context, op *v1beta1.CruiseControlOpera
 	return s, nil
 }
 
-// readCluster reads the KafkaCluster. A missing cluster or engine is recorded in the facts, not returned as an error.
+// readCluster reads the KafkaCluster. A missing cluster is recorded in the facts, not returned as an error.
 func (s *scope) readCluster(ctx context.Context) error {
 	kc, err := reconcile.ReadCluster(ctx, s.Client, s.clusterName())
 	switch {
@@ -103,8 +104,6 @@ func (s *scope) readCluster(ctx context.Context) error {
 		return nil
 	case err != nil:
 		return fmt.Errorf("reading KafkaCluster: %w", err)
-	case cluster.Engine(kc) == "":
-		s.facts.Cluster.Problem = fmt.Sprintf("KafkaCluster %s has no rebalancing engine: add `rebalancing: {}` to its spec, or set spec.cruiseControl", kc.Name)
 	}
 	s.facts.Cluster.Engine, s.facts.Cluster.Removed = cluster.Engine(kc), kc.Spec.CruiseControl == nil
 	s.facts.Cluster.Volumes, s.facts.Cluster.DiskThreshold = cluster.VolumeSizes(kc), plan.DiskThreshold(kc)
@@ -125,7 +124,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 	if err := deployment.CheckOperation(kc, &s.op().Spec); err != nil {
 		s.facts.Cluster.Refusal = err.Error()
 	}
-	s.facts.Cluster.Healthy = healthy(kc)
+	s.facts.Cluster.Healthy, s.facts.Cluster.Unhealthy = healthy(kc), unhealthy(kc)
 	s.facts.Cluster.Stops, s.facts.Cluster.YieldsTo = cluster.StopsByNode(kc), stopping(kc)
 	s.facts.Cluster.Grows = slices.ContainsFunc(kc.Status.Nodes, gainsCapacity)
 	s.facts.Windows = plan.WindowsOf(kc, s.op())
@@ -200,6 +199,15 @@ func healthy(kc *v1beta1.KafkaCluster) []int32 {
 	var ids []int32
 	for i := range kc.Status.Nodes {
 		if node := &kc.Status.Nodes[i]; node.Phase == v1beta1.NodeRunning && len(node.Conditions) == 0 {
+			ids = append(ids, node.ID)
+		}
+	}
+	return ids
+}
+
+func unhealthy(kc *v1beta1.KafkaCluster) (ids []int32) {
+	for i := range kc.Status.Nodes {
+		if node := &kc.Status.Nodes[i]; meta.IsStatusConditionFalse(node.Conditions, v1beta1.ConditionNodeHealthy) {
 			ids = append(ids, node.ID)
 		}
 	}

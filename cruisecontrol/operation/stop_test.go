@@ -1,6 +1,7 @@
 package operation
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -56,4 +57,33 @@ func TestStoppedBrokerNeverCountsAsFailed(t *testing.T) {
 		}
 	}
 	w.wantReplicas([4]int{8, 8, 8, 0})
+}
+
+func TestRecoveryGoesOnBesideAStoppedBroker(t *testing.T) {
+	w := newBuiltInWorld(t)
+	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Rebalancing.FixOfflineReplicas = &v1beta1.FixOfflineReplicasAutomation{After: &metav1.Duration{Duration: time.Minute}}
+	})
+	w.kafka.CreateTopic(w, "beside", 1<<20, []int32{0, 1, 2})
+	w.stop(1)
+	w.kafka.StopBroker(w, 2)
+	w.start("fix", operationSpec{Type: v1beta1.FixOfflineReplicas})
+	w.Clock.Step(2 * time.Minute)
+	w.until("fix", func(*operation) bool {
+		replicas, _ := w.counts()
+		return replicas[3] == 5 && len(w.moving()) == 0 // four partitions have lost both replicas
+	})
+	w.wantReplicas([4]int{9, 9, 4, 5})
+}
+
+func TestAutomaticMovesAreThrottledByDefault(t *testing.T) {
+	w := newBuiltInWorld(t)
+	op := &operation{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "down", Labels: map[string]string{v1beta1.LabelOrigin: v1beta1.OriginPlanner}}}
+	op.Spec = operationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{0}}
+	op.Spec.ClusterRef.Name = "orders"
+	w.Must(w.Client.Create(w, op))
+	w.until("down", func(*operation) bool { return len(w.moving()) > 0 })
+	if rate := w.rate(); rate != fmt.Sprint(50<<20) {
+		t.Errorf("the throttle is %q", rate)
+	}
 }

@@ -36,8 +36,8 @@ programs:
   cruisecontrol-manager: {}
 
 monitoring:
-  # Installs PodMonitors and alerting rules. Requires the Prometheus Operator CRDs.
-  prometheus: false
+  # Installs PodMonitors and alerting rules: true, false, or auto, which does so if the Prometheus Operator's CRDs exist.
+  prometheus: auto
   # Labels that your Prometheus uses to select them.
   labels: {}
   # Installs the dashboards in a ConfigMap that Grafana's sidecar discovers.

@@ -6,15 +6,17 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// Engine is the engine that moves the cluster's data; empty if there is none.
+// Engine is the engine that moves the cluster's data.
 func Engine(kc *v1beta1.KafkaCluster) v1beta1.Engine {
-	switch {
-	case kc.Spec.CruiseControl != nil:
+	if kc.Spec.CruiseControl != nil {
 		return v1beta1.EngineCruiseControl
-	case kc.Spec.Rebalancing != nil:
-		return v1beta1.EngineBuiltIn
 	}
-	return ""
+	return v1beta1.EngineBuiltIn
+}
+
+// MayMoveUnasked is false while moves may be pending from v0.8.0 or earlier, which moved nothing by default. Those need approval.
+func MayMoveUnasked(kc *v1beta1.KafkaCluster) bool {
+	return kc.Spec.Rebalancing != nil || kc.Spec.CruiseControl != nil || kc.Annotations[AnnotationMovesAllowed] != ""
 }
 
 // Automation is what moves automatically, with either engine.
@@ -26,6 +28,14 @@ func Automation(kc *v1beta1.KafkaCluster) v1beta1.Automation {
 // AutomationAndPath also names the field of the spec that has the settings. The API allows only one of the two to differ from the
 // defaults.
 func AutomationAndPath(kc *v1beta1.KafkaCluster) (automation v1beta1.Automation, path string) {
+	automation, path = automationInSpec(kc)
+	if !ptr.Deref(automation.Enabled, true) {
+		automation.Rebalance = nil
+	}
+	return automation, path
+}
+
+func automationInSpec(kc *v1beta1.KafkaCluster) (automation v1beta1.Automation, path string) {
 	if cc := kc.Spec.CruiseControl; cc != nil {
 		automation = ptr.Deref(cc.Automation, automation)
 		if kc.Spec.Rebalancing == nil || !isDefault(automation) {
@@ -37,6 +47,6 @@ func AutomationAndPath(kc *v1beta1.KafkaCluster) (automation v1beta1.Automation,
 
 func isDefault(a v1beta1.Automation) bool {
 	areAllOn := ptr.Deref(a.AddBrokers, true) && ptr.Deref(a.RemoveBrokers, true) && ptr.Deref(a.RebalanceDisks, true) && ptr.Deref(a.RemoveDisks, true)
-	return areAllOn && a.Approval != v1beta1.ApprovalManual &&
+	return areAllOn && ptr.Deref(a.Enabled, true) && a.Approval != v1beta1.ApprovalManual &&
 		a.FixOfflineReplicas == nil && a.Rebalance == nil && a.MaxDataToMove == nil && a.OperationPace == v1beta1.OperationPace{}
 }

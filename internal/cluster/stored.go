@@ -21,6 +21,7 @@ const (
 	AnnotationRetention     = "kafka.koperator.dev/retention"
 	AnnotationLeftoverACLs  = "kafka.koperator.dev/leftover-acls"
 	AnnotationPlainRevision = "kafka.koperator.dev/plain-users-revision"
+	AnnotationMovesAllowed  = "kafka.koperator.dev/moves-allowed"
 	AnnotationReachedFactor = "kafka.koperator.dev/reached-replication-factor"
 )
 

@@ -17,8 +17,6 @@ import (
 // Topic is an internal topic that exists.
 type Topic struct {
 	Name string
-	// Property sets its replication factor; empty for a topic of Cruise Control.
-	Property string
 	// Factor is the replication factor that the spec asks for, at most the number of brokers.
 	Factor int
 	// MinISR is the min.insync.replicas that it would be created with; zero if it would inherit the cluster's.
@@ -104,7 +102,7 @@ func (t *Topic) configure(brokers []cluster.Node) {
 	if !isOfKafka {
 		return
 	}
-	t.Property, t.Factor = properties.factor, min(lowest(brokers, properties.factor, t.Factor), len(brokers))
+	t.Factor = min(lowest(brokers, properties.factor, t.Factor), len(brokers))
 	if properties.minISR == "" {
 		t.MinISR = 0
 	} else {

@@ -66,31 +66,27 @@ func TestPlanMinISR(t *testing.T) {
 	const none = "none" // no original is stored
 	for name, test := range map[string]struct {
 		topic                    Topic
-		noEngine                 bool
 		current, stored          string
 		wantCurrent, wantsStored string
 	}{
-		"an ordinary topic":                 {grown, false, "1", none, "1", none},
-		"no engine":                         {single, true, "", none, "", none},
-		"the original is stored first":      {single, false, "2", none, "2", "2"},
-		"then it is lowered":                {single, false, "2", "2", "1", "2"},
-		"two replicas need no lowering":     {Topic{Factor: 3, Fewest: 2}, false, "", "", "", ""},
-		"not while a partition is offline":  {Topic{Factor: 3, Fewest: 1, Leaderless: true}, false, "", "", "", ""},
-		"the override is removed":           {grown, false, "1", "", "", none},
-		"a user's value is restored":        {grown, false, "1", "3", "3", none},
-		"a user's 1 stays":                  {grown, false, "1", "1", "1", none},
-		"a user's later change stays":       {grown, false, "3", "", "3", none},
-		"raised as configured":              {Topic{Factor: 3, Fewest: 3, MinISR: 2}, false, "1", "1", "2", none},
-		"not while a replica is behind":     {Topic{Factor: 3, Fewest: 3, OutOfSync: true}, false, "1", "", "1", ""},
-		"the engine is removed":             {Topic{Factor: 3, Fewest: 1, MinISR: 2}, true, "1", "", "", none},
-		"the engine is removed during copy": {Topic{Factor: 3, Fewest: 1, Moving: true}, true, "1", "", "1", ""},
+		"an ordinary topic":                {grown, "1", none, "1", none},
+		"the original is stored first":     {single, "2", none, "2", "2"},
+		"then it is lowered":               {single, "2", "2", "1", "2"},
+		"two replicas need no lowering":    {Topic{Factor: 3, Fewest: 2}, "", "", "", ""},
+		"not while a partition is offline": {Topic{Factor: 3, Fewest: 1, Leaderless: true}, "", "", "", ""},
+		"the override is removed":          {grown, "1", "", "", none},
+		"a user's value is restored":       {grown, "1", "3", "3", none},
+		"a user's 1 stays":                 {grown, "1", "1", "1", none},
+		"a user's later change stays":      {grown, "3", "", "3", none},
+		"raised as configured":             {Topic{Factor: 3, Fewest: 3, MinISR: 2}, "1", "1", "2", none},
+		"not while a replica is behind":    {Topic{Factor: 3, Fewest: 3, OutOfSync: true}, "1", "", "1", ""},
 	} {
 		test.topic.Name = offsets
 		config, stored := map[string]string{kafka.MinInSyncReplicas: test.current}, Originals{}
 		if test.stored != none {
 			stored[offsets] = test.stored
 		}
-		plan := PlanMinISR([]Topic{test.topic}, map[string]map[string]string{offsets: config}, stored, !test.noEngine)
+		plan := PlanMinISR([]Topic{test.topic}, map[string]map[string]string{offsets: config}, stored)
 		maps.Copy(config, plan.Changes[offsets].Set)
 		for _, key := range plan.Changes[offsets].Remove {
 			delete(config, key)

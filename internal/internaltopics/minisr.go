@@ -18,9 +18,8 @@ type MinISRPlan struct {
 }
 
 // PlanMinISR keeps a topic writable while its only replica is copied, by setting its min.insync.replicas to 1. When the topic has all its
-// replicas, it gets its original value back, or the higher one that it would be created with now. configs are the topics' own properties,
-// and canGrow tells whether they get the replicas that they lack.
-func PlanMinISR(topics []Topic, configs map[string]map[string]string, stored Originals, canGrow bool) MinISRPlan {
+// replicas, it gets its original value back, or the higher one that it would be created with now. configs are the topics' own properties.
+func PlanMinISR(topics []Topic, configs map[string]map[string]string, stored Originals) MinISRPlan {
 	plan := MinISRPlan{Changes: map[string]kafka.ConfigChange{}, Originals: Originals{}}
 	for _, t := range topics {
 		config, isKnown := configs[t.Name]
@@ -32,7 +31,7 @@ func PlanMinISR(topics []Topic, configs map[string]map[string]string, stored Ori
 			continue // a change of min.insync.replicas makes Kafka forget the eligible leader replicas (KIP-966)
 		}
 		current := config[kafka.MinInSyncReplicas]
-		grows := canGrow && t.LacksReplicas()
+		grows := t.LacksReplicas()
 		switch {
 		case grows && !isStored:
 			plan.Originals[t.Name] = current

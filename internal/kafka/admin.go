@@ -137,13 +137,13 @@ type Admin interface {
 	SetPasswords(ctx context.Context, passwords []Password) error
 	// Quotas reads the quotas of all users and of DefaultUser, as one broker knows them at one moment.
 	Quotas(ctx context.Context) (Quotas, error)
-	// ClientQuotas reads the quotas that all users, and DefaultUser, have for client IDs, with one request.
+	// ClientQuotas reads the quotas that all users, DefaultUser and NoUser have for client IDs.
 	ClientQuotas(ctx context.Context) (ClientQuotas, error)
 	// AlterQuotas replaces the quotas of users; without any, the defaults apply. What Kafka refuses is in the Refusals, and all
 	// others are altered.
 	AlterQuotas(ctx context.Context, changes map[string]QuotaChange) error
-	// DeleteClientQuotas deletes quotas that a user has for one client ID. DefaultUser and DefaultClientID name the defaults.
-	DeleteClientQuotas(ctx context.Context, user, clientID string, keys []string) error
+	// AlterClientQuotas changes quotas that users have for client IDs.
+	AlterClientQuotas(ctx context.Context, changes ...ClientQuotaChange) error
 	// AwaitBrokers gives brokers half a second to apply all that the metadata quorum has committed by now, and returns those that are still
 	// behind then. One that does not answer is not among them.
 	AwaitBrokers(ctx context.Context, brokers []int32) ([]int32, error)

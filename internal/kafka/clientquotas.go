@@ -29,8 +29,17 @@ func anyOf(entityType string) kmsg.DescribeClientQuotasRequestComponent {
 }
 
 // ClientQuotas are the quotas that users have for client IDs, by user, client ID and key. For each key, Kafka prefers them to the
-// quotas of the user alone: first the user's, and then those of DefaultUser.
+// quotas of the user alone: first the user's, and then those of DefaultUser. Those of NoUser come after every quota of a user.
 type ClientQuotas map[string]map[string]map[string]float64
+
+// NoUser stands for the quotas of a client ID alone. Kafka trims the names of users, so none has this one.
+const NoUser = " "
+
+// ClientQuotaChange changes the quotas that a user has for a client ID. DefaultUser and DefaultClientID name the defaults.
+type ClientQuotaChange struct {
+	User, ClientID string
+	QuotaChange
+}
 
 // ClientQuotas implements Admin.
 func (c *userAdmin) ClientQuotas(ctx context.Context) (ClientQuotas, error) {
@@ -38,19 +47,30 @@ func (c *userAdmin) ClientQuotas(ctx context.Context) (ClientQuotas, error) {
 	if err != nil {
 		return nil, err
 	}
+	alone, err := c.router.sender().DescribeQuotas(ctx, anyOf(clientIDEntity))
+	if err != nil {
+		return nil, err
+	}
 	quotas := ClientQuotas{}
-	for _, q := range found {
+	for _, q := range append(found, alone...) {
+		user := NoUser
+		if name, hasUser := q.Entity[userEntity]; hasUser {
+			user = deref(name)
+		}
 		for key, value := range q.Values {
-			quotas.Set(deref(q.Entity[userEntity]), deref(q.Entity[clientIDEntity]), key, value)
+			quotas.Set(user, deref(q.Entity[clientIDEntity]), key, value)
 		}
 	}
 	return quotas, nil
 }
 
-// DeleteClientQuotas implements Admin.
-func (c *userAdmin) DeleteClientQuotas(ctx context.Context, user, clientID string, keys []string) error {
-	entity := Entity{userEntity: nameOrDefault(user), clientIDEntity: nameOrDefault(clientID)}
-	return c.router.sender().AlterQuotas(ctx, QuotaChange{Remove: keys}.Of(entity))
+// AlterClientQuotas implements Admin.
+func (c *userAdmin) AlterClientQuotas(ctx context.Context, changes ...ClientQuotaChange) error {
+	var entries []kmsg.AlterClientQuotasRequestEntry
+	for _, change := range changes {
+		entries = append(entries, change.Of(Entity{userEntity: nameOrDefault(change.User), clientIDEntity: nameOrDefault(change.ClientID)}))
+	}
+	return c.router.sender().AlterQuotas(ctx, entries...)
 }
 
 // Set adds one quota.

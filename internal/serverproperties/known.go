@@ -5,9 +5,6 @@ package serverproperties
 // AbstractKafkaConfig.CONFIG_DEF and DynamicBrokerConfig.dynamicConfigUpdateModes(). Values that Kafka compares without case
 // have no list here. Those of StandardAuthorizer, Kafka's authorizer, are added. Properties that change while Kafka runs have their default: the one in force, where Kafka's own is null.
 // For the properties of logs, the bounds include what Kafka checks later, when it builds its KafkaConfig and LogConfig.
-//
-// The dynamic properties that are new in 4.4 have no default here, so a change restarts the nodes. With one they would leave the intent of
-// nodes that already run with them, and an upgrade of Koperator would restart those.
 var known = map[string]definition{
 	"add.partitions.to.txn.retry.backoff.max.ms":                  {kind: integer, scope: ReadOnly, least: new(0.0)},
 	"add.partitions.to.txn.retry.backoff.ms":                      {kind: integer, scope: ReadOnly, least: new(1.0)},
@@ -61,14 +58,14 @@ var known = map[string]definition{
 	"delete.records.purgatory.purge.interval.requests":            {kind: integer, scope: ReadOnly},
 	"delete.topic.enable":                                         {kind: boolean, scope: ReadOnly},
 	"early.start.listeners":                                       {kind: list, scope: ReadOnly},
-	"errors.deadletterqueue.auto.create.topics.enable":            {kind: boolean, scope: ClusterWide, since: "4.4.0"},
-	"errors.deadletterqueue.topic.name.prefix":                    {kind: text, scope: ClusterWide, since: "4.4.0"},
+	"errors.deadletterqueue.auto.create.topics.enable":            {kind: boolean, scope: ClusterWide, byDefault: new("false"), since: "4.4.0"},
+	"errors.deadletterqueue.topic.name.prefix":                    {kind: text, scope: ClusterWide, byDefault: new("dlq."), since: "4.4.0"},
 	"fetch.max.bytes":                                             {kind: integer, scope: ReadOnly, least: new(1024.0)},
 	"fetch.purgatory.purge.interval.requests":                     {kind: integer, scope: ReadOnly},
 	"follower.fetch.last.tiered.offset.enable":                    {kind: boolean, scope: ClusterWide, byDefault: new("false")},
 	"follower.replication.throttled.rate":                         {kind: long, scope: ClusterWide, byDefault: new("9223372036854775807"), least: new(0.0)},
 	"group.consumer.assignment.interval.ms":                       {kind: integer, scope: ClusterWide, byDefault: new("1000"), least: new(0.0)},
-	"group.consumer.assignor.offload.enable":                      {kind: boolean, scope: ClusterWide, since: "4.4.0"},
+	"group.consumer.assignor.offload.enable":                      {kind: boolean, scope: ClusterWide, byDefault: new("true"), since: "4.4.0"},
 	"group.consumer.assignors":                                    {kind: list, scope: ReadOnly},
 	"group.consumer.heartbeat.interval.ms":                        {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.consumer.max.assignment.interval.ms":                   {kind: integer, scope: ReadOnly, least: new(0.0)},
@@ -91,7 +88,7 @@ var known = map[string]definition{
 	"group.max.size":                                              {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.min.session.timeout.ms":                                {kind: integer, scope: ReadOnly},
 	"group.share.assignment.interval.ms":                          {kind: integer, scope: ClusterWide, byDefault: new("1000"), least: new(0.0)},
-	"group.share.assignor.offload.enable":                         {kind: boolean, scope: ClusterWide, since: "4.4.0"},
+	"group.share.assignor.offload.enable":                         {kind: boolean, scope: ClusterWide, byDefault: new("true"), since: "4.4.0"},
 	"group.share.assignors":                                       {kind: list, scope: ReadOnly},
 	"group.share.delivery.count.limit":                            {kind: integer, scope: ReadOnly, least: new(2.0), most: new(10.0)},
 	"group.share.dlq.manager.class.name":                          {kind: text, scope: ReadOnly, since: "4.4.0"},
@@ -117,7 +114,7 @@ var known = map[string]definition{
 	"group.share.session.timeout.ms":                              {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.streams.acceptable.recovery.lag":                       {kind: long, scope: ReadOnly, least: new(0.0), since: "4.4.0"},
 	"group.streams.assignment.interval.ms":                        {kind: integer, scope: ClusterWide, byDefault: new("1000"), least: new(0.0)},
-	"group.streams.assignor.offload.enable":                       {kind: boolean, scope: ClusterWide, since: "4.4.0"},
+	"group.streams.assignor.offload.enable":                       {kind: boolean, scope: ClusterWide, byDefault: new("true"), since: "4.4.0"},
 	"group.streams.assignors":                                     {kind: list, scope: ReadOnly, since: "4.4.0"},
 	"group.streams.heartbeat.interval.ms":                         {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"group.streams.initial.rebalance.delay.ms":                    {kind: integer, scope: ReadOnly, least: new(0.0)},
@@ -177,8 +174,8 @@ var known = map[string]definition{
 	"log.message.timestamp.before.max.ms":                         {kind: long, scope: ClusterWide, byDefault: new("9223372036854775807"), least: new(0.0)},
 	"log.message.timestamp.type":                                  {kind: text, scope: ClusterWide, byDefault: new("CreateTime"), oneOf: []string{"CreateTime", "LogAppendTime"}},
 	"log.preallocate":                                             {kind: boolean, scope: ClusterWide, byDefault: new("false")},
-	"log.remote.copy.lag.bytes":                                   {kind: long, scope: ClusterWide, least: new(-1.0), since: "4.4.0"},
-	"log.remote.copy.lag.ms":                                      {kind: long, scope: ClusterWide, least: new(-1.0), since: "4.4.0"},
+	"log.remote.copy.lag.bytes":                                   {kind: long, scope: ClusterWide, byDefault: new("-1"), least: new(-1.0), since: "4.4.0"},
+	"log.remote.copy.lag.ms":                                      {kind: long, scope: ClusterWide, byDefault: new("0"), least: new(-1.0), since: "4.4.0"},
 	"log.retention.bytes":                                         {kind: long, scope: ClusterWide, byDefault: new("-1")},
 	"log.retention.check.interval.ms":                             {kind: long, scope: ReadOnly, least: new(1.0)},
 	"log.retention.hours":                                         {kind: integer, scope: ReadOnly, refusesZero: true},
@@ -194,7 +191,7 @@ var known = map[string]definition{
 	"max.connections":                                             {kind: integer, scope: ClusterWide, byDefault: new("2147483647"), least: new(0.0)},
 	"max.connections.per.ip":                                      {kind: integer, scope: ClusterWide, byDefault: new("2147483647"), least: new(0.0)},
 	"max.connections.per.ip.overrides":                            {kind: text, scope: ClusterWide, byDefault: new("")},
-	"max.decompressed.message.bytes":                              {kind: integer, scope: ClusterWide, least: new(1.0), most: new(2147483639.0), since: "4.4.0"},
+	"max.decompressed.message.bytes":                              {kind: integer, scope: ClusterWide, byDefault: new("2147483639"), least: new(1.0), most: new(2147483639.0), since: "4.4.0"},
 	"max.incremental.fetch.session.cache.slots":                   {kind: integer, scope: ReadOnly, least: new(0.0)},
 	"max.request.partition.size.limit":                            {kind: integer, scope: ReadOnly, least: new(1.0)},
 	"message.max.bytes":                                           {kind: integer, scope: ClusterWide, byDefault: new("1048588"), least: new(0.0)},

@@ -21,7 +21,7 @@ func Warnings(kc *v1beta1.KafkaCluster) []string {
 	return slices.Concat(
 		imageWarnings(spec),
 		when(len(rollout.Windows) > 0 && rollout.Policy != v1beta1.RolloutWindow, "spec.rollout.windows has no effect: set spec.rollout.policy to Window"),
-		jvmWarnings(levels), configWarnings(spec, levels), networkWarnings(spec), rebalancingWarnings(kc), throttleWarnings(kc, levels),
+		jvmWarnings(levels), configWarnings(spec, levels), networkWarnings(spec), rebalancingWarnings(kc), throttleWarnings(levels),
 	)
 }
 
@@ -94,7 +94,7 @@ func configWarnings(spec *v1beta1.KafkaClusterSpec, levels []*v1beta1.NodeTempla
 		class, isSet := l.Config["replica.selector.class"]
 		return isSet && class != rackAwareSelector
 	})
-	return append(warnings, when(hasOtherSelector && spec.RackAwareness != nil && spec.RackAwareness.FollowerFetching,
+	return append(warnings, when(hasOtherSelector && spec.RackAwareness != nil && ptr.Deref(spec.RackAwareness.FollowerFetching, false),
 		"spec.rackAwareness.followerFetching has no effect where config sets another replica.selector.class: remove one of them")...)
 }
 
@@ -119,13 +119,10 @@ func hasUnusedService(l v1beta1.Listener) bool {
 func rebalancingWarnings(kc *v1beta1.KafkaCluster) []string {
 	automation := cluster.Automation(kc)
 	rebalance := ptr.Deref(automation.Rebalance, v1beta1.RebalanceAutomation{})
-	alerts := ptr.Deref(kc.Spec.Alerts, v1beta1.Alerts{})
 	cc := ptr.Deref(kc.Spec.CruiseControl, v1beta1.CruiseControl{})
 	reporter := ptr.Deref(cc.MetricsReporter, v1beta1.MetricsReporter{})
 	isDisabled, namesPlugin := !ptr.Deref(reporter.Enabled, true), reporter.Image != "" || reporter.Jar != ""
 	return slices.Concat(
-		when(cluster.Engine(kc) == "" && (alerts.DownScale != nil || alerts.Rebalance != nil),
-			"spec.alerts cannot remove brokers or rebalance without an engine: add spec.rebalancing"),
 		when(rebalance.Schedule == "" && rebalance.TimeZone != "" && rebalance.TimeZone != "UTC",
 			"rebalance.timeZone has no effect without rebalance.schedule: set timeZone in each window"),
 		when(automation.MaxDataToMove != nil && automation.Approval == v1beta1.ApprovalManual,
@@ -141,10 +138,10 @@ func rebalancingWarnings(kc *v1beta1.KafkaCluster) []string {
 	)
 }
 
-func throttleWarnings(kc *v1beta1.KafkaCluster, levels []*v1beta1.NodeTemplate) []string {
+func throttleWarnings(levels []*v1beta1.NodeTemplate) []string {
 	hasRate := slices.ContainsFunc(levels, func(l *v1beta1.NodeTemplate) bool {
 		return l.Config["leader.replication.throttled.rate"] != "" || l.Config["follower.replication.throttled.rate"] != ""
 	})
-	return when(hasRate && cluster.Engine(kc) != "",
+	return when(hasRate,
 		"a replication.throttled.rate in config blocks every operation that has a replicationThrottle: remove it, and set only replicationThrottle")
 }

@@ -71,9 +71,21 @@ func (b StorageBudget) String() string {
 	return fmt.Sprintf("the topics %.300s use %d%% of their storage budget (%s of %s)", b.Topics(), b.Percent(), units.FormatBytes(b.UsedBytes), units.FormatBytes(b.MaxBytes))
 }
 
-// HowToFreeBudget is the advice for a team. Retention spares the segment that is being written, and a deleted KafkaTopic keeps its topic by default.
-const HowToFreeBudget = "lower their retention.ms and segment.ms (the open segments go only after that retention), " +
-	"delete a KafkaTopic that has deletionPolicy: Delete, or ask the KafkaCluster's owner to raise maxStorage"
+// WithoutResource marks a topic in Largest.
+const WithoutResource = " (no KafkaTopic)"
+
+// Advice tells a team what to do. Retention spares the segment that is being written, and a deleted KafkaTopic keeps its topic by default.
+func (b StorageBudget) Advice() string {
+	advice := "lower their retention.ms and segment.ms (the open segments go only after that retention), " +
+		"delete a KafkaTopic that has deletionPolicy: Delete, or ask the KafkaCluster's owner to raise maxStorage"
+	if b.Largest != "" {
+		advice += fmt.Sprintf(". The largest: %.200s", b.Largest)
+	}
+	if strings.Contains(b.Largest, WithoutResource) {
+		advice += ". To change or delete a topic without a KafkaTopic, create one with its name first"
+	}
+	return advice
+}
 
 // Throttle is a producer quota for the writers of a Group.
 type Throttle struct {

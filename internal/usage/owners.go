@@ -21,12 +21,16 @@ type Owners struct {
 	home string
 	// byTopic and byPrefix have no entry for the cluster's own namespace, which can also manage a team's topics.
 	byTopic, byPrefix map[string]string
+	// declared are the topics that have a KafkaTopic in any namespace.
+	declared map[string]bool
 }
 
 // OwnersOf takes the resources of one cluster.
 func OwnersOf(kc *v1beta1.KafkaCluster, topics []*v1beta1.KafkaTopic, users []*v1beta1.KafkaUser) *Owners {
 	o := &Owners{Prefixes: tenancy.PrefixesOf(kc), kc: kc, home: kc.Namespace, Users: users, byTopic: map[string]string{}, byPrefix: map[string]string{}}
+	o.declared = make(map[string]bool, len(topics))
 	for _, t := range topics {
+		o.declared[t.Status.TopicName] = true
 		if t.Namespace != o.home && ptr.Deref(t.Status.Managed, false) {
 			o.byTopic[t.Status.TopicName] = t.Namespace
 			o.claim(t.Status.TopicName, t.Namespace)
@@ -45,6 +49,9 @@ func OwnersOf(kc *v1beta1.KafkaCluster, topics []*v1beta1.KafkaTopic, users []*v
 	maps.Copy(o.byPrefix, managed) // a KafkaUser may ask for what it is not granted
 	return o
 }
+
+// HasResource reports whether a KafkaTopic names a topic.
+func (o *Owners) HasResource(topic string) bool { return o.declared[topic] }
 
 // claim gives a prefix that several namespaces share to the first by name.
 func (o *Owners) claim(topic, namespace string) {

@@ -185,19 +185,6 @@ func (d *demo) makeNamespace(ctx context.Context) error {
 	return err
 }
 
-// fitToZones turns rack awareness off if no worker node has a zone, because brokers would wait for one.
-func (d *demo) fitToZones(ctx context.Context, kc *unstructured.Unstructured) error {
-	nodes := &corev1.NodeList{}
-	if err := d.kube.List(ctx, nodes, client.HasLabels{corev1.LabelTopologyZone}); err != nil {
-		return fmt.Errorf("listing worker nodes: %w", err)
-	}
-	if len(nodes.Items) == 0 {
-		say("left out: rack awareness, because no worker node has the label %s", corev1.LabelTopologyZone)
-		unstructured.RemoveNestedField(kc.Object, "spec", "rackAwareness")
-	}
-	return nil
-}
-
 const sample = "config/samples/kafkacluster.yaml"
 
 var versionTag = regexp.MustCompile(`:(4\.\d+\.\d+)$`)
@@ -215,9 +202,6 @@ func (d *demo) applyCluster(ctx context.Context) error {
 	}
 	kc, err := d.readSample()
 	if err != nil {
-		return err
-	}
-	if err := d.fitToZones(ctx, kc); err != nil {
 		return err
 	}
 	changed, err := yaml.Marshal(kc.Object)

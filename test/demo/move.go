@@ -63,9 +63,6 @@ func (d *demo) moveData(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if kc.Spec.CruiseControl == nil && kc.Spec.Rebalancing == nil {
-		return nil
-	}
 	if kc.Annotations[movedAnnotation] != "" {
 		say("an earlier run already added and removed a broker")
 		return nil

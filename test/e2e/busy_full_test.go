@@ -22,7 +22,7 @@ func TestBusyInFull(t *testing.T) {
 	needLocalCluster(t)
 	tell(t, func(t *testing.T) series {
 		b := newBusy(t, func(spec *v1beta1.KafkaClusterSpec) {
-			spec.NodeGroups[0].IDs, spec.RackAwareness = ordersControllers, nil
+			spec.NodeGroups[0].IDs, spec.RackAwareness = ordersControllers, noRacks()
 			spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, roomyVolume)}
 		})
 		return b.testCluster.series(

@@ -34,7 +34,7 @@ func TestValuesInEffect(t *testing.T) {
 	t.Parallel()
 	needMachines(t)
 	kc := alone(newCluster("effect", newNamespace(t), []int32{0}, []int32{100, 101}))
-	kc.Spec.RackAwareness = nil
+	kc.Spec.RackAwareness = noRacks()
 	kc.Spec.Config = v1beta1.Config{"log.retention.check.interval.ms": "2000", "log.roll.hours": "100"}
 	kc.Spec.Logging = &v1beta1.Logging{Loggers: map[string]v1beta1.LogLevel{watchedLogger: "WARN"}}
 	c := start(t, kc)

@@ -92,7 +92,7 @@ func startFailing(t *testing.T) failing {
 	needLocalCluster(t)
 	syscall.Sync() // while the images that were just loaded are written back, a broker takes seconds to become a leader
 	kc := newCluster("failing", newNamespace(t), ordersControllers, ordersBrokers)
-	kc.Spec.RackAwareness = nil
+	kc.Spec.RackAwareness = noRacks()
 	external := &v1beta1.ExternalAccess{Domain: "failing.example.com"}
 	kc.Spec.Listeners = append(kc.Spec.Listeners, v1beta1.Listener{Name: sniListener, Port: sniPort, External: external})
 	kc.Spec.Envoy = &v1beta1.Envoy{
@@ -103,6 +103,8 @@ func startFailing(t *testing.T) failing {
 	t.Cleanup(f.undoFaults)
 	return f
 }
+
+func noRacks() *v1beta1.RackAwareness { return &v1beta1.RackAwareness{Enabled: new(false)} }
 
 // setFailover also checks that the change restarts nothing, and closes no connection.
 func (f failing) setFailover(t *testing.T, isOn bool) {
@@ -347,7 +349,6 @@ func (f failing) requireQuietLogs(t *testing.T) {
 // spec.failover. No write of the Java application may fail.
 func TestFailoverDoesNoHarm(t *testing.T) {
 	f := startFailing(t)
-	f.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Rebalancing = &v1beta1.Automation{} })
 	f.requireNoFalseSlow(t, 100, 101, 102, 103)
 	t.Run("Defaults", func(t *testing.T) { f.soak(t, f.startWatchedClients(t, "inside", internalListener)) })
 	t.Run("WithTheField", func(t *testing.T) {

@@ -40,9 +40,8 @@ func newCluster(name, namespace string, controllerIDs, brokerIDs []int32) *v1bet
 			{Name: controllers, Roles: []v1beta1.Role{v1beta1.RoleController}, IDs: controllerIDs, Volumes: []v1beta1.Volume{volume(metadataVolume, "256Mi")}},
 			{Name: brokers, Roles: []v1beta1.Role{v1beta1.RoleBroker}, IDs: brokerIDs, Volumes: []v1beta1.Volume{volume(dataVolume, "256Mi")}},
 		},
-		NodeTemplate:  smallNode(),
-		Listeners:     []v1beta1.Listener{{Name: "internal", Port: clientPort}},
-		RackAwareness: &v1beta1.RackAwareness{},
+		NodeTemplate: smallNode(),
+		Listeners:    []v1beta1.Listener{{Name: "internal", Port: clientPort}},
 		// Namespaces of tests deny by default.
 		NetworkPolicies: &v1beta1.NetworkPolicies{Egress: true},
 	}

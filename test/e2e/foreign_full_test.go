@@ -29,7 +29,7 @@ func TestForeignLimits(t *testing.T) {
 	t.Parallel()
 	needMachines(t)
 	kc := alone(newCluster("limits", newNamespace(t), []int32{0}, []int32{100, 101}))
-	kc.Spec.RackAwareness = nil
+	kc.Spec.RackAwareness = noRacks()
 	kc.Spec.Rebalancing = &v1beta1.Automation{OperationPace: v1beta1.OperationPace{ReplicationThrottle: resource.NewQuantity(slowRate, resource.BinarySI)}}
 	d := &depot{testCluster: start(t, kc)}
 	d.kafka = d.dial(t, kgo.ProducerBatchMaxBytes(32<<10))

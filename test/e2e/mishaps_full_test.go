@@ -86,14 +86,16 @@ func (v *veteran) namespaceIsDeleted(t *testing.T) {
 func (v *veteran) upgradeIsTakenBack(t *testing.T) {
 	cu, old := v.serve(t, "taken-back"), releaseOf(settings.oldVersion)
 	before := v.mustGet(t).Spec
-	v.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersion = "" })
+	v.change(t, func(spec *v1beta1.KafkaClusterSpec) {
+		spec.MetadataVersion, spec.MetadataVersionDelay = "", &metav1.Duration{}
+	})
 	waitFor(t, patience, "metadata.version to be that of "+old, func(context.Context) (string, bool) {
 		return v.mustGet(t).Status.MetadataVersion, v.mustGet(t).Status.MetadataVersion == old
 	})
 	runs := func(version, image string) {
 		began := time.Now()
 		v.change(t, func(spec *v1beta1.KafkaClusterSpec) {
-			spec.Version, spec.Image, spec.MetadataVersionDelay = version, image, &metav1.Duration{Duration: 168 * time.Hour}
+			spec.Version, spec.Image, spec.MetadataVersionDelay = version, image, nil
 		})
 		cu.waitWritable(t, 10*time.Minute, "all nodes to run "+version, func(ctx context.Context) (string, bool) {
 			seen, isReady := v.isReady(ctx)
@@ -110,7 +112,7 @@ func (v *veteran) upgradeIsTakenBack(t *testing.T) {
 			t.Errorf("node %d runs %s", id, pod.Spec.Containers[0].Image)
 		}
 	}
-	v.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersionDelay = nil })
+	v.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersionDelay = &metav1.Duration{} })
 	cu.leave(t)
 }
 
@@ -146,7 +148,9 @@ func (v *veteran) upgradeIsInterrupted(t *testing.T) {
 	holds(t, 10*time.Second, "that the spec holds it back", isAt(old))
 
 	before := v.lives(t)
-	v.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.MetadataVersion = "" })
+	v.change(t, func(spec *v1beta1.KafkaClusterSpec) {
+		spec.MetadataVersion, spec.MetadataVersionDelay = "", &metav1.Duration{}
+	})
 	waitFor(t, time.Minute, "metadata.version to be that of Kafka "+current, isAt(current))
 	v.requireSameLives(t, before)
 	cu.leave(t)

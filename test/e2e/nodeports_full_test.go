@@ -26,7 +26,7 @@ func TestNodePorts(t *testing.T) {
 		for i := range kc.Spec.NodeGroups { // every node can move to another machine
 			kc.Spec.NodeGroups[i].Volumes[0].StorageClassName = new("network")
 		}
-		kc.Spec.RackAwareness = nil
+		kc.Spec.RackAwareness = noRacks()
 		accessOf(&kc.Spec, portListener).Service = &v1beta1.ExternalService{Type: v1beta1.ExternalNodePort}
 		s := &shop{testCluster: start(t, kc)}
 		s.pace = paceOfCustomers

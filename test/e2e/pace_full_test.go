@@ -24,7 +24,7 @@ const (
 func TestSmallPartitions(t *testing.T) {
 	needMachines(t)
 	kc := newCluster("small", newNamespace(t), []int32{0}, []int32{100, 101})
-	kc.Spec.Rebalancing, kc.Spec.RackAwareness = &v1beta1.Automation{}, nil
+	kc.Spec.Rebalancing, kc.Spec.RackAwareness = &v1beta1.Automation{}, noRacks()
 	kc.Spec.Config["min.insync.replicas"], kc.Spec.Config["default.replication.factor"] = "1", "1"
 	d := &depot{testCluster: start(t, kc)}
 	d.kafka = d.dial(t, kgo.RecordPartitioner(kgo.ManualPartitioner()))

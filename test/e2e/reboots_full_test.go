@@ -26,7 +26,7 @@ func TestReboots(t *testing.T) {
 	needLocalCluster(t)
 	tell(t, func(t *testing.T) series {
 		kc := patient(depotSpec(newNamespace(t), []int32{100, 101, 102, 103}))
-		kc.Spec.RackAwareness = nil
+		kc.Spec.RackAwareness = noRacks()
 		kc.Spec.Config["min.insync.replicas"] = "1"
 		kc.Spec.NodeGroups[0].IDs = ordersControllers
 		kc.Spec.NodeGroups[1].Volumes = []v1beta1.Volume{volume(dataVolume, "256Mi"), volume(extraVolume, "256Mi")}

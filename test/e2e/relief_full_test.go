@@ -25,7 +25,7 @@ import (
 // TestBusiestBrokerIsRelieved grows a busy cluster from three brokers to five, and judges the result by the brokers' own byte counters.
 func TestBusiestBrokerIsRelieved(t *testing.T) {
 	b := newBusy(t, func(spec *v1beta1.KafkaClusterSpec) {
-		spec.Metrics, spec.RackAwareness = &v1beta1.Metrics{}, nil
+		spec.Metrics, spec.RackAwareness = &v1beta1.Metrics{}, noRacks()
 		spec.JVM.Heap = new(resource.MustParse("256Mi")) // with room for the exporter
 	})
 	b.writeSkewed(t, "busy-skewed")

@@ -36,7 +36,7 @@ func TestBuiltInReporter(t *testing.T) {
 	needLocalCluster(t)
 	tell(t, func(t *testing.T) series {
 		b := newBusy(t, func(spec *v1beta1.KafkaClusterSpec) {
-			spec.Metrics, spec.RackAwareness = &v1beta1.Metrics{}, nil
+			spec.Metrics, spec.RackAwareness = &v1beta1.Metrics{}, noRacks()
 			spec.JVM.Heap = new(resource.MustParse("256Mi")) // with room for the exporter
 		})
 		b.addCruiseControl(t)

@@ -101,7 +101,7 @@ func startTiered(t *testing.T) *tiered {
 		"rlmm.config.remote.log.metadata.topic.num.partitions": "3",
 	}
 	kc.Spec.JVM.Heap = new(resource.MustParse("192Mi"))
-	kc.Spec.Rebalancing, kc.Spec.Metrics, kc.Spec.RackAwareness.FollowerFetching = &v1beta1.Automation{}, &v1beta1.Metrics{}, true
+	kc.Spec.Metrics = &v1beta1.Metrics{}
 	kc.Spec.NodeGroups[1].PodTemplate = &runtime.RawExtension{Raw: []byte(`{"spec": {
 		"containers": [{"name": "kafka", "env": [{"name": "CLASSPATH", "value": "/mine/*"}], "volumeMounts": [{"name": "store", "mountPath": "/store"}]}],
 		"volumes": [{"name": "store", "persistentVolumeClaim": {"claimName": "store"}}]}}`)}

@@ -149,7 +149,7 @@ func (r *run) makeAgain(e Event) {
 // anOperation picks an operation for a user to create.
 func anOperation(r *run, random *rand.Rand) (Event, bool) {
 	kc := r.cluster()
-	if kc == nil || !hasEngine(kc) {
+	if kc == nil {
 		return Event{}, false
 	}
 	broker, ok := pick(random, cluster.Brokers(kc))

@@ -130,10 +130,10 @@ func (r *run) useEmptiedBrokers() {
 	}
 }
 
-// addBroker follows the advice of the status if an edit has left fewer than three. Without Cruise Control, Kafka's tools would say so.
+// addBroker follows the advice of the status if an edit has left fewer than three.
 func (r *run) addBroker() {
 	kc := r.cluster()
-	if kc == nil || len(cluster.Brokers(r.wanted())) >= 3 || hasEngine(kc) && !r.lacksBrokers(len(cluster.Brokers(r.wanted()))) {
+	if kc == nil || len(cluster.Brokers(r.wanted())) >= 3 || !r.lacksBrokers(len(cluster.Brokers(r.wanted()))) {
 		return
 	}
 	r.edit(Event{Set: []Change{changeTo("spec.nodeGroups.1.ids", append(slices.Clone(kc.Spec.NodeGroups[1].IDs), 200+int32(kc.Generation)))}})
@@ -269,20 +269,8 @@ func (r *run) deletePod(id int32) {
 	_ = r.As("a person").Delete(background, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: cluster.PodName(clusterName, id)}})
 }
 
-// followAdvice takes the manual steps that Koperator waits for, such as approvals, reassignments without an engine, and accepting data loss.
+// followAdvice takes the manual steps that Koperator waits for, such as approvals and accepting data loss.
 func (r *run) followAdvice() {
-	if kc := r.wanted(); kc != nil && !hasEngine(kc) && kc.Status.ObservedGeneration == kc.Generation {
-		for _, n := range kc.Status.Nodes {
-			if n.Phase == v1beta1.NodeDraining {
-				r.Kafka.Empty(n.ID, slices.DeleteFunc(cluster.Brokers(kc), func(id int32) bool { return id == n.ID }))
-			}
-			for _, v := range n.Volumes {
-				if v.Phase == v1beta1.VolumeDraining {
-					r.Kafka.EmptyLogDir(n.ID, cluster.LogDir(v.Name))
-				}
-			}
-		}
-	}
 	for _, op := range r.operations() {
 		r.approve(op)
 	}
@@ -294,7 +282,6 @@ func (r *run) followAdvice() {
 	r.saveData()
 	r.giveUpLostTopics()
 	r.confirmDeletions()
-	r.keepReplicas()
 	r.electLastLeader()
 	r.killInPlace()
 	r.endStarts()

@@ -16,13 +16,14 @@ import (
 
 var (
 	noCruiseControl = changeTo("spec.cruiseControl", nil)
+	noRacks         = changeTo("spec.rackAwareness", map[string]any{"enabled": false})
 	manualApproval  = changeTo("spec.cruiseControl.automation", map[string]any{"approval": "Manual", "replicationThrottle": "10Mi"})
 )
 
 // variants are changes to the initial spec, for clusters of other shapes.
 var variants = []Change{
 	noCruiseControl,
-	changeTo("spec.rackAwareness", nil),
+	noRacks,
 	manualApproval,
 	changeTo("spec.cruiseControl.automation", map[string]any{"replicationThrottle": "1Mi"}),
 	changeTo("spec.nodeGroups.0.roles", []string{"controller", "broker"}),
@@ -62,7 +63,7 @@ func beginning(seed uint64, brokers int, random *rand.Rand) Story {
 		}
 	}
 	if seed%3 == 2 {
-		s.Begins = append(s.Begins, changeTo("spec.diskBrake", map[string]any{}))
+		s.Begins = append(s.Begins, changeTo("spec.diskBrake", map[string]any{"enabled": false}))
 	}
 	if seed%5%2 == 0 {
 		s.Begins = append(s.Begins, withFailover)

@@ -63,7 +63,7 @@ func aLeanCluster(seed uint64, random *rand.Rand) Story {
 }
 
 var traits = []Change{
-	changeTo("spec.cruiseControl.automation.replicationThrottle", "2Mi"), noCruiseControl, changeTo("spec.rackAwareness", nil),
+	changeTo("spec.cruiseControl.automation.replicationThrottle", "2Mi"), noCruiseControl, noRacks,
 	changeTo("spec.nodeGroups.0.ids", []int32{0, 1, 2, 3, 4}), changeTo("spec.rollout", map[string]any{"maxUnavailable": 3}),
 }
 

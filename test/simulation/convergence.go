@@ -69,21 +69,13 @@ func (r *run) notReady(kc *v1beta1.KafkaCluster) string {
 	return ""
 }
 
-// notQuiet: a cluster to which nothing has happened yet has no message, and no pass over it keeps failing. If its alerts need an engine that
-// it lacks, the message must say so.
+// notQuiet: a cluster to which nothing has happened yet has no message, and no pass over it keeps failing.
 func (r *run) notQuiet(kc *v1beta1.KafkaCluster) string {
 	if !r.ready.IsZero() {
 		return ""
 	}
-	message, alerts := "", kc.Spec.Alerts
-	if kc.Status.Summary != nil {
-		message = kc.Status.Summary.Message
-	}
-	switch lacksEngine := !hasEngine(kc) && alerts != nil && (alerts.DownScale != nil || alerts.Rebalance != nil); {
-	case !lacksEngine && message != "":
-		return "the cluster has a message: " + message
-	case lacksEngine && (!strings.Contains(message, "spec.rebalancing") || message != conditionOf(kc.Status.Conditions, v1beta1.ConditionSpecAccepted).Message):
-		return fmt.Sprintf("the message is %q, and should only warn that alerts need an engine", message)
+	if summary := kc.Status.Summary; summary != nil && summary.Message != "" {
+		return "the cluster has a message: " + summary.Message
 	}
 	for _, p := range r.Programs {
 		if failing := p.Failing(); len(failing) > 0 {
@@ -148,7 +140,7 @@ func (r *run) notRead(kc *v1beta1.KafkaCluster) string {
 
 // wronglyBraked: producers are slowed down if a disk is nearly full and the spec asks for it, and only then. Status says how much.
 func (r *run) wronglyBraked(kc *v1beta1.KafkaCluster) string {
-	spec, rate, fullest := kc.Spec.DiskBrake, r.Kafka.ProducerQuota("anybody"), r.Kafka.FullestDisk()
+	spec, rate, fullest := cluster.DiskBrake(kc), r.Kafka.ProducerQuota("anybody"), r.Kafka.FullestDisk()
 	must, may := spec != nil && fullest >= spec.UsedPercent, spec != nil && fullest >= spec.UsedPercent-2
 	if rate == 0 && must || rate > 0 && !may || rate != kc.Status.DiskBrake.Rate() {
 		return fmt.Sprintf("a disk is %d%% full, the quota of producers is %d, and status says %d", fullest, rate, kc.Status.DiskBrake.Rate())
@@ -169,9 +161,8 @@ func (r *run) wronglyBraked(kc *v1beta1.KafkaCluster) string {
 func (r *run) leftBehind(kc *v1beta1.KafkaCluster) string {
 	for _, obj := range r.API.KindOf(&v1beta1.CruiseControlOperation{}).All() {
 		op := obj.(*v1beta1.CruiseControlOperation)
-		waits := !hasEngine(kc) && len(op.Finalizers) == 0 && op.Labels[v1beta1.LabelOrigin] == ""
 		c := r.check("the cluster settles: operations finish")
-		isOpen := !op.Status.Phase.IsFinished() && !c.excused("the cluster has no rebalancing engine", waits) &&
+		isOpen := !op.Status.Phase.IsFinished() &&
 			!c.excused("status: VolumeFailed, and a disk has failed", r.awaitsFailedDisk(op)) &&
 			!c.excused("status: ClaimTerminating blocks the removal of a volume", awaitsVolumeRemoval(kc, op))
 		if isOpen || op.Status.Throttle != nil {

@@ -82,7 +82,7 @@ func (r *run) checkStopHoldsLease(pod *corev1.Pod) {
 // checkMoveHoldsLease checks that an engine reassigns replicas only while its operation holds the Lease.
 func (r *run) checkMoveHoldsLease() {
 	kc := r.cluster()
-	if kc == nil || !hasEngine(kc) {
+	if kc == nil {
 		return
 	}
 	c := r.check(oneAtATime)
@@ -185,7 +185,7 @@ func (r *run) noteOffline() {
 // repairsInTime: replicas are created again only after they have had some minutes to come back.
 func (r *run) repairsInTime() {
 	kc := r.wanted()
-	if kc == nil || !hasEngine(kc) {
+	if kc == nil {
 		return
 	}
 	const least = 4 * time.Minute

@@ -48,7 +48,7 @@ func (r *run) forEngine(changes ...Change) []Change {
 	return changes
 }
 
-// anotherEngine removes the engine from the spec, or puts it back. A cluster with the built-in engine may also switch to Cruise Control.
+// anotherEngine switches the engine, or spells out the default one.
 func anotherEngine(r *run, random *rand.Rand) (Event, bool) {
 	kc := r.cluster()
 	if kc == nil {
@@ -67,8 +67,6 @@ func anotherEngine(r *run, random *rand.Rand) (Event, bool) {
 	return Event{Set: []Change{change}}, true
 }
 
-func hasEngine(kc *v1beta1.KafkaCluster) bool { return cluster.Engine(kc) != "" }
-
 // engineRuns reports whether the engine of an operation can move data. The built-in one needs no process of its own.
 func (r *run) engineRuns(op *v1beta1.CruiseControlOperation) bool {
 	return op != nil && op.Status.Engine == v1beta1.EngineBuiltIn || r.Cruise.Runs()
@@ -86,7 +84,7 @@ func (r *run) engineRunsFor() time.Duration {
 func (r *run) reassigns(program string, p *world.Partition, target []int32) {
 	r.checkCopyFits(p, target)
 	if program != world.CruiseControlManager {
-		r.assigns(p, target)
+		r.check("only cruisecontrol-manager moves replicas").breaks("%s reassigns %s-%d", program, p.Topic, p.Partition)
 		return
 	}
 	r.moves(p, target)

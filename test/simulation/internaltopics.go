@@ -56,7 +56,7 @@ func (r *run) offsetsLackReplicas(kc *v1beta1.KafkaCluster) string {
 	switch _, config, _ := r.Kafka.Topic(offsetsTopic); {
 	case lacks != isReported:
 		return fmt.Sprintf("%s lacks replicas: %t, and the status says: %t", offsetsTopic, lacks, isReported)
-	case lacks && hasEngine(kc) && !c.excused("the cluster is paused", kc.Spec.Paused) && !c.excused("status: the operation failed", r.hasFailedForOffsets()):
+	case lacks && !c.excused("the cluster is paused", kc.Spec.Paused) && !c.excused("status: the operation failed", r.hasFailedForOffsets()):
 		return offsetsTopic + " lacks replicas"
 	case !lacks && config[minInSync] != "" && !c.excused("the cluster is paused", kc.Spec.Paused):
 		return offsetsTopic + " is left with a min.insync.replicas of " + config[minInSync]

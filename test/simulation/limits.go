@@ -291,7 +291,7 @@ func (r *run) hasStarted(a *adjustment) bool {
 // cannotStart reports whether the spec may lack what an operation or a Job needs.
 func cannotStart(kc *v1beta1.KafkaCluster, a *adjustment) bool {
 	isEdited := kc.Spec.Alerts == nil || !reflect.DeepEqual(kc.Spec.Alerts.Actions, actions)
-	return a.Spec.Run != "" && isEdited || (a.Spec.Rebalance != nil || a.Spec.Run == "demote") && !hasEngine(kc)
+	return a.Spec.Run != "" && isEdited
 }
 
 // leeway is how wrong cruisecontrol-manager can be about a time: it counts in seconds, by its own clock, and requests take a while.
@@ -376,18 +376,14 @@ func (r *run) delays(kc *v1beta1.KafkaCluster, a *adjustment) string {
 	isBusy := func(op *v1beta1.CruiseControlOperation) bool {
 		return isExecuted(op) && r.Now().Sub(op.CreationTimestamp.Time) > time.Second+r.inFlight()
 	}
-	notices := kafkaNotices
-	if !hasEngine(kc) { // only broker-manager can ask Kafka
-		notices = 2 * time.Minute
-	}
 	switch {
 	case isRecent(r.changedAt(a), limits.Cooldown, 30*time.Minute):
 		return "alerts keep to their cooldown"
 	case a.Spec.GrowVolume != nil || a.Spec.AddVolume != nil || a.Spec.Run != "":
 		return ""
-	case r.hasOutage(kc, notices+r.inFlight()) || isRecent(r.outageAt, limits.StabilizationWindow, 10*time.Minute):
+	case r.hasOutage(kc, kafkaNotices+r.inFlight()) || isRecent(r.outageAt, limits.StabilizationWindow, 10*time.Minute):
 		return "nothing is scaled because a broker is down"
-	case a.Spec.Resources == nil && hasEngine(kc) && slices.ContainsFunc(r.operations(), isBusy):
+	case a.Spec.Resources == nil && slices.ContainsFunc(r.operations(), isBusy):
 		return "nothing is scaled while data moves"
 	}
 	return ""

@@ -35,8 +35,6 @@ type ownership struct {
 	previousSpecs map[*v1beta1.KafkaCluster]time.Time
 	// relabelled is when each namespace's labels last changed. The previous labels stay valid briefly, even for new KafkaTopics.
 	relabelled map[string]time.Time
-	// desired are the numbers of replicas that the status of KafkaTopics has asked for, by topic, and when it last did.
-	desired map[string]map[int32]time.Time
 	// needless are the operations with a topic that did not ask for them at some time.
 	needless map[types.UID]bool
 	// unwritable is since when topics have accepted no writes, because they get more replicas.
@@ -78,8 +76,6 @@ type wish struct {
 	hasOwned, mayLeaveLow bool
 	// leftInHaste: it could not wait for the first copy of its topic, because its namespace, its CRD or its cluster was deleted.
 	leftInHaste bool
-	// wasCopiedLate: a stale leader has begun that copy, maybe after its successor had restored min.insync.replicas.
-	wasCopiedLate bool
 	// wasReplaced: it has lost its annotations at some time.
 	wasReplaced bool
 	// tookDefault: it has named no min.insync.replicas at some time.
@@ -101,7 +97,7 @@ func (r *run) watchTopics() {
 	r.ownership = ownership{
 		createdFor: map[string]types.UID{}, managedBy: map[string]types.UID{}, wishes: map[types.UID]*wish{},
 		marked: map[string]map[string]string{}, relabelled: map[string]time.Time{}, previousSpecs: map[*v1beta1.KafkaCluster]time.Time{},
-		desired: map[string]map[int32]time.Time{}, needless: map[types.UID]bool{},
+		needless: map[types.UID]bool{},
 	}
 	r.Kafka.Touching, r.Kafka.Refusing, r.Kafka.AssigningBy = r.touches, r.refuses, r.reassigns
 	r.API.Watch(func(c apiserver.Change) {
@@ -112,7 +108,7 @@ func (r *run) watchTopics() {
 			}
 			r.noteWishesOf(r.rivalsFor(nameInKafka(obj)))
 			if old, existed := c.Old.(*v1beta1.KafkaTopic); existed {
-				r.noteDesires(old)
+				r.noteNeedless()
 				if old.DeletionTimestamp != nil && old.Spec.DeletionPolicy == v1beta1.DeleteTopic && !old.Spec.Paused {
 					r.wishes[old.UID].doomedAt = r.Now()
 				}

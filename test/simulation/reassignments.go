@@ -196,7 +196,7 @@ const outage = 45 * time.Minute
 func aLongOutage(r *run, random *rand.Rand) (Event, bool) {
 	e, ok := aWorkerNode(r, random)
 	e.For = &metav1.Duration{Duration: outage}
-	return e, ok && r.cluster() != nil && hasEngine(r.cluster())
+	return e, ok && r.cluster() != nil
 }
 
 // goDownUnrepaired takes a worker node down while fixOfflineReplicas is off, and requests a rebalance.

@@ -10,8 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/cluster"
-	"koperator.dev/koperator/internal/disruptionlock"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/test/simulation/world"
 )
@@ -19,18 +17,6 @@ import (
 // wantedFactor is the replication factor that a KafkaTopic names or inherits; zero for none.
 func wantedFactor(t *v1beta1.KafkaTopic) int32 {
 	return cmp.Or(t.Spec.ReplicationFactor, t.Status.InheritedReplicationFactor)
-}
-
-// keepReplicas names the current replication factor in KafkaTopics whose inherited one does not fit.
-func (r *run) keepReplicas() {
-	for _, t := range r.topics() {
-		isInheriting := t.Spec.ReplicationFactor == 0 && t.Status.DesiredReplicationFactor > 0
-		if isInheriting && r.cluster() != nil && isBlockedFor(r.cluster(), "NotEnoughRoom") {
-			kept := t.DeepCopy()
-			kept.Spec.ReplicationFactor = t.Status.ReplicationFactor
-			must(r.As("a person").Update(background, kept))
-		}
-	}
 }
 
 // noteReplicas remembers what a KafkaTopic says about the replicas of its topic.
@@ -63,16 +49,8 @@ func (r *run) wishesFor(topic string) []*wish {
 	return slices.DeleteFunc(slices.Collect(maps.Values(r.wishes)), func(w *wish) bool { return w.topic != topic })
 }
 
-// noteDesires looks at the replicas that KafkaTopics ask for in their status, also those that a change has just ended.
-func (r *run) noteDesires(before ...*v1beta1.KafkaTopic) {
-	for _, t := range append(before, r.topics()...) {
-		if name := nameInKafka(t); t.Status.DesiredReplicationFactor > 0 {
-			if r.desired[name] == nil {
-				r.desired[name] = map[int32]time.Time{}
-			}
-			r.desired[name][t.Status.DesiredReplicationFactor] = r.Now()
-		}
-	}
+// noteNeedless remembers the operations that a topic has stopped needing.
+func (r *run) noteNeedless() {
 	for _, op := range r.operations() {
 		if r.whyNeedless(op) != "" {
 			r.needless[op.UID] = true
@@ -121,107 +99,6 @@ func asksForFactor(op *v1beta1.CruiseControlOperation, factor int) bool {
 	return op.Spec.Topics != nil && int(op.Spec.Topics.ReplicationFactor) == factor
 }
 
-// assigns checks the replicas that broker-manager chooses when the cluster has no engine.
-func (r *run) assigns(p *world.Partition, target []int32) {
-	r.keepsFactor(p, target)
-	for _, w := range r.wishesFor(p.Topic) {
-		w.wasCopiedLate = w.wasCopiedLate || r.Programs[0].HeldUp() > election && p.Factor() == 1
-	}
-	// broker-manager reads the KafkaTopics last, from its cache.
-	r.noteDesires()
-	if c := r.check(hasWantedFactor); !growsInternalTopic(p, target) &&
-		r.Now().Sub(r.desired[p.Topic][int32(len(target))]) > time.Second+r.Programs[0].HeldUp()+r.Programs[0].Lag(&v1beta1.KafkaTopic{}) {
-		c.breaks("%s-%d goes from %v to %v, which was taken back", p.Topic, p.Partition, p.Replicas, target)
-	}
-	c, kc := r.check("replicas are chosen with care"), r.wanted()
-	if kc == nil || c.excused(recentEdit, kc.Status.ObservedGeneration != kc.Generation || r.Now().Sub(r.wantedAt) < time.Second+r.Programs[0].Lag(kc)) ||
-		c.excused(brokerManagerDisturbed, r.Programs[0].CalmFor() < time.Second) {
-		return
-	}
-	var why string
-	switch {
-	case r.holder() != disruptionlock.BrokerManager:
-		why = "broker-manager does not hold the Lease"
-	case kc.Spec.Paused || hasEngine(kc):
-		why = "that is not the task of broker-manager"
-	case p.IsMoving():
-		why = "it is moving already"
-	case len(target) > len(p.Replicas):
-		why = r.whyNotAdded(c, p, target, cluster.Brokers(kc))
-	default:
-		why = r.whyNotRemoved(c, p, target, cluster.Brokers(kc))
-	}
-	if why != "" {
-		c.breaks("%s: %s-%d goes from %v, with %v in sync, to %v", why, p.Topic, p.Partition, p.Replicas, p.ISR, target)
-	}
-}
-
-// mostCopies is how many replicas a broker receives at the same time.
-const mostCopies = 5
-
-// whyNotAdded says what is wrong with the new replicas of a partition; empty if nothing is.
-func (r *run) whyNotAdded(c check, p *world.Partition, target, brokers []int32) string {
-	inRack := r.countRacks(target)
-	isRackLeftOut := slices.ContainsFunc(brokers, func(id int32) bool {
-		return r.Kafka.Serves(id) && !r.isRecent(r.Kafka.ServesSince(id)) && inRack[r.Kafka.RackOf(id)] == 0 &&
-			!c.excused(claimTerminating, waitsFor(r.wanted(), id, "ClaimTerminating")) // a replica there would be lost with the Pod
-	})
-	for _, id := range target {
-		since, isFenced := r.Kafka.Fenced(id)
-		switch {
-		case slices.Contains(p.Replicas, id):
-		case !slices.Contains(brokers, id):
-			return "a new replica is on a broker that leaves"
-		case isFenced && !c.excused(unnoticedFailure, r.Now().Sub(since) <= time.Second):
-			return "a new replica is on a broker that is down"
-		case isRackLeftOut && inRack[r.Kafka.RackOf(id)] > 1:
-			return "a new replica shares a rack, and another rack has none"
-		case r.copiesTo(id) >= mostCopies:
-			return "a broker receives too many replicas at once"
-		}
-	}
-	return ""
-}
-
-// whyNotRemoved says why other replicas of a partition should have gone, or none; empty if the choice is right.
-func (r *run) whyNotRemoved(c check, p *world.Partition, target, brokers []int32) string {
-	inSync := slices.DeleteFunc(slices.Clone(target), func(id int32) bool { return !r.staysInSync(p, id) })
-	if len(inSync) < min(p.MinISR, len(target)) {
-		return "too few stay in sync"
-	}
-	inRack := r.countRacks(target)
-	for _, id := range p.Replicas {
-		switch {
-		case slices.Contains(target, id) || !r.staysInSync(p, id):
-		case c.excused("the broker is about to be evicted", r.podOf(id).GetLabels()[v1beta1.LabelReleased] != ""):
-		case c.excused("one of the broker's PVCs was deleted", r.hasDeletedClaim(r.podOf(id))):
-		case c.excused("the broker caught up after the last look", r.Now().Sub(r.Kafka.Nodes[id].CaughtUpAt) < time.Second):
-		case len(inSync) < len(target):
-			return "a replica in sync goes, and another one stays"
-		case !slices.Contains(brokers, id):
-		case slices.ContainsFunc(target, func(kept int32) bool { return !slices.Contains(brokers, kept) }):
-			return "a replica stays on a broker that leaves"
-		case id == p.Leader && c.excused("leadership may just have moved", slices.ContainsFunc(p.Replicas, r.isStopping)):
-		case id == p.Leader:
-			return "the leader goes"
-		case inRack[r.Kafka.RackOf(id)] == 0 && len(inRack) < len(target):
-			return "a rack loses its only replica, and another one keeps two"
-		}
-	}
-	return ""
-}
-
-func (r *run) isStopping(id int32) bool {
-	pod := r.podOf(id)
-	return pod != nil && pod.GetDeletionTimestamp() != nil
-}
-
-// staysInSync reports whether a replica is in the ISR and its broker is not terminating.
-func (r *run) staysInSync(p *world.Partition, id int32) bool {
-	pod := r.podOf(id)
-	return slices.Contains(p.ISR, id) && pod != nil && pod.GetDeletionTimestamp() == nil
-}
-
 // hasDeletedClaim reports whether a disk ends with its Pod.
 func (r *run) hasDeletedClaim(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(world.ClaimNames(pod), func(name string) bool {
@@ -238,25 +115,12 @@ func (r *run) countRacks(replicas []int32) map[string]int {
 	return inRack
 }
 
-func (r *run) copiesTo(broker int32) int {
-	copies := 0
-	for _, p := range r.Kafka.Partitions {
-		if p.IsMoving() && slices.Contains(p.Adding(), broker) {
-			copies++
-		}
-	}
-	return copies
-}
-
 // acceptsWrites: a topic that Koperator has created stays writable while its only replica is copied. Kafka counts the new replicas from the
 // beginning, so min.insync.replicas has to be 1, and not the 2 that Koperator gives a cluster by default.
 func (r *run) acceptsWrites() {
 	before := r.unwritable
 	r.unwritable = map[string]time.Time{}
-	tolerance := 40 * time.Second // Cruise Control can begin to copy when it has just been told to stop
-	if kc := r.cluster(); kc != nil && !hasEngine(kc) && r.hasNoticed(r.wantedAt) && !r.isRecent(r.wantedAt) {
-		tolerance = 0
-	}
+	const tolerance = 40 * time.Second // Cruise Control can begin to copy when it has just been told to stop
 	for _, p := range r.Kafka.Partitions {
 		if _, isCreated := r.createdFor[p.Topic]; !isCreated || !p.GetsFirstCopy() {
 			continue
@@ -268,7 +132,7 @@ func (r *run) acceptsWrites() {
 		_, config, _ := r.Kafka.Topic(p.Topic)
 		wishes := r.wishesFor(p.Topic)
 		if slices.ContainsFunc(wishes, func(w *wish) bool {
-			return c.excused(newKafkaCluster, w.leftInHaste) || c.excused(requestDelayed, w.wasCopiedLate) ||
+			return c.excused(newKafkaCluster, w.leftInHaste) ||
 				c.excused("another KafkaTopic set min.insync.replicas", config[minInSync] != "" && (len(wishes) > 1 || w.wasReplaced))
 		}) {
 			continue // Koperator keeps a previous KafkaTopic's settings, and blocks no namespace deletion

@@ -52,7 +52,7 @@ func (r *run) whyNeedless(op *v1beta1.CruiseControlOperation) string {
 func (r *run) withdraws() {
 	for _, op := range r.operations() {
 		c, topic, kc := r.check(withOperations), r.whyNeedless(op), r.cluster()
-		isLate := topic != "" && kc != nil && hasEngine(kc) && !c.excused(rebalancerDisturbed, r.Programs[1].CalmFor() <= recovery)
+		isLate := topic != "" && kc != nil && !c.excused(rebalancerDisturbed, r.Programs[1].CalmFor() <= recovery)
 		if c.lasts(isLate, fmt.Sprint("operation ", op.UID), time.Minute) {
 			c.breaks("%s goes on, although %s does not need it", op.Name, topic)
 		}
@@ -63,7 +63,7 @@ const withOperations = "topics get their replicas from few operations"
 
 // operates looks at what cruisecontrol-manager does with the operations of topics, while it knows how things are.
 func (r *run) operates(c apiserver.Change, op *v1beta1.CruiseControlOperation) {
-	r.noteDesires()
+	r.noteNeedless()
 	rule := r.check(withOperations)
 	if r.cluster() == nil || rule.excused(rebalancerDisturbed, r.Programs[1].CalmFor() < recovery) || rule.excused(recentEdit, r.isRecent(r.wantedAt)) {
 		return
@@ -123,7 +123,7 @@ func isWithdrawn(op *v1beta1.CruiseControlOperation) bool {
 // lacksOperation reports whether a topic waits for an operation that could exist.
 func (r *run) lacksOperation(c check, kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) bool {
 	factor := t.Status.DesiredReplicationFactor
-	return factor > 0 && hasEngine(kc) && r.operationFor(nameInKafka(t), factor, "") == nil &&
+	return factor > 0 && r.operationFor(nameInKafka(t), factor, "") == nil &&
 		!c.excused(rebalancerDisturbed, r.Programs[1].CalmFor() <= recovery) && !c.excused("the cluster is not ready", r.notReady(kc) != "") &&
 		!c.excused("a broker is stopped, and the status says what to do", explainsStop(kc, t))
 }
@@ -138,7 +138,7 @@ func explainsStop(kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) bool {
 }
 
 // hasFailedToReplicate reports whether the operation for a topic's replication factor ended without success, which needs manual action.
-func (r *run) hasFailedToReplicate(kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic) bool {
+func (r *run) hasFailedToReplicate(t *v1beta1.KafkaTopic) bool {
 	op := r.operationFor(nameInKafka(t), t.Status.DesiredReplicationFactor, "")
-	return hasEngine(kc) && op != nil && op.Status.Phase.IsFinished() && op.Status.Phase != v1beta1.OperationSucceeded
+	return op != nil && op.Status.Phase.IsFinished() && op.Status.Phase != v1beta1.OperationSucceeded
 }

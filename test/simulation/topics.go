@@ -313,15 +313,14 @@ func (r *run) deleteByHand(topic string) {
 }
 
 // giveUpWideTopics deletes topics with more replicas than brokers are to stay. Koperator is right to keep a broker for them, but has to
-// name the topic if it is the one to move the data.
+// name the topic.
 func (r *run) giveUpWideTopics() {
 	kc := r.wanted()
 	if kc == nil {
 		return
 	}
 	for _, p := range slices.Clone(r.Kafka.Partitions) {
-		isKnown := !hasEngine(kc) || blocksRemoval(kc, p.Topic)
-		if isKnown && p.Factor() > max(3, len(cluster.Brokers(kc))) {
+		if blocksRemoval(kc, p.Topic) && p.Factor() > max(3, len(cluster.Brokers(kc))) {
 			r.deleteByHand(p.Topic)
 		}
 	}

@@ -56,7 +56,7 @@ func (r *run) notAsWanted(kc *v1beta1.KafkaCluster) string {
 		switch {
 		case t.DeletionTimestamp != nil:
 			why = "is still there"
-		case why == "" && t.Status.DesiredReplicationFactor > 0 && !c.excused("status: the operation failed or was cancelled", r.hasFailedToReplicate(kc, t)):
+		case why == "" && t.Status.DesiredReplicationFactor > 0 && !c.excused("status: the operation failed or was cancelled", r.hasFailedToReplicate(t)):
 			why = "still waits for its replicas"
 		}
 		if why != "" {

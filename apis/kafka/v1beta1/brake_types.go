@@ -2,8 +2,13 @@ package v1beta1
 
 import "k8s.io/apimachinery/pkg/api/resource"
 
-// DiskBrake throttles producers while a volume is nearly full.
+// DiskBrake throttles producers while a volume is nearly full. If the volume would fill anyway, Kafka refuses writes to
+// the topics that grow fastest.
 type DiskBrake struct {
+	// Set to false to let producers fill a volume, which stops its broker. Defaults to true.
+	// +optional
+	Enabled *bool `json:"enabled,omitempty"`
+
 	// Volume usage, in percent, at which throttling starts. It stops when all broker volumes are more than two points
 	// below this value. Defaults to 85.
 	// +kubebuilder:validation:Minimum=10
@@ -36,6 +41,10 @@ type DiskBrakeStatus struct {
 	// +listType=atomic
 	// +optional
 	Writers *[]ThrottledWriters `json:"writers,omitempty"` // a pointer keeps this type comparable
+	// The first of the topics to which Kafka refuses writes, until their volumes have room again.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	StoppedTopics string `json:"stoppedTopics,omitempty"`
 }
 
 // ThrottledWriters are the KafkaUsers that can write to some topics.

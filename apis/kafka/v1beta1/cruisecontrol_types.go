@@ -173,6 +173,9 @@ const (
 // Automation configures the partition reassignments that Koperator starts automatically, each as a
 // CruiseControlOperation. It does not apply to operations that you create.
 type Automation struct {
+	// Set to false to turn off all of the following. Koperator still changes replication factors. Defaults to true.
+	// +optional
+	Enabled *bool `json:"enabled,omitempty"`
 	// Rebalances onto new brokers. Defaults to true.
 	// +kubebuilder:default=true
 	// +optional

@@ -35,6 +35,7 @@ type KafkaBackup struct {
 	Spec KafkaBackupSpec `json:"spec"`
 
 	// Observed state of the backup. It is safe to delete at any time: Koperator rebuilds it.
+	// +kubebuilder:default={"observedGeneration":-1}
 	// +optional
 	Status KafkaBackupStatus `json:"status,omitempty"`
 }

@@ -33,6 +33,7 @@ type KafkaCluster struct {
 	Spec KafkaClusterSpec `json:"spec"`
 
 	// Observed state of the cluster. It is safe to delete at any time: Koperator rebuilds it.
+	// +kubebuilder:default={"observedGeneration":-1}
 	// +optional
 	Status KafkaClusterStatus `json:"status,omitempty"`
 
@@ -78,7 +79,7 @@ type KafkaClusterList struct {
 // KafkaClusterSpec is the desired state of a Kafka cluster.
 //
 // +kubebuilder:validation:XValidation:rule="self.nodeGroups.exists(g, 'controller' in g.roles && g.?ids.orValue([]).size() > 0)",fieldPath=".nodeGroups",message="the cluster needs at least one controller, and should have three: give ids to a group with the role controller"
-// +kubebuilder:validation:XValidation:rule="!has(self.rebalancing) || !has(self.cruiseControl) || [self.rebalancing].all(a, a.addBrokers && a.removeBrokers && a.rebalanceDisks && a.removeDisks && a.approval == 'Automatic' && !(has(a.fixOfflineReplicas) || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency) || has(a.maxDataToMove))) || [self.cruiseControl.automation].all(a, a.addBrokers && a.removeBrokers && a.rebalanceDisks && a.removeDisks && a.approval == 'Automatic' && !(has(a.fixOfflineReplicas) || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency) || has(a.maxDataToMove)))",fieldPath=".rebalancing",message="rebalancing and cruiseControl.automation are the same settings: move them all to rebalancing"
+// +kubebuilder:validation:XValidation:rule="!has(self.rebalancing) || !has(self.cruiseControl) || [self.rebalancing].all(a, a.?enabled.orValue(true) && a.addBrokers && a.removeBrokers && a.rebalanceDisks && a.removeDisks && a.approval == 'Automatic' && !(has(a.fixOfflineReplicas) || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency) || has(a.maxDataToMove))) || [self.cruiseControl.automation].all(a, a.?enabled.orValue(true) && a.addBrokers && a.removeBrokers && a.rebalanceDisks && a.removeDisks && a.approval == 'Automatic' && !(has(a.fixOfflineReplicas) || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency) || has(a.maxDataToMove)))",fieldPath=".rebalancing",message="rebalancing and cruiseControl.automation are the same settings: move them all to rebalancing"
 // +kubebuilder:validation:XValidation:rule="self.nodeGroups.exists(g, 'broker' in g.roles && g.?ids.orValue([]).size() > 0)",fieldPath=".nodeGroups",message="the cluster needs at least one broker: give ids to a group with the role broker"
 // +kubebuilder:validation:XValidation:rule="self.nodeGroups.map(g, g.?ids.orValue([]).size()).sum() <= 1000",fieldPath=".nodeGroups",message="a cluster can have 1000 nodes at most"
 // +kubebuilder:validation:XValidation:rule="self.nodeGroups.all(g, !has(g.ids) || self.nodeGroups.all(o, o.name == g.name || !has(o.ids) || size(g.ids) + size(o.ids) in [size(g.ids + o.ids), size(o.ids + g.ids)]))",fieldPath=".nodeGroups",message="two groups have the same id, but a node belongs to one group: remove the id from one of them"
@@ -128,15 +129,15 @@ type KafkaClusterSpec struct {
 	// +required
 	Version string `json:"version"`
 
-	// Kafka release whose feature levels, such as metadata.version, the cluster uses, in quotes, such as "4.2". By default, it follows spec.version once all
-	// nodes run that version. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
+	// Kafka release whose feature levels, such as metadata.version, the cluster uses, in quotes, such as "4.2". By default, it follows spec.version after
+	// metadataVersionDelay. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
 	// +kubebuilder:validation:MaxLength=8
 	// +kubebuilder:validation:XValidation:rule="self.matches('^4[.](0|[1-9][0-9]{0,2})$')",message="metadataVersion must be a release of Apache Kafka 4, such as '4.2': write two numbers in quotes, without -IV"
 	// +optional
 	MetadataVersion string `json:"metadataVersion,omitempty"`
 
 	// How long all nodes must have run a new Kafka release before metadata.version follows, such as 168h. Until then, you
-	// can change version back. It has no effect while metadataVersion is set. Defaults to no delay.
+	// can change version back. It has no effect while metadataVersion is set. Defaults to 168h, and 0s turns the delay off.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=20
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,5}(s|m|h))+$')",message="metadataVersionDelay must be a duration in hours, minutes or seconds, such as 168h for a week"
@@ -186,7 +187,8 @@ type KafkaClusterSpec struct {
 	// +optional
 	Metrics *Metrics `json:"metrics,omitempty"`
 
-	// Exports consumer lag per partition and in seconds, in place of Kafka Exporter. Changes need no restart.
+	// By default, Koperator measures each group's lag, and warns before unread records expire. `consumerLag: {}` adds the
+	// series for each partition, in place of Kafka Exporter. Changes need no restart.
 	// +optional
 	ConsumerLag *ConsumerLag `json:"consumerLag,omitempty"`
 
@@ -236,8 +238,8 @@ type KafkaClusterSpec struct {
 	// +optional
 	Envoy *Envoy `json:"envoy,omitempty"`
 
-	// Reassigns partitions when brokers or volumes are added or removed. `rebalancing: {}` enables the built-in engine.
-	// If neither this field nor cruiseControl is set, a removed broker or volume is kept until you move its replicas.
+	// By default, Koperator reassigns partitions when brokers or volumes are added or removed, and recreates the replicas
+	// of a broker that has failed. These settings change that.
 	// +optional
 	Rebalancing *Automation `json:"rebalancing,omitempty"`
 
@@ -270,14 +272,19 @@ type KafkaClusterSpec struct {
 	// +optional
 	NetworkPolicies *NetworkPolicies `json:"networkPolicies,omitempty"`
 
-	// Sets broker.rack on each broker, so that Kafka spreads a partition's replicas across racks. `rackAwareness: {}`
-	// uses zones as racks. If unset, brokers have no rack. Pods are always spread across zones, or across the
-	// configured racks.
+	// Racks make Kafka spread a partition's replicas. By default, a broker's rack is its zone, if all worker nodes that it
+	// can run on have one. Changing the label, or turning racks off, triggers a rolling restart.
 	// +optional
 	RackAwareness *RackAwareness `json:"rackAwareness,omitempty"`
 
-	// Throttles all producers with Kafka quotas while a broker's volume is nearly full, which buys time to expand it.
-	// Enable it with `diskBrake: {}`.
+	// How new nodes are spread over worker nodes and zones. With Required (default), a new node waits up to five minutes for
+	// a place that keeps the spread even. With Preferred, the scheduler can choose another at once.
+	// +kubebuilder:validation:Enum=Required;Preferred
+	// +optional
+	Spreading Spreading `json:"spreading,omitempty"`
+
+	// By default, Koperator throttles producers while a broker's volume is nearly full, and stops the heaviest before the
+	// volume fills. These settings change that.
 	// +optional
 	DiskBrake *DiskBrake `json:"diskBrake,omitempty"`
 
@@ -303,6 +310,16 @@ type KafkaClusterSpec struct {
 	// +optional
 	CertificateAuthority *CertificateAuthority `json:"certificateAuthority,omitempty"`
 }
+
+// Spreading selects how strictly new nodes are spread.
+type Spreading string
+
+const (
+	// SpreadingRequired makes a new node wait for a place that keeps the spread even.
+	SpreadingRequired Spreading = "Required"
+	// SpreadingPreferred leaves the choice to the scheduler.
+	SpreadingPreferred Spreading = "Preferred"
+)
 
 // VolumeDeletionPolicy selects what happens to the data when a KafkaCluster is deleted.
 type VolumeDeletionPolicy string
@@ -337,6 +354,10 @@ type NodeServices struct {
 
 // RackAwareness configures how brokers are assigned to racks.
 type RackAwareness struct {
+	// Set to false to give brokers no rack. Defaults to true.
+	// +optional
+	Enabled *bool `json:"enabled,omitempty"`
+
 	// Worker node label whose value becomes the broker's rack (broker.rack). Defaults to topology.kubernetes.io/zone.
 	// +kubebuilder:validation:MaxLength=317
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')",message="nodeLabel must be the key of a label of Kubernetes Nodes, such as topology.kubernetes.io/zone"
@@ -345,6 +366,7 @@ type RackAwareness struct {
 	NodeLabel string `json:"nodeLabel,omitempty"`
 
 	// Lets a consumer that sets client.rack read from a replica in its own rack (KIP-392), which saves cross-zone traffic.
+	// Backup and Connect workers do so. Defaults to true.
 	// +optional
-	FollowerFetching bool `json:"followerFetching,omitempty"`
+	FollowerFetching *bool `json:"followerFetching,omitempty"`
 }

@@ -21,6 +21,9 @@ import (
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`,description="What is wrong"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z][-a-z0-9]{0,47}$')",message="metadata.name must start with a letter, and have at most 48 letters, digits and '-', because it is part of the workers' host names"
+// +kubebuilder:validation:XValidation:rule="self.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue('?') + '.' + self.metadata.name) == oldSelf.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue('?') + '.' + self.metadata.name)",fieldPath=".spec.groupID",message="groupID cannot change, because connectors would lose their offsets: delete the set, and create it again"
+// +kubebuilder:validation:XValidation:rule="[oldSelf.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue('?') + '.' + self.metadata.name) + '.offsets'].all(usual, self.spec.?offsetsTopic.orValue(usual) == oldSelf.spec.?offsetsTopic.orValue(usual))",fieldPath=".spec.offsetsTopic",message="offsetsTopic cannot change, because sources would lose their offsets: delete the set, and create it again"
+// +kubebuilder:validation:XValidation:rule="self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?')) == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?')) || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound')",fieldPath=".spec.clusterRef",message="a set cannot move to another cluster: create another KafkaConnectorSet"
 type KafkaConnectorSet struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -30,6 +33,7 @@ type KafkaConnectorSet struct {
 	Spec KafkaConnectorSetSpec `json:"spec"`
 
 	// Observed state of the set. It is safe to delete at any time: Koperator rebuilds it.
+	// +kubebuilder:default={"observedGeneration":-1}
 	// +optional
 	Status KafkaConnectorSetStatus `json:"status,omitempty"`
 }
@@ -43,12 +47,8 @@ type KafkaConnectorSetList struct {
 }
 
 // KafkaConnectorSetSpec defines workers and their connectors. Workers restart one at a time when their settings change.
-//
-// +kubebuilder:validation:XValidation:rule="has(self.groupID) == has(oldSelf.groupID) && (!has(self.groupID) || self.groupID == oldSelf.groupID)",fieldPath=".groupID",message="groupID cannot change, because connectors would lose their offsets: delete the set, and create it again"
-// +kubebuilder:validation:XValidation:rule="has(self.offsetsTopic) == has(oldSelf.offsetsTopic) && (!has(self.offsetsTopic) || self.offsetsTopic == oldSelf.offsetsTopic)",fieldPath=".offsetsTopic",message="offsetsTopic cannot change, because sources would lose their offsets: delete the set, and create it again"
 type KafkaConnectorSetSpec struct {
-	// The KafkaCluster that the workers connect to. Immutable.
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a set cannot move to another cluster: create another KafkaConnectorSet"
+	// The KafkaCluster that the workers connect to. Immutable while that cluster exists.
 	// +required
 	ClusterRef NamespacedClusterReference `json:"clusterRef"`
 
@@ -234,6 +234,11 @@ type KafkaConnectorSetStatus struct {
 	// Generation of the spec that this status describes.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+
+	// The resource's own namespace. Validation rules cannot read it from the metadata, and need it to recognize defaults.
+	// +kubebuilder:validation:MaxLength=63
+	// +optional
+	Namespace string `json:"namespace,omitempty"`
 
 	// Ready workers out of all, such as 1/2.
 	// +kubebuilder:validation:MaxLength=8

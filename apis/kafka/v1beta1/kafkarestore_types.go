@@ -31,6 +31,7 @@ type KafkaRestore struct {
 	Spec KafkaRestoreSpec `json:"spec"`
 
 	// The plan and the progress of the restore.
+	// +kubebuilder:default={"observedGeneration":-1}
 	// +optional
 	Status KafkaRestoreStatus `json:"status,omitempty"`
 }

@@ -20,6 +20,8 @@ import (
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`,description="What is wrong"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="has(self.spec.name) || self.metadata.name.size() <= 249",message="a topic's name has at most 249 characters: set spec.name, or choose a shorter metadata.name"
+// +kubebuilder:validation:XValidation:rule="self.spec.?name.orValue(self.metadata.name) == oldSelf.spec.?name.orValue(self.metadata.name)",fieldPath=".spec.name",message="Kafka cannot rename a topic: create another KafkaTopic"
+// +kubebuilder:validation:XValidation:rule="self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?')) == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?')) || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound') && !has(oldSelf.status.partitions)",fieldPath=".spec.clusterRef",message="a topic cannot move to another cluster: create another KafkaTopic"
 type KafkaTopic struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -29,6 +31,7 @@ type KafkaTopic struct {
 	Spec KafkaTopicSpec `json:"spec"`
 
 	// Observed state of the topic. It is safe to delete at any time: Koperator rebuilds it.
+	// +kubebuilder:default={"observedGeneration":-1}
 	// +optional
 	Status KafkaTopicStatus `json:"status,omitempty"`
 }
@@ -42,11 +45,8 @@ type KafkaTopicList struct {
 }
 
 // KafkaTopicSpec is the desired state of a topic.
-//
-// +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="Kafka cannot rename a topic: create another KafkaTopic"
 type KafkaTopicSpec struct {
-	// The KafkaCluster that the topic belongs to. Immutable.
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a topic cannot move to another cluster: create another KafkaTopic"
+	// The KafkaCluster that the topic belongs to. Immutable once the topic has reached it.
 	// +required
 	ClusterRef NamespacedClusterReference `json:"clusterRef"`
 
@@ -112,6 +112,11 @@ type KafkaTopicStatus struct {
 	// Generation of the spec that this status describes.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+
+	// The resource's own namespace. Validation rules cannot read it from the metadata, and need it to recognize defaults.
+	// +kubebuilder:validation:MaxLength=63
+	// +optional
+	Namespace string `json:"namespace,omitempty"`
 
 	// Name of the topic in Kafka.
 	// +kubebuilder:validation:MaxLength=253

@@ -22,6 +22,7 @@ import (
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`,description="What is wrong"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 63",message="metadata.name must have at most 63 characters, because it is part of the user's certificate"
+// +kubebuilder:validation:XValidation:rule="self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?')) == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?')) || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound') && !has(oldSelf.status.binding)",fieldPath=".spec.clusterRef",message="a user cannot move to another cluster: create another KafkaUser, and delete this one when no client uses it any more"
 type KafkaUser struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -31,6 +32,7 @@ type KafkaUser struct {
 	Spec KafkaUserSpec `json:"spec"`
 
 	// Observed state of the user. It is safe to delete at any time: Koperator rebuilds it.
+	// +kubebuilder:default={"observedGeneration":-1}
 	// +optional
 	Status KafkaUserStatus `json:"status,omitempty"`
 }
@@ -49,8 +51,7 @@ type KafkaUserList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.rotation) || !self.?authentication.?mechanism.hasValue() || self.rotation.?overlapDays.orValue(1) == 0",fieldPath=".rotation",message="with a fixed mechanism, a new password replaces the previous one at once: set rotation.overlapDays to 0, or remove authentication.mechanism"
 // +kubebuilder:validation:XValidation:rule="(has(self.authentication) && has(self.authentication.principal)) == (has(oldSelf.authentication) && has(oldSelf.authentication.principal)) && (!(has(self.authentication) && has(self.authentication.principal)) || self.authentication.principal == oldSelf.authentication.principal)",fieldPath=".authentication",message="the principal of a user cannot change: create another KafkaUser, and delete this one"
 type KafkaUserSpec struct {
-	// The KafkaCluster that the user belongs to. Immutable: create another KafkaUser for another cluster.
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a user cannot move to another cluster: create another KafkaUser, and delete this one when no client uses it any more"
+	// The KafkaCluster that the user belongs to. Immutable once the user has reached it: create another KafkaUser for another cluster.
 	// +required
 	ClusterRef NamespacedClusterReference `json:"clusterRef"`
 
@@ -331,6 +332,11 @@ type KafkaUserStatus struct {
 	// Generation of the spec that this status describes.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+
+	// The resource's own namespace. Validation rules cannot read it from the metadata, and need it to recognize defaults.
+	// +kubebuilder:validation:MaxLength=63
+	// +optional
+	Namespace string `json:"namespace,omitempty"`
 
 	// Name of the user in Kafka. Its principal is User:USERNAME.
 	// +kubebuilder:validation:MaxLength=512

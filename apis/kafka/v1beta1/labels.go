@@ -161,7 +161,7 @@ const (
 	// AnnotationControllers lists the IDs of the controllers that a Pod started with. A node discovers the metadata
 	// quorum only through them (KAFKA-19354).
 	AnnotationControllers = "kafka.koperator.dev/controllers"
-	// AnnotationRack and AnnotationNode tell a starting broker its rack, and that the rack is known.
+	// AnnotationRack and AnnotationNode tell a starting broker or worker its rack, and that the rack is known.
 	AnnotationRack = "kafka.koperator.dev/rack"
 	AnnotationNode = "kafka.koperator.dev/node"
 

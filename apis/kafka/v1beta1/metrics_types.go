@@ -133,6 +133,10 @@ type Relabeling struct {
 // ConsumerLag exports offsets and lag per partition, with the names and labels of Kafka Exporter. It also exports
 // each group's lag in seconds, and how close its unread records are to their deletion.
 type ConsumerLag struct {
+	// Set to false to measure no lag at all. Defaults to true.
+	// +optional
+	Enabled *bool `json:"enabled,omitempty"`
+
 	// Regular expression (RE2) for the consumer groups to export. It can match any part of a name. Defaults to all groups.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional

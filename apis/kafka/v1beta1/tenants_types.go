@@ -104,6 +104,13 @@ type StorageBudgetStatus struct {
 	// Bytes per second that each of their writers can write to each broker. Present while they are over budget.
 	// +optional
 	ProducerByteRate int64 `json:"producerByteRate,omitempty"`
+	// Kafka refuses writes to these topics, because they have grown to 150% of the budget despite the lowest quota.
+	// +optional
+	Stopped bool `json:"stopped,omitempty"`
+	// The largest of these topics. Present from 80% of the budget.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	Largest string `json:"largest,omitempty"`
 }
 
 // NamespaceSelector selects namespaces.

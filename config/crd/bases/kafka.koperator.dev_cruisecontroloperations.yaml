@@ -242,7 +242,8 @@ spec:
                 description: |-
                   Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
                   Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-                  moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
+                  moves. Defaults to 50Mi for the built-in engine's automatic operations, and otherwise to no limit. That engine
+                  slows down further while other replicas fall behind.
                 maxLength: 20
                 x-kubernetes-int-or-string: true
                 x-kubernetes-validations:

@@ -313,6 +313,8 @@ spec:
               rule: '!has(self.destination.volume) || self.?workers.orValue(1) ==
                 1'
           status:
+            default:
+              observedGeneration: -1
             description: 'Observed state of the backup. It is safe to delete at any
               time: Koperator rebuilds it.'
             properties:

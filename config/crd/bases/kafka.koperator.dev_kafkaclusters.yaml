@@ -710,9 +710,14 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               consumerLag:
-                description: Exports consumer lag per partition and in seconds, in
-                  place of Kafka Exporter. Changes need no restart.
+                description: |-
+                  By default, Koperator measures each group's lag, and warns before unread records expire. `consumerLag: {}` adds the
+                  series for each partition, in place of Kafka Exporter. Changes need no restart.
                 properties:
+                  enabled:
+                    description: Set to false to measure no lag at all. Defaults to
+                      true.
+                    type: boolean
                   groupExcludeRegex:
                     description: Regular expression for the consumer groups to leave
                       out.
@@ -824,6 +829,11 @@ spec:
                             minimum: 1
                             type: integer
                         type: object
+                      enabled:
+                        description: Set to false to turn off all of the following.
+                          Koperator still changes replication factors. Defaults to
+                          true.
+                        type: boolean
                       fixOfflineReplicas:
                         description: Recreates offline replicas, such as those on
                           a failed volume, on other brokers.
@@ -975,7 +985,8 @@ spec:
                         description: |-
                           Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
                           Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-                          moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
+                          moves. Defaults to 50Mi for the built-in engine's automatic operations, and otherwise to no limit. That engine
+                          slows down further while other replicas fall behind.
                         maxLength: 20
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
@@ -1259,9 +1270,13 @@ spec:
                     g.contains('Network') || g == 'PotentialNwOutGoal')
               diskBrake:
                 description: |-
-                  Throttles all producers with Kafka quotas while a broker's volume is nearly full, which buys time to expand it.
-                  Enable it with `diskBrake: {}`.
+                  By default, Koperator throttles producers while a broker's volume is nearly full, and stops the heaviest before the
+                  volume fills. These settings change that.
                 properties:
+                  enabled:
+                    description: Set to false to let producers fill a volume, which
+                      stops its broker. Defaults to true.
+                    type: boolean
                   minProducerByteRate:
                     default: 512Ki
                     description: |-
@@ -2649,8 +2664,8 @@ spec:
                 type: object
               metadataVersion:
                 description: |-
-                  Kafka release whose feature levels, such as metadata.version, the cluster uses, in quotes, such as "4.2". By default, it follows spec.version once all
-                  nodes run that version. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
+                  Kafka release whose feature levels, such as metadata.version, the cluster uses, in quotes, such as "4.2". By default, it follows spec.version after
+                  metadataVersionDelay. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
                 maxLength: 8
                 type: string
                 x-kubernetes-validations:
@@ -2660,7 +2675,7 @@ spec:
               metadataVersionDelay:
                 description: |-
                   How long all nodes must have run a new Kafka release before metadata.version follows, such as 168h. Until then, you
-                  can change version back. It has no effect while metadataVersion is set. Defaults to no delay.
+                  can change version back. It has no effect while metadataVersion is set. Defaults to 168h, and 0s turns the delay off.
                 maxLength: 20
                 type: string
                 x-kubernetes-validations:
@@ -3495,13 +3510,17 @@ spec:
                 x-kubernetes-preserve-unknown-fields: true
               rackAwareness:
                 description: |-
-                  Sets broker.rack on each broker, so that Kafka spreads a partition's replicas across racks. `rackAwareness: {}`
-                  uses zones as racks. If unset, brokers have no rack. Pods are always spread across zones, or across the
-                  configured racks.
+                  Racks make Kafka spread a partition's replicas. By default, a broker's rack is its zone, if all worker nodes that it
+                  can run on have one. Changing the label, or turning racks off, triggers a rolling restart.
                 properties:
+                  enabled:
+                    description: Set to false to give brokers no rack. Defaults to
+                      true.
+                    type: boolean
                   followerFetching:
-                    description: Lets a consumer that sets client.rack read from a
-                      replica in its own rack (KIP-392), which saves cross-zone traffic.
+                    description: |-
+                      Lets a consumer that sets client.rack read from a replica in its own rack (KIP-392), which saves cross-zone traffic.
+                      Backup and Connect workers do so. Defaults to true.
                     type: boolean
                   nodeLabel:
                     default: topology.kubernetes.io/zone
@@ -3516,8 +3535,8 @@ spec:
                 type: object
               rebalancing:
                 description: |-
-                  Reassigns partitions when brokers or volumes are added or removed. `rebalancing: {}` enables the built-in engine.
-                  If neither this field nor cruiseControl is set, a removed broker or volume is kept until you move its replicas.
+                  By default, Koperator reassigns partitions when brokers or volumes are added or removed, and recreates the replicas
+                  of a broker that has failed. These settings change that.
                 properties:
                   addBrokers:
                     default: true
@@ -3570,6 +3589,10 @@ spec:
                         minimum: 1
                         type: integer
                     type: object
+                  enabled:
+                    description: Set to false to turn off all of the following. Koperator
+                      still changes replication factors. Defaults to true.
+                    type: boolean
                   fixOfflineReplicas:
                     description: Recreates offline replicas, such as those on a failed
                       volume, on other brokers.
@@ -3720,7 +3743,8 @@ spec:
                     description: |-
                       Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
                       Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-                      moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
+                      moves. Defaults to 50Mi for the built-in engine's automatic operations, and otherwise to no limit. That engine
+                      slows down further while other replicas fall behind.
                     maxLength: 20
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -3874,6 +3898,14 @@ spec:
                     2 * * 6'', duration: 4h}'
                   rule: self.policy != 'Window' || (has(self.windows) && self.windows.size()
                     > 0)
+              spreading:
+                description: |-
+                  How new nodes are spread over worker nodes and zones. With Required (default), a new node waits up to five minutes for
+                  a place that keeps the spread even. With Preferred, the scheduler can choose another at once.
+                enum:
+                - Required
+                - Preferred
+                type: string
               stopped:
                 description: Stops all nodes, brokers first, and keeps their volumes.
                   Set it back to false to start the cluster with its data.
@@ -3970,13 +4002,14 @@ spec:
               message: 'rebalancing and cruiseControl.automation are the same settings:
                 move them all to rebalancing'
               rule: '!has(self.rebalancing) || !has(self.cruiseControl) || [self.rebalancing].all(a,
-                a.addBrokers && a.removeBrokers && a.rebalanceDisks && a.removeDisks
-                && a.approval == ''Automatic'' && !(has(a.fixOfflineReplicas) || has(a.rebalance)
-                || has(a.replicationThrottle) || has(a.concurrency) || has(a.maxDataToMove)))
-                || [self.cruiseControl.automation].all(a, a.addBrokers && a.removeBrokers
-                && a.rebalanceDisks && a.removeDisks && a.approval == ''Automatic''
-                && !(has(a.fixOfflineReplicas) || has(a.rebalance) || has(a.replicationThrottle)
-                || has(a.concurrency) || has(a.maxDataToMove)))'
+                a.?enabled.orValue(true) && a.addBrokers && a.removeBrokers && a.rebalanceDisks
+                && a.removeDisks && a.approval == ''Automatic'' && !(has(a.fixOfflineReplicas)
+                || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency)
+                || has(a.maxDataToMove))) || [self.cruiseControl.automation].all(a,
+                a.?enabled.orValue(true) && a.addBrokers && a.removeBrokers && a.rebalanceDisks
+                && a.removeDisks && a.approval == ''Automatic'' && !(has(a.fixOfflineReplicas)
+                || has(a.rebalance) || has(a.replicationThrottle) || has(a.concurrency)
+                || has(a.maxDataToMove)))'
             - fieldPath: .nodeGroups
               message: 'the cluster needs at least one broker: give ids to a group
                 with the role broker'
@@ -4170,6 +4203,8 @@ spec:
               rule: '!self.?authorization.?allowAll.orValue(false) || !self.?adoption.?aclsEnforced.orValue(false)
                 || self.adoption.?finalized.orValue(false)'
           status:
+            default:
+              observedGeneration: -1
             description: 'Observed state of the cluster. It is safe to delete at any
               time: Koperator rebuilds it.'
             properties:
@@ -4328,6 +4363,11 @@ spec:
                       broker.
                     format: int64
                     type: integer
+                  stoppedTopics:
+                    description: The first of the topics to which Kafka refuses writes,
+                      until their volumes have room again.
+                    maxLength: 1024
+                    type: string
                   writers:
                     description: The heaviest writers, who are throttled first, and
                       further than the others.
@@ -4695,6 +4735,11 @@ spec:
                   description: StorageBudgetStatus is the use of one maxStorage in
                     spec.allowedNamespaces.
                   properties:
+                    largest:
+                      description: The largest of these topics. Present from 80% of
+                        the budget.
+                      maxLength: 1024
+                      type: string
                     maxBytes:
                       description: The budget.
                       format: int64
@@ -4712,6 +4757,10 @@ spec:
                         write to each broker. Present while they are over budget.
                       format: int64
                       type: integer
+                    stopped:
+                      description: Kafka refuses writes to these topics, because they
+                        have grown to 150% of the budget despite the lowest quota.
+                      type: boolean
                     usedBytes:
                       description: Size of their replicas, to within 2% of the budget.
                       format: int64

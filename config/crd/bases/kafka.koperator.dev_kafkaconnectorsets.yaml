@@ -162,7 +162,8 @@ spec:
                     is a wildcard only at the end'
                   rule: self.all(a, a.resource != 'Topic' || !has(a.name) || a.name.matches('^([a-zA-Z0-9._-]+[*]?|[*])$'))
               clusterRef:
-                description: The KafkaCluster that the workers connect to. Immutable.
+                description: The KafkaCluster that the workers connect to. Immutable
+                  while that cluster exists.
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -178,9 +179,6 @@ spec:
                 required:
                 - name
                 type: object
-                x-kubernetes-validations:
-                - message: 'a set cannot move to another cluster: create another KafkaConnectorSet'
-                  rule: self == oldSelf
               config:
                 description: Worker properties, such as value.converter. Write a secret
                   as ${secrets:NAME:KEY}.
@@ -592,18 +590,9 @@ spec:
             - clusterRef
             - version
             type: object
-            x-kubernetes-validations:
-            - fieldPath: .groupID
-              message: 'groupID cannot change, because connectors would lose their
-                offsets: delete the set, and create it again'
-              rule: has(self.groupID) == has(oldSelf.groupID) && (!has(self.groupID)
-                || self.groupID == oldSelf.groupID)
-            - fieldPath: .offsetsTopic
-              message: 'offsetsTopic cannot change, because sources would lose their
-                offsets: delete the set, and create it again'
-              rule: has(self.offsetsTopic) == has(oldSelf.offsetsTopic) && (!has(self.offsetsTopic)
-                || self.offsetsTopic == oldSelf.offsetsTopic)
           status:
+            default:
+              observedGeneration: -1
             description: 'Observed state of the set. It is safe to delete at any time:
               Koperator rebuilds it.'
             properties:
@@ -727,6 +716,11 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              namespace:
+                description: The resource's own namespace. Validation rules cannot
+                  read it from the metadata, and need it to recognize defaults.
+                maxLength: 63
+                type: string
               observedGeneration:
                 description: Generation of the spec that this status describes.
                 format: int64
@@ -747,6 +741,23 @@ spec:
         - message: metadata.name must start with a letter, and have at most 48 letters,
             digits and '-', because it is part of the workers' host names
           rule: self.metadata.name.matches('^[a-z][-a-z0-9]{0,47}$')
+        - fieldPath: .spec.groupID
+          message: 'groupID cannot change, because connectors would lose their offsets:
+            delete the set, and create it again'
+          rule: self.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue('?')
+            + '.' + self.metadata.name) == oldSelf.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue('?')
+            + '.' + self.metadata.name)
+        - fieldPath: .spec.offsetsTopic
+          message: 'offsetsTopic cannot change, because sources would lose their offsets:
+            delete the set, and create it again'
+          rule: '[oldSelf.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue(''?'')
+            + ''.'' + self.metadata.name) + ''.offsets''].all(usual, self.spec.?offsetsTopic.orValue(usual)
+            == oldSelf.spec.?offsetsTopic.orValue(usual))'
+        - fieldPath: .spec.clusterRef
+          message: 'a set cannot move to another cluster: create another KafkaConnectorSet'
+          rule: self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound')
     served: true
     storage: true
     subresources:

@@ -291,6 +291,8 @@ spec:
                 create another KafkaRestore'
               rule: has(self.topic) == has(oldSelf.topic)
           status:
+            default:
+              observedGeneration: -1
             description: The plan and the progress of the restore.
             properties:
               conditions:

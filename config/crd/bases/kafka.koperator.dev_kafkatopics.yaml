@@ -81,7 +81,8 @@ spec:
                   and reports the differences.
                 type: boolean
               clusterRef:
-                description: The KafkaCluster that the topic belongs to. Immutable.
+                description: The KafkaCluster that the topic belongs to. Immutable
+                  once the topic has reached it.
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -97,10 +98,6 @@ spec:
                 required:
                 - name
                 type: object
-                x-kubernetes-validations:
-                - message: 'a topic cannot move to another cluster: create another
-                    KafkaTopic'
-                  rule: self == oldSelf
               config:
                 description: |-
                   Topic properties, such as retention.ms. A property that you remove reverts to the cluster's default, unless that
@@ -149,12 +146,9 @@ spec:
             required:
             - clusterRef
             type: object
-            x-kubernetes-validations:
-            - fieldPath: .name
-              message: 'Kafka cannot rename a topic: create another KafkaTopic'
-              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
-                == oldSelf.name)
           status:
+            default:
+              observedGeneration: -1
             description: 'Observed state of the topic. It is safe to delete at any
               time: Koperator rebuilds it.'
             properties:
@@ -248,6 +242,11 @@ spec:
                   type: string
                 type: array
                 x-kubernetes-list-type: atomic
+              namespace:
+                description: The resource's own namespace. Validation rules cannot
+                  read it from the metadata, and need it to recognize defaults.
+                maxLength: 63
+                type: string
               observedGeneration:
                 description: Generation of the spec that this status describes.
                 format: int64
@@ -278,6 +277,15 @@ spec:
         - message: 'a topic''s name has at most 249 characters: set spec.name, or
             choose a shorter metadata.name'
           rule: has(self.spec.name) || self.metadata.name.size() <= 249
+        - fieldPath: .spec.name
+          message: 'Kafka cannot rename a topic: create another KafkaTopic'
+          rule: self.spec.?name.orValue(self.metadata.name) == oldSelf.spec.?name.orValue(self.metadata.name)
+        - fieldPath: .spec.clusterRef
+          message: 'a topic cannot move to another cluster: create another KafkaTopic'
+          rule: self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound')
+            && !has(oldSelf.status.partitions)
     served: true
     storage: true
     subresources:

@@ -249,8 +249,9 @@ spec:
                     to release its principal'
                   rule: '!oldSelf.?reservePrincipal.orValue(false) || self.?reservePrincipal.orValue(false)'
               clusterRef:
-                description: 'The KafkaCluster that the user belongs to. Immutable:
-                  create another KafkaUser for another cluster.'
+                description: 'The KafkaCluster that the user belongs to. Immutable
+                  once the user has reached it: create another KafkaUser for another
+                  cluster.'
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -266,10 +267,6 @@ spec:
                 required:
                 - name
                 type: object
-                x-kubernetes-validations:
-                - message: 'a user cannot move to another cluster: create another
-                    KafkaUser, and delete this one when no client uses it any more'
-                  rule: self == oldSelf
               consume:
                 description: Topics that the user may read from, each with a consumer
                   group.
@@ -460,6 +457,8 @@ spec:
                 && (!(has(self.authentication) && has(self.authentication.principal))
                 || self.authentication.principal == oldSelf.authentication.principal)
           status:
+            default:
+              observedGeneration: -1
             description: 'Observed state of the user. It is safe to delete at any
               time: Koperator rebuilds it.'
             properties:
@@ -571,6 +570,11 @@ spec:
                 description: When the current credentials were issued.
                 format: date-time
                 type: string
+              namespace:
+                description: The resource's own namespace. Validation rules cannot
+                  read it from the metadata, and need it to recognize defaults.
+                maxLength: 63
+                type: string
               observedGeneration:
                 description: Generation of the spec that this status describes.
                 format: int64
@@ -640,6 +644,13 @@ spec:
         - message: metadata.name must have at most 63 characters, because it is part
             of the user's certificate
           rule: self.metadata.name.size() <= 63
+        - fieldPath: .spec.clusterRef
+          message: 'a user cannot move to another cluster: create another KafkaUser,
+            and delete this one when no client uses it any more'
+          rule: self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
+            || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound')
+            && !has(oldSelf.status.binding)
     served: true
     storage: true
     subresources:

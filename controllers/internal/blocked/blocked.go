@@ -28,7 +28,6 @@ const (
 	Cordon       Action = "Cordon"
 	ChangeQuorum Action = "ChangeQuorum"
 	OpenListener Action = "OpenListener"
-	Replicate    Action = "ChangeReplicationFactor"
 )
 
 // ReasonWouldNotStart holds a property with which a broker would not start again in its current Pod.
@@ -38,7 +37,7 @@ const ReasonWouldNotStart = "WouldNotStart"
 var nouns = map[Action]string{
 	Stop: "stop", Restart: "restart", Evict: "eviction", Remove: "removal", Rebuild: "rebuild", ClaimVolume: "new volume",
 	RemoveVolume: "removal of a volume", Configure: "change of a property", Upgrade: "upgrade of metadata.version", Cordon: "cordon",
-	ChangeQuorum: "change of the quorum", OpenListener: "new listener", Replicate: "change of a replication factor",
+	ChangeQuorum: "change of the quorum", OpenListener: "new listener",
 }
 
 // Of describes the action, such as "restart of broker 101". The node is nil for a change of the whole cluster.

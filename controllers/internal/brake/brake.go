@@ -5,6 +5,7 @@
 // would stall clients for minutes: Kafka mutes a client until its 11-second average fits the quota, even if that is lifted.
 //
 // The heaviest writers are throttled first, and everybody's quota falls only if that is not enough. Storage budgets take the same steps.
+// If quotas do not help, the last step stops the heaviest topics (stops.go).
 //
 // Only what producers write counts as growth. No quota slows a replica that catches up or moves, or the other files of a shared disk.
 package brake
@@ -17,9 +18,11 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/utils/ptr"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/usage"
 )
 
@@ -137,13 +140,35 @@ func (g *Gauge) Next(spec *v1beta1.DiskBrake, rate int64, writers Writers) *v1be
 	}
 	effect := "so producers are throttled"
 	if rate < least && v.fillsSoon() {
-		effect = "and fills within an hour although producers are throttled"
+		effect = "although producers are throttled"
 	}
 	rate = max(rate, least)
 	if len(heavy) > 0 && heavy[0].ProducerByteRate < rate {
 		effect = fmt.Sprintf("so %s, and other producers", describe(heavy))
 	}
-	return throttled(v.String()+", "+effect, rate, v.HowToMakeRoom()+", or move or delete data").WithWriters(heavy)
+	return throttled(v.String()+v.timeLeft()+", "+effect, rate, v.HowToMakeRoom()+", or move or delete data").WithWriters(heavy)
+}
+
+// WithStops puts the stopped topics first in a brake's status. It takes the status of a brake that has yet to choose a quota too.
+func (g *Gauge) WithStops(status *v1beta1.DiskBrakeStatus, topics []string, least int64) *v1beta1.DiskBrakeStatus {
+	if len(topics) == 0 || len(g.volumes) == 0 {
+		return status
+	}
+	v := slices.MaxFunc(g.volumes, func(a, b Volume) int { return cmp.Compare(a.percent(), b.percent()) })
+	result := ptr.Deref(status, v1beta1.DiskBrakeStatus{ProducerByteRate: max(roundUp(slices.Max(g.inflows[:])/2), least)})
+	result.StoppedTopics = reconcile.List(topics, 3)
+	result.Message = reconcile.Shorten(fmt.Sprintf("%s, so Kafka refuses writes to %s, and producers are throttled: %s, or move or delete data", v, result.StoppedTopics, v.HowToMakeRoom()), reconcile.MaxMessage)
+	return &result
+}
+
+// IsNear reports whether a volume is close enough to the brake's limit to be sampled at each step.
+func (g *Gauge) IsNear(spec *v1beta1.DiskBrake) bool {
+	return spec != nil && slices.ContainsFunc(g.volumes, func(v Volume) bool {
+		soon := v
+		soon.Free -= v.Writes * int64(2*FarthestLook.Seconds())
+		isIdleDirectory := v.isShared() && v.Writes == 0
+		return soon.diskPercent() >= spec.UsedPercent-slack && !isIdleDirectory
+	})
 }
 
 // needsBrake reports whether a volume engages the brake, or holds it. A shared disk can be nearly full of other files for years, so it

@@ -1,9 +1,12 @@
 package brake
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/tenancy"
 	"koperator.dev/koperator/internal/usage"
@@ -12,8 +15,10 @@ import (
 // The quota of a team that is over budget falls to a minimum. That halves with every few points that the team grows anyway, because quotas
 // add up over its users and brokers.
 const (
-	defaultMinimum, lowestMinimum = 512 << 10, 16 << 10
-	pointsPerHalving              = 5
+	lowestMinimum    = 16 << 10
+	pointsPerHalving = 5
+	// stopPercent is the use from which a team that still grows at the lowest quota is stopped.
+	stopPercent = 150
 )
 
 // Sample is what the topics use.
@@ -22,6 +27,8 @@ type Sample struct {
 	Partitions []kafka.Partition
 	// Writes is nil in the first sample, and between steps. The quotas then stay as they are.
 	Writes usage.Writes
+	// Owners is nil if they are unknown.
+	Owners *usage.Owners
 }
 
 // NextBudgets returns status.storageBudgets after one more step.
@@ -45,12 +52,67 @@ func NextBudgets(kc *v1beta1.KafkaCluster, before []v1beta1.StorageBudgetStatus,
 		if b.Percent() >= 100 || staysOver {
 			b.ProducerByteRate = nextRate(kc, prefixes, last, b, s)
 		}
+		b.Stopped = isStopped(last, b)
+		if b.IsNear() {
+			b.Largest = largest(b, prefixes, s)
+		}
 		if !isNews(last, b) {
-			b.UsedBytes = last.UsedBytes
+			b.UsedBytes, b.Largest = last.UsedBytes, last.Largest
 		}
 		next = append(next, v1beta1.StorageBudgetStatus(b))
 	}
 	return next
+}
+
+// isStopped spares a team whose budget was lowered, for as long as it does not grow.
+func isStopped(last, b tenancy.StorageBudget) bool {
+	if last.Stopped {
+		return b.Percent() >= stopPercent-slack
+	}
+	hasGrown := b.UsedBytes-last.UsedBytes >= slack*b.MaxBytes/100
+	return b.Percent() >= stopPercent && last.ProducerByteRate == lowestMinimum && hasGrown
+}
+
+// StoppedPrefixes returns the topics to which Kafka must refuse writes because of their budgets. A prefix that contains another team's is
+// left out, because its ACL would stop that team too.
+func StoppedPrefixes(kc *v1beta1.KafkaCluster, budgets []v1beta1.StorageBudgetStatus) (stopped []tenancy.Pattern) {
+	for _, b := range budgets {
+		for _, prefix := range b.Prefixes {
+			if b.Stopped && !containsOthers(prefix, b.Prefixes, tenancy.PrefixesOf(kc)) {
+				stopped = append(stopped, tenancy.Pattern{Name: prefix, Prefixed: true})
+			}
+		}
+	}
+	return stopped
+}
+
+func containsOthers(prefix string, own []string, all tenancy.Prefixes) bool {
+	for other := range all {
+		if strings.HasPrefix(other, prefix) && !slices.Contains(own, other) {
+			return true
+		}
+	}
+	return false
+}
+
+// largest names the topics that a team should look at first. One without a KafkaTopic shows nowhere else.
+func largest(b tenancy.StorageBudget, prefixes tenancy.Prefixes, s Sample) string {
+	var names []string
+	for name, use := range s.Topics {
+		if use.Stored > 0 && slices.Contains(b.Prefixes, prefixes.Of(name)) {
+			names = append(names, name)
+		}
+	}
+	slices.SortFunc(names, func(a, b string) int {
+		return cmp.Or(cmp.Compare(s.Topics[b].Stored, s.Topics[a].Stored), cmp.Compare(a, b))
+	})
+	names = names[:min(len(names), 3)]
+	for i, name := range names {
+		if s.Owners != nil && !s.Owners.HasResource(name) {
+			names[i] += tenancy.WithoutResource
+		}
+	}
+	return strings.Join(names, ", ")
 }
 
 // nextRate is the quota of a team that is over its budget.
@@ -66,16 +128,14 @@ func nextRate(kc *v1beta1.KafkaCluster, prefixes tenancy.Prefixes, last, b tenan
 }
 
 func minimumFor(kc *v1beta1.KafkaCluster, b tenancy.StorageBudget) int64 {
-	minimum := int64(defaultMinimum)
-	if kc.Spec.DiskBrake != nil {
-		minimum = kc.Spec.DiskBrake.MinProducerByteRate.Value()
-	}
-	return max(minimum>>(max(b.Percent()-100, 0)/pointsPerHalving), lowestMinimum)
+	return max(cluster.MinProducerRate(kc)>>(max(b.Percent()-100, 0)/pointsPerHalving), lowestMinimum)
 }
 
 // isNews reports whether a use is worth writing to the status of the cluster, and of all the team's KafkaUsers.
 func isNews(last, b tenancy.StorageBudget) bool {
-	if last.MaxBytes != b.MaxBytes || last.IsExceeded() != b.IsExceeded() {
+	hasOtherState := last.IsExceeded() != b.IsExceeded() || last.Stopped != b.Stopped
+	losesResource := strings.Count(last.Largest, tenancy.WithoutResource) != strings.Count(b.Largest, tenancy.WithoutResource)
+	if last.MaxBytes != b.MaxBytes || hasOtherState || losesResource {
 		return true
 	}
 	drift := max(b.UsedBytes-last.UsedBytes, last.UsedBytes-b.UsedBytes)

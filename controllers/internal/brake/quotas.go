@@ -1,6 +1,8 @@
 package brake
 
 import (
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/internal/kafka"
 )
@@ -56,6 +58,56 @@ func Changes(have kafka.Quotas, rate int64, isOnReserve bool) map[string]kafka.Q
 		}
 	}
 	return e.changes
+}
+
+// ExemptionChanges free the operator from the default user's limits on requests, which would delay topics and repairs.
+func ExemptionChanges(have kafka.Quotas, changes map[string]kafka.QuotaChange) {
+	e := edit{have, changes}
+	for _, key := range []string{kafka.ControllerMutationRate, kafka.RequestPercentage} {
+		var exemption float64
+		if have[kafka.DefaultUser][key] > 0 {
+			exemption = unlimited
+		}
+		for _, user := range []string{desired.AdminUser, desired.CruiseControlManagerUser} {
+			if own := have[user][key]; own == 0 || own == unlimited {
+				e.set(user, key, exemption)
+			}
+		}
+	}
+}
+
+// ClientChanges keep a quota for a client ID in effect while the brake sets a default quota, which Kafka would prefer to it. The default
+// user gets a copy of each lower one, and desired.BrakeUser a second copy that marks it.
+func ClientChanges(have kafka.ClientQuotas, rate int64) (changes []kafka.ClientQuotaChange) {
+	ids := sets.KeySet(have[kafka.NoUser]).Union(sets.KeySet(have[desired.BrakeUser]))
+	for _, id := range sets.List(ids) {
+		own, copied, mark := have[kafka.NoUser][id][rateKey], have[kafka.DefaultUser][id][rateKey], have[desired.BrakeUser][id][rateKey]
+		var wanted float64
+		if own < float64(rate) {
+			wanted = own
+		}
+		isForeign := copied != 0 && copied != mark
+		if isForeign {
+			wanted = 0
+		}
+		if !isForeign && copied != wanted {
+			changes = append(changes, clientChange(kafka.DefaultUser, id, wanted))
+		}
+		if mark != wanted {
+			changes = append(changes, clientChange(desired.BrakeUser, id, wanted))
+		}
+	}
+	return changes
+}
+
+func clientChange(user, clientID string, rate float64) kafka.ClientQuotaChange {
+	change := kafka.ClientQuotaChange{User: user, ClientID: clientID}
+	if rate == 0 {
+		change.Remove = []string{rateKey}
+	} else {
+		change.Set = map[string]float64{rateKey: rate}
+	}
+	return change
 }
 
 // MeterChanges give a placeholder user byte rate quotas, or remove them. Brokers measure each user only while any user has one.

@@ -74,6 +74,18 @@ func (v Volume) budget() int64 { return v.Free / int64(horizon.Seconds()) }
 
 func (v Volume) fillsSoon() bool { return v.growth[0] > v.budget() }
 
+// timeLeft continues String for a volume that producers fill within the hour.
+func (v Volume) timeLeft() string {
+	if !v.fillsSoon() {
+		return ""
+	}
+	seconds := v.Free / v.growth[0]
+	if seconds < 120 {
+		return fmt.Sprintf(" and fills in %d seconds", seconds)
+	}
+	return fmt.Sprintf(" and fills in %d minutes", seconds/60)
+}
+
 // isRunningOut leaves no time for patience.
 func (v Volume) isRunningOut() bool {
 	return v.percent() >= runningOutPercent || v.Free < v.intake*int64(runningOutWithin.Seconds())

@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/tenancy"
@@ -37,15 +36,8 @@ type Writers struct {
 // to returns what each group writes to a volume.
 func (w Writers) to(v Volume) map[string]int64 {
 	rates := map[string]int64{}
-	for _, dir := range w.Dirs[v.Broker] {
-		if cluster.VolumeOfLogDir(dir.Path) != v.Name {
-			continue
-		}
-		for _, name := range dir.Partitions {
-			if rate := w.Writes[name]; rate > 0 {
-				rates[w.Owners.Group(name.Topic).String()] += rate
-			}
-		}
+	for name, rate := range w.partitionsOn(v) {
+		rates[w.Owners.Group(name.Topic).String()] += rate
 	}
 	return rates
 }

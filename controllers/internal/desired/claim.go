@@ -34,7 +34,12 @@ type ClaimInput struct {
 	HasMetadataLog bool
 	// Requested is the value of AnnotationRequested, if any.
 	Requested string
+	// HasFittedDefaults sets AnnotationFittedDefaults.
+	HasFittedDefaults bool
 }
+
+// AnnotationFittedDefaults is on the PVCs that were created after v0.8.0. It decides the default memory request and segment size.
+const AnnotationFittedDefaults = "kafka.koperator.dev/fitted-defaults"
 
 // AnnotationRequested is on a PVC from its creation until it is bound, and says what the spec asked for. The PVC itself cannot tell a
 // default StorageClass from a requested one.
@@ -72,6 +77,9 @@ func claimAnnotations(in ClaimInput) map[string]string {
 	}
 	if in.Group != "" {
 		annotations[v1beta1.AnnotationGroup] = in.Group
+	}
+	if in.HasFittedDefaults {
+		annotations[AnnotationFittedDefaults] = yes
 	}
 	if in.HasMetadataLog {
 		annotations[v1beta1.AnnotationMetadataLog] = yes

@@ -109,7 +109,7 @@ func NameControllers(kc *v1beta1.KafkaCluster, file string, controllers []int32)
 func propertiesHeader(kc *v1beta1.KafkaCluster, node *Node) string {
 	header := fmt.Sprintf("Node %d (%s) of KafkaCluster %s/%s. Koperator writes this file from the spec.", node.ID, rolesOf(node), kc.Namespace, kc.Name)
 	if wantsRack(kc, node) {
-		header += "\n" + rackIsLabel + kc.Spec.RackAwareness.NodeLabel + " of the Kubernetes Node that the Pod is on."
+		header += "\n" + rackIsLabel + cluster.RackLabel(kc) + " of the Kubernetes Node that the Pod is on."
 	}
 	return header
 }
@@ -129,7 +129,7 @@ func RackLabel(pod *corev1.Pod) string {
 }
 
 func wantsRack(kc *v1beta1.KafkaCluster, node *Node) bool {
-	return kc.Spec.RackAwareness != nil && node.IsBroker()
+	return cluster.HasRacks(kc) && node.IsBroker()
 }
 
 // DynamicConfigMap lists the dynamic configuration keys that Koperator manages, by level. It omits the values, which

@@ -70,13 +70,31 @@ func defaults(kc *v1beta1.KafkaCluster, node *Node) []properties.Property {
 	for key, value := range values {
 		list = append(list, own(key, value, "default"))
 	}
-	if racks := kc.Spec.RackAwareness; racks != nil && racks.FollowerFetching && node.IsBroker() {
-		list = append(list, own("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector", "spec.rackAwareness"))
+	if cluster.HasFollowerFetching(kc) && node.IsBroker() {
+		list = append(list, own("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector", "default, so that consumers can read in their own rack"))
+	}
+	if node.FitsSegments && node.IsBroker() {
+		list = append(list, fittedSegments(node)...)
 	}
 	if HasReporter(kc, node) {
 		list = append(list, own(reporterInterval, "60000", reporterOrigin))
 	}
 	return list
+}
+
+// fittedSegments keeps segments small against the smallest volume, because retention never deletes a partition's open segment.
+func fittedSegments(node *Node) []properties.Property {
+	const smallest, kafkasDefault = 16 << 20, 1 << 30
+	size := int64(kafkasDefault)
+	for _, v := range node.Volumes {
+		size = min(size, v.Size.Value()/50/mebibyte*mebibyte)
+	}
+	largestBatch, _ := strconv.ParseInt(properties.Values(node.Config)["message.max.bytes"], 10, 32) // Kafka refuses one that exceeds a segment
+	size = max(size, smallest, largestBatch)
+	if size >= kafkasDefault {
+		return nil
+	}
+	return []properties.Property{own("log.segment.bytes", strconv.FormatInt(size, 10), "default, so that retention can free a small volume")}
 }
 
 // ClusterDefaults returns the dynamic configuration that Kafka always has at cluster level (KIP-966), as in a new

@@ -26,6 +26,8 @@ type Node struct {
 	Quorum PreviousQuorum
 	// Aliases are all further host names that must resolve to the node.
 	Aliases []string
+	// FitsSegments means that the segment size follows the volumes by default.
+	FitsSegments bool
 }
 
 // Nodes returns the nodes of the spec, sorted by id.

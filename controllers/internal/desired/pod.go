@@ -2,6 +2,7 @@ package desired
 
 import (
 	"fmt"
+	"math"
 
 	corev1 "k8s.io/api/core/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
@@ -9,6 +10,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/compare"
 	"koperator.dev/koperator/internal/jmxexporter"
 	"koperator.dev/koperator/internal/podtemplate"
 )
@@ -22,8 +24,24 @@ const (
 	gracePeriod = 330
 )
 
-// PodDefaults are added when a Pod is created. The requests are small, so that a node still fits on the worker that has its volumes.
-var PodDefaults = podtemplate.Defaults{Containers: []string{KafkaContainer}, CPU: "100m", Memory: "256Mi", UserID: userID}
+// PodDefaults are added when a Pod is created. With isFitted, the memory request covers the heap, so that the scheduler leaves room
+// for it, and the kubelet does not evict Kafka first.
+func PodDefaults(pod *corev1ac.PodApplyConfiguration, isFitted bool) podtemplate.Defaults {
+	const overhead = 384 * mebibyte
+	defaults := podtemplate.Defaults{Containers: []string{KafkaContainer}, CPU: "100m", Memory: "256Mi", UserID: userID}
+	if heap := MaxHeap(heapOptionsOf(pod)); isFitted && heap != math.MaxInt64 {
+		defaults.Memory = fmt.Sprint((heap+overhead)/mebibyte, "Mi")
+	}
+	return defaults
+}
+
+func heapOptionsOf(pod *corev1ac.PodApplyConfiguration) string {
+	typed := &corev1.Pod{}
+	if compare.Convert(pod.Spec.Containers, &typed.Spec.Containers) != nil {
+		return ""
+	}
+	return HeapOf(typed)
+}
 
 // PodInput contains what a Pod depends on apart from the spec.
 type PodInput struct {
@@ -136,10 +154,6 @@ func affinity(kc *v1beta1.KafkaCluster, node *Node) *corev1ac.AffinityApplyConfi
 
 // topologySpread spreads Pods with the same role over zones, or over the topology that racks follow.
 func topologySpread(kc *v1beta1.KafkaCluster, node *Node) []*corev1ac.TopologySpreadConstraintApplyConfiguration {
-	topologyKey := corev1.LabelTopologyZone
-	if kc.Spec.RackAwareness != nil && kc.Spec.RackAwareness.NodeLabel != "" {
-		topologyKey = kc.Spec.RackAwareness.NodeLabel
-	}
 	var constraints []*corev1ac.TopologySpreadConstraintApplyConfiguration
 	// The API server refuses duplicate pairs of topology key and action, so a node with both roles is spread as a
 	// controller.
@@ -150,7 +164,7 @@ func topologySpread(kc *v1beta1.KafkaCluster, node *Node) []*corev1ac.TopologySp
 		}
 		constraints = append(constraints, corev1ac.TopologySpreadConstraint().
 			WithMaxSkew(1).
-			WithTopologyKey(topologyKey).
+			WithTopologyKey(cluster.RackLabel(kc)).
 			WithWhenUnsatisfiable(corev1.ScheduleAnyway).
 			WithLabelSelector(sameRole(kc, role)))
 	}

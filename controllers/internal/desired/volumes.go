@@ -9,6 +9,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/podtemplate"
 )
 
 // Paths in the container. start.sh uses them too.
@@ -45,10 +46,7 @@ func volumes(kc *v1beta1.KafkaCluster, node *Node, claimed []ClaimedVolume) []*c
 		volume(temporaryVolume).WithEmptyDir(corev1ac.EmptyDirVolumeSource()),
 	}
 	if wantsRack(kc, node) {
-		all = append(all, volume(podVolume).WithDownwardAPI(corev1ac.DownwardAPIVolumeSource().WithItems(
-			annotationFile("node", v1beta1.AnnotationNode),
-			annotationFile("rack", v1beta1.AnnotationRack),
-		)))
+		all = append(all, volume(podVolume).WithDownwardAPI(corev1ac.DownwardAPIVolumeSource().WithItems(podtemplate.RackFiles()...)))
 	}
 	if readsTokenKeys(kc, node) {
 		all = append(all, volume(tokenKeysVolume).WithConfigMap(corev1ac.ConfigMapVolumeSource().WithName(TokenKeysName(kc.Name))))
@@ -140,13 +138,6 @@ func mount(volume, path string) *corev1ac.VolumeMountApplyConfiguration {
 
 func keyToPath(key string) *corev1ac.KeyToPathApplyConfiguration {
 	return corev1ac.KeyToPath().WithKey(key).WithPath(key)
-}
-
-// annotationFile makes an annotation of the Pod available as a file, which is empty until the annotation is set.
-func annotationFile(path, annotation string) *corev1ac.DownwardAPIVolumeFileApplyConfiguration {
-	return corev1ac.DownwardAPIVolumeFile().
-		WithPath(path).
-		WithFieldRef(corev1ac.ObjectFieldSelector().WithAPIVersion("v1").WithFieldPath(annotationPath(annotation)))
 }
 
 // annotationPath names an annotation of the Pod for the downward API.

@@ -1,5 +1,7 @@
 package lag
 
+import "strings"
+
 // Metric is the name of a series.
 type Metric string
 
@@ -23,3 +25,6 @@ const (
 	RetentionUsed Metric = "koperator_consumer_group_retention_used_ratio"
 	Expired       Metric = "koperator_consumer_group_expired_records"
 )
+
+// IsOwn is false for the metrics that Kafka Exporter has too.
+func (m Metric) IsOwn() bool { return strings.HasPrefix(string(m), "koperator_") }

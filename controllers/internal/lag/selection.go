@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/internal/kafka"
 )
 
 // LongestGroup limits what a client can put into a label. Kafka allows 32 KiB.
@@ -16,8 +17,25 @@ const LongestGroup = 255
 // Selection is the groups and topics that spec.consumerLag chooses.
 type Selection struct{ groups, topics filter }
 
-// filter has no exclusion if exclude is nil.
-type filter struct{ include, exclude *regexp.Regexp }
+// filter has either names, or expressions. It has no exclusion if exclude is nil.
+type filter struct {
+	names            map[string]bool
+	include, exclude *regexp.Regexp
+}
+
+// SelectLagging chooses the groups and topics that have unread records.
+func SelectLagging(lags []kafka.Lag) Selection {
+	s := Selection{filter{names: map[string]bool{}}, filter{names: map[string]bool{}}}
+	for _, l := range lags {
+		if l.Records > 0 {
+			s.groups.names[l.Group], s.topics.names[l.Topic] = true, true
+		}
+	}
+	return s
+}
+
+// IsEmpty reports whether nothing can match.
+func (s Selection) IsEmpty() bool { return s.topics.include == nil && len(s.topics.names) == 0 }
 
 // Select compiles the regular expressions.
 func Select(spec *v1beta1.ConsumerLag) (Selection, error) {
@@ -41,6 +59,9 @@ func newFilter(kind, include, exclude string) (f filter, err error) {
 }
 
 func (f filter) matches(name string) bool {
+	if f.names != nil {
+		return f.names[name]
+	}
 	isExcluded := f.exclude != nil && f.exclude.MatchString(name)
 	return !isExcluded && f.include.MatchString(name)
 }

@@ -2,6 +2,7 @@ package lag
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -91,6 +92,34 @@ func (f *Facts) Export(limit int, emit func(Series)) (omitted int) {
 		b.add(f.uncommitted(s))
 	}
 	return b.omitted
+}
+
+// ExportTotals emits only the series of each group and topic as a whole.
+func (f *Facts) ExportTotals(emit func(Series)) {
+	for _, s := range f.subscriptions() {
+		for _, series := range f.totals(s) {
+			emit(series)
+		}
+	}
+}
+
+// warnFrom is the share of the retention from which the alert KafkaUnreadRecordsExpire fires too.
+const warnFrom = 0.75
+
+// Warning names the group with the largest lag whose unread records are about to expire. It leaves out a group without members that has
+// lost as much as it has left, because that one is abandoned, and Kafka keeps its offsets for a year.
+func (f *Facts) Warning() string {
+	for _, s := range f.subscriptions() {
+		values := map[Metric]float64{}
+		for _, series := range f.totals(s) {
+			values[series.Metric] = series.Value
+		}
+		isAbandoned := f.Groups[s.group].Members == 0 && values[Expired] >= values[RecordsSum]
+		if values[RetentionUsed] >= warnFrom && !isAbandoned {
+			return fmt.Sprintf("group %q has not read records of topic %s that Kafka is about to delete: start or scale its consumers, raise the topic's retention, or delete the group", s.group, s.topic)
+		}
+	}
+	return ""
 }
 
 func (f *Facts) subscriptions() (all []subscription) {

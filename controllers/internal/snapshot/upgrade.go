@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 )
 
@@ -18,7 +19,7 @@ func (c *Cluster) UpgradeNote() string {
 		return n.Running.Version != "" && !strings.HasPrefix(n.Running.Version, release+".")
 	})
 	canRise := c.MetadataVersion > 0 && c.MetadataVersion < kafka.MetadataVersionOf(release)
-	if c.Resource.Spec.MetadataVersionDelay == nil || !canRise || runsOther {
+	if c.metadataVersionDelay() == 0 || !canRise || runsOther {
 		return ""
 	}
 	since := c.upgradedAt()
@@ -40,7 +41,16 @@ func (c *Cluster) upgradedAt() (latest time.Time) {
 
 // IsMetadataVersionDelayed reports whether spec.metadataVersionDelay applies.
 func (c *Cluster) IsMetadataVersionDelayed() bool {
-	return c.Resource.Spec.MetadataVersionDelay != nil && c.Resource.Spec.MetadataVersion == ""
+	return c.metadataVersionDelay() > 0 && c.Resource.Spec.MetadataVersion == ""
+}
+
+// metadataVersionDelay is zero by default for a cluster that was adopted from Kafka 3, to which spec.version cannot return.
+func (c *Cluster) metadataVersionDelay() time.Duration {
+	isFromKafka3 := c.MetadataVersion > 0 && c.MetadataVersion < kafka.MetadataVersionOf("4.0")
+	if isFromKafka3 && c.Resource.Spec.MetadataVersionDelay == nil {
+		return 0
+	}
+	return cluster.MetadataVersionDelay(c.Resource)
 }
 
 // MetadataVersionRisesAt returns the end of that delay. It is zero unless the delay has begun.
@@ -48,5 +58,5 @@ func (c *Cluster) MetadataVersionRisesAt() time.Time {
 	if !c.IsMetadataVersionDelayed() || c.UpgradeNote() == "" {
 		return time.Time{}
 	}
-	return cmp.Or(c.upgradedAt(), c.Now.Truncate(time.Second)).Add(c.Resource.Spec.MetadataVersionDelay.Duration)
+	return cmp.Or(c.upgradedAt(), c.Now.Truncate(time.Second)).Add(c.metadataVersionDelay())
 }

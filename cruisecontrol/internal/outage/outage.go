@@ -147,7 +147,8 @@ const (
 // IsRepaired reports whether self-healing recreates offline replicas on other brokers.
 func IsRepaired(kc *v1beta1.KafkaCluster) bool {
 	repair := automationOf(kc)
-	return repair == nil || ptr.Deref(repair.Enabled, true)
+	isOn := repair == nil || ptr.Deref(repair.Enabled, true)
+	return isOn && ptr.Deref(cluster.Automation(kc).Enabled, true)
 }
 
 func automationOf(kc *v1beta1.KafkaCluster) *v1beta1.FixOfflineReplicasAutomation {

@@ -74,7 +74,7 @@ func (w demand) fulfil(v *view, h history) (d decision) {
 		next := left[maxTargets].broker
 		left = slices.DeleteFunc(left[:maxTargets], func(t target) bool { return t.broker == next })
 	}
-	op := newOperation(v.Facts, nextName(v.Cluster, h, w.kind, left), v1beta1.OriginPlanner, specFor(v.Cluster, w.kind, left))
+	op := newOperation(v.Facts, nextName(v.Cluster, h, w.kind, left), v1beta1.OriginPlanner, unlessPending(v.Cluster, specFor(v.Cluster, w.kind, left)))
 	op.Annotations[v1beta1.AnnotationTargets] = formatTargets(left)
 	d.create(op, left, w.why+": "+named(left))
 	return d
@@ -176,6 +176,14 @@ func specFor(kc *v1beta1.KafkaCluster, kind v1beta1.OperationType, targets []tar
 	case v1beta1.RemoveDisks:
 		spec.Concurrency = nil
 		spec.Volumes = volumesByBroker(targets)
+	}
+	return spec
+}
+
+// unlessPending asks for approval of a move that may have been pending before rebalancing was on by default.
+func unlessPending(kc *v1beta1.KafkaCluster, spec v1beta1.CruiseControlOperationSpec) v1beta1.CruiseControlOperationSpec {
+	if !cluster.MayMoveUnasked(kc) {
+		spec.Approval = v1beta1.ApprovalManual
 	}
 	return spec
 }

@@ -18,7 +18,6 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/internal/traffic"
-	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -132,10 +131,6 @@ func Of(f Facts) Plan {
 			next := step(v, h)
 			d, h = d.and(next), h.with(next.Withdraw)
 		}
-	}
-	if cluster.Engine(f.Cluster) == "" {
-		run(withdrawAll)
-		return d.Plan
 	}
 	run(withdrawUnwanted, withdrawDisallowed)
 	if f.Kafka != nil {

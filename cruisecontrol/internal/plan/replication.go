@@ -147,6 +147,9 @@ func newReplication(f Facts, origin, key string, topics v1beta1.TopicReplication
 	}
 	spec := specFor(f.Cluster, v1beta1.ChangeReplicationFactor, nil)
 	spec.Topics = &topics
+	if origin == v1beta1.OriginInternalTopics {
+		spec = unlessPending(f.Cluster, spec)
+	}
 	return newOperation(f, hashedName(f.Cluster, spec.Type, key+"/"+before), origin, spec)
 }
 

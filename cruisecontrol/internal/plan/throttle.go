@@ -19,9 +19,6 @@ type ThrottleUpdate struct {
 
 // ThrottleUpdates returns an update for each unfinished automatic operation whose inherited throttle is outdated.
 func ThrottleUpdates(kc *v1beta1.KafkaCluster, operations []*v1beta1.CruiseControlOperation) []ThrottleUpdate {
-	if cluster.Engine(kc) == "" { // the operations are being withdrawn, and stay throttled until then
-		return nil
-	}
 	throttle := cluster.Automation(kc).ReplicationThrottle
 	wanted := inheritedThrottle(throttle)
 	var updates []ThrottleUpdate

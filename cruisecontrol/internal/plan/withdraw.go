@@ -74,6 +74,9 @@ func consentOf(spec *v1beta1.CruiseControlOperationSpec) string {
 // switchOf returns the automation field that enables an operation type, and its value.
 func switchOf(kc *v1beta1.KafkaCluster, kind v1beta1.OperationType) (field string, isOn bool) {
 	automation := cluster.Automation(kc)
+	if kind != v1beta1.ChangeReplicationFactor && !ptr.Deref(automation.Enabled, true) {
+		return "enabled", false
+	}
 	var value *bool
 	switch kind {
 	case v1beta1.AddBrokers:
@@ -111,18 +114,6 @@ func withdrawUnwanted(v *view, h history) decision {
 	return where(h, func(op *operation) bool {
 		return op.ours && (op.isLive() || op.isUnsuccessfulRemoval()) && op.DeletionTimestamp.IsZero()
 	}).withdrawals(func(op *operation) string { return whyUnwanted(v, op) })
-}
-
-// withdrawAll withdraws all of Koperator's unfinished operations, because no engine is left to run them.
-func withdrawAll(v *view, h history) decision {
-	return where(h, func(op *operation) bool {
-		return op.isWithdrawable() && (op.ours || op.Labels[v1beta1.LabelOrigin] != "" && belongsTo(op, v.Cluster))
-	}).withdrawals(func(op *operation) string {
-		if op.Status.Engine == v1beta1.EngineBuiltIn {
-			return "rebalancing was removed from the spec"
-		}
-		return "Cruise Control was removed from the spec"
-	})
 }
 
 // whyUnwanted says why an operation is no longer needed; empty if it is.

@@ -84,6 +84,8 @@ type Request struct {
 	// MayBeGone means that the brokers, volumes and topics of the spec are known to have existed. A missing one is then no typo, and
 	// needs no work.
 	MayBeGone bool
+	// IsUrgent accepts a proposal that places only some of the replicas, as FixOfflineReplicas always does.
+	IsUrgent bool
 }
 
 // Check refuses a spec that this engine cannot run in any cluster.
@@ -125,7 +127,8 @@ func Propose(f Facts, r Request) (Proposal, error) {
 		f.pinUnwritable(model)
 	}
 	plan, err := placement.Make(model, task)
-	if err != nil && task.Type == placement.FixOfflineReplicas { // a topic that needs every broker must not block the recovery of others
+	mayBePartial := task.Type == placement.FixOfflineReplicas || r.IsUrgent
+	if err != nil && mayBePartial { // a topic that needs every broker must not block the recovery of others
 		task.BestEffort = true
 		if partial, _ := placement.Make(model, task); !partial.IsEmpty() {
 			plan, err = partial, nil

@@ -1,9 +1,13 @@
 {{- /* `make generate` renders config/ into files/. This template chooses among those objects, and applies the values. */}}
+{{- $prometheus := .Values.monitoring.prometheus }}
+{{- if eq (toString $prometheus) "auto" }}
+  {{- $prometheus = and (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1/PrometheusRule") (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1/PodMonitor") }}
+{{- end }}
 {{- $files := dict
   "default" true
   "few-namespaces" (not .Values.watchAllNamespaces)
   "egress" .Values.networkPolicies.egress
-  "prometheus" .Values.monitoring.prometheus
+  "prometheus" $prometheus
   "grafana" .Values.monitoring.dashboards
 }}
 {{- range $file, $wanted := $files }}

@@ -79,6 +79,11 @@ func resume(c format.Copy) *Cursor {
 	return cursor
 }
 
+// IsConfirmedIn reports whether the leader of an epoch has accepted the position of each cursor.
+func (p *Partition) IsConfirmedIn(epoch int32) bool {
+	return !slices.ContainsFunc(p.Cursors, func(c *Cursor) bool { return c.Next == Unknown || c.confirmedEpoch != epoch })
+}
+
 func (p *Partition) newest() *Cursor { return p.Cursors[len(p.Cursors)-1] }
 
 const (

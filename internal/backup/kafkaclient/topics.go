@@ -23,6 +23,8 @@ var errIncomplete = errors.New("the response is incomplete")
 type Metadata struct {
 	ClusterID string
 	Brokers   int
+	// Racks are by broker. One without a rack is missing.
+	Racks map[int32]string
 	// Topics are sorted by name.
 	Topics []Topic
 }
@@ -41,7 +43,12 @@ func (c *Client) Metadata(ctx context.Context, isSelected func(topic string) boo
 	if err != nil {
 		return Metadata{}, fmt.Errorf("reading Kafka's metadata: %w", err)
 	}
-	m := Metadata{ClusterID: ptr.Deref(response.ClusterID, ""), Brokers: len(response.Brokers)}
+	m := Metadata{ClusterID: ptr.Deref(response.ClusterID, ""), Brokers: len(response.Brokers), Racks: map[int32]string{}}
+	for _, b := range response.Brokers {
+		if b.Rack != nil {
+			m.Racks[b.NodeID] = *b.Rack
+		}
+	}
 	for _, t := range response.Topics {
 		name := ptr.Deref(t.Topic, "")
 		if !isSelected(name) {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -14,9 +15,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/podtemplate"
 	"koperator.dev/koperator/internal/testenv/realkafka"
 )
 
@@ -39,7 +42,7 @@ func startRealFor(t testing.TB, gigabytes bool, volume string, dirs int, brokers
 	}
 	k.Start(k.AddController(0, true).ID)
 	for _, id := range brokers {
-		k.Configure(k.AddBroker(id, "a", dirs), fmt.Sprintf("offsets.topic.replication.factor=%d\ntransaction.state.log.replication.factor=%[1]d\n", len(brokers))+
+		k.Configure(k.AddBroker(id, fmt.Sprint("rack-", id), dirs), fmt.Sprintf("offsets.topic.replication.factor=%d\ntransaction.state.log.replication.factor=%[1]d\n", len(brokers))+
 			"transaction.state.log.num.partitions=1\ntransaction.state.log.min.isr=1\nlog.cleaner.backoff.ms=200\ngroup.initial.rebalance.delay.ms=0\n")
 		k.Start(id)
 	}
@@ -97,6 +100,8 @@ func TestRealKafkaRestores(t *testing.T) {
 	volume := t.TempDir()
 	source := startReal(t, volume, 1, 1, 2)
 	topics := source.fill()
+	// The workers read from broker 2 wherever it follows.
+	source.must(os.WriteFile(filepath.Join(source.cluster, podtemplate.RackFile), []byte("rack-2"), 0o600))
 	w := source.startWorkers(2)
 	source.nextCheckpoint(w)
 
@@ -120,6 +125,7 @@ func TestRealKafkaRestores(t *testing.T) {
 
 	source.losesRecords(w)
 	w.kill()
+	source.followerLosesRecords()
 	source.requireUnusualRecords(1)
 	source.succeed(task.Task{Kind: task.Verify})
 	for id := range source.kafka.Nodes {
@@ -219,6 +225,39 @@ func (s *realSite) losesRecords(w workers) {
 	if got, want := s.committed("clean"), s.committed("unclean"); !reflect.DeepEqual(got, want) || len(got[0]) != 7 {
 		s.Errorf("after the truncation, the backup has %v, want %v", got, want)
 	}
+}
+
+// followerLosesRecords keeps a worker running while the follower that it reads from is truncated, and grows past the copy's end again.
+func (s *realSite) followerLosesRecords() {
+	const topic = "followed"
+	request := kmsg.NewPtrCreateTopicsRequest()
+	request.Topics = []kmsg.CreateTopicsRequestTopic{{
+		Topic: topic, NumPartitions: -1, ReplicationFactor: -1, ReplicaAssignment: []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: []int32{1, 2}}},
+		Configs: []kmsg.CreateTopicsRequestTopicConfig{{Name: "unclean.leader.election.enable", Value: new("true")}},
+	}}
+	producer, w := s.producer(kgo.DisableIdempotentWrite()), s.startWorkers(1)
+	defer w.kill()
+	s.must(second(request.RequestWith(s.Context(), producer)))
+	s.produce(producer, topic, 0, "kept", 2)
+	s.nextCheckpoint(w)
+	s.kafka.Stop(1, syscall.SIGTERM)
+	s.produce(producer, topic, 0, "lost", 2)
+	s.eventually("the copy", func() bool { return s.hasCopied(w, topic, 4) })
+	s.kafka.Stop(2, syscall.SIGTERM)
+	s.kafka.Start(1)
+	s.produce(producer, topic, 0, "replaced", 5)
+	s.kafka.Start(2)
+	s.waitInSync()
+	s.nextCheckpoint(w)
+	s.produce(producer, topic, 0, "followed", 3)
+	s.eventually("the copy", func() bool { return s.hasCopied(w, topic, 10) })
+	if got, want := s.produceAgain(topic, "again", s.nextCheckpoint(w)), contents(s.committed(topic)); !reflect.DeepEqual(got, want) || len(got[0]) != 10 {
+		s.Errorf("the backup has %v, want %v", got, want)
+	}
+}
+
+func (s *realSite) hasCopied(w workers, topic string, end int64) bool {
+	return slices.ContainsFunc(s.checkpoint(s.nextCheckpoint(w)).Topics, func(t format.Topic) bool { return t.Name == topic && t.Partitions[0].End == end })
 }
 
 func (s *realSite) checkRestored(c *format.Checkpoint) {

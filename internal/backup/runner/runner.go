@@ -29,6 +29,7 @@ import (
 	"koperator.dev/koperator/internal/backup/task"
 	"koperator.dev/koperator/internal/backup/worker"
 	"koperator.dev/koperator/internal/pki"
+	"koperator.dev/koperator/internal/podtemplate"
 	"koperator.dev/koperator/internal/units"
 )
 
@@ -185,9 +186,15 @@ func (r *Runner) copy(ctx context.Context) {
 	}
 	w := &worker.Worker{
 		Worker: r.Worker, Kafka: r.kafka, Store: r.store, Clock: r.Clock, Report: r.report,
-		Location: task.LocationOf(r.Destination), Journal: r.journal, CAs: func() []string { return fingerprintsIn(r.ClusterDir) },
+		Location: task.LocationOf(r.Destination), Journal: r.journal, Rack: r.rack, CAs: func() []string { return fingerprintsIn(r.ClusterDir) },
 	}
 	w.Run(ctx)
+}
+
+// rack is empty until broker-manager has named it.
+func (r *Runner) rack() string {
+	rack, _ := os.ReadFile(filepath.Join(r.ClusterDir, podtemplate.RackFile))
+	return string(rack)
 }
 
 // journal is empty for a cluster that was never restored.

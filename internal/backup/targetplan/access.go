@@ -25,11 +25,27 @@ func Quotas(c *format.Checkpoint, existing []format.Quota) (quotas []format.Quot
 	for _, q := range c.Quotas {
 		exists := slices.ContainsFunc(existing, func(e format.Quota) bool { return reflect.DeepEqual(e.Entity, q.Entity) })
 		q = brake.undo(q)
+		if isBrakesCopy(c, q) {
+			q.Values = maps.Clone(q.Values)
+			delete(q.Values, kafka.ProducerByteRate)
+		}
 		if len(q.Values) > 0 && !exists && !strings.HasPrefix(userOf(q), ownUsers) {
 			quotas = append(quotas, q)
 		}
 	}
 	return quotas
+}
+
+// isBrakesCopy reports whether the disk brake has given the default user this quota of a client ID.
+func isBrakesCopy(c *format.Checkpoint, q format.Quota) bool {
+	clientID, hasClientID := q.Entity["client-id"]
+	user, hasUser := q.Entity["user"]
+	if !hasClientID || !hasUser || user != nil {
+		return false
+	}
+	return slices.ContainsFunc(c.Quotas, func(mark format.Quota) bool {
+		return userOf(mark) == brakeUser && len(mark.Entity) == 2 && ptr.Equal(mark.Entity["client-id"], clientID)
+	})
 }
 
 func userOf(q format.Quota) string { return ptr.Deref(q.Entity["user"], "") }
@@ -42,7 +58,7 @@ type diskBrake struct {
 
 func brakeIn(c *format.Checkpoint) diskBrake {
 	for _, q := range c.Quotas {
-		if userOf(q) == brakeUser {
+		if userOf(q) == brakeUser && len(q.Entity) == 1 {
 			return diskBrake{rate: q.Values[kafka.ProducerByteRate], previousDefault: q.Values[kafka.ConsumerByteRate]}
 		}
 	}

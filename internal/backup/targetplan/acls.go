@@ -22,8 +22,15 @@ func ACLs(c, newest *format.Checkpoint) []format.ACL {
 }
 
 func restorable(c *format.Checkpoint) []format.ACL {
+	stops := sets.New[format.ACL]() // of the disk brake
+	for _, mark := range c.ACLs {
+		if mark.Principal == "User:"+brakeUser {
+			mark.Principal = "User:*"
+			stops.Insert(mark)
+		}
+	}
 	return slices.DeleteFunc(slices.Clone(c.ACLs), func(a format.ACL) bool {
-		return strings.HasPrefix(a.Principal, "User:"+ownUsers) || isBlanket(a) || locksTopic(a) || allowsKafkaUser(a)
+		return strings.HasPrefix(a.Principal, "User:"+ownUsers) || stops.Has(a) || isBlanket(a) || locksTopic(a) || allowsKafkaUser(a)
 	})
 }
 

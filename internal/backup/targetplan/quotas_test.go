@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/targetplan"
 	"koperator.dev/koperator/internal/kafka"
@@ -44,5 +46,18 @@ func TestQuotasUnderTheDiskBrake(t *testing.T) {
 		if got := targetplan.Quotas(&format.Checkpoint{Quotas: append(own, c.stored...)}, nil); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
+	}
+}
+
+func TestRestoreStopsNoTopic(t *testing.T) {
+	denial := func(principal, topic string) format.ACL {
+		return format.ACL{
+			Principal: principal, Host: "*", ResourceName: topic,
+			ResourceType: int8(kmsg.ACLResourceTypeTopic), Operation: int8(kmsg.ACLOperationWrite), Permission: int8(kmsg.ACLPermissionTypeDeny),
+		}
+	}
+	c := &format.Checkpoint{ACLs: []format.ACL{denial("User: koperator-brake", "flood"), denial("User:*", "flood"), denial("User:*", "frozen")}}
+	if got := targetplan.ACLs(c, c); len(got) != 1 || got[0].ResourceName != "frozen" {
+		t.Errorf("got %+v", got)
 	}
 }

@@ -28,6 +28,7 @@ const (
 	VolumeDir = "/var/lib/koperator/backup"
 
 	// ClusterDir has what a worker records about its cluster: the CA certificates, and the journal of its restores under JournalKey.
+	// It also has the worker's rack.
 	ClusterDir = "/etc/koperator/cluster"
 	JournalKey = "journal.json.gz"
 
@@ -56,6 +57,7 @@ func (t Task) Pod(name, namespace string, o Options) (_ *corev1ac.PodApplyConfig
 	pod, kc := t.basePod(name, namespace, o.Image, o.KafkaSecret), cmp.Or(o.Cluster, &v1beta1.KafkaCluster{})
 	if t.Kind == Copy {
 		mountCluster(pod.Spec, kc.Name)
+		podtemplate.AskForRack(pod, kc)
 	}
 	for _, secret := range kc.Spec.ImagePullSecrets {
 		pod.Spec.WithImagePullSecrets(corev1ac.LocalObjectReference().WithName(secret.Name))
@@ -95,6 +97,7 @@ func mountCluster(spec *corev1ac.PodSpecApplyConfiguration, name string) {
 		return corev1ac.VolumeProjection().WithSecret(corev1ac.SecretProjection().WithName(secret).WithOptional(true).WithItems(item))
 	}
 	files := corev1ac.ProjectedVolumeSource().WithSources(file(cluster.AdminSecretName(name), corev1.ServiceAccountRootCAKey), file(JournalName(name), JournalKey))
+	files.WithSources(corev1ac.VolumeProjection().WithDownwardAPI(corev1ac.DownwardAPIProjection().WithItems(podtemplate.RackFiles()...)))
 	const volume = "koperator-cluster"
 	spec.WithVolumes(corev1ac.Volume().WithName(volume).WithProjected(files))
 	spec.Containers[0].WithVolumeMounts(corev1ac.VolumeMount().WithName(volume).WithMountPath(ClusterDir).WithReadOnly(true))

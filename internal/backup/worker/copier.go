@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"koperator.dev/koperator/internal/backup/cursor"
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/kafkaclient"
@@ -32,8 +34,8 @@ type copier struct {
 	// sizes are those of the compacted partitions, as of configsRead.
 	sizes      map[kafka.TopicPartition]int64
 	partitions map[format.PartitionID]*partition
-	// byLeader has the order of each broker's next fetch.
-	byLeader map[int32][]*partition
+	// byBroker has the order of each broker's next fetch.
+	byBroker map[int32][]*partition
 
 	fetching map[int32]bool
 	fetched  chan *fetch
@@ -50,8 +52,10 @@ type copier struct {
 type partition struct {
 	*cursor.Partition
 	id format.PartitionID
-	// leaderEpoch is that of the broker in byLeader.
-	leaderEpoch int32
+	// leader and leaderEpoch are as of the last refresh.
+	leader, leaderEpoch int32
+	// distrustsFollower gives the partition to its leader with the next refresh, and until the one after it.
+	distrustsFollower bool
 	// isFetching can outlast a change of leader.
 	isFetching bool
 	// hasFailed keeps the partition out of fetches until the next refresh.
@@ -100,7 +104,7 @@ func (c *copier) run(ctx context.Context) error {
 			return c.uploadErr
 		}
 		c.startUploads()
-		for broker := range c.byLeader {
+		for broker := range c.byBroker {
 			c.startFetch(ctx, broker)
 		}
 	}
@@ -122,7 +126,8 @@ func (c *copier) refresh(ctx context.Context) error {
 	if c.failure = c.updateTopics(ctx, m.Topics); c.failure != nil {
 		return nil
 	}
-	c.byLeader = map[int32][]*partition{}
+	c.byBroker = map[int32][]*partition{}
+	rack := c.Rack()
 	for _, t := range m.Topics {
 		for _, placed := range t.Placement {
 			id := format.PartitionID{TopicID: t.ID, Partition: placed.Partition}
@@ -133,11 +138,24 @@ func (c *copier) refresh(ctx context.Context) error {
 			if p.leaderEpoch, p.hasFailed = placed.LeaderEpoch, false; c.topics[t.ID].IsCompacted() {
 				p.Refresh(c.Retention, c.sizes[kafka.TopicPartition{Topic: t.Name, Partition: id.Partition}], c.Clock.Now())
 			}
-			c.byLeader[placed.Leader] = append(c.byLeader[placed.Leader], p)
+			broker := p.source(placed, m.Racks, rack)
+			p.leader, p.distrustsFollower = placed.Leader, false
+			c.byBroker[broker] = append(c.byBroker[broker], p)
 		}
 	}
 	c.replaceDamaged()
 	return nil
+}
+
+// source chooses the broker to fetch from. An in-sync follower in the worker's rack saves traffic between zones, but only the leader can
+// say whether the copy still matches the log. So the leader must have confirmed the cursors in its epoch.
+func (p *partition) source(placed kmsg.MetadataResponseTopicPartition, racks map[int32]string, rack string) int32 {
+	isLocal := func(id int32) bool { return rack != "" && racks[id] == rack }
+	at := slices.IndexFunc(placed.ISR, isLocal)
+	if at < 0 || isLocal(placed.Leader) || p.distrustsFollower || !p.IsConfirmedIn(placed.LeaderEpoch) {
+		return placed.Leader
+	}
+	return placed.ISR[at]
 }
 
 // replaceDamaged begins a fresh copy of each partition whose copy has lost records that Kafka still has.

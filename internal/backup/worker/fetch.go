@@ -41,6 +41,8 @@ type fetchPart struct {
 	name      kafka.TopicPartition
 	topicID   [16]byte
 	request   kmsg.FetchRequestTopicPartition
+	// isOfFollower means that the broker does not lead the partition.
+	isOfFollower bool
 
 	response *kmsg.FetchResponseTopicPartition
 	// logStart is read for a cursor that is new or out of range.
@@ -53,9 +55,9 @@ func (c *copier) startFetch(ctx context.Context, broker int32) {
 		return
 	}
 	// Kafka fills a response in order, and exceeds the limit only for its first batch. So whoever has waited longest goes first.
-	partitions := c.byLeader[broker]
+	partitions := c.byBroker[broker]
 	slices.SortStableFunc(partitions, func(a, b *partition) int { return a.served.Compare(b.served) })
-	f, size := &fetch{broker: broker, maxWait: c.step() / 2}, int32(min(max(fetchBudget/len(c.byLeader), smallestFetch), largestFetch))
+	f, size := &fetch{broker: broker, maxWait: c.step() / 2}, int32(min(max(fetchBudget/len(c.byBroker), smallestFetch), largestFetch))
 	for _, p := range partitions {
 		if p.isFetching || p.hasFailed {
 			continue
@@ -69,7 +71,7 @@ func (c *copier) startFetch(ctx context.Context, broker int32) {
 		request := kmsg.NewFetchRequestTopicPartition()
 		request.Partition, request.CurrentLeaderEpoch, request.PartitionMaxBytes = p.id.Partition, p.leaderEpoch, size>>p.halvings
 		request.FetchOffset, request.LastFetchedEpoch = position.Next, position.BatchEpoch
-		f.parts = append(f.parts, fetchPart{partition: p, cursor: position, name: kafka.TopicPartition{Topic: topic.Name, Partition: p.id.Partition}, topicID: topic.UUID, request: request})
+		f.parts = append(f.parts, fetchPart{partition: p, cursor: position, name: kafka.TopicPartition{Topic: topic.Name, Partition: p.id.Partition}, topicID: topic.UUID, request: request, isOfFollower: broker != p.leader})
 	}
 	if len(f.parts) == 0 {
 		return
@@ -134,6 +136,10 @@ func (p fetchPart) needsStart() bool {
 	return p.request.FetchOffset == cursor.Unknown || p.response != nil && p.response.ErrorCode == kerr.OffsetOutOfRange.Code
 }
 
+func (p fetchPart) isAmiss() bool {
+	return p.response == nil || p.response.ErrorCode != 0 || p.response.DivergingEpoch.EndOffset >= 0
+}
+
 func (s *session) readStarts(ctx context.Context, f *fetch) error {
 	var names []kafka.TopicPartition
 	for _, part := range f.parts {
@@ -193,6 +199,9 @@ var errNoResponse = errors.New("no response")
 func (c *copier) acceptPart(part fetchPart, now time.Time) error {
 	p, r := part.partition, part.response
 	switch {
+	case part.isOfFollower && part.isAmiss(): // the follower may only be behind
+		p.distrustsFollower = true
+		return errNoResponse
 	case part.logStart != nil:
 		p.Seek(part.cursor, *part.logStart, now)
 		return nil
@@ -202,6 +211,9 @@ func (c *copier) acceptPart(part fetchPart, now time.Time) error {
 		return kerr.ErrorForCode(r.ErrorCode)
 	}
 	response := cursor.Response{Data: r.RecordBatches, HighWatermark: r.HighWatermark, LeaderEpoch: part.request.CurrentLeaderEpoch, Diverges: r.DivergingEpoch.EndOffset >= 0}
+	if part.isOfFollower { // its high watermark lags, and a fresh copy must not take over before it has caught up with the old one
+		response.HighWatermark = max(r.HighWatermark, p.Cursors[0].Next)
+	}
 	tombstoneLife := min(c.topics[p.id.TopicID].Number(format.DeleteRetentionMs, 0), math.MaxInt64/int64(time.Millisecond))
 	chunk, data, err := p.Accept(part.cursor, response, time.Duration(tombstoneLife)*time.Millisecond, now)
 	if chunk != nil {

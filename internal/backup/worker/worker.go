@@ -42,7 +42,8 @@ type Worker struct {
 	Report func(task.Report)
 	// Location is task.LocationOf the destination.
 	Location string
-	// Journal and CAs read the files in task.ClusterDir.
+	// Journal, CAs and Rack read the files in task.ClusterDir.
+	Rack    func() string
 	Journal func() journal.Journal
 	CAs     func() []string
 

@@ -2,7 +2,6 @@ package kafkafake
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"strings"
 
@@ -57,9 +56,4 @@ func (k *Kafka) SetLogLevels(ctx context.Context, node int32, levels map[string]
 		set(&k.state.LogLevels, node, all)
 		return nil
 	})
-}
-
-// DeleteClientQuotas implements kafka.Admin. It only records the call.
-func (k *Kafka) DeleteClientQuotas(ctx context.Context, user, clientID string, keys []string) error {
-	return k.call(ctx, "DeleteClientQuotas", fmt.Sprintf("%q %q %s", user, clientID, strings.Join(keys, " ")), func() error { return nil })
 }

@@ -23,6 +23,9 @@ var releaseTier = []Part{
 		parallel("TestRetainAndQuota", plugin), parallel("TestBackupByDefault", plugin),
 		e2e("TestGrowingFromOneBroker"), e2e("TestAbortedRecordsAreSkipped", oldKafka),
 	}},
+	{"smallest", "The README's cluster keeps reads in their zone, and survives a flood, an upgrade that is taken back, and the loss of a zone.", []Test{
+		e2e("TestSmallestCluster", oldKafka),
+	}},
 	{"failover", "Java, librdkafka and franz-go write through a crash and two power cuts. Short cuts and rejected probes do no harm.", []Test{
 		e2e("TestFailover"), e2e("TestFailoverSpares"),
 	}},

@@ -1,7 +1,6 @@
 # A deleted PVC closes the budget, so a drain needs a release. While the PVCs are read for that, another broker stops.
 seed: 22
 brokers: 4
-begins: [{path: spec.diskBrake, value: {}}]
 events:
 - {at: 0s, what: is deleted by a person, kind: PersistentVolumeClaim, name: orders-103-a}
 - {at: 1m, name: broker-manager, what: has trouble with a request, how: waits for, during: "broker-manager: get PersistentVolumeClaim"}

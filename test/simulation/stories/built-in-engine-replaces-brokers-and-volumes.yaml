@@ -1,7 +1,7 @@
 seed: 1
 brokers: 4
 builtIn: true
-begins: [{path: spec.rackAwareness}, {path: spec.rebalancing.replicationThrottle, value: 10Mi}]
+begins: [{path: spec.rackAwareness, value: {enabled: false}}, {path: spec.rebalancing.replicationThrottle, value: 10Mi}]
 events:
 - {at: 0s, what: 'is edited: brokers', set: [{path: spec.nodeGroups.1.ids, value: [100, 102, 103, 104]}]}
 - {at: 20m, what: 'is edited: volumes', set: [{path: spec.nodeGroups.1.volumes, value: [{name: a, size: 10Gi}, {name: c, size: 10Gi}]}]}

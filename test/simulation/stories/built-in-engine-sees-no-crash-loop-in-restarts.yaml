@@ -2,7 +2,7 @@
 seed: 1
 brokers: 4
 builtIn: true
-begins: [{path: spec.rackAwareness}, {path: spec.rebalancing.removeBrokers, value: false}]
+begins: [{path: spec.rackAwareness, value: {enabled: false}}, {path: spec.rebalancing.removeBrokers, value: false}]
 events:
 - {at: 0s, what: 'is edited: brokers', set: [{path: spec.nodeGroups.1.ids, value: [100, 101, 102]}]}
 - {at: 2m, what: is asked to restart, node: 100}

@@ -1,7 +1,7 @@
 seed: 1
 brokers: 5
 local: true
-begins: [{path: spec.rackAwareness}]
+begins: [{path: spec.rackAwareness, value: {enabled: false}}]
 events:
 - {at: 0s, what: has a disk that fails, kind: PersistentVolumeClaim, name: orders-102-a, for: 10m}
 - {at: 30s, what: is lost for ever, name: a2}

@@ -532,20 +532,6 @@ func (k *Kafka) Empty(id int32, onto []int32) {
 	}
 }
 
-// EmptyLogDir moves replicas to the other log directories of their broker, as users do with Kafka's own tools.
-func (k *Kafka) EmptyLogDir(id int32, path string) {
-	n := k.Nodes[id]
-	if !k.Serves(id) || n.dirs[path] == nil || n.dirs[path].Failed {
-		return
-	}
-	for _, other := range n.paths {
-		if to := n.dirs[other]; other != path && !to.Failed && !n.isCordoned(other) {
-			maps.Copy(to.replicas, n.dirs[path].replicas)
-			clear(n.dirs[path].replicas)
-		}
-	}
-}
-
 // CopyNothing lets no new replica get in sync for a while, as when the network is full.
 func (k *Kafka) CopyNothing(d time.Duration) { k.copies = k.Now().Add(d) }
 

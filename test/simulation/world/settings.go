@@ -26,7 +26,7 @@ func (admin) SetLogLevels(context.Context, int32, map[string]string) error {
 	return errors.ErrUnsupported
 }
 
-// DeleteClientQuotas is only for the kubectl plugin, which the simulation does not run.
-func (admin) DeleteClientQuotas(context.Context, string, string, []string) error {
+// AlterClientQuotas is never needed, because no client ID has a quota in the simulation.
+func (admin) AlterClientQuotas(context.Context, ...kafka.ClientQuotaChange) error {
 	return errors.ErrUnsupported
 }

@@ -260,7 +260,7 @@ func (r review) checkRetention() {
 	}
 }
 
-// checkThrottle names the old throttle, because rebalancing has no limit by default, whether it is added now or later.
+// checkThrottle names the old throttle, because rebalancing has another by default.
 func (r review) checkThrottle() {
 	automation, path := cluster.AutomationAndPath(r.cluster)
 	if r.old.resource == nil || automation.ReplicationThrottle != nil {

@@ -5,7 +5,6 @@ metadata:
   name: overlay
 spec:
   version: 4.4.0
-  metadataVersionDelay: 168h
   nodeGroups:
   - name: controllers
     roles: [controller]
@@ -22,4 +21,3 @@ spec:
     config: {num.io.threads: 32}
   listeners:
   - {name: internal, port: 9093}
-  diskBrake: {}

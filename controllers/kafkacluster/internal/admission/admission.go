@@ -19,6 +19,7 @@ import (
 
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
+	"koperator.dev/koperator/controllers/internal/scheduling"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/kube"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/quota"
@@ -36,6 +37,7 @@ type Checker struct {
 	// Registry replaces Docker Hub in the default Kafka image.
 	Registry  string
 	Inventory *inventory.Cluster
+	Workers   scheduling.Workers
 	// Namespace reads the cluster's namespace, at most once.
 	Namespace func() (podtemplate.Namespace, error)
 	// Quotas reads its ResourceQuotas, at most once.
@@ -52,7 +54,7 @@ func (c Checker) Render(n *snapshot.Node, wanted *corev1ac.PodApplyConfiguration
 	if err := compare.Convert(wanted, template); err != nil {
 		return nil, err
 	}
-	desired.PodDefaults.AddTo(template, namespace)
+	desired.PodDefaults(wanted, n.HasFittedDefaults()).AddTo(template, namespace)
 	if err := compare.Convert(template, pod); err != nil {
 		return nil, err
 	}
@@ -62,6 +64,7 @@ func (c Checker) Render(n *snapshot.Node, wanted *corev1ac.PodApplyConfiguration
 	if !n.Broker {
 		desired.OutliveBrokers(pod)
 	}
+	scheduling.RequireSpread(pod, c.API.Cluster, n.Node, c.Workers, c.API.Clock.Now())
 	c.API.Metadata.Sync(pod)
 	return pod, nil
 }

@@ -51,9 +51,10 @@ func (p Pass) account(ctx context.Context, dirs map[int32][]kafka.LogDir, at tim
 	if isStep {
 		sample.Writes, a.stepped = writes, at
 	}
-	a.budgets = brake.NextBudgets(p.Resource, before, sample)
 	owners, err := reconcile.OwnersOf(ctx, p.API.Client, p.Resource)
 	reconcile.LogOutcome(ctx, "finding the namespaces of topics", err)
+	sample.Owners = owners
+	a.budgets = brake.NextBudgets(p.Resource, before, sample)
 	a.namespaces = usage.Sum(sample.Topics, owners.Namespace)
-	return brake.Writers{Owners: owners, Writes: writes, Partitions: p.Kafka.Partitions, Dirs: dirs}
+	return brake.Writers{Owners: owners, Writes: writes, Dirs: dirs}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/brake"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/snapshot"
@@ -120,8 +121,7 @@ func (p Pass) allRun(with func(*snapshot.Node) bool) bool {
 	return !p.Any(func(n *snapshot.Node) bool { return (n.Pod != nil || n.Config != nil && n.NeedsPod()) && !with(n) })
 }
 
-// everyone is the user in an ACL that matches all principals.
-const everyone = "*"
+const everyone = brake.Everyone
 
 // AllowAllACLs allow every principal every operation.
 func AllowAllACLs() (acls []kafka.ACL) {

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/growth"
 	"koperator.dev/koperator/internal/internaltopics"
 	"koperator.dev/koperator/internal/kafka"
 )
@@ -18,8 +17,7 @@ import (
 // afterwards. The original values are stored on the controllers' PVCs, which live as long as the topics do.
 func (p Pass) AdjustInternalTopics(ctx context.Context, topics []internaltopics.Topic) error {
 	stored := p.originalMinISRs()
-	canGrow := growth.AddsReplicas(p.Cluster)
-	willGrow := canGrow && slices.ContainsFunc(topics, internaltopics.Topic.LacksReplicas)
+	willGrow := slices.ContainsFunc(topics, internaltopics.Topic.LacksReplicas)
 	hasWork := willGrow || len(stored) > 0
 	if !p.mayChange() || !hasWork {
 		return nil
@@ -32,7 +30,7 @@ func (p Pass) AdjustInternalTopics(ctx context.Context, topics []internaltopics.
 	if err != nil {
 		return fmt.Errorf("reading the configuration of internal topics: %w", err)
 	}
-	plan := internaltopics.PlanMinISR(topics, configs, stored, canGrow)
+	plan := internaltopics.PlanMinISR(topics, configs, stored)
 	if len(plan.Changes) > 0 {
 		if err := p.Admin.AlterTopicConfigs(ctx, plan.Changes); err != nil {
 			return fmt.Errorf("setting min.insync.replicas of internal topics: %w", err)

@@ -103,12 +103,9 @@ func (p Pass) issueClients(ctx context.Context, authorities string) error {
 	if left := p.Memory.verified.Left(name, p.Now); left > 0 {
 		p.API.Again(left) // or a pass in between would postpone the next check
 	}
-	var others []string
+	others := []string{cluster.CruiseControlManagerSecretName(kc.Name)}
 	if kc.Spec.CruiseControl != nil {
 		others = append(others, cluster.CruiseControlClientSecretName(kc.Name))
-	}
-	if cluster.Engine(kc) != "" {
-		others = append(others, cluster.CruiseControlManagerSecretName(kc.Name))
 	}
 	for _, name := range others {
 		_, failure := p.ensureLeaf(ctx, wantLeaf(authorities, name, pki.Request{CommonName: name, Client: true}))

@@ -28,11 +28,10 @@ type skips map[stage]string
 func (k *Kind) runs(s stage) bool { return k.skips[s] == "" }
 
 const (
-	stopsNoPod     = "no Pod stops. The request cannot be cancelled, so it takes effect even if it arrives late"
-	isDown         = "the node is down already, so nothing becomes unavailable"
-	unblocksLease  = "the operation that holds the Lease may be waiting for this node"
-	mayKeepFailing = "a later disruption asks Kafka again, and a reassignment that keeps failing must not block restarts"
-	repairsQuorum  = "it only helps the quorum, like adding a voter"
+	stopsNoPod    = "no Pod stops. The request cannot be cancelled, so it takes effect even if it arrives late"
+	isDown        = "the node is down already, so nothing becomes unavailable"
+	unblocksLease = "the operation that holds the Lease may be waiting for this node"
+	repairsQuorum = "it only helps the quorum, like adding a voter"
 )
 
 // The kinds of disruptions. Each runs every stage that it does not list.
@@ -79,14 +78,4 @@ var (
 		beFirst: isDown, closeBudgets: isDown, beLast: isDown, takeLease: unblocksLease,
 		guardPods: stopsNoPod,
 	}}
-
-	// ReplicaAddition raises replication factors.
-	ReplicaAddition = &Kind{action: blocked.Replicate, skips: skips{
-		closeBudgets: "no replica is lost, and a long change must not block drains",
-		beLast:       mayKeepFailing,
-		guardPods:    stopsNoPod,
-	}}
-
-	// ReplicaRemoval lowers at least one replication factor.
-	ReplicaRemoval = &Kind{action: blocked.Replicate, skips: skips{beLast: mayKeepFailing, guardPods: stopsNoPod}}
 )

@@ -17,7 +17,6 @@ func TestKindsAndTheirStages(t *testing.T) {
 	kinds := map[string]*Kind{
 		"Restart": Restart, "RecoveryRestart": RecoveryRestart, "Stop": Stop, "Removal": Removal, "exemption": exemption, "VoterRemoval": VoterRemoval,
 		"DeadVoterRemoval": DeadVoterRemoval, "LostWorker": LostWorker, "DeletedPVC": DeletedPVC, "EmptyStart": EmptyStart,
-		"ReplicaAddition": ReplicaAddition, "ReplicaRemoval": ReplicaRemoval,
 	}
 	stages := declaredWith(t, "beFirst")
 	var text strings.Builder

@@ -75,15 +75,6 @@ func (h *Harness) Elections() int {
 	return strings.Count(strings.Join(h.Kafka.Changes(), "\n"), "ElectLeaders(")
 }
 
-// ReplicasAfterPass are those of the only partition.
-func (h *Harness) ReplicasAfterPass() []int32 {
-	h.Helper()
-	h.Pass("orders")
-	cluster, err := h.Kafka.Describe(h)
-	h.Must(err)
-	return cluster.Partitions[0].Replicas
-}
-
 func (h *Harness) StopInKafka(name string) {
 	if id := IDOf(name); id >= 100 {
 		h.Kafka.Stop(id)

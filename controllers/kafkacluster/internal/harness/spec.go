@@ -102,19 +102,6 @@ func (h *Harness) RequestRestart(name string) {
 
 const Claim102 = "orders-102-a"
 
-// DesireReplicas creates a KafkaTopic that waits for another number of replicas.
-func (h *Harness) DesireReplicas(name string, factor int32) *v1beta1.KafkaTopic {
-	h.Helper()
-	topic := &v1beta1.KafkaTopic{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: h.Namespace},
-		Spec:       v1beta1.KafkaTopicSpec{ClusterRef: v1beta1.NamespacedClusterReference{Name: "orders"}},
-	}
-	h.Must(h.Client.Create(h, topic))
-	topic.Status = v1beta1.KafkaTopicStatus{ObservedGeneration: topic.Generation, TopicName: name, DesiredReplicationFactor: factor}
-	h.Must(h.Client.Status().Update(h, topic))
-	return topic
-}
-
 // Requests gives brokers CPU, of at most 100, and memory.
 func Requests(cpu, memory string, ids ...int32) func(*v1beta1.KafkaClusterSpec) {
 	return func(spec *v1beta1.KafkaClusterSpec) {

@@ -14,6 +14,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
+	"koperator.dev/koperator/controllers/internal/scheduling"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/rollout"
 )
@@ -126,6 +127,8 @@ func (p *Planner) withPod(n *snapshot.Node) (Action, string) {
 		return Replace, fmt.Sprintf("it has ended (%s %s)", n.Pod.Status.Reason, n.Pod.Status.Message)
 	case n.State.Kind != nodestate.Broken:
 		return Keep, "it is starting"
+	case p.hasWaitedForSpread(n):
+		return Replace, "no worker node with room keeps the spread even, so it may now share one"
 	case p.whyMoreRoom(n) != "":
 		return Replace, p.whyMoreRoom(n)
 	case n.Running.FoundBlank && n.FormattedLogDirs(n.Running.Volumes) == "":
@@ -138,6 +141,11 @@ func (p *Planner) withPod(n *snapshot.Node) (Action, string) {
 		return Replace, rollout.Requested
 	}
 	return Keep, "another Pod would do no better"
+}
+
+func (p *Planner) hasWaitedForSpread(n *snapshot.Node) bool {
+	until := scheduling.WaitsForSpread(n.Pod)
+	return !until.IsZero() && !p.survey.Now.Before(until)
 }
 
 // whyMoreRoom says why another Pod would do better with the volumes of a broken node. A container that waits for room notices growth by

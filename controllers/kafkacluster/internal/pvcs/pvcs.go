@@ -136,6 +136,7 @@ func (w Writer) input(n *snapshot.Node, v *inventory.Volume, pvc *corev1.Persist
 		ID: n.ID, Name: v.PVCName, Roles: n.Spec.Roles, Group: n.Spec.Group, Volume: v.Name,
 		ClusterID: w.Cluster.ClusterID, QuorumEstablished: w.Cluster.Established, HasMetadataLog: v.Name == n.MetadataVolume,
 	}
+	in.HasFittedDefaults = pvc == nil || pvc.Annotations[desired.AnnotationFittedDefaults] != ""
 	if n.Controller {
 		in.InitialControllers = w.Cluster.InitialControllers
 	}

@@ -12,7 +12,6 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/authority"
 	"koperator.dev/koperator/controllers/internal/desired"
-	"koperator.dev/koperator/controllers/internal/growth"
 	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
@@ -22,11 +21,8 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 )
 
-// Reasons of the condition InternalTopicsReplicated.
-const (
-	ReasonRebalancingOff = "RebalancingOff"
-	ReasonAddingReplicas = "AddingReplicas"
-)
+// ReasonAddingReplicas is the reason of the condition InternalTopicsReplicated.
+const ReasonAddingReplicas = "AddingReplicas"
 
 // listing returns a verdict that lists what is wrong, or the zero value if the list is empty.
 func listing(reason, prefix string, items []string, separator string) reconcile.Problem {
@@ -239,19 +235,14 @@ func (r *report) checkCertificates() reconcile.Problem {
 }
 
 func (r *report) checkInternalTopics() reconcile.Problem {
-	var lacking, settings []string
+	var lacking []string
 	for _, t := range r.InternalTopics {
 		if t.LacksReplicas() {
 			lacking = append(lacking, fmt.Sprintf("%s has replication factor %d instead of %d", t.Name, t.Fewest, t.Factor))
-			settings = append(settings, fmt.Sprintf("%s: %d", t.Property, t.Fewest))
 		}
 	}
-	switch topics := strings.Join(lacking, ", "); {
-	case topics == "":
+	if len(lacking) == 0 {
 		return reconcile.Problem{}
-	case !growth.AddsReplicas(r.Cluster):
-		return reconcile.Problem{Reason: ReasonRebalancingOff, Message: topics + `: add "rebalancing: {}" to the spec, and Koperator adds the replicas. To do without them, set ` + strings.Join(settings, ", ") + " in spec.config"}
-	default:
-		return reconcile.Problem{Reason: ReasonAddingReplicas, Message: topics + ": Koperator adds the replicas once enough brokers run" + r.pauseHint()}
 	}
+	return reconcile.Problemf(ReasonAddingReplicas, "%s: Koperator adds the replicas once enough brokers run%s", strings.Join(lacking, ", "), r.pauseHint())
 }

@@ -55,6 +55,7 @@ func (r *report) headline(status *v1beta1.KafkaClusterStatus) string {
 		f.blocker(func(v1beta1.BlockedBy) bool { return true }),
 		f.notInEffect(ReasonNotInEffect),
 		// Warnings.
+		r.ExpiringRecords,
 		f.unrouted(),
 		f.notInEffect(ReasonOverridden),
 		advice.UnfinishedRecovery(r.Resource),

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/controllers/internal/inventory"
 	"koperator.dev/koperator/controllers/internal/snapshot/snapshottest"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/rollout"
 )
@@ -41,7 +42,7 @@ func TestHeadlineNamesTheWorstProblem(t *testing.T) {
 		{func() {}, "^$"},
 		{func() { c.Resource.Spec.Config = v1beta1.Config{"offsets.topic.replication.factor": "4"} }, "use at most 3, or add brokers$"},
 		{func() { c.Resource.Spec.Config["retention.ms"] = "1" }, `add brokers \(and 1 more`},
-		{fail(v1beta1.ConditionInternalTopicsReplicated, ReasonRebalancingOff), "^RebalancingOff$"},
+		{fail(v1beta1.ConditionInternalTopicsReplicated, ReasonAddingReplicas), "^AddingReplicas$"},
 		{func() {
 			c.Resource.Status.Conditions = []metav1.Condition{{Type: v1beta1.ConditionDataPlaced, Status: metav1.ConditionFalse, Reason: "TooLittleRoom", Message: "no\nroom"}}
 		}, "^no; room$"},
@@ -62,6 +63,16 @@ func TestHeadlineNamesTheWorstProblem(t *testing.T) {
 		}
 		requireMatch(t, newReport(&rollout.Survey{Cluster: c.Snapshot()}, Results{}).headline(status), step.want)
 	}
+}
+
+func TestFailedBrokerIsNamedBeforeAStoppedOne(t *testing.T) {
+	c := snapshottest.Running(t, snapshottest.Orders())
+	c.AddTopic("payments", 2, 100, 101, 102)
+	c.Resource.Spec.Nodes = []v1beta1.Node{{ID: 100, Stopped: true}}
+	c.LosePod(100)
+	c.Configs[100].Annotations[inventory.AnnotationStopAllowed] = "true"
+	c.CrashLoop(102, 1)
+	requireMatch(t, statusOf(c).Summary.Message, "broker 102: Kafka exited.*broker 100: .*To start it")
 }
 
 func TestPartitionsOfRunningBrokers(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/snapshot"
+	"koperator.dev/koperator/internal/advice"
 	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
@@ -48,9 +49,26 @@ func (r *report) causeOfOutage() string {
 			missing[id] = missing[id] || p.Leader < 0 || !slices.Contains(p.ISR, id)
 		}
 	}
-	var symptom, lag string
+	var stopped string
+	if ids := r.IDs(func(n *snapshot.Node) bool { return missing[n.ID] && n.IsOutOfService() }); len(ids) > 0 {
+		n := r.Node(ids[0])
+		stopped = fmt.Sprintf("%s: %s. To start it, run %s", n.Title(), stopTrouble(n).Message, advice.StartCommand(r.Resource, n.Stop.Nodes...))
+	}
+	failed, lag := r.failureAmong(missing)
+	switch {
+	case failed != "" && stopped != "":
+		return followedBy(failed, stopped)
+	case r.outage.Reason == kafka.ReasonOffline:
+		return cmp.Or(failed, stopped, "no in-sync replica is left, see docs/runbooks.md#kafkaofflinepartitions")
+	}
+	return cmp.Or(failed, stopped, lag, "reassign the replicas of brokers that no longer exist")
+}
+
+// failureAmong describes the first of these brokers that has failed, causes before symptoms, and the first that only lags.
+func (r *report) failureAmong(missing map[int32]bool) (failure, lag string) {
+	var symptom string
 	for _, n := range r.Nodes {
-		if !missing[n.ID] {
+		if !missing[n.ID] || n.IsOutOfService() {
 			continue
 		}
 		trouble := troubleOf(n)
@@ -63,11 +81,8 @@ func (r *report) causeOfOutage() string {
 		case slices.Contains(symptoms, trouble.Reason):
 			symptom = cmp.Or(symptom, n.Title()+": "+trouble.Message)
 		default:
-			return n.Title() + ": " + trouble.Message
+			return n.Title() + ": " + trouble.Message, lag
 		}
 	}
-	if r.outage.Reason == kafka.ReasonOffline {
-		return cmp.Or(symptom, "no in-sync replica is left, see docs/runbooks.md#kafkaofflinepartitions")
-	}
-	return cmp.Or(symptom, lag, "reassign the replicas of brokers that no longer exist")
+	return symptom, lag
 }

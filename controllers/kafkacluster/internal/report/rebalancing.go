@@ -9,7 +9,6 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/advice"
-	"koperator.dev/koperator/internal/cluster"
 )
 
 // Reasons of the condition DataPlaced. Any other one is a problem that a user must solve.
@@ -29,9 +28,6 @@ type Rebalancing struct {
 
 // RebalancingOf reads that part.
 func RebalancingOf(kc *v1beta1.KafkaCluster) (r Rebalancing) {
-	if cluster.Engine(kc) == "" {
-		return r
-	}
 	engine := ptr.Deref(kc.Status.CruiseControl, v1beta1.CruiseControlStatus{})
 	r = Rebalancing{problem: cmp.Or(advice.CruiseControlFailure(kc), engine.Stalled), wait: engine.AwaitsUser, operation: engine.AwaitsUser}
 	if !meta.IsStatusConditionFalse(kc.Status.Conditions, v1beta1.ConditionDataPlaced) {

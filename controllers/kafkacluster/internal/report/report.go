@@ -65,6 +65,8 @@ type Results struct {
 	Retained storage.Findings
 	// Slow has the symptom of each slow broker.
 	Slow map[int32]string
+	// ExpiringRecords names a consumer group whose unread records are about to be deleted.
+	ExpiringRecords string
 }
 
 type report struct {

@@ -4,13 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
-
-	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/nodestate"
 	"koperator.dev/koperator/controllers/internal/snapshot"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/quorum"
+	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -23,7 +20,7 @@ const (
 // checkSpread finds a worker node or zone whose failure would end a quorum or a partition that is meant to survive one. The result is not
 // known while a Pod is unscheduled or Kafka is unreachable, unless it is bad already.
 func (r *report) checkSpread() (trouble reconcile.Problem, isKnown bool) {
-	zoneLabel := cmp.Or(ptr.Deref(r.Resource.Spec.RackAwareness, v1beta1.RackAwareness{}).NodeLabel, corev1.LabelTopologyZone)
+	zoneLabel := cluster.RackLabel(r.Resource)
 	hosts, zones := make(map[int32]string, len(r.Nodes)), make(map[int32]string, len(r.Nodes))
 	for _, n := range r.Nodes {
 		if n.Worker != nil {

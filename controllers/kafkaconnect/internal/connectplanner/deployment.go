@@ -48,9 +48,17 @@ const (
 	userID = 1000
 )
 
+// addRack lets sinks read from a replica in the worker's own rack. It waits briefly for broker-manager to name that. spec.config comes last,
+// and so overrides it.
+const addRack = `for _ in 1 2 3 4 5 6 7 8 9 10; do [ -s ` + configDir + `/node ] || sleep 1; done
+rack=$(cat ` + configDir + `/rack)
+{ echo "consumer.client.rack=$rack"; echo "producer.client.rack=$rack"; cat ` + configDir + `/worker.properties; } > /tmp/worker.properties
+`
+
 // startScript keeps the agent from Kafka's tools that a user runs in the container, because its port is taken.
-var startScript = desired.CloseJMX + `export KAFKA_OPTS="${KAFKA_OPTS:-} -XX:+ExitOnOutOfMemoryError ` + desired.NoJavaWarnings + " " + jmxexporter.Connect.Option() + `"
-exec /opt/kafka/bin/kafka-run-class.sh org.apache.kafka.connect.cli.ConnectDistributed ` + configDir + "/worker.properties\n"
+var startScript = addRack + desired.CloseJMX + `export KAFKA_OPTS="${KAFKA_OPTS:-} -XX:+ExitOnOutOfMemoryError ` + desired.NoJavaWarnings + " " + jmxexporter.Connect.Option() + `"
+exec /opt/kafka/bin/kafka-run-class.sh org.apache.kafka.connect.cli.ConnectDistributed /tmp/worker.properties
+`
 
 var podDefaults = podtemplate.Defaults{Containers: []string{connect.Container}, CPU: "100m", Memory: "512Mi", UserID: userID}
 
@@ -134,6 +142,7 @@ func (in Inputs) pod(index int, config map[string]string) (_ *corev1ac.PodApplyC
 	if err := units.Check(pod.Spec, connect.Container); err != nil {
 		return nil, err
 	}
+	podtemplate.AskForRack(pod, in.Cluster)
 	pod.Spec.WithHostname(name).WithSubdomain(connect.Name(set))
 	return pod.WithName(name).WithLabels(labelsOf(set)).WithLabels(map[string]string{labelWorker: name}).
 		WithAnnotations(map[string]string{connect.AnnotationProperties: in.workerProperties(index, config, pluginPath), annotationLogging: loggingOf(set)}), nil
@@ -180,7 +189,8 @@ func configVolume() *corev1ac.VolumeApplyConfiguration {
 	file := func(name, annotation string) *corev1ac.DownwardAPIVolumeFileApplyConfiguration {
 		return corev1ac.DownwardAPIVolumeFile().WithPath(name).WithFieldRef(corev1ac.ObjectFieldSelector().WithFieldPath("metadata.annotations['" + annotation + "']"))
 	}
-	files := corev1ac.DownwardAPIVolumeSource().WithItems(file("worker.properties", connect.AnnotationProperties), file("log4j2.properties", annotationLogging))
+	files := corev1ac.DownwardAPIVolumeSource().WithItems(file("worker.properties", connect.AnnotationProperties), file("log4j2.properties", annotationLogging)).
+		WithItems(podtemplate.RackFiles()...)
 	return corev1ac.Volume().WithName("koperator-config").WithDownwardAPI(files)
 }
 

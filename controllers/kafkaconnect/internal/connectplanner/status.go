@@ -74,7 +74,7 @@ func Unsurveyed(set *v1beta1.KafkaConnectorSet, wanted []Wanted) (verdicts []Ver
 
 // Status sums up a pass.
 func Status(set *v1beta1.KafkaConnectorSet, r Report, now time.Time) v1beta1.KafkaConnectorSetStatus {
-	status := v1beta1.KafkaConnectorSetStatus{ObservedGeneration: set.Generation, Conditions: slices.Clone(set.Status.Conditions)}
+	status := v1beta1.KafkaConnectorSetStatus{ObservedGeneration: set.Generation, Namespace: set.Namespace, Conditions: slices.Clone(set.Status.Conditions)}
 	problems := slices.Clone(r.Problems)
 	var upWorkers, readyConnectors int
 	for index := range Workers(set) {

@@ -131,16 +131,19 @@ func (t Terms) Denials(principal string) (wanted, kept []kafka.ACL) {
 
 // Fingerprint has what neither the user's spec nor its namespace's permissions determine.
 func (t Terms) Fingerprint() string {
-	return fmt.Sprint(t.Budget.UsedBytes, t.Budget.MaxBytes, t.Budget.IsExceeded(), t.Throttle.Rate, t.Throttle.Cause, t.noGrowth, t.awaitsCount)
+	return fmt.Sprint(t.Budget.UsedBytes, t.Budget.MaxBytes, t.Budget.IsExceeded(), t.Budget.Stopped, t.Budget.Largest, t.Throttle.Rate, t.Throttle.Cause, t.noGrowth, t.awaitsCount)
 }
 
 // Warnings are for the message of a ready user.
 func (t Terms) Warnings() (all []string) {
+	if t.Budget.Stopped {
+		all = append(all, "Kafka refuses writes to "+t.Budget.Topics())
+	}
 	if t.Throttle.Rate > 0 {
 		all = append(all, fmt.Sprintf("throttled to %s per second and broker, because %s", units.FormatBytes(t.Throttle.Rate), t.Throttle.Cause))
 	}
 	if t.Budget.IsNear() {
-		all = append(all, t.Budget.String()+": "+tenancy.HowToFreeBudget)
+		all = append(all, t.Budget.String()+": "+t.Budget.Advice())
 	}
 	if t.noGrowth != "" {
 		all = append(all, "it cannot create topics or partitions, because "+t.noGrowth)

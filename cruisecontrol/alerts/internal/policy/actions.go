@@ -16,7 +16,6 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/cruisecontrol/internal/plan"
-	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/podtemplate"
 )
 
@@ -32,8 +31,6 @@ const (
 	// keptSeconds is how long finished operations and Jobs are kept, unless their template says otherwise.
 	keptSeconds = int32(7 * 24 * 60 * 60)
 )
-
-var errNoEngine = errors.New("no rebalancing engine is configured: add `rebalancing: {}` to the spec, or set spec.cruiseControl")
 
 // actionOf is an entry of spec.alerts.actions.
 func actionOf(kc *v1beta1.KafkaCluster, name string) (v1beta1.AlertAction, error) {
@@ -92,9 +89,6 @@ func objectFor(kc *v1beta1.KafkaCluster, a *v1beta1.KafkaAdjustment) (Object, er
 			return nil, err
 		}
 		op.Annotations[v1beta1.AnnotationInheritedThrottle] = "" // the action sets its own throttle
-	}
-	if cluster.Engine(kc) == "" {
-		return nil, errNoEngine
 	}
 	op.Spec.ClusterRef, op.Spec.TTLSecondsAfterFinished = a.Spec.ClusterRef, cmp.Or(op.Spec.TTLSecondsAfterFinished, new(keptSeconds))
 	return op, nil

@@ -315,7 +315,7 @@ func (r *review) hasStabilized(started time.Time) *Verdict {
 
 // isAtRest waits for unfinished operations: a reassignment adds load, and may itself resolve the alert.
 func (r *review) isAtRest() *Verdict {
-	if !r.followsLoad() || r.change.Resources != nil || cluster.Engine(r.Cluster) == "" {
+	if !r.followsLoad() || r.change.Resources != nil {
 		return nil
 	}
 	for _, op := range r.Operations {
@@ -336,14 +336,10 @@ func (r *review) overtakes(op *v1beta1.CruiseControlOperation) bool {
 	return r.change.AddNode != nil && canWait && r.StepsAside[op.Name]
 }
 
-// suitsKafka queries Kafka directly, because the status goes stale while broker-manager is down. It skips clusters without an engine,
-// where this component has no access and no data moves.
+// suitsKafka queries Kafka directly, because the status goes stale while broker-manager is down.
 func (r *review) suitsKafka() *Verdict {
 	isRemoval := r.change.RemoveNode != nil
-	switch hasEngine := cluster.Engine(r.Cluster) != ""; {
-	case !hasEngine && isRemoval:
-		return misfit(errNoEngine)
-	case !hasEngine || !r.followsLoad():
+	if !r.followsLoad() {
 		return nil
 	}
 	r.isBefore(r.Now.Add(pollInterval))

@@ -126,7 +126,7 @@ func (d *decider) whyIncomplete(a *v1beta1.KafkaAdjustment, c v1beta1.Change) st
 const planningTime = time.Minute
 
 func (d *decider) whyNotRebalanced(id int32, since time.Time) string {
-	isRebalanced := cluster.Engine(d.Cluster) == "" || slices.ContainsFunc(d.Operations, func(op *v1beta1.CruiseControlOperation) bool {
+	isRebalanced := slices.ContainsFunc(d.Operations, func(op *v1beta1.CruiseControlOperation) bool {
 		return op.Spec.Type == v1beta1.AddBrokers && slices.Contains(op.Spec.Brokers, id) && op.Status.Phase.IsFinished() && !op.CreationTimestamp.Time.Before(since)
 	})
 	ready := meta.FindStatusCondition(d.Cluster.Status.Conditions, v1beta1.ConditionNodesReady)

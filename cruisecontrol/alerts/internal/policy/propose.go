@@ -177,9 +177,6 @@ func (p proposal) removeNode() (*v1beta1.RemoveNode, error) {
 		node, err := p.node()
 		return &v1beta1.RemoveNode{Node: node.ID}, err
 	}
-	if cluster.Engine(p.Cluster) == "" {
-		return nil, errNoEngine
-	}
 	controllers := cluster.Controllers(p.adjusted)
 	candidates := slices.DeleteFunc(cluster.Brokers(p.adjusted), func(id int32) bool { return slices.Contains(controllers, id) })
 	if len(candidates) == 0 {

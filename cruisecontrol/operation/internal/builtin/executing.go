@@ -65,7 +65,7 @@ func execute(s *decision.State) *decision.Decision {
 	switch interruption := decision.Interruption(s.Facts); {
 	case s.IsCancelled():
 		return abort(s, decision.StopCancelled, "")
-	case !hasProposal(s), s.Cluster.Engine == "", s.Cluster.Ending, isLeaseTaken(s):
+	case !hasProposal(s), s.Cluster.Ending, isLeaseTaken(s):
 		return abort(s, decision.StopChanged, "")
 	case !s.HoldsLease: // this process has just started
 		return steps.Acquire(s)

@@ -94,6 +94,9 @@ func propose(s *decision.State) *decision.Decision {
 		return d
 	}
 	proposal, err := proposalFor(s, f)
+	if stopped := s.StoppedBroker(); stopped != "" && s.RecoversBesideStop() && len(proposal.Moves) == 0 && !s.Spec().DryRun {
+		return stepAside("waiting for " + stopped) // the rest of the replicas may need it
+	}
 	refusal, isRefused := errors.AsType[*placement.Refusal](err)
 	if !isRefused {
 		return keep(s, f, proposal)
@@ -124,7 +127,7 @@ func proposalFor(s *decision.State, f rebalancer.Facts) (rebalancer.Proposal, er
 			return rebalancer.Proposal{Hash: r.Hash, Moves: left}, nil
 		}
 	}
-	request := rebalancer.Request{Spec: s.Spec(), MayBeGone: mayBeGone(s)}
+	request := rebalancer.Request{Spec: s.Spec(), MayBeGone: mayBeGone(s), IsUrgent: s.RecoversBesideStop()}
 	if s.Spec().Topics != nil {
 		request.IsNamed = s.NamedTopics()
 	}

@@ -99,7 +99,7 @@ type Cluster struct {
 	Gone    bool
 	// Resource is nil if the cluster is gone. It must not be modified.
 	Resource *v1beta1.KafkaCluster
-	// Engine is the one that the spec asks for; empty if there is none.
+	// Engine is the one that the spec asks for; empty if the cluster is gone.
 	Engine v1beta1.Engine
 	// Volumes are those of the spec.
 	Volumes rebalancer.Volumes
@@ -128,8 +128,8 @@ type Cluster struct {
 	// Stops are the requests to take nodes out of service. YieldsTo lists the brokers whose stop has begun, or waits for a reassignment.
 	Stops    map[int32]*v1beta1.StopRequest
 	YieldsTo []int32
-	// Healthy lists the nodes that broker-manager reports as healthy.
-	Healthy []int32
+	// Healthy lists the nodes that broker-manager reports as healthy, and Unhealthy those for which it reports a problem.
+	Healthy, Unhealthy []int32
 	// LeavingVolumes are the draining volumes.
 	LeavingVolumes []plan.LeavingVolume
 	// Grows means that a volume is expanding or about to be mounted, which adds capacity.
@@ -143,8 +143,22 @@ type Cluster struct {
 // DefaultEngine applies where none is named, as in the statuses and records of v0.3.0 or earlier, which had only one.
 const DefaultEngine = v1beta1.EngineCruiseControl
 
-// NextEngine returns the engine for a new attempt.
-func (f *Facts) NextEngine() v1beta1.Engine { return cmp.Or(f.Cluster.Engine, DefaultEngine) }
+// NextEngine returns the engine for a new attempt. Cruise Control would take a stopped broker for dead and move its replicas too, so the
+// built-in engine recovers beside one.
+func (f *Facts) NextEngine() v1beta1.Engine {
+	if f.RecoversBesideStop() && rebalancer.Check(f.Spec()) == nil {
+		return v1beta1.EngineBuiltIn
+	}
+	return cmp.Or(f.Cluster.Engine, DefaultEngine)
+}
+
+// RecoversBesideStop reports whether the operation recreates lost replicas while another broker is stopped. It does not wait for that one,
+// because the partitions that are on both may be unwritable.
+func (f *Facts) RecoversBesideStop() bool {
+	removesDead := f.Spec().Type == v1beta1.RemoveBrokers && !slices.ContainsFunc(f.Spec().Brokers, func(id int32) bool { return !slices.Contains(f.Cluster.Unhealthy, id) })
+	isRecovery := f.Spec().Type == v1beta1.FixOfflineReplicas || removesDead
+	return isRecovery && slices.ContainsFunc(f.Cluster.YieldsTo, f.IsExpected)
+}
 
 func (f *Facts) Spec() *v1beta1.CruiseControlOperationSpec { return &f.Operation.Spec }
 
@@ -156,12 +170,28 @@ func (f *Facts) HasFinalizer() bool {
 	return slices.Contains(f.Operation.Finalizers, v1beta1.FinalizerOperation)
 }
 
-// Rate returns the lower of the user's throttle and SpareRate, or 0 if there is neither.
+// defaultRate leaves clients most of a small cloud disk's bandwidth.
+const defaultRate = 50 << 20
+
+// Rate returns the lower of the operation's throttle and SpareRate, or 0 if there is neither.
 func (f *Facts) Rate() int64 {
-	if limit := f.Spec().ReplicationThrottle; limit != nil && (f.SpareRate == 0 || limit.Value() < f.SpareRate) {
-		return limit.Value()
+	limit := f.limit()
+	if limit > 0 && f.SpareRate > 0 {
+		return min(limit, f.SpareRate)
 	}
-	return f.SpareRate
+	return max(limit, f.SpareRate)
+}
+
+// limit has a default for the copies that nobody has asked for. Unlike the user's throttle, that does not wait for another client's.
+func (f *Facts) limit() int64 {
+	if throttle := f.Spec().ReplicationThrottle; throttle != nil {
+		return throttle.Value()
+	}
+	isAutomatic := f.Operation.Labels[v1beta1.LabelOrigin] != ""
+	if isAutomatic && f.MovesData() && f.Operation.Status.Engine == v1beta1.EngineBuiltIn {
+		return defaultRate
+	}
+	return 0
 }
 
 // MovesData is false for a demotion, which has to work while a broker is too slow to report its log directories.

@@ -97,7 +97,7 @@ func AwaitBrokers(f *decision.Facts, hints Hints) *decision.Decision {
 	if id := OfflineTarget(f); id >= 0 {
 		return decision.Wait(decision.WhileBusy, "waiting for broker %d, which is %s", id, whyDown(f, id))
 	}
-	if stopped := f.StoppedBroker(); stopped != "" && f.MovesData() && !f.Spec().DryRun {
+	if stopped := f.StoppedBroker(); stopped != "" && f.MovesData() && !f.Spec().DryRun && !leavesStopped(f) {
 		return decision.Wait(decision.WhileBusy, "waiting for %s", stopped)
 	}
 	if p := f.Partition(func(p *kafka.Partition) bool { return len(p.Offline) > 0 }); p != nil && f.Spec().Type == v1beta1.ChangeReplicationFactor {
@@ -115,6 +115,11 @@ func AwaitBrokers(f *decision.Facts, hints Hints) *decision.Decision {
 	return AwaitReturn(f, hints)
 }
 
+// leavesStopped reports whether the attempt goes on without the stopped brokers, and keeps their replicas in place.
+func leavesStopped(f *decision.Facts) bool {
+	return f.RecoversBesideStop() && f.Operation.Status.Engine == v1beta1.EngineBuiltIn
+}
+
 func whyDown(f *decision.Facts, id int32) string {
 	if stop := f.Cluster.Stops[id]; stop != nil {
 		return "stopped by " + stop.By
@@ -125,7 +130,8 @@ func whyDown(f *decision.Facts, id int32) string {
 // AwaitReturn waits for brokers with replicas that are stopped, or temporarily down.
 func AwaitReturn(f *decision.Facts, hints Hints) *decision.Decision {
 	for _, id := range slices.Sorted(maps.Keys(f.Away)) {
-		if !f.IsExpected(id) || !f.HasReplicas(id) {
+		isLeftAlone := leavesStopped(f) && f.Cluster.Stops[id] != nil
+		if !f.IsExpected(id) || !f.HasReplicas(id) || isLeftAlone {
 			continue
 		}
 		switch {

@@ -280,6 +280,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: concurrency
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.OperationConcurrency
+    - name: enabled
+      type:
+        scalar: boolean
     - name: fixOfflineReplicas
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.FixOfflineReplicasAutomation
@@ -583,6 +586,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: dev.koperator.koperator.apis.kafka.v1beta1.ConsumerLag
   map:
     fields:
+    - name: enabled
+      type:
+        scalar: boolean
     - name: groupExcludeRegex
       type:
         scalar: string
@@ -941,6 +947,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: dev.koperator.koperator.apis.kafka.v1beta1.DiskBrake
   map:
     fields:
+    - name: enabled
+      type:
+        scalar: boolean
     - name: minProducerByteRate
       type:
         scalar: untyped
@@ -966,6 +975,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: producerByteRate
       type:
         scalar: numeric
+    - name: stoppedTopics
+      type:
+        scalar: string
     - name: writers
       type:
         list:
@@ -1503,6 +1515,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: status
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaBackupStatus
+      default:
+        observedGeneration: -1
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaBackupSpec
   map:
     fields:
@@ -1631,6 +1645,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: status
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaClusterStatus
+      default:
+        observedGeneration: -1
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaClusterSpec
   map:
     fields:
@@ -1790,6 +1806,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: rollout
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.Rollout
+    - name: spreading
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.Spreading
     - name: stopped
       type:
         scalar: boolean
@@ -1888,6 +1907,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: status
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaConnectorSetStatus
+      default:
+        observedGeneration: -1
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaConnectorSetSpec
   map:
     fields:
@@ -2002,6 +2023,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - name
+    - name: namespace
+      type:
+        scalar: string
     - name: observedGeneration
       type:
         scalar: numeric
@@ -2031,6 +2055,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: status
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaRestoreStatus
+      default:
+        observedGeneration: -1
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaRestoreSpec
   map:
     fields:
@@ -2136,6 +2162,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: status
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaTopicStatus
+      default:
+        observedGeneration: -1
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaTopicSpec
   map:
     fields:
@@ -2202,6 +2230,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
+    - name: namespace
+      type:
+        scalar: string
     - name: observedGeneration
       type:
         scalar: numeric
@@ -2235,6 +2266,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: status
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.KafkaUserStatus
+      default:
+        observedGeneration: -1
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaUserSpec
   map:
     fields:
@@ -2300,6 +2333,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: credentialsIssuedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: namespace
+      type:
+        scalar: string
     - name: observedGeneration
       type:
         scalar: numeric
@@ -3106,6 +3142,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: dev.koperator.koperator.apis.kafka.v1beta1.RackAwareness
   map:
     fields:
+    - name: enabled
+      type:
+        scalar: boolean
     - name: followerFetching
       type:
         scalar: boolean
@@ -3279,6 +3318,8 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.SecretKey
   scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.Spreading
+  scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.StopBrokerLimits
   map:
     fields:
@@ -3309,6 +3350,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: dev.koperator.koperator.apis.kafka.v1beta1.StorageBudgetStatus
   map:
     fields:
+    - name: largest
+      type:
+        scalar: string
     - name: maxBytes
       type:
         scalar: numeric
@@ -3321,6 +3365,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: producerByteRate
       type:
         scalar: numeric
+    - name: stopped
+      type:
+        scalar: boolean
     - name: usedBytes
       type:
         scalar: numeric

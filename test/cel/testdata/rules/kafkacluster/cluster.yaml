@@ -198,6 +198,13 @@
     create: {.: [{name: a}, {name: a}]}
 
 - rule: enum
+  at: [/spec/spreading]
+  accepted:
+  - {name: Preferred, create: {.: Preferred}}
+  refused:
+  - {name: the word of the scheduler, create: {.: DoNotSchedule}, says: '"Required", "Preferred"'}
+
+- rule: enum
   at: [/spec/volumeDeletionPolicy]
   accepted:
   - name: Delete

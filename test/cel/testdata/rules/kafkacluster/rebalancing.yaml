@@ -10,7 +10,7 @@
   - name: the settings in rebalancing
     create: {rebalancing: {approval: Manual}, cruiseControl/automation: null}
   refused:
-{{- range $setting := list "addBrokers: false" "removeBrokers: false" "rebalanceDisks: false" "removeDisks: false" "approval: Manual" "fixOfflineReplicas: {}" "rebalance: {onGoalViolation: {}}" "replicationThrottle: 1Mi" "concurrency: {perBroker: 1}" "maxDataToMove: 1Gi"}}
+{{- range $setting := list "enabled: false" "addBrokers: false" "removeBrokers: false" "rebalanceDisks: false" "removeDisks: false" "approval: Manual" "fixOfflineReplicas: {}" "rebalance: {onGoalViolation: {}}" "replicationThrottle: 1Mi" "concurrency: {perBroker: 1}" "maxDataToMove: 1Gi"}}
   - name: '{{$setting}} in both'
     create: {rebalancing: { {{$setting}} }, cruiseControl/automation: { {{$setting}} }}
 {{- end}}

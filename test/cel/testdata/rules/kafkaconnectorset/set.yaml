@@ -15,25 +15,25 @@
   - {name: a dot, create: {/metadata/name: a.b}}
 
 - rule: a set cannot move
-  at: [/spec/clusterRef]
+  at: [""]
   accepted:
   - {name: another version, update: {/spec/version: 4.4.0}}
   refused:
-  - {name: another cluster, update: {name: other}}
+  - {name: another cluster, update: {/spec/clusterRef/name: other}}
 
 - rule: groupID cannot change
-  at: [/spec]
+  at: [""]
   accepted:
-  - {name: the same, create: {groupID: a}, update: {workers: 2}}
+  - {name: the same, create: {spec/groupID: a}, update: {spec/workers: 2}}
   refused:
-  - {name: one that is added, update: {groupID: a}}
+  - {name: one that is added, update: {spec/groupID: a}}
 
 - rule: offsetsTopic cannot change
-  at: [/spec]
+  at: [""]
   accepted:
-  - {name: the same, create: {offsetsTopic: a}, update: {workers: 2}}
+  - {name: the same, create: {spec/offsetsTopic: a}, update: {spec/workers: 2}}
   refused:
-  - {name: one that is removed, create: {offsetsTopic: a}, update: {offsetsTopic: null}}
+  - {name: one that is removed, create: {spec/offsetsTopic: a}, update: {spec/offsetsTopic: null}}
 
 - rule: version must be
   at: [/spec/version]

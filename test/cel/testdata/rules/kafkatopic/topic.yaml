@@ -55,13 +55,13 @@
     create: {.: '{{repeat 64 "a"}}'}
 
 - rule: a topic cannot move to another cluster
-  at: [/spec/clusterRef]
+  at: [""]
   accepted:
   - name: the same
-    update: {.: {name: orders, namespace: kafka}}
+    update: {spec/clusterRef: {name: orders, namespace: kafka}}
   refused:
   - name: another one
-    update: {name: others}
+    update: {spec/clusterRef/name: others}
 
 - rule: maxLength
   at: [/spec/name]
@@ -84,15 +84,18 @@
     create: {.: ..}
 
 - rule: Kafka cannot rename a topic
-  at: [/spec]
+  at: [""]
   accepted:
   - name: the same
-    update: {name: payments.Orders_v2}
+    update: {spec/name: payments.Orders_v2}
+  - name: the default, spelled out
+    create: {metadata/name: clicks, spec/name: null}
+    update: {spec/name: clicks}
   refused:
   - name: another one
-    update: {name: payments.Orders_v3}
+    update: {spec/name: payments.Orders_v3}
   - name: none
-    update: {name: null}
+    update: {spec/name: null}
 
 - rule: minimum
   at: [/spec/partitions, /spec/replicationFactor]

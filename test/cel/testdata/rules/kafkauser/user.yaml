@@ -55,15 +55,15 @@
     create: {.: '{{repeat 64 "a"}}'}
 
 - rule: a user cannot move to another cluster
-  at: [/spec/clusterRef]
+  at: [""]
   accepted:
   - name: the same
-    update: {name: orders}
+    update: {spec/clusterRef/name: orders}
   refused:
   - name: another name
-    update: {name: other}
+    update: {spec/clusterRef/name: other}
   - name: another namespace
-    update: {namespace: other}
+    update: {spec/clusterRef/namespace: other}
 
 - rule: only credentials that Koperator makes are rotated
   at: [/spec]

@@ -4,6 +4,7 @@ package v1beta1
 
 import (
 	resource "k8s.io/apimachinery/pkg/api/resource"
+
 	kafkav1beta1 "koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
@@ -13,6 +14,8 @@ import (
 // Automation configures the partition reassignments that Koperator starts automatically, each as a
 // CruiseControlOperation. It does not apply to operations that you create.
 type AutomationApplyConfiguration struct {
+	// Set to false to turn off all of the following. Koperator still changes replication factors. Defaults to true.
+	Enabled *bool `json:"enabled,omitempty"`
 	// Rebalances onto new brokers. Defaults to true.
 	AddBrokers *bool `json:"addBrokers,omitempty"`
 	// Drains brokers that are removed from the spec. Defaults to true.
@@ -36,6 +39,14 @@ type AutomationApplyConfiguration struct {
 // apply.
 func Automation() *AutomationApplyConfiguration {
 	return &AutomationApplyConfiguration{}
+}
+
+// WithEnabled sets the Enabled field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Enabled field is set to the value of the last call.
+func (b *AutomationApplyConfiguration) WithEnabled(value bool) *AutomationApplyConfiguration {
+	b.Enabled = &value
+	return b
 }
 
 // WithAddBrokers sets the AddBrokers field in the declarative configuration to the given value

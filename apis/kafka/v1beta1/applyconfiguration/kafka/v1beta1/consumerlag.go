@@ -12,6 +12,8 @@ import (
 // ConsumerLag exports offsets and lag per partition, with the names and labels of Kafka Exporter. It also exports
 // each group's lag in seconds, and how close its unread records are to their deletion.
 type ConsumerLagApplyConfiguration struct {
+	// Set to false to measure no lag at all. Defaults to true.
+	Enabled *bool `json:"enabled,omitempty"`
 	// Regular expression (RE2) for the consumer groups to export. It can match any part of a name. Defaults to all groups.
 	GroupRegex *string `json:"groupRegex,omitempty"`
 	// Regular expression for the consumer groups to leave out.
@@ -31,6 +33,14 @@ type ConsumerLagApplyConfiguration struct {
 // apply.
 func ConsumerLag() *ConsumerLagApplyConfiguration {
 	return &ConsumerLagApplyConfiguration{}
+}
+
+// WithEnabled sets the Enabled field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Enabled field is set to the value of the last call.
+func (b *ConsumerLagApplyConfiguration) WithEnabled(value bool) *ConsumerLagApplyConfiguration {
+	b.Enabled = &value
+	return b
 }
 
 // WithGroupRegex sets the GroupRegex field in the declarative configuration to the given value

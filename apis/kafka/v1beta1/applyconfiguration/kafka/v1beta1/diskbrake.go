@@ -9,8 +9,11 @@ import (
 // DiskBrakeApplyConfiguration represents a declarative configuration of the DiskBrake type for use
 // with apply.
 //
-// DiskBrake throttles producers while a volume is nearly full.
+// DiskBrake throttles producers while a volume is nearly full. If the volume would fill anyway, Kafka refuses writes to
+// the topics that grow fastest.
 type DiskBrakeApplyConfiguration struct {
+	// Set to false to let producers fill a volume, which stops its broker. Defaults to true.
+	Enabled *bool `json:"enabled,omitempty"`
 	// Volume usage, in percent, at which throttling starts. It stops when all broker volumes are more than two points
 	// below this value. Defaults to 85.
 	UsedPercent *int32 `json:"usedPercent,omitempty"`
@@ -24,6 +27,14 @@ type DiskBrakeApplyConfiguration struct {
 // apply.
 func DiskBrake() *DiskBrakeApplyConfiguration {
 	return &DiskBrakeApplyConfiguration{}
+}
+
+// WithEnabled sets the Enabled field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Enabled field is set to the value of the last call.
+func (b *DiskBrakeApplyConfiguration) WithEnabled(value bool) *DiskBrakeApplyConfiguration {
+	b.Enabled = &value
+	return b
 }
 
 // WithUsedPercent sets the UsedPercent field in the declarative configuration to the given value

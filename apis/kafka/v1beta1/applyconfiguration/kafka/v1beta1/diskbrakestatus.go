@@ -13,6 +13,8 @@ type DiskBrakeStatusApplyConfiguration struct {
 	Message *string `json:"message,omitempty"`
 	// The heaviest writers, who are throttled first, and further than the others.
 	Writers *[]ThrottledWritersApplyConfiguration `json:"writers,omitempty"`
+	// The first of the topics to which Kafka refuses writes, until their volumes have room again.
+	StoppedTopics *string `json:"stoppedTopics,omitempty"`
 }
 
 // DiskBrakeStatusApplyConfiguration constructs a declarative configuration of the DiskBrakeStatus type for use with
@@ -54,5 +56,13 @@ func (b *DiskBrakeStatusApplyConfiguration) WithWriters(values ...*ThrottledWrit
 		}
 		*b.Writers = append(*b.Writers, *values[i])
 	}
+	return b
+}
+
+// WithStoppedTopics sets the StoppedTopics field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StoppedTopics field is set to the value of the last call.
+func (b *DiskBrakeStatusApplyConfiguration) WithStoppedTopics(value string) *DiskBrakeStatusApplyConfiguration {
+	b.StoppedTopics = &value
 	return b
 }

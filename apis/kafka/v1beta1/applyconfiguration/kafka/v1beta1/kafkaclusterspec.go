@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtime "k8s.io/apimachinery/pkg/runtime"
+
 	kafkav1beta1 "koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
@@ -30,11 +31,11 @@ type KafkaClusterSpecApplyConfiguration struct {
 	// Apache Kafka version, such as 4.4.0. Changing it triggers a rolling restart, during which a topic stays writable
 	// if its replication factor exceeds min.insync.replicas.
 	Version *string `json:"version,omitempty"`
-	// Kafka release whose feature levels, such as metadata.version, the cluster uses, in quotes, such as "4.2". By default, it follows spec.version once all
-	// nodes run that version. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
+	// Kafka release whose feature levels, such as metadata.version, the cluster uses, in quotes, such as "4.2". By default, it follows spec.version after
+	// metadataVersionDelay. Raising it is irreversible, so pin it until you are sure that you will not downgrade.
 	MetadataVersion *string `json:"metadataVersion,omitempty"`
 	// How long all nodes must have run a new Kafka release before metadata.version follows, such as 168h. Until then, you
-	// can change version back. It has no effect while metadataVersion is set. Defaults to no delay.
+	// can change version back. It has no effect while metadataVersion is set. Defaults to 168h, and 0s turns the delay off.
 	MetadataVersionDelay *v1.Duration `json:"metadataVersionDelay,omitempty"`
 	// Kafka image, with the same layout as the official image. Defaults to docker.io/apache/kafka:VERSION.
 	Image *string `json:"image,omitempty"`
@@ -52,7 +53,8 @@ type KafkaClusterSpecApplyConfiguration struct {
 	// Exposes Prometheus metrics for Kafka and Cruise Control on port 9404, protected by TLS and a password. Adding or
 	// removing this field triggers a rolling restart.
 	Metrics *MetricsApplyConfiguration `json:"metrics,omitempty"`
-	// Exports consumer lag per partition and in seconds, in place of Kafka Exporter. Changes need no restart.
+	// By default, Koperator measures each group's lag, and warns before unread records expire. `consumerLag: {}` adds the
+	// series for each partition, in place of Kafka Exporter. Changes need no restart.
 	ConsumerLag *ConsumerLagApplyConfiguration `json:"consumerLag,omitempty"`
 	// Client listeners. Koperator adds two internal listeners for traffic between nodes, on ports 9090 and 9091.
 	Listeners []ListenerApplyConfiguration `json:"listeners,omitempty"`
@@ -72,8 +74,8 @@ type KafkaClusterSpecApplyConfiguration struct {
 	AllowedNamespaces []AllowedNamespacesApplyConfiguration `json:"allowedNamespaces,omitempty"`
 	// The Envoy proxies for external clients. They run only if a listener sets external.
 	Envoy *EnvoyApplyConfiguration `json:"envoy,omitempty"`
-	// Reassigns partitions when brokers or volumes are added or removed. `rebalancing: {}` enables the built-in engine.
-	// If neither this field nor cruiseControl is set, a removed broker or volume is kept until you move its replicas.
+	// By default, Koperator reassigns partitions when brokers or volumes are added or removed, and recreates the replicas
+	// of a broker that has failed. These settings change that.
 	Rebalancing *AutomationApplyConfiguration `json:"rebalancing,omitempty"`
 	// Uses Cruise Control as the rebalancing engine instead of the built-in one. Cruise Control also balances CPU and
 	// network load.
@@ -90,12 +92,14 @@ type KafkaClusterSpecApplyConfiguration struct {
 	DisruptionBudgets *DisruptionBudgetsApplyConfiguration `json:"disruptionBudgets,omitempty"`
 	// The cluster's NetworkPolicies.
 	NetworkPolicies *NetworkPoliciesApplyConfiguration `json:"networkPolicies,omitempty"`
-	// Sets broker.rack on each broker, so that Kafka spreads a partition's replicas across racks. `rackAwareness: {}`
-	// uses zones as racks. If unset, brokers have no rack. Pods are always spread across zones, or across the
-	// configured racks.
+	// Racks make Kafka spread a partition's replicas. By default, a broker's rack is its zone, if all worker nodes that it
+	// can run on have one. Changing the label, or turning racks off, triggers a rolling restart.
 	RackAwareness *RackAwarenessApplyConfiguration `json:"rackAwareness,omitempty"`
-	// Throttles all producers with Kafka quotas while a broker's volume is nearly full, which buys time to expand it.
-	// Enable it with `diskBrake: {}`.
+	// How new nodes are spread over worker nodes and zones. With Required (default), a new node waits up to five minutes for
+	// a place that keeps the spread even. With Preferred, the scheduler can choose another at once.
+	Spreading *kafkav1beta1.Spreading `json:"spreading,omitempty"`
+	// By default, Koperator throttles producers while a broker's volume is nearly full, and stops the heaviest before the
+	// volume fills. These settings change that.
 	DiskBrake *DiskBrakeApplyConfiguration `json:"diskBrake,omitempty"`
 	// On Kafka 4.3 and 4.4, a crashed broker's leaders move at once by default. `failover: {}` also moves those of a silent broker,
 	// as in a power cut, and lets the proxies close their connections to it. With that, producers with acks=1 can lose records
@@ -415,6 +419,14 @@ func (b *KafkaClusterSpecApplyConfiguration) WithNetworkPolicies(value *NetworkP
 // If called multiple times, the RackAwareness field is set to the value of the last call.
 func (b *KafkaClusterSpecApplyConfiguration) WithRackAwareness(value *RackAwarenessApplyConfiguration) *KafkaClusterSpecApplyConfiguration {
 	b.RackAwareness = value
+	return b
+}
+
+// WithSpreading sets the Spreading field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Spreading field is set to the value of the last call.
+func (b *KafkaClusterSpecApplyConfiguration) WithSpreading(value kafkav1beta1.Spreading) *KafkaClusterSpecApplyConfiguration {
+	b.Spreading = &value
 	return b
 }
 

@@ -5,6 +5,7 @@ package v1beta1
 import (
 	v1 "k8s.io/api/core/v1"
 	runtime "k8s.io/apimachinery/pkg/runtime"
+
 	kafkav1beta1 "koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
@@ -13,7 +14,7 @@ import (
 //
 // KafkaConnectorSetSpec defines workers and their connectors. Workers restart one at a time when their settings change.
 type KafkaConnectorSetSpecApplyConfiguration struct {
-	// The KafkaCluster that the workers connect to. Immutable.
+	// The KafkaCluster that the workers connect to. Immutable while that cluster exists.
 	ClusterRef *NamespacedClusterReferenceApplyConfiguration `json:"clusterRef,omitempty"`
 	// Apache Kafka version of the workers, such as 4.4.0. It does not follow the brokers', because a plugin may not
 	// support theirs.

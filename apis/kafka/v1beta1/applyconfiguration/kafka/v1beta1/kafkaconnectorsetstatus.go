@@ -13,6 +13,8 @@ import (
 type KafkaConnectorSetStatusApplyConfiguration struct {
 	// Generation of the spec that this status describes.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
+	// The resource's own namespace. Validation rules cannot read it from the metadata, and need it to recognize defaults.
+	Namespace *string `json:"namespace,omitempty"`
 	// Ready workers out of all, such as 1/2.
 	ReadyWorkers *string `json:"readyWorkers,omitempty"`
 	// Ready connectors out of all, such as 2/3.
@@ -34,6 +36,14 @@ func KafkaConnectorSetStatus() *KafkaConnectorSetStatusApplyConfiguration {
 // If called multiple times, the ObservedGeneration field is set to the value of the last call.
 func (b *KafkaConnectorSetStatusApplyConfiguration) WithObservedGeneration(value int64) *KafkaConnectorSetStatusApplyConfiguration {
 	b.ObservedGeneration = &value
+	return b
+}
+
+// WithNamespace sets the Namespace field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Namespace field is set to the value of the last call.
+func (b *KafkaConnectorSetStatusApplyConfiguration) WithNamespace(value string) *KafkaConnectorSetStatusApplyConfiguration {
+	b.Namespace = &value
 	return b
 }
 

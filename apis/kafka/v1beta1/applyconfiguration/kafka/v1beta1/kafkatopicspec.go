@@ -11,7 +11,7 @@ import (
 //
 // KafkaTopicSpec is the desired state of a topic.
 type KafkaTopicSpecApplyConfiguration struct {
-	// The KafkaCluster that the topic belongs to. Immutable.
+	// The KafkaCluster that the topic belongs to. Immutable once the topic has reached it.
 	ClusterRef *NamespacedClusterReferenceApplyConfiguration `json:"clusterRef,omitempty"`
 	// Name of the topic in Kafka. Defaults to metadata.name. Immutable.
 	Name *string `json:"name,omitempty"`

@@ -14,6 +14,8 @@ import (
 type KafkaTopicStatusApplyConfiguration struct {
 	// Generation of the spec that this status describes.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
+	// The resource's own namespace. Validation rules cannot read it from the metadata, and need it to recognize defaults.
+	Namespace *string `json:"namespace,omitempty"`
 	// Name of the topic in Kafka.
 	TopicName *string `json:"topicName,omitempty"`
 	// Kafka's ID of the managed topic. A topic that is deleted and created again gets a new one.
@@ -50,6 +52,14 @@ func KafkaTopicStatus() *KafkaTopicStatusApplyConfiguration {
 // If called multiple times, the ObservedGeneration field is set to the value of the last call.
 func (b *KafkaTopicStatusApplyConfiguration) WithObservedGeneration(value int64) *KafkaTopicStatusApplyConfiguration {
 	b.ObservedGeneration = &value
+	return b
+}
+
+// WithNamespace sets the Namespace field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Namespace field is set to the value of the last call.
+func (b *KafkaTopicStatusApplyConfiguration) WithNamespace(value string) *KafkaTopicStatusApplyConfiguration {
+	b.Namespace = &value
 	return b
 }
 

@@ -11,7 +11,7 @@ import (
 //
 // KafkaUserSpec defines a user's authentication and permissions.
 type KafkaUserSpecApplyConfiguration struct {
-	// The KafkaCluster that the user belongs to. Immutable: create another KafkaUser for another cluster.
+	// The KafkaCluster that the user belongs to. Immutable once the user has reached it: create another KafkaUser for another cluster.
 	ClusterRef *NamespacedClusterReferenceApplyConfiguration `json:"clusterRef,omitempty"`
 	// How the user authenticates. Defaults to a client certificate (mutual TLS).
 	Authentication *UserAuthenticationApplyConfiguration `json:"authentication,omitempty"`

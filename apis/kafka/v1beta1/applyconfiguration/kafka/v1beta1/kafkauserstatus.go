@@ -14,6 +14,8 @@ import (
 type KafkaUserStatusApplyConfiguration struct {
 	// Generation of the spec that this status describes.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
+	// The resource's own namespace. Validation rules cannot read it from the metadata, and need it to recognize defaults.
+	Namespace *string `json:"namespace,omitempty"`
 	// Name of the user in Kafka. Its principal is User:USERNAME.
 	Username *string `json:"username,omitempty"`
 	// The credentials Secret, as defined by the Service Binding specification.
@@ -45,6 +47,14 @@ func KafkaUserStatus() *KafkaUserStatusApplyConfiguration {
 // If called multiple times, the ObservedGeneration field is set to the value of the last call.
 func (b *KafkaUserStatusApplyConfiguration) WithObservedGeneration(value int64) *KafkaUserStatusApplyConfiguration {
 	b.ObservedGeneration = &value
+	return b
+}
+
+// WithNamespace sets the Namespace field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Namespace field is set to the value of the last call.
+func (b *KafkaUserStatusApplyConfiguration) WithNamespace(value string) *KafkaUserStatusApplyConfiguration {
+	b.Namespace = &value
 	return b
 }
 

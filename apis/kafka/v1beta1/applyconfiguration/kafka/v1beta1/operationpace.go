@@ -13,7 +13,8 @@ import (
 type OperationPaceApplyConfiguration struct {
 	// Bandwidth per broker for copying replicas between brokers or volumes, in bytes per second, such as 50Mi.
 	// Koperator adds the moving partitions' own traffic, so that the copies catch up. You can change it while data
-	// moves. Unlimited by default. The built-in engine slows down further while other replicas fall behind.
+	// moves. Defaults to 50Mi for the built-in engine's automatic operations, and otherwise to no limit. That engine
+	// slows down further while other replicas fall behind.
 	ReplicationThrottle *resource.Quantity `json:"replicationThrottle,omitempty"`
 	// Limits on concurrent replica and leader movements. You can change them while data moves. By default, the built-in
 	// engine moves 5 large replicas per broker or hundreds of small ones, and Cruise Control follows its own configuration.

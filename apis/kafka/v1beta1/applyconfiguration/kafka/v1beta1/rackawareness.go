@@ -7,9 +7,12 @@ package v1beta1
 //
 // RackAwareness configures how brokers are assigned to racks.
 type RackAwarenessApplyConfiguration struct {
+	// Set to false to give brokers no rack. Defaults to true.
+	Enabled *bool `json:"enabled,omitempty"`
 	// Worker node label whose value becomes the broker's rack (broker.rack). Defaults to topology.kubernetes.io/zone.
 	NodeLabel *string `json:"nodeLabel,omitempty"`
 	// Lets a consumer that sets client.rack read from a replica in its own rack (KIP-392), which saves cross-zone traffic.
+	// Backup and Connect workers do so. Defaults to true.
 	FollowerFetching *bool `json:"followerFetching,omitempty"`
 }
 
@@ -17,6 +20,14 @@ type RackAwarenessApplyConfiguration struct {
 // apply.
 func RackAwareness() *RackAwarenessApplyConfiguration {
 	return &RackAwarenessApplyConfiguration{}
+}
+
+// WithEnabled sets the Enabled field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Enabled field is set to the value of the last call.
+func (b *RackAwarenessApplyConfiguration) WithEnabled(value bool) *RackAwarenessApplyConfiguration {
+	b.Enabled = &value
+	return b
 }
 
 // WithNodeLabel sets the NodeLabel field in the declarative configuration to the given value

@@ -15,6 +15,10 @@ type StorageBudgetStatusApplyConfiguration struct {
 	MaxBytes *int64 `json:"maxBytes,omitempty"`
 	// Bytes per second that each of their writers can write to each broker. Present while they are over budget.
 	ProducerByteRate *int64 `json:"producerByteRate,omitempty"`
+	// Kafka refuses writes to these topics, because they have grown to 150% of the budget despite the lowest quota.
+	Stopped *bool `json:"stopped,omitempty"`
+	// The largest of these topics. Present from 80% of the budget.
+	Largest *string `json:"largest,omitempty"`
 }
 
 // StorageBudgetStatusApplyConfiguration constructs a declarative configuration of the StorageBudgetStatus type for use with
@@ -54,5 +58,21 @@ func (b *StorageBudgetStatusApplyConfiguration) WithMaxBytes(value int64) *Stora
 // If called multiple times, the ProducerByteRate field is set to the value of the last call.
 func (b *StorageBudgetStatusApplyConfiguration) WithProducerByteRate(value int64) *StorageBudgetStatusApplyConfiguration {
 	b.ProducerByteRate = &value
+	return b
+}
+
+// WithStopped sets the Stopped field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Stopped field is set to the value of the last call.
+func (b *StorageBudgetStatusApplyConfiguration) WithStopped(value bool) *StorageBudgetStatusApplyConfiguration {
+	b.Stopped = &value
+	return b
+}
+
+// WithLargest sets the Largest field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Largest field is set to the value of the last call.
+func (b *StorageBudgetStatusApplyConfiguration) WithLargest(value string) *StorageBudgetStatusApplyConfiguration {
+	b.Largest = &value
 	return b
 }
