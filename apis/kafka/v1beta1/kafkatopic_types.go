@@ -20,8 +20,8 @@ import (
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`,description="What is wrong"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="has(self.spec.name) || self.metadata.name.size() <= 249",message="a topic's name has at most 249 characters: set spec.name, or choose a shorter metadata.name"
-// +kubebuilder:validation:XValidation:rule="self.spec.?name.orValue(self.metadata.name) == oldSelf.spec.?name.orValue(self.metadata.name)",fieldPath=".spec.name",message="Kafka cannot rename a topic: create another KafkaTopic"
-// +kubebuilder:validation:XValidation:rule="self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?')) == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?')) || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound') && !has(oldSelf.status.partitions)",fieldPath=".spec.clusterRef",message="a topic cannot move to another cluster: create another KafkaTopic"
+// +kubebuilder:validation:XValidation:rule="(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : self.metadata.name)",fieldPath=".spec.name",message="Kafka cannot rename a topic: create another KafkaTopic"
+// +kubebuilder:validation:XValidation:rule="self.spec.clusterRef == oldSelf.spec.clusterRef || self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && oldSelf.?status.?__namespace__.hasValue() && [self, oldSelf].all(o, !has(o.spec.clusterRef.__namespace__) || o.spec.clusterRef.__namespace__ == oldSelf.status.__namespace__) || oldSelf.?status.?conditions.hasValue() && oldSelf.status.conditions.exists(c, c.reason == 'ClusterNotFound') && !has(oldSelf.status.partitions)",fieldPath=".spec.clusterRef",message="a topic cannot move to another cluster: create another KafkaTopic"
 type KafkaTopic struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

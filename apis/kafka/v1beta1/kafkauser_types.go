@@ -22,7 +22,7 @@ import (
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`,description="What is wrong"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 63",message="metadata.name must have at most 63 characters, because it is part of the user's certificate"
-// +kubebuilder:validation:XValidation:rule="self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?')) == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?')) || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound') && !has(oldSelf.status.binding)",fieldPath=".spec.clusterRef",message="a user cannot move to another cluster: create another KafkaUser, and delete this one when no client uses it any more"
+// +kubebuilder:validation:XValidation:rule="self.spec.clusterRef == oldSelf.spec.clusterRef || self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && oldSelf.?status.?__namespace__.hasValue() && [self, oldSelf].all(o, !has(o.spec.clusterRef.__namespace__) || o.spec.clusterRef.__namespace__ == oldSelf.status.__namespace__) || oldSelf.?status.?conditions.hasValue() && oldSelf.status.conditions.exists(c, c.reason == 'ClusterNotFound') && !has(oldSelf.status.binding)",fieldPath=".spec.clusterRef",message="a user cannot move to another cluster: create another KafkaUser, and delete this one when no client uses it any more"
 type KafkaUser struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

@@ -744,20 +744,25 @@ spec:
         - fieldPath: .spec.groupID
           message: 'groupID cannot change, because connectors would lose their offsets:
             delete the set, and create it again'
-          rule: self.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue('?')
-            + '.' + self.metadata.name) == oldSelf.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue('?')
-            + '.' + self.metadata.name)
+          rule: 'has(self.spec.groupID) && has(oldSelf.spec.groupID) ? self.spec.groupID
+            == oldSelf.spec.groupID : [self, oldSelf].all(o, !has(o.spec.groupID)
+            || oldSelf.?status.?__namespace__.hasValue() && o.spec.groupID == oldSelf.status.__namespace__
+            + ''.'' + self.metadata.name)'
         - fieldPath: .spec.offsetsTopic
           message: 'offsetsTopic cannot change, because sources would lose their offsets:
             delete the set, and create it again'
-          rule: '[oldSelf.spec.?groupID.orValue(oldSelf.?status.?namespace.orValue(''?'')
-            + ''.'' + self.metadata.name) + ''.offsets''].all(usual, self.spec.?offsetsTopic.orValue(usual)
-            == oldSelf.spec.?offsetsTopic.orValue(usual))'
+          rule: 'has(self.spec.offsetsTopic) && has(oldSelf.spec.offsetsTopic) ? self.spec.offsetsTopic
+            == oldSelf.spec.offsetsTopic : [self, oldSelf].all(o, !has(o.spec.offsetsTopic)
+            || (has(oldSelf.spec.groupID) ? o.spec.offsetsTopic == oldSelf.spec.groupID
+            + ''.offsets'' : oldSelf.?status.?__namespace__.hasValue() && o.spec.offsetsTopic
+            == oldSelf.status.__namespace__ + ''.'' + self.metadata.name + ''.offsets''))'
         - fieldPath: .spec.clusterRef
           message: 'a set cannot move to another cluster: create another KafkaConnectorSet'
-          rule: self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
-            == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
-            || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound')
+          rule: self.spec.clusterRef == oldSelf.spec.clusterRef || self.spec.clusterRef.name
+            == oldSelf.spec.clusterRef.name && oldSelf.?status.?__namespace__.hasValue()
+            && [self, oldSelf].all(o, !has(o.spec.clusterRef.__namespace__) || o.spec.clusterRef.__namespace__
+            == oldSelf.status.__namespace__) || oldSelf.?status.?conditions.hasValue()
+            && oldSelf.status.conditions.exists(c, c.reason == 'ClusterNotFound')
     served: true
     storage: true
     subresources:

@@ -279,12 +279,15 @@ spec:
           rule: has(self.spec.name) || self.metadata.name.size() <= 249
         - fieldPath: .spec.name
           message: 'Kafka cannot rename a topic: create another KafkaTopic'
-          rule: self.spec.?name.orValue(self.metadata.name) == oldSelf.spec.?name.orValue(self.metadata.name)
+          rule: '(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name)
+            ? oldSelf.spec.name : self.metadata.name)'
         - fieldPath: .spec.clusterRef
           message: 'a topic cannot move to another cluster: create another KafkaTopic'
-          rule: self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
-            == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
-            || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound')
+          rule: self.spec.clusterRef == oldSelf.spec.clusterRef || self.spec.clusterRef.name
+            == oldSelf.spec.clusterRef.name && oldSelf.?status.?__namespace__.hasValue()
+            && [self, oldSelf].all(o, !has(o.spec.clusterRef.__namespace__) || o.spec.clusterRef.__namespace__
+            == oldSelf.status.__namespace__) || oldSelf.?status.?conditions.hasValue()
+            && oldSelf.status.conditions.exists(c, c.reason == 'ClusterNotFound')
             && !has(oldSelf.status.partitions)
     served: true
     storage: true

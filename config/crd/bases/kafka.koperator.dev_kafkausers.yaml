@@ -647,9 +647,11 @@ spec:
         - fieldPath: .spec.clusterRef
           message: 'a user cannot move to another cluster: create another KafkaUser,
             and delete this one when no client uses it any more'
-          rule: self.spec.clusterRef.name == oldSelf.spec.clusterRef.name && self.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
-            == oldSelf.spec.clusterRef.?namespace.orValue(oldSelf.?status.?namespace.orValue('?'))
-            || oldSelf.?status.?conditions.orValue([]).exists(c, c.reason == 'ClusterNotFound')
+          rule: self.spec.clusterRef == oldSelf.spec.clusterRef || self.spec.clusterRef.name
+            == oldSelf.spec.clusterRef.name && oldSelf.?status.?__namespace__.hasValue()
+            && [self, oldSelf].all(o, !has(o.spec.clusterRef.__namespace__) || o.spec.clusterRef.__namespace__
+            == oldSelf.status.__namespace__) || oldSelf.?status.?conditions.hasValue()
+            && oldSelf.status.conditions.exists(c, c.reason == 'ClusterNotFound')
             && !has(oldSelf.status.binding)
     served: true
     storage: true

@@ -88,7 +88,7 @@ func TestRestartReason(t *testing.T) {
 		"a label":          {template(`{"metadata": {"labels": {"team": "a"}}}`), "metadata.labels.team added"},
 		"an annotation":    {template(`{"metadata": {"annotations": {"a": "b"}}}`), "metadata.annotations.a added"},
 		"the grace period": {template(`{"spec": {"terminationGracePeriodSeconds": 900}}`), "spec.terminationGracePeriodSeconds: 330 -> 900"},
-		"no racks":         {func(kc *v1beta1.KafkaCluster) { kc.Spec.RackAwareness = nil }, "volume /etc/kafka/pod removed"},
+		"no racks":         {func(kc *v1beta1.KafkaCluster) { kc.Spec.RackAwareness = &v1beta1.RackAwareness{Enabled: new(false)} }, "rack removed"},
 		"a listener": {func(kc *v1beta1.KafkaCluster) {
 			kc.Spec.Listeners = append(kc.Spec.Listeners, v1beta1.Listener{Name: "more", Port: 9094})
 		}, "advertised.listeners: REPLICATION://orders-101.orders-brokers.shop.svc:9091,INTERNAL://orders-101.orders-brokers.shop.svc:9093 -> REPLICATION://orders-101.orders-brokers.shop.svc:9091,INTERNAL://orders-101.orders-brokers.shop.svc:9093,MORE://orders-1..."},

@@ -97,7 +97,11 @@ func imageReason(changes []serverproperties.Change) string {
 
 func volumeReason(changes []serverproperties.Change) string {
 	for _, c := range changes {
-		if path := mountPath.FindStringSubmatch(c.Key); path != nil {
+		path := mountPath.FindStringSubmatch(c.Key)
+		if path != nil && path[1] == podPath {
+			return "rack " + verb(c)
+		}
+		if path != nil {
 			return fmt.Sprintf("volume %s %s", strings.TrimPrefix(path[1], cluster.VolumePath("")), verb(c))
 		}
 	}

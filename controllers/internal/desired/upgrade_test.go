@@ -48,7 +48,9 @@ func TestConfigMapOfV080Opens(t *testing.T) {
 		if err != nil || !wasOutdated {
 			t.Fatalf("%s: outdated: %t, %v", name, wasOutdated, err)
 		}
-		if want := intentOf(t, readCluster(t, name), id); have.Hash() != want.Hash() {
+		kc := readCluster(t, name)
+		kc.Spec.RackAwareness = &v1beta1.RackAwareness{Enabled: new(name == "sample"), FollowerFetching: new(false)} // as in v0.8.0
+		if want := intentOf(t, kc, id); have.Hash() != want.Hash() {
 			t.Errorf("%s: the upgraded node still differs in %v", name, Changes(have, want))
 		}
 		if _, isStillOutdated := Upgrade(upgraded); isStillOutdated {

@@ -27,7 +27,7 @@ func TestRemovalWithoutSettings(t *testing.T) {
 		s.manage()
 		facts := s.facts()
 		facts.Cluster.Annotations = map[string]string{cluster.AnnotationMovesAllowed: c.allowed}
-		var approvals []v1beta1.ApprovalPolicy
+		var approvals []v1beta1.ApprovalMode
 		for _, creation := range Of(facts).Create {
 			approvals = append(approvals, cmp.Or(creation.Operation.Spec.Approval, v1beta1.ApprovalAutomatic))
 		}

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: acafd8a356867719
+    kafka.koperator.dev/intent: ed8ec8026d090670
   labels:
     app.kubernetes.io/component: broker-controller
     app.kubernetes.io/instance: small

@@ -3,9 +3,9 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: CONTROLLER://small-0.small-brokers.default.svc:9090,REPLICATION://small-0.small-brokers.default.svc:9091
-    kafka.koperator.dev/configuration: ce9994d8c856216d
+    kafka.koperator.dev/configuration: d7fc3afb1ee36404
     kafka.koperator.dev/initial-controllers: 0@small-0.small-brokers.default.svc:9090:8JZnhbx8TKqDk87xveePZg
-    kafka.koperator.dev/intent: acafd8a356867719
+    kafka.koperator.dev/intent: ed8ec8026d090670
     kafka.koperator.dev/listeners: CONTROLLER://:9090,REPLICATION://:9091
   labels:
     app.kubernetes.io/component: broker-controller
@@ -98,6 +98,9 @@ spec:
       name: state
     - mountPath: /tmp
       name: tmp
+    - mountPath: /etc/kafka/pod
+      name: pod
+      readOnly: true
     - mountPath: /var/lib/kafka/data
       name: data-data
   enableServiceLinks: false
@@ -139,6 +142,17 @@ spec:
     name: state
   - emptyDir: {}
     name: tmp
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/node']
+        path: node
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/rack']
+        path: rack
+    name: pod
   - name: data-data
     persistentVolumeClaim:
       claimName: small-0-data

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 40bdcd919887c05d
+    kafka.koperator.dev/intent: fffdfd521cef24cb
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: orders

@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://orders-100.orders-brokers.shop.svc:9091
-    kafka.koperator.dev/configuration: 94e8f016c1455b2c
-    kafka.koperator.dev/intent: 40bdcd919887c05d
+    kafka.koperator.dev/configuration: 9fd807e90c547ab6
+    kafka.koperator.dev/intent: fffdfd521cef24cb
     kafka.koperator.dev/listeners: REPLICATION://:9091
   labels:
     app.kubernetes.io/component: broker
@@ -84,6 +84,9 @@ spec:
       name: state
     - mountPath: /tmp
       name: tmp
+    - mountPath: /etc/kafka/pod
+      name: pod
+      readOnly: true
     - mountPath: /var/lib/kafka/a
       name: data-a
     - mountPath: /opt/koperator/metrics-reporter
@@ -166,6 +169,17 @@ spec:
     name: state
   - emptyDir: {}
     name: tmp
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/node']
+        path: node
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/rack']
+        path: rack
+    name: pod
   - name: data-a
     persistentVolumeClaim:
       claimName: orders-100-a

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: f22c41a582e48242
+    kafka.koperator.dev/intent: 6efb5a411666d163
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: scratch

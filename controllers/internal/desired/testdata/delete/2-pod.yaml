@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://scratch-2.scratch-brokers.default.svc:9091
-    kafka.koperator.dev/configuration: 6443da0b836f6c56
-    kafka.koperator.dev/intent: f22c41a582e48242
+    kafka.koperator.dev/configuration: 62e4e23e3f946498
+    kafka.koperator.dev/intent: 6efb5a411666d163
     kafka.koperator.dev/listeners: REPLICATION://:9091
   labels:
     app.kubernetes.io/component: broker
@@ -82,6 +82,9 @@ spec:
       name: state
     - mountPath: /tmp
       name: tmp
+    - mountPath: /etc/kafka/pod
+      name: pod
+      readOnly: true
     - mountPath: /var/lib/kafka/data
       name: data-data
   enableServiceLinks: false
@@ -123,6 +126,17 @@ spec:
     name: state
   - emptyDir: {}
     name: tmp
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/node']
+        path: node
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/rack']
+        path: rack
+    name: pod
   - name: data-data
     persistentVolumeClaim:
       claimName: scratch-2-data

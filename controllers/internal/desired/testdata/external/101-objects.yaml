@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 5073fba1bf37b5f5
+    kafka.koperator.dev/intent: 4b058687a56ca7f7
   labels:
     app.kubernetes.io/component: broker-controller
     app.kubernetes.io/instance: orders

@@ -3,9 +3,9 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: CONTROLLER://orders-101.orders-brokers.kafka.svc:9090,REPLICATION://orders-101.orders-brokers.kafka.svc:9091,INTERNAL://orders-101.orders-brokers.kafka.svc:9093,PUBLIC://broker-101.orders.example.com:9094,PORTS://[2001:db8::7]:9203
-    kafka.koperator.dev/configuration: 9f1c0e7dc4c3f297
+    kafka.koperator.dev/configuration: bc9a97cc885faa7a
     kafka.koperator.dev/initial-controllers: 101@orders-101.orders-brokers.kafka.svc:9090:dgcrCbMVRQ-Di3iMlREAqA
-    kafka.koperator.dev/intent: 5073fba1bf37b5f5
+    kafka.koperator.dev/intent: 4b058687a56ca7f7
     kafka.koperator.dev/listeners: CONTROLLER://:9090,REPLICATION://:9091,INTERNAL://:9093,PUBLIC://:9094,PORTS://:9095
   labels:
     app.kubernetes.io/component: broker-controller
@@ -107,6 +107,9 @@ spec:
       name: state
     - mountPath: /tmp
       name: tmp
+    - mountPath: /etc/kafka/pod
+      name: pod
+      readOnly: true
     - mountPath: /var/lib/kafka/a
       name: data-a
   enableServiceLinks: false
@@ -148,6 +151,17 @@ spec:
     name: state
   - emptyDir: {}
     name: tmp
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/node']
+        path: node
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/rack']
+        path: rack
+    name: pod
   - name: data-a
     persistentVolumeClaim:
       claimName: orders-101-a

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 0db9b1aa56543a89
+    kafka.koperator.dev/intent: 032e5a0e76443d5b
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: orders

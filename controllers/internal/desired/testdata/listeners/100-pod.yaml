@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://orders-100.orders-brokers.default.svc:9091,CERTIFICATES://orders-100.orders-brokers.default.svc:9093,PASSWORDS://orders-100.orders-brokers.default.svc:9094,PLAIN://orders-100.orders-brokers.default.svc:9095,READABLE://orders-100.orders-brokers.default.svc:9096,TOKENS://orders-100.orders-brokers.default.svc:9097,GIVEN://orders-100.orders-brokers.default.svc:9098,OWN://orders-100.orders-brokers.default.svc:9099
-    kafka.koperator.dev/configuration: 0143b77d9b1f8948
-    kafka.koperator.dev/intent: 0db9b1aa56543a89
+    kafka.koperator.dev/configuration: e2e76779d57840f0
+    kafka.koperator.dev/intent: 032e5a0e76443d5b
     kafka.koperator.dev/listeners: REPLICATION://:9091,CERTIFICATES://:9093,PASSWORDS://:9094,PLAIN://:9095,READABLE://:9096,TOKENS://:9097,GIVEN://:9098,OWN://:9099
   labels:
     app.kubernetes.io/component: broker
@@ -103,6 +103,9 @@ spec:
       name: state
     - mountPath: /tmp
       name: tmp
+    - mountPath: /etc/kafka/pod
+      name: pod
+      readOnly: true
     - mountPath: /etc/kafka/token-keys
       name: token-keys
       readOnly: true
@@ -153,6 +156,17 @@ spec:
     name: state
   - emptyDir: {}
     name: tmp
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/node']
+        path: node
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/rack']
+        path: rack
+    name: pod
   - configMap:
       name: orders-token-keys
     name: token-keys

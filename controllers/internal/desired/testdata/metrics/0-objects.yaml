@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 493146fb8296b4be
+    kafka.koperator.dev/intent: a4bbe5facd2ce780
   labels:
     app.kubernetes.io/component: broker-controller
     app.kubernetes.io/instance: small

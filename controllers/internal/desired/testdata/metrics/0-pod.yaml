@@ -3,9 +3,9 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: CONTROLLER://small-0.small-brokers.default.svc:9090,REPLICATION://small-0.small-brokers.default.svc:9091
-    kafka.koperator.dev/configuration: 2c0585c801dc46c0
+    kafka.koperator.dev/configuration: beda47823efbc021
     kafka.koperator.dev/initial-controllers: 0@small-0.small-brokers.default.svc:9090:8JZnhbx8TKqDk87xveePZg
-    kafka.koperator.dev/intent: 493146fb8296b4be
+    kafka.koperator.dev/intent: a4bbe5facd2ce780
     kafka.koperator.dev/listeners: CONTROLLER://:9090,REPLICATION://:9091
   labels:
     app.kubernetes.io/component: broker-controller
@@ -103,6 +103,9 @@ spec:
       name: state
     - mountPath: /tmp
       name: tmp
+    - mountPath: /etc/kafka/pod
+      name: pod
+      readOnly: true
     - mountPath: /var/lib/kafka/data
       name: data-data
     - mountPath: /opt/koperator/jmx-exporter
@@ -184,6 +187,17 @@ spec:
     name: state
   - emptyDir: {}
     name: tmp
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/node']
+        path: node
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/rack']
+        path: rack
+    name: pod
   - name: data-data
     persistentVolumeClaim:
       claimName: small-0-data

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 8cbd7ef8e80cf1b6
+    kafka.koperator.dev/intent: a8b77be78fca9789
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: orders

@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://orders-100.orders-brokers.shop.svc:9091,INTERNAL://orders-100.orders-brokers.shop.svc:9093,BATCH-JOBS://orders-100.orders-brokers.shop.svc:9095
-    kafka.koperator.dev/configuration: da408790e8cd9e4a
-    kafka.koperator.dev/intent: 8cbd7ef8e80cf1b6
+    kafka.koperator.dev/configuration: ed9012833cee2389
+    kafka.koperator.dev/intent: a8b77be78fca9789
     kafka.koperator.dev/listeners: REPLICATION://:9091,INTERNAL://:9093,BATCH-JOBS://:9095
     prometheus.io/scrape: "true"
   labels:
@@ -95,6 +95,9 @@ spec:
       name: state
     - mountPath: /tmp
       name: tmp
+    - mountPath: /etc/kafka/pod
+      name: pod
+      readOnly: true
     - mountPath: /var/lib/kafka/a
       name: data-a
     - mountPath: /var/lib/kafka/b
@@ -146,6 +149,17 @@ spec:
     name: state
   - emptyDir: {}
     name: tmp
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/node']
+        path: node
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/rack']
+        path: rack
+    name: pod
   - name: data-a
     persistentVolumeClaim:
       claimName: orders-100-a

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 1c9cb9477104a9ea
+    kafka.koperator.dev/intent: a072e25dc093c543
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: orders

@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://orders-101.orders-brokers.shop.svc:9091,INTERNAL://orders-101.orders-brokers.shop.svc:9093,BATCH-JOBS://orders-101.orders-brokers.shop.svc:9095
-    kafka.koperator.dev/configuration: 97ae7818a1da8235
-    kafka.koperator.dev/intent: 1c9cb9477104a9ea
+    kafka.koperator.dev/configuration: e5af8d6db682cf70
+    kafka.koperator.dev/intent: a072e25dc093c543
     kafka.koperator.dev/listeners: REPLICATION://:9091,INTERNAL://:9093,BATCH-JOBS://:9095
     prometheus.io/scrape: "true"
   labels:
@@ -102,6 +102,9 @@ spec:
       name: state
     - mountPath: /tmp
       name: tmp
+    - mountPath: /etc/kafka/pod
+      name: pod
+      readOnly: true
     - mountPath: /var/lib/kafka/a
       name: data-a
     - mountPath: /var/lib/kafka/b
@@ -159,6 +162,17 @@ spec:
     name: state
   - emptyDir: {}
     name: tmp
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/node']
+        path: node
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/rack']
+        path: rack
+    name: pod
   - name: data-a
     persistentVolumeClaim:
       claimName: orders-101-a

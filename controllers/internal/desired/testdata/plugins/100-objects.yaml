@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: 1c711bd823279f1c
+    kafka.koperator.dev/intent: 80879aa23ce57712
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: orders

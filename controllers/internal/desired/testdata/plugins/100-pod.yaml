@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://orders-100.orders-brokers.shop.svc:9091
-    kafka.koperator.dev/configuration: 7b33e547901912cd
-    kafka.koperator.dev/intent: 1c711bd823279f1c
+    kafka.koperator.dev/configuration: aa347be12bb11cd6
+    kafka.koperator.dev/intent: 80879aa23ce57712
     kafka.koperator.dev/listeners: REPLICATION://:9091
   labels:
     app.kubernetes.io/component: broker
@@ -86,6 +86,9 @@ spec:
       name: state
     - mountPath: /tmp
       name: tmp
+    - mountPath: /etc/kafka/pod
+      name: pod
+      readOnly: true
     - mountPath: /var/lib/kafka/data
       name: data-data
     - mountPath: /opt/koperator/plugins
@@ -218,6 +221,17 @@ spec:
     name: state
   - emptyDir: {}
     name: tmp
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/node']
+        path: node
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.annotations['kafka.koperator.dev/rack']
+        path: rack
+    name: pod
   - name: data-data
     persistentVolumeClaim:
       claimName: orders-100-data

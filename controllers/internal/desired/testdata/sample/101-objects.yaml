@@ -2,7 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   annotations:
-    kafka.koperator.dev/intent: e0adf2be2e9c32b7
+    kafka.koperator.dev/intent: f80b439c16559892
   labels:
     app.kubernetes.io/component: broker
     app.kubernetes.io/instance: orders

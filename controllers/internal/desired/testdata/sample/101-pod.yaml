@@ -3,8 +3,8 @@ kind: Pod
 metadata:
   annotations:
     kafka.koperator.dev/advertised-listeners: REPLICATION://orders-101.orders-brokers.shop.svc:9091,INTERNAL://orders-101.orders-brokers.shop.svc:9093
-    kafka.koperator.dev/configuration: b541b45be69863ad
-    kafka.koperator.dev/intent: e0adf2be2e9c32b7
+    kafka.koperator.dev/configuration: 345885124d9940c2
+    kafka.koperator.dev/intent: f80b439c16559892
     kafka.koperator.dev/listeners: REPLICATION://:9091,INTERNAL://:9093
   labels:
     app.kubernetes.io/component: broker

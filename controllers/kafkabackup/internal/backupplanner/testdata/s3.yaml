@@ -85,11 +85,13 @@
       metadata:
         annotations:
           cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: ""
+          kafka.koperator.dev/rack-label: topology.kubernetes.io/zone
           kubectl.kubernetes.io/default-container: backup
         labels:
           app.kubernetes.io/component: backup
           app.kubernetes.io/managed-by: koperator
           app.kubernetes.io/name: kafka-backup
+          kafka.koperator.dev/asks-for-rack: "true"
           kafka.koperator.dev/backup: nightly
           kafka.koperator.dev/backup-worker: "1"
       spec:
@@ -160,3 +162,13 @@
                   path: journal.json.gz
                 name: orders-restore
                 optional: true
+            - downwardAPI:
+                items:
+                - fieldRef:
+                    apiVersion: v1
+                    fieldPath: metadata.annotations['kafka.koperator.dev/node']
+                  path: node
+                - fieldRef:
+                    apiVersion: v1
+                    fieldPath: metadata.annotations['kafka.koperator.dev/rack']
+                  path: rack

@@ -142,7 +142,8 @@
             appender.exit.filter.fatal.onMismatch=DENY
             rootLogger.appenderRef.exit.ref=exit
             rootLogger.appenderRef.exit.level=ERROR
-          kafka.koperator.dev/revision: 7e0a60d2709f5fc5
+          kafka.koperator.dev/rack-label: topology.kubernetes.io/zone
+          kafka.koperator.dev/revision: 68261f2160227fee
           kafka.koperator.dev/secret-versions: '{"cdc-workers-kafka/client.properties":"ad559498132ca1ea","db/password":"18044fd055ebf452"}'
           kafka.koperator.dev/worker.properties: |
             admin.bootstrap.servers=${koperatorfile:/etc/koperator/kafka/client.properties:bootstrap.servers}
@@ -231,6 +232,7 @@
           app.kubernetes.io/component: connect
           app.kubernetes.io/managed-by: koperator
           app.kubernetes.io/name: kafka-connect
+          kafka.koperator.dev/asks-for-rack: "true"
           kafka.koperator.dev/connect-worker: cdc-worker-0
           kafka.koperator.dev/connector-set: cdc
       spec:
@@ -249,9 +251,12 @@
           - /bin/sh
           - -c
           - |
+            for _ in 1 2 3 4 5 6 7 8 9 10; do [ -s /etc/koperator/config/node ] || sleep 1; done
+            rack=$(cat /etc/koperator/config/rack)
+            { echo "consumer.client.rack=$rack"; echo "producer.client.rack=$rack"; cat /etc/koperator/config/worker.properties; } > /tmp/worker.properties
             env | grep -Eq '^JMX_PORT=.|jmxremote' || export KAFKA_JMX_OPTS="${KAFKA_JMX_OPTS:- }"
             export KAFKA_OPTS="${KAFKA_OPTS:-} -XX:+ExitOnOutOfMemoryError -Dsun.misc.unsafe.memory.access=allow --enable-native-access=ALL-UNNAMED -Xlog:cds=off -javaagent:/opt/koperator/jmx-exporter/agent.jar=9404:/etc/jmx-exporter/connect.yaml"
-            exec /opt/kafka/bin/kafka-run-class.sh org.apache.kafka.connect.cli.ConnectDistributed /etc/koperator/config/worker.properties
+            exec /opt/kafka/bin/kafka-run-class.sh org.apache.kafka.connect.cli.ConnectDistributed /tmp/worker.properties
           env:
           - name: KAFKA_HEAP_OPTS
             value: -Xms524288k -Xmx524288k
@@ -420,6 +425,14 @@
             - fieldRef:
                 fieldPath: metadata.annotations['kafka.koperator.dev/log4j2.properties']
               path: log4j2.properties
+            - fieldRef:
+                apiVersion: v1
+                fieldPath: metadata.annotations['kafka.koperator.dev/node']
+              path: node
+            - fieldRef:
+                apiVersion: v1
+                fieldPath: metadata.annotations['kafka.koperator.dev/rack']
+              path: rack
           name: koperator-config
         - name: koperator-kafka
           secret:

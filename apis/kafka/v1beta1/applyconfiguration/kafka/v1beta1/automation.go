@@ -4,7 +4,6 @@ package v1beta1
 
 import (
 	resource "k8s.io/apimachinery/pkg/api/resource"
-
 	kafkav1beta1 "koperator.dev/koperator/apis/kafka/v1beta1"
 )
 

@@ -6,7 +6,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtime "k8s.io/apimachinery/pkg/runtime"
-
 	kafkav1beta1 "koperator.dev/koperator/apis/kafka/v1beta1"
 )
 

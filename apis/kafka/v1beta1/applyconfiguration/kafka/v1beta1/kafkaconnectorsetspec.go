@@ -5,7 +5,6 @@ package v1beta1
 import (
 	v1 "k8s.io/api/core/v1"
 	runtime "k8s.io/apimachinery/pkg/runtime"
-
 	kafkav1beta1 "koperator.dev/koperator/apis/kafka/v1beta1"
 )
 

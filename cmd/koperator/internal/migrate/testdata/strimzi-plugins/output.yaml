@@ -46,7 +46,6 @@ spec:
     name: tiered-storage
     path: /opt/kafka/plugins/tiered-storage
   rackAwareness:
-    followerFetching: true
     nodeLabel: topology.kubernetes.io/zone
   tieredStorage:
     className: io.aiven.kafka.tieredstorage.RemoteStorageManager
