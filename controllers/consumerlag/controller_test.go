@@ -32,6 +32,7 @@ func TestSeriesAreBoundedAndNeverStale(t *testing.T) {
 	w.Must(w.Client.Create(w, kc))
 
 	fake := kafkafake.New()
+	fake.AddBrokers(1)
 	r := &Reconciler{Client: w.Client, MaxSeries: 2, Clients: &kafka.Pool{New: func(kafka.Config) (kafka.Admin, error) { return fake, nil }}}
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(r)

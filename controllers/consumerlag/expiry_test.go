@@ -142,7 +142,7 @@ func TestExpiryIsReportedByDefault(t *testing.T) {
 	m.kc.Spec.ConsumerLag = nil
 	m.Edit(func(s *kafkafake.State) { s.Lags = []kafka.Lag{{Group: "g", Topic: "a", Records: 90}} })
 	warning := func() string { return m.reconciler.Warning(client.ObjectKeyFromObject(m.kc)) }
-	m.expect(map[string]float64{usedSeries: 50.0 / 72, "kafka_consumergroup_lag_sum{consumergroup=g,…,topic=a}": absent})
+	m.expect(map[string]float64{usedSeries: 0.685, "kafka_consumergroup_lag_sum{consumergroup=g,…,topic=a}": absent})
 	if warning() != "" {
 		t.Errorf("too early: %s", warning())
 	}

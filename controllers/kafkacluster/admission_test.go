@@ -174,7 +174,7 @@ func TestDefaultRegistryArrivesWithTheNextPod(t *testing.T) {
 	}
 	w.Remove(w.Pod("orders-100"))
 	w.Pass("orders")
-	w.MustRequest("orders-100", "100m 256Mi")
+	w.MustRequest("orders-100", "100m 1408Mi")
 	pod := w.RefuseImage("orders-100", "ImagePullBackOff", "not found")
 	if got := harness.ImagesOf(pod) + " " + desired.HeapOf(pod); got != "registry.example.com/mirror/kafka:4.3.1 -Xms1024m -Xmx1024m" {
 		t.Errorf("the next Pod has %s", got)

@@ -64,6 +64,7 @@ func TestDiskBrake(t *testing.T) {
 			t.Fatalf("quotas %v, status %+v, metric %v: want %d", quotas, status, metric, want)
 		}
 	}
+	w.Clock.Step(brake.FarthestLook)
 	look(220, 0)
 	look(160, 0)
 	look(100, 2<<20)

@@ -169,8 +169,8 @@ func TestCertificatesOfNewNodes(t *testing.T) {
 	reads := &counter{Reader: w.Reconciler.Reader}
 	w.Reconciler.Reader = reads
 	w.Pass("orders")
-	if reads.secrets > 2 {
-		t.Errorf("%d Secrets were read: only the cluster's authority and the client's certificate can be there", reads.secrets)
+	if reads.secrets > 3 {
+		t.Errorf("%d Secrets were read: only the cluster's authority and the clients' certificates can be there", reads.secrets)
 	}
 	issued := testenv.Get(w.World, "orders-100-tls", &corev1.Secret{})
 	w.Pass("orders")

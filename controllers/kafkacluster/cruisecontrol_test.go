@@ -130,10 +130,8 @@ func TestCertificatesOfCruiseControl(t *testing.T) {
 	w := newWorld(t)
 	w.Started()
 	names := []string{cluster.CruiseControlClientSecretName("orders"), cluster.CruiseControlManagerSecretName("orders")}
-	for _, name := range names {
-		if w.Exists(name, &corev1.Secret{}) {
-			t.Errorf("%s exists without a Cruise Control", name)
-		}
+	if w.Exists(names[0], &corev1.Secret{}) || !w.Exists(names[1], &corev1.Secret{}) {
+		t.Errorf("without a Cruise Control, only %s should exist", names[1])
 	}
 	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) {
 		spec.CruiseControl = &v1beta1.CruiseControl{

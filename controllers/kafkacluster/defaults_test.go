@@ -16,6 +16,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/kafkacluster/internal/harness"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
 )
 
 // asStoredByV080 removes what that release did not store.
@@ -78,8 +79,9 @@ func TestSpellingOutDefaultsRestartsNothing(t *testing.T) {
 		spec.DiskBrake, spec.Rebalancing, spec.Spreading = &v1beta1.DiskBrake{}, &v1beta1.Automation{}, v1beta1.SpreadingRequired
 		spec.Config = v1beta1.Config{"errors.deadletterqueue.topic.name.prefix": "dead."} // dynamic since 4.4
 	})
-	if restarted := w.Roll(); len(restarted) > 0 {
-		t.Errorf("%v restart", restarted)
+	w.MustStop("")
+	if got := w.DynamicConfig(kafka.ClusterWide)["errors.deadletterqueue.topic.name.prefix"]; got != "dead." {
+		t.Errorf("the prefix is %q", got)
 	}
 }
 

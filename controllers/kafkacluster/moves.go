@@ -15,7 +15,7 @@ import (
 // would otherwise delete PVCs, only because Koperator was upgraded.
 func (s *repair) allowMoves(ctx context.Context) error {
 	kc := s.snap.Resource
-	if cluster.MayMoveUnasked(kc) || !s.snap.Established {
+	if kc.Annotations[cluster.AnnotationMovesAllowed] != "" || !s.snap.Established {
 		return nil
 	}
 	if !s.snap.HasFittedDefaults() && !hasNothingPending(s.snap) {

@@ -96,6 +96,7 @@ func TestARetryIsNoStepOfABudget(t *testing.T) {
 func TestDiskBrakeNamesTheHeaviestWriters(t *testing.T) {
 	t.Parallel()
 	w, _ := withTeam(t, func(spec *v1beta1.KafkaClusterSpec) { spec.DiskBrake = &v1beta1.DiskBrake{UsedPercent: 10} })
+	w.Clock.Step(brake.FarthestLook)
 	for _, size := range []int64{100, 160, 220} {
 		w.storeForTeam(size, 1000-size)
 	}

@@ -31,7 +31,9 @@ func (w *world) upgradedFromV080(policy v1beta1.RolloutPolicy) {
 	w.Helper()
 	kc := w.Orders()
 	kc.Spec.Rollout = &v1beta1.Rollout{Policy: policy}
+	kc.Spec.RackAwareness = &v1beta1.RackAwareness{FollowerFetching: new(false)}
 	w.Start(kc)
+	w.Strip(desired.AnnotationFittedDefaults)
 	for name := range w.Pods() {
 		config, pod := testenv.Get(w.World, name, &corev1.ConfigMap{}), w.Pod(name)
 		config.Data[desired.PodKey] = scriptInPod.ReplaceAllLiteralString(config.Data[desired.PodKey], `"format --initial-controllers \"$INITIAL_CONTROLLERS\""`)

@@ -42,7 +42,7 @@ func TestReplicasFollowTheCluster(t *testing.T) {
 	w.setBrokers(100, 101, 102)
 	w.rest()
 	for _, topic := range topics {
-		w.expect(topic, reasonChanging, "the replication factor is 1, and will be 3. It follows the cluster's default: set spec.replicationFactor to choose another")
+		w.expect(topic, reasonChanging, "will be 3: see the CruiseControlOperations in namespace "+w.Namespace+". It follows the cluster's default: set spec.replicationFactor to choose another")
 		w.expectDesired(topic.Name, 3)
 		w.expectConfig(topic.Name, map[string]string{minInSync: "1"})
 		w.reassign(topic.Name, 100, 101, 102)

@@ -37,7 +37,9 @@ func (w *world) story() {
 	w.edit(dropBroker(101))
 	w.lives(3)
 	w.end()
-	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.CruiseControl = nil })
+	w.edit(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.CruiseControl, spec.Rebalancing = nil, &v1beta1.Automation{Enabled: new(false)}
+	})
 	w.lives(4)
 }
 

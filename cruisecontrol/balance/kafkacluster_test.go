@@ -570,8 +570,8 @@ func TestCruiseControlIsRemoved(t *testing.T) {
 	w.setPhase(op, v1beta1.OperationExecuting)
 	w.edit(func(spec *v1beta1.KafkaClusterSpec) { spec.CruiseControl = nil })
 	w.pass()
-	if op = w.operations()[0]; !op.Spec.Cancel || op.Annotations[v1beta1.AnnotationWithdrawn] == "" {
-		t.Errorf("the operation is not withdrawn: %+v", op.Spec)
+	if op = w.operations()[0]; op.Spec.Cancel {
+		t.Errorf("the built-in engine does not get the operation: %+v", op.Spec)
 	}
 	for _, kind := range managed {
 		if w.Exists(name, kind) {
@@ -583,7 +583,7 @@ func TestCruiseControlIsRemoved(t *testing.T) {
 	}
 	w.pass()
 	status := w.cluster().Status
-	if status.CruiseControl != nil || len(status.Conditions) > 0 || len(status.Nodes) == 0 {
+	if meta.FindStatusCondition(status.Conditions, v1beta1.ConditionCruiseControlReady) != nil || len(status.Nodes) == 0 {
 		t.Errorf("status says %+v", status)
 	}
 	w.settle()

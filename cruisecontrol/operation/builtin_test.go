@@ -189,7 +189,9 @@ func (w *builtInWorld) counts() (replicas, leaders [4]int) {
 		for _, id := range p.Replicas {
 			replicas[id]++
 		}
-		leaders[p.Leader]++
+		if p.Leader >= 0 {
+			leaders[p.Leader]++
+		}
 	}
 	return replicas, leaders
 }

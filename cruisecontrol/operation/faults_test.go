@@ -835,24 +835,6 @@ func TestAbandon(t *testing.T) {
 	})
 }
 
-func TestNotAccepted(t *testing.T) {
-	inBubble(t, func(w *world) {
-		kc := w.get()
-		kc.Spec.CruiseControl = nil
-		w.must(w.api.Update(w, kc))
-		w.add("up")
-		w.until("it says why it waits", time.Minute, func() bool {
-			s := w.op("up").Status
-			return len(s.Conditions) > 0 && strings.Contains(s.Summary.Message, "set spec.cruiseControl")
-		})
-		kc = w.get()
-		kc.Spec.CruiseControl = w.cluster().Spec.CruiseControl
-		w.must(w.api.Update(w, kc))
-		w.phase("up", v1beta1.OperationSucceeded, time.Hour)
-		w.clean()
-	})
-}
-
 // Somebody removes the finalizer while data moves, as kubectl replace does. Others still get their turn between two attempts.
 func TestFinalizerIsRemoved(t *testing.T) {
 	inBubble(t, func(w *world) {

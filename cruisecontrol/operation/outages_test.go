@@ -353,16 +353,10 @@ func TestCruiseControlIsRemoved(t *testing.T) {
 				time.Sleep(20 * time.Second)
 				w.cc.Kill()
 				w.noInstance()
-				w.until("all is given back", time.Minute, func() bool { return len(w.op("down").Finalizers) == 0 })
-				w.clean()
-				if phase != v1beta1.OperationExecuting {
-					return
+				if phase == v1beta1.OperationExecuting { // the built-in engine takes over
+					w.phase("down", v1beta1.OperationSucceeded, 3*time.Hour)
 				}
-				kc = w.get()
-				kc.Spec.CruiseControl = w.cluster().Spec.CruiseControl
-				w.must(w.api.Update(w, kc))
-				w.killCruiseControl(time.Minute)
-				w.phase("down", v1beta1.OperationSucceeded, 3*time.Hour)
+				w.until("all is given back", time.Minute, func() bool { return len(w.op("down").Finalizers) == 0 })
 				w.clean()
 			})
 		})

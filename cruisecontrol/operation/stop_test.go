@@ -71,7 +71,7 @@ func TestRecoveryGoesOnBesideAStoppedBroker(t *testing.T) {
 	w.Clock.Step(2 * time.Minute)
 	w.until("fix", func(*operation) bool {
 		replicas, _ := w.counts()
-		return replicas[3] == 5 && len(w.moving()) == 0 // four partitions have lost both replicas
+		return replicas[3] == 5 && len(w.moving()) == 0 // the partitions that have lost both replicas stay
 	})
 	w.wantReplicas([4]int{9, 9, 4, 5})
 }

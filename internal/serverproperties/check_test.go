@@ -168,8 +168,8 @@ func TestPropertiesOfKafka44(t *testing.T) {
 	if got := Check(map[string]string{key: "2147483647"}); len(got) != 1 || !strings.Contains(got[0].Message, "more than 2147483639") {
 		t.Errorf("too large a value: %v", got)
 	}
-	if NeverRestarts(key) {
-		t.Error("an upgrade of Koperator would change the intent of nodes that run with this property, and restart them")
+	if !NeverRestarts(key) {
+		t.Error("a dynamic property restarts the nodes")
 	}
 }
 

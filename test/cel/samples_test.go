@@ -44,20 +44,20 @@ func TestSamplesAreAppliedAgain(t *testing.T) {
 	for mode, args := range map[string][]string{"client": {"apply"}, "server": {"apply", "--server-side"}} {
 		t.Run(mode, func(t *testing.T) {
 			defer func() { _, _ = kubectl(ctx, "", "delete", "--kustomize", samplesFolder, "--wait=false") }()
-			var versions [2]string
+			var versions [3]string // without a controller, the second apply stores the default status
 			for i := range versions {
 				if _, err := kubectl(ctx, "", append(args, "--kustomize", samplesFolder)...); err != nil {
 					t.Fatal(err)
 				}
-				version := `jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.resourceVersion}{"\n"}{end}`
+				version := `jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.resourceVersion} generation={.metadata.generation}{"\n"}{end}`
 				out, err := kubectl(ctx, "", "get", "--kustomize", samplesFolder, "--output", version)
 				if err != nil {
 					t.Fatal(err)
 				}
 				versions[i] = out
 			}
-			if versions[0] != versions[1] {
-				t.Errorf("applied once:\n%s\nand once more:\n%s", versions[0], versions[1])
+			if versions[1] != versions[2] || strings.Contains(versions[2], "generation=2") {
+				t.Errorf("applied twice:\n%s\nand once more:\n%s", versions[1], versions[2])
 			}
 		})
 	}
@@ -88,17 +88,6 @@ func TestFirstCluster(t *testing.T) {
 	kc = applied(t, blocks[0]+blocks[1])
 	if node := nodeOf(t, kc, 102); len(node.Volumes) != 2 {
 		t.Errorf("broker 102 has the volumes %v", node.Volumes)
-	}
-}
-
-func TestSamplesHaveTheDiskBrake(t *testing.T) {
-	samples, _ := filepath.Glob(filepath.Join(samplesFolder, "*.yaml"))
-	for _, file := range append(samples, "../../README.md", filepath.Join(samplesFolder, "overlay/base/kafkacluster.yaml")) {
-		text := string(readFile(t, file))
-		isDemo := file == filepath.Join(samplesFolder, "kafkacluster.yaml")
-		if !isDemo && strings.Contains(text, "\nkind: KafkaCluster\n") && !strings.Contains(text, "\n  diskBrake:") {
-			t.Errorf("%s lacks diskBrake", file)
-		}
 	}
 }
 

@@ -103,7 +103,7 @@ func constraintsOf(path string, s *apiextensionsv1.JSONSchemaProps) []constraint
 		found = append(found, constraint{path: join(path, field), name: "required", reportedAt: join(path, field)})
 	}
 	for _, r := range s.XValidations {
-		found = append(found, constraint{path: path, name: r.Message, reportedAt: path + r.FieldPath, isRule: true})
+		found = append(found, constraint{path: path, name: r.Message, reportedAt: strings.TrimPrefix(path+r.FieldPath, "."), isRule: true})
 	}
 	for name, property := range s.Properties {
 		found = append(found, constraintsOf(join(path, name), &property)...)

@@ -58,7 +58,7 @@ type inputs struct {
 	Authorizer  desired.AuthorizerPhase
 	Quorum      desired.PreviousQuorum
 	Leaving     bool
-	IsFitted    bool
+	Smallest    int64
 	Volumes     desired.Volumes
 	Pod         desired.PodInput
 }
@@ -125,7 +125,7 @@ func inputsOf(c *inventory.Cluster, n *inventory.Node) inputs {
 	for _, name := range volumes.Names(n.Spec) {
 		pod.Volumes = append(pod.Volumes, desired.ClaimedVolume{Name: name, Claim: n.Volume(name).PVCName})
 	}
-	return inputs{c.Resource.UID, c.Revision, n.Spec.Addresses, n.Spec.Controllers, n.Spec.Authorizer, n.Spec.Quorum, n.Leaving, n.Spec.FitsSegments, volumes, pod}
+	return inputs{c.Resource.UID, c.Revision, n.Spec.Addresses, n.Spec.Controllers, n.Spec.Authorizer, n.Spec.Quorum, n.Leaving, n.Spec.SmallestVolume, volumes, pod}
 }
 
 func render(pod *corev1ac.PodApplyConfiguration, config []properties.Property) (*rendered, error) {

@@ -73,7 +73,7 @@ func defaults(kc *v1beta1.KafkaCluster, node *Node) []properties.Property {
 	if cluster.HasFollowerFetching(kc) && node.IsBroker() {
 		list = append(list, own("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector", "default, so that consumers can read in their own rack"))
 	}
-	if node.FitsSegments && node.IsBroker() {
+	if node.SmallestVolume > 0 && node.IsBroker() {
 		list = append(list, fittedSegments(node)...)
 	}
 	if HasReporter(kc, node) {
@@ -85,12 +85,8 @@ func defaults(kc *v1beta1.KafkaCluster, node *Node) []properties.Property {
 // fittedSegments keeps segments small against the smallest volume, because retention never deletes a partition's open segment.
 func fittedSegments(node *Node) []properties.Property {
 	const smallest, kafkasDefault = 16 << 20, 1 << 30
-	size := int64(kafkasDefault)
-	for _, v := range node.Volumes {
-		size = min(size, v.Size.Value()/50/mebibyte*mebibyte)
-	}
 	largestBatch, _ := strconv.ParseInt(properties.Values(node.Config)["message.max.bytes"], 10, 32) // Kafka refuses one that exceeds a segment
-	size = max(size, smallest, largestBatch)
+	size := max(node.SmallestVolume/50/mebibyte*mebibyte, smallest, largestBatch)
 	if size >= kafkasDefault {
 		return nil
 	}

@@ -26,8 +26,8 @@ type Node struct {
 	Quorum PreviousQuorum
 	// Aliases are all further host names that must resolve to the node.
 	Aliases []string
-	// FitsSegments means that the segment size follows the volumes by default.
-	FitsSegments bool
+	// SmallestVolume is the size that the default segment size follows. It is zero to keep Kafka's default.
+	SmallestVolume int64
 }
 
 // Nodes returns the nodes of the spec, sorted by id.

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"math"
 	"slices"
 
 	"koperator.dev/koperator/controllers/internal/desired"
@@ -20,4 +21,18 @@ func (c *Cluster) HasFittedDefaults() bool {
 		return !c.Established && c.Resource.Spec.Adoption == nil
 	}
 	return c.Count((*Node).HasFittedDefaults) == len(c.Nodes)
+}
+
+// smallestVolume counts a volume's new size only once it has grown.
+func (n *Node) smallestVolume() int64 {
+	smallest := int64(math.MaxInt64)
+	for _, v := range n.Spec.Volumes {
+		smallest = min(smallest, v.Size.Value())
+	}
+	for _, v := range n.Claimed {
+		if capacity := v.PVC.Status.Capacity.Storage().Value(); capacity > 0 {
+			smallest = min(smallest, capacity)
+		}
+	}
+	return smallest
 }

@@ -102,7 +102,10 @@ func (cache *Cache) read(kc *v1beta1.KafkaCluster, objects []reconcile.Object) *
 	controllers, aliases := c.findControllers(), c.AliasServices()
 	fitsSegments := c.HasFittedDefaults()
 	for _, n := range c.Nodes {
-		n.Spec.FitsSegments = fitsSegments
+		n.Spec.SmallestVolume = 0
+		if fitsSegments {
+			n.Spec.SmallestVolume = n.smallestVolume()
+		}
 		n.Spec.Controllers, n.Spec.Authorizer = controllers, c.Authorizer.phaseOf(n)
 		n.Spec.Quorum, n.Spec.Aliases = c.PreviousQuorum, n.findAliases(kc, aliases)
 		n.findAddresses(kc)

@@ -54,7 +54,9 @@ const patience = 5 * time.Minute
 
 // RequireSpread makes the Pod of a new node wait for a worker node and a zone with the fewest of its peers.
 func RequireSpread(pod *corev1.Pod, kc *v1beta1.KafkaCluster, n *inventory.Node, workers Workers, now time.Time) {
-	isBound := slices.ContainsFunc(n.Claimed, func(v *inventory.Volume) bool { return v.PVC.Spec.VolumeName != "" })
+	isBound := slices.ContainsFunc(n.Claimed, func(v *inventory.Volume) bool {
+		return v.PVC.Spec.VolumeName != "" || v.PVC.Status.Phase == corev1.ClaimBound
+	})
 	if kc.Spec.Spreading == v1beta1.SpreadingPreferred || len(n.Claimed) == 0 || isBound {
 		return
 	}

@@ -6,6 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"k8s.io/utils/clock"
+
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/controllers/internal/desired"
 	"koperator.dev/koperator/controllers/internal/snapshot/snapshottest"
@@ -18,7 +20,7 @@ func TestStartScriptIsToldOfRetiredVoters(t *testing.T) {
 	c := snapshottest.Running(t, snapshottest.Orders())
 	c.PVC(100, "a").Annotations[v1beta1.AnnotationRetiredVoters] = "first second"
 	s := c.Snapshot()
-	checker := Checker{API: &kube.API{Cluster: s.Resource}, Inventory: s.Cluster, Namespace: func() (podtemplate.Namespace, error) { return podtemplate.Namespace{}, nil }}
+	checker := Checker{API: &kube.API{Cluster: s.Resource, Clock: clock.RealClock{}}, Inventory: s.Cluster, Namespace: func() (podtemplate.Namespace, error) { return podtemplate.Namespace{}, nil }}
 	pod, err := checker.Render(s.Node(0), s.Node(0).Wanted.Pod)
 	if err != nil {
 		t.Fatal(err)

@@ -39,7 +39,7 @@ func TestNoUpgradeBeginsWhileAnAdoptionIsRevertible(t *testing.T) {
 		c, fake := snapshottest.Running(t, snapshottest.Orders()), kafkafake.New()
 		c.Kafka.MetadataVersion = kafka.MetadataVersionOf("4.0")
 		p := Pass{Cluster: c.Snapshot(), Admin: fake}
-		p.Resource.Spec.Adoption = &v1beta1.Adoption{Finalized: isFinalized}
+		p.Resource.Spec.Adoption, p.Resource.Spec.MetadataVersion = &v1beta1.Adoption{Finalized: isFinalized}, "4.3"
 		fake.SetDown(true) // ends the upgrade at its first request
 		if _, err := p.raiseMetadataVersion(t.Context()); (len(fake.Calls()) > 0) != isFinalized {
 			t.Errorf("finalized %t: got %v after %v", isFinalized, err, fake.Calls())
