@@ -68,11 +68,11 @@ func TestDiskBrake(t *testing.T) {
 	look(220, 0)
 	look(160, 0)
 	look(100, 2<<20)
-	const cause = "volume a of broker 101 is 90% full"
+	look(70, 1<<20)
+	const cause = "volume a of broker 101 is 93% full"
 	if told, said := w.Told("ProducersSlowed"), w.Cluster("orders").Status.Summary.Message; len(told) != 1 || !strings.Contains(told[0], cause) || !strings.Contains(said, cause) {
 		t.Errorf("Events say %q, and status %q", told, said)
 	}
-	look(70, 1<<20)
 
 	w.RestartManager()
 	w.DropStatus("orders")

@@ -169,7 +169,9 @@ func (w *world) releaseReserve() {
 func TestSpentReserveEndsThrottle(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.Started()
+	kc := w.Orders()
+	kc.Spec.DiskBrake = &v1beta1.DiskBrake{Enabled: new(false)}
+	w.Start(kc)
 	w.releaseReserve()
 	w.awaitRoom(false)
 	w.useVolume(100)

@@ -255,7 +255,7 @@ func TestAStoppedNodeIsNeitherRebuiltNorStartedWithoutItsObjects(t *testing.T) {
 func TestAnUpgradeNamesTheStoppedBroker(t *testing.T) {
 	w := newWorldWithStoppedBroker(t)
 	w.Kafka.Edit(func(s *kafkafake.State) { s.MetadataVersion = kafka.MetadataVersionOf("4.2") })
-	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Version = "4.3.2" })
+	w.Edit("orders", func(spec *v1beta1.KafkaClusterSpec) { spec.Version, spec.MetadataVersion = "4.3.2", "4.3" })
 	w.Cycles(20)
 	w.requireMessage("restart of broker 100", "(stopped: 101)", "; broker 101 is stopped by spec.nodes[101].stopped since")
 	w.Kafka.Edit(func(s *kafkafake.State) { s.Partitions = nil })

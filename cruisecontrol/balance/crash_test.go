@@ -82,7 +82,7 @@ func (w *world) outcome() string {
 		lines = append(lines, fmt.Sprintf("%T %t", kind, w.Exists(name, kind)))
 	}
 	lines = append(lines, fmt.Sprint(w.Exists(cluster.CruiseControlAPISecretName(orders), &corev1.Secret{})))
-	return strings.Join(lines, "\n")
+	return strings.ReplaceAll(strings.Join(lines, "\n"), w.Namespace, "")
 }
 
 // cruisecontrol-manager may die at any line. Wherever it dies, before or after the effect of a write, it comes to the same end,
@@ -97,7 +97,7 @@ func TestCrashAtEveryWrite(t *testing.T) {
 			w.lives(4)
 		}
 		outcome := w.outcome()
-		if w.Exists(name, &appsv1.Deployment{}) || strings.Count(outcome, "RemoveBrokers") != 2 || strings.Count(outcome, "Rebalance") != 1 {
+		if w.Exists(name, &appsv1.Deployment{}) || strings.Count(outcome, "RemoveBrokers [") != 2 || strings.Count(outcome, "Rebalance") != 1 {
 			t.Fatal("the story is not told to its end:\n" + outcome)
 		}
 		return outcome

@@ -280,7 +280,9 @@ func (m *Model) fetch(tp backend.TopicPartition, p *partition, passed time.Durat
 		return
 	}
 	for _, id := range p.target {
-		if !m.runs(id) || !m.online(tp, id) {
+		// Kafka waits for the replicas that stay only if the replication factor falls.
+		isAwaited := !slices.Contains(p.original, id) || len(p.target) < len(p.original)
+		if isAwaited && (!m.runs(id) || !m.online(tp, id)) {
 			return
 		}
 	}

@@ -514,24 +514,6 @@ func (p *Partition) awaited() []int32 {
 	return p.Adding()
 }
 
-// Empty moves the partitions of a broker to others, as users do with Kafka's own tools. What fits nowhere stays.
-func (k *Kafka) Empty(id int32, onto []int32) {
-	for _, p := range k.Partitions {
-		at := slices.Index(p.Replicas, id)
-		if at < 0 || p.target != nil {
-			continue
-		}
-		for _, other := range onto {
-			if k.Serves(other) && !slices.Contains(p.Replicas, other) {
-				target := slices.Clone(p.Replicas)
-				target[at] = other
-				k.Reassign(p, target)
-				break
-			}
-		}
-	}
-}
-
 // CopyNothing lets no new replica get in sync for a while, as when the network is full.
 func (k *Kafka) CopyNothing(d time.Duration) { k.copies = k.Now().Add(d) }
 
