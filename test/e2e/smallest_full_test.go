@@ -160,7 +160,7 @@ func (s smallest) tenUsersFlood(t *testing.T) {
 	succeed(t, kube.Delete(t.Context(), topic))
 	waitFor(t, 3*patience, "the brake's release", func(context.Context) (string, bool) {
 		status := s.mustGet(t).Status.DiskBrake
-		return fmt.Sprint(status), status == nil
+		return fmt.Sprint("the quota is ", status.Rate()), status == nil
 	})
 }
 
