@@ -34,7 +34,7 @@ The KafkaClusters, KafkaTopics and KafkaUsers go to standard output, and a list 
 or omitted settings goes to standard error. Use - to read from standard input, and
 --namespace to set the new cluster's namespace.
 
-The command does not connect to Kubernetes or move any data. See docs/migration.md.`,
+The command does not connect to Kubernetes or move any data. See docs/adoption.md#convert-the-manifests.`,
 		Example: `  kubectl koperator migrate kafka.yaml topics/*.yaml -n kafka-new > new.yaml
   helm get values orders -o yaml | kubectl koperator migrate - --bitnami-release orders --chart-version 32.4.3 > new.yaml`,
 		Args: cobra.MinimumNArgs(1),

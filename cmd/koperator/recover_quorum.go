@@ -21,7 +21,7 @@ func recoverQuorumCommand(k *kubernetes) *cobra.Command {
 The command inspects the copies of the metadata log on controllers and brokers, and shows which
 one it will use and what may be lost. Once you confirm, it stops the cluster, rebuilds the
 controllers and starts it. It deletes no data. Run it again to resume.
-See docs/quorum-recovery.md.`,
+See docs/repair.md#the-controller-quorum-is-lost.`,
 		Example: "  kubectl koperator recover-quorum orders -n kafka --dry-run",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {

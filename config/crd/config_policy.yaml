@@ -67,7 +67,7 @@ spec:
   - name: secretAdvice
     expression: >-
       {
-        'kafka': 'write ${env:VARIABLE} instead, and set that variable from a Secret: see docs/plugins.md#secrets',
+        'kafka': 'write ${env:VARIABLE} instead, and set that variable from a Secret: see docs/kafkacluster.md#secrets',
         'spec.cruiseControl.config': 'write ${env:VARIABLE} instead, and set that variable from a Secret in spec.cruiseControl.podTemplate',
         'spec.tieredStorage.config': 'put the value into a Secret, and write secretName: NAME and secretConfig: {PROPERTY: KEY} in spec.tieredStorage'
       }

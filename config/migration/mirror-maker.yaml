@@ -1,4 +1,4 @@
-# Copies records and consumer offsets from an old cluster into the orders KafkaCluster. Read docs/migration.md first.
+# Copies records and consumer offsets from an old cluster into the orders KafkaCluster. Read docs/adoption.md#convert-the-manifests first.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaUser
 metadata: {name: mirror-maker}

@@ -1,4 +1,4 @@
-# A cluster in three zones of Amazon EKS, behind an internal load balancer. It has not been run there: see docs/platforms.md.
+# A cluster in three zones of Amazon EKS, behind an internal load balancer. It has not been run there: see docs/install.md#cloud-platforms.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:

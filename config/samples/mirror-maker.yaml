@@ -1,5 +1,5 @@
 # Connectors with their own Kafka clients: MirrorMaker imports another cluster's topic as source.TOPIC, with its consumer offsets.
-# For a migration or a standby, use config/migration/mirror-maker.yaml instead, which keeps topic names: docs/migration.md
+# For a migration or a standby, use config/migration/mirror-maker.yaml instead, which keeps topic names: docs/adoption.md#convert-the-manifests
 # Apply this in the namespace of orders. source-kafka is a copy of the Secret of a KafkaUser in the other cluster.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaConnectorSet

@@ -1,5 +1,5 @@
 # A cluster on OpenShift that clients reach through the Routes in openshift/routes.yaml. It has not been run there: see
-# docs/platforms.md. In both files, replace apps.example.com with your ingress domain.
+# docs/install.md#cloud-platforms. In both files, replace apps.example.com with your ingress domain.
 apiVersion: kafka.koperator.dev/v1beta1
 kind: KafkaCluster
 metadata:

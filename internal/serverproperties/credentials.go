@@ -14,7 +14,7 @@ var (
 // StorageCredentialAdvice is the fix for what IsStorageCredential finds.
 const StorageCredentialAdvice = "config is stored in a ConfigMap: put the value into a Secret, and write secretName: NAME and secretConfig: {PROPERTY: KEY} in spec.tieredStorage"
 
-const pluginSecretFix = "write ${env:VARIABLE} instead, and set that variable from a Secret: see docs/plugins.md#secrets"
+const pluginSecretFix = "write ${env:VARIABLE} instead, and set that variable from a Secret: see docs/kafkacluster.md#secrets"
 
 func secretAdvice(key string) string {
 	if strings.HasPrefix(key, "rsm.config.") {

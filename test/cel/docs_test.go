@@ -36,7 +36,7 @@ func TestTutorials(t *testing.T) {
 	}
 }
 
-// TestHealthChecks runs the checks of docs/gitops.md with the interpreters that Argo CD and Flux use.
+// TestHealthChecks runs the checks of docs/install.md#flux-and-argo-cd with the interpreters that Argo CD and Flux use.
 func TestHealthChecks(t *testing.T) {
 	const ready, notReady = `conditions: [{type: Ready, status: "True"}]`, `conditions: [{type: Ready, status: "False"}]`
 	type example struct{ kind, status, argo, flux string }
@@ -86,7 +86,7 @@ func decoded[T any](t *testing.T, text string) (value T) {
 }
 
 func healthCheckOf(t *testing.T, tool string) string {
-	_, section, _ := strings.Cut(string(readFile(t, "../../docs/gitops.md")), "### "+tool)
+	_, section, _ := strings.Cut(string(readFile(t, "../../docs/install.md")), "### "+tool)
 	return strings.TrimPrefix(strings.Split(section, "```")[1], "yaml")
 }
 
@@ -159,7 +159,7 @@ func TestToolsPassPodSecurity(t *testing.T) {
 	if _, err := kubectl(t.Context(), "", "apply", "-f", "../../config/namespaces/kafka/namespace.yaml"); err != nil {
 		t.Fatal(err)
 	}
-	documented := regexp.MustCompile(`(?m)^securityContext:\n(  .*\n)+`).FindString(string(readFile(t, "../../docs/tools.md")))
+	documented := regexp.MustCompile(`(?m)^securityContext:\n(  .*\n)+`).FindString(string(readFile(t, "../../docs/clients.md")))
 	create := func(settings string) error {
 		pod := "apiVersion: v1\nkind: Pod\nmetadata: {name: tool}\nspec:\n  containers:\n  - name: tool\n    image: tool" + strings.ReplaceAll("\n"+settings, "\n", "\n    ")
 		_, err := kubectl(t.Context(), pod, "create", "-n", "kafka", "--dry-run=server", "-f", "-")
@@ -177,7 +177,7 @@ func TestProceduresThatStopKafkaSuspendTheSync(t *testing.T) {
 	}
 	stops := regexp.MustCompile(`"stopped": true|(?m)^ *(\$ )?kubectl koperator recover-quorum `)
 	for _, page := range pages {
-		if text := string(readFile(t, page)); stops.MatchString(text) && !strings.Contains(text, "gitops.md#suspending-the-sync") {
+		if text := string(readFile(t, page)); stops.MatchString(text) && !strings.Contains(text, "install.md#suspending-the-sync") {
 			t.Errorf("%s stops Kafka, but does not say to suspend Argo CD or Flux", page)
 		}
 	}

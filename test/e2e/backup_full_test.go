@@ -26,7 +26,7 @@ type beforeBackup struct {
 
 func backupDir() string { return filepath.Join(settings.root, "bin", "e2e-backup") }
 
-// TestBackup follows docs/disaster-recovery.md, and leaves the backup for TestRestore. They are two tests because a test process lives in the
+// TestBackup follows docs/restore.md, and leaves the backup for TestRestore. They are two tests because a test process lives in the
 // network of one local cluster.
 func TestBackup(t *testing.T) {
 	needLocalCluster(t)
@@ -47,7 +47,7 @@ func TestBackup(t *testing.T) {
 	before.Password.readInvoices(t, invoiceGroup, 0, 600)
 	before.Certificate.writeInvoices(t, 600, 1000)
 
-	page := manualPage{"disaster-recovery.md", backupDir(), c.namespace}
+	page := manualPage{"restore.md", backupDir(), c.namespace}
 	page.follow(t, `"stopped": true`)
 	page.follow(t, "save()")
 	// The export covers all namespaces, and the page says to remove what belongs to other clusters.
@@ -80,7 +80,7 @@ func TestRestore(t *testing.T) {
 	c := &testCluster{name: "orders", namespace: namedNamespace(t, before.Namespace)}
 	namedNamespace(t, before.Team)
 
-	page := manualPage{"disaster-recovery.md", backupDir(), c.namespace}
+	page := manualPage{"restore.md", backupDir(), c.namespace}
 	page.follow(t, "create -f cluster.json")
 	page.follow(t, "create -f pvcs.json")
 	workers := strings.Fields(mustKubectl(t, "get", "nodes", "-o=jsonpath={.items[*].metadata.name}"))

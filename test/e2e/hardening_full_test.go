@@ -54,7 +54,7 @@ func newPair(t *testing.T) *v1beta1.KafkaCluster {
 	return kc
 }
 
-// TestHardening starts with every insecure setting, and follows docs/hardening.md while clients write.
+// TestHardening starts with every insecure setting, and follows docs/security.md#securing-an-open-cluster while clients write.
 func TestHardening(t *testing.T) {
 	needLocalCluster(t)
 	const topic, password = "payments", " a\" user_eve=\"e\\n\\\r\n\t${koperator:/etc/kafka/logins:old.plain}$1 /* é€🔑 '; #\\"
@@ -114,7 +114,7 @@ func TestHardening(t *testing.T) {
 	login(alice, nil)
 	c.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Rollout = kc.Spec.Rollout })
 
-	page := manualPage{"hardening.md", t.TempDir(), c.namespace}
+	page := manualPage{"security.md", t.TempDir(), c.namespace}
 	page.follow(t, `"secure"`)
 	user := &v1beta1.KafkaUser{ObjectMeta: metav1.ObjectMeta{Name: "billing", Namespace: c.namespace}}
 	user.Spec.ClusterRef.Name, user.Spec.Produce = c.name, []v1beta1.TopicPattern{"secured"}

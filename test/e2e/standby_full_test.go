@@ -16,7 +16,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-// TestStandby follows docs/disaster-recovery.md: MirrorMaker feeds a standby, the primary stops, and a group resumes where it left off.
+// TestStandby follows docs/restore.md: MirrorMaker feeds a standby, the primary stops, and a group resumes where it left off.
 func TestStandby(t *testing.T) {
 	needLocalCluster(t)
 	primary, atPrimary := startInvoiceCluster(t)
@@ -28,7 +28,7 @@ func TestStandby(t *testing.T) {
 	atPrimary.readInvoices(t, invoiceGroup, 200, 1000)
 
 	dir := t.TempDir()
-	inPrimary, inStandby := manualPage{"disaster-recovery.md", dir, primary.namespace}, manualPage{"disaster-recovery.md", dir, standby.namespace}
+	inPrimary, inStandby := manualPage{"restore.md", dir, primary.namespace}, manualPage{"restore.md", dir, standby.namespace}
 	manifest := fileText(t, settings.root, "config/migration/mirror-maker.yaml")
 	inStandby.write(t, "mirror-maker.yaml", regexp.MustCompile(`image: .*`).ReplaceAllString(manifest, "image: "+settings.oldImage)) // the one with MirrorMaker
 	allowEgress(t, standby.namespace, batchv1.JobNameLabel, "mirror-maker")

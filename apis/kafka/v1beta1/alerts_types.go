@@ -29,7 +29,7 @@ type Alerts struct {
 	// Lets alerts add brokers.
 	// +optional
 	UpScale *UpScaleLimits `json:"upScale,omitempty"`
-	// Lets alerts remove brokers. Requires spec.rebalancing or spec.cruiseControl.
+	// Lets alerts remove brokers.
 	// +optional
 	DownScale *DownScaleLimits `json:"downScale,omitempty"`
 	// Lets alerts expand volumes.
@@ -41,7 +41,7 @@ type Alerts struct {
 	// Lets alerts increase a node's CPU or memory.
 	// +optional
 	Resources *ResourceLimits `json:"resources,omitempty"`
-	// Lets alerts start a rebalance. Enable it with `rebalance: {}`. Requires spec.rebalancing or spec.cruiseControl.
+	// Lets alerts start a rebalance. Enable it with `rebalance: {}`.
 	// +optional
 	Rebalance *Enabled `json:"rebalance,omitempty"`
 	// Lets alerts stop slow brokers. Enable it with `stopBroker: {}`.

@@ -158,7 +158,7 @@ type BackupDestination struct {
 	// +optional
 	S3 *S3Destination `json:"s3,omitempty"`
 
-	// An existing PVC. It is lost with its namespace, so prefer S3 in production.
+	// An existing PVC. It can be lost with the Kubernetes cluster, so prefer S3 in production.
 	// +optional
 	Volume *VolumeDestination `json:"volume,omitempty"`
 }

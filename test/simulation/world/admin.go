@@ -316,7 +316,7 @@ func (a admin) UnregisterBroker(ctx context.Context, id int32) error {
 			return errNobody
 		case k.brokers[id] == nil:
 			return kerr.BrokerIDNotRegistered
-		case !k.brokers[id].fenced && a.frozen.IsZero(): // Kafka cannot refuse a stale leader: see docs/install.md
+		case !k.brokers[id].fenced && a.frozen.IsZero(): // Kafka cannot refuse a stale leader
 			k.World.Lost(fmt.Sprintf("broker %d is unregistered while it serves", id))
 		}
 		k.fence(id)

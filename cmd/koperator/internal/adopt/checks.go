@@ -190,7 +190,7 @@ func (r review) checkAuthorization() {
 	if enforced {
 		return
 	}
-	r.change("The cluster has no authorizer. Koperator enables one with allow-all ACLs, in rolling restarts after the adoption: see docs/authorization.md")
+	r.change("The cluster has no authorizer. Koperator enables one with allow-all ACLs, in rolling restarts after the adoption: see docs/security.md#authorization")
 	restricts := func(acl metadatalog.ACL) bool { // a revert leaves Koperator's allow-all ACLs behind
 		return acl.Principal != "User:*" || acl.Permission != kmsg.ACLPermissionTypeAllow || acl.Operation != kmsg.ACLOperationAll
 	}

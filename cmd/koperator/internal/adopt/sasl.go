@@ -69,7 +69,7 @@ func (s saslTranslator) addPlain(l listener, users map[string][]byte) *v1beta1.P
 	secret := s.secrets.add(l.newName()+"-plain", corev1.SecretTypeOpaque, users)
 	s.change("The PLAIN users of listener %s move to Secret %s. Change or revoke their passwords there, because a KafkaUser manages only SCRAM", l.name, secret)
 	if !l.isEncrypted() {
-		s.risk("Listener %s still accepts PLAIN without TLS, so anyone on the network can read the passwords: see docs/hardening.md", l.name)
+		s.risk("Listener %s still accepts PLAIN without TLS, so anyone on the network can read the passwords: see docs/security.md#securing-an-open-cluster", l.name)
 	}
 	return &v1beta1.PlainAuthentication{SecretName: secret, AllowWithoutTLS: !l.isEncrypted()}
 }

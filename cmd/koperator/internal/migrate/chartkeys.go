@@ -88,8 +88,8 @@ var chartClientRows = []row{
 	{LeftOut, "the bootstrap Service is internal, and has the listeners' ports: set external on a listener to expose it", keys(`service.{type, ports.client, nodePorts,
 		clusterIP, extraPorts, externalTrafficPolicy, sessionAffinity*, loadBalancer*, allocateLoadBalancerNodePorts, headless.ipFamil*}`)},
 	{Risk, "Kafka can connect to any address: set spec.networkPolicies.egress", keys(`networkPolicy.{allowExternalEgress, egressRules}`)},
-	{Risk, "any Pod can connect to the listeners: set their allowedPeers, as in docs/network-policies.md", keys(`networkPolicy.{allowExternal, externalAccess}`)},
-	{LeftOut, "Koperator has its own policies: see docs/network-policies.md for allowedPeers and further rules", keys(`networkPolicy.{enabled,
+	{Risk, "any Pod can connect to the listeners: set their allowedPeers, as in docs/security.md#network-policies", keys(`networkPolicy.{allowExternal, externalAccess}`)},
+	{LeftOut, "Koperator has its own policies: see docs/security.md#network-policies for allowedPeers and further rules", keys(`networkPolicy.{enabled,
 		addExternalClientAccess, explicitNamespacesSelector, extraIngress, extraEgress, ingress*}`)},
 	{LeftOut, "each KafkaUser's Secret has the connection settings: see docs/clients.md", keys(`serviceBindings`)},
 }

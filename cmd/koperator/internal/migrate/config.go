@@ -82,7 +82,7 @@ func forSameImage(key, value string) string {
 
 func withoutSecrets(key, value string) string {
 	if properties.HasLiteralSecret(key, value) {
-		return "its value is a secret: see docs/plugins.md#secrets"
+		return "its value is a secret: see docs/kafkacluster.md#secrets"
 	}
 	return ""
 }

@@ -54,7 +54,7 @@ func (l listener) translate(f *field) v1beta1.Listener {
 	}
 	isAnonymous := l.authentication.Type == v1beta1.AuthenticationNone
 	if isAnonymous {
-		f.note(Changed, "its clients can do nothing until a KafkaUser with the principal ANONYMOUS allows it. To add ACLs later, set authorization.allowAll: see docs/hardening.md")
+		f.note(Changed, "its clients can do nothing until a KafkaUser with the principal ANONYMOUS allows it. To add ACLs later, set authorization.allowAll: see docs/security.md#securing-an-open-cluster")
 	}
 	if l.encrypted {
 		return out
@@ -64,7 +64,7 @@ func (l listener) translate(f *field) v1beta1.Listener {
 	case worksWithoutTLS && l.service == nil:
 		out.TLS = &v1beta1.ListenerTLS{Enabled: new(false)}
 	case worksWithoutTLS:
-		f.note(Changed, "its clients now need TLS. To add it later, set tls.enabled to false, and external.allowWithoutTLS: see docs/hardening.md")
+		f.note(Changed, "its clients now need TLS. To add it later, set tls.enabled to false, and external.allowWithoutTLS: see docs/security.md#securing-an-open-cluster")
 	default:
 		f.note(Changed, "its clients now need TLS")
 	}

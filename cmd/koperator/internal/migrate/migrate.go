@@ -62,7 +62,7 @@ const (
 	strimziConnector = "kafka.strimzi.io/KafkaConnector"
 )
 
-const staysWithStrimzi = "it still uses the old cluster. Strimzi can run it against the new one: see docs/migration.md#kafka-connect-and-mirrormaker-with-strimzi"
+const staysWithStrimzi = "it still uses the old cluster. Strimzi can run it against the new one: see docs/adoption.md#kafka-connect-and-mirrormaker-with-strimzi"
 
 // otherStrimziKinds says what to do with the kinds that are not translated.
 var otherStrimziKinds = map[string]string{

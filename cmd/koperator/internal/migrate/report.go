@@ -150,7 +150,7 @@ func adviceOn(key string) string {
 	case "alertManagerConfig":
 		return "see docs/alerts.md"
 	case "networkPolicy":
-		return "see docs/network-policies.md for who can connect"
+		return "see docs/security.md#network-policies for who can connect"
 	case "sslSecrets", "pkiBackendSpec", "serverSSLCertSecret":
 		return "all certificates come from a new CA: see docs/tls.md to bring your own"
 	case "envs", "containers", "initContainers", "podAnnotations", "brokerAnnotations":

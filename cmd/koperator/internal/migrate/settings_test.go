@@ -121,7 +121,7 @@ func TestListenerSettingsAreWrittenOrNamed(t *testing.T) {
 		"node ports":          {input: withListener("type: nodeport, tls: true, configuration: {preferredNodePortAddressType: InternalIP}"), has: all("nodeAddressType:InternalIP"), isRisk: true},
 		"host names of nodes": {input: withListener("type: nodeport, tls: true, configuration: {preferredNodePortAddressType: Hostname}"), lacks: "nodeAddressType", reports: all("nodeAddressType"), isRisk: true},
 		"the chart's Service": {input: "externalAccess: {enabled: true, controller: {service: {labels: {a: b}, allocateLoadBalancerNodePorts: true}}}", has: all("serviceTemplate:{metadata:{labels:{a:b}}}"), isRisk: true},
-		"an open cluster":     {input: withListener("type: loadbalancer, tls: false"), reports: all("authorization.allowAll", "external.allowWithoutTLS", "docs/hardening.md"), lacks: "allow", isRisk: true},
+		"an open cluster":     {input: withListener("type: loadbalancer, tls: false"), reports: all("authorization.allowAll", "external.allowWithoutTLS", "docs/security.md#securing-an-open-cluster"), lacks: "allow", isRisk: true},
 	})
 }
 
@@ -229,7 +229,7 @@ func TestReportNamesLeavesAndOnlyRealRisks(t *testing.T) {
 		"Cruise Control":       {input: besideKafka(strimzi("", ""), "cruiseControl: {config: {goals: a}, image: b}"), reports: all("cruiseControl.config.goals: "), conceal: "cruiseControl.image"},
 		"a typo":               {input: strimzi("templat: {pod: {a: b, c: d}}", ""), reports: all("templat.pod.a: unknown key", "templat.pod.c: unknown key")},
 		"a protective typo":    {input: withListener("type: internal, tls: true, authentcation: {type: tls}"), reports: all("authentcation.type: left out: unknown key"), isRisk: true},
-		"Kafka Connect":        {input: object("kafka.strimzi.io/v1", "KafkaConnect"), reports: all("docs/migration.md#kafka-connect-and-mirrormaker-with-strimzi")},
+		"Kafka Connect":        {input: object("kafka.strimzi.io/v1", "KafkaConnect"), reports: all("docs/adoption.md#kafka-connect-and-mirrormaker-with-strimzi")},
 		"a rebalance":          {input: object("kafka.strimzi.io/v1", "KafkaRebalance"), reports: all("docs/rebalancing.md")},
 		"unrelated kinds":      {input: object("v1", "Service") + object("v1", "Secret") + object("apps/v1", "Deployment"), reports: all("3 other objects", "Deployment, Secret, Service"), conceal: "Service a"},
 	})

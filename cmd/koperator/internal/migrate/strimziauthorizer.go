@@ -8,7 +8,7 @@ import (
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
 
-const needsAuthorizer = "no node starts until spec.plugins has the authorizer's jars, and its policy must use the new user names: see docs/authorization.md"
+const needsAuthorizer = "no node starts until spec.plugins has the authorizer's jars, and its policy must use the new user names: see docs/security.md#authorization"
 
 // opaProperties maps the fields of Strimzi's opa type to the plugin's properties.
 var opaProperties = map[string]string{
@@ -40,14 +40,14 @@ func strimziAuthorization(spec *v1beta1.KafkaClusterSpec, f *field, builder v1be
 	case "opa":
 		strimziOPA(spec, f)
 	case "keycloak":
-		kind.leaveOut("Keycloak's authorizer also needs Strimzi's OAuth library on the listeners, so Kafka's ACLs apply instead: see docs/authorization.md")
+		kind.leaveOut("Keycloak's authorizer also needs Strimzi's OAuth library on the listeners, so Kafka's ACLs apply instead: see docs/security.md#authorization")
 	}
 }
 
 func strimziOPA(spec *v1beta1.KafkaClusterSpec, f *field) {
 	if strings.ContainsAny(f.get("url").required().peek(), "@?$") {
 		f.get("type").handled = true
-		f.get("url").leaveOut("it may contain a secret, so Kafka's ACLs apply instead: see docs/authorization.md")
+		f.get("url").leaveOut("it may contain a secret, so Kafka's ACLs apply instead: see docs/security.md#authorization")
 		return
 	}
 	f.get("type").skip(Risk, needsAuthorizer)

@@ -48,7 +48,7 @@ func reportUsername(f *field, namespace, name string, credentials *v1beta1.UserA
 	}
 	f.doc.notes = append(f.doc.notes, Note{Changed, f.doc.title, f.path, message(name), message("NAME")})
 	if strings.Contains(credentials.Principal, ".") {
-		f.note(Changed, "a name with a dot can look like NAMESPACE.NAME, and then needs authentication.reservePrincipal: see docs/authorization.md#principals")
+		f.note(Changed, "a name with a dot can look like NAMESPACE.NAME, and then needs authentication.reservePrincipal: see docs/security.md#principals")
 	}
 }
 

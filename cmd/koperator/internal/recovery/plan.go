@@ -265,7 +265,7 @@ func (p *plan) describeShrunkISRs() string {
 		return ""
 	}
 	return procedure.Section("Some partitions restart with one in-sync replica, because the others may be behind. They are offline until "+
-		"that broker is back, and refuse acks=all writes until enough followers have rejoined (docs/quorum-recovery.md)", lines)
+		"that broker is back, and refuse acks=all writes until enough followers have rejoined (docs/repair.md#the-controller-quorum-is-lost)", lines)
 }
 
 func (p *plan) describe() string {

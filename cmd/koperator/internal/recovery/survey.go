@@ -21,7 +21,7 @@ import (
 
 const (
 	ifPermanentlyLost = "Only if a volume is permanently lost, delete its PVC and its Pod"
-	restoreBackup     = "restore the cluster from a backup (docs/disaster-recovery.md)"
+	restoreBackup     = "restore the cluster from a backup (docs/restore.md)"
 )
 
 // objects are what Kubernetes has, by name.

@@ -205,7 +205,7 @@ func (r *report) checkOpenListeners() reconcile.Problem {
 
 func (r *report) checkAuthorizer() reconcile.Problem {
 	if r.Authorizer.RunsEverywhere() && desired.AllowsAll(r.Resource) {
-		return reconcile.Problem{Reason: "EverybodyAllowed", Message: "every client may do anything, because spec.authorization.allowAll is set: see docs/hardening.md"}
+		return reconcile.Problem{Reason: "EverybodyAllowed", Message: "every client may do anything, because spec.authorization.allowAll is set: see docs/security.md#securing-an-open-cluster"}
 	}
 	switch r.Authorizer {
 	case inventory.AuthorizerEnforced:
@@ -217,7 +217,7 @@ func (r *report) checkAuthorizer() reconcile.Problem {
 		if r.Authorizer == inventory.AuthorizerOpened {
 			return reconcile.Problem{Reason: "EverybodyAllowed", Message: "the allow-all ACLs have not been deleted yet" + r.pauseHint()}
 		}
-		return reconcile.Problem{Reason: "EverybodyAllowed", Message: "allow-all ACLs exist, because this cluster ran without authorization before: see docs/authorization.md for who needs them, then set spec.authorization.removeTransitionRules to true"}
+		return reconcile.Problem{Reason: "EverybodyAllowed", Message: "allow-all ACLs exist, because this cluster ran without authorization before: see docs/security.md#authorization for who needs them, then set spec.authorization.removeTransitionRules to true"}
 	}
 	return reconcile.Problem{Reason: v1beta1.ReasonAuthorizerStarting, Message: "the nodes are restarting with Kafka's authorizer, and any client may do anything until then"}
 }

@@ -93,10 +93,10 @@ func policyWarnings(kc *v1beta1.KafkaCluster) (warnings []string) {
 func plaintextWarnings(kc *v1beta1.KafkaCluster) (warnings []string) {
 	for _, l := range kc.Spec.Listeners {
 		if !cluster.IsEncrypted(l) && desired.OffersPlain(&l) {
-			warnings = append(warnings, "listener "+l.Name+" receives PLAIN passwords without TLS: see docs/hardening.md")
+			warnings = append(warnings, "listener "+l.Name+" receives PLAIN passwords without TLS: see docs/security.md#securing-an-open-cluster")
 		}
 		if isExposed := l.External != nil || l.Direct != nil; isExposed && !cluster.IsEncrypted(l) {
-			warnings = append(warnings, "listener "+l.Name+" is exposed outside Kubernetes without TLS: see docs/hardening.md")
+			warnings = append(warnings, "listener "+l.Name+" is exposed outside Kubernetes without TLS: see docs/security.md#securing-an-open-cluster")
 		}
 	}
 	return warnings
