@@ -99,5 +99,5 @@ func readPatch(name string, in io.Reader) ([]byte, error) {
 			return json.Marshal(object)
 		}
 	}
-	return nil, errors.New("a merge patch is one object, such as spec: {rebalancing: {}}")
+	return nil, errors.New("a merge patch is one object, such as spec: {metrics: {}}")
 }

@@ -225,14 +225,13 @@ var excerpt = regexp.MustCompile("(?s)<!-- TestExcerpts: (\\S+) -->\\s*```text\n
 
 // TestExcerpts checks that the manual quotes whole lines of golden files, in their order. "..." stands for omitted lines.
 func TestExcerpts(t *testing.T) {
-	for _, page := range []string{"adoption.md"} {
-		excerpts := excerpt.FindAllStringSubmatch(readText(t, manual+page), -1)
-		if len(excerpts) == 0 {
-			t.Errorf("%s has no excerpt", page)
-		}
-		for _, e := range excerpts {
-			checkExcerpt(t, page, e[1], e[2])
-		}
+	const page = "adoption.md"
+	excerpts := excerpt.FindAllStringSubmatch(readText(t, manual+page), -1)
+	if len(excerpts) == 0 {
+		t.Errorf("%s has no excerpt", page)
+	}
+	for _, e := range excerpts {
+		checkExcerpt(t, page, e[1], e[2])
 	}
 }
 
