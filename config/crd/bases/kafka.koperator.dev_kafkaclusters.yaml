@@ -230,8 +230,7 @@ spec:
                       rule: self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self)
                         <= duration('24h')
                   downScale:
-                    description: Lets alerts remove brokers. Requires spec.rebalancing
-                      or spec.cruiseControl.
+                    description: Lets alerts remove brokers.
                     properties:
                       minBrokers:
                         description: Minimum number of brokers in the cluster.
@@ -260,7 +259,7 @@ spec:
                     type: string
                   rebalance:
                     description: 'Lets alerts start a rebalance. Enable it with `rebalance:
-                      {}`. Requires spec.rebalancing or spec.cruiseControl.'
+                      {}`.'
                     type: object
                   resizePvc:
                     description: Lets alerts expand volumes.

@@ -190,8 +190,8 @@ spec:
                           rule: '!has(self.kmsKeyID) || has(self.serverSideEncryption)
                             && self.serverSideEncryption == ''aws:kms'''
                       volume:
-                        description: An existing PVC. It is lost with its namespace,
-                          so prefer S3 in production.
+                        description: An existing PVC. It can be lost with the Kubernetes
+                          cluster, so prefer S3 in production.
                         properties:
                           claimName:
                             description: Name of the PVC, in the same namespace.

@@ -1550,8 +1550,8 @@ spec:
                       rule: '!has(self.kmsKeyID) || has(self.serverSideEncryption)
                         && self.serverSideEncryption == ''aws:kms'''
                   volume:
-                    description: An existing PVC. It is lost with its namespace, so
-                      prefer S3 in production.
+                    description: An existing PVC. It can be lost with the Kubernetes
+                      cluster, so prefer S3 in production.
                     properties:
                       claimName:
                         description: Name of the PVC, in the same namespace.
@@ -2082,8 +2082,7 @@ spec:
                       rule: self.matches('^([0-9]{1,5}(s|m|h))+$') && duration(self)
                         <= duration('24h')
                   downScale:
-                    description: Lets alerts remove brokers. Requires spec.rebalancing
-                      or spec.cruiseControl.
+                    description: Lets alerts remove brokers.
                     properties:
                       minBrokers:
                         description: Minimum number of brokers in the cluster.
@@ -2112,7 +2111,7 @@ spec:
                     type: string
                   rebalance:
                     description: 'Lets alerts start a rebalance. Enable it with `rebalance:
-                      {}`. Requires spec.rebalancing or spec.cruiseControl.'
+                      {}`.'
                     type: object
                   resizePvc:
                     description: Lets alerts expand volumes.
@@ -7655,8 +7654,8 @@ spec:
                           rule: '!has(self.kmsKeyID) || has(self.serverSideEncryption)
                             && self.serverSideEncryption == ''aws:kms'''
                       volume:
-                        description: An existing PVC. It is lost with its namespace,
-                          so prefer S3 in production.
+                        description: An existing PVC. It can be lost with the Kubernetes
+                          cluster, so prefer S3 in production.
                         properties:
                           claimName:
                             description: Name of the PVC, in the same namespace.

@@ -17,7 +17,7 @@ type AlertsApplyConfiguration struct {
 	Mode *kafkav1beta1.AlertsMode `json:"mode,omitempty"`
 	// Lets alerts add brokers.
 	UpScale *UpScaleLimitsApplyConfiguration `json:"upScale,omitempty"`
-	// Lets alerts remove brokers. Requires spec.rebalancing or spec.cruiseControl.
+	// Lets alerts remove brokers.
 	DownScale *DownScaleLimitsApplyConfiguration `json:"downScale,omitempty"`
 	// Lets alerts expand volumes.
 	ResizePvc *VolumeLimitsApplyConfiguration `json:"resizePvc,omitempty"`
@@ -25,7 +25,7 @@ type AlertsApplyConfiguration struct {
 	AddPvc *AddPvcLimitsApplyConfiguration `json:"addPvc,omitempty"`
 	// Lets alerts increase a node's CPU or memory.
 	Resources *ResourceLimitsApplyConfiguration `json:"resources,omitempty"`
-	// Lets alerts start a rebalance. Enable it with `rebalance: {}`. Requires spec.rebalancing or spec.cruiseControl.
+	// Lets alerts start a rebalance. Enable it with `rebalance: {}`.
 	Rebalance *kafkav1beta1.Enabled `json:"rebalance,omitempty"`
 	// Lets alerts stop slow brokers. Enable it with `stopBroker: {}`.
 	StopBroker *StopBrokerLimitsApplyConfiguration `json:"stopBroker,omitempty"`

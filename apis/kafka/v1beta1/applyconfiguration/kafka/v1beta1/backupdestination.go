@@ -9,7 +9,7 @@ package v1beta1
 type BackupDestinationApplyConfiguration struct {
 	// A bucket in Amazon S3 or a compatible service.
 	S3 *S3DestinationApplyConfiguration `json:"s3,omitempty"`
-	// An existing PVC. It is lost with its namespace, so prefer S3 in production.
+	// An existing PVC. It can be lost with the Kubernetes cluster, so prefer S3 in production.
 	Volume *VolumeDestinationApplyConfiguration `json:"volume,omitempty"`
 }
 
