@@ -65,6 +65,7 @@ linters:
           - "!${config-path}/envoy/{fleet/internal/gateway,internal/translate,internal/xds}/*.go"
           allow:
           - $gostd
+          - github.com/go-logr/logr # only for the discarding logger that component-helpers takes
           - github.com/robfig/cron/v3
           - github.com/twmb/franz-go/pkg/kmsg
           - go.yaml.in/yaml
@@ -72,6 +73,7 @@ linters:
           - k8s.io/api
           - k8s.io/apimachinery
           - k8s.io/client-go/applyconfigurations
+          - k8s.io/component-helpers/scheduling
           - k8s.io/utils/ptr
           - sigs.k8s.io/json
           - sigs.k8s.io/yaml
