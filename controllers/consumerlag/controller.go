@@ -97,7 +97,7 @@ func (r *Reconciler) measure(ctx context.Context, kc *v1beta1.KafkaCluster, admi
 	reconcile.LogOutcome(ctx, "measuring consumer lag", err)
 	kept := largest(all, r.MaxSeries)
 	m := r.last(client.ObjectKeyFromObject(kc))
-	if kc.Spec.ConsumerLag != nil || r.now().Sub(m.surveyed).Abs() >= surveyEvery {
+	if cluster.LagDetails(kc) != nil || r.now().Sub(m.surveyed).Abs() >= surveyEvery {
 		m = r.measureDetails(ctx, kc, admin, kept)
 	} else {
 		m.isComplete = true

@@ -89,7 +89,7 @@ func (g *gauges) addSeries(s lag.Series) {
 // only at the groups and topics that lag, and returns only Koperator's own series.
 func (r *Reconciler) measureDetails(ctx context.Context, kc *v1beta1.KafkaCluster, admin kafka.Admin, lags []kafka.Lag) measurement {
 	chosen := lag.SelectLagging(lags)
-	if kc.Spec.ConsumerLag != nil {
+	if cluster.LagDetails(kc) != nil {
 		var err error
 		if chosen, err = lag.Select(kc.Spec.ConsumerLag); err != nil { // the status has a warning
 			return measurement{}
@@ -112,7 +112,7 @@ func (r *Reconciler) measureDetails(ctx context.Context, kc *v1beta1.KafkaCluste
 
 func (s *survey) gauges(kc *v1beta1.KafkaCluster) []gauge {
 	g := newGauges(kc)
-	if kc.Spec.ConsumerLag == nil {
+	if cluster.LagDetails(kc) == nil {
 		s.ExportTotals(func(series lag.Series) {
 			if series.Metric.IsOwn() {
 				g.addSeries(series)

@@ -139,7 +139,7 @@ func TestUncommittedPartitionsAreMinusOne(t *testing.T) {
 
 func TestExpiryIsReportedByDefault(t *testing.T) {
 	m := withLog(t, steady(100, time.Second, 50*time.Hour), 10)
-	m.kc.Spec.ConsumerLag = nil
+	m.kc.Spec.ConsumerLag = &v1beta1.ConsumerLag{Enabled: new(true)} // the default, spelled out
 	m.Edit(func(s *kafkafake.State) { s.Lags = []kafka.Lag{{Group: "g", Topic: "a", Records: 90}} })
 	warning := func() string { return m.reconciler.Warning(client.ObjectKeyFromObject(m.kc)) }
 	m.expect(map[string]float64{usedSeries: 0.685, "kafka_consumergroup_lag_sum{consumergroup=g,…,topic=a}": absent})

@@ -69,6 +69,9 @@ func clusterMatters(old, obj client.Object) bool {
 		return true
 	}
 	before, after := &old.(*v1beta1.KafkaCluster).Status, &obj.(*v1beta1.KafkaCluster).Status
+	if !slices.Equal(before.DiskBrake.Stopped(), after.DiskBrake.Stopped()) {
+		return true
+	}
 	if before.DiskBrake.Rate() != after.DiskBrake.Rate() || before.MetadataVersion != after.MetadataVersion {
 		return true
 	}

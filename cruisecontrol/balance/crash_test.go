@@ -77,12 +77,15 @@ func (w *world) outcome() string {
 		lines = append(lines, fmt.Sprintf("%s %v cancel=%t", op.Spec.Type, op.Spec.Brokers, op.Spec.Cancel))
 	}
 	slices.Sort(lines) // names differ
-	lines = append(lines, fmt.Sprint(w.cluster().Status.Conditions), strings.Join(w.kafka.Changes(), ", "))
+	for _, c := range w.cluster().Status.Conditions {
+		lines = append(lines, fmt.Sprint(c.Type, " ", c.Status, " ", c.Reason))
+	}
+	lines = append(lines, strings.Join(w.kafka.Changes(), ", "))
 	for _, kind := range managed {
 		lines = append(lines, fmt.Sprintf("%T %t", kind, w.Exists(name, kind)))
 	}
 	lines = append(lines, fmt.Sprint(w.Exists(cluster.CruiseControlAPISecretName(orders), &corev1.Secret{})))
-	return strings.ReplaceAll(strings.Join(lines, "\n"), w.Namespace, "")
+	return strings.Join(lines, "\n")
 }
 
 // cruisecontrol-manager may die at any line. Wherever it dies, before or after the effect of a write, it comes to the same end,

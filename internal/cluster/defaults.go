@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"reflect"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -36,6 +37,17 @@ func HasRacks(kc *v1beta1.KafkaCluster) bool {
 	return kc.Spec.RackAwareness == nil || ptr.Deref(kc.Spec.RackAwareness.Enabled, true)
 }
 
+// InsistsOnRacks reports whether brokers take a rack even if some worker nodes have none. A section that only spells out the default,
+// or turns follower fetching off, does not ask for that.
+func InsistsOnRacks(kc *v1beta1.KafkaCluster) bool {
+	spec := kc.Spec.RackAwareness
+	if spec == nil {
+		return false
+	}
+	isBare := spec.Enabled == nil && ptr.Deref(spec.FollowerFetching, true)
+	return isBare || RackLabel(kc) != corev1.LabelTopologyZone
+}
+
 // RackLabel is the label of worker nodes that racks and spreading follow.
 func RackLabel(kc *v1beta1.KafkaCluster) string {
 	return cmp.Or(ptr.Deref(kc.Spec.RackAwareness, v1beta1.RackAwareness{}).NodeLabel, corev1.LabelTopologyZone)
@@ -58,4 +70,12 @@ func MetadataVersionDelay(kc *v1beta1.KafkaCluster) time.Duration {
 // MeasuresLag reports whether consumer groups are watched at all.
 func MeasuresLag(kc *v1beta1.KafkaCluster) bool {
 	return kc.Spec.ConsumerLag == nil || ptr.Deref(kc.Spec.ConsumerLag.Enabled, true)
+}
+
+// LagDetails returns the settings of the series for each partition, or nil if the spec does not ask for those.
+func LagDetails(kc *v1beta1.KafkaCluster) *v1beta1.ConsumerLag {
+	if reflect.DeepEqual(kc.Spec.ConsumerLag, &v1beta1.ConsumerLag{Enabled: new(true)}) {
+		return nil
+	}
+	return kc.Spec.ConsumerLag
 }

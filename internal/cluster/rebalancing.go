@@ -14,9 +14,11 @@ func Engine(kc *v1beta1.KafkaCluster) v1beta1.Engine {
 	return v1beta1.EngineBuiltIn
 }
 
-// MayMoveUnasked is false while moves may be pending from v0.8.0 or earlier, which moved nothing by default. Those need approval.
+// MayMoveUnasked is false while moves may be pending from v0.8.0 or earlier, which moved nothing by default. Those need approval,
+// unless the spec asks for an engine as it did then.
 func MayMoveUnasked(kc *v1beta1.KafkaCluster) bool {
-	return kc.Spec.Rebalancing != nil || kc.Spec.CruiseControl != nil || kc.Annotations[AnnotationMovesAllowed] != ""
+	asksForBuiltIn := kc.Spec.Rebalancing != nil && kc.Spec.Rebalancing.Enabled == nil
+	return asksForBuiltIn || kc.Spec.CruiseControl != nil || kc.Annotations[AnnotationMovesAllowed] != ""
 }
 
 // Automation is what moves automatically, with either engine.

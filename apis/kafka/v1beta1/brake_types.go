@@ -1,6 +1,10 @@
 package v1beta1
 
-import "k8s.io/apimachinery/pkg/api/resource"
+import (
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+)
 
 // DiskBrake throttles producers while a volume is nearly full. If the volume would fill anyway, Kafka refuses writes to
 // the topics that grow fastest.
@@ -41,8 +45,8 @@ type DiskBrakeStatus struct {
 	// +listType=atomic
 	// +optional
 	Writers *[]ThrottledWriters `json:"writers,omitempty"` // a pointer keeps this type comparable
-	// The first of the topics to which Kafka refuses writes, until their volumes have room again.
-	// +kubebuilder:validation:MaxLength=1024
+	// The first 16 topics to which Kafka refuses writes until their volumes have room again, separated by commas.
+	// +kubebuilder:validation:MaxLength=4096
 	// +optional
 	StoppedTopics string `json:"stoppedTopics,omitempty"`
 }
@@ -89,4 +93,12 @@ func (s *DiskBrakeStatus) WithWriters(writers []ThrottledWriters) *DiskBrakeStat
 		result.Writers = &writers
 	}
 	return &result
+}
+
+// Stopped returns the names in StoppedTopics. It accepts nil.
+func (s *DiskBrakeStatus) Stopped() []string {
+	if s == nil || s.StoppedTopics == "" {
+		return nil
+	}
+	return strings.Split(s.StoppedTopics, ",")
 }

@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -72,7 +73,7 @@ func (g *Gauge) See(volumes []Volume, silent []int32, now time.Time) {
 			g.volumes = slices.Insert(g.volumes, at, v)
 		}
 		before := g.volumes[at]
-		v.intake = usage.PerSecond(v.Logs-before.Logs, max(now.Sub(before.seen), Step))
+		v.intake = usage.PerSecond(v.Logs-before.Logs, max(now.Sub(before.seen), closestLook))
 		v.growth = [2]int64{min(v.Writes, v.intake), before.growth[0]}
 		gains[v.Broker] += v.growth[0]
 		most = max(most, gains[v.Broker])
@@ -156,8 +157,8 @@ func (g *Gauge) WithStops(status *v1beta1.DiskBrakeStatus, topics []string, leas
 	}
 	v := slices.MaxFunc(g.volumes, func(a, b Volume) int { return cmp.Compare(a.percent(), b.percent()) })
 	result := ptr.Deref(status, v1beta1.DiskBrakeStatus{ProducerByteRate: max(roundUp(slices.Max(g.inflows[:])/2), least)})
-	result.StoppedTopics = reconcile.List(topics, 3)
-	result.Message = reconcile.Shorten(fmt.Sprintf("%s, so Kafka refuses writes to %s, and producers are throttled: %s, or move or delete data", v, result.StoppedTopics, v.HowToMakeRoom()), reconcile.MaxMessage)
+	result.StoppedTopics = strings.Join(topics[:min(len(topics), mostStopped)], ",")
+	result.Message = reconcile.Shorten(fmt.Sprintf("%s, so Kafka refuses writes to %s, and producers are throttled: %s, or move or delete data", v, reconcile.List(topics, 3), v.HowToMakeRoom()), reconcile.MaxMessage)
 	return &result
 }
 

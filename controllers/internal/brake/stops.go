@@ -25,6 +25,8 @@ const (
 	// A volume above the brake's limit must last this long, and from lastPercent on it must last longer.
 	mustLast, mustLastAtEnd = time.Minute, 10 * time.Minute
 	lastPercent             = 95
+	// mostStopped is how many topics fit into status.diskBrake.stoppedTopics.
+	mostStopped = 16
 	// floodRate is the write rate for which an idle volume is watched, in bytes per second.
 	floodRate = 100 << 20
 	// A volume is looked at within these intervals.

@@ -142,3 +142,12 @@ func TestOperatorIsExemptFromDefaultRequestQuotas(t *testing.T) {
 		t.Errorf("got %v", changes)
 	}
 }
+
+func TestTimeLeftFollowsCloseSamples(t *testing.T) {
+	gauge, now := Gauge{}, time.Unix(0, 0)
+	gauge.See([]Volume{{Size: 1000 << 20, Free: 130 << 20, Logs: 870 << 20}}, nil, now)
+	gauge.See([]Volume{{Size: 1000 << 20, Free: 100 << 20, Logs: 900 << 20, Writes: 10 << 20}}, nil, now.Add(closestLook))
+	if got := gauge.Next(cluster.DiskBrake(&v1beta1.KafkaCluster{}), 8<<20, Writers{}).Message; !strings.Contains(got, "fills in 10 seconds") {
+		t.Errorf("got %q", got)
+	}
+}

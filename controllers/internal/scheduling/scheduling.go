@@ -38,11 +38,19 @@ func allHave(label string, pod *corev1.Pod, workers Workers) bool {
 	return true
 }
 
-// HasRack reports whether a scheduled broker takes its rack from a label. Unless the spec asks for racks, it does so only if its peers
-// can too: Kafka would put a replica of every partition on the few brokers that have a rack.
+// HasRack reports whether a scheduled broker takes its rack from a label. Unless the spec insists, it does so only together with its
+// peers: Kafka would put a replica of every partition on the few brokers that have a rack.
 func HasRack(c *inventory.Cluster, pod *corev1.Pod, label string, workers Workers) bool {
 	peersHaveRacks := c.Count(func(n *inventory.Node) bool { return n.Running.Rack != "" }) > 0
-	return c.Resource.Spec.RackAwareness != nil || peersHaveRacks || allHave(label, pod, workers)
+	if cluster.InsistsOnRacks(c.Resource) || peersHaveRacks {
+		return true
+	}
+	return c.Count(startedWithoutRack) == 0 && allHave(label, pod, workers)
+}
+
+// startedWithoutRack is false for a Pod that never asked for a rack, because its next restart gives it one.
+func startedWithoutRack(n *inventory.Node) bool {
+	return n.Pod != nil && n.Pod.Annotations[v1beta1.AnnotationNode] != "" && n.Running.Rack == ""
 }
 
 // annotationSpreadUntil on a Pod says until when it waits for a place that keeps the spread even.

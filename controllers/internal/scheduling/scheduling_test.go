@@ -30,16 +30,27 @@ func TestRacksNeedZonesOnAllUsableWorkers(t *testing.T) {
 		spec    *v1beta1.RackAwareness
 		want    bool
 	}{
-		"zones":                   {workersIn("a", "b"), nil, true},
-		"a laptop":                {workersIn(""), nil, false},
-		"some zones":              {workersIn("a", ""), nil, false},
-		"some zones, as asked":    {workersIn("a", ""), &v1beta1.RackAwareness{}, true},
-		"a tainted one lacks one": {withControlPlane, nil, true},
+		"zones":                    {workersIn("a", "b"), nil, true},
+		"a laptop":                 {workersIn(""), nil, false},
+		"some zones":               {workersIn("a", ""), nil, false},
+		"some zones, as asked":     {workersIn("a", ""), &v1beta1.RackAwareness{}, true},
+		"the default, spelled out": {workersIn("a", ""), &v1beta1.RackAwareness{Enabled: new(true)}, false},
+		"no follower fetching":     {workersIn("a", ""), &v1beta1.RackAwareness{FollowerFetching: new(false)}, false},
+		"a tainted one lacks one":  {withControlPlane, nil, true},
 	} {
 		kc := &v1beta1.KafkaCluster{Spec: v1beta1.KafkaClusterSpec{RackAwareness: c.spec}}
 		if got := HasRack(&inventory.Cluster{Resource: kc}, &corev1.Pod{}, corev1.LabelTopologyZone, c.workers); got != c.want {
 			t.Errorf("%s: got %t", name, got)
 		}
+	}
+}
+
+func TestOneBrokerGetsNoRackAlone(t *testing.T) {
+	peer := &inventory.Node{Pod: &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{v1beta1.AnnotationNode: "worker-1"}}}}
+	peer.Running = &inventory.Running{}
+	c := &inventory.Cluster{Resource: &v1beta1.KafkaCluster{}, Nodes: []*inventory.Node{peer}}
+	if HasRack(c, &corev1.Pod{}, corev1.LabelTopologyZone, workersIn("a", "b")) {
+		t.Error("it would get a replica of every new partition")
 	}
 }
 

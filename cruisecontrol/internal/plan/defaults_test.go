@@ -18,6 +18,7 @@ func TestRemovalWithoutSettings(t *testing.T) {
 	}{
 		"a new cluster":            {nil, "true", "[Automatic]"},
 		"pending since an upgrade": {nil, "", "[Manual]"},
+		"the default, spelled out": {&v1beta1.Automation{Enabled: new(true)}, "", "[Manual]"},
 		"turned off":               {&v1beta1.Automation{Enabled: off()}, "true", "[]"},
 	} {
 		s := running(1, 2, 3, 4)

@@ -6233,9 +6233,9 @@ spec:
                     format: int64
                     type: integer
                   stoppedTopics:
-                    description: The first of the topics to which Kafka refuses writes,
-                      until their volumes have room again.
-                    maxLength: 1024
+                    description: The first 16 topics to which Kafka refuses writes
+                      until their volumes have room again, separated by commas.
+                    maxLength: 4096
                     type: string
                   writers:
                     description: The heaviest writers, who are throttled first, and

@@ -25,6 +25,8 @@ type brakeMemory struct {
 	status *v1beta1.DiskBrakeStatus
 	// decided is the time of the last decision, and looked that of the last look at the volumes that have little room.
 	decided, looked time.Time
+	// stepped is the time of the last decision that could change the quotas.
+	stepped time.Time
 	// isEngaged means that Kafka has, or may have, a quota of the brake.
 	isEngaged bool
 	// measuresUsers means that Kafka has the quotas that spec.metrics.users needs.
@@ -125,7 +127,10 @@ func (p Pass) adjustBrake(ctx context.Context, reserve *v1beta1.DiskBrakeStatus)
 	}
 	before := brake.RateIn(quotas[desired.BrakeUser])
 	writers.Throttled = m.status.HeaviestWriters()
-	measured := m.gauge.Next(spec, before, writers)
+	measured := m.status // Kafka averages over 11 seconds, so a quota needs a step to show its effect
+	if before == 0 || p.API.Clock.Since(m.stepped).Abs() >= brake.Step {
+		measured, m.stepped = m.gauge.Next(spec, before, writers), p.API.Clock.Now()
+	}
 	next := brake.Stricter(reserve, measured).WithWriters(measured.HeaviestWriters())
 	stopped, stopErr := p.stopWriters(ctx, writers)
 	next = m.gauge.WithStops(next, stopped, cluster.MinProducerRate(p.Resource))

@@ -11,6 +11,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/reconcile"
 	"koperator.dev/koperator/internal/tenancy"
 	"koperator.dev/koperator/internal/units"
 	"koperator.dev/koperator/internal/usage"
@@ -24,6 +25,8 @@ type Terms struct {
 	// Budget is the tightest of the namespace.
 	Budget   tenancy.StorageBudget
 	Throttle tenancy.Throttle
+	// stopped are the topics that the user writes to, and that the disk brake has stopped.
+	stopped []string
 	// noGrowth says why a user that may create topics and partitions cannot for now.
 	noGrowth string
 	// awaitsCount means that a partition limit applies, and Kafka has not told how many there are.
@@ -47,7 +50,7 @@ func NewPlanner(kc *v1beta1.KafkaCluster, partitions *usage.Partitions) Planner 
 
 // Of returns the terms of a user, given the permissions of its namespace.
 func (p Planner) Of(u *v1beta1.KafkaUser, own tenancy.Rights) Terms {
-	t := Terms{Budget: p.budgetOf(u.Namespace, own), Throttle: p.lowestThrottle(u, own)}
+	t := Terms{Budget: p.budgetOf(u.Namespace, own), Throttle: p.lowestThrottle(u, own), stopped: p.stoppedFor(u, own)}
 	t.Quotas, t.lowered = own.Quotas(u.Spec.Quotas)
 	if !addsPartitions(u) {
 		return t
@@ -82,6 +85,14 @@ func (p Planner) lowestThrottle(u *v1beta1.KafkaUser, own tenancy.Rights) tenanc
 		}
 	}
 	return tenancy.Throttle{}
+}
+
+func (p Planner) stoppedFor(u *v1beta1.KafkaUser, own tenancy.Rights) []string {
+	return slices.DeleteFunc(p.kc.Status.DiskBrake.Stopped(), func(name string) bool {
+		topic := tenancy.Pattern{Name: name}
+		writes := func(written tenancy.Pattern) bool { return own.Owns(written) && p.prefixes.Reaches(written, topic) }
+		return !slices.ContainsFunc(usage.WrittenBy(&u.Spec), writes)
+	})
 }
 
 // NeedsCount reports whether the terms of a user depend on the partitions in Kafka.
@@ -131,11 +142,14 @@ func (t Terms) Denials(principal string) (wanted, kept []kafka.ACL) {
 
 // Fingerprint has what neither the user's spec nor its namespace's permissions determine.
 func (t Terms) Fingerprint() string {
-	return fmt.Sprint(t.Budget.UsedBytes, t.Budget.MaxBytes, t.Budget.IsExceeded(), t.Budget.Stopped, t.Budget.Largest, t.Throttle.Rate, t.Throttle.Cause, t.noGrowth, t.awaitsCount)
+	return fmt.Sprint(t.Budget.UsedBytes, t.Budget.MaxBytes, t.Budget.IsExceeded(), t.Budget.Stopped, t.Budget.Largest, t.stopped, t.Throttle.Rate, t.Throttle.Cause, t.noGrowth, t.awaitsCount)
 }
 
 // Warnings are for the message of a ready user.
 func (t Terms) Warnings() (all []string) {
+	if len(t.stopped) > 0 {
+		all = append(all, "Kafka refuses writes to "+reconcile.List(t.stopped, 3)+", because a volume is nearly full: delete data, or ask the KafkaCluster's owner for more room")
+	}
 	if t.Budget.Stopped {
 		all = append(all, "Kafka refuses writes to "+t.Budget.Topics())
 	}

@@ -86,3 +86,15 @@ func TestOnlyGrantedWritesAreThrottled(t *testing.T) {
 		}
 	}
 }
+
+func TestWritersLearnOfTheirStoppedTopics(t *testing.T) {
+	kc := &v1beta1.KafkaCluster{}
+	kc.Status.DiskBrake = &v1beta1.DiskBrakeStatus{StoppedTopics: "clicks,pay.in"}
+	for produces, want := range map[v1beta1.TopicPattern]string{"pay.*": "Kafka refuses writes to pay.in,", "views": ""} {
+		u := &v1beta1.KafkaUser{Spec: v1beta1.KafkaUserSpec{Produce: []v1beta1.TopicPattern{produces}}}
+		got := strings.Join(NewPlanner(kc, nil).Of(u, tenancy.RightsOf(kc, "", nil)).Warnings(), "")
+		if !strings.HasPrefix(got, want) || (got == "") != (want == "") {
+			t.Errorf("a writer of %s is told %q", produces, got)
+		}
+	}
+}

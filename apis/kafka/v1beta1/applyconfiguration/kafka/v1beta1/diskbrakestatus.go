@@ -13,7 +13,7 @@ type DiskBrakeStatusApplyConfiguration struct {
 	Message *string `json:"message,omitempty"`
 	// The heaviest writers, who are throttled first, and further than the others.
 	Writers *[]ThrottledWritersApplyConfiguration `json:"writers,omitempty"`
-	// The first of the topics to which Kafka refuses writes, until their volumes have room again.
+	// The first 16 topics to which Kafka refuses writes until their volumes have room again, separated by commas.
 	StoppedTopics *string `json:"stoppedTopics,omitempty"`
 }
 
