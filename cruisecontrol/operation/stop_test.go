@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/test/cruisecontrol/backend"
 )
 
 // stop does what a user and broker-manager do to take a broker out of service.
@@ -76,14 +77,25 @@ func TestRecoveryGoesOnBesideAStoppedBroker(t *testing.T) {
 	w.wantReplicas([4]int{9, 9, 4, 5})
 }
 
-func TestAutomaticMovesAreThrottledByDefault(t *testing.T) {
-	w := newBuiltInWorld(t)
+func (w *builtInWorld) startAutomaticRemoval() {
 	op := &operation{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "down", Labels: map[string]string{v1beta1.LabelOrigin: v1beta1.OriginPlanner}}}
 	op.Spec = operationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{0}}
 	op.Spec.ClusterRef.Name = "orders"
 	w.Must(w.Client.Create(w, op))
+}
+
+func TestAutomaticMovesAreThrottledByDefault(t *testing.T) {
+	w := newBuiltInWorld(t)
+	w.startAutomaticRemoval()
 	w.until("down", func(*operation) bool { return len(w.moving()) > 0 })
 	if rate := w.rate(); rate != fmt.Sprint(50<<20) {
 		t.Errorf("the throttle is %q", rate)
 	}
+}
+
+func TestDefaultThrottleWaitsForNoOtherClient(t *testing.T) {
+	w := newBuiltInWorld(t)
+	w.Must(w.kafka.AlterConfig(w, backend.Resource{}, map[string]string{backend.FollowerRate: "123456789"}, nil))
+	w.startAutomaticRemoval()
+	w.until("down", func(op *operation) bool { return op.Status.Phase == v1beta1.OperationSucceeded })
 }

@@ -40,6 +40,9 @@ func recheck(s *decision.State) *decision.Decision {
 	if !hasProposal(s) || !verdict(s, s.Record).OK || isLeaseTaken(s) {
 		return decision.Enter(v1beta1.OperationQueued)
 	}
+	if s.Spec().ReplicationThrottle == nil { // the default throttle defers to another client's
+		return nil
+	}
 	if d := throttler(s, nil).AwaitOthers(); d != nil {
 		return d.Unmet(v1beta1.ConditionExecuting, steps.ReasonForeignThrottle).Aside(v1beta1.OperationQueued, decision.WhileWaiting)
 	}
