@@ -3,6 +3,7 @@ package kafkatopic
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -42,4 +43,19 @@ func (b statusBuilder) reportOutage(t *topic, conditions reconcile.Conditions) s
 	message := fmt.Sprintf("%s: the KafkaCluster %s in namespace %s shows the cause", outage, b.name.Name, b.name.Namespace)
 	conditions.Set(v1beta1.ConditionPartitionsAvailable, metav1.ConditionFalse, outage.Reason, message)
 	return message
+}
+
+// whyStopped tells a topic that the disk brake refuses its writes.
+func (b statusBuilder) whyStopped(t *topic) string {
+	if !slices.Contains(stoppedTopics(b.cluster), t.name) {
+		return ""
+	}
+	return "Kafka refuses writes, because a volume is nearly full: lower the retention, or ask the KafkaCluster's owner for more room"
+}
+
+func stoppedTopics(kc *v1beta1.KafkaCluster) []string {
+	if kc == nil {
+		return nil
+	}
+	return kc.Status.DiskBrake.Stopped()
 }

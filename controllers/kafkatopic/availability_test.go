@@ -43,3 +43,21 @@ func TestUnavailablePartitionsAreReported(t *testing.T) {
 		}
 	}
 }
+
+func TestStoppedTopicSaysSo(t *testing.T) {
+	w := newWorld(t)
+	stopped, other := w.create("a"), w.create("b")
+	w.pass()
+	w.pass() // both settle
+	before, after := w.Cluster("orders"), w.Cluster("orders")
+	w.ChangeStatus(after, func() { after.Status.DiskBrake = &v1beta1.DiskBrakeStatus{ProducerByteRate: 1024, StoppedTopics: "a"} })
+	if !clusterMatters(before, after) {
+		t.Error("the stop starts no pass")
+	}
+	w.pass()
+	w.expect(stopped, "", "Kafka refuses writes")
+	w.expect(other, "", "")
+	if message := meta.FindStatusCondition(other.Status.Conditions, v1beta1.ConditionReady).Message; message != "" {
+		t.Errorf("the other topic says %q", message)
+	}
+}

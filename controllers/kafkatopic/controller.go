@@ -60,9 +60,11 @@ func topicMatters(old, obj client.Object) bool {
 		return true
 	}
 	before, after := &old.(*v1beta1.KafkaTopic).Status, &obj.(*v1beta1.KafkaTopic).Status
-	isRevised := before.ObservedGeneration == after.ObservedGeneration && (before.Partitions != after.Partitions || len(before.Conditions) != len(after.Conditions) ||
-		meta.IsStatusConditionTrue(before.Conditions, v1beta1.ConditionReady) && !meta.IsStatusConditionTrue(after.Conditions, v1beta1.ConditionReady))
-	return isRevised || before.ObservedGeneration > 0 && after.ObservedGeneration <= 0
+	if before.ObservedGeneration != after.ObservedGeneration {
+		return before.ObservedGeneration > 0 && after.ObservedGeneration <= 0
+	}
+	endsReadiness := meta.IsStatusConditionTrue(before.Conditions, v1beta1.ConditionReady) && !meta.IsStatusConditionTrue(after.Conditions, v1beta1.ConditionReady)
+	return endsReadiness || before.Partitions != after.Partitions || len(before.Conditions) != len(after.Conditions)
 }
 
 // clusterMatters ignores what topics do not depend on.
@@ -71,6 +73,9 @@ func clusterMatters(old, obj client.Object) bool {
 		return true
 	}
 	before, after := old.(*v1beta1.KafkaCluster), obj.(*v1beta1.KafkaCluster)
+	if !slices.Equal(stoppedTopics(before), stoppedTopics(after)) {
+		return true
+	}
 	waitsDiffer := !slices.Equal(stoppedBrokers(before), stoppedBrokers(after))
 	return isReachable(before) != isReachable(after) || isAvailable(before) != isAvailable(after) || configVersion(before) != configVersion(after) ||
 		waitsDiffer || !slices.EqualFunc(before.Status.StorageBudgets, after.Status.StorageBudgets, isEquallyExceeded)

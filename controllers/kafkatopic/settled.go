@@ -23,7 +23,7 @@ type settled struct {
 
 // skipSettled chooses the topics of this pass. KafkaTopics that name the same topic are always handled together.
 func (s *scope) skipSettled() {
-	under := fmt.Sprint(s.brokers, s.permissions, configVersion(s.cluster), noted(s.cluster, v1beta1.AnnotationRetentionHeld), "/", noted(s.cluster, v1beta1.AnnotationRestoring))
+	under := fmt.Sprint(s.brokers, s.permissions, configVersion(s.cluster), stoppedTopics(s.cluster), noted(s.cluster, v1beta1.AnnotationRetentionHeld), "/", noted(s.cluster, v1beta1.AnnotationRestoring))
 	if under != s.memory.settledUnder {
 		s.memory.settled, s.memory.settledUnder = map[string]settled{}, under
 	}

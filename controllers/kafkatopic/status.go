@@ -145,7 +145,7 @@ func (b statusBuilder) reportReady(t *topic, conditions reconcile.Conditions) {
 	isReady := !verdict.Exists()
 	if isReady {
 		verdict = b.whatIsHeld(t)
-		verdict.Message = cmp.Or(outage, verdict.Message, overridden, t.whyFewReplicas(b.defaultReplicas))
+		verdict.Message = cmp.Or(outage, b.whyStopped(t), verdict.Message, overridden, t.whyFewReplicas(b.defaultReplicas))
 	}
 	ready := conditions.Set(v1beta1.ConditionReady, reconcile.StatusOf(isReady), cmp.Or(verdict.Reason, reasonReady), verdict.Message)
 	ready.LastTransitionTime = reconcile.NotInTheFuture(ready.LastTransitionTime, b.now)
@@ -177,10 +177,10 @@ func (b statusBuilder) whatIsHeld(t *topic) reconcile.Problem {
 	return reconcile.Problem{}
 }
 
-// wasRefused reports whether the status has a reason from assignOwners, which can end while Kafka is unreachable.
+// wasRefused reports whether the status has a reason that can end while Kafka is unreachable.
 func (t *topic) wasRefused() bool {
 	ready := meta.FindStatusCondition(t.Status.Conditions, v1beta1.ConditionReady)
-	return ready != nil && slices.Contains([]string{"ClusterNotFound", "NamespaceNotAllowed", "NameNotAllowed", "TopicTaken"}, ready.Reason)
+	return ready != nil && slices.Contains([]string{"ClusterNotFound", "NamespaceNotAllowed", "NameNotAllowed", "TopicTaken", "BrokersStarting"}, ready.Reason)
 }
 
 // reportLowered keeps the condition until the property is known to be back.

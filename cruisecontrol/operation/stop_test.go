@@ -77,6 +77,22 @@ func TestRecoveryGoesOnBesideAStoppedBroker(t *testing.T) {
 	w.wantReplicas([4]int{9, 9, 4, 5})
 }
 
+func TestRecoveryEndsBesideAStoppedBroker(t *testing.T) {
+	w := newBuiltInWorld(t)
+	w.editCluster(func(spec *v1beta1.KafkaClusterSpec) {
+		spec.Rebalancing.FixOfflineReplicas = &v1beta1.FixOfflineReplicasAutomation{After: &metav1.Duration{Duration: time.Minute}}
+	})
+	w.kafka.CreateTopic(w, "beside", 1<<20, []int32{0, 3})
+	w.stop(3)
+	w.kafka.StopBroker(w, 2)
+	w.start("fix", operationSpec{Type: v1beta1.FixOfflineReplicas})
+	w.Clock.Step(2 * time.Minute)
+	w.until("fix", func(op *operation) bool { return op.Status.Phase == v1beta1.OperationSucceeded })
+	if replicas, _ := w.counts(); replicas[2] != 0 || replicas[3] != 1 {
+		t.Errorf("the brokers have %v replicas", replicas)
+	}
+}
+
 func (w *builtInWorld) startAutomaticRemoval() {
 	op := &operation{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "down", Labels: map[string]string{v1beta1.LabelOrigin: v1beta1.OriginPlanner}}}
 	op.Spec = operationSpec{Type: v1beta1.RemoveBrokers, Brokers: []int32{0}}

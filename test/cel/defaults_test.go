@@ -42,7 +42,7 @@ func TestImmutableDefaultsCanBeSpelledOut(t *testing.T) {
 
 func TestMistypedClusterCanBeCorrected(t *testing.T) {
 	notFound := map[string]any{"type": "Ready", "status": "False", "reason": "ClusterNotFound", "message": "", "lastTransitionTime": "2030-01-01T00:00:00Z"}
-	for _, kind := range []string{kafkaTopic, kafkaUser, kafkaConnectorSet} {
+	for _, kind := range []string{kafkaTopic, kafkaUser, kafkaConnectorSet, kafkaBackup, kafkaRestore} {
 		obj := reconciled(t, kind, nil, map[string]any{"conditions": []any{notFound}})
 		set(t, obj.Object, "/spec", map[string]any{"clusterRef/name": "corrected"})
 		if err := api.Update(t.Context(), obj); err != nil {

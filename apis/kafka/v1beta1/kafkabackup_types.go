@@ -26,6 +26,7 @@ import (
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`,description="What is wrong"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 48",message="metadata.name must have at most 48 characters, because it is part of the names of the workers and their KafkaUser"
+// +kubebuilder:validation:XValidation:rule="self.spec.clusterRef == oldSelf.spec.clusterRef || oldSelf.?status.?conditions.hasValue() && oldSelf.status.conditions.exists(c, c.reason == 'ClusterNotFound') && !has(oldSelf.status.recoverableUntil)",fieldPath=".spec.clusterRef",message="a backup cannot move to another cluster: create another KafkaBackup with its own destination"
 type KafkaBackup struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -52,8 +53,7 @@ type KafkaBackupList struct {
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.destination.volume) || self.?workers.orValue(1) == 1",fieldPath=".workers",message="only one worker can write to a PVC: remove workers, or use an S3 destination"
 type KafkaBackupSpec struct {
-	// The KafkaCluster to back up, in the same namespace. Immutable.
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a backup cannot move to another cluster: create another KafkaBackup with its own destination"
+	// The KafkaCluster to back up, in the same namespace. Immutable once the backup has reached it.
 	// +required
 	ClusterRef ClusterReference `json:"clusterRef"`
 

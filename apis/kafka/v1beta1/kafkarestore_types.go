@@ -21,6 +21,7 @@ import (
 // +kubebuilder:printcolumn:name="ETA",type=string,JSONPath=`.status.eta`
 // +kubebuilder:printcolumn:name="Message",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:validation:XValidation:rule="self.spec.clusterRef == oldSelf.spec.clusterRef || oldSelf.?status.?conditions.hasValue() && oldSelf.status.conditions.exists(c, c.reason == 'ClusterNotFound')",fieldPath=".spec.clusterRef",message="a restore cannot move to another cluster: create another KafkaRestore"
 type KafkaRestore struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -50,8 +51,7 @@ type KafkaRestoreList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.topic) || !has(self.excludeTopics) && !self.?allowEmpty.orValue(false)",fieldPath=".topic",message="excludeTopics and allowEmpty apply only to a whole cluster: remove them, or topic"
 // +kubebuilder:validation:XValidation:rule="has(self.topic) == has(oldSelf.topic)",fieldPath=".topic",message="a restore cannot change between one topic and the whole cluster: create another KafkaRestore"
 type KafkaRestoreSpec struct {
-	// The KafkaCluster to restore into, in the same namespace. Immutable.
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a restore cannot move to another cluster: create another KafkaRestore"
+	// The KafkaCluster to restore into, in the same namespace. Immutable once the restore has reached it.
 	// +required
 	ClusterRef ClusterReference `json:"clusterRef"`
 

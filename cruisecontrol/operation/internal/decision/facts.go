@@ -233,6 +233,11 @@ func (f *Facts) IsExpected(id int32) bool {
 	return !away || isReturning || keepsReplicas && f.Spec().Type != v1beta1.FixOfflineReplicas
 }
 
+// YieldsTo reports whether a broker is stopped, and keeps its replicas.
+func (f *Facts) YieldsTo(id int32) bool {
+	return slices.Contains(f.Cluster.YieldsTo, id) && f.IsExpected(id)
+}
+
 // StoppedBroker names a stopped broker whose replicas must stay where they are. It is empty if there is none.
 func (f *Facts) StoppedBroker() string {
 	for _, id := range f.Cluster.YieldsTo {

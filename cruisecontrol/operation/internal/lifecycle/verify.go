@@ -106,11 +106,12 @@ func checkRecovery(f *decision.Facts) string {
 	missing := ""
 	for i := range f.Kafka.Partitions {
 		p := &f.Kafka.Partitions[i]
-		if len(p.Offline) == 0 {
+		lost := slices.IndexFunc(p.Offline, func(id int32) bool { return !f.YieldsTo(id) })
+		if lost < 0 {
 			continue
 		}
 		if p.Leader >= 0 {
-			return fmt.Sprintf("the replica of %s-%d on broker %d is offline", p.Topic, p.Partition, p.Offline[0])
+			return fmt.Sprintf("the replica of %s-%d on broker %d is offline", p.Topic, p.Partition, p.Offline[lost])
 		}
 		missing = whereOnlyCopyIs(f, p)
 	}

@@ -18,13 +18,13 @@
     create: {.: null}
 
 - rule: a backup cannot move
-  at: [/spec/clusterRef]
+  at: [""]
   accepted:
   - name: another destination
     update: {/spec/destination/s3/prefix: other}
   refused:
   - name: another cluster
-    update: {name: other}
+    update: {spec/clusterRef/name: other}
 
 - rule: minLength
   at: [/spec/clusterRef/name]

@@ -9,13 +9,13 @@
     create: {.: null}
 
 - rule: a restore cannot move
-  at: [/spec/clusterRef]
+  at: [""]
   accepted:
   - name: another time
     update: {/spec/time: "2027-03-01T14:05:00Z"}
   refused:
   - name: another cluster
-    update: {name: other}
+    update: {spec/clusterRef/name: other}
 
 - rule: minLength
   at: [/spec/clusterRef/name]
