@@ -37,6 +37,7 @@ nav:
     - Cruise Control: cruise-control.md
     - Alert-driven autoscaling: alerts.md
 - Clients and security:
+  - Developing an application: applications.md
   - Connecting clients: clients.md
   - Kafka Connect: connect.md
   - Topics: topics.md
